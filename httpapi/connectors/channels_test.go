@@ -15,7 +15,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// channels are set up as a company would have them. Samples in testdata begin with their names.
+// channels holds realistically configured channels. Each sample's file name in testdata starts with its key.
 var channels = map[string]Channel{
 	"whatsapp":  Meta{},
 	"messenger": Meta{},
@@ -37,7 +37,7 @@ var channels = map[string]Channel{
 	},
 }
 
-// samples are the files of testdata, with what they say.
+// samples maps each file in testdata to its expected events.
 var samples = map[string][]string{
 	"whatsapp-batch.json": {
 		"message whatsapp 800000000000001/+4930555010 wamid.AAA= at 12:00:00 from DE.90071992547409931 'Ann Example' +4915550000111",
@@ -157,7 +157,7 @@ func TestSamplePayloadsParse(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, file := range files {
-		if file.IsDir() { // what the fuzz test has found
+		if file.IsDir() { // the fuzz corpus
 			continue
 		}
 		if _, listed := samples[file.Name()]; !listed {
@@ -186,7 +186,7 @@ func TestSamplePayloadsParse(t *testing.T) {
 	}
 }
 
-// TestPayloadVariantsParse has what differs from the samples in a word.
+// TestPayloadVariantsParse covers payloads that differ only slightly from the samples.
 func TestPayloadVariantsParse(t *testing.T) {
 	whatsApp := func(messages string) string {
 		return `{"object": "whatsapp_business_account", "entry": [{"changes": [{"field": "messages", "value": {"messages": [` + messages + `]}}]}]}`
@@ -228,7 +228,7 @@ func TestPayloadVariantsParse(t *testing.T) {
 	}
 }
 
-// wantEvents fails unless a body tells exactly some events.
+// wantEvents fails unless body parses to exactly the wanted events.
 func wantEvents(t *testing.T, channel Channel, body string, want ...string) {
 	t.Helper()
 	events, err := channel.ParseEvents(Delivery{Body: []byte(body)})
@@ -245,7 +245,7 @@ func wantEvents(t *testing.T, channel Channel, body string, want ...string) {
 	}
 }
 
-// wantValidMessage fails unless a message can be received as it is.
+// wantValidMessage fails unless the cluster would accept the message unchanged.
 func wantValidMessage(t *testing.T, e Event) {
 	t.Helper()
 	if e.Kind != Message {
@@ -282,7 +282,7 @@ func readSample(t testing.TB, name string) []byte {
 	return raw
 }
 
-// formatEvent returns an event in one line without what is empty. Sums are replaced by a word.
+// formatEvent formats an event on one line, omitting empty fields. Hashes are replaced by a placeholder.
 func formatEvent(e Event) string {
 	parts := []string{string(e.Kind), e.Type, e.Status}
 	if e.Automatic {

@@ -28,7 +28,7 @@ func TestKeysAreDistinct(t *testing.T) {
 	}
 }
 
-// TestCustomerAddresses also reads each address as the cluster does: it must stay one of its own.
+// TestCustomerAddresses also normalizes each address as the cluster does, and checks that it stays distinct.
 func TestCustomerAddresses(t *testing.T) {
 	for _, c := range []struct {
 		event Event

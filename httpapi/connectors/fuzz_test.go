@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// FuzzReceiveDelivery gives all channels anything: none may panic, and what they tell must fit the
-// cluster.
+// FuzzReceiveDelivery feeds arbitrary input to every channel. None may panic, and the resulting events must
+// be valid for the cluster.
 func FuzzReceiveDelivery(f *testing.F) {
 	for name := range samples {
 		f.Add(readSample(f, name), "", "")
@@ -16,7 +16,7 @@ func FuzzReceiveDelivery(f *testing.F) {
 	for _, p := range signedCases {
 		f.Add([]byte(p.body), p.query, p.headers["X-Hub-Signature-256"])
 	}
-	f.Add([]byte("From:0@\b"), "", "") // an address that nobody can have
+	f.Add([]byte("From:0@\b"), "", "") // an invalid address
 	names := slices.Sorted(maps.Keys(channels))
 	f.Fuzz(func(t *testing.T, body []byte, query, presented string) {
 		header := http.Header{}

@@ -26,7 +26,7 @@ func TestGenericMappingValidation(t *testing.T) {
 	}
 }
 
-// TestGenericParsesOtherProviders maps two providers that have no file of their own.
+// TestGenericParsesOtherProviders maps two providers that have no dedicated channel.
 func TestGenericParsesOtherProviders(t *testing.T) {
 	line := Generic{
 		Signature: GenericSignature{Header: "X-Line-Signature", Encoding: "base64"}, List: "/events",
@@ -59,7 +59,7 @@ func TestGenericParsesOtherProviders(t *testing.T) {
 	}
 }
 
-// TestJSONPointers has the examples of RFC 6901 that lead to a text or a number.
+// TestJSONPointers covers the examples in RFC 6901 that resolve to a string or a number.
 func TestJSONPointers(t *testing.T) {
 	var value any
 	raw := `{"foo":["bar","baz"],"":0,"a/b":1,"c%d":2,"e^f":3," ":7,"m~n":8,"~1":9}`

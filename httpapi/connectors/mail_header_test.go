@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestLongMailHeadersParseQuickly reads 4 MiB of lines that go on and on; it would take hours if
-// each were copied anew.
+// TestLongMailHeadersParseQuickly parses 4 MiB of continuation lines. That would take hours if the field
+// were copied again for each line.
 func TestLongMailHeadersParseQuickly(t *testing.T) {
 	head, body := parseMailHeader([]byte("X-Long: a\n" + strings.Repeat(" b\n", 4<<20/3) + "From: ann@example.com\n\nrest"))
 	if got := len(head.first("X-Long")); got > maxFieldBytes || got < maxFieldBytes-2 {
@@ -65,7 +65,7 @@ func TestMailAuthorClassification(t *testing.T) {
 	}
 }
 
-// TestReusedMessageIDs: programs that give all mails one id would lose all but the first.
+// TestReusedMessageIDs covers senders that give every email the same id. Deduplication must not drop them.
 func TestReusedMessageIDs(t *testing.T) {
 	ids := map[string]bool{}
 	for _, text := range []string{"one", "two", "one"} {

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// signedForMeta returns a delivery of Meta with a body that is signed with "right-secret".
+// signedForMeta returns a Meta delivery whose body is signed with "right-secret".
 func signedForMeta(body string) Delivery {
 	d := Delivery{Method: http.MethodPost, Header: http.Header{}, Body: []byte(body), At: noon}
 	d.Header.Set("X-Hub-Signature-256", "sha256="+encodeHex(computeHMAC(sha256.New, "right-secret", body)))
@@ -53,8 +53,8 @@ func TestTwilioAcknowledgementHasNoText(t *testing.T) {
 	}
 }
 
-// TestRedeliveryHasTheSameKeys delivers a batch twice: each message has one key, and no two have
-// the same.
+// TestRedeliveryHasTheSameKeys delivers a batch twice. Each message must get the same idempotency key both
+// times, and no two messages may share a key.
 func TestRedeliveryHasTheSameKeys(t *testing.T) {
 	body := string(readSample(t, "whatsapp-batch.json"))
 	keys := map[string]int{}

@@ -9,13 +9,13 @@ import (
 	"time"
 )
 
-// noon is when the deliveries of these tests were signed. Their signatures were made with
-// openssl, not with this package.
+// noon is when the deliveries of these tests were signed. The signatures were computed with openssl, not
+// with this package.
 var noon = time.Date(2026, 11, 22, 12, 0, 0, 0, time.UTC)
 
 const emptyBatch = `{"entry":[]}`
 
-// A signedCase is a delivery that was made with the secret "right-secret".
+// A signedCase is a delivery that was signed with the secret "right-secret".
 type signedCase struct {
 	name    string
 	channel Channel
@@ -116,7 +116,7 @@ func TestSignatures(t *testing.T) {
 	}
 }
 
-// TestTamperedBodiesAreRejected leaves out the channels whose provider shows a word and signs nothing.
+// TestTamperedBodiesAreRejected skips channels whose provider sends a static token instead of a signature.
 func TestTamperedBodiesAreRejected(t *testing.T) {
 	signing := 0
 	for _, p := range signedCases {
@@ -162,8 +162,8 @@ func TestChatwootAcceptsSignatureOrToken(t *testing.T) {
 	wantRejection(t, (Chatwoot{}).Verify(presented, Secrets{"webhook_secret": {"right-secret"}}), NotSigned, "token")
 }
 
-// wantRejection fails unless an error is a refusal for a reason, names something, and tells neither
-// secrets nor texts.
+// wantRejection fails unless err is a Rejection that has the given reason, mentions named, and reveals
+// neither secrets nor message text.
 func wantRejection(t *testing.T, err error, reason RejectionReason, named string) {
 	t.Helper()
 	var rejection *Rejection

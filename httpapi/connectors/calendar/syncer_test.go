@@ -19,7 +19,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/pipehttp"
 )
 
-// A testCluster has commands that must not be refused.
+// A testCluster is a one-node cluster whose commands must succeed.
 type testCluster struct {
 	*onenode.Cluster
 	t *testing.T
@@ -43,8 +43,8 @@ func (c *testCluster) waitForAgent(what string, condition func(store.Agent) bool
 	c.t.Fatalf("not in time: %s; she is %+v, and her calendar %+v", what, agent.Presence, agent.Calendar)
 }
 
-// TestAgentIsAwayDuringCalendarAbsence: an agent is away while her calendar says so, and a feed
-// that fails says why without its address.
+// TestAgentIsAwayDuringCalendarAbsence checks that an agent is away during a calendar absence, and that a
+// failing feed reports the cause without revealing its URL.
 func TestAgentIsAwayDuringCalendarAbsence(t *testing.T) {
 	t.Parallel()
 	unlisted := httptest.NewServer(http.NotFoundHandler()) // behind the real client, which must reject it

@@ -7,7 +7,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// An account holds the timers that space out requests, so it is replaced only if that can help.
+// TestAccountIsReopenedOnlyForItsKey checks that an account keeps its request timers unless reopening can help.
 func TestAccountIsReopenedOnlyForItsKey(t *testing.T) {
 	t.Parallel()
 	var keyErr error

@@ -21,7 +21,7 @@ import (
 
 var seeds = flag.Int("seeds", 6, "number of seeds for TestConvergence")
 
-// A simulation is a cluster beside a simulatedDesk, whose sources 1 and 2 are mapped to inboxes.
+// A simulation is a cluster connected to a simulatedDesk, whose sources 1 and 2 are mapped to inboxes.
 type simulation struct {
 	*testCluster
 	desk   *simulatedDesk

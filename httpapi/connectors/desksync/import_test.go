@@ -17,8 +17,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/pipehttp"
 )
 
-// newDeskWithOpenTickets returns a Chatwoot with 60 open conversations. A third each are
-// unassigned, with Chris, and with Eve, who has no agent here.
+// newDeskWithOpenTickets returns a Chatwoot with 60 open conversations. A third each are unassigned,
+// assigned to Chris, and assigned to Eve, who has no agent in Rondo.
 func newDeskWithOpenTickets() *deskmock.Desk {
 	desk := deskmock.New("chatwoot")
 	for n := 1; n <= 60; n++ {
@@ -27,7 +27,7 @@ func newDeskWithOpenTickets() *deskmock.Desk {
 	return desk
 }
 
-// newImportFixture returns a cluster without conversations, and has a function that runs a syncer.
+// newImportFixture returns a cluster without conversations, and a function that starts a syncer.
 func newImportFixture(t *testing.T, desk *deskmock.Desk) (c *testCluster, run func() (stop func())) {
 	t.Helper()
 	server := pipehttp.NewServer(desk)
@@ -51,7 +51,7 @@ func newImportFixture(t *testing.T, desk *deskmock.Desk) (c *testCluster, run fu
 	}
 }
 
-// waitForImport waits for an import to be as far as wanted.
+// waitForImport waits until the import satisfies reached.
 func (c *testCluster) waitForImport(what string, reached func(store.DeskImport) bool) store.DeskImport {
 	c.t.Helper()
 	for end := time.Now().Add(timeout); time.Now().Before(end); time.Sleep(5 * time.Millisecond) { //tidy:sleep virtual time
@@ -67,8 +67,8 @@ func (c *testCluster) waitForImport(what string, reached func(store.DeskImport) 
 
 func hasImportEnded(i store.DeskImport) bool { return i.EndedMs != 0 }
 
-// TestImportDryRunAndFailover: first it is tried, then done, through a change of the leader, and
-// then there is nothing left to do. The help desk is only read, and fails now and then.
+// TestImportDryRunAndFailover does a dry run, then an import across a leader change, then an import that
+// finds nothing left to do. The help desk is only read, and fails intermittently.
 func TestImportDryRunAndFailover(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

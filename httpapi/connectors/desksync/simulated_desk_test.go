@@ -11,8 +11,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
 )
 
-// A simulatedDesk is a mock help desk on a simulated network. Its requests take virtual time,
-// and while it is flaky some fail or lose their response. Desk.Do also guards its own fields.
+// A simulatedDesk is a mock help desk on a simulated network. Its requests take virtual time, and while it
+// is flaky some fail or lose their response. Desk.WithLock also guards its own fields.
 type simulatedDesk struct {
 	*deskmock.Desk
 

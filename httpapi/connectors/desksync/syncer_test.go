@@ -20,7 +20,7 @@ import (
 // timeout bounds every wait, in virtual time.
 const timeout = 30 * time.Second
 
-// A testCluster has commands that must not be refused.
+// A testCluster is a one-node cluster whose commands must succeed.
 type testCluster struct {
 	*onenode.Cluster
 	t *testing.T
@@ -33,7 +33,7 @@ func (c *testCluster) mustApply(commands ...fsm.Command) {
 	}
 }
 
-// A chatwootFixture has one conversation, 51. Of its agents, Eve (9) has no agent here.
+// A chatwootFixture has one conversation, 51. Its agent Eve (9) has no matching agent in Rondo.
 type chatwootFixture struct {
 	*deskmock.Desk
 	ticket    *deskmock.Ticket
@@ -49,8 +49,8 @@ func (s *chatwootFixture) injectFaults(faults ...deskmock.Fault) {
 
 var lostWrite = deskmock.Fault{Method: http.MethodPost, Lost: true}
 
-// newClusterWithLinkedTicket returns a cluster with a conversation that nobody has, which is 51 at a help
-// desk.
+// newClusterWithLinkedTicket returns a cluster with an unassigned conversation that is linked to ticket 51
+// at a help desk.
 func newClusterWithLinkedTicket(t *testing.T, assignments string) (*testCluster, *chatwootFixture) {
 	t.Helper()
 	desk := &chatwootFixture{Desk: deskmock.New("chatwoot")}
@@ -80,7 +80,7 @@ func newClusterWithLinkedTicket(t *testing.T, assignments string) (*testCluster,
 	return c, desk
 }
 
-// waitForSyncResult waits until nothing is due or something has failed, and returns how the two stand.
+// waitForSyncResult waits until nothing is due or something has failed, and returns the sync state.
 func (c *testCluster) waitForSyncResult() store.DeskSync {
 	c.t.Helper()
 	return c.waitForSyncState(func(m store.DeskSync) bool { return m.DueMs == 0 || m.Reason != "" })
@@ -119,8 +119,8 @@ func assignCommand(agent store.AgentID) fsm.Command {
 
 var errWrong = errors.New("wrong")
 
-// wantAssignees fails unless both sides say who has the conversation, and the desk was written to that
-// often.
+// wantAssignees fails unless both sides have the expected assignee and the desk received the expected
+// number of writes.
 func wantAssignees(t *testing.T, c *testCluster, desk *chatwootFixture, inRondo store.AgentID, atDesk string, writes int) {
 	t.Helper()
 	m := c.waitForSyncResult()
@@ -131,7 +131,7 @@ func wantAssignees(t *testing.T, c *testCluster, desk *chatwootFixture, inRondo 
 	})
 }
 
-// TestAssignmentsAreWritten, and the customer is told once who has her conversation.
+// TestAssignmentsAreWritten also checks that the customer is told once who the assignee is.
 func TestAssignmentsAreWritten(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -150,8 +150,8 @@ func TestAssignmentsAreWritten(t *testing.T) {
 	})
 }
 
-// TestDeskReassignmentIsApplied: whom a person gives it to there has it here, and nothing is written
-// back.
+// TestDeskReassignmentIsApplied checks that a reassignment by a person at the help desk is applied in
+// Rondo, and that nothing is written back.
 func TestDeskReassignmentIsApplied(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -173,7 +173,7 @@ func TestDeskReassignmentIsApplied(t *testing.T) {
 	})
 }
 
-// TestEchoOfOwnWriteIsIgnored: what this cluster has written itself comes back and changes nothing.
+// TestEchoOfOwnWriteIsIgnored checks that the webhook for the cluster's own write changes nothing.
 func TestEchoOfOwnWriteIsIgnored(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -182,13 +182,13 @@ func TestEchoOfOwnWriteIsIgnored(t *testing.T) {
 		wantAssignees(t, c, desk, "chris", "7", 1)
 		c.mustApply(assignCommand("dana"))
 		wantAssignees(t, c, desk, "dana", "8", 2)
-		c.mustApply(fsm.LookAtDesk{Connector: "cw", Remote: "51", Assignee: "7"}) // it comes late
+		c.mustApply(fsm.LookAtDesk{Connector: "cw", Remote: "51", Assignee: "7"}) // a late webhook
 		wantAssignees(t, c, desk, "dana", "8", 2)
 	})
 }
 
-// TestSyncResumesAfterDeskFailure: it says why, and goes on when the desk is back, with the newest
-// assignment only.
+// TestSyncResumesAfterDeskFailure checks that the sync reports the failure, resumes when the desk is back,
+// and writes only the newest assignment.
 func TestSyncResumesAfterDeskFailure(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -230,15 +230,15 @@ func (c *testCluster) settings() map[string]string {
 	return settings
 }
 
-// TestLostResponsesDoNotRepeatMessages: what was done though its answer was lost is taken for no
-// person's doing, and a message is not sent again.
+// TestLostResponsesDoNotRepeatMessages checks that a write whose response was lost is not mistaken for a
+// person's change, and that a message is not sent again.
 func TestLostResponsesDoNotRepeatMessages(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c, desk := newClusterWithLinkedTicket(t, store.AssignmentsWrite)
 		c.mustApply(assignCommand("chris"))
 		wantAssignees(t, c, desk, "chris", "7", 1)
-		desk.injectFaults(lostWrite, lostWrite) // of the assignment, and of the message
+		desk.injectFaults(lostWrite, lostWrite) // for the assignment and the message
 		c.mustApply(assignCommand("dana"))
 		for end := time.Now().Add(timeout); ; time.Sleep(5 * time.Millisecond) { //tidy:sleep virtual time
 			tried := false
@@ -268,8 +268,8 @@ func TestLostResponsesDoNotRepeatMessages(t *testing.T) {
 	})
 }
 
-// TestUnsureMessageStaysKnown: a later look that finds both sides equal does not hide that the
-// customer may not know. The next message that reaches her does.
+// TestUnsureMessageStaysKnown checks that the MessageUnsure warning survives a later check that finds both
+// sides equal. Only the next delivered message clears it.
 func TestUnsureMessageStaysKnown(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -281,7 +281,7 @@ func TestUnsureMessageStaysKnown(t *testing.T) {
 		if m := c.waitUntilSynced(); m.Reason != MessageUnsure {
 			t.Fatalf("after a lost answer it says %q", m.Reason)
 		}
-		c.mustApply(fsm.LookAtDesk{Connector: "cw", Remote: "51", Assignee: "9"}) // it comes late
+		c.mustApply(fsm.LookAtDesk{Connector: "cw", Remote: "51", Assignee: "9"}) // a late webhook
 		if m := c.waitUntilSynced(); m.Reason != MessageUnsure || m.Detail == "" {
 			t.Errorf("after another look it says %q, %q", m.Reason, m.Detail)
 		}
@@ -292,8 +292,8 @@ func TestUnsureMessageStaysKnown(t *testing.T) {
 	})
 }
 
-// TestAssigneeWithoutDeskAccountIsReported: who has no account there is said, and the desk is left
-// as it is.
+// TestAssigneeWithoutDeskAccountIsReported checks that an assignee without a help desk account is reported,
+// and that the desk is left unchanged.
 func TestAssigneeWithoutDeskAccountIsReported(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -306,7 +306,7 @@ func TestAssigneeWithoutDeskAccountIsReported(t *testing.T) {
 	})
 }
 
-// TestCompareModeChangesNothing touches nothing on either side.
+// TestCompareModeChangesNothing checks that compare mode modifies neither side.
 func TestCompareModeChangesNothing(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -320,7 +320,7 @@ func TestCompareModeChangesNothing(t *testing.T) {
 	})
 }
 
-// TestNoRequestsWhilePaused: nothing is called while calls to other systems are paused.
+// TestNoRequestsWhilePaused checks that the desk gets no requests while outbound requests are paused.
 func TestNoRequestsWhilePaused(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -340,7 +340,7 @@ func TestNoRequestsWhilePaused(t *testing.T) {
 	})
 }
 
-// TestMissedMessagesAreFetched: what nobody could hear is fetched, from where all were there.
+// TestMissedMessagesAreFetched checks that messages missed during an outage are fetched, but not older ones.
 func TestMissedMessagesAreFetched(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

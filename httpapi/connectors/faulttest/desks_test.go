@@ -40,7 +40,7 @@ func (d helpDeskProvider) settings() map[string]string {
 	return map[string]string{"site": "https://desk.example", "api": "https://desk.example", "account": "3", "client_id": "rondo", "assignments": "write"}
 }
 
-// addItem loses the webhook of every fourth ticket.
+// addItem drops the webhook of every fourth ticket.
 func (d helpDeskProvider) addItem(n int, bad bool) {
 	var webhook []byte
 	d.w.withLock(func() {

@@ -34,7 +34,7 @@ var seeds = flag.Int("seeds", 2, "number of seeds per connector")
 // recoveryTime is how long a connector may take to catch up: a backoff, and then a periodic task.
 const recoveryTime = 2*retry.MaxBackoff + time.Minute
 
-// A mockProvider is a mock provider, with what it expects of its connector.
+// A mockProvider simulates a provider and knows what it expects of its connector.
 type mockProvider interface {
 	// settings returns the connector's settings.
 	settings() map[string]string

@@ -24,7 +24,7 @@ import (
 type fault struct {
 	name   string
 	status int    // respond with it instead of serving the request; 0: serve it first
-	body   string // a proxy's; "": the provider's own error
+	body   string // a proxy's error body; "" means the provider's own
 
 	smtp, imap string // the replies that correspond to status
 }
@@ -52,11 +52,11 @@ var faults = []fault{
 // A faultyNetwork connects the leader to one mock provider, and injects faults.
 type faultyNetwork struct {
 	hosts egress.Allowlist
-	tls   *tls.Config // of both ends
+	tls   *tls.Config // for both ends
 
 	serve    func(*http.Request) (status int, body string) // called with mu held
 	ownError func(status int) (int, string)
-	session  func(net.Conn) // of IMAP or SMTP
+	session  func(net.Conn) // serves IMAP or SMTP
 
 	mu          sync.Mutex // also guards the mock
 	fault       fault

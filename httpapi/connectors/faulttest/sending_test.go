@@ -23,7 +23,7 @@ type sentCounter struct {
 
 var recipientNumber = regexp.MustCompile(`155500(\d+)`)
 
-// recipientIn returns the item whose address a request has.
+// recipientIn returns the number of the item whose address appears in request.
 func recipientIn(request string) (n int) {
 	if match := recipientNumber.FindStringSubmatch(request); match != nil {
 		n, _ = strconv.Atoi(match[1])
@@ -46,7 +46,7 @@ func (r *sentCounter) receiveMessage(n int, bad bool, reply *store.ReplyAddress)
 	r.w.mustApply(fsm.ReceiveMessage{Inbox: "support", ID: id, From: store.Sender{Address: customerAddress(n)}, Reply: reply, MintedContact: store.ContactID(id), MintedID: store.ConversationID(id)})
 }
 
-// channelErrors holds each provider's error bodies by status. That of 400 concerns one recipient.
+// channelErrors holds each provider's error bodies by status. The 400 body concerns a single recipient.
 var channelErrors = map[string]map[int]string{
 	"whatsapp": {
 		400: `{"error":{"code":131056}}`, 401: `{"error":{"code":190}}`, 403: `{"error":{"code":200}}`,

@@ -17,7 +17,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/egress"
 )
 
-// newTestAPI returns the way to a server of the test's own, and to nobody else.
+// newTestAPI returns an API that may contact only the test's own server.
 func newTestAPI(t *testing.T, table provider.ErrorTable, handler http.Handler) *API {
 	t.Helper()
 	server := httptest.NewServer(handler)
@@ -29,14 +29,14 @@ func newTestAPI(t *testing.T, table provider.ErrorTable, handler http.Handler) *
 	return NewAPI(egress.NewClient(func() egress.Allowlist { return hosts }, nil), server.URL, table)
 }
 
-// writeJSON answers with JSON.
+// writeJSON writes a JSON response.
 func writeJSON(w http.ResponseWriter, status int, what any) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)
-	_ = json.NewEncoder(w).Encode(what) // whoever asked looks at it
+	_ = json.NewEncoder(w).Encode(what) // the client checks the response
 }
 
-// decodeBody reads a body with its numbers as they were written.
+// decodeBody decodes a request body, preserving numbers exactly.
 func decodeBody(t *testing.T, r *http.Request) map[string]any {
 	t.Helper()
 	decoder := json.NewDecoder(r.Body)
@@ -57,7 +57,7 @@ func failureOf(t *testing.T, err error) provider.Failure {
 	return *f
 }
 
-// newForbiddenServer is a server of the test's own that no API may call.
+// newForbiddenServer starts a test server that fails the test if it gets a request.
 func newForbiddenServer(t *testing.T) string {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { t.Error("a host was called that is not listed") }))
@@ -90,7 +90,7 @@ func TestErrorClassification(t *testing.T) {
 		api := newTestAPI(t, provider.Chatwoot, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Location", other)
 			w.WriteHeader(c.status)
-			_, _ = io.WriteString(w, c.body) // whoever asked looks at it
+			_, _ = io.WriteString(w, c.body) // the client checks the response
 		}))
 		f := failureOf(t, Chatwoot{API: api, Account: "3"}.Assign(t.Context(), Conversation{ID: "1"}, "7"))
 		if f.Reason != c.reason || f.IsPersistent() != c.lasting || f.Uncertain != c.uncertain || !strings.Contains(f.Error(), c.says) {
@@ -99,7 +99,7 @@ func TestErrorClassification(t *testing.T) {
 	}
 }
 
-// TestUnlistedHostsAreNotContacted: a call goes to listed hosts alone, and so does the next page.
+// TestUnlistedHostsAreNotContacted checks that requests, including next-page links, go only to allowed hosts.
 func TestUnlistedHostsAreNotContacted(t *testing.T) {
 	other := newForbiddenServer(t)
 	api := newTestAPI(t, provider.Chatwoot, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -124,12 +124,12 @@ func TestUnlistedHostsAreNotContacted(t *testing.T) {
 	}
 }
 
-// A roundTripFunc answers without a network, so that time can be virtual.
+// A roundTripFunc responds without a network, so that time can be virtual.
 type roundTripFunc func(*http.Request) *http.Response
 
 func (f roundTripFunc) RoundTrip(r *http.Request) (*http.Response, error) { return f(r), nil }
 
-// TestRateLimits: reading waits as long as the provider wants, and writing fails at once.
+// TestRateLimits checks that a rate-limited read waits as long as the provider asks, and a write fails at once.
 func TestRateLimits(t *testing.T) {
 	respond := func(status int, header http.Header) *http.Response {
 		return &http.Response{StatusCode: status, Header: header, Body: io.NopCloser(strings.NewReader("[]"))}

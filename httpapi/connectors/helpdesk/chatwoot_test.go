@@ -77,7 +77,7 @@ func assigneeOf(t *testing.T, desk Desk, conversation string) string {
 	return there.Assignee
 }
 
-// listAllOpen reads page after page.
+// listAllOpen reads every page of open conversations.
 func listAllOpen(t *testing.T, desk Desk) (all []Conversation) {
 	t.Helper()
 	for page, more := "", true; more; more = page != "" {
@@ -90,7 +90,7 @@ func listAllOpen(t *testing.T, desk Desk) (all []Conversation) {
 	return all
 }
 
-// A partial list has only the newest changes, so reconciliation would move past the rest.
+// TestChatwootChangedIsCompleteOrEmpty matters because reconciliation would skip what a partial list omits.
 func TestChatwootChangedIsCompleteOrEmpty(t *testing.T) {
 	mock := busyChatwoot()
 	mock.Faults = []deskmock.Fault{{}, {Status: http.StatusInternalServerError, Lasting: true}}
@@ -113,7 +113,7 @@ func TestChatwootFetchesMissedMessages(t *testing.T) {
 		}
 		err := json.Unmarshal(body, &response)
 		if err == nil && response.Event == "conversation_updated" {
-			changes++ // who has it now
+			changes++ // the current assignee
 			return nil
 		}
 		if err != nil || response.Event != "message_created" || response.Content != nil {

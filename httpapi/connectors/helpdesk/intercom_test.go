@@ -44,7 +44,7 @@ func TestIntercomClient(t *testing.T) {
 	})
 }
 
-// The client tolerates a team among the admins, although Intercom's OpenAPI description has none.
+// TestIntercomTeamIsNoAgent checks that a team among the admins is tolerated, although Intercom documents none.
 func TestIntercomTeamIsNoAgent(t *testing.T) {
 	desk := Intercom{API: newTestAPI(t, provider.Intercom, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		writeJSON(w, http.StatusOK, map[string]any{"admins": []any{map[string]any{"type": "team", "id": "3", "name": "Sales"}}})

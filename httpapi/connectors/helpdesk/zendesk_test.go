@@ -36,8 +36,8 @@ func TestZendeskClient(t *testing.T) {
 	}
 }
 
-// TestZendeskStaleUpdates: an update is repeated after unrelated changes, though not for ever,
-// and never after a reassignment.
+// TestZendeskStaleUpdates checks that an update is retried a limited number of times after unrelated
+// changes, and never after a reassignment.
 func TestZendeskStaleUpdates(t *testing.T) {
 	mock := deskmock.New("zendesk")
 	ticket, others := mock.CreateTicket(deskmock.Ticket{Customer: 70}), 0
@@ -74,8 +74,8 @@ func TestZendeskStaleUpdates(t *testing.T) {
 	}
 }
 
-// TestZendeskOAuth: a token is obtained once, replaced when Zendesk revokes it, and preferred to a
-// pasted one.
+// TestZendeskOAuth checks that a token is obtained once, replaced when Zendesk revokes it, and preferred to
+// a pasted one.
 func TestZendeskOAuth(t *testing.T) {
 	issued, valid := 0, ""
 	api := newTestAPI(t, provider.Zendesk, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -32,7 +32,7 @@ type fixture struct {
 
 	mu      sync.Mutex
 	state   *store.State
-	ahead   time.Duration // of the cluster's clock
+	ahead   time.Duration // offset of the cluster's clock
 	entries int           // until the leader crashes; negative: never
 	crash   context.CancelFunc
 }

@@ -29,7 +29,7 @@ type graphMock struct {
 	issued   int
 	token    string
 	requests int
-	status   int // of every Graph response, if set
+	status   int // if set, the status of every Graph response
 }
 
 type graphMail struct {

@@ -14,7 +14,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 )
 
-// advanceClock advances the virtual clock.
+// advanceClock advances the virtual clock and waits until all goroutines are idle.
 func advanceClock(d time.Duration) time.Time {
 	time.Sleep(d) //tidy:sleep virtual time
 	synctest.Wait()

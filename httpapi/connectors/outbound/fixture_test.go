@@ -19,8 +19,8 @@ import (
 // A recordedRequest is what a mock provider received.
 type recordedRequest struct{ method, path, authorization, body string }
 
-// A fixture is a cluster in which ana takes every turn in inbox support, a mock provider, and a
-// Sender whose clock can be moved ahead of the cluster's.
+// A fixture holds a cluster in which ana takes every turn in inbox support, a mock provider, and a Sender
+// whose clock can be moved ahead of the cluster's.
 type fixture struct {
 	*onenode.Cluster
 	t       *testing.T
@@ -99,7 +99,7 @@ func (f *fixture) runAfter(wait time.Duration) []recordedRequest {
 	return got
 }
 
-// receiveMessage is a customer's first message, which opens the conversation id.
+// receiveMessage applies a customer's first message, which opens the conversation id.
 func (f *fixture) receiveMessage(id, name string, reply *store.ReplyAddress) {
 	f.t.Helper()
 	f.mustApply(fsm.ReceiveMessage{

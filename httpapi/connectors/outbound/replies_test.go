@@ -62,7 +62,7 @@ func TestRequestsOfEachChannel(t *testing.T) {
 	}
 }
 
-// A message is retried only if the provider certainly did not accept it.
+// TestProviderErrors checks that a message is retried only if the provider certainly did not accept it.
 func TestProviderErrors(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {

@@ -87,7 +87,7 @@ func TestSlackMessage(t *testing.T) {
 		t.Errorf("the message is %+v", got)
 	}
 
-	f.mustApply(fsm.AssignConversation{Conversation: "c1", Agent: "ben"}) // who has not opted in
+	f.mustApply(fsm.AssignConversation{Conversation: "c1", Agent: "ben"}) // ben has not opted in
 	f.receiveMessage("c2", "Lou", nil)
 	wantPosts(t, f.runAfter(0))
 	f.receiveMessage("c3", "", nil)

@@ -116,7 +116,7 @@ func (s *mailSession) Data(r io.Reader) error {
 // settings override the connector's.
 func newMailFixture(t *testing.T, security, mechanism string, settings map[string]string) (*fixture, *mailServer) {
 	t.Helper()
-	donor := httptest.NewTLSServer(nil) // of a certificate for 127.0.0.1
+	donor := httptest.NewTLSServer(nil) // provides a certificate for 127.0.0.1
 	donor.Close()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

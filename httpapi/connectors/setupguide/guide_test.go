@@ -11,8 +11,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors/mailbox"
 )
 
-// TestEveryKindHasGuide, in which people find what each value is and where it stands, and which
-// has every secret that deliveries are verified by.
+// TestEveryKindHasGuide checks that each kind's guide explains every value and where to find it, and covers
+// every secret that verifies deliveries.
 func TestEveryKindHasGuide(t *testing.T) {
 	for _, kind := range fsm.ConnectorKinds() {
 		guide, known := ForKind(kind)
@@ -49,8 +49,8 @@ func TestEveryKindHasGuide(t *testing.T) {
 	}
 }
 
-// TestGenericGuideFollowsMapping: with a signature a secret is asked for, without one a token is
-// made, which goes into the address.
+// TestGenericGuideFollowsMapping checks that the guide asks for a secret if the mapping has a signature,
+// and otherwise generates a token for the webhook URL.
 func TestGenericGuideFollowsMapping(t *testing.T) {
 	guide, _ := ForKind("generic")
 	uses := func(mapping string) (secret, token Requirement) {
