@@ -24,13 +24,13 @@ const (
 	reasonOfB       = "zq-reason-b" // why a member is away
 )
 
-// An accessFixture is a cluster with teams, a and b, each with an inbox that only its own members
-// may read. Sue supervises, and is on the access list of a only.
+// An accessFixture is a cluster with two teams, a and b, each with an inbox that only its own members may
+// read. Sue is a supervisor, and is on the access list of a only.
 type accessFixture struct {
 	securedAPI
 	t    *testing.T
 	base *store.State
-	ids  map[string]string // by noun and side, for the rows whose ids the cluster mints
+	ids  map[string]string // by resource and side, for rows with generated ids
 }
 
 // A matrixCaller is a token, with the markers that it must never be shown.
@@ -231,8 +231,8 @@ func inBatch(request string) string {
 	return fmt.Sprintf(`POST /v1/batch {"method":%q,"path":%q,"body":%s}`, method, path, cmp.Or(body, "{}"))
 }
 
-// rowsOfB is what only callers with access to inbox b may change. With scoped, it includes what
-// any unscoped colleague may change, and a scoped token may not.
+// rowsOfB returns the data that only callers with access to inbox b may change. With scoped, it includes
+// data that any unscoped colleague may change but a scoped token may not.
 func (c *accessFixture) rowsOfB(scoped bool) string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -268,8 +268,8 @@ func markersIn(request string, r testResponse, markers []string) (found []string
 	return slices.DeleteFunc(slices.Clone(markers), func(m string) bool { return !strings.Contains(text, m) })
 }
 
-// TestAccessMatrix aims every route at team b, alone and in a batch, as every kind of caller who
-// must not see or change some of it. The same requests from an admin prove that they hit.
+// TestAccessMatrix sends every route against team b, alone and in a batch, as every kind of caller who must
+// not see or change some of its data. The same requests from an admin prove that they reach that data.
 func TestAccessMatrix(t *testing.T) {
 	c := newAccessFixture(t)
 	before := map[bool]string{false: c.rowsOfB(false), true: c.rowsOfB(true)}
@@ -318,7 +318,7 @@ func TestAccessMatrix(t *testing.T) {
 	}
 }
 
-// TestEventVisibilityByCaller: the event history has no marker for a caller who must not see it.
+// TestEventVisibilityByCaller checks that the event history has no marker for a caller who must not see it.
 func TestEventVisibilityByCaller(t *testing.T) {
 	c := newAccessFixture(t)
 	c.mustSend("admin", `PUT /v1/agents/last {"name":"Last"}`)
@@ -345,7 +345,7 @@ func TestEventVisibilityByCaller(t *testing.T) {
 	}
 }
 
-// TestScopedSupervisor: within its team, a scoped token gets the status that its supervisor gets.
+// TestScopedSupervisor checks that within its team a scoped token gets the same status as its supervisor.
 func TestScopedSupervisor(t *testing.T) {
 	c := newAccessFixture(t)
 	clusterWide := []string{"/v1/rules/order", "/v1/criteria", "/v1/changes", "/v1/views/all", "/v1/contacts/"}

@@ -12,7 +12,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/jobs"
 )
 
-// newNormalizingCluster begins a cluster in which all nodes know normal forms.
+// newNormalizingCluster starts a cluster at a feature level that normalizes addresses.
 func newNormalizingCluster(t *testing.T) (*fakeCluster, func(method, path, body, want string)) {
 	m := newFakeCluster(t)
 	m.state.FeatureLevel = store.MaxFeatureLevel
@@ -26,7 +26,7 @@ func newNormalizingCluster(t *testing.T) (*fakeCluster, func(method, path, body,
 	}
 }
 
-// TestAddressFormatsResolveToOneContact: wherever an address is given or looked up.
+// TestAddressFormatsResolveToOneContact covers every place where an address is given or looked up.
 func TestAddressFormatsResolveToOneContact(t *testing.T) {
 	_, req := newNormalizingCluster(t)
 	req("PUT", "/v1/contacts/ann", `{"name":"Ann Smith","addresses":["+49 (0)151 234-56789","Ann@Example.com"],"owner":"b"}`, `"addresses":["+49 (0)151 234-56789","Ann@Example.com"]`)
@@ -39,7 +39,7 @@ func TestAddressFormatsResolveToOneContact(t *testing.T) {
 		req("GET", "/v1/contacts?q="+url.QueryEscape(written), "", `"id":"ann"`)
 		req("PUT", "/v1/contacts/eve", fmt.Sprintf(`{"name":"Eve","addresses":[%q]}`, written), `"code":"address_taken"`)
 	}
-	req("GET", "/v1/contacts?address=+4915123456789", "", `"id":"ann"`) // the plus arrives as a blank
+	req("GET", "/v1/contacts?address=+4915123456789", "", `"id":"ann"`) // the plus is decoded as a space
 	for _, begun := range []string{"smi", "ANN", "+4915", "00491512", "+49%20(151)%202"} {
 		req("GET", "/v1/contacts?q="+begun, "", `"id":"ann"`)
 	}
@@ -55,8 +55,8 @@ func TestAddressFormatsResolveToOneContact(t *testing.T) {
 	req("GET", "/v1/contacts?address=ann@example.com", "", `"items":[]`)
 }
 
-// TestPhoneRegionOfClusterAndInbox: that of the cluster, or of the inbox, and none on channels
-// where digits are ids.
+// TestPhoneRegionOfClusterAndInbox checks that the cluster's or the inbox's phone region applies, except on
+// channels where digits are ids.
 func TestPhoneRegionOfClusterAndInbox(t *testing.T) {
 	_, req := newNormalizingCluster(t)
 	req("PUT", "/v1/contacts/ann", `{"name":"Ann","addresses":["+4915123456789"]}`, `"id":"ann"`)
@@ -78,23 +78,23 @@ func TestPhoneRegionOfClusterAndInbox(t *testing.T) {
 	req("GET", "/v1/numbering", "", `"phone_region":null`)
 }
 
-// TestSameMessageInAnotherInbox: it opens a conversation there, and says that this may be a slip.
+// TestSameMessageInAnotherInbox checks that the message opens a conversation there, with a warning.
 func TestSameMessageInAnotherInbox(t *testing.T) {
 	_, req := newNormalizingCluster(t)
 	req("POST", "/v1/inboxes/i/messages", `{"id":"M1","from":{"address":"+15550111"}}`, `"opened":true`)
 	const warning = `"code":"message_in_other_inbox"`
 	req("POST", "/v1/inboxes/m/messages", `{"id":"M1","from":{"address":"+15550111"}}`, warning)
-	req("POST", "/v1/inboxes/m/messages", `{"id":"M1","from":{"address":"+15550111"}}`, warning) // as the first answer
+	req("POST", "/v1/inboxes/m/messages", `{"id":"M1","from":{"address":"+15550111"}}`, warning) // same as the first response
 	req("POST", "/v1/inboxes/m/messages", `{"id":"M2","from":{"address":"+15550111"}}`, `"opened":false,"reopened":false,"blocked":false,"conversation"`)
 }
 
-// normalizeAllAddresses has a leader read addresses until nothing is left, and returns by how many
-// entries.
+// normalizeAllAddresses runs the leader's address normalizer to completion and returns the number of log
+// entries that it wrote.
 func normalizeAllAddresses(t *testing.T, m *fakeCluster) (entries uint64) {
 	t.Helper()
 	begun := m.View(0).Index
 	for range 10_000 {
-		if jobs.NewAddressNormalizer(jobs.Options{Cluster: m}).RunOnce(context.Background()) == jobs.NormalizeInterval { // as if another one led each time
+		if jobs.NewAddressNormalizer(jobs.Options{Cluster: m}).RunOnce(context.Background()) == jobs.NormalizeInterval { // a new normalizer simulates a new leader
 			return m.View(0).Index - begun
 		}
 	}
@@ -102,8 +102,8 @@ func normalizeAllAddresses(t *testing.T, m *fakeCluster) (entries uint64) {
 	return 0
 }
 
-// TestLeaderNormalizesOldAddresses: the leader reads what is there, resumes what another one began,
-// reads anew when the country changes, and lists who is one person.
+// TestLeaderNormalizesOldAddresses checks that the leader normalizes existing addresses, resumes a previous
+// leader's work, starts again when the phone region changes, and lists duplicate contacts.
 func TestLeaderNormalizesOldAddresses(t *testing.T) {
 	m := newFakeCluster(t)
 	h := newHandler(t, m)

@@ -38,7 +38,7 @@ func stabilizeSyncPools(t *testing.T) {
 	})
 }
 
-// TestRequestAllocations: see maxRequestAllocations.
+// TestRequestAllocations enforces maxRequestAllocations and maxRequestBytes.
 func TestRequestAllocations(t *testing.T) {
 	stabilizeSyncPools(t)
 	const calls = 1000
@@ -67,11 +67,11 @@ func TestRequestAllocations(t *testing.T) {
 	}
 }
 
-// pageBytes is what a page of 200 closed conversations may allocate. In a large state the garbage
-// collector runs for seconds, and pages are slow meanwhile: this decides how many of them are.
+// pageBytes is the allocation budget for a page of 200 closed conversations. With a large state, garbage
+// collection takes seconds and slows pages down, so the budget determines how many pages are slow.
 const pageBytes = 75_000
 
-// TestPageAllocations: see pageBytes.
+// TestPageAllocations enforces pageBytes.
 func TestPageAllocations(t *testing.T) {
 	stabilizeSyncPools(t)
 	const pages = 50
@@ -100,7 +100,7 @@ func TestPageAllocations(t *testing.T) {
 	}
 }
 
-// A discardingWriter takes an answer and keeps its status and its last bytes.
+// A discardingWriter keeps only the status and the last bytes of a response.
 type discardingWriter struct {
 	header http.Header
 	status int
@@ -115,8 +115,8 @@ func (s *discardingWriter) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// conversationOpener returns a function that opens another conversation at each call, as a program
-// does that sends each with a key of its own, and fails if it was not given to anybody.
+// conversationOpener returns a function that opens a new conversation on each call, with a new idempotency
+// key as a real client would. The function fails if the conversation is not assigned.
 func conversationOpener(t testing.TB) (one func()) {
 	m := newFakeCluster(t)
 	setUpInboxWithTeam(t, m)
@@ -140,8 +140,8 @@ func conversationOpener(t testing.TB) (one func()) {
 	}
 }
 
-// BenchmarkOpenConversation is a call that opens a conversation, from its headers to the answer,
-// on a node whose log is in memory.
+// BenchmarkOpenConversation measures a request that opens a conversation, from its headers to the response,
+// on a node with an in-memory log.
 func BenchmarkOpenConversation(b *testing.B) {
 	one := conversationOpener(b)
 	b.ReportAllocs()

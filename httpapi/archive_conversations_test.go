@@ -16,10 +16,10 @@ import (
 	"github.com/rondohq/rondo/httpapi/jobs"
 )
 
-// A memoryArchive keeps copies in memory.
+// A memoryArchive keeps archive files in memory.
 type memoryArchive struct {
 	files  []string
-	during func() // happens when a copy has been written, before anything is forgotten
+	during func() // runs after a file is written, before anything is deleted
 	fail   error
 }
 
@@ -48,8 +48,8 @@ func (a *memoryArchive) ids(t *testing.T) (ids string) {
 	return ids
 }
 
-// newClusterWithExpiredConversations returns a cluster with conversations a, b and c, which were
-// closed over a week ago and may go once there is a copy.
+// newClusterWithExpiredConversations returns a cluster with conversations a, b and c, which were closed
+// over a week ago and may be deleted once they are archived.
 func newClusterWithExpiredConversations(t *testing.T) (*fakeCluster, http.Handler) {
 	t.Helper()
 	m := newFakeCluster(t)
@@ -67,7 +67,7 @@ func newClusterWithExpiredConversations(t *testing.T) (*fakeCluster, http.Handle
 	return m, h
 }
 
-// remainingConversations returns which of the conversations there still are.
+// remainingConversations returns the ids of the conversations that still exist.
 func remainingConversations(m *fakeCluster) (ids string) {
 	for row := range m.View(0).Conversations.All() {
 		ids += string(row.ID)
@@ -75,8 +75,8 @@ func remainingConversations(m *fakeCluster) (ids string) {
 	return ids
 }
 
-// TestArchiveConversations: each is copied and then forgotten; what changes in between stays, and
-// is copied again as it is then.
+// TestArchiveConversations checks that each conversation is archived and then deleted. One that changes in
+// between is kept, and is archived again in its new state.
 func TestArchiveConversations(t *testing.T) {
 	m, h := newClusterWithExpiredConversations(t)
 	to := &memoryArchive{during: func() { doRequest(h, "PUT", "/v1/conversations/b/tags/late", "") }}
@@ -96,8 +96,8 @@ func TestArchiveConversations(t *testing.T) {
 	}
 }
 
-// TestArchiveWaitsForFullBatch: a file is made when it is full, or when the first conversation has waited for
-// a day; and none where no copy is wanted.
+// TestArchiveWaitsForFullBatch checks that a file is written when it is full or its first conversation has
+// waited for a day, and never if archiving is off.
 func TestArchiveWaitsForFullBatch(t *testing.T) {
 	m, h := newClusterWithExpiredConversations(t)
 	doRequest(h, "PUT", "/v1/cluster/retention", `{"closed_days":8}`)
@@ -114,7 +114,7 @@ func TestArchiveWaitsForFullBatch(t *testing.T) {
 	}
 }
 
-// TestArchiveFailureKeepsConversations: without a copy nothing is forgotten.
+// TestArchiveFailureKeepsConversations checks that nothing is deleted unless it was archived.
 func TestArchiveFailureKeepsConversations(t *testing.T) {
 	m, h := newClusterWithExpiredConversations(t)
 	a := jobs.NewArchiver(jobs.Options{Cluster: m}, (&memoryArchive{fail: errors.New("the place is full")}).store)
@@ -127,8 +127,8 @@ func TestArchiveFailureKeepsConversations(t *testing.T) {
 	}
 }
 
-// TestArchiveUnderTwoLeaders: where the first is lost between copying and forgetting, the next
-// copies again, and what the first still believes does no harm.
+// TestArchiveUnderTwoLeaders checks that if the leader fails between archiving and deleting, the next
+// leader archives again, and the old leader's stale state does no harm.
 func TestArchiveUnderTwoLeaders(t *testing.T) {
 	m, h := newClusterWithExpiredConversations(t)
 	to := &memoryArchive{during: func() { m.fail = unavailableError{"no_leader", "rejected", 0} }}
@@ -147,7 +147,7 @@ func TestArchiveUnderTwoLeaders(t *testing.T) {
 	}
 }
 
-// TestArchiveOmitsContactData: a copy tells no more of its contact than is left when she is erased.
+// TestArchiveOmitsContactData checks that the archive holds no more about a contact than an erasure leaves.
 func TestArchiveOmitsContactData(t *testing.T) {
 	const person = "Zyxwvut"
 	m := newFakeCluster(t)

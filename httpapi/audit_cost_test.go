@@ -11,9 +11,9 @@ import (
 	"github.com/rondohq/rondo/httpapi/auth/audit"
 )
 
-// BenchmarkAudit is what a change costs with and without the audit log, without a network
-// and without Raft, which cost far more. The two take turns, and the medians count, so that
-// whatever else the machine does is the same for both.
+// BenchmarkAudit measures a write with and without the audit log. It excludes the network and Raft, which
+// cost far more. The two variants alternate and their medians are compared, so that other load on the
+// machine affects both equally.
 func BenchmarkAudit(b *testing.B) {
 	log, err := audit.Open(audit.Options{Dir: filepath.Join(b.TempDir(), "audit"), Node: "n1", Retention: func() audit.RetentionPolicy { return audit.RetentionPolicy{} }})
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// newAuditedAPI is a cluster that controls access, and keeps an audit log.
+// newAuditedAPI returns a cluster with access control and an audit log.
 func newAuditedAPI(t *testing.T) securedAPI {
 	t.Helper()
 	log, err := audit.Open(audit.Options{Dir: filepath.Join(t.TempDir(), "audit"), Node: "n1", Retention: func() audit.RetentionPolicy { return audit.RetentionPolicy{} }})
@@ -30,7 +30,7 @@ func newAuditedAPI(t *testing.T) securedAPI {
 	})
 }
 
-// auditEntries asks for the audit log as lines.
+// auditEntries fetches the audit log as NDJSON.
 func (g securedAPI) auditEntries(t *testing.T, query string) (list []audit.Entry) {
 	t.Helper()
 	r := g.request("auditor", "GET", "/v1/audit"+query, "", "Accept", "application/x-ndjson")
@@ -47,8 +47,8 @@ func (g securedAPI) auditEntries(t *testing.T, query string) (list []audit.Entry
 	return list
 }
 
-// TestAudit: changes and refused attempts have a line that says who asked, and reads that
-// succeed have none.
+// TestAudit checks that writes and rejected attempts are logged with their caller, and that successful
+// reads are not logged.
 func TestAudit(t *testing.T) {
 	g := newAuditedAPI(t)
 	before := len(g.auditEntries(t, ""))
@@ -93,8 +93,8 @@ func TestAudit(t *testing.T) {
 	}
 }
 
-// TestAuditIdempotencyKeys: a call that was repeated has the same key, and says so; what looks like an
-// address is a hash.
+// TestAuditIdempotencyKeys checks that a retried request is logged with the same idempotency key and marked
+// as a replay, and that a key that looks like an address is hashed.
 func TestAuditIdempotencyKeys(t *testing.T) {
 	g := newAuditedAPI(t)
 	for range 2 {
@@ -114,7 +114,7 @@ func TestAuditIdempotencyKeys(t *testing.T) {
 	}
 }
 
-// TestAuditPagination: the pages of the log are all of it, each line once.
+// TestAuditPagination checks that the pages contain every entry exactly once.
 func TestAuditPagination(t *testing.T) {
 	g := newAuditedAPI(t)
 	for i := range 12 {
@@ -161,8 +161,8 @@ func TestAuditPagination(t *testing.T) {
 	}
 }
 
-// TestAuditSignIn: who signs in has a line with her name, and so has a wrong password, without
-// what was typed.
+// TestAuditSignIn checks that a sign-in is logged with the agent's name, and so is a wrong password,
+// without the text that was typed.
 func TestAuditSignIn(t *testing.T) {
 	g := newAuditedAPI(t)
 	b := &browser{t: t, h: g.handler}

@@ -19,8 +19,8 @@ func (q *clusterWithoutQuorum) Read(ctx context.Context, stale bool, index uint6
 	return q.fakeCluster.Read(ctx, stale, index)
 }
 
-// TestRevokedTokenStaysRevokedAfterARestart: the state, as from an old snapshot, still has a token
-// that the node's record omits.
+// TestRevokedTokenStaysRevokedAfterARestart uses a state that, as if from an old snapshot, still has a
+// token that the node's record omits.
 func TestRevokedTokenStaysRevokedAfterARestart(t *testing.T) {
 	g := newSecuredAPI(t)
 	record := MonitoringTokensOf(g.View(0))

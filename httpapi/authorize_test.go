@@ -15,7 +15,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// expect checks the status of a request, and that its response has a text or, after a !, lacks it.
+// expect checks a request's status, and that the response contains each text, or lacks it if it starts with "!".
 func (c *accessFixture) expect(by, request string, status int, texts ...string) {
 	c.t.Helper()
 	r := c.send(by, request)
@@ -155,8 +155,8 @@ func TestWaitingRunEndsWhenItsPublisherLosesAccess(t *testing.T) {
 	c.expect("admin", "GET /v1/conversations/c1", 200, `"priority":0`, `!"reason":"rule"`)
 }
 
-// TestOwnInboxRevealsNoOtherContact: an address typed into one inbox is no key to another inbox's
-// customer.
+// TestOwnInboxRevealsNoOtherContact checks that entering an address in one inbox does not give access to
+// another inbox's customer.
 func TestOwnInboxRevealsNoOtherContact(t *testing.T) {
 	c := newAccessFixture(t)
 	const by = "connector-of-inbox"
@@ -222,7 +222,7 @@ func TestWaitingReadLosesAccess(t *testing.T) {
 		c.mustSend("waiter", "GET /v1/self")
 		admitted, got := c.Changed(), make(chan testResponse)
 		go func() { got <- c.send("waiter", "GET /v1/conversations/not-yet?min_index=1&wait=60s") }()
-		<-admitted // by its fence
+		<-admitted // signalled by the request's fence
 		c.mustSend("admin", change)
 		if r := <-got; r.status != want {
 			t.Errorf("after %s: %d %s", change, r.status, r.body)

@@ -10,7 +10,7 @@ import (
 
 const backupName = "rondo-20261223T030000Z-4f2a91c3-123456.snapshot"
 
-// scriptedBackups has one backup, and answers every call with err if there is one.
+// scriptedBackups has one backup. If err is set, every method returns it.
 type scriptedBackups struct{ err error }
 
 func (s scriptedBackups) List(context.Context) ([]Backup, error) {

@@ -16,11 +16,11 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// slowRequestCluster is a cluster in which a single call takes as long as the test wants.
+// A slowRequestCluster is a cluster in which the test controls how long a single request takes.
 type slowRequestCluster struct {
 	*fakeCluster
 	begun, end chan struct{}
-	elsewhere  bool  // somebody calls another node before each sequence
+	elsewhere  bool  // simulate a request to another node before each sequence
 	sequences  []int // how many commands were proposed at once
 }
 
@@ -38,8 +38,8 @@ func (c *slowRequestCluster) Propose(ctx context.Context, it fsm.Item) (store.Ou
 	return c.fakeCluster.Propose(ctx, it)
 }
 
-// TestBatchYieldsToOtherClients: alone it proposes a whole chunk at once. Beside a call to this
-// node or to another one it proposes a few, and rests.
+// TestBatchYieldsToOtherClients checks that a batch on an idle cluster proposes a whole chunk at once. If
+// this or another node is serving a request, the batch proposes a few lines at a time and pauses.
 func TestBatchYieldsToOtherClients(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := &slowRequestCluster{fakeCluster: newFakeCluster(t), begun: make(chan struct{}), end: make(chan struct{})}

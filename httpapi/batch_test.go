@@ -23,7 +23,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/pipehttp"
 )
 
-// A batchResultLine is a line of the answer to a batch.
+// A batchResultLine is one line of a batch response.
 type batchResultLine struct {
 	Line, Status int
 	Key, Outcome string
@@ -47,7 +47,7 @@ func parseBatchResults(t *testing.T, text string) (list []batchResultLine) {
 	return list
 }
 
-// sendBatch sends lines, and returns those of the answer.
+// sendBatch sends a batch and returns the lines of the response.
 func sendBatch(t *testing.T, h http.Handler, text string, headers ...string) []batchResultLine {
 	t.Helper()
 	r := doRequest(h, "POST", "/v1/batch", text, append([]string{"Content-Type", rest.ContentTypeNDJSON}, headers...)...)
@@ -61,14 +61,14 @@ func putContactLine(id, name string) string {
 	return fmt.Sprintf(`{"method":"PUT","path":"/v1/contacts/%s","body":{"name":%q}}`+"\n", id, name)
 }
 
-// TestBatchKeepsOrder: lines take effect as they stand there, those that look at the state
-// among them, and each has its own answer.
+// TestBatchKeepsOrder checks that lines take effect in order, including lines that read the state, and that
+// each line gets its own result.
 func TestBatchKeepsOrder(t *testing.T) {
 	m := newFakeCluster(t)
 	h := newHandler(t, m)
 	var text strings.Builder
 	const rounds = 100
-	numbers := map[string]int{} // of lines, by their keys as the log has them
+	numbers := map[string]int{} // line numbers, by idempotency key as logged
 	for line := range 6*rounds + 1 {
 		key := store.IdempotencyKey{Source: store.KeyClient, Scope: render.AnonymousActor, Text: fmt.Sprint("k.", line)}
 		numbers[string(fsm.NewItem(fsm.PutGroup{}, "", "", key).Key)] = line
@@ -111,7 +111,7 @@ func TestBatchKeepsOrder(t *testing.T) {
 	}
 }
 
-// TestBatchIsIdempotent: a whole batch may be sent again with its key, and lines with theirs.
+// TestBatchIsIdempotent checks that a whole batch, or a single line, can be resent with its idempotency key.
 func TestBatchIsIdempotent(t *testing.T) {
 	m := newFakeCluster(t)
 	h := newHandler(t, m)
@@ -139,7 +139,7 @@ func TestBatchIsIdempotent(t *testing.T) {
 	}
 }
 
-// TestBatchRejectsInvalidLines: each has an answer that says what to do, and those behind it go on.
+// TestBatchRejectsInvalidLines checks that an invalid line's error says what to do, and that later lines still run.
 func TestBatchRejectsInvalidLines(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	long := `{"method":"PUT","path":"/v1/contacts/c","body":{"name":"` + strings.Repeat("x", 3*batch.MaxLineBytes) + `"}}`
@@ -180,8 +180,8 @@ func TestBatchRejectsInvalidLines(t *testing.T) {
 	}
 }
 
-// TestRoutesAllowedInABatch: whatever changes something under a key or the id of a message may
-// stand in a line, and the rest is refused by name.
+// TestRoutesAllowedInABatch checks that every write with an idempotency key or a message id is allowed in a
+// batch, and that other routes are rejected by name.
 func TestRoutesAllowedInABatch(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	in, out := 0, 0
@@ -205,7 +205,7 @@ func TestRoutesAllowedInABatch(t *testing.T) {
 	}
 }
 
-// TestInvalidBatchRequests: what is wrong with the call itself is said before a line is read.
+// TestInvalidBatchRequests checks that errors in the request itself are reported before any line is read.
 func TestInvalidBatchRequests(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	for _, test := range []struct {
@@ -229,7 +229,7 @@ func TestInvalidBatchRequests(t *testing.T) {
 	}
 }
 
-// TestBatchStopsOnRejection: nothing behind the first refusal happens.
+// TestBatchStopsOnRejection checks that no line after the first rejected one is applied.
 func TestBatchStopsOnRejection(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	text := putContactLine("a", "A") + putContactLine("b", "B") + "no\n" + putContactLine("c", "C")
@@ -242,8 +242,8 @@ func TestBatchStopsOnRejection(t *testing.T) {
 	}
 }
 
-// TestBatchStopsOnUnknownOutcome: where a line has no outcome, no later one is carried out, and
-// what was sent along says what is known.
+// TestBatchStopsOnUnknownOutcome checks that no further line is proposed after one with an unknown outcome,
+// and that lines proposed together with it report what is known about them.
 func TestBatchStopsOnUnknownOutcome(t *testing.T) {
 	m := newFakeCluster(t)
 	h := newHandler(t, m)
@@ -274,7 +274,7 @@ func TestBatchStopsOnUnknownOutcome(t *testing.T) {
 	}
 }
 
-// TestKeyLimitEndsABatch: a line that gets 429 is sent again, so no later chunk may overtake it.
+// TestKeyLimitEndsABatch checks that no later chunk overtakes a line that got 429 and will be resent.
 func TestKeyLimitEndsABatch(t *testing.T) {
 	m := newFakeCluster(t)
 	setUpInboxWithTeam(t, m)
@@ -290,8 +290,8 @@ func TestKeyLimitEndsABatch(t *testing.T) {
 	}
 }
 
-// TestUnproposedLineIsRejected: a line that reads the state first waits for the earlier lines, and
-// is never proposed if one of them must be sent again.
+// TestUnproposedLineIsRejected checks that a line that reads the state first waits for the earlier lines,
+// and is never proposed if one of them must be sent again.
 func TestUnproposedLineIsRejected(t *testing.T) {
 	const earlier = `{"method":"POST","path":"/v1/conversations","body":{"id":"c","inbox":"sms","contact":"ann"}}` + "\n"
 	const patch = `{"method":"PATCH","path":"/v1/contacts/ann","body":{"name":"Changed"}}` + "\n"
@@ -323,7 +323,7 @@ func TestUnproposedLineIsRejected(t *testing.T) {
 	}
 }
 
-// TestUnproposedRequestIsRejected: a PATCH whose read fails has proposed nothing, whatever the error.
+// TestUnproposedRequestIsRejected checks that a PATCH whose read fails proposes nothing, whatever the error.
 func TestUnproposedRequestIsRejected(t *testing.T) {
 	m := newFakeCluster(t)
 	setUpInboxWithTeam(t, m)
@@ -346,7 +346,7 @@ func TestNotUnderstoodEndsABatch(t *testing.T) {
 	}
 }
 
-// A batchSession is a batch whose client writes and reads as it likes.
+// A batchSession is a streaming batch request whose writes and reads the test controls.
 type batchSession struct {
 	t        *testing.T
 	lines    *io.PipeWriter
@@ -390,8 +390,8 @@ func (k *batchSession) readResult() batchResultLine {
 	return parseBatchResults(k.t, line)[0]
 }
 
-// TestBatchStreamsResults: a line is answered while the next is not there yet, also when half of it
-// is.
+// TestBatchStreamsResults checks that a line gets its result before the next line arrives, even if half of
+// the next line has arrived.
 func TestBatchStreamsResults(t *testing.T) {
 	k := openBatchSession(t, startEventServer(t, newFakeCluster(t), EventOptions{}))
 	for i := range 20 {
@@ -408,8 +408,8 @@ func TestBatchStreamsResults(t *testing.T) {
 	}
 }
 
-// TestBatchBackpressure: who does not take the answers is read no further, and takes no place from
-// others.
+// TestBatchBackpressure checks that the node stops reading from a client that does not read its results,
+// and that this client holds no slot meanwhile.
 func TestBatchBackpressure(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := newFakeCluster(t)
@@ -454,7 +454,7 @@ func TestBatchBackpressure(t *testing.T) {
 	})
 }
 
-// TestBatchDoesNotStarveOtherClients: a call of another client waits for one sequence at most.
+// TestBatchDoesNotStarveOtherClients checks that another client's request waits for at most one sequence.
 func TestBatchDoesNotStarveOtherClients(t *testing.T) {
 	m := newFakeCluster(t)
 	m.hold, m.waiting = make(chan struct{}), make(chan struct{}, 100)
@@ -466,13 +466,13 @@ func TestBatchDoesNotStarveOtherClients(t *testing.T) {
 		defer close(ended)
 		sendBatch(t, h, strings.Repeat(putContactLine("c", "C"), 10*batch.MaxChunk))
 	}()
-	<-m.waiting // a sequence is under way
+	<-m.waiting // a sequence is in flight
 	polite := make(chan struct{})
 	go func() {
 		defer close(polite)
 		doRequest(h, "PUT", "/v1/contacts/polite", `{"name":"P"}`)
 	}()
-	<-m.waiting // and the polite one beside it
+	<-m.waiting // and so is the other client's request
 	m.hold <- struct{}{}
 	m.hold <- struct{}{}
 	<-polite
@@ -483,7 +483,7 @@ func TestBatchDoesNotStarveOtherClients(t *testing.T) {
 	<-ended
 }
 
-// TestBatchRateLimit: each line counts as a call, and the batch goes as fast as the caller may.
+// TestBatchRateLimit checks that each line counts as a request, and that the batch runs at the caller's rate limit.
 func TestBatchRateLimit(t *testing.T) {
 	book := rest.NewRateLimiter(func() ratelimit.Rate { return ratelimit.Rate{PerSecond: 1, Burst: 10} }, nil)
 	let := 0
@@ -505,7 +505,7 @@ func TestBatchRateLimit(t *testing.T) {
 	}
 }
 
-// TestBatchLinePermissions: a line needs the right of its own call.
+// TestBatchLinePermissions checks that a line needs the same permission as the equivalent request.
 func TestBatchLinePermissions(t *testing.T) {
 	g := newSecuredAPI(t)
 	text := putContactLine("c", "C") + `{"method":"PUT","path":"/v1/inboxes/new","body":{"name":"N"}}`
@@ -520,7 +520,7 @@ func TestBatchLinePermissions(t *testing.T) {
 	}
 }
 
-// TestBatchMemory: what a node holds of a batch does not grow with its length.
+// TestBatchMemory checks that a node's memory use does not grow with the length of a batch.
 func TestBatchMemory(t *testing.T) {
 	k := openBatchSession(t, startEventServer(t, newFakeCluster(t), EventOptions{}))
 	held := func() uint64 {
@@ -530,7 +530,7 @@ func TestBatchMemory(t *testing.T) {
 		return now.HeapAlloc
 	}
 	line := `{"method":"PUT","path":"/v1/nothing/` + strings.Repeat("x", 1000) + `"}` + "\n"
-	const each = 20_000 // lines, some 20 MiB
+	const each = 20_000 // lines, about 20 MiB
 	var before uint64
 	for round := range 3 {
 		sent := make(chan error, 1)

@@ -45,7 +45,7 @@ func TestChangePassword(t *testing.T) {
 	}
 }
 
-// TestChangePasswordSharesTheSignInLimit: a stolen session is no faster way to guess.
+// TestChangePasswordSharesTheSignInLimit checks that a stolen session is no faster way to guess a password.
 func TestChangePasswordSharesTheSignInLimit(t *testing.T) {
 	_, b := newSignedInBrowser(t)
 	for range 5 {

@@ -12,7 +12,7 @@ const twoTeams = `{"changes":[
 	{"method":"PUT","path":"/v1/inboxes/a%20b","body":{"name":"SMS"}},
 	{"method":"PUT","path":"/v1/teams/sales/members/ana?","body":{"weight":2}}]}`
 
-// TestChangeSetIsAtomic: all are made, in their order, and a repeated call makes none.
+// TestChangeSetIsAtomic checks that all changes are applied in order, and that a retry applies none.
 func TestChangeSetIsAtomic(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	sent := strings.Replace(twoTeams, "a%20b", "sms", 1)
@@ -28,8 +28,8 @@ func TestChangeSetIsAtomic(t *testing.T) {
 	}
 }
 
-// TestChangeSetIsIdempotent: a call whose answer was lost is answered as it was, though what it
-// made is there by now. A refusal stays one, too.
+// TestChangeSetIsIdempotent checks that a retry after a lost response gets the original response, although
+// the resources exist by then. A rejection is replayed too.
 func TestChangeSetIsIdempotent(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	const made = `{"changes":[{"method":"PUT","path":"/v1/agents/ana","body":{"name":"Ana"},"if_match":"0"}]}`
@@ -47,8 +47,8 @@ func TestChangeSetIsIdempotent(t *testing.T) {
 	}
 }
 
-// TestLaterChangesSeeEarlierOnes: a rule is written and published at once, and judged as it
-// will be.
+// TestLaterChangesSeeEarlierOnes checks that one change set can write and publish a rule, and that the rule
+// is validated against the resulting state.
 func TestLaterChangesSeeEarlierOnes(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	const sent = `{"changes":[{"method":"PUT","path":"/v1/agents/ana","body":{"name":"Ana"}},
@@ -62,7 +62,7 @@ func TestLaterChangesSeeEarlierOnes(t *testing.T) {
 	}
 }
 
-// TestChangeSetIsRejectedAsAWhole: nothing is changed, and the answer points at what is wrong.
+// TestChangeSetIsRejectedAsAWhole checks that nothing changes and that the error points to the invalid change.
 func TestChangeSetIsRejectedAsAWhole(t *testing.T) {
 	ana := `{"method":"PUT","path":"/v1/agents/ana","body":{"name":"Ana"}}`
 	for second, want := range map[string]string{

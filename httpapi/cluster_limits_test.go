@@ -7,8 +7,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestClusterLimits: at the key limit only messages are rejected, the health response says what
-// to set, and raising the limit admits the same message.
+// TestClusterLimits checks that at the idempotency key limit only messages are rejected, the health
+// response says what to set, and raising the limit admits the same message.
 func TestClusterLimits(t *testing.T) {
 	m := newFakeCluster(t)
 	m.state.FeatureLevel = store.MaxFeatureLevel

@@ -10,7 +10,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// A scriptedOperator answers as it is told and keeps what it was asked.
+// A scriptedOperator returns a preset error and records its calls.
 type scriptedOperator struct {
 	err   error
 	asked []string
@@ -76,8 +76,8 @@ func TestMembershipRoutes(t *testing.T) {
 	}
 }
 
-// TestMembershipErrors: the cluster's no has its code, what is not known its
-// outcome, and a node without a membership says so.
+// TestMembershipErrors checks that a rejection has its error code, an uncertain result has its outcome, and
+// a node without cluster membership reports that.
 func TestMembershipErrors(t *testing.T) {
 	o := &scriptedOperator{}
 	h, err := New(Options{Cluster: newFakeCluster(t), Operator: o})

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// TestBodyMayRepeatPathAndQuery: what the path or the query gives, the body may repeat, and not deny.
+// TestBodyMayRepeatPathAndQuery checks that the body may repeat path and query values but not contradict them.
 func TestBodyMayRepeatPathAndQuery(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	setUpTeamAndInbox(t, h)

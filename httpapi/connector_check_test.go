@@ -13,7 +13,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/integrations"
 )
 
-// newConnectorFixtureWithTeam is a cluster whose inbox support is shared out among a team with chris.
+// newConnectorFixtureWithTeam returns a cluster whose inbox support is routed to a team with chris.
 func newConnectorFixtureWithTeam(t *testing.T) connectorFixture {
 	t.Helper()
 	p := newConnectorFixture(t)
@@ -23,7 +23,7 @@ func newConnectorFixtureWithTeam(t *testing.T) connectorFixture {
 	return p
 }
 
-// A connectorTestResult is what the tests read of an answer.
+// A connectorTestResult holds the response fields that the tests read.
 type connectorTestResult struct {
 	Missing     []integrations.ConnectorProblemView
 	Events      []integrations.ProviderEventView
@@ -33,7 +33,7 @@ type connectorTestResult struct {
 	}
 }
 
-// testConnector tries a connector, and says what is missing by code and name.
+// testConnector runs a connector's test and returns the missing items by code and name.
 func (p connectorFixture) testConnector(t *testing.T, connector, sample string) (view connectorTestResult, missing []string) {
 	t.Helper()
 	body, err := json.Marshal(integrations.ConnectorTestBody{Sample: sample})
@@ -56,8 +56,8 @@ func (p connectorFixture) testConnector(t *testing.T, connector, sample string) 
 	return view, missing
 }
 
-// TestConnectorTestWithSamples: a sample of each provider goes the whole way, and nothing is left
-// of it.
+// TestConnectorTestWithSamples checks that each provider's sample runs through the whole pipeline and
+// leaves nothing in the state.
 func TestConnectorTestWithSamples(t *testing.T) {
 	for _, kind := range fsm.ConnectorKinds() {
 		if store.ChannelOfNotifierKind(kind) != 0 {
@@ -84,7 +84,7 @@ func TestConnectorTestWithSamples(t *testing.T) {
 	}
 }
 
-// TestConnectorTestReportsProblems, each thing that keeps a customer from being answered.
+// TestConnectorTestReportsProblems covers each problem that would keep a customer from getting a reply.
 func TestConnectorTestReportsProblems(t *testing.T) {
 	p := newConnectorFixtureWithTeam(t)
 	p.mustPut(t, "/v1/inboxes/plain", `{"name":"Plain"}`)
@@ -118,8 +118,8 @@ func TestConnectorTestReportsProblems(t *testing.T) {
 	}
 }
 
-// TestConnectorTestOfLinkOnlyConnector: a connector that only links opens nothing, and misses
-// nothing.
+// TestConnectorTestOfLinkOnlyConnector checks that a connector that only links opens no conversation and
+// reports nothing as missing.
 func TestConnectorTestOfLinkOnlyConnector(t *testing.T) {
 	p := newConnectorFixtureWithTeam(t)
 	p.putConnector(t, "zendesk", `,"opens":false`)
@@ -129,7 +129,7 @@ func TestConnectorTestOfLinkOnlyConnector(t *testing.T) {
 	}
 }
 
-// TestConnectorTestWithoutEncryptionKey: it says so, and who would get the message all the same.
+// TestConnectorTestWithoutEncryptionKey checks that the result names the missing key and still shows the assignee.
 func TestConnectorTestWithoutEncryptionKey(t *testing.T) {
 	p := newConnectorFixtureWithTeam(t)
 	p.putConnector(t, "telegram", "")

@@ -21,7 +21,7 @@ type sessionWithoutAuth struct{ smtp.Session }
 func (sessionWithoutAuth) Reset()        {}
 func (sessionWithoutAuth) Logout() error { return nil }
 
-// The token must be stored even if the mail server then rejects the sign-in.
+// TestTestMessageStoresTheRotatedRefreshToken covers a mail server that rejects the sign-in afterwards.
 func TestTestMessageStoresTheRotatedRefreshToken(t *testing.T) {
 	tokens := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
@@ -29,7 +29,7 @@ func TestTestMessageStoresTheRotatedRefreshToken(t *testing.T) {
 		fmt.Fprintf(w, `{"access_token":"a","refresh_token":%q}`, r.PostForm.Get("refresh_token")+"+")
 	}))
 	defer tokens.Close()
-	donor := httptest.NewTLSServer(nil) // of a certificate for 127.0.0.1
+	donor := httptest.NewTLSServer(nil) // provides a certificate for 127.0.0.1
 	donor.Close()
 	listener, err := tls.Listen("tcp", "127.0.0.1:0", &tls.Config{Certificates: donor.TLS.Certificates, MinVersion: tls.VersionTLS12})
 	if err != nil {

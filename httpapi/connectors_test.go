@@ -7,8 +7,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/auth/openid"
 )
 
-// TestConnectorValidation: whoever sets one up is told the field and what to write there,
-// and nothing is kept.
+// TestConnectorValidation checks that the error names the field and says what to enter, and that nothing is
+// stored.
 func TestConnectorValidation(t *testing.T) {
 	p := newConnectorFixture(t)
 	for name, test := range map[string]struct{ more, pointer, fix string }{
@@ -38,8 +38,8 @@ func TestConnectorValidation(t *testing.T) {
 	}
 }
 
-// TestConnectorWebhookURL is the one that the connector says, or that people sign in at, or else
-// that of the node that is asked.
+// TestConnectorWebhookURL checks that the URL is based on the connector's setting, else on the sign-in URL,
+// else on the address of the node that serves the request.
 func TestConnectorWebhookURL(t *testing.T) {
 	p := newConnectorFixture(t)
 	p.putConnector(t, "telegram", "")

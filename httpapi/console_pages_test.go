@@ -14,7 +14,7 @@ import (
 
 const browserAccept = "text/html,application/xhtml+xml,*/*;q=0.8"
 
-// recordRequest answers one request, whose headers are pairs.
+// recordRequest serves one request. headers holds name and value pairs.
 func recordRequest(h http.Handler, method, target string, headers ...string) *httptest.ResponseRecorder {
 	r := httptest.NewRequest(method, target, nil)
 	for i := 0; i < len(headers); i += 2 {
@@ -25,7 +25,7 @@ func recordRequest(h http.Handler, method, target string, headers ...string) *ht
 	return w
 }
 
-// newConsoleHandler returns the handler of node n1 at :4600, which knows of a second one.
+// newConsoleHandler returns the handler of node n1 at :4600, in a cluster with a second node.
 func newConsoleHandler(t *testing.T) http.Handler {
 	t.Helper()
 	m := newFakeCluster(t)
@@ -38,7 +38,7 @@ func newConsoleHandler(t *testing.T) http.Handler {
 	return h
 }
 
-// TestConsolePage: a browser gets the console at /, and a program what it always got.
+// TestConsolePage checks that a browser gets the console at /, and that other clients still get the API response.
 func TestConsolePage(t *testing.T) {
 	h := newConsoleHandler(t)
 	for _, accept := range []string{"", "*/*", "application/json"} {
@@ -59,7 +59,7 @@ func TestConsolePage(t *testing.T) {
 	}
 }
 
-// TestConsoleFiles: each is what it says it is, and is sent again only when it has changed.
+// TestConsoleFiles checks that each file has the right content type and is resent only if it has changed.
 func TestConsoleFiles(t *testing.T) {
 	h := newConsoleHandler(t)
 	for name, media := range map[string]string{"console.js": "text/javascript; charset=utf-8", "console.css": "text/css; charset=utf-8", "icon.svg": "image/svg+xml"} {
@@ -106,8 +106,8 @@ func TestManualHasTheConsolesSecurityHeaders(t *testing.T) {
 	}
 }
 
-// TestPagesOfOtherNodes: they may read answers and change things, and those of other sites
-// may not.
+// TestPagesOfOtherNodes checks that pages served by other nodes may read and write, and that pages from
+// other sites may not.
 func TestPagesOfOtherNodes(t *testing.T) {
 	h := newConsoleHandler(t)
 	for origin, allowed := range map[string]bool{

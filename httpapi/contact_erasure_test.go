@@ -13,13 +13,13 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// erasedValues are values that stand nowhere else, of one contact.
+// erasedValues are one contact's values, which appear nowhere else.
 var erasedValues = []string{"Zyxwvut", "+15550987654", "zyx@secret.example", "frobnicator", "qq-lang", "qq-region", "vip-zyx", "Zebulon", "quux-campaign",
 	"Zyxwvut asked", "zyx-tag", "zyx-untagged", "zyx-note"}
 
-// TestNothingOfAnErasedContactIsShown: after it was erased, no answer to any GET,
-// no event, no revision and no export holds anything of a contact: not its names,
-// addresses, tags, fields, nor the attributes, tags, notes and reasons of its conversations.
+// TestNothingOfAnErasedContactIsShown checks that after an erasure no GET response, event, revision or
+// export contains the contact's names, addresses, tags or fields, or the attributes, tags, notes and
+// reasons of the contact's conversations.
 func TestNothingOfAnErasedContactIsShown(t *testing.T) {
 	m := newFakeCluster(t)
 	m.state.FeatureLevel = store.MaxFeatureLevel
@@ -53,7 +53,7 @@ func TestNothingOfAnErasedContactIsShown(t *testing.T) {
 	}
 	ok("POST", "/v1/contacts/x7/erase", "")
 	for range 5 {
-		m.apply() // what is left to do is done
+		m.apply() // finishes the remaining work
 	}
 	after := collectAllResponses(t, h, m)
 	for _, secret := range erasedValues {
@@ -69,8 +69,8 @@ func TestNothingOfAnErasedContactIsShown(t *testing.T) {
 	}
 }
 
-// collectAllResponses is all that the routes show of the things of this test, the stream
-// from its beginning, and an export.
+// collectAllResponses returns every route's response for this test's resources, the whole event stream, and
+// an export.
 func collectAllResponses(t *testing.T, h http.Handler, m *fakeCluster) string {
 	t.Helper()
 	var all strings.Builder

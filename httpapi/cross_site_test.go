@@ -14,7 +14,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// TestCrossSiteWrites asks every route that is not a GET, as current and older browsers would.
+// TestCrossSiteWrites requests every non-GET route, as current and older browsers would.
 func TestCrossSiteWrites(t *testing.T) {
 	_, signedIn := newSignedInBrowser(t)
 	open := &browser{t: t, h: newHandler(t, newFakeCluster(t))}

@@ -13,8 +13,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/teams"
 )
 
-// FuzzDecodeRequestBody: no body makes the decoder panic, and what it accepts survives
-// being written and read again.
+// FuzzDecodeRequestBody checks that no body makes the decoder panic, and that an accepted body survives
+// being encoded and decoded again.
 func FuzzDecodeRequestBody(f *testing.F) {
 	f.Add([]byte(`{"name":"T","members":[{"agent":"a"}],"rotation":{"fallback":{"to":"agent","agent":"b"},"drain_burst":0}}`))
 	f.Add([]byte(`{"name":"T","rotation":null,"members":null}`))
@@ -47,7 +47,7 @@ func FuzzDecodeRequestBody(f *testing.F) {
 	})
 }
 
-// TestFieldErrorsAreBounded: an answer names fifty faults and no more.
+// TestFieldErrorsAreBounded checks that a response lists at most 50 validation errors.
 func TestFieldErrorsAreBounded(t *testing.T) {
 	var body strings.Builder
 	for range 1000 {
@@ -61,7 +61,7 @@ func TestFieldErrorsAreBounded(t *testing.T) {
 	}
 }
 
-// TestHostileBodies: a body within the limit costs little, whatever is in it.
+// TestHostileBodies checks that any body within the size limit is cheap to decode.
 func TestHostileBodies(t *testing.T) {
 	list := func(open, item, end string) []byte {
 		return []byte(open + strings.Repeat(item+",", (strictjson.MaxBodyBytes-100)/(len(item)+1)) + item + end)
@@ -80,7 +80,7 @@ func TestHostileBodies(t *testing.T) {
 	}
 }
 
-// BenchmarkHostileBody is the most expensive body known.
+// BenchmarkHostileBody decodes the most expensive body known.
 func BenchmarkHostileBody(b *testing.B) {
 	body := []byte(`{` + strings.Repeat(`"aaaaaaaaaaaaaaaaaaaaaaaaaaaa":1,`, 3900) + `"id":1}`)
 	for b.Loop() {

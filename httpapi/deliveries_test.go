@@ -23,7 +23,7 @@ import (
 
 const deliverySecret = "right-secret"
 
-// connectorFixture is a cluster with connectors.
+// A connectorFixture is a cluster with connectors.
 type connectorFixture struct {
 	*fakeCluster
 	http.Handler
@@ -58,14 +58,14 @@ func (p connectorFixture) mustPut(t *testing.T, path, body string) {
 	}
 }
 
-// deliverySettings are those that a kind needs.
+// deliverySettings holds the required settings for each connector kind.
 var deliverySettings = map[string]string{
 	"generic":  `"mapping":"{\"list\":\"/events\",\"where\":{\"id\":\"/message/id\",\"phone\":\"/from/phone\",\"customer_id\":\"/from/id\"},\"types\":{\"pointer\":\"/kind\",\"messages\":[\"in\"],\"answers\":[\"out\"],\"ignored\":[\"seen\"]}}"`,
 	"email":    `"own":"support@acme.example"`,
 	"chatwoot": `"site":"https://desk.example.com"`, "intercom": `"site":"https://desk.example.com"`, "zendesk": `"site":"https://desk.example.com"`,
 }
 
-// putConnector puts a connector of a kind, under the name of the kind.
+// putConnector creates or replaces a connector of the given kind, with the kind as its id.
 func (p connectorFixture) putConnector(t *testing.T, kind, more string) {
 	t.Helper()
 	var secrets []string
@@ -85,7 +85,7 @@ func (p connectorFixture) putConnector(t *testing.T, kind, more string) {
 		kind, deliverySettings[kind], strings.Join(secrets, ","), more))
 }
 
-// deliver delivers a body as its provider would, signed at a time.
+// deliver sends body as its provider would, signed at the given time.
 func (p connectorFixture) deliver(t *testing.T, kind, body string, at time.Time) *httptest.ResponseRecorder {
 	t.Helper()
 	r := httptest.NewRequest("POST", "https://rondo.example/v1/connectors/"+kind+"/deliveries", strings.NewReader(body))
@@ -95,7 +95,7 @@ func (p connectorFixture) deliver(t *testing.T, kind, body string, at time.Time)
 		t.Fatal(err)
 	}
 	d := connectors.Delivery{Method: "POST", Address: "https://rondo.example/v1/connectors/" + kind + "/deliveries", Header: r.Header, Body: []byte(body), At: at}
-	r.Header.Set("X-Zendesk-Webhook-Invocation-Id", "1") // the same one when it calls again
+	r.Header.Set("X-Zendesk-Webhook-Invocation-Id", "1") // unchanged on redelivery
 	secrets := connectors.Secrets{}
 	for _, s := range channel.Secrets() {
 		secrets[s.Name] = []string{deliverySecret}
@@ -122,7 +122,7 @@ func deliverySample(t *testing.T, name string) string {
 	return string(raw)
 }
 
-// TestEachProviderOpensOneConversation, however often it tells the same.
+// TestEachProviderOpensOneConversation checks that redeliveries open no further conversation.
 func TestEachProviderOpensOneConversation(t *testing.T) {
 	for kind, file := range map[string]string{
 		"whatsapp": "instagram.json", "twilio": "twilio-sms.form", "chatwoot": "chatwoot-incoming.json", "intercom": "intercom-created.json",
@@ -168,7 +168,7 @@ func TestRejectedDeliveriesAreShown(t *testing.T) {
 	}
 }
 
-// awaitRejection waits until the cluster knows why a connector has refused something.
+// awaitRejection waits until the cluster has recorded why a connector rejected a delivery.
 func (p connectorFixture) awaitRejection(t *testing.T, kind, reason string) {
 	t.Helper()
 	for deadline := time.After(5 * time.Second); ; {
@@ -203,12 +203,12 @@ func TestConnectorHandshake(t *testing.T) {
 	}
 }
 
-// whatsAppMessage is one of a person, with her number or only her id.
+// whatsAppMessage returns a message from a person who is identified by phone number or only by id.
 func whatsAppMessage(n int, person string) string {
 	return fmt.Sprintf(`{"object":"whatsapp_business_account","entry":[{"changes":[{"field":"messages","value":{"metadata":{"phone_number_id":"8"},"messages":[{"id":"wamid.%d",%s,"timestamp":"1795348800","type":"text"}]}}]}]}`, n, person)
 }
 
-// TestContactWithoutPhoneNumber: the contact stays the same when the provider shows less.
+// TestContactWithoutPhoneNumber checks that the contact stays the same when the provider omits the number.
 func TestContactWithoutPhoneNumber(t *testing.T) {
 	p := newConnectorFixture(t)
 	p.putConnector(t, "whatsapp", "")
@@ -220,7 +220,7 @@ func TestContactWithoutPhoneNumber(t *testing.T) {
 	}
 }
 
-// TestDeliveryWithoutLeaderIsRetryable: the provider is told to try again, and loses nothing by it.
+// TestDeliveryWithoutLeaderIsRetryable checks that the provider is told to retry, and that no message is lost.
 func TestDeliveryWithoutLeaderIsRetryable(t *testing.T) {
 	p := newConnectorFixture(t)
 	p.putConnector(t, "whatsapp", "")
@@ -229,8 +229,8 @@ func TestDeliveryWithoutLeaderIsRetryable(t *testing.T) {
 	if w := p.deliver(t, "whatsapp", body, time.Now()); w.Code != 503 || w.Header().Get("Retry-After") == "" {
 		t.Errorf("without a leader: %d %s", w.Code, w.Body)
 	}
-	p.awaitRejection(t, "whatsapp", "not_committed") // or the note would be what is lost
-	p.lose = true                                    // carried out, and the answer is lost
+	p.awaitRejection(t, "whatsapp", "not_committed") // otherwise p.lose would hit the rejection note
+	p.lose = true                                    // applied, but the response is lost
 	p.wantDeliveryStatus(t, "whatsapp", body, 503)
 	p.wantDeliveryStatus(t, "whatsapp", body, 200)
 	for row := range p.View(0).Conversations.All() {
@@ -240,12 +240,12 @@ func TestDeliveryWithoutLeaderIsRetryable(t *testing.T) {
 	}
 }
 
-// A laggingStartCluster is a node that has just started: its state is old until it has heard from the
-// others.
+// A laggingStartCluster is a node that has just started. Its state is stale until it has heard from the
+// other nodes.
 type laggingStartCluster struct {
 	*fakeCluster
 	old   *store.State
-	asked atomic.Bool // nobody answers the first time
+	asked atomic.Bool // the first read gets no response
 	heard atomic.Bool
 }
 
@@ -267,8 +267,8 @@ func (l *laggingStartCluster) Read(ctx context.Context, stale bool, index uint64
 	return v, err
 }
 
-// TestDeliveryToNodeWithOldState: a node that has just started does not say that there is no such
-// connector, or that the secret is wrong, before it knows.
+// TestDeliveryToNodeWithOldState checks that a node that has just started does not report an unknown
+// connector or a wrong secret before its state is current.
 func TestDeliveryToNodeWithOldState(t *testing.T) {
 	p := newConnectorFixture(t)
 	unknown := p.Copy()
@@ -290,8 +290,8 @@ func TestDeliveryToNodeWithOldState(t *testing.T) {
 	}
 }
 
-// TestHelpDeskLinksChannelConversation: of a customer whose messages come from the channel, too,
-// the help desk opens nothing, whichever is first. What people do there counts.
+// TestHelpDeskLinksChannelConversation checks that the help desk opens no conversation for a customer whose
+// messages also arrive from the channel, whichever comes first. Actions at the desk still apply.
 func TestHelpDeskLinksChannelConversation(t *testing.T) {
 	p := newConnectorFixture(t)
 	p.putConnector(t, "whatsapp", "")
@@ -315,8 +315,8 @@ func TestHelpDeskLinksChannelConversation(t *testing.T) {
 	}
 }
 
-// TestDeliveriesInAnyOrder: many messages of some customers, each told twice, in batches and in
-// any order, are as many conversations as there are customers.
+// TestDeliveriesInAnyOrder delivers many messages from several customers, each twice, in batches and in any
+// order. The result must be one conversation per customer.
 func TestDeliveriesInAnyOrder(t *testing.T) {
 	p := newConnectorFixture(t)
 	p.putConnector(t, "whatsapp", "")
@@ -335,13 +335,13 @@ func TestDeliveriesInAnyOrder(t *testing.T) {
 	for row := range v.Conversations.All() {
 		total += row.Messages.Unread
 	}
-	// The batch has two customers and an answer to a third.
+	// The batch has messages from two customers and a reply to a third.
 	if n := v.Conversations.Len(); n != customers+3 || total != messages+2 {
 		t.Errorf("%d conversations with %d messages, want %d with %d", n, total, customers+3, messages+2)
 	}
 }
 
-// TestNewSecretCountsAtOnce, though a node does not look at the state for every call.
+// TestNewSecretCountsAtOnce matters because a node does not read the state for every delivery.
 func TestNewSecretCountsAtOnce(t *testing.T) {
 	p := newConnectorFixture(t)
 	body := deliverySample(t, "telegram-message.json")

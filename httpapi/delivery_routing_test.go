@@ -17,8 +17,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/integrations"
 )
 
-// TestTwilioSignedURLBehindProxy: Twilio signs the address that was entered there, and a proxy may have called
-// the node by another one.
+// TestTwilioSignedURLBehindProxy covers a proxy that calls the node at a different URL from the one that is
+// configured at Twilio, which is the URL that Twilio signs.
 func TestTwilioSignedURLBehindProxy(t *testing.T) {
 	const path = "/v1/connectors/twilio/deliveries"
 	for name, c := range map[string]struct {
@@ -57,8 +57,8 @@ func TestTwilioSignedURLBehindProxy(t *testing.T) {
 	}
 }
 
-// TestNodeWithoutKey has another node serve what it cannot verify. Where none can, the provider
-// comes again.
+// TestNodeWithoutKey checks that a node forwards a delivery that it cannot verify to another node. If no
+// node can verify it, the provider is told to retry.
 func TestNodeWithoutKey(t *testing.T) {
 	p := newConnectorFixture(t)
 	keys, err := keyring.Load(filepath.Join(t.TempDir(), "secrets.key"))
@@ -95,7 +95,7 @@ func TestNodeWithoutKey(t *testing.T) {
 	}
 }
 
-// TestDeliveriesAreCounted by connector and result, and words of providers up to a limit.
+// TestDeliveriesAreCounted checks the counts by connector and result, and the cap on unknown event types.
 func TestDeliveriesAreCounted(t *testing.T) {
 	p := newConnectorFixture(t)
 	registry := prometheus.NewRegistry()

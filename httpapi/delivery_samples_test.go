@@ -20,13 +20,13 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/render"
 )
 
-// providersOf are the beginnings of the names of samples, by kind of connector.
+// providersOf holds the file name prefixes of the samples, by connector kind.
 var providersOf = map[string][]string{
 	"whatsapp": {"whatsapp", "messenger", "instagram"}, "twilio": {"twilio"}, "chatwoot": {"chatwoot"}, "intercom": {"intercom"},
 	"zendesk": {"zendesk"}, "email": {"email"}, "telegram": {"telegram"}, "generic": {"generic"},
 }
 
-// providerSamples returns all that a provider may send.
+// providerSamples returns every sample body for a connector kind.
 func providerSamples(t *testing.T, kind string) (bodies []string) {
 	t.Helper()
 	for _, name := range providersOf[kind] {
@@ -41,8 +41,8 @@ func providerSamples(t *testing.T, kind string) (bodies []string) {
 	return bodies
 }
 
-// TestSamplesInAnyOrder: whatever a provider sends, several times and in any order, each message
-// of a customer is told once and stands in one conversation; what cannot be proven is refused.
+// TestSamplesInAnyOrder delivers each provider's samples repeatedly and in any order. Each customer message
+// must be reported once, in one conversation, and unverifiable deliveries must be rejected.
 func TestSamplesInAnyOrder(t *testing.T) {
 	for kind := range providersOf {
 		t.Run(kind, func(t *testing.T) {
@@ -70,7 +70,7 @@ func TestSamplesInAnyOrder(t *testing.T) {
 	}
 }
 
-// customerMessageIDs returns the ids of what customers have written in samples.
+// customerMessageIDs returns the ids of the customer messages in the sample bodies.
 func (p connectorFixture) customerMessageIDs(t *testing.T, kind string, bodies []string) (ids []string) {
 	t.Helper()
 	row, _ := p.View(0).Connectors.ByID(store.ConnectorID(kind))
@@ -120,8 +120,8 @@ func (p connectorFixture) wantEachMessageOnce(t *testing.T, written []string) {
 	}
 }
 
-// TestNoTextIsKept looks for what customers and colleagues have written in the log of the
-// cluster, its state, backups, the log of the node, and all that it answers.
+// TestNoTextIsKept checks that message text from customers and agents appears nowhere: not in the Raft log,
+// the state, backups, the node's log or any response.
 func TestNoTextIsKept(t *testing.T) {
 	p := newConnectorFixture(t)
 	var entries, log, state bytes.Buffer

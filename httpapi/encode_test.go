@@ -17,8 +17,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// TestListsAreEncodedAsOne: a list is written as the library writes it, and an item that cannot be
-// written makes the answer a problem.
+// TestListsAreEncodedAsOne checks that a list is encoded as the library would encode it, and that an item
+// that cannot be encoded turns the response into an error.
 func TestListsAreEncodedAsOne(t *testing.T) {
 	token := "<next>"
 	list := render.ListView{Items: []any{}, NextPageToken: &token}
@@ -43,7 +43,7 @@ func TestListsAreEncodedAsOne(t *testing.T) {
 	}
 }
 
-// TestViewsAreEncodedAsTheLibraryDoes: whatever a route may answer.
+// TestViewsAreEncodedAsTheLibraryDoes covers every route's response type.
 func TestViewsAreEncodedAsTheLibraryDoes(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, rt := range routes {
@@ -70,7 +70,7 @@ func TestViewsAreEncodedAsTheLibraryDoes(t *testing.T) {
 // randomizeFields gives about half of the fields a value.
 func randomizeFields(random *rand.Rand, v reflect.Value, depth int) {
 	if !v.CanSet() {
-		v = reflect.NewAt(v.Type(), unsafe.Pointer(v.UnsafeAddr())).Elem() // embedded
+		v = reflect.NewAt(v.Type(), unsafe.Pointer(v.UnsafeAddr())).Elem() // an embedded field
 	}
 	switch v.Kind() {
 	case reflect.Struct:
@@ -116,7 +116,7 @@ func randomizeFields(random *rand.Rand, v reflect.Value, depth int) {
 		v.SetUint(random.Uint64N(256))
 	case reflect.Float64:
 		v.SetFloat(random.Float64() * 1e9)
-	case reflect.Interface, reflect.Func: // nil
+	case reflect.Interface, reflect.Func: // left nil
 	default:
 		panic("what is " + v.Type().String())
 	}

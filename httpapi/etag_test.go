@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// One of several revisions is enough, whichever it is; the same wish under its key is
-// answered as it was, although the thing has another revision since.
+// TestOneOfSeveralRevisions checks that If-Match succeeds if any listed revision matches, and that a retry
+// with the same idempotency key gets the original response although the revision has changed.
 func TestOneOfSeveralRevisions(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	put := func(name, match, key string) (int, string, string) {

@@ -122,7 +122,7 @@ func TestTeamFilterFollowsATransferOut(t *testing.T) {
 	}
 }
 
-// The requests are made in order. No sender runs, so nothing is called.
+// TestWebhookOptionsAndHosts sends its requests in order. No sender runs, so no webhook is called.
 func TestWebhookOptionsAndHosts(t *testing.T) {
 	g := newSecuredAPIWithIntegrationTokens(t)
 	const hook, hosts = "/v1/webhooks/crm", "/v1/cluster/hosts"

@@ -20,7 +20,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// TestInvalidEventRequests: what cannot be a stream is a problem like any other.
+// TestInvalidEventRequests checks that an invalid stream request gets an ordinary error response.
 func TestInvalidEventRequests(t *testing.T) {
 	m := newFakeCluster(t)
 	setUpInboxWithTeam(t, m)
@@ -62,8 +62,8 @@ func TestInvalidEventRequests(t *testing.T) {
 	}
 }
 
-// TestEventsReset: who asks for what is gone, or never was, is told so, and where
-// the stream goes on.
+// TestEventsReset checks that a client that resumes from a deleted or unknown event gets a reset, which
+// says where the stream continues.
 func TestEventsReset(t *testing.T) {
 	m := newFakeCluster(t)
 	setUpInboxWithTeam(t, m)
@@ -99,7 +99,7 @@ func TestEventsReset(t *testing.T) {
 	live := openStream(t, server.URL+"/v1/events")
 	first, _ := live.next()
 	expireOldestRecords(t, m)
-	live.readUntil(m.newestEventID()) // by then every stream looks at a view without the oldest
+	live.readUntil(m.newestEventID()) // by then every stream's view lacks the oldest records
 	old := check("3.0", "too_old")
 	check(first.id, "too_old")
 
@@ -113,8 +113,8 @@ func TestEventsReset(t *testing.T) {
 	}
 }
 
-// expireOldestRecords writes records until the oldest are gone, and returns the newest
-// conversation.
+// expireOldestRecords writes records until the oldest are deleted, and returns the newest conversation's
+// id.
 func expireOldestRecords(t *testing.T, m *fakeCluster) (id string) {
 	t.Helper()
 	m.mu.Lock()
@@ -128,8 +128,8 @@ func expireOldestRecords(t *testing.T, m *fakeCluster) (id string) {
 	return id
 }
 
-// TestEventsReachManyStreams: more streams than are woken at once see every event that is for them,
-// in order, whether they watch all or one agent.
+// TestEventsReachManyStreams opens more streams than are woken at once. Each must see all of its events in
+// order, whether it follows all agents or one.
 func TestEventsReachManyStreams(t *testing.T) {
 	const streams, openings = 2*events.StreamsPerGroup + 7, 20
 	m := newFakeCluster(t)
@@ -188,8 +188,8 @@ func (w *streamReader) nextIDs(n int) (ids []string) {
 	return ids
 }
 
-// TestEventsSlowReader: a client that does not read is dropped, and neither the
-// writes nor another client wait for it.
+// TestEventsSlowReader checks that a client that does not read is dropped, and that it delays neither
+// writes nor other clients.
 func TestEventsSlowReader(t *testing.T) {
 	m := newFakeCluster(t)
 	setUpInboxWithTeam(t, m)
@@ -215,7 +215,7 @@ func TestEventsSlowReader(t *testing.T) {
 	w.next()
 	shown := make(chan int)
 	go func() { shown <- w.count("conversation.opened", 12000) }()
-	for i := range 12000 { // more than the kernel holds for a client
+	for i := range 12000 { // more than the socket buffers hold
 		m.mustApply(t, openCommand(fmt.Sprintf("c%d", i)))
 	}
 	if got := <-shown; got != 12000 {
@@ -243,8 +243,7 @@ func awaitDropped(t *testing.T, registry *prometheus.Registry) {
 	t.Fatal("the slow client was not dropped")
 }
 
-// TestEventStreamLimit: no more streams than there is room for; a place is free again
-// when its stream has ended.
+// TestEventStreamLimit checks that MaxStreams is enforced, and that a slot is freed when its stream ends.
 func TestEventStreamLimit(t *testing.T) {
 	server := startEventServer(t, newFakeCluster(t), EventOptions{MaxStreams: 1})
 	first := openStream(t, server.URL+"/v1/events")
@@ -272,7 +271,7 @@ func TestEventStreamLimit(t *testing.T) {
 	}
 }
 
-// TestEventStreamsEndOnShutdown: streams end at once, whole, when the node begins to stop.
+// TestEventStreamsEndOnShutdown checks that streams end at once, and cleanly, when the node starts to shut down.
 func TestEventStreamsEndOnShutdown(t *testing.T) {
 	stopping := make(chan struct{})
 	server := startEventServer(t, newFakeCluster(t), EventOptions{Stopping: stopping})
@@ -287,8 +286,8 @@ func TestEventStreamsEndOnShutdown(t *testing.T) {
 	}
 }
 
-// TestStreamsEndWithoutLeaderContact: a node that hears no leader ends its streams rather than
-// be silent.
+// TestStreamsEndWithoutLeaderContact checks that a node without leader contact ends its streams instead of
+// leaving them silent.
 func TestStreamsEndWithoutLeaderContact(t *testing.T) {
 	m := newFakeCluster(t)
 	m.checks = []Check{{Name: "contact", OK: false, Detail: "has not heard from a leader yet", Fails: Readiness}}
@@ -298,8 +297,7 @@ func TestStreamsEndWithoutLeaderContact(t *testing.T) {
 	}
 }
 
-// TestEventsOutliveRequests: the time that a server gives to ordinary requests is
-// not that of a stream.
+// TestEventsOutliveRequests checks that the timeout for ordinary requests does not apply to streams.
 func TestEventsOutliveRequests(t *testing.T) {
 	m := newFakeCluster(t)
 	h, err := New(Options{Cluster: m, Timeout: 20 * time.Millisecond, Events: EventOptions{Heartbeat: 20 * time.Millisecond}})
@@ -319,8 +317,8 @@ func TestEventsOutliveRequests(t *testing.T) {
 	}
 }
 
-// TestEventsFilters: each filter lets through what it names; the id moves on past
-// what it holds back.
+// TestEventsFilters checks that each filter passes the matching events, and that the stream's id advances
+// past the other events.
 func TestEventsFilters(t *testing.T) {
 	m := newFakeCluster(t)
 	setUpInboxWithTeam(t, m)

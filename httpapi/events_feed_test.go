@@ -8,7 +8,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/events"
 )
 
-// TestOnlyFollowedEventsArePrerendered, in their order, and no longer when the last screen has gone.
+// TestOnlyFollowedEventsArePrerendered also checks their order, and that it stops with the last follower.
 func TestOnlyFollowedEventsArePrerendered(t *testing.T) {
 	feed := &events.EventFeed{Cluster: newFakeCluster(t)}
 	n := &events.EventBatch{About: map[store.AgentHandle][]int{}}

@@ -10,8 +10,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// TestEventProofByRole: only callers who see every event get numbers and configuration, so that a
-// hidden event is never mistaken for a lost one. No caller gets an agent's personal data.
+// TestEventProofByRole checks that only callers who see every event get numbers and configuration, so that
+// a hidden event is never mistaken for a lost one. No caller gets an agent's personal data.
 func TestEventProofByRole(t *testing.T) {
 	g := newSecuredAPIWith(t, func(m *fakeCluster) http.Handler { return atNewestLevel(t, m) })
 	g.secrets["scoped"] = g.secretOf(t, g.mustRequest(t, "admin", "PUT", "/v1/tokens/scoped", `{"name":"S","role":"auditor","inboxes":["sms"]}`))
@@ -26,7 +26,7 @@ func TestEventProofByRole(t *testing.T) {
 	}
 }
 
-// TestArchivedRevisionIsServed: a revision beyond the newest 50 can be read while its event is kept.
+// TestArchivedRevisionIsServed checks that a revision beyond the newest 50 can be read while its event is kept.
 func TestArchivedRevisionIsServed(t *testing.T) {
 	g := newSecuredAPIWith(t, func(m *fakeCluster) http.Handler { return atNewestLevel(t, m) })
 	var second uint64

@@ -27,7 +27,7 @@ import (
 // eventTimeout bounds every wait of these tests.
 const eventTimeout = time.Minute
 
-// A sseMessage is one message of a stream as a browser would take it.
+// An sseMessage is one message of a stream, as a browser would parse it.
 type sseMessage struct {
 	id, event, data string
 	comment         string
@@ -38,11 +38,11 @@ type streamReader struct {
 	t        *testing.T
 	response *http.Response
 	lines    *bufio.Reader
-	raw      strings.Builder // all that was read
+	raw      strings.Builder // everything read so far
 	cancel   context.CancelFunc
 }
 
-// openStream opens a stream; headers go in pairs.
+// openStream opens a stream. headers holds name and value pairs.
 func openStream(t *testing.T, url string, headers ...string) *streamReader {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), eventTimeout)
@@ -62,7 +62,7 @@ func openStream(t *testing.T, url string, headers ...string) *streamReader {
 	return &streamReader{t: t, response: result, lines: bufio.NewReader(result.Body), cancel: cancel}
 }
 
-// next returns the next block, or false at the end of the stream.
+// next returns the next message, or false at the end of the stream.
 func (w *streamReader) next() (b sseMessage, ok bool) {
 	for {
 		line, err := w.lines.ReadString('\n')
@@ -87,7 +87,7 @@ func (w *streamReader) next() (b sseMessage, ok bool) {
 	}
 }
 
-// readUntil returns the blocks up to the one with this id.
+// readUntil returns the messages up to the one with this id.
 func (w *streamReader) readUntil(id string) (list []sseMessage) {
 	w.t.Helper()
 	for {
@@ -115,7 +115,7 @@ func (w *streamReader) count(event string, n int) (seen int) {
 	return seen
 }
 
-// onlyEvents leaves out what is no event.
+// onlyEvents drops the messages that are not events.
 func onlyEvents(list []sseMessage) []sseMessage {
 	return slices.DeleteFunc(slices.Clone(list), func(b sseMessage) bool { return b.event == "" })
 }
@@ -132,7 +132,7 @@ func startEventServer(t *testing.T, c Cluster, o EventOptions) *httptest.Server 
 	return server
 }
 
-// mustApply makes a change, which must be accepted.
+// mustApply applies commands that must be accepted.
 func (m *fakeCluster) mustApply(t testing.TB, commands ...fsm.Command) {
 	t.Helper()
 	m.mu.Lock()
@@ -154,7 +154,7 @@ func (m *fakeCluster) newestEventID() string {
 	return m.state.Records.NewestRecordID().String()
 }
 
-// setUpInboxWithTeam is an inbox with a team of two.
+// setUpInboxWithTeam creates an inbox with a team of two.
 func setUpInboxWithTeam(t testing.TB, m *fakeCluster) {
 	t.Helper()
 	for _, id := range []store.AgentID{"chris", "uk"} {
@@ -169,7 +169,7 @@ func openCommand(id string) fsm.Command {
 	return fsm.OpenConversation{ID: store.ConversationID(id), Inbox: "sms", Contact: "ann"}
 }
 
-// TestEventsGolden: the stream, byte for byte.
+// TestEventsGolden compares the stream with golden files, byte for byte.
 func TestEventsGolden(t *testing.T) {
 	for name, accept := range map[string]string{"events.sse": "", "events.ndjson": "application/x-ndjson"} {
 		m := newFakeCluster(t)
@@ -216,14 +216,14 @@ func wantHeaders(t *testing.T, result *http.Response, accept string) {
 	}
 }
 
-// A replicaSet is some nodes that have each applied a part of one log.
+// A replicaSet is a group of nodes that have each applied a prefix of the same log.
 type replicaSet struct {
 	source *fakeCluster
 	log    []fsm.Entry
 	nodes  []*laggingReplica
 }
 
-// A laggingReplica node is a Cluster that is behind until it must not be.
+// A laggingReplica is a Cluster that lags behind the log until a read forces it to catch up.
 type laggingReplica struct {
 	*fakeCluster
 	fleet *replicaSet
@@ -237,7 +237,7 @@ func (l *laggingReplica) Read(ctx context.Context, stale bool, minIndex uint64) 
 	return l.fakeCluster.Read(ctx, true, minIndex)
 }
 
-// advance applies n more entries of the log, if there are.
+// advance applies up to n more entries of the log.
 func (l *laggingReplica) advance(n int) { l.follow(min(len(l.fleet.log), int(l.View(0).Index)+n)) }
 
 // follow applies the log up to n.
@@ -253,8 +253,8 @@ func (l *laggingReplica) follow(n int) {
 	l.changed = make(chan struct{})
 }
 
-// newReplicaSet writes a log of several hundred entries, and makes three nodes that
-// know nothing of it yet.
+// newReplicaSet writes a log of several hundred entries, and creates three nodes that have applied none of
+// it.
 func newReplicaSet(t *testing.T, random *rand.Rand) *replicaSet {
 	t.Helper()
 	f := &replicaSet{source: &fakeCluster{state: store.NewState(), changed: make(chan struct{}), nowMs: 1}}
@@ -277,8 +277,8 @@ func newReplicaSet(t *testing.T, random *rand.Rand) *replicaSet {
 	return f
 }
 
-// TestEventFilterOnLaggingNode: a node that has not heard of a conversation yet asks the others
-// before it says that there is none.
+// TestEventFilterOnLaggingNode checks that a node that has not seen a conversation yet catches up before it
+// reports that the conversation does not exist.
 func TestEventFilterOnLaggingNode(t *testing.T) {
 	f := newReplicaSet(t, rand.New(rand.NewPCG(1, 1)))
 	behind, newest := f.nodes[0], ""
@@ -297,9 +297,9 @@ func TestEventFilterOnLaggingNode(t *testing.T) {
 	}
 }
 
-// TestEventsResume: however often a client is cut off and to whatever node it
-// comes back, it sees every record once, in order; also behind a filter, where it
-// resumes from ids of events it was not shown.
+// TestEventsResume checks that a client sees every record once and in order, however often it is
+// disconnected and whichever node it reconnects to. That also holds with a filter, where the client resumes
+// from the ids of events that it was not sent.
 func TestEventsResume(t *testing.T) {
 	for seed := range uint64(4) {
 		random := rand.New(rand.NewPCG(seed, 3))
@@ -351,7 +351,7 @@ func TestEventsResume(t *testing.T) {
 	}
 }
 
-// TestEventsAreRecords: what a stream shows agrees with the decision of the API.
+// TestEventsAreRecords checks that an event agrees with the decision that the API returns.
 func TestEventsAreRecords(t *testing.T) {
 	m := newFakeCluster(t)
 	setUpInboxWithTeam(t, m)

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestExpiredDecisions: who asks for what is no longer kept is told so, and a
-// repeated request still gets its outcome.
+// TestExpiredDecisions checks that a request for an expired decision reports the expiry, and that a retried
+// request still gets its outcome.
 func TestExpiredDecisions(t *testing.T) {
 	m := newFakeCluster(t)
 	setUpInboxWithTeam(t, m)

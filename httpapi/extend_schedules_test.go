@@ -14,7 +14,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/jobs"
 )
 
-// An extenderFixture is a schedule of which nothing is known yet, and an extender.
+// An extenderFixture holds an extender and a schedule that has not been extended yet.
 type extenderFixture struct {
 	*fakeCluster
 	t *testing.T
@@ -37,7 +37,7 @@ func (k *extenderFixture) row() store.Schedule {
 	return row
 }
 
-// runUntilIdle lets the extender look until it rests.
+// runUntilIdle runs the extender until it has nothing left to do.
 func (k *extenderFixture) runUntilIdle() {
 	for k.k.RunOnce(context.Background()) != jobs.ExtendInterval {
 	}
@@ -74,8 +74,8 @@ func TestExtenderExtendsDaily(t *testing.T) {
 	}
 }
 
-// TestExtenderAfterAFailover: what was not taken is proposed again, also by a new leader
-// after longer than the horizon.
+// TestExtenderAfterAFailover checks that a failed proposal is retried, even by a new leader after the
+// horizon has passed.
 func TestExtenderAfterAFailover(t *testing.T) {
 	k := newExtenderFixture(t)
 	k.fail = errors.New("no leader")
@@ -91,7 +91,7 @@ func TestExtenderAfterAFailover(t *testing.T) {
 	}
 }
 
-// TestTwoExtendersWriteOnce: two that both believe to lead, by the same view.
+// TestTwoExtendersWriteOnce runs two extenders on the same view, each believing that it is the leader.
 func TestTwoExtendersWriteOnce(t *testing.T) {
 	k := newExtenderFixture(t)
 	view := k.View(0)

@@ -18,25 +18,25 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// A fakeCluster is a Cluster of one: the real state, and a clock that a test turns.
+// A fakeCluster is a single-node Cluster with the real state and a clock that the test controls.
 type fakeCluster struct {
-	view  *store.State // the last that somebody asked for
+	view  *store.State // the most recently requested view
 	mu    sync.Mutex
 	state *store.State
 	nowMs int64
 
-	lendsItself bool // as a quiet node does; for one caller at a time
+	lendsItself bool // Borrow returns the live state, as on an idle node; one caller at a time
 
-	lose    bool          // the next Propose is carried out and its answer lost
-	fail    error         // of the next Propose or Read
-	hold    chan struct{} // if not nil, Propose says so on waiting and waits for it; set while nothing runs
+	lose    bool          // the next Propose is applied, but its response is lost
+	fail    error         // returned by the next Propose or Read
+	hold    chan struct{} // if set, Propose signals on waiting and blocks on hold; set only while idle
 	waiting chan struct{}
 
-	holdReads bool            // Read is held, too
+	holdReads bool            // Read blocks on hold too
 	changed   chan struct{}   // closed at the next entry
-	note      func(fsm.Entry) // is told of each, if not nil
+	note      func(fsm.Entry) // if set, called for each entry
 
-	awaiting  chan struct{} // if not nil, Await says so before it waits
+	awaiting  chan struct{} // if set, Await signals on it before waiting
 	impatient bool          // Await does not wait
 	age       time.Duration
 
@@ -62,7 +62,7 @@ func (m *fakeCluster) Now() time.Time {
 	return time.UnixMilli(m.nowMs)
 }
 
-// apply writes an entry, a hundredth of a second after the one before.
+// apply writes an entry 10 ms after the previous one.
 func (m *fakeCluster) apply(items ...fsm.Item) []store.Outcome {
 	m.nowMs += 10
 	return m.applyNow(items...)
@@ -88,7 +88,7 @@ func (m *fakeCluster) applyNow(items ...fsm.Item) []store.Outcome {
 	return outcomes
 }
 
-// advanceTime lets time go by as a leader would: an entry at each moment that is due.
+// advanceTime advances the clock as a leader would, writing an entry whenever a timer is due.
 func (m *fakeCluster) advanceTime(d time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -110,7 +110,7 @@ func (m *fakeCluster) failure() error {
 	return err
 }
 
-// awaitRelease waits until the test lets a call go on.
+// awaitRelease blocks until the test releases the request.
 func (m *fakeCluster) awaitRelease(ctx context.Context) error {
 	m.waiting <- struct{}{}
 	select {
@@ -219,7 +219,7 @@ func (m *fakeCluster) Await(ctx context.Context, index uint64) error {
 
 func (m *fakeCluster) Age() time.Duration { return m.age }
 
-// View returns the view that was made last, if it is new enough, as a node does.
+// View returns the cached view if it is recent enough, as a real node does.
 func (m *fakeCluster) View(index uint64) *store.State {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -232,8 +232,8 @@ func (m *fakeCluster) View(index uint64) *store.State {
 	return m.view
 }
 
-// Borrow spoils a state that is given back, so that whoever still looks at it fails. A table that
-// was taken out of it before is not spoiled.
+// Borrow corrupts the state when it is released, so that any later use fails. A table that was taken from
+// the state earlier is not corrupted.
 func (m *fakeCluster) Borrow(index uint64) (*store.State, func()) {
 	if m.lendsItself {
 		return m.state, func() {}
@@ -268,7 +268,7 @@ func (m *fakeCluster) Health() []Check                             { return m.ch
 func (m *fakeCluster) Alive() error                                { return m.dead }
 func (m *fakeCluster) Upgrade() Upgrade                            { return NewUpgradeStatus(true, store.MaxFeatureLevel, "", 0) }
 
-// unavailableError is an Unavailable.
+// An unavailableError implements rest.Unavailable.
 type unavailableError struct {
 	code, outcome string
 	retry         time.Duration
@@ -288,12 +288,12 @@ func newHandler(t testing.TB, m *fakeCluster) http.Handler {
 	return h
 }
 
-// newTestKeys is what secrets are encrypted with in tests.
+// newTestKeys returns the keyring that encrypts secrets in tests.
 func newTestKeys(t testing.TB) *keyring.Keyring {
 	t.Helper()
 	keys, err := keyring.Load(filepath.Join(t.TempDir(), "secrets.key"))
 	if err == nil {
-		_, err = keys.Add(keyring.Prefix + strings.Repeat("a", 52)) // always the same, so that its name in the contract is
+		_, err = keys.Add(keyring.Prefix + strings.Repeat("a", 52)) // fixed, so that the key's name in the contract is stable
 	}
 	if err != nil {
 		t.Fatal(err)

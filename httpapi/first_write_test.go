@@ -30,8 +30,8 @@ func (n startingNode) Propose(ctx context.Context, it fsm.Item) (store.Outcome, 
 	return n.fakeCluster.Propose(ctx, it)
 }
 
-// TestFirstWriteGetsTheCurrentBehaviour although it arrives before the node is ready: its address
-// is stored in normal form, which feature level 1 does not do.
+// TestFirstWriteGetsTheCurrentBehaviour sends a write before the node is ready. Its address must be stored
+// in normal form, which feature level 1 does not do.
 func TestFirstWriteGetsTheCurrentBehaviour(t *testing.T) {
 	m := newFakeCluster(t)
 	m.age = time.Duration(math.MaxInt64)

@@ -18,11 +18,11 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// A flakyCluster cluster can be without a leader.
+// A flakyCluster can lose its leader.
 type flakyCluster struct {
 	*fakeCluster
 	down    atomic.Bool
-	renewal atomic.Int64 // commands that renewed
+	renewal atomic.Int64 // number of renewal commands
 }
 
 func (f *flakyCluster) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
@@ -69,7 +69,7 @@ func (x *heartbeatFixture) mustRequest(method, path, body string) testResponse {
 	return r
 }
 
-// sendHeartbeats sends the heartbeats of some agents.
+// sendHeartbeats sends a heartbeat for the given agents.
 func (x *heartbeatFixture) sendHeartbeats(agents []string) {
 	x.t.Helper()
 	body, err := json.Marshal(map[string]any{"agents": agents})
@@ -79,7 +79,7 @@ func (x *heartbeatFixture) sendHeartbeats(agents []string) {
 	x.mustRequest("POST", "/v1/heartbeats", string(body))
 }
 
-// advanceTime lets seconds go by, for the node and for the cluster.
+// advanceTime advances the clocks of the node and the cluster.
 func (x *heartbeatFixture) advanceTime(seconds int) {
 	for range seconds {
 		<-time.After(time.Second)
@@ -98,8 +98,8 @@ func (x *heartbeatFixture) offlineAgents() (list []string) {
 	return list
 }
 
-// TestLeasesAreRenewedInOneCommand: a node renews all who are heard of together, those who
-// are not become unavailable, and when nobody calls any more it is at rest.
+// TestLeasesAreRenewedInOneCommand checks that a node renews the leases of all live agents together, that
+// silent agents become unavailable, and that the node goes idle when heartbeats stop.
 func TestLeasesAreRenewedInOneCommand(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := newHeartbeatFixture(t, 300, 30)
@@ -115,7 +115,7 @@ func TestLeasesAreRenewedInOneCommand(t *testing.T) {
 		if n := x.cluster.renewal.Load(); n < 2 || n > 2*(rounds+1) {
 			t.Errorf("%d commands renewed 299 agents for %d times", n, rounds)
 		}
-		x.advanceTime(33) // 43 s after the last heartbeat: a lease, and a third of it
+		x.advanceTime(33) // 43 s after the last heartbeat: a lease plus a third
 		if gone := x.offlineAgents(); len(gone) != len(x.agents) {
 			t.Errorf("only %d are gone long after the last heartbeat", len(gone))
 		}
@@ -131,18 +131,18 @@ func TestLeasesAreRenewedInOneCommand(t *testing.T) {
 	})
 }
 
-// TestRenewalsOutlastAnOutage: what was heard while there was no leader is told
-// as soon as there is one.
+// TestRenewalsOutlastAnOutage checks that heartbeats received without a leader are committed as soon as
+// there is one.
 func TestRenewalsOutlastAnOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := newHeartbeatFixture(t, 2, 30)
 		x.sendHeartbeats(x.agents)
 		x.advanceTime(9)
 		x.cluster.down.Store(true)
-		x.sendHeartbeats(x.agents) // the last
+		x.sendHeartbeats(x.agents) // the last heartbeat
 		x.advanceTime(12)
 		x.cluster.down.Store(false)
-		x.advanceTime(20) // 41 s after the beginning: without the last heartbeat it would be over
+		x.advanceTime(20) // 41 s after the start: without the last heartbeat the leases would have expired
 		if gone := x.offlineAgents(); gone != nil {
 			t.Errorf("%v are gone though the node heard of them", gone)
 		}
@@ -153,8 +153,8 @@ func TestRenewalsOutlastAnOutage(t *testing.T) {
 	})
 }
 
-// TestHeartbeatWithoutLeader: who is known is answered all the same, and one who
-// is awaited comes back when there is a leader.
+// TestHeartbeatWithoutLeader checks that a known agent still gets a response, and that an agent whose lease
+// has expired comes back once there is a leader.
 func TestHeartbeatWithoutLeader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := newHeartbeatFixture(t, 1, 30)
@@ -173,12 +173,12 @@ func TestHeartbeatWithoutLeader(t *testing.T) {
 	})
 }
 
-// TestBufferedLeaseLimit: a node holds so many and no more, and says so.
+// TestBufferedLeaseLimit checks that a node buffers a limited number of leases and reports the limit.
 func TestBufferedLeaseLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := newHeartbeatFixture(t, 1, 10)
 		r := teams.NewLeaseRenewer(&rest.API{Cluster: x.cluster, Stopping: t.Context()})
-		r.Running = true // nobody is to forget them
+		r.Running = true // so that nothing drains the buffer
 		for i := range teams.MaxBufferedLeases {
 			if !r.RecordHeartbeat(store.AgentID(fmt.Sprint(i)), time.Hour) {
 				t.Fatalf("the %d. was not held", i)

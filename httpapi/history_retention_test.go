@@ -9,7 +9,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/events"
 )
 
-// The whole history of an idle cluster expires, and every reader says so.
+// TestExpiredHistory checks that an idle cluster's whole history expires, and that every reader reports that.
 func TestExpiredHistory(t *testing.T) {
 	m := newFakeCluster(t)
 	m.state.FeatureLevel = store.MaxFeatureLevel

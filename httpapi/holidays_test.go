@@ -10,7 +10,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/teams"
 )
 
-// A holidayImportResult is what the tests look at of an answer.
+// A holidayImportResult holds the response fields that the tests read.
 type holidayImportResult struct {
 	Schedule struct{ Exceptions []teams.ExceptionView }
 	Imported uint64
@@ -20,7 +20,7 @@ type holidayImportResult struct {
 	Skipped  []teams.SkippedEventView
 }
 
-// importHolidayFile takes a calendar file and says what became of each date.
+// importHolidayFile imports a calendar file and returns the result for each date.
 func importHolidayFile(t *testing.T, m *fakeCluster, body map[string]any) (result holidayImportResult, detail string) {
 	t.Helper()
 	data, err := json.Marshal(body)
@@ -42,8 +42,8 @@ func eventText(uid, date, name string) string {
 	return fmt.Sprintf("BEGIN:VEVENT\nUID:%s\nDTSTART;VALUE=DATE:%s\nSUMMARY:%s\nEND:VEVENT\n", uid, date, name)
 }
 
-// TestHolidayReimport: what the events of a file closed before is replaced; what people
-// wrote and what other files brought stays.
+// TestHolidayReimport checks that a reimport replaces the closures from the same file, and keeps manual
+// exceptions and those from other files.
 func TestHolidayReimport(t *testing.T) {
 	m := newFakeCluster(t)
 	m.state.FeatureLevel = store.MaxFeatureLevel
@@ -55,7 +55,7 @@ func TestHolidayReimport(t *testing.T) {
 		return "BEGIN:VCALENDAR\n" + strings.Join(events, "") + "END:VCALENDAR\n"
 	}
 	first := map[string]any{"ics": file(eventText("eid", "20270309", "Eid"), eventText(long, "20270310", "Long"), eventText("may", "20270501", "May"), eventText("new", "20270102", "New"))}
-	for range 2 { // a file may be taken twice
+	for range 2 { // importing twice is allowed
 		result, detail := importHolidayFile(t, m, first)
 		if detail != "01-02 New, 05-01, 03-09 Eid, 03-10 Long" || result.Imported != 3 || result.Kept != 1 || len(result.Closed) != 3 || len(result.Opened) != 0 {
 			t.Fatalf("%s: %+v", detail, result)
@@ -77,7 +77,7 @@ func TestHolidayReimport(t *testing.T) {
 	}
 }
 
-// TestLargeCalendar: a file of 2 MiB is taken, and no other body may be so large.
+// TestLargeCalendar checks that a 2 MiB calendar is accepted, and that no other body may be that large.
 func TestLargeCalendar(t *testing.T) {
 	m := newFakeCluster(t)
 	doRequest(newHandler(t, m), "PUT", "/v1/schedules/office", `{"name":"Office","zone":"UTC"}`)

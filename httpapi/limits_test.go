@@ -48,7 +48,7 @@ func doRequest(h http.Handler, method, path, body string, headers ...string) tes
 	return testResponse{w.Code, w.Result().Header, withoutRequestID(w.Body.String(), w.Result().Header)}
 }
 
-// withoutRequestID leaves out of a problem the id of the call, which is another one each time.
+// withoutRequestID removes the request id, which differs each time, from an error body.
 func withoutRequestID(body string, header http.Header) string {
 	return strings.Replace(body, `,"request":"`+header.Get(rest.RequestIDHeader)+`"`, "", 1)
 }
@@ -74,7 +74,7 @@ func TestBodyLimit(t *testing.T) {
 	}
 }
 
-// TestSlowBodyTimesOut: a body that never ends does not hold its place for ever.
+// TestSlowBodyTimesOut checks that a body that never ends does not hold its slot forever.
 func TestSlowBodyTimesOut(t *testing.T) {
 	h, err := New(Options{Cluster: newFakeCluster(t), Timeout: 50 * time.Millisecond})
 	if err != nil {
@@ -123,8 +123,7 @@ func TestTooManyInFlight(t *testing.T) {
 	}
 }
 
-// TestDeadline: a cluster that does not answer costs a request its time and no
-// more.
+// TestDeadline checks that a request to an unresponsive cluster ends at its timeout.
 func TestDeadline(t *testing.T) {
 	m := newFakeCluster(t)
 	m.hold, m.waiting = make(chan struct{}), make(chan struct{}, 1)
@@ -138,7 +137,7 @@ func TestDeadline(t *testing.T) {
 	}
 }
 
-// TestInternalErrorIsLoggedNotShown: what this node gets wrong is logged and not told.
+// TestInternalErrorIsLoggedNotShown checks that an internal error is logged and not sent to the client.
 func TestInternalErrorIsLoggedNotShown(t *testing.T) {
 	m := newFakeCluster(t)
 	var log strings.Builder
@@ -161,21 +160,21 @@ func TestInternalErrorIsLoggedNotShown(t *testing.T) {
 	}
 }
 
-// panickingCluster is a cluster with a mistake.
+// A panickingCluster simulates a bug.
 type panickingCluster struct{ *fakeCluster }
 
 func (panickingCluster) Propose(context.Context, fsm.Item) (store.Outcome, uint64, error) {
 	panic("a mistake")
 }
 
-// TestHandlerPanicFailsOneRequest: a mistake of ours costs one request, and the log says where it is.
+// TestHandlerPanicFailsOneRequest checks that a panic fails only one request, and that the log shows where.
 func TestHandlerPanicFailsOneRequest(t *testing.T) {
 	var log strings.Builder
 	h, err := New(Options{Cluster: panickingCluster{newFakeCluster(t)}, MaxInFlight: 1, Logger: hclog.New(&hclog.LoggerOptions{Output: &log})})
 	if err != nil {
 		t.Fatal(err)
 	}
-	for range 2 { // the place in the lane comes back
+	for range 2 { // the slot must be released
 		r := doRequest(h, "PUT", "/v1/agents/a", `{"name":"A"}`, "Idempotency-Key", "k")
 		if r.status != 500 || r.code(t) != "internal" || r.header.Get("Rondo-Outcome") != rest.OutcomeUnknown || !strings.Contains(r.body, `"key":"k"`) {
 			t.Errorf("%d %s", r.status, r.body)
@@ -257,7 +256,7 @@ func TestProbes(t *testing.T) {
 	}
 }
 
-// setUpTeamAndInbox makes a team of two, available, and its inbox.
+// setUpTeamAndInbox creates a team of two available agents and its inbox.
 func setUpTeamAndInbox(t testing.TB, h http.Handler) {
 	t.Helper()
 	for _, step := range [][3]string{
@@ -273,8 +272,8 @@ func setUpTeamAndInbox(t testing.TB, h http.Handler) {
 	}
 }
 
-// TestConcurrentClaims: of many who claim at once through different nodes exactly
-// one succeeds, and every other is told who.
+// TestConcurrentClaims checks that exactly one of many concurrent claims through different nodes succeeds,
+// and that the others are told who won.
 func TestConcurrentClaims(t *testing.T) {
 	m := newFakeCluster(t)
 	nodes := []http.Handler{newHandler(t, m), newHandler(t, m), newHandler(t, m)}
@@ -307,8 +306,8 @@ func TestConcurrentClaims(t *testing.T) {
 	}
 }
 
-// TestConcurrentMessages: five messages from one unknown number through three nodes
-// within a moment: one conversation, one turn.
+// TestConcurrentMessages checks that five simultaneous messages from one unknown number, sent through three
+// nodes, open one conversation and use one turn.
 func TestConcurrentMessages(t *testing.T) {
 	m := newFakeCluster(t)
 	nodes := []http.Handler{newHandler(t, m), newHandler(t, m), newHandler(t, m)}

@@ -17,8 +17,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rules"
 )
 
-// newLintCluster has rule r: its draft names a team without members and a webhook, what
-// is live names an agent.
+// newLintCluster returns a cluster with rule r. Its draft names a team without members and a webhook, and
+// its published version names an agent.
 func newLintCluster(t *testing.T) *fakeCluster {
 	t.Helper()
 	m := newFakeCluster(t)
@@ -66,7 +66,7 @@ func TestLintRoute(t *testing.T) {
 	}
 }
 
-// Errors refuse, and list where; warnings come along.
+// TestLintBeforePublishing checks that errors block publishing and give their location, while warnings do not block.
 func TestLintBeforePublishing(t *testing.T) {
 	m := newLintCluster(t)
 	a := &rest.API{Cluster: m, Timeout: DefaultTimeout}

@@ -13,9 +13,9 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rules"
 )
 
-// newShiftCoverageFixture has ana in team sales by way of group day, ben in no team, schedule office,
-// on whose shifts they are all week but for Sunday 02:00 to 06:00, and rule vip,
-// which assigns by it.
+// newShiftCoverageFixture returns a cluster with ana in team sales through group day, and ben in no team.
+// Their shifts in schedule office cover the whole week except Sunday 02:00 to 06:00. Rule vip assigns by
+// that schedule.
 func newShiftCoverageFixture(t *testing.T) (*fakeCluster, http.Handler) {
 	t.Helper()
 	m := newFakeCluster(t)
@@ -39,8 +39,8 @@ func newShiftCoverageFixture(t *testing.T) (*fakeCluster, http.Handler) {
 	return m, h
 }
 
-// Hours in which nobody of the team is on shift are found over HTTP, by the clocks of
-// the schedule's zone.
+// TestLintFindsHoursWithoutCover checks that the lint route finds hours with no team member on shift, in
+// the schedule's time zone.
 func TestLintFindsHoursWithoutCover(t *testing.T) {
 	_, h := newShiftCoverageFixture(t)
 	found := getLintResult(t, h, "/v1/rules/vip/lint").Findings
@@ -63,8 +63,8 @@ func TestLintFindsHoursWithoutCover(t *testing.T) {
 	}
 }
 
-// What lint is told is what stands in the log, cut to four weeks, and what is not
-// known is left out.
+// TestLintSchedule checks that the linter gets the schedule as stored in the log, cut to four weeks, and
+// that unknown periods are omitted.
 func TestLintSchedule(t *testing.T) {
 	m, _ := newShiftCoverageFixture(t)
 	v := m.View(0)
@@ -81,7 +81,7 @@ func TestLintSchedule(t *testing.T) {
 		t.Fatal(err)
 	}
 	day := func(date int, hour int) int64 { return time.Date(2026, 11, date, hour, 0, 0, 0, zone).UnixMilli() }
-	// From the Saturday on which it is 10 o'clock there, day by day as one stretch.
+	// The shift starts now, on Saturday at 10:00 local time, and consecutive days merge into one span.
 	if week := s.Shifts[0].Hours; len(week) != 5 || week[0] != (rulelint.Span{FromMs: v.NowMs, ToMs: day(22, 0)}) || week[1] != (rulelint.Span{FromMs: day(23, 0), ToMs: day(29, 0)}) || week[4].ToMs != s.Open.ToMs {
 		t.Errorf("shift week is %v", week)
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/render"
 )
 
-// A listFixture is a state with enough in it to list.
+// A listFixture is a state with enough data to test lists.
 type listFixture struct {
 	h http.Handler
 	m *fakeCluster
@@ -48,7 +48,7 @@ func (w listFixture) send(r *rapid.T, method, path, body string) testResponse {
 	return got
 }
 
-// applyRandomChanges lets something happen.
+// applyRandomChanges applies n random changes.
 func (w listFixture) applyRandomChanges(r *rapid.T, n int) {
 	conversations := w.m.View(0).Conversations.Len()
 	for range n {
@@ -72,7 +72,7 @@ func (w listFixture) applyRandomChanges(r *rapid.T, n int) {
 	}
 }
 
-// A listedConversation conversation is what a dumb filter needs of its JSON.
+// A listedConversation holds the JSON fields that the naive filter needs.
 type listedConversation struct {
 	ID, Inbox, Contact, Status, Team, Assignee string
 	Assignment                                 struct{ State string }
@@ -82,7 +82,7 @@ func (s listedConversation) field(filter string) string {
 	return map[string]string{"inbox": s.Inbox, "contact": s.Contact, "status": s.Status, "team": s.Team, "assignee": s.Assignee, "state": s.Assignment.State}[filter]
 }
 
-// filterByFullScan filters all conversations, from the first that was opened to the last.
+// filterByFullScan filters all conversations, in the order in which they were opened.
 func (w listFixture) filterByFullScan(r *rapid.T, filter url.Values) []string {
 	v := w.m.View(0)
 	ids := []string{}
@@ -106,10 +106,8 @@ func (w listFixture) filterByFullScan(r *rapid.T, filter url.Values) []string {
 	return ids
 }
 
-// TestListsAgreeWithAFullScan: whatever is asked for, in whatever order and in
-// pages of whatever size, is what somebody would find who looks at everything. And
-// while things change between the pages, what is in the list all the time is there
-// once.
+// TestListsAgreeWithAFullScan checks that for any filter, sort order and page size, a list matches a full
+// scan. If the data changes between pages, an item that matches the whole time must appear exactly once.
 func TestListsAgreeWithAFullScan(t *testing.T) {
 	values := map[string][]string{"inbox": {"i", "j", "k"}, "contact": {"p", "q"}, "status": {"open", "closed"}, "team": {"t", "u"},
 		"assignee": {"a", "b", "c"}, "state": {"assigned", "waiting", "held", "manual", "outbound"}}
@@ -134,7 +132,7 @@ func TestListsAgreeWithAFullScan(t *testing.T) {
 			pages, stay := 0, w.filterByFullScan(r, filter)
 			got := w.collectPages(r, "/v1/conversations", query, func() {
 				if pages++; pages > 10 {
-					return // or new ones might come faster than the pages
+					return // otherwise new items might arrive faster than the pages are read
 				}
 				w.applyRandomChanges(r, changes)
 				now := w.filterByFullScan(r, filter)
@@ -151,7 +149,7 @@ func TestListsAgreeWithAFullScan(t *testing.T) {
 	})
 }
 
-// collectPages returns the ids on all pages; between two of them something may happen.
+// collectPages returns the ids on all pages, and calls between after each page but the last.
 func (w listFixture) collectPages(r *rapid.T, path string, query url.Values, between func()) []string {
 	var ids []string
 	for range 1000 {
@@ -173,8 +171,8 @@ func (w listFixture) collectPages(r *rapid.T, path string, query url.Values, bet
 	return nil
 }
 
-// TestDecisionsInBothOrders: newest first is oldest first turned round, with every
-// filter and page size.
+// TestDecisionsInBothOrders checks that newest first is the reverse of oldest first, for every filter and
+// page size.
 func TestDecisionsInBothOrders(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
 		w := newListFixture(t, r)
@@ -200,12 +198,12 @@ func TestDecisionsInBothOrders(t *testing.T) {
 	})
 }
 
-// TestDescendingListAcrossSegments: the newest first, across the segments of the log.
+// TestDescendingListAcrossSegments checks that newest-first order holds across the segments of the log.
 func TestDescendingListAcrossSegments(t *testing.T) {
 	m := newFakeCluster(t)
 	h := newHandler(t, m)
 	setUpTeamAndInbox(t, h)
-	const rows = 6000 // some segments
+	const rows = 6000 // several segments
 	applyCommands(m, rows, func(i int) fsm.Command {
 		return fsm.OpenConversation{ID: store.ConversationID(fmt.Sprintf("c%05d", i)), Inbox: "m", Contact: "p"}
 	})
@@ -217,7 +215,7 @@ func TestDescendingListAcrossSegments(t *testing.T) {
 	}
 }
 
-// TestSearch: what somebody types finds the names that begin so, as people read.
+// TestSearch checks that a query matches names by prefix, ignoring case and accents.
 func TestSearch(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	for id, name := range map[string]string{"m": "Mallory P", "m2": "mállory Q", "o": "Mala", "n": "Norbert", "x1": "Agent 1", "x2": "Agent 2", "x10": "Agent 10", "å": "Å"} {

@@ -11,7 +11,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// a longPollFixture is an API whose cluster tells when a read begins to wait.
+// A longPollFixture is an API whose cluster signals when a read starts to wait.
 type longPollFixture struct {
 	t       *testing.T
 	machine *fakeCluster
@@ -32,7 +32,7 @@ func newLongPollFixture(t *testing.T, o Options) *longPollFixture {
 	return l
 }
 
-// must carries out a change and returns the index to go on from.
+// must sends a request that must succeed, and returns the index to continue from.
 func (l *longPollFixture) must(method, path, body string) string {
 	l.t.Helper()
 	r := doRequest(l.h, method, path, body)
@@ -42,7 +42,7 @@ func (l *longPollFixture) must(method, path, body string) string {
 	return r.header.Get("Rondo-Index")
 }
 
-// get begins a read and returns when it waits.
+// get starts a read and returns once it is waiting.
 func (l *longPollFixture) get(path string) <-chan testResponse {
 	result := make(chan testResponse, 1)
 	go func() { result <- doRequest(l.h, "GET", path, "") }()
@@ -59,13 +59,13 @@ func (l *longPollFixture) waits() {
 	}
 }
 
-// TestMinIndex: a read waits for what its client has seen elsewhere, holds nobody
-// up meanwhile, and says how far this node is if that was in vain.
+// TestMinIndex checks that a read waits for an index that its client saw elsewhere, blocks no other request
+// meanwhile, and reports the node's index if it times out.
 func TestMinIndex(t *testing.T) {
 	l := newLongPollFixture(t, Options{MaxInFlight: 1})
 	l.must("PUT", "/v1/agents/a", `{"name":"A"}`) // index 3
 	got := l.get("/v1/agents/a?min_index=4")
-	l.must("PUT", "/v1/agents/a", `{"name":"Anna"}`) // through the only place there is
+	l.must("PUT", "/v1/agents/a", `{"name":"Anna"}`) // uses the only slot
 	if r := <-got; r.status != 200 || !strings.Contains(r.body, `"Anna"`) {
 		t.Errorf("%d %s", r.status, r.body)
 	}
@@ -79,7 +79,7 @@ func TestMinIndex(t *testing.T) {
 	}
 }
 
-// TestLongPoll: an answer comes when the thing has changed, and not when others have.
+// TestLongPoll checks that a long poll returns when its resource changes, and not when others do.
 func TestLongPoll(t *testing.T) {
 	l := newLongPollFixture(t, Options{})
 	at := l.must("PUT", "/v1/agents/a", `{"name":"A"}`)
@@ -90,15 +90,15 @@ func TestLongPoll(t *testing.T) {
 	if r := <-got; r.status != 200 || !strings.Contains(r.body, `"Anna"`) || r.header.Get("ETag") != `"5"` {
 		t.Errorf("%d %s", r.status, r.body)
 	}
-	// What changed before the call began is new, too.
+	// A change made before the request started also counts as new.
 	if r := doRequest(l.h, "GET", "/v1/agents/a?wait=60s&min_index="+at, ""); r.status != 200 || !strings.Contains(r.body, `"Anna"`) {
 		t.Errorf("%d %s", r.status, r.body)
 	}
-	// Nothing new: the thing as it is, when the time is up.
+	// Without a change, the current resource is returned when the wait ends.
 	if r := doRequest(l.h, "GET", "/v1/agents/a?wait=30ms&min_index="+changed, ""); r.status != 200 || !strings.Contains(r.body, `"Anna"`) {
 		t.Errorf("%d %s", r.status, r.body)
 	}
-	// Fences are entries, and nothing new.
+	// A fence is a log entry, but does not count as a change.
 	quiet := l.get("/v1/agents?wait=60s&min_index=" + changed)
 	l.must("GET", "/v1/agents", "")
 	l.waits()
@@ -108,7 +108,7 @@ func TestLongPoll(t *testing.T) {
 	}
 }
 
-// TestLongPollForMissingResource: a thing, or an operation, that comes later.
+// TestLongPollForMissingResource waits for a resource, or an operation, that does not exist yet.
 func TestLongPollForMissingResource(t *testing.T) {
 	l := newLongPollFixture(t, Options{})
 	subject := l.get("/v1/agents/a?wait=60s&min_index=0")
@@ -126,7 +126,7 @@ func TestLongPollForMissingResource(t *testing.T) {
 	}
 }
 
-// TestWaitingIsBounded, and ends when the node stops.
+// TestWaitingIsBounded checks that the number of waiting reads is limited, and that they end when the node stops.
 func TestWaitingIsBounded(t *testing.T) {
 	l := newLongPollFixture(t, Options{MaxWaiting: 1, MaxInFlight: 1})
 	at := l.must("PUT", "/v1/agents/a", `{"name":"A"}`)
@@ -144,8 +144,8 @@ func TestWaitingIsBounded(t *testing.T) {
 	}
 }
 
-// TestMaxStale: a stale read asks the leader after all if what this node has may
-// be older than the client bears.
+// TestMaxStale checks that a stale read falls back to the leader if the node's state may be older than the
+// client allows.
 func TestMaxStale(t *testing.T) {
 	m := newFakeCluster(t)
 	h := newHandler(t, m)

@@ -11,8 +11,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// TestNotificationsArePrivate: what an agent was told, and what she wants to be told, are for
-// herself, for supervisors and for programs, over every path there is to them.
+// TestNotificationsArePrivate checks that on every route, an agent's notifications and preferences are
+// visible only to that agent, supervisors and programs.
 func TestNotificationsArePrivate(t *testing.T) {
 	m := newFakeCluster(t)
 	h := newHandler(t, m)
@@ -44,8 +44,8 @@ func TestNotificationsArePrivate(t *testing.T) {
 	}
 }
 
-// TestNotificationStream: with notify= the stream has just the events by which
-// somebody is told something, each once, and none on a channel that she switched off.
+// TestNotificationStream checks that with notify= the stream has exactly the events that notify an agent,
+// each once, and none for a channel that the agent has switched off.
 func TestNotificationStream(t *testing.T) {
 	m := newFakeCluster(t)
 	h := newHandler(t, m)
@@ -61,8 +61,8 @@ func TestNotificationStream(t *testing.T) {
 	ok("POST", "/v1/conversations", `{"id":"c2","inbox":"i","contact":"p"}`)                                     // to b
 	ok("POST", "/v1/inboxes/i/messages", `{"id":"M1","from":{"address":"+1"},"sent_at":"2026-11-21T08:00:00Z"}`) // to a, another contact
 	ok("PUT", "/v1/agents/a/preferences", `{"notifications":{"assigned":{"list":true,"stream":false,"webhook":true}}}`)
-	ok("PUT", "/v1/conversations/c2/assignee", `{"agent":"a"}`) // told in the list alone
-	ok("PUT", "/v1/conversations/c1/assignee", `{"agent":"b"}`) // taken away: the last block
+	ok("PUT", "/v1/conversations/c2/assignee", `{"agent":"a"}`) // notified in the list only
+	ok("PUT", "/v1/conversations/c1/assignee", `{"agent":"b"}`) // reassigned away: the last message
 	var reported []string
 	for len(reported) < 3 {
 		b, more := w.next()
@@ -88,7 +88,7 @@ func TestNotificationStream(t *testing.T) {
 	}
 }
 
-// TestLimitsOnAgentActions: one more than is allowed is refused, and says so.
+// TestLimitsOnAgentActions checks that the first action over the limit is rejected with an explanation.
 func TestLimitsOnAgentActions(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	setUpTeamAndInbox(t, h)

@@ -19,7 +19,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// TestOpenAPI: the served document is the one that the generator produces.
+// TestOpenAPI checks that the served document is the one that the generator produces.
 func TestOpenAPI(t *testing.T) {
 	if testing.Short() { // the generator compiles this package a second time
 		t.Skip("long test: run scripts/test --all")
@@ -48,7 +48,7 @@ func TestOpenAPI(t *testing.T) {
 	}
 }
 
-// TestRoutesAreDocumented: each route has its words, and each refusal a route.
+// TestRoutesAreDocumented checks that each route has a description, and that each error belongs to a route.
 func TestRoutesAreDocumented(t *testing.T) {
 	for _, rt := range routes {
 		name := rt.Method + " " + rt.Path
@@ -77,10 +77,10 @@ func TestRoutesAreDocumented(t *testing.T) {
 	}
 }
 
-// theContract is read once, since that takes a second.
+// theContract is parsed once, because that takes a second.
 var theContract = sync.OnceValues(func() (*contract.Checker, error) { return contract.New(openAPI) })
 
-// contractCheckingTransport makes every call that goes through next one that the document describes.
+// contractCheckingTransport checks every request through next against the OpenAPI document.
 func contractCheckingTransport(t *testing.T, next http.RoundTripper) http.RoundTripper {
 	t.Helper()
 	checker, err := theContract()
@@ -99,14 +99,14 @@ func loadOpenAPI(t *testing.T) *openapi3.T {
 	return doc
 }
 
-// TestOpenAPIIsValid asks kin-openapi; it validates the examples, too.
+// TestOpenAPIIsValid validates the document and its examples with kin-openapi.
 func TestOpenAPIIsValid(t *testing.T) {
 	if err := loadOpenAPI(t).Validate(context.Background(), openapi3.EnableExamplesValidation(), openapi3.EnableSchemaPatternValidation(), openapi3.EnableSchemaFormatValidation()); err != nil {
 		t.Error(err)
 	}
 }
 
-// TestOpenAPIRules are the rules that no linter knows, and some that all do.
+// TestOpenAPIRules checks the project's own conventions, and some common lint rules.
 func TestOpenAPIRules(t *testing.T) {
 	doc := loadOpenAPI(t)
 	ids := map[string]bool{}

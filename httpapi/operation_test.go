@@ -13,12 +13,12 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// TestEveryRetryableError: whatever keeps a call from being answered, the answer says what
-// may have become of it, under which key it may be sent again, when, and, if that
-// is not known, where to ask.
+// TestEveryRetryableError checks that whatever makes a request fail, the response gives the possible
+// outcome, the idempotency key and the delay for a retry, and, if the outcome is unknown, where to look it
+// up.
 func TestEveryRetryableError(t *testing.T) {
 	failures := []error{
-		unavailableError{"deadline", rest.OutcomeUnknown, 0}, // of the cluster: store error, lost forward, transfer
+		unavailableError{"deadline", rest.OutcomeUnknown, 0}, // from the cluster: store error, lost forward, transfer
 		unavailableError{"deadline", rest.OutcomeRejected, 0},
 		unavailableError{"no_leader", rest.OutcomeUnknown, time.Second},
 		unavailableError{"no_leader", rest.OutcomeRejected, time.Second},
@@ -90,8 +90,8 @@ func checkRetryableResponse(t *testing.T, r testResponse, failure error, key str
 	}
 }
 
-// TestOperationPending: while this node has a call under way, it does not say
-// that it has never seen it.
+// TestOperationPending checks that a node does not report an operation as unknown while its request is in
+// flight on that node.
 func TestOperationPending(t *testing.T) {
 	m := newFakeCluster(t)
 	m.hold, m.waiting = make(chan struct{}), make(chan struct{}, 1)
@@ -113,8 +113,8 @@ func TestOperationPending(t *testing.T) {
 	}
 }
 
-// TestOperatorsGetThrough: when every place is taken, operators still have theirs,
-// and theirs are not without end either.
+// TestOperatorsGetThrough checks that operators have their own slots when all others are taken, and that
+// those slots are limited too.
 func TestOperatorsGetThrough(t *testing.T) {
 	m := newFakeCluster(t)
 	m.hold, m.waiting = make(chan struct{}), make(chan struct{}, 2)

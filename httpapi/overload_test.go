@@ -14,9 +14,9 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// TestOverload offers ten times as many calls as may be under way. The node takes as many as
-// it may, and refuses the others while these still wait. What was taken is carried out, in
-// the order of turns, and what was refused is not.
+// TestOverload sends ten times as many requests as may be in flight. The node admits up to its limit, and
+// rejects the rest while the admitted ones still wait. Admitted requests are applied in rotation order, and
+// rejected ones are not applied.
 func TestOverload(t *testing.T) {
 	const places, offered, people = 16, 160, 4
 	m := newFakeCluster(t)

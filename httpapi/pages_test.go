@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestPagesInGerman: everything that stands on the pages where people sign in, and all that
-// their scripts tell, is said in German, too.
+// TestPagesInGerman checks that all text on the sign-in pages, including their scripts' messages, has a
+// German translation.
 func TestPagesInGerman(t *testing.T) {
 	german, err := pageFiles.ReadFile("pages/german.js")
 	if err != nil {

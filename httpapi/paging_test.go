@@ -47,7 +47,7 @@ func collectPages(t *testing.T, h http.Handler, path string) [][]string {
 	return nil
 }
 
-// applyCommands applies n commands directly, many in an entry.
+// applyCommands applies n commands directly, many per entry.
 func applyCommands(m *fakeCluster, n int, command func(int) fsm.Command) {
 	for done := 0; done < n; {
 		var items []fsm.Item
@@ -59,9 +59,8 @@ func applyCommands(m *fakeCluster, n int, command func(int) fsm.Command) {
 	}
 }
 
-// TestPagesAreBounded: a filter that finds next to nothing in many rows is on one
-// page where there is an index, and otherwise gives short pages, and the walk through
-// them finds everything.
+// TestPagesAreBounded checks that a filter that matches few of many rows fits on one page if there is an
+// index. Without an index it returns short pages, which together contain every match.
 func TestPagesAreBounded(t *testing.T) {
 	m := newFakeCluster(t)
 	h := newHandler(t, m)
@@ -102,8 +101,8 @@ func TestPagesAreBounded(t *testing.T) {
 	}
 }
 
-// TestDecisionsOfLongConversation: the decisions of a conversation are found, the oldest first,
-// however many messages lie between and around them.
+// TestDecisionsOfLongConversation checks that a conversation's decisions are found, oldest first, however
+// many messages lie between and around them.
 func TestDecisionsOfLongConversation(t *testing.T) {
 	m := newFakeCluster(t)
 	h := newHandler(t, m)
@@ -143,7 +142,7 @@ func TestDecisionsOfLongConversation(t *testing.T) {
 		t.Errorf("through its links: %v", got)
 	}
 
-	// The opening is found at once when its id is sent again.
+	// Resending the conversation's id finds the opening decision at once.
 	r := doRequest(h, "POST", "/v1/conversations", `{"id":"c1","inbox":"i","from":{"address":"1"}}`)
 	var result struct{ Decision struct{ ID string } }
 	if err := json.Unmarshal([]byte(r.body), &result); err != nil || r.status != 200 || result.Decision.ID != got[0][0] {
@@ -151,8 +150,8 @@ func TestDecisionsOfLongConversation(t *testing.T) {
 	}
 }
 
-// BenchmarkOpenWithoutCluster is the path of an explicit open without a network or a cluster:
-// decode, apply, view.
+// BenchmarkOpenWithoutCluster measures an explicit open without a network or a cluster: decode, apply and
+// render.
 func BenchmarkOpenWithoutCluster(b *testing.B) {
 	m := newFakeCluster(b)
 	h := newHandler(b, m)
@@ -166,7 +165,7 @@ func BenchmarkOpenWithoutCluster(b *testing.B) {
 	}
 }
 
-// BenchmarkApply is the part of BenchmarkOpenWithoutCluster that is not ours.
+// BenchmarkApply measures the state machine's share of BenchmarkOpenWithoutCluster.
 func BenchmarkApply(b *testing.B) {
 	m := newFakeCluster(b)
 	setUpTeamAndInbox(b, newHandler(b, m))

@@ -68,7 +68,7 @@ func parseAgent(t *testing.T, body string) render.AgentView {
 	return a
 }
 
-// TestPatchRetriesAfterConflict: whoever is faster keeps what she did, and so does the patch.
+// TestPatchRetriesAfterConflict checks that both the concurrent change and the patch take effect.
 func TestPatchRetriesAfterConflict(t *testing.T) {
 	r, h := newConcurrentWriter(t)
 	r.times = rest.MaxAttempts - 1
@@ -87,8 +87,8 @@ func TestPatchRetriesAfterConflict(t *testing.T) {
 	}
 }
 
-// TestPatchGivesUp: after some attempts the client is told; nothing has happened,
-// and the key is still good.
+// TestPatchGivesUp checks that after too many conflicts the client gets an error, nothing has changed, and
+// the idempotency key is still usable.
 func TestPatchGivesUp(t *testing.T) {
 	r, h := newConcurrentWriter(t)
 	r.times = rest.MaxAttempts
@@ -106,7 +106,7 @@ func TestPatchGivesUp(t *testing.T) {
 	}
 }
 
-// TestConcurrentPatches: many people change a field each, and nobody's is lost.
+// TestConcurrentPatches checks that no update is lost when many clients each change a different field.
 func TestConcurrentPatches(t *testing.T) {
 	_, h := newConcurrentWriter(t)
 	const people, changes = 4, 8
@@ -133,8 +133,8 @@ func TestConcurrentPatches(t *testing.T) {
 	}
 }
 
-// TestPatchReplayWhenNoLongerApplicable: the key answers also where the patch cannot be merged
-// any more.
+// TestPatchReplayWhenNoLongerApplicable checks that a retry with the same idempotency key is replayed even
+// if the patch can no longer be merged.
 func TestPatchReplayWhenNoLongerApplicable(t *testing.T) {
 	_, h := newConcurrentWriter(t)
 	doRequest(h, "PUT", "/v1/teams/t", `{"name":"T","rotation":{"fallback":{"to":"agent","agent":"a"}}}`)
@@ -151,8 +151,8 @@ func TestPatchReplayWhenNoLongerApplicable(t *testing.T) {
 	}
 }
 
-// TestGetShowsEveryPutField: what a PUT takes GET shows, with all fields, or a PATCH of
-// something else would lose it.
+// TestGetShowsEveryPutField checks that GET returns every field that PUT accepts. Otherwise a PATCH of
+// another field would erase it.
 func TestGetShowsEveryPutField(t *testing.T) {
 	_, h := newConcurrentWriter(t)
 	for path, body := range map[string]string{
@@ -181,7 +181,7 @@ func checkShown(t *testing.T, at string, s *strictjson.Shape, shown map[string]a
 	for name, f := range s.Fields {
 		value, there := shown[name]
 		if !there && at == "/v1/contacts/x" && name == "conversations" {
-			continue // it says what is to be done with the change, and is not kept
+			continue // an option of the request, which is not stored
 		}
 		if !there {
 			t.Errorf("%s takes %s and does not show it: a PATCH of another field would lose it", at, name)
@@ -192,7 +192,7 @@ func checkShown(t *testing.T, at string, s *strictjson.Shape, shown map[string]a
 	}
 }
 
-// TestEmptyPatch: it changes nothing, of nothing.
+// TestEmptyPatch checks that an empty patch changes nothing, for every kind of resource.
 func TestEmptyPatch(t *testing.T) {
 	_, h := newConcurrentWriter(t)
 	doRequest(h, "PUT", "/v1/agents/x", `{"name":"X","kind":"bot","role":"supervisor","onboarded":false,"regions":["EU"]}`)

@@ -15,7 +15,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// A peerNetwork has nodes that reach each other, but for those that are down.
+// A peerNetwork has nodes that can reach each other, except those that are down.
 type peerNetwork struct {
 	nodes map[store.NodeID]*peerNode
 	down  map[store.NodeID]bool
@@ -81,8 +81,8 @@ func (s *peerNetwork) keyStates(t *testing.T, by store.NodeID) string {
 	return strings.Join(states, ", ")
 }
 
-// The first secret has the nodes make a key, and all that answer have it then. One that was
-// away gets it by the next spreading.
+// TestEncryptionKeyReachesAllNodes checks that the first secret creates an encryption key on all reachable
+// nodes. A node that was down gets the key in the next distribution round.
 func TestEncryptionKeyReachesAllNodes(t *testing.T) {
 	t.Parallel()
 	s := newPeerNetwork(t)
@@ -115,7 +115,7 @@ func TestEncryptionKeyReachesAllNodes(t *testing.T) {
 	}
 }
 
-// Two nodes that cannot hear each other may each make a key. Later all have both.
+// TestEncryptionKeysAreMerged checks that if two partitioned nodes each create a key, all nodes end up with both.
 func TestEncryptionKeysAreMerged(t *testing.T) {
 	t.Parallel()
 	s := newPeerNetwork(t)
@@ -140,7 +140,7 @@ func TestEncryptionKeysAreMerged(t *testing.T) {
 	}
 }
 
-// A node without the key has one that holds it serve a delivery, whole, and only that.
+// TestDeliveriesAreForwardedToAKeyHolder checks that a keyless node forwards only deliveries, intact.
 func TestDeliveriesAreForwardedToAKeyHolder(t *testing.T) {
 	t.Parallel()
 	s := newPeerNetwork(t)

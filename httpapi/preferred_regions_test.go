@@ -8,8 +8,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestPreferredRegions: a region in which no node stands may be preferred, and the answer
-// says so; names that cannot be meant are refused with the field.
+// TestPreferredRegions checks that a region without nodes may be preferred, with a warning, and that
+// invalid names are rejected with a pointer to the field.
 func TestPreferredRegions(t *testing.T) {
 	m := newFakeCluster(t)
 	m.apply(fsm.NewItem(fsm.AnnounceNode{ID: "n2", HTTP: "127.0.0.1:4610", Cluster: "127.0.0.1:4611", Region: "eu", Version: "test", Semantics: store.MaxFeatureLevel},

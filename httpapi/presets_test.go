@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// singlePresetSource wants a team, its inboxes and a rule.
+// A singlePresetSource has one preset, which defines a team, its inboxes and a rule.
 type singlePresetSource struct{}
 
 func (singlePresetSource) All() ([]Preset, error) {
@@ -32,7 +32,7 @@ func (singlePresetSource) Things(_ string, of PresetArguments) ([]PresetResource
 		PresetResource{Noun: "rule", ID: of.Team + ".new", Doc: map[string]any{"name": "New", "on": map[string]any{"on": "conversation_opened"}, "steps": steps}}), nil
 }
 
-// TestPresets: what a preset would change is sent as it is, and counts at once.
+// TestPresets checks that a preset's changes can be submitted unmodified, and take effect at once.
 func TestPresets(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	doRequest(h, "PUT", "/v1/agents/ana", `{"name":"Ana"}`)

@@ -8,8 +8,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// TestPreviewsAreBounded: each takes a copy of the state, so there are few at once,
-// and who comes too many is told to come again.
+// TestPreviewsAreBounded checks that few previews run at once, because each copies the state, and that
+// excess requests are told to retry.
 func TestPreviewsAreBounded(t *testing.T) {
 	m := newFakeCluster(t)
 	h := newHandler(t, m)

@@ -2,5 +2,5 @@
 
 package httpapi
 
-// underRace says whether the race detector watches.
+// underRace reports whether the race detector is enabled.
 const underRace = true

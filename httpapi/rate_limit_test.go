@@ -16,14 +16,14 @@ import (
 	"github.com/rondohq/rondo/httpapi/limit/ratelimit"
 )
 
-// fromAddress has all calls come from one address.
+// fromAddress makes all requests appear to come from one address.
 func fromAddress(address string, h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		h.ServeHTTP(w, r.WithContext(WithClient(r.Context(), address)))
 	})
 }
 
-// newRateLimitedAPI is a guarded cluster, on a node with a limit of calls.
+// newRateLimitedAPI returns a cluster with access control, served by a node with a rate limit.
 func newRateLimitedAPI(t *testing.T, terms *ratelimit.Rate) (securedAPI, *prometheus.Registry) {
 	t.Helper()
 	g, registry := newSecuredAPI(t), prometheus.NewRegistry()
@@ -35,7 +35,7 @@ func newRateLimitedAPI(t *testing.T, terms *ratelimit.Rate) (securedAPI, *promet
 	return g, registry
 }
 
-// countStatuses counts the answers to a call that is made n times.
+// countStatuses sends a request n times and counts the responses by status.
 func countStatuses(n int, req func() testResponse) map[int]int {
 	got := map[int]int{}
 	for range n {
@@ -44,7 +44,7 @@ func countStatuses(n int, req func() testResponse) map[int]int {
 	return got
 }
 
-// rateLimitedCounts returns what is measured of refused calls, by whose limit it was.
+// rateLimitedCounts returns the metric of rate-limited requests, by kind of limit.
 func rateLimitedCounts(t *testing.T, registry *prometheus.Registry) map[string]float64 {
 	t.Helper()
 	families, err := registry.Gather()
@@ -62,8 +62,8 @@ func rateLimitedCounts(t *testing.T, registry *prometheus.Registry) map[string]f
 	return got
 }
 
-// TestRateLimitIsPerToken: of two tokens at one address the one that floods is refused, and the
-// polite one never is; so it is with two addresses that show none.
+// TestRateLimitIsPerToken checks that of two tokens at one address, only the one that floods is rejected.
+// The same holds for two addresses without a token.
 func TestRateLimitIsPerToken(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		terms := ratelimit.Rate{PerSecond: 2, Burst: 10}
@@ -108,12 +108,12 @@ func TestRateLimitIsPerToken(t *testing.T) {
 	})
 }
 
-// TestNeverRateLimited: operators, probes and heartbeats are answered however often they call.
+// TestNeverRateLimited checks that operators, probes and heartbeats are served at any request rate.
 func TestNeverRateLimited(t *testing.T) {
 	g, _ := newRateLimitedAPI(t, &ratelimit.Rate{PerSecond: 1})
 	for _, rt := range routes {
 		if rt.Path == "/v1/cluster/snapshot" || rt.Path == "/metrics" || rt.IsWrite() && rt.Kind != rest.KindHeartbeat {
-			continue // they need more than this node has, or change it
+			continue // these need more than this node has, or would change it
 		}
 		switch rt.Kind {
 		case rest.KindOperator, rest.KindOperatorRead, rest.KindProbe, rest.KindHeartbeat:
@@ -124,7 +124,7 @@ func TestNeverRateLimited(t *testing.T) {
 	}
 }
 
-// An unreadableBody body fails the test when somebody reads it.
+// An unreadableBody fails the test if it is read.
 type unreadableBody struct{ t *testing.T }
 
 func (u unreadableBody) Read([]byte) (int, error) {
@@ -144,8 +144,8 @@ func TestRateLimitAppliesBeforeTheBody(t *testing.T) {
 	})
 }
 
-// TestInvalidTokensAreThrottled: who shows them again and again is slowed down, on a node without a
-// limit of calls, too. A good token from there is let in, and so is a probe with a bad one.
+// TestInvalidTokensAreThrottled checks that a client that keeps sending invalid tokens is throttled, even
+// without a rate limit. A valid token from that address is admitted, and so is a probe with an invalid one.
 func TestInvalidTokensAreThrottled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g, _ := newRateLimitedAPI(t, &ratelimit.Rate{})
@@ -181,8 +181,8 @@ func TestInvalidTokensAreThrottled(t *testing.T) {
 	})
 }
 
-// TestInvalidTokensOnPublicRoutes: on routes that are for everybody a bad secret is as good as
-// none, and what another site has a browser send is refused all the same.
+// TestInvalidTokensOnPublicRoutes checks that public routes treat an invalid secret like a missing one, and
+// still reject cross-site browser requests.
 func TestInvalidTokensOnPublicRoutes(t *testing.T) {
 	g, b := newSignedInBrowser(t)
 	if r := b.request("POST", "/v1/sign-out", "", "Sec-Fetch-Site", "cross-site"); r.status != 403 || problemCode(r) != "cross_origin" {

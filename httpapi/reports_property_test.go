@@ -21,9 +21,9 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// TestReportsAgreeWithTheEvents plays random days at a help desk. Every figure of the waiting
-// time report, by the clock and in working hours, and of the turns report must equal a recount from
-// the events, and the CSV, the overview and the metrics must agree with it.
+// TestReportsAgreeWithTheEvents simulates random days at a help desk. Every figure of the waiting time
+// report, in calendar time and in working hours, and of the turns report must equal a recount from the
+// events. The CSV, the overview and the metrics must agree with it.
 func TestReportsAgreeWithTheEvents(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long test: run scripts/test --all")

@@ -24,7 +24,7 @@ type reportRecount struct {
 	hours        recountHours
 	inbox        store.InboxID      // of the request being counted
 	counts       map[string]int     // by group and figure, such as "team t/came"
-	waits        map[string][]int64 // milliseconds, likewise
+	waits        map[string][]int64 // milliseconds, with the same keys as counts
 	targets      map[string][]int   // the target percentage of each outcome, by group
 	outcomes     map[string]int     // the service level events that the times call for
 }

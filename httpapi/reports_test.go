@@ -13,7 +13,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// getReport asks for a report.
+// getReport fetches and decodes a report.
 func getReport[V any](t *testing.T, h http.Handler, path string, headers ...string) (view V) {
 	t.Helper()
 	r := doRequest(h, "GET", path, "", headers...)
@@ -23,7 +23,7 @@ func getReport[V any](t *testing.T, h http.Handler, path string, headers ...stri
 	return view
 }
 
-// A waitingReportJSON is what a client reads.
+// A waitingReportJSON is the waiting time report as a client decodes it.
 type waitingReportJSON struct {
 	From, To   time.Time
 	All        reports.WaitingFigures
@@ -31,7 +31,7 @@ type waitingReportJSON struct {
 	WaitingNow []struct{ Conversation string } `json:"waiting_now"`
 }
 
-// sendCustomerMessages has customers write, each a conversation of her own.
+// sendCustomerMessages sends one message per customer, each of which opens a conversation.
 func sendCustomerMessages(t *testing.T, h http.Handler, inbox string, from, to int) {
 	t.Helper()
 	for i := from; i < to; i++ {
@@ -41,8 +41,8 @@ func sendCustomerMessages(t *testing.T, h http.Handler, inbox string, from, to i
 	}
 }
 
-// TestTurnsAddUp: the fair shares are all turns, and each difference is what was taken over
-// less what was lost, by the reasons for it.
+// TestTurnsAddUp checks that the fair shares add up to all turns, and that each agent's difference equals
+// turns gained minus turns lost, broken down by reason.
 func TestTurnsAddUp(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	setUpTeamAndInbox(t, h)
@@ -71,8 +71,7 @@ func TestTurnsAddUp(t *testing.T) {
 		t.Errorf("who was there: %+v", a)
 	}
 
-	// From now on she is no member: nothing is due to her any more. A turn that is given back
-	// was none.
+	// Once c leaves the team, no further share is due to c. A refunded turn does not count.
 	doRequest(h, "DELETE", "/v1/teams/t/members/c", "")
 	sendCustomerMessages(t, h, "i", 30, 40)
 	newest := getReport[struct{ Items []struct{ ID string } }](t, h, "/v1/decisions?sort=-id&limit=1").Items[0].ID
@@ -85,7 +84,7 @@ func TestTurnsAddUp(t *testing.T) {
 	}
 }
 
-// TestWeightedFairShare: a fair share goes by the weights of those who were there.
+// TestWeightedFairShare checks that fair shares follow the weights of the agents who were there.
 func TestWeightedFairShare(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	setUpTeamAndInbox(t, h)
@@ -98,13 +97,13 @@ func TestWeightedFairShare(t *testing.T) {
 	}
 }
 
-// TestWaitingIsMeasured: reports give the time to assignment and to the first reply, and
-// include waits that have not ended.
+// TestWaitingIsMeasured checks that reports give the time to assignment and to the first reply, and include
+// waits that have not ended.
 func TestWaitingIsMeasured(t *testing.T) {
 	m := newFakeCluster(t)
 	h := newHandler(t, m)
 	setUpTeamAndInbox(t, h)
-	sendCustomerMessages(t, h, "m", 0, 5) // nobody gets them by themselves
+	sendCustomerMessages(t, h, "m", 0, 5) // these are not assigned automatically
 	list := getReport[struct{ Items []struct{ ID string } }](t, h, "/v1/conversations?inbox=m").Items
 	for i, minutes := range []int{1, 9, 20} {
 		m.nowMs += int64(minutes) * time.Minute.Milliseconds()
@@ -131,8 +130,8 @@ func TestWaitingIsMeasured(t *testing.T) {
 	}
 }
 
-// TestWaitingMeansTheSameEverywhere: the overview, the list and the waiting report count the same
-// conversations, whatever is done to one of two.
+// TestWaitingMeansTheSameEverywhere checks that the overview, the list and the waiting report count the
+// same conversations, whatever is done to one of two conversations.
 func TestWaitingMeansTheSameEverywhere(t *testing.T) {
 	for name, c := range map[string]struct {
 		steps   []string
@@ -182,7 +181,7 @@ func TestWaitingMeansTheSameEverywhere(t *testing.T) {
 	}
 }
 
-// TestReportsCountWhatOneSees: who has no access to an inbox learns nothing of it.
+// TestReportsCountWhatOneSees checks that a report reveals nothing about an inbox that the caller cannot access.
 func TestReportsCountWhatOneSees(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	setUpTeamAndInbox(t, h)
@@ -198,7 +197,7 @@ func TestReportsCountWhatOneSees(t *testing.T) {
 	}
 }
 
-// TestReportAsCSV: what people write never becomes a formula, and numbers stay numbers.
+// TestReportAsCSV checks that user text never becomes a spreadsheet formula, and that numbers stay numbers.
 func TestReportAsCSV(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	setUpTeamAndInbox(t, h)
@@ -219,7 +218,7 @@ func TestReportAsCSV(t *testing.T) {
 	}
 }
 
-// TestReportParameterValidation: what is wrong is named.
+// TestReportParameterValidation checks that the error names the invalid parameter.
 func TestReportParameterValidation(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	for query, want := range map[string]string{
@@ -240,8 +239,8 @@ func TestReportParameterValidation(t *testing.T) {
 	}
 }
 
-// TestReportsAfterHistoryExpires: a node that has counted from the beginning says the same as one
-// that has just started, and since when the figures are whole.
+// TestReportsAfterHistoryExpires checks that a node that has counted from the start agrees with a node that
+// has just started, and that the report says from when its figures are complete.
 func TestReportsAfterHistoryExpires(t *testing.T) {
 	m := newFakeCluster(t)
 	setUpInboxWithTeam(t, m)
@@ -261,7 +260,7 @@ func TestReportsAfterHistoryExpires(t *testing.T) {
 	}
 }
 
-// TestDeclinedTurns: who declines an offer has had her turn, and loses it by that.
+// TestDeclinedTurns checks that declining an offer uses up the agent's turn, which is reported as lost.
 func TestDeclinedTurns(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	setUpTeamAndInbox(t, h)

@@ -28,7 +28,7 @@ type teamMutator struct {
 	latest  store.RecordID            // the newest turn seen so far
 }
 
-// A teamSettings is a team's settings for the records that follow after.
+// A teamSettings holds a team's settings for the records that come after the id in its field after.
 type teamSettings struct {
 	after    store.RecordID
 	weights  map[string]float64
@@ -77,7 +77,7 @@ func (r *teamMutator) change(team string) {
 type turnRecount struct {
 	figures map[string]float64    // by agent and figure, such as "a/turns"
 	earned  map[[2]string]float64 // by team and agent: the share since the rotation last reached them
-	skipped map[[2]string]string  // likewise: why they were skipped then, if they were
+	skipped map[[2]string]string  // same keys: why they were skipped then, if they were
 }
 
 func (c turnRecount) skip(team, agent, reason string) {

@@ -16,8 +16,8 @@ import (
 
 const someTrace = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
 
-// TestRequestID: each answer says the id of its call, that of the client if it is a good one, and
-// so does a problem.
+// TestRequestID checks that each response and each error body has the request id, which is the client's own
+// if that is valid.
 func TestRequestID(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	for _, c := range []struct {
@@ -65,7 +65,7 @@ func TestTraceparent(t *testing.T) {
 	}
 }
 
-// captureRequestLog makes a call with its marks and returns what the log says of it.
+// captureRequestLog sends a request with its tracing headers and returns the resulting log lines.
 func captureRequestLog(t *testing.T, level hclog.Level, m *fakeCluster, method, path, body string) (lines []map[string]any) {
 	t.Helper()
 	var log bytes.Buffer
@@ -84,8 +84,8 @@ func captureRequestLog(t *testing.T, level hclog.Level, m *fakeCluster, method, 
 	return lines
 }
 
-// TestRequestLog: a call that fails has one line, which says nothing of people; one that is well has
-// one at debug.
+// TestRequestLog checks that a failed request logs one line without personal data, and that a successful
+// request logs one at debug level.
 func TestRequestLog(t *testing.T) {
 	m := newFakeCluster(t)
 	m.fail = unavailableError{"no_leader", "unknown", time.Second}

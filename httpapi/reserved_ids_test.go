@@ -7,8 +7,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/conversations"
 )
 
-// TestReservedIDs: what would hide behind another path is refused, and nothing of it
-// is there afterwards.
+// TestReservedIDs checks that an id that another route's path would shadow is rejected, and that nothing is
+// stored.
 func TestReservedIDs(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	setUpTeamAndInbox(t, h)
@@ -38,7 +38,7 @@ func TestReservedIDs(t *testing.T) {
 			t.Errorf("removing %s: %d %s", id, r.status, r.body)
 		}
 	}
-	for _, rt := range routes { // a path that hides an id needs a rule here
+	for _, rt := range routes { // a path that shadows an id needs a rule here
 		if parts := strings.Split(rt.Path, "/"); len(parts) == 4 && rt.Method == "GET" && parts[1] == "v1" && !strings.Contains(parts[3], "{") {
 			if parts[2] != "cluster" && parts[2] != "node" && parts[2] != "sign-in" && parts[2] != "reports" && rt.Path != "/v1/conversations/count" && rt.Path != "/v1/views/counts" && rt.Path != "/v1/rules/fields" && rt.Path != "/v1/rules/templates" {
 				t.Errorf("%s hides a thing of that name; refuse it and test that here", rt.Path)

@@ -8,7 +8,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestRetention: what cannot be meant is refused with the field, and changes nothing.
+// TestRetention checks that an invalid setting is rejected with a pointer to the field, and changes nothing.
 func TestRetention(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	for _, c := range []struct {
@@ -31,8 +31,8 @@ func TestRetention(t *testing.T) {
 	}
 }
 
-// TestRetentionNeedsBackups: where a node that may lead can keep no copy, that is refused with the
-// two ways out; what is repeated is not judged anew.
+// TestRetentionNeedsBackups checks that archiving is rejected, with both possible fixes, if a node that may
+// become leader has no backup location. A replayed request is not validated again.
 func TestRetentionNeedsBackups(t *testing.T) {
 	m := newFakeCluster(t)
 	m.state.FeatureLevel = store.MaxFeatureLevel
@@ -58,8 +58,8 @@ func TestRetentionNeedsBackups(t *testing.T) {
 	put(`{"closed_days":90}`, 200, `"archive":"backups"`)
 }
 
-// TestExpiredConversation: whoever asks for it is told that it has left, and its decisions go
-// on naming it.
+// TestExpiredConversation checks that a request for a deleted conversation reports the expiry, and that its
+// decisions still name it.
 func TestExpiredConversation(t *testing.T) {
 	m := newFakeCluster(t)
 	h := newHandler(t, m)

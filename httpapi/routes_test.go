@@ -15,7 +15,7 @@ import (
 
 var pathVariable = regexp.MustCompile(`\{(\w+)\}`)
 
-// TestRouteTable: every route says who may, and the ones listed below exist.
+// TestRouteTable checks that every route declares a permission, and that the routes listed below exist.
 func TestRouteTable(t *testing.T) {
 	permission := regexp.MustCompile(`^[a-z]+\.[a-z]+$`)
 	seen := map[string]bool{}
@@ -58,7 +58,7 @@ func TestRouteTable(t *testing.T) {
 	}
 }
 
-// commandOf returns the command that a route proposes, as far as its row says so.
+// commandOf returns the command that a route proposes, if the route table declares one.
 func commandOf(rt rest.Route) (fsm.Command, bool) {
 	if rt.BodyType == nil || !rt.IsWrite() {
 		return nil, false
@@ -67,7 +67,7 @@ func commandOf(rt rest.Route) (fsm.Command, bool) {
 	return command, ok
 }
 
-// TestPathsFillCommands: each variable of a path is a field of the command of its route.
+// TestPathsFillCommands checks that each path variable is a field of the route's command.
 func TestPathsFillCommands(t *testing.T) {
 	for _, rt := range routes {
 		if rt.BodyType == nil || !rt.BodyType.Implements(rest.TypeOf[fsm.Command]()) {
@@ -86,7 +86,7 @@ func TestPathsFillCommands(t *testing.T) {
 	}
 }
 
-// TestRetryAfterAndKeyInErrors: who is to come back later is told when, and under which key.
+// TestRetryAfterAndKeyInErrors checks that a retryable error gives the retry delay and the idempotency key.
 func TestRetryAfterAndKeyInErrors(t *testing.T) {
 	m := newFakeCluster(t)
 	m.state.Settings.MaxKeys = uint64(m.state.Keys.Len())

@@ -9,12 +9,12 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/strictjson"
 )
 
-// deepBody is the body of rules, to be read as a command's part is.
+// A deepBody wraps a rule body so that it is decoded as it would be inside a command.
 type deepBody struct {
 	store.RuleBody
 }
 
-// TestRuleNestingDepthLimit: the deepest rule can be read, and none is deep enough to hurt.
+// TestRuleNestingDepthLimit checks that the deepest valid rule decodes, and that deeper nesting does no harm.
 func TestRuleNestingDepthLimit(t *testing.T) {
 	s := strictjson.ShapeOf[deepBody]()
 	leaf := `{"field":"contact.language","op":"in","values":["es"]}`
@@ -41,7 +41,7 @@ func TestRuleNestingDepthLimit(t *testing.T) {
 	}
 }
 
-// TestRuleFields: the catalogue has all that is needed to write a condition.
+// TestRuleFields checks that the field catalogue has everything needed to write a condition.
 func TestRuleFields(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	if r := doRequest(h, "GET", "/v1/rules/fields", ""); r.status != 200 || !strings.Contains(r.body, `"contact.tags"`) || !strings.Contains(r.body, `"has_any"`) {

@@ -9,8 +9,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rules"
 )
 
-// TestUnsavedRuleLintAndTest: what is being written is judged and tried as it would be once it is
-// saved, and nothing of it is there afterwards.
+// TestUnsavedRuleLintAndTest checks that an unsaved rule is linted and tested as if it were saved, and that
+// nothing is stored.
 func TestUnsavedRuleLintAndTest(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	for _, put := range [][2]string{
@@ -21,7 +21,7 @@ func TestUnsavedRuleLintAndTest(t *testing.T) {
 			t.Fatalf("%s: %d %s", put[0], r.status, r.body)
 		}
 	}
-	for n := range rules.MaxTestedConversations + 1 { // the first is one too many
+	for n := range rules.MaxTestedConversations + 1 { // one more than the limit, so the first is left out
 		contact := []string{"ben", "vip"}[n%2]
 		if r := doRequest(h, "POST", "/v1/conversations", fmt.Sprintf(`{"id":"c%d","inbox":"i","contact":%q}`, n, contact)); r.status != 201 {
 			t.Fatalf("conversation %d: %d %s", n, r.status, r.body)
@@ -53,7 +53,7 @@ func TestUnsavedRuleLintAndTest(t *testing.T) {
 	}
 }
 
-// TestRuleActivity: each run is counted once, however often one asks.
+// TestRuleActivity checks that each run is counted once, however often the activity is requested.
 func TestRuleActivity(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	for _, req := range [][3]string{

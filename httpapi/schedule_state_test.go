@@ -8,8 +8,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/teams"
 )
 
-// TestAgentsOnShift: who is on duty at a moment, also beyond what stands in the log and across the
-// days on which clocks change.
+// TestAgentsOnShift checks who is on duty at a given time, including times beyond those stored in the log
+// and across daylight saving changes.
 func TestAgentsOnShift(t *testing.T) {
 	h := newHandler(t, newClusterAtLatestLevel(t))
 	for _, id := range []string{"ana", "ben", "cho"} {
@@ -49,18 +49,17 @@ func TestAgentsOnShift(t *testing.T) {
 	}
 	const roster = `"agents":[{"agent":"ana"},{"agent":"ben"},{"agent":"cho"}]`
 
-	// One weekend each, in the log and behind it.
+	// Each agent takes one weekend, both within the period stored in the log and beyond it.
 	put(`{"name":"S","zone":"UTC","shifts":[{"name":"duty","days":["sat","sun"],"from":"00:00","to":"24:00","rotate":"weekly","rotate_from":"2026-11-23",` + roster + `}]}`)
 	check(map[string]string{"2026-11-28T10:00:00Z": "ana", "2026-11-29T10:00:00Z": "ana", "2026-12-05T10:00:00Z": "ben", "2026-12-12T10:00:00Z": "cho",
 		"2027-01-02T10:00:00Z": "cho", "2027-01-09T10:00:00Z": "ana", "2027-01-05T10:00:00Z": ""})
 
-	// Round the clock, a week each from Wednesday on: in Berlin the week in which clocks
-	// change has an hour less.
+	// Each agent takes a whole week, starting on Wednesday. In Berlin, the week in which the clocks change
+	// is an hour shorter.
 	put(`{"name":"S","zone":"Europe/Berlin","shifts":[{"name":"duty","days":["mon","tue","wed","thu","fri","sat","sun"],"from":"00:00","to":"24:00","rotate":"weekly","rotate_from":"2027-03-24",` + roster + `}]}`)
 	check(map[string]string{"2027-03-23T22:59:59Z": "cho", "2027-03-23T23:00:00Z": "ana", "2027-03-30T21:59:59Z": "ana", "2027-03-30T22:00:00Z": "ben"})
 
-	// One date is covered in its usual hours, another in hours of its own, and two people
-	// swap: each takes the date of the other.
+	// One date is covered in its usual hours, another in custom hours, and two agents swap their dates.
 	put(`{"name":"S","zone":"UTC","shifts":[{"name":"duty","days":["mon","tue"],"from":"09:00","to":"17:00","rotate":"daily","rotate_from":"2026-11-23","agents":[{"agent":"ana"},{"agent":"ben"}]}],
 		"exceptions":[{"date":"2026-11-30","agents":[{"agent":"cho"}]},{"date":"2026-12-07","from":"09:00","to":"12:00","agents":[{"agent":"cho"}]},
 			{"date":"2026-12-14","agents":[{"agent":"ben"}],"shift":"duty"},{"date":"2026-12-15","agents":[{"agent":"ana"}],"shift":"duty"}]}`)

@@ -124,7 +124,7 @@ func (p *shiftFixture) anyAgent() store.AgentID { return p.agents[p.rng.IntN(len
 
 func (p *shiftFixture) anyShift() *fsm.Shift { return &p.put.Shifts[p.rng.IntN(len(p.put.Shifts))] }
 
-// wait passes time, and compares the state with the transitions that were announced before.
+// wait advances time, and compares the state with the transitions that were announced before.
 func (p *shiftFixture) wait() {
 	before := p.stateAt(p.Now())
 	p.advanceTime(time.Duration(1+p.rng.IntN(10)) * 30 * time.Minute)

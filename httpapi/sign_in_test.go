@@ -21,7 +21,7 @@ const (
 	overHTTPS    = "https://rondo.example"
 )
 
-// A browser keeps one cookie and calls over https.
+// A browser keeps one cookie and sends its requests over HTTPS.
 type browser struct {
 	t      *testing.T
 	h      http.Handler
@@ -57,7 +57,7 @@ func (b *browser) mustRequest(method, path, body string, headers ...string) test
 	return r
 }
 
-// signIn returns a browser in which somebody has signed in.
+// signIn returns a copy of the browser after a sign-in attempt, and the response.
 func (b browser) signIn(name, password string) (*browser, testResponse) {
 	b.cookie = ""
 	body, err := json.Marshal(access.SignInBody{Name: name, Password: password, Cookie: true})
@@ -80,7 +80,7 @@ func (b *browser) invite(g securedAPI, id string) string {
 	return link
 }
 
-// newSignedInBrowser is a cluster that controls access, and ann's browser: she has set a password.
+// newSignedInBrowser returns a cluster with access control, and the browser of ann, who has set a password.
 func newSignedInBrowser(t *testing.T) (securedAPI, *browser) {
 	t.Helper()
 	g := newSecuredAPI(t)
@@ -94,8 +94,8 @@ func newSignedInBrowser(t *testing.T) (securedAPI, *browser) {
 	return g, b
 }
 
-// TestPeopleSignIn: a link, a password, a cookie, and who she is then; and out again,
-// everywhere.
+// TestPeopleSignIn covers the invitation link, the password, the cookie, the resulting identity, and
+// signing out everywhere.
 func TestPeopleSignIn(t *testing.T) {
 	g, b := newSignedInBrowser(t)
 	const self = `"actor":"agent:ann"`
@@ -135,7 +135,7 @@ func TestPeopleSignIn(t *testing.T) {
 	}
 }
 
-// TestSessionAsToken: programs for people send the secret of a session as a token.
+// TestSessionAsToken checks that a client that acts for a person can send a session's secret as a token.
 func TestSessionAsToken(t *testing.T) {
 	g, b := newSignedInBrowser(t)
 	r := b.mustRequest("POST", "/v1/sign-in", `{"name":"ann","password":"`+annsPassword+`"}`)
@@ -157,8 +157,8 @@ func TestSessionAsToken(t *testing.T) {
 	}
 }
 
-// TestWrongPasswords: the answer does not tell whether there is such an account, the next
-// one has to wait, and a colleague at her usual place need not.
+// TestWrongPasswords checks that the response does not reveal whether the account exists, that the next
+// attempt is delayed, and that a colleague at their usual address is not delayed.
 func TestWrongPasswords(t *testing.T) {
 	g, b := newSignedInBrowser(t)
 	at := func(name, text, address string) testResponse {
@@ -188,7 +188,7 @@ func TestWrongPasswords(t *testing.T) {
 	}
 }
 
-// TestPasswordsTravelEncrypted, but on one machine.
+// TestPasswordsTravelEncrypted checks that passwords need HTTPS, except from the local machine.
 func TestPasswordsTravelEncrypted(t *testing.T) {
 	g, _ := newSignedInBrowser(t)
 	body := `{"name":"ann","password":"` + annsPassword + `","cookie":true}`
@@ -209,7 +209,7 @@ func TestPasswordsTravelEncrypted(t *testing.T) {
 	}
 }
 
-// TestBadSignIns: what is no use is told, and no answer repeats a secret.
+// TestBadSignIns checks that invalid input gets a clear error, and that no response echoes a secret.
 func TestBadSignIns(t *testing.T) {
 	g, b := newSignedInBrowser(t)
 	link := b.invite(g, "mallory")
@@ -230,7 +230,7 @@ func TestBadSignIns(t *testing.T) {
 	b.mustRequest("POST", "/v1/password", `{"secret":"`+link+`","password":"hunter2hunter2"}`)
 }
 
-// TestStateHoldsHashes: neither a password nor a secret stands in a snapshot.
+// TestStateHoldsHashes checks that a snapshot contains no password or secret in plain text.
 func TestStateHoldsHashes(t *testing.T) {
 	g, b := newSignedInBrowser(t)
 	link := b.invite(g, "mallory")
@@ -248,8 +248,8 @@ func TestStateHoldsHashes(t *testing.T) {
 	}
 }
 
-// TestSignInWithoutControl: while access is not controlled a session names who acts, and a
-// cookie that is worth nothing any more disturbs nobody.
+// TestSignInWithoutControl checks that without access control a session still identifies the actor, and
+// that an invalid cookie is ignored.
 func TestSignInWithoutControl(t *testing.T) {
 	m := newFakeCluster(t)
 	b := &browser{t: t, h: newHandler(t, m)}
@@ -269,7 +269,7 @@ func TestSignInWithoutControl(t *testing.T) {
 	b.mustRequest("PUT", "/v1/agents/ann/presence", `{"status":"available"}`)
 }
 
-// TestSessionExpiry: without use after twelve hours, in use after seven days.
+// TestSessionExpiry checks that a session expires after 12 hours without use, and after 7 days in any case.
 func TestSessionExpiry(t *testing.T) {
 	g, idle := newSignedInBrowser(t)
 	busy, _ := idle.signIn("ann", annsPassword)

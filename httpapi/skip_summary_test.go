@@ -10,8 +10,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/teams"
 )
 
-// TestSkipSummaryPages: all are counted, the last twenty shown, and a call that
-// goes on counts what is left.
+// TestSkipSummaryPages checks that all skips are counted, the last 20 are shown, and a request with a page
+// token counts the remaining ones.
 func TestSkipSummaryPages(t *testing.T) {
 	const messages = 45
 	h := newHandler(t, newFakeCluster(t))

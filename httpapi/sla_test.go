@@ -12,14 +12,14 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// newClusterAtLatestLevel returns a machine at the highest feature level.
+// newClusterAtLatestLevel returns a cluster at the highest feature level.
 func newClusterAtLatestLevel(t *testing.T) *fakeCluster {
 	m := newFakeCluster(t)
 	m.state.FeatureLevel = store.MaxFeatureLevel
 	return m
 }
 
-// TestServiceLevelInWorkingHours: the machine starts on a Saturday, and the office opens on
+// TestServiceLevelInWorkingHours relies on the cluster's clock starting on a Saturday. The office opens on
 // Monday.
 func TestServiceLevelInWorkingHours(t *testing.T) {
 	m := newClusterAtLatestLevel(t)
@@ -145,8 +145,7 @@ func TestReportPreviousPeriod(t *testing.T) {
 	}
 }
 
-// TestFairShareFollowsARulesStrategy: the first 40 turns are weighted by a rule, and the next 20
-// are not.
+// TestFairShareFollowsARulesStrategy uses 40 turns that a rule weights, followed by 20 that it does not.
 func TestFairShareFollowsARulesStrategy(t *testing.T) {
 	h := newHandler(t, newClusterAtLatestLevel(t))
 	setUpTeamAndInbox(t, h)

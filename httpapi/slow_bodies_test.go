@@ -10,14 +10,14 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// A slowBody is a request whose body has begun and does not go on.
+// A slowBody is a request whose body has started and then stalls.
 type slowBody struct {
 	rest  *io.PipeWriter
 	reply chan testResponse
 }
 
-// startSlowBody returns once the first byte of the body has been read. A length of -1 is
-// one that is not told.
+// startSlowBody returns once the first byte of the body has been read. A length of -1 means that the length
+// is unknown.
 func startSlowBody(t *testing.T, h http.Handler, path string, length int64) *slowBody {
 	t.Helper()
 	body, rest := io.Pipe()
@@ -35,15 +35,15 @@ func startSlowBody(t *testing.T, h http.Handler, path string, length int64) *slo
 	return s
 }
 
-// finish sends the rest.
+// finish sends the rest of the body and returns the response.
 func (s *slowBody) finish(rest string) testResponse {
 	_, _ = io.WriteString(s.rest, rest)
 	_ = s.rest.Close()
 	return <-s.reply
 }
 
-// TestSlowBodies: whoever is slow to send has no place in the lane of the others,
-// and is answered when he is done.
+// TestSlowBodies checks that a slow sender holds none of the slots that other requests need, and gets a
+// response once its body is complete.
 func TestSlowBodies(t *testing.T) {
 	h, err := New(Options{Cluster: newFakeCluster(t), MaxInFlight: 1})
 	if err != nil {
@@ -63,8 +63,8 @@ func TestSlowBodies(t *testing.T) {
 	}
 }
 
-// TestLargeBodies: so many large bodies may be arriving, and small ones come in
-// besides.
+// TestLargeBodies checks that the number of large bodies in transit is limited, and that small ones are
+// still admitted.
 func TestLargeBodies(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	var slow []*slowBody
@@ -96,8 +96,8 @@ func TestLargeBodies(t *testing.T) {
 	}
 }
 
-// TestSpareConnection: through a connection that is one too many operators and
-// probes are answered, and everybody else is told to come again.
+// TestSpareConnection checks that a connection over the limit serves operators and probes, and tells all
+// other clients to retry.
 func TestSpareConnection(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	for _, c := range []struct {

@@ -11,8 +11,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// TestSnapshotDownload: the view that was read, one at a time, and 404 on a node
-// that has none.
+// TestSnapshotDownload checks that the download is the view that was read, that only one runs at a time,
+// and that a node without snapshots returns 404.
 func TestSnapshotDownload(t *testing.T) {
 	m := newFakeCluster(t)
 	entered, leave := make(chan struct{}), make(chan struct{})
@@ -44,7 +44,7 @@ func TestSnapshotDownload(t *testing.T) {
 		!strings.Contains(w.Header().Get("Content-Disposition"), ".snapshot") {
 		t.Errorf("%d %v %q", w.Code, w.Header(), w.Body)
 	}
-	m.fail = unavailableError{"no_leader", rest.OutcomeRejected, 0} // of the next read that asks the others
+	m.fail = unavailableError{"no_leader", rest.OutcomeRejected, 0} // fails the next linearizable read
 	go func() { first <- get("/v1/cluster/snapshot?consistency=stale") }()
 	select {
 	case <-entered:

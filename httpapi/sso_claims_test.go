@@ -25,8 +25,8 @@ import (
 
 type claimSet = map[string]any
 
-// A ssoFixture is a cluster with the admin sam and the agent eve, and an issuer that sends the
-// claims that a test gives it.
+// An ssoFixture is a cluster with the admin sam and the agent eve, and an issuer that sends the claims that
+// a test gives it.
 type ssoFixture struct {
 	t        *testing.T
 	cluster  *fakeCluster
@@ -221,7 +221,7 @@ func TestSSOIdentityLink(t *testing.T) {
 	l.wantSignIn("after the time of oidc.relink_before", second, "sam")
 	l.wantSignIn("a second account at the new issuer", nil, "problem=linked")
 
-	// A rebuilt directory may give sam's subject to eve. Sam's link then gives way for good.
+	// A rebuilt directory may give sam's subject to eve. Sam's link is then replaced permanently.
 	l.cluster.nowMs += time.Hour.Milliseconds()
 	l.provider.RelinkBefore = time.UnixMilli(l.cluster.nowMs)
 	l.send("PUT", "/v1/agents/ben", `{"name":"Ben"}`) // moves the state's clock
@@ -230,8 +230,8 @@ func TestSSOIdentityLink(t *testing.T) {
 	l.wantSignIn("the reused subject without the setting", second, "eve")
 }
 
-// TestSSODuringUpgrade: until feature level 6 is in force, people sign in by address alone,
-// and nothing is linked.
+// TestSSODuringUpgrade checks that until feature level 6 is in force, people sign in by address alone, and
+// nothing is linked.
 func TestSSODuringUpgrade(t *testing.T) {
 	l := newSSOFixture(t)
 	l.cluster.state.FeatureLevel = 5

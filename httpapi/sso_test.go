@@ -20,13 +20,13 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// A testIssuer is a real one, on loopback.
+// A testIssuer is a real OpenID Connect issuer on loopback.
 type testIssuer struct {
 	*httptest.Server
 	settings openid.Settings
 }
 
-// newTestIssuer starts an issuer for a cluster that is reached at an address.
+// newTestIssuer starts an issuer for the cluster at the URL rondo.
 func newTestIssuer(t *testing.T, rondo string) testIssuer {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -50,7 +50,7 @@ type redirectingBrowser struct {
 	t *testing.T
 }
 
-// get returns the path where she ends up, and the page.
+// get follows redirects and returns the final URL and page.
 func (b redirectingBrowser) get(address string) (at *url.URL, page string) {
 	b.t.Helper()
 	r, err := b.Get(address) //nolint:bodyclose // arrived closes it
@@ -72,7 +72,7 @@ func (b redirectingBrowser) finalPage(r *http.Response, err error) (*url.URL, st
 
 var loginID = regexp.MustCompile(`name="id" value="([^"]+)"`)
 
-// signIn goes the whole way, from the button on Rondo's page and back.
+// signIn runs the whole flow, from the button on Rondo's page to the issuer and back.
 func (b redirectingBrowser) signIn(rondo, user string) *url.URL {
 	b.t.Helper()
 	at, page := b.get(rondo + access.SSOPath)
@@ -108,8 +108,8 @@ func startSSOServer(t *testing.T, change func(*openid.Settings)) (*httptest.Serv
 	}
 }
 
-// TestSSOSignIn: who has an account with the issuer is the agent with its verified
-// e-mail address; the claim says what she may do.
+// TestSSOSignIn checks that a user of the issuer is signed in as the agent with the same verified email
+// address, and that the role claim sets the role.
 func TestSSOSignIn(t *testing.T) {
 	server, from, browser := startSSOServer(t, func(s *openid.Settings) {
 		s.RoleClaim, s.Roles = "email", map[string]string{"test-user2@zitadel.ch": "supervisor"}
@@ -130,7 +130,7 @@ func TestSSOSignIn(t *testing.T) {
 		t.Errorf("she is %s", self)
 	}
 
-	// What did not begin in this browser ends in it neither.
+	// A sign-in that did not start in this browser cannot finish in it.
 	if at, _ := browser().get(server.URL + openid.CallbackPath + "?state=x&code=y"); at.Query().Get("problem") != access.SSOTryAgain {
 		t.Errorf("a forged answer leads to %s", at)
 	}
@@ -140,8 +140,8 @@ func TestSSOSignIn(t *testing.T) {
 	}
 }
 
-// TestSSOCreatesAgents: if the settings say so, who is no agent becomes one, but nobody
-// whom an admin has removed.
+// TestSSOCreatesAgents checks that with CreatesAgents an unknown user becomes an agent, unless an admin has
+// removed that agent.
 func TestSSOCreatesAgents(t *testing.T) {
 	server, _, browser := startSSOServer(t, func(s *openid.Settings) { s.CreatesAgents = true })
 	ann := browser()
@@ -162,7 +162,7 @@ func TestSSOCreatesAgents(t *testing.T) {
 	}
 }
 
-// TestSSOIssuerUnreachable: an issuer that does not answer gives a page that says so.
+// TestSSOIssuerUnreachable checks that an unreachable issuer leads to a page that explains the problem.
 func TestSSOIssuerUnreachable(t *testing.T) {
 	server, from, browser := startSSOServer(t, nil)
 	from.Close()

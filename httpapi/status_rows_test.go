@@ -2,8 +2,8 @@ package httpapi
 
 import "github.com/rondohq/rondo/httpapi/internal/rest"
 
-// Rows of what came with contacts, handing over, bots, following and views. They go
-// on behind those of status_test.go, of which they use nothing but the set-up.
+// These rows cover contacts, handoffs, bots, following and views. They run after the rows of
+// status_test.go, and depend only on its set-up.
 func init() {
 	a, crm := []string{rest.ActorHeader, "agent:a"}, []string{rest.ActorHeader, "system:crm"}
 	statuses = append(statuses,

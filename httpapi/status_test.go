@@ -12,15 +12,14 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/strictjson"
 )
 
-// A statusRow is one line of the table of statuses: a request that is answered
-// with it. Rows build on each other.
+// A statusRow is a request and the status that it must get. Rows build on each other.
 type statusRow struct {
 	status       int
-	code         string // "" of a success
+	code         string // "" for a success
 	method, path string
 	body         string
 	headers      []string
-	says         string // a part of the answer
+	says         string // a substring of the response
 }
 
 var (
@@ -64,8 +63,8 @@ var (
 	documentedStatuses = []int{200, 201, 400, 401, 403, 404, 405, 409, 412, 413, 415, 422, 429, 503}
 )
 
-// TestDocumentedHTTPStatuses: each status that the API promises is the answer to a real
-// request, in the shape that is promised for it.
+// TestDocumentedHTTPStatuses checks that each documented status is returned for a real request, in its
+// documented shape.
 func TestDocumentedHTTPStatuses(t *testing.T) {
 	m := newFakeCluster(t)
 	h := newHandler(t, m)
@@ -94,7 +93,7 @@ func TestDocumentedHTTPStatuses(t *testing.T) {
 	m.fail = unavailableError{"no_leader", rest.OutcomeRejected, time.Second}
 	rejection := statusRow{503, "no_leader", "PUT", "/v1/agents/x", `{"name":"X"}`, nil, `"outcome":"rejected","key":"minted-`}
 	check(rejection, doRequest(h, rejection.method, rejection.path, rejection.body))
-	m.fail = unavailableError{"no_leader", rest.OutcomeRejected, time.Second} // one call has taken the other
+	m.fail = unavailableError{"no_leader", rest.OutcomeRejected, time.Second} // the previous request consumed the first failure
 	read := statusRow{503, "no_leader", "GET", "/v1/agents", "", nil, `"outcome":"rejected"`}
 	check(read, doRequest(h, read.method, read.path, ""))
 	m.fail = nil
@@ -119,7 +118,7 @@ func TestDocumentedHTTPStatuses(t *testing.T) {
 	}
 }
 
-// checkShape checks what every answer of its status has.
+// checkShape checks the parts that every response with this status must have.
 func checkShape(t *testing.T, row statusRow, r testResponse) {
 	t.Helper()
 	what := row.method + " " + row.path

@@ -10,7 +10,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// A freshnessTrackingCluster knows how new its view is from the reads that pass through it.
+// A freshnessTrackingCluster derives the age of its view from the reads that pass through it.
 type freshnessTrackingCluster struct {
 	*fakeCluster
 	read  time.Time
@@ -30,9 +30,9 @@ func (q *freshnessTrackingCluster) Read(ctx context.Context, stale bool, minInde
 	return v, err
 }
 
-// TestIdleNodeConfirmsStateBeforeAuthenticating: a node through which nobody has called for long
-// asks the others, and lets tokens in. Cut off from them it honours none, asks once a second, and
-// goes on when it hears them again.
+// TestIdleNodeConfirmsStateBeforeAuthenticating checks that a node that has been idle for long confirms its
+// state with the other nodes before it accepts tokens. While partitioned it accepts none and retries once a
+// second, and it recovers when the partition heals.
 func TestIdleNodeConfirmsStateBeforeAuthenticating(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newSecuredAPI(t)
@@ -48,7 +48,7 @@ func TestIdleNodeConfirmsStateBeforeAuthenticating(t *testing.T) {
 			t.Errorf("after a quiet night, and %d questions to the others: %d %s", q.asked, r.status, r.body)
 		}
 
-		synctest.Wait() // the use of the token is noted
+		synctest.Wait() // the token's use is recorded
 		g.fail = unavailableError{"no_leader", rest.OutcomeRejected, time.Second}
 		time.Sleep(rest.MaxTokenAge) //tidy:sleep virtual time
 		if r := stale(); r.status != 200 {

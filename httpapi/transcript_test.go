@@ -19,19 +19,19 @@ import (
 var update = flag.Bool("update", false, "rewrite the generated files; scripts/generate sets this flag")
 
 // TestTranscripts replays every transcript in testdata over three nodes that
-// share one state. They are the tests of the API and its documentation:
+// share one state. The transcripts both test and document the API:
 //
 //	# a comment
 //	PUT /v1/agents/chris {"name":"Chris"}      a request, with its body if it has one
 //	n2 POST /v1/conversations {"id":"c1"}      the same, through another node
 //	Rondo-Actor: agent:mallory                 a header of the request above
-//	? decision.assignee conversation.id ETag   show no more than this of the answer
+//	? decision.assignee conversation.id ETag   show only these parts of the response
 //	+60s                                       time passes; the leader ticks
-//	! no_leader unknown 2s                     the cluster fails the next request so
-//	! lost                                     the next change is made, its answer lost
+//	! no_leader unknown 2s                     the next request fails with this error
+//	! lost                                     the next write is applied, its response lost
 //
-// Below each request stands its answer. Minted ids are shown as <id-1>, and may
-// be named so in later requests; <next> is the last page token.
+// Each request is followed by its response. Generated ids are shown as <id-1>, and later
+// requests may refer to them that way. <next> is the last page token.
 func TestTranscripts(t *testing.T) {
 	paths, _ := filepath.Glob("testdata/*.txt")
 	if len(paths) < 10 {
@@ -71,7 +71,7 @@ type transcriptRunner struct {
 	out     strings.Builder
 	machine *fakeCluster
 	nodes   []*httptest.Server
-	ids     []string // minted, as they appeared
+	ids     []string // generated ids, in order of appearance
 	next    string   // page token of the last list
 }
 
@@ -87,11 +87,11 @@ func newTranscriptRunner(t *testing.T) *transcriptRunner {
 	return s
 }
 
-// A transcriptRequest line and what belongs to it.
+// A transcriptRequest is a request line and the lines that belong to it.
 type transcriptRequest struct {
 	line    string
 	headers []string
-	shown   []string // fields of the answer; none: all
+	shown   []string // response fields to show; empty means all
 }
 
 var (
@@ -104,7 +104,7 @@ func (s *transcriptRunner) replay(text string) string {
 	for i := 0; i < len(lines); i++ {
 		line := lines[i]
 		if strings.HasPrefix(line, "<") {
-			continue // an old answer
+			continue // a previously recorded response
 		}
 		fmt.Fprintln(&s.out, line)
 		switch {
@@ -186,8 +186,8 @@ func (s *transcriptRunner) send(rq transcriptRequest) {
 	s.print(resp, []byte(withoutRequestID(string(result), resp.Header)), rq.shown)
 }
 
-// shownHeaders are those a client looks at. Rondo-Index is there in any case and
-// only shown by its absence: it counts fences, too.
+// shownHeaders are the headers that a client reads. Rondo-Index is shown only if it is missing, because it
+// is always expected and its value also counts fences.
 var shownHeaders = []string{"Rondo-Outcome", "Idempotency-Replayed", "Retry-After", "Allow", "Content-Type"}
 
 func (s *transcriptRunner) print(resp *http.Response, body []byte, shown []string) {
@@ -236,7 +236,7 @@ func (s *transcriptRunner) print(resp *http.Response, body []byte, shown []strin
 	}
 }
 
-// pick returns what stands at a path of fields; in a list, of each item.
+// pick returns the value at a path of fields. For a list, it returns the value of each item.
 func (s *transcriptRunner) pick(body json.RawMessage, path []string) string {
 	if len(path) == 0 {
 		return string(body)
@@ -262,7 +262,7 @@ func (s *transcriptRunner) pick(body json.RawMessage, path []string) string {
 
 var mintedID = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}`)
 
-// maskIDs gives minted ids names that are the same in every run.
+// maskIDs replaces generated ids with names that are the same in every run.
 func (s *transcriptRunner) maskIDs(body []byte) []byte {
 	return mintedID.ReplaceAllFunc(body, func(id []byte) []byte {
 		for i, known := range s.ids {

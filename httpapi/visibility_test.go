@@ -9,9 +9,9 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// withAccessControl makes two inboxes: `i` for all, and `vip`, to which only a has access.
-// Of vip, v1 is nobody's, v2 is a's and v3 is closed and b's, as it was before the
-// doors were shut. c1 came by i.
+// withAccessControl creates two inboxes: i, which is open to all, and vip, which only agent a can access.
+// In vip, v1 is unassigned, v2 is assigned to a, and v3 is closed and was assigned to b before access was
+// restricted. c1 is in i.
 func withAccessControl(t *testing.T) http.Handler {
 	t.Helper()
 	h := newHandler(t, newFakeCluster(t))
@@ -43,8 +43,8 @@ func withAccessControl(t *testing.T) http.Handler {
 	return h
 }
 
-// TestConversationsWithAccessControl: who may not see a conversation in lists does not see
-// it by its id either, nor what was decided about it. Hers an agent always sees.
+// TestConversationsWithAccessControl checks that a conversation that is hidden in lists is also hidden by
+// id, along with its decisions. Agents always see their own conversations.
 func TestConversationsWithAccessControl(t *testing.T) {
 	h := withAccessControl(t)
 	sees := map[string]string{
@@ -90,8 +90,8 @@ func firstDecision(t *testing.T, h http.Handler, id string) string {
 	return list[0][0]
 }
 
-// TestAsShowsNothingMore: `as` and `me` say whom filters mean, and never whose eyes
-// look. So no list and no count shows b what she may not see.
+// TestAsShowsNothingMore checks that `as` and `me` select the agent that filters refer to, and never change
+// the caller's visibility. No list or count may show b anything that b cannot access.
 func TestAsShowsNothingMore(t *testing.T) {
 	h := withAccessControl(t)
 	b := []string{rest.ActorHeader, "agent:b"}
@@ -131,7 +131,7 @@ func TestAsShowsNothingMore(t *testing.T) {
 	}
 }
 
-// withHeaders is h for a caller who always sends some headers.
+// withHeaders wraps h so that every request has the given headers.
 func withHeaders(h http.Handler, headers ...string) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		for i := 0; i < len(headers); i += 2 {

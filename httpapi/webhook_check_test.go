@@ -11,8 +11,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// TestWebhookTestResultOnIdleCluster, also on a cluster where nothing else happens: no other call
-// has a newer view made.
+// TestWebhookTestResultOnIdleCluster checks that the result arrives on an idle cluster, where no other
+// request causes a newer view to be built.
 func TestWebhookTestResultOnIdleCluster(t *testing.T) {
 	m := newFakeCluster(t)
 	tell := func(command fsm.Command, key string) store.Outcome {

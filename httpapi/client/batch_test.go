@@ -19,7 +19,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// sampleWrites are n writes of one contact each, and of one conversation each third time.
+// sampleWrites returns n writes. Each creates a contact, except that every third opens a conversation.
 func sampleWrites(prefix string, n int) func(func(client.Write) bool) {
 	return func(yield func(client.Write) bool) {
 		for i := range n {
@@ -35,7 +35,7 @@ func sampleWrites(prefix string, n int) func(func(client.Write) bool) {
 	}
 }
 
-// newFaultyProxy is a proxy to the real node whose answers wrong may spoil.
+// newFaultyProxy starts a proxy to the real node. corrupt may damage its responses.
 func newFaultyProxy(t *testing.T, corrupt func(http.ResponseWriter, *http.Request, http.Handler)) string {
 	t.Helper()
 	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: os.Getenv("RONDO_SERVERS")})
@@ -68,8 +68,8 @@ func runBatch(t *testing.T, c *client.Client, prefix string, n int, options ...c
 	return replayed
 }
 
-// TestBatchSurvivesTruncatedResponsesAndBusyNodes: each write has its result once, in order, though
-// answers are cut off and nodes are busy; and nothing is done twice.
+// TestBatchSurvivesTruncatedResponsesAndBusyNodes checks that each write gets one result, in order, and is
+// applied once, although responses are truncated and nodes are busy.
 func TestBatchSurvivesTruncatedResponsesAndBusyNodes(t *testing.T) {
 	var calls atomic.Int64
 	cut := newFaultyProxy(t, func(w http.ResponseWriter, r *http.Request, node http.Handler) {
@@ -78,7 +78,7 @@ func TestBatchSurvivesTruncatedResponsesAndBusyNodes(t *testing.T) {
 			w.Header().Set("Content-Type", "application/problem+json")
 			w.WriteHeader(http.StatusServiceUnavailable)
 			fmt.Fprint(w, `{"code":"no_leader","detail":"none","outcome":"rejected"}`)
-		case 1: // all is done, and a part of the answer arrives
+		case 1: // everything is applied, but the response is truncated
 			kept := httptest.NewRecorder()
 			node.ServeHTTP(kept, r)
 			w.WriteHeader(kept.Code)
@@ -109,7 +109,7 @@ func TestBatchSurvivesTruncatedResponsesAndBusyNodes(t *testing.T) {
 	}
 }
 
-// TestBatchFallsBackToSingleRequests: where a node knows no batches, the calls are made one by one.
+// TestBatchFallsBackToSingleRequests checks that writes are sent one by one to a node without batch support.
 func TestBatchFallsBackToSingleRequests(t *testing.T) {
 	old := newFaultyProxy(t, func(w http.ResponseWriter, r *http.Request, node http.Handler) {
 		if r.URL.Path == "/v1/batch" {
@@ -127,7 +127,7 @@ func TestBatchFallsBackToSingleRequests(t *testing.T) {
 	runBatch(t, c, "old", 30)
 }
 
-// TestBatchEndsOnErrorOrBreak: what is wrong ends it with the reason, and who has enough gets no more.
+// TestBatchEndsOnErrorOrBreak checks that an error ends the batch with its cause, and that break stops the results.
 func TestBatchEndsOnErrorOrBreak(t *testing.T) {
 	c, err := client.New(client.Options{Servers: []string{os.Getenv("RONDO_SERVERS")}})
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 	"time"
 )
 
-// A fakeNode is a scripted server that remembers what it was asked.
+// A fakeNode is a scripted server that records its requests.
 type fakeNode struct {
 	*httptest.Server
 	mu    sync.Mutex
@@ -24,7 +24,7 @@ type fakeNode struct {
 	paths []string
 }
 
-// newFakeNode answers the i-th request (from 0) with answer.
+// newFakeNode returns a node that calls respond for the i-th request, counting from 0.
 func newFakeNode(t *testing.T, respond func(i int, w http.ResponseWriter, r *http.Request)) *fakeNode {
 	t.Helper()
 	n := &fakeNode{}
@@ -63,7 +63,7 @@ func respondWithStatus(status int, retryAfter string) func(int, http.ResponseWri
 	}
 }
 
-// dropConnection takes the request and drops the connection: the answer is lost.
+// dropConnection closes the connection after the request has arrived, so the response is lost.
 func dropConnection(w http.ResponseWriter) {
 	conn, _, err := w.(http.Hijacker).Hijack()
 	if err == nil {
@@ -115,8 +115,8 @@ func TestResponseAndHeaders(t *testing.T) {
 	}
 }
 
-// TestLostResponseIsRetriedWithTheSameKey is the heart of it: the first node does
-// the work and dies, the second is told the same.
+// TestLostResponseIsRetriedWithTheSameKey checks the client's main guarantee: if the first node applies a
+// write and dies, the second node receives the same idempotency key.
 func TestLostResponseIsRetriedWithTheSameKey(t *testing.T) {
 	first := newFakeNode(t, func(_ int, w http.ResponseWriter, _ *http.Request) { dropConnection(w) })
 	second := newFakeNode(t, func(i int, w http.ResponseWriter, r *http.Request) {
@@ -321,8 +321,8 @@ func TestCancelEndsTheWait(t *testing.T) {
 	}
 }
 
-// Where no node takes a connection a call ends soon, and says whom it has tried. One
-// that goes on for as long as its context does so still.
+// TestRequestFailsFastWhenNoNodeIsReachable checks that with Options.Lonely a request fails quickly and
+// lists the nodes that it tried. Without the option, it retries until its context ends.
 func TestRequestFailsFastWhenNoNodeIsReachable(t *testing.T) {
 	first, second := newFakeNode(t, respondOK), newFakeNode(t, respondOK)
 	first.Close()
@@ -341,7 +341,7 @@ func TestRequestFailsFastWhenNoNodeIsReachable(t *testing.T) {
 	}
 }
 
-// Time that runs out while a node is dialled hides nothing of why nobody took the call.
+// TestTimeoutWhileDialling checks that a timeout during a dial does not hide the earlier connection error.
 func TestTimeoutWhileDialling(t *testing.T) {
 	c := newClient(t, "nobody.test")
 	errRefused, dialled := errors.New("refused"), 0

@@ -14,8 +14,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/pipehttp"
 )
 
-// newScriptedNode is a node that answers each call with the next of its texts; a status
-// first makes it a refusal.
+// newScriptedNode starts a node that responds to each request with the next text. A text that starts with a
+// status code is an error response.
 func newScriptedNode(t *testing.T, texts ...string) (server string, requests *[]string) {
 	t.Helper()
 	handler, requests := scriptedHandler(texts...)
@@ -40,15 +40,15 @@ func scriptedHandler(texts ...string) (handler http.HandlerFunc, requests *[]str
 		fmt.Fprint(w, text)
 		if strings.HasSuffix(text, "id: 9") {
 			_ = http.NewResponseController(w).Flush()
-			<-r.Context().Done() // and then nothing more
+			<-r.Context().Done() // then stay silent
 		}
 	}, requests
 }
 
 func eventText(id string) string { return "id: " + id + "\nevent: x\ndata: {}\n\n" }
 
-// TestEventsResumeAfterInterruption: a stream goes on behind the last whole block, whatever ended
-// the one before: its end, a refusal for a while, half a block, silence.
+// TestEventsResumeAfterInterruption checks that a stream resumes after the last complete message, whatever
+// interrupted it: end of stream, a temporary error, a partial message or silence.
 func TestEventsResumeAfterInterruption(t *testing.T) {
 	server, requests := newScriptedNode(t,
 		"retry: 1000\nid: 1.0\n\n"+eventText("2.0")+": heartbeat\nid: 4.0\n\n",
@@ -73,8 +73,8 @@ func TestEventsResumeAfterInterruption(t *testing.T) {
 	}
 }
 
-// TestSlowConsumerKeepsItsStream: one that works longer on an event than a node may be silent goes on
-// with the same stream.
+// TestSlowConsumerKeepsItsStream checks that a consumer keeps its stream even if it spends longer on one
+// event than the stream's idle timeout.
 func TestSlowConsumerKeepsItsStream(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		handler, requests := scriptedHandler(eventText("1.0") + eventText("2.0") + "id: 9")
@@ -100,8 +100,8 @@ func TestSlowConsumerKeepsItsStream(t *testing.T) {
 	})
 }
 
-// TestEventsEndOnFinalErrorOrCancel: what no node would answer better ends a stream, and so does
-// its context.
+// TestEventsEndOnFinalErrorOrCancel checks that a stream ends on an error that no other node would avoid,
+// and when its context ends.
 func TestEventsEndOnFinalErrorOrCancel(t *testing.T) {
 	refusing, _ := newScriptedNode(t, `422 {"code":"unknown_reference","detail":"there is no team \"x\""}`)
 	for _, err := range newClient(t, refusing).Events(t.Context(), "") {
@@ -123,7 +123,7 @@ func TestEventsEndOnFinalErrorOrCancel(t *testing.T) {
 	}
 }
 
-// TestEventsGap: that events are missing is told as an event, and the stream goes on.
+// TestEventsGap checks that missing events are reported as an event, and that the stream continues.
 func TestEventsGap(t *testing.T) {
 	server, _ := newScriptedNode(t, "id: 7.0\nevent: reset\ndata: {\"reason\":\"too_old\",\"after\":\"3.0\",\"oldest\":\"8.0\"}\n\n"+eventText("8.0"))
 	var gaps []Gap

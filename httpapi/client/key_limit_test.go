@@ -11,7 +11,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// A write that times out at the idempotency key limit names the limit, however it was sent.
+// TestKeyLimitIsNamed checks that a write that times out at the idempotency key limit names it, however it was sent.
 func TestKeyLimitIsNamed(t *testing.T) {
 	c, err := client.New(client.Options{Servers: []string{os.Getenv("RONDO_SERVERS")}})
 	if err != nil {

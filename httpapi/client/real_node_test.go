@@ -18,7 +18,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// TestMain runs the tests, and the example, beside a real node that RONDO_SERVERS names.
+// TestMain runs the tests and examples against a real node, whose address is in RONDO_SERVERS.
 func TestMain(m *testing.M) {
 	code, err := runWithRealNode(m)
 	if err != nil {
@@ -59,7 +59,7 @@ func runWithRealNode(m *testing.M) (code int, err error) {
 	return m.Run(), nil
 }
 
-// freeAddress returns one that nobody listens on.
+// freeAddress returns an address with no listener.
 func freeAddress() (string, error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -69,7 +69,7 @@ func freeAddress() (string, error) {
 	return l.Addr().String(), nil
 }
 
-// setUpInbox makes an inbox whose conversations go to Chris.
+// setUpInbox creates an inbox whose conversations go to Chris.
 func setUpInbox() error {
 	c, err := client.New(client.Options{Servers: []string{os.Getenv("RONDO_SERVERS")}})
 	if err != nil {
@@ -95,7 +95,7 @@ func setUpInbox() error {
 	return nil
 }
 
-// TestGatewayMethodsOnRealNode makes each call of a gateway on a real node.
+// TestGatewayMethodsOnRealNode calls each method that a gateway uses against a real node.
 func TestGatewayMethodsOnRealNode(t *testing.T) {
 	c, err := client.New(client.Options{Servers: []string{os.Getenv("RONDO_SERVERS")}, Actor: "connector:sms"})
 	if err != nil {
@@ -156,7 +156,7 @@ func TestGatewayMethodsOnRealNode(t *testing.T) {
 	}
 }
 
-// TestManualShowsTheExample: what the page has people copy is what the tests run.
+// TestManualShowsTheExample checks that the code in the manual is the example that the tests run.
 func TestManualShowsTheExample(t *testing.T) {
 	source, err := os.ReadFile("example_test.go")
 	if err != nil {

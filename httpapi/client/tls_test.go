@@ -13,8 +13,8 @@ import (
 	"time"
 )
 
-// TestTLSFailureNamesTheFix: when no node and the client can agree on TLS, the call ends at once,
-// and the error says what helps. One node that can is enough.
+// TestTLSFailureNamesTheFix checks that a request fails at once, with advice, if TLS fails with every node.
+// One node with working TLS is enough for it to succeed.
 func TestTLSFailureNamesTheFix(t *testing.T) {
 	handler := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte("{}")) })
 	secure, plain := httptest.NewTLSServer(handler), httptest.NewServer(handler)

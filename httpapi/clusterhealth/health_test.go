@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// parseNodes makes voters, the first of which leads: + is healthy, - does not answer, ~ answers
-// and is not well, and . follows without a vote.
+// parseNodes builds one node per character, and the first is the leader: + is a healthy voter, - is an
+// unreachable voter, ~ is a reachable but unhealthy voter, and . is a non-voter.
 func parseNodes(spec string) (list []Node) {
 	for i, c := range spec {
 		n := Node{ID: fmt.Sprint("n", i+1), Voter: c != '.', Reachable: c != '-', Healthy: c == '+' || c == '.'}
@@ -72,7 +72,7 @@ func TestFullDisk(t *testing.T) {
 	}
 }
 
-// TestNodeInDoubt: its vote counts only while every voter responds.
+// TestNodeInDoubt checks that such a node's vote counts only while every voter responds.
 func TestNodeInDoubt(t *testing.T) {
 	for spec, state := range map[string]string{"~~~": StateLeaderless, "~~-": StateStopped} {
 		list := parseNodes(spec)
@@ -114,7 +114,7 @@ func TestProblemsImpairTheCluster(t *testing.T) {
 	}
 }
 
-// A copy is rejected by the members, and must not take that for a lost quorum.
+// TestCopyDoesNotAdviseRecovery checks that a copied node, which the members reject, reports no lost quorum.
 func TestCopyDoesNotAdviseRecovery(t *testing.T) {
 	list := parseNodes("--~")
 	list[2].RecordFailedCheck("membership", "this node is a copy")

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// TestVoterDistributionAdvice reads nodes by their regions: a dot follows without a vote, an r is a
+// TestVoterDistributionAdvice describes nodes by their regions. A dot marks a non-voter, and an r marks a
 // read replica.
 func TestVoterDistributionAdvice(t *testing.T) {
 	for regions, want := range map[string]string{

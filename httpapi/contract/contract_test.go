@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// TestViolationsAreDetected: each kind of lie is found, and a true call is not.
+// TestViolationsAreDetected checks that each kind of contract violation is found, and that a valid request passes.
 func TestViolationsAreDetected(t *testing.T) {
 	document, err := os.ReadFile("../openapi.yaml")
 	if err != nil {
@@ -25,7 +25,7 @@ func TestViolationsAreDetected(t *testing.T) {
 		method, path, sent, header string
 		status                     int
 		answer                     string
-		says                       string // "": nothing is wrong
+		says                       string // "" means no violation
 	}{
 		"true":                 {"PUT", "/v1/agents/a", `{"name":"A"}`, "", 201, agent, ""},
 		"a field is missing":   {"PUT", "/v1/agents/a", `{"name":"A"}`, "", 201, strings.Replace(agent, `"open":0,`, "", 1), `"open" is missing`},

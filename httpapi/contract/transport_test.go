@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// A fixedTransport round trip has one answer.
+// A fixedTransport always returns the same response.
 type fixedTransport struct {
 	contentType, index string
 	body               io.Reader
@@ -23,7 +23,7 @@ func (s fixedTransport) RoundTrip(*http.Request) (*http.Response, error) {
 	return &http.Response{StatusCode: http.StatusOK, Header: header, Body: io.NopCloser(s.body)}, nil
 }
 
-// forbiddenReader fails whoever reads it: a stream may never end.
+// A forbiddenReader fails the test if it is read, because a stream may never end.
 type forbiddenReader struct{ t *testing.T }
 
 func (u forbiddenReader) Read([]byte) (int, error) {
@@ -31,7 +31,7 @@ func (u forbiddenReader) Read([]byte) (int, error) {
 	return 0, io.EOF
 }
 
-// TestStreamBodyIsNotRead: a stream is handed on unread, and all but its body is checked.
+// TestStreamBodyIsNotRead checks that a stream's body is passed on unread, and that everything else is validated.
 func TestStreamBodyIsNotRead(t *testing.T) {
 	document, err := os.ReadFile("../openapi.yaml")
 	if err != nil {

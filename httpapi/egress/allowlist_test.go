@@ -63,8 +63,8 @@ func TestInvalidEntriesAreRejected(t *testing.T) {
 	}
 }
 
-// A name that leads into a private network is dialled only if it is listed itself,
-// and to the places that belong to the machine or the cloud only by their address.
+// TestDNSRebindingIsBlocked checks that a name that resolves to a private network is dialled only if it is
+// listed explicitly, and that addresses of the machine or the cloud platform must be listed by IP address.
 func TestDNSRebindingIsBlocked(t *testing.T) {
 	h := mustParseAllowlist(t, "hooks.example.com", "*.example.org", "169.254.1.1", "10.0.0.7")
 	for _, c := range []struct {

@@ -26,7 +26,7 @@ func TestValidatePublicEntry(t *testing.T) {
 	}
 }
 
-// The check is made without connecting. It holds even for entries that ValidatePublicEntry would reject.
+// TestPublicHostsHavePublicAddresses never connects. It includes entries that ValidatePublicEntry would reject.
 func TestPublicHostsHavePublicAddresses(t *testing.T) {
 	for ip, want := range map[string]bool{
 		"93.184.216.34": true, "2606:2800:220:1::1": true,

@@ -11,7 +11,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// TestNormalizerStopsAtItsDeadline: however many contacts there are, it stops when its time is over.
+// TestNormalizerStopsAtItsDeadline checks that the deadline holds however many contacts there are.
 func TestNormalizerStopsAtItsDeadline(t *testing.T) {
 	s := store.NewState()
 	for i := range 1000 {
@@ -22,7 +22,7 @@ func TestNormalizerStopsAtItsDeadline(t *testing.T) {
 	}
 }
 
-// BenchmarkMillionContacts measures what is done with contacts where there are a million.
+// BenchmarkMillionContacts measures contact operations on a state with a million contacts.
 func BenchmarkMillionContacts(b *testing.B) {
 	const many = 1_000_000
 	s := store.NewState()

@@ -9,19 +9,19 @@ import (
 	"time"
 )
 
-// A fakeNode leads when the test says so, and applies nothing.
+// A fakeNode is the leader when the test says so, and applies nothing.
 type fakeNode struct{ leads atomic.Bool }
 
 func (n *fakeNode) Leads() bool              { return n.leads.Load() }
 func (n *fakeNode) Changed() <-chan struct{} { return make(chan struct{}) }
 
-// TestJobRunsOnlyOnLeader: whoever leads looks at once, rests as long as it was told, and forgets that
-// when it leads no longer.
+// TestJobRunsOnlyOnLeader checks that a new leader runs the job at once, waits for the interval that the
+// job returned, and discards that wait when it loses leadership.
 func TestJobRunsOnlyOnLeader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		began := time.Now()
-		var looks []int // seconds since then
+		var looks []int // seconds since the start
 		n := &fakeNode{}
 		go Run(ctx, n, Job{RunPass: func(context.Context) time.Duration {
 			looks = append(looks, int(time.Since(began).Round(time.Second)/time.Second))
@@ -43,7 +43,7 @@ func TestJobRunsOnlyOnLeader(t *testing.T) {
 	})
 }
 
-// TestJobRunsOnChangeAndWake looks when something has changed, and when it is woken.
+// TestJobRunsOnChangeAndWake checks that the job runs when the state changes and when it is woken.
 func TestJobRunsOnChangeAndWake(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())

@@ -11,7 +11,7 @@ import (
 	"github.com/rondohq/rondo/httpapi"
 )
 
-// TestClientKey: an IPv4 client is his address, and an IPv6 one his network.
+// TestClientKey checks that an IPv4 client is identified by its address, and an IPv6 client by its network.
 func TestClientKey(t *testing.T) {
 	for address, want := range map[string]string{
 		"192.0.2.1":            "192.0.2.1",
@@ -27,8 +27,8 @@ func TestClientKey(t *testing.T) {
 	}
 }
 
-// TestTrustedProxies: the client is whom the last proxy names, whatever he writes
-// himself.
+// TestTrustedProxies checks that the client address is the one that the last proxy reports, whatever the
+// client puts in the header.
 func TestTrustedProxies(t *testing.T) {
 	trusted, err := ParseProxies([]string{"10.0.0.1", "10.1.0.0/16", "2001:db8:9::/48", "fe80::9"})
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 	"github.com/rondohq/rondo/httpapi"
 )
 
-// testTimeout is more than anything here takes on a busy machine.
+// testTimeout is longer than any step takes on a busy machine.
 const testTimeout = 60 * time.Second
 
 // startServer serves a handler until the test ends, and returns its address.
@@ -54,8 +54,8 @@ func dial(t *testing.T, address string) net.Conn {
 	return conn
 }
 
-// sendRequest makes a request on a connection and returns what the handler wrote; false if
-// the connection was closed without a word.
+// sendRequest sends a request on conn and returns what the handler wrote. responded is false if the
+// connection was closed without a response.
 func sendRequest(conn net.Conn) (body string, closes, responded bool) {
 	if _, err := io.WriteString(conn, "GET / HTTP/1.1\r\nHost: x\r\n\r\n"); err != nil {
 		return "", true, false
@@ -77,8 +77,8 @@ func echoSlotKind(w http.ResponseWriter, r *http.Request) {
 	_, _ = io.WriteString(w, "usual")
 }
 
-// TestLimitedListener: as many connections as there may be stay open; some more are answered
-// once each, beyond that there is nothing; and places come back.
+// TestLimitedListener checks that connections up to the limit stay open, that a few spare ones get one
+// response each, that any more get none, and that slots are released.
 func TestLimitedListener(t *testing.T) {
 	address, f := startServer(t, echoSlotKind, Options{MaxConnections: 4, readHeaderTimeout: testTimeout, writeTimeout: testTimeout})
 	var regularConns []net.Conn
@@ -90,11 +90,11 @@ func TestLimitedListener(t *testing.T) {
 			t.Errorf("within the limit: %q, closes %v", body, closes)
 		}
 	}
-	for spare := 0; spare < 40; { // more than there are spare places: each is given back
+	for spare := 0; spare < 40; { // more than the number of spare slots, so each must be released
 		conn := dial(t, address)
 		body, closes, responded := sendRequest(conn)
 		if !responded {
-			continue // not yet given back
+			continue // not released yet
 		}
 		if spare++; body != "spare" || !closes {
 			t.Fatalf("beyond the limit: %q, closes %v", body, closes)
@@ -119,7 +119,7 @@ func TestLimitedListener(t *testing.T) {
 	for _, conn := range append(silent, regularConns[0]) {
 		_ = conn.Close()
 	}
-	for started := time.Now(); ; { // the server learns of it in its own time
+	for started := time.Now(); ; { // the server notices asynchronously
 		if body, _, _ := sendRequest(dial(t, address)); body == "usual" {
 			break
 		}
@@ -129,7 +129,7 @@ func TestLimitedListener(t *testing.T) {
 	}
 }
 
-// TestSlowClients: who is too slow to ask, or to read, is cut off.
+// TestSlowClients checks that a client that sends or reads too slowly is disconnected.
 func TestSlowClients(t *testing.T) {
 	const limit = 300 * time.Millisecond
 	written := make(chan error, 1)

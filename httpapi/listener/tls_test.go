@@ -49,8 +49,8 @@ func clientTLSConfig(roots *x509.CertPool) *tls.Config {
 	return &tls.Config{ServerName: "localhost", RootCAs: roots}
 }
 
-// TestHTTPS: who speaks https is answered, who does not is told so, and while clients
-// change both are answered.
+// TestHTTPS checks that an HTTPS client is served and a plain HTTP client gets an explanation. While
+// clients are being migrated, both are served.
 func TestHTTPS(t *testing.T) {
 	o, roots := tlsOptions(t, nil)
 	strict, _ := startServer(t, echoSlotKind, o)
@@ -58,7 +58,7 @@ func TestHTTPS(t *testing.T) {
 	both, _ := startServer(t, echoSlotKind, o)
 	for _, address := range []string{strict, both} {
 		conn := tls.Client(dial(t, address), clientTLSConfig(roots))
-		for range 2 { // the connection stays
+		for range 2 { // the connection is reused
 			if body, closes, _ := sendRequest(conn); body != "usual" || closes {
 				t.Errorf("over https: %q, closes %v", body, closes)
 			}
@@ -76,7 +76,7 @@ func TestHTTPS(t *testing.T) {
 	if body, _, _ := sendRequest(dial(t, both)); body != "usual" {
 		t.Errorf("over http, which is optional: %q", body)
 	}
-	for _, more := range []string{"", strings.Repeat("x", 30_000)} { // nor does what he sends besides hide the answer
+	for _, more := range []string{"", strings.Repeat("x", 30_000)} { // an unread request body must not hide the response
 		conn := dial(t, strict)
 		if _, err := io.WriteString(conn, "POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 30000\r\n\r\n"+more); err != nil {
 			t.Fatal(err)
@@ -93,7 +93,7 @@ func TestHTTPS(t *testing.T) {
 	}
 }
 
-// TestClientCertificates: where clients need a certificate, nobody is answered without.
+// TestClientCertificates checks that if client certificates are required, no client is served without one.
 func TestClientCertificates(t *testing.T) {
 	trusted, clientCAs := newCertificate(t)
 	untrusted, _ := newCertificate(t)
@@ -112,7 +112,7 @@ func TestClientCertificates(t *testing.T) {
 	}
 }
 
-// TestNextConnectionUsesNewCertificate: the TLS configuration is cached only until the source changes.
+// TestNextConnectionUsesNewCertificate checks that the TLS configuration is cached only until the source changes.
 func TestNextConnectionUsesNewCertificate(t *testing.T) {
 	var current atomic.Pointer[tls.Certificate]
 	o, _ := tlsOptions(t, nil)
@@ -127,8 +127,8 @@ func TestNextConnectionUsesNewCertificate(t *testing.T) {
 	}
 }
 
-// TestSilentTLSClients: who does not get beyond the handshake is cut off like who does
-// not ask, and holds no turn meanwhile.
+// TestSilentTLSClients checks that a client that stalls in the handshake is disconnected like one that
+// sends no request, and holds no slot meanwhile.
 func TestSilentTLSClients(t *testing.T) {
 	o, roots := tlsOptions(t, nil)
 	o.readHeaderTimeout = testTimeout / 100
@@ -151,8 +151,8 @@ func TestSilentTLSClients(t *testing.T) {
 	}
 }
 
-// TestHandshakesTakeTurns: no handshake is worked on while as many clients as there may be
-// are being served, so that many at once do not make Raft late.
+// TestHandshakesTakeTurns checks that no handshake is processed while all slots are in use, so that a burst
+// of handshakes cannot delay Raft.
 func TestHandshakesTakeTurns(t *testing.T) {
 	o, roots := tlsOptions(t, nil)
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -171,7 +171,7 @@ func TestHandshakesTakeTurns(t *testing.T) {
 	waiting := dial(t, listener.Addr().String())
 	shaken := make(chan error, 1)
 	go func() { shaken <- tls.Client(waiting, clientTLSConfig(roots)).Handshake() }()
-	for started := time.Now(); gate.Len() < 2; runtime.Gosched() { // it has come, and waits
+	for started := time.Now(); gate.Len() < 2; runtime.Gosched() { // until the handshake is queued
 		if time.Since(started) > testTimeout {
 			t.Fatal("the handshake asks for no turn")
 		}

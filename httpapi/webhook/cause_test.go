@@ -8,8 +8,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestTraceIsPropagated: a server that a rule calls because of a call is in the same trace, with a span
-// of its own; without a trace it is told of none.
+// TestTraceIsPropagated checks that a rule's webhook request joins the trace of the request that triggered
+// it, with its own span. Without an incoming trace, none is sent.
 func TestTraceIsPropagated(t *testing.T) {
 	const trace = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
 	for _, sent := range []string{trace, ""} {

@@ -20,17 +20,17 @@ import (
 	"github.com/rondohq/rondo/httpapi/egress"
 )
 
-// timeout is for events on a slow machine; nothing waits that long when all is well.
+// timeout allows for a slow machine. A passing test never waits that long.
 const timeout = time.Minute
 
-// A fixture is a cluster with a state of its own: it holds runs that wait for webhooks,
-// and what is answered.
+// A fixture is a fake cluster whose state holds runs that wait for webhooks. It records the proposed
+// results.
 type fixture struct {
 	mu            sync.Mutex
 	state         *store.State
 	changed       chan struct{}
 	leads         bool
-	proposeErrors []error // what Propose says first, one after another
+	proposeErrors []error // errors that Propose returns first, in order
 	keys          []string
 	results       chan fsm.AnswerRun
 }
@@ -44,7 +44,7 @@ func newFixture() *fixture {
 	return &fixture{state: s, changed: make(chan struct{}), leads: true, results: make(chan fsm.AnswerRun, 1000)}
 }
 
-// addDueWebhook has a step called by run.
+// addDueWebhook makes run wait for the webhook of step.
 func (d *fixture) addDueWebhook(run store.RunHandle, step store.WebhookStep) {
 	timeout := int64(step.TimeoutSeconds)
 	if timeout == 0 {
@@ -105,7 +105,7 @@ func (d *fixture) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64
 	return store.Outcome{}, 1, nil
 }
 
-// nextResult returns the next one that is told.
+// nextResult returns the next result that the dispatcher proposes.
 func (d *fixture) nextResult(t *testing.T) fsm.AnswerRun {
 	t.Helper()
 	select {
@@ -117,7 +117,7 @@ func (d *fixture) nextResult(t *testing.T) fsm.AnswerRun {
 	}
 }
 
-// startDispatcher runs a caller until the test ends, or until the returned function has it stop.
+// startDispatcher runs a dispatcher until the test ends or stop is called.
 func startDispatcher(t *testing.T, o Options) (stop func()) {
 	t.Helper()
 	c, err := New(o)
@@ -151,7 +151,7 @@ func mustParseAllowlist(t *testing.T, list ...string) egress.Allowlist {
 	return h
 }
 
-// startAllowedServer returns a server and the list that allows it.
+// startAllowedServer starts a server and returns its URL and an allowlist that permits it.
 func startAllowedServer(t *testing.T, handler http.HandlerFunc) (string, egress.Allowlist) {
 	t.Helper()
 	server := httptest.NewServer(handler)
@@ -199,7 +199,7 @@ func TestResponseIsCommitted(t *testing.T) {
 	wantMetric(t, registry, "rondo_webhook_calls_total", 1)
 }
 
-// The example that the libraries of the Standard Webhooks test with.
+// TestSignature uses the test vector of the Standard Webhooks libraries.
 func TestSignature(t *testing.T) {
 	secret, err := ParseSecret("whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw")
 	if err != nil {
@@ -302,7 +302,7 @@ func TestFailedRequestReasons(t *testing.T) {
 	} {
 		d.addDueWebhook(store.RunHandle(100+i), store.WebhookStep{URL: c.url, TimeoutSeconds: 1, Save: map[string]string{"plan": "plan"}})
 		if got := d.nextResult(t); got.OK != (c.want == "") || got.Failure != c.want || got.Status != c.status || len(got.Values) > 0 {
-			// A busy machine may not get an answer within a second.
+			// On a busy machine, the response may not arrive within a second.
 			if got.Failure != store.WebhookTimedOut {
 				t.Errorf("%s: got %+v, want %q", c.url, got, c.want)
 			}

@@ -14,8 +14,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/egress"
 )
 
-// The server of a rebinding name is not asked: the name of this machine is one below
-// a listed domain.
+// TestRebindingIsNotDialled checks that a name under an allowed wildcard domain is not dialled if it
+// resolves to the local machine.
 func TestRebindingIsNotDialled(t *testing.T) {
 	at, _ := startAllowedServer(t, func(http.ResponseWriter, *http.Request) { t.Error("it was called") })
 	port := at[strings.LastIndexByte(at, ':')+1:]
@@ -24,11 +24,11 @@ func TestRebindingIsNotDialled(t *testing.T) {
 	startDispatcher(t, Options{Cluster: d, Hosts: hosts})
 	d.addDueWebhook(1, store.WebhookStep{URL: "http://a.test.localhost:" + port})
 	if got := d.nextResult(t); got.OK || got.Failure != store.WebhookNotAllowed && got.Failure != store.WebhookConnection {
-		t.Errorf("got %+v", got) // connection: this machine does not know the name at all
+		t.Errorf("got %+v", got) // WebhookConnection means that this machine cannot resolve the name
 	}
 }
 
-// No more calls are under way than may be, and those that wait come all the same.
+// TestConcurrentRequestLimit checks that the in-flight limit holds and that queued requests are still sent.
 func TestConcurrentRequestLimit(t *testing.T) {
 	var now, most atomic.Int64
 	arrived, release := make(chan struct{}, 100), make(chan struct{})
@@ -54,7 +54,7 @@ func TestConcurrentRequestLimit(t *testing.T) {
 		}
 	}
 	startDispatcher(t, Options{Cluster: d, Hosts: mustParseAllowlist(t, listed...)})
-	for range MaxRequests { // eight of one server, eight of another
+	for range MaxRequests { // eight to each of two servers
 		select {
 		case <-arrived:
 		case <-time.After(timeout):
@@ -91,16 +91,16 @@ func TestPerHostRequestLimit(t *testing.T) {
 	}
 }
 
-// A node that stops cuts its calls short and tells nothing; whoever leads next calls
-// again under the same id. A node that does not lead calls nobody.
+// TestNextLeaderRepeatsTheRequest checks that a stopping node cancels its requests and proposes no result,
+// and that the next leader repeats them with the same id. A follower sends no requests.
 func TestNextLeaderRepeatsTheRequest(t *testing.T) {
 	ids := make(chan string, 10)
 	first := atomic.Bool{}
 	first.Store(true)
 	at, hosts := startAllowedServer(t, func(_ http.ResponseWriter, r *http.Request) {
-		cutShort := first.Swap(false) // before the test knows of the call, or the next one may be faster
+		cutShort := first.Swap(false) // before signalling the test, or the next request may race with this one
 		ids <- r.Header.Get("Webhook-Id")
-		_, _ = io.Copy(io.Discard, r.Body) // only then the server learns that the caller has gone
+		_, _ = io.Copy(io.Discard, r.Body) // only then does the server notice that the client has gone
 		if cutShort {
 			select {
 			case <-r.Context().Done():
@@ -127,7 +127,7 @@ func TestNextLeaderRepeatsTheRequest(t *testing.T) {
 	}
 }
 
-// An answer whose outcome is not known is told again, under the same key.
+// TestUncertainCommitIsRetried checks that a result with an unknown outcome is proposed again under the same key.
 func TestUncertainCommitIsRetried(t *testing.T) {
 	at, hosts := startAllowedServer(t, func(http.ResponseWriter, *http.Request) {})
 	d := newFixture()
@@ -142,7 +142,7 @@ func TestUncertainCommitIsRetried(t *testing.T) {
 	}
 }
 
-// The second try of the state is another call of the same id.
+// TestRetryKeepsTheWebhookID checks that a retry scheduled by the state machine has the same Webhook-Id.
 func TestRetryKeepsTheWebhookID(t *testing.T) {
 	status := []int{http.StatusInternalServerError, http.StatusOK}
 	ids := make(chan string, 2)
@@ -169,8 +169,8 @@ func TestRetryKeepsTheWebhookID(t *testing.T) {
 	}
 }
 
-// Other terms hold from the next call on: who may be called, and also where a name may
-// lead.
+// TestReconfigureAppliesToNextRequest checks that a new configuration applies from the next request on,
+// both to the allowed hosts and to the addresses that a name may resolve to.
 func TestReconfigureAppliesToNextRequest(t *testing.T) {
 	at, hosts := startAllowedServer(t, func(http.ResponseWriter, *http.Request) {})
 	c, err := New(Options{Cluster: newFixture()})

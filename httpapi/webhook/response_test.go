@@ -7,8 +7,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// Whatever a server says, its answer is one that the cluster takes: one that is
-// refused is called for again and again.
+// TestAnyResponseYieldsAValidCommand checks that any response becomes a command that the cluster accepts. A
+// rejected command would make the dispatcher repeat the request forever.
 func TestAnyResponseYieldsAValidCommand(t *testing.T) {
 	values, err := extractFields([]byte(`{"lines":"a\nb","nul":"\u0000","plan":"gold","empty":"","broken":"\ud800"}`),
 		[]string{"broken", "empty", "lines", "nul", "plan"})

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Ids of things stay readable; what may be a customer's address or a secret does not.
+// TestRedactID checks that resource ids stay readable, and possible customer addresses and secrets do not.
 func TestRedactID(t *testing.T) {
 	for _, id := range []string{
 		"", "mallory", "sms", "SM81", "c-1", "lead-12345678", "1234567.0", "sales.uk", "agent:ana", "vip",

@@ -41,7 +41,7 @@ func counterValue(t *testing.T, c prometheus.Counter) float64 {
 	return m.GetCounter().GetValue()
 }
 
-// searchKeys returns the keys of the lines that a query finds.
+// searchKeys returns the idempotency keys of the entries that match q.
 func searchKeys(t *testing.T, l *Log, q Query) (keys []string) {
 	t.Helper()
 	for f, err := range l.Search(t.Context(), q) {
@@ -57,13 +57,13 @@ func searchKeys(t *testing.T, l *Log, q Query) (keys []string) {
 	return keys
 }
 
-// entryWithKey is an entry that can be told from others.
+// entryWithKey returns an entry that is identified by its idempotency key.
 func entryWithKey(format string, args ...any) Entry {
 	return Entry{Outcome: OutcomeDone, Status: 200, Request: Request{Method: "PUT", Route: "/v1/agents/{id}", Key: fmt.Sprintf(format, args...)}, Caller: Caller{Actor: "agent:ana"}}
 }
 
-// TestConcurrentWritesAreStoredInOrder: what many hand over at once is all there, in the order of
-// its times, and in a file that only its owner may read.
+// TestConcurrentWritesAreStoredInOrder checks that concurrent entries are all stored, in timestamp order,
+// in a file that only its owner may read.
 func TestConcurrentWritesAreStoredInOrder(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "audit")
 	l := openTestLog(t, dir)
@@ -102,8 +102,8 @@ func TestConcurrentWritesAreStoredInOrder(t *testing.T) {
 	}
 }
 
-// TestSegmentRotationAndRepair: each day has a file, a second one if the clock went back by far; a
-// line that was cut off makes room for the next.
+// TestSegmentRotationAndRepair checks that each day has a file, plus a second one if the clock jumps far
+// back, and that a truncated line does not corrupt the next one.
 func TestSegmentRotationAndRepair(t *testing.T) {
 	dir := t.TempDir()
 	noon := time.Date(2026, 12, 22, 12, 0, 0, 0, time.UTC)
@@ -133,7 +133,7 @@ func TestSegmentRotationAndRepair(t *testing.T) {
 	if err := os.Remove(filepath.Join(dir, "2026-12-23.2.ndjson")); err != nil {
 		t.Fatal(err)
 	}
-	write(noon.Add(12*time.Hour+2*time.Minute), "g") // into the newest that there is
+	write(noon.Add(12*time.Hour+2*time.Minute), "g") // goes to the newest remaining segment
 	write(noon.Add(48*time.Hour), "h")
 	var names []string
 	list, _ := listSegments(dir)
@@ -146,8 +146,8 @@ func TestSegmentRotationAndRepair(t *testing.T) {
 	}
 }
 
-// TestSearchFiltersAndResumes finds lines by their time, who asked and what became of it, and goes
-// on where another search has ended.
+// TestSearchFiltersAndResumes checks that a search filters by time, caller and outcome, and resumes where
+// an earlier search ended.
 func TestSearchFiltersAndResumes(t *testing.T) {
 	dir := t.TempDir()
 	began := time.Date(2026, 12, 21, 0, 0, 0, 0, time.UTC)
@@ -201,11 +201,11 @@ func TestSearchFiltersAndResumes(t *testing.T) {
 	}
 }
 
-// TestLostLinesAreCountedAndLogged: what cannot be written is counted and told, and writing goes on
-// when it can.
+// TestLostLinesAreCountedAndLogged checks that entries that cannot be written are counted and logged, and
+// that writing resumes once it is possible.
 func TestLostLinesAreCountedAndLogged(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "audit")
-	if err := os.WriteFile(dir, nil, 0o600); err != nil { // a file where the folder should be
+	if err := os.WriteFile(dir, nil, 0o600); err != nil { // a file where the directory should be
 		t.Fatal(err)
 	}
 	var output lockedBuffer
@@ -242,8 +242,8 @@ func TestLostLinesAreCountedAndLogged(t *testing.T) {
 	}
 }
 
-// TestWriteDoesNotBlockOnStalledDisk: while the disk stands still whoever hands something over goes
-// on, and what the queue cannot hold is counted.
+// TestWriteDoesNotBlockOnStalledDisk checks that writers continue while the disk is stalled, and that
+// entries that overflow the queue are counted.
 func TestWriteDoesNotBlockOnStalledDisk(t *testing.T) {
 	stuck, moves := make(chan struct{}), make(chan struct{})
 	var once sync.Once

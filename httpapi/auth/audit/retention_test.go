@@ -11,8 +11,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// TestRetentionArchivesAndDeletesOldFiles: what is older than the rule says goes, into the archive
-// first if there is one, and what cannot be archived stays.
+// TestRetentionArchivesAndDeletesOldFiles checks that files past the retention period are deleted, after
+// being archived if there is an archive. A file that cannot be archived is kept.
 func TestRetentionArchivesAndDeletesOldFiles(t *testing.T) {
 	now := time.Date(2026, 12, 22, 1, 0, 0, 0, time.UTC)
 	names := []string{"2026-12-18.ndjson", "2026-12-19.2.ndjson", "2026-12-20.ndjson", "2026-12-22.ndjson", "notes.txt"}

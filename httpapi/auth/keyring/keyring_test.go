@@ -70,8 +70,8 @@ func TestSecretsAreBoundToTheirScope(t *testing.T) {
 	}
 }
 
-// Two nodes may each have made a key. When they have exchanged them, both read everything,
-// and seal alike.
+// TestKeyringsConverge covers two nodes that each generated a key. After exchanging keys, both decrypt
+// everything and encrypt with the same key.
 func TestKeyringsConverge(t *testing.T) {
 	t.Parallel()
 	one, two := newKeyringWith(t, GenerateKey()), newKeyringWith(t, GenerateKey())

@@ -42,7 +42,7 @@ func TestValidate(t *testing.T) {
 	}
 }
 
-// TestBusyHasherRejects: who finds no place is told so, and needs no memory.
+// TestBusyHasherRejects checks that a caller who gets no slot receives an error and uses no memory.
 func TestBusyHasherRejects(t *testing.T) {
 	k := NewHasher()
 	for range maxConcurrentHashes {

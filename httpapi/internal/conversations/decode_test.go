@@ -10,8 +10,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/strictjson"
 )
 
-// FuzzStrictJSONScan: what the scan takes for JSON is what encoding/json takes for JSON,
-// and what it has no fault with is decoded without one.
+// FuzzStrictJSONScan checks that the scanner and encoding/json agree on what is valid JSON, and that input
+// that passes the scanner decodes without error.
 func FuzzStrictJSONScan(f *testing.F) {
 	for _, seed := range []string{
 		`{}`, ` {"id":"c1","inbox":"sms","contact":"p","attributes":{"a":"b"},"from":{"address":"+1"}} `,
@@ -46,8 +46,7 @@ func FuzzStrictJSONScan(f *testing.F) {
 	})
 }
 
-// TestScanAgreesOnSmallTexts tries every text of a few characters, where the
-// corners of the grammar are.
+// TestScanAgreesOnSmallTexts tries every short text, because that is where the grammar's edge cases are.
 func TestScanAgreesOnSmallTexts(t *testing.T) {
 	alphabet := []string{`{`, `}`, `[`, `]`, `"`, `a`, `\`, `0`, `1`, `-`, `.`, `e`, `:`, `,`, ` `, `null`}
 	var try func(prefix string, left int)

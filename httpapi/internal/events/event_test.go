@@ -6,7 +6,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestEventThatCannotBeShown panics in the stream that shows it, and not in the feed.
+// TestEventThatCannotBeShown checks that such an event panics in the stream that renders it, not in the feed.
 func TestEventThatCannotBeShown(t *testing.T) {
 	e := newFeedEvent(nil, store.Record{Conversation: 1}) // without a state
 	e.prepare()

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// TestWakeDelayBetweenStreamGroups: only a busy cluster has its screens wait longer, and never so
-// that this makes a round longer than busyRound.
+// TestWakeDelayBetweenStreamGroups checks that streams are delayed longer only on a busy cluster, and that
+// the delay never makes a round longer than busyRound.
 func TestWakeDelayBetweenStreamGroups(t *testing.T) {
 	for _, c := range []struct {
 		groups, events int

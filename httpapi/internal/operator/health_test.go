@@ -9,8 +9,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/render"
 )
 
-// TestHealthListsUnhealthyWebhooks: the health of the cluster names webhooks that somebody should look at,
-// and no others.
+// TestHealthListsUnhealthyWebhooks checks that cluster health lists exactly the webhooks that need
+// attention.
 func TestHealthListsUnhealthyWebhooks(t *testing.T) {
 	const now = int64(1_800_000_000_000)
 	v := store.NewState()

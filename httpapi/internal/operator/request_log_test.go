@@ -7,7 +7,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// TestClassifyRequest: which calls are worth a warning.
+// TestClassifyRequest checks which requests are logged as warnings.
 func TestClassifyRequest(t *testing.T) {
 	readRoute, probe := &rest.Route{Kind: rest.KindRead}, &rest.Route{Kind: rest.KindProbe}
 	flood := rest.Response{Body: rest.TooManyConnectionsProblem()}

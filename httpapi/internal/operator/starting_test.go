@@ -9,8 +9,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// TestStarting: a node that loads its state is alive, says what it is doing, and
-// takes nothing.
+// TestStarting checks that a node that is loading its state is live, reports its progress, and accepts no
+// API requests.
 func TestStarting(t *testing.T) {
 	metrics := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte("figures\n")) })
 	h := Starting(func() []rest.Check {

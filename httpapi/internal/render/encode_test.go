@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// TestTextsAreEncodedAsTheLibraryDoes, also those that a browser or a script might stumble over.
+// TestTextsAreEncodedAsTheLibraryDoes includes characters that are unsafe in HTML or JavaScript.
 func TestTextsAreEncodedAsTheLibraryDoes(t *testing.T) {
 	var texts []string
 	for r := range rune(0x2100) {

@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// TestNewEventFieldsAreOmittedWhenUnset: during a rolling upgrade, old and new nodes must send the
-// same JSON for an event. released_event_fields.list lists the fields of the latest release.
+// TestNewEventFieldsAreOmittedWhenUnset checks that old and new nodes send the same JSON for an event
+// during a rolling upgrade. released_event_fields.list lists the fields of the latest release.
 func TestNewEventFieldsAreOmittedWhenUnset(t *testing.T) {
 	data, err := os.ReadFile("testdata/released_event_fields.list")
 	if err != nil {

@@ -7,7 +7,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestFormatTimestamp: a time is shown as its layout would show it, whichever it is; 0 is null.
+// TestFormatTimestamp checks that any time is formatted according to the layout, and that 0 is null.
 func TestFormatTimestamp(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		ms := rapid.Int64Range(-1e11, 2e14).Draw(t, "ms") // up to the year 8307

@@ -7,8 +7,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestEveryWarningIsShown: every warning of the state is shown, and the edge says a thing
-// once.
+// TestEveryWarningIsShown checks that every warning in the state is rendered, and only once if the API
+// layer adds the same warning.
 func TestEveryWarningIsShown(t *testing.T) {
 	all := store.Warnings(math.MaxUint32)
 	if stated := ViewWarnings(all); len(stated) != len(all.Names()) || len(stated) < 20 {

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// A tag counts in all the forms in which proxies hand it back.
+// TestParseETags covers every form in which proxies pass an ETag back.
 func TestParseETags(t *testing.T) {
 	for list, want := range map[string][]uint64{
 		`"17"`: {17}, `W/"17"`: {17}, `"17-gzip"`: {17}, `"17--gzip"`: {17}, `W/"17-br"`: {17}, ` "3" ,, W/"4",`: {3, 4},

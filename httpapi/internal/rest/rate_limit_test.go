@@ -7,7 +7,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/limit/ratelimit"
 )
 
-// TestRateLimiterTracksBoundedCallers: no more callers are remembered than is said.
+// TestRateLimiterTracksBoundedCallers checks that the limiter tracks at most maxCallers callers.
 func TestRateLimiterTracksBoundedCallers(t *testing.T) {
 	l := NewRateLimiter(func() ratelimit.Rate { return ratelimit.Rate{PerSecond: 1, Burst: 1000} }, nil)
 	for i := range maxCallers + 500 {

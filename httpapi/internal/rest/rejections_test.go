@@ -11,8 +11,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestEveryReasonHasAStatus reads the reasons from the source of package fsm, so
-// that a new one cannot be forgotten here.
+// TestEveryReasonHasAStatus reads the rejection reasons from the source of package store, so that a new
+// reason cannot be missed here.
 func TestEveryReasonHasAStatus(t *testing.T) {
 	file, err := parser.ParseFile(token.NewFileSet(), "../../../fsm/store/rejection.go", nil, 0)
 	if err != nil {
@@ -54,8 +54,8 @@ func TestEveryReasonHasAStatus(t *testing.T) {
 	}
 }
 
-// TestUnknownRejectionReason: a state of a newer version may refuse for reasons that this
-// binary has no words for.
+// TestUnknownRejectionReason covers a newer state machine that rejects a command for a reason that this
+// binary does not know.
 func TestUnknownRejectionReason(t *testing.T) {
 	p := RejectionProblem(&store.Rejection{Reason: "moon_phase", Detail: "the moon is full"}, store.IdempotencyKey{})
 	if p.Body.Status != http.StatusConflict || p.Body.Code != "moon_phase" || p.Body.Detail != "the moon is full" {

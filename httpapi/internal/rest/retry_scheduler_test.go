@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// TestRetryDelaysAreSpread: who is refused is told when to come, each at a time of his own, so that
-// few come at once; the more are let in, the more may come again.
+// TestRetryDelaysAreSpread checks that rejected clients get different retry delays, so that few retry at
+// once. The retry rate rises with the admission rate.
 func TestRetryDelaysAreSpread(t *testing.T) {
 	var q retryScheduler
 	now := time.Unix(0, 0)

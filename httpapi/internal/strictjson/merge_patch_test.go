@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// TestMergePatch are the examples of RFC 7396, appendix A, that are about objects.
+// TestMergePatch covers the examples in RFC 7396, appendix A, that involve objects.
 func TestMergePatch(t *testing.T) {
 	for _, c := range [][3]string{
 		{`{"a":"b"}`, `{"a":"c"}`, `{"a":"c"}`},

@@ -23,8 +23,7 @@ func newQueueHarness(slots, limit int, timeout time.Duration) *queueHarness {
 	return &queueHarness{queue: New(slots, limit, timeout), canceled: make(chan struct{})}
 }
 
-// acquire returns when the caller is inside, waits or was turned away. It runs in a
-// bubble.
+// acquire returns once each caller is admitted, waiting or rejected. It must run in a synctest bubble.
 func (c *queueHarness) acquire(names ...string) {
 	for _, name := range names {
 		c.waiting.Go(func() {
@@ -41,7 +40,7 @@ func (c *queueHarness) acquire(names ...string) {
 	}
 }
 
-// releaseAll gives up the places of all who are or come inside, one after another.
+// releaseAll releases the slots of all admitted callers, one by one, including those admitted meanwhile.
 func (c *queueHarness) releaseAll() {
 	for left := 0; ; left++ {
 		synctest.Wait()
@@ -64,12 +63,12 @@ func (c *queueHarness) wantEmpty(t *testing.T) {
 	}
 }
 
-// TestClientsAreServedRoundRobin: of a hundred clients the one who came first with a thousand
-// callers gets one place of each round, and all others are through after the first.
+// TestClientsAreServedRoundRobin uses 100 clients. The first has 1000 callers but gets one slot per round,
+// so all other clients are served in the first round.
 func TestClientsAreServedRoundRobin(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newQueueHarness(1, 5000, 0)
-		c.acquire(slices.Repeat([]string{"flood"}, 1001)...) // one is inside
+		c.acquire(slices.Repeat([]string{"flood"}, 1001)...) // one is admitted
 		const others = 99
 		for i := range others {
 			c.acquire(fmt.Sprint("a", i), fmt.Sprint("a", i))
@@ -89,8 +88,8 @@ func TestClientsAreServedRoundRobin(t *testing.T) {
 	})
 }
 
-// TestSoleClientMayUseAllSlots: a client may have all places while nobody else comes, and no more than
-// his share when somebody has.
+// TestSoleClientMayUseAllSlots checks that a client may use all slots while it is alone, and only its share
+// once another client arrives.
 func TestSoleClientMayUseAllSlots(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newQueueHarness(8, 100, 0)
@@ -104,7 +103,7 @@ func TestSoleClientMayUseAllSlots(t *testing.T) {
 			c.queue.Release("flood")
 			synctest.Wait()
 		}
-		// One of the flood is left, one more of it comes in, and b.
+		// After the flood's first eight callers, b is admitted before the flood's next one.
 		if want := append(slices.Repeat([]string{"flood"}, 8), "b", "flood"); !slices.Equal(c.admitted, want) {
 			t.Errorf("came in: %q, want %q", c.admitted, want)
 		}
@@ -123,8 +122,8 @@ func TestSoleClientMayUseAllSlots(t *testing.T) {
 	})
 }
 
-// TestFullQueueEvictsLargestClient: whoever takes most of it makes room for others, and is turned away
-// himself; alone he may have all of it.
+// TestFullQueueEvictsLargestClient checks that the client with the most queued callers is evicted to make
+// room for others, and is itself rejected. A sole client may fill the queue.
 func TestFullQueueEvictsLargestClient(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newQueueHarness(2, 10, 0)
@@ -133,7 +132,7 @@ func TestFullQueueEvictsLargestClient(t *testing.T) {
 			t.Fatalf("turned away %q; full for the flood: %v, for others: %v", c.rejected, c.queue.IsFull("flood"), c.queue.IsFull("b"))
 		}
 		c.acquire("flood", "b", "b", "c", "b", "b", "b")
-		// Five of the flood are left, and of b four: another b would be no fairer.
+		// The flood has five callers queued and b has four, so admitting another b would be no fairer.
 		if want := []string{"flood", "flood", "flood", "flood", "flood", "flood", "b"}; !slices.Equal(c.rejected, want) {
 			t.Errorf("turned away: %q, want %q", c.rejected, want)
 		}
@@ -142,7 +141,7 @@ func TestFullQueueEvictsLargestClient(t *testing.T) {
 	})
 }
 
-// TestCancelledWait: who has waited too long, or has gone, gets no place and takes none.
+// TestCancelledWait checks that a caller that timed out or was cancelled neither gets nor holds a slot.
 func TestCancelledWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newQueueHarness(1, 10, time.Second)
@@ -163,8 +162,8 @@ func TestCancelledWait(t *testing.T) {
 	})
 }
 
-// TestReacquireIsNeverRejected: who left for a moment comes back though there is no room, and nobody
-// takes his turn from him.
+// TestReacquireIsNeverRejected checks that a caller that released its slot briefly is readmitted even if
+// the queue is full, and is never evicted.
 func TestReacquireIsNeverRejected(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newQueueHarness(1, 2, 0)

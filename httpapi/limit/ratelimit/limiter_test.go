@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// countAllowed returns how many of n times a caller may come now.
+// countAllowed returns how many of n immediate requests are allowed.
 func countAllowed(l *Limiter, name string, t Rate, n int) (allowed int) {
 	for range n {
 		if l.Reserve(name, t) == 0 {
@@ -17,7 +17,7 @@ func countAllowed(l *Limiter, name string, t Rate, n int) (allowed int) {
 	return allowed
 }
 
-// TestBurstIsLimitedPerCaller: who comes too often waits, and nobody else does.
+// TestBurstIsLimitedPerCaller checks that only the caller that exceeds the burst has to wait.
 func TestBurstIsLimitedPerCaller(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l, terms := New(10), Rate{PerSecond: 5, Burst: 20}
@@ -44,8 +44,8 @@ func TestBurstIsLimitedPerCaller(t *testing.T) {
 	})
 }
 
-// TestRateDefaultsAndChanges: 0 is no limit, a burst that nobody sets is what fits into a second,
-// and new terms count at once.
+// TestRateDefaultsAndChanges checks that a rate of 0 means no limit, that the default burst is one second's
+// worth, and that a new rate applies at once.
 func TestRateDefaultsAndChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := New(10)
@@ -63,7 +63,7 @@ func TestRateDefaultsAndChanges(t *testing.T) {
 	})
 }
 
-// TestCallersAreEvicted: no more callers are remembered than was said, and idle ones are forgotten.
+// TestCallersAreEvicted checks that the number of tracked callers is bounded, and that idle ones are evicted.
 func TestCallersAreEvicted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l, terms := New(100), Rate{PerSecond: 1, Burst: 10}

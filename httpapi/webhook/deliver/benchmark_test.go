@@ -8,8 +8,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// BenchmarkUnsubscribedRecord is what a record costs the leader that webhooks do not want: reading
-// it is shared by all of them.
+// BenchmarkUnsubscribedRecord measures the leader's cost for a record that no webhook subscribes to. All
+// webhooks share one read of the record.
 func BenchmarkUnsubscribedRecord(b *testing.B) {
 	const conversations = 2000
 	for _, webhooks := range []int{1, 20} {
@@ -41,7 +41,7 @@ func BenchmarkUnsubscribedRecord(b *testing.B) {
 	}
 }
 
-// isCaughtUp says whether all records were looked at for all webhooks.
+// isCaughtUp reports whether every webhook has processed every record.
 func (s *Sender) isCaughtUp() bool {
 	newest := s.Cluster.Latest().Records.NewestRecordID()
 	for _, c := range s.states {
@@ -52,7 +52,7 @@ func (s *Sender) isCaughtUp() bool {
 	return true
 }
 
-// BenchmarkDelivery is how long an event takes that a webhook wants, to a server on this machine.
+// BenchmarkDelivery measures the delivery of a subscribed event to a local server.
 func BenchmarkDelivery(b *testing.B) {
 	const events = 2000
 	r := newSocketReceiver(b)

@@ -17,8 +17,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestEventsOfAConversationStayInOrder: an event that is not taken holds up what comes later in its
-// conversation, and nothing else; when it is taken, the rest follows in order, each once.
+// TestEventsOfAConversationStayInOrder checks that a failing event blocks only later events of its
+// conversation. Once it is accepted, the rest follow in order, each once.
 func TestEventsOfAConversationStayInOrder(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -53,8 +53,8 @@ func TestEventsOfAConversationStayInOrder(t *testing.T) {
 	})
 }
 
-// TestRetrySchedule: tries come after the times of the Standard Webhooks; an event that is never
-// taken is given up, while others get through. It can be sent again, or dropped.
+// TestRetrySchedule checks that retries follow the Standard Webhooks schedule. An event that is never
+// accepted is dead-lettered while others get through, and can then be resent or dropped.
 func TestRetrySchedule(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -111,8 +111,8 @@ func TestRetrySchedule(t *testing.T) {
 	})
 }
 
-// TestWebhookIsDisabledAfterLongOutage: after three days the webhook is switched off, and nothing
-// is lost: switched on again it goes on, all in order.
+// TestWebhookIsDisabledAfterLongOutage checks that a webhook is disabled after three days of failures, and
+// that nothing is lost: once it is enabled again, delivery resumes in order.
 func TestWebhookIsDisabledAfterLongOutage(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -165,8 +165,8 @@ func TestWebhookIsDisabledAfterLongOutage(t *testing.T) {
 	})
 }
 
-// TestRecoveryRetriesFailedEventsAtOnce: what had failed while it was away is sent as soon as it
-// takes anything, not when its own next try would be.
+// TestRecoveryRetriesFailedEventsAtOnce checks that events that failed during an outage are sent as soon as
+// the receiver accepts any event, instead of at their next scheduled retry.
 func TestRecoveryRetriesFailedEventsAtOnce(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -193,7 +193,7 @@ func TestRecoveryRetriesFailedEventsAtOnce(t *testing.T) {
 		}
 		d.waitUntilReported("each is tried", allFailed(5))
 		up.Store(true)
-		d.advanceClock(6 * time.Minute) // the next tries would be hours away
+		d.advanceClock(6 * time.Minute) // the next retries would be hours away
 		for _, id := range []string{"a", "b", "c"} {
 			d.waitUntil("all are sent", r.hasAccepted(id, "opened"))
 		}
@@ -233,11 +233,11 @@ func TestSuccessfulTestEndsOutage(t *testing.T) {
 	})
 }
 
-// TestGoneRedirectAndUnlistedHost: 410 switches a webhook off at once; a redirect is no success and
-// is not followed; a host that is not listed is not called.
+// TestGoneRedirectAndUnlistedHost checks that 410 disables a webhook at once, that a redirect is a failure
+// and is not followed, and that an unlisted host is not contacted.
 func TestGoneRedirectAndUnlistedHost(t *testing.T) {
 	t.Parallel()
-	stranger := newSocketReceiver(t) // only the real client can show that it stays away
+	stranger := newSocketReceiver(t) // only the real client can prove that it does not connect
 	synctest.Test(t, func(t *testing.T) {
 		gone := newReceiver(t, func(eventSummary) int { return http.StatusGone })
 		moved := newReceiver(t, func(eventSummary) int { return http.StatusTemporaryRedirect })
@@ -262,7 +262,7 @@ func TestGoneRedirectAndUnlistedHost(t *testing.T) {
 	})
 }
 
-// TestBothSecretsSignDuringRotation: while a secret changes, both sign, and each signature is right.
+// TestBothSecretsSignDuringRotation checks that both secrets produce a valid signature during a secret rotation.
 func TestBothSecretsSignDuringRotation(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -293,7 +293,7 @@ func TestBothSecretsSignDuringRotation(t *testing.T) {
 	})
 }
 
-// newestRecord returns the newest of a type.
+// newestRecord returns the newest record of an event type.
 func (d *fixture) newestRecord(event string) (found store.Record) {
 	view := d.Latest()
 	for rec := range view.Records.From(store.RecordID{Index: 1}) {
@@ -304,8 +304,8 @@ func (d *fixture) newestRecord(event string) (found store.Record) {
 	return found
 }
 
-// TestSlowReceiverDoesNotBlockOthers: a server that never answers holds up no other one, and is not
-// called more often at once than it may be.
+// TestSlowReceiverDoesNotBlockOthers checks that a server that never responds delays no other server, and
+// gets no more concurrent requests than the limit.
 func TestSlowReceiverDoesNotBlockOthers(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -346,8 +346,8 @@ func TestSlowReceiverDoesNotBlockOthers(t *testing.T) {
 	})
 }
 
-// TestNewLeaderResumesDelivery: whoever leads next goes on where the state says. Some events come
-// twice, under one id, and none is missing.
+// TestNewLeaderResumesDelivery checks that a new leader resumes from the position in the state. Some events
+// arrive twice, with the same id, and none is missing.
 func TestNewLeaderResumesDelivery(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -367,7 +367,7 @@ func TestNewLeaderResumesDelivery(t *testing.T) {
 					time.Sleep(30 * time.Millisecond) //tidy:sleep virtual time, in which the sender starts some requests
 				}
 			}
-			stop() // in the middle
+			stop() // midway
 			d.mustApply(fsm.BeginTerm{Node: "n1", Term: uint64(round) + 2, Semantics: store.MaxFeatureLevel, ClusterID: "test"})
 		}
 		d.startSender(r)
@@ -384,8 +384,8 @@ func TestNewLeaderResumesDelivery(t *testing.T) {
 	})
 }
 
-// TestNothingIsSentWhilePaused: while calls are paused nothing is sent, and a restored cluster may
-// leave out what waited when the backup was taken.
+// TestNothingIsSentWhilePaused checks that nothing is sent while outbound requests are paused, and that a
+// restored cluster can skip the events that were pending at backup time.
 func TestNothingIsSentWhilePaused(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -417,8 +417,8 @@ func TestNothingIsSentWhilePaused(t *testing.T) {
 	})
 }
 
-// TestTestEventIsSentWhileDisabled: a sample is sent also while the webhook is off, and the state
-// says what came of it.
+// TestTestEventIsSentWhileDisabled checks that a test event is sent even while the webhook is disabled, and
+// that the state records the result.
 func TestTestEventIsSentWhileDisabled(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -434,8 +434,8 @@ func TestTestEventIsSentWhileDisabled(t *testing.T) {
 	})
 }
 
-// TestRetryAfter: a server that says when it wants to be called again is left alone until then,
-// with all that there is for it.
+// TestRetryAfter checks that a server that sends Retry-After gets no request, for any event, until that
+// time.
 func TestRetryAfter(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -476,8 +476,8 @@ func TestRetryAfter(t *testing.T) {
 	})
 }
 
-// TestEventBlockingTooManyIsDeadLettered: an event that holds up more than MaxFollowing later ones
-// is given up, and they are sent.
+// TestEventBlockingTooManyIsDeadLettered checks that an event that blocks more than MaxFollowing later
+// events is dead-lettered, and that those are then sent.
 func TestEventBlockingTooManyIsDeadLettered(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -507,8 +507,8 @@ func TestEventBlockingTooManyIsDeadLettered(t *testing.T) {
 	})
 }
 
-// TestPendingDeliveriesFollowTheFilter: an event that is pending when the filter stops selecting it never
-// reaches the new URL, whether or not the leader changes.
+// TestPendingDeliveriesFollowTheFilter checks that an event that is pending when the filter stops selecting
+// it never reaches the new URL, whether or not the leader changes.
 func TestPendingDeliveriesFollowTheFilter(t *testing.T) {
 	t.Parallel()
 	for _, restart := range []bool{false, true} {

@@ -6,7 +6,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A retry after an erasure must not send the body that was rendered for the first attempt.
+// TestRetryOmitsErasedText checks that a retry after an erasure does not reuse the first attempt's body.
 func TestRetryOmitsErasedText(t *testing.T) {
 	s := store.NewState()
 	s.Contacts.Put(store.Contact{Handle: 1, ID: "kim"})

@@ -28,7 +28,7 @@ const (
 	secondSecret = "whsec_C2FVsBQIhrscChlQIMV+b5sSYspob7oD" //nolint:gosec // likewise
 )
 
-// A fixture is a cluster of one: the real state, and a clock that the test turns.
+// A fixture is a single-node cluster with the real state and a clock that the test controls.
 type fixture struct {
 	t       testing.TB
 	mu      sync.Mutex
@@ -47,7 +47,7 @@ func newFixture(t testing.TB) *fixture {
 	return d
 }
 
-// mustApply has commands carried out in one entry.
+// mustApply applies commands in one entry. They must all succeed.
 func (d *fixture) mustApply(commands ...fsm.Command) {
 	d.t.Helper()
 	var items []fsm.Item
@@ -110,7 +110,7 @@ func (d *fixture) now() time.Time {
 	return time.UnixMilli(d.nowMs)
 }
 
-// advanceClock turns the clock, and has somebody look at it.
+// advanceClock advances the clock and applies an empty entry, so that the state sees the new time.
 func (d *fixture) advanceClock(by time.Duration) {
 	d.mu.Lock()
 	d.nowMs += by.Milliseconds()
@@ -118,7 +118,7 @@ func (d *fixture) advanceClock(by time.Duration) {
 	d.apply()
 }
 
-// putWebhook puts a webhook.
+// putWebhook creates or replaces a webhook that subscribes to conversation events.
 func (d *fixture) putWebhook(id, url string) {
 	d.t.Helper()
 	d.mustApply(fsm.PutWebhook{ID: store.WebhookID(id), Name: id, URL: url, Types: []string{"conversation.opened", "conversation.closed", "conversation.tagged"},
@@ -145,7 +145,7 @@ func (d *fixture) tagConversation(id string, tags ...string) {
 	}
 }
 
-// waitUntil waits for something to be so.
+// waitUntil polls until condition is true.
 func (d *fixture) waitUntil(what string, condition func() bool) {
 	d.t.Helper()
 	for end := time.Now().Add(waitTimeout); !condition(); time.Sleep(2 * time.Millisecond) { //tidy:sleep polls what a server and the state have, with a deadline
@@ -162,8 +162,8 @@ func waitForIdle() {
 	synctest.Wait()
 }
 
-// waitUntilReported waits for something that the state learns by a report. A receiver has seen a call
-// before the sender has its answer, so the clock is turned only when the sender waits for that alone.
+// waitUntilReported waits for a condition that a delivery report makes true. A receiver sees a request
+// before the sender has the response, so the clock advances only when the sender waits for nothing else.
 func (d *fixture) waitUntilReported(what string, condition func() bool) {
 	d.t.Helper()
 	d.waitUntil(what, func() bool {
@@ -186,7 +186,7 @@ func (s *Sender) hasUnreportedProgress() bool {
 	return false
 }
 
-// options are those of a sender that may call the given receivers.
+// options returns the options of a sender that may contact the given receivers.
 func (d *fixture) options(allowed ...*receiver) Options {
 	hosts := allowlistFor(d.t, allowed...)
 	list := func() egress.Allowlist { return hosts }
@@ -206,7 +206,7 @@ func (d *fixture) options(allowed ...*receiver) Options {
 	}
 }
 
-// startSender runs one until the test ends, or until it is stopped.
+// startSender runs a Sender until the test ends or stop is called.
 func (d *fixture) startSender(allowed ...*receiver) (stop func()) {
 	d.t.Helper()
 	s, err := New(d.options(allowed...))
@@ -240,14 +240,14 @@ func render(view *store.State, rec store.Record) []byte {
 	return data
 }
 
-// A receiver is a server that notes what it takes. Its answers are those of the test.
+// A receiver is a server that records the events it accepts. The test chooses its responses.
 type receiver struct {
 	*httptest.Server
 	mu       sync.Mutex
-	accepted []eventSummary // with 2xx
+	accepted []eventSummary // those that got a 2xx response
 	attempts []string
 	header   []http.Header
-	respond  func(eventSummary) int // nil: 204
+	respond  func(eventSummary) int // nil means 204
 }
 
 func newReceiver(t testing.TB, respond func(eventSummary) int) *receiver {
@@ -257,7 +257,7 @@ func newReceiver(t testing.TB, respond func(eventSummary) int) *receiver {
 	return r
 }
 
-// newSocketReceiver returns a receiver on a loopback port. Call it outside a bubble.
+// newSocketReceiver returns a receiver on a loopback port. Call it outside a synctest bubble.
 func newSocketReceiver(t testing.TB) *receiver {
 	r := &receiver{}
 	r.Server = httptest.NewServer(r)
@@ -268,7 +268,7 @@ func newSocketReceiver(t testing.TB) *receiver {
 func (r *receiver) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 	body, _ := io.ReadAll(request.Body)
 	var event eventSummary
-	_ = json.Unmarshal(body, &event) // a sample is none
+	_ = json.Unmarshal(body, &event) // a test event need not decode
 	status := http.StatusNoContent
 	if r.respond != nil {
 		status = r.respond(event)
@@ -289,7 +289,7 @@ func (r *receiver) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 	w.WriteHeader(status)
 }
 
-// acceptedIn lists what was taken of a conversation, in its order.
+// acceptedIn lists the accepted events of a conversation, in order.
 func (r *receiver) acceptedIn(conversation string) (list []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
