@@ -53,7 +53,7 @@ type redirectingBrowser struct {
 // get follows redirects and returns the final URL and page.
 func (b redirectingBrowser) get(address string) (at *url.URL, page string) {
 	b.t.Helper()
-	r, err := b.Get(address) //nolint:bodyclose // arrived closes it
+	r, err := b.Get(address) //nolint:bodyclose // finalPage closes it
 	return b.finalPage(r, err)
 }
 
@@ -80,7 +80,7 @@ func (b redirectingBrowser) signIn(rondo, user string) *url.URL {
 	if id == nil {
 		b.t.Fatalf("no form at %s: %s", at, page)
 	}
-	r, err := b.PostForm(at.Scheme+"://"+at.Host+"/login/username", url.Values{"id": {id[1]}, "username": {user}, "password": {"verysecure"}}) //nolint:bodyclose // arrived closes it
+	r, err := b.PostForm(at.Scheme+"://"+at.Host+"/login/username", url.Values{"id": {id[1]}, "username": {user}, "password": {"verysecure"}}) //nolint:bodyclose // finalPage closes it
 	at, _ = b.finalPage(r, err)
 	return at
 }
@@ -122,7 +122,7 @@ func TestSSOSignIn(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ann.finalPage(ann.Do(r)) //nolint:bodyclose // arrived closes it
+	ann.finalPage(ann.Do(r)) //nolint:bodyclose // finalPage closes it
 	if at := ann.signIn(server.URL, "test-user2"); at.Path != rest.ConsolePage {
 		t.Fatalf("she ends up at %s", at)
 	}
@@ -156,7 +156,7 @@ func TestSSOCreatesAgents(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ann.finalPage(browser().Do(r)) //nolint:bodyclose // arrived closes it
+	ann.finalPage(browser().Do(r)) //nolint:bodyclose // finalPage closes it
 	if at := browser().signIn(server.URL, "test-user2"); at.Query().Get("problem") != access.SSOUnknownAgent {
 		t.Errorf("who was removed ends up at %s", at)
 	}
