@@ -117,9 +117,9 @@ test("an agent handles 20 conversations by keyboard alone", async () => {
   await page.keyboard.type("Called back");
   await press("Control+Enter");
   await page.locator(".notes li").getByText("Called back", { exact: true }).waitFor();
-  await press("Escape", "p");
+  await press("p");
   await page.getByRole("dialog").waitFor();
-  if (await page.getByLabel("Search teams").count()) await press("ArrowDown");
+  await press("Enter", "ArrowDown"); // with nothing typed, Enter selects nothing
   const focused = () => page.locator(":focus").textContent();
   await press("ArrowDown");
   assert.notEqual(await focused(), "Aaa");
@@ -137,9 +137,66 @@ test("an agent handles 20 conversations by keyboard alone", async () => {
   await page.getByText("No conversations are assigned to you.").waitFor();
   assert.equal(await countOpen("kay"), 0);
   assert.equal(await page.getByRole("button", { name: "Show as command" }).count(), 0, "commands are for admins");
+  await eventually(() => page.evaluate(() => document.activeElement.tagName), "MAIN");
   await press("z");
-  await eventually(() => countOpen("kay"), 1);
+  await openCustomer(page, "Customer 20");
+  assert.equal(await countOpen("kay"), 1);
   assert.deepEqual(page.pageErrors, []);
+});
+
+test("a transfer goes to the name that is typed, and a snooze takes any time and can be undone", async () => {
+  const id = await createDesk(node, "Typing", ["Tess"]);
+  await createDesk(node, "Elsewhere", ["Zoltan"]);
+  const { conversation: first } = await sendCustomerMessage(node, "First", id);
+  const { conversation: second } = await sendCustomerMessage(node, "Second", id);
+  await sendCustomerMessage(node, "Third", id);
+  const read = async ({ id }, field) => (await callApi(node, "GET", `/conversations/${id}`))[field];
+  const page = await openPage(browser, node.url, { as: "tess", timezoneId: "Asia/Tokyo", bypassCSP: true, reducedMotion: "reduce" });
+  const { keyboard } = page;
+  await page.getByRole("link", { name: "Third" }).waitFor();
+  await page.route("**/story?*", () => {}); // the keys work before a timeline has loaded
+  for (const key of ["j", "ArrowDown", "ArrowUp", "Enter"]) await keyboard.press(key);
+  await openCustomer(page, "First");
+  await keyboard.press("p");
+  await page.getByRole("dialog").waitFor();
+  await keyboard.type("zolt");
+  await keyboard.press("Enter");
+  await openCustomer(page, "Second");
+  assert.equal(await read(first, "assignee"), "zoltan");
+
+  await page.unrouteAll({ behavior: "ignoreErrors" });
+  await page.reload();
+  await openCustomer(page, "Second");
+  await eventually(() => read(second, "unread"), false);
+  await keyboard.press("s");
+  const day = new Date(Date.now() + 10 * 86_400_000).toISOString().slice(0, 10);
+  await page.getByLabel("Another time").fill(`${day}T15:30`);
+  await assertAccessible(page);
+  await keyboard.press("Enter");
+  await openCustomer(page, "Third");
+  assert.equal(Date.parse(await read(second, "snoozed_until")), Date.parse(`${day}T06:30:00Z`));
+  await keyboard.press("z");
+  await openCustomer(page, "Second");
+  assert.equal(await read(second, "status"), "open");
+  assert.deepEqual(page.pageErrors, []);
+});
+
+test("a conversation opened from a link is marked as read and leads to the list, where j resumes after Back", async () => {
+  const id = await createDesk(node, "Linked", ["Lina"]);
+  await sendCustomerMessage(node, "First", id);
+  const { conversation } = await sendCustomerMessage(node, "Second", id);
+  const page = await openScreenAs("lina", `story/${conversation.id}`);
+  await openCustomer(page, "Second");
+  await eventually(async () => (await callApi(node, "GET", `/conversations/${conversation.id}`)).unread, false);
+  for (const key of ["n", "Escape", "Escape"]) await page.keyboard.press(key);
+  const row = page.getByRole("link", { name: "Second" });
+  await row.focus();
+  await openFromMenu(page, "Agents");
+  await heading(page, "Agents");
+  await page.goBack();
+  await row.waitFor();
+  await page.keyboard.press("j");
+  assert.equal(await page.locator(":focus").textContent(), "Second");
 });
 
 test("an agent handles five conversations on a phone, ends wrap-up and takes a break", async () => {

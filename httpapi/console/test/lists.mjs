@@ -20,7 +20,11 @@ export async function expectRows(page, names) {
 /** Toggles an option of a filter. */
 export async function toggleFilterOption(page, filter, option) {
   const menu = page.locator("dialog[open]");
-  await page.getByRole("group", { name: "Filters" }).getByRole("button", { name: filter }).click();
+  const filters = page.getByRole("group", { name: "Filters" });
+  await filters.waitFor();
+  const more = filters.getByRole("button", { name: "More filters" });
+  if (await more.count()) await more.click();
+  await filters.getByRole("button", { name: filter }).click();
   await menu.waitFor();
   if (await menu.getByRole("textbox").count()) await menu.getByRole("textbox").fill(option);
   await menu.getByRole("button", { name: option, exact: true }).click();

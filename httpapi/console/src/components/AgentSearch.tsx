@@ -5,58 +5,58 @@ import { agents } from "../data/directory";
 import { matchesSearch } from "../data/search";
 import { t } from "../texts";
 import { StatusIcon } from "./Avatar";
+import { MenuSearch } from "./MenuSearch";
 import { compareNames } from "./ParticipantPicker";
 
 interface Props {
   onSelect: (agent: string) => void;
   /** Excluded from the results. */
-  except?: string | null;
+  except?: string | null | undefined;
   /** The team whose members are listed first. */
-  team?: string | null;
+  team?: string | null | undefined;
 }
 
 const maxShown = 60;
 
-/** An agent search field with results, available agents first. Enter selects the first result. */
+const isOutside = (agent: Agent, team: Props["team"]) => Number(!agent.teams.includes(team ?? ""));
+const isAbsent = (agent: Agent) => Number(agent.presence.status !== "available");
+
+/** Returns the agents whose names match: the team's members first, and among them the available ones. */
+export const findAgents = (text: string, { except, team }: Omit<Props, "onSelect">) =>
+  [...agents.value.values()]
+    .filter((agent) => agent.id !== except && matchesSearch(agent.name, text.trim()))
+    .sort((a, b) => isOutside(a, team) - isOutside(b, team) || isAbsent(a) - isAbsent(b) || compareNames(a.name, b.name));
+
+/** An agent search field with results. Enter selects the first result. */
 export function AgentSearch({ onSelect, except, team }: Props) {
   const [text, setText] = useState("");
-  const input = text.trim();
-  const outside = (agent: Agent) => Number(!agent.teams.includes(team ?? ""));
-  const absent = (agent: Agent) => Number(agent.presence.status !== "available");
-  const people = [...agents.value.values()]
-    .filter((agent) => agent.id !== except && matchesSearch(agent.name, input))
-    .sort((a, b) => outside(a) - outside(b) || absent(a) - absent(b) || compareNames(a.name, b.name));
-  const members = people.filter((agent) => !outside(agent)).length;
-  const takeFirst = (event: KeyboardEvent) => {
-    if (event.key !== "Enter" || !input || !people[0]) return;
-    event.preventDefault();
-    onSelect(people[0].id);
-  };
+  const people = findAgents(text, { except, team });
   return (
     <>
-      <input
-        aria-label={t.setup.findPeople}
-        placeholder={t.setup.findPeople}
-        value={text}
-        onInput={(event) => setText(event.currentTarget.value)}
-        onKeyDown={takeFirst}
-      />
-      <div class="choices">
-        {people.slice(0, maxShown).map((agent, index) => (
-          <Fragment key={agent.id}>
-            {index === members && index > 0 && <hr />}
-            <button type="button" onClick={() => onSelect(agent.id)}>
-              <StatusIcon status={agent.presence.status} />
-              <bdi class="cut grow">{agent.name}</bdi>
-              <span class="small dim" aria-hidden="true" title={t.agents.has(agent.open)}>
-                {agent.open || ""}
-              </span>
-            </button>
-          </Fragment>
-        ))}
-        {!people.length && <p class="small dim">{t.setup.nobodyFound}</p>}
-        {people.length > maxShown && <p class="small dim">{t.setup.typeMore}</p>}
-      </div>
+      <MenuSearch name={t.setup.findPeople} text={text} onInput={setText} onEnter={() => people[0] && onSelect(people[0].id)} />
+      <AgentChoices people={people} team={team} onSelect={onSelect} />
     </>
+  );
+}
+
+export function AgentChoices({ people, team, onSelect }: Omit<Props, "except"> & { people: Agent[] }) {
+  const members = people.filter((agent) => !isOutside(agent, team)).length;
+  return (
+    <div class="choices">
+      {people.slice(0, maxShown).map((agent, index) => (
+        <Fragment key={agent.id}>
+          {index === members && index > 0 && <hr />}
+          <button type="button" onClick={() => onSelect(agent.id)}>
+            <StatusIcon status={agent.presence.status} />
+            <bdi class="cut grow">{agent.name}</bdi>
+            <span class="small dim" aria-hidden="true" title={t.agents.has(agent.open)}>
+              {agent.open || ""}
+            </span>
+          </button>
+        </Fragment>
+      ))}
+      {!people.length && <p class="small dim">{t.setup.nobodyFound}</p>}
+      {people.length > maxShown && <p class="small dim">{t.setup.typeMore}</p>}
+    </div>
   );
 }

@@ -3,6 +3,7 @@ import { matchesSearch } from "../data/search";
 import { t } from "../texts";
 import { Icon } from "./Icon";
 import { Menu } from "./Menu";
+import { MenuSearch } from "./MenuSearch";
 import { compareNames } from "./ParticipantPicker";
 
 /** A value and its label. */
@@ -66,9 +67,8 @@ function FilterOptions({ value, onChange, options, single, allowsFreeText, onClo
     if (single) onClose();
     onChange(single ? id : (selected.includes(id) ? selected.filter((item) => item !== id) : [...selected, id]).join(",") || undefined);
   };
-  const takeFirst = (event: KeyboardEvent) => {
-    if (event.key !== "Enter" || !input || !found[0]) return;
-    event.preventDefault();
+  const takeFirst = () => {
+    if (!found[0]) return;
     toggle(found[0][0]);
     onClose();
   };
@@ -79,15 +79,7 @@ function FilterOptions({ value, onChange, options, single, allowsFreeText, onClo
   const hint = allowsFreeText ? t.lists.typeValue : t.setup.findPeople;
   return (
     <>
-      {(allowsFreeText || all.length > searchThreshold) && (
-        <input
-          aria-label={hint}
-          placeholder={hint}
-          value={text}
-          onInput={(event) => setText(event.currentTarget.value)}
-          onKeyDown={takeFirst}
-        />
-      )}
+      {(allowsFreeText || all.length > searchThreshold) && <MenuSearch name={hint} text={text} onInput={setText} onEnter={takeFirst} />}
       <div class="choices">
         {found.slice(0, maxShown).map(([id, label]) => (
           <button key={id} type="button" aria-pressed={selected.includes(id)} onClick={() => toggle(id)}>

@@ -1,5 +1,7 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { Icon } from "../components/Icon";
+import { teams } from "../data/directory";
+import { canUndoDecision } from "../data/undo";
 import { t } from "../texts";
 import { navigationEntries } from "./screens";
 import { setShortcutsEnabled, shortcutSheetOpen, shortcutsEnabled } from "./shortcuts";
@@ -7,14 +9,23 @@ import { setShortcutsEnabled, shortcutSheetOpen, shortcutsEnabled } from "./shor
 /** Lists the shortcuts by group. A space separates the keys of one shortcut. */
 function shortcutGroups(): Array<[string, Array<[keys: string, action: string]>]> {
   const { keys, next, previous } = t.workspace;
+  const undoes = [null, ...teams.value.keys()].some(canUndoDecision);
+  const undoDecision: [string, string] = ["U", t.actions.undoDecision];
   return [
     [
-      t.lists.title,
+      keys.inList,
       [
         ["J", next],
         ["K", previous],
         ["Enter", keys.open],
         ["X", keys.select],
+      ],
+    ],
+    [
+      keys.inConversation,
+      [
+        ["J", next],
+        ["K", previous],
         ["Esc", t.inbox.back],
         ["C", t.actions.claim],
         ["O", t.actions.open],
@@ -24,7 +35,7 @@ function shortcutGroups(): Array<[string, Array<[keys: string, action: string]>]
         ["S", t.actions.snooze],
         ["F", t.actions.follow],
         ["E", keys.close],
-        ["U", t.actions.undoDecision],
+        ...(undoes ? [undoDecision] : []),
       ],
     ],
     [

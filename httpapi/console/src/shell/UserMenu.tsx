@@ -21,7 +21,7 @@ export function UserMenu() {
   return (
     <div class="me">
       <Menu
-        name={t.shell.viewingAs}
+        name={currentUser.value?.controlled ? name : t.shell.viewingAs}
         class="button wide"
         button={
           <>

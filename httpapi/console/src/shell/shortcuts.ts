@@ -21,10 +21,12 @@ export function openShortcutSheet(): void {
   shortcutSheetOpen.value = true;
 }
 
-const registeredShortcuts = new Set<Record<string, () => void>>();
+type Shortcuts = Record<string, (event: KeyboardEvent) => void>;
+
+const registeredShortcuts = new Set<Shortcuts>();
 
 /** Registers shortcuts while a component is mounted. */
-export function useShortcuts(keys: Record<string, () => void>): void {
+export function useShortcuts(keys: Shortcuts): void {
   useLayoutEffect(() => {
     registeredShortcuts.add(keys);
     return () => void registeredShortcuts.delete(keys);
@@ -40,6 +42,11 @@ function activateControl(event: KeyboardEvent): void {
   else control.click();
 }
 
+/** Moves the focus from a field to the area around it that has data-shortcut-area, so that letters are shortcuts again. */
+export function leaveField(field: Element): void {
+  field.closest<HTMLElement>("[data-shortcut-area]")?.focus({ preventScroll: true });
+}
+
 let awaitsScreenKey = false; // the last key was g
 
 /** A letter clicks the button or focuses the field with that data-key. g followed by a letter opens a screen. */
@@ -53,8 +60,7 @@ export function startShortcuts(): void {
     }
     if (event.ctrlKey || event.metaKey || event.altKey || target.closest("dialog")) return;
     if (target.closest("input:not([type=checkbox]), select, textarea")) {
-      // Escape leaves a field of the detail pane, so that the letters are shortcuts again.
-      if (event.key === "Escape" && !event.isComposing) target.closest<HTMLElement>(".pane")?.focus({ preventScroll: true });
+      if (event.key === "Escape" && !event.isComposing) leaveField(target);
       return;
     }
     if (!shortcutsEnabled.value) return;
@@ -73,7 +79,7 @@ export function startShortcuts(): void {
     if (event.key === "?") openShortcutSheet();
     awaitsScreenKey = event.key === "g";
     const meant = [...registeredShortcuts].find((keys) => event.key in keys);
-    if (meant) meant[event.key]?.();
+    if (meant) meant[event.key]?.(event);
     else if (/^[a-z]$/.test(event.key)) activateControl(event);
   });
 }

@@ -271,7 +271,7 @@ export const de: Texts = {
     follow: "Folgen",
     follows: "Sie folgen",
     snooze: "Zurückstellen",
-    snoozed: "Die Konversation wurde zurückgestellt, bis die Zeit abläuft oder der Kunde antwortet.",
+    snoozed: "{customer} wurde bis {time} oder bis zur nächsten Nachricht zurückgestellt.",
     tomorrow: "Morgen um 9:00 Uhr",
     close: "Schließen",
     closed: "Die Konversation mit {customer} wurde geschlossen.",

@@ -287,7 +287,7 @@ export const en = {
     follow: "Follow",
     follows: "Following",
     snooze: "Snooze",
-    snoozed: "Conversation snoozed. It reopens when the time is up or the customer replies.",
+    snoozed: "{customer} snoozed until {time} or their next message.",
     tomorrow: "Tomorrow at 9:00",
     close: "Close",
     closed: "Conversation with {customer} closed.",

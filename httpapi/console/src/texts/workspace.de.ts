@@ -13,6 +13,10 @@ export const workspace: typeof english = {
   exporting: "Export läuft …",
   exportFailed: "Der Export ist fehlgeschlagen.",
   opened: "Eröffnet",
+  moreFilters: "Weitere Filter",
+  fewerFilters: "Weniger Filter",
+  findTarget: "Teams und Agenten suchen",
+  snooze: { monday: "Nächsten Montag um 9:00 Uhr", other: "Anderer Zeitpunkt" },
 
   myStatus: "Ihr Status",
   saveAbsence: "Grund und Dauer speichern",
@@ -41,6 +45,8 @@ export const workspace: typeof english = {
   keys: {
     enabled: "Kürzel mit einzelnen Tasten verwenden",
     everywhere: "Auf jeder Seite",
+    inList: "In der Liste",
+    inConversation: "In einer Konversation",
     control: "Strg",
     open: "Konversation öffnen",
     select: "Zeile auswählen",
@@ -48,7 +54,7 @@ export const workspace: typeof english = {
     close: "Schließen oder wieder öffnen",
     accept: "Angebot annehmen",
     decline: "Angebot ablehnen",
-    menu: "Im Menü bewegen",
+    menu: "In Liste oder Menü bewegen",
     mine: "Meine Konversationen",
   },
 };

@@ -13,6 +13,10 @@ export const workspace = {
   exporting: "Exporting…",
   exportFailed: "The export failed.",
   opened: "Opened",
+  moreFilters: "More filters",
+  fewerFilters: "Fewer filters",
+  findTarget: "Search teams and agents",
+  snooze: { monday: "Next Monday at 9:00", other: "Another time" },
 
   myStatus: "Your status",
   saveAbsence: "Save reason and duration",
@@ -40,6 +44,8 @@ export const workspace = {
   keys: {
     enabled: "Use single-key shortcuts",
     everywhere: "On every screen",
+    inList: "In the list",
+    inConversation: "In a conversation",
     control: "Ctrl",
     open: "Open conversation",
     select: "Select row",
@@ -47,7 +53,7 @@ export const workspace = {
     close: "Close or reopen",
     accept: "Accept offer",
     decline: "Decline offer",
-    menu: "Move in a menu",
+    menu: "Move in a list or menu",
     mine: "My conversations",
   },
 };

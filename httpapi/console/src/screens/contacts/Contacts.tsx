@@ -132,7 +132,11 @@ const ContactCells = ({ contact }: { contact: Contact }) => (
       <a class="cut" href={routeUrl("contacts", contact.id)}>
         <bdi>{contactName(contact)}</bdi>
       </a>
-      {contact.blocked && <span class="small late">{t.contacts.statuses.true}</span>}
+      {contact.blocked ? (
+        <span class="small late">{t.contacts.statuses.true}</span>
+      ) : (
+        <bdi class="phone cut small dim">{contact.addresses[0]}</bdi>
+      )}
     </td>
     <td class="roomy soft">
       <bdi>{contact.addresses.join(", ")}</bdi>

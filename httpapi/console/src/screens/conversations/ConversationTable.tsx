@@ -1,4 +1,3 @@
-import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Conversation } from "../../../client/rondo";
 import { StatusIcon } from "../../components/Avatar";
 import { TimeLeft } from "../../components/TimeLeft";
@@ -15,6 +14,7 @@ import { isUrgent, priorityLabel, priorityName } from "../timeline/priority";
 import { describeState, lastActivity } from "../timeline/state";
 import { canUseBulkActions } from "./BulkBar";
 import { paneUrl } from "./DetailPane";
+import { focusedRow, useRowFocus } from "./rowFocus";
 import type { Selection } from "./selection";
 import { sortOrder } from "./sortOrder";
 
@@ -29,13 +29,6 @@ interface Props {
   onChange: (change: ConversationFilter) => void;
 }
 
-const focusedRow = () => document.activeElement?.closest(".conversations tbody tr");
-
-function moveFocus(to: "nextElementSibling" | "previousElementSibling"): void {
-  const row = focusedRow()?.[to] ?? focusedRow() ?? document.querySelector(".conversations tbody tr");
-  row?.querySelector("a")?.focus();
-}
-
 /** The matching conversations. j and k move between rows, x selects one, and Enter opens it. */
 export function ConversationTable({ rows, more, openId, onVisibleRange, selection, filter, onChange }: Props) {
   const toggleCurrent = () =>
@@ -45,17 +38,8 @@ export function ConversationTable({ rows, more, openId, onVisibleRange, selectio
           false,
         )
       : focusedRow()?.querySelector("input")?.click();
-  // While the pane is open, j and k are its shortcuts.
-  useShortcuts({
-    ...(!openId && { j: () => moveFocus("nextElementSibling"), k: () => moveFocus("previousElementSibling") }),
-    x: toggleCurrent,
-  });
-  const lastOpenId = useRef(openId);
-  useLayoutEffect(() => {
-    if (!openId && lastOpenId.current && !document.activeElement?.closest("input, a, button"))
-      document.querySelector<HTMLElement>(`.conversations a[data-id="${CSS.escape(lastOpenId.current)}"]`)?.focus({ preventScroll: true });
-    lastOpenId.current = openId;
-  }, [openId]);
+  useShortcuts({ x: toggleCurrent });
+  useRowFocus(openId, rows.length);
   const { columns } = t.lists;
   const sorting = { sort: sortOrder(filter), onChange: (sort: string) => onChange({ sort }) };
   const some = selection.rows.length > 0;
@@ -79,8 +63,10 @@ export function ConversationTable({ rows, more, openId, onVisibleRange, selectio
       {!openId && (
         <>
           <th class="roomy state">{columns.status}</th>
-          <th class="who">{columns.assignee}</th>
-          <th class="roomy wide who">{columns.team}</th>
+          <th class="who">
+            {columns.assignee}
+            <span class="roomy"> · {columns.team}</span>
+          </th>
           <SortHeader class="roomy short" name={columns.priority} orders={["-priority"]} {...sorting} />
           <SortHeader class="roomy deadline" name={columns.deadline} orders={["deadline"]} {...sorting} />
           <SortHeader class="roomy wide time" name={columns.activity} orders={["-activity", "activity"]} {...sorting} />
@@ -100,7 +86,13 @@ export function ConversationTable({ rows, more, openId, onVisibleRange, selectio
       head={head}
     >
       {(row, index) => (
-        <ConversationCells row={row} openId={openId} selected={selection.has(row.id)} toggle={(range) => selection.toggle(index, range)} />
+        <ConversationCells
+          row={row}
+          openId={openId}
+          filter={filter}
+          selected={selection.has(row.id)}
+          toggle={(range) => selection.toggle(index, range)}
+        />
       )}
     </VirtualTable>
   );
@@ -111,14 +103,18 @@ export const customerOfRow = (row: Conversation) => (hasPermission("contacts.rea
 interface CellProps {
   row: Conversation;
   openId: string;
+  filter: ConversationFilter;
   selected: boolean;
   toggle: (range: boolean) => void;
 }
 
-function ConversationCells({ row, openId, selected, toggle }: CellProps) {
+function ConversationCells({ row, openId, filter, selected, toggle }: CellProps) {
   const customer = customerOfRow(row);
   const marks = [row.direction === "outbound" && t.lists.directions.outbound, row.kind === "lead" && t.lists.kinds.lead];
-  const assignee = openId && row.assignee !== currentAgentId() && (agentName(row.assignee) || t.inbox.unassigned);
+  // The narrow list has no room to repeat an assignee that all its rows share.
+  const isObvious = row.assignee === currentAgentId() || filter.assignee === (row.assignee ?? "none");
+  const assignee = openId && !isObvious && (agentName(row.assignee) || t.inbox.unassigned);
+  const origin = [assignee, inboxName(row.inbox), ...marks].filter(Boolean).join(" · ");
   return (
     <>
       {canUseBulkActions() && (
@@ -133,13 +129,13 @@ function ConversationCells({ row, openId, selected, toggle }: CellProps) {
           </label>
         </td>
       )}
-      <td class="customer">
+      <td class="customer" title={`${customer}\n${origin}`}>
         <a class={row.unread ? "cut unread" : "cut"} href={paneUrl(row.id)} data-id={row.id} aria-current={row.id === openId || undefined}>
           <bdi>{customer}</bdi>
         </a>
         <span class="origin small dim">
-          {openId && <Priority priority={row.priority} />}
-          <bdi class="cut">{[assignee, inboxName(row.inbox), ...marks].filter(Boolean).join(" · ")}</bdi>
+          <Priority priority={row.priority} />
+          <bdi class="cut">{origin}</bdi>
           {row.tags.map((tag) => (
             <span key={tag} class="tag">
               {tag}
@@ -179,12 +175,12 @@ function DetailCells({ row }: { row: Conversation }) {
       </td>
       <td>
         {row.assignee ? <Assignee id={row.assignee} /> : <span class="dim">{t.inbox.unassigned}</span>}
+        <div class="roomy small dim cut">
+          <bdi>{teamName(row.team)}</bdi>
+        </div>
         <div class="phone small">
           <TimeLeft conversation={row} />
         </div>
-      </td>
-      <td class="roomy wide soft">
-        <bdi>{teamName(row.team)}</bdi>
       </td>
       <td class="roomy">
         <Priority priority={row.priority} />

@@ -46,7 +46,7 @@ export function Conversations({ rest: [openId = ""] }: { rest: string[] }) {
   const search = (text: string) => location.replace(conversationsUrl({ ...routeParams.value, select: undefined, q: text }));
   const needsAgent = filter.assignee === "me" && !currentAgentId() && !currentUser.value?.controlled;
   return (
-    <div class={openId ? "list-screen with-pane" : "list-screen"}>
+    <div class={openId ? "list-screen conversation-screen with-pane" : "list-screen conversation-screen"} tabIndex={-1} data-shortcut-area>
       <header class="head">
         <h1>{t.lists.title}</h1>
         <p class="soft small grow positions">{describeRotationPositions(currentAgentId(), myOffers.value)}</p>

@@ -1,10 +1,7 @@
-import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Conversation as Row } from "../../../client/rondo";
 import { Icon } from "../../components/Icon";
-import { runAction } from "../../data/actions";
-import { currentAgentId, hasPermission } from "../../data/api";
 import { type ConversationFilter, conversationsUrl } from "../../data/conversationFilter";
-import { keepsPermissions } from "../../data/viewAs";
 import { route, routeParams } from "../../shell/route";
 import { useShortcuts } from "../../shell/shortcuts";
 import { t } from "../../texts";
@@ -44,6 +41,11 @@ export function DetailPane({ id, rows, total, filter }: Props) {
   const latestRows = useRef(rows);
   latestRows.current = rows;
   const advance: OnHandled = (done, action) => {
+    if (action === "undo") {
+      handled.current.delete(done.id);
+      if (route.value[0] === "conversations") location[route.value[1] ? "replace" : "assign"](paneUrl(done.id));
+      return;
+    }
     if (action === "transfer" && !filter.assignee) return;
     handled.current.set(done.id, done);
     if (route.value[0] !== "conversations" || route.value[1] !== done.id) return; // the user has moved on
@@ -57,7 +59,6 @@ export function DetailPane({ id, rows, total, filter }: Props) {
   };
 
   useShortcuts({ j: () => next && show(next), k: () => previous && show(previous), Escape: () => show(undefined) });
-  useEffect(() => markRead(rows[index]), [id, index >= 0]);
   const pane = useRef<HTMLElement>(null);
   useLayoutEffect(() => {
     pane.current?.scrollTo(0, 0);
@@ -70,7 +71,7 @@ export function DetailPane({ id, rows, total, filter }: Props) {
     </button>
   );
   return (
-    <section ref={pane} class="pane" tabIndex={-1} aria-label={t.details.conversation}>
+    <section ref={pane} class="pane" tabIndex={-1} data-shortcut-area aria-label={t.details.conversation}>
       <div class="row pane-bar">
         <a class="link soft" href={paneUrl()}>
           {t.inbox.back}
@@ -82,14 +83,8 @@ export function DetailPane({ id, rows, total, filter }: Props) {
         {step(next, "down", t.workspace.next)}
       </div>
       <OnHandledContext.Provider value={advance}>
-        <Conversation key={id} id={id} />
+        <Conversation key={id} id={id} listed={rows[index]} />
       </OnHandledContext.Provider>
     </section>
   );
-}
-
-/** Only the assignee's own visit counts as reading, not that of someone who looks at the assignee's conversations. */
-function markRead(row: Row | undefined): void {
-  if (row?.unread && row.assignee === currentAgentId() && !keepsPermissions && hasPermission("conversations.note"))
-    void runAction("POST /v1/conversations/{id}/read", { path: { id: row.id } });
 }

@@ -1,11 +1,13 @@
 import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
 import { FilterMenu, type Option, toSortedOptions } from "../../components/FilterMenu";
 import { currentAgentId } from "../../data/api";
 import { contactName, useContact } from "../../data/contacts";
-import { type ConversationFilter, conversationsUrl, type FilterName, filterNames, isSameFilter } from "../../data/conversationFilter";
+import { type ConversationFilter, conversationsUrl, type FilterName, filterNames } from "../../data/conversationFilter";
 import { agentName, agents, inboxes, teams } from "../../data/directory";
 import { t } from "../../texts";
 import { priorityOptions } from "../timeline/priority";
+import { isBuiltInTab } from "./Tabs";
 
 const ages = ["5m", "15m", "1h", "4h", "1d", "7d"];
 
@@ -47,8 +49,11 @@ const facets: Record<Exclude<FilterName, "contact">, FacetConfig> = {
   returned_after: age,
 };
 
-/** Filters that come from links and saved views. They are shown only while they are set. */
+/** Filters that come from links and saved views. They are shown only while they are set, unless the selected tab implies them. */
 const hiddenFilters: FilterName[] = ["state", "owner", "source", "kind", "unread", "opened_after", "replied", "returned_after"];
+
+/** Filters that are shown while they are set, or after a click on More filters, so that the others fit in one row. */
+const secondaryFilters: FilterName[] = ["follower", "direction", "tag", "older_than", "sla"];
 
 interface Props {
   filter: ConversationFilter;
@@ -58,6 +63,10 @@ interface Props {
 }
 
 export function Filters({ filter, onChange, children }: Props) {
+  const [expanded, setExpanded] = useState(false);
+  const onTab = isBuiltInTab(filter);
+  const isShown = (name: FilterName) =>
+    hiddenFilters.includes(name) ? filter[name] && (expanded || !onTab) : filter[name] || expanded || !secondaryFilters.includes(name);
   const shown = { ...filter, status: filter.status === "all" ? undefined : filter.status };
   const setter = (name: FilterName) => (value: string | undefined) =>
     onChange({ [name]: value ?? (name === "status" ? "all" : undefined) });
@@ -67,7 +76,7 @@ export function Filters({ filter, onChange, children }: Props) {
       {filterNames.map((name) =>
         name === "contact"
           ? filter.contact && <ContactFacet key={name} id={filter.contact} onChange={setter(name)} />
-          : (filter[name] || !hiddenFilters.includes(name)) && (
+          : isShown(name) && (
               <FilterMenu key={name} name={t.lists.filter[name]} value={shown[name]} onChange={setter(name)} {...facets[name]} />
             ),
       )}
@@ -80,7 +89,10 @@ export function Filters({ filter, onChange, children }: Props) {
           single
         />
       </span>
-      {!isSameFilter(filter, { status: "open" }) && (
+      <button type="button" class="link soft" aria-expanded={expanded} onClick={() => setExpanded(!expanded)}>
+        {expanded ? t.workspace.fewerFilters : t.workspace.moreFilters}
+      </button>
+      {!onTab && (
         <a class="link soft" href={conversationsUrl({ sort: filter.sort === "queue" ? undefined : filter.sort })}>
           {t.lists.reset}
         </a>

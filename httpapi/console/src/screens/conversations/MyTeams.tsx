@@ -13,7 +13,7 @@ export function MyTeams() {
   if (!open.length || !hasPermission("teams.write")) return null;
   return (
     <Menu
-      class="button plain"
+      class="button plain compact"
       name={t.frame.myTeams}
       button={
         <>

@@ -18,6 +18,8 @@ const filters = {
   closed: { status: "closed", sort: "-activity" },
 } satisfies Record<keyof typeof t.lists.shortcuts, ConversationFilter>;
 
+export const isBuiltInTab = (filter: ConversationFilter) => Object.values(filters).some((tab) => isSameFilter(filter, parseFilter(tab)));
+
 /** An agent with more teams uses the Team filter. */
 const maxTeamTabs = 5;
 

@@ -37,13 +37,14 @@ export function SavedViews({ views, view, filter }: { views: View[]; view: View 
   const texts = t.lists.views;
   const button = (
     <>
+      <Icon name="list" />
       <bdi class="cut">{view?.name ?? texts.title}</bdi>
       <Icon name="down" />
     </>
   );
   return (
     <div class="row wrap end view-buttons">
-      <Menu name={texts.title} button={button}>
+      <Menu class={view ? "button" : "button compact"} name={texts.title} button={button}>
         {(close) => (
           <div class="choices">
             {views
@@ -67,7 +68,16 @@ export function SavedViews({ views, view, filter }: { views: View[]; view: View 
       </Menu>
       {view && canEditView(view) && <EditViewButtons view={view} filter={filter} />}
       {hasPermission("views.write") && (
-        <Menu name={texts.save} button={view ? texts.saveAs : texts.save}>
+        <Menu
+          class="button compact"
+          name={texts.save}
+          button={
+            <>
+              <Icon name="plus" />
+              {view ? texts.saveAs : texts.save}
+            </>
+          }
+        >
           {(close) => <ViewForm filter={filter} onClose={close} />}
         </Menu>
       )}

@@ -17,7 +17,10 @@ export function describeRotationPositions(agent: string, offers: Offer[]): strin
         : position > 0
           ? t.inbox.position(position + 1)
           : (t.reason[member.reason ?? ""] ?? "");
-    return text ? [interpolate(t.inbox.inTeam, { team: teamName(ring.team), place: text })] : [];
+    return text ? [{ team: teamName(ring.team), place: text }] : [];
   });
-  return places.join(" · ");
+  const teamsAt = (place: string) => places.flatMap((item) => (item.place === place ? item.team : [])).join(", ");
+  return [...new Set(places.map(({ place }) => place))]
+    .map((place) => interpolate(t.inbox.inTeam, { team: teamsAt(place), place }))
+    .join(" · ");
 }

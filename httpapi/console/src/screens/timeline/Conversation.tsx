@@ -1,14 +1,16 @@
-import { useRef } from "preact/hooks";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Decision, Conversation as Row, Story, StoryMoment } from "../../../client/rondo";
 import { DecisionDiagram } from "../../components/DecisionDiagram";
 import { DecisionDot, explainDecision, withLocalTimes } from "../../components/decision";
 import { Timestamp } from "../../components/time";
-import { api } from "../../data/api";
+import { runAction } from "../../data/actions";
+import { api, currentAgentId, hasPermission } from "../../data/api";
 import { clusterNow } from "../../data/clock";
 import { customerName } from "../../data/customers";
 import { actorName, agentName, inboxName } from "../../data/directory";
 import { useLive } from "../../data/live";
 import { canUndoDecision, undoDecision } from "../../data/undo";
+import { keepsPermissions } from "../../data/viewAs";
 import { interpolate, isolateBidi, t } from "../../texts";
 import { Assignee } from "./Assignee";
 import { ConversationActions } from "./ConversationActions";
@@ -16,8 +18,11 @@ import { DetailsPanel } from "./DetailsPanel";
 import { ReplyLink } from "./ReplyLink";
 import { describeState } from "./state";
 
-/** A conversation's assignee, actions, timeline and details. */
-export function Conversation({ id }: { id: string }) {
+/**
+ * A conversation's assignee, actions, timeline and details. `listed` is its row in a list. It is shown until the conversation
+ * has loaded, so that a key pressed right after moving to it is not lost.
+ */
+export function Conversation({ id, listed }: { id: string; listed?: Row | undefined }) {
   const shown = useRef<Row | undefined>(undefined);
   const found = useLive(
     `story ${id}`,
@@ -33,8 +38,9 @@ export function Conversation({ id }: { id: string }) {
       (type.startsWith("contact.") && (!shown.current || [data.contact, data.merged].includes(shown.current.contact))),
   );
   shown.current = found.value?.row;
-  if (!found.value) return found.error ? <p class="empty">{t.timeline.notFound}</p> : null;
-  const { row, timeline } = found.value;
+  const { row, timeline } = found.value ?? { row: found.error ? undefined : listed };
+  useLayoutEffect(() => markRead(row), [row?.assignee]);
+  if (!row) return found.error ? <p class="empty">{t.timeline.notFound}</p> : null;
   return (
     <article class="conversation">
       <header class="head">
@@ -50,12 +56,18 @@ export function Conversation({ id }: { id: string }) {
             <Assignee row={row} />
             <ReplyLink row={row} />
           </div>
-          <Timeline timeline={timeline} closed={row.status === "closed"} />
+          {timeline && <Timeline timeline={timeline} closed={row.status === "closed"} />}
         </div>
         <DetailsPanel row={row} timeline={timeline} />
       </div>
     </article>
   );
+}
+
+/** Only the assignee's own visit counts as reading, not that of someone who looks at the assignee's conversations. */
+function markRead(row: Row | undefined): void {
+  if (row?.unread && row.assignee === currentAgentId() && !keepsPermissions && hasPermission("conversations.note"))
+    void runAction("POST /v1/conversations/{id}/read", { path: { id: row.id } });
 }
 
 /** The API undoes a decision for 24 hours. */

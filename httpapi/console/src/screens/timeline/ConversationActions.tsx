@@ -1,5 +1,5 @@
-import { useContext } from "preact/hooks";
-import type { Conversation, ConversationChange } from "../../../client/rondo";
+import { useContext, useRef } from "preact/hooks";
+import type { Conversation } from "../../../client/rondo";
 import { Icon } from "../../components/Icon";
 import { runAction } from "../../data/actions";
 import { currentAgentId, hasPermission } from "../../data/api";
@@ -8,7 +8,7 @@ import { agents } from "../../data/directory";
 import { canUndoDecision, restoreAssignee } from "../../data/undo";
 import { interpolate, t } from "../../texts";
 import { canReassign } from "./Assignee";
-import { OnHandledContext } from "./handled";
+import { OnHandledContext, reopen, undoByReopening } from "./handled";
 import { LeadActions } from "./Lead";
 import { SnoozeMenu } from "./SnoozeMenu";
 import { TransferMenu } from "./TransferMenu";
@@ -83,17 +83,24 @@ function FollowButton({ row }: { row: Conversation }) {
 function CloseButton({ row }: { row: Conversation }) {
   const onHandled = useContext(OnHandledContext);
   const path = { id: row.id };
-  const reopen = (seen: Conversation) =>
-    void runAction("POST /v1/conversations/{id}/reopen", { path }, { successMessage: t.actions.reopened, seenRevision: seen.revision });
-  const undo = ({ conversation }: ConversationChange) => reopen(conversation ?? row);
+  const undo = undoByReopening(row, onHandled);
   const successMessage = interpolate(t.actions.closed, { customer: customerName(row.id) });
-  const close = () =>
-    void runAction("POST /v1/conversations/{id}/close", { path }, { successMessage, ...(row.kind !== "lead" && { undo }) }).then(
-      (done) => done && onHandled(row, "close"),
-    );
+  const busy = useRef(false);
+  const close = async () => {
+    if (busy.current) return; // a second request would fail, and its error would replace the toast with Undo
+    busy.current = true;
+    const done = await runAction("POST /v1/conversations/{id}/close", { path }, { successMessage, ...(row.kind !== "lead" && { undo }) });
+    busy.current = false;
+    if (done) onHandled(row, "close");
+  };
   const open = row.status !== "closed";
+  const onClick = (event: MouseEvent) => {
+    // The second click of a double click would close the next conversation, which is already shown.
+    if (event.detail > 1 && (event as PointerEvent).pointerType === "mouse") return;
+    void (open ? close() : reopen(row));
+  };
   return (
-    <button type="button" class="button" data-key="e" onClick={open ? close : () => reopen(row)}>
+    <button type="button" class="button" data-key="e" onClick={onClick}>
       <Icon name={open ? "done" : "reopen"} />
       {open ? t.actions.close : t.actions.reopen} <kbd>E</kbd>
     </button>

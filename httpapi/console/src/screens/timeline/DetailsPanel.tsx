@@ -17,7 +17,7 @@ import { Notes } from "./Notes";
 import { priorityOptions } from "./priority";
 
 /** The panel beside a conversation: its properties, its notes and its contact. */
-export function DetailsPanel({ row, timeline }: { row: Conversation; timeline: Story }) {
+export function DetailsPanel({ row, timeline }: { row: Conversation; timeline: Story | undefined }) {
   const contact = useContact(row.contact).value;
   const texts = t.details;
   return (

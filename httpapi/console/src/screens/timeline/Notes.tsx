@@ -5,10 +5,11 @@ import { runAction } from "../../data/actions";
 import { hasPermission } from "../../data/api";
 import { actorName } from "../../data/directory";
 import { useTextDraft } from "../../data/textDraft";
+import { leaveField } from "../../shell/shortcuts";
 import { t } from "../../texts";
 
 /** A conversation's internal notes, newest first. The server discards notes about an erased contact. */
-export function Notes({ row: { id }, timeline, erased }: { row: Conversation; timeline: Story; erased: boolean }) {
+export function Notes({ row: { id }, timeline, erased }: { row: Conversation; timeline: Story | undefined; erased: boolean }) {
   const texts = t.details;
   const [text, setText] = useTextDraft(`note ${id}`);
   const [busy, setBusy] = useState(false);
@@ -16,11 +17,12 @@ export function Notes({ row: { id }, timeline, erased }: { row: Conversation; ti
     event.preventDefault();
     if (busy || !text.trim()) return;
     setBusy(true);
+    leaveField(event.target as Element);
     const body = { id: newKey(), text: text.trim().replaceAll("\t", " ") };
     if (await runAction("POST /v1/conversations/{id}/notes", { path: { id }, body })) setText("");
     setBusy(false);
   };
-  const notes = timeline.moments.filter((moment) => moment.note).reverse();
+  const notes = (timeline?.moments ?? []).filter((moment) => moment.note).reverse();
   const writes = hasPermission("conversations.note") && !erased;
   if (!writes && !notes.length) return null;
   return (

@@ -4,22 +4,34 @@ import { Icon } from "../../components/Icon";
 import { Menu } from "../../components/Menu";
 import { runAction } from "../../data/actions";
 import { clusterNow } from "../../data/clock";
-import { t } from "../../texts";
-import { OnHandledContext } from "./handled";
+import { customerName } from "../../data/customers";
+import { interpolate, t } from "../../texts";
+import { formatClockTime } from "../../texts/times";
+import { OnHandledContext, undoByReopening } from "./handled";
 
 const minute = 60_000;
+/** The API snoozes for at most 366 days. */
+const maxDays = 365;
+
+/** Returns 9:00 in the browser's time zone, a number of days from today. */
+function morningIn(days: number): number {
+  const date = new Date();
+  date.setDate(date.getDate() + days);
+  return date.setHours(9, 0, 0, 0);
+}
 
 /** Snoozes a conversation until a given time or the customer's next message. */
 export function SnoozeMenu({ row }: { row: Conversation }) {
   const onHandled = useContext(OnHandledContext);
-  const tomorrow = new Date();
-  tomorrow.setDate(tomorrow.getDate() + 1);
-  tomorrow.setHours(9, 0, 0, 0);
-  const choices: Array<[string, number]> = [
-    [t.span.minutes(30), clusterNow() + 30 * minute],
-    [t.span.hours(3, 0), clusterNow() + 180 * minute],
-    [t.actions.tomorrow, tomorrow.getTime()],
-  ];
+  const snooze = (time: number) => {
+    const until = new Date(time).toISOString();
+    const successMessage = interpolate(t.actions.snoozed, { customer: customerName(row.id), time: formatClockTime(until) });
+    void runAction(
+      "POST /v1/conversations/{id}/snooze",
+      { path: { id: row.id }, body: { until } },
+      { successMessage, ...(row.status === "open" && { undo: undoByReopening(row, onHandled) }) },
+    ).then((done) => done && onHandled(row, "snooze"));
+  };
   return (
     <Menu
       name={t.actions.snooze}
@@ -31,24 +43,55 @@ export function SnoozeMenu({ row }: { row: Conversation }) {
         </>
       }
     >
-      {(close) =>
-        choices.map(([name, until]) => (
-          <button
-            key={name}
-            type="button"
-            onClick={() => {
-              close();
-              void runAction(
-                "POST /v1/conversations/{id}/snooze",
-                { path: { id: row.id }, body: { until: new Date(until).toISOString() } },
-                { successMessage: t.actions.snoozed },
-              ).then((done) => done && onHandled(row, "snooze"));
-            }}
-          >
-            {name}
-          </button>
-        ))
-      }
+      {(close) => (
+        <SnoozeTimes
+          onSelect={(time) => {
+            close();
+            snooze(time);
+          }}
+        />
+      )}
     </Menu>
+  );
+}
+
+/** Formats a time as the value of a datetime-local field. */
+const toFieldValue = (time: number) => new Date(time - new Date(time).getTimezoneOffset() * minute).toISOString().slice(0, 16);
+
+function SnoozeTimes({ onSelect }: { onSelect: (time: number) => void }) {
+  const choices: Array<[string, () => number]> = [
+    [t.span.minutes(30), () => clusterNow() + 30 * minute],
+    [t.span.hours(3, 0), () => clusterNow() + 180 * minute],
+    [t.actions.tomorrow, () => morningIn(1)],
+    [t.workspace.snooze.monday, () => morningIn((8 - new Date().getDay()) % 7 || 7)],
+  ];
+  const submit = (event: Event) => {
+    event.preventDefault();
+    onSelect(new Date(String(new FormData(event.currentTarget as HTMLFormElement).get("until"))).getTime());
+  };
+  return (
+    <>
+      {choices.map(([name, time]) => (
+        <button key={name} type="button" onClick={() => onSelect(time())}>
+          {name}
+        </button>
+      ))}
+      <hr />
+      <form class="menu-form" onSubmit={submit}>
+        <label>
+          {t.workspace.snooze.other}
+          <input
+            type="datetime-local"
+            name="until"
+            required
+            min={toFieldValue(clusterNow() + minute)}
+            max={toFieldValue(morningIn(maxDays))}
+          />
+        </label>
+        <button type="submit" class="button">
+          {t.actions.snooze}
+        </button>
+      </form>
+    </>
   );
 }

@@ -1,8 +1,9 @@
 import { useContext, useState } from "preact/hooks";
-import type { Conversation, Given } from "../../../client/rondo";
-import { AgentSearch } from "../../components/AgentSearch";
+import type { Conversation, Given, Team } from "../../../client/rondo";
+import { AgentChoices, findAgents } from "../../components/AgentSearch";
 import { Icon } from "../../components/Icon";
 import { Menu } from "../../components/Menu";
+import { MenuSearch } from "../../components/MenuSearch";
 import { MiniRing } from "../../components/MiniRing";
 import { compareNames } from "../../components/ParticipantPicker";
 import { runAction } from "../../data/actions";
@@ -47,8 +48,6 @@ function transferToTeam(row: Conversation, team: string): Promise<boolean> {
 
 /** Transfers a conversation to a team, or to an agent without using a turn. */
 export function TransferMenu({ row }: { row: Conversation }) {
-  const onHandled = useContext(OnHandledContext);
-  const advance = (done: boolean) => done && onHandled(row, "transfer");
   return (
     <Menu
       name={t.actions.transfer}
@@ -60,55 +59,72 @@ export function TransferMenu({ row }: { row: Conversation }) {
         </>
       }
     >
-      {(close) => (
-        <>
-          <p class="small dim">{t.actions.toTeam}</p>
-          <TeamSearch
-            onSelect={(team) => {
-              close();
-              void transferToTeam(row, team).then(advance);
-            }}
-          />
-          <hr />
-          <p class="small dim">{t.actions.toAgent}</p>
-          <AgentSearch
-            except={row.assignee}
-            team={row.team}
-            onSelect={(agent) => {
-              close();
-              void assignManually(row, agent).then((done) => advance(done && agent !== currentAgentId()));
-            }}
-          />
-        </>
-      )}
+      {(close) => <TransferTargets row={row} onClose={close} />}
     </Menu>
   );
 }
+
+/** One field searches teams and agents, so that a name can be typed as soon as the menu opens. */
+function TransferTargets({ row, onClose }: { row: Conversation; onClose: () => void }) {
+  const onHandled = useContext(OnHandledContext);
+  const [text, setText] = useState("");
+  const advance = (done: boolean) => done && onHandled(row, "transfer");
+  const toTeam = (team: string) => {
+    onClose();
+    void transferToTeam(row, team).then(advance);
+  };
+  const toAgent = (agent: string) => {
+    onClose();
+    void assignManually(row, agent).then((done) => advance(done && agent !== currentAgentId()));
+  };
+  const [found, people] = [findTeams(text), findAgents(text, { except: row.assignee, team: row.team })];
+  const takeFirst = () => (found[0] ? toTeam(found[0].id) : people[0] && toAgent(people[0].id));
+  return (
+    <div class="transfer-targets">
+      <MenuSearch name={t.workspace.findTarget} text={text} onInput={setText} onEnter={takeFirst} />
+      {found.length > 0 && (
+        <>
+          <p class="small dim">{t.actions.toTeam}</p>
+          <TeamChoices found={found} onSelect={toTeam} />
+        </>
+      )}
+      {people.length > 0 && (
+        <>
+          <p class="small dim">{t.actions.toAgent}</p>
+          <AgentChoices people={people} team={row.team} onSelect={toAgent} />
+        </>
+      )}
+      {!found.length && !people.length && <p class="small dim">{t.search.count(0)}</p>}
+    </div>
+  );
+}
+
+const findTeams = (text: string) =>
+  [...teams.value.values()].filter((team) => matchesSearch(team.name, text.trim())).sort((a, b) => compareNames(a.name, b.name));
 
 const searchThreshold = 8;
 
 /** The list of teams, with a search field if it is long. */
 export function TeamSearch({ onSelect }: { onSelect: (team: string) => void }) {
   const [text, setText] = useState("");
-  const found = [...teams.value.values()].filter((team) => matchesSearch(team.name, text)).sort((a, b) => compareNames(a.name, b.name));
+  const found = findTeams(text);
   return (
     <>
       {teams.value.size > searchThreshold && (
-        <input
-          aria-label={t.lists.findTeam}
-          placeholder={t.lists.findTeam}
-          value={text}
-          onInput={(event) => setText(event.currentTarget.value)}
-        />
+        <MenuSearch name={t.lists.findTeam} text={text} onInput={setText} onEnter={() => found[0] && onSelect(found[0].id)} />
       )}
-      <div class="choices teams">
-        {found.map((team) => (
-          <button key={team.id} type="button" onClick={() => onSelect(team.id)}>
-            <MiniRing ring={rings.value.get(team.id)} size={18} />
-            <bdi class="cut grow">{team.name}</bdi>
-          </button>
-        ))}
-      </div>
+      <TeamChoices found={found} onSelect={onSelect} />
     </>
   );
 }
+
+const TeamChoices = ({ found, onSelect }: { found: Team[]; onSelect: (team: string) => void }) => (
+  <div class="choices teams">
+    {found.map((team) => (
+      <button key={team.id} type="button" onClick={() => onSelect(team.id)}>
+        <MiniRing ring={rings.value.get(team.id)} size={18} />
+        <bdi class="cut grow">{team.name}</bdi>
+      </button>
+    ))}
+  </div>
+);

@@ -1,11 +1,13 @@
+import { lazyScreen } from "../../components/lazyScreen";
 import type { Screen } from "../../shell/screens";
 import { t } from "../../texts";
-import { Conversation } from "./Conversation";
+
+const title = () => t.timeline.title;
 
 export const screen: Screen = {
   route: "story",
-  title: () => t.timeline.title,
+  title,
   permission: "conversations.read",
   rendersWhileLoading: true,
-  View: ({ rest }) => <Conversation key={rest[0]} id={rest[0] ?? ""} />,
+  View: lazyScreen(title, async () => (await import("./ConversationPage")).ConversationPage),
 };
