@@ -167,7 +167,7 @@ test("a transfer goes to the name that is typed, and a snooze takes any time and
   await page.unrouteAll({ behavior: "ignoreErrors" });
   await page.reload();
   await openCustomer(page, "Second");
-  await eventually(() => read(second, "unread"), false);
+  await eventually(() => read(second, "unread"), 0);
   await keyboard.press("s");
   const day = new Date(Date.now() + 10 * 86_400_000).toISOString().slice(0, 10);
   await page.getByLabel("Another time").fill(`${day}T15:30`);
@@ -187,7 +187,7 @@ test("a conversation opened from a link is marked as read and leads to the list,
   const { conversation } = await sendCustomerMessage(node, "Second", id);
   const page = await openScreenAs("lina", `story/${conversation.id}`);
   await openCustomer(page, "Second");
-  await eventually(async () => (await callApi(node, "GET", `/conversations/${conversation.id}`)).unread, false);
+  await eventually(async () => (await callApi(node, "GET", `/conversations/${conversation.id}`)).unread, 0);
   for (const key of ["n", "Escape", "Escape"]) await page.keyboard.press(key);
   const row = page.getByRole("link", { name: "Second" });
   await row.focus();
