@@ -95,15 +95,18 @@ test("the wizard connects a number, and shows its first message arriving", async
   const assertPlainWords = async () => assert.doesNotMatch(await page.locator("main").innerText(), /cluster|\bnodes?\b/i);
   await page.getByRole("link", { name: "Connect a channel" }).click();
   await page.getByRole("link", { name: "WhatsApp Business" }).click();
-  await page.getByLabel("App Secret").fill("the-wizard-secret");
+  await page.getByLabel("App Secret").fill("a-mistyped-secret");
   await assertPlainWords();
   await page.getByRole("button", { name: "Continue" }).click();
+  await callApi(node, "PUT", "/teams/vacant", { name: "Vacant" });
+  await page.getByRole("combobox").selectOption("vacant");
+  await page.getByText("This team has no members").waitFor();
   await page.getByRole("radio", { name: /^Agents that I select/ }).check();
   await page.getByRole("button", { name: /Select agents/ }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Mallory Quinn" }).click();
   await page.keyboard.press("Escape");
   await page.getByLabel("Channel name").fill("Hotline");
-  assert.doesNotMatch(await page.evaluate(() => JSON.stringify(sessionStorage)), /the-wizard-secret/);
+  assert.doesNotMatch(await page.evaluate(() => JSON.stringify(sessionStorage)), /a-mistyped-secret/);
   await page.getByRole("button", { name: "Connect", exact: true }).click();
 
   await page.getByText("Waiting for your message").waitFor();
@@ -111,13 +114,22 @@ test("the wizard connects a number, and shows its first message arriving", async
   assert.match(await copyWithButton(page, "Copy request"), /\/v1\/connectors\/hotline\/deliveries reachable from the internet/);
   const address = await copyWithButton(page, "Copy callback URL");
   const token = await copyWithButton(page, "Copy verify token");
+  await page.getByRole("link", { name: "Finish later" }).click();
+  await page.locator("li", { hasText: "Hotline" }).getByRole("link", { name: "Finish setup" }).click();
   assert.equal(await (await fetch(`${address}?hub.mode=subscribe&hub.challenge=7&hub.verify_token=${token}`)).text(), "7");
-  assert.equal((await deliverWebhook(address, metaMessagePayload("wamid.2", "4915550002", "Bo Test"), "the-wizard-secret")).status, 200);
+  const send = async (url) => (await deliverWebhook(url, metaMessagePayload("wamid.2", "4915550002", "Bo Test"), "the-secret")).status;
+  assert.equal(await send(address.replace(node.url, cluster.others[1].url)), 401);
+  await page.getByLabel("App Secret").fill("the-secret");
+  await saveChanges(page);
+  await page.getByText("Send another test message.").waitFor();
+  assert.equal(await send(address), 200);
   await page.getByText("A message from Bo Test arrived.").waitFor();
   await page.getByText("Assigned to Mallory Quinn.").waitFor();
   await page.getByLabel("Public address").fill("rondo.example.com");
   await page.getByRole("button", { name: "Use this address" }).click();
   await page.getByText("https://rondo.example.com/v1/connectors/hotline/deliveries").waitFor();
+  await page.goto(`${node.url}/#/inboxes/hotline`);
+  await page.locator(".providers").getByText("Last delivery received").waitFor();
   assert.deepEqual(page.pageErrors, []);
 });
 

@@ -3,7 +3,7 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { formatError, getFieldErrors } from "../data/draft";
 import { useTextDraft } from "../data/textDraft";
-import { Icon } from "./Icon";
+import { Icon, type IconName } from "./Icon";
 
 /** The button label of the form that should receive the focus. */
 const focusTarget = signal("");
@@ -20,6 +20,7 @@ interface Props {
   field: string;
   /** The default name. If omitted, a name is required. */
   defaultName?: string;
+  icon?: IconName;
   /** Creates the resource. The form shows any error. */
   create: (name: string) => Promise<void>;
   /** Additional fields, which show their own validation errors. */
@@ -27,7 +28,7 @@ interface Props {
 }
 
 /** A form that creates a resource from a name. */
-export function CreateForm({ name, field, defaultName = "", create, children }: Props) {
+export function CreateForm({ name, field, defaultName = "", icon = "plus", create, children }: Props) {
   const [text, setText] = useTextDraft(`create ${name}`);
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>();
@@ -71,7 +72,7 @@ export function CreateForm({ name, field, defaultName = "", create, children }: 
       </label>
       {inside ? children(fieldErrors) : children}
       <button type="submit" class="button">
-        <Icon name="plus" />
+        <Icon name={icon} />
         {name}
       </button>
       <p class="wrong" role="alert">

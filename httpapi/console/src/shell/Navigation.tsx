@@ -16,7 +16,7 @@ export function Navigation({ current, skip }: { current: Screen | undefined; ski
     <NavLink
       key={entry.route}
       entry={entry}
-      current={entry.route === current?.route}
+      current={entry.route === (current?.parent ?? current?.route)}
       desktopOnly={entries.indexOf(entry) >= phoneNavItemCount}
     />
   );

@@ -16,6 +16,8 @@ export interface Screen {
    * Settings, and are hidden from agents unless `forAgent` reports that the agent can change something there.
    */
   nav?: { icon: IconName; order: number; key: string; forAgent?: () => boolean; href?: () => string };
+  /** The route of the navigation entry to mark, for a screen that has none. */
+  parent?: string;
   /** Set if the screen works without agents and teams, so it is shown even when they fail to load. */
   worksWithoutDirectory?: boolean;
   /** Set if the screen can be drawn while agents and teams are loading, so that its requests do not wait for them. */

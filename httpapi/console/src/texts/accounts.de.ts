@@ -22,6 +22,7 @@ export const accounts: Texts["accounts"] = {
   businessHint: "Diese Domains bilden eine Firma, auch wenn Rondo sie als Freemail führt.",
 
   sameCompany: "Kollegen dem Firmenbetreuer zuweisen",
+  sameCompanyAbout: "Ein neuer Kontakt geht an den Agenten, der seine Firma betreut.",
   sameCompanyHint:
     "Setzt einen Betreuer voraus: Speichern Sie eine Firma mit Betreuer, oder machen Sie den ersten Bearbeiter zum Kundenbetreuer.",
   by: { "": "Aus", domain: "Nach E-Mail-Domain", field: "Nach Firmenfeld", both: "Nach Domain oder Firmenfeld" },

@@ -21,6 +21,7 @@ export const accounts = {
   businessHint: "These domains form an account even if Rondo lists them as free mail.",
 
   sameCompany: "Assign colleagues to the account owner",
+  sameCompanyAbout: "A new contact goes to the agent who looks after their company.",
   sameCompanyHint: "Needs an owner: save an account with one, or let the first assignee become the contact’s owner.",
   by: { "": "Off", domain: "By email domain", field: "By company field", both: "By domain or company field" },
   except: "Domains that form no account in this inbox",

@@ -54,6 +54,14 @@ export function AnswerFields({ form, set }: { form: ChannelForm; set: (change: P
           </select>
         </label>
       )}
+      {target === "team" && teams.value.get(form.team)?.members.length === 0 && (
+        <p role="status">
+          <span class="late">{texts.emptyTeam}</span>{" "}
+          <a class="link" href={routeUrl("teams", form.team)}>
+            {t.teams.add}
+          </a>
+        </p>
+      )}
       <label>
         {texts.name}
         <input type="text" required maxLength={200} value={form.name} onInput={(event) => set({ name: event.currentTarget.value })} />

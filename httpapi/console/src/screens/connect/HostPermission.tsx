@@ -3,16 +3,17 @@ import type { Connector } from "../../../client/rondo";
 import { api, hasPermission } from "../../data/api";
 import { usePolled } from "../../data/poll";
 import { interpolate, t } from "../../texts";
-import { parseHost, requiredHosts } from "../connections/Mailbox";
+import { requiredHosts } from "../connections/Mailbox";
+import { providerHost } from "../connections/providerHost";
 import { isHelpDesk } from "../connections/providers";
 import { OperatorRequest } from "./OperatorRequest";
 
 const pollIntervalMs = 10_000;
 
-function calledHosts({ kind, settings, polling }: Connector): string[] {
+function calledHosts(connector: Connector): string[] {
+  const { kind, settings, polling } = connector;
   if (polling) return polling.reason === "not_allowed" ? requiredHosts(kind, settings) : [];
-  if (kind === "twilio") return [parseHost(settings.api, "api.twilio.com")];
-  return isHelpDesk(kind) ? [parseHost(settings.api ?? settings.site, "api.intercom.io")] : [];
+  return kind === "twilio" || isHelpDesk(kind) ? [providerHost(connector)].filter(Boolean) : [];
 }
 
 /** Offers to allow the hosts that a connector calls. If the user cannot, it says what to ask the operator for. */

@@ -19,6 +19,7 @@ import { completeDeliveryUrl, deliveryUrl, usesSignature } from "../connections/
 import { SecretField } from "../connections/SecretField";
 import { hasSingleWebhook, RelaySettings } from "../connections/Sending";
 import { useConnector } from "../connections/useConnectors";
+import { ChangeCredentials } from "./ChangeCredentials";
 import { type ChannelProvider, channels, isChannelProvider } from "./channels";
 import { HostPermission } from "./HostPermission";
 import { OperatorRequest } from "./OperatorRequest";
@@ -66,6 +67,7 @@ function ProviderSteps({ connector, provider, reload }: Props & { provider: Chan
         <li>
           <p>{texts.providers[provider].test}</p>
           <Arrival connector={connector} reload={reload} />
+          <ChangeCredentials connector={connector} provider={provider} draft={draft} />
         </li>
       </ol>
       <p class="row wrap deeds">
@@ -76,7 +78,7 @@ function ProviderSteps({ connector, provider, reload }: Props & { provider: Chan
           {texts.moreSettings}
         </a>
       </p>
-      <SaveBar draft={draft} names={t.connections.in.fields} />
+      <SaveBar draft={draft} names={t.connections.in.fields} successMessage={texts.saved} />
     </WizardStep>
   );
 }
@@ -94,7 +96,7 @@ function PublicAddress({ connector: { id }, reload }: Props) {
         reason={texts.operator.addressReason}
         request={interpolate(texts.operator.address, { path: `/v1/connectors/${id}/deliveries` })}
       />
-      <CreateForm name={texts.useAddress} field={texts.address} create={save} />
+      <CreateForm name={texts.useAddress} field={texts.address} create={save} icon="done" />
     </li>
   );
 }

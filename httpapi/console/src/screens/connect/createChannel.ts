@@ -1,6 +1,7 @@
 import { type Calls, type Connector, NoAnswer, Refusal } from "../../../client/rondo";
 import { api } from "../../data/api";
 import { createWithUniqueId } from "../../data/createResource";
+import { compactPhoneNumbers } from "../connections/providers";
 import { generateVerifyToken } from "../connections/verifyToken";
 import { type ChannelProvider, channels, credentialNames } from "./channels";
 
@@ -19,7 +20,9 @@ const pickEntered = (values: Record<string, string>, names: string[]) =>
   Object.fromEntries(names.flatMap((name) => (values[name]?.trim() ? [[name, values[name].trim()]] : [])));
 
 /** Creates the connector, and its inbox and team if they are new. If the connector is rejected, they are deleted again. */
-export async function createChannel(provider: ChannelProvider, form: ChannelForm, secrets: Record<string, string>): Promise<Connector> {
+export async function createChannel(provider: ChannelProvider, entered: ChannelForm, secrets: Record<string, string>): Promise<Connector> {
+  const numbers = compactPhoneNumbers(entered.settings.numbers ?? "");
+  const form = { ...entered, settings: { ...entered.settings, numbers } };
   const names = credentialNames(provider, form.settings);
   const inbox = form.target === "inbox" ? form.inbox : await createInbox(provider, form);
   const body = {

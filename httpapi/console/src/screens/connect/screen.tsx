@@ -6,6 +6,7 @@ const title = () => t.connect.title;
 
 export const screen: Screen = {
   route: "connect",
+  parent: "inboxes",
   title,
   permission: "connectors.write",
   View: lazyScreen(title, async () => (await import("./ConnectChannel")).ConnectChannel),

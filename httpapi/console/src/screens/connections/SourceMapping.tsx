@@ -4,9 +4,10 @@ import { api } from "../../data/api";
 import { inboxes } from "../../data/directory";
 import type { Draft } from "../../data/draft";
 import { usePolled } from "../../data/poll";
-import { t } from "../../texts";
+import { interpolate, t } from "../../texts";
 import { capitalize } from "./ConnectorStatus";
 import type { ConnectorForm } from "./form";
+import { providerHost } from "./providerHost";
 
 interface Props {
   connector: Connector;
@@ -57,6 +58,7 @@ function ProviderSourceList({ connector, draft: { form, set } }: Props) {
   const texts = t.sources;
   const path = { id: connector.id };
   const { value } = usePolled(async () => (await api.call("GET /v1/connectors/{id}/sources", { path })).data, pollIntervalMs);
+  if (value?.reason === "not_allowed") return <p class="small soft">{interpolate(texts.notAllowed, { host: providerHost(connector) })}</p>;
   if (!value || value.reason === "unsupported") return null;
   if (value.reason) return <p class="small soft">{`${texts.unlisted} ${capitalize(value.detail ?? "")}`}</p>;
 

@@ -2,7 +2,7 @@ import type { Connector, ConnectorPatch } from "../../../client/rondo";
 import { api } from "../../data/api";
 import { type Draft, useDraft } from "../../data/draft";
 import { writeRequest } from "../../data/writeRequest";
-import { completeDeliveryUrl } from "./providers";
+import { compactPhoneNumbers, completeDeliveryUrl } from "./providers";
 
 /** Secrets cannot be read, so the form holds only those that were entered. */
 const toForm = ({ name, inbox, opens, settings }: Connector) => ({ name, inbox, opens, settings, secrets: {} as Record<string, string> });
@@ -17,7 +17,8 @@ export interface SetupProps {
 
 /** Builds a patch of the edited fields. An empty setting is removed. */
 function toPatch(id: string, form: ConnectorForm, changed: Array<keyof ConnectorForm>): ConnectorPatch {
-  const toSettingValue = (name: string, text: string) => (name === "address" ? completeDeliveryUrl(text, id) : text.trim()) || null;
+  const toSettingValue = (name: string, text: string) =>
+    (name === "address" ? completeDeliveryUrl(text, id) : name === "numbers" ? compactPhoneNumbers(text) : text.trim()) || null;
   const settings = Object.fromEntries(Object.entries(form.settings).map(([name, text]) => [name, toSettingValue(name, text)]));
   const secrets = Object.fromEntries(Object.entries(form.secrets).map(([name, text]) => [name, text.trim()]));
   return Object.fromEntries(changed.map((field) => [field, { ...form, settings, secrets }[field]]));

@@ -71,6 +71,9 @@ export function completeDeliveryUrl(text: string, connector: string): string {
   return bare ? text.trim().replace(/\/$/, "") + deliveryPath(connector) : text.trim();
 }
 
+/** Twilio's console shows numbers with spaces and brackets, but its API needs them without. */
+export const compactPhoneNumbers = (text: string) => text.replace(/[\s().-]/g, "");
+
 const deliveryPath = (connector: string) => `/v1/connectors/${connector}/deliveries`;
 
 type DeliveryUrlSource = Pick<Connector, "id" | "kind" | "settings" | "address" | "address_from">;

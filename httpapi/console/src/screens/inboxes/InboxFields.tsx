@@ -133,7 +133,7 @@ function SameCompanyFields({ draft: { form, set, fieldErrors } }: SectionProps) 
   const how = form.same_company;
   return (
     <>
-      <SettingRow name={texts.sameCompany} hint={how && form.set_owner === "never" && texts.sameCompanyHint}>
+      <SettingRow name={texts.sameCompany} hint={how && form.set_owner === "never" ? texts.sameCompanyHint : texts.sameCompanyAbout}>
         <Select
           value={how?.by ?? ""}
           options={texts.by}

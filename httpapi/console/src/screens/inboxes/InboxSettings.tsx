@@ -13,6 +13,7 @@ import { interpolate, t } from "../../texts";
 import { channelName } from "./channelName";
 import type { InboxForm } from "./form";
 import { AdvancedSettings, AssignmentModeFields, AssignmentOptions, ChannelFields, formatReopenPeriod } from "./InboxFields";
+import { InboxProviders } from "./InboxProviders";
 import { NextAssignmentPreview } from "./NextAssignmentPreview";
 import { type InboxAndTeamForm, useInboxDraft } from "./useInboxDraft";
 
@@ -94,7 +95,10 @@ export function InboxSettings({ inbox }: { inbox: Inbox }) {
           />
           <SaveBar draft={draft} names={names} missingInput={describeMissingInput(draft.form)} formatValue={formatFieldValue} />
         </div>
-        <NextAssignmentPreview inbox={inbox} unsaved={draft.changed.length > 0} />
+        <aside class="side">
+          <NextAssignmentPreview inbox={inbox} unsaved={draft.changed.length > 0} />
+          <InboxProviders inbox={inbox} />
+        </aside>
       </div>
     </>
   );

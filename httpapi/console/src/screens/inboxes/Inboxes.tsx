@@ -12,6 +12,7 @@ import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
 import { ConnectChannelLink } from "../connect/ConnectChannelLink";
 import { channelName } from "./channelName";
+import { FinishSetupLink, useInboxConnectors } from "./InboxProviders";
 import { InboxSettings } from "./InboxSettings";
 import { OverridingRulesNotice, useAssigningRules } from "./OverridingRulesNotice";
 
@@ -26,6 +27,7 @@ export function Inboxes({ rest: [id] }: { rest: string[] }) {
 function InboxList() {
   const rules = useAssigningRules();
   const countLinks = useCountLinks("inbox");
+  const connectorsOf = useInboxConnectors();
   const all = [...inboxes.value.values()].sort((a, b) => compareNames(a.name, b.name));
   return (
     <>
@@ -40,6 +42,12 @@ function InboxList() {
             <a class="grow" href={routeUrl("inboxes", inbox.id)}>
               <b>{inbox.name}</b> <Channel inbox={inbox} />
             </a>
+            {connectorsOf(inbox)
+              ?.filter((connector) => !connector.last_event_at)
+              .slice(0, 1)
+              .map((connector) => (
+                <FinishSetupLink key={connector.id} connector={connector} />
+              ))}
             <span class="soft number takes">
               {describeAssignmentTarget(inbox)}
               <OverridingRulesNotice inbox={inbox} rules={rules} />
@@ -56,7 +64,7 @@ function InboxList() {
 
 export function Channel({ inbox }: { inbox: Inbox }) {
   const { kind, address } = inbox.channel;
-  return <bdi class="small dim">{[channelName(kind), address].filter(Boolean).join(" ")}</bdi>;
+  return <bdi class="small dim">{[channelName(kind) !== inbox.name && channelName(kind), address].filter(Boolean).join(" ")}</bdi>;
 }
 
 function describeAssignmentTarget({ assignment: { mode, team, agent } }: Inbox): string {

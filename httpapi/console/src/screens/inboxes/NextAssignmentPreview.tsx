@@ -17,10 +17,10 @@ export function NextAssignmentPreview({ inbox, unsaved }: { inbox: Inbox; unsave
   );
   const decision = preview.value?.decision;
   return (
-    <aside class="side" aria-live="polite">
+    <div aria-live="polite">
       <h2>{t.inboxes.assignmentPreview}</h2>
       {decision && <AssignmentPreview decision={decision} />}
       <p class="small dim">{unsaved ? t.teams.notYet : t.inboxes.sameCode}</p>
-    </aside>
+    </div>
   );
 }
