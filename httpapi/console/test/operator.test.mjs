@@ -75,7 +75,7 @@ test("nodes far away stand in their regions, and say how far behind they are", a
 });
 
 test("a backup is saved, and is what rondo can read", async () => {
-  const page = await openPage(browser, `${first.url}/#/cluster`);
+  const page = await openPage(browser, `${first.url}/#/cluster/backups`);
   const coming = page.waitForEvent("download");
   await page.getByRole("button", { name: "Download snapshot" }).click();
   const file = await (await coming).path();
@@ -185,6 +185,7 @@ test("a token is made and narrowed, and lets a program do no more than that", as
   await callApi(first, "POST", "/access/stop", {}, shows(admin));
 
   page = await openPage(browser, `${first.url}/#/cluster/audit`);
+  await page.locator(".audit li", { hasText: "added a message to inbox SMS" }).first().waitFor();
   await page.getByLabel("Outcome").selectOption("refused");
   await page.locator(".audit li", { hasText: "token:the-gateway" }).filter({ hasText: "attempted" }).first().waitFor();
   await page.locator(".audit li", { hasNotText: "Rejected" }).first().waitFor({ state: "detached" });

@@ -105,7 +105,7 @@ export const cluster: Texts["cluster"] = {
       "{node} kann nicht entfernt werden, weil zu wenige fehlerfreie Knoten für das Quorum blieben. Stellen Sie zuerst die anderen Knoten wieder her.",
   },
   snapshot: {
-    title: "Backup",
+    title: "Manuelles Backup",
     description: "Laden Sie einen Snapshot des Clusterzustands herunter. Mit „rondo restore“ erstellen Sie daraus einen neuen Cluster.",
     save: "Snapshot herunterladen",
     saved: "{name} wurde heruntergeladen ({size}).",
@@ -213,6 +213,15 @@ export const cluster: Texts["cluster"] = {
     none: "Es gibt keine weiteren Einträge.",
     more: "Mehr laden",
     unreachable: "Die Einträge von {nodes} konnten nicht geladen werden. Mit „rondo audit“ lesen Sie das Audit-Log aller Knoten.",
+    resources: {
+      agents: "Agent {name}",
+      "agents/presence": "den Status von {name}",
+      teams: "Team {name}",
+      inboxes: "Postfach {name}",
+      conversations: "Konversation mit {name}",
+      "conversations/assignee": "die Zuweisung der Konversation mit {name}",
+      offers: "Angebot {name}",
+    },
     attempted: "hat {method} {what} versucht",
     did: {
       PUT: "hat {what} gespeichert",

@@ -107,7 +107,7 @@ export const cluster = {
     refused: "{node} cannot be removed because too few healthy nodes would remain for quorum. Recover the other nodes first.",
   } satisfies Record<Node["if_removed"], string>,
   snapshot: {
-    title: "Backup",
+    title: "Manual backup",
     description: "Download a snapshot of the cluster’s state. Use “rondo restore” to create a new cluster from it.",
     save: "Download snapshot",
     saved: "Downloaded {name} ({size}).",
@@ -220,6 +220,15 @@ export const cluster = {
     none: "No more entries.",
     more: "Load more",
     unreachable: "Entries from {nodes} could not be loaded. Use “rondo audit” to read the audit log of all nodes.",
+    resources: {
+      agents: "agent {name}",
+      "agents/presence": "the status of {name}",
+      teams: "team {name}",
+      inboxes: "inbox {name}",
+      conversations: "the conversation with {name}",
+      "conversations/assignee": "the assignee of the conversation with {name}",
+      offers: "offer {name}",
+    } as Labels,
     attempted: "attempted {method} {what}",
     /** Entries by the last segment of a POST route, or else by HTTP method. */
     did: {

@@ -2,7 +2,8 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import type { AuditEntry } from "../../../client/rondo";
 import { InlineLabel, Select } from "../../components/formControls";
 import { Timestamp } from "../../components/time";
-import { actorName, agents } from "../../data/directory";
+import { customerName } from "../../data/customers";
+import { actorName, agents, inboxes, teams } from "../../data/directory";
 import { formatError } from "../../data/draft";
 import { interpolate, t } from "../../texts";
 import { type AuditFilters, type AuditPage, fetchAuditPage } from "./auditLines";
@@ -71,7 +72,7 @@ function AuditRow({ line }: { line: AuditEntry }) {
     <li>
       <Timestamp time={time} class="dim" />
       <span>
-        <b>{actorName(actor)}</b> {describeAuditedRequest(line)}
+        <b>{actorName(actor)}</b> <span title={`${line.method} ${expandRoute(line).join("/")}`}>{describeAuditedRequest(line)}</span>
         {outcome !== "done" && (
           <span class="late">
             {" "}
@@ -84,12 +85,32 @@ function AuditRow({ line }: { line: AuditEntry }) {
   );
 }
 
+/** Returns the segments of the request's path after /v1. */
+const expandRoute = ({ route, ids = {} }: AuditEntry) =>
+  route
+    .replace(/^\/v1\//, "")
+    .split("/")
+    .map((part) => part.replace(/^\{(.*)\}$/, (all, name) => ids[name] ?? all));
+
+/** Names the resource at a path. It returns undefined if there is no name, as for a deleted team. */
+function nameResource([collection = "", id = "", ...rest]: string[]): string | undefined {
+  const text = t.cluster.audit.resources[[collection, ...rest].join("/")];
+  if (!text || !id) return undefined;
+  const rows = collection === "agents" ? agents : collection === "teams" ? teams : inboxes;
+  const name = collection === "conversations" ? customerName(id) : collection === "offers" ? id : rows.value.get(id)?.name;
+  return name && name !== "…" ? interpolate(text, { name }) : undefined;
+}
+
 /** Describes a request from its method and route. */
-function describeAuditedRequest({ method, route, outcome, ids = {} }: AuditEntry): string {
-  const parts = route.replace(/^\/v1\//, "").split("/");
+function describeAuditedRequest(line: AuditEntry): string {
+  const { method, outcome } = line;
+  const parts = expandRoute(line);
   const action = method === "POST" && parts.length > 1 ? (parts.pop() ?? "") : "";
-  const resource = parts.map((part) => part.replace(/^\{(.*)\}$/, (all, name) => ids[name] ?? all)).join("/");
+  const resource = parts.join("/");
   if (outcome !== "done") return interpolate(t.cluster.audit.attempted, { method, what: action ? `${resource}/${action}` : resource });
   const texts = t.cluster.audit.did;
-  return interpolate(texts[action] ?? texts[action || method !== "POST" ? method : "PUT"] ?? method, { what: resource, deed: action });
+  return interpolate(texts[action] ?? texts[action || method !== "POST" ? method : "PUT"] ?? method, {
+    what: nameResource(parts) ?? resource,
+    deed: action,
+  });
 }

@@ -1,10 +1,11 @@
 import { type Backup, Refusal } from "../../../client/rondo";
-import { api, liveNode } from "../../data/api";
+import { api, hasPermission, liveNode } from "../../data/api";
 import { formatError } from "../../data/draft";
 import { usePolled } from "../../data/poll";
 import { t } from "../../texts";
 import { formatBytes } from "../../texts/sizes";
 import { formatClockTime, formatFullTime } from "../../texts/times";
+import { SnapshotDownload } from "./SnapshotDownload";
 
 /** Each request lists the destinations, which can be remote buckets. */
 const pollIntervalMs = 60_000;
@@ -66,6 +67,7 @@ export function Backups() {
           </tbody>
         </table>
       )}
+      {hasPermission("cluster.snapshot") && <SnapshotDownload />}
     </section>
   );
 }

@@ -7,7 +7,6 @@ import { LeaderRing } from "./LeaderRing";
 import { Limits } from "./Limits";
 import { NodesByRegion } from "./NodesByRegion";
 import { Retention } from "./Retention";
-import { SnapshotDownload } from "./SnapshotDownload";
 
 const pollIntervalMs = 2_000;
 
@@ -25,7 +24,6 @@ export function Nodes() {
         {health && <LeaderRing nodes={health.nodes} />}
       </div>
       {health && <NodesByRegion health={health} onChanged={reload} />}
-      {health && hasPermission("cluster.snapshot") && <SnapshotDownload nodes={health.nodes} />}
       {health && <Retention nodes={health.nodes} />}
       {health && <HistoryRetention />}
       {health?.limits && <Limits />}

@@ -1,14 +1,17 @@
 import { useState } from "preact/hooks";
-import type { Node } from "../../../client/rondo";
 import { CopyAsCommandMenu } from "../../components/CopyAsCommandMenu";
 import { api } from "../../data/api";
+import { usePolled } from "../../data/poll";
 import { writeRequest } from "../../data/writeRequest";
 import { interpolate, t } from "../../texts";
 import { formatBytes } from "../../texts/sizes";
 import { download } from "./download";
 
+const pollIntervalMs = 60_000;
+
 /** Downloads a snapshot and shows the progress. */
-export function SnapshotDownload({ nodes }: { nodes: Node[] }) {
+export function SnapshotDownload() {
+  const { value: nodes = [] } = usePolled(async () => (await api.call("GET /v1/cluster/health", {})).data.nodes, pollIntervalMs);
   const [received, setReceived] = useState<number>();
   const [message, setMessage] = useState("");
   const estimatedBytes = Math.max(0, ...nodes.map((node) => node.snapshot?.bytes ?? 0));
