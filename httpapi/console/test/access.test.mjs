@@ -67,6 +67,7 @@ const screens = [
   "connections/out/crm",
   "people",
   "people/ana",
+  "people/ana/notifications",
   "schedules",
   "rules",
   "rules/new/round-robin",

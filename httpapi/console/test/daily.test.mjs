@@ -72,11 +72,11 @@ test("an older node's preferences are shown, and a screen that throws is replace
   const { connected: _, ...older } = await callApi(node, "GET", "/agents/abe/preferences");
   await page.route("**/v1/agents/abe/preferences*", (route) => route.fulfill({ json: older }));
   await page.route("**/v1/agents/bea/preferences*", (route) => route.fulfill({ json: {} }));
-  await page.goto(`${node.url}/#/people/abe`);
+  await page.goto(`${node.url}/#/people/abe/notifications`);
   await page.locator(".preferences tbody tr").first().waitFor();
   assert.deepEqual(page.pageErrors, []);
 
-  await page.goto(`${node.url}/#/people/bea`);
+  await page.goto(`${node.url}/#/people/bea/notifications`);
   await page.getByRole("button", { name: "Try again" }).waitFor();
   assert.equal(await page.locator("h1").count(), 1);
   await page.getByRole("link", { name: "Overview" }).click();

@@ -38,7 +38,9 @@ test("deleting an agent lists what they own, which can be redistributed then or 
   const [first, second] = [await openLead("first", team), await openLead("second", team)];
   const page = await openPage(browser, `${node.url}/#/people/kai`, { as: "root" });
   const dialog = page.locator("dialog[open]");
+  await page.getByRole("link", { name: "Ownership" }).click();
   await page.getByRole("link", { name: "Contacts: 1" }).waitFor();
+  await page.getByRole("link", { name: "General" }).click();
   await button(page, "Delete agent").click();
   await dialog.getByRole("link", { name: "Leads: 1" }).waitFor();
   await dialog.getByLabel("Give contacts to").selectOption("agent:max");
@@ -105,8 +107,13 @@ test("a new agent joins teams at once, and time off has dates and a deputy", asy
     await page.locator(".time-off li", { hasText: "Deputy: Lia" }).waitFor();
   };
   const [first, last] = [day(10), day(14)];
-  await button(page, "Add time off").click();
+  await page.goto(`${node.url}/#/people`);
+  await page.getByRole("link", { name: "Time off for Nia" }).click();
   await addTimeOff(page, first, last);
+  await page
+    .locator(".side")
+    .getByText(/^Time off from \d+ \w+$/)
+    .waitFor();
   const { status, planned } = await presence();
   assert.deepEqual(
     [status, planned.deputy, Date.parse(planned.from), Date.parse(planned.until)],
@@ -123,6 +130,10 @@ test("a new agent joins teams at once, and time off has dates and a deputy", asy
   const away = await presence();
   assert.deepEqual([away.status, away.deputy, Date.parse(away.until)], ["away", "lia", Date.parse(`${last}T24:00Z`)]);
   assert.equal(away.lease_seconds, 180, "automatic away stays on");
+  await own
+    .locator(".side")
+    .getByText(/^back on \d+ \w+ · Deputy: Lia$/)
+    .waitFor();
   await button(own, "End now").click();
   await waitUntilEqual(async () => (await presence()).status, "available");
   assert.deepEqual([...page.pageErrors, ...own.pageErrors], []);

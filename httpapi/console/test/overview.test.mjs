@@ -29,7 +29,7 @@ test("teams in trouble come first, columns sort, and a row opens the team's own 
   }
 
   await row.getByText("No agent available").click();
-  await page.getByRole("heading", { name: "Overview / Weekend" }).waitFor();
+  await page.getByRole("heading", { name: "Weekend", level: 1 }).waitFor();
   await eventually(
     () => page.locator(".waits tbody td:nth-child(-n + 2)").allTextContents(),
     ["1", "Vic Urgent Urgent", "2", "Ann Early "],

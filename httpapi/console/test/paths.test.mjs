@@ -187,7 +187,7 @@ test("S5.1 S5.2 S5.9 S5.13 an inbox gets an access list, available agents only a
 /** Sets an agent's status on their settings page. */
 async function setStatus(page, agent, status) {
   await page.goto(`${node.url}/#/people/${agent}`);
-  await page.getByText(`Id: ${agent}`, { exact: true }).waitFor();
+  await page.getByText(`ID: ${agent}`, { exact: true }).waitFor();
   await page.getByRole("button", { name: status, exact: true }).click();
   await page.getByRole("button", { name: status, exact: true, pressed: true }).waitFor();
 }

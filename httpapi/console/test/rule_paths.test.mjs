@@ -260,7 +260,7 @@ test("S4.21 a rule assigns to a specific agent", async () => {
 
 test("S4.21 a rule assigns to the agent in a contact field, whose id is on their page", async () => {
   await page.goto(`${leader.url}/#/people/mallory`);
-  const id = await page.getByText("Id:").locator("code").textContent();
+  const id = await page.getByText("ID:").locator("code").textContent();
   await publishFromTemplate("Agent from a field", "Sales", () => page.getByLabel("Field", { exact: true }).fill("rep"));
   const withRep = async () => (await openConversation({ fields: { rep: id } }, { inbox: "sms" })).assignee;
   assert.deepEqual([await withRep(), await withRep()], ["mallory", "mallory"]);

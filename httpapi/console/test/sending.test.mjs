@@ -43,7 +43,7 @@ test("an admin connects Slack, and an agent who opts in gets a link to the conve
   await page.getByRole("button", { name: "Send test message" }).click();
   await page.getByText("Test message sent to Noor.").waitFor();
 
-  await page.goto(`${node.url}/#/people/noor`);
+  await page.goto(`${node.url}/#/people/noor/notifications`);
   for (const kind of ["Conversation assigned to you", "Service level breached"]) {
     await page.getByRole("switch", { name: `${kind}: Slack` }).click();
   }

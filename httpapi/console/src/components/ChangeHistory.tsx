@@ -52,7 +52,7 @@ export function ChangeHistory(props: Props) {
           return (
             <li key={revision}>
               <p class="row">
-                <b class="grow">{actor ? actorName(actor) : t.setup.somebody}</b>
+                <b class="grow">{actor === "system:anonymous" ? t.forms.history.anonymous : actor ? actorName(actor) : t.setup.somebody}</b>
                 {at && <Timestamp class="small dim" time={at} />}
               </p>
               <ul>

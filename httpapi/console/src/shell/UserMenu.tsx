@@ -72,7 +72,7 @@ export function UserMenu() {
                 type="button"
                 onClick={() => {
                   close();
-                  location.hash = routeUrl("people", agent.id);
+                  location.hash = routeUrl("people", agent.id, "notifications");
                 }}
               >
                 <Icon name="people" />

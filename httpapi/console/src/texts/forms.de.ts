@@ -11,6 +11,8 @@ export const forms: Texts["forms"] = {
     advanced: "Erweitert",
     turns: "Korrekturen",
     presets: "Voreinstellungen",
+    ownership: "Zuständigkeiten",
+    notifications: "Benachrichtigungen",
     history: "Verlauf",
   },
   history: {
@@ -20,6 +22,7 @@ export const forms: Texts["forms"] = {
     removed: "{field}: {names} entfernt",
     reordered: "{field}: Reihenfolge oder Gewichtung geändert",
     noSettings: "Keine Einstellung wurde geändert.",
+    anonymous: "Anonymer Benutzer",
     older: "Ältere Änderungen anzeigen",
   },
   performance: "Leistung",

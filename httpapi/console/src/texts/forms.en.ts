@@ -13,6 +13,8 @@ export const forms = {
     advanced: "Advanced",
     turns: "Turns",
     presets: "Presets",
+    ownership: "Ownership",
+    notifications: "Notifications",
     history: "History",
   },
   history: {
@@ -22,6 +24,7 @@ export const forms = {
     removed: "{field}: removed {names}",
     reordered: "{field}: order or weights changed",
     noSettings: "No setting changed.",
+    anonymous: "Anonymous user",
     older: "Show older changes",
   },
   performance: "Performance",

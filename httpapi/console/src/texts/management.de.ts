@@ -20,6 +20,11 @@ export const timeOff: Texts["timeOff"] = {
   period: "{status} von {from} bis {until}",
   openPeriod: "{status} ab {from}, ohne Enddatum",
   coveredBy: "Vertretung: {agent}",
+  ofColleague: "Abwesenheit eines Agenten planen",
+  planned: "Abwesend ab {time}",
+  backOn: "zurück am {time}",
+  keepsOpen:
+    "Offene Konversationen bleiben beim Agenten, sofern das Team sie nicht neu verteilt. Auf der Seite des Agenten können Sie sie neu zuweisen.",
   first: "Erster Tag",
   last: "Letzter Tag",
   deputy: "Vertretung",

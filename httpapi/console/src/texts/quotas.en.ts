@@ -35,7 +35,7 @@ export const quotas = {
 
   adjust: {
     title: "Credit or debit turns",
-    description: "A credit lets a member go first. A debit makes them skip turns. Both apply immediately and appear in the turns report.",
+    description: "A credit lets a member go first. A debit makes them skip turns. Both apply immediately and appear in Reports.",
     agent: "Member",
     turns: "Number of turns",
     reason: "Reason",

@@ -25,6 +25,7 @@ function createFormatter(options: Intl.DateTimeFormatOptions): (date: Date) => s
 
 const time = createFormatter({ hour: "2-digit", minute: "2-digit" });
 const dayAndTime = createFormatter({ hour: "2-digit", minute: "2-digit", day: "numeric", month: "short" });
+const localDay = createFormatter({ day: "numeric", month: "short" });
 const full = createFormatter({ dateStyle: "full", timeStyle: "long" });
 const dayAndMonth = createFormatter({ day: "numeric", month: "short", timeZone: "UTC" });
 
@@ -33,6 +34,12 @@ export function formatClockTime(iso: string): string {
   const date = new Date(iso);
   return (date.toDateString() === new Date().toDateString() ? time : dayAndTime)(date);
 }
+
+/** Reports whether a time is the local start of a day, as the bounds of time off are. */
+export const isMidnight = (iso: string) => new Date(iso).setHours(0, 0, 0, 0) === Date.parse(iso);
+
+/** Formats a local time, or only the day if it is midnight. */
+export const formatDayOrTime = (iso: string) => (isMidnight(iso) ? localDay(new Date(iso)) : formatClockTime(iso));
 
 export const formatFullTime = (iso: string) => full(new Date(iso));
 

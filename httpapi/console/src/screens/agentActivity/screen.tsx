@@ -4,6 +4,7 @@ import { AgentActivity } from "./AgentActivity";
 
 export const screen: Screen = {
   route: "person",
+  parent: "people",
   title: () => t.agentActivity.title,
   permission: "decisions.read",
   View: ({ rest }) => <AgentActivity key={rest[0]} id={rest[0] ?? ""} />,

@@ -1,9 +1,10 @@
 import { useState } from "preact/hooks";
-import type { Agent } from "../../../client/rondo";
+import type { Agent, Holdings } from "../../../client/rondo";
 import { StatusIcon } from "../../components/Avatar";
 import { setPresence } from "../../components/AwaySetting";
 import { CommaListField, findListError } from "../../components/CommaListField";
 import { EditableTitle } from "../../components/EditableTitle";
+import { FormTabs } from "../../components/FormTabs";
 import { InlineLabel, NumberField, Select, SettingRow, Switch } from "../../components/formControls";
 import { SaveBar } from "../../components/SaveBar";
 import { runAction } from "../../data/actions";
@@ -11,7 +12,7 @@ import { api, currentAgentId, currentUser, hasPermission, liveNode } from "../..
 import { clusterNow } from "../../data/clock";
 import { agentLoadUrl } from "../../data/conversationFilter";
 import { teamName } from "../../data/directory";
-import { formatError, useDraft } from "../../data/draft";
+import { type Draft, formatError, useDraft } from "../../data/draft";
 import { canAdminister, canSupervise } from "../../data/roles";
 import { writeRequest } from "../../data/writeRequest";
 import { routeUrl } from "../../shell/route";
@@ -29,6 +30,8 @@ function toForm({ name, email, role, onboarded, suspended, languages, skills, sk
 }
 
 type AgentForm = ReturnType<typeof toForm>;
+
+const canManage = (agent: Agent) => canSupervise() || agent.id === currentAgentId();
 
 /** An agent's status and settings. */
 export function AgentSettings({ agent }: { agent: Agent }) {
@@ -66,18 +69,37 @@ export function AgentSettings({ agent }: { agent: Agent }) {
       </header>
       <div class="form">
         <div>
-          {(canSupervise() || agent.id === currentAgentId()) && <StatusControls agent={agent} />}
-          {(canSupervise() || agent.id === currentAgentId()) && <TimeOff agent={agent} />}
-          <fieldset disabled={!canAdminister()}>
-            <AgentFields form={draft.form} onChange={draft.set} fieldErrors={draft.fieldErrors} />
-            {canAdminister() && <AccountActions agent={agent} />}
-            <SaveBar draft={draft} names={{ ...t.agents.fields, skill_levels: t.accounts.levels }} formatValue={formatFieldValue} />
-          </fieldset>
-          {(canSupervise() || agent.id === currentAgentId()) && <NotificationPreferences agent={agent} />}
+          {canManage(agent) && <StatusControls agent={agent} />}
+          {canManage(agent) && <TimeOff agent={agent} />}
+          <AgentTabs agent={agent} draft={draft} />
+          <SaveBar draft={draft} names={{ ...t.agents.fields, skill_levels: t.accounts.levels }} formatValue={formatFieldValue} />
         </div>
         <AgentSummary agent={agent} />
       </div>
     </>
+  );
+}
+
+function AgentTabs({ agent, draft }: { agent: Agent; draft: Draft<AgentForm> }) {
+  const holdings = useHoldings(agent.id);
+  return (
+    <FormTabs
+      disabled={!canAdminister()}
+      fieldErrors={draft.fieldErrors}
+      tabs={[
+        {
+          id: "",
+          content: (
+            <>
+              <AgentFields form={draft.form} onChange={draft.set} fieldErrors={draft.fieldErrors} />
+              {canAdminister() && <AccountActions agent={agent} holdings={holdings} />}
+            </>
+          ),
+        },
+        canAdminister() && { id: "ownership", standalone: true, content: holdings && <RedistributeHoldings holdings={holdings} /> },
+        canManage(agent) && { id: "notifications", standalone: true, content: <NotificationPreferences agent={agent} /> },
+      ]}
+    />
   );
 }
 
@@ -174,9 +196,8 @@ function AgentFields({ form, onChange, fieldErrors }: FieldsProps) {
 }
 
 /** Account actions: invite, sign out and delete. */
-function AccountActions({ agent }: { agent: Agent }) {
+function AccountActions({ agent, holdings }: { agent: Agent; holdings: Holdings | undefined }) {
   const [link, setLink] = useState("");
-  const holdings = useHoldings(agent.id);
   const path = { id: agent.id };
   const invite = async () => {
     try {
@@ -189,29 +210,26 @@ function AccountActions({ agent }: { agent: Agent }) {
   const signOut = () =>
     runAction("DELETE /v1/agents/{id}/sessions", { path }, { successMessage: interpolate(t.agents.signedOut, { agent: agent.name }) });
   return (
-    <>
-      {holdings && <RedistributeHoldings holdings={holdings} />}
-      <section class="part">
-        <p class="row wrap">
-          <button type="button" class="button" onClick={invite}>
-            {t.agents.invite}
+    <section class="part">
+      <p class="row wrap">
+        <button type="button" class="button" onClick={invite}>
+          {t.agents.invite}
+        </button>
+        {currentUser.value?.controlled && hasPermission("sessions.end") && (
+          <button type="button" class="button" onClick={signOut}>
+            {t.agents.signOut}
           </button>
-          {currentUser.value?.controlled && hasPermission("sessions.end") && (
-            <button type="button" class="button" onClick={signOut}>
-              {t.agents.signOut}
-            </button>
-          )}
-          <DeleteAgent agent={agent} holdings={holdings} />
-        </p>
-        <p class="link-made" role="status">
-          {link && (
-            <>
-              {interpolate(t.agents.linkIs, { id: agent.id })} <code>{link}</code>
-            </>
-          )}
-        </p>
-      </section>
-    </>
+        )}
+        <DeleteAgent agent={agent} holdings={holdings} />
+      </p>
+      <p class="link-made" role="status">
+        {link && (
+          <>
+            {interpolate(t.agents.linkIs, { id: agent.id })} <code>{link}</code>
+          </>
+        )}
+      </p>
+    </section>
   );
 }
 

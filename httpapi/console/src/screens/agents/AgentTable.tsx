@@ -3,6 +3,7 @@ import type { Agent } from "../../../client/rondo";
 import { AgentLoad, Avatar } from "../../components/Avatar";
 import { AwaySwitch } from "../../components/AwaySetting";
 import { FilterMenu, toSortedOptions } from "../../components/FilterMenu";
+import { Icon } from "../../components/Icon";
 import { useVirtualWindow } from "../../components/useVirtualWindow";
 import { SortHeader } from "../../components/VirtualTable";
 import { agentLoadUrl } from "../../data/conversationFilter";
@@ -10,7 +11,7 @@ import { rings, teamName, teams } from "../../data/directory";
 import { canSupervise } from "../../data/roles";
 import { matchesSearch } from "../../data/search";
 import { type RouteParams, routeParams, routeUrl, routeUrlWithParams } from "../../shell/route";
-import { t } from "../../texts";
+import { interpolate, t } from "../../texts";
 import { languageName, PresenceLabel } from "./agentLabels";
 
 /** Above this number of agents, the table is virtualised. */
@@ -117,7 +118,17 @@ function AgentRow({ agent, at: position }: { agent: Agent; at: number }) {
       <td class="roomy wide-only soft">{agent.languages.map(languageName).join(", ")}</td>
       {canSupervise() && (
         <td>
-          <AwaySwitch agent={agent} />
+          <span class="row away-cell">
+            <a
+              class="button plain roomy"
+              href={`${routeUrl("people", agent.id)}?timeOff=new`}
+              aria-label={interpolate(t.timeOff.titleFor, { agent: agent.name })}
+            >
+              <Icon name="week" />
+              {t.timeOff.title}
+            </a>
+            <AwaySwitch agent={agent} />
+          </span>
         </td>
       )}
     </tr>

@@ -1,4 +1,5 @@
 import { CreateForm } from "../../components/CreateForm";
+import { lazyScreen } from "../../components/lazyScreen";
 import { NotFound } from "../../components/NotFound";
 import { compareNames } from "../../components/ParticipantPicker";
 import { api } from "../../data/api";
@@ -8,11 +9,15 @@ import { groups } from "../../data/groups";
 import { canAdminister } from "../../data/roles";
 import { routeUrl, routeUrlWithParams } from "../../shell/route";
 import { t } from "../../texts";
-import { AgentSettings } from "./AgentSettings";
 import { AgentTable } from "./AgentTable";
 import { GroupSettings } from "./GroupSettings";
 import { RedistributeHoldings, useHoldings } from "./Holdings";
 import { NewAgentForm } from "./NewAgentForm";
+
+const AgentSettings = lazyScreen(
+  () => t.agents.title,
+  async () => (await import("./AgentSettings")).AgentSettings,
+);
 
 /** The page of an agent who does not exist, with whatever a deleted agent still owns. */
 function DeletedAgentPage({ id }: { id: string }) {
@@ -25,11 +30,12 @@ function DeletedAgentPage({ id }: { id: string }) {
   );
 }
 
-/** The list of agents and groups, or the settings of one. */
-export function AgentsScreen({ rest: [id, group] }: { rest: string[] }) {
+/** The list of agents and groups, an agent at #/people/id/tab, or a group at #/people/groups/id. */
+export function AgentsScreen({ rest: [id, second] }: { rest: string[] }) {
+  const group = id === "groups" ? second : undefined;
   const found = group !== undefined ? groups.value.get(group) : undefined;
   if (found) return <GroupSettings key={found.id} group={found} />;
-  const agent = id && group === undefined ? agents.value.get(id) : undefined;
+  const agent = id ? agents.value.get(id) : undefined;
   if (agent) return <AgentSettings key={agent.id} agent={agent} />;
   if (id && group === undefined) return <DeletedAgentPage key={id} id={id} />;
   if (id) return <NotFound key={group ?? id} backLink={["people", t.agents.title]} text={t.agents.notFound} />;

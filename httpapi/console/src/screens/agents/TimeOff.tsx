@@ -12,7 +12,7 @@ import { storedDraft } from "../../data/textDraft";
 import { writeRequest } from "../../data/writeRequest";
 import { showToast } from "../../shell/toast";
 import { interpolate, t } from "../../texts";
-import { formatClockTime, formatShortDate } from "../../texts/times";
+import { formatClockTime, formatDayOrTime, formatShortDate, isMidnight } from "../../texts/times";
 import { formatIsoDate } from "../reports/period";
 
 type Absence = Pick<PresencePlan, "status" | "from" | "until" | "deputy" | "reason">;
@@ -29,13 +29,11 @@ const dayOf = (time: string | number) => formatIsoDate(new Date(time));
 /** The last day of an absence that ends at `until`. */
 const lastDayOf = (until: string) => dayOf(Date.parse(until) - 1);
 
-const isMidnight = (time: string) => startOfDay(dayOf(time)).getTime() === Date.parse(time);
-
 function describeAbsence({ status, from, until, deputy, reason }: Absence): string {
   const texts = t.timeOff;
   const period = interpolate(until ? texts.period : texts.openPeriod, {
     status: t.status[status] ?? status,
-    from: isMidnight(from) ? formatShortDate(dayOf(from)) : formatClockTime(from),
+    from: formatDayOrTime(from),
     until: !until ? "" : isMidnight(until) ? formatShortDate(lastDayOf(until)) : formatClockTime(until),
   });
   return [period, statusReason(reason), deputy && interpolate(texts.coveredBy, { agent: agentName(deputy) })].filter(Boolean).join(" · ");
@@ -143,6 +141,7 @@ function TimeOffDialog({ agent, absence, onClose }: { agent: Agent; absence: Abs
         <span class="small dim">{texts.reasonHint}</span>
       </label>
       <p class="small soft">{[!from && texts.startsNow, form.last ? texts.endsItself : texts.noEnd].filter(Boolean).join(" ")}</p>
+      {agent.open > 0 && <p class="small soft">{texts.keepsOpen}</p>}
       {from && planned && !editsPlan && <p class="late">{interpolate(texts.replaces, { absence: describeAbsence(planned) })}</p>}
     </FormDialog>
   );

@@ -1,16 +1,23 @@
 import type { Agent } from "../../../client/rondo";
 import { StatusIcon } from "../../components/Avatar";
 import { describeStatus } from "../../components/presence";
-import { t } from "../../texts";
+import { agentName } from "../../data/directory";
+import { interpolate, t } from "../../texts";
+import { formatDayOrTime } from "../../texts/times";
 
 export function PresenceLabel({ agent }: { agent: Agent }) {
-  const { status } = agent.presence;
+  const { status, deputy, planned } = agent.presence;
+  const details = [
+    status !== "available" && describeStatus(agent.presence),
+    deputy && interpolate(t.timeOff.coveredBy, { agent: agentName(deputy) }),
+    planned?.status === "away" && interpolate(t.timeOff.planned, { time: formatDayOrTime(planned.from) }),
+  ];
   if (agent.suspended) return <span class="late">{t.agents.fields.suspended}</span>;
   return (
     <span class="row">
       <StatusIcon status={status} />
       <span>
-        {t.status[status]} <span class="small dim">{status !== "available" && describeStatus(agent.presence)}</span>
+        {t.status[status]} <span class="small dim">{details.filter(Boolean).join(" · ")}</span>
       </span>
     </span>
   );

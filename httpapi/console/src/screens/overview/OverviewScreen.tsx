@@ -67,11 +67,13 @@ function TeamTitle({ team }: { team: string }) {
   const all = [...teams.value.values()].sort((a, b) => compareNames(a.name, b.name));
   return (
     <>
+      <a class="link soft" href={routeUrl("now")}>
+        {t.overview.title}
+      </a>
+      <span class="dim" aria-hidden="true">
+        /
+      </span>
       <h1>
-        <a class="link dim" href={routeUrl("now")}>
-          {t.overview.title}
-        </a>
-        <span class="dim"> / </span>
         <bdi>{teamName(team)}</bdi>
       </h1>
       {all.length > 1 && (

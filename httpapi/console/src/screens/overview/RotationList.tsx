@@ -2,7 +2,7 @@ import type { Agent, Member, Offer } from "../../../client/rondo";
 import { AgentActivityLink } from "../../components/AgentActivityLink";
 import { AgentLoad, Avatar } from "../../components/Avatar";
 import { Interpolate } from "../../components/Interpolate";
-import { statusReason } from "../../components/presence";
+import { describeReturn, statusReason } from "../../components/presence";
 import { lastTurnAgent, type RingRotation } from "../../components/Ring";
 import { SecondsLeft } from "../../components/time";
 import { agentLoadUrl } from "../../data/conversationFilter";
@@ -81,6 +81,6 @@ function describeSkipReason(member: Member, agent: Agent | undefined): string {
   if (!presence || presence.status !== member.reason) return why;
   const description = presence.reason ? `${why}: ${statusReason(presence.reason)}` : why;
   return presence.until
-    ? interpolate(t.overview.until, { why: description, time: formatClockTime(presence.until) })
+    ? `${description}, ${describeReturn(presence.until)}`
     : interpolate(t.overview.since, { why: description, time: formatClockTime(presence.since) });
 }

@@ -47,7 +47,7 @@ export function LimitFields({ draft, team }: Props) {
   const { fields } = t.teams;
   return (
     <>
-      <SettingRow name={fields.open} error={fieldErrors["/capacity/open"]}>
+      <SettingRow name={fields.open} hint={t.teams.hints.open} error={fieldErrors["/capacity/open"]}>
         <NumberField value={form.open} onChange={(open) => set({ open })} min={1} placeholder={t.setup.noLimit} />
       </SettingRow>
       <SettingRow name={t.quotas.fields.wrap_up_seconds} hint={t.quotas.hints.wrap_up_seconds} error={fieldErrors["/wrap_up_seconds"]}>

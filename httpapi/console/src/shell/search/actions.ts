@@ -37,6 +37,7 @@ function linkActions(): SearchResult[] {
   const all = [
     [writesContacts, t.newLead.title, t.newLead.keywords, `${routeUrl("contacts")}?new=lead`],
     [agents.value.has(self), t.timeOff.add, t.timeOff.keywords, `${routeUrl("people", self)}?timeOff=new`],
+    [canSupervise(), t.timeOff.ofColleague, t.timeOff.keywords, routeUrl("people")],
     [canAdminister(), t.imports.open.agents, t.imports.keywords, routeUrl("import", "agents")],
     [writesContacts, t.imports.open.contacts, t.imports.keywords, routeUrl("import", "contacts")],
   ] as const;
