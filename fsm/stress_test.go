@@ -4,16 +4,13 @@ import (
 	"bytes"
 	"fmt"
 	"maps"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
-	"unsafe"
 
 	"github.com/fxamacker/cbor/v2"
 	"pgregory.net/rapid"
 
-	"github.com/rondohq/rondo/fsm/btree"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -274,61 +271,6 @@ func (w *stressRun) drainAndCheckErasure(t *rapid.T) {
 	}
 }
 
-// dumpDerivedState renders every index and count derived from rows. It uses reflection, so that new ones are
-// included automatically.
-func dumpDerivedState(s *store.State) string {
-	var out strings.Builder
-	var walk func(path string, v reflect.Value)
-	walk = func(path string, v reflect.Value) {
-		for v.Kind() == reflect.Interface || v.Kind() == reflect.Pointer {
-			v = v.Elem()
-		}
-		if path == ".Keys" { // which keys are in the log differs between equal states
-			ms, _ := s.Keys.FirstExpiry()
-			fmt.Fprintln(&out, path, s.Keys.Len(), ms, s.Keys.CountExpiring(s.NowMs, s.NowMs+store.GeneratedKeyLifetimeMs/2))
-			return
-		}
-		if v.Kind() != reflect.Struct || path == ".Records" || path == ".Meta" || strings.HasPrefix(v.Type().Name(), "table[") {
-			return
-		}
-		if strings.HasPrefix(v.Type().Name(), "Map[") {
-			fmt.Fprintf(&out, "%s %s\n", path, formatMap(reflect.NewAt(v.Type(), unsafe.Pointer(v.UnsafeAddr())).Interface()))
-			return
-		}
-		for i := range v.NumField() {
-			walk(path+"."+v.Type().Field(i).Name, v.Field(i))
-		}
-	}
-	walk("", reflect.ValueOf(s).Elem())
-	return out.String()
-}
-
-// formatMap lists the entries of a *btree.Map.
-func formatMap(m any) string {
-	switch m := m.(type) {
-	case *btree.Map[store.NumberKey, struct{}]:
-		return formatEntries(m)
-	case *btree.Map[store.NumberKey, uint64]:
-		return formatEntries(m)
-	case *btree.Map[store.NumberKey, store.NotificationValue]:
-		return formatEntries(m)
-	case *btree.Map[store.NumberKey, store.LineSummary]:
-		return formatEntries(m)
-	case *btree.Map[store.TextKey, struct{}]:
-		return formatEntries(m)
-	case *btree.Map[store.TextKey, uint64]:
-		return formatEntries(m)
-	}
-	panic(fmt.Sprintf("add %T to formatMap", m))
-}
-
-func formatEntries[K comparable, V any](m *btree.Map[K, V]) string {
-	var none K
-	var list []any
-	m.Ascend(none, false, func(key K, value V) bool { list = append(list, key, value); return true })
-	return strings.ReplaceAll(fmt.Sprint(list), "\n", `\n`) // packed keys contain any byte
-}
-
 func firstDifference(kept, made string) string {
 	a, b := strings.Split(kept, "\n"), strings.Split(made, "\n")
 	for i := range min(len(a), len(b)) {
@@ -337,20 +279,6 @@ func firstDifference(kept, made string) string {
 		}
 	}
 	return "one has more"
-}
-
-// TestDerivedStateDumpIsComplete checks that dumpDerivedState includes known indexes.
-func TestDerivedStateDumpIsComplete(t *testing.T) {
-	h := newFullHarness(t)
-	found := dumpDerivedState(h.state)
-	for _, part := range []string{".Conversations.queueIndexes.Ages.keys [{", ".Conversations.NamedTable.ids.keys [{", ".Conversations.unqueuedIndexes.PendingOrSnoozed.keys ", ".Notifications.counts.entries [", ".Followers.FollowedCounts.counts ", ".Keys ", ".Conversations.Load.counts [{"} {
-		if !strings.Contains(found, part) {
-			t.Errorf("%s is not compared", part)
-		}
-	}
-	if n := strings.Count(found, "\n"); n < 40 {
-		t.Errorf("only %d things are compared:\n%s", n, found)
-	}
 }
 
 func sortKeyOf(name string) cbor.ByteString { return cbor.ByteString(strings.ToLower(name)) }
