@@ -28,7 +28,9 @@ func TestGoInstall(t *testing.T) {
 	modules := runTool(t, nil, "go", "env", "GOMODCACHE")
 	env := []string{
 		"GIT_CONFIG_GLOBAL=" + config, "GOPRIVATE=" + module, "GOBIN=" + dir,
-		"GOFLAGS=-trimpath -gcflags=all=-dwarf=false -modcacherw", "CGO_ENABLED=0", // as in scripts/env, to share the build cache
+		// Dependencies have the flags of scripts/env, to share the build cache. Rondo's packages cannot share
+		// it, because the version is part of their paths, so they are compiled without optimisation.
+		"GOFLAGS=-trimpath -gcflags=all=-dwarf=false '-gcflags=" + module + "/...=-dwarf=false -N -l' -ldflags=-w -modcacherw", "CGO_ENABLED=0",
 		// Serve dependencies from the local module cache.
 		"GOMODCACHE=" + filepath.Join(dir, "modules"), "GOPROXY=file://" + filepath.Join(modules, "cache/download"), "GONOSUMDB=*",
 	}
