@@ -20,6 +20,7 @@ const (
 // Invariant: every status change goes through become.
 func (tx *Tx) setPresence(agent store.Agent, next store.Presence, planned string) {
 	was := agent.Presence
+	next = tx.withAutomaticLease(agent, next)
 	next.SinceMs = tx.NowMs
 	if next.Status == was.Status {
 		next.SinceMs = was.SinceMs
@@ -104,6 +105,9 @@ func (tx *Tx) endTimedPresence(agent store.Agent) {
 func (tx *Tx) startPlannedPresence(agent store.Agent) {
 	plan := agent.Plan
 	agent.Plan = store.PlannedPresence{}
+	if lease := agent.Presence.Lease; lease.Automatic && plan.LeaseMs == 0 {
+		plan.LeaseMs = lease.PeriodMs
+	}
 	next := store.Presence{Status: plan.Status, Reason: plan.Reason, By: plan.By, UntilMs: plan.UntilMs, Lease: tx.newLease(plan.LeaseMs), Deputy: plan.Deputy}
 	next.Before = tx.statusesToRestore(agent.Presence, next, true)
 	if agent.Presence.IsEquivalent(next) {
@@ -156,6 +160,8 @@ func (c RenewPresence) apply(tx *Tx) (store.Result, error) {
 		agent, ok := tx.Agents.ByID(id)
 		lease := agent.Presence.Lease
 		switch {
+		case ok && HeartbeatChangesLease(tx.State, agent):
+			tx.toggleAutomaticLease(agent)
 		case !ok || lease.PeriodMs == 0:
 		case lease.Awaiting:
 			tx.setPresence(agent, store.Presence{Status: rotation.StatusAvailable, Reason: ReasonHeartbeat, By: tx.actor, Lease: tx.newLease(lease.PeriodMs)}, "")

@@ -97,6 +97,9 @@ func (c PutPresence) apply(tx *Tx) (store.Result, error) {
 	status, _ := rotation.ParseStatus(c.Status)
 	leaseMs := int64(store.ValueOr(c.LeaseSeconds, 0)) * 1000
 	if fromMs > 0 {
+		if isAutomatic(agent.Presence.Lease, leaseMs) {
+			leaseMs = 0 // the team's setting may have changed by then
+		}
 		tx.replacePresencePlan(agent, store.PlannedPresence{Status: status, Reason: c.Reason, FromMs: fromMs, UntilMs: untilMs, LeaseMs: leaseMs, By: tx.actor, Deputy: deputy})
 		return result, nil
 	}

@@ -40,6 +40,9 @@ type Lease struct {
 	// TimerMs is when the lease's timer fires, never later than the expiry. Heartbeats do not
 	// move the timer; it is set again when it fires.
 	TimerMs int64 `cbor:"4,keyasint,omitempty"`
+
+	// Automatic marks a lease that a team's automatic_away started, and that ends with that setting.
+	Automatic bool `cbor:"5,keyasint,omitempty" since:"10"`
 }
 
 // A PlannedPresence is a presence scheduled to start later. An agent has at most one.

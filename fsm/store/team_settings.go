@@ -18,6 +18,9 @@ import (
 //
 // Invariant: in a row, a setting that is 0 or false is nil, and no setting is modified in place.
 type PlainTeamSettings struct {
+	// Members become unavailable about 3 minutes after they close the console, and available again
+	// when they open it. Members who never open it are not affected.
+	AutomaticAway *bool `json:"automatic_away,omitempty" cbor:"203,keyasint,omitempty" since:"10"`
 }
 
 // CheckPlainSettings reports the settings that exceed their max tag.

@@ -46,8 +46,8 @@ var agentRoutes = append([]rest.Route{
 	{Kind: rest.KindHeartbeat, Method: "POST", Path: "/v1/agents/{id}/heartbeat", Permission: "agents.presence", Action: rest.BodyAction[rest.EmptyBody, heartbeatView](postHeartbeat), RouteDoc: rest.RouteDoc{
 		ID: "heartbeat", Summary: "Send an agent heartbeat",
 		Description: "Renews the agent's presence lease. Send it to any node, at the interval given in the response. If the agent " +
-			"became unavailable because the lease expired, the heartbeat makes them available again; otherwise it changes " +
-			"nothing. Agents can send their own heartbeats. Supervisors, admins, systems and connectors can send them for any agent.",
+			"became unavailable because the lease expired, the heartbeat makes them available again. In a team with " +
+			"`automatic_away`, it gives an available agent without a lease one of 180 seconds. Agents can send their own heartbeats. Supervisors, admins, systems and connectors can send them for any agent.",
 		Rejections:  []store.RejectionReason{store.NotPermitted},
 		ExamplePath: "/v1/agents/mallory/heartbeat",
 	}},

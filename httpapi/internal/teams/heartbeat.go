@@ -23,7 +23,7 @@ var heartbeatRoutes = []rest.Route{
 
 // A heartbeat shows that an agent's client is still connected. The receiving node buffers
 // heartbeats and renews the leases in batches (see renewer). Only the heartbeat of an agent
-// whose lease is awaiting one is proposed immediately.
+// whose lease is awaiting one, or whose lease it starts or ends, is proposed immediately.
 
 // MaxHeartbeats limits the agents per request.
 const MaxHeartbeats = 1000
@@ -106,8 +106,12 @@ func recordHeartbeats(a *rest.API, c *rest.Request, ids []store.AgentID) (*store
 	}
 	var awaited []store.AgentID
 	for _, id := range ids {
-		row, _ := v.Agents.ByID(id)
+		row, known := v.Agents.ByID(id)
 		lease := row.Presence.Lease
+		if known && fsm.HeartbeatChangesLease(v, row) {
+			awaited = append(awaited, id)
+			continue
+		}
 		if lease.PeriodMs == 0 {
 			continue
 		}
