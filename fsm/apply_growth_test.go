@@ -423,7 +423,7 @@ func ruleGrowthCases() []growthCase {
 		growthCaseOf("rule.resume", rule, publish, PauseRule{"r"}, ResumeRule{"r"}),
 		growthCaseFrom("rule.rollback", func(h *harness) Command { row, _ := h.state.Rules.ByID("r"); return RollBackRule{"r", row.Revision} }, rule, publish),
 		growthCaseOf("rule.delete", rule, publish, DeleteRule{"r"}),
-		growthCaseOf("rules.order", rule, OrderRules{[]store.RuleID{"r"}}),
+		growthCaseOf("rules.order", rule, OrderRules{Rules: []store.RuleID{"r"}}),
 		growthCaseOf("criteria.put", PutCriteria{}),
 		growthCaseFrom("run.end", func(h *harness) Command { return EndRun{run(h).Handle} }, rule, publish, tag),
 		growthCaseFrom("run.answer", func(h *harness) Command {

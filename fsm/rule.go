@@ -142,6 +142,9 @@ var ruleTriggers = []string{store.OnOpened, store.OnFirstInbound, store.OnReply,
 type OrderRules struct {
 	// The ids of the rules to evaluate first, in order.
 	Rules []store.RuleID `json:"rules" cbor:"1,keyasint"`
+	// The ids of all rules in the order that you expect them to have now. If the order differs,
+	// nothing changes. If omitted, any order matches.
+	IfOrder []store.RuleID `json:"if_order" cbor:"2,keyasint,omitempty" since:"10"`
 }
 
 // Validate implements Command.
@@ -153,6 +156,13 @@ func (c OrderRules) Validate() error {
 	case len(c.Rules) > MaxRules:
 		check.Add("/rules", "too_many", "%d rules, but at most %d are allowed", len(c.Rules), MaxRules)
 		return check.Err()
+	}
+	if len(c.IfOrder) > MaxRules {
+		check.Add("/if_order", "too_many", "%d rules, but at most %d are allowed", len(c.IfOrder), MaxRules)
+		return check.Err()
+	}
+	for i, id := range c.IfOrder {
+		check.CheckID(fmt.Sprintf("/if_order/%d", i), string(id))
 	}
 	seen := map[store.RuleID]int{}
 	for i, id := range c.Rules {
@@ -168,7 +178,19 @@ func (c OrderRules) Validate() error {
 
 func (OrderRules) isAllowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
 
+// RuleOrder returns the ids of all rules in evaluation order.
+func RuleOrder(s *store.State) []store.RuleID {
+	ids := []store.RuleID{}
+	for row := range s.Rules.InOrder() {
+		ids = append(ids, row.ID)
+	}
+	return ids
+}
+
 func (c OrderRules) apply(tx *Tx) (store.Result, error) {
+	if len(c.IfOrder) > 0 && !slices.Equal(c.IfOrder, RuleOrder(tx.State)) {
+		return store.Result{}, store.Reject(store.RevisionMismatch, "the rules are not in the order given in if_order; list them again before you retry")
+	}
 	var check store.Validator
 	var order []store.Rule
 	named := map[store.RuleHandle]bool{}

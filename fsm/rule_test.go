@@ -298,7 +298,7 @@ func init() {
 func init() {
 	samples = append(samples,
 		PutRule{ID: "vip", Name: "VIP", Place: new(uint32(2)), RuleBody: sampleRule},
-		DeleteRule{"vip"}, PublishRule{"vip"}, PauseRule{"vip"}, ResumeRule{"vip"}, RollBackRule{"vip", 70}, OrderRules{[]store.RuleID{"vip", "night"}},
+		DeleteRule{"vip"}, PublishRule{"vip"}, PauseRule{"vip"}, ResumeRule{"vip"}, RollBackRule{"vip", 70}, OrderRules{Rules: []store.RuleID{"vip", "night"}},
 		PutCriteria{&store.Condition{Any: []store.Condition{{Field: "contact.tags", Op: "has_any", Values: []string{"lead", "demo"}}, {Field: "contact.field.plan", Op: "is", Value: "pro"}}}},
 	)
 }

@@ -194,7 +194,7 @@ func (w *stressRun) drawRules(t *rapid.T) Command {
 	case 10:
 		return RollBackRule{id, w.drawRevision(t, id)}
 	case 11:
-		return OrderRules{drawFrom(t, [][]store.RuleID{{"rb", "ra"}, {"ra"}, {id}}, "order")}
+		return OrderRules{Rules: drawFrom(t, [][]store.RuleID{{"rb", "ra"}, {"ra"}, {id}}, "order")}
 	case 12:
 		return PutCriteria{drawFrom(t, []*store.Condition{nil, {Field: "contact.tags", Op: "has", Value: "vip"}, {Field: "contact.field.f", Op: "set"}}, "criteria")}
 	default:

@@ -22,6 +22,7 @@ var laterSamples = map[string]Command{
 		Access: []RosterEntry{{Agent: "chris"}, {Group: "night"}},
 		Assignment: InboxAssignment{Mode: "default_assignee", Team: "sales", Agent: "chris", AssignUnknown: new(bool),
 			KnownWithoutOwner: "team_inbox", WhenOwnerAbsent: "wait", LastAssignee: true}},
+	"entry with rules.order, if_order":       OrderRules{Rules: []store.RuleID{"vip"}, IfOrder: []store.RuleID{"night", "vip"}},
 	"entry with contact.put, owner":          PutContact{ID: "p1", Name: "Ann", Owner: "chris"},
 	"entry with conversation.open, its desk": OpenConversation{ID: "c1", Inbox: "sms", Contact: "p1", Direction: "outbound", RepliesTo: &ReplyDesk{Team: "sales", Inbox: "wa"}},
 	"entry with team.put, its rotation": PutTeam{ID: "sales", Name: "Sales", Rotation: &store.RotationSettings{OnReturn: "next", ExcludeTags: []string{"spam"},

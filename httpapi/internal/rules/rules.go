@@ -63,7 +63,7 @@ var ruleRoutes = append([]rest.Route{
 		ID: "orderRules", Summary: "Set the rule order",
 		Description: "Moves the listed rules to the front, in the given order. The other rules follow in their current order. " +
 			"Places are renumbered from 1. The change takes effect immediately.",
-		Rejections:  []store.RejectionReason{store.UnknownReference, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.UnknownReference, store.NotPermitted, store.RevisionMismatch},
 		ExamplePath: "/v1/rules/order", ExampleBody: `{"rules":["vip"]}`,
 	}},
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/rules/{id}", Permission: "rules.write", Action: ruleResource.PutAction(), RouteDoc: rest.RouteDoc{
@@ -241,11 +241,7 @@ type ruleOrderView struct {
 }
 
 func renderRuleOrder(d rest.Applied) (ruleOrderView, error) {
-	order := ruleOrderView{Rules: []store.RuleID{}}
-	for row := range d.State.Rules.InOrder() {
-		order.Rules = append(order.Rules, row.ID)
-	}
-	return order, nil
+	return ruleOrderView{Rules: fsm.RuleOrder(d.State)}, nil
 }
 
 // diffRule returns what publishing the draft would change.
