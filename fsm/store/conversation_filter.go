@@ -49,6 +49,8 @@ type ConversationFilter struct {
 	State    ValueSetFilter[AssignmentState]
 	Tags     []ValueSetFilter[string] // each element must match one of the tags
 	Priority ValueSetFilter[uint8]
+	// ContactTests must all accept the contact. They have no index, so Contact is faster for a few contacts.
+	ContactTests []func(Contact) bool
 	FlagFilter
 }
 
@@ -97,7 +99,7 @@ func (w ConversationFilter) Intersect(other ConversationFilter) ConversationFilt
 		Assignee: IntersectValues(w.Assignee, other.Assignee), Team: IntersectValues(w.Team, other.Team), Inbox: IntersectValues(w.Inbox, other.Inbox),
 		Contact: IntersectValues(w.Contact, other.Contact), Owner: IntersectValues(w.Owner, other.Owner), Status: IntersectValues(w.Status, other.Status),
 		State: IntersectValues(w.State, other.State), Tags: slices.Concat(w.Tags, other.Tags), Priority: IntersectValues(w.Priority, other.Priority),
-		FlagFilter: w.FlagFilter.intersect(other.FlagFilter),
+		ContactTests: slices.Concat(w.ContactTests, other.ContactTests), FlagFilter: w.FlagFilter.intersect(other.FlagFilter),
 	}
 }
 
@@ -116,7 +118,7 @@ func (w FlagFilter) intersect(other FlagFilter) FlagFilter {
 // Matches reports whether c matches the filter.
 func (w *ConversationFilter) Matches(s *State, c *Conversation) bool {
 	return w.acceptsPhase(c.phase()) && w.Assignee.Has(c.Assignment.Assignee) && w.Team.Has(c.Assignment.Team) && w.Inbox.Has(c.Inbox) &&
-		w.Contact.Has(c.Contact) && w.matchesOwner(s, c.Contact) && w.matchesTags(c) && w.Priority.Has(c.Priority) && w.FlagFilter.matchesFlags(c)
+		w.Contact.Has(c.Contact) && w.matchesContactRow(s, c.Contact) && w.matchesTags(c) && w.Priority.Has(c.Priority) && w.FlagFilter.matchesFlags(c)
 }
 
 func (w *FlagFilter) matchesFlags(c *Conversation) bool {
@@ -133,11 +135,16 @@ func BoolToBit(yes bool) uint8 {
 	return 0
 }
 
-func (w *ConversationFilter) matchesOwner(s *State, contact ContactHandle) bool {
-	if w.Owner == nil {
+func (w *ConversationFilter) matchesContactRow(s *State, contact ContactHandle) bool {
+	if w.Owner == nil && w.ContactTests == nil {
 		return true
 	}
 	row, _ := s.Contacts.Get(contact)
+	for _, accepts := range w.ContactTests {
+		if !accepts(row) {
+			return false
+		}
+	}
 	return w.Owner.Has(row.Owner)
 }
 

@@ -44,7 +44,7 @@ func BenchmarkMillionContacts(b *testing.B) {
 	for name, text := range map[string]string{"name": "example777", "number": "+49 151 00077", "common": "ann"} {
 		b.Run("search "+name, func(b *testing.B) {
 			for b.Loop() {
-				sought := contacts.ParseContactSearch(s, text)
+				sought := rest.ParseContactSearch(s, text)
 				rows := s.Contacts.Candidates(store.ContactFilter{}, 0, false)
 				if found, few := sought.Candidates(s); few {
 					rows = contacts.CandidateContacts(s, found, 0, false)

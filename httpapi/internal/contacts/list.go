@@ -6,10 +6,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
-	"unicode/utf8"
 
-	"github.com/rondohq/rondo/fsm/fold"
 	"github.com/rondohq/rondo/fsm/input/filter"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
@@ -102,8 +99,8 @@ func listContacts(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.OKResponse(v, list)
 	}
 	q, searched := c.Query["q"]
-	if searched && (strings.TrimSpace(q) == "" || utf8.RuneCountInString(q) > store.MaxNameRunes || !utf8.ValidString(q)) {
-		return rest.Response{}, rest.ValidationProblem(strictjson.QueryError("q", "out_of_range", "must be a name, address or id prefix of 1 to "+strconv.Itoa(store.MaxNameRunes)+" characters"))
+	if err := rest.CheckContactSearch("q", q); searched && err != nil {
+		return rest.Response{}, err
 	}
 	filtered = filtered || searched
 	switch {
@@ -123,7 +120,7 @@ func listContacts(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if after != nil {
 		start = store.ContactHandle(after[0])
 	}
-	sought, rows := ParseContactSearch(v, q), v.Contacts.Candidates(where.ContactFilter, start, l.Descending)
+	sought, rows := rest.ParseContactSearch(v, q), v.Contacts.Candidates(where.ContactFilter, start, l.Descending)
 	if where.followed != nil {
 		rows = CandidateContacts(v, where.followed, start, l.Descending)
 	} else if searched {
@@ -135,61 +132,6 @@ func listContacts(a *rest.API, c *rest.Request) (rest.Response, error) {
 		Rows: rows, Keep: func(row store.Contact) bool { return where.matches(row) && sought.Matches(row) },
 		Token: func(row store.Contact) rest.PageToken { return l.NumericToken(uint64(row.Handle)) }, View: ContactResource.ItemRenderer(v),
 	}))
-}
-
-// maxSearchCandidates limits the candidates that a search sorts. With more matches, scanning all
-// contacts is faster.
-const maxSearchCandidates = 5000
-
-// A contactSearch is a parsed contact search query.
-type contactSearch struct {
-	text      string   // folded: see fold.Text
-	addresses []string // possible prefixes of a normalised address
-}
-
-// ParseContactSearch parses the text of a contact search.
-func ParseContactSearch(v *store.State, text string) contactSearch {
-	how := rest.InboxAddressNormalizer(v, "")
-	s := contactSearch{fold.Text(strings.TrimSpace(text)), append([]string{how.Normalize(text)}, how.NormalizedPrefixes(text)...)}
-	if s.text != s.addresses[0] {
-		s.addresses = append(s.addresses, s.text)
-	}
-	return s
-}
-
-// Matches reports whether the query is a prefix of a word in the contact's name, of its id, or of
-// one of its addresses in any format.
-func (s contactSearch) Matches(row store.Contact) bool {
-	if s.text == "" {
-		return true
-	}
-	name := strings.Join(strings.Fields(fold.Text(row.Name)), " ")
-	if strings.HasPrefix(name, s.text) || strings.Contains(name, " "+s.text) || strings.HasPrefix(fold.Text(string(row.ID)), s.text) {
-		return true
-	}
-	for i, written := range row.Addresses {
-		normal := row.NormalizedAddress(i)
-		if strings.HasPrefix(fold.Text(written), s.text) || strings.HasPrefix(fold.Text(normal), s.text) ||
-			slices.ContainsFunc(s.addresses, func(begin string) bool { return strings.HasPrefix(normal, begin) }) {
-			return true
-		}
-	}
-	return false
-}
-
-// Candidates returns the contacts that may match, in creation order. few is false if there are
-// more than maxSearchCandidates.
-func (s contactSearch) Candidates(v *store.State) (found []store.ContactHandle, few bool) {
-	word, _, _ := strings.Cut(s.text, " ")
-	rowsRead := 0
-	for handle := range v.Contacts.SearchByPrefix(word, s.addresses) {
-		if rowsRead++; rowsRead > maxSearchCandidates {
-			return nil, false
-		}
-		found = append(found, handle)
-	}
-	slices.Sort(found)
-	return slices.Compact(found), true
 }
 
 // CandidateContacts yields the candidates that follow after, or precede it if descending.

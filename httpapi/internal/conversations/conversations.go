@@ -30,12 +30,13 @@ var conversationRoutes = []rest.Route{
 		Rejections:  []store.RejectionReason{store.AlreadyClosed},
 		ExamplePath: "/v1/conversations/c1/close",
 	}},
-	{Kind: rest.KindRead, Method: "GET", Path: "/v1/conversations/count", Permission: "conversations.read", Query: append(conversationParameters(), "up_to", "group_by"), Action: rest.ReadAction[countView](countConversations), RouteDoc: rest.RouteDoc{
+	{Kind: rest.KindRead, Method: "GET", Path: "/v1/conversations/count", Permission: "conversations.read", Query: append(conversationParameters(), searchParameter, "up_to", "group_by"), Action: rest.ReadAction[countView](countConversations), RouteDoc: rest.RouteDoc{
 		ID: "countConversations", Summary: "Count conversations",
 		Description: filtersText + " The count is exact up to `up_to`, unless the scan limit is reached. " + seenText + " ",
 		Parameters: map[string]rest.ParameterDoc{
-			"up_to":    {Description: "The number at which counting stops.", Schema: `{"type":"integer","minimum":1,"maximum":100000,"default":10000}`},
-			"group_by": {Description: "Also returns a count for each assignee, inbox or team. `assignee` is rejected while figures per agent are switched off.", Schema: rest.EnumSchema(groupings)},
+			searchParameter: searchDoc,
+			"up_to":         {Description: "The number at which counting stops.", Schema: `{"type":"integer","minimum":1,"maximum":100000,"default":10000}`},
+			"group_by":      {Description: "Also returns a count for each assignee, inbox or team. `assignee` is rejected while figures per agent are switched off.", Schema: rest.EnumSchema(groupings)},
 		},
 		ExamplePath: "/v1/conversations/count?status=open",
 	}},
@@ -154,9 +155,9 @@ var conversationRoutes = []rest.Route{
 		},
 		ExamplePath: "/v1/conversations/c1/story",
 	}},
-	{Kind: rest.KindRead, Method: "GET", Path: "/v1/conversations", Permission: "conversations.read", Query: rest.ListParameters(append(conversationParameters(), "q")...), Action: rest.ListAction[render.ConversationView](listConversations), RouteDoc: rest.RouteDoc{
+	{Kind: rest.KindRead, Method: "GET", Path: "/v1/conversations", Permission: "conversations.read", Query: rest.ListParameters(append(conversationParameters(), searchParameter, "q")...), Action: rest.ListAction[render.ConversationView](listConversations), RouteDoc: rest.RouteDoc{
 		ID: "listConversations", Summary: "List conversations",
-		Parameters: map[string]rest.ParameterDoc{"q": {Description: "An id prefix. Results are sorted by id, and `sort` is not allowed.", Schema: rest.LongIDSchema}},
+		Parameters: map[string]rest.ParameterDoc{searchParameter: searchDoc, "q": {Description: "An id prefix. Results are sorted by id, and `sort` is not allowed.", Schema: rest.LongIDSchema}},
 		Description: "Returns conversations, oldest first by default. `sort=activity` uses the latest of the opening, the last " +
 			"message, the last assignment change and the closing. `sort=-priority` returns the highest priority first, " +
 			"then the oldest. `sort=deadline` returns the customers who are waiting for a reply by their deadline, then the " +

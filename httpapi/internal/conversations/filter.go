@@ -21,6 +21,11 @@ func ResolveConversationFilters(c *rest.Request, v *store.State, list Conversati
 		return store.ConversationFilter{}, err
 	}
 	where := store.ConversationFilter{}
+	if text, given := c.Query[searchParameter]; given {
+		if where, err = resolveSearch(c, v, text); err != nil {
+			return where, err
+		}
+	}
 	for i, f := range list.Filters {
 		r.lenient = list.saved && i == len(list.Filters)-1
 		one, err := r.where(f)
