@@ -1086,7 +1086,7 @@ paths:
       operationId: heartbeat
       tags: [agents]
       summary: Send an agent heartbeat
-      description: Renews the agent's presence lease. Send it to any node, at the interval given in the response. If the agent became unavailable because the lease expired, the heartbeat makes them available again; otherwise it changes nothing. Agents can send their own heartbeats. Supervisors, admins, systems and connectors can send them for any agent.
+      description: Renews the agent's presence lease. Send it to any node, at the interval given in the response. If the agent became unavailable because the lease expired, the heartbeat makes them available again. In a team with `automatic_away`, it gives an available agent without a lease one of 180 seconds. Agents can send their own heartbeats. Supervisors, admins, systems and connectors can send them for any agent.
       parameters:
         - name: id
           in: path
@@ -3554,6 +3554,7 @@ paths:
                     rate: null
                     wrap_up_seconds: 0
                     time_zone: null
+                    automatic_away: false
                 next_page_token: null
         "400":
           $ref: '#/components/responses/Invalid'
@@ -3686,6 +3687,7 @@ paths:
                 rate: null
                 wrap_up_seconds: 0
                 time_zone: null
+                automatic_away: false
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -3864,6 +3866,7 @@ paths:
                 rate: null
                 wrap_up_seconds: 0
                 time_zone: null
+                automatic_away: false
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -4033,6 +4036,7 @@ paths:
                 rate: null
                 wrap_up_seconds: 0
                 time_zone: null
+                automatic_away: false
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -4363,6 +4367,7 @@ paths:
                 rate: null
                 wrap_up_seconds: 0
                 time_zone: null
+                automatic_away: false
         "201":
           description: Created.
           headers:
@@ -5305,6 +5310,7 @@ paths:
                 rate: null
                 wrap_up_seconds: 0
                 time_zone: null
+                automatic_away: false
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -10240,6 +10246,13 @@ paths:
           description: The agent that `me` refers to, instead of the caller. It does not widen what the caller can see.
           schema:
             type: string
+        - name: search
+          in: query
+          description: Only the conversations of customers who match this text, as with `q` in the list of contacts. If there is no such customer, or you cannot read contacts, the customers of the first 1,000 conversations whose ids start with it.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 200
         - name: q
           in: query
           description: An id prefix. Results are sorted by id, and `sort` is not allowed.
@@ -10508,6 +10521,13 @@ paths:
           description: The agent that `me` refers to, instead of the caller. It does not widen what the caller can see.
           schema:
             type: string
+        - name: search
+          in: query
+          description: Only the conversations of customers who match this text, as with `q` in the list of contacts. If there is no such customer, or you cannot read contacts, the customers of the first 1,000 conversations whose ids start with it.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 200
         - name: up_to
           in: query
           description: The number at which counting stops.
@@ -16793,6 +16813,7 @@ paths:
                       rate: null
                       wrap_up_seconds: 0
                       time_zone: null
+                      automatic_away: false
                   - status: 200
                     body:
                       id: sms
@@ -25356,6 +25377,21 @@ paths:
               schema:
                 $ref: '#/components/schemas/Problem'
           x-codes: [upgrade_unfinished]
+        "412":
+          description: |-
+            Precondition Failed.
+
+            * `revision_mismatch`: Revision mismatch.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [revision_mismatch]
         "413":
           $ref: '#/components/responses/TooLarge'
         "415":
@@ -39352,6 +39388,16 @@ components:
             maxLength: 64
             pattern: ^[A-Za-z0-9+.:@_-]*$
           description: The ids of the rules to evaluate first, in order.
+        if_order:
+          type: array
+          maxItems: 500
+          items:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]*$
+          nullable: true
+          description: The ids of all rules in the order that you expect them to have now. If the order differs, nothing changes. If omitted, any order matches.
     Outgoing:
       type: object
       description: The status of outgoing requests to other systems.
@@ -40954,6 +41000,10 @@ components:
           maxLength: 64
           nullable: true
           description: The IANA time zone, such as `Europe/Berlin`, in which the periods of `rate` and of the `fewest_given` strategy begin. If null, it is UTC.
+        automatic_away:
+          type: boolean
+          nullable: true
+          description: Members become unavailable about 3 minutes after they close the console, and available again when they open it. Members who never open it are not affected.
         escalations:
           type: array
           items:
@@ -44142,6 +44192,9 @@ components:
           type: string
           nullable: true
           description: The time zone in which the periods of `rate` and of the `fewest_given` strategy begin; null for UTC.
+        automatic_away:
+          type: boolean
+          description: Members become unavailable about 3 minutes after they close the console, and available again when they open it. Members who never open it are not affected.
         warnings:
           type: array
           items:
@@ -44351,6 +44404,10 @@ components:
           maxLength: 64
           nullable: true
           description: The IANA time zone, such as `Europe/Berlin`, in which the periods of `rate` and of the `fewest_given` strategy begin. If null, it is UTC.
+        automatic_away:
+          type: boolean
+          nullable: true
+          description: Members become unavailable about 3 minutes after they close the console, and available again when they open it. Members who never open it are not affected.
         escalations:
           type: array
           items:
@@ -44431,6 +44488,9 @@ components:
           type: string
           nullable: true
           description: The time zone in which the periods of `rate` and of the `fewest_given` strategy begin; null for UTC.
+        automatic_away:
+          type: boolean
+          description: Members become unavailable about 3 minutes after they close the console, and available again when they open it. Members who never open it are not affected.
         utc_offsets:
           type: array
           items:

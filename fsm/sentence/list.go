@@ -474,4 +474,5 @@ var sentences = []CatalogEntry{
 	463: {Text: "priority %d is listed twice; remove one entry"},
 	464: {Text: "the secret %s of connector %q has been replaced or removed"},
 	465: {Text: "you cannot suspend yourself; ask another admin"},
+	466: {Text: "the rules are not in the order given in if_order; list them again before you retry"},
 }

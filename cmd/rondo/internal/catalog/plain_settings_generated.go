@@ -2,4 +2,6 @@
 
 package catalog
 
-var plainTeamFields = []Field{}
+var plainTeamFields = []Field{
+	{Pointer: "/automatic_away", Kind: Bool, Flag: "automatic-away", Default: false, Help: "members become unavailable about 3 minutes after they close the console, and available again when they open it"},
+}
