@@ -1,5 +1,6 @@
 // Unit tests of src/data. They need no node and no browser: npm run unit.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { effect, signal } from "@preact/signals";
 import { runnerImport } from "vite";
@@ -236,4 +237,23 @@ test("validation errors are worded from their code, and named by their field", (
     { open: "Capacity", members: "Members" },
   );
   assert.equal(summary, "Capacity: A. Members: B. C.");
+});
+
+test("every finding of a rule and every failure of a connector has a German text", async () => {
+  const { de } = await load("../texts/de");
+  const constants = (path, type) =>
+    [...readFileSync(path, "utf8").matchAll(new RegExp(` ${type} += "(\\w+)"`, "g"))].map(([, code]) => code);
+  const [findings, failures] = [
+    constants("../../fsm/query/rulelint/codes.go", "Code"),
+    constants("../connectors/provider/failure.go", "Reason"),
+  ];
+  assert.ok(findings.includes("team_empty") && failures.includes("unauthorized"));
+  assert.deepEqual(
+    findings.filter((code) => !de.errors.fields[code] && !de.forms.rules.warnings[code]),
+    [],
+  );
+  assert.deepEqual(
+    failures.filter((code) => !de.errors.diagnostics[code]),
+    [],
+  );
 });

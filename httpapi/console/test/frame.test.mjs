@@ -260,22 +260,47 @@ test("a change of owner says which conversations stayed, and moves them on reque
   await eventually(async () => (await callApi(node, "GET", path)).assignee, "otto");
 });
 
-test("with automatic away, an open console sends heartbeats, and a change of status keeps the lease", async () => {
-  const id = await createDesk(node, "Leases", ["Lee", "Liv"]);
-  await callApi(node, "PUT", "/agents/liv/presence", { status: "away", reason: "Vacation", deputy: "lee" });
+test("automatic away is saved with the team, and reaches members who join later and open the console", async () => {
+  const id = await createDesk(node, "Leases", ["Liv"]);
+  await createDesk(node, "Later", ["Lee"]);
   const presence = async (agent) => {
-    const { status, reason, deputy, lease_seconds } = (await callApi(node, "GET", `/agents/${agent}`)).presence;
-    return [status, reason, deputy, lease_seconds];
+    const { status, lease_seconds } = (await callApi(node, "GET", `/agents/${agent}`)).presence;
+    return [status, lease_seconds];
   };
   const [admin, agent] = await Promise.all([openScreenAs("", `teams/${id}/advanced`), openScreenAs("lee")]);
-  const heartbeat = agent.waitForResponse("**/agents/lee/heartbeat");
-  await admin.getByRole("button", { name: "Turn on", exact: true }).click();
-  assert.equal((await heartbeat).status(), 200);
-  await eventually(() => presence("liv"), ["away", "Vacation", "lee", 180]);
-  await agent.getByRole("button", { name: /^Your status/ }).click();
-  await agent.getByRole("button", { name: "On a break" }).click();
-  await eventually(() => presence("lee"), ["in_break", null, null, 180]);
-  await admin.getByText("On for 2 of 2 members.").waitFor();
-  await admin.getByRole("button", { name: "Turn off", exact: true }).click();
-  await eventually(() => presence("lee"), ["in_break", null, null, null]);
+  const setting = admin.getByRole("switch", { name: /^Automatic away/ });
+  await setting.check();
+  assert.equal((await callApi(node, "GET", `/teams/${id}`)).automatic_away, false);
+  await saveChanges(admin);
+  await callApi(node, "PUT", `/teams/${id}/members/lee`, {});
+  await eventually(() => presence("lee"), ["available", 180]);
+  assert.deepEqual(await presence("liv"), ["available", null]);
+
+  // Another client drops the lease. The open console starts it again.
+  await callApi(node, "PUT", "/agents/lee/presence", { status: "available" });
+  await eventually(() => presence("lee"), ["available", 180]);
+  await admin.reload();
+  await setting.uncheck();
+  await saveChanges(admin);
+  await eventually(() => presence("lee"), ["available", null]);
+  assert.deepEqual([...admin.pageErrors, ...agent.pageErrors], []);
+});
+
+test("a typed status reason survives a reload until it is saved, and a change of status keeps the lease", async () => {
+  await createDesk(node, "Reasons", ["Rea"]);
+  await callApi(node, "PUT", "/agents/rea/presence", { status: "away", reason: "Lunch", lease_seconds: 600 });
+  const page = await openScreenAs("rea");
+  const openMenu = () => page.getByRole("button", { name: /^Your status/ }).click();
+  const reason = page.getByLabel("Reason");
+  await openMenu();
+  await reason.fill("Dentist");
+  await page.reload();
+  await openMenu();
+  assert.equal(await reason.inputValue(), "Dentist");
+  await reason.press("Enter");
+  await eventually(async () => {
+    const { presence } = await callApi(node, "GET", "/agents/rea");
+    return [presence.reason, presence.lease_seconds];
+  }, ["Dentist", 600]);
+  await page.waitForFunction(() => !Object.keys(sessionStorage).some((key) => key.endsWith("status reason")));
 });

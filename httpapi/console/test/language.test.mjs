@@ -35,3 +35,36 @@ test("a timeline shows local times only", async () => {
   const page = await openPage(browser, `${node.url}/#/story/${id}`, { timezoneId: "Asia/Tokyo" });
   await page.getByText(/^Snoozed until .*12:00\.$/).waitFor();
 });
+
+test("errors of rules and connectors, diagnostics and presets are German", async () => {
+  const [node] = cluster.nodes;
+  const page = await openPage(browser, `${node.url}/#/rules`, { locale: "de-AT" });
+  const assertGerman = async () => assert.doesNotMatch(await page.locator("main").innerText(), /\b(the|is|has|not|enter|such as)\b/i);
+  await callApi(node, "PUT", "/teams/leer", { name: "Leer" });
+  const steps = [{ add_tag: { tag: "neu" } }, { assign: { team: "leer" } }];
+  await callApi(node, "PUT", "/rules/leer", { name: "Leer", on: { on: "conversation_opened" }, steps });
+  await page.goto(`${node.url}/#/rules/leer`);
+  await page.locator(".rule .rule-finding", { hasText: "Das Team hat keine Mitglieder" }).waitFor();
+  await assertGerman();
+  await page.locator(".rule").getByRole("textbox", { name: "Tag" }).fill("zwei Wörter");
+  await page.locator(".rule .rule-finding.late", { hasText: "Verwenden Sie nur Buchstaben ohne Umlaute" }).waitFor();
+  await assertGerman();
+  await page.getByRole("button", { name: "Verwerfen" }).click();
+
+  await callApi(node, "PUT", "/connectors/desk", { name: "Desk", kind: "chatwoot", inbox: "sms" });
+  await page.goto(`${node.url}/#/connections/in/desk`);
+  await page.locator(".trial button").click();
+  await page.locator(".missing li").first().waitFor();
+  await page.getByText("Technische Details").first().waitFor();
+  await page.getByPlaceholder("https://chat.example.com").fill("kein Link");
+  await page.getByRole("button", { name: "Speichern", exact: true }).click();
+  await page.locator("label", { hasText: "Geben Sie eine URL ein" }).waitFor();
+  await assertGerman();
+
+  await page.goto(`${node.url}/#/teams/leer/presets`);
+  for (const preset of ["crm", "respond-io", "chatwoot", "saleshiker"]) {
+    await page.getByRole("combobox").first().selectOption(preset);
+    await assertGerman();
+  }
+  assert.deepEqual(page.pageErrors, []);
+});

@@ -1,9 +1,9 @@
 // Entering and working leads, adding and importing people, and passing on the work of an agent who is away or leaves.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { callApi, openPage, startBrowser, startNode } from "./cluster.mjs";
+import { callApi, openPage, sendCustomerMessage, startBrowser, startNode } from "./cluster.mjs";
 import { createDesk } from "./desk.mjs";
-import { waitUntilEqual } from "./lists.mjs";
+import { expectRows, waitUntilEqual } from "./lists.mjs";
 
 const node = (await startNode()).leader;
 const browser = await startBrowser();
@@ -129,7 +129,7 @@ test("a new agent joins teams at once, and time off has dates and a deputy", asy
   await addTimeOff(own, "", last);
   const away = await presence();
   assert.deepEqual([away.status, away.deputy, Date.parse(away.until)], ["away", "lia", Date.parse(`${last}T24:00Z`)]);
-  assert.equal(away.lease_seconds, 180, "automatic away stays on");
+  assert.equal(away.lease_seconds, 180, "the lease stays");
   await own
     .locator(".side")
     .getByText(/^back on \d+ \w+ · Deputy: Lia$/)
@@ -190,7 +190,8 @@ test("contacts are imported from CSV in each of Excel's encodings, and no one is
     "Dan;Dorn;+4930555003;Dorn AG;;",
   ].join("\r\n");
   const page = await openPage(browser, `${node.url}/#/import/contacts`, { as: "root" });
-  const choose = (buffer) => page.getByLabel("Choose a CSV file").setInputFiles({ name: "people.csv", mimeType: "text/csv", buffer });
+  const choose = (buffer) =>
+    page.getByLabel("Choose an Excel or CSV file").setInputFiles({ name: "people.csv", mimeType: "text/csv", buffer });
   await choose(Buffer.from('Name,Phone\n"Ann,1\nBob,2'));
   await page.getByText("A quotation mark in row 2 is never closed.").waitFor();
   await choose(Buffer.from(`\ufeff${csv}`, "utf16le"));
@@ -212,6 +213,19 @@ test("contacts are imported from CSV in each of Excel's encodings, and no one is
   assert.deepEqual(page.pageErrors, []);
 });
 
+test("a workbook is imported from the sheet that has the columns, and its reader is loaded only then", async () => {
+  const page = await openPage(browser, `${node.url}/#/import/contacts`, { as: "root" });
+  const file = page.getByLabel("Choose an Excel or CSV file");
+  await file.waitFor();
+  assert.equal(await page.locator("link[href$='workbook.js']").count(), 0);
+  await file.setInputFiles("../../cmd/rondo/internal/sheet/testdata/openpyxl.xlsx");
+  await waitUntilEqual(importResults(page), ["6 Rejected", "4 New", "5 New"]);
+  await button(page, "Import 2 rows").click();
+  await page.getByText("Import finished").waitFor();
+  assert.deepEqual((await api("GET", "/contacts/101")).addresses, ["ana@example.org", "+12025550101"]);
+  assert.deepEqual(page.pageErrors, []);
+});
+
 test("the list of backups says what to ask for, and then has the newest first", async () => {
   const page = await openPage(browser, `${node.url}/#/cluster/backups`, { as: "root" });
   await page.getByText("Backups are not set up.").waitFor();
@@ -220,4 +234,12 @@ test("the list of backups says what to ask for, and then has the newest first", 
   await page.reload();
   await waitUntilEqual(() => page.locator(".backups td:nth-child(2)").allTextContents(), ["newer/backups", "older/backups"]);
   assert.deepEqual(page.pageErrors, []);
+});
+
+test("the search in Conversations covers more customers than a filter can list", async () => {
+  const inbox = await createDesk(node, "Namesakes", ["Nam"]);
+  const changes = Array.from({ length: 60 }, (_, n) => api("PUT", `/contacts/namesake-${n}`, { name: `Zed ${n}` }));
+  await Promise.all(changes);
+  for (const name of ["Zed Last", "Yan Other"]) await sendCustomerMessage(node, name, inbox);
+  await expectRows(await openPage(browser, `${node.url}/#/conversations?q=zed`, { as: "root" }), ["Zed Last"]);
 });

@@ -166,3 +166,47 @@ test("what is written as JSON is kept, and what cannot be read changes nothing",
   const now = await get("/rules/json");
   assert.deepEqual([now.even_if_owned, now.steps], [true, steps]);
 });
+
+test("priorities are chosen and shown by name", async () => {
+  const when = { field: "conversation.priority", op: "at_least", value: "1" };
+  await update("/rules/named", { name: "Named", on: opened, when, steps: [{ set_priority: { priority: 3 } }] });
+  const page = await openPage(browser, `${url}/#/rules/named`);
+  await page.getByRole("combobox", { name: "Set priority" }).selectOption({ label: "Urgent (9)" });
+  await page.getByRole("combobox", { name: "Value" }).selectOption({ label: "High (4)" });
+  await page.getByRole("button", { name: "Save", exact: true }).click();
+  await page.getByText("Draft saved").waitFor();
+  await page.goto(`${url}/#/rules`);
+  await page.getByText(/at least High \(4\).*set the priority to Urgent \(9\)/).waitFor();
+});
+
+test("undoing a move or a deletion changes everything or nothing", async () => {
+  await update("/teams/brief", { name: "Brief", members: [{ agent: "chris" }] });
+  await publish("last", { name: "Last", on: { on: "conversation_reopened" }, steps: [{ assign: { team: "brief" } }] });
+  await callApi(leader, "POST", "/rules/last/pause");
+  const order = async () => (await get("/rules")).items.map(({ id }) => id);
+  const page = await openPage(browser, `${url}/#/rules`);
+  const undo = page.getByRole("button", { name: "Undo" });
+  const before = await order();
+  await page.getByRole("button", { name: "Move Last up" }).click();
+  await undo.click();
+  await page.getByText("Change undone.").waitFor();
+  assert.deepEqual(await order(), before);
+
+  // A colleague reorders the rules while the undo is on its way.
+  await page.locator(".rules > li:last-child", { hasText: "Last" }).waitFor();
+  await page.getByRole("button", { name: "Move Last up" }).click();
+  await undo.waitFor();
+  const overtake = (route) => update("/rules/order", { rules: ["last"] }).then(() => route.continue());
+  await page.route("**/v1/rules/order", overtake, { times: 1 });
+  await undo.click();
+  await page.getByText("Nothing was changed, because there has been another change").waitFor();
+  assert.equal((await order())[0], "last");
+
+  await page.getByRole("button", { name: "Actions for Last" }).click();
+  await page.getByRole("button", { name: "Delete", exact: true }).click();
+  await undo.waitFor();
+  await callApi(leader, "DELETE", "/teams/brief");
+  await undo.click();
+  await page.getByText("The team “brief” does not exist.").waitFor();
+  assert.ok(!(await order()).includes("last"));
+});

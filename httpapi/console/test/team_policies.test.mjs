@@ -27,12 +27,13 @@ test("the forms save a reopen period, a suspension and further targets", async (
   await openTab(page, "Service level");
   await fillDuration(page, "Later replies within", 2, "hours");
   await page.getByRole("button", { name: "Add priority" }).click();
+  await page.getByLabel("From priority").selectOption({ label: "High (4)" });
   await fillDuration(page, "First reply", 15, "minutes");
   await saveChanges(page);
   const { assignment, service_level: level } = await callApi(node, "GET", `/inboxes/${id}`);
   assert.deepEqual(
     [assignment.reopen_within_seconds, level.next_within_seconds, level.by_priority],
-    [0, 7200, [{ priority: 9, within_seconds: 900, next_within_seconds: null }]],
+    [0, 7200, [{ priority: 4, within_seconds: 900, next_within_seconds: null }]],
   );
 
   await page.goto(`${node.url}/#/people/sam`);

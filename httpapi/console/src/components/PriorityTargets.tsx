@@ -1,7 +1,9 @@
 import type { ServiceLevel } from "../../client/rondo";
+import { priorityLabel } from "../screens/timeline/priority";
 import { interpolate, t } from "../texts";
 import { DurationField } from "./DurationField";
-import { InlineLabel, NumberField, SettingButtonRow } from "./formControls";
+import { InlineLabel, SettingButtonRow } from "./formControls";
+import { PrioritySelect } from "./PrioritySelect";
 
 type Entry = NonNullable<ServiceLevel["by_priority"]>[number];
 
@@ -36,7 +38,7 @@ export function PriorityTargets({ level, onChange, fieldErrors }: Props) {
       {entries.map((entry, at) => (
         <div key={at} class="setting entry">
           <InlineLabel name={t.sla.fromPriority}>
-            <NumberField value={entry.priority} onChange={(n) => change(at, { priority: n ?? 0 })} min={1} max={9} />
+            <PrioritySelect value={entry.priority} onChange={(priority) => change(at, { priority })} min={1} />
           </InlineLabel>
           <InlineLabel name={t.sla.firstReply}>
             <DurationField
@@ -56,7 +58,7 @@ export function PriorityTargets({ level, onChange, fieldErrors }: Props) {
           <button
             type="button"
             class="button"
-            aria-label={interpolate(t.sla.removePriority, { priority: String(entry.priority) })}
+            aria-label={interpolate(t.sla.removePriority, { priority: priorityLabel(entry.priority) })}
             onClick={() => onChange(entries.filter((_, index) => index !== at))}
           >
             {t.sla.remove}

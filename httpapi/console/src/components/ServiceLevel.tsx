@@ -1,5 +1,6 @@
 import type { LevelFigure, ServiceLevel } from "../../client/rondo";
 import { useSchedules } from "../data/schedules";
+import { priorityLabel } from "../screens/timeline/priority";
 import { interpolate, t } from "../texts";
 import { DurationField } from "./DurationField";
 import { NumberField, Select, SettingRow, Switch } from "./formControls";
@@ -84,7 +85,7 @@ export function formatTarget(target: ServiceLevelForm | null): string {
   const first = interpolate(t.sla.sentence, { percent: t.sla.percent(target.percent), time: formatExactDuration(target.within_seconds) });
   const others = (target.by_priority ?? []).map(
     (entry) =>
-      interpolate(t.sla.prioritySentence, { priority: String(entry.priority), time: formatExactDuration(entry.within_seconds) }) +
+      interpolate(t.sla.prioritySentence, { priority: priorityLabel(entry.priority), time: formatExactDuration(entry.within_seconds) }) +
       later(entry),
   );
   return [first + later(target), ...others].join("; ");

@@ -27,7 +27,7 @@ export const filterNames = [
 ] as const;
 
 export type FilterName = (typeof filterNames)[number];
-export type ConversationFilter = Partial<Record<FilterName | "sort", string | undefined>>;
+export type ConversationFilter = Partial<Record<FilterName | "sort" | "search", string | undefined>>;
 type ConversationQuery = NonNullable<Given<"GET /v1/conversations">["query"]>;
 
 /** The conversations that an agent can claim: neither offered to someone nor waiting for the customer's reply. */
@@ -46,6 +46,12 @@ export const agentLoadUrl = (assignee: string, team?: string) => conversationsUr
 export function parseFilter(params: RouteParams): ConversationFilter {
   const args: RouteParams = { ...params, status: params.status || "open", older_than: params.older_than || params.opened_before };
   return Object.fromEntries([...filterNames, "sort"].flatMap((name) => (args[name] ? [[name, args[name]]] : [])));
+}
+
+/** Narrows a filter to a search text, so that counts, bulk actions and exports follow the search. The API accepts 200 characters. */
+export function withSearch(filter: ConversationFilter, text: string): ConversationFilter {
+  const search = [...text.trim()].slice(0, 200).join("");
+  return search ? { ...filter, search } : filter;
 }
 
 function apiParams({ sort: _, status, older_than, ...others }: ConversationFilter): RouteParams {

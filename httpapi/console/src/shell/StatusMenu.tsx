@@ -8,6 +8,7 @@ import { runAction } from "../data/actions";
 import { currentAgentId, hasPermission } from "../data/api";
 import { clusterNow } from "../data/clock";
 import { agents } from "../data/directory";
+import { storedDraft } from "../data/textDraft";
 import { interpolate, t } from "../texts";
 import { formatClockTime } from "../texts/times";
 import { MenuChoice } from "./MenuChoice";
@@ -26,7 +27,7 @@ function setMyStatus(
 ) {
   const successMessage = status === "available" ? t.userMenu.back : interpolate(t.userMenu.away, { status: t.status[status] ?? status });
   const body = { status, ...details, lease_seconds: presence.lease_seconds };
-  void runAction("PUT /v1/agents/{id}/presence", { path: { id }, body }, { successMessage });
+  return runAction("PUT /v1/agents/{id}/presence", { path: { id }, body }, { successMessage });
 }
 
 /** Shows and sets the user's own status. After an absence is chosen, the menu stays open for its reason and duration. */
@@ -54,7 +55,7 @@ export function StatusMenu() {
               aria-pressed={presence.status === status}
               onClick={() => {
                 if (status === "available" || status === presence.status) close();
-                if (status !== presence.status) setMyStatus(agent, status);
+                if (status !== presence.status) void setMyStatus(agent, status);
               }}
             >
               <StatusIcon status={status} />
@@ -81,13 +82,14 @@ function AbsenceForm({ agent, onClose }: { agent: Agent; onClose: () => void }) 
   const { status, until, deputy } = agent.presence;
   // Reasons that Rondo sets itself are codes, not the user's text.
   const ownReason = statusReason(agent.presence.reason) === agent.presence.reason ? agent.presence.reason : "";
-  const [reason, setReason] = useState(ownReason);
+  const [draft, setReason] = storedDraft<string>("status reason");
+  const reason = draft.value ?? ownReason ?? "";
   const [hours, setHours] = useState(until ? "keep" : "0");
-  const submit = (event: Event) => {
+  const submit = async (event: Event) => {
     event.preventDefault();
     onClose();
     const end = hours === "keep" ? until : hours === "0" ? null : new Date(clusterNow() + Number(hours) * hour).toISOString();
-    setMyStatus(agent, status, { reason: reason.trim() || null, until: end, deputy });
+    if (await setMyStatus(agent, status, { reason: reason.trim() || null, until: end, deputy })) setReason(undefined);
   };
   const durations: Array<[string, string]> = [
     ["0", t.userMenu.untilOpen],

@@ -104,7 +104,12 @@ export const de: Texts = {
   },
 
   // By JSON field, such as example_seconds: { name: "Beispiel", hint: "Ein ganzer Satz." }.
-  plainSettings: {},
+  plainSettings: {
+    automatic_away: {
+      name: "Automatische Abwesenheit",
+      hint: "Mitglieder sind etwa 3 Minuten nach dem Schließen der Konsole nicht verfügbar, bis sie sie wieder öffnen. Mitglieder, die die Konsole nie öffnen, sind nicht betroffen.",
+    },
+  },
 
   reason: {
     away: "abwesend",

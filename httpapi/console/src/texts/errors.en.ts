@@ -9,6 +9,9 @@ export const errors = {
   reassigned: "Nothing was changed, because this conversation is now assigned to {agent}.",
   invalid: "{detail}",
   rejected: "{detail}",
+  technicalDetails: "Technical details",
+  /** Why a connector failed, by reason. The API's own sentence is more precise, so only translations have entries. */
+  diagnostics: {} as Labels,
   limits: {
     number: "Enter a number from {min} to {max}.",
     duration: "Enter a duration from {min} to {max}.",
@@ -18,9 +21,14 @@ export const errors = {
       too_large: "This is too large. The limit is {max}.",
     } as Labels,
   },
-  /** Validation errors by code. */
+  /** Validation errors by code, or by code and field. Translations have more entries, because they cannot fall back on {detail}. */
   fields: {
     required: "Enter a value.",
+    "required assign": "Choose a team or an agent.",
+    "required branch": "Add a step to one of the branches.",
+    "required move": "Choose a team or an inbox.",
+    "required notify": "Choose who is notified.",
+    "required steps": "Add a step.",
     ambiguous: "{detail}",
     unexpected: "{detail}",
     format: "{detail}",

@@ -64,6 +64,17 @@ export const forms: Texts["forms"] = {
     assign_to: "Infrage kommende Agenten",
     assign_unknown: "Unbekannte Absender zuweisen",
   },
+  presetHints: {
+    field: "Das Feld, in dem die ID des Agenten steht.",
+    sources: "Ein Team pro Quelle, etwa ads=vertrieb,web=service.",
+    regions: "Ein Team pro Region, etwa DE-BY=sued.",
+    tag: "Konversationen, die dieses Tag erhalten, werden zugewiesen.",
+    form: "Kontakte, die dieses Formular absenden, werden zu Leads.",
+    message: "Zum Beispiel: {{agent.name}} kümmert sich um Sie.",
+    hours: "Nur in dieser Zeit läuft die Frist bis zur Weiterleitung.",
+    assign_unknown: "Andernfalls werden unbekannte Nummern nicht zugewiesen.",
+  },
+  presetHours: { inbox: "Geschäftszeiten des Postfachs", always: "Immer" },
   rules: {
     create: "Neue Regel",
     notAutomatic: "Antworten auf automatische Nachrichten zählen nicht.",
@@ -96,6 +107,8 @@ export const forms: Texts["forms"] = {
       webhook_not_allowed: "Der Host des Webhooks ist nicht erlaubt. Erlauben Sie ihn unter Verbindungen.",
       message_not_sent:
         "Einige Kunden erhalten die Zuweisungsnachricht nicht. Verbinden Sie ihren Kanal und aktivieren Sie unter Verbindungen seine Zuweisungsnachricht.",
+      wait_past_snooze: "Die Zurückstellung endet vor dieser Wartezeit.",
+      no_cover: "Zu manchen Zeiten hat kein Mitglied eine Schicht.",
       no_assign_step: "Die Regel hat keinen Zuweisungsschritt, daher bleibt der Vorrang vor dem Verantwortlichen wirkungslos.",
     },
   },

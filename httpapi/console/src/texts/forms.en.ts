@@ -63,6 +63,17 @@ export const forms = {
     assign_to: "Eligible agents",
     assign_unknown: "Assign unknown chat",
   } as Labels,
+  presetHints: {
+    field: "The field that holds the agent’s ID.",
+    sources: "A team per source, such as ads=sales,web=care.",
+    regions: "A team per region, such as US-TX=south.",
+    tag: "Assigns the conversations that get this tag.",
+    form: "Contacts who submit this form become leads.",
+    message: "Such as: {{agent.name}} is with you.",
+    hours: "When the time to a transfer runs.",
+    assign_unknown: "If off, unknown numbers stay unassigned.",
+  } as Labels,
+  presetHours: { inbox: "The inbox’s office hours", always: "Always" },
   rules: {
     create: "New rule",
     notAutomatic: "Replies to automatic messages do not count.",
@@ -95,6 +106,8 @@ export const forms = {
       webhook_not_allowed: "The webhook’s host is not allowed. Allow it under Connections.",
       message_not_sent:
         "Some customers will not get the assignment message. Connect their channel and turn on its assignment message under Connections.",
+      wait_past_snooze: "The snooze ends before this wait does.",
+      no_cover: "In some hours, no member is on shift.",
       no_assign_step: "The rule has no step that assigns, so overriding the owner has no effect.",
     } as Labels,
   },

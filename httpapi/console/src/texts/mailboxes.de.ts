@@ -20,7 +20,6 @@ export const mailboxes: Texts["mailboxes"] = {
     server_error: "Der Mailserver hat einen Fehler gemeldet.",
     not_committed: "Neue E-Mails können nicht an das Postfach zugestellt werden.",
   },
-  detail: "Details (auf Englisch): {detail}",
   folders: "Ordner: {folders}.",
   last: "Letzte E-Mail vor {time} empfangen.",
   never: "Noch keine neuen E-Mails.",

@@ -21,7 +21,6 @@ export const mailboxes = {
     server_error: "The mail server responded with an error.",
     not_committed: "New email cannot be delivered to the inbox.",
   } as Labels,
-  detail: "Details: {detail}",
   folders: "Folders: {folders}.",
   last: "Last email received {time} ago.",
   never: "No new email yet.",

@@ -4,7 +4,6 @@ const conversations = (n: number) => (n === 1 ? "1 Konversation wurde" : `${n} K
 
 export const workspace: typeof english = {
   search: "Kunden suchen",
-  searchTruncated: (n) => `Nur die ersten ${n} passenden Kunden sind enthalten. Geben Sie mehr ein, um die Suche einzugrenzen.`,
   position: (n, all) => `${n} von ${all}`,
   previous: "Vorherige Konversation",
   next: "Nächste Konversation",
@@ -27,19 +26,6 @@ export const workspace: typeof english = {
     mayStay: "Konversationen, die jemand übernommen oder manuell zugewiesen hat, wurden nicht neu zugewiesen.",
     moveAnyway: "Trotzdem zuweisen",
     moved: (n) => `${conversations(n)} {agent} zugewiesen.`,
-  },
-
-  autoAway: {
-    name: "Automatische Abwesenheit",
-    hint: (minutes) =>
-      `Mitglieder sind ${minutes} Minuten nach dem Schließen der Konsole in allen ihren Teams nicht verfügbar, bis sie die Konsole wieder öffnen.`,
-    state: (on, all) =>
-      on ? `Für ${on} von ${all} Mitgliedern aktiv. Aktivieren Sie die Funktion für neue Mitglieder erneut.` : "Derzeit deaktiviert.",
-    turnOn: "Aktivieren",
-    turnOff: "Deaktivieren",
-    turnedOn: "Die automatische Abwesenheit ist für alle Mitglieder aktiv.",
-    turnedOff: "Die automatische Abwesenheit ist für alle Mitglieder deaktiviert.",
-    failed: (n) => `Die automatische Abwesenheit wurde für ${n === 1 ? "1 Mitglied" : `${n} Mitglieder`} nicht geändert.`,
   },
 
   keys: {

@@ -1,10 +1,9 @@
-// English texts of daily work: the detail pane, status, wrap-up, automatic away and shortcuts.
+// English texts of daily work: the detail pane, status, wrap-up and shortcuts.
 
 const conversations = (n: number) => (n === 1 ? "1 conversation" : `${n} conversations`);
 
 export const workspace = {
   search: "Search customers",
-  searchTruncated: (n: number) => `Only the first ${n} matching customers are included. Type more to narrow the search.`,
   position: (n: string, all: string) => `${n} of ${all}`,
   previous: "Previous conversation",
   next: "Next conversation",
@@ -27,18 +26,6 @@ export const workspace = {
     mayStay: "Conversations that someone claimed or assigned manually did not move.",
     moveAnyway: "Reassign anyway",
     moved: (n: number) => `${conversations(n)} assigned to {agent}.`,
-  },
-
-  autoAway: {
-    name: "Automatic away",
-    hint: (minutes: number) =>
-      `Members become unavailable in all their teams ${minutes} minutes after closing the console, and available when they open it again.`,
-    state: (on: number, all: number) => (on ? `On for ${on} of ${all} members. Turn it on again after adding members.` : "Currently off."),
-    turnOn: "Turn on",
-    turnOff: "Turn off",
-    turnedOn: "Automatic away is on for all members.",
-    turnedOff: "Automatic away is off for all members.",
-    failed: (n: number) => `Automatic away was not changed for ${n === 1 ? "1 member" : `${n} members`}.`,
   },
 
   keys: {

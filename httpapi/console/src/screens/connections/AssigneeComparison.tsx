@@ -2,6 +2,7 @@ import type { Comparison, HelpDesk } from "../../../client/rondo";
 import { agentName } from "../../data/directory";
 import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
+import { TechnicalDetail } from "./Diagnostic";
 
 interface Props {
   compared: Comparison;
@@ -37,7 +38,11 @@ export function AssigneeComparison({ compared: { compared, same, unknown, items 
                     there: difference.there ?? texts.nobody,
                   })}
                 </a>
-                {difference.detail && <span class="small dim">{difference.detail}</span>}
+                {difference.detail && (
+                  <span class="small dim">
+                    <TechnicalDetail detail={difference.detail} />
+                  </span>
+                )}
               </li>
             ))}
           </ul>

@@ -2,6 +2,7 @@ import type { Connector } from "../../../client/rondo";
 import { Interpolate } from "../../components/Interpolate";
 import { ElapsedTime } from "../../components/time";
 import { t } from "../../texts";
+import { TechnicalDetail } from "./Diagnostic";
 import { PollingStatus } from "./Mailbox";
 
 interface Props {
@@ -15,6 +16,7 @@ export function ConnectorStatus({ connector: { last_event_at: last, refusals, po
   if (polling) return <PollingStatus polling={polling} last={last} full={full} />;
   const texts = t.connections.in;
   const { last_at: refused, count, reason, detail } = refusals;
+  const cure = texts.cures[reason ?? ""];
   const mended = !!refused && !!last && last > refused;
   return (
     <>
@@ -27,12 +29,9 @@ export function ConnectorStatus({ connector: { last_event_at: last, refusals, po
             <Interpolate text={texts.rejected(count)} values={{ time: <ElapsedTime at={refused} /> }} /> {texts.why[reason ?? ""]}
           </span>{" "}
           {mended && texts.fine}
-          {full && !mended && <span class="hint">{texts.cures[reason ?? ""] ?? capitalize(detail ?? "")}</span>}
+          {full && !mended && (cure ? <span class="hint">{cure}</span> : <TechnicalDetail detail={detail} />)}
         </p>
       )}
     </>
   );
 }
-
-/** Capitalises an API message, which starts in lower case. */
-export const capitalize = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);

@@ -5,7 +5,7 @@ import { api, hasPermission } from "../../data/api";
 import { usePolled } from "../../data/poll";
 import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
-import { capitalize } from "./ConnectorStatus";
+import { Diagnostic } from "./Diagnostic";
 
 /** Lists the work that a connector has failed to do, with actions to retry or dismiss it. */
 export function FailedItems({ connector: { id }, reload }: { connector: Connector; reload: () => void }) {
@@ -47,7 +47,9 @@ export function FailedItems({ connector: { id }, reload }: { connector: Connecto
                 {texts.dismiss}
               </button>
             )}
-            <p class="refused small soft">{capitalize(failedItem.detail)}</p>
+            <p class="refused small soft">
+              <Diagnostic reason={failedItem.reason} detail={failedItem.detail} />
+            </p>
           </li>
         ))}
       </ul>

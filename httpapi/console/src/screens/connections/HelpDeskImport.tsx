@@ -1,9 +1,10 @@
 import type { Import } from "../../../client/rondo";
 import { runAction } from "../../data/actions";
 import { api, hasPermission } from "../../data/api";
+import { toSentence } from "../../data/errors";
 import { usePolled } from "../../data/poll";
 import { t } from "../../texts";
-import { capitalize } from "./ConnectorStatus";
+import { Diagnostic } from "./Diagnostic";
 
 const pollIntervalMs = 3_000;
 
@@ -44,9 +45,13 @@ function ImportResult({ result: { running, dry_run: dry, found, counts, detail, 
     <>
       <p>
         {running ? texts.importing : dry ? texts.previewOnly : texts.imported} {texts.found(found)}
-        {parts.length > 0 && ` ${capitalize(t.list(parts))}.`}
+        {parts.length > 0 && ` ${toSentence(t.list(parts))}`}
       </p>
-      {(fails || detail) && <p class="small soft">{capitalize(fails ?? detail ?? "")}</p>}
+      {(fails || detail) && (
+        <p class="small soft">
+          <Diagnostic reason="import_incomplete" detail={fails ?? detail} />
+        </p>
+      )}
     </>
   );
 }

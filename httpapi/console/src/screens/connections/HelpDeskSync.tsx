@@ -6,7 +6,7 @@ import { usePolled } from "../../data/poll";
 import { t } from "../../texts";
 import { AgentMapping } from "./AgentMapping";
 import { AssigneeComparison } from "./AssigneeComparison";
-import { capitalize } from "./ConnectorStatus";
+import { TechnicalDetail } from "./Diagnostic";
 import type { ConnectorForm } from "./form";
 import { HelpDeskImport } from "./HelpDeskImport";
 
@@ -46,7 +46,10 @@ export function HelpDeskSync({ connector, draft: { form, set, fieldErrors } }: P
       </fieldset>
       {value?.desk.reason && (
         <p class="late">
-          {texts.reasons[value.desk.reason] ?? texts.unreachable} <span class="small hint">{capitalize(value.desk.detail ?? "")}</span>
+          {texts.reasons[value.desk.reason] ?? texts.unreachable}{" "}
+          <span class="small">
+            <TechnicalDetail detail={value.desk.detail} />
+          </span>
         </p>
       )}
       {value && <AssigneeComparison compared={value.compared} desk={value.desk} />}

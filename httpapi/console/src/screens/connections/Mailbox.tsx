@@ -3,6 +3,7 @@ import { InlineLabel, Select } from "../../components/formControls";
 import { Interpolate } from "../../components/Interpolate";
 import { ElapsedTime } from "../../components/time";
 import { interpolate, t } from "../../texts";
+import { TechnicalDetail } from "./Diagnostic";
 import type { SetupProps } from "./form";
 import { SecretField } from "./SecretField";
 import { SettingFields } from "./SettingFields";
@@ -100,7 +101,7 @@ export function PollingStatus({ polling: { state, reason, detail, folders }, las
     return (
       <p class="refused small">
         <span class="late">{texts.reasons[reason ?? ""] ?? texts.states.failing}</span>{" "}
-        {full && reason !== "not_set_up" && <span class="hint">{interpolate(texts.detail, { detail: detail ?? "" })}</span>}
+        {full && reason !== "not_set_up" && <TechnicalDetail detail={detail} />}
       </p>
     );
   }

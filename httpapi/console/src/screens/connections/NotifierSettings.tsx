@@ -1,3 +1,4 @@
+import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { Connector } from "../../../client/rondo";
 import { InlineLabel, Select, SettingRow } from "../../components/formControls";
@@ -6,7 +7,7 @@ import { api, currentAgentId } from "../../data/api";
 import { agents } from "../../data/directory";
 import { formatError } from "../../data/draft";
 import { interpolate, languages, t } from "../../texts";
-import { capitalize } from "./ConnectorStatus";
+import { Diagnostic } from "./Diagnostic";
 import type { SetupProps } from "./form";
 import { imapAuthMethods, parseHost } from "./Mailbox";
 import { SecretField } from "./SecretField";
@@ -81,7 +82,7 @@ function TestMessage({ connector: { id } }: { connector: Connector }) {
   const all = [...agents.value.values()].sort((a, b) => compareNames(a.name, b.name));
   const [selected, select] = useState(currentAgentId());
   const agent = all.find((agent) => agent.id === selected) ?? all[0];
-  const [result, setResult] = useState({ sent: "", error: "" });
+  const [result, setResult] = useState<{ sent: string; error: ComponentChildren }>({ sent: "", error: "" });
   const [busy, setBusy] = useState(false);
   if (!agent) return null;
   const send = async () => {
@@ -89,8 +90,12 @@ function TestMessage({ connector: { id } }: { connector: Connector }) {
     setBusy(true);
     try {
       const { data } = await api.call("POST /v1/connectors/{id}/test", { path: { id }, body: { agent: agent.id } });
-      const error = data.missing.map((connectorMissing) => `${capitalize(connectorMissing.detail)}.`).join(" ");
-      setResult({ sent: error ? "" : interpolate(texts.sent, { agent: agent.name }), error });
+      const error = data.missing.map(({ code, name, detail }) => (
+        <span key={code + name}>
+          <Diagnostic reason={code} detail={detail} />{" "}
+        </span>
+      ));
+      setResult({ sent: error.length ? "" : interpolate(texts.sent, { agent: agent.name }), error });
     } catch (error) {
       setResult({ sent: "", error: formatError(error) });
     }

@@ -4,7 +4,7 @@ import { Interpolate } from "../../components/Interpolate";
 import { ElapsedTime } from "../../components/time";
 import { runAction } from "../../data/actions";
 import { t } from "../../texts";
-import { capitalize } from "./ConnectorStatus";
+import { Diagnostic } from "./Diagnostic";
 import type { SetupProps } from "./form";
 import { SecretField } from "./SecretField";
 
@@ -70,7 +70,9 @@ export function SendFailure({ connector: { send_failure: failure } }: { connecto
       <span class="late">
         <Interpolate text={t.sending.failing} values={{ time: <ElapsedTime at={failure.since} /> }} />
       </span>{" "}
-      <span class="hint">{capitalize(failure.detail)}</span>
+      <span class="hint">
+        <Diagnostic reason={failure.reason} detail={failure.detail} />
+      </span>
     </p>
   );
 }

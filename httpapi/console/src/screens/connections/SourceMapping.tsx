@@ -5,7 +5,7 @@ import { inboxes } from "../../data/directory";
 import type { Draft } from "../../data/draft";
 import { usePolled } from "../../data/poll";
 import { interpolate, t } from "../../texts";
-import { capitalize } from "./ConnectorStatus";
+import { Diagnostic } from "./Diagnostic";
 import type { ConnectorForm } from "./form";
 import { providerHost } from "./providerHost";
 
@@ -60,7 +60,12 @@ function ProviderSourceList({ connector, draft: { form, set } }: Props) {
   const { value } = usePolled(async () => (await api.call("GET /v1/connectors/{id}/sources", { path })).data, pollIntervalMs);
   if (value?.reason === "not_allowed") return <p class="small soft">{interpolate(texts.notAllowed, { host: providerHost(connector) })}</p>;
   if (!value || value.reason === "unsupported") return null;
-  if (value.reason) return <p class="small soft">{`${texts.unlisted} ${capitalize(value.detail ?? "")}`}</p>;
+  if (value.reason)
+    return (
+      <p class="small soft">
+        {texts.unlisted} <Diagnostic reason={value.reason} detail={value.detail} />
+      </p>
+    );
 
   const defaultKind = value.items[0]?.source.split(":")[0];
   const entries = (form.settings.only_inboxes ?? "").split(",").flatMap((entry) => entry.trim() || []);

@@ -4,7 +4,7 @@ import { AssignmentPreview } from "../../components/AssignmentPreview";
 import { api } from "../../data/api";
 import { formatError } from "../../data/draft";
 import { t } from "../../texts";
-import { capitalize } from "./ConnectorStatus";
+import { Diagnostic } from "./Diagnostic";
 
 /** Dry-runs a sample message through a connector and shows who would be assigned. */
 export function TestConnector({ connector: { id, kind } }: { connector: Connector }) {
@@ -62,7 +62,13 @@ function ConnectorTestResult({ result: { missing: all, preview, explanation } }:
           </ul>
         </>
       )}
-      {preview ? <AssignmentPreview decision={preview.decision} /> : <p>{explanation}</p>}
+      {preview ? (
+        <AssignmentPreview decision={preview.decision} />
+      ) : (
+        <p>
+          <Diagnostic reason="no_conversation" detail={explanation} />
+        </p>
+      )}
     </>
   );
 }
@@ -71,5 +77,5 @@ function ConnectorTestResult({ result: { missing: all, preview, explanation } }:
 function describeMissingStep({ code, name, detail }: ConnectorTrialResult["missing"][number]) {
   const texts = t.connections.in;
   const secret = texts.secrets[name];
-  return code === "no_secret" && secret ? `${secret}: ${texts.stepBelow}` : `${capitalize(detail)}.`;
+  return code === "no_secret" && secret ? `${secret}: ${texts.stepBelow}` : <Diagnostic reason={code} detail={detail} />;
 }

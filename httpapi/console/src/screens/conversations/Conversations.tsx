@@ -3,7 +3,14 @@ import { NotFound } from "../../components/NotFound";
 import { SearchField } from "../../components/SearchField";
 import { api, currentAgentId, currentUser } from "../../data/api";
 import { myOffers } from "../../data/attention";
-import { type ConversationFilter, conversationsUrl, fromViewFilter, parseFilter, toApiQuery } from "../../data/conversationFilter";
+import {
+  type ConversationFilter,
+  conversationsUrl,
+  fromViewFilter,
+  parseFilter,
+  toApiQuery,
+  withSearch,
+} from "../../data/conversationFilter";
 import { affectsConversations, listThrottleMs, useConversationCount } from "../../data/counts";
 import { formatError } from "../../data/draft";
 import { useLive } from "../../data/live";
@@ -21,7 +28,6 @@ import { ExportButton } from "./ExportButton";
 import { Filters } from "./Filters";
 import { MyTeams } from "./MyTeams";
 import { describeRotationPositions } from "./rotationPositions";
-import { maxContacts, useSearchFilter } from "./search";
 import { useSelection } from "./selection";
 import { toListQuery } from "./sortOrder";
 import { Tabs } from "./Tabs";
@@ -61,7 +67,7 @@ export function Conversations({ rest: [openId = ""] }: { rest: string[] }) {
           <Filters filter={filter} onChange={set}>
             <SearchField name={t.workspace.search} value={q} onChange={search} />
           </Filters>
-          <SearchResults text={q} filter={filter} openId={openId} onChange={set} />
+          <MatchingConversations filter={withSearch(filter, q)} openId={openId} onChange={set} />
         </>
       )}
     </div>
@@ -73,18 +79,6 @@ interface ListProps {
   /** The conversation in the detail pane, or "". */
   openId: string;
   onChange: (change: ConversationFilter) => void;
-}
-
-function SearchResults({ text, ...list }: ListProps & { text: string }) {
-  const { value: found, error } = useSearchFilter(text, list.filter);
-  if (!found) return error ? <LoadFailure error={error} /> : null;
-  if (!found.filter) return <p class="empty">{t.lists.empty}</p>;
-  return (
-    <>
-      {found.truncated && <p class="small soft">{t.workspace.searchTruncated(maxContacts)}</p>}
-      <MatchingConversations {...list} filter={found.filter} />
-    </>
-  );
 }
 
 const LoadFailure = ({ error }: { error: unknown }) => (

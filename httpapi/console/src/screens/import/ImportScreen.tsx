@@ -1,23 +1,24 @@
 import { signal } from "@preact/signals";
 import { useState } from "preact/hooks";
-import { Select } from "../../components/formControls";
+import { InlineLabel, Select } from "../../components/formControls";
 import { hasPermission } from "../../data/api";
 import { canAdminister } from "../../data/roles";
 import { useTextDraft } from "../../data/textDraft";
 import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
-import { fieldsOf, findHeaderIndex, guessMapping, type ImportKind, type Mapping } from "./columns";
+import { fieldsOf, findSheets, type ImportKind, type Mapping, type Sheet } from "./columns";
 import { ImportPreview } from "./ImportPreview";
-import { decodeText, parseSheet, type SheetRow, UnreadableSheet } from "./spreadsheet";
+import { readTables } from "./readTables";
+import { parseSheet, UnreadableSheet } from "./spreadsheet";
 
-interface Sheet {
-  header: string[];
-  rows: SheetRow[];
-  mapping: Mapping;
+/** The sheets of a file, and the one that is imported. */
+interface Source {
+  sheets: Sheet[];
+  sheet: Sheet;
 }
 
 /** Outside the component, so that a user can leave to create a missing team and come back. */
-const sheets = { agents: signal<Sheet>(), contacts: signal<Sheet>() };
+const sources = { agents: signal<Source>(), contacts: signal<Source>() };
 
 const maxBytes = 20 << 20;
 
@@ -26,9 +27,9 @@ export function ImportScreen({ rest: [segment] }: { rest: string[] }) {
   const kind = segment === "agents" ? "agents" : "contacts";
   const texts = t.imports;
   const list = routeUrl(kind === "agents" ? "people" : "contacts");
-  const sheet = sheets[kind].value;
-  const setSheet = (next?: Sheet) => {
-    sheets[kind].value = next;
+  const source = sources[kind].value;
+  const setSource = (next?: Source) => {
+    sources[kind].value = next;
   };
   const allowed = kind === "agents" ? canAdminister() : hasPermission("contacts.write");
   return (
@@ -41,38 +42,47 @@ export function ImportScreen({ rest: [segment] }: { rest: string[] }) {
           <span class="dim"> / </span>
           {texts.title}
         </h1>
-        {sheet && (
-          <button type="button" class="button end" onClick={() => setSheet()}>
+        {source && (
+          <button type="button" class="button end" onClick={() => setSource()}>
             {texts.otherFile}
           </button>
         )}
       </header>
       {!allowed && <p class="empty">{texts.notAllowed}</p>}
-      {allowed && !sheet && <SheetInput kind={kind} onRead={setSheet} />}
-      {allowed && sheet && (
-        <ImportPreview kind={kind} rows={sheet.rows} mapping={sheet.mapping} listUrl={list} onDone={() => setSheet()}>
-          <ColumnMapping kind={kind} sheet={sheet} onChange={(mapping) => setSheet({ ...sheet, mapping })} />
+      {allowed && !source && <SheetInput kind={kind} onRead={setSource} />}
+      {allowed && source && (
+        <ImportPreview kind={kind} rows={source.sheet.rows} mapping={source.sheet.mapping} listUrl={list} onDone={() => setSource()}>
+          {source.sheets.length > 1 && <SheetSelect source={source} onSelect={(sheet) => setSource({ ...source, sheet })} />}
+          <ColumnMapping
+            kind={kind}
+            sheet={source.sheet}
+            onChange={(mapping) => setSource({ ...source, sheet: { ...source.sheet, mapping } })}
+          />
         </ImportPreview>
       )}
     </div>
   );
 }
 
-function SheetInput({ kind, onRead }: { kind: ImportKind; onRead: (sheet: Sheet) => void }) {
+function SheetInput({ kind, onRead }: { kind: ImportKind; onRead: (source: Source) => void }) {
   const texts = t.imports;
   const [pasted, setPasted] = useTextDraft(`import ${kind}`);
   const [error, setError] = useState("");
   const read = async (source: string | File) => {
     if (typeof source !== "string" && source.size > maxBytes) return setError(texts.unreadable.tooLarge);
     try {
-      const all = parseSheet(typeof source === "string" ? source : decodeText(new Uint8Array(await source.arrayBuffer())));
-      const [header, ...rows] = all.slice(findHeaderIndex(kind, all));
-      if (!header || !rows.length) return setError(texts.unreadable.empty);
+      const tables =
+        typeof source === "string"
+          ? [{ name: "", rows: parseSheet(source) }]
+          : await readTables(new Uint8Array(await source.arrayBuffer()));
+      const sheets = findSheets(kind, tables);
+      if (!sheets[0]) return setError(texts.unreadable.empty);
       setPasted("");
-      onRead({ header: header.cells, rows, mapping: guessMapping(kind, header.cells) });
+      onRead({ sheets, sheet: sheets[0] });
     } catch (error) {
-      const { reason, row } = error instanceof UnreadableSheet ? error : new UnreadableSheet("binary");
-      setError(interpolate(texts.unreadable[reason], { row: String(row) }));
+      setError(
+        error instanceof UnreadableSheet ? interpolate(texts.unreadable[error.reason], { row: String(error.row) }) : t.actions.failed,
+      );
     }
   };
   const choose = (input: HTMLInputElement) => {
@@ -85,7 +95,7 @@ function SheetInput({ kind, onRead }: { kind: ImportKind; onRead: (sheet: Sheet)
       <p class="soft">{texts.about[kind]}</p>
       <label>
         {texts.file}
-        <input type="file" accept=".csv,.tsv,.txt,text/csv" onChange={(event) => choose(event.currentTarget)} />
+        <input type="file" accept=".xlsx,.csv,.tsv,.txt,text/csv" onChange={(event) => choose(event.currentTarget)} />
       </label>
       <label>
         {texts.paste}
@@ -102,6 +112,18 @@ function SheetInput({ kind, onRead }: { kind: ImportKind; onRead: (sheet: Sheet)
         </button>
       </p>
     </div>
+  );
+}
+
+function SheetSelect({ source: { sheets, sheet }, onSelect }: { source: Source; onSelect: (sheet: Sheet) => void }) {
+  return (
+    <InlineLabel class="import-sheet" name={t.imports.sheet}>
+      <Select
+        value={sheet.name}
+        options={Object.fromEntries(sheets.map(({ name }) => [name, name]))}
+        onSelect={(name) => onSelect(sheets.find((other) => other.name === name) ?? sheet)}
+      />
+    </InlineLabel>
   );
 }
 

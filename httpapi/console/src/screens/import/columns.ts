@@ -1,6 +1,6 @@
 // Maps a sheet's columns to fields. The headers are those that `rondo import` knows, and their German equivalents.
 
-import type { SheetRow } from "./spreadsheet";
+import type { SheetRow, Table } from "./spreadsheet";
 
 const headers = {
   id: /^(id|login|user(name|id)?|(agent|contact|customer)id)$/,
@@ -44,18 +44,37 @@ export const fold = (text: string) => text.toLowerCase().replaceAll("ß", "ss").
 export const guessMapping = (kind: ImportKind, header: string[]): Mapping =>
   header.map((text) => fieldsOf[kind].find((field) => headers[field].test(fold(text).replace(/[^a-z0-9]/g, ""))) ?? "");
 
-/** The header is the first row with a known column name, because exports can start with a title. */
-export const findHeaderIndex = (kind: ImportKind, rows: SheetRow[]) =>
-  Math.max(
-    0,
-    rows.slice(0, 10).findIndex((row) => guessMapping(kind, row.cells).some(Boolean)),
-  );
+/** A table whose header has been found. */
+export interface Sheet {
+  name: string;
+  header: string[];
+  rows: SheetRow[];
+  mapping: Mapping;
+}
+
+const maxRowsAboveHeader = 30;
+
+/** One known name may be the label of a cover sheet or a title, and more than two say no more than two. */
+const fitOf = (mapping: Mapping) => Math.min(mapping.filter(Boolean).length, 2);
+
+/** Returns the tables that have a header and rows below it, those with known column names first. */
+export function findSheets(kind: ImportKind, tables: Table[]): Sheet[] {
+  const sheets = tables.flatMap(({ name, rows: all }) => {
+    const fits = all.slice(0, maxRowsAboveHeader + 1).map((row) => fitOf(guessMapping(kind, row.cells)));
+    const [header, ...rows] = all.slice(fits.indexOf(Math.max(...fits)));
+    return header && rows.length ? [{ name, header: header.cells, rows, mapping: guessMapping(kind, header.cells) }] : [];
+  });
+  return sheets.sort((a, b) => fitOf(b.mapping) - fitOf(a.mapping));
+}
 
 /** What people and programs write instead of leaving a cell empty. */
 const placeholder = /^([\p{Pd}−_.?*/ ]*|n\/a|n\.a\.?|k\. ?a\.?|null|\\N|[(<[](none|blank|empty|null|no value|not set|unknown)[)>\]])$/iu;
 
 /** Removes what exports add to keep a cell from being read as a formula or a number: '+15550111 and ="0151". */
 const unescapeCell = (cell: string) => cell.replace(/^'([-+=@\d].*)$|^="([^"]*)"$/, "$1$2");
+
+/** Data tools write the whole numbers of a column that has gaps as 12.0. */
+const wholeNumberFields: Mapping = ["id", "phone", "capacity"];
 
 /** A row's values by field. Empty cells and placeholders are left out, so they never clear a stored value. */
 export class ImportRow {
@@ -65,7 +84,8 @@ export class ImportRow {
   constructor({ number, cells }: SheetRow, mapping: Mapping) {
     this.number = number;
     mapping.forEach((field, index) => {
-      const cell = unescapeCell(cells[index] ?? "");
+      const written = unescapeCell(cells[index] ?? "");
+      const cell = wholeNumberFields.includes(field) ? written.replace(/^(\d+)\.0$/, "$1") : written;
       if (field && !placeholder.test(cell)) this.#values.set(field, [...this.cells(field), cell]);
     });
   }

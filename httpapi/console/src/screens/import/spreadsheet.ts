@@ -1,9 +1,15 @@
-// Reads CSV as spreadsheet applications save it, and cells copied from them.
+// Reads CSV as spreadsheet applications save them, and cells copied from them.
 
 export interface SheetRow {
   /** The row's number in a spreadsheet application, starting at 1. */
   number: number;
   cells: string[];
+}
+
+/** A sheet of a workbook, or a CSV file. */
+export interface Table {
+  name: string;
+  rows: SheetRow[];
 }
 
 /** Thrown for input that is not a table. */
@@ -19,8 +25,7 @@ export class UnreadableSheet extends Error {
 /** Decodes UTF-8 or UTF-16, and otherwise Windows-1252, in which Excel saves plain CSV in Western locales. */
 export function decodeText(bytes: Uint8Array): string {
   const [first, second] = bytes;
-  const isWorkbook = (first === 0x50 && second === 0x4b && bytes[2] === 3) || (first === 0xd0 && second === 0xcf);
-  if (isWorkbook) throw new UnreadableSheet("binary");
+  if (first === 0xd0 && second === 0xcf) throw new UnreadableSheet("binary"); // .xls, or a workbook with a password
   if ((first === 0xff && second === 0xfe) || second === 0) return new TextDecoder("utf-16le").decode(bytes);
   if ((first === 0xfe && second === 0xff) || first === 0) return new TextDecoder("utf-16be").decode(bytes);
   if (bytes.includes(0)) throw new UnreadableSheet("binary");

@@ -1,6 +1,7 @@
 import type { Condition, RuleField } from "../../../client/rondo";
 import { InlineLabel, NumberField, Select } from "../../components/formControls";
 import { Icon } from "../../components/Icon";
+import { PrioritySelect } from "../../components/PrioritySelect";
 import { interpolate, t } from "../../texts";
 import { fields } from "./data";
 import { InlineInput, ResourceSelect } from "./fields";
@@ -153,6 +154,8 @@ function ValueInput({ field, value, onChange }: { field: RuleField; value: strin
       <Select name={name} value={value} options={{ true: t.rules.yes, false: t.rules.no } as Record<string, string>} onSelect={onChange} />
     );
   if (resourceKind) return <ResourceSelect kind={resourceKind} value={value} onChange={onChange} />;
+  if (field.name === "conversation.priority")
+    return <PrioritySelect name={name} value={value ? Number(value) : null} onChange={(priority) => onChange(String(priority))} />;
   const few = field.name === "conversation.channel" ? Object.keys(t.inboxes.kinds) : field.values;
   if (few.length) {
     const options = [...new Set([...few, value])].filter((item) => item || !value);

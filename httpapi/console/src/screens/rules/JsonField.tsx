@@ -21,7 +21,8 @@ export function JsonField<T extends object>({ name, value, onChange }: Props<T>)
       setInput({ text: next, of: JSON.stringify(read, null, 2) });
       onChange(read as T); // the server validates the shape
     } catch (error) {
-      setError(String(error instanceof Error ? error.message : error));
+      // The browser's message has the position of the mistake, but is in English.
+      setError(error instanceof SyntaxError && t.language === "en" ? error.message : t.rules.notAnObject);
       setInput({ text: next, of: now });
     }
   };

@@ -7,7 +7,7 @@ import { routeUrl } from "../../shell/route";
 import { showToast } from "../../shell/toast";
 import { interpolate, t } from "../../texts";
 import type { Body } from "./body";
-import type { RuleValidation } from "./findings";
+import { describeFinding, type RuleValidation } from "./findings";
 import { PublishErrors } from "./PublishBar";
 import { CriteriaContext, saveCriteria } from "./QualificationCriteria";
 
@@ -51,7 +51,7 @@ export function NewRuleBar({ name, body, missingInput, validation, onSaved }: Pr
   return (
     <section class="save" aria-label={t.setup.unsaved}>
       <div class="grow">
-        <PublishErrors errors={errors.map((finding) => finding.detail)} />
+        <PublishErrors errors={errors.map(describeFinding)} />
         <p role="alert">{error}</p>
       </div>
       {body && !missingInput && errors.length === 0 && (

@@ -1,6 +1,7 @@
 import type { Parameter, Template } from "../../../client/rondo";
 import { DurationField } from "../../components/DurationField";
 import { NumberField, Select } from "../../components/formControls";
+import { PrioritySelect } from "../../components/PrioritySelect";
 import { t } from "../../texts";
 import { isResourceKind, resourceOptions, shiftOptions, soleResourceId } from "./resourceOptions";
 import { TeamPairs } from "./TeamPairs";
@@ -37,14 +38,15 @@ export function ParameterField({ name, parameter, values, onChange }: Props) {
   if (kind === "shift") return <Select name={name} value={value} options={shiftOptions(values.schedule, value)} onSelect={onChange} />;
   if (kind === "seconds") return <DurationField name={name} seconds={Number(value)} onChange={(seconds) => onChange(String(seconds))} />;
   if (kind === "teams") return <TeamPairs name={name} example={t.rules.example[parameter.name] ?? ""} value={value} onChange={onChange} />;
-  if (kind === "number" || kind === "priority")
+  if (kind === "priority")
+    return <PrioritySelect name={name} value={value ? Number(value) : null} onChange={(priority) => onChange(String(priority))} />;
+  if (kind === "number")
     return (
       <NumberField
         name={name}
         value={value ? Number(value) : null}
         onChange={(n) => onChange(n === null ? "" : String(n))}
         placeholder={required ? "" : t.rules.anything}
-        {...(kind === "priority" && { max: 9 })}
       />
     );
   if (parameter.name === "message")

@@ -1,6 +1,7 @@
 import type { Change, Condition, Step } from "../../../client/rondo";
 import { agentName, inboxName, teamName } from "../../data/directory";
 import { t } from "../../texts";
+import { priorityLabel } from "../timeline/priority";
 import { rulePartPointer } from "./findings";
 import { describeCondition, describeStep, getStepKind } from "./sentence";
 
@@ -48,6 +49,7 @@ function formatChangedValue(pointer: string, value: unknown): string {
     return node.field || node.all || node.any || node.not ? describeCondition(node) : JSON.stringify(value);
   }
   const member = pointer.split("/").at(-1) ?? "";
+  if (member === "priority") return priorityLabel(Number(value));
   const text = String(value);
   const named: Record<string, (id: string) => string> = { team: teamName, supervisors: teamName, agent: agentName, inbox: inboxName };
   return named[member]?.(text) ?? (t.rules.on as Record<string, string>)[text] ?? t.rules.strategy[text] ?? t.rules.assignTo[text] ?? text;

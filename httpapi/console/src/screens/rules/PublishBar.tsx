@@ -7,7 +7,7 @@ import type { Draft } from "../../data/draft";
 import { showToast } from "../../shell/toast";
 import { interpolate, t } from "../../texts";
 import type { RuleForm } from "./body";
-import type { RuleValidation } from "./findings";
+import { describeFinding, type RuleValidation } from "./findings";
 import { PendingChanges } from "./PendingChanges";
 import { CriteriaBar, CriteriaContext, saveCriteria } from "./QualificationCriteria";
 import { describeCondition, describeSteps, describeTrigger } from "./sentence";
@@ -54,7 +54,7 @@ export function PublishBar({ rule, draft, validation, saveAndPublish }: Props) {
   const against = (
     <>
       {rule.live && validation && <PendingChanges changes={validation.changes} />}
-      <PublishErrors errors={errors.map((finding) => finding.detail)} />
+      <PublishErrors errors={errors.map(describeFinding)} />
     </>
   );
   return (

@@ -3,11 +3,8 @@ import type { Rule, Template } from "../../../client/rondo";
 import { Icon } from "../../components/Icon";
 import { moveItem, useReorder } from "../../components/useReorder";
 import { runAction } from "../../data/actions";
-import { api } from "../../data/api";
-import { formatError } from "../../data/errors";
 import { isEqual } from "../../data/merge";
 import { routeUrl } from "../../shell/route";
-import { showToast } from "../../shell/toast";
 import { interpolate, t } from "../../texts";
 import { canEditRules } from "./actions";
 import { RuleRow } from "./RuleRow";
@@ -72,20 +69,13 @@ let timer = 0;
 
 /** Debounces consecutive moves into one request. */
 function saveOrderDebounced(next: string[], before: string[], message: string, done: () => void) {
-  const order = (rules: string[]) => ({ body: { rules } });
   clearTimeout(timer);
   timer = window.setTimeout(async () => {
     if (!isEqual(next, before)) {
-      // The order has no revision, so the undo compares it with the live list.
-      const undo = async () => {
-        const current = (await api.all("GET /v1/rules", {})).items.map((rule) => rule.id);
-        if (isEqual(current, next)) await runAction("PUT /v1/rules/order", order(before));
-        else showToast(t.errors.requests.revision_mismatch);
-      };
-      await runAction("PUT /v1/rules/order", order(next), {
-        successMessage: message,
-        undo: () => void undo().catch((error) => showToast(formatError(error))),
-      });
+      // The response also has the rules that were created since the list was loaded. They stay last.
+      const undo = ({ rules }: { rules: string[] }) =>
+        void runAction("PUT /v1/rules/order", { body: { rules: before, if_order: rules } }, { successMessage: t.actions.undone });
+      await runAction("PUT /v1/rules/order", { body: { rules: next } }, { successMessage: message, undo });
     }
     done();
   }, 600);

@@ -1,8 +1,9 @@
 import type { ComponentChildren } from "preact";
 import type { Step } from "../../../client/rondo";
 import { DurationField } from "../../components/DurationField";
-import { NumberField, Select } from "../../components/formControls";
+import { Select } from "../../components/formControls";
 import { Interpolate } from "../../components/Interpolate";
+import { PrioritySelect } from "../../components/PrioritySelect";
 import { t } from "../../texts";
 import { AssignFields } from "./AssignFields";
 import { BranchFields } from "./BranchFields";
@@ -95,9 +96,7 @@ const stepRenderers: StepRenderers = {
     }),
   set_priority: ({ priority }, set) =>
     renderSentence("set_priority", {
-      priority: (
-        <NumberField name={t.rules.stepName.set_priority} value={priority ?? 0} onChange={(n) => set({ priority: n ?? 0 })} max={9} />
-      ),
+      priority: <PrioritySelect name={t.rules.stepName.set_priority} value={priority ?? 0} onChange={(priority) => set({ priority })} />,
     }),
   send_assignment_message: ({ template }, set) =>
     renderSentence("send_assignment_message", {

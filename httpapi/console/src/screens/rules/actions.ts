@@ -1,10 +1,10 @@
-import type { Rule, RuleBody } from "../../../client/rondo";
+import type { ChangeCall, Rule } from "../../../client/rondo";
 import { runAction } from "../../data/actions";
-import { api, hasPermission } from "../../data/api";
-import { discardDraft, formatError } from "../../data/draft";
+import { hasPermission } from "../../data/api";
+import { discardDraft } from "../../data/draft";
 import { canSupervise } from "../../data/roles";
-import { showToast } from "../../shell/toast";
 import { interpolate, t } from "../../texts";
+import { toRuleBody } from "./body";
 
 // Actions on a whole rule. Each offers an undo.
 
@@ -37,18 +37,13 @@ export async function deleteRule(rule: Rule): Promise<boolean> {
   return done;
 }
 
-const toRuleBody = ({ on, when, steps, even_if_owned }: RuleBody) => ({ on, when, steps, even_if_owned });
-
-/** Restores a deleted rule: first its published version, then its draft. */
-async function restoreRule(rule: Rule): Promise<void> {
+/** Restores a deleted rule in one change, so that a paused rule never runs and a failure leaves nothing behind. */
+function restoreRule(rule: Rule): Promise<boolean> {
   const { name, place, live, state } = rule;
-  const path = rulePathArgs(rule);
-  try {
-    await api.call("PUT /v1/rules/{id}", { ...path, body: { name, place, ...toRuleBody(live ?? rule) } }, { create: true });
-    if (live) await api.call("POST /v1/rules/{id}/publish", path);
-    if (state === "paused") await api.call("POST /v1/rules/{id}/pause", path);
-    if (live && rule.changed) await api.call("PATCH /v1/rules/{id}", { ...path, body: toRuleBody(rule) });
-  } catch (error) {
-    showToast(formatError(error));
-  }
+  const path = `/v1/rules/${rule.id}`;
+  const changes: ChangeCall[] = [{ method: "PUT", path, body: { name, place, ...toRuleBody(live ?? rule) }, if_match: "0" }];
+  if (live) changes.push({ method: "POST", path: `${path}/publish` });
+  if (state === "paused") changes.push({ method: "POST", path: `${path}/pause` });
+  if (live && rule.changed) changes.push({ method: "PUT", path, body: { name, ...toRuleBody(rule) } });
+  return runAction("POST /v1/changes", { body: { changes } }, { successMessage: t.actions.undone });
 }

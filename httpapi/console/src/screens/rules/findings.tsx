@@ -3,10 +3,11 @@ import { useContext, useEffect, useState } from "preact/hooks";
 import type { Change, Finding } from "../../../client/rondo";
 import { Refusal } from "../../../client/rondo";
 import { api } from "../../data/api";
+import { describeFieldError, toSentence } from "../../data/errors";
 import { t } from "../../texts";
 import type { Body } from "./body";
 
-type RuleFinding = Pick<Finding, "severity" | "pointer" | "detail"> & { code?: string };
+type RuleFinding = Pick<Finding, "severity" | "pointer" | "detail"> & { code: string };
 
 export interface RuleValidation {
   findings: RuleFinding[];
@@ -35,7 +36,8 @@ async function validateRule(id: string, name: string, body: Body, signal: AbortS
     return (await api.call("POST /v1/rules/{id}/lint", { path: { id }, body: { ...body, name: name || "–" } }, { signal })).data;
   } catch (error) {
     if (!(error instanceof Refusal)) throw error;
-    const findings = (error.problem.errors ?? []).map(({ pointer, detail }) => ({
+    const findings = (error.problem.errors ?? []).map(({ code, pointer, detail }) => ({
+      code,
       severity: "error" as const,
       pointer: pointer ?? "",
       detail,
@@ -66,15 +68,26 @@ export function FindingList({ at }: { at: string }) {
   );
 }
 
-/** Shows a finding. A warning is worded by its code, with the API's text as details. An error must name its exact cause, so it is shown in full. */
-export function FindingText({ finding: { severity, code = "", detail } }: { finding: RuleFinding }) {
-  const summary = severity === "warning" && t.forms.rules.warnings[code];
-  if (!summary) return <p class={severity === "error" ? "rule-finding late" : "rule-finding soft"}>{detail}</p>;
+/** Words a finding by its code. Within a step or a condition, it names the field. */
+export function describeFinding(finding: RuleFinding): string {
+  const { severity, code, pointer } = finding;
+  const warning = severity === "warning" && t.forms.rules.warnings[code];
+  if (warning) return warning;
+  const field = code === "required" && t.rules.member[pointer.split("/").at(-1) ?? ""];
+  const text = describeFieldError(finding);
+  return field && text === t.errors.fields.required ? `${toSentence(field).slice(0, -1)}: ${text}` : text;
+}
+
+/** Shows a finding. The API's text, which names the exact cause, can be expanded. */
+export function FindingText({ finding }: { finding: RuleFinding }) {
+  const summary = describeFinding(finding);
+  const className = finding.severity === "error" ? "rule-finding late" : "rule-finding soft";
+  if (summary === toSentence(finding.detail)) return <p class={className}>{summary}</p>;
   return (
-    <details class="rule-finding soft">
+    <details class={className}>
       <summary>{summary}</summary>
       <p class="small" lang="en">
-        {detail}
+        {finding.detail}
       </p>
     </details>
   );

@@ -2,6 +2,7 @@ import type { AssignStep, Condition, RuleBody, Step, Trigger } from "../../../cl
 import { agentName, inboxName, teamName, teams } from "../../data/directory";
 import { interpolate, t } from "../../texts";
 import { formatDuration } from "../../texts/times";
+import { priorityLabel } from "../timeline/priority";
 import { ruleName, scheduleName } from "./data";
 
 // Builds readable summaries of rules.
@@ -84,6 +85,7 @@ export function describeValue(field: string, value: string): string {
   if (field === "conversation.inbox") return inboxName(value);
   if (field === "conversation.team") return teamName(value);
   if (field === "conversation.assignee" || field === "contact.owner" || field === "contact.account_owner") return agentName(value);
+  if (field === "conversation.priority" && /^\d$/.test(value)) return priorityLabel(Number(value));
   if (field === "conversation.channel") return t.inboxes.kinds[value] ?? value;
   return t.rules.value[value] ?? t.status[value] ?? value;
 }
@@ -140,7 +142,7 @@ function stepPlaceholders(step: Step): Record<string, string> {
     of: t.rules.of[tag?.of === "contact" ? "contact" : "conversation"],
     field: set_field?.field ?? "",
     value: set_field?.value || "–",
-    priority: String(set_priority?.priority ?? 0),
+    priority: priorityLabel(set_priority?.priority ?? 0),
     template: message?.template ? `“${message.template}”` : t.rules.message,
     note: add_comment?.note ?? "",
     who: notify?.agent

@@ -8,6 +8,8 @@ import { api } from "../../data/api";
 import { agents, inboxes } from "../../data/directory";
 import { formatError } from "../../data/draft";
 import { interpolate, t } from "../../texts";
+import { schedules } from "../rules/data";
+import { resourceOptions } from "../rules/resourceOptions";
 
 const presetName = ({ name }: Preset) => t.forms.presets[name]?.name ?? name;
 
@@ -109,12 +111,27 @@ interface PresetParameterProps {
   onChange: (value: string) => void;
 }
 
+/** Returns the choices of a parameter that is not free text. */
+function parameterOptions(name: string, value: string): Record<string, string> | undefined {
+  const { strategy, assign_to } = t.teams.options;
+  const templateOption = (template: string) => [template, t.rules.templates[template]?.title ?? template];
+  if (name === "strategy") return { round_robin: strategy.round_robin, least_open: strategy.least_open };
+  if (name === "assign_to") return { available: assign_to.available, anyone: assign_to.anyone };
+  if (name === "assignment") return Object.fromEntries(["round-robin-online", "round-robin", "least-open"].map(templateOption));
+  if (name === "agent" || name === "schedule") return resourceOptions(name, value, t.setup.off);
+  if (name !== "hours") return undefined;
+  return { ...t.forms.presetHours, ...Object.fromEntries([...schedules.value].map(([id, schedule]) => [id, schedule.name])) };
+}
+
 function PresetParameterField({ parameter, value = parameter.default, onChange }: PresetParameterProps) {
   const yes = parameter.default === "true" || parameter.default === "false";
   const name = t.forms.presetParameters[parameter.name] ?? parameter.name;
+  const options = parameterOptions(parameter.name, value);
   return (
-    <SettingRow name={name} hint={parameter.about}>
-      {/_(seconds|window)$/.test(parameter.name) ? (
+    <SettingRow name={name} hint={t.forms.presetHints[parameter.name]}>
+      {options ? (
+        <Select value={value} options={options} onSelect={onChange} />
+      ) : /_(seconds|window)$/.test(parameter.name) ? (
         <DurationField name={name} seconds={Number(value)} onChange={(seconds) => onChange(seconds ? String(seconds) : "")} />
       ) : yes ? (
         <Switch checked={value === "true"} onChange={(on) => onChange(String(on))} />

@@ -14,12 +14,11 @@ import { api } from "../../data/api";
 import { agentName, rings } from "../../data/directory";
 import { useDraft } from "../../data/draft";
 import { useOffers } from "../../data/offers";
-import { canAdminister, canSupervise, canSuperviseTeam } from "../../data/roles";
+import { canAdminister, canSuperviseTeam } from "../../data/roles";
 import { writeRequest } from "../../data/writeRequest";
 import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
 import { ApplyPreset } from "./ApplyPreset";
-import { AutoAway } from "./AutoAway";
 import { fieldMergers, type TeamForm, toForm, toPatch } from "./form";
 import { Members } from "./Members";
 import { describeQuota } from "./Quota";
@@ -71,7 +70,6 @@ export function TeamSettings({ team }: { team: Team }) {
                 content: (
                   <>
                     <AdvancedFields draft={draft} />
-                    {canSupervise() && <AutoAway team={team} />}
                     {canAdminister() && (
                       <p class="part">
                         <DeleteButton
