@@ -172,6 +172,7 @@ const (
 	RefundCreditNeedsRival      Feature = 10 // A refund's credit is spent only if another member could take the turn.
 	IgnoredSkipStaysPending     Feature = 10 // A planned skip stays pending if no one else could take the turn.
 	FeatureLevelInEvents        Feature = 10 // Events with a team's settings, of an upgrade and of a restore show the level.
+	NewTeamsShowTurns           Feature = 10 // A new team shows its members their own turns, unless the command says otherwise.
 	RedistributionContinues     Feature = 10 // A redistribution continues where the team's last one ended.
 	ShiftEditsApplyAtOnce       Feature = 10 // An edit takes effect on a running shift like a transition.
 	ShiftRotationKeepsTurn      Feature = 10 // A rotating shift keeps its turn when it is edited.

@@ -38,6 +38,8 @@ type Team struct {
 
 	PlainTeamSettings // CBOR keys from 200
 
+	ShowTurns bool `cbor:"185,keyasint,omitempty" since:"10"` // members may read their own part of the turns report
+
 	Unattended bool `cbor:"26,keyasint,omitempty"` // the fallback agent is absent too, and supervisors have been notified
 
 	LastSuccessor AgentHandle `cbor:"140,keyasint,omitempty" since:"10"` // the member who last got a leaver's contact or account

@@ -17,6 +17,7 @@ type TeamView struct {
 
 	Supervisors []listedAgentView `json:"supervisors"` // The team's supervisors.
 	SelfJoin    bool              `json:"self_join"`   // Whether agents can join and leave the team themselves.
+	ShowTurns   bool              `json:"show_turns"`  // Whether members can see their own turns.
 	Rotation    rotationConfig    `json:"rotation"`
 	Revision    uint64            `json:"revision"` // Increases with every change to this resource.
 
@@ -138,7 +139,7 @@ func ViewTeamWithMembers(v *store.State, row store.Team, seats []store.AgentHand
 		roster = row.Roster
 	}
 	return TeamView{ID: row.ID, Name: row.Name, Members: viewTeamMembers(v, row, roster), Seats: names,
-		Supervisors: viewListedAgents(v, row.Supervisors), SelfJoin: row.SelfJoin,
+		Supervisors: viewListedAgents(v, row.Supervisors), SelfJoin: row.SelfJoin, ShowTurns: row.ShowTurns,
 		teamRules: teamRules{
 			WhenAway: row.WhenAway.String(), DwellSeconds: row.DwellMs / 1000, UnassignOnClose: row.UnassignOnClose,
 			AutoAssign: !row.ByHand, HeldAlertSeconds: row.HeldAlertSeconds(),

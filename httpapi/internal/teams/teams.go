@@ -2,6 +2,7 @@ package teams
 
 import (
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/input/hours"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
@@ -18,7 +19,7 @@ var TeamResource = rest.Resource[store.TeamID, store.TeamHandle, store.Team, ren
 	SetWarnings:  func(view *render.TeamView, warnings []render.WarningView) { view.Warnings = warnings },
 	WarnOfNew:    warnOfAbsentTeam,
 	WarnOfRow:    warnOfUnusedPause,
-	Prepare:      addUTCOffsets,
+	Prepare:      prepareTeam,
 	ViewPast: func(v *store.State, row store.Team, r store.Revision) render.TeamView {
 		return render.ViewTeamWithMembers(v, row, r.Seats)
 	},
@@ -35,7 +36,7 @@ var teamRoutes = append([]rest.Route{
 		ID: "patchTeam", Summary: "Update a team",
 		Description: rest.PatchText,
 		Rejections:  []store.RejectionReason{store.UnknownReference, store.TooManyTeams, store.Outdated, store.LimitReached, store.NotPermitted},
-		ExamplePath: "/v1/teams/sales", ExampleBody: `{"rotation":{"alert_after_seconds":600}}`,
+		ExamplePath: "/v1/teams/sales", ExampleBody: `{"show_turns":true,"rotation":{"alert_after_seconds":600}}`,
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/teams/{id}", Permission: "teams.read", Action: TeamResource.GetAction(), RouteDoc: rest.RouteDoc{
 		ID: "getTeam", Summary: "Get a team",
@@ -103,6 +104,15 @@ var teamRoutes = append([]rest.Route{
 		Rejections:  []store.RejectionReason{store.InUse, store.NotPermitted},
 	}},
 }, TeamResource.Revisable().Routes("sales")...)
+
+// prepareTeam completes a command. It lets a client send back the `show_turns: false` that it has read
+// while the cluster is still being upgraded, when no team can have the setting.
+func prepareTeam(a *rest.API, put *fsm.PutTeam) error {
+	if put.ShowTurns != nil && !*put.ShowTurns && !a.Cluster.View(0).Has(feature.NewTeamsShowTurns) {
+		put.ShowTurns = nil
+	}
+	return addUTCOffsets(a, put)
+}
 
 // addUTCOffsets adds the UTC offsets of the team's time zone to a command.
 func addUTCOffsets(a *rest.API, put *fsm.PutTeam) error {

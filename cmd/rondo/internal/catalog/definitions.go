@@ -172,6 +172,7 @@ var teamFields = []Field{
 	{Pointer: "/members", Kind: Members, Flag: "members", Help: "comma-separated agents and groups with optional weights, such as a,b=3,group:g", CompletesFrom: "agents"},
 	{Pointer: "/supervisors", Kind: Agents, Flag: "supervisors", Help: "comma-separated ids of the team's supervisors", CompletesFrom: "agents"},
 	{Pointer: "/self_join", Kind: Bool, Flag: "self-join", Default: false, Help: "allow agents to join and leave the team themselves"},
+	{Pointer: "/show_turns", Kind: Bool, Flag: "show-turns", Default: true, KeptIfOmitted: true, Help: "let members see their own turns, with rondo report my-turns"},
 	{Pointer: "/when_away", Kind: Choice, Flag: "when-away", Choices: []string{"keep", "next_message", "at_once"}, Default: "keep", Help: "when to reassign the open conversations of an agent who goes away"},
 	{Pointer: "/dwell_seconds", Kind: Number, Flag: "dwell", Default: jsonNumber("0"), Help: "seconds an agent must be available before becoming eligible"},
 	{Pointer: "/unassign_on_close", Kind: Bool, Flag: "unassign-on-close", Default: false, Help: "unassign conversations when they are closed"},
