@@ -5,6 +5,6 @@
 // a year does not scan every event. The summary is derived from the events alone, so a restarted
 // node rebuilds the same one. The caller supplies the access filter.
 //
-// Read ledger.go first, then cases.go (customers' requests), turns.go (fair share), waiting.go
-// (waiting times) and overview.go (teams).
+// Read ledger.go first, then cases.go (customers' requests), turns.go (fair share), own_turns.go
+// (one agent's part of it), waiting.go (waiting times) and overview.go (teams).
 package report

@@ -19,8 +19,8 @@ type EventLedger struct {
 	slots []ringVisit
 	cases supportCaseLog
 
-	adjustments []TurnAdjustment // in record order
-	accounts    []accountAssignment
+	adjustments []TurnAdjustment   // in record order
+	direct      []directAssignment // in record order
 	demands     []requirementEntry // in record order
 	actions     agentActionLog
 
@@ -31,15 +31,18 @@ type EventLedger struct {
 //
 // Invariant: slots are in record order, so their times never decrease.
 type ringVisit struct {
-	ms    int64
-	team  store.TeamHandle
-	inbox store.InboxHandle
+	ms           int64
+	conversation store.ConversationHandle
+	team         store.TeamHandle
+	inbox        store.InboxHandle
 	store.RingVisit
 	strategy  uint8 // a rule's strategy; see fsm.PolicyOverride
 	refunded  bool  // the turn was taken and later refunded
 	withdrawn bool  // the agent's offer was withdrawn; the ring did not reach them
 	first     uint8 // see creditGainCause
 }
+
+func (v ringVisit) timeMs() int64 { return v.ms }
 
 // Follow reads new records periodically until ctx ends, so that report requests do not have to.
 func (l *EventLedger) Follow(ctx context.Context, view func() *store.State) {
@@ -71,7 +74,7 @@ func (l *EventLedger) catchUp(s *store.State) {
 		return // another goroutine has caught up
 	}
 	if _, there := s.Records.ByID(l.read); !there && !l.read.IsZero() && !s.Deleted.HasDeletedAfter(l.read) && l.read != s.Deleted.Last {
-		l.read, l.slots, l.cases, l.adjustments, l.accounts, l.demands = store.RecordID{}, nil, supportCaseLog{}, nil, nil, nil // the cluster was restored from a snapshot
+		l.read, l.slots, l.cases, l.adjustments, l.direct, l.demands = store.RecordID{}, nil, supportCaseLog{}, nil, nil, nil // the cluster was restored from a snapshot
 		l.actions = agentActionLog{}
 	}
 	staff := newAgentDirectory(s)
@@ -91,8 +94,8 @@ func (l *EventLedger) dropBefore(beforeMs int64) {
 		l.demands = dropFirst(l.demands, old)
 	}
 	l.adjustments = slices.DeleteFunc(l.adjustments, func(a TurnAdjustment) bool { return a.Ms < beforeMs })
-	if n := len(l.accounts); n > 0 && l.accounts[n/2].ms < beforeMs {
-		l.accounts = dropFirst(l.accounts, n/2+1)
+	if old := firstIndexFrom(l.direct, beforeMs); 2*old > len(l.direct) {
+		l.direct = dropFirst(l.direct, old)
 	}
 	if n := len(l.actions.list); n > 0 && l.actions.list[n/2].ms < beforeMs {
 		l.actions.list = dropFirst(l.actions.list, n/2+1)
@@ -112,16 +115,14 @@ func (l *EventLedger) addRecord(s *store.State, rec *store.Record, staff agentDi
 		first = l.wentFirst[d.Assignee]
 	}
 	for at := range rec.RingVisits {
-		l.slots = appendOne(l.slots, ringVisit{rec.TimeMs, rec.Team, rec.Inbox, at, rec.Routing.Override.Strategy, false, false, first})
+		l.slots = appendOne(l.slots, ringVisit{rec.TimeMs, rec.Conversation, rec.Team, rec.Inbox, at, rec.Routing.Override.Strategy, false, false, first})
 	}
 	l.actions.addRecord(s, rec)
 	if rec.Event == store.OfferWithdrawn {
 		l.slots = appendOne(l.slots, ringVisit{ms: rec.TimeMs, team: rec.Team, inbox: rec.Inbox, RingVisit: store.RingVisit{SkippedMember: store.SkippedMember{Agent: rec.Agent}}, withdrawn: true})
 		return
 	}
-	if d := rec.Decision; d != nil && d.Kind == store.DecidedAccountOwner {
-		l.accounts = appendOne(l.accounts, accountAssignment{rec.TimeMs, inboxTeam{rec.Inbox, rec.Team}, d.Assignee})
-	}
+	l.addDirectAssignment(rec)
 	l.addRequirementEntry(rec)
 	switch rec.Event {
 	case store.RequirementRelaxed:

@@ -29,6 +29,14 @@ func BenchmarkReportOverYear(b *testing.B) {
 			}
 		}
 	})
+	b.Run("own turns", func(b *testing.B) {
+		s.Teams.Put(store.Team{Handle: 1, ID: "t", ShowTurns: true})
+		for b.Loop() {
+			if got := l.OwnTurns(s, OwnTurnsQuery{Period: all, Agent: 1, List: ListReceived, Limit: 50}); got.Share.Turns != many/100 {
+				b.Fatal(got.Share)
+			}
+		}
+	})
 	b.Run("waiting", func(b *testing.B) {
 		for b.Loop() {
 			if got := l.WaitReport(s, WaitQuery{Period: all, Zone: time.UTC, PerAgent: true}); got.All.Arrived != many {

@@ -10,23 +10,12 @@ import (
 // Sentence explains why an agent had more or fewer turns than their fair share, and lists the agent's
 // own actions. The numbers are rounded to whole turns so that they add up.
 func (s AgentTurns) Sentence() string {
-	parts := slices.Clone(s.Gains[:])
-	for _, lost := range s.Lost {
-		parts = append(parts, -lost.Turns)
+	whole := s.Rounded()
+	more := s.Turns - whole.Fair/100
+	var skips, actions []string
+	for _, lost := range whole.Lost {
+		skips = append(skips, fmt.Sprintf("%d %s", lost.Turns/100, lost.Phrase))
 	}
-	more, causes, skips := 0, []string(nil), []string(nil)
-	for i, n := range roundPreservingSum(parts, 100*s.Turns-s.Fair) {
-		switch more += n; {
-		case n == 0:
-		case i >= len(s.Gains):
-			skips = append(skips, fmt.Sprintf("%d %s", -n, s.Lost[i-len(s.Gains)].Phrase))
-		case n > 0:
-			causes = append(causes, fmt.Sprintf("%d more %s", n, GainLabels[i].More))
-		default:
-			causes = append(causes, fmt.Sprintf("%d fewer %s", -n, GainLabels[i].Fewer))
-		}
-	}
-	var actions []string
 	for action, n := range s.Actions {
 		if n > 0 {
 			actions = append(actions, fmt.Sprintf("%s (%d)", ActionLabels[action].Phrase, n))
@@ -43,13 +32,75 @@ func (s AgentTurns) Sentence() string {
 	case actions != nil:
 		text = pluralize(s.Turns, "turn") + ", as due"
 	}
-	if all := append(skips, causes...); all != nil {
+	if all := append(skips, whole.gainPhrases()...); all != nil {
 		text += ": " + strings.Join(all, ", ")
 	}
 	if actions != nil {
 		text += "; own actions: " + strings.Join(actions, ", ")
 	}
 	return text
+}
+
+// SentenceForAgent explains the share to the agent, as in "41 turns; 44 were due; 3 were missed while
+// you were away." Its numbers are those of Sentence.
+func (s AgentTurns) SentenceForAgent() string {
+	whole := s.Rounded()
+	clauses := []string{pluralize(s.Turns, "turn"), countWithVerb(whole.Fair/100) + " due"}
+	for _, lost := range whole.Lost {
+		clauses = append(clauses, countWithVerb(lost.Turns/100)+" missed "+cmp.Or(missedPhrases[lost.Reason], "while you were "+lost.Phrase))
+	}
+	return strings.Join(append(clauses, whole.gainPhrases()...), "; ") + "."
+}
+
+// missedPhrases holds the wording of the skip reasons whose phrase cannot follow "while you were".
+var missedPhrases = map[string]string{
+	"no_access": "because you were not a member of the inbox",
+	"declined":  "because you did not accept an offer",
+	"busier":    "because you had more open conversations",
+	"skipping":  "because a skip was planned for you",
+	"ahead":     "because you had a higher total",
+}
+
+// Rounded returns s with Fair, Lost and Gains rounded to whole turns that still add up. It omits the
+// losses that round to 0.
+func (s AgentTurns) Rounded() AgentTurns {
+	var parts []int // losses first, so that half a turn of an incomplete round shortens a loss
+	for _, lost := range s.Lost {
+		parts = append(parts, -lost.Turns)
+	}
+	parts = append(parts, s.Gains[:]...)
+	whole := s
+	whole.Fair, whole.Gained, whole.Lost = 100*s.Turns, 0, nil
+	for i, n := range roundPreservingSum(parts, 100*s.Turns-s.Fair) {
+		whole.Fair -= 100 * n
+		if cause := i - len(s.Lost); cause >= 0 {
+			whole.Gains[cause] = 100 * n
+			whole.Gained += 100 * n
+		} else if lost := s.Lost[i]; n != 0 {
+			lost.Turns = -100 * n
+			whole.Lost = append(whole.Lost, lost)
+		}
+	}
+	return whole
+}
+
+// gainPhrases describes the gains of a rounded share.
+func (s AgentTurns) gainPhrases() (phrases []string) {
+	for cause, hundredths := range s.Gains {
+		if n := hundredths / 100; n > 0 {
+			phrases = append(phrases, fmt.Sprintf("%d more %s", n, GainLabels[cause].More))
+		} else if n < 0 {
+			phrases = append(phrases, fmt.Sprintf("%d fewer %s", -n, GainLabels[cause].Fewer))
+		}
+	}
+	return phrases
+}
+
+func countWithVerb(n int) string {
+	if n == 1 {
+		return "1 was"
+	}
+	return fmt.Sprintf("%d were", n)
 }
 
 func pluralize(n int, noun string) string {

@@ -36,7 +36,7 @@ type LostTurns struct {
 // TurnReport is the turn report of a period.
 type TurnReport struct {
 	Turns  int
-	Agents []AgentTurns // agents who took a turn, were members or got work as an account's owner, in handle order
+	Agents []AgentTurns // agents who took a turn, were skipped, were members or got work as an account's owner, in handle order
 
 	ToAccountOwners int // the sum of AsAccountOwner
 
@@ -59,11 +59,13 @@ func (l *EventLedger) TurnReport(s *store.State, period Period) TurnReport {
 	period = period.clipToRetained(s)
 	l.mu.RLock()
 	defer l.mu.RUnlock()
-	count := turnCounter{state: s, teams: map[store.TeamHandle]*teamTurns{}}
-	for _, at := range l.slots[l.firstVisitFrom(period.FromMs):] {
-		if at.ms >= period.ToMs {
-			break
-		}
+	return l.summarizeTurns(l.countTurns(s, period, 0), period)
+}
+
+// countTurns replays the period's visits. It lists those of the given agent, who may be 0.
+func (l *EventLedger) countTurns(s *store.State, period Period, listed store.AgentHandle) *turnCounter {
+	count := &turnCounter{state: s, teams: map[store.TeamHandle]*teamTurns{}}
+	for _, at := range sliceInPeriod(l.slots, period) {
 		switch {
 		case !period.Counts(at.inbox, at.team):
 		case at.withdrawn:
@@ -71,14 +73,21 @@ func (l *EventLedger) TurnReport(s *store.State, period Period) TurnReport {
 		case at.refunded:
 			count.teamAt(at.team, at.ms).tallyOf(at.Agent).first[GainRefunded]--
 		default:
-			count.teamAt(at.team, at.ms).addVisit(at)
+			if credit := count.teamAt(at.team, at.ms).addVisit(at); at.Agent == listed {
+				count.visits = append(count.visits, settledVisit{at, credit})
+			}
 		}
 	}
+	return count
+}
+
+// summarizeTurns closes the accounts of count, and adds the rest of the period's figures.
+func (l *EventLedger) summarizeTurns(count *turnCounter, period Period) TurnReport {
 	shares := count.buildReport()
-	shares.addAccounts(l.accounts, period)
+	shares.addAccounts(l.direct, period)
 	shares.addActions(l.actions.list, period)
 	for _, team := range count.teams {
-		shares.addMembershipChanges(s, team.history, period)
+		shares.addMembershipChanges(count.state, team.history, period)
 	}
 	shares.Requirements = sumRequirements(l.demands, period)
 	for _, a := range l.adjustments {
@@ -102,6 +111,13 @@ type turnCounter struct {
 	state          *store.State
 	teams          map[store.TeamHandle]*teamTurns
 	membersSinceMs int64
+	visits         []settledVisit // of one agent, oldest first
+}
+
+// A settledVisit is a visit with the credit that it used or lost.
+type settledVisit struct {
+	ringVisit
+	credit float64
 }
 
 // A teamTurns is the running account of one team.
@@ -195,8 +211,8 @@ func (m *memberTurnTally) accrueFairShare(now turnsDue) {
 	m.seen = now
 }
 
-// addVisit accounts for the rotation reaching a member.
-func (l *teamTurns) addVisit(at ringVisit) {
+// addVisit accounts for the rotation reaching a member, and returns the credit that they used or lost.
+func (l *teamTurns) addVisit(at ringVisit) (credit float64) {
 	m := l.tallyOf(at.Agent)
 	if m.weight == 0 { // the membership is not recorded, but the slot proves it
 		m.accrueFairShare(l.due)
@@ -227,7 +243,8 @@ func (l *teamTurns) addVisit(at ringVisit) {
 		m.last.times++
 		m.last.turns += m.open
 	}
-	m.open = 0
+	credit, m.open = m.open, 0
+	return credit
 }
 
 func (m *memberTurnTally) lossOf(p store.SkippedMember) *loss {
@@ -278,7 +295,7 @@ func (t *turnCounter) buildReport() TurnReport {
 		}
 	}
 	for agent, m := range all {
-		if m.taken > 0 || m.fair > 0 {
+		if m.taken > 0 || m.fair > 0 || len(m.lost) > 0 {
 			result.Agents = append(result.Agents, m.toAgentTurns(agent))
 		}
 	}

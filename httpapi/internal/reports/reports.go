@@ -26,6 +26,7 @@ var reportRoutes = []rest.Route{
 		Parameters:  reportParameters,
 		ExamplePath: "/v1/reports/turns?team=sales",
 	}},
+	ownTurnsRoute,
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/reports/waiting", Permission: "reports.read", Query: append([]string{"hours", "within_seconds", "compare"}, reportQuery...), Action: rest.ReadAction[waitingReport](getWaitingReport), RouteDoc: rest.RouteDoc{
 		ID: "reportWaiting", Summary: "Get the waiting time report",
 		Description: "Returns volume, the time to assignment, first reply, later replies and resolution, and the service level: overall, and by " +

@@ -17,7 +17,7 @@ type TurnsReport struct {
 	MembersSince render.Timestamp `json:"members_since"`
 	PerAgent     bool             `json:"per_agent"` // Whether figures per agent are switched on. If not, `agents` is empty.
 	Turns        int              `json:"turns"`     // The total number of turns.
-	Agents       []AgentTurns     `json:"agents"`    // The agents who had a turn, were members of a team that gave one, or got work as an account's owner.
+	Agents       []AgentTurns     `json:"agents"`    // The agents who had a turn, were skipped, were members of a team that gave one, or got work as an account's owner.
 	// The number of conversations and leads that went to the owner of an account, without a turn.
 	ToAccountOwners int `json:"to_account_owners"`
 	// The turns that supervisors credited or debited, oldest first. Empty if `per_agent` is false or
@@ -105,9 +105,8 @@ func getTurnsReport(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if !view.PerAgent {
 		shares.Agents, shares.Adjustments = nil, nil
 	}
-	phrases := map[store.AgentHandle]string{}
+	phrases := adjustmentPhrases(shares.Adjustments)
 	for _, one := range shares.Adjustments {
-		phrases[one.Agent] += "; " + one.Phrase()
 		view.Adjustments = append(view.Adjustments, turnAdjustment{render.FormatTimestamp(one.Ms), r.view.Teams.IDOf(one.Team), r.view.Agents.IDOf(one.Agent),
 			one.Kind, one.Turns, render.OrNull(one.Reason), one.Actor})
 	}
@@ -117,6 +116,15 @@ func getTurnsReport(a *rest.API, c *rest.Request) (rest.Response, error) {
 		view.Agents = append(view.Agents, shown)
 	}
 	return reportResponse(c, r.view, "turns", view)
+}
+
+// adjustmentPhrases returns the end of each agent's text.
+func adjustmentPhrases(adjustments []report.TurnAdjustment) map[store.AgentHandle]string {
+	phrases := map[store.AgentHandle]string{}
+	for _, one := range adjustments {
+		phrases[one.Agent] += "; " + one.Phrase()
+	}
+	return phrases
 }
 
 func viewAgentTurns(v *store.State, share report.AgentTurns) AgentTurns {

@@ -1,7 +1,7 @@
 // Package report implements `rondo report`, which prints the reports on fairness, waiting
 // times and the current state of the teams.
 //
-// Start with command.go, then turns.go, waiting.go and overview.go (the tables).
+// Start with command.go, then turns.go, my_turns.go, waiting.go and overview.go (the tables).
 package report
 
 import (
@@ -57,15 +57,15 @@ func Command(defaults []string) *cobra.Command {
 	o.AddFlags(cmd)
 	cmd.PersistentFlags().Lookup("output").Usage = "output format: table, json, yaml or csv"
 	by := ""
-	waiting := reportSubcommand(o, "waiting", func(p *cli.Printer, raw []byte) error { return showWaitingTimeReport(p, raw, by) }, periodFlags, waitingFlags)
+	waiting := reportSubcommand(o, "waiting", func(p *cli.Printer, raw []byte) error { return showWaitingTimeReport(p, raw, by) }, commonFlags, periodFlags, waitingFlags)
 	waiting.Short, waiting.Long, waiting.Example = "Show customer waiting times", waitingHelp, waitingExamples
 	waiting.Flags().StringVar(&by, "by", "", "group by "+strings.Join(groupings, ", ")+" (default: team and inbox)")
 	_ = waiting.RegisterFlagCompletionFunc("by", cobra.FixedCompletions(groupings, cobra.ShellCompDirectiveNoFileComp))
-	turns := reportSubcommand(o, "turns", showTurnsReport, periodFlags)
+	turns := reportSubcommand(o, "turns", showTurnsReport, commonFlags, periodFlags)
 	turns.Short, turns.Long, turns.Example = "Show each agent's turns and fair share", turnsHelp, turnsExamples
-	overview := reportSubcommand(o, "overview", showOverview)
+	overview := reportSubcommand(o, "overview", showOverview, commonFlags)
 	overview.Short, overview.Long, overview.Example = "Show the current state of every team", overviewHelp, overviewExamples
-	cmd.AddCommand(overview, settingsCommand(o), turns, waiting)
+	cmd.AddCommand(myTurnsCommand(o), overview, settingsCommand(o), turns, waiting)
 	cli.UseClientExitCodes(cmd)
 	return cmd
 }
@@ -74,11 +74,9 @@ func Command(defaults []string) *cobra.Command {
 type queryFlag struct{ name, usage string }
 
 var (
-	commonFlags = []queryFlag{
-		{"team", "filter by teams, comma-separated"},
-		{"inbox", "filter by inboxes, comma-separated"},
-		{"zone", "time zone for days and hours, such as Europe/Berlin (default: that of the office hours, or UTC)"},
-	}
+	teamFlag    = queryFlag{"team", "filter by teams, comma-separated"}
+	zoneFlag    = queryFlag{"zone", "time zone for days and hours, such as Europe/Berlin (default: that of the office hours, or UTC)"}
+	commonFlags = []queryFlag{teamFlag, {"inbox", "filter by inboxes, comma-separated"}, zoneFlag}
 	periodFlags = []queryFlag{
 		{"from", "start: a date, a timestamp, or an age such as 7d (default: the oldest retained data)"},
 		{"to", "end: a date (inclusive) or a timestamp (default: now)"},
@@ -91,10 +89,10 @@ var (
 )
 
 // reportSubcommand returns the command of one report.
-func reportSubcommand(o *cli.Options, name string, show func(*cli.Printer, []byte) error, more ...[]queryFlag) *cobra.Command {
+func reportSubcommand(o *cli.Options, name string, show func(*cli.Printer, []byte) error, flags ...[]queryFlag) *cobra.Command {
 	cmd := &cobra.Command{Use: name, Args: cobra.NoArgs}
 	filters := map[string]*string{}
-	for _, f := range slices.Concat(commonFlags, slices.Concat(more...)) {
+	for _, f := range slices.Concat(flags...) {
 		filters[strings.ReplaceAll(f.name, "-", "_")] = cmd.Flags().String(f.name, "", f.usage)
 	}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
