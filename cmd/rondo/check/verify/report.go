@@ -61,6 +61,8 @@ type Report struct {
 	Violations   int        `json:"violations"`
 	First        *Violation `json:"first_violation"`
 	Checks       []*Check   `json:"checks"`
+
+	Agents []*AgentCounts `json:"agents"` // by team, then by agent
 }
 
 // A Reason is why some decisions were not checkable.
@@ -150,6 +152,7 @@ func (v *Verifier) Report(whole bool) *Report {
 	v.endCommand(whole)
 	r := &v.report
 	r.OK, r.Because, r.LastEvent = r.Violations == 0, []Reason{}, v.last.ID
+	r.Agents = v.counts.sorted()
 	for _, why := range slices.Sorted(maps.Keys(v.unchecked)) {
 		r.NotCheckable += v.unchecked[why]
 		r.Because = append(r.Because, Reason{string(why), uncheckableDetails[why], v.unchecked[why]})

@@ -32,6 +32,8 @@ type Verifier struct {
 	unchecked        map[uncheckableReason]int // decisions, by reason
 	firstUncheckable uncheckableReason         // the first reason why the current decision is not checkable
 
+	counts agentCounter
+
 	last     Event // the newest event that was in order
 	previous Event // the one before last
 	lastID   EventID
@@ -113,6 +115,7 @@ func (v *Verifier) Add(e *Event) {
 		return
 	}
 	v.report.Events++
+	v.counts.add(e)
 	v.firstUncheckable = ""
 	switch {
 	case !v.checkEventOrder(e):
