@@ -24,6 +24,7 @@ import "./screens/conversations/conversations.css";
 import "./screens/import/import.css";
 import "./components/formDialog.css";
 import "./screens/reports/reports.css";
+import "./screens/myTurns/myTurns.css";
 import "uplot/dist/uPlot.min.css";
 import "./screens/rules/rules.css";
 import "./screens/wallboard/wallboard.css";

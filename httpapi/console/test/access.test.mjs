@@ -73,6 +73,7 @@ const screens = [
   "rules/new/round-robin",
   "rules/vip",
   "reports",
+  "turns?list=received",
   "start",
   "did",
   "cluster",

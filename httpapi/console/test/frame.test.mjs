@@ -21,7 +21,7 @@ test("each role lands on its screen, and sees only the settings that it can use"
   const daily = all.slice(0, all.indexOf("Settings"));
   assert.deepEqual(daily, ["Conversations", "Overview", "Contacts", "Agents", "Reports"]);
   for (const setting of ["Teams", "Channels", "Rules", "Schedules"]) assert.ok(all.indexOf(setting) > daily.length, setting);
-  const ofAgents = daily.filter((name) => name !== "Reports");
+  const ofAgents = daily.map((name) => (name === "Reports" ? "My turns" : name));
   assert.deepEqual(await navEntries(agent), ofAgents);
   assert.deepEqual(await navEntries(lead), [...ofAgents, "Settings", "Teams"]);
 });

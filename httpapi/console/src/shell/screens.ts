@@ -13,9 +13,10 @@ export interface Screen {
   permission: string;
   /**
    * The navigation entry. If omitted, the screen is not in the navigation. Entries from order 100 are listed under
-   * Settings, and are hidden from agents unless `forAgent` reports that the agent can change something there.
+   * Settings, and are hidden from agents unless `forAgent` reports that the agent can change something there. `isShown` can hide an
+   * entry from any user.
    */
-  nav?: { icon: IconName; order: number; key: string; forAgent?: () => boolean; href?: () => string };
+  nav?: { icon: IconName; order: number; key: string; forAgent?: () => boolean; isShown?: () => boolean; href?: () => string };
   /** The route of the navigation entry to mark, for a screen that has none. */
   parent?: string;
   /** Set if the screen works without agents and teams, so it is shown even when they fail to load. */
@@ -49,6 +50,7 @@ const isUsefulToAgent = (entry: NavEntry) =>
 export const navigationEntries = (): NavEntry[] =>
   screens()
     .flatMap((screen) => (screen.nav && hasPermission(screen.permission) ? [{ ...screen, nav: screen.nav }] : []))
+    .filter((entry) => entry.nav.isShown?.() ?? true)
     .filter((entry) => !isAgent() || isUsefulToAgent(entry))
     .sort((a, b) => a.nav.order - b.nav.order);
 

@@ -409,6 +409,7 @@ export const de: Texts = {
     download: "Als CSV exportieren",
     truncated: "Daten vor {time} werden nicht mehr aufbewahrt und sind nicht enthalten.",
 
+    myTurns: "Mein Anteil",
     turns: "Verteilung der Zuweisungen",
     taken: (n) =>
       n === 0
@@ -548,6 +549,7 @@ export const de: Texts = {
       members: "Mitglieder",
       supervisors: "Teamleitung",
       self_join: "Agenten dürfen selbst bei- und austreten",
+      show_turns: "Mitglieder dürfen ihren eigenen Anteil sehen",
       auto_assign: "Konversationen automatisch zuweisen",
       when_away: "Offene Konversationen bei Abwesenheit",
       unassign_on_close: "Zuweisung beim Schließen aufheben",

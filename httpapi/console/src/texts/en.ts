@@ -391,6 +391,7 @@ export const en = {
     download: "Export CSV",
     truncated: "Data from before {time} is no longer retained and is not included.",
 
+    myTurns: "My turns",
     turns: "Assignment fairness",
     taken: (n: number) => (n === 0 ? "No turns in this period." : plural(n, "1 turn in this period.", "{n} turns in this period.")),
     agent: "Agent",
@@ -528,6 +529,7 @@ export const en = {
       members: "Members",
       supervisors: "Supervisors",
       self_join: "Let agents join and leave this team",
+      show_turns: "Let members see their own turns",
       auto_assign: "Assign conversations automatically",
       when_away: "Open conversations when an agent goes away",
       unassign_on_close: "Unassign conversations when they are closed",

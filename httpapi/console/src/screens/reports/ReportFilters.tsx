@@ -14,39 +14,9 @@ export function ReportFilters({ params }: { params: ReportParams }) {
     location.hash = [path, queryString(routeParams.value)].filter(Boolean).join("?");
   };
   const clocks = useClockOptions(params.hours);
-  const days = periodBounds(params.period, new Date(clusterNow()));
-  const isCustomPeriod = typeof params.period !== "string";
-  const select = (value: string) => goTo({ period: value === "own" ? days : (value as PresetPeriod) });
-  const day = (end: "from" | "to", value: string) => {
-    if (!value) return;
-    const next = { ...days, [end]: value };
-    goTo({ period: next.from <= next.to ? next : { from: value, to: value } });
-  };
   return (
     <form class="pick" onSubmit={(event) => event.preventDefault()}>
-      <label>
-        <span class="small dim">{t.reports.period}</span>
-        <select value={isCustomPeriod ? "own" : String(params.period)} onChange={(event) => select(event.currentTarget.value)}>
-          {Object.keys(presetDays).map((value) => (
-            <option key={value} value={value}>
-              {t.reports.periods[value]}
-            </option>
-          ))}
-          <option value="own">{t.reports.periods.own}</option>
-        </select>
-      </label>
-      {isCustomPeriod && (
-        <>
-          <label>
-            <span class="small dim">{t.reports.from}</span>
-            <input type="date" value={days.from} onChange={(event) => day("from", event.currentTarget.value)} />
-          </label>
-          <label>
-            <span class="small dim">{t.reports.to}</span>
-            <input type="date" value={days.to} onChange={(event) => day("to", event.currentTarget.value)} />
-          </label>
-        </>
-      )}
+      <PeriodFilter period={params.period} onChange={(period) => goTo({ period })} />
       <ResourceFilter
         name={t.reports.team}
         all={t.reports.allTeams}
@@ -70,6 +40,47 @@ export function ReportFilters({ params }: { params: ReportParams }) {
   );
 }
 
+type Period = ReportParams["period"];
+
+/** A preset period, or the first and last day. */
+export function PeriodFilter({ period, onChange }: { period: Period; onChange: (period: Period) => void }) {
+  const days = periodBounds(period, new Date(clusterNow()));
+  const isCustomPeriod = typeof period !== "string";
+  const select = (value: string) => onChange(value === "own" ? days : (value as PresetPeriod));
+  const day = (end: "from" | "to", value: string) => {
+    if (!value) return;
+    const next = { ...days, [end]: value };
+    onChange(next.from <= next.to ? next : { from: value, to: value });
+  };
+  return (
+    <>
+      <label>
+        <span class="small dim">{t.reports.period}</span>
+        <select value={isCustomPeriod ? "own" : String(period)} onChange={(event) => select(event.currentTarget.value)}>
+          {Object.keys(presetDays).map((value) => (
+            <option key={value} value={value}>
+              {t.reports.periods[value]}
+            </option>
+          ))}
+          <option value="own">{t.reports.periods.own}</option>
+        </select>
+      </label>
+      {isCustomPeriod && (
+        <>
+          <label>
+            <span class="small dim">{t.reports.from}</span>
+            <input type="date" value={days.from} onChange={(event) => day("from", event.currentTarget.value)} />
+          </label>
+          <label>
+            <span class="small dim">{t.reports.to}</span>
+            <input type="date" value={days.to} onChange={(event) => day("to", event.currentTarget.value)} />
+          </label>
+        </>
+      )}
+    </>
+  );
+}
+
 interface ResourceFilterProps {
   name: string;
   all: string;
@@ -78,7 +89,7 @@ interface ResourceFilterProps {
   onSelect: (id: string) => void;
 }
 
-function ResourceFilter({ name, all, value, rows, onSelect }: ResourceFilterProps) {
+export function ResourceFilter({ name, all, value, rows, onSelect }: ResourceFilterProps) {
   return (
     <label>
       <span class="small dim">{name}</span>

@@ -124,6 +124,9 @@ export function AdvancedFields({ draft }: Pick<Props, "draft">) {
       <SettingRow name={fields.self_join}>
         <Switch checked={form.self_join} onChange={(self_join) => set({ self_join })} />
       </SettingRow>
+      <SettingRow name={fields.show_turns}>
+        <Switch checked={form.show_turns} onChange={(show_turns) => set({ show_turns })} />
+      </SettingRow>
       <SettingButtonRow name={fields.supervisors} hint={hints.supervisors} error={fieldErrors["/supervisors"]}>
         <ParticipantPicker
           name={fields.supervisors}

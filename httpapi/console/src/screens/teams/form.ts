@@ -19,6 +19,7 @@ export function toForm(team: Team) {
     members,
     supervisors,
     self_join,
+    show_turns: team.show_turns,
     auto_assign,
     when_away,
     unassign_on_close,
