@@ -3514,6 +3514,7 @@ paths:
                       - mallory
                     supervisors: []
                     self_join: false
+                    show_turns: false
                     rotation:
                       strategy: round_robin
                       order: name
@@ -3647,6 +3648,7 @@ paths:
                   - mallory
                 supervisors: []
                 self_join: false
+                show_turns: false
                 rotation:
                   strategy: round_robin
                   order: name
@@ -3789,12 +3791,14 @@ paths:
             schema:
               $ref: '#/components/schemas/TeamPatch'
             example:
+              show_turns: true
               rotation:
                 alert_after_seconds: 600
           application/json:
             schema:
               $ref: '#/components/schemas/TeamPatch'
             example:
+              show_turns: true
               rotation:
                 alert_after_seconds: 600
       responses:
@@ -3826,6 +3830,7 @@ paths:
                   - mallory
                 supervisors: []
                 self_join: false
+                show_turns: true
                 rotation:
                   strategy: round_robin
                   order: name
@@ -3996,6 +4001,7 @@ paths:
                   - mallory
                 supervisors: []
                 self_join: false
+                show_turns: false
                 rotation:
                   strategy: round_robin
                   order: name
@@ -4327,6 +4333,7 @@ paths:
                   - mallory
                 supervisors: []
                 self_join: false
+                show_turns: false
                 rotation:
                   strategy: round_robin
                   order: name
@@ -5270,6 +5277,7 @@ paths:
                   - mallory
                 supervisors: []
                 self_join: false
+                show_turns: false
                 rotation:
                   strategy: round_robin
                   order: name
@@ -16773,6 +16781,7 @@ paths:
                         - ana
                       supervisors: []
                       self_join: false
+                      show_turns: true
                       rotation:
                         strategy: round_robin
                         order: name
@@ -23466,6 +23475,166 @@ paths:
               schema:
                 $ref: '#/components/schemas/Problem'
           x-codes: [not_found]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+  /v1/reports/my-turns:
+    get:
+      operationId: reportMyTurns
+      tags: [reports]
+      summary: Get an agent's own turns
+      description: 'Returns the calling agent''s row of the turn distribution report for their teams that have `show_turns`, the assignments that used no turn, and one list of entries. The figures include inboxes that the agent cannot see, within the token''s scope, but their entries name no conversation. The response is 403 if none of the agent''s teams has `show_turns`, or if `per_agent` is off in the report settings. For the entries as CSV, send `format=csv` or `Accept: text/csv`.'
+      parameters:
+        - name: agent
+          in: query
+          description: The agent's id. Defaults to the calling agent. Another agent needs the permission `reports.read`.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 200
+        - name: from
+          in: query
+          description: Start of the period, as a timestamp, a date (from its beginning) or an age (`30s`, `5m`, `2h`, `7d`). Defaults to the oldest retained event.
+          schema:
+            type: string
+            pattern: ^([0-9]{1,10}[smhd]|[0-9]{4}-.*)$
+        - name: to
+          in: query
+          description: End of the period, as a timestamp (exclusive), a date (inclusive) or an age. Defaults to now.
+          schema:
+            type: string
+            pattern: ^([0-9]{1,10}[smhd]|[0-9]{4}-.*)$
+        - name: team
+          in: query
+          description: Only conversations routed to one of these teams (comma-separated).
+          schema:
+            type: string
+            pattern: ^[A-Za-z0-9+.:@_-]{1,128}(,[A-Za-z0-9+.:@_-]{1,128})*$
+        - name: zone
+          in: query
+          description: The time zone for days and hours, such as `Europe/Berlin`. Defaults to the zone of the selected inboxes' schedules if they all share one, and otherwise to UTC.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 200
+        - name: list
+          in: query
+          description: 'Which entries to list: the agent''s skips (`missed`, the default), their turns (`received`), or the assignments to others that used no turn (`without_turn`).'
+          schema:
+            type: string
+            enum:
+              - missed
+              - received
+              - without_turn
+        - name: limit
+          in: query
+          description: The maximum number of entries, counted from the newest. For older ones, end the period earlier.
+          schema:
+            type: integer
+            minimum: 1
+            maximum: 10000
+            default: 50
+        - name: format
+          in: query
+          description: '`csv` returns a table for spreadsheets, starting with a byte order mark.'
+          schema:
+            type: string
+            enum:
+              - json
+              - csv
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/min_index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/OwnTurnsReport'
+              example:
+                from: null
+                to: null
+                zone: UTC
+                kept_since: null
+                truncated: false
+                members_since: null
+                teams:
+                  - sales
+                hidden_teams: []
+                team_turns: 2
+                summary: 2 turns; 2 were due.
+                share:
+                  agent: mallory
+                  name: Mallory P
+                  turns: 2
+                  fair_share: 2
+                  difference: 0
+                  taken_over: 0
+                  lost: []
+                  text: matches the fair share; 1 turn debited; 2 turns credited
+                  as_account_owner: 0
+                  gains: []
+                  actions: []
+                rounded:
+                  fair_share: 2
+                  lost: []
+                  gains: []
+                without_turn:
+                  - kind: owner
+                    to_others: 0
+                    to_agent: 1
+                list: received
+                entries:
+                  - at: "2026-11-21T09:00:00.120Z"
+                    team: sales
+                    conversation: c1
+                    reason: null
+                    lost: null
+                    kind: null
+                    assignee: null
+                entry_count: 2
+            text/csv:
+              schema:
+                type: string
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          description: |-
+            Forbidden.
+
+            * `not_permitted`: Permission denied.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_permitted]
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `unknown_reference`: Referenced resource not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [unknown_reference]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -39475,6 +39644,76 @@ components:
           items:
             $ref: '#/components/schemas/TeamOverview'
           description: Teams in trouble first, then by longest wait and name.
+    OwnTurnsReport:
+      type: object
+      description: One agent's share of the turns, for that agent.
+      required: [from, to, zone, kept_since, truncated, members_since, teams, hidden_teams, team_turns, summary, share, rounded, without_turn, list, entries, entry_count]
+      properties:
+        from:
+          type: string
+          format: date-time
+          nullable: true
+          description: The requested start; null for the oldest retained event.
+        to:
+          type: string
+          format: date-time
+          nullable: true
+          description: The requested end; null for now.
+        zone:
+          type: string
+          description: The time zone for days and hours.
+        kept_since:
+          type: string
+          format: date-time
+          nullable: true
+          description: The time from which the event history is complete; null if nothing has expired.
+        truncated:
+          type: boolean
+          description: Whether the period starts before `kept_since`, so that data is missing.
+        members_since:
+          type: string
+          format: date-time
+          nullable: true
+          description: The time from which team membership is known. Earlier turns use the oldest known membership. Null if it is known for the whole period.
+        teams:
+          type: array
+          items:
+            type: string
+          description: The agent's teams that are counted, including those that the agent left in the period.
+        hidden_teams:
+          type: array
+          items:
+            type: string
+          description: The agent's teams that are not counted, because `show_turns` is off.
+        team_turns:
+          type: integer
+          format: int64
+          description: The number of turns that all agents took in `teams`.
+        summary:
+          type: string
+          description: The share in one sentence, such as "41 turns; 44 were due; 3 were missed while you were away.".
+        share:
+          $ref: '#/components/schemas/AgentTurns'
+        rounded:
+          $ref: '#/components/schemas/RoundedShare'
+        without_turn:
+          type: array
+          items:
+            $ref: '#/components/schemas/WithoutTurn'
+          description: The assignments that used no turn, by kind. Those to others count while the agent was a member of the team.
+        list:
+          type: string
+          enum: [missed, received, without_turn]
+          description: Which entries are listed.
+        entries:
+          type: array
+          items:
+            $ref: '#/components/schemas/TurnEntry'
+          description: The newest entries, newest first.
+        entry_count:
+          type: integer
+          format: int64
+          description: The number of entries in the period, which can exceed `limit`.
     OwnerSource:
       type: object
       description: What makes an agent the owner of an account.
@@ -40946,6 +41185,10 @@ components:
           type: boolean
           nullable: true
           description: Whether agents can join and leave the team themselves. The default is false.
+        show_turns:
+          type: boolean
+          nullable: true
+          description: Whether members can see their own turns, at `GET /v1/reports/my-turns`. If omitted, an existing team keeps the current value, and a new team gets true.
         when_away:
           type: string
           enum: [keep, next_message, at_once, null]
@@ -42191,6 +42434,25 @@ components:
           maximum: 1000
           nullable: true
           description: How many assignments a member can catch up on under `fewest_given`, for example after leave, from 1 to 1000. The default is 5.
+    RoundedShare:
+      type: object
+      description: An agent's share in whole turns, rounded so that they add up.
+      required: [fair_share, lost, gains]
+      properties:
+        fair_share:
+          type: integer
+          format: int64
+          description: The turns that were due.
+        lost:
+          type: array
+          items:
+            $ref: '#/components/schemas/LostTurns'
+          description: The turns that were missed, by skip reason.
+        gains:
+          type: array
+          items:
+            $ref: '#/components/schemas/GainedTurns'
+          description: The other causes of the difference.
     Routing:
       type: object
       description: The state of a conversation after an event, as far as routing depends on it. Empty fields are omitted.
@@ -44112,7 +44374,7 @@ components:
     Team:
       type: object
       description: A team and its assignment settings.
-      required: [id, name, members, seats, supervisors, self_join, rotation, revision, when_away, dwell_seconds, unassign_on_close, auto_assign, held_alert_seconds, assignment_message, escalations, service_level, capacity, rate, wrap_up_seconds, time_zone]
+      required: [id, name, members, seats, supervisors, self_join, show_turns, rotation, revision, when_away, dwell_seconds, unassign_on_close, auto_assign, held_alert_seconds, assignment_message, escalations, service_level, capacity, rate, wrap_up_seconds, time_zone]
       properties:
         id:
           type: string
@@ -44136,6 +44398,9 @@ components:
         self_join:
           type: boolean
           description: Whether agents can join and leave the team themselves.
+        show_turns:
+          type: boolean
+          description: Whether members can see their own turns.
         rotation:
           $ref: '#/components/schemas/RotationSettings'
         revision:
@@ -44352,6 +44617,10 @@ components:
           type: boolean
           nullable: true
           description: Whether agents can join and leave the team themselves. The default is false.
+        show_turns:
+          type: boolean
+          nullable: true
+          description: Whether members can see their own turns, at `GET /v1/reports/my-turns`. If omitted, an existing team keeps the current value, and a new team gets true.
         when_away:
           type: string
           enum: [keep, next_message, at_once, null]
@@ -45032,6 +45301,41 @@ components:
         actor:
           type: string
           description: The actor who made the correction.
+    TurnEntry:
+      type: object
+      description: A skip, a turn, or an assignment without a turn.
+      required: [at, team, conversation, reason, lost, kind, assignee]
+      properties:
+        at:
+          type: string
+          format: date-time
+          description: When it happened.
+        team:
+          type: string
+          description: The team's id.
+        conversation:
+          type: string
+          nullable: true
+          description: The conversation's id; null if the caller cannot see it.
+        reason:
+          type: string
+          nullable: true
+          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, null]
+          description: 'For a skip: the agent''s skip reason.'
+        lost:
+          type: number
+          format: double
+          nullable: true
+          description: 'For a skip: the part of the agent''s fair share that it cost. This is usually less than 1, because a round without the agent is shorter.'
+        kind:
+          type: string
+          nullable: true
+          enum: [rotation, least_open, owner, last_assignee, default_assignee, rule, fallback, offer, claim, manual, transfer, requeue, escalation, unassign, waiting, undo, bot, writer, deputy, account_owner, null]
+          description: 'For an assignment without a turn: how the decision was made.'
+        assignee:
+          type: string
+          nullable: true
+          description: 'For an assignment without a turn: who got the conversation; null if the caller cannot see it.'
     Turns:
       type: object
       description: The number of compared conversations that one person received in each system.
@@ -45095,7 +45399,7 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/AgentTurns'
-          description: The agents who had a turn, were members of a team that gave one, or got work as an account's owner.
+          description: The agents who had a turn, were skipped, were members of a team that gave one, or got work as an account's owner.
         to_account_owners:
           type: integer
           format: int64
@@ -45760,6 +46064,23 @@ components:
           type: string
           pattern: ^(([01][0-9]|2[0-3]):[0-5][0-9]|24:00)$
           description: The end time, such as `17:30`, or `24:00` for the end of the day. If it is not after `from`, the period ends on the next day, so `00:00` to `00:00` is a whole day.
+    WithoutTurn:
+      type: object
+      description: Counts the assignments of one kind that used no turn.
+      required: [kind, to_others, to_agent]
+      properties:
+        kind:
+          type: string
+          enum: [rotation, least_open, owner, last_assignee, default_assignee, rule, fallback, offer, claim, manual, transfer, requeue, escalation, unassign, waiting, undo, bot, writer, deputy, account_owner]
+          description: How the decisions were made.
+        to_others:
+          type: integer
+          format: int64
+          description: The number that went to other agents.
+        to_agent:
+          type: integer
+          format: int64
+          description: The number that went to this agent.
     WrittenLint:
       type: object
       description: The result of linting an unsaved rule.
