@@ -12,7 +12,6 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 	"github.com/rondohq/rondo/httpapi/internal/strictjson"
-	"github.com/rondohq/rondo/rotation"
 )
 
 // The number of entries in an agent's report.
@@ -162,16 +161,16 @@ func viewOwnTurns(c *rest.Request, r reportRequest, q report.OwnTurnsQuery, own 
 	}
 	caller := c.Principal.Caller(v)
 	for _, entry := range own.Entries {
-		view.Entries = append(view.Entries, viewTurnEntry(v, caller, entry))
+		view.Entries = append(view.Entries, viewTurnEntry(v, caller, q.List, entry))
 	}
 	return view
 }
 
 // viewTurnEntry hides the conversation itself, because the redaction of responses would drop the whole
 // entry, and does not apply to CSV.
-func viewTurnEntry(v *store.State, caller fsm.Caller, entry report.TurnEntry) turnEntry {
+func viewTurnEntry(v *store.State, caller fsm.Caller, list string, entry report.TurnEntry) turnEntry {
 	view := turnEntry{At: render.FormatTimestamp(entry.Ms), Team: v.Teams.IDOf(entry.Team), Kind: render.OrNull(entry.Kind.String())}
-	if entry.Skipped != rotation.Eligible {
+	if list == report.ListMissed {
 		view.Reason, view.Lost = new(entry.Skipped.String()), new(hundredthsToTurns(entry.Lost))
 	}
 	if row, known := v.ConversationIncludingDeleted(entry.Conversation); known && caller.SeesConversation(v, row) {
