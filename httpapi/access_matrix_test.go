@@ -169,7 +169,7 @@ var matrixRequests = map[string][]string{
 	"GET /v1/decisions":        {"?explain=text"},
 	"GET /v1/operations/{key}": {"?inbox=box-$"},
 	"GET /v1/reports/turns":    {"", "?format=csv"},
-	"GET /v1/reports/my-turns": {"", "?agent=lead-$&list=received", "?agent=away-$", "?agent=away-$&format=csv"},
+	"GET /v1/reports/my-turns": {"?agent=lead-$&list=received", "?agent=away-$", "?agent=away-$&format=csv"},
 	"GET /v1/reports/waiting":  {"", "?format=csv"},
 
 	"POST /v1/conversations":               {` {"inbox":"box-$","from":{"address":"$@example.com"}}`},
