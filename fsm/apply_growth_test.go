@@ -531,6 +531,8 @@ func clusterGrowthCases() []growthCase {
 			return ForgetArchived{[]ArchivedConversation{{Conversation: c.Handle, Revision: c.Revision}}}
 		}, CloseConversation{"queued"}),
 		growthCaseOf("history_retention.put", PutHistoryRetention{Days: 400}),
+		growthCaseOf("history.key_put", sampleSigningKey),
+		growthCaseOf("history.checkpoint_put", sampleSigningKey, PutSignedCheckpoint{Checkpoint: "note", PublicKey: "key"}),
 		growthCaseOf("limits.put", PutLimits{HistoryMiB: 512}),
 		growthCaseOf("cluster.purge", RequestPurge{}),
 		growthCaseOf("report_settings.put", PutReportSettings{new(true)}),

@@ -87,7 +87,7 @@ func TestEveryCommandIsTargetedOrExempt(t *testing.T) {
 		"help_desk.import": true, "help_desk.import_stop": true, "help_desk.import_note": true, "conversation.import": true,
 		"ticket.follow": true, "ticket.message": true,
 		"presence.follow": true, "agent.calendar_note": true, "retention.forget": true, "cluster.purge": true,
-		"reply.claim": true, "node_settings.note": true,
+		"reply.claim": true, "node_settings.note": true, "history.key_put": true, "history.checkpoint_put": true,
 		"connector.item_note": true, "connector.items_retry": true, "connector.items_dismiss": true, "connector.secret_rotate": true,
 	}
 	for _, c := range samples {

@@ -147,6 +147,8 @@ var commands = [...]registration{
 	306: registerCommandSince(5, ReportDeliveries{}, "webhook.report", nodesOnly),
 	307: registerCommandSince(6, PutAccessSettings{}, "access.settings_put", "access.write"),
 	309: registerCommandSince(6, PutHistoryRetention{}, "history_retention.put", "cluster.write"),
+	570: registerCommandSince(10, PutSigningKey{}, "history.key_put", nodesOnly),
+	571: registerCommandSince(10, PutSignedCheckpoint{}, "history.checkpoint_put", nodesOnly),
 	440: registerCommandSince(8, PutLimits{}, "limits.put", "cluster.write"),
 	530: registerCommandSince(10, PutHosts{}, "hosts.put", "access.write"),
 	531: registerCommandSince(10, NoteNodeSettings{}, "node_settings.note", nodesOnly),

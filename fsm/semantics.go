@@ -159,6 +159,9 @@ var gatedEnumValues = map[string]uint32{
 	"event agent.signed_in":        2,
 	"event agent.signed_out":       2,
 
+	"event checkpoint.key_changed": 10,
+	"event checkpoint.signed":      10,
+
 	"note answered":       3,
 	"note reopened_it":    3,
 	"note writer_absent":  3,

@@ -58,7 +58,7 @@ func missingStressCoverage(met map[string]int) (list []string) {
 var commandsNotStressed = map[string]string{
 	"term.begin": "once, at the beginning", "agent.presence_plan_delete": "plans are not drawn", "checkpoint.begin": "of the cluster", "checkpoint.report": "of the cluster",
 	"semantics.raise": "of the cluster", "node.announce": "of the cluster", "node.forget": "of the cluster", "presence.renew": "leases are not drawn",
-	"regions.prefer": "of the cluster", "retention.put": "once, at the beginning",
+	"regions.prefer": "of the cluster", "retention.put": "once, at the beginning", "history.key_put": "of the cluster", "history.checkpoint_put": "of the cluster",
 	"account.put": "TestOracle draws them", "account.delete": "TestOracle draws them", "account_settings.put": "TestOracle draws them",
 	"report_settings.put": "does not affect routing", "hosts.put": "does not affect routing", "node_settings.note": "of the cluster",
 	"numbering.put": "no number is read in a storm", "addresses.read": "of the cluster",

@@ -21,6 +21,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/reports"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 	"github.com/rondohq/rondo/httpapi/internal/teams"
+	"github.com/rondohq/rondo/httpapi/leaderloop"
 	"github.com/rondohq/rondo/httpapi/limit/ratelimit"
 )
 
@@ -54,6 +55,9 @@ type Options struct {
 	Timeout time.Duration
 
 	Events EventOptions
+
+	// Leader tells when this node leads, and so signs checkpoints on a schedule. Nil means never.
+	Leader leaderloop.Node
 
 	// Rates returns this node's rate limits per token, or per client without a token. It is
 	// called for each request. Nil means no limit.
@@ -141,6 +145,9 @@ func New(o Options) (http.Handler, error) {
 	}
 	handler := newRouter(a)
 	a.StartServing(handler)
+	if o.Leader != nil {
+		go events.SignCheckpoints(o.Stopping, a, o.Leader)
+	}
 	return handler, nil
 }
 

@@ -16903,6 +16903,261 @@ paths:
           $ref: '#/components/responses/Failed'
         "503":
           $ref: '#/components/responses/Unavailable'
+  /v1/checkpoints:
+    post:
+      operationId: createCheckpoint
+      tags: [events]
+      summary: Sign a checkpoint of the event history
+      description: Returns a checkpoint that covers every event so far, and signs one if necessary. The first request creates the signing key. Needs an unscoped auditor or admin token. See [Signed history](/manual/events#signed-history).
+      parameters:
+        - $ref: '#/components/parameters/Idempotency-Key'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Checkpoint'
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `no_operator`: This node was started without support for membership changes.
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [no_operator, not_found]
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `not_permitted`: Permission denied.
+            * `upgrade_unfinished`: Upgrade not finished.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_permitted, upgrade_unfinished]
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `key_expired`: Idempotency key expired.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [key_expired]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+  /v1/checkpoints/key:
+    get:
+      operationId: getSigningKey
+      tags: [events]
+      summary: Get the public key that signs the event history
+      parameters:
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/min_index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/SigningKey'
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+    post:
+      operationId: replaceSigningKey
+      tags: [events]
+      summary: Replace the key that signs the event history
+      description: Replaces a lost or leaked key. New checkpoints still extend the earlier ones, which need the old public key.
+      parameters:
+        - $ref: '#/components/parameters/Idempotency-Key'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/events.signingKeyRequest'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/SigningKey'
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `no_operator`: This node was started without support for membership changes.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [no_operator]
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `upgrade_unfinished`: Upgrade not finished.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [upgrade_unfinished]
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `key_expired`: Idempotency key expired.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [key_expired]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+  /v1/checkpoints/latest:
+    get:
+      operationId: getCheckpoint
+      tags: [events]
+      summary: Get the newest checkpoint
+      parameters:
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/min_index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Checkpoint'
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
   /v1/cluster:
     get:
       operationId: getCluster
@@ -21258,7 +21513,7 @@ paths:
             minItems: 1
             items:
               type: string
-              enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, assignment.changed]
+              enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, checkpoint.key_changed, checkpoint.signed, assignment.changed]
           style: form
           explode: false
         - name: team
@@ -21290,6 +21545,11 @@ paths:
         - name: include_details
           in: query
           description: With `assignment.changed`, adds the names and addresses of the assignee and the contact. Needs the permission `contacts.read`.
+          schema:
+            type: boolean
+        - name: signed
+          in: query
+          description: Adds `data.proof` to each event, and starts [signing](/manual/events#signed-history). Needs an unscoped auditor or admin token, and no filter.
           schema:
             type: boolean
         - $ref: '#/components/parameters/Last-Event-ID'
@@ -21337,6 +21597,19 @@ paths:
               schema:
                 $ref: '#/components/schemas/Problem'
           x-codes: [not_permitted]
+        "409":
+          description: |-
+            Conflict.
+
+            * `upgrade_unfinished`: Upgrade not finished.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [upgrade_unfinished]
         "422":
           description: |-
             Unprocessable Entity.
@@ -34981,6 +35254,17 @@ components:
           type: boolean
           nullable: true
           description: Whether the `smtp` connector sends it to the agent's e-mail address.
+    Checkpoint:
+      type: object
+      description: A signed statement of the event history.
+      required: [checkpoint, event]
+      properties:
+        checkpoint:
+          type: string
+          description: The checkpoint, as a signed note. Store it unchanged.
+        event:
+          type: string
+          description: The id of its `checkpoint.signed` event, which an export must reach.
     ClaimConversation:
       type: object
       description: Lets an agent take an unassigned conversation. If two agents claim it at the same time, exactly one succeeds.
@@ -36088,11 +36372,11 @@ components:
           nullable: true
         event:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended]
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, checkpoint.key_changed, checkpoint.signed]
           description: The type of event.
         trigger:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended]
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, checkpoint.key_changed, checkpoint.signed]
           description: What triggered the decision.
         kind:
           type: string
@@ -36650,7 +36934,7 @@ components:
           description: The cluster that emitted the event.
         type:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, assignment.changed]
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, checkpoint.key_changed, checkpoint.signed, assignment.changed]
           description: The event type, such as `conversation.opened`.
         time:
           type: string
@@ -36694,7 +36978,7 @@ components:
           description: Why the assignee changed, in one sentence.
         event:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended]
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, checkpoint.key_changed, checkpoint.signed]
           description: The type under which other subscriptions receive this event.
         assignee_name:
           type: string
@@ -36943,6 +37227,14 @@ components:
           allOf:
             - $ref: '#/components/schemas/EventAssignment'
           description: The change of assignee. Sent only to subscribers of `assignment.changed`.
+        checkpoint:
+          type: string
+          description: In `checkpoint.signed`, the checkpoint as a signed note.
+        proof:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/EventProof'
+          description: Sent only in a stream with `signed=true`.
     EventEscalation:
       type: object
       description: The escalation step that an event reports.
@@ -36972,6 +37264,21 @@ components:
         automatic:
           type: boolean
           description: Whether the message was generated automatically.
+    EventProof:
+      type: object
+      description: Makes an exported event tamper-evident.
+      properties:
+        contact:
+          type: integer
+          format: int64
+          minimum: 0
+          description: A number that stands for the contact in checkpoints. It is not derived from their data.
+        previous:
+          type: string
+          description: The id of the previous event. Omitted for the oldest retained event.
+        signature:
+          type: string
+          description: The Ed25519 signature of the rest of the event, in base64.
     ExchangeToken:
       type: object
       description: Rotates a token's secret. The previous secret stays valid for a grace period, so clients can switch without downtime.
@@ -41380,7 +41687,7 @@ components:
           description: The URL that events are sent to. Unless the webhook is disabled, its host must be allowed with `PUT /v1/cluster/hosts` or in the nodes' `webhook_hosts` setting. Redirects are not followed.
         types:
           type: array
-          maxItems: 112
+          maxItems: 114
           items:
             type: string
           nullable: true
@@ -42879,7 +43186,7 @@ components:
         because:
           type: string
           nullable: true
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, null]
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, checkpoint.key_changed, checkpoint.signed, null]
           description: The id of the event that triggered the run.
         actor:
           type: string
@@ -43456,6 +43763,14 @@ components:
           type: string
           nullable: true
           description: The agent who was signed out; null if no one was signed in.
+    SigningKey:
+      type: object
+      description: The key that verifies checkpoints and signed events.
+      required: [public_key]
+      properties:
+        public_key:
+          type: string
+          description: The Ed25519 public key, in the format of signed notes.
     Simulation:
       type: object
       description: The progress of a simulation and, at the end, its result.
@@ -44169,7 +44484,7 @@ components:
           description: When the event happened, in cluster time.
         event:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended]
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, checkpoint.key_changed, checkpoint.signed]
           description: The event type, as in `/v1/events`.
         actor:
           type: string
@@ -44349,7 +44664,7 @@ components:
           description: The actor who took it.
         event:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended]
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, checkpoint.key_changed, checkpoint.signed]
           description: The event type.
         assignee:
           type: string
@@ -45913,7 +46228,7 @@ components:
           description: The URL that events are sent to. Unless the webhook is disabled, its host must be allowed with `PUT /v1/cluster/hosts` or in the nodes' `webhook_hosts` setting. Redirects are not followed.
         types:
           type: array
-          maxItems: 112
+          maxItems: 114
           items:
             type: string
           nullable: true
@@ -46131,6 +46446,16 @@ components:
         cut:
           type: boolean
           description: Whether there are more than are listed.
+    events.signingKeyRequest:
+      type: object
+      description: A request to replace the signing key.
+      additionalProperties: false
+      properties:
+        replaces:
+          type: string
+          format: date-time
+          nullable: true
+          description: The current public key. If another key is current, nothing changes, so the request is safe to repeat.
     httpapi.batchCall:
       type: object
       description: 'One line of a batch: a write request, as it would be sent on its own.'

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -62,10 +63,18 @@ func TestEventsCopy(t *testing.T) {
 			}
 			return nil
 		})
+		for _, event := range got {
+			data, _ := event["data"].(map[string]any)
+			if data["proof"] == nil {
+				t.Errorf("in %s, event %s is unsigned", where, event["id"])
+			}
+			delete(data, "proof")
+		}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("%s holds %d events, want the %d that were told (-want +got):\n%.3000s", where, len(got), len(want), diff)
 		}
 	}
+	wantSignedExport(t, c.nodeAt(0).url, files)
 	runDocumentedQueries(t, look)
 	wantGapRecorded(t, d, look)
 	for _, p := range append(copiers, first) {
@@ -80,6 +89,28 @@ func TestEventsCopy(t *testing.T) {
 		}
 	}
 	t.Logf("%d events", len(want))
+}
+
+// wantSignedExport checks that an export verifies although it was read from several nodes, across a failover.
+func wantSignedExport(t *testing.T, server, files string) {
+	t.Helper()
+	dir := t.TempDir()
+	key, checkpoint := filepath.Join(dir, "rondo.pub"), filepath.Join(dir, "today.checkpoint")
+	for path, args := range map[string][]string{key: {"checkpoint", "key"}, checkpoint: {"checkpoint"}} {
+		out, err := exec.Command(rondoBinary, append(args, "--server", server)...).Output()
+		if err := errors.Join(err, os.WriteFile(path, out, 0o600)); err != nil {
+			t.Fatalf("rondo %v: %v", args, err)
+		}
+	}
+	mustRunRondo(t, "events", "copy", "--to", filepath.Join(dir, "once"), "--once", "--server", server)
+	for _, export := range []string{filepath.Join(dir, "once"), files} {
+		eventually(t, export+" matches the checkpoint", func() error {
+			if out, _ := exec.Command(rondoBinary, "verify", export, "--key", key, "--checkpoint", checkpoint).CombinedOutput(); !bytes.Contains(out, []byte("Signature: valid")) {
+				return errors.New(string(out))
+			}
+			return nil
+		})
+	}
 }
 
 // wantGapRecorded checks that a row records events that the cluster deleted before they were copied. The

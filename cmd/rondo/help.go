@@ -18,7 +18,7 @@ var commandGroups = []helpGroup{
 	{"Common commands", "dev agent team inbox webhook listen conversation contact explain apply"},
 	{"Routing", "rule schedule group account presence offer decision view notification preset"},
 	{"Integrations and data", "connector events import export batch"},
-	{"Reports and analysis", "report top simulate staff verify replay conformance"},
+	{"Reports and analysis", "report top simulate staff verify checkpoint replay conformance"},
 	{"Access", "login logout token access audit"},
 	{"Running a cluster", "init join join-token server cluster config tls debug"},
 	{"Backup and recovery", "backup snapshot restore recover pause resume"},

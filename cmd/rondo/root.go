@@ -17,6 +17,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/command/audit"
 	"github.com/rondohq/rondo/cmd/rondo/command/backup"
 	"github.com/rondohq/rondo/cmd/rondo/command/batch"
+	"github.com/rondohq/rondo/cmd/rondo/command/checkpoint"
 	"github.com/rondohq/rondo/cmd/rondo/command/cluster"
 	"github.com/rondohq/rondo/cmd/rondo/command/config"
 	"github.com/rondohq/rondo/cmd/rondo/command/connector"
@@ -68,7 +69,7 @@ func rootCommand() *cobra.Command {
 	}
 	calling := append(resource.Commands(replay.DevServers, connectorSubcommands), manifest.Commands(replay.DevServers)...)
 	calling = append(calling, access.Commands(replay.DevServers)...)
-	calling = append(calling, join.TokenCommand(replay.DevServers))
+	calling = append(calling, join.TokenCommand(replay.DevServers), checkpoint.Command(replay.DevServers))
 	for _, cmd := range append(calling, conformance.Command(replay.DevServers, conformancePreset), preset.Command(replay.DevServers), importer.Command(replay.DevServers), batch.Command(replay.DevServers), audit.Command(replay.DevServers), backup.Command(replay.DevServers), debug.Command(replay.DevServers), top.Command(replay.DevServers), report.Command(replay.DevServers), simulate.SimulateCommand(replay.DevServers), simulate.StaffingCommand(replay.DevServers), verify.Command(replay.DevServers)) {
 		root.AddCommand(cli.AddTLSFlags(cmd))
 	}
@@ -89,6 +90,8 @@ var manualSections = map[string]string{
 	"backup":  "/manual/backup-and-restore",
 	"restore": "/manual/backup-and-restore#restore-from-backup",
 	"recover": "/manual/backup-and-restore#recover-from-quorum-loss",
+
+	"checkpoint": "/manual/events#signed-history",
 }
 
 // unknownCommandHints maps commonly guessed command names to a hint.

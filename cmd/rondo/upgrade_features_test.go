@@ -38,6 +38,7 @@ var gatedFeatures = []gatedFeature{
 	{7, exerciseTicketSync},
 	{6, exerciseHistoryRetention},
 	{8, exerciseClusterLimits},
+	{10, exerciseSignedHistory},
 	{6, exercisePasswordChange},
 	{7, exercisePollCursor},
 	{7, exerciseServiceLevels},
@@ -183,6 +184,16 @@ func exerciseHistoryRetention(t *testing.T, servers []*testServer, status int) {
 		return
 	}
 	put.want(t, okOrCreated(put), `{"days":365}`)
+}
+
+// exerciseSignedHistory creates the signing key, and signs a checkpoint.
+func exerciseSignedHistory(t *testing.T, servers []*testServer, status int) {
+	t.Helper()
+	want := `{}`
+	if status != http.StatusOK {
+		want = upgradeUnfinishedProblem
+	}
+	servers[0].requestWithRetry(t, http.MethodPost, "/v1/checkpoints", "").want(t, status, want)
 }
 
 func exerciseClusterLimits(t *testing.T, servers []*testServer, status int) {

@@ -186,4 +186,5 @@ const (
 	FailedItems                 Feature = 10 // Connectors store the items that failed.
 	RotatedSecrets              Feature = 10 // Connectors store a rotated refresh token.
 	AdminHosts                  Feature = 10 // The state holds the public hosts that admins allow, and the leader's settings.
+	SignedHistory               Feature = 10 // The state holds a signing key and a checkpoint of the event history.
 )

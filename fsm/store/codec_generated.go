@@ -264,6 +264,11 @@ func writeRecord(w *CodeWriter, v *Record) {
 		w.Field(184)
 		WriteBool(w, &v.LaterReply)
 	}
+	if v.Checkpoint != "" {
+		fields++
+		w.Field(210)
+		WriteText(w, &v.Checkpoint)
+	}
 	w.End(at, fields)
 }
 
@@ -386,6 +391,8 @@ func readRecord(r *CodeReader, v *Record) {
 			ReadNumber(r, &v.FeatureLevel)
 		case 184:
 			ReadBool(r, &v.LaterReply)
+		case 210:
+			ReadText(r, &v.Checkpoint)
 		default:
 			r.OK = false
 		}

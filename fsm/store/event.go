@@ -131,6 +131,8 @@ const (
 	CreditCancelled // the unused ones were cancelled
 	WrapUpStarted   // or extended
 	WrapUpEnded
+	SigningKeyChanged // the key that signs the event history was created or replaced
+	CheckpointSigned
 	EventCount
 )
 
@@ -234,6 +236,8 @@ var EventLabels = [EventCount]EnumLabel{
 	SignedOut:               {"agent.signed_out", "{Actor} signed {about} out."},
 	OutgoingPaused:          {"outgoing.paused", "{Actor} paused all outgoing requests."},
 	OutgoingResumed:         {"outgoing.resumed", "{Actor} resumed outgoing requests."},
+	SigningKeyChanged:       {"checkpoint.key_changed", "A new key signs the event history."},
+	CheckpointSigned:        {"checkpoint.signed", "A checkpoint of the event history was signed."},
 	ConnectorChanged:        {"connector.changed", "{Actor} changed a connector."},
 	ConnectorRemoved:        {"connector.removed", "{Actor} removed a connector."},
 	WebhookChanged:          {"webhook.changed", "{Actor} changed a webhook."},

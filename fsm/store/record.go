@@ -37,6 +37,8 @@ type Record struct {
 
 	Baseline *Baseline `cbor:"45,keyasint,omitempty" since:"7"` // for routing.baseline
 
+	Checkpoint string `cbor:"210,keyasint,omitempty" since:"10"` // for checkpoint.signed
+
 	Owner AgentHandle `cbor:"162,keyasint,omitempty" since:"9"` // see describeOwner
 
 	FeatureLevel uint32 `cbor:"170,keyasint,omitempty" since:"10"` // see fillRecordFeatureLevel

@@ -105,6 +105,8 @@ type Meta struct {
 	Events uint64 `cbor:"40,keyasint,omitempty" since:"6"` // Number of the newest record
 
 	Baseline BaselineProgress `cbor:"47,keyasint,omitzero" since:"7"`
+
+	Signing HistorySigning `cbor:"210,keyasint,omitzero" since:"10"`
 }
 
 // Settings are cluster-wide settings. They are replicated because they affect outcomes.

@@ -12,6 +12,7 @@
 // The subcommands measure:
 //
 //   - followers: latency through a follower, compared with the leader.
+//   - signing: a cluster that signs its history, compared with one that does not.
 //   - wal: the write-ahead log compared with plain bolt, on two alternating clusters.
 //   - batch: batch throughput compared with single requests, and a batch's effect on another
 //     client.

@@ -51,6 +51,7 @@ var importTable = map[string]importRow{
 	"httpapi/egress":     {},
 	"httpapi/console":    {},
 	"httpapi/manual":     {},
+	"httpapi/proof":      {},
 	// Users compile the client into their own programs, together with everything it imports.
 	"httpapi/client": {tests: []string{"..."}},
 
@@ -72,7 +73,7 @@ var apiLayers = []string{"strictjson", "render", "rest", "conversations", "conta
 func init() {
 	row := importTable["httpapi"]
 	row.code = []string{"fsm", "fsm/store", "fsm/collation", "fsm/fold", "fsm/input/...", "fsm/query/...", "fsm/simulate", "httpapi/auth/...",
-		"httpapi/clusterhealth", "httpapi/connectors/...", "httpapi/egress", "httpapi/leaderloop/...", "httpapi/limit/...", "httpapi/webhook/..."}
+		"httpapi/clusterhealth", "httpapi/connectors/...", "httpapi/egress", "httpapi/leaderloop/...", "httpapi/limit/...", "httpapi/proof", "httpapi/webhook/..."}
 	for _, name := range apiLayers {
 		importTable["httpapi/internal/"+name] = row
 		row.code = append(slices.Clone(row.code), "httpapi/internal/"+name)

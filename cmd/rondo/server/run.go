@@ -89,6 +89,7 @@ func Run(ctx context.Context, c Config, version string, log io.Writer, sup Super
 		Cluster: b, Stopping: stopping, Logger: logger.Named("http"), Registry: registry, MetricsHandler: metricsHandler, Version: version, Operator: members,
 		Copies: httpapi.Copies{WriteSnapshot: archive.Write, Backups: reload.backups}, Access: accessOptions(c, access, logger), Trust: trusted.withPeers(node, reload, outgoing.caller.Hosts), Audit: auditLog,
 		Events: reload.eventOptions(stopping), Rates: reload.rateLimit, WebhookAllowed: outgoing.caller.Allows, Presets: preset.Source{}, Insight: diagnostics{reload, lines},
+		Leader: leaderAdapter{node.Group(), store.NodeID(c.NodeID)},
 	})
 	if err != nil {
 		return errors.Join(fmt.Errorf("build the API: %w", err), port.Close(), node.Close())

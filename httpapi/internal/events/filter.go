@@ -2,6 +2,7 @@ package events
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"iter"
 	"math"
@@ -18,7 +19,7 @@ import (
 )
 
 // eventParameters are the query parameters of GET /v1/events.
-var eventParameters = []string{"after", "types", "team", "inbox", "conversation", "agent", "notify", "include_details"}
+var eventParameters = []string{"after", "types", "team", "inbox", "conversation", "agent", "notify", "include_details", "signed"}
 
 // An eventFilter selects the events a client wants. Zero fields match everything.
 type eventFilter struct {
@@ -70,6 +71,12 @@ func ParseEventFilter(v *store.State, p rest.Principal, q rest.QueryParams) (f e
 		return f, teams.AuthorizeAgentAccess(v, p, row)
 	}
 	return f, nil
+}
+
+// maySucceedWithNewerState reports whether err might not occur with a newer state.
+func maySucceedWithNewerState(err error) bool {
+	p := new(rest.Problem)
+	return errors.As(err, &p) && p.Index != 0
 }
 
 // readTypes parses a comma-separated list of event types.

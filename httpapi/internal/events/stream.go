@@ -9,6 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/mod/sumdb/note"
+
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
@@ -24,11 +26,12 @@ var eventRoutes = []rest.Route{
 			"events are sent, in the same order and with the same ids on every node. The stream starts now by default. To " +
 			"resume after an event, on any node, send `after` or the `Last-Event-ID` header. Filters can be combined. " +
 			"Heartbeats are sent as comments. A `reset` event means that events were permanently missed, so reload your data.",
-		Rejections: []store.RejectionReason{store.UnknownReference, store.NotPermitted},
+		Rejections: []store.RejectionReason{store.UnknownReference, store.NotPermitted, store.UpgradeUnfinished},
 		Parameters: map[string]rest.ParameterDoc{
 			"agent":           {Description: "Only events about this agent, or about conversations assigned to or taken from them.", Schema: ""},
 			"inbox":           {Description: "Only events of this inbox.", Schema: ""},
 			"types":           {Description: "A comma-separated list of event types. `assignment.changed` selects every change of assignee.", Schema: ""},
+			"signed":          {Description: "Adds `data.proof` to each event, and starts [signing](/manual/events#signed-history). Needs an unscoped auditor or admin token, and no filter.", Schema: `{"type":"boolean"}`},
 			"include_details": {Description: "With `assignment.changed`, adds the names and addresses of the assignee and the contact. Needs the permission `contacts.read`.", Schema: `{"type":"boolean"}`},
 		},
 	}},
@@ -141,14 +144,16 @@ func (e *eventServer) serve(w http.ResponseWriter, r *http.Request, rt *rest.Rou
 
 // An eventStream is one client's event stream.
 type eventStream struct {
-	events   *eventServer
-	route    *rest.Route
-	by       rest.Principal
-	writer   *eventWriter
-	filter   eventFilter
-	position store.RecordID // last record scanned
-	sentUpTo store.RecordID // last id sent
-	lost     *streamReset   // reset to send first, or nil
+	events     *eventServer
+	route      *rest.Route
+	by         rest.Principal
+	writer     *eventWriter
+	filter     eventFilter
+	position   store.RecordID // last record scanned
+	sentUpTo   store.RecordID // last id sent
+	lost       *streamReset   // reset to send first, or nil
+	signer     note.Signer    // nil: events are not signed
+	lastSigned store.RecordID
 }
 
 // begin validates the request and determines where the stream starts.
@@ -185,6 +190,9 @@ func (e *eventServer) begin(w http.ResponseWriter, r *http.Request, rt *rest.Rou
 		return nil, err
 	}
 	s := &eventStream{events: e, route: rt, by: by, filter: filter, position: after}
+	if s.signer, err = signerForStream(ctx, e.api, v, by, q); err != nil {
+		return nil, err
+	}
 	switch {
 	case !given:
 		s.position = v.Records.NewestRecordID()
@@ -194,12 +202,6 @@ func (e *eventServer) begin(w http.ResponseWriter, r *http.Request, rt *rest.Rou
 	}
 	s.writer = newEventWriter(w, r, v.Index, e.options.Timeout)
 	return s, nil
-}
-
-// maySucceedWithNewerState reports whether err might not occur with a newer state.
-func maySucceedWithNewerState(err error) bool {
-	p := new(rest.Problem)
-	return errors.As(err, &p) && p.Index != 0
 }
 
 // parseStartPosition returns the position to resume from. Last-Event-ID overrides the after
@@ -362,11 +364,14 @@ func (s *eventStream) bufferEvents(n *EventBatch, to streamViewer) (done bool) {
 }
 
 func (s *eventStream) send(to streamViewer, shown *feedEvent) {
+	previous := s.position
 	s.position = shown.record.ID
 	if s.filter.Accepts(shown.record) && to.by.SeesRecord(to.view, shown.record) {
 		switch {
 		case s.filter.Assignments && shown.record.ChangesAssignee():
 			s.writer.writeEvent(s.encodeAssignment(to, shown))
+		case s.signer != nil && render.CanSeeEveryEvent(to.by):
+			s.sendSigned(shown, previous)
 		case render.CanSeeEveryEvent(to.by):
 			s.writer.writeEvent(shown.text())
 		default:

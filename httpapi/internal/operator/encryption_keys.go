@@ -52,7 +52,7 @@ func listKeyHolders(a *rest.API, c *rest.Request) (rest.Response, error) {
 	return rest.Response{Status: http.StatusOK, Body: list}, nil
 }
 
-// hasEncryptedSecrets reports whether any connector or webhook has an encrypted secret.
+// hasEncryptedSecrets reports whether there is a signing key, or a connector or webhook with an encrypted secret.
 func hasEncryptedSecrets(v *store.State) bool {
 	for c := range v.Connectors.Active() {
 		if len(c.Secrets) > 0 {
@@ -64,7 +64,7 @@ func hasEncryptedSecrets(v *store.State) bool {
 			return true
 		}
 	}
-	return false
+	return v.Signing.PublicKey != ""
 }
 
 func distributeSecretsKey(a *rest.API, c *rest.Request) (rest.Response, error) {

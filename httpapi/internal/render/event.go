@@ -34,6 +34,9 @@ type EventData struct {
 
 	// The change of assignee. Sent only to subscribers of `assignment.changed`.
 	Assignment *eventAssignment `json:"assignment,omitempty"`
+
+	Checkpoint string      `json:"checkpoint,omitempty"` // In `checkpoint.signed`, the checkpoint as a signed note.
+	Proof      *eventProof `json:"proof,omitempty"`      // Sent only in a stream with `signed=true`.
 }
 
 // EventResources are the ids of the resources that an event concerns.
@@ -125,7 +128,7 @@ func ViewBriefEvent(v *store.State, rec store.Record) EventView {
 		Type: rec.Event.String(), Time: FormatTimestamp(rec.TimeMs), Subject: subjects.Subject(),
 		Data: EventData{Seq: rec.Seq, Actor: rec.Actor, Asserted: rec.Via == ViaAsserted, EventResources: subjects, EventDetails: viewEventDetails(v, rec), Notices: viewNotifiedAgents(v, rec)},
 	}
-	shown.Data.eventRouting = viewEventRouting(v, rec)
+	shown.Data.eventRouting, shown.Data.Checkpoint = viewEventRouting(v, rec), rec.Checkpoint
 	if text, due := fsm.AssignmentMessage(v, rec); due {
 		shown.Data.AssignmentMessage = &text
 	}

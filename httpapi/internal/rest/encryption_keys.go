@@ -52,9 +52,7 @@ func (n *Peers) EncryptSecret(ctx context.Context, scope, text string) (store.En
 // DistributeKeys copies every node's encryption keys to all reachable nodes, generating one if
 // there is none. If two nodes generate keys concurrently, the next call gives both to every node.
 func (n *Peers) DistributeKeys(ctx context.Context) error {
-	forEachNode(ctx, n.Others(), func(ctx context.Context, _ int, node store.NodeID) {
-		_ = n.fetchKeys(ctx, node) // unreachable nodes show up in the list of holders
-	})
+	n.FetchKeysFromPeers(ctx)
 	if len(n.Keys.IDs()) == 0 {
 		if _, err := n.Keys.Add(keyring.GenerateKey()); err != nil {
 			return err
@@ -64,6 +62,13 @@ func (n *Peers) DistributeKeys(ctx context.Context) error {
 		_, _ = n.Ask(ctx, node, append([]byte{peerFetchKeys}, n.Self()...)) // likewise
 	})
 	return nil
+}
+
+// FetchKeysFromPeers copies the encryption keys of all reachable nodes to this one.
+func (n *Peers) FetchKeysFromPeers(ctx context.Context) {
+	forEachNode(ctx, n.Others(), func(ctx context.Context, _ int, node store.NodeID) {
+		_ = n.fetchKeys(ctx, node) // unreachable nodes show up in the list of holders
+	})
 }
 
 // fetchKeys copies another node's encryption keys.

@@ -24,12 +24,15 @@ unscoped auditor or admin token if access control is on. Otherwise it reads the 
 files in order: directories written by "rondo events copy", files with one event per
 line (gzip is decompressed), or - for standard input.
 
+With --key and --checkpoint, it also checks that the events are exactly those that the
+cluster signed; see "rondo checkpoint".
+
 A decision that cannot be recomputed is reported as not checkable, with the reason. It
 is never counted as checked.
 
-Exit codes: 0 no violation; 1 a violation, or with --strict a decision that is not
-checkable or a history without decisions; 2 invalid arguments or an unreadable file;
-4 the cluster did not respond.`
+Exit codes: 0 no violation; 1 a violation or an invalid signature, or with --strict a
+decision that is not checkable or a history without decisions; 2 invalid arguments or
+an unreadable file; 4 the cluster did not respond.`
 
 const progressInterval = 2 * time.Second
 
@@ -37,14 +40,17 @@ const progressInterval = 2 * time.Second
 func Command(defaults []string) *cobra.Command {
 	o := cli.New(defaults)
 	var strict bool
+	var signing signatureFlags
 	cmd := &cobra.Command{
 		Use: "verify [FILE|DIRECTORY]...", Short: "Recompute every assignment from the event history", Long: help,
 		Args: cobra.ArbitraryArgs,
 		Example: `  rondo verify                          # a running cluster
   rondo verify /var/lib/rondo-events    # the output of rondo events copy
+  rondo verify export --key rondo.pub --checkpoint today.checkpoint
   rondo verify --strict -o json`,
 	}
 	o.AddFlags(cmd)
+	signing.addTo(cmd.Flags())
 	cmd.Flags().BoolVar(&strict, "strict", false, "also fail if any decision is not checkable, or if there is none")
 	cmd.RunE = func(cmd *cobra.Command, paths []string) error {
 		if o.Output != cli.FormatTable && o.Output != cli.FormatJSON {
@@ -53,11 +59,18 @@ func Command(defaults []string) *cobra.Command {
 		if len(paths) > 0 && cmd.Flags().Changed("server") {
 			return cli.UsageErrorf("both --server and %q were given; verify either a cluster or files", paths[0])
 		}
+		signatures, err := signing.newCheck(len(paths) > 0)
+		if err != nil {
+			return err
+		}
 		v := New()
-		add := withProgress(cmd.ErrOrStderr(), v)
-		var err error
+		recompute := withProgress(cmd.ErrOrStderr(), v)
+		add := func(e *Event) {
+			signatures.add(e)
+			recompute(e)
+		}
 		if len(paths) == 0 {
-			err = readEventsFromCluster(cmd.Context(), o, add)
+			err = readEventsFromCluster(cmd.Context(), o, signatures, add)
 		} else {
 			err = readPaths(cmd, paths, add)
 		}
@@ -67,14 +80,17 @@ func Command(defaults []string) *cobra.Command {
 			}
 			return err
 		}
-		return printReport(o.Printer(cmd), v.Report(len(paths) == 0), strict)
+		report := v.Report(len(paths) == 0)
+		report.Signature = signatures.finish()
+		report.OK = report.OK && report.Signature.Status != SignatureInvalid
+		return printReport(o.Printer(cmd), report, strict)
 	}
 	cli.UseClientExitCodes(cmd)
 	return cmd
 }
 
 // readEventsFromCluster applies --timeout to the wait for each event, because a history can be of any length.
-func readEventsFromCluster(ctx context.Context, o *cli.Options, add func(*Event)) error {
+func readEventsFromCluster(ctx context.Context, o *cli.Options, signatures *signatureCheck, add func(*Event)) error {
 	c, err := o.Client()
 	if err != nil {
 		return err
@@ -83,7 +99,7 @@ func readEventsFromCluster(ctx context.Context, o *cli.Options, add func(*Event)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	watchdog := time.AfterFunc(o.Timeout, cancel)
-	err = StreamClusterEvents(ctx, c, "0", func(e *Event) {
+	err = signatures.streamClusterEvents(ctx, c, func(e *Event) {
 		watchdog.Reset(o.Timeout)
 		add(e)
 	})
@@ -142,6 +158,8 @@ func printReport(out *cli.Printer, r *Report, strict bool) error {
 	switch {
 	case err != nil:
 		return err
+	case r.Signature != nil && r.Signature.Status == SignatureInvalid:
+		return errors.New("the history is not what the cluster signed")
 	case !r.OK:
 		return fmt.Errorf("found %s; the first is event %s", cli.FormatCount(r.Violations, "violation"), r.First.Event)
 	case strict && r.NotCheckable > 0:

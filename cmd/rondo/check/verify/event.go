@@ -14,6 +14,8 @@ type Event struct {
 	Type string    `json:"type"`
 	Time time.Time `json:"time"`
 	Data Data      `json:"data"`
+
+	JSON []byte `json:"-"` // the whole event; valid only until the next is read
 }
 
 // Data is the payload of an event. Fields that do not apply are empty.
@@ -51,6 +53,7 @@ type Data struct {
 	Escalation    *struct {
 		Step int `json:"step"` // from 1
 	} `json:"escalation"`
+	Proof *struct{} `json:"proof,omitempty"` // nil: unsigned
 }
 
 // An OwnerSource is what the cluster says made an agent the owner of an account.

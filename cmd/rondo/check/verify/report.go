@@ -62,7 +62,8 @@ type Report struct {
 	First        *Violation `json:"first_violation"`
 	Checks       []*Check   `json:"checks"`
 
-	Agents []*AgentCounts `json:"agents"` // by team, then by agent
+	Agents    []*AgentCounts   `json:"agents"`              // by team, then by agent
+	Signature *SignatureReport `json:"signature,omitempty"` // set by the command
 }
 
 // A Reason is why some decisions were not checkable.
@@ -205,6 +206,9 @@ func (r *Report) String() string {
 	fmt.Fprintf(&b, "\nEvents: %d. Decisions: %s.\n", r.Events, r.Summary())
 	if r.LastEvent != "" {
 		fmt.Fprintf(&b, "Last event: %s.\n", r.LastEvent)
+	}
+	if r.Signature != nil {
+		b.WriteString(r.Signature.String())
 	}
 	if r.OK && r.Checked == 0 {
 		b.WriteString("No decision was checked, so this result says nothing about the assignments.\n")

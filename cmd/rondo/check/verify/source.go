@@ -29,6 +29,10 @@ func StreamClusterEvents(ctx context.Context, c *client.Client, after string, ad
 	if err != nil || !found {
 		return err
 	}
+	return streamEventsThrough(ctx, c, after, last, add, options...)
+}
+
+func streamEventsThrough(ctx context.Context, c *client.Client, after string, last EventID, add func(*Event), options ...client.EventOption) error {
 	for raw, err := range c.Events(ctx, after, options...) {
 		if err != nil {
 			return fmt.Errorf("read events: %w", err)
@@ -169,7 +173,7 @@ func Read(ctx context.Context, in io.Reader, add func(*Event)) error {
 }
 
 func decodeEvent(line []byte) (*Event, error) {
-	e := new(Event)
+	e := &Event{JSON: line}
 	if err := json.Unmarshal(line, e); err != nil {
 		return nil, fmt.Errorf("not a JSON event: %w", err)
 	}

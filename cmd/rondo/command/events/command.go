@@ -1,7 +1,7 @@
 // Package events implements `rondo events` and `rondo listen`, which stream a cluster's events using
 // httpapi/client.
 //
-// It is read-only. Start with command.go, then format.go (the text format) and listen.go.
+// Start with command.go, then format.go (the text format) and listen.go.
 package events
 
 import (

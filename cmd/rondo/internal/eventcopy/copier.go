@@ -3,7 +3,7 @@
 //
 // Invariant: the position is stored in the copy and updated atomically with it. After any crash,
 // the copier resumes after the last stored event, so no event is lost or duplicated. It never
-// writes to the cluster or deletes copied events.
+// deletes copied events.
 //
 // Start with copier.go (the loop), then postgres.go and files.go (the targets).
 package eventcopy
@@ -14,10 +14,12 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"net/http"
 	"net/url"
 	"time"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
@@ -63,6 +65,9 @@ type Copier struct {
 	Types  string    // comma-separated event types; "": all
 	Log    io.Writer // receives progress and error messages
 
+	Signed bool   // request signed events, unless the cluster rejects that
+	Until  string // the id of the event after which to stop; "": never
+
 	OnError client.EventOption // reports why the client switches to another node
 }
 
@@ -74,8 +79,12 @@ func (c *Copier) Run(ctx context.Context) error {
 		stored, err := c.copyUntilError(ctx)
 		var fatal permanentError
 		switch {
-		case ctx.Err() != nil:
+		case ctx.Err() != nil, errors.Is(err, errReachedEnd):
 			return nil
+		case c.Signed && isSigningRejected(err):
+			fmt.Fprintf(c.Log, "copying events without signatures: %v\n", err)
+			c.Signed = false
+			continue
 		case errors.As(err, &fatal), errors.Is(err, fs.ErrPermission):
 			return err
 		case stored:
@@ -85,6 +94,23 @@ func (c *Copier) Run(ctx context.Context) error {
 		cli.Sleep(ctx, pause)
 		pause = min(2*pause, maxRetryDelay)
 	}
+}
+
+// errReachedEnd ends a copy that has the event Copier.Until.
+var errReachedEnd = errors.New("the copy is complete")
+
+// isSigningRejected reports whether err may be from an older release, an unfinished upgrade or a
+// token that cannot see every event. Each of those still allows an unsigned copy.
+func isSigningRejected(err error) bool {
+	problem := (*client.Problem)(nil)
+	return errors.As(err, &problem) && problem.Status != http.StatusUnauthorized
+}
+
+// hasReachedEnd reports whether the event with the given id is Until or a later one.
+func (c *Copier) hasReachedEnd(id string) bool {
+	end, err := store.ParseRecordID(c.Until)
+	at, _ := store.ParseRecordID(id)
+	return err == nil && at.Compare(end) >= 0
 }
 
 // copyUntilError resumes from the target's position and runs until an error occurs. kept reports whether
@@ -124,6 +150,12 @@ func (c *Copier) streamEvents(ctx context.Context, last string, events chan<- cl
 	if c.Types != "" {
 		filter.Set("types", c.Types)
 	}
+	if c.Signed {
+		filter.Set("signed", "true")
+	}
+	if c.hasReachedEnd(last) {
+		return errReachedEnd
+	}
 	for event, err := range c.Client.Events(ctx, last, client.Only(filter), c.OnError) {
 		if err != nil {
 			return permanentError{err}
@@ -147,6 +179,9 @@ func (c *Copier) streamEvents(ctx context.Context, last string, events chan<- cl
 			case <-ctx.Done():
 				return ctx.Err()
 			}
+		}
+		if c.hasReachedEnd(event.ID) {
+			return errReachedEnd
 		}
 	}
 	return ctx.Err()
