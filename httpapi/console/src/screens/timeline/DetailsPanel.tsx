@@ -148,7 +148,7 @@ function Properties({ row }: { row: Conversation }) {
       {Object.entries(row.attributes)
         .filter(([name]) => name !== "url")
         .map(([name, value]) => (
-          <DetailRow key={name} name={name}>
+          <DetailRow key={name} name={new Map(Object.entries(texts.providerAttributes)).get(name) ?? name}>
             <bdi>{value}</bdi>
           </DetailRow>
         ))}
