@@ -89,7 +89,7 @@ func (c MakeChanges) applyChanges(tx *Tx) (store.Result, error) {
 		if !IsBatchablePermission(PermissionOf(command)) {
 			return store.Result{}, withChangeNumber(i, store.Reject(store.Invalid, "%s cannot be combined with other changes; send it as a separate request", one.Kind.Name()))
 		}
-		result, err := tx.executeCommand(command, one.If)
+		result, err := tx.executeCommand(one.Kind, command, one.If)
 		if err != nil {
 			return store.Result{}, withChangeNumber(i, err)
 		}

@@ -34,7 +34,7 @@ func (c EraseContact) apply(tx *Tx) (store.Result, error) {
 	row := store.Contact{Handle: old.Handle, ID: id, CreatedMs: old.CreatedMs, Revision: tx.Seq, Known: true, ContactEnd: store.ContactEnd{ErasedMs: tx.NowMs}}
 	tx.Revisions.DeleteOfResource(store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(row.Handle)})
 	tx.Contacts.Put(row)
-	tx.eraseMergedIDs(old)
+	tx.eraseMergedContacts(old)
 	tx.popAwaitedLinks(old)
 	tx.removeAllFollowers(row.Handle)
 	tx.LastAssignees.RemoveOfContact(row.Handle)
@@ -98,8 +98,9 @@ func idAfterErasure(s *store.State, row store.Contact, addresses []string) store
 	}
 }
 
-// eraseMergedIDs replaces the ids of the contacts that were merged into erased, if they are addresses.
-func (tx *Tx) eraseMergedIDs(erased store.Contact) {
+// eraseMergedContacts deletes the revisions of the contacts that were merged into erased, and replaces
+// their ids if they are addresses.
+func (tx *Tx) eraseMergedContacts(erased store.Contact) {
 	if !tx.Has(feature.ErasureReplacesIDs) {
 		return
 	}
@@ -110,6 +111,7 @@ func (tx *Tx) eraseMergedIDs(erased store.Contact) {
 			}
 			list = append(list, key.From)
 		}
+		tx.Revisions.DeleteOfResource(store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(list[0])})
 		row, _ := tx.Contacts.Get(list[0])
 		if id := idAfterErasure(tx.State, row, erased.Addresses); id != row.ID {
 			row.ID, row.Revision = id, tx.Seq

@@ -55,8 +55,14 @@ func (c MergeContacts) apply(tx *Tx) (store.Result, error) {
 	}
 
 	tx.saveInitialRevision(store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(into.Handle)}, into.Revision)
-	tx.Revisions.DeleteOfResource(store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(from.Handle)})
+	merged := store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(from.Handle)}
+	tx.saveInitialRevision(merged, from.Revision)
 	tx.Contacts.Put(store.Contact{Handle: from.Handle, ID: from.ID, CreatedMs: from.CreatedMs, Revision: tx.Seq, ContactEnd: store.ContactEnd{MergedInto: into.Handle}})
+	if tx.Has(feature.ReplayableHistory) {
+		tx.saveRevision(merged, store.RecordID{}) // simulations need the earlier ones; an erasure deletes all
+	} else {
+		tx.Revisions.DeleteOfResource(merged)
+	}
 	row.Revision, row.OwnedSeq = tx.Seq, mergedOwnedSeq(row, into, from)
 	tx.Contacts.Put(row)
 	if pass := tx.AddressNormalization; !pass.Done && pass.Next <= from.Handle {

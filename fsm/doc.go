@@ -43,7 +43,7 @@
 //   - notification, assignment_message, warning: what agents, customers and callers are told
 //   - connector*, helpdesk*, webhook*: integrations
 //   - access_*: sign-in, tokens, permissions and scopes
-//   - history_*, retention_*: the event history, and the deletion of old data
+//   - history_*, retention_*: the event history, what simulations replay, and the deletion of old data
 //   - cluster_*: nodes, checkpoints, limits and restore
 //
 // Commands, timers and jobs are registered by number in commands.go, timer.go and job.go, where a

@@ -224,7 +224,7 @@ func (c ReceiveTicketMessage) apply(tx *Tx) (store.Result, error) {
 	if err != nil {
 		return store.Result{}, err
 	}
-	sent := message{c.ID, c.AtMs}
+	sent := message{id: c.ID, sentMs: c.AtMs}
 	inbox, _ := tx.Inboxes.Get(x.row.Inbox)
 	switch contact := tx.State.ContactOf(x.row); {
 	case !x.ownsConversation || inbox.Removed:

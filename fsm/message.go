@@ -131,7 +131,7 @@ func (c ReceiveMessage) apply(tx *Tx) (store.Result, error) {
 		return tx.blockedContactResult(contact, inbox), nil
 	}
 	sentMs, _ := parseTime(c.SentAt)
-	tx.message, tx.replyTo = message{c.ID, sentMs}, c.Reply
+	tx.message, tx.replyTo = message{c.ID, sentMs, len(c.Tags) > 0}, c.Reply
 	if c.Automatic {
 		return c.applyAutomatic(tx, inbox), nil
 	}

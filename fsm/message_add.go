@@ -71,7 +71,7 @@ func (c AddMessage) apply(tx *Tx) (store.Result, error) {
 		return tx.blockedContactResult(contact, inbox), nil
 	}
 	sentMs, _ := parseTime(c.SentAt)
-	tx.message, tx.replyTo = message{c.ID, sentMs}, c.Reply
+	tx.message, tx.replyTo = message{id: c.ID, sentMs: sentMs}, c.Reply
 	if c.Automatic {
 		tx.addAutomaticMessage(&row, inbound)
 		return tx.conversationResult(false), nil

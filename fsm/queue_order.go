@@ -53,7 +53,7 @@ func (tx *Tx) assignmentAfterTransfer(was store.Assignment, team store.TeamHandl
 func (tx *Tx) reservedAssignment(c *store.Conversation, next store.Assignment) store.Assignment {
 	if tx.Has(feature.StrictQueueOrder) && c.Status == store.StatusOpen {
 		next.QueueSeq = cmp.Or(next.QueueSeq, c.Assignment.QueueSeq, tx.Seq)
-		next.Company = reservationCompanyHashes(tx.State, c, next.Cause)
+		next.Company = ReservationCompanyHashes(tx.State, c, next.Cause)
 	}
 	return next
 }

@@ -307,8 +307,8 @@ func (tx *Tx) reviewAccountReservations(row, old store.Contact) {
 	}
 }
 
-// reservationCompanyHashes returns Assignment.Company for c, which is reserved for a cause.
-func reservationCompanyHashes(s *store.State, c *store.Conversation, cause store.AssignmentCause) string {
+// ReservationCompanyHashes returns Assignment.Company for c, which is reserved for a cause.
+func ReservationCompanyHashes(s *store.State, c *store.Conversation, cause store.AssignmentCause) string {
 	if cause != store.CauseAccountOwnerAbsent && (cause != store.CauseOwnerWrapUp || s.Inboxes.ByCompany.Len() == 0) {
 		return ""
 	}
@@ -320,7 +320,7 @@ func (tx *Tx) refreshCompanyHashes(c store.Conversation) {
 	if !tx.Has(feature.NarrowReservationReview) || !c.IsReserved() {
 		return
 	}
-	if company := reservationCompanyHashes(tx.State, &c, c.Assignment.Cause); company != c.Assignment.Company {
+	if company := ReservationCompanyHashes(tx.State, &c, c.Assignment.Cause); company != c.Assignment.Company {
 		c.Assignment.Company = company
 		tx.Conversations.Put(c)
 	}

@@ -116,5 +116,6 @@ func (tx *Tx) deleteExpiredRecords() {
 		tx.countMissedEvents(&before, tx.Deleted.Last)
 		tx.Texts.DeleteThrough(tx.Deleted.Last)
 		tx.Revisions.DeleteThrough(tx.Deleted.Last)
+		tx.deleteExpiredStartingPoints()
 	}
 }

@@ -191,6 +191,8 @@ func init() {
 	samples = append(samples, PutHistoryRetention{90}, RequestPurge{})
 	laterRows["history retention"] = store.HistoryRetention{Days: 90, Revision: 3}
 	laterRows["purge request"] = store.PurgeRequest{Index: 1, AtMs: 2}
+	laterRows["starting_points"] = store.StartingPoint{Index: 1, Seq: 2, TimeMs: 3, Events: 4, End: 5, Rows: []byte{6}}
+	laterRows["texts, tags of a message"] = store.RecordText{Record: store.RecordID{Index: 1, N: 2}, Contact: 3, MessageTags: []string{"vip"}}
 	laterRows["forgotten, with an offset"] = store.DeletedRecords{Segments: 1, Last: store.RecordID{Index: 2, N: 3}, Chain: [32]byte{4}, Early: 5, Offset: 6}
 }
 

@@ -77,6 +77,8 @@ var laterRecords = map[string]store.Record{
 	"record with routing inputs": {ID: store.RecordID{Index: 8, N: 0}, Event: store.ConversationOpened, Conversation: 9, Number: 12, Routing: store.RoutingInputs{
 		Status: store.StatusOpen, State: store.StateAssigned, Priority: 3, QueueSeq: 4, Requires: store.Requirement{Language: "fi"},
 		Override: store.PolicyOverride{FewerThan: 5}, Desk: 6, Lead: true, Refunded: "r", Paused: []store.AgentHandle{7}}},
+	"record of a request": {ID: store.RecordID{Index: 8, N: 0}, Event: store.ConversationReopened, Conversation: 9, Command: 14,
+		Replay: &store.ReplayDetails{Options: []byte{0xa0}, Subject: 3, Closed: []byte{0xa1, 1, 9}}},
 	"record of a baseline": {ID: store.RecordID{Index: 8, N: 0}, Event: store.RoutingBaseline, Number: 12, Baseline: &store.Baseline{
 		First: true, Last: true, Groups: []store.GroupHandle{1}, Inboxes: []store.InboxHandle{2}, Agents: []store.BaselineAgent{{Agent: 3, Status: 1, SinceMs: 4}},
 		Conversations: []store.BaselineConversation{{Conversation: 5, Inbox: 2, Team: 6, Routing: store.RoutingInputs{Priority: 1, ChargedMs: 2},

@@ -181,6 +181,7 @@ const (
 	ErasedLeadKeepsAssignee     Feature = 10 // A lead that an erasure closes keeps its assignee.
 	ErasureReplacesIDs          Feature = 10 // An erasure replaces a contact id that is an address.
 	AgentSuspension             Feature = 10 // An agent can be suspended.
+	ReplayableHistory           Feature = 10 // The history has starting points and names each request, for simulations.
 	PausedNotices               Feature = 10 // An agent is notified when they are paused.
 	IntegrationRole             Feature = 10 // Tokens can have the role integration.
 	FailedItems                 Feature = 10 // Connectors store the items that failed.

@@ -44,10 +44,14 @@ type testCompany struct {
 }
 
 func newTestCompany(t *testing.T, seed uint64) *testCompany {
+	return newCompanyAtLevel(t, seed, store.MaxFeatureLevel)
+}
+
+func newCompanyAtLevel(t *testing.T, seed uint64, level uint32) *testCompany {
 	w := &testCompany{t: t, random: rand.New(rand.NewPCG(seed, 7))}
 	w.State, w.NowMs = store.NewState(), monday
 	w.MustApply("system:test", fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.MaxFeatureLevel, Collation: collation.Version, ClusterID: "test"})
-	w.MustApply("system:test", fsm.RaiseSemantics{To: store.MaxFeatureLevel, Founding: true})
+	w.MustApply("system:test", fsm.RaiseSemantics{To: level, Founding: true})
 	return w
 }
 
@@ -94,7 +98,10 @@ const chatTeam = `{"id":"chat","name":"Chat","members":[{"agent":"ana"},{"agent"
 
 // newFullCompany returns a company with rules, shifts, offers, escalations, three strategies, and changes on its third day.
 func newFullCompany(t *testing.T, seed uint64) *testCompany {
-	w := newTestCompany(t, seed)
+	return addSupportFeatures(newTestCompany(t, seed))
+}
+
+func addSupportFeatures(w *testCompany) *testCompany {
 	for _, id := range strings.Fields("ana ben cho dev eli fay gus hal") {
 		w.applyCommand("agent.put", `{"id":%q,"name":%q,"languages":["en",%q]}`, id, strings.ToUpper(id), []string{"de", "fr"}[id[0]%2])
 		w.scheduleSoon(4*hour, func() { w.takeBreak(store.AgentID(id)) })

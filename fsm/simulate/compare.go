@@ -3,10 +3,8 @@ package simulate
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"math"
 	"slices"
-	"time"
 
 	"github.com/rondohq/rondo/fsm/store"
 )
@@ -45,9 +43,10 @@ func (h *History) Compare(ctx context.Context, q CompareOptions, progress Progre
 	}
 	c := &Comparison{Scope: Scope{formatTime(h.FromMs), formatTime(h.ToMs), h.origin, q.WithinMs / secondMs}, Columns: m.columns(unchanged, drafted),
 		Fidelity: m.fidelity(unchanged), Agents: m.agentShares(unchanged, drafted), Differences: m.differences(unchanged, drafted)}
-	c.Verdict, c.Assumptions = verdictOf(c.Columns), listAssumptions(h, q, cmp.Or(drafted, unchanged).counts)
+	counts := unchanged.counts.combine(cmp.Or(drafted, unchanged).counts)
+	c.Verdict, c.Assumptions = verdictOf(c.Columns), listAssumptions(h, q, counts)
 	calls := h.behavior.absenceGapMs != 0 // a call cannot end before it is answered
-	if !calls && !q.Model.FixedClosing && cmp.Or(drafted, unchanged).counts.displaced+unchanged.counts.displaced > 0 {
+	if !calls && !q.Model.FixedClosing && counts.displaced > 0 {
 		q.Model.FixedClosing = true
 		if unchanged.counts.displaced > 0 {
 			unchanged = nil
@@ -263,41 +262,4 @@ func (m figureCalculator) firstAssignment(o *outcome) (f Fate) {
 		}
 	}
 	return f
-}
-
-func listAssumptions(h *History, q CompareOptions, n replayDeviationCounts) []Assumption {
-	list := []Assumption{
-		{"times", 0, "Customers arrive, and agents come and go, when they really did."},
-		{"work", 0, "Accepting, replying and closing take as long after the assignment as they really did, regardless of the assignee and their workload."},
-	}
-	duration := func(code string, ms int64, format string) {
-		if ms > 0 {
-			list = append(list, Assumption{code, ms / secondMs, fmt.Sprintf(format, (time.Duration(ms) * time.Millisecond).Round(time.Second))})
-		}
-	}
-	count := func(code string, n int, text string) {
-		if n > 0 {
-			list = append(list, Assumption{code, int64(n), fmt.Sprintf("%s: %d.", text, n)})
-		}
-	}
-	if q.Model.FixedClosing {
-		list = append(list, Assumption{"fixed_closing", 0, "As an exception, conversations close when they really did, however late they were assigned."})
-	}
-	duration("patience", q.Model.PatienceMs, "Customers who have to wait longer than they really did give up after another %s on average.")
-	if q.Model.PatienceMs <= 0 {
-		list = append(list, Assumption{"no_patience_limit", 0, "Customers who were served never give up, however long they wait."})
-	}
-	duration("wrap_up", q.Model.WrapUpMs, "A conversation keeps its slot for %s of wrap-up.")
-	duration("absence_gap", h.behavior.absenceGapMs, "The log has no presence. An agent who takes no call for %s counts as absent.")
-	if h.behavior.tickets {
-		list = append(list, Assumption{"working_day", 0, "The log has no presence. An agent counts as available from their first to their last event of each day."})
-	}
-	if q.CanSee != nil { // the counts are those of the whole cluster
-		return list
-	}
-	count("borrowed", n.borrowed, "Conversations that nobody really handled, and that take as long as the one before them")
-	count("dropped", n.dropped, "Claims, manual assignments and requeues that were left out, because the conversation had another assignee")
-	count("unknown_webhooks", n.unknown, "Webhook steps that time out, because no response is recorded")
-	count("rejected", n.rejected, "Recorded requests that the simulation rejected")
-	return list
 }

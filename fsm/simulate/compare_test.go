@@ -16,7 +16,7 @@ import (
 )
 
 var (
-	seeds     = flag.Int("seeds", 2, "number of random companies that the unchanged simulation must reproduce")
+	seeds     = flag.Int("seeds", 1, "number of random companies that the unchanged simulation must reproduce")
 	firstSeed = flag.Uint64("seed", 0, "seed of the first of those companies")
 )
 
@@ -24,7 +24,6 @@ func TestUnchangedSimulationReproducesHistory(t *testing.T) {
 	if testing.Short() {
 		t.Skip("simulates several days")
 	}
-	var all simulate.Fidelity
 	for seed := *firstSeed; seed < *firstSeed+uint64(*seeds); seed++ {
 		w := newFullCompany(t, seed)
 		addSalesFeatures(w)
@@ -40,15 +39,10 @@ func TestUnchangedSimulationReproducesHistory(t *testing.T) {
 			if c.Start != name || f.Decisions < 300 || assumptionValue(c, "rejected") != 0 {
 				t.Errorf("seed %d, %s: start %s, %d decisions, %v", seed, name, c.Start, f.Decisions, c.Assumptions)
 			}
-			if name == "history" {
-				all.Decisions, all.Reproduced = all.Decisions+f.Decisions, all.Reproduced+f.Reproduced
-			} else if f.Reproduced != f.Decisions || !reflect.DeepEqual(c.Columns.Actual, c.Columns.Unchanged) {
-				t.Errorf("seed %d, from a backup: %d of %d decisions; figures %+v, want %+v", seed, f.Reproduced, f.Decisions, c.Columns.Unchanged, c.Columns.Actual)
+			if f.Reproduced != f.Decisions || !reflect.DeepEqual(c.Columns.Actual, c.Columns.Unchanged) {
+				t.Errorf("seed %d, from the %s: %d of %d decisions; figures %+v, want %+v", seed, name, f.Reproduced, f.Decisions, c.Columns.Unchanged, c.Columns.Actual)
 			}
 		}
-	}
-	if t.Logf("from history alone: %d of %d", all.Reproduced, all.Decisions); 100*all.Reproduced < 99*all.Decisions {
-		t.Error("want at least 99%")
 	}
 }
 

@@ -84,6 +84,69 @@ func resourceOf(r store.Revision) resource {
 	}
 }
 
+// changedRevision returns the revision of the resource that a request changed or removed.
+func (r *historyReader) changedRevision(q request) (store.Revision, bool) {
+	rec := cmp.Or(q.findEvent(store.AgentRemoved, store.GroupRemoved, store.TeamRemoved), q.find(func(rec *store.Record) bool {
+		_, changed := ChangedResource(rec)
+		return changed
+	}))
+	if rec == nil || rec.Seq != q.records[0].Seq {
+		return store.Revision{}, false
+	}
+	resource, _ := ChangedResource(rec)
+	revision, _ := revisionAt(r.now, resource, rec.Seq, true)
+	return revision, len(revision.Row) > 0
+}
+
+// readAsRecorded reads a request that can be sent again as it is.
+func (r *historyReader) readAsRecorded(q request) {
+	actor, command := q.actor(), q.command
+	revision, revised := r.changedRevision(q)
+	r.addInput(q, func(run *replay) {
+		if revised && run.draft.replaces(revision) {
+			return
+		}
+		run.repeat(actor, command)
+		if revised && run.draft.changes(revision) {
+			_ = run.applyRevision(revision) // restores the draft's fields, unless they now name something that is gone
+		}
+	})
+}
+
+// readRevision reads a request that its revision describes.
+func (r *historyReader) readRevision(q request) {
+	revision, revised := r.changedRevision(q)
+	if !revised {
+		return
+	}
+	if rec := q.findEvent(store.AccountChanged); rec != nil && revision.Revision > rec.Seq {
+		r.readDeletedAccount(q, rec)
+		return
+	}
+	_, onlyDraft := q.command.(fsm.PutRule)
+	r.addInput(q, func(run *replay) {
+		switch {
+		case run.draft.replaces(revision):
+		case onlyDraft:
+			rule, _ := store.DecodeRevisionRow[store.Rule](revision)
+			run.repeat(system, putRule(rule, rule.Draft))
+		case run.applyRevision(revision) != nil:
+			run.counts.rejected++
+		}
+	})
+}
+
+// readAccountSettings adds the latest change of the account settings, which has no event, before the first
+// record that follows it.
+func (r *historyReader) readAccountSettings(next *store.Record) {
+	if a := r.now.Settings.Accounts; r.accountsRevision < a.Revision && a.Revision <= next.Seq {
+		r.accountsRevision = a.Revision
+		r.inputs = append(r.inputs, globalInput{next.TimeMs, r.order, func(run *replay) {
+			run.repeat(system, fsm.PutAccountSettings{Field: a.Field, Free: a.Free, Business: a.Business})
+		}})
+	}
+}
+
 // configurationInput returns the input for a recorded change of configuration, or nil.
 func (read *historyReader) configurationInput(rec *store.Record) func(*replay) {
 	now := read.now
@@ -156,14 +219,18 @@ func (r *replay) applyRevision(revision store.Revision) *store.Rejection {
 
 func ruleCommands(revision store.Revision) []fsm.Command {
 	rule, _ := store.DecodeRevisionRow[store.Rule](revision)
-	commands := []fsm.Command{fsm.PutRule{ID: rule.ID, Name: rule.Name, Place: &rule.Position, RuleBody: *cmp.Or(rule.Live, &rule.Draft)}}
+	commands := []fsm.Command{putRule(rule, *cmp.Or(rule.Live, &rule.Draft))}
 	if rule.Live != nil {
 		commands = append(commands, fsm.PublishRule{ID: rule.ID})
 	}
 	if rule.State == store.RulePaused {
 		commands = append(commands, fsm.PauseRule{ID: rule.ID})
 	}
-	return commands
+	return append(commands, putRule(rule, rule.Draft))
+}
+
+func putRule(rule store.Rule, body store.RuleBody) fsm.PutRule {
+	return fsm.PutRule{ID: rule.ID, Name: rule.Name, Place: &rule.Position, RuleBody: body}
 }
 
 // horizonAt expands a schedule's hours from nowMs on. With an unknown zone the schedule stays closed,

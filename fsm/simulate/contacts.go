@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/rondohq/rondo/fsm"
@@ -15,9 +16,7 @@ func contactAt(now *store.State, handle store.ContactHandle, seq uint64) store.C
 	if _, revised := now.Revisions.CurrentAt(resource, now.Seq); revised && row.Revision > seq {
 		r, _ := revisionAt(now, resource, seq, true)
 		if then, err := store.DecodeRevisionRow[store.Contact](r); err == nil {
-			if slices.Equal(then.Addresses, row.Addresses) {
-				then.NormalizedAddresses = row.NormalizedAddresses
-			}
+			then.NormalizedAddresses = normalForms(then.Addresses, now.SurvivingContact(row))
 			row = then
 		}
 		if r.Revision > seq && r.TimeMs == row.CreatedMs { // the request that created the contact also found its owner
@@ -34,13 +33,24 @@ func contactAt(now *store.State, handle store.ContactHandle, seq uint64) store.C
 	return row
 }
 
+// normalForms returns the normal forms of addresses, which revisions omit, as far as today's row has them.
+func normalForms(addresses []string, today store.Contact) []string {
+	normals := slices.Clone(addresses)
+	for i, address := range addresses {
+		if at := slices.Index(today.Addresses, address); at >= 0 {
+			normals[i] = today.NormalizedAddress(at)
+		}
+	}
+	return store.NilIfEmpty(normals)
+}
+
 // ensureContact returns the simulated contact for a real one, and creates it if this is its first mention.
 func (r *replay) ensureContact(real store.ContactHandle, seq uint64) store.Contact {
 	s, now := r.State, r.history.Current
-	if row, ok := s.Contacts.ByID(now.Contacts.IDOf(real)); ok && len(row.Addresses) > 0 {
+	if row, ok := s.Contacts.ByID(now.Contacts.IDOf(real)); ok {
 		return row
 	}
-	return r.overwriteContact(contactAt(now, real, seq))
+	return r.overwriteContact(r.history.withStandIn(contactAt(now, real, seq)))
 }
 
 // overwriteContact stores a real contact's row without an event.
@@ -67,13 +77,12 @@ func (r *historyReader) contactInput(rec store.Record) func(*replay) {
 	case store.IsErased(&now.Contacts, rec.Contact) && rec.Event != store.FormSubmitted:
 		return nil
 	case rec.Event == store.FormSubmitted:
-		return r.formInput(rec, before, after)
+		return formInput(rec, fsm.SubmitForm{Inbox: now.Inboxes.IDOf(rec.Inbox), Form: r.inferFormName(rec.Seq)}, before, after)
 	case rec.Event == store.ContactQualified:
 		return func(run *replay) {
 			run.tryApply(rec.Actor, fsm.QualifyContact{Contact: run.ensureContact(rec.Contact, rec.Seq-1).ID})
 		}
 	case rec.Event == store.ContactMerged:
-		r.contacts[rec.Other] = true
 		return func(run *replay) {
 			run.tryApply(system, fsm.MergeContacts{Contact: run.ensureContact(rec.Contact, rec.Seq-1).ID, From: run.ensureContact(rec.Other, rec.Seq-1).ID})
 		}
@@ -119,24 +128,111 @@ func conversationsMovedMode(now *store.State, change store.Record) string {
 	return "none"
 }
 
-// formInput returns the input for a form. Its name has no record, so it is taken from a rule that it
-// triggered.
-func (r *historyReader) formInput(rec store.Record, before, after store.Contact) func(*replay) {
-	form := fsm.SubmitForm{Inbox: r.now.Inboxes.IDOf(rec.Inbox), Form: "form", Fields: fieldMap(after.Fields),
-		Language: after.Language, Region: after.Region, Tags: after.Tags, MintedContact: after.ID}
+// inferFormName returns the name of the current group's form, from a rule that it triggered.
+func (r *historyReader) inferFormName(seq uint64) string {
 	for _, other := range r.group {
-		revision, _ := revisionAt(r.now, store.ResourceRef{Kind: store.ResourceRule, Handle: uint64(other.Rule)}, rec.Seq, true)
+		revision, _ := revisionAt(r.now, store.ResourceRef{Kind: store.ResourceRule, Handle: uint64(other.Rule)}, seq, true)
 		if rule, err := store.DecodeRevisionRow[store.Rule](revision); other.Rule != 0 && err == nil && rule.Live != nil && rule.Live.On.Form != "" {
-			form.Form = rule.Live.On.Form
-			break
+			return rule.Live.On.Form
 		}
 	}
+	return "form"
+}
+
+// formInput returns the input for a form, whose values are those that the contact had afterwards.
+func formInput(rec store.Record, form fsm.SubmitForm, before, after store.Contact) func(*replay) {
+	actor, seq, existed := rec.Actor, rec.Seq, before.CreatedMs < rec.TimeMs
 	return func(run *replay) {
-		form := form
-		form.ID, form.From = run.newMessageID(), senderOf(after)
-		if before.CreatedMs < rec.TimeMs {
-			form.From = senderOf(run.ensureContact(rec.Contact, rec.Seq-1))
+		form, after := form, run.history.withStandIn(after)
+		form.Language, form.Region, form.Tags, form.MintedContact, form.Fields = after.Language, after.Region, after.Tags, after.ID, map[string]string{}
+		for _, field := range slices.Concat(before.Fields, after.Fields) {
+			form.Fields[field.Name] = store.AttributeValue(after.Fields, field.Name)
 		}
-		run.apply(rec.Actor, form)
+		if form.ID, form.From = run.newMessageID(), senderOf(after); existed {
+			if known := run.ensureContact(after.Handle, seq-1); len(known.Addresses) > 0 {
+				form.From = senderOf(known)
+			}
+		}
+		run.apply(actor, form)
 	}
+}
+
+// readContactRequest reads a request about a contact. The values that describe the customer come from
+// the contact's revisions.
+func (r *historyReader) readContactRequest(q request) {
+	rec := cmp.Or(q.findEvent(store.FormSubmitted, store.ContactMerged, store.ContactErased, store.ContactChanged, store.ContactQualified), &q.records[0])
+	if _, assigns := q.command.(fsm.AssignContact); assigns {
+		rec = cmp.Or(q.findOpening(), rec)
+	}
+	before, after := contactAt(r.now, rec.Contact, rec.Seq-1), contactAt(r.now, rec.Contact, rec.Seq)
+	actor, command := q.actor(), completeContactCommand(r.now, q.command, rec, before, after)
+	switch c := q.command.(type) {
+	case fsm.SubmitForm:
+		r.addInput(q, formInput(*rec, c, before, after))
+	case fsm.PutContact:
+		keepsOwner := c.Owner == r.now.Agents.IDOf(before.Owner)
+		r.addInput(q, func(run *replay) { run.putContact(actor, c, after, keepsOwner) })
+	default:
+		if command != nil {
+			r.addInput(q, func(run *replay) { run.repeat(actor, command) })
+		}
+	}
+}
+
+// completeContactCommand adds to a recorded command what rec and the contact's revisions tell. It returns
+// nil if they do not tell enough.
+func completeContactCommand(now *store.State, command fsm.Command, rec *store.Record, before, after store.Contact) fsm.Command {
+	switch c := command.(type) {
+	case fsm.PutContactOwner:
+		c.Contact = after.ID
+		return c
+	case fsm.DeleteContactOwner:
+		c.Contact = after.ID
+		return c
+	case fsm.AssignContact:
+		c.Contact, c.MintedID = after.ID, store.ConversationID("lead-"+rec.ID.String())
+		return c
+	case fsm.MergeContacts:
+		return fsm.MergeContacts{Contact: after.ID, From: now.Contacts.IDOf(rec.Other)}
+	case fsm.EraseContact:
+		return fsm.EraseContact{Contact: after.ID}
+	case fsm.QualifyContact:
+		return fsm.QualifyContact{Contact: after.ID}
+	case fsm.PutContactTag:
+		if tag, ok := firstMissing(after.Tags, before.Tags); ok {
+			return fsm.PutContactTag{Contact: after.ID, Tag: tag}
+		}
+	case fsm.DeleteContactTag:
+		if tag, ok := firstMissing(before.Tags, after.Tags); ok {
+			return fsm.DeleteContactTag{Contact: after.ID, Tag: tag}
+		}
+	}
+	return nil
+}
+
+// firstMissing returns the first of tags that others lacks.
+func firstMissing(tags, others []string) (string, bool) {
+	for _, tag := range tags {
+		if !slices.Contains(others, tag) {
+			return tag, true
+		}
+	}
+	return "", false
+}
+
+// putContact gives a contact the values of row. A request that kept the owner keeps the simulated one,
+// because the router may have chosen another.
+func (r *replay) putContact(actor string, options fsm.PutContact, row store.Contact, keepsOwner bool) {
+	row = r.history.withStandIn(row)
+	revision := store.Revision{Kind: store.ResourceContact, Handle: uint64(row.Handle), Revision: row.Revision, Row: store.Encode(row)}
+	put, ok := r.commandForRevision(revision).(fsm.PutContact)
+	if !ok {
+		return
+	}
+	put.Owner, put.Conversations, put.Blocked, put.Normals = options.Owner, options.Conversations, options.Blocked, normalForms(put.Addresses, row)
+	if simulated, exists := r.State.Contacts.ByID(row.ID); exists && keepsOwner {
+		owner, _ := r.State.Agents.GetUnlessRemoved(simulated.Owner)
+		put.Owner = owner.ID
+	}
+	r.repeat(actor, put)
 }

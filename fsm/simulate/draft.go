@@ -19,13 +19,17 @@ type Draft struct {
 	Like map[store.AgentID]store.AgentID
 }
 
+// changes reports whether the draft changes the resource of a recorded revision.
+func (d *Draft) changes(r store.Revision) bool {
+	return d != nil && slices.Contains(d.Changed, store.ResourceRef{Kind: r.Kind, Handle: r.Handle})
+}
+
 // replaces reports whether the draft overrides a recorded revision entirely.
 func (d *Draft) replaces(r store.Revision) bool {
-	resource := store.ResourceRef{Kind: r.Kind, Handle: r.Handle}
-	if d == nil || !slices.Contains(d.Changed, resource) {
+	if !d.changes(r) {
 		return false
 	}
-	drafted, _ := d.State.CurrentRevision(resource)
+	drafted, _ := d.State.CurrentRevision(store.ResourceRef{Kind: r.Kind, Handle: r.Handle})
 	return r.Kind == store.ResourceRule || resourceOf(drafted).removed || resourceOf(r).removed
 }
 

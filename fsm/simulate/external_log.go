@@ -67,7 +67,7 @@ func (l *ExternalLog) History(gapMs int64) (*History, error) {
 		for _, span := range agent.Present {
 			for j, at := range []globalInput{{atMs: span.FromMs, order: orderAvailable + i}, {atMs: span.ToMs, order: orderUnavailable + i}} {
 				put := fsm.PutPresence{Agent: store.AgentID(agent.ID), Status: [...]string{"available", "unavailable"}[j]}
-				at.play = func(r *replay) { r.setPresence(put, false) }
+				at.play = func(r *replay) { r.setPresence(system, put, false) }
 				h.inputs = append(h.inputs, at)
 			}
 			beginMs, h.ToMs = min(beginMs, span.FromMs), max(h.ToMs, span.ToMs)

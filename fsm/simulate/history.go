@@ -6,10 +6,11 @@
 // players.go describes.
 //
 // Read this file first, then:
-//   - history_reader.go and inputs.go: from a cluster's records to a History; external_log.go: from another product's log
-//   - rewind.go and rewind_*.go: the state at the start of the period
+//   - history_reader.go: from a cluster's records to a History; external_log.go: from another product's log
+//   - commands.go and requests.go: how each recorded request is replayed; inference.go: if there are only events
+//   - start.go: the state at the start of the period; legacy_*.go: if the router has saved none; stand_ins.go: erased data
 //   - replay.go and players.go: one replay; configuration.go: recorded changes and the draft
-//   - compare.go and report.go: the result
+//   - compare.go, assumptions.go and report.go: the result
 //   - staffing.go, erlang.go and staffing_confirm.go: staffing
 package simulate
 
@@ -17,6 +18,7 @@ import (
 	"fmt"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/simulate/timeline"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -62,11 +64,22 @@ type History struct {
 	start  *store.State // at or before FromMs; the time in between is a warm-up
 	tracks []*conversationTrack
 	inputs []globalInput // in order
-	ticks  []int64       // when timers fired
-	calls  map[webhookCall][]webhookResponse
+	clock  timeline.Recording
+	calls  map[webhookCall][]*webhookResponse
 
-	responses map[store.AgentID][]int64 // when each agent accepted or declined an offer, in order
-	behavior  fittedBehavior
+	rebuilt            bool // start is rebuilt from events
+	hasManualDecisions bool
+	inferred           int // requests that were inferred from events
+	deleted            int // erased contacts and deleted accounts
+
+	contactStandIns map[store.ContactHandle]*contactStandIn
+
+	// Times by agent, in order.
+	responses map[store.AgentID][]int64 // accepted or declined an offer
+	pauses    map[store.AgentID][]int64 // was paused after missed offers
+	expiries  map[store.AgentID][]int64 // lease expired
+
+	behavior fittedBehavior
 }
 
 // A globalInput concerns no single conversation, and keeps its time.
@@ -86,6 +99,7 @@ type conversationTrack struct {
 	offerResponses []offerResponse // to its offers, in order
 	actual         outcome
 	erased         bool // its id must not be shown
+	standIn        conversationStandIn
 }
 
 type stepKind uint8
@@ -151,20 +165,6 @@ type offerResponse struct {
 	end     store.OfferStatus // open or withdrawn: the agent would have taken longer than delayMs
 }
 
-type webhookCall struct {
-	rule    store.RuleID
-	contact store.ContactID
-}
-
-// A webhookResponse is the recorded result of one attempt of a rule's webhook step.
-type webhookResponse struct {
-	delayMs int64
-	order   int
-	ok      bool
-	silent  bool              // it timed out
-	fields  []store.Attribute // the contact's fields afterwards; nil: unchanged
-}
-
 // addStep appends a step to the track.
 func (t *conversationTrack) addStep(s trackStep) (early bool) {
 	if n := len(t.early); s.work || len(t.steps) > 0 || n > 0 && t.early[n-1].kind == stepClose {
@@ -180,13 +180,6 @@ func closeCommand(_ *replay, c store.Conversation) fsm.Command {
 		return nil
 	}
 	return fsm.CloseConversation{Conversation: c.ID}
-}
-
-func messageCommand(direction store.Direction, automatic bool) func(*replay, store.Conversation) fsm.Command {
-	return func(r *replay, c store.Conversation) fsm.Command {
-		id := r.newMessageID()
-		return fsm.AddMessage{Conversation: c.ID, ID: id, Direction: direction.String(), Automatic: automatic, MintedID: store.ConversationID(id)}
-	}
 }
 
 // checkEnoughConversations returns an error if the period has too few conversations.

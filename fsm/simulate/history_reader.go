@@ -1,14 +1,14 @@
 package simulate
 
 import (
-	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/simulate/timeline"
 	"github.com/rondohq/rondo/fsm/store"
-	"github.com/rondohq/rondo/rotation"
 )
 
 // A ProgressFunc is called regularly during long work, with the share that is done, from 0 to 1. It may
@@ -31,7 +31,7 @@ const recordsPerProgress = 1024
 // A HistorySource selects a period of a cluster's history.
 type HistorySource struct {
 	State        *store.State // private to the caller, because it is cloned
-	Backup       *store.State // an older state of the same cluster to start from; nil: rebuild it
+	Backup       *store.State // an older state of the same cluster to start from; nil: use a starting point
 	FromMs, ToMs int64
 	// MaxRecords limits the events in the period; 0: no limit.
 	MaxRecords int
@@ -43,279 +43,250 @@ type historyReader struct {
 	*History
 
 	now      *store.State
-	order    int // of the current record
+	order    int // of the current group
 	open     map[store.ConversationHandle]*trackInProgress
-	contacts map[store.ContactHandle]bool // that the period mentions
-	asked    map[store.RunHandle]int64    // when a webhook was due
-	absences map[store.AgentHandle]int64  // when the agent's presence ends
-	group    []store.Record               // the records of one command or timer
+	contacts map[store.ContactHandle]bool         // that the period mentions
+	asked    map[store.RunHandle]*webhookResponse // to each run's latest call
+	group    []store.Record                       // the records of one command, timer or step of a job
 
-	effects map[store.RecordID]bool // written by a redistribution, in the name of its actor
+	namesRequests    bool   // a record without a command is no request
+	inferring        bool   // the current group's request must be inferred
+	accountsRevision uint64 // of the account settings in force
 
+	// The implied domains of deleted accounts, since their latest change and at the start.
+	accountDomains, firstAccountDomains map[store.AccountHandle]*[]string
+
+	// Only for inference.
+	absences  map[store.AgentHandle]int64             // when the agent's presence ends
+	effects   map[store.RecordID]bool                 // written by a redistribution, in the name of its actor
 	presences map[store.AgentHandle]*fsm.PutPresence  // each agent's latest in the period
 	deputies  map[store.AgentHandle]store.AgentHandle // of the absences that began before the period
 }
 
-// trackInProgress is a track that is being read.
-type trackInProgress struct {
-	*conversationTrack
-	formSeq uint64 // of the command that opened it as a form's lead
-
-	tenure  assignmentHistory
-	offerMs int64 // when its open offer was made
+func newHistoryReader(src HistorySource) *historyReader {
+	s := src.State
+	h := &History{Current: s, FromMs: src.FromMs, ToMs: min(src.ToMs, s.NowMs), origin: StartHistory, calls: map[webhookCall][]*webhookResponse{},
+		responses: map[store.AgentID][]int64{}, pauses: map[store.AgentID][]int64{}, expiries: map[store.AgentID][]int64{},
+		contactStandIns: map[store.ContactHandle]*contactStandIn{},
+		clock:           timeline.Recording{Elections: map[int64]bool{}, Batches: map[int]timeline.Batch{}}}
+	return &historyReader{History: h, now: s, open: map[store.ConversationHandle]*trackInProgress{}, contacts: map[store.ContactHandle]bool{},
+		asked: map[store.RunHandle]*webhookResponse{}, absences: map[store.AgentHandle]int64{}, accountsRevision: s.Settings.Accounts.Revision,
+		accountDomains: map[store.AccountHandle]*[]string{}, firstAccountDomains: map[store.AccountHandle]*[]string{},
+		presences: map[store.AgentHandle]*fsm.PutPresence{}, deputies: map[store.AgentHandle]store.AgentHandle{}, effects: map[store.RecordID]bool{}}
 }
 
 // ReadHistory reads a period of a cluster's history.
 func ReadHistory(src HistorySource, progress ProgressFunc) (*History, error) {
-	s := src.State
-	h := &History{Current: s, FromMs: src.FromMs, ToMs: min(src.ToMs, s.NowMs), origin: StartHistory, calls: map[webhookCall][]webhookResponse{},
-		responses: map[store.AgentID][]int64{}}
-	first, err := h.findFirstRecord(src, progress.Subrange(0, 0.3))
+	r := newHistoryReader(src)
+	point, from, err := r.chooseStart(src, progress.Subrange(0, 0.3))
 	if err != nil {
 		return nil, err
 	}
-	r := &historyReader{History: h, now: s, open: map[store.ConversationHandle]*trackInProgress{}, contacts: map[store.ContactHandle]bool{},
-		asked: map[store.RunHandle]int64{}, absences: map[store.AgentHandle]int64{},
-		presences: map[store.AgentHandle]*fsm.PutPresence{}, deputies: map[store.AgentHandle]store.AgentHandle{}, effects: map[store.RecordID]bool{}}
+	first, found := firstNumberedRecord(r.now, from)
+	if !found {
+		return nil, tooFewConversationsError(0)
+	}
+	r.FromMs = max(r.FromMs, first.TimeMs)
 	if err := r.read(first, src.MaxRecords, progress.Subrange(0.3, 0.8)); err != nil {
 		return nil, err
 	}
-	if err := h.checkEnoughConversations(); err != nil {
+	if err := r.checkEnoughConversations(); err != nil {
 		return nil, err
 	}
-	h.behavior = fitBehavior(h)
-	if src.Backup != nil {
-		h.start = disableSideEffects(src.Backup.Clone())
-		return h, nil
+	r.behavior = fitBehavior(r.History)
+	switch {
+	case r.rebuilt:
+		r.start, err = rewindState(r.now, first, r, src.Translate, progress.Subrange(0.8, 1))
+	case src.Backup == nil:
+		err = r.completeStart(point, progress.Subrange(0.8, 0.9))
+		if err == nil {
+			err = r.putStandIns(point.Index, progress.Subrange(0.9, 1))
+		}
 	}
-	h.start, err = rewindState(s, first, r, src.Translate, progress.Subrange(0.8, 1))
-	return h, err
+	return r.History, err
 }
 
-// findFirstRecord returns the first record to replay, and narrows the period to the history that exists.
-func (h *History) findFirstRecord(src HistorySource, progress ProgressFunc) (first store.Record, err error) {
-	var from store.RecordID
-	s := src.State
+// chooseStart returns where the replay begins. It sets r.start, unless that has to be rebuilt.
+func (r *historyReader) chooseStart(src HistorySource, progress ProgressFunc) (point store.StartingPoint, from store.RecordID, err error) {
 	if b := src.Backup; b != nil {
-		switch {
-		case b.ClusterID != s.ClusterID:
-			return first, errorf("start", "other_cluster", "the two backups are from different clusters; use two backups of one cluster")
-		case b.Index >= s.Index:
-			return first, errorf("start", "order", "the backup to start from is not the older one; swap the two")
-		case s.Deleted.Last.Index > b.Index:
-			return first, errorf("start", "too_little_history", "retention has deleted events that follow the older backup; start from a later backup")
+		if err := checkBackup(b, r.now); err != nil {
+			return point, from, err
 		}
-		h.origin, h.FromMs, from = StartBackup, max(h.FromMs, b.NowMs), store.RecordID{Index: b.Index + 1}
-	} else if from, err = findLeastBusyStart(s, h.FromMs, progress); err != nil {
-		return first, err
+		r.start, r.origin, r.namesRequests = disableSideEffects(b.Clone()), StartBackup, len(b.StartingPoints) > 0
+		r.start.Settings.Outgoing, from.Index = store.OutgoingState{}, b.Index+1
+	} else if p, found := findStartingPoint(r.now, r.FromMs, r.ToMs, src.MaxRecords); found {
+		if r.start, err = loadStartingPoint(r.now, p); err != nil {
+			return point, from, err
+		}
+		point, r.namesRequests, from.Index = p, true, p.Index+1
+	} else {
+		r.rebuilt = true
+		from, err = findLeastBusyStart(r.now, r.FromMs, progress)
+		return point, from, err
 	}
+	r.accountsRevision = r.start.Settings.Accounts.Revision
+	for _, rec := range pendingWebhookCalls(r.start) {
+		r.readWebhook(&rec)
+	}
+	return point, from, nil
+}
+
+func checkBackup(b, now *store.State) error {
+	switch {
+	case b.ClusterID != now.ClusterID:
+		return errorf("start", "other_cluster", "the two backups are from different clusters; use two backups of one cluster")
+	case b.Index >= now.Index:
+		return errorf("start", "order", "the backup to start from is not the older one; swap the two")
+	case now.Deleted.Last.Index > b.Index:
+		return errorf("start", "too_little_history", "retention has deleted events that follow the older backup; start from a later backup")
+	default:
+		return nil
+	}
+}
+
+// firstNumberedRecord skips the events of the first releases, which lack the inputs of routing.
+func firstNumberedRecord(s *store.State, from store.RecordID) (store.Record, bool) {
 	for rec := range s.Records.From(from) {
-		if rec.Number != 0 { // older events lack the inputs of routing
-			h.FromMs = max(h.FromMs, rec.TimeMs)
-			return rec, nil
+		if rec.Number != 0 {
+			return rec, true
 		}
 	}
-	return first, tooFewConversationsError(0)
+	return store.Record{}, false
 }
 
 func (r *historyReader) read(first store.Record, limit int, progress ProgressFunc) error {
-	n := 0
+	var entry []store.Record
+	read, counted := 0, 0
 	for rec := range r.now.Records.From(first.ID) {
 		if rec.TimeMs > r.ToMs {
 			break
 		}
-		if n++; limit > 0 && n > limit {
+		if rec.TimeMs >= r.FromMs {
+			counted++
+		}
+		if limit > 0 && counted > limit {
 			return errorf("since", "too_much_history", "the period has more than %d events, which is the limit on a node; choose a shorter period, "+
 				"or run rondo simulate --backup on a snapshot", limit)
 		}
-		if n%recordsPerProgress == 0 {
+		if read++; read%recordsPerProgress == 0 {
 			if err := progress(float64(rec.TimeMs-first.TimeMs) / float64(r.ToMs-first.TimeMs+1)); err != nil {
 				return err
 			}
 		}
-		if len(r.group) > 0 && (rec.Seq != r.group[0].Seq || rec.ID.Index != r.group[0].ID.Index) {
-			r.readGroup()
+		if len(entry) > 0 && rec.ID.Index != entry[0].ID.Index {
+			if err := r.readEntry(entry); err != nil {
+				return err
+			}
+			entry = entry[:0]
 		}
-		r.group = append(r.group, rec)
+		entry = append(entry, rec)
 	}
-	r.readGroup()
+	err := r.readEntry(entry)
 	for _, c := range r.open {
 		if c.offerMs != 0 {
 			c.offerResponses = append(c.offerResponses, offerResponse{delayMs: r.ToMs - c.offerMs})
 		}
 	}
+	r.countDeletedData(first.TimeMs)
+	return err
+}
+
+// countDeletedData counts the period's erased contacts, and the accounts that were deleted since fromMs.
+func (r *historyReader) countDeletedData(fromMs int64) {
+	r.deleted = len(r.contactStandIns)
+	for account := range r.now.Accounts.All() {
+		oldest, _ := store.First(r.now.Revisions.OfResource(store.ResourceRef{Kind: store.ResourceAccount, Handle: uint64(account.Handle)}))
+		if oldest.TimeMs >= fromMs && resourceOf(oldest).removed {
+			r.deleted++
+		}
+	}
+}
+
+// readEntry reads the records of one entry. Nothing may keep them, because the slice is reused.
+func (r *historyReader) readEntry(records []store.Record) error {
+	if len(records) == 0 {
+		return nil
+	}
+	isRequest := func(rec store.Record) bool { return rec.Command != 0 }
+	batch := timeline.Batch{Index: records[0].ID.Index, HasTimers: !isRequest(records[0])}
+	shared := slices.ContainsFunc(records[1:], isRequest)
+	r.readAccountSettings(&records[0])
+	r.readTick(records)
+	for len(records) > 0 {
+		r.order++
+		r.group = records[:lengthUntil(records, func(rec store.Record) bool { return rec.Seq != records[0].Seq })]
+		command, err := fsm.RecordedCommand(&records[0])
+		if err != nil {
+			return fmt.Errorf("read the request of record %s: %w", records[0].ID, err)
+		}
+		r.namesRequests = r.namesRequests || command != nil
+		if r.inferring = !r.namesRequests; r.inferring && isFromRequest(&records[0]) {
+			r.inferred++
+		}
+		if command != nil && shared {
+			r.clock.Batches[r.order] = batch
+		}
+		if read := requestReaders[fsm.Kind(records[0].Command).Name()]; read != nil {
+			read(r, request{command, records[:lengthUntil(records, isRequest)]})
+		}
+		r.readGroup()
+		records = records[len(r.group):]
+	}
 	return nil
 }
 
-// readGroup reads the records of one command or timer.
+// lengthUntil returns the index of the first record after records[0] that matches, or their number.
+func lengthUntil(records []store.Record, matches func(store.Record) bool) int {
+	if i := slices.IndexFunc(records[1:], matches); i >= 0 {
+		return 1 + i
+	}
+	return len(records)
+}
+
+// readTick notes an entry in which timers fired. They fire before its commands.
+func (r *historyReader) readTick(entry []store.Record) {
+	ms := entry[0].TimeMs
+	elected := slices.ContainsFunc(entry, func(rec store.Record) bool { return rec.Event == store.TermBegun })
+	if elected {
+		r.clock.Elections[ms] = true
+	}
+	if elected || entry[0].Command == 0 && (r.namesRequests || !isFromRequest(&entry[0])) {
+		r.clock.Ticks = append(r.clock.Ticks, ms)
+	}
+}
+
+// readGroup reads what the records of the current group say about people and outcomes.
 func (r *historyReader) readGroup() {
 	configured := false
 	for i := range r.group {
 		rec := &r.group[i]
-		r.order++
-		if n := len(r.ticks); !isFromRequest(rec) && (n == 0 || r.ticks[n-1] != rec.TimeMs) {
-			r.ticks = append(r.ticks, rec.TimeMs)
-		}
-		if rec.Contact != 0 {
-			r.contacts[rec.Contact] = true
-		}
-		r.readWebhook(rec)
-		switch {
-		case rec.Conversation != 0:
-			r.readConversation(rec)
-		case rec.Event == store.PresenceChanged:
-			r.readPresence(rec)
-		case r.effects[rec.ID]:
-		case isFromRequest(rec) && !configured: // later changes in the group are consequences
-			if play := r.generalInput(rec, i == 0); play != nil {
-				r.inputs, configured = append(r.inputs, globalInput{rec.TimeMs, r.order, play}), true
+		for _, contact := range []store.ContactHandle{rec.Contact, rec.Other} {
+			if contact != 0 {
+				r.contacts[contact] = true
 			}
 		}
+		r.readStandIns(rec)
+		if r.readWebhook(rec); r.inferring {
+			r.inferRequest(rec, i == 0, &configured)
+		} else if r.rebuilt {
+			r.inferEarlierPresence(rec)
+		}
+		switch agent := r.now.Agents.IDOf(rec.Agent); {
+		case rec.Conversation != 0:
+			r.readConversation(rec)
+		case rec.Event == store.OutgoingResumed && rec.Command == 0: // a job writes the request's only record
+			r.inputs = append(r.inputs, globalInput{rec.TimeMs, r.order, func(run *replay) { run.tryApply(system, fsm.ResumeOutgoing{}) }})
+		case rec.PausesAgent():
+			r.pauses[agent] = append(r.pauses[agent], rec.TimeMs)
+		case rec.Event == store.PresenceChanged && rec.Actor == timer && rec.Reason == fsm.ReasonLeaseExpired:
+			r.expiries[agent] = append(r.expiries[agent], rec.TimeMs)
+		}
 	}
-	r.group = r.group[:0]
 }
 
 // isFromRequest reports whether a request wrote the record. What timers and rules do is output.
 func isFromRequest(rec *store.Record) bool {
 	return rec.Actor != timer && !strings.HasPrefix(rec.Actor, "rule:")
-}
-
-func (r *historyReader) readConversation(rec *store.Record) {
-	c := r.open[rec.Conversation]
-	if c == nil {
-		c = r.newTrack(rec)
-	}
-	if isFromRequest(rec) && !r.effects[rec.ID] && rec.Seq != c.formSeq {
-		for _, s := range r.stepsOf(rec) {
-			s.atMs, s.order, s.actor, s.after = rec.TimeMs, r.order, rec.Actor, c.tenure
-			s.byHolder = c.tenure.holder != "" && rec.Actor == agentActor(c.tenure.holder)
-			s.work = c.tenure.holder != "" && (s.work || s.byHolder) && s.kind != stepMessage
-			if !c.addStep(s) {
-				c.tenure.restart(rec.TimeMs)
-			}
-		}
-	}
-	switch end, ends := offerEnds[rec.Event]; {
-	case rec.Event == store.OfferMade:
-		c.offerMs = rec.TimeMs
-	case ends:
-		c.offerResponses = append(c.offerResponses, offerResponse{rec.TimeMs - cmp.Or(c.offerMs, r.group[0].TimeMs), r.order, end})
-		c.offerMs = 0
-		if agent := r.now.Agents.IDOf(rec.Agent); end == store.OfferEndAccepted || end == store.OfferEndDeclined {
-			r.responses[agent] = append(r.responses[agent], rec.TimeMs)
-		}
-	}
-	if rec.Decision != nil {
-		r.readDeputy(rec)
-		c.tenure.recordAssignee(r.now.Agents.IDOf(rec.Decision.Assignee), rec.TimeMs)
-	}
-	c.actual.applyRecord(r.now, rec)
-}
-
-var offerEnds = map[store.EventType]store.OfferStatus{
-	store.OfferAccepted: store.OfferEndAccepted, store.OfferDeclined: store.OfferEndDeclined,
-	store.OfferTimedOut: store.OfferEndTimedOut, store.OfferWithdrawn: store.OfferEndWithdrawn,
-}
-
-// newTrack begins the track of a conversation at its first record in the period.
-func (r *historyReader) newTrack(rec *store.Record) *trackInProgress {
-	row, _ := r.now.ConversationIncludingDeleted(rec.Conversation)
-	c := &trackInProgress{conversationTrack: &conversationTrack{id: row.ID, erased: store.IsErased(&r.now.Contacts, rec.Contact)}}
-	if c.id == "" {
-		c.id = store.ConversationID("deleted-" + rec.ID.String())
-	}
-	r.open[rec.Conversation], r.tracks = c, append(r.tracks, c.conversationTrack)
-	switch {
-	case rec.Previous != 0:
-		c.tenure.holder = r.now.Agents.IDOf(assigneeAt(r.now, rec.Previous, rec, row))
-		c.tenure.restart(rec.TimeMs) // so that its next step keeps its time
-		c.tenure.count = carriedOver
-	case rec.Decision != nil && rec.Decision.Trigger == store.FormSubmitted: // playing the form opens it again
-		c.leadOf, c.formSeq = r.now.Contacts.IDOf(rec.Contact), rec.Seq
-	case isFromRequest(rec):
-		c.opening = &globalInput{rec.TimeMs, r.order, openingInput(r.now, *rec, row, c.id)}
-	default:
-		c.leadOf = r.now.Contacts.IDOf(rec.Contact)
-	}
-	return c
-}
-
-// carriedOver is the tenure count of a conversation that was open before the start. No run reaches it.
-const carriedOver = 1 << 20
-
-// assigneeAt returns a conversation's assignee after the record at p. next is the record that follows.
-func assigneeAt(s *store.State, p store.RecordPosition, next *store.Record, row store.Conversation) store.AgentHandle {
-	for rec, ok := s.Records.At(p); ok; rec, ok = s.Records.At(rec.Previous) {
-		if rec.Decision != nil {
-			return rec.Decision.Assignee
-		}
-	}
-	if next.Decision != nil { // retention has deleted the decision
-		return next.Decision.PreviousAssignee
-	}
-	return row.Assignment.Assignee
-}
-
-// readPresence makes an input of a presence change. Heartbeats have no record, so a lease is played
-// as the changes that it caused.
-func (r *historyReader) readPresence(rec *store.Record) {
-	agent, untilMs := r.now.Agents.IDOf(rec.Agent), r.absences[rec.Agent]
-	r.absences[rec.Agent] = rec.UntilMs
-	put := fsm.PutPresence{Agent: agent, Status: rec.Status.String(), Reason: rec.Reason, Until: formatTime(rec.UntilMs)}
-	derived := rec.Reason == fsm.ReasonShift || rec.Actor == timer && rec.PlannedBy == "" && untilMs != 0 && untilMs <= rec.TimeMs
-	r.presences[rec.Agent] = &put
-	if today, _ := r.now.Agents.Get(rec.Agent); today.Presence.Deputy != 0 {
-		if latest, _ := r.now.Records.At(today.LatestPresence); latest.ID == rec.ID {
-			put.Deputy = r.now.Agents.IDOf(today.Presence.Deputy)
-		}
-	}
-	paused := rec.PausesAgent()
-	r.inputs = append(r.inputs, globalInput{rec.TimeMs, r.order, func(run *replay) {
-		if !paused || pausesAgent(run.State, agent) {
-			run.setPresence(put, derived || paused)
-		}
-	}})
-}
-
-// readDeputy completes an absence with its deputy. Only the decisions that went to a deputy name them.
-func (r *historyReader) readDeputy(rec *store.Record) {
-	d := rec.Decision
-	if d.Kind != store.DecidedDeputy || len(d.Skipped) == 0 {
-		return
-	}
-	absent := d.Skipped[0].Agent
-	put, deputy := r.presences[absent], r.now.Agents.IDOf(d.Assignee)
-	if put == nil {
-		r.deputies[absent] = cmp.Or(r.deputies[absent], d.Assignee)
-		return
-	}
-	if put.Status != rotation.StatusAvailable.String() {
-		put.Deputy = cmp.Or(put.Deputy, deputy)
-	}
-	// The first decision may have gone to the deputy's deputy, so each later one corrects the absence.
-	r.inputs = append(r.inputs, globalInput{rec.TimeMs - 1, r.order, func(run *replay) {
-		agent, _ := run.State.Agents.ByID(put.Agent)
-		if named, ok := run.State.Agents.ByID(deputy); ok && agent.Handle != 0 && agent.Presence.Status != rotation.StatusAvailable {
-			agent.Presence.Deputy = named.Handle
-			run.State.Agents.Put(agent)
-		}
-	}})
-}
-
-// readWebhook keeps the results of rules' webhook steps, because a simulation never calls out.
-func (r *historyReader) readWebhook(rec *store.Record) {
-	switch rec.Event {
-	case store.WebhookDue:
-		r.asked[rec.Run] = rec.TimeMs
-	case store.WebhookAnswered:
-		a := webhookResponse{delayMs: rec.TimeMs - cmp.Or(r.asked[rec.Run], rec.TimeMs), order: r.order, ok: rec.Outcome == "answered", silent: rec.Actor == timer}
-		if slices.ContainsFunc(r.group, func(other store.Record) bool { return other.Event == store.ContactChanged }) {
-			a.fields = contactAt(r.now, rec.Contact, rec.Seq).Fields
-		}
-		call := webhookCall{r.now.Rules.IDOf(rec.Rule), r.now.Contacts.IDOf(rec.Contact)}
-		r.calls[call] = append(r.calls[call], a)
-	default:
-	}
 }
 
 func agentActor(id store.AgentID) string { return "agent:" + string(id) }

@@ -11,7 +11,7 @@ import (
 // A pause after missed offers is a result of the configuration, but its end is a person's action.
 
 // pausesAgent reports whether one of the agent's teams has pause_after_missed. Only then does a
-// recorded pause apply to a run, which does not know the offers that were missed before its start.
+// recorded pause apply to a run from a rebuilt start, which does not know the offers that were missed before.
 func pausesAgent(s *store.State, id store.AgentID) bool {
 	agent, _ := s.Agents.ByID(id)
 	for handle := range s.Members.TeamsOf(agent.Handle) {
@@ -22,15 +22,18 @@ func pausesAgent(s *store.State, id store.AgentID) bool {
 	return false
 }
 
-// scheduleResume ends an agent's pause when they really next responded to an offer, unless a recorded
-// presence has ended it by then.
+// scheduleResume ends a pause that was not real when the agent really next responded to an offer, unless a
+// recorded presence has ended it by then.
 func (r *replay) scheduleResume(id store.AgentID) {
-	times := r.history.responses[id]
-	next, _ := slices.BinarySearch(times, r.NowMs+1)
-	if next == len(times) {
+	if _, real := slices.BinarySearch(r.history.pauses[id], r.NowMs); real {
 		return
 	}
-	r.ScheduleAt(times[next], 0, func() {
+	r.counts.paused++
+	ms, responded := firstAfter(r.history.responses[id], r.NowMs)
+	if !responded {
+		return
+	}
+	r.ScheduleAt(ms, 0, func() {
 		if agent, _ := r.State.Agents.ByID(id); agent.Presence.Reason == store.ReasonMissedOffers {
 			r.tryApply(system, fsm.PutPresence{Agent: id, Status: rotation.StatusAvailable.String()})
 		}

@@ -39,6 +39,7 @@ const NoPatienceLimit = -1
 // fittedBehavior are fitted to a history.
 type fittedBehavior struct {
 	acceptMs       int64 // median time to accept an offer
+	acceptFitted   bool  // otherwise acceptMs is the default
 	abandonAfterMs int64
 	// absenceGapMs is the gap between calls from which a call log's agent counts as absent; otherwise 0.
 	absenceGapMs int64
@@ -65,7 +66,11 @@ func fitBehavior(h *History) fittedBehavior {
 		}
 	}
 	slices.Sort(accepts)
-	return fittedBehavior{acceptMs: cmp.Or(percentile(accepts, 50), defaultAcceptMs), abandonAfterMs: fitPatience(outcomes)}
+	b := fittedBehavior{acceptMs: defaultAcceptMs, acceptFitted: len(accepts) > 0, abandonAfterMs: fitPatience(outcomes)}
+	if b.acceptFitted {
+		b.acceptMs = max(percentile(accepts, 50), 1)
+	}
+	return b
 }
 
 // fitPatience returns the maximum-likelihood mean of exponential patience: all waiting, divided by the
@@ -107,6 +112,8 @@ type trackPlayer struct {
 	offers  int
 	spare   *conversationTrack // lends its steps if this one was never handled
 	seed    uint64
+
+	decisions decisionIDs
 }
 
 func (r *replay) newPlayerRegistry() playerRegistry {
@@ -147,7 +154,7 @@ func (r *replay) newPlayerRegistry() playerRegistry {
 // playerOf returns the player of a record's conversation, or nil.
 func (c playerRegistry) playerOf(s *store.State, rec *store.Record) *trackPlayer {
 	p, known := c.byHandle[rec.Conversation]
-	if known || rec.Previous != 0 {
+	if known || rec.Conversation == 0 || rec.Previous != 0 {
 		return p
 	}
 	p = c.byID[s.Conversations.IDOf(rec.Conversation)]
@@ -171,7 +178,8 @@ func (p *trackPlayer) start(handle store.ConversationHandle) {
 	p.handle = handle
 	for _, s := range p.track.early {
 		r.ScheduleAt(s.atMs, s.order, func() {
-			if p.outcome.closedMs == 0 && (s.kind != stepClose || p.tenure.holder == "" || p.track.actual.assignedMs != 0 || len(p.track.steps) > 0) {
+			closedEarly := p.outcome.closedMs != 0 && p.outcome.closedMs != p.track.actual.closedMs
+			if !closedEarly && (s.kind != stepClose || p.tenure.holder == "" || p.track.actual.assignedMs != 0 || len(p.track.steps) > 0) {
 				p.perform(s)
 			}
 		})
@@ -207,6 +215,7 @@ func (p *trackPlayer) observe(rec *store.Record) {
 	if rec.Decision == nil {
 		return
 	}
+	p.decisions.add(rec)
 	was := p.tenure
 	if !p.tenure.recordAssignee(r.State.Agents.IDOf(rec.Decision.Assignee), rec.TimeMs) {
 		return
@@ -310,7 +319,10 @@ func (p *trackPlayer) respondToOffer(handle store.OfferHandle) {
 	if p.offers < len(p.track.offerResponses) {
 		a = p.track.offerResponses[p.offers]
 	}
-	p.offers++
+	if p.offers++; p.offers <= len(p.track.offerResponses) {
+		r.counts.answeredOffers++
+	}
+	assumed := p.offers > len(p.track.offerResponses)
 	var response fsm.Command = fsm.AcceptOffer{Offer: handle}
 	switch a.end {
 	case store.OfferEndTimedOut:
@@ -318,11 +330,17 @@ func (p *trackPlayer) respondToOffer(handle store.OfferHandle) {
 	case store.OfferEndDeclined:
 		response = fsm.DeclineOffer{Offer: handle}
 	case store.OfferOpen, store.OfferEndWithdrawn:
-		a.delayMs = max(a.delayMs+1, r.history.behavior.acceptMs)
+		a.delayMs, assumed = max(a.delayMs+1, r.history.behavior.acceptMs), true
 	default:
+	}
+	if offer, _ := r.State.Offers.Get(handle); p.offers > len(p.track.offerResponses) && r.NowMs+a.delayMs >= min(offer.DueMs, r.history.ToMs) {
+		r.counts.assumedOffers++ // the assumption decides the result although the offer is never accepted
 	}
 	r.ScheduleAt(r.NowMs+a.delayMs, a.order, func() {
 		if offer, ok := r.State.Offers.Get(handle); ok && offer.StatusAt(r.NowMs) == store.OfferOpen {
+			if assumed {
+				r.counts.assumedOffers++
+			}
 			r.apply(agentActor(r.State.Agents.IDOf(offer.Agent)), response)
 		}
 	})

@@ -2,13 +2,13 @@ package simulate
 
 import (
 	"context"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/simulate/timeline"
 	"github.com/rondohq/rondo/fsm/store"
-	"github.com/rondohq/rondo/rotation"
 )
 
 // A replay is one replay of a History.
@@ -32,6 +32,11 @@ type replayDeviationCounts struct {
 	unknown   int // webhook calls without a recorded answer
 	borrowed  int // conversations that nobody really handled
 	displaced int // closings that did not keep their time
+
+	answeredOffers int // that got a recorded response
+	assumedOffers  int // that were accepted after the usual time
+	paused         int // pauses after missed offers that were not real
+	rescheduled    int // agents
 }
 
 // A replayResult is the outcome of each track in one run.
@@ -43,27 +48,34 @@ type replayResult struct {
 // runReplay replays the history. draft may be nil.
 func (h *History) runReplay(ctx context.Context, model Model, translate RevisionTranslator, draft *Draft, progress ProgressFunc) (*replayResult, error) {
 	s := h.start.Clone()
-	r := &replay{Timeline: &timeline.Timeline{State: s, NowMs: s.NowMs, Ticks: h.ticks}, history: h, model: model, translate: translate, calls: map[webhookCall]int{}}
+	r := &replay{Timeline: &timeline.Timeline{State: s, NowMs: s.NowMs, Recording: h.clock}, history: h, model: model, translate: translate, calls: map[webhookCall]int{}}
 	r.Observe = r.observe
 	r.players = r.newPlayerRegistry()
 	r.ScheduleAt(s.NowMs, 0, r.extendSchedules)
+	for _, agent := range slices.Collect(s.Agents.All()) {
+		r.holdLease(agent.Handle)
+	}
+	for _, rec := range pendingWebhookCalls(s) {
+		r.respondToWebhook(&rec)
+	}
 	if draft != nil {
 		r.ScheduleAt(h.FromMs, 0, func() { r.applyDraft(draft) })
 	}
 	for _, in := range h.inputs {
 		r.ScheduleAt(in.atMs, in.order, func() { in.play(r) })
 	}
-	// The slices are short enough that no progress call is far from the next.
-	const conversationsPerSlice = 8
-	slices, beginMs := int64(len(h.tracks)/conversationsPerSlice+1), s.NowMs
-	for i := int64(1); i <= slices; i++ {
-		if err := r.RunUntil(ctx, beginMs+(h.ToMs-beginMs)*i/slices); err != nil {
+	// The parts are short enough that no progress call is far from the next.
+	const conversationsPerPart = 8
+	parts, beginMs := int64(len(h.tracks)/conversationsPerPart+1), s.NowMs
+	for i := int64(1); i <= parts; i++ {
+		if err := r.RunUntil(ctx, beginMs+(h.ToMs-beginMs)*i/parts); err != nil {
 			return nil, err
 		}
-		if err := progress(float64(i) / float64(slices)); err != nil {
+		if err := progress(float64(i) / float64(parts)); err != nil {
 			return nil, err
 		}
 	}
+	r.counts.rescheduled = len(r.rescheduled)
 	done := &replayResult{counts: r.counts}
 	for _, p := range r.players.all {
 		done.outcomes = append(done.outcomes, p.outcome)
@@ -81,9 +93,16 @@ func (r *replay) apply(actor string, c fsm.Command) {
 	}
 }
 
+// repeat applies a recorded command, which is expected to succeed unless a draft has made it pointless.
+func (r *replay) repeat(actor string, c fsm.Command) {
+	if !r.tryApply(actor, c) && r.draft == nil {
+		r.counts.rejected++
+	}
+}
+
 // tryApply applies a command that a draft may have made pointless, and reports whether it succeeded.
 func (r *replay) tryApply(actor string, c fsm.Command) bool {
-	if id, isAgent := strings.CutPrefix(actor, "agent:"); isAgent {
+	if id, isAgent := strings.CutPrefix(actor, "agent:"); isAgent && r.draft != nil {
 		if _, exists := r.State.Agents.ByID(store.AgentID(id)); !exists {
 			actor = system
 		}
@@ -91,74 +110,26 @@ func (r *replay) tryApply(actor string, c fsm.Command) bool {
 	return r.Apply(actor, c).Rejection == nil
 }
 
-// setPresence plays a recorded presence. The state machine derives some changes itself, from shifts
-// and the ends of absences; those only correct it where it lacks a lease or a plan.
-func (r *replay) setPresence(put fsm.PutPresence, derived bool) {
-	if _, exists := r.State.Agents.ByID(put.Deputy); !exists {
-		put.Deputy = ""
-	}
-	agent, exists := r.State.Agents.ByID(put.Agent)
-	switch {
-	case !exists:
-	case r.rescheduled[put.Agent] && (derived || !agentsOnShift(r.State, r.NowMs, true)[put.Agent]):
-	case derived && agent.Presence.Status.String() == put.Status:
-	default:
-		r.tryApply(system, put)
-	}
-}
-
 // observe lets the simulated people react to a record.
 func (r *replay) observe(rec *store.Record) {
+	if rec.Event == store.PresenceChanged {
+		r.holdLease(rec.Agent)
+	}
 	switch {
 	case rec.Event == store.WebhookDue:
 		r.respondToWebhook(rec)
+		r.observeConversation(rec)
 	case rec.PausesAgent():
 		r.scheduleResume(r.State.Agents.IDOf(rec.Agent))
 	case rec.Event == store.PresenceChanged && r.draft != nil:
 		r.copyPresence(r.State.Agents.IDOf(rec.Agent), rec.Status)
-	case rec.Conversation != 0:
-		if p := r.players.playerOf(r.State, rec); p != nil {
-			p.observe(rec)
-		}
+	default:
+		r.observeConversation(rec)
 	}
 }
 
-// copyPresence gives a presence to the new agents who work like model.
-func (r *replay) copyPresence(model store.AgentID, status rotation.Status) {
-	for _, id := range sortedKeys(r.draft.Like) {
-		if r.draft.Like[id] == model && id != model {
-			r.ScheduleAt(r.NowMs, 0, func() { r.tryApply(system, fsm.PutPresence{Agent: id, Status: status.String()}) })
-		}
+func (r *replay) observeConversation(rec *store.Record) {
+	if p := r.players.playerOf(r.State, rec); p != nil {
+		p.observe(rec)
 	}
-}
-
-// respondToWebhook gives a rule's webhook step the response that it really got. Without one, the step
-// times out.
-func (r *replay) respondToWebhook(rec *store.Record) {
-	call := webhookCall{r.State.Rules.IDOf(rec.Rule), r.State.Contacts.IDOf(rec.Contact)}
-	recorded, handle := r.history.calls[call], rec.Run
-	if len(recorded) == 0 {
-		r.counts.unknown++
-		return
-	}
-	a := recorded[min(r.calls[call], len(recorded)-1)]
-	if r.calls[call]++; a.silent {
-		return
-	}
-	r.ScheduleAt(r.NowMs+a.delayMs, a.order, func() {
-		if contact, ok := r.State.Contacts.ByID(call.contact); ok && a.fields != nil {
-			contact.Fields = a.fields
-			r.State.Contacts.Put(contact)
-		}
-		for due := range fsm.DueWebhooks(r.State) {
-			if due.Run == handle {
-				response := fsm.AnswerRun{WebhookTry: due.WebhookTry, OK: a.ok}
-				if !a.ok {
-					response.Failure = store.WebhookConnection
-				}
-				r.tryApply(system, response)
-				return
-			}
-		}
-	})
 }

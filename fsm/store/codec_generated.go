@@ -207,6 +207,11 @@ func writeRecord(w *CodeWriter, v *Record) {
 		w.Field(43)
 		WriteBool(w, &v.EventDetails.Automatic)
 	}
+	if v.Command != 0 {
+		fields++
+		w.Field(44)
+		WriteNumber(w, &v.Command)
+	}
 	if v.Baseline != nil {
 		fields++
 		w.Field(45)
@@ -268,6 +273,13 @@ func writeRecord(w *CodeWriter, v *Record) {
 		fields++
 		w.Field(210)
 		WriteText(w, &v.Checkpoint)
+	}
+	if v.Replay != nil {
+		fields++
+		w.Field(220)
+		if WriteNull(w, v.Replay == nil) {
+			writeReplayDetails(w, &(*v.Replay))
+		}
 	}
 	w.End(at, fields)
 }
@@ -367,6 +379,8 @@ func readRecord(r *CodeReader, v *Record) {
 			ReadNumber(r, &v.EventDetails.Token)
 		case 43:
 			ReadBool(r, &v.EventDetails.Automatic)
+		case 44:
+			ReadNumber(r, &v.Command)
 		case 45:
 			if ReadPointer(r, &v.Baseline) {
 				readBaseline(r, &(*v.Baseline))
@@ -393,6 +407,10 @@ func readRecord(r *CodeReader, v *Record) {
 			ReadBool(r, &v.LaterReply)
 		case 210:
 			ReadText(r, &v.Checkpoint)
+		case 220:
+			if ReadPointer(r, &v.Replay) {
+				readReplayDetails(r, &(*v.Replay))
+			}
 		default:
 			r.OK = false
 		}
@@ -1382,6 +1400,41 @@ func readMemberTotal(r *CodeReader, v *MemberTotal) {
 			ReadNumber(r, &v.Count)
 		case 3:
 			ReadNumber(r, &v.Level)
+		default:
+			r.OK = false
+		}
+	}
+}
+
+func writeReplayDetails(w *CodeWriter, v *ReplayDetails) {
+	at, fields := w.Begin(), 0
+	if len(v.Options) > 0 {
+		fields++
+		w.Field(1)
+		WriteRaw(w, &v.Options)
+	}
+	if v.Subject != 0 {
+		fields++
+		w.Field(2)
+		WriteNumber(w, &v.Subject)
+	}
+	if len(v.Closed) > 0 {
+		fields++
+		w.Field(3)
+		WriteRaw(w, &v.Closed)
+	}
+	w.End(at, fields)
+}
+
+func readReplayDetails(r *CodeReader, v *ReplayDetails) {
+	for f := r.Fields(); r.Next(&f); {
+		switch f.Number {
+		case 1:
+			ReadRaw(r, &v.Options)
+		case 2:
+			ReadNumber(r, &v.Subject)
+		case 3:
+			ReadRaw(r, &v.Closed)
 		default:
 			r.OK = false
 		}

@@ -44,6 +44,10 @@ type Record struct {
 	FeatureLevel uint32 `cbor:"170,keyasint,omitempty" since:"10"` // see fillRecordFeatureLevel
 
 	LaterReply bool `cbor:"184,keyasint,omitempty" since:"10"` // for a service level's outcome: see Response.Later
+
+	// Command is the fsm.Kind of the request whose first record this is; otherwise 0.
+	Command uint16         `cbor:"44,keyasint,omitempty" since:"10"`
+	Replay  *ReplayDetails `cbor:"220,keyasint,omitempty" since:"10"`
 }
 
 // An EventDetails holds the event-specific fields of a Record.

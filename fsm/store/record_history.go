@@ -71,6 +71,11 @@ func (r *Records) tailOffset() int {
 	return len(r.Tail.Data)
 }
 
+// end returns the position after the newest record.
+func (r *Records) end() RecordPosition {
+	return RecordPosition((r.Deleted.Segments+uint64(len(r.Full))+1)<<SegmentBits + uint64(r.tailOffset()))
+}
+
 // NewestRecordID returns the id of the newest record, even if it has expired, or the zero id.
 func (r *Records) NewestRecordID() RecordID { return r.NewestID }
 
@@ -235,7 +240,7 @@ func stripLengthPrefix(frame []byte) []byte {
 
 // tailFrom returns the tail without a part that is known to precede the entry at index.
 func (r *Records) tailFrom(index uint64) []byte {
-	end := RecordPosition((r.Deleted.Segments+uint64(len(r.Full))+1)<<SegmentBits + uint64(r.tailOffset()))
+	end := r.end()
 	for _, e := range slices.Backward(r.recent[:]) {
 		if e.index <= index && e.at != 0 && end-e.at <= RecordPosition(len(r.Tail.Data)) {
 			return r.Tail.Data[len(r.Tail.Data)-int(end-e.at):]

@@ -9,6 +9,9 @@ type RecordText struct {
 	Reason  string        `cbor:"3,keyasint,omitempty"`
 	Tags    []string      `cbor:"4,keyasint,omitempty"`
 	Note    string        `cbor:"5,keyasint,omitempty"`
+
+	// MessageTags are the tags that the record's message added. They are not part of the event.
+	MessageTags []string `cbor:"6,keyasint,omitempty" since:"10"`
 }
 
 // textRowBytes is about what a row costs besides its strings.
@@ -21,6 +24,9 @@ func (t *RecordText) Size() int {
 	}
 	size := textRowBytes + len(t.Reason) + len(t.Note)
 	for _, tag := range t.Tags {
+		size += len(tag)
+	}
+	for _, tag := range t.MessageTags {
 		size += len(tag)
 	}
 	return size

@@ -59,6 +59,8 @@ type State struct {
 	LastAssignees LastAssignees
 	Texts         RecordTexts
 	Records       Records
+
+	StartingPoints []StartingPoint // oldest first; copy on write
 }
 
 // Meta holds the state's counters, settings and other values that are not in a table.
@@ -265,6 +267,8 @@ func copyState(s, last *State, share bool) *State {
 		LastAssignees: s.LastAssignees.clone(),
 		Texts:         cloneOrShare(share, s.Texts, last.Texts, RecordTexts.clone),
 		Records:       s.Records.clone(),
+
+		StartingPoints: s.StartingPoints,
 	}).linkRecords()
 }
 

@@ -15,22 +15,42 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// maxTickDelayMs is how late a timer may be fired to match one of Timeline.Ticks.
-const maxTickDelayMs = 1000
+// How late a timer may be fired to match one of Recording.Ticks or Recording.Elections.
+const (
+	maxTickDelayMs     = 1000
+	maxElectionDelayMs = 60_000
+)
+
+// A Recording says how a real leader formed its entries, so that timers and commands see what they saw in
+// reality.
+type Recording struct {
+	// Ticks are the sorted times of the entries in which it fired timers, always a little after they were due.
+	Ticks []int64
+	// Elections are the ticks before which there was no leader.
+	Elections map[int64]bool
+	// Batches has, by their order, the actions that shared their entry with other work.
+	Batches map[int]Batch
+}
+
+// A Batch is an entry. No timer or job runs between its commands.
+type Batch struct {
+	Index     uint64
+	HasTimers bool // timers fired before its commands
+}
 
 // A Timeline drives one state. It is not safe for concurrent use.
 type Timeline struct {
 	State *store.State
 	NowMs int64
-	// Ticks are the sorted times at which a real leader fired timers, which is always a little after
-	// they were due. A timer waits for the next of them, so that it sees what it saw in reality.
-	Ticks []int64
+	Recording
 	// Observe, if set, is called for each new record. It may schedule actions, but not apply commands.
 	Observe func(*store.Record)
 
-	planned actionHeap
-	added   int
-	err     error // the first failure; it ends the run
+	planned   actionHeap
+	added     int
+	usedTicks int
+	batch     Batch // that is being applied
+	err       error // the first failure; it ends the run
 }
 
 // ScheduleAt schedules do for ms, or for now if that has passed. Actions of one instant run by ascending
@@ -52,17 +72,20 @@ func (t *Timeline) Fail(err error) {
 func (t *Timeline) RunUntil(ctx context.Context, endMs int64) error {
 	for t.err == nil && ctx.Err() == nil {
 		next, acts := endMs, len(t.planned) > 0 && t.planned[0].ms <= endMs
+		var batch Batch
 		if acts {
-			next = t.planned[0].ms
+			next, batch = t.planned[0].ms, t.Batches[t.planned[0].order]
 		}
-		if due, ok := t.nextTick(); ok && due <= next {
-			t.NowMs = due
-			t.applyEntry()
+		if t.workBefore(next, batch) {
 			continue
 		}
 		if t.NowMs = max(t.NowMs, next); !acts {
 			return nil
 		}
+		if t.batch != batch && batch.HasTimers {
+			t.tick(fsm.TimerPhase)
+		}
+		t.batch = batch
 		heap.Pop(&t.planned).(action).do()
 	}
 	if t.err != nil {
@@ -71,15 +94,52 @@ func (t *Timeline) RunUntil(ctx context.Context, endMs int64) error {
 	return ctx.Err()
 }
 
-func (t *Timeline) nextTick() (ms int64, ok bool) {
+// workBefore applies one entry without commands, if any must precede an action of a batch at ms.
+func (t *Timeline) workBefore(ms int64, batch Batch) (worked bool) {
+	if t.batch != (Batch{}) {
+		if batch == t.batch && ms == t.NowMs {
+			return false
+		}
+		t.batch = Batch{}
+		t.applyEntry(fsm.BackgroundPhase)
+		return true
+	}
+	due, ok := t.nextTick(ms)
+	if !ok || due > ms || due == ms && batch.HasTimers {
+		return false
+	}
+	t.NowMs = due
+	t.tick(fsm.AllPhases)
+	return true
+}
+
+// tick applies an entry without commands, as the next of Ticks if that is now.
+func (t *Timeline) tick(phases fsm.Phases) {
+	if i := t.firstUnusedTick(t.NowMs); i < len(t.Ticks) && t.Ticks[i] == t.NowMs {
+		t.usedTicks = i + 1
+	}
+	t.applyEntry(phases)
+}
+
+func (t *Timeline) firstUnusedTick(fromMs int64) int {
+	i, _ := slices.BinarySearch(t.Ticks, fromMs)
+	return max(i, t.usedTicks)
+}
+
+// nextTick returns when to do the state machine's next work. Work that is overdue does not wait for a tick
+// after actionMs, because it may have left no trace in reality.
+func (t *Timeline) nextTick(actionMs int64) (ms int64, ok bool) {
 	due, ok := t.State.NextDueTime()
-	if !ok || due <= t.State.NowMs {
-		return t.NowMs, ok
+	overdue := due <= t.State.NowMs
+	if overdue {
+		due = t.State.NowMs
 	}
-	if i, _ := slices.BinarySearch(t.Ticks, due); i < len(t.Ticks) && t.Ticks[i]-due <= maxTickDelayMs {
-		due = t.Ticks[i]
+	if i := t.firstUnusedTick(due); i < len(t.Ticks) && (!overdue || t.Ticks[i] <= actionMs) {
+		if delay := t.Ticks[i] - due; delay <= maxTickDelayMs || t.Elections[t.Ticks[i]] && delay <= maxElectionDelayMs {
+			due = t.Ticks[i]
+		}
 	}
-	return max(due, t.NowMs), true
+	return max(due, t.NowMs), ok
 }
 
 // Apply applies a command now, and returns its outcome.
@@ -87,7 +147,11 @@ func (t *Timeline) Apply(actor string, c fsm.Command) store.Outcome {
 	// Generated keys expire within a minute, so they never fill the table.
 	item := fsm.NewItem(c, actor, "asserted", store.IdempotencyKey{Source: store.KeyGenerated, Text: strconv.FormatUint(t.State.Index, 10)})
 	item.NotAfterMs = t.NowMs
-	if outcomes := t.applyEntry(item); len(outcomes) > 0 {
+	phases := fsm.AllPhases
+	if t.batch != (Batch{}) {
+		phases = 0
+	}
+	if outcomes := t.applyEntry(phases, item); len(outcomes) > 0 {
 		return outcomes[0]
 	}
 	return store.Outcome{}
@@ -103,12 +167,12 @@ func (t *Timeline) MustApply(actor string, c fsm.Command) {
 // Err returns the failure that ends the run, or nil.
 func (t *Timeline) Err() error { return t.err }
 
-func (t *Timeline) applyEntry(items ...fsm.Item) []store.Outcome {
+func (t *Timeline) applyEntry(phases fsm.Phases, items ...fsm.Item) []store.Outcome {
 	if t.err != nil {
 		return nil
 	}
 	s := t.State
-	outcomes, err := fsm.Apply(s, s.Index+1, fsm.NewEntry(s.FeatureLevel, t.NowMs, items))
+	outcomes, err := fsm.ApplyPhases(s, s.Index+1, fsm.NewEntry(s.FeatureLevel, t.NowMs, items), phases)
 	if err != nil {
 		t.Fail(fmt.Errorf("apply an entry: %w", err))
 		return nil

@@ -50,10 +50,30 @@ export const whatIf: Texts["whatIf"] = {
   assumptions: {
     times: "Kunden melden sich und Agenten kommen und gehen zu den tatsächlichen Zeiten.",
     work: "Annehmen, Antworten und Schließen dauern ab der Zuweisung so lange wie tatsächlich, unabhängig vom Agenten und seiner Auslastung.",
+    fixed_closing: "Ausnahmsweise enden Konversationen zur tatsächlichen Zeit, wie spät sie auch zugewiesen wurden.",
+    manual:
+      "Weiterleitungen werden wiederholt. Übernahmen, manuelle Zuweisungen und Rückgaben werden wiederholt, wenn derselbe Agent zuständig ist.",
+    offer_responses:
+      "Ein Angebot wird wie das tatsächliche Angebot der Konversation angenommen, abgelehnt oder verpasst, gleich wer es erhält.",
+    offer_median: "Angebote ohne aufgezeichnete Antwort werden nach {time} angenommen, dem Median des Zeitraums.",
+    offer_default: "Im Zeitraum wurde kein Angebot angenommen. Die Simulation rechnet mit einer Annahme nach {time}.",
+    resume:
+      "Nach verpassten Angeboten pausierte Agenten kehren zurück, sobald sie tatsächlich wieder ein Angebot beantwortet oder ihren Status geändert haben.",
+    wrap_up: "Eine Konversation belegt ihren Platz für weitere {time} Nachbearbeitung.",
+    draft: "Der Entwurf gilt ab Beginn des Zeitraums. Andere aufgezeichnete Änderungen erfolgen zur tatsächlichen Zeit.",
+    like: "Neue Agenten kommen und gehen mit den Agenten, deren Anwesenheit sie übernehmen.",
+    rescheduled:
+      "Agenten mit geänderten Schichten folgen den neuen Schichten. Ihre aufgezeichnete Anwesenheit gilt nur während einer Schicht.",
+    webhooks: "Webhook-Schritte erhalten ihre tatsächliche Antwort nach derselben Zeit.",
+    rebuilt_start:
+      "Vor diesem Zeitraum ist kein Zustand gespeichert. Warteschlangen und Rotationen werden aus Ereignissen rekonstruiert. Kontingente, Summen, Gutschriften, Aussetzer und wartende Regeln beginnen leer, und es gelten die heutigen Cluster-Einstellungen.",
+    inferred: "Aktionen aus Helpdesks und früheren Versionen, die aus ihren Ereignissen abgeleitet werden: {n}.",
+    deleted_data: "Gelöschte Kontakte und Firmen, deren Tags, Felder und Domains aus den Entscheidungen abgeleitet werden: {n}.",
     patience: "Kunden, die länger als tatsächlich warten müssen, geben im Mittel nach weiteren {time} auf.",
     no_patience_limit: "Kunden, die bedient wurden, geben nie auf, wie lange sie auch warten.",
     borrowed: "Konversationen, die niemand bearbeitet hat und die so lange dauern wie die vorherige: {n}.",
-    dropped: "Übernahmen, manuelle Zuweisungen und Rückgaben, die entfallen, weil ein anderer Agent zuständig war: {n}.",
+    dropped:
+      "Übernahmen, manuelle Zuweisungen, Rückgaben und Erstattungen, die entfallen, weil die Konversation anders verteilt wurde: {n}.",
     unknown_webhooks: "Webhook-Schritte, die ohne aufgezeichnete Antwort ablaufen: {n}.",
     rejected: "Aufgezeichnete Aktionen, die die Simulation abgelehnt hat: {n}.",
   },

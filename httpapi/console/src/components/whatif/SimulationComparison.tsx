@@ -44,7 +44,9 @@ export function SimulationComparison({ result }: { result: SimulationResult }) {
       <h3>{texts.assumed}</h3>
       <ul class="small soft">
         {result.assumptions.map(({ code, value, text }) => (
-          <li key={code}>{interpolate(texts.assumptions[code] ?? text, { n: t.sla.number(value), time: formatWait(value) })}</li>
+          <li key={code}>
+            {interpolate(omitHiddenCount(texts.assumptions[code] ?? text, value), { n: t.sla.number(value), time: formatWait(value) })}
+          </li>
         ))}
       </ul>
     </>
@@ -173,4 +175,9 @@ function ConversationDifferences({ result }: { result: SimulationResult }) {
       </tbody>
     </table>
   );
+}
+
+/** A user who sees only some conversations gets counted assumptions without their counts. */
+function omitHiddenCount(template: string, count: number): string {
+  return count === 0 ? template.replace(": {n}", "") : template;
 }

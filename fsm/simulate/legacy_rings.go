@@ -29,7 +29,6 @@ type seatKey struct {
 type pastTurns struct {
 	cursors  map[ringKey]store.Cursor
 	lastTurn map[seatKey]store.Record
-	ledger   *turnLedger
 }
 
 // restoreTeams gives the teams their members and the state of their rotations.
@@ -56,7 +55,6 @@ func (w *stateRewinder) restoreTeams(teams []store.Revision, progress ProgressFu
 		past.restoreMembers(w, team, r)
 		create()
 		past.restoreCursors(w, team)
-		past.ledger.restoreTotalsAndCredits(w, team)
 	}
 	return w.Err()
 }
@@ -75,10 +73,10 @@ func ringOf(s *store.State, rec *store.Record) (ringKey, bool) {
 }
 
 func (w *stateRewinder) turnsBefore(progress ProgressFunc) (pastTurns, error) {
-	past := pastTurns{map[ringKey]store.Cursor{}, map[seatKey]store.Record{}, w.newTurnLedger()}
+	past := pastTurns{map[ringKey]store.Cursor{}, map[seatKey]store.Record{}}
 	n := 0
 	for rec := range w.now.Records.Before(w.first.ID) {
-		if n++; n > lookBack && rec.TimeMs < past.ledger.fromMs {
+		if n++; n > lookBack {
 			break
 		}
 		if n%recordsPerProgress == 0 {
@@ -86,7 +84,6 @@ func (w *stateRewinder) turnsBefore(progress ProgressFunc) (pastTurns, error) {
 				return past, err
 			}
 		}
-		past.ledger.collectRecord(w, &rec)
 		d := rec.Decision
 		if d == nil {
 			continue
@@ -101,7 +98,6 @@ func (w *stateRewinder) turnsBefore(progress ProgressFunc) (pastTurns, error) {
 			}
 		}
 	}
-	past.ledger.applyEntries()
 	return past, nil
 }
 
@@ -128,7 +124,6 @@ func (p pastTurns) restoreMembers(w *stateRewinder, team store.Team, r store.Rev
 	for i, m := range members {
 		seat := seatKey{m.Team, m.Agent}
 		m.Rank, m.LastTurn = ranks[i], p.lastTurn[seat].ID
-		p.ledger.restoreLimits(&m)
 		m.WasEligible = m.WasEligible || !m.LastTurn.IsZero()
 		if still, ok := w.now.Members.Lookup(m.Team, m.Agent); ok && still.JoinedMs <= w.NowMs {
 			if m.JoinedMs = still.JoinedMs; team.Rotation.Order == store.OrderName && today.Rotation.Order == store.OrderName {

@@ -1,13 +1,16 @@
 package simulate
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
 )
 
-// The history holds events, not requests. This file infers the request from the records that it wrote.
+// Records before feature level 10 do not name their request, and a help desk's requests need its connector.
+// This file infers a request from the records that it wrote.
 
 // openingInput returns the input that opens a conversation. row is the conversation as it is today.
 func openingInput(now *store.State, rec store.Record, row store.Conversation, id store.ConversationID) func(*replay) {
@@ -45,31 +48,6 @@ func openingInput(now *store.State, rec store.Record, row store.Conversation, id
 	}
 }
 
-// openByMessage opens a conversation with the customer's message.
-func (r *replay) openByMessage(actor string, open fsm.OpenConversation, customer store.Contact) {
-	s := r.State
-	inbox, _ := s.Inboxes.ByID(open.Inbox)
-	latest, found := s.Conversations.LatestInInbox(customer.Handle, inbox.Handle)
-	if !found || !fsm.ConversationAcceptsMessage(inbox, &latest, r.NowMs) {
-		r.apply(actor, fsm.ReceiveMessage{Inbox: open.Inbox, ID: r.newMessageID(), From: senderOf(customer), Tags: open.Tags, Requires: open.Requires,
-			Attributes: open.Attributes, MintedContact: customer.ID, MintedID: open.ID})
-		return
-	}
-	// The message would join an earlier conversation that lasts longer here. Both keep their own work.
-	r.apply(actor, open)
-	if c, opened := s.Conversations.ByID(open.ID); opened {
-		r.apply(actor, messageCommand(store.Inbound, false)(r, c))
-	}
-}
-
-func senderOf(c store.Contact) store.Sender {
-	from := store.Sender{Address: c.Addresses[0], Normal: c.Addresses[0]}
-	if len(c.NormalizedAddresses) > 0 {
-		from.Normal = c.NormalizedAddresses[0]
-	}
-	return from
-}
-
 func fieldMap(list []store.Attribute) map[string]string {
 	if len(list) == 0 {
 		return nil
@@ -86,14 +64,14 @@ func commandStep(work bool, command func(store.ConversationID) fsm.Command) trac
 	return trackStep{work: work, command: func(_ *replay, c store.Conversation) fsm.Command { return command(c.ID) }}
 }
 
-// stepsIfStatus returns a step of work that only applies to a conversation in one of the statuses.
-func stepsIfStatus(command func(*replay, store.ConversationID) fsm.Command, statuses ...store.ConversationStatus) []trackStep {
-	return []trackStep{{work: true, command: func(r *replay, c store.Conversation) fsm.Command {
+// stepIfStatus returns a step of work that only applies to a conversation in one of the statuses.
+func stepIfStatus(command func(*replay, store.ConversationID) fsm.Command, statuses ...store.ConversationStatus) trackStep {
+	return trackStep{work: true, command: func(r *replay, c store.Conversation) fsm.Command {
 		if !slices.Contains(statuses, c.Status) {
 			return nil
 		}
 		return command(r, c.ID)
-	}}}
+	}}
 }
 
 // stepsOf returns the requests that a record about a conversation reports. Most records are
@@ -105,25 +83,19 @@ func (r *historyReader) stepsOf(rec *store.Record) []trackStep {
 	case event == store.MessageSent:
 		return []trackStep{{kind: stepReply, work: !rec.Automatic, command: messageCommand(store.Outbound, rec.Automatic)}}
 	case event == store.ConversationIsClosed:
-		return []trackStep{{kind: stepClose, work: true, command: closeCommand}}
+		return workSteps(fsm.CloseConversation{}, rec.TimeMs)
 	case event == store.ConversationReopened:
-		return stepsIfStatus(func(_ *replay, id store.ConversationID) fsm.Command { return fsm.ReopenConversation{Conversation: id} }, store.StatusClosed, store.StatusSnoozed)
+		return workSteps(fsm.ReopenConversation{}, rec.TimeMs)
 	case event == store.ConversationHandedOff:
-		return stepsIfStatus(func(_ *replay, id store.ConversationID) fsm.Command { return fsm.HandOffConversation{Conversation: id} }, store.StatusPending)
+		return workSteps(fsm.HandOffConversation{}, rec.TimeMs)
 	case event == store.ConversationSnoozed:
-		lastsMs := rec.UntilMs - rec.TimeMs
-		return stepsIfStatus(func(r *replay, id store.ConversationID) fsm.Command {
-			return fsm.SnoozeConversation{Conversation: id, Until: formatTime(r.NowMs + lastsMs)}
-		}, store.StatusOpen, store.StatusSnoozed)
+		return workSteps(fsm.SnoozeConversation{Until: formatTime(rec.UntilMs)}, rec.TimeMs)
 	case event == store.LeadWorked:
-		return stepsIfStatus(func(_ *replay, id store.ConversationID) fsm.Command { return fsm.WorkLead{Conversation: id} }, store.StatusOpen)
+		return workSteps(fsm.WorkLead{}, rec.TimeMs)
 	case event == store.ConversationRead:
 		return []trackStep{commandStep(true, func(id store.ConversationID) fsm.Command { return fsm.ReadConversation{Conversation: id} })}
 	case event == store.ConversationPrioritized:
-		priority := rec.Priority
-		return stepsIfStatus(func(_ *replay, id store.ConversationID) fsm.Command {
-			return fsm.PutPriority{Conversation: id, Priority: &priority}
-		}, store.StatusOpen, store.StatusPending, store.StatusSnoozed)
+		return workSteps(fsm.PutPriority{Priority: new(rec.Priority)}, rec.TimeMs)
 	case event == store.ConversationTagged, event == store.ConversationUntagged:
 		return tagSteps(rec)
 	default:
@@ -148,81 +120,38 @@ func tagSteps(rec *store.Record) (steps []trackStep) {
 	return steps
 }
 
-// decisionSteps returns the step for a person's decision. A transfer is about the conversation's
-// subject, so it is always made. The others respond to one assignee, and are only made while the
-// conversation has the same one.
+// decisionSteps returns the step for a person's decision, if the record reports one.
 func (r *historyReader) decisionSteps(rec *store.Record) []trackStep {
-	holder, refund := r.open[rec.Conversation].tenure.holder, rec.Event == store.TurnRefunded
-	command, always := decisionCommand(r.now, rec)
-	if command == nil {
-		return nil
-	}
-	return []trackStep{{kind: stepDecision, work: true, command: func(run *replay, c store.Conversation) fsm.Command {
-		if c.Status == store.StatusClosed && !refund || !always && run.State.Agents.IDOf(c.Assignment.Assignee) != holder {
-			return nil
-		}
-		return command(run, c)
-	}}}
-}
-
-func decisionCommand(now *store.State, rec *store.Record) (command func(*replay, store.Conversation) fsm.Command, always bool) {
-	d := rec.Decision
+	d, track := rec.Decision, r.open[rec.Conversation]
 	if d == nil {
 		d = &store.Decision{Trigger: rec.Event} // the decision is an offer, with a record of its own
 	}
-	agent, team := now.Agents.IDOf(d.Assignee), now.Teams.IDOf(rec.Team)
+	agent, team := r.now.Agents.IDOf(d.Assignee), r.now.Teams.IDOf(rec.Team)
+	assigned := rec.Event == store.ConversationAssigned && !slices.Contains(d.Notes, store.HasAnswered)
+	var command fsm.Command
 	switch {
-	case rec.Event == store.ConversationAssigned && !slices.Contains(d.Notes, store.HasAnswered) &&
-		(d.Kind == store.DecidedClaim || d.Kind == store.DecidedManual || d.Kind == store.DecidedTransfer):
-		return assignCommand(d.Kind, agent, team), false
+	case assigned && d.Kind == store.DecidedClaim:
+		command = fsm.ClaimConversation{Agent: agent}
+	case assigned && d.Kind == store.DecidedManual:
+		command = fsm.AssignConversation{Agent: agent}
+	case assigned && d.Kind == store.DecidedTransfer:
+		command = fsm.AssignConversation{Agent: agent, Team: team}
 	case rec.Event == store.ConversationUnassigned && d.Kind == store.DecidedUnassign:
-		return func(_ *replay, c store.Conversation) fsm.Command { return fsm.UnassignConversation{Conversation: c.ID} }, false
+		command = fsm.UnassignConversation{}
 	case rec.Event == store.ConversationRequeued && d.Trigger == store.ConversationRequeued:
-		return func(_ *replay, c store.Conversation) fsm.Command { return fsm.RequeueConversation{Conversation: c.ID} }, false
+		command = fsm.RequeueConversation{}
 	case rec.Event == store.ConversationTransferred && team == "":
-		return func(_ *replay, c store.Conversation) fsm.Command { return fsm.RemoveFromTeam{Conversation: c.ID} }, true
+		command = fsm.RemoveFromTeam{}
 	case rec.Event == store.ConversationTransferred:
-		reassign := d.Assignee == 0 || d.Assignee != d.PreviousAssignee
-		return func(_ *replay, c store.Conversation) fsm.Command {
-			return fsm.TransferConversation{Conversation: c.ID, Team: team, Reassign: reassign}
-		}, true
+		command = fsm.TransferConversation{Team: team, Reassign: d.Assignee == 0 || d.Assignee != d.PreviousAssignee || d.Turn}
 	case rec.Event == store.DecisionUndone:
-		return func(r *replay, c store.Conversation) fsm.Command {
-			return fsm.UndoDecision{Decision: newestDecision(r.State, c, false)}
-		}, false
+		return []trackStep{correctionStep(track, rec.Undoes, false)}
 	case rec.Event == store.TurnRefunded:
-		return func(r *replay, c store.Conversation) fsm.Command {
-			return fsm.RefundDecision{Decision: newestDecision(r.State, c, true), Reason: "spam"}
-		}, true
+		return []trackStep{correctionStep(track, rec.Refunds, true)}
 	default:
-		return nil, false
+		return nil
 	}
-}
-
-func assignCommand(kind store.DecisionKind, agent store.AgentID, team store.TeamID) func(*replay, store.Conversation) fsm.Command {
-	if kind != store.DecidedTransfer {
-		team = ""
-	}
-	return func(r *replay, c store.Conversation) fsm.Command {
-		switch _, exists := r.State.Agents.ByID(agent); {
-		case !exists:
-			return nil
-		case kind == store.DecidedClaim:
-			return fsm.ClaimConversation{Conversation: c.ID, Agent: agent}
-		default:
-			return fsm.AssignConversation{Conversation: c.ID, Agent: agent, Team: team}
-		}
-	}
-}
-
-// newestDecision returns the id of a conversation's newest decision, or of the newest that used a turn.
-func newestDecision(s *store.State, c store.Conversation, turn bool) string {
-	for rec := range s.ConversationHistory(c) {
-		if rec.Decision != nil && (rec.Decision.Turn || !turn) {
-			return rec.ID.String()
-		}
-	}
-	return ""
+	return []trackStep{reassignmentStep(command, track.tenure.holder)}
 }
 
 // generalInput returns the input for a record about no conversation, or nil. first means that it is
@@ -275,4 +204,99 @@ func requeueMode(now *store.State, request *store.Record, trigger store.EventTyp
 		}
 	}
 	return "keep"
+}
+
+// readPresence makes an input of a presence change. Heartbeats have no record, so a lease is played
+// as the changes that it caused.
+func (r *historyReader) readPresence(rec *store.Record) {
+	agent, untilMs := r.now.Agents.IDOf(rec.Agent), r.absences[rec.Agent]
+	r.absences[rec.Agent] = rec.UntilMs
+	put := fsm.PutPresence{Agent: agent, Status: rec.Status.String(), Reason: rec.Reason, Until: formatTime(rec.UntilMs)}
+	derived := rec.Reason == fsm.ReasonShift || rec.Actor == timer && rec.PlannedBy == "" && untilMs != 0 && untilMs <= rec.TimeMs
+	r.presences[rec.Agent] = &put
+	if today, _ := r.now.Agents.Get(rec.Agent); today.Presence.Deputy != 0 {
+		if latest, _ := r.now.Records.At(today.LatestPresence); latest.ID == rec.ID {
+			put.Deputy = r.now.Agents.IDOf(today.Presence.Deputy)
+		}
+	}
+	paused := rec.PausesAgent()
+	r.inputs = append(r.inputs, globalInput{rec.TimeMs, r.order, func(run *replay) {
+		if !paused || pausesAgent(run.State, agent) {
+			run.setPresence(system, put, derived || paused)
+		}
+	}})
+}
+
+// readDeputy completes an absence with its deputy. Only the decisions that went to a deputy name them.
+func (r *historyReader) readDeputy(rec *store.Record) {
+	d := rec.Decision
+	if d.Kind != store.DecidedDeputy || len(d.Skipped) == 0 {
+		return
+	}
+	absent := d.Skipped[0].Agent
+	put, deputy := r.presences[absent], r.now.Agents.IDOf(d.Assignee)
+	if put == nil {
+		r.deputies[absent] = cmp.Or(r.deputies[absent], d.Assignee)
+		return
+	}
+	if put.Status != rotation.StatusAvailable.String() {
+		put.Deputy = cmp.Or(put.Deputy, deputy)
+	}
+	// The first decision may have gone to the deputy's deputy, so each later one corrects the absence.
+	r.inputs = append(r.inputs, globalInput{rec.TimeMs - 1, r.order, func(run *replay) {
+		agent, _ := run.State.Agents.ByID(put.Agent)
+		if named, ok := run.State.Agents.ByID(deputy); ok && agent.Handle != 0 && agent.Presence.Status != rotation.StatusAvailable {
+			agent.Presence.Deputy = named.Handle
+			run.State.Agents.Put(agent)
+		}
+	}})
+}
+
+// inferRequest reads the request that a record reports, if any. configured is set once the group has yielded an
+// input, because its later changes are consequences.
+func (r *historyReader) inferRequest(rec *store.Record, first bool, configured *bool) {
+	switch {
+	case rec.Conversation != 0:
+		r.inferSteps(rec)
+	case rec.Event == store.PresenceChanged:
+		r.readPresence(rec)
+	case r.effects[rec.ID]:
+	case isFromRequest(rec) && !*configured:
+		if play := r.generalInput(rec, first); play != nil {
+			r.inputs, *configured = append(r.inputs, globalInput{rec.TimeMs, r.order, play}), true
+		}
+	}
+}
+
+func (r *historyReader) inferSteps(rec *store.Record) {
+	c := r.trackOf(rec)
+	switch {
+	case rec.Previous != 0:
+	case rec.Decision != nil && rec.Decision.Trigger == store.FormSubmitted: // playing the form opens it again
+		c.formSeq = rec.Seq
+	case isFromRequest(rec):
+		row, _ := r.now.ConversationIncludingDeleted(rec.Conversation)
+		c.leadOf, c.opening = "", &globalInput{rec.TimeMs, r.order, openingInput(r.now, *rec, row, c.id)}
+	}
+	if isFromRequest(rec) && !r.effects[rec.ID] && rec.Seq != c.formSeq {
+		for _, s := range r.stepsOf(rec) {
+			r.addStep(c, s, rec)
+		}
+	}
+	if rec.Decision != nil {
+		r.readDeputy(rec)
+	}
+}
+
+// inferEarlierPresence reads the effects of leases, plans and deputies, which a rebuilt start lacks.
+func (r *historyReader) inferEarlierPresence(rec *store.Record) {
+	switch {
+	case rec.Decision != nil:
+		r.readDeputy(rec)
+	case rec.Event != store.PresenceChanged:
+	case rec.Actor == timer:
+		r.readPresence(rec)
+	default:
+		r.absences[rec.Agent], r.presences[rec.Agent] = rec.UntilMs, &fsm.PutPresence{Agent: r.now.Agents.IDOf(rec.Agent), Status: rec.Status.String()}
+	}
 }

@@ -12,14 +12,9 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// disableSideEffects removes from a state what would delete history, deny requests or prepare calls to other
-// systems.
-func disableSideEffects(s *store.State) *store.State {
-	empty := store.NewState()
-	s.Settings.Access, s.Settings.Outgoing, s.Settings.Retention, s.Settings.History = false, store.OutgoingState{}, store.ConversationRetention{}, store.HistoryRetention{}
-	s.Keys, s.Webhooks, s.Deliveries, s.Links, s.Mirrors, s.Awaited = empty.Keys, empty.Webhooks, empty.Deliveries, empty.Links, empty.Mirrors, empty.Awaited
-	return s
-}
+// Without a starting point, the state is rebuilt from events. That is the case for a period before feature
+// level 10, and for a cluster above store.MaxStartingPointRows. Events tell who had what and whose turn it was.
+// What members had used up or were owed is not recounted, so a new feature needs no code here.
 
 // A stateRewinder rebuilds an earlier state from today's rows, revisions and records. It keeps the records and
 // the handles, so that rows can be copied whole.
@@ -40,7 +35,7 @@ func rewindState(now *store.State, first store.Record, period *historyReader, tr
 	s.Members, s.Cursors, s.Credits, s.Queues, s.Offers, s.Runs = empty.Members, empty.Cursors, empty.Credits, empty.Queues, empty.Offers, empty.Runs
 	s.Contacts, s.Conversations, s.Tombstones, s.Rules, s.Accounts = empty.Contacts, empty.Conversations, empty.Tombstones, empty.Rules, empty.Accounts
 	s.Timers, s.Chores, s.Notifications, s.Followers, s.ReplyPaths = empty.Timers, empty.Chores, empty.Notifications, empty.Followers, empty.ReplyPaths
-	s.NowMs, s.RetentionProgress = first.TimeMs-1, store.RetentionProgress{}
+	s.NowMs, s.RetentionProgress, s.FormerMembers, s.Settings.Outgoing = first.TimeMs-1, store.RetentionProgress{}, empty.FormerMembers, store.OutgoingState{}
 	w := &stateRewinder{Timeline: &timeline.Timeline{State: s, NowMs: s.NowMs}, now: now, first: first, translate: translate, deputies: period.deputies}
 	var teams, rules []store.Revision
 	for _, present := range currentRevisions(now) {
@@ -58,7 +53,7 @@ func rewindState(now *store.State, first store.Record, period *historyReader, tr
 	if err := w.putConversations(period, progress.Subrange(0, 0.3)); err != nil {
 		return nil, err
 	}
-	if err := w.putContacts(period, progress.Subrange(0.3, 0.5)); err != nil {
+	if err := period.putContacts(s, first.Seq-1, progress.Subrange(0.3, 0.5)); err != nil {
 		return nil, err
 	}
 	if err := w.restoreTeams(teams, progress.Subrange(0.5, 1)); err != nil {
@@ -253,7 +248,7 @@ func conversationBefore(now *store.State, c store.Conversation, id store.RecordI
 		switch {
 		case rec.ID.Compare(id) >= 0:
 			later, c.Latest = &rec, rec.Previous
-			c.Tags = tagsBefore(c.Tags, &rec)
+			c.Tags = tagsBefore(now, c.Tags, &rec)
 		case later == nil:
 			return c, true
 		default:
@@ -281,17 +276,6 @@ func conversationBefore(now *store.State, c store.Conversation, id store.RecordI
 		c.Assignment.State = store.StateManual
 	}
 	return c, later.Previous != 0
-}
-
-func tagsBefore(tags []string, rec *store.Record) []string {
-	switch rec.Event {
-	case store.ConversationTagged:
-		return slices.DeleteFunc(slices.Clone(tags), func(tag string) bool { return slices.Contains(rec.Tags, tag) })
-	case store.ConversationUntagged:
-		return slices.Compact(slices.Sorted(slices.Values(slices.Concat(tags, rec.Tags))))
-	default:
-		return tags
-	}
 }
 
 // applyRecordTo updates a conversation's row from one of its records.
@@ -329,5 +313,31 @@ func applyRecordTo(c *store.Conversation, rec *store.Record) {
 	case rec.Event == store.MessageReceived, rec.Event == store.ConversationOpened, rec.Event == store.ConversationReopened:
 		talk.TriggeredSeconds = 0
 		talk.Unread, talk.SinceMs, talk.InboundMs = talk.Unread+1, cmp.Or(talk.SinceMs, rec.TimeMs), rec.TimeMs
+	}
+}
+
+// setReplyTimers sets the timers of no_reply and customer_silent rules. A deadline that has passed counts
+// as handled.
+func (w *stateRewinder) setReplyTimers() {
+	s, watched := w.State, false
+	for rule := range s.Rules.All() {
+		watched = watched || rule.Live != nil && (rule.Live.On.On == store.OnNoReply || rule.Live.On.On == store.OnCustomerSilent)
+	}
+	for _, handle := range w.unclosed {
+		c, _ := s.Conversations.Get(handle)
+		talk := &c.Messages
+		sinceMs := talk.SinceMs
+		if sinceMs == 0 && talk.OutboundMs != 0 {
+			sinceMs = max(talk.OutboundMs, c.Assignment.SinceMs)
+		}
+		if !watched || sinceMs == 0 {
+			continue
+		}
+		talk.TriggeredSeconds, talk.TriggeredByClock, talk.DueMs = max(talk.TriggeredSeconds, uint32(max(w.NowMs-sinceMs, 0)/secondMs)), nil, w.NowMs
+		for schedule := range s.Schedules.AscendByID("") {
+			talk.TriggeredByClock = append(talk.TriggeredByClock, store.TriggeredWait{Clock: schedule.Handle, Seconds: talk.TriggeredSeconds})
+		}
+		s.Conversations.Put(c)
+		s.Timers.Put(store.Timer{DueMs: w.NowMs, Kind: store.TimerNoReply, Ref: uint64(handle)})
 	}
 }

@@ -1,0 +1,106 @@
+package simulate
+
+import (
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+func (r *historyReader) readMessage(q request) {
+	rec := q.find(func(rec *store.Record) bool { return rec.MessageID != "" })
+	if rec == nil {
+		return
+	}
+	if first := q.findOpening(); first != nil && first.Conversation == rec.Conversation {
+		c, open := r.trackOfOpening(first)
+		actor, contact, seq := q.actor(), first.Contact, first.Seq
+		c.opening = &globalInput{first.TimeMs, r.order, func(run *replay) {
+			run.openByMessage(actor, c.completeOpening(open), run.ensureContact(contact, seq-1))
+		}}
+		return
+	}
+	step, direction, automatic := trackStep{kind: stepMessage}, store.Inbound, false
+	var tags []string
+	for i := range q.records {
+		if own := &q.records[i]; own.Conversation == rec.Conversation && own.Seq == rec.Seq {
+			if own.Event == store.MessageSent || own.Event == store.LeadWorked {
+				direction = store.Outbound
+			}
+			automatic, tags = automatic || own.Automatic, append(tags, tagsAddedBy(r.now, own)...)
+		}
+	}
+	if direction == store.Outbound {
+		step.kind, step.work = stepReply, !automatic
+	}
+	step.command = taggedMessageCommand(direction, automatic, tags)
+	r.addRequestStep(q, rec.Conversation, step)
+}
+
+// taggedMessageCommand is like messageCommand. Only a message that is addressed to the inbox can add tags.
+func taggedMessageCommand(direction store.Direction, automatic bool, tags []string) func(*replay, store.Conversation) fsm.Command {
+	plain := messageCommand(direction, automatic)
+	if len(tags) == 0 {
+		return plain
+	}
+	return func(r *replay, c store.Conversation) fsm.Command {
+		s := r.State
+		inbox, _ := s.Inboxes.Get(c.Inbox)
+		customer := s.ContactOf(c)
+		if joined, ok := r.conversationForMessage(customer, inbox, direction); !ok || joined != c.Handle || len(customer.Addresses) == 0 {
+			return plain(r, c)
+		}
+		return r.messageToInbox(fsm.OpenConversation{ID: c.ID, Inbox: inbox.ID, Direction: direction.String(), Tags: tags}, customer)
+	}
+}
+
+func messageCommand(direction store.Direction, automatic bool) func(*replay, store.Conversation) fsm.Command {
+	return func(r *replay, c store.Conversation) fsm.Command {
+		id := r.newMessageID()
+		return fsm.AddMessage{Conversation: c.ID, ID: id, Direction: direction.String(), Automatic: automatic, MintedID: store.ConversationID(id)}
+	}
+}
+
+// openByMessage opens a conversation with a message from or to the customer.
+func (r *replay) openByMessage(actor string, open fsm.OpenConversation, customer store.Contact) {
+	inbox, _ := r.State.Inboxes.ByID(open.Inbox)
+	direction := store.Inbound
+	if open.Direction == store.Outbound.String() {
+		direction = store.Outbound
+	}
+	if _, joins := r.conversationForMessage(customer, inbox, direction); !joins && len(customer.Addresses) > 0 {
+		r.apply(actor, r.messageToInbox(open, customer))
+		return
+	}
+	// The message would join an earlier conversation that lasts longer here. Both keep their own work.
+	open.Contact = customer.ID
+	r.apply(actor, open)
+	if c, opened := r.State.Conversations.ByID(open.ID); opened {
+		r.apply(actor, messageCommand(direction, false)(r, c))
+	}
+}
+
+// conversationForMessage returns the conversation that a message to an inbox would join.
+func (r *replay) conversationForMessage(customer store.Contact, inbox store.Inbox, direction store.Direction) (store.ConversationHandle, bool) {
+	latest, found := r.State.Conversations.LatestInInbox(customer.Handle, inbox.Handle)
+	if direction == store.Outbound {
+		return latest.Handle, found && latest.Status != store.StatusClosed
+	}
+	return latest.Handle, found && fsm.ConversationAcceptsMessage(inbox, &latest, r.NowMs)
+}
+
+// messageToInbox returns the message that opens a conversation like open, unless it joins one.
+func (r *replay) messageToInbox(open fsm.OpenConversation, customer store.Contact) fsm.ReceiveMessage {
+	c := fsm.ReceiveMessage{Inbox: open.Inbox, ID: r.newMessageID(), Direction: open.Direction, From: senderOf(customer), Tags: open.Tags, Requires: open.Requires,
+		Attributes: open.Attributes, MintedContact: customer.ID, MintedID: open.ID}
+	if open.Direction == store.Outbound.String() {
+		c.From, c.To = store.Sender{}, new(c.From)
+	}
+	return c
+}
+
+func senderOf(c store.Contact) store.Sender {
+	from := store.Sender{Address: c.Addresses[0], Normal: c.Addresses[0]}
+	if len(c.NormalizedAddresses) > 0 {
+		from.Normal = c.NormalizedAddresses[0]
+	}
+	return from
+}

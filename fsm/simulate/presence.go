@@ -1,0 +1,99 @@
+package simulate
+
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
+
+// readPresenceRequest reads a request that changed or planned the presence of agents.
+func (r *historyReader) readPresenceRequest(q request) {
+	actor := q.actor()
+	if put, ok := q.command.(fsm.PutPresence); ok {
+		r.addInput(q, func(run *replay) { run.setPresence(actor, put, false) })
+		return
+	}
+	_, heartbeat := q.command.(fsm.RenewPresence)
+	_, helpDesk := q.command.(fsm.FollowAvailability)
+	for _, rec := range q.records {
+		if rec.Event != store.PresenceChanged || rec.Seq != q.records[0].Seq {
+			continue
+		}
+		put := fsm.PutPresence{Agent: r.now.Agents.IDOf(rec.Agent), Status: rec.Status.String(), Reason: rec.Reason}
+		untilMs := rec.UntilMs
+		r.addInput(q, func(run *replay) {
+			agent, exists := run.State.Agents.ByID(put.Agent)
+			switch lease := agent.Presence.Lease; {
+			case !exists:
+			case heartbeat && lease.Awaiting:
+				run.repeat(actor, fsm.RenewPresence{Agents: []store.AgentID{agent.ID}})
+			case heartbeat || helpDesk:
+				put := put
+				if lease.PeriodMs > 0 {
+					put.LeaseSeconds = new(uint32(lease.PeriodMs / secondMs))
+				}
+				run.setPresence(actor, put, false)
+			case put.Reason == store.ReasonOutOfOffice:
+				run.noteCalendar(agent, untilMs)
+			default:
+				run.noteCalendar(agent, 0)
+			}
+		})
+	}
+}
+
+// noteCalendar begins an absence from the agent's calendar, or ends it if untilMs is 0.
+func (r *replay) noteCalendar(agent store.Agent, untilMs int64) {
+	agent.Calendar = &store.AbsenceCalendar{UntilMs: 1} // any absence in the past
+	r.State.Agents.Put(agent)
+	r.repeat(system, fsm.NoteCalendar{Agent: agent.ID, FromMs: min(r.NowMs, untilMs), UntilMs: untilMs})
+}
+
+// setPresence plays a recorded presence. The state machine derives some changes itself, from shifts
+// and the ends of absences; those only correct it where it lacks a lease or a plan.
+func (r *replay) setPresence(actor string, put fsm.PutPresence, derived bool) {
+	if _, exists := r.State.Agents.ByID(put.Deputy); !exists {
+		put.Deputy = ""
+	}
+	agent, exists := r.State.Agents.ByID(put.Agent)
+	switch {
+	case !exists:
+	case r.rescheduled[put.Agent] && (derived || put.From == "" && !agentsOnShift(r.State, r.NowMs, true)[put.Agent]):
+	case derived && agent.Presence.Status.String() == put.Status:
+	default:
+		r.tryApply(actor, put)
+		r.holdLease(agent.Handle)
+	}
+}
+
+// holdLease stands in for heartbeats, which have no record: it extends an agent's lease until it really expired next.
+func (r *replay) holdLease(handle store.AgentHandle) {
+	agent, _ := r.State.Agents.Get(handle)
+	if agent.Presence.Lease.PeriodMs == 0 {
+		return
+	}
+	agent.Presence.Lease.ExpiresMs = r.history.ToMs + 1
+	if ms, ok := firstAfter(r.history.expiries[agent.ID], r.NowMs); ok {
+		agent.Presence.Lease.ExpiresMs = ms
+	}
+	r.State.Agents.Put(agent)
+}
+
+// firstAfter returns the first of the sorted times that is later than ms.
+func firstAfter(times []int64, ms int64) (int64, bool) {
+	if i, _ := slices.BinarySearch(times, ms+1); i < len(times) {
+		return times[i], true
+	}
+	return 0, false
+}
+
+// copyPresence gives a presence to the new agents who work like model.
+func (r *replay) copyPresence(model store.AgentID, status rotation.Status) {
+	for _, id := range sortedKeys(r.draft.Like) {
+		if r.draft.Like[id] == model && id != model {
+			r.ScheduleAt(r.NowMs, 0, func() { r.tryApply(system, fsm.PutPresence{Agent: id, Status: status.String()}) })
+		}
+	}
+}

@@ -1,0 +1,144 @@
+package simulate_test
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/simulate"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi"
+)
+
+var histories = flag.Int("histories", 200, "number of random histories that the unchanged simulation must reproduce")
+
+// commandsNotDrawn are replayed, but need a help desk or an upgrade.
+var commandsNotDrawn = strings.Fields("ticket.follow ticket.message conversation.import mirror.look mirror.note conversation.link conversation.await semantics.raise")
+
+func TestUnchangedSimulationReproducesRandomHistories(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates 200 histories")
+	}
+	var all simulate.Fidelity
+	trusted, accepted := 0, map[string]int{}
+	for seed := *firstSeed; seed < *firstSeed+uint64(*histories); seed++ {
+		d := newRandomDesk(t, seed, accepted)
+		c := runComparison(t, httpapi.Offline{State: d.state}, `{"since":%q}`, formatTime(d.run()))
+		f := c.Fidelity
+		if all.Decisions, all.Reproduced = all.Decisions+f.Decisions, all.Reproduced+f.Reproduced; f.Trusted {
+			trusted++
+		}
+		if f.Reproduced != f.Decisions || assumptionValue(c, "rejected") != 0 {
+			t.Logf("seed %d: %d of %d decisions, %d rejected requests, %d erased contacts and deleted accounts",
+				seed, f.Reproduced, f.Decisions, assumptionValue(c, "rejected"), assumptionValue(c, "deleted_data"))
+		}
+	}
+	t.Logf("%d of %d decisions; %d of %d histories are trusted", all.Reproduced, all.Decisions, trusted, *histories)
+	if 100*all.Reproduced < 99*all.Decisions || 100*trusted < 95**histories {
+		t.Error("want at least 99% of decisions and 95% of histories")
+	}
+	for _, name := range simulate.ReplayedCommands() {
+		if accepted[name] == 0 && !slices.Contains(commandsNotDrawn, name) && *histories >= 100 {
+			t.Errorf("no period has the command %s: draw it in fsm/simulate/random_requests_test.go", name)
+		}
+	}
+}
+
+func formatTime(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.RFC3339Nano) }
+
+// A randomDesk is a busy company whose configuration keeps changing. It forms entries as a leader does: with several
+// requests, with timers that fire a little late, and with pauses for elections.
+type randomDesk struct {
+	t        *testing.T
+	random   *rand.Rand
+	state    *store.State
+	nowMs    int64
+	ids      int
+	inPeriod bool
+	accepted map[string]int // commands in periods
+}
+
+func newRandomDesk(t *testing.T, seed uint64, accepted map[string]int) *randomDesk {
+	d := &randomDesk{t: t, random: rand.New(rand.NewPCG(seed, 11)), state: store.NewState(), accepted: accepted}
+	d.nowMs = monday + d.random.Int64N(40*day)
+	d.elect()
+	d.applyEntry(d.item("system:test", fsm.RaiseSemantics{To: store.MaxFeatureLevel, Founding: true}))
+	for _, c := range d.drawSetup() {
+		d.applyEntry(d.item("system:test", c))
+	}
+	return d
+}
+
+// run plays about three days, and returns a time in their middle, while work is in flight.
+func (d *randomDesk) run() (fromMs int64) {
+	const entries = 300
+	begin := entries/4 + d.random.IntN(entries/4)
+	for i := range entries {
+		pauseMs := anyOf(d, 0, 1, second, 5*second, 20*second, minute) + d.random.Int64N(3)
+		if d.random.IntN(25) == 0 {
+			pauseMs = d.random.Int64N(12 * hour)
+		}
+		d.fireTimersUntil(d.nowMs + pauseMs)
+		if i == begin {
+			fromMs, d.inPeriod = d.nowMs, true
+		}
+		if d.random.IntN(100) == 0 {
+			d.nowMs += 5 * second
+			d.elect()
+		}
+		var items []fsm.Item
+		for range anyOf(d, 1, 1, 2, 4) {
+			items = append(items, d.item(d.drawRequest()))
+		}
+		d.applyEntry(items...)
+	}
+	return fromMs
+}
+
+func (d *randomDesk) elect() {
+	d.applyEntry(d.item("system:test", fsm.BeginTerm{Node: "n1", Term: d.state.Term + 1, Semantics: store.MaxFeatureLevel, Collation: collation.Version, ClusterID: "test"}))
+}
+
+func (d *randomDesk) fireTimersUntil(endMs int64) {
+	for due, ok := d.state.NextDueTime(); ok; due, ok = d.state.NextDueTime() {
+		if d.nowMs = max(d.nowMs, due) + d.random.Int64N(3); d.nowMs >= endMs {
+			break
+		}
+		d.applyEntry()
+	}
+	d.nowMs = endMs
+}
+
+func (d *randomDesk) newID() string {
+	d.ids++
+	return fmt.Sprint("x", d.ids)
+}
+
+func (d *randomDesk) item(actor string, c fsm.Command) fsm.Item {
+	it := fsm.NewItem(c, actor, "asserted", store.IdempotencyKey{Source: store.KeyGenerated, Text: d.newID()})
+	it.NotAfterMs = d.nowMs
+	return it
+}
+
+func (d *randomDesk) applyEntry(items ...fsm.Item) {
+	outcomes, err := fsm.Apply(d.state, d.state.Index+1, fsm.NewEntry(d.state.FeatureLevel, d.nowMs, items))
+	if err != nil {
+		d.t.Fatal(err)
+	}
+	for i, out := range outcomes {
+		if out.Rejection == nil && d.inPeriod {
+			d.accepted[items[i].Kind.Name()]++
+		}
+	}
+}
+
+func anyOf[T any](d *randomDesk, values ...T) T { return values[d.random.IntN(len(values))] }
+
+// sometimes returns value in one of three draws, and otherwise the zero value.
+func sometimes[T any](d *randomDesk, value T) (zero T) { return anyOf(d, value, zero, zero) }

@@ -1,0 +1,115 @@
+package simulate_test
+
+import (
+	"bytes"
+	"slices"
+	"testing"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
+	"github.com/rondohq/rondo/fsm/simulate"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi"
+)
+
+func hasAssumption(c *simulate.Comparison, code string) bool {
+	return slices.ContainsFunc(c.Assumptions, func(a simulate.Assumption) bool { return a.Code == code })
+}
+
+func TestHistoryOfAnEarlierReleaseIsRebuilt(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates several days")
+	}
+	w := addSupportFeatures(newCompanyAtLevel(t, 0, uint32(feature.ReplayableHistory)-1))
+	w.ScheduleAt(monday+2*day+12*hour, 0, func() { w.MustApply("system:test", fsm.RaiseSemantics{To: store.MaxFeatureLevel}) })
+	w.runUntil(monday + 3*day)
+	c := runComparison(t, httpapi.Offline{State: w.State}, `{"since":%q}`, formatTime(monday+day+12*hour))
+	if f := c.Fidelity; f.Decisions < 100 || 100*f.Reproduced < 99*f.Decisions || !hasAssumption(c, "rebuilt_start") || assumptionValue(c, "inferred") == 0 {
+		t.Errorf("across the upgrade: %+v, %v", f, c.Assumptions)
+	}
+	c = runComparison(t, httpapi.Offline{State: w.State}, `{"since":%q}`, formatTime(monday+2*day+13*hour))
+	if f := c.Fidelity; f.Reproduced != f.Decisions || hasAssumption(c, "rebuilt_start") || hasAssumption(c, "inferred") {
+		t.Errorf("after the upgrade: %+v, %v", f, c.Assumptions)
+	}
+}
+
+func TestAssumedTimeToAcceptIsListed(t *testing.T) {
+	c := compareDraft(t, newSingleAgentCompany(t, 12), "teams/desk", `{"rotation":{"offer_seconds":30}}`)
+	if assumptionValue(c, "offer_default") != 10 || c.Columns.Draft.Wait.Median < 10 {
+		t.Errorf("%+v, %v", c.Columns.Draft.Wait, c.Assumptions)
+	}
+	if c = compareDraft(t, newSingleAgentCompany(t, 12), "teams/desk", `{"name":"Front desk"}`); hasAssumption(c, "offer_default") {
+		t.Errorf("without offers: %v", c.Assumptions)
+	}
+}
+
+func TestErasureLeavesNothingForSimulations(t *testing.T) {
+	const secret = "zyxwvut"
+	w := newSingleAgentCompany(t, 12)
+	message := func(id, contact, tag string) {
+		from := store.Sender{Address: contact + "@" + secret + ".com", Normal: contact + "@" + secret + ".com", Name: secret}
+		w.MustApply("connector:web", fsm.ReceiveMessage{Inbox: "desk", ID: id, From: from, Tags: []string{secret + tag}, Attributes: map[string]string{"order": secret},
+			MintedContact: store.ContactID(from.Address), MintedID: store.ConversationID(id)})
+	}
+	message("m1", "closed", "1")
+	w.applyCommand("conversation.close", `{"conversation":"m1"}`)
+	message("m2", "open", "1")
+	w.runUntil(monday + 2*day)
+	points := len(w.State.StartingPoints)
+	w.applyCommand("contact.tag_put", `{"contact":"open@%s.com","tag":%[1]q}`, secret)
+	w.applyCommand("conversation.reopen", `{"conversation":"m1"}`)
+	w.applyCommand("conversation.assign", `{"conversation":"m1","agent":"ana","reason":%q}`, secret)
+	w.applyCommand("conversation.close", `{"conversation":"m1"}`)
+	message("m3", "closed", "2")
+	w.applyCommand("contact.merge", `{"contact":"closed@%s.com","from":"open@%[1]s.com"}`, secret)
+	w.applyCommand("contact.erase", `{"contact":"closed@%s.com"}`, secret)
+	w.runUntil(w.NowMs + hour)
+	var snapshot bytes.Buffer
+	if err := w.State.WriteSnapshot(&snapshot); err != nil || len(w.State.StartingPoints) != points+1 {
+		t.Fatalf("%v; %d starting points, want %d", err, len(w.State.StartingPoints), points+1)
+	}
+	if at := bytes.Index(snapshot.Bytes(), []byte(secret)); at >= 0 {
+		t.Errorf("the snapshot still has %q", snapshot.Bytes()[at-60:at+20])
+	}
+	restored, err := store.ReadSnapshot(&snapshot)
+	if err != nil || !store.IsSameRow(restored.StartingPoints, w.State.StartingPoints) {
+		t.Errorf("the starting points do not survive a snapshot: %v", err)
+	}
+}
+
+func TestStartingPointsAreThinnedAndExpire(t *testing.T) {
+	w := newSingleAgentCompany(t, 12)
+	passDays := func(n int) {
+		for i := range n {
+			w.runUntil(w.NowMs + day)
+			w.applyCommand("agent.put", `{"id":"ana","name":"Ana %d"}`, i)
+		}
+	}
+	passDays(100)
+	points := w.State.StartingPoints
+	if n := len(points); n != 64 || points[0].TimeMs != monday || points[n-8].TimeMs != w.NowMs-7*day {
+		t.Errorf("%d points; want 64, with the first and those of the last week", n)
+	}
+	w.applyCommand("history_retention.put", `{"days":7}`)
+	passDays(2)
+	if points = w.State.StartingPoints; len(points) < 7 || points[0].Index <= w.State.Deleted.Last.Index {
+		t.Errorf("%d points, the oldest at entry %d; the history begins after %d", len(points), points[0].Index, w.State.Deleted.Last.Index)
+	}
+	if w.runUntil(w.NowMs + 8*day); len(w.State.StartingPoints) != 0 {
+		t.Errorf("%d points outlive the history", len(w.State.StartingPoints))
+	}
+}
+
+func TestStartingPointRowLimit(t *testing.T) {
+	s := store.NewState()
+	for i := range store.MaxStartingPointRows {
+		s.Timers.Put(store.Timer{DueMs: int64(i), Kind: store.TimerWake})
+	}
+	if len(s.NewStartingPoint().Rows) == 0 {
+		t.Error("no rows at the limit")
+	}
+	s.Conversations.Put(store.Conversation{Handle: 1, ID: "c", Status: store.StatusOpen})
+	if n := len(s.NewStartingPoint().Rows); n != 0 {
+		t.Errorf("%d bytes above the limit", n)
+	}
+}
