@@ -99,8 +99,8 @@ func (w *nodeAddresses) allAddresses() []string {
 		}
 	}
 	var all []string
-	for id, there := range ids {
-		if there && id != w.self.ID {
+	for id, included := range ids {
+		if included && id != w.self.ID {
 			all = append(all, w.addressesOf(id)...)
 		}
 	}

@@ -211,7 +211,7 @@ func TestDeadMembersNameResolvesToAnotherNode(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, there := w.nodes[2].group().View(index).Conversations.ByID(store.ConversationID("c-lost")); there {
+		if _, exists := w.nodes[2].group().View(index).Conversations.ByID(store.ConversationID("c-lost")); exists {
 			t.Error("void: the other three have what only two were told")
 		}
 	})
@@ -271,9 +271,9 @@ func TestClonedMemberIsKeptOut(t *testing.T) {
 		w.stop(original)
 		image := original.disk
 		original.disk = image.Crash()
-		twin := &simNode{name: "copy", id: original.name, disk: image.Crash()}
+		clone := &simNode{name: "copy", id: original.name, disk: image.Crash()}
 		w.boot(original)
-		w.bootAs(twin, Bootstrap{})
+		w.bootAs(clone, Bootstrap{})
 		if _, err := w.awaitLeader(ctx).group().Members.Add(ctx, original.name, "copy"); errorCode(err) != CodeIDTaken {
 			t.Errorf("the copy is followed: %v", err)
 		}
@@ -286,6 +286,6 @@ func TestClonedMemberIsKeptOut(t *testing.T) {
 		if _, others := configuredMembers(leader); len(others) > 0 || !slices.ContainsFunc(leader.group().replica.servers(), func(s raft.Server) bool { return string(s.Address) == original.name }) {
 			t.Errorf("the servers are %v", leader.group().replica.servers())
 		}
-		w.stop(twin)
+		w.stop(clone)
 	})
 }

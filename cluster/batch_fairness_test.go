@@ -19,9 +19,9 @@ func TestClientsShareTheLog(t *testing.T) {
 	const flooding, others = 3000, 100
 	c := &fakeBatchSender{respond: acceptAfter(10 * time.Millisecond)}
 	withBatcher(t, c, func(t *testing.T, b *batcher) {
-		var calling sync.WaitGroup
+		var wg sync.WaitGroup
 		submit := func(client string, size int) {
-			calling.Go(func() {
+			wg.Go(func() {
 				p := newProposal(WithClient(t.Context(), client), itemOfSize(size))
 				b.submit(p)
 				if r := b.await(p); r.err != nil {
@@ -37,7 +37,7 @@ func TestClientsShareTheLog(t *testing.T) {
 		for i := range others {
 			submit(fmt.Sprint("client ", i), 100)
 		}
-		calling.Wait()
+		wg.Wait()
 		served := 0
 		for _, it := range c.batches[before] {
 			if len(it.Body) == 100 {

@@ -71,11 +71,11 @@ func acceptAfter(d time.Duration) func(context.Context, int, []fsm.Item) (batchR
 func withBatcher(t *testing.T, c *fakeBatchSender, f func(t *testing.T, b *batcher)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		life := newTaskGroup()
-		b := newBatcher(life, c)
+		tasks := newTaskGroup()
+		b := newBatcher(tasks, c)
 		defer func() {
-			life.cancel()
-			life.running.Wait()
+			tasks.cancel()
+			tasks.running.Wait()
 		}()
 		f(t, b)
 	})
@@ -97,9 +97,9 @@ func itemOfSize(bytes int) *fsm.Item {
 func TestBatcherSendsQueuedProposalsTogether(t *testing.T) {
 	c := &fakeBatchSender{respond: acceptAfter(10 * time.Millisecond)}
 	withBatcher(t, c, func(t *testing.T, b *batcher) {
-		var calling sync.WaitGroup
+		var wg sync.WaitGroup
 		for i := range 500 {
-			calling.Go(func() {
+			wg.Go(func() {
 				p := newProposal(t.Context(), itemOfSize(i))
 				if i%5 == 0 {
 					p = newProposal(t.Context(), nil)
@@ -111,7 +111,7 @@ func TestBatcherSendsQueuedProposalsTogether(t *testing.T) {
 				}
 			})
 		}
-		calling.Wait()
+		wg.Wait()
 		if c.maxInFlight != 1 {
 			t.Errorf("%d batches were under way at once, want 1", c.maxInFlight)
 		}
@@ -128,9 +128,9 @@ func TestBatcherSendsAhead(t *testing.T) {
 	const rtt = 100 * time.Millisecond
 	c := &fakeBatchSender{respond: acceptAfter(rtt), steadyWindow: 1, maxWindow: 64}
 	withBatcher(t, c, func(t *testing.T, b *batcher) {
-		var calling sync.WaitGroup
+		var wg sync.WaitGroup
 		for i := range 500 {
-			calling.Go(func() {
+			wg.Go(func() {
 				sleep(t.Context(), time.Duration(i)*time.Millisecond)
 				start := time.Now()
 				p := newProposal(t.Context(), itemOfSize(i))
@@ -143,7 +143,7 @@ func TestBatcherSendsAhead(t *testing.T) {
 				}
 			})
 		}
-		calling.Wait()
+		wg.Wait()
 		if limit := int(rtt/sendAheadInterval) + 1; c.maxInFlight > limit || c.batchCount() > int(500*time.Millisecond/sendAheadInterval)+1 {
 			t.Errorf("%d batches in half a second, %d at once, want one every %s", c.batchCount(), c.maxInFlight, sendAheadInterval)
 		}
@@ -163,9 +163,9 @@ func TestBatcherRespectsInFlightLimit(t *testing.T) {
 		return done, err
 	}
 	withBatcher(t, c, func(t *testing.T, b *batcher) {
-		var calling sync.WaitGroup
+		var wg sync.WaitGroup
 		for i := range 300 {
-			calling.Go(func() {
+			wg.Go(func() {
 				sleep(t.Context(), time.Duration(i)*time.Millisecond)
 				p := newProposal(t.Context(), itemOfSize(i))
 				b.submit(p)
@@ -174,7 +174,7 @@ func TestBatcherRespectsInFlightLimit(t *testing.T) {
 				}
 			})
 		}
-		calling.Wait()
+		wg.Wait()
 		if c.maxInFlight != 2 {
 			t.Errorf("%d batches were under way at once, want 2", c.maxInFlight)
 		}
@@ -185,9 +185,9 @@ func TestBatcherRespectsInFlightLimit(t *testing.T) {
 func TestBatcherSharesFences(t *testing.T) {
 	c := &fakeBatchSender{respond: acceptAfter(10 * time.Millisecond)}
 	withBatcher(t, c, func(t *testing.T, b *batcher) {
-		var calling sync.WaitGroup
+		var wg sync.WaitGroup
 		for range 1000 {
-			calling.Go(func() {
+			wg.Go(func() {
 				p := newProposal(t.Context(), nil)
 				b.submit(p)
 				if r := b.await(p); r.err != nil {
@@ -195,7 +195,7 @@ func TestBatcherSharesFences(t *testing.T) {
 				}
 			})
 		}
-		calling.Wait()
+		wg.Wait()
 		if n := c.batchCount(); n != 2 {
 			t.Errorf("1000 fences took %d batches, want 2", n)
 		}
@@ -215,9 +215,9 @@ func TestBatchesRespectEntryLimits(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := &fakeBatchSender{respond: acceptAfter(time.Millisecond)}
 			withBatcher(t, c, func(t *testing.T, b *batcher) {
-				var calling sync.WaitGroup
+				var wg sync.WaitGroup
 				for range test.count {
-					calling.Go(func() {
+					wg.Go(func() {
 						p := newProposal(t.Context(), itemOfSize(test.size))
 						b.submit(p)
 						if r := b.await(p); r.err != nil {
@@ -225,13 +225,13 @@ func TestBatchesRespectEntryLimits(t *testing.T) {
 						}
 					})
 				}
-				calling.Wait()
+				wg.Wait()
 			})
 			for _, items := range c.batches {
 				if len(items) > fsm.MaxEntryItems {
 					t.Errorf("%d items in an entry", len(items))
 				}
-				if size := len(fsm.EncodeEntry(fsm.Entry{MinSemantics: 1 << 31, TimeMs: 1 << 62, Items: items})); size > fsm.MaxEntryBytes {
+				if size := len(fsm.EncodeEntry(fsm.Entry{MinFeatureLevel: 1 << 31, TimeMs: 1 << 62, Items: items})); size > fsm.MaxEntryBytes {
 					t.Errorf("an entry of %d bytes", size)
 				}
 			}
@@ -246,10 +246,10 @@ func TestItemOverhead(t *testing.T) {
 		"large": {Kind: 1<<16 - 1, Workspace: 1<<32 - 1, NotAfterMs: 1<<63 - 1, Principal: strings.Repeat("p", 70000),
 			Via: strings.Repeat("v", 70000), Key: make([]byte, 70000), Body: encodedText(t, 70000)},
 	} {
-		empty := len(fsm.EncodeEntry(fsm.Entry{MinSemantics: 1<<32 - 1, TimeMs: 1<<63 - 1}))
-		with := len(fsm.EncodeEntry(fsm.Entry{MinSemantics: 1<<32 - 1, TimeMs: 1<<63 - 1, Items: []fsm.Item{it}}))
-		if reckoned := newProposal(t.Context(), &it).size; with-empty > reckoned || empty > entryOverhead-2 {
-			t.Errorf("%s: %d bytes in an entry of %d, reckoned with %d", name, with-empty, empty, reckoned)
+		empty := len(fsm.EncodeEntry(fsm.Entry{MinFeatureLevel: 1<<32 - 1, TimeMs: 1<<63 - 1}))
+		with := len(fsm.EncodeEntry(fsm.Entry{MinFeatureLevel: 1<<32 - 1, TimeMs: 1<<63 - 1, Items: []fsm.Item{it}}))
+		if estimated := newProposal(t.Context(), &it).size; with-empty > estimated || empty > entryOverhead-2 {
+			t.Errorf("%s: %d bytes in an entry of %d, reckoned with %d", name, with-empty, empty, estimated)
 		}
 	}
 }
@@ -372,9 +372,9 @@ func TestFullQueueRejectsProposals(t *testing.T) {
 		defer cancel()
 		var busy, late int
 		var mu sync.Mutex
-		var calling sync.WaitGroup
+		var wg sync.WaitGroup
 		for range 4 * maxQueued {
-			calling.Go(func() {
+			wg.Go(func() {
 				p := newProposal(ctx, itemOfSize(1))
 				b.submit(p)
 				r := b.await(p)
@@ -388,7 +388,7 @@ func TestFullQueueRejectsProposals(t *testing.T) {
 				}
 			})
 		}
-		calling.Wait()
+		wg.Wait()
 		if late < maxQueued || late > 2*maxQueued || busy+late != 4*maxQueued {
 			t.Errorf("%d were held and %d turned away, of %d", late, busy, 4*maxQueued)
 		}
@@ -414,9 +414,9 @@ func TestOperatorsGoFirst(t *testing.T) {
 				synctest.Wait() // the batch is in flight
 			}
 		}
-		turnedAway := newProposal(ctx, itemOfSize(1))
-		b.submit(turnedAway)
-		if r := b.await(turnedAway); r.err == nil || r.err.Code() != CodeTooBusy {
+		rejected := newProposal(ctx, itemOfSize(1))
+		b.submit(rejected)
+		if r := b.await(rejected); r.err == nil || r.err.Code() != CodeTooBusy {
 			t.Fatalf("the queue is not full: %+v", r)
 		}
 		var calls []*proposal
@@ -469,14 +469,14 @@ func TestAbandonedProposalIsNotResent(t *testing.T) {
 func TestCloseCompletesAllProposals(t *testing.T) {
 	c := &fakeBatchSender{respond: hangUntilCancelled}
 	synctest.Test(t, func(t *testing.T) {
-		life := newTaskGroup()
-		b := newBatcher(life, c)
+		tasks := newTaskGroup()
+		b := newBatcher(tasks, c)
 		first := newProposal(context.Background(), itemOfSize(1))
 		b.submit(first)
 		synctest.Wait() // the proposal is in flight
-		var calling sync.WaitGroup
+		var wg sync.WaitGroup
 		for range 100 {
-			calling.Go(func() {
+			wg.Go(func() {
 				p := newProposal(context.Background(), itemOfSize(1))
 				b.submit(p)
 				if r := b.await(p); r.err == nil || r.err.Code() != CodeShuttingDown || r.err.Outcome() != Rejected {
@@ -485,12 +485,12 @@ func TestCloseCompletesAllProposals(t *testing.T) {
 			})
 		}
 		synctest.Wait()
-		life.cancel()
+		tasks.cancel()
 		if r := b.await(first); r.err == nil || r.err.Code() != CodeShuttingDown || r.err.Outcome() != Unknown {
 			t.Errorf("got %v, want shutting_down, unknown", r.err)
 		}
-		calling.Wait()
-		life.running.Wait()
+		wg.Wait()
+		tasks.running.Wait()
 
 		// This proposal is queued just as the batcher stops.
 		late := newProposal(context.Background(), itemOfSize(1))

@@ -277,7 +277,7 @@ func TestBootstrapExpect(t *testing.T) {
 func freePorts(t testing.TB, n int) []string {
 	t.Helper()
 	var list []string
-	for tries := 0; len(list) < n && tries < 10*n; tries++ {
+	for attempts := 0; len(list) < n && attempts < 10*n; attempts++ {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
 			t.Fatal(err)

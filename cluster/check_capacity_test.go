@@ -140,7 +140,7 @@ func (r *capacityChecker) checkAssignment(rec store.Record, conversation *capaci
 		r.addViolation("record %s gives agent %d something, who has come to the limit %s", rec.ID, d.Assignee, over)
 	}
 	r.counts["given under a rate"]++
-	if d.Trigger == store.WindowPassed {
+	if d.Trigger == store.RateWindowPassed {
 		r.counts["rates that slid"]++
 		if n := r.assignmentsInWindow(key, r.earlier); n < int(rate.Limit) {
 			r.addViolation("record %s gives agent %d something because a window has passed, and she had had %d of %d in the entry before", rec.ID, d.Assignee, n, rate.Limit)

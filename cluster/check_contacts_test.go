@@ -314,7 +314,7 @@ func (j *logChecker) checkMergedContacts(log replayedLog) {
 		case store.ContactErased:
 			j.counts["erasures"]++
 		case store.ContactMerged:
-			into[rec.Other] = rec.Contact
+			into[rec.MergedContact] = rec.Contact
 			j.counts["merges"]++
 		}
 		if _, known := had[rec.Conversation]; !known && rec.Conversation != 0 {
@@ -361,7 +361,7 @@ func (j *logChecker) checkErasedContacts(log replayedLog) {
 
 // missingCoverage lists the events that were too rare for the given number of leader changes. It ignores
 // events that a run this short would see only a few times, since chance would decide.
-func missingCoverage(counts coverageCounts, changes int) (void []string) {
+func missingCoverage(counts coverageCounts, changes int) (missing []string) {
 	const few = 5
 	minimums := maps.Clone(minContactCoverage)
 	maps.Copy(minimums, minRuleCoverage)
@@ -370,8 +370,8 @@ func missingCoverage(counts coverageCounts, changes int) (void []string) {
 	maps.Copy(minimums, minOfferCoverage)
 	for _, name := range slices.Sorted(maps.Keys(minimums)) {
 		if floor := int(minimums[name] * float64(changes)); floor >= few && counts[name] < floor {
-			void = append(void, fmt.Sprintf("%d %s, want %d", counts[name], name, floor))
+			missing = append(missing, fmt.Sprintf("%d %s, want %d", counts[name], name, floor))
 		}
 	}
-	return void
+	return missing
 }

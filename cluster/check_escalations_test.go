@@ -10,13 +10,13 @@ import (
 
 // escalationTimes are the times from which escalation steps are measured.
 type escalationTimes struct {
-	teamMs    int64           // when the team got the conversation, a person decided, or an agent replied
-	givenMs   int64           // when it was assigned
-	offeredMs int64           // first offer since then
-	messageMs int64           // oldest unanswered message; 0 if none
-	replied   bool            // at least once
-	seen      bool            // by the assignee
-	done      map[string]bool // in this episode, by team and step
+	teamMs     int64           // when the team got the conversation, a person decided, or an agent replied
+	assignedMs int64           // when it was assigned
+	offeredMs  int64           // first offer since then
+	messageMs  int64           // oldest unanswered message; 0 if none
+	replied    bool            // at least once
+	seen       bool            // by the assignee
+	done       map[string]bool // in this episode, by team and step
 }
 
 // settled is the number of entries after which a settings change has taken effect everywhere.
@@ -45,7 +45,7 @@ func (t *offerConversationModel) updateEscalationTimes(rec store.Record, holder 
 	case store.ConversationRead:
 		t.seen = t.seen || rec.Actor == holder
 	case store.ConversationIsClosed:
-		t.done, t.offeredMs, t.givenMs, t.seen = nil, 0, 0, false
+		t.done, t.offeredMs, t.assignedMs, t.seen = nil, 0, 0, false
 		return
 	case store.OfferMade:
 		if t.offeredMs == 0 {
@@ -62,19 +62,19 @@ func (t *offerConversationModel) updateEscalationTimes(rec store.Record, holder 
 	}
 	if d.Assignee != 0 {
 		t.offeredMs = 0
-		if d.Assignee != d.PreviousAssignee || t.givenMs == 0 {
-			t.givenMs = rec.TimeMs
+		if d.Assignee != d.PreviousAssignee || t.assignedMs == 0 {
+			t.assignedMs = rec.TimeMs
 			t.seen = d.Kind == store.DecidedClaim || d.Kind == store.DecidedOffer || rec.Event == d.Trigger && rec.Actor == holder
 		}
 	} else {
-		t.givenMs = 0
+		t.assignedMs = 0
 	}
 }
 
 // escalationStart returns when a step's condition began to hold, or false if it does not hold.
 func (t *offerConversationModel) escalationStart(step fsm.EscalationSettings) (int64, bool) {
-	assigned := t.givenMs != 0 && t.holder != 0
-	from := max(t.teamMs, t.givenMs)
+	assigned := t.assignedMs != 0 && t.holder != 0
+	from := max(t.teamMs, t.assignedMs)
 	switch step.When {
 	case "waiting":
 		return t.teamMs, t.waitMs != 0

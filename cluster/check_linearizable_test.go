@@ -14,9 +14,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// linearTimeout limits the check of one team's history, which normally takes milliseconds. A history that
+// linearizabilityTimeout limits the check of one team's history, which normally takes milliseconds. A history that
 // cannot be checked in time fails.
-const linearTimeout = time.Minute
+const linearizabilityTimeout = time.Minute
 
 // A modelState models one team: the available agents, the last turn, the queue, and the Seq of the newest
 // item known to be applied. It shares no code with fsm or rotation.
@@ -59,11 +59,11 @@ func checkLinearizable(ops []*clientOp, team int, final *observedTeamState) erro
 		read := &clientOp{Kind: opRead, Team: team, End: endDone, Seq: math.MaxUint64, View: final}
 		list = append(list, porcupine.Operation{Input: read, Call: last + 1, Return: last + 2})
 	}
-	switch porcupine.CheckOperationsTimeout(rotationModel, list, linearTimeout) {
+	switch porcupine.CheckOperationsTimeout(rotationModel, list, linearizabilityTimeout) {
 	case porcupine.Ok:
 		return nil
 	case porcupine.Unknown:
-		return fmt.Errorf("team %d: %d calls could not be judged in %s", team, len(list), linearTimeout)
+		return fmt.Errorf("team %d: %d calls could not be judged in %s", team, len(list), linearizabilityTimeout)
 	default:
 		return fmt.Errorf("team %d: no order of its %d calls explains what the clients saw", team, len(list))
 	}
@@ -169,7 +169,7 @@ func (m modelState) step(o *clientOp) (bool, modelState) {
 		return true, m
 	}
 	decides := rejected == "" && (o.Kind == opOpen || o.Kind == opRequeue)
-	return o.Refused == rejected && (holder == "" || o.Holder == holder) && (!decides || o.Assignee == assignee), m
+	return o.Rejected == rejected && (holder == "" || o.Holder == holder) && (!decides || o.Assignee == assignee), m
 }
 
 // applyConversationOp applies a claim, close or requeue of an existing conversation.
@@ -230,19 +230,19 @@ func (m *modelState) nextAgent() int {
 }
 
 func (m *modelState) conversationState(label int) byte {
-	if label >= len(m.Fates) {
+	if label >= len(m.ConversationStates) {
 		return stateNone
 	}
-	return m.Fates[label]
+	return m.ConversationStates[label]
 }
 
 func (m *modelState) setConversationState(label int, f byte) {
-	fates := []byte(m.Fates)
-	for len(fates) <= label {
-		fates = append(fates, stateNone)
+	states := []byte(m.ConversationStates)
+	for len(states) <= label {
+		states = append(states, stateNone)
 	}
-	fates[label] = f
-	m.Fates = string(fates)
+	states[label] = f
+	m.ConversationStates = string(states)
 }
 
 // TestModelRejectsInvalidHistories gives the model histories that each contain one error.
@@ -251,9 +251,9 @@ func TestModelRejectsInvalidHistories(t *testing.T) {
 	open := func(label, assignee int, seq uint64, invokedAt, back int64) *clientOp {
 		return &clientOp{Kind: opOpen, Label: label, End: endDone, Seq: seq, Call: invokedAt, Return: back, Assignee: assignee}
 	}
-	read := func(fates string, last int, seq uint64, invokedAt, back int64) *clientOp {
+	read := func(states string, last int, seq uint64, invokedAt, back int64) *clientOp {
 		return &clientOp{Kind: opRead, End: endDone, Seq: seq, Call: invokedAt, Return: back,
-			View: &observedTeamState{Available: full, Last: last, Fates: fates}}
+			View: &observedTeamState{Available: full, Last: last, ConversationStates: states}}
 	}
 	unknown := &clientOp{Kind: opOpen, Label: 1, End: endUnknown, Call: 30}
 	for name, test := range map[string]struct {

@@ -41,20 +41,20 @@ type offerModel struct {
 
 // An offerConversationModel is a conversation of the offerWorkload.
 type offerConversationModel struct {
-	team     store.TeamHandle
-	holder   store.AgentHandle
-	offer    store.OfferHandle          // the open offer
-	asked    map[store.AgentHandle]bool // agents offered it in this lap
-	before   map[store.AgentHandle]bool // agents possibly offered it in this lap: events due in one entry have their own order
-	touched  uint64                     // number of the last entry with a record about it
-	waitMs   int64                      // when it was queued; 0 if it is not queued
-	pauseMs  int64                      // pause before the next lap; 0 if no agent was offered it
-	taken    store.AgentHandle          // agent who has accepted but is not assigned yet
-	between  bool                       // its offer has ended, with no follow-up yet
-	closed   bool
-	priority uint8
-	openedMs int64 // 0 after another party's decision or a transfer
-	seq      uint64
+	team          store.TeamHandle
+	holder        store.AgentHandle
+	offer         store.OfferHandle          // the open offer
+	offeredTo     map[store.AgentHandle]bool // agents offered it in this lap
+	before        map[store.AgentHandle]bool // agents possibly offered it in this lap: events due in one entry have their own order
+	touched       uint64                     // number of the last entry with a record about it
+	waitMs        int64                      // when it was queued; 0 if it is not queued
+	pauseMs       int64                      // pause before the next lap; 0 if no agent was offered it
+	acceptedBy    store.AgentHandle          // agent who has accepted but is not assigned yet
+	betweenOffers bool                       // its offer has ended, with no follow-up yet
+	closed        bool
+	priority      uint8
+	openedMs      int64 // 0 after another party's decision or a transfer
+	seq           uint64
 	escalationTimes
 }
 
@@ -117,13 +117,13 @@ func (k *offerChecker) checkRecord(rec store.Record) {
 		if k.teams[rec.Team] == nil || rec.Conversation == 0 {
 			return
 		}
-		conversation = &offerConversationModel{openedMs: rec.TimeMs, seq: rec.Seq, asked: map[store.AgentHandle]bool{}, before: map[store.AgentHandle]bool{}, team: rec.Team}
+		conversation = &offerConversationModel{openedMs: rec.TimeMs, seq: rec.Seq, offeredTo: map[store.AgentHandle]bool{}, before: map[store.AgentHandle]bool{}, team: rec.Team}
 		conversation.teamMs = rec.TimeMs
 		k.conversations[rec.Conversation] = conversation
 	}
 	if rec.Team != conversation.team {
 		conversation.team, conversation.teamMs, conversation.openedMs = rec.Team, rec.TimeMs, 0
-		clear(conversation.asked)
+		clear(conversation.offeredTo)
 	}
 	switch rec.Event {
 	case store.OfferMade:
@@ -131,14 +131,14 @@ func (k *offerChecker) checkRecord(rec store.Record) {
 	case store.OfferAccepted, store.OfferDeclined, store.OfferTimedOut, store.OfferWithdrawn:
 		k.checkOfferEnded(rec, conversation)
 	case store.ConversationIsClosed:
-		conversation.closed, conversation.openedMs, conversation.waitMs, conversation.between = true, 0, 0, false
-		clear(conversation.asked)
+		conversation.closed, conversation.openedMs, conversation.waitMs, conversation.betweenOffers = true, 0, 0, false
+		clear(conversation.offeredTo)
 	case store.ConversationPrioritized:
 		conversation.priority = rec.Priority
 	case store.ConversationRequeued, store.ConversationTransferred, store.ConversationReopened, store.ConversationUnassigned, store.DecisionUndone:
 		if rec.Decision == nil { // the cause of an offer is recorded before the offer
-			conversation.holder, conversation.openedMs, conversation.waitMs, conversation.between, conversation.closed = 0, 0, 0, true, false
-			clear(conversation.asked)
+			conversation.holder, conversation.openedMs, conversation.waitMs, conversation.betweenOffers, conversation.closed = 0, 0, 0, true, false
+			clear(conversation.offeredTo)
 		}
 	}
 	if rec.Event == store.ConversationEscalated {
@@ -166,9 +166,9 @@ func (k *offerChecker) checkOfferMade(rec store.Record, conversation *offerConve
 	}
 	if conversation.waitMs != 0 && conversation.pauseMs != 0 && rec.TimeMs >= conversation.waitMs+conversation.pauseMs {
 		k.counts["offers behind a pause"]++
-		clear(conversation.asked)
+		clear(conversation.offeredTo)
 	}
-	if conversation.asked[rec.Agent] {
+	if conversation.offeredTo[rec.Agent] {
 		k.addViolation("record %s asks agent %d a second time in a lap of conversation %d", rec.ID, rec.Agent, rec.Conversation)
 	}
 	if team == nil || team.Rotation.OfferSeconds == nil {
@@ -178,7 +178,7 @@ func (k *offerChecker) checkOfferMade(rec store.Record, conversation *offerConve
 	k.checkQueueOrder(rec, conversation)
 	k.offers[rec.Offer] = &offerModel{conversation: rec.Conversation, agent: rec.Agent, dueMs: rec.TimeMs + int64(*team.Rotation.OfferSeconds)*1000}
 	k.open[rec.Agent], conversation.offer = rec.Offer, rec.Offer
-	conversation.waitMs, conversation.between, conversation.closed = 0, false, false
+	conversation.waitMs, conversation.betweenOffers, conversation.closed = 0, false, false
 }
 
 // checkQueueOrder checks that no older queued conversation could have been offered to the agent instead. The
@@ -205,7 +205,7 @@ func (k *offerChecker) checkOfferEnded(rec store.Record, conversation *offerConv
 	}
 	offer.end, offer.endedMs = rec.Event, rec.TimeMs
 	delete(k.open, rec.Agent)
-	conversation.offer, conversation.between = 0, true
+	conversation.offer, conversation.betweenOffers = 0, true
 	if strings.HasPrefix(rec.Actor, "agent:") && rec.Actor != k.names[rec.Agent] && (rec.Event == store.OfferAccepted || rec.Event == store.OfferDeclined) {
 		k.addViolation("record %s: %s answers for agent %d, who is asked", rec.ID, rec.Actor, rec.Agent)
 	}
@@ -215,15 +215,15 @@ func (k *offerChecker) checkOfferEnded(rec store.Record, conversation *offerConv
 	switch rec.Event {
 	case store.OfferAccepted:
 		k.counts["offers accepted"]++
-		conversation.taken = rec.Agent
+		conversation.acceptedBy = rec.Agent
 	case store.OfferWithdrawn:
 		k.counts["offers withdrawn"]++
 	case store.OfferDeclined:
 		k.counts["offers declined"]++
-		conversation.asked[rec.Agent], conversation.before[rec.Agent] = true, true
+		conversation.offeredTo[rec.Agent], conversation.before[rec.Agent] = true, true
 	default:
 		k.counts["offers that timed out"]++
-		conversation.asked[rec.Agent], conversation.before[rec.Agent] = true, true
+		conversation.offeredTo[rec.Agent], conversation.before[rec.Agent] = true, true
 	}
 }
 
@@ -233,19 +233,19 @@ func (k *offerChecker) checkDecision(rec store.Record, conversation *offerConver
 	if conversation.offer != 0 {
 		k.addViolation("record %s, %s, decides about conversation %d while offer %d is open", rec.ID, rec.Event, rec.Conversation, conversation.offer)
 	}
-	if conversation.taken != 0 && (d.Assignee != conversation.taken || !d.Turn || d.Kind != store.DecidedOffer) {
-		k.addViolation("record %s gives conversation %d to agent %d, and agent %d has accepted it", rec.ID, rec.Conversation, d.Assignee, conversation.taken)
+	if conversation.acceptedBy != 0 && (d.Assignee != conversation.acceptedBy || !d.Turn || d.Kind != store.DecidedOffer) {
+		k.addViolation("record %s gives conversation %d to agent %d, and agent %d has accepted it", rec.ID, rec.Conversation, d.Assignee, conversation.acceptedBy)
 	}
-	if d.Kind == store.DecidedOffer && conversation.taken == 0 {
+	if d.Kind == store.DecidedOffer && conversation.acceptedBy == 0 {
 		k.addViolation("record %s gives conversation %d to agent %d, who has not accepted it", rec.ID, rec.Conversation, d.Assignee)
 	}
-	conversation.taken, conversation.between, conversation.holder, conversation.closed = 0, false, d.Assignee, rec.Event == store.ConversationIsClosed
+	conversation.acceptedBy, conversation.betweenOffers, conversation.holder, conversation.closed = 0, false, d.Assignee, rec.Event == store.ConversationIsClosed
 	if d.Cause == store.CauseDeclined {
 		k.counts["laps"]++
 	}
-	goesOn := d.Kind == store.DecidedWaiting && (d.Trigger == store.OfferDeclined || d.Trigger == store.OfferTimedOut || d.Trigger == store.OfferWithdrawn)
-	if !goesOn {
-		clear(conversation.asked)
+	continues := d.Kind == store.DecidedWaiting && (d.Trigger == store.OfferDeclined || d.Trigger == store.OfferTimedOut || d.Trigger == store.OfferWithdrawn)
+	if !continues {
+		clear(conversation.offeredTo)
 		if d.Trigger != store.ConversationOpened {
 			conversation.openedMs = 0
 		}
@@ -254,9 +254,9 @@ func (k *offerChecker) checkDecision(rec store.Record, conversation *offerConver
 		conversation.waitMs = 0
 		return
 	}
-	if !goesOn || conversation.waitMs == 0 {
+	if !continues || conversation.waitMs == 0 {
 		conversation.waitMs, conversation.pauseMs = rec.TimeMs, 0
-		if team := k.teams[rec.Team]; team != nil && team.Rotation.OfferPauseSeconds != nil && len(conversation.asked) > 0 {
+		if team := k.teams[rec.Team]; team != nil && team.Rotation.OfferPauseSeconds != nil && len(conversation.offeredTo) > 0 {
 			conversation.pauseMs = int64(*team.Rotation.OfferPauseSeconds) * 1000
 		}
 	}
@@ -272,9 +272,9 @@ func (k *offerChecker) checkEndOfEntry(at replayedEntry, spent bool) {
 		}
 	}
 	for handle, conversation := range k.conversations {
-		if conversation.between || conversation.taken != 0 {
+		if conversation.betweenOffers || conversation.acceptedBy != 0 {
 			k.addViolation("after entry %d nobody has conversation %d, whose offer has ended, and it waits nowhere", at.index, handle)
-			conversation.between, conversation.taken = false, 0
+			conversation.betweenOffers, conversation.acceptedBy = false, 0
 		}
 		if !conversation.closed && !spent {
 			k.checkNoOverdueEscalation(at, handle, conversation)

@@ -18,10 +18,10 @@ var minRandomRuleCoverage = map[string]float64{
 
 // A ruleModel is the state of a rule, derived from its commands.
 type ruleModel struct {
-	place       int
-	draft, live int // draft numbers; 0 if none
-	inForce     bool
-	kept        map[uint64]int // the draft of each revision
+	position        int
+	draft, live     int // draft numbers; 0 if none
+	published       bool
+	draftByRevision map[uint64]int // the draft of each revision
 }
 
 // A ruleRunModel is the state of a run, derived from its records.
@@ -96,7 +96,7 @@ func (f *randomRuleChecker) applyRuleCommand(it appliedItem) {
 		}
 		_, _ = fmt.Sscanf(c.Steps[0].AddTag.Tag, "draft-%d", &number)
 		if rule == nil {
-			rule = &ruleModel{place: position, kept: map[uint64]int{}}
+			rule = &ruleModel{position: position, draftByRevision: map[uint64]int{}}
 			f.rules[handle] = rule
 		}
 		rule.draft, f.bodies[number] = number, c.RuleBody
@@ -106,22 +106,22 @@ func (f *randomRuleChecker) applyRuleCommand(it appliedItem) {
 	}
 	switch c := it.command.(type) {
 	case fsm.PublishRule:
-		rule.live, rule.inForce = rule.draft, true
+		rule.live, rule.published = rule.draft, true
 		f.counts["drafts put in force"]++
 	case fsm.RollBackRule:
-		rule.draft = rule.kept[c.Revision]
-		rule.live, rule.inForce = rule.draft, true
+		rule.draft = rule.draftByRevision[c.Revision]
+		rule.live, rule.published = rule.draft, true
 		f.counts["rules rolled back"]++
 	case fsm.PauseRule:
-		rule.inForce = false
+		rule.published = false
 		f.counts["rules paused"]++
 	case fsm.ResumeRule:
-		rule.inForce = true
+		rule.published = true
 	case fsm.DeleteRule:
-		rule.live, rule.inForce = 0, false
+		rule.live, rule.published = 0, false
 		f.counts["rules removed"]++
 	}
-	rule.kept[it.Seq] = rule.draft
+	rule.draftByRevision[it.Seq] = rule.draft
 }
 
 func (f *randomRuleChecker) checkRecord(rec, before store.Record) {
@@ -156,7 +156,7 @@ func (f *randomRuleChecker) checkRunProgress(rec, before store.Record) {
 		if rule != nil {
 			run.draft = rule.live
 			f.counts["drawn rules that ran"]++
-			if !rule.inForce {
+			if !rule.published {
 				f.addViolation("record %s: run %d of rule %d begins, which is not in force", rec.ID, rec.Run, rec.Rule)
 			}
 		}
@@ -220,7 +220,7 @@ func (f *randomRuleChecker) checkFirstMatchingRule(seq uint64) {
 	for position := 0; position < randomRuleCount && !must; position++ {
 		for handle, rule := range f.rules {
 			body := f.bodies[rule.live]
-			if rule.place == position && rule.inForce && body.On.On == store.OnOpened && body.On.Inbox == f.inbox[rec.Inbox] {
+			if rule.position == position && rule.published && body.On.On == store.OnOpened && body.On.Inbox == f.inbox[rec.Inbox] {
 				may, must = append(may, handle), body.When == nil
 			}
 		}
@@ -248,14 +248,14 @@ func (f *randomRuleChecker) checkFinalState(s *store.State) {
 		if recordedRun := f.runs[run.Handle]; recordedRun == nil || recordedRun.ended {
 			f.addViolation("run %d of rule %d is there, and was never told, or has ended", run.Handle, run.Rule)
 		}
-		schedule, there := s.Schedules.Get(run.Pending.Schedule)
-		open := there && schedule.IsOpenAt(s.NowMs)
+		schedule, exists := s.Schedules.Get(run.Pending.Schedule)
+		open := exists && schedule.IsOpenAt(s.NowMs)
 		if run.Pending.For == store.PendingOpened && open || run.Pending.For == store.PendingClosed && !open {
 			f.addViolation("run %d of rule %d waits for schedule %s to be as it is", run.Handle, run.Rule, schedule.ID)
 		}
 	}
 	for handle, run := range f.runs {
-		if _, there := s.Runs.Get(handle); !run.ended && !there {
+		if _, exists := s.Runs.Get(handle); !run.ended && !exists {
 			f.addViolation("run %d of rule %d has begun and not ended, and is not there", handle, run.rule)
 		}
 	}

@@ -68,13 +68,13 @@ func (b *recordChecker) checkRecord(j *logChecker, rec store.Record) {
 	case store.ContactErased:
 		delete(b.followers, rec.Contact)
 	case store.ContactMerged:
-		both := maps.Clone(b.followers[rec.Other])
+		both := maps.Clone(b.followers[rec.MergedContact])
 		if both == nil {
 			both = map[store.AgentHandle]bool{}
 		}
 		maps.Copy(both, b.followers[rec.Contact])
 		b.followers[rec.Contact] = both
-		delete(b.followers, rec.Other)
+		delete(b.followers, rec.MergedContact)
 	case store.TurnRefunded:
 		if b.refunded[rec.Refunds]++; b.refunded[rec.Refunds] > 1 {
 			j.addViolation("record %s gives back the turn of %s, which was given back", rec.ID, rec.Refunds)
@@ -120,7 +120,7 @@ func (b *recordChecker) checkUndo(j *logChecker, rec store.Record, conversation 
 }
 
 // applyRecord updates the conversation's model with a record.
-func (t *conversationModel) applyRecord(j *logChecker, rec store.Record, there map[store.AgentHandle]bool) {
+func (t *conversationModel) applyRecord(j *logChecker, rec store.Record, existing map[store.AgentHandle]bool) {
 	d := rec.Decision
 	switch rec.Event {
 	case store.ConversationOpened:
@@ -155,7 +155,7 @@ func (t *conversationModel) applyRecord(j *logChecker, rec store.Record, there m
 		j.addViolation("record %s: automation gives what agent %d has to agent %d, and nobody gave it up", rec.ID, t.holder, d.Assignee)
 	case d.Turn && t.pending:
 		j.addViolation("record %s takes a turn for what is pending", rec.ID)
-	case rec.Event == store.ConversationReopened && d.Assignee != 0 && d.Kind != store.DecidedBot && d.Kind != store.DecidedClaim && !there[d.Assignee]: // an agent who reopens it manually may be away
+	case rec.Event == store.ConversationReopened && d.Assignee != 0 && d.Kind != store.DecidedBot && d.Kind != store.DecidedClaim && !existing[d.Assignee]: // an agent who reopens it manually may be away
 		j.addViolation("record %s reopens and gives it to agent %d, who is absent", rec.ID, d.Assignee)
 	}
 	if d.Assignee != 0 && d.Kind != store.DecidedBot && d.Kind != store.DecidedTransfer {
@@ -207,9 +207,9 @@ func (b *recordChecker) expectedNotifications(rec store.Record, conversation con
 // checkNotifications checks that each affected agent is notified of a record once, that the actor never is,
 // and that notification preferences are respected.
 func (b *recordChecker) checkNotifications(j *logChecker, rec store.Record, want map[store.AgentHandle]store.NoticeKind) {
-	deaf, unlisted := b.agents[principalOf(contactWorkloadAgentID(3))], b.agents[principalOf(contactWorkloadAgentID(2))]
+	muted, unlisted := b.agents[principalOf(contactWorkloadAgentID(3))], b.agents[principalOf(contactWorkloadAgentID(2))]
 	maps.DeleteFunc(want, func(agent store.AgentHandle, kind store.NoticeKind) bool {
-		return agent == deaf && kind == store.NoticeFollowed
+		return agent == muted && kind == store.NoticeFollowed
 	})
 	got := map[store.AgentHandle]store.NoticeKind{}
 	for _, n := range rec.Notices {

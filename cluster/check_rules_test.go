@@ -17,24 +17,24 @@ var minRuleCoverage = map[string]float64{
 
 // A ruleConversationModel is one conversation in ruleInbox.
 type ruleConversationModel struct {
-	left     bool // left to a rule when it was opened
-	answered bool // a decision names a rule, or a rule says why there is none
-	newest   store.Record
+	leftToRule bool // left to a rule when it was opened
+	explained  bool // a decision names a rule, or a rule says why there is none
+	newest     store.Record
 }
 
 // checkRules checks the effects of rules and schedules, using only the records and the final state.
 func (j *logChecker) checkRules(log replayedLog) {
 	inbox, _ := log.state.Inboxes.ByID(ruleInbox)
 	conversations := map[store.ConversationHandle]*ruleConversationModel{}
-	inForce := map[store.RuleHandle]uint64{}    // published version of each rule
+	published := map[store.RuleHandle]uint64{}  // published version of each rule
 	start := map[store.RunHandle]store.Record{} // first record of each run
 	for _, rec := range log.records {
 		if rec.Event == store.RuleIsPublished {
-			inForce[rec.Rule] = rec.Version
+			published[rec.Rule] = rec.Version
 			j.counts["rules put in force"]++
 		}
 		if rec.Run != 0 {
-			j.checkRuleRunVersion(rec, inForce, start)
+			j.checkRuleRunVersion(rec, published, start)
 		}
 		if rec.Inbox != inbox.Handle || rec.Conversation == 0 {
 			continue
@@ -51,12 +51,12 @@ func (j *logChecker) checkRules(log replayedLog) {
 }
 
 // checkRuleRunVersion checks that a run starts with the active version and reports it until it ends.
-func (j *logChecker) checkRuleRunVersion(rec store.Record, inForce map[store.RuleHandle]uint64, start map[store.RunHandle]store.Record) {
+func (j *logChecker) checkRuleRunVersion(rec store.Record, published map[store.RuleHandle]uint64, start map[store.RunHandle]store.Record) {
 	first, known := start[rec.Run]
 	if !known {
 		start[rec.Run] = rec
-		if inForce[rec.Rule] != rec.Version {
-			j.addViolation("record %s: run %d of rule %d begins with edition %d, and %d is in force", rec.ID, rec.Run, rec.Rule, rec.Version, inForce[rec.Rule])
+		if published[rec.Rule] != rec.Version {
+			j.addViolation("record %s: run %d of rule %d begins with edition %d, and %d is in force", rec.ID, rec.Run, rec.Rule, rec.Version, published[rec.Rule])
 		}
 	} else if first.Rule != rec.Rule || first.Version != rec.Version {
 		j.addViolation("record %s: run %d of edition %d goes on with edition %d", rec.ID, rec.Run, first.Version, rec.Version)
@@ -85,18 +85,18 @@ func (j *logChecker) checkRuleEffects(rec store.Record, conversation *ruleConver
 	case slices.Contains(rec.Tags, tagOver):
 		j.counts["too late for within_seconds"]++
 	}
-	if rec.Event == store.RuleRan && conversation.left {
-		conversation.answered = true
+	if rec.Event == store.RuleRan && conversation.leftToRule {
+		conversation.explained = true
 	}
 	d := rec.Decision
 	if d == nil {
 		return
 	}
 	if rec.Event == store.ConversationOpened && d.Cause == store.CauseRule {
-		conversation.left = true
+		conversation.leftToRule = true
 		j.counts["conversations that a rule answered"]++
 	} else if d.Rule != "" {
-		conversation.answered = true
+		conversation.explained = true
 		j.counts["decisions of rules"]++
 	}
 	if first, of := start[rec.Run]; of && strings.HasPrefix(rec.Actor, "rule:") && strings.HasPrefix(conversation.newest.Actor, "agent:") && conversation.newest.Seq > first.Seq {
@@ -117,7 +117,7 @@ func (j *logChecker) checkUndecidedConversations(s *store.State, conversations m
 	}
 	for handle, conversation := range conversations {
 		c, _ := s.Conversations.Get(handle)
-		if conversation.left && !conversation.answered && !waits[handle] {
+		if conversation.leftToRule && !conversation.explained && !waits[handle] {
 			j.addViolation("conversation %s was left to a rule, and nothing says what came of it", c.ID)
 		}
 		if c.Status == store.StatusOpen && c.Assignment.Cause == store.CauseRule && !waits[handle] {

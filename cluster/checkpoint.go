@@ -191,12 +191,12 @@ func (c *checkpointer) stopIfDiverged() {
 		return
 	}
 	c.mu.Lock()
-	news := !v.ok && c.lastLogged != v.detail
-	if news {
+	changed := !v.ok && c.lastLogged != v.detail
+	if changed {
 		c.lastLogged = v.detail
 	}
 	c.mu.Unlock()
-	if news {
+	if changed {
 		c.logger.Error("state hashes differ between nodes", "checkpoint", v.detail)
 	}
 }

@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// maxLoneJump is how far a leader may advance cluster time on its own clock alone, when it
+// maxUnconfirmedClockJump is how far a leader may advance cluster time on its own clock alone, when it
 // cannot read a quorum of clocks.
-const maxLoneJump = 10 * time.Second
+const maxUnconfirmedClockJump = 10 * time.Second
 
 // A clusterClock provides the leader's timestamps: the state's time at the start of the term plus
 // monotonic time since. Invariant: it never goes back or stops. While it is ahead of the nodes'
@@ -28,13 +28,13 @@ type clockReading struct {
 
 // newClusterClock sets a leader's clock. With a quorum of readings it advances to their median, because
 // the cluster may have been down for hours; see clock_leap.go for the limit. Otherwise it advances
-// by at most maxLoneJump.
+// by at most maxUnconfirmedClockJump.
 func newClusterClock(r clockReading, now time.Time) clusterClock {
 	target := r.clocksMs[0]
 	if len(r.clocksMs) >= r.quorum {
 		target = r.median()
 	} else if r.stateMs > 0 {
-		target = min(target, r.stateMs+maxLoneJump.Milliseconds())
+		target = min(target, r.stateMs+maxUnconfirmedClockJump.Milliseconds())
 	}
 	if r.stateMs > target {
 		return clusterClock{baseMs: r.stateMs, aheadMs: r.stateMs - target, since: now}

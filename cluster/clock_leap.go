@@ -38,7 +38,7 @@ func (w *clockMonitor) mayBeUntrustedClockJump(r clockReading) bool {
 
 // appendIdleTimestamp appends an empty entry if this node is the leader of a long idle cluster.
 func (w *clockMonitor) appendIdleTimestamp(ctx context.Context) {
-	if m := w.replica.machine; w.maxLeap > 0 && w.leaderState.isReady() && m.nowMs()-m.tip.Load().nowMs > idleTimestampInterval.Milliseconds() {
+	if m := w.replica.machine; w.maxLeap > 0 && w.leaderState.isReady() && m.nowMs()-m.lastEntry.Load().nowMs > idleTimestampInterval.Milliseconds() {
 		ctx, cancel := context.WithTimeout(WithOperator(ctx), clockCompareInterval)
 		defer cancel()
 		_, _ = w.proposer.fence(ctx) // retried in the next round

@@ -111,9 +111,9 @@ func TestClusterTimeAheadIsReported(t *testing.T) {
 func TestIdleLeaderStampsTheTime(t *testing.T) {
 	withLeapGuardedCluster(t, 1, func(ctx context.Context, t *testing.T, w *testCluster) {
 		m := w.nodes[0].group().replica.machine
-		before, idle := m.applied.current(), *m.tip.Load()
+		before, idle := m.applied.current(), *m.lastEntry.Load()
 		idle.nowMs, idle.at = idle.nowMs-idleTimestampInterval.Milliseconds(), idle.at-idleTimestampInterval
-		m.tip.Store(&idle)
+		m.lastEntry.Store(&idle)
 		sleep(ctx, 4*clockCompareInterval)
 		if got := m.applied.current() - before; got != 1 {
 			t.Errorf("%d entries after an idle half day, want 1", got)

@@ -29,7 +29,7 @@ type clockMonitor struct {
 	transfer    *leadershipTransfer
 	leaderState *leaderState
 	proposer    *proposer
-	maxLeap     time.Duration // see Upkeep
+	maxLeap     time.Duration // see Maintenance
 	logger      hclog.Logger
 
 	acceptedMs atomic.Int64 // the time that an operator last confirmed; see acceptClockJump
@@ -39,7 +39,7 @@ type clockMonitor struct {
 
 // run loops until ctx ends.
 func (w *clockMonitor) run(ctx context.Context) {
-	warned, slow, astray := false, false, false
+	warned, slow, skewed := false, false, false
 	for ctx.Err() == nil {
 		ahead, quorum := w.compareClocks(ctx)
 		skew := skewFromMedian(ahead)
@@ -59,7 +59,7 @@ func (w *clockMonitor) run(ctx context.Context) {
 			slow = false
 		}
 		if !slow {
-			astray = w.logOffsetFailure(astray)
+			skewed = w.logOffsetFailure(skewed)
 		}
 		w.appendIdleTimestamp(ctx)
 		sleep(ctx, clockCompareInterval)
@@ -97,9 +97,9 @@ func (w *clockMonitor) transferToBetterClock(ctx context.Context) {
 func (w *clockMonitor) compareClocks(ctx context.Context) (ahead []time.Duration, quorum int) {
 	ctx, cancel := context.WithTimeout(ctx, statsTimeout)
 	defer cancel()
-	responses, asked, voters := w.peers.pollVoters(ctx)
+	responses, polled, voters := w.peers.pollVoters(ctx)
 	ahead = append(ahead, 0)
-	for range asked {
+	for range polled {
 		select {
 		case r := <-responses:
 			if r.err == nil {

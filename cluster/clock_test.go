@@ -27,7 +27,7 @@ func TestClockOfANewTerm(t *testing.T) {
 		"two, one an hour slow":                {clockReading{now, now + 50, []int64{now - hourMs, now + 60}, 2}, now + 60},
 		"two, nothing to go by":                {clockReading{0, 0, []int64{now + hourMs, now}, 2}, now},
 		"alone, a little ahead":                {clockReading{now, now, []int64{now + 9_000}, 2}, now + 9_000},
-		"alone, an hour ahead":                 {clockReading{now, now, []int64{now + hourMs}, 2}, now + maxLoneJump.Milliseconds()},
+		"alone, an hour ahead":                 {clockReading{now, now, []int64{now + hourMs}, 2}, now + maxUnconfirmedClockJump.Milliseconds()},
 		"alone, with no state to go by":        {clockReading{0, 0, []int64{now}, 2}, now},
 		"alone, behind":                        {clockReading{now, now, []int64{now - hourMs}, 2}, now},
 		"a majority of one, however far":       {clockReading{now, now, []int64{now + hourMs}, 1}, now + hourMs},
@@ -69,7 +69,7 @@ func TestClockNeverGoesBack(t *testing.T) {
 			if c.nowMs(at) < state {
 				t.Fatalf("the term begins at %d, the state was at %d", c.nowMs(at), state)
 			}
-			if len(clocks) < r.quorum && state > 0 && c.nowMs(at) > state+maxLoneJump.Milliseconds() {
+			if len(clocks) < r.quorum && state > 0 && c.nowMs(at) > state+maxUnconfirmedClockJump.Milliseconds() {
 				t.Fatalf("a clock alone moved the time from %d to %d", state, c.nowMs(at))
 			}
 			if rapid.Bool().Draw(t, "applied on the way") {

@@ -156,13 +156,13 @@ func (w *cloneDetector) notifyPeers(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, cloneCheckInterval)
 	defer cancel()
-	var calling sync.WaitGroup
+	var wg sync.WaitGroup
 	for _, address := range slices.Concat(w.addresses.allAddresses(), w.addresses.addressesOf(w.self.NodeID)) {
-		calling.Go(func() {
+		wg.Go(func() {
 			_, _ = w.peers.pool.Call(ctx, address, wire.Frame{Group: w.peers.group, Kind: wire.Stats, Payload: payload}) // repeated every second
 		})
 	}
-	calling.Wait()
+	wg.Wait()
 }
 
 // handleReport handles the payload of a Stats request from node from.
@@ -229,15 +229,15 @@ type knownClones struct {
 // A verifiedAddressChange caches that nobody else responded at the seat of a process that has moved. Without
 // it, every connection would wait for the old address to time out.
 type verifiedAddressChange struct {
-	life  uint64
-	until time.Time
+	incarnation uint64
+	until       time.Time
 }
 
 func (s *knownClones) isVerifiedOriginal(c wire.NodeClaim) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	last := s.cleared[c.NodeID]
-	return last.life == c.Incarnation && time.Now().Before(last.until)
+	return last.incarnation == c.Incarnation && time.Now().Before(last.until)
 }
 
 func (s *knownClones) markVerifiedOriginal(c wire.NodeClaim) {

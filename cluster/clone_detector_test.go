@@ -70,18 +70,18 @@ func TestClonedClusterNeverTakesOver(t *testing.T) {
 func TestCloneThatCannotReachItsOriginal(t *testing.T) {
 	withCluster(t, 842, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		original := w.nodesExcept(leader)[0]
-		twin := w.cloneNode(original)
+		clone := w.cloneNode(original)
 		w.boot(original)
 		w.healAndConverge(ctx)
-		w.net.SetLatency(twin.name, original.name, time.Hour)
-		w.bootAs(twin, Bootstrap{})
-		w.awaitCloneDetected(ctx, twin)
-		if c := findHealthCheck(leader, identityCheck); c.OK || !strings.Contains(c.Detail, original.name+" at "+twin.name+"), and is kept out: stop it, and keep its data directory") {
+		w.net.SetLatency(clone.name, original.name, time.Hour)
+		w.bootAs(clone, Bootstrap{})
+		w.awaitCloneDetected(ctx, clone)
+		if c := findHealthCheck(leader, identityCheck); c.OK || !strings.Contains(c.Detail, original.name+" at "+clone.name+"), and is kept out: stop it, and keep its data directory") {
 			t.Error(c)
 		}
-		wantDetail(t, findHealthCheck(twin, "membership").Detail, "saw both nodes running) and takes no part in the cluster: stop it, and keep its data directory")
+		wantDetail(t, findHealthCheck(clone, "membership").Detail, "saw both nodes running) and takes no part in the cluster: stop it, and keep its data directory")
 		wantDetail(t, w.log.tail(), "acknowledged writes may be lost if the two ever took turns as the member")
-		w.stop(twin)
+		w.stop(clone)
 		w.awaitAddresses(ctx)
 	})
 }
@@ -163,10 +163,10 @@ func TestTwoMachinesClaimOneMove(t *testing.T) {
 
 func TestEmptyNodeWithAMembersIDIsReported(t *testing.T) {
 	withCluster(t, 844, func(ctx context.Context, _ *testing.T, w *testCluster, _ *simNode) {
-		twin := &simNode{name: "twin", id: "n2", disk: memdisk.New(1)}
-		w.boot(twin)
+		clone := &simNode{name: "twin", id: "n2", disk: memdisk.New(1)}
+		w.boot(clone)
 		w.awaitIdentityStatus(ctx, false)
-		w.stop(twin)
+		w.stop(clone)
 		w.awaitIdentityStatus(ctx, true)
 	})
 }
@@ -179,15 +179,15 @@ func TestCloneOfTheOnlyVoterNeverLeads(t *testing.T) {
 		w := newTestCluster(t, 1, 845)
 		defer w.close()
 		w.setUpTeam(ctx, 1, nil)
-		twin := w.cloneNode(w.nodes[0])
+		clone := w.cloneNode(w.nodes[0])
 		w.boot(w.nodes[0])
-		w.bootAs(twin, Bootstrap{})
-		w.awaitCloneDetected(ctx, twin)
+		w.bootAs(clone, Bootstrap{})
+		w.awaitCloneDetected(ctx, clone)
 		w.awaitIdentityStatus(ctx, false)
 		sleep(ctx, 5*time.Second)
-		if twin.group().overview.leaderState.isReady() {
+		if clone.group().overview.leaderState.isReady() {
 			t.Error("the copy leads")
 		}
-		w.stop(twin)
+		w.stop(clone)
 	})
 }

@@ -98,9 +98,9 @@ func TestConsecutiveRequestsHaveNoCommitDelay(t *testing.T) {
 			// gap separates two requests, after which the cluster is idle. The second finishes while its node
 			// is learning that the first is committed.
 			gap := 10*time.Millisecond + time.Duration(step-30)*10*time.Microsecond
-			var calling sync.WaitGroup
+			var wg sync.WaitGroup
 			for i := range 2 {
-				calling.Go(func() {
+				wg.Go(func() {
 					sleep(ctx, time.Duration(i)*gap)
 					start := time.Now()
 					c := conversationID(2*step + i)
@@ -112,7 +112,7 @@ func TestConsecutiveRequestsHaveNoCommitDelay(t *testing.T) {
 					}
 				})
 			}
-			calling.Wait()
+			wg.Wait()
 		}
 	})
 }

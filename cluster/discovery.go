@@ -32,8 +32,8 @@ type discovery struct {
 	since  time.Time
 }
 
-// remedyAfter is how long bootstrap may wait before the log suggests a fix.
-const remedyAfter = 15 * time.Second
+// bootstrapAdviceDelay is how long bootstrap may wait before the log suggests a fix.
+const bootstrapAdviceDelay = 15 * time.Second
 
 // firstJoinTimeout limits how long the only voter of a new cluster looks for other nodes before it
 // bootstraps. An address that drops packets takes ten seconds to fail.
@@ -46,7 +46,7 @@ func startDiscovery(n *Node) (*discovery, error) {
 		return d, nil
 	}
 	g, err := gossip.Start(gossip.Options{
-		NodeID: string(n.options.Self.ID), Bind: o.Bind, Advertise: o.Advertise, Join: o.Join, Guess: d.guessGossipAddresses,
+		NodeID: string(n.options.Self.ID), Bind: o.Bind, Advertise: o.Advertise, Join: o.Join, FallbackAddresses: d.guessGossipAddresses,
 		Label: o.Label, Keys: o.Keys, Meta: d.meta(), Logger: n.options.Logger.Named("gossip"),
 	})
 	if err != nil {
@@ -70,16 +70,16 @@ func (d *discovery) guessGossipAddresses() []string {
 	}
 	addresses := n.group.Members.addresses.allAddresses()
 	found := make([]string, len(addresses))
-	var asking sync.WaitGroup
+	var wg sync.WaitGroup
 	for i, address := range addresses {
-		asking.Go(func() {
+		wg.Go(func() {
 			s, err := requestStats(n.ctx, n.pool.Call, n.group.id, address)
 			if host, _, errHost := net.SplitHostPort(address); err == nil && errHost == nil && s.ClusterID == n.disk.ClusterID() {
 				found[i] = net.JoinHostPort(host, port)
 			}
 		})
 	}
-	asking.Wait()
+	wg.Wait()
 	slices.Sort(found)
 	return slices.DeleteFunc(slices.Compact(found), func(at string) bool { return at == "" })
 }
@@ -149,7 +149,7 @@ func (d *discovery) bootstrapVoters(expect int) ([]Voter, string) {
 		if decision.Reason != d.reason {
 			d.reason, d.since = decision.Reason, time.Now()
 		}
-		if decision.Remedy != "" && time.Since(d.since) > remedyAfter {
+		if decision.Remedy != "" && time.Since(d.since) > bootstrapAdviceDelay {
 			return nil, decision.Reason + "; " + decision.Remedy
 		}
 		return nil, decision.Reason

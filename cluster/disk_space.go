@@ -80,9 +80,9 @@ type diskSpaceMonitor struct {
 
 func newDiskSpaceMonitor(o GroupOptions, r *replica, peers *peerClient, h *leadershipTransfer) *diskSpaceMonitor {
 	w := &diskSpaceMonitor{disk: o.Disk, replica: r, peers: peers, transfer: h, logger: o.Logger}
-	w.setPolicy(o.Upkeep.Space)
-	if o.Upkeep.Space.ReserveBytes > 0 {
-		w.reserve = o.Disk.Reserve(o.Upkeep.Space.ReserveBytes)
+	w.setPolicy(o.Maintenance.Space)
+	if o.Maintenance.Space.ReserveBytes > 0 {
+		w.reserve = o.Disk.Reserve(o.Maintenance.Space.ReserveBytes)
 	}
 	return w
 }
@@ -164,9 +164,9 @@ func (w *diskSpaceMonitor) handleFullDisksAsLeader(ctx context.Context) {
 // quorumHasSpace reports whether a quorum has disk space. Unreachable nodes do not count as
 // full.
 func (w *diskSpaceMonitor) quorumHasSpace(ctx context.Context) bool {
-	responses, asked, voters := w.peers.pollVoters(ctx)
+	responses, polled, voters := w.peers.pollVoters(ctx)
 	room, full := 1, 0
-	for range asked {
+	for range polled {
 		select {
 		case r := <-responses:
 			switch {

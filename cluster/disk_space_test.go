@@ -76,10 +76,10 @@ func TestWritesAreRejectedWhenQuorumDisksAreFull(t *testing.T) {
 			n.disk.SetSpace(fullDisk)
 		}
 		for _, n := range w.nodes {
-			tries := 0
+			attempts := 0
 			w.await(ctx, "work to be refused by "+n.name, func() bool {
-				tries++ // use a new idempotency key each time: a known one would be replayed
-				id := fmt.Sprintf("new-%s-%d", n.name, tries)
+				attempts++ // use a new idempotency key each time: a known one would be replayed
+				id := fmt.Sprintf("new-%s-%d", n.name, attempts)
 				_, failed := propose(ctx, n, 5*time.Second, openConversation(store.ConversationID(id)), id)
 				if failed == nil {
 					return false

@@ -61,21 +61,21 @@ func (s *silentLeaderDetector) confirmWithQuorum(ctx context.Context, of *deadLe
 	defer cancel()
 	responses, asked, voters := s.peers.pollVoters(ctx)
 	of.silent = voters > asked // this node votes
-	deaf := 1
+	withoutContact := 1
 	for range asked {
 		select {
 		case a := <-responses:
 			if a.err != nil || a.stats.Leader || !a.hasLostLeader(of.leader) {
 				continue
 			}
-			deaf++
+			withoutContact++
 			if a.peer.id < string(s.failover.replica.self) {
 				of.rank++
 			}
 		case <-ctx.Done():
 			return false
 		}
-		if deaf >= quorumSize(voters) {
+		if withoutContact >= quorumSize(voters) {
 			return of.silent
 		}
 	}

@@ -105,13 +105,13 @@ func TestDeadLeaderIsReplacedAtOnce(t *testing.T) {
 // TestLatestLeaderFailureIsInvestigated checks that a leader's death is not dropped while the previous
 // leader's death, reported by a second connection, is still being investigated.
 func TestLatestLeaderFailureIsInvestigated(t *testing.T) {
-	for _, told := range [][]uint64{{2, 3}, {3, 2}, {2, 3, 2}, {3}} {
+	for _, notified := range [][]uint64{{2, 3}, {3, 2}, {2, 3, 2}, {3}} {
 		h := &fastFailover{suspicions: make(chan deadLeaderSuspicion, 1)}
-		for _, term := range told {
+		for _, term := range notified {
 			h.queueSuspicion(deadLeaderSuspicion{term: term})
 		}
 		if s := <-h.suspicions; s.term != 3 || len(h.suspicions) != 0 {
-			t.Errorf("told of deaths in terms %d: looks into %d, and %d more", told, s.term, len(h.suspicions))
+			t.Errorf("told of deaths in terms %d: looks into %d, and %d more", notified, s.term, len(h.suspicions))
 		}
 	}
 }
@@ -145,7 +145,7 @@ func TestFastFailoverNeedsADeadLeader(t *testing.T) {
 	withSlowElectionCluster(t, 3, 86, func(ctx context.Context, w *testCluster, leader *simNode) {
 		others := w.nodesExcept(leader)
 		var stood, probed atomic.Int64
-		told := func(on *simNode, lost string, response error) (int64, int64) {
+		notified := func(on *simNode, lost string, response error) (int64, int64) {
 			stood.Store(0)
 			probed.Store(0)
 			h := on.group().failover
@@ -180,7 +180,7 @@ func TestFastFailoverNeedsADeadLeader(t *testing.T) {
 			{"dead, told again in the same term", others[0], leader.name, rejected, 0, 0},
 			{"dead, the second candidate", others[1], leader.name, rejected, 1, 1},
 		} {
-			if probed, stands := told(c.on, c.lost, c.answer); probed != c.probed || stands != c.stands {
+			if probed, stands := notified(c.on, c.lost, c.answer); probed != c.probed || stands != c.stands {
 				t.Errorf("%s: looked %d times and stood %d times, want %d and %d", c.name, probed, stands, c.probed, c.stands)
 			}
 		}

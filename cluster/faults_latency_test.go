@@ -10,7 +10,7 @@ import (
 	"github.com/rondohq/rondo/cluster/sim"
 )
 
-// The values of the scenario's Weather: conditions that last through all faults of a swarm scenario.
+// The values of the scenario's LatencyFaults: conditions that last through all faults of a swarm scenario.
 const (
 	unevenConnections = "uneven connections"
 	slowSyncs         = "slow syncs"
@@ -52,10 +52,10 @@ func (s *simulation) startLatencyFaults(load context.Context, working *sync.Wait
 		<-load.Done()
 		w.withLock(func() { w.rng = nil })
 	})
-	if slices.Contains(s.scenario.Weather, unevenConnections) {
+	if slices.Contains(s.scenario.LatencyFaults, unevenConnections) {
 		working.Go(func() { s.randomizeConnectionDelays(load, rand.New(rand.NewPCG(s.scenario.Seed, 1300))) })
 	}
-	if slices.Contains(s.scenario.Weather, slowSyncs) {
+	if slices.Contains(s.scenario.LatencyFaults, slowSyncs) {
 		working.Go(func() { s.slowDownSyncs(load, rand.New(rand.NewPCG(s.scenario.Seed, 1400))) })
 	}
 }
@@ -127,7 +127,7 @@ func (s *simulation) slowFirstSyncOfLeader(p *monitoredProcess) {
 	var takes time.Duration
 	s.latency.withLock(func() {
 		switch rng, down := s.latency.rng, time.Until(s.latency.recovery); {
-		case rng == nil || !slices.Contains(s.scenario.Weather, slowNewLeaders) || rng.IntN(4) == 0:
+		case rng == nil || !slices.Contains(s.scenario.LatencyFaults, slowNewLeaders) || rng.IntN(4) == 0:
 		case down > 0 && rng.IntN(4) > 0:
 			takes = down + time.Duration(rng.IntN(200))*time.Millisecond
 		default:

@@ -84,7 +84,7 @@ func injectNodeReplacement(s *simulation, _ *simNode) {
 }
 
 // injectReadReplicaSwitch restarts nodes with a different read_replica setting, so that another node becomes
-// the only read replica and the vote moves. It needs the scenario's Extra node.
+// the only read replica and the vote moves. It needs the scenario's ExtraNodeRole node.
 func injectReadReplicaSwitch(s *simulation, _ *simNode) {
 	s.awaitAllVotersCaughtUp()
 	next := randomElement(s.rng, s.nodes)

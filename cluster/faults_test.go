@@ -9,9 +9,9 @@ import (
 
 // A fault is one disruption of a cluster and its leader. healFaults undoes its lasting effects.
 type fault struct {
-	name  string
-	nodes int // minimum cluster size
-	do    func(s *simulation, leader *simNode)
+	name   string
+	nodes  int // minimum cluster size
+	inject func(s *simulation, leader *simNode)
 }
 
 // An injectedFault records when a fault happened.
@@ -77,8 +77,8 @@ func injectMinorityPartition(s *simulation, leader *simNode) {
 	others := s.nodesExcept(leader)
 	s.rng.Shuffle(len(others), func(i, j int) { others[i], others[j] = others[j], others[i] })
 	for _, here := range []*simNode{leader, others[0]} {
-		for _, there := range others[1:] {
-			s.net.Cut(here.name, there.name)
+		for _, other := range others[1:] {
+			s.net.Cut(here.name, other.name)
 		}
 	}
 }
@@ -88,8 +88,8 @@ func injectBridgePartition(s *simulation, leader *simNode) {
 	others := s.nodesExcept(leader)
 	s.rng.Shuffle(len(others), func(i, j int) { others[i], others[j] = others[j], others[i] })
 	for _, here := range []*simNode{leader, others[0]} {
-		for _, there := range others[2:] {
-			s.net.Cut(here.name, there.name)
+		for _, other := range others[2:] {
+			s.net.Cut(here.name, other.name)
 		}
 	}
 	sleep(s.ctx, 700*time.Millisecond)

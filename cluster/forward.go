@@ -57,7 +57,7 @@ func (c *forwarder) send(ctx context.Context, items []fsm.Item, from batchItemMe
 	defer cancel()
 	// Stop waiting when the leader changes. Subscribe before reading the leader, or a change in
 	// between would be missed.
-	asking, stop := c.leader.contextUntilChange(ctx)
+	requestCtx, stop := c.leader.contextUntilChange(ctx)
 	defer stop()
 	_, id := c.replica.raft.LeaderWithID()
 	switch id {
@@ -66,7 +66,7 @@ func (c *forwarder) send(ctx context.Context, items []fsm.Item, from batchItemMe
 	case c.replica.self:
 		return batchResult{}, errNotReady
 	}
-	done, err := c.forward(asking, id, proposeRequest{items, uint32(from.operators), from.clients, from.traces, from.continuesSequence})
+	done, err := c.forward(requestCtx, id, proposeRequest{items, uint32(from.operators), from.clients, from.traces, from.continuesSequence})
 	if err != nil {
 		return batchResult{}, err
 	}

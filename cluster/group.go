@@ -44,10 +44,10 @@ type GroupOptions struct {
 	Self Identity
 	Disk *storage.Disk
 	Connections
-	Timing  RaftTimeouts
-	Logger  hclog.Logger
-	Upkeep  MaintenanceOptions
-	Members MembersOptions
+	Timing      RaftTimeouts
+	Logger      hclog.Logger
+	Maintenance MaintenanceOptions
+	Members     MembersOptions
 
 	// Wall is the wall clock; nil means time.Now. It is read at the start of a term and reported
 	// to other nodes, but never used by the state machine.
@@ -148,17 +148,17 @@ func OpenGroup(o GroupOptions) (*Group, error) {
 	if o.Wall == nil {
 		o.Wall = time.Now
 	}
-	o.Upkeep = o.Upkeep.withDefaults()
-	life := newTaskGroup()
+	o.Maintenance = o.Maintenance.withDefaults()
+	tasks := newTaskGroup()
 	notify := make(chan bool, 64)
-	r, err := openReplica(o, life.ctx.Done(), notify)
+	r, err := openReplica(o, tasks.ctx.Done(), notify)
 	if err != nil {
-		life.cancel()
+		tasks.cancel()
 		return nil, err
 	}
-	g := &Group{tasks: life, replica: r, peerRequests: peerRequestRouter{self: string(o.Self.ID)}}
+	g := &Group{tasks: tasks, replica: r, peerRequests: peerRequestRouter{self: string(o.Self.ID)}}
 	leader := newLeaderChangeNotifier()
-	leader.observeRaft(r.raft, life)
+	leader.observeRaft(r.raft, tasks)
 	peers := &peerClient{pool: o.Pool, group: g.id, replica: r}
 	g.peerRequests.peers = peers
 	leaderState := newLeaderState()
@@ -169,14 +169,14 @@ func OpenGroup(o GroupOptions) (*Group, error) {
 	cutOff := &partitionDetector{replica: r, peers: peers, leader: leader}
 	forwarder := &forwarder{replica: r, leaderState: leaderState, leader: leader, peers: peers, space: space, partition: cutOff, injectRPC: o.InjectRPC}
 	g.proposer = &proposer{
-		batcher: newBatcher(life, forwarder), machine: r.machine, leaderState: leaderState,
+		batcher: newBatcher(tasks, forwarder), machine: r.machine, leaderState: leaderState,
 		notice: func() *commitIndexNotice { return newCommitIndexNotice(r, o.Transport) }, logger: o.Logger,
 	}
 	g.snapshotter, g.tailGuard = newSnapshotter(o, r, g.Fence), newLostTailGuard(o, r, peers, g.proposer)
 	arrival := &announcer{self: o.Self.AnnounceNode, proposer: g.proposer, machine: r.machine, leader: leader, logger: o.Logger}
-	clocks := &clockMonitor{wall: o.Wall, peers: peers, replica: r, transfer: g.transfer, leaderState: leaderState, proposer: g.proposer, maxLeap: o.Upkeep.MaxLeap, logger: o.Logger}
-	points := &checkpointer{self: o.Self.ID, interval: o.Upkeep.Checkpoint, replica: r, proposer: g.proposer, leaderState: leaderState, logger: o.Logger}
-	g.upgrade = &featureLevelUpgrader{self: o.Self, downgradeWindow: o.Upkeep.DowngradeWindow, replica: r, peers: peers, proposer: g.proposer, leaderState: leaderState, logger: o.Logger}
+	clocks := &clockMonitor{wall: o.Wall, peers: peers, replica: r, transfer: g.transfer, leaderState: leaderState, proposer: g.proposer, maxLeap: o.Maintenance.MaxLeap, logger: o.Logger}
+	points := &checkpointer{self: o.Self.ID, interval: o.Maintenance.Checkpoint, replica: r, proposer: g.proposer, leaderState: leaderState, logger: o.Logger}
+	g.upgrade = &featureLevelUpgrader{self: o.Self, downgradeWindow: o.Maintenance.DowngradeWindow, replica: r, peers: peers, proposer: g.proposer, leaderState: leaderState, logger: o.Logger}
 	replay := newReplayMonitor(r, o.Logger)
 	g.overview = &statusReporter{
 		self: o.Self, clusterID: o.Disk.ClusterID, replica: r, leaderState: leaderState, peers: peers,
@@ -191,13 +191,13 @@ func OpenGroup(o GroupOptions) (*Group, error) {
 	if err := g.snapshotter.detectSnapshotFallback(); err != nil {
 		return nil, errors.Join(err, g.Close())
 	}
-	life.running.Go(func() { leaderTerm.watchLeadership(life.ctx, notify) })
-	life.running.Go(func() { o.clones.run(life.ctx, g.Members.status) })
-	life.running.Go(func() { g.upgrade.run(life.ctx, g.Members.memberClient.finishUpgrade) })
+	tasks.running.Go(func() { leaderTerm.watchLeadership(tasks.ctx, notify) })
+	tasks.running.Go(func() { o.clones.run(tasks.ctx, g.Members.status) })
+	tasks.running.Go(func() { g.upgrade.run(tasks.ctx, g.Members.memberClient.finishUpgrade) })
 	for _, run := range append(multiRegionTasks(o, g.failover, peers, leader),
 		g.snapshotter.run, g.tailGuard.run, g.failover.run, arrival.run, clocks.run, cutOff.run, points.run, space.run, replay.run, g.Members.autopilot.run, g.Members.status.run, g.Members.regions.run,
 	) {
-		life.running.Go(func() { run(life.ctx) })
+		tasks.running.Go(func() { run(tasks.ctx) })
 	}
 	return g, nil
 }

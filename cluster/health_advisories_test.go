@@ -77,7 +77,7 @@ func TestStartErrorWording(t *testing.T) {
 	unreadable := explainStartError(errors.New("failed to load any existing snapshots"), nil)
 	wantDetail(t, unreadable.Error(), "no snapshot in groups/0/snapshots can be read: check the disk, move the data directory aside, start this node with a new id")
 
-	entry := fsm.EncodeEntry(fsm.Entry{MinSemantics: 1})
+	entry := fsm.EncodeEntry(fsm.Entry{MinFeatureLevel: 1})
 	entry[0] = 9
 	newer := fsm.VerifyEntry(entry)
 	if !errors.Is(newer, fsm.ErrNewer) {
@@ -86,6 +86,6 @@ func TestStartErrorWording(t *testing.T) {
 	wantDetail(t, newer.Error(), "entry format 9 is newer than this binary")
 	wantDetail(t, newer.Error(), "upgrade this binary")
 
-	_, newer = fsm.Apply(store.NewState(), 1, fsm.Entry{MinSemantics: 99})
+	_, newer = fsm.Apply(store.NewState(), 1, fsm.Entry{MinFeatureLevel: 99})
 	wantDetail(t, fmt.Sprint(newer), fmt.Sprintf("requires feature level 99, but this binary supports %d: upgrade the binary", store.MaxFeatureLevel))
 }

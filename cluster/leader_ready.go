@@ -8,23 +8,23 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// A leader reads the cluster time every leadershipPulse. A gap of leadershipLapse means that the
+// A leader reads the cluster time every leadershipCheckInterval. A gap of maxLeadershipCheckGap means that the
 // process was paused. The leader must then initialise again, because it may have missed agents'
 // heartbeats and would expire their presence leases.
 const (
-	leadershipPulse = time.Second
-	leadershipLapse = 5 * time.Second
+	leadershipCheckInterval = time.Second
+	maxLeadershipCheckGap   = 5 * time.Second
 )
 
 // A leaderState tracks whether the leader is ready to timestamp and append entries. A leader
 // elected by Raft becomes ready once the first entry of its term is applied, so that it has
 // everything its predecessors acknowledged. After a process pause it must become ready again.
 type leaderState struct {
-	mu    sync.Mutex
-	held  bool
-	term  uint64
-	clock clusterClock
-	asked time.Time // when the time was last read
+	mu           sync.Mutex
+	held         bool
+	term         uint64
+	clock        clusterClock
+	lastTimeRead time.Time // when the time was last read
 }
 
 func newLeaderState() *leaderState { return &leaderState{} }
@@ -32,7 +32,7 @@ func newLeaderState() *leaderState { return &leaderState{} }
 func (o *leaderState) becomeReady(term uint64, c clusterClock) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.held, o.term, o.clock, o.asked = true, term, c, time.Now()
+	o.held, o.term, o.clock, o.lastTimeRead = true, term, c, time.Now()
 }
 
 func (o *leaderState) stepDown() {
@@ -61,11 +61,11 @@ func (o *leaderState) timestampForTerm(term uint64) (ms int64, ok bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	now := time.Now()
-	o.held = o.held && now.Sub(o.asked) <= leadershipLapse
+	o.held = o.held && now.Sub(o.lastTimeRead) <= maxLeadershipCheckGap
 	if !o.held || o.term != term {
 		return 0, false
 	}
-	o.asked = now
+	o.lastTimeRead = now
 	return o.clock.nowMs(now), true
 }
 
@@ -124,10 +124,10 @@ func (w *leaderChangeNotifier) nextChange() <-chan struct{} {
 // contextUntilChange returns a context that also ends when the leader changes.
 func (w *leaderChangeNotifier) contextUntilChange(ctx context.Context) (context.Context, context.CancelFunc) {
 	w.mu.Lock()
-	reign := w.leaderCtx
+	termCtx := w.leaderCtx
 	w.mu.Unlock()
 	ctx, cancel := context.WithCancel(ctx)
-	stop := context.AfterFunc(reign, cancel)
+	stop := context.AfterFunc(termCtx, cancel)
 	return ctx, func() {
 		stop()
 		cancel()

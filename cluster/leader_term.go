@@ -149,14 +149,14 @@ func (i *leaderTerm) proposeTimerTicks(ctx context.Context, term uint64) {
 		if !leads {
 			return
 		}
-		wait := leadershipPulse
+		wait := leadershipCheckInterval
 		if ok {
 			wait = time.Duration(max(due-now, 0)) * time.Millisecond
 		}
 		if wait == 0 {
 			// Wait only one pulse. A write may take seconds, and missing pulses would revoke the
 			// leader's readiness, which the fence needs.
-			limited, cancel := context.WithTimeout(WithOperator(ctx), leadershipPulse)
+			limited, cancel := context.WithTimeout(WithOperator(ctx), leadershipCheckInterval)
 			_, err := i.proposer.fence(limited)
 			cancel()
 			if err != nil {
@@ -164,7 +164,7 @@ func (i *leaderTerm) proposeTimerTicks(ctx context.Context, term uint64) {
 			}
 			continue
 		}
-		sleepUntilWoken(ctx, min(wait, leadershipPulse), applied)
+		sleepUntilWoken(ctx, min(wait, leadershipCheckInterval), applied)
 	}
 }
 

@@ -166,9 +166,9 @@ func TestTermStartsWithLeadershipEntry(t *testing.T) {
 		}
 		w.setUpTeam(ctx, 3, nil)
 		load, stop := context.WithCancel(ctx)
-		var calling sync.WaitGroup
+		var wg sync.WaitGroup
 		for _, n := range w.nodes {
-			calling.Go(func() {
+			wg.Go(func() {
 				for i := 0; load.Err() == nil; i++ {
 					key := n.name + string(conversationID(i))
 					if _, _, err := w.proposeWithRetry(ctx, always(n), time.Second, constantCommand(openConversation(store.ConversationID(key))), key); err != nil {
@@ -185,7 +185,7 @@ func TestTermStartsWithLeadershipEntry(t *testing.T) {
 			sleep(ctx, 500*time.Millisecond)
 		}
 		stop()
-		calling.Wait()
+		wg.Wait()
 		w.healAndConverge(ctx)
 		checkLogTerms(t, w, 8)
 	})

@@ -61,16 +61,16 @@ func (g *lastTransfer) recentTarget() string {
 	return g.to
 }
 
-// stuckRetry is how long a node is not chosen again after a transfer to it has failed. It is
+// stalledTransferBackoff is how long a node is not chosen again after a transfer to it has failed. It is
 // three times the timeout of a request to that node.
-const stuckRetry = 30 * time.Second
+const stalledTransferBackoff = 30 * time.Second
 
 // stalledTransferTargets are the nodes that did not take the end of the log in time, in one term.
 //
 // A failed transfer leaves a request in the queue of Raft's replication goroutine. A second
 // transfer waits for room in that queue, and for ever if the term ends first. The next time this
 // node leads, it then rejects every write until it is restarted. So a node is tried again only
-// after stuckRetry, and with the whole log, which shows that the goroutine is working again.
+// after stalledTransferBackoff, and with the whole log, which shows that the goroutine is working again.
 type stalledTransferTargets struct {
 	mu     sync.Mutex
 	term   uint64
@@ -90,7 +90,7 @@ func (s *stalledTransferTargets) has(term uint64, to string, wholeLog bool) bool
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	at, failed := s.failed[to]
-	return failed && term == s.term && !(wholeLog && time.Since(at) >= stuckRetry)
+	return failed && term == s.term && !(wholeLog && time.Since(at) >= stalledTransferBackoff)
 }
 
 // transfer implements Group.Transfer. It picks the reachable, caught-up voter with the longest

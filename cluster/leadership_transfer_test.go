@@ -16,11 +16,11 @@ import (
 func longestRequestDuring(ctx context.Context, t *testing.T, w *testCluster, through []*simNode, f func()) time.Duration {
 	t.Helper()
 	load, stop := context.WithCancel(ctx)
-	var calling sync.WaitGroup
+	var wg sync.WaitGroup
 	var mu sync.Mutex
 	longest := time.Duration(0)
 	for _, n := range through {
-		calling.Go(func() {
+		wg.Go(func() {
 			for i := 0; load.Err() == nil; i++ {
 				start := time.Now()
 				id := store.ConversationID(n.name + string(conversationID(i)))
@@ -38,7 +38,7 @@ func longestRequestDuring(ctx context.Context, t *testing.T, w *testCluster, thr
 	f()
 	sleep(ctx, 2*time.Second)
 	stop()
-	calling.Wait()
+	wg.Wait()
 	return longest
 }
 
@@ -151,8 +151,8 @@ func TestNoSecondTransferToASlowNode(t *testing.T) {
 		leader.disk.SetWriteDelay(0)
 		slow.disk.SetWriteDelay(2 * LANTiming.Election)
 		load, stop := context.WithCancel(ctx)
-		var calling sync.WaitGroup
-		calling.Go(func() {
+		var wg sync.WaitGroup
+		wg.Go(func() {
 			for load.Err() == nil {
 				if _, err := leader.group().Fence(load); err != nil {
 					return
@@ -165,7 +165,7 @@ func TestNoSecondTransferToASlowNode(t *testing.T) {
 		})
 		_, second := handover.transferOnce(ctx, to)
 		stop()
-		calling.Wait()
+		wg.Wait()
 		if first == nil || errors.Is(first, ErrNoSuccessor) {
 			t.Fatalf("void: the first transfer: %v", first)
 		}
@@ -198,7 +198,7 @@ func TestTransfersAreSerialized(t *testing.T) {
 		w.healAndConverge(ctx)
 
 		// A leader that keeps its term must not be left without a successor for ever.
-		sleep(ctx, stuckRetry)
+		sleep(ctx, stalledTransferBackoff)
 		if _, err := leader.group().Members.Transfer(ctx, slow.name); err != nil {
 			t.Errorf("the transfer to the node that has recovered: %v", err)
 		}

@@ -62,13 +62,13 @@ type lostTailGuard struct {
 	logger   hclog.Logger
 	term     uint64 // this node's term at its start: no lost entry is of a later one
 
-	mu     sync.Mutex
-	ends   map[string]logEnd // as the other voters have reported since this node started
-	silent []string          // the voters that did not respond when they were last asked
+	mu           sync.Mutex
+	logEnds      map[string]logEnd // as the other voters have reported since this node started
+	unresponsive []string          // the voters that did not respond when they were last asked
 }
 
 func newLostTailGuard(o GroupOptions, r *replica, peers *peerClient, p *proposer) *lostTailGuard {
-	return &lostTailGuard{disk: o.Disk, replica: r, peers: peers, proposer: p, logger: o.Logger, term: r.raft.CurrentTerm(), ends: map[string]logEnd{}}
+	return &lostTailGuard{disk: o.Disk, replica: r, peers: peers, proposer: p, logger: o.Logger, term: r.raft.CurrentTerm(), logEnds: map[string]logEnd{}}
 }
 
 // mayVoteFor reports whether this node may vote for a candidate.
@@ -81,7 +81,7 @@ func (d *lostTailGuard) mayVoteFor(candidate string, end logEnd) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return !slices.ContainsFunc(others, func(other peer) bool {
-		theirs, reported := d.ends[other.id]
+		theirs, reported := d.logEnds[other.id]
 		return other.voter && other.id != candidate && (!reported || end.before(theirs))
 	})
 }
@@ -126,13 +126,13 @@ func (d *lostTailGuard) pollLogEnds(ctx context.Context) {
 			end = logEnd{d.term, r.stats.LastIndex} // an earlier release reports no term: assume the latest that matters
 		}
 		d.mu.Lock()
-		d.ends[r.peer.id] = end
+		d.logEnds[r.peer.id] = end
 		d.mu.Unlock()
 	}
 	slices.Sort(silent)
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.silent = silent
+	d.unresponsive = silent
 }
 
 // healthChecks returns a failing health check while the node is in doubt, and none otherwise.
@@ -144,8 +144,8 @@ func (d *lostTailGuard) healthChecks() []Check {
 	c := Check{logCheck, false, fmt.Sprintf("the end of this node's log may be missing (%s), so it votes only for a node with the latest log", reason)}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if len(d.silent) > 0 {
-		c.Detail += fmt.Sprintf(". Start %s, which may have the missing entries", strings.Join(d.silent, ", "))
+	if len(d.unresponsive) > 0 {
+		c.Detail += fmt.Sprintf(". Start %s, which may have the missing entries", strings.Join(d.unresponsive, ", "))
 	}
 	return []Check{c}
 }

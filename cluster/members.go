@@ -148,7 +148,7 @@ func (m *Members) FinishUpgrade(ctx context.Context) error {
 }
 
 // AcceptTime advances cluster time to the nodes' clocks after a leap that was held back; see
-// Upkeep.MaxLeap. It is idempotent.
+// Maintenance.MaxLeap. It is idempotent.
 func (m *Members) AcceptTime(ctx context.Context) error {
 	_, err := m.memberClient.sendToLeader(ctx, memberRequest{Action: actionAcceptTime})
 	return err
@@ -205,9 +205,9 @@ func openMembers(o GroupOptions, g *Group, peers *peerClient, leaderState *leade
 		logger: o.Logger, lock: make(chan struct{}, 1),
 		health: &healthTracker{replica: g.replica, peers: peers, overview: g.overview, policy: policy},
 	}
-	pilot := &autopilot{members: changes, policy: policy, gossipHints: &o.addresses.gossipHints, logger: o.Logger, loggedRejections: map[string]string{}}
+	auto := &autopilot{members: changes, policy: policy, gossipHints: &o.addresses.gossipHints, logger: o.Logger, loggedRejections: map[string]string{}}
 	memberClient := &memberClient{replica: g.replica, peers: peers, leader: leader, status: standing, members: changes}
-	g.overview.sources.checks = append(g.overview.sources.checks, pilot.pendingPromotionCheck)
+	g.overview.sources.checks = append(g.overview.sources.checks, auto.pendingPromotionCheck)
 	regions := &preferredRegionMonitor{members: changes, leader: leader}
-	return &Members{self: string(o.Self.ID), memberClient: memberClient, autopilot: pilot, status: standing, addresses: o.addresses, regions: regions}
+	return &Members{self: string(o.Self.ID), memberClient: memberClient, autopilot: auto, status: standing, addresses: o.addresses, regions: regions}
 }

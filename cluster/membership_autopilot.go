@@ -163,13 +163,13 @@ func (p *autopilot) applyNodeHints(ctx context.Context, servers []serverStatus) 
 // gossip does not cover.
 func (p *autopilot) candidateNodeHints(servers []serverStatus) []nodeHint {
 	list := slices.Clone(p.gossipHints.list())
-	spoken := map[string]bool{}
+	hinted := map[string]bool{}
 	for _, s := range list {
-		spoken[s.id] = true
+		hinted[s.id] = true
 	}
 	nodes := p.members.replica.machine.Latest().Nodes
 	for _, s := range servers {
-		if row, ok := nodes.Announced(store.NodeID(s.id)); ok && !spoken[s.id] && row.Cluster != s.address {
+		if row, ok := nodes.Announced(store.NodeID(s.id)); ok && !hinted[s.id] && row.Cluster != s.address {
 			list = append(list, nodeHint{s.id, row.Cluster})
 		}
 	}

@@ -83,10 +83,10 @@ func TestRemovedNodeDoesNotDisruptCluster(t *testing.T) {
 func TestDuplicateMembersAreRejected(t *testing.T) {
 	withCluster(t, 213, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		members := leader.group().Members
-		twin := w.startEmptyNode("n9")
-		w.stop(twin)
-		twin.id, twin.disk = "n2", memdisk.New(5)
-		w.bootAs(twin, Bootstrap{})
+		clone := w.startEmptyNode("n9")
+		w.stop(clone)
+		clone.id, clone.disk = "n2", memdisk.New(5)
+		w.bootAs(clone, Bootstrap{})
 		if _, err := members.Add(ctx, "", "n9"); errorCode(err) != CodeNodeWiped {
 			t.Errorf("a second n2, empty: %v", err)
 		}
@@ -96,10 +96,10 @@ func TestDuplicateMembersAreRejected(t *testing.T) {
 		if _, err := members.Add(ctx, "n3", "n3"); err != nil {
 			t.Errorf("a member again: %v", err)
 		}
-		w.stop(twin)
-		twin.id, twin.disk = "", memdisk.New(6)
-		w.bootAs(twin, Bootstrap{InitialVoters: []Voter{{"n9", "n9"}}})
-		w.await(ctx, "n9 to found a cluster of its own", func() bool { return twin.group().Latest().ClusterID != "" })
+		w.stop(clone)
+		clone.id, clone.disk = "", memdisk.New(6)
+		w.bootAs(clone, Bootstrap{InitialVoters: []Voter{{"n9", "n9"}}})
+		w.await(ctx, "n9 to found a cluster of its own", func() bool { return clone.group().Latest().ClusterID != "" })
 		if _, err := members.Add(ctx, "", "n9"); errorCode(err) != CodeOtherCluster {
 			t.Errorf("a node of another cluster: %v", err)
 		}

@@ -42,9 +42,9 @@ func (b *healthTracker) pollServers(ctx context.Context) []serverStatus {
 	servers := b.replica.servers()
 	last, newest := b.replica.raft.LastIndex(), b.replica.machine.applied.current()
 	responses := make([]*Stats, len(servers))
-	var asking sync.WaitGroup
+	var wg sync.WaitGroup
 	for i, s := range servers {
-		asking.Go(func() {
+		wg.Go(func() {
 			if s.ID == b.replica.self {
 				own := b.overview.stats()
 				responses[i] = &own
@@ -53,7 +53,7 @@ func (b *healthTracker) pollServers(ctx context.Context) []serverStatus {
 			}
 		})
 	}
-	asking.Wait()
+	wg.Wait()
 	nodes := b.replica.machine.Latest().Nodes
 	now, term := time.Now(), b.replica.raft.CurrentTerm()
 	b.mu.Lock()
@@ -96,8 +96,8 @@ func (b *healthTracker) lastPoll() []serverStatus {
 
 // isHealthy reports whether a server has nearly the whole log and recent leader contact.
 func (b *healthTracker) isHealthy(s Stats, id raft.ServerID, last uint64) bool {
-	hears := id == b.replica.self || s.Member.HasLeaderContact && time.Duration(s.Member.ContactMs)*time.Millisecond < staleContact
-	return hears && s.HasState && s.Applied+b.policy.MaxLag >= last
+	hasLeaderContact := id == b.replica.self || s.Member.HasLeaderContact && time.Duration(s.Member.ContactMs)*time.Millisecond < staleContact
+	return hasLeaderContact && s.HasState && s.Applied+b.policy.MaxLag >= last
 }
 
 func (l *serverHealth) recordPoll(now time.Time, responses, healthy bool) {

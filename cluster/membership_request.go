@@ -99,9 +99,9 @@ func (c *memberClient) sendOnce(ctx context.Context, r memberRequest) (done memb
 	if err != nil {
 		return done, fmt.Errorf("encode the request: %w", err)
 	}
-	asking, stop := c.leader.contextUntilChange(ctx)
+	requestCtx, stop := c.leader.contextUntilChange(ctx)
 	defer stop()
-	response, err := c.peers.send(asking, id, wire.Frame{Kind: wire.Members, Hops: 1, Payload: payload})
+	response, err := c.peers.send(requestCtx, id, wire.Frame{Kind: wire.Members, Hops: 1, Payload: payload})
 	switch {
 	case errors.Is(err, wire.ErrNotSent):
 		return done, fmt.Errorf("ask the leader: %w", err)

@@ -162,9 +162,9 @@ func (s *membershipStatus) detectRemoval(ctx context.Context) *MembershipError {
 func (s *membershipStatus) pollAllAddresses(ctx context.Context) []Stats {
 	var mu sync.Mutex
 	var responses []Stats
-	var asking sync.WaitGroup
+	var wg sync.WaitGroup
 	for _, address := range s.addresses.allAddresses() {
-		asking.Go(func() {
+		wg.Go(func() {
 			if stats, err := s.peers.fetchStatsAt(ctx, address); err == nil {
 				s.addresses.recordReported(stats.Member.Leader, stats.Member.LeaderAddress)
 				mu.Lock()
@@ -173,7 +173,7 @@ func (s *membershipStatus) pollAllAddresses(ctx context.Context) []Stats {
 			}
 		})
 	}
-	asking.Wait()
+	wg.Wait()
 	return responses
 }
 
@@ -207,8 +207,8 @@ func (a *missingVoterTracker) clear() {
 func (a *missingVoterTracker) recordMissing(servers []raft.Server, responses []Stats, self store.NodeID, logger hclog.Logger) {
 	var missed []string
 	for _, s := range servers {
-		answered := slices.ContainsFunc(responses, func(stats Stats) bool { return stats.NodeID == string(s.ID) })
-		if s.Suffrage == raft.Voter && string(s.ID) != string(self) && !answered {
+		responded := slices.ContainsFunc(responses, func(stats Stats) bool { return stats.NodeID == string(s.ID) })
+		if s.Suffrage == raft.Voter && string(s.ID) != string(self) && !responded {
 			missed = append(missed, fmt.Sprintf("%s (last at %s)", s.ID, s.Address))
 		}
 	}

@@ -234,9 +234,9 @@ func TestNoPromotionBeforeNodeIsStable(t *testing.T) {
 		leader := w.nodes[0]
 		start := time.Now()
 		w.startEmptyNode("n2")
-		lame := w.startEmptyNode("n3")
+		unhealthy := w.startEmptyNode("n3")
 		w.await(ctx, "n3 to be added", func() bool { _, others := configuredMembers(leader); return slices.Contains(others, "n3") })
-		w.net.Cut(leader.name, lame.name)
+		w.net.Cut(leader.name, unhealthy.name)
 		for i := range 400 {
 			w.mustProposeOn(ctx, leader, openConversation(conversationID(i)))
 		}
@@ -250,7 +250,7 @@ func TestNoPromotionBeforeNodeIsStable(t *testing.T) {
 			voters, _ := configuredMembers(leader)
 			return slices.Contains(voters, "n3")
 		})
-		if behind := leader.group().replica.raft.LastIndex() - lame.group().replica.machine.applied.current(); behind > 250 {
+		if behind := leader.group().replica.raft.LastIndex() - unhealthy.group().replica.machine.applied.current(); behind > 250 {
 			t.Errorf("it votes and is %d entries behind", behind)
 		}
 		if since := time.Since(healed); since < 10*time.Second {

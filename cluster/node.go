@@ -19,16 +19,16 @@ import (
 
 // NodeOptions configures a Node.
 type NodeOptions struct {
-	Self      Identity // Self.Cluster is the advertised cluster address
-	DataDir   string
-	Bind      string // address of the cluster port
-	Bootstrap Bootstrap
-	Gossip    *GossipOptions // nil disables gossip
-	Timing    RaftTimeouts
-	Upkeep    MaintenanceOptions
-	Members   MembershipPolicy
-	Logger    hclog.Logger
-	Host      Environment
+	Self        Identity // Self.Cluster is the advertised cluster address
+	DataDir     string
+	Bind        string // address of the cluster port
+	Bootstrap   Bootstrap
+	Gossip      *GossipOptions // nil disables gossip
+	Timing      RaftTimeouts
+	Maintenance MaintenanceOptions
+	Members     MembershipPolicy
+	Logger      hclog.Logger
+	Host        Environment
 }
 
 // Environment lets the simulation replace or observe a node's environment. Nil fields use the real
@@ -107,7 +107,7 @@ func (n *Node) open() (err error) {
 	n.running.Go(transport.deliverHeartbeats)
 	n.group, err = OpenGroup(GroupOptions{
 		Self: o.Self, Disk: n.disk, Connections: Connections{transport, n.pool, options.Probe, transport.startElection, transport.injectRPC, where, transport.heartbeats, transport.history, nil}, Timing: o.Timing,
-		Logger: o.Logger, Upkeep: o.Upkeep, Wall: o.Host.Wall, Observe: o.Host.Observe, Fatal: n.reportFatal,
+		Logger: o.Logger, Maintenance: o.Maintenance, Wall: o.Host.Wall, Observe: o.Host.Observe, Fatal: n.reportFatal,
 		Members: MembersOptions{Policy: o.Members, Blank: gate.Blank},
 	})
 	if err != nil {

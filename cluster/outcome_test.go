@@ -117,15 +117,15 @@ func TestRequestOutcomesUnderFailures(t *testing.T) {
 				if m.code == "" || m.while != nil {
 					timeout = 10 * time.Second
 				}
-				var calling sync.WaitGroup
+				var wg sync.WaitGroup
 				if m.while != nil {
-					calling.Go(func() {
+					wg.Go(func() {
 						sleep(ctx, 20*time.Millisecond)
 						m.while(ctx, w, leader)
 					})
 				}
 				_, failed := propose(ctx, n, timeout, openConversation("c"), "key")
-				calling.Wait()
+				wg.Wait()
 				switch {
 				case m.code == "" && failed != nil:
 					t.Fatalf("got %v, want an outcome", failed)
@@ -196,12 +196,12 @@ func TestNodeThatDoesNotKnowTheTime(t *testing.T) {
 		// If the node never learns the time, it returns an error instead of retrying forever.
 		d := &proposer{machine: late.group().replica.machine}
 		d.knowsTime.Store(true)
-		life := newTaskGroup()
+		tasks := newTaskGroup()
 		c := &fakeBatchSender{respond: respondExpired}
-		d.batcher = newBatcher(life, c)
+		d.batcher = newBatcher(tasks, c)
 		outcome, _, err := d.propose(ctx, newItem(openConversation(conversationID(3)), "other"))
-		life.cancel()
-		life.running.Wait()
+		tasks.cancel()
+		tasks.running.Wait()
 		if err != nil || !isExpired(outcome) || c.batchCount() != maxRestamps+1 {
 			t.Errorf("got %+v %v after %d tries", outcome, err, c.batchCount())
 		}
@@ -212,9 +212,9 @@ func TestNodeThatDoesNotKnowTheTime(t *testing.T) {
 func (m *stateMachine) rewindClock(d time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	later := *m.tip.Load()
+	later := *m.lastEntry.Load()
 	later.at += d
-	m.tip.Store(&later)
+	m.lastEntry.Store(&later)
 }
 
 // TestItemsDoNotOutliveTheirKeys checks that a node whose time is ahead cannot create an item that is applied
@@ -346,20 +346,20 @@ func TestGroupCommit(t *testing.T) {
 					n = w.nodesExcept(leader)[0]
 				}
 				before := leader.group().replica.raft.LastIndex()
-				var calling sync.WaitGroup
+				var wg sync.WaitGroup
 				for i := range 500 {
-					calling.Go(func() {
+					wg.Go(func() {
 						if outcome, failed := propose(ctx, n, 10*time.Second, openConversation(conversationID(i)), fmt.Sprint(i)); failed != nil || !outcome.Created {
 							t.Errorf("%+v %v", outcome, failed)
 						}
 					})
-					calling.Go(func() {
+					wg.Go(func() {
 						if _, err := n.group().Fence(ctx); err != nil {
 							t.Error(err)
 						}
 					})
 				}
-				calling.Wait()
+				wg.Wait()
 				// The first proposal may go alone, then 256, then the rest. A frame's items enter the
 				// leader's queue one by one, so each frame may be split once more.
 				if n := leader.group().replica.raft.LastIndex() - before; n > 8 {

@@ -30,9 +30,9 @@ type rttTracker struct {
 }
 
 type rttSample struct {
-	at      time.Time
-	took    time.Duration
-	opening bool // includes connection setup; counts only until there is another sample
+	at            time.Time
+	took          time.Duration
+	includesSetup bool // includes connection setup; counts only until there is another sample
 }
 
 func (d *rttTracker) recordRTT(id string, took time.Duration) {
@@ -43,7 +43,7 @@ func (d *rttTracker) recordRTT(id string, took time.Duration) {
 	}
 	list := append(d.samples[id], rttSample{time.Now(), took, len(d.samples[id]) == 0})
 	old := 0
-	if len(list) > 1 && list[0].opening {
+	if len(list) > 1 && list[0].includesSetup {
 		old = 1
 	}
 	for len(list)-old > maxRTTSamples || len(list)-old > rttSampleCount && time.Since(list[old].at) > slowestRTTWindow {
@@ -66,7 +66,7 @@ func (d *rttTracker) rtt(id string) time.Duration {
 // confirmedRTT is like of, but returns 0 until the node has responded more than once.
 func (d *rttTracker) confirmedRTT(id string) time.Duration {
 	d.mu.Lock()
-	once := len(d.samples[id]) == 1 && d.samples[id][0].opening
+	once := len(d.samples[id]) == 1 && d.samples[id][0].includesSetup
 	d.mu.Unlock()
 	if once {
 		return 0

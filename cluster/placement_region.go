@@ -10,16 +10,16 @@ import (
 )
 
 const (
-	// steadyFor is how long a node must be healthy before leadership is transferred to it.
-	steadyFor = 10 * time.Second
+	// minHealthyForTransfer is how long a node must be healthy before leadership is transferred to it.
+	minHealthyForTransfer = 10 * time.Second
 
 	// regionCheckInterval is how often a node checks the leader's region.
 	regionCheckInterval = time.Second
 
 	// Leadership returns to a preferred region immediately the first time, and then with
 	// exponential backoff.
-	firstReturnPause = time.Minute
-	maxReturnPause   = 10 * time.Minute
+	initialFailbackDelay = time.Minute
+	maxFailbackDelay     = 10 * time.Minute
 )
 
 // preferredSuccessor returns a stable, eligible voter in the best preferred region. It finds
@@ -45,7 +45,7 @@ func preferredSuccessor(servers []serverStatus, self string, preferred []string)
 }
 
 func (s serverStatus) isEligibleLeaderIn(preferred []string) bool {
-	return slices.Contains(preferred, s.region) && s.healthy && s.healthyFor >= steadyFor && s.behind <= maxTransferLag && !s.unfit && !s.readReplica
+	return slices.Contains(preferred, s.region) && s.healthy && s.healthyFor >= minHealthyForTransfer && s.behind <= maxTransferLag && !s.unfit && !s.readReplica
 }
 
 // regionRank returns the index of region in preferred. Unlisted regions rank last.
@@ -59,17 +59,17 @@ func regionRank(preferred []string, region string) int {
 // failbackBackoff tracks how often leadership left a preferred region, so that it does not flap over a
 // bad link. Every node keeps its own, for when it becomes the leader.
 type failbackBackoff struct {
-	rank    int // of the leader's last region
-	known   bool
-	awayAt  time.Time // when leadership last left or failed to return; zero: never
-	pause   time.Duration
-	setting uint64 // revision of the preferred regions that this applies to
+	rank            int // of the leader's last region
+	known           bool
+	awayAt          time.Time // when leadership last left or failed to return; zero: never
+	delay           time.Duration
+	regionsRevision uint64 // revision of the preferred regions that this applies to
 }
 
 // recordLeaderRank records the rank of the leader's current region.
 func (r *failbackBackoff) recordLeaderRank(now time.Time, rank int, setting uint64) {
-	if r.setting != setting {
-		*r = failbackBackoff{setting: setting}
+	if r.regionsRevision != setting {
+		*r = failbackBackoff{regionsRevision: setting}
 	}
 	if r.known && rank > r.rank {
 		r.recordDeparture(now)
@@ -80,15 +80,15 @@ func (r *failbackBackoff) recordLeaderRank(now time.Time, rank int, setting uint
 // recordDeparture records that leadership left the region. The backoff resets after a quiet period.
 func (r *failbackBackoff) recordDeparture(now time.Time) {
 	switch {
-	case r.awayAt.IsZero() || now.Sub(r.awayAt) > 2*maxReturnPause:
-		r.pause = 0
+	case r.awayAt.IsZero() || now.Sub(r.awayAt) > 2*maxFailbackDelay:
+		r.delay = 0
 	default:
-		r.pause = min(max(firstReturnPause, 2*r.pause), maxReturnPause)
+		r.delay = min(max(initialFailbackDelay, 2*r.delay), maxFailbackDelay)
 	}
 	r.awayAt = now
 }
 
-func (r *failbackBackoff) isRetryDue(now time.Time) bool { return now.Sub(r.awayAt) >= r.pause }
+func (r *failbackBackoff) isRetryDue(now time.Time) bool { return now.Sub(r.awayAt) >= r.delay }
 
 // A preferredRegionMonitor keeps the leader in a preferred region, if any are set.
 type preferredRegionMonitor struct {
@@ -137,9 +137,9 @@ func (w *preferredRegionMonitor) transferTo(ctx context.Context, next serverStat
 	_, err := m.transfer.transferOnce(ctx, func(r voterStats) bool { return r.peer.id == next.id })
 	if err != nil && m.replica.isLeader() {
 		w.backoff.recordDeparture(time.Now())
-		m.logger.Warn("leadership transfer to the preferred region failed", "region", next.region, "to", next.id, "error", err, "next_try_in", w.backoff.pause)
+		m.logger.Warn("leadership transfer to the preferred region failed", "region", next.region, "to", next.id, "error", err, "next_try_in", w.backoff.delay)
 		return
 	}
-	w.backoff.recordLeaderRank(time.Now(), rank, w.backoff.setting)
+	w.backoff.recordLeaderRank(time.Now(), rank, w.backoff.regionsRevision)
 	m.logger.Info("leadership transferred to the preferred region", "region", next.region, "leader", next.id)
 }

@@ -61,10 +61,10 @@ func TestFailbackBacksOff(t *testing.T) {
 	var r failbackBackoff
 	now := time.Now()
 	r.recordLeaderRank(now, 0, 1)
-	for i, pause := range []time.Duration{0, time.Minute, 2 * time.Minute, 4 * time.Minute, 8 * time.Minute, maxReturnPause, maxReturnPause} {
+	for i, pause := range []time.Duration{0, time.Minute, 2 * time.Minute, 4 * time.Minute, 8 * time.Minute, maxFailbackDelay, maxFailbackDelay} {
 		r.recordLeaderRank(now, 1, 1)
 		if !r.isRetryDue(now.Add(pause)) || pause > 0 && r.isRetryDue(now.Add(pause-time.Second)) {
-			t.Errorf("after %d times it may be tried after %s, want %s", i+1, r.pause, pause)
+			t.Errorf("after %d times it may be tried after %s, want %s", i+1, r.delay, pause)
 		}
 		now = now.Add(pause + 10*time.Second)
 		r.recordLeaderRank(now, 0, 1)

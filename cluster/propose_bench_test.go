@@ -40,9 +40,9 @@ func benchmarkPropose(b *testing.B, g *Group, callers int) {
 	before := g.replica.raft.LastIndex()
 	b.ResetTimer()
 	start := time.Now()
-	var calling sync.WaitGroup
+	var wg sync.WaitGroup
 	for c := range callers {
-		calling.Go(func() {
+		wg.Go(func() {
 			for left.Add(-1) >= 0 {
 				start, id := time.Now(), fmt.Sprintf("b%d", benchmarked.Add(1))
 				if _, _, err := g.Propose(b.Context(), newItem(openConversation(store.ConversationID(id)), id)); err != nil {
@@ -53,7 +53,7 @@ func benchmarkPropose(b *testing.B, g *Group, callers int) {
 			}
 		})
 	}
-	calling.Wait()
+	wg.Wait()
 	all := slices.Sorted(slices.Values(slices.Concat(took...)))
 	b.ReportMetric(float64(len(all))/time.Since(start).Seconds(), "opens/s")
 	b.ReportMetric(float64(all[len(all)/2].Microseconds())/1000, "ms-p50")

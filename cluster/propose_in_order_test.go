@@ -23,12 +23,12 @@ func TestOrderSurvivesLeaderChanges(t *testing.T) {
 		through := w.nodesExcept(leader)[0]
 		ctx, cancel := context.WithTimeout(ctx, time.Minute)
 		defer cancel()
-		crowd, leave := context.WithCancel(ctx)
+		loadCtx, leave := context.WithCancel(ctx)
 		var others sync.WaitGroup
 		for i := range 2 * fsm.MaxEntryItems {
 			others.Go(func() {
-				for n := 0; crowd.Err() == nil; n++ {
-					_, _, _ = through.group().Propose(crowd, newItem(fsm.PutGroup{ID: store.GroupID(fmt.Sprint("g", i)), Name: "G"}, fmt.Sprint("other", i, ".", n)))
+				for n := 0; loadCtx.Err() == nil; n++ {
+					_, _, _ = through.group().Propose(loadCtx, newItem(fsm.PutGroup{ID: store.GroupID(fmt.Sprint("g", i)), Name: "G"}, fmt.Sprint("other", i, ".", n)))
 				}
 			})
 		}

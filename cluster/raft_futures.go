@@ -22,15 +22,15 @@ type pendingFutures struct {
 // await returns the future's error. It gives up when ctx ends, or with raft.ErrRaftShutdown when
 // the group is closed.
 func (l *pendingFutures) await(ctx context.Context, f raft.Future) error {
-	answered := make(chan error, 1)
+	responded := make(chan error, 1)
 	l.increment()
 	go func() {
-		answered <- f.Error()
+		responded <- f.Error()
 		l.decrement()
 	}()
 	var gaveUp error
 	select {
-	case err := <-answered:
+	case err := <-responded:
 		return err
 	case <-ctx.Done():
 		gaveUp = fmt.Errorf("wait for Raft: %w", ctx.Err())
@@ -39,7 +39,7 @@ func (l *pendingFutures) await(ctx context.Context, f raft.Future) error {
 	}
 	// Prefer a result that has just arrived.
 	select {
-	case err := <-answered:
+	case err := <-responded:
 		return err
 	default:
 		return gaveUp

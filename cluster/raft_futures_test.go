@@ -87,12 +87,12 @@ func TestFuturesOfRaftMayHang(t *testing.T) {
 	// Raft has stopped, so a future that is incomplete now never completes. The completed ones need a moment
 	// to report.
 	hanging := cap(responses)
-	for said := true; said && hanging > 0; {
+	for responded := true; responded && hanging > 0; {
 		select {
 		case <-responses:
 			hanging--
 		case <-time.After(300 * time.Millisecond):
-			said = false
+			responded = false
 		}
 	}
 	if hanging == 0 {
@@ -133,9 +133,9 @@ func TestPendingFuturesDoNotBlockShutdown(t *testing.T) {
 		if !l.awaitNonePending(time.Second) || time.Since(start) != 100*time.Millisecond {
 			t.Errorf("settled after %s", time.Since(start))
 		}
-		answered := make(blockingFuture, 1)
-		answered <- fmt.Errorf("no: %w", raft.ErrNotLeader)
-		if err := l.await(t.Context(), answered); !errors.Is(err, raft.ErrNotLeader) && !errors.Is(err, raft.ErrRaftShutdown) {
+		responded := make(blockingFuture, 1)
+		responded <- fmt.Errorf("no: %w", raft.ErrNotLeader)
+		if err := l.await(t.Context(), responded); !errors.Is(err, raft.ErrNotLeader) && !errors.Is(err, raft.ErrRaftShutdown) {
 			t.Errorf("got %v", err)
 		}
 	})
@@ -207,10 +207,10 @@ func TestMachineStopsAtWhatItCannotApply(t *testing.T) {
 	entry := func(index uint64, data []byte) *raft.Log {
 		return &raft.Log{Index: index, Term: 1, Type: raft.LogCommand, Data: data}
 	}
-	good := fsm.EncodeEntry(fsm.Entry{MinSemantics: store.MaxFeatureLevel, TimeMs: 1000})
+	good := fsm.EncodeEntry(fsm.Entry{MinFeatureLevel: store.MaxFeatureLevel, TimeMs: 1000})
 	bad := append([]byte(nil), good...)
 	bad[len(bad)-1]++
-	newer := fsm.EncodeEntry(fsm.Entry{MinSemantics: store.MaxFeatureLevel + 1, TimeMs: 2000})
+	newer := fsm.EncodeEntry(fsm.Entry{MinFeatureLevel: store.MaxFeatureLevel + 1, TimeMs: 2000})
 	for _, violations := range [][]byte{bad, newer} {
 		m.state, m.errs, fatal = store.NewState(), machineErrors{}, nil
 		responses := m.ApplyBatch([]*raft.Log{entry(2, good), entry(3, violations), entry(4, good)})

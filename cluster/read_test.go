@@ -213,14 +213,14 @@ func TestRejectedAnnouncementIsRetried(t *testing.T) {
 	skipIfShort(t)
 	withCluster(t, 47, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		bad := leader.group().overview.announcer
-		life := newTaskGroup()
+		tasks := newTaskGroup()
 		a := &announcer{self: fsm.AnnounceNode{ID: "n9"}, proposer: bad.proposer, machine: bad.machine, leader: bad.leader, logger: bad.logger}
 		w.healAndConverge(ctx)
 		before := leader.group().replica.raft.LastIndex()
-		life.running.Go(func() { a.run(life.ctx) })
+		tasks.running.Go(func() { a.run(tasks.ctx) })
 		sleep(ctx, 10*time.Minute)
-		life.cancel()
-		life.running.Wait()
+		tasks.cancel()
+		tasks.running.Wait()
 		if n := leader.group().replica.raft.LastIndex() - before; n < 5 || n > 40 {
 			t.Errorf("%d entries in ten minutes", n)
 		}

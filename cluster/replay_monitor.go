@@ -15,19 +15,19 @@ type replayMonitor struct {
 	replica *replica
 	logger  hclog.Logger
 
-	mu    sync.Mutex
-	first uint64 // applied index at startup, from the snapshot
-	goal  uint64 // last log index at startup
-	began time.Time
-	done  bool
+	mu          sync.Mutex
+	first       uint64 // applied index at startup, from the snapshot
+	targetIndex uint64 // last log index at startup
+	began       time.Time
+	done        bool
 }
 
 // replayLogInterval is how often progress is logged.
 const replayLogInterval = 2 * time.Second
 
 func newReplayMonitor(r *replica, logger hclog.Logger) *replayMonitor {
-	w := &replayMonitor{replica: r, logger: logger, first: r.machine.applied.current(), goal: r.raft.LastIndex()}
-	w.done = w.goal <= w.first
+	w := &replayMonitor{replica: r, logger: logger, first: r.machine.applied.current(), targetIndex: r.raft.LastIndex()}
+	w.done = w.targetIndex <= w.first
 	return w
 }
 
@@ -59,10 +59,10 @@ func (w *replayMonitor) reportProgress() bool {
 		w.began = time.Now()
 	}
 	// A new leader may have truncated uncommitted entries.
-	w.goal = min(w.goal, w.replica.raft.LastIndex())
-	if !w.done && now >= w.goal {
+	w.targetIndex = min(w.targetIndex, w.replica.raft.LastIndex())
+	if !w.done && now >= w.targetIndex {
 		w.done = true
-		w.logger.Info("log replay finished", "up_to", w.goal, "took", time.Since(w.began).Round(time.Millisecond))
+		w.logger.Info("log replay finished", "up_to", w.targetIndex, "took", time.Since(w.began).Round(time.Millisecond))
 	}
 	return w.done
 }
@@ -73,11 +73,11 @@ func (w *replayMonitor) healthCheck() Check {
 	defer w.mu.Unlock()
 	switch {
 	case w.done:
-		return Check{"replay", true, fmt.Sprintf("applied all entries up to %d, the end of the log at startup", w.goal)}
+		return Check{"replay", true, fmt.Sprintf("applied all entries up to %d, the end of the log at startup", w.targetIndex)}
 	case w.began.IsZero() || now <= w.first:
-		return Check{"replay", false, fmt.Sprintf("%d log entries are waiting for a leader to confirm that they are committed", w.goal-w.first)}
+		return Check{"replay", false, fmt.Sprintf("%d log entries are waiting for a leader to confirm that they are committed", w.targetIndex-w.first)}
 	}
 	rate := float64(now-w.first) / max(time.Since(w.began).Seconds(), 0.001)
-	left := time.Duration(float64(w.goal-min(now, w.goal)) / rate * float64(time.Second))
-	return Check{"replay", false, fmt.Sprintf("applied %d of %d entries, %.0f per second, about %s left", now, w.goal, rate, left.Round(time.Second))}
+	left := time.Duration(float64(w.targetIndex-min(now, w.targetIndex)) / rate * float64(time.Second))
+	return Check{"replay", false, fmt.Sprintf("applied %d of %d entries, %.0f per second, about %s left", now, w.targetIndex, rate, left.Round(time.Second))}
 }

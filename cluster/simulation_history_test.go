@@ -42,7 +42,7 @@ type clientOp struct {
 	End          string
 	Call, Return int64  // nanoseconds of virtual time
 	Seq          uint64 // of the item, or of the view
-	Refused      store.RejectionReason
+	Rejected     store.RejectionReason
 	Holder       string             // the current assignee, in a rejection
 	Decision     store.RecordID     // the resulting decision
 	Assignee     int                // in that decision; -1 if unassigned
@@ -58,10 +58,10 @@ const nobody = -1
 // the last turn, the queued labels (one rune each), and each conversation's state ('.' does not exist, 'a'
 // open and queued, 'b' open and assigned to the first agent, and so on; upper case if closed).
 type observedTeamState struct {
-	Available string
-	Last      int
-	Queue     string
-	Fates     string
+	Available          string
+	Last               int
+	Queue              string
+	ConversationStates string
 }
 
 const (
@@ -122,18 +122,18 @@ func observedTeamStateOf(s *store.State, team int) *observedTeamState {
 	for c := range s.Conversations.Queue(row.Handle) {
 		v.Queue += string(rune(firstLabelRune + conversationLabel(c)))
 	}
-	var fates []byte
+	var states []byte
 	for c := range s.Conversations.All() {
 		label := conversationLabel(c)
 		if c.Inbox != inbox.Handle || label < 0 {
 			continue
 		}
-		for len(fates) <= label {
-			fates = append(fates, stateNone)
+		for len(states) <= label {
+			states = append(states, stateNone)
 		}
-		fates[label] = encodeConversationState(agentIndex(s, c.Assignment.Assignee), c.Status == store.StatusClosed)
+		states[label] = encodeConversationState(agentIndex(s, c.Assignment.Assignee), c.Status == store.StatusClosed)
 	}
-	v.Fates = string(fates)
+	v.ConversationStates = string(states)
 	return v
 }
 

@@ -40,30 +40,30 @@ func scenarioFromSeed(seed uint64) scenario {
 	rng := rand.New(rand.NewPCG(seed, 1000))
 	s := scenario{Seed: seed, Nodes: 3 + 2*(rng.IntN(4)/3)}
 	if rng.IntN(5) == 0 {
-		s.Apart = multiRegionDelay
+		s.LinkDelay = multiRegionDelay
 	}
 	if seed%8 == 0 {
-		s.Changes, s.Clocks = 30, rng.IntN(2) == 0
+		s.LeaderChanges, s.SkewClocks = 30, rng.IntN(2) == 0
 		return s
 	}
-	s.Lasts, s.Light = 20*time.Second, seed%16 != 4
-	s.Extra = []string{"", "", extraReplica, extraSpare}[rng.IntN(4)]
+	s.Duration, s.LightWorkload = 20*time.Second, seed%16 != 4
+	s.ExtraNodeRole = []string{"", "", extraReplica, extraSpare}[rng.IntN(4)]
 	for len(s.Faults) == 0 {
 		s.Faults = randomSubset(rng, faultNames(swarmFaults()), 0.25)
 	}
-	if s.Extra == "" && slices.Contains(s.Faults, "read replica switched") {
-		s.Extra = extraReplica
+	if s.ExtraNodeRole == "" && slices.Contains(s.Faults, "read replica switched") {
+		s.ExtraNodeRole = extraReplica
 	}
 	s.Faults = append(s.Faults, randomSubset(rng, faultNames(leaderFaults()), 0.07)...)
-	s.Weather = randomSubset(rng, allLatencyFaults, 0.5)
+	s.LatencyFaults = randomSubset(rng, allLatencyFaults, 0.5)
 	return s
 }
 
 // allFaultsScenario returns a swarm scenario in which each of the swarmFaults happens once.
 func allFaultsScenario(seed uint64) scenario {
 	return scenario{
-		Seed: seed, Nodes: 3 + 2*int(seed%4/3), Light: true, Extra: []string{extraSpare, extraReplica}[seed%2],
-		Faults: faultNames(swarmFaults()), Weather: allLatencyFaults,
+		Seed: seed, Nodes: 3 + 2*int(seed%4/3), LightWorkload: true, ExtraNodeRole: []string{extraSpare, extraReplica}[seed%2],
+		Faults: faultNames(swarmFaults()), LatencyFaults: allLatencyFaults,
 	}
 }
 
@@ -93,7 +93,7 @@ func (s *simulation) injectRandomFaults(load context.Context, working *sync.Wait
 	})
 	s.rng.Shuffle(len(faults), func(i, j int) { faults[i], faults[j] = faults[j], faults[i] })
 	s.startLatencyFaults(load, working)
-	for round, end := 0, time.Now().Add(s.scenario.Lasts); round < len(faults) || time.Now().Before(end); round++ {
+	for round, end := 0, time.Now().Add(s.scenario.Duration); round < len(faults) || time.Now().Before(end); round++ {
 		f := randomElement(s.rng, faults)
 		if round < len(faults) {
 			f = faults[round]

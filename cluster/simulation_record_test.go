@@ -21,13 +21,13 @@ var replayDir = flag.String("replay", "", "a folder that a failed simulation has
 // A simulationRecord is everything known about a finished scenario. Verification uses nothing else, so a
 // saved record gives the same result as a fresh one.
 type simulationRecord struct {
-	Story   scenario
-	Ops     []*clientOp
-	Entries []appliedEntry `json:"-"` // saved in a separate file, one per line
-	Watched map[int][]watchedRecord
-	Batches []sentBatch
-	Faults  []injectedFault
-	Wrong   []string // violations detected during the run
+	Scenario   scenario
+	Ops        []*clientOp
+	Entries    []appliedEntry `json:"-"` // saved in a separate file, one per line
+	Watched    map[int][]watchedRecord
+	Batches    []sentBatch
+	Faults     []injectedFault
+	Violations []string // violations detected during the run
 
 	final []byte // snapshot of the state that all nodes converged on, if they did
 	tail  string // end of the nodes' log output
@@ -39,7 +39,7 @@ func (e *simulationRecord) collect(s *simulation) {
 	violations := s.monitor.violations()
 	s.history.withLock(func() {
 		e.Faults, e.Batches = s.faults, s.history.batches
-		e.Ops, e.Watched, e.Wrong = slices.Clone(s.history.ops), s.history.watched, slices.Concat(violations, s.history.violations)
+		e.Ops, e.Watched, e.Violations = slices.Clone(s.history.ops), s.history.watched, slices.Concat(violations, s.history.violations)
 	})
 }
 
@@ -54,7 +54,7 @@ type verificationResult struct {
 
 // verify checks the client history against the log, and the log against the rules.
 func (e *simulationRecord) verify() verificationResult {
-	j := verificationResult{violations: slices.Clone(e.Wrong)}
+	j := verificationResult{violations: slices.Clone(e.Violations)}
 	final, err := e.finalIndex()
 	if err != nil {
 		j.violations = append(j.violations, err.Error())
@@ -110,7 +110,7 @@ func (e *simulationRecord) finalIndex() (uint64, error) {
 // returned, and that no rejected write exists.
 func (e *simulationRecord) verifyAcknowledgedWrites(s *store.State) (violations []string) {
 	type label struct{ team, label int }
-	there := map[label]store.RecordID{}
+	recordOf := map[label]store.RecordID{}
 	teams := map[store.InboxHandle]int{}
 	for team := range simTeams {
 		inbox, _ := s.Inboxes.ByID(inboxID(team))
@@ -121,16 +121,16 @@ func (e *simulationRecord) verifyAcknowledgedWrites(s *store.State) (violations 
 			continue // belongs to a settingsWorkload
 		}
 		at := label{teams[c.Inbox], conversationLabel(c)}
-		if old, twice := there[at]; twice {
+		if old, twice := recordOf[at]; twice {
 			violations = append(violations, fmt.Sprintf("applied twice: conversation %d of team %d, decided as %s and again", at.label, at.team, old))
 		}
 		rec, _ := s.Records.At(c.Opening)
-		there[at] = rec.ID
+		recordOf[at] = rec.ID
 	}
 	decisions := map[store.RecordID]string{}
 	for _, o := range e.Ops {
 		at := label{o.Team, o.Label}
-		decision, ok := there[at]
+		decision, ok := recordOf[at]
 		switch {
 		case o.Kind != opOpen:
 		case o.End == endNever && ok:

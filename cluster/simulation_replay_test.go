@@ -24,7 +24,7 @@ func TestReplaySavedSimulation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Logf("%s: %d entries, %d calls, %d faults", e.Story, len(e.Entries), len(e.Ops), len(e.Faults))
+	t.Logf("%s: %d entries, %d calls, %d faults", e.Scenario, len(e.Entries), len(e.Ops), len(e.Faults))
 	for _, violations := range e.verify().violations {
 		t.Error(violations)
 	}
@@ -37,7 +37,7 @@ func TestReplaySavedSimulation(t *testing.T) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if err := (&simulationRecord{Story: e.Story, Entries: small}).write(dir); err != nil {
+	if err := (&simulationRecord{Scenario: e.Scenario, Entries: small}).write(dir); err != nil {
 		t.Fatal(err)
 	}
 	t.Errorf("%d of the entries are enough (%s): %v", len(small), dir, violations)
@@ -90,11 +90,11 @@ func TestShrinkFailingLog(t *testing.T) {
 // checkReplayDetectsTampering corrupts the record of a passing scenario in one way at a time, saves it, and
 // expects the same verdict after reading it back.
 func checkReplayDetectsTampering(t *testing.T) {
-	e := &simulationRecord{Story: scenario{Seed: 77, Nodes: 3, Changes: 6}}
-	e.Story.runInVirtualTime(t, e)
+	e := &simulationRecord{Scenario: scenario{Seed: 77, Nodes: 3, LeaderChanges: 6}}
+	e.Scenario.runInVirtualTime(t, e)
 	last := func(kind string) *clientOp {
 		for _, o := range slices.Backward(e.Ops) {
-			if o.Kind == kind && o.End == endDone && o.Refused == "" {
+			if o.Kind == kind && o.End == endDone && o.Rejected == "" {
 				return o
 			}
 		}

@@ -23,29 +23,29 @@ import (
 // A scenario is one simulated cluster and its faults. The seed determines the faults and the load, but not
 // goroutine scheduling.
 type scenario struct {
-	Seed    uint64
-	Nodes   int
-	Changes int  // number of leader changes
-	Clocks  bool // skew one node's clock repeatedly
+	Seed          uint64
+	Nodes         int
+	LeaderChanges int  // number of leader changes
+	SkewClocks    bool // skew one node's clock repeatedly
 
-	Apart time.Duration // one-way latency between any two nodes; 0 if they are colocated
+	LinkDelay time.Duration // one-way latency between any two nodes; 0 if they are colocated
 
 	// A scenario with Faults is a swarm scenario (see simulation_random_faults_test.go). It uses only these
-	// faults, and ends after Lasts of virtual time instead of after Changes.
-	Faults  []string
-	Weather []string
-	Lasts   time.Duration
-	Extra   string // role of an additional node that joins as a non-voter; "" if none
-	Light   bool   // only the clients that the linearizability model knows, and batches
+	// faults, and ends after Duration of virtual time instead of after LeaderChanges.
+	Faults        []string
+	LatencyFaults []string
+	Duration      time.Duration
+	ExtraNodeRole string // role of an additional node that joins as a non-voter; "" if none
+	LightWorkload bool   // only the clients that the linearizability model knows, and batches
 }
 
 func (s scenario) String() string {
-	name := fmt.Sprintf("seed=%d_nodes=%d_changes=%d_clocks=%t", s.Seed, s.Nodes, s.Changes, s.Clocks)
+	name := fmt.Sprintf("seed=%d_nodes=%d_changes=%d_clocks=%t", s.Seed, s.Nodes, s.LeaderChanges, s.SkewClocks)
 	if s.Faults != nil {
-		name = fmt.Sprintf("seed=%d_nodes=%d_swarm_light=%t", s.Seed, s.Nodes, s.Light)
+		name = fmt.Sprintf("seed=%d_nodes=%d_swarm_light=%t", s.Seed, s.Nodes, s.LightWorkload)
 	}
-	if s.Apart > 0 {
-		name += "_apart=" + s.Apart.String()
+	if s.LinkDelay > 0 {
+		name += "_apart=" + s.LinkDelay.String()
 	}
 	return name
 }
@@ -60,7 +60,7 @@ func defaultScenarios() (scenarios []scenario, changes int) {
 		count, each = 4, 40
 	}
 	for i := range count {
-		s := scenario{Seed: uint64(i + 1), Nodes: 3, Changes: each, Clocks: i%2 == 1}
+		s := scenario{Seed: uint64(i + 1), Nodes: 3, LeaderChanges: each, SkewClocks: i%2 == 1}
 		if i%4 == 3 {
 			s.Nodes = 5
 		}
@@ -68,7 +68,7 @@ func defaultScenarios() (scenarios []scenario, changes int) {
 	}
 	// These do less in the same time, so they do not count toward the coverage minimums.
 	for i := range count / 4 {
-		scenarios = append(scenarios, scenario{Seed: uint64(101 + i), Nodes: 3 + 2*(i%2), Changes: each / 2, Clocks: i%2 == 1, Apart: multiRegionDelay})
+		scenarios = append(scenarios, scenario{Seed: uint64(101 + i), Nodes: 3 + 2*(i%2), LeaderChanges: each / 2, SkewClocks: i%2 == 1, LinkDelay: multiRegionDelay})
 	}
 	for i := range count / 4 {
 		scenarios = append(scenarios, allFaultsScenario(uint64(201+i)))
@@ -101,7 +101,7 @@ func TestSimulation(t *testing.T) {
 // runAndVerify runs the scenario in a synctest bubble and verifies it outside, in real time. On failure, it
 // saves the whole record.
 func (s scenario) runAndVerify(t *testing.T) scenarioStats {
-	e := &simulationRecord{Story: s}
+	e := &simulationRecord{Scenario: s}
 	defer func() {
 		if t.Failed() {
 			e.save(t)
@@ -123,74 +123,74 @@ func (s scenario) runInVirtualTime(t *testing.T, e *simulationRecord) (r scenari
 	return r
 }
 
-// recoveryTime is the virtual time that a swarm scenario gets beyond Lasts. A cluster that has not recovered
+// recoveryTime is the virtual time that a swarm scenario gets beyond Duration. A cluster that has not recovered
 // by then is stuck.
 const recoveryTime = 5 * time.Minute
 
 // startCluster starts the scenario's nodes. The first invariant violation calls abort.
 func (s scenario) startCluster(ctx context.Context, t *testing.T, abort func()) *simulation {
 	size := s.Nodes
-	if s.Extra != "" {
+	if s.ExtraNodeRole != "" {
 		size++
 	}
 	w := newStoppedCluster(t, size, s.Seed)
-	w.linkDelay = s.Apart
+	w.linkDelay = s.LinkDelay
 	w.applyLinkDelay()
 	w.snapshots = SnapshotPolicy{Commands: 60, TrailingBytes: 1, Every: 200 * time.Millisecond}
 	if s.Faults != nil {
 		w.members = MembershipPolicy{StableFor: 500 * time.Millisecond, Every: 500 * time.Millisecond, MaxVoters: s.Nodes}
 	}
 	for _, n := range w.nodes[s.Nodes:] {
-		n.joins, n.readReplica = true, s.Extra == extraReplica
+		n.joins, n.readReplica = true, s.ExtraNodeRole == extraReplica
 	}
-	storm := &simulation{testCluster: w, history: newClientHistory(), ctx: ctx, began: time.Now(), appliedLog: newAppliedLog(), scenario: s}
-	w.monitor = newInvariantMonitor(storm.appliedLog, func(violation string) {
-		t.Errorf("%s (at %s)", violation, time.Since(storm.began))
+	run := &simulation{testCluster: w, history: newClientHistory(), ctx: ctx, began: time.Now(), appliedLog: newAppliedLog(), scenario: s}
+	w.monitor = newInvariantMonitor(run.appliedLog, func(violation string) {
+		t.Errorf("%s (at %s)", violation, time.Since(run.began))
 		w.log.frozen.Store(true)
 		abort()
 	})
-	w.monitor.onElected = storm.slowFirstSyncOfLeader
+	w.monitor.onElected = run.slowFirstSyncOfLeader
 	for _, n := range w.nodes {
 		w.boot(n)
 	}
-	return storm
+	return run
 }
 
 // run returns the scenario's statistics and stores its observations in e.
 func (s scenario) run(t *testing.T, e *simulationRecord) (r scenarioStats) {
 	limit := 4 * time.Hour
 	if s.Faults != nil {
-		limit = s.Lasts + recoveryTime
+		limit = s.Duration + recoveryTime
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), limit)
-	storm := s.startCluster(ctx, t, cancel)
-	w := storm.testCluster
+	run := s.startCluster(ctx, t, cancel)
+	w := run.testCluster
 	var working sync.WaitGroup
 	defer func() { // also runs after t.Fatal
 		cancel()
 		working.Wait()
-		e.collect(storm)
+		e.collect(run)
 		w.close()
 		time.Sleep(time.Minute) //tidy:sleep virtual time: goroutines that wait for late messages end
 	}()
-	storm.setUpTeams()
+	run.setUpTeams()
 	for _, n := range w.nodes[s.Nodes:] {
-		storm.addNode(n)
+		run.addNode(n)
 	}
 
 	load, stopLoad := context.WithCancel(ctx)
 	defer stopLoad()
-	settle := storm.startClients(load, &working)
-	if s.Clocks {
-		working.Go(func() { storm.skewClocksRandomly(load, rand.New(rand.NewPCG(s.Seed, 300))) })
+	settle := run.startClients(load, &working)
+	if s.SkewClocks {
+		working.Go(func() { run.skewClocksRandomly(load, rand.New(rand.NewPCG(s.Seed, 300))) })
 	}
 	if s.Faults == nil {
-		r.changes = storm.forceLeaderChanges(s.Changes, leaderFaults())
+		r.changes = run.forceLeaderChanges(s.LeaderChanges, leaderFaults())
 	} else {
-		r.changes = storm.injectRandomFaults(load, &working)
+		r.changes = run.injectRandomFaults(load, &working)
 	}
 	stopLoad()
-	storm.healFaults()
+	run.healFaults()
 	working.Wait()
 	settle()
 
@@ -202,9 +202,9 @@ func (s scenario) run(t *testing.T, e *simulationRecord) (r scenarioStats) {
 	if drift := time.Duration(state.NowMs-nearest) * time.Millisecond; drift.Abs() > maxDrift {
 		t.Errorf("the cluster's time is off the honest clocks by %s", drift)
 	}
-	h := storm.history
+	h := run.history
 	r.ops, r.unknown, r.settled, r.retries = len(h.ops), h.unknown, h.settled, h.retries
-	r.reads, r.byFault, r.virtual = h.countOps(opRead, "")+h.countOps(opStale, ""), h.byFault, time.Since(storm.began)
+	r.reads, r.byFault, r.virtual = h.countOps(opRead, "")+h.countOps(opStale, ""), h.byFault, time.Since(run.began)
 	r.batches = len(h.batches)
 	r.taken, r.installed = w.log.snapshots()
 	return r
@@ -236,15 +236,15 @@ func (r scenarioStats) requireCoverage(t *testing.T, s scenario) {
 	}
 	for what, tooFew := range map[string]bool{
 		"batches":          r.batches == 0,
-		"leader changes":   r.changes < s.Changes,
-		"calls":            r.ops < 4*s.Changes,
-		"reads":            r.reads < s.Changes/3,
-		"turns":            r.counts.turns < s.Changes,
-		"passed over":      r.counts.passed < s.Changes/4,
-		"unknown outcomes": r.unknown < s.Changes/20,
-		"unknown, settled": r.settled < s.Changes/20,
+		"leader changes":   r.changes < s.LeaderChanges,
+		"calls":            r.ops < 4*s.LeaderChanges,
+		"reads":            r.reads < s.LeaderChanges/3,
+		"turns":            r.counts.turns < s.LeaderChanges,
+		"passed over":      r.counts.passed < s.LeaderChanges/4,
+		"unknown outcomes": r.unknown < s.LeaderChanges/20,
+		"unknown, settled": r.settled < s.LeaderChanges/20,
 		"asked twice":      r.retries == 0,
-		"snapshots":        r.taken < s.Changes/10,
+		"snapshots":        r.taken < s.LeaderChanges/10,
 	} {
 		if tooFew {
 			t.Errorf("void: too few %s", what)
@@ -304,8 +304,8 @@ func (t *scenarioTotals) requireCoverage(test *testing.T, wanted int) {
 	if t.sum.removals < wanted/50 || t.sum.rerouted == 0 {
 		test.Errorf("void: %d agents were removed, %d conversations sent on", t.sum.removals, t.sum.rerouted)
 	}
-	for _, void := range missingCoverage(t.sum.coverage, wanted) {
-		test.Errorf("void: %s", void)
+	for _, missing := range missingCoverage(t.sum.coverage, wanted) {
+		test.Errorf("void: %s", missing)
 	}
 	for _, f := range slices.Concat(leaderFaults(), swarmFaults()) {
 		if t.sum.byFault[f.name] == 0 {

@@ -29,7 +29,7 @@ func runRequestedSeeds(t *testing.T) bool {
 	if *simulateSeeds == 0 && *simulateFor == 0 {
 		if *simulateSeed > 0 {
 			s := scenarioFromSeed(*simulateSeed)
-			fmt.Printf("%s: faults %q, weather %q, extra node %q\n", s, s.Faults, s.Weather, s.Extra)
+			fmt.Printf("%s: faults %q, weather %q, extra node %q\n", s, s.Faults, s.LatencyFaults, s.ExtraNodeRole)
 			s.runAndVerify(t)
 		}
 		return *simulateSeed > 0
@@ -70,7 +70,7 @@ func runRequestedSeeds(t *testing.T) bool {
 // includesFaults reports whether the scenario uses every listed fault and latency condition.
 func (s scenario) includesFaults(list string) bool {
 	return list == "" || !slices.ContainsFunc(strings.Split(list, ","), func(name string) bool {
-		return !slices.Contains(s.Faults, name) && !slices.Contains(s.Weather, name)
+		return !slices.Contains(s.Faults, name) && !slices.Contains(s.LatencyFaults, name)
 	})
 }
 

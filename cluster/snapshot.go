@@ -183,7 +183,7 @@ func (m *stateMachine) Restore(r io.ReadCloser) error {
 	m.mu.Lock()
 	m.state = s
 	m.applied.featureLevel.Store(s.FeatureLevel)
-	m.tip.Store(&lastAppliedEntry{nowMs: s.NowMs, at: time.Since(processStart)})
+	m.lastEntry.Store(&lastAppliedEntry{nowMs: s.NowMs, at: time.Since(processStart)})
 	m.logSamples = newLogSampler(s.Index, s.NowMs)
 	m.views.reset(nil)
 	m.mu.Unlock()

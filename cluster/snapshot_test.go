@@ -42,7 +42,7 @@ func TestSnapshotOfAnIdleLog(t *testing.T) {
 						t.Error(err)
 					}
 				}()
-				if err := r.Apply(fsm.EncodeEntry(fsm.Entry{MinSemantics: store.MaxFeatureLevel, TimeMs: 1}), time.Second).Error(); err != nil {
+				if err := r.Apply(fsm.EncodeEntry(fsm.Entry{MinFeatureLevel: store.MaxFeatureLevel, TimeMs: 1}), time.Second).Error(); err != nil {
 					t.Fatal(err)
 				}
 				if err := r.AddNonvoter("b", "nowhere", 0, 0).Error(); err != nil {
@@ -190,11 +190,11 @@ func openDiskNode(t *testing.T, dir string, log io.Writer) (*Node, error) {
 	return OpenNode(NodeOptions{
 		Self: Identity{AnnounceNode: fsm.AnnounceNode{ID: "n1", HTTP: "n1:http", Cluster: "n1",
 			Version: "test", Semantics: store.MaxFeatureLevel}, Collation: collation.Version},
-		DataDir:   dir,
-		Bootstrap: Bootstrap{InitialVoters: []Voter{{"n1", "n1"}}},
-		Timing:    LANTiming,
-		Upkeep:    MaintenanceOptions{Snapshots: SnapshotPolicy{TrailingBytes: 1, Every: time.Second}},
-		Logger:    hclog.New(&hclog.LoggerOptions{Level: hclog.Info, Output: log}),
+		DataDir:     dir,
+		Bootstrap:   Bootstrap{InitialVoters: []Voter{{"n1", "n1"}}},
+		Timing:      LANTiming,
+		Maintenance: MaintenanceOptions{Snapshots: SnapshotPolicy{TrailingBytes: 1, Every: time.Second}},
+		Logger:      hclog.New(&hclog.LoggerOptions{Level: hclog.Info, Output: log}),
 		Host: Environment{Listener: socket,
 			Dial: func(ctx context.Context, to string) (net.Conn, error) { return host.Dial(ctx, to) }},
 	})
@@ -323,7 +323,7 @@ func (*fakeSink) ID() string    { return "fake" }
 func TestFailedSnapshotIsRetried(t *testing.T) {
 	m := newStateMachine(hclog.NewNullLogger(), func(err error) { t.Error(err) }, func(string) error { return nil })
 	apply := func(index uint64) {
-		m.Apply(&raft.Log{Index: index, Type: raft.LogCommand, Data: fsm.EncodeEntry(fsm.Entry{MinSemantics: store.MaxFeatureLevel,
+		m.Apply(&raft.Log{Index: index, Type: raft.LogCommand, Data: fsm.EncodeEntry(fsm.Entry{MinFeatureLevel: store.MaxFeatureLevel,
 			Items: []fsm.Item{newItem(fsm.PutContact{ID: store.ContactID(fmt.Sprint(index)), Name: "C"}, fmt.Sprint(index))}})})
 	}
 	persist := func(full bool, meanwhile uint64) error {

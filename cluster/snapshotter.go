@@ -45,7 +45,7 @@ type snapshotter struct {
 
 func newSnapshotter(o GroupOptions, r *replica, fence func(context.Context) (uint64, error)) *snapshotter {
 	k := &snapshotter{replica: r, fence: fence, disk: o.Disk, logger: o.Logger, scrubAt: time.Now().Add(scrubInterval)}
-	k.setPolicy(o.Upkeep.Snapshots)
+	k.setPolicy(o.Maintenance.Snapshots)
 	return k
 }
 

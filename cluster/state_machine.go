@@ -32,7 +32,7 @@ type stateMachine struct {
 
 	mu         sync.Mutex // held while applying, cloning or restoring
 	state      *store.State
-	tip        atomic.Pointer[lastAppliedEntry] // lock-free: every request reads it and must not wait for an apply
+	lastEntry  atomic.Pointer[lastAppliedEntry] // lock-free: every request reads it and must not wait for an apply
 	logSamples logSampler
 	errs       machineErrors
 
@@ -63,7 +63,7 @@ var processStart = time.Now()
 
 func newStateMachine(logger hclog.Logger, fatal func(error), adopt func(string) error) *stateMachine {
 	m := &stateMachine{logger: logger, fatal: fatal, adoptClusterID: adopt, state: store.NewState(), checkpointState: make(chan *store.State, 1)}
-	m.tip.Store(&lastAppliedEntry{})
+	m.lastEntry.Store(&lastAppliedEntry{})
 	m.views.reset(nil)
 	m.applied.changed = make(chan struct{})
 	m.applied.featureLevel.Store(m.state.FeatureLevel)
@@ -138,7 +138,7 @@ func (m *stateMachine) applyToState(entry *raft.Log, decoded fsm.Entry) (outcome
 	if m.onOutcomes != nil {
 		m.onOutcomes(decoded.Items, outcomes)
 	}
-	m.tip.Store(&lastAppliedEntry{entry.Index, entry.Term, len(outcomes), m.state.NowMs, time.Since(processStart)})
+	m.lastEntry.Store(&lastAppliedEntry{entry.Index, entry.Term, len(outcomes), m.state.NowMs, time.Since(processStart)})
 	m.logSamples.add(entry.Index, m.state.NowMs, len(entry.Data))
 	m.applied.featureLevel.Store(m.state.FeatureLevel)
 	if m.state.Checkpoint.Index == entry.Index {
@@ -168,14 +168,14 @@ func (m *stateMachine) failFatally(reason error) error {
 // lastApplied returns the newest applied entry. Index 0 means that it came from a snapshot and its
 // term is unknown.
 func (m *stateMachine) lastApplied() (index, term uint64) {
-	t := m.tip.Load()
+	t := m.lastEntry.Load()
 	return t.index, t.term
 }
 
 // nowMs estimates the cluster time from the newest entry and monotonic time. It avoids the wall
 // clock, which may be wrong.
 func (m *stateMachine) nowMs() int64 {
-	t := m.tip.Load()
+	t := m.lastEntry.Load()
 	return t.nowMs + (time.Since(processStart) - t.at).Milliseconds()
 }
 

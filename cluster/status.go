@@ -151,13 +151,13 @@ func (o *statusReporter) nodeStatuses(ctx context.Context) []NodeStatus {
 	servers := o.replica.servers()
 	_, leader := o.replica.raft.LeaderWithID()
 	list, responses := make([]NodeStatus, len(servers)), make([]*Stats, len(servers))
-	var asking sync.WaitGroup
+	var wg sync.WaitGroup
 	for i, s := range servers {
 		list[i] = NodeStatus{ID: string(s.ID), Voter: s.Suffrage == raft.Voter, Leader: s.ID == leader}
 		if s.Address != placeholderAddress(s.ID) {
 			list[i].Cluster = string(s.Address)
 		}
-		asking.Go(func() {
+		wg.Go(func() {
 			stats, err := o.stats(), error(nil)
 			if s.ID != o.replica.self {
 				stats, err = o.peers.fetchStats(ctx, s.ID)
@@ -175,7 +175,7 @@ func (o *statusReporter) nodeStatuses(ctx context.Context) []NodeStatus {
 			}
 		})
 	}
-	asking.Wait()
+	wg.Wait()
 	newest, replication := summarizeStats(responses)
 	state := o.replica.machine.Latest()
 	for i := range list {

@@ -38,7 +38,7 @@ func stateWithManyTimers(nowMs int64) *store.State {
 	s.Index, s.Seq, s.NowMs, s.ClusterID, s.Collation = 10, 10, nowMs, "crowded", collation.Version
 	s.Contacts.Put(store.Contact{Handle: 1, ID: "contact", Name: "Contact", Revision: 1})
 	n := dueTimerCount()
-	s.LastHandle, s.LastSmall = uint64(n+1), uint32(2*n)
+	s.LastHandle, s.LastConfigHandle = uint64(n+1), uint32(2*n)
 	for i := range n {
 		team, inbox := store.TeamHandle(i+1), store.InboxHandle(n+i+1)
 		due := nowMs + int64(i*7919%n)*60_000/int64(n) // in a different order than the teams

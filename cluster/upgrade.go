@@ -17,7 +17,7 @@ const (
 	// defaultDowngradeWindow is the default downgrade window after the last member is upgraded.
 	defaultDowngradeWindow = 24 * time.Hour
 
-	// ManualUpgradeFinish, as Upkeep.DowngradeWindow, keeps the downgrade window open until FinishUpgrade is called.
+	// ManualUpgradeFinish, as Maintenance.DowngradeWindow, keeps the downgrade window open until FinishUpgrade is called.
 	ManualUpgradeFinish time.Duration = -1
 
 	// upgradeCheckInterval is how often the leader checks whether an upgrade can be finished.
@@ -165,12 +165,12 @@ func (u *featureLevelUpgrader) finish(ctx context.Context) error {
 func (u *featureLevelUpgrader) confirmMembersSupport(ctx context.Context, featureLevel uint32) error {
 	servers := u.replica.servers()
 	errs := make([]error, len(servers))
-	var asking sync.WaitGroup
+	var wg sync.WaitGroup
 	for i, server := range servers {
 		if server.ID == u.replica.self {
 			continue
 		}
-		asking.Go(func() {
+		wg.Go(func() {
 			switch found, err := u.peers.fetchStats(ctx, server.ID); {
 			case err != nil:
 				errs[i] = newMembershipError(CodeUpgradeUnfinished, "%s is unreachable: start it, or remove it if it is permanently lost (rondo cluster remove %s)", server.ID, server.ID)
@@ -179,7 +179,7 @@ func (u *featureLevelUpgrader) confirmMembersSupport(ctx context.Context, featur
 			}
 		})
 	}
-	asking.Wait()
+	wg.Wait()
 	for _, err := range errs {
 		if err != nil {
 			return err

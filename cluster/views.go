@@ -68,7 +68,7 @@ func (m *stateMachine) borrow(index uint64) (s *store.State, release func()) {
 	if index == 0 {
 		index = m.applied.current()
 	}
-	if v := m.views.last.Load(); v != nil && v.applied >= index || m.tip.Load().commands > maxLendCommands {
+	if v := m.views.last.Load(); v != nil && v.applied >= index || m.lastEntry.Load().commands > maxLendCommands {
 		return m.View(index), func() {}
 	}
 	m.mu.Lock()

@@ -86,12 +86,12 @@ func (b *contactWorkload) setupCommands() (list []fsm.Command) {
 	two := one
 	two.ID, two.Name, two.Members = "b2", "Two", one.Members[1:]
 	off := false
-	deaf := &fsm.ChannelPreferences{List: &off, Stream: &off, Webhook: &off}
+	muted := &fsm.ChannelPreferences{List: &off, Stream: &off, Webhook: &off}
 	return append(list, one, two,
 		fsm.PutInbox{ID: contactWorkloadInboxes[0], Name: "Inbox", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "b1"}},
 		fsm.PutInbox{ID: contactWorkloadInboxes[1], Name: "Bot's", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "b1", Bot: contactWorkloadBot}},
 		fsm.PutPreferences{Agent: contactWorkloadAgentID(2), Notifications: fsm.NoticePreferences{Message: &fsm.ChannelPreferences{List: &off}}},
-		fsm.PutPreferences{Agent: contactWorkloadAgentID(3), Notifications: fsm.NoticePreferences{Followed: deaf}})
+		fsm.PutPreferences{Agent: contactWorkloadAgentID(3), Notifications: fsm.NoticePreferences{Followed: muted}})
 }
 
 // propose retries a command until its outcome is known.
@@ -156,10 +156,10 @@ func (b *contactWorkload) raceClaimWithAutomation() {
 	}
 	number, claimer := b.number, 1+b.rng.IntN(2)
 	b.number++
-	var meeting sync.WaitGroup
+	var wg sync.WaitGroup
 	side := func(side, principal string, c fsm.Command) {
 		at, after := b.rng.IntN(len(b.nodes)), time.Duration(b.rng.IntN(20))*time.Millisecond
-		meeting.Go(func() {
+		wg.Go(func() {
 			sleep(b.ctx, after)
 			b.proposeVia(at, principal, c, claimRaceKey(number, side))
 		})
@@ -173,11 +173,11 @@ func (b *contactWorkload) raceClaimWithAutomation() {
 	if before != given.Decision {
 		side("late", "system:late", assign(before.String()))
 	}
-	meeting.Wait()
+	wg.Wait()
 }
 
 func (b *contactWorkload) latestDecision(c store.Conversation) store.RecordID {
-	rec, _ := b.randomLiveNode(b.rng).group.Latest().Records.At(c.Decided)
+	rec, _ := b.randomLiveNode(b.rng).group.Latest().Records.At(c.LastDecision)
 	return rec.ID
 }
 

@@ -143,13 +143,13 @@ func (k *offerWorkload) respondToOffer(load context.Context) {
 	case 2, 3, 4:
 		k.propose(who, decline)
 	case 5, 6: // the recipient responds from three screens
-		var meeting sync.WaitGroup
+		var wg sync.WaitGroup
 		for at, c := range []fsm.Command{accept, accept, decline} {
 			k.requests++
 			key := fmt.Sprint(k.requests)
-			meeting.Go(func() { k.proposeVia(at, who, c, key) })
+			wg.Go(func() { k.proposeVia(at, who, c, key) })
 		}
-		meeting.Wait()
+		wg.Wait()
 	case 7: // at the deadline
 		sleep(load, time.Duration(offer.DueMs-state.NowMs+k.rng.Int64N(400)-200)*time.Millisecond)
 		k.propose(who, accept)

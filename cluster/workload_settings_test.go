@@ -192,7 +192,7 @@ func checkAgentRemovals(s *store.State) (removals, rerouted int, violations []st
 			violations = append(violations, fmt.Sprintf("agent %d was removed and is in team %d", agent, team))
 		}
 	}
-	if n := s.Chores.Len(); n > 0 {
+	if n := s.Jobs.Len(); n > 0 {
 		violations = append(violations, fmt.Sprintf("%d chores have not ended", n))
 	}
 	for q := range s.Queues.All() {

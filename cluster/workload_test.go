@@ -79,9 +79,9 @@ func (s *simulation) startClients(load context.Context, working *sync.WaitGroup)
 		working.Go(func() { s.watchRecords(load, i, rand.New(rand.NewPCG(seed, uint64(200+i)))) })
 	}
 	working.Go(func() { s.sendBatches(load, rand.New(rand.NewPCG(seed, 1100))) })
-	if !s.scenario.Light {
-		upheaval := &settingsWorkload{simulation: s, rng: rand.New(rand.NewPCG(seed, 400))}
-		working.Go(func() { upheaval.run(load) })
+	if !s.scenario.LightWorkload {
+		settingsLoad := &settingsWorkload{simulation: s, rng: rand.New(rand.NewPCG(seed, 400))}
+		working.Go(func() { settingsLoad.run(load) })
 		loadClient := &contactWorkload{simulation: s, rng: rand.New(rand.NewPCG(seed, 500))}
 		working.Go(func() { loadClient.run(load) })
 		ruling := newRuleWorkload(s, seed)
@@ -254,7 +254,7 @@ func (c *modelClient) proposeOnce(o *clientOp, timeout time.Duration, command fs
 	first := o.End == ""
 	o.End, o.Return, o.Seq, o.Decision, o.Assignee = endDone, c.now(), outcome.Seq, outcome.Decision, nobody
 	if r := outcome.Rejection; r != nil {
-		o.Refused, o.Holder = r.Reason, string(r.Assignee)
+		o.Rejected, o.Holder = r.Reason, string(r.Assignee)
 	} else if rec, ok := state.Records.ByID(outcome.Decision); ok && rec.Decision != nil {
 		o.Assignee = agentIndex(state, rec.Decision.Assignee)
 	}
@@ -376,7 +376,7 @@ func (s *simulation) forceLeaderChanges(changes int, faults []fault) (seen int) 
 
 func (s *simulation) inject(f fault, leader *simNode) {
 	s.recordFault(f.name, leader.name)
-	f.do(s, leader)
+	f.inject(s, leader)
 }
 
 // recordFault adds a fault to the simulation's record. It may be called from any goroutine.

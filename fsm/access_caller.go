@@ -28,7 +28,7 @@ func NewCaller(s *store.State, actor string, token *store.Token) Caller {
 		return by
 	}
 	by.token = *token
-	if !s.Settings.Access {
+	if !s.Settings.AccessControlOn {
 		return by
 	}
 	by.accessControlOn, by.role, by.level = true, s.EffectiveRole(*token), s.FeatureLevel
@@ -42,7 +42,7 @@ func NewCaller(s *store.State, actor string, token *store.Token) Caller {
 // caller returns the caller of the command being applied. Its token counts only from
 // AccessFeatureLevel on, so that older entries keep their meaning.
 func (tx *Tx) caller() Caller {
-	if tx.Has(feature.CallerPermissions) && tx.Settings.Access {
+	if tx.Has(feature.CallerPermissions) && tx.Settings.AccessControlOn {
 		if token, ok := tx.State.TokenByVia(tx.via); ok {
 			return NewCaller(tx.State, tx.actor, &token)
 		}
@@ -133,7 +133,7 @@ func (by Caller) SeesContact(s *store.State, contact store.ContactHandle) bool {
 
 // SeesConnector reports whether all of a connector's inboxes are within the caller's scope.
 func (by Caller) SeesConnector(s *store.State, c store.Connector) bool {
-	for _, handle := range append([]store.InboxHandle{c.Inbox}, c.Mapped...) {
+	for _, handle := range append([]store.InboxHandle{c.Inbox}, c.MappedInboxes...) {
 		if inbox, _ := s.Inboxes.Get(handle); by.token.IsScoped() && !by.token.CoversInbox(inbox) {
 			return false
 		}

@@ -37,7 +37,7 @@ func (c StartAccess) withoutGenerated() Command {
 }
 
 func (c StartAccess) apply(tx *Tx) (store.Result, error) {
-	if tx.Settings.Access {
+	if tx.Settings.AccessControlOn {
 		return store.Result{}, store.Reject(store.AlreadyStarted, "access control is already on; ask an admin to create more tokens")
 	}
 	id := c.Token
@@ -56,7 +56,7 @@ func (c StartAccess) apply(tx *Tx) (store.Result, error) {
 		}
 	}
 	tx.renewSecret(&token, c.hash(), 0)
-	tx.Settings.Access = true
+	tx.Settings.AccessControlOn = true
 	tx.emit(store.Record{Event: store.AccessStarted, EventDetails: store.TokenEventDetails(token)}, nil)
 	return store.Result{Created: !known, Subject: store.ResourceRef{Kind: store.ResourceToken, Handle: uint64(token.Handle)}}, nil
 }
@@ -69,10 +69,10 @@ type StopAccess struct{}
 func (StopAccess) Validate() error { return nil }
 
 func (StopAccess) apply(tx *Tx) (store.Result, error) {
-	if !tx.Settings.Access {
+	if !tx.Settings.AccessControlOn {
 		return store.Result{}, store.Reject(store.NotStarted, "access control is not on")
 	}
-	tx.Settings.Access = false
+	tx.Settings.AccessControlOn = false
 	tx.emit(store.Record{Event: store.AccessStopped}, nil)
 	return store.Result{}, nil
 }

@@ -43,7 +43,7 @@ func (tx *Tx) authorize(c Command) error {
 			return r
 		}
 	}
-	if !tx.Settings.Access {
+	if !tx.Settings.AccessControlOn {
 		return tx.authorizeAgent(c, tx.callerAgent())
 	}
 	switch {

@@ -12,8 +12,8 @@ import (
 // Invariant: a scoped token's command passes only if it touches at least one row within the scope
 // and none outside. A command that this file does not know is therefore rejected.
 type scopeChecker struct {
-	state *store.State
-	by    Caller
+	state  *store.State
+	caller Caller
 
 	inside, outside bool             // a row was found inside, or outside, the scope
 	hidden          *store.Rejection // set if an access list denies a row
@@ -24,7 +24,7 @@ func rejectOutOfScope(s *store.State, by Caller, c Command) *store.Rejection {
 	if !by.token.IsScoped() && (by.Agent.Handle == 0 || s.SeesAllInboxes(by.Agent)) {
 		return nil
 	}
-	r := &scopeChecker{state: s, by: by}
+	r := &scopeChecker{state: s, caller: by}
 	leading := true
 	forEachStringField(c, func(id any) {
 		if agent, ok := id.(store.AgentID); ok && leading { // in a later field an agent is only a value, such as the assignee
@@ -52,7 +52,7 @@ func (r *scopeChecker) recordScope(within bool) {
 
 // checkID checks the stored row that an id refers to, which is the row that a PUT would replace.
 func (r *scopeChecker) checkID(id any) {
-	s, scope := r.state, r.by.token.TokenScope
+	s, scope := r.state, r.caller.token.TokenScope
 	switch id := id.(type) {
 	case store.ConversationID:
 		if row, ok := ConversationOrTombstoneByID(s, id); ok && !r.checkConversation(row) {
@@ -61,7 +61,7 @@ func (r *scopeChecker) checkID(id any) {
 	case store.InboxID:
 		if row, ok := s.Inboxes.ByID(id); ok {
 			r.recordScope(scope.CoversInbox(row))
-			if !r.by.onAccessList(s, row) {
+			if !r.caller.onAccessList(s, row) {
 				r.hidden = store.Reject(store.NoAccess, "you are not on the access list of inbox %q; ask an admin to add you", id)
 			}
 		}
@@ -71,7 +71,7 @@ func (r *scopeChecker) checkID(id any) {
 		}
 	case store.ConnectorID:
 		if row, ok := s.Connectors.ByID(id); ok {
-			r.recordScope(r.by.SeesConnector(s, row))
+			r.recordScope(r.caller.SeesConnector(s, row))
 		}
 	case store.WebhookID:
 		if row, ok := s.Webhooks.ByID(id); ok {
@@ -79,7 +79,7 @@ func (r *scopeChecker) checkID(id any) {
 		}
 	case store.ViewID:
 		if row, ok := s.Views.ByID(id); ok {
-			r.recordScope(row.Owner != 0 && row.Owner == r.by.Agent.Handle || slices.Contains(scope.Teams, row.Team))
+			r.recordScope(row.Owner != 0 && row.Owner == r.caller.Agent.Handle || slices.Contains(scope.Teams, row.Team))
 		}
 	case store.RuleID:
 		if row, ok := s.Rules.ByID(id); ok {
@@ -91,13 +91,13 @@ func (r *scopeChecker) checkID(id any) {
 
 // checkConversation checks a conversation against the scope, and reports whether the caller sees it.
 func (r *scopeChecker) checkConversation(row store.Conversation) bool {
-	r.recordScope(r.by.token.Covers(row.Inbox, row.Assignment.Team))
-	return r.by.SeesConversation(r.state, row)
+	r.recordScope(r.caller.token.Covers(row.Inbox, row.Assignment.Team))
+	return r.caller.SeesConversation(r.state, row)
 }
 
 func (r *scopeChecker) checkAgent(id store.AgentID) {
 	row, _ := r.state.Agents.ByID(id)
-	r.recordScope(r.by.hasAgentInScope(r.state, row.Handle))
+	r.recordScope(r.caller.hasAgentInScope(r.state, row.Handle))
 }
 
 // checkImpliedRows checks the rows that a command refers to by other means than a top-level id.
@@ -131,15 +131,15 @@ func (r *scopeChecker) checkImpliedRows(c Command) {
 			r.checkID(c.Assignment.Team)
 		}
 	case PutConnector:
-		for _, id := range c.Mapped {
+		for _, id := range c.MappedInboxes {
 			r.checkID(id)
 		}
 	case PutWebhook:
 		inbox, _ := s.Inboxes.ByID(c.Inbox)
 		team, _ := s.Teams.ByID(c.Team)
-		r.recordScope(r.by.token.Covers(inbox.Handle, team.Handle))
+		r.recordScope(r.caller.token.Covers(inbox.Handle, team.Handle))
 	case PutView:
-		r.recordScope(c.Owner != "" && c.Owner == r.by.Agent.ID || c.Team != "" && len(r.by.token.Teams) > 0)
+		r.recordScope(c.Owner != "" && c.Owner == r.caller.Agent.ID || c.Team != "" && len(r.caller.token.Teams) > 0)
 	case PutRule:
 		r.checkRule(&c.RuleBody)
 	case RollBackRule:
@@ -167,28 +167,28 @@ func (r *scopeChecker) checkAffectedConversations(c Command) {
 	s, seen := r.state, true
 	switch c := c.(type) {
 	case ReceiveMessage:
-		seen = r.by.role == store.RoleConnector || r.by.role == store.RoleIntegration || seesMessageTargets(s, r.by, c) // a customer's message must never be lost
+		seen = r.caller.role == store.RoleConnector || r.caller.role == store.RoleIntegration || seesMessageTargets(s, r.caller, c) // a customer's message must never be lost
 	case ReleaseAgent:
 		agent, _ := s.Agents.ByID(c.Agent)
 		for row := range s.OpenConversationsOf(agent.Handle) {
-			seen = seen && r.by.SeesConversation(s, row)
+			seen = seen && r.caller.SeesConversation(s, row)
 		}
 	case PutContact:
-		seen = mayChangeOwner(s, r.by, c.ID, c.Owner, c.Conversations)
+		seen = mayChangeOwner(s, r.caller, c.ID, c.Owner, c.Conversations)
 	case PutContactOwner:
-		seen = mayChangeOwner(s, r.by, c.Contact, c.Agent, c.Conversations)
+		seen = mayChangeOwner(s, r.caller, c.Contact, c.Agent, c.Conversations)
 	case AssignContact:
 		contact, _ := s.Contacts.ByID(c.Contact)
-		seen = seesUnclosedConversationsOf(s, r.by, contact.Handle)
+		seen = seesUnclosedConversationsOf(s, r.caller, contact.Handle)
 	case DeleteContactOwner:
-		seen = mayChangeOwner(s, r.by, c.Contact, "", c.Conversations)
+		seen = mayChangeOwner(s, r.caller, c.Contact, "", c.Conversations)
 	case MergeContacts:
 		into, _ := s.Contacts.ByID(c.Contact)
 		from, _ := s.Contacts.ByID(c.From)
-		seen = seesInboxesOf(s, r.by, into.Handle) && seesInboxesOf(s, r.by, from.Handle)
+		seen = seesInboxesOf(s, r.caller, into.Handle) && seesInboxesOf(s, r.caller, from.Handle)
 	case EraseContact:
 		contact, _ := s.Contacts.ByID(c.Contact)
-		seen = seesInboxesOf(s, r.by, contact.Handle)
+		seen = seesInboxesOf(s, r.caller, contact.Handle)
 	}
 	if !seen && r.hidden == nil {
 		r.hidden = store.Reject(store.NoAccess, "this request would change conversations that you do not have access to; ask an admin")
@@ -203,7 +203,7 @@ func seesMessageTargets(s *store.State, by Caller, m ReceiveMessage) bool {
 	if m.To != nil {
 		customer = *m.To
 	}
-	return !ok || !slices.ContainsFunc(append([]store.Sender{customer}, m.Also...), func(sender store.Sender) bool {
+	return !ok || !slices.ContainsFunc(append([]store.Sender{customer}, m.OtherAddresses...), func(sender store.Sender) bool {
 		contact, known := s.Contacts.BySender(sender)
 		row, found := s.Conversations.LatestInInbox(contact.Handle, inbox.Handle)
 		return known && found && ConversationAcceptsMessage(inbox, &row, s.NowMs) && !by.SeesConversation(s, row)

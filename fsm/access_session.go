@@ -11,7 +11,7 @@ import (
 // ViaSession returns the Via of requests made in a session.
 func ViaSession(secret store.SecretHash) string {
 	digits := strconv.FormatUint(uint64(store.SessionIDOf(secret)), 16)
-	return store.ViaSession + strings.Repeat("0", store.MarkHexadecimal-len(digits)) + digits
+	return store.ViaSession + strings.Repeat("0", store.SessionIDHexDigits-len(digits)) + digits
 }
 
 // startSession creates a session, and ends the agent's oldest one if that exceeds MaxSessions.
@@ -171,8 +171,8 @@ func checkPasswordHash(hash string) error {
 
 func (c SetPassword) apply(tx *Tx) (store.Result, error) {
 	row, ok := CredentialByInvitation(tx.State, c.Link)
-	agent, there := tx.Agents.GetUnlessRemoved(row.Agent)
-	if !ok || !there {
+	agent, exists := tx.Agents.GetUnlessRemoved(row.Agent)
+	if !ok || !exists {
 		return store.Result{}, InvitationUsedRejection()
 	}
 	if agent.Suspended {
@@ -189,20 +189,20 @@ func (c SetPassword) apply(tx *Tx) (store.Result, error) {
 // NoteSessions updates the last-used time of sessions. Nodes propose it periodically.
 type NoteSessions struct {
 	// The sessions that were used, at most 1000.
-	Marks []store.SessionID `json:"marks" cbor:"1,keyasint"`
+	Sessions []store.SessionID `json:"marks" cbor:"1,keyasint"`
 }
 
 // Validate implements Command.
 func (c NoteSessions) Validate() error {
 	var check store.Validator
-	if len(c.Marks) > store.MaxTokens {
-		check.Add("/marks", "too_many", "%d items, but at most %d are allowed", len(c.Marks), store.MaxTokens)
+	if len(c.Sessions) > store.MaxTokens {
+		check.Add("/marks", "too_many", "%d items, but at most %d are allowed", len(c.Sessions), store.MaxTokens)
 	}
 	return check.Err()
 }
 
 func (c NoteSessions) apply(tx *Tx) (store.Result, error) {
-	for _, mark := range c.Marks {
+	for _, mark := range c.Sessions {
 		if row, ok := tx.Sessions.Get(mark); ok {
 			row.UsedMs = tx.NowMs
 			tx.Sessions.Put(row)

@@ -54,7 +54,7 @@ func (m TryMarks) BackoffMs(s *store.State) int64 {
 }
 
 func (w signInBackoffPolicy) pauseMs(s *store.State, mark store.SignInKey) int64 {
-	row, ok := s.Tries.Get(mark)
+	row, ok := s.SignInFailures.Get(mark)
 	if !ok || row.Count < w.freeAttempts {
 		return 0
 	}
@@ -69,37 +69,37 @@ func (w signInBackoffPolicy) pauseMs(s *store.State, mark store.SignInKey) int64
 // recordFailure records an attempt as failed. succeeded reverses it.
 func (m TryMarks) recordFailure(tx *Tx) {
 	for _, mark := range []store.SignInKey{m.Name, m.Address} {
-		row, known := tx.Tries.Get(mark)
+		row, known := tx.SignInFailures.Get(mark)
 		switch {
 		case known:
-		case tx.Tries.Len() >= maxTrackedAttempts:
+		case tx.SignInFailures.Len() >= maxTrackedAttempts:
 			continue
 		default:
-			tx.Timers.Put(store.Timer{DueMs: tx.NowMs + attemptRetentionMs, Kind: store.TimerTries, Ref: uint64(mark)})
+			tx.Timers.Put(store.Timer{DueMs: tx.NowMs + attemptRetentionMs, Kind: store.TimerSignInFailures, Ref: uint64(mark)})
 		}
-		tx.Tries.Put(store.SignInFailure{Mark: mark, Count: row.Count + 1, LastMs: tx.NowMs})
+		tx.SignInFailures.Put(store.SignInFailure{Key: mark, Count: row.Count + 1, LastMs: tx.NowMs})
 	}
 }
 
 // recordSuccess resets the count for the name, and decrements the count for the address.
 func (m TryMarks) recordSuccess(tx *Tx) {
-	tx.Tries.Remove(m.Name)
-	if row, ok := tx.Tries.Get(m.Address); ok && row.Count > 1 {
+	tx.SignInFailures.Remove(m.Name)
+	if row, ok := tx.SignInFailures.Get(m.Address); ok && row.Count > 1 {
 		row.Count--
-		tx.Tries.Put(row)
+		tx.SignInFailures.Put(row)
 	} else {
-		tx.Tries.Remove(m.Address)
+		tx.SignInFailures.Remove(m.Address)
 	}
 }
 
 // expireSignInAttempts deletes an expired count, or resets its timer if there was a later attempt.
 func (tx *Tx) expireSignInAttempts(mark store.SignInKey) {
-	row, ok := tx.Tries.Get(mark)
+	row, ok := tx.SignInFailures.Get(mark)
 	switch end := row.LastMs + attemptRetentionMs; {
 	case !ok:
 	case end > tx.NowMs:
-		tx.Timers.Put(store.Timer{DueMs: end, Kind: store.TimerTries, Ref: uint64(mark)})
+		tx.Timers.Put(store.Timer{DueMs: end, Kind: store.TimerSignInFailures, Ref: uint64(mark)})
 	default:
-		tx.Tries.Remove(mark)
+		tx.SignInFailures.Remove(mark)
 	}
 }

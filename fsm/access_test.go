@@ -19,7 +19,7 @@ func newTokenHarness(t *testing.T, level uint32, token PutToken) *harness {
 	h.state.FeatureLevel = level
 	token.ID, token.Name = "t", "T"
 	h.mustApply(putAgent(0), PutInbox{ID: "own", Name: "Own"}, token)
-	h.state.Settings.Access = true
+	h.state.Settings.AccessControlOn = true
 	return h
 }
 

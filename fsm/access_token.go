@@ -254,7 +254,7 @@ func (c DeleteToken) apply(tx *Tx) (store.Result, error) {
 	switch {
 	case !ok:
 		return store.Result{}, store.Reject(store.NotFound, "there is no token %q", c.ID)
-	case tx.Settings.Access && isLastAdminToken(tx.State, token):
+	case tx.Settings.AccessControlOn && isLastAdminToken(tx.State, token):
 		return store.Result{}, store.Reject(store.LastEntry, "token %q is the last admin token, and revoking it would lock everyone out; create another one first, or turn off access control", c.ID)
 	}
 	tx.revokeToken(token)

@@ -29,11 +29,11 @@ func init() {
 }
 
 // newAccountHarness has three available agents in team t, whose inbox i routes by account.
-func newAccountHarness(t *testing.T, how store.SameCompany) *harness {
+func newAccountHarness(t *testing.T, settings store.SameCompany) *harness {
 	h := newHarness(t)
 	h.setUpTeam(3, store.RotationSettings{})
 	h.mustApply(setAvailable(0), setAvailable(1), setAvailable(2),
-		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", SetOwner: "first_assignee", SameCompany: &how}})
+		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", SetOwner: "first_assignee", SameCompany: &settings}})
 	return h
 }
 
@@ -46,7 +46,7 @@ func (h *harness) openFromAddress(address string) {
 func (h *harness) wantDecision(id string, agent int, kind store.DecisionKind, notes ...store.DecisionNote) {
 	h.t.Helper()
 	c := h.conversation(store.ConversationID(id))
-	rec, _ := h.state.Records.At(c.Decided)
+	rec, _ := h.state.Records.At(c.LastDecision)
 	if d := rec.Decision; d.Assignee != h.agentHandle(agent) || d.Kind != kind || !slices.Equal(d.Notes, notes) {
 		h.t.Errorf("%s went to %q by %s %v, want %s by %s %v", id, h.state.Agents.IDOf(d.Assignee), d.Kind, d.Notes, agentID(agent), kind, notes)
 	}

@@ -115,7 +115,7 @@ func (tx *Tx) stepRedistributeJob(job store.Job) (more bool) {
 			job.Redistribution.Last = successor
 			tx.recordSuccessor(team, successor)
 		}
-		tx.Chores.Put(job)
+		tx.Jobs.Put(job)
 		tx.beginJobStep(job)
 		if ownsAccount {
 			account, _ := tx.Accounts.Get(saved)
@@ -180,6 +180,6 @@ func OwnsContacts(s *store.State, agent store.AgentHandle) bool {
 
 // IsRedistributing reports whether the agent's work is still being passed on.
 func IsRedistributing(s *store.State, agent store.AgentHandle) bool {
-	_, ok := s.Chores.Get(store.JobKey{Kind: store.JobRedistribute, Agent: agent})
+	_, ok := s.Jobs.Get(store.JobKey{Kind: store.JobRedistribute, Agent: agent})
 	return ok
 }

@@ -270,7 +270,7 @@ func TestDeletedAgentsConversationsAreRequeued(t *testing.T) {
 	h.nowMs += 10
 	h.mustApply(ReleaseAgent{Agent: agentID(0), To: "requeue"})
 	order := h.lastAssignedIDs()
-	for round := 0; h.state.Chores.Len() > 0; round++ {
+	for round := 0; h.state.Jobs.Len() > 0; round++ {
 		if len(order) != (round+1)*StepsPerEntry {
 			t.Fatalf("after round %d %d are with the other, want %d an entry", round, len(order), StepsPerEntry)
 		}
@@ -284,7 +284,7 @@ func TestDeletedAgentsConversationsAreRequeued(t *testing.T) {
 			items = append(items, h.item(AssignConversation{Conversation: "c0000", Agent: agentID(0)}))
 		}
 		h.apply(items...)
-		if _, err := Apply(replica, h.state.Index, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: h.nowMs, Items: items}); err != nil {
+		if _, err := Apply(replica, h.state.Index, Entry{Format: EntryFormat, MinFeatureLevel: 1, TimeMs: h.nowMs, Items: items}); err != nil {
 			t.Fatal(err)
 		}
 		if !bytes.Equal(snapshotBytes(t, h.state), snapshotBytes(t, replica)) {
@@ -324,11 +324,11 @@ func TestTeamRecreatedDuringReroute(t *testing.T) {
 	h.mustApplyAll(openCommands("c", many))
 	h.mustApply(PutInbox{ID: "i", Name: "I"})
 	h.mustApply(DeleteTeam{"t"})
-	if n := h.state.Chores.Len(); n != 1 {
+	if n := h.state.Jobs.Len(); n != 1 {
 		t.Fatalf("%d chores", n)
 	}
 	h.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &store.RotationSettings{DrainBurst: uint32Ptr(0)}})
-	if n, q := h.state.Chores.Len(), h.queuedCount(); n != 0 || q != many-StepsPerEntry {
+	if n, q := h.state.Jobs.Len(), h.queuedCount(); n != 0 || q != many-StepsPerEntry {
 		t.Fatalf("%d chores and %d waiting, want none and %d", n, q, many-StepsPerEntry)
 	}
 	h.mustApply(setAvailable(0))

@@ -272,12 +272,12 @@ func setUpManyInboxes(h *harness) Command {
 func BenchmarkRotation(b *testing.B) {
 	for _, strategy := range []string{"round_robin", "least_open"} {
 		for _, order := range []string{"name", "least_recently_assigned"} {
-			for _, there := range []int{store.MaxMembers, 1} {
-				b.Run(fmt.Sprintf("%s/%s/%d-of-%d", strategy, order, there, store.MaxMembers), func(b *testing.B) {
+			for _, available := range []int{store.MaxMembers, 1} {
+				b.Run(fmt.Sprintf("%s/%s/%d-of-%d", strategy, order, available, store.MaxMembers), func(b *testing.B) {
 					h := newHarness(b)
 					h.setUpTeam(store.MaxMembers, store.RotationSettings{Strategy: strategy, Order: order})
 					var arrive []Command
-					for i := range there {
+					for i := range available {
 						arrive = append(arrive, setAvailable(store.MaxMembers-1-i))
 					}
 					for i := range store.MaxMembers { // a member without conversations would end the search early

@@ -62,7 +62,7 @@ func FuzzApply(f *testing.F) {
 		PutInbox{ID: "sms", Name: "SMS", Assignment: InboxAssignment{Mode: "rotation", Team: "sales"}},
 		CloseConversation{"c1"})
 	f.Fuzz(func(t *testing.T, afterMs, lifeMs int64, kind uint16, body []byte, principal string, key []byte, kind2 uint16, body2 []byte) {
-		e := Entry{MinSemantics: 1, TimeMs: base.nowMs + afterMs, Items: []Item{
+		e := Entry{MinFeatureLevel: 1, TimeMs: base.nowMs + afterMs, Items: []Item{
 			{Kind: Kind(kind), Principal: principal, Key: key, NotAfterMs: base.nowMs + lifeMs, Body: body},
 			{Kind: Kind(kind2), Principal: principal, Key: append(key, 1), NotAfterMs: base.nowMs + lifeMs, Body: body2},
 		}}
@@ -80,7 +80,7 @@ func FuzzApply(f *testing.F) {
 				t.Fatalf("item %d: %+v, %+v", i, o, r)
 			}
 		}
-		if _, err := Apply(s, s.Index+1, Entry{MinSemantics: 1, TimeMs: e.TimeMs}); err != nil {
+		if _, err := Apply(s, s.Index+1, Entry{MinFeatureLevel: 1, TimeMs: e.TimeMs}); err != nil {
 			t.Fatalf("a tick behind it: %v", err)
 		}
 		data := snapshotBytes(t, s)

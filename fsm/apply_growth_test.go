@@ -427,7 +427,7 @@ func ruleGrowthCases() []growthCase {
 		growthCaseOf("criteria.put", PutCriteria{}),
 		growthCaseFrom("run.end", func(h *harness) Command { return EndRun{run(h).Handle} }, rule, publish, tag),
 		growthCaseFrom("run.answer", func(h *harness) Command {
-			return AnswerRun{WebhookTry: store.WebhookTry{Run: run(h).Handle, Call: run(h).Pending.Call, Try: run(h).Pending.Attempts}, OK: true, Status: 200}
+			return AnswerRun{WebhookTry: store.WebhookTry{Run: run(h).Handle, Call: run(h).Pending.FirstAttemptSeq, Try: run(h).Pending.Attempts}, OK: true, Status: 200}
 		}, rule, publish, tag),
 		growthCaseFrom("schedule.put", hours),
 		growthCaseFrom("schedule.delete", func(h *harness) Command { h.mustApply(hours(h)); return DeleteSchedule{"office"} }),
@@ -490,16 +490,16 @@ func connectorGrowthCases() []growthCase {
 		growthCaseOf("connector.secret_rotate", mailboxWithToken(1, "idle"), RotateConnectorSecret{"mail", "refresh_token", store.EncryptedSecret{1}, store.EncryptedSecret{2}}),
 		growthCaseOf("conversation.link", desk, link),
 		growthCaseOf("conversation.await", desk, AwaitConversation{"cw", "53", "", []store.Sender{customer}}),
-		growthCaseOf("conversation.import", desk, ImportConversation{Connector: "cw", Remote: "54", From: customer, ShareOut: true, MintedContact: "new", MintedID: "c"}),
+		growthCaseOf("conversation.import", desk, ImportConversation{Connector: "cw", Remote: "54", From: customer, Distribute: true, MintedContact: "new", MintedID: "c"}),
 		growthCaseOf("mirror.look", desk, link, LookAtDesk{Connector: "cw", Remote: "51", Assignee: "7"}),
-		growthCaseOf("mirror.note", desk, link, NoteMirror{Connector: "cw", Conversation: "queued", Asked: 1, Looked: true}),
+		growthCaseOf("mirror.note", desk, link, NoteMirror{Connector: "cw", Conversation: "queued", RequestSeq: 1, RemoteKnown: true}),
 		growthCaseOf("help_desk.note", desk, NoteHelpDesk{Connector: "cw", Listed: true, Agents: []store.DeskAgent{{ID: "7", Name: "Ann"}}}),
 		growthCaseOf("help_desk.import", desk, ImportDesk{Connector: "cw"}),
 		growthCaseOf("help_desk.import_stop", desk, ImportDesk{Connector: "cw"}, StopImport{Connector: "cw"}),
 		growthCaseFrom("help_desk.import_note", func(h *harness) Command { return NoteImport{Connector: "cw", Run: h.state.Seq, Next: "2"} }, desk, ImportDesk{Connector: "cw"}),
 		growthCaseOf("ticket.follow", desk, FollowTicket{Ticket: ticket}),
 		growthCaseOf("ticket.message", desk, ReceiveTicketMessage{Ticket: ticket, ID: "m"}),
-		growthCaseOf("presence.follow", desk, FollowAvailability{Connector: "cw", There: "7", Agent: "novice", Status: "away"}),
+		growthCaseOf("presence.follow", desk, FollowAvailability{Connector: "cw", RemoteAgent: "7", Agent: "novice", Status: "away"}),
 		growthCaseOf("reply.claim", ClaimReply{"queued", 5, ReleaseReply}),
 		growthCaseOf("agent.calendar_put", calendar),
 		growthCaseOf("agent.calendar_delete", calendar, DeleteCalendar{"novice"}),
@@ -544,7 +544,7 @@ func clusterGrowthCases() []growthCase {
 		growthCaseOf("webhook.drop", hook, DropDeliveries{Webhook: "w", Waiting: true}),
 		growthCaseFrom("webhook.report", func(h *harness) Command {
 			row, _ := h.state.Webhooks.ByID("w")
-			return ReportDeliveries{Webhooks: []DeliveryReport{{Webhook: row.Handle, Era: row.Epoch}}, Term: 1}
+			return ReportDeliveries{Webhooks: []DeliveryReport{{Webhook: row.Handle, Epoch: row.Epoch}}, Term: 1}
 		}, hook),
 	}
 }

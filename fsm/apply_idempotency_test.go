@@ -173,7 +173,7 @@ func TestRejectionsAreStoredUnderKey(t *testing.T) {
 	h.mustApply(UnassignConversation{Conversation: "c"})
 	first.Replayed = true
 	for _, s := range []*store.State{h.state, restoreSnapshot(t, snapshotBytes(t, h.state))} {
-		outcomes, err := Apply(s, s.Index+1, Entry{MinSemantics: 1, TimeMs: h.nowMs, Items: []Item{it}})
+		outcomes, err := Apply(s, s.Index+1, Entry{MinFeatureLevel: 1, TimeMs: h.nowMs, Items: []Item{it}})
 		if err != nil || !reflect.DeepEqual(outcomes[0], first) {
 			t.Errorf("again: %+v (%v), want %+v", outcomes, err, first)
 		}

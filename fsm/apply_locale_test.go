@@ -94,7 +94,7 @@ func applyLocaleLog(t *testing.T, path string) {
 func localeTestEntries() (entries []Entry) {
 	nowMs, n := int64(1_800_000_000_000), 0
 	entry := func(commands ...Command) {
-		e := Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: nowMs}
+		e := Entry{Format: EntryFormat, MinFeatureLevel: 1, TimeMs: nowMs}
 		for _, c := range commands {
 			n++
 			it := NewItem(c, "system:test", "asserted", store.IdempotencyKey{Source: store.KeyGenerated, Scope: "", Text: fmt.Sprint(n)})

@@ -275,6 +275,6 @@ func countQueuedAhead(s *store.State, head, c *store.Conversation, limit uint32)
 func isBlockedOnlyByDrain(s *store.State, m store.Member, c *store.Conversation) bool {
 	team, _ := s.Teams.Get(m.Team)
 	team, m.Draining = c.PolicyOverride().ApplyTo(team), false
-	return !c.ClosesOnAssignment() && !team.ByHand && !team.Rotation.IgnoreCapacity && !c.WasOffered(m.Agent) &&
+	return !c.ClosesOnAssignment() && !team.AutoAssignOff && !team.Rotation.IgnoreCapacity && !c.WasOffered(m.Agent) &&
 		s.MemberVerdictFor(team, c, m) == rotation.Eligible && assigneeCriteriaOf(s, c).allowsWithCapacity(m.Agent)
 }

@@ -80,7 +80,7 @@ func (h *quotaHarness) advanceTo(ms int64) {
 }
 
 func (h *quotaHarness) refund(n int) {
-	rec, _ := h.state.Records.At(h.conversation(h.id(n)).Decided)
+	rec, _ := h.state.Records.At(h.conversation(h.id(n)).LastDecision)
 	h.mustApply(RefundDecision{Decision: rec.ID.String()})
 }
 
@@ -139,16 +139,16 @@ func TestFewestGiven(t *testing.T) {
 		r.Strategy = "fewest_given"
 		return newQuotaHarness(t, PutTeam{Rotation: &r})
 	}
-	byHand := func(h *quotaHarness) {
+	assignManually := func(h *quotaHarness) {
 		h.openAndWantAssignees("012")
 		h.mustApply(AssignConversation{Conversation: "c1", Agent: agentID(0)}, AssignConversation{Conversation: "c2", Agent: agentID(0)})
 	}
 	h := evens(store.RotationSettings{})
-	byHand(h)
+	assignManually(h)
 	h.openAndWantAssignees("1212012")
 
 	h = evens(store.RotationSettings{CountManual: new(false)})
-	byHand(h)
+	assignManually(h)
 	h.openAndWantAssignees("012")
 
 	h = evens(store.RotationSettings{MaxCatchUp: uint32Ptr(2)})
@@ -158,7 +158,7 @@ func TestFewestGiven(t *testing.T) {
 	h.openAndWantAssignees("00120120") // six turns behind, of which two are caught up
 
 	h = evens(store.RotationSettings{Period: "week"})
-	byHand(h)
+	assignManually(h)
 	h.advanceTo(h.nowMs + 7*store.DayMs)
 	h.openAndWantAssignees("012")
 

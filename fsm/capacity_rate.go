@@ -64,7 +64,7 @@ func (tx *Tx) refundRateLimit(rec store.Record) {
 		if store.AssignmentTimeAt(m.AssignmentTimes, i) == rec.TimeMs {
 			m.AssignmentTimes = m.AssignmentTimes[:i*store.AssignmentTimeBytes] + m.AssignmentTimes[(i+1)*store.AssignmentTimeBytes:]
 			tx.Members.Put(m)
-			tx.vacancies = append(tx.vacancies, freedSlot{store.LoadKey{Agent: m.Agent, Team: m.Team}, store.TurnRefunded})
+			tx.freedSlots = append(tx.freedSlots, freedSlot{store.LoadKey{Agent: m.Agent, Team: m.Team}, store.TurnRefunded})
 			return
 		}
 	}
@@ -79,7 +79,7 @@ func (tx *Tx) handleRateWindowEnd(t store.Timer) {
 		tx.liftExpiredRateLimits(team)
 		return
 	}
-	tx.recheckMember(t, store.WindowPassed)
+	tx.recheckMember(t, store.RateWindowPassed)
 }
 
 // liftExpiredRateLimits lifts all limits that have ended in a team, and in the teams that compete for the same
@@ -108,10 +108,10 @@ func (tx *Tx) liftExpiredRateLimits(own store.Team) {
 	}
 	for _, handle := range teams {
 		team, _ := tx.Teams.Get(handle)
-		tx.serveQueue(team, store.WindowPassed)
+		tx.serveQueue(team, store.RateWindowPassed)
 	}
 	for _, agent := range agents {
-		tx.serveReservations(agent, store.WindowPassed)
+		tx.serveReservations(agent, store.RateWindowPassed)
 	}
 }
 

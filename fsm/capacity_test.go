@@ -16,9 +16,9 @@ import (
 // scanning, and never reads the state's verdicts, counters or rate windows.
 type capacityFixture struct {
 	*harness
-	t        *rapid.T
-	given    map[[2]uint32][]int64 // times of automatic assignments, by team and agent
-	coverage map[string]int
+	t          *rapid.T
+	assignedAt map[[2]uint32][]int64 // times of automatic assignments, by team and agent
+	coverage   map[string]int
 
 	later []store.Record // later records of the same entry: a team without limits may have assigned more
 }
@@ -33,7 +33,7 @@ func TestAutomationNeverExceedsLimits(t *testing.T) {
 	missing := uncoveredCases(met, "at_capacity", "rate_limited", "over_capacity", "on conversation.closed", "on conversation.snoozed", "on window.passed",
 		"rotation", "least_open", "owner", "last_assignee", "default_assignee", "fallback", "transfer", "undo")
 	checkUntilCovered(t, missing, func(r *rapid.T) {
-		w := &capacityFixture{harness: newHarness(t), t: r, given: map[[2]uint32][]int64{}, coverage: met}
+		w := &capacityFixture{harness: newHarness(t), t: r, assignedAt: map[[2]uint32][]int64{}, coverage: met}
 		w.setUp()
 		for n := range steps {
 			if drawUpTo(r, 4, "action") == 0 {
@@ -123,7 +123,7 @@ func (w *capacityFixture) draw(n int) Command {
 		return TransferConversation{Conversation: some, Team: drawFrom(r, []store.TeamID{"t", "u"}, "team")}
 	case 15:
 		c, _ := w.state.Conversations.ByID(some)
-		rec, ok := w.state.Records.At(c.Decided)
+		rec, ok := w.state.Records.At(c.LastDecision)
 		if !ok {
 			return ClaimConversation{Conversation: some, Agent: agentID(agent)}
 		}
@@ -166,7 +166,7 @@ func (w *capacityFixture) applyAndCheck(items ...Item) {
 			continue
 		}
 		if d.Assignee != d.PreviousAssignee {
-			w.given[[2]uint32{uint32(rec.Team), uint32(d.Assignee)}] = append(w.given[[2]uint32{uint32(rec.Team), uint32(d.Assignee)}], w.nowMs)
+			w.assignedAt[[2]uint32{uint32(rec.Team), uint32(d.Assignee)}] = append(w.assignedAt[[2]uint32{uint32(rec.Team), uint32(d.Assignee)}], w.nowMs)
 		}
 		w.later = records[i+1:]
 		if broken := w.exceededLimit(c, rec.Team, d.Assignee, 0); broken != "" {
@@ -183,8 +183,8 @@ func (w *capacityFixture) applyAndCheck(items ...Item) {
 // refund returns the rate allowance that a refunded turn used.
 func (w *capacityFixture) refund(turn store.Record) {
 	key := [2]uint32{uint32(turn.Team), uint32(turn.Decision.Assignee)}
-	if i := slices.Index(w.given[key], turn.TimeMs); i >= 0 && turn.Decision.Assignee != turn.Decision.PreviousAssignee {
-		w.given[key] = slices.Delete(w.given[key], i, i+1)
+	if i := slices.Index(w.assignedAt[key], turn.TimeMs); i >= 0 && turn.Decision.Assignee != turn.Decision.PreviousAssignee {
+		w.assignedAt[key] = slices.Delete(w.assignedAt[key], i, i+1)
 	}
 }
 
@@ -246,7 +246,7 @@ func (w *capacityFixture) countInRateWindow(team store.TeamHandle, agent store.A
 	if _, member := w.state.Members.Lookup(team, agent); !member {
 		return 0
 	}
-	for _, ms := range w.given[[2]uint32{uint32(team), uint32(agent)}] {
+	for _, ms := range w.assignedAt[[2]uint32{uint32(team), uint32(agent)}] {
 		if ms > w.nowMs-t.Rate.WindowMs {
 			n++
 		}

@@ -22,9 +22,9 @@ type RevokedSecrets struct {
 
 // A RestoreSummary summarises what Restore did.
 type RestoreSummary struct {
-	Contacts int // erased again
-	Tokens   int // revoked again
-	Calls    int // outgoing requests that are on hold
+	Contacts     int // erased again
+	Tokens       int // revoked again
+	HeldRequests int // outgoing requests that are on hold
 }
 
 const (
@@ -47,8 +47,8 @@ func Restore(s *store.State, clusterID string, removed Removed, nowMs int64) (Re
 	// Neither the idempotency key limit nor the protection of the last admin token may block an
 	// erasure or a revocation.
 	settings := s.Settings
-	s.Settings.Access, s.Settings.MaxKeys = false, 1<<62
-	defer func() { s.Settings.Access, s.Settings.MaxKeys = settings.Access, settings.MaxKeys }()
+	s.Settings.AccessControlOn, s.Settings.MaxKeys = false, 1<<62
+	defer func() { s.Settings.AccessControlOn, s.Settings.MaxKeys = settings.AccessControlOn, settings.MaxKeys }()
 
 	r := restorer{state: s}
 	r.applyCommands(RaiseSemantics{To: store.MaxFeatureLevel, Founding: true})
@@ -65,10 +65,10 @@ func Restore(s *store.State, clusterID string, removed Removed, nowMs int64) (Re
 	for batch := range slices.Chunk(signOutCommands(s), restoreBatch) {
 		r.applyCommands(batch...)
 	}
-	for r.err == nil && s.Chores.Len() > 0 {
+	for r.err == nil && s.Jobs.Len() > 0 {
 		r.applyCommands()
 	}
-	done.Calls = CountPausedRequests(s).All
+	done.HeldRequests = CountPausedRequests(s).All
 	return done, r.err
 }
 

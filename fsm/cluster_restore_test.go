@@ -11,7 +11,7 @@ import (
 
 func init() {
 	samples = append(samples, PauseOutgoing{}, ResumeOutgoing{DropRestored: true})
-	laterRows["runs, of a webhook that is held"] = store.RunWait{For: store.PendingWebhook, DueMs: 1, Schedule: 2, Attempts: 1, Left: true, Paused: true, Call: 7, SinceSeq: 7, Held: true}
+	laterRows["runs, of a webhook that is held"] = store.RunWait{For: store.PendingWebhook, DueMs: 1, Schedule: 2, Attempts: 1, OwnsRouting: true, Paused: true, FirstAttemptSeq: 7, SinceSeq: 7, Held: true}
 }
 
 // publishWebhookRule publishes a rule that calls a webhook for each new conversation.
@@ -55,11 +55,11 @@ func TestRestore(t *testing.T) {
 	if backup.Sessions.Len() != 0 || h.state.Sessions.Len() != 1 {
 		t.Errorf("%d sessions are left", backup.Sessions.Len())
 	}
-	if backup.ClusterID != "another" || !backup.Settings.Outgoing.IsPaused() || !backup.Settings.Access || backup.Settings.MaxKeys != h.state.Settings.MaxKeys {
+	if backup.ClusterID != "another" || !backup.Settings.Outgoing.IsPaused() || !backup.Settings.AccessControlOn || backup.Settings.MaxKeys != h.state.Settings.MaxKeys {
 		t.Errorf("%q, %+v, %+v", backup.ClusterID, backup.Settings.Outgoing, backup.Settings)
 	}
-	if backup.Conversations.Len() != h.state.Conversations.Len() || backup.NowMs != h.state.NowMs || backup.Chores.Len() != 0 {
-		t.Errorf("%d conversations of %d, %d chores", backup.Conversations.Len(), h.state.Conversations.Len(), backup.Chores.Len())
+	if backup.Conversations.Len() != h.state.Conversations.Len() || backup.NowMs != h.state.NowMs || backup.Jobs.Len() != 0 {
+		t.Errorf("%d conversations of %d, %d chores", backup.Conversations.Len(), h.state.Conversations.Len(), backup.Jobs.Len())
 	}
 }
 
@@ -100,7 +100,7 @@ func TestRestorePausesOutgoingRequests(t *testing.T) {
 			h.mustApply(openCommand(fmt.Sprint("old", i)))
 		}
 		restored, err := Restore(h.state, "another", Removed{}, h.nowMs)
-		if err != nil || restored.Calls != before {
+		if err != nil || restored.HeldRequests != before {
 			t.Fatalf("%+v, %v", restored, err)
 		}
 		h.nowMs += 3_600_000

@@ -9,7 +9,7 @@ func writeEntry(w *store.CodeWriter, v *Entry) {
 	w.Field(1)
 	store.WriteNumber(w, &v.Format)
 	w.Field(2)
-	store.WriteNumber(w, &v.MinSemantics)
+	store.WriteNumber(w, &v.MinFeatureLevel)
 	w.Field(3)
 	store.WriteSigned(w, &v.TimeMs)
 	if v.Reserved != 0 {
@@ -31,7 +31,7 @@ func readEntry(r *store.CodeReader, v *Entry) {
 		case 1:
 			store.ReadNumber(r, &v.Format)
 		case 2:
-			store.ReadNumber(r, &v.MinSemantics)
+			store.ReadNumber(r, &v.MinFeatureLevel)
 		case 3:
 			store.ReadSigned(r, &v.TimeMs)
 		case 4:
@@ -63,7 +63,7 @@ func writeItem(w *store.CodeWriter, v *Item) {
 	store.WriteSigned(w, &v.NotAfterMs)
 	w.Field(7)
 	store.WriteRaw(w, &v.Body)
-	if v.If.Demand != 0 || v.If.Revision != 0 {
+	if v.If.Kind != 0 || v.If.Revision != 0 {
 		fields++
 		w.Field(8)
 		writePrecondition(w, &v.If)
@@ -117,7 +117,7 @@ func readItem(r *store.CodeReader, v *Item) {
 func writePrecondition(w *store.CodeWriter, v *Precondition) {
 	at, fields := w.Begin(), 1
 	w.Field(1)
-	store.WriteNumber(w, &v.Demand)
+	store.WriteNumber(w, &v.Kind)
 	if v.Revision != 0 {
 		fields++
 		w.Field(2)
@@ -130,7 +130,7 @@ func readPrecondition(r *store.CodeReader, v *Precondition) {
 	for f := r.Fields(); r.Next(&f); {
 		switch f.Number {
 		case 1:
-			store.ReadNumber(r, &v.Demand)
+			store.ReadNumber(r, &v.Kind)
 		case 2:
 			store.ReadNumber(r, &v.Revision)
 		default:
@@ -142,7 +142,7 @@ func readPrecondition(r *store.CodeReader, v *Precondition) {
 func writeAmendment(w *store.CodeWriter, v *Amendment) {
 	at, fields := w.Begin(), 2
 	w.Field(1)
-	store.WriteBytes(w, v.Asked[:])
+	store.WriteBytes(w, v.RequestHash[:])
 	w.Field(2)
 	store.WriteNumber(w, &v.Revision)
 	w.End(at, fields)
@@ -152,7 +152,7 @@ func readAmendment(r *store.CodeReader, v *Amendment) {
 	for f := r.Fields(); r.Next(&f); {
 		switch f.Number {
 		case 1:
-			store.ReadArray(r, v.Asked[:])
+			store.ReadArray(r, v.RequestHash[:])
 		case 2:
 			store.ReadNumber(r, &v.Revision)
 		default:
@@ -304,10 +304,10 @@ func writeSender(w *store.CodeWriter, v *store.Sender) {
 		w.Field(2)
 		store.WriteText(w, &v.Name)
 	}
-	if v.Normal != "" {
+	if v.Normalized != "" {
 		fields++
 		w.Field(3)
-		store.WriteText(w, &v.Normal)
+		store.WriteText(w, &v.Normalized)
 	}
 	w.End(at, fields)
 }
@@ -320,7 +320,7 @@ func readSender(r *store.CodeReader, v *store.Sender) {
 		case 2:
 			store.ReadText(r, &v.Name)
 		case 3:
-			store.ReadText(r, &v.Normal)
+			store.ReadText(r, &v.Normalized)
 		default:
 			r.OK = false
 		}
@@ -570,12 +570,12 @@ func writeReceiveMessage(w *store.CodeWriter, v *ReceiveMessage) {
 		w.Field(18)
 		store.WriteBool(w, &v.Automatic)
 	}
-	if len(v.Also) > 0 {
+	if len(v.OtherAddresses) > 0 {
 		fields++
 		w.Field(19)
-		store.WriteLength(w, v.Also)
-		for i := range v.Also {
-			writeSender(w, &v.Also[i])
+		store.WriteLength(w, v.OtherAddresses)
+		for i := range v.OtherAddresses {
+			writeSender(w, &v.OtherAddresses[i])
 		}
 	}
 	w.Field(20)
@@ -626,9 +626,9 @@ func readReceiveMessage(r *store.CodeReader, v *ReceiveMessage) {
 		case 18:
 			store.ReadBool(r, &v.Automatic)
 		case 19:
-			store.ReadLength(r, &v.Also)
-			for i := range v.Also {
-				readSender(r, &v.Also[i])
+			store.ReadLength(r, &v.OtherAddresses)
+			for i := range v.OtherAddresses {
+				readSender(r, &v.OtherAddresses[i])
 			}
 		case 20:
 			store.ReadText(r, &v.MintedContact)

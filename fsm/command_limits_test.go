@@ -133,7 +133,7 @@ func numberLimitCases() []sizeLimitCase {
 		{"short lease", leasedPresence(0, MinLeaseSeconds), leasedPresence(0, MinLeaseSeconds-1), "/lease_seconds", "out_of_range"},
 		newSizeLimitCase("dwell", MaxDwellSeconds, func(n int) Command { return PutTeam{ID: "t-dwell", Name: "T", DwellSeconds: uint32Ptr(uint32(n))} },
 			"/dwell_seconds", "out_of_range"),
-		newSizeLimitCase("renewed", MaxRenewed, func(n int) Command {
+		newSizeLimitCase("renewed", MaxRenewedAgents, func(n int) Command {
 			var c RenewPresence
 			for i := range n {
 				c.Agents = append(c.Agents, agentID(i))
@@ -343,7 +343,7 @@ func TestLimitsCountSeatsThatAreDue(t *testing.T) {
 	h.mustApply(groupOf(1, size+2))
 	h.mustRejectWith(store.TooManyTeams, PutGroupMember{"h", agentID(size + 2)})
 	h.mustRejectWith(store.LimitReached, PutMember{Team: "h0", Agent: agentID(0)})
-	if h.state.Chores.Len() == 0 {
+	if h.state.Jobs.Len() == 0 {
 		t.Error("no team was waiting")
 	}
 }

@@ -5,7 +5,7 @@ import "github.com/rondohq/rondo/fsm/store"
 // A Precondition must hold for a command's target, or the command is rejected. It implements the
 // API's If-Match and If-None-Match. The zero value always holds.
 type Precondition struct {
-	Demand   PreconditionKind `cbor:"1,keyasint"`
+	Kind     PreconditionKind `cbor:"1,keyasint"`
 	Revision uint64           `cbor:"2,keyasint,omitempty"` // for MustHaveRevision
 }
 
@@ -22,7 +22,7 @@ const (
 
 // A Target describes the row that a command acts on, for checking a precondition.
 type Target struct {
-	Noun     string
+	Resource string
 	ID       string
 	Exists   bool
 	Revision uint64 // Seq of the last change; for a member, the team's revision
@@ -44,7 +44,7 @@ func TargetOf(s *store.State, c TargetedCommand) Target { return c.target(s) }
 // rejectIfUnmet checks the precondition. It runs inside Apply, so the check and the change are
 // atomic.
 func (p Precondition) rejectIfUnmet(tx *Tx, c Command) error {
-	if p.Demand == NoPrecondition {
+	if p.Kind == NoPrecondition {
 		return nil
 	}
 	targeted, ok := c.(TargetedCommand)
@@ -57,16 +57,16 @@ func (p Precondition) rejectIfUnmet(tx *Tx, c Command) error {
 	}
 	var r *store.Rejection
 	switch {
-	case p.Demand == MustNotExist && t.Exists:
-		r = store.Reject(store.RevisionMismatch, "%s %q already exists (revision %d)", t.Noun, t.ID, t.Revision)
-	case p.Demand == MustExist && !t.Exists:
-		r = store.Reject(store.RevisionMismatch, "there is no %s %q", t.Noun, t.ID)
-	case p.Demand == MustHaveRevision && t.Revision == 0:
-		r = store.Reject(store.RevisionMismatch, "%s %q does not exist, so it cannot match revision %d", t.Noun, t.ID, p.Revision)
-	case p.Demand == MustHaveRevision && t.Revision != p.Revision:
-		r = store.Reject(store.RevisionMismatch, "%s %q is at revision %d, not %d; read it again before you retry", t.Noun, t.ID, t.Revision, p.Revision)
-	case p.Demand > MustNotExist:
-		return store.Reject(store.Invalid, "unknown precondition %d", p.Demand)
+	case p.Kind == MustNotExist && t.Exists:
+		r = store.Reject(store.RevisionMismatch, "%s %q already exists (revision %d)", t.Resource, t.ID, t.Revision)
+	case p.Kind == MustExist && !t.Exists:
+		r = store.Reject(store.RevisionMismatch, "there is no %s %q", t.Resource, t.ID)
+	case p.Kind == MustHaveRevision && t.Revision == 0:
+		r = store.Reject(store.RevisionMismatch, "%s %q does not exist, so it cannot match revision %d", t.Resource, t.ID, p.Revision)
+	case p.Kind == MustHaveRevision && t.Revision != p.Revision:
+		r = store.Reject(store.RevisionMismatch, "%s %q is at revision %d, not %d; read it again before you retry", t.Resource, t.ID, t.Revision, p.Revision)
+	case p.Kind > MustNotExist:
+		return store.Reject(store.Invalid, "unknown precondition %d", p.Kind)
 	default:
 		return nil
 	}
@@ -161,8 +161,8 @@ func (c DeleteInboxMember) target(s *store.State) Target {
 func inboxEntryTarget(s *store.State, inbox store.InboxID, agent store.AgentID, list store.InboxList, creates bool) Target {
 	i, ok := s.Inboxes.ByID(inbox)
 	a, known := s.Agents.ByID(agent)
-	there := s.Inboxes.HasListEntry(store.InboxListKey{Agent: a.Handle, Inbox: i.Handle, List: list})
-	return Target{list.String() + " entry", string(agent), ok && known && there, i.Revision, creates && ok && known}
+	exists := s.Inboxes.HasListEntry(store.InboxListKey{Agent: a.Handle, Inbox: i.Handle, List: list})
+	return Target{list.String() + " entry", string(agent), ok && known && exists, i.Revision, creates && ok && known}
 }
 
 func (c DeleteInbox) target(s *store.State) Target {
@@ -188,8 +188,8 @@ func ownerTarget(s *store.State, contact store.ContactID, creates bool) Target {
 // rejected as Outdated and its key is not stored, so the node can merge again and retry under
 // the same key.
 type Amendment struct {
-	Asked    store.KeyHash `cbor:"1,keyasint"` // hash of the client's request
-	Revision uint64        `cbor:"2,keyasint"` // revision that the body was built on; 0 matches none
+	RequestHash store.KeyHash `cbor:"1,keyasint"` // hash of the client's request
+	Revision    uint64        `cbor:"2,keyasint"` // revision that the body was built on; 0 matches none
 }
 
 // PatchMarkerOf returns the Amendment for a request body that changes resource id at the given
@@ -200,7 +200,7 @@ func PatchMarkerOf(id string, body []byte, revision uint64) *Amendment {
 
 // requestBytes returns the bytes that, with the kind, distinguish amendments under one idempotency
 // key. They cannot collide with a command body, which is a CBOR map.
-func (a *Amendment) requestBytes() []byte { return append([]byte("amendment"), a.Asked[:]...) }
+func (a *Amendment) requestBytes() []byte { return append([]byte("amendment"), a.RequestHash[:]...) }
 
 // isOutdated reports whether c's target has changed since the body was built. An amended command
 // without a single target is always outdated.

@@ -126,12 +126,12 @@ func TestDigestIgnoresMessageWording(t *testing.T) {
 }
 
 // checkNoMessagesInDigest checks that only user input contains spaces in the data that nodes compare.
-func checkNoMessagesInDigest(t testing.TB, s *store.State, heard []byte) {
+func checkNoMessagesInDigest(t testing.TB, s *store.State, requestInput []byte) {
 	t.Helper()
 	look := func(what string, row reflect.Value) {
 		forEachString(row, func(text string) {
 			text = text[strings.LastIndex(text, "/")+1:] // pointers end in user input
-			if strings.Contains(text, " ") && !bytes.Contains(heard, []byte(text)) {
+			if strings.Contains(text, " ") && !bytes.Contains(requestInput, []byte(text)) {
 				t.Fatalf("%s: the state holds a sentence, which another version may word differently: %q", what, text)
 			}
 		})

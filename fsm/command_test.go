@@ -15,7 +15,7 @@ import (
 
 var sampleRejection = store.Rejection{
 	Reason: store.RevisionMismatch, Detail: "x", Fields: []store.FieldError{{Pointer: "/a", Code: "b", Detail: "c"}},
-	Assignee: "uk", Decision: store.RecordID{Index: 7, N: 8}, Differs: []string{"inbox"}, Revision: 9,
+	Assignee: "uk", Decision: store.RecordID{Index: 7, N: 8}, DifferingFields: []string{"inbox"}, Revision: 9,
 }
 
 func conditionalEntry() Entry {
@@ -28,9 +28,9 @@ func conditionalEntry() Entry {
 func parsePrecondition(t *testing.T, word string) Precondition {
 	switch word {
 	case "*":
-		return Precondition{Demand: MustExist}
+		return Precondition{Kind: MustExist}
 	case "!":
-		return Precondition{Demand: MustNotExist}
+		return Precondition{Kind: MustNotExist}
 	}
 	revision, err := strconv.ParseUint(word, 10, 64)
 	if err != nil {
@@ -61,7 +61,7 @@ func TestPreconditionIsPartOfTheRequest(t *testing.T) {
 		return requestHash(it, CloseConversation{"c1"})
 	}
 	seen := map[store.KeyHash]Precondition{}
-	for _, p := range []Precondition{{}, {MustHaveRevision, 1}, {MustHaveRevision, 2}, {Demand: MustExist}, {Demand: MustNotExist}} {
+	for _, p := range []Precondition{{}, {MustHaveRevision, 1}, {MustHaveRevision, 2}, {Kind: MustExist}, {Kind: MustNotExist}} {
 		if other, again := seen[hash(p)]; again {
 			t.Errorf("%+v and %+v are one request", p, other)
 		}
@@ -116,10 +116,10 @@ func (w *modelRun) sendWithPrecondition(t *rapid.T) {
 	is := targeted.target(w.state)
 	p := drawFrom(t, []Precondition{
 		{MustHaveRevision, is.Revision}, {MustHaveRevision, is.Revision}, {MustHaveRevision, is.Revision + 1}, {MustHaveRevision, 1},
-		{Demand: MustExist}, {Demand: MustNotExist},
+		{Kind: MustExist}, {Kind: MustNotExist},
 	}, "condition")
-	holds := p.Demand == MustExist && is.Exists || p.Demand == MustNotExist && !is.Exists ||
-		p.Demand == MustHaveRevision && p.Revision == is.Revision && is.Revision != 0
+	holds := p.Kind == MustExist && is.Exists || p.Kind == MustNotExist && !is.Exists ||
+		p.Kind == MustHaveRevision && p.Revision == is.Revision && is.Revision != 0
 	s.item.If, s.request = p, fmt.Sprint(s.request, p)
 	carryOut := s.expect
 	s.expect = func(d *model) string {
@@ -185,7 +185,7 @@ func TestPatchOnStaleRevisionIsRejected(t *testing.T) {
 		"no amendment":  h.itemWithKey(renamed, key),
 		"a precondition": func() Item {
 			it := h.amendmentItem(other, `{"name":"Ann"}`, 0, key)
-			it.If = Precondition{Demand: MustExist}
+			it.If = Precondition{Kind: MustExist}
 			return it
 		}(),
 	} {
@@ -203,7 +203,7 @@ func TestAmendmentsNeverCreate(t *testing.T) {
 	if o := h.apply(h.amendmentItem(nobody, `{}`, 0, store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"}))[0]; o.Rejection == nil || o.Rejection.Reason != store.Outdated {
 		t.Errorf("nobody: %+v", o)
 	}
-	if _, there := h.state.Agents.ByID("nobody"); there {
+	if _, exists := h.state.Agents.ByID("nobody"); exists {
 		t.Error("nobody is somebody now")
 	}
 	it := h.item(RenewPresence{Agents: []store.AgentID{"a"}})
@@ -286,26 +286,26 @@ func TestMakeChangesIsAtomic(t *testing.T) {
 
 // A one-word reason is valid at every feature level. Free text needs level 3.
 func TestDecisionReasonsByFeatureLevel(t *testing.T) {
-	for remark, need := range map[DecisionReason]uint32{"": 1, "busy": 1, "on.the-phone": 1, "on the phone": 3, "später": 3} {
+	for reason, need := range map[DecisionReason]uint32{"": 1, "busy": 1, "on.the-phone": 1, "on the phone": 3, "später": 3} {
 		for _, c := range []Command{
-			DeclineOffer{Reason: remark}, RequeueConversation{Reason: remark}, UnassignConversation{Reason: remark}, UndoDecision{Reason: remark},
-			AssignConversation{Reason: remark}, TransferConversation{Reason: remark}, RemoveFromTeam{Reason: remark},
+			DeclineOffer{Reason: reason}, RequeueConversation{Reason: reason}, UnassignConversation{Reason: reason}, UndoDecision{Reason: reason},
+			AssignConversation{Reason: reason}, TransferConversation{Reason: reason}, RemoveFromTeam{Reason: reason},
 		} {
 			if got := NewItem(c, "agent:ana", "", store.IdempotencyKey{}).RequiredFeatureLevel(); got != need {
-				t.Errorf("%T with the reason %q needs semantics %d, not %d", c, remark, got, need)
+				t.Errorf("%T with the reason %q needs semantics %d, not %d", c, reason, got, need)
 			}
 		}
 	}
 }
 
 func TestDecisionReasonLimits(t *testing.T) {
-	for remark, code := range map[string]string{
+	for reason, code := range map[string]string{
 		strings.Repeat("ä", store.MaxReasonRunes): "", strings.Repeat("ä", store.MaxReasonRunes+1): "too_long", "two\nlines": "characters", "\xff": "encoding",
 	} {
 		var rejected *store.Rejection
-		if errors.As(DeclineOffer{Offer: 1, Reason: DecisionReason(remark)}.Validate(), &rejected); code == "" && rejected != nil ||
+		if errors.As(DeclineOffer{Offer: 1, Reason: DecisionReason(reason)}.Validate(), &rejected); code == "" && rejected != nil ||
 			code != "" && (rejected == nil || rejected.Fields[0].Code != code || rejected.Fields[0].Pointer != "/reason") {
-			t.Errorf("%q was answered %v, want %q", remark, rejected, code)
+			t.Errorf("%q was answered %v, want %q", reason, rejected, code)
 		}
 	}
 }

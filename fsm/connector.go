@@ -36,8 +36,8 @@ type PutConnector struct {
 	Secrets map[string]string      `json:"secrets" cbor:"-"`
 	Sealed  []NamedEncryptedSecret `json:"-" cbor:"7,keyasint,omitempty"`
 
-	// Mapped lists the inboxes that the setting only_inboxes maps to. The proposing node parses it.
-	Mapped []store.InboxID `json:"-" cbor:"70,keyasint,omitempty" since:"7"`
+	// MappedInboxes lists the inboxes that the setting only_inboxes maps to. The proposing node parses it.
+	MappedInboxes []store.InboxID `json:"-" cbor:"70,keyasint,omitempty" since:"7"`
 }
 
 // A NamedEncryptedSecret is an encrypted connector secret. An empty value removes the secret.
@@ -108,13 +108,13 @@ func (c PutConnector) apply(tx *Tx) (store.Result, error) {
 		old = store.Connector{Handle: gone.Handle, ID: c.ID}
 	}
 	row := c.appliedTo(old, inbox, tx.NowMs)
-	row.Mapped = nil
-	for _, id := range c.Mapped {
+	row.MappedInboxes = nil
+	for _, id := range c.MappedInboxes {
 		mapped, exists := tx.Inboxes.ByID(id)
 		if !exists {
 			return store.Result{}, store.RejectUnknownReference("/settings/only_inboxes", "inbox", string(id))
 		}
-		row.Mapped = append(row.Mapped, mapped.Handle)
+		row.MappedInboxes = append(row.MappedInboxes, mapped.Handle)
 	}
 	switch names := countSecretNames(row.Secrets); {
 	case !known && tx.Connectors.CountActive() >= store.MaxConnectors:
@@ -203,10 +203,10 @@ type NoteConnectors struct {
 // A ConnectorNote is one node's report about one connector.
 type ConnectorNote struct {
 	// The id of the connector.
-	ID      store.ConnectorID `json:"id" cbor:"1,keyasint"`
-	Event   bool              `json:"event" cbor:"2,keyasint,omitempty"`   // a delivery was accepted
-	Refused uint64            `json:"refused" cbor:"3,keyasint,omitempty"` // number of rejected deliveries
-	Reason  string            `json:"reason" cbor:"4,keyasint,omitempty"`  // error code of the last rejection
+	ID       store.ConnectorID `json:"id" cbor:"1,keyasint"`
+	Event    bool              `json:"event" cbor:"2,keyasint,omitempty"`   // a delivery was accepted
+	Rejected uint64            `json:"refused" cbor:"3,keyasint,omitempty"` // number of rejected deliveries
+	Reason   string            `json:"reason" cbor:"4,keyasint,omitempty"`  // error code of the last rejection
 	// The error message of the last rejection.
 	Detail string `json:"detail" cbor:"5,keyasint,omitempty"`
 }
@@ -234,8 +234,8 @@ func (c NoteConnectors) apply(tx *Tx) (store.Result, error) {
 		if n.Event {
 			row.Stats.EventMs = tx.NowMs
 		}
-		if n.Refused > 0 {
-			row.Stats.Rejected += n.Refused
+		if n.Rejected > 0 {
+			row.Stats.Rejected += n.Rejected
 			row.Stats.RejectedMs, row.Stats.Reason, row.Stats.Detail = tx.NowMs, n.Reason, n.Detail
 		}
 		tx.Connectors.Put(row)

@@ -28,8 +28,8 @@ const URLAttribute = "url"
 func (tx *Tx) deleteLink(row store.ConversationLink) {
 	tx.Links.Delete(row)
 	key := store.DeskSyncKey{Conversation: row.Conversation, Connector: row.Connector}
-	if m, ok := tx.Mirrors.Get(key); ok && m.Remote == row.Remote {
-		tx.Mirrors.Delete(key)
+	if m, ok := tx.DeskSyncs.Get(key); ok && m.Remote == row.Remote {
+		tx.DeskSyncs.Delete(key)
 	}
 }
 
@@ -40,8 +40,8 @@ func (tx *Tx) unlinkConversation(conversation store.ConversationHandle) {
 	for _, row := range slices.Collect(tx.Links.OfConversation(conversation)) {
 		tx.Links.Delete(row)
 	}
-	for _, m := range slices.Collect(tx.Mirrors.OfConversation(conversation)) {
-		tx.Mirrors.Delete(m.Key())
+	for _, m := range slices.Collect(tx.DeskSyncs.OfConversation(conversation)) {
+		tx.DeskSyncs.Delete(m.Key())
 	}
 }
 
@@ -62,17 +62,17 @@ func (tx *Tx) unlinkConnector(t store.Timer) {
 	for _, row := range links {
 		tx.deleteLink(row)
 	}
-	var mirrors []store.DeskSyncKey // left over from links that have moved to a later conversation
-	for m := range tx.Mirrors.NewestOfConnector(connector.Handle) {
-		if len(links)+len(mirrors) == linksPerStep {
+	var staleSyncs []store.DeskSyncKey // left over from links that have moved to a later conversation
+	for m := range tx.DeskSyncs.NewestOfConnector(connector.Handle) {
+		if len(links)+len(staleSyncs) == linksPerStep {
 			break
 		}
-		mirrors = append(mirrors, m.Key())
+		staleSyncs = append(staleSyncs, m.Key())
 	}
-	for _, key := range mirrors {
-		tx.Mirrors.Delete(key)
+	for _, key := range staleSyncs {
+		tx.DeskSyncs.Delete(key)
 	}
-	if len(links)+len(mirrors) == linksPerStep {
+	if len(links)+len(staleSyncs) == linksPerStep {
 		tx.Timers.Put(t)
 	}
 }
@@ -139,11 +139,11 @@ func (tx *Tx) dropOldestLink(conversation store.ConversationHandle) {
 }
 
 const (
-	// awaitedMs is how long a help desk conversation waits for the matching conversation from
+	// awaitTimeoutMs is how long a help desk conversation waits for the matching conversation from
 	// the channel. Channel providers retry failed deliveries within minutes. After the timeout,
 	// the help desk's next event links the two, and a message on another channel is no longer
 	// assumed to be the same conversation.
-	awaitedMs = 15 * 60 * 1000
+	awaitTimeoutMs = 15 * 60 * 1000
 
 	// MaxAwaited limits the Awaited rows. Further conversations are linked at the help desk's
 	// next event.
@@ -187,7 +187,7 @@ func (c AwaitConversation) apply(tx *Tx) (store.Result, error) {
 		}
 	}
 	for _, sender := range c.Customer {
-		row := store.AwaitedTicket{Customer: hashAddress(cmp.Or(sender.Normal, sender.Address)), Connector: connector.Handle, Remote: c.Remote, URL: c.URL, UntilMs: tx.NowMs + awaitedMs}
+		row := store.AwaitedTicket{Customer: hashAddress(cmp.Or(sender.Normalized, sender.Address)), Connector: connector.Handle, Remote: c.Remote, URL: c.URL, UntilMs: tx.NowMs + awaitTimeoutMs}
 		if _, known := tx.Awaited.Get(row.Customer); known || tx.Awaited.Len() < MaxAwaited {
 			tx.Awaited.Put(row)
 			tx.Timers.Put(store.Timer{DueMs: row.UntilMs, Kind: store.TimerAwaited, Ref: row.TimerRef()})
@@ -196,7 +196,7 @@ func (c AwaitConversation) apply(tx *Tx) (store.Result, error) {
 	return store.Result{}, nil
 }
 
-func hashAddress(normal string) store.KeyHash { return store.HashOf([]byte(normal)) }
+func hashAddress(normalized string) store.KeyHash { return store.HashOf([]byte(normalized)) }
 
 // linkAwaitedConversations links the conversation that the customer just wrote in to the help desk
 // conversations that await it.

@@ -12,7 +12,7 @@ import (
 
 func init() {
 	samples = append(samples, LinkConversation{"wa", "512", "https://chat.example.com/512", "c1"})
-	laterSamples["later entry of message.receive, also"] = ReceiveMessage{Inbox: "wa", ID: "m", From: store.Sender{Address: "+1"}, Also: []store.Sender{{Address: "US.1"}}}
+	laterSamples["later entry of message.receive, also"] = ReceiveMessage{Inbox: "wa", ID: "m", From: store.Sender{Address: "+1"}, OtherAddresses: []store.Sender{{Address: "US.1"}}}
 }
 
 func newLinkHarness(t *testing.T) *harness {
@@ -59,11 +59,11 @@ func TestLinksAreFoundFromBothSides(t *testing.T) {
 // TestSeveralAddressesAreOneContact checks that any of a sender's addresses finds the same contact.
 func TestSeveralAddressesAreOneContact(t *testing.T) {
 	h := newLinkHarness(t)
-	both := ReceiveMessage{Inbox: "support", ID: "m2", From: store.Sender{Address: "+4915550000111", Name: "Ann"}, Also: []store.Sender{{Address: "DE.7"}}, MintedContact: "p2", MintedID: "c2"}
+	both := ReceiveMessage{Inbox: "support", ID: "m2", From: store.Sender{Address: "+4915550000111", Name: "Ann"}, OtherAddresses: []store.Sender{{Address: "DE.7"}}, MintedContact: "p2", MintedID: "c2"}
 	h.mustApply(both)
 	h.mustApply(ReceiveMessage{Inbox: "support", ID: "m3", From: store.Sender{Address: "DE.7"}, MintedContact: "p3", MintedID: "c3"})
-	h.mustApply(ReceiveMessage{Inbox: "support", ID: "m4", From: store.Sender{Address: "ann@example.com"}, Also: []store.Sender{{Address: "DE.7"}}, MintedContact: "p4", MintedID: "c4"})
-	h.mustApply(ReceiveMessage{Inbox: "support", ID: "m5", From: store.Sender{Address: "+49155599"}, Also: []store.Sender{{Address: "DE.8"}}, MintedContact: "p5", MintedID: "c5"})
+	h.mustApply(ReceiveMessage{Inbox: "support", ID: "m4", From: store.Sender{Address: "ann@example.com"}, OtherAddresses: []store.Sender{{Address: "DE.7"}}, MintedContact: "p4", MintedID: "c4"})
+	h.mustApply(ReceiveMessage{Inbox: "support", ID: "m5", From: store.Sender{Address: "+49155599"}, OtherAddresses: []store.Sender{{Address: "DE.8"}}, MintedContact: "p5", MintedID: "c5"})
 	p1, _ := h.state.Contacts.ByID("p1")
 	if want := []string{"+4915550000111", "DE.7", "ann@example.com"}; !slices.Equal(p1.Addresses, want) || h.state.Conversations.Len() != 2 {
 		t.Errorf("she has %v and there are %d conversations, want %v and 2", p1.Addresses, h.state.Conversations.Len(), want)
@@ -77,7 +77,7 @@ func TestSeveralAddressesAreOneContact(t *testing.T) {
 }
 
 func init() {
-	samples = append(samples, AwaitConversation{"desk", "512", "https://chat.example.com/512", []store.Sender{{Address: "+1", Name: "Ann", Normal: "+1"}}})
+	samples = append(samples, AwaitConversation{"desk", "512", "https://chat.example.com/512", []store.Sender{{Address: "+1", Name: "Ann", Normalized: "+1"}}})
 }
 
 // TestHelpDeskTicketLinksToLaterConversation has the help desk report a message before the channel delivers
@@ -120,7 +120,7 @@ func TestHelpDeskTicketLinksToLaterConversation(t *testing.T) {
 		t.Errorf("2 leads to %q after its conversation was closed for long, want c4", leads("2"))
 	}
 	h.mustApply(AwaitConversation{"desk", "5", "", []store.Sender{{Address: "+49155599"}}})
-	h.nowMs += awaitedMs
+	h.nowMs += awaitTimeoutMs
 	h.apply()
 	if n := h.state.Awaited.Len(); n != 0 {
 		t.Errorf("%d wait after a quarter of an hour", n)
@@ -129,7 +129,7 @@ func TestHelpDeskTicketLinksToLaterConversation(t *testing.T) {
 
 func init() {
 	samples = append(samples, ClaimReply{"c1", 5, ReleaseReply})
-	laterRows["reply_paths"] = store.ReplyPath{Conversation: 1, Connector: 2, Address: store.ReplyAddress{Connector: "sms", From: "+2", To: "+1", OptedOut: true}, WroteMs: 3, Due: 4, Claimed: 5}
+	laterRows["reply_paths"] = store.ReplyPath{Conversation: 1, Connector: 2, Address: store.ReplyAddress{Connector: "sms", From: "+2", To: "+1", OptedOut: true}, LastInboundMs: 3, Due: 4, Claimed: 5}
 	laterRows["agents, opted in"] = store.Agent{Handle: 1, ID: "chris", OptedIn: 2}
 }
 
@@ -214,7 +214,7 @@ func TestReplyPathFollowsTheNewestMessageAndIsErased(t *testing.T) {
 	h.nowMs += 60_000
 	write("ahead", "+200", h.nowMs+3600_000)
 	write("late", "+300", h.nowMs-3600_000)
-	if path := replyPathIn(h); path.Address.From != "+200" || path.WroteMs != h.state.NowMs {
+	if path := replyPathIn(h); path.Address.From != "+200" || path.LastInboundMs != h.state.NowMs {
 		t.Errorf("the path is %+v at %d", path, h.state.NowMs)
 	}
 	h.mustApply(EraseContact{Contact: "p1"})

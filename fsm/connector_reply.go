@@ -18,10 +18,10 @@ func (tx *Tx) storeReplyPath(conversation *store.Conversation) {
 	connector, ok := tx.Connectors.ByID(address.Connector)
 	row, _ := tx.ReplyPaths.Get(conversation.Handle)
 	wroteMs := min(cmp.Or(tx.message.sentMs, tx.NowMs), tx.NowMs)
-	if !ok || wroteMs < row.WroteMs {
+	if !ok || wroteMs < row.LastInboundMs {
 		return
 	}
-	row.Conversation, row.Connector, row.Address, row.WroteMs = conversation.Handle, connector.Handle, *address, wroteMs
+	row.Conversation, row.Connector, row.Address, row.LastInboundMs = conversation.Handle, connector.Handle, *address, wroteMs
 	tx.ReplyPaths.Put(row)
 }
 
@@ -95,7 +95,7 @@ func (c ClaimReply) apply(tx *Tx) (store.Result, error) {
 // helpDeskSendsAssignmentMessages reports whether a linked help desk sends the conversation's assignment
 // messages. It takes precedence over the channel, because agents see its message in the ticket.
 func helpDeskSendsAssignmentMessages(s *store.State, conversation store.ConversationHandle) bool {
-	for m := range s.Mirrors.OfConversation(conversation) {
+	for m := range s.DeskSyncs.OfConversation(conversation) {
 		if connector, _ := s.Connectors.Get(m.Connector); connector.SendsAssignmentMessagesViaHelpDesk() {
 			return true
 		}

@@ -14,7 +14,7 @@ func init() {
 		PutConnector{ID: "wa", Name: "WhatsApp", Kind: "whatsapp", Inbox: "sms", Opens: new(false), Settings: map[string]string{"account": "1055"},
 			Sealed: []NamedEncryptedSecret{{"app_secret", store.EncryptedSecret{1, 2}}}},
 		DeleteConnector{"wa"},
-		NoteConnectors{[]ConnectorNote{{ID: "wa", Event: true, Refused: 2, Reason: "late", Detail: "its clock is wrong"}}},
+		NoteConnectors{[]ConnectorNote{{ID: "wa", Event: true, Rejected: 2, Reason: "late", Detail: "its clock is wrong"}}},
 	)
 }
 
@@ -116,7 +116,7 @@ func TestConnectorsAreLimited(t *testing.T) {
 func TestConnectorsSurviveSnapshot(t *testing.T) {
 	h := newConnectorHarness(t)
 	put := PutConnector{ID: "wa", Name: "WhatsApp", Kind: "whatsapp", Inbox: "support", Settings: map[string]string{"b": "2", "a": "1"}, Sealed: []NamedEncryptedSecret{{"app_secret", store.EncryptedSecret{1}}}}
-	h.mustApply(put, NoteConnectors{[]ConnectorNote{{ID: "wa", Event: true}, {ID: "wa", Refused: 3, Reason: "late", Detail: "x"}, {ID: "no-such", Refused: 1}}})
+	h.mustApply(put, NoteConnectors{[]ConnectorNote{{ID: "wa", Event: true}, {ID: "wa", Rejected: 3, Reason: "late", Detail: "x"}, {ID: "no-such", Rejected: 1}}})
 	first, _ := h.state.Connectors.ByID("wa")
 	if first.Stats != (store.ConnectorStats{EventMs: h.nowMs, Rejected: 3, RejectedMs: h.nowMs, Reason: "late", Detail: "x"}) || first.Setting("a") != "1" {
 		t.Errorf("it is %+v", first)

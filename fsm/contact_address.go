@@ -9,34 +9,34 @@ import (
 
 // An AddressNormalizer returns the normal form of an address in the context of an inbox, or of no
 // inbox if inbox is "".
-type AddressNormalizer func(inbox store.InboxID, written string) (normal string)
+type AddressNormalizer func(inbox store.InboxID, written string) (normalized string)
 
 // WithNormalizedAddresses returns c with the normal forms of all its addresses filled in. The proposing node
 // must call it from feature level 3 on, and not before.
 func WithNormalizedAddresses(c Command, read AddressNormalizer) Command {
 	switch c := c.(type) {
 	case ReceiveMessage:
-		c.From.Normal = read.normalize(c.Inbox, c.From)
+		c.From.Normalized = read.normalize(c.Inbox, c.From)
 		if c.To != nil {
-			c.To = &store.Sender{Address: c.To.Address, Name: c.To.Name, Normal: read.normalize(c.Inbox, *c.To)}
+			c.To = &store.Sender{Address: c.To.Address, Name: c.To.Name, Normalized: read.normalize(c.Inbox, *c.To)}
 		}
-		c.Also = slices.Clone(c.Also)
-		for i, other := range c.Also {
-			c.Also[i].Normal = read.normalize(c.Inbox, other)
+		c.OtherAddresses = slices.Clone(c.OtherAddresses)
+		for i, other := range c.OtherAddresses {
+			c.OtherAddresses[i].Normalized = read.normalize(c.Inbox, other)
 		}
 		return c
 	case OpenConversation:
 		if c.From != nil {
-			c.From = &store.Sender{Address: c.From.Address, Name: c.From.Name, Normal: read.normalize(c.Inbox, *c.From)}
+			c.From = &store.Sender{Address: c.From.Address, Name: c.From.Name, Normalized: read.normalize(c.Inbox, *c.From)}
 		}
 		return c
 	case SubmitForm:
-		c.From.Normal = read.normalize(c.Inbox, c.From)
+		c.From.Normalized = read.normalize(c.Inbox, c.From)
 		return c
 	case PutContact:
-		c.Normals = nil
+		c.NormalizedAddresses = nil
 		for _, address := range c.Addresses {
-			c.Normals = append(c.Normals, read("", address))
+			c.NormalizedAddresses = append(c.NormalizedAddresses, read("", address))
 		}
 		return c
 	default:
@@ -53,12 +53,12 @@ func (read AddressNormalizer) normalize(inbox store.InboxID, from store.Sender) 
 
 // scheduleNormalization schedules a contact for normalisation if its addresses arrived without
 // normal forms. That happens when the proposing node had not yet seen feature level 3.
-func (tx *Tx) scheduleNormalization(contact store.ContactHandle, normals []string) {
+func (tx *Tx) scheduleNormalization(contact store.ContactHandle, normalizedAddresses []string) {
 	if !tx.Has(feature.NormalizedAddresses) {
 		return
 	}
 	pass := &tx.AddressNormalization
-	if len(normals) > 0 || !pass.Done && pass.Next <= contact {
+	if len(normalizedAddresses) > 0 || !pass.Done && pass.Next <= contact {
 		return
 	}
 	if pass.Done {
@@ -89,18 +89,18 @@ type ContactNormalizedAddresses struct {
 	Contact  store.ContactHandle `json:"contact" cbor:"1,keyasint"`
 	Revision uint64              `json:"revision" cbor:"2,keyasint"` // revision that was read; the contact is skipped if it has changed
 	// The normal form of each address, in order.
-	Normals []string `json:"normals" cbor:"3,keyasint"`
+	Addresses []string `json:"normals" cbor:"3,keyasint"`
 }
 
-// MaxReadings limits the contacts in one ReadAddresses, so that its entry takes no longer to
+// MaxNormalizedContacts limits the contacts in one ReadAddresses, so that its entry takes no longer to
 // apply than an entry full of messages.
-const MaxReadings = 250
+const MaxNormalizedContacts = 250
 
 // Validate implements Command.
 func (c ReadAddresses) Validate() error {
 	var check store.Validator
-	if len(c.Contacts) > MaxReadings {
-		check.Add("/contacts", "too_many", "%d items, but at most %d are allowed", len(c.Contacts), MaxReadings)
+	if len(c.Contacts) > MaxNormalizedContacts {
+		check.Add("/contacts", "too_many", "%d items, but at most %d are allowed", len(c.Contacts), MaxNormalizedContacts)
 	}
 	checkPhoneRegion(&check, "/region", c.Region)
 	if c.Rules == 0 || c.Next < c.From {
@@ -122,10 +122,10 @@ func (c ReadAddresses) apply(tx *Tx) (store.Result, error) {
 	}
 	for _, read := range c.Contacts {
 		row, ok := tx.Contacts.Get(read.Contact)
-		if !ok || row.Revision != read.Revision || len(row.Addresses) != len(read.Normals) {
+		if !ok || row.Revision != read.Revision || len(row.Addresses) != len(read.Addresses) {
 			continue
 		}
-		row.SetNormalizedAddresses(read.Normals)
+		row.SetNormalizedAddresses(read.Addresses)
 		tx.Contacts.Put(row)
 	}
 	pass.Next, pass.Done = c.Next, c.Done

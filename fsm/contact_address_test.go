@@ -51,8 +51,8 @@ func newNormalizingHarness(t *testing.T) *harness {
 	return h
 }
 
-func messageFromAddress(id, written, normal string) ReceiveMessage {
-	return ReceiveMessage{Inbox: "i", ID: id, From: store.Sender{Address: written, Normal: normal}, MintedContact: store.ContactID("of-" + id), MintedID: store.ConversationID("c-" + id)}
+func messageFromAddress(id, written, normalized string) ReceiveMessage {
+	return ReceiveMessage{Inbox: "i", ID: id, From: store.Sender{Address: written, Normalized: normalized}, MintedContact: store.ContactID("of-" + id), MintedID: store.ConversationID("c-" + id)}
 }
 
 // contactOfMessage applies a message and returns the contact that it was matched to.
@@ -73,7 +73,7 @@ func (h *harness) contactOfMessage(m ReceiveMessage) store.ContactID {
 // the address is displayed as it was entered.
 func TestAddressSpellingsMatchOneContact(t *testing.T) {
 	h := newNormalizingHarness(t)
-	h.mustApply(PutContact{ID: "ann", Name: "Ann", Addresses: []string{"Ann@Example.com", "+1 (555) 010-0111"}, Normals: []string{"ann@example.com", "+15550100111"}})
+	h.mustApply(PutContact{ID: "ann", Name: "Ann", Addresses: []string{"Ann@Example.com", "+1 (555) 010-0111"}, NormalizedAddresses: []string{"ann@example.com", "+15550100111"}})
 	for i, m := range []ReceiveMessage{
 		messageFromAddress("m0", "ann@example.com", "ann@example.com"), messageFromAddress("m1", "ANN@example.com", "ann@example.com"),
 		messageFromAddress("m2", "+15550100111", "+15550100111"), messageFromAddress("m3", "0015550100111", "+15550100111"),
@@ -87,10 +87,10 @@ func TestAddressSpellingsMatchOneContact(t *testing.T) {
 	if !slices.Equal(ann.Addresses, []string{"Ann@Example.com", "+1 (555) 010-0111"}) {
 		t.Errorf("she is shown with %q", ann.Addresses)
 	}
-	if r := h.mustReject(PutContact{ID: "eve", Addresses: []string{"aNN@example.com"}, Normals: []string{"ann@example.com"}}); r.Reason != store.AddressTaken {
+	if r := h.mustReject(PutContact{ID: "eve", Addresses: []string{"aNN@example.com"}, NormalizedAddresses: []string{"ann@example.com"}}); r.Reason != store.AddressTaken {
 		t.Errorf("another contact with the address: %s", r.Reason)
 	}
-	h.mustApply(PutContact{ID: "ann", Name: "Ann", Addresses: []string{"Ann@Example.com"}, Normals: []string{"ann@example.com"}})
+	h.mustApply(PutContact{ID: "ann", Name: "Ann", Addresses: []string{"Ann@Example.com"}, NormalizedAddresses: []string{"ann@example.com"}})
 	if who := h.contactOfMessage(messageFromAddress("m9", "+15550100111", "+15550100111")); who != "of-m9" {
 		t.Errorf("the number that she has no more is still that of %s", who)
 	}
@@ -102,7 +102,7 @@ func TestAddressSpellingsMatchOneContact(t *testing.T) {
 // country do not.
 func TestNumericChannelIDIsNotPhoneNumber(t *testing.T) {
 	h := newNormalizingHarness(t)
-	h.mustApply(PutContact{ID: "tom", Name: "Tom", Addresses: []string{"301234567"}, Normals: []string{"+49301234567"}})
+	h.mustApply(PutContact{ID: "tom", Name: "Tom", Addresses: []string{"301234567"}, NormalizedAddresses: []string{"+49301234567"}})
 	if who := h.contactOfMessage(messageFromAddress("m1", "301234567", "301234567")); who != "tom" {
 		t.Errorf("the id is that of %s", who)
 	}
@@ -131,16 +131,16 @@ func TestDuplicateContactsFromBeforeNormalization(t *testing.T) {
 	if after, _ := h.state.Contacts.ByID("ann2"); after.Revision != ann2.Revision {
 		t.Error("nobody has changed the contact, and it has a new revision")
 	}
-	doubles := slices.Collect(h.state.Contacts.Duplicates(""))
-	if len(doubles) != 1 || doubles[0].Address != "ann@example.com" || len(doubles[0].Contacts) != 2 {
-		t.Fatalf("doubles: %+v", doubles)
+	duplicates := slices.Collect(h.state.Contacts.Duplicates(""))
+	if len(duplicates) != 1 || duplicates[0].Address != "ann@example.com" || len(duplicates[0].Contacts) != 2 {
+		t.Fatalf("doubles: %+v", duplicates)
 	}
 	for written, want := range map[string]store.ContactID{"Ann@Example.com": "ann2", "ann@example.com": "ann", "ANN@example.com": "ann"} {
 		if who := h.contactOfMessage(messageFromAddress("to-"+written, written, "ann@example.com")); who != want {
 			t.Errorf("%s is written by %s, want %s", written, who, want)
 		}
 	}
-	put := PutContact{ID: "ann2", Name: "Ann II", Addresses: []string{"Ann@Example.com"}, Normals: []string{"ann@example.com"}, Blocked: true}
+	put := PutContact{ID: "ann2", Name: "Ann II", Addresses: []string{"Ann@Example.com"}, NormalizedAddresses: []string{"ann@example.com"}, Blocked: true}
 	h.mustApply(put)
 	if who := h.contactOfMessage(messageFromAddress("blocked", "ann@example.com", "ann@example.com")); who != "ann2" {
 		t.Errorf("%s is heard though she is blocked under another spelling", who)
@@ -188,9 +188,9 @@ func init() {
 	samples = append(samples, PutNumbering{"DE"},
 		ReadAddresses{Rules: 1, Region: "DE", From: 2, Next: 9, Done: true, Contacts: []ContactNormalizedAddresses{{7, 70, []string{"ann@example.com"}}}})
 	maps.Copy(laterSamples, map[string]Command{
-		"entry with contact.put, normal forms": PutContact{ID: "p1", Name: "Ann", Addresses: []string{"Ann@Example.com"}, Normals: []string{"ann@example.com"}},
+		"entry with contact.put, normal forms": PutContact{ID: "p1", Name: "Ann", Addresses: []string{"Ann@Example.com"}, NormalizedAddresses: []string{"ann@example.com"}},
 		"entry with message.receive, its normal form": ReceiveMessage{Inbox: "sms", ID: "SM1", MintedContact: "p1", MintedID: "c1",
-			From: store.Sender{Address: "Ann@Example.com", Normal: "ann@example.com"}},
+			From: store.Sender{Address: "Ann@Example.com", Normalized: "ann@example.com"}},
 		"entry with inbox.put, phone region": PutInbox{ID: "sms", Name: "SMS", PhoneRegion: "DE"},
 	})
 	maps.Copy(laterRows, map[string]any{

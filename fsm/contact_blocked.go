@@ -50,7 +50,7 @@ func (tx *Tx) closeRequeuedIfBlocked(c *store.Conversation) bool {
 		return false
 	}
 	tx.unsnooze(c)
-	c.Status, c.ClosedMs, c.GaveUp = store.StatusClosed, tx.NowMs, 0
+	c.Status, c.ClosedMs, c.TakenFrom = store.StatusClosed, tx.NowMs, 0
 	tx.unassignOnClose(c)
 	return true
 }

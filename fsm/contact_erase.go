@@ -156,13 +156,13 @@ func (tx *Tx) stepEraseTextsJob(c store.Job) (more bool) {
 	}
 	next, ok := tx.Contacts.Merged.Next(store.MergedContactKey{Into: c.Contact, From: store.ContactHandle(c.Resume)})
 	if !ok || next.Into != c.Contact {
-		tx.Chores.Delete(c)
+		tx.Jobs.Delete(c)
 		return true
 	}
 	c.Resume = store.ConversationHandle(next.From) + 1
-	tx.Chores.Put(c)
+	tx.Jobs.Put(c)
 	c.Contact, c.Resume = next.From, 0
-	tx.Chores.Put(c)
+	tx.Jobs.Put(c)
 	return true
 }
 
@@ -183,22 +183,22 @@ func (tx *Tx) stepRepeatErasureJob(c store.Job) (more bool) {
 	for row := range tx.Contacts.From(store.ContactHandle(c.Resume)) {
 		if looked++; looked > textsErasedPerStep {
 			c.Resume = store.ConversationHandle(row.Handle)
-			tx.Chores.Put(c)
+			tx.Jobs.Put(c)
 			return true
 		}
 		if row.ErasedMs != 0 {
 			again := c
 			again.Kind, again.Contact, again.Resume = store.JobErase, row.Handle, 0
-			tx.Chores.Put(again)
+			tx.Jobs.Put(again)
 		}
 	}
-	tx.Chores.Delete(c)
+	tx.Jobs.Delete(c)
 	return true
 }
 
 // IsErasureInProgress reports whether an erasure still has data to delete from the state.
 func IsErasureInProgress(s *store.State) bool {
-	for c := range s.Chores.From(store.JobKey{Kind: store.JobErase}) {
+	for c := range s.Jobs.From(store.JobKey{Kind: store.JobErase}) {
 		if c.Kind == store.JobErase || c.Kind == store.JobEraseTexts || c.Kind == store.JobReerase {
 			return true
 		}

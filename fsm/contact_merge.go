@@ -71,7 +71,7 @@ func (c MergeContacts) apply(tx *Tx) (store.Result, error) {
 	tx.moveFollowers(from.Handle, row.Handle)
 	tx.moveRuns(from.Handle, row.Handle)
 	tx.mergeLastAssignees(from.Handle, row.Handle)
-	tx.emit(store.Record{Event: store.ContactMerged, Contact: row.Handle, EventDetails: store.EventDetails{Other: from.Handle}}, nil)
+	tx.emit(store.Record{Event: store.ContactMerged, Contact: row.Handle, EventDetails: store.EventDetails{MergedContact: from.Handle}}, nil)
 	if into.Owner != row.Owner && into.Owner != 0 { // the previous owner was removed
 		tx.releaseContactReservations(into)
 	}
@@ -131,7 +131,7 @@ func (tx *Tx) runJobNow(c store.Job) {
 	if c.Kind != store.JobMerge && isMergeInProgress(tx.State, c.Contact) {
 		return
 	}
-	c, _ = tx.Chores.Get(c.Key())
+	c, _ = tx.Jobs.Get(c.Key())
 	actor, via, was := tx.actor, tx.via, tx.commandState
 	for tx.stepContactJob(&c) {
 	}
@@ -151,14 +151,14 @@ func (tx *Tx) runContactJob(c store.Job) (more bool) {
 func (tx *Tx) stepContactJob(c *store.Job) (more bool) {
 	row, found := c.NextContactConversation(tx.State)
 	if !found {
-		tx.Chores.Delete(*c)
+		tx.Jobs.Delete(*c)
 		return false
 	}
 	if !tx.spendBudgetStep() {
 		return false
 	}
 	c.Inbox, c.Resume = row.Inbox, row.Handle+1
-	tx.Chores.Put(*c)
+	tx.Jobs.Put(*c)
 	tx.beginTimerWork()
 	tx.actor, tx.via, tx.triggerOverride = c.Actor, c.Via, c.Trigger
 	switch c.Kind {
@@ -177,7 +177,7 @@ func (tx *Tx) stepContactJob(c *store.Job) (more bool) {
 
 // isMergeInProgress reports whether a merge is still moving conversations to the contact.
 func isMergeInProgress(s *store.State, contact store.ContactHandle) bool {
-	for c := range s.Chores.From(store.JobKey{Kind: store.JobMerge}) {
+	for c := range s.Jobs.From(store.JobKey{Kind: store.JobMerge}) {
 		if c.Kind != store.JobMerge {
 			return false
 		}
@@ -193,11 +193,11 @@ func isMergeInProgress(s *store.State, contact store.ContactHandle) bool {
 // owner or closes it. It reports whether c or another conversation has left a queue, in which case
 // the caller must choose again.
 func (tx *Tx) applyPendingContactJobs(c store.Conversation) (left bool) {
-	if !tx.Has(feature.ContactJobsBeforeServing) || tx.Chores.Len() == 0 {
+	if !tx.Has(feature.ContactJobsBeforeServing) || tx.Jobs.Len() == 0 {
 		return false
 	}
 	for _, kind := range []store.JobKind{store.JobBlocked, store.JobOwner, store.JobLeads} {
-		job, pending := tx.Chores.Get(store.JobKey{Kind: kind, Contact: c.Contact})
+		job, pending := tx.Jobs.Get(store.JobKey{Kind: kind, Contact: c.Contact})
 		if !pending || kind == store.JobLeads && !c.Lead {
 			continue
 		}

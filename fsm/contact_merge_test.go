@@ -39,8 +39,8 @@ func TestCommandsDuringMerge(t *testing.T) {
 		h.mustApply(setAvailable(0), PutContact{ID: "q", Name: "Q"})
 		h.openManyForContact(many)
 		h.mustApply(MergeContacts{"q", "p"})
-		if c := h.conversation("c2"); c.Contact == 0 || h.state.Chores.Len() != 1 {
-			t.Fatalf("the merge is not under way: %d chores", h.state.Chores.Len())
+		if c := h.conversation("c2"); c.Contact == 0 || h.state.Jobs.Len() != 1 {
+			t.Fatalf("the merge is not under way: %d chores", h.state.Jobs.Len())
 		}
 		return h
 	}

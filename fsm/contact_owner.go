@@ -327,7 +327,7 @@ func (tx *Tx) moveToOwnerForJob(c store.Job, row store.Conversation) (served boo
 // even if the owner has since freed a slot, because moving c would waste the turn. Events are
 // compared instead of times, which are equal throughout an entry.
 func servedSinceChange(s *store.State, c *store.Conversation, contact store.Contact) bool {
-	turn, ok := s.Records.At(c.Decided)
+	turn, ok := s.Records.At(c.LastDecision)
 	d := turn.Decision
 	if !ok || d == nil || turn.Seq < contact.Revision || d.PreviousState == nil || d.PreviousState.State != store.StateWaiting ||
 		!d.Turn && turn.Event != store.OfferMade || d.Rule != "" || d.FallbackStep != nil {

@@ -91,7 +91,7 @@ func (c AssignConversation) apply(tx *Tx) (store.Result, error) {
 	switch {
 	case moves:
 		tx.callerReason = string(c.Reason)
-		row.Home = team.Handle
+		row.HomeTeam = team.Handle
 		tx.assignManuallyInTeam(&row, agent, store.DecidedTransfer, team.Handle)
 	case isAssignee:
 		tx.lastDecision = tx.LastDecision(row)

@@ -27,12 +27,12 @@ func (c CloseConversation) apply(tx *Tx) (store.Result, error) {
 	}
 	tx.removeFromQueue(&row, team)
 	tx.unsnooze(&row)
-	letGo := team.UnassignOnClose && row.Status == store.StatusOpen && row.Assignment.State == store.StateAssigned
+	unassign := team.UnassignOnClose && row.Status == store.StatusOpen && row.Assignment.State == store.StateAssigned
 	if team.WrapUpMs > 0 && row.Status == store.StatusOpen && row.Assignment.State == store.StateAssigned {
 		defer tx.startWrapUp(team, row.Assignment.Assignee) // its event follows that of the close
 	}
-	row.Status, row.ClosedMs, row.Revision, row.GaveUp = store.StatusClosed, tx.NowMs, tx.Seq, 0
-	if letGo {
+	row.Status, row.ClosedMs, row.Revision, row.TakenFrom = store.StatusClosed, tx.NowMs, tx.Seq, 0
+	if unassign {
 		tx.unassignOnClose(&row)
 		return tx.conversationResult(false), nil
 	}
@@ -178,8 +178,8 @@ func (c SnoozeConversation) apply(tx *Tx) (store.Result, error) {
 	}
 	tx.subject = row.Handle
 	tx.lastDecision = tx.LastDecision(row)
-	sleepsOn := c.WakeOnMessage != nil && !*c.WakeOnMessage
-	if row.Status == store.StatusSnoozed && row.UntilMs == untilMs && row.SleepsOn == sleepsOn {
+	noWakeOnMessage := c.WakeOnMessage != nil && !*c.WakeOnMessage
+	if row.Status == store.StatusSnoozed && row.UntilMs == untilMs && row.NoWakeOnMessage == noWakeOnMessage {
 		return tx.conversationResult(false), nil
 	}
 
@@ -192,7 +192,7 @@ func (c SnoozeConversation) apply(tx *Tx) (store.Result, error) {
 	if row.Assignment.ReservedFor != 0 {
 		row.Assignment.QueueSeq, row.Assignment.Company = 0, "" // it loses its position, like a queued one
 	}
-	row.Status, row.UntilMs, row.SleepsOn, row.Revision = store.StatusSnoozed, untilMs, sleepsOn, tx.Seq
+	row.Status, row.UntilMs, row.NoWakeOnMessage, row.Revision = store.StatusSnoozed, untilMs, noWakeOnMessage, tx.Seq
 	tx.Timers.Put(row.WakeTimer())
 	tx.emit(store.Record{Event: store.ConversationSnoozed, EventDetails: store.EventDetails{UntilMs: untilMs}}, &row)
 	tx.Conversations.Put(row)

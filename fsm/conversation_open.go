@@ -156,12 +156,12 @@ func (c OpenConversation) apply(tx *Tx) (store.Result, error) {
 	} else {
 		contact, _ = tx.Contacts.BySender(*c.From)
 	}
-	desk, err := c.RepliesTo.resolve(tx)
+	replyTo, err := c.RepliesTo.resolve(tx)
 	if err != nil {
 		return store.Result{}, err
 	}
 	if old, taken := tx.Conversations.ByID(cmp.Or(c.ID, c.MintedID)); taken {
-		return c.applyDuplicate(tx, old, desk)
+		return c.applyDuplicate(tx, old, replyTo)
 	}
 
 	if err := c.Requires.RejectUnknown(tx.State); err != nil {
@@ -176,7 +176,7 @@ func (c OpenConversation) apply(tx *Tx) (store.Result, error) {
 	direction, _ := store.EnumValue(store.DirectionNames, c.Direction)
 	row := tx.newConversation(cmp.Or(c.ID, c.MintedID), inbox, contact)
 	row.Direction, row.Attributes = store.Direction(direction), store.SortedAttributes(c.Attributes)
-	row.RepliesTo, row.Priority = desk, c.Priority
+	row.RepliesTo, row.Priority = replyTo, c.Priority
 	row.Tags, row.Requires = store.SortedTags(c.Tags), c.Requires.OrZero()
 	if row.Direction == store.Outbound {
 		tx.recordFirstWriter(&row)
@@ -191,14 +191,14 @@ func (c OpenConversation) apply(tx *Tx) (store.Result, error) {
 
 // applyDuplicate handles a request whose id already exists. An identical request gets the original
 // decision, and a different one is rejected with the fields that differ.
-func (c OpenConversation) applyDuplicate(tx *Tx, old store.Conversation, desk store.ReplyDestination) (store.Result, error) {
+func (c OpenConversation) applyDuplicate(tx *Tx, old store.Conversation, replyTo store.ReplyDestination) (store.Result, error) {
 	var differs []string
 	opening, known := tx.Records.At(old.Opening)
 	if inbox, _ := tx.Inboxes.Get(old.Inbox); inbox.ID != c.Inbox {
 		differs = append(differs, "inbox")
 	}
 	contact, _ := tx.Contacts.Get(old.Contact)
-	if c.From != nil && !slices.Contains(contact.Addresses, c.From.Address) && !contact.HasNormalizedAddress(c.From.Normal) {
+	if c.From != nil && !slices.Contains(contact.Addresses, c.From.Address) && !contact.HasNormalizedAddress(c.From.Normalized) {
 		differs = append(differs, "from")
 	}
 	if c.From == nil && contact.ID != c.Contact {
@@ -210,7 +210,7 @@ func (c OpenConversation) applyDuplicate(tx *Tx, old store.Conversation, desk st
 	if !slices.Equal(store.SortedAttributes(c.Attributes), old.Attributes) {
 		differs = append(differs, "attributes")
 	}
-	if desk != old.RepliesTo {
+	if replyTo != old.RepliesTo {
 		differs = append(differs, "replies_to")
 	}
 	if !store.IsSameRow(c.Requires.OrZero(), old.Requires) { // tags are not compared: they can change later
@@ -221,7 +221,7 @@ func (c OpenConversation) applyDuplicate(tx *Tx, old store.Conversation, desk st
 	}
 	if len(differs) > 0 {
 		r := store.Reject(store.IDTaken, "conversation %q already exists with different properties; choose a new id", old.ID)
-		r.Differs = differs
+		r.DifferingFields = differs
 		return store.Result{}, r
 	}
 	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceConversation, Handle: uint64(old.Handle)}, Decision: opening.ID}, nil

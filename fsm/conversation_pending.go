@@ -13,9 +13,9 @@ import (
 // it until the handoff. status is the status that the caller requested; "" lets the inbox
 // decide.
 func (tx *Tx) routeNewConversation(c *store.Conversation, inbox store.Inbox, status string) {
-	bot, there := botOf(tx.State, inbox)
+	bot, exists := botOf(tx.State, inbox)
 	switch {
-	case status != store.StatusOpen.String() && there:
+	case status != store.StatusOpen.String() && exists:
 		tx.setNewConversationPending(c, inbox, bot)
 	case status == store.StatusPending.String():
 		tx.setNewConversationPending(c, inbox, 0)
@@ -53,8 +53,8 @@ func botOf(s *store.State, inbox store.Inbox) (store.AgentHandle, bool) {
 // has one it is bypassed unless available, for example after its lease expires.
 func isBotAvailable(s *store.State, handle store.AgentHandle) bool {
 	bot, ok := s.Agents.GetUnlessRemoved(handle)
-	saysNothing := bot.LatestPresence == 0
-	return ok && bot.Kind == store.Bot && !bot.Pending && !bot.Suspended && (saysNothing || bot.Presence.Status == rotation.StatusAvailable)
+	neverSetPresence := bot.LatestPresence == 0
+	return ok && bot.Kind == store.Bot && !bot.NotOnboarded && !bot.Suspended && (neverSetPresence || bot.Presence.Status == rotation.StatusAvailable)
 }
 
 // handOffFromBot opens a pending conversation and routes it to people. The turn is taken at this
@@ -84,7 +84,7 @@ func (tx *Tx) unsnooze(c *store.Conversation) {
 	}
 	tx.Timers.Delete(c.WakeTimer())
 	tx.restartHoldAlert(*c)
-	c.Status, c.UntilMs, c.SleepsOn = store.StatusOpen, 0, false
+	c.Status, c.UntilMs, c.NoWakeOnMessage = store.StatusOpen, 0, false
 }
 
 // openForAssignee opens c for the agent who is about to get it. A pending conversation stays

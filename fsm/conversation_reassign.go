@@ -151,7 +151,7 @@ func (c ClaimConversation) isAllowed(tx *Tx, by store.Agent) bool {
 
 // handoverRules converts the team's settings to ManualHandling.
 func (c PutTeam) handoverRules() (r store.ManualHandling) {
-	r.ByHand = c.AutoAssign != nil && !*c.AutoAssign
+	r.AutoAssignOff = c.AutoAssign != nil && !*c.AutoAssign
 	switch after := store.ValueOr(c.HeldAlertSeconds, store.DefaultHeldAlertSeconds); after {
 	case store.DefaultHeldAlertSeconds:
 	case 0:

@@ -38,11 +38,11 @@ func TestConcurrentDecisionsAreNotOverwritten(t *testing.T) {
 
 // A contentionFixture is a small cluster, plus the assignments that each actor last saw.
 type contentionFixture struct {
-	s     *store.State
-	index uint64
-	who   []string
-	seen  map[string]observedAssignment // by actor and conversation
-	model map[store.ConversationID]expectedAssignment
+	s      *store.State
+	index  uint64
+	agents []string
+	seen   map[string]observedAssignment // by actor and conversation
+	model  map[store.ConversationID]expectedAssignment
 }
 
 // An observedAssignment is a conversation's assignment as an actor last saw it.
@@ -54,12 +54,12 @@ type observedAssignment struct {
 // An expectedAssignment is a conversation's assignment according to the model.
 type expectedAssignment struct {
 	observedAssignment
-	person bool // a person made the decision
+	manual bool // a person made the decision
 	held   bool
 }
 
 func newContentionFixture(t *rapid.T) *contentionFixture {
-	d := &contentionFixture{s: store.NewState(), who: []string{"agent:a", "agent:b", "agent:c", "system:crm", "connector:wa"},
+	d := &contentionFixture{s: store.NewState(), agents: []string{"agent:a", "agent:b", "agent:c", "system:crm", "connector:wa"},
 		seen: map[string]observedAssignment{}, model: map[store.ConversationID]expectedAssignment{}}
 	for _, id := range []store.AgentID{"a", "b", "c"} {
 		d.mustApply(t, "system:setup", PutAgent{ID: id, Name: string(id)})
@@ -78,7 +78,7 @@ func (d *contentionFixture) apply(t *rapid.T, actor string, c Command) store.Out
 	d.index++
 	it := NewItem(c, actor, "asserted", store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint(d.index)})
 	it.NotAfterMs = 1_800_000_030_000
-	outs, err := Apply(d.s, d.index, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: 1_800_000_000_000, Items: []Item{it}})
+	outs, err := Apply(d.s, d.index, Entry{Format: EntryFormat, MinFeatureLevel: 1, TimeMs: 1_800_000_000_000, Items: []Item{it}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,7 +95,7 @@ func (d *contentionFixture) mustApply(t *rapid.T, actor string, c Command) store
 
 // step lets a random actor read a conversation, or act on their last read.
 func (d *contentionFixture) step(t *rapid.T) {
-	actor := rapid.SampledFrom(d.who).Draw(t, "actor")
+	actor := rapid.SampledFrom(d.agents).Draw(t, "actor")
 	id := rapid.SampledFrom([]store.ConversationID{"c1", "c2"}).Draw(t, "conversation")
 	now, believed := d.model[id], d.seen[actor+string(id)]
 	person := actor[0] == 'a'
@@ -110,7 +110,7 @@ func (d *contentionFixture) step(t *rapid.T) {
 	}
 	shown := ifDecision != "" || expect.Agent != ""
 	stale := ifDecision != "" && ifDecision != now.decision || expect.Set && expect.Agent != now.assignee
-	next := expectedAssignment{observedAssignment: observedAssignment{assignee: to}, person: person}
+	next := expectedAssignment{observedAssignment: observedAssignment{assignee: to}, manual: person}
 	var c Command
 	var idle bool
 	switch rapid.SampledFrom([]string{"look", "claim", "assign", "unassign"}).Draw(t, "what") {
@@ -130,7 +130,7 @@ func (d *contentionFixture) step(t *rapid.T) {
 		next.assignee, next.held = "", true
 		c, idle = UnassignConversation{Conversation: id, IfAssignee: OptionalExpectation{expect.Set, expect.Agent}, IfDecision: ifDecision}, now.held
 	}
-	d.checkOutcome(t, id, next, d.apply(t, actor, c), stale || now.person && !person && !shown && !idle, idle)
+	d.checkOutcome(t, id, next, d.apply(t, actor, c), stale || now.manual && !person && !shown && !idle, idle)
 }
 
 // checkOutcome compares a command's outcome with the model.
@@ -176,6 +176,6 @@ func init() {
 	})
 	laterRecords["record of an undo"] = store.Record{ID: store.RecordID{Index: 7, N: 1}, Actor: "agent:boss", Event: store.DecisionUndone, Conversation: 3,
 		Decision: &store.Decision{Kind: store.DecidedUndo, Trigger: store.DecisionUndone, Assignee: 1, PreviousAssignee: 2, PreviousState: &store.PreviousAssignment{State: store.StateWaiting, Cause: store.NoOneAvailable,
-			SinceMs: 4, Team: 5, QueueSeq: 6, ReservedFor: 7, Individual: true, Status: store.StatusPending, Home: 8}},
+			SinceMs: 4, Team: 5, QueueSeq: 6, ReservedFor: 7, Individual: true, Status: store.StatusPending, HomeTeam: 8}},
 		EventDetails: store.EventDetails{Reason: "mistake", Undoes: store.RecordID{Index: 6, N: 0}}}
 }

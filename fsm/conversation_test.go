@@ -37,11 +37,11 @@ func TestUndoOfReopenKeepsTransferTeam(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})
 	h.mustApply(setAvailable(0), PutTeam{ID: "u", Name: "U"}, openCommand("c"), TransferConversation{Conversation: "c", Team: "u"}, CloseConversation{"c"})
-	home := h.conversation("c").Home
+	home := h.conversation("c").HomeTeam
 	reopened := h.mustApply(ReopenConversation{"c"})[0].Decision
 	h.mustApply(UndoDecision{Decision: reopened.String()})
-	if c := h.conversation("c"); home == 0 || c.Home != home || c.Assignment.State != store.StateHeld {
-		t.Errorf("its home is %d, want %d: %+v", c.Home, home, c.Assignment)
+	if c := h.conversation("c"); home == 0 || c.HomeTeam != home || c.Assignment.State != store.StateHeld {
+		t.Errorf("its home is %d, want %d: %+v", c.HomeTeam, home, c.Assignment)
 	}
 }
 
@@ -143,7 +143,7 @@ func TestSnoozeSurvivesInboundMessage(t *testing.T) {
 		t.Errorf("it is %s with %d unread, of %d conversations", c.Status, c.Messages.Unread, h.state.Conversations.Len())
 	}
 	h.advanceBy(60_000)
-	if c := h.conversation("c"); c.Status != store.StatusOpen || c.SleepsOn || h.assigneeOf("c") != agentID(0) {
+	if c := h.conversation("c"); c.Status != store.StatusOpen || c.NoWakeOnMessage || h.assigneeOf("c") != agentID(0) {
 		t.Errorf("at its time it is %s, and %q has it", c.Status, h.assigneeOf("c"))
 	}
 	h.mustApply(SnoozeConversation{Conversation: "c", Until: formatRFC3339(h.nowMs + 60_000)},

@@ -134,12 +134,12 @@ func (tx *Tx) transferToTeam(c *store.Conversation, team store.Team, reassign bo
 	was := c.Assignment
 	from, _ := tx.Teams.Get(was.Team)
 	tx.removeFromQueue(c, from)
-	c.Home = team.Handle
+	c.HomeTeam = team.Handle
 	switch {
 	case was.State == store.StateOutbound, was.State == store.StateAssigned && (isWithBot(tx.State, c) || !reassign && tx.canAssigneeKeep(routeTransferred, *c, team.Handle)):
 		was.Team = team.Handle
 		tx.setAssignment(c, was, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationTransferred, PreviousAssignee: was.Assignee, Cause: was.Cause}, store.ConversationTransferred)
-	case team.ByHand, c.Status != store.StatusOpen:
+	case team.AutoAssignOff, c.Status != store.StatusOpen:
 		tx.leaveInManualTeam(c, team, decisionContext{trigger: store.ConversationTransferred, event: store.ConversationTransferred})
 	default:
 		deprioritizeAgent(tx.State, c, cmp.Or(was.Assignee, was.Offered))
@@ -205,7 +205,7 @@ func (c RemoveFromTeam) apply(tx *Tx) (store.Result, error) {
 	team, _ := tx.Teams.Get(row.Assignment.Team)
 	next := row.Assignment
 	tx.removeFromQueue(&row, team)
-	row.Home, next.Team = 0, 0
+	row.HomeTeam, next.Team = 0, 0
 	if next.IsQueued() || next.Cause == store.CauseExcluded || next.Cause == store.CauseOwnerAbsent || next.Cause == store.CauseAccountOwnerAbsent || next.Cause == store.CauseOwnerWrapUp {
 		next = store.Assignment{State: store.StateManual, Cause: store.CauseTransferred, SinceMs: tx.NowMs}
 	}
@@ -278,7 +278,7 @@ func (c RequeueConversation) apply(tx *Tx) (store.Result, error) {
 // closed.
 func deprioritizeAgent(s *store.State, c *store.Conversation, agent store.AgentHandle) {
 	if s.Has(feature.AvoidPreviousAgent) && agent != 0 {
-		c.GaveUp = agent
+		c.TakenFrom = agent
 	}
 }
 
@@ -292,7 +292,7 @@ func (tx *Tx) requeue(c *store.Conversation, event store.EventType) {
 	case tx.closeRequeuedIfBlocked(c):
 	case tx.tryExplicitDestination(c, event):
 	case inbox.Mode == store.ModeDefaultAssignee && (inbox.Rules.DefaultAssignee == had ||
-		c.GaveUp != 0 && tx.deputyOf(c, inbox, inbox.Rules.DefaultAssignee) == c.GaveUp):
+		c.TakenFrom != 0 && tx.deputyOf(c, inbox, inbox.Rules.DefaultAssignee) == c.TakenFrom):
 		tx.leaveUnassigned(c, inbox.Team, store.CauseMode, event) // otherwise it would go straight back to the same agent
 	default:
 		tx.routeByInboxMode(c, inbox, event)

@@ -99,14 +99,14 @@ func (tx *Tx) restoreBeforeDecision(c *store.Conversation, d store.Decision) {
 	if d.PreviousState != nil && d.PreviousState.Status != store.StatusClosed {
 		was = *d.PreviousState
 	} else if d.PreviousState != nil {
-		was.Home = d.PreviousState.Home
+		was.HomeTeam = d.PreviousState.HomeTeam
 	}
 	tx.unsnooze(c)
 	now := c.Assignment
 	from, _ := tx.Teams.Get(now.Team)
 	team, _ := tx.Teams.Get(was.Team)
 	tx.removeFromQueue(c, from)
-	c.Home = was.Home
+	c.HomeTeam = was.HomeTeam
 	if was.Status == store.StatusPending {
 		c.Status = store.StatusPending
 	}
@@ -288,7 +288,7 @@ func (tx *Tx) refundTurn(c *store.Conversation, m store.Member, rec store.Record
 	}
 	_, deleted := tx.Tombstones.Get(c.Handle)
 	if deleted {
-		c.RepliesTo.Inbox = rec.Routing.Desk
+		c.RepliesTo.Inbox = rec.Routing.ReplyInbox
 	}
 	if team.Rotation.Per == store.PerInbox {
 		credit.Inbox = servingInbox(tx.State, *c).Handle

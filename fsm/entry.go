@@ -33,11 +33,11 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 // An Entry is the data of one Raft command: the items that were waiting when the leader proposed
 // it, in order. An entry without items serves as both a clock tick and a read barrier.
 type Entry struct {
-	Format       uint8  `cbor:"1,keyasint"`
-	MinSemantics uint32 `cbor:"2,keyasint"`
-	TimeMs       int64  `cbor:"3,keyasint"` // Unix time, stamped by the leader
-	Reserved     uint64 `cbor:"4,keyasint,omitempty"`
-	Items        []Item `cbor:"5,keyasint"`
+	Format          uint8  `cbor:"1,keyasint"`
+	MinFeatureLevel uint32 `cbor:"2,keyasint"`
+	TimeMs          int64  `cbor:"3,keyasint"` // Unix time, stamped by the leader
+	Reserved        uint64 `cbor:"4,keyasint,omitempty"`
+	Items           []Item `cbor:"5,keyasint"`
 }
 
 // An Item is one command with its principal and idempotency key.

@@ -34,11 +34,11 @@ func (s *transcriptRunner) printEscalation(c store.Conversation) {
 		return
 	}
 	text := []string{}
-	for _, done := range e.Done {
+	for _, done := range e.Completed {
 		team, _ := s.state.Teams.Get(done.Team)
 		text = append(text, fmt.Sprintf("%s %d %s %s", team.ID, done.Number, done.Step.Do, done.Outcome))
 	}
-	fmt.Fprintf(&s.out, "  given %d, done [%s]", e.Given, strings.Join(text, ", "))
+	fmt.Fprintf(&s.out, "  given %d, done [%s]", e.AssignmentCount, strings.Join(text, ", "))
 	if step, number, due, ok := NextEscalation(s.state, c); ok {
 		fmt.Fprintf(&s.out, ", next %d %s %s at %s", number, step.When, step.Do, formatTime(due)[11:19])
 	}
@@ -58,11 +58,11 @@ func TestChangedEscalationsApplyToOpenConversations(t *testing.T) {
 	put := func(list ...EscalationSettings) (rounds int) {
 		team.Escalations = list
 		h.mustApply(team)
-		for ; h.state.Chores.Len() > 0; rounds++ {
+		for ; h.state.Jobs.Len() > 0; rounds++ {
 			replica := restoreSnapshot(t, snapshotBytes(t, h.state))
 			h.nowMs++
 			h.apply()
-			if _, err := Apply(replica, h.state.Index, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: h.nowMs}); err != nil {
+			if _, err := Apply(replica, h.state.Index, Entry{Format: EntryFormat, MinFeatureLevel: 1, TimeMs: h.nowMs}); err != nil {
 				t.Fatal(err)
 			}
 			if !bytes.Equal(snapshotBytes(t, h.state), snapshotBytes(t, replica)) {
@@ -131,15 +131,15 @@ func drawEscalations(t *rapid.T) []EscalationSettings {
 
 // checkEscalationTimers checks the escalation invariants that hold between entries.
 func checkEscalationTimers(t *rapid.T, s *store.State) {
-	armed, anew := map[store.Timer]bool{}, map[store.TeamHandle]bool{}
+	armed, jobPending := map[store.Timer]bool{}, map[store.TeamHandle]bool{}
 	for timer := range s.Timers.All() {
 		if timer.Kind == store.TimerEscalation {
 			armed[timer] = true
 		}
 	}
-	for job := range s.Chores.All() {
+	for job := range s.Jobs.All() {
 		if job.Kind == store.JobEscalate {
-			anew[job.Team] = true // the job has not reached every conversation yet
+			jobPending[job.Team] = true // the job has not reached every conversation yet
 		}
 	}
 	for c := range s.Conversations.All() {
@@ -149,7 +149,7 @@ func checkEscalationTimers(t *rapid.T, s *store.State) {
 			if _, _, due, ok := NextEscalation(s, c); ok || due != 0 {
 				t.Fatalf("%s: a step is due at %d of nothing", c.ID, due)
 			}
-			if len(team.Escalations) > 0 && !team.Removed && !anew[team.Handle] && (c.Assignment.IsQueued() || c.Assignment.State == store.StateAssigned) && c.Status == store.StatusOpen {
+			if len(team.Escalations) > 0 && !team.Removed && !jobPending[team.Handle] && (c.Assignment.IsQueued() || c.Assignment.State == store.StateAssigned) && c.Status == store.StatusOpen {
 				t.Fatalf("%s is %+v, and nobody watches it", c.ID, c.Assignment)
 			}
 			continue
@@ -163,7 +163,7 @@ func checkEscalationTimers(t *rapid.T, s *store.State) {
 			t.Fatalf("%s is to be escalated at %d, a timer is there: %v", c.ID, e.DueMs, armed[timer])
 		case e.DueMs != 0 && due > e.DueMs && slices.ContainsFunc(team.Escalations, func(f store.EscalationStep) bool { return f.Clock != 0 }):
 			// The schedule's horizon has been extended since. The timer still fires in time.
-		case due != e.DueMs && !anew[e.Team] && !team.Removed:
+		case due != e.DueMs && !jobPending[e.Team] && !team.Removed:
 			t.Fatalf("%s is to be escalated at %d, not %d: %+v, %+v", c.ID, due, e.DueMs, e, c.Assignment)
 		}
 		delete(armed, timer)
@@ -177,10 +177,10 @@ func checkEscalationTimers(t *rapid.T, s *store.State) {
 // checkEscalationStepCounts checks that no step ran more often than it is listed.
 func checkEscalationStepCounts(t *rapid.T, c store.Conversation) {
 	done := map[store.CompletedEscalation]int{}
-	for _, one := range c.Escalation.Done {
+	for _, one := range c.Escalation.Completed {
 		key := store.CompletedEscalation{Team: one.Team, Step: one.Step}
-		if done[key]++; done[key] > 2 || len(c.Escalation.Done) > MaxStepsOfEpisode {
-			t.Fatalf("%s did a step once more: %+v", c.ID, c.Escalation.Done)
+		if done[key]++; done[key] > 2 || len(c.Escalation.Completed) > MaxStepsOfEpisode {
+			t.Fatalf("%s did a step once more: %+v", c.ID, c.Escalation.Completed)
 		}
 	}
 }
@@ -198,7 +198,7 @@ func checkEscalationsWereDue(t *rapid.T, before, s *store.State, met map[string]
 			continue // for example, an offer that ended in this entry
 		}
 		was, _ := before.Conversations.Get(rec.Conversation)
-		if begins := slices.ContainsFunc(slices.Collect(before.Chores.All()), func(c store.Job) bool { return c.Kind == store.JobEscalate }); begins {
+		if begins := slices.ContainsFunc(slices.Collect(before.Jobs.All()), func(c store.Job) bool { return c.Kind == store.JobEscalate }); begins {
 			continue // its steps may have been added in this entry
 		}
 		step, number, due, ok := NextEscalation(before, was)

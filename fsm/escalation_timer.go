@@ -42,22 +42,22 @@ func (tx *Tx) escalationAfterRecord(rec *store.Record, c *store.Conversation) *s
 	if byPerson {
 		e.SinceMs, e.OfferedMs = tx.NowMs, 0
 	}
-	answered := rec.Event == store.MessageSent && !rec.Automatic
-	if byPerson || answered {
-		e.Done, e.Tried = nil, nil
+	replied := rec.Event == store.MessageSent && !rec.Automatic
+	if byPerson || replied {
+		e.Completed, e.TriedAgents = nil, nil
 	}
-	if answered || rec.Event == store.ConversationRead && readsAsAssignee(tx.State, c, rec.Actor) {
+	if replied || rec.Event == store.ConversationRead && readsAsAssignee(tx.State, c, rec.Actor) {
 		e.Seen = true
 	}
-	if answered { // otherwise finished steps would be due again immediately
+	if replied { // otherwise finished steps would be due again immediately
 		e.SinceMs = tx.NowMs
 		if e.OfferedMs != 0 {
 			e.OfferedMs = tx.NowMs
 		}
 	}
 	if isAssignmentRecord(rec) {
-		if e.Given < math.MaxUint8 {
-			e.Given++
+		if e.AssignmentCount < math.MaxUint8 {
+			e.AssignmentCount++
 		}
 		e.Seen = isSelfAssignment(tx.State, rec)
 	}
@@ -79,7 +79,7 @@ func escalationOf(s *store.State, c *store.Conversation, upTo store.RecordPositi
 	if c.Escalation != nil {
 		return *c.Escalation
 	}
-	e := store.Escalation{Team: c.Assignment.Team, Given: countAssignmentsSinceOpen(s, upTo),
+	e := store.Escalation{Team: c.Assignment.Team, AssignmentCount: countAssignmentsSinceOpen(s, upTo),
 		Seen: c.Messages.Unread == 0 && c.Messages.InboundMs != 0 || c.Messages.OutboundMs != 0 && c.Messages.OutboundMs >= c.Assignment.SinceMs}
 	if offer, open := s.Offers.OpenOfferOfConversation(c.Handle); open {
 		e.OfferedMs = offer.MadeMs
@@ -168,14 +168,14 @@ func (tx *Tx) startEscalationJobIfChanged(old, row store.Team) {
 func (tx *Tx) stepEscalationJob(c store.Job) {
 	next, found := store.NextOpenConversation(tx.Conversations.ByTeam, uint32(c.Team), c.Resume)
 	if !found {
-		tx.Chores.Delete(c)
+		tx.Jobs.Delete(c)
 		return
 	}
 	if !tx.spendBudgetStep() {
 		return
 	}
 	c.Resume = store.ConversationHandle(next) + 1
-	tx.Chores.Put(c)
+	tx.Jobs.Put(c)
 	row, _ := tx.Conversations.Get(store.ConversationHandle(next))
 	if row.Escalation == nil && !tx.Teams.HasEscalations(c.Team) {
 		return

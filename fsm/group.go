@@ -213,7 +213,7 @@ func (tx *Tx) syncTeamsOfGroup(group store.GroupHandle, moved []store.AgentHandl
 		return // teams list a group's members by name, whatever their order in the group
 	}
 	teams := slices.Collect(tx.Teams.OfGroup(group))
-	tx.seatBudget.several = len(teams) > 1
+	tx.seatBudget.multipleTeams = len(teams) > 1
 	for _, handle := range teams {
 		team, _ := tx.Teams.Get(handle)
 		switch {
@@ -224,7 +224,7 @@ func (tx *Tx) syncTeamsOfGroup(group store.GroupHandle, moved []store.AgentHandl
 			tx.replaceTeamRoster(team, team, team.Roster, store.ExpandRoster(tx.State, team.Roster))
 		}
 	}
-	tx.seatBudget.several = false
+	tx.seatBudget.multipleTeams = false
 	tx.seatBudget.spent += len(moved) // checking their limits is work too
 }
 

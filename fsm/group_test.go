@@ -40,7 +40,7 @@ func newGroupHarness(t testing.TB, n, teams int) *harness {
 }
 
 func (h *harness) finishJobs() (entries int) {
-	for ; h.state.Chores.Len() > 0; entries++ {
+	for ; h.state.Jobs.Len() > 0; entries++ {
 		h.apply()
 	}
 	return entries
@@ -83,7 +83,7 @@ func TestCostOfOneGroupMember(t *testing.T) {
 		if n := countAllocations(func() { h.mustApply(c) }) / teams; n > mostPerTeam && !underRace {
 			t.Errorf("%T: %d allocations per team, the limit is %d", c, n, mostPerTeam)
 		}
-		if n := h.state.Chores.Len(); n > 0 {
+		if n := h.state.Jobs.Len(); n > 0 {
 			t.Errorf("%T left %d chores", c, n)
 		}
 		h.checkSeats()
@@ -117,8 +117,8 @@ func TestRemovedAgentLosesSeatsAtOnce(t *testing.T) {
 	h := newGroupHarness(t, 500, 30)
 	agent, _ := h.state.Agents.ByID(agentID(1))
 	h.mustApply(groupOf(501, 500), DeleteAgent{ID: agent.ID})
-	if teams := slices.Collect(h.state.Members.TeamsOf(agent.Handle)); len(teams) > 0 || h.state.Chores.Len() == 0 {
-		t.Errorf("%d seats are left, with %d chores", len(teams), h.state.Chores.Len())
+	if teams := slices.Collect(h.state.Members.TeamsOf(agent.Handle)); len(teams) > 0 || h.state.Jobs.Len() == 0 {
+		t.Errorf("%d seats are left, with %d chores", len(teams), h.state.Jobs.Len())
 	}
 	h.finishJobs()
 	h.checkSeats()
@@ -130,7 +130,7 @@ func TestMemberSyncByFeatureLevel(t *testing.T) {
 	h := newGroupHarness(t, 500, 12)
 	h.state.FeatureLevel = feature.SeatBudget.Level() - 1
 	h.mustApply(groupOf(501, 500))
-	if n := h.state.Chores.Len(); n > 0 {
+	if n := h.state.Jobs.Len(); n > 0 {
 		t.Fatalf("%d chores", n)
 	}
 	h.checkSeats()

@@ -44,7 +44,7 @@ func (h *harness) item(c Command) Item {
 // apply applies the items as the next entry.
 func (h *harness) apply(items ...Item) []store.Outcome {
 	h.t.Helper()
-	outcomes, err := Apply(h.state, h.state.Index+1, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: h.nowMs, Items: items})
+	outcomes, err := Apply(h.state, h.state.Index+1, Entry{Format: EntryFormat, MinFeatureLevel: 1, TimeMs: h.nowMs, Items: items})
 	if err != nil {
 		h.t.Fatal(err)
 	}

@@ -12,7 +12,7 @@ import (
 // MaxDeskAgents limits the agents stored per help desk.
 const MaxDeskAgents = 5000
 
-// NoteHelpDesk reports what the leader has learned from a help desk. The agent list and CaughtMs
+// NoteHelpDesk reports what the leader has learned from a help desk. The agent list and CaughtUpMs
 // are kept if omitted.
 type NoteHelpDesk struct {
 	// The id of the connector.
@@ -21,8 +21,8 @@ type NoteHelpDesk struct {
 	// The help desk's agents, at most 5000.
 	Agents []store.DeskAgent `json:"agents" cbor:"3,keyasint,omitempty"`
 	// The time up to which missed messages have been fetched.
-	CaughtMs int64  `json:"caught_ms" cbor:"4,keyasint,omitempty"`
-	Reason   string `json:"reason" cbor:"5,keyasint,omitempty"` // error code if the API cannot be called, or ""
+	CaughtUpMs int64  `json:"caught_ms" cbor:"4,keyasint,omitempty"`
+	Reason     string `json:"reason" cbor:"5,keyasint,omitempty"` // error code if the API cannot be called, or ""
 	// The error message.
 	Detail string `json:"detail" cbor:"6,keyasint,omitempty"`
 }
@@ -65,7 +65,7 @@ func (c NoteHelpDesk) apply(tx *Tx) (store.Result, error) {
 	if c.Listed {
 		row.Agents, row.AgentsFetchedMs = c.Agents, tx.NowMs
 	}
-	row.CaughtUpMs = max(row.CaughtUpMs, c.CaughtMs)
+	row.CaughtUpMs = max(row.CaughtUpMs, c.CaughtUpMs)
 	row.Reason, row.Detail, row.FailedMs = c.Reason, c.Detail, failingSince(row.FailedMs, c.Reason, tx.NowMs)
 	tx.HelpDesks.Put(row)
 	return store.Result{}, nil
@@ -78,21 +78,21 @@ type FollowAvailability struct {
 	// The id of the help desk's connector.
 	Connector store.ConnectorID `json:"connector" cbor:"1,keyasint"`
 	// The agent's id in the help desk.
-	There string `json:"there" cbor:"2,keyasint"`
+	RemoteAgent string `json:"there" cbor:"2,keyasint"`
 	// The agent's id in Rondo.
 	Agent store.AgentID `json:"agent" cbor:"3,keyasint"`
 	// The agent's status in the help desk: `available`, `away` or `unavailable`.
 	Status string `json:"status" cbor:"4,keyasint"`
 
 	// True if the status was found by polling, rather than reported as a change.
-	Found bool `json:"found" cbor:"5,keyasint,omitempty"`
+	Polled bool `json:"found" cbor:"5,keyasint,omitempty"`
 }
 
 // Validate implements Command.
 func (c FollowAvailability) Validate() error {
 	var check store.Validator
 	check.CheckID("/connector", string(c.Connector))
-	check.CheckText("/there", c.There, maxDeskIDRunes)
+	check.CheckText("/there", c.RemoteAgent, maxDeskIDRunes)
 	check.CheckID("/agent", string(c.Agent))
 	if c.Status == "" {
 		check.Add("/status", "required", "a status is required: available, away or unavailable")
@@ -114,15 +114,15 @@ func (c FollowAvailability) apply(tx *Tx) (store.Result, error) {
 	}
 	result := store.Result{Subject: store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(agent.Handle)}}
 	desk, _ := tx.HelpDesks.Get(connector.Handle)
-	before := desk.LastKnownStatus(c.There)
+	before := desk.LastKnownStatus(c.RemoteAgent)
 	if before == c.Status {
 		return result, nil
 	}
 	desk.Connector = connector.Handle
-	desk.Availabilities = withHelpDeskAvailability(desk.Availabilities, store.DeskAvailability{Agent: c.There, Status: c.Status})
+	desk.Availabilities = withHelpDeskAvailability(desk.Availabilities, store.DeskAvailability{Agent: c.RemoteAgent, Status: c.Status})
 	tx.HelpDesks.Put(desk)
 	silent := agent.LatestPresence == 0 // the agent has never had a presence in Rondo
-	if before == "" && c.Found && !silent {
+	if before == "" && c.Polled && !silent {
 		return result, nil // the status may be older than the presence in Rondo
 	}
 	if next, follows := tx.presenceFromHelpDesk(connector, agent.Presence, c.Status, silent); follows {

@@ -19,7 +19,7 @@ type ImportDesk struct {
 	DryRun bool `json:"dry_run" cbor:"2,keyasint,omitempty"`
 	// Whether conversations that are unassigned at the help desk are assigned by rotation. If
 	// false (the default), each is picked up when its customer writes again.
-	ShareOut bool `json:"share_out" cbor:"3,keyasint,omitempty"`
+	Distribute bool `json:"share_out" cbor:"3,keyasint,omitempty"`
 	// For a dry run, the help desk's ids of users who are counted as if they were agents already.
 	// At most 5,000.
 	NewAgents []string `json:"new_agents" cbor:"155,keyasint,omitempty" since:"8"`
@@ -54,8 +54,8 @@ func (c ImportDesk) apply(tx *Tx) (store.Result, error) {
 	}
 	row, _ := tx.HelpDesks.Get(connector.Handle)
 	row.Connector = connector.Handle
-	if !row.IsImporting() || row.Import.Preview != c.DryRun || row.Import.Distribute != c.ShareOut || !slices.Equal(row.Import.NewAgents, c.NewAgents) {
-		row.Import = &store.DeskImport{Run: tx.Seq, Preview: c.DryRun, Distribute: c.ShareOut, StartedMs: tx.NowMs, NewAgents: c.NewAgents}
+	if !row.IsImporting() || row.Import.Preview != c.DryRun || row.Import.Distribute != c.Distribute || !slices.Equal(row.Import.NewAgents, c.NewAgents) {
+		row.Import = &store.DeskImport{Run: tx.Seq, Preview: c.DryRun, Distribute: c.Distribute, StartedMs: tx.NowMs, NewAgents: c.NewAgents}
 		tx.HelpDesks.Put(row)
 	}
 	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceConnector, Handle: uint64(connector.Handle)}}, nil
@@ -176,11 +176,11 @@ type ImportConversation struct {
 	URL  string       `json:"url" cbor:"3,keyasint,omitempty"`
 	From store.Sender `json:"from" cbor:"4,keyasint"` // the customer
 	// Other addresses of the customer.
-	Also  []store.Sender `json:"also" cbor:"5,keyasint,omitempty"`
-	There string         `json:"there" cbor:"6,keyasint,omitempty"` // help desk id of the assignee; "": unassigned
-	Agent store.AgentID  `json:"agent" cbor:"7,keyasint,omitempty"` // the matching agent in the cluster; "": none
+	OtherAddresses []store.Sender `json:"also" cbor:"5,keyasint,omitempty"`
+	RemoteAgent    string         `json:"there" cbor:"6,keyasint,omitempty"` // help desk id of the assignee; "": unassigned
+	Agent          store.AgentID  `json:"agent" cbor:"7,keyasint,omitempty"` // the matching agent in the cluster; "": none
 	// Whether to route the conversation if it is unassigned at the help desk.
-	ShareOut bool `json:"share_out" cbor:"8,keyasint,omitempty"`
+	Distribute bool `json:"share_out" cbor:"8,keyasint,omitempty"`
 	// The id of the inbox that the connector's mapping selects. The default is the connector's inbox.
 	Inbox store.InboxID `json:"inbox" cbor:"70,keyasint,omitempty" since:"7"`
 	// The attributes of a conversation that the import opens.
@@ -201,10 +201,10 @@ func (c ImportConversation) Validate() error {
 	check.CheckText("/url", c.URL, maxURLRunes)
 	check.CheckAddress("/from/address", c.From.Address)
 	check.CheckText("/from/name", c.From.Name, store.MaxNameRunes)
-	for _, other := range c.Also {
+	for _, other := range c.OtherAddresses {
 		check.CheckAddress("/also", other.Address)
 	}
-	check.CheckText("/there", c.There, maxDeskIDRunes)
+	check.CheckText("/there", c.RemoteAgent, maxDeskIDRunes)
 	checkFields(&check, "/attributes", c.Attributes)
 	if c.Agent != "" {
 		check.CheckID("/agent", string(c.Agent))
@@ -232,14 +232,14 @@ func (c ImportConversation) connector(s *store.State) (store.Connector, bool) {
 // PlannedOutcome returns what the import would do in s, and the matching conversation, if any.
 func (c ImportConversation) PlannedOutcome(s *store.State) (store.ImportOutcome, store.Conversation) {
 	connector, _ := c.connector(s)
-	if _, blocked := findBlockedContact(s, c.From, c.Also); blocked {
+	if _, blocked := findBlockedContact(s, c.From, c.OtherAddresses); blocked {
 		return store.ImportRejects, store.Conversation{}
 	}
 	row, known := c.findExisting(s, connector)
 	agent, _ := s.Agents.ByID(c.Agent)
 	switch {
-	case !known && c.There == "" && !c.ShareOut:
-		return store.ImportLeaves, row
+	case !known && c.RemoteAgent == "" && !c.Distribute:
+		return store.ImportSkips, row
 	case !known:
 		return store.ImportOpens, row
 	case agent.Handle == 0 || agent.Suspended || row.CurrentAssignee() == agent.Handle || !c.canReassign(s, connector, row):
@@ -252,11 +252,11 @@ func (c ImportConversation) PlannedOutcome(s *store.State) (store.ImportOutcome,
 // PlannedOutcomeWithNewAgent is PlannedOutcome as it will be once the help desk's assignee has become an agent.
 func (c ImportConversation) PlannedOutcomeWithNewAgent(s *store.State) store.ImportOutcome {
 	connector, _ := c.connector(s)
-	fate, row := c.PlannedOutcome(s)
-	if fate == store.ImportKeeps && c.Agent == "" && c.canReassign(s, connector, row) {
+	outcome, row := c.PlannedOutcome(s)
+	if outcome == store.ImportKeeps && c.Agent == "" && c.canReassign(s, connector, row) {
 		return store.ImportAssigns
 	}
-	return fate
+	return outcome
 }
 
 // findExisting returns the cluster's conversation for the help desk conversation: the linked one
@@ -265,7 +265,7 @@ func (c ImportConversation) findExisting(s *store.State, connector store.Connect
 	if link, linked := s.Links.ByRemoteID(connector.Handle, c.Remote); linked {
 		return s.Conversations.Get(link.Conversation)
 	}
-	for _, sender := range append([]store.Sender{c.From}, c.Also...) {
+	for _, sender := range append([]store.Sender{c.From}, c.OtherAddresses...) {
 		contact, found := s.Contacts.BySender(sender)
 		if !found {
 			continue
@@ -297,9 +297,9 @@ func (c ImportConversation) apply(tx *Tx) (store.Result, error) {
 	case inbox.Handle == 0 || inbox.Removed:
 		return store.Result{}, store.Reject(store.InboxRemoved, "the inbox of connector %q was deleted; set another inbox on the connector", c.Connector)
 	}
-	fate, row := c.PlannedOutcome(tx.State)
-	switch fate {
-	case store.ImportLeaves, store.ImportRejects:
+	outcome, row := c.PlannedOutcome(tx.State)
+	switch outcome {
+	case store.ImportSkips, store.ImportRejects:
 		return store.Result{}, nil
 	case store.ImportOpens:
 		row = c.createPending(tx, inbox)
@@ -311,22 +311,22 @@ func (c ImportConversation) apply(tx *Tx) (store.Result, error) {
 	}
 	row, _ = tx.Conversations.Get(row.Handle)
 	tx.subject = row.Handle
-	if agent, known := tx.Agents.ByID(c.Agent); known && !agent.Suspended && fate != store.ImportKeeps {
+	if agent, known := tx.Agents.ByID(c.Agent); known && !agent.Suspended && outcome != store.ImportKeeps {
 		row.Greeted = agent.Handle // the customer already knows the assignee
 		tx.assignManually(&row, agent, store.DecidedManual)
 	}
-	if fate != store.ImportKeeps && c.There != "" {
+	if outcome != store.ImportKeeps && c.RemoteAgent != "" {
 		c.markInSync(tx, connector, row)
 	}
-	return tx.conversationResult(fate == store.ImportOpens), nil
+	return tx.conversationResult(outcome == store.ImportOpens), nil
 }
 
 // createPending creates the conversation as pending, so that routing does not assign it. One that is
-// unassigned at the help desk, which implies ShareOut, is routed normally.
+// unassigned at the help desk, which implies Distribute, is routed normally.
 func (c ImportConversation) createPending(tx *Tx, inbox store.Inbox) store.Conversation {
-	row := tx.newConversation(c.MintedID, inbox, tx.findOrCreateContactByAny(c.From, c.Also, c.MintedContact))
+	row := tx.newConversation(c.MintedID, inbox, tx.findOrCreateContactByAny(c.From, c.OtherAddresses, c.MintedContact))
 	row.Attributes, _ = MergeAttributes(nil, c.Attributes)
-	if c.There == "" {
+	if c.RemoteAgent == "" {
 		tx.routeNewConversation(&row, inbox, store.StatusOpen.String())
 		return row
 	}
@@ -338,8 +338,8 @@ func (c ImportConversation) createPending(tx *Tx, inbox store.Inbox) store.Conve
 
 // markInSync marks both sides as in sync, so that nothing is written to the help desk.
 func (c ImportConversation) markInSync(tx *Tx, connector store.Connector, row store.Conversation) {
-	if m, ok := tx.Mirrors.Get(store.DeskSyncKey{Conversation: row.Handle, Connector: connector.Handle}); ok {
-		m.Looked, m.RemoteAssignee, m.Agent, m.Tried, m.DueMs, m.Message = true, c.There, row.CurrentAssignee(), "", 0, 0
-		tx.Mirrors.Put(m)
+	if m, ok := tx.DeskSyncs.Get(store.DeskSyncKey{Conversation: row.Handle, Connector: connector.Handle}); ok {
+		m.RemoteKnown, m.RemoteAssignee, m.Agent, m.UnconfirmedAssignee, m.DueMs, m.Message = true, c.RemoteAgent, row.CurrentAssignee(), "", 0, 0
+		tx.DeskSyncs.Put(m)
 	}
 }

@@ -10,7 +10,7 @@ import (
 // startHelpDeskSync starts syncing a conversation with the help desk conversation remote. An existing
 // row for the same remote id is kept.
 func (tx *Tx) startHelpDeskSync(connector store.Connector, remote string, conversation store.Conversation) {
-	row, known := tx.Mirrors.Get(store.DeskSyncKey{Conversation: conversation.Handle, Connector: connector.Handle})
+	row, known := tx.DeskSyncs.Get(store.DeskSyncKey{Conversation: conversation.Handle, Connector: connector.Handle})
 	if remote == "" || connector.AssignmentSyncMode() == "" || conversation.Lead || conversation.Status == store.StatusClosed || known && row.Remote == remote {
 		return
 	}
@@ -20,7 +20,7 @@ func (tx *Tx) startHelpDeskSync(connector store.Connector, remote string, conver
 	if at, due := tx.recentAssignmentMessage(conversation); due {
 		tx.scheduleAssignmentMessage(&row, connector, at)
 	}
-	tx.Mirrors.Put(row)
+	tx.DeskSyncs.Put(row)
 }
 
 // recentAssignmentMessage returns a recent assignment.message_due record for the current assignee,
@@ -43,15 +43,15 @@ func (tx *Tx) recentAssignmentMessage(conversation store.Conversation) (store.Re
 
 // stopHelpDeskSync stops syncing a conversation whose link has moved to another conversation.
 func (tx *Tx) stopHelpDeskSync(old store.ConversationLink) {
-	if row, ok := tx.Mirrors.Get(store.DeskSyncKey{Conversation: old.Conversation, Connector: old.Connector}); ok && row.Remote == old.Remote {
+	if row, ok := tx.DeskSyncs.Get(store.DeskSyncKey{Conversation: old.Conversation, Connector: old.Connector}); ok && row.Remote == old.Remote {
 		row.DueMs, row.Message = 0, 0
-		tx.Mirrors.Put(row)
+		tx.DeskSyncs.Put(row)
 	}
 }
 
 // requestHelpDeskSync requests a sync. The caller stores the row.
 func (tx *Tx) requestHelpDeskSync(m *store.DeskSync) {
-	m.DueMs, m.Asked, m.Attempts = max(tx.NowMs, 1), tx.Seq, 0
+	m.DueMs, m.RequestSeq, m.Attempts = max(tx.NowMs, 1), tx.Seq, 0
 }
 
 // scheduleAssignmentMessage schedules the assignment message for the record at, if the connector
@@ -68,11 +68,11 @@ func (tx *Tx) scheduleAssignmentMessage(m *store.DeskSync, connector store.Conne
 // because it uses no turn.
 func (tx *Tx) recordFirstAssignee(m *store.DeskSync, conversation store.Conversation) {
 	agent := cmp.Or(conversation.CurrentAssignee(), conversation.Assignment.Offered)
-	if m.First != 0 || agent == 0 {
+	if m.FirstAssignee != 0 || agent == 0 {
 		return
 	}
-	if rec, ok := tx.Records.At(conversation.Decided); ok && rec.Decision != nil && rec.Decision.Kind != store.DecidedClaim {
-		m.First, m.FirstAt = agent, conversation.Decided
+	if rec, ok := tx.Records.At(conversation.LastDecision); ok && rec.Decision != nil && rec.Decision.Kind != store.DecidedClaim {
+		m.FirstAssignee, m.FirstDecision = agent, conversation.LastDecision
 	}
 }
 
@@ -81,10 +81,10 @@ func (tx *Tx) recordFirstAssignee(m *store.DeskSync, conversation store.Conversa
 // are not synced.
 func (tx *Tx) scheduleHelpDeskSync(rec *store.Record, conversation *store.Conversation) {
 	greets := rec.Event == store.AssignmentMessageDue
-	if rec.Decision == nil && !greets || tx.Mirrors.Len() == 0 || conversation.Status == store.StatusClosed {
+	if rec.Decision == nil && !greets || tx.DeskSyncs.Len() == 0 || conversation.Status == store.StatusClosed {
 		return
 	}
-	for row := range tx.Mirrors.OfConversation(conversation.Handle) {
+	for row := range tx.DeskSyncs.OfConversation(conversation.Handle) {
 		connector, _ := tx.Connectors.Get(row.Connector)
 		link, _ := tx.Links.ByRemoteID(row.Connector, row.Remote)
 		if connector.AssignmentSyncMode() == "" || link.Conversation != conversation.Handle { // sync is off, or the link has moved on
@@ -92,7 +92,7 @@ func (tx *Tx) scheduleHelpDeskSync(rec *store.Record, conversation *store.Conver
 		}
 		before := row
 		tx.recordFirstAssignee(&row, *conversation)
-		known := row.Looked && row.Agent == conversation.CurrentAssignee() || !row.Looked && conversation.CurrentAssignee() == 0
+		known := row.RemoteKnown && row.Agent == conversation.CurrentAssignee() || !row.RemoteKnown && conversation.CurrentAssignee() == 0
 		switch {
 		case greets:
 			tx.scheduleAssignmentMessage(&row, connector, conversation.Latest)
@@ -100,7 +100,7 @@ func (tx *Tx) scheduleHelpDeskSync(rec *store.Record, conversation *store.Conver
 			tx.requestHelpDeskSync(&row)
 		}
 		if row != before {
-			tx.Mirrors.Put(row)
+			tx.DeskSyncs.Put(row)
 		}
 	}
 }
@@ -136,12 +136,12 @@ func (c LookAtDesk) apply(tx *Tx) (store.Result, error) {
 	}
 	conversation, _ := tx.Conversations.Get(link.Conversation)
 	tx.startHelpDeskSync(connector, c.Remote, conversation)
-	row, ok := tx.Mirrors.Get(store.DeskSyncKey{Conversation: conversation.Handle, Connector: connector.Handle})
-	if !ok || row.Looked && row.RemoteAssignee == c.Assignee || conversation.Status == store.StatusClosed || connector.AssignmentSyncMode() == "" {
+	row, ok := tx.DeskSyncs.Get(store.DeskSyncKey{Conversation: conversation.Handle, Connector: connector.Handle})
+	if !ok || row.RemoteKnown && row.RemoteAssignee == c.Assignee || conversation.Status == store.StatusClosed || connector.AssignmentSyncMode() == "" {
 		return store.Result{}, nil
 	}
 	tx.requestHelpDeskSync(&row)
-	tx.Mirrors.Put(row)
+	tx.DeskSyncs.Put(row)
 	return store.Result{}, nil
 }
 
@@ -151,27 +151,27 @@ type NoteMirror struct {
 	Connector store.ConnectorID `json:"connector" cbor:"1,keyasint"`
 	// The id of the conversation.
 	Conversation store.ConversationID `json:"conversation" cbor:"2,keyasint"`
-	Asked        uint64               `json:"asked" cbor:"3,keyasint"` // Mirror.Asked when the sync started
+	RequestSeq   uint64               `json:"asked" cbor:"3,keyasint"` // DeskSync.RequestSeq when the sync started
 
-	Looked bool          `json:"looked" cbor:"4,keyasint,omitempty"` // the help desk's assignee is known
-	There  string        `json:"there" cbor:"5,keyasint,omitempty"`  // help desk id; "": unassigned
-	Agent  store.AgentID `json:"agent" cbor:"6,keyasint,omitempty"`  // the cluster's assignee, who matches There or has no help desk account
-	Tried  string        `json:"tried" cbor:"7,keyasint,omitempty"`  // possible help desk assignee, if the response was lost
+	RemoteKnown         bool          `json:"looked" cbor:"4,keyasint,omitempty"` // the help desk's assignee is known
+	RemoteAgent         string        `json:"there" cbor:"5,keyasint,omitempty"`  // help desk id; "": unassigned
+	Agent               store.AgentID `json:"agent" cbor:"6,keyasint,omitempty"`  // the cluster's assignee, who matches RemoteAgent or has no help desk account
+	UnconfirmedAssignee string        `json:"tried" cbor:"7,keyasint,omitempty"`  // possible help desk assignee, if the response was lost
 
 	Reason string `json:"reason" cbor:"8,keyasint,omitempty"` // error code if out of sync
 	// The error message.
-	Detail string `json:"detail" cbor:"9,keyasint,omitempty"`
-	Again  bool   `json:"again" cbor:"10,keyasint,omitempty"` // a retry may succeed
+	Detail    string `json:"detail" cbor:"9,keyasint,omitempty"`
+	Retryable bool   `json:"again" cbor:"10,keyasint,omitempty"` // a retry may succeed
 
 	NotedMessage
 }
 
 // A NotedMessage reports the progress of an assignment message.
 type NotedMessage struct {
-	Sends  store.RecordPosition `json:"sends" cbor:"11,keyasint,omitempty"`   // about to be sent; the leader must not send it if this is rejected
-	Unsent store.RecordPosition `json:"unsent" cbor:"12,keyasint,omitempty"`  // definitely not sent
-	Over   store.RecordPosition `json:"over" cbor:"13,keyasint,omitempty"`    // sent, or the result is unknowable
-	SentAs string               `json:"sent_as" cbor:"14,keyasint,omitempty"` // message id at the help desk; "": unknown
+	Sending  store.RecordPosition `json:"sends" cbor:"11,keyasint,omitempty"`   // about to be sent; the leader must not send it if this is rejected
+	Unsent   store.RecordPosition `json:"unsent" cbor:"12,keyasint,omitempty"`  // definitely not sent
+	Finished store.RecordPosition `json:"over" cbor:"13,keyasint,omitempty"`    // sent, or the result is unknowable
+	SentAs   string               `json:"sent_as" cbor:"14,keyasint,omitempty"` // message id at the help desk; "": unknown
 }
 
 // Validate implements Command.
@@ -179,8 +179,8 @@ func (c NoteMirror) Validate() error {
 	var check store.Validator
 	check.CheckID("/connector", string(c.Connector))
 	check.CheckIDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
-	check.CheckText("/there", c.There, maxDeskIDRunes)
-	check.CheckText("/tried", c.Tried, maxDeskIDRunes)
+	check.CheckText("/there", c.RemoteAgent, maxDeskIDRunes)
+	check.CheckText("/tried", c.UnconfirmedAssignee, maxDeskIDRunes)
 	check.CheckText("/sent_as", c.SentAs, maxDeskIDRunes)
 	check.CheckText("/reason", c.Reason, store.MaxIDBytes)
 	check.CheckText("/detail", c.Detail, store.MaxAttributeRunes)
@@ -190,28 +190,28 @@ func (c NoteMirror) Validate() error {
 func (c NoteMirror) apply(tx *Tx) (store.Result, error) {
 	connector, _ := tx.Connectors.ByID(c.Connector)
 	conversation, _ := tx.Conversations.ByID(c.Conversation)
-	row, ok := tx.Mirrors.Get(store.DeskSyncKey{Conversation: conversation.Handle, Connector: connector.Handle})
+	row, ok := tx.DeskSyncs.Get(store.DeskSyncKey{Conversation: conversation.Handle, Connector: connector.Handle})
 	switch {
 	case !ok:
 		return store.Result{}, store.Reject(store.NotFound, "conversation %q is not linked to connector %q", c.Conversation, c.Connector)
-	case c.Sends != 0 && row.Message != c.Sends:
+	case c.Sending != 0 && row.Message != c.Sending:
 		return store.Result{}, store.Reject(store.NotFound, "the message was already sent or has been replaced by a newer one")
-	case c.Sends != 0:
+	case c.Sending != 0:
 		row.Sending, row.Message = row.Message, 0
-		tx.Mirrors.Put(row)
+		tx.DeskSyncs.Put(row)
 		return store.Result{}, nil
 	}
 	c.applyTo(&row)
-	if c.Looked {
+	if c.RemoteKnown {
 		agent, _ := tx.Agents.ByID(c.Agent)
-		row.Looked, row.RemoteAssignee, row.Agent, row.Tried = true, c.There, agent.Handle, ""
-		row.FirstRemoteAssignee = cmp.Or(row.FirstRemoteAssignee, c.There)
+		row.RemoteKnown, row.RemoteAssignee, row.Agent, row.UnconfirmedAssignee = true, c.RemoteAgent, agent.Handle, ""
+		row.FirstRemoteAssignee = cmp.Or(row.FirstRemoteAssignee, c.RemoteAgent)
 	}
-	if c.Tried != "" {
-		row.Tried = c.Tried
+	if c.UnconfirmedAssignee != "" {
+		row.UnconfirmedAssignee = c.UnconfirmedAssignee
 	}
 	c.scheduleNextSync(tx, &row, conversation)
-	tx.Mirrors.Put(row)
+	tx.DeskSyncs.Put(row)
 	if link, _ := tx.Links.ByRemoteID(connector.Handle, row.Remote); link.Conversation != conversation.Handle {
 		tx.stopHelpDeskSync(store.ConversationLink{Connector: connector.Handle, Remote: row.Remote, Conversation: conversation.Handle})
 	}
@@ -223,7 +223,7 @@ func (c NotedMessage) applyTo(row *store.DeskSync) {
 	if c.Unsent != 0 && row.Message == 0 && row.Sending == c.Unsent {
 		row.Message, row.Sending = c.Unsent, 0
 	}
-	if c.Over != 0 && row.Sending == c.Over {
+	if c.Finished != 0 && row.Sending == c.Finished {
 		row.Sending = 0
 	}
 	row.Sent = cmp.Or(c.SentAs, row.Sent)
@@ -234,13 +234,13 @@ func (c NotedMessage) applyTo(row *store.DeskSync) {
 func (c NoteMirror) scheduleNextSync(tx *Tx, row *store.DeskSync, conversation store.Conversation) {
 	row.Reason, row.Detail = c.Reason, c.Detail
 	switch {
-	case c.Again && row.Attempts < store.MaxDeskSyncAttempts:
+	case c.Retryable && row.Attempts < store.MaxDeskSyncAttempts:
 		row.Attempts++
 		row.DueMs = tx.NowMs + store.RetryBackoffMs(row.Attempts)
-	case c.Asked != row.Asked && (conversation.Status != store.StatusClosed || tx.Has(feature.HelpDeskTickets)):
+	case c.RequestSeq != row.RequestSeq && (conversation.Status != store.StatusClosed || tx.Has(feature.HelpDeskTickets)):
 	default:
 		row.DueMs, row.Attempts = 0, 0
-		if c.Again || conversation.Status == store.StatusClosed {
+		if c.Retryable || conversation.Status == store.StatusClosed {
 			row.Message = 0 // the message is stale
 		}
 	}

@@ -11,11 +11,11 @@ import (
 func init() {
 	samples = append(samples,
 		LookAtDesk{Connector: "cw", Remote: "51", Assignee: "7"},
-		NoteMirror{Connector: "cw", Conversation: "c1", Asked: 9, Looked: true, There: "7", Agent: "ann", Tried: "8",
-			Reason: "conflict", Detail: "others change it", Again: true, NotedMessage: NotedMessage{Sends: 3, Unsent: 4}},
-		NoteHelpDesk{Connector: "cw", Listed: true, Agents: []store.DeskAgent{{ID: "7", Name: "Ann", Email: "ann@example.com"}}, CaughtMs: 5, Reason: "unauthorized", Detail: "enter a new token"},
+		NoteMirror{Connector: "cw", Conversation: "c1", RequestSeq: 9, RemoteKnown: true, RemoteAgent: "7", Agent: "ann", UnconfirmedAssignee: "8",
+			Reason: "conflict", Detail: "others change it", Retryable: true, NotedMessage: NotedMessage{Sending: 3, Unsent: 4}},
+		NoteHelpDesk{Connector: "cw", Listed: true, Agents: []store.DeskAgent{{ID: "7", Name: "Ann", Email: "ann@example.com"}}, CaughtUpMs: 5, Reason: "unauthorized", Detail: "enter a new token"},
 	)
-	laterSamples["later entry of mirror.note, over"] = NoteMirror{Connector: "cw", Conversation: "c1", NotedMessage: NotedMessage{Over: 5, SentAs: "900"}}
+	laterSamples["later entry of mirror.note, over"] = NoteMirror{Connector: "cw", Conversation: "c1", NotedMessage: NotedMessage{Finished: 5, SentAs: "900"}}
 }
 
 // newHelpDeskSyncHarness has a conversation that is assigned to ann and linked to a help desk.
@@ -30,7 +30,7 @@ func newHelpDeskSyncHarness(t *testing.T, assignments string) *harness {
 }
 
 func (h *harness) mirror() store.DeskSync {
-	for row := range h.state.Mirrors.All() {
+	for row := range h.state.DeskSyncs.All() {
 		return row
 	}
 	h.t.Fatal("there is no mirror")
@@ -42,7 +42,7 @@ func (h *harness) mirror() store.DeskSync {
 func TestHelpDeskSyncScheduling(t *testing.T) {
 	h := newHelpDeskSyncHarness(t, store.AssignmentsWrite)
 	note := func(asked uint64, agent store.AgentID) {
-		h.mustApply(NoteMirror{Connector: "cw", Conversation: "c1", Asked: asked, Looked: true, There: "7", Agent: agent})
+		h.mustApply(NoteMirror{Connector: "cw", Conversation: "c1", RequestSeq: asked, RemoteKnown: true, RemoteAgent: "7", Agent: agent})
 	}
 	due := func(want bool, when string) {
 		t.Helper()
@@ -55,10 +55,10 @@ func TestHelpDeskSyncScheduling(t *testing.T) {
 		}
 	}
 	due(true, "a new one")
-	note(h.mirror().Asked, "ann")
+	note(h.mirror().RequestSeq, "ann")
 	due(false, "both are equal")
 	h.mustApply(AssignConversation{Conversation: "c1", Agent: "bob"})
-	asked := h.mirror().Asked
+	asked := h.mirror().RequestSeq
 	due(true, "another agent has it")
 	h.mustApply(AssignConversation{Conversation: "c1", Agent: "ann"})
 	h.mustApply(AssignConversation{Conversation: "c1", Agent: "bob"})
@@ -69,7 +69,7 @@ func TestHelpDeskSyncScheduling(t *testing.T) {
 	h.mustApply(ResumeOutgoing{})
 	h.apply()
 	due(true, "calls are made again")
-	note(h.mirror().Asked, "bob")
+	note(h.mirror().RequestSeq, "bob")
 	h.mustApply(LookAtDesk{Connector: "cw", Remote: "51", Assignee: "7"})
 	due(false, "an echo")
 	h.mustApply(LookAtDesk{Connector: "cw", Remote: "51", Assignee: "8"})
@@ -78,7 +78,7 @@ func TestHelpDeskSyncScheduling(t *testing.T) {
 	h.mustApply(CloseConversation{Conversation: "c1"})
 	note(0, "bob")
 	due(true, "it is closed, but the ticket changed after the leader had read it")
-	note(h.mirror().Asked, "bob")
+	note(h.mirror().RequestSeq, "bob")
 	due(false, "it is closed")
 }
 
@@ -87,14 +87,14 @@ func TestHelpDeskFailuresBackOff(t *testing.T) {
 	h := newHelpDeskSyncHarness(t, store.AssignmentsWrite)
 	last := int64(0)
 	for range store.MaxDeskSyncAttempts {
-		h.mustApply(NoteMirror{Connector: "cw", Conversation: "c1", Asked: h.mirror().Asked, Reason: "server_error", Again: true})
+		h.mustApply(NoteMirror{Connector: "cw", Conversation: "c1", RequestSeq: h.mirror().RequestSeq, Reason: "server_error", Retryable: true})
 		wait := h.mirror().DueMs - h.nowMs
 		if wait < last || wait > store.DeskSyncMaxRetryMs {
 			t.Errorf("it waits %d ms after %d ms", wait, last)
 		}
 		last = wait
 	}
-	h.mustApply(NoteMirror{Connector: "cw", Conversation: "c1", Asked: h.mirror().Asked, Reason: "server_error", Again: true})
+	h.mustApply(NoteMirror{Connector: "cw", Conversation: "c1", RequestSeq: h.mirror().RequestSeq, Reason: "server_error", Retryable: true})
 	if m := h.mirror(); last != store.DeskSyncMaxRetryMs || m.DueMs != 0 || m.Reason != "server_error" {
 		t.Errorf("after the last try it waits %d ms and says %+v", last, m)
 	}
@@ -105,13 +105,13 @@ func TestMessagesAreClaimedOnce(t *testing.T) {
 	h := newHelpDeskSyncHarness(t, store.AssignmentsWrite)
 	row := h.mirror()
 	row.Message = 77
-	h.state.Mirrors.Put(row)
-	claim := NoteMirror{Connector: "cw", Conversation: "c1", NotedMessage: NotedMessage{Sends: 77}}
+	h.state.DeskSyncs.Put(row)
+	claim := NoteMirror{Connector: "cw", Conversation: "c1", NotedMessage: NotedMessage{Sending: 77}}
 	h.mustApply(claim)
 	_ = h.mustReject(claim)
-	h.mustApply(NoteMirror{Connector: "cw", Conversation: "c1", Again: true, NotedMessage: NotedMessage{Unsent: 77}})
+	h.mustApply(NoteMirror{Connector: "cw", Conversation: "c1", Retryable: true, NotedMessage: NotedMessage{Unsent: 77}})
 	h.mustApply(claim)
-	h.mustApply(NoteMirror{Connector: "cw", Conversation: "c1", NotedMessage: NotedMessage{Over: 77, SentAs: "900"}})
+	h.mustApply(NoteMirror{Connector: "cw", Conversation: "c1", NotedMessage: NotedMessage{Finished: 77, SentAs: "900"}})
 	if m := h.mirror(); m.Sending != 0 || m.Message != 0 || m.Sent != "900" {
 		t.Errorf("after it was sent it stands as %+v", m)
 	}
@@ -120,15 +120,15 @@ func TestMessagesAreClaimedOnce(t *testing.T) {
 // TestMirrorKeepsFirstAssignees checks that each side's first assignee survives later reassignments.
 func TestMirrorKeepsFirstAssignees(t *testing.T) {
 	h := newHelpDeskSyncHarness(t, store.AssignmentsCompare)
-	there := func(id string) {
-		h.mustApply(NoteMirror{Connector: "cw", Conversation: "c1", Asked: h.mirror().Asked, Looked: true, There: id, Agent: "ann"})
+	reportRemote := func(id string) {
+		h.mustApply(NoteMirror{Connector: "cw", Conversation: "c1", RequestSeq: h.mirror().RequestSeq, RemoteKnown: true, RemoteAgent: id, Agent: "ann"})
 	}
-	there("")
-	there("7")
+	reportRemote("")
+	reportRemote("7")
 	h.mustApply(AssignConversation{Conversation: "c1", Agent: "bob"})
-	there("8")
+	reportRemote("8")
 	ann, _ := h.state.Agents.ByID("ann")
-	if m := h.mirror(); m.First != ann.Handle || m.FirstRemoteAssignee != "7" || m.RemoteAssignee != "8" {
+	if m := h.mirror(); m.FirstAssignee != ann.Handle || m.FirstRemoteAssignee != "7" || m.RemoteAssignee != "8" {
 		t.Errorf("it says %+v, want ann and 7", m)
 	}
 }
@@ -136,19 +136,19 @@ func TestMirrorKeepsFirstAssignees(t *testing.T) {
 // TestSnapshotsHoldHelpDesks checks that a snapshot holds help desks and their pending syncs.
 func TestSnapshotsHoldHelpDesks(t *testing.T) {
 	h := newHelpDeskSyncHarness(t, store.AssignmentsWrite)
-	h.mustApply(NoteHelpDesk{Connector: "cw", Listed: true, Agents: []store.DeskAgent{{ID: "7", Name: "Ann", Email: "ann@example.com"}}, CaughtMs: 5})
+	h.mustApply(NoteHelpDesk{Connector: "cw", Listed: true, Agents: []store.DeskAgent{{ID: "7", Name: "Ann", Email: "ann@example.com"}}, CaughtUpMs: 5})
 	back, err := store.ReadSnapshot(bytes.NewReader(snapshotBytes(t, h.state)))
 	if err != nil {
 		t.Fatal(err)
 	}
 	row := h.mirror()
 	desk, _ := back.HelpDesks.Get(row.Connector)
-	if at, ok := back.Mirrors.Get(row.Key()); !ok || at != row || at.DueMs == 0 || len(desk.Agents) != 1 || desk.CaughtUpMs != 5 {
+	if at, ok := back.DeskSyncs.Get(row.Key()); !ok || at != row || at.DueMs == 0 || len(desk.Agents) != 1 || desk.CaughtUpMs != 5 {
 		t.Errorf("it came back as %+v and %+v", at, desk)
 	}
 	h.mustApply(DeleteConnector{"cw"})
 	h.apply()
-	if h.state.HelpDesks.Len() != 0 || h.state.Mirrors.Len() != 0 {
+	if h.state.HelpDesks.Len() != 0 || h.state.DeskSyncs.Len() != 0 {
 		t.Error("a connector that was removed still knows who works there, or what is to be looked at")
 	}
 }
@@ -160,7 +160,7 @@ func TestMirrorsAreDeletedWithLinks(t *testing.T) {
 	h.mustApply(OpenConversation{ID: "c2", Inbox: "support", From: &store.Sender{Address: "+1556"}, MintedContact: "p2"},
 		LinkConversation{Connector: "cw", Remote: "51", Conversation: "c2"})
 	of := func(id store.ConversationID) []store.DeskSync {
-		return slices.Collect(h.state.Mirrors.OfConversation(h.conversation(id).Handle))
+		return slices.Collect(h.state.DeskSyncs.OfConversation(h.conversation(id).Handle))
 	}
 	before := of("c1")
 	h.mustApply(AssignConversation{Conversation: "c1", Agent: "bob"})
@@ -169,7 +169,7 @@ func TestMirrorsAreDeletedWithLinks(t *testing.T) {
 	}
 	h.mustApply(LookAtDesk{Connector: "cw", Remote: "51", Assignee: "7"})
 	h.mustApply(EraseContact{"p1"}, EraseContact{"p2"})
-	if n := h.state.Mirrors.Len(); n != 0 {
+	if n := h.state.DeskSyncs.Len(); n != 0 {
 		t.Errorf("%d are left of customers who were erased", n)
 	}
 }
@@ -194,11 +194,11 @@ func TestLateLinkSendsAssignmentMessage(t *testing.T) {
 
 func init() {
 	samples = append(samples,
-		ImportDesk{Connector: "cw", DryRun: true, ShareOut: true},
+		ImportDesk{Connector: "cw", DryRun: true, Distribute: true},
 		StopImport{Connector: "cw", Detail: "the page is gone"},
 		NoteImport{Connector: "cw", Run: 3, Page: "0.1", Next: "0.2", Counts: store.ImportCounts{Opened: 1, Given: 2, Kept: 3, Left: 4, Refused: 5}, Shares: []store.DeskAgentConversationCount{{Agent: "7", Conversations: 9}}, Detail: "why"},
-		ImportConversation{Connector: "cw", Remote: "51", URL: "https://chat.example.com/51", From: store.Sender{Address: "+1555", Name: "Ann"}, Also: []store.Sender{{Address: "cw:3:9"}},
-			There: "7", Agent: "ann", ShareOut: true, MintedContact: "p1", MintedID: "c1"},
+		ImportConversation{Connector: "cw", Remote: "51", URL: "https://chat.example.com/51", From: store.Sender{Address: "+1555", Name: "Ann"}, OtherAddresses: []store.Sender{{Address: "cw:3:9"}},
+			RemoteAgent: "7", Agent: "ann", Distribute: true, MintedContact: "p1", MintedID: "c1"},
 	)
 	laterSamples["later entry of connector.import, new agents"] = ImportDesk{Connector: "cw", DryRun: true, NewAgents: []string{"9"}}
 }
@@ -216,7 +216,7 @@ func newImportHarness(t *testing.T, assignments string) *harness {
 // importCommand imports help desk conversation 51, which is assigned to ann there.
 func importCommand(id store.ConversationID) ImportConversation {
 	return ImportConversation{Connector: "cw", Remote: "51", URL: "https://chat.example.com/51", From: store.Sender{Address: "+1555", Name: "Cara"},
-		There: "7", Agent: "ann", MintedContact: "p1", MintedID: id}
+		RemoteAgent: "7", Agent: "ann", MintedContact: "p1", MintedID: id}
 }
 
 // applyAsSystem applies a command as the connector "cw", and fails if it is rejected.
@@ -293,14 +293,14 @@ func TestImportAfterComparing(t *testing.T) {
 // that a ticket of an unknown agent stays unassigned until that agent is known.
 func TestImportOfUnassignedConversation(t *testing.T) {
 	h := newImportHarness(t, store.AssignmentsCompare)
-	nobodys := importCommand("c1")
-	nobodys.There, nobodys.Agent = "", ""
-	h.applyAsSystem(nobodys)
+	unassigned := importCommand("c1")
+	unassigned.RemoteAgent, unassigned.Agent = "", ""
+	h.applyAsSystem(unassigned)
 	if h.state.Conversations.Len() != 0 {
 		t.Error("what nobody has there was opened here")
 	}
-	nobodys.ShareOut = true
-	h.applyAsSystem(nobodys)
+	unassigned.Distribute = true
+	h.applyAsSystem(unassigned)
 	h.wantImportedAssignee("c1", "bob")
 
 	strangers := importCommand("c2")
@@ -343,19 +343,21 @@ func TestImportProgress(t *testing.T) {
 }
 
 func init() {
-	samples = append(samples, FollowAvailability{Connector: "ic", There: "7", Agent: "ann", Status: "away", Found: true})
+	samples = append(samples, FollowAvailability{Connector: "ic", RemoteAgent: "7", Agent: "ann", Status: "away", Polled: true})
 }
 
 // TestAvailabilityFollowsHelpDesk also checks that a status the agent sets in Rondo takes precedence.
 func TestAvailabilityFollowsHelpDesk(t *testing.T) {
 	h := newConnectorHarness(t)
 	h.mustApply(PutConnector{ID: "ic", Name: "Intercom", Kind: "intercom", Inbox: "support"}, PutAgent{ID: "ann", Name: "Ann"})
-	there := func(status string) func() {
-		return func() { h.mustApply(FollowAvailability{Connector: "ic", There: "7", Agent: "ann", Status: status}) }
+	reportRemote := func(status string) func() {
+		return func() {
+			h.mustApply(FollowAvailability{Connector: "ic", RemoteAgent: "7", Agent: "ann", Status: status})
+		}
 	}
 	found := func(status string) func() {
 		return func() {
-			h.mustApply(FollowAvailability{Connector: "ic", There: "7", Agent: "ann", Status: status, Found: true})
+			h.mustApply(FollowAvailability{Connector: "ic", RemoteAgent: "7", Agent: "ann", Status: status, Polled: true})
 		}
 	}
 	here := func(status string) func() {
@@ -366,15 +368,15 @@ func TestAvailabilityFollowsHelpDesk(t *testing.T) {
 		do               func()
 	}{
 		{"she has never said anything here", "available", "connector:ic", found("available")},
-		{"she goes away there", "away", "connector:ic", there("away")},
-		{"it is told again", "away", "connector:ic", there("away")},
+		{"she goes away there", "away", "connector:ic", reportRemote("away")},
+		{"it is told again", "away", "connector:ic", reportRemote("away")},
 		{"she says here that she has a break", "in_break", "agent:ann", here("in_break")},
-		{"she comes back there", "in_break", "agent:ann", there("available")},
+		{"she comes back there", "in_break", "agent:ann", reportRemote("available")},
 		{"her break is over", "available", "agent:ann", here("available")},
-		{"she goes away there again", "away", "connector:ic", there("away")},
+		{"she goes away there again", "away", "connector:ic", reportRemote("away")},
 		{"she says here that she is there", "available", "agent:ann", here("available")},
 		{"the list says that she is away still", "available", "agent:ann", found("away")},
-		{"she comes back there, too", "available", "agent:ann", there("available")},
+		{"she comes back there, too", "available", "agent:ann", reportRemote("available")},
 		{"the list says that she has gone", "away", "connector:ic", found("away")},
 		{"the list says that she is back", "available", "connector:ic", found("available")},
 	} {
@@ -392,7 +394,7 @@ func TestAvailabilityBeforeFirstChange(t *testing.T) {
 	h := newConnectorHarness(t)
 	h.mustApply(PutConnector{ID: "ic", Name: "Intercom", Kind: "intercom", Inbox: "support"}, PutAgent{ID: "ann", Name: "Ann"},
 		PutPresence{Agent: "ann", Status: "available"},
-		FollowAvailability{Connector: "ic", There: "7", Agent: "ann", Status: "away", Found: true})
+		FollowAvailability{Connector: "ic", RemoteAgent: "7", Agent: "ann", Status: "away", Polled: true})
 	if agent, _ := h.state.Agents.ByID("ann"); agent.Presence.Status.String() != "available" {
 		t.Errorf("she is %s since somebody has connected a help desk", agent.Presence.Status)
 	}

@@ -35,7 +35,7 @@ type Ticket struct {
 	// The ticket's status, or empty if it is not reported.
 	Status string `json:"status" cbor:"7,keyasint,omitempty"`
 	// The help desk's id of the assignee, or empty if there is none or it is to be ignored.
-	There string `json:"there" cbor:"8,keyasint,omitempty"`
+	RemoteAgent string `json:"there" cbor:"8,keyasint,omitempty"`
 	// The id of the agent who matches the assignee, if any.
 	Agent store.AgentID `json:"agent" cbor:"9,keyasint,omitempty"`
 	// The help desk's time of the report, or 0. It only orders reports about this ticket.
@@ -61,7 +61,7 @@ func (t Ticket) check(check *store.Validator) {
 		check.CheckText("/customer/name", sender.Name, store.MaxNameRunes)
 	}
 	check.CheckOneOf("/status", t.Status, store.TicketOpen, store.TicketPending, store.TicketSnoozed, store.TicketClosed, store.TicketDeleted)
-	check.CheckText("/there", t.There, maxDeskIDRunes)
+	check.CheckText("/there", t.RemoteAgent, maxDeskIDRunes)
 	check.CheckID("/customer", string(t.MintedContact))
 	check.CheckIDUpTo("/remote", string(t.FirstID), store.MaxLongIDBytes)
 	check.CheckIDUpTo("/remote", string(t.MintedID), store.MaxLongIDBytes)
@@ -77,7 +77,7 @@ func FindTicket(s *store.State, connector store.ConnectorHandle, remote string) 
 	}
 	row, own = s.Conversations.Get(link.Conversation)
 	link.Status = cmp.Or(link.Status, defaultTicketStatus(row))
-	if m, synced := s.Mirrors.Get(store.DeskSyncKey{Conversation: row.Handle, Connector: connector}); synced && m.Remote == remote {
+	if m, synced := s.DeskSyncs.Get(store.DeskSyncKey{Conversation: row.Handle, Connector: connector}); synced && m.Remote == remote {
 		return link, row, own
 	} else if other, _ := s.Links.ByRemoteID(connector, m.Remote); synced && other.Conversation == row.Handle {
 		return link, row, false
@@ -173,7 +173,7 @@ func (x *ticketTx) prepareConversation() (inbox store.Inbox, ok bool) {
 // is routed and uses a turn.
 func (x *ticketTx) routeNewTicket(inbox store.Inbox) {
 	switch {
-	case x.There != "":
+	case x.RemoteAgent != "":
 		x.row.Assignment.Team = inbox.Team
 		x.adoptAssignee(store.ConversationOpened, false)
 	case x.Status == store.TicketOpen:
@@ -191,7 +191,7 @@ func (x *ticketTx) linkConversation() {
 	x.link = store.ConversationLink{Connector: x.connector.Handle, Remote: x.Remote, Conversation: x.row.Handle, Seq: x.tx.Seq}
 	x.storeLink()
 	x.tx.startHelpDeskSync(x.connector, x.Remote, x.row)
-	if x.There != "" {
+	if x.RemoteAgent != "" {
 		x.markSynced()
 	}
 	x.tx.message = message{}
@@ -246,9 +246,9 @@ func (x *ticketTx) closeOrSnooze() {
 
 // markSynced records that the conversation's assignee reflects the ticket's.
 func (x *ticketTx) markSynced() {
-	if m, ok := x.tx.Mirrors.Get(store.DeskSyncKey{Conversation: x.row.Handle, Connector: x.connector.Handle}); ok && x.connector.AssignmentSyncMode() == store.AssignmentsWrite {
-		m.Looked, m.RemoteAssignee, m.Agent, m.Tried, m.FirstRemoteAssignee = true, x.There, x.row.CurrentAssignee(), "", cmp.Or(m.FirstRemoteAssignee, x.There)
-		x.tx.Mirrors.Put(m)
+	if m, ok := x.tx.DeskSyncs.Get(store.DeskSyncKey{Conversation: x.row.Handle, Connector: x.connector.Handle}); ok && x.connector.AssignmentSyncMode() == store.AssignmentsWrite {
+		m.RemoteKnown, m.RemoteAssignee, m.Agent, m.UnconfirmedAssignee, m.FirstRemoteAssignee = true, x.RemoteAgent, x.row.CurrentAssignee(), "", cmp.Or(m.FirstRemoteAssignee, x.RemoteAgent)
+		x.tx.DeskSyncs.Put(m)
 	}
 }
 
@@ -257,7 +257,7 @@ func (x *ticketTx) requestVerification() {
 	if x.connector.AssignmentSyncMode() == "" {
 		return
 	}
-	m, _ := x.tx.Mirrors.Get(store.DeskSyncKey{Conversation: x.row.Handle, Connector: x.connector.Handle})
+	m, _ := x.tx.DeskSyncs.Get(store.DeskSyncKey{Conversation: x.row.Handle, Connector: x.connector.Handle})
 	if m.Remote != x.Remote {
 		m = store.DeskSync{Conversation: x.row.Handle, Connector: x.connector.Handle, Remote: x.Remote}
 	}
@@ -265,5 +265,5 @@ func (x *ticketTx) requestVerification() {
 	if x.deleted {
 		m.DueMs += deletedLagMs
 	}
-	x.tx.Mirrors.Put(m)
+	x.tx.DeskSyncs.Put(m)
 }

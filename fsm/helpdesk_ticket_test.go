@@ -11,11 +11,11 @@ import (
 func init() {
 	ticket := Ticket{
 		Connector: "cw", Remote: "51", URL: "https://chat.example.com/51", Inbox: "support", Attributes: map[string]string{"provider_inbox": "5"},
-		Customer: []store.Sender{{Address: "+15550111", Name: "Kim"}}, Status: store.TicketOpen, There: "7", Agent: "ann", AtMs: 5, FirstID: "t51", MintedContact: "p1", MintedID: "c1",
+		Customer: []store.Sender{{Address: "+15550111", Name: "Kim"}}, Status: store.TicketOpen, RemoteAgent: "7", Agent: "ann", AtMs: 5, FirstID: "t51", MintedContact: "p1", MintedID: "c1",
 	}
 	samples = append(samples, FollowTicket{ticket, true, true}, ReceiveTicketMessage{ticket, "m1", true, true})
 	maps.Copy(laterSamples, map[string]Command{
-		"later entry of connector.put, mapped":       PutConnector{ID: "cw", Name: "Chatwoot", Kind: "chatwoot", Inbox: "support", Mapped: []store.InboxID{"sales"}},
+		"later entry of connector.put, mapped":       PutConnector{ID: "cw", Name: "Chatwoot", Kind: "chatwoot", Inbox: "support", MappedInboxes: []store.InboxID{"sales"}},
 		"later entry of message.receive, attributes": ReceiveMessage{Inbox: "wa", ID: "m", From: store.Sender{Address: "+1"}, Attributes: ticket.Attributes},
 		"later entry of conversation.import, mapped": ImportConversation{Connector: "cw", Remote: "51", Inbox: "sales", Attributes: ticket.Attributes},
 	})
@@ -33,7 +33,7 @@ func newTicketHarness(t *testing.T) *ticketHarness {
 		PutPresence{Agent: "ann", Status: "available"}, PutPresence{Agent: "bob", Status: "available"},
 		PutTeam{ID: "desk", Name: "Desk", Members: []TeamMember{{Agent: "ann"}, {Agent: "bob"}}},
 		PutInbox{ID: "support", Name: "Support", Assignment: InboxAssignment{Mode: "rotation", Team: "desk"}}, PutInbox{ID: "sales", Name: "Sales"},
-		PutConnector{ID: "cw", Name: "Chatwoot", Kind: "chatwoot", Inbox: "support", Settings: map[string]string{store.AssignmentsSetting: store.AssignmentsWrite}, Mapped: []store.InboxID{"support", "sales"}})
+		PutConnector{ID: "cw", Name: "Chatwoot", Kind: "chatwoot", Inbox: "support", Settings: map[string]string{store.AssignmentsSetting: store.AssignmentsWrite}, MappedInboxes: []store.InboxID{"support", "sales"}})
 	return h
 }
 
@@ -95,7 +95,7 @@ func TestTicketKeepsItsAssignee(t *testing.T) {
 	h := newTicketHarness(t)
 	for remote, agent := range map[string]store.AgentID{"1": "bob", "2": ""} {
 		ticket := h.ticket(remote, store.TicketOpen)
-		ticket.There, ticket.Agent = "8", agent
+		ticket.RemoteAgent, ticket.Agent = "8", agent
 		h.receiveMessage(ticket)
 		if row := h.wantConversation(remote, store.StatusOpen, agent); row.ManualSeq <= h.state.Seq {
 			t.Errorf("ticket %s is not protected from the rules that its opening triggers", remote)
@@ -118,7 +118,7 @@ func TestTicketStartedByAnAgentHasNoDeadline(t *testing.T) {
 	h := newTicketHarness(t)
 	h.mustApply(PutTeam{ID: "desk", Name: "Desk", Members: []TeamMember{{Agent: "ann"}}, ServiceLevel: &ServiceLevelSettings{WithinSeconds: 60}})
 	ticket := h.ticket("1", store.TicketOpen)
-	ticket.There, ticket.Agent = "7", "ann"
+	ticket.RemoteAgent, ticket.Agent = "7", "ann"
 	h.mustApply(ReceiveTicketMessage{Ticket: ticket, ID: "m1", Outbound: true})
 	if got := h.wantConversation("1", store.StatusOpen, "ann").Response; got != (store.ResponseWait{}) {
 		t.Errorf("no customer has written, but the response is %+v", got)
@@ -179,7 +179,7 @@ func TestSharedConversationOfEarlierReleaseIsSplit(t *testing.T) {
 		LinkConversation{Connector: "cw", Remote: "3", Conversation: "old"})
 	h.followTicket(h.ticket("1", store.TicketClosed))
 	older := h.ticket("2", store.TicketOpen)
-	older.There, older.Agent, older.Customer = "8", "bob", nil
+	older.RemoteAgent, older.Agent, older.Customer = "8", "bob", nil
 	h.followTicket(older)
 	newest, split := h.wantConversation("3", store.StatusOpen, "ann"), h.wantConversation("2", store.StatusOpen, "bob")
 	if newest.ID != "old" || split.Contact != newest.Contact || h.state.Conversations.Len() != 2 {

@@ -12,7 +12,7 @@ type FollowTicket struct {
 	Ticket
 	// Whether the report comes from the help desk's API. Otherwise it is ignored if a newer one
 	// has been followed, and the leader is asked to verify it.
-	Read bool `json:"read" cbor:"11,keyasint,omitempty"`
+	FromAPI bool `json:"read" cbor:"11,keyasint,omitempty"`
 	// Whether a person chose the ticket's assignee, who then replaces the conversation's.
 	Assigns bool `json:"assigns" cbor:"12,keyasint,omitempty"`
 }
@@ -33,7 +33,7 @@ func (c FollowTicket) apply(tx *Tx) (store.Result, error) {
 	if err != nil {
 		return store.Result{}, err
 	}
-	current := x.Status != "" && (c.Read || !x.isOutdated())
+	current := x.Status != "" && (c.FromAPI || !x.isOutdated())
 	if !x.ownsConversation {
 		if current && x.openConversationForTicket() {
 			return tx.conversationResult(true), nil
@@ -46,7 +46,7 @@ func (c FollowTicket) apply(tx *Tx) (store.Result, error) {
 		}
 		x.applyStatusChange(c.Assigns)
 	}
-	if !c.Read {
+	if !c.FromAPI {
 		x.requestVerification()
 	}
 	return tx.conversationResult(false), nil
@@ -84,7 +84,7 @@ func (x *ticketTx) updateAttributesAndInbox() (moved bool) {
 		return false
 	}
 	old := x.row
-	if inbox, _ := x.tx.Inboxes.ByID(x.Inbox); len(x.connector.Mapped) > 0 && inbox.Handle != old.Inbox && x.Status != store.TicketClosed {
+	if inbox, _ := x.tx.Inboxes.ByID(x.Inbox); len(x.connector.MappedInboxes) > 0 && inbox.Handle != old.Inbox && x.Status != store.TicketClosed {
 		if _, ok := x.prepareConversation(); ok {
 			_, _ = CloseConversation{old.ID}.apply(x.tx) // rejected if it is closed already
 			x.tx.finishUnitOfWork()
@@ -107,13 +107,13 @@ func (x *ticketTx) applyStatusChange(assigns bool) {
 		x.storeLink()
 		return
 	}
-	x.link.Kept = 0
+	x.link.ReopenDecision = 0
 	closed := x.row.Status == store.StatusClosed
 	switch {
 	case closed && (x.Status == store.TicketClosed || !x.mayReopenTicket()):
 	case x.Status == store.TicketPending:
 		x.leaveToHelpDeskBot()
-	case assigns, x.There != "" && x.row.Status == store.StatusPending && before != store.TicketOpen, closed && x.hasUnknownAssignee():
+	case assigns, x.RemoteAgent != "" && x.row.Status == store.StatusPending && before != store.TicketOpen, closed && x.hasUnknownAssignee():
 		x.assignTicket()
 	case x.Status == store.TicketClosed:
 	case closed, x.Status == store.TicketOpen && x.row.Status == store.StatusSnoozed:
@@ -131,7 +131,7 @@ func (x *ticketTx) applyStatusChange(assigns bool) {
 // hasUnknownAssignee reports whether the ticket's assignee is no agent here. Closing ends the hold
 // that protects such a ticket from routing, so reopening must restore it.
 func (x *ticketTx) hasUnknownAssignee() bool {
-	return x.There != "" && x.Agent == "" && x.row.CurrentAssignee() == 0
+	return x.RemoteAgent != "" && x.Agent == "" && x.row.CurrentAssignee() == 0
 }
 
 // mayReopenTicket is false if the inbox is gone, or if the connector only links and the channel has
@@ -189,7 +189,7 @@ func (x *ticketTx) resumeTicket() {
 	c.Status, c.ClosedMs, next.SinceMs = store.StatusOpen, 0, tx.NowMs
 	tx.setAssignment(c, next, store.Decision{Kind: store.DecidedLastAssignee, Trigger: store.ConversationReopened, PreviousAssignee: next.Assignee, Notes: []store.DecisionNote{store.ReopenedAtDesk}}, store.ConversationReopened)
 	if !eligible {
-		x.link.Kept = c.Decided
+		x.link.ReopenDecision = c.LastDecision
 	}
 }
 
@@ -256,7 +256,7 @@ func (c ReceiveTicketMessage) open(x *ticketTx, sent message) store.Result {
 		tx.message = sent
 		tx.recordInboundMessageStats(&x.row.Messages)
 		x.routeNewTicket(inbox)
-	case x.There == "":
+	case x.RemoteAgent == "":
 		tx.startOutbound(&x.row, sent)
 	default:
 		x.row.Direction, x.row.Response = store.Outbound, store.ResponseWait{} // no customer is waiting
@@ -282,7 +282,7 @@ func (c ReceiveTicketMessage) recordBlocked(tx *Tx, inbox store.Inbox) store.Res
 func (x *ticketTx) addTicketReply(sent message) {
 	tx, c := x.tx, &x.row
 	tx.message = sent
-	if x.There == "" || x.connector.AssignmentSyncMode() != store.AssignmentsWrite {
+	if x.RemoteAgent == "" || x.connector.AssignmentSyncMode() != store.AssignmentsWrite {
 		tx.addOutbound(c)
 		return
 	}
@@ -299,7 +299,7 @@ func (x *ticketTx) addTicketReply(sent message) {
 // was closed, unless the bot has the ticket or the message predates the ticket's status.
 func (x *ticketTx) addTicketInbound(inbox store.Inbox, sent message) {
 	tx, c := x.tx, &x.row
-	before, kept := x.link.Status, x.link.Kept != 0 && x.link.Kept == c.Decided && c.Status == store.StatusOpen
+	before, kept := x.link.Status, x.link.ReopenDecision != 0 && x.link.ReopenDecision == c.LastDecision && c.Status == store.StatusOpen
 	if x.Status == "" && before == store.TicketPending || x.Status == store.TicketPending {
 		x.Status = store.TicketPending
 	} else {
@@ -336,9 +336,9 @@ func (x *ticketTx) markReturningIfReopened() {
 	if x.link.ReopenedMs == 0 {
 		return
 	}
-	apart := cmp.Or(x.AtMs, x.tx.NowMs) - x.link.ReopenedMs
-	if max(apart, -apart) <= sameActionMs && x.row.Status != store.StatusClosed {
-		if x.tx.returned = true; x.row.Response.IsRunning() && !x.row.Response.Later { // an unanswered wait resumed with the reopening
+	sinceReopenMs := cmp.Or(x.AtMs, x.tx.NowMs) - x.link.ReopenedMs
+	if max(sinceReopenMs, -sinceReopenMs) <= sameActionMs && x.row.Status != store.StatusClosed {
+		if x.tx.returned = true; x.row.Response.IsRunning() && !x.row.Response.IsLaterReply { // an unanswered wait resumed with the reopening
 			x.row.Messages.ReturnedMs = x.tx.NowMs
 		} else {
 			x.tx.restartResponseWait(&x.row)

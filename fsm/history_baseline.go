@@ -35,7 +35,7 @@ func (tx *Tx) startEventBaseline() {
 // startBaselineIfDue starts a baseline if one is due, and writes its first part ahead of the entry's
 // commands. Only entries with commands call it, so that an idle cluster's history can expire.
 func (tx *Tx) startBaselineIfDue() {
-	if tx.Has(feature.RoutingBaselines) && isBaselineDue(tx.State) && tx.Chores.Find(baselineJob.Key()) == nil {
+	if tx.Has(feature.RoutingBaselines) && isBaselineDue(tx.State) && tx.Jobs.Find(baselineJob.Key()) == nil {
 		tx.startEventBaseline()
 		tx.stepBaselineJob(baselineJob)
 	}
@@ -91,7 +91,7 @@ func (tx *Tx) stepBaselineJob(job store.Job) (more bool) {
 	tx.emit(store.Record{Event: store.RoutingBaseline, Baseline: part}, nil)
 	if part.Last {
 		*at = store.BaselineProgress{EndedMs: tx.NowMs, Segment: newestSegment(tx.State)}
-		tx.Chores.Delete(job)
+		tx.Jobs.Delete(job)
 	}
 	return part.Last
 }
@@ -151,9 +151,9 @@ func addConversationsToBaseline(tx *Tx, b *store.Baseline, from uint64, room int
 func baselineOf(c *store.Conversation) store.BaselineConversation {
 	at := c.Assignment
 	item := store.BaselineConversation{Conversation: c.Handle, Inbox: c.Inbox, Team: at.Team, Routing: c.RoutingInputs(),
-		Assignee: at.Assignee, Offered: at.Offered, GaveUp: c.GaveUp, Asked: c.OfferedTo, AgainMs: at.AgainMs}
+		Assignee: at.Assignee, Offered: at.Offered, GaveUp: c.TakenFrom, Asked: c.OfferedTo, AgainMs: at.NextLapMs}
 	if c.Escalation != nil {
-		item.Tried = c.Escalation.Tried
+		item.Tried = c.Escalation.TriedAgents
 	}
 	return item
 }

@@ -233,9 +233,9 @@ func TestArchivedRevisions(t *testing.T) {
 	resource := store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(team.Handle)}
 
 	var want []store.Revision
-	dice := rand.New(rand.NewPCG(1, 1))
+	rng := rand.New(rand.NewPCG(1, 1))
 	for range changes / 2 {
-		agent := agentID([]int{0, members - 1, dice.IntN(500)}[dice.IntN(3)])
+		agent := agentID([]int{0, members - 1, rng.IntN(500)}[rng.IntN(3)])
 		for _, change := range []Command{DeleteGroupMember{Group: "g", Agent: agent}, PutGroupMember{Group: "g", Agent: agent}} {
 			h.mustApply(change)
 			r, _ := h.state.Revisions.CurrentAt(resource, h.state.Seq)

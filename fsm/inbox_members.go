@@ -121,7 +121,7 @@ func (tx *Tx) putInboxListEntry(id store.InboxID, agentID store.AgentID, list st
 	team, _ := tx.Teams.Get(row.Team)
 	result.Warnings = tx.inboxWarnings(row, team)
 	if result.Created && len(*entries) == 1 {
-		result.Warnings |= store.WarnNarrowed
+		result.Warnings |= store.WarnListRestricted
 	}
 	return result, nil
 }

@@ -193,7 +193,7 @@ func TestShiftPresenceChangesInBatches(t *testing.T) {
 		put.Shifts[0].Agents = append(put.Shifts[0].Agents, RosterEntry{Agent: agentID(i)})
 	}
 	h.mustApply(put)
-	there := func() (count int) {
+	countPresent := func() (count int) {
 		for i := range n {
 			if h.status(i) == rotation.StatusAvailable {
 				count++
@@ -203,18 +203,18 @@ func TestShiftPresenceChangesInBatches(t *testing.T) {
 	}
 	h.nowMs += 1000
 	h.apply()
-	if got := there(); got == 0 || got > StepsPerEntry {
+	if got := countPresent(); got == 0 || got > StepsPerEntry {
 		t.Fatalf("%d follow in one entry", got)
 	}
 	h.nowMs += 1000 // the shift ends before every agent has started it
 	for due, ok := h.state.NextDueTime(); ok && due <= h.nowMs; due, ok = h.state.NextDueTime() {
-		before := there()
+		before := countPresent()
 		h.apply()
-		if got := there(); got-before > StepsPerEntry || before-got > StepsPerEntry {
+		if got := countPresent(); got-before > StepsPerEntry || before-got > StepsPerEntry {
 			t.Fatal("an entry did more than its steps")
 		}
 	}
-	if got := there(); got != 0 {
+	if got := countPresent(); got != 0 {
 		t.Errorf("%d are still there after the shift", got)
 	}
 }

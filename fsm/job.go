@@ -5,20 +5,20 @@ import "github.com/rondohq/rondo/fsm/store"
 // jobHandlers maps each kind to its step function, which reports whether the entry may continue with
 // more jobs. A duplicate number does not compile.
 var jobHandlers = [...]func(*Tx, store.Job) (more bool){
-	store.JobRequeue:     (*Tx).stepRequeueJob,
-	store.JobRehome:      (*Tx).stepRerouteJob,
-	store.JobSyncMembers: (*Tx).stepSyncMembersJob,
-	store.JobMerge:       (*Tx).runContactJob,
-	store.JobOwner:       (*Tx).runContactJob,
-	store.JobErase:       (*Tx).runContactJob,
-	store.JobLeads:       (*Tx).runContactJob,
-	store.JobBlocked:     (*Tx).runContactJob,
-	store.JobRule:        func(tx *Tx, c store.Job) bool { tx.stepRuleJob(c); return tx.steps > 0 },
-	store.JobReplyTimers: func(tx *Tx, c store.Job) bool { tx.stepReplyTimersJob(c); return tx.steps > 0 },
-	store.JobDisowned:    func(tx *Tx, c store.Job) bool { tx.stepOrphanedRunsJob(c); return tx.steps > 0 },
-	store.JobCalls:       func(tx *Tx, c store.Job) bool { tx.stepResumeOutgoingJob(c); return tx.steps > 0 },
-	store.JobEscalate:    func(tx *Tx, c store.Job) bool { tx.stepEscalationJob(c); return tx.steps > 0 },
-	store.JobDeadlines:   (*Tx).stepDeadlineJob,
+	store.JobRequeue:          (*Tx).stepRequeueJob,
+	store.JobReroute:          (*Tx).stepRerouteJob,
+	store.JobSyncMembers:      (*Tx).stepSyncMembersJob,
+	store.JobMerge:            (*Tx).runContactJob,
+	store.JobOwner:            (*Tx).runContactJob,
+	store.JobErase:            (*Tx).runContactJob,
+	store.JobLeads:            (*Tx).runContactJob,
+	store.JobBlocked:          (*Tx).runContactJob,
+	store.JobRule:             func(tx *Tx, c store.Job) bool { tx.stepRuleJob(c); return tx.steps > 0 },
+	store.JobReplyTimers:      func(tx *Tx, c store.Job) bool { tx.stepReplyTimersJob(c); return tx.steps > 0 },
+	store.JobEndRuns:          func(tx *Tx, c store.Job) bool { tx.stepOrphanedRunsJob(c); return tx.steps > 0 },
+	store.JobOutgoingRequests: func(tx *Tx, c store.Job) bool { tx.stepResumeOutgoingJob(c); return tx.steps > 0 },
+	store.JobEscalate:         func(tx *Tx, c store.Job) bool { tx.stepEscalationJob(c); return tx.steps > 0 },
+	store.JobDeadlines:        (*Tx).stepDeadlineJob,
 
 	store.JobRedistribute: (*Tx).stepRedistributeJob,
 
@@ -31,14 +31,14 @@ var jobHandlers = [...]func(*Tx, store.Job) (more bool){
 // startJob stores the job with the current command's actor. It starts after the entry's commands.
 func (tx *Tx) startJob(c store.Job) {
 	c.Actor, c.Via, c.StartedMs = tx.actor, tx.via, tx.NowMs
-	tx.Chores.Put(c)
+	tx.Jobs.Put(c)
 }
 
 // runJobs runs jobs until the entry has no steps left. NextDue requests another entry while
 // any remain.
 func (tx *Tx) runJobs() {
-	for tx.Chores.Len() > 0 { // iterating allocates, even over an empty table
-		job, _ := store.First(tx.Chores.All())
+	for tx.Jobs.Len() > 0 { // iterating allocates, even over an empty table
+		job, _ := store.First(tx.Jobs.All())
 		if !jobHandlers[job.Kind](tx, job) {
 			return
 		}
@@ -77,14 +77,14 @@ func (tx *Tx) stepRerouteJob(job store.Job) (more bool) {
 // job.
 func (tx *Tx) advanceJob(c store.Job, next store.Conversation, found bool) (more bool) {
 	if !found {
-		tx.Chores.Delete(c)
+		tx.Jobs.Delete(c)
 		return true
 	}
 	if !tx.spendBudgetStep() {
 		return false
 	}
 	c.Resume = next.Handle + 1
-	tx.Chores.Put(c)
+	tx.Jobs.Put(c)
 	return true
 }
 
@@ -102,7 +102,7 @@ func (tx *Tx) unassignForJob(c store.Job, row store.Conversation) {
 	tx.runRules()
 }
 
-// nextToReroute returns the next conversation for JobRehome.
+// nextToReroute returns the next conversation for JobReroute.
 func (tx *Tx) nextToReroute(c store.Job) (store.Conversation, bool) {
 	if team, _ := tx.Teams.Get(c.Team); !team.Removed {
 		return store.Conversation{}, false // the team was restored and serves its own queue

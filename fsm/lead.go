@@ -119,7 +119,7 @@ func isRepeatedFormLead(exec *ruleExecution, c *store.Conversation) bool {
 	again := exec.run.FromForm || exec.run.Trigger == store.ContactQualified || exec.run.Trigger == store.ConversationOpened
 	at := c.Assignment
 	placed := c.KeepOpen && (c.CurrentAssignee() != 0 || at.Offered != 0 || at.ReservedFor != 0) || c.Lead && (at.Cause == store.CauseAccountOwnerAbsent || at.Cause == store.CauseOwnerWrapUp)
-	return again && exec.run.Waits == 0 && placed && c.Status == store.StatusOpen && uint64(c.Handle) < uint64(exec.run.Handle) // both are minted from one counter
+	return again && exec.run.WaitCount == 0 && placed && c.Status == store.StatusOpen && uint64(c.Handle) < uint64(exec.run.Handle) // both are minted from one counter
 }
 
 // useAsFormLead makes c the form's lead, if it is an open lead that a form's run is about to route.

@@ -57,7 +57,7 @@ func (c SubmitForm) Validate() error {
 }
 
 func (c SubmitForm) withoutGenerated() Command {
-	c.MintedContact, c.From.Normal = "", ""
+	c.MintedContact, c.From.Normalized = "", ""
 	return c
 }
 

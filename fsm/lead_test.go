@@ -18,7 +18,7 @@ func init() {
 	})
 	maps.Copy(laterRows, map[string]any{
 		"conversations, open lead": store.Conversation{Handle: 9, ID: "c1", Lead: true, KeepOpen: true, FromForm: true, ReplacesOwner: true, MadeOwner: true},
-		"runs, of a form":          store.RuleRun{Handle: 3, Rule: 4, Version: 5, Conversation: 6, Contact: 7, At: 8, Pending: store.RunWait{For: store.PendingTime}, StartedSeq: 9, Trigger: store.FormSubmitted, Depth: 1, By: "system:site", Form: "demo", Agent: 2, Waits: 1, FromForm: true, FormInbox: 0},
+		"runs, of a form":          store.RuleRun{Handle: 3, Rule: 4, Version: 5, Conversation: 6, Contact: 7, ResumeStep: 8, Pending: store.RunWait{For: store.PendingTime}, StartedSeq: 9, Trigger: store.FormSubmitted, Depth: 1, By: "system:site", Form: "demo", Agent: 2, WaitCount: 1, FromForm: true, FormInbox: 0},
 		"runs, form inbox":         store.RuleRun{Handle: 3, FromForm: true, FormInbox: 10},
 		"chores, redistribution":   store.Job{Kind: store.JobRedistribute, Agent: 1, Redistribution: store.Redistribution{Agent: 2, Team: 3, Last: 4, Keep: true}},
 	})

@@ -136,7 +136,7 @@ func (tx *Tx) legacyNextReserved(agent store.AgentHandle, done map[store.Reserva
 func (tx *Tx) migrateReservationOrder() {
 	for _, key := range slices.Collect(tx.Conversations.Reserved.From(store.ReservationKey{})) {
 		c, _ := tx.Conversations.Get(key.Handle)
-		decided, _ := tx.Records.At(c.Decided)
+		decided, _ := tx.Records.At(c.LastDecision)
 		c.Assignment.QueueSeq = max(decided.Seq, 1)
 		c.Assignment = tx.reservedAssignment(&c, c.Assignment)
 		tx.Conversations.Put(c)

@@ -37,8 +37,8 @@ type ReceiveMessage struct {
 	// does not count as a reply, and needs none.
 	Automatic bool `json:"automatic" cbor:"18,keyasint,omitempty" since:"3"`
 
-	// Also lists other addresses of the customer that a connector knows.
-	Also []store.Sender `json:"-" cbor:"19,keyasint,omitempty" since:"5"`
+	// OtherAddresses lists other addresses of the customer that a connector knows.
+	OtherAddresses []store.Sender `json:"-" cbor:"19,keyasint,omitempty" since:"5"`
 	// Reply is set by a connector that sends assignment messages to the sender.
 	Reply *store.ReplyAddress `json:"-" cbor:"85,keyasint,omitempty" since:"7"`
 
@@ -68,7 +68,7 @@ func (c ReceiveMessage) Validate() error {
 	c.Requires.Check(&check, "/requires")
 	checkSentAt(&check, c.SentAt)
 	c.Reply.Check(&check)
-	for _, other := range c.Also {
+	for _, other := range c.OtherAddresses {
 		check.CheckAddress("/from/address", other.Address)
 	}
 	return check.Err()
@@ -112,7 +112,7 @@ func parseTime(s string) (ms int64, err error) {
 // withoutGenerated also clears the fields that a channel may change on redelivery. The id alone
 // identifies a message.
 func (c ReceiveMessage) withoutGenerated() Command {
-	c.MintedContact, c.MintedID, c.SentAt, c.From.Name, c.From.Normal, c.Also = "", "", "", "", "", nil
+	c.MintedContact, c.MintedID, c.SentAt, c.From.Name, c.From.Normalized, c.OtherAddresses = "", "", "", "", "", nil
 	c.Reply = nil
 	if c.To != nil {
 		c.To = &store.Sender{Address: c.To.Address}
@@ -127,7 +127,7 @@ func (c ReceiveMessage) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "there is no inbox %q", c.Inbox)
 	}
 
-	if contact, blocked := findBlockedContact(tx.State, c.From, c.Also); blocked {
+	if contact, blocked := findBlockedContact(tx.State, c.From, c.OtherAddresses); blocked {
 		return tx.blockedContactResult(contact, inbox), nil
 	}
 	sentMs, _ := parseTime(c.SentAt)
@@ -138,7 +138,7 @@ func (c ReceiveMessage) apply(tx *Tx) (store.Result, error) {
 	if c.To != nil {
 		return c.applyOutbound(tx, inbox)
 	}
-	contact := tx.findOrCreateContactByAny(c.From, c.Also, c.MintedContact)
+	contact := tx.findOrCreateContactByAny(c.From, c.OtherAddresses, c.MintedContact)
 	if latest, found := tx.Conversations.LatestInInbox(contact.Handle, inbox.Handle); found && tx.addInbound(&latest, inbox, c.Tags) {
 		tx.linkAwaitedConversations(contact)
 		return tx.conversationResult(false), nil
@@ -153,7 +153,7 @@ func (c ReceiveMessage) apply(tx *Tx) (store.Result, error) {
 
 // applyOutbound applies an outbound message.
 func (c ReceiveMessage) applyOutbound(tx *Tx, inbox store.Inbox) (store.Result, error) {
-	contact := tx.findOrCreateContactByAny(*c.To, c.Also, c.MintedContact)
+	contact := tx.findOrCreateContactByAny(*c.To, c.OtherAddresses, c.MintedContact)
 	if latest, found := tx.Conversations.LatestInInbox(contact.Handle, inbox.Handle); found && latest.Status != store.StatusClosed {
 		latest.Tags = withTags(latest, c.Tags)
 		warnings := tx.addOutbound(&latest)
@@ -216,7 +216,7 @@ func (tx *Tx) deliverInbound(c *store.Conversation, inbox store.Inbox, tags []st
 		c.Response = newResponseWait(tx.State)
 	}
 	tx.recordInboundMessageStats(&c.Messages)
-	if c.SleepsOn {
+	if c.NoWakeOnMessage {
 		c.Tags, tx.subject = withTags(*c, tags), c.Handle
 		tx.appendWithoutRouting(c)
 		return

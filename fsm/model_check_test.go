@@ -20,12 +20,12 @@ type invariantChecker struct {
 	bytes   []byte       // the clone's snapshot, or nil if clones are not checked for this entry
 	indexes string
 
-	lastRecord store.RecordID
-	lines      map[store.TeamHandle][]store.ConversationHandle // the queues, according to the records
-	aged       map[store.ConversationHandle]bool               // queued by age rather than at the end
-	threads    map[store.ConversationHandle][]store.RecordID   // each conversation's records, oldest first
-	fairness   map[string]map[[2]*modelMember]*turnCountDrift  // by ring
-	links      map[uint64][32]byte                             // the chain after each entry
+	lastRecord            store.RecordID
+	lines                 map[store.TeamHandle][]store.ConversationHandle // the queues, according to the records
+	queuedByAge           map[store.ConversationHandle]bool               // queued by age rather than at the end
+	recordsByConversation map[store.ConversationHandle][]store.RecordID   // each conversation's records, oldest first
+	fairness              map[string]map[[2]*modelMember]*turnCountDrift  // by ring
+	links                 map[uint64][32]byte                             // the chain after each entry
 }
 
 // A turnCountDrift is the difference between two members' turn counts since both became eligible, with its
@@ -34,7 +34,7 @@ type turnCountDrift struct{ now, least, most int }
 
 func newInvariantChecker() *invariantChecker {
 	return &invariantChecker{
-		lines: map[store.TeamHandle][]store.ConversationHandle{}, aged: map[store.ConversationHandle]bool{}, threads: map[store.ConversationHandle][]store.RecordID{},
+		lines: map[store.TeamHandle][]store.ConversationHandle{}, queuedByAge: map[store.ConversationHandle]bool{}, recordsByConversation: map[store.ConversationHandle][]store.RecordID{},
 		fairness: map[string]map[[2]*modelMember]*turnCountDrift{}, links: map[uint64][32]byte{},
 	}
 }
@@ -112,7 +112,7 @@ func (w *invariantChecker) checkRecords(t *rapid.T, s *store.State, index uint64
 			continue
 		}
 		touched[rec.Conversation] = true
-		w.threads[rec.Conversation] = append(w.threads[rec.Conversation], rec.ID)
+		w.recordsByConversation[rec.Conversation] = append(w.recordsByConversation[rec.Conversation], rec.ID)
 		w.checkQueueOrder(t, s, rec)
 	}
 	for handle := range touched {
@@ -130,8 +130,8 @@ func (w *invariantChecker) checkRecords(t *rapid.T, s *store.State, index uint64
 			at = rec.Previous
 		}
 		slices.Reverse(ids)
-		if !slices.Equal(ids, w.threads[handle]) {
-			t.Fatalf("the records of %s are %v, want %v", c.ID, ids, w.threads[handle])
+		if !slices.Equal(ids, w.recordsByConversation[handle]) {
+			t.Fatalf("the records of %s are %v, want %v", c.ID, ids, w.recordsByConversation[handle])
 		}
 	}
 }
@@ -148,7 +148,7 @@ func (w *invariantChecker) checkQueueOrder(t *rapid.T, s *store.State, rec store
 		w.lines[team] = slices.DeleteFunc(slices.Clone(queue), func(h store.ConversationHandle) bool { return h == rec.Conversation })
 		at := slices.Index(queue, rec.Conversation)
 		took := rec.Decision != nil && rec.Decision.Turn && rec.Team == team
-		if !took || at < 0 && w.aged[rec.Conversation] {
+		if !took || at < 0 && w.queuedByAge[rec.Conversation] {
 			continue
 		}
 		if at < 0 {
@@ -161,12 +161,12 @@ func (w *invariantChecker) checkQueueOrder(t *rapid.T, s *store.State, rec store
 			}
 		}
 	}
-	delete(w.aged, rec.Conversation)
-	if d := rec.Decision; d == nil || d.Kind != store.DecidedWaiting || !slices.Contains(inLine, d.Cause) {
+	delete(w.queuedByAge, rec.Conversation)
+	if d := rec.Decision; d == nil || d.Kind != store.DecidedWaiting || !slices.Contains(queueCauses, d.Cause) {
 		return
 	}
 	if rec.Decision.FallbackStep != nil || rec.Event == store.ConversationUntagged {
-		w.aged[rec.Conversation] = true // its position depends on its age
+		w.queuedByAge[rec.Conversation] = true // its position depends on its age
 		return
 	}
 	w.lines[rec.Team] = append(w.lines[rec.Team], rec.Conversation)
@@ -277,7 +277,7 @@ func checkTimers(t *rapid.T, s *store.State) {
 			want[a.PlannedPresenceTimer()] = true
 		}
 		if a.Presence.UntilMs != 0 {
-			want[store.Timer{DueMs: a.Presence.UntilMs, Kind: store.TimerUntil, Agent: a.Handle}] = true
+			want[store.Timer{DueMs: a.Presence.UntilMs, Kind: store.TimerPresenceEnd, Agent: a.Handle}] = true
 		}
 		if a.Presence.LeaseExpiresMs(s) != 0 {
 			want[store.Timer{DueMs: a.Presence.Lease.TimerMs, Kind: store.TimerLease, Agent: a.Handle}] = true
@@ -372,7 +372,7 @@ func (w *invariantChecker) checkFairness(t *rapid.T, d *model) {
 		pairs := map[[2]*modelMember]*turnCountDrift{}
 		for _, a := range turn.eligible {
 			for _, b := range turn.eligible {
-				if a.agent.born >= b.agent.born {
+				if a.agent.creationOrder >= b.agent.creationOrder {
 					continue
 				}
 				distance := w.fairness[turn.ring][[2]*modelMember{a, b}]
@@ -418,5 +418,5 @@ func notificationTimersDue(s *store.State, nowMs int64) (dueMs []int64) {
 	return dueMs
 }
 
-// inLine lists the causes for which a conversation waits in a team's queue.
-var inLine = []store.AssignmentCause{store.NoOneAvailable, store.NoMembers, store.QueueAhead, store.CauseNoAccess, store.CauseNoLanguage, store.CauseNoRegion, store.CauseNoSkill}
+// queueCauses lists the causes for which a conversation waits in a team's queue.
+var queueCauses = []store.AssignmentCause{store.NoOneAvailable, store.NoMembers, store.QueueAhead, store.CauseNoAccess, store.CauseNoLanguage, store.CauseNoRegion, store.CauseNoSkill}

@@ -255,10 +255,10 @@ func (t *modelTeam) remapCursors(old []modelMember, order string) {
 		ring, circle := old, order == "least_recently_assigned" && name != wholeRing
 		if circle {
 			ring = slices.Clone(old)
-			slices.SortFunc(ring, func(a, b modelMember) int { return a.agent.born - b.agent.born })
+			slices.SortFunc(ring, func(a, b modelMember) int { return a.agent.creationOrder - b.agent.creationOrder })
 		}
 		for _, m := range ring {
-			if circle && m.agent.born <= cursor.agent.born || !circle && (m.rank < cursor.rank || m.rank == cursor.rank && m.agent.born <= cursor.agent.born) {
+			if circle && m.agent.creationOrder <= cursor.agent.creationOrder || !circle && (m.rank < cursor.rank || m.rank == cursor.rank && m.agent.creationOrder <= cursor.agent.creationOrder) {
 				upTo = append(upTo, m)
 			} else {
 				behind = append(behind, m)
@@ -330,11 +330,11 @@ func (d *model) open(id, inbox, contact, direction, language, skill string, tags
 func (d *model) route(c *modelConversation, event string) {
 	owner, t := c.contact.owner, c.inbox.team
 	if owner != nil {
-		there := owner.status == "available"
+		isAvailable := owner.status == "available"
 		if t != nil && t.member(owner) != nil {
-			there = t.accepts(owner.status)
+			isAvailable = t.accepts(owner.status)
 		}
-		if there {
+		if isAvailable {
 			c.team = t
 			d.setAssignment(c, "assigned", owner, modelDecision{kind: "owner", trigger: event})
 			return
@@ -432,7 +432,7 @@ func (d *model) closeConversation(id string) string {
 	}
 	had := c.state == "assigned"
 	d.removeFromQueue(c)
-	c.closed, c.closedMs, c.gaveUp = true, d.nowMs, nil
+	c.closed, c.closedMs, c.takenFrom = true, d.nowMs, nil
 	if !had {
 		c.state, c.assignee, c.individual = "", nil, false
 	}

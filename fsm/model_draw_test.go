@@ -59,8 +59,8 @@ func (w *modelRun) drawAgent(t *rapid.T, id store.AgentID) modelRequest {
 	lacked := func(c *modelConversation) bool { return c.state == "waiting" && c.restriction() != "" }
 	if c := find(w.model.conversations, lacked); c != nil && drawUpTo(t, 3, "learns") > 0 {
 		languages, skills = []string{"de", "es"}, []string{"vip"}
-		if there := find(c.team.members, func(m *modelMember) bool { return c.team.skipReason(m) == "" }); there != nil {
-			id = store.AgentID(there.agent.id)
+		if eligible := find(c.team.members, func(m *modelMember) bool { return c.team.skipReason(m) == "" }); eligible != nil {
+			id = store.AgentID(eligible.agent.id)
 		}
 	}
 	return w.agentRequest(id, name, languages, skills)

@@ -85,10 +85,10 @@ func (d *model) addReply(id, agent string) string {
 
 // unassignedCause returns the reason why no member of the team takes c.
 func (t *modelTeam) unassignedCause(c *modelConversation) string {
-	speak, able := 0, 0
+	withLanguage, able := 0, 0
 	for _, m := range t.members {
 		if c.language == "" || slices.Contains(m.agent.languages, c.language) {
-			speak++
+			withLanguage++
 			if c.skill == "" || slices.Contains(m.agent.skills, c.skill) {
 				able++
 			}
@@ -97,7 +97,7 @@ func (t *modelTeam) unassignedCause(c *modelConversation) string {
 	switch {
 	case len(t.members) == 0:
 		return "no_members"
-	case speak == 0:
+	case withLanguage == 0:
 		return "no_language"
 	case able == 0:
 		return "no_skill"
@@ -127,7 +127,7 @@ func (d *model) cascadeOwnerChange(p *modelContact, before *modelAgent) {
 		}
 	}
 	if len(live) > d.steps {
-		d.beyond = true // later entries do the rest, which the model does not cover
+		d.exceededSteps = true // later entries do the rest, which the model does not cover
 		return
 	}
 	for _, c := range live {
@@ -140,7 +140,7 @@ func (d *model) cascadeOwnerChange(p *modelContact, before *modelAgent) {
 				if c.inbox.mode == "rotation" && !c.isExcludedFrom(c.inbox.team) {
 					d.hasBacklog(c.inbox.team, "conversation.requeued") // the existing queue is served first
 				}
-				c.gaveUp = before
+				c.takenFrom = before
 				d.routeByMode(c, "contact.changed")
 			}
 		case c.assignee != p.owner:
@@ -208,12 +208,12 @@ func (d *model) runFallback(c *modelConversation, x modelDecision) {
 			return
 		}
 		if d.hasBacklog(c.team, x.trigger) {
-			x.cause, x.passed = "queue_ahead", nil
+			x.cause, x.skipped = "queue_ahead", nil
 			d.addToQueue(c, x)
 			return
 		}
 		next, by, passed := d.pick(c.team, c)
-		x.passed = passed
+		x.skipped = passed
 		if next != nil {
 			d.assignTurn(c.team, c, next, by, x)
 			return
@@ -257,7 +257,7 @@ func (d *model) runDueFallbacks(chain *modelTeam, trigger string) {
 			d.setAssignment(c, "manual", nil, modelDecision{kind: "waiting", trigger: trigger, cause: "excluded"})
 			continue
 		}
-		d.runFallback(c, modelDecision{trigger: trigger, passed: passed})
+		d.runFallback(c, modelDecision{trigger: trigger, skipped: passed})
 	}
 }
 
@@ -272,17 +272,17 @@ func (d *model) updateEligibility(t *modelTeam, m *modelMember, could bool) {
 	if could && !can || t.rules.onReturn != "next" {
 		t.credits = slices.DeleteFunc(t.credits, returned)
 	}
-	if can && !could && m.was && m.missed && t.rules.onReturn == "next" && !slices.ContainsFunc(t.credits, returned) {
+	if can && !could && m.wasEligible && m.missed && t.rules.onReturn == "next" && !slices.ContainsFunc(t.credits, returned) {
 		t.addCredit(&modelCredit{member: m, seq: d.seq, expiresMs: d.nowMs + 24*3600*1000})
 	}
-	m.was, m.missed = m.was || can, m.missed && !can && t.rules.onReturn == "next"
+	m.wasEligible, m.missed = m.wasEligible || can, m.missed && !can && t.rules.onReturn == "next"
 }
 
 // addCredit adds a credit. Credits are sorted oldest first, with ties going to the agent created first.
 func (t *modelTeam) addCredit(c *modelCredit) {
 	t.credits = append(t.credits, c)
 	slices.SortStableFunc(t.credits, func(a, b *modelCredit) int {
-		return cmp.Or(cmp.Compare(a.seq, b.seq), cmp.Compare(a.member.agent.born, b.member.agent.born))
+		return cmp.Or(cmp.Compare(a.seq, b.seq), cmp.Compare(a.member.agent.creationOrder, b.member.agent.creationOrder))
 	})
 }
 
@@ -298,7 +298,7 @@ func (d *model) requeue(id string) string {
 	case c.state == "waiting":
 		return string(store.AlreadyWaiting)
 	}
-	c.gaveUp = cmp.Or(c.assignee, c.gaveUp)
+	c.takenFrom = cmp.Or(c.assignee, c.takenFrom)
 	d.routeByMode(c, "conversation.requeued")
 	return outcomeOK
 }
@@ -370,10 +370,10 @@ func (d *model) turnByWait(t *modelTeam, c *modelConversation, next *modelMember
 
 // A modelTimer is a pending timer. Ties are ordered by kind, then by the older team and agent.
 type modelTimer struct {
-	ms   int64
-	kind int
-	team int
-	of   *modelMember
+	ms     int64
+	kind   int
+	team   int
+	member *modelMember
 
 	credit *modelCredit
 	held   *modelConversation
@@ -401,7 +401,7 @@ func (d *model) timers() []modelTimer {
 		}
 	}
 	for _, c := range d.conversations {
-		if c.state == "held" && !c.closed && c.toldMs != c.sinceMs {
+		if c.state == "held" && !c.closed && c.alertedMs != c.sinceMs {
 			list = append(list, modelTimer{c.sinceMs + store.DefaultHeldAlertSeconds*1000, 60, 0, nil, nil, c})
 		}
 	}
@@ -410,7 +410,7 @@ func (d *model) timers() []modelTimer {
 	}
 	slices.SortStableFunc(list, func(a, b modelTimer) int {
 		return cmp.Or(cmp.Compare(a.ms, b.ms), cmp.Compare(a.kind, b.kind), cmp.Compare(a.team, b.team),
-			cmp.Compare(creationOrder(a.of), creationOrder(b.of)))
+			cmp.Compare(creationOrder(a.member), creationOrder(b.member)))
 	}) // stable, so the older of two credits comes first
 	return list
 }
@@ -419,7 +419,7 @@ func creationOrder(m *modelMember) int {
 	if m == nil {
 		return 0
 	}
-	return m.agent.born
+	return m.agent.creationOrder
 }
 
 func (d *model) refillDrainAllowance(t *modelTeam, m *modelMember) {
@@ -432,8 +432,8 @@ func (d *model) refillDrainAllowance(t *modelTeam, m *modelMember) {
 // refillColleague fires another agent's drain timer of the current instant, if there is one.
 func (d *model) refillColleague(agent *modelAgent) bool {
 	for _, timer := range d.timers() {
-		if timer.kind == 1 && timer.ms == d.instantMs && timer.of.agent != agent {
-			d.refillDrainAllowance(d.teams[timer.team], timer.of)
+		if timer.kind == 1 && timer.ms == d.instantMs && timer.member.agent != agent {
+			d.refillDrainAllowance(d.teams[timer.team], timer.member)
 			return true
 		}
 	}
@@ -475,7 +475,7 @@ func (t *modelTeam) lap(cursor modelCursor) []modelLapPosition {
 		if cursor.agent == nil {
 			continue
 		}
-		switch before := cmp.Or(cmp.Compare(m.rank, cursor.rank), cmp.Compare(m.agent.born, cursor.agent.born)); {
+		switch before := cmp.Or(cmp.Compare(m.rank, cursor.rank), cmp.Compare(m.agent.creationOrder, cursor.agent.creationOrder)); {
 		case before < 0:
 			last, halves = i+1, 2*i+2
 		case before == 0:

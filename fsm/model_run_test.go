@@ -376,7 +376,7 @@ func (w *modelRun) buildBacklog(t *rapid.T) {
 // apply applies one entry to the state machine and the model, and compares them.
 func (w *modelRun) apply(t *rapid.T, stepMs int64, entry []modelRequest) {
 	w.nowMs += stepMs
-	e := Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: w.nowMs, Items: []Item{}}
+	e := Entry{Format: EntryFormat, MinFeatureLevel: 1, TimeMs: w.nowMs, Items: []Item{}}
 	for i := range entry {
 		if entry[i].item.NotAfterMs == 0 {
 			entry[i].item.NotAfterMs = w.nowMs + 60_000
@@ -402,7 +402,7 @@ func (w *modelRun) apply(t *rapid.T, stepMs int64, entry []modelRequest) {
 	w.expireModelRows(t)
 	for i, s := range entry {
 		w.model.seq++
-		if !w.model.beyond {
+		if !w.model.exceededSteps {
 			w.checkOutcome(t, s, outcomes[i])
 		}
 	}
@@ -433,11 +433,11 @@ func (w *modelRun) checkOutcome(t *rapid.T, s modelRequest, got store.Outcome) {
 	want, seq := string(store.Expired), w.model.seq
 	if w.model.nowMs <= s.item.NotAfterMs {
 		want = s.expect(w.model)
-		life := int64(24 * 3600 * 1000)
+		lifetimeMs := int64(24 * 3600 * 1000)
 		if store.KeySource(key[0]) == store.KeyGenerated {
-			life = 60_000
+			lifetimeMs = 60_000
 		}
-		w.keys[key] = storedOutcome{s.request, w.model.nowMs + life, got}
+		w.keys[key] = storedOutcome{s.request, w.model.nowMs + lifetimeMs, got}
 	}
 	if word := outcomeName(got); word != want || got.Seq != seq || got.Index != w.state.Index || got.Replayed {
 		t.Fatalf("%s: got %s, %+v, want %s with seq %d", s.request, word, got, want, seq)
@@ -463,7 +463,7 @@ func outcomeName(o store.Outcome) string {
 
 // compare compares the decisions of an entry and then every row.
 func (w *modelRun) compare(t *rapid.T, index uint64) {
-	if w.model.beyond {
+	if w.model.exceededSteps {
 		t.Skip("a contact has more conversations than an entry has steps")
 	}
 	var decisions []string
@@ -546,7 +546,7 @@ func (w *modelRun) describe(rec store.Record) string {
 		}
 	}
 	for _, p := range rec.Decision.Skipped {
-		x.passed = append(x.passed, fmt.Sprint(w.agentName(p.Agent), " ", p.Verdict))
+		x.skipped = append(x.skipped, fmt.Sprint(w.agentName(p.Agent), " ", p.Verdict))
 	}
 	return x.String()
 }

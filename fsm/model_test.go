@@ -30,26 +30,26 @@ type model struct {
 	decisions            []string    // of this entry, as describeDecision renders them
 	turns                []modelTurn // of this entry
 	notificationExpiries []int64     // when notifications expire
-	beyond               bool        // one contact's work exceeded an entry's steps, so the case is skipped
+	exceededSteps        bool        // one contact's work exceeded an entry's steps, so the case is skipped
 }
 
 type modelAgent struct {
 	id, name, status string
-	born             int
+	creationOrder    int
 	languages        []string
 	skills           []string
 }
 
 type modelMember struct {
-	agent     *modelAgent
-	rank      string
-	position  int
-	draining  bool
-	allowance int
-	refillMs  int64
-	was       bool // was eligible at some time
-	missed    bool // missed a turn during the current absence
-	lastTurn  int  // counts like model.moved; 0: none since the team first used a restriction
+	agent       *modelAgent
+	rank        string
+	position    int
+	draining    bool
+	allowance   int
+	refillMs    int64
+	wasEligible bool // was eligible at some time
+	missed      bool // missed a turn during the current absence
+	lastTurn    int  // counts like model.moved; 0: none since the team first used a restriction
 }
 
 type modelSettings struct {
@@ -134,8 +134,8 @@ type modelConversation struct {
 	chain           *modelTeam
 	step            int
 	stepMs          int64
-	toldMs          int64       // start of the hold that was last alerted
-	gaveUp          *modelAgent // gets it only if no one else can
+	alertedMs       int64       // start of the hold that was last alerted
+	takenFrom       *modelAgent // gets it only if no one else can
 }
 
 func (c *modelConversation) restriction() string {
@@ -197,7 +197,7 @@ func (t *modelTeam) member(a *modelAgent) *modelMember {
 func (t *modelTeam) ring() []*modelMember {
 	list := slices.Clone(t.members)
 	slices.SortFunc(list, func(a, b *modelMember) int {
-		return cmp.Or(strings.Compare(a.rank, b.rank), cmp.Compare(a.agent.born, b.agent.born))
+		return cmp.Or(strings.Compare(a.rank, b.rank), cmp.Compare(a.agent.creationOrder, b.agent.creationOrder))
 	})
 	return list
 }
@@ -245,7 +245,7 @@ func (t *modelTeam) skipReasonFor(c *modelConversation, m *modelMember) string {
 	if !c.isSuitedTo(m.agent) { // this reason is permanent, so it takes precedence
 		return "requirement"
 	}
-	if t.skipReason(m) == "" && m.agent == c.gaveUp &&
+	if t.skipReason(m) == "" && m.agent == c.takenFrom &&
 		slices.ContainsFunc(t.members, func(o *modelMember) bool { return o != m && c.isSuitedTo(o.agent) && t.skipReason(o) == "" }) {
 		return "excluded"
 	}
@@ -260,13 +260,13 @@ func (t *modelTeam) membersInTurnOrder(ring string) []*modelMember {
 	case longest && ring == wholeRing:
 		return list
 	case longest:
-		slices.SortFunc(list, func(a, b *modelMember) int { return cmp.Compare(a.agent.born, b.agent.born) })
+		slices.SortFunc(list, func(a, b *modelMember) int { return cmp.Compare(a.agent.creationOrder, b.agent.creationOrder) })
 	}
 	var ahead, behind []*modelMember
 	for _, m := range list {
-		here := cursor.agent != nil && (m.rank < cursor.rank || m.rank == cursor.rank && m.agent.born <= cursor.agent.born)
+		here := cursor.agent != nil && (m.rank < cursor.rank || m.rank == cursor.rank && m.agent.creationOrder <= cursor.agent.creationOrder)
 		if longest {
-			here = cursor.agent != nil && m.agent.born <= cursor.agent.born
+			here = cursor.agent != nil && m.agent.creationOrder <= cursor.agent.creationOrder
 		}
 		if here {
 			behind = append(behind, m)
@@ -343,14 +343,14 @@ func (d *model) queuedIn(t *modelTeam) []*modelConversation {
 // A modelDecision is a decision with names in place of handles and enums.
 type modelDecision struct {
 	conversation, kind, trigger, before, assignee, cause, cursor, after string
-	passed                                                              []string
+	skipped                                                             []string
 	turn, absent                                                        bool
 	restriction, step, note                                             string
 }
 
 func (x modelDecision) String() string {
 	return fmt.Sprintf("%s: %s on %s from %q to %q (%s) cursor %q to %q turn %v absent %v passed %s by %q step %s %s",
-		x.conversation, x.kind, x.trigger, x.before, x.assignee, x.cause, x.cursor, x.after, x.turn, x.absent, strings.Join(x.passed, ", "), x.restriction, x.step, x.note)
+		x.conversation, x.kind, x.trigger, x.before, x.assignee, x.cause, x.cursor, x.after, x.turn, x.absent, strings.Join(x.skipped, ", "), x.restriction, x.step, x.note)
 }
 
 func nameOfAgent(a *modelAgent) string {
@@ -365,9 +365,9 @@ func (d *model) setAssignment(c *modelConversation, state string, to *modelAgent
 	x.conversation, x.before, x.assignee = c.id, nameOfAgent(c.assignee), nameOfAgent(to)
 	x.absent = to != nil && to.status != "available"
 	if to != nil {
-		c.gaveUp = nil
+		c.takenFrom = nil
 	} else if state == "held" {
-		c.gaveUp = cmp.Or(c.assignee, c.gaveUp)
+		c.takenFrom = cmp.Or(c.assignee, c.takenFrom)
 	}
 	c.state, c.assignee, c.cause, c.individual = state, to, x.cause, false
 	if state != "waiting" && x.cause != "excluded" {
@@ -396,10 +396,10 @@ func (d *model) routeWithinTeam(c *modelConversation, event string) {
 	}
 	next, by, passed := d.pick(t, c)
 	if next == nil {
-		d.runFallback(c, modelDecision{trigger: event, passed: passed})
+		d.runFallback(c, modelDecision{trigger: event, skipped: passed})
 		return
 	}
-	d.assignTurn(t, c, next, by, modelDecision{trigger: event, passed: passed})
+	d.assignTurn(t, c, next, by, modelDecision{trigger: event, skipped: passed})
 }
 
 // hasBacklog reports whether a conversation that a member could take is still queued because the entry ran
@@ -444,7 +444,7 @@ func (d *model) serveQueue(t *modelTeam, trigger string) {
 		}
 		d.steps--
 		next, by, passed := d.pick(t, c)
-		if next.agent == c.gaveUp && d.refillColleague(next.agent) {
+		if next.agent == c.takenFrom && d.refillColleague(next.agent) {
 			continue
 		}
 		d.removeFromQueue(c)
@@ -452,7 +452,7 @@ func (d *model) serveQueue(t *modelTeam, trigger string) {
 			d.setAssignment(c, "manual", nil, modelDecision{kind: "waiting", trigger: trigger, cause: "excluded"})
 			continue
 		}
-		d.assignTurn(t, c, next, by, modelDecision{trigger: trigger, passed: passed})
+		d.assignTurn(t, c, next, by, modelDecision{trigger: trigger, skipped: passed})
 	}
 }
 
@@ -548,7 +548,7 @@ func (d *model) beginEntry(nowMs int64) {
 		d.seq++
 		d.instantMs = timers[0].ms
 		if held := timers[0].held; held != nil {
-			held.toldMs = held.sinceMs
+			held.alertedMs = held.sinceMs
 			continue
 		}
 		if timers[0].kind == 65 {
@@ -561,14 +561,14 @@ func (d *model) beginEntry(nowMs int64) {
 			continue
 		}
 		if timers[0].kind == int(store.TimerFormerMember) {
-			t.former = slices.DeleteFunc(t.former, func(f modelFormerMember) bool { return f.modelMember == timers[0].of })
+			t.former = slices.DeleteFunc(t.former, func(f modelFormerMember) bool { return f.modelMember == timers[0].member })
 			continue
 		}
 		if credit := timers[0].credit; credit != nil {
 			t.credits = slices.DeleteFunc(t.credits, func(c *modelCredit) bool { return c == credit })
 			continue
 		}
-		if m := timers[0].of; m != nil {
+		if m := timers[0].member; m != nil {
 			d.refillDrainAllowance(t, m)
 			continue
 		}

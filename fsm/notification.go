@@ -43,10 +43,10 @@ func (tx *Tx) addNotifications(rec *store.Record) {
 	}
 }
 
-// notificationExpiryTimer returns the timer that expires an agent's notifications from toldMs, and
+// notificationExpiryTimer returns the timer that expires an agent's notifications from notifiedMs, and
 // then schedules the later ones.
-func notificationExpiryTimer(agent store.AgentHandle, toldMs int64) store.Timer {
-	hours := (toldMs + NotificationLifeMs + notificationExpiryStepMs - 1) / notificationExpiryStepMs
+func notificationExpiryTimer(agent store.AgentHandle, notifiedMs int64) store.Timer {
+	hours := (notifiedMs + NotificationLifeMs + notificationExpiryStepMs - 1) / notificationExpiryStepMs
 	return store.Timer{DueMs: hours * notificationExpiryStepMs, Kind: store.TimerNotices, Agent: agent}
 }
 
@@ -119,7 +119,7 @@ func (c ReadNotifications) apply(tx *Tx) (store.Result, error) {
 	}
 	for _, text := range c.IDs {
 		id, _ := store.ParseRecordID(text)
-		if row, there := tx.Notifications.Get(agent.Handle, id); there {
+		if row, exists := tx.Notifications.Get(agent.Handle, id); exists {
 			read = append(read, row)
 		}
 	}

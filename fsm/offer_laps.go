@@ -39,32 +39,32 @@ func wereAllCandidatesOffered(turn rotation.Turn) bool {
 // scheduleNextOfferLap schedules the next lap for c, which is queued or about to be. The caller
 // stores c.
 func (tx *Tx) scheduleNextOfferLap(c *store.Conversation, team store.Team) {
-	if len(c.OfferedTo) > 0 && c.Assignment.AgainMs == 0 {
-		c.Assignment.AgainMs = tx.NowMs + team.Rotation.LapPauseMs()
+	if len(c.OfferedTo) > 0 && c.Assignment.NextLapMs == 0 {
+		c.Assignment.NextLapMs = tx.NowMs + team.Rotation.LapPauseMs()
 		tx.Timers.Put(offerLapTimer(c))
 	}
 }
 
 // cancelNextOfferLap cancels the next lap when c leaves the queue. The caller stores c.
 func (tx *Tx) cancelNextOfferLap(c *store.Conversation) {
-	if c.Assignment.AgainMs != 0 {
+	if c.Assignment.NextLapMs != 0 {
 		tx.Timers.Delete(offerLapTimer(c))
-		c.Assignment.AgainMs = 0
+		c.Assignment.NextLapMs = 0
 	}
 }
 
 func offerLapTimer(c *store.Conversation) store.Timer {
-	return store.Timer{DueMs: c.Assignment.AgainMs, Kind: store.TimerOfferAgain, Ref: uint64(c.Handle)}
+	return store.Timer{DueMs: c.Assignment.NextLapMs, Kind: store.TimerOfferAgain, Ref: uint64(c.Handle)}
 }
 
 // startOfferLap starts a new lap when the pause ends.
 func (tx *Tx) startOfferLap(handle store.ConversationHandle) {
 	c, ok := tx.Conversations.Get(handle)
-	if !ok || c.Assignment.State != store.StateWaiting || c.Assignment.AgainMs == 0 {
+	if !ok || c.Assignment.State != store.StateWaiting || c.Assignment.NextLapMs == 0 {
 		return
 	}
 	team, _ := tx.Teams.Get(c.Assignment.Team)
-	c.OfferedTo, c.Assignment.AgainMs, c.Revision = nil, 0, tx.Seq
+	c.OfferedTo, c.Assignment.NextLapMs, c.Revision = nil, 0, tx.Seq
 	tx.Conversations.Put(c)
 	if q, _ := tx.Queues.Get(team.Handle); q.Unserved || !isHeadOfQueueLine(tx.State, c) {
 		return // it is served with the rest of the queue, in order
@@ -148,7 +148,7 @@ func (tx *Tx) endOfferLap(team store.Team, handle store.ConversationHandle, trig
 		return
 	}
 	o := decisionContext{trigger: trigger, event: store.ConversationAssigned, allDeclined: true}
-	if _, _, falls := tx.NextFallbackStep(c.Assignment.FallbackProgress); !falls {
+	if _, _, hasFallback := tx.NextFallbackStep(c.Assignment.FallbackProgress); !hasFallback {
 		o.cause = store.CauseDeclined
 		tx.recordQueued(&c, team, ch.Turn, o) // it stays in the queue
 		return

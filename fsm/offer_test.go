@@ -211,7 +211,7 @@ func TestShiftEndWithdrawsOffer(t *testing.T) {
 			h.mustApply(openCommand("c"))
 			c := h.conversation("c")
 			row, _ := h.state.Schedules.ByID("office")
-			c.Home, c.Constraints = c.Assignment.Team, &store.RuleConstraints{Team: c.Assignment.Team, Override: store.PolicyOverride{Shift: row.Handle}}
+			c.HomeTeam, c.Constraints = c.Assignment.Team, &store.RuleConstraints{Team: c.Assignment.Team, Override: store.PolicyOverride{Shift: row.Handle}}
 			h.state.Conversations.Put(c)
 			h.mustApply(setAvailable(0))
 			h.offerOf(0)
@@ -288,7 +288,7 @@ func BenchmarkOfferLines(b *testing.B) {
 				for range 6 {
 					addOfferedAgent(h.state, &c, h.agentHandle(draw.IntN(500)))
 				}
-				c.Assignment.AgainMs = h.nowMs + 3_600_000
+				c.Assignment.NextLapMs = h.nowMs + 3_600_000
 				h.state.Conversations.Put(c)
 				h.state.Timers.Put(offerLapTimer(&c))
 			}
@@ -399,8 +399,8 @@ func init() {
 		"record of an offer": {ID: store.RecordID{Index: 8, N: 3}, Actor: "agent:ann", Event: store.OfferDeclined, Conversation: 9, Agent: 3, EventDetails: store.EventDetails{Reason: "busy", Offer: 7}},
 	})
 	maps.Copy(laterRows, map[string]any{
-		"conversations, after a lap": store.Conversation{Handle: 1, ID: "c1", OfferedTo: []store.AgentHandle{2}, Assignment: store.Assignment{State: store.StateWaiting, Cause: store.CauseDeclined, AgainMs: 3}},
-		"offers, to be withdrawn":    store.Offer{Handle: 1, Conversation: 2, Team: 3, Agent: 4, MadeMs: 5, DueMs: 6, WithdrawalReason: store.WithdrawnAccess, Made: store.RecordID{Index: 9, N: 1}},
+		"conversations, after a lap": store.Conversation{Handle: 1, ID: "c1", OfferedTo: []store.AgentHandle{2}, Assignment: store.Assignment{State: store.StateWaiting, Cause: store.CauseDeclined, NextLapMs: 3}},
+		"offers, to be withdrawn":    store.Offer{Handle: 1, Conversation: 2, Team: 3, Agent: 4, MadeMs: 5, DueMs: 6, WithdrawalReason: store.WithdrawnAccess, DecisionRecord: store.RecordID{Index: 9, N: 1}},
 		"teams, offers":              store.Team{Handle: 1, ID: "sales", Rotation: store.Rotation{OfferMs: 30_000, OfferPauseMs: 90_000}},
 	})
 }

@@ -29,7 +29,7 @@ func (tx *Tx) setPresence(agent store.Agent, next store.Presence, planned string
 	}
 	tx.cancelPresenceTimers(agent)
 	if next.UntilMs > 0 {
-		tx.Timers.Put(store.Timer{DueMs: next.UntilMs, Kind: store.TimerUntil, Agent: agent.Handle})
+		tx.Timers.Put(store.Timer{DueMs: next.UntilMs, Kind: store.TimerPresenceEnd, Agent: agent.Handle})
 	}
 	next.Lease.TimerMs = 0
 	if due := next.LeaseExpiresMs(tx.State); due > 0 {
@@ -62,7 +62,7 @@ func (tx *Tx) updateTeamsAfterPresence(agent store.Agent) {
 // cancelPresenceTimers cancels the timers of the agent's current presence.
 func (tx *Tx) cancelPresenceTimers(agent store.Agent) {
 	p := agent.Presence
-	tx.Timers.Delete(store.Timer{DueMs: p.UntilMs, Kind: store.TimerUntil, Agent: agent.Handle})
+	tx.Timers.Delete(store.Timer{DueMs: p.UntilMs, Kind: store.TimerPresenceEnd, Agent: agent.Handle})
 	tx.Timers.Delete(store.Timer{DueMs: p.Lease.TimerMs, Kind: store.TimerLease, Agent: agent.Handle})
 }
 
@@ -125,9 +125,9 @@ func (tx *Tx) newLease(periodMs int64) store.Lease {
 	return store.Lease{PeriodMs: periodMs, ExpiresMs: tx.NowMs + periodMs}
 }
 
-// MaxRenewed limits the agents in one RenewPresence, so that the entry is fast to apply even if
+// MaxRenewedAgents limits the agents in one RenewPresence, so that the entry is fast to apply even if
 // all of them become available.
-const MaxRenewed = 256
+const MaxRenewedAgents = 256
 
 // RenewPresence records heartbeats. It renews each agent's lease, and makes agents who were
 // waiting for a heartbeat available. Agents who do not exist or have no lease are ignored, so
@@ -145,8 +145,8 @@ func (c RenewPresence) Validate() error {
 	switch {
 	case len(c.Agents) == 0:
 		check.Add("/agents", "required", "at least one agent is required")
-	case len(c.Agents) > MaxRenewed:
-		check.Add("/agents", "too_many", "%d items, but at most %d are allowed", len(c.Agents), MaxRenewed)
+	case len(c.Agents) > MaxRenewedAgents:
+		check.Add("/agents", "too_many", "%d items, but at most %d are allowed", len(c.Agents), MaxRenewedAgents)
 		return check.Err()
 	}
 	for _, id := range c.Agents {

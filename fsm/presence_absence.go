@@ -104,7 +104,7 @@ func (tx *Tx) requeuesOnMessage(c store.Conversation) bool {
 // at_once. A timer does the work, so even thousands of conversations stay within each entry's
 // step budget.
 func (tx *Tx) scheduleAwayRequeue(team store.Team, agent store.Agent) {
-	if team.WhenAway == store.AtOnce && isAwayForTeam(team, agent) {
+	if team.WhenAway == store.RequeueImmediately && isAwayForTeam(team, agent) {
 		tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerRequeue, Team: team.Handle, Agent: agent.Handle})
 	}
 }
@@ -113,7 +113,7 @@ func (tx *Tx) scheduleAwayRequeue(team store.Team, agent store.Agent) {
 // agent is absent.
 func (tx *Tx) requeueNextOfAwayAgent(agent store.Agent, t store.Timer) {
 	team, _ := tx.Teams.Get(t.Team)
-	if team.WhenAway != store.AtOnce || !isAwayForTeam(team, agent) {
+	if team.WhenAway != store.RequeueImmediately || !isAwayForTeam(team, agent) {
 		return
 	}
 	c, found := tx.nextToRequeue(t)

@@ -94,11 +94,11 @@ func (c DeleteCalendar) apply(tx *Tx) (store.Result, error) {
 // NoteCalendar reports what the leader read from an agent's calendar.
 type NoteCalendar struct {
 	// The id of the agent.
-	Agent   store.AgentID `json:"agent" cbor:"1,keyasint"`
-	SetMs   int64         `json:"set_ms" cbor:"2,keyasint"`             // Calendar.SetMs when it was read
-	FromMs  int64         `json:"from_ms" cbor:"3,keyasint,omitempty"`  // start of the current absence; 0: none
-	UntilMs int64         `json:"until_ms" cbor:"4,keyasint,omitempty"` // end of the current absence
-	Unread  bool          `json:"unread" cbor:"5,keyasint,omitempty"`   // the read failed; keep the last known absence
+	Agent      store.AgentID `json:"agent" cbor:"1,keyasint"`
+	SetMs      int64         `json:"set_ms" cbor:"2,keyasint"`             // Calendar.SetMs when it was read
+	FromMs     int64         `json:"from_ms" cbor:"3,keyasint,omitempty"`  // start of the current absence; 0: none
+	UntilMs    int64         `json:"until_ms" cbor:"4,keyasint,omitempty"` // end of the current absence
+	ReadFailed bool          `json:"unread" cbor:"5,keyasint,omitempty"`   // the read failed; keep the last known absence
 	// The error code if the feed cannot be read.
 	Reason string `json:"reason" cbor:"6,keyasint,omitempty"`
 	// The error message.
@@ -124,7 +124,7 @@ func (c NoteCalendar) apply(tx *Tx) (store.Result, error) {
 	}
 	was, next := *agent.Calendar, *agent.Calendar
 	next.Reason, next.Detail, next.FailedMs = c.Reason, c.Detail, failingSince(was.FailedMs, c.Reason, tx.NowMs)
-	if !c.Unread {
+	if !c.ReadFailed {
 		next.FromMs, next.UntilMs = c.FromMs, c.UntilMs
 	}
 	agent.Calendar = &next

@@ -175,7 +175,7 @@ func init() {
 	samples = append(samples,
 		PutCalendar{Agent: "ann", Zone: "Europe/Berlin", Host: "calendar.example.com", Address: store.EncryptedSecret{1, 2}},
 		DeleteCalendar{"ann"},
-		NoteCalendar{Agent: "ann", SetMs: 3, FromMs: 4, UntilMs: 5, Unread: true, Reason: "status", Detail: "404"},
+		NoteCalendar{Agent: "ann", SetMs: 3, FromMs: 4, UntilMs: 5, ReadFailed: true, Reason: "status", Detail: "404"},
 	)
 }
 
@@ -186,7 +186,7 @@ func TestCalendarEventSetsAgentAway(t *testing.T) {
 		PutCalendar{Agent: "ann", Zone: "UTC", Host: "calendar.example.com", Address: store.EncryptedSecret{1}})
 	const hour = 3600_000
 	began := h.nowMs
-	says := func(fromMs, untilMs int64) func() {
+	reportAbsence := func(fromMs, untilMs int64) func() {
 		return func() {
 			agent, _ := h.state.Agents.ByID("ann")
 			h.mustApply(NoteCalendar{Agent: "ann", SetMs: agent.Calendar.SetMs, FromMs: fromMs, UntilMs: untilMs})
@@ -199,16 +199,16 @@ func TestCalendarEventSetsAgentAway(t *testing.T) {
 		until int64 // hours
 		do    func()
 	}{
-		{"an event has begun", rotation.StatusAway, 4, says(began, began+4*hour)},
-		{"it is longer", rotation.StatusAway, 6, says(began, began+6*hour)},
+		{"an event has begun", rotation.StatusAway, 4, reportAbsence(began, began+4*hour)},
+		{"it is longer", rotation.StatusAway, 6, reportAbsence(began, began+6*hour)},
 		{"she says that she is there", rotation.StatusAvailable, 0, func() { h.applyAs("ann", PutPresence{Agent: "ann", Status: "available"}) }},
-		{"it is still longer", rotation.StatusAvailable, 0, says(began, began+8*hour)},
-		{"it is over", rotation.StatusAvailable, 0, says(0, 0)},
-		{"another one has begun", rotation.StatusAway, 12, says(began+10*hour, began+12*hour)},
+		{"it is still longer", rotation.StatusAvailable, 0, reportAbsence(began, began+8*hour)},
+		{"it is over", rotation.StatusAvailable, 0, reportAbsence(0, 0)},
+		{"another one has begun", rotation.StatusAway, 12, reportAbsence(began+10*hour, began+12*hour)},
 		{"its end has come", rotation.StatusAvailable, 0, later(12)},
-		{"one has begun that is taken away", rotation.StatusAway, 20, says(began+12*hour, began+20*hour)},
-		{"it is taken away", rotation.StatusAvailable, 0, says(0, 0)},
-		{"the last one", rotation.StatusAway, 30, says(began+12*hour, began+30*hour)},
+		{"one has begun that is taken away", rotation.StatusAway, 20, reportAbsence(began+12*hour, began+20*hour)},
+		{"it is taken away", rotation.StatusAvailable, 0, reportAbsence(0, 0)},
+		{"the last one", rotation.StatusAway, 30, reportAbsence(began+12*hour, began+30*hour)},
 		{"she has no calendar any more", rotation.StatusAvailable, 0, func() { h.mustApply(DeleteCalendar{"ann"}) }},
 	} {
 		step.do()

@@ -61,14 +61,14 @@ func (tx *Tx) recordServeRate(rec *store.Record) {
 		return
 	}
 	if q, ok := tx.Queues.Get(d.PreviousState.Team); ok {
-		q.Served = append(slices.Clip(q.Served[max(0, len(q.Served)-store.MaxServed):]), tx.NowMs)
+		q.ServedTimes = append(slices.Clip(q.ServedTimes[max(0, len(q.ServedTimes)-store.MaxServedTimes):]), tx.NowMs)
 		tx.Queues.Put(q)
 	}
 }
 
 // markTeamUnstaffed starts an episode. Call it after emitting the record of the first conversation.
-func (tx *Tx) markTeamUnstaffed(team store.Team, standIn store.AgentHandle) {
-	if !team.Unattended && tx.State.IsAbsent(standIn) {
+func (tx *Tx) markTeamUnstaffed(team store.Team, fallbackAgent store.AgentHandle) {
+	if !team.Unattended && tx.State.IsAbsent(fallbackAgent) {
 		team.Unattended = true
 		tx.Teams.Put(team)
 	}

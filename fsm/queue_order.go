@@ -157,7 +157,7 @@ func (tx *Tx) wouldOvertake(team store.Team, c store.Conversation, agent store.A
 // command has freed, before the queues are served. Only a policy override sees such a slot.
 func (tx *Tx) wouldTakeFreedSlot(c *store.Conversation, agent store.AgentHandle) bool {
 	return tx.Has(feature.QueueOrderAcrossTeams) && c.PolicyOverride() != store.PolicyOverride{} && tx.Queues.Len() > 0 &&
-		slices.ContainsFunc(tx.vacancies, func(v freedSlot) bool { return v.Agent == agent })
+		slices.ContainsFunc(tx.freedSlots, func(v freedSlot) bool { return v.Agent == agent })
 }
 
 // serveQueueLater marks a team's queue, if it has one, to be served at the end of the entry.

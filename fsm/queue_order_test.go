@@ -204,7 +204,7 @@ func (m *queueOrderModel) checkAssignment(before *store.State, rec store.Record)
 	freesLater := func(r store.Record) bool {
 		return r.Seq > rec.Seq && r.Decision != nil && r.Decision.PreviousAssignee == agent.Handle
 	}
-	if c.Latest != c.Decided || c.Assignment.Assignee != agent.Handle || agent.WrapUpMs != 0 || slices.ContainsFunc(m.lastRecords(), freesLater) {
+	if c.Latest != c.LastDecision || c.Assignment.Assignee != agent.Handle || agent.WrapUpMs != 0 || slices.ContainsFunc(m.lastRecords(), freesLater) {
 		return
 	}
 	m.seq[c.Handle], c.Priority = m.seqOf(rec), rec.Routing.Priority

@@ -77,8 +77,8 @@ func isReservationObsoleteFor(s *store.State, c *store.Conversation, agent store
 	}
 	if c.Assignment.Cause == store.CauseMode {
 		serving := servingInbox(s, *c)
-		_, there := s.Agents.GetUnlessRemoved(agent)
-		return !there || serving.Mode != store.ModeDefaultAssignee || serving.Rules.DefaultAssignee != agent
+		_, exists := s.Agents.GetUnlessRemoved(agent)
+		return !exists || serving.Mode != store.ModeDefaultAssignee || serving.Rules.DefaultAssignee != agent
 	}
 	if c.Assignment.Cause == store.CauseOwnerWrapUp {
 		return !awaitsWrapUp(s, c, agent)

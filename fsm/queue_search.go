@@ -109,7 +109,7 @@ func newEligibleLineSearch(s *store.State, team store.Team, agent store.AgentHan
 		m, member := s.Members.Lookup(team.Handle, agent)
 		return member && m.Verdict == rotation.Eligible
 	}
-	if team.ByHand || !hasQueuedOverrides(s, team.Handle) && (agent != 0 && !eligible(agent) || !s.Members.HasEligible(team.Handle)) {
+	if team.AutoAssignOff || !hasQueuedOverrides(s, team.Handle) && (agent != 0 && !eligible(agent) || !s.Members.HasEligible(team.Handle)) {
 		return queueLineSearch{}, false
 	}
 	return queueLineSearch{team: team.Handle, agent: agent, canTake: func(c *store.Conversation, agent store.AgentHandle) bool {

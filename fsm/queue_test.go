@@ -156,7 +156,7 @@ func TestClonesAreIndependent(t *testing.T) {
 	var indexes []string
 	for i, s := range states {
 		items := []Item{h.item(openCommand(string(rune('a' + i)))), h.item(PutContact{ID: "q", Name: "Q", Addresses: []string{string(rune('0' + i))}})}
-		if _, err := Apply(s, index, Entry{MinSemantics: 1, TimeMs: h.nowMs + int64(i), Items: items}); err != nil {
+		if _, err := Apply(s, index, Entry{MinFeatureLevel: 1, TimeMs: h.nowMs + int64(i), Items: items}); err != nil {
 			t.Fatal(err)
 		}
 		want, indexes = append(want, snapshotBytes(t, s)), append(indexes, dumpDerivedState(s))

@@ -77,7 +77,7 @@ func transcriptLogs(t *testing.T, level uint32, recorded []recordedLog) (logs []
 		}
 		s := newTranscriptRunner(t)
 		s.replay(string(store.Must(os.ReadFile(path))))
-		if !slices.ContainsFunc(s.log, func(e Entry) bool { return NewEntry(level, 0, e.Items).MinSemantics > level }) {
+		if !slices.ContainsFunc(s.log, func(e Entry) bool { return NewEntry(level, 0, e.Items).MinFeatureLevel > level }) {
 			logs = append(logs, compactLog(recordedLog{Name: name, Level: level}, s.log))
 		}
 	}
@@ -98,7 +98,7 @@ func sampleLog(level uint32) recordedLog {
 	for _, c := range commands {
 		it := NewItem(c, "system:crm", "", store.IdempotencyKey{Source: store.KeyGenerated})
 		if it.RequiredFeatureLevel() == level {
-			entries = append(entries, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: 1_800_000_000_000, Items: []Item{it}})
+			entries = append(entries, Entry{Format: EntryFormat, MinFeatureLevel: 1, TimeMs: 1_800_000_000_000, Items: []Item{it}})
 		}
 	}
 	return compactLog(recordedLog{Name: fmt.Sprint("samples ", level), Level: level}, entries)
@@ -111,7 +111,7 @@ func randomLog(level uint32, n int, ofStorm bool) recordedLog {
 		w.state.FeatureLevel = level
 		var entries []Entry
 		add := func(items []Item) {
-			entries = append(entries, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: w.nowMs, Items: items})
+			entries = append(entries, Entry{Format: EntryFormat, MinFeatureLevel: 1, TimeMs: w.nowMs, Items: items})
 			store.Must(Apply(w.state, uint64(len(entries)), entries[len(entries)-1]))
 		}
 		add([]Item{w.item("system:node", BeginTerm{Node: "n1", Term: 1, ClusterID: "test"})})

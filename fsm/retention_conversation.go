@@ -55,7 +55,7 @@ func (c PutRetention) apply(tx *Tx) (store.Result, error) {
 	old := tx.Settings.Retention
 	if old.ClosedDays != c.ClosedDays || old.Archived != c.Archives() {
 		tx.Settings.Retention = store.ConversationRetention{ClosedDays: c.ClosedDays, Revision: tx.Seq, Archived: c.Archives()}
-		tx.RetentionProgress = store.RetentionProgress{Left: tx.RetentionProgress.Left} // start the next sweep immediately
+		tx.RetentionProgress = store.RetentionProgress{DeletedCount: tx.RetentionProgress.DeletedCount} // start the next sweep immediately
 	}
 	return store.Result{Created: old.Revision == 0 && tx.Settings.Retention.Revision != 0}, nil
 }
@@ -94,7 +94,7 @@ func (tx *Tx) deleteExpiredConversations() {
 			if ok {
 				due = min(due, next.Ms+lifeMs)
 			}
-			tx.RetentionProgress = store.RetentionProgress{NextMs: max(due, tx.NowMs+minRoundMs), Left: tx.RetentionProgress.Left}
+			tx.RetentionProgress = store.RetentionProgress{NextMs: max(due, tx.NowMs+minRoundMs), DeletedCount: tx.RetentionProgress.DeletedCount}
 			return
 		}
 		tx.RetentionProgress.Ms, tx.RetentionProgress.Handle = next.Ms, next.Handle
@@ -136,7 +136,7 @@ func (tx *Tx) deleteConversation(c store.Conversation) {
 	tx.saveLastAssignee(c)
 	tx.storeTombstone(c)
 	tx.Conversations.Delete(c)
-	tx.RetentionProgress.Left++
+	tx.RetentionProgress.DeletedCount++
 }
 
 // MaxArchived limits the conversations in one ForgetArchived, so that its entry is as fast as
@@ -200,7 +200,7 @@ func (tx *Tx) storeTombstone(c store.Conversation) {
 // records are deleted only while an entry is applied.
 func (tx *Tx) expireTombstones() {
 	for {
-		oldest, ok := tx.Tombstones.Ends.Next(store.TombstoneAgeKey{})
+		oldest, ok := tx.Tombstones.ByAge.Next(store.TombstoneAgeKey{})
 		if !ok || oldest.Latest >= tx.Deleted.FirstRetained() || !tx.spendBudgetStep() {
 			return
 		}

@@ -14,7 +14,7 @@ func init() {
 	samples = append(samples, PutRetention{90, ArchiveNone}, ForgetArchived{[]ArchivedConversation{{1, 2, 3}}})
 	laterRows["retention"] = store.ConversationRetention{ClosedDays: 90, Revision: 3, Archived: false}
 	laterRows["retention, with copies"] = store.ConversationRetention{ClosedDays: 90, Revision: 3, Archived: true}
-	laterRows["leaving"] = store.RetentionProgress{Ms: 1, Handle: 2, NextMs: 3, Left: 4}
+	laterRows["leaving"] = store.RetentionProgress{Ms: 1, Handle: 2, NextMs: 3, DeletedCount: 4}
 	laterRows["traces"] = store.Tombstone{Handle: 1, ID: "c1", Inbox: 2, Contact: 3, Team: 4, Assignee: 5, Lead: true, Latest: 6}
 	laterRows["last assignees"] = store.LastAssignee{Contact: 1, Inbox: 2, Agent: 3}
 }
@@ -106,7 +106,7 @@ func TestClosedConversationsExpire(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if entries := h.runRetentionRound(); entries < 2 || len(h.conversationIDs("old")) != 0 || len(h.conversationIDs("new")) != 2 || h.state.RetentionProgress.Left != many {
+	if entries := h.runRetentionRound(); entries < 2 || len(h.conversationIDs("old")) != 0 || len(h.conversationIDs("new")) != 2 || h.state.RetentionProgress.DeletedCount != many {
 		t.Fatalf("%d entries left %v, and %v", entries, h.conversationIDs("old"), h.conversationIDs("new"))
 	}
 	h.conversation("open")
@@ -116,7 +116,7 @@ func TestClosedConversationsExpire(t *testing.T) {
 	}
 
 	h.state = copied // a node restored in the middle of the round continues it
-	if h.runRetentionRound(); len(h.conversationIDs("old")) != 0 || h.state.RetentionProgress.Left != many {
+	if h.runRetentionRound(); len(h.conversationIDs("old")) != 0 || h.state.RetentionProgress.DeletedCount != many {
 		t.Errorf("behind the snapshot %d are left", len(h.conversationIDs("old")))
 	}
 }
@@ -140,7 +140,7 @@ func TestCustomerReturnsAfterRetentionDeletion(t *testing.T) {
 		PutInbox{ID: "i", Name: "I", Access: []RosterEntry{{Agent: agentID(0)}, {Agent: agentID(1)}}, Assignment: InboxAssignment{Mode: "rotation", Team: "t", LastAssignee: true}},
 		openCommand("c"), AssignConversation{Conversation: "c", Agent: agentID(1)}, CloseConversation{"c"})
 	had := h.conversation("c").Assignment.Assignee
-	decided, _ := h.state.Records.At(h.conversation("c").Decided)
+	decided, _ := h.state.Records.At(h.conversation("c").LastDecision)
 	h.setRetentionDays(7)
 	h.nowMs += 8 * store.DayMs
 	h.runRetentionRound()
@@ -229,8 +229,8 @@ func TestDeleteArchivedConversations(t *testing.T) {
 	}
 	h.nowMs += 7*store.DayMs - 1
 	h.apply()
-	if ids := deletableIDs(h.state); !slices.Equal(ids, []store.ConversationID{"b", "a", "tagged", "noted"}) || h.state.RetentionProgress.Left != 0 {
-		t.Fatalf("%q may leave, and %d have left", ids, h.state.RetentionProgress.Left)
+	if ids := deletableIDs(h.state); !slices.Equal(ids, []store.ConversationID{"b", "a", "tagged", "noted"}) || h.state.RetentionProgress.DeletedCount != 0 {
+		t.Fatalf("%q may leave, and %d have left", ids, h.state.RetentionProgress.DeletedCount)
 	}
 
 	copied := func() (c ForgetArchived) {
@@ -245,8 +245,8 @@ func TestDeleteArchivedConversations(t *testing.T) {
 		t.Fatal("some were forgotten while all are to be kept for ever")
 	}
 	h.mustApply(PutRetention{ClosedDays: 7}, before, before)
-	if ids := deletableIDs(h.state); !slices.Equal(ids, []store.ConversationID{"tagged", "noted"}) || h.state.RetentionProgress.Left != 2 || h.state.Conversations.Len() != 4 {
-		t.Fatalf("%q are left that may leave, %d have left, and %d are there", ids, h.state.RetentionProgress.Left, h.state.Conversations.Len())
+	if ids := deletableIDs(h.state); !slices.Equal(ids, []store.ConversationID{"tagged", "noted"}) || h.state.RetentionProgress.DeletedCount != 2 || h.state.Conversations.Len() != 4 {
+		t.Fatalf("%q are left that may leave, %d have left, and %d are there", ids, h.state.RetentionProgress.DeletedCount, h.state.Conversations.Len())
 	}
 	h.mustApply(copied())
 	if ids := deletableIDs(h.state); len(ids) != 0 || h.state.Conversations.Len() != 2 {

@@ -121,7 +121,7 @@ func TestRecordsHardBound(t *testing.T) {
 			items = append(items, h.item(c))
 		}
 		h.apply(items...)
-		if _, err := Apply(twin, twin.Index+1, Entry{MinSemantics: 1, TimeMs: h.nowMs, Items: items}); err != nil {
+		if _, err := Apply(twin, twin.Index+1, Entry{MinFeatureLevel: 1, TimeMs: h.nowMs, Items: items}); err != nil {
 			t.Fatal(err)
 		}
 		data := snapshotBytes(t, h.state)

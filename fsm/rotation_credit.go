@@ -63,7 +63,7 @@ func (tx *Tx) markMissedTurns(team store.Team, c *store.Conversation, ch turnPic
 	}
 	team = c.PolicyOverride().ApplyTo(team)
 	ring, from := tx.State.RingOf(team, ch.cursor)
-	demand, score := assigneeCriteriaOf(tx.State, c), func(uint32) uint32 { return 0 }
+	criteria, score := assigneeCriteriaOf(tx.State, c), func(uint32) uint32 { return 0 }
 	if team.Rotation.Strategy.PicksLowest() {
 		score = tx.State.ScoreFunc(team, c.Inbox)
 	}
@@ -73,7 +73,7 @@ func (tx *Tx) markMissedTurns(team store.Team, c *store.Conversation, ch turnPic
 	}
 	for _, seat := range passed {
 		m, _ := tx.Members.Lookup(team.Handle, store.AgentHandle(seat.Agent))
-		if !m.Verdict.IsPresent() && !m.MissedTurn && demand.allows(m.Agent) && score(seat.Agent) <= score(ch.Next.Agent) {
+		if !m.Verdict.IsPresent() && !m.MissedTurn && criteria.allows(m.Agent) && score(seat.Agent) <= score(ch.Next.Agent) {
 			m.MissedTurn = true
 			tx.Members.Put(m)
 		}

@@ -18,7 +18,7 @@ import (
 func (tx *Tx) updateEligibility(team store.Team, m store.Member, agent store.Agent) (returned bool) {
 	row := m
 	switch {
-	case agent.Pending || agent.Suspended || rotation.Judge(agent.Presence.Status, team.Rotation.AssignTo) != rotation.Eligible:
+	case agent.NotOnboarded || agent.Suspended || rotation.Judge(agent.Presence.Status, team.Rotation.AssignTo) != rotation.Eligible:
 		tx.Timers.Delete(row.DwellTimer())
 		row.SettledMs = 0
 		tx.resetRateTimer(&row, team) // the rate window still matters for policy overrides
@@ -75,7 +75,7 @@ func isEligibleFor(s *store.State, team store.Team, c *store.Conversation, agent
 type conversationRing struct {
 	rotation.Ring
 	c               *store.Conversation
-	demand          assigneeCriteria
+	criteria        assigneeCriteria
 	overrideVerdict func(store.AgentHandle) rotation.Verdict // verdict under the policy override; nil if there is none
 }
 
@@ -85,7 +85,7 @@ func ringForConversation(s *store.State, team store.Team, c *store.Conversation,
 	if !own && !d.canExclude() && len(c.OfferedTo) == 0 {
 		return ring // the stored verdicts suffice
 	}
-	r := &conversationRing{Ring: ring, c: c, demand: d}
+	r := &conversationRing{Ring: ring, c: c, criteria: d}
 	if own {
 		r.overrideVerdict = overrideVerdictFunc(s, team, c)
 	}
@@ -103,7 +103,7 @@ func overrideVerdictFunc(s *store.State, team store.Team, c *store.Conversation)
 
 func (r *conversationRing) verdict(seat rotation.Seat) rotation.Verdict {
 	agent := store.AgentHandle(seat.Agent)
-	if never := r.demand.verdictFor(agent); never != rotation.Eligible {
+	if never := r.criteria.verdictFor(agent); never != rotation.Eligible {
 		return never
 	}
 	verdict := seat.Verdict
@@ -111,7 +111,7 @@ func (r *conversationRing) verdict(seat rotation.Seat) rotation.Verdict {
 		verdict = r.overrideVerdict(agent)
 	}
 	switch {
-	case verdict == rotation.Eligible && r.demand.isAtCapacity != nil && r.demand.isAtCapacity(agent):
+	case verdict == rotation.Eligible && r.criteria.isAtCapacity != nil && r.criteria.isAtCapacity(agent):
 		return rotation.AtCapacity
 	case (verdict == rotation.Eligible || verdict == rotation.Offered) && r.c.WasOffered(agent):
 		return rotation.Declined
@@ -143,7 +143,7 @@ func (r *conversationRing) Eligible(cursor rotation.Key) iter.Seq[rotation.Key] 
 			return
 		}
 		for key := range r.Ring.Eligible(cursor) {
-			if agent := store.AgentHandle(key.Agent); r.demand.allowsWithCapacity(agent) && !r.c.WasOffered(agent) && !yield(key) {
+			if agent := store.AgentHandle(key.Agent); r.criteria.allowsWithCapacity(agent) && !r.c.WasOffered(agent) && !yield(key) {
 				return
 			}
 		}

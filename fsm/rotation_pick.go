@@ -30,8 +30,8 @@ type turnPick struct {
 // pickNext returns whose turn it is to take c in team, without changing any state. It picks no one
 // if the team does not assign automatically.
 func pickNext(s *store.State, team store.Team, c *store.Conversation) turnPick {
-	if c.GaveUp != 0 {
-		if ch := pickNextExcept(s, team, c, c.GaveUp); ch.Found {
+	if c.TakenFrom != 0 {
+		if ch := pickNextExcept(s, team, c, c.TakenFrom); ch.Found {
 			return withPausedMembers(s, team, c, ch)
 		}
 	}
@@ -49,13 +49,13 @@ func pickNextExcept(s *store.State, team store.Team, c *store.Conversation, excl
 
 // pickNextSkipping is like pickNextExcept, but treats the agents in out as skipping this turn.
 func pickNextSkipping(s *store.State, team store.Team, c *store.Conversation, excluded store.AgentHandle, out []uint32) turnPick {
-	demand := assigneeCriteriaOf(s, c)
+	criteria := assigneeCriteriaOf(s, c)
 	team = c.PolicyOverride().ApplyTo(team)
-	ch := turnPick{kind: store.DecidedRotation, cursor: cursorFor(s, team, c, demand)}
+	ch := turnPick{kind: store.DecidedRotation, cursor: cursorFor(s, team, c, criteria)}
 	if team.Rotation.Strategy == store.LeastOpen {
 		ch.kind = store.DecidedLeastOpen
 	}
-	if team.ByHand {
+	if team.AutoAssignOff {
 		return ch
 	}
 	if excluded != 0 {
@@ -71,7 +71,7 @@ func pickNextSkipping(s *store.State, team store.Team, c *store.Conversation, ex
 		start = s.CursorAt(store.CursorKey{Team: team.Handle, Inbox: start.Inbox})
 	}
 	ring, from := s.RingOf(team, start)
-	ring = ringForConversation(s, team, c, demand, ring)
+	ring = ringForConversation(s, team, c, criteria, ring)
 	if len(out) > 0 {
 		ring = store.SkippingRing{Ring: ring, Out: out, Excluded: excluded}
 	}

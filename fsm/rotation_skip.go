@@ -125,15 +125,15 @@ func (ch turnPick) wasSkipIgnored() bool { return len(ch.skipped) > 0 && ch.skip
 // member's credit, or raises their level and moves them to the end of a least-recently-assigned ring.
 // A skip in vain stays pending, except before feature.IgnoredSkipStaysPending.
 func (tx *Tx) consumeSkips(team store.Team, ch turnPick) {
-	inVain := ch.wasSkipIgnored()
-	if inVain && tx.Has(feature.IgnoredSkipStaysPending) {
+	skipIgnored := ch.wasSkipIgnored()
+	if skipIgnored && tx.Has(feature.IgnoredSkipStaysPending) {
 		return
 	}
 	for _, skipped := range ch.skipped {
 		m, _ := tx.Members.Lookup(team.Handle, store.AgentHandle(skipped.Next.Agent))
 		m.SetSkips(uint32(m.MoreSkips))
 		switch {
-		case inVain:
+		case skipIgnored:
 			tx.Members.Put(m)
 			continue
 		case skipped.credit.Seq != 0:

@@ -295,7 +295,7 @@ func newOverrideHarness(t *testing.T, asks store.PolicyOverride, before ...Comma
 	if c.Assignment.State != store.StateWaiting {
 		t.Fatalf("c1 does not wait: %+v", c.Assignment)
 	}
-	c.Home, c.Constraints = c.Assignment.Team, &store.RuleConstraints{Team: c.Assignment.Team, Override: asks}
+	c.HomeTeam, c.Constraints = c.Assignment.Team, &store.RuleConstraints{Team: c.Assignment.Team, Override: asks}
 	h.state.Conversations.Put(c)
 	return h
 }
@@ -353,7 +353,7 @@ func TestPolicyOverrideLimitsOpenCount(t *testing.T) {
 	h := newOverrideHarness(t, store.PolicyOverride{FewerThan: 2})
 	h.mustApply(AssignConversation{Conversation: "c1", Agent: agentID(0)}, setAvailable(0), openCommand("c2"))
 	c := h.conversation("c1")
-	c.Handle, c.ID, c.Assignment, c.Latest, c.Opening, c.Decided = 900, "c3", store.Assignment{}, 0, 0, 0
+	c.Handle, c.ID, c.Assignment, c.Latest, c.Opening, c.LastDecision = 900, "c3", store.Assignment{}, 0, 0, 0
 	team, _ := h.state.Teams.ByID("t")
 	ch := pickNext(h.state, team, &c)
 	if ch.Found || ch.Passed[1].Verdict != rotation.AtCapacity {
@@ -389,7 +389,7 @@ func TestPolicyOverrideSetsStrategy(t *testing.T) {
 			h.mustApply(AssignConversation{Conversation: "c0", Agent: agentID(0)})
 			team, _ := h.state.Teams.ByID("t")
 			c := h.conversation("c0")
-			c.Home, c.Constraints = team.Handle, &store.RuleConstraints{Team: team.Handle, Override: store.PolicyOverride{Strategy: 1 + uint8(strategy)}}
+			c.HomeTeam, c.Constraints = team.Handle, &store.RuleConstraints{Team: team.Handle, Override: store.PolicyOverride{Strategy: 1 + uint8(strategy)}}
 			ch := pickNext(h.state, team, &c)
 			if !ch.Found || store.AgentHandle(ch.Next.Agent) != h.agentHandle(want) || ch.cursor.Agent != h.agentHandle(1) || ch.cursor.Restriction != "" {
 				t.Errorf("%s in a team of %s chose %+v", strategy, of, ch)

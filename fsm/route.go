@@ -127,7 +127,7 @@ func servingInbox(s *store.State, c store.Conversation) store.Inbox {
 
 // explicitTeam returns the team that c was transferred to, or that was named for its replies.
 func explicitTeam(s *store.State, c store.Conversation) (store.Team, bool) {
-	for _, handle := range []store.TeamHandle{c.Home, c.RepliesTo.Team} {
+	for _, handle := range []store.TeamHandle{c.HomeTeam, c.RepliesTo.Team} {
 		if team, named := s.Teams.Get(handle); named && !team.Removed {
 			return team, true
 		}
@@ -138,8 +138,8 @@ func explicitTeam(s *store.State, c store.Conversation) (store.Team, bool) {
 // hasExplicitDestination reports whether c has an explicit team or inbox that takes precedence over
 // rules. A team chosen by a rule does not count, because a rule may now choose another.
 func hasExplicitDestination(s *store.State, c store.Conversation) bool {
-	if c.Constraints != nil && c.Constraints.Team == c.Home {
-		c.Home = 0
+	if c.Constraints != nil && c.Constraints.Team == c.HomeTeam {
+		c.HomeTeam = 0
 	}
 	_, team := explicitTeam(s, c)
 	return team || c.RepliesTo.Inbox != 0 && servingInbox(s, c).Handle == c.RepliesTo.Inbox
@@ -220,9 +220,9 @@ func (tx *Tx) reopen(c *store.Conversation) {
 	}
 	c.Status, c.ClosedMs = store.StatusOpen, 0
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
-	bot, there := botOf(tx.State, inbox)
+	bot, exists := botOf(tx.State, inbox)
 	switch {
-	case there && c.Assignment.Assignee == bot:
+	case exists && c.Assignment.Assignee == bot:
 		c.Status = store.StatusPending
 		tx.setPending(c, inbox, bot, store.ConversationReopened)
 	case tx.reopenWithoutRouting(c):
@@ -243,9 +243,9 @@ func (tx *Tx) reopen(c *store.Conversation) {
 func (tx *Tx) reopenWithoutRouting(c *store.Conversation) bool {
 	at := c.Assignment
 	team, _ := tx.Teams.Get(at.Team)
-	answered := tx.Has(feature.AnsweredOutboundIsRouted) && c.Messages.InboundMs != 0
+	replied := tx.Has(feature.AnsweredOutboundIsRouted) && c.Messages.InboundMs != 0
 	switch {
-	case at.ReservedFor != 0, c.AwaitsRule(), at.Cause == store.CauseOutsideHours, at.State == store.StateOutbound && (tx.message.id != "" || answered):
+	case at.ReservedFor != 0, c.AwaitsRule(), at.Cause == store.CauseOutsideHours, at.State == store.StateOutbound && (tx.message.id != "" || replied):
 		return false
 	case at.Cause == store.CauseExcluded && team.Removed:
 		return false
@@ -300,9 +300,9 @@ func (tx *Tx) newConversation(id store.ConversationID, inbox store.Inbox, contac
 
 // evaluatedRules records the rules evaluated before a decision, and the one that matched.
 type evaluatedRules struct {
-	rule    store.RuleID // "": none
-	edition uint64
-	missed  []store.UnmatchedRule
+	rule      store.RuleID // "": none
+	version   uint64
+	unmatched []store.UnmatchedRule
 }
 
 // deferToRules leaves c to the rules if one matches the event. Otherwise it notes the evaluated
@@ -318,24 +318,24 @@ func (tx *Tx) deferToRules(c *store.Conversation, inbox store.Inbox, event store
 	for _, on := range tx.triggersOf(c, event) {
 		rule, before, ok := matchRuleWithFacts(tx.State, triggerFiring{triggerName: on, conversation: c.Handle, contact: c.Contact}, facts)
 		missed = append(missed, before...)
-		missed = missed[:min(len(missed), MaxMissed)]
+		missed = missed[:min(len(missed), MaxUnmatchedRules)]
 		if ok {
 			tx.evaluatedRules = evaluatedRules{rule.ID, rule.Version, missed}
 			tx.leaveUnassigned(c, inbox.Team, store.CauseRule, event)
 			return true
 		}
 	}
-	tx.evaluatedRules = evaluatedRules{missed: missed}
+	tx.evaluatedRules = evaluatedRules{unmatched: missed}
 	return false
 }
 
 // addRuleToDecision adds to d the rule that made it and the rules evaluated before.
 func (tx *Tx) addRuleToDecision(d *store.Decision) {
 	if exec := tx.rules.current; exec != nil {
-		d.Rule, d.RuleRevision, d.UnmatchedRules = string(exec.rule.ID), exec.run.Version, exec.missed
+		d.Rule, d.RuleRevision, d.UnmatchedRules = string(exec.rule.ID), exec.run.Version, exec.unmatched
 		return
 	}
-	d.Rule, d.RuleRevision, d.UnmatchedRules = string(tx.evaluatedRules.rule), tx.evaluatedRules.edition, tx.evaluatedRules.missed
+	d.Rule, d.RuleRevision, d.UnmatchedRules = string(tx.evaluatedRules.rule), tx.evaluatedRules.version, tx.evaluatedRules.unmatched
 	tx.evaluatedRules = evaluatedRules{}
 }
 
@@ -343,7 +343,7 @@ func (tx *Tx) addRuleToDecision(d *store.Decision) {
 // returns. That is the first decision after c was left to the rules on opening.
 func isOpeningDecision(rec store.Record, c *store.Conversation) bool {
 	d := rec.Decision
-	return d != nil && c.Opening == c.Decided && d.PreviousState != nil && d.PreviousState.Cause == store.CauseRule &&
+	return d != nil && c.Opening == c.LastDecision && d.PreviousState != nil && d.PreviousState.Cause == store.CauseRule &&
 		(d.Rule != "" || slices.Contains(d.Notes, store.RuleAssignedNobody))
 }
 

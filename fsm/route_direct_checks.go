@@ -56,27 +56,27 @@ const (
 
 // routeChecks is a row of directRoutes. A route waives every check that is in neither set.
 type routeChecks struct {
-	always   agentCheckSet
-	optional agentCheckSet // a setting decides; see directAssignment.waiveOptional
-	mayHold  bool          // the agent may have the conversation already, so limits that it counts towards are ignored
+	always        agentCheckSet
+	optional      agentCheckSet // a setting decides; see directAssignment.waiveOptional
+	mayBeAssignee bool          // the agent may have the conversation already, so limits that it counts towards are ignored
 }
 
 // directRoutes is the table in the manual's section "Checks for a named agent". A test compares them.
 var directRoutes = [directRouteCount]routeChecks{
 	routeOwner:           {always: checkAccessList | checkNotExcluded | checkLimits, optional: checkPresence},
 	routeAccountOwner:    {always: checkAccessList | checkInboxMember | checkNotExcluded | checkSkills | checkLimits, optional: checkPresence},
-	routeNewOwner:        {always: checkAccessList | checkNotExcluded, optional: checkCapacity, mayHold: true},
+	routeNewOwner:        {always: checkAccessList | checkNotExcluded, optional: checkCapacity, mayBeAssignee: true},
 	routeLastAssignee:    {always: checkAccessList | checkInboxMember | checkNotExcluded | checkSkills | checkPresence | checkLimits},
 	routeWriter:          {always: checkAccessList | checkNotExcluded | checkPresence | checkLimits},
 	routeDeputy:          {always: checkAccessList | checkInboxMember | checkNotExcluded | checkSkills | checkPresence | checkLimits},
 	routeDefaultAssignee: {always: checkNotExcluded | checkLimits},
 	routeFallback:        {always: checkAccess | checkNotExcluded | checkLimits},
 	routeEscalation:      {always: checkAccessList | checkNotExcluded | checkLimits},
-	routeRule:            {always: checkAccessList | checkNotExcluded | checkOnboarded | checkLimits, optional: checkAvailable, mayHold: true},
+	routeRule:            {always: checkAccessList | checkNotExcluded | checkOnboarded | checkLimits, optional: checkAvailable, mayBeAssignee: true},
 	routeReopened:        {always: checkAccessList | checkInboxMember | checkTeamMember | checkPresence | checkCapacity},
-	routeTransferred:     {always: checkTeamMember | checkCapacity, mayHold: true},
-	routeMoved:           {always: checkAccessList | checkCapacity, mayHold: true},
-	routeClaim:           {always: checkAccessList, optional: checkCapacity | checkQuota, mayHold: true},
+	routeTransferred:     {always: checkTeamMember | checkCapacity, mayBeAssignee: true},
+	routeMoved:           {always: checkAccessList | checkCapacity, mayBeAssignee: true},
+	routeClaim:           {always: checkAccessList, optional: checkCapacity | checkQuota, mayBeAssignee: true},
 }
 
 // A directAssignment is a proposal to give a conversation to a named agent.
@@ -124,7 +124,7 @@ func (a directAssignment) failedStaticChecks(s *store.State, required agentCheck
 		failIf(a.team != 0 && !member, checkTeamMember) |
 		failIf(s.ExcludesAgent(a.conversation, a.agent), checkNotExcluded) |
 		failIf(required&checkSkills != 0 && !assigneeCriteriaOf(s, a.conversation).allows(a.agent), checkSkills) |
-		failIf(agent.Pending, checkOnboarded) | failIf(agent.Suspended, checkNotSuspended)
+		failIf(agent.NotOnboarded, checkOnboarded) | failIf(agent.Suspended, checkNotSuspended)
 }
 
 // failedPresenceChecks checks availability. A member's verdict may name a limit that the route
@@ -145,13 +145,13 @@ func (a directAssignment) failedLimitChecks(s *store.State, required agentCheckS
 	if required&checkLimits == 0 || s.HasNoCapacityLimits() {
 		return 0
 	}
-	c, mayHold := a.conversation, directRoutes[a.route].mayHold
-	if mayHold {
+	c, mayBeAssignee := a.conversation, directRoutes[a.route].mayBeAssignee
+	if mayBeAssignee {
 		failed = failIf(wouldExceedLimit(s, c, store.Assignment{Team: a.team, Assignee: a.agent}), checkCapacity)
 	} else {
 		failed = failIf(s.IsAtCapacityFor(c, a.team, a.agent), checkCapacity)
 	}
-	if mayHold && (c.Assignment.Assignee == a.agent || c.Assignment.Offered == a.agent) {
+	if mayBeAssignee && (c.Assignment.Assignee == a.agent || c.Assignment.Offered == a.agent) {
 		return failed
 	}
 	m, member := s.Members.Lookup(a.team, a.agent)

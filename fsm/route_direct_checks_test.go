@@ -240,8 +240,8 @@ func TestFallbackWithoutAccessWarnsAndIsExplained(t *testing.T) {
 	s := newDirectRouteFixture(t, store.MaxFeatureLevel, true)
 	s.team.Members, s.inbox.Access = s.team.Members[:1], []RosterEntry{{Agent: "ann"}}
 	directRouteCases[routeFallback].setUp(s)
-	if outcomes := s.mustApply(s.team, s.inbox, s.team); outcomes[0].Warnings&store.WarnOnwardNobody != 0 ||
-		outcomes[1].Warnings&outcomes[2].Warnings&store.WarnOnwardNobody == 0 {
+	if outcomes := s.mustApply(s.team, s.inbox, s.team); outcomes[0].Warnings&store.WarnNoEligibleTarget != 0 ||
+		outcomes[1].Warnings&outcomes[2].Warnings&store.WarnNoEligibleTarget == 0 {
 		t.Errorf("onward_nobody must be returned once the fallback agent has no access: %+v", outcomes)
 	}
 	directRouteCases[routeFallback].run(s)

@@ -30,7 +30,7 @@ func (tx *Tx) runFallback(c *store.Conversation, turn rotation.Turn, o decisionC
 		case team.Rotation.ExcludesByTag(*c):
 			tx.excludeFromRotation(c, o.trigger, o.event, o.step)
 			return
-		case team.ByHand:
+		case team.AutoAssignOff:
 			tx.leaveInManualTeam(c, team, o)
 			return
 		case tx.hasBacklogAfterServing(team, c.Handle, o.trigger):
@@ -179,7 +179,7 @@ func nextDueFallback(s *store.State, chain store.TeamHandle) (handle store.Conve
 		if !found || at.Chain != chain {
 			return handle, dueMs, ok
 		}
-		if _, ms, does := s.NextFallbackStep(at.FallbackProgress); does && (!ok || ms < dueMs) {
+		if _, ms, hasFallback := s.NextFallbackStep(at.FallbackProgress); hasFallback && (!ok || ms < dueMs) {
 			handle, dueMs, ok = at.Handle, ms, true
 		}
 		from.Step = at.Step + 1

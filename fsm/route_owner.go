@@ -75,7 +75,7 @@ func isAvailableIn(s *store.State, team store.TeamHandle, handle store.AgentHand
 		return m.Verdict.AllowsDirectAssignment()
 	}
 	agent, ok := s.Agents.GetUnlessRemoved(handle)
-	return ok && !agent.Pending && !agent.Suspended && agent.Presence.Status == rotation.StatusAvailable
+	return ok && !agent.NotOnboarded && !agent.Suspended && agent.Presence.Status == rotation.StatusAvailable
 }
 
 // ownerOf returns the contact's owner, or 0 if there is none or the owner was removed.
@@ -292,9 +292,9 @@ func (tx *Tx) deputyOf(c *store.Conversation, inbox store.Inbox, absent store.Ag
 	agent, _ := tx.Agents.GetUnlessRemoved(absent)
 	asked := []store.AgentHandle{absent}
 	for at := agent.Presence.Deputy; at != 0 && !slices.Contains(asked, at) && len(asked) <= maxDeputies; {
-		deputy, there := tx.Agents.GetUnlessRemoved(at)
+		deputy, exists := tx.Agents.GetUnlessRemoved(at)
 		direct := directAssignment{route: routeDeputy, conversation: c, inbox: &inbox, team: inbox.Team, agent: at}
-		if there && direct.failedChecks(tx.State) == 0 {
+		if exists && direct.failedChecks(tx.State) == 0 {
 			return at
 		}
 		asked, at = append(asked, at), deputy.Presence.Deputy

@@ -9,7 +9,7 @@ import (
 
 func (a InboxAssignment) replySettings() store.ReplySettings {
 	to, _ := store.EnumValue(store.ReplyRoutingNames, a.ReplyGoesTo)
-	return store.ReplySettings{OnlyAnswers: a.AnsweringTakes != nil && !*a.AnsweringTakes, ReplyGoesTo: store.ReplyRouting(to)}
+	return store.ReplySettings{NoAssignOnReply: a.AnsweringTakes != nil && !*a.AnsweringTakes, ReplyGoesTo: store.ReplyRouting(to)}
 }
 
 // assignToReplier assigns c to the agent who just replied, if c is unassigned. A snoozed
@@ -22,13 +22,13 @@ func (tx *Tx) assignToReplier(c *store.Conversation) store.Warnings {
 	if !tx.Has(feature.AssignToReplier) {
 		return 0
 	}
-	if !known || !free || inbox.Rules.OnlyAnswers || !isAssignedByActing(tx.State, *c, by) {
+	if !known || !free || inbox.Rules.NoAssignOnReply || !isAssignedByActing(tx.State, *c, by) {
 		return 0
 	}
 	if failed := failedClaimChecks(tx.State, *c, by); failed&checkQuota != 0 || failed != 0 && c.Status != store.StatusSnoozed {
-		return store.WarnLimitBinds
+		return store.WarnReplierAtCapacity
 	}
-	tx.message, tx.notes = message{}, append(tx.notes, store.HasAnswered)
+	tx.message, tx.notes = message{}, append(tx.notes, store.AssignedByReply)
 	if c.Status == store.StatusSnoozed {
 		tx.assignSnoozed(c, by)
 	} else {
@@ -79,7 +79,7 @@ func (tx *Tx) tryAssignToReopener(c *store.Conversation) bool {
 		return false
 	}
 	next := store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Assignee: by.Handle, Individual: true}
-	tx.setAssignment(c, next, store.Decision{Kind: store.DecidedClaim, Trigger: store.ConversationReopened, PreviousAssignee: c.Assignment.Assignee, Notes: []store.DecisionNote{store.HasReopened}}, store.ConversationReopened)
+	tx.setAssignment(c, next, store.Decision{Kind: store.DecidedClaim, Trigger: store.ConversationReopened, PreviousAssignee: c.Assignment.Assignee, Notes: []store.DecisionNote{store.AssignedByReopen}}, store.ConversationReopened)
 	return true
 }
 
@@ -100,7 +100,7 @@ func (tx *Tx) isReopenerBarred(c store.Conversation, agent store.AgentHandle) bo
 func reopensUnassigned(s *store.State, c *store.Conversation) bool {
 	team, _ := s.Teams.Get(c.Assignment.Team)
 	_, named := explicitTeam(s, *c)
-	return team.UnassignOnClose && (team.ByHand || !named && servingInbox(s, *c).Mode == store.ModeManual)
+	return team.UnassignOnClose && (team.AutoAssignOff || !named && servingInbox(s, *c).Mode == store.ModeManual)
 }
 
 // recordFirstWriter records the actor as the first writer of an outbound conversation. The agent who

@@ -221,9 +221,9 @@ func TestLimitsApplyToManualAssignment(t *testing.T) {
 
 func init() {
 	maps.Copy(laterRows, map[string]any{
-		"conversations, asleep and written first": store.Conversation{Handle: 1, ID: "c1", SleepsOn: true, Writer: 2, Messages: store.MessageStats{ReplyWait: store.ReplyWait{SinceMs: 5, TriggeredByClock: []store.TriggeredWait{{Clock: 6, Seconds: 7}}}}},
+		"conversations, asleep and written first": store.Conversation{Handle: 1, ID: "c1", NoWakeOnMessage: true, Writer: 2, Messages: store.MessageStats{ReplyWait: store.ReplyWait{SinceMs: 5, TriggeredByClock: []store.TriggeredWait{{Clock: 6, Seconds: 7}}}}},
 		"schedules, lived":                        store.Schedule{Handle: 1, ID: "office", PastTransitions: []store.ScheduleTransition{{AtMs: 5, On: 1}}},
-		"inboxes, answering":                      store.Inbox{Handle: 1, ID: "sms", Rules: store.InboxRouting{ReplySettings: store.ReplySettings{OnlyAnswers: true, ReplyGoesTo: store.ReplyToWriter}}},
+		"inboxes, answering":                      store.Inbox{Handle: 1, ID: "sms", Rules: store.InboxRouting{ReplySettings: store.ReplySettings{NoAssignOnReply: true, ReplyGoesTo: store.ReplyToWriter}}},
 		"agents, bound":                           store.Agent{Handle: 1, ID: "chris", Limits: store.AgentLimits{Open: 2, BindsManual: true}},
 		"teams, working hours":                    store.Team{Handle: 1, ID: "sales", Escalations: []store.EscalationStep{{AfterMs: 5, Clock: store.ClockOfInbox}}},
 	})

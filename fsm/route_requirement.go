@@ -104,7 +104,7 @@ func recordStepConstraints(s *store.State, c *store.Conversation, step *store.As
 	if step.Schedule != "" {
 		override.Shift, _ = s.ScheduleHandleByID(step.Schedule)
 	}
-	c.Home = team.Handle
+	c.HomeTeam = team.Handle
 	next := store.RuleConstraints{Team: team.Handle, Requires: step.RequirementFor(s.ContactOf(*c)), Override: override}
 	c.Constraints = &next
 }

@@ -72,7 +72,7 @@ func TestDeepestRuleDecodes(t *testing.T) {
 	if body.Check(&check, ""); len(check.Fields) > 0 {
 		t.Fatal(check.Fields)
 	}
-	entry := Entry{MinSemantics: 1, Items: []Item{{Kind: 170, Body: store.Encode(map[int]any{3: body})}}}
+	entry := Entry{MinFeatureLevel: 1, Items: []Item{{Kind: 170, Body: store.Encode(map[int]any{3: body})}}}
 	if _, err := DecodeEntry(EncodeEntry(entry)); err != nil {
 		t.Error(err)
 	}

@@ -240,7 +240,7 @@ func TestConditionOnQualifiedContact(t *testing.T) {
 	if err := json.Unmarshal(data, &row); err != nil {
 		t.Fatal(err)
 	}
-	if _, there := row["QualifiedMs"]; !there {
+	if _, exists := row["QualifiedMs"]; !exists {
 		return // Contact has no such field
 	}
 	if err := json.Unmarshal([]byte(`{"QualifiedMs":1}`), &c); err != nil || !c.IsQualified() {

@@ -14,7 +14,7 @@ const (
 	OutcomeFailed          = "failed"              // finished, but skipped a failed step; the record names the first
 	OutcomeTooManySteps    = "too_many_steps"      // in this run, or in all runs caused by one event
 	OutcomeTooDeep         = "too_deep"            // too many rules triggered each other
-	OutcomeTooManyRounds   = "too_many_rounds"     // rules snoozed the conversation MaxRounds times with no other activity
+	OutcomeTooManyRounds   = "too_many_rounds"     // rules snoozed the conversation MaxRuleSnoozes times with no other activity
 	OutcomeAlreadyRunning  = "already_running"     // an earlier run of the rule is waiting for the same conversation
 	OutcomeTooManyRuns     = "too_many_runs"       // the run had to wait, but MaxRuns are already waiting
 	OutcomeDecidedByPerson = "decided_by_person"   // a step would have overridden a person's decision
@@ -29,7 +29,7 @@ type ruleExecution struct {
 	rule      store.Rule
 	principal string                // principal who triggered the run
 	trigger   triggerFiring         // the firing; only partly set after a wait
-	missed    []store.UnmatchedRule // rules evaluated before this one; empty after a wait
+	unmatched []store.UnmatchedRule // rules evaluated before this one; empty after a wait
 	program   store.RuleProgram
 
 	nextStep      int            // the next step
@@ -46,11 +46,11 @@ func (tx *Tx) newExecution(rule store.Rule, f triggerFiring) *ruleExecution {
 	exec := &ruleExecution{
 		run: store.RuleRun{
 			Handle: store.RunHandle(tx.NewHandle()), Rule: rule.Handle, Version: rule.Version, Conversation: f.conversation,
-			StartedSeq: cmp.Or(f.begunSeq, tx.Seq), Trigger: f.event, Depth: f.depth, Form: f.form, Agent: f.agent, FromForm: f.ofForm,
+			StartedSeq: cmp.Or(f.begunSeq, tx.Seq), Trigger: f.event, Depth: f.depth, Form: f.form, Agent: f.agent, FromForm: f.causedByForm,
 		},
 		rule: rule, program: store.NewRuleProgram(rule.Live.Steps), trigger: f, failedStep: -1,
 	}
-	if f.ofForm {
+	if f.causedByForm {
 		exec.run.FormInbox = f.inbox
 	}
 	if f.conversation == 0 {
@@ -207,20 +207,20 @@ func (exec *ruleExecution) suspend(tx *Tx) {
 		exec.end(tx, OutcomeTooManyRuns)
 		return
 	}
-	if exec.run.Waits++; exec.run.Waits > MaxWaitsOfRun {
+	if exec.run.WaitCount++; exec.run.WaitCount > MaxWaitsOfRun {
 		exec.end(tx, OutcomeTooManySteps)
 		return
 	}
 	c, hasConversation := exec.conversation(tx)
 	exec.run.Pending = *exec.pending
-	exec.run.Pending.Left = hasConversation && c.AwaitsRule()
+	exec.run.Pending.OwnsRouting = hasConversation && c.AwaitsRule()
 	exec.run.Pending.SinceSeq = tx.Seq
-	exec.run.At, exec.run.By = uint16(exec.nextStep), exec.principal
+	exec.run.ResumeStep, exec.run.By = uint16(exec.nextStep), exec.principal
 	tx.Runs.Put(exec.run)
 	if exec.run.Pending.DueMs > 0 {
 		tx.Timers.Put(exec.run.Timer())
 	}
-	exec.emitRunEvent(tx, store.RuleWaits, store.EventDetails{UntilMs: exec.run.Pending.DueMs, RuleDetails: store.RuleDetails{Step: exec.run.At}})
+	exec.emitRunEvent(tx, store.RuleWaits, store.EventDetails{UntilMs: exec.run.Pending.DueMs, RuleDetails: store.RuleDetails{Step: exec.run.ResumeStep}})
 }
 
 // end records the outcome of a run. The run must not be in the Runs table.
@@ -230,28 +230,28 @@ func (exec *ruleExecution) end(tx *Tx, outcome string) {
 }
 
 // emitRunEvent emits an event about the run itself. Steps emit their own events.
-func (exec *ruleExecution) emitRunEvent(tx *Tx, event store.EventType, telling store.EventDetails) {
+func (exec *ruleExecution) emitRunEvent(tx *Tx, event store.EventType, details store.EventDetails) {
 	tx.resetCommandState()
-	telling.Rule, telling.Version, telling.Run = exec.run.Rule, exec.run.Version, exec.run.Handle
+	details.Rule, details.Version, details.Run = exec.run.Rule, exec.run.Version, exec.run.Handle
 	if c, ok := exec.conversation(tx); ok {
-		tx.emit(store.Record{Event: event, EventDetails: telling}, &c)
+		tx.emit(store.Record{Event: event, EventDetails: details}, &c)
 		tx.Conversations.Put(c)
 		return
 	}
-	tx.emit(store.Record{Event: event, Contact: exec.run.Contact, EventDetails: telling}, nil)
+	tx.emit(store.Record{Event: event, Contact: exec.run.Contact, EventDetails: details}, nil)
 }
 
-// MaxRounds limits consecutive snoozes by rules. Waking can trigger a rule that snoozes again,
+// MaxRuleSnoozes limits consecutive snoozes by rules. Waking can trigger a rule that snoozes again,
 // and that is the only loop through timers that no other limit ends.
-const MaxRounds = 100
+const MaxRuleSnoozes = 100
 
 // trackManualDecision updates c.ManualDecisions from a record. The caller stores c.
 func (tx *Tx) trackManualDecision(rec *store.Record, c *store.Conversation) {
 	switch byRule := strings.HasPrefix(rec.Actor, rulePrincipal); {
 	case !byRule && rec.Actor != timerPrincipal:
-		c.Rounds = 0
+		c.RuleSnoozes = 0
 	case byRule && rec.Event == store.ConversationSnoozed:
-		c.Rounds++ // the snooze step stops at MaxRounds
+		c.RuleSnoozes++ // the snooze step stops at MaxRuleSnoozes
 	}
 	switch {
 	case rec.Decision != nil:

@@ -11,7 +11,7 @@ import (
 func (tx *Tx) startPresenceTriggerJob(rec *store.Record) {
 	if tx.Rules.HasTrigger(store.OnPresence) {
 		tx.startJob(store.Job{Kind: store.JobRule, Agent: rec.Agent, Trigger: rec.Event,
-			RuleJobParams: store.RuleJobParams{On: store.OnPresence, Word: rec.Status.String()}})
+			RuleJobParams: store.RuleJobParams{On: store.OnPresence, StatusOrShift: rec.Status.String()}})
 	}
 }
 
@@ -20,7 +20,7 @@ func (tx *Tx) startPresenceTriggerJob(rec *store.Record) {
 func (tx *Tx) startShiftEndTriggerJob(schedule store.ScheduleHandle, shift string, agent store.AgentHandle) {
 	if tx.Rules.HasTrigger(store.OnShiftEnded) {
 		tx.startJob(store.Job{Kind: store.JobRule, Agent: agent, Trigger: store.ShiftEnded,
-			RuleJobParams: store.RuleJobParams{On: store.OnShiftEnded, Schedule: schedule, Word: shift}})
+			RuleJobParams: store.RuleJobParams{On: store.OnShiftEnded, Schedule: schedule, StatusOrShift: shift}})
 	}
 }
 
@@ -56,7 +56,7 @@ func (tx *Tx) resumeRunsOfDeletedSchedule(schedule store.ScheduleHandle) {
 // startResumeRunsJob starts the job that resumes the runs waiting for a schedule, if there are any.
 func (tx *Tx) startResumeRunsJob(schedule store.ScheduleHandle, waits store.RunWaitKind, trigger store.EventType) {
 	if key, ok := tx.Runs.Pending.Next(store.PendingRunKey{Waits: waits, Schedule: schedule}); ok && key.Waits == waits && key.Schedule == schedule {
-		tx.startJob(store.Job{Kind: store.JobRule, Trigger: trigger, RuleJobParams: store.RuleJobParams{Schedule: schedule, Waits: waits, Seq: tx.Seq}})
+		tx.startJob(store.Job{Kind: store.JobRule, Trigger: trigger, RuleJobParams: store.RuleJobParams{Schedule: schedule, WaitKind: waits, Seq: tx.Seq}})
 	}
 }
 
@@ -65,14 +65,14 @@ func (tx *Tx) startResumeRunsJob(schedule store.ScheduleHandle, waits store.RunW
 func (tx *Tx) stepRuleJob(c store.Job) {
 	next, found := c.NextRuleTarget(tx.State)
 	if !found {
-		tx.Chores.Delete(c)
+		tx.Jobs.Delete(c)
 		return
 	}
 	if !tx.spendBudgetStep() {
 		return
 	}
 	c.Resume = store.ConversationHandle(next) + 1
-	tx.Chores.Put(c)
+	tx.Jobs.Put(c)
 	tx.beginTimerWork()
 	tx.actor, tx.via = c.Actor, c.Via
 	if run, _ := tx.Runs.Get(store.RunHandle(next)); c.On == "" && run.Pending.SinceSeq > c.Seq {
@@ -80,7 +80,7 @@ func (tx *Tx) stepRuleJob(c store.Job) {
 	} else if c.On == "" {
 		tx.rules.firings = append(tx.rules.firings, triggerFiring{run: store.RunHandle(next), conditionMet: true})
 	} else if row, ok := tx.Conversations.Get(store.ConversationHandle(next)); ok && shouldJobFire(tx.State, c, row) {
-		tx.queueFiring(triggerFiring{triggerName: c.On, conversation: row.Handle, contact: row.Contact, agent: c.Agent, schedule: c.Schedule, value: c.Word,
+		tx.queueFiring(triggerFiring{triggerName: c.On, conversation: row.Handle, contact: row.Contact, agent: c.Agent, schedule: c.Schedule, value: c.StatusOrShift,
 			firingCause: firingCause{event: c.Trigger}})
 	}
 	tx.runRules()

@@ -12,7 +12,7 @@ import (
 // from a snapshot, which must give the same result.
 func (h *harness) runJobsCountingEntries(t *testing.T) (rounds int) {
 	t.Helper()
-	for ; h.state.Chores.Len() > 0; rounds++ {
+	for ; h.state.Jobs.Len() > 0; rounds++ {
 		if rounds > 50 {
 			t.Fatal("it does not end")
 		}
@@ -21,7 +21,7 @@ func (h *harness) runJobsCountingEntries(t *testing.T) (rounds int) {
 		}
 		replica := restoreSnapshot(t, snapshotBytes(t, h.state))
 		h.apply()
-		if _, err := Apply(replica, h.state.Index, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: h.nowMs}); err != nil {
+		if _, err := Apply(replica, h.state.Index, Entry{Format: EntryFormat, MinFeatureLevel: 1, TimeMs: h.nowMs}); err != nil {
 			t.Fatal(err)
 		}
 		if !bytes.Equal(snapshotBytes(t, h.state), snapshotBytes(t, replica)) {
@@ -89,8 +89,8 @@ func TestNoReplyTimersOfPausedRule(t *testing.T) {
 	h.mustApply(c, PublishRule{"r"})
 	set := h.timerCount() - before
 	h.mustApply(PauseRule{"r"})
-	if h.state.Chores.Len() > 0 || h.timerCount()-before != set {
-		t.Errorf("%d chores and %d timers more behind the pause, want none", h.state.Chores.Len(), h.timerCount()-before-set)
+	if h.state.Jobs.Len() > 0 || h.timerCount()-before != set {
+		t.Errorf("%d chores and %d timers more behind the pause, want none", h.state.Jobs.Len(), h.timerCount()-before-set)
 	}
 }
 
@@ -109,13 +109,13 @@ func TestRunsOfARemovedRuleEnd(t *testing.T) {
 		c.Assignment = store.Assignment{State: store.StateManual, Cause: store.CauseRule, SinceMs: h.nowMs}
 		h.state.Conversations.Put(c)
 		run := store.RuleRun{Handle: store.RunHandle(h.state.NewHandle()), Rule: rule.Handle, Version: rule.Version, Conversation: c.Handle,
-			Pending: store.RunWait{For: store.PendingTime, Left: true, DueMs: h.nowMs + 60_000}}
+			Pending: store.RunWait{For: store.PendingTime, OwnsRouting: true, DueMs: h.nowMs + 60_000}}
 		h.state.Runs.Put(run)
 		h.state.Timers.Put(run.Timer())
 	}
 	h.mustApply(DeleteRule{"r"})
-	if ended := h.runOutcomes()[OutcomeRemoved]; ended == 0 || ended > StepsPerEntry || h.state.Editions.Len() != 0 {
-		t.Fatalf("%d of %d runs ended in one entry, want at most %d; %d editions are kept", ended, n, StepsPerEntry, h.state.Editions.Len())
+	if ended := h.runOutcomes()[OutcomeRemoved]; ended == 0 || ended > StepsPerEntry || h.state.RuleVersions.Len() != 0 {
+		t.Fatalf("%d of %d runs ended in one entry, want at most %d; %d editions are kept", ended, n, StepsPerEntry, h.state.RuleVersions.Len())
 	}
 	again := ruleWithID("r")
 	again.RuleBody = store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 60}}}}
@@ -129,8 +129,8 @@ func TestRunsOfARemovedRuleEnd(t *testing.T) {
 		h.nowMs++
 		h.apply()
 	}
-	if h.state.Runs.Len() != 1 || h.state.Chores.Len() != 0 || h.state.Timers.Len() == 0 {
-		t.Errorf("%d runs wait and %d chores are there, want the run of the new rule alone", h.state.Runs.Len(), h.state.Chores.Len())
+	if h.state.Runs.Len() != 1 || h.state.Jobs.Len() != 0 || h.state.Timers.Len() == 0 {
+		t.Errorf("%d runs wait and %d chores are there, want the run of the new rule alone", h.state.Runs.Len(), h.state.Jobs.Len())
 	}
 	if c := h.conversation("x0"); c.AwaitsRule() || c.Assignment.State != store.StateAssigned {
 		t.Errorf("what was left to a run of the rule: %+v", c.Assignment)

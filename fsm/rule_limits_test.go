@@ -103,7 +103,7 @@ func TestConversationDeferredToRuleIsRouted(t *testing.T) {
 	c.Assignment = store.Assignment{State: store.StateManual, Cause: store.CauseRule, SinceMs: h.nowMs}
 	h.state.Conversations.Put(c)
 	h.mustApply(PutTag{"c", "x"})
-	if run, _ := store.First(h.state.Runs.OfRule(rule.Handle, 0, 0)); !run.Pending.Left || h.conversation("c").Assignment.Cause != store.CauseRule {
+	if run, _ := store.First(h.state.Runs.OfRule(rule.Handle, 0, 0)); !run.Pending.OwnsRouting || h.conversation("c").Assignment.Cause != store.CauseRule {
 		t.Errorf("it is not left to a run that waits: %+v", run)
 	}
 	h.nowMs += 60_000
@@ -246,7 +246,7 @@ func TestRuleVersionsInUseAreKept(t *testing.T) {
 	next := ruleWithID("r")
 	next.Steps = append(next.Steps, store.Step{Reopen: &store.PlainStep{}})
 	h.mustApply(next, PublishRule{"r"})
-	if n := h.state.Editions.Len(); n != 2 {
+	if n := h.state.RuleVersions.Len(); n != 2 {
 		t.Fatalf("%d editions while a run of the first is under way, want 2", n)
 	}
 	h.state.Runs.Delete(1)
@@ -254,13 +254,13 @@ func TestRuleVersionsInUseAreKept(t *testing.T) {
 	tx.deleteVersionIfUnused(row.Handle, row.Version)
 	now, _ := h.state.Rules.ByID("r")
 	tx.deleteVersionIfUnused(row.Handle, now.Version)
-	if _, kept := h.state.Editions.Get(store.RuleVersionKey{Rule: row.Handle, Version: now.Version}); !kept || h.state.Editions.Len() != 1 {
-		t.Fatalf("%d editions are kept, want only the one in force", h.state.Editions.Len())
+	if _, kept := h.state.RuleVersions.Get(store.RuleVersionKey{Rule: row.Handle, Version: now.Version}); !kept || h.state.RuleVersions.Len() != 1 {
+		t.Fatalf("%d editions are kept, want only the one in force", h.state.RuleVersions.Len())
 	}
 	h.state.Runs.Put(store.RuleRun{Handle: 2, Rule: row.Handle, Version: now.Version})
 	h.mustApply(DeleteRule{"r"})
-	if h.state.Editions.Len() != 0 || h.state.Runs.Len() != 0 {
-		t.Errorf("%d editions and %d runs of a rule that was deleted", h.state.Editions.Len(), h.state.Runs.Len())
+	if h.state.RuleVersions.Len() != 0 || h.state.Runs.Len() != 0 {
+		t.Errorf("%d editions and %d runs of a rule that was deleted", h.state.RuleVersions.Len(), h.state.Runs.Len())
 	}
 }
 
@@ -287,7 +287,7 @@ func (h *harness) runUntilRunEnds(event store.EventType) (notified int, outcome 
 	return notified, ""
 }
 
-// TestRuleRoundsAreLimited checks that a rule that snoozes every woken conversation stops after MaxRounds and
+// TestRuleRoundsAreLimited checks that a rule that snoozes every woken conversation stops after MaxRuleSnoozes and
 // reports it. Any action on the conversation resets the count.
 func TestRuleRoundsAreLimited(t *testing.T) {
 	h := newHarness(t)
@@ -298,8 +298,8 @@ func TestRuleRoundsAreLimited(t *testing.T) {
 	h.mustApply(openCommand("c1"), CloseConversation{"c1"})
 	h.mustApply(ReopenConversation{"c1"})
 	for range 2 {
-		if notified, outcome := h.runUntilRunEnds(store.ConversationSnoozed); notified != MaxRounds || outcome != OutcomeTooManyRounds {
-			t.Fatalf("it was put aside %d times, and ended with %q; want %d times and %s", notified, outcome, MaxRounds, OutcomeTooManyRounds)
+		if notified, outcome := h.runUntilRunEnds(store.ConversationSnoozed); notified != MaxRuleSnoozes || outcome != OutcomeTooManyRounds {
+			t.Fatalf("it was put aside %d times, and ended with %q; want %d times and %s", notified, outcome, MaxRuleSnoozes, OutcomeTooManyRounds)
 		}
 		if now := h.conversation("c1"); now.Status != store.StatusOpen || now.AwaitsRule() {
 			t.Fatalf("%+v, want it routed the usual way", now.Assignment)

@@ -21,18 +21,18 @@ type triggerFiring struct {
 
 // A firingCause is the cause of a firing.
 type firingCause struct {
-	event    store.EventType   // the event that caused it
-	depth    uint8             // number of rules in the chain that led to it
-	begunSeq uint64            // Seq at which that chain started, or 0; later decisions by people are not overridden
-	form     string            // the submitted form
-	inbox    store.InboxHandle // for form_submitted: the form's inbox
-	ofForm   bool              // a form caused it, so it is about the contact and its lead, never another conversation
-	deferred bool              // the conversation was left to rules, and must be routed in the end
-	named    bool              // already routed to an explicit team or inbox, so a rule must not use a second turn
+	event            store.EventType   // the event that caused it
+	depth            uint8             // number of rules in the chain that led to it
+	begunSeq         uint64            // Seq at which that chain started, or 0; later decisions by people are not overridden
+	form             string            // the submitted form
+	inbox            store.InboxHandle // for form_submitted: the form's inbox
+	causedByForm     bool              // a form caused it, so it is about the contact and its lead, never another conversation
+	deferred         bool              // the conversation was left to rules, and must be routed in the end
+	explicitlyRouted bool              // already routed to an explicit team or inbox, so a rule must not use a second turn
 }
 
-// MaxMissed is the maximum number of unmatched rules listed in a decision.
-const MaxMissed = 16
+// MaxUnmatchedRules is the maximum number of unmatched rules listed in a decision.
+const MaxUnmatchedRules = 16
 
 // matchRule returns the first rule that matches a firing, and the earlier rules whose conditions
 // failed.
@@ -52,7 +52,7 @@ func matchRuleWithFacts(s *store.State, f triggerFiring, facts store.ConditionCo
 		if row.Live.When.IsMet(&facts) {
 			return row, missed, true
 		}
-		if len(missed) < MaxMissed {
+		if len(missed) < MaxUnmatchedRules {
 			missed = append(missed, store.UnmatchedRule{Rule: row.Handle, Failed: string(row.Live.When.AppendFailedPointer(&facts, nil))})
 		}
 	}
@@ -61,7 +61,7 @@ func matchRuleWithFacts(s *store.State, f triggerFiring, facts store.ConditionCo
 
 func (f triggerFiring) facts(s *store.State) store.ConditionContext {
 	facts := store.ConditionContext{State: s, Agent: f.agent, Form: f.form}
-	if f.ofForm && f.conversation == 0 {
+	if f.causedByForm && f.conversation == 0 {
 		f.conversation = newestUnclosedOf(s, f.contact) // conditions may read what steps must not change
 	}
 	if c, ok := s.Conversations.Get(f.conversation); ok {

@@ -89,14 +89,14 @@ func (tx *Tx) startReplyTimersJob(row, old store.Rule) {
 func (tx *Tx) stepReplyTimersJob(c store.Job) {
 	inbox, handle, found := nextAwaitingReply(tx.State, c.Inbox, c.Resume)
 	if !found {
-		tx.Chores.Delete(c)
+		tx.Jobs.Delete(c)
 		return
 	}
 	if !tx.spendBudgetStep() {
 		return
 	}
 	c.Inbox, c.Resume = inbox, handle+1
-	tx.Chores.Put(c)
+	tx.Jobs.Put(c)
 	row, _ := tx.Conversations.Get(handle)
 	due := row.Messages.DueMs
 	if tx.updateNoReplyTimer(&row); row.Messages.DueMs != due {

@@ -149,7 +149,7 @@ func (tx *Tx) publishRule(row store.Rule, body store.RuleBody) error {
 	before := row.Version
 	if row.Live == nil || !store.IsSameRow(*row.Live, body) {
 		row.Live, row.Version = &body, tx.Seq
-		tx.Editions.Put(store.RuleVersion{Rule: row.Handle, Version: row.Version, Body: body, Publisher: tx.publisherScope()})
+		tx.RuleVersions.Put(store.RuleVersion{Rule: row.Handle, Version: row.Version, Body: body, Publisher: tx.publisherScope()})
 	}
 	row.State = store.RulePublished
 	if old, _ := tx.Rules.Get(row.Handle); store.IsSameRow(row, old) {
@@ -162,30 +162,30 @@ func (tx *Tx) publishRule(row store.Rule, body store.RuleBody) error {
 
 // deleteVersionIfUnused deletes a published version unless it is the rule's current one or a run
 // still uses it. Call it after publishing another version and after ending a run.
-func (tx *Tx) deleteVersionIfUnused(rule store.RuleHandle, edition uint64) {
+func (tx *Tx) deleteVersionIfUnused(rule store.RuleHandle, version uint64) {
 	row, _ := tx.Rules.Get(rule)
-	if row.Version == edition && !row.Removed {
+	if row.Version == version && !row.Removed {
 		return
 	}
-	run, ok := tx.Runs.ByRule.Next(store.RuleRunKey{Rule: rule, Version: edition})
-	if ok && run.Rule == rule && run.Version == edition {
+	run, ok := tx.Runs.ByRule.Next(store.RuleRunKey{Rule: rule, Version: version})
+	if ok && run.Rule == rule && run.Version == version {
 		return
 	}
-	tx.Editions.Delete(rule, edition)
+	tx.RuleVersions.Delete(rule, version)
 }
 
 // deleteRuleVersions deletes all published versions of a rule, which disables its runs immediately,
 // and starts the job that ends them.
 func (tx *Tx) deleteRuleVersions(rule store.Rule) {
 	for {
-		edition, ok := store.First(tx.Editions.From(store.RuleVersionKey{Rule: rule.Handle}))
-		if !ok || edition.Rule != rule.Handle {
+		version, ok := store.First(tx.RuleVersions.From(store.RuleVersionKey{Rule: rule.Handle}))
+		if !ok || version.Rule != rule.Handle {
 			break
 		}
-		tx.Editions.Delete(edition.Rule, edition.Version)
+		tx.RuleVersions.Delete(version.Rule, version.Version)
 	}
 	if _, waits := nextOrphanedRun(tx.State, rule.Handle); waits {
-		tx.startJob(store.Job{Kind: store.JobDisowned, Trigger: store.RuleRemoved, RuleJobParams: store.RuleJobParams{Rule: rule.Handle}})
+		tx.startJob(store.Job{Kind: store.JobEndRuns, Trigger: store.RuleRemoved, RuleJobParams: store.RuleJobParams{Rule: rule.Handle}})
 	}
 }
 
@@ -193,15 +193,15 @@ func (tx *Tx) deleteRuleVersions(rule store.Rule) {
 // recreated rule have a later version and sort after it.
 func nextOrphanedRun(s *store.State, rule store.RuleHandle) (store.RuleRun, bool) {
 	run, ok := store.First(s.Runs.OfRule(rule, 0, 0))
-	return run, ok && !s.Editions.Has(rule, run.Version)
+	return run, ok && !s.RuleVersions.Has(rule, run.Version)
 }
 
-// stepOrphanedRunsJob performs one step of JobDisowned. A conversation that was left to the run is
+// stepOrphanedRunsJob performs one step of JobEndRuns. A conversation that was left to the run is
 // routed normally.
 func (tx *Tx) stepOrphanedRunsJob(c store.Job) {
 	run, found := nextOrphanedRun(tx.State, c.Rule)
 	if !found {
-		tx.Chores.Delete(c)
+		tx.Jobs.Delete(c)
 		return
 	}
 	if !tx.spendBudgetStep() {
@@ -225,7 +225,7 @@ func (r *scopeChecker) checkRule(body *store.RuleBody) {
 	}
 	inbox, _ := r.state.Inboxes.ByID(body.On.Inbox)
 	team, _ := r.state.Teams.ByID(body.On.Team)
-	r.recordScope(r.by.token.CoversInbox(inbox) || slices.Contains(r.by.token.Teams, team.Handle))
+	r.recordScope(r.caller.token.CoversInbox(inbox) || slices.Contains(r.caller.token.Teams, team.Handle))
 	r.outside = r.outside || changesContact(body.Steps)
 	body.VisitReferences(store.ReferenceVisitor{State: r.state, Compared: false, Found: func(name store.Reference) {
 		switch name.Kind {
@@ -281,19 +281,19 @@ func (tx *Tx) publisherScope() *store.TokenScope {
 // rule has not changed. An edition without limits stays so.
 func (tx *Tx) setRulePublisher(handle store.RuleHandle) {
 	rule, _ := tx.Rules.Get(handle)
-	if edition, _ := tx.Editions.Get(store.RuleVersionKey{Rule: handle, Version: rule.Version}); edition.Publisher != nil {
-		edition.Publisher = tx.publisherScope()
-		tx.Editions.Put(edition)
+	if version, _ := tx.RuleVersions.Get(store.RuleVersionKey{Rule: handle, Version: rule.Version}); version.Publisher != nil {
+		version.Publisher = tx.publisherScope()
+		tx.RuleVersions.Put(version)
 	}
 }
 
 // publisherSeesConversation reports whether an edition may run on a conversation, which may be nil.
 func publisherSeesConversation(s *store.State, rule store.RuleHandle, number uint64, c *store.Conversation) bool {
-	if c == nil || !s.Settings.Access {
+	if c == nil || !s.Settings.AccessControlOn {
 		return true
 	}
-	edition, _ := s.Editions.Get(store.RuleVersionKey{Rule: rule, Version: number})
-	p := edition.Publisher
+	version, _ := s.RuleVersions.Get(store.RuleVersionKey{Rule: rule, Version: number})
+	p := version.Publisher
 	if p == nil {
 		return true
 	}
@@ -311,7 +311,7 @@ func publisherSeesConversation(s *store.State, rule store.RuleHandle, number uin
 // hasPublisherLostAccess reports whether a run's conversation left the publisher's reach while the
 // run waited.
 func (tx *Tx) hasPublisherLostAccess(exec *ruleExecution) bool {
-	if exec.run.Waits == 0 {
+	if exec.run.WaitCount == 0 {
 		return false
 	}
 	c, ok := exec.conversation(tx)

@@ -14,7 +14,7 @@ const MaxRuns = 10_000
 // Runs from before the rule was deleted do not count.
 func hasWaitingRun(s *store.State, rule store.RuleHandle, conversation store.ConversationHandle, contact store.ContactHandle) bool {
 	for run := range s.Runs.OfSubject(conversation, contact) {
-		if run.Rule == rule && s.Editions.Has(rule, run.Version) {
+		if run.Rule == rule && s.RuleVersions.Has(rule, run.Version) {
 			return true
 		}
 	}
@@ -32,7 +32,7 @@ func (tx *Tx) resumeRun(f triggerFiring) {
 	tx.enterRun(exec)
 	defer tx.exitRun()
 	c, about := exec.conversation(tx)
-	if run.Pending.Left {
+	if run.Pending.OwnsRouting {
 		tx.rules.deferred = append(tx.rules.deferred, triggerFiring{conversation: run.Conversation, firingCause: firingCause{event: run.Trigger}})
 	}
 	tx.requireLeadForForm(run)
@@ -57,11 +57,11 @@ func (tx *Tx) loadWaitingRun(run store.RuleRun) (*ruleExecution, bool) {
 		tx.Timers.Delete(run.Timer())
 	}
 	rule, _ := tx.Rules.Get(run.Rule)
-	edition, kept := tx.Editions.Get(store.RuleVersionKey{Rule: run.Rule, Version: run.Version})
-	exec := &ruleExecution{run: run, rule: rule, principal: run.By, nextStep: int(run.At), currentStep: int(run.At), failedStep: -1}
+	version, kept := tx.RuleVersions.Get(store.RuleVersionKey{Rule: run.Rule, Version: run.Version})
+	exec := &ruleExecution{run: run, rule: rule, principal: run.By, nextStep: int(run.ResumeStep), currentStep: int(run.ResumeStep), failedStep: -1}
 	exec.run.Pending = store.RunWait{}
-	exec.trigger.form, exec.trigger.agent, exec.trigger.ofForm, exec.trigger.inbox = run.Form, run.Agent, run.FromForm, run.FormInbox
-	exec.program = store.NewRuleProgram(edition.Body.Steps)
+	exec.trigger.form, exec.trigger.agent, exec.trigger.causedByForm, exec.trigger.inbox = run.Form, run.Agent, run.FromForm, run.FormInbox
+	exec.program = store.NewRuleProgram(version.Body.Steps)
 	return exec, kept && !rule.Removed
 }
 
@@ -99,17 +99,17 @@ func (tx *Tx) wakeRunsAwaitingAssignment(rec *store.Record, about *store.Convers
 	}
 }
 
-// clearDeferredFlag clears Pending.Left on a conversation's runs after something else has decided
+// clearDeferredFlag clears Pending.OwnsRouting on a conversation's runs after something else has decided
 // about it. If it is left to a rule again, those runs no longer delay its routing.
 func (tx *Tx) clearDeferredFlag(c store.ConversationHandle) {
 	var stale []store.RuleRun
 	for run := range tx.Runs.OfSubject(c, 0) {
-		if run.Pending.Left {
+		if run.Pending.OwnsRouting {
 			stale = append(stale, run)
 		}
 	}
 	for _, run := range stale {
-		run.Pending.Left = false
+		run.Pending.OwnsRouting = false
 		tx.Runs.Put(run)
 	}
 }
@@ -138,7 +138,7 @@ func (tx *Tx) endRun(run store.RuleRun, outcome string) {
 	if tx.Has(feature.LeadForEveryForm) {
 		tx.requireLeadForForm(run)
 	}
-	if run.Pending.Left {
+	if run.Pending.OwnsRouting {
 		tx.rules.firings = append(tx.rules.firings, triggerFiring{conversation: run.Conversation, firingCause: firingCause{event: run.Trigger, deferred: true}})
 	}
 }

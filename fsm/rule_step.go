@@ -163,7 +163,7 @@ func runSnoozeStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	if err != nil {
 		return err
 	}
-	if c.Rounds >= MaxRounds {
+	if c.RuleSnoozes >= MaxRuleSnoozes {
 		exec.outcome = OutcomeTooManyRounds
 		return nil
 	}
@@ -281,7 +281,7 @@ func (tx *Tx) moveToInbox(c *store.Conversation, inbox store.Inbox) {
 	was := c.Assignment
 	team, _ := tx.Teams.Get(was.Team)
 	tx.removeFromQueue(c, team)
-	c.Inbox, c.Home, c.RepliesTo = inbox.Handle, 0, store.ReplyDestination{}
+	c.Inbox, c.HomeTeam, c.RepliesTo = inbox.Handle, 0, store.ReplyDestination{}
 	stays := c.Status != store.StatusOpen || slices.Contains([]store.AssignmentState{store.StateOutbound, store.StateHeld}, was.State) || c.AwaitsRule()
 	if was.Assignee != 0 {
 		stays = tx.canAssigneeKeep(routeMoved, *c, inbox.Team)
@@ -346,12 +346,12 @@ func runSendMessageStep(tx *Tx, exec *ruleExecution, in store.Instruction) error
 		return err
 	}
 	team, _ := tx.Teams.Get(c.Assignment.Team)
-	contact, there := exec.contact(tx)
+	contact, exists := exec.contact(tx)
 	waits := tx.awaitsAssignee(c)
 	switch {
 	case !waits && (c.CurrentAssignee() == 0 || c.Lead || c.Status != store.StatusOpen):
 		return store.Reject(store.NotFound, "an assignment message needs an open, assigned conversation that is not a lead")
-	case !there || contact.Blocked:
+	case !exists || contact.Blocked:
 		return store.Reject(store.BlockedContact, "the contact is blocked or no longer exists")
 	case s.Template == "" && team.Greeting == "":
 		return store.Reject(store.NotFound, "neither the step nor team %q has an assignment message template", team.ID)
@@ -370,8 +370,8 @@ func runSendMessageStep(tx *Tx, exec *ruleExecution, in store.Instruction) error
 // assignmentMessageTemplate returns the template of an assignment message: that of the rule step that requested
 // it, if that published version is still stored, otherwise the team's.
 func assignmentMessageTemplate(s *store.State, rec store.Record, team store.Team) string {
-	if edition, ok := s.Editions.Get(store.RuleVersionKey{Rule: rec.Rule, Version: rec.Version}); ok && rec.Rule != 0 {
-		p := store.NewRuleProgram(edition.Body.Steps)
+	if version, ok := s.RuleVersions.Get(store.RuleVersionKey{Rule: rec.Rule, Version: rec.Version}); ok && rec.Rule != 0 {
+		p := store.NewRuleProgram(version.Body.Steps)
 		if at := int(rec.Step); at < len(p) && p[at].Step.SendMessage != nil && p[at].Step.SendMessage.Template != "" {
 			return p[at].Step.SendMessage.Template
 		}

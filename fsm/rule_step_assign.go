@@ -21,7 +21,7 @@ func runAssignStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	tx.useAsFormLead(exec, &c)
 	tx.subject, tx.triggerOverride = c.Handle, exec.run.Trigger
 	switch {
-	case exec.trigger.named && !a.Nobody: // an explicit team or inbox takes precedence over rules
+	case exec.trigger.explicitlyRouted && !a.Nobody: // an explicit team or inbox takes precedence over rules
 		return nil
 	case isRepeatedFormLead(exec, &c) && !a.Nobody:
 		return nil
@@ -52,8 +52,8 @@ func runOtherwiseOrFail(exec *ruleExecution, in store.Instruction, format string
 
 // overridesOwner reports whether the run's assignments take precedence over the contact's owner.
 func overridesOwner(s *store.State, exec *ruleExecution) bool {
-	if edition, kept := s.Editions.Get(store.RuleVersionKey{Rule: exec.run.Rule, Version: exec.run.Version}); kept {
-		return edition.Body.EvenIfOwned
+	if version, kept := s.RuleVersions.Get(store.RuleVersionKey{Rule: exec.run.Rule, Version: exec.run.Version}); kept {
+		return version.Body.EvenIfOwned
 	}
 	return exec.rule.Live != nil && exec.rule.Live.EvenIfOwned
 }
@@ -140,12 +140,12 @@ func assignStepAllowsTeam(a *store.AssignStep, s *store.State, c store.Conversat
 		return !team.Rotation.ExcludesByTag(c) && pickNext(s, team, &c).Found
 	}
 	c.Relaxation = &store.Relaxation{Seconds: store.MaxRelaxSeconds}
-	demand := assigneeCriteriaOf(s, &c)
+	criteria := assigneeCriteriaOf(s, &c)
 	for m := range s.Members.From(store.MemberKey{Team: team.Handle}) {
 		if m.Team != team.Handle {
 			return false
 		}
-		if demand.allows(m.Agent) {
+		if criteria.allows(m.Agent) {
 			return true
 		}
 	}

@@ -13,7 +13,7 @@ import (
 // step until the response arrives as run.answer.
 func runWebhookStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	s := in.Step.Webhook
-	exec.nextStep, exec.run.At = in.Number, uint16(in.Number)
+	exec.nextStep, exec.run.ResumeStep = in.Number, uint16(in.Number)
 	if tx.Runs.Len() < MaxRuns { // otherwise the run is about to end, and no call must be announced
 		tx.beginWebhookStep(*s, &exec.run)
 	}
@@ -46,10 +46,10 @@ const (
 func (tx *Tx) beginWebhookStep(s store.WebhookStep, run *store.RuleRun) {
 	next := store.RunWait{
 		For: store.PendingWebhook, DueMs: tx.NowMs + s.TimeoutMs() + store.WebhookGraceMs,
-		Attempts: 1, Call: tx.Seq, Left: run.Pending.Left,
+		Attempts: 1, FirstAttemptSeq: tx.Seq, OwnsRouting: run.Pending.OwnsRouting,
 	}
 	if before := run.Pending; before.Paused {
-		next.Attempts, next.Call = before.Attempts+1, before.Call
+		next.Attempts, next.FirstAttemptSeq = before.Attempts+1, before.FirstAttemptSeq
 	}
 	run.Pending = next
 	tx.emitWebhookStepEvent(run, store.WebhookDue, "")
@@ -64,23 +64,23 @@ func (tx *Tx) failWebhookStep(s store.WebhookStep, run *store.RuleRun, reason st
 		word = fmt.Sprintf("http_%d", status)
 	}
 	tx.emitWebhookStepEvent(run, store.WebhookAnswered, word)
-	tries := run.Pending.Attempts
+	attempts := run.Pending.Attempts
 	switch {
 	case reason == store.WebhookNotAllowed:
 		return false, OutcomeWebhookNotAllowed
 	case reason == store.WebhookDropped:
 		return false, OutcomeWebhookDropped
-	case tries > min(s.Retries, store.MaxWebhookRetries):
+	case attempts > min(s.Retries, store.MaxWebhookRetries):
 		return false, OutcomeWebhookFailed
 	}
-	run.Pending.Paused, run.Pending.DueMs = true, tx.NowMs+store.FirstRetryMs<<(tries-1)
+	run.Pending.Paused, run.Pending.DueMs = true, tx.NowMs+store.FirstRetryMs<<(attempts-1)
 	return true, ""
 }
 
 // emitWebhookStepEvent emits an event about the run's webhook step.
 func (tx *Tx) emitWebhookStepEvent(r *store.RuleRun, event store.EventType, outcome string) {
 	rec := store.Record{Event: event, Contact: r.Contact,
-		EventDetails: store.EventDetails{RuleDetails: store.RuleDetails{Rule: r.Rule, Version: r.Version, Run: r.Handle, Step: r.At, Outcome: outcome}}}
+		EventDetails: store.EventDetails{RuleDetails: store.RuleDetails{Rule: r.Rule, Version: r.Version, Run: r.Handle, Step: r.ResumeStep, Outcome: outcome}}}
 	c, ok := tx.Conversations.Get(r.Conversation)
 	if !ok {
 		tx.emit(rec, nil)
@@ -254,7 +254,7 @@ func (c AnswerRun) apply(tx *Tx) (store.Result, error) {
 	run, _ := tx.Runs.Get(c.Run)
 	step, ok := run.CurrentWebhookStep(tx.State)
 	switch p := run.Pending; {
-	case !ok || p.For != store.PendingWebhook || p.Paused || (store.WebhookTry{Run: run.Handle, Call: p.Call, Try: p.Attempts}) != c.WebhookTry:
+	case !ok || p.For != store.PendingWebhook || p.Paused || (store.WebhookTry{Run: run.Handle, Call: p.FirstAttemptSeq, Try: p.Attempts}) != c.WebhookTry:
 		return store.Result{}, store.Reject(store.NotFound, "attempt %d of call %d of run %d is not awaiting a response; it was already answered or has timed out", c.Try, c.Call, c.Run)
 	case tx.NowMs >= p.DueMs:
 		return store.Result{}, store.Reject(store.NotFound, "the response to attempt %d of call %d of run %d arrived too late", c.Try, c.Call, c.Run)

@@ -148,7 +148,7 @@ func (c PutSchedule) Hours(s *store.State) store.ScheduleHours {
 	for i, e := range rows.Exceptions {
 		// A stored cover that replaces its date's hours keeps that meaning until its hours are edited.
 		rows.Exceptions[i].CoverOnly = e.Covers && !slices.ContainsFunc(old.Hours.Exceptions, func(o store.ExceptionRow) bool {
-			return o.Covers && !o.CoverOnly && o.Date == e.Date && o.From == e.From && o.To == e.To && o.Usual == e.Usual && o.Shift == e.Shift
+			return o.Covers && !o.CoverOnly && o.Date == e.Date && o.From == e.From && o.To == e.To && o.UsualHours == e.UsualHours && o.Shift == e.Shift
 		})
 	}
 	return rows
@@ -287,7 +287,7 @@ func (c PutSchedule) exceptionRows(check *store.Validator) (rows []store.Excepti
 		case e.Closed && (e.From != "" || e.To != ""):
 			check.Add(at, "ambiguous", "specify either closed or from and to, not both")
 		case len(e.Agents) > 0 && e.From == "" && e.To == "":
-			row.Usual = true
+			row.UsualHours = true
 			rows = append(rows, row)
 			check.CheckText(at+"/name", e.Name, store.MaxHolidayRunes)
 			continue

@@ -17,8 +17,8 @@ func (tx *Tx) shiftChangedAgents(was, row store.Schedule, name string) bool {
 	if before < 0 || after < 0 || was.Horizon.On>>(1+before)&1 == 0 || row.Horizon.On>>(1+after)&1 == 0 {
 		return false
 	}
-	goesRound := func(s store.ShiftAssignment) bool { return int(s.Shift) == after }
-	return (tx.Has(feature.ShiftEditsApplyAtOnce) || slices.ContainsFunc(row.Horizon.Stints, goesRound)) &&
+	isOfShift := func(s store.ShiftAssignment) bool { return int(s.Shift) == after }
+	return (tx.Has(feature.ShiftEditsApplyAtOnce) || slices.ContainsFunc(row.Horizon.ShiftAssignments, isOfShift)) &&
 		!slices.Equal(was.AppliedShift(before).Agents, row.AppliedShift(after).Agents)
 }
 

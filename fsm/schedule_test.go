@@ -25,7 +25,7 @@ func (h *transcriptHorizon) UnmarshalJSON(data []byte) error {
 	if err := json.Unmarshal(data, &text); err != nil {
 		return err
 	}
-	*h = transcriptHorizon{Zones: text.Zones, FromMs: text.From.UnixMilli(), UntilMs: text.Until.UnixMilli(), On: text.On, Stints: text.Stints}
+	*h = transcriptHorizon{Zones: text.Zones, FromMs: text.From.UnixMilli(), UntilMs: text.Until.UnixMilli(), On: text.On, ShiftAssignments: text.Stints}
 	for _, line := range text.Turns {
 		at, on, _ := strings.Cut(line, " ")
 		timestamp, err := time.Parse(time.RFC3339, at)

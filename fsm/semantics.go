@@ -15,8 +15,8 @@ const (
 )
 
 var (
-	remarkType    = reflect.TypeFor[DecisionReason]()
-	conditionType = reflect.TypeFor[store.Condition]()
+	decisionReasonType = reflect.TypeFor[DecisionReason]()
+	conditionType      = reflect.TypeFor[store.Condition]()
 )
 
 // RequiredFeatureLevel returns the feature level that must be active before the item can be written to the log.
@@ -40,16 +40,16 @@ func (it Item) RequiredFeatureLevel() uint32 {
 	return need
 }
 
-// NewEntry returns an entry for items in a cluster at feature level publishRuleDirectly. The entry is
+// NewEntry returns an entry for items in a cluster at feature level activeLevel. The entry is
 // stamped with the highest level that it needs, so a node that cannot read an item stops with an
 // error before applying it.
-func NewEntry(inForce uint32, timeMs int64, items []Item) Entry {
-	e := Entry{Format: EntryFormat, MinSemantics: inForce, TimeMs: timeMs, Items: items}
-	if inForce >= store.MaxFeatureLevel {
+func NewEntry(activeLevel uint32, timeMs int64, items []Item) Entry {
+	e := Entry{Format: EntryFormat, MinFeatureLevel: activeLevel, TimeMs: timeMs, Items: items}
+	if activeLevel >= store.MaxFeatureLevel {
 		return e // no item that this binary can read needs more
 	}
 	for _, it := range items {
-		e.MinSemantics = max(e.MinSemantics, it.RequiredFeatureLevel())
+		e.MinFeatureLevel = max(e.MinFeatureLevel, it.RequiredFeatureLevel())
 	}
 	return e
 }
@@ -59,7 +59,7 @@ func levelRequiredBy(v reflect.Value) (need uint32) {
 	need = store.FirstFeatureLevel
 	switch v.Kind() {
 	case reflect.String:
-		if v.Type() == remarkType {
+		if v.Type() == decisionReasonType {
 			need = DecisionReason(v.String()).requiredLevel()
 		}
 	case reflect.Pointer, reflect.Interface:
@@ -116,7 +116,7 @@ func enumValueLevel(enum string, v reflect.Value) (need uint32) {
 // hasGatedFields reports whether a type contains a gated field or value at any depth. seen stops the
 // recursion in recursive types.
 func hasGatedFields(t reflect.Type, seen map[reflect.Type]bool) bool {
-	if t == remarkType {
+	if t == decisionReasonType {
 		return true
 	}
 	if seen[t] {

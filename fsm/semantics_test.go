@@ -19,8 +19,8 @@ import (
 
 var release = flag.Bool("release", false, "write down what the newest semantics brought: from then on nothing may be added to them")
 
-// laterRights maps the permissions added after access control to their feature levels.
-var laterRights = map[Permission]uint32{"backups.read": 4, "backups.write": 4, "changes.make": 4, "cluster.debug": 4, "reports.read": 4,
+// laterPermissions maps the permissions added after access control to their feature levels.
+var laterPermissions = map[Permission]uint32{"backups.read": 4, "backups.write": 4, "changes.make": 4, "cluster.debug": 4, "reports.read": 4,
 	"connectors.read": 5, "connectors.write": 5, "webhooks.read": 5, "webhooks.write": 5}
 
 // laterTables maps the tables that were added as a whole to their feature levels.
@@ -97,15 +97,16 @@ func wireCatalog(t *testing.T) map[string]uint32 {
 	for i := range state.NumField() {
 		if all, ok := state.Field(i).Type.MethodByName("All"); ok {
 			row := all.Type.Out(0).In(0).In(0) // iter.Seq[row]
-			// The table of tombstones was released under the name "traces".
-			name := strings.Replace(strings.ToLower(state.Field(i).Name), "tombstones", "traces", 1)
+			// Some tables were released under other names.
+			name := strings.NewReplacer("tombstones", "traces", "jobs", "chores", "ruleversions", "editions",
+				"signinfailures", "tries", "desksyncs", "mirrors").Replace(strings.ToLower(state.Field(i).Name))
 			collectFields(t, row, "row of "+name, max(store.FirstFeatureLevel, laterTables[name]), add, nil)
 		}
 	}
 	for _, right := range permissionTable {
 		for role := range store.RoleCount {
 			if right.IsGrantedTo(role) {
-				add(fmt.Sprintf("right %s of %s", right.Permission, role), max(2, laterRights[right.Permission], gatedEnumValues["role "+role.String()])) // Apply depends on them
+				add(fmt.Sprintf("right %s of %s", right.Permission, role), max(2, laterPermissions[right.Permission], gatedEnumValues["role "+role.String()])) // Apply depends on them
 			}
 		}
 	}

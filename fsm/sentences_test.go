@@ -25,14 +25,14 @@ func TestSentences(t *testing.T) {
 	list := slices.Clone(sentence.Catalog())
 	seen := map[string]bool{}
 	for number, s := range list {
-		_, isSaid := source[s.Text]
+		_, inSource := source[s.Text]
 		switch {
 		case number == 0:
 		case !s.Unsaid && seen[s.Text]:
 			t.Errorf("%d says the same as a sentence before it: mark it as unsaid", number)
-		case !s.Unsaid && !isSaid && *update:
+		case !s.Unsaid && !inSource && *update:
 			list[number].Unsaid = true
-		case !s.Unsaid && !isSaid:
+		case !s.Unsaid && !inSource:
 			t.Errorf("message %d is no longer used: %q\nIf you reworded it, change it in %s too, keeping its number. If you removed it or changed its arguments, run scripts/generate.",
 				number, s.Text, sentencesFile)
 		}

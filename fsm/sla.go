@@ -26,12 +26,12 @@ func deadlineTimer(c *store.Conversation) store.Timer {
 
 // newResponseWait returns the state of a wait that starts with the conversation's next record.
 func newResponseWait(s *store.State) store.ResponseWait {
-	return store.ResponseWait{Owed: s.Has(feature.ServiceLevels)}
+	return store.ResponseWait{StartPending: s.Has(feature.ServiceLevels)}
 }
 
 // restartResponseWait starts a new wait, because the customer has written after c was closed.
 func (tx *Tx) restartResponseWait(c *store.Conversation) {
-	if c.Response.Later { // it is running if a help desk reported the reopening first
+	if c.Response.IsLaterReply { // it is running if a help desk reported the reopening first
 		tx.Timers.Delete(deadlineTimer(c))
 	}
 	if c.Response = newResponseWait(tx.State); tx.Has(feature.CustomerReturnTime) {
@@ -46,18 +46,18 @@ func (tx *Tx) updateResponseWait(rec *store.Record, c *store.Conversation) {
 	if rec.Event == store.ServiceLevelMet || rec.Event == store.ServiceLevelBreached {
 		return
 	}
-	if !r.Owed && !r.IsWaiting() {
+	if !r.StartPending && !r.IsWaiting() {
 		tx.awaitLaterReply(c, rec.Event == store.ConversationReopened || rec.Event == store.ConversationHandedOff)
 		return
 	}
 	reprioritized := tx.Has(feature.PriorityDeadlines) && rec.Event == store.ConversationPrioritized
-	if r.Owed && c.Status != store.StatusPending && c.Status != store.StatusClosed {
-		*r = store.ResponseWait{SinceMs: tx.NowMs, Later: r.Later}
+	if r.StartPending && c.Status != store.StatusPending && c.Status != store.StatusClosed {
+		*r = store.ResponseWait{SinceMs: tx.NowMs, IsLaterReply: r.IsLaterReply}
 		tx.setDeadline(c)
 	} else if rec.Decision != nil || rec.Event == store.ConversationReopened || reprioritized {
 		tx.setDeadline(c) // the team, inbox or priority may have changed
 	}
-	if by, answered := respondingAgent(tx.State, rec, c); answered {
+	if by, replied := respondingAgent(tx.State, rec, c); replied {
 		tx.recordResponse(c, by)
 	} else if r.IsWaiting() && (c.Status == store.StatusClosed || c.Status == store.StatusPending) {
 		tx.pauseResponseClock(c)
@@ -68,7 +68,7 @@ func (tx *Tx) updateResponseWait(rec *store.Record, c *store.Conversation) {
 // for later replies applies. resumed means that c has needed a person only from now on.
 func (tx *Tx) awaitLaterReply(c *store.Conversation, resumed bool) {
 	r, sinceMs := &c.Response, c.Messages.SinceMs
-	if sinceMs == 0 || c.Messages.OutboundMs == 0 || c.Messages.InboundMs < r.EndedMs || r.Owed || r.IsWaiting() ||
+	if sinceMs == 0 || c.Messages.OutboundMs == 0 || c.Messages.InboundMs < r.EndedMs || r.StartPending || r.IsWaiting() ||
 		c.Status == store.StatusPending || c.Status == store.StatusClosed {
 		return
 	}
@@ -80,7 +80,7 @@ func (tx *Tx) awaitLaterReply(c *store.Conversation, resumed bool) {
 	} else if sinceMs < r.EndedMs { // the earlier messages belong to a wait that ended unanswered
 		sinceMs = c.Messages.InboundMs
 	}
-	*r = store.ResponseWait{SinceMs: sinceMs, Later: true}
+	*r = store.ResponseWait{SinceMs: sinceMs, IsLaterReply: true}
 	tx.setDeadline(c)
 }
 
@@ -121,7 +121,7 @@ func (tx *Tx) pauseResponseClock(c *store.Conversation) {
 		return
 	}
 	tx.Timers.Delete(deadlineTimer(c))
-	c.Response = store.ResponseWait{Owed: true, Later: c.Response.Later}
+	c.Response = store.ResponseWait{StartPending: true, IsLaterReply: c.Response.IsLaterReply}
 }
 
 // setDeadline computes the deadline of a wait that has not been breached, and sets its timer.
@@ -132,7 +132,7 @@ func (tx *Tx) setDeadline(c *store.Conversation) {
 	}
 	due := int64(0)
 	target := tx.ServiceLevelOf(c.Inbox, c.Assignment.Team)
-	if allowedMs := target.TargetFor(c.Priority).AllowedMs(r.Later); allowedMs != 0 {
+	if allowedMs := target.TargetFor(c.Priority).AllowedMs(r.IsLaterReply); allowedMs != 0 {
 		due = tx.State.DeadlineOnClock(c, target.Clock, r.SinceMs, allowedMs)
 	}
 	if due == r.DueMs {
@@ -159,7 +159,7 @@ func (tx *Tx) recordBreachIfLate(c *store.Conversation) {
 // serviceLevelOutcomeRecord returns the record of a wait's outcome, which says which time of the target applied.
 func serviceLevelOutcomeRecord(s *store.State, event store.EventType, agent store.AgentHandle, c *store.Conversation) store.Record {
 	times := s.ServiceLevelOf(c.Inbox, c.Assignment.Team).TargetFor(c.Priority)
-	return store.Record{Event: event, Agent: agent, LaterReply: c.Response.Later, EventDetails: store.EventDetails{Priority: times.Priority}}
+	return store.Record{Event: event, Agent: agent, LaterReply: c.Response.IsLaterReply, EventDetails: store.EventDetails{Priority: times.Priority}}
 }
 
 // emitAuxiliaryRecord emits a record that is neither the command's message nor the trigger of later
@@ -198,7 +198,7 @@ func (tx *Tx) stepDeadlineJob(job store.Job) (more bool) {
 	was := c.Response.DueMs
 	tx.awaitLaterReply(&c, false)
 	if tx.setDeadline(&c); c.Response.DueMs != was {
-		c.Response.Quiet = c.Response.DueMs != 0 && c.Response.DueMs < tx.NowMs
+		c.Response.SuppressNotice = c.Response.DueMs != 0 && c.Response.DueMs < tx.NowMs
 		tx.Conversations.Put(c)
 	}
 	return true

@@ -51,7 +51,7 @@ func TestNoResponseStateBeforeLevel7(t *testing.T) {
 	h := newHarnessAt(t, feature.ServiceLevels.Level()-1)
 	h.setUpTeam(1, store.RotationSettings{DrainBurst: uint32Ptr(1)})
 	h.mustApply(openCommand("c1"), openCommand("c2"), setAvailable(0))
-	if q, _ := h.queue(); q.Waiting != 1 || q.Served != nil || h.conversation("c2").Response != (store.ResponseWait{}) {
+	if q, _ := h.queue(); q.Waiting != 1 || q.ServedTimes != nil || h.conversation("c2").Response != (store.ResponseWait{}) {
 		t.Errorf("queue %+v, response %+v", q, h.conversation("c2").Response)
 	}
 }
@@ -91,7 +91,7 @@ func TestEstimatedWait(t *testing.T) {
 	h.nowMs += 30_000
 	h.mustApply(setAvailable(0))
 	for served := 1; served <= 30; served++ {
-		if ms, known := h.state.EstimatedWaitMs(team.Handle, 4); known != (served >= store.MinServed) || known && ms != 120_000 {
+		if ms, known := h.state.EstimatedWaitMs(team.Handle, 4); known != (served >= store.MinServedTimes) || known && ms != 120_000 {
 			t.Fatalf("after %d assignments, one every 30 s, position 4 waits %d ms (%t)", served, ms, known)
 		}
 		h.nowMs += 30_000
@@ -114,7 +114,7 @@ func init() {
 	maps.Copy(laterRows, map[string]any{
 		"teams, targets": store.Team{Handle: 2, ID: "sales", ServiceLevel: store.ServiceLevel{Percent: 90, WithinMs: 1, NextWithinMs: 2,
 			ByPriority: []store.PriorityTarget{{Priority: 9, WithinMs: 3, NextWithinMs: 4}}}},
-		"conversations, later reply": store.Conversation{Handle: 9, ID: "c1", Response: store.ResponseWait{SinceMs: 1, Later: true}},
+		"conversations, later reply": store.Conversation{Handle: 9, ID: "c1", Response: store.ResponseWait{SinceMs: 1, IsLaterReply: true}},
 	})
 }
 
@@ -155,7 +155,7 @@ func TestDeadlinesFollowThePriority(t *testing.T) {
 func TestInvalidServiceLevelTargets(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})
-	for pointer, spoil := range map[string]func(*ServiceLevelSettings){
+	for pointer, invalidate := range map[string]func(*ServiceLevelSettings){
 		"next_within_seconds":               func(s *ServiceLevelSettings) { s.NextWithinSeconds = uint32Ptr(0) },
 		"by_priority":                       func(s *ServiceLevelSettings) { s.ByPriority = make([]PriorityTargetSettings, 10) },
 		"by_priority/0/priority":            func(s *ServiceLevelSettings) { s.ByPriority[0].Priority = 10 },
@@ -164,7 +164,7 @@ func TestInvalidServiceLevelTargets(t *testing.T) {
 		"by_priority/1/next_within_seconds": func(s *ServiceLevelSettings) { s.ByPriority[1].NextWithinSeconds = uint32Ptr(store.MaxSeconds + 1) },
 	} {
 		target := tieredTarget()
-		spoil(&target)
+		invalidate(&target)
 		if r := h.mustReject(teamWithTarget(target)); len(r.Fields) != 1 || r.Fields[0].Pointer != "/service_level/"+pointer {
 			t.Errorf("%s: got %+v", pointer, r.Fields)
 		}
@@ -181,8 +181,8 @@ func init() {
 	maps.Copy(laterRows, map[string]any{
 		"teams, service level":          store.Team{Handle: 2, ID: "sales", ServiceLevel: store.ServiceLevel{Percent: 90, WithinMs: 120_000, Clock: 3}},
 		"inboxes, service level":        store.Inbox{Handle: 4, ID: "sms", ServiceLevel: store.ServiceLevel{Percent: 80, WithinMs: 30_000, Clock: store.ClockOfInbox}},
-		"conversations, first response": store.Conversation{Handle: 9, ID: "c1", Response: store.ResponseWait{SinceMs: 1, DueMs: 2, EndedMs: 3, Breached: true, Owed: true, Quiet: true}},
-		"queues, served":                store.Queue{Team: 2, Waiting: 1, Served: []int64{5, 6}},
+		"conversations, first response": store.Conversation{Handle: 9, ID: "c1", Response: store.ResponseWait{SinceMs: 1, DueMs: 2, EndedMs: 3, Breached: true, StartPending: true, SuppressNotice: true}},
+		"queues, served":                store.Queue{Team: 2, Waiting: 1, ServedTimes: []int64{5, 6}},
 		"report settings":               store.ReportSettings{HideAgents: true, Revision: 4},
 	})
 }

@@ -174,7 +174,7 @@ func TestRecordsOverManySegments(t *testing.T) {
 	// Both states continue, and the view must not change.
 	it := h.item(openCommand("later"))
 	h.apply(it)
-	if _, err := Apply(twin, twin.Index+1, Entry{MinSemantics: 1, TimeMs: h.nowMs, Items: []Item{it}}); err != nil {
+	if _, err := Apply(twin, twin.Index+1, Entry{MinFeatureLevel: 1, TimeMs: h.nowMs, Items: []Item{it}}); err != nil {
 		t.Fatal(err)
 	}
 	if !bytes.Equal(snapshotBytes(t, twin), snapshotBytes(t, h.state)) {
@@ -285,7 +285,7 @@ func TestRestoredStateMatchesOriginal(t *testing.T) {
 			items = append(items, h.item(randomCommand(random, h.keyCount)))
 		}
 		h.nowMs += random.Int64N(4000)
-		e := Entry{MinSemantics: 1, TimeMs: h.nowMs, Items: items}
+		e := Entry{MinFeatureLevel: 1, TimeMs: h.nowMs, Items: items}
 		a, errA := Apply(h.state, h.state.Index+1, e)
 		b, errB := Apply(twin, twin.Index+1, e)
 		if errA != nil || errB != nil {

@@ -252,12 +252,12 @@ func requireSameIndexes(r *rapid.T, s *store.State) {
 	for c := range s.Conversations.All() {
 		fresh.Conversations.Put(c)
 	}
-	shelves := func(t store.Conversations) string {
+	formatIndexes := func(t store.Conversations) string {
 		only := store.NewState()
 		only.Conversations.ListIndexes, only.Conversations.ByTeam, only.Conversations.ByAssignee = t.ListIndexes, t.ByTeam, t.ByAssignee
 		return dumpDerivedState(only)
 	}
-	if got, want := shelves(s.Conversations), shelves(fresh.Conversations); got != want {
+	if got, want := formatIndexes(s.Conversations), formatIndexes(fresh.Conversations); got != want {
 		r.Fatalf("the indexes have drifted:\nkept %s\nmade %s", got, want)
 	}
 }

@@ -53,7 +53,7 @@ func drawAddress(t *rapid.T) string { return fmt.Sprint(secret, drawUpTo(t, 5, "
 func (w *stressRun) drawSender(t *rapid.T) store.Sender {
 	from := store.Sender{Address: drawAddress(t), Name: secret}
 	if w.state.FeatureLevel >= 3 && drawUpTo(t, 3, "read") > 0 {
-		from.Normal = from.Address
+		from.Normalized = from.Address
 		if drawUpTo(t, 2, "spelled") == 0 {
 			from.Address = strings.ToUpper(from.Address)
 		}
@@ -191,7 +191,7 @@ func (w *stressRun) drawContact(t *rapid.T) Command {
 	switch drawUpTo(t, 14, "contact") {
 	case 0:
 		from := w.drawSender(t)
-		return PutContact{ID: id, Name: secret, Addresses: []string{from.Address}, Normals: from.NormalizedAddresses(), Owner: drawFrom(t, []store.AgentID{"", agent}, "owner"),
+		return PutContact{ID: id, Name: secret, Addresses: []string{from.Address}, NormalizedAddresses: from.NormalizedAddresses(), Owner: drawFrom(t, []store.AgentID{"", agent}, "owner"),
 			Tags: []string{secret}, Fields: map[string]string{"f": secret}, Language: "es", Blocked: drawUpTo(t, 4, "blocked") == 0, Conversations: which}
 	case 1, 2:
 		return PutContactOwner{Contact: id, Agent: agent, Conversations: which}

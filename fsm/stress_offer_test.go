@@ -149,7 +149,7 @@ func checkOfferedConversations(t *rapid.T, s *store.State, offered map[store.Con
 			t.Fatalf("%s is %+v, an offer is open: %v", c.ID, c.Assignment, offered[c.Handle])
 		case !slices.IsSorted(c.OfferedTo), len(c.OfferedTo) > 0 && !c.Assignment.IsQueued():
 			t.Fatalf("%s remembers %v, and is %+v", c.ID, c.OfferedTo, c.Assignment)
-		case (c.Assignment.AgainMs != 0) != (waits && len(c.OfferedTo) > 0), c.Assignment.AgainMs != 0 && !armed[offerLapTimer(&c)]:
+		case (c.Assignment.NextLapMs != 0) != (waits && len(c.OfferedTo) > 0), c.Assignment.NextLapMs != 0 && !armed[offerLapTimer(&c)]:
 			t.Fatalf("%s is %+v, asked %v: nobody will ever be asked again", c.ID, c.Assignment, c.OfferedTo)
 		}
 		delete(armed, offerLapTimer(&c))

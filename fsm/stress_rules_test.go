@@ -12,7 +12,7 @@ import (
 // checkRules checks the invariants of rules and schedules.
 func (w *stressRun) checkRules(t *rapid.T) {
 	s := w.state
-	busy := s.Chores.Len() > 0
+	busy := s.Jobs.Len() > 0
 	if due, ok := s.NextDueTime(); ok && due <= s.NowMs {
 		busy = true
 	}
@@ -35,7 +35,7 @@ func checkRuleVersions(t *rapid.T, s *store.State) {
 			continue
 		}
 		key := store.RuleVersionKey{Rule: rule.Handle, Version: rule.Version}
-		if kept, ok := s.Editions.Get(key); !ok || !store.IsSameRow(kept.Body, *rule.Live) {
+		if kept, ok := s.RuleVersions.Get(key); !ok || !store.IsSameRow(kept.Body, *rule.Live) {
 			t.Fatalf("what is kept of rule %s as edition %d is not what is in force", rule.ID, rule.Version)
 		}
 		wanted[key] = true
@@ -43,9 +43,9 @@ func checkRuleVersions(t *rapid.T, s *store.State) {
 	for run := range s.Runs.All() {
 		wanted[store.RuleVersionKey{Rule: run.Rule, Version: run.Version}] = true
 	}
-	for edition := range s.Editions.All() {
-		if !wanted[store.RuleVersionKey{Rule: edition.Rule, Version: edition.Version}] {
-			t.Fatalf("edition %d of rule %d is kept, and nobody needs it", edition.Version, edition.Rule)
+	for version := range s.RuleVersions.All() {
+		if !wanted[store.RuleVersionKey{Rule: version.Rule, Version: version.Version}] {
+			t.Fatalf("edition %d of rule %d is kept, and nobody needs it", version.Version, version.Rule)
 		}
 	}
 }
@@ -62,24 +62,24 @@ func (w *stressRun) checkRuns(t *rapid.T, busy bool) {
 	seen := map[about]store.RuleRun{}
 	for run := range s.Runs.All() {
 		rule, known := s.Rules.Get(run.Rule)
-		edition, kept := s.Editions.Get(store.RuleVersionKey{Rule: run.Rule, Version: run.Version})
-		c, talks := s.Conversations.Get(run.Conversation)
+		version, kept := s.RuleVersions.Get(store.RuleVersionKey{Rule: run.Rule, Version: run.Version})
+		c, hasConversation := s.Conversations.Get(run.Conversation)
 		contact, _ := s.Contacts.Get(run.Contact)
 		subject := about{run.Rule, run.Conversation, run.Contact}
 		switch other, twice := seen[subject]; {
 		case !known || rule.Removed || !kept:
 			t.Fatalf("run %+v goes on with a rule that is gone", run)
-		case int(run.At) > len(store.NewRuleProgram(edition.Body.Steps)):
+		case int(run.ResumeStep) > len(store.NewRuleProgram(version.Body.Steps)):
 			t.Fatalf("run %+v goes on behind the end of its rule", run)
 		case twice && (s.FeatureLevel >= 4 || !mayRepeatBeforeLevel4(other, run)):
 			t.Fatalf("runs %d and %d of rule %s are about the same", other.Handle, run.Handle, rule.ID)
-		case (run.Conversation == 0) == (run.Contact == 0), run.Conversation != 0 && !talks:
+		case (run.Conversation == 0) == (run.Contact == 0), run.Conversation != 0 && !hasConversation:
 			t.Fatalf("run %+v is about nothing, or two things", run)
 		case run.Pending.For == store.PendingNothing:
 			t.Fatalf("run %+v waits for nothing", run)
 		case run.Pending.For == store.PendingAssignment && c.Status == store.StatusClosed, run.Pending.For == store.PendingAssignment && c.CurrentAssignee() != 0:
 			t.Fatalf("run %+v waits for what has come: %+v", run, c.Assignment)
-		case run.Pending.Left && talks && c.Status == store.StatusOpen && !c.AwaitsRule() && c.Assignment.Cause == store.CauseRule:
+		case run.Pending.OwnsRouting && hasConversation && c.Status == store.StatusOpen && !c.AwaitsRule() && c.Assignment.Cause == store.CauseRule:
 			t.Fatalf("%s is left to run %d, and %s", c.ID, run.Handle, c.Assignment.State)
 		case !busy && (contact.MergedInto != 0 || contact.ErasedMs != 0):
 			t.Fatalf("run %+v is about a contact that is none any more", run)
@@ -107,14 +107,14 @@ func checkRuleTimers(t *rapid.T, s *store.State, busy bool) {
 		ok := true
 		switch timer.Kind {
 		case store.TimerRun:
-			run, there := s.Runs.Get(store.RunHandle(timer.Ref))
-			ok = there && run.Timer() == timer
+			run, exists := s.Runs.Get(store.RunHandle(timer.Ref))
+			ok = exists && run.Timer() == timer
 		case store.TimerNoReply:
-			c, there := s.Conversations.Get(store.ConversationHandle(timer.Ref))
-			ok = there && noReplyTimer(&c) == timer && c.Status == store.StatusOpen && c.Messages.SinceMs != 0
+			c, exists := s.Conversations.Get(store.ConversationHandle(timer.Ref))
+			ok = exists && noReplyTimer(&c) == timer && c.Status == store.StatusOpen && c.Messages.SinceMs != 0
 		case store.TimerSchedule:
-			row, there := s.Schedules.Get(store.ScheduleHandle(timer.Ref))
-			ok = there && !row.Removed && row.Timer() == timer
+			row, exists := s.Schedules.Get(store.ScheduleHandle(timer.Ref))
+			ok = exists && !row.Removed && row.Timer() == timer
 		}
 		if !ok || !busy && timer.DueMs <= s.NowMs {
 			t.Fatalf("timer %+v is nobody's, or was forgotten at %d", timer, s.NowMs)
@@ -137,8 +137,8 @@ func checkRuleTimers(t *rapid.T, s *store.State, busy bool) {
 	}
 }
 
-// ruleFloors are the minimum counts of rule events. A stress test that reaches fewer proves too little.
-var ruleFloors = map[string]int{
+// minRuleEventCounts are the minimum counts of rule events. A stress test that reaches fewer proves too little.
+var minRuleEventCounts = map[string]int{
 	"rule ran: " + OutcomeDone: 20, "rule ran: " + OutcomeFailed: 5, "decided by a rule": 20,
 	"run waits for time": 5, "run waits for a webhook": 5, // other waits are rare here, and transcripts cover them
 	"schedule opened": 20, "shift ended": 10,
@@ -226,7 +226,7 @@ func (w *stressRun) drawRuleTriggeringCommand(t *rapid.T) Command {
 	case 4:
 		return EndRun{run.Handle}
 	case 5, 6, 7:
-		webhookResult := AnswerRun{WebhookTry: store.WebhookTry{Run: run.Handle, Call: max(run.Pending.Call, 1), Try: max(run.Pending.Attempts, 1)}, OK: drawUpTo(t, 1, "ok") == 0, Status: 200}
+		webhookResult := AnswerRun{WebhookTry: store.WebhookTry{Run: run.Handle, Call: max(run.Pending.FirstAttemptSeq, 1), Try: max(run.Pending.Attempts, 1)}, OK: drawUpTo(t, 1, "ok") == 0, Status: 200}
 		if webhookResult.OK {
 			webhookResult.Values = map[string]string{"data.f": secret}
 		} else {
@@ -404,8 +404,8 @@ func (w *stressRun) drawAssign(t *rapid.T, depth int) *store.AssignStep {
 		return &store.AssignStep{Nobody: true}
 	default:
 		within := drawFrom(t, []uint32{0, 1, 60, 3600}, "within")
-		how := drawFrom(t, []store.AssignTeam{{}, {}, {}, {Strategy: "least_open"}, {AssignTo: "anyone"}, {AssignTo: "not_away", IgnoreLimit: true}, {Schedule: "s"},
+		assignTeam := drawFrom(t, []store.AssignTeam{{}, {}, {}, {Strategy: "least_open"}, {AssignTo: "anyone"}, {AssignTo: "not_away", IgnoreLimit: true}, {Schedule: "s"},
 			{Match: []string{"language"}}, {Requires: &store.Requirement{Skill: "vip"}}}, "how")
-		return &store.AssignStep{Team: drawTeamID(t), AssignTeam: how, OnlyAvailable: free, WithinSeconds: within, Otherwise: w.drawSteps(t, depth-1)}
+		return &store.AssignStep{Team: drawTeamID(t), AssignTeam: assignTeam, OnlyAvailable: free, WithinSeconds: within, Otherwise: w.drawSteps(t, depth-1)}
 	}
 }

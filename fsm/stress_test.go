@@ -37,8 +37,8 @@ func TestInvariantsUnderRandomCommands(t *testing.T) {
 
 // missingStressCoverage lists the cases that the stress runs have not reached often enough.
 func missingStressCoverage(met map[string]int) (list []string) {
-	for _, what := range slices.Sorted(maps.Keys(ruleFloors)) {
-		if met[what] < ruleFloors[what] {
+	for _, what := range slices.Sorted(maps.Keys(minRuleEventCounts)) {
+		if met[what] < minRuleEventCounts[what] {
 			list = append(list, what)
 		}
 	}
@@ -62,25 +62,25 @@ var commandsNotStressed = map[string]string{
 	"account.put": "TestOracle draws them", "account.delete": "TestOracle draws them", "account_settings.put": "TestOracle draws them",
 	"report_settings.put": "does not affect routing", "hosts.put": "does not affect routing", "node_settings.note": "of the cluster",
 	"numbering.put": "no number is read in a storm", "addresses.read": "of the cluster",
-	"webhook.put": hookless, "webhook.exchange": hookless, "webhook.delete": hookless, "webhook.resend": hookless, "webhook.drop": hookless, "webhook.test": hookless, "webhook.report": hookless,
-	"join_token.create": tokenless, "join_token.revoke": tokenless, "join_token.use": tokenless,
-	"access.start": tokenless, "access.stop": tokenless, "token.put": tokenless, "token.exchange": tokenless, "token.delete": tokenless, "token.note": tokenless,
-	"connector.put": unconnected, "connector.delete": unconnected, "connector.note": unconnected, "conversation.link": unconnected, "conversation.await": unconnected,
-	"mirror.look": unconnected, "mirror.note": unconnected, "help_desk.note": unconnected, "connector.cursor_put": unconnected,
-	"connector.item_note": unconnected, "connector.items_retry": unconnected, "connector.items_dismiss": unconnected, "connector.secret_rotate": unconnected,
-	"help_desk.import": unconnected, "help_desk.import_stop": unconnected, "help_desk.import_note": unconnected, "conversation.import": unconnected, "presence.follow": unconnected,
-	"reply.claim":   unconnected,
+	"webhook.put": skipReasonWebhooks, "webhook.exchange": skipReasonWebhooks, "webhook.delete": skipReasonWebhooks, "webhook.resend": skipReasonWebhooks, "webhook.drop": skipReasonWebhooks, "webhook.test": skipReasonWebhooks, "webhook.report": skipReasonWebhooks,
+	"join_token.create": skipReasonTokens, "join_token.revoke": skipReasonTokens, "join_token.use": skipReasonTokens,
+	"access.start": skipReasonTokens, "access.stop": skipReasonTokens, "token.put": skipReasonTokens, "token.exchange": skipReasonTokens, "token.delete": skipReasonTokens, "token.note": skipReasonTokens,
+	"connector.put": skipReasonConnectors, "connector.delete": skipReasonConnectors, "connector.note": skipReasonConnectors, "conversation.link": skipReasonConnectors, "conversation.await": skipReasonConnectors,
+	"mirror.look": skipReasonConnectors, "mirror.note": skipReasonConnectors, "help_desk.note": skipReasonConnectors, "connector.cursor_put": skipReasonConnectors,
+	"connector.item_note": skipReasonConnectors, "connector.items_retry": skipReasonConnectors, "connector.items_dismiss": skipReasonConnectors, "connector.secret_rotate": skipReasonConnectors,
+	"help_desk.import": skipReasonConnectors, "help_desk.import_stop": skipReasonConnectors, "help_desk.import_note": skipReasonConnectors, "conversation.import": skipReasonConnectors, "presence.follow": skipReasonConnectors,
+	"reply.claim":   skipReasonConnectors,
 	"ticket.follow": "the test of package desksync draws them", "ticket.message": "the test of package desksync draws them",
 	"agent.calendar_put": "the leader reads it", "agent.calendar_delete": "none is put", "agent.calendar_note": "the leader reads it",
-	"session.try": tokenless, "session.begin": tokenless, "session.note": tokenless, "password.set": tokenless, "agent.invite": tokenless, "agent.sign_out": tokenless,
-	"agent.identity_unlink": tokenless,
-	"access.settings_put":   tokenless,
+	"session.try": skipReasonTokens, "session.begin": skipReasonTokens, "session.note": skipReasonTokens, "password.set": skipReasonTokens, "agent.invite": skipReasonTokens, "agent.sign_out": skipReasonTokens,
+	"agent.identity_unlink": skipReasonTokens,
+	"access.settings_put":   skipReasonTokens,
 }
 
 const (
-	unconnected = "a connector changes nothing by itself"
-	tokenless   = "nobody shows a token in a storm"
-	hookless    = "webhooks change nothing else"
+	skipReasonConnectors = "a connector changes nothing by itself"
+	skipReasonTokens     = "nobody shows a token in a storm"
+	skipReasonWebhooks   = "webhooks change nothing else"
 )
 
 // secret marks personal data, which may occur only in rows.
@@ -91,11 +91,11 @@ type stressRun struct {
 	nowMs          int64
 	n              int
 	coverage       map[string]int
-	told           notificationModel
+	notifications  notificationModel
 }
 
 func newStressRun(t *rapid.T, met map[string]int) *stressRun {
-	w := &stressRun{state: store.NewState(), replica: store.NewState(), nowMs: 1_800_000_000_000, coverage: met, told: notificationModel{}}
+	w := &stressRun{state: store.NewState(), replica: store.NewState(), nowMs: 1_800_000_000_000, coverage: met, notifications: notificationModel{}}
 	w.state.FeatureLevel = drawFrom(t, []uint32{store.FirstFeatureLevel, store.MaxFeatureLevel}, "semantics")
 	w.replica.FeatureLevel = w.state.FeatureLevel
 	w.apply(t, []Item{w.item("system:setup", BeginTerm{Node: "n1", Term: 1, ClusterID: "test"})})
@@ -148,7 +148,7 @@ func (w *stressRun) drawEntry(t *rapid.T) (items []Item) {
 }
 
 func (w *stressRun) apply(t *rapid.T, items []Item) {
-	entry := Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: w.nowMs, Items: items}
+	entry := Entry{Format: EntryFormat, MinFeatureLevel: 1, TimeMs: w.nowMs, Items: items}
 	due, ok := w.state.NextDueTime()
 	idle := !ok || due > w.nowMs
 	before := w.state.Clone()
@@ -195,7 +195,7 @@ func (w *stressRun) apply(t *rapid.T, items []Item) {
 	w.checkRows(t)
 	w.checkRules(t)
 	w.countRuleCoverage(t, index)
-	w.told.trackRecords(t, w.state, index, items, out)
+	w.notifications.trackRecords(t, w.state, index, items, out)
 }
 
 // checkRejectionChangesNothing checks that only the sequence number and idempotency keys change.
@@ -220,7 +220,7 @@ func (w *stressRun) checkRows(t *rapid.T) {
 			t.Fatalf("%s is %s until %d, a timer wakes it: %v", c.ID, c.Status, c.UntilMs, wakes)
 		case c.Status == store.StatusClosed && c.Assignment.State != store.StateNone && c.Assignment.State != store.StateAssigned:
 			t.Fatalf("%s is closed and %s", c.ID, c.Assignment.State)
-		case s.Chores.Len() > 0:
+		case s.Jobs.Len() > 0:
 		case contact.MergedInto != 0:
 			t.Fatalf("%s is that of a contact that is part of another one", c.ID)
 		case contact.ErasedMs != 0 && (len(c.Attributes) > 0 || c.Lead && c.Status != store.StatusClosed):

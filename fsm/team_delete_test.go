@@ -48,7 +48,7 @@ func TestFallbackChainOfDeletedTeam(t *testing.T) {
 	h.mustApply(PutInbox{ID: "i", Name: "I"})
 	h.mustApply(DeleteTeam{"t"})
 	h.mustApply(DeleteAgent{ID: agentID(7)})
-	if n := h.state.Chores.Len(); n != 0 {
+	if n := h.state.Jobs.Len(); n != 0 {
 		t.Fatalf("%d chores are left", n)
 	}
 	h.nowMs += 600_000

@@ -102,7 +102,7 @@ func (tx *Tx) replaceTeamRoster(old, row store.Team, roster store.Roster, agents
 		row.Roster = roster
 	}
 	row.Members = uint32(len(agents))
-	tx.Chores.Delete(store.SyncMembersJob(row.Handle))
+	tx.Jobs.Delete(store.SyncMembersJob(row.Handle))
 	if !tx.setMembers(row, old.Rotation.Order, agents) && store.IsSameRow(row, old) {
 		return row
 	}
@@ -284,7 +284,7 @@ type membershipWorkBudget struct {
 	listed []store.AgentHandle // the seats of the team being changed, if known; see changeTeamListing
 	moved  store.AgentHandle   // the only agent who joins or leaves that team, if known; see ringOrder
 
-	several bool // a group is changing several teams, whose queues may compete for its members
+	multipleTeams bool // a group is changing several teams, whose queues may compete for its members
 }
 
 func (tx *Tx) isOverMembershipWorkBudget() bool {
@@ -297,7 +297,7 @@ func (tx *Tx) stepSyncMembersJob(job store.Job) (more bool) {
 	if tx.isOverMembershipWorkBudget() || !tx.spendBudgetStep() {
 		return false
 	}
-	tx.Chores.Delete(job)
+	tx.Jobs.Delete(job)
 	team, _ := tx.Teams.Get(job.Team)
 	if team.Roster == nil { // removed since
 		return true

@@ -116,7 +116,7 @@ func publishRuleDirectly(s *store.State, id store.RuleID, body store.RuleBody) s
 	s.Seq++
 	row.Draft, row.Live, row.State, row.Version, row.Revision = body, &body, store.RulePublished, s.Seq, s.Seq
 	s.Rules.Put(row)
-	s.Editions.Put(store.RuleVersion{Rule: row.Handle, Version: row.Version, Body: body})
+	s.RuleVersions.Put(store.RuleVersion{Rule: row.Handle, Version: row.Version, Body: body})
 	return row
 }
 
@@ -146,9 +146,9 @@ func (s *transcriptRunner) describeRuleRun(b *strings.Builder, rec store.Record)
 func (s *transcriptRunner) printRuns() {
 	for run := range s.state.Runs.All() {
 		rule, _ := s.state.Rules.Get(run.Rule)
-		fmt.Fprintf(&s.out, "  %s at %d", rule.ID, run.At)
+		fmt.Fprintf(&s.out, "  %s at %d", rule.ID, run.ResumeStep)
 		if run.Pending.For == store.PendingWebhook {
-			fmt.Fprintf(&s.out, ", run %d, call %d, try %d, paused %v", run.Handle, run.Pending.Call, run.Pending.Attempts, run.Pending.Paused)
+			fmt.Fprintf(&s.out, ", run %d, call %d, try %d, paused %v", run.Handle, run.Pending.FirstAttemptSeq, run.Pending.Attempts, run.Pending.Paused)
 		}
 		if c, ok := s.state.Conversations.Get(run.Conversation); ok {
 			fmt.Fprintf(&s.out, " for %s", c.ID)
@@ -156,7 +156,7 @@ func (s *transcriptRunner) printRuns() {
 		if run.Pending.DueMs > 0 {
 			fmt.Fprintf(&s.out, ", in %v", time.Duration(run.Pending.DueMs-s.nowMs)*time.Millisecond)
 		}
-		if run.Pending.Left {
+		if run.Pending.OwnsRouting {
 			fmt.Fprint(&s.out, ", left to it")
 		}
 		fmt.Fprintln(&s.out)
@@ -184,7 +184,7 @@ func (s *transcriptRunner) printRules(words []string) {
 		for row := range s.state.Rules.InOrder() {
 			fmt.Fprintf(&s.out, "  %d %s %s\n", row.Position, row.ID, row.State)
 		}
-		fmt.Fprintf(&s.out, "  editions: %d\n", s.state.Editions.Len())
+		fmt.Fprintf(&s.out, "  editions: %d\n", s.state.RuleVersions.Len())
 		return
 	}
 	row, _ := s.state.Rules.ByID(store.RuleID(words[1]))

@@ -60,15 +60,15 @@ func TestTranscripts(t *testing.T) {
 }
 
 type transcriptRunner struct {
-	t       *testing.T
-	out     strings.Builder
-	state   *store.State // is cloned and restored from snapshots
-	replica *store.State // only applies entries
-	nowMs   int64
-	minted  int
-	heard   []byte  // all request input
-	log     []Entry // every applied entry
-	quiet   bool    // nothing is printed
+	t            *testing.T
+	out          strings.Builder
+	state        *store.State // is cloned and restored from snapshots
+	replica      *store.State // only applies entries
+	nowMs        int64
+	minted       int
+	requestInput []byte  // all request input
+	log          []Entry // every applied entry
+	quiet        bool    // nothing is printed
 }
 
 func newTranscriptRunner(t *testing.T) *transcriptRunner {
@@ -108,7 +108,7 @@ func (s *transcriptRunner) replay(text string) string {
 			fmt.Fprintln(&s.out, line)
 		}
 	}
-	checkNoMessagesInDigest(s.t, s.state, s.heard)
+	checkNoMessagesInDigest(s.t, s.state, s.requestInput)
 	return s.out.String()
 }
 
@@ -219,9 +219,9 @@ func (s *transcriptRunner) apply(items ...Item) {
 	s.t.Helper()
 	for i := range items {
 		items[i].NotAfterMs = s.nowMs + 60_000
-		s.heard = append(append(s.heard, items[i].Body...), 0)
+		s.requestInput = append(append(s.requestInput, items[i].Body...), 0)
 	}
-	data := EncodeEntry(Entry{MinSemantics: 1, TimeMs: s.nowMs, Items: items})
+	data := EncodeEntry(Entry{MinFeatureLevel: 1, TimeMs: s.nowMs, Items: items})
 	entry, err := DecodeEntry(data)
 	if err != nil {
 		s.t.Fatal(err)
@@ -309,8 +309,8 @@ func (s *transcriptRunner) print(index uint64, outcomes []store.Outcome) {
 			if r.Reason == store.RevisionMismatch {
 				word += fmt.Sprintf(" (revision %d)", r.Revision)
 			}
-			if r.Differs != nil {
-				word += fmt.Sprintf(" (differs: %s)", strings.Join(r.Differs, ", "))
+			if r.DifferingFields != nil {
+				word += fmt.Sprintf(" (differs: %s)", strings.Join(r.DifferingFields, ", "))
 			}
 		}
 		if !o.Decision.IsZero() {

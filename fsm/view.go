@@ -155,11 +155,11 @@ const (
 
 // deleteAgentViews deletes the private views of a removed agent.
 func (tx *Tx) deleteAgentViews(agent store.Agent) {
-	var hers []store.SavedView
+	var owned []store.SavedView
 	for view := range tx.Views.OfOwner(agent.Handle, 0) {
-		hers = append(hers, view)
+		owned = append(owned, view)
 	}
-	for _, view := range hers {
+	for _, view := range owned {
 		tx.removeView(view)
 	}
 }

@@ -87,7 +87,7 @@ func (tx *Tx) inboxRotationWarnings(team store.Team, inbox store.Inbox) store.Wa
 	if team.Members == 0 {
 		return store.WarnTeamEmpty
 	}
-	w := store.WarnInboxNobody
+	w := store.WarnInboxNoEligibleMember
 	for s := range tx.Members.Ring(team.Handle).After(rotation.Key{}) {
 		if !tx.State.InboxAllowsAgent(inbox, store.AgentHandle(s.Agent)) {
 			continue
@@ -146,7 +146,7 @@ func ownerWarnings(owner store.Agent) store.Warnings {
 // automatically requires only inbox access.
 func teamIneligibilityCause(s *store.State, team store.Team, c store.Conversation) store.AssignmentCause {
 	if c.Assignment.Team != team.Handle {
-		c.Assignment.Team, c.Home = team.Handle, team.Handle
+		c.Assignment.Team, c.HomeTeam = team.Handle, team.Handle
 	}
 	reached := store.NoMembers
 	inbox, needs := servingInbox(s, c), c.StatedRequirement().FullyRelaxed()
@@ -183,9 +183,9 @@ func causeRank(cause store.AssignmentCause) int {
 func memberIneligibilityCause(s *store.State, team store.Team, inbox store.Inbox, needs store.Requirement, handle store.AgentHandle) store.AssignmentCause {
 	agent, _ := s.Agents.Get(handle)
 	switch {
-	case team.ByHand && s.AgentHasAccess(inbox, handle):
+	case team.AutoAssignOff && s.AgentHasAccess(inbox, handle):
 		return store.CauseNone
-	case team.ByHand, !s.InboxAllowsAgent(inbox, handle):
+	case team.AutoAssignOff, !s.InboxAllowsAgent(inbox, handle):
 		return store.CauseNoAccess
 	case !(store.Requirement{Language: needs.Language}).IsMetBy(agent):
 		return store.CauseNoLanguage
@@ -251,13 +251,13 @@ func (tx *Tx) fallbackAccessWarnings(team store.Team, inbox store.Inbox) store.W
 	for _, direct := range fallbackAndEscalationAgents(team) {
 		direct.conversation, direct.inbox = &store.Conversation{}, &inbox
 		if tx.Has(feature.FallbackChecksAccess) && direct.failedChecks(tx.State)&checkAccessList != 0 {
-			return store.WarnOnwardNobody
+			return store.WarnNoEligibleTarget
 		}
 	}
 	for _, handle := range fallbackAndEscalationTeams(team) {
 		next, named := tx.Teams.Get(handle)
 		if named && teamIneligibilityCause(tx.State, next, store.Conversation{Inbox: inbox.Handle}) != store.CauseNone {
-			return store.WarnOnwardNobody
+			return store.WarnNoEligibleTarget
 		}
 	}
 	return 0

@@ -78,7 +78,7 @@ func TestEscalationToIneligibleTarget(t *testing.T) {
 		putIneligibleTeam(h, reason)
 		o := h.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}},
 			Escalations: []EscalationSettings{{When: "no_reply", AfterSeconds: 60, Do: "team", Team: "u"}}})[0]
-		if warned := o.Warnings&store.WarnOnwardNobody != 0; warned != (reason == "no_members" || reason == "no_access") {
+		if warned := o.Warnings&store.WarnNoEligibleTarget != 0; warned != (reason == "no_members" || reason == "no_access") {
 			t.Errorf("%q: set up with the warnings %v", reason, o.Warnings.Names())
 		}
 		h.mustApply(ReceiveMessage{Inbox: "i", ID: "m", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "d", Requires: requirementOfRow(h.conversation("c"))})
@@ -90,8 +90,8 @@ func TestEscalationToIneligibleTarget(t *testing.T) {
 			}
 			continue
 		}
-		if h.assigneeOf("d") != agentID(0) || len(d.Escalation.Done) != 1 || d.Escalation.Done[0].Outcome.String() != reason {
-			t.Errorf("%q: %+v, done %+v", reason, d.Assignment, d.Escalation.Done)
+		if h.assigneeOf("d") != agentID(0) || len(d.Escalation.Completed) != 1 || d.Escalation.Completed[0].Outcome.String() != reason {
+			t.Errorf("%q: %+v, done %+v", reason, d.Assignment, d.Escalation.Completed)
 		}
 		boss, _ := h.state.Agents.ByID("boss")
 		if !slices.ContainsFunc(slices.Collect(h.state.Notifications.OfAgent(boss.Handle)), func(n store.Notification) bool { return n.Kind == store.NoticeEscalated }) {

@@ -135,9 +135,9 @@ func (c PutWebhook) apply(tx *Tx) (store.Result, error) {
 		row.Position, row.Epoch = tx.Records.NewestRecordID(), tx.Seq
 		row.Secrets = []store.WebhookSecret{{Sealed: c.sealed(), SinceMs: tx.NowMs}}
 	case c.Given != nil:
-		tx.renewWebhookSecret(&row, c.Given, WebhookKeepMs)
+		tx.renewWebhookSecret(&row, c.Given, WebhookSecretOverlapMs)
 	}
-	if old.Off != store.WebhookIsOn && row.Off == store.WebhookIsOn && known {
+	if old.DisabledReason != store.WebhookEnabled && row.DisabledReason == store.WebhookEnabled && known {
 		tx.resumeWebhook(&row)
 	}
 	if !store.IsSameRow(row, old) {
@@ -167,9 +167,9 @@ func (c PutWebhook) appliedTo(s *store.State, old store.Webhook) (store.Webhook,
 	}
 	switch {
 	case !c.Off:
-		row.Off = store.WebhookIsOn
-	case old.Off == store.WebhookIsOn:
-		row.Off = store.OffByPerson
+		row.DisabledReason = store.WebhookEnabled
+	case old.DisabledReason == store.WebhookEnabled:
+		row.DisabledReason = store.DisabledManually
 	}
 	return row, check.ErrWithReason(store.UnknownReference)
 }
@@ -227,7 +227,7 @@ func (c ExchangeWebhookSecret) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, webhookNotFound(c.ID)
 	}
-	keepMs := int64(WebhookKeepMs)
+	keepMs := int64(WebhookSecretOverlapMs)
 	if c.KeepSeconds != nil {
 		keepMs = int64(*c.KeepSeconds) * 1000
 	}
@@ -278,9 +278,9 @@ func (c DeleteWebhook) apply(tx *Tx) (store.Result, error) {
 const (
 	MaxWebhooks = 100
 
-	// WebhookKeepMs is the default time for which a replaced secret keeps signing alongside the
+	// WebhookSecretOverlapMs is the default time for which a replaced secret keeps signing alongside the
 	// new one.
-	WebhookKeepMs = 24 * 3600 * 1000
+	WebhookSecretOverlapMs = 24 * 3600 * 1000
 )
 
 func webhookEventDetails(w store.Webhook) store.EventDetails {

@@ -24,7 +24,7 @@ type DeliveryReport struct {
 	// The conversation's handle.
 	Webhook store.WebhookHandle `json:"webhook" cbor:"1,keyasint"`
 	// The webhook's era when the report was made.
-	Era uint64 `json:"era" cbor:"2,keyasint"`
+	Epoch uint64 `json:"era" cbor:"2,keyasint"`
 	// The position at which this report starts.
 	From store.RecordID `json:"from" cbor:"3,keyasint,omitzero"`
 	// The position that delivery has reached.
@@ -35,7 +35,7 @@ type DeliveryReport struct {
 	Waiting []store.Delivery `json:"waiting" cbor:"6,keyasint,omitempty"`
 	DeliveryStats
 	// If set, disables the webhook for this reason.
-	Off store.WebhookDisabledReason `json:"off" cbor:"10,keyasint,omitempty"`
+	DisabledReason store.WebhookDisabledReason `json:"off" cbor:"10,keyasint,omitempty"`
 	// The result of a test delivery.
 	Test store.WebhookTest `json:"test" cbor:"11,keyasint,omitzero"`
 }
@@ -76,7 +76,7 @@ func (r DeliveryReport) apply(tx *Tx, row store.Webhook) {
 	if r.Test.Seq != 0 && r.Test.Seq == row.Test.Seq {
 		row.Test = r.Test
 	}
-	if r.Era != row.Epoch || r.From.Compare(row.Position) > 0 {
+	if r.Epoch != row.Epoch || r.From.Compare(row.Position) > 0 {
 		tx.Webhooks.Put(row)
 		return
 	}
@@ -94,8 +94,8 @@ func (r DeliveryReport) apply(tx *Tx, row store.Webhook) {
 	row.Delivered += uint64(r.Delivered)
 	row.DeliveredMs, row.FailingMs = max(row.DeliveredMs, r.DeliveredMs), r.FailingMs
 	row.Missed += tx.trimDeadLetters(row.Handle)
-	if r.Off != store.WebhookIsOn && row.Off == store.WebhookIsOn {
-		row.Off, row.Revision = r.Off, tx.Seq
+	if r.DisabledReason != store.WebhookEnabled && row.DisabledReason == store.WebhookEnabled {
+		row.DisabledReason, row.Revision = r.DisabledReason, tx.Seq
 		tx.Webhooks.Put(row)
 		tx.emit(store.Record{Event: store.WebhookStopped, EventDetails: webhookEventDetails(row)}, nil)
 		return

@@ -45,7 +45,7 @@ func (c ResumeOutgoing) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, nil
 	}
 	tx.cancelResumeOutgoingJob()
-	job := store.Job{Kind: store.JobCalls, Trigger: store.OutgoingResumed}
+	job := store.Job{Kind: store.JobOutgoingRequests, Trigger: store.OutgoingResumed}
 	if c.DropRestored {
 		job.Seq = tx.Settings.Outgoing.Restored
 	}
@@ -53,23 +53,23 @@ func (c ResumeOutgoing) apply(tx *Tx) (store.Result, error) {
 	return store.Result{}, nil
 }
 
-// cancelResumeOutgoingJob cancels an unfinished JobCalls from an earlier command.
+// cancelResumeOutgoingJob cancels an unfinished JobOutgoingRequests from an earlier command.
 func (tx *Tx) cancelResumeOutgoingJob() {
-	for _, c := range slices.Collect(tx.Chores.All()) {
-		if c.Kind == store.JobCalls {
-			tx.Chores.Delete(c)
+	for _, c := range slices.Collect(tx.Jobs.All()) {
+		if c.Kind == store.JobOutgoingRequests {
+			tx.Jobs.Delete(c)
 		}
 	}
 }
 
-// stepResumeOutgoingJob runs one step of JobCalls: it releases or drops the webhook call of the next
+// stepResumeOutgoingJob runs one step of JobOutgoingRequests: it releases or drops the webhook call of the next
 // waiting run.
 func (tx *Tx) stepResumeOutgoingJob(c store.Job) {
 	key, found := tx.Runs.Pending.Next(store.PendingRunKey{Waits: store.PendingWebhook, Run: store.RunHandle(c.Resume)})
 	if !found || key.Waits != store.PendingWebhook {
 		tx.beginTimerWork()
 		tx.actor, tx.via = c.Actor, c.Via
-		tx.Chores.Delete(c)
+		tx.Jobs.Delete(c)
 		tx.dropRestoredDeliveries(c.Seq)
 		tx.Settings.Outgoing = store.OutgoingState{}
 		tx.emit(store.Record{Event: store.OutgoingResumed}, nil)
@@ -80,14 +80,14 @@ func (tx *Tx) stepResumeOutgoingJob(c store.Job) {
 		return
 	}
 	c.Resume = store.ConversationHandle(key.Run) + 1
-	tx.Chores.Put(c)
+	tx.Jobs.Put(c)
 	tx.beginTimerWork()
 	tx.actor, tx.via = c.Actor, c.Via
 	run, _ := tx.Runs.Get(key.Run)
 	step, known := run.CurrentWebhookStep(tx.State)
 	switch {
-	case !known: // its rule was removed, and JobDisowned ends the run
-	case run.Pending.Call <= c.Seq:
+	case !known: // its rule was removed, and JobEndRuns ends the run
+	case run.Pending.FirstAttemptSeq <= c.Seq:
 		tx.failWebhookAttempt(run, step, store.WebhookDropped, 0)
 	case run.Pending.Held:
 		run.Pending.Held, run.Pending.DueMs = false, tx.NowMs+step.TimeoutMs()+store.WebhookGraceMs
@@ -117,8 +117,8 @@ type PausedRequestCounts struct {
 	Exact    bool // if false, the counts are lower bounds
 }
 
-// maxHeldCallsCounted limits the records examined per webhook when counting its backlog.
-const maxHeldCallsCounted = 10_000
+// maxHeldRequestsCounted limits the records examined per webhook when counting its backlog.
+const maxHeldRequestsCounted = 10_000
 
 // CountPausedRequests counts the waiting calls. It only reads view.
 func CountPausedRequests(view *store.State) (held PausedRequestCounts) {
@@ -132,12 +132,12 @@ func CountPausedRequests(view *store.State) (held PausedRequestCounts) {
 		}
 		run, _ := view.Runs.Get(key.Run)
 		held.All++
-		if run.Pending.Call <= view.Settings.Outgoing.Restored {
+		if run.Pending.FirstAttemptSeq <= view.Settings.Outgoing.Restored {
 			held.Restored++
 		}
 	}
-	on := slices.DeleteFunc(view.Webhooks.Active(), func(w store.Webhook) bool { return w.Off != store.WebhookIsOn })
-	for _, b := range view.WebhookBacklogsOf(on, maxHeldCallsCounted) {
+	on := slices.DeleteFunc(view.Webhooks.Active(), func(w store.Webhook) bool { return w.DisabledReason != store.WebhookEnabled })
+	for _, b := range view.WebhookBacklogsOf(on, maxHeldRequestsCounted) {
 		held.All += b.Waiting
 		held.Events += b.Waiting
 		held.Restored += b.Restored

@@ -14,7 +14,7 @@ var sampleDelivery = store.Delivery{Webhook: 3, Event: store.RecordID{Index: 7, 
 
 func init() {
 	secret := NewWebhookSecret{Given: store.EncryptedSecret("given"), Minted: store.EncryptedSecret("minted")}
-	test := store.WebhookTest{Seq: 9, AnsweredMs: 10, Failure: store.WebhookStatus, Status: 500, TookMs: 12}
+	test := store.WebhookTest{Seq: 9, CompletedMs: 10, Failure: store.WebhookStatus, Status: 500, TookMs: 12}
 	samples = append(samples,
 		PutWebhook{"crm", "CRM", "https://crm.example.com/rondo", []string{"conversation.opened"}, "sms", "sales", true, WebhookOptions{}, secret},
 		ExchangeWebhookSecret{"crm", new(uint32(60)), secret},
@@ -22,11 +22,11 @@ func init() {
 		ResendDeliveries{"crm", "7.1"},
 		DropDeliveries{"crm", "7.1", true},
 		TestWebhook{"crm"},
-		ReportDeliveries{[]DeliveryReport{{Webhook: 3, Era: 8, From: store.RecordID{Index: 6, N: 1}, Position: store.RecordID{Index: 7, N: 2}, Done: []store.RecordID{{Index: 5, N: 1}}, Waiting: []store.Delivery{sampleDelivery},
-			DeliveryStats: DeliveryStats{4, 11, 12}, Off: store.OffSinceGone, Test: test}}, 5},
+		ReportDeliveries{[]DeliveryReport{{Webhook: 3, Epoch: 8, From: store.RecordID{Index: 6, N: 1}, Position: store.RecordID{Index: 7, N: 2}, Done: []store.RecordID{{Index: 5, N: 1}}, Waiting: []store.Delivery{sampleDelivery},
+			DeliveryStats: DeliveryStats{4, 11, 12}, DisabledReason: store.DisabledEndpointGone, Test: test}}, 5},
 	)
 	maps.Copy(laterRows, map[string]any{
-		"webhooks": store.Webhook{Handle: 3, ID: "crm", Name: "CRM", URL: "https://crm.example.com/", EventFilter: store.EventFilter{Types: []store.EventType{store.ConversationOpened}, Inbox: 1, Team: 2}, Off: store.OffByPerson,
+		"webhooks": store.Webhook{Handle: 3, ID: "crm", Name: "CRM", URL: "https://crm.example.com/", EventFilter: store.EventFilter{Types: []store.EventType{store.ConversationOpened}, Inbox: 1, Team: 2}, DisabledReason: store.DisabledManually,
 			Secrets: []store.WebhookSecret{{Sealed: store.EncryptedSecret("s"), SinceMs: 4, UntilMs: 5}}, Revision: 6, Removed: true,
 			WebhookProgress: store.WebhookProgress{Position: store.RecordID{Index: 7, N: 1}, Epoch: 8, Delivered: 9, DeliveredMs: 10, FailingMs: 11, Missed: 12, MissedMs: 13, Test: test, Skip: 14}},
 		"deliveries": sampleDelivery,
@@ -75,7 +75,7 @@ func TestWebhookSecrets(t *testing.T) {
 	if got := signs(); !slices.Equal(got, []string{"second", "third"}) {
 		t.Errorf("one more leaves %v", got)
 	}
-	h.nowMs += WebhookKeepMs
+	h.nowMs += WebhookSecretOverlapMs
 	h.apply()
 	if got := signs(); !slices.Equal(got, []string{"third"}) {
 		t.Errorf("after a day there are %v", got)
@@ -116,7 +116,7 @@ func TestWebhookMissedEvents(t *testing.T) {
 	began := h.webhook("crm").Position
 	stuck := h.openAndGet("stuck")
 	opened, _ := h.state.Records.At(stuck.Opening)
-	h.mustApply(ReportDeliveries{[]DeliveryReport{{Webhook: h.webhook("crm").Handle, Era: h.webhook("crm").Epoch, From: began, Position: h.state.Records.NewestRecordID(),
+	h.mustApply(ReportDeliveries{[]DeliveryReport{{Webhook: h.webhook("crm").Handle, Epoch: h.webhook("crm").Epoch, From: began, Position: h.state.Records.NewestRecordID(),
 		Waiting: []store.Delivery{{Event: opened.ID, Seq: opened.Seq, Conversation: stuck.Handle, DeliveryAttempts: store.DeliveryAttempts{Attempts: 1, Failure: store.WebhookStatus, Status: 500}}}}}, h.state.Term})
 	h.state.Settings.RecordBytes = store.SegmentBytes
 	all := h.state.Clone()
@@ -167,7 +167,7 @@ func TestDeadLetterLimit(t *testing.T) {
 	h := newHarness(t)
 	h.putWebhook("crm")
 	w := h.webhook("crm")
-	report := DeliveryReport{Webhook: w.Handle, Era: w.Epoch, From: w.Position, Position: w.Position}
+	report := DeliveryReport{Webhook: w.Handle, Epoch: w.Epoch, From: w.Position, Position: w.Position}
 	for i := range MaxDeadLetters + 3 {
 		report.Waiting = append(report.Waiting, store.Delivery{Event: store.RecordID{Index: 1, N: uint32(i)}, Dead: true})
 	}
@@ -184,7 +184,7 @@ func TestDeliveryReportFromFormerLeader(t *testing.T) {
 	h := newHarness(t)
 	h.putWebhook("crm")
 	w := h.webhook("crm")
-	late := ReportDeliveries{[]DeliveryReport{{Webhook: w.Handle, Era: w.Epoch, From: w.Position, Position: store.RecordID{Index: 99, N: 0}, Waiting: []store.Delivery{{Event: store.RecordID{Index: 98, N: 0}}},
+	late := ReportDeliveries{[]DeliveryReport{{Webhook: w.Handle, Epoch: w.Epoch, From: w.Position, Position: store.RecordID{Index: 99, N: 0}, Waiting: []store.Delivery{{Event: store.RecordID{Index: 98, N: 0}}},
 		DeliveryStats: DeliveryStats{Delivered: 3}}}, h.state.Term}
 	h.mustApply(BeginTerm{Node: "n2", Term: h.state.Term + 1, ClusterID: h.state.ClusterID})
 	h.mustApply(late)

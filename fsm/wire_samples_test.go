@@ -38,7 +38,7 @@ var laterSamples = map[string]Command{
 	"entry with contact.owner_delete, none": DeleteContactOwner{"p1", "none"},
 	"entry with inbox.put, office hours":    PutInbox{ID: "wa", Name: "WhatsApp", Assignment: InboxAssignment{Hours: "office", OutsideHours: "wait"}},
 	"entry with agent.presence, deputy":     PutPresence{Agent: "chris", Status: "away", Deputy: "ann"},
-	"entry with schedule.put, duty": PutSchedule{ID: "office", Name: "Office", Zone: "UTC", Ahead: store.ScheduleHorizon{Stints: []store.ShiftAssignment{{AtMs: 1, Shift: 0, Turn: 2}}},
+	"entry with schedule.put, duty": PutSchedule{ID: "office", Name: "Office", Zone: "UTC", Ahead: store.ScheduleHorizon{ShiftAssignments: []store.ShiftAssignment{{AtMs: 1, Shift: 0, Turn: 2}}},
 		Exceptions: []ScheduleException{{Date: "2026-12-24", Agents: []RosterEntry{{Agent: "ann"}}, Shift: "early"}, {Date: "2026-12-25", Closed: true, UID: "x@example.com"}},
 		Shifts:     []Shift{{Name: "early", Days: []string{"mon"}, From: "06:00", To: "14:00", Rotate: "daily", RotateFrom: "2027-01-04"}}},
 	"entry with schedule.put, presence":           PutSchedule{ID: "office", Name: "Office", Zone: "UTC", Presence: true},
@@ -76,7 +76,7 @@ func init() {
 var laterRecords = map[string]store.Record{
 	"record with routing inputs": {ID: store.RecordID{Index: 8, N: 0}, Event: store.ConversationOpened, Conversation: 9, Number: 12, Routing: store.RoutingInputs{
 		Status: store.StatusOpen, State: store.StateAssigned, Priority: 3, QueueSeq: 4, Requires: store.Requirement{Language: "fi"},
-		Override: store.PolicyOverride{FewerThan: 5}, Desk: 6, Lead: true, Refunded: "r", Paused: []store.AgentHandle{7}}},
+		Override: store.PolicyOverride{FewerThan: 5}, ReplyInbox: 6, Lead: true, Refunded: "r", Paused: []store.AgentHandle{7}}},
 	"record of a request": {ID: store.RecordID{Index: 8, N: 0}, Event: store.ConversationReopened, Conversation: 9, Command: 14,
 		Replay: &store.ReplayDetails{Options: []byte{0xa0}, Subject: 3, Closed: []byte{0xa1, 1, 9}}},
 	"record of a baseline": {ID: store.RecordID{Index: 8, N: 0}, Event: store.RoutingBaseline, Number: 12, Baseline: &store.Baseline{
@@ -87,14 +87,14 @@ var laterRecords = map[string]store.Record{
 			Ring:    []store.BaselineMember{{Agent: 3, Weight: 2, Skips: true, Draining: true, Allowance: 1, AllowanceMs: 4, LastTurn: store.RecordID{Index: 5, N: 6}, GivenMs: []int64{7}}},
 			Cursors: []store.BaselineCursor{{Inbox: 2, Restriction: "r", Agent: 3, Before: 1, Seated: true, Slot: 1, Slots: 2, Balances: []store.Balance{{Agent: 3, Amount: -4}}}},
 			Credits: []store.BaselineCredit{{Agent: 3, Seq: 4, ExpiresMs: 5, Refund: true, Inbox: 2, Restriction: "r"}}}}}},
-	"record of a merge": {ID: store.RecordID{Index: 8, N: 0}, Actor: "agent:x", Event: store.ContactMerged, Contact: 7, EventDetails: store.EventDetails{Other: 9}},
+	"record of a merge": {ID: store.RecordID{Index: 8, N: 0}, Actor: "agent:x", Event: store.ContactMerged, Contact: 7, EventDetails: store.EventDetails{MergedContact: 9}},
 	"record of a rule": {ID: store.RecordID{Index: 8, N: 2}, Actor: "rule:vip", Via: "system:twilio", Event: store.RuleRan, Conversation: 9,
 		Decision:     &store.Decision{Kind: store.DecidedRule, Trigger: store.ConversationOpened, Assignee: 3, Rule: "vip", RuleRevision: 70, UnmatchedRules: []store.UnmatchedRule{{Rule: 5, Failed: "/all/1"}}},
 		EventDetails: store.EventDetails{RuleDetails: store.RuleDetails{Rule: 4, Version: 70, Run: 6, Step: 2, Outcome: "done", Note: "n1"}}},
 	"record of a view":  {ID: store.RecordID{Index: 8, N: 1}, Actor: "agent:ann", Event: store.ViewChanged, EventDetails: store.EventDetails{View: 3}},
 	"record of a shift": {ID: store.RecordID{Index: 7, N: 1}, Actor: "system:timer", Event: store.ShiftBegan, EventDetails: store.EventDetails{FromMs: 1, Schedule: 3, Shift: "early"}},
 	"record of a presence": {ID: store.RecordID{Index: 7, N: 1}, Actor: "system:timer", Event: store.PresenceChanged, Agent: 3, Status: rotation.StatusAway, Previous: 5,
-		EventDetails: store.EventDetails{Reason: "lunch", FromMs: 1, UntilMs: 2, PlannedBy: "agent:boss", Loss: 4}},
+		EventDetails: store.EventDetails{Reason: "lunch", FromMs: 1, UntilMs: 2, PlannedBy: "agent:boss", PreviousLoss: 4}},
 	"record with notices": {ID: store.RecordID{Index: 7, N: 2}, Actor: "system:timer", Event: store.MessageReceived, Conversation: 9,
 		EventDetails: store.EventDetails{Notices: []store.Notice{{Agent: 3, Kind: store.NoticeMessage, Channels: store.ChannelStream}, {Agent: 4, Kind: store.NoticeFollowed, Channels: store.AllChannels}}}},
 }

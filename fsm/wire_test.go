@@ -110,7 +110,7 @@ var samples = []Command{
 func sampleEntry(c Command) Entry {
 	it := NewItem(c, "agent:mallory", "asserted", store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:mallory", Text: "key-1"})
 	it.NotAfterMs = 1_800_000_060_000
-	return Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: 1_800_000_000_000, Items: []Item{it}}
+	return Entry{Format: EntryFormat, MinFeatureLevel: 1, TimeMs: 1_800_000_000_000, Items: []Item{it}}
 }
 
 // goldenLines returns the named encodings that must never change.
@@ -119,7 +119,7 @@ func goldenLines() (lines [][2]string) {
 	for _, r := range registrations {
 		add(fmt.Sprintf("kind %d", r.kind), r.name)
 	}
-	add("entry of nothing", hex.EncodeToString(EncodeEntry(Entry{MinSemantics: 1, TimeMs: 1_800_000_000_000})))
+	add("entry of nothing", hex.EncodeToString(EncodeEntry(Entry{MinFeatureLevel: 1, TimeMs: 1_800_000_000_000})))
 	for _, c := range samples {
 		add("entry of "+kindOf(c).Name(), hex.EncodeToString(EncodeEntry(sampleEntry(c))))
 	}
@@ -193,7 +193,7 @@ var sampleGroupRecord = store.Record{ID: store.RecordID{Index: 1043, N: 0}, Seq:
 func sampleRows() map[string]any {
 	return map[string]any{
 		"header": store.SnapshotHeader{Magic: store.SnapshotMagic, Format: store.SnapshotFormat, Meta: store.Meta{Index: 1, Seq: 2, NowMs: 3, Chain: [32]byte{4}, ClusterID: "cl-1", FeatureLevel: 1,
-			Collation: 1, Term: 5, Leader: "n1", LastHandle: 6, Settings: store.Settings{MaxKeys: 7}, LastSmall: 8}},
+			Collation: 1, Term: 5, Leader: "n1", LastHandle: 6, Settings: store.Settings{MaxKeys: 7}, LastConfigHandle: 8}},
 		"header, records forgotten": store.SnapshotHeader{Magic: store.SnapshotMagic, Format: store.SnapshotFormat, Meta: store.Meta{Index: 1, Settings: store.Settings{RecordBytes: 2},
 			Deleted: store.DeletedRecords{Segments: 3, Last: store.RecordID{Index: 4, N: 5}, Chain: [32]byte{6}, Early: 7}}},
 		"header, checkpoint": store.SnapshotHeader{Magic: store.SnapshotMagic, Format: store.SnapshotFormat, Meta: store.Meta{Index: 1,
@@ -203,9 +203,9 @@ func sampleRows() map[string]any {
 		"agents": store.Agent{Handle: 1, ID: "chris", Name: "Chris", SortKey: "\x01", Kind: store.Shared, CreatedMs: 2, Revision: 3,
 			Presence: store.Presence{Status: rotation.StatusAway, Reason: "lunch", SinceMs: 4, By: "agent:chris"}},
 		"agents, attributes": store.Agent{Handle: 1, ID: "chris", Languages: []string{"es"}, Regions: []string{"EU"}, Skills: []string{"vip"},
-			Email: "chris@example.com", Role: store.RoleAdmin, Pending: true, Fields: []store.Attribute{{Name: "desk", Value: "4"}}, Removed: true},
+			Email: "chris@example.com", Role: store.RoleAdmin, NotOnboarded: true, Fields: []store.Attribute{{Name: "desk", Value: "4"}}, Removed: true},
 		"teams, groups": store.Team{Handle: 1, ID: "sales", Roster: store.Roster{{Agent: 2}, {Group: 3}}, Supervisors: []store.AgentHandle{4}, SelfJoin: true, Removed: true},
-		"chores":        store.Job{Kind: store.JobRehome, Agent: 1, Team: 2, Trigger: store.AgentRemoved, Actor: "agent:boss", Via: "asserted", StartedMs: 3, Resume: 4},
+		"chores":        store.Job{Kind: store.JobReroute, Agent: 1, Team: 2, Trigger: store.AgentRemoved, Actor: "agent:boss", Via: "asserted", StartedMs: 3, Resume: 4},
 		"groups":        store.Group{Handle: 1, ID: "uk", Name: "UK", Members: []store.AgentHandle{2}, Revision: 3, Removed: true},
 		"agents, planned": store.Agent{Handle: 1, ID: "chris", Name: "Chris", Presence: store.Presence{Status: rotation.StatusUnavailable, By: "system:timer", UntilMs: 5,
 			Lease: store.Lease{PeriodMs: 6, ExpiresMs: 7, Awaiting: true, TimerMs: 8}},
@@ -215,14 +215,14 @@ func sampleRows() map[string]any {
 		"agents, with a deputy": store.Agent{Handle: 1, ID: "chris", Presence: store.Presence{Deputy: 2, Before: []store.PreviousPresence{{Deputy: 3}}}, Plan: store.PlannedPresence{FromMs: 1, Deputy: 2}},
 		"agents, with a calendar": store.Agent{Handle: 1, ID: "chris", Calendar: &store.AbsenceCalendar{Address: store.EncryptedSecret{1}, Host: "calendar.example.com", Zone: "Europe/Berlin",
 			SetMs: 2, FromMs: 3, UntilMs: 4, Reason: "status", Detail: "gone", FailedMs: 5}},
-		"teams, when away":    store.Team{Handle: 1, ID: "sales", WhenAway: store.AtOnce, DwellMs: 2},
+		"teams, when away":    store.Team{Handle: 1, ID: "sales", WhenAway: store.RequeueImmediately, DwellMs: 2},
 		"members, settling":   store.Member{Team: 1, Agent: 2, Rank: "\x01", Verdict: rotation.Settling, SettledMs: 3},
 		"timers, resumed":     store.Timer{DueMs: 1, Kind: store.TimerRequeue, Team: 2, Agent: 3, Resume: 4},
 		"header, lease grace": store.SnapshotHeader{Magic: store.SnapshotMagic, Format: store.SnapshotFormat, Meta: store.Meta{Index: 1, LeaseGraceMs: 2}},
 		"teams": store.Team{Handle: 1, ID: "sales", Name: "Sales", Members: 2, Revision: 3, Rotation: store.Rotation{Order: store.OrderList, AssignTo: rotation.AssignToAnyone,
 			Per: store.PerInbox, FallbackChain: store.FallbackChain{Fallback: store.FallbackAgent, FallbackAgent: 4}, DrainBurst: 5, DrainIntervalMs: 6, AlertAfterMs: 7}},
-		"teams, by hand":           store.Team{Handle: 1, ID: "sales", ManualHandling: store.ManualHandling{ByHand: true, HeldAlertMs: 60_000}},
-		"conversations, passed on": store.Conversation{Handle: 1, ID: "c1", Decided: 12, Home: 6},
+		"teams, by hand":           store.Team{Handle: 1, ID: "sales", ManualHandling: store.ManualHandling{AutoAssignOff: true, HeldAlertMs: 60_000}},
+		"conversations, passed on": store.Conversation{Handle: 1, ID: "c1", LastDecision: 12, HomeTeam: 6},
 		"inboxes, of supervisors":  store.Inbox{Handle: 1, ID: "sms", Rules: store.InboxRouting{Reassign: store.ReassignSupervisors}},
 		"members":                  store.Member{Team: 1, Agent: 2, Rank: "\x01", Position: 3, Verdict: rotation.Away, JoinedMs: 4, Draining: true, Allowance: 5, AllowanceMs: 6},
 		"cursors":                  store.Cursor{Team: 1, Inbox: 2, Restriction: "area=uk", Rank: "\x01", Agent: 3, UsedSeq: 4},
@@ -236,11 +236,11 @@ func sampleRows() map[string]any {
 		"chores of a contact":      store.Job{Kind: store.JobOwner, Agent: 1, Trigger: store.ContactChanged, Resume: 4, Contact: 5, Inbox: 6},
 		"inboxes, set owner":       store.Inbox{Handle: 1, ID: "sms", Rules: store.InboxRouting{SetOwner: store.FirstAssigneeOwns}},
 		"contacts, qualified":      store.Contact{Handle: 1, ID: "p1", Revision: 3, QualifiedMs: 5},
-		"chores of rules":          store.Job{Kind: store.JobRule, Trigger: store.ScheduleOpened, RuleJobParams: store.RuleJobParams{On: "schedule_opened", Schedule: 7, Word: "early", Waits: store.PendingOpened, Seq: 0, Rule: 0}},
-		"conversations, in rounds": store.Conversation{Handle: 1, ID: "c1", ManualDecisions: store.ManualDecisions{Rounds: 38}},
-		"chores of rules, whose":   store.Job{Kind: store.JobDisowned, Trigger: store.RuleRemoved, Actor: "agent:boss", RuleJobParams: store.RuleJobParams{Rule: 8}},
-		"chores of rules, since":   store.Job{Kind: store.JobRule, Trigger: store.ScheduleOpened, RuleJobParams: store.RuleJobParams{Schedule: 7, Waits: store.PendingOpened, Seq: 24}},
-		"conversations, willed":    store.Conversation{Handle: 1, ID: "c1", ManualDecisions: store.ManualDecisions{ManualSeq: 36, PrioritizedSeq: 37, Rounds: 0}},
+		"chores of rules":          store.Job{Kind: store.JobRule, Trigger: store.ScheduleOpened, RuleJobParams: store.RuleJobParams{On: "schedule_opened", Schedule: 7, StatusOrShift: "early", WaitKind: store.PendingOpened, Seq: 0, Rule: 0}},
+		"conversations, in rounds": store.Conversation{Handle: 1, ID: "c1", ManualDecisions: store.ManualDecisions{RuleSnoozes: 38}},
+		"chores of rules, whose":   store.Job{Kind: store.JobEndRuns, Trigger: store.RuleRemoved, Actor: "agent:boss", RuleJobParams: store.RuleJobParams{Rule: 8}},
+		"chores of rules, since":   store.Job{Kind: store.JobRule, Trigger: store.ScheduleOpened, RuleJobParams: store.RuleJobParams{Schedule: 7, WaitKind: store.PendingOpened, Seq: 24}},
+		"conversations, willed":    store.Conversation{Handle: 1, ID: "c1", ManualDecisions: store.ManualDecisions{ManualSeq: 36, PrioritizedSeq: 37, RuleSnoozes: 0}},
 		"conversations, waited":    store.Conversation{Handle: 1, ID: "c1", Messages: store.MessageStats{ReplyWait: store.ReplyWait{SinceMs: 5, TriggeredSeconds: 60, DueMs: 7}}},
 		"contacts, owned":          store.Contact{Handle: 1, ID: "p1", Revision: 3, Owner: 4},
 		"conversations, for an owner, of a desk": store.Conversation{Handle: 1, ID: "c1", RepliesTo: store.ReplyDestination{Team: 2, Inbox: 3},
@@ -254,7 +254,7 @@ func sampleRows() map[string]any {
 		"queues":                   store.Queue{Team: 1, Waiting: 2, SinceMs: 3, AlertMs: 4, Alerted: true, Unserved: true},
 		"timers":                   store.Timer{DueMs: 1, Kind: store.TimerAllowance, Team: 2, Agent: 3},
 		"keys": store.IdempotencyRow{Hash: store.KeyHash{1}, Request: store.KeyHash{2}, ExpiresMs: 3, Created: true, Subject: store.ResourceRef{Kind: store.ResourceConversation, Handle: 4}, Decision: store.RecordID{Index: 5, N: 6},
-			Rejection: &store.Rejection{Reason: store.AlreadyAssigned, Detail: "x", Fields: []store.FieldError{{Pointer: "/a", Code: "b", Detail: "c"}}, Assignee: "uk", Decision: store.RecordID{Index: 7, N: 8}, Differs: []string{"inbox"}},
+			Rejection: &store.Rejection{Reason: store.AlreadyAssigned, Detail: "x", Fields: []store.FieldError{{Pointer: "/a", Code: "b", Detail: "c"}}, Assignee: "uk", Decision: store.RecordID{Index: 7, N: 8}, DifferingFields: []string{"inbox"}},
 			Seq:       9, Index: 10},
 		"keys, warned": store.IdempotencyRow{Hash: store.KeyHash{1}, Request: store.KeyHash{2}, ExpiresMs: 3, Subject: store.ResourceRef{Kind: store.ResourceTeam, Handle: 4}, Seq: 9, Index: 10,
 			Warnings: store.WarnFallbackAbsent | store.WarnTeamEmpty},
@@ -285,8 +285,8 @@ func sampleRows() map[string]any {
 		"inboxes, office hours":    store.Inbox{Handle: 1, ID: "sms", Rules: store.InboxRouting{OfficeHours: store.OfficeHours{Hours: 2, Outside: store.OutsideWait}}},
 		"schedules, edited shifts": store.Schedule{Handle: 1, ID: "office", Hours: store.ScheduleHours{Exceptions: []store.ExceptionRow{{Date: 20811, CoverOnly: true}}, Shifts: []store.ShiftRow{{Name: "early", TurnOffset: 2}}}},
 		"schedules, a holiday":     store.Schedule{Handle: 1, ID: "office", Hours: store.ScheduleHours{Exceptions: []store.ExceptionRow{{Date: 20811, Closed: true, UID: "x@example.com"}}}},
-		"schedules, duty": store.Schedule{Handle: 1, ID: "office", Horizon: store.ScheduleHorizon{Stints: []store.ShiftAssignment{{AtMs: 1, Shift: 2, Turn: -3, Cover: 4}}}, Hours: store.ScheduleHours{
-			Exceptions: []store.ExceptionRow{{Date: 20811, Agents: store.Roster{{Agent: 2}}, Shift: "early", Covers: true, Usual: true}},
+		"schedules, duty": store.Schedule{Handle: 1, ID: "office", Horizon: store.ScheduleHorizon{ShiftAssignments: []store.ShiftAssignment{{AtMs: 1, Shift: 2, Turn: -3, Cover: 4}}}, Hours: store.ScheduleHours{
+			Exceptions: []store.ExceptionRow{{Date: 20811, Agents: store.Roster{{Agent: 2}}, Shift: "early", Covers: true, UsualHours: true}},
 			Shifts:     []store.ShiftRow{{Name: "early", Rotate: store.RotateWeekly, FirstDate: 20811}}}},
 		"schedules, presence": store.Schedule{Handle: 1, ID: "office", Presence: true},
 		"timers, shift":       store.Timer{DueMs: 1, Kind: store.TimerShift, Ref: 2, Agent: 3, Resume: 4<<32 | 8},
@@ -294,9 +294,9 @@ func sampleRows() map[string]any {
 		"timers, schedule":    store.Timer{DueMs: 1, Kind: store.TimerSchedule, Ref: 2},
 
 		"conversations, offered": store.Conversation{Handle: 1, ID: "c1", Assignment: store.Assignment{State: store.StateOffered, Offered: 4}, OfferedTo: []store.AgentHandle{2, 3}},
-		"offers":                 store.Offer{Handle: 1, Conversation: 2, Team: 3, Agent: 4, MadeMs: 5, DueMs: 6, Credit: 7, Status: store.OfferEndDeclined, EndedMs: 8, Made: store.RecordID{Index: 9, N: 1}, WithdrawalReason: 0},
+		"offers":                 store.Offer{Handle: 1, Conversation: 2, Team: 3, Agent: 4, MadeMs: 5, DueMs: 6, Credit: 7, Status: store.OfferEndDeclined, EndedMs: 8, DecisionRecord: store.RecordID{Index: 9, N: 1}, WithdrawalReason: 0},
 		"conversations, escalated": store.Conversation{Handle: 1, ID: "c1", Escalation: &store.Escalation{Team: 2, DueMs: 3,
-			Done: []store.CompletedEscalation{{Team: 2, Number: 1, AtMs: 4, Step: store.EscalationStep{When: store.WhenNoReply, AfterMs: 5, Do: store.EscalateToAgent, Team: 6, Agent: 7, Priority: 8, OnlyFirst: true, Clock: 0}, Outcome: store.EscalationAtCapacity}}, Tried: []store.AgentHandle{9}, SinceMs: 10, OfferedMs: 11, Seq: 12, Given: 13, Seen: true}},
+			Completed: []store.CompletedEscalation{{Team: 2, Number: 1, AtMs: 4, Step: store.EscalationStep{When: store.WhenNoReply, AfterMs: 5, Do: store.EscalateToAgent, Team: 6, Agent: 7, Priority: 8, OnlyFirst: true, Clock: 0}, Outcome: store.EscalationAtCapacity}}, TriedAgents: []store.AgentHandle{9}, SinceMs: 10, OfferedMs: 11, Seq: 12, AssignmentCount: 13, Seen: true}},
 		"teams, escalations":      store.Team{Handle: 1, ID: "sales", Escalations: []store.EscalationStep{{When: store.WhenNoReply, AfterMs: 5, Do: store.EscalateToAgent, Team: 6, Agent: 7, Priority: 8, OnlyFirst: true, Clock: 0}}},
 		"conversations, narrowed": store.Conversation{Handle: 1, ID: "c1", Constraints: &store.RuleConstraints{Team: 4, Requires: store.Requirement{Language: "de"}, Override: store.PolicyOverride{AssignTo: 3, Strategy: 2, FewerThan: 5, AnyLoad: true, Shift: 7}}},
 		"agents, limits":          store.Agent{Handle: 1, ID: "chris", Limits: store.AgentLimits{Open: 2}},
@@ -468,7 +468,7 @@ func TestNewerEntriesAreRejected(t *testing.T) {
 	unknownKind, unknownField, featureLevel := sampleEntry(samples[1]), sampleEntry(samples[1]), sampleEntry(samples[1])
 	unknownKind.Items[0].Kind = 9999
 	unknownField.Items[0].Body = store.Encode(newerAgent{samples[1].(PutAgent), 1})
-	featureLevel.MinSemantics = store.MaxFeatureLevel + 1
+	featureLevel.MinFeatureLevel = store.MaxFeatureLevel + 1
 	format := EncodeEntry(entry)
 	format[0]++
 
@@ -497,11 +497,11 @@ func TestOneUnreadableItemStopsTheWholeEntry(t *testing.T) {
 	before := snapshotBytes(t, h.state)
 	bad := h.item(putAgent(2))
 	bad.Body = bad.Body[:len(bad.Body)-1]
-	e := Entry{MinSemantics: 1, TimeMs: h.nowMs + 1, Items: []Item{h.item(putAgent(1)), bad}}
+	e := Entry{MinFeatureLevel: 1, TimeMs: h.nowMs + 1, Items: []Item{h.item(putAgent(1)), bad}}
 	if _, err := Apply(h.state, 2, e); err == nil || !strings.Contains(err.Error(), "item 1") {
 		t.Errorf("got %v, want an error that names the item", err)
 	}
-	if _, err := Apply(h.state, 1, Entry{MinSemantics: 1}); err == nil {
+	if _, err := Apply(h.state, 1, Entry{MinFeatureLevel: 1}); err == nil {
 		t.Error("an entry was applied a second time")
 	}
 	if !bytes.Equal(before, snapshotBytes(t, h.state)) {

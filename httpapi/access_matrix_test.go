@@ -40,26 +40,26 @@ type matrixCaller struct {
 }
 
 var (
-	colleagueHides = []string{conversationOfB, reasonOfB} // contacts.read is for all contacts
-	outsiderHides  = []string{conversationOfB, contactOfB, reasonOfB}
+	hiddenFromColleague = []string{conversationOfB, reasonOfB} // contacts.read is for all contacts
+	hiddenFromOutsider  = []string{conversationOfB, contactOfB, reasonOfB}
 )
 
 var matrixCallers = []matrixCaller{
-	{"agent", `"agent":"lead-a"`, "", colleagueHides},
-	{"desk", `"role":"agent","acts_for_others":true`, "", colleagueHides},
-	{"desk-for-agent", `"role":"admin","acts_for_others":true`, "agent:lead-a", colleagueHides},
-	{"desk-for-admin", `"role":"agent","acts_for_others":true`, "agent:boss", colleagueHides},
+	{"agent", `"agent":"lead-a"`, "", hiddenFromColleague},
+	{"desk", `"role":"agent","acts_for_others":true`, "", hiddenFromColleague},
+	{"desk-for-agent", `"role":"admin","acts_for_others":true`, "agent:lead-a", hiddenFromColleague},
+	{"desk-for-admin", `"role":"agent","acts_for_others":true`, "agent:boss", hiddenFromColleague},
 	{"sue", `"agent":"sue"`, "", []string{conversationOfB}},
 	{"supervisor", `"role":"supervisor"`, "", []string{conversationOfB}},
 	{"auditor", `"role":"auditor"`, "", []string{reasonOfB}},
-	{"operator", `"role":"operator"`, "", outsiderHides},
-	{"connector-of-inbox", `"role":"connector","inboxes":["box-a"]`, "", outsiderHides},
-	{"integration-of-inbox", `"role":"integration","inboxes":["box-a"]`, "", outsiderHides},
-	{"auditor-of-team", `"role":"auditor","teams":["team-a"]`, "", outsiderHides},
-	{"supervisor-of-team", `"role":"supervisor","teams":["team-a"]`, "", outsiderHides},
-	{"sue-of-team", `"agent":"sue","teams":["team-a"]`, "", outsiderHides},
-	{"admin-of-team", `"role":"admin","teams":["team-a"]`, "", outsiderHides},
-	{"admin-of-inbox", `"role":"admin","inboxes":["box-a"]`, "", outsiderHides},
+	{"operator", `"role":"operator"`, "", hiddenFromOutsider},
+	{"connector-of-inbox", `"role":"connector","inboxes":["box-a"]`, "", hiddenFromOutsider},
+	{"integration-of-inbox", `"role":"integration","inboxes":["box-a"]`, "", hiddenFromOutsider},
+	{"auditor-of-team", `"role":"auditor","teams":["team-a"]`, "", hiddenFromOutsider},
+	{"supervisor-of-team", `"role":"supervisor","teams":["team-a"]`, "", hiddenFromOutsider},
+	{"sue-of-team", `"agent":"sue","teams":["team-a"]`, "", hiddenFromOutsider},
+	{"admin-of-team", `"role":"admin","teams":["team-a"]`, "", hiddenFromOutsider},
+	{"admin-of-inbox", `"role":"admin","inboxes":["box-a"]`, "", hiddenFromOutsider},
 }
 
 const (
@@ -238,13 +238,13 @@ func (c *accessFixture) rowsOfB(scoped bool) string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	s := c.state
-	talk, _ := s.Conversations.ByID(conversationOfB)
-	ruled, _ := s.Conversations.ByID(conversationOfB + "-ruled")
+	conversation, _ := s.Conversations.ByID(conversationOfB)
+	routedByRule, _ := s.Conversations.ByID(conversationOfB + "-ruled")
 	inbox, _ := s.Inboxes.ByID("box-b")
 	rule, _ := s.Rules.ByID("rule-b")
 	connector, _ := s.Connectors.ByID("connector-b")
 	webhook, _ := s.Webhooks.ByID("webhook-b")
-	rows := []any{talk, ruled, inbox, rule, connector, webhook, slices.Collect(s.Runs.OfRule(rule.Handle, 0, 0)), len(slices.Collect(s.Conversations.OfContact(talk.Contact)))}
+	rows := []any{conversation, routedByRule, inbox, rule, connector, webhook, slices.Collect(s.Runs.OfRule(rule.Handle, 0, 0)), len(slices.Collect(s.Conversations.OfContact(conversation.Contact)))}
 	if scoped {
 		offered, _ := s.Conversations.ByID(conversationOfB + "-offered")
 		team, _ := s.Teams.ByID("team-b")
@@ -280,13 +280,13 @@ func TestAccessMatrix(t *testing.T) {
 			continue
 		}
 		for _, plain := range c.requestsFor(rt, "b") {
-			ways := []string{plain}
+			variants := []string{plain}
 			if batch.IsAllowedInBatch(&rt) {
-				ways = append(ways, inBatch(plain))
+				variants = append(variants, inBatch(plain))
 			}
 			for _, by := range matrixCallers {
 				scoped := strings.Contains(by.name, "-of-")
-				for _, request := range ways {
+				for _, request := range variants {
 					cells++
 					r := c.send(by.name, request)
 					if found := markersIn(request, r, by.hidden); len(found) > 0 {
@@ -305,7 +305,7 @@ func TestAccessMatrix(t *testing.T) {
 				}
 			}
 			if rt.Permission != "access.write" {
-				showing += min(1, len(markersIn(plain, c.send("admin", plain), outsiderHides)))
+				showing += min(1, len(markersIn(plain, c.send("admin", plain), hiddenFromOutsider)))
 				if c.rowsOfB(true) != before[true] {
 					changing++
 				}

@@ -196,7 +196,7 @@ func TestAccessControlIsEnabledOnlyLocally(t *testing.T) {
 // TestReadyzHidesDetailsFromAnonymousCallers checks that anonymous callers learn only whether the node is ready.
 func TestReadyzHidesDetailsFromAnonymousCallers(t *testing.T) {
 	g := newSecuredAPI(t)
-	g.checks = []Check{{Name: "disk", OK: true, Detail: "80 % free", Fails: Readiness}}
+	g.checks = []Check{{Name: "disk", OK: true, Detail: "80 % free", FailsProbes: Readiness}}
 	if r := g.request("", "GET", "/readyz?verbose", ""); r.status != 200 || r.body != "ready\n" {
 		t.Errorf("a stranger: %d %q", r.status, r.body)
 	}
@@ -298,20 +298,20 @@ func TestScopedTokens(t *testing.T) {
 	defer result.Body.Close()
 	g.mustRequest(t, "admin", "POST", "/v1/conversations/hidden/close", "")
 	g.mustRequest(t, "admin", "POST", "/v1/conversations/seen/close", "")
-	heard := 0
+	received := 0
 	for lines := bufio.NewScanner(result.Body); lines.Scan(); {
 		if strings.Contains(lines.Text(), `"hidden"`) {
 			t.Fatalf("the stream tells %s", lines.Text())
 		}
 		if strings.Contains(lines.Text(), `"seen"`) {
-			heard++
+			received++
 		}
 		if strings.Contains(lines.Text(), "conversation.closed") {
 			break
 		}
 	}
-	if heard < 2 {
-		t.Errorf("the stream told %d events of what the token reaches", heard)
+	if received < 2 {
+		t.Errorf("the stream told %d events of what the token reaches", received)
 	}
 }
 
@@ -320,11 +320,11 @@ func TestScopedTokens(t *testing.T) {
 func TestLocalOnlyWithoutAccessControl(t *testing.T) {
 	m := newFakeCluster(t)
 	var reported []bool
-	h, err := New(Options{Cluster: m, Access: AccessOptions{NearbyOnly: true, Tell: func(controlled bool) { reported = append(reported, controlled) }}})
+	h, err := New(Options{Cluster: m, Access: AccessOptions{LocalOnly: true, OnControlChange: func(controlled bool) { reported = append(reported, controlled) }}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	ask := func(from, method, path string, headers ...string) testResponse {
+	send := func(from, method, path string, headers ...string) testResponse {
 		return doRequest(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			r.RemoteAddr = from
 			h.ServeHTTP(w, r)
@@ -338,14 +338,14 @@ func TestLocalOnlyWithoutAccessControl(t *testing.T) {
 		{"127.0.0.1:1", "/v1/agents", nil, 200}, {"[::1]:1", "/v1/agents", nil, 200}, {"192.0.2.1:1", "/v1/agents", nil, 403}, {"192.0.2.1:1", "/livez", nil, 200},
 		{"127.0.0.1:1", "/v1/agents", []string{"X-Forwarded-For", "192.0.2.1"}, 403}, {"127.0.0.1:1", "/v1/agents", []string{"Forwarded", "for=192.0.2.1"}, 403},
 	} {
-		if r := ask(test.from, "GET", test.path, test.headers...); r.status != test.want {
+		if r := send(test.from, "GET", test.path, test.headers...); r.status != test.want {
 			t.Errorf("%s from %s, %v: %d, want %d: %s", test.path, test.from, test.headers, r.status, test.want, r.body)
 		}
 	}
-	if r := ask("127.0.0.1:1", "POST", "/v1/access/start"); r.status != 201 {
+	if r := send("127.0.0.1:1", "POST", "/v1/access/start"); r.status != 201 {
 		t.Fatalf("%d %s", r.status, r.body)
 	}
-	if r := ask("192.0.2.1:1", "GET", "/v1/agents"); r.status != 401 || !slices.Equal(reported, []bool{false, true}) {
+	if r := send("192.0.2.1:1", "GET", "/v1/agents"); r.status != 401 || !slices.Equal(reported, []bool{false, true}) {
 		t.Errorf("once it is controlled: %d %s; the node was told %v", r.status, r.body, reported)
 	}
 }

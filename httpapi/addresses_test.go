@@ -40,13 +40,13 @@ func TestAddressFormatsResolveToOneContact(t *testing.T) {
 		req("PUT", "/v1/contacts/eve", fmt.Sprintf(`{"name":"Eve","addresses":[%q]}`, written), `"code":"address_taken"`)
 	}
 	req("GET", "/v1/contacts?address=+4915123456789", "", `"id":"ann"`) // the plus is decoded as a space
-	for _, begun := range []string{"smi", "ANN", "+4915", "00491512", "+49%20(151)%202"} {
-		req("GET", "/v1/contacts?q="+begun, "", `"id":"ann"`)
+	for _, prefix := range []string{"smi", "ANN", "+4915", "00491512", "+49%20(151)%202"} {
+		req("GET", "/v1/contacts?q="+prefix, "", `"id":"ann"`)
 	}
 	req("GET", "/v1/contacts?q=mith", "", `"items":[]`)
 	req("PUT", "/v1/contacts/jose", `{"name":"José Núñez-Weiß"}`, `"id":"jose"`)
-	for _, begun := range []string{"jose", "JOSÉ NUÑ", "nunez", "núñez-weiss"} {
-		req("GET", "/v1/contacts?q="+url.QueryEscape(begun), "", `"id":"jose"`)
+	for _, prefix := range []string{"jose", "JOSÉ NUÑ", "nunez", "núñez-weiss"} {
+		req("GET", "/v1/contacts?q="+url.QueryEscape(prefix), "", `"id":"jose"`)
 	}
 	req("GET", "/v1/contacts?q=%20", "", `"code":"out_of_range"`)
 	req("PATCH", "/v1/contacts/ann", `{"blocked":true}`, `"blocked":true`)
@@ -92,10 +92,10 @@ func TestSameMessageInAnotherInbox(t *testing.T) {
 // entries that it wrote.
 func normalizeAllAddresses(t *testing.T, m *fakeCluster) (entries uint64) {
 	t.Helper()
-	begun := m.View(0).Index
+	startIndex := m.View(0).Index
 	for range 10_000 {
 		if jobs.NewAddressNormalizer(jobs.Options{Cluster: m}).RunOnce(context.Background()) == jobs.NormalizeInterval { // a new normalizer simulates a new leader
-			return m.View(0).Index - begun
+			return m.View(0).Index - startIndex
 		}
 	}
 	t.Fatal("it does not come to an end")
@@ -116,7 +116,7 @@ func TestLeaderNormalizesOldAddresses(t *testing.T) {
 	put("ann", "ann@example.com")
 	put("ann2", "Ann@Example.com")
 	put("uli", "0664 1234567")
-	for i := range 2*fsm.MaxReadings + 10 {
+	for i := range 2*fsm.MaxNormalizedContacts + 10 {
 		put(fmt.Sprint("c", i), fmt.Sprintf("+1 555 010 %04d", i))
 	}
 	if entries := normalizeAllAddresses(t, m); entries != 0 {

@@ -120,7 +120,7 @@ func (s *discardingWriter) Write(b []byte) (int, error) {
 func conversationOpener(t testing.TB) (one func()) {
 	m := newFakeCluster(t)
 	setUpInboxWithTeam(t, m)
-	m.lendsItself = true
+	m.borrowsLiveState = true
 	h, n := newHandler(t, m), 0
 	r, err := http.NewRequestWithContext(t.Context(), "POST", "/v1/conversations", nil)
 	if err != nil {

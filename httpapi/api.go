@@ -74,7 +74,7 @@ type Options struct {
 
 	Presets Presets // nil: no presets
 
-	Insight DiagnosticsProvider // nil: no diagnostics
+	Diagnostics DiagnosticsProvider // nil: no diagnostics
 
 	Trust
 }
@@ -153,7 +153,7 @@ func New(o Options) (http.Handler, error) {
 
 // setUpResources gives each resource package that has state its part of the options.
 func setUpResources(a *rest.API, o Options) error {
-	operator.SetUp(a, operator.Config{Operator: o.Operator, Backups: o.Backups, WriteSnapshot: o.WriteSnapshot, Insight: o.Insight, Authority: o.Authority, OpenAPI: openAPI})
+	operator.SetUp(a, operator.Config{Operator: o.Operator, Backups: o.Backups, WriteSnapshot: o.WriteSnapshot, Diagnostics: o.Diagnostics, Authority: o.Authority, OpenAPI: openAPI})
 	teams.SetUp(a)
 	batch.SetUp(a, o.Presets)
 	if err := events.SetUp(a, o.Events, o.Registry); err != nil {

@@ -18,9 +18,9 @@ import (
 
 // A memoryArchive keeps archive files in memory.
 type memoryArchive struct {
-	files  []string
-	during func() // runs after a file is written, before anything is deleted
-	fail   error
+	files      []string
+	afterWrite func() // runs after a file is written, before anything is deleted
+	fail       error
 }
 
 func (a *memoryArchive) store(_ context.Context, _ *store.State, write func(io.Writer) error) error {
@@ -29,8 +29,8 @@ func (a *memoryArchive) store(_ context.Context, _ *store.State, write func(io.W
 		return errors.Join(err, a.fail)
 	}
 	a.files = append(a.files, b.String())
-	if a.during != nil {
-		a.during()
+	if a.afterWrite != nil {
+		a.afterWrite()
 	}
 	return nil
 }
@@ -79,7 +79,7 @@ func remainingConversations(m *fakeCluster) (ids string) {
 // between is kept, and is archived again in its new state.
 func TestArchiveConversations(t *testing.T) {
 	m, h := newClusterWithExpiredConversations(t)
-	to := &memoryArchive{during: func() { doRequest(h, "PUT", "/v1/conversations/b/tags/late", "") }}
+	to := &memoryArchive{afterWrite: func() { doRequest(h, "PUT", "/v1/conversations/b/tags/late", "") }}
 	a := jobs.NewArchiver(jobs.Options{Cluster: m}, to.store)
 	if rest := a.RunOnce(t.Context()); rest != 0 || to.ids(t) != "abc" || remainingConversations(m) != "b" {
 		t.Fatalf("copied %q, left %q, rests for %v", to.ids(t), remainingConversations(m), rest)
@@ -87,7 +87,7 @@ func TestArchiveConversations(t *testing.T) {
 	if r := doRequest(h, "GET", "/v1/cluster/retention", ""); !strings.Contains(r.body, `"forgotten":2,"due":1,"problem":null`) {
 		t.Errorf("how far it is: %s", r.body)
 	}
-	to.during = nil
+	to.afterWrite = nil
 	if a.RunOnce(t.Context()); to.ids(t) != "b" || !strings.Contains(to.files[1], `"late"`) || remainingConversations(m) != "" {
 		t.Errorf("copied %q again, left %q", to.ids(t), remainingConversations(m))
 	}
@@ -131,13 +131,13 @@ func TestArchiveFailureKeepsConversations(t *testing.T) {
 // leader archives again, and the old leader's stale state does no harm.
 func TestArchiveUnderTwoLeaders(t *testing.T) {
 	m, h := newClusterWithExpiredConversations(t)
-	to := &memoryArchive{during: func() { m.fail = unavailableError{"no_leader", "rejected", 0} }}
+	to := &memoryArchive{afterWrite: func() { m.fail = unavailableError{"no_leader", "rejected", 0} }}
 	first := jobs.NewArchiver(jobs.Options{Cluster: m}, to.store)
 	if rest := first.RunOnce(t.Context()); rest != jobs.ArchiveInterval || remainingConversations(m) != "abc" || len(first.Archived) != 3 {
 		t.Fatalf("left %q, and it rests for %v", remainingConversations(m), rest)
 	}
 	doRequest(h, "POST", "/v1/conversations/c/reopen", "")
-	to.during = nil
+	to.afterWrite = nil
 	next := jobs.NewArchiver(jobs.Options{Cluster: m}, to.store)
 	if next.RunOnce(t.Context()); to.ids(t) != "ab" || remainingConversations(m) != "c" {
 		t.Errorf("the next one copied %q, and left %q", to.ids(t), remainingConversations(m))
@@ -184,8 +184,8 @@ func TestArchiveOmitsContactData(t *testing.T) {
 		return fields
 	}
 	before := reported()
-	if shown := doRequest(h, "GET", "/v1/conversations/c", ""); !strings.Contains(shown.body, person) || !strings.Contains(shown.body, `"followers":["eve"]`) {
-		t.Fatalf("nothing could be left out of %s", shown.body)
+	if response := doRequest(h, "GET", "/v1/conversations/c", ""); !strings.Contains(response.body, person) || !strings.Contains(response.body, `"followers":["eve"]`) {
+		t.Fatalf("nothing could be left out of %s", response.body)
 	}
 	if decisions, _ := before["decisions"].([]any); len(decisions) == 0 || before["contact"] != "p" || before["assignee"] != "eve" {
 		t.Errorf("it has lost what matters: %v", before)

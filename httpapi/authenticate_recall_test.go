@@ -30,7 +30,7 @@ func TestRevokedTokenStaysRevokedAfterARestart(t *testing.T) {
 		}
 	}
 	var err error
-	g.handler, err = New(Options{Cluster: &clusterWithoutQuorum{g.fakeCluster}, Access: AccessOptions{Recall: func() MonitoringTokens { return record }}})
+	g.handler, err = New(Options{Cluster: &clusterWithoutQuorum{g.fakeCluster}, Access: AccessOptions{StoredMonitoringTokens: func() MonitoringTokens { return record }}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -69,7 +69,7 @@ func TestNewRouteIsCovered(t *testing.T) {
 		rest.Route{Kind: rest.KindRead, Method: "GET", Path: "/v1/no-right", Action: rest.ReadAction[uncheckedView](uncheckedHandler)},
 	)
 	c := newAccessFixture(t)
-	c.expect("admin", "GET /v1/careless", 200, outsiderHides...)
+	c.expect("admin", "GET /v1/careless", 200, hiddenFromOutsider...)
 	c.expect("admin-of-team", "GET /v1/careless", 200, `"ids":["zq-talk-a"]`)
 	c.expect("", "GET /v1/no-right", 401)
 	c.expect("admin", "GET /v1/no-right", 403)

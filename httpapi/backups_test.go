@@ -24,7 +24,7 @@ func (s scriptedBackups) run(state, part string) BackupRun {
 }
 
 func (s scriptedBackups) Make(context.Context) (BackupRun, error) {
-	r := s.run(BackupUnderWay, BackupWaits)
+	r := s.run(BackupRunning, BackupWaiting)
 	r.Parts[0].Bytes = 0
 	return r, s.err
 }

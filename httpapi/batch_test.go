@@ -81,7 +81,7 @@ func TestBatchKeepsOrder(t *testing.T) {
 		fmt.Fprintf(&text, `{"method":"DELETE","path":"/v1/contacts/own%d/owner"}`+"\n", i)
 	}
 	last := 0
-	m.note = func(e fsm.Entry) {
+	m.onEntry = func(e fsm.Entry) {
 		for _, it := range e.Items {
 			at := numbers[string(it.Key)]
 			if at <= last {
@@ -191,7 +191,7 @@ func TestRoutesAllowedInABatch(t *testing.T) {
 		}
 		got := sendBatch(t, h, fmt.Sprintf(`{"method":%q,"path":%q,"body":{"no such field":1}}`, rt.Method, examplePath(rt)))[0]
 		rejection := strings.Contains(got.Body.Detail, fmt.Sprintf("%s %s is not allowed in a batch", rt.Method, rt.Path))
-		if may := rt.Kind == rest.KindWrite || rt.Kind == rest.KindMessage; rejection == may || got.Status < 400 {
+		if batchable := rt.Kind == rest.KindWrite || rt.Kind == rest.KindMessage; rejection == batchable || got.Status < 400 {
 			t.Errorf("%s %s: %+v", rt.Method, rt.Path, got)
 		}
 		if rejection {
@@ -251,7 +251,7 @@ func TestBatchStopsOnUnknownOutcome(t *testing.T) {
 	for i := range 3 * batch.MaxChunk {
 		text.WriteString(putContactLine(fmt.Sprint("c", i), "C"))
 	}
-	m.lose = true
+	m.loseResponse = true
 	got := sendBatch(t, h, text.String(), rest.IdempotencyKeyHeader, "k")
 	if len(got) != batch.MaxChunk {
 		t.Fatalf("%d lines have an answer, want %d", len(got), batch.MaxChunk)
@@ -302,7 +302,7 @@ func TestUnproposedLineIsRejected(t *testing.T) {
 		outcome string // of the earlier line
 	}{
 		{"key limit", func(m *fakeCluster) { m.state.Settings.MaxKeys = 1 }, 429, rest.OutcomeRejected},
-		{"lost response", func(m *fakeCluster) { m.lose = true }, 503, rest.OutcomeUnknown},
+		{"lost response", func(m *fakeCluster) { m.loseResponse = true }, 503, rest.OutcomeUnknown},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m := newFakeCluster(t)
@@ -460,7 +460,7 @@ func TestBatchDoesNotStarveOtherClients(t *testing.T) {
 	m.hold, m.waiting = make(chan struct{}), make(chan struct{}, 100)
 	h := newHandler(t, m)
 	sizes := make(chan int, 100)
-	m.note = func(e fsm.Entry) { sizes <- len(e.Items) }
+	m.onEntry = func(e fsm.Entry) { sizes <- len(e.Items) }
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
@@ -485,15 +485,15 @@ func TestBatchDoesNotStarveOtherClients(t *testing.T) {
 
 // TestBatchRateLimit checks that each line counts as a request, and that the batch runs at the caller's rate limit.
 func TestBatchRateLimit(t *testing.T) {
-	book := rest.NewRateLimiter(func() ratelimit.Rate { return ratelimit.Rate{PerSecond: 1, Burst: 10} }, nil)
-	let := 0
+	limiter := rest.NewRateLimiter(func() ratelimit.Rate { return ratelimit.Rate{PerSecond: 1, Burst: 10} }, nil)
+	allowed := 0
 	for range 100 {
-		if book.BatchLineDelay(t.Context(), rest.Principal{}) == 0 {
-			let++
+		if limiter.BatchLineDelay(t.Context(), rest.Principal{}) == 0 {
+			allowed++
 		}
 	}
-	if let != 10 {
-		t.Errorf("%d lines are let in at once, want 10", let)
+	if allowed != 10 {
+		t.Errorf("%d lines are let in at once, want 10", allowed)
 	}
 	h, err := New(Options{Cluster: newFakeCluster(t), Rates: func() ratelimit.Rate { return ratelimit.Rate{PerSecond: 100, Burst: 1} }})
 	if err != nil {

@@ -12,12 +12,12 @@ import (
 
 // A scriptedOperator returns a preset error and records its calls.
 type scriptedOperator struct {
-	err   error
-	asked []string
+	err      error
+	requests []string
 }
 
 func (o *scriptedOperator) record(parts ...string) (string, error) {
-	o.asked = append(o.asked, strings.Join(parts, " "))
+	o.requests = append(o.requests, strings.Join(parts, " "))
 	return parts[len(parts)-1], o.err
 }
 
@@ -68,10 +68,10 @@ func TestMembershipRoutes(t *testing.T) {
 		{"POST", "/v1/cluster/transfer", `{"to":"n2"}`, 200, "transfer n2", `{"leader":"n2"}`},
 		{"POST", "/v1/cluster/transfer", "", 200, "transfer ", `{"leader":""}`},
 	} {
-		o.asked = nil
+		o.requests = nil
 		r := doRequest(h, c.method, c.path, c.body)
-		if r.status != c.status || strings.Join(o.asked, ";") != c.asked || !strings.Contains(r.body, c.answer) {
-			t.Errorf("%s %s %s: %d %s %q", c.method, c.path, c.body, r.status, r.body, o.asked)
+		if r.status != c.status || strings.Join(o.requests, ";") != c.asked || !strings.Contains(r.body, c.answer) {
+			t.Errorf("%s %s %s: %d %s %q", c.method, c.path, c.body, r.status, r.body, o.requests)
 		}
 	}
 }

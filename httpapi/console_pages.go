@@ -26,8 +26,8 @@ func serveConsole(a *rest.API, w http.ResponseWriter, r *http.Request) bool {
 	if r.URL.Path == rest.ConsolePage && acceptsHTML(r) {
 		name, page = "index.html", true
 	}
-	file, there := console.Get(name)
-	if !page || !there || r.Method != http.MethodGet && r.Method != http.MethodHead {
+	file, exists := console.Get(name)
+	if !page || !exists || r.Method != http.MethodGet && r.Method != http.MethodHead {
 		return false
 	}
 	header := w.Header()

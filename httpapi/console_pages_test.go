@@ -118,9 +118,9 @@ func TestPagesOfOtherNodes(t *testing.T) {
 		if named := got.Header().Get("Access-Control-Allow-Origin"); (named == origin) != allowed || !allowed && named != "" {
 			t.Errorf("a page of %s: %q", origin, named)
 		}
-		asks := recordRequest(h, "OPTIONS", "http://127.0.0.1:4600/v1/teams/x", "Origin", origin, "Access-Control-Request-Method", "PUT")
-		if (asks.Code == http.StatusNoContent) != allowed {
-			t.Errorf("a page of %s that asks whether it may is answered with %d", origin, asks.Code)
+		preflight := recordRequest(h, "OPTIONS", "http://127.0.0.1:4600/v1/teams/x", "Origin", origin, "Access-Control-Request-Method", "PUT")
+		if (preflight.Code == http.StatusNoContent) != allowed {
+			t.Errorf("a page of %s that asks whether it may is answered with %d", origin, preflight.Code)
 		}
 		signsOut := recordRequest(h, "POST", "http://127.0.0.1:4600/v1/sign-out", "Origin", origin, "Sec-Fetch-Site", "same-site", "Content-Type", "application/json")
 		if rejection := signsOut.Code == http.StatusForbidden; rejection == allowed {

@@ -76,7 +76,7 @@ func TestConsoleBehindProxyThatRewritesHost(t *testing.T) {
 
 func TestHostHeaderCheck(t *testing.T) {
 	const local, remote, foreign = "127.0.0.1:5000", "192.0.2.1:5000", "http://other.example:4600/v1/contacts"
-	private := Hosts{Private: true, Own: []string{"n1.internal:4600"}, IsProxy: func(a netip.Addr) bool { return a.String() == "127.0.0.2" }}
+	private := Hosts{Private: true, OwnNames: []string{"n1.internal:4600"}, IsProxy: func(a netip.Addr) bool { return a.String() == "127.0.0.2" }}
 	listed := Hosts{Allowed: []string{"Desk.example:8080"}}
 	created := func(s *store.State) { s.FoundedAt = store.MaxFeatureLevel }
 	upgraded := func(s *store.State) { s.FoundedAt = 0; s.Nodes.Put(store.Node{ID: "n1"}) }
@@ -97,7 +97,7 @@ func TestHostHeaderCheck(t *testing.T) {
 		{private, created, local, "http://tunnel.example/v1/connectors/x/deliveries", 404},
 		{private, created, "127.0.0.2:5000", foreign, 200},
 		{private, upgraded, local, foreign, 200},
-		{private, func(s *store.State) { created(s); s.Settings.Access = true }, local, foreign, 401},
+		{private, func(s *store.State) { created(s); s.Settings.AccessControlOn = true }, local, foreign, 401},
 		{private, func(s *store.State) { s.FoundedAt = 0; fsm.ResetAsNewCluster(s, "restored") }, local, foreign, 503},
 		{Hosts{}, created, local, foreign, 200},
 		{listed, upgraded, local, foreign, 403},

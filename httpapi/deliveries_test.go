@@ -229,8 +229,8 @@ func TestDeliveryWithoutLeaderIsRetryable(t *testing.T) {
 	if w := p.deliver(t, "whatsapp", body, time.Now()); w.Code != 503 || w.Header().Get("Retry-After") == "" {
 		t.Errorf("without a leader: %d %s", w.Code, w.Body)
 	}
-	p.awaitRejection(t, "whatsapp", "not_committed") // otherwise p.lose would hit the rejection note
-	p.lose = true                                    // applied, but the response is lost
+	p.awaitRejection(t, "whatsapp", "not_committed") // otherwise p.loseResponse would hit the rejection note
+	p.loseResponse = true                            // applied, but the response is lost
 	p.wantDeliveryStatus(t, "whatsapp", body, 503)
 	p.wantDeliveryStatus(t, "whatsapp", body, 200)
 	for row := range p.View(0).Conversations.All() {
@@ -244,25 +244,25 @@ func TestDeliveryWithoutLeaderIsRetryable(t *testing.T) {
 // other nodes.
 type laggingStartCluster struct {
 	*fakeCluster
-	old   *store.State
-	asked atomic.Bool // the first read gets no response
-	heard atomic.Bool
+	old           *store.State
+	readAttempted atomic.Bool // the first read gets no response
+	caughtUp      atomic.Bool
 }
 
 func (l *laggingStartCluster) View(index uint64) *store.State {
-	if !l.heard.Load() {
+	if !l.caughtUp.Load() {
 		return l.old
 	}
 	return l.fakeCluster.View(index)
 }
 
 func (l *laggingStartCluster) Read(ctx context.Context, stale bool, index uint64) (*store.State, error) {
-	if !stale && !l.asked.Swap(true) {
+	if !stale && !l.readAttempted.Swap(true) {
 		return nil, unavailableError{"no_leader", rest.OutcomeRejected, time.Second}
 	}
 	v, err := l.fakeCluster.Read(ctx, stale, index)
 	if err == nil && !stale {
-		l.heard.Store(true)
+		l.caughtUp.Store(true)
 	}
 	return v, err
 }

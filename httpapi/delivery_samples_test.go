@@ -20,8 +20,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/render"
 )
 
-// providersOf holds the file name prefixes of the samples, by connector kind.
-var providersOf = map[string][]string{
+// samplePrefixes holds the file name prefixes of the samples, by connector kind.
+var samplePrefixes = map[string][]string{
 	"whatsapp": {"whatsapp", "messenger", "instagram"}, "twilio": {"twilio"}, "chatwoot": {"chatwoot"}, "intercom": {"intercom"},
 	"zendesk": {"zendesk"}, "email": {"email"}, "telegram": {"telegram"}, "generic": {"generic"},
 }
@@ -29,7 +29,7 @@ var providersOf = map[string][]string{
 // providerSamples returns every sample body for a connector kind.
 func providerSamples(t *testing.T, kind string) (bodies []string) {
 	t.Helper()
-	for _, name := range providersOf[kind] {
+	for _, name := range samplePrefixes[kind] {
 		files, err := filepath.Glob(filepath.Join("connectors", "testdata", name+"*"))
 		if err != nil || len(files) == 0 {
 			t.Fatalf("there are no samples of %s: %v", name, err)
@@ -44,7 +44,7 @@ func providerSamples(t *testing.T, kind string) (bodies []string) {
 // TestSamplesInAnyOrder delivers each provider's samples repeatedly and in any order. Each customer message
 // must be reported once, in one conversation, and unverifiable deliveries must be rejected.
 func TestSamplesInAnyOrder(t *testing.T) {
-	for kind := range providersOf {
+	for kind := range samplePrefixes {
 		t.Run(kind, func(t *testing.T) {
 			seed := rand.Uint64()
 			random := rand.New(rand.NewPCG(seed, 0))
@@ -125,14 +125,14 @@ func (p connectorFixture) wantEachMessageOnce(t *testing.T, written []string) {
 func TestNoTextIsKept(t *testing.T) {
 	p := newConnectorFixture(t)
 	var entries, log, state bytes.Buffer
-	p.note = func(e fsm.Entry) { entries.Write(fsm.EncodeEntry(e)) }
+	p.onEntry = func(e fsm.Entry) { entries.Write(fsm.EncodeEntry(e)) }
 	h, err := New(Options{Cluster: p.fakeCluster, Version: "test", Logger: hclog.New(&hclog.LoggerOptions{Level: hclog.Trace, Output: &log}), Trust: Trust{Keys: newTestKeys(t)}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	p.Handler = h
 	texts := 0
-	for kind := range providersOf {
+	for kind := range samplePrefixes {
 		p.putConnector(t, kind, "")
 		for _, body := range providerSamples(t, kind) {
 			texts += strings.Count(body, "SECRET")
@@ -160,7 +160,7 @@ func TestNoTextIsKept(t *testing.T) {
 			t.Errorf("nothing was looked at in %s", where)
 		}
 	}
-	if texts < len(providersOf) {
+	if texts < len(samplePrefixes) {
 		t.Errorf("only %d texts were sent", texts)
 	}
 }

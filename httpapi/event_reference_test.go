@@ -47,7 +47,7 @@ func TestEventTypesPage(t *testing.T) {
 	}
 	s := &eventScenario{
 		t:       t,
-		machine: &fakeCluster{state: store.NewState(), changed: make(chan struct{}), nowMs: time.Date(2026, 11, 16, 9, 0, 0, 0, time.UTC).UnixMilli()},
+		cluster: &fakeCluster{state: store.NewState(), changed: make(chan struct{}), nowMs: time.Date(2026, 11, 16, 9, 0, 0, 0, time.UTC).UnixMilli()},
 		byType:  map[string][]byte{}, byTrigger: map[string][]byte{}, entries: map[string]eventTypeEntry{},
 	}
 	for line := range strings.Lines(string(text)) {
@@ -80,7 +80,7 @@ func TestEventTypesPage(t *testing.T) {
 // An eventScenario applies commands to a state machine, and collects their events as examples.
 type eventScenario struct {
 	t          *testing.T
-	machine    *fakeCluster
+	cluster    *fakeCluster
 	lineNumber int
 	secrets    byte // how many secrets were generated
 
@@ -104,7 +104,7 @@ func (s *eventScenario) errorf(format string, args ...any) {
 }
 
 func (s *eventScenario) runLine(line string) {
-	next := store.RecordID{Index: s.machine.state.Index + 1}
+	next := store.RecordID{Index: s.cluster.state.Index + 1}
 	switch marker, rest, _ := strings.Cut(line, " "); marker {
 	case "", "#":
 	case "##":
@@ -118,7 +118,7 @@ func (s *eventScenario) runLine(line string) {
 		if err != nil {
 			s.errorf("%v", err)
 		}
-		s.machine.advanceTime(d)
+		s.cluster.advanceTime(d)
 	case ">":
 		s.applyCommand(s.expandPlaceholders(rest))
 	case "repeat":
@@ -133,8 +133,8 @@ func (s *eventScenario) runLine(line string) {
 	default:
 		s.errorf("unknown marker %q", marker)
 	}
-	for rec := range s.machine.state.Records.From(next) {
-		rendered := RenderEvent(s.machine.state, rec)
+	for rec := range s.cluster.state.Records.From(next) {
+		rendered := RenderEvent(s.cluster.state, rec)
 		s.byType[rec.Event.String()] = rendered
 		if rec.Decision != nil {
 			s.byTrigger[rec.Decision.Trigger.String()] = rendered
@@ -213,15 +213,15 @@ func (s *eventScenario) applyCommand(line string) {
 	}
 	s.fillNodeFields(pointer)
 	command := reflect.ValueOf(pointer).Elem().Interface().(fsm.Command)
-	key := store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint(s.machine.state.Index)}
-	if out := s.machine.apply(fsm.NewItem(command, actor, via, key))[0]; out.Rejection != nil {
+	key := store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint(s.cluster.state.Index)}
+	if out := s.cluster.apply(fsm.NewItem(command, actor, via, key))[0]; out.Rejection != nil {
 		s.errorf("%s is rejected: %+v", name, *out.Rejection)
 	}
 }
 
 // fillNodeFields sets the fields of a command that the proposing node computes or generates.
 func (s *eventScenario) fillNodeFields(pointer any) {
-	state := s.machine.state
+	state := s.cluster.state
 	conversation, contact := store.ConversationID(fmt.Sprint("conversation-", state.Index)), store.ContactID(fmt.Sprint("contact-", state.Index))
 	switch c := pointer.(type) {
 	case *fsm.BeginTerm:
@@ -229,14 +229,14 @@ func (s *eventScenario) fillNodeFields(pointer any) {
 	case *fsm.PutAgent:
 		c.SortKey, c.Collation = cbor.ByteString(collation.Key(c.Name)), collation.Version
 	case *fsm.PutSchedule:
-		if err := teams.AddScheduleHorizon(&rest.API{Cluster: s.machine}, c); err != nil {
+		if err := teams.AddScheduleHorizon(&rest.API{Cluster: s.cluster}, c); err != nil {
 			s.errorf("%v", err)
 		}
 	case *fsm.PutWebhook:
 		c.Given = store.EncryptedSecret("sealed")
 	case *fsm.ReportDeliveries:
 		row, _ := state.Webhooks.ByID("crm")
-		c.Term, c.Webhooks = state.Term, []fsm.DeliveryReport{{Webhook: row.Handle, Era: row.Epoch, Off: store.OffSinceGone}}
+		c.Term, c.Webhooks = state.Term, []fsm.DeliveryReport{{Webhook: row.Handle, Epoch: row.Epoch, DisabledReason: store.DisabledEndpointGone}}
 	case *fsm.OpenConversation:
 		if c.ID == "" {
 			c.MintedID = conversation

@@ -290,7 +290,7 @@ func TestEventStreamsEndOnShutdown(t *testing.T) {
 // leaving them silent.
 func TestStreamsEndWithoutLeaderContact(t *testing.T) {
 	m := newFakeCluster(t)
-	m.checks = []Check{{Name: "contact", OK: false, Detail: "has not heard from a leader yet", Fails: Readiness}}
+	m.checks = []Check{{Name: "contact", OK: false, Detail: "has not heard from a leader yet", FailsProbes: Readiness}}
 	w := openStream(t, startEventServer(t, m, EventOptions{Heartbeat: time.Millisecond}).URL+"/v1/events")
 	if rest, err := io.ReadAll(w.lines); err != nil || !strings.Contains(string(rest), "lost contact") {
 		t.Errorf("%v %s", err, rest)

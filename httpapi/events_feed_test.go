@@ -11,14 +11,14 @@ import (
 // TestOnlyFollowedEventsArePrerendered also checks their order, and that it stops with the last follower.
 func TestOnlyFollowedEventsArePrerendered(t *testing.T) {
 	feed := &events.EventFeed{Cluster: newFakeCluster(t)}
-	n := &events.EventBatch{About: map[store.AgentHandle][]int{}}
+	n := &events.EventBatch{IndexesByAgent: map[store.AgentHandle][]int{}}
 	for _, agent := range []store.AgentHandle{2, 0, 1, 3, 2} {
 		n.Add(store.Record{Agent: agent})
 	}
-	want := func(places ...int) {
+	want := func(indexes ...int) {
 		t.Helper()
-		if got, _ := feed.FollowedEvents(n); !slices.Equal(got, places) {
-			t.Errorf("events %v are made ahead, want %v", got, places)
+		if got, _ := feed.FollowedEvents(n); !slices.Equal(got, indexes) {
+			t.Errorf("events %v are made ahead, want %v", got, indexes)
 		}
 	}
 	defer feed.Leave(feed.Join(0), 0)

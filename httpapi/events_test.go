@@ -226,26 +226,26 @@ type replicaSet struct {
 // A laggingReplica is a Cluster that lags behind the log until a read forces it to catch up.
 type laggingReplica struct {
 	*fakeCluster
-	fleet *replicaSet
+	replicas *replicaSet
 }
 
 // Read implements Cluster.
 func (l *laggingReplica) Read(ctx context.Context, stale bool, minIndex uint64) (*store.State, error) {
 	if !stale {
-		l.follow(len(l.fleet.log))
+		l.follow(len(l.replicas.log))
 	}
 	return l.fakeCluster.Read(ctx, true, minIndex)
 }
 
 // advance applies up to n more entries of the log.
-func (l *laggingReplica) advance(n int) { l.follow(min(len(l.fleet.log), int(l.View(0).Index)+n)) }
+func (l *laggingReplica) advance(n int) { l.follow(min(len(l.replicas.log), int(l.View(0).Index)+n)) }
 
 // follow applies the log up to n.
 func (l *laggingReplica) follow(n int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for l.state.Index < uint64(n) {
-		if _, err := fsm.Apply(l.state, l.state.Index+1, l.fleet.log[l.state.Index]); err != nil {
+		if _, err := fsm.Apply(l.state, l.state.Index+1, l.replicas.log[l.state.Index]); err != nil {
 			panic(err)
 		}
 	}
@@ -258,7 +258,7 @@ func (l *laggingReplica) follow(n int) {
 func newReplicaSet(t *testing.T, random *rand.Rand) *replicaSet {
 	t.Helper()
 	f := &replicaSet{source: &fakeCluster{state: store.NewState(), changed: make(chan struct{}), nowMs: 1}}
-	f.source.note = func(e fsm.Entry) { f.log = append(f.log, e) }
+	f.source.onEntry = func(e fsm.Entry) { f.log = append(f.log, e) }
 	f.source.mustApply(t, fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.MaxFeatureLevel, Collation: collation.Version, ClusterID: "test"})
 	setUpInboxWithTeam(t, f.source)
 	for i := range 300 {

@@ -17,13 +17,13 @@ func TestExpiredDecisions(t *testing.T) {
 		t.Fatalf("%d %s", first.status, first.body)
 	}
 	id := m.newestEventID()
-	young := expireOldestRecords(t, m)
+	retained := expireOldestRecords(t, m)
 	for _, path := range []string{"/v1/decisions", "/v1/conversations/c1/decisions", "/v1/decisions?conversation=c1"} {
 		if r := doRequest(h, "GET", path, ""); r.status != 200 || !strings.Contains(r.body, `"truncated":true`) {
 			t.Errorf("%s: %d %s", path, r.status, r.body)
 		}
 	}
-	if r := doRequest(h, "GET", "/v1/conversations/"+young+"/decisions", ""); r.status != 200 || strings.Contains(r.body, "truncated") {
+	if r := doRequest(h, "GET", "/v1/conversations/"+retained+"/decisions", ""); r.status != 200 || strings.Contains(r.body, "truncated") {
 		t.Errorf("a young conversation: %d %s", r.status, r.body)
 	}
 	if r := doRequest(h, "GET", "/v1/decisions/"+id, ""); r.status != 404 || r.code(t) != "forgotten" {

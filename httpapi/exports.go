@@ -151,10 +151,10 @@ type (
 
 // These constants are declared and documented in internal/operator.
 const (
-	BackupDone     = operator.BackupDone
-	BackupFailed   = operator.BackupFailed
-	BackupUnderWay = operator.BackupUnderWay
-	BackupWaits    = operator.BackupWaits
+	BackupDone    = operator.BackupDone
+	BackupFailed  = operator.BackupFailed
+	BackupRunning = operator.BackupRunning
+	BackupWaiting = operator.BackupWaiting
 )
 
 // NewBackup returns a Backup created at the given time.

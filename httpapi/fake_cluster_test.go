@@ -25,24 +25,24 @@ type fakeCluster struct {
 	state *store.State
 	nowMs int64
 
-	lendsItself bool // Borrow returns the live state, as on an idle node; one caller at a time
+	borrowsLiveState bool // Borrow returns the live state, as on an idle node; one caller at a time
 
-	lose    bool          // the next Propose is applied, but its response is lost
-	fail    error         // returned by the next Propose or Read
-	hold    chan struct{} // if set, Propose signals on waiting and blocks on hold; set only while idle
-	waiting chan struct{}
+	loseResponse bool          // the next Propose is applied, but its response is lost
+	fail         error         // returned by the next Propose or Read
+	hold         chan struct{} // if set, Propose signals on waiting and blocks on hold; set only while idle
+	waiting      chan struct{}
 
 	holdReads bool            // Read blocks on hold too
 	changed   chan struct{}   // closed at the next entry
-	note      func(fsm.Entry) // if set, called for each entry
+	onEntry   func(fsm.Entry) // if set, called for each entry
 
 	awaiting  chan struct{} // if set, Await signals on it before waiting
-	impatient bool          // Await does not wait
+	skipAwait bool          // Await does not wait
 	age       time.Duration
 
-	nodes  []NodeStatus
-	checks []Check
-	dead   error
+	nodes       []NodeStatus
+	checks      []Check
+	livenessErr error
 }
 
 func newFakeCluster(t testing.TB) *fakeCluster {
@@ -72,12 +72,12 @@ func (m *fakeCluster) applyNow(items ...fsm.Item) []store.Outcome {
 	for i := range items {
 		items[i].NotAfterMs = m.nowMs + store.GeneratedKeyLifetimeMs
 	}
-	entry, err := fsm.DecodeEntry(fsm.EncodeEntry(fsm.Entry{MinSemantics: 1, TimeMs: m.nowMs, Items: items}))
+	entry, err := fsm.DecodeEntry(fsm.EncodeEntry(fsm.Entry{MinFeatureLevel: 1, TimeMs: m.nowMs, Items: items}))
 	if err != nil {
 		panic(err)
 	}
-	if m.note != nil {
-		m.note(entry)
+	if m.onEntry != nil {
+		m.onEntry(entry)
 	}
 	outcomes, err := fsm.Apply(m.state, m.state.Index+1, entry)
 	if err != nil {
@@ -133,8 +133,8 @@ func (m *fakeCluster) Propose(ctx context.Context, it fsm.Item) (store.Outcome, 
 		return store.Outcome{}, 0, err
 	}
 	out := m.apply(it)[0]
-	if m.lose {
-		m.lose = false
+	if m.loseResponse {
+		m.loseResponse = false
 		return store.Outcome{}, 0, unavailableError{"deadline", rest.OutcomeUnknown, 0}
 	}
 	return out, m.state.Index, nil
@@ -161,8 +161,8 @@ func (m *fakeCluster) proposeAll(ctx context.Context, items []fsm.Item) ([]store
 		return none, 0, err
 	}
 	outcomes := m.apply(items...)
-	if m.lose {
-		m.lose = false
+	if m.loseResponse {
+		m.loseResponse = false
 		return none, 0, unavailableError{"deadline", rest.OutcomeUnknown, 0}
 	}
 	return outcomes, m.state.Index, nil
@@ -201,7 +201,7 @@ func (m *fakeCluster) Await(ctx context.Context, index uint64) error {
 			m.mu.Unlock()
 			return nil
 		}
-		changed, impatient := m.changed, m.impatient
+		changed, impatient := m.changed, m.skipAwait
 		m.mu.Unlock()
 		if impatient {
 			return context.DeadlineExceeded
@@ -235,7 +235,7 @@ func (m *fakeCluster) View(index uint64) *store.State {
 // Borrow corrupts the state when it is released, so that any later use fails. A table that was taken from
 // the state earlier is not corrupted.
 func (m *fakeCluster) Borrow(index uint64) (*store.State, func()) {
-	if m.lendsItself {
+	if m.borrowsLiveState {
 		return m.state, func() {}
 	}
 	m.mu.Lock()
@@ -243,8 +243,8 @@ func (m *fakeCluster) Borrow(index uint64) (*store.State, func()) {
 	if index > m.state.Index {
 		panic(fmt.Sprintf("a view of %d was asked for at %d", index, m.state.Index))
 	}
-	lent := m.state.Clone()
-	return lent, func() { reflect.ValueOf(lent).Elem().SetZero() }
+	borrowed := m.state.Clone()
+	return borrowed, func() { reflect.ValueOf(borrowed).Elem().SetZero() }
 }
 
 func (m *fakeCluster) Copy() *store.State {
@@ -265,7 +265,7 @@ func (m *fakeCluster) Changed() <-chan struct{} {
 
 func (m *fakeCluster) Nodes(context.Context) ([]NodeStatus, error) { return m.nodes, nil }
 func (m *fakeCluster) Health() []Check                             { return m.checks }
-func (m *fakeCluster) Alive() error                                { return m.dead }
+func (m *fakeCluster) Alive() error                                { return m.livenessErr }
 func (m *fakeCluster) Upgrade() Upgrade                            { return NewUpgradeStatus(true, store.MaxFeatureLevel, "", 0) }
 
 // An unavailableError implements rest.Unavailable.

@@ -20,7 +20,7 @@ func TestComparisonListsATicketThatWasNeverSynced(t *testing.T) {
 	connector, _ := p.state.Connectors.ByID("zendesk")
 	conversation, _ := p.state.Conversations.ByID("c1")
 	for reason, want := range map[string]string{"": `"unknown":1`, "refused": `"reason":"refused"`, desksync.Dismissed: `"reason":"dismissed"`} {
-		p.state.Mirrors.Put(store.DeskSync{Connector: connector.Handle, Conversation: conversation.Handle, Remote: "4", Reason: reason})
+		p.state.DeskSyncs.Put(store.DeskSync{Connector: connector.Handle, Conversation: conversation.Handle, Remote: "4", Reason: reason})
 		if r := doRequest(p, "GET", "/v1/connectors/zendesk/comparison", ""); !strings.Contains(r.body, want) {
 			t.Errorf("%q: %s", reason, r.body)
 		}

@@ -230,7 +230,7 @@ func TestMetrics(t *testing.T) {
 
 func TestProbes(t *testing.T) {
 	m := newFakeCluster(t)
-	m.checks = []Check{{Name: "leader", OK: true, Detail: "leader is n1", Fails: Readiness}, {Name: "contact", OK: false, Detail: "heard from the leader 9s ago", Fails: Readiness}, {Name: "applied", OK: true, Detail: "", Fails: Readiness}}
+	m.checks = []Check{{Name: "leader", OK: true, Detail: "leader is n1", FailsProbes: Readiness}, {Name: "contact", OK: false, Detail: "heard from the leader 9s ago", FailsProbes: Readiness}, {Name: "applied", OK: true, Detail: "", FailsProbes: Readiness}}
 	m.nodes = []NodeStatus{{ID: "n1", HTTP: "127.0.0.1:4600", Cluster: "127.0.0.1:4601", Role: "voter", Leader: true, AppliedIndex: 7, PID: 123, Version: "1", Reachable: true,
 		NodeCondition: NodeCondition{Healthy: true, ClockSkewMs: -3, NodeLocation: NodeLocation{Zone: "a"}}}}
 	h := newHandler(t, m)
@@ -246,7 +246,7 @@ func TestProbes(t *testing.T) {
 	if r := doRequest(h, "GET", "/readyz?verbose", ""); r.status != 200 || !strings.HasSuffix(r.body, "ago\n[+]applied ok\nready\n") {
 		t.Errorf("%d %q", r.status, r.body)
 	}
-	m.dead = errors.New("the log is damaged")
+	m.livenessErr = errors.New("the log is damaged")
 	if r := doRequest(h, "GET", "/livez", ""); r.status != 503 || r.body != "dying: the log is damaged\n" {
 		t.Errorf("%d %q", r.status, r.body)
 	}

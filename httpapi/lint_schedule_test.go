@@ -85,8 +85,8 @@ func TestLintSchedule(t *testing.T) {
 	if week := s.Shifts[0].Hours; len(week) != 5 || week[0] != (rulelint.Span{FromMs: v.NowMs, ToMs: day(22, 0)}) || week[1] != (rulelint.Span{FromMs: day(23, 0), ToMs: day(29, 0)}) || week[4].ToMs != s.Open.ToMs {
 		t.Errorf("shift week is %v", week)
 	}
-	if hole := s.Shifts[2].Hours; len(hole) != 4 || hole[0] != (rulelint.Span{FromMs: day(22, 2), ToMs: day(22, 6)}) {
-		t.Errorf("shift hole is %v", hole)
+	if gap := s.Shifts[2].Hours; len(gap) != 4 || gap[0] != (rulelint.Span{FromMs: day(22, 2), ToMs: day(22, 6)}) {
+		t.Errorf("shift hole is %v", gap)
 	}
 	ana, _ := v.Agents.ByID("ana")
 	if got := s.Shifts[0].Agents; !slices.Equal(got, []store.AgentHandle{ana.Handle}) {

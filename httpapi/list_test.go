@@ -141,8 +141,8 @@ func TestListsAgreeWithAFullScan(t *testing.T) {
 			if query.Get("sort") == "-opened_at" {
 				slices.Reverse(stay)
 			}
-			there := slices.DeleteFunc(slices.Clone(got), func(id string) bool { return !slices.Contains(stay, id) })
-			if changes == 0 && !slices.Equal(got, stay) || !slices.Equal(there, stay) {
+			survivors := slices.DeleteFunc(slices.Clone(got), func(id string) bool { return !slices.Contains(stay, id) })
+			if changes == 0 && !slices.Equal(got, stay) || !slices.Equal(survivors, stay) {
 				r.Fatalf("%s: got %v, want %v", query.Encode(), got, stay)
 			}
 		}

@@ -14,15 +14,15 @@ import (
 // A longPollFixture is an API whose cluster signals when a read starts to wait.
 type longPollFixture struct {
 	t       *testing.T
-	machine *fakeCluster
+	cluster *fakeCluster
 	h       http.Handler
 	stop    context.CancelFunc
 }
 
 func newLongPollFixture(t *testing.T, o Options) *longPollFixture {
-	l := &longPollFixture{t: t, machine: newFakeCluster(t)}
-	l.machine.awaiting = make(chan struct{}, 1000)
-	o.Cluster = l.machine
+	l := &longPollFixture{t: t, cluster: newFakeCluster(t)}
+	l.cluster.awaiting = make(chan struct{}, 1000)
+	o.Cluster = l.cluster
 	o.Stopping, l.stop = context.WithCancel(t.Context())
 	t.Cleanup(l.stop)
 	var err error
@@ -53,7 +53,7 @@ func (l *longPollFixture) get(path string) <-chan testResponse {
 func (l *longPollFixture) waits() {
 	l.t.Helper()
 	select {
-	case <-l.machine.awaiting:
+	case <-l.cluster.awaiting:
 	case <-time.After(time.Minute):
 		l.t.Fatal("it does not wait")
 	}

@@ -26,7 +26,7 @@ func (o *Offline) Handler() (http.Handler, error) {
 	if o.Log != nil {
 		state = o.Log.Current.Clone()
 	}
-	state.Settings.Access = false
+	state.Settings.AccessControlOn = false
 	return New(Options{Cluster: &frozenCluster{state: state}, Copies: Copies{offline: o}})
 }
 

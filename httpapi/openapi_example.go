@@ -71,7 +71,7 @@ func (c *exampleCluster) apply(items ...fsm.Item) ([]store.Outcome, error) {
 	for i := range items {
 		items[i].NotAfterMs = c.nowMs + store.GeneratedKeyLifetimeMs
 	}
-	entry, err := fsm.DecodeEntry(fsm.EncodeEntry(fsm.Entry{MinSemantics: 1, TimeMs: c.nowMs, Items: items}))
+	entry, err := fsm.DecodeEntry(fsm.EncodeEntry(fsm.Entry{MinFeatureLevel: 1, TimeMs: c.nowMs, Items: items}))
 	if err != nil {
 		return nil, err
 	}
@@ -145,7 +145,7 @@ func (exampleBackups) List(context.Context) ([]Backup, error) {
 }
 
 func (exampleBackups) Make(context.Context) (BackupRun, error) {
-	return BackupRun{Name: exampleBackup, State: BackupUnderWay, Parts: []BackupPart{{Place: exampleDestination, State: BackupWaits}}}, nil
+	return BackupRun{Name: exampleBackup, State: BackupRunning, Parts: []BackupPart{{Place: exampleDestination, State: BackupWaiting}}}, nil
 }
 
 func (b exampleBackups) Verify(ctx context.Context, name string) (BackupRun, error) {
@@ -173,11 +173,11 @@ func (examplePresets) Things(_ string, of PresetArguments) ([]PresetResource, er
 			return nil, errors.New("unknown parameter " + pair)
 		}
 	}
-	subjects := []PresetResource{{Noun: "team", ID: of.Team, Doc: map[string]any{"unassign_on_close": true}}}
+	subjects := []PresetResource{{Kind: "team", ID: of.Team, Doc: map[string]any{"unassign_on_close": true}}}
 	for _, inbox := range of.Inboxes {
-		subjects = append(subjects, PresetResource{Noun: "inbox", ID: inbox, Doc: map[string]any{"assignment": map[string]any{"mode": "rotation", "team": of.Team}}})
+		subjects = append(subjects, PresetResource{Kind: "inbox", ID: inbox, Doc: map[string]any{"assignment": map[string]any{"mode": "rotation", "team": of.Team}}})
 	}
 	steps := []any{map[string]any{"assign": map[string]any{"agent": agent}}}
-	return append(subjects, PresetResource{Noun: "rule", ID: of.Team + ".old", Doc: nil},
-		PresetResource{Noun: "rule", ID: of.Team + ".new", Doc: map[string]any{"name": "New", "on": map[string]any{"on": "conversation_opened"}, "steps": steps}}), nil
+	return append(subjects, PresetResource{Kind: "rule", ID: of.Team + ".old", Doc: nil},
+		PresetResource{Kind: "rule", ID: of.Team + ".new", Doc: map[string]any{"name": "New", "on": map[string]any{"on": "conversation_opened"}, "steps": steps}}), nil
 }

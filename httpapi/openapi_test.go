@@ -55,7 +55,7 @@ func TestRoutesAreDocumented(t *testing.T) {
 		if rt.ID == "" || rt.Summary == "" {
 			t.Errorf("%s is not documented: its row needs an id and a summary", name)
 		}
-		if takes := rt.IsWrite() || rt.Kind == rest.KindHeartbeat || rt.Kind == rest.KindPreview; takes != (rt.BodyType != nil) {
+		if acceptsBody := rt.IsWrite() || rt.Kind == rest.KindHeartbeat || rt.Kind == rest.KindPreview; acceptsBody != (rt.BodyType != nil) {
 			t.Errorf("%s: a route that changes something says which type its body is decoded into", name)
 		}
 	}
@@ -77,13 +77,13 @@ func TestRoutesAreDocumented(t *testing.T) {
 	}
 }
 
-// theContract is parsed once, because that takes a second.
-var theContract = sync.OnceValues(func() (*contract.Checker, error) { return contract.New(openAPI) })
+// loadContract parses the contract once, because that takes a second.
+var loadContract = sync.OnceValues(func() (*contract.Checker, error) { return contract.New(openAPI) })
 
 // contractCheckingTransport checks every request through next against the OpenAPI document.
 func contractCheckingTransport(t *testing.T, next http.RoundTripper) http.RoundTripper {
 	t.Helper()
-	checker, err := theContract()
+	checker, err := loadContract()
 	if err != nil {
 		t.Fatal(err)
 	}

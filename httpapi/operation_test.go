@@ -66,14 +66,14 @@ func checkRetryableResponse(t *testing.T, r testResponse, failure error, key str
 		t.Fatal(err)
 	}
 	var known unavailableError
-	isTrouble := errors.As(failure, &known)
+	isUnavailable := errors.As(failure, &known)
 	outcome := rest.OutcomeUnknown
-	if isTrouble {
+	if isUnavailable {
 		outcome = known.outcome
 	} else if !changes {
 		outcome = rest.OutcomeRejected
 	}
-	if r.status != 503 && r.status != 429 && isTrouble || r.status != 500 && !isTrouble {
+	if r.status != 503 && r.status != 429 && isUnavailable || r.status != 500 && !isUnavailable {
 		t.Errorf("status %d", r.status)
 	}
 	if body.Outcome != outcome || r.header.Get("Retry-After") == "" || r.header.Get("Rondo-Index") == "" {
@@ -85,7 +85,7 @@ func checkRetryableResponse(t *testing.T, r testResponse, failure error, key str
 	if r.header.Get("Rondo-Outcome") != outcome || !strings.HasPrefix(body.Key, key) {
 		t.Errorf("%s under key %q, %v", r.body, key, r.header)
 	}
-	if asks := strings.HasPrefix(body.Operation, "/v1/operations/"); asks != (outcome == rest.OutcomeUnknown) {
+	if hasOperationURL := strings.HasPrefix(body.Operation, "/v1/operations/"); hasOperationURL != (outcome == rest.OutcomeUnknown) {
 		t.Errorf("operation %q, and the outcome is %s", body.Operation, outcome)
 	}
 }

@@ -19,13 +19,13 @@ func TestPagesInGerman(t *testing.T) {
 		t.Fatal(names, err)
 	}
 	script := regexp.MustCompile(`(?s)<(script|noscript)>.*?</(script|noscript)>`)
-	shown, reported := regexp.MustCompile(`>([^<>{}]*[a-z][^<>{}]*)<`), regexp.MustCompile(`"([A-Z][^"]* [^"]*\.)"`)
+	displayed, reported := regexp.MustCompile(`>([^<>{}]*[a-z][^<>{}]*)<`), regexp.MustCompile(`"([A-Z][^"]* [^"]*\.)"`)
 	for _, name := range names {
 		page, err := pageFiles.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)
 		}
-		texts := shown.FindAllStringSubmatch(script.ReplaceAllString(string(page), ""), -1)
+		texts := displayed.FindAllStringSubmatch(script.ReplaceAllString(string(page), ""), -1)
 		if len(texts) < 3 {
 			t.Errorf("%s says only %q", name, texts)
 		}

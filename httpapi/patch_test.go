@@ -23,20 +23,20 @@ var patchables = []rest.Patchable{teams.AgentResource.Patchable(), teams.GroupRe
 // A concurrentWriter changes the agent a before each of the next proposals arrives.
 type concurrentWriter struct {
 	*fakeCluster
-	mu    sync.Mutex
-	times int
-	made  int
+	mu     sync.Mutex
+	times  int
+	writes int
 }
 
 func (r *concurrentWriter) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	r.mu.Lock()
 	if r.times > 0 {
 		r.times--
-		r.made++
+		r.writes++
 		r.fakeCluster.mu.Lock()
 		row, _ := r.fakeCluster.state.Agents.ByID("a")
-		r.fakeCluster.apply(fsm.NewItem(fsm.PutAgent{ID: "a", Name: row.Name, SortKey: row.SortKey, Collation: r.fakeCluster.state.Collation, Email: fmt.Sprint("a@", r.made)},
-			"system:rival", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint("rival-", r.made)}))
+		r.fakeCluster.apply(fsm.NewItem(fsm.PutAgent{ID: "a", Name: row.Name, SortKey: row.SortKey, Collation: r.fakeCluster.state.Collation, Email: fmt.Sprint("a@", r.writes)},
+			"system:rival", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint("rival-", r.writes)}))
 		r.fakeCluster.mu.Unlock()
 	}
 	r.mu.Unlock()
@@ -168,22 +168,22 @@ func TestGetShowsEveryPutField(t *testing.T) {
 	}
 	for _, n := range patchables {
 		path := "/v1/" + rest.ResourcePlurals[n.Kind.String()] + "/x"
-		shown, err := strictjson.DecodeObject([]byte(doRequest(h, "GET", path, "").body))
+		view, err := strictjson.DecodeObject([]byte(doRequest(h, "GET", path, "").body))
 		if err != nil {
 			t.Fatal(err)
 		}
-		checkShown(t, path, n.Shape, shown)
+		checkShown(t, path, n.Shape, view)
 	}
 }
 
-func checkShown(t *testing.T, at string, s *strictjson.Shape, shown map[string]any) {
+func checkShown(t *testing.T, at string, s *strictjson.Shape, view map[string]any) {
 	t.Helper()
 	for name, f := range s.Fields {
-		value, there := shown[name]
-		if !there && at == "/v1/contacts/x" && name == "conversations" {
+		value, exists := view[name]
+		if !exists && at == "/v1/contacts/x" && name == "conversations" {
 			continue // an option of the request, which is not stored
 		}
-		if !there {
+		if !exists {
 			t.Errorf("%s takes %s and does not show it: a PATCH of another field would lose it", at, name)
 		}
 		if inner, isObject := value.(map[string]any); isObject && f.Shape.Kind == strictjson.ShapeObject {

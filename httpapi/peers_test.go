@@ -23,12 +23,12 @@ type peerNetwork struct {
 
 type peerNode struct {
 	rest.Peers
-	asked func(context.Context, []byte) ([]byte, error)
+	handle func(context.Context, []byte) ([]byte, error)
 }
 
 type fakeNeighbours struct {
-	street *peerNetwork
-	self   store.NodeID
+	network *peerNetwork
+	self    store.NodeID
 }
 
 func (n fakeNeighbours) Self() store.NodeID { return n.self }
@@ -43,14 +43,14 @@ func (n fakeNeighbours) Others() (ids []store.NodeID) {
 }
 
 func (n fakeNeighbours) Ask(ctx context.Context, node store.NodeID, question []byte) ([]byte, error) {
-	if n.street.down[node] {
+	if n.network.down[node] {
 		return nil, errors.New("it does not answer")
 	}
-	return n.street.nodes[node].asked(ctx, question)
+	return n.network.nodes[node].handle(ctx, question)
 }
 
 func (n fakeNeighbours) Answer(by func(context.Context, []byte) ([]byte, error)) {
-	n.street.nodes[n.self].asked = by
+	n.network.nodes[n.self].handle = by
 }
 
 func newPeerNetwork(t *testing.T) *peerNetwork {

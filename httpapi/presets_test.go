@@ -23,13 +23,13 @@ func (singlePresetSource) Things(_ string, of PresetArguments) ([]PresetResource
 		}
 		who = value
 	}
-	subjects := []PresetResource{{Noun: "team", ID: of.Team, Doc: map[string]any{"unassign_on_close": true}}}
+	subjects := []PresetResource{{Kind: "team", ID: of.Team, Doc: map[string]any{"unassign_on_close": true}}}
 	for _, inbox := range of.Inboxes {
-		subjects = append(subjects, PresetResource{Noun: "inbox", ID: inbox, Doc: map[string]any{"assignment": map[string]any{"mode": "rotation", "team": of.Team}}})
+		subjects = append(subjects, PresetResource{Kind: "inbox", ID: inbox, Doc: map[string]any{"assignment": map[string]any{"mode": "rotation", "team": of.Team}}})
 	}
 	steps := []any{map[string]any{"assign": map[string]any{"agent": who}}}
-	return append(subjects, PresetResource{Noun: "rule", ID: of.Team + ".old", Doc: nil},
-		PresetResource{Noun: "rule", ID: of.Team + ".new", Doc: map[string]any{"name": "New", "on": map[string]any{"on": "conversation_opened"}, "steps": steps}}), nil
+	return append(subjects, PresetResource{Kind: "rule", ID: of.Team + ".old", Doc: nil},
+		PresetResource{Kind: "rule", ID: of.Team + ".new", Doc: map[string]any{"name": "New", "on": map[string]any{"on": "conversation_opened"}, "steps": steps}}), nil
 }
 
 // TestPresets checks that a preset's changes can be submitted unmodified, and take effect at once.

@@ -18,12 +18,12 @@ func TestPreviewsAreBounded(t *testing.T) {
 			t.Fatalf("%s: %d %s", put[0], r.status, r.body)
 		}
 	}
-	ask := func() int { return doRequest(h, "POST", "/v1/inboxes/i/preview", `{"contact":"ben"}`).status }
+	preview := func() int { return doRequest(h, "POST", "/v1/inboxes/i/preview", `{"contact":"ben"}`).status }
 	m.hold, m.waiting = make(chan struct{}), make(chan struct{})
 	var under sync.WaitGroup
 	for range rest.MaxPreviews {
 		under.Go(func() {
-			if status := ask(); status != http.StatusOK {
+			if status := preview(); status != http.StatusOK {
 				t.Errorf("one of those that may be under way: %d", status)
 			}
 		})
@@ -36,7 +36,7 @@ func TestPreviewsAreBounded(t *testing.T) {
 	close(m.hold)
 	under.Wait()
 	m.hold = nil
-	if status := ask(); status != http.StatusOK {
+	if status := preview(); status != http.StatusOK {
 		t.Errorf("after the others: %d", status)
 	}
 }

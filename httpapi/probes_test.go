@@ -16,9 +16,9 @@ func TestProbesFailOnTheirOwnChecks(t *testing.T) {
 		ready, serving int
 		line           string
 	}{
-		{Check{Name: "disk", OK: false, Detail: "nearly full", Fails: NoProbe}, 200, 200, "[!]disk nearly full\n"},
-		{Check{Name: "leader", OK: false, Detail: "none", Fails: Readiness}, 503, 200, "[-]leader none\n"},
-		{Check{Name: "draining", OK: false, Detail: "stopping", Fails: AllProbes}, 503, 503, "[-]draining stopping\n"},
+		{Check{Name: "disk", OK: false, Detail: "nearly full", FailsProbes: NoProbe}, 200, 200, "[!]disk nearly full\n"},
+		{Check{Name: "leader", OK: false, Detail: "none", FailsProbes: Readiness}, 503, 200, "[-]leader none\n"},
+		{Check{Name: "draining", OK: false, Detail: "stopping", FailsProbes: AllProbes}, 503, 503, "[-]draining stopping\n"},
 	} {
 		m.checks = []Check{c.check}
 		ready, serving := doRequest(h, "GET", "/readyz?verbose", ""), doRequest(h, "GET", "/servez", "")

@@ -149,9 +149,9 @@ func TestRateLimitAppliesBeforeTheBody(t *testing.T) {
 func TestInvalidTokensAreThrottled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g, _ := newRateLimitedAPI(t, &ratelimit.Rate{})
-		there := fromAddress("10.0.0.1", g.handler)
+		otherClient := fromAddress("10.0.0.1", g.handler)
 		invalid := func() testResponse {
-			return doRequest(there, "GET", "/v1/agents", "", rest.SecretHeader, "Bearer "+secret.New())
+			return doRequest(otherClient, "GET", "/v1/agents", "", rest.SecretHeader, "Bearer "+secret.New())
 		}
 		if got := countStatuses(50, invalid); got[401] != 10 || got[429] != 40 {
 			t.Errorf("wrong tokens: %v", got)
@@ -160,12 +160,12 @@ func TestInvalidTokensAreThrottled(t *testing.T) {
 		if r.code(t) != rest.CodeRateLimited || r.header.Get("Retry-After") != "1" || !strings.Contains(r.body, "too many invalid tokens") {
 			t.Errorf("%v %s", r.header, r.body)
 		}
-		if r := doRequest(there, "GET", "/v1/cluster", "", rest.SecretHeader, "Bearer nonsense"); r.status != 429 {
+		if r := doRequest(otherClient, "GET", "/v1/cluster", "", rest.SecretHeader, "Bearer nonsense"); r.status != 429 {
 			t.Errorf("what has not even the form of a token: %d", r.status)
 		}
 		for what, got := range map[string]testResponse{
-			"a good token": doRequest(there, "GET", "/v1/agents", "", rest.SecretHeader, "Bearer "+g.secrets["admin"]),
-			"a probe":      doRequest(there, "GET", "/livez", "", rest.SecretHeader, "Bearer "+secret.New()),
+			"a good token": doRequest(otherClient, "GET", "/v1/agents", "", rest.SecretHeader, "Bearer "+g.secrets["admin"]),
+			"a probe":      doRequest(otherClient, "GET", "/livez", "", rest.SecretHeader, "Bearer "+secret.New()),
 		} {
 			if got.status != 200 {
 				t.Errorf("%s from there: %d %s", what, got.status, got.body)

@@ -165,15 +165,15 @@ func compareWithRecount(t *testing.T, h http.Handler, m *fakeCluster, fromMs int
 		r := reportRecount{s: m.state, fromMs: bounds[0], toMs: bounds[1], nowMs: m.nowMs, zone: zone, hours: counted,
 			counts: map[string]int{}, waits: map[string][]int64{}, targets: map[string][]int{}, outcomes: map[string]int{}}
 		r.all()
-		want, shown := r.figures(), current
+		want, actual := r.figures(), current
 		if period == "previous" {
-			shown, _ = current["previous"].(map[string]any)
+			actual, _ = current["previous"].(map[string]any)
 			maps.DeleteFunc(want, func(name string, _ float64) bool { return strings.HasPrefix(name, "hour ") })
 		}
 		for name := range want {
 			exercised[name] = true
 		}
-		assertSameFigures(t, period+" JSON, hours "+counted.report, figuresOfJSON(shown), want)
+		assertSameFigures(t, period+" JSON, hours "+counted.report, figuresOfJSON(actual), want)
 		maps.DeleteFunc(want, func(name string, _ float64) bool { return strings.HasSuffix(name, "/ongoing") }) // columns with other names
 		assertSameFigures(t, period+" CSV, hours "+counted.report, figuresOfCSV(table, period), want)
 		for outcome, n := range r.outcomes {

@@ -187,32 +187,32 @@ func (r *reportRecount) request(steps []recordWithStateAfter) {
 	first, last := steps[0], steps[len(steps)-1]
 	r.inbox = r.s.Inboxes.IDOf(first.Inbox)
 	assigned := slices.IndexFunc(steps, func(at recordWithStateAfter) bool { return at.person != 0 })
-	answered := slices.IndexFunc(steps, func(at recordWithStateAfter) bool { _, ok := r.replier(at); return ok })
+	replyIndex := slices.IndexFunc(steps, func(at recordWithStateAfter) bool { _, ok := r.replier(at); return ok })
 	if first.Inbox == 0 {
-		answered = assigned
+		replyIndex = assigned
 	}
-	r.expectOutcome(steps, answered)
-	r.laterReplies(steps, answered)
+	r.expectOutcome(steps, replyIndex)
+	r.laterReplies(steps, replyIndex)
 
 	waiting := last.active() && last.person == 0 && !last.snoozed && !last.withBot
-	aside := assigned < 0 && (last.pending || !waiting && !last.closed)
+	excluded := assigned < 0 && (last.pending || !waiting && !last.closed)
 	closed := last
 	for _, at := range steps {
 		if at.Event == store.ConversationIsClosed {
 			closed = at
 		}
 	}
-	abandoned := last.closed && assigned < 0 && !aside && first.Inbox != 0 && !strings.HasPrefix(closed.Actor, "agent:") &&
-		(answered < 0 || steps[answered].Seq > closed.Seq)
-	groups := r.groups(first.TimeMs, first.Inbox, r.teamOf(steps, answered, closed))
+	abandoned := last.closed && assigned < 0 && !excluded && first.Inbox != 0 && !strings.HasPrefix(closed.Actor, "agent:") &&
+		(replyIndex < 0 || steps[replyIndex].Seq > closed.Seq)
+	groups := r.groups(first.TimeMs, first.Inbox, r.teamOf(steps, replyIndex, closed))
 	r.serviceLevel(steps, groups, abandoned)
-	for figure, is := range map[string]bool{"came": true, "leads": first.Inbox == 0, "pending": aside,
+	for figure, is := range map[string]bool{"came": true, "leads": first.Inbox == 0, "pending": excluded,
 		"returning": first.Event == store.ConversationReopened && r.wasClosed(first.Record)} {
 		if is {
 			r.count(groups, figure)
 		}
 	}
-	if aside {
+	if excluded {
 		return
 	}
 	switch {
@@ -224,7 +224,7 @@ func (r *reportRecount) request(steps []recordWithStateAfter) {
 	default:
 		r.count(groups, "unassigned")
 	}
-	r.firstReply(steps, answered, groups)
+	r.firstReply(steps, replyIndex, groups)
 	if abandoned {
 		r.wait(groups, "abandoned", waitRestartMs(steps), closed.TimeMs)
 	} else if last.closed && first.Inbox != 0 {
@@ -251,10 +251,10 @@ func (r *reportRecount) timeByTeam(steps []recordWithStateAfter, hours string, f
 }
 
 // teamOf returns the team in which the customer waited longest.
-func (r *reportRecount) teamOf(steps []recordWithStateAfter, answered int, closed recordWithStateAfter) (team store.TeamHandle) {
+func (r *reportRecount) teamOf(steps []recordWithStateAfter, replyIndex int, closed recordWithStateAfter) (team store.TeamHandle) {
 	fromMs, toMs := waitRestartMs(steps), r.nowMs
-	if answered >= 0 {
-		if fromMs, toMs = waitRestartMs(steps[:answered+1]), steps[answered].TimeMs; steps[answered].pending {
+	if replyIndex >= 0 {
+		if fromMs, toMs = waitRestartMs(steps[:replyIndex+1]), steps[replyIndex].TimeMs; steps[replyIndex].pending {
 			fromMs = toMs
 		}
 	} else if closed.closed {
@@ -276,10 +276,10 @@ func (r *reportRecount) teamOf(steps []recordWithStateAfter, answered int, close
 func (r *reportRecount) waited(steps []recordWithStateAfter, fromMs, toMs int64) {
 	first, last := steps[0], steps[len(steps)-1]
 	spentMs, _ := r.timeByTeam(steps, r.hours.report, fromMs, cmp.Or(toMs, r.nowMs))
-	ofTeam := func(group string) bool { return strings.HasPrefix(group, "team ") }
-	r.wait(slices.DeleteFunc(r.groups(first.TimeMs, first.Inbox, 0), ofTeam), "waited", fromMs, toMs)
+	isTeamGroup := func(group string) bool { return strings.HasPrefix(group, "team ") }
+	r.wait(slices.DeleteFunc(r.groups(first.TimeMs, first.Inbox, 0), isTeamGroup), "waited", fromMs, toMs)
 	for team, ms := range spentMs {
-		groups := slices.DeleteFunc(r.groups(first.TimeMs, first.Inbox, team), func(group string) bool { return !ofTeam(group) })
+		groups := slices.DeleteFunc(r.groups(first.TimeMs, first.Inbox, team), func(group string) bool { return !isTeamGroup(group) })
 		r.took(groups, "waited", ms, toMs == 0 && team == last.Team)
 	}
 }
@@ -313,36 +313,36 @@ func (r *reportRecount) wasClosed(rec store.Record) bool {
 	return false
 }
 
-func (r *reportRecount) firstReply(steps []recordWithStateAfter, answered int, groups []string) {
-	cameMs, last := steps[0].TimeMs, steps[len(steps)-1]
+func (r *reportRecount) firstReply(steps []recordWithStateAfter, replyIndex int, groups []string) {
+	arrivedMs, last := steps[0].TimeMs, steps[len(steps)-1]
 	owner, figures := last.person, []string{"first_reply"}
 	if steps[0].Inbox == 0 {
 		figures = append(figures, "speed_to_lead")
 	}
 	switch {
-	case answered >= 0:
-		at, start := steps[answered], waitRestartMs(steps[:answered+1])
+	case replyIndex >= 0:
+		at, start := steps[replyIndex], waitRestartMs(steps[:replyIndex+1])
 		if at.pending {
 			start = at.TimeMs
 		}
 		by, _ := r.replier(at)
 		owner = cmp.Or(by, owner)
 		for _, figure := range figures {
-			r.reply(groups, figure, cameMs, start, at, by, at.TimeMs)
+			r.reply(groups, figure, arrivedMs, start, at, by, at.TimeMs)
 		}
 	case last.closed:
 		r.count(groups, "silent")
 	default:
 		r.count(groups, "unanswered")
 		for _, figure := range figures {
-			r.reply(groups, figure, cameMs, waitRestartMs(steps), last, last.person, 0)
+			r.reply(groups, figure, arrivedMs, waitRestartMs(steps), last, last.person, 0)
 		}
 	}
-	r.count(r.agent(cameMs, owner), "came")
+	r.count(r.agent(arrivedMs, owner), "came")
 }
 
-func (r *reportRecount) laterReplies(steps []recordWithStateAfter, answered int) {
-	for i := answered + 1; answered >= 0 && i < len(steps); i++ {
+func (r *reportRecount) laterReplies(steps []recordWithStateAfter, replyIndex int) {
+	for i := replyIndex + 1; replyIndex >= 0 && i < len(steps); i++ {
 		wrote := steps[i]
 		if !fromCustomer(wrote.Record) {
 			continue
@@ -362,7 +362,7 @@ func (r *reportRecount) laterReplies(steps []recordWithStateAfter, answered int)
 }
 
 // expectOutcome works out from the times alone whether the request met its target.
-func (r *reportRecount) expectOutcome(steps []recordWithStateAfter, answered int) {
+func (r *reportRecount) expectOutcome(steps []recordWithStateAfter, replyIndex int) {
 	target, startMs := targetOf(r.inbox), int64(0)
 	if !r.hours.targets {
 		target.hours = "always"
@@ -377,7 +377,7 @@ func (r *reportRecount) expectOutcome(steps []recordWithStateAfter, answered int
 		case late(at.TimeMs):
 			expect("breached")
 			return
-		case i == answered:
+		case i == replyIndex:
 			if startMs != 0 {
 				expect("met")
 			}

@@ -247,7 +247,7 @@ func TestReportsAfterHistoryExpires(t *testing.T) {
 	old := newHandler(t, m)
 	sendCustomerMessages(t, old, "sms", 0, 20)
 	before := getReport[waitingReportJSON](t, old, "/v1/reports/waiting").All.Came
-	young := expireOldestRecords(t, m)
+	retained := expireOldestRecords(t, m)
 	sendCustomerMessages(t, old, "sms", 20, 25)
 	for _, path := range []string{"/v1/reports/turns", "/v1/reports/waiting"} {
 		first, second := doRequest(old, "GET", path, ""), doRequest(newHandler(t, m), "GET", path, "")
@@ -256,7 +256,7 @@ func TestReportsAfterHistoryExpires(t *testing.T) {
 		}
 	}
 	if after := getReport[waitingReportJSON](t, old, "/v1/reports/waiting").All.Came; before != 20 || after < 5 {
-		t.Errorf("%d came before, and %d are left with %s", before, after, young)
+		t.Errorf("%d came before, and %d are left with %s", before, after, retained)
 	}
 }
 

@@ -150,31 +150,31 @@ func (r *teamMutator) recount(fromMs int64, exercised map[string]bool) map[strin
 }
 
 // teamSettingsAtTurn returns the settings that applied to a turn.
-func (r *teamMutator) teamSettingsAtTurn(team string, rec store.Record, exercised map[string]bool) (then teamSettings) {
+func (r *teamMutator) teamSettingsAtTurn(team string, rec store.Record, exercised map[string]bool) (settings teamSettings) {
 	for _, one := range r.lineups[team] {
 		if one.after.Compare(rec.ID) < 0 {
-			then = one
+			settings = one
 		}
 	}
 	switch strategy, _ := rec.Routing.Override.Names(); {
-	case then.weighted:
+	case settings.weighted:
 		exercised["all /turns/weighted"] = true
 	case strategy == "weighted":
-		then.weighted, exercised["all /turns/weighted_by_rule"] = true, true
+		settings.weighted, exercised["all /turns/weighted_by_rule"] = true, true
 	default:
 		exercised["all /turns/even"] = true
 	}
-	return then
+	return settings
 }
 
 func (r *teamMutator) compareTurns(fromMs int64, exercised map[string]bool) {
 	path := "/v1/reports/turns?from=" + time.UnixMilli(fromMs).UTC().Format(time.RFC3339)
-	shown := getReport[struct {
+	report := getReport[struct {
 		Turns  int
 		Agents []reports.AgentTurns
 	}](r.t, r.h, path)
-	got := map[string]float64{"all/turns": float64(shown.Turns)}
-	for _, a := range shown.Agents {
+	got := map[string]float64{"all/turns": float64(report.Turns)}
+	for _, a := range report.Agents {
 		got[a.Agent+"/turns"], got[a.Agent+"/fair_share"] = float64(a.Turns), a.FairShare
 		got[a.Agent+"/difference"], got[a.Agent+"/taken_over"] = a.Difference, a.TakenOver
 		for _, lost := range a.Lost {
@@ -193,7 +193,7 @@ func (r *teamMutator) compareTurns(fromMs int64, exercised map[string]bool) {
 		}
 	}
 	table, err := csv.NewReader(strings.NewReader(doRequest(r.h, "GET", path, "", "Accept", reports.ContentTypeCSV).body)).ReadAll()
-	if err != nil || len(table) != 1+len(shown.Agents) {
+	if err != nil || len(table) != 1+len(report.Agents) {
 		r.t.Fatal(table, err)
 	}
 	for _, row := range table[1:] {

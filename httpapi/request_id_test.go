@@ -14,7 +14,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-const someTrace = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
+const sampleTraceparent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
 
 // TestRequestID checks that each response and each error body has the request id, which is the client's own
 // if that is valid.
@@ -49,11 +49,11 @@ func TestRequestID(t *testing.T) {
 
 func TestTraceparent(t *testing.T) {
 	for sent, want := range map[string]string{
-		someTrace:                      someTrace,
-		"01" + someTrace[2:] + "-more": someTrace, // a later version
-		someTrace + "-more":            "",
-		"ff" + someTrace[2:]:           "",
-		strings.ToUpper(someTrace):     "",
+		sampleTraceparent:                                         sampleTraceparent,
+		"01" + sampleTraceparent[2:] + "-more":                    sampleTraceparent, // a later version
+		sampleTraceparent + "-more":                               "",
+		"ff" + sampleTraceparent[2:]:                              "",
+		strings.ToUpper(sampleTraceparent):                        "",
 		"00-00000000000000000000000000000000-00f067aa0ba902b7-01": "",
 		"00-4bf92f3577b34da6a3ce929d0e0e4736-0000000000000000-01": "",
 		"00_4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01": "",
@@ -73,7 +73,7 @@ func captureRequestLog(t *testing.T, level hclog.Level, m *fakeCluster, method, 
 	if err != nil {
 		t.Fatal(err)
 	}
-	doRequest(h, method, path, body, "Content-Type", "application/json", "X-Request-Id", "r1", "Traceparent", someTrace)
+	doRequest(h, method, path, body, "Content-Type", "application/json", "X-Request-Id", "r1", "Traceparent", sampleTraceparent)
 	for line := range strings.Lines(log.String()) {
 		fields := map[string]any{}
 		if err := json.Unmarshal([]byte(line), &fields); err != nil {
@@ -98,7 +98,7 @@ func TestRequestLog(t *testing.T) {
 		t.Fatalf("a call that fails has %d lines: %v", len(lines), lines)
 	}
 	for field, want := range map[string]any{
-		"@level": "warn", "@message": "request failed", "request": "r1", "traceparent": someTrace,
+		"@level": "warn", "@message": "request failed", "request": "r1", "traceparent": sampleTraceparent,
 		"method": "PUT", "route": "/v1/agents/{id}", "status": float64(http.StatusServiceUnavailable), "code": "no_leader",
 	} {
 		if lines[0][field] != want {

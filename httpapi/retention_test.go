@@ -37,8 +37,8 @@ func TestRetentionNeedsBackups(t *testing.T) {
 	m := newFakeCluster(t)
 	m.state.FeatureLevel = store.MaxFeatureLevel
 	h := newHandler(t, m)
-	node := func(id string, replica bool, every int64) NodeStatus {
-		return NodeStatus{ID: id, Reachable: true, NodeCondition: NodeCondition{NodeLocation: NodeLocation{ReadReplica: replica}, NodeProcess: NodeProcess{}.WithBackups(every, 0, "", "")}}
+	node := func(id string, replica bool, interval int64) NodeStatus {
+		return NodeStatus{ID: id, Reachable: true, NodeCondition: NodeCondition{NodeLocation: NodeLocation{ReadReplica: replica}, NodeProcess: NodeProcess{}.WithBackups(interval, 0, "", "")}}
 	}
 	m.nodes = []NodeStatus{node("n1", false, 3600), node("n2", false, 0), node("n3", false, 0), node("n4", true, 0), {ID: "n5"}}
 	put := func(body string, status int, detail ...string) {

@@ -189,10 +189,10 @@ func (p *shiftFixture) wantOthersStayOnShift(agent store.AgentID, edit func()) {
 	before := p.agentsByShiftAt(p.Now())
 	edit()
 	after := p.agentsByShiftAt(p.Now())
-	for name, was := range before {
+	for name, previous := range before {
 		others := slices.DeleteFunc(after[name], func(id store.AgentID) bool { return id == agent })
-		if len(was) > 0 && !slices.Contains(was, agent) && !slices.Equal(was, others) {
-			p.t.Fatalf("adding or removing %s moved %s from %v to %v", agent, name, was, after[name])
+		if len(previous) > 0 && !slices.Contains(previous, agent) && !slices.Equal(previous, others) {
+			p.t.Fatalf("adding or removing %s moved %s from %v to %v", agent, name, previous, after[name])
 		}
 	}
 }

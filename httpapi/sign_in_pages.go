@@ -45,11 +45,11 @@ func pageAction(name string) rest.Action {
 		"; script-src " + cspHashes(text, "script") + "; style-src " + cspHashes(text, "style")
 	header := http.Header{"Content-Security-Policy": {policy}, "Referrer-Policy": {"no-referrer"}, "X-Frame-Options": {"DENY"}}
 	return rest.ReadAction[rest.HTMLPage](func(a *rest.API, _ *rest.Request) (rest.Response, error) {
-		shown := text
+		message := text
 		if a.Auth.SSO != nil {
-			shown = strings.Replace(text, "<!-- company -->", `<a class="button second" href=".`+access.SSOPath+`">Use your company account</a>`, 1)
+			message = strings.Replace(text, "<!-- company -->", `<a class="button second" href=".`+access.SSOPath+`">Use your company account</a>`, 1)
 		}
-		return rest.Response{Status: http.StatusOK, Body: rest.RawBody{ContentType: "text/html; charset=utf-8", Text: shown}, Header: header}, nil
+		return rest.Response{Status: http.StatusOK, Body: rest.RawBody{ContentType: "text/html; charset=utf-8", Text: message}, Header: header}, nil
 	})
 }
 

@@ -119,12 +119,12 @@ func TestPeopleSignIn(t *testing.T) {
 	if r := g.request("admin", "PUT", "/v1/agents/new", `{"name":"N"}`, "Sec-Fetch-Site", "cross-site", "Origin", "https://crm.example"); r.status != 201 {
 		t.Errorf("a program with a token is disturbed: %d %s", r.status, r.body)
 	}
-	was := phone.cookie
+	previous := phone.cookie
 	b.mustRequest("POST", "/v1/sign-out", "")
 	if b.cookie != "" {
 		t.Error("the browser keeps the cookie")
 	}
-	for _, cookie := range []string{was, "rondo_x"} {
+	for _, cookie := range []string{previous, "rondo_x"} {
 		phone.cookie = cookie
 		if r := phone.request("GET", "/v1/agents", ""); r.status != 401 {
 			t.Errorf("who signed out elsewhere is in still: %d %s", r.status, r.body)
@@ -260,9 +260,9 @@ func TestSignInWithoutControl(t *testing.T) {
 	if r := b.mustRequest("GET", "/v1/agents/ann/presence/history", ""); !strings.Contains(r.body, `"agent:ann"`) {
 		t.Errorf("the session names nobody: %s", r.body)
 	}
-	was := b.cookie
+	previous := b.cookie
 	b.mustRequest("POST", "/v1/sign-out", "")
-	b.cookie = was
+	b.cookie = previous
 	if r := b.mustRequest("GET", "/v1/self", ""); !strings.Contains(r.body, render.AnonymousActor) {
 		t.Errorf("%s", r.body)
 	}
@@ -280,7 +280,7 @@ func TestSessionExpiry(t *testing.T) {
 				lasted[b.cookie] = at + 6*time.Hour
 			}
 		}
-		g.apply(rest.NewNodeOriginatedItem(fsm.NoteSessions{Marks: []store.SessionID{store.SessionIDOf(secret.Hash(busy.cookie))}}, rest.NodePrincipal))
+		g.apply(rest.NewNodeOriginatedItem(fsm.NoteSessions{Sessions: []store.SessionID{store.SessionIDOf(secret.Hash(busy.cookie))}}, rest.NodePrincipal))
 		g.advanceTime(6 * time.Hour)
 	}
 	if lasted[idle.cookie] != 12*time.Hour || lasted[busy.cookie] != 7*24*time.Hour {

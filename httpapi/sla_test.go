@@ -33,15 +33,15 @@ func TestServiceLevelInWorkingHours(t *testing.T) {
 	office("09:00")
 	doRequest(h, "PATCH", "/v1/teams/t", `{"service_level":{"within_seconds":600,"hours":"office"}}`)
 	doRequest(h, "POST", "/v1/conversations", `{"id":"c","inbox":"i","contact":"p"}`)
-	shows := func(path, want string) {
+	wantContains := func(path, want string) {
 		t.Helper()
 		if r := doRequest(h, "GET", path, ""); !strings.Contains(r.body, want) {
 			t.Errorf("%s lacks %s: %s", path, want, r.body)
 		}
 	}
-	shows("/v1/conversations/c", `"service_level":{"deadline":"2026-11-23T09:10:00.000Z","breached":false,"ended_at":null}`)
+	wantContains("/v1/conversations/c", `"service_level":{"deadline":"2026-11-23T09:10:00.000Z","breached":false,"ended_at":null}`)
 	office("10:00")
-	shows("/v1/conversations/c", `"deadline":"2026-11-23T10:10:00.000Z"`)
+	wantContains("/v1/conversations/c", `"deadline":"2026-11-23T10:10:00.000Z"`)
 	if r := doRequest(h, "DELETE", "/v1/schedules/office", ""); r.status != http.StatusConflict || !strings.Contains(r.body, "service level of team") {
 		t.Errorf("deleting the schedule: %d %s", r.status, r.body)
 	}
@@ -77,8 +77,8 @@ func TestOverviewPutsTroubleFirst(t *testing.T) {
 	if z := got[0]; z.Team != "z" || z.Waiting != 3 || z.LongestWait != 840 || !slices.Equal(z.Trouble, []string{"unstaffed", "overdue", "long_wait", "below_target"}) {
 		t.Errorf("first: %+v", z)
 	}
-	if calm := got[1]; *calm.Load != 25 || len(calm.Trouble) != 0 {
-		t.Errorf("second: %+v", calm)
+	if healthy := got[1]; *healthy.Load != 25 || len(healthy.Trouble) != 0 {
+		t.Errorf("second: %+v", healthy)
 	}
 	if longest := getReport[waitingReportJSON](t, h, "/v1/reports/waiting").All.Waited.Longest; *longest != 840 {
 		t.Errorf("the report's longest wait is %d s while customers have waited 840 s", *longest)

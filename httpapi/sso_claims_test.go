@@ -106,8 +106,8 @@ func (l *ssoFixture) send(method, path, body string, cookies ...string) *httptes
 // of subject 1 with sam's verified address, changed by token; nil removes a claim.
 func (l *ssoFixture) signIn(token, userinfo claimSet) string {
 	l.t.Helper()
-	begun := l.send("GET", access.SSOPath, "")
-	to, err := url.Parse(begun.Header().Get("Location"))
+	redirect := l.send("GET", access.SSOPath, "")
+	to, err := url.Parse(redirect.Header().Get("Location"))
 	if err != nil {
 		l.t.Fatal(err)
 	}
@@ -122,7 +122,7 @@ func (l *ssoFixture) signIn(token, userinfo claimSet) string {
 	}
 	l.idToken, l.userinfo, l.scopes = oidctest.SignIDToken(l.key, "1", oidc.ES256, string(text)), claimSet{"sub": all["sub"]}, strings.Fields(requested.Get("scope"))
 	maps.Copy(l.userinfo, userinfo)
-	ended := l.send("GET", openid.CallbackPath+"?code=c&state="+requested.Get("state"), "", begun.Header()["Set-Cookie"]...)
+	ended := l.send("GET", openid.CallbackPath+"?code=c&state="+requested.Get("state"), "", redirect.Header()["Set-Cookie"]...)
 	if page, problem, failed := strings.Cut(ended.Header().Get("Location"), "?"); failed {
 		if name := strings.TrimPrefix(problem, "problem="); !strings.Contains(l.send("GET", page, "").Body.String(), "  "+name+`: "`) {
 			l.t.Errorf("the sign-in page has no message for %s", problem)
@@ -206,8 +206,8 @@ func TestSSOIdentityLink(t *testing.T) {
 	l.wantSignIn("first sign-in", nil, "sam")
 	l.wantSignIn("another account with sam's address", second, "problem=linked")
 	l.wantSignIn("sam's account with eve's address", claimSet{"email": "eve@example.com"}, "sam")
-	if shown, want := l.send("GET", "/v1/agents/sam/identity", "").Body.String(), fmt.Sprintf(`"issuer":%q,"subject":"1"`, l.provider.Issuer); !strings.Contains(shown, want) {
-		t.Errorf("the link is shown as %s", shown)
+	if got, want := l.send("GET", "/v1/agents/sam/identity", "").Body.String(), fmt.Sprintf(`"issuer":%q,"subject":"1"`, l.provider.Issuer); !strings.Contains(got, want) {
+		t.Errorf("the link is shown as %s", got)
 	}
 	l.send("DELETE", "/v1/agents/sam/identity", "")
 	l.wantSignIn("the recreated account after unlinking", second, "sam")

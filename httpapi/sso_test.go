@@ -34,14 +34,14 @@ func newTestIssuer(t *testing.T, rondo string) testIssuer {
 		t.Fatal(err)
 	}
 	address := "http://" + listener.Addr().String() + "/"
-	back := rondo + openid.CallbackPath
-	storage.RegisterClients(storage.WebClient("rondo", "secret", back))
+	callbackURL := rondo + openid.CallbackPath
+	storage.RegisterClients(storage.WebClient("rondo", "secret", callbackURL))
 	server := httptest.NewUnstartedServer(exampleop.SetupServer(address, storage.NewStorage(storage.NewUserStore(address)), slog.New(slog.DiscardHandler), false))
 	_ = server.Listener.Close()
 	server.Listener = listener
 	server.Start()
 	t.Cleanup(server.Close)
-	return testIssuer{server, openid.Settings{Issuer: address, ClientID: "rondo", ClientSecret: "secret", RedirectURL: back}}
+	return testIssuer{server, openid.Settings{Issuer: address, ClientID: "rondo", ClientSecret: "secret", RedirectURL: callbackURL}}
 }
 
 // A redirectingBrowser is a browser that follows redirects.

@@ -19,7 +19,7 @@ type statusRow struct {
 	method, path string
 	body         string
 	headers      []string
-	says         string // a substring of the response
+	wantText     string // a substring of the response
 }
 
 var (
@@ -73,8 +73,8 @@ func TestDocumentedHTTPStatuses(t *testing.T) {
 	check := func(row statusRow, r testResponse) {
 		t.Helper()
 		seen[r.status] = true
-		if r.status != row.status || !strings.Contains(r.body, row.says) {
-			t.Errorf("%s %s: %d %s, want %d and %q", row.method, row.path, r.status, r.body, row.status, row.says)
+		if r.status != row.status || !strings.Contains(r.body, row.wantText) {
+			t.Errorf("%s %s: %d %s, want %d and %q", row.method, row.path, r.status, r.body, row.status, row.wantText)
 			return
 		}
 		checkShape(t, row, r)

@@ -14,7 +14,7 @@ import (
 type freshnessTrackingCluster struct {
 	*fakeCluster
 	read  time.Time
-	asked int
+	reads int
 }
 
 func (q *freshnessTrackingCluster) Age() time.Duration { return time.Since(q.read) }
@@ -22,7 +22,7 @@ func (q *freshnessTrackingCluster) Age() time.Duration { return time.Since(q.rea
 func (q *freshnessTrackingCluster) Read(ctx context.Context, stale bool, minIndex uint64) (*store.State, error) {
 	v, err := q.fakeCluster.Read(ctx, stale, minIndex)
 	if !stale {
-		q.asked++
+		q.reads++
 		if err == nil {
 			q.read = time.Now()
 		}
@@ -44,8 +44,8 @@ func TestIdleNodeConfirmsStateBeforeAuthenticating(t *testing.T) {
 		g.handler = h
 		stale := func() testResponse { return g.request("admin", "GET", "/v1/agents?consistency=stale", "") }
 		time.Sleep(8 * time.Hour) //tidy:sleep virtual time
-		if r := stale(); r.status != 200 || q.asked != 1 {
-			t.Errorf("after a quiet night, and %d questions to the others: %d %s", q.asked, r.status, r.body)
+		if r := stale(); r.status != 200 || q.reads != 1 {
+			t.Errorf("after a quiet night, and %d questions to the others: %d %s", q.reads, r.status, r.body)
 		}
 
 		synctest.Wait() // the token's use is recorded
@@ -55,8 +55,8 @@ func TestIdleNodeConfirmsStateBeforeAuthenticating(t *testing.T) {
 			t.Errorf("cut off for a minute: %d %s", r.status, r.body)
 		}
 		time.Sleep(time.Second) //tidy:sleep virtual time
-		if got := countStatuses(100, stale); got[503] != 100 || q.asked != 2 {
-			t.Errorf("cut off for longer: %v after %d questions", got, q.asked)
+		if got := countStatuses(100, stale); got[503] != 100 || q.reads != 2 {
+			t.Errorf("cut off for longer: %v after %d questions", got, q.reads)
 		}
 		for _, path := range []string{"/v1/cluster", "/v1/cluster/nodes", "/v1/cluster/health", "/readyz"} {
 			if r := g.request("admin", "GET", path, ""); r.status != 200 {

@@ -69,17 +69,17 @@ func firstDifference(got, want string) string {
 type transcriptRunner struct {
 	t       *testing.T
 	out     strings.Builder
-	machine *fakeCluster
+	cluster *fakeCluster
 	nodes   []*httptest.Server
 	ids     []string // generated ids, in order of appearance
 	next    string   // page token of the last list
 }
 
 func newTranscriptRunner(t *testing.T) *transcriptRunner {
-	s := &transcriptRunner{t: t, machine: newFakeCluster(t)}
-	s.machine.impatient = true
+	s := &transcriptRunner{t: t, cluster: newFakeCluster(t)}
+	s.cluster.skipAwait = true
 	for range 3 {
-		node := httptest.NewServer(newHandler(t, s.machine))
+		node := httptest.NewServer(newHandler(t, s.cluster))
 		node.Client().Transport = contractCheckingTransport(t, node.Client().Transport)
 		t.Cleanup(node.Close)
 		s.nodes = append(s.nodes, node)
@@ -89,14 +89,14 @@ func newTranscriptRunner(t *testing.T) *transcriptRunner {
 
 // A transcriptRequest is a request line and the lines that belong to it.
 type transcriptRequest struct {
-	line    string
-	headers []string
-	shown   []string // response fields to show; empty means all
+	line        string
+	headers     []string
+	shownFields []string // response fields to show; empty means all
 }
 
 var (
-	requestLine = regexp.MustCompile(`^(?:n([123]) )?([A-Z]+) (\S+)(?: (.*))?$`)
-	ofRequest   = regexp.MustCompile(`^(\? |[A-Za-z-]+: )`)
+	requestLine         = regexp.MustCompile(`^(?:n([123]) )?([A-Z]+) (\S+)(?: (.*))?$`)
+	requestContinuation = regexp.MustCompile(`^(\? |[A-Za-z-]+: )`)
 )
 
 func (s *transcriptRunner) replay(text string) string {
@@ -115,11 +115,11 @@ func (s *transcriptRunner) replay(text string) string {
 			s.injectFailure(strings.Fields(line[2:]))
 		default:
 			rq := transcriptRequest{line: line}
-			for i+1 < len(lines) && ofRequest.MatchString(lines[i+1]) {
+			for i+1 < len(lines) && requestContinuation.MatchString(lines[i+1]) {
 				i++
 				fmt.Fprintln(&s.out, lines[i])
-				if shown, ok := strings.CutPrefix(lines[i], "? "); ok {
-					rq.shown = strings.Fields(shown)
+				if shownFields, ok := strings.CutPrefix(lines[i], "? "); ok {
+					rq.shownFields = strings.Fields(shownFields)
 				} else {
 					rq.headers = append(rq.headers, lines[i])
 				}
@@ -135,19 +135,19 @@ func (s *transcriptRunner) advanceTime(d string) {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	s.machine.advanceTime(step)
+	s.cluster.advanceTime(step)
 }
 
 func (s *transcriptRunner) injectFailure(words []string) {
 	if words[0] == "lost" {
-		s.machine.lose = true
+		s.cluster.loseResponse = true
 		return
 	}
 	retry, err := time.ParseDuration(words[2])
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	s.machine.fail = unavailableError{words[0], words[1], retry}
+	s.cluster.fail = unavailableError{words[0], words[1], retry}
 }
 
 func (s *transcriptRunner) send(rq transcriptRequest) {
@@ -183,14 +183,14 @@ func (s *transcriptRunner) send(rq transcriptRequest) {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	s.print(resp, []byte(withoutRequestID(string(result), resp.Header)), rq.shown)
+	s.print(resp, []byte(withoutRequestID(string(result), resp.Header)), rq.shownFields)
 }
 
 // shownHeaders are the headers that a client reads. Rondo-Index is shown only if it is missing, because it
 // is always expected and its value also counts fences.
 var shownHeaders = []string{"Rondo-Outcome", "Idempotency-Replayed", "Retry-After", "Allow", "Content-Type"}
 
-func (s *transcriptRunner) print(resp *http.Response, body []byte, shown []string) {
+func (s *transcriptRunner) print(resp *http.Response, body []byte, shownFields []string) {
 	fmt.Fprintf(&s.out, "< %d", resp.StatusCode)
 	for _, name := range shownHeaders {
 		value := resp.Header.Get(name)
@@ -219,7 +219,7 @@ func (s *transcriptRunner) print(resp *http.Response, body []byte, shown []strin
 	if json.Unmarshal(body, &list) == nil && list.Next != "" {
 		s.next = list.Next
 	}
-	if len(shown) == 0 {
+	if len(shownFields) == 0 {
 		var pretty bytes.Buffer
 		if err := json.Indent(&pretty, bytes.TrimSpace(body), "< ", "  "); err != nil {
 			s.t.Fatalf("%v in %s", err, body)
@@ -227,7 +227,7 @@ func (s *transcriptRunner) print(resp *http.Response, body []byte, shown []strin
 		fmt.Fprintf(&s.out, "< %s\n", pretty.String())
 		return
 	}
-	for _, path := range shown {
+	for _, path := range shownFields {
 		if header := resp.Header.Get(path); path[0] < 'a' {
 			fmt.Fprintf(&s.out, "< %s: %s\n", path, header)
 			continue

@@ -47,21 +47,21 @@ func withAccessControl(t *testing.T) http.Handler {
 // id, along with its decisions. Agents always see their own conversations.
 func TestConversationsWithAccessControl(t *testing.T) {
 	h := withAccessControl(t)
-	sees := map[string]string{
+	visibleTo := map[string]string{
 		"agent:a": "v1 v2 v3 v4 c1", "agent:boss": "v1 v2 v3 v4 c1", "system:crm": "v1 v2 v3 v4 c1", "agent:unheard-of": "v1 v2 v3 v4 c1",
 		"agent:b": "v3 c1", "agent:gone": "",
 	}
-	for actor, ids := range sees {
+	for actor, ids := range visibleTo {
 		for _, id := range []string{"v1", "v2", "v3", "v4", "c1"} {
-			there := strings.Contains(" "+ids+" ", " "+id+" ")
+			visible := strings.Contains(" "+ids+" ", " "+id+" ")
 			decisions := doRequest(h, "GET", "/v1/decisions?limit=200", "", rest.ActorHeader, actor)
-			if has := strings.Contains(decisions.body, `"conversation":"`+id+`"`); has != there {
+			if has := strings.Contains(decisions.body, `"conversation":"`+id+`"`); has != visible {
 				t.Errorf("%s, %s among decisions: %v", actor, id, has)
 			}
 			for path, hidden := range map[string]int{"/v1/conversations/" + id: 404, "/v1/conversations/" + id + "/decisions": 404,
 				"/v1/decisions?conversation=" + id: 422, "/v1/decisions/" + firstDecision(t, h, id): 404} {
 				want := 200
-				if !there {
+				if !visible {
 					want = hidden
 				}
 				r := doRequest(h, "GET", path, "", rest.ActorHeader, actor)
@@ -69,7 +69,7 @@ func TestConversationsWithAccessControl(t *testing.T) {
 					t.Errorf("%s, %s: %d, want %d", actor, path, r.status, want)
 				}
 				nobody := doRequest(h, "GET", "/v1"+strings.Replace(path[3:], id, "x9", 1), "", rest.ActorHeader, actor)
-				if !there && strings.Contains(path[3:], id) && strings.ReplaceAll(r.body, id, "x9") != nobody.body {
+				if !visible && strings.Contains(path[3:], id) && strings.ReplaceAll(r.body, id, "x9") != nobody.body {
 					t.Errorf("%s, %s: it shows that there is something:\n%s\n%s", actor, path, r.body, nobody.body)
 				}
 			}

@@ -15,7 +15,7 @@ import (
 // request causes a newer view to be built.
 func TestWebhookTestResultOnIdleCluster(t *testing.T) {
 	m := newFakeCluster(t)
-	tell := func(command fsm.Command, key string) store.Outcome {
+	apply := func(command fsm.Command, key string) store.Outcome {
 		t.Helper()
 		out, _, err := m.Propose(t.Context(), fsm.NewItem(command, "system:node", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: key}))
 		if err != nil || out.Rejection != nil {
@@ -23,16 +23,16 @@ func TestWebhookTestResultOnIdleCluster(t *testing.T) {
 		}
 		return out
 	}
-	tell(fsm.PutWebhook{ID: "crm", Name: "CRM", URL: "https://crm.example.com/", Types: []string{"agent.changed"}, NewWebhookSecret: fsm.NewWebhookSecret{Given: store.EncryptedSecret("sealed")}}, "put")
-	requested := tell(fsm.TestWebhook{Webhook: "crm"}, "test")
+	apply(fsm.PutWebhook{ID: "crm", Name: "CRM", URL: "https://crm.example.com/", Types: []string{"agent.changed"}, NewWebhookSecret: fsm.NewWebhookSecret{Given: store.EncryptedSecret("sealed")}}, "put")
+	requested := apply(fsm.TestWebhook{Webhook: "crm"}, "test")
 	d := rest.Applied{Outcome: requested, State: m.View(requested.Index)}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	seen := make(chan *store.State)
 	go func() { seen <- integrations.AwaitWebhookTest(ctx, &rest.API{Cluster: m}, d) }()
 	row, _ := d.State.Webhooks.ByID("crm")
-	tell(fsm.ReportDeliveries{Term: d.State.Term, Webhooks: []fsm.DeliveryReport{{
-		Webhook: row.Handle, Era: row.Epoch, Position: row.Position, Test: store.WebhookTest{Seq: requested.Seq, AnsweredMs: 1, Status: 204},
+	apply(fsm.ReportDeliveries{Term: d.State.Term, Webhooks: []fsm.DeliveryReport{{
+		Webhook: row.Handle, Epoch: row.Epoch, Position: row.Position, Test: store.WebhookTest{Seq: requested.Seq, CompletedMs: 1, Status: 204},
 	}}}, "report")
 	if row, _ := (<-seen).Webhooks.ByID("crm"); row.Test.Status != 204 {
 		t.Errorf("the call ends with %+v", row.Test)

@@ -23,7 +23,7 @@ func stateWithContacts(t *testing.T, contacts int) *store.State {
 		id := fmt.Sprintf("p%d", i)
 		it := fsm.NewItem(fsm.PutContact{ID: store.ContactID(id), Name: strings.Repeat("N", i%90)}, "system:test", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: id})
 		it.NotAfterMs = 1 << 40
-		outcomes, err := fsm.Apply(s, uint64(i+1), fsm.Entry{MinSemantics: store.MaxFeatureLevel, TimeMs: int64(i), Items: []fsm.Item{it}})
+		outcomes, err := fsm.Apply(s, uint64(i+1), fsm.Entry{MinFeatureLevel: store.MaxFeatureLevel, TimeMs: int64(i), Items: []fsm.Item{it}})
 		if err != nil || outcomes[0].Rejection != nil {
 			t.Fatal(err, outcomes)
 		}
@@ -86,7 +86,7 @@ func TestRoundTrip(t *testing.T) {
 // TestEveryFlippedBitIsNoticed checks that any flipped bit, missing byte or extra byte is detected.
 func TestEveryFlippedBitIsNoticed(t *testing.T) {
 	whole := encodeArchive(t, stateWithContacts(t, 3))
-	wantRefused := func(what string, stream []byte) {
+	wantRejected := func(what string, stream []byte) {
 		t.Helper()
 		if _, err := Read(bytes.NewReader(stream)); err == nil {
 			t.Errorf("%s: it was restored", what)
@@ -98,11 +98,11 @@ func TestEveryFlippedBitIsNoticed(t *testing.T) {
 	for i := range whole {
 		flipped := bytes.Clone(whole)
 		flipped[i] ^= 1 << (i % 8)
-		wantRefused(fmt.Sprintf("bit of byte %d", i), flipped)
-		wantRefused(fmt.Sprintf("cut at %d", i), whole[:i])
+		wantRejected(fmt.Sprintf("bit of byte %d", i), flipped)
+		wantRejected(fmt.Sprintf("cut at %d", i), whole[:i])
 	}
-	wantRefused("a byte more", append(bytes.Clone(whole), 0))
-	wantRefused("twice", append(bytes.Clone(whole), whole...))
+	wantRejected("a byte more", append(bytes.Clone(whole), 0))
+	wantRejected("twice", append(bytes.Clone(whole), whole...))
 }
 
 // TestHashChainIsVerified checks that a broken chain is detected even if every checksum is valid. The

@@ -47,9 +47,9 @@ func (k *Scheduler) ArchiveConversations(ctx context.Context, s *store.State, wr
 	if err == nil {
 		err = plan.archiveConversations(ctx, s, write)
 	}
-	k.board.Lock()
-	defer k.board.Unlock()
-	k.board.lastArchive = archiveResult{err, time.Now()}
+	k.statuses.Lock()
+	defer k.statuses.Unlock()
+	k.statuses.lastArchive = archiveResult{err, time.Now()}
 	return err
 }
 
@@ -112,12 +112,12 @@ func (k *Scheduler) ConversationArchiveError() error {
 	if len(k.plan.Load().Destinations) == 0 {
 		return ErrNoDestinations
 	}
-	k.board.Lock()
-	defer k.board.Unlock()
-	if time.Since(k.board.lastArchive.at) > archiveFailureTTL { // another node must be the leader by now
+	k.statuses.Lock()
+	defer k.statuses.Unlock()
+	if time.Since(k.statuses.lastArchive.at) > archiveFailureTTL { // another node must be the leader by now
 		return nil
 	}
-	return k.board.lastArchive.err
+	return k.statuses.lastArchive.err
 }
 
 // archiveResult is the result and time of the last archive write.

@@ -29,7 +29,7 @@ func (h *stateFixture) apply(commands ...fsm.Command) {
 		key := store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint(h.Index)}
 		it := fsm.NewItem(c, "system:test", "", key)
 		it.NotAfterMs = h.NowMs + 10_000
-		outcomes, err := fsm.Apply(h.State, h.Index+1, fsm.Entry{MinSemantics: store.MaxFeatureLevel, TimeMs: h.NowMs + 1000, Items: []fsm.Item{it}})
+		outcomes, err := fsm.Apply(h.State, h.Index+1, fsm.Entry{MinFeatureLevel: store.MaxFeatureLevel, TimeMs: h.NowMs + 1000, Items: []fsm.Item{it}})
 		if err != nil || outcomes[0].Rejection != nil {
 			h.t.Fatalf("%T: %v, %+v", c, err, outcomes)
 		}

@@ -38,7 +38,7 @@ func (k *Scheduler) prepareBackup(ctx context.Context, plan *Plan, to []*Destina
 		return nil, err
 	}
 	d := PendingBackup{State: s, At: at, Recipients: plan.Recipients}
-	return k.board.addRun(&Run{Name: d.Name(), Began: at, Parts: newProgressList(to), pending: d}), nil
+	return k.statuses.addRun(&Run{Name: d.Name(), Began: at, Parts: newProgressList(to), pending: d}), nil
 }
 
 // prepareVerification prepares the verification of a backup.
@@ -56,7 +56,7 @@ func (k *Scheduler) prepareVerification(ctx context.Context, plan *Plan, name st
 	if len(have) == 0 {
 		return nil, ErrNotFound
 	}
-	return k.board.addRun(&Run{Name: name, Verifies: true, Began: time.Now().UTC(), Parts: newProgressList(have)}), nil
+	return k.statuses.addRun(&Run{Name: name, Verifies: true, Began: time.Now().UTC(), Parts: newProgressList(have)}), nil
 }
 
 func newProgressList(destinations []*Destination) []DestinationProgress {
@@ -72,8 +72,8 @@ func (r *Run) execute(ctx context.Context, k *Scheduler) error {
 	var errs []error
 	for i := range r.Parts {
 		tell := func(change func(*DestinationProgress)) {
-			k.board.Lock()
-			defer k.board.Unlock()
+			k.statuses.Lock()
+			defer k.statuses.Unlock()
 			change(&r.Parts[i])
 		}
 		destination := r.Parts[i].Destination
@@ -91,8 +91,8 @@ func (r *Run) execute(ctx context.Context, k *Scheduler) error {
 		tell(func(p *DestinationProgress) { p.Step, p.Good, p.Err = "", err == nil, err })
 		errs = append(errs, err)
 	}
-	k.board.Lock()
-	defer k.board.Unlock()
+	k.statuses.Lock()
+	defer k.statuses.Unlock()
 	r.Ended, r.pending = time.Now().UTC(), PendingBackup{} // release the state
 	return errors.Join(errs...)
 }
@@ -107,7 +107,7 @@ func (k *Scheduler) backUpAndPrune(ctx context.Context, p *Destination, d Pendin
 		return err
 	}
 	k.log.Info("backup completed", "place", p, "name", e.Name, "bytes", e.Bytes, "took", time.Since(began).Round(time.Millisecond))
-	k.board.recordSuccess(p, e)
+	k.statuses.recordSuccess(p, e)
 	dropped, err := p.Prune(ctx, d.State, k.plan.Load().Keep)
 	if err != nil {
 		k.log.Warn("failed to delete old backups", "place", p, "error", err)

@@ -14,18 +14,18 @@ import (
 // A mockCredentialIssuer mocks the services that issue temporary credentials, and a bucket that accepts only
 // the newest ones.
 type mockCredentialIssuer struct {
-	issued  atomic.Int64
-	lasts   time.Duration
-	options S3
+	issued   atomic.Int64
+	lifetime time.Duration
+	options  S3
 }
 
-func newMockCredentialIssuer(t *testing.T, lasts time.Duration) *mockCredentialIssuer {
+func newMockCredentialIssuer(t *testing.T, lifetime time.Duration) *mockCredentialIssuer {
 	t.Helper()
 	for _, name := range []string{"WEB_IDENTITY_TOKEN_FILE", "CONTAINER_CREDENTIALS_RELATIVE_URI", "CONTAINER_CREDENTIALS_FULL_URI",
 		"CONTAINER_AUTHORIZATION_TOKEN", "CONTAINER_AUTHORIZATION_TOKEN_FILE", "ACCESS_KEY_ID", "SECRET_ACCESS_KEY", "SHARED_CREDENTIALS_FILE"} {
 		t.Setenv("AWS_"+name, "")
 	}
-	i := &mockCredentialIssuer{lasts: lasts}
+	i := &mockCredentialIssuer{lifetime: lifetime}
 	server := httptest.NewServer(i)
 	t.Cleanup(server.Close)
 	i.options = S3{Endpoint: server.URL, Region: "here", PathStyle: true, Role: true, RoleEndpoint: server.URL}
@@ -36,7 +36,7 @@ func (i *mockCredentialIssuer) ServeHTTP(w http.ResponseWriter, r *http.Request)
 	const roles = "/latest/meta-data/iam/security-credentials/"
 	issue := func(format string) {
 		n := i.issued.Add(1)
-		fmt.Fprintf(w, format, n, n, time.Now().Add(i.lasts).UTC().Format(time.RFC3339))
+		fmt.Fprintf(w, format, n, n, time.Now().Add(i.lifetime).UTC().Format(time.RFC3339))
 	}
 	hasSession, newest := r.Header.Get("X-Aws-Ec2-Metadata-Token") == "imds", i.issued.Load()
 	switch path, authorization := r.URL.Path, r.Header.Get("Authorization"); {
@@ -79,9 +79,9 @@ func TestIAMRoleCredentials(t *testing.T) {
 		},
 	} {
 		// Valid credentials are reused, and expired ones are renewed.
-		for lasts, want := range map[time.Duration]int64{time.Hour: 1, -time.Hour: 2} {
-			t.Run(fmt.Sprint(source, " ", lasts), func(t *testing.T) {
-				i := newMockCredentialIssuer(t, lasts)
+		for lifetime, want := range map[time.Duration]int64{time.Hour: 1, -time.Hour: 2} {
+			t.Run(fmt.Sprint(source, " ", lifetime), func(t *testing.T) {
+				i := newMockCredentialIssuer(t, lifetime)
 				prepare(t, &i.options)
 				if err := i.listTwice(t, "bucket"); err != nil || i.issued.Load() != want {
 					t.Errorf("credentials were issued %d times, want %d: %v", i.issued.Load(), want, err)

@@ -53,13 +53,13 @@ type Scheduler struct {
 	plan    atomic.Pointer[Plan]
 	changed chan struct{} // signals a new plan
 
-	slot  chan struct{} // one backup at a time
-	board statusTracker
+	slot     chan struct{} // one backup at a time
+	statuses statusTracker
 }
 
 // NewScheduler returns a Scheduler for the named node. It starts no goroutines; see TakeDueBackups and Watch.
 func NewScheduler(node string, c Cluster, p Plan, log hclog.Logger) *Scheduler {
-	k := &Scheduler{node: node, cluster: c, log: log, changed: make(chan struct{}, 1), slot: make(chan struct{}, 1), board: statusTracker{statuses: map[string]*DestinationStatus{}}}
+	k := &Scheduler{node: node, cluster: c, log: log, changed: make(chan struct{}, 1), slot: make(chan struct{}, 1), statuses: statusTracker{statuses: map[string]*DestinationStatus{}}}
 	k.plan.Store(&p)
 	return k
 }
@@ -161,8 +161,8 @@ func (k *Scheduler) startRun(ctx context.Context, prepare func() (*Run, error)) 
 		defer func() { <-k.slot }()
 		_ = run.execute(ctx, k) // errors are recorded in the run
 	}()
-	return k.board.cloneRun(run), nil
+	return k.statuses.cloneRun(run), nil
 }
 
 // LatestRun returns the newest run of a backup on this node.
-func (k *Scheduler) LatestRun(name string) (Run, bool) { return k.board.latestRun(name) }
+func (k *Scheduler) LatestRun(name string) (Run, bool) { return k.statuses.latestRun(name) }

@@ -18,9 +18,9 @@ type DestinationStatus struct {
 	Problem            string    // error of the last backup attempt, or ""
 	RemovalListProblem string    // why the removal list may be stale, or ""
 
-	noted  store.RecordID // the removal list is complete up to this event
-	rested time.Time      // earliest time of the next check
-	next   time.Time      // latest time of the next check
+	removalsUpTo store.RecordID // the removal list is complete up to this event
+	nextCheckAt  time.Time      // earliest time of the next check
+	next         time.Time      // latest time of the next check
 }
 
 // IsOverdue reports whether a backup was missed and the following one is due.
@@ -31,20 +31,20 @@ func (s DestinationStatus) IsOverdue(every time.Duration, now time.Time) bool {
 // Statuses returns the status of each destination and the backup interval.
 func (k *Scheduler) Statuses() ([]DestinationStatus, time.Duration) {
 	plan := k.plan.Load()
-	k.board.Lock()
-	defer k.board.Unlock()
+	k.statuses.Lock()
+	defer k.statuses.Unlock()
 	list := make([]DestinationStatus, 0, len(plan.Destinations))
 	for _, p := range plan.Destinations {
-		list = append(list, *k.board.statusOf(p))
+		list = append(list, *k.statuses.statusOf(p))
 	}
 	return list, plan.Every
 }
 
 func (k *Scheduler) recordFailure(p *Destination, err error) {
 	k.log.Error("backup failed", "place", p, "error", err)
-	k.board.Lock()
-	defer k.board.Unlock()
-	s := k.board.statusOf(p)
+	k.statuses.Lock()
+	defer k.statuses.Unlock()
+	s := k.statuses.statusOf(p)
 	s.Failures, s.Problem = s.Failures+1, err.Error()
 }
 
@@ -55,7 +55,7 @@ func (k *Scheduler) Watch(ctx context.Context) {
 	defer ticker.Stop()
 	for {
 		for _, p := range k.plan.Load().Destinations {
-			if k.pausedError() == nil && k.board.isRefreshDue(p, k.cluster) {
+			if k.pausedError() == nil && k.statuses.isRefreshDue(p, k.cluster) {
 				k.refreshDestination(ctx, p)
 			}
 		}
@@ -79,19 +79,19 @@ func (k *Scheduler) refreshDestination(ctx context.Context, p *Destination) {
 	if ctx.Err() != nil {
 		return
 	}
-	k.board.Lock()
-	defer k.board.Unlock()
-	at := k.board.statusOf(p)
+	k.statuses.Lock()
+	defer k.statuses.Unlock()
+	at := k.statuses.statusOf(p)
 	if err != nil {
 		if at.RemovalListProblem != err.Error() {
 			k.log.Warn("failed to update the list of erasures and revocations stored with the backups", "place", p, "error", err)
 		}
-		at.RemovalListProblem, at.rested, at.next = err.Error(), time.Now().Add(statusRetryInterval), time.Now().Add(statusRetryInterval)
+		at.RemovalListProblem, at.nextCheckAt, at.next = err.Error(), time.Now().Add(statusRetryInterval), time.Now().Add(statusRetryInterval)
 		return
 	}
 	rest := statusPauseFactor * time.Since(began)
-	at.CheckedAt, at.RemovalListProblem, at.noted = time.Now(), "", s.Records.NewestRecordID()
-	at.rested, at.next = at.CheckedAt.Add(rest), at.CheckedAt.Add(max(rest, statusRefreshInterval))
+	at.CheckedAt, at.RemovalListProblem, at.removalsUpTo = time.Now(), "", s.Records.NewestRecordID()
+	at.nextCheckAt, at.next = at.CheckedAt.Add(rest), at.CheckedAt.Add(max(rest, statusRefreshInterval))
 	for _, e := range list {
 		if e.Verified && e.Cluster == shortClusterID(s.ClusterID) {
 			at.Newest = e
@@ -135,7 +135,7 @@ func (b *statusTracker) isRefreshDue(p *Destination, c Cluster) bool {
 	at := *b.statusOf(p)
 	b.Unlock()
 	now := time.Now()
-	return !now.Before(at.next) || !now.Before(at.rested) && c.Latest().HasEventSince(at.noted, removalEvents...)
+	return !now.Before(at.next) || !now.Before(at.nextCheckAt) && c.Latest().HasEventSince(at.removalsUpTo, removalEvents...)
 }
 
 func (b *statusTracker) addRun(r *Run) *Run {

@@ -202,18 +202,18 @@ func TestNeverTwoFirstConfigurations(t *testing.T) {
 // not bootstrap with it.
 func TestBootstrapPromiseSurvivesMemberLoss(t *testing.T) {
 	c := newGossipModel(2, 3)
-	hear := func(who, of string) {
+	receive := func(who, of string) {
 		c.received[who][of] = c.published[of]
 		c.publish(who)
 	}
-	hear("n1", "n0")
-	hear("n0", "n1")
+	receive("n1", "n0")
+	receive("n0", "n1")
 	if d := Decide("n0", 2, c.view("n0")); d.Verdict != Bootstrap {
 		t.Fatalf("%s: %s", d.Verdict, d.Reason)
 	}
 	delete(c.received["n1"], "n0")
-	hear("n2", "n1")
-	hear("n1", "n2")
+	receive("n2", "n1")
+	receive("n1", "n2")
 	if d := Decide("n1", 2, c.view("n1")); d.Verdict != Wait || !strings.Contains(d.Reason, `"n1"`) || !strings.Contains(d.Remedy, "restart") {
 		t.Fatalf("%s: %s", d.Verdict, d.Reason)
 	}

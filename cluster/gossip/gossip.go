@@ -46,9 +46,9 @@ type Options struct {
 	// Join lists up to 256 host:port addresses of other nodes, and may include this node's. They
 	// are tried until one responds, and periodically afterwards.
 	Join []string
-	// Guess, if set, returns fallback addresses, which are tried while no address in Join
+	// FallbackAddresses, if set, returns fallback addresses, which are tried while no address in Join
 	// responds.
-	Guess func() []string
+	FallbackAddresses func() []string
 	// Label separates clusters that share a network. It is not a secret.
 	Label string
 	Keys  Keys
@@ -79,8 +79,8 @@ func Start(o Options) (*Gossip, error) {
 	if o.Logger == nil {
 		o.Logger = hclog.NewNullLogger()
 	}
-	if o.Guess == nil {
-		o.Guess = func() []string { return nil }
+	if o.FallbackAddresses == nil {
+		o.FallbackAddresses = func() []string { return nil }
 	}
 	if o.OnChange == nil {
 		o.OnChange = func() {}
@@ -263,7 +263,7 @@ func (g *Gossip) joinLoop() {
 func (g *Gossip) joinGuessedAddresses() {
 	for g.ctx.Err() == nil {
 		if len(g.Peers()) == 0 {
-			for _, address := range g.options.Guess() {
+			for _, address := range g.options.FallbackAddresses() {
 				if g.ctx.Err() != nil || len(g.Peers()) > 0 {
 					break
 				}

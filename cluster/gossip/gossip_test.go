@@ -91,7 +91,7 @@ func TestAdvertisedAddress(t *testing.T) {
 
 // TestStaleJoinAddresses covers join addresses at which no member listens any more.
 func TestStaleJoinAddresses(t *testing.T) {
-	there := startMember(t, "a", Options{})
+	existing := startMember(t, "a", Options{})
 	stale, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -102,7 +102,7 @@ func TestStaleJoinAddresses(t *testing.T) {
 			_ = conn.Close() // something else listens there now
 		}
 	}()
-	b := startMember(t, "b", Options{Join: []string{stale.Addr().String()}, Guess: func() []string { return []string{there.Addr()} }})
+	b := startMember(t, "b", Options{Join: []string{stale.Addr().String()}, FallbackAddresses: func() []string { return []string{existing.Addr()} }})
 	b.wait(t, "b finds a", func() bool { return joinNames(b.Peers()) == "a" })
 }
 
@@ -127,7 +127,7 @@ func TestSlowGuessedAddresses(t *testing.T) {
 		t.Fatal(err)
 	}
 	guessed := make(chan struct{}, 100)
-	b := startMember(t, "b", Options{Join: []string{later}, Guess: func() []string {
+	b := startMember(t, "b", Options{Join: []string{later}, FallbackAddresses: func() []string {
 		guessed <- struct{}{}
 		return gone
 	}})

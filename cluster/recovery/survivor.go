@@ -25,13 +25,13 @@ var ErrNoState = errors.New("there is nothing to recover")
 // no response either: clients of an uncommitted entry were told that the outcome was unknown,
 // not that it failed.
 type SurvivingNodeData struct {
-	NodeID string
-	State  *store.State
-	Term   uint64 // of the last entry
-	Last   uint64 // its index, which may be beyond the state's: some entries change no state
-	Tail   uint64 // entries that came after the newest snapshot
-	Others []Member
-	Doubt  string // why the log may have lost acknowledged entries at its end, or ""
+	NodeID         string
+	State          *store.State
+	Term           uint64 // of the last entry
+	Last           uint64 // its index, which may be beyond the state's: some entries change no state
+	Tail           uint64 // entries that came after the newest snapshot
+	Others         []Member
+	TailLossReason string // why the log may have lost acknowledged entries at its end, or ""
 
 	Quarantine error // why the node must not run on this directory again, or nil
 
@@ -59,7 +59,7 @@ func Read(dir string) (s *SurvivingNodeData, err error) {
 	if err != nil {
 		return nil, err
 	}
-	s = &SurvivingNodeData{NodeID: id, State: store.NewState(), Doubt: disk.TailDoubt(), Quarantine: storage.CheckQuarantine(dir), dir: dir}
+	s = &SurvivingNodeData{NodeID: id, State: store.NewState(), TailLossReason: disk.TailDoubt(), Quarantine: storage.CheckQuarantine(dir), dir: dir}
 	if err := errors.Join(s.read(disk), disk.Close(), storage.ChownToDirectoryOwner(dir)); err != nil {
 		return nil, err
 	}

@@ -33,9 +33,9 @@ type memConn struct {
 }
 
 func newConnPair(from, to *Host, number uint64) (near, far *memConn) {
-	there, back := newPipe(), newPipe()
-	near = &memConn{host: from, in: back, out: there, number: number}
-	far = &memConn{host: to, in: there, out: back, number: number}
+	forward, back := newPipe(), newPipe()
+	near = &memConn{host: from, in: back, out: forward, number: number}
+	far = &memConn{host: to, in: forward, out: back, number: number}
 	near.peer, far.peer = far, near
 	return near, far
 }

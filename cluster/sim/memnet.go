@@ -237,10 +237,10 @@ func (h *Host) Dial(ctx context.Context, to string) (net.Conn, error) {
 // tryDial returns a connection, an error, or what to wait for.
 func (h *Host) tryDial(ctx context.Context, to string) (net.Conn, <-chan struct{}, error) {
 	n := h.net
-	there, cutThere := n.linkState(link{h.name, to})
+	outbound, outboundCut := n.linkState(link{h.name, to})
 	back, cutBack := n.linkState(link{to, h.name})
-	if there+back > 0 && !cutThere && !cutBack {
-		timer := time.NewTimer(there + back)
+	if outbound+back > 0 && !outboundCut && !cutBack {
+		timer := time.NewTimer(outbound + back)
 		defer timer.Stop()
 		select {
 		case <-timer.C:
@@ -250,13 +250,13 @@ func (h *Host) tryDial(ctx context.Context, to string) (net.Conn, <-chan struct{
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	_, cutThere = n.cuts[link{h.name, to}]
+	_, outboundCut = n.cuts[link{h.name, to}]
 	_, cutBack = n.cuts[link{to, h.name}]
 	target := n.hosts[to]
 	switch {
 	case h.crashed:
 		return nil, nil, ErrHostCrashed
-	case cutThere || cutBack:
+	case outboundCut || cutBack:
 		return nil, n.changed, nil
 	case target == nil || target.crashed || target.listener == nil || target.listener.isClosed():
 		return nil, nil, syscall.ECONNREFUSED

@@ -38,8 +38,8 @@ func assembleDisk(m backingStores, ident *diskIdentity, o Options) (*Disk, error
 	if err != nil {
 		return nil, err
 	}
-	doubt := openSuspectedTailLoss(m.group)
-	wal, err := openWAL(m.raw.Logs, m.wal, m.walBytes, doubt, o.Logger)
+	tailLoss := openSuspectedTailLoss(m.group)
+	wal, err := openWAL(m.raw.Logs, m.wal, m.walBytes, tailLoss, o.Logger)
 	if err != nil {
 		return nil, err
 	}
@@ -59,7 +59,7 @@ func assembleDisk(m backingStores, ident *diskIdentity, o Options) (*Disk, error
 	if err != nil {
 		return nil, errors.Join(err, wal.Close())
 	}
-	ident.files, doubt.files = guardFiles(guard, ident.files), guardFiles(guard, doubt.files)
+	ident.files, tailLoss.files = guardFiles(guard, ident.files), guardFiles(guard, tailLoss.files)
 	stores.Snapshots = TrackSnapshotProgress(o.Progress, stores.Snapshots)
 	release := func() error {
 		if err := wal.Close(); err != nil || guard.Failure() != nil {
@@ -68,7 +68,7 @@ func assembleDisk(m backingStores, ident *diskIdentity, o Options) (*Disk, error
 		return ignoreCrashed(recordLogEnd(stable, m.raw.Logs))
 	}
 	return &Disk{
-		suspectedTailLoss: doubt, SnapshotHealth: snapshots, stores: stores, guard: guard,
+		suspectedTailLoss: tailLoss, SnapshotHealth: snapshots, stores: stores, guard: guard,
 		identity: ident, progress: o.Progress, release: sync.OnceValue(release),
 		Purger: &Purger{guardFiles(guard, m.group), guard, stores, wal, m.bolt, m.dropSnapshots},
 	}, nil

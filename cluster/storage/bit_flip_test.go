@@ -103,11 +103,11 @@ func writeSampleRaftData(t *testing.T, rng *rand.Rand) (afterKill, afterStop dir
 
 // A recoveredState is everything that Raft reads from a disk.
 type recoveredState struct {
-	promises  string // term, vote and ids
-	snapshots []string
-	from      uint64 // index of the first of snapshots
-	log       logModel
-	doubt     bool
+	stableState string // term, vote and ids
+	snapshots   []string
+	from        uint64 // index of the first of snapshots
+	log         logModel
+	tailSuspect bool
 }
 
 func readRecoveredState(dir string) (r recoveredState, err error) {
@@ -129,7 +129,7 @@ func readRecoveredState(dir string) (r recoveredState, err error) {
 	if err := errors.Join(errTerm, errVoteTerm, errVote, errList, errFirst, errLast); err != nil {
 		return r, fmt.Errorf("it opened, and then: %s", err.Error())
 	}
-	r = recoveredState{promises: fmt.Sprintf("%q %q %d %d %x", d.NodeID(), d.ClusterID(), term, voteTerm, vote), log: logModel{}, doubt: d.TailDoubt() != ""}
+	r = recoveredState{stableState: fmt.Sprintf("%q %q %d %d %x", d.NodeID(), d.ClusterID(), term, voteTerm, vote), log: logModel{}, tailSuspect: d.TailDoubt() != ""}
 	for _, listed := range list {
 		meta, source, err := d.Snapshots().Open(listed.ID)
 		if err != nil {
@@ -158,7 +158,7 @@ func compareRecoveredState(got recoveredState, err error, want recoveredState) s
 		return "refused"
 	case err != nil:
 		return "WRONG: " + err.Error()
-	case got.promises != want.promises:
+	case got.stableState != want.stableState:
 		return "WRONG: term, vote or ids changed"
 	case slices.ContainsFunc(got.snapshots, func(s string) bool { return !slices.Contains(want.snapshots, s) }):
 		return "WRONG: a snapshot changed"
@@ -170,12 +170,12 @@ func compareRecoveredState(got recoveredState, err error, want recoveredState) s
 	}
 	_, last := want.log.bounds()
 	for index := got.from + 1; index <= last; index++ {
-		if _, end := got.log.bounds(); got.log[index] == "" && !(got.doubt && index > end) {
+		if _, end := got.log.bounds(); got.log[index] == "" && !(got.tailSuspect && index > end) {
 			return fmt.Sprintf("WRONG: entry %d is lost", index)
 		}
 	}
 	switch {
-	case got.doubt:
+	case got.tailSuspect:
 		return "doubt"
 	case got.from < want.from:
 		return "older snapshot"
@@ -268,8 +268,8 @@ func TestBitFlips(t *testing.T) {
 	for _, files := range []dirContents{afterKill, afterStop} {
 		files.write(t, dir)
 		want, err := readRecoveredState(dir)
-		if err != nil || want.doubt || len(want.snapshots) != SnapshotsRetained || len(want.log) < 100 {
-			t.Fatalf("the intact directory gives %d snapshots, %d entries, doubt %v: %v", len(want.snapshots), len(want.log), want.doubt, err)
+		if err != nil || want.tailSuspect || len(want.snapshots) != SnapshotsRetained || len(want.log) < 100 {
+			t.Fatalf("the intact directory gives %d snapshots, %d entries, doubt %v: %v", len(want.snapshots), len(want.log), want.tailSuspect, err)
 		}
 		for _, path := range slices.Sorted(maps.Keys(files)) {
 			for _, offsets := range usedByteOffsets(t, path, files[path]) {

@@ -145,8 +145,8 @@ func TestDowngradeAndUpgradeKeepDirectoryValid(t *testing.T) {
 	must(t, errors.Join(err, installSnapshot(snapshots, last, 4)))
 	for range 2 {
 		got, err := readRecoveredState(dir)
-		if _, end := got.log.bounds(); err != nil || got.doubt || end != last || got.from != last || !strings.HasSuffix(got.promises, "4 4 6e32") {
-			t.Fatalf("log ends at %d and snapshot at %d of %d, promises %q, doubt %v: %v", end, got.from, last, got.promises, got.doubt, err)
+		if _, end := got.log.bounds(); err != nil || got.tailSuspect || end != last || got.from != last || !strings.HasSuffix(got.stableState, "4 4 6e32") {
+			t.Fatalf("log ends at %d and snapshot at %d of %d, promises %q, doubt %v: %v", end, got.from, last, got.stableState, got.tailSuspect, err)
 		}
 	}
 	// From now on its snapshot is protected too.

@@ -11,12 +11,12 @@ const walFileName = "journal"
 
 // openWAL replays a journal left by a crash into bolt and starts a new one. If there is no
 // space for a journal it returns nil, and bolt is used directly.
-func openWAL(bolt raft.LogStore, files walStorage, size int64, doubt *suspectedTailLoss, logger hclog.Logger) (*WAL, error) {
-	entries, err := replayWAL(bolt, files, doubt.recordSuspicion)
+func openWAL(bolt raft.LogStore, files walStorage, size int64, tailLoss *suspectedTailLoss, logger hclog.Logger) (*WAL, error) {
+	entries, err := replayWAL(bolt, files, tailLoss.recordSuspicion)
 	if err != nil {
 		return nil, err
 	}
-	if reason := doubt.TailDoubt(); reason != "" {
+	if reason := tailLoss.TailDoubt(); reason != "" {
 		logger.Warn("the write-ahead log (journal) may have lost acknowledged entries: if there are other voters, this node withholds its vote until they confirm its log", "reason", reason)
 	}
 	if entries > 0 {

@@ -6,11 +6,11 @@ import (
 )
 
 const (
-	doubtFile = "doubt"
+	tailLossFile = "doubt"
 
-	// noDoubt is the content of a cleared file. Any other content counts as doubt, so damage
+	// noTailLoss is the content of a cleared file. Any other content counts as doubt, so damage
 	// to the file errs on the safe side.
-	noDoubt = "none"
+	noTailLoss = "none"
 )
 
 // suspectedTailLoss records that the log may have lost acknowledged entries at its end. One disk cannot
@@ -25,11 +25,11 @@ type suspectedTailLoss struct {
 
 func openSuspectedTailLoss(f metadataFiles) *suspectedTailLoss {
 	d := &suspectedTailLoss{files: f, busy: make(chan struct{}, 1)}
-	reason, err := f.ReadFile(doubtFile)
+	reason, err := f.ReadFile(tailLossFile)
 	switch {
 	case err != nil:
 		reason = "the file that records doubt about the journal cannot be read"
-	case reason == noDoubt:
+	case reason == noTailLoss:
 		reason = ""
 	}
 	d.reason.Store(reason)
@@ -50,7 +50,7 @@ func (d *suspectedTailLoss) ClearTailDoubt() error {
 	if d.TailDoubt() == "" {
 		return nil
 	}
-	if err := d.files.WriteFile(doubtFile, noDoubt); err != nil {
+	if err := d.files.WriteFile(tailLossFile, noTailLoss); err != nil {
 		return fmt.Errorf("clear the doubt about the log: %w", err)
 	}
 	d.reason.Store("")
@@ -59,7 +59,7 @@ func (d *suspectedTailLoss) ClearTailDoubt() error {
 
 // recordSuspicion durably records a doubt. It is called only while the disk is being opened.
 func (d *suspectedTailLoss) recordSuspicion(reason string) error {
-	if err := d.files.WriteFile(doubtFile, reason); err != nil {
+	if err := d.files.WriteFile(tailLossFile, reason); err != nil {
 		return fmt.Errorf("record the doubt about the log: %w", err)
 	}
 	d.reason.Store(reason)

@@ -45,7 +45,7 @@ func (o *Options) dialNode(ctx context.Context, id string, proto byte, group uin
 			if d.err == nil {
 				cancel()
 				closeRemainingDials(results, begun-len(errs)-1)
-				return d.conn, d.theirs, nil
+				return d.conn, d.peerHello, nil
 			}
 			errs = append(errs, d.err)
 			next.Reset(0)
@@ -56,9 +56,9 @@ func (o *Options) dialNode(ctx context.Context, id string, proto byte, group uin
 
 // dialResult is the result of dialling one address.
 type dialResult struct {
-	conn   net.Conn
-	theirs hello
-	err    error
+	conn      net.Conn
+	peerHello hello
+	err       error
 }
 
 // closeRemainingDials closes the connections of the remaining dials.

@@ -36,17 +36,17 @@ func (t Transport) checkTerm(request *raft.AppendEntriesRequest) error {
 // end the pause. With the failure held, Raft counts few failures per outage, so a node that returns
 // gets entries immediately.
 func (t Transport) delayErrorUntilReachable(id raft.ServerID, header raft.RPCHeader, term uint64, err error) error {
-	pulse := t.links.forNode(id).heartbeats
+	pacer := t.links.forNode(id).heartbeats
 	for err != nil && t.replicatesTo(id, term) {
-		failing, _, changed := pulse.failureState()
+		failing, _, changed := pacer.failureState()
 		if !failing {
 			break
 		}
 		select {
 		case <-changed:
 		case <-time.After(leadershipPollInterval):
-			if _, busy, _ := pulse.failureState(); !busy { // Raft's next heartbeat may be seconds away
-				_ = pulse.timeRPC(func() error {
+			if _, busy, _ := pacer.failureState(); !busy { // Raft's next heartbeat may be seconds away
+				_ = pacer.timeRPC(func() error {
 					return t.NetworkTransport.AppendEntries(id, "", &raft.AppendEntriesRequest{RPCHeader: header, Term: term}, &raft.AppendEntriesResponse{})
 				})
 			}

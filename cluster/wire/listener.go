@@ -275,7 +275,7 @@ func (l *Listener) track(conn net.Conn) *trackedConn {
 		return nil
 	}
 	t := &trackedConn{Conn: conn}
-	t.forget = func() {
+	t.untrack = func() {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		delete(l.conns, t)
@@ -338,11 +338,11 @@ func (l *Listener) admitRaft(theirs hello) (*raftLayer, error) {
 // trackedConn removes itself from its owner's list when closed.
 type trackedConn struct {
 	net.Conn
-	once   sync.Once
-	forget func()
+	once    sync.Once
+	untrack func()
 }
 
 func (t *trackedConn) Close() error {
-	t.once.Do(t.forget)
+	t.once.Do(t.untrack)
 	return t.Conn.Close()
 }

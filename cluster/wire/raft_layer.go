@@ -121,7 +121,7 @@ func (r *raftLayer) track(conn net.Conn) net.Conn {
 		return nil
 	}
 	t := &trackedConn{Conn: conn}
-	t.forget = func() {
+	t.untrack = func() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		delete(r.conns, t)

@@ -20,8 +20,8 @@ var (
 	// claims.
 	ErrWrongCertificate = errors.New("the certificate does not match the node id")
 
-	errNoTLS = errors.New("the peer uses TLS, but this node does not (cluster.tls)")
-	errPlain = errors.New(`this node requires TLS (cluster.tls = "required"); set cluster.tls on the connecting node`)
+	errNoTLS       = errors.New("the peer uses TLS, but this node does not (cluster.tls)")
+	errTLSRequired = errors.New(`this node requires TLS (cluster.tls = "required"); set cluster.tls on the connecting node`)
 )
 
 // TLS configures mutual TLS (mTLS) between nodes.
@@ -67,13 +67,13 @@ func VerifyNodeCertificate(chain []*x509.Certificate, roots *x509.CertPool) erro
 	return nil
 }
 
-// OneNode is the organisational unit of a certificate whose DNS names are not node ids. Without
+// SingleNodeOU is the organisational unit of a certificate whose DNS names are not node ids. Without
 // it, a removed node could return under a name such as localhost.
-const OneNode = "Rondo node"
+const SingleNodeOU = "Rondo node"
 
 // CertificateNamesNode reports whether the certificate names nodeID.
 func CertificateNamesNode(c *x509.Certificate, nodeID string) bool {
-	return c.Subject.CommonName == nodeID || slices.Contains(c.DNSNames, nodeID) && !slices.Contains(c.Subject.OrganizationalUnit, OneNode)
+	return c.Subject.CommonName == nodeID || slices.Contains(c.DNSNames, nodeID) && !slices.Contains(c.Subject.OrganizationalUnit, SingleNodeOU)
 }
 
 // verifyPeerID checks the peer's claimed node id against its certificate. A plaintext connection has
@@ -92,7 +92,7 @@ func verifyPeerID(conn net.Conn, nodeID string) error {
 // checkTLSPolicy applies the TLS policy to an accepted connection after its hello.
 func (o *Options) checkTLSPolicy(conn net.Conn, nodeID string) error {
 	if _, secure := conn.(*tls.Conn); !secure && o.TLS != nil && o.TLS.Required {
-		return errPlain
+		return errTLSRequired
 	}
 	return verifyPeerID(conn, nodeID)
 }

@@ -98,10 +98,10 @@ func TestAlertsHaveCases(t *testing.T) {
 	readYAML(t, filepath.Join(monitoringDir, "alerts_days_test.yml"), &days)
 	fires, silent := map[string]bool{}, map[string]bool{}
 	for _, test := range append(file.Tests, days.Tests...) {
-		for _, asked := range test.Asked {
-			if name := alertInCase.FindStringSubmatch(asked.Expr); name != nil {
-				fires[name[1]] = fires[name[1]] || len(asked.Want) > 0
-				silent[name[1]] = silent[name[1]] || len(asked.Want) == 0
+		for _, alertCase := range test.Asked {
+			if name := alertInCase.FindStringSubmatch(alertCase.Expr); name != nil {
+				fires[name[1]] = fires[name[1]] || len(alertCase.Want) > 0
+				silent[name[1]] = silent[name[1]] || len(alertCase.Want) == 0
 			}
 		}
 	}

@@ -291,7 +291,7 @@ func (w *monitoredCluster) triggerDiskFullAlerts(t *testing.T) {
 	volume := w.volumes[2]
 	fillVolume(t, volume, 30<<20)
 	w.awaitAlerts(t, "RondoDiskFillsUp")
-	ballast := fillVolume(t, volume, 12<<20)
+	fillerFile := fillVolume(t, volume, 12<<20)
 	eventually(t, "the reserve is given back", func() error {
 		if _, err := os.Stat(filepath.Join(volume, "data", "reserve")); err == nil {
 			return errorText("it is there")
@@ -304,7 +304,7 @@ func (w *monitoredCluster) triggerDiskFullAlerts(t *testing.T) {
 	more := fillVolume(t, filepath.Join(volume, "more"), 4<<20)
 	w.servers[2].requestWithRetry(t, "PUT", "/v1/agents/full/presence", `{"status":"available","reason":"back"}`)
 	w.awaitAlerts(t, "RondoDiskFull", "RondoAuditLinesLost")
-	for _, path := range []string{ballast, more} {
+	for _, path := range []string{fillerFile, more} {
 		if err := os.Remove(path); err != nil {
 			t.Fatal(err)
 		}
@@ -314,13 +314,13 @@ func (w *monitoredCluster) triggerDiskFullAlerts(t *testing.T) {
 // startWriteLoad sends concurrent writes through a node and ignores the responses, until the returned
 // function is called. The clients start at intervals: without a leader a request takes ten seconds to fail,
 // and the requests should be spread over that time.
-func startWriteLoad(t *testing.T, n nodeClient, apart time.Duration) (rest func()) {
+func startWriteLoad(t *testing.T, n nodeClient, interval time.Duration) (rest func()) {
 	const callers = 12
 	var work sync.WaitGroup
 	done := make(chan struct{})
 	for i := range callers {
 		work.Go(func() {
-			pause := time.After(time.Duration(i) * apart)
+			pause := time.After(time.Duration(i) * interval)
 			for round := 0; ; round++ {
 				select {
 				case <-done:

@@ -271,8 +271,8 @@ func diffJSON(at string, got, want any) (problems []string) {
 			return []string{fmt.Sprintf("%s is %v, want an object", at, got)}
 		}
 		for key := range w {
-			value, there := g[key]
-			if !there {
+			value, exists := g[key]
+			if !exists {
 				problems = append(problems, fmt.Sprintf("%s.%s is missing", at, key))
 				continue
 			}

@@ -65,14 +65,14 @@ func TestServersFromEnvironment(t *testing.T) {
 		{"cluster", "status"},
 		{"agent", "list"},
 	} {
-		var asked atomic.Int64
+		var requestCount atomic.Int64
 		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-			asked.Add(1)
+			requestCount.Add(1)
 			http.Error(w, "not here", http.StatusNotFound)
 		}))
 		t.Setenv(cli.ServersEnv, s.URL)
-		if err := runInProcess(t, args...); err == nil || asked.Load() == 0 {
-			t.Errorf("rondo %v asked %d times: %v", args, asked.Load(), err)
+		if err := runInProcess(t, args...); err == nil || requestCount.Load() == 0 {
+			t.Errorf("rondo %v asked %d times: %v", args, requestCount.Load(), err)
 		}
 		s.Close()
 	}

@@ -15,18 +15,18 @@ func conformancePreset(name string) (conformance.Preset, error) {
 	}
 	fill := func(team, inbox, admin string) (settings conformance.PresetSettings, err error) {
 		files, err := p.Instantiate(preset.Arguments{Team: team, Inboxes: []string{inbox}, Admin: admin})
-		for _, thing := range files.Resources {
-			thing.Kind.RemoveNulls(thing.Doc)
+		for _, resource := range files.Resources {
+			resource.Kind.RemoveNulls(resource.Doc)
 			switch {
-			case thing.UpdateOnly: // no other preset was applied, so there is no rule to pause
-			case thing.Kind == catalog.Team:
-				settings.Team = thing.Doc
-			case thing.Kind == catalog.Inbox:
-				settings.Inbox = thing.Doc
+			case resource.UpdateOnly: // no other preset was applied, so there is no rule to pause
+			case resource.Kind == catalog.Team:
+				settings.Team = resource.Doc
+			case resource.Kind == catalog.Inbox:
+				settings.Inbox = resource.Doc
 			default:
-				published := thing.Doc["state"] == "published"
-				delete(thing.Doc, "state")
-				settings.Rules = append(settings.Rules, conformance.PresetRule{ID: thing.ID, Body: thing.Doc, Published: published})
+				published := resource.Doc["state"] == "published"
+				delete(resource.Doc, "state")
+				settings.Rules = append(settings.Rules, conformance.PresetRule{ID: resource.ID, Body: resource.Doc, Published: published})
 			}
 		}
 		return settings, err

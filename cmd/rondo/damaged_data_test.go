@@ -158,7 +158,7 @@ func TestStartFailsOnDamagedData(t *testing.T) {
 	t.Parallel()
 	acquireClusterSlot(t)
 	s := newSingleNodeServer(t, "n1")
-	whole := newDataDirFixture(t, s)
+	intact := newDataDirFixture(t, s)
 	for _, test := range []struct {
 		name   string
 		damage func(t *testing.T, r dataDirFixture)
@@ -189,7 +189,7 @@ func TestStartFailsOnDamagedData(t *testing.T) {
 			r.rewriteLastLogCommand(t, func(data []byte) []byte { data[0] = 9; return data })
 		}, nil, 1, []string{"DIR", "format 9", fsm.ErrNewer.Error()}},
 		{"entry that needs newer semantics", func(t *testing.T, r dataDirFixture) {
-			r.rewriteLastLogCommand(t, func([]byte) []byte { return fsm.EncodeEntry(fsm.Entry{MinSemantics: 99}) })
+			r.rewriteLastLogCommand(t, func([]byte) []byte { return fsm.EncodeEntry(fsm.Entry{MinFeatureLevel: 99}) })
 		}, nil, 3, []string{"level 99", fmt.Sprint(" ", store.MaxFeatureLevel, ":")}},
 		{"bit flipped in the log", func(t *testing.T, r dataDirFixture) {
 			r.rewriteLastLogCommand(t, func(data []byte) []byte { data[len(data)-1] ^= 1; return data })
@@ -201,7 +201,7 @@ func TestStartFailsOnDamagedData(t *testing.T) {
 		}, nil, 1, []string{"DIR", "groups/0/snapshots", storage.ErrCorrupt.Error()}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			r := whole.clone(t)
+			r := intact.clone(t)
 			if test.damage != nil {
 				test.damage(t, r)
 			}
@@ -210,10 +210,10 @@ func TestStartFailsOnDamagedData(t *testing.T) {
 	}
 	t.Run("open in another process", func(t *testing.T) {
 		s.start(t)
-		s.wantStartFails(t, whole, 1, []string{"DIR", fmt.Sprint("process ", s.process.pid())})
+		s.wantStartFails(t, intact, 1, []string{"DIR", fmt.Sprint("process ", s.process.pid())})
 		s.stop(t)
 	})
-	t.Run("bit flipped in the newest snapshot", func(t *testing.T) { s.wantOlderSnapshotUsed(t, whole.clone(t)) })
+	t.Run("bit flipped in the newest snapshot", func(t *testing.T) { s.wantOlderSnapshotUsed(t, intact.clone(t)) })
 }
 
 func (r dataDirFixture) clone(t *testing.T) dataDirFixture {

@@ -49,7 +49,7 @@ func dashboardExpressions(t *testing.T) map[string][]string {
 // nodes. Each must be valid, and the series that it compares must exist.
 func (p *prometheusServer) wantQueriesReturnData(t *testing.T) {
 	t.Helper()
-	ask := func(where, expr string) {
+	runQuery := func(where, expr string) {
 		for part := range expectedEmptyQueries {
 			if strings.Contains(expr, part) {
 				if _, err := p.countSeries(expr); err != nil {
@@ -71,7 +71,7 @@ func (p *prometheusServer) wantQueriesReturnData(t *testing.T) {
 	}
 	for panel, expressions := range dashboardExpressions(t) {
 		for _, expr := range expressions {
-			ask("the panel "+panel, expr)
+			runQuery("the panel "+panel, expr)
 		}
 	}
 	for _, rule := range readAlertRules(t) {
@@ -79,7 +79,7 @@ func (p *prometheusServer) wantQueriesReturnData(t *testing.T) {
 			t.Errorf("%s: %v", rule.Alert, err)
 		}
 		for _, series := range seriesPattern.FindAllString(rule.Expr, -1) { // the comparison is empty while the cluster is healthy
-			ask(rule.Alert, series)
+			runQuery(rule.Alert, series)
 		}
 	}
 }

@@ -199,9 +199,9 @@ func (n nodeClient) listMembers() ([]clusterMember, error) {
 	for _, item := range all {
 		pid, _ := lookupJSONPath(item, "pid")
 		leads, _ := lookupJSONPath(item, "leader")
-		there, _ := lookupJSONPath(item, "reachable")
+		reachable, _ := lookupJSONPath(item, "reachable")
 		number, _ := strconv.Atoi(fmt.Sprint(pid))
-		list = append(list, clusterMember{fieldOfEach([]any{item}, "id")[0], number, leads == true, there == true})
+		list = append(list, clusterMember{fieldOfEach([]any{item}, "id")[0], number, leads == true, reachable == true})
 	}
 	return list, nil
 }
@@ -211,16 +211,16 @@ func (n nodeClient) awaitMembers(t *testing.T, count int) {
 	t.Helper()
 	eventually(t, n.id+" reaches all members and their leader", func() error {
 		list, err := n.listMembers()
-		there, leaders := 0, 0
+		reachable, leaders := 0, 0
 		for _, m := range list {
 			if m.reachable {
-				there++
+				reachable++
 			}
 			if m.leader {
 				leaders++
 			}
 		}
-		if err == nil && (len(list) != count || there != count || leaders != 1) {
+		if err == nil && (len(list) != count || reachable != count || leaders != 1) {
 			err = fmt.Errorf("%+v", list)
 		}
 		return err

@@ -87,7 +87,7 @@ func TestDiskFull(t *testing.T) {
 	w.awaitMoreAcks(t, 20)
 	acks := w.finish(t)
 
-	ballast := fillVolume(t, volume, 8<<20)
+	fillerFile := fillVolume(t, volume, 8<<20)
 	open := func(id string) (apiResponse, error) {
 		return s.requestOnce(t, "POST", "/v1/conversations", `{"id":"`+id+`","inbox":"w.inbox","contact":"w.contact"}`)
 	}
@@ -114,14 +114,14 @@ func TestDiskFull(t *testing.T) {
 	s.awaitFindings(t, 1, "state=impaired accepts_work=false do=make_room:"+s.id)
 	s.runClusterCommand(t, 0, "status")
 
-	if err := os.Remove(ballast); err != nil {
+	if err := os.Remove(fillerFile); err != nil {
 		t.Fatal(err)
 	}
 	s.requestWithRetry(t, "POST", "/v1/conversations", `{"id":"room-again","inbox":"w.inbox","contact":"w.contact"}`).want(t, http.StatusCreated, `{}`)
 	s.runClusterCommand(t, 0, "status", "--check")
 	eventually(t, "the reserve is held again", func() error { _, err := os.Stat(reserve); return err })
 
-	ballast = fillVolume(t, volume, 0)
+	fillerFile = fillVolume(t, volume, 0)
 	eventually(t, "the reserve is given back", func() error {
 		if _, err := os.Stat(reserve); err == nil {
 			return errors.New("it is there")
@@ -137,7 +137,7 @@ func TestDiskFull(t *testing.T) {
 	if !strings.Contains(s.allLogs(), "no space left on device") {
 		t.Error("it does not say that there is no space left")
 	}
-	for _, path := range []string{ballast, more} {
+	for _, path := range []string{fillerFile, more} {
 		if err := os.Remove(path); err != nil {
 			t.Fatal(err)
 		}

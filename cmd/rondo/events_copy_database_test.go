@@ -22,11 +22,11 @@ func TestEventsCopyDatabase(t *testing.T) {
 	admin := d.connect(t)
 	execSQL(t, admin, "CREATE DATABASE latin ENCODING 'LATIN1' TEMPLATE template0")
 	address := "postgres://rondo@/latin?host=" + d.dir + "&passfile=" + filepath.Join(d.dir, "pgpass")
-	look, err := pgx.Connect(t.Context(), address+"&client_encoding=UTF8")
+	conn, err := pgx.Connect(t.Context(), address+"&client_encoding=UTF8")
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer look.Close(t.Context())
+	defer conn.Close(t.Context())
 	target, err := eventcopy.NewPostgres(address, eventcopy.DefaultTable)
 	if err != nil {
 		t.Fatal(err)
@@ -44,21 +44,21 @@ func TestEventsCopyDatabase(t *testing.T) {
 	}
 	reopen("0")
 
-	execSQL(t, look, "BEGIN; LOCK TABLE rondo_events")
+	execSQL(t, conn, "BEGIN; LOCK TABLE rondo_events")
 	defaultTimeout := target.Timeout
 	target.Timeout = 200 * time.Millisecond
 	if err := keep("1.0", "Jürgen"); err == nil || !strings.Contains(err.Error(), "did not finish") {
 		t.Errorf("behind a lock: %v", err)
 	}
 	target.Timeout = defaultTimeout
-	execSQL(t, look, "ROLLBACK")
+	execSQL(t, conn, "ROLLBACK")
 	reopen("0")
 
 	if err := keep("1.0", "Jürgen"); err != nil {
 		t.Fatal(err)
 	}
 	var stored string
-	if err := look.QueryRow(t.Context(), "SELECT string_agg(body->>'name', ',') FROM rondo_events").Scan(&stored); err != nil || stored != "Jürgen" {
+	if err := conn.QueryRow(t.Context(), "SELECT string_agg(body->>'name', ',') FROM rondo_events").Scan(&stored); err != nil || stored != "Jürgen" {
 		t.Errorf("the database holds %q, %v", stored, err)
 	}
 	if err := keep("2.0", "李"); err == nil || !strings.Contains(err.Error(), "ENCODING 'UTF8'") {

@@ -51,9 +51,9 @@ func TestEventsCopy(t *testing.T) {
 	reported := startProcess(t, "rondo events", nil, rondoBinary, "events", "-o", "json", "--after", "0", "--server", c.nodeAt(0).url)
 	reported.stdout.awaitMatch(t, reported, `"subject":"agents/the-end"`)
 	want := parseEventsToEndMarker(t, reported.stdout.String())
-	look := d.connect(t)
+	conn := d.connect(t)
 	for where, read := range map[string]func() []map[string]any{
-		"the table": func() []map[string]any { return readEventsFromDatabase(t, look) },
+		"the table": func() []map[string]any { return readEventsFromDatabase(t, conn) },
 		"the files": func() []map[string]any { return readEventsFromFiles(t, files) },
 	} {
 		var got []map[string]any
@@ -75,8 +75,8 @@ func TestEventsCopy(t *testing.T) {
 		}
 	}
 	wantSignedExport(t, c.nodeAt(0).url, files)
-	runDocumentedQueries(t, look)
-	wantGapRecorded(t, d, look)
+	runDocumentedQueries(t, conn)
+	wantGapRecorded(t, d, conn)
 	for _, p := range append(copiers, first) {
 		if strings.Contains(p.stderr.String(), databasePassword) {
 			t.Errorf("a copier tells the password:\n%s", p.stderr)
@@ -115,7 +115,7 @@ func wantSignedExport(t *testing.T, server, files string) {
 
 // wantGapRecorded checks that a row records events that the cluster deleted before they were copied. The
 // node is a fake, because a real one retains events for longer than a test runs.
-func wantGapRecorded(t *testing.T, d *postgresServer, look *pgx.Conn) {
+func wantGapRecorded(t *testing.T, d *postgresServer, conn *pgx.Conn) {
 	t.Helper()
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("Last-Event-ID") != "0" && r.URL.Query().Get("after") != "0" {
@@ -129,7 +129,7 @@ func wantGapRecorded(t *testing.T, d *postgresServer, look *pgx.Conn) {
 	copier := startProcess(t, "rondo events copy", d.env, rondoBinary, "events", "copy", "--to", d.url(), "--table", "gaps", "--server", node.URL)
 	eventually(t, "the gap is in the table", func() error {
 		var rows string
-		err := look.QueryRow(t.Context(), `SELECT coalesce(string_agg(id || ' ' || type || ' ' || extract(day FROM time AT TIME ZONE 'UTC'), ', ' ORDER BY position), '') FROM gaps`).Scan(&rows)
+		err := conn.QueryRow(t.Context(), `SELECT coalesce(string_agg(id || ' ' || type || ' ' || extract(day FROM time AT TIME ZONE 'UTC'), ', ' ORDER BY position), '') FROM gaps`).Scan(&rows)
 		if want := "8.0 reset 24, 9.0 x 24"; err == nil && rows != want {
 			err = fmt.Errorf("it holds %q, want %q", rows, want)
 		}
@@ -169,8 +169,8 @@ func runDocumentedQueries(t *testing.T, c *pgx.Conn) {
 // killCopierMidBatch blocks a copier inside its transaction, and kills it there.
 func killCopierMidBatch(t *testing.T, d *postgresServer, p *process) {
 	t.Helper()
-	look, other := d.connect(t), d.connect(t)
-	block, err := look.Begin(t.Context())
+	conn, other := d.connect(t), d.connect(t)
+	block, err := conn.Begin(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

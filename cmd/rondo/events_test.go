@@ -43,12 +43,12 @@ func TestEventsWhileLeadersDie(t *testing.T) {
 	if !slices.IsSortedFunc(seen[0], compareEventIDs) || len(slices.Compact(slices.Clone(seen[0]))) != len(seen[0]) {
 		t.Error("the events are not in order, or not each shown once")
 	}
-	shown := map[string]bool{}
+	printed := map[string]bool{}
 	for _, id := range seen[0] {
-		shown[id] = true
+		printed[id] = true
 	}
 	for _, a := range acks {
-		if !shown[a.decision] {
+		if !printed[a.decision] {
 			t.Errorf("%s was acknowledged as %s and never shown", a.conversation, a.decision)
 		}
 	}

@@ -18,7 +18,7 @@ import (
 // floodSize returns a node's connection limit and the number of concurrent requests, each on its own
 // connection. Under the race detector, thousands of clients take so long to send that they are cut off as
 // slow clients.
-func floodSize() (places, requests int) {
+func floodSize() (slots, requests int) {
 	if raceDetector {
 		return 1024, 1250
 	}
@@ -32,8 +32,8 @@ func TestRequestFloodIsAnswered(t *testing.T) {
 	t.Parallel()
 	acquireClusterSlot(t)
 	s := newSingleNodeServer(t, "n1")
-	places, requests := floodSize()
-	s.start(t, fmt.Sprint("--http-max-connections=", places))
+	slots, requests := floodSize()
+	s.start(t, fmt.Sprint("--http-max-connections=", slots))
 	s.awaitReady(t)
 	w := startLoadWriter(t, []nodeClient{s.nodeClient}, "w.", writerPause)
 	w.awaitMoreAcks(t, 5)

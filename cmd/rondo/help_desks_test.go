@@ -85,17 +85,17 @@ func (d helpDeskCluster) rondoAssignee(id string) (string, error) {
 	return "", errorText("no node answers")
 }
 
-// awaitAssignees waits until a conversation's assignee is here in Rondo and there at the help desk.
-func (d helpDeskCluster) awaitAssignees(id, here, there string) {
+// awaitAssignees waits until a conversation has the given assignees in Rondo and at the help desk.
+func (d helpDeskCluster) awaitAssignees(id, rondoAssignee, deskAssignee string) {
 	d.t.Helper()
-	eventually(d.t, "both say that "+here+" has "+id, func() error {
+	eventually(d.t, "both say that "+rondoAssignee+" has "+id, func() error {
 		agent, err := d.rondoAssignee(id)
 		if err != nil {
 			return err
 		}
 		assignee := ""
 		d.WithLock(func() { assignee = d.ticket(id).Assignee })
-		if agent != here || assignee != there {
+		if agent != rondoAssignee || assignee != deskAssignee {
 			return fmt.Errorf("%q has it here, and %q there", agent, assignee)
 		}
 		return nil

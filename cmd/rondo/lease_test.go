@@ -45,8 +45,8 @@ func sendHeartbeats(t *testing.T, nodes []nodeClient, agent string) (stop func()
 	ctx, cancel := context.WithCancel(t.Context())
 	var wg sync.WaitGroup
 	wg.Go(func() {
-		pulse := time.NewTicker(time.Second)
-		defer pulse.Stop()
+		ticker := time.NewTicker(time.Second)
+		defer ticker.Stop()
 		for i := 0; ; i++ {
 			url := fmt.Sprintf("%s/v1/agents/%s/heartbeat", nodes[i%len(nodes)].url, agent)
 			if request, err := http.NewRequestWithContext(ctx, http.MethodPost, url, http.NoBody); err == nil {
@@ -57,7 +57,7 @@ func sendHeartbeats(t *testing.T, nodes []nodeClient, agent string) (stop func()
 			select {
 			case <-ctx.Done():
 				return
-			case <-pulse.C:
+			case <-ticker.C:
 			}
 		}
 	})

@@ -21,7 +21,7 @@ import (
 type loadWriter struct {
 	client *client.Client
 	prefix string
-	quit   context.CancelFunc
+	cancel context.CancelFunc
 	ctx    context.Context
 	work   sync.WaitGroup
 
@@ -73,12 +73,12 @@ func startLoadWriter(t *testing.T, nodes []nodeClient, prefix string, pause time
 	nodes[0].requestWithRetry(t, "PUT", "/v1/inboxes/"+prefix+"inbox", `{"name":"W","assignment":{"mode":"rotation","team":"`+prefix+`team"}}`).
 		want(t, http.StatusCreated, `{}`)
 	nodes[0].requestWithRetry(t, "PUT", "/v1/contacts/"+prefix+"contact", `{"name":"W"}`).want(t, http.StatusCreated, `{}`)
-	w.ctx, w.quit = context.WithCancel(context.Background())
+	w.ctx, w.cancel = context.WithCancel(context.Background())
 	for i := range writers {
 		w.work.Go(func() { w.runWorker(i, pause) })
 	}
 	t.Cleanup(func() {
-		w.quit()
+		w.cancel()
 		w.work.Wait()
 		w.client.Close()
 	})
@@ -149,7 +149,7 @@ func (w *loadWriter) awaitMoreAcks(t *testing.T, count int) {
 // finish stops the load and returns all acknowledged writes. No request may have failed.
 func (w *loadWriter) finish(t *testing.T) []ackedWrite {
 	t.Helper()
-	w.quit()
+	w.cancel()
 	w.work.Wait()
 	if w.failure != nil {
 		t.Fatal(w.failure)

@@ -17,14 +17,14 @@ func TestCLIFindsLocalNode(t *testing.T) {
 	s.start(t)
 	s.awaitReady(t)
 	s.requestWithRetry(t, http.MethodPost, "/v1/access/start", "").want(t, http.StatusCreated, `{}`)
-	ask := func(config string) (int, string) {
+	runCommand := func(config string) (int, string) {
 		p := startProcess(t, "rondo", []string{credentials.NodeConfigEnv + "=" + config}, rondoBinary, "cluster", "status")
 		return p.wait(t, timeout), p.stdout.String() + p.stderr.String()
 	}
-	if code, message := ask(s.configPath()); code != 0 || !strings.Contains(message, "The only node is healthy.") {
+	if code, message := runCommand(s.configPath()); code != 0 || !strings.Contains(message, "The only node is healthy.") {
 		t.Errorf("with the node's own files: %d\n%s", code, message)
 	}
-	if code, message := ask(s.configPath() + ".none"); code == 0 {
+	if code, message := runCommand(s.configPath() + ".none"); code == 0 {
 		t.Errorf("without them, access control lets somebody in:\n%s", message)
 	}
 	s.stop(t)

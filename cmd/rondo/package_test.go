@@ -20,8 +20,8 @@ func TestPackagedNode(t *testing.T) {
 	}
 	base, dir := allocatePortRange(t), t.TempDir()
 	file := filepath.Join(dir, "rondo.toml")
-	here := strings.NewReplacer("/var/lib/rondo", filepath.Join(dir, "data"), "127.0.0.1:4600", portAt(base, 0, 0), "127.0.0.1:4601", portAt(base, 0, 1))
-	if err := os.WriteFile(file, []byte(here.Replace(string(text))), 0o600); err != nil {
+	localPaths := strings.NewReplacer("/var/lib/rondo", filepath.Join(dir, "data"), "127.0.0.1:4600", portAt(base, 0, 0), "127.0.0.1:4601", portAt(base, 0, 1))
+	if err := os.WriteFile(file, []byte(localPaths.Replace(string(text))), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	p := startProcess(t, "rondo server", nil, rondoBinary, "server", "--config", file)

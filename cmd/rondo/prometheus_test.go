@@ -23,10 +23,10 @@ type prometheusServer struct {
 }
 
 // The windows, `for:` and waiting times of alerts.yml are divided by alertSpeedup. Each `for:` is also
-// capped at longestFor, because three days would still last an hour.
+// capped at maxForDuration, because three days would still last an hour.
 const (
-	alertSpeedup = 60
-	longestFor   = 5 * time.Second
+	alertSpeedup   = 60
+	maxForDuration = 5 * time.Second
 )
 
 var (
@@ -56,7 +56,7 @@ func shortenAlertDurations(t *testing.T, rules string) string {
 	})
 	rules = forInRule.ReplaceAllStringFunc(rules, func(line string) string {
 		m := forInRule.FindStringSubmatch(line)
-		return fmt.Sprintf("%s %dms", m[1], min(span(m[2]), longestFor).Milliseconds())
+		return fmt.Sprintf("%s %dms", m[1], min(span(m[2]), maxForDuration).Milliseconds())
 	})
 	return secondsIn.ReplaceAllString(rules, "$1 * 1")
 }

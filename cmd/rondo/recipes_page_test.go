@@ -84,14 +84,14 @@ func runRecipe(t *testing.T, server nodeClient, text string) {
 	results := 0
 	for _, session := range recipeSession.FindAllStringSubmatch(text, -1) {
 		for _, step := range strings.Split(session[1], "\n$ ")[1:] {
-			command, shown, _ := strings.Cut(step, "\n")
-			run := func() error { return runRecipeStep(t, server, dir, command, shown) }
+			command, wantOutput, _ := strings.Cut(step, "\n")
+			run := func() error { return runRecipeStep(t, server, dir, command, wantOutput) }
 			if recipeRead.MatchString(command) {
 				eventually(t, "the output on the page", run)
 			} else if err := run(); err != nil {
 				t.Fatal(err)
 			}
-			if shown != "" {
+			if wantOutput != "" {
 				results++
 			}
 		}
@@ -101,18 +101,18 @@ func runRecipe(t *testing.T, server nodeClient, text string) {
 	}
 }
 
-// runRecipeStep runs a command, which must succeed. Unless shown is empty, the command must
+// runRecipeStep runs a command, which must succeed. Unless wantOutput is empty, the command must
 // print exactly those lines, in which "…" stands for any part of one line.
-func runRecipeStep(t *testing.T, server nodeClient, dir, command, shown string) error {
+func runRecipeStep(t *testing.T, server nodeClient, dir, command, wantOutput string) error {
 	t.Helper()
 	env := []string{"RONDO_PROGRAM=" + rondoBinary, "RONDO_SERVERS=" + server.url}
 	p := startProcess(t, command, env, "sh", "-ec", `rondo() { "$RONDO_PROGRAM" "$@"; }; cd "$0"; `+command, dir)
 	if code := p.wait(t, timeout); code != 0 {
 		t.Fatalf("%s\nexits with %d\n%s%s", command, code, p.stdout, p.stderr)
 	}
-	want := regexp.MustCompile("^" + strings.ReplaceAll(regexp.QuoteMeta(shown), "…", ".+") + "\n$")
-	if shown != "" && !want.MatchString(p.stdout.String()) {
-		return fmt.Errorf("%s\nprints\n%sbut the page shows\n%s", command, p.stdout, shown)
+	want := regexp.MustCompile("^" + strings.ReplaceAll(regexp.QuoteMeta(wantOutput), "…", ".+") + "\n$")
+	if wantOutput != "" && !want.MatchString(p.stdout.String()) {
+		return fmt.Errorf("%s\nprints\n%sbut the page shows\n%s", command, p.stdout, wantOutput)
 	}
 	return nil
 }

@@ -44,8 +44,8 @@ func TestRecover(t *testing.T) {
 	lost[0].wantExitCode(t, -1)
 	wantCommandRejected(t, "--old-nodes-are-off", "recover", "--config", left.configPath())
 
-	look := mustRunRondo(t, "recover", "--look", "--config", left.configPath())
-	last, err := strconv.ParseUint(lastEntry.FindStringSubmatch(look)[1], 10, 64)
+	inspection := mustRunRondo(t, "recover", "--look", "--config", left.configPath())
+	last, err := strconv.ParseUint(lastEntry.FindStringSubmatch(inspection)[1], 10, 64)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,14 +60,14 @@ func TestRecover(t *testing.T) {
 	}
 
 	// Entries that reached this machine survive. Later ones existed only on the lost disks.
-	lacks := map[string]bool{}
+	missing := map[string]bool{}
 	for _, a := range acks {
 		if logIndexOf(t, a) > last {
-			lacks[a.conversation] = true
+			missing[a.conversation] = true
 		}
 	}
-	if len(acks)-len(lacks) < 40 {
-		t.Errorf("%d of %d acknowledged conversations never reached the machine", len(lacks), len(acks))
+	if len(acks)-len(missing) < 40 {
+		t.Errorf("%d of %d acknowledged conversations never reached the machine", len(missing), len(acks))
 	}
 	wantLostWritesListed(t, lost[0], acks)
 	left.start(t, fastPromotionFlag)
@@ -76,8 +76,8 @@ func TestRecover(t *testing.T) {
 		t.Error("the new cluster has the old id")
 	}
 	w.awaitMoreAcks(t, 10)
-	had := slices.DeleteFunc(w.finish(t), func(a ackedWrite) bool { return lacks[a.conversation] })
-	w.wantAcksDurable(t, []nodeClient{left.nodeClient}, had, true)
+	retained := slices.DeleteFunc(w.finish(t), func(a ackedWrite) bool { return missing[a.conversation] })
+	w.wantAcksDurable(t, []nodeClient{left.nodeClient}, retained, true)
 
 	// An old node is rejected if it returns with its data, and joins if it is empty.
 	lost[0].start(t, fastPromotionFlag)
@@ -98,7 +98,7 @@ func TestRecover(t *testing.T) {
 	left.awaitVoters(t, 3)
 	wantOneCluster(t, all)
 	left.wantNextTurn(t, "w.")
-	w.wantAcksDurable(t, clientsOf(all), had, true)
+	w.wantAcksDurable(t, clientsOf(all), retained, true)
 	stopAll(t, all)
 }
 

@@ -211,10 +211,10 @@ func newReleaseResponseBaseline(saved *store.State, started time.Time) baseline 
 	return baseline{saved.Index, saved.Seq, time.UnixMilli(saved.NowMs), started}
 }
 
-// mayDiffer lists the fields that are not compared: prose, which may be reworded; time zone data, which is
+// volatileFields lists the fields that are not compared: prose, which may be reworded; time zone data, which is
 // updated; how far ahead a schedule is known, which grows daily; an offer's remaining seconds, which pass
 // during the test; and an event's cluster, because a restore creates a new one.
-var mayDiffer = []string{"explanation", "detail", "sentence", "text", "title", "warnings", "zones", "known_until", "seconds_left", "source"}
+var volatileFields = []string{"explanation", "detail", "sentence", "text", "title", "warnings", "zones", "known_until", "seconds_left", "source"}
 
 // diffResponse describes what the old response has that the new one lacks.
 func (b baseline) diffResponse(at string, was, is any) (problems []string) {
@@ -222,11 +222,11 @@ func (b baseline) diffResponse(at string, was, is any) (problems []string) {
 	case map[string]any:
 		fields, _ := is.(map[string]any)
 		for name, value := range w {
-			now, there := fields[name]
+			now, exists := fields[name]
 			switch {
-			case !there:
+			case !exists:
 				problems = append(problems, fmt.Sprintf("%s.%s is missing, was %v", at, name, value))
-			case !slices.Contains(mayDiffer, name):
+			case !slices.Contains(volatileFields, name):
 				problems = append(problems, b.diffResponse(at+"."+name, value, now)...)
 			}
 		}

@@ -153,7 +153,7 @@ func missingFromShape(at string, want, v any) (problems []string) {
 			return []string{fmt.Sprintf("%s is %v, was an object", at, v)}
 		}
 		for name, value := range w {
-			if _, there := fields[name]; !there {
+			if _, exists := fields[name]; !exists {
 				problems = append(problems, fmt.Sprintf("%s.%s is missing", at, name))
 				continue
 			}

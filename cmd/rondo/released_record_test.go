@@ -110,17 +110,17 @@ func settledResponses(t *testing.T, state *store.State, s *testServer) recordedR
 func fetchAllResponses(t *testing.T, n nodeClient) map[string]any {
 	t.Helper()
 	responses := map[string]any{}
-	ask := func(path string) any {
+	get := func(path string) any {
 		got := getJSON(t, n, path)
 		if code, _ := lookupJSONPath(got, "code"); code != "no_route" {
 			responses[path] = got
 		}
 		return got
 	}
-	ask("/v1/decisions?limit=200")
-	ask("/v1/criteria")
-	ask("/v1/cluster/regions")
-	ask("/v1/cluster/retention")
+	get("/v1/decisions?limit=200")
+	get("/v1/criteria")
+	get("/v1/cluster/regions")
+	get("/v1/cluster/retention")
 	for resourceKind, parts := range map[string][]string{
 		"agents":        {"revisions", "notifications", "preferences", "presence/history", "inbox-summary", "calendar", "identity"},
 		"groups":        {"revisions"},
@@ -135,12 +135,12 @@ func fetchAllResponses(t *testing.T, n nodeClient) map[string]any {
 		"connectors":    {"revisions", "agents", "comparison", "import"},
 		"webhooks":      {"deliveries"},
 	} {
-		list, _ := lookupJSONPath(ask("/v1/"+resourceKind+"?limit=200"), "items")
+		list, _ := lookupJSONPath(get("/v1/"+resourceKind+"?limit=200"), "items")
 		items, _ := list.([]any)
 		for _, id := range fieldOfEach(items, "id") {
-			ask("/v1/" + resourceKind + "/" + id)
+			get("/v1/" + resourceKind + "/" + id)
 			for _, part := range parts {
-				ask("/v1/" + resourceKind + "/" + id + "/" + part)
+				get("/v1/" + resourceKind + "/" + id + "/" + part)
 			}
 		}
 	}

@@ -26,8 +26,8 @@ func TestRestoreEncrypted(t *testing.T) {
 		}
 		return file, id.Recipient().String()
 	}
-	ours, recipient := key("ours")
-	theirs, _ := key("theirs")
+	rightKey, recipient := key("ours")
+	wrongKey, _ := key("theirs")
 	old := newSingleNodeServer(t, "n1")
 	old.start(t, "--backup-to", dir, "--backup-recipients", recipient)
 	old.awaitReady(t)
@@ -45,8 +45,8 @@ func TestRestoreEncrypted(t *testing.T) {
 
 	fresh := newSingleNodeServer(t, "n2")
 	wantCommandRejected(t, "--identity", "restore", dir, "--config", fresh.configPath())
-	wantCommandRejected(t, "none of the", "restore", dir, "--config", fresh.configPath(), "--identity", theirs)
-	mustRunRondo(t, "restore", dir, "--config", fresh.configPath(), "--identity", ours)
+	wantCommandRejected(t, "none of the", "restore", dir, "--config", fresh.configPath(), "--identity", wrongKey)
+	mustRunRondo(t, "restore", dir, "--config", fresh.configPath(), "--identity", rightKey)
 	fresh.start(t)
 	fresh.awaitReady(t)
 	fresh.get(t, "/v1/agents/ann").want(t, http.StatusOK, `{"name":"Ann"}`)

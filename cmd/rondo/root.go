@@ -67,10 +67,10 @@ func rootCommand() *cobra.Command {
 	for _, cmd := range cluster.PauseAndResumeCommands() {
 		root.AddCommand(cli.AddTLSFlags(cmd))
 	}
-	calling := append(resource.Commands(replay.DevServers, connectorSubcommands), manifest.Commands(replay.DevServers)...)
-	calling = append(calling, access.Commands(replay.DevServers)...)
-	calling = append(calling, join.TokenCommand(replay.DevServers), checkpoint.Command(replay.DevServers))
-	for _, cmd := range append(calling, conformance.Command(replay.DevServers, conformancePreset), preset.Command(replay.DevServers), importer.Command(replay.DevServers), batch.Command(replay.DevServers), audit.Command(replay.DevServers), backup.Command(replay.DevServers), debug.Command(replay.DevServers), top.Command(replay.DevServers), report.Command(replay.DevServers), simulate.SimulateCommand(replay.DevServers), simulate.StaffingCommand(replay.DevServers), verify.Command(replay.DevServers)) {
+	clientCommands := append(resource.Commands(replay.DevServers, connectorSubcommands), manifest.Commands(replay.DevServers)...)
+	clientCommands = append(clientCommands, access.Commands(replay.DevServers)...)
+	clientCommands = append(clientCommands, join.TokenCommand(replay.DevServers), checkpoint.Command(replay.DevServers))
+	for _, cmd := range append(clientCommands, conformance.Command(replay.DevServers, conformancePreset), preset.Command(replay.DevServers), importer.Command(replay.DevServers), batch.Command(replay.DevServers), audit.Command(replay.DevServers), backup.Command(replay.DevServers), debug.Command(replay.DevServers), top.Command(replay.DevServers), report.Command(replay.DevServers), simulate.SimulateCommand(replay.DevServers), simulate.StaffingCommand(replay.DevServers), verify.Command(replay.DevServers)) {
 		root.AddCommand(cli.AddTLSFlags(cmd))
 	}
 	for _, cmd := range root.Commands() {
@@ -177,7 +177,7 @@ A node listens beyond loopback only if all its ports are encrypted, or with
 			}
 			return cli.UsageErrorf("configuration:\n%w", err)
 		}
-		sup := server.SupervisorLink{Reload: hangup, Load: load, Wall: wallClock}
+		sup := server.SupervisorLink{Reload: hangup, LoadConfig: load, WallClock: wallClock}
 		if supervised {
 			sup.Ready, sup.Alive = os.NewFile(3, "ready"), os.NewFile(4, "alive")
 		}

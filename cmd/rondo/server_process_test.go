@@ -252,7 +252,7 @@ func TestNodeOfOtherClusterIsRejected(t *testing.T) {
 	stranger.id = "x1"
 	stranger.start(t, "--node-id", "x1")
 	stranger.awaitReady(t)
-	theirs := stranger.clusterID(t)
+	otherClusterID := stranger.clusterID(t)
 	stranger.stop(t)
 	all[2].stop(t)
 	stranger.start(t, "--node-id", "x1", "--cluster-listen", all[2].clusterAddress)
@@ -265,8 +265,8 @@ func TestNodeOfOtherClusterIsRejected(t *testing.T) {
 		}
 	}
 	stranger.awaitReady(t) // it remains its own single-node cluster
-	if got := stranger.clusterID(t); got != theirs || got == id {
-		t.Errorf("the stranger is in cluster %s now, was in %s", got, theirs)
+	if got := stranger.clusterID(t); got != otherClusterID || got == id {
+		t.Errorf("the stranger is in cluster %s now, was in %s", got, otherClusterID)
 	}
 	for _, agent := range fieldOfEach(stranger.listAll(t, "/v1/agents?consistency=stale"), "id") {
 		t.Errorf("the stranger has our agent %s", agent)
@@ -289,10 +289,10 @@ func TestInvalidDataDirectoryIsRejected(t *testing.T) {
 	id := s.clusterID(t)
 
 	base := allocatePortRange(t)
-	elsewhere := []string{"--http-listen", portAt(base, 0, 0), "--cluster-listen", portAt(base, 0, 1), "--gossip-listen", portAt(base, 0, 2)}
+	otherPorts := []string{"--http-listen", portAt(base, 0, 0), "--cluster-listen", portAt(base, 0, 1), "--gossip-listen", portAt(base, 0, 2)}
 	fails := func(want string, flags ...string) {
 		t.Helper()
-		args := append([]string{"server", "--config", filepath.Join(s.dir, "rondo.toml")}, append(elsewhere, flags...)...)
+		args := append([]string{"server", "--config", filepath.Join(s.dir, "rondo.toml")}, append(otherPorts, flags...)...)
 		p := startProcess(t, "a second server", nil, rondoBinary, args...)
 		if code := p.wait(t, timeout); code != 1 {
 			t.Errorf("exit code %d, want 1", code)

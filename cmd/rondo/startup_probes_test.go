@@ -30,7 +30,7 @@ func newLargeState(t *testing.T, contacts int) *store.State {
 			it.NotAfterMs = nowMs
 			items = append(items, it)
 		}
-		outcomes, err := fsm.Apply(s, s.Index+1, fsm.Entry{MinSemantics: store.MaxFeatureLevel, TimeMs: nowMs, Items: items})
+		outcomes, err := fsm.Apply(s, s.Index+1, fsm.Entry{MinFeatureLevel: store.MaxFeatureLevel, TimeMs: nowMs, Items: items})
 		if err != nil {
 			t.Fatal(err)
 		}

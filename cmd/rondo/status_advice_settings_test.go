@@ -32,10 +32,10 @@ func TestAdviceOnVoters(t *testing.T) {
 	d.env, e.env = []string{"RONDO_REGION=asia"}, []string{"RONDO_REGION=africa"}
 	a.start(t, "--cluster-bootstrap-expect=1", "--gossip-join=", oneVoter)
 	startJoiningNode(t, b, oneVoter)
-	nowhere := portAt(allocatePortRange(t), 0, 1)
-	startJoiningNode(t, c, oneVoter, "--cluster-advertise", nowhere)
-	a.awaitFindings(t, 1, "failing=voters", "rondo cluster add "+nowhere)
-	wantContains(t, a.runClusterCommand(t, 1, "add", nowhere), "refused")
+	unusedAddress := portAt(allocatePortRange(t), 0, 1)
+	startJoiningNode(t, c, oneVoter, "--cluster-advertise", unusedAddress)
+	a.awaitFindings(t, 1, "failing=voters", "rondo cluster add "+unusedAddress)
+	wantContains(t, a.runClusterCommand(t, 1, "add", unusedAddress), "refused")
 	c.stop(t)
 	startJoiningNode(t, c, oneVoter)
 
@@ -296,6 +296,6 @@ func (s *testServer) markWebhookAbandoned(t *testing.T, id store.WebhookID) {
 		t.Fatal(err)
 	}
 	row, _ := state.Webhooks.ByID(id)
-	report := fsm.DeliveryReport{Webhook: row.Handle, Era: row.Epoch, From: row.Position, Position: row.Position, Off: store.OffSinceFailed}
+	report := fsm.DeliveryReport{Webhook: row.Handle, Epoch: row.Epoch, From: row.Position, Position: row.Position, DisabledReason: store.DisabledAfterFailures}
 	proposeAsNodeAt(t, []*testServer{s}, time.UnixMilli(state.NowMs), fsm.ReportDeliveries{Term: state.Term, Webhooks: []fsm.DeliveryReport{report}})
 }

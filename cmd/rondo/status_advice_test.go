@@ -55,7 +55,7 @@ func (s *testServer) awaitFindings(t *testing.T, wantCode int, findings string, 
 // A healthReport is the response to GET /v1/cluster/health.
 type healthReport struct {
 	State, Says string
-	Accepts     bool                        `json:"accepts_work"`
+	AcceptsWork bool                        `json:"accepts_work"`
 	ToDo        []struct{ Do, Node string } `json:"to_do"`
 	Webhooks    []struct{ Webhook, Trouble string }
 	Nodes       []struct {
@@ -72,7 +72,7 @@ type healthReport struct {
 // findings lists the report's codes as FIELD=VALUE. Those that concern one node or webhook are
 // also listed as FIELD=VALUE:ID.
 func (h healthReport) findings() []string {
-	list := []string{"state=" + h.State, fmt.Sprint("accepts_work=", h.Accepts)}
+	list := []string{"state=" + h.State, fmt.Sprint("accepts_work=", h.AcceptsWork)}
 	add := func(finding, id string) { list = append(list, finding, finding+":"+id) }
 	for _, action := range h.ToDo {
 		add("do="+action.Do, action.Node)

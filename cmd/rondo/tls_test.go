@@ -79,11 +79,11 @@ type tlsMigration struct {
 // runShell runs commands from the page in the certificate directory.
 func (s *tlsMigration) runShell(t *testing.T, commands string) {
 	t.Helper()
-	places := []string{"/etc/rondo/", s.dir + "/"}
+	replacements := []string{"/etc/rondo/", s.dir + "/"}
 	for k, h := range s.servers {
-		places = append(places, fmt.Sprintf("10.0.0.%d:4600", k+1), strings.TrimPrefix(h.url, "https://"))
+		replacements = append(replacements, fmt.Sprintf("10.0.0.%d:4600", k+1), strings.TrimPrefix(h.url, "https://"))
 	}
-	p := startProcess(t, "sh", []string{"PATH=" + filepath.Dir(rondoBinary) + ":" + os.Getenv("PATH")}, "sh", "-ec", "cd "+s.dir+"\n"+strings.NewReplacer(places...).Replace(commands))
+	p := startProcess(t, "sh", []string{"PATH=" + filepath.Dir(rondoBinary) + ":" + os.Getenv("PATH")}, "sh", "-ec", "cd "+s.dir+"\n"+strings.NewReplacer(replacements...).Replace(commands))
 	if code := p.wait(t, timeout); code != 0 {
 		t.Fatalf("security.md says\n%s\nand it ends with %d\n%s%s", commands, code, p.stdout, p.stderr)
 	}

@@ -385,15 +385,15 @@ func exerciseHelpDeskImport(t *testing.T, servers []*testServer, status int) {
 	}
 	created.want(t, http.StatusCreated, `{"id":"newsdesk"}`)
 	n.requestWithRetry(t, http.MethodPost, "/v1/connectors/newsdesk/import", `{"dry_run":true}`).want(t, status, `{"running":true}`)
-	proposeAsNode(t, servers, fsm.ImportConversation{Connector: "newsdesk", Remote: "51", From: store.Sender{Address: "+15550151"}, There: "7", Agent: "news", MintedContact: "newsdesk-51", MintedID: "newsdesk-51"},
+	proposeAsNode(t, servers, fsm.ImportConversation{Connector: "newsdesk", Remote: "51", From: store.Sender{Address: "+15550151"}, RemoteAgent: "7", Agent: "news", MintedContact: "newsdesk-51", MintedID: "newsdesk-51"},
 		fsm.NoteImport{Connector: "newsdesk"},
 		fsm.LinkConversation{Connector: "newsdesk", Remote: "52", Conversation: "newsdesk-51"},
 		fsm.AwaitConversation{Connector: "newsdesk", Remote: "53", Customer: []store.Sender{{Address: "+15550153"}}},
 		fsm.LookAtDesk{Connector: "newsdesk", Remote: "52", Assignee: "7"},
-		fsm.NoteMirror{Connector: "newsdesk", Conversation: "newsdesk-51", Looked: true, There: "7", Agent: "news"},
+		fsm.NoteMirror{Connector: "newsdesk", Conversation: "newsdesk-51", RemoteKnown: true, RemoteAgent: "7", Agent: "news"},
 		fsm.NoteHelpDesk{Connector: "newsdesk", Listed: true},
-		fsm.FollowAvailability{Connector: "newsdesk", There: "7", Agent: "news", Status: "away"},
-		fsm.FollowAvailability{Connector: "newsdesk", There: "7", Agent: "news", Status: "available"},
+		fsm.FollowAvailability{Connector: "newsdesk", RemoteAgent: "7", Agent: "news", Status: "away"},
+		fsm.FollowAvailability{Connector: "newsdesk", RemoteAgent: "7", Agent: "news", Status: "available"},
 		fsm.PutCalendar{Agent: "news", Zone: "Europe/Berlin", Host: "calendar.example.com", Address: store.EncryptedSecret("none")},
 		fsm.NoteCalendar{Agent: "news"})
 	n.requestWithRetry(t, http.MethodDelete, "/v1/agents/news/calendar", "").want(t, status, `{"host":null}`)

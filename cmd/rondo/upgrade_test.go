@@ -116,11 +116,11 @@ type upgradeHarness struct {
 	steps          requestScript
 	writer         *loadWriter
 	rounds         int
-	begun          time.Time
+	startedAt      time.Time
 }
 
 func beginUpgrade(t *testing.T, r released.Release) *upgradeHarness {
-	u := &upgradeHarness{from: r, servers: newTestServers(t, 3), oldBinary: releasedBinary(t, r), webhookAddress: startWebhookSink(t), begun: time.Now()}
+	u := &upgradeHarness{from: r, servers: newTestServers(t, 3), oldBinary: releasedBinary(t, r), webhookAddress: startWebhookSink(t), startedAt: time.Now()}
 	u.steps = slices.DeleteFunc(readRequestScript(t, releasedFile(r, ".txt")), pausesOutgoingRequests)
 	for _, s := range u.servers {
 		s.useBinary(u.oldBinary)
@@ -168,7 +168,7 @@ func (u *upgradeHarness) swapBinary(t *testing.T, k int, forward bool) {
 	transferLeadership(t, u.servers, k)
 	edited()
 	u.sendAllEdits(t)
-	t.Logf("%s: forward %t, %d conversations after %v", u.servers[k].id, forward, u.writer.ackCount(), time.Since(u.begun).Round(time.Second))
+	t.Logf("%s: forward %t, %d conversations after %v", u.servers[k].id, forward, u.writer.ackCount(), time.Since(u.startedAt).Round(time.Second))
 }
 
 func (u *upgradeHarness) stopNode(t *testing.T, k int) {
@@ -265,13 +265,13 @@ func (u *upgradeHarness) startEditClients(t *testing.T) (wait func()) {
 // awaitClients waits until the clients finish or a node stops by itself.
 func (u *upgradeHarness) awaitClients(t *testing.T, done <-chan struct{}) {
 	t.Helper()
-	look := time.NewTicker(time.Second)
-	defer look.Stop()
+	ticker := time.NewTicker(time.Second)
+	defer ticker.Stop()
 	for {
 		select {
 		case <-done:
 			return
-		case <-look.C:
+		case <-ticker.C:
 			u.wantRunning(t)
 		}
 	}

@@ -45,10 +45,10 @@ func TestWebhookFailover(t *testing.T) {
 		}
 		return all
 	}
-	had := byConversation(got.accepted)
+	received := byConversation(got.accepted)
 	for subject, events := range byConversation(want) {
-		if !slices.Equal(had[subject], events) {
-			t.Errorf("%s was told as %v, want %v", subject, had[subject], events)
+		if !slices.Equal(received[subject], events) {
+			t.Errorf("%s was told as %v, want %v", subject, received[subject], events)
 		}
 	}
 	if len(got.accepted) != len(want) || len(got.problems) > 0 || got.rejected == 0 {

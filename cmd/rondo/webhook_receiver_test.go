@@ -41,10 +41,10 @@ func TestDocumentedSignatureCheck(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, shown, _ := strings.Cut(string(page), "```go\n")
-	shown, _, found := strings.Cut(shown, "```")
-	if !found || !strings.Contains(string(file), shown) {
-		t.Errorf("events.md shows another function than webhook_receiver_test.go:\n%s", shown)
+	_, example, _ := strings.Cut(string(page), "```go\n")
+	example, _, found := strings.Cut(example, "```")
+	if !found || !strings.Contains(string(file), example) {
+		t.Errorf("events.md shows another function than webhook_receiver_test.go:\n%s", example)
 	}
 }
 

@@ -11,17 +11,17 @@ func TestDeepTree(t *testing.T) {
 	const keys = 3 * leafSize * branchSize * branchSize
 	for seed := range uint64(60) {
 		random := rand.New(rand.NewPCG(seed, 0))
-		tree, there := newModelledTree().tree, make([]bool, keys)
+		tree, present := newModelledTree().tree, make([]bool, keys)
 		change := func(key int, in bool) {
 			do := tree.Delete
 			if in {
 				do = tree.Set
 			}
 			_, found := tree.Get(row{key: uint64(key)})
-			if _, had := do(row{key: uint64(key)}); had != there[key] || found != there[key] {
-				t.Fatalf("seed %d: key %d is there: %v; a read says %v, and a change %v", seed, key, there[key], found, had)
+			if _, had := do(row{key: uint64(key)}); had != present[key] || found != present[key] {
+				t.Fatalf("seed %d: key %d is there: %v; a read says %v, and a change %v", seed, key, present[key], found, had)
 			}
-			there[key] = in
+			present[key] = in
 		}
 		for key := range keys {
 			change(key, true)

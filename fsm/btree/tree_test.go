@@ -51,7 +51,7 @@ func (p modelledTree) bulkSet(from, n uint64, value uint32) {
 	entries.SetBulkLoad(false)
 }
 
-func hasKey(plain map[uint64]uint32, key uint64) bool { _, there := plain[key]; return there }
+func hasKey(plain map[uint64]uint32, key uint64) bool { _, exists := plain[key]; return exists }
 
 func (p modelledTree) remove(t *rapid.T, key uint64) {
 	old, had := p.plain[key]

@@ -148,7 +148,7 @@ func (w *testCompany) openConversation() {
 	}
 	w.opened++
 	customer := fmt.Sprint("customer-", w.random.IntN(400))
-	message := fsm.ReceiveMessage{Inbox: []store.InboxID{"chat", "chat", "mail"}[w.random.IntN(3)], ID: fmt.Sprint("m", w.opened), From: store.Sender{Address: customer, Normal: customer},
+	message := fsm.ReceiveMessage{Inbox: []store.InboxID{"chat", "chat", "mail"}[w.random.IntN(3)], ID: fmt.Sprint("m", w.opened), From: store.Sender{Address: customer, Normalized: customer},
 		MintedContact: store.ContactID(customer), MintedID: store.ConversationID(fmt.Sprint("c", w.opened))}
 	switch w.random.IntN(10) {
 	case 0:

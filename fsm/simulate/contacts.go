@@ -84,7 +84,7 @@ func (r *historyReader) contactInput(rec store.Record) func(*replay) {
 		}
 	case rec.Event == store.ContactMerged:
 		return func(run *replay) {
-			run.tryApply(system, fsm.MergeContacts{Contact: run.ensureContact(rec.Contact, rec.Seq-1).ID, From: run.ensureContact(rec.Other, rec.Seq-1).ID})
+			run.tryApply(system, fsm.MergeContacts{Contact: run.ensureContact(rec.Contact, rec.Seq-1).ID, From: run.ensureContact(rec.MergedContact, rec.Seq-1).ID})
 		}
 	}
 	moves := conversationsMovedMode(now, rec)
@@ -105,11 +105,11 @@ func (r *historyReader) contactInput(rec store.Record) func(*replay) {
 		if !ok {
 			return
 		}
-		if put.Normals, put.Conversations = after.NormalizedAddresses, moves; exists && before.Owner == after.Owner {
+		if put.NormalizedAddresses, put.Conversations = after.NormalizedAddresses, moves; exists && before.Owner == after.Owner {
 			put.Owner = run.State.Agents.IDOf(simulated.Owner) // the router may have chosen another
 		}
-		if len(put.Normals) == 0 {
-			put.Normals = put.Addresses
+		if len(put.NormalizedAddresses) == 0 {
+			put.NormalizedAddresses = put.Addresses
 		}
 		run.tryApply(rec.Actor, put)
 	}
@@ -193,7 +193,7 @@ func completeContactCommand(now *store.State, command fsm.Command, rec *store.Re
 		c.Contact, c.MintedID = after.ID, store.ConversationID("lead-"+rec.ID.String())
 		return c
 	case fsm.MergeContacts:
-		return fsm.MergeContacts{Contact: after.ID, From: now.Contacts.IDOf(rec.Other)}
+		return fsm.MergeContacts{Contact: after.ID, From: now.Contacts.IDOf(rec.MergedContact)}
 	case fsm.EraseContact:
 		return fsm.EraseContact{Contact: after.ID}
 	case fsm.QualifyContact:
@@ -229,7 +229,7 @@ func (r *replay) putContact(actor string, options fsm.PutContact, row store.Cont
 	if !ok {
 		return
 	}
-	put.Owner, put.Conversations, put.Blocked, put.Normals = options.Owner, options.Conversations, options.Blocked, normalForms(put.Addresses, row)
+	put.Owner, put.Conversations, put.Blocked, put.NormalizedAddresses = options.Owner, options.Conversations, options.Blocked, normalForms(put.Addresses, row)
 	if simulated, exists := r.State.Contacts.ByID(row.ID); exists && keepsOwner {
 		owner, _ := r.State.Agents.GetUnlessRemoved(simulated.Owner)
 		put.Owner = owner.ID

@@ -106,7 +106,7 @@ func missingResources(s, all *store.State, kinds []store.ResourceKind) (list []s
 
 // currentRevisions returns the present configuration of s, including removed resources.
 func currentRevisions(s *store.State) (list []store.Revision) {
-	for handle := range uint64(s.LastSmall) {
+	for handle := range uint64(s.LastConfigHandle) {
 		for _, resourceKind := range []store.ResourceKind{store.ResourceAgent, store.ResourceGroup, store.ResourceSchedule, store.ResourceTeam, store.ResourceInbox, store.ResourceRule, store.ResourceAccount} {
 			if r, ok := s.CurrentRevision(store.ResourceRef{Kind: resourceKind, Handle: handle + 1}); ok {
 				list = append(list, r)

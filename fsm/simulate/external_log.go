@@ -119,7 +119,7 @@ func (l *ExternalLog) trackOfCase(i int, c LoggedCase) *conversationTrack {
 	t.opening = &globalInput{c.ArrivedMs, orderArrival + i, func(r *replay) {
 		contact := fmt.Sprint("customer-", i)
 		r.apply(system, fsm.OpenConversation{ID: t.id, Inbox: LogTeam, Priority: c.Priority, Attributes: c.Attributes,
-			From: &store.Sender{Address: contact, Normal: contact}, MintedContact: store.ContactID(contact)})
+			From: &store.Sender{Address: contact, Normalized: contact}, MintedContact: store.ContactID(contact)})
 	}}
 	if c.TakenMs != 0 {
 		t.actual.assignedMs, t.actual.agent = c.TakenMs, store.AgentID(c.Agent)

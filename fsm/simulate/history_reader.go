@@ -260,7 +260,7 @@ func (r *historyReader) readGroup() {
 	configured := false
 	for i := range r.group {
 		rec := &r.group[i]
-		for _, contact := range []store.ContactHandle{rec.Contact, rec.Other} {
+		for _, contact := range []store.ContactHandle{rec.Contact, rec.MergedContact} {
 			if contact != 0 {
 				r.contacts[contact] = true
 			}

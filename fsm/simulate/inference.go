@@ -127,7 +127,7 @@ func (r *historyReader) decisionSteps(rec *store.Record) []trackStep {
 		d = &store.Decision{Trigger: rec.Event} // the decision is an offer, with a record of its own
 	}
 	agent, team := r.now.Agents.IDOf(d.Assignee), r.now.Teams.IDOf(rec.Team)
-	assigned := rec.Event == store.ConversationAssigned && !slices.Contains(d.Notes, store.HasAnswered)
+	assigned := rec.Event == store.ConversationAssigned && !slices.Contains(d.Notes, store.AssignedByReply)
 	var command fsm.Command
 	switch {
 	case assigned && d.Kind == store.DecidedClaim:

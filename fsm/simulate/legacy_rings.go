@@ -67,7 +67,7 @@ func ringOf(s *store.State, rec *store.Record) (ringKey, bool) {
 	}
 	key := ringKey{team: rec.Team, restriction: d.Restriction}
 	if team, _ := s.Teams.Get(rec.Team); team.Rotation.Per == store.PerInbox {
-		key.inbox = cmp.Or(rec.Routing.Desk, rec.Inbox)
+		key.inbox = cmp.Or(rec.Routing.ReplyInbox, rec.Inbox)
 	}
 	return key, true
 }

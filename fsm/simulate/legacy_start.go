@@ -34,7 +34,7 @@ func rewindState(now *store.State, first store.Record, period *historyReader, tr
 	s, empty := disableSideEffects(now.Clone()), store.NewState()
 	s.Members, s.Cursors, s.Credits, s.Queues, s.Offers, s.Runs = empty.Members, empty.Cursors, empty.Credits, empty.Queues, empty.Offers, empty.Runs
 	s.Contacts, s.Conversations, s.Tombstones, s.Rules, s.Accounts = empty.Contacts, empty.Conversations, empty.Tombstones, empty.Rules, empty.Accounts
-	s.Timers, s.Chores, s.Notifications, s.Followers, s.ReplyPaths = empty.Timers, empty.Chores, empty.Notifications, empty.Followers, empty.ReplyPaths
+	s.Timers, s.Jobs, s.Notifications, s.Followers, s.ReplyPaths = empty.Timers, empty.Jobs, empty.Notifications, empty.Followers, empty.ReplyPaths
 	s.NowMs, s.RetentionProgress, s.FormerMembers, s.Settings.Outgoing = first.TimeMs-1, store.RetentionProgress{}, empty.FormerMembers, store.OutgoingState{}
 	w := &stateRewinder{Timeline: &timeline.Timeline{State: s, NowMs: s.NowMs}, now: now, first: first, translate: translate, deputies: period.deputies}
 	var teams, rules []store.Revision
@@ -66,7 +66,7 @@ func rewindState(now *store.State, first store.Record, period *historyReader, tr
 	for _, r := range rules { // last, so that rebuilding triggers none
 		rule, _ := store.DecodeRevisionRow[store.Rule](r)
 		if s.Rules.Put(rule); rule.Live != nil && !hasRuleVersion(s, rule) {
-			s.Editions.Put(store.RuleVersion{Rule: rule.Handle, Version: rule.Version, Body: *rule.Live})
+			s.RuleVersions.Put(store.RuleVersion{Rule: rule.Handle, Version: rule.Version, Body: *rule.Live})
 		}
 	}
 	w.setReplyTimers()
@@ -74,7 +74,7 @@ func rewindState(now *store.State, first store.Record, period *historyReader, tr
 }
 
 func hasRuleVersion(s *store.State, rule store.Rule) bool {
-	for e := range s.Editions.All() {
+	for e := range s.RuleVersions.All() {
 		if e.Rule == rule.Handle && e.Version == rule.Version {
 			return true
 		}
@@ -174,7 +174,7 @@ func (w *stateRewinder) withPresence(row store.Agent) store.Agent {
 		row.LeftMs, row.Presence.Deputy = p.SinceMs, cmp.Or(p.Deputy, w.deputies[row.Handle])
 	}
 	if p.UntilMs != 0 && !row.Removed {
-		w.State.Timers.Put(store.Timer{DueMs: p.UntilMs, Kind: store.TimerUntil, Agent: row.Handle})
+		w.State.Timers.Put(store.Timer{DueMs: p.UntilMs, Kind: store.TimerPresenceEnd, Agent: row.Handle})
 	}
 	return row
 }
@@ -228,7 +228,7 @@ func (w *stateRewinder) putConversation(c store.Conversation) {
 	if at.State == store.StateWaiting || at.State == store.StateOffered {
 		w.queued = append(w.queued, c)
 		if inbox, _ := s.Inboxes.Get(c.Inbox); inbox.Team != at.Team || inbox.Mode != store.ModeRotation {
-			c.Home = at.Team
+			c.HomeTeam = at.Team
 		}
 		*at = store.Assignment{State: store.StateManual, Cause: store.CauseMode, SinceMs: at.SinceMs, Team: at.Team}
 	}
@@ -258,8 +258,8 @@ func conversationBefore(now *store.State, c store.Conversation, id store.RecordI
 	if later == nil {
 		return c, true
 	}
-	c.Messages, c.Escalation, c.GaveUp, c.ManualDecisions, c.Decided, c.ClosedMs = store.MessageStats{}, nil, 0, store.ManualDecisions{}, 0, 0
-	c.Status, c.Home, c.Constraints, c.MadeOwner = store.StatusOpen, 0, nil, false
+	c.Messages, c.Escalation, c.TakenFrom, c.ManualDecisions, c.LastDecision, c.ClosedMs = store.MessageStats{}, nil, 0, store.ManualDecisions{}, 0, 0
+	c.Status, c.HomeTeam, c.Constraints, c.MadeOwner = store.StatusOpen, 0, nil, false
 	c.Assignment = store.Assignment{State: store.StateAssigned, SinceMs: c.OpenedMs, Team: later.Team, Assignee: assigneeAt(now, 0, later, c)}
 	for i, rec := range slices.Backward(earlier) {
 		applyRecordTo(&c, &rec)
@@ -267,8 +267,8 @@ func conversationBefore(now *store.State, c store.Conversation, id store.RecordI
 			if d.Assignee != d.PreviousAssignee {
 				c.MadeOwner = d.Assignee != 0 && contactAt(now, rec.Contact, rec.Seq).Owner == d.Assignee && contactAt(now, rec.Contact, rec.Seq-1).Owner != d.Assignee
 			}
-			if c.Decided = c.Latest; i > 0 {
-				c.Decided = earlier[i-1].Previous
+			if c.LastDecision = c.Latest; i > 0 {
+				c.LastDecision = earlier[i-1].Previous
 			}
 		}
 	}
@@ -285,11 +285,11 @@ func applyRecordTo(c *store.Conversation, rec *store.Record) {
 		c.Assignment = store.Assignment{Cause: d.Cause, SinceMs: rec.TimeMs, Team: rec.Team, Assignee: d.Assignee,
 			Individual: d.Kind == store.DecidedClaim || d.Kind == store.DecidedManual}
 		if d.Rule != "" && (d.Turn || rec.Routing.State == store.StateWaiting || rec.Event == store.OfferMade) && !slices.Contains(d.Notes, store.RuleAssignedNobody) {
-			c.Home, c.Constraints = rec.Team, &store.RuleConstraints{Team: rec.Team, Requires: rec.Routing.Requires, Override: rec.Routing.Override}
+			c.HomeTeam, c.Constraints = rec.Team, &store.RuleConstraints{Team: rec.Team, Requires: rec.Routing.Requires, Override: rec.Routing.Override}
 		}
 	}
 	if rec.Event == store.ConversationTransferred || rec.Decision != nil && rec.Decision.Kind == store.DecidedTransfer {
-		c.Home = rec.Team
+		c.HomeTeam = rec.Team
 	}
 	if r := rec.Routing; rec.HasRouting() {
 		c.Status, c.Priority, c.Assignment.State, c.Assignment.QueueSeq = r.Status, r.Priority, r.State, r.QueueSeq

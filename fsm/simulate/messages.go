@@ -98,9 +98,9 @@ func (r *replay) messageToInbox(open fsm.OpenConversation, customer store.Contac
 }
 
 func senderOf(c store.Contact) store.Sender {
-	from := store.Sender{Address: c.Addresses[0], Normal: c.Addresses[0]}
+	from := store.Sender{Address: c.Addresses[0], Normalized: c.Addresses[0]}
 	if len(c.NormalizedAddresses) > 0 {
-		from.Normal = c.NormalizedAddresses[0]
+		from.Normalized = c.NormalizedAddresses[0]
 	}
 	return from
 }

@@ -38,7 +38,7 @@ func (d *randomDesk) contact() store.ContactID {
 // senderOf returns a contact's address. Contacts whose ids end alike are colleagues.
 func senderOf(id store.ContactID) store.Sender {
 	address := fmt.Sprintf("%s@firm%s.com", id, id[len(id)-1:])
-	return store.Sender{Address: strings.ToUpper(address), Normal: address}
+	return store.Sender{Address: strings.ToUpper(address), Normalized: address}
 }
 
 func (d *randomDesk) drawSetup() (commands []fsm.Command) {
@@ -87,7 +87,7 @@ func (d *randomDesk) putAccount() fsm.Command {
 
 func (d *randomDesk) putContact(id store.ContactID, moves string) fsm.Command {
 	from := senderOf(id)
-	return fsm.PutContact{ID: id, Name: "P", Addresses: []string{from.Address}, Normals: []string{from.Normal}, Owner: sometimes(d, d.agent()), Conversations: moves,
+	return fsm.PutContact{ID: id, Name: "P", Addresses: []string{from.Address}, NormalizedAddresses: []string{from.Normalized}, Owner: sometimes(d, d.agent()), Conversations: moves,
 		Tags: sometimes(d, []string{"vip"}), Language: sometimes(d, "de"), Blocked: d.random.IntN(15) == 0}
 }
 

@@ -130,7 +130,7 @@ func (d *randomDesk) drawPresence(me store.AgentID) fsm.Command {
 			fsm.NoteCalendar{Agent: me, SetMs: agent.Calendar.SetMs}, fsm.DeleteCalendar{Agent: me})
 	default:
 		return anyOf[fsm.Command](d, fsm.DeletePlan{Agent: me}, fsm.EndWrapUp{Agent: me}, fsm.ReleaseAgent{Agent: me, To: anyOf(d, "requeue", "keep"), Until: until},
-			putCalendar(me), fsm.FollowAvailability{Connector: "desk", There: string(me), Agent: me, Status: anyOf(d, "available", "available", "away")})
+			putCalendar(me), fsm.FollowAvailability{Connector: "desk", RemoteAgent: string(me), Agent: me, Status: anyOf(d, "available", "available", "away")})
 	}
 }
 

@@ -71,7 +71,7 @@ func (w *testCompany) sendProspect() {
 	}
 	w.opened++
 	contact, id := w.prospectID(), fmt.Sprint("p", w.opened)
-	from := store.Sender{Address: string(contact), Normal: string(contact)}
+	from := store.Sender{Address: string(contact), Normalized: string(contact)}
 	message := fsm.ReceiveMessage{Inbox: "web", ID: id, From: from, MintedContact: contact, MintedID: store.ConversationID(id)}
 	switch n := w.random.IntN(10); {
 	case n < 5:

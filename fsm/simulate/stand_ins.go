@@ -155,7 +155,7 @@ func (r *historyReader) readAccountDecision(rec *store.Record) {
 		if handle == 0 || store.IsErased(&r.now.Contacts, handle) {
 			continue
 		}
-		_, domain, _ := strings.Cut(senderOf(contactAt(r.now, handle, rec.Seq)).Normal, "@")
+		_, domain, _ := strings.Cut(senderOf(contactAt(r.now, handle, rec.Seq)).Normalized, "@")
 		if shared = cmp.Or(shared, domain); d.Account != 0 && !known && domain != "" {
 			r.addAccountDomain(d.Account, domain)
 		}

@@ -13,9 +13,9 @@ import (
 // systems.
 func disableSideEffects(s *store.State) *store.State {
 	empty := store.NewState()
-	s.Settings.Access, s.Settings.Retention, s.Settings.History = false, store.ConversationRetention{}, store.HistoryRetention{}
+	s.Settings.AccessControlOn, s.Settings.Retention, s.Settings.History = false, store.ConversationRetention{}, store.HistoryRetention{}
 	s.Settings.RestrictAgents = false
-	s.Keys, s.Webhooks, s.Deliveries, s.Links, s.Mirrors, s.Awaited = empty.Keys, empty.Webhooks, empty.Deliveries, empty.Links, empty.Mirrors, empty.Awaited
+	s.Keys, s.Webhooks, s.Deliveries, s.Links, s.DeskSyncs, s.Awaited = empty.Keys, empty.Webhooks, empty.Deliveries, empty.Links, empty.DeskSyncs, empty.Awaited
 	return s
 }
 

@@ -47,7 +47,7 @@ func TestErasureLeavesNothingForSimulations(t *testing.T) {
 	const secret = "zyxwvut"
 	w := newSingleAgentCompany(t, 12)
 	message := func(id, contact, tag string) {
-		from := store.Sender{Address: contact + "@" + secret + ".com", Normal: contact + "@" + secret + ".com", Name: secret}
+		from := store.Sender{Address: contact + "@" + secret + ".com", Normalized: contact + "@" + secret + ".com", Name: secret}
 		w.MustApply("connector:web", fsm.ReceiveMessage{Inbox: "desk", ID: id, From: from, Tags: []string{secret + tag}, Attributes: map[string]string{"order": secret},
 			MintedContact: store.ContactID(from.Address), MintedID: store.ConversationID(id)})
 	}

@@ -78,7 +78,7 @@ func (r *replay) respondToWebhook(rec *store.Record) {
 }
 
 func (a *webhookResponse) answer(run store.RuleRun, step store.WebhookStep) fsm.AnswerRun {
-	c := fsm.AnswerRun{WebhookTry: store.WebhookTry{Run: run.Handle, Call: run.Pending.Call, Try: run.Pending.Attempts}, OK: a.outcome == "answered"}
+	c := fsm.AnswerRun{WebhookTry: store.WebhookTry{Run: run.Handle, Call: run.Pending.FirstAttemptSeq, Try: run.Pending.Attempts}, OK: a.outcome == "answered"}
 	digits, hasStatus := strings.CutPrefix(a.outcome, "http_")
 	switch {
 	case hasStatus:

@@ -204,15 +204,15 @@ func FindParentDomain(list []string, domain string) string {
 
 // AccountMemberships returns the contact's accounts under an inbox's setting, or by both ways if how is
 // nil. Saved accounts come first, and then the field before the domain.
-func (s *State) AccountMemberships(contact *Contact, how *SameCompany) (list []AccountMembership) {
-	if how == nil {
-		how = &SameCompany{By: byBoth}
+func (s *State) AccountMemberships(contact *Contact, settings *SameCompany) (list []AccountMembership) {
+	if settings == nil {
+		settings = &SameCompany{By: byBoth}
 	}
 	for _, by := range [...]string{ByField, ByDomain} {
-		if how.By != by && how.By != byBoth {
+		if settings.By != by && settings.By != byBoth {
 			continue
 		}
-		if m := s.contactMembership(contact, by, how.Except); m.Key != "" {
+		if m := s.contactMembership(contact, by, settings.Except); m.Key != "" {
 			list = append(list, m)
 		}
 	}

@@ -27,11 +27,11 @@ type Agent struct {
 
 	SkillLevels []SkillLevel `cbor:"100,keyasint,omitempty" since:"8"` // sorted by skill // 10 to 12
 
-	Email   string      `cbor:"13,keyasint,omitempty"`
-	Role    Role        `cbor:"14,keyasint,omitempty"`
-	Pending bool        `cbor:"15,keyasint,omitempty"` // not onboarded yet, so takes no turns
-	Fields  []Attribute `cbor:"16,keyasint,omitempty"` // custom fields, sorted by name
-	Removed bool        `cbor:"17,keyasint,omitempty"` // the row is kept so that records can refer to it
+	Email        string      `cbor:"13,keyasint,omitempty"`
+	Role         Role        `cbor:"14,keyasint,omitempty"`
+	NotOnboarded bool        `cbor:"15,keyasint,omitempty"` // not onboarded yet, so takes no turns
+	Fields       []Attribute `cbor:"16,keyasint,omitempty"` // custom fields, sorted by name
+	Removed      bool        `cbor:"17,keyasint,omitempty"` // the row is kept so that records can refer to it
 
 	Plan   PlannedPresence `cbor:"20,keyasint,omitzero"`
 	LeftMs int64           `cbor:"21,keyasint,omitempty"` // when the agent last stopped being available
@@ -207,7 +207,7 @@ type Redistribution struct {
 func (to Redistribution) NextSuccessor(s *State, departing AgentHandle) AgentHandle {
 	succeeds := func(handle AgentHandle) bool {
 		agent, ok := s.Agents.GetUnlessRemoved(handle)
-		return ok && handle != departing && agent.Kind != Bot && !agent.Pending && !agent.Suspended
+		return ok && handle != departing && agent.Kind != Bot && !agent.NotOnboarded && !agent.Suspended
 	}
 	if succeeds(to.Agent) {
 		return to.Agent

@@ -25,9 +25,9 @@ func (r ReassignPolicy) String() string { return enumName(ReassignNames, int(r))
 // NewestDecision returns the record of the conversation's latest decision, if it is still
 // retained.
 func (s *State) NewestDecision(row Conversation) (Record, bool) {
-	at := row.Decided
+	at := row.LastDecision
 	if at == 0 {
-		at = row.Latest // the row predates the Decided field
+		at = row.Latest // the row predates the LastDecision field
 	}
 	for at != 0 {
 		rec, ok := s.Records.At(at)
@@ -47,9 +47,9 @@ type Sender struct {
 	// The customer's name. It is used only if a new contact is created.
 	Name string `json:"name" cbor:"2,keyasint,omitempty"`
 
-	// Normal is the normalised address, computed by the node that received the request, or "" if
+	// Normalized is the normalised address, computed by the node that received the request, or "" if
 	// it has no normal form. See contact_address.go.
-	Normal string `json:"-" cbor:"3,keyasint,omitempty" since:"3"`
+	Normalized string `json:"-" cbor:"3,keyasint,omitempty" since:"3"`
 }
 
 // previousAssignee returns the assignee before d or, if the conversation was left to the rules in
@@ -58,7 +58,7 @@ func (s *State) previousAssignee(d *Decision, c *Conversation) AgentHandle {
 	if d.PreviousAssignee != 0 || d.PreviousState == nil || d.PreviousState.State != StateManual || d.PreviousState.Cause != CauseRule {
 		return d.PreviousAssignee
 	}
-	if leaving, ok := s.Records.At(c.Decided); ok && leaving.Decision != nil {
+	if leaving, ok := s.Records.At(c.LastDecision); ok && leaving.Decision != nil {
 		return leaving.Decision.PreviousAssignee
 	}
 	return 0
@@ -75,7 +75,7 @@ type PreviousAssignment struct {
 	ReservedFor AgentHandle        `cbor:"6,keyasint,omitempty"`
 	Individual  bool               `cbor:"7,keyasint,omitempty"`
 	Status      ConversationStatus `cbor:"8,keyasint,omitempty"`
-	Home        TeamHandle         `cbor:"9,keyasint,omitempty"`
+	HomeTeam    TeamHandle         `cbor:"9,keyasint,omitempty"`
 }
 
 // PreviousAssignmentOf returns the stored state of c, whose change is not stored yet, or nil if c is new.
@@ -88,7 +88,7 @@ func (s *State) PreviousAssignmentOf(c *Conversation) *PreviousAssignment {
 	if at.State == StateOffered {
 		at.State = StateWaiting // an undo does not restore an offer
 	}
-	return &PreviousAssignment{at.State, at.Cause, at.SinceMs, at.Team, at.QueueSeq, at.ReservedFor, at.Individual, old.Status, old.Home}
+	return &PreviousAssignment{at.State, at.Cause, at.SinceMs, at.Team, at.QueueSeq, at.ReservedFor, at.Individual, old.Status, old.HomeTeam}
 }
 
 // A PolicyOverride replaces parts of a team's rotation policy for one conversation. The zero

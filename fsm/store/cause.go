@@ -105,9 +105,9 @@ const (
 
 	SkipHadNoEffect // the assignee was to skip this turn, but no one else was eligible
 
-	HasAnswered  // the assignee took it by replying
-	HasReopened  // the assignee took it by reopening it
-	WriterAbsent // the agent who wrote first is not eligible
+	AssignedByReply  // the assignee took it by replying
+	AssignedByReopen // the assignee took it by reopening it
+	WriterAbsent     // the agent who wrote first is not eligible
 
 	DeputyInstead // assigned to the deputy of an absent agent
 
@@ -142,8 +142,8 @@ var NoteLabels = [noteCount]EnumLabel{
 	BotAbsent:           {"bot_absent", "The bot of {inbox} was skipped: not available."},
 	RuleAssignedNobody:  {"rule_gave_nobody", "The matching rule assigned no one, so normal routing applied."},
 	SkipHadNoEffect:     {"skip_in_vain", "{Assignee} was due to skip this turn, but no one else was eligible."},
-	HasAnswered:         {"answered", "{Assignee} replied to the customer while the conversation was unassigned."},
-	HasReopened:         {"reopened_it", "{Assignee} reopened the conversation, and the previous assignee was unavailable."},
+	AssignedByReply:     {"answered", "{Assignee} replied to the customer while the conversation was unassigned."},
+	AssignedByReopen:    {"reopened_it", "{Assignee} reopened the conversation, and the previous assignee was unavailable."},
 	WriterAbsent:        {"writer_absent", "The agent who sent the first message was skipped: not eligible."},
 	DeputyInstead:       {"deputy_instead", "{Assignee} is the deputy of the intended agent, who was absent."},
 	SharedRing:          {"shared_ring", "This requirement shares a ring with others, in which {assignee} was furthest behind a fair share."},

@@ -106,10 +106,10 @@ func writeRecord(w *CodeWriter, v *Record) {
 		w.Field(23)
 		WriteText(w, &v.EventDetails.PlannedBy)
 	}
-	if v.EventDetails.Loss != 0 {
+	if v.EventDetails.PreviousLoss != 0 {
 		fields++
 		w.Field(24)
-		WriteNumber(w, &v.EventDetails.Loss)
+		WriteNumber(w, &v.EventDetails.PreviousLoss)
 	}
 	if len(v.EventDetails.Tags) > 0 {
 		fields++
@@ -127,10 +127,10 @@ func writeRecord(w *CodeWriter, v *Record) {
 			writeNotice(w, &v.EventDetails.Notices[i])
 		}
 	}
-	if v.EventDetails.Other != 0 {
+	if v.EventDetails.MergedContact != 0 {
 		fields++
 		w.Field(27)
-		WriteNumber(w, &v.EventDetails.Other)
+		WriteNumber(w, &v.EventDetails.MergedContact)
 	}
 	if v.EventDetails.Priority != 0 {
 		fields++
@@ -234,7 +234,7 @@ func writeRecord(w *CodeWriter, v *Record) {
 		w.Field(48)
 		WriteNumber(w, &v.Number)
 	}
-	if v.Routing.Status != 0 || v.Routing.State != 0 || v.Routing.Priority != 0 || v.Routing.QueueSeq != 0 || !v.Routing.Requires.IsZero() || v.Routing.Override.AssignTo != 0 || v.Routing.Override.Strategy != 0 || v.Routing.Override.FewerThan != 0 || v.Routing.Override.AnyLoad || v.Routing.Override.Shift != 0 || v.Routing.Desk != 0 || v.Routing.Lead || v.Routing.Refunded != "" || v.Routing.Paused != nil || v.Routing.ChargedMs != 0 || v.Routing.KeepOpen {
+	if v.Routing.Status != 0 || v.Routing.State != 0 || v.Routing.Priority != 0 || v.Routing.QueueSeq != 0 || !v.Routing.Requires.IsZero() || v.Routing.Override.AssignTo != 0 || v.Routing.Override.Strategy != 0 || v.Routing.Override.FewerThan != 0 || v.Routing.Override.AnyLoad || v.Routing.Override.Shift != 0 || v.Routing.ReplyInbox != 0 || v.Routing.Lead || v.Routing.Refunded != "" || v.Routing.Paused != nil || v.Routing.ChargedMs != 0 || v.Routing.KeepOpen {
 		fields++
 		w.Field(49)
 		writeRoutingInputs(w, &v.Routing)
@@ -336,7 +336,7 @@ func readRecord(r *CodeReader, v *Record) {
 		case 23:
 			ReadText(r, &v.EventDetails.PlannedBy)
 		case 24:
-			ReadNumber(r, &v.EventDetails.Loss)
+			ReadNumber(r, &v.EventDetails.PreviousLoss)
 		case 25:
 			ReadLength(r, &v.EventDetails.Tags)
 			for i := range v.EventDetails.Tags {
@@ -348,7 +348,7 @@ func readRecord(r *CodeReader, v *Record) {
 				readNotice(r, &v.EventDetails.Notices[i])
 			}
 		case 27:
-			ReadNumber(r, &v.EventDetails.Other)
+			ReadNumber(r, &v.EventDetails.MergedContact)
 		case 28:
 			ReadNumber(r, &v.EventDetails.Priority)
 		case 29:
@@ -672,10 +672,10 @@ func writePreviousAssignment(w *CodeWriter, v *PreviousAssignment) {
 		w.Field(8)
 		WriteNumber(w, &v.Status)
 	}
-	if v.Home != 0 {
+	if v.HomeTeam != 0 {
 		fields++
 		w.Field(9)
-		WriteNumber(w, &v.Home)
+		WriteNumber(w, &v.HomeTeam)
 	}
 	w.End(at, fields)
 }
@@ -700,7 +700,7 @@ func readPreviousAssignment(r *CodeReader, v *PreviousAssignment) {
 		case 8:
 			ReadNumber(r, &v.Status)
 		case 9:
-			ReadNumber(r, &v.Home)
+			ReadNumber(r, &v.HomeTeam)
 		default:
 			r.OK = false
 		}
@@ -951,10 +951,10 @@ func writeRoutingInputs(w *CodeWriter, v *RoutingInputs) {
 		w.Field(6)
 		writePolicyOverride(w, &v.Override)
 	}
-	if v.Desk != 0 {
+	if v.ReplyInbox != 0 {
 		fields++
 		w.Field(7)
-		WriteNumber(w, &v.Desk)
+		WriteNumber(w, &v.ReplyInbox)
 	}
 	if v.Lead {
 		fields++
@@ -1003,7 +1003,7 @@ func readRoutingInputs(r *CodeReader, v *RoutingInputs) {
 		case 6:
 			readPolicyOverride(r, &v.Override)
 		case 7:
-			ReadNumber(r, &v.Desk)
+			ReadNumber(r, &v.ReplyInbox)
 		case 8:
 			ReadBool(r, &v.Lead)
 		case 9:
@@ -1530,15 +1530,15 @@ func writeConversation(w *CodeWriter, v *Conversation) {
 		w.Field(20)
 		WriteBool(w, &v.Lead)
 	}
-	if v.Decided != 0 {
+	if v.LastDecision != 0 {
 		fields++
 		w.Field(24)
-		WriteNumber(w, &v.Decided)
+		WriteNumber(w, &v.LastDecision)
 	}
-	if v.Home != 0 {
+	if v.HomeTeam != 0 {
 		fields++
 		w.Field(25)
-		WriteNumber(w, &v.Home)
+		WriteNumber(w, &v.HomeTeam)
 	}
 	if v.Greeted != 0 {
 		fields++
@@ -1577,27 +1577,27 @@ func writeConversation(w *CodeWriter, v *Conversation) {
 		w.Field(37)
 		WriteNumber(w, &v.ManualDecisions.PrioritizedSeq)
 	}
-	if v.ManualDecisions.Rounds != 0 {
+	if v.ManualDecisions.RuleSnoozes != 0 {
 		fields++
 		w.Field(38)
-		WriteNumber(w, &v.ManualDecisions.Rounds)
+		WriteNumber(w, &v.ManualDecisions.RuleSnoozes)
 	}
 	if v.Writer != 0 {
 		fields++
 		w.Field(50)
 		WriteNumber(w, &v.Writer)
 	}
-	if v.SleepsOn {
+	if v.NoWakeOnMessage {
 		fields++
 		w.Field(51)
-		WriteBool(w, &v.SleepsOn)
+		WriteBool(w, &v.NoWakeOnMessage)
 	}
-	if v.GaveUp != 0 {
+	if v.TakenFrom != 0 {
 		fields++
 		w.Field(52)
-		WriteNumber(w, &v.GaveUp)
+		WriteNumber(w, &v.TakenFrom)
 	}
-	if v.Response.SinceMs != 0 || v.Response.DueMs != 0 || v.Response.EndedMs != 0 || v.Response.Breached || v.Response.Owed || v.Response.Quiet || v.Response.Later {
+	if v.Response.SinceMs != 0 || v.Response.DueMs != 0 || v.Response.EndedMs != 0 || v.Response.Breached || v.Response.StartPending || v.Response.SuppressNotice || v.Response.IsLaterReply {
 		fields++
 		w.Field(55)
 		writeResponseWait(w, &v.Response)
@@ -1702,9 +1702,9 @@ func readConversation(r *CodeReader, v *Conversation) {
 		case 20:
 			ReadBool(r, &v.Lead)
 		case 24:
-			ReadNumber(r, &v.Decided)
+			ReadNumber(r, &v.LastDecision)
 		case 25:
-			ReadNumber(r, &v.Home)
+			ReadNumber(r, &v.HomeTeam)
 		case 26:
 			ReadNumber(r, &v.Greeted)
 		case 29:
@@ -1725,13 +1725,13 @@ func readConversation(r *CodeReader, v *Conversation) {
 		case 37:
 			ReadNumber(r, &v.ManualDecisions.PrioritizedSeq)
 		case 38:
-			ReadNumber(r, &v.ManualDecisions.Rounds)
+			ReadNumber(r, &v.ManualDecisions.RuleSnoozes)
 		case 50:
 			ReadNumber(r, &v.Writer)
 		case 51:
-			ReadBool(r, &v.SleepsOn)
+			ReadBool(r, &v.NoWakeOnMessage)
 		case 52:
-			ReadNumber(r, &v.GaveUp)
+			ReadNumber(r, &v.TakenFrom)
 		case 55:
 			readResponseWait(r, &v.Response)
 		case 65:
@@ -1819,10 +1819,10 @@ func writeAssignment(w *CodeWriter, v *Assignment) {
 		w.Field(32)
 		WriteNumber(w, &v.Offered)
 	}
-	if v.AgainMs != 0 {
+	if v.NextLapMs != 0 {
 		fields++
 		w.Field(33)
-		WriteSigned(w, &v.AgainMs)
+		WriteSigned(w, &v.NextLapMs)
 	}
 	if v.Company != "" {
 		fields++
@@ -1860,7 +1860,7 @@ func readAssignment(r *CodeReader, v *Assignment) {
 		case 32:
 			ReadNumber(r, &v.Offered)
 		case 33:
-			ReadSigned(r, &v.AgainMs)
+			ReadSigned(r, &v.NextLapMs)
 		case 140:
 			ReadText(r, &v.Company)
 		default:
@@ -2058,20 +2058,20 @@ func writeEscalation(w *CodeWriter, v *Escalation) {
 		w.Field(2)
 		WriteSigned(w, &v.DueMs)
 	}
-	if len(v.Done) > 0 {
+	if len(v.Completed) > 0 {
 		fields++
 		w.Field(3)
-		WriteLength(w, v.Done)
-		for i := range v.Done {
-			writeCompletedEscalation(w, &v.Done[i])
+		WriteLength(w, v.Completed)
+		for i := range v.Completed {
+			writeCompletedEscalation(w, &v.Completed[i])
 		}
 	}
-	if len(v.Tried) > 0 {
+	if len(v.TriedAgents) > 0 {
 		fields++
 		w.Field(4)
-		WriteLength(w, v.Tried)
-		for i := range v.Tried {
-			WriteNumber(w, &v.Tried[i])
+		WriteLength(w, v.TriedAgents)
+		for i := range v.TriedAgents {
+			WriteNumber(w, &v.TriedAgents[i])
 		}
 	}
 	if v.SinceMs != 0 {
@@ -2089,10 +2089,10 @@ func writeEscalation(w *CodeWriter, v *Escalation) {
 		w.Field(7)
 		WriteNumber(w, &v.Seq)
 	}
-	if v.Given != 0 {
+	if v.AssignmentCount != 0 {
 		fields++
 		w.Field(8)
-		WriteNumber(w, &v.Given)
+		WriteNumber(w, &v.AssignmentCount)
 	}
 	if v.Seen {
 		fields++
@@ -2110,14 +2110,14 @@ func readEscalation(r *CodeReader, v *Escalation) {
 		case 2:
 			ReadSigned(r, &v.DueMs)
 		case 3:
-			ReadLength(r, &v.Done)
-			for i := range v.Done {
-				readCompletedEscalation(r, &v.Done[i])
+			ReadLength(r, &v.Completed)
+			for i := range v.Completed {
+				readCompletedEscalation(r, &v.Completed[i])
 			}
 		case 4:
-			ReadLength(r, &v.Tried)
-			for i := range v.Tried {
-				ReadNumber(r, &v.Tried[i])
+			ReadLength(r, &v.TriedAgents)
+			for i := range v.TriedAgents {
+				ReadNumber(r, &v.TriedAgents[i])
 			}
 		case 5:
 			ReadSigned(r, &v.SinceMs)
@@ -2126,7 +2126,7 @@ func readEscalation(r *CodeReader, v *Escalation) {
 		case 7:
 			ReadNumber(r, &v.Seq)
 		case 8:
-			ReadNumber(r, &v.Given)
+			ReadNumber(r, &v.AssignmentCount)
 		case 9:
 			ReadBool(r, &v.Seen)
 		default:
@@ -2255,20 +2255,20 @@ func writeResponseWait(w *CodeWriter, v *ResponseWait) {
 		w.Field(4)
 		WriteBool(w, &v.Breached)
 	}
-	if v.Owed {
+	if v.StartPending {
 		fields++
 		w.Field(5)
-		WriteBool(w, &v.Owed)
+		WriteBool(w, &v.StartPending)
 	}
-	if v.Quiet {
+	if v.SuppressNotice {
 		fields++
 		w.Field(6)
-		WriteBool(w, &v.Quiet)
+		WriteBool(w, &v.SuppressNotice)
 	}
-	if v.Later {
+	if v.IsLaterReply {
 		fields++
 		w.Field(184)
-		WriteBool(w, &v.Later)
+		WriteBool(w, &v.IsLaterReply)
 	}
 	w.End(at, fields)
 }
@@ -2285,11 +2285,11 @@ func readResponseWait(r *CodeReader, v *ResponseWait) {
 		case 4:
 			ReadBool(r, &v.Breached)
 		case 5:
-			ReadBool(r, &v.Owed)
+			ReadBool(r, &v.StartPending)
 		case 6:
-			ReadBool(r, &v.Quiet)
+			ReadBool(r, &v.SuppressNotice)
 		case 184:
-			ReadBool(r, &v.Later)
+			ReadBool(r, &v.IsLaterReply)
 		default:
 			r.OK = false
 		}

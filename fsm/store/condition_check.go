@@ -238,12 +238,12 @@ func (f *ConditionField) checkValue(check *Validator, pointer, op, value string)
 		}
 	case len(value) > MaxConditionBytes:
 		check.Add(pointer, "too_long", "%d bytes, but at most %d are allowed", len(value), MaxConditionBytes)
-	case f.valueFormat == formDomain && (strings.ContainsAny(value, "@ *") || !part && !IsDomain(value)):
+	case f.valueFormat == formatDomain && (strings.ContainsAny(value, "@ *") || !part && !IsDomain(value)):
 		check.Add(pointer, "impossible", "%q is not an email domain; use the part after the @, such as example.com", TruncateText(ReplaceUnprintable(value)))
-	case f.valueFormat == formFree || f.valueFormat == formDomain:
+	case f.valueFormat == formatFreeText || f.valueFormat == formatDomain:
 		check.CheckText(pointer, value, MaxConditionBytes)
 		checkOrderedValue(check, pointer, op, value)
-	case f.valueFormat == formCountry && strings.Contains(value, "-"):
+	case f.valueFormat == formatCountry && strings.Contains(value, "-"):
 		check.Add(pointer, "impossible", `a country is the part of a region before the "-", such as US; to compare with %q, use contact.region`, TruncateText(value))
 	default:
 		check.CheckID(pointer, value)

@@ -66,11 +66,11 @@ const (
 type fieldFormat uint8
 
 const (
-	formID      fieldFormat = iota // an id
-	formLong                       // a long id
-	formFree                       // any text
-	formCountry                    // an id without a dash
-	formDomain                     // all or part of an email domain
+	formatID       fieldFormat = iota // an id
+	formatLongID                      // a long id
+	formatFreeText                    // any text
+	formatCountry                     // an id without a dash
+	formatDomain                      // all or part of an email domain
 )
 
 // A ConditionField describes a field that a condition can test. Names and their meanings never
@@ -107,13 +107,13 @@ var ConditionFields = []ConditionField{
 	newBoolField(contactQualifiedField, "contact.qualified", "Whether the contact is qualified."),
 	{Name: "contact.language", Type: FieldText, Number: contactLanguage, Description: "The contact's language, as entered."},
 	{Name: "contact.region", Type: FieldText, Number: contactRegion, Description: "The contact's region, as entered."},
-	{Name: "contact.country", Type: FieldText, Number: contactCountry, valueFormat: formCountry, Description: `The part of the contact's region before the first "-".`},
-	{Name: "contact.address", Type: FieldText, Number: contactAddressField, valueFormat: formFree, Description: "Any of the contact's addresses, in normal form, such as kim@example.com or +15550100."},
-	{Name: "contact.domain", Type: FieldText, Number: contactDomain, valueFormat: formDomain, Description: "The part after the @ in any of the contact's email addresses."},
-	{Name: "contact.account", Type: FieldText, Number: contactAccount, valueFormat: formFree, Description: "The contact's account: the id of a saved account, or else the company's domain or name."},
+	{Name: "contact.country", Type: FieldText, Number: contactCountry, valueFormat: formatCountry, Description: `The part of the contact's region before the first "-".`},
+	{Name: "contact.address", Type: FieldText, Number: contactAddressField, valueFormat: formatFreeText, Description: "Any of the contact's addresses, in normal form, such as kim@example.com or +15550100."},
+	{Name: "contact.domain", Type: FieldText, Number: contactDomain, valueFormat: formatDomain, Description: "The part after the @ in any of the contact's email addresses."},
+	{Name: "contact.account", Type: FieldText, Number: contactAccount, valueFormat: formatFreeText, Description: "The contact's account: the id of a saved account, or else the company's domain or name."},
 	{Name: "contact.account_owner", Type: FieldText, Number: contactAccountOwner, resourceKind: ResourceAgent, Description: "The id of the agent who owns the contact's account."},
 	{Name: "contact.account_tags", Type: FieldSet, Number: contactAccountTags, Description: "The tags of the contact's saved account."},
-	{Name: fieldPrefix, Type: FieldText, Number: contactFieldNamed, valueFormat: formFree, Description: "A custom field of the contact, by name."},
+	{Name: fieldPrefix, Type: FieldText, Number: contactFieldNamed, valueFormat: formatFreeText, Description: "A custom field of the contact, by name."},
 
 	{Name: "conversation.inbox", Type: FieldText, Number: conversationInbox, resourceKind: ResourceInbox, Description: "The id of the conversation's inbox."},
 	{Name: "conversation.channel", Type: FieldText, Number: conversationChannel, Description: "The channel kind of the conversation's inbox."},
@@ -127,10 +127,10 @@ var ConditionFields = []ConditionField{
 	{Name: "conversation.team", Type: FieldText, Number: conversationTeam, resourceKind: ResourceTeam, Description: "The id of the conversation's team."},
 	{Name: "conversation.assignee", Type: FieldText, Number: conversationAssignee, resourceKind: ResourceAgent, Description: "The id of the conversation's assignee."},
 	{Name: "conversation.unread", Type: FieldNumber, Number: conversationUnread, Description: "The number of customer messages that no one has read or replied to."},
-	{Name: attributePrefix, Type: FieldText, Number: conversationAttribute, valueFormat: formFree, Description: "A custom attribute of the conversation, by name."},
-	{Name: "conversation.source", Type: FieldText, Number: conversationSource, valueFormat: formFree, Description: "The source attribute: where the customer came from."},
-	{Name: "conversation.ad", Type: FieldText, Number: conversationAd, valueFormat: formFree, Description: "The ad attribute: the advertisement that brought the customer."},
-	{Name: "conversation.landing_page", Type: FieldText, Number: conversationLandingPage, valueFormat: formFree, Description: "The landing_page attribute: the page where the customer started."},
+	{Name: attributePrefix, Type: FieldText, Number: conversationAttribute, valueFormat: formatFreeText, Description: "A custom attribute of the conversation, by name."},
+	{Name: "conversation.source", Type: FieldText, Number: conversationSource, valueFormat: formatFreeText, Description: "The source attribute: where the customer came from."},
+	{Name: "conversation.ad", Type: FieldText, Number: conversationAd, valueFormat: formatFreeText, Description: "The ad attribute: the advertisement that brought the customer."},
+	{Name: "conversation.landing_page", Type: FieldText, Number: conversationLandingPage, valueFormat: formatFreeText, Description: "The landing_page attribute: the page where the customer started."},
 
 	newTeamField(FieldBool, teamEligible, "team.eligible", "Whether any member of the team is eligible for a turn now."),
 	newTeamField(FieldNumber, teamQueueLength, "team.queue_length", "The number of conversations in the team's queue."),
@@ -138,7 +138,7 @@ var ConditionFields = []ConditionField{
 	{Name: "agent.status", Type: FieldText, Of: "agent", Number: agentStatus, Values: presenceStatuses, Description: "The agent's presence status."},
 	{Name: "agent.open", Type: FieldNumber, Of: "agent", Number: agentOpen, Description: "The number of open conversations that the agent has."},
 	{Name: "schedule.open", Type: FieldBool, Of: "schedule", SubjectRequired: true, Number: scheduleOpenField, Description: "Whether the schedule is open now."},
-	{Name: "schedule.shift", Type: FieldSet, Of: "schedule", SubjectRequired: true, Number: scheduleShift, valueFormat: formFree, Description: "The schedule's shifts that are active now."},
+	{Name: "schedule.shift", Type: FieldSet, Of: "schedule", SubjectRequired: true, Number: scheduleShift, valueFormat: formatFreeText, Description: "The schedule's shifts that are active now."},
 	{Name: "form", Type: FieldText, Number: formField, Description: "The form that was submitted, in a rule on form_submitted."},
 }
 

@@ -73,11 +73,11 @@ func OperandKindOf(op string) operandKind {
 
 // A FieldValue is the current value of a field. The field's type determines which member is used.
 type FieldValue struct {
-	exists bool // the field's subject exists
-	yes    bool
-	number uint64
-	Text   string   // "": it is not set
-	set    []string // also the values of a text field that can have several
+	exists  bool // the field's subject exists
+	boolean bool
+	number  uint64
+	Text    string   // "": it is not set
+	set     []string // also the values of a text field that can have several
 }
 
 // MatchesValue compares a fact with the node's operator and value.
@@ -100,7 +100,7 @@ func (c *Condition) MatchesValue(field *ConditionField, found *FieldValue, nowMs
 		wanted, err := strconv.ParseUint(c.Value, 10, 64)
 		return err == nil && matchesOrdering(c.Op, cmp.Compare(found.number, wanted))
 	default:
-		return field.Type == FieldBool && c.Op == OpIs && c.Value == formatBool(found.yes)
+		return field.Type == FieldBool && c.Op == OpIs && c.Value == formatBool(found.boolean)
 	}
 }
 

@@ -33,11 +33,11 @@ func (f *ConditionContext) contactField(field fieldNumber, name string) (found F
 	found.exists = c.Handle != 0
 	switch field {
 	case contactKnown:
-		found.yes = c.Known
+		found.boolean = c.Known
 	case ContactNew:
-		found.yes = !f.isReturningContact()
+		found.boolean = !f.isReturningContact()
 	case ContactReturning:
-		found.yes = f.isReturningContact()
+		found.boolean = f.isReturningContact()
 	case contactOwnerField:
 		found.Text = f.State.agentIDOf(c.Owner)
 	case contactTagsField:
@@ -49,9 +49,9 @@ func (f *ConditionContext) contactField(field fieldNumber, name string) (found F
 	case contactCountry:
 		found.Text, _, _ = strings.Cut(c.Region, "-")
 	case contactQualifiedField:
-		found.yes = c.IsQualified()
+		found.boolean = c.IsQualified()
 	case contactVIP:
-		found.yes = slices.Contains(c.Tags, vipTag)
+		found.boolean = slices.Contains(c.Tags, vipTag)
 	case contactFieldNamed:
 		found.Text = AttributeValue(c.Fields, name)
 	default:
@@ -145,7 +145,7 @@ func (f *ConditionContext) teamField(field fieldNumber, of string) (found FieldV
 	found.exists = true
 	switch field {
 	case teamEligible:
-		found.yes = !team.ByHand && f.State.Members.HasEligible(team.Handle)
+		found.boolean = !team.AutoAssignOff && f.State.Members.HasEligible(team.Handle)
 	case teamQueueLength:
 		queue, _ := f.State.Queues.Get(team.Handle)
 		found.number = uint64(queue.Waiting)
@@ -192,7 +192,7 @@ func (f *ConditionContext) scheduleField(field fieldNumber, of string) (found Fi
 	}
 	found.exists = true
 	if field == scheduleOpenField {
-		found.yes = f.State.IsScheduleOpen(schedule)
+		found.boolean = f.State.IsScheduleOpen(schedule)
 	} else {
 		found.set = f.State.activeShiftNames(schedule)
 	}

@@ -31,13 +31,13 @@ type Connector struct {
 	Inbox  InboxHandle     `cbor:"5,keyasint"`           // inbox of its conversations
 	Links  bool            `cbor:"6,keyasint,omitempty"` // only links conversations that other connectors opened
 
-	// Mapped lists the inboxes that the connector's mapping names. It is empty without a mapping.
-	Mapped   []InboxHandle     `cbor:"70,keyasint,omitempty" since:"7"`
-	Settings []Attribute       `cbor:"7,keyasint,omitempty"` // sorted by name
-	Secrets  []ConnectorSecret `cbor:"8,keyasint,omitempty"` // sorted by name, then oldest first
-	Stats    ConnectorStats    `cbor:"9,keyasint,omitzero"`
-	Revision uint64            `cbor:"10,keyasint"`
-	Removed  bool              `cbor:"11,keyasint,omitempty"` // the row is kept so that records can refer to it
+	// MappedInboxes lists the inboxes that the connector's mapping names. It is empty without a mapping.
+	MappedInboxes []InboxHandle     `cbor:"70,keyasint,omitempty" since:"7"`
+	Settings      []Attribute       `cbor:"7,keyasint,omitempty"` // sorted by name
+	Secrets       []ConnectorSecret `cbor:"8,keyasint,omitempty"` // sorted by name, then oldest first
+	Stats         ConnectorStats    `cbor:"9,keyasint,omitzero"`
+	Revision      uint64            `cbor:"10,keyasint"`
+	Removed       bool              `cbor:"11,keyasint,omitempty"` // the row is kept so that records can refer to it
 }
 
 // A ConnectorSecret is a signing secret or API credential of the provider.
@@ -146,9 +146,9 @@ type ConversationLink struct {
 	Conversation ConversationHandle `cbor:"3,keyasint"`
 	Seq          uint64             `cbor:"4,keyasint"` // of the command that made it
 
-	Status string         `cbor:"70,keyasint,omitempty" since:"7"` // the ticket status that was last followed; see FindTicket
-	AtMs   int64          `cbor:"71,keyasint,omitempty" since:"7"` // the help desk's time of that status
-	Kept   RecordPosition `cbor:"72,keyasint,omitempty" since:"7"` // the decision that reopened it for an ineligible assignee
+	Status         string         `cbor:"70,keyasint,omitempty" since:"7"` // the ticket status that was last followed; see FindTicket
+	AtMs           int64          `cbor:"71,keyasint,omitempty" since:"7"` // the help desk's time of that status
+	ReopenDecision RecordPosition `cbor:"72,keyasint,omitempty" since:"7"` // the decision that reopened it for an ineligible assignee
 
 	ReopenedMs int64 `cbor:"155,keyasint,omitempty" since:"8"` // the help desk's time of a reopening that no message has followed yet
 }

@@ -31,9 +31,9 @@ func (c Contact) NormalizedAddress(i int) string {
 }
 
 // HasNormalizedAddress reports whether one of the contact's addresses has the given normal form.
-func (c Contact) HasNormalizedAddress(normal string) bool {
+func (c Contact) HasNormalizedAddress(normalized string) bool {
 	for i := range c.Addresses {
-		if c.NormalizedAddress(i) == normal {
+		if c.NormalizedAddress(i) == normalized {
 			return true
 		}
 	}
@@ -42,14 +42,14 @@ func (c Contact) HasNormalizedAddress(normal string) bool {
 
 // SetAddresses sets the contact's addresses and their normal forms. If normals is nil, the
 // leader computes them later.
-func (c *Contact) SetAddresses(addresses, normals []string) {
+func (c *Contact) SetAddresses(addresses, normalizedAddresses []string) {
 	was := *c
 	c.Addresses, c.NormalizedAddresses = slices.Clone(addresses), nil
 	forms := make([]string, len(addresses))
 	for i, address := range addresses {
 		forms[i] = address
-		if len(normals) > 0 {
-			forms[i] = normals[i]
+		if len(normalizedAddresses) > 0 {
+			forms[i] = normalizedAddresses[i]
 		}
 		// Keep the normal form of an existing address: it was computed with more context, such
 		// as the inbox's phone region. The leader recomputes it when needed.
@@ -61,25 +61,25 @@ func (c *Contact) SetAddresses(addresses, normals []string) {
 }
 
 // SetNormalizedAddresses sets the normal form of each address.
-func (c *Contact) SetNormalizedAddresses(normals []string) {
+func (c *Contact) SetNormalizedAddresses(normalizedAddresses []string) {
 	c.NormalizedAddresses = nil
-	if !slices.Equal(normals, c.Addresses) {
-		c.NormalizedAddresses = slices.Clone(normals)
+	if !slices.Equal(normalizedAddresses, c.Addresses) {
+		c.NormalizedAddresses = slices.Clone(normalizedAddresses)
 	}
 }
 
 // AddAddresses adds the addresses of from that c does not have in any spelling.
 func (c *Contact) AddAddresses(from Contact) {
-	addresses, normals := slices.Clone(c.Addresses), make([]string, 0, len(c.Addresses)+len(from.Addresses))
+	addresses, normalizedAddresses := slices.Clone(c.Addresses), make([]string, 0, len(c.Addresses)+len(from.Addresses))
 	for i := range c.Addresses {
-		normals = append(normals, c.NormalizedAddress(i))
+		normalizedAddresses = append(normalizedAddresses, c.NormalizedAddress(i))
 	}
 	for i, address := range from.Addresses {
-		if !slices.Contains(normals, from.NormalizedAddress(i)) {
-			addresses, normals = append(addresses, address), append(normals, from.NormalizedAddress(i))
+		if !slices.Contains(normalizedAddresses, from.NormalizedAddress(i)) {
+			addresses, normalizedAddresses = append(addresses, address), append(normalizedAddresses, from.NormalizedAddress(i))
 		}
 	}
-	c.SetAddresses(addresses, normals)
+	c.SetAddresses(addresses, normalizedAddresses)
 }
 
 // AddressKeys returns the contact's keys in the address index.
@@ -88,9 +88,9 @@ func (c *Contact) AddressKeys() (keys []ContactAddressKey) {
 		return nil
 	}
 	for i, address := range c.Addresses {
-		normal := c.NormalizedAddress(i)
-		keys = append(keys, ContactAddressKey{Address: normal, Handle: c.Handle})
-		if normal != address {
+		normalized := c.NormalizedAddress(i)
+		keys = append(keys, ContactAddressKey{Address: normalized, Handle: c.Handle})
+		if normalized != address {
 			keys = append(keys, ContactAddressKey{Address: address, Handle: c.Handle, Written: true})
 		}
 	}
@@ -156,11 +156,11 @@ func (t Contacts) eachWithAddressKey(key ContactAddressKey, do func(ContactHandl
 // a blocked contact, then one with the exact spelling, then a known contact, then the oldest.
 func (t Contacts) BySender(from Sender) (Contact, bool) {
 	keys := []ContactAddressKey{
-		{Address: cmp.Or(from.Normal, from.Address)},
+		{Address: cmp.Or(from.Normalized, from.Address)},
 		{Address: from.Address}, // a contact that has not been normalised yet
 		{Address: from.Address, Written: true},
 	}
-	if from.Normal == from.Address || from.Normal == "" {
+	if from.Normalized == from.Address || from.Normalized == "" {
 		keys = slices.Delete(keys, 1, 2)
 	} else {
 		keys = keys[:2] // the same spelling may be another number in another country
@@ -197,10 +197,10 @@ func (t Contacts) bestSenderMatch(key ContactAddressKey, written string) (best C
 
 // NormalizedAddresses returns the sender's normal form as a one-element list, or nil.
 func (s Sender) NormalizedAddresses() []string {
-	if s.Normal == "" {
+	if s.Normalized == "" {
 		return nil
 	}
-	return []string{s.Normal}
+	return []string{s.Normalized}
 }
 
 // ByAddress returns the contact with the given address, as entered or in normal form.

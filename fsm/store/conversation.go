@@ -33,9 +33,9 @@ type Conversation struct {
 	KeepOpen      bool               `cbor:"90,keyasint,omitempty" since:"8"` // of a lead: it stays open until it is worked; see lead.go
 	FromForm      bool               `cbor:"91,keyasint,omitempty" since:"8"` // of a lead: a form caused or routed it
 	ReplacesOwner bool               `cbor:"92,keyasint,omitempty" since:"8"` // of an open lead: its first assignee replaces the contact's owner
-	GaveUp        AgentHandle        `cbor:"52,keyasint,omitempty" since:"6"` // agent it was taken from, picked only if no one else is eligible
-	Decided       RecordPosition     `cbor:"24,keyasint,omitempty"`           // newest record with a decision; 0 in rows that predate the field
-	Home          TeamHandle         `cbor:"25,keyasint,omitempty"`           // team that it was transferred to, and is requeued to
+	TakenFrom     AgentHandle        `cbor:"52,keyasint,omitempty" since:"6"` // agent it was taken from, picked only if no one else is eligible
+	LastDecision  RecordPosition     `cbor:"24,keyasint,omitempty"`           // newest record with a decision; 0 in rows that predate the field
+	HomeTeam      TeamHandle         `cbor:"25,keyasint,omitempty"`           // team that it was transferred to, and is requeued to
 	Greeted       AgentHandle        `cbor:"26,keyasint,omitempty"`           // last assignee announced to the customer
 	Constraints   *RuleConstraints   `cbor:"29,keyasint,omitempty"`           // a rule's constraints on the assignee; copy on write
 	OfferedTo     []AgentHandle      `cbor:"33,keyasint,omitempty"`           // agents who did not accept it in this lap, sorted; copy on write
@@ -45,7 +45,7 @@ type Conversation struct {
 
 	ManualDecisions // 36 and 37; see rule_execution.go
 
-	SleepsOn bool `cbor:"51,keyasint,omitempty" since:"3"` // if snoozed: customer messages do not wake it
+	NoWakeOnMessage bool `cbor:"51,keyasint,omitempty" since:"3"` // if snoozed: customer messages do not wake it
 
 	MadeOwner bool `cbor:"93,keyasint,omitempty" since:"8"` // the assignee owns the contact because of this assignment; see addOwnershipNotes
 
@@ -81,7 +81,7 @@ type Assignment struct {
 	QueueSeq    uint64          `cbor:"6,keyasint,omitempty"`  // queue position, while queued, reserved or excluded
 	ReservedFor AgentHandle     `cbor:"17,keyasint,omitempty"` // the owner that it is held for
 	Offered     AgentHandle     `cbor:"32,keyasint,omitempty"` // recipient of the open offer
-	AgainMs     int64           `cbor:"33,keyasint,omitempty"` // while waiting: when the next lap of offers starts
+	NextLapMs   int64           `cbor:"33,keyasint,omitempty"` // while waiting: when the next lap of offers starts
 
 	// Individual is set if a person assigned or unassigned this specific conversation. A change
 	// of the contact's owner then leaves it alone.
@@ -347,6 +347,6 @@ const (
 	ImportOpens   ImportOutcome = iota // new to the cluster
 	ImportAssigns                      // exists, and goes to its help desk assignee
 	ImportKeeps                        // exists, and is unchanged
-	ImportLeaves                       // unassigned at the help desk: skipped until the customer writes
+	ImportSkips                        // unassigned at the help desk: skipped until the customer writes
 	ImportRejects                      // the customer is blocked
 )

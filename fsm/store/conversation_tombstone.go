@@ -17,7 +17,7 @@ type Tombstone struct {
 // Tombstones is the table of tombstones.
 type Tombstones struct {
 	NamedTable[ConversationID, ConversationHandle, Tombstone]
-	Ends Index[TombstoneAgeKey, Tombstone]
+	ByAge Index[TombstoneAgeKey, Tombstone]
 }
 
 // A TombstoneAgeKey is an index key that orders tombstones by their newest record.
@@ -34,15 +34,15 @@ func newTombstones() Tombstones {
 }
 
 func (t Tombstones) clone() Tombstones {
-	return Tombstones{cloneNamedTable(t.NamedTable), cloneIndex(t.Ends)}
+	return Tombstones{cloneNamedTable(t.NamedTable), cloneIndex(t.ByAge)}
 }
 
 // Put stores row under its handle.
-func (t Tombstones) Put(row Tombstone) { t.Ends.reindex(t.put(row.Handle, &row), &row) }
+func (t Tombstones) Put(row Tombstone) { t.ByAge.reindex(t.put(row.Handle, &row), &row) }
 
 // Delete removes a row and its index entries.
 func (t Tombstones) Delete(handle ConversationHandle) {
-	t.Ends.reindex(t.drop(handle), nil)
+	t.ByAge.reindex(t.drop(handle), nil)
 }
 
 // Conversation returns a Conversation with the fields that the tombstone preserves.
@@ -63,10 +63,10 @@ func (s *State) ConversationIncludingDeleted(handle ConversationHandle) (Convers
 
 // RetentionProgress is the progress of a retention round.
 type RetentionProgress struct {
-	Ms     int64              `cbor:"1,keyasint,omitempty" since:"5"` // last activity of the last conversation examined
-	Handle ConversationHandle `cbor:"2,keyasint,omitempty" since:"5"` // 0: the round has not started
-	NextMs int64              `cbor:"3,keyasint,omitempty" since:"5"` // when the round continues or the next one starts
-	Left   uint64             `cbor:"4,keyasint,omitempty" since:"5"` // conversations deleted since the cluster was created
+	Ms           int64              `cbor:"1,keyasint,omitempty" since:"5"` // last activity of the last conversation examined
+	Handle       ConversationHandle `cbor:"2,keyasint,omitempty" since:"5"` // 0: the round has not started
+	NextMs       int64              `cbor:"3,keyasint,omitempty" since:"5"` // when the round continues or the next one starts
+	DeletedCount uint64             `cbor:"4,keyasint,omitempty" since:"5"` // conversations deleted since the cluster was created
 }
 
 // NextConversationRetentionRun returns the conversation retention deadline for NextDueTime.

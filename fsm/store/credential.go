@@ -77,11 +77,11 @@ func (c Credential) WithSignInFrom(origin SignInKey) Credential {
 
 // Session limits and formats.
 const (
-	SessionIdleMs   = 12 * 3600 * 1000     // idle timeout
-	SessionMaxMs    = 7 * 24 * 3600 * 1000 // maximum lifetime
-	MaxSessions     = 20                   // per agent; a new session ends the oldest
-	ViaSession      = "session:"           // prefix of the Via of a session's requests; its mark follows
-	MarkHexadecimal = 16                   // hexadecimal digits in a mark
+	SessionIdleMs      = 12 * 3600 * 1000     // idle timeout
+	SessionMaxMs       = 7 * 24 * 3600 * 1000 // maximum lifetime
+	MaxSessions        = 20                   // per agent; a new session ends the oldest
+	ViaSession         = "session:"           // prefix of the Via of a session's requests; its mark follows
+	SessionIDHexDigits = 16                   // hexadecimal digits in a mark
 )
 
 // A SessionID is the first 64 bits of the hash of a session's secret. It identifies the
@@ -112,8 +112,8 @@ type Sessions struct {
 }
 
 type agentSessionKey struct {
-	agent AgentHandle
-	mark  SessionID
+	agent   AgentHandle
+	session SessionID
 }
 
 func newSessions() Sessions {
@@ -144,7 +144,7 @@ func (t Sessions) OfAgent(agent AgentHandle) iter.Seq[Session] {
 			if key.agent != agent {
 				return
 			}
-			if row, ok := t.Get(key.mark); ok && !yield(row) {
+			if row, ok := t.Get(key.session); ok && !yield(row) {
 				return
 			}
 		}
@@ -170,7 +170,7 @@ type SignInKey uint64
 
 // A SignInFailure counts the failed sign-in attempts for one mark.
 type SignInFailure struct {
-	Mark   SignInKey `cbor:"1,keyasint"`
+	Key    SignInKey `cbor:"1,keyasint"`
 	Count  uint32    `cbor:"2,keyasint"`
 	LastMs int64     `cbor:"3,keyasint"`
 }
@@ -187,7 +187,7 @@ func newSignInFailures() SignInFailures {
 func (t SignInFailures) clone() SignInFailures { return SignInFailures{cloneTable(t.Table)} }
 
 // Put stores row under its mark.
-func (t SignInFailures) Put(row SignInFailure) { t.set(row.Mark, &row) }
+func (t SignInFailures) Put(row SignInFailure) { t.set(row.Key, &row) }
 
 // A JoinToken lets a limited number of new machines obtain a node certificate.
 type JoinToken struct {

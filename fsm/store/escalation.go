@@ -94,19 +94,19 @@ func (o EscalationOutcome) String() string { return enumName(escalationOutcomes,
 // An Escalation is a conversation's progress through its team's escalation steps. Each step runs
 // once per episode. An episode ends with a reply, a close or a manual decision.
 type Escalation struct {
-	Team  TeamHandle            `cbor:"1,keyasint"`
-	DueMs int64                 `cbor:"2,keyasint,omitempty"` // of the timer; 0: none is set
-	Done  []CompletedEscalation `cbor:"3,keyasint,omitempty"` // in this episode, across all teams; copy on write
-	Tried []AgentHandle         `cbor:"4,keyasint,omitempty"` // agents who did not respond in this lap, sorted; copy on write
+	Team        TeamHandle            `cbor:"1,keyasint"`
+	DueMs       int64                 `cbor:"2,keyasint,omitempty"` // of the timer; 0: none is set
+	Completed   []CompletedEscalation `cbor:"3,keyasint,omitempty"` // in this episode, across all teams; copy on write
+	TriedAgents []AgentHandle         `cbor:"4,keyasint,omitempty"` // agents who did not respond in this lap, sorted; copy on write
 
 	// SinceMs is when the team received the conversation, or the time of the last manual
 	// decision or reply. Earlier time does not count. OfferedMs is the time of the episode's
 	// first offer, or 0.
-	SinceMs   int64  `cbor:"5,keyasint,omitempty"`
-	OfferedMs int64  `cbor:"6,keyasint,omitempty"`
-	Seq       uint64 `cbor:"7,keyasint,omitempty"` // Seq of the opening, for queue order; 0: read it from Opening
-	Given     uint8  `cbor:"8,keyasint,omitempty"` // assignments since it was opened; saturates at 255
-	Seen      bool   `cbor:"9,keyasint,omitempty"` // the assignee has accepted, read or replied
+	SinceMs         int64  `cbor:"5,keyasint,omitempty"`
+	OfferedMs       int64  `cbor:"6,keyasint,omitempty"`
+	Seq             uint64 `cbor:"7,keyasint,omitempty"` // Seq of the opening, for queue order; 0: read it from Opening
+	AssignmentCount uint8  `cbor:"8,keyasint,omitempty"` // assignments since it was opened; saturates at 255
+	Seen            bool   `cbor:"9,keyasint,omitempty"` // the assignee has accepted, read or replied
 }
 
 // A CompletedEscalation records an escalation step that has run.
@@ -131,7 +131,7 @@ func (t Teams) HasEscalations(team TeamHandle) bool {
 // ConditionSince returns when the step's condition began, and whether it currently holds.
 func (f EscalationStep) ConditionSince(c *Conversation) (sinceMs int64, counts bool) {
 	e, at := c.Escalation, &c.Assignment
-	assigned := at.State == StateAssigned && !c.ClosesOnAssignment() && !(f.OnlyFirst && e.Given > 1)
+	assigned := at.State == StateAssigned && !c.ClosesOnAssignment() && !(f.OnlyFirst && e.AssignmentCount > 1)
 	sinceMs = max(at.SinceMs, e.SinceMs)
 	switch f.When {
 	case WhenWaiting:
@@ -164,7 +164,7 @@ func (e *Escalation) PendingSince(team Team, step int, sinceMs int64) (int64, bo
 			earlier++
 		}
 	}
-	for _, done := range e.Done {
+	for _, done := range e.Completed {
 		if done.Team != team.Handle || done.Step != team.Escalations[step] {
 			continue
 		}

@@ -59,7 +59,7 @@ const (
 	PreferencesChanged // an agent's notification preferences
 	ViewChanged
 	ViewRemoved
-	WindowPassed // a rate limit window lets an agent take more
+	RateWindowPassed // a rate limit window lets an agent take more
 
 	ScheduleChanged
 	ScheduleRemoved
@@ -190,7 +190,7 @@ var EventLabels = [EventCount]EnumLabel{
 	PreferencesChanged:      {"agent.preferences_changed", "An agent's notification preferences were changed."},
 	ViewChanged:             {"view.changed", "{Actor} changed a view."},
 	ViewRemoved:             {"view.removed", "{Actor} removed a view."},
-	WindowPassed:            {"window.passed", "A rate limit window or quota period ended, so an agent could take another conversation."},
+	RateWindowPassed:        {"window.passed", "A rate limit window or quota period ended, so an agent could take another conversation."},
 	ScheduleChanged:         {"schedule.changed", "{Actor} changed a schedule."},
 	ScheduleRemoved:         {"schedule.removed", "{Actor} removed a schedule."},
 	ScheduleOpened:          {"schedule.opened", "A schedule opened."},

@@ -104,15 +104,15 @@ type ImportCounts struct {
 }
 
 // Increment adds one conversation with the given outcome.
-func (c *ImportCounts) Increment(fate ImportOutcome) {
-	switch fate {
+func (c *ImportCounts) Increment(outcome ImportOutcome) {
+	switch outcome {
 	case ImportOpens:
 		c.Opened++
 	case ImportAssigns:
 		c.Given++
 	case ImportKeeps:
 		c.Kept++
-	case ImportLeaves:
+	case ImportSkips:
 		c.Left++
 	case ImportRejects:
 		c.Refused++
@@ -139,17 +139,17 @@ func (d HelpDesk) IsImporting() bool { return d.Import != nil && d.Import.EndedM
 // (package httpapi/connectors/desksync). Because it compares state instead of queueing updates,
 // only the latest assignment matters and a new leader can resume at any point.
 type DeskSync struct {
-	Conversation   ConversationHandle `cbor:"1,keyasint"`
-	Connector      ConnectorHandle    `cbor:"2,keyasint"`
-	Remote         string             `cbor:"3,keyasint"`           // conversation id at the help desk
-	Looked         bool               `cbor:"4,keyasint,omitempty"` // There and Agent are known
-	RemoteAssignee string             `cbor:"5,keyasint,omitempty"` // help desk id of the assignee; "": unassigned
-	Agent          AgentHandle        `cbor:"6,keyasint,omitempty"` // the cluster's assignee at that time; 0: unassigned
-	Tried          string             `cbor:"7,keyasint,omitempty"` // possible help desk assignee, after a write whose response was lost
+	Conversation        ConversationHandle `cbor:"1,keyasint"`
+	Connector           ConnectorHandle    `cbor:"2,keyasint"`
+	Remote              string             `cbor:"3,keyasint"`           // conversation id at the help desk
+	RemoteKnown         bool               `cbor:"4,keyasint,omitempty"` // RemoteAssignee and Agent are known
+	RemoteAssignee      string             `cbor:"5,keyasint,omitempty"` // help desk id of the assignee; "": unassigned
+	Agent               AgentHandle        `cbor:"6,keyasint,omitempty"` // the cluster's assignee at that time; 0: unassigned
+	UnconfirmedAssignee string             `cbor:"7,keyasint,omitempty"` // possible help desk assignee, after a write whose response was lost
 
-	DueMs    int64  `cbor:"8,keyasint,omitempty"` // when the leader should sync; 0: nothing has changed
-	Asked    uint64 `cbor:"9,keyasint,omitempty"` // Seq of the latest sync request
-	Attempts uint8  `cbor:"10,keyasint,omitempty"`
+	DueMs      int64  `cbor:"8,keyasint,omitempty"` // when the leader should sync; 0: nothing has changed
+	RequestSeq uint64 `cbor:"9,keyasint,omitempty"` // Seq of the latest sync request
+	Attempts   uint8  `cbor:"10,keyasint,omitempty"`
 
 	Reason string `cbor:"11,keyasint,omitempty"` // error code if out of sync; "": in sync, or a sync is due
 	Detail string `cbor:"12,keyasint,omitempty"`
@@ -161,8 +161,8 @@ type DeskSync struct {
 	Sending   RecordPosition `cbor:"15,keyasint,omitempty"`
 	Sent      string         `cbor:"16,keyasint,omitempty"` // help desk id of the last message sent
 	// The first assignee on each side, for comparison.
-	First               AgentHandle    `cbor:"17,keyasint,omitempty"` // first assignee or offer recipient in the cluster
-	FirstAt             RecordPosition `cbor:"18,keyasint,omitempty"` // record of that decision
+	FirstAssignee       AgentHandle    `cbor:"17,keyasint,omitempty"` // first assignee or offer recipient in the cluster
+	FirstDecision       RecordPosition `cbor:"18,keyasint,omitempty"` // record of that decision
 	FirstRemoteAssignee string         `cbor:"19,keyasint,omitempty"` // help desk id of the first assignee there
 }
 
@@ -266,7 +266,7 @@ func (t DeskSyncs) NewestOfConnector(connector ConnectorHandle) iter.Seq[DeskSyn
 // DeskSyncByRemoteID returns the sync state for a help desk's conversation id.
 func (s *State) DeskSyncByRemoteID(connector ConnectorHandle, remote string) (DeskSync, bool) {
 	link, _ := s.Links.ByRemoteID(connector, remote)
-	return s.Mirrors.Get(DeskSyncKey{link.Conversation, connector})
+	return s.DeskSyncs.Get(DeskSyncKey{link.Conversation, connector})
 }
 
 // DueDeskSyncs yields the connector's syncs that are due by nowMs, oldest first. It yields nothing
@@ -276,11 +276,11 @@ func (s *State) DueDeskSyncs(connector ConnectorHandle, nowMs int64) iter.Seq[De
 		if s.Settings.Outgoing.IsPaused() {
 			return
 		}
-		for key := range s.Mirrors.due.From(deskSyncDueKey{connector: connector}) {
+		for key := range s.DeskSyncs.due.From(deskSyncDueKey{connector: connector}) {
 			if key.connector != connector || key.ms > nowMs {
 				return
 			}
-			if row, _ := s.Mirrors.Get(DeskSyncKey{key.conversation, connector}); !yield(row) {
+			if row, _ := s.DeskSyncs.Get(DeskSyncKey{key.conversation, connector}); !yield(row) {
 				return
 			}
 		}

@@ -31,20 +31,20 @@ type JobKind uint8
 // Jobs run in the order of their kinds, so a contact's conversations are merged before they go
 // to its owner. A new kind needs an unused number and a row in the table of job kinds.
 const (
-	JobRequeue     JobKind = 1  // requeue an agent's conversations
-	JobRehome      JobKind = 2  // reroute conversations queued in a removed team or by its fallback
-	JobSyncMembers JobKind = 9  // update a team's members from its groups
-	JobMerge       JobKind = 10 // move a merged contact's conversations to the surviving contact
-	JobOwner       JobKind = 11 // assign a contact's conversations to its owner
-	JobErase       JobKind = 12 // remove personal data from a contact's conversations
-	JobLeads       JobKind = 13 // close the leads of a contact that has an owner
-	JobBlocked     JobKind = 14 // close the conversations of a blocked contact that wait for an agent
-	JobRule        JobKind = 20 // run rules for all affected subjects, or resume runs that waited for a schedule
-	JobReplyTimers JobKind = 21 // set timers for customers who were waiting when a no-reply rule was published
-	JobDisowned    JobKind = 22 // end the runs of a removed rule
-	JobCalls       JobKind = 30 // resume or drop paused outgoing requests
-	JobEscalate    JobKind = 45 // set timers for a team's changed escalations
-	JobDeadlines   JobKind = 70 // move the deadlines of waiting customers after a target or its schedule has changed
+	JobRequeue          JobKind = 1  // requeue an agent's conversations
+	JobReroute          JobKind = 2  // reroute conversations queued in a removed team or by its fallback
+	JobSyncMembers      JobKind = 9  // update a team's members from its groups
+	JobMerge            JobKind = 10 // move a merged contact's conversations to the surviving contact
+	JobOwner            JobKind = 11 // assign a contact's conversations to its owner
+	JobErase            JobKind = 12 // remove personal data from a contact's conversations
+	JobLeads            JobKind = 13 // close the leads of a contact that has an owner
+	JobBlocked          JobKind = 14 // close the conversations of a blocked contact that wait for an agent
+	JobRule             JobKind = 20 // run rules for all affected subjects, or resume runs that waited for a schedule
+	JobReplyTimers      JobKind = 21 // set timers for customers who were waiting when a no-reply rule was published
+	JobEndRuns          JobKind = 22 // end the runs of a removed rule
+	JobOutgoingRequests JobKind = 30 // resume or drop paused outgoing requests
+	JobEscalate         JobKind = 45 // set timers for a team's changed escalations
+	JobDeadlines        JobKind = 70 // move the deadlines of waiting customers after a target or its schedule has changed
 
 	JobRedistribute JobKind = 71 // pass an agent's contacts and conversations on to colleagues
 
@@ -119,20 +119,20 @@ func (r Rule) NoReplyTimeout() uint32 {
 
 // RuleJobParams holds the parameters of a background job for rules.
 type RuleJobParams struct {
-	On       string         `cbor:"20,keyasint,omitempty"` // the trigger; "": resume the runs that wait for Schedule
-	Schedule ScheduleHandle `cbor:"21,keyasint,omitempty"`
-	Word     string         `cbor:"22,keyasint,omitempty"` // the status or the shift name
-	Waits    RunWaitKind    `cbor:"23,keyasint,omitempty"` // when resuming runs: the transition that occurred
-	Seq      uint64         `cbor:"24,keyasint,omitempty"` // when resuming runs: Seq of the transition; runs that began waiting later are not resumed
-	Rule     RuleHandle     `cbor:"25,keyasint,omitempty"` // for JobDisowned: the deleted rule
+	On            string         `cbor:"20,keyasint,omitempty"` // the trigger; "": resume the runs that wait for Schedule
+	Schedule      ScheduleHandle `cbor:"21,keyasint,omitempty"`
+	StatusOrShift string         `cbor:"22,keyasint,omitempty"` // the status or the shift name
+	WaitKind      RunWaitKind    `cbor:"23,keyasint,omitempty"` // when resuming runs: the transition that occurred
+	Seq           uint64         `cbor:"24,keyasint,omitempty"` // when resuming runs: Seq of the transition; runs that began waiting later are not resumed
+	Rule          RuleHandle     `cbor:"25,keyasint,omitempty"` // for JobEndRuns: the deleted rule
 }
 
 // NextRuleTarget returns the handle of the next conversation or run for the job.
 func (c Job) NextRuleTarget(s *State) (uint64, bool) {
 	switch {
 	case c.On == "":
-		key, ok := s.Runs.Pending.Next(PendingRunKey{c.Waits, c.Schedule, RunHandle(c.Resume)})
-		return uint64(key.Run), ok && key.Waits == c.Waits && key.Schedule == c.Schedule
+		key, ok := s.Runs.Pending.Next(PendingRunKey{c.WaitKind, c.Schedule, RunHandle(c.Resume)})
+		return uint64(key.Run), ok && key.Waits == c.WaitKind && key.Schedule == c.Schedule
 	case c.Agent != 0:
 		key, ok := s.Conversations.OpenByAssignee.Next(AssigneeKey{c.Agent, c.Resume})
 		return uint64(key.Handle), ok && key.Agent == c.Agent

@@ -95,7 +95,7 @@ var (
 		})
 	lineKeys = newTextPacking(
 		func(s QueueLineKey) TextKey {
-			text := binary.BigEndian.AppendUint32(make([]byte, 0, 64), uint32(s.desk))
+			text := binary.BigEndian.AppendUint32(make([]byte, 0, 64), uint32(s.replyInbox))
 			text = append(appendText(text, s.requires), s.urgency)
 			text = binary.BigEndian.AppendUint64(text, s.seq)
 			return TextKey{packPair(uint32(s.Team), uint32(s.Inbox)), string(text), uint64(s.Handle)}
@@ -180,7 +180,7 @@ var deliveryKeys = keyPacking[DeliveryKey, NumberKey]{numbersOrder,
 // Session and invitation keys.
 var (
 	sessionKeys = newNumberPacking(
-		func(s agentSessionKey) NumberKey { return NumberKey{uint64(s.agent), uint64(s.mark), 0} },
+		func(s agentSessionKey) NumberKey { return NumberKey{uint64(s.agent), uint64(s.session), 0} },
 		func(n NumberKey) agentSessionKey { return agentSessionKey{AgentHandle(n.a), SessionID(n.b)} })
 	invitationKeys = newTextPacking(
 		func(l InvitationKey) TextKey { return TextKey{0, string(l.Hash[:]), uint64(l.Agent)} },
@@ -359,7 +359,7 @@ var (
 			text = binary.BigEndian.AppendUint32(text, uint32(k.inbox))
 			text = appendText(text, k.rule.On)
 			text = binary.BigEndian.AppendUint32(text, uint32(k.rule.Schedule))
-			text = append(appendText(text, k.rule.Word), byte(k.rule.Waits))
+			text = append(appendText(text, k.rule.StatusOrShift), byte(k.rule.WaitKind))
 			return TextKey{packPair(uint32(k.Kind), uint32(k.Agent)), string(text), uint64(k.rule.Rule)}
 		}}
 )

@@ -212,7 +212,7 @@ var entryOrders = slices.Concat(namedOrder[TokenID, TokenHandle](), namedOrder[C
 		return cmp.Or(bytes.Compare(a.hash[:], b.hash[:]), cmp.Compare(a.handle, b.handle))
 	}),
 	indexKeyOrder(sessionKeys, func(a, b agentSessionKey) int {
-		return cmp.Or(cmp.Compare(a.agent, b.agent), cmp.Compare(a.mark, b.mark))
+		return cmp.Or(cmp.Compare(a.agent, b.agent), cmp.Compare(a.session, b.session))
 	}),
 	indexKeyOrder(invitationKeys, func(a, b InvitationKey) int {
 		return cmp.Or(bytes.Compare(a.Hash[:], b.Hash[:]), cmp.Compare(a.Agent, b.Agent))
@@ -250,7 +250,7 @@ var conversationOrders = []keyOrder{
 			cmp.Compare(a.Class.Cause, b.Class.Cause), compareQueueKeys(a.Place, b.Place))
 	}),
 	indexKeyOrder(lineKeys, func(a, b QueueLineKey) int {
-		return cmp.Or(cmp.Compare(a.Team, b.Team), cmp.Compare(a.Inbox, b.Inbox), cmp.Compare(a.desk, b.desk),
+		return cmp.Or(cmp.Compare(a.Team, b.Team), cmp.Compare(a.Inbox, b.Inbox), cmp.Compare(a.replyInbox, b.replyInbox),
 			strings.Compare(a.requires, b.requires), compareQueueKeys(a.QueueKey, b.QueueKey))
 	}),
 	indexKeyOrder(fallbackProgressKeys, func(a, b FallbackProgressKey) int {
@@ -369,7 +369,7 @@ var innerOrders = []keyOrder{
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Agent, b.Agent), cmp.Compare(a.team, b.team),
 			cmp.Compare(a.Contact, b.Contact), cmp.Compare(a.inbox, b.inbox),
 			cmp.Compare(a.rule.On, b.rule.On), cmp.Compare(a.rule.Schedule, b.rule.Schedule),
-			cmp.Compare(a.rule.Word, b.rule.Word), cmp.Compare(a.rule.Waits, b.rule.Waits), cmp.Compare(a.rule.Rule, b.rule.Rule))
+			cmp.Compare(a.rule.StatusOrShift, b.rule.StatusOrShift), cmp.Compare(a.rule.WaitKind, b.rule.WaitKind), cmp.Compare(a.rule.Rule, b.rule.Rule))
 	}),
 	treeKeyOrder(func() btree.Tree[Notification] { return newNotifications().rows }, func(a, b Notification) int {
 		return cmp.Or(cmp.Compare(a.Agent, b.Agent), a.Record.Compare(b.Record))

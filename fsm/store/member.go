@@ -279,7 +279,7 @@ func (s *State) MemberVerdict(team Team, agent Agent, m Member, override PolicyO
 	switch {
 	case agent.Suspended:
 		return rotation.Suspended
-	case agent.Pending:
+	case agent.NotOnboarded:
 		return rotation.NotOnboarded
 	case presence != rotation.Eligible:
 		return presence

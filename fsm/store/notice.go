@@ -286,8 +286,8 @@ func (n *noticeBuilder) notifySupervisors(handle TeamHandle, kind NoticeKind, in
 	}
 }
 
-// MaxNotifiedOfWork limits the agents notified of a new conversation to claim.
-const MaxNotifiedOfWork = 100
+// MaxNotifiedOfClaimable limits the agents notified of a new conversation to claim.
+const MaxNotifiedOfClaimable = 100
 
 // notifyManualWork notifies agents of a conversation that has arrived for manual assignment. The recipients
 // are the team's members or, without a team, the agents that the inbox lists, if the inbox
@@ -306,7 +306,7 @@ func (n *noticeBuilder) notifyManualWork(conversation *Conversation) {
 			n.add(agent, NoticeWork)
 			announced++
 		}
-		return announced < MaxNotifiedOfWork
+		return announced < MaxNotifiedOfClaimable
 	}
 	if at.Team != 0 {
 		for m := range n.state.Members.From(MemberKey{Team: at.Team}) {

@@ -21,7 +21,7 @@ type Offer struct {
 	Credit           uint64             `cbor:"7,keyasint,omitempty"` // Seq of the credit that let the agent go first; 0: a normal turn
 	Status           OfferStatus        `cbor:"8,keyasint,omitempty"`
 	EndedMs          int64              `cbor:"9,keyasint,omitempty"`
-	Made             RecordID           `cbor:"10,keyasint"`           // the decision that made it, with the skipped members
+	DecisionRecord   RecordID           `cbor:"10,keyasint"`           // the decision that made it, with the skipped members
 	WithdrawalReason WithdrawalReason   `cbor:"11,keyasint,omitempty"` // reason for withdrawal; on an open offer, a pending withdrawal
 }
 

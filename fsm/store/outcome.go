@@ -51,8 +51,8 @@ const (
 	WarnDefaultAssigneeNoAccess                       // the default assignee has no access to the inbox
 	WarnAssigneeNoAccess                              // the assignee has no access to the inbox
 	WarnMemberNoAccess                                // an inbox member without access is never picked
-	WarnInboxNobody                                   // no member of the team can take the inbox's conversations
-	WarnNarrowed                                      // a list that allowed everyone is now restricted
+	WarnInboxNoEligibleMember                         // no member of the team can take the inbox's conversations
+	WarnListRestricted                                // a list that allowed everyone is now restricted
 	WarnOwnerAbsent                                   // the new owner is not available
 	WarnRepliesNoRotation                             // the inbox that replies go to has no rotation
 	WarnRefundedAbsent                                // the refunded agent is not eligible now
@@ -60,12 +60,12 @@ const (
 	WarnOverCapacity                                  // the assignee is over capacity
 	WarnTurnsByInbox                                  // per-inbox rings do not order by least recent assignment
 	WarnNamedByRules                                  // published rules refer to the deleted resource
-	WarnLimitBinds                                    // the agent who replied is at capacity and was not assigned
+	WarnReplierAtCapacity                             // the agent who replied is at capacity and was not assigned
 	WarnTeamNoMembers                                 // the conversation's team has no members
 	WarnTeamNoAccess                                  // no member can take conversations from its inbox
 	WarnTeamNoLanguage                                // no member speaks the required language
 	WarnTeamNoAbility                                 // no member has the required region or skill
-	WarnOnwardNobody                                  // a fallback or escalation leads to a team or agent that cannot take the conversations
+	WarnNoEligibleTarget                              // a fallback or escalation leads to a team or agent that cannot take the conversations
 	WarnAutomatic                                     // an automatic message opened no conversation
 	WarnWeightsWithOffers                             // offers keep a weighted rotation from reaching its weights
 	WarningEnd
@@ -89,8 +89,8 @@ var WarningTable = []struct {
 	{WarnDefaultAssigneeNoAccess, "default_assignee_no_access", "the default assignee has no access to the inbox but would still be assigned conversations"},
 	{WarnAssigneeNoAccess, "assignee_no_access", "the conversation was assigned although the assignee has no access to its inbox"},
 	{WarnMemberNoAccess, "member_no_access", "some members of the inbox have no access to it and will never be picked"},
-	{WarnInboxNobody, "inbox_nobody", "no one in the team can take conversations from this inbox, so they are queued or go to the team's fallback; check the inbox's access list and members"},
-	{WarnNarrowed, "list_narrowed", "the list was empty, which allowed everyone; now only the listed agents and groups are allowed"},
+	{WarnInboxNoEligibleMember, "inbox_nobody", "no one in the team can take conversations from this inbox, so they are queued or go to the team's fallback; check the inbox's access list and members"},
+	{WarnListRestricted, "list_narrowed", "the list was empty, which allowed everyone; now only the listed agents and groups are allowed"},
 	{WarnOwnerAbsent, "owner_absent", "the owner is not available; until they are, the inbox's when_owner_absent setting decides who gets the contact's conversations"},
 	{WarnRepliesNoRotation, "replies_no_rotation", "the inbox that receives the replies does not assign by rotation"},
 	{WarnRefundedAbsent, "refunded_absent", "the refunded agent is not available; they go first for the next conversation that they can take before the refund expires"},
@@ -99,12 +99,12 @@ var WarningTable = []struct {
 	{WarnTurnsByInbox, "turns_by_inbox", "with one ring per inbox, turns do not reorder members, and each ring follows the order in which the agents " +
 		"were created; to use least_recently_assigned, set per to team or give each inbox its own team"},
 	{WarnNamedByRules, "named_by_rules", "published rules still refer to the deleted resource; find the references with GET /v1/rules/{id}/lint?of=live, remove them and publish again"},
-	{WarnLimitBinds, "limit_binds", "the reply was recorded, but the conversation is still unassigned: the agent who replied is at capacity, and their limits also apply to claims"},
+	{WarnReplierAtCapacity, "limit_binds", "the reply was recorded, but the conversation is still unassigned: the agent who replied is at capacity, and their limits also apply to claims"},
 	{WarnTeamNoMembers, "team_no_members", "the conversation's team has no members; it stays queued until someone joins or it is transferred"},
 	{WarnTeamNoAccess, "team_no_access", "no one in the conversation's team can take conversations from this inbox; give the team access to the inbox, or transfer the conversation"},
 	{WarnTeamNoLanguage, "team_no_language", "no one in the conversation's team speaks the required language; it stays queued until someone does or it is transferred"},
 	{WarnTeamNoAbility, "team_no_ability", "no one in the conversation's team has the required region or skill; it stays queued until someone does or it is transferred"},
-	{WarnOnwardNobody, "onward_nobody", "the team's fallback or one of its escalations leads to an agent without access to the inbox, or to a team in which no member has access"},
+	{WarnNoEligibleTarget, "onward_nobody", "the team's fallback or one of its escalations leads to an agent without access to the inbox, or to a team in which no member has access"},
 	{WarnAutomatic, "automatic", "the message is marked as automatic and there was no open conversation to add it to, so no conversation was opened"},
 	{WarnWeightsWithOffers, "weights_with_offers", "weights are not guaranteed with offers: an agent with an open offer is skipped, so conversations that " +
 		"arrive together are shared more evenly than the weights say; set offer_seconds to 0 for exact weights"},

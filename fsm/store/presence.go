@@ -134,7 +134,7 @@ func (s *State) UnassignmentsOf(agent Agent) iter.Seq[Record] {
 			if !ok || !yield(rec) {
 				return
 			}
-			at = rec.Loss
+			at = rec.PreviousLoss
 		}
 	}
 }
@@ -216,9 +216,9 @@ func (s *State) IsInWrapUp(handle AgentHandle) bool {
 type AwayPolicy uint8
 
 const (
-	KeepWhenAway  AwayPolicy = iota // the member keeps them
-	AtNextMessage                   // each is requeued when its customer next writes
-	AtOnce                          // all are requeued immediately
+	KeepWhenAway         AwayPolicy = iota // the member keeps them
+	RequeueAtNextMessage                   // each is requeued when its customer next writes
+	RequeueImmediately                     // all are requeued immediately
 )
 
 // AwayPolicyNames holds the API names of the values, indexed by their stored numbers.
@@ -228,7 +228,7 @@ func (w AwayPolicy) String() string { return enumName(AwayPolicyNames, int(w)) }
 
 // DwellTimer returns the timer that is due at the member's SettledMs.
 func (m Member) DwellTimer() Timer {
-	return Timer{DueMs: m.SettledMs, Kind: TimerSettled, Team: m.Team, Agent: m.Agent}
+	return Timer{DueMs: m.SettledMs, Kind: TimerDwellEnd, Team: m.Team, Agent: m.Agent}
 }
 
 // A ShiftChange holds the shifts that start and end at one instant, with bits as in ScheduleHorizon.On. A

@@ -36,8 +36,8 @@ func (s *State) OpenConversationCount(agent AgentHandle) int {
 func (s *State) RecordOf(row Conversation, id RecordID) (Record, bool) {
 	const near = 16 // records to try; decoding a whole segment costs hundreds
 	at := row.Latest
-	if row.Decided != 0 && row.Decided != at { // skip the messages since the newest decision
-		if rec, ok := s.Records.At(row.Decided); ok && rec.ID == id {
+	if row.LastDecision != 0 && row.LastDecision != at { // skip the messages since the newest decision
+		if rec, ok := s.Records.At(row.LastDecision); ok && rec.ID == id {
 			return rec, true
 		}
 	}

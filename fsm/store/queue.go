@@ -22,9 +22,9 @@ type Queue struct {
 	// continues.
 	Unserved bool `cbor:"6,keyasint,omitempty"`
 
-	// Served holds the times of the latest assignments out of the queue, oldest first; copy on
+	// ServedTimes holds the times of the latest assignments out of the queue, oldest first; copy on
 	// write. See EstimatedWaitMs.
-	Served []int64 `cbor:"55,keyasint,omitempty" since:"7"`
+	ServedTimes []int64 `cbor:"55,keyasint,omitempty" since:"7"`
 }
 
 // Queues is the table of queues.
@@ -132,21 +132,21 @@ func (s *State) QueuePosition(c *Conversation) int {
 // A wait is estimated from the latest assignments out of the queue.
 const (
 	estimateWindowMs = 3600 * 1000 // older assignments are ignored
-	MaxServed        = 20          // assignments that are remembered
-	MinServed        = 5           // assignments that an estimate needs
+	MaxServedTimes   = 20          // assignments that are remembered
+	MinServedTimes   = 5           // assignments that an estimate needs
 )
 
 // EstimatedWaitMs returns the time until a position in the team's queue is served at the recent
 // rate. It returns false if there were too few recent assignments, or no member is at work.
 func (s *State) EstimatedWaitMs(team TeamHandle, position int) (int64, bool) {
 	q, _ := s.Queues.Get(team)
-	fromMs, served := max(q.SinceMs, s.NowMs-estimateWindowMs), q.Served
-	if len(served) > MaxServed { // the extra one marks when the others' period began
+	fromMs, served := max(q.SinceMs, s.NowMs-estimateWindowMs), q.ServedTimes
+	if len(served) > MaxServedTimes { // the extra one marks when the others' period began
 		fromMs, served = max(fromMs, served[0]), served[1:]
 	}
 	old, _ := slices.BinarySearch(served, fromMs)
 	n := int64(len(served) - old)
-	if n < MinServed || served[len(served)-1] == fromMs || !s.HasMemberAtWork(team) {
+	if n < MinServedTimes || served[len(served)-1] == fromMs || !s.HasMemberAtWork(team) {
 		return 0, false
 	}
 	// The period ends at the latest assignment, so that reads a moment apart agree.
@@ -194,8 +194,8 @@ const DefaultHeldAlertSeconds = 1800
 
 // ManualHandling are a team's settings for manually handled conversations.
 type ManualHandling struct {
-	// ByHand is set if auto_assign is off, so the team's conversations wait to be claimed.
-	ByHand bool `cbor:"18,keyasint,omitempty"`
+	// AutoAssignOff is set if auto_assign is off, so the team's conversations wait to be claimed.
+	AutoAssignOff bool `cbor:"18,keyasint,omitempty"`
 
 	// HeldAlertMs is how long a conversation can be on hold before supervisors are notified. 0
 	// means DefaultHeldAlertSeconds, and a negative value means never.

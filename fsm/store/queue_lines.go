@@ -12,9 +12,9 @@ import (
 // A QueueLine groups a team's queued conversations that the same agents can take: those with the same
 // inbox and requirements. Serving the queue needs to examine only the head of each line.
 type QueueLine struct {
-	Inbox    InboxHandle
-	desk     InboxHandle // the inbox that replies are routed to, if any
-	requires string      // canonical form of the requirement, the policy override and the agents already offered it
+	Inbox      InboxHandle
+	replyInbox InboxHandle // the inbox that replies are routed to, if any
+	requires   string      // canonical form of the requirement, the policy override and the agents already offered it
 }
 
 // QueueLine returns the line of its team's queue that c waits in.
@@ -45,7 +45,7 @@ func QueueLineHeads(index Index[QueueLineKey, Conversation], team TeamHandle) it
 			if !ok || head.Team != team || !yield(head) {
 				return
 			}
-			from.QueueLine = QueueLine{head.Inbox, head.desk, head.requires + "\x00"}
+			from.QueueLine = QueueLine{head.Inbox, head.replyInbox, head.requires + "\x00"}
 		}
 	}
 }
@@ -65,14 +65,14 @@ type LineSummary struct {
 
 // A QueueLineKind is what lines have in common that differ only in their requirements and offers.
 type QueueLineKind struct {
-	inbox, desk InboxHandle
-	override    PolicyOverride
+	inbox, replyInbox InboxHandle
+	override          PolicyOverride
 }
 
 // SampleConversation returns a conversation of this kind in a team that requires nothing. An agent who cannot
 // take it cannot take any other of the kind.
 func (k QueueLineKind) SampleConversation(team TeamHandle) *Conversation {
-	return &Conversation{Inbox: k.inbox, RepliesTo: ReplyDestination{Inbox: k.desk}, Assignment: Assignment{Team: team}, Constraints: &RuleConstraints{Override: k.override}}
+	return &Conversation{Inbox: k.inbox, RepliesTo: ReplyDestination{Inbox: k.replyInbox}, Assignment: Assignment{Team: team}, Constraints: &RuleConstraints{Override: k.override}}
 }
 
 // An abilityHash is the hash of a language, region or skill, with a level in the low bits.

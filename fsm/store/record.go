@@ -52,15 +52,15 @@ type Record struct {
 
 // An EventDetails holds the event-specific fields of a Record.
 type EventDetails struct {
-	Reason    string         `cbor:"20,keyasint,omitempty"` // the reason for a decision or an absence, or the text of a note
-	FromMs    int64          `cbor:"21,keyasint,omitempty"` // for agent.presence_planned
-	UntilMs   int64          `cbor:"22,keyasint,omitempty"`
-	PlannedBy string         `cbor:"23,keyasint,omitempty"` // principal who scheduled the presence
-	Loss      RecordPosition `cbor:"24,keyasint,omitempty"` // previous record that took a conversation from the same agent
-	Tags      []string       `cbor:"25,keyasint,omitempty"` // for conversation.opened, tagged and untagged
-	Notices   []Notice       `cbor:"26,keyasint,omitempty"` // the agents to notify
-	Priority  uint8          `cbor:"28,keyasint,omitempty"` // the new priority, or that of the service level entry that applied
-	Undoes    RecordID       `cbor:"29,keyasint,omitzero"`  // for decision.undone: the undone decision
+	Reason       string         `cbor:"20,keyasint,omitempty"` // the reason for a decision or an absence, or the text of a note
+	FromMs       int64          `cbor:"21,keyasint,omitempty"` // for agent.presence_planned
+	UntilMs      int64          `cbor:"22,keyasint,omitempty"`
+	PlannedBy    string         `cbor:"23,keyasint,omitempty"` // principal who scheduled the presence
+	PreviousLoss RecordPosition `cbor:"24,keyasint,omitempty"` // previous record that took a conversation from the same agent
+	Tags         []string       `cbor:"25,keyasint,omitempty"` // for conversation.opened, tagged and untagged
+	Notices      []Notice       `cbor:"26,keyasint,omitempty"` // the agents to notify
+	Priority     uint8          `cbor:"28,keyasint,omitempty"` // the new priority, or that of the service level entry that applied
+	Undoes       RecordID       `cbor:"29,keyasint,omitzero"`  // for decision.undone: the undone decision
 	// The subject of an event about one of these resources.
 	View  ViewHandle  `cbor:"30,keyasint,omitempty"`
 	Token TokenHandle `cbor:"42,keyasint,omitempty" since:"2"`
@@ -78,7 +78,7 @@ type EventDetails struct {
 
 	Turns uint8 `cbor:"110,keyasint,omitempty" since:"8"` // the turns that were skipped, credited or cancelled; 0: one skip that does not add up
 
-	Other ContactHandle `cbor:"27,keyasint,omitempty"` // for contact.merged: the contact that was merged away
+	MergedContact ContactHandle `cbor:"27,keyasint,omitempty"` // for contact.merged: the contact that was merged away
 	// In schedule events, FromMs is when the transition was due.
 	Schedule ScheduleHandle `cbor:"32,keyasint,omitempty"`
 	Shift    string         `cbor:"33,keyasint,omitempty"` // for shift.began and shift.ended: the shift's name
@@ -139,16 +139,16 @@ type SkipCount struct {
 
 // RoutingInputs holds the inputs of routing that a conversation had after an event.
 type RoutingInputs struct {
-	Status   ConversationStatus `cbor:"1,keyasint,omitempty" since:"6"`
-	State    AssignmentState    `cbor:"2,keyasint,omitempty" since:"6"`
-	Priority uint8              `cbor:"3,keyasint,omitempty" since:"6"`
-	QueueSeq uint64             `cbor:"4,keyasint,omitempty" since:"6"` // as in Assignment
-	Requires Requirement        `cbor:"5,keyasint,omitzero" since:"6"`  // including a rule's requirements
-	Override PolicyOverride     `cbor:"6,keyasint,omitzero" since:"6"`
-	Desk     InboxHandle        `cbor:"7,keyasint,omitempty" since:"6"` // the inbox named for replies
-	Lead     bool               `cbor:"8,keyasint,omitempty" since:"6"`
-	Refunded string             `cbor:"9,keyasint,omitempty" since:"6"`  // for turn.refunded: the restriction of the turn
-	Paused   []AgentHandle      `cbor:"10,keyasint,omitempty" since:"6"` // see withPausedMembers
+	Status     ConversationStatus `cbor:"1,keyasint,omitempty" since:"6"`
+	State      AssignmentState    `cbor:"2,keyasint,omitempty" since:"6"`
+	Priority   uint8              `cbor:"3,keyasint,omitempty" since:"6"`
+	QueueSeq   uint64             `cbor:"4,keyasint,omitempty" since:"6"` // as in Assignment
+	Requires   Requirement        `cbor:"5,keyasint,omitzero" since:"6"`  // including a rule's requirements
+	Override   PolicyOverride     `cbor:"6,keyasint,omitzero" since:"6"`
+	ReplyInbox InboxHandle        `cbor:"7,keyasint,omitempty" since:"6"` // the inbox named for replies
+	Lead       bool               `cbor:"8,keyasint,omitempty" since:"6"`
+	Refunded   string             `cbor:"9,keyasint,omitempty" since:"6"`  // for turn.refunded: the restriction of the turn
+	Paused     []AgentHandle      `cbor:"10,keyasint,omitempty" since:"6"` // see withPausedMembers
 
 	ChargedMs int64 `cbor:"11,keyasint,omitempty" since:"7"` // for turn.refunded: when the turn counted towards a rate limit
 
@@ -171,7 +171,7 @@ func (rec *Record) HasRouting() bool {
 func (c *Conversation) RoutingInputs() RoutingInputs {
 	return RoutingInputs{
 		Status: c.Status, State: c.Assignment.State, Priority: c.Priority, QueueSeq: c.Assignment.QueueSeq,
-		Requires: c.EffectiveRequirement(), Override: c.PolicyOverride(), Desk: c.RepliesTo.Inbox, Lead: c.Lead, KeepOpen: c.KeepOpen,
+		Requires: c.EffectiveRequirement(), Override: c.PolicyOverride(), ReplyInbox: c.RepliesTo.Inbox, Lead: c.Lead, KeepOpen: c.KeepOpen,
 	}
 }
 

@@ -47,15 +47,15 @@ const (
 	routingKeepOpenKey  = 90
 	overrideStrategyKey = 2
 
-	decisionKindKey     = 1
-	decisionTriggerKey  = 2
-	decisionNotesKey    = 10
-	decisionAssigneeKey = 3
-	decisionBeforeKey   = 4
-	decisionTurnKey     = 7
-	decisionCountsKey   = 9
-	decisionCauseKey    = 11
-	decisionDemandKey   = 12
+	decisionKindKey        = 1
+	decisionTriggerKey     = 2
+	decisionNotesKey       = 10
+	decisionAssigneeKey    = 3
+	decisionBeforeKey      = 4
+	decisionTurnKey        = 7
+	decisionCountsKey      = 9
+	decisionCauseKey       = 11
+	decisionRestrictionKey = 12
 
 	cborTrue = 0xf5
 )
@@ -160,13 +160,13 @@ func (s *partialDecoder) decodeDecision(packed []byte) *Decision {
 			d.Cause = decodeUint[AssignmentCause](value)
 		case decisionCountsKey:
 			counts = value
-		case decisionDemandKey:
+		case decisionRestrictionKey:
 			d.Restriction = s.intern(value)
 			eachPair(counts, func(verdict, n uint64) {
 				d.Counts = append(d.Counts, SkipCount{Verdict: rotation.Verdict(verdict), N: uint32(n)})
 			})
 		}
-		return key < decisionDemandKey
+		return key < decisionRestrictionKey
 	})
 	return d
 }

@@ -120,12 +120,12 @@ type Rejection struct {
 	Detail string          `cbor:"2,keyasint"`
 	Fields []FieldError    `cbor:"3,keyasint,omitempty"`
 
-	Assignee AgentID  `cbor:"4,keyasint,omitempty"` // already_assigned, assignee_changed: the current assignee
-	Decision RecordID `cbor:"5,keyasint,omitzero"`  // the decision that produced the current state
-	Differs  []string `cbor:"6,keyasint,omitempty"` // id_taken: the fields that differ
-	Revision uint64   `cbor:"7,keyasint,omitempty"` // revision_mismatch: the current revision; 0 if the row does not exist
-	SinceMs  int64    `cbor:"8,keyasint,omitempty"` // after a lost race: when the current state began
-	By       string   `cbor:"9,keyasint,omitempty"` // decided_by_person: principal who decided
+	Assignee        AgentID  `cbor:"4,keyasint,omitempty"` // already_assigned, assignee_changed: the current assignee
+	Decision        RecordID `cbor:"5,keyasint,omitzero"`  // the decision that produced the current state
+	DifferingFields []string `cbor:"6,keyasint,omitempty"` // id_taken: the fields that differ
+	Revision        uint64   `cbor:"7,keyasint,omitempty"` // revision_mismatch: the current revision; 0 if the row does not exist
+	SinceMs         int64    `cbor:"8,keyasint,omitempty"` // after a lost race: when the current state began
+	By              string   `cbor:"9,keyasint,omitempty"` // decided_by_person: principal who decided
 
 	Contact ContactID `cbor:"10,keyasint,omitempty"` // merged: the surviving contact
 

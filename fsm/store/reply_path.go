@@ -31,12 +31,12 @@ func (a *ReplyAddress) Check(check *Validator) {
 // Invariant: a message is sent at most once. The leader sends it only after ClaimReply has moved
 // it from Due to Claimed.
 type ReplyPath struct {
-	Conversation ConversationHandle `cbor:"1,keyasint"`
-	Connector    ConnectorHandle    `cbor:"2,keyasint"`
-	Address      ReplyAddress       `cbor:"3,keyasint"`
-	WroteMs      int64              `cbor:"4,keyasint"`           // the customer's last message, which opens the provider's reply window
-	Due          RecordPosition     `cbor:"5,keyasint,omitempty"` // the assignment.message_due record to send
-	Claimed      RecordPosition     `cbor:"6,keyasint,omitempty"` // the last record that was claimed
+	Conversation  ConversationHandle `cbor:"1,keyasint"`
+	Connector     ConnectorHandle    `cbor:"2,keyasint"`
+	Address       ReplyAddress       `cbor:"3,keyasint"`
+	LastInboundMs int64              `cbor:"4,keyasint"`           // the customer's last message, which opens the provider's reply window
+	Due           RecordPosition     `cbor:"5,keyasint,omitempty"` // the assignment.message_due record to send
+	Claimed       RecordPosition     `cbor:"6,keyasint,omitempty"` // the last record that was claimed
 }
 
 // ReplyPaths is the table of reply paths, by conversation.

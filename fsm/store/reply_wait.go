@@ -48,8 +48,8 @@ func (r ReplyRouting) String() string { return enumName(ReplyRoutingNames, int(r
 
 // ReplySettings holds an inbox's settings for agents who reply or write first.
 type ReplySettings struct {
-	OnlyAnswers bool         `cbor:"30,keyasint,omitempty" since:"3"` // answering_takes is off
-	ReplyGoesTo ReplyRouting `cbor:"31,keyasint,omitempty" since:"3"`
+	NoAssignOnReply bool         `cbor:"30,keyasint,omitempty" since:"3"` // answering_takes is off
+	ReplyGoesTo     ReplyRouting `cbor:"31,keyasint,omitempty" since:"3"`
 }
 
 // An AwaitedTicket is a help desk conversation whose customer has no open conversation in the cluster
@@ -157,17 +157,17 @@ func (p *ReplyWait) MarkTriggered(end ReplyDeadline) {
 // A ResponseWait is the state of a customer's latest wait for a response. The first is tracked even
 // without a target, because a transfer or a new target can give the wait a deadline.
 type ResponseWait struct {
-	SinceMs  int64 `cbor:"1,keyasint,omitempty"` // 0: the clock has not started
-	DueMs    int64 `cbor:"2,keyasint,omitempty"` // the last millisecond that is in time; 0: no target applies
-	EndedMs  int64 `cbor:"3,keyasint,omitempty"` // when it was answered, or closed after a breach
-	Breached bool  `cbor:"4,keyasint,omitempty"` // DueMs no longer changes
-	Owed     bool  `cbor:"5,keyasint,omitempty"` // the clock starts once the conversation is neither pending nor closed
+	SinceMs      int64 `cbor:"1,keyasint,omitempty"` // 0: the clock has not started
+	DueMs        int64 `cbor:"2,keyasint,omitempty"` // the last millisecond that is in time; 0: no target applies
+	EndedMs      int64 `cbor:"3,keyasint,omitempty"` // when it was answered, or closed after a breach
+	Breached     bool  `cbor:"4,keyasint,omitempty"` // DueMs no longer changes
+	StartPending bool  `cbor:"5,keyasint,omitempty"` // the clock starts once the conversation is neither pending nor closed
 
-	// Quiet is set if a change of settings moved the deadline into the past. The breach then
+	// SuppressNotice is set if a change of settings moved the deadline into the past. The breach then
 	// notifies no one, because it may be one of thousands.
-	Quiet bool `cbor:"6,keyasint,omitempty"`
+	SuppressNotice bool `cbor:"6,keyasint,omitempty"`
 
-	Later bool `cbor:"184,keyasint,omitempty" since:"10"` // the wait is for a reply after the first
+	IsLaterReply bool `cbor:"184,keyasint,omitempty" since:"10"` // the wait is for a reply after the first
 }
 
 // IsWaiting reports whether the response is still awaited.
@@ -182,7 +182,7 @@ func (r ResponseWait) IsOverdue() bool { return r.IsWaiting() && r.Breached }
 // notifyBreach notifies the assignee of a breach or, if no person has the conversation, the team's
 // supervisors.
 func (n *noticeBuilder) notifyBreach(conversation *Conversation) {
-	if conversation.Response.Quiet {
+	if conversation.Response.SuppressNotice {
 		return
 	}
 	if assignee, _ := n.state.Agents.Get(n.rec.Agent); assignee.Handle != 0 && assignee.Kind != Bot {

@@ -150,13 +150,13 @@ func SyncMembersJob(team TeamHandle) Job {
 
 // AwaitsMemberSync reports whether the team has a pending SyncMembersJob.
 func (s *State) AwaitsMemberSync(team TeamHandle) bool {
-	_, ok := s.Chores.Get(SyncMembersJob(team).Key())
+	_, ok := s.Jobs.Get(SyncMembersJob(team).Key())
 	return ok
 }
 
 // TeamsAwaitingMemberSync returns the teams that have a JobSyncMembers.
 func (s *State) TeamsAwaitingMemberSync() (teams []TeamHandle) {
-	for c := range s.Chores.From(JobKey{Kind: JobSyncMembers}) {
+	for c := range s.Jobs.From(JobKey{Kind: JobSyncMembers}) {
 		if c.Kind != JobSyncMembers {
 			break
 		}

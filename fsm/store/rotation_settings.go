@@ -225,7 +225,7 @@ type RuleConstraints struct {
 
 // ruleConstraints returns the RuleConstraints that currently applies to c.
 func (c *Conversation) ruleConstraints() RuleConstraints {
-	if c.Constraints == nil || c.Constraints.Team != c.Home {
+	if c.Constraints == nil || c.Constraints.Team != c.HomeTeam {
 		return RuleConstraints{}
 	}
 	return *c.Constraints

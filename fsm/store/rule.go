@@ -140,13 +140,13 @@ func (t RuleVersions) clone() RuleVersions { return RuleVersions{cloneTable(t.Ta
 func (t RuleVersions) Put(row RuleVersion) { t.set(RuleVersionKey{row.Rule, row.Version}, &row) }
 
 // Delete removes a published version.
-func (t RuleVersions) Delete(rule RuleHandle, edition uint64) {
-	t.Remove(RuleVersionKey{rule, edition})
+func (t RuleVersions) Delete(rule RuleHandle, version uint64) {
+	t.Remove(RuleVersionKey{rule, version})
 }
 
 // Has reports whether a published version is still stored.
-func (t RuleVersions) Has(rule RuleHandle, edition uint64) bool {
-	_, ok := t.Get(RuleVersionKey{rule, edition})
+func (t RuleVersions) Has(rule RuleHandle, version uint64) bool {
+	_, ok := t.Get(RuleVersionKey{rule, version})
 	return ok
 }
 
@@ -177,7 +177,7 @@ type UnmatchedRule struct {
 type ManualDecisions struct {
 	ManualSeq      uint64 `cbor:"36,keyasint,omitempty"` // Seq of a person's last change to the assignment or status
 	PrioritizedSeq uint64 `cbor:"37,keyasint,omitempty"` // Seq of a person's last change to the priority
-	Rounds         uint8  `cbor:"38,keyasint,omitempty"` // consecutive snoozes by rules with no other activity
+	RuleSnoozes    uint8  `cbor:"38,keyasint,omitempty"` // consecutive snoozes by rules with no other activity
 }
 
 // After yields the rules that come after the given place and handle in evaluation order.

@@ -77,7 +77,7 @@ func (a *AssignStep) checkStep(w *stepValidator, at string, depth int) {
 	w.checkSteps(a.Otherwise, at+"/otherwise", depth+1)
 }
 
-var assignTos = []string{"available", "not_away", "anyone"}
+var assignToValues = []string{"available", "not_away", "anyone"}
 
 // stepStrategies lists the strategies that an assign step can request.
 var stepStrategies = []string{"round_robin", "least_open", "weighted"}
@@ -94,7 +94,7 @@ func (a *AssignTeam) checkStep(w *stepValidator, at string, isTeam bool) {
 		w.rejectIfInapplicable(isTeam, member.set, at+"/"+member.name, "allowed only when assigning to a team; omit it")
 	}
 	w.check.CheckOneOf(at+"/strategy", a.Strategy, stepStrategies...)
-	w.check.CheckOneOf(at+"/assign_to", a.AssignTo, assignTos...)
+	w.check.CheckOneOf(at+"/assign_to", a.AssignTo, assignToValues...)
 	w.checkOptionalID(at+"/on_shift", string(a.Schedule))
 	a.Requires.Check(w.check, at+"/requires")
 	if len(a.Match) > 2 {

@@ -189,14 +189,14 @@ func (r RuleRun) LookupContact(s *State) (Contact, bool) {
 type DueWebhook struct {
 	WebhookTry
 
-	Rule         RuleID
-	Conversation ConversationID // "" if the run has only a contact
-	Contact      ContactID
-	URL          string
-	Members      []string // the response fields to extract, sorted
-	Timeout      time.Duration
-	StartedMs    int64
-	EndMs        int64 // deadline for reporting the result
+	Rule           RuleID
+	Conversation   ConversationID // "" if the run has only a contact
+	Contact        ContactID
+	URL            string
+	ResponseFields []string // the response fields to extract, sorted
+	Timeout        time.Duration
+	StartedMs      int64
+	EndMs          int64 // deadline for reporting the result
 }
 
 // DueWebhook returns the request of the webhook step that the run waits at, if any.
@@ -214,8 +214,8 @@ func (r RuleRun) DueWebhook(view *State) (DueWebhook, bool) {
 	}
 	slices.Sort(members)
 	return DueWebhook{
-		WebhookTry: WebhookTry{r.Handle, r.Pending.Call, r.Pending.Attempts},
-		Rule:       rule.ID, Conversation: c.ID, Contact: contact.ID, URL: step.URL, Members: slices.Compact(members),
+		WebhookTry: WebhookTry{r.Handle, r.Pending.FirstAttemptSeq, r.Pending.Attempts},
+		Rule:       rule.ID, Conversation: c.ID, Contact: contact.ID, URL: step.URL, ResponseFields: slices.Compact(members),
 		Timeout:   time.Duration(step.TimeoutMs()) * time.Millisecond,
 		StartedMs: r.Pending.DueMs - step.TimeoutMs() - WebhookGraceMs, EndMs: r.Pending.DueMs,
 	}, true
@@ -223,19 +223,19 @@ func (r RuleRun) DueWebhook(view *State) (DueWebhook, bool) {
 
 // CurrentWebhookStep returns the run's current step, if that is a webhook step.
 func (r RuleRun) CurrentWebhookStep(s *State) (WebhookStep, bool) {
-	edition, _ := s.Editions.Get(RuleVersionKey{r.Rule, r.Version})
-	steps := NewRuleProgram(edition.Body.Steps)
-	if int(r.At) >= len(steps) || steps[r.At].Step.Webhook == nil {
+	version, _ := s.RuleVersions.Get(RuleVersionKey{r.Rule, r.Version})
+	steps := NewRuleProgram(version.Body.Steps)
+	if int(r.ResumeStep) >= len(steps) || steps[r.ResumeStep].Step.Webhook == nil {
 		return WebhookStep{}, false
 	}
-	return *steps[r.At].Step.Webhook, true
+	return *steps[r.ResumeStep].Step.Webhook, true
 }
 
 // StepOutlineNumber returns the outline number of a step, such as "2.1" for the first step nested in the
 // second. n is the step's index in the program, as stored in runs and events. outline is "" if n
 // is past the last step. kept is false if the published version is no longer stored.
-func (s *State) StepOutlineNumber(rule RuleHandle, edition uint64, n uint16) (outline string, kept bool) {
-	row, kept := s.Editions.Get(RuleVersionKey{Rule: rule, Version: edition})
+func (s *State) StepOutlineNumber(rule RuleHandle, version uint64, n uint16) (outline string, kept bool) {
+	row, kept := s.RuleVersions.Get(RuleVersionKey{Rule: rule, Version: version})
 	if !kept {
 		return "", false
 	}

@@ -13,7 +13,7 @@ type RuleRun struct {
 	Version      uint64             `cbor:"3,keyasint"` // the published version that the run uses throughout
 	Conversation ConversationHandle `cbor:"4,keyasint,omitempty"`
 	Contact      ContactHandle      `cbor:"5,keyasint,omitempty"`
-	At           uint16             `cbor:"6,keyasint"` // the step at which it resumes; see program
+	ResumeStep   uint16             `cbor:"6,keyasint"` // the step at which it resumes; see program
 	Pending      RunWait            `cbor:"7,keyasint,omitzero"`
 	StartedSeq   uint64             `cbor:"8,keyasint"`           // Seq at the start; later decisions by people are not overridden
 	Trigger      EventType          `cbor:"9,keyasint,omitempty"` // the event that triggered it
@@ -21,7 +21,7 @@ type RuleRun struct {
 	By           string             `cbor:"11,keyasint,omitempty"` // principal who triggered it
 	Form         string             `cbor:"12,keyasint,omitempty"` // the submitted form
 	Agent        AgentHandle        `cbor:"13,keyasint,omitempty"` // the agent whose presence or shift triggered it
-	Waits        uint16             `cbor:"14,keyasint,omitempty"` // number of waits so far
+	WaitCount    uint16             `cbor:"14,keyasint,omitempty"` // number of waits so far
 
 	FromForm bool `cbor:"90,keyasint,omitempty" since:"8"` // a form set it off, directly or through other rules
 
@@ -30,14 +30,14 @@ type RuleRun struct {
 
 // RunWait describes what a run is waiting for.
 type RunWait struct {
-	For      RunWaitKind    `cbor:"1,keyasint"`
-	DueMs    int64          `cbor:"2,keyasint,omitempty"` // the deadline; 0: none
-	Schedule ScheduleHandle `cbor:"3,keyasint,omitempty"`
-	Attempts uint8          `cbor:"4,keyasint,omitempty"` // webhook: attempts started
-	Left     bool           `cbor:"5,keyasint,omitempty"` // the conversation is still left to this run
-	Paused   bool           `cbor:"6,keyasint,omitempty"` // webhook: backing off before the next attempt
-	Call     uint64         `cbor:"7,keyasint,omitempty"` // webhook: Seq of the first attempt
-	SinceSeq uint64         `cbor:"8,keyasint,omitempty"` // Seq at which the wait began
+	For             RunWaitKind    `cbor:"1,keyasint"`
+	DueMs           int64          `cbor:"2,keyasint,omitempty"` // the deadline; 0: none
+	Schedule        ScheduleHandle `cbor:"3,keyasint,omitempty"`
+	Attempts        uint8          `cbor:"4,keyasint,omitempty"` // webhook: attempts started
+	OwnsRouting     bool           `cbor:"5,keyasint,omitempty"` // the conversation is still left to this run
+	Paused          bool           `cbor:"6,keyasint,omitempty"` // webhook: backing off before the next attempt
+	FirstAttemptSeq uint64         `cbor:"7,keyasint,omitempty"` // webhook: Seq of the first attempt
+	SinceSeq        uint64         `cbor:"8,keyasint,omitempty"` // Seq at which the wait began
 
 	Held bool `cbor:"9,keyasint,omitempty" since:"4"` // webhook: held until outgoing requests resume; see outgoing.go
 }
@@ -136,9 +136,9 @@ func (t RuleRuns) OfSubject(conversation ConversationHandle, contact ContactHand
 }
 
 // OfRule yields a rule's runs by published version and age, starting after the given run.
-func (t RuleRuns) OfRule(rule RuleHandle, edition uint64, after RunHandle) iter.Seq[RuleRun] {
+func (t RuleRuns) OfRule(rule RuleHandle, version uint64, after RunHandle) iter.Seq[RuleRun] {
 	return func(yield func(RuleRun) bool) {
-		for key := range t.ByRule.From(RuleRunKey{rule, edition, after + 1}) {
+		for key := range t.ByRule.From(RuleRunKey{rule, version, after + 1}) {
 			if key.Rule != rule {
 				return
 			}

@@ -93,7 +93,7 @@ func (f *ConditionContext) DescribeField(name, of string) string {
 	switch {
 	case !fact.exists:
 		return name + " refers to something that does not exist"
-	case field.Type == FieldBool && fact.yes:
+	case field.Type == FieldBool && fact.boolean:
 		return name + " is true"
 	case field.Type == FieldBool:
 		return name + " is false"

@@ -8,17 +8,17 @@ import (
 
 // Limits on schedules. Each has a test.
 const (
-	MaxSchedules      = 1000
-	MaxWeekly         = 50 // weekly entries per schedule
-	MaxExceptions     = 500
-	MaxShifts         = 31 // Horizon.On has one bit per shift, plus one for open
-	MaxShiftAgents    = 500
-	MaxShiftNameRunes = 60
-	MaxHolidayRunes   = 60
-	MaxUIDBytes       = 128 // of a calendar event
-	MaxZoneBytes      = 64
-	MaxTransitions    = 2000 // precomputed transitions per schedule
-	MaxStints         = 2500 // precomputed shift assignments, including a few past days
+	MaxSchedules        = 1000
+	MaxWeekly           = 50 // weekly entries per schedule
+	MaxExceptions       = 500
+	MaxShifts           = 31 // Horizon.On has one bit per shift, plus one for open
+	MaxShiftAgents      = 500
+	MaxShiftNameRunes   = 60
+	MaxHolidayRunes     = 60
+	MaxUIDBytes         = 128 // of a calendar event
+	MaxZoneBytes        = 64
+	MaxTransitions      = 2000 // precomputed transitions per schedule
+	MaxShiftAssignments = 2500 // precomputed shift assignments, including a few past days
 
 	// MaxHorizonMs limits how far ahead transitions are precomputed: 35 days, plus one for clock
 	// skew.
@@ -57,7 +57,7 @@ func (h ScheduleHours) CoveringException(shift, date, by int) int {
 	if by >= 0 && covers(h.Exceptions[by]) {
 		return by + 1
 	}
-	allDay := func(e ExceptionRow) bool { return e.Usual && int(e.Date) == date && covers(e) }
+	allDay := func(e ExceptionRow) bool { return e.UsualHours && int(e.Date) == date && covers(e) }
 	named := func(e ExceptionRow) bool { return e.CoverOnly && e.Shift != "" && allDay(e) }
 	return cmp.Or(1+slices.IndexFunc(h.Exceptions, named), 1+slices.IndexFunc(h.Exceptions, allDay))
 }
@@ -85,10 +85,10 @@ type ExceptionRow struct {
 	Name   string `cbor:"5,keyasint,omitempty"`
 	UID    string `cbor:"6,keyasint,omitempty" since:"3"` // the calendar event that closes this date
 
-	Agents Roster `cbor:"7,keyasint,omitempty" since:"3"`  // agents who replace the usual ones
-	Shift  string `cbor:"8,keyasint,omitempty" since:"3"`  // the shift that they cover; empty: all
-	Covers bool   `cbor:"9,keyasint,omitempty" since:"3"`  // Agents was not empty when the exception was written
-	Usual  bool   `cbor:"10,keyasint,omitempty" since:"3"` // the usual hours apply
+	Agents     Roster `cbor:"7,keyasint,omitempty" since:"3"`  // agents who replace the usual ones
+	Shift      string `cbor:"8,keyasint,omitempty" since:"3"`  // the shift that they cover; empty: all
+	Covers     bool   `cbor:"9,keyasint,omitempty" since:"3"`  // Agents was not empty when the exception was written
+	UsualHours bool   `cbor:"10,keyasint,omitempty" since:"3"` // the usual hours apply
 
 	// CoverOnly means that From and To are the hours of the cover. Without it they replace the
 	// date's hours, also in a cover.
@@ -117,9 +117,9 @@ type ScheduleHorizon struct {
 	On          uint32               `cbor:"4,keyasint,omitempty"` // state at FromMs: bit 0 is open, bit 1+i is shift i
 	Transitions []ScheduleTransition `cbor:"5,keyasint,omitempty"` // after FromMs and before UntilMs, in order
 
-	// Stints covers the shifts whose agents vary. It is sorted, and starts a few days before
+	// ShiftAssignments covers the shifts whose agents vary. It is sorted, and starts a few days before
 	// FromMs.
-	Stints []ShiftAssignment `cbor:"6,keyasint,omitempty" since:"3"`
+	ShiftAssignments []ShiftAssignment `cbor:"6,keyasint,omitempty" since:"3"`
 }
 
 // A ScheduleTransition is a transition of a schedule: its time and the new state.
@@ -314,11 +314,11 @@ func (h ScheduleHorizon) Check(c *Validator, shifts int) {
 		last = t.AtMs
 	}
 	last = 0
-	for _, s := range h.Stints {
+	for _, s := range h.ShiftAssignments {
 		valid = valid && s.AtMs >= last && s.AtMs < h.UntilMs && int(s.Shift) < shifts
 		last = s.AtMs
 	}
-	if !valid || len(h.Stints) > MaxStints {
+	if !valid || len(h.ShiftAssignments) > MaxShiftAssignments {
 		c.Add("", "horizon", "the transitions that the node computed for this schedule are invalid")
 	}
 }

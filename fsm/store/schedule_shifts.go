@@ -69,12 +69,12 @@ func (r ShiftRow) EntryAt(turn int32) int {
 // returns false if the horizon has none.
 func (r Schedule) CurrentShiftTurn(i int, ms int64) (turn int32, ok bool) {
 	ahead := r.Horizon.From(ms)
-	stints := ahead.Stints
+	assignments := ahead.ShiftAssignments
 	turn = ExtraTurn
 	for _, f := range slices.Concat([]ScheduleTransition{{AtMs: ahead.FromMs, On: ahead.On}}, ahead.Transitions) {
-		for ; len(stints) > 0 && stints[0].AtMs <= f.AtMs; stints = stints[1:] {
-			if int(stints[0].Shift) == i {
-				turn = stints[0].Turn
+		for ; len(assignments) > 0 && assignments[0].AtMs <= f.AtMs; assignments = assignments[1:] {
+			if int(assignments[0].Shift) == i {
+				turn = assignments[0].Turn
 			}
 		}
 		if f.On>>(1+i)&1 == 1 && turn != ExtraTurn {
@@ -98,7 +98,7 @@ func (r Schedule) shiftAt(i int, ms int64) ShiftRow { return r.earlierShiftAt(i,
 // earlierShiftAt is like shiftAt, but goes back the given number of shift assignments.
 func (r Schedule) earlierShiftAt(i int, ms int64, back int) ShiftRow {
 	shift := r.Hours.Shifts[i]
-	for _, s := range slices.Backward(r.Horizon.Stints) {
+	for _, s := range slices.Backward(r.Horizon.ShiftAssignments) {
 		if int(s.Shift) != i || s.AtMs > ms {
 			continue
 		}

@@ -79,7 +79,7 @@ func WriteTables(out *snapshotWriter, s *State, keys iter.Seq[any]) {
 	WriteRows(out, "conversations", s.Conversations.Len(), encodedRows(StoredRows(s.Conversations.NamedTable)))
 	WriteRows(out, "queues", s.Queues.Len(), s.Queues.All())
 	WriteRows(out, "timers", s.Timers.Len(), s.Timers.All())
-	WriteRows(out, "chores", s.Chores.Len(), s.Chores.All())
+	WriteRows(out, "chores", s.Jobs.Len(), s.Jobs.All())
 	WriteRows(out, "keys", s.Keys.Len(), keys)
 	WriteRows(out, "nodes", s.Nodes.Len(), s.Nodes.All())
 	WriteRows(out, "revisions", s.Revisions.Len(), s.Revisions.All())
@@ -88,7 +88,7 @@ func WriteTables(out *snapshotWriter, s *State, keys iter.Seq[any]) {
 	WriteRows(out, "views", s.Views.Len(), s.Views.All())
 	WriteRows(out, "schedules", s.Schedules.Len(), s.Schedules.All())
 	WriteRows(out, "rules", s.Rules.Len(), s.Rules.All())
-	WriteRows(out, "editions", s.Editions.Len(), s.Editions.All())
+	WriteRows(out, "editions", s.RuleVersions.Len(), s.RuleVersions.All())
 	WriteRows(out, "runs", s.Runs.Len(), s.Runs.All())
 	WriteRows(out, "offers", s.Offers.Len(), s.Offers.All())
 	writeTablesAddedLater(out, s)
@@ -106,8 +106,8 @@ func writeTablesAddedLater(out *snapshotWriter, s *State) {
 	if s.Credentials.Len() > 0 {
 		WriteRows(out, "credentials", s.Credentials.Len(), s.Credentials.All())
 	}
-	if s.Tries.Len() > 0 {
-		WriteRows(out, "tries", s.Tries.Len(), s.Tries.All())
+	if s.SignInFailures.Len() > 0 {
+		WriteRows(out, "tries", s.SignInFailures.Len(), s.SignInFailures.All())
 	}
 	if s.Connectors.Len() > 0 {
 		WriteRows(out, "connectors", s.Connectors.Len(), s.Connectors.All())
@@ -124,8 +124,8 @@ func writeTablesAddedLater(out *snapshotWriter, s *State) {
 	if s.Deliveries.Len() > 0 {
 		WriteRows(out, "deliveries", s.Deliveries.Len(), s.Deliveries.All())
 	}
-	if s.Mirrors.Len() > 0 {
-		WriteRows(out, "mirrors", s.Mirrors.Len(), s.Mirrors.All())
+	if s.DeskSyncs.Len() > 0 {
+		WriteRows(out, "mirrors", s.DeskSyncs.Len(), s.DeskSyncs.All())
 	}
 	if s.HelpDesks.Len() > 0 {
 		WriteRows(out, "help_desks", s.HelpDesks.Len(), s.HelpDesks.All())
@@ -231,7 +231,7 @@ func ReadSnapshotConcurrently(r io.Reader, runAsync func(build func()), wait fun
 	})
 	readRows(in, "queues", s.Queues.Put)
 	readRows(in, "timers", s.Timers.Put)
-	readRows(in, "chores", s.Chores.Put)
+	readRows(in, "chores", s.Jobs.Put)
 	in.readKeys(s)
 	readRows(in, "nodes", s.Nodes.Put)
 	readRows(in, "revisions", s.Revisions.restore)
@@ -240,7 +240,7 @@ func ReadSnapshotConcurrently(r io.Reader, runAsync func(build func()), wait fun
 	readRows(in, "views", s.Views.Put)
 	readRows(in, "schedules", s.Schedules.Put)
 	readRows(in, "rules", s.Rules.Put)
-	readRows(in, "editions", s.Editions.Put)
+	readRows(in, "editions", s.RuleVersions.Put)
 	readRows(in, "runs", s.Runs.Put)
 	readRows(in, "offers", s.Offers.Put)
 	in.readTablesAddedLater(s)
@@ -260,13 +260,13 @@ func (in *snapshotReader) readTablesAddedLater(s *State) {
 	readRows(in, "tokens", s.Tokens.Put)
 	readRows(in, "sessions", s.Sessions.Put)
 	readRows(in, "credentials", s.Credentials.Put)
-	readRows(in, "tries", s.Tries.Put)
+	readRows(in, "tries", s.SignInFailures.Put)
 	readRows(in, "connectors", s.Connectors.Put)
 	readRows(in, "links", s.Links.Put)
 	readRows(in, "awaited", s.Awaited.Put)
 	readRows(in, "webhooks", s.Webhooks.Put)
 	readRows(in, "deliveries", s.Deliveries.Put)
-	readRows(in, "mirrors", s.Mirrors.Put)
+	readRows(in, "mirrors", s.DeskSyncs.Put)
 	readRows(in, "help_desks", s.HelpDesks.Put)
 	readRows(in, "poll_cursors", s.PollCursors.Put)
 	readRows(in, "traces", s.Tombstones.Put)

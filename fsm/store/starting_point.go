@@ -54,7 +54,7 @@ func (c Conversation) RoutingRow() Conversation {
 func (s *State) NewStartingPoint() StartingPoint {
 	p := StartingPoint{Index: s.Index, Seq: s.Seq, TimeMs: s.NowMs, Events: s.Events, End: s.Records.end()}
 	room := MaxStartingPointRows - s.Agents.Len() - s.Groups.Len() - s.Teams.Len() - s.Inboxes.Len() - s.Schedules.Len() - s.Rules.Len() -
-		s.Members.Len() - s.FormerMembers.Len() - s.Cursors.Len() - s.Credits.Len() - s.Runs.Len() - s.Chores.Len()
+		s.Members.Len() - s.FormerMembers.Len() - s.Cursors.Len() - s.Credits.Len() - s.Runs.Len() - s.Jobs.Len()
 	timers := collectRows(&room, s.Timers.All(), func(t *Timer) bool { return t.Kind.affectsRouting() })
 	conversations := collectRows(&room, s.unclosedConversations(), func(c *Conversation) bool { *c = c.RoutingRow(); return true })
 	if room < 0 {
@@ -84,10 +84,10 @@ func (s *State) NewStartingPoint() StartingPoint {
 	WriteRows(&out, "inboxes", s.Inboxes.Len(), s.Inboxes.All())
 	WriteRows(&out, "queues", s.Queues.Len(), s.Queues.All())
 	WriteRows(&out, "timers", len(timers), slices.Values(timers))
-	WriteRows(&out, "chores", s.Chores.Len(), s.Chores.All())
+	WriteRows(&out, "chores", s.Jobs.Len(), s.Jobs.All())
 	WriteRows(&out, "schedules", s.Schedules.Len(), s.Schedules.All())
 	WriteRows(&out, "rules", s.Rules.Len(), s.Rules.All())
-	WriteRows(&out, "editions", s.Editions.Len(), s.Editions.All())
+	WriteRows(&out, "editions", s.RuleVersions.Len(), s.RuleVersions.All())
 	WriteRows(&out, "runs", s.Runs.Len(), s.Runs.All())
 	WriteRows(&out, "offers", len(offers), slices.Values(offers))
 	out.WriteValue(SnapshotTable{"conversations", uint64(len(conversations))})
@@ -122,7 +122,7 @@ func (s *State) unclosedConversations() iter.Seq[Conversation] {
 
 // affectsRouting reports whether a timer belongs in a starting point.
 func (k TimerKind) affectsRouting() bool {
-	return !slices.Contains([]TimerKind{TimerNotices, TimerUnfollow, TimerToken, TimerSession, TimerTries, TimerConnector, TimerUnlink, TimerAwaited,
+	return !slices.Contains([]TimerKind{TimerNotices, TimerUnfollow, TimerToken, TimerSession, TimerSignInFailures, TimerConnector, TimerUnlink, TimerAwaited,
 		TimerWebhookSecret, TimerWebhookMissed}, k)
 }
 
@@ -147,10 +147,10 @@ func (s *State) StateAt(p StartingPoint) (then *State, unclosed []Conversation, 
 	readRows(in, "inboxes", then.Inboxes.Put)
 	readRows(in, "queues", then.Queues.Put)
 	readRows(in, "timers", then.Timers.Put)
-	readRows(in, "chores", then.Chores.Put)
+	readRows(in, "chores", then.Jobs.Put)
 	readRows(in, "schedules", then.Schedules.Put)
 	readRows(in, "rules", then.Rules.Put)
-	readRows(in, "editions", then.Editions.Put)
+	readRows(in, "editions", then.RuleVersions.Put)
 	readRows(in, "runs", then.Runs.Put)
 	readRows(in, "offers", then.Offers.Put)
 	readRows(in, "conversations", func(c Conversation) { unclosed = append(unclosed, c) })

@@ -16,49 +16,49 @@ package store
 type State struct {
 	Meta
 
-	Agents        Agents
-	Groups        Groups
-	Teams         Teams
-	Members       Members
-	FormerMembers FormerMembers
-	Cursors       Cursors
-	Credits       TurnCredits
-	Inboxes       Inboxes
-	Contacts      Contacts
-	Accounts      Accounts
-	Conversations Conversations
-	Queues        Queues
-	Timers        Timers
-	Chores        Jobs
-	Keys          IdempotencyKeys
-	Nodes         Nodes
-	Revisions     Revisions
-	Followers     Followers
-	Notifications Notifications
-	Views         SavedViews
-	Schedules     Schedules
-	Rules         Rules
-	Editions      RuleVersions
-	Runs          RuleRuns
-	Offers        Offers
-	Tokens        Tokens
-	Sessions      Sessions
-	Credentials   Credentials
-	Tries         SignInFailures
-	Connectors    Connectors
-	Links         ConversationLinks
-	Awaited       AwaitedTickets
-	Webhooks      Webhooks
-	Deliveries    Deliveries
-	Mirrors       DeskSyncs
-	HelpDesks     HelpDesks
-	PollCursors   PollCursors
-	FailedItems   FailedItems
-	Tombstones    Tombstones
-	ReplyPaths    ReplyPaths
-	LastAssignees LastAssignees
-	Texts         RecordTexts
-	Records       Records
+	Agents         Agents
+	Groups         Groups
+	Teams          Teams
+	Members        Members
+	FormerMembers  FormerMembers
+	Cursors        Cursors
+	Credits        TurnCredits
+	Inboxes        Inboxes
+	Contacts       Contacts
+	Accounts       Accounts
+	Conversations  Conversations
+	Queues         Queues
+	Timers         Timers
+	Jobs           Jobs
+	Keys           IdempotencyKeys
+	Nodes          Nodes
+	Revisions      Revisions
+	Followers      Followers
+	Notifications  Notifications
+	Views          SavedViews
+	Schedules      Schedules
+	Rules          Rules
+	RuleVersions   RuleVersions
+	Runs           RuleRuns
+	Offers         Offers
+	Tokens         Tokens
+	Sessions       Sessions
+	Credentials    Credentials
+	SignInFailures SignInFailures
+	Connectors     Connectors
+	Links          ConversationLinks
+	Awaited        AwaitedTickets
+	Webhooks       Webhooks
+	Deliveries     Deliveries
+	DeskSyncs      DeskSyncs
+	HelpDesks      HelpDesks
+	PollCursors    PollCursors
+	FailedItems    FailedItems
+	Tombstones     Tombstones
+	ReplyPaths     ReplyPaths
+	LastAssignees  LastAssignees
+	Texts          RecordTexts
+	Records        Records
 
 	StartingPoints []StartingPoint // oldest first; copy on write
 }
@@ -81,10 +81,10 @@ type Meta struct {
 	LastHandle   uint64   `cbor:"10,keyasint"`
 	Settings     Settings `cbor:"11,keyasint"`
 
-	// LastSmall is the last handle given to a configuration resource, such as an agent, team or
+	// LastConfigHandle is the last handle given to a configuration resource, such as an agent, team or
 	// inbox. These handles have 32 bits, which conversations and contacts would exhaust within
 	// months on a busy cluster.
-	LastSmall uint32 `cbor:"12,keyasint"`
+	LastConfigHandle uint32 `cbor:"12,keyasint"`
 
 	Deleted DeletedRecords `cbor:"13,keyasint,omitzero"` // the deleted prefix of the event history
 
@@ -120,7 +120,7 @@ type Settings struct {
 
 	Criteria QualificationCriteria `cbor:"15,keyasint,omitzero"`
 
-	Access bool `cbor:"16,keyasint,omitempty" since:"2"` // access control is on
+	AccessControlOn bool `cbor:"16,keyasint,omitempty" since:"2"` // access control is on
 
 	Numbering PhoneNumbering `cbor:"17,keyasint,omitzero" since:"3"`
 
@@ -145,50 +145,50 @@ type Settings struct {
 // NewState returns the state before the first entry.
 func NewState() *State {
 	return (&State{
-		Meta:          Meta{FeatureLevel: FirstFeatureLevel, Settings: Settings{MaxKeys: DefaultMaxKeys}},
-		Agents:        newAgents(),
-		Groups:        newGroups(),
-		Teams:         newTeams(),
-		Members:       newMembers(),
-		FormerMembers: newFormerMembers(),
-		Cursors:       newCursors(),
-		Credits:       newTurnCredits(),
-		Inboxes:       newInboxes(),
-		Contacts:      NewContacts(),
-		Accounts:      newAccounts(),
-		Conversations: newConversations(),
-		Queues:        newQueues(),
-		Timers:        newTimers(),
-		Chores:        newJobs(),
-		Keys:          newIdempotencyKeys(),
-		Nodes:         NewNodes(),
-		Revisions:     NewRevisions(),
-		Followers:     newFollowers(),
-		Notifications: newNotifications(),
-		Views:         newSavedViews(),
-		Schedules:     newSchedules(),
-		Rules:         newRules(),
-		Editions:      newRuleVersions(),
-		Runs:          newRuleRuns(),
-		Offers:        newOffers(),
-		Tokens:        newTokens(),
-		Sessions:      newSessions(),
-		Credentials:   newCredentials(),
-		Tries:         newSignInFailures(),
-		Connectors:    newConnectors(),
-		Links:         newConversationLinks(),
-		Awaited:       newAwaitedTickets(),
-		Webhooks:      newWebhooks(),
-		Deliveries:    newDeliveries(),
-		Mirrors:       newDeskSyncs(),
-		HelpDesks:     newHelpDesks(),
-		PollCursors:   newPollCursors(),
-		FailedItems:   newFailedItems(),
-		Tombstones:    newTombstones(),
-		ReplyPaths:    newReplyPaths(),
-		LastAssignees: newLastAssignees(),
-		Texts:         newRecordTexts(),
-		Records:       newRecords(),
+		Meta:           Meta{FeatureLevel: FirstFeatureLevel, Settings: Settings{MaxKeys: DefaultMaxKeys}},
+		Agents:         newAgents(),
+		Groups:         newGroups(),
+		Teams:          newTeams(),
+		Members:        newMembers(),
+		FormerMembers:  newFormerMembers(),
+		Cursors:        newCursors(),
+		Credits:        newTurnCredits(),
+		Inboxes:        newInboxes(),
+		Contacts:       NewContacts(),
+		Accounts:       newAccounts(),
+		Conversations:  newConversations(),
+		Queues:         newQueues(),
+		Timers:         newTimers(),
+		Jobs:           newJobs(),
+		Keys:           newIdempotencyKeys(),
+		Nodes:          NewNodes(),
+		Revisions:      NewRevisions(),
+		Followers:      newFollowers(),
+		Notifications:  newNotifications(),
+		Views:          newSavedViews(),
+		Schedules:      newSchedules(),
+		Rules:          newRules(),
+		RuleVersions:   newRuleVersions(),
+		Runs:           newRuleRuns(),
+		Offers:         newOffers(),
+		Tokens:         newTokens(),
+		Sessions:       newSessions(),
+		Credentials:    newCredentials(),
+		SignInFailures: newSignInFailures(),
+		Connectors:     newConnectors(),
+		Links:          newConversationLinks(),
+		Awaited:        newAwaitedTickets(),
+		Webhooks:       newWebhooks(),
+		Deliveries:     newDeliveries(),
+		DeskSyncs:      newDeskSyncs(),
+		HelpDesks:      newHelpDesks(),
+		PollCursors:    newPollCursors(),
+		FailedItems:    newFailedItems(),
+		Tombstones:     newTombstones(),
+		ReplyPaths:     newReplyPaths(),
+		LastAssignees:  newLastAssignees(),
+		Texts:          newRecordTexts(),
+		Records:        newRecords(),
 	}).linkRecords()
 }
 
@@ -223,50 +223,50 @@ func cloneOrShare[T interface{ version() any }](share bool, now, last T, clone f
 
 func copyState(s, last *State, share bool) *State {
 	return (&State{
-		Meta:          s.Meta,
-		Agents:        cloneOrShare(share, s.Agents, last.Agents, Agents.clone),
-		Groups:        cloneOrShare(share, s.Groups, last.Groups, Groups.clone),
-		Teams:         cloneOrShare(share, s.Teams, last.Teams, Teams.clone),
-		Members:       cloneOrShare(share, s.Members, last.Members, Members.clone),
-		FormerMembers: cloneOrShare(share, s.FormerMembers, last.FormerMembers, FormerMembers.clone),
-		Cursors:       cloneOrShare(share, s.Cursors, last.Cursors, Cursors.clone),
-		Credits:       cloneOrShare(share, s.Credits, last.Credits, TurnCredits.clone),
-		Inboxes:       cloneOrShare(share, s.Inboxes, last.Inboxes, Inboxes.clone),
-		Contacts:      cloneOrShare(share, s.Contacts, last.Contacts, Contacts.clone),
-		Accounts:      cloneOrShare(share, s.Accounts, last.Accounts, Accounts.clone),
-		Conversations: cloneOrShare(share, s.Conversations, last.Conversations, Conversations.clone),
-		Queues:        cloneOrShare(share, s.Queues, last.Queues, Queues.clone),
-		Timers:        cloneOrShare(share, s.Timers, last.Timers, Timers.clone),
-		Chores:        cloneOrShare(share, s.Chores, last.Chores, Jobs.clone),
-		Keys:          s.Keys.clone(),
-		Nodes:         cloneOrShare(share, s.Nodes, last.Nodes, Nodes.clone),
-		Revisions:     s.Revisions.clone(),
-		Followers:     cloneOrShare(share, s.Followers, last.Followers, Followers.clone),
-		Notifications: s.Notifications.clone(),
-		Views:         cloneOrShare(share, s.Views, last.Views, SavedViews.clone),
-		Schedules:     cloneOrShare(share, s.Schedules, last.Schedules, Schedules.clone),
-		Rules:         cloneOrShare(share, s.Rules, last.Rules, Rules.clone),
-		Editions:      cloneOrShare(share, s.Editions, last.Editions, RuleVersions.clone),
-		Runs:          cloneOrShare(share, s.Runs, last.Runs, RuleRuns.clone),
-		Offers:        cloneOrShare(share, s.Offers, last.Offers, Offers.clone),
-		Tokens:        cloneOrShare(share, s.Tokens, last.Tokens, Tokens.clone),
-		Sessions:      cloneOrShare(share, s.Sessions, last.Sessions, Sessions.clone),
-		Credentials:   cloneOrShare(share, s.Credentials, last.Credentials, Credentials.clone),
-		Tries:         cloneOrShare(share, s.Tries, last.Tries, SignInFailures.clone),
-		Connectors:    cloneOrShare(share, s.Connectors, last.Connectors, Connectors.clone),
-		Links:         cloneOrShare(share, s.Links, last.Links, ConversationLinks.clone),
-		Awaited:       cloneOrShare(share, s.Awaited, last.Awaited, AwaitedTickets.clone),
-		Webhooks:      cloneOrShare(share, s.Webhooks, last.Webhooks, Webhooks.clone),
-		Deliveries:    cloneOrShare(share, s.Deliveries, last.Deliveries, Deliveries.clone),
-		Mirrors:       cloneOrShare(share, s.Mirrors, last.Mirrors, DeskSyncs.clone),
-		HelpDesks:     cloneOrShare(share, s.HelpDesks, last.HelpDesks, HelpDesks.clone),
-		PollCursors:   cloneOrShare(share, s.PollCursors, last.PollCursors, PollCursors.clone),
-		FailedItems:   cloneOrShare(share, s.FailedItems, last.FailedItems, FailedItems.clone),
-		Tombstones:    cloneOrShare(share, s.Tombstones, last.Tombstones, Tombstones.clone),
-		ReplyPaths:    cloneOrShare(share, s.ReplyPaths, last.ReplyPaths, ReplyPaths.clone),
-		LastAssignees: s.LastAssignees.clone(),
-		Texts:         cloneOrShare(share, s.Texts, last.Texts, RecordTexts.clone),
-		Records:       s.Records.clone(),
+		Meta:           s.Meta,
+		Agents:         cloneOrShare(share, s.Agents, last.Agents, Agents.clone),
+		Groups:         cloneOrShare(share, s.Groups, last.Groups, Groups.clone),
+		Teams:          cloneOrShare(share, s.Teams, last.Teams, Teams.clone),
+		Members:        cloneOrShare(share, s.Members, last.Members, Members.clone),
+		FormerMembers:  cloneOrShare(share, s.FormerMembers, last.FormerMembers, FormerMembers.clone),
+		Cursors:        cloneOrShare(share, s.Cursors, last.Cursors, Cursors.clone),
+		Credits:        cloneOrShare(share, s.Credits, last.Credits, TurnCredits.clone),
+		Inboxes:        cloneOrShare(share, s.Inboxes, last.Inboxes, Inboxes.clone),
+		Contacts:       cloneOrShare(share, s.Contacts, last.Contacts, Contacts.clone),
+		Accounts:       cloneOrShare(share, s.Accounts, last.Accounts, Accounts.clone),
+		Conversations:  cloneOrShare(share, s.Conversations, last.Conversations, Conversations.clone),
+		Queues:         cloneOrShare(share, s.Queues, last.Queues, Queues.clone),
+		Timers:         cloneOrShare(share, s.Timers, last.Timers, Timers.clone),
+		Jobs:           cloneOrShare(share, s.Jobs, last.Jobs, Jobs.clone),
+		Keys:           s.Keys.clone(),
+		Nodes:          cloneOrShare(share, s.Nodes, last.Nodes, Nodes.clone),
+		Revisions:      s.Revisions.clone(),
+		Followers:      cloneOrShare(share, s.Followers, last.Followers, Followers.clone),
+		Notifications:  s.Notifications.clone(),
+		Views:          cloneOrShare(share, s.Views, last.Views, SavedViews.clone),
+		Schedules:      cloneOrShare(share, s.Schedules, last.Schedules, Schedules.clone),
+		Rules:          cloneOrShare(share, s.Rules, last.Rules, Rules.clone),
+		RuleVersions:   cloneOrShare(share, s.RuleVersions, last.RuleVersions, RuleVersions.clone),
+		Runs:           cloneOrShare(share, s.Runs, last.Runs, RuleRuns.clone),
+		Offers:         cloneOrShare(share, s.Offers, last.Offers, Offers.clone),
+		Tokens:         cloneOrShare(share, s.Tokens, last.Tokens, Tokens.clone),
+		Sessions:       cloneOrShare(share, s.Sessions, last.Sessions, Sessions.clone),
+		Credentials:    cloneOrShare(share, s.Credentials, last.Credentials, Credentials.clone),
+		SignInFailures: cloneOrShare(share, s.SignInFailures, last.SignInFailures, SignInFailures.clone),
+		Connectors:     cloneOrShare(share, s.Connectors, last.Connectors, Connectors.clone),
+		Links:          cloneOrShare(share, s.Links, last.Links, ConversationLinks.clone),
+		Awaited:        cloneOrShare(share, s.Awaited, last.Awaited, AwaitedTickets.clone),
+		Webhooks:       cloneOrShare(share, s.Webhooks, last.Webhooks, Webhooks.clone),
+		Deliveries:     cloneOrShare(share, s.Deliveries, last.Deliveries, Deliveries.clone),
+		DeskSyncs:      cloneOrShare(share, s.DeskSyncs, last.DeskSyncs, DeskSyncs.clone),
+		HelpDesks:      cloneOrShare(share, s.HelpDesks, last.HelpDesks, HelpDesks.clone),
+		PollCursors:    cloneOrShare(share, s.PollCursors, last.PollCursors, PollCursors.clone),
+		FailedItems:    cloneOrShare(share, s.FailedItems, last.FailedItems, FailedItems.clone),
+		Tombstones:     cloneOrShare(share, s.Tombstones, last.Tombstones, Tombstones.clone),
+		ReplyPaths:     cloneOrShare(share, s.ReplyPaths, last.ReplyPaths, ReplyPaths.clone),
+		LastAssignees:  s.LastAssignees.clone(),
+		Texts:          cloneOrShare(share, s.Texts, last.Texts, RecordTexts.clone),
+		Records:        s.Records.clone(),
 
 		StartingPoints: s.StartingPoints,
 	}).linkRecords()
@@ -290,6 +290,6 @@ func (s *State) NewHandle() uint64 {
 
 // NewSmallHandle returns a new 32-bit handle for a configuration resource.
 func (s *State) NewSmallHandle() uint32 {
-	s.LastSmall++
-	return s.LastSmall
+	s.LastConfigHandle++
+	return s.LastConfigHandle
 }

@@ -9,35 +9,35 @@ type TimerKind uint8
 // against the state's time, not against timers; a timer only triggers side effects that no
 // command would.
 const (
-	TimerAllowance  TimerKind = 1   // a draining member's allowance is refilled
-	TimerAlert      TimerKind = 2   // the oldest queued conversation may have waited too long
-	TimerSettled    TimerKind = 20  // a member's dwell time ends
-	TimerPlan       TimerKind = 21  // a scheduled presence starts
-	TimerUntil      TimerKind = 22  // a presence ends
-	TimerLease      TimerKind = 23  // a lease may have expired
-	TimerRequeue    TimerKind = 24  // requeue the next conversation of an absent agent
-	TimerFallback   TimerKind = 30  // the next step of a team's fallback chain is due
-	TimerCredit     TimerKind = 31  // a credit expires
-	TimerOwner      TimerKind = 40  // reroute the obsolete reservation Ref, or all of an agent's, and assign the others
-	TimerWake       TimerKind = 55  // a snooze ends
-	TimerHeld       TimerKind = 60  // a conversation has been held for the team's held_alert_seconds
-	TimerNotices    TimerKind = 65  // an agent's oldest notification expires
-	TimerUnfollow   TimerKind = 66  // continue unfollowing the contacts of a removed agent
-	TimerRate       TimerKind = 70  // an assignment leaves a member's rate window
-	TimerOffer      TimerKind = 72  // an offer expires
-	TimerEscalation TimerKind = 73  // a conversation's next escalation is due
-	TimerOfferAgain TimerKind = 74  // a new round of offers can start
-	TimerSchedule   TimerKind = 80  // a schedule's next transition is due
-	TimerShift      TimerKind = 81  // continue updating presence after a shift transition; without Ref, of Agent after an edit
-	TimerHours      TimerKind = 82  // continue routing conversations that arrived outside office hours
-	TimerRun        TimerKind = 90  // a run's wait ends or times out
-	TimerNoReply    TimerKind = 91  // a no_reply or customer_silent deadline is reached
-	TimerToken      TimerKind = 95  // a token's secret expires
-	TimerSession    TimerKind = 96  // a session expires, unless it was used
-	TimerTries      TimerKind = 97  // a count of failed sign-ins expires
-	TimerConnector  TimerKind = 98  // a connector's secret expires
-	TimerUnlink     TimerKind = 99  // continue deleting the links of a removed connector
-	TimerAwaited    TimerKind = 100 // a help desk conversation has waited too long for the channel's conversation
+	TimerAllowance      TimerKind = 1   // a draining member's allowance is refilled
+	TimerAlert          TimerKind = 2   // the oldest queued conversation may have waited too long
+	TimerDwellEnd       TimerKind = 20  // a member's dwell time ends
+	TimerPlan           TimerKind = 21  // a scheduled presence starts
+	TimerPresenceEnd    TimerKind = 22  // a presence ends
+	TimerLease          TimerKind = 23  // a lease may have expired
+	TimerRequeue        TimerKind = 24  // requeue the next conversation of an absent agent
+	TimerFallback       TimerKind = 30  // the next step of a team's fallback chain is due
+	TimerCredit         TimerKind = 31  // a credit expires
+	TimerOwner          TimerKind = 40  // reroute the obsolete reservation Ref, or all of an agent's, and assign the others
+	TimerWake           TimerKind = 55  // a snooze ends
+	TimerHeld           TimerKind = 60  // a conversation has been held for the team's held_alert_seconds
+	TimerNotices        TimerKind = 65  // an agent's oldest notification expires
+	TimerUnfollow       TimerKind = 66  // continue unfollowing the contacts of a removed agent
+	TimerRate           TimerKind = 70  // an assignment leaves a member's rate window
+	TimerOffer          TimerKind = 72  // an offer expires
+	TimerEscalation     TimerKind = 73  // a conversation's next escalation is due
+	TimerOfferAgain     TimerKind = 74  // a new round of offers can start
+	TimerSchedule       TimerKind = 80  // a schedule's next transition is due
+	TimerShift          TimerKind = 81  // continue updating presence after a shift transition; without Ref, of Agent after an edit
+	TimerHours          TimerKind = 82  // continue routing conversations that arrived outside office hours
+	TimerRun            TimerKind = 90  // a run's wait ends or times out
+	TimerNoReply        TimerKind = 91  // a no_reply or customer_silent deadline is reached
+	TimerToken          TimerKind = 95  // a token's secret expires
+	TimerSession        TimerKind = 96  // a session expires, unless it was used
+	TimerSignInFailures TimerKind = 97  // a count of failed sign-ins expires
+	TimerConnector      TimerKind = 98  // a connector's secret expires
+	TimerUnlink         TimerKind = 99  // continue deleting the links of a removed connector
+	TimerAwaited        TimerKind = 100 // a help desk conversation has waited too long for the channel's conversation
 
 	TimerWebhookSecret TimerKind = 110 // a webhook's secret expires
 	TimerWebhookMissed TimerKind = 111 // due immediately: report that a webhook missed events
@@ -114,7 +114,7 @@ func (t Timers) OfFallback(team TeamHandle) (Timer, bool) {
 // NextDueTime returns when the state next has work that no command triggers. The leader then
 // proposes an empty entry. 0 means immediately.
 func (s *State) NextDueTime() (ms int64, ok bool) {
-	if s.Queues.Unserved.Len() > 0 || s.Chores.Len() > 0 || s.Offers.Stale.Len() > 0 {
+	if s.Queues.Unserved.Len() > 0 || s.Jobs.Len() > 0 || s.Offers.Stale.Len() > 0 {
 		return 0, true
 	}
 	if t, found := s.Timers.Earliest(); found {

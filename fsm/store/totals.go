@@ -121,10 +121,10 @@ func (b teamTotalsReader) TotalOf(m Member) MemberTotal {
 
 // levelFunc returns a function that gives a member's level.
 func (s *State) levelFunc(team Team) func(agent uint32) uint32 {
-	board, handle := s.TeamTotalsReader(team), team.Handle
+	totals, handle := s.TeamTotalsReader(team), team.Handle
 	return func(agent uint32) uint32 {
 		m, _ := s.Members.Lookup(handle, AgentHandle(agent))
-		return board.TotalOf(m).Level
+		return totals.TotalOf(m).Level
 	}
 }
 

@@ -21,10 +21,10 @@ type Webhook struct {
 	Name   string        `cbor:"3,keyasint"`
 	URL    string        `cbor:"4,keyasint"`
 	EventFilter
-	Off      WebhookDisabledReason `cbor:"8,keyasint,omitempty"` // why the webhook is disabled; 0: enabled
-	Secrets  []WebhookSecret       `cbor:"9,keyasint"`           // newest last
-	Revision uint64                `cbor:"10,keyasint"`
-	Removed  bool                  `cbor:"11,keyasint,omitempty"` // the row stays, so that records can name it
+	DisabledReason WebhookDisabledReason `cbor:"8,keyasint,omitempty"` // why the webhook is disabled; 0: enabled
+	Secrets        []WebhookSecret       `cbor:"9,keyasint"`           // newest last
+	Revision       uint64                `cbor:"10,keyasint"`
+	Removed        bool                  `cbor:"11,keyasint,omitempty"` // the row stays, so that records can name it
 	WebhookProgress
 
 	Format WebhookFormat `cbor:"29,keyasint,omitzero" since:"10"`
@@ -88,11 +88,11 @@ type WebhookProgress struct {
 
 // A WebhookTest is a test delivery and its result.
 type WebhookTest struct {
-	Seq        uint64         `cbor:"1,keyasint"`           // Seq of the TestWebhook command
-	AnsweredMs int64          `cbor:"2,keyasint,omitempty"` // 0: in progress
-	Failure    WebhookFailure `cbor:"3,keyasint,omitempty"` // "": succeeded
-	Status     uint16         `cbor:"4,keyasint,omitempty"` // HTTP status; 0: no response
-	TookMs     uint32         `cbor:"5,keyasint,omitempty"`
+	Seq         uint64         `cbor:"1,keyasint"`           // Seq of the TestWebhook command
+	CompletedMs int64          `cbor:"2,keyasint,omitempty"` // 0: in progress
+	Failure     WebhookFailure `cbor:"3,keyasint,omitempty"` // "": succeeded
+	Status      uint16         `cbor:"4,keyasint,omitempty"` // HTTP status; 0: no response
+	TookMs      uint32         `cbor:"5,keyasint,omitempty"`
 }
 
 // WebhookDisabledReason is the reason why a webhook is disabled.
@@ -100,11 +100,11 @@ type WebhookDisabledReason uint8
 
 // The reasons.
 const (
-	WebhookIsOn    WebhookDisabledReason = iota
-	OffByPerson                          // disabled manually
-	OffSinceGone                         // the endpoint responded with 410
-	OffSinceFailed                       // deliveries failed for about three days
-	webhookOffCount
+	WebhookEnabled        WebhookDisabledReason = iota
+	DisabledManually                            // disabled manually
+	DisabledEndpointGone                        // the endpoint responded with 410
+	DisabledAfterFailures                       // deliveries failed for about three days
+	webhookDisabledReasonCount
 )
 
 var webhookDisabledNames = []string{"", "by_hand", "gone", "failing"}
@@ -215,18 +215,18 @@ func (w Webhook) ConversationEventsBetween(s *State, conversation ConversationHa
 
 // UndeliveredEvents is the set of one webhook's undelivered events.
 type UndeliveredEvents struct {
-	Webhook Webhook
-	single  map[RecordID]bool               // events with a Delivery row
-	behind  map[ConversationHandle]RecordID // per conversation, the event that blocks later ones
+	Webhook         Webhook
+	withDeliveryRow map[RecordID]bool               // events with a Delivery row
+	blockingEvent   map[ConversationHandle]RecordID // per conversation, the event that blocks later ones
 }
 
 // UndeliveredEventsOf returns the events that the webhook has yet to deliver.
 func (s *State) UndeliveredEventsOf(w Webhook) UndeliveredEvents {
 	o := UndeliveredEvents{w, map[RecordID]bool{}, map[ConversationHandle]RecordID{}}
 	for d := range s.Deliveries.OfWebhook(w.Handle) {
-		o.single[d.Event] = true
+		o.withDeliveryRow[d.Event] = true
 		if !d.Dead && d.Conversation != 0 {
-			o.behind[d.Conversation] = d.Event
+			o.blockingEvent[d.Conversation] = d.Event
 		}
 	}
 	return o
@@ -234,10 +234,10 @@ func (s *State) UndeliveredEventsOf(w Webhook) UndeliveredEvents {
 
 // Has reports whether rec is in the set.
 func (o UndeliveredEvents) Has(rec Record) bool {
-	if o.single[rec.ID] {
+	if o.withDeliveryRow[rec.ID] {
 		return true
 	}
-	first, held := o.behind[rec.Conversation]
+	first, held := o.blockingEvent[rec.Conversation]
 	return (rec.ID.Compare(o.Webhook.Position) > 0 || held && rec.ID.Compare(first) > 0) && o.Webhook.SubscribesTo(&rec)
 }
 

@@ -99,12 +99,12 @@ func TestBatchSurvivesTruncatedResponsesAndBusyNodes(t *testing.T) {
 	if replayed := runBatch(t, c, "cut", n); replayed == 0 {
 		t.Error("nothing was sent again, so this shows nothing")
 	}
-	straight, err := client.New(client.Options{Servers: []string{os.Getenv("RONDO_SERVERS")}})
+	direct, err := client.New(client.Options{Servers: []string{os.Getenv("RONDO_SERVERS")}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer straight.Close()
-	if first, again := runBatch(t, straight, "key", 100, client.Key("again")), runBatch(t, straight, "key", 100, client.Key("again")); first != 0 || again != 100 {
+	defer direct.Close()
+	if first, again := runBatch(t, direct, "key", 100, client.Key("again")), runBatch(t, direct, "key", 100, client.Key("again")); first != 0 || again != 100 {
 		t.Errorf("%d are replayed at first, and %d of 100 when all is sent again", first, again)
 	}
 }
@@ -159,8 +159,8 @@ func TestBatchEndsOnErrorOrBreak(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
 	defer cancel()
 	for _, err := range nobody.Batch(ctx, sampleWrites("x", 10), client.Key("k")) {
-		var unanswered *client.UnansweredError
-		if !errors.As(err, &unanswered) || unanswered.Call != "POST /v1/inboxes/sms/messages" {
+		var unansweredErr *client.UnansweredError
+		if !errors.As(err, &unansweredErr) || unansweredErr.Call != "POST /v1/inboxes/sms/messages" {
 			t.Errorf("nobody answers: %v", err)
 		}
 	}

@@ -250,8 +250,8 @@ func TestRetryAfterBeyondTheDeadlineEndsAtOnce(t *testing.T) {
 	start := time.Now()
 	meta, err := newClient(t, n.URL, newFakeNode(t, respondOK).URL).Do(contextWithTimeout(t, 20*time.Second), "POST", "/v1/conversations", nil, nil)
 	var problem *Problem
-	var unanswered *UnansweredError
-	if !errors.As(err, &problem) || !errors.As(err, &unanswered) || !errors.Is(err, context.DeadlineExceeded) || meta.Attempts != 1 {
+	var unansweredErr *UnansweredError
+	if !errors.As(err, &problem) || !errors.As(err, &unansweredErr) || !errors.Is(err, context.DeadlineExceeded) || meta.Attempts != 1 {
 		t.Fatalf("%+v, %v", meta, err)
 	}
 	if !strings.Contains(err.Error(), meta.Key) {
@@ -301,8 +301,8 @@ func TestDoOnPinsNodeAndOnceDisablesRetries(t *testing.T) {
 	}
 	dead := newFakeNode(t, respondOK)
 	dead.Close()
-	var unanswered *UnansweredError
-	if _, err := newClient(t, dead.URL).Do(t.Context(), "GET", "/livez", nil, nil, Once()); !errors.As(err, &unanswered) {
+	var unansweredErr *UnansweredError
+	if _, err := newClient(t, dead.URL).Do(t.Context(), "GET", "/livez", nil, nil, Once()); !errors.As(err, &unansweredErr) {
 		t.Errorf("%v", err)
 	}
 }
@@ -331,9 +331,9 @@ func TestRequestFailsFastWhenNoNodeIsReachable(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var unanswered *UnansweredError
+	var unansweredErr *UnansweredError
 	_, err = c.Do(t.Context(), "PUT", "/v1/agents/x", nil, nil)
-	if !errors.As(err, &unanswered) || !slices.Equal(unanswered.Nobody, []string{first.URL, second.URL}) || !strings.Contains(err.Error(), "cannot connect to "+first.URL+", "+second.URL) {
+	if !errors.As(err, &unansweredErr) || !slices.Equal(unansweredErr.Nobody, []string{first.URL, second.URL}) || !strings.Contains(err.Error(), "cannot connect to "+first.URL+", "+second.URL) {
 		t.Errorf("%v", err)
 	}
 	if _, err := newClient(t, first.URL).Do(contextWithTimeout(t, 200*time.Millisecond), "GET", "/v1/agents", nil, nil); !errors.Is(err, context.DeadlineExceeded) {
@@ -344,17 +344,17 @@ func TestRequestFailsFastWhenNoNodeIsReachable(t *testing.T) {
 // TestTimeoutWhileDialling checks that a timeout during a dial does not hide the earlier connection error.
 func TestTimeoutWhileDialling(t *testing.T) {
 	c := newClient(t, "nobody.test")
-	errRefused, dialled := errors.New("refused"), 0
+	errDial, dialled := errors.New("refused"), 0
 	c.http.Transport = &http.Transport{DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
 		if dialled++; dialled == 1 {
-			return nil, &net.OpError{Op: "dial", Err: errRefused}
+			return nil, &net.OpError{Op: "dial", Err: errDial}
 		}
 		<-ctx.Done()
 		return nil, ctx.Err()
 	}}
 	_, err := c.Do(contextWithTimeout(t, 200*time.Millisecond), "PUT", "/v1/teams/x", nil, nil)
 	var silent *UnansweredError
-	if !errors.As(err, &silent) || silent.Attempts != 2 || len(silent.Nobody) != 1 || !errors.Is(err, errRefused) || !errors.Is(err, context.DeadlineExceeded) {
+	if !errors.As(err, &silent) || silent.Attempts != 2 || len(silent.Nobody) != 1 || !errors.Is(err, errDial) || !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("%+v", err)
 	}
 }

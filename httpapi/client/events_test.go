@@ -103,8 +103,8 @@ func TestSlowConsumerKeepsItsStream(t *testing.T) {
 // TestEventsEndOnFinalErrorOrCancel checks that a stream ends on an error that no other node would avoid,
 // and when its context ends.
 func TestEventsEndOnFinalErrorOrCancel(t *testing.T) {
-	refusing, _ := newScriptedNode(t, `422 {"code":"unknown_reference","detail":"there is no team \"x\""}`)
-	for _, err := range newClient(t, refusing).Events(t.Context(), "") {
+	rejecting, _ := newScriptedNode(t, `422 {"code":"unknown_reference","detail":"there is no team \"x\""}`)
+	for _, err := range newClient(t, rejecting).Events(t.Context(), "") {
 		if CodeOf(err) != "unknown_reference" || !strings.Contains(err.Error(), `there is no team "x"`) {
 			t.Error(err)
 		}

@@ -33,13 +33,13 @@ func TestKeyLimitIsNamed(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer endDry()
-	for name, through := range map[string]*client.Client{"single": c, "batched": batched, "dry run": dry} {
+	for name, sender := range map[string]*client.Client{"single": c, "batched": batched, "dry run": dry} {
 		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
-		_, err := through.Do(ctx, "POST", "/v1/conversations", map[string]any{"inbox": "sms", "from": map[string]string{"address": "late"}}, nil)
+		_, err := sender.Do(ctx, "POST", "/v1/conversations", map[string]any{"inbox": "sms", "from": map[string]string{"address": "late"}}, nil)
 		cancel()
-		var unanswered *client.UnansweredError
-		if !errors.As(err, &unanswered) || client.CodeOf(err) != "too_many_keys" || !strings.Contains(err.Error(), "was rejected") ||
-			!strings.HasSuffix(err.Error(), "Idempotency-Key "+unanswered.Key) {
+		var unansweredErr *client.UnansweredError
+		if !errors.As(err, &unansweredErr) || client.CodeOf(err) != "too_many_keys" || !strings.Contains(err.Error(), "was rejected") ||
+			!strings.HasSuffix(err.Error(), "Idempotency-Key "+unansweredErr.Key) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

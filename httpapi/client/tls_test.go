@@ -24,9 +24,9 @@ func TestTLSFailureNamesTheFix(t *testing.T) {
 	strict.TLS = &tls.Config{ClientAuth: tls.RequireAnyClientCert}
 	strict.StartTLS()
 	defer strict.Close()
-	believing := &tls.Config{RootCAs: x509.NewCertPool()}
-	believing.RootCAs.AddCert(secure.Certificate())
-	misnamed := believing.Clone()
+	trustingConfig := &tls.Config{RootCAs: x509.NewCertPool()}
+	trustingConfig.RootCAs.AddCert(secure.Certificate())
+	misnamed := trustingConfig.Clone()
 	misnamed.ServerName = "n9"
 	for _, c := range []struct {
 		name    string
@@ -35,10 +35,10 @@ func TestTLSFailureNamesTheFix(t *testing.T) {
 		want    string
 	}{
 		{"an unknown authority", &tls.Config{RootCAs: x509.NewCertPool()}, []string{secure.URL}, "trust the CA"},
-		{"a known one", believing, []string{secure.URL}, ""},
+		{"a known one", trustingConfig, []string{secure.URL}, ""},
 		{"another name", misnamed, []string{secure.URL}, "use a host name that is in the node's certificate"},
-		{"a node that speaks http", believing, []string{strings.Replace(plain.URL, "http:", "https:", 1)}, "use http://"},
-		{"a node that wants a certificate", believing, []string{strict.URL}, "http.tls_client_ca: provide one"},
+		{"a node that speaks http", trustingConfig, []string{strings.Replace(plain.URL, "http:", "https:", 1)}, "use http://"},
+		{"a node that wants a certificate", trustingConfig, []string{strict.URL}, "http.tls_client_ca: provide one"},
 		{"one of two", &tls.Config{RootCAs: x509.NewCertPool()}, []string{secure.URL, plain.URL}, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -125,16 +125,16 @@ func countVoters(nodes []Node) (voters, up int) {
 // hasLeader reports whether there is a leader that can commit. For a moment after a failure, Raft
 // still names a leader that is down or has lost its quorum.
 func hasLeader(nodes []Node) bool {
-	voters, answering := 0, 0
+	voters, reachable := 0, 0
 	for _, n := range nodes {
 		if n.Voter {
 			voters++
 			if n.Reachable {
-				answering++
+				reachable++
 			}
 		}
 	}
-	return answering >= quorum(voters) && slices.ContainsFunc(nodes, func(n Node) bool { return n.IsLeader && n.Reachable })
+	return reachable >= quorum(voters) && slices.ContainsFunc(nodes, func(n Node) bool { return n.IsLeader && n.Reachable })
 }
 
 // countsForQuorum reports whether n counts towards the quorum. Without a leader no node is healthy, so
@@ -149,12 +149,12 @@ func AssessClusterHealth(nodes []Node) Health {
 	o := Health{}
 	o.Voters, o.Healthy = countVoters(nodes)
 	o.FailureTolerance = max(0, o.Healthy-quorum(o.Voters))
-	led := hasLeader(nodes)
+	leaderKnown := hasLeader(nodes)
 	o.Actions = recommendActions(nodes)
 	switch {
 	case o.Healthy < quorum(o.Voters):
 		o.State = StateStopped
-	case !led:
+	case !leaderKnown:
 		o.State = StateLeaderless
 	case len(o.Actions) > 0:
 		o.State = StateImpaired

@@ -24,7 +24,7 @@ var channels = map[string]Channel{
 	"chatwoot":  Chatwoot{Site: "https://chat.example.com/"},
 	"intercom":  Intercom{Site: "https://app.intercom.example"},
 	"zendesk":   Zendesk{Site: "https://acme.zendesk.example"},
-	"email":     Email{Own: []string{"support@acme.example"}},
+	"email":     Email{OwnAddresses: []string{"support@acme.example"}},
 	"telegram":  Telegram{},
 	"generic": Generic{
 		Signature: GenericSignature{Header: "X-Signature"},

@@ -11,7 +11,7 @@ import (
 // Email is the channel for raw emails (message/rfc822) posted by a mail server.
 type Email struct {
 	noHandshake
-	Own []string // the company's addresses; mail from them is a reply, and their lists are not newsletters
+	OwnAddresses []string // the company's addresses; mail from them is a reply, and their lists are not newsletters
 }
 
 var emailToken = SecretSetting{urlTokenName, "a long random token, which the mail server must send as Authorization: Bearer TOKEN"}
@@ -43,10 +43,10 @@ func (c Email) toEvent(head mailHeader, id string, sent bool) Event {
 	}
 	if writer, found := c.externalAuthor(head); found && !sent {
 		e.Kind, e.Customer, e.Inbox = Message, writer, c.recipient(head)
-		e.Automatic = head.isAutoResponse() || (head.isGenerated(c.Own) || head.isNewsletter(c.Own)) && !c.isContactForm(head)
+		e.Automatic = head.isAutoResponse() || (head.isGenerated(c.OwnAddresses) || head.isNewsletter(c.OwnAddresses)) && !c.isContactForm(head)
 		return e
 	}
-	e.Kind, e.Automatic = AgentReply, head.isAutoResponse() || head.isGenerated(c.Own)
+	e.Kind, e.Automatic = AgentReply, head.isAutoResponse() || head.isGenerated(c.OwnAddresses)
 	if len(from) > 0 {
 		e.Agent, e.Inbox = from[0], from[0].Email
 	}
@@ -93,7 +93,7 @@ func (c Email) isOutgoing(head mailHeader) bool {
 }
 
 func (c Email) isOwnAddress(p Person) bool {
-	return slices.ContainsFunc(c.Own, func(own string) bool { return strings.EqualFold(strings.TrimSpace(own), p.Email) })
+	return slices.ContainsFunc(c.OwnAddresses, func(own string) bool { return strings.EqualFold(strings.TrimSpace(own), p.Email) })
 }
 
 // recipient returns the company's address that received the email, or else one of its subaddresses,

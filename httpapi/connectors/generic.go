@@ -143,8 +143,8 @@ func (g Generic) ParseEvents(d Delivery) ([]Event, error) {
 		return nil, reject(Unreadable, "the body is not JSON: configure the provider to send JSON")
 	}
 	found, _ := resolvePointer(body, g.List)
-	items, many := found.([]any)
-	if !many {
+	items, isList := found.([]any)
+	if !isList {
 		items = []any{found}
 	}
 	var events []Event

@@ -103,7 +103,7 @@ func TestBouncesAreRecognised(t *testing.T) {
 
 func TestSubaddressIsTheSourceOfACopy(t *testing.T) {
 	const raw = "Delivered-To: rondo-copy@localhost\nFrom: kim@example.com\nTo: Support+billing@acme.example\n\nHello\n"
-	events, err := Email{Own: []string{"support@acme.example"}}.ParseEvents(Delivery{Body: []byte(raw)})
+	events, err := Email{OwnAddresses: []string{"support@acme.example"}}.ParseEvents(Delivery{Body: []byte(raw)})
 	if err != nil || !strings.EqualFold(events[0].Inbox, "support+billing@acme.example") {
 		t.Errorf("%+v, %v", events, err)
 	}

@@ -52,7 +52,7 @@ func (c Mailbox) Event(m Mail) Event {
 		id = cmp.Or(head.stableID(), id)
 	}
 	if m.Sent {
-		c.Own = append(addressesIn(head.people("From")), c.Own...)
+		c.OwnAddresses = append(addressesIn(head.people("From")), c.OwnAddresses...)
 	}
 	e := c.toEvent(head, id, m.Sent || c.isOutgoing(head))
 	if onBehalf := head.people("Sender"); m.Sent && len(onBehalf) > 0 {

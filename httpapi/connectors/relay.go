@@ -59,7 +59,7 @@ func CutCredentials(target string) (address, authorization string) {
 // relayedURL appends the received query parameters to target, except those that it sets itself.
 func relayedURL(target, received string) string {
 	target, _, _ = strings.Cut(target, "#")
-	_, query, asks := strings.Cut(target, "?")
+	_, query, hasQuery := strings.Cut(target, "?")
 	own, _ := url.ParseQuery(query) // a malformed pair overrides nothing
 	for pair := range strings.SplitSeq(received, "&") {
 		escaped, _, _ := strings.Cut(pair, "=")
@@ -67,10 +67,10 @@ func relayedURL(target, received string) string {
 			continue
 		}
 		separator := "?"
-		if asks {
+		if hasQuery {
 			separator = "&"
 		}
-		target, asks = target+separator+pair, true
+		target, hasQuery = target+separator+pair, true
 	}
 	return target
 }

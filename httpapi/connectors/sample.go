@@ -62,8 +62,8 @@ func (s sampleValues) fill(form string) []byte {
 
 func (c Email) sample(id string, at time.Time) []byte {
 	to := "support@company.example"
-	if len(c.Own) > 0 {
-		to = c.Own[0]
+	if len(c.OwnAddresses) > 0 {
+		to = c.OwnAddresses[0]
 	}
 	return []byte("From: Sample <" + sampleEmail + ">\r\nTo: " + to + "\r\nMessage-ID: <" + id + "@customer.example>\r\nDate: " + at.Format(time.RFC1123Z) + "\r\nSubject: Sample\r\n\r\nHello\r\n")
 }
@@ -103,8 +103,8 @@ func setAtPointer(object map[string]any, pointer string, value any) {
 			object[step] = value
 			return
 		}
-		below, there := object[step].(map[string]any)
-		if !there {
+		below, exists := object[step].(map[string]any)
+		if !exists {
 			below = map[string]any{}
 			object[step] = below
 		}

@@ -24,12 +24,12 @@ func (Telegram) Verify(d Delivery, secrets Secrets) error {
 }
 
 type telegramMessage struct {
-	ID       looseString   `json:"message_id"` // unique in its chat
-	From     telegramParty `json:"from"`
-	Chat     telegramParty `json:"chat"`
-	Time     looseString   `json:"date"`
-	Business looseString   `json:"business_connection_id"`
-	ByBot    *struct{}     `json:"sender_business_bot"`
+	ID                   looseString   `json:"message_id"` // unique in its chat
+	From                 telegramParty `json:"from"`
+	Chat                 telegramParty `json:"chat"`
+	Time                 looseString   `json:"date"`
+	BusinessConnectionID looseString   `json:"business_connection_id"`
+	ByBot                *struct{}     `json:"sender_business_bot"`
 
 	Implicit bool `json:"is_from_offline"`      // an away message, a greeting or a scheduled message
 	Post     bool `json:"is_automatic_forward"` // a channel's post, copied to its discussion group
@@ -97,7 +97,7 @@ func parseTelegramMessage(raw json.RawMessage, business bool) ([]Event, error) {
 	}
 	e := Event{
 		Kind: Message, ID: string(m.ID), At: parseTimestamp(m.Time), Automatic: m.From.Bot, Customer: m.From.person(),
-		Location: Location{Channel: telegram, Account: string(m.Business), Conversation: Conversation{ID: string(m.Chat.ID)}},
+		Location: Location{Channel: telegram, Account: string(m.BusinessConnectionID), Conversation: Conversation{ID: string(m.Chat.ID)}},
 	}
 	if business && m.From.ID != m.Chat.ID {
 		e.Kind, e.Customer, e.Agent = AgentReply, m.Chat.person(), m.From.person()

@@ -60,11 +60,11 @@ func (Twilio) Verify(d Delivery, secrets Secrets) error {
 	if algorithm == nil {
 		return reject(WrongSignature, "the header X-Twilio-Webhooks-Signature-Settings names no supported algorithm: choose HMAC_SHA256 or HMAC_SHA1 in the Webhook Setting")
 	}
-	err = verifySecret(secrets, key, "the header X-Twilio-Signature", d.Header.Get("X-Twilio-Signature"), func(secret string) (possible []string) {
+	err = verifySecret(secrets, key, "the header X-Twilio-Signature", d.Header.Get("X-Twilio-Signature"), func(secret string) (signatures []string) {
 		for _, address := range twilioSignedURLs(d) {
-			possible = append(possible, encodeBase64(computeHMAC(algorithm, secret, address, fields)))
+			signatures = append(signatures, encodeBase64(computeHMAC(algorithm, secret, address, fields)))
 		}
-		return possible
+		return signatures
 	})
 	var rejection *Rejection
 	if errors.As(err, &rejection) && rejection.Reason == WrongSignature {

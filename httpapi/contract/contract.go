@@ -229,9 +229,9 @@ func validateRequest(input *openapi3filter.RequestValidationInput, exchange Exch
 			request.Header.Set("Content-Type", "application/json")
 		}
 	}
-	_, anything := operation.Extensions["x-other-parameters"]
+	_, allowsOthers := operation.Extensions["x-other-parameters"]
 	for name := range request.URL.Query() {
-		if !anything && operation.Parameters.GetByInAndName("query", name) == nil {
+		if !allowsOthers && operation.Parameters.GetByInAndName("query", name) == nil {
 			return fmt.Errorf("there is no parameter %s", name)
 		}
 	}

@@ -185,7 +185,7 @@ func isPrivateAddress(ip netip.Addr) bool {
 	if ip.IsPrivate() || ip.IsLoopback() {
 		return true
 	}
-	for _, p := range reserved {
+	for _, p := range reservedPrefixes {
 		if p.Contains(ip) {
 			return true
 		}
@@ -193,9 +193,9 @@ func isPrivateAddress(ip netip.Addr) bool {
 	return false
 }
 
-// reserved lists networks that are not publicly reachable, or that translate to arbitrary IPv4
+// reservedPrefixes lists networks that are not publicly reachable, or that translate to arbitrary IPv4
 // addresses.
-var reserved = func() (list []netip.Prefix) {
+var reservedPrefixes = func() (list []netip.Prefix) {
 	for _, s := range []string{
 		"0.0.0.0/8", "100.64.0.0/10", "192.0.0.0/24", "192.0.2.0/24", "198.18.0.0/15", "198.51.100.0/24", "203.0.113.0/24", "240.0.0.0/4",
 		"168.63.129.16/32", // Azure's platform services

@@ -118,12 +118,12 @@ func ConversationsToArchive(v *store.State) (list []fsm.ArchivedConversation) {
 // interleave.
 func (a *archiver) deleteArchived(ctx context.Context) (rest time.Duration) {
 	for len(a.Archived) > 0 {
-		some := a.Archived[:min(len(a.Archived), fsm.MaxArchived)]
-		if err := a.propose(ctx, fsm.ForgetArchived{Conversations: some}); err != nil {
+		batch := a.Archived[:min(len(a.Archived), fsm.MaxArchived)]
+		if err := a.propose(ctx, fsm.ForgetArchived{Conversations: batch}); err != nil {
 			a.log.Debug("archived conversations are not deleted yet", "error", err)
 			return ArchiveInterval
 		}
-		a.Archived = a.Archived[len(some):]
+		a.Archived = a.Archived[len(batch):]
 		select {
 		case <-ctx.Done():
 			return 0

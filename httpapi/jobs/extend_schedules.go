@@ -38,15 +38,15 @@ func RunScheduleExtender(ctx context.Context, o Options, node leaderloop.Node) {
 
 // A ScheduleExtender extends schedule horizons.
 type ScheduleExtender struct {
-	cluster rest.Cluster
-	log     hclog.Logger
-	timeout time.Duration
-	stuck   map[store.ScheduleID]uint64 // revisions with an unknown time zone, so that each is logged once
+	cluster           rest.Cluster
+	log               hclog.Logger
+	timeout           time.Duration
+	unknownZoneLogged map[store.ScheduleID]uint64 // revisions with an unknown time zone, so that each is logged once
 }
 
 // NewScheduleExtender returns the job that RunScheduleExtender runs.
 func NewScheduleExtender(o Options) *ScheduleExtender {
-	k := &ScheduleExtender{cluster: o.Cluster, log: o.Logger, timeout: o.Timeout, stuck: map[store.ScheduleID]uint64{}}
+	k := &ScheduleExtender{cluster: o.Cluster, log: o.Logger, timeout: o.Timeout, unknownZoneLogged: map[store.ScheduleID]uint64{}}
 	if k.log == nil {
 		k.log = hclog.NewNullLogger()
 	}
@@ -72,8 +72,8 @@ func (k *ScheduleExtender) ExtendDue(ctx context.Context, v *store.State) bool {
 		}
 		zone, err := hours.LoadZone(row.Zone)
 		if err != nil {
-			if k.stuck[row.ID] != row.Revision {
-				k.stuck[row.ID] = row.Revision
+			if k.unknownZoneLogged[row.ID] != row.Revision {
+				k.unknownZoneLogged[row.ID] = row.Revision
 				k.log.Error("cannot extend a schedule; set a different time zone", "schedule", row.ID, "error", err)
 			}
 			continue

@@ -99,14 +99,14 @@ func normalizeBatch(v *store.State, pass store.AddressNormalization, until time.
 	for row := range v.Contacts.From(pass.Next) {
 		const betweenClocks, enoughBytes = 16, 64 << 10
 		rowsRead++
-		full := len(command.Contacts) == fsm.MaxReadings || bytes > enoughBytes
+		full := len(command.Contacts) == fsm.MaxNormalizedContacts || bytes > enoughBytes
 		if full || rowsRead%betweenClocks == 0 && time.Now().After(until) {
 			command.Done = false
 			break
 		}
 		if read, other := normalizeContact(v, row, pass); other {
 			command.Contacts = append(command.Contacts, read)
-			for _, form := range read.Normals {
+			for _, form := range read.Addresses {
 				bytes += len(form)
 			}
 		}
@@ -124,7 +124,7 @@ func normalizeContact(v *store.State, row store.Contact, pass store.AddressNorma
 		if form != known && !row.Known {
 			form = address.Renormalize(written, known, address.Normalizer{Region: pass.Before}, contactAddressNormalizer(v, row, pass))
 		}
-		read.Normals = append(read.Normals, form)
+		read.Addresses = append(read.Addresses, form)
 		other = other || form != known
 	}
 	return read, other
@@ -134,7 +134,7 @@ func normalizeContact(v *store.State, row store.Contact, pass store.AddressNorma
 // on its inbox, because digits may be a channel id.
 func contactAddressNormalizer(v *store.State, row store.Contact, pass store.AddressNormalization) address.Normalizer {
 	for handle := range v.Conversations.InboxesOf(row.Handle) {
-		if inbox, there := v.Inboxes.Get(handle); there {
+		if inbox, exists := v.Inboxes.Get(handle); exists {
 			return rest.NewAddressNormalizer(inbox, pass.Region)
 		}
 	}

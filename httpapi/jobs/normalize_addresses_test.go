@@ -36,7 +36,7 @@ func BenchmarkMillionContacts(b *testing.B) {
 	b.Run("sender", func(b *testing.B) {
 		for i := 0; b.Loop(); i++ {
 			written := fmt.Sprintf("ANN%d@example.com", i*7919%many)
-			if _, found := s.Contacts.BySender(store.Sender{Address: written, Normal: address.Normalizer{}.Normalize(written)}); !found {
+			if _, found := s.Contacts.BySender(store.Sender{Address: written, Normalized: address.Normalizer{}.Normalize(written)}); !found {
 				b.Fatal(written)
 			}
 		}
@@ -44,13 +44,13 @@ func BenchmarkMillionContacts(b *testing.B) {
 	for name, text := range map[string]string{"name": "example777", "number": "+49 151 00077", "common": "ann"} {
 		b.Run("search "+name, func(b *testing.B) {
 			for b.Loop() {
-				sought := rest.ParseContactSearch(s, text)
+				search := rest.ParseContactSearch(s, text)
 				rows := s.Contacts.Candidates(store.ContactFilter{}, 0, false)
-				if found, few := sought.Candidates(s); few {
+				if found, narrowed := search.Candidates(s); narrowed {
 					rows = contacts.CandidateContacts(s, found, 0, false)
 				}
 				got := rest.BuildPage(rest.DefaultLimit, rest.PageSource[store.Contact]{
-					Rows: rows, Keep: sought.Matches, View: func(row store.Contact) (any, int) { return row, 0 },
+					Rows: rows, Filter: search.Matches, View: func(row store.Contact) (any, int) { return row, 0 },
 					Token: func(store.Contact) rest.PageToken { return rest.PageToken{} },
 				})
 				if len(got.Items) != rest.DefaultLimit {

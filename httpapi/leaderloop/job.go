@@ -62,13 +62,13 @@ func Run(ctx context.Context, node Node, job Job) {
 }
 
 // wait returns when ctx ends, length elapses or a channel is ready. Nil channels are ignored.
-func wait(ctx context.Context, length time.Duration, changed, woken <-chan struct{}) {
+func wait(ctx context.Context, length time.Duration, changed, wake <-chan struct{}) {
 	timer := time.NewTimer(length)
 	defer timer.Stop()
 	select {
 	case <-ctx.Done():
 	case <-timer.C:
 	case <-changed:
-	case <-woken:
+	case <-wake:
 	}
 }

@@ -21,10 +21,10 @@ func TestJobRunsOnlyOnLeader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		began := time.Now()
-		var looks []int // seconds since the start
+		var passes []int // seconds since the start
 		n := &fakeNode{}
 		go Run(ctx, n, Job{RunPass: func(context.Context) time.Duration {
-			looks = append(looks, int(time.Since(began).Round(time.Second)/time.Second))
+			passes = append(passes, int(time.Since(began).Round(time.Second)/time.Second))
 			return time.Minute
 		}})
 		for _, step := range []struct {
@@ -37,8 +37,8 @@ func TestJobRunsOnlyOnLeader(t *testing.T) {
 		}
 		cancel()
 		synctest.Wait()
-		if len(looks) != 3 || !slices.IsSorted(looks) || looks[0] > 102 || looks[1] < looks[0]+60 || looks[1] > looks[0]+63 || looks[2] < 200 || looks[2] > 202 {
-			t.Errorf("it looked after %v seconds, want at about 100, 160 and 200", looks)
+		if len(passes) != 3 || !slices.IsSorted(passes) || passes[0] > 102 || passes[1] < passes[0]+60 || passes[1] > passes[0]+63 || passes[2] < 200 || passes[2] > 202 {
+			t.Errorf("it looked after %v seconds, want at about 100, 160 and 200", passes)
 		}
 	})
 }
@@ -48,10 +48,10 @@ func TestJobRunsOnChangeAndWake(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		wake := make(chan struct{}, 1)
-		looks, n := 0, &fakeNode{}
+		passes, n := 0, &fakeNode{}
 		n.leads.Store(true)
 		go Run(ctx, n, Job{Wake: wake, RunPass: func(context.Context) time.Duration {
-			looks++
+			passes++
 			return 0
 		}})
 		time.Sleep(100 * time.Millisecond) //tidy:sleep virtual time
@@ -59,8 +59,8 @@ func TestJobRunsOnChangeAndWake(t *testing.T) {
 		synctest.Wait()
 		cancel()
 		synctest.Wait()
-		if looks != 2 {
-			t.Errorf("it looked %d times, want at the beginning and when it was woken", looks)
+		if passes != 2 {
+			t.Errorf("it looked %d times, want at the beginning and when it was woken", passes)
 		}
 	})
 }

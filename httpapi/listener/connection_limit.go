@@ -161,10 +161,10 @@ func (r *connCounts) overflowCount(client string) int {
 }
 
 // isWithinFairShare reports whether client has at most its fair share of the slots.
-func (r *connCounts) isWithinFairShare(client string, places int) bool {
+func (r *connCounts) isWithinFairShare(client string, slots int) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.all[client] <= places/len(r.all)
+	return r.all[client] <= slots/len(r.all)
 }
 
 // A limitedConn is an admitted connection. Clients take turns to have their requests read; see readersPerCPU.

@@ -141,11 +141,11 @@ func TestSlowClients(t *testing.T) {
 		written <- err
 	}, Options{MaxConnections: 4, readHeaderTimeout: limit, writeTimeout: limit})
 
-	asks := dial(t, address)
-	if _, err := io.WriteString(asks, "GET / HT"); err != nil {
+	requester := dial(t, address)
+	if _, err := io.WriteString(requester, "GET / HT"); err != nil {
 		t.Fatal(err)
 	}
-	if rest, err := io.ReadAll(asks); err != nil && strings.Contains(err.Error(), "timeout") {
+	if rest, err := io.ReadAll(requester); err != nil && strings.Contains(err.Error(), "timeout") {
 		t.Errorf("who never asked is still there: %q %v", rest, err)
 	}
 	reads := dial(t, address)

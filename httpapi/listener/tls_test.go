@@ -169,20 +169,20 @@ func TestHandshakesTakeTurns(t *testing.T) {
 	}()
 	gate.Acquire("another", nil)
 	waiting := dial(t, listener.Addr().String())
-	shaken := make(chan error, 1)
-	go func() { shaken <- tls.Client(waiting, clientTLSConfig(roots)).Handshake() }()
+	handshakeDone := make(chan error, 1)
+	go func() { handshakeDone <- tls.Client(waiting, clientTLSConfig(roots)).Handshake() }()
 	for started := time.Now(); gate.Len() < 2; runtime.Gosched() { // until the handshake is queued
 		if time.Since(started) > testTimeout {
 			t.Fatal("the handshake asks for no turn")
 		}
 	}
 	select {
-	case err := <-shaken:
+	case err := <-handshakeDone:
 		t.Fatalf("it did not wait: %v", err)
 	default:
 	}
 	gate.Release("another")
-	if err := <-shaken; err != nil {
+	if err := <-handshakeDone; err != nil {
 		t.Fatal(err)
 	}
 	for started := time.Now(); gate.Len() > 0; runtime.Gosched() {

@@ -73,9 +73,9 @@ func (l *pipeListener) Close() error {
 }
 
 func (l *pipeListener) dial(ctx context.Context, _, _ string) (net.Conn, error) {
-	near, far := net.Pipe()
+	near, serverConn := net.Pipe()
 	select {
-	case l.conns <- far:
+	case l.conns <- serverConn:
 		return near, nil
 	case <-l.closed:
 		return nil, net.ErrClosed

@@ -57,7 +57,7 @@ func (c *Dispatcher) post(ctx context.Context, due store.DueWebhook) (status uin
 		return 0, nil, fmt.Errorf("call: %w", egress.WithoutURL(err))
 	}
 	defer func() { _ = response.Body.Close() }() // the body has been read as far as needed
-	values, err = readResponseFields(response, due.Members)
+	values, err = readResponseFields(response, due.ResponseFields)
 	return uint16(response.StatusCode), values, err //nolint:gosec // net/http reads three digits
 }
 

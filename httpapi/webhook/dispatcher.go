@@ -150,7 +150,7 @@ func (c *Dispatcher) markInFlight(due store.DueWebhook) bool {
 	at, err := c.settings.Load().hosts.Target(due.URL)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if _, already := c.inFlight[due.WebhookTry]; already {
+	if _, isInFlight := c.inFlight[due.WebhookTry]; isInFlight {
 		return false
 	}
 	same := 0

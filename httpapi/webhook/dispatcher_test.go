@@ -51,16 +51,16 @@ func (d *fixture) addDueWebhook(run store.RunHandle, step store.WebhookStep) {
 		timeout = store.DefaultWebhookSeconds
 	}
 	d.updateState(func(s *store.State) {
-		s.Editions.Put(store.RuleVersion{Rule: 3, Version: uint64(run), Body: store.RuleBody{Steps: []store.Step{{Webhook: &step}}}})
+		s.RuleVersions.Put(store.RuleVersion{Rule: 3, Version: uint64(run), Body: store.RuleBody{Steps: []store.Step{{Webhook: &step}}}})
 		s.Runs.Put(store.RuleRun{Handle: run, Rule: 3, Version: uint64(run), Conversation: 9,
-			Pending: store.RunWait{For: store.PendingWebhook, DueMs: s.NowMs + timeout*1000 + store.WebhookGraceMs, Attempts: 1, Call: 70}})
+			Pending: store.RunWait{For: store.PendingWebhook, DueMs: s.NowMs + timeout*1000 + store.WebhookGraceMs, Attempts: 1, FirstAttemptSeq: 70}})
 	})
 }
 
-func (d *fixture) updateState(how func(s *store.State)) {
+func (d *fixture) updateState(update func(s *store.State)) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	how(d.state)
+	update(d.state)
 	close(d.changed)
 	d.changed = make(chan struct{})
 }

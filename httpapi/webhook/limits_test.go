@@ -30,11 +30,11 @@ func TestRebindingIsNotDialled(t *testing.T) {
 
 // TestConcurrentRequestLimit checks that the in-flight limit holds and that queued requests are still sent.
 func TestConcurrentRequestLimit(t *testing.T) {
-	var now, most atomic.Int64
+	var now, peak atomic.Int64
 	arrived, release := make(chan struct{}, 100), make(chan struct{})
 	handler := func(http.ResponseWriter, *http.Request) {
 		n := now.Add(1)
-		for old := most.Load(); n > old && !most.CompareAndSwap(old, n); old = most.Load() {
+		for old := peak.Load(); n > old && !peak.CompareAndSwap(old, n); old = peak.Load() {
 		}
 		arrived <- struct{}{}
 		select {
@@ -66,8 +66,8 @@ func TestConcurrentRequestLimit(t *testing.T) {
 	for range servers * each {
 		answered[d.nextResult(t).Run] = true
 	}
-	if most.Load() != MaxRequests || len(answered) != servers*each {
-		t.Errorf("%d calls at once, want %d; %d runs were answered, want %d", most.Load(), MaxRequests, len(answered), servers*each)
+	if peak.Load() != MaxRequests || len(answered) != servers*each {
+		t.Errorf("%d calls at once, want %d; %d runs were answered, want %d", peak.Load(), MaxRequests, len(answered), servers*each)
 	}
 }
 
@@ -77,14 +77,14 @@ func TestPerHostRequestLimit(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	begun := 0
+	started := 0
 	for i := range MaxRequests {
 		if c.markInFlight(store.DueWebhook{URL: at, WebhookTry: store.WebhookTry{Run: store.RunHandle(i), Call: 1, Try: 1}}) {
-			begun++
+			started++
 		}
 	}
-	if begun != MaxRequestsPerHost {
-		t.Errorf("%d calls to one host at once, want %d", begun, MaxRequestsPerHost)
+	if started != MaxRequestsPerHost {
+		t.Errorf("%d calls to one host at once, want %d", started, MaxRequestsPerHost)
 	}
 	if c.markInFlight(store.DueWebhook{URL: at, WebhookTry: store.WebhookTry{Run: 0, Call: 1, Try: 1}}) {
 		t.Error("a try is begun twice")
@@ -159,7 +159,7 @@ func TestRetryKeepsTheWebhookID(t *testing.T) {
 		t.Errorf("first try: %+v", got)
 	}
 	d.updateState(func(s *store.State) {
-		s.Runs.Put(store.RuleRun{Handle: 5, Rule: 3, Version: 5, Conversation: 9, Pending: store.RunWait{For: store.PendingWebhook, DueMs: s.NowMs + 65_000, Attempts: 2, Call: 70}})
+		s.Runs.Put(store.RuleRun{Handle: 5, Rule: 3, Version: 5, Conversation: 9, Pending: store.RunWait{For: store.PendingWebhook, DueMs: s.NowMs + 65_000, Attempts: 2, FirstAttemptSeq: 70}})
 	})
 	if got := d.nextResult(t); !got.OK || got.Try != 2 {
 		t.Errorf("second try: %+v", got)

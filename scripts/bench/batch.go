@@ -58,7 +58,7 @@ type clientMix struct {
 	name        string
 	connections int // for single requests
 	batch       bool
-	elsewhere   bool // single requests go to a follower
+	viaFollower bool // single requests go to a follower
 }
 
 var clientMixes = []clientMix{
@@ -67,8 +67,8 @@ var clientMixes = []clientMix{
 	{name: "16 connections", connections: 16},
 	{name: "64 connections", connections: 64},
 	{name: "1 connection during a batch", connections: 1, batch: true},
-	{name: "1 connection to a follower", connections: 1, elsewhere: true},
-	{name: "the same during a batch", connections: 1, batch: true, elsewhere: true},
+	{name: "1 connection to a follower", connections: 1, viaFollower: true},
+	{name: "the same during a batch", connections: 1, batch: true, viaFollower: true},
 }
 
 // measure returns the results of the single requests and of the batch.
@@ -86,7 +86,7 @@ func (m clientMix) measure(ctx context.Context, nodes *rondoProduct, t roundDura
 			lines.perSecond = float64(lines.inTime) / t.round.Seconds()
 		})
 	}
-	if m.elsewhere {
+	if m.viaFollower {
 		nodes.targets = nodes.idleNodes()
 	}
 	requests, err = nodes.runRound(ctx, m.connections, t)

@@ -130,7 +130,7 @@ func (e *etcd) verify(_ context.Context, assigned int) error {
 		return verifyTurns(took, assigned)
 	}
 	if len(took) != 1 || took[0] != strconv.Itoa(assigned) {
-		return fmt.Errorf("%w: %d puts were acknowledged, but %v are stored", errNotEven, assigned, took)
+		return fmt.Errorf("%w: %d puts were acknowledged, but %v are stored", errVoidRun, assigned, took)
 	}
 	return nil
 }

@@ -35,7 +35,7 @@ type openLoopResult struct {
 
 	// Counted during the measurement only.
 	Offered  int
-	Kept     int // not sent, because no connection was free
+	Unsent   int // not sent, because no connection was free
 	InTime   int // assigned
 	Rejected int
 
@@ -90,7 +90,7 @@ func (o openLoopConfig) generateLoad(ctx context.Context) (all openLoopResult, _
 		all.Unknown += c.unknown
 	}
 	all.Offered = int(o.Length / requests.interval)
-	all.Kept = all.Offered - requests.sent
+	all.Unsent = all.Offered - requests.sent
 	all.InTime, all.Rejected = len(assigned), len(rejected)
 	all.AssignedIn, all.RejectedIn = percentilesOf(assigned), percentilesOf(rejected)
 	return all, ctx.Err()

@@ -25,10 +25,10 @@ type overloadOptions struct {
 // The machine's speed varies and the state grows, so overload is compared with the mean of the
 // two peaks.
 type overloadRound struct {
-	before, after roundResult
-	got           openLoopResult
-	kept          float64 // fraction of peak throughput
-	changes       int     // leader changes
+	before, after  roundResult
+	result         openLoopResult
+	fractionOfPeak float64 // fraction of peak throughput
+	changes        int     // leader changes
 }
 
 // peakConnections is the number of requests that a node handles concurrently. More would only
@@ -102,8 +102,8 @@ func (o overloadOptions) measureCluster(ctx context.Context, rounds []overloadRo
 		if err != nil {
 			return nil, err
 		}
-		rounds, assigned = append(rounds, m), assigned+m.before.assigned+m.got.Assigned+m.after.assigned
-		fmt.Fprintf(os.Stderr, "round %d of %d: %.0f %%, with %d conversations stored\n", len(rounds), o.rounds, 100*m.kept, assigned)
+		rounds, assigned = append(rounds, m), assigned+m.before.assigned+m.result.Assigned+m.after.assigned
+		fmt.Fprintf(os.Stderr, "round %d of %d: %.0f %%, with %d conversations stored\n", len(rounds), o.rounds, 100*m.fractionOfPeak, assigned)
 	}
 	return rounds, r.verify(ctx, assigned)
 }
@@ -119,13 +119,13 @@ func (o overloadOptions) measure(ctx context.Context, r *rondoProduct) (m overlo
 	}
 	o.Server, o.PerSecond = r.targets[0], int(m.before.perSecond)*o.times
 	before := cpuTimeOf(r.serverPIDs()...)
-	if m.got, err = o.runInSubprocess(ctx); err != nil {
+	if m.result, err = o.runInSubprocess(ctx); err != nil {
 		return m, err
 	}
-	if m.got.Unknown > 0 {
-		return m, fmt.Errorf("%d requests got no response or have an unknown outcome", m.got.Unknown)
+	if m.result.Unknown > 0 {
+		return m, fmt.Errorf("%d requests got no response or have an unknown outcome", m.result.Unknown)
 	}
-	m.got.CPU = (cpuTimeOf(r.serverPIDs()...) - before) / time.Duration(max(m.got.Assigned, 1))
+	m.result.CPU = (cpuTimeOf(r.serverPIDs()...) - before) / time.Duration(max(m.result.Assigned, 1))
 	if m.after, err = measurePeakThroughput(ctx, r); err != nil {
 		return m, err
 	}
@@ -133,7 +133,7 @@ func (o overloadOptions) measure(ctx context.Context, r *rondoProduct) (m overlo
 	if err != nil {
 		return m, err
 	}
-	m.kept, m.changes = 2*o.perSecond(m.got.InTime)/(m.before.perSecond+m.after.perSecond), last-first
+	m.fractionOfPeak, m.changes = 2*o.perSecond(m.result.InTime)/(m.before.perSecond+m.after.perSecond), last-first
 	return m, nil
 }
 
@@ -157,17 +157,17 @@ func (o overloadOptions) print(rounds []overloadRound) error {
 	for _, m := range rounds {
 		changes += m.changes
 	}
-	slices.SortFunc(rounds, func(a, b overloadRound) int { return cmp.Compare(a.kept, b.kept) })
+	slices.SortFunc(rounds, func(a, b overloadRound) int { return cmp.Compare(a.fractionOfPeak, b.fractionOfPeak) })
 	shown := rounds[(len(rounds)-1)/2]
-	got := shown.got
+	got := shown.result
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
-	fmt.Fprintf(w, "share of peak throughput\t%.0f %%, the median of %d rounds\tfrom %.0f to %.0f %%; the median round follows\n", 100*shown.kept, len(rounds), 100*rounds[0].kept, 100*rounds[len(rounds)-1].kept)
+	fmt.Fprintf(w, "share of peak throughput\t%.0f %%, the median of %d rounds\tfrom %.0f to %.0f %%; the median round follows\n", 100*shown.fractionOfPeak, len(rounds), 100*rounds[0].fractionOfPeak, 100*rounds[len(rounds)-1].fractionOfPeak)
 	fmt.Fprintf(w, "peak throughput\t%.0f a second before, %.0f after\tover %d connections; p50 %.0f ms, p99 %.0f ms\n",
 		shown.before.perSecond, shown.after.perSecond, peakConnections, milliseconds(shown.before.p50), milliseconds(shown.before.p99))
 	fmt.Fprintf(w, "offered\t%.0f a second\tover %d connections\n", o.perSecond(got.Offered), o.Connections)
 	fmt.Fprintf(w, "assigned\t%.0f a second\tp50 %.0f ms, p99 %.0f ms\n", o.perSecond(got.InTime), milliseconds(got.AssignedIn.P50), milliseconds(got.AssignedIn.P99))
 	fmt.Fprintf(w, "rejected with 429 or 503\t%.0f a second\tp50 %.1f ms, p99 %.1f ms\n", o.perSecond(got.Rejected), milliseconds(got.RejectedIn.P50), milliseconds(got.RejectedIn.P99))
-	fmt.Fprintf(w, "not sent\t%.0f a second\tevery connection was busy or backing off\n", o.perSecond(got.Kept))
+	fmt.Fprintf(w, "not sent\t%.0f a second\tevery connection was busy or backing off\n", o.perSecond(got.Unsent))
 	fmt.Fprintf(w, "CPU time of all nodes\t%d us per assignment\t%d us at peak throughput\n", got.CPU.Microseconds(), ((shown.before.cpu + shown.after.cpu) / 2).Microseconds())
 	fmt.Fprintf(w, "leader changes\t%d\tin all rounds\n", changes)
 	return w.Flush()

@@ -21,10 +21,10 @@ const standbys = 2
 
 // postgresServers are a primary and its standbys.
 type postgresServers struct {
-	programs string
+	binDir   string
 	dir      string
 	port     int
-	as       *syscall.SysProcAttr
+	procAttr *syscall.SysProcAttr
 	all      []*server
 }
 
@@ -46,7 +46,7 @@ func startPostgres(ctx context.Context, dir string, port int) (*postgresServers,
 	if err := requireFreePorts(port, port+1, port+standbys); err != nil {
 		return nil, err
 	}
-	s := &postgresServers{programs: postgresBinDir(), dir: filepath.Join(dir, "postgres"), port: port}
+	s := &postgresServers{binDir: postgresBinDir(), dir: filepath.Join(dir, "postgres"), port: port}
 	if err := os.Mkdir(s.dir, 0o700); err != nil {
 		return nil, err
 	}
@@ -91,13 +91,13 @@ func (s *postgresServers) chownToNobody(parent string) error {
 	if err := errors.Join(err1, err2); err != nil {
 		return err
 	}
-	s.as = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}}
+	s.procAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}}
 	return errors.Join(os.Chmod(parent, 0o711), os.Chown(s.dir, uid, gid)) // the user must be able to traverse parent
 }
 
 func (s *postgresServers) command(ctx context.Context, program string, arguments ...string) *exec.Cmd {
-	cmd := exec.CommandContext(ctx, filepath.Join(s.programs, program), arguments...)
-	cmd.Dir, cmd.SysProcAttr = s.dir, s.as
+	cmd := exec.CommandContext(ctx, filepath.Join(s.binDir, program), arguments...)
+	cmd.Dir, cmd.SysProcAttr = s.dir, s.procAttr
 	return cmd
 }
 

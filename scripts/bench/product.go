@@ -33,25 +33,25 @@ type namedProduct struct {
 // agents is the size of the rotation.
 const agents = 20
 
-// errNotEven makes a run void.
-var errNotEven = errors.New("this run is void")
+// errVoidRun makes a run void.
+var errVoidRun = errors.New("this run is void")
 
 // verifyTurns checks that took, the stored assignees in turn order, is a strict round robin.
 func verifyTurns(took []string, assigned int) error {
 	if len(took) != assigned {
-		return fmt.Errorf("%w: %d conversations were acknowledged, but %d are stored", errNotEven, assigned, len(took))
+		return fmt.Errorf("%w: %d conversations were acknowledged, but %d are stored", errVoidRun, assigned, len(took))
 	}
 	if assigned < agents {
-		return fmt.Errorf("%w: only %d conversations were assigned to %d agents: measure for longer (--round)", errNotEven, assigned, agents)
+		return fmt.Errorf("%w: only %d conversations were assigned to %d agents: measure for longer (--round)", errVoidRun, assigned, agents)
 	}
 	first := slices.Clone(took[:agents])
 	slices.Sort(first)
 	if len(slices.Compact(first)) != agents {
-		return fmt.Errorf("%w: an agent got two of the first %d conversations: %v", errNotEven, agents, took[:agents])
+		return fmt.Errorf("%w: an agent got two of the first %d conversations: %v", errVoidRun, agents, took[:agents])
 	}
 	for i := agents; i < assigned; i++ {
 		if took[i] != took[i-agents] {
-			return fmt.Errorf("%w: turn %d belonged to %s, but %s took it", errNotEven, i+1, took[i-agents], took[i])
+			return fmt.Errorf("%w: turn %d belonged to %s, but %s took it", errVoidRun, i+1, took[i-agents], took[i])
 		}
 	}
 	return nil

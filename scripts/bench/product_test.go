@@ -37,7 +37,7 @@ func TestVerifyTurns(t *testing.T) {
 		"two changed places":  {swapped, 3 * agents, "turn 22 belonged to 1, but 2 took it"},
 		"two in a row":        {twice, 3 * agents, "an agent got two"},
 	} {
-		if err := verifyTurns(c.took, c.given); !errors.Is(err, errNotEven) || !strings.Contains(err.Error(), c.want) {
+		if err := verifyTurns(c.took, c.given); !errors.Is(err, errVoidRun) || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v, want %q", name, err, c.want)
 		}
 	}

@@ -97,7 +97,7 @@ func (r *redis) verify(_ context.Context, assigned int) error {
 		turn, rest, _ := strings.Cut(row, " ")
 		n, err := strconv.Atoi(turn)
 		if err != nil || n < 1 || n > len(rows) || took[n-1] != "" {
-			return fmt.Errorf("%w: a turn is missing or was taken twice: %q of %d", errNotEven, row, len(rows))
+			return fmt.Errorf("%w: a turn is missing or was taken twice: %q of %d", errVoidRun, row, len(rows))
 		}
 		took[n-1], _, _ = strings.Cut(rest, " ")
 	}

@@ -74,9 +74,9 @@ func (r *rondoProduct) verify(ctx context.Context, assigned int) error {
 		case event.Data.Conversation == last:
 			return verifyTurns(took, assigned)
 		case event.Data.Decision == nil:
-			return fmt.Errorf("%w: %s was not assigned", errNotEven, event.Data.Conversation)
+			return fmt.Errorf("%w: %s was not assigned", errVoidRun, event.Data.Conversation)
 		case seen[event.Data.Conversation]:
-			return fmt.Errorf("%w: %s was assigned twice", errNotEven, event.Data.Conversation)
+			return fmt.Errorf("%w: %s was assigned twice", errVoidRun, event.Data.Conversation)
 		}
 		seen[event.Data.Conversation] = true
 		took = append(took, event.Data.Decision.Assignee)

@@ -58,7 +58,7 @@ func measureRound(ctx context.Context, c namedProduct, n int, t roundDurations) 
 	before := cpuTimeOf(c.serverPIDs()...)
 	r, err := c.runRound(ctx, n, t)
 	if err == nil && r.inTime == 0 {
-		err = fmt.Errorf("%w: nothing was assigned within %s, and %d requests were rejected", errNotEven, t.round, r.errors)
+		err = fmt.Errorf("%w: nothing was assigned within %s, and %d requests were rejected", errVoidRun, t.round, r.errors)
 	}
 	if r.assigned > 0 {
 		r.cpu = (cpuTimeOf(c.serverPIDs()...) - before) / time.Duration(r.assigned)

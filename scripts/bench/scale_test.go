@@ -5,9 +5,9 @@ import (
 	"testing"
 )
 
-// keptBytes is the memory budget of a closed conversation, including its records, its indexes and its share
+// closedConversationBytes is the memory budget of a closed conversation, including its records, its indexes and its share
 // of a contact. It does not depend on the machine. A large state needs slightly less per conversation.
-const keptBytes = 640
+const closedConversationBytes = 640
 
 func TestMemoryOfAConversation(t *testing.T) {
 	const conversations = 50_000
@@ -19,8 +19,8 @@ func TestMemoryOfAConversation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := (liveHeapBytes() - before) / conversations; got > keptBytes || got < keptBytes*9/10 {
-		t.Errorf("%d bytes a conversation, the limit is %d", got, keptBytes)
+	if got := (liveHeapBytes() - before) / conversations; got > closedConversationBytes || got < closedConversationBytes*9/10 {
+		t.Errorf("%d bytes a conversation, the limit is %d", got, closedConversationBytes)
 	} else {
 		t.Logf("%d bytes a conversation", got)
 	}

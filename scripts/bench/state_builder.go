@@ -43,13 +43,13 @@ func newStateWithConversations(ctx context.Context, n, open int) (*stateBuilder,
 		return nil, err
 	}
 	step := oneDay.Milliseconds() / int64(n/perEntry+1)
-	told := time.Now()
+	lastProgress := time.Now()
 	for opened, closed := 0, 0; opened < n; {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		if time.Since(told) > progressInterval {
-			told = time.Now()
+		if time.Since(lastProgress) > progressInterval {
+			lastProgress = time.Now()
 			fmt.Fprintf(os.Stderr, "%d of %d conversations created\n", opened, n)
 		}
 		var commands []fsm.Command
@@ -124,7 +124,7 @@ func (f *stateBuilder) apply(commands ...fsm.Command) error {
 		items = append(items, it)
 		f.next++
 	}
-	outcomes, err := fsm.Apply(f.state, f.state.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinSemantics: store.MaxFeatureLevel, TimeMs: f.nowMs, Items: items})
+	outcomes, err := fsm.Apply(f.state, f.state.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinFeatureLevel: store.MaxFeatureLevel, TimeMs: f.nowMs, Items: items})
 	if err != nil {
 		return err
 	}

@@ -120,7 +120,7 @@ func (o sustainedOptions) send(ctx context.Context, node *singleNode) error {
 			want = `"status":201`
 		}
 		if !bytes.Contains(row[:min(len(row), 200)], []byte(want)) {
-			return fmt.Errorf("%w: message %d got %s", errNotEven, n+1, row)
+			return fmt.Errorf("%w: message %d got %s", errVoidRun, n+1, row)
 		}
 		if (n+1)%o.step == 0 {
 			if err := meter.print(ctx, n+1); err != nil {

@@ -90,12 +90,12 @@ func (m *measurement) run(ctx context.Context, dir string) (err error) {
 			return err
 		}
 	}
-	apart, err := m.linkOptions(m.nodes, 1)
+	linkOpts, err := m.linkOptions(m.nodes, 1)
 	if err != nil {
 		return err
 	}
-	m.testbed, err = testbed.New(testbed.Options{Dir: dir, Binary: m.binary, Nodes: m.nodes, Settings: m.serverFlags(), Links: apart,
-		OnExit: func(node, how, _ string) { fmt.Printf("%s exited unexpectedly: %s\n", node, how) }})
+	m.testbed, err = testbed.New(testbed.Options{Dir: dir, Binary: m.binary, Nodes: m.nodes, Settings: m.serverFlags(), Links: linkOpts,
+		OnExit: func(node, exitReason, _ string) { fmt.Printf("%s exited unexpectedly: %s\n", node, exitReason) }})
 	if err != nil {
 		return err
 	}

@@ -58,7 +58,7 @@ func describeLastExits(exits []history.Exit) string {
 	var text strings.Builder
 	for _, node := range slices.Sorted(maps.Keys(last)) {
 		e := last[node]
-		fmt.Fprintf(&text, "%s exited after %.1f s (%s):\n%s\n", node, float64(e.AtUs)/microseconds, e.How, indentedTail(e.Said))
+		fmt.Fprintf(&text, "%s exited after %.1f s (%s):\n%s\n", node, float64(e.AtUs)/microseconds, e.How, indentedTail(e.Output))
 	}
 	return text.String()
 }

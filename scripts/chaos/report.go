@@ -24,11 +24,11 @@ func printSummary(run *history.Run) {
 			counts[op.Kind] = map[string]int{}
 		}
 		counts[op.Kind][op.Outcome]++
-		sent += op.Tries.Sent
-		if op.Tries.Unknown > 0 && op.IsWrite() {
+		sent += op.Attempts.Sent
+		if op.Attempts.Unknown > 0 && op.IsWrite() {
 			retried++
 		}
-		if op.Tries.Replayed {
+		if op.Attempts.Replayed {
 			replayed++
 		}
 	}
@@ -44,14 +44,14 @@ func printSummary(run *history.Run) {
 	_ = w.Flush() // standard output
 	fmt.Printf("%d requests; %d writes had an attempt with an unknown outcome; %d responses were replays\n", sent, retried, replayed)
 	for _, kind := range nemesis.Kinds {
-		whats := map[string]int{}
+		byDescription := map[string]int{}
 		for _, f := range run.Faults {
 			if f.Kind == kind {
-				whats[strings.TrimSuffix(f.What+" ("+f.Outcome+")", " ()")]++
+				byDescription[strings.TrimSuffix(f.Description+" ("+f.Outcome+")", " ()")]++
 			}
 		}
 		var list []string
-		for what, n := range whats {
+		for what, n := range byDescription {
 			list = append(list, fmt.Sprintf("%d %s", n, what))
 		}
 		if len(list) > 0 {
@@ -100,7 +100,7 @@ const tableHeader = `| seed | kinds | verdict | op/s | operations | unknown atte
 func tableRow(run *history.Run, v check.Verdict) string {
 	unknown := 0
 	for _, op := range run.Ops {
-		unknown += op.Tries.Unknown
+		unknown += op.Attempts.Unknown
 	}
 	return fmt.Sprintf("| %d | %s | %s | %.0f | %d | %d | %d | %d | %d | %.1f | %.1f |", run.Config.Seed, strings.Join(run.Config.Nemeses, ", "),
 		v, check.OpsPerSecond(run), len(run.Ops), unknown,

@@ -72,7 +72,7 @@ func executeRun(ctx context.Context, o options) (runResult, error) {
 		return runResult{}, err
 	}
 	c := &chaosRun{options: o, dir: dir, writer: history.NewWriter(dir), began: time.Now()}
-	c.config = history.Config{Seed: o.seed, ForUs: o.length.Microseconds(), Nemeses: o.nemeses, Nodes: o.nodes + o.replicas, Rate: o.rate,
+	c.config = history.Config{Seed: o.seed, DurationUs: o.length.Microseconds(), Nemeses: o.nemeses, Nodes: o.nodes + o.replicas, Rate: o.rate,
 		Lines: slices.ContainsFunc(o.nemeses, func(kind string) bool { return slices.Contains(nemesis.LinkKinds, kind) })}
 	c.config.Current = o.built && !slices.Contains(o.nemeses, nemesis.Binary)
 	for at := range o.replicas {
@@ -118,7 +118,7 @@ func (c *chaosRun) execute(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	apart, err := c.regions.linkOptions(c.nodes, c.seed)
+	linkOpts, err := c.regions.linkOptions(c.nodes, c.seed)
 	if err != nil {
 		return err
 	}
@@ -127,9 +127,9 @@ func (c *chaosRun) execute(ctx context.Context) (err error) {
 	watch := &startupExitWatcher{abort: abort, exits: map[string]int{}}
 	c.testbed, err = testbed.New(testbed.Options{Dir: c.dir, Binary: c.binary, ServeDisk: []string{self, "disk"}, Nodes: c.nodes,
 		Replicas: c.replicas, Spare: slices.Contains(c.nemeses, nemesis.Member), Stalls: slices.Contains(c.nemeses, nemesis.Delay),
-		Settings: c.serverFlags(), Links: apart,
-		OnExit: func(node, how, output string) {
-			exit := history.Exit{Node: node, AtUs: c.elapsedUs(), How: how, Said: output}
+		Settings: c.serverFlags(), Links: linkOpts,
+		OnExit: func(node, exitReason, output string) {
+			exit := history.Exit{Node: node, AtUs: c.elapsedUs(), How: exitReason, Output: output}
 			c.writer.AppendExit(exit)
 			watch.record(exit)
 		}})
@@ -235,7 +235,7 @@ func (c *chaosRun) runNemesis(ctx context.Context) (history.RunSummary, error) {
 	err := nemesis.Run(ctx, nemesis.Options{
 		Testbed: c.testbed, Kinds: c.nemeses, Seed: c.seed, Length: c.length, Newer: c.binary, Older: c.older, Clock: c.elapsedUs,
 		Cluster: clusterOperator{c.testbed, &c.leaders},
-		OnBegin: func(f history.Fault) { c.fault.Store(fmt.Sprintf("%s %v", f.What, f.Nodes)) },
+		OnBegin: func(f history.Fault) { c.fault.Store(fmt.Sprintf("%s %v", f.Description, f.Nodes)) },
 		OnHeal:  c.writer.AppendFault,
 	})
 	end := history.RunSummary{WorkedUs: c.elapsedUs() - started, Ended: c.load.Progress().Ended - before, GapUs: c.load.Progress().GapUs}

@@ -27,7 +27,7 @@ import (
 func workloadTeams() []history.Team {
 	return []history.Team{
 		{ID: "large", Members: []string{"a1", "a2", "a3", "a4", "a5", "a6", "a7", "a8"}, Inboxes: []string{"l1", "l2"}},
-		{ID: "small", Members: []string{"a8", "b1", "b2"}, Inboxes: []string{"s1", "s2"}, PerBox: true},
+		{ID: "small", Members: []string{"a8", "b1", "b2"}, Inboxes: []string{"s1", "s2"}, PerInbox: true},
 		{ID: "desk", Members: []string{"d1", "d2", "d3", "d4", "d5", "d6"}, Inboxes: []string{"o1"}, Changes: true},
 	}
 }
@@ -50,7 +50,7 @@ func setUp(ctx context.Context, server string, c *history.Config) error {
 			}
 		}
 		per := "team"
-		if t.PerBox {
+		if t.PerInbox {
 			per = "inbox"
 		}
 		// drain_burst is 0 because draining in portions would make the ring depend on the clock.

@@ -116,8 +116,8 @@ func TestVoidHistoryPrintsMinimumsAndExits(t *testing.T) {
 	dir := t.TempDir()
 	w := history.NewWriter(dir)
 	w.WriteConfig(history.Config{Nemeses: []string{nemesis.Kill}, Rate: 100})
-	w.AppendExit(history.Exit{Node: "n2", AtUs: 1e6, How: "exit status 2", Said: "an earlier exit\n"})
-	w.AppendExit(history.Exit{Node: "n2", AtUs: 2e6, How: "exit status 1", Said: "starting\nthe disk is full\n"})
+	w.AppendExit(history.Exit{Node: "n2", AtUs: 1e6, How: "exit status 2", Output: "an earlier exit\n"})
+	w.AppendExit(history.Exit{Node: "n2", AtUs: 2e6, How: "exit status 1", Output: "starting\nthe disk is full\n"})
 	w.WriteEnd(history.RunSummary{})
 	if err := w.Close(); err != nil {
 		t.Fatal(err)

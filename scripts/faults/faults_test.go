@@ -129,8 +129,8 @@ func TestClassifyTestResult(t *testing.T) {
 		if strings.HasPrefix(out, "ok") {
 			err = nil
 		}
-		if how, err := classifyTestResult(out, err); (err == nil) != caught {
-			t.Errorf("%q: %q, %v", out, how, err)
+		if verdict, err := classifyTestResult(out, err); (err == nil) != caught {
+			t.Errorf("%q: %q, %v", out, verdict, err)
 		}
 	}
 }

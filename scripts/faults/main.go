@@ -50,14 +50,14 @@ func run(listOnly bool, words []string) error {
 	missed := 0
 	for _, f := range faults {
 		began := time.Now()
-		how, err := f.runTest(dir, overlays[f.name])
+		verdict, err := f.runTest(dir, overlays[f.name])
 		took := time.Since(began).Round(time.Second)
 		if err != nil {
 			missed++
 			fmt.Printf("NOT CAUGHT  %-45s %v, after %s\n", f.name, err, took)
 			continue
 		}
-		fmt.Printf("caught      %-45s %s, in %s\n", f.name, how, took)
+		fmt.Printf("caught      %-45s %s, in %s\n", f.name, verdict, took)
 	}
 	if missed > 0 {
 		return fmt.Errorf("%d of %d faults were not caught", missed, len(faults))
@@ -100,7 +100,7 @@ func plantFaults(dir string, faults []fault) (map[string]string, error) {
 
 // runTest runs the fault's test with the fault switched on, and describes the failure. The test
 // saves its artefacts in dir.
-func (f fault) runTest(dir, overlay string) (how string, err error) {
+func (f fault) runTest(dir, overlay string) (verdict string, err error) {
 	args := []string{"test", "-overlay", overlay, "-vet=off", "-count=1", "-failfast", "-timeout=10m", "-run", f.test[1]}
 	test := exec.Command("go", append(append(args, f.test[0]), f.test[2:]...)...)
 	test.Env = append(os.Environ(), "TMPDIR="+dir, faultVariable+"="+f.name)
@@ -109,7 +109,7 @@ func (f fault) runTest(dir, overlay string) (how string, err error) {
 }
 
 // classifyTestResult distinguishes a real test failure from a pass, a build error or a void run.
-func classifyTestResult(out string, err error) (how string, _ error) {
+func classifyTestResult(out string, err error) (verdict string, _ error) {
 	lines := strings.Split(out, "\n")
 	find := func(what string) int {
 		return slices.IndexFunc(lines, func(l string) bool { return strings.Contains(l, what) })

@@ -157,7 +157,7 @@ func (c *backgroundLoad) wantNoLostWrites(t *testing.T, first int) {
 	c.mu.Lock()
 	missing := slices.Clone(c.acknowledged[:first])
 	c.mu.Unlock()
-	there := map[string]bool{}
+	exists := map[string]bool{}
 	for path := "/v1/conversations?limit=200"; path != ""; {
 		status, output, err := c.sendRequest(http.MethodGet, path, "", "")
 		var list struct {
@@ -171,14 +171,14 @@ func (c *backgroundLoad) wantNoLostWrites(t *testing.T, first int) {
 			t.Fatalf("list the conversations: %d, %v: %s", status, err, output)
 		}
 		for _, item := range list.Items {
-			there[item.ID] = true
+			exists[item.ID] = true
 		}
 		path = ""
 		if list.Next != nil {
 			path = "/v1/conversations?limit=200&page_token=" + *list.Next
 		}
 	}
-	missing = slices.DeleteFunc(missing, func(id string) bool { return there[id] })
+	missing = slices.DeleteFunc(missing, func(id string) bool { return exists[id] })
 	if len(missing) > 0 {
 		t.Errorf("%d of %d conversations are lost, such as %s", len(missing), first, missing[0])
 	}

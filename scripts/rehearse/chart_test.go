@@ -22,9 +22,9 @@ import (
 
 // A spreadConstraint is a topology spread constraint.
 type spreadConstraint struct {
-	By        string `yaml:"topologyKey"`
-	Otherwise string `yaml:"whenUnsatisfiable"`
-	Least     int    `yaml:"minDomains"`
+	By         string `yaml:"topologyKey"`
+	Otherwise  string `yaml:"whenUnsatisfiable"`
+	MinDomains int    `yaml:"minDomains"`
 }
 
 // A pod is the part of a StatefulSet's pod spec that the tests inspect.

@@ -163,15 +163,15 @@ func (r *report) handlePackageEvent(p *packageResult, e testEvent, out io.Writer
 // abortedByRaceDetectorCrash reports whether p was aborted by a crash of the race detector before any test had
 // failed.
 func (p *packageResult) abortedByRaceDetectorCrash() bool {
-	said := func(lines []string) bool {
+	mentions := func(lines []string) bool {
 		return slices.ContainsFunc(lines, func(line string) bool { return strings.HasPrefix(line, raceDetectorCrash) })
 	}
-	died := said(p.output)
+	died := mentions(p.output)
 	for _, t := range p.order {
 		if t.result == resultFailed {
 			return false
 		}
-		died = died || said(t.output)
+		died = died || mentions(t.output)
 	}
 	return p.result == resultFailed && died
 }

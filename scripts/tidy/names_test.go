@@ -127,7 +127,7 @@ func undocumentedIn(d *ast.GenDecl, isDocumented func(typ string) bool) []*ast.I
 		return nil
 	}
 	var names []*ast.Ident
-	valuesTold := false
+	valuesDocumented := false
 	for _, spec := range d.Specs {
 		switch spec := spec.(type) {
 		case *ast.TypeSpec:
@@ -136,11 +136,11 @@ func undocumentedIn(d *ast.GenDecl, isDocumented func(typ string) bool) []*ast.I
 			}
 		case *ast.ValueSpec:
 			if typ, ok := spec.Type.(*ast.Ident); ok {
-				valuesTold = d.Tok == token.CONST && isDocumented(typ.Name)
+				valuesDocumented = d.Tok == token.CONST && isDocumented(typ.Name)
 			} else if len(spec.Values) > 0 {
-				valuesTold = false // a new value, not an implicit repetition
+				valuesDocumented = false // a new value, not an implicit repetition
 			}
-			if valuesTold || spec.Doc != nil || spec.Comment != nil {
+			if valuesDocumented || spec.Doc != nil || spec.Comment != nil {
 				continue
 			}
 			for _, name := range spec.Names {

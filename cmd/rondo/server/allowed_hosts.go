@@ -31,10 +31,10 @@ func (c HTTPConfig) checkHosts() (errs []error) {
 func servedHosts(c Config) httpapi.Hosts {
 	machine, _ := os.Hostname() // on error, the other names still work
 	return httpapi.Hosts{
-		Private: checkAddress(c.HTTP.Listen, true) == nil || !c.InsecureListen,
-		Own:     []string{c.HTTP.Listen, c.HTTP.Advertise, machine},
-		Allowed: c.HTTP.AllowedHosts,
-		IsProxy: c.HTTP.parsedProxies().Contains,
+		Private:  checkAddress(c.HTTP.Listen, true) == nil || !c.InsecureListen,
+		OwnNames: []string{c.HTTP.Listen, c.HTTP.Advertise, machine},
+		Allowed:  c.HTTP.AllowedHosts,
+		IsProxy:  c.HTTP.parsedProxies().Contains,
 	}
 }
 

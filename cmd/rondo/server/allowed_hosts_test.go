@@ -33,7 +33,7 @@ func TestHostsOfConfig(t *testing.T) {
 		c := Config{InsecureListen: test.insecure, HTTP: HTTPConfig{Listen: test.listen, Advertise: "n1:4600", AllowedHosts: test.allowed, TrustedProxies: []string{"10.0.0.1"}}}
 		h := servedHosts(c)
 		if h.Private != test.private || nodeOptions(c, "", nil).Self.DefaultHosts != test.unnamed || !slices.Equal(h.Allowed, test.allowed) ||
-			!slices.Contains(h.Own, "n1:4600") || !h.IsProxy(netip.MustParseAddr("10.0.0.1")) {
+			!slices.Contains(h.OwnNames, "n1:4600") || !h.IsProxy(netip.MustParseAddr("10.0.0.1")) {
 			t.Errorf("%+v: %+v", test, h)
 		}
 	}

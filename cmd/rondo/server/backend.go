@@ -17,7 +17,7 @@ import (
 type backend struct {
 	group        *cluster.Group
 	certificates portCertificates
-	host         *machineWarnings // nil: the host was not checked
+	hostWarnings *machineWarnings // nil: the host was not checked
 	draining     atomic.Bool
 }
 
@@ -166,15 +166,15 @@ func failingChecks(checks []cluster.Check) []httpapi.NodeCheck {
 func (b *backend) Health() []httpapi.Check {
 	var list []httpapi.Check
 	for _, c := range b.group.Health() {
-		list = append(list, httpapi.Check{Name: c.Name, OK: c.OK, Detail: c.Detail, Fails: probesFailedBy(c)})
+		list = append(list, httpapi.Check{Name: c.Name, OK: c.OK, Detail: c.Detail, FailsProbes: probesFailedBy(c)})
 	}
-	draining := httpapi.Check{Name: "draining", OK: !b.draining.Load(), Detail: "not shutting down", Fails: httpapi.AllProbes}
+	draining := httpapi.Check{Name: "draining", OK: !b.draining.Load(), Detail: "not shutting down", FailsProbes: httpapi.AllProbes}
 	if !draining.OK {
 		draining.Detail = "this node is shutting down"
 	}
-	security := httpapi.Check{Name: "security", OK: true, Detail: b.certificates.securitySummary(time.Now(), b.group.Latest().Settings.Access)}
+	security := httpapi.Check{Name: "security", OK: true, Detail: b.certificates.securitySummary(time.Now(), b.group.Latest().Settings.AccessControlOn)}
 	list = append(list, draining, security)
-	if message := b.host.summary(); message != "" {
+	if message := b.hostWarnings.summary(); message != "" {
 		list = append(list, httpapi.Check{Name: "machine", OK: true, Detail: message})
 	}
 	return list

@@ -67,19 +67,19 @@ func (b BackupConfig) Options() backup.Options {
 
 // OpenDestinations opens all backup destinations. Each error starts with the name of the invalid setting.
 func (b BackupConfig) OpenDestinations() ([]*backup.Destination, error) {
-	places := make([]*backup.Destination, 0, len(b.To))
+	destinations := make([]*backup.Destination, 0, len(b.To))
 	for _, where := range b.To {
 		p, err := backup.Open(where, b.Options())
 		if err != nil {
 			return nil, err // err already names the setting
 		}
-		places = append(places, p)
+		destinations = append(destinations, p)
 	}
-	return places, nil
+	return destinations, nil
 }
 
 func (b BackupConfig) plan() (backup.Plan, error) {
-	places, err := b.OpenDestinations()
+	destinations, err := b.OpenDestinations()
 	if err != nil {
 		return backup.Plan{}, err
 	}
@@ -87,7 +87,7 @@ func (b BackupConfig) plan() (backup.Plan, error) {
 	if err != nil {
 		return backup.Plan{}, fmt.Errorf("backup.recipients: %w", err)
 	}
-	plan := backup.Plan{Destinations: places, Every: time.Duration(b.EveryHours) * time.Hour, Recipients: recipients,
+	plan := backup.Plan{Destinations: destinations, Every: time.Duration(b.EveryHours) * time.Hour, Recipients: recipients,
 		Keep: backup.RetentionPolicy{Last: b.KeepLast, Daily: b.KeepDaily, Weekly: b.KeepWeekly}}
 	if b.EveryMinutes > 0 {
 		plan.Every, plan.Keep.Hourly = time.Duration(b.EveryMinutes)*time.Minute, b.KeepHourly

@@ -20,7 +20,7 @@ import (
 // backupAdapter implements httpapi.Backups. A node takes scheduled backups while it is the leader, and
 // on-demand backups at any time.
 type backupAdapter struct {
-	keeper       *backup.Scheduler
+	scheduler    *backup.Scheduler
 	destinations func() ([]*backup.Destination, error)
 	stopping     context.Context // ends when the node stops
 }
@@ -58,12 +58,12 @@ func setUpBackups(r *reloader, b *backend, registry *prometheus.Registry, logger
 	if err != nil {
 		return err
 	}
-	keeper := backup.NewScheduler(r.initial.NodeID, backupCluster{b}, plan, logger)
-	if err := registry.Register(&backupCollector{keeper}); err != nil {
+	scheduler := backup.NewScheduler(r.initial.NodeID, backupCluster{b}, plan, logger)
+	if err := registry.Register(&backupCollector{scheduler}); err != nil {
 		return fmt.Errorf("register backup metrics: %w", err)
 	}
-	b.group.SetBackupStatusSource(func() cluster.BackupStatus { return backupStatusForPeers(keeper, backupCluster{b}.Held()) })
-	r.backups = &backupAdapter{keeper: keeper, destinations: func() ([]*backup.Destination, error) { return r.current.Load().Backup.OpenDestinations() }, stopping: context.Background()}
+	b.group.SetBackupStatusSource(func() cluster.BackupStatus { return backupStatusForPeers(scheduler, backupCluster{b}.Held()) })
+	r.backups = &backupAdapter{scheduler: scheduler, destinations: func() ([]*backup.Destination, error) { return r.current.Load().Backup.OpenDestinations() }, stopping: context.Background()}
 	return nil
 }
 
@@ -71,29 +71,29 @@ func setUpBackups(r *reloader, b *backend, registry *prometheus.Registry, logger
 // every node, until stopping ends. It must be called before the API serves backup requests.
 func (b *backupAdapter) start(stopping context.Context, leader leaderloop.Node) {
 	b.stopping = stopping
-	go leaderloop.Run(b.stopping, leader, leaderloop.Job{RunPass: b.keeper.TakeDueBackups, Wake: b.keeper.Changed()})
-	go b.keeper.Watch(b.stopping)
+	go leaderloop.Run(b.stopping, leader, leaderloop.Job{RunPass: b.scheduler.TakeDueBackups, Wake: b.scheduler.Changed()})
+	go b.scheduler.Watch(b.stopping)
 }
 
 // applyConfig applies new settings.
 func (b *backupAdapter) applyConfig(c BackupConfig) error {
 	plan, err := c.plan()
 	if err == nil {
-		b.keeper.SetPlan(plan)
+		b.scheduler.SetPlan(plan)
 	}
 	return err
 }
 
 // List implements httpapi.Backups.
 func (b *backupAdapter) List(ctx context.Context) ([]httpapi.Backup, error) {
-	places, err := b.destinations()
+	destinations, err := b.destinations()
 	if err != nil {
 		return nil, backupAPIError(err)
 	}
-	if len(places) == 0 {
+	if len(destinations) == 0 {
 		return nil, backupAPIError(backup.ErrNoDestinations)
 	}
-	found, err := backup.ListAll(ctx, places)
+	found, err := backup.ListAll(ctx, destinations)
 	if err != nil {
 		return nil, backupAPIError(err)
 	}
@@ -108,25 +108,25 @@ func (b *backupAdapter) List(ctx context.Context) ([]httpapi.Backup, error) {
 
 // Make implements httpapi.Backups.
 func (b *backupAdapter) Make(ctx context.Context) (httpapi.BackupRun, error) {
-	run, err := b.keeper.StartBackup(b.stopping, ctx)
+	run, err := b.scheduler.StartBackup(b.stopping, ctx)
 	return backupRunView(run), backupAPIError(err)
 }
 
 // Verify implements httpapi.Backups.
 func (b *backupAdapter) Verify(ctx context.Context, name string) (httpapi.BackupRun, error) {
-	run, err := b.keeper.StartVerify(b.stopping, ctx, name)
+	run, err := b.scheduler.StartVerify(b.stopping, ctx, name)
 	return backupRunView(run), backupAPIError(err)
 }
 
 // Run implements httpapi.Backups.
 func (b *backupAdapter) Run(name string) (httpapi.BackupRun, bool) {
-	run, ok := b.keeper.LatestRun(name)
+	run, ok := b.scheduler.LatestRun(name)
 	return backupRunView(run), ok
 }
 
 // backupRunView converts a run to its API representation.
 func backupRunView(r backup.Run) httpapi.BackupRun {
-	view := httpapi.BackupRun{Name: r.Name, Verifies: r.Verifies, State: httpapi.BackupUnderWay, Parts: []httpapi.BackupPart{}}
+	view := httpapi.BackupRun{Name: r.Name, Verifies: r.Verifies, State: httpapi.BackupRunning, Parts: []httpapi.BackupPart{}}
 	if !r.Ended.IsZero() {
 		view.State = httpapi.BackupDone
 	}
@@ -142,7 +142,7 @@ func backupRunView(r backup.Run) httpapi.BackupRun {
 				view.State = httpapi.BackupFailed
 			}
 		case p.Step == "":
-			part.State = httpapi.BackupWaits
+			part.State = httpapi.BackupWaiting
 		}
 		view.Parts = append(view.Parts, part)
 	}
@@ -197,12 +197,12 @@ func (f *backupCollector) Collect(to chan<- prometheus.Metric) {
 		blocked = 1
 	}
 	to <- prometheus.MustNewConstMetric(retentionBlockedDesc, prometheus.GaugeValue, blocked)
-	standings, every := f.Statuses()
-	if len(standings) == 0 {
-		every = 0
+	statuses, interval := f.Statuses()
+	if len(statuses) == 0 {
+		interval = 0
 	}
-	to <- prometheus.MustNewConstMetric(backupInterval, prometheus.GaugeValue, every.Seconds())
-	for _, s := range standings {
+	to <- prometheus.MustNewConstMetric(backupInterval, prometheus.GaugeValue, interval.Seconds())
+	for _, s := range statuses {
 		location := s.Destination.String()
 		if !s.CheckedAt.IsZero() { // unknown until the destination has been listed
 			at := max(0, s.Newest.Time.Unix())
@@ -219,15 +219,15 @@ func backupStatusForPeers(k *backup.Scheduler, held string) cluster.BackupStatus
 	if err := k.ConversationArchiveError(); err != nil {
 		note.RetentionBlocked = err.Error()
 	}
-	standings, every := k.Statuses()
-	if len(standings) == 0 {
+	statuses, interval := k.Statuses()
+	if len(statuses) == 0 {
 		return note
 	}
-	note.EverySeconds = int64(every / time.Second)
+	note.EverySeconds = int64(interval / time.Second)
 	if held != "" {
 		note.Problem = fmt.Sprintf("%s: %s", backup.ErrPaused, held)
 	}
-	for i, s := range standings {
+	for i, s := range statuses {
 		if at := max(0, s.Newest.Time.UnixMilli()); i == 0 || at < note.AtMs {
 			note.AtMs = at
 		}

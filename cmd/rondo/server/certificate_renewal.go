@@ -107,11 +107,11 @@ func (c *Config) prepareCertificateAndNodeID() error {
 
 // runCertificateRenewal renews the node's certificate until ctx ends or the node is removed from its
 // cluster. It logs a lasting failure once an hour.
-func runCertificateRenewal(ctx context.Context, c *Config, standing func() error, logger hclog.Logger) {
+func runCertificateRenewal(ctx context.Context, c *Config, membershipErr func() error, logger hclog.Logger) {
 	ticker := time.NewTicker(renewalCheckInterval)
 	defer ticker.Stop()
 	var warned time.Time
-	for standing() == nil {
+	for membershipErr() == nil {
 		if err := c.renewCertificateIfDue(time.Now()); err != nil && time.Since(warned) >= time.Hour {
 			warned = time.Now()
 			logger.Warn("failed to renew the node's certificate", "error", err)

@@ -120,13 +120,13 @@ func TestRenewalConfigErrors(t *testing.T) {
 // A running node renews its certificate before any expiry warning, and a removed one stops.
 func TestRenewalWhileRunning(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		for _, standing := range []error{nil, errors.New("removed")} {
+		for _, membershipErr := range []error{nil, errors.New("removed")} {
 			c := selfRenewingNodeConfig(t, time.Now().Add(-45*oneDay+time.Hour))
 			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Hour)
-			runCertificateRenewal(ctx, c, func() error { return standing }, hclog.NewNullLogger())
+			runCertificateRenewal(ctx, c, func() error { return membershipErr }, hclog.NewNullLogger())
 			cancel()
-			if left := time.Until(requireValidCertificate(t, c).NotAfter); (left > 89*oneDay) != (standing == nil) || left < ExpiryWarningPeriod {
-				t.Errorf("with the standing %v, the certificate is valid for %s", standing, left)
+			if left := time.Until(requireValidCertificate(t, c).NotAfter); (left > 89*oneDay) != (membershipErr == nil) || left < ExpiryWarningPeriod {
+				t.Errorf("with the standing %v, the certificate is valid for %s", membershipErr, left)
 			}
 		}
 	})

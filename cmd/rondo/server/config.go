@@ -202,8 +202,8 @@ func suggestSetting(key string) string {
 			}
 		}
 	}
-	if homes := sectionsWithSetting(key[strings.LastIndex(key, ".")+1:]); len(homes) > 0 {
-		return "; this setting belongs in the section " + strings.Join(homes, " or ")
+	if sections := sectionsWithSetting(key[strings.LastIndex(key, ".")+1:]); len(sections) > 0 {
+		return "; this setting belongs in the section " + strings.Join(sections, " or ")
 	}
 	for _, s := range settings {
 		if cli.IsLikelyTypo(key, s.key) {

@@ -12,7 +12,7 @@ type diagnostics struct {
 
 var _ httpapi.DiagnosticsProvider = diagnostics{}
 
-// Settings implements httpapi.Insight.
+// Settings implements httpapi.DiagnosticsProvider.
 func (i diagnostics) Settings() []httpapi.NodeSetting {
 	c := i.reload.current.Load()
 	list := make([]httpapi.NodeSetting, 0, len(settings))
@@ -22,5 +22,5 @@ func (i diagnostics) Settings() []httpapi.NodeSetting {
 	return list
 }
 
-// LastLines implements httpapi.Insight.
+// LastLines implements httpapi.DiagnosticsProvider.
 func (i diagnostics) LastLines() []byte { return i.lines.contents() }

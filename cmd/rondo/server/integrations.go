@@ -80,13 +80,13 @@ func (o leaderAdapter) Leads() bool {
 // integrations runs the outgoing integrations: webhook steps of rules, webhook events and help desk
 // sync.
 type integrations struct {
-	caller    *webhook.Dispatcher
-	sender    *deliver.Sender
-	helpDesks *desksync.Syncer
-	calendars *calendar.Syncer
-	mailboxes *mailbox.Supervisor
-	outbound  *outbound.Sender
-	done      chan struct{}
+	dispatcher *webhook.Dispatcher
+	sender     *deliver.Sender
+	helpDesks  *desksync.Syncer
+	calendars  *calendar.Syncer
+	mailboxes  *mailbox.Supervisor
+	outbound   *outbound.Sender
+	done       chan struct{}
 }
 
 func newIntegrations(c Config, group *cluster.Group, keys *keyring.Keyring, registry *prometheus.Registry, logger hclog.Logger) (*integrations, error) {
@@ -121,7 +121,7 @@ func (h *integrations) applyConfig(w WebhookConfig, group *cluster.Group) error 
 		return err
 	}
 	group.SetSharedSettingFingerprints(w.fingerprints())
-	h.caller.Reconfigure(hosts, secret)
+	h.dispatcher.Reconfigure(hosts, secret)
 	h.helpDesks.SetHosts(hosts)
 	return nil
 }
@@ -129,7 +129,7 @@ func (h *integrations) applyConfig(w WebhookConfig, group *cluster.Group) error 
 // start runs the integrations until ctx ends. Call it once.
 func (h *integrations) start(ctx context.Context) {
 	var all sync.WaitGroup
-	all.Go(func() { h.caller.Run(ctx) })
+	all.Go(func() { h.dispatcher.Run(ctx) })
 	all.Go(func() { h.outbound.Run(ctx) })
 	all.Go(func() { h.sender.Run(ctx) })
 	all.Go(func() { h.helpDesks.Run(ctx) })
@@ -173,15 +173,15 @@ func newHelpDeskSync(c Config, hosts egress.Allowlist, group *cluster.Group, key
 // newMailboxPoller returns the job that polls mailboxes while this node is the leader.
 func newMailboxPoller(c Config, hosts func() egress.Allowlist, group *cluster.Group, keys *keyring.Keyring, registry *prometheus.Registry, logger hclog.Logger) *mailbox.Supervisor {
 	at := leaderAdapter{group, store.NodeID(c.NodeID)}
-	keeper := mailbox.New(mailbox.Options{
+	supervisor := mailbox.New(mailbox.Options{
 		Cluster: at, Hosts: hosts, Vault: httpapi.NewRefreshTokenVault(keys, at), Logger: logger.Named("mailboxes"),
 		Ingester: ingest.Ingester{Cluster: &backend{group: group}, Normalize: httpapi.WithNormalizedAddresses},
 		DecryptSecret: func(connector store.Connector, name string) (string, error) {
 			return httpapi.DecryptConnectorSecret(keys, connector, name, at.Latest().NowMs)
 		},
 	})
-	registry.MustRegister(keeper, retry.Collector(at.Latest))
-	return keeper
+	registry.MustRegister(supervisor, retry.Collector(at.Latest))
+	return supervisor
 }
 
 // newOutboundSender returns the job that sends assignment messages and notifications while this node

@@ -138,11 +138,11 @@ func (c *Config) resolveNodeID() error {
 		return nil
 	}
 	if c.Cluster.isEnabled() {
-		shown, err := c.Cluster.files().Read(time.Now())
+		credentials, err := c.Cluster.files().Read(time.Now())
 		if err != nil {
 			return fmt.Errorf("read the node id from the certificate: %w", err)
 		}
-		if c.NodeID = shown.Certificate.Leaf.Subject.CommonName; c.NodeID == "" {
+		if c.NodeID = credentials.Certificate.Leaf.Subject.CommonName; c.NodeID == "" {
 			return fmt.Errorf(`node_id is "auto", but the certificate in cluster.tls_cert, %s, has no common name: set a node_id, or create a certificate with rondo tls node`, c.Cluster.Cert)
 		}
 		return nil

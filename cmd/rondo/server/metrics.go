@@ -41,7 +41,7 @@ type metricsSink struct {
 }
 
 func newMetricsSink(registry *prometheus.Registry, expiration time.Duration) (*metricsSink, error) {
-	lasting, err := bridge.NewPrometheusSinkFrom(bridge.PrometheusOpts{Registerer: registry, Name: "lasting"})
+	persistentSink, err := bridge.NewPrometheusSinkFrom(bridge.PrometheusOpts{Registerer: registry, Name: "lasting"})
 	if err != nil {
 		return nil, fmt.Errorf("open metrics: %w", err)
 	}
@@ -53,7 +53,7 @@ func newMetricsSink(registry *prometheus.Registry, expiration time.Duration) (*m
 	if err := registry.Register(samples); err != nil {
 		return nil, fmt.Errorf("open metrics: %w", err)
 	}
-	return &metricsSink{lasting, ofLeader, samples}, nil
+	return &metricsSink{persistentSink, ofLeader, samples}, nil
 }
 
 // SetGaugeWithLabels implements metrics.MetricSink. The library also calls it for unlabelled

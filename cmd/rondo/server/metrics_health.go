@@ -20,29 +20,29 @@ type healthCollector struct {
 }
 
 var (
-	buildInfo        = newMetricDesc("build_info", "Always 1; the label is the version of this node.", "version")
-	manualInfo       = newMetricDesc("manual_info", "Always 1; the label is the URL of the manual on this node, which the alerts link to.", "url")
-	checkOK          = newMetricDesc("check_ok", "1 if the node passes a health check, by check; /readyz?verbose gives the reason.", "check")
-	failureTolerance = newMetricDesc("nodes_may_fail", "Further node failures that the cluster tolerates before it loses its quorum. Exported by the leader only.")
-	voterCount       = newMetricDesc("voters", "Number of voters. Exported by the leader only.")
-	followerLag      = newMetricDesc("follower_lag_entries", "Replication lag of a node in entries, at its last response. Exported by the leader only, and not after a minute without a response.", "node")
-	followerBytes    = newMetricDesc("follower_lag_bytes", "Replication lag of a node in bytes. Exported by the leader only.", "node")
-	followerAge      = newMetricDesc("follower_lag_seconds", "Replication lag of a node, as the age of the oldest entry that it has not applied. Exported by the leader only.", "node")
-	roundTrip        = newMetricDesc("node_round_trip_seconds", "Minimum recent round-trip time from the leader to a node. Exported by the leader only.", "node")
-	diskFree         = newMetricDesc("disk_free_bytes", "Free space on the volume of the data directory.")
-	diskSize         = newMetricDesc("disk_size_bytes", "Size of the volume of the data directory.")
-	diskNeeded       = newMetricDesc("disk_needed_bytes", "Free space below which new work is rejected, unless a quorum of nodes has enough space.")
-	checkpointAge    = newMetricDesc("states_compared_age_seconds", "Time since the last state comparison (checkpoint) began; 0 if there is nothing new to compare.")
-	timeOffset       = newMetricDesc("cluster_time_offset_seconds", "How far cluster time is ahead of the nodes' clocks; negative if it is behind. Exported by the leader only.")
-	upgradeWaits     = newMetricDesc("upgrade_unfinished", "1 while a rolling upgrade waits for a node with an older version, or for the downgrade window to close.")
-	longestWait      = newMetricDesc("longest_wait_seconds", "Longest current wait of a queued conversation, across all teams; 0 if none is waiting.")
-	longestWaitFor   = newMetricDesc("longest_attended_wait_seconds", "Longest current wait of a queued conversation, across teams with an agent on duty.")
+	buildInfo           = newMetricDesc("build_info", "Always 1; the label is the version of this node.", "version")
+	manualInfo          = newMetricDesc("manual_info", "Always 1; the label is the URL of the manual on this node, which the alerts link to.", "url")
+	checkOK             = newMetricDesc("check_ok", "1 if the node passes a health check, by check; /readyz?verbose gives the reason.", "check")
+	failureTolerance    = newMetricDesc("nodes_may_fail", "Further node failures that the cluster tolerates before it loses its quorum. Exported by the leader only.")
+	voterCount          = newMetricDesc("voters", "Number of voters. Exported by the leader only.")
+	followerLag         = newMetricDesc("follower_lag_entries", "Replication lag of a node in entries, at its last response. Exported by the leader only, and not after a minute without a response.", "node")
+	followerBytes       = newMetricDesc("follower_lag_bytes", "Replication lag of a node in bytes. Exported by the leader only.", "node")
+	followerAge         = newMetricDesc("follower_lag_seconds", "Replication lag of a node, as the age of the oldest entry that it has not applied. Exported by the leader only.", "node")
+	roundTrip           = newMetricDesc("node_round_trip_seconds", "Minimum recent round-trip time from the leader to a node. Exported by the leader only.", "node")
+	diskFree            = newMetricDesc("disk_free_bytes", "Free space on the volume of the data directory.")
+	diskSize            = newMetricDesc("disk_size_bytes", "Size of the volume of the data directory.")
+	diskNeeded          = newMetricDesc("disk_needed_bytes", "Free space below which new work is rejected, unless a quorum of nodes has enough space.")
+	checkpointAge       = newMetricDesc("states_compared_age_seconds", "Time since the last state comparison (checkpoint) began; 0 if there is nothing new to compare.")
+	timeOffset          = newMetricDesc("cluster_time_offset_seconds", "How far cluster time is ahead of the nodes' clocks; negative if it is behind. Exported by the leader only.")
+	upgradeUnfinished   = newMetricDesc("upgrade_unfinished", "1 while a rolling upgrade waits for a node with an older version, or for the downgrade window to close.")
+	longestWait         = newMetricDesc("longest_wait_seconds", "Longest current wait of a queued conversation, across all teams; 0 if none is waiting.")
+	longestAttendedWait = newMetricDesc("longest_attended_wait_seconds", "Longest current wait of a queued conversation, across teams with an agent on duty.")
 )
 
 // Describe implements prometheus.Collector.
 func (f *healthCollector) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{buildInfo, manualInfo, checkOK, failureTolerance, voterCount, followerLag, followerBytes, followerAge, roundTrip, diskFree, diskSize, diskNeeded, checkpointAge,
-		timeOffset, upgradeWaits, longestWait, longestWaitFor} {
+		timeOffset, upgradeUnfinished, longestWait, longestAttendedWait} {
 		ch <- d
 	}
 }
@@ -68,10 +68,10 @@ func (f *healthCollector) Collect(ch chan<- prometheus.Metric) {
 		gauge(diskNeeded, float64(g.DiskNeeded))
 	}
 	gauge(checkpointAge, f.timeSinceCheckpoint(v, g.NowMs).Seconds())
-	gauge(upgradeWaits, boolToFloat(g.Upgrade.Behind != "" || g.Upgrade.Next > g.Upgrade.FeatureLevel))
-	for d, attended := range map[*prometheus.Desc]bool{longestWait: false, longestWaitFor: true} {
+	gauge(upgradeUnfinished, boolToFloat(g.Upgrade.Behind != "" || g.Upgrade.Next > g.Upgrade.FeatureLevel))
+	for d, onDutyOnly := range map[*prometheus.Desc]bool{longestWait: false, longestAttendedWait: true} {
 		waited := 0.0
-		if sinceMs, waits := fsm.OldestQueuedSince(v, attended); waits {
+		if sinceMs, waits := fsm.OldestQueuedSince(v, onDutyOnly); waits {
 			waited = max(0, float64(g.NowMs-sinceMs)/1000)
 		}
 		gauge(d, waited)

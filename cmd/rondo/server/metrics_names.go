@@ -61,12 +61,12 @@ func renameFamily(family *dto.MetricFamily, old string) {
 		}
 	case dto.MetricType_SUMMARY:
 		if !countSummaries[old] {
-			name, help = name+"_seconds", help+inSeconds
+			name, help = name+"_seconds", help+secondsHelpSuffix
 			convertSummariesToSeconds(family)
 		}
 	case dto.MetricType_GAUGE:
 		if millisecondGauges[old] {
-			name, help = name+"_seconds", help+inSeconds
+			name, help = name+"_seconds", help+secondsHelpSuffix
 			for _, m := range family.GetMetric() {
 				value := m.GetGauge().GetValue() / msPerSecond
 				m.Gauge = &dto.Gauge{Value: &value}
@@ -85,7 +85,7 @@ func renameFamily(family *dto.MetricFamily, old string) {
 	}
 }
 
-const inSeconds = " Converted from milliseconds to seconds."
+const secondsHelpSuffix = " Converted from milliseconds to seconds."
 
 // convertSummariesToSeconds converts copies, because the gathered values are shared.
 func convertSummariesToSeconds(family *dto.MetricFamily) {

@@ -41,14 +41,14 @@ var (
 	heapLive        = newMetricDesc("heap_live_bytes", "Live heap after the last garbage collection, which approximates the size of the state.")
 	timers          = newMetricDesc("timers", "Pending timers.")
 	outgoingPaused  = newMetricDesc("outgoing_paused", "1 while outgoing requests are paused until rondo resume.")
-	waitingIn       = newMetricDesc("waiting_conversations", "Queued conversations, by team.", "team")
+	waitingByTeam   = newMetricDesc("waiting_conversations", "Queued conversations, by team.", "team")
 	oldestWaiting   = newMetricDesc("waiting_oldest_seconds", "Time since a team's queue was last empty, in cluster time, by team.", "team")
 )
 
 // Describe implements prometheus.Collector.
 func (f *stateCollector) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{appliedIndex, committedIndex, lastLogIndex, isLeader, termNumber, sinceContact, clockSkew, sinceSnapshot,
-		bytesToSnapshot, conversations, contacts, agents, keys, maxKeys, recordBytes, maxRecordBytes, limitReachedIn, heapLive, timers, outgoingPaused, waitingIn, oldestWaiting} {
+		bytesToSnapshot, conversations, contacts, agents, keys, maxKeys, recordBytes, maxRecordBytes, limitReachedIn, heapLive, timers, outgoingPaused, waitingByTeam, oldestWaiting} {
 		ch <- d
 	}
 }
@@ -103,10 +103,10 @@ func collectQueueGauges(v *store.State, gauge func(d *prometheus.Desc, value flo
 			continue
 		}
 		team, _ := v.Teams.Get(q.Team)
-		gauge(waitingIn, float64(q.Waiting), string(team.ID))
+		gauge(waitingByTeam, float64(q.Waiting), string(team.ID))
 		gauge(oldestWaiting, float64(v.NowMs-q.SinceMs)/1000, string(team.ID))
 	}
 	if others > 0 {
-		gauge(waitingIn, float64(others), "other teams")
+		gauge(waitingByTeam, float64(others), "other teams")
 	}
 }

@@ -21,7 +21,7 @@ func stateWithExtraQueues(t *testing.T, more int) *store.State {
 		nowMs++
 		it := fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint(nowMs)})
 		it.NotAfterMs = nowMs + store.GeneratedKeyLifetimeMs
-		entry, err := fsm.DecodeEntry(fsm.EncodeEntry(fsm.Entry{MinSemantics: 1, TimeMs: nowMs, Items: []fsm.Item{it}}))
+		entry, err := fsm.DecodeEntry(fsm.EncodeEntry(fsm.Entry{MinFeatureLevel: 1, TimeMs: nowMs, Items: []fsm.Item{it}}))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -61,7 +61,7 @@ func TestSummariesMatchPrometheusSink(t *testing.T) {
 	if err := errors.Join(ourErr, theirErr); err != nil {
 		t.Fatal(err)
 	}
-	shown := func(m *metrics.Metrics, registry *prometheus.Registry) string {
+	scrape := func(m *metrics.Metrics, registry *prometheus.Registry) string {
 		for i := range 100 {
 			m.AddSample([]string{"raft", "a.b c", "d-e/f=g"}, float32(i))
 			m.AddSampleWithLabels([]string{"raft", "rpc"}, float32(i), []metrics.Label{{Name: "peer_id", Value: fmt.Sprint("n-", i%3)}})
@@ -77,7 +77,7 @@ func TestSummariesMatchPrometheusSink(t *testing.T) {
 		}
 		return fmt.Sprint(families)
 	}
-	if got, want := shown(newLibraryMetrics(t, ourSink), ours), shown(newLibraryMetrics(t, theirSink), theirs); got != want {
+	if got, want := scrape(newLibraryMetrics(t, ourSink), ours), scrape(newLibraryMetrics(t, theirSink), theirs); got != want {
 		t.Errorf("summaries are\n%s\nwant\n%s", got, want)
 	}
 }

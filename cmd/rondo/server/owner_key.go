@@ -21,8 +21,8 @@ const ownerKeyFile = "owner.key"
 // insecure_listen is not set, other machines are rejected until access control is on.
 func accessOptions(c Config, record *accessControlMarker, logger hclog.Logger) httpapi.AccessOptions {
 	return httpapi.AccessOptions{
-		OwnerKey: rotateOwnerKey(c.DataDir, logger), NearbyOnly: c.listensBeyondLoopback() && !c.InsecureListen, Hosts: servedHosts(c),
-		Tell: func(bool) { record.update() }, Recall: record.previousMonitors,
+		OwnerKey: rotateOwnerKey(c.DataDir, logger), LocalOnly: c.listensBeyondLoopback() && !c.InsecureListen, Hosts: servedHosts(c),
+		OnControlChange: func(bool) { record.update() }, StoredMonitoringTokens: record.previousMonitors,
 	}
 }
 

@@ -48,7 +48,7 @@ func newReloader(c Config, logger hclog.Logger) *reloader {
 
 // eventOptions returns the options of GET /v1/events.
 func (r *reloader) eventOptions(stopping context.Context) httpapi.EventOptions {
-	return httpapi.EventOptions{Stopping: stopping.Done(), Now: func() (int, time.Duration) {
+	return httpapi.EventOptions{Stopping: stopping.Done(), CurrentLimits: func() (int, time.Duration) {
 		c := r.current.Load().HTTP
 		return c.MaxEventStreams, time.Duration(c.EventHeartbeatSeconds) * time.Second
 	}}
@@ -62,7 +62,7 @@ func (r *reloader) run(ctx context.Context, sup SupervisorLink, group *cluster.G
 			return
 		case <-sup.Reload:
 		}
-		c, err := sup.Load()
+		c, err := sup.LoadConfig()
 		if err != nil {
 			for _, configErr := range splitErrors(err) {
 				r.logger.Error("configuration reload rejected: the configuration is invalid", "mistake", configErr)

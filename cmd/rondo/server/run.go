@@ -39,10 +39,10 @@ type SupervisorLink struct {
 	Ready io.Writer     // notified once the API is listening
 	Alive io.ReadCloser // the node stops at EOF
 
-	Reload <-chan os.Signal       // triggers a configuration reload
-	Load   func() (Config, error) // loads the configuration; required with Reload
+	Reload     <-chan os.Signal       // triggers a configuration reload
+	LoadConfig func() (Config, error) // loads the configuration; required with Reload
 
-	Wall func() time.Time // the wall clock
+	WallClock func() time.Time // the wall clock
 }
 
 // Run runs a node until ctx ends, its supervisor exits, or a fatal error occurs. It returns nil
@@ -68,12 +68,12 @@ func Run(ctx context.Context, c Config, version string, log io.Writer, sup Super
 		return err
 	}
 	supervisor, options := watchSupervisor(sup.Alive), nodeOptions(c, version, logger)
-	options.Host.Progress, options.Host.TLS, options.Host.Wall = progress, certificates.clusterTLS(), sup.Wall
+	options.Host.Progress, options.Host.TLS, options.Host.Wall = progress, certificates.clusterTLS(), sup.WallClock
 	node, err := openNode(ctx, options, supervisor)
 	if err != nil || node == nil {
 		return errors.Join(err, port.Close())
 	}
-	b, members, reload := &backend{group: node.Group(), certificates: certificates, host: &machineWarnings{logger: logger}}, newMembershipAdapter(c.NodeID, node.Group().Members), newReloader(c, logger)
+	b, members, reload := &backend{group: node.Group(), certificates: certificates, hostWarnings: &machineWarnings{logger: logger}}, newMembershipAdapter(c.NodeID, node.Group().Members), newReloader(c, logger)
 	outgoing, err := newIntegrations(c, node.Group(), trusted.Keys, registry, logger)
 	auditLog, errAudit := openAudit(reload, node.Group(), registry, logger.Named("audit"))
 	if err := errors.Join(err, errAudit, setUpBackups(reload, b, registry, logger.Named("backup")), registerGroupMetrics(registry, node.Group(), c, version), certificates.registerMetrics(registry)); err != nil {
@@ -87,8 +87,8 @@ func Run(ctx context.Context, c Config, version string, log io.Writer, sup Super
 	go access.updateLoop(stopping)
 	handler, err := httpapi.New(httpapi.Options{
 		Cluster: b, Stopping: stopping, Logger: logger.Named("http"), Registry: registry, MetricsHandler: metricsHandler, Version: version, Operator: members,
-		Copies: httpapi.Copies{WriteSnapshot: archive.Write, Backups: reload.backups}, Access: accessOptions(c, access, logger), Trust: trusted.withPeers(node, reload, outgoing.caller.Hosts), Audit: auditLog,
-		Events: reload.eventOptions(stopping), Rates: reload.rateLimit, WebhookAllowed: outgoing.caller.Allows, Presets: preset.Source{}, Insight: diagnostics{reload, lines},
+		Copies: httpapi.Copies{WriteSnapshot: archive.Write, Backups: reload.backups}, Access: accessOptions(c, access, logger), Trust: trusted.withPeers(node, reload, outgoing.dispatcher.Hosts), Audit: auditLog,
+		Events: reload.eventOptions(stopping), Rates: reload.rateLimit, WebhookAllowed: outgoing.dispatcher.Allows, Presets: preset.Source{}, Diagnostics: diagnostics{reload, lines},
 		Leader: leaderAdapter{node.Group(), store.NodeID(c.NodeID)},
 	})
 	if err != nil {
@@ -144,12 +144,12 @@ func startBackgroundJobs(stopping context.Context, b *backend, outgoing *integra
 	leader := leaderAdapter{b.group, store.NodeID(reload.initial.NodeID)}
 	go jobs.RunScheduleExtender(stopping, jobs.Options{Cluster: b, Logger: reload.logger.Named("schedules")}, leader)
 	go jobs.RunAddressNormalizer(stopping, jobs.Options{Cluster: b, Logger: reload.logger.Named("contacts")}, leader)
-	go jobs.ArchiveConversations(stopping, jobs.Options{Cluster: b, Logger: reload.logger.Named("retention")}, leader, reload.backups.keeper.ArchiveConversations)
+	go jobs.ArchiveConversations(stopping, jobs.Options{Cluster: b, Logger: reload.logger.Named("retention")}, leader, reload.backups.scheduler.ArchiveConversations)
 	go recordSharedSettings(stopping, leader, reload)
 	outgoing.start(stopping)
 	reload.backups.start(stopping, leader)
 	go reload.run(stopping, sup, b.group, outgoing)
-	go b.host.runChecks(stopping, &reload.initial, b.group, sup.Alive != nil)
+	go b.hostWarnings.runChecks(stopping, &reload.initial, b.group, sup.Alive != nil)
 	go runCertificateRenewal(stopping, &reload.initial, b.group.Members.CheckStillMember, reload.logger.Named("tls"))
 	go b.certificates.runExpiryWarnings(stopping, reload.logger.Named("tls"))
 }
@@ -219,13 +219,13 @@ func nodeOptions(c Config, version string, logger hclog.Logger) cluster.NodeOpti
 			PID: os.Getpid(), Collation: collation.Version, OpenGossip: c.Gossip.isUnprotected(),
 			DefaultHosts: servedHosts(c).Private && len(c.HTTP.AllowedHosts) == 0,
 		},
-		DataDir:   c.DataDir,
-		Bind:      c.Cluster.Listen,
-		Bootstrap: cluster.Bootstrap{Expect: c.Cluster.BootstrapExpect, WithQuorum: c.Cluster.BootstrapWithQuorum},
-		Members:   c.Cluster.membershipPolicy(),
-		Timing:    c.Raft.timing(),
-		Logger:    logger,
-		Upkeep:    cluster.MaintenanceOptions{DowngradeWindow: c.Cluster.downgradeWindow(), Snapshots: c.Raft.snapshotPolicy(), Space: c.Disk.spacePolicy(), MaxLeap: time.Duration(c.Cluster.MaxLeapDays) * 24 * time.Hour},
+		DataDir:     c.DataDir,
+		Bind:        c.Cluster.Listen,
+		Bootstrap:   cluster.Bootstrap{Expect: c.Cluster.BootstrapExpect, WithQuorum: c.Cluster.BootstrapWithQuorum},
+		Members:     c.Cluster.membershipPolicy(),
+		Timing:      c.Raft.timing(),
+		Logger:      logger,
+		Maintenance: cluster.MaintenanceOptions{DowngradeWindow: c.Cluster.downgradeWindow(), Snapshots: c.Raft.snapshotPolicy(), Space: c.Disk.spacePolicy(), MaxLeap: time.Duration(c.Cluster.MaxLeapDays) * 24 * time.Hour},
 	}
 	for _, v := range c.Cluster.InitialVoters {
 		o.Bootstrap.InitialVoters = append(o.Bootstrap.InitialVoters, cluster.Voter{ID: v.ID, Address: v.Address})

@@ -84,9 +84,9 @@ func TestTLSConfigErrors(t *testing.T) {
 		{"a third word", node + "[gossip]\nencrypt = 'off'\n", ":4: gossip.encrypt is \"off\": use optional or required"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			places := strings.NewReplacer("DIR", dir, "FOREIGN", foreign)
-			_, err := Load(writeConfigFile(t, places.Replace(c.text)), nil, flagSet(t))
-			if want := places.Replace(c.want); want == "" && err != nil || want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
+			paths := strings.NewReplacer("DIR", dir, "FOREIGN", foreign)
+			_, err := Load(writeConfigFile(t, paths.Replace(c.text)), nil, flagSet(t))
+			if want := paths.Replace(c.want); want == "" && err != nil || want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
 				t.Errorf("it says\n%v\nwant: %s", err, want)
 			}
 		})
@@ -116,7 +116,7 @@ func TestCertificateExpiryWarnings(t *testing.T) {
 // TestSecuritySummary checks that /readyz describes a node's security accurately.
 func TestSecuritySummary(t *testing.T) {
 	encrypted := func(c *Config) { c.HTTP.Cert, c.Cluster.TLS, c.Gossip.SecretKey = "/a.crt", tlsRequired, "x" }
-	beyond := func(c *Config) { c.HTTP.Listen, c.InsecureListen = "10.0.0.1:4600", true }
+	listenPublicly := func(c *Config) { c.HTTP.Listen, c.InsecureListen = "10.0.0.1:4600", true }
 	const alone, others = "listening on loopback only", "listening beyond loopback (insecure_listen)"
 	for _, c := range []struct {
 		want       string
@@ -125,16 +125,16 @@ func TestSecuritySummary(t *testing.T) {
 	}{
 		{alone + "; access control is off; API plain, cluster port plain, gossip plain", false, nil},
 		{alone + "; access control is on; API TLS, cluster port TLS, gossip encrypted", true, []func(*Config){encrypted}},
-		{"INSECURE: " + others + "; access control is off; API plain", false, []func(*Config){beyond}},
-		{"INSECURE: " + others + "; access control is on; API plain", true, []func(*Config){beyond}},
-		{"INSECURE: " + others + "; access control is off; API TLS,", false, []func(*Config){beyond, encrypted}},
-		{others + "; access control is on; API TLS, cluster port TLS, gossip encrypted", true, []func(*Config){beyond, encrypted}},
+		{"INSECURE: " + others + "; access control is off; API plain", false, []func(*Config){listenPublicly}},
+		{"INSECURE: " + others + "; access control is on; API plain", true, []func(*Config){listenPublicly}},
+		{"INSECURE: " + others + "; access control is off; API TLS,", false, []func(*Config){listenPublicly, encrypted}},
+		{others + "; access control is on; API TLS, cluster port TLS, gossip encrypted", true, []func(*Config){listenPublicly, encrypted}},
 		{"INSECURE: " + others + "; access control is on; API TLS or plaintext, cluster port TLS,", true,
-			[]func(*Config){beyond, encrypted, func(c *Config) { c.HTTP.TLS = tlsOptional }}},
+			[]func(*Config){listenPublicly, encrypted, func(c *Config) { c.HTTP.TLS = tlsOptional }}},
 		{"INSECURE: " + others + "; access control is on; API TLS, cluster port TLS or plaintext, gossip off", true,
-			[]func(*Config){beyond, encrypted, func(c *Config) { c.Cluster.TLS, c.Gossip.Listen = tlsOptional, "" }}},
+			[]func(*Config){listenPublicly, encrypted, func(c *Config) { c.Cluster.TLS, c.Gossip.Listen = tlsOptional, "" }}},
 		{"listening beyond loopback; access control is off, and other machines are rejected until it is on; API TLS,", false,
-			[]func(*Config){beyond, encrypted, func(c *Config) { c.InsecureListen = false }}},
+			[]func(*Config){listenPublicly, encrypted, func(c *Config) { c.InsecureListen = false }}},
 	} {
 		config := validConfig()
 		for _, change := range c.change {

@@ -40,11 +40,11 @@ type Normalizer struct {
 // from before to now. An address that was normalised in a more specific context, such as an
 // inbox in another country, keeps its form.
 func Renormalize(written, known string, before, now Normalizer) string {
-	alone := Normalizer{}.Normalize(written)
-	if says := strings.HasPrefix(alone, "+") || strings.Contains(alone, "@"); says {
-		return alone
+	withoutRegion := Normalizer{}.Normalize(written)
+	if isSelfContained := strings.HasPrefix(withoutRegion, "+") || strings.Contains(withoutRegion, "@"); isSelfContained {
+		return withoutRegion
 	}
-	if known != written && known != alone && known != before.Normalize(written) {
+	if known != written && known != withoutRegion && known != before.Normalize(written) {
 		return known
 	}
 	return now.Normalize(written)

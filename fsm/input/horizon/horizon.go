@@ -62,11 +62,11 @@ func withShiftAssignments(ahead store.ScheduleHorizon, zone *time.Location, h st
 			continue
 		}
 		last[next.Shift] = next
-		if next.AtMs = s.AtMs; len(ahead.Stints) == store.MaxStints {
+		if next.AtMs = s.AtMs; len(ahead.ShiftAssignments) == store.MaxShiftAssignments {
 			ahead.UntilMs = s.AtMs
 			break
 		}
-		ahead.Stints = append(ahead.Stints, next)
+		ahead.ShiftAssignments = append(ahead.ShiftAssignments, next)
 	}
 	return withShiftHandovers(ahead)
 }
@@ -74,7 +74,7 @@ func withShiftAssignments(ahead store.ScheduleHorizon, zone *time.Location, h st
 // withShiftHandovers adds transitions at which only the agents change.
 func withShiftHandovers(ahead store.ScheduleHorizon) store.ScheduleHorizon {
 	flips := ahead.Transitions
-	for _, s := range ahead.Stints {
+	for _, s := range ahead.ShiftAssignments {
 		if s.AtMs > ahead.FromMs {
 			flips = append(flips, store.ScheduleTransition{AtMs: s.AtMs, On: ahead.StateAt(s.AtMs)})
 		}
@@ -84,7 +84,7 @@ func withShiftHandovers(ahead store.ScheduleHorizon) store.ScheduleHorizon {
 	flips = slices.CompactFunc(flips, func(a, b store.ScheduleTransition) bool { return a.AtMs == b.AtMs })
 	if len(flips) > store.MaxTransitions {
 		ahead.UntilMs, flips = flips[store.MaxTransitions].AtMs, flips[:store.MaxTransitions]
-		ahead.Stints = slices.DeleteFunc(ahead.Stints, func(s store.ShiftAssignment) bool { return s.AtMs >= ahead.UntilMs })
+		ahead.ShiftAssignments = slices.DeleteFunc(ahead.ShiftAssignments, func(s store.ShiftAssignment) bool { return s.AtMs >= ahead.UntilMs })
 	}
 	ahead.Transitions = flips
 	return ahead
@@ -94,7 +94,7 @@ func withShiftHandovers(ahead store.ScheduleHorizon) store.ScheduleHorizon {
 // staffing.
 func hourOverrideIndexes(h store.ScheduleHours) (list []int) {
 	for i, row := range h.Exceptions {
-		if !row.Usual && !row.CoverOnly {
+		if !row.UsualHours && !row.CoverOnly {
 			list = append(list, i)
 		}
 	}
@@ -107,7 +107,7 @@ func shiftCoverIndexes(h store.ScheduleHours) (list []int) {
 	var ranks [4][]int
 	for i, row := range h.Exceptions {
 		rank := min(len(row.Shift), 1)
-		if !row.Usual {
+		if !row.UsualHours {
 			rank += 2
 		}
 		if row.CoverOnly {
@@ -134,7 +134,7 @@ func toHoursPlan(h store.ScheduleHours) (p hours.Plan) {
 	for _, i := range shiftCoverIndexes(h) {
 		row := h.Exceptions[i]
 		shift := slices.IndexFunc(h.Shifts, func(s store.ShiftRow) bool { return s.Name == row.Shift }) // hours.AllShifts if none is named
-		p.Covers = append(p.Covers, hours.Cover{Date: int(row.Date), Shift: shift, From: int(row.From), To: int(row.To), AllDay: row.Usual})
+		p.Covers = append(p.Covers, hours.Cover{Date: int(row.Date), Shift: shift, From: int(row.From), To: int(row.To), AllDay: row.UsualHours})
 	}
 	return p
 }

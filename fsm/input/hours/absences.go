@@ -83,7 +83,7 @@ func (e *calendarEvent) wallDuration(begin icsTime, own, zone *time.Location) (t
 		if err != nil {
 			return 0, fmt.Errorf("DTEND is %w", err)
 		}
-		length = end.wallTimeIn(own, zone).Sub(begin.shown)
+		length = end.wallTimeIn(own, zone).Sub(begin.wallClock)
 	} else if length == 0 && begin.date {
 		length = 24 * time.Hour
 	}
@@ -95,11 +95,11 @@ func (e *calendarEvent) wallDuration(begin icsTime, own, zone *time.Location) (t
 
 // occurrenceStarts returns the wall-clock start of each occurrence in the given period.
 func (e *calendarEvent) occurrenceStarts(begin icsTime, own, zone *time.Location, within Absence) (starts []time.Time, err error) {
-	if e.never || strings.EqualFold(e.instance.param("RANGE"), "THISANDFUTURE") {
+	if e.hasExclusionRule || strings.EqualFold(e.instance.param("RANGE"), "THISANDFUTURE") {
 		return nil, errors.New("unsupported recurrence (EXRULE or THISANDFUTURE)")
 	}
 	if !e.isRecurring() || len(e.rules) == 0 {
-		starts = []time.Time{begin.shown}
+		starts = []time.Time{begin.wallClock}
 	}
 	if e.isRecurring() {
 		for _, rule := range e.rules {
@@ -114,13 +114,13 @@ func (e *calendarEvent) occurrenceStarts(begin icsTime, own, zone *time.Location
 			const day = 24 * time.Hour // larger than any zone offset
 			starts = append(starts, repeats.Between(within.From.UTC().Add(-day), within.To.UTC().Add(day), true)...)
 		}
-		more, err := parseWallTimes("RDATE", e.more, own, zone)
+		more, err := parseWallTimes("RDATE", e.extraDates, own, zone)
 		if err != nil {
 			return nil, err
 		}
 		starts = append(starts, more...)
 	}
-	without, err := parseWallTimes("EXDATE", e.without, own, zone)
+	without, err := parseWallTimes("EXDATE", e.excludedDates, own, zone)
 	if err != nil {
 		return nil, err
 	}
@@ -151,7 +151,7 @@ func parseTimedRecurrence(rule string, begin icsTime, own, zone *time.Location, 
 	if err != nil || options.Freq > rrule.DAILY || options.Interval < 0 || options.Count < 0 {
 		return nil, unsupportedRuleError(rule)
 	}
-	options.Dtstart, options.Until = begin.shown, until
+	options.Dtstart, options.Until = begin.wallClock, until
 	return options, nil
 }
 
@@ -173,13 +173,13 @@ func parseWallTimes(name string, lines []contentLine, own, zone *time.Location) 
 // wallTimeIn returns the wall-clock time of s in own, represented as UTC. Floating times use zone.
 func (s icsTime) wallTimeIn(own, zone *time.Location) time.Time {
 	if s.date {
-		return s.shown
+		return s.wallClock
 	}
 	written := s.zone
 	if written == nil {
 		written = zone
 	}
-	at := wallTimeToInstant(s.shown, written).In(own)
+	at := wallTimeToInstant(s.wallClock, written).In(own)
 	return time.Date(at.Year(), at.Month(), at.Day(), at.Hour(), at.Minute(), at.Second(), 0, time.UTC)
 }
 

@@ -117,7 +117,7 @@ func latestEventVersions(events []calendarEvent, zone *time.Location) []*calenda
 			continue
 		}
 		for _, of := range series[e.uid] {
-			of.without = append(of.without, e.instance)
+			of.excludedDates = append(of.excludedDates, e.instance)
 		}
 	}
 	return list
@@ -157,7 +157,7 @@ func (e *calendarEvent) holidays(opts HolidayOptions, r *recurrenceExpander) (da
 
 // matchingWord returns the first of words that the event's text contains, ignoring case.
 func (e *calendarEvent) matchingWord(words []string) (word string, ok bool) {
-	text := strings.ToLower(e.name + "\n" + e.about)
+	text := strings.ToLower(e.name + "\n" + e.description)
 	at := slices.IndexFunc(words, func(word string) bool { return strings.Contains(text, strings.ToLower(word)) })
 	if at < 0 {
 		return "", false

@@ -107,8 +107,8 @@ type wallClockPeriod struct {
 	by       int // index of the exception that defines it; -1 if none
 }
 
-// longest is the most days that a stretch can span.
-const longest = 2
+// maxSpanDays is the most days that a stretch can span.
+const maxSpanDays = 2
 
 func (p Plan) edges(zone *time.Location, fromMs, untilMs int64) (edges []edge) {
 	exceptions := p.exceptionsByDate()
@@ -118,7 +118,7 @@ func (p Plan) edges(zone *time.Location, fromMs, untilMs int64) (edges []edge) {
 			edges = append(edges, edge{from, bit, 1}, edge{to, bit, -1})
 		}
 	}
-	for date := DateOf(zone, fromMs) - longest - 1; date <= DateOf(zone, untilMs)+1; date++ {
+	for date := DateOf(zone, fromMs) - maxSpanDays - 1; date <= DateOf(zone, untilMs)+1; date++ {
 		for _, s := range p.openPeriods(date, exceptions[date]) {
 			add(0, s)
 		}
@@ -128,7 +128,7 @@ func (p Plan) edges(zone *time.Location, fromMs, untilMs int64) (edges []edge) {
 			}
 		}
 	}
-	for _, c := range p.coveredPeriods(exceptions, DateOf(zone, fromMs)-longest-1, DateOf(zone, untilMs)+1) {
+	for _, c := range p.coveredPeriods(exceptions, DateOf(zone, fromMs)-maxSpanDays-1, DateOf(zone, untilMs)+1) {
 		if add(1+c.shift, c.wallClockPeriod); c.opens {
 			add(0, c.wallClockPeriod)
 		}

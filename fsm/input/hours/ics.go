@@ -142,22 +142,22 @@ func cutValue(text string) (head, value string, ok bool) {
 
 // A calendarEvent holds the relevant properties of a VEVENT.
 type calendarEvent struct {
-	line       int
-	uid        string
-	sequence   int // among events with the same UID, the highest is the latest
-	name       string
-	about      string // categories, and the first line of the description
-	cancelled  bool
-	busy       string // Outlook's busy status; OOF means out of office
-	free       bool   // the event does not block time
-	organizer  contentLine
-	begin, end contentLine
-	duration   string
-	rules      []string
-	more       []contentLine // RDATE
-	without    []contentLine // EXDATE, plus moved and cancelled occurrences
-	never      bool          // EXRULE
-	instance   contentLine   // RECURRENCE-ID: the occurrence that this event overrides
+	line             int
+	uid              string
+	sequence         int // among events with the same UID, the highest is the latest
+	name             string
+	description      string // categories, and the first line of the description
+	cancelled        bool
+	busy             string // Outlook's busy status; OOF means out of office
+	free             bool   // the event does not block time
+	organizer        contentLine
+	begin, end       contentLine
+	duration         string
+	rules            []string
+	extraDates       []contentLine // RDATE
+	excludedDates    []contentLine // EXDATE, plus moved and cancelled occurrences
+	hasExclusionRule bool          // EXRULE
+	instance         contentLine   // RECURRENCE-ID: the occurrence that this event overrides
 }
 
 // parseCalendarEvents returns a calendar's events, ignoring nested components such as alarms.
@@ -216,17 +216,17 @@ func (e *calendarEvent) setProperty(l contentLine) {
 		e.name = truncateTo(unescapeText(l.value), MaxHolidayName)
 	case "DESCRIPTION":
 		first, _, _ := strings.Cut(strings.ReplaceAll(l.value, `\N`, `\n`), `\n`)
-		e.about += "\n" + unescapeText(first)
+		e.description += "\n" + unescapeText(first)
 	case "CATEGORIES":
-		e.about += "\n" + unescapeText(l.value)
+		e.description += "\n" + unescapeText(l.value)
 	case "RRULE":
 		e.rules = append(e.rules, strings.ToUpper(value))
 	case "EXRULE":
-		e.never = true
+		e.hasExclusionRule = true
 	case "RDATE":
-		e.more = append(e.more, l)
+		e.extraDates = append(e.extraDates, l)
 	case "EXDATE":
-		e.without = append(e.without, l)
+		e.excludedDates = append(e.excludedDates, l)
 	case "RECURRENCE-ID":
 		e.instance = l
 	case "X-MICROSOFT-CDO-BUSYSTATUS":

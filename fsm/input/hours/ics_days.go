@@ -9,13 +9,13 @@ import (
 	"time"
 )
 
-var errTimes = errors.New("the event has a time of day; only all-day events are imported")
+var errNotAllDay = errors.New("the event has a time of day; only all-day events are imported")
 
 // An icsTime is an iCalendar DATE or DATE-TIME value.
 type icsTime struct {
-	shown time.Time      // the wall-clock value, represented as UTC
-	date  bool           // a DATE value
-	zone  *time.Location // nil for a floating time
+	wallClock time.Time      // the wall-clock value, represented as UTC
+	date      bool           // a DATE value
+	zone      *time.Location // nil for a floating time
 }
 
 // parseICSTime parses one of a line's values.
@@ -30,8 +30,8 @@ func parseICSTime(l contentLine, value string) (s icsTime, err error) {
 		layout = "20060102"
 	}
 	text, utc := strings.CutSuffix(value, "Z")
-	s.shown, err = time.Parse(layout, text)
-	if err != nil || s.shown.Year() < 1900 {
+	s.wallClock, err = time.Parse(layout, text)
+	if err != nil || s.wallClock.Year() < 1900 {
 		return s, fmt.Errorf("%q, not a date", truncateForMessage(value))
 	}
 	if utc && !s.date {
@@ -45,9 +45,9 @@ func parseICSTime(l contentLine, value string) (s icsTime, err error) {
 // in returns the wall-clock time of s in zone. Only UTC stamps are converted.
 func (s icsTime) in(zone *time.Location) time.Time {
 	if s.zone != time.UTC || s.date {
-		return s.shown
+		return s.wallClock
 	}
-	at := s.shown.In(zone)
+	at := s.wallClock.In(zone)
 	return time.Date(at.Year(), at.Month(), at.Day(), at.Hour(), at.Minute(), at.Second(), 0, time.UTC)
 }
 
@@ -56,10 +56,10 @@ func isMidnight(at time.Time) bool { return at.Hour() == 0 && at.Minute() == 0 }
 // dayOf returns the date of s in zone. Midnight UTC keeps its UTC date, because some
 // applications write all-day events that way.
 func (s icsTime) dayOf(zone *time.Location) int {
-	if at := s.in(zone); isMidnight(at) || !isMidnight(s.shown) {
+	if at := s.in(zone); isMidnight(at) || !isMidnight(s.wallClock) {
 		return dayNumber(at)
 	}
-	return dayNumber(s.shown)
+	return dayNumber(s.wallClock)
 }
 
 func dayNumber(at time.Time) int { return int(at.Truncate(24*time.Hour).Unix() / 86400) }
@@ -93,20 +93,20 @@ func (e *calendarEvent) daySpan(zone *time.Location) (first, n int, err error) {
 			return 0, 0, fmt.Errorf("DTEND is %w", err)
 		}
 	}
-	lasts, err := parseDuration(e.duration)
+	length, err := parseDuration(e.duration)
 	if err != nil {
 		return 0, 0, err
 	}
-	first, n, whole := wholeDays(begin, end, lasts, zone)
+	first, n, whole := wholeDays(begin, end, length, zone)
 	switch {
 	case whole:
 	case begin.date:
 		// RFC 5545 requires a date as the end too, but some published calendars have a time. The
 		// event then includes the day on which it ends, as written.
-		first = dayNumber(begin.shown)
-		n = max(1, dayNumber(end.shown.Add(lasts))-first+1)
+		first = dayNumber(begin.wallClock)
+		n = max(1, dayNumber(end.wallClock.Add(length))-first+1)
 	default:
-		return 0, 0, errTimes
+		return 0, 0, errNotAllDay
 	}
 	if n > MaxEventDays {
 		return 0, 0, fmt.Errorf("the event lasts %d days, at most %d are allowed", n, MaxEventDays)
@@ -116,9 +116,9 @@ func (e *calendarEvent) daySpan(zone *time.Location) (first, n int, err error) {
 
 // wholeDays returns the first date and length of an event that runs from midnight to midnight. A
 // UTC event may do so in the schedule's zone or in UTC.
-func wholeDays(begin, end icsTime, lasts time.Duration, zone *time.Location) (first, n int, whole bool) {
+func wholeDays(begin, end icsTime, length time.Duration, zone *time.Location) (first, n int, whole bool) {
 	for _, at := range []*time.Location{zone, time.UTC} {
-		from, to := begin.in(at), end.in(at).Add(lasts)
+		from, to := begin.in(at), end.in(at).Add(length)
 		if to.Hour() == 23 && to.Minute() == 59 {
 			to = to.Truncate(24 * time.Hour).Add(24 * time.Hour)
 		}

@@ -12,7 +12,7 @@ import (
 
 // isRecurring reports whether the event can have more than one occurrence.
 func (e *calendarEvent) isRecurring() bool {
-	return len(e.rules)+len(e.more) > 0 && e.instance.value == ""
+	return len(e.rules)+len(e.extraDates) > 0 && e.instance.value == ""
 }
 
 // occurrenceDates returns the start dates of the occurrences that overlap the wanted range, and their
@@ -25,14 +25,14 @@ func (e *calendarEvent) occurrenceDates(opts HolidayOptions, r *recurrenceExpand
 	if strings.EqualFold(e.instance.param("RANGE"), "THISANDFUTURE") {
 		return nil, 0, errors.New("moving an occurrence and all later ones is not supported")
 	}
-	without, err := parseDates("EXDATE", e.without, opts.Zone)
+	without, err := parseDates("EXDATE", e.excludedDates, opts.Zone)
 	if err != nil {
 		return nil, 0, err
 	}
-	if e.never && e.isRecurring() {
+	if e.hasExclusionRule && e.isRecurring() {
 		return nil, 0, errors.New("exclusion rules (EXRULE) are not supported")
 	}
-	rules, dates := e.rules, e.more
+	rules, dates := e.rules, e.extraDates
 	if !e.isRecurring() {
 		rules, dates = nil, nil
 	}
@@ -150,8 +150,8 @@ func lastRecurrenceDay(until icsTime, begin contentLine, zone *time.Location) in
 		}
 		return dayNumber(until.in(zone))
 	}
-	if until.zone == time.UTC && until.shown.Equal(until.shown.Truncate(24*time.Hour)) {
-		return dayNumber(until.shown) // a date written as midnight
+	if until.zone == time.UTC && until.wallClock.Equal(until.wallClock.Truncate(24*time.Hour)) {
+		return dayNumber(until.wallClock) // a date written as midnight
 	}
 	return dayNumber(until.in(zone))
 }

@@ -35,7 +35,7 @@ type loadedZone struct {
 // An observance is a STANDARD or DAYLIGHT component: a UTC offset and the times at which it starts.
 type observance struct {
 	start, from, to, rule string
-	more                  []string // RDATE
+	extraDates            []string // RDATE
 }
 
 // parseFileZones collects a file's VTIMEZONE components.
@@ -73,7 +73,7 @@ func (o *observance) setProperty(name, value string) {
 	case "RRULE":
 		o.rule = value
 	case "RDATE":
-		o.more = append(o.more, strings.Split(value, ",")...)
+		o.extraDates = append(o.extraDates, strings.Split(value, ",")...)
 	}
 }
 
@@ -174,7 +174,7 @@ const localLayout = "20060102T150405"
 
 // startTimes returns the wall-clock times at which the observance starts. from is the offset before it.
 func (o observance) startTimes(from int) (list []time.Time, err error) {
-	for _, text := range append([]string{o.start}, o.more...) {
+	for _, text := range append([]string{o.start}, o.extraDates...) {
 		at, err := time.Parse(localLayout, strings.TrimSuffix(text, "Z"))
 		if err != nil {
 			return nil, fmt.Errorf("has the invalid start %q", truncateForMessage(text))

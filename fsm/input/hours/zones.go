@@ -35,8 +35,8 @@ var loaded sync.Map // name to *time.Location; there are some 600
 
 // An UnknownZoneError reports an unknown time zone name, with suggestions.
 type UnknownZoneError struct {
-	Name  string
-	Maybe []string // up to three, best first
+	Name        string
+	Suggestions []string // up to three, best first
 }
 
 // Error implements error.
@@ -44,8 +44,8 @@ func (e *UnknownZoneError) Error() string {
 	hint := "use a name such as Europe/Berlin or America/New_York"
 	if fixed := fixedZone(e.Name); fixed != "" {
 		hint = fmt.Sprintf("did you mean %s? That is %s, because this database counts hours west of Greenwich; a name such as Europe/Berlin also follows daylight saving time", fixed, e.Name)
-	} else if len(e.Maybe) > 0 {
-		hint = "did you mean " + strings.Join(e.Maybe, " or ") + "?"
+	} else if len(e.Suggestions) > 0 {
+		hint = "did you mean " + strings.Join(e.Suggestions, " or ") + "?"
 	}
 	return fmt.Sprintf("unknown time zone %q (time zone database %s); %s", e.Name, Version, hint)
 }

@@ -48,7 +48,7 @@ func (d *fixture) applyCommands(commands ...fsm.Command) {
 
 func (d *fixture) apply(items ...fsm.Item) {
 	d.t.Helper()
-	outcomes, err := fsm.Apply(d.state, d.state.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinSemantics: 1, TimeMs: d.nowMs, Items: items})
+	outcomes, err := fsm.Apply(d.state, d.state.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinFeatureLevel: 1, TimeMs: d.nowMs, Items: items})
 	if err != nil || len(outcomes) > 0 && outcomes[0].Rejection != nil {
 		d.t.Fatalf("%v, %+v", err, outcomes)
 	}
@@ -105,31 +105,31 @@ func TestTemplatesOfSchedulesRun(t *testing.T) {
 func TestTemplatesOfRepliesRun(t *testing.T) {
 	inbound := fsm.ReceiveMessage{Inbox: "wa", ID: "m1", From: store.Sender{Address: "+1"}, MintedContact: "q", MintedID: "c1"}
 	outbound := fsm.AddMessage{Conversation: "c1", ID: "m2", Direction: "outbound", MintedID: "c9"}
-	for _, answered := range []bool{false, true} {
+	for _, replied := range []bool{false, true} {
 		d := newTemplateFixture(t, "prompt-transfer", map[string]string{"team": "sales", "seconds": "60"})
 		d.applyCommands(inbound)
 		d.wantAssignee("new", "c1", "ana")
-		if answered {
+		if replied {
 			d.applyCommands(outbound)
 		}
 		d.advanceSeconds(59)
 		d.wantAssignee("in time", "c1", "ana")
 		d.advanceSeconds(2)
-		d.wantAssignee("too late", "c1", map[bool]store.AgentID{false: "ben", true: "ana"}[answered])
+		d.wantAssignee("too late", "c1", map[bool]store.AgentID{false: "ben", true: "ana"}[replied])
 		d.advanceSeconds(300)
-		d.wantAssignee("once", "c1", map[bool]store.AgentID{false: "ben", true: "ana"}[answered])
+		d.wantAssignee("once", "c1", map[bool]store.AgentID{false: "ben", true: "ana"}[replied])
 
 		d = newTemplateFixture(t, "escalate", map[string]string{"team": "sales", "to": "vip", "seconds": "60"})
 		d.applyCommands(fsm.PutPresence{Agent: "ana", Status: "away"}, inbound)
 		d.wantAssignee("new", "c1", "ben")
-		if answered {
+		if replied {
 			d.applyCommands(outbound)
 		}
 		d.applyCommands(fsm.PutPresence{Agent: "ana", Status: "available"})
 		d.advanceSeconds(61)
-		c := d.wantAssignee("escalated", "c1", map[bool]store.AgentID{false: "ana", true: "ben"}[answered])
-		if want := map[bool]uint8{false: 3, true: 0}[answered]; c.Priority != want {
-			t.Errorf("answered %t: priority %d, want %d", answered, c.Priority, want)
+		c := d.wantAssignee("escalated", "c1", map[bool]store.AgentID{false: "ana", true: "ben"}[replied])
+		if want := map[bool]uint8{false: 3, true: 0}[replied]; c.Priority != want {
+			t.Errorf("answered %t: priority %d, want %d", replied, c.Priority, want)
 		}
 	}
 }

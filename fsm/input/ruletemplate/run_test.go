@@ -13,7 +13,7 @@ func mustApply(t *testing.T, s *store.State, n int, c fsm.Command) store.Result 
 	t.Helper()
 	it := fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint("run", n)})
 	it.NotAfterMs = 60_000
-	outcomes, err := fsm.Apply(s, s.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinSemantics: 1, TimeMs: 1000, Items: []fsm.Item{it}})
+	outcomes, err := fsm.Apply(s, s.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinFeatureLevel: 1, TimeMs: 1000, Items: []fsm.Item{it}})
 	if err != nil || outcomes[0].Rejection != nil {
 		t.Fatalf("%+v: %v, %+v", c, err, outcomes)
 	}
@@ -33,7 +33,7 @@ func TestTemplatesRun(t *testing.T) {
 			values := map[string]string{}
 			for _, p := range template.Parameters {
 				if p.Required() || p.Name == "inbox" && inbox != "" {
-					values[p.Name] = fitting[p.Name]
+					values[p.Name] = validValues[p.Name]
 				}
 			}
 			filled, _ := fill(t, name, values)

@@ -14,15 +14,15 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// wanted are the templates that the product promises.
-var wanted = []string{
+// requiredTemplates are the templates that the product promises.
+var requiredTemplates = []string{
 	"round-robin", "round-robin-online", "least-open", "by-shift", "office-hours", "by-language", "language-teams", "by-region", "by-source",
 	"vip", "new-and-returning", "dedicated-agent", "agent-from-field", "tag-team", "qualified-leads", "form-leads", "unassign-after-close",
 	"prompt-transfer", "next-shift", "escalate",
 }
 
-// fitting holds a value for each parameter that is valid in the state from newState.
-var fitting = map[string]string{
+// validValues holds a value for each parameter that is valid in the state from newState.
+var validValues = map[string]string{
 	"team": "sales", "to": "vip", "new": "sales", "returning": "vip", "agent": "ana", "inbox": "wa", "schedule": "office", "shift": "day",
 	"seconds": "60", "tag": "gold", "field": "owner", "form": "landing", "message": "{{agent.name}} is with you", "priority": "2", "fewer_than": "5",
 	"languages": "de=sales, fr=vip", "regions": "US-TX=sales,US-NY=vip", "sources": "ads=sales,news=vip",
@@ -40,7 +40,7 @@ func newState(t *testing.T) *store.State {
 	} {
 		it := fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint(i)})
 		it.NotAfterMs = 60_000
-		outcomes, err := fsm.Apply(s, s.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinSemantics: 1, TimeMs: 1000, Items: []fsm.Item{it}})
+		outcomes, err := fsm.Apply(s, s.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinFeatureLevel: 1, TimeMs: 1000, Items: []fsm.Item{it}})
 		if err != nil || outcomes[0].Rejection != nil {
 			t.Fatalf("%+v: %v, %+v", c, err, outcomes)
 		}
@@ -84,7 +84,7 @@ func TestTemplatesPassLint(t *testing.T) {
 					t.Errorf("%s: parameter %+v", template.Name, p)
 				}
 				if optional || p.Required() {
-					values[p.Name] = fitting[p.Name]
+					values[p.Name] = validValues[p.Name]
 				}
 			}
 			filled, fieldErrors, err := template.Fill(values)
@@ -106,7 +106,7 @@ func TestTemplatesPassLint(t *testing.T) {
 			}
 		}
 	}
-	if !slices.Equal(names, wanted) {
+	if !slices.Equal(names, requiredTemplates) {
 		t.Errorf("there are %q", names)
 	}
 }
@@ -115,7 +115,7 @@ func TestTemplatesPassLint(t *testing.T) {
 func namesTemplateTeam(template Template, filled FilledRule) bool {
 	text, _ := json.Marshal(filled.Document)
 	return !slices.ContainsFunc(template.Parameters, func(p Parameter) bool {
-		return p.Required() && p.Kind != KindTeams && !strings.Contains(string(text), fitting[p.Name])
+		return p.Required() && p.Kind != KindTeams && !strings.Contains(string(text), validValues[p.Name])
 	})
 }
 

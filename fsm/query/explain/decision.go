@@ -51,16 +51,16 @@ func teamAtSeq(state *store.State, h store.TeamHandle, seq uint64) store.Team {
 // fullExplanation returns the full explanation: the trigger, the rules, the outcome and any notes.
 func (s explainer) fullExplanation() string {
 	kind := s.templateKey()
-	how, known := kinds[kind]
+	template, known := kinds[kind]
 	if !known {
-		how = decisionKindTemplate{text: "Decided by " + humanizeValue(kind) + ": the assignee is {assignee}."}
+		template = decisionKindTemplate{text: "Decided by " + humanizeValue(kind) + ": the assignee is {assignee}."}
 	}
 	var text []string
 	opening, asked := "", DescribeRuleMatches(s.state, s.decision)
-	if how.describe != nil {
-		how.text = how.describe(s)
+	if template.describe != nil {
+		template.text = template.describe(s)
 	}
-	if !how.alone {
+	if !template.includesTrigger {
 		off := s.withTriggerActor()
 		phrase := off.triggerTemplate()
 		opening = off.expandTemplate(phrase)
@@ -72,7 +72,7 @@ func (s explainer) fullExplanation() string {
 			text = append(text, s.describePreviousState(strings.Contains(phrase, "onversation}")))
 		}
 	}
-	text = append(text, how.text)
+	text = append(text, template.text)
 	text = append(text, s.leadOutcome())
 	for _, note := range s.decision.Notes {
 		phrase, known := note.Sentence()
@@ -97,11 +97,11 @@ var placeholderPattern = regexp.MustCompile(`\{[A-Za-z]+\}`)
 func (s explainer) expandTemplate(text string) string {
 	text = strings.ReplaceAll(text, "{cause}", s.describeCause()) // a cause contains placeholders itself
 	if s.isLead() {
-		text = nowhere.Replace(text)
+		text = inboxRemover.Replace(text)
 	}
 	text = placeholderPattern.ReplaceAllStringFunc(text, func(name string) string {
-		if say, known := placeholders[name]; known {
-			return say(s)
+		if expand, known := placeholders[name]; known {
+			return expand(s)
 		}
 		return name
 	})

@@ -16,8 +16,8 @@ var arrivals = map[string]bool{
 
 // A decisionKindTemplate is the template for one kind of decision.
 type decisionKindTemplate struct {
-	text  string
-	alone bool // the template includes the trigger
+	text            string
+	includesTrigger bool // the template includes the trigger
 
 	describe func(explainer) string // replaces text if the template depends on the decision
 }
@@ -38,15 +38,15 @@ var kinds = map[string]decisionKindTemplate{
 	"rule":             {text: "The rule assigned it to {assignee}. No turn was used."},
 	"fallback":         {describe: explainFallback},
 	"offer":            {text: "{Step} {Asks} {Only} {Last} {Passed} {Next} and received an offer, with {answerTime} to accept."},
-	kindAccepted:       {text: "{Answer} {Conversation} was assigned to {assignee}, using a turn.", alone: true},
-	"claim":            {text: "{Assignee} claimed {conversation}{asked}. No turn was used.", alone: true},
-	"manual":           {text: "{Actor} assigned {conversation} to {assignee}. No turn was used.", alone: true},
-	"transfer":         {describe: explainTransfer, alone: true},
-	"requeue":          {text: "{Conversation} was requeued in {team}.", alone: true},
-	"escalation":       {describe: explainEscalatedAssignment, alone: true},
-	"unassign":         {describe: explainUnassignment, alone: true},
+	kindAccepted:       {text: "{Answer} {Conversation} was assigned to {assignee}, using a turn.", includesTrigger: true},
+	"claim":            {text: "{Assignee} claimed {conversation}{asked}. No turn was used.", includesTrigger: true},
+	"manual":           {text: "{Actor} assigned {conversation} to {assignee}. No turn was used.", includesTrigger: true},
+	"transfer":         {describe: explainTransfer, includesTrigger: true},
+	"requeue":          {text: "{Conversation} was requeued in {team}.", includesTrigger: true},
+	"escalation":       {describe: explainEscalatedAssignment, includesTrigger: true},
+	"unassign":         {describe: explainUnassignment, includesTrigger: true},
 	"waiting":          {text: "{Step} {cause} {Only} {Absent} {Place} {Later}"},
-	"undo":             {describe: explainUndo, alone: true},
+	"undo":             {describe: explainUndo, includesTrigger: true},
 	"deputy":           {text: "{Absent} It was assigned to the deputy, {assignee}. No turn was used."},
 	"bot":              {text: "It was assigned to {assignee}, the bot of {inbox}. No turn was used."},
 }

@@ -34,28 +34,28 @@ func CompareDeep(before, after any) []Change {
 // A differ holds the options of one comparison.
 type differ struct{ deep bool }
 
-func (how differ) compare(found []Change, at string, before, after any) []Change {
+func (d differ) compare(found []Change, at string, before, after any) []Change {
 	if reflect.DeepEqual(before, after) {
 		return found
 	}
 	objectBefore, isObject := before.(map[string]any)
 	objectAfter, staysObject := after.(map[string]any)
 	if isObject && staysObject {
-		return how.compareObjects(found, at, objectBefore, objectAfter)
+		return d.compareObjects(found, at, objectBefore, objectAfter)
 	}
 	listBefore, isList := before.([]any)
 	listAfter, staysList := after.([]any)
 	if isList && staysList {
-		return how.compareLists(found, at, listBefore, listAfter)
+		return d.compareLists(found, at, listBefore, listAfter)
 	}
 	return append(found, Change{at, before, after})
 }
 
-func (how differ) compareObjects(found []Change, at string, before, after map[string]any) []Change {
+func (d differ) compareObjects(found []Change, at string, before, after map[string]any) []Change {
 	both := maps.Clone(before)
 	maps.Copy(both, after)
 	for _, name := range slices.Sorted(maps.Keys(both)) {
-		found = how.compare(found, at+"/"+strings.NewReplacer("~", "~0", "/", "~1").Replace(name), before[name], after[name])
+		found = d.compare(found, at+"/"+strings.NewReplacer("~", "~0", "/", "~1").Replace(name), before[name], after[name])
 	}
 	return found
 }
@@ -66,7 +66,7 @@ const maxCells = 250_000
 
 // compareLists trims the common prefix and suffix, then diffs the rest along a longest common
 // subsequence.
-func (how differ) compareLists(found []Change, at string, before, after []any) []Change {
+func (d differ) compareLists(found []Change, at string, before, after []any) []Change {
 	b, a := formatElements(before), formatElements(after)
 	skip := 0
 	for skip < len(b) && skip < len(a) && b[skip] == a[skip] {
@@ -97,8 +97,8 @@ func (how differ) compareLists(found []Change, at string, before, after []any) [
 		switch {
 		case i < len(b) && j < len(a) && b[i] == a[j]:
 			i, j = i+1, j+1
-		case how.deep && i < len(b) && j < len(a) && common[i+1][j+1] == common[i][j] && shareAnyField(before[skip+i], after[skip+j]):
-			found = how.compare(found, at+"/"+strconv.Itoa(skip+j), before[skip+i], after[skip+j])
+		case d.deep && i < len(b) && j < len(a) && common[i+1][j+1] == common[i][j] && shareAnyField(before[skip+i], after[skip+j]):
+			found = d.compare(found, at+"/"+strconv.Itoa(skip+j), before[skip+i], after[skip+j])
 			i, j = i+1, j+1
 		case j == len(a) || i < len(b) && common[i+1][j] >= common[i][j+1]:
 			found = append(found, Change{at + "/" + strconv.Itoa(skip+i), before[skip+i], nil})

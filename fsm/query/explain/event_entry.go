@@ -22,8 +22,8 @@ func (s explainer) eventEntry() string {
 	}
 	event := s.rec.Event
 	s.decision = &store.Decision{Trigger: event}
-	if how, known := eventTexts[event.String()]; known {
-		return how(s)
+	if template, known := eventTexts[event.String()]; known {
+		return template(s)
 	}
 	if phrase, known := s.briefEvent(event); known {
 		return phrase

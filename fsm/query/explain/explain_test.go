@@ -45,7 +45,7 @@ func (d *fixture) applyAndExplain(actor string, commands ...fsm.Command) {
 		it.NotAfterMs = d.nowMs + store.GeneratedKeyLifetimeMs
 		items = append(items, it)
 	}
-	outcomes, err := fsm.Apply(d.state, d.state.Index+1, fsm.Entry{MinSemantics: 1, TimeMs: d.nowMs, Items: items})
+	outcomes, err := fsm.Apply(d.state, d.state.Index+1, fsm.Entry{MinFeatureLevel: 1, TimeMs: d.nowMs, Items: items})
 	if err != nil {
 		d.t.Fatal(err)
 	}

@@ -33,7 +33,7 @@ func formatValue(v any) string {
 
 // formatObject formats an object, omitting null fields.
 func formatObject(object map[string]any) string {
-	names := slices.DeleteFunc(slices.Clone(first), func(name string) bool { _, there := object[name]; return !there })
+	names := slices.DeleteFunc(slices.Clone(first), func(name string) bool { _, exists := object[name]; return !exists })
 	for _, name := range slices.Sorted(maps.Keys(object)) {
 		if !slices.Contains(first, name) {
 			names = append(names, name)

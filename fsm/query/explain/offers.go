@@ -150,8 +150,8 @@ func (s explainer) startsNewOfferRound() bool {
 // it.
 func describeNextOfferRound(s explainer) string {
 	row, ok := s.state.Conversations.Get(s.rec.Conversation)
-	if !ok || row.Assignment.AgainMs == 0 || !s.isLatestDecision(row) {
+	if !ok || row.Assignment.NextLapMs == 0 || !s.isLatestDecision(row) {
 		return ""
 	}
-	return "The next round of offers starts at " + toTime(row.Assignment.AgainMs).Format(timeLayout) + " UTC."
+	return "The next round of offers starts at " + toTime(row.Assignment.NextLapMs).Format(timeLayout) + " UTC."
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// maxPlace bounds the scan for a queue position.
-const maxPlace = 1000
+// maxQueuePosition bounds the scan for a queue position.
+const maxQueuePosition = 1000
 
 // placeholders maps each placeholder to its expansion. Templates in this package and in package fsm use
 // them.
@@ -151,7 +151,7 @@ func describeQueuePosition(s explainer) string {
 		if number++; c.Handle == row.Handle {
 			break
 		}
-		if number >= maxPlace {
+		if number >= maxQueuePosition {
 			return fmt.Sprintf("More than %d conversations are ahead of it in the queue.", number)
 		}
 	}

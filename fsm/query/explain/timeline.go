@@ -37,7 +37,7 @@ func (s explainer) byActorSuffix() string {
 
 // briefTrigger describes the trigger, unless the outcome or the previous entry shows it.
 func (s explainer) briefTrigger() string {
-	if kinds[s.templateKey()].alone || s.isPrecededByTrigger() || s.continuesEarlierEntry() {
+	if kinds[s.templateKey()].includesTrigger || s.isPrecededByTrigger() || s.continuesEarlierEntry() {
 		return ""
 	}
 	if s.isFreedByOtherOffer() {
@@ -45,7 +45,7 @@ func (s explainer) briefTrigger() string {
 	}
 	s = s.withTriggerActor()
 	switch s.decision.Trigger {
-	case store.FallbackDue, store.QueueResumed, store.AllowanceDue, store.WindowPassed:
+	case store.FallbackDue, store.QueueResumed, store.AllowanceDue, store.RateWindowPassed:
 		return "" // a timer, which adds nothing to the outcome
 	}
 	if phrase, known := s.briefEvent(s.decision.Trigger); known {
@@ -115,11 +115,11 @@ func (s explainer) briefOutcome() string {
 	if s.templateKey() == "rule" && d.Rule != "" {
 		return s.describeAssigneeChange() + " by " + ruleName(s.state, store.RuleID(d.Rule))
 	}
-	how, known := briefKinds[s.templateKey()]
+	template, known := briefKinds[s.templateKey()]
 	if !known {
-		how = " by " + humanizeValue(s.templateKey())
+		template = " by " + humanizeValue(s.templateKey())
 	}
-	return s.describeAssigneeChange() + how + s.briefDetails()
+	return s.describeAssigneeChange() + template + s.briefDetails()
 }
 
 // describeAssigneeChange names the new assignee, and the previous one if there was another.

@@ -45,8 +45,8 @@ func (s explainer) leadOutcome() string {
 	return ""
 }
 
-// nowhere removes the inbox from a template, for leads.
-var nowhere = strings.NewReplacer(", in {inbox},", "", ", in {inbox}", "", " in {inbox}", "")
+// inboxRemover removes the inbox from a template, for leads.
+var inboxRemover = strings.NewReplacer(", in {inbox},", "", ", in {inbox}", "", " in {inbox}", "")
 
 // triggerTemplate returns the template that describes what triggered the decision.
 func (s explainer) triggerTemplate() string {

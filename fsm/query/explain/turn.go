@@ -35,7 +35,7 @@ func (d requirementPart) texts(s explainer) (met, unmet string, requires store.R
 		return "have skill " + skillText(need), "does not have skill " + skillText(need), store.Requirement{Skills: []store.SkillNeed{need}}, true
 	case "not":
 		name := d.value
-		if row, there := s.state.Agents.ByID(store.AgentID(d.value)); there {
+		if row, exists := s.state.Agents.ByID(store.AgentID(d.value)); exists {
 			name = agentName(s.state, row.Handle)
 		}
 		return "are not " + name, "excluded from this conversation", store.Requirement{Not: []store.AgentID{store.AgentID(d.value)}}, true
@@ -71,10 +71,10 @@ func describeRequirements(s explainer) string {
 	var parts []string
 	for _, d := range s.recordedRequirements() {
 		met, _, _, known := d.texts(s)
-		switch inbox, there := s.state.Inboxes.ByID(store.InboxID(d.value)); {
+		switch inbox, exists := s.state.Inboxes.ByID(store.InboxID(d.value)); {
 		case known:
 			parts = append(parts, met)
-		case d.name == "inbox" && there:
+		case d.name == "inbox" && exists:
 			parts = append(parts, "may be assigned in inbox "+isolateBidi(inbox.Name))
 		default:
 			parts = append(parts, "match "+d.name+"="+d.value)

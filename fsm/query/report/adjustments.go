@@ -31,8 +31,8 @@ var adjustmentEvents = map[store.EventType]struct {
 // addAdjustment adds the record with the given id, which is one of the events in adjusting.
 func (l *EventLedger) addAdjustment(s *store.State, id store.RecordID) {
 	rec, _ := s.Records.ByID(id)
-	how := adjustmentEvents[rec.Event]
-	l.adjustments = append(l.adjustments, TurnAdjustment{rec.TimeMs, rec.Team, rec.Agent, how.kind, how.sign * int(max(rec.Turns, 1)), rec.Reason, rec.Actor})
+	adjustment := adjustmentEvents[rec.Event]
+	l.adjustments = append(l.adjustments, TurnAdjustment{rec.TimeMs, rec.Team, rec.Agent, adjustment.kind, adjustment.sign * int(max(rec.Turns, 1)), rec.Reason, rec.Actor})
 }
 
 // Phrase describes the adjustment, such as "3 turns credited (trade fair)".

@@ -14,15 +14,15 @@ import (
 
 // supportCaseLog holds the customers' waits.
 //
-// Invariant: list, laters and outcomes are in time order.
+// Invariant: list, laterWaits and outcomes are in time order.
 type supportCaseLog struct {
-	list     []supportCase
-	laters   []laterReplyWait
-	outcomes []slaOutcome
-	threads  []latestCaseRef // in handle order
+	list        []supportCase
+	laterWaits  []laterReplyWait
+	outcomes    []slaOutcome
+	latestCases []latestCaseRef // in handle order
 
-	// Cases and laters are referred to by number, from 1. These are the counts of forgotten ones.
-	casesGone, latersGone int
+	// Cases and later waits are referred to by number, from 1. These are the counts of forgotten ones.
+	casesDeleted, laterWaitsDeleted int
 
 	silentSeq uint64 // the command that last opened a conversation without a customer's message
 }
@@ -55,23 +55,23 @@ type replyWait struct {
 
 // A supportCase holds the times of one case.
 type supportCase struct {
-	handle    store.ConversationHandle
-	arrivedMs int64
-	inbox     store.InboxHandle // of arrival; 0: a lead
-	left      []teamStay        // the teams that had it before, in time order
-	now       inboxTeam         // the current inbox and team
-	waited    interval          // until the first assignment
-	replied   replyWait         // until the first reply
-	resolved  interval          // until the close
+	handle      store.ConversationHandle
+	arrivedMs   int64
+	inbox       store.InboxHandle // of arrival; 0: a lead
+	formerTeams []teamStay        // the teams that had it before, in time order
+	current     inboxTeam         // the current inbox and team
+	waited      interval          // until the first assignment
+	replied     replyWait         // until the first reply
+	resolved    interval          // until the close
 
-	judgedMs  int64    // of its first service level event; 0: none
-	abandoned interval // the wait that its latest close ended, if the customer left
+	slaEventMs int64    // of its first service level event; 0: none
+	abandoned  interval // the wait that its latest close ended, if the customer left
 
 	assignee   store.AgentHandle // the person who has it, or had it when it was closed
 	assigneeMs int64             // when assignee last changed
 	pending    bool              // assigned to a bot, or awaiting handoff
 	keptOpen   bool              // a lead that its assignee answers by working it, not by getting it
-	later      int               // number of the open wait for a later reply; 0: none
+	laterWait  int               // number of the open wait for a later reply; 0: none
 	returning  bool              // the case began when the customer wrote after a close
 	closedMs   int64             // of the close that a reopening without a message undid
 }
@@ -152,7 +152,7 @@ func (l *supportCaseLog) addRecord(rec *store.Record, staff agentDirectory) {
 	c, number := l.caseOf(rec)
 	if c == nil {
 		if at, known := l.findCaseRef(rec.Conversation); known && rec.Decision != nil {
-			l.threads[at].person = staff.unlessBot(rec.Decision.Assignee)
+			l.latestCases[at].person = staff.unlessBot(rec.Decision.Assignee)
 		}
 		return
 	}
@@ -170,9 +170,9 @@ func (l *supportCaseLog) addRecord(rec *store.Record, staff agentDirectory) {
 	if rec.Decision != nil {
 		c.applyDecision(rec, staff)
 	}
-	if isCustomerMessage(rec) && c.replied.hasEnded() && c.later == 0 {
-		l.laters = appendOne(l.laters, laterReplyWait{replyWait: replyWait{interval: interval{fromMs: rec.TimeMs}}, inboxTeam: from, number: number})
-		c.later = l.latersGone + len(l.laters)
+	if isCustomerMessage(rec) && c.replied.hasEnded() && c.laterWait == 0 {
+		l.laterWaits = appendOne(l.laterWaits, laterReplyWait{replyWait: replyWait{interval: interval{fromMs: rec.TimeMs}}, inboxTeam: from, number: number})
+		c.laterWait = l.laterWaitsDeleted + len(l.laterWaits)
 	}
 }
 
@@ -184,24 +184,24 @@ func (l *supportCaseLog) correctFromDeskMessage(rec *store.Record) {
 	last := len(l.list) - 1
 	if rec.Event == store.MessageSent && rec.Seq == l.silentSeq && last >= 0 && l.list[last].handle == rec.Conversation {
 		at, _ := l.findCaseRef(rec.Conversation)
-		l.threads[at].person = l.list[last].assignee
-		l.list, l.threads[at].number = l.list[:last], 0 // an agent started the ticket, so no customer waits
+		l.latestCases[at].person = l.list[last].assignee
+		l.list, l.latestCases[at].number = l.list[:last], 0 // an agent started the ticket, so no customer waits
 	}
 	if !rec.Returned {
 		return
 	}
 	if at, known := l.findCaseRef(rec.Conversation); known {
-		if c := l.caseByNumber(l.threads[at].number); c != nil && c.closedMs != 0 {
+		if c := l.caseByNumber(l.latestCases[at].number); c != nil && c.closedMs != 0 {
 			c.resolved.toMs = c.closedMs // the message starts a new case
 		}
 	}
 }
 
 func (l *supportCaseLog) findCaseRef(handle store.ConversationHandle) (at int, known bool) {
-	if at = len(l.threads); at == 0 || l.threads[at-1].handle < handle {
+	if at = len(l.latestCases); at == 0 || l.latestCases[at-1].handle < handle {
 		return at, false
 	}
-	return slices.BinarySearchFunc(l.threads, handle, func(t latestCaseRef, h store.ConversationHandle) int { return cmp.Compare(t.handle, h) })
+	return slices.BinarySearchFunc(l.latestCases, handle, func(t latestCaseRef, h store.ConversationHandle) int { return cmp.Compare(t.handle, h) })
 }
 
 // isCustomerMessage reports whether rec is a customer's message in an existing conversation.
@@ -219,11 +219,11 @@ func (l *supportCaseLog) caseOf(rec *store.Record) (*supportCase, int) {
 		if !opens && !returns {
 			return nil, 0 // its opening has been forgotten
 		}
-		l.threads = appendOne(l.threads, latestCaseRef{})
-		copy(l.threads[at+1:], l.threads[at:]) // nothing, unless an old conversation returns
-		l.threads[at] = latestCaseRef{handle: rec.Conversation, sinceMs: rec.TimeMs}
+		l.latestCases = appendOne(l.latestCases, latestCaseRef{})
+		copy(l.latestCases[at+1:], l.latestCases[at:]) // nothing, unless an old conversation returns
+		l.latestCases[at] = latestCaseRef{handle: rec.Conversation, sinceMs: rec.TimeMs}
 	}
-	t := &l.threads[at]
+	t := &l.latestCases[at]
 	c := l.caseByNumber(t.number)
 	switch {
 	case c != nil && (!returns || !c.isClosed()):
@@ -236,7 +236,7 @@ func (l *supportCaseLog) caseOf(rec *store.Record) (*supportCase, int) {
 		waited: start, replied: replyWait{interval: start}, resolved: start, assigneeMs: rec.TimeMs, keptOpen: rec.Routing.KeepOpen,
 		returning: returns && (c != nil || !known)})
 	assigned := t.number == 0 && t.person != 0 && !returns && rec.Decision == nil // before the customer replied
-	t.sinceMs, t.number = rec.TimeMs, l.casesGone+len(l.list)
+	t.sinceMs, t.number = rec.TimeMs, l.casesDeleted+len(l.list)
 	if c = l.caseByNumber(t.number); assigned {
 		c.assignee, c.waited.toMs = t.person, rec.TimeMs
 	}
@@ -245,19 +245,19 @@ func (l *supportCaseLog) caseOf(rec *store.Record) (*supportCase, int) {
 
 // caseByNumber returns a case, or nil if it has been forgotten.
 func (l *supportCaseLog) caseByNumber(number int) *supportCase {
-	if number <= l.casesGone {
+	if number <= l.casesDeleted {
 		return nil
 	}
-	return &l.list[number-l.casesGone-1]
+	return &l.list[number-l.casesDeleted-1]
 }
 
 // detachLaterWait returns c's open wait for a later reply, or nil, and detaches it.
 func (l *supportCaseLog) detachLaterWait(c *supportCase) *laterReplyWait {
-	number := c.later
-	if c.later = 0; number <= l.latersGone {
+	number := c.laterWait
+	if c.laterWait = 0; number <= l.laterWaitsDeleted {
 		return nil
 	}
-	return &l.laters[number-l.latersGone-1]
+	return &l.laterWaits[number-l.laterWaitsDeleted-1]
 }
 
 // addSLAOutcome records a service level event for the conversation's latest case.
@@ -266,9 +266,9 @@ func (l *supportCaseLog) addSLAOutcome(rec *store.Record) {
 	if !known {
 		return
 	}
-	number := l.threads[at].number
+	number := l.latestCases[at].number
 	if c := l.caseByNumber(number); c != nil {
-		c.judgedMs = cmp.Or(c.judgedMs, rec.TimeMs)
+		c.slaEventMs = cmp.Or(c.slaEventMs, rec.TimeMs)
 		l.outcomes = appendOne(l.outcomes, slaOutcome{ms: rec.TimeMs, inboxTeam: inboxTeam{rec.Inbox, rec.Team}, agent: rec.Agent, number: number, met: rec.Event == store.ServiceLevelMet})
 	}
 }
@@ -280,7 +280,7 @@ func (l *supportCaseLog) closeCase(c *supportCase, number int, rec *store.Record
 	_, byAgent := staff.named[rec.Actor]
 	if !c.waited.hasEnded() && !c.replied.hasEnded() && !c.pending && !c.isLead() && !byAgent && !strings.HasPrefix(rec.Actor, "rule:") {
 		c.abandoned = interval{c.waited.fromMs, rec.TimeMs}
-		l.outcomes = appendOne(l.outcomes, slaOutcome{ms: rec.TimeMs, inboxTeam: c.now, number: number, leftSeq: rec.Seq})
+		l.outcomes = appendOne(l.outcomes, slaOutcome{ms: rec.TimeMs, inboxTeam: c.current, number: number, leftSeq: rec.Seq})
 	}
 	if wait := l.detachLaterWait(c); wait != nil {
 		wait.abandoned = true
@@ -334,11 +334,11 @@ func (l *supportCaseLog) dropBefore(beforeMs int64) {
 	if 2*old <= len(l.list) {
 		return
 	}
-	l.list, l.casesGone = dropFirst(l.list, old), l.casesGone+old
-	old = firstIndexFrom(l.laters, beforeMs)
-	l.laters, l.latersGone = dropFirst(l.laters, old), l.latersGone+old
+	l.list, l.casesDeleted = dropFirst(l.list, old), l.casesDeleted+old
+	old = firstIndexFrom(l.laterWaits, beforeMs)
+	l.laterWaits, l.laterWaitsDeleted = dropFirst(l.laterWaits, old), l.laterWaitsDeleted+old
 	l.outcomes = dropFirst(l.outcomes, firstIndexFrom(l.outcomes, beforeMs))
-	l.threads = slices.DeleteFunc(l.threads, func(t latestCaseRef) bool { return t.sinceMs < beforeMs })
+	l.latestCases = slices.DeleteFunc(l.latestCases, func(t latestCaseRef) bool { return t.sinceMs < beforeMs })
 }
 
 // A timed value belongs to the period that contains its time.

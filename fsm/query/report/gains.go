@@ -81,7 +81,7 @@ func (l *teamTurns) attributeTurnDeviations() {
 		}
 		explain(GainWithdrawn, withdrawnOfAll*m.fair/float64(max(l.turns, 1))-float64(m.withdrawn))
 		explain(GainOthersSkipped, lostByAll-m.lostTurns())
-		if l.makesUp {
+		if l.catchesUp {
 			explain(GainMadeUp, m.lostTurns())
 		}
 		if math.Abs(rest) <= float64(max(len(l.cursors), 1)) {

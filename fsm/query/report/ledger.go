@@ -13,16 +13,16 @@ import (
 
 // An EventLedger is a node's summary of the event history. It is safe for concurrent use.
 type EventLedger struct {
-	mu    sync.RWMutex
-	read  store.RecordID // the last record read
-	index uint64         // Raft index of the state last read
-	slots []ringVisit
-	cases supportCaseLog
+	mu       sync.RWMutex
+	lastRead store.RecordID // the last record read
+	index    uint64         // Raft index of the state last read
+	slots    []ringVisit
+	cases    supportCaseLog
 
-	adjustments []TurnAdjustment   // in record order
-	direct      []directAssignment // in record order
-	demands     []requirementEntry // in record order
-	actions     agentActionLog
+	adjustments  []TurnAdjustment   // in record order
+	direct       []directAssignment // in record order
+	requirements []requirementEntry // in record order
+	actions      agentActionLog
 
 	wentFirst map[store.AgentHandle]uint8 // the slot.first of each agent's latest offer
 }
@@ -63,7 +63,7 @@ func (l *EventLedger) Follow(ctx context.Context, view func() *store.State) {
 func (l *EventLedger) catchUp(s *store.State) {
 	newest := s.Records.NewestRecordID()
 	l.mu.RLock()
-	done := newest.Compare(l.read) <= 0 && s.Index <= l.index
+	done := newest.Compare(l.lastRead) <= 0 && s.Index <= l.index
 	l.mu.RUnlock()
 	if done {
 		return
@@ -73,15 +73,15 @@ func (l *EventLedger) catchUp(s *store.State) {
 	if s.Index < l.index {
 		return // another goroutine has caught up
 	}
-	if _, there := s.Records.ByID(l.read); !there && !l.read.IsZero() && !s.Deleted.HasDeletedAfter(l.read) && l.read != s.Deleted.Last {
-		l.read, l.slots, l.cases, l.adjustments, l.direct, l.demands = store.RecordID{}, nil, supportCaseLog{}, nil, nil, nil // the cluster was restored from a snapshot
+	if _, exists := s.Records.ByID(l.lastRead); !exists && !l.lastRead.IsZero() && !s.Deleted.HasDeletedAfter(l.lastRead) && l.lastRead != s.Deleted.Last {
+		l.lastRead, l.slots, l.cases, l.adjustments, l.direct, l.requirements = store.RecordID{}, nil, supportCaseLog{}, nil, nil, nil // the cluster was restored from a snapshot
 		l.actions = agentActionLog{}
 	}
 	staff := newAgentDirectory(s)
-	for rec := range s.Records.PartialRecords(l.read) {
+	for rec := range s.Records.PartialRecords(l.lastRead) {
 		l.addRecord(s, rec, staff)
 	}
-	l.read, l.index = newest, s.Index
+	l.lastRead, l.index = newest, s.Index
 	l.dropBefore(RetainedSince(s))
 }
 
@@ -90,8 +90,8 @@ func (l *EventLedger) dropBefore(beforeMs int64) {
 	if old := l.firstVisitFrom(beforeMs); 2*old > len(l.slots) {
 		l.slots = dropFirst(l.slots, old)
 	}
-	if old := firstIndexFrom(l.demands, beforeMs); 2*old > len(l.demands) {
-		l.demands = dropFirst(l.demands, old)
+	if old := firstIndexFrom(l.requirements, beforeMs); 2*old > len(l.requirements) {
+		l.requirements = dropFirst(l.requirements, old)
 	}
 	l.adjustments = slices.DeleteFunc(l.adjustments, func(a TurnAdjustment) bool { return a.Ms < beforeMs })
 	if old := firstIndexFrom(l.direct, beforeMs); 2*old > len(l.direct) {

@@ -27,10 +27,10 @@ type Requirements struct {
 type requirementEntry struct {
 	ms int64
 	inboxTeam
-	restriction  string
-	relaxed      store.ConversationHandle // 0 for a decision
-	skipped      uint32
-	took, queued bool
+	restriction      string
+	relaxed          store.ConversationHandle // 0 for a decision
+	skipped          uint32
+	tookTurn, queued bool
 }
 
 func (d requirementEntry) timeMs() int64 { return d.ms }
@@ -44,7 +44,7 @@ func (l *EventLedger) addRequirementEntry(rec *store.Record) {
 	case d == nil || !strings.Contains(d.Restriction, "skill=") && !strings.Contains(d.Restriction, "language=") && !strings.Contains(d.Restriction, "region="):
 		return
 	case d.Turn || rec.Event == store.OfferMade:
-		entry.restriction, entry.took = d.Restriction, d.Turn
+		entry.restriction, entry.tookTurn = d.Restriction, d.Turn
 		for _, count := range d.Counts {
 			if count.Verdict.String() == "requirement" {
 				entry.skipped += count.N
@@ -55,7 +55,7 @@ func (l *EventLedger) addRequirementEntry(rec *store.Record) {
 	default:
 		return
 	}
-	l.demands = appendOne(l.demands, entry)
+	l.requirements = appendOne(l.requirements, entry)
 }
 
 // sumRequirements sums the entries of a period.
@@ -78,7 +78,7 @@ func sumRequirements(entries []requirementEntry, period Period) (all Requirement
 			rows[requirement] = cmp.Or(rows[requirement], &RequirementStats{Requirement: requirement})
 		}
 		row := rows[requirement]
-		if row.Skipped += int(entry.skipped); entry.took {
+		if row.Skipped += int(entry.skipped); entry.tookTurn {
 			row.Turns++
 		} else if entry.queued {
 			row.Queued++

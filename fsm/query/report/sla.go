@@ -49,9 +49,9 @@ func ratioInTenths(sum, n int) (float64, bool) {
 
 // serviceLevelTargetCache caches the current target percentage of each inbox and team.
 type serviceLevelTargetCache struct {
-	state   *store.State
-	percent map[inboxTeam]int
-	had     map[revisionKey]bool // whether a revision of a team or inbox has a target
+	state     *store.State
+	percent   map[inboxTeam]int
+	hasTarget map[revisionKey]bool // whether a revision of a team or inbox has a target
 }
 
 type revisionKey struct {
@@ -75,7 +75,7 @@ func (t serviceLevelTargetCache) hadTarget(owner store.ResourceRef, seq uint64) 
 		return false
 	}
 	key := revisionKey{owner, revision.Revision}
-	had, known := t.had[key]
+	had, known := t.hasTarget[key]
 	if !known {
 		if owner.Kind == store.ResourceTeam {
 			team, _ := store.DecodeRevisionRow[store.Team](revision) // a row that cannot be read has no target
@@ -84,7 +84,7 @@ func (t serviceLevelTargetCache) hadTarget(owner store.ResourceRef, seq uint64) 
 			inbox, _ := store.DecodeRevisionRow[store.Inbox](revision)
 			had = inbox.ServiceLevel.WithinMs != 0
 		}
-		t.had[key] = had
+		t.hasTarget[key] = had
 	}
 	return had
 }
@@ -98,7 +98,7 @@ func (l *supportCaseLog) outcomesOf(period Period, targets serviceLevelTargetCac
 			if c == nil || c.arrivedMs < period.FromMs || c.arrivedMs >= period.ToMs {
 				continue
 			}
-			if o.leftSeq != 0 && (!c.isAbandoned() || c.abandoned.toMs != o.ms || c.judgedMs != 0 || !targets.hadTargetAt(o.inboxTeam, o.leftSeq)) {
+			if o.leftSeq != 0 && (!c.isAbandoned() || c.abandoned.toMs != o.ms || c.slaEventMs != 0 || !targets.hadTargetAt(o.inboxTeam, o.leftSeq)) {
 				continue
 			}
 			if row := c.attributedTo(o.ms); period.Counts(row.inbox, row.team) && !yield(o, c) {

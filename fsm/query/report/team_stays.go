@@ -17,13 +17,13 @@ type teamStay struct {
 // moveTo records the case's inbox and team from ms on. A team that passes it on at once has no stay.
 func (c *supportCase) moveTo(to inboxTeam, ms int64) {
 	sinceMs := c.arrivedMs
-	if n := len(c.left); n > 0 {
-		sinceMs = c.left[n-1].toMs
+	if n := len(c.formerTeams); n > 0 {
+		sinceMs = c.formerTeams[n-1].toMs
 	}
-	if to.team != c.now.team && ms > sinceMs {
-		c.left = append(c.left, teamStay{c.now.team, ms})
+	if to.team != c.current.team && ms > sinceMs {
+		c.formerTeams = append(c.formerTeams, teamStay{c.current.team, ms})
 	}
-	c.now = to
+	c.current = to
 }
 
 // splitByTeam divides a period among the teams that had the case, in order. The last part is that of
@@ -31,7 +31,7 @@ func (c *supportCase) moveTo(to inboxTeam, ms int64) {
 func (c *supportCase) splitByTeam(period interval) iter.Seq2[store.TeamHandle, interval] {
 	return func(yield func(store.TeamHandle, interval) bool) {
 		rest := period
-		for _, s := range c.left {
+		for _, s := range c.formerTeams {
 			if rest.hasEnded() && s.toMs > rest.toMs {
 				yield(s.team, rest)
 				return
@@ -43,7 +43,7 @@ func (c *supportCase) splitByTeam(period interval) iter.Seq2[store.TeamHandle, i
 				rest.fromMs = s.toMs
 			}
 		}
-		yield(c.now.team, rest)
+		yield(c.current.team, rest)
 	}
 }
 
@@ -51,11 +51,11 @@ func (c *supportCase) splitByTeam(period interval) iter.Seq2[store.TeamHandle, i
 // in which the customer waited longest for the first reply, up to the deadline if that was breached.
 // On a tie it is the later one.
 func (c *supportCase) attributedTo(nowMs int64) inboxTeam {
-	row := inboxTeam{c.inbox, c.now.team}
-	if len(c.left) == 0 {
+	row := inboxTeam{c.inbox, c.current.team}
+	if len(c.formerTeams) == 0 {
 		return row
 	}
-	endMs := cmp.Or(c.judgedMs, c.replied.toMs, c.resolved.toMs, max(nowMs, c.left[len(c.left)-1].toMs))
+	endMs := cmp.Or(c.slaEventMs, c.replied.toMs, c.resolved.toMs, max(nowMs, c.formerTeams[len(c.formerTeams)-1].toMs))
 	spentMs := map[store.TeamHandle]int64{}
 	for team, part := range c.splitByTeam(interval{min(c.replied.fromMs, endMs), endMs}) {
 		if spentMs[team] += part.toMs - part.fromMs; spentMs[team] >= spentMs[row.team] {

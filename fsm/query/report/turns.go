@@ -89,7 +89,7 @@ func (l *EventLedger) summarizeTurns(count *turnCounter, period Period) TurnRepo
 	for _, team := range count.teams {
 		shares.addMembershipChanges(count.state, team.history, period)
 	}
-	shares.Requirements = sumRequirements(l.demands, period)
+	shares.Requirements = sumRequirements(l.requirements, period)
 	for _, a := range l.adjustments {
 		if period.FromMs <= a.Ms && a.Ms < period.ToMs && period.Counts(0, a.Team) {
 			shares.Adjustments = append(shares.Adjustments, a)
@@ -122,15 +122,15 @@ type settledVisit struct {
 
 // A teamTurns is the running account of one team.
 type teamTurns struct {
-	rings   []store.RingRevision       // the current membership, followed by later ones
-	history []store.RingRevision       // every known membership
-	cursors map[store.InboxHandle]bool // the inboxes whose own ring had a turn
-	members float64                    // number of current members
-	weight  float64                    // their total weight
-	due     turnsDue
-	turns   int
-	makesUp bool // a skipped member catches up later
-	at      map[store.AgentHandle]*memberTurnTally
+	rings     []store.RingRevision       // the current membership, followed by later ones
+	history   []store.RingRevision       // every known membership
+	cursors   map[store.InboxHandle]bool // the inboxes whose own ring had a turn
+	members   float64                    // number of current members
+	weight    float64                    // their total weight
+	due       turnsDue
+	turns     int
+	catchesUp bool // a skipped member catches up later
+	at        map[store.AgentHandle]*memberTurnTally
 }
 
 // A turnsDue is the turns due so far to one member. A rule can choose the strategy for each
@@ -220,7 +220,7 @@ func (l *teamTurns) addVisit(at ringVisit) (credit float64) {
 		l.weight++
 		l.members++
 	}
-	l.makesUp = l.makesUp || at.Verdict == rotation.Busier || at.Verdict == rotation.Ahead || len(l.rings) > 0 && l.rings[0].ByWait
+	l.catchesUp = l.catchesUp || at.Verdict == rotation.Busier || at.Verdict == rotation.Ahead || len(l.rings) > 0 && l.rings[0].ByWait
 	if at.TookTurn {
 		if l.turns++; at.first != 0 {
 			m.first[at.first-1]++

@@ -34,10 +34,10 @@ type waitAggregator struct {
 type waitGroupSet [5]uint32
 
 const (
-	noGroup   = 0
-	allGroup  = 1
-	hoursAt   = 2 // index of the first hour group; the week starts on Monday
-	weekHours = 7 * 24
+	noGroup        = 0
+	allGroup       = 1
+	firstHourGroup = 2 // index of the first hour group; the week starts on Monday
+	weekHours      = 7 * 24
 
 	quarterMs = 15 * 60 * 1000 // granularity of time zone offsets
 )
@@ -60,7 +60,7 @@ func (f *Figures) span(which int) *DurationStats {
 func newWaitAggregator(s *store.State, q WaitQuery) *waitAggregator {
 	return &waitAggregator{
 		WaitQuery: q, clock: businessClock{state: s, handle: q.Clock, nowMs: q.NowMs, hours: map[store.InboxHandle]openings{}}, targets: newServiceLevelTargetCache(s),
-		groups: make([]Figures, hoursAt+weekHours),
+		groups: make([]Figures, firstHourGroup+weekHours),
 		teams:  map[store.TeamHandle]uint32{}, inboxes: map[store.InboxHandle]uint32{}, agents: map[store.AgentHandle]uint32{},
 		quarter: -1, days: map[time.Time]uint32{},
 	}
@@ -96,7 +96,7 @@ func (m *waitAggregator) groupSetOf(from inboxTeam, ms int64) uint32 {
 func (m *waitAggregator) groupsExceptTeam(inbox store.InboxHandle, ms int64) waitGroupSet {
 	if quarter := ms / quarterMs; quarter != m.quarter {
 		t := time.UnixMilli(ms).In(m.Zone)
-		m.quarter, m.hour = quarter, hoursAt+uint32((int(t.Weekday())+6)%7*24+t.Hour())
+		m.quarter, m.hour = quarter, firstHourGroup+uint32((int(t.Weekday())+6)%7*24+t.Hour())
 		m.day = groupOf(m, m.days, time.Date(t.Year(), t.Month(), t.Day(), 12, 0, 0, 0, time.UTC))
 	}
 	p := waitGroupSet{allGroup, m.hour, m.day}
@@ -171,10 +171,10 @@ func (m *waitAggregator) addTransferredSample(c *supportCase, wait interval) {
 		}
 	}
 	for team, ms := range spentMs {
-		m.addDurationSample(waited, m.newGroupSet(waitGroupSet{groupOf(m, m.teams, team)}), ms, wait.hasEnded() || team != c.now.team)
+		m.addDurationSample(waited, m.newGroupSet(waitGroupSet{groupOf(m, m.teams, team)}), ms, wait.hasEnded() || team != c.current.team)
 	}
 	if len(spentMs) > 0 {
-		m.addDurationSample(waited, m.newGroupSet(m.groupsExceptTeam(c.inbox, c.arrivedMs)), sumMs, wait.hasEnded() || !m.Counts(c.inbox, c.now.team))
+		m.addDurationSample(waited, m.newGroupSet(m.groupsExceptTeam(c.inbox, c.arrivedMs)), sumMs, wait.hasEnded() || !m.Counts(c.inbox, c.current.team))
 	}
 }
 
@@ -183,21 +183,21 @@ func (m *waitAggregator) addCase(s *store.State, c *supportCase) {
 	wait, waits := c.waited, c.waited.hasEnded()
 	if waiting != nil {
 		wait, waits = interval{fromMs: max(c.waited.fromMs, c.assigneeMs)}, true
-		if m.Counts(c.now.inbox, c.now.team) {
+		if m.Counts(c.current.inbox, c.current.team) {
 			m.waiting = append(m.waiting, WaitingConversation{c.handle, waiting.Assignment.SinceMs})
 		}
 	}
-	if waits && len(c.left) > 0 {
+	if waits && len(c.formerTeams) > 0 {
 		m.addTransferredSample(c, wait)
 	}
 	if !m.Counts(from.inbox, from.team) {
 		return
 	}
-	at, aside := m.groupSetOf(from, c.arrivedMs), c.isUnassignedAndNotWaiting(waiting != nil)
-	if m.eachGroup(at, func(f *Figures) { f.countCase(c, aside) }); aside {
+	at, setAside := m.groupSetOf(from, c.arrivedMs), c.isUnassignedAndNotWaiting(waiting != nil)
+	if m.eachGroup(at, func(f *Figures) { f.countCase(c, setAside) }); setAside {
 		return
 	}
-	if waits && len(c.left) == 0 {
+	if waits && len(c.formerTeams) == 0 {
 		m.addSample(waited, at, c.inbox, wait)
 	}
 	m.addReplyAndClose(at, c)
@@ -225,7 +225,7 @@ func (m *waitAggregator) addReplyAndClose(at uint32, c *supportCase) {
 }
 
 // countCase adds a case to the counts that are not part of a span.
-func (f *Figures) countCase(c *supportCase, aside bool) {
+func (f *Figures) countCase(c *supportCase, setAside bool) {
 	f.Arrived++
 	if c.isLead() {
 		f.Leads++
@@ -233,7 +233,7 @@ func (f *Figures) countCase(c *supportCase, aside bool) {
 	if c.returning {
 		f.Returning++
 	}
-	if aside {
+	if setAside {
 		f.Pending++
 		return
 	}
@@ -324,7 +324,7 @@ func (m *waitAggregator) buildReport() WaitReport {
 		t.Agents = append(t.Agents, AgentWaitTimes{agent, m.groups[m.groupSets[m.agents[agent]][0]]})
 	}
 	for i := range weekHours {
-		if f := m.groups[hoursAt+i]; f != (Figures{}) {
+		if f := m.groups[firstHourGroup+i]; f != (Figures{}) {
 			t.Hours = append(t.Hours, HourWaitTimes{time.Weekday((i/24 + 1) % 7), i % 24, f})
 		}
 	}

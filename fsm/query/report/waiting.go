@@ -115,7 +115,7 @@ func (l *EventLedger) WaitReport(s *store.State, q WaitQuery) WaitReport {
 	for i := range list {
 		m.addCase(s, &list[i])
 	}
-	for _, wait := range sliceInPeriod(l.cases.laters, q.Period) {
+	for _, wait := range sliceInPeriod(l.cases.laterWaits, q.Period) {
 		// A node that has just started does not know the cases from before keptMs.
 		if c := l.cases.caseByNumber(wait.number); c != nil && c.arrivedMs >= keptMs && !wait.abandoned && q.Counts(wait.inbox, wait.team) {
 			m.addReplySample(repliedLater, m.groupSetOf(wait.inboxTeam, wait.fromMs), c, wait.replyWait)

@@ -43,8 +43,8 @@ func (j assigneeChecker) checkRotation(pointer string, id store.TeamID) (members
 		}
 		return false
 	}
-	if team.ByHand {
-		j.addWarning(TeamByHand, pointer, "team %q does not assign automatically, so agents must claim conversations from this rule: enable auto_assign on the team, or choose another team", id)
+	if team.AutoAssignOff {
+		j.addWarning(TeamManualAssignment, pointer, "team %q does not assign automatically, so agents must claim conversations from this rule: enable auto_assign on the team, or choose another team", id)
 	}
 	if ids := j.inboxesIfNoneRotates(team); len(ids) > 0 {
 		j.addWarning(TeamNotInRotation, pointer, "no inbox of team %q is in rotation mode (%s), but this rule still assigns by rotation: turn the rotation on, or choose another team", id, abbreviateIDs(ids))
@@ -140,7 +140,7 @@ func (j assigneeChecker) checkReachableInboxes(at stepLocation, pointer string, 
 	switch {
 	case inboxes > 0 && !served && len(barred) == 0:
 		j.addWarning(NobodyEligible, pointer, "no member of team %q has access to any inbox: give the team access to one, or choose another team", team.ID)
-	case len(barred) > 0 && (!served || len(step.Otherwise) == 0 && j.describeFallback(team) == "" && !slices.ContainsFunc(at.given, mayRestrictInboxes)):
+	case len(barred) > 0 && (!served || len(step.Otherwise) == 0 && j.describeFallback(team) == "" && !slices.ContainsFunc(at.knownTrue, mayRestrictInboxes)):
 		j.addWarning(NobodyEligible, pointer, "the member list (Manage members) of inbox %s excludes every member of team %q, so this step cannot assign conversations from there: change that list, or restrict the trigger to another inbox", abbreviateIDs(barred), team.ID)
 	}
 }
@@ -172,7 +172,7 @@ func (j assigneeChecker) inboxAt(at stepLocation) store.Inbox {
 
 func (j assigneeChecker) mayTake(at stepLocation, step store.AssignStep, inbox store.Inbox, handle store.AgentHandle) bool {
 	agent, ok := j.state.Agents.Get(handle)
-	if !ok || agent.Pending || agent.Suspended || !j.state.InboxAllowsPick(inbox, handle) {
+	if !ok || agent.NotOnboarded || agent.Suspended || !j.state.InboxAllowsPick(inbox, handle) {
 		return false
 	}
 	required := requirementsAtStep(at, step)
@@ -238,7 +238,7 @@ func checkNamedAgents(rule *linter) {
 		switch {
 		case s.Assign != nil && s.Assign.Agent != "":
 			agent, ok := j.state.Agents.ByID(s.Assign.Agent)
-			if ok && agent.Pending {
+			if ok && agent.NotOnboarded {
 				j.addWarning(AgentNotOnboarded, at.pointer+"/assign/agent", "agent %q is not onboarded but will still be assigned: choose another agent until they are onboarded", agent.ID)
 			}
 			j.checkInboxAccess(Error, at, at.pointer+"/assign/agent", s.Assign.Agent)

@@ -13,13 +13,13 @@ const (
 	UnknownRule     Code = "unknown_rule"     //
 	UnknownZone     Code = "unknown_zone"     // this node does not know a schedule's time zone
 
-	TeamEmpty         Code = "team_empty"           // the team has no members
-	TeamByHand        Code = "team_by_hand"         // the team does not assign automatically
-	TeamNotInRotation Code = "team_not_in_rotation" // none of the team's inboxes is in rotation mode
-	NobodyEligible    Code = "nobody_eligible"      // no member of the team can ever be assigned
-	AgentNotOnboarded Code = "agent_not_onboarded"  //
-	AgentNoAccess     Code = "agent_no_access"      // the agent has no access to the inbox
-	WeightsWithOffers Code = "weights_with_offers"  // the step sets the weighted strategy in a team that uses offers
+	TeamEmpty            Code = "team_empty"           // the team has no members
+	TeamManualAssignment Code = "team_by_hand"         // the team does not assign automatically
+	TeamNotInRotation    Code = "team_not_in_rotation" // none of the team's inboxes is in rotation mode
+	NobodyEligible       Code = "nobody_eligible"      // no member of the team can ever be assigned
+	AgentNotOnboarded    Code = "agent_not_onboarded"  //
+	AgentNoAccess        Code = "agent_no_access"      // the agent has no access to the inbox
+	WeightsWithOffers    Code = "weights_with_offers"  // the step sets the weighted strategy in a team that uses offers
 
 	FallbackCycle Code = "fallback_cycle" // a fallback leads back to the team that could not assign
 	RuleCycle     Code = "rule_cycle"     // rules trigger each other
@@ -27,11 +27,11 @@ const (
 	NotPublished  Code = "not_published"  // a step triggers a rule that is not published
 
 	LoopWithoutWait  Code = "loop_without_wait"  // a jump loops without waiting
-	GoesRound        Code = "goes_round"         // the rule causes its own trigger
+	TriggersItself   Code = "goes_round"         // the rule causes its own trigger
 	StepNeverReached Code = "step_never_reached" //
 
-	NeverHolds        Code = "never_holds"        // the condition of the rule or of a branch is never true
-	ChoiceNeverHolds  Code = "choice_never_holds" // one alternative of a condition is never true
+	NeverTrue         Code = "never_holds"        // the condition of the rule or of a branch is never true
+	ChoiceNeverTrue   Code = "choice_never_holds" // one alternative of a condition is never true
 	ValueUnknown      Code = "value_unknown"      // a comparison names an id that does not exist
 	RuleNeverReached  Code = "rule_never_reached" // an earlier rule always matches first
 	HidesRule         Code = "hides_rule"         // this rule makes a later rule unreachable

@@ -12,7 +12,7 @@ func checkConditions(j *linter) {
 	given := triggerFacts(j.body.On)
 	if j.body.When != nil {
 		if pointer, never := findUnsatisfiable(j.body.When, "/when", given); never {
-			j.addError(NeverHolds, pointer, "this condition contradicts an earlier one, so the rule never runs: remove one of them, or combine them with any")
+			j.addError(NeverTrue, pointer, "this condition contradicts an earlier one, so the rule never runs: remove one of them, or combine them with any")
 		} else {
 			j.checkAlternatives(j.body.When, "/when", given)
 		}
@@ -22,7 +22,7 @@ func checkConditions(j *linter) {
 			return
 		}
 		if pointer, never := findUnsatisfiable(s.Branch.If, at.pointer+"/branch/if", nil); never {
-			j.addWarning(NeverHolds, pointer, "this condition contradicts an earlier one, so the branch always takes the else path: remove one of them")
+			j.addWarning(NeverTrue, pointer, "this condition contradicts an earlier one, so the branch always takes the else path: remove one of them")
 		} else {
 			j.checkAlternatives(s.Branch.If, at.pointer+"/branch/if", nil)
 		}
@@ -95,7 +95,7 @@ func (j *linter) checkAlternatives(c *store.Condition, pointer string, given []s
 		for k := range p.Any {
 			at := p.pointer + "/any/" + strconv.Itoa(k)
 			if where, never := findUnsatisfiable(&p.Any[k], at, withOtherConjuncts(parts, i, given)); never {
-				j.addWarning(ChoiceNeverHolds, where, "this alternative contradicts the rest of the condition: remove or change it")
+				j.addWarning(ChoiceNeverTrue, where, "this alternative contradicts the rest of the condition: remove or change it")
 			} else {
 				j.checkAlternatives(&p.Any[k], at, withOtherConjuncts(parts, i, given))
 			}

@@ -60,10 +60,10 @@ func fallbackPath(s *store.State, from store.Team, to store.TeamHandle, seen []s
 // checkRuleCycles finds steps that trigger a chain of rules leading back to this rule without a wait.
 func checkRuleCycles(j *linter) {
 	seen := map[store.RuleID]bool{}
-	var search func(at ruleReference) (path []string, sure bool)
-	search = func(at ruleReference) (path []string, sure bool) {
+	var search func(at ruleReference) (path []string, certain bool)
+	search = func(at ruleReference) (path []string, certain bool) {
 		if at.id == j.id {
-			return []string{string(at.id)}, at.sure
+			return []string{string(at.id)}, at.certain
 		}
 		row, _ := j.state.Rules.ByID(at.id)
 		body := activeBody(row)
@@ -72,20 +72,20 @@ func checkRuleCycles(j *linter) {
 		}
 		seen[at.id] = true
 		for _, next := range triggeredRules(*body) {
-			if path, sure := search(next); path != nil {
-				return append([]string{string(at.id)}, path...), sure && at.sure
+			if path, certain := search(next); path != nil {
+				return append([]string{string(at.id)}, path...), certain && at.certain
 			}
 		}
 		return nil, false
 	}
 	for _, first := range triggeredRules(j.body) {
 		clear(seen)
-		path, sure := search(first)
+		path, certain := search(first)
 		if path == nil {
 			continue
 		}
 		description := strings.Join(append([]string{string(j.id)}, path...), " -> ")
-		if sure {
+		if certain {
 			j.addError(RuleCycle, first.pointer, "these rules trigger each other endlessly: %s; remove one of these steps, or add a wait before it", description)
 		} else {
 			j.addWarning(RuleCycle, first.pointer, "these rules may trigger each other in a loop until the limit stops them: %s; add a wait before one of these steps", description)
@@ -97,18 +97,18 @@ func checkRuleCycles(j *linter) {
 type ruleReference struct {
 	pointer string
 	id      store.RuleID
-	sure    bool
+	certain bool
 }
 
 // triggeredRules returns the rules that body triggers with no earlier wait in the step's own list or an
 // enclosing one.
 func triggeredRules(body store.RuleBody) (list []ruleReference) {
-	var search func(steps []store.Step, pointer string, sure bool)
-	search = func(steps []store.Step, pointer string, sure bool) {
+	var search func(steps []store.Step, pointer string, certain bool)
+	search = func(steps []store.Step, pointer string, certain bool) {
 		for i, s := range steps {
 			at := pointer + "/" + strconv.Itoa(i)
 			if s.TriggerRule != nil {
-				list = append(list, ruleReference{at + "/trigger_rule/rule", s.TriggerRule.Rule, sure})
+				list = append(list, ruleReference{at + "/trigger_rule/rule", s.TriggerRule.Rule, certain})
 			}
 			for _, below := range nestedLists(s) {
 				search(below.steps, at+below.pointer, false)
@@ -116,7 +116,7 @@ func triggeredRules(body store.RuleBody) (list []ruleReference) {
 			if s.Wait != nil {
 				return
 			}
-			sure = sure && s.Jump == nil && s.Label == ""
+			certain = certain && s.Jump == nil && s.Label == ""
 		}
 	}
 	search(body.Steps, "/steps", body.When == nil)
@@ -133,8 +133,8 @@ func checkSelfTriggering(j *linter) {
 	j.eachStep(func(s store.Step, at stepLocation) {
 		switch {
 		case s.Snooze != nil && s.Snooze.Seconds > 0 && j.body.On.On == store.OnReopened:
-			j.addWarning(GoesRound, at.pointer+"/snooze", "this rule runs when a snooze ends and snoozes the conversation again, up to %d times before it stops with %s: "+
-				"add a condition that ends the loop, or use another trigger", fsm.MaxRounds, fsm.OutcomeTooManyRounds)
+			j.addWarning(TriggersItself, at.pointer+"/snooze", "this rule runs when a snooze ends and snoozes the conversation again, up to %d times before it stops with %s: "+
+				"add a condition that ends the loop, or use another trigger", fsm.MaxRuleSnoozes, fsm.OutcomeTooManyRounds)
 		case s.Close != nil:
 			closes = at.pointer + "/close"
 		case s.Reopen != nil:
@@ -146,6 +146,6 @@ func checkSelfTriggering(j *linter) {
 		again, other = reopens, closes
 	}
 	if again != "" && other != "" {
-		j.addWarning(GoesRound, again, "this step triggers the rule again until it stops with %s: remove either the close step or the reopen step", fsm.OutcomeTooDeep)
+		j.addWarning(TriggersItself, again, "this step triggers the rule again until it stops with %s: remove either the close step or the reopen step", fsm.OutcomeTooDeep)
 	}
 }

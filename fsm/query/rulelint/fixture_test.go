@@ -60,7 +60,7 @@ func (l *fixture) apply(c fsm.Command) {
 	it := fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint(l.minted)})
 	now := start.UnixMilli()
 	it.NotAfterMs = now + 60_000
-	outcomes, err := fsm.Apply(l.state, l.state.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinSemantics: 1, TimeMs: now, Items: []fsm.Item{it}})
+	outcomes, err := fsm.Apply(l.state, l.state.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinFeatureLevel: 1, TimeMs: now, Items: []fsm.Item{it}})
 	if err != nil || outcomes[0].Rejection != nil {
 		l.t.Fatalf("%+v: %v, %+v", c, err, outcomes)
 	}

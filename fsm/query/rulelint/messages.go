@@ -7,8 +7,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// maxObstacles limits the connectors named in one finding.
-const maxObstacles = 3
+// maxListedConnectors limits the connectors named in one finding.
+const maxListedConnectors = 3
 
 // checkAssignmentMessages finds assignment messages that no connector can send. It only warns, because an
 // application may send them in response to the event.
@@ -22,9 +22,9 @@ func checkAssignmentMessages(j *linter) {
 		}
 		inbox, _ := at.givenValue(fieldInbox)
 		const otherwise = "unless your application sends it for the event assignment.message_due"
-		switch obstacles, sends := j.reasonsCannotSend(store.InboxID(inbox)); {
-		case len(obstacles) > 0:
-			j.addWarning(MessageNotSent, at.pointer+"/send_assignment_message", "the message will not reach every customer %s: %s", otherwise, strings.Join(obstacles, "; "))
+		switch reasons, sends := j.reasonsCannotSend(store.InboxID(inbox)); {
+		case len(reasons) > 0:
+			j.addWarning(MessageNotSent, at.pointer+"/send_assignment_message", "the message will not reach every customer %s: %s", otherwise, strings.Join(reasons, "; "))
 		case !sends:
 			j.addWarning(MessageNotSent, at.pointer+"/send_assignment_message", "the message will not reach the customer %s: connect a channel or a help desk to the inbox", otherwise)
 		}
@@ -34,7 +34,7 @@ func checkAssignmentMessages(j *linter) {
 // reasonsCannotSend lists why the connectors of an inbox, or of all inboxes if only is "", cannot send
 // assignment messages, and reports whether any connector can. A help desk that only links
 // conversations sends on behalf of the other connectors of its inbox.
-func (j *linter) reasonsCannotSend(only store.InboxID) (obstacles []string, sends bool) {
+func (j *linter) reasonsCannotSend(only store.InboxID) (reasons []string, sends bool) {
 	covered := map[store.InboxHandle]bool{}
 	for c := range j.state.Connectors.Active() {
 		for _, inbox := range inboxesOf(c) {
@@ -48,19 +48,19 @@ func (j *linter) reasonsCannotSend(only store.InboxID) (obstacles []string, send
 			case !ok || inbox.Removed || only != "" && inbox.ID != only:
 			case why == "":
 				sends = true
-			case !covered[handle] && !c.Links && !named && len(obstacles) < maxObstacles:
-				obstacles, named = append(obstacles, fmt.Sprintf("connector %s of inbox %s %s", c.ID, inbox.ID, why)), true
+			case !covered[handle] && !c.Links && !named && len(reasons) < maxListedConnectors:
+				reasons, named = append(reasons, fmt.Sprintf("connector %s of inbox %s %s", c.ID, inbox.ID, why)), true
 			}
 		}
 	}
-	return obstacles, sends
+	return reasons, sends
 }
 
 // inboxesOf returns the inboxes that a connector delivers to. A mapping need not use the
 // connector's own inbox.
 func inboxesOf(c store.Connector) []store.InboxHandle {
-	if len(c.Mapped) > 0 {
-		return c.Mapped
+	if len(c.MappedInboxes) > 0 {
+		return c.MappedInboxes
 	}
 	return []store.InboxHandle{c.Inbox}
 }

@@ -35,13 +35,13 @@ func TestMessagesThatNoConnectorSends(t *testing.T) {
 	l.apply(fsm.PutConnector{ID: "desk", Name: "Desk", Kind: "chatwoot", Inbox: "mail", Opens: new(false)})
 	want("", "")
 
-	l.apply(fsm.PutConnector{ID: "meta", Name: "Meta", Kind: "whatsapp", Inbox: "wa", Mapped: []store.InboxID{"vault"}})
+	l.apply(fsm.PutConnector{ID: "meta", Name: "Meta", Kind: "whatsapp", Inbox: "wa", MappedInboxes: []store.InboxID{"vault"}})
 	want("vault", "")
 	want("wa", "connect a channel or a help desk")
-	l.apply(fsm.PutConnector{ID: "post", Name: "Post", Kind: "email", Inbox: "mail", Mapped: []store.InboxID{"mail", "wa"}, Settings: map[string]string{"obstacle": "cannot send"}})
+	l.apply(fsm.PutConnector{ID: "post", Name: "Post", Kind: "email", Inbox: "mail", MappedInboxes: []store.InboxID{"mail", "wa"}, Settings: map[string]string{"obstacle": "cannot send"}})
 	want("mail", "")
 	want("wa", "connector post of inbox wa cannot send")
-	l.apply(fsm.PutConnector{ID: "desk", Name: "Desk", Kind: "chatwoot", Inbox: "mail", Mapped: []store.InboxID{"wa"}, Opens: new(false)})
+	l.apply(fsm.PutConnector{ID: "desk", Name: "Desk", Kind: "chatwoot", Inbox: "mail", MappedInboxes: []store.InboxID{"wa"}, Opens: new(false)})
 	want("wa", "")
 	want("", "connector post of inbox mail cannot send")
 }

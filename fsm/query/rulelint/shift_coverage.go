@@ -96,7 +96,7 @@ func (j assigneeChecker) ruleName() string {
 // reachablePeriods returns the periods in which a conversation can reach a step, as far as the rule
 // restricts them.
 func (j assigneeChecker) reachablePeriods(at stepLocation, all Span) []Span {
-	for _, c := range at.given {
+	for _, c := range at.knownTrue {
 		row, ok := j.scheduleOf(store.ScheduleID(c.Of))
 		if c.Field != fieldOpen || c.Op != store.OpIs || !ok || row.Open == (Span{}) {
 			continue

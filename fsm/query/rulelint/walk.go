@@ -9,8 +9,8 @@ import (
 
 // A stepLocation is a step's location in a rule.
 type stepLocation struct {
-	pointer string
-	given   []store.Condition // conditions known to be true when the step starts
+	pointer   string
+	knownTrue []store.Condition // conditions known to be true when the step starts
 }
 
 // eachStep calls visit for every step, in source order.
@@ -23,19 +23,19 @@ func (j *linter) eachStep(visit func(store.Step, stepLocation)) {
 }
 
 // movesInbox reports whether any step moves conversations to another inbox.
-func (j *linter) movesInbox() (does bool) {
+func (j *linter) movesInbox() (moves bool) {
 	walkSteps(j.body.Steps, stepLocation{}, func(s store.Step, _ stepLocation) {
-		does = does || s.Move != nil && s.Move.Inbox != ""
+		moves = moves || s.Move != nil && s.Move.Inbox != ""
 	})
-	return does
+	return moves
 }
 
 func walkSteps(steps []store.Step, list stepLocation, visit func(store.Step, stepLocation)) {
 	for i, s := range steps {
-		at := stepLocation{list.pointer + "/" + strconv.Itoa(i), list.given}
+		at := stepLocation{list.pointer + "/" + strconv.Itoa(i), list.knownTrue}
 		visit(s, at)
 		for _, below := range nestedLists(s) {
-			given := at.given
+			given := at.knownTrue
 			if below.when != nil {
 				given = append(slices.Clip(given), conjuncts(below.when)...)
 			}
@@ -140,7 +140,7 @@ func triggerFacts(t store.Trigger) (list []store.Condition) {
 
 // givenValue returns the value that field is known to have at this step.
 func (at stepLocation) givenValue(field string) (string, bool) {
-	for _, c := range at.given {
+	for _, c := range at.knownTrue {
 		if c.Field == field && c.Op == store.OpIs && !c.AnyCase {
 			return c.Value, true
 		}

@@ -28,14 +28,14 @@ type retentionJob struct {
 
 // run applies retention until the log is closed.
 func (k retentionJob) run() {
-	look := time.NewTicker(retentionInterval)
-	defer look.Stop()
+	ticker := time.NewTicker(retentionInterval)
+	defer ticker.Stop()
 	for {
 		if err := k.deleteExpired(time.Now()); err != nil {
 			k.options.Logger.Error("could not delete expired audit log files", "error", err)
 		}
 		select {
-		case <-look.C:
+		case <-ticker.C:
 		case <-k.stopping:
 			return
 		}

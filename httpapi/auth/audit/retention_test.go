@@ -16,7 +16,7 @@ import (
 func TestRetentionArchivesAndDeletesOldFiles(t *testing.T) {
 	now := time.Date(2026, 12, 22, 1, 0, 0, 0, time.UTC)
 	names := []string{"2026-12-18.ndjson", "2026-12-19.2.ndjson", "2026-12-20.ndjson", "2026-12-22.ndjson", "notes.txt"}
-	young := names[2:]
+	retained := names[2:]
 	for _, test := range []struct {
 		name     string
 		days     int
@@ -27,10 +27,10 @@ func TestRetentionArchivesAndDeletesOldFiles(t *testing.T) {
 		says     string
 	}{
 		{"for ever", 0, true, nil, names, "", ""},
-		{"two days", 2, false, nil, young, "", ""},
-		{"two days, archived", 2, true, nil, young, "n1-2026-12-18.ndjson n1-2026-12-19.2.ndjson", ""},
-		{"archived before the machine failed", 2, true, map[string]string{"n1-2026-12-18.ndjson": "2026-12-18.ndjson", "n1-2026-12-19.2.ndjson.part": "half"}, young, "n1-2026-12-18.ndjson n1-2026-12-19.2.ndjson", ""},
-		{"never over another file", 2, true, map[string]string{"n1-2026-12-18.ndjson": "else"}, append([]string{names[0]}, young...), "n1-2026-12-18.ndjson n1-2026-12-19.2.ndjson", "a different file exists"},
+		{"two days", 2, false, nil, retained, "", ""},
+		{"two days, archived", 2, true, nil, retained, "n1-2026-12-18.ndjson n1-2026-12-19.2.ndjson", ""},
+		{"archived before the machine failed", 2, true, map[string]string{"n1-2026-12-18.ndjson": "2026-12-18.ndjson", "n1-2026-12-19.2.ndjson.part": "half"}, retained, "n1-2026-12-18.ndjson n1-2026-12-19.2.ndjson", ""},
+		{"never over another file", 2, true, map[string]string{"n1-2026-12-18.ndjson": "else"}, append([]string{names[0]}, retained...), "n1-2026-12-18.ndjson n1-2026-12-19.2.ndjson", "a different file exists"},
 		{"no archive there", 2, true, map[string]string{"": ""}, names, "", "check that audit.archive_dir exists"},
 	} {
 		dir, archive := t.TempDir(), t.TempDir()

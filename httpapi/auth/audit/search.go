@@ -146,11 +146,11 @@ func findOffsetSince(file io.ReaderAt, size int64, since string) int64 {
 	const step = tailBytes
 	// A block counts as old if the first line that starts in it is old.
 	blocks := int((size + step - 1) / step)
-	young := sort.Search(blocks, func(i int) bool {
+	firstRecent := sort.Search(blocks, func(i int) bool {
 		line, _ := readLineAfter(file, int64(i)*step)
 		return line == nil || lineTimestamp(line) >= since
 	})
-	at := int64(max(young-1, 0)) * step
+	at := int64(max(firstRecent-1, 0)) * step
 	for {
 		line, begins := readLineAfter(file, at)
 		if line == nil {
@@ -165,14 +165,14 @@ func findOffsetSince(file io.ReaderAt, size int64, since string) int64 {
 
 // readLineAfter returns the first line that starts at or after offset at, or nil.
 func readLineAfter(file io.ReaderAt, at int64) (line []byte, begins int64) {
-	back := min(at, 1) // include the previous byte, which may be a newline
-	lines := bufio.NewReaderSize(io.NewSectionReader(file, at-back, 2*tailBytes), 4<<10)
-	if back > 0 {
+	overlap := min(at, 1) // include the previous byte, which may be a newline
+	lines := bufio.NewReaderSize(io.NewSectionReader(file, at-overlap, 2*tailBytes), 4<<10)
+	if overlap > 0 {
 		skipped, err := lines.ReadBytes('\n')
 		if err != nil {
 			return nil, 0
 		}
-		at += int64(len(skipped)) - back
+		at += int64(len(skipped)) - overlap
 	}
 	line, err := lines.ReadBytes('\n')
 	if err != nil {

@@ -130,10 +130,10 @@ func (s *activeSegment) truncatePartialLine() error {
 		if _, err := s.file.ReadAt(tail, s.size-int64(len(tail))); err != nil && !errors.Is(err, io.EOF) {
 			return err
 		}
-		whole := bytes.LastIndexByte(tail, '\n') + 1
-		s.size -= int64(len(tail) - whole)
-		if whole > 0 {
-			line := tail[bytes.LastIndexByte(tail[:whole-1], '\n')+1 : whole]
+		completeSize := bytes.LastIndexByte(tail, '\n') + 1
+		s.size -= int64(len(tail) - completeSize)
+		if completeSize > 0 {
+			line := tail[bytes.LastIndexByte(tail[:completeSize-1], '\n')+1 : completeSize]
 			s.last, _ = time.Parse(timeLayout, lineTimestamp(line)) // zero for a foreign line
 			break
 		}
@@ -171,9 +171,9 @@ func (s *activeSegment) coversTime(now time.Time) bool {
 // isIntact reports whether the file is unchanged. An operator may have deleted or truncated it to
 // free space.
 func (s *activeSegment) isIntact(dir string) bool {
-	ours, err := s.file.Stat()
-	there, errThere := os.Stat(filepath.Join(dir, s.name()))
-	return err == nil && errThere == nil && os.SameFile(ours, there) && there.Size() == s.size
+	openInfo, err := s.file.Stat()
+	pathInfo, errThere := os.Stat(filepath.Join(dir, s.name()))
+	return err == nil && errThere == nil && os.SameFile(openInfo, pathInfo) && pathInfo.Size() == s.size
 }
 
 // append writes all of lines or nothing, undoing a partial write.

@@ -41,8 +41,8 @@ func TestSealOpenRoundTrip(t *testing.T) {
 		if err != nil || !bytes.Equal(again, sealed) {
 			t.Errorf("the same secret is another one when it is sealed again (%v)", err)
 		}
-		elsewhere, err := k.Seal("webhook/crm", secret)
-		if err != nil || bytes.Equal(elsewhere[headerBytes:], sealed[headerBytes:]) {
+		otherScope, err := k.Seal("webhook/crm", secret)
+		if err != nil || bytes.Equal(otherScope[headerBytes:], sealed[headerBytes:]) {
 			t.Errorf("one sees that two places have the same secret (%v)", err)
 		}
 	}

@@ -110,7 +110,7 @@ func (p *Provider) identityFromClaims(subject string, sources ...claims) (Identi
 	case p.RoleClaim == "":
 		return person, nil
 	case roles == nil && withheld:
-		return Identity{}, fmt.Errorf("%w: subject %q has too many values for the claim %q; have the issuer send only the groups assigned to this application, or use app roles", ErrOverage, subject, p.RoleClaim)
+		return Identity{}, fmt.Errorf("%w: subject %q has too many values for the claim %q; have the issuer send only the groups assigned to this application, or use app roles", ErrRoleClaimOmitted, subject, p.RoleClaim)
 	}
 	if !isStringOrStrings(roles) {
 		return Identity{}, fmt.Errorf("the claim %q of subject %q is neither a string nor a list of strings; check oidc.role_claim", p.RoleClaim, subject)

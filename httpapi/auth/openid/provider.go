@@ -50,7 +50,7 @@ var (
 	ErrIssuerUnavailable = errors.New("the issuer is not responding")
 	ErrStateMismatch     = errors.New("the sign-in did not start in this browser, or has expired")
 	ErrEmailUnverified   = errors.New("the issuer provided no verified email address")
-	ErrOverage           = errors.New("the issuer omitted the role claim")
+	ErrRoleClaimOmitted  = errors.New("the issuer omitted the role claim")
 	errNoSubject         = errors.New("the ID token has no subject (sub)")
 )
 

@@ -32,11 +32,11 @@ func TestHashAndMatch(t *testing.T) {
 }
 
 func TestValidate(t *testing.T) {
-	for text, fine := range map[string]bool{
+	for text, valid := range map[string]bool{
 		"": false, strings.Repeat("\u00e9", MinRunes-1): false, strings.Repeat("\u00e9", MinRunes): true,
 		strings.Repeat("a", MaxBytes): true, strings.Repeat("a", MaxBytes+1): false,
 	} {
-		if got := Validate(text); (got == "") != fine {
+		if got := Validate(text); (got == "") != valid {
 			t.Errorf("%d bytes: %q", len(text), got)
 		}
 	}

@@ -70,8 +70,8 @@ func (f *feed) fetch(ctx context.Context, s *Syncer) {
 	if err != nil {
 		f.reason, f.detail = "unreadable", store.SanitizeText(err.Error(), maxDetailLength)
 	}
-	var nothing *hours.LineError
-	if !errors.As(err, &nothing) {
+	var lineErr *hours.LineError
+	if !errors.As(err, &lineErr) {
 		f.lastFetch, f.absences = now, list
 	}
 }

@@ -88,15 +88,15 @@ func (s *Syncer) runPass(ctx context.Context) (rest time.Duration) {
 // fetchDue fetches the feeds that are due.
 func (s *Syncer) fetchDue(ctx context.Context) {
 	var all sync.WaitGroup
-	room := make(chan struct{}, MaxFetches)
+	slots := make(chan struct{}, MaxFetches)
 	for _, f := range s.feeds {
 		if time.Now().Before(f.nextFetch) {
 			continue
 		}
-		room <- struct{}{}
+		slots <- struct{}{}
 		all.Go(func() {
 			f.fetch(ctx, s)
-			<-room
+			<-slots
 		})
 	}
 	all.Wait()
@@ -105,8 +105,8 @@ func (s *Syncer) fetchDue(ctx context.Context) {
 // commitAbsence commits the calendar's current absence, if the state differs.
 func (s *Syncer) commitAbsence(ctx context.Context, f *feed) {
 	known := f.agent.Calendar
-	note := fsm.NoteCalendar{Agent: f.agent.ID, SetMs: f.setMs, Unread: f.lastFetch.IsZero(), Reason: f.reason, Detail: f.detail}
-	if note.Unread {
+	note := fsm.NoteCalendar{Agent: f.agent.ID, SetMs: f.setMs, ReadFailed: f.lastFetch.IsZero(), Reason: f.reason, Detail: f.detail}
+	if note.ReadFailed {
 		note.FromMs, note.UntilMs = known.FromMs, known.UntilMs
 	} else {
 		note.FromMs, note.UntilMs = f.absenceAt(time.Now())

@@ -71,11 +71,11 @@ func TestAgentIsAwayDuringCalendarAbsence(t *testing.T) {
 		set(server.URL + "/private-123.ics")
 		client := egress.NewClient(func() egress.Allowlist { return hosts }, nil)
 		client.Transport = pipehttp.Transport{Servers: []*httptest.Server{server}, Next: client.Transport}
-		keeper := New(Options{Cluster: c, Client: client, CheckInterval: 20 * time.Millisecond,
+		syncer := New(Options{Cluster: c, Client: client, CheckInterval: 20 * time.Millisecond,
 			DecryptURL: func(agent store.Agent) (string, error) { return string(agent.Calendar.Address), nil }})
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan struct{})
-		go func() { keeper.Run(ctx); close(done) }()
+		go func() { syncer.Run(ctx); close(done) }()
 		defer func() { cancel(); <-done }()
 
 		c.waitForAgent("she is away", func(a store.Agent) bool {
@@ -98,13 +98,13 @@ func TestCalendarReplacedWithinAMillisecond(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, opened := &testCluster{onenode.New(), t}, ""
 		c.mustApply(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"}, fsm.PutAgent{ID: "ana", Name: "Ana"})
-		keeper := New(Options{Cluster: c, DecryptURL: func(agent store.Agent) (string, error) {
+		syncer := New(Options{Cluster: c, DecryptURL: func(agent store.Agent) (string, error) {
 			opened = string(agent.Calendar.Address)
 			return "", errors.New("no key")
 		}})
 		for _, address := range []string{"first", "second"} {
 			c.mustApply(fsm.PutCalendar{Agent: "ana", Zone: "UTC", Host: "calendar.example.com", Address: store.EncryptedSecret(address)})
-			if keeper.runPass(t.Context()); opened != address {
+			if syncer.runPass(t.Context()); opened != address {
 				t.Errorf("the keeper read the %s calendar, want the %s", opened, address)
 			}
 		}

@@ -21,12 +21,12 @@ const (
 
 // An account is the API client for a connector's current configuration.
 type account struct {
-	connector store.Connector
-	desk      helpdesk.Desk
-	err       error                         // why there is no client
-	sealed    bool                          // a secret could not be decrypted
-	archive   helpdesk.MissedMessageFetcher // nil if the provider retries its webhooks
-	items     *retry.Tracker
+	connector      store.Connector
+	desk           helpdesk.Desk
+	err            error                         // why there is no client
+	decryptFailed  bool                          // a secret could not be decrypted
+	missedMessages helpdesk.MissedMessageFetcher // nil if the provider retries its webhooks
+	items          *retry.Tracker
 
 	mu               sync.Mutex
 	failures         int
@@ -55,7 +55,7 @@ func (s *Syncer) accountFor(connector store.Connector) *account {
 	defer s.mu.Unlock()
 	known := s.accounts[connector.Handle]
 	same := known != nil && known.connector.Revision == connector.Revision
-	if same && (!known.sealed || known.isBackingOff()) {
+	if same && (!known.decryptFailed || known.isBackingOff()) {
 		return known
 	}
 	a := &account{connector: connector, items: retry.NewTracker(s.Cluster, connector)}
@@ -69,9 +69,9 @@ func (s *Syncer) accountFor(connector store.Connector) *account {
 	}
 	from := helpdesk.Account{Kind: connector.Kind, Setting: connector.Setting, Secret: secret}
 	desk, err := from.Desk(s.client)
-	if a.sealed = a.err != nil; !a.sealed { // do not report an undecryptable secret as missing
+	if a.decryptFailed = a.err != nil; !a.decryptFailed { // do not report an undecryptable secret as missing
 		a.desk, a.err = desk, err
-		a.archive = from.Archive(s.client)
+		a.missedMessages = from.Archive(s.client)
 	}
 	s.accounts[connector.Handle] = a
 	return a

@@ -62,11 +62,11 @@ func (s *Syncer) queueUnsyncedConversations(ctx context.Context, a *account) {
 		if row.Status == store.StatusClosed || known && !hasUnexplainedMismatch(view, a.connector, m, row) {
 			continue
 		}
-		look := fsm.LookAtDesk{Connector: a.connector.ID, Remote: link.Remote}
+		command := fsm.LookAtDesk{Connector: a.connector.ID, Remote: link.Remote}
 		if known && m.RemoteAssignee == "" {
-			look.Assignee = triedUnassign // the command ignores the assignee that it already knows
+			command.Assignee = triedUnassign // the command ignores the assignee that it already knows
 		}
-		rejection, done := s.propose(ctx, look, principal)
+		rejection, done := s.propose(ctx, command, principal)
 		if !done && rejection == nil {
 			return // no leader; the next event for each conversation queues it
 		}
@@ -76,7 +76,7 @@ func (s *Syncer) queueUnsyncedConversations(ctx context.Context, a *account) {
 // hasUnexplainedMismatch reports whether a connector that writes assignments has a conversation
 // whose assignee is not the ticket's, with no sync due and no failure to explain it.
 func hasUnexplainedMismatch(view *store.State, c store.Connector, m store.DeskSync, row store.Conversation) bool {
-	if !view.Has(feature.HelpDeskTickets) || c.AssignmentSyncMode() != store.AssignmentsWrite || !m.Looked || m.DueMs != 0 || m.Reason != "" {
+	if !view.Has(feature.HelpDeskTickets) || c.AssignmentSyncMode() != store.AssignmentsWrite || !m.RemoteKnown || m.DueMs != 0 || m.Reason != "" {
 		return false
 	}
 	desk, _ := view.HelpDesks.Get(c.Handle)
@@ -97,15 +97,15 @@ func (s *Syncer) syncAvailabilities(ctx context.Context, a *account, listed []he
 	}
 	view := s.Cluster.Latest()
 	desk, _ := view.HelpDesks.Get(a.connector.Handle)
-	for _, atDesk := range listed {
-		before := desk.LastKnownStatus(atDesk.ID)
-		loggedOut := a.connector.Kind == "intercom" && before == helpdesk.Unavailable && atDesk.Availability == helpdesk.Available // Intercom's list does not show who is signed in
-		agent, known := view.Agents.ByEmail(atDesk.Email)
-		if !known || atDesk.Availability == "" || atDesk.Availability == before || loggedOut {
+	for _, deskAgent := range listed {
+		before := desk.LastKnownStatus(deskAgent.ID)
+		loggedOut := a.connector.Kind == "intercom" && before == helpdesk.Unavailable && deskAgent.Availability == helpdesk.Available // Intercom's list does not show who is signed in
+		agent, known := view.Agents.ByEmail(deskAgent.Email)
+		if !known || deskAgent.Availability == "" || deskAgent.Availability == before || loggedOut {
 			continue
 		}
 		_, _ = s.propose(ctx, fsm.FollowAvailability{ // if rejected, retried with the next listing
-			Connector: a.connector.ID, There: atDesk.ID, Agent: agent.ID, Status: atDesk.Availability, Found: true,
+			Connector: a.connector.ID, RemoteAgent: deskAgent.ID, Agent: agent.ID, Status: deskAgent.Availability, Polled: true,
 		}, "connector:"+string(a.connector.ID))
 	}
 }

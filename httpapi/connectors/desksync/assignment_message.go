@@ -29,7 +29,7 @@ func (v conversationSync) sendAssignmentMessage(ctx context.Context, note *fsm.N
 	if v.Message == 0 || !stale && (v.connector.AssignmentSyncMode() != store.AssignmentsWrite || note.Agent != v.agent.ID) {
 		return nil // the new assignee gets a new message
 	}
-	claim := fsm.NoteMirror{Connector: note.Connector, Conversation: note.Conversation, NotedMessage: fsm.NotedMessage{Sends: v.Message}}
+	claim := fsm.NoteMirror{Connector: note.Connector, Conversation: note.Conversation, NotedMessage: fsm.NotedMessage{Sending: v.Message}}
 	if _, done := v.propose(ctx, claim, principal); !done {
 		return nil
 	}
@@ -40,14 +40,14 @@ func (v conversationSync) sendAssignmentMessage(ctx context.Context, note *fsm.N
 		if due && !reassigned {
 			v.items.RecordFailure(ctx, retry.Item{ID: store.MessageItemID(v.Message), Conversation: v.conversation.ID}, retry.ExpiredMessageFailure(), time.Now())
 		}
-		note.Over = v.Message
+		note.Finished = v.Message
 		return nil
 	}
 	id, err := v.desk.SendMessage(ctx, v.Remote, text)
 	var f *provider.Failure
 	switch {
 	case !errors.As(err, &f):
-		note.Over, note.SentAs = v.Message, id
+		note.Finished, note.SentAs = v.Message, id
 		if note.Reason == MessageUnsure {
 			note.Reason, note.Detail = "", "" // the customer has been informed
 		}
@@ -62,7 +62,7 @@ func (v conversationSync) sendAssignmentMessage(ctx context.Context, note *fsm.N
 
 // abandonPossiblySentMessage abandons a message that may have been sent.
 func (v conversationSync) abandonPossiblySentMessage(ctx context.Context, note *fsm.NoteMirror, message store.RecordPosition, reason string) {
-	note.Over = message
+	note.Finished = message
 	f := retry.PossiblySentFailure(reason)
 	note.Reason, note.Detail = MessageUnsure, f.Detail
 	v.items.RecordFailure(ctx, retry.Item{ID: store.MessageItemID(message), Conversation: v.conversation.ID}, f, time.Now())

@@ -33,8 +33,8 @@ type simulation struct {
 
 // roundChoices records what people chose for a ticket in one round.
 type roundChoices struct {
-	allowed     []string // the assignees that overrule no one; nil if routing may choose
-	here, there bool     // a person acted on that side
+	allowed                   []string // the assignees that overrule no one; nil if routing may choose
+	actedInRondo, actedAtDesk bool     // a person acted on that side
 }
 
 var (
@@ -56,7 +56,7 @@ func (m killableNode) Propose(ctx context.Context, it fsm.Item) (store.Outcome, 
 }
 
 func simulatedConnector(kind, mode string) fsm.PutConnector {
-	return fsm.PutConnector{ID: "desk", Name: "Desk", Kind: kind, Inbox: "site", Mapped: []store.InboxID{"sales", "site"}, Settings: map[string]string{
+	return fsm.PutConnector{ID: "desk", Name: "Desk", Kind: kind, Inbox: "site", MappedInboxes: []store.InboxID{"sales", "site"}, Settings: map[string]string{
 		"site": "https://desk.example", "api": "https://desk.example", "account": "3", "assignments": mode, connectors.InboxMapSetting: "1, 2=sales",
 	}}
 }
@@ -172,9 +172,9 @@ func (s *simulation) performRandomAction() {
 		agent := pickRandom(s, "7", "8", "9", "")
 		_, _, known := s.conversation(ticket)
 		switch {
-		case agent == "" && (!known || c.here || c.there || c.allowed == nil || !zendesk && ticket.Status == "pending"):
+		case agent == "" && (!known || c.actedInRondo || c.actedAtDesk || c.allowed == nil || !zendesk && ticket.Status == "pending"):
 			c.allowed = nil // Rondo may never have seen the ticket assigned
-		case !c.here:
+		case !c.actedInRondo:
 			c.allowed = []string{agent}
 		case c.allowed != nil:
 			c.allowed = append(c.allowed, agent)
@@ -195,7 +195,7 @@ func (s *simulation) performRandomAction() {
 		ticket.Assignee, c.allowed = "", nil
 		d.SetStatus(ticket, "pending")
 	}
-	if c.there = true; ticket.Assignee == "" && (action >= 5 || ticket.Status != "open") {
+	if c.actedAtDesk = true; ticket.Assignee == "" && (action >= 5 || ticket.Status != "open") {
 		c.allowed = nil // an unassigned ticket is routed when it opens again
 	}
 	s.tracef("there (%d) %+v", action, *ticket)
@@ -210,10 +210,10 @@ func (s *simulation) assignInRondo(ticket *deskmock.Ticket, c *roundChoices) {
 	if s.Apply("agent:boss", fsm.AssignConversation{Conversation: row.ID, Agent: agent}) != nil {
 		return // the leader has just closed it
 	}
-	if c.allowed != nil && !c.here && !c.there {
+	if c.allowed != nil && !c.actedInRondo && !c.actedAtDesk {
 		c.allowed = c.allowed[:0]
 	}
-	if c.here = true; c.allowed != nil {
+	if c.actedInRondo = true; c.allowed != nil {
 		c.allowed = append(c.allowed, accounts[agent])
 	}
 	s.tracef("here: #%d to %s", ticket.ID, agent)
@@ -250,7 +250,7 @@ func (s *simulation) wantConverged() {
 		if live {
 			unresolved++
 		} else {
-			s.round[ticket.ID] = &roundChoices{there: true, here: c.here} // a change here may not have been written
+			s.round[ticket.ID] = &roundChoices{actedAtDesk: true, actedInRondo: c.actedInRondo} // a change here may not have been written
 		}
 	}
 	for row := range view.Conversations.All() {

@@ -47,9 +47,9 @@ func (s *Syncer) syncConversation(ctx context.Context, a *account, m store.DeskS
 		return // the previous run already synced it
 	}
 	item.Conversation = v.conversation.ID
-	note := fsm.NoteMirror{Connector: a.connector.ID, Conversation: v.conversation.ID, Asked: v.Asked}
+	note := fsm.NoteMirror{Connector: a.connector.ID, Conversation: v.conversation.ID, RequestSeq: v.RequestSeq}
 	err := v.syncAssignee(ctx, &note)
-	if err == nil && note.Looked || isMessageExpired(v.DeskSync) {
+	if err == nil && note.RemoteKnown || isMessageExpired(v.DeskSync) {
 		err = cmp.Or(err, v.sendAssignmentMessage(ctx, &note))
 	}
 	if ctx.Err() != nil {
@@ -63,14 +63,14 @@ func (s *Syncer) syncConversation(ctx context.Context, a *account, m store.DeskS
 		}
 	}
 	if failed {
-		note.Reason, note.Detail, note.Again = string(f.Reason), f.Error(), v.DueMs != 0 && v.Attempts < maxQuickRetries
+		note.Reason, note.Detail, note.Retryable = string(f.Reason), f.Error(), v.DueMs != 0 && v.Attempts < maxQuickRetries
 		a.items.RecordFailure(ctx, item, asRetryable(f), time.Now())
 	} else {
 		a.resetBackoff()
 		a.items.RecordSuccess(ctx, item.ID)
 	}
 	note.Detail = store.SanitizeText(note.Detail, store.MaxAttributeRunes)
-	if unchanged := (fsm.NoteMirror{Connector: note.Connector, Conversation: note.Conversation, Asked: v.Asked, Reason: v.Reason, Detail: v.Detail}); v.DueMs != 0 || note != unchanged {
+	if unchanged := (fsm.NoteMirror{Connector: note.Connector, Conversation: note.Conversation, RequestSeq: v.RequestSeq, Reason: v.Reason, Detail: v.Detail}); v.DueMs != 0 || note != unchanged {
 		_, _ = s.propose(ctx, note, principal)
 	}
 }
@@ -102,8 +102,8 @@ func (v conversationSync) assigneeDeskAccount() (wanted store.DeskAgent, hasAcco
 }
 
 // agentFor returns the agent who has the help desk account there.
-func (v conversationSync) agentFor(atDesk string) (store.Agent, bool) {
-	colleague, _ := v.team.AgentByID(atDesk)
+func (v conversationSync) agentFor(deskAssignee string) (store.Agent, bool) {
+	colleague, _ := v.team.AgentByID(deskAssignee)
 	return v.view.Agents.ByEmail(colleague.Email)
 }
 
@@ -118,23 +118,23 @@ func (v *conversationSync) syncAssignee(ctx context.Context, note *fsm.NoteMirro
 		return err //nolint:wrapcheck // a Failure says all
 	}
 	seen.ID = v.Remote
-	atDesk := seen.Assignee
+	deskAssignee := seen.Assignee
 	wanted, hasAccount := v.assigneeDeskAccount()
-	_, known := v.agentFor(atDesk)
-	equal := func() { note.Looked, note.There, note.Agent = true, atDesk, v.agent.ID }
+	_, known := v.agentFor(deskAssignee)
+	equal := func() { note.RemoteKnown, note.RemoteAgent, note.Agent = true, deskAssignee, v.agent.ID }
 	switch {
-	case v.connector.AssignmentSyncMode() == store.AssignmentsCompare, hasAccount && atDesk == wanted.ID:
+	case v.connector.AssignmentSyncMode() == store.AssignmentsCompare, hasAccount && deskAssignee == wanted.ID:
 		equal()
 		return nil
-	case tickets && v.deskAssigneeWins(atDesk, false):
-		note.Again = v.conversation.Status != store.StatusClosed // this node's view lacks the command that followed it
+	case tickets && v.deskAssigneeWins(deskAssignee, false):
+		note.Retryable = v.conversation.Status != store.StatusClosed // this node's view lacks the command that followed it
 		return nil
-	case tickets && atDesk != "" && !known && v.agent.Handle == 0 && v.Agent == 0:
+	case tickets && deskAssignee != "" && !known && v.agent.Handle == 0 && v.Agent == 0:
 		equal()
-		note.Reason, note.Detail = NoMatchingAgent, v.describeUnknownAssignee(atDesk)
+		note.Reason, note.Detail = NoMatchingAgent, v.describeUnknownAssignee(deskAssignee)
 		return nil
-	case !tickets && v.wasChangedAtDesk(atDesk):
-		return v.legacyApplyDeskAssignee(ctx, note, atDesk)
+	case !tickets && v.wasChangedAtDesk(deskAssignee):
+		return v.legacyApplyDeskAssignee(ctx, note, deskAssignee)
 	case !hasAccount:
 		equal()
 		note.Reason, note.Detail = NoDeskAccount, fmt.Sprintf("agent %s has no help desk account with the email address %s", v.agent.ID, cmp.Or(v.agent.Email, "(none)"))
@@ -143,11 +143,11 @@ func (v *conversationSync) syncAssignee(ctx context.Context, note *fsm.NoteMirro
 	if err := v.desk.Assign(ctx, seen, wanted.ID); err != nil {
 		var f *provider.Failure
 		if errors.As(err, &f) && f.Uncertain {
-			note.Tried = cmp.Or(wanted.ID, triedUnassign)
+			note.UnconfirmedAssignee = cmp.Or(wanted.ID, triedUnassign)
 		}
 		return err //nolint:wrapcheck // a Failure says all
 	}
-	atDesk = wanted.ID
+	deskAssignee = wanted.ID
 	equal()
 	return nil
 }
@@ -157,14 +157,14 @@ const triedUnassign = "0"
 
 // wasChangedAtDesk reports whether a person changed the assignee at the help desk. On the first sync
 // this is unknown, and below feature.HelpDeskTickets Rondo wins if it has an assignee.
-func (v conversationSync) wasChangedAtDesk(atDesk string) bool {
-	if !v.Looked {
-		return v.agent.Handle == 0 && atDesk != ""
+func (v conversationSync) wasChangedAtDesk(deskAssignee string) bool {
+	if !v.RemoteKnown {
+		return v.agent.Handle == 0 && deskAssignee != ""
 	}
-	return atDesk != v.RemoteAssignee && cmp.Or(atDesk, triedUnassign) != v.Tried
+	return deskAssignee != v.RemoteAssignee && cmp.Or(deskAssignee, triedUnassign) != v.UnconfirmedAssignee
 }
 
-func (v conversationSync) describeUnknownAssignee(atDesk string) string {
-	colleague, _ := v.team.AgentByID(atDesk)
-	return fmt.Sprintf("help desk agent %s matches no Rondo agent with the email address %s", atDesk, cmp.Or(colleague.Email, "(none)"))
+func (v conversationSync) describeUnknownAssignee(deskAssignee string) string {
+	colleague, _ := v.team.AgentByID(deskAssignee)
+	return fmt.Sprintf("help desk agent %s matches no Rondo agent with the email address %s", deskAssignee, cmp.Or(colleague.Email, "(none)"))
 }

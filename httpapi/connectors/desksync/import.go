@@ -40,8 +40,8 @@ func (s *Syncer) importPage(ctx context.Context, a *account) {
 	a.resetBackoff()
 	page := pageImport{Syncer: s, connector: a.connector, desk: team, countByAssignee: map[string]uint32{},
 		note: fsm.NoteImport{Connector: a.connector.ID, Run: team.Import.Run, Page: team.Import.Page, Next: next}}
-	for _, atDesk := range list {
-		if !page.importConversation(ctx, atDesk, a.eventFor(atDesk)) {
+	for _, deskTicket := range list {
+		if !page.importConversation(ctx, deskTicket, a.eventFor(deskTicket)) {
 			return
 		}
 	}
@@ -71,25 +71,25 @@ type pageImport struct {
 }
 
 // importConversation imports one conversation. done is false if the outcome is unknown.
-func (p *pageImport) importConversation(ctx context.Context, atDesk helpdesk.Conversation, e connectors.Event) (done bool) {
+func (p *pageImport) importConversation(ctx context.Context, deskTicket helpdesk.Conversation, e connectors.Event) (done bool) {
 	view := p.Cluster.Latest()
 	if ingest.IsExcludedByMapping(view, p.connector, e) {
 		return true
 	}
-	p.countByAssignee[atDesk.Assignee]++
+	p.countByAssignee[deskTicket.Assignee]++
 	command, known := ingest.ImportCommand(view, p.Normalize, p.connector, e)
 	if !known {
-		p.countRejection("the help desk does not identify the customer of conversation " + atDesk.ID)
+		p.countRejection("the help desk does not identify the customer of conversation " + deskTicket.ID)
 		return true
 	}
-	colleague, _ := p.desk.AgentByID(atDesk.Assignee)
+	colleague, _ := p.desk.AgentByID(deskTicket.Assignee)
 	agent, _ := view.Agents.ByEmail(colleague.Email)
-	command.Agent, command.ShareOut = agent.ID, p.desk.Import.Distribute && e.Ticket.Status != store.TicketPending && e.Ticket.Status != store.TicketSnoozed
+	command.Agent, command.Distribute = agent.ID, p.desk.Import.Distribute && e.Ticket.Status != store.TicketPending && e.Ticket.Status != store.TicketSnoozed
 	outcome, _ := command.PlannedOutcome(view)
-	if slices.Contains(p.desk.Import.NewAgents, atDesk.Assignee) {
+	if slices.Contains(p.desk.Import.NewAgents, deskTicket.Assignee) {
 		outcome = command.PlannedOutcomeWithNewAgent(view)
 	}
-	if !p.desk.Import.Preview && outcome != store.ImportLeaves && outcome != store.ImportRejects {
+	if !p.desk.Import.Preview && outcome != store.ImportSkips && outcome != store.ImportRejects {
 		rejection, done := p.propose(ctx, command, importActor)
 		switch {
 		case rejection != nil:
@@ -99,7 +99,7 @@ func (p *pageImport) importConversation(ctx context.Context, atDesk helpdesk.Con
 			return false
 		}
 		if e.Ticket.Status == store.TicketSnoozed && view.Has(feature.HelpDeskTickets) { // if this is lost, reconciliation snoozes it
-			_, _ = p.propose(ctx, fsm.FollowTicket{Ticket: ingest.TicketFromListing(view, p.Normalize, p.connector, e), Read: true}, importActor)
+			_, _ = p.propose(ctx, fsm.FollowTicket{Ticket: ingest.TicketFromListing(view, p.Normalize, p.connector, e), FromAPI: true}, importActor)
 		}
 	}
 	p.note.Counts.Increment(outcome)

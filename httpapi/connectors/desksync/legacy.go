@@ -9,27 +9,27 @@ import (
 // How assignees are synced until the cluster has feature.HelpDeskTickets.
 
 // legacyApplyDeskAssignee applies the help desk's assignee in Rondo.
-func (v conversationSync) legacyApplyDeskAssignee(ctx context.Context, note *fsm.NoteMirror, atDesk string) error {
-	agent, known := v.agentFor(atDesk)
-	note.There, note.Agent = atDesk, v.agent.ID
-	if atDesk != "" && !known {
-		note.Looked = true
-		note.Reason, note.Detail = NoMatchingAgent, v.describeUnknownAssignee(atDesk)
+func (v conversationSync) legacyApplyDeskAssignee(ctx context.Context, note *fsm.NoteMirror, deskAssignee string) error {
+	agent, known := v.agentFor(deskAssignee)
+	note.RemoteAgent, note.Agent = deskAssignee, v.agent.ID
+	if deskAssignee != "" && !known {
+		note.RemoteKnown = true
+		note.Reason, note.Detail = NoMatchingAgent, v.describeUnknownAssignee(deskAssignee)
 		return nil
 	}
 	holder := fsm.ExpectedAssignee{Set: true, Agent: v.agent.ID}
 	var command fsm.Command = fsm.AssignConversation{Conversation: v.conversation.ID, Agent: agent.ID, IfAssignee: holder}
-	if atDesk == "" {
+	if deskAssignee == "" {
 		command = fsm.UnassignConversation{Conversation: v.conversation.ID, IfAssignee: fsm.OptionalExpectation{Set: true, Agent: v.agent.ID}}
 	}
 	rejection, done := v.propose(ctx, command, v.actor())
 	if !done {
-		note.Again = true
+		note.Retryable = true
 		if rejection != nil {
 			note.Reason, note.Detail = ChangeRejected, rejection.Detail
 		}
 		return nil
 	}
-	note.Looked, note.Agent = true, agent.ID
+	note.RemoteKnown, note.Agent = true, agent.ID
 	return nil
 }

@@ -44,21 +44,21 @@ func MissedMessagesFetchedUntilMs(view *store.State, connector store.ConnectorHa
 
 // fetchMissedMessages fetches messages whose webhook was lost. It resumes from the position stored in
 // the state: a polling cursor or, for a help desk and below feature.PollCursors,
-// fsm.HelpDesk.CaughtMs.
+// store.HelpDesk.CaughtUpMs.
 func (s *Syncer) fetchMissedMessages(ctx context.Context, a *account) {
 	began, view := time.Now(), s.Cluster.Latest()
 	cursor := leaderloop.OpenCursor(s.Cluster, a.connector, missedStream)
 	connector, _ := view.Connectors.Get(a.connector.Handle)
-	caughtMs, found := MissedMessagesFetchedUntilMs(view, connector.Handle), false
+	fetchedUntilMs, found := MissedMessagesFetchedUntilMs(view, connector.Handle), false
 	receive := func(body []byte) error {
 		found = true
 		return s.Receive(ctx, a.connector, body)
 	}
 	waiting, err := a.retrySkippedTickets(ctx, view, receive)
-	if sinceMs := cmp.Or(caughtMs, connector.Stats.EventMs); err == nil && sinceMs != 0 { // at 0, the webhook never worked, so nothing was missed
+	if sinceMs := cmp.Or(fetchedUntilMs, connector.Stats.EventMs); err == nil && sinceMs != 0 { // at 0, the webhook never worked, so nothing was missed
 		since := time.UnixMilli(sinceMs).Add(-fetchOverlap)
-		err = a.archive.FetchMissed(ctx, since, receive)
-		if skipped, some := errors.AsType[helpdesk.SkippedTicketsError](err); some {
+		err = a.missedMessages.FetchMissed(ctx, since, receive)
+		if skipped, hasSkipped := errors.AsType[helpdesk.SkippedTicketsError](err); hasSkipped {
 			err = a.storeSkippedTickets(ctx, skipped, waiting, since)
 		}
 	}
@@ -73,8 +73,8 @@ func (s *Syncer) fetchMissedMessages(ctx context.Context, a *account) {
 	}
 	note := fsm.NoteHelpDesk{Connector: a.connector.ID}
 	if a.desk != nil || !view.Has(feature.PollCursors) {
-		note.CaughtMs = began.UnixMilli()
-	} else if err == nil && (found || began.Sub(time.UnixMilli(caughtMs)) > idleAdvance) {
+		note.CaughtUpMs = began.UnixMilli()
+	} else if err == nil && (found || began.Sub(time.UnixMilli(fetchedUntilMs)) > idleAdvance) {
 		err = cursor.Advance(ctx, strconv.FormatInt(began.UnixMilli(), 10))
 	}
 	if err != nil {
@@ -82,7 +82,7 @@ func (s *Syncer) fetchMissedMessages(ctx context.Context, a *account) {
 		a.scheduleFetch(fetchPause)
 		return
 	}
-	if desk, _ := view.HelpDesks.Get(connector.Handle); note.CaughtMs != 0 || desk.Reason != "" { // a note also clears the failure
+	if desk, _ := view.HelpDesks.Get(connector.Handle); note.CaughtUpMs != 0 || desk.Reason != "" { // a note also clears the failure
 		if _, done := s.propose(ctx, note, principal); !done {
 			a.scheduleFetch(fetchPause)
 			return
@@ -111,7 +111,7 @@ func (a *account) storeSkippedTickets(ctx context.Context, skipped helpdesk.Skip
 
 // retrySkippedTickets retries the tickets that storeSkippedTickets has stored, and returns those that still fail.
 func (a *account) retrySkippedTickets(ctx context.Context, view *store.State, receive func([]byte) error) (waiting map[string]bool, err error) {
-	archive, byTicket := a.archive.(helpdesk.TicketMessageFetcher)
+	archive, byTicket := a.missedMessages.(helpdesk.TicketMessageFetcher)
 	waiting = map[string]bool{}
 	for row := range view.FailedItems.OfConnector(a.connector.Handle) {
 		suffix, skipped := strings.CutPrefix(string(row.ID), string(missedItem)+"/")
@@ -125,7 +125,7 @@ func (a *account) retrySkippedTickets(ctx context.Context, view *store.State, re
 			err = archive.FetchMissedIn(ctx, remote, time.Unix(since, 0), receive)
 		}
 		if isTicketGone(err) && a.desk != nil {
-			if atDesk, _ := a.fetchTicket(ctx, remote); atDesk.Status == store.TicketDeleted {
+			if deskTicket, _ := a.fetchTicket(ctx, remote); deskTicket.Status == store.TicketDeleted {
 				err = nil
 			}
 		}
@@ -148,5 +148,5 @@ func (a *account) scheduleFetch(delay time.Duration) {
 func (a *account) isFetchDue() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.archive != nil && time.Now().After(a.nextFetch)
+	return a.missedMessages != nil && time.Now().After(a.nextFetch)
 }

@@ -68,7 +68,7 @@ func TestSkippedTicketKeepsItsMissedMessages(t *testing.T) {
 		c, desk := newClusterWithLinkedTicket(t, store.AssignmentsWrite)
 		advanceClock(time.Hour)
 		connector, _ := c.Latest().Connectors.ByID("cw")
-		c.mustApply(fsm.NoteHelpDesk{Connector: "cw", CaughtMs: time.Now().UnixMilli()})
+		c.mustApply(fsm.NoteHelpDesk{Connector: "cw", CaughtUpMs: time.Now().UnixMilli()})
 		desk.WithLock(func() {
 			desk.AddCustomerMessage(desk.ticket)
 			desk.ticket.Forbidden = true

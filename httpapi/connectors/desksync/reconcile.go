@@ -33,11 +33,11 @@ const (
 
 // A ticketCursor is the position of reconciliation, in Unix seconds.
 type ticketCursor struct {
-	began  int64 // the first reconciliation; older tickets are left to the import
-	newest int64 // the newest change that has been reconciled, by the help desk's clock
+	firstReconciled int64 // the first reconciliation; older tickets are left to the import
+	newest          int64 // the newest change that has been reconciled, by the help desk's clock
 }
 
-func (c ticketCursor) String() string { return fmt.Sprintf("%d %d", c.began, c.newest) }
+func (c ticketCursor) String() string { return fmt.Sprintf("%d %d", c.firstReconciled, c.newest) }
 
 // reconcile repairs the effects of lost webhooks. It compares the recently changed tickets with
 // the state, and then a rotating sample of the unresolved ones, because no help desk lists a
@@ -48,7 +48,7 @@ func (s *Syncer) reconcile(ctx context.Context, a *account) {
 	defer a.scheduleReconcile(reconcileInterval)
 	stored := leaderloop.OpenCursor(s.Cluster, a.connector, reconcileStream)
 	var cursor ticketCursor
-	if _, err := fmt.Sscan(stored.Position, &cursor.began, &cursor.newest); err != nil {
+	if _, err := fmt.Sscan(stored.Position, &cursor.firstReconciled, &cursor.newest); err != nil {
 		now := time.Now().Unix()
 		_ = stored.Advance(ctx, ticketCursor{now, now}.String()) // otherwise the next reconciliation is the first
 		return
@@ -61,12 +61,12 @@ func (s *Syncer) reconcile(ctx context.Context, a *account) {
 	a.recordRequestResult(ctx, changesItem, f)
 	slices.SortStableFunc(changed, func(a, b helpdesk.Conversation) int { return a.At.Compare(b.At) }) // missed tickets take turns in order
 	declined, complete := map[string]time.Time{}, true
-	for _, atDesk := range changed {
-		complete = s.reconcileTicket(ctx, a, atDesk, cursor.began, declined) && complete
+	for _, deskTicket := range changed {
+		complete = s.reconcileTicket(ctx, a, deskTicket, cursor.firstReconciled, declined) && complete
 		if ctx.Err() != nil || a.isBackingOff() || !s.Cluster.Leads() {
 			return
 		}
-		cursor.newest = max(cursor.newest, min(atDesk.Updated.Unix(), time.Now().Unix()))
+		cursor.newest = max(cursor.newest, min(deskTicket.Updated.Unix(), time.Now().Unix()))
 	}
 	a.declined = declined
 	if !complete || stored.Advance(ctx, cursor.String()) == nil {
@@ -84,9 +84,9 @@ func (s *Syncer) reopenUnresolvedTickets(ctx context.Context, a *account) {
 			return
 		}
 		view := s.Cluster.Latest()
-		for _, atDesk := range list {
-			if link, _, own := fsm.FindTicket(view, a.connector.Handle, atDesk.ID); own && link.Status == store.TicketClosed {
-				s.reconcileTicket(ctx, a, atDesk, 0, map[string]time.Time{})
+		for _, deskTicket := range list {
+			if link, _, own := fsm.FindTicket(view, a.connector.Handle, deskTicket.ID); own && link.Status == store.TicketClosed {
+				s.reconcileTicket(ctx, a, deskTicket, 0, map[string]time.Time{})
 			}
 		}
 		if next == "" {
@@ -123,8 +123,8 @@ func (s *Syncer) auditOpenTickets(ctx context.Context, a *account) {
 		if read++; read > MaxAudited {
 			return
 		}
-		atDesk, err := a.fetchTicket(ctx, link.Remote)
-		if s.shouldStopAfter(ctx, a, err) || err == nil && !s.reconcileTicket(ctx, a, atDesk, 0, map[string]time.Time{}) {
+		deskTicket, err := a.fetchTicket(ctx, link.Remote)
+		if s.shouldStopAfter(ctx, a, err) || err == nil && !s.reconcileTicket(ctx, a, deskTicket, 0, map[string]time.Time{}) {
 			return
 		}
 		a.lastAudited = link.Remote
@@ -135,32 +135,32 @@ func (s *Syncer) auditOpenTickets(ctx context.Context, a *account) {
 // reconcileTicket repairs one ticket if the state disagrees with it. declined collects the tickets that
 // were given no conversation, such as a blocked customer's, so that each version of them is
 // proposed once. done is false if the ticket must be listed again.
-func (s *Syncer) reconcileTicket(ctx context.Context, a *account, atDesk helpdesk.Conversation, began int64, declined map[string]time.Time) (done bool) {
+func (s *Syncer) reconcileTicket(ctx context.Context, a *account, deskTicket helpdesk.Conversation, began int64, declined map[string]time.Time) (done bool) {
 	view := s.Cluster.Latest()
-	ticket := ingest.TicketFromListing(view, s.Normalize, a.connector, a.eventFor(atDesk))
+	ticket := ingest.TicketFromListing(view, s.Normalize, a.connector, a.eventFor(deskTicket))
 	link, row, own := fsm.FindTicket(view, a.connector.Handle, ticket.Remote)
 	if own {
-		if !isTicketOutOfSync(view, link, row, ticket, atDesk.Assignee) {
+		if !isTicketOutOfSync(view, link, row, ticket, deskTicket.Assignee) {
 			return true
 		}
 		ticket.Status, ticket.Attributes, ticket.Customer = "", nil, nil // a list may lag, so this only asks for a sync
 		rejection, done := s.propose(ctx, fsm.FollowTicket{Ticket: ticket}, a.actor())
 		return done || rejection != nil
 	}
-	if a.connector.Links || !lacksConversation(view, ticket, a.connector, atDesk.At.Unix() >= began) {
+	if a.connector.Links || !lacksConversation(view, ticket, a.connector, deskTicket.At.Unix() >= began) {
 		return true
 	}
-	if before, known := a.declined[atDesk.ID]; known && before.Equal(atDesk.Updated) {
-		declined[atDesk.ID] = before
+	if before, known := a.declined[deskTicket.ID]; known && before.Equal(deskTicket.Updated) {
+		declined[deskTicket.ID] = before
 		return true
 	}
-	current, err := a.fetchTicket(ctx, atDesk.ID)
+	current, err := a.fetchTicket(ctx, deskTicket.ID)
 	if f, failed := errors.AsType[*provider.Failure](err); failed {
-		return !s.shouldStopAfter(ctx, a, err) && a.items.RecordFailure(ctx, retry.Item{ID: ticketItem(atDesk.ID)}, asRetryable(f), time.Now())
+		return !s.shouldStopAfter(ctx, a, err) && a.items.RecordFailure(ctx, retry.Item{ID: ticketItem(deskTicket.ID)}, asRetryable(f), time.Now())
 	}
-	declined[atDesk.ID] = atDesk.Updated
+	declined[deskTicket.ID] = deskTicket.Updated
 	ticket = ingest.TicketFromListing(view, s.Normalize, a.connector, a.eventFor(current))
-	rejection, done := s.propose(ctx, fsm.FollowTicket{Ticket: ticket, Read: true}, a.actor())
+	rejection, done := s.propose(ctx, fsm.FollowTicket{Ticket: ticket, FromAPI: true}, a.actor())
 	return done || rejection != nil
 }
 
@@ -189,7 +189,7 @@ func lacksConversation(view *store.State, ticket fsm.Ticket, c store.Connector, 
 	if link, shared := view.Links.ByRemoteID(c.Handle, ticket.Remote); shared {
 		return !closed || link.Status != store.TicketClosed
 	}
-	if first, had := fsm.ConversationOrTombstoneByID(view, ticket.FirstID); had {
+	if first, existed := fsm.ConversationOrTombstoneByID(view, ticket.FirstID); existed {
 		return closed && first.Status != store.StatusClosed
 	}
 	return recent && !closed && len(ticket.Customer) > 0

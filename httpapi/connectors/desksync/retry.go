@@ -70,7 +70,7 @@ func needsRetry(view *store.State, m store.DeskSync) bool {
 // connector has changed or the help desk has recovered.
 func (a *account) queueFailedTickets(view *store.State, all bool) {
 	var remotes []string
-	for m := range view.Mirrors.NewestOfConnector(a.connector.Handle) {
+	for m := range view.DeskSyncs.NewestOfConnector(a.connector.Handle) {
 		if needsRetry(view, m) {
 			remotes = append(remotes, m.Remote)
 		}
@@ -151,7 +151,7 @@ func (s *Syncer) retryTicket(ctx context.Context, a *account, remote string) {
 		return
 	case linked:
 		conversation, _ := view.Conversations.Get(m.Conversation)
-		note := fsm.NoteMirror{Connector: a.connector.ID, Conversation: conversation.ID, Asked: m.Asked, Reason: Dismissed, Detail: row.Detail}
+		note := fsm.NoteMirror{Connector: a.connector.ID, Conversation: conversation.ID, RequestSeq: m.RequestSeq, Reason: Dismissed, Detail: row.Detail}
 		if rejection, done := s.propose(ctx, note, principal); !done && rejection == nil {
 			return
 		}
@@ -163,7 +163,7 @@ func (s *Syncer) retryTicket(ctx context.Context, a *account, remote string) {
 
 // openConversationForTicket opens a conversation for a ticket that reconciliation could not read.
 func (s *Syncer) openConversationForTicket(ctx context.Context, a *account, remote string) (done bool) {
-	atDesk, err := a.fetchTicket(ctx, remote)
+	deskTicket, err := a.fetchTicket(ctx, remote)
 	if f, failed := errors.AsType[*provider.Failure](err); failed {
 		if !s.shouldStopAfter(ctx, a, err) {
 			a.items.RecordFailure(ctx, retry.Item{ID: ticketItem(remote)}, asRetryable(f), time.Now())
@@ -171,10 +171,10 @@ func (s *Syncer) openConversationForTicket(ctx context.Context, a *account, remo
 		return false
 	}
 	view := s.Cluster.Latest()
-	ticket := ingest.TicketFromListing(view, s.Normalize, a.connector, a.eventFor(atDesk))
+	ticket := ingest.TicketFromListing(view, s.Normalize, a.connector, a.eventFor(deskTicket))
 	if a.connector.Links || !lacksConversation(view, ticket, a.connector, true) {
 		return true
 	}
-	rejection, done := s.propose(ctx, fsm.FollowTicket{Ticket: ticket, Read: true}, a.actor())
+	rejection, done := s.propose(ctx, fsm.FollowTicket{Ticket: ticket, FromAPI: true}, a.actor())
 	return done || rejection != nil
 }

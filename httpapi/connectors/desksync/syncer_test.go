@@ -96,7 +96,7 @@ func (c *testCluster) waitForSyncState(done func(store.DeskSync) bool) store.Des
 	c.t.Helper()
 	for end := time.Now().Add(timeout); time.Now().Before(end); time.Sleep(5 * time.Millisecond) { //tidy:sleep virtual time
 		view := c.Latest()
-		for m := range view.Mirrors.All() {
+		for m := range view.DeskSyncs.All() {
 			if done(m) {
 				return m
 			}
@@ -121,12 +121,12 @@ var errWrong = errors.New("wrong")
 
 // wantAssignees fails unless both sides have the expected assignee and the desk received the expected
 // number of writes.
-func wantAssignees(t *testing.T, c *testCluster, desk *chatwootFixture, inRondo store.AgentID, atDesk string, writes int) {
+func wantAssignees(t *testing.T, c *testCluster, desk *chatwootFixture, inRondo store.AgentID, deskAssignee string, writes int) {
 	t.Helper()
 	m := c.waitForSyncResult()
 	desk.WithLock(func() {
-		if c.assignee() != inRondo || desk.ticket.Assignee != atDesk || len(desk.Assigned) != writes {
-			t.Errorf("%v: %q has it here and %q there after %d changes; want %q, %q and %d; %+v", errWrong, c.assignee(), desk.ticket.Assignee, len(desk.Assigned), inRondo, atDesk, writes, m)
+		if c.assignee() != inRondo || desk.ticket.Assignee != deskAssignee || len(desk.Assigned) != writes {
+			t.Errorf("%v: %q has it here and %q there after %d changes; want %q, %q and %d; %+v", errWrong, c.assignee(), desk.ticket.Assignee, len(desk.Assigned), inRondo, deskAssignee, writes, m)
 		}
 	})
 }
@@ -195,7 +195,7 @@ func TestSyncResumesAfterDeskFailure(t *testing.T) {
 		c, desk := newClusterWithLinkedTicket(t, store.AssignmentsWrite)
 		c.mustApply(assignCommand("chris"))
 		wantAssignees(t, c, desk, "chris", "7", 1)
-		desk.injectFaults(deskmock.Fault{Status: http.StatusUnauthorized, Lasting: true})
+		desk.injectFaults(deskmock.Fault{Status: http.StatusUnauthorized, Persistent: true})
 		c.mustApply(assignCommand("fay"), assignCommand("dana"))
 		for end := time.Now().Add(timeout); ; time.Sleep(5 * time.Millisecond) { //tidy:sleep virtual time
 			for d := range c.Latest().HelpDesks.All() {
@@ -242,8 +242,8 @@ func TestLostResponsesDoNotRepeatMessages(t *testing.T) {
 		c.mustApply(assignCommand("dana"))
 		for end := time.Now().Add(timeout); ; time.Sleep(5 * time.Millisecond) { //tidy:sleep virtual time
 			tried := false
-			for m := range c.Latest().Mirrors.All() {
-				tried = tried || m.Tried == "8"
+			for m := range c.Latest().DeskSyncs.All() {
+				tried = tried || m.UnconfirmedAssignee == "8"
 			}
 			if tried {
 				break

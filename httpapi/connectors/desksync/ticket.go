@@ -17,11 +17,11 @@ import (
 func (a *account) actor() string { return "connector:" + string(a.connector.ID) }
 
 // eventFor returns the event that a webhook about a ticket would produce.
-func (a *account) eventFor(atDesk helpdesk.Conversation) connectors.Event {
+func (a *account) eventFor(deskTicket helpdesk.Conversation) connectors.Event {
 	a.mu.Lock()
-	atDesk.Account = cmp.Or(atDesk.Account, a.zendeskAccountID)
+	deskTicket.Account = cmp.Or(deskTicket.Account, a.zendeskAccountID)
 	a.mu.Unlock()
-	return ingest.EventFromListing(a.connector, atDesk)
+	return ingest.EventFromListing(a.connector, deskTicket)
 }
 
 // learnZendeskAccountID finds a Zendesk account's id in its customers' addresses, because only webhooks
@@ -52,20 +52,20 @@ func (a *account) learnZendeskAccountID(view *store.State) {
 // Invariant: a ticket counts as deleted only if the help desk itself says so twice, and responds
 // to another request in between. A wrong account or a restarting server cannot do that.
 func (a *account) fetchTicket(ctx context.Context, remote string) (helpdesk.Conversation, error) {
-	atDesk, err := a.desk.Conversation(ctx, remote)
+	deskTicket, err := a.desk.Conversation(ctx, remote)
 	if isTicketGone(err) {
 		if err := a.desk.Ping(ctx); err != nil {
-			return atDesk, err //nolint:wrapcheck // a Failure says all
+			return deskTicket, err //nolint:wrapcheck // a Failure says all
 		}
-		if atDesk, err = a.desk.Conversation(ctx, remote); isTicketGone(err) {
+		if deskTicket, err = a.desk.Conversation(ctx, remote); isTicketGone(err) {
 			return helpdesk.Conversation{ID: remote, Status: store.TicketDeleted}, nil
 		}
 	}
-	if err == nil && atDesk.ID == "" { // it would read as unassigned
-		return atDesk, &provider.Failure{Reason: provider.Unreadable, Detail: "the response contains no ticket; check the API's URL"}
+	if err == nil && deskTicket.ID == "" { // it would read as unassigned
+		return deskTicket, &provider.Failure{Reason: provider.Unreadable, Detail: "the response contains no ticket; check the API's URL"}
 	}
-	atDesk.ID = remote
-	return atDesk, err //nolint:wrapcheck // a Failure says all
+	deskTicket.ID = remote
+	return deskTicket, err //nolint:wrapcheck // a Failure says all
 }
 
 func isTicketGone(err error) bool {
@@ -75,53 +75,53 @@ func isTicketGone(err error) bool {
 
 // applyTicketChanges applies what has changed at the help desk, in one command. It reports whether the
 // sync may go on to write to the ticket. If not, note is complete.
-func (v *conversationSync) applyTicketChanges(ctx context.Context, note *fsm.NoteMirror, atDesk helpdesk.Conversation) (proceed bool) {
+func (v *conversationSync) applyTicketChanges(ctx context.Context, note *fsm.NoteMirror, deskTicket helpdesk.Conversation) (proceed bool) {
 	link, _, _ := fsm.FindTicket(v.view, v.Connector, v.Remote)
-	ticket := ingest.TicketFromListing(v.view, v.Normalize, v.connector, v.eventFor(atDesk))
+	ticket := ingest.TicketFromListing(v.view, v.Normalize, v.connector, v.eventFor(deskTicket))
 	if ticket.Status == "" {
 		ticket.Status = link.Status
 	}
-	if atDesk.Status == store.TicketDeleted {
+	if deskTicket.Status == store.TicketDeleted {
 		ticket.Attributes = nil
 	}
 	closed := ticket.Status == store.TicketClosed
 	_, moved := fsm.MergeAttributes(v.conversation.Attributes, ticket.Attributes)
-	assigns := ticket.There == atDesk.Assignee && atDesk.Status != store.TicketDeleted && v.deskAssigneeWins(atDesk.Assignee, closed)
+	assigns := ticket.RemoteAgent == deskTicket.Assignee && deskTicket.Status != store.TicketDeleted && v.deskAssigneeWins(deskTicket.Assignee, closed)
 	if assigns || moved && !closed || ticket.Status != link.Status {
-		rejection, done := v.propose(ctx, fsm.FollowTicket{Ticket: ticket, Read: true, Assigns: assigns}, v.actor())
+		rejection, done := v.propose(ctx, fsm.FollowTicket{Ticket: ticket, FromAPI: true, Assigns: assigns}, v.actor())
 		if !done || !v.load() {
-			if note.Again = true; rejection != nil {
+			if note.Retryable = true; rejection != nil {
 				note.Reason, note.Detail = ChangeRejected, rejection.Detail
 			}
 			return false
 		}
 	}
 	if v.connector.AssignmentSyncMode() == store.AssignmentsCompare {
-		return atDesk.Status != store.TicketDeleted
+		return deskTicket.Status != store.TicketDeleted
 	}
 	return !closed && (v.conversation.Status != store.StatusClosed || v.agent.Handle != 0)
 }
 
 // deskAssigneeWins reports whether the ticket's assignee must replace the conversation's. Rondo
 // writes over an assignee only if it has seen them and has made a decision since.
-func (v conversationSync) deskAssigneeWins(atDesk string, closed bool) bool {
+func (v conversationSync) deskAssigneeWins(deskAssignee string, closed bool) bool {
 	wanted, hasAccount := v.assigneeDeskAccount()
 	switch {
-	case v.connector.AssignmentSyncMode() != store.AssignmentsWrite, hasAccount && atDesk == wanted.ID:
+	case v.connector.AssignmentSyncMode() != store.AssignmentsWrite, hasAccount && deskAssignee == wanted.ID:
 		return false
 	case closed && v.conversation.Status == store.StatusClosed:
 		return false // a reassignment is followed when the ticket is reopened
-	case !v.Looked:
-		return atDesk != ""
-	case v.wasChangedAtDesk(atDesk):
+	case !v.RemoteKnown:
+		return deskAssignee != ""
+	case v.wasChangedAtDesk(deskAssignee):
 		return true
-	case atDesk == "" || atDesk != v.RemoteAssignee || !hasAccount:
+	case deskAssignee == "" || deskAssignee != v.RemoteAssignee || !hasAccount:
 		return false
 	}
 	if last, _ := v.view.Agents.Get(v.Agent); last.Removed && v.Reason != NoDeskAccount {
 		return false // the ticket is with a deleted agent, whose account no longer matches anyone
 	}
-	_, known := v.agentFor(atDesk) // they differed before, in compare mode or for lack of an agent
+	_, known := v.agentFor(deskAssignee) // they differed before, in compare mode or for lack of an agent
 	if !known && v.agent.Handle != 0 && !v.conversation.Assignment.Individual {
 		return v.conversation.Status != store.StatusClosed // routing never takes a ticket from someone it does not know
 	}

@@ -17,7 +17,7 @@ func TestContactFromEarlierRelease(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSimulation(t, "zendesk", 0)
 		s.desk.WithLock(func() { s.desk.create(70, 1, "") })
-		s.mustApply(fsm.FollowTicket{Read: true, Ticket: fsm.Ticket{
+		s.mustApply(fsm.FollowTicket{FromAPI: true, Ticket: fsm.Ticket{
 			Connector: "desk", Remote: "1", Inbox: "site", Status: store.TicketOpen, Customer: []store.Sender{{Address: "desk:1:70"}},
 			FirstID: "first", MintedID: "minted", MintedContact: "kim",
 		}})
@@ -39,7 +39,7 @@ func TestSharedConversationIsSplit(t *testing.T) {
 		s.stop()
 		s.desk.create(70, 1, "7")
 		s.desk.create(70, 1, "7")
-		s.mustApply(fsm.ImportConversation{Connector: "desk", Remote: "1", URL: tickets + "1", From: store.Sender{Address: "desk:1:70"}, There: "7", Agent: "chris", MintedContact: "kim", MintedID: "shared"},
+		s.mustApply(fsm.ImportConversation{Connector: "desk", Remote: "1", URL: tickets + "1", From: store.Sender{Address: "desk:1:70"}, RemoteAgent: "7", Agent: "chris", MintedContact: "kim", MintedID: "shared"},
 			fsm.LinkConversation{Connector: "desk", Remote: "2", URL: tickets + "2", Conversation: "shared"})
 		s.replaceLeader()
 		time.Sleep(3 * reconcileInterval) //tidy:sleep virtual time

@@ -58,12 +58,12 @@ type faultyNetwork struct {
 	ownError func(status int) (int, string)
 	session  func(net.Conn) // serves IMAP or SMTP
 
-	mu          sync.Mutex // also guards the mock
-	fault       fault
-	spare, left int // requests to let through, and then to fail
-	hits        int
-	ambiguous   int // faults after which the caller cannot know whether the request took effect
-	trace       []string
+	mu                   sync.Mutex // also guards the mock
+	fault                fault
+	passCount, failCount int // requests to let through, and then to fail
+	hits                 int
+	ambiguous            int // faults after which the caller cannot know whether the request took effect
+	trace                []string
 }
 
 func newFaultyNetwork(t *testing.T) *faultyNetwork {
@@ -91,14 +91,14 @@ func (n *faultyNetwork) withLock(f func()) {
 }
 
 func (n *faultyNetwork) inject(f fault, spare, count int) {
-	n.withLock(func() { n.fault, n.spare, n.left = f, spare, count })
+	n.withLock(func() { n.fault, n.passCount, n.failCount = f, spare, count })
 }
 
 // nextFault returns the fault for a request, or the zero value. The caller holds mu.
 func (n *faultyNetwork) nextFault(request string) (f fault) {
-	if n.spare--; n.spare < 0 && n.left > 0 {
+	if n.passCount--; n.passCount < 0 && n.failCount > 0 {
 		f = n.fault
-		n.left--
+		n.failCount--
 		n.hits++
 		if f.status == 0 || f.status == http.StatusOK || f.status >= http.StatusInternalServerError {
 			n.ambiguous++
@@ -137,10 +137,10 @@ func (n *faultyNetwork) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 func (n *faultyNetwork) dial(context.Context, string) (net.Conn, error) {
-	near, far := net.Pipe()
+	near, serverConn := net.Pipe()
 	go func() {
-		defer func() { _ = far.Close() }()
-		n.session(far)
+		defer func() { _ = serverConn.Close() }()
+		n.session(serverConn)
 	}()
 	return near, nil
 }

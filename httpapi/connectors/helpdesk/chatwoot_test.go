@@ -70,11 +70,11 @@ func wantSent(t *testing.T, desk Desk, mock *deskmock.Desk, ticket int) {
 
 func assigneeOf(t *testing.T, desk Desk, conversation string) string {
 	t.Helper()
-	there, err := desk.Conversation(t.Context(), conversation)
+	deskTicket, err := desk.Conversation(t.Context(), conversation)
 	if err != nil {
 		t.Error(err)
 	}
-	return there.Assignee
+	return deskTicket.Assignee
 }
 
 // listAllOpen reads every page of open conversations.
@@ -93,7 +93,7 @@ func listAllOpen(t *testing.T, desk Desk) (all []Conversation) {
 // TestChatwootChangedIsCompleteOrEmpty matters because reconciliation would skip what a partial list omits.
 func TestChatwootChangedIsCompleteOrEmpty(t *testing.T) {
 	mock := busyChatwoot()
-	mock.Faults = []deskmock.Fault{{}, {Status: http.StatusInternalServerError, Lasting: true}}
+	mock.Faults = []deskmock.Fault{{}, {Status: http.StatusInternalServerError, Persistent: true}}
 	desk := Chatwoot{API: newTestAPI(t, provider.Chatwoot, mock), Account: "3", Token: deskmock.Token}
 	if list, err := desk.ListChanged(t.Context(), time.Unix(chatwootNow-50, 0)); err == nil || len(list) != 0 {
 		t.Errorf("got %d conversations and %v after the second page failed", len(list), err)
@@ -124,8 +124,8 @@ func TestChatwootFetchesMissedMessages(t *testing.T) {
 		return err
 	})
 	want := 0
-	for back := 0; back <= 30; back++ { // conversation 60-back was active back seconds ago
-		want += 31 - back
+	for age := 0; age <= 30; age++ { // conversation 60-back was active back seconds ago
+		want += 31 - age
 	}
 	if changes != 31 {
 		t.Errorf("of %d conversations it says who has them, want 31", changes)

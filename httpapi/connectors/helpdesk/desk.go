@@ -91,7 +91,7 @@ type Conversation struct {
 
 	Placement
 
-	stamp string // the version for a conditional update
+	version string // the version for a conditional update
 }
 
 // A Placement holds the ids of a conversation's group, brand and team, where the help desk has them.

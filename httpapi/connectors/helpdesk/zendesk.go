@@ -113,7 +113,7 @@ func (t zendeskTicket) conversation() Conversation {
 	updated, _ := time.Parse(time.RFC3339, t.Updated)
 	return Conversation{
 		ID: string(t.ID), Status: t.Status, Assignee: emptyIfZero(t.Assignee), Placement: Placement{Group: emptyIfZero(t.Group), Brand: emptyIfZero(t.Brand)},
-		Customer: Person{ID: string(t.Requester)}, At: created, Updated: updated, stamp: t.Updated,
+		Customer: Person{ID: string(t.Requester)}, At: created, Updated: updated, version: t.Updated,
 	}
 }
 
@@ -164,7 +164,7 @@ func (z Zendesk) ListChanged(ctx context.Context, since time.Time) (list []Conve
 func (z Zendesk) fetchRequesters(ctx context.Context, tickets []zendeskTicket) (map[looseID]zendeskUser, error) {
 	known, wanted := map[looseID]zendeskUser{}, []string(nil)
 	for _, t := range tickets {
-		if _, already := known[t.Requester]; !already && t.Requester != "" {
+		if _, seen := known[t.Requester]; !seen && t.Requester != "" {
 			known[t.Requester] = zendeskUser{}
 			wanted = append(wanted, string(t.Requester))
 		}
@@ -197,7 +197,7 @@ func (z Zendesk) Conversation(ctx context.Context, id string) (Conversation, err
 // Assign implements Desk. The update is conditional on the version that was read. It is repeated
 // only after a change that has left the ticket's assignee, status and group as they were.
 func (z Zendesk) Assign(ctx context.Context, seen Conversation, agent string) error {
-	for try, stamp := 1, seen.stamp; ; try++ {
+	for try, stamp := 1, seen.version; ; try++ {
 		change := map[string]any{"assignee_id": nil, "safe_update": true, "updated_stamp": stamp}
 		if agent != "" {
 			change["assignee_id"] = json.Number(agent)
@@ -213,7 +213,7 @@ func (z Zendesk) Assign(ctx context.Context, seen Conversation, agent string) er
 		if err != nil || now.Assignee != seen.Assignee || now.Status != seen.Status || now.Group != seen.Group {
 			return conflict
 		}
-		stamp = now.stamp
+		stamp = now.version
 	}
 }
 

@@ -31,7 +31,7 @@ func (t Ingester) recordAgentReply(ctx context.Context, c store.Connector, e con
 	}
 	inbox, _ := v.Inboxes.Get(c.Inbox)
 	_, _, err := t.propose(ctx, c, e, actor, fsm.ReceiveMessage{
-		Inbox: inbox.ID, ID: e.DeduplicationKey(string(c.ID)), Direction: "outbound", To: &to[0], Also: to[1:], SentAt: sentAt(e), Attributes: commandAttributes(v, c, e),
+		Inbox: inbox.ID, ID: e.DeduplicationKey(string(c.ID)), Direction: "outbound", To: &to[0], OtherAddresses: to[1:], SentAt: sentAt(e), Attributes: commandAttributes(v, c, e),
 		MintedContact: store.ContactID(uuid.NewString()), MintedID: store.ConversationID(uuid.NewString()),
 	})
 	return err

@@ -40,7 +40,7 @@ func NewChannel(kind string, setting func(name string) string) (connectors.Chann
 	case "zendesk":
 		return connectors.Zendesk{Site: site}, nil
 	case "email":
-		return connectors.Email{Own: addressList(setting(OwnSetting))}, nil
+		return connectors.Email{OwnAddresses: addressList(setting(OwnSetting))}, nil
 	case fsm.IMAPKind, fsm.Microsoft365Kind:
 		return MailboxOf(setting), nil
 	case "telegram":
@@ -55,7 +55,7 @@ func NewChannel(kind string, setting func(name string) string) (connectors.Chann
 // MailboxOf returns the channel of a polled mailbox, whose address is always one of the company's.
 func MailboxOf(setting func(name string) string) connectors.Mailbox {
 	own := slices.Concat(addressList(setting("mailbox")), addressList(setting("username")), addressList(setting(OwnSetting)))
-	return connectors.Mailbox{Email: connectors.Email{Own: slices.DeleteFunc(own, func(a string) bool { return !strings.Contains(a, "@") })}}
+	return connectors.Mailbox{Email: connectors.Email{OwnAddresses: slices.DeleteFunc(own, func(a string) bool { return !strings.Contains(a, "@") })}}
 }
 
 func addressList(setting string) []string {

@@ -18,8 +18,8 @@ func (t Ingester) applyAssignment(ctx context.Context, c store.Connector, e conn
 	if c.AssignmentSyncMode() == "" {
 		return t.applyReportedAssignee(ctx, c, e)
 	}
-	known, looked := t.View(0).DeskSyncByRemoteID(c.Handle, e.RemoteID())
-	if e.RemoteID() == "" || looked && known.Looked && known.RemoteAssignee == e.Assignee.ID {
+	known, found := t.View(0).DeskSyncByRemoteID(c.Handle, e.RemoteID())
+	if e.RemoteID() == "" || found && known.RemoteKnown && known.RemoteAssignee == e.Assignee.ID {
 		return nil
 	}
 	_, _, err := t.propose(ctx, c, e, connectorActor(c), fsm.LookAtDesk{Connector: c.ID, Remote: e.RemoteID(), Assignee: e.Assignee.ID})
@@ -98,7 +98,7 @@ func (t Ingester) applyAvailability(ctx context.Context, c store.Connector, e co
 		return nil
 	}
 	_, _, err := t.proposeAs(ctx, connectorActor(c), newIdempotencyKey(), fsm.FollowAvailability{
-		Connector: c.ID, There: cmp.Or(e.Agent.ID, e.Agent.Email), Agent: agent.ID, Status: e.Status,
+		Connector: c.ID, RemoteAgent: cmp.Or(e.Agent.ID, e.Agent.Email), Agent: agent.ID, Status: e.Status,
 	})
 	return err
 }

@@ -57,8 +57,8 @@ func (t Ingester) normalizedAddresses(v *store.State, c store.Connector, e conne
 		return nil
 	}
 	inbox, _ := v.Inboxes.Get(c.Inbox)
-	m, _ := t.Normalize(v, fsm.ReceiveMessage{Inbox: inbox.ID, From: list[0], Also: list[1:]}).(fsm.ReceiveMessage)
-	return append([]store.Sender{m.From}, m.Also...)
+	m, _ := t.Normalize(v, fsm.ReceiveMessage{Inbox: inbox.ID, From: list[0], OtherAddresses: list[1:]}).(fsm.ReceiveMessage)
+	return append([]store.Sender{m.From}, m.OtherAddresses...)
 }
 
 // linkConversation records the provider's id for a conversation, unless it is already linked.

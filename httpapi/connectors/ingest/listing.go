@@ -40,13 +40,13 @@ func ImportCommand(v *store.State, normalize func(*store.State, fsm.Command) fsm
 		return command, false
 	}
 	command = fsm.ImportConversation{
-		Connector: c.ID, Remote: e.RemoteID(), URL: e.Conversation.URL, From: from[0], Also: from[1:], There: e.Ticket.Assignee.ID,
+		Connector: c.ID, Remote: e.RemoteID(), URL: e.Conversation.URL, From: from[0], OtherAddresses: from[1:], RemoteAgent: e.Ticket.Assignee.ID,
 		Attributes: commandAttributes(v, c, e), MintedContact: store.ContactID(uuid.NewString()), MintedID: firstConversationID(c, e.RemoteID()),
 	}
 	if _, taken := fsm.ConversationOrTombstoneByID(v, command.MintedID); taken || !v.Has(feature.HelpDeskTickets) {
 		command.MintedID = store.ConversationID(uuid.NewString())
 	}
-	if inbox, _ := v.Inboxes.Get(c.Inbox); len(c.Mapped) > 0 {
+	if inbox, _ := v.Inboxes.Get(c.Inbox); len(c.MappedInboxes) > 0 {
 		command.Inbox = inbox.ID
 	}
 	return command, true

@@ -21,7 +21,7 @@ func (t Ingester) recordCustomerMessage(ctx context.Context, c store.Connector, 
 	}
 	from := senderAddresses(c, e)
 	var command fsm.Command = fsm.ReceiveMessage{
-		Inbox: inbox.ID, ID: e.DeduplicationKey(string(c.ID)), From: from[0], Also: from[1:], SentAt: sentAt(e), Automatic: e.Automatic, Attributes: commandAttributes(v, c, e),
+		Inbox: inbox.ID, ID: e.DeduplicationKey(string(c.ID)), From: from[0], OtherAddresses: from[1:], SentAt: sentAt(e), Automatic: e.Automatic, Attributes: commandAttributes(v, c, e),
 		MintedContact: store.ContactID(uuid.NewString()), MintedID: store.ConversationID(uuid.NewString()),
 	}
 	if row, known := linkedConversation(v, c, e); known && row.Inbox == c.Inbox {

@@ -21,7 +21,7 @@ func TestThreadJoinsOnlyItsParties(t *testing.T) {
 		t.Fatal(err)
 	}
 	connector, _ := cluster.Latest().Connectors.ByID("mail")
-	taker := Ingester{Cluster: cluster, Normalize: func(_ *store.State, c fsm.Command) fsm.Command { return c }}
+	ingester := Ingester{Cluster: cluster, Normalize: func(_ *store.State, c fsm.Command) fsm.Command { return c }}
 	for i, step := range []struct {
 		head string
 		want []int // messages per conversation, oldest first
@@ -35,9 +35,9 @@ func TestThreadJoinsOnlyItsParties(t *testing.T) {
 		{"From: lou@example.com\nTo: help@acme.example\nAuto-Submitted: auto-replied", []int{4, 3}},
 	} {
 		mail := fmt.Sprintf("%s\nMessage-ID: <%d@example.com>\nReferences: <prices@acme.example>\n\n", step.head, i)
-		events, err := connectors.Email{Own: []string{"help@acme.example"}}.ParseEvents(connectors.Delivery{Body: []byte(mail)})
+		events, err := connectors.Email{OwnAddresses: []string{"help@acme.example"}}.ParseEvents(connectors.Delivery{Body: []byte(mail)})
 		if err == nil {
-			err = taker.Ingest(t.Context(), connector, slices.Concat(events, events))
+			err = ingester.Ingest(t.Context(), connector, slices.Concat(events, events))
 		}
 		if got := messagesPerConversation(cluster.Latest()); err != nil || !slices.Equal(got, step.want) {
 			t.Fatalf("after %q: %v, %v; want %v", step.head, got, err, step.want)

@@ -60,7 +60,7 @@ func (t Ingester) ticketOf(v *store.State, c store.Connector, e connectors.Event
 	// Without write access, routing cannot overrule anyone, so an unknown assignee is ignored.
 	agent, known := agentOf(v, c, e.Ticket.Assignee)
 	if mode := c.AssignmentSyncMode(); mode == store.AssignmentsWrite || mode == "" && known {
-		ticket.There, ticket.Agent = e.Ticket.Assignee.ID, agent.ID
+		ticket.RemoteAgent, ticket.Agent = e.Ticket.Assignee.ID, agent.ID
 	}
 	return ticket, true
 }
@@ -133,13 +133,13 @@ func changesState(v *store.State, c store.Connector, e connectors.Event, ticket 
 		_, erased := v.Conversations.ByID(ticket.FirstID)
 		return erased
 	case link.Conversation == 0:
-		return len(ticket.Customer) > 0 && (len(c.Mapped) > 0 || changesStatus && ticket.Status == store.TicketOpen)
+		return len(ticket.Customer) > 0 && (len(c.MappedInboxes) > 0 || changesStatus && ticket.Status == store.TicketOpen)
 	case !own || changesStatus:
 		return true
 	}
 	m, _ := v.DeskSyncByRemoteID(c.Handle, ticket.Remote)
 	_, moved := fsm.MergeAttributes(row.Attributes, ticket.Attributes)
-	reassigned := c.AssignmentSyncMode() != "" && (!m.Looked || m.RemoteAssignee != e.Assignee.ID || m.DueMs != 0)
+	reassigned := c.AssignmentSyncMode() != "" && (!m.RemoteKnown || m.RemoteAssignee != e.Assignee.ID || m.DueMs != 0)
 	return moved || reassigned || ticket.Status != "" && ticket.Status != link.Status
 }
 

@@ -22,8 +22,8 @@ const (
 )
 
 const (
-	// SentOff is the value of sent_folder that ignores the sent folder.
-	SentOff = "off"
+	// SentFolderOff is the value of sent_folder that ignores the sent folder.
+	SentFolderOff = "off"
 
 	requestTimeout = time.Minute
 )
@@ -106,7 +106,7 @@ func foldersOf(c store.Connector) (list []folder) {
 	if len(list) == 0 {
 		list = append(list, folder{})
 	}
-	if name := c.Setting("sent_folder"); name != SentOff {
+	if name := c.Setting("sent_folder"); name != SentFolderOff {
 		list = append(list, folder{name: name, sent: true})
 	}
 	return list

@@ -30,11 +30,11 @@ type fixture struct {
 	secrets    map[string]string
 	hosts      egress.Allowlist
 
-	mu      sync.Mutex
-	state   *store.State
-	ahead   time.Duration // offset of the cluster's clock
-	entries int           // until the leader crashes; negative: never
-	crash   context.CancelFunc
+	mu          sync.Mutex
+	state       *store.State
+	clockOffset time.Duration // offset of the cluster's clock
+	entries     int           // until the leader crashes; negative: never
+	crash       context.CancelFunc
 }
 
 func newFixture(t *testing.T, kind string, settings, secrets map[string]string, roots *tls.Config) *fixture {
@@ -69,9 +69,9 @@ func (f *fixture) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64
 		return store.Outcome{}, 0, errors.New("the leader has crashed")
 	}
 	f.entries--
-	now := time.Now().Add(f.ahead)
+	now := time.Now().Add(f.clockOffset)
 	it.NotAfterMs = now.Add(time.Minute).UnixMilli()
-	outcomes, err := fsm.Apply(f.state, f.state.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinSemantics: 1, TimeMs: now.UnixMilli(), Items: []fsm.Item{it}})
+	outcomes, err := fsm.Apply(f.state, f.state.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinFeatureLevel: 1, TimeMs: now.UnixMilli(), Items: []fsm.Item{it}})
 	if err != nil {
 		return store.Outcome{}, 0, err
 	}

@@ -153,8 +153,8 @@ func writeHeaderField(header *bytes.Buffer, name, value string) {
 	fmt.Fprintf(header, "%s: %s\r\n", name, store.SanitizeText(value, maxHeaderBytes))
 }
 
-// markers lists the fields that have no property in Graph. They identify automatic mail.
-var markers = strings.Fields("return-path auto-submitted precedence content-type x-autoreply x-autorespond x-failed-recipients list-id list-post list-unsubscribe in-reply-to")
+// automaticMailHeaders lists the fields that have no property in Graph. They identify automatic mail.
+var automaticMailHeaders = strings.Fields("return-path auto-submitted precedence content-type x-autoreply x-autorespond x-failed-recipients list-id list-post list-unsubscribe in-reply-to")
 
 // completeHeader implements mailSource. An email whose header is unavailable, for example because
 // it has been deleted, counts as written by a person.
@@ -174,7 +174,7 @@ func (g *graphSource) completeHeader(ctx context.Context, it *mailItem) error {
 	}
 	header := bytes.NewBuffer(slices.Clip(it.Header))
 	for _, field := range message.Headers {
-		if slices.Contains(markers, strings.ToLower(field.Name)) {
+		if slices.Contains(automaticMailHeaders, strings.ToLower(field.Name)) {
 			writeHeaderField(header, field.Name, field.Value)
 		}
 	}

@@ -105,7 +105,7 @@ func (g *graphMock) respond(r *http.Request) (int, object) {
 		g.token = fmt.Sprint("token", g.requests)
 		return http.StatusOK, object{"token_type": "Bearer", "expires_in": 3599, "access_token": g.token}
 	}
-	path, ours := strings.CutPrefix(r.URL.Path, "/v1.0/users/"+support+"/")
+	path, isOurMailbox := strings.CutPrefix(r.URL.Path, "/v1.0/users/"+support+"/")
 	if r.Method != http.MethodGet || r.URL.Host != "graph.microsoft.com" || !strings.Contains(r.Header.Get("Prefer"), `IdType="ImmutableId"`) {
 		g.t.Errorf("unexpected request %s %s", r.Method, r.URL)
 	}
@@ -115,7 +115,7 @@ func (g *graphMock) respond(r *http.Request) (int, object) {
 		return g.errorResponse(http.StatusUnauthorized, "InvalidAuthenticationToken")
 	case g.status != 0:
 		return g.errorResponse(g.status, "Error")
-	case !ours:
+	case !isOurMailbox:
 		return g.errorResponse(http.StatusNotFound, "ErrorInvalidUser")
 	case token != "":
 		state, known := g.states[token]

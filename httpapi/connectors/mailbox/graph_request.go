@@ -62,7 +62,7 @@ func fetchAllPages[T any](ctx context.Context, g *graphSource, link string) (all
 			return nil, "", err
 		}
 		all, link = append(all, page.Value...), page.Next
-		if onward := cmp.Or(page.Next, page.Delta); onward != "" && !g.isOwnURL(onward) {
+		if nextLink := cmp.Or(page.Next, page.Delta); nextLink != "" && !g.isOwnURL(nextLink) {
 			return nil, "", newPollError(reasonServerError, "%s responded with a link to another host; check the setting api", g.host)
 		}
 		if link == "" {

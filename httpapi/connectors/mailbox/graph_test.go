@@ -175,7 +175,7 @@ func TestSupervisorLimitsItsRequests(t *testing.T) {
 		defer cancel()
 		go f.supervisor.Run(ctx)
 		advanceClock(5 * time.Second)
-		during := func(what string, d time.Duration, least, limit int, entries uint64) {
+		during := func(what string, d time.Duration, minimum, limit int, entries uint64) {
 			t.Helper()
 			g.mu.Lock()
 			g.requests = 0
@@ -184,8 +184,8 @@ func TestSupervisorLimitsItsRequests(t *testing.T) {
 			advanceClock(d)
 			g.mu.Lock()
 			defer g.mu.Unlock()
-			if wrote := f.Latest().Index - before; g.requests < least || g.requests > limit || wrote != entries {
-				t.Errorf("%s: %d requests and %d entries, want %d to %d and %d", what, g.requests, wrote, least, limit, entries)
+			if wrote := f.Latest().Index - before; g.requests < minimum || g.requests > limit || wrote != entries {
+				t.Errorf("%s: %d requests and %d entries, want %d to %d and %d", what, g.requests, wrote, minimum, limit, entries)
 			}
 		}
 		respond := func(status int) {

@@ -96,12 +96,12 @@ func testIMAPRecordsEachMailOnce(t *testing.T, d *dovecot) {
 		appendMail(t, client, "Büro", mailFrom(want[i], now), now)
 	}
 	f.pollAndCrash(7)
-	f.ahead += 48 * time.Hour
+	f.clockOffset += 48 * time.Hour
 	f.poll()
 	f.wantMessages(want...)
 
 	// A migration changes UIDVALIDITY and the UIDs, and resets the arrival times.
-	f.ahead += 48 * time.Hour
+	f.clockOffset += 48 * time.Hour
 	f.failOver()
 	must(t, client.Delete("Büro").Wait())
 	must(t, client.Create("Büro", nil).Wait())
@@ -114,7 +114,7 @@ func testIMAPRecordsEachMailOnce(t *testing.T, d *dovecot) {
 	f.wantMessages(want...)
 
 	// An agent moves an email out and back, which gives it a new UID.
-	f.ahead += 48 * time.Hour
+	f.clockOffset += 48 * time.Hour
 	appendMail(t, client, "Büro", mailFrom("c4", now), now)
 	f.poll()
 	f.wantMessages(want...)

@@ -8,10 +8,10 @@ import (
 )
 
 const (
-	maxWrongClocks = 20               // emails with an old date in one listing
-	maxCopyDelay   = 30 * time.Second // between two deliveries of one email
-	maxMigration   = 24 * time.Hour   // a recreated folder may take this long to fill
-	maxCopyPause   = 10 * time.Minute // between two emails that a migration copies
+	maxMisdatedEmails = 20               // emails with an old date in one listing
+	maxCopyDelay      = 30 * time.Second // between two deliveries of one email
+	maxMigration      = 24 * time.Hour   // a recreated folder may take this long to fill
+	maxCopyPause      = 10 * time.Minute // between two emails that a migration copies
 )
 
 // correctArrivalTimes returns the items of found with their times of arrival, and updates its
@@ -57,5 +57,5 @@ func wereArrivalTimesReset(channel connectors.Mailbox, at mailboxPosition, items
 			old++
 		}
 	}
-	return old > maxWrongClocks
+	return old > maxMisdatedEmails
 }

@@ -23,10 +23,10 @@ type migrationFixture struct {
 
 func newMigrationFixture(t *testing.T, d *dovecot, username string) migrationFixture {
 	m := migrationFixture{newIMAPFixture(t, d, username), d.signIn(t, username), time.Now()}
-	m.state, m.ahead = store.NewState(), -241*time.Hour // the history must reach back to the start
+	m.state, m.clockOffset = store.NewState(), -241*time.Hour // the history must reach back to the start
 	m.state.FeatureLevel = store.MaxFeatureLevel
 	m.mustApply(fsm.PutInbox{ID: "mail", Name: "Mail"})
-	m.ahead = 0
+	m.clockOffset = 0
 	must(t, m.client.Create("Support", nil).Wait())
 	m.changeSettings("folders", "Support")
 	m.poll()
@@ -54,7 +54,7 @@ func (m migrationFixture) addMail(name string, written, received int) {
 // recreateFolder empties the folder and changes its UIDVALIDITY, after the idempotency keys have
 // expired.
 func (m migrationFixture) recreateFolder() {
-	m.ahead += 48 * time.Hour
+	m.clockOffset += 48 * time.Hour
 	m.failOver()
 	must(m.t, m.client.Delete("Support").Wait())
 	must(m.t, m.client.Create("Support", nil).Wait())
@@ -81,7 +81,7 @@ func testIMAPGradualMigration(t *testing.T, d *dovecot) {
 	m := newMigrationFixture(t, d, "gradual")
 	m.recreateFolder()
 	m.poll()
-	for i := range maxWrongClocks + 1 {
+	for i := range maxMisdatedEmails + 1 {
 		m.addMail(fmt.Sprint("ancient", i), 9000, 1)
 	}
 	m.poll()

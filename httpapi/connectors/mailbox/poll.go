@@ -34,8 +34,8 @@ type poller struct {
 
 	// Graph issues a new delta link on every request and expires the oldest. The bookmarks of an
 	// empty poll are kept here instead of in the log, and apply while the cursor has this version.
-	fresh   map[string]folderBookmark
-	version uint64
+	uncommitted map[string]folderBookmark
+	version     uint64
 }
 
 func (sup *Supervisor) newPoller(v *store.State, c store.Connector) *poller {
@@ -112,8 +112,8 @@ func (p *poller) ingestNewMail(ctx context.Context, cursor *leaderloop.Cursor) (
 	if p.channel.StableIDs = p.Cluster.Latest().Has(feature.StableMailIDs); p.channel.StableIDs {
 		at.Stable = cmp.Or(at.Stable, began.Unix())
 	}
-	if p.fresh != nil && p.version == cursor.Version {
-		at.Folders = p.fresh
+	if p.uncommitted != nil && p.version == cursor.Version {
+		at.Folders = p.uncommitted
 	}
 	if at.Mailbox != mailboxIdentity(p.connector) {
 		if at, err = p.switchMailbox(ctx, at, cursor); err != nil {
@@ -133,7 +133,7 @@ func (p *poller) ingestNewMail(ctx context.Context, cursor *leaderloop.Cursor) (
 			return err //nolint:wrapcheck // poll words it
 		}
 	}
-	p.fresh, p.version = found.folders, cursor.Version
+	p.uncommitted, p.version = found.folders, cursor.Version
 	p.clearResolvedSkips(ctx, found.unreadable)
 	return nil
 }

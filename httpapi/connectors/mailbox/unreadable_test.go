@@ -38,7 +38,7 @@ func (b *brokenFolder) fetchInto(_ context.Context, found *folderListing, uids [
 func (*brokenFolder) close() {}
 
 func TestUnreadableEmailIsSkippedOnlyOnceItIsStored(t *testing.T) {
-	f, server := newFixture(t, fsm.IMAPKind, map[string]string{"sent_folder": SentOff}, nil, nil), &brokenFolder{}
+	f, server := newFixture(t, fsm.IMAPKind, map[string]string{"sent_folder": SentFolderOff}, nil, nil), &brokenFolder{}
 	f.poller.source, f.state.FeatureLevel = server, feature.FailedItems.Level()-1
 	for range retry.ShowAfterAttempts + 1 {
 		f.wantFailure(reasonServerError, "the email with UID 1 in INBOX cannot be read")

@@ -52,7 +52,7 @@ func (s *TokenSource) Token(ctx context.Context) (string, error) {
 	if token, err := s.cachedToken(); token != "" || err != nil {
 		return token, err
 	}
-	asked := time.Now()
+	requestedAt := time.Now()
 	token, err := s.requestToken(ctx)
 
 	s.mu.Lock()
@@ -67,7 +67,7 @@ func (s *TokenSource) Token(ctx context.Context) (string, error) {
 	if !token.Expiry.IsZero() {
 		lifetime = time.Until(token.Expiry)
 	}
-	s.token, s.rejected, s.until = token.AccessToken, nil, asked.Add(lifetime-min(renewalMargin, lifetime/2))
+	s.token, s.rejected, s.until = token.AccessToken, nil, requestedAt.Add(lifetime-min(renewalMargin, lifetime/2))
 	return s.token, nil
 }
 

@@ -28,9 +28,9 @@ type replyChannel struct {
 	settings []string // other required settings
 	maxUnits int      // longest text, in UTF-16 code units
 
-	// windowed reports whether free text is allowed only for a day after the customer wrote.
-	windowed func(store.ReplyAddress) bool
-	send     func(context.Context, Transport, reply) *provider.Failure
+	// hasReplyWindow reports whether free text is allowed only for a day after the customer wrote.
+	hasReplyWindow func(store.ReplyAddress) bool
+	send           func(context.Context, Transport, reply) *provider.Failure
 }
 
 // A reply is one text to one customer.

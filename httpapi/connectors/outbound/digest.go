@@ -117,7 +117,7 @@ func buildDigest(view *store.State, c store.Connector, notifications []notificat
 func (w translation) formatLine(view *store.State, c store.Connector, n notification) digestLine {
 	l := digestLine{cmp.Or(w.kinds[n.Kind.String()], w.other), consoleLink(c, "inbox")}
 	conversation, hasConversation := view.Conversations.Get(n.rec.Conversation)
-	team, ofTeam := view.Teams.Get(n.rec.Team)
+	team, hasTeam := view.Teams.Get(n.rec.Team)
 	switch {
 	case hasConversation:
 		inbox, _ := view.Inboxes.Get(conversation.Inbox)
@@ -126,7 +126,7 @@ func (w translation) formatLine(view *store.State, c store.Connector, n notifica
 		if n.Kind != store.NoticeOffered { // offers are accepted in the inbox
 			l.link = consoleLink(c, "story", string(conversation.ID))
 		}
-	case ofTeam:
+	case hasTeam:
 		l.text, l.link = l.text+": "+sanitizeName(cmp.Or(team.Name, string(team.ID))), consoleLink(c, "now", string(team.ID))
 	}
 	return l

@@ -23,11 +23,11 @@ type recordedRequest struct{ method, path, authorization, body string }
 // whose clock can be moved ahead of the cluster's.
 type fixture struct {
 	*onenode.Cluster
-	t       *testing.T
-	api     string
-	network Transport
-	sender  *Sender
-	ahead   time.Duration
+	t           *testing.T
+	api         string
+	network     Transport
+	sender      *Sender
+	clockOffset time.Duration
 
 	mu       sync.Mutex
 	requests []recordedRequest
@@ -64,7 +64,7 @@ func newFixture(t *testing.T, otherHosts ...string) *fixture {
 
 // replaceLeader replaces the Sender with one that knows only the replicated state.
 func (f *fixture) replaceLeader() {
-	f.sender = New(Options{Cluster: f.Cluster, Transport: f.network, Now: func() time.Time { return time.Now().Add(f.ahead) }})
+	f.sender = New(Options{Cluster: f.Cluster, Transport: f.network, Now: func() time.Time { return time.Now().Add(f.clockOffset) }})
 }
 
 func (f *fixture) mustApply(commands ...fsm.Command) {
@@ -89,7 +89,7 @@ func (f *fixture) respondWith(status int, body string) {
 
 // runAfter moves the clock, runs the rounds that are due, and returns their requests.
 func (f *fixture) runAfter(wait time.Duration) []recordedRequest {
-	f.ahead += wait
+	f.clockOffset += wait
 	f.sender.startDueRounds(f.t.Context())
 	f.sender.rounds.Wait()
 	f.mu.Lock()

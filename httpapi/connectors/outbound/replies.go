@@ -113,7 +113,7 @@ func expiryFailure(now time.Time, dueMs int64, path store.ReplyPath, ch replyCha
 	switch {
 	case now.Sub(time.UnixMilli(dueMs)) > retry.MessageTTL:
 		return retry.ExpiredMessageFailure()
-	case ch.windowed(path.Address) && now.Sub(time.UnixMilli(path.WroteMs)) > replyWindow:
+	case ch.hasReplyWindow(path.Address) && now.Sub(time.UnixMilli(path.LastInboundMs)) > replyWindow:
 		return &provider.Failure{Reason: provider.WindowClosed, Recovery: provider.Final, Detail: "an assignment message was not sent because the customer last wrote more than 24 hours ago"}
 	default:
 		return nil

@@ -27,10 +27,10 @@ import (
 type mailServer struct {
 	mechanism string
 
-	mu       sync.Mutex
-	full     string // the recipient whose mail is deferred
-	logins   int
-	messages []*mail.Message
+	mu                sync.Mutex
+	deferredRecipient string // the recipient whose mail is deferred
+	logins            int
+	messages          []*mail.Message
 }
 
 type mailSession struct {
@@ -47,7 +47,7 @@ func (s *mailServer) takeMessages() []*mail.Message {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	got := s.messages
-	s.messages, s.full = nil, ""
+	s.messages, s.deferredRecipient = nil, ""
 	return got
 }
 
@@ -97,7 +97,7 @@ func (s *mailSession) Mail(string, *smtp.MailOptions) error {
 func (s *mailSession) Rcpt(to string, _ *smtp.RcptOptions) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if to == s.full {
+	if to == s.deferredRecipient {
 		return &smtp.SMTPError{Code: 452, Message: "mailbox full"}
 	}
 	return nil
@@ -202,7 +202,7 @@ func TestDeferredMailSurvivesFailoverAlone(t *testing.T) {
 	t.Parallel()
 	f, server := newMailFixture(t, StartTLS, sasl.Plain, nil)
 	server.mu.Lock()
-	server.full = "ben@example.com"
+	server.deferredRecipient = "ben@example.com"
 	server.mu.Unlock()
 	f.receiveMessage("c1", "Kim", nil)
 	f.mustApply(fsm.AssignConversation{Conversation: "c1", Agent: "ben"})

@@ -121,9 +121,9 @@ func UnreachableFailure(err error) *Failure {
 // TokenFailure describes a failed request for an access token (RFC 6749, section 5.2). The request
 // that needed the token was not sent. check names the values to correct.
 func TokenFailure(err error, check string) *Failure {
-	response, answered := errors.AsType[*oauth.Error](err)
+	response, hasResponse := errors.AsType[*oauth.Error](err)
 	switch {
-	case !answered:
+	case !hasResponse:
 		f := UnreachableFailure(err)
 		f.Uncertain = false
 		return f

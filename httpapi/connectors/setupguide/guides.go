@@ -35,7 +35,7 @@ var guides = []Guide{
 			apiValue("twilio", "account"), apiValue("twilio", "numbers"), apiValues, relay, replies,
 		},
 		Steps: []Step{
-			{oneWebhook, ""},
+			{singleWebhookWarning, ""},
 			{"Open your number in the Twilio Console and go to Messaging Configuration", ""},
 			{`Under "A message comes in", select Webhook and HTTP POST, and enter`, "{address}"},
 		},
@@ -96,7 +96,7 @@ var guides = []Guide{
 		Kind: "telegram", Provider: "Telegram",
 		Values: []Value{signingSecret(connectors.Telegram{}, "secret_token", Generated), relay, replies, telegramToken, apiValues},
 		Steps: []Step{
-			{oneWebhook, ""},
+			{singleWebhookWarning, ""},
 			{"Register the webhook with Telegram, with TOKEN set to the bot token from BotFather", `curl "https://api.telegram.org/bot$TOKEN/setWebhook" -d url={address} -d secret_token={secret_token}`},
 		},
 	},
@@ -113,8 +113,8 @@ var guides = []Guide{
 	slackGuide, smtpGuide,
 }
 
-// oneWebhook warns of providers that have a single webhook URL.
-const oneWebhook = "If another system receives these messages, first set the secret relay_url to its webhook URL; otherwise it stops receiving them"
+// singleWebhookWarning warns of providers that have a single webhook URL.
+const singleWebhookWarning = "If another system receives these messages, first set the secret relay_url to its webhook URL; otherwise it stops receiving them"
 
 // commonValues lists the values common to all kinds of connector.
 var commonValues = []Value{

@@ -54,7 +54,7 @@ type accessView struct {
 }
 
 func viewAccess(s *store.State) accessView {
-	return accessView{s.Settings.Access, s.Settings.RestrictSupervisors, s.Settings.RestrictAgents, []rest.AnonymousClientView{}}
+	return accessView{s.Settings.AccessControlOn, s.Settings.RestrictSupervisors, s.Settings.RestrictAgents, []rest.AnonymousClientView{}}
 }
 
 func getAccess(a *rest.API, c *rest.Request) (rest.Response, error) {
@@ -89,7 +89,7 @@ func enableAccess(a *rest.API, c *rest.Request) (rest.Response, error) {
 	made := rest.GenerateSecret(&command.NewSecret)
 	return rest.ProposeAndRender(a, c, command, func(d rest.Applied) (accessEnabledView, error) {
 		view, err := renderTokenWithSecret(d, made, true)
-		return accessEnabledView{d.State.Settings.Access, view}, err
+		return accessEnabledView{d.State.Settings.AccessControlOn, view}, err
 	})
 }
 
@@ -114,7 +114,7 @@ func getSelf(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	view := selfView{Actor: c.Principal.Name, Controlled: v.Settings.Access, Rights: []string{}, Semantics: v.FeatureLevel}
+	view := selfView{Actor: c.Principal.Name, Controlled: v.Settings.AccessControlOn, Rights: []string{}, Semantics: v.FeatureLevel}
 	if id, isAgent := strings.CutPrefix(view.Actor, "agent:"); isAgent {
 		agent, _ := v.Agents.ByID(store.AgentID(id))
 		view.Name = render.OrNull(agent.Name)

@@ -133,7 +133,7 @@ func ssoFailureResponse(a *rest.API, c *rest.Request, err error) rest.Response {
 	switch {
 	case errors.Is(err, openid.ErrIssuerUnavailable):
 		return redirectWithProblem(SSOUnreachable)
-	case errors.Is(err, openid.ErrOverage):
+	case errors.Is(err, openid.ErrRoleClaimOmitted):
 		return redirectWithProblem(ssoGroupOverage)
 	case errors.Is(err, errSuspended):
 		return redirectWithProblem(ssoSuspended)
@@ -188,7 +188,7 @@ func createSSOAgent(a *rest.API, c *rest.Request, v *store.State, person openid.
 			return "", errNoAgent // several agents have the address
 		}
 	}
-	if _, ever := v.AgentIncludingRemoved(store.AgentID(id)); ever || !a.Auth.SSO.CreatesAgents || !rest.IsValidAgentID(id) || !store.IsSameEmail(id, person.Email) {
+	if _, existed := v.AgentIncludingRemoved(store.AgentID(id)); existed || !a.Auth.SSO.CreatesAgents || !rest.IsValidAgentID(id) || !store.IsSameEmail(id, person.Email) {
 		return "", errNoAgent
 	}
 	command := fsm.PutAgent{ID: store.AgentID(id), Name: person.Name, Email: person.Email, Role: person.Role}

@@ -70,7 +70,7 @@ func ServeBatch(a *rest.API, w http.ResponseWriter, r *http.Request, rt *rest.Ro
 	rest.NotifyJudged(r.Context())
 	defer stateOf(a).batches.Add(-1)
 	s, err := beginBatch(a, w, r, rt, by, stateOf(a).batches.Add(1))
-	if err == nil && s.dry {
+	if err == nil && s.dryRun {
 		defer s.endDryRun()
 		err = s.beginDryRun()
 	}
@@ -81,7 +81,7 @@ func ServeBatch(a *rest.API, w http.ResponseWriter, r *http.Request, rt *rest.Ro
 	began := time.Now()
 	why := s.run()
 	a.Metrics.CountRequest(rt, http.StatusOK, time.Since(began))
-	a.Log.Debug("batch ended", "request", rest.RequestID(r), "why", why, "lines", s.taken)
+	a.Log.Debug("batch ended", "request", rest.RequestID(r), "why", why, "lines", s.lastStarted)
 }
 
 // beginBatch validates the batch request before any line is read.
@@ -115,7 +115,7 @@ func beginBatch(a *rest.API, w http.ResponseWriter, r *http.Request, rt *rest.Ro
 		return nil, err
 	}
 	s := newBatchStream(a, w, r, rt, by, key, q[stopParameter] == "true")
-	s.dry = q[dryRunParameter] == "true"
+	s.dryRun = q[dryRunParameter] == "true"
 	return s, nil
 }
 

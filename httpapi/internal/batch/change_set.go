@@ -44,13 +44,13 @@ type ChangeRequest struct {
 // A nestedBody is a request body nested in another request.
 type nestedBody []byte
 
-// ErrNoObject is the error for a nested body that is not a JSON object.
-var ErrNoObject = errors.New("must be an object")
+// ErrNotObject is the error for a nested body that is not a JSON object.
+var ErrNotObject = errors.New("must be an object")
 
 // UnmarshalJSON implements json.Unmarshaler.
 func (b *nestedBody) UnmarshalJSON(raw []byte) error {
 	if trimmed := bytes.TrimSpace(raw); string(trimmed) != "null" && !bytes.HasPrefix(trimmed, []byte("{")) {
-		return ErrNoObject
+		return ErrNotObject
 	}
 	*b = slices.Clone(raw)
 	return nil
@@ -125,7 +125,7 @@ func applyChangeSet(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, fmt.Errorf("canonicalise change set: %w", err)
 	}
-	c.Amends = fsm.PatchMarkerOf("", canonical, 0)
+	c.Amendment = fsm.PatchMarkerOf("", canonical, 0)
 	return rest.RetryOnConflict(func() (rest.Response, error) { return set.attempt(a, c) })
 }
 
@@ -242,9 +242,9 @@ func (one ChangeRequest) precondition() (fsm.Precondition, error) {
 	case err != nil:
 		return fsm.Precondition{}, rest.ValidationProblem(strictjson.HeaderError("if_match", "format", revisionPattern))
 	case revision == 0:
-		return fsm.Precondition{Demand: fsm.MustNotExist}, nil
+		return fsm.Precondition{Kind: fsm.MustNotExist}, nil
 	}
-	return fsm.Precondition{Demand: fsm.MustHaveRevision, Revision: revision}, nil
+	return fsm.Precondition{Kind: fsm.MustHaveRevision, Revision: revision}, nil
 }
 
 // renderChangeResult runs the handler a second time to render the outcome of its command.

@@ -24,16 +24,16 @@ const (
 // and infers remote ones from gaps in the sequence numbers of the batch's commands. Timers that
 // fire count as clients too.
 type contentionDetector struct {
-	seen    time.Time
-	lastSeq uint64 // sequence number of the batch's last command; 0: unknown
+	lastDetected time.Time
+	lastSeq      uint64 // sequence number of the batch's last command; 0: unknown
 }
 
 // othersActive reports whether other clients were active recently.
 func (c *contentionDetector) othersActive(a *rest.API) bool {
 	if a.Lanes.Regular.Len() > 1 {
-		c.seen = time.Now()
+		c.lastDetected = time.Now()
 	}
-	return time.Since(c.seen) < contentionWindow
+	return time.Since(c.lastDetected) < contentionWindow
 }
 
 // recordOutcome must be called with the outcome of each batch command, in order.
@@ -43,7 +43,7 @@ func (c *contentionDetector) recordOutcome(out store.Outcome) {
 		return
 	}
 	if c.lastSeq != 0 && out.Seq > c.lastSeq+1 {
-		c.seen = time.Now()
+		c.lastDetected = time.Now()
 	}
 	c.lastSeq = out.Seq
 }

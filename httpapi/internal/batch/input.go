@@ -14,26 +14,26 @@ import (
 
 // A rawBatchLine is one raw input line.
 type rawBatchLine struct {
-	number int // 1-based
-	text   []byte
-	long   bool // the line exceeded MaxLineBytes and was discarded
+	number  int // 1-based
+	text    []byte
+	tooLong bool // the line exceeded MaxLineBytes and was discarded
 }
 
 // A batchInput reads a batch in chunks. To bound memory, it reads at most one chunk ahead of the
 // one being processed.
 type batchInput struct {
-	body   *idleTimeoutBody
-	lines  *bufio.Reader
-	limit  int // maximum lines per chunk
-	number int // number of the last line read
-	chunks chan []rawBatchLine
-	gone   chan struct{} // closed when the consumer stops
-	err    error         // why reading ended; valid once chunks is closed
+	body    *idleTimeoutBody
+	lines   *bufio.Reader
+	limit   int // maximum lines per chunk
+	number  int // number of the last line read
+	chunks  chan []rawBatchLine
+	stopped chan struct{} // closed when the consumer stops
+	err     error         // why reading ended; valid once chunks is closed
 }
 
 func newBatchInput(w http.ResponseWriter, r *http.Request, limit int) *batchInput {
 	body := &idleTimeoutBody{request: r, control: http.NewResponseController(w)}
-	return &batchInput{body: body, lines: bufio.NewReaderSize(body, maxChunkBytes), limit: limit, chunks: make(chan []rawBatchLine), gone: make(chan struct{})}
+	return &batchInput{body: body, lines: bufio.NewReaderSize(body, maxChunkBytes), limit: limit, chunks: make(chan []rawBatchLine), stopped: make(chan struct{})}
 }
 
 // run reads until the body ends or stop is called.
@@ -47,7 +47,7 @@ func (in *batchInput) run() {
 		}
 		select {
 		case in.chunks <- chunk:
-		case <-in.gone:
+		case <-in.stopped:
 			return
 		}
 	}
@@ -55,7 +55,7 @@ func (in *batchInput) run() {
 
 // stop interrupts run.
 func (in *batchInput) stop() {
-	close(in.gone)
+	close(in.stopped)
 	in.body.stop()
 }
 
@@ -63,7 +63,7 @@ func (in *batchInput) stop() {
 func (in *batchInput) next() (chunk []rawBatchLine, err error) {
 	for size := 0; len(chunk) < in.limit && size < maxChunkBytes && (len(chunk) == 0 || in.hasLine()); {
 		line, err := in.readLine()
-		if len(line.text) > 0 || line.long {
+		if len(line.text) > 0 || line.tooLong {
 			chunk = append(chunk, line)
 			size += len(line.text)
 		}
@@ -76,8 +76,8 @@ func (in *batchInput) next() (chunk []rawBatchLine, err error) {
 
 // hasLine reports whether a complete line is buffered.
 func (in *batchInput) hasLine() bool {
-	there, _ := in.lines.Peek(in.lines.Buffered())
-	return bytes.IndexByte(there, '\n') >= 0
+	buffered, _ := in.lines.Peek(in.lines.Buffered())
+	return bytes.IndexByte(buffered, '\n') >= 0
 }
 
 // readLine reads one line. A line cut off by an error is dropped. The last line needs no newline.
@@ -86,7 +86,7 @@ func (in *batchInput) readLine() (rawBatchLine, error) {
 	line := rawBatchLine{number: in.number}
 	for {
 		part, err := in.lines.ReadSlice('\n')
-		if line.long = line.long || len(line.text)+len(part) > MaxLineBytes; line.long {
+		if line.tooLong = line.tooLong || len(line.text)+len(part) > MaxLineBytes; line.tooLong {
 			line.text = nil
 		} else {
 			line.text = append(line.text, part...)

@@ -51,12 +51,12 @@ type batchLine struct {
 	request *rest.Request
 	err     error // if set, the handler does not run
 
-	items   chan *fsm.Item      // the item to propose; nil asks to wait for all earlier lines
-	results chan proposalResult // the reply to asks
-	alone   bool                // all earlier lines are done, so the line may read and propose directly
-	made    *proposalResult     // the last applied proposal
-	ended   chan struct{}       // closed when done is final
-	done    lineResult
+	items       chan *fsm.Item      // the item to propose; nil asks to wait for all earlier lines
+	results     chan proposalResult // the reply to asks
+	exclusive   bool                // all earlier lines are done, so the line may read and propose directly
+	lastApplied *proposalResult     // the last applied proposal
+	ended       chan struct{}       // closed when result is final
+	result      lineResult
 }
 
 // A lineResult is the result of a line. It does not change after ended is closed.
@@ -69,7 +69,7 @@ type lineResult struct {
 func (s *batchStream) newLine(from rawBatchLine) *batchLine {
 	l := &batchLine{stream: s, number: from.number, items: make(chan *fsm.Item), results: make(chan proposalResult, 1), ended: make(chan struct{})}
 	l.request = &rest.Request{Route: s.route, Principal: s.principal, Body: from.text, Lanes: s.api.Lanes, HTTPRequest: s.request}
-	if from.long {
+	if from.tooLong {
 		l.err = rest.TooLargeProblem(fmt.Sprintf("the line exceeds %d bytes; send this request separately", MaxLineBytes))
 		return l
 	}
@@ -84,7 +84,7 @@ func (s *batchStream) newLine(from rawBatchLine) *batchLine {
 // resolveRoute resolves the line's route, and validates and authorizes the request.
 func (l *batchLine) resolveRoute(requested batchRequest) error {
 	change := ChangeRequest{requested.Method, requested.Path, requested.Body, requested.IfMatch}
-	if fieldErrors := change.FieldErrors(""); len(fieldErrors) > 0 && (!l.stream.dry || requested.Method != http.MethodGet) {
+	if fieldErrors := change.FieldErrors(""); len(fieldErrors) > 0 && (!l.stream.dryRun || requested.Method != http.MethodGet) {
 		return rest.ValidationProblem(fieldErrors...)
 	}
 	address, err := url.Parse(requested.Path)
@@ -93,7 +93,7 @@ func (l *batchLine) resolveRoute(requested batchRequest) error {
 	}
 	rt, variables := l.stream.api.Routes.FindWriteRoute(requested.Method, address.EscapedPath())
 	switch {
-	case l.stream.dry:
+	case l.stream.dryRun:
 		if rt, variables, err = dryRunRoute(l.stream.api.Routes, requested.Method, address.EscapedPath()); err != nil {
 			return err
 		}
@@ -116,7 +116,7 @@ func (l *batchLine) resolveRoute(requested batchRequest) error {
 	if c.Precondition, err = change.precondition(); err != nil {
 		return rest.ValidationProblem(strictjson.BodyError("/if_match", "format", revisionPattern))
 	}
-	if !l.stream.dry { // a line of a dry run never pauses, so the next one starts after it has ended
+	if !l.stream.dryRun { // a line of a dry run never pauses, so the next one starts after it has ended
 		c.Sequencer = l
 	}
 	if c.Key, err = l.idempotencyKey(requested.Key); err != nil {
@@ -145,20 +145,20 @@ func (l *batchLine) idempotencyKey(own string) (store.IdempotencyKey, error) {
 	return rest.ParseIdempotencyKey([]string{own}, c.Principal, time.Now())
 }
 
-// run executes the request and stores the result in l.done.
+// run executes the request and sets l.result.
 func (l *batchLine) run(ctx context.Context) {
 	defer close(l.ended)
 	began := time.Now()
 	a, c, r := l.stream.api, l.request, l.stream.request
 	got := l.runHandler(ctx)
-	if !l.stream.dry || got.Status == http.StatusForbidden { // the audit log must not show changes that were never made
+	if !l.stream.dryRun || got.Status == http.StatusForbidden { // the audit log must not show changes that were never made
 		a.Auditor.Record(http.Header{}, r, c, got)
 		took := time.Since(began)
 		a.Metrics.CountRequest(c.Route, got.Status, took)
 		a.Metrics.CountOutcome(got)
 		a.LogRequest(r, c.Route, got, got.Status, took)
 	}
-	l.done = lineResult{got.Status, l.encodeResult(got)}
+	l.result = lineResult{got.Status, l.encodeResult(got)}
 	c.Borrowed.ReleaseAll()
 }
 
@@ -182,9 +182,9 @@ func (l *batchLine) runHandler(ctx context.Context) (got rest.Response) {
 	switch {
 	case err == nil:
 		return got
-	case l.made != nil && !errors.As(err, &p):
+	case l.lastApplied != nil && !errors.As(err, &p):
 		// The command was applied, but its subject has since been deleted.
-		return rest.Response{Status: rest.SuccessStatus(l.made.outcome), Index: l.made.index, Outcome: rest.OutcomeCommitted, Replayed: l.made.outcome.Replayed}
+		return rest.Response{Status: rest.SuccessStatus(l.lastApplied.outcome), Index: l.lastApplied.index, Outcome: rest.OutcomeCommitted, Replayed: l.lastApplied.outcome.Replayed}
 	}
 	return rest.ProblemResponse(rest.ToProblem(err, c), c.Route)
 }
@@ -192,11 +192,11 @@ func (l *batchLine) runHandler(ctx context.Context) (got rest.Response) {
 // AwaitEarlierLines waits until all earlier lines are done. If the client must send one of them
 // again, this line fails with the same error, so that it does not overtake.
 func (l *batchLine) AwaitEarlierLines() error {
-	if l.alone {
+	if l.exclusive {
 		return nil
 	}
 	l.items <- nil
-	l.alone = true
+	l.exclusive = true
 	err := (<-l.results).err
 	if rejection, ok := errors.AsType[*store.Rejection](err); ok {
 		return rest.RejectionProblem(rejection, l.request.Key)
@@ -207,15 +207,15 @@ func (l *batchLine) AwaitEarlierLines() error {
 // Propose proposes an item, preserving the order of the lines.
 func (l *batchLine) Propose(ctx context.Context, item fsm.Item) (store.Outcome, uint64, error) {
 	var p proposalResult
-	if l.alone {
+	if l.exclusive {
 		l.stream.api.Cluster.ProposeInOrder(ctx, []fsm.Item{item}, func(out store.Outcome, index uint64, err error) { p = proposalResult{out, index, err} })
 	} else {
 		l.items <- &item
 		p = <-l.results
-		l.alone = true
+		l.exclusive = true
 	}
 	if p.err == nil && p.outcome.Rejection == nil {
-		l.made = &p
+		l.lastApplied = &p
 	}
 	return p.outcome, p.index, p.err
 }

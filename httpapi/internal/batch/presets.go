@@ -70,7 +70,7 @@ type PresetArguments struct {
 // A PresetResource is a team, inbox or rule as a preset configures it. A rule with a nil Doc is
 // paused, if an earlier preset published it.
 type PresetResource struct {
-	Noun, ID string
+	Kind, ID string
 	Doc      map[string]any
 }
 
@@ -148,24 +148,24 @@ func getPreset(a *rest.API, c *rest.Request) (rest.Response, error) {
 
 // changes returns the requests that bring the resource from state v to its desired state.
 func (t PresetResource) changes(v *store.State) []plannedChange {
-	path := "/v1/" + t.Noun + "s/" + t.ID
-	switch t.Noun {
+	path := "/v1/" + t.Kind + "s/" + t.ID
+	switch t.Kind {
 	case "rule":
-		rule, there := v.Rules.ByID(store.RuleID(t.ID))
+		rule, exists := v.Rules.ByID(store.RuleID(t.ID))
 		switch {
 		case t.Doc != nil:
 			return []plannedChange{{"PUT", path, t.Doc}, {"POST", path + "/publish", map[string]any{}}}
-		case there && rule.State == store.RulePublished:
+		case exists && rule.State == store.RulePublished:
 			return []plannedChange{{"POST", path + "/pause", map[string]any{}}}
 		}
 		return nil
 	case "team":
-		if _, there := v.Teams.ByID(store.TeamID(t.ID)); there {
+		if _, exists := v.Teams.ByID(store.TeamID(t.ID)); exists {
 			return []plannedChange{{"PATCH", path, t.Doc}}
 		}
 	case "inbox":
 		path = "/v1/inboxes/" + t.ID
-		if _, there := v.Inboxes.ByID(store.InboxID(t.ID)); there {
+		if _, exists := v.Inboxes.ByID(store.InboxID(t.ID)); exists {
 			return []plannedChange{{"PATCH", path, t.Doc}}
 		}
 	}

@@ -19,21 +19,21 @@ import (
 
 // A batchStream is a batch in progress.
 type batchStream struct {
-	api       *rest.API
-	request   *http.Request
-	route     *rest.Route
-	principal rest.Principal
-	taken     int // number of the last line started
+	api         *rest.API
+	request     *http.Request
+	route       *rest.Route
+	principal   rest.Principal
+	lastStarted int // number of the last line started
 
-	key    string // base of the lines' idempotency keys; "": none
-	stops  bool   // stop after the first rejection
-	dry    bool
-	target *rest.API // runs the handlers: the stream's own api, except in a dry run
+	key             string // base of the lines' idempotency keys; "": none
+	stopOnRejection bool   // stop after the first rejection
+	dryRun          bool
+	target          *rest.API // runs the handlers: the stream's own api, except in a dry run
 
 	in  *batchInput
 	out batchOutput
 
-	idle chan *batchLine // received from by goroutines that have finished a line
+	idleWorkers chan *batchLine // received from by goroutines that have finished a line
 
 	contention contentionDetector
 }
@@ -52,9 +52,9 @@ func newBatchStream(a *rest.API, w http.ResponseWriter, r *http.Request, rt *res
 		limit = 1
 	}
 	return &batchStream{
-		api: a, request: r, route: rt, principal: by, key: key, stops: stops, target: a, in: newBatchInput(w, r, limit),
-		idle: make(chan *batchLine),
-		out:  batchOutput{to: w, control: http.NewResponseController(w), chunks: make(chan []*batchLine, 1)},
+		api: a, request: r, route: rt, principal: by, key: key, stopOnRejection: stops, target: a, in: newBatchInput(w, r, limit),
+		idleWorkers: make(chan *batchLine),
+		out:         batchOutput{to: w, control: http.NewResponseController(w), chunks: make(chan []*batchLine, 1)},
 	}
 }
 
@@ -75,7 +75,7 @@ func (s *batchStream) run() error {
 		}
 	})
 	why := s.processChunks(ctx)
-	close(s.idle)
+	close(s.idleWorkers)
 	close(s.out.chunks)
 	s.in.stop()
 	both.Wait()
@@ -130,7 +130,7 @@ func (s *batchStream) finish(ctx context.Context, why error) error {
 	default:
 		return why // end of input, or the client disconnected
 	}
-	l := s.newLine(rawBatchLine{number: s.taken + 1, text: []byte("{}")})
+	l := s.newLine(rawBatchLine{number: s.lastStarted + 1, text: []byte("{}")})
 	l.err = p
 	if s.out.add(ctx, []*batchLine{l}) {
 		l.run(ctx)
@@ -155,8 +155,8 @@ func (s *batchStream) processChunk(ctx context.Context, texts []rawBatchLine) er
 		if err == nil && i == len(lines)-1 {
 			err = t.proposeAll(ctx, s.api)
 		}
-		if err == nil && s.stops {
-			if <-l.ended; l.done.status >= http.StatusBadRequest {
+		if err == nil && s.stopOnRejection {
+			if <-l.ended; l.result.status >= http.StatusBadRequest {
 				err = errRejectedLine
 			}
 		}
@@ -167,7 +167,7 @@ func (s *batchStream) processChunk(ctx context.Context, texts []rawBatchLine) er
 			}
 			return err
 		}
-		s.taken = l.number
+		s.lastStarted = l.number
 	}
 	t.leaveLane()
 	return nil
@@ -207,10 +207,10 @@ func (s *batchStream) runLineUntilProposal(ctx context.Context, t *batchSequence
 // the line's time on growing its stack.
 func (s *batchStream) start(ctx context.Context, l *batchLine) {
 	select {
-	case s.idle <- l:
+	case s.idleWorkers <- l:
 	default:
 		go func() {
-			for more := true; more; l, more = <-s.idle {
+			for more := true; more; l, more = <-s.idleWorkers {
 				l.run(ctx)
 			}
 		}()
@@ -262,7 +262,7 @@ func (t *batchSequence) collectItem(ctx context.Context, a *rest.API, l *batchLi
 		t.contention.recordUnknownOutcome()
 		l.results <- proposalResult{err: err}
 		<-l.ended
-		if err == nil && (l.done.status == http.StatusTooManyRequests || l.done.status >= http.StatusInternalServerError) {
+		if err == nil && (l.result.status == http.StatusTooManyRequests || l.result.status >= http.StatusInternalServerError) {
 			err = errNoOutcome
 		}
 		return err
@@ -325,7 +325,7 @@ func (o *batchOutput) run() error {
 				}
 				<-l.ended
 			}
-			if row := l.done.row; row != nil {
+			if row := l.result.row; row != nil {
 				o.buffer.Write(row.Bytes())
 				render.ReleaseBuffer(row)
 			}

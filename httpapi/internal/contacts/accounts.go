@@ -135,10 +135,10 @@ func getContactAccount(a *rest.API, c *rest.Request) (rest.Response, error) {
 
 // An accountSettingsView is the settings that determine which contacts form an account.
 type accountSettingsView struct {
-	Field    string   `json:"field"`            // The contact field that holds the company's name or id.
-	Free     []string `json:"free_domains"`     // Domains that never form an account, in addition to the built-in list.
-	Business []string `json:"business_domains"` // Domains that form an account despite the built-in lists.
-	Revision uint64   `json:"revision"`         // Increases with every change to this resource.
+	Field           string   `json:"field"`            // The contact field that holds the company's name or id.
+	FreeDomains     []string `json:"free_domains"`     // Domains that never form an account, in addition to the built-in list.
+	BusinessDomains []string `json:"business_domains"` // Domains that form an account despite the built-in lists.
+	Revision        uint64   `json:"revision"`         // Increases with every change to this resource.
 }
 
 func (v accountSettingsView) RevisionNumber() uint64 { return v.Revision }

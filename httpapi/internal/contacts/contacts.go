@@ -35,7 +35,7 @@ var contactRoutes = append([]rest.Route{
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/contacts/{id}", Permission: "contacts.read", Action: rest.ReadAction[render.ContactView](getContact), RouteDoc: rest.RouteDoc{
 		ID: "getContact", Summary: "Get a contact",
-		Description: endedText + " ",
+		Description: mergedContactText + " ",
 		Rejections:  []store.RejectionReason{store.MergedAway},
 		ExamplePath: "/v1/contacts/ben",
 	}},
@@ -93,7 +93,7 @@ var contactRoutes = append([]rest.Route{
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/contacts/{id}/merge", Permission: "contacts.erase", Action: rest.CommandAction[fsm.MergeContacts](ContactResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "mergeContacts", Summary: "Merge two contacts",
 		Description: "Moves the addresses, tags, fields, followers and conversations of `from` to this contact. This contact's " +
-			"name, fields, language, region and owner take precedence. If either contact is blocked, the result is blocked. " + endedText + " Existing decisions and events keep the old id.",
+			"name, fields, language, region and owner take precedence. If either contact is blocked, the result is blocked. " + mergedContactText + " Existing decisions and events keep the old id.",
 		Rejections: []store.RejectionReason{store.NotPermitted, store.ListFull, store.TooManyTags, store.MergedAway, store.ErasedContact},
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/contacts/{id}/erase", Permission: "contacts.erase", Action: rest.CommandAction[fsm.EraseContact](ContactResource.RenderChanged), RouteDoc: rest.RouteDoc{
@@ -120,7 +120,7 @@ var contactRoutes = append([]rest.Route{
 }, ContactResource.Revisable().Routes("ben")...)
 
 const (
-	endedText = "Requesting a contact that was merged into another returns 404 `merged`, with the surviving contact's id in `contact`."
+	mergedContactText = "Requesting a contact that was merged into another returns 404 `merged`, with the surviving contact's id in `contact`."
 )
 
 var assignContactInput = rest.NewCommandInput[fsm.AssignContact]()
@@ -155,8 +155,8 @@ func assignContact(a *rest.API, c *rest.Request) (rest.Response, error) {
 
 // ContactNotFound returns the problem for a contact that does not exist or was merged.
 func ContactNotFound(v *store.State, id string) error {
-	row, ever := v.Contacts.ByIDIncludingRemoved(store.ContactID(id))
-	if !ever {
+	row, existed := v.Contacts.ByIDIncludingRemoved(store.ContactID(id))
+	if !existed {
 		return rest.NotFoundError(v, "contact", id)
 	}
 	p := rest.RejectionProblem(fsm.MergedContactRejection(v, row), store.IdempotencyKey{})

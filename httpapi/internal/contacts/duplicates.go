@@ -55,7 +55,7 @@ func listDuplicates(a *rest.API, c *rest.Request) (rest.Response, error) {
 // bestMergeTarget returns the best merge target. It prefers a known contact, then one with an
 // owner, then the oldest.
 func bestMergeTarget(contacts []store.Contact) store.Contact {
-	worth := func(c store.Contact) int {
+	rank := func(c store.Contact) int {
 		n := 0
 		if c.Known {
 			n += 2
@@ -66,6 +66,6 @@ func bestMergeTarget(contacts []store.Contact) store.Contact {
 		return n
 	}
 	return slices.MaxFunc(contacts, func(a, b store.Contact) int {
-		return cmp.Or(cmp.Compare(worth(a), worth(b)), cmp.Compare(b.Handle, a.Handle))
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(b.Handle, a.Handle))
 	})
 }

@@ -120,16 +120,16 @@ func listContacts(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if after != nil {
 		start = store.ContactHandle(after[0])
 	}
-	sought, rows := rest.ParseContactSearch(v, q), v.Contacts.Candidates(where.ContactFilter, start, l.Descending)
+	search, rows := rest.ParseContactSearch(v, q), v.Contacts.Candidates(where.ContactFilter, start, l.Descending)
 	if where.followed != nil {
 		rows = CandidateContacts(v, where.followed, start, l.Descending)
 	} else if searched {
-		if found, few := sought.Candidates(v); few {
+		if found, narrowed := search.Candidates(v); narrowed {
 			rows = CandidateContacts(v, found, start, l.Descending)
 		}
 	}
 	return rest.OKResponse(v, rest.BuildPage(l.Limit, rest.PageSource[store.Contact]{
-		Rows: rows, Keep: func(row store.Contact) bool { return where.matches(row) && sought.Matches(row) },
+		Rows: rows, Filter: func(row store.Contact) bool { return where.matches(row) && search.Matches(row) },
 		Token: func(row store.Contact) rest.PageToken { return l.NumericToken(uint64(row.Handle)) }, View: ContactResource.ItemRenderer(v),
 	}))
 }
@@ -137,13 +137,13 @@ func listContacts(a *rest.API, c *rest.Request) (rest.Response, error) {
 // CandidateContacts yields the candidates that follow after, or precede it if descending.
 func CandidateContacts(v *store.State, found []store.ContactHandle, after store.ContactHandle, descending bool) iter.Seq[store.Contact] {
 	return func(yield func(store.Contact) bool) {
-		at, there := slices.BinarySearch(found, after)
+		at, exact := slices.BinarySearch(found, after)
 		rest := found[at:]
 		switch {
 		case descending:
 			rest = slices.Clone(found[:at])
 			slices.Reverse(rest)
-		case there:
+		case exact:
 			rest = rest[1:]
 		}
 		for _, handle := range rest {

@@ -40,13 +40,13 @@ func ViewConversationChange(d rest.Applied) (ConversationChangeView, store.Recor
 	}
 	row, ok := d.State.Conversations.Get(store.ConversationHandle(d.Subject.Handle))
 	if !ok {
-		if left, ever := d.State.ConversationIncludingDeleted(store.ConversationHandle(d.Subject.Handle)); ever {
+		if left, existed := d.State.ConversationIncludingDeleted(store.ConversationHandle(d.Subject.Handle)); existed {
 			return ConversationChangeView{}, store.Record{}, rest.RejectionProblem(fsm.ConversationNotFound(d.State, left.ID), store.IdempotencyKey{}) // replayed after the conversation was deleted
 		}
 		return ConversationChangeView{}, store.Record{}, rest.MissingSubjectError(d.Subject)
 	}
-	shown := render.ViewConversation(d.State, row)
-	action := ConversationChangeView{Conversation: &shown}
+	view := render.ViewConversation(d.State, row)
+	action := ConversationChangeView{Conversation: &view}
 	if d.Decision.IsZero() {
 		action.Warnings = render.ViewWarnings(d.Warnings)
 		return action, store.Record{}, nil

@@ -32,7 +32,7 @@ var conversationRoutes = []rest.Route{
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/conversations/count", Permission: "conversations.read", Query: append(conversationParameters(), searchParameter, "up_to", "group_by"), Action: rest.ReadAction[countView](countConversations), RouteDoc: rest.RouteDoc{
 		ID: "countConversations", Summary: "Count conversations",
-		Description: filtersText + " The count is exact up to `up_to`, unless the scan limit is reached. " + seenText + " ",
+		Description: filtersText + " The count is exact up to `up_to`, unless the scan limit is reached. " + visibilityText + " ",
 		Parameters: map[string]rest.ParameterDoc{
 			searchParameter: searchDoc,
 			"up_to":         {Description: "The number at which counting stops.", Schema: `{"type":"integer","minimum":1,"maximum":100000,"default":10000}`},
@@ -161,7 +161,7 @@ var conversationRoutes = []rest.Route{
 		Description: "Returns conversations, oldest first by default. `sort=activity` uses the latest of the opening, the last " +
 			"message, the last assignment change and the closing. `sort=-priority` returns the highest priority first, " +
 			"then the oldest. `sort=deadline` returns the customers who are waiting for a reply by their deadline, then the " +
-			"others, oldest first. `sort=queue` is the queue order, and the default when listing one team's queued conversations. " + filtersText + " " + seenText + " " + pagesText + " ",
+			"others, oldest first. `sort=queue` is the queue order, and the default when listing one team's queued conversations. " + filtersText + " " + visibilityText + " " + pagesText + " ",
 		ExamplePath: "/v1/conversations?team=sales&status=open,closed&sort=-activity&limit=1",
 	}},
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/conversations/{id}/followers/{agent}", Permission: "contacts.follow", Action: rest.CommandAction[fsm.FollowConversation](renderConversation), RouteDoc: rest.RouteDoc{
@@ -176,7 +176,7 @@ var conversationRoutes = []rest.Route{
 }
 
 const (
-	seenText         = "Agents see the conversations in inboxes they can access and, with `assignee=me`, all conversations assigned to them."
+	visibilityText   = "Agents see the conversations in inboxes they can access and, with `assignee=me`, all conversations assigned to them."
 	filtersText      = "Filters can be combined; results match all of them."
 	hiddenText       = "Agents see only conversations that are assigned to them or are in inboxes they can access. Others are treated as not found."
 	preconditionText = "To override a person's decision, automation (a system, connector or bot) must send `if_decision`, a non-null " +

@@ -15,9 +15,9 @@ import (
 
 // Limits for counting.
 const (
-	maxCounted    = 10_000  // counts are exact up to this number, unless the request sets up_to
-	MaxUpTo       = 100_000 // the highest up_to
-	StepsPerCount = 5       // index lookups allowed for each conversation that may be counted
+	defaultCountLimit = 10_000  // counts are exact up to this number, unless the request sets up_to
+	MaxCountLimit     = 100_000 // the highest up_to
+	StepsPerCount     = 5       // index lookups allowed for each conversation that may be counted
 )
 
 // A countView is a number of conversations.
@@ -50,7 +50,7 @@ func countGroupID(v *store.State, by string, row *store.Conversation) string {
 }
 
 func countConversationList(c *rest.Request, v *store.State, list ConversationList) (countView, error) {
-	upTo, err := c.Query.Number("up_to", 1, MaxUpTo, maxCounted)
+	upTo, err := c.Query.Number("up_to", 1, MaxCountLimit, defaultCountLimit)
 	if err != nil {
 		return countView{}, err
 	}
@@ -65,7 +65,7 @@ func countConversationList(c *rest.Request, v *store.State, list ConversationLis
 	if err != nil {
 		return countView{}, err
 	}
-	rows := v.SelectConversations(where, 0, false, StepsPerCount*max(int(upTo), maxCounted))
+	rows := v.SelectConversations(where, 0, false, StepsPerCount*max(int(upTo), defaultCountLimit))
 	count, groups := countView{}, map[string]int{}
 	row, more := rows.Next()
 	for ; more && count.Count < int(upTo); row, more = rows.Next() {

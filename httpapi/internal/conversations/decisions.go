@@ -121,10 +121,10 @@ func decisionsPage(c *rest.Request, v *store.State, l rest.ListQuery, f decision
 		list.Truncated = v.IsHistoryTruncated(*f.conversation)
 	}
 	list.ListView = rest.BuildPage(l.Limit, rest.PageSource[store.Record]{
-		Rows:  f.walk(v, at, l.Descending),
-		Keep:  func(rec store.Record) bool { return f.matches(rec) && c.CanSeeDecision(v, rec) },
-		Token: func(rec store.Record) rest.PageToken { return l.Token(rec.ID.String()) },
-		View:  func(rec store.Record) (any, int) { return view(rec), 0 },
+		Rows:   f.walk(v, at, l.Descending),
+		Filter: func(rec store.Record) bool { return f.matches(rec) && c.CanSeeDecision(v, rec) },
+		Token:  func(rec store.Record) rest.PageToken { return l.Token(rec.ID.String()) },
+		View:   func(rec store.Record) (any, int) { return view(rec), 0 },
 	})
 	return rest.OKResponse(v, list)
 }

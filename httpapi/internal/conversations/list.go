@@ -92,7 +92,7 @@ func listByIDPrefix(c *rest.Request, v *store.State, q string, list Conversation
 		}
 	}
 	return rest.OKResponse(v, rest.BuildPage(l.Limit, rest.PageSource[store.Conversation]{
-		Rows: called, Keep: func(row store.Conversation) bool { return where.Matches(v, &row) },
+		Rows: called, Filter: func(row store.Conversation) bool { return where.Matches(v, &row) },
 		Token: func(row store.Conversation) rest.PageToken { return l.Token(string(row.ID)) },
 		View:  func(row store.Conversation) (any, int) { return render.ViewConversation(v, row), 0 },
 	}))
@@ -125,7 +125,7 @@ func listConversationPage(c *rest.Request, v *store.State, list ConversationList
 	}
 	if sort == rest.SortQueue {
 		return rest.OKResponse(v, rest.BuildPage(l.Limit, rest.PageSource[store.Conversation]{
-			Rows: queueRows(v, where.Team, after), Keep: func(row store.Conversation) bool { return where.Matches(v, &row) },
+			Rows: queueRows(v, where.Team, after), Filter: func(row store.Conversation) bool { return where.Matches(v, &row) },
 			Token: func(row store.Conversation) rest.PageToken {
 				return l.NumericToken(uint64(row.Priority), row.Assignment.QueueSeq, uint64(row.Handle))
 			},
@@ -194,7 +194,7 @@ func newConversationReader(v *store.State, w store.ConversationFilter, sort stri
 // readConversationPage collects one page. It sets a next page token unless it is certain that nothing
 // follows.
 func readConversationPage(v *store.State, l rest.ListQuery, rows conversationReader, position func() []uint64) *render.EncodedList {
-	list, shown := render.NewEncodedList(), new(render.ConversationView)
+	list, view := render.NewEncodedList(), new(render.ConversationView)
 	end := func(at []uint64) {
 		token := l.NumericToken(at...).String()
 		list.Next = &token
@@ -215,8 +215,8 @@ func readConversationPage(v *store.State, l rest.ListQuery, rows conversationRea
 			end(at)
 			return list
 		}
-		*shown = render.ViewConversation(v, row)
-		list.Add(shown)
+		*view = render.ViewConversation(v, row)
+		list.Add(view)
 		at = position()
 	}
 }

@@ -12,7 +12,7 @@ import (
 
 // maxDeadlineSteps limits the scan for one page that filters or sorts by deadline. Deadlines have no
 // index, so it allows for as many conversations as a count does.
-const maxDeadlineSteps = StepsPerCount * MaxUpTo
+const maxDeadlineSteps = StepsPerCount * MaxCountLimit
 
 // noDeadline sorts after every deadline.
 const noDeadline = math.MaxUint64

@@ -16,13 +16,13 @@ import (
 var offerRoutes = []rest.Route{
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/offers/{id}/accept", Permission: "conversations.claim", Action: rest.BodyAction[fsm.AcceptOffer, offerAnswerView](acceptOffer), RouteDoc: rest.RouteDoc{
 		ID: "acceptOffer", Summary: "Accept an offer",
-		Description: "Assigns the conversation to the agent and uses their turn. The agent can accept, or a supervisor of the team or an admin can accept for them. " + lateText,
+		Description: "Assigns the conversation to the agent and uses their turn. The agent can accept, or a supervisor of the team or an admin can accept for them. " + offerEndedText,
 		Rejections:  []store.RejectionReason{store.OfferEnded, store.NotPermitted},
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/offers/{id}/decline", Permission: "conversations.claim", Action: rest.BodyAction[fsm.DeclineOffer, offerAnswerView](declineOffer), RouteDoc: rest.RouteDoc{
 		ID: "declineOffer", Summary: "Decline an offer",
 		Description: "The conversation keeps its age and is immediately offered to the next agent who has not had an offer for it. " +
-			"The declining agent gets no second offer until all others have had one. After that, the team's fallback applies. " + lateText,
+			"The declining agent gets no second offer until all others have had one. After that, the team's fallback applies. " + offerEndedText,
 		Rejections: []store.RejectionReason{store.OfferEnded, store.NotPermitted},
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/offers/{id}", Permission: "conversations.read", Action: rest.ReadAction[render.OfferView](getOffer), RouteDoc: rest.RouteDoc{
@@ -40,7 +40,7 @@ var offerRoutes = []rest.Route{
 	}},
 }
 
-const lateText = "At or after the offer's end, the request fails with `offer_ended`, and `offer` in the error shows how and when it ended."
+const offerEndedText = "At or after the offer's end, the request fails with `offer_ended`, and `offer` in the error shows how and when it ended."
 
 // An offer asks one agent to take a conversation. Only open offers are listed, but an ended one
 // can be fetched while it is retained.
@@ -101,10 +101,10 @@ func listOffers(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, err
 	}
 	return rest.OKResponse(v, rest.BuildPage(l.Limit, rest.PageSource[store.Offer]{
-		Rows:  v.Offers.OpenOffersMatching(where, from),
-		Keep:  func(row store.Offer) bool { return canSeeOffer(c, v, row) },
-		Token: func(row store.Offer) rest.PageToken { return l.NumericToken(uint64(row.Handle)) },
-		View:  func(row store.Offer) (any, int) { return render.ViewOffer(v, row), 0 },
+		Rows:   v.Offers.OpenOffersMatching(where, from),
+		Filter: func(row store.Offer) bool { return canSeeOffer(c, v, row) },
+		Token:  func(row store.Offer) rest.PageToken { return l.NumericToken(uint64(row.Handle)) },
+		View:   func(row store.Offer) (any, int) { return render.ViewOffer(v, row), 0 },
 	}))
 }
 
@@ -189,8 +189,8 @@ func acceptOrDeclineOffer(a *rest.API, c *rest.Request, command fsm.Command) (re
 	}
 	view := offerAnswerView{ConversationChangeView: what}
 	if row, ok := d.State.Offers.Get(handle); ok {
-		shown := render.ViewOffer(d.State, row)
-		view.Offer = &shown
+		offerView := render.ViewOffer(d.State, row)
+		view.Offer = &offerView
 	}
 	return d.Response(view), nil
 }

@@ -50,7 +50,7 @@ func PreviewInbox(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	if _, there := v.Inboxes.ByID(command.Inbox); !there {
+	if _, exists := v.Inboxes.ByID(command.Inbox); !exists {
 		return rest.Response{}, rest.NotFoundError(v, "inbox", string(command.Inbox))
 	}
 	scratch, leave, err := a.CopyStateForDryRun()

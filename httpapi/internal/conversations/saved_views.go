@@ -65,7 +65,7 @@ var viewRoutes = append([]rest.Route{
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/views/{id}/conversations", Permission: "conversations.read", Query: rest.ListParameters(conversationParameters()...), Action: rest.ListAction[render.ConversationView](listViewConversations), RouteDoc: rest.RouteDoc{
 		ID: "listViewConversations", Summary: "List a view's conversations",
 		Description: "Uses the view's sort order unless you set `sort`. Filters narrow the result. For the built-in view `team`, " +
-			"the `team` parameter selects the team and defaults to the teams that `me` belongs to or supervises. " + seenText + " " + pagesText + " ",
+			"the `team` parameter selects the team and defaults to the teams that `me` belongs to or supervises. " + visibilityText + " " + pagesText + " ",
 		ExamplePath: "/v1/views/seniors/conversations?limit=1",
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/views/{id}/count", Permission: "conversations.read", Query: conversationParameters(), Action: rest.ReadAction[countView](countViewConversations), RouteDoc: rest.RouteDoc{

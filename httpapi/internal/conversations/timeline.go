@@ -28,14 +28,14 @@ type TimelineView struct {
 
 // A timelineEntryView is one entry in a timeline.
 type timelineEntryView struct {
-	ID       string           `json:"id"` // The event's id, as in `/v1/events`.
-	At       render.Timestamp `json:"at"` // When the event happened, in cluster time.
-	atMs     int64            // At in Unix milliseconds
-	Event    string           `json:"event"`         // The event type, as in `/v1/events`.
-	Actor    string           `json:"actor"`         // The actor who caused the event.
-	Sentence string           `json:"sentence"`      // A plain-language description.
-	Rule     *string          `json:"rule"`          // The rule that caused the event, or whose run it reports.
-	Edition  *uint64          `json:"rule_revision"` // The rule's published version.
+	ID           string           `json:"id"` // The event's id, as in `/v1/events`.
+	At           render.Timestamp `json:"at"` // When the event happened, in cluster time.
+	atMs         int64            // At in Unix milliseconds
+	Event        string           `json:"event"`         // The event type, as in `/v1/events`.
+	Actor        string           `json:"actor"`         // The actor who caused the event.
+	Sentence     string           `json:"sentence"`      // A plain-language description.
+	Rule         *string          `json:"rule"`          // The rule that caused the event, or whose run it reports.
+	RuleRevision *uint64          `json:"rule_revision"` // The rule's published version.
 	// How a rule run ended. `done`: it completed. `failed`: it skipped a step that could not be
 	// performed. `too_many_steps`: it exceeded the limit on steps without a wait, on steps per
 	// triggering event, or on waits. `too_deep`: rules triggered each other too many times.
@@ -71,9 +71,9 @@ func getTimeline(a *rest.API, c *rest.Request) (rest.Response, error) {
 
 // wantsPlainText reports whether the request asks for plain text instead of JSON.
 func wantsPlainText(c *rest.Request) (bool, error) {
-	how, given := c.Query["text"]
-	if given && how != "" && how != "true" {
-		return false, rest.ValidationProblem(strictjson.QueryError("text", "unknown_value", fmt.Sprintf("%q is not valid; use text without a value, or omit it", strictjson.TruncateInput(how))))
+	mode, given := c.Query["text"]
+	if given && mode != "" && mode != "true" {
+		return false, rest.ValidationProblem(strictjson.QueryError("text", "unknown_value", fmt.Sprintf("%q is not valid; use text without a value, or omit it", strictjson.TruncateInput(mode))))
 	}
 	return given, nil
 }
@@ -100,7 +100,7 @@ func viewTimelineEntry(v *store.State, rec store.Record) timelineEntryView {
 		m.Note = render.OrNull(cmp.Or(rec.Reason, rec.Note))
 	}
 	if rule, ok := v.Rules.Get(rec.Rule); ok {
-		m.Rule, m.Edition = render.OrNull(rule.ID), &rec.Version
+		m.Rule, m.RuleRevision = render.OrNull(rule.ID), &rec.Version
 	}
 	if rec.Decision != nil {
 		decision := render.ViewDecision(v, rec)

@@ -39,12 +39,12 @@ func newFeedEvent(v *store.State, rec store.Record) *feedEvent {
 	return e
 }
 
-func newEncodedEvent(shown render.EventView) encodedEvent {
+func newEncodedEvent(view render.EventView) encodedEvent {
 	b := render.BufferPool.Get().(*bytes.Buffer)
 	defer render.ReleaseBuffer(b)
-	b.WriteString("id: " + shown.ID + "\nevent: " + shown.Type + "\ndata: ")
+	b.WriteString("id: " + view.ID + "\nevent: " + view.Type + "\ndata: ")
 	jsonAt := b.Len()
-	_ = render.EncodeValue(b, &shown) // cannot fail; see render.MarshalView
+	_ = render.EncodeValue(b, &view) // cannot fail; see render.MarshalView
 	b.WriteString("\n\n")
 	frame := bytes.Clone(b.Bytes())
 	return encodedEvent{frame, frame[jsonAt : len(frame)-1]}

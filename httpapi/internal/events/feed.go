@@ -38,12 +38,12 @@ const (
 type EventFeed struct {
 	Cluster rest.Cluster
 
-	mu      sync.Mutex
-	streams int
-	groups  []*streamGroup
-	screens map[store.AgentHandle]int // number of streams following each agent
-	newest  *EventBatch               // nil while there is no stream
-	stop    context.CancelFunc
+	mu             sync.Mutex
+	streams        int
+	groups         []*streamGroup
+	streamsByAgent map[store.AgentHandle]int // number of streams following each agent
+	newest         *EventBatch               // nil while there is no stream
+	stop           context.CancelFunc
 }
 
 // A streamGroup is a group of streams that are woken together.
@@ -56,11 +56,11 @@ type streamGroup struct {
 // An EventBatch is the immutable result of one poll: a view and its new events. A stream holds it
 // only while copying from it, so a slow client does not pin old views.
 type EventBatch struct {
-	view   *store.State
-	after  store.RecordID              // events start after this record
-	last   store.RecordID              // and end with this one, the view's newest
-	events []*feedEvent                // nil: too many, so read from the view
-	About  map[store.AgentHandle][]int // indexes into events, by agent
+	view           *store.State
+	after          store.RecordID              // events start after this record
+	last           store.RecordID              // and end with this one, the view's newest
+	events         []*feedEvent                // nil: too many, so read from the view
+	IndexesByAgent map[store.AgentHandle][]int // indexes into events, by agent
 }
 
 // candidatesFor yields the events that may match f. Most streams follow one agent and can skip the
@@ -76,7 +76,7 @@ func (n *EventBatch) candidatesFor(f *eventFilter) iter.Seq[*feedEvent] {
 			}
 			return
 		}
-		for _, i := range n.About[agent] {
+		for _, i := range n.IndexesByAgent[agent] {
 			if !yield(n.events[i]) {
 				return
 			}
@@ -89,8 +89,8 @@ func (n *EventBatch) Add(rec store.Record) {
 	at := len(n.events)
 	n.events = append(n.events, newFeedEvent(n.view, rec))
 	for agent := range agentsInRecord(rec) {
-		if places := n.About[agent]; len(places) == 0 || places[len(places)-1] != at {
-			n.About[agent] = append(places, at)
+		if indexes := n.IndexesByAgent[agent]; len(indexes) == 0 || indexes[len(indexes)-1] != at {
+			n.IndexesByAgent[agent] = append(indexes, at)
 		}
 	}
 }
@@ -105,10 +105,10 @@ func (f *EventFeed) Join(agent store.AgentHandle) *streamGroup {
 		ctx, cancel := context.WithCancel(context.Background())
 		v := f.Cluster.View(0)
 		f.newest, f.groups, f.stop = &EventBatch{view: v, after: v.Records.NewestRecordID(), last: v.Records.NewestRecordID()}, nil, cancel
-		f.screens = map[store.AgentHandle]int{}
+		f.streamsByAgent = map[store.AgentHandle]int{}
 		go f.run(ctx)
 	}
-	f.screens[agent]++
+	f.streamsByAgent[agent]++
 	for _, c := range f.groups {
 		if c.streams < StreamsPerGroup {
 			c.streams++
@@ -126,8 +126,8 @@ func (f *EventFeed) Leave(c *streamGroup, agent store.AgentHandle) {
 	defer f.mu.Unlock()
 	c.streams--
 	f.streams--
-	if f.screens[agent]--; f.screens[agent] == 0 {
-		delete(f.screens, agent)
+	if f.streamsByAgent[agent]--; f.streamsByAgent[agent] == 0 {
+		delete(f.streamsByAgent, agent)
 	}
 	if f.streams == 0 {
 		f.stop()
@@ -170,7 +170,7 @@ func (f *EventFeed) publishNewEvents(ctx context.Context, v *store.State) bool {
 	if newest.Compare(before.last) <= 0 {
 		return true
 	}
-	n := &EventBatch{view: v, after: before.last, last: newest, About: map[store.AgentHandle][]int{}}
+	n := &EventBatch{view: v, after: before.last, last: newest, IndexesByAgent: map[store.AgentHandle][]int{}}
 	for rec := range v.Records.From(NextRecordID(before.last)) {
 		if len(n.events) == maxSharedRecords {
 			n.events = nil
@@ -192,16 +192,16 @@ func (f *EventFeed) publishNewEvents(ctx context.Context, v *store.State) bool {
 // FollowedEvents returns the sorted indexes of the events about followed agents, and the number of
 // groups. The feed renders those events itself, in order, which improves memory locality and
 // keeps the stacks of thousands of streams small.
-func (f *EventFeed) FollowedEvents(n *EventBatch) (places []int, groups int) {
+func (f *EventFeed) FollowedEvents(n *EventBatch) (indexes []int, groups int) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	for agent, eventIndexes := range n.About {
-		if agent != 0 && f.screens[agent] > 0 && n.events != nil {
-			places = append(places, eventIndexes...)
+	for agent, eventIndexes := range n.IndexesByAgent {
+		if agent != 0 && f.streamsByAgent[agent] > 0 && n.events != nil {
+			indexes = append(indexes, eventIndexes...)
 		}
 	}
-	slices.Sort(places)
-	return places, len(f.groups)
+	slices.Sort(indexes)
+	return indexes, len(f.groups)
 }
 
 // wakeDelay returns the delay between waking two groups.

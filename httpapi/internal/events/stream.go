@@ -82,9 +82,9 @@ type EventOptions struct {
 	// to another node. Nil means never.
 	Stopping <-chan struct{}
 
-	// Now, if set, supplies MaxStreams and Heartbeat for each new stream, so that they can be
+	// CurrentLimits, if set, supplies MaxStreams and Heartbeat for each new stream, so that they can be
 	// reloaded at run time.
-	Now func() (maxStreams int, heartbeat time.Duration)
+	CurrentLimits func() (maxStreams int, heartbeat time.Duration)
 }
 
 // eventServer serves the streams of a node.
@@ -106,8 +106,8 @@ func newEventServer(a *rest.API, o EventOptions) *eventServer {
 	if o.Timeout <= 0 {
 		o.Timeout = DefaultEventWriteTimeout
 	}
-	if o.Now == nil {
-		o.Now = func() (int, time.Duration) { return o.MaxStreams, o.Heartbeat }
+	if o.CurrentLimits == nil {
+		o.CurrentLimits = func() (int, time.Duration) { return o.MaxStreams, o.Heartbeat }
 	}
 	return &eventServer{api: a, options: o, feed: &EventFeed{Cluster: a.Cluster}}
 }
@@ -120,7 +120,7 @@ func (e *eventServer) serve(w http.ResponseWriter, r *http.Request, rt *rest.Rou
 		return
 	}
 	defer e.open.Add(-1)
-	if limit, _ := e.options.Now(); e.open.Add(1) > int64(limit) {
+	if limit, _ := e.options.CurrentLimits(); e.open.Add(1) > int64(limit) {
 		p := rest.NewProblem(http.StatusTooManyRequests, rest.CodeTooBusy, rest.UnavailableTitle(rest.CodeTooBusy),
 			"this node has reached its limit of "+strconv.Itoa(limit)+" event streams; retry later or use another node")
 		p.RetryAfter = time.Second
@@ -144,16 +144,16 @@ func (e *eventServer) serve(w http.ResponseWriter, r *http.Request, rt *rest.Rou
 
 // An eventStream is one client's event stream.
 type eventStream struct {
-	events     *eventServer
-	route      *rest.Route
-	by         rest.Principal
-	writer     *eventWriter
-	filter     eventFilter
-	position   store.RecordID // last record scanned
-	sentUpTo   store.RecordID // last id sent
-	lost       *streamReset   // reset to send first, or nil
-	signer     note.Signer    // nil: events are not signed
-	lastSigned store.RecordID
+	events       *eventServer
+	route        *rest.Route
+	by           rest.Principal
+	writer       *eventWriter
+	filter       eventFilter
+	position     store.RecordID // last record scanned
+	sentUpTo     store.RecordID // last id sent
+	pendingReset *streamReset   // reset to send first, or nil
+	signer       note.Signer    // nil: events are not signed
+	lastSigned   store.RecordID
 }
 
 // begin validates the request and determines where the stream starts.
@@ -197,7 +197,7 @@ func (e *eventServer) begin(w http.ResponseWriter, r *http.Request, rt *rest.Rou
 	case !given:
 		s.position = v.Records.NewestRecordID()
 	case after.Index > v.Index:
-		s.lost = resetForUnknownID(v, after)
+		s.pendingReset = resetForUnknownID(v, after)
 		s.position = v.Records.NewestRecordID()
 	}
 	s.writer = newEventWriter(w, r, v.Index, e.options.Timeout)
@@ -234,22 +234,22 @@ const (
 // run sends events until the stream ends, and returns the reason.
 func (s *eventStream) run(ctx context.Context) (why string) {
 	feed := s.events.feed
-	among := feed.Join(s.filter.followedAgent())
-	defer feed.Leave(among, s.filter.followedAgent())
+	group := feed.Join(s.filter.followedAgent())
+	defer feed.Leave(group, s.filter.followedAgent())
 	s.writer.writeHeader()
 	s.writer.writePosition(s.position)
 	s.sentUpTo = s.position
-	if s.lost != nil {
-		s.writer.writeReset(s.lost)
+	if s.pendingReset != nil {
+		s.writer.writeReset(s.pendingReset)
 	}
 	if err := s.writer.flush(); err != nil {
 		return classifyWriteError(err)
 	}
-	_, heartbeat := s.events.options.Now()
+	_, heartbeat := s.events.options.CurrentLimits()
 	beat := time.NewTicker(heartbeat)
 	defer beat.Stop()
 	for {
-		newest, next := feed.latest(among)
+		newest, next := feed.latest(group)
 		audience, err := s.reauthorize(newest.view)
 		if err != nil {
 			return s.end(endedRevoked, rest.ToProblem(err, &rest.Request{Route: s.route}).Body.Detail)
@@ -339,8 +339,8 @@ func (s *eventStream) heartbeat() {
 // whether it has caught up.
 func (s *eventStream) bufferEvents(n *EventBatch, to streamViewer) (done bool) {
 	if s.position == n.after && n.events != nil {
-		for shown := range n.candidatesFor(&s.filter) {
-			s.send(to, shown)
+		for event := range n.candidatesFor(&s.filter) {
+			s.send(to, event)
 		}
 		s.position = n.last
 		return true
@@ -363,21 +363,21 @@ func (s *eventStream) bufferEvents(n *EventBatch, to streamViewer) (done bool) {
 	return true
 }
 
-func (s *eventStream) send(to streamViewer, shown *feedEvent) {
+func (s *eventStream) send(to streamViewer, event *feedEvent) {
 	previous := s.position
-	s.position = shown.record.ID
-	if s.filter.Accepts(shown.record) && to.by.SeesRecord(to.view, shown.record) {
+	s.position = event.record.ID
+	if s.filter.Accepts(event.record) && to.by.SeesRecord(to.view, event.record) {
 		switch {
-		case s.filter.Assignments && shown.record.ChangesAssignee():
-			s.writer.writeEvent(s.encodeAssignment(to, shown))
+		case s.filter.Assignments && event.record.ChangesAssignee():
+			s.writer.writeEvent(s.encodeAssignment(to, event))
 		case s.signer != nil && render.CanSeeEveryEvent(to.by):
-			s.sendSigned(shown, previous)
+			s.sendSigned(event, previous)
 		case render.CanSeeEveryEvent(to.by):
-			s.writer.writeEvent(shown.text())
+			s.writer.writeEvent(event.text())
 		default:
-			s.writer.writeEvent(shown.brief())
+			s.writer.writeEvent(event.brief())
 		}
-		s.sentUpTo = shown.record.ID
+		s.sentUpTo = event.record.ID
 	}
 }
 
@@ -385,12 +385,12 @@ func (s *eventStream) send(to streamViewer, shown *feedEvent) {
 // shared with other streams, because it depends on the filter and on the caller's current
 // permissions.
 func (s *eventStream) encodeAssignment(to streamViewer, e *feedEvent) encodedEvent {
-	shown := render.ViewBriefEvent(e.view, e.record)
+	event := render.ViewBriefEvent(e.view, e.record)
 	if render.CanSeeEveryEvent(to.by) {
-		shown.Data.EventVerification = render.ViewEventVerification(e.view, e.record)
+		event.Data.EventVerification = render.ViewEventVerification(e.view, e.record)
 	}
-	if shown.AsAssignment(e.view, e.record, s.filter.Types); s.filter.details && to.by.CheckPermission("contacts.read") == nil {
-		shown.Data.Assignment.AssignmentDetails = render.ViewAssignmentDetails(s.events.api.Cluster.View(0), e.record) // the stream's views can predate an erasure
+	if event.AsAssignment(e.view, e.record, s.filter.Types); s.filter.details && to.by.CheckPermission("contacts.read") == nil {
+		event.Data.Assignment.AssignmentDetails = render.ViewAssignmentDetails(s.events.api.Cluster.View(0), e.record) // the stream's views can predate an erasure
 	}
-	return newEncodedEvent(shown)
+	return newEncodedEvent(event)
 }

@@ -24,7 +24,7 @@ type connectorActivity struct {
 	notes     map[store.ConnectorID]fsm.ConnectorNote
 	flushedAt time.Time
 	pending   bool                       // a flush is scheduled
-	working   map[store.ConnectorID]bool // connectors that have had an event on this node
+	active    map[store.ConnectorID]bool // connectors that have had an event on this node
 }
 
 // record buffers n and schedules a flush.
@@ -35,16 +35,16 @@ func (h *connectorActivity) record(a *rest.API, n fsm.ConnectorNote) {
 		h.notes = map[store.ConnectorID]fsm.ConnectorNote{}
 	}
 	known := h.notes[n.ID]
-	known.ID, known.Event, known.Refused = n.ID, known.Event || n.Event, known.Refused+n.Refused
-	if n.Refused > 0 {
+	known.ID, known.Event, known.Rejected = n.ID, known.Event || n.Event, known.Rejected+n.Rejected
+	if n.Rejected > 0 {
 		known.Reason, known.Detail = n.Reason, n.Detail
 	}
 	h.notes[n.ID] = known
-	if n.Event && !h.working[n.ID] {
-		if h.working == nil {
-			h.working = map[store.ConnectorID]bool{}
+	if n.Event && !h.active[n.ID] {
+		if h.active == nil {
+			h.active = map[store.ConnectorID]bool{}
 		}
-		h.working[n.ID], h.flushedAt = true, time.Now()
+		h.active[n.ID], h.flushedAt = true, time.Now()
 		delete(h.notes, n.ID)
 		go proposeConnectorNotes(a, []fsm.ConnectorNote{known})
 		return

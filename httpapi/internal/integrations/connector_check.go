@@ -199,18 +199,18 @@ func (t ConnectorTest) secrets(channel connectors.Channel) connectors.Secrets {
 	set := func(s connectors.SecretSetting) bool {
 		return len(t.Connector.SecretsAt(s.Name, time.Now().UnixMilli())) > 0
 	}
-	some := slices.ContainsFunc(channel.Secrets(), set)
+	hasSecret := slices.ContainsFunc(channel.Secrets(), set)
 	secrets := connectors.Secrets{}
 	for _, s := range channel.Secrets() {
 		value, _ := guide.Value(s.Name, true)
-		optional := value.Requirement == setupguide.Optional && (some || len(channel.Secrets()) > 1)
+		optional := value.Requirement == setupguide.Optional && (hasSecret || len(channel.Secrets()) > 1)
 		switch {
 		case len(known[s.Name]) > 0:
 			secrets[s.Name] = known[s.Name]
 		case set(s):
 			secrets[s.Name] = []string{secret.New()}
 		case optional:
-		case some && value.Requirement == setupguide.ShownByProvider: // another secret authenticates the delivery
+		case hasSecret && value.Requirement == setupguide.ShownByProvider: // another secret authenticates the delivery
 		default:
 			t.addProblem(codeNoSecret, s.Name, "%s is not set: enter %s", s.Name, s.Where)
 			secrets[s.Name] = []string{secret.New()}
@@ -226,10 +226,10 @@ func (t ConnectorTest) applyEvents(events []connectors.Event) error {
 		return err
 	}
 	defer leave()
-	r := &connectorTestCluster{trial: t, scratch: scratch, known: t.Cluster.View(0)}
-	taker := newIngester(t.API)
-	taker.Cluster = r
-	if err := taker.Ingest(t.Request.Ctx, t.Connector, events); err != nil {
+	r := &connectorTestCluster{test: t, scratch: scratch, before: t.Cluster.View(0)}
+	ingester := newIngester(t.API)
+	ingester.Cluster = r
+	if err := ingester.Ingest(t.Request.Ctx, t.Connector, events); err != nil {
 		t.addProblem("not_committed", "", "%v", err)
 	}
 	if t.View.Explanation == "" {
@@ -253,9 +253,9 @@ func (t ConnectorTest) explainNothingOpened(v *store.State, events []connectors.
 
 // A connectorTestCluster is the dry-run cluster of a trial. It implements ingest.Cluster.
 type connectorTestCluster struct {
-	trial   ConnectorTest
+	test    ConnectorTest
 	scratch *store.State
-	known   *store.State // the state before the trial
+	before  *store.State // the state before the trial
 }
 
 // View implements ingest.Cluster.
@@ -275,7 +275,7 @@ func (r *connectorTestCluster) Propose(_ context.Context, it fsm.Item) (store.Ou
 
 // recordOutcome records the first conversation that was opened or received a message.
 func (r *connectorTestCluster) recordOutcome(out store.Outcome) error {
-	view := r.trial.View
+	view := r.test.View
 	switch {
 	case view.Explanation != "":
 		return nil
@@ -297,14 +297,14 @@ func (r *connectorTestCluster) recordOutcome(out store.Outcome) error {
 		view.Explanation = fmt.Sprintf("The delivery belongs to the existing conversation %s.", action.Conversation.ID)
 		return nil
 	}
-	shown := conversations.ViewPreview(d, action, rec)
-	if _, known := r.known.Contacts.ByID(shown.Conversation.Contact); !known {
-		shown.Conversation.Contact = render.PlaceholderID
+	preview := conversations.ViewPreview(d, action, rec)
+	if _, known := r.before.Contacts.ByID(preview.Conversation.Contact); !known {
+		preview.Conversation.Contact = render.PlaceholderID
 	}
-	view.Preview, view.Explanation = &shown, shown.Explanation
+	view.Preview, view.Explanation = &preview, preview.Explanation
 	row, _ := r.scratch.Conversations.Get(store.ConversationHandle(out.Subject.Handle))
 	if row.Assignment.State != store.StateAssigned && row.Assignment.State != store.StateOffered {
-		r.trial.addProblem(codeNobody, "", "%s", explainUnassigned(r.scratch, row))
+		r.test.addProblem(codeNobody, "", "%s", explainUnassigned(r.scratch, row))
 	}
 	return nil
 }

@@ -157,7 +157,7 @@ func validateConnectorValues(c *rest.Request, p *fsm.PutConnector) {
 // encryptConnectorSecrets encrypts the secrets in the command, and lists the inboxes of its mapping.
 func encryptConnectorSecrets(a *rest.API, c *fsm.PutConnector) error {
 	mapping, _ := connectors.ParseInboxMap(c.Kind, c.Settings[connectors.InboxMapSetting]) // validateConnectorValues has checked it
-	c.Mapped = mapping.Inboxes(c.Inbox)
+	c.MappedInboxes = mapping.Inboxes(c.Inbox)
 	ctx, cancel := context.WithTimeout(a.Stopping, a.Timeout)
 	defer cancel()
 	for _, name := range slices.Sorted(maps.Keys(c.Secrets)) {

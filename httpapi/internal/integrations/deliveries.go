@@ -89,7 +89,7 @@ func serveDelivery(a *rest.API, w http.ResponseWriter, r *http.Request) (status 
 			StateOf(a).metrics.countDelivery(connector, "busy")
 		} else {
 			StateOf(a).metrics.countDelivery(connector, rejection.reason)
-			StateOf(a).activity.record(a, fsm.ConnectorNote{ID: connector.ID, Refused: 1, Reason: rejection.reason, Detail: store.SanitizeText(rejection.detail, store.MaxAttributeRunes)})
+			StateOf(a).activity.record(a, fsm.ConnectorNote{ID: connector.ID, Rejected: 1, Reason: rejection.reason, Detail: store.SanitizeText(rejection.detail, store.MaxAttributeRunes)})
 		}
 	}
 	if response != nil {

@@ -17,10 +17,10 @@ const otherTypes = "other"
 
 // A deliveryMetrics counts incoming deliveries.
 type deliveryMetrics struct {
-	deliveries *prometheus.CounterVec
-	arrived    *prometheus.CounterVec
-	unread     *prometheus.CounterVec
-	types      *unknownEventTypeLabels
+	deliveries     *prometheus.CounterVec
+	receivedEvents *prometheus.CounterVec
+	unknownEvents  *prometheus.CounterVec
+	types          *unknownEventTypeLabels
 }
 
 type unknownEventTypeLabels struct {
@@ -34,11 +34,11 @@ func newDeliveryMetrics() *deliveryMetrics {
 			Name: "rondo_connector_deliveries_total",
 			Help: "Incoming deliveries from messaging providers, by connector, connector kind and result (taken, or the rejection reason).",
 		}, []string{"connector", "kind", "result"}),
-		arrived: prometheus.NewCounterVec(prometheus.CounterOpts{
+		receivedEvents: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "rondo_connector_events_total",
 			Help: "Events received from messaging providers, by connector kind and event kind (unknown if this version does not recognise it).",
 		}, []string{"kind", "event"}),
-		unread: prometheus.NewCounterVec(prometheus.CounterOpts{
+		unknownEvents: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "rondo_connector_unknown_events_total",
 			Help: "Provider events that this version does not recognise, by connector kind and the provider's event type (other after 50 distinct types).",
 		}, []string{"kind", "type"}),
@@ -58,9 +58,9 @@ func (m *deliveryMetrics) countProviderEvent(c store.Connector, e connectors.Eve
 	if m == nil {
 		return
 	}
-	m.arrived.WithLabelValues(c.Kind, string(e.Kind)).Inc()
+	m.receivedEvents.WithLabelValues(c.Kind, string(e.Kind)).Inc()
 	if e.Kind == connectors.Unknown {
-		m.unread.WithLabelValues(c.Kind, m.types.labelFor(c.Kind, e.Type)).Inc()
+		m.unknownEvents.WithLabelValues(c.Kind, m.types.labelFor(c.Kind, e.Type)).Inc()
 	}
 }
 

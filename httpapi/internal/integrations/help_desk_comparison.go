@@ -25,13 +25,13 @@ const (
 
 // A comparisonView is a comparison of assignments in Rondo and in a help desk.
 type comparisonView struct {
-	Connector store.ConnectorID   `json:"connector"`   // The id of the help desk's connector.
-	Calls     string              `json:"assignments"` // The connector's assignment mode: `write`, `compare` or `off`.
-	Compared  int                 `json:"compared"`    // The number of conversations that were assigned in either system.
-	Same      int                 `json:"same"`        // The number of those assigned to the same person in both.
-	Unknown   int                 `json:"unknown"`     // The number of conversations not yet assigned, or not yet checked in the help desk.
-	Turns     []comparedTurnsView `json:"turns"`       // The distribution per person, largest total first.
-	Items     []differenceView    `json:"items"`       // The 100 newest differences.
+	Connector      store.ConnectorID   `json:"connector"`   // The id of the help desk's connector.
+	AssignmentMode string              `json:"assignments"` // The connector's assignment mode: `write`, `compare` or `off`.
+	Compared       int                 `json:"compared"`    // The number of conversations that were assigned in either system.
+	Same           int                 `json:"same"`        // The number of those assigned to the same person in both.
+	Unknown        int                 `json:"unknown"`     // The number of conversations not yet assigned, or not yet checked in the help desk.
+	Turns          []comparedTurnsView `json:"turns"`       // The distribution per person, largest total first.
+	Items          []differenceView    `json:"items"`       // The 100 newest differences.
 }
 
 // comparedTurnsView is the number of compared conversations that one person received in each system.
@@ -55,32 +55,32 @@ type differenceView struct {
 
 // assigneePair holds a conversation's assignee in Rondo and in the help desk.
 type assigneePair struct {
-	here  store.Agent
-	there store.DeskAgent
-	why   store.RecordPosition
+	rondoAgent store.Agent
+	deskAgent  store.DeskAgent
+	decision   store.RecordPosition
 }
 
 func (s assigneePair) isSame() bool {
-	return s.here.Email != "" && store.IsSameEmail(s.here.Email, s.there.Email) || s.here.Handle == 0 && s.there.ID == ""
+	return s.rondoAgent.Email != "" && store.IsSameEmail(s.rondoAgent.Email, s.deskAgent.Email) || s.rondoAgent.Handle == 0 && s.deskAgent.ID == ""
 }
 
 // account returns the assignee's email address or id in the help desk.
-func (s assigneePair) account() string { return cmp.Or(s.there.Email, s.there.ID) }
+func (s assigneePair) account() string { return cmp.Or(s.deskAgent.Email, s.deskAgent.ID) }
 
 func getAssigneeComparison(a *rest.API, c *rest.Request) (rest.Response, error) {
 	v, connector, err := connectorFromPath(a, c)
 	if err != nil {
 		return rest.Response{}, err
 	}
-	view := comparisonView{Connector: connector.ID, Calls: cmp.Or(connector.AssignmentSyncMode(), "off"), Items: []differenceView{}}
+	view := comparisonView{Connector: connector.ID, AssignmentMode: cmp.Or(connector.AssignmentSyncMode(), "off"), Items: []differenceView{}}
 	found, turns := assigneePairLookup(v, connector), map[string]*comparedTurnsView{}
-	for m := range v.Mirrors.NewestOfConnector(connector.Handle) {
+	for m := range v.DeskSyncs.NewestOfConnector(connector.Handle) {
 		if view.Compared+view.Unknown == maxCompared {
 			break
 		}
 		s := found(m)
-		failed := m.Reason != "" && view.Calls == store.AssignmentsWrite // its first sync may be the one that failed
-		if !m.Looked && !failed || s.here.Handle == 0 && s.there.ID == "" {
+		failed := m.Reason != "" && view.AssignmentMode == store.AssignmentsWrite // its first sync may be the one that failed
+		if !m.RemoteKnown && !failed || s.rondoAgent.Handle == 0 && s.deskAgent.ID == "" {
 			view.Unknown++
 			continue
 		}
@@ -99,21 +99,21 @@ func getAssigneeComparison(a *rest.API, c *rest.Request) (rest.Response, error) 
 // assigneePairLookup returns a function that looks up both assignees of a conversation.
 func assigneePairLookup(v *store.State, connector store.Connector) func(store.DeskSync) assigneePair {
 	desk, _ := v.HelpDesks.Get(connector.Handle)
-	there := map[string]store.DeskAgent{}
+	deskAgents := map[string]store.DeskAgent{}
 	for _, one := range desk.Agents {
-		there[one.ID] = one
+		deskAgents[one.ID] = one
 	}
 	return func(m store.DeskSync) (s assigneePair) {
 		row, _ := v.Conversations.Get(m.Conversation)
 		agent, account := row.Assignment.Assignee, m.RemoteAssignee
-		s.why = row.Decided
+		s.decision = row.LastDecision
 		if connector.AssignmentSyncMode() == store.AssignmentsCompare {
-			agent, account, s.why = m.First, m.FirstRemoteAssignee, cmp.Or(m.FirstAt, row.Decided)
+			agent, account, s.decision = m.FirstAssignee, m.FirstRemoteAssignee, cmp.Or(m.FirstDecision, row.LastDecision)
 		}
-		s.here, _ = v.Agents.Get(agent)
+		s.rondoAgent, _ = v.Agents.Get(agent)
 		var known bool
-		if s.there, known = there[account]; !known {
-			s.there.ID = account // the account no longer exists
+		if s.deskAgent, known = deskAgents[account]; !known {
+			s.deskAgent.ID = account // the account no longer exists
 		}
 		return s
 	}
@@ -128,13 +128,13 @@ func (s assigneePair) count(turns map[string]*comparedTurnsView) {
 		}
 		return turns[name]
 	}
-	if s.here.Handle != 0 {
-		row := of(s.here.Email, "agent "+string(s.here.ID))
-		row.Agent = render.OrNull(string(s.here.ID))
+	if s.rondoAgent.Handle != 0 {
+		row := of(s.rondoAgent.Email, "agent "+string(s.rondoAgent.ID))
+		row.Agent = render.OrNull(string(s.rondoAgent.ID))
 		row.Here++
 	}
-	if s.there.ID != "" {
-		row := of(s.there.Email, "account "+s.there.ID)
+	if s.deskAgent.ID != "" {
+		row := of(s.deskAgent.Email, "account "+s.deskAgent.ID)
 		row.Account = render.OrNull(s.account())
 		row.There++
 	}
@@ -157,10 +157,10 @@ func sortedComparedTurns(turns map[string]*comparedTurnsView) []comparedTurnsVie
 func viewDifference(v *store.State, m store.DeskSync, s assigneePair) differenceView {
 	row, _ := v.Conversations.Get(m.Conversation)
 	view := differenceView{
-		Conversation: row.ID, Remote: m.Remote, Here: render.OrNull(string(s.here.ID)), There: render.OrNull(s.account()),
+		Conversation: row.ID, Remote: m.Remote, Here: render.OrNull(string(s.rondoAgent.ID)), There: render.OrNull(s.account()),
 		Reason: render.OrNull(m.Reason), Detail: render.OrNull(m.Detail),
 	}
-	if rec, kept := v.Records.At(s.why); kept && rec.Decision != nil {
+	if rec, kept := v.Records.At(s.decision); kept && rec.Decision != nil {
 		view.Why = render.OrNull(explain.Decision(v, rec))
 	}
 	return view

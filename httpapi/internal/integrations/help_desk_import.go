@@ -92,15 +92,15 @@ func viewImport(v *store.State, connector store.Connector) importView {
 	if view.Running {
 		view.Failure = render.OrNull(desk.Detail)
 	}
-	here := map[string]store.AgentID{}
+	agentsByEmail := map[string]store.AgentID{}
 	for agent := range v.Agents.AscendByID("") {
-		here[strings.ToLower(agent.Email)] = agent.ID
+		agentsByEmail[strings.ToLower(agent.Email)] = agent.ID
 	}
-	delete(here, "")
+	delete(agentsByEmail, "")
 	for _, s := range i.Shares {
-		there, _ := desk.AgentByID(s.Agent)
-		share := importShare{ID: render.OrNull(s.Agent), Name: render.OrNull(there.Name), Email: render.OrNull(there.Email), Conversations: s.Conversations}
-		if agent, known := here[strings.ToLower(there.Email)]; known {
+		deskAgent, _ := desk.AgentByID(s.Agent)
+		share := importShare{ID: render.OrNull(s.Agent), Name: render.OrNull(deskAgent.Name), Email: render.OrNull(deskAgent.Email), Conversations: s.Conversations}
+		if agent, known := agentsByEmail[strings.ToLower(deskAgent.Email)]; known {
 			share.Agent = &agent
 		}
 		view.Found += uint64(s.Conversations)

@@ -38,16 +38,16 @@ var helpDeskRoutes = []rest.Route{
 
 // A helpDeskView is a help desk's status and agents.
 type helpDeskView struct {
-	Connector store.ConnectorID  `json:"connector"`    // The id of the help desk's connector.
-	Calls     string             `json:"assignments"`  // The connector's assignment mode: `write`, `compare` or `off`.
-	Reason    *string            `json:"reason"`       // The error code if requests to the help desk fail; null if they succeed or none was made.
-	Detail    *string            `json:"detail"`       // A human-readable description of the error, and what to do.
-	FailedAt  render.Timestamp   `json:"failed_at"`    // When requests began to fail.
-	CaughtAt  render.Timestamp   `json:"caught_up_at"` // The time up to which missed webhook deliveries have been fetched; null if the provider retries deliveries itself, or none were fetched yet.
-	ListedAt  render.Timestamp   `json:"listed_at"`    // When the list of accounts last changed; null if it has not been fetched yet.
-	Matched   []matchedAgentView `json:"matched"`      // People who exist in both systems.
-	OnlyThere []deskAgentView    `json:"only_there"`   // Help desk accounts without a matching agent.
-	OnlyHere  []store.AgentID    `json:"only_here"`    // Agents without a help desk account or without an email address.
+	Connector      store.ConnectorID  `json:"connector"`    // The id of the help desk's connector.
+	AssignmentMode string             `json:"assignments"`  // The connector's assignment mode: `write`, `compare` or `off`.
+	Reason         *string            `json:"reason"`       // The error code if requests to the help desk fail; null if they succeed or none was made.
+	Detail         *string            `json:"detail"`       // A human-readable description of the error, and what to do.
+	FailedAt       render.Timestamp   `json:"failed_at"`    // When requests began to fail.
+	CaughtUpAt     render.Timestamp   `json:"caught_up_at"` // The time up to which missed webhook deliveries have been fetched; null if the provider retries deliveries itself, or none were fetched yet.
+	ListedAt       render.Timestamp   `json:"listed_at"`    // When the list of accounts last changed; null if it has not been fetched yet.
+	Matched        []matchedAgentView `json:"matched"`      // People who exist in both systems.
+	OnlyThere      []deskAgentView    `json:"only_there"`   // Help desk accounts without a matching agent.
+	OnlyHere       []store.AgentID    `json:"only_here"`    // Agents without a help desk account or without an email address.
 }
 
 // A matchedAgentView is an agent matched to a help desk account.
@@ -83,29 +83,29 @@ func getHelpDesk(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	desk, _ := v.HelpDesks.Get(connector.Handle)
 	view := helpDeskView{
-		Connector: connector.ID, Calls: "off", Reason: render.OrNull(desk.Reason), Detail: render.OrNull(desk.Detail), FailedAt: render.FormatTimestamp(desk.FailedMs), ListedAt: render.FormatTimestamp(desk.AgentsFetchedMs), CaughtAt: render.FormatTimestamp(desksync.MissedMessagesFetchedUntilMs(v, connector.Handle)),
+		Connector: connector.ID, AssignmentMode: "off", Reason: render.OrNull(desk.Reason), Detail: render.OrNull(desk.Detail), FailedAt: render.FormatTimestamp(desk.FailedMs), ListedAt: render.FormatTimestamp(desk.AgentsFetchedMs), CaughtUpAt: render.FormatTimestamp(desksync.MissedMessagesFetchedUntilMs(v, connector.Handle)),
 		Matched: []matchedAgentView{}, OnlyThere: []deskAgentView{}, OnlyHere: []store.AgentID{},
 	}
-	if does := connector.AssignmentSyncMode(); does != "" {
-		view.Calls = does
+	if mode := connector.AssignmentSyncMode(); mode != "" {
+		view.AssignmentMode = mode
 	}
-	there := map[string]store.DeskAgent{}
+	deskAgents := map[string]store.DeskAgent{}
 	for _, one := range desk.Agents {
-		there[strings.ToLower(one.Email)] = one
+		deskAgents[strings.ToLower(one.Email)] = one
 	}
-	delete(there, "")
-	here := map[string]bool{}
+	delete(deskAgents, "")
+	matchedEmails := map[string]bool{}
 	for agent := range v.Agents.AscendByID("") {
 		email := strings.ToLower(agent.Email)
-		if one, both := there[email]; both {
-			here[email] = true
+		if one, both := deskAgents[email]; both {
+			matchedEmails[email] = true
 			view.Matched = append(view.Matched, matchedAgentView{agent.ID, one.ID, one.Email})
 		} else {
 			view.OnlyHere = append(view.OnlyHere, agent.ID)
 		}
 	}
 	for _, one := range desk.Agents {
-		if !here[strings.ToLower(one.Email)] {
+		if !matchedEmails[strings.ToLower(one.Email)] {
 			view.OnlyThere = append(view.OnlyThere, deskAgentView{one.ID, render.OrNull(one.Name), render.OrNull(one.Email)})
 		}
 	}
@@ -136,7 +136,7 @@ func NewRefreshTokenVault(keys *keyring.Keyring, cluster leaderloop.Proposer) *o
 // Missed returns a function that applies a missed delivery, fetched from the provider's API, in
 // the same way as one that arrived.
 func Missed(cluster ingest.Cluster) func(context.Context, store.Connector, []byte) error {
-	taker := ingest.Ingester{Cluster: cluster, Normalize: rest.WithNormalizedAddresses}
+	ingester := ingest.Ingester{Cluster: cluster, Normalize: rest.WithNormalizedAddresses}
 	return func(ctx context.Context, c store.Connector, body []byte) error {
 		channel, err := ingest.ChannelOf(c)
 		if err != nil {
@@ -146,6 +146,6 @@ func Missed(cluster ingest.Cluster) func(context.Context, store.Connector, []byt
 		if err != nil {
 			return fmt.Errorf("parse missed delivery of connector %s: %w", c.ID, err)
 		}
-		return taker.Ingest(ctx, c, events) //nolint:wrapcheck // it says what it could not do
+		return ingester.Ingest(ctx, c, events) //nolint:wrapcheck // it says what it could not do
 	}
 }

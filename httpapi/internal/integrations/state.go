@@ -26,5 +26,5 @@ func SetUp(a *rest.API, hosts func() egress.Allowlist, registry *prometheus.Regi
 		return nil
 	}
 	s.metrics = newDeliveryMetrics()
-	return rest.RegisterMetrics(registry, s.metrics.deliveries, s.metrics.arrived, s.metrics.unread)
+	return rest.RegisterMetrics(registry, s.metrics.deliveries, s.metrics.receivedEvents, s.metrics.unknownEvents)
 }

@@ -91,7 +91,7 @@ func listDeliveries(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, rest.NotFoundError(v, "webhook", c.Path["id"])
 	}
 	return rest.ListByNumberPair(v, l, rest.PageSource[store.Delivery]{
-		Rows: v.Deliveries.OfWebhook(row.Handle), Keep: func(d store.Delivery) bool { return !given || deliveryState(d) == state },
+		Rows: v.Deliveries.OfWebhook(row.Handle), Filter: func(d store.Delivery) bool { return !given || deliveryState(d) == state },
 		View: func(d store.Delivery) (any, int) { return viewDelivery(v, d), 1 },
 	}, func(d store.Delivery) (uint64, uint64) { return d.Event.Index, uint64(d.Event.N) },
 		func(index, n uint64) iter.Seq[store.Delivery] {
@@ -127,7 +127,7 @@ func testWebhook(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if row, ok := d.State.Webhooks.Get(store.WebhookHandle(d.Subject.Handle)); ok && row.Test.Seq == d.Seq { //nolint:gosec // it was one
 		test = row.Test
 	}
-	return d.Response(webhookTestView{ID: webhook.TestDeliveryID(d.Seq), Taken: test.AnsweredMs != 0 && test.Failure == "", At: render.FormatTimestamp(test.AnsweredMs), TookMs: test.TookMs,
+	return d.Response(webhookTestView{ID: webhook.TestDeliveryID(d.Seq), Taken: test.CompletedMs != 0 && test.Failure == "", At: render.FormatTimestamp(test.CompletedMs), TookMs: test.TookMs,
 		failureView: viewFailure(test.Failure, test.Status)}), nil
 }
 
@@ -142,7 +142,7 @@ func AwaitWebhookTest(ctx context.Context, a *rest.API, d rest.Applied) *store.S
 		// Use the newest view: a cached one at d's index may predate the result.
 		view := a.Cluster.View(0)
 		row, ok := view.Webhooks.Get(store.WebhookHandle(d.Subject.Handle)) //nolint:gosec // it was one
-		if !ok || row.Test.Seq != d.Seq || row.Test.AnsweredMs != 0 || !waitForChange(ctx, changed) {
+		if !ok || row.Test.Seq != d.Seq || row.Test.CompletedMs != 0 || !waitForChange(ctx, changed) {
 			return view
 		}
 	}

@@ -140,7 +140,7 @@ func (v webhookView) RowsRead() int { return 10 + v.Deliveries.Waiting + v.Deliv
 
 func viewWebhook(v *store.State, row store.Webhook) webhookView {
 	view := webhookView{ID: row.ID, Name: row.Name, URL: row.URL, Types: row.TypeNames(), Inbox: render.InboxIDOrNull(v, row.Inbox), Team: render.TeamIDOrNull(v, row.Team),
-		Off: row.Off != store.WebhookIsOn, OffBecause: render.OrNull(row.Off.String()), Secrets: []render.SecretValidityView{}, Warnings: []render.WarningView{}, Revision: row.Revision}
+		Off: row.DisabledReason != store.WebhookEnabled, OffBecause: render.OrNull(row.DisabledReason.String()), Secrets: []render.SecretValidityView{}, Warnings: []render.WarningView{}, Revision: row.Revision}
 	view.ContentType, view.IncludeDetails, view.HeaderName = row.Format.ContentType(), row.Format.Details, render.OrNull(row.Format.HeaderName)
 	for _, s := range row.Secrets {
 		view.Secrets = append(view.Secrets, render.SecretValidityView{Since: render.FormatTimestamp(s.SinceMs), Until: render.FormatTimestamp(s.UntilMs)})
@@ -223,7 +223,7 @@ func validateWebhookURL(a *rest.API, c fsm.PutWebhook) error {
 	if c.Off || c.Validate() != nil || operator.AllowsHost(a, c.URL) {
 		return nil // other validation errors are reported on proposal
 	}
-	if row, ok := a.Cluster.View(0).Webhooks.ByID(c.ID); ok && row.Off == store.WebhookIsOn && row.URL == c.URL {
+	if row, ok := a.Cluster.View(0).Webhooks.ByID(c.ID); ok && row.DisabledReason == store.WebhookEnabled && row.URL == c.URL {
 		return nil
 	}
 	return rest.ValidationProblem(strictjson.BodyError("/url", "host_not_allowed", operator.WhyNotAllowed(a, c.URL)))

@@ -30,7 +30,7 @@ type generator struct {
 	comments typeComments
 	schemas  *yaml.Node                 // components by name
 	samples  map[string]exampleExchange // by method and path
-	begun    map[string]bool            // names of the schemas already started, to stop at recursive types
+	visited  map[string]bool            // names of the schemas already started, to stop at recursive types
 	routes   []rest.Route
 	startAPI func(tempDir string) (http.Handler, error)
 	tempDir  string
@@ -69,7 +69,7 @@ func Generate(routes []rest.Route, startAPI func(tempDir string) (http.Handler, 
 		return "", err
 	}
 	defer func() { _ = os.RemoveAll(tempDir) }()
-	g := &generator{routes: routes, startAPI: startAPI, comments: comments, schemas: yamlMap(), samples: map[string]exampleExchange{}, begun: map[string]bool{}, tempDir: tempDir}
+	g := &generator{routes: routes, startAPI: startAPI, comments: comments, schemas: yamlMap(), samples: map[string]exampleExchange{}, visited: map[string]bool{}, tempDir: tempDir}
 	g.runExamples()
 	g.responseSchema(rest.TypeOf[rest.ProblemBody]())
 	paths := yamlMap()
@@ -195,10 +195,10 @@ func (g *generator) requestBody(rt *rest.Route) *yaml.Node {
 	if patches {
 		method = http.MethodPut // a patch accepts the fields of the PUT
 	}
-	p := &prober{begun: probedElsewhere(rt.Path), errorf: g.errorf, h: g.newAPI(), method: method, path: pathParameter.ReplaceAllString(rt.Path, "x"),
-		with: map[string]map[string]any{"/rotation/fallback/agent": {"to": "agent"}, "/rotation/fallback/team": {"to": "team"}, "/members/*/weight": {"agent": "a"},
+	p := &prober{visited: probedElsewhere(rt.Path), errorf: g.errorf, h: g.newAPI(), method: method, path: pathParameter.ReplaceAllString(rt.Path, "x"),
+		requiredSiblings: map[string]map[string]any{"/rotation/fallback/agent": {"to": "agent"}, "/rotation/fallback/team": {"to": "team"}, "/members/*/weight": {"agent": "a"},
 			"/escalations/*/priority": {"do": "priority"}, "/escalations/*/team": {"do": "team"}, "/escalations/*/agent": {"do": "agent"}},
-		instead: map[string]map[string]any{"/contact": {"from": map[string]any{"address": "+1"}}}}
+		alternatives: map[string]map[string]any{"/contact": {"from": map[string]any{"address": "+1"}}}}
 	schema := p.schema(g, "", strictjson.ShapeOfType(rt.BodyType), rt.BodyType.String())
 	name := g.inputName(rt.BodyType.String())
 	if component := lookupKey(g.schemas, name); onlyPathFields(component) {

@@ -13,14 +13,14 @@ import (
 // optional, but those that were required cannot be null. In a map, such as the limits of individual
 // agents, null removes an entry.
 func (g *generator) patchSchema(name string) *yaml.Node {
-	whole := lookupKey(g.schemas, name)
+	fullSchema := lookupKey(g.schemas, name)
 	var needed []string
-	for _, n := range contentOf(lookupKey(whole, "required")) {
+	for _, n := range contentOf(lookupKey(fullSchema, "required")) {
 		needed = append(needed, n.Value)
 	}
 	properties := yamlMap()
-	for _, field := range mapKeys(lookupKey(whole, "properties")) {
-		p := lookupKey(whole, "properties", field)
+	for _, field := range mapKeys(lookupKey(fullSchema, "properties")) {
+		p := lookupKey(fullSchema, "properties", field)
 		inner := p
 		if all := lookupKey(p, "allOf"); all != nil {
 			inner = all.Content[0]

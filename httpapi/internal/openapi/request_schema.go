@@ -25,13 +25,13 @@ import (
 // reveal the required fields, enum values, character sets, lengths and ranges, so the schema
 // matches the checks in the code, wherever they are.
 type prober struct {
-	errorf  func(format string, args ...any)
-	h       http.Handler
-	begun   map[string]bool // types already started, to stop at recursive ones
-	method  string
-	path    string
-	with    map[string]map[string]any // by JSON pointer: sibling fields without which the field is not valid
-	instead map[string]map[string]any // by JSON pointer: fields that can replace the field
+	errorf           func(format string, args ...any)
+	h                http.Handler
+	visited          map[string]bool // types already started, to stop at recursive ones
+	method           string
+	path             string
+	requiredSiblings map[string]map[string]any // by JSON pointer: sibling fields without which the field is not valid
+	alternatives     map[string]map[string]any // by JSON pointer: fields that can replace the field
 }
 
 // Upper bounds of the search. Higher limits are not documented.
@@ -87,7 +87,7 @@ func (p *prober) accepts(pointer string, value any) bool {
 func (p *prober) bodyWith(pointer string, value any) (body any, at string) {
 	steps := strings.Split(pointer, "/")[1:]
 	for i := len(steps) - 1; i >= 0; i-- {
-		here := "/" + strings.Join(steps[:i+1], "/")
+		fieldPointer := "/" + strings.Join(steps[:i+1], "/")
 		switch steps[i] {
 		case "*":
 			value = []any{value}
@@ -95,7 +95,7 @@ func (p *prober) bodyWith(pointer string, value any) (body any, at string) {
 			value = map[string]any{"a": value}
 		default:
 			m := map[string]any{steps[i]: value}
-			for name, other := range p.with[here] {
+			for name, other := range p.requiredSiblings[fieldPointer] {
 				m[name] = other
 			}
 			value = m
@@ -111,15 +111,15 @@ var droppedFields = map[string][]string{"fsm.ReceiveMessage": conversations.Mess
 // optional.
 var fieldsDefaultingToActor = map[string]bool{"fsm.ClaimConversation.agent": true}
 
-// optionalForSome lists the fields that only some values of another field require.
-var optionalForSome = map[string]bool{"fsm.PutConnector.inbox": true, "fsm.RedistributeAgent.to_team": true,
+// conditionallyRequired lists the fields that only some values of another field require.
+var conditionallyRequired = map[string]bool{"fsm.PutConnector.inbox": true, "fsm.RedistributeAgent.to_team": true,
 	"fsm.RateSettings.limit": true, "fsm.RateSettings.window_seconds": true}
 
 // isRequired reports whether the field at pointer is required in an otherwise empty object.
 func (p *prober) isRequired(pointer string) bool {
 	cut := strings.LastIndex(pointer, "/")
 	var body any = map[string]any{}
-	if other := p.instead[pointer]; other != nil {
+	if other := p.alternatives[pointer]; other != nil {
 		body = other
 	}
 	at := pointer
@@ -302,7 +302,7 @@ func (p *prober) schema(g *generator, pointer string, s *strictjson.Shape, typ s
 		}, schema)
 		setKey(schema, "items", p.schema(g, pointer+"/*", s.Elem, typ))
 	case strictjson.ShapeString, strictjson.ShapeOpaque:
-		if f, bad := p.try(pointer, "?"); bad && strings.HasSuffix(batch.ErrNoObject.Error(), f.Detail) {
+		if f, bad := p.try(pointer, "?"); bad && strings.HasSuffix(batch.ErrNotObject.Error(), f.Detail) {
 			setKey(schema, "type", "object")
 			break
 		}
@@ -323,10 +323,10 @@ func (p *prober) schema(g *generator, pointer string, s *strictjson.Shape, typ s
 }
 
 func (p *prober) object(g *generator, pointer string, s *strictjson.Shape, typ string) *yaml.Node {
-	if p.begun[typ] { // a recursive type
+	if p.visited[typ] { // a recursive type
 		return componentRef("schemas", g.inputName(typ))
 	}
-	p.begun[typ] = true
+	p.visited[typ] = true
 	description, fields := g.comments.of(typ)
 	properties := yamlMap()
 	var required []string
@@ -335,12 +335,12 @@ func (p *prober) object(g *generator, pointer string, s *strictjson.Shape, typ s
 	for _, name := range order {
 		at := pointer + "/" + name
 		schema := p.schema(g, at, s.Fields[name].Shape, fields[name].typ)
-		if p.isRequired(at) && !fieldsDefaultingToActor[typ+"."+name] && !optionalForSome[typ+"."+name] {
+		if p.isRequired(at) && !fieldsDefaultingToActor[typ+"."+name] && !conditionallyRequired[typ+"."+name] {
 			required = append(required, name)
 		} else {
 			schema = nullable(schema)
 		}
-		if optionalForSome[typ+"."+name] && lookupKey(schema, "minimum") != nil {
+		if conditionallyRequired[typ+"."+name] && lookupKey(schema, "minimum") != nil {
 			lookupKey(schema, "minimum").Value = "0" // 0 means omitted, and is what a response has
 		}
 		if lookupKey(schema, "description") == nil {

@@ -176,10 +176,10 @@ func (g *generator) structSchema(t reflect.Type) *yaml.Node {
 	if lookupKey(g.schemas, name) != nil {
 		return componentRef("schemas", name)
 	}
-	if g.begun[name] { // a recursive type
+	if g.visited[name] { // a recursive type
 		return componentRef("schemas", name)
 	}
-	g.begun[name] = true
+	g.visited[name] = true
 	properties := yamlMap()
 	required := g.fields(t, properties, nil, false)
 	text, _ := g.comments.of(t.String())

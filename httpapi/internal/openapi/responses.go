@@ -226,19 +226,19 @@ func (g *generator) success(rt *rest.Route, status int, s exampleExchange) *yaml
 	if s.status == status {
 		setKey(media, "example", jsonToYAML(s.response))
 	}
-	carried := []string{"Rondo-Index"}
+	headerNames := []string{"Rondo-Index"}
 	switch rt.Kind {
 	case rest.KindWrite:
-		carried = append(carried, "Rondo-Outcome", "Idempotency-Replayed", "Rondo-Events")
+		headerNames = append(headerNames, "Rondo-Outcome", "Idempotency-Replayed", "Rondo-Events")
 	case rest.KindMessage:
-		carried = append(carried, "Rondo-Outcome", "Idempotency-Replayed")
+		headerNames = append(headerNames, "Rondo-Outcome", "Idempotency-Replayed")
 	case rest.KindAdmin:
-		carried = append(carried, "Rondo-Outcome")
+		headerNames = append(headerNames, "Rondo-Outcome")
 	case rest.KindOperatorRead:
-		carried = append(carried, "Retry-After") // while it is pending
+		headerNames = append(headerNames, "Retry-After") // while it is pending
 	}
 	if !rt.IsList && (s.header.Get("ETag") != "" || typ.Implements(rest.TypeOf[rest.Versioned]())) {
-		carried = append(carried, "ETag")
+		headerNames = append(headerNames, "ETag")
 	}
 	content := yamlMap("application/json", media)
 	if typ == rest.TypeOf[conversations.TimelineView]() {
@@ -250,7 +250,7 @@ func (g *generator) success(rt *rest.Route, status int, s exampleExchange) *yaml
 	if typ == rest.TypeOf[audit.Entry]() {
 		setKey(content, rest.ContentTypeNDJSON, yamlMap("schema", g.responseSchema(typ)))
 	}
-	return yamlMap("description", description, "headers", headerRefs(carried...), "content", content)
+	return yamlMap("description", description, "headers", headerRefs(headerNames...), "content", content)
 }
 
 // streamResponse describes the response of the event stream.
@@ -288,16 +288,16 @@ func (g *generator) errorResponse(status int, codes []string) *yaml.Node {
 		}
 		lines = append(lines, "* `"+code+"`: "+title+".")
 	}
-	carried := []string{"Rondo-Index"}
+	headerNames := []string{"Rondo-Index"}
 	if status == http.StatusPreconditionFailed {
-		carried = append(carried, "ETag") // the current revision
+		headerNames = append(headerNames, "ETag") // the current revision
 	}
-	return problemNode(http.StatusText(status)+".\n\n"+strings.Join(lines, "\n"), codes, carried...)
+	return problemNode(http.StatusText(status)+".\n\n"+strings.Join(lines, "\n"), codes, headerNames...)
 }
 
 // problemNode describes an error response. x-codes lists its codes in machine-readable form.
-func problemNode(description string, codes []string, carried ...string) *yaml.Node {
-	return yamlMap("description", description, "headers", headerRefs(carried...),
+func problemNode(description string, codes []string, headerNames ...string) *yaml.Node {
+	return yamlMap("description", description, "headers", headerRefs(headerNames...),
 		"content", yamlMap("application/problem+json", yamlMap("schema", componentRef("schemas", "Problem"))), "x-codes", codes)
 }
 

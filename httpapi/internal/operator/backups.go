@@ -72,10 +72,10 @@ func NewBackup(name, location string, at time.Time) Backup {
 
 // States of a BackupRun and its parts. A part can also be writing or reading_back.
 const (
-	BackupWaits    = "waiting"
-	BackupUnderWay = "under_way"
-	BackupDone     = "done"
-	BackupFailed   = "failed"
+	BackupWaiting = "waiting"
+	BackupRunning = "under_way"
+	BackupDone    = "done"
+	BackupFailed  = "failed"
 )
 
 // A BackupRun is a running or finished backup or verification.

@@ -33,19 +33,19 @@ var clusterRoutes = []rest.Route{
 	}},
 	{Kind: rest.KindAdmin, Method: "POST", Path: "/v1/cluster/nodes", Permission: "cluster.write", Action: rest.BodyAction[addNodeBody, nodeChangeView](addNode), RouteDoc: rest.RouteDoc{
 		ID: "addNode", Summary: "Add a node",
-		Description: "The node must be running with an empty data directory. It becomes a voter after it has been healthy for a while. " + repeatText,
+		Description: "The node must be running with an empty data directory. It becomes a voter after it has been healthy for a while. " + idempotentText,
 		Rejections:  []store.RejectionReason{"address_taken", "id_taken", "membership_moved", "node_has_state", "node_removed", "node_unreachable", "node_wiped", "not_member", "other_cluster", "too_many_nodes"},
 		ExamplePath: "/v1/cluster/nodes", ExampleBody: `{"address":"10.0.0.4:4601","id":"n4"}`,
 	}},
 	{Kind: rest.KindAdmin, Method: "DELETE", Path: "/v1/cluster/nodes/{id}", Permission: "cluster.write", Action: rest.BodyAction[rest.EmptyBody, nodeChangeView](removeNode), RouteDoc: rest.RouteDoc{
 		ID: "removeNode", Summary: "Remove a node",
-		Description: "Removes the node permanently; its id cannot be reused. Fails if too few healthy voters would remain. " + repeatText,
+		Description: "Removes the node permanently; its id cannot be reused. Fails if too few healthy voters would remain. " + idempotentText,
 		Rejections:  []store.RejectionReason{"last_voter", "membership_moved", "no_quorum", "no_successor", "not_member"},
 		ExamplePath: "/v1/cluster/nodes/n4",
 	}},
 	{Kind: rest.KindAdmin, Method: "POST", Path: "/v1/cluster/leave", Permission: "cluster.write", Action: rest.BodyAction[rest.EmptyBody, nodeChangeView](leaveCluster), RouteDoc: rest.RouteDoc{
 		ID: "leaveCluster", Summary: "Leave the cluster",
-		Description: "The responding node transfers leadership if it is the leader, is removed permanently, responds and stops. " + repeatText,
+		Description: "The responding node transfers leadership if it is the leader, is removed permanently, responds and stops. " + idempotentText,
 		Rejections:  []store.RejectionReason{"last_voter", "membership_moved", "no_quorum", "no_successor", "not_found", "not_member"},
 		ExamplePath: "/v1/cluster/leave",
 	}},
@@ -59,14 +59,14 @@ var clusterRoutes = []rest.Route{
 		ID: "finishUpgrade", Summary: "Finish a rolling upgrade",
 		Description: "Enables the new version's features. Afterwards you cannot downgrade, and nodes of older versions cannot take " +
 			"part. This happens automatically one day after the last node is upgraded. Fails while any node runs an older " +
-			"version or does not respond. " + repeatText,
+			"version or does not respond. " + idempotentText,
 		Rejections:  []store.RejectionReason{"not_member", "upgrade_unfinished"},
 		ExamplePath: "/v1/cluster/finish-upgrade",
 	}},
 	{Kind: rest.KindAdmin, Method: "POST", Path: "/v1/cluster/accept-time", Permission: "cluster.write", Action: rest.BodyAction[rest.EmptyBody, acceptedTimeView](acceptTime), RouteDoc: rest.RouteDoc{
 		ID: "acceptTime", Summary: "Accept a leap in time",
 		Description: "Advances cluster time to the nodes' clocks after a leap of more than `cluster.max_leap_days`, for example " +
-			"after a long shutdown. This cannot be undone: tokens expire, and data past its retention is deleted. " + repeatText,
+			"after a long shutdown. This cannot be undone: tokens expire, and data past its retention is deleted. " + idempotentText,
 		Rejections:  []store.RejectionReason{"not_member", "time_ahead"},
 		ExamplePath: "/v1/cluster/accept-time",
 	}},
@@ -92,7 +92,7 @@ var clusterRoutes = []rest.Route{
 	}},
 }
 
-const repeatText = "The request is idempotent: repeating it succeeds."
+const idempotentText = "The request is idempotent: repeating it succeeds."
 
 // Operator routes use the node's local state, because they matter most when the other nodes are
 // unreachable.
@@ -118,13 +118,13 @@ type clusterView struct {
 }
 
 func getCluster(a *rest.API, _ *rest.Request) (rest.Response, error) {
-	_, recalled := a.Auth.ViewAndMonitors()
+	_, monitoringTokens := a.Auth.ViewAndMonitors()
 	v := a.Cluster.View(0)
-	controlled := v.Settings.Access || recalled != nil
+	controlled := v.Settings.AccessControlOn || monitoringTokens != nil
 	return rest.OKResponse(v, clusterView{
 		ClusterID: render.OrNull(v.ClusterID), Leader: render.OrNull(v.Leader), Term: v.Term, Index: v.Index, Seq: v.Seq,
 		Now: render.FormatTimestamp(v.NowMs), Nodes: v.Nodes.CountAnnounced(), Version: a.Version, Upgrade: a.Cluster.Upgrade(),
-		Controlled: controlled, LocalOnly: a.Auth.NearbyOnly && !controlled, Regions: preferredRegions(v),
+		Controlled: controlled, LocalOnly: a.Auth.LocalOnly && !controlled, Regions: preferredRegions(v),
 	})
 }
 

@@ -59,12 +59,12 @@ var diagnosticRoutes = []rest.Route{
 // A ProfileFile is a response for go tool pprof.
 type ProfileFile struct{}
 
-// requireDiagnostics returns the node's Insight, or a problem if it has none.
+// requireDiagnostics returns the node's Diagnostics, or a problem if it has none.
 func requireDiagnostics(a *rest.API) (DiagnosticsProvider, error) {
-	if stateOf(a).Insight == nil {
+	if stateOf(a).Diagnostics == nil {
 		return nil, rest.NewProblem(http.StatusNotFound, "no_insight", "Not available", "this node was started without diagnostics")
 	}
-	return stateOf(a).Insight, nil
+	return stateOf(a).Diagnostics, nil
 }
 
 func getNodeSettings(a *rest.API, _ *rest.Request) (rest.Response, error) {

@@ -19,7 +19,7 @@ var secretsKeyRoutes = []rest.Route{
 	{Kind: rest.KindAdmin, Method: "POST", Path: "/v1/cluster/secrets-key", Permission: "cluster.write", Action: rest.BodyAction[secretsKeyBody, keyHoldersView](distributeSecretsKey), RouteDoc: rest.RouteDoc{
 		ID: "spreadSecretsKey", Summary: "Distribute the encryption key", Tag: "cluster",
 		Description: "Copies the encryption key for secrets to every node, including new and restored ones. The key is encrypted in " +
-			"transit. If no node has a key, one is generated. " + repeatText,
+			"transit. If no node has a key, one is generated. " + idempotentText,
 		ExamplePath: "/v1/cluster/secrets-key",
 	}},
 }

@@ -26,7 +26,7 @@ type healthView struct {
 
 	// Whether new conversations are accepted. False without a leader, and while full disks or
 	// the idempotency key limit reject them.
-	Accepts bool `json:"accepts_work"`
+	AcceptsWork bool `json:"accepts_work"`
 
 	Outgoing outgoingView         `json:"outgoing"` // The status of outgoing requests to other systems.
 	Webhooks []webhookTroubleView `json:"webhooks"` // Webhooks that need attention.
@@ -52,7 +52,7 @@ func getHealth(a *rest.API, c *rest.Request) (rest.Response, error) {
 	o := clusterhealth.AssessClusterHealth(known)
 	v := a.Cluster.View(0)
 	view := healthView{State: o.State, Says: o.Summary(known), Voters: o.Voters, Healthy: o.Healthy, MayFail: o.FailureTolerance, ToDo: []operatorActionView{}, Nodes: nodes,
-		Accepts: o.AcceptsWork, Outgoing: viewOutgoing(v), Webhooks: unhealthyWebhooks(v), Limits: limitWarnings(v)}
+		AcceptsWork: o.AcceptsWork, Outgoing: viewOutgoing(v), Webhooks: unhealthyWebhooks(v), Limits: limitWarnings(v)}
 	for _, d := range o.Actions {
 		view.ToDo = append(view.ToDo, operatorActionView{d.Kind, render.OrNull(d.Node), d.Describe(known)})
 	}
@@ -85,11 +85,11 @@ func nodesWithLossImpact(a *rest.API, c *rest.Request) ([]rest.NodeStatus, []clu
 }
 
 const (
-	// lateMs is how long deliveries must fail before a webhook is reported as late.
-	lateMs = int64(10 * time.Minute / time.Millisecond)
+	// webhookLateAfterMs is how long deliveries must fail before a webhook is reported as late.
+	webhookLateAfterMs = int64(10 * time.Minute / time.Millisecond)
 
-	// missedMs is how long a webhook is reported after it missed events.
-	missedMs = int64(24 * time.Hour / time.Millisecond)
+	// missedWarningMs is how long a webhook is reported after it missed events.
+	missedWarningMs = int64(24 * time.Hour / time.Millisecond)
 )
 
 // A webhookTroubleView is a webhook that needs attention.
@@ -107,12 +107,12 @@ func unhealthyWebhooks(v *store.State) []webhookTroubleView {
 	list := []webhookTroubleView{}
 	for row := range v.Webhooks.AscendByID("") {
 		switch {
-		case row.Off == store.OffByPerson:
-		case row.Off != store.WebhookIsOn:
-			list = append(list, webhookTroubleView{row.ID, row.Off.String(), render.FormatTimestamp(row.FailingMs)})
-		case row.FailingMs != 0 && v.NowMs-row.FailingMs >= lateMs:
+		case row.DisabledReason == store.DisabledManually:
+		case row.DisabledReason != store.WebhookEnabled:
+			list = append(list, webhookTroubleView{row.ID, row.DisabledReason.String(), render.FormatTimestamp(row.FailingMs)})
+		case row.FailingMs != 0 && v.NowMs-row.FailingMs >= webhookLateAfterMs:
 			list = append(list, webhookTroubleView{row.ID, "late", render.FormatTimestamp(row.FailingMs)})
-		case row.MissedMs != 0 && v.NowMs-row.MissedMs < missedMs:
+		case row.MissedMs != 0 && v.NowMs-row.MissedMs < missedWarningMs:
 			list = append(list, webhookTroubleView{row.ID, "missed", render.FormatTimestamp(row.MissedMs)})
 		}
 	}

@@ -17,13 +17,13 @@ func TestHealthListsUnhealthyWebhooks(t *testing.T) {
 	v.NowMs = now
 	for i, row := range []store.Webhook{
 		{ID: "a-well"},
-		{ID: "b-gone", Off: store.OffSinceGone, WebhookProgress: store.WebhookProgress{FailingMs: now - 1000}},
-		{ID: "c-failing", Off: store.OffSinceFailed, WebhookProgress: store.WebhookProgress{FailingMs: now - 1000}},
-		{ID: "d-by-hand", Off: store.OffByPerson, WebhookProgress: store.WebhookProgress{FailingMs: now - lateMs, MissedMs: now}},
-		{ID: "e-late", WebhookProgress: store.WebhookProgress{FailingMs: now - lateMs}},
-		{ID: "f-just-now", WebhookProgress: store.WebhookProgress{FailingMs: now - lateMs + 1}},
-		{ID: "g-missed", WebhookProgress: store.WebhookProgress{Missed: 3, MissedMs: now - missedMs + 1}},
-		{ID: "h-missed-long-ago", WebhookProgress: store.WebhookProgress{Missed: 3, MissedMs: now - missedMs}},
+		{ID: "b-gone", DisabledReason: store.DisabledEndpointGone, WebhookProgress: store.WebhookProgress{FailingMs: now - 1000}},
+		{ID: "c-failing", DisabledReason: store.DisabledAfterFailures, WebhookProgress: store.WebhookProgress{FailingMs: now - 1000}},
+		{ID: "d-by-hand", DisabledReason: store.DisabledManually, WebhookProgress: store.WebhookProgress{FailingMs: now - webhookLateAfterMs, MissedMs: now}},
+		{ID: "e-late", WebhookProgress: store.WebhookProgress{FailingMs: now - webhookLateAfterMs}},
+		{ID: "f-just-now", WebhookProgress: store.WebhookProgress{FailingMs: now - webhookLateAfterMs + 1}},
+		{ID: "g-missed", WebhookProgress: store.WebhookProgress{Missed: 3, MissedMs: now - missedWarningMs + 1}},
+		{ID: "h-missed-long-ago", WebhookProgress: store.WebhookProgress{Missed: 3, MissedMs: now - missedWarningMs}},
 	} {
 		row.Handle = store.WebhookHandle(i + 1)
 		v.Webhooks.Put(row)
@@ -36,7 +36,7 @@ func TestHealthListsUnhealthyWebhooks(t *testing.T) {
 	for _, trouble := range []struct {
 		what  string
 		forMs int64
-	}{{"b-gone: gone", 1000}, {"c-failing: failing", 1000}, {"e-late: late", lateMs}, {"g-missed: missed", missedMs - 1}} {
+	}{{"b-gone: gone", 1000}, {"c-failing: failing", 1000}, {"e-late: late", webhookLateAfterMs}, {"g-missed: missed", missedWarningMs - 1}} {
 		want = append(want, trouble.what+" since "+*render.FormatTimestamp(now - trouble.forMs))
 	}
 	if !slices.Equal(got, want) {

@@ -12,14 +12,14 @@ import (
 var outgoingRoutes = []rest.Route{
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/cluster/pause", Permission: "cluster.write", Action: rest.CommandAction[fsm.PauseOutgoing](renderOutgoing), RouteDoc: rest.RouteDoc{
 		ID: "pauseOutgoing", Summary: "Pause outgoing requests",
-		Description: "Pauses requests to other systems. Rules keep running, and wait at webhook steps. Requests already in flight complete. " + repeatText,
+		Description: "Pauses requests to other systems. Rules keep running, and wait at webhook steps. Requests already in flight complete. " + idempotentText,
 		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/cluster/pause",
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/cluster/resume", Permission: "cluster.write", Action: rest.CommandAction[fsm.ResumeOutgoing](renderOutgoing), RouteDoc: rest.RouteDoc{
 		ID: "resumeOutgoing", Summary: "Resume outgoing requests",
 		Description: "Resumes requests to other systems. A cluster restored from a backup starts paused, because the original " +
-			"cluster may already have sent the pending requests. `GET /v1/cluster/health` shows what is pending. " + repeatText,
+			"cluster may already have sent the pending requests. `GET /v1/cluster/health` shows what is pending. " + idempotentText,
 		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/cluster/resume", ExampleBody: `{"drop_restored":true}`,
 	}},
@@ -27,13 +27,13 @@ var outgoingRoutes = []rest.Route{
 
 // An outgoingView is the status of outgoing requests to other systems.
 type outgoingView struct {
-	Paused   bool             `json:"paused"`        // Whether outgoing requests are paused.
-	Since    render.Timestamp `json:"since"`         // When they were paused; null if they are not.
-	Backup   render.Timestamp `json:"restored_from"` // The time of the backup that the cluster was restored from; null unless the pause is due to a restore.
-	Waiting  int              `json:"waiting"`       // The number of pending requests, including webhook events.
-	Exact    bool             `json:"waiting_exact"` // If false, `waiting` is a lower bound.
-	Events   int              `json:"events"`        // The number of pending requests that are webhook events.
-	Restored int              `json:"from_backup"`   // The number of requests that were already pending in the backup, and may have been sent since.
+	Paused     bool             `json:"paused"`        // Whether outgoing requests are paused.
+	Since      render.Timestamp `json:"since"`         // When they were paused; null if they are not.
+	Backup     render.Timestamp `json:"restored_from"` // The time of the backup that the cluster was restored from; null unless the pause is due to a restore.
+	Waiting    int              `json:"waiting"`       // The number of pending requests, including webhook events.
+	Exact      bool             `json:"waiting_exact"` // If false, `waiting` is a lower bound.
+	Events     int              `json:"events"`        // The number of pending requests that are webhook events.
+	FromBackup int              `json:"from_backup"`   // The number of requests that were already pending in the backup, and may have been sent since.
 }
 
 func viewOutgoing(v *store.State) outgoingView {

@@ -33,13 +33,13 @@ type regionsView struct {
 func (v regionsView) RevisionNumber() uint64 { return v.Revision }
 
 func viewRegions(v *store.State) regionsView {
-	stand := map[string]bool{}
+	hasVoter := map[string]bool{}
 	for node := range v.Nodes.All() {
-		stand[node.Region] = stand[node.Region] || !node.Removed
+		hasVoter[node.Region] = hasVoter[node.Region] || !node.Removed
 	}
 	view := regionsView{Preferred: preferredRegions(v), Revision: v.Settings.Regions.Revision}
 	for _, name := range view.Preferred {
-		if !stand[name] {
+		if !hasVoter[name] {
 			view.Warnings = append(view.Warnings, render.WarningView{Code: "unknown_region",
 				Detail: fmt.Sprintf("no node is in region %q; check the region setting of each node", name)})
 		}

@@ -26,13 +26,13 @@ func getReadyz(a *rest.API, c *rest.Request) (rest.Response, error) {
 func getServez(a *rest.API, c *rest.Request) (rest.Response, error) {
 	state := rest.Check{Name: "state", OK: true, Detail: "stale reads are served"}
 	v, err := a.Cluster.Read(c.Ctx, true, 0)
-	if err == nil && v.Settings.Access {
+	if err == nil && v.Settings.AccessControlOn {
 		_, err = a.Auth.Freshness.FreshState(a, v)
 	}
 	if err != nil {
 		state.OK, state.Detail = false, err.Error()
 	}
-	checks := slices.DeleteFunc(slices.Clone(a.Cluster.Health()), func(check rest.Check) bool { return check.Fails != rest.AllProbes })
+	checks := slices.DeleteFunc(slices.Clone(a.Cluster.Health()), func(check rest.Check) bool { return check.FailsProbes != rest.AllProbes })
 	return probeResponse(a, c, append(checks, state), "serving"), nil
 }
 

@@ -38,12 +38,12 @@ type retentionView struct {
 
 func (v retentionView) RevisionNumber() uint64 { return v.Revision }
 
-// maxDue caps the count of conversations due for deletion.
-const maxDue = 10_000
+// maxDueCount caps the count of conversations due for deletion.
+const maxDueCount = 10_000
 
 func viewRetention(v *store.State) retentionView {
 	r := v.Settings.Retention
-	view := retentionView{Revision: r.Revision, Forgotten: v.RetentionProgress.Left}
+	view := retentionView{Revision: r.Revision, Forgotten: v.RetentionProgress.DeletedCount}
 	if r.ClosedDays == 0 {
 		return view
 	}
@@ -52,7 +52,7 @@ func viewRetention(v *store.State) retentionView {
 		view.Archive = render.OrNull(fsm.ArchiveBackups)
 	}
 	for range fsm.DeletableConversations(v) {
-		if view.Due++; view.Due == maxDue {
+		if view.Due++; view.Due == maxDueCount {
 			break
 		}
 	}
@@ -72,7 +72,7 @@ func getRetention(a *rest.API, c *rest.Request) (rest.Response, error) {
 		}
 		for _, n := range nodes {
 			if n.Leader && n.Backups != nil {
-				view.Problem = render.OrNull(n.Backups.Unkept)
+				view.Problem = render.OrNull(n.Backups.RetentionProblem)
 			}
 		}
 	}

@@ -38,13 +38,13 @@ func Starting(checks func() []rest.Check, metrics http.Handler) http.Handler {
 			header.Set("Retry-After", "1")
 			writePlainResponse(w, http.StatusServiceUnavailable, "text/plain; charset=utf-8", lines.String()+verdict)
 		default:
-			var doing []string
+			var details []string
 			for _, c := range checks() {
-				doing = append(doing, c.Detail)
+				details = append(details, c.Detail)
 			}
 			header.Set("Retry-After", "1")
 			header.Set("Rondo-Outcome", rest.OutcomeRejected)
-			p := rest.NewProblem(http.StatusServiceUnavailable, "not_ready", rest.UnavailableTitle("not_ready"), strings.TrimSuffix("this node is starting: "+strings.Join(doing, "; "), ": "))
+			p := rest.NewProblem(http.StatusServiceUnavailable, "not_ready", rest.UnavailableTitle("not_ready"), strings.TrimSuffix("this node is starting: "+strings.Join(details, "; "), ": "))
 			p.Body.RetryInfo = &rest.RetryInfo{Outcome: rest.OutcomeRejected, Key: r.Header.Get("Idempotency-Key")}
 			p.Body.Request = rest.RequestID(r)
 			body, err := json.Marshal(&p.Body)

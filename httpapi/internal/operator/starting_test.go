@@ -14,7 +14,7 @@ import (
 func TestStarting(t *testing.T) {
 	metrics := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte("figures\n")) })
 	h := Starting(func() []rest.Check {
-		return []rest.Check{{Name: "start", OK: false, Detail: "loading 3 of 9", Fails: rest.Readiness}}
+		return []rest.Check{{Name: "start", OK: false, Detail: "loading 3 of 9", FailsProbes: rest.Readiness}}
 	}, metrics)
 	for _, test := range []struct {
 		method, path string

@@ -13,7 +13,7 @@ type Config struct {
 	Operator      Operator
 	Backups       Backups
 	WriteSnapshot func(io.Writer, *store.State) error
-	Insight       DiagnosticsProvider
+	Diagnostics   DiagnosticsProvider
 	Authority     CertificateAuthority
 	OpenAPI       string // the document to serve
 }

@@ -41,7 +41,7 @@ type profileView struct {
 
 func viewProfile(row store.Agent) profileView {
 	view := profileView{
-		Email: OrNull(row.Email), Role: row.Role.String(), Onboarded: !row.Pending, Suspended: row.Suspended,
+		Email: OrNull(row.Email), Role: row.Role.String(), Onboarded: !row.NotOnboarded, Suspended: row.Suspended,
 		Languages: OrEmpty(row.Languages), Regions: OrEmpty(row.Regions), Skills: OrEmpty(row.Skills), SkillLevels: viewSkillLevels(row),
 		Fields: map[string]string{},
 	}

@@ -61,7 +61,7 @@ func viewConversationActivity(row store.Conversation) conversationActivity {
 	if row.Lead {
 		kind = KindLead
 	}
-	return conversationActivity{Kind: kind, KeepOpen: row.KeepOpen, Individual: row.Assignment.Individual, SnoozedUntil: FormatTimestamp(row.UntilMs), WakeOnMessage: !row.SleepsOn, Unread: row.Messages.Unread, LastInboundAt: FormatTimestamp(row.Messages.InboundMs),
+	return conversationActivity{Kind: kind, KeepOpen: row.KeepOpen, Individual: row.Assignment.Individual, SnoozedUntil: FormatTimestamp(row.UntilMs), WakeOnMessage: !row.NoWakeOnMessage, Unread: row.Messages.Unread, LastInboundAt: FormatTimestamp(row.Messages.InboundMs),
 		LastOutboundAt: FormatTimestamp(row.Messages.OutboundMs), FirstReplyAt: FormatTimestamp(row.Messages.FirstReplyMs)}
 }
 

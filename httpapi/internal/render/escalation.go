@@ -89,7 +89,7 @@ func viewEscalationProgress(v *store.State, row store.Conversation) *escalatedVi
 		return nil
 	}
 	view := escalatedView{Done: []doneEscalationView{}}
-	for _, done := range row.Escalation.Done {
+	for _, done := range row.Escalation.Completed {
 		view.Done = append(view.Done, doneEscalationView{Team: TeamIDOrNull(v, done.Team), Step: done.Number,
 			When: done.Step.When.String(), Do: done.Step.Do.String(), At: FormatTimestamp(done.AtMs), Outcome: done.Outcome.String()})
 	}

@@ -80,7 +80,7 @@ type EventDetails struct {
 }
 
 func viewEventDetails(v *store.State, rec store.Record) EventDetails {
-	reported := EventDetails{Tags: append([]string{}, rec.Tags...), From: FormatTimestamp(rec.FromMs), Until: FormatTimestamp(rec.UntilMs), PlannedBy: OrNull(rec.PlannedBy), Merged: OrNull(v.Contacts.IDOf(rec.Other)), Shift: OrNull(rec.Shift), Turns: rec.Turns, LaterReply: rec.LaterReply, eventRun: viewEventRun(rec)}
+	reported := EventDetails{Tags: append([]string{}, rec.Tags...), From: FormatTimestamp(rec.FromMs), Until: FormatTimestamp(rec.UntilMs), PlannedBy: OrNull(rec.PlannedBy), Merged: OrNull(v.Contacts.IDOf(rec.MergedContact)), Shift: OrNull(rec.Shift), Turns: rec.Turns, LaterReply: rec.LaterReply, eventRun: viewEventRun(rec)}
 	if rec.Event == store.ConversationPrioritized {
 		reported.Priority = new(rec.Priority)
 	}
@@ -107,9 +107,9 @@ func EventSource(v *store.State) string { return "/clusters/" + url.PathEscape(v
 
 // ViewEvent renders a record as an event.
 func ViewEvent(v *store.State, rec store.Record) EventView {
-	shown := ViewBriefEvent(v, rec)
-	shown.Data.EventVerification = ViewEventVerification(v, rec)
-	return shown
+	view := ViewBriefEvent(v, rec)
+	view.Data.EventVerification = ViewEventVerification(v, rec)
+	return view
 }
 
 // ViewBriefEvent is ViewEvent without EventVerification.
@@ -123,23 +123,23 @@ func ViewBriefEvent(v *store.State, rec store.Record) EventView {
 	if rec.Event == store.PresenceChanged || rec.Event == store.PresencePlanned {
 		subjects.Status = OrNull(rec.Status.String())
 	}
-	shown := EventView{
+	view := EventView{
 		SpecVersion: "1.0", ID: rec.ID.String(), Source: EventSource(v),
 		Type: rec.Event.String(), Time: FormatTimestamp(rec.TimeMs), Subject: subjects.Subject(),
 		Data: EventData{Seq: rec.Seq, Actor: rec.Actor, Asserted: rec.Via == ViaAsserted, EventResources: subjects, EventDetails: viewEventDetails(v, rec), Notices: viewNotifiedAgents(v, rec)},
 	}
-	shown.Data.eventRouting, shown.Data.Checkpoint = viewEventRouting(v, rec), rec.Checkpoint
+	view.Data.eventRouting, view.Data.Checkpoint = viewEventRouting(v, rec), rec.Checkpoint
 	if text, due := fsm.AssignmentMessage(v, rec); due {
-		shown.Data.AssignmentMessage = &text
+		view.Data.AssignmentMessage = &text
 	}
 	if rec.MessageID != "" {
-		shown.Data.Message = &messageView{rec.MessageID, FormatTimestamp(rec.SentMs), rec.Automatic}
+		view.Data.Message = &messageView{rec.MessageID, FormatTimestamp(rec.SentMs), rec.Automatic}
 	}
 	if rec.Decision != nil {
 		decision := ViewDecision(v, rec)
-		shown.Data.Decision = &decision
+		view.Data.Decision = &decision
 	}
-	return shown
+	return view
 }
 
 // Subject returns the path below /v1 of the most specific resource that the event concerns.
@@ -187,9 +187,9 @@ type eventRun struct {
 }
 
 func viewEventRun(rec store.Record) eventRun {
-	shown := eventRun{Run: OrNull(rec.Run.String()), Outcome: OrNull(rec.Outcome), Note: OrNull(rec.Note), Offer: OrNull(rec.Offer.String()), Escalation: viewEventEscalation(rec)}
+	view := eventRun{Run: OrNull(rec.Run.String()), Outcome: OrNull(rec.Outcome), Note: OrNull(rec.Note), Offer: OrNull(rec.Offer.String()), Escalation: viewEventEscalation(rec)}
 	if rec.Event == store.RuleWaits || rec.Event == store.RuleRan {
-		shown.Step = new(rec.Step)
+		view.Step = new(rec.Step)
 	}
-	return shown
+	return view
 }

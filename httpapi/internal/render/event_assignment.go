@@ -60,9 +60,9 @@ func ViewAssignmentDetails(v *store.State, rec store.Record) AssignmentDetails {
 // RenderAssignment encodes a record that changes the assignee, for a webhook that subscribes to
 // assignment.changed. view must be at least as new as rec.
 func RenderAssignment(view *store.State, rec store.Record, row store.Webhook) []byte {
-	shown := ViewEvent(view, rec)
-	if shown.AsAssignment(view, rec, row.Types); row.Format.Details {
-		shown.Data.Assignment.AssignmentDetails = ViewAssignmentDetails(view, rec)
+	event := ViewEvent(view, rec)
+	if event.AsAssignment(view, rec, row.Types); row.Format.Details {
+		event.Data.Assignment.AssignmentDetails = ViewAssignmentDetails(view, rec)
 	}
-	return MarshalView(shown)
+	return MarshalView(event)
 }

@@ -123,31 +123,31 @@ func viewBaseline(v *store.State, rec store.Record) *baselineView {
 		r, _ := v.Revisions.CurrentAt(store.ResourceRef{Kind: resourceKind, Handle: uint64(handle)}, rec.Seq)
 		return baselineResource{id, viewRevisionConfiguration(v, r)}
 	}
-	shown := &baselineView{First: b.First, Last: b.Last, WrappingUp: agentIDs(v, b.WrappingUp)}
+	view := &baselineView{First: b.First, Last: b.Last, WrappingUp: agentIDs(v, b.WrappingUp)}
 	for _, a := range b.Totals {
-		shown.Totals = append(shown.Totals, baselineTotal{v.Teams.IDOf(a.Team), v.Agents.IDOf(a.Agent), a.FromMs, a.Level, a.MoreSkips, a.Granted})
+		view.Totals = append(view.Totals, baselineTotal{v.Teams.IDOf(a.Team), v.Agents.IDOf(a.Agent), a.FromMs, a.Level, a.MoreSkips, a.Granted})
 	}
 	for _, a := range b.Absences {
-		shown.Absences = append(shown.Absences, baselineAbsence{v.Teams.IDOf(a.Team), viewBaselineMember(v, a.Member), a.LeftMs, a.Total.FromMs, a.Total.Level, a.Skips})
+		view.Absences = append(view.Absences, baselineAbsence{v.Teams.IDOf(a.Team), viewBaselineMember(v, a.Member), a.LeftMs, a.Total.FromMs, a.Total.Level, a.Skips})
 	}
 	for _, group := range b.Groups {
-		shown.Groups = append(shown.Groups, resource(store.ResourceGroup, uint32(group), string(v.Groups.IDOf(group))))
+		view.Groups = append(view.Groups, resource(store.ResourceGroup, uint32(group), string(v.Groups.IDOf(group))))
 	}
 	for _, inbox := range b.Inboxes {
-		shown.Inboxes = append(shown.Inboxes, resource(store.ResourceInbox, uint32(inbox), string(v.Inboxes.IDOf(inbox))))
+		view.Inboxes = append(view.Inboxes, resource(store.ResourceInbox, uint32(inbox), string(v.Inboxes.IDOf(inbox))))
 	}
 	for _, a := range b.Agents {
-		shown.Agents = append(shown.Agents, baselineAgent{resource(store.ResourceAgent, uint32(a.Agent), string(v.Agents.IDOf(a.Agent))), a.Status.String(), a.SinceMs})
+		view.Agents = append(view.Agents, baselineAgent{resource(store.ResourceAgent, uint32(a.Agent), string(v.Agents.IDOf(a.Agent))), a.Status.String(), a.SinceMs})
 	}
 	for _, c := range b.Conversations {
-		shown.Conversations = append(shown.Conversations, baselineConversation{
+		view.Conversations = append(view.Conversations, baselineConversation{
 			ConversationIDOrNull(v, c.Conversation), InboxIDOrNull(v, c.Inbox), TeamIDOrNull(v, c.Team), viewRouting(v, c.Routing),
 			v.Agents.IDOf(c.Assignee), v.Agents.IDOf(c.Offered), v.Agents.IDOf(c.GaveUp), agentIDs(v, c.Asked), agentIDs(v, c.Tried), c.AgainMs})
 	}
 	for _, t := range b.Teams {
-		shown.Teams = append(shown.Teams, viewBaselineTeam(v, t, resource(store.ResourceTeam, uint32(t.Team), string(v.Teams.IDOf(t.Team)))))
+		view.Teams = append(view.Teams, viewBaselineTeam(v, t, resource(store.ResourceTeam, uint32(t.Team), string(v.Teams.IDOf(t.Team)))))
 	}
-	return shown
+	return view
 }
 
 func viewBaselineMember(v *store.State, m store.BaselineMember) baselineMember {
@@ -161,14 +161,14 @@ func viewBaselineMember(v *store.State, m store.BaselineMember) baselineMember {
 // viewBaselineTeam replaces the ring and weights in the team's configuration, which turns and changes
 // to groups have outdated.
 func viewBaselineTeam(v *store.State, t store.BaselineTeam, team baselineResource) baselineTeam {
-	shown := baselineTeam{baselineResource: team, Partial: t.Partial, Restricted: t.Restricted}
+	view := baselineTeam{baselineResource: team, Partial: t.Partial, Restricted: t.Restricted}
 	ring, weights := []store.AgentID{}, map[store.AgentID]uint32{}
 	for _, m := range t.Ring {
 		member := viewBaselineMember(v, m)
 		if m.Weight > 1 {
 			weights[member.Agent] = uint32(m.Weight)
 		}
-		ring, shown.Members = append(ring, member.Agent), append(shown.Members, member)
+		ring, view.Members = append(ring, member.Agent), append(view.Members, member)
 	}
 	if c := team.Configuration; c != nil {
 		c.Team.Ring, c.Team.Weights = ring, weights
@@ -178,10 +178,10 @@ func viewBaselineTeam(v *store.State, t store.BaselineTeam, team baselineResourc
 		for _, b := range c.Balances {
 			balances[v.Agents.IDOf(b.Agent)] = b.Amount
 		}
-		shown.Cursors = append(shown.Cursors, baselineCursor{InboxIDOrNull(v, c.Inbox), c.Restriction, v.Agents.IDOf(c.Agent), c.Before, c.Seated, c.Slot, c.Slots, balances})
+		view.Cursors = append(view.Cursors, baselineCursor{InboxIDOrNull(v, c.Inbox), c.Restriction, v.Agents.IDOf(c.Agent), c.Before, c.Seated, c.Slot, c.Slots, balances})
 	}
 	for _, c := range t.Credits {
-		shown.Credits = append(shown.Credits, baselineCredit{v.Agents.IDOf(c.Agent), c.Seq, c.ExpiresMs, c.Refund, c.Offered, InboxIDOrNull(v, c.Inbox), c.Restriction})
+		view.Credits = append(view.Credits, baselineCredit{v.Agents.IDOf(c.Agent), c.Seq, c.ExpiresMs, c.Refund, c.Offered, InboxIDOrNull(v, c.Inbox), c.Restriction})
 	}
-	return shown
+	return view
 }

@@ -45,26 +45,26 @@ type overrideView struct {
 	Schedule    *string `json:"on_shift,omitempty"`      // Only agents on a shift of this schedule are eligible.
 }
 
-func viewEventRouting(v *store.State, rec store.Record) (shown eventRouting) {
+func viewEventRouting(v *store.State, rec store.Record) (view eventRouting) {
 	if !rec.HasRouting() {
-		return shown
+		return view
 	}
 	return viewRouting(v, rec.Routing)
 }
 
-func viewRouting(v *store.State, r store.RoutingInputs) (shown eventRouting) {
-	shown.Routing = &routingView{
+func viewRouting(v *store.State, r store.RoutingInputs) (view eventRouting) {
+	view.Routing = &routingView{
 		Status: r.Status.String(), State: r.State.String(), Priority: r.Priority, QueuedAt: r.QueueSeq,
-		Lead: r.Lead, KeepOpen: r.KeepOpen, ReplyInbox: InboxIDOrNull(v, r.Desk), Refunded: r.Refunded, Paused: agentIDs(v, r.Paused), ChargedMs: r.ChargedMs,
+		Lead: r.Lead, KeepOpen: r.KeepOpen, ReplyInbox: InboxIDOrNull(v, r.ReplyInbox), Refunded: r.Refunded, Paused: agentIDs(v, r.Paused), ChargedMs: r.ChargedMs,
 	}
 	if !r.Requires.IsZero() {
-		shown.Requires = new(r.Requires)
+		view.Requires = new(r.Requires)
 	}
 	if o := r.Override; o != (store.PolicyOverride{}) {
 		strategy, assignTo := o.Names()
-		shown.Routing.Override = &overrideView{strategy, assignTo, o.FewerThan, o.AnyLoad, OrNull(v.Schedules.IDOf(o.Shift))}
+		view.Routing.Override = &overrideView{strategy, assignTo, o.FewerThan, o.AnyLoad, OrNull(v.Schedules.IDOf(o.Shift))}
 	}
-	return shown
+	return view
 }
 
 // EventVerification is what `rondo verify` needs besides. It is present from feature level 6, and
@@ -96,15 +96,15 @@ type ownerSource struct {
 
 // ViewEventVerification renders the fields of an event that `rondo verify` needs.
 func ViewEventVerification(v *store.State, rec store.Record) EventVerification {
-	shown := EventVerification{Number: rec.Number, Configuration: viewConfiguration(v, rec), Baseline: viewBaseline(v, rec), Owner: v.Agents.IDOf(rec.Owner),
+	view := EventVerification{Number: rec.Number, Configuration: viewConfiguration(v, rec), Baseline: viewBaseline(v, rec), Owner: v.Agents.IDOf(rec.Owner),
 		FeatureLevel: rec.FeatureLevel}
 	if d := rec.Decision; d != nil && (d.Account != 0 || d.Colleague != 0) {
-		shown.OwnerFrom = &ownerSource{v.Accounts.IDOf(d.Account), v.Contacts.IDOf(d.Colleague)}
+		view.OwnerFrom = &ownerSource{v.Accounts.IDOf(d.Account), v.Contacts.IDOf(d.Colleague)}
 	}
 	if rec.Number == 1 && feature.FoundingLevelInEvents.ActiveAt(v.FoundedAt) {
-		shown.FoundedAt = v.FoundedAt
+		view.FoundedAt = v.FoundedAt
 	}
-	return shown
+	return view
 }
 
 // CanSeeEveryEvent reports whether no event, and no configuration in one, is hidden from the caller.
@@ -176,11 +176,11 @@ func viewConfiguration(v *store.State, rec store.Record) *eventConfiguration {
 	if !ok {
 		return nil
 	}
-	shown := viewRevisionConfiguration(v, r)
-	if shown != nil {
-		shown.Created = v.Revisions.IsFirst(r)
+	view := viewRevisionConfiguration(v, r)
+	if view != nil {
+		view.Created = v.Revisions.IsFirst(r)
 	}
-	return shown
+	return view
 }
 
 func viewRevisionConfiguration(v *store.State, r store.Revision) *eventConfiguration {
@@ -192,7 +192,7 @@ func viewRevisionConfiguration(v *store.State, r store.Revision) *eventConfigura
 	case store.ResourceAgent:
 		return decodeConfiguration(r, func(row store.Agent) eventConfiguration {
 			return eventConfiguration{Removed: row.Removed, Agent: &agentRouting{
-				!row.Pending, OrEmpty(row.Languages), OrEmpty(row.Regions), OrEmpty(row.Skills), viewLimits(row.Limits), viewSkillLevels(row), row.Suspended}}
+				!row.NotOnboarded, OrEmpty(row.Languages), OrEmpty(row.Regions), OrEmpty(row.Skills), viewLimits(row.Limits), viewSkillLevels(row), row.Suspended}}
 		})
 	case store.ResourceInbox:
 		return decodeConfiguration(r, func(row store.Inbox) eventConfiguration {
@@ -218,19 +218,19 @@ func decodeConfiguration[V any](r store.Revision, view func(V) eventConfiguratio
 
 func viewTeamRouting(v *store.State, row store.Team, r store.Revision) *teamRouting {
 	team, weights := ViewTeamWithMembers(v, row, nil), v.WeightsAtRevision(row, r)
-	shown := &teamRouting{agentIDs(v, r.RingOrder()), map[store.AgentID]uint32{}, team.Rotation, team.teamRules, team.teamLimits, row.PlainTeamSettings, nil}
+	view := &teamRouting{agentIDs(v, r.RingOrder()), map[store.AgentID]uint32{}, team.Rotation, team.teamRules, team.teamLimits, row.PlainTeamSettings, nil}
 	if row.Rotation.PauseAfterMissed == 0 {
-		shown.Rotation.PauseAfterMissed = nil // nodes of older releases send the same event
+		view.Rotation.PauseAfterMissed = nil // nodes of older releases send the same event
 	}
 	if row.Zone != nil {
 		for _, o := range row.Zone.Offsets {
-			shown.Offsets = append(shown.Offsets, utcOffset{o.FromMs, int64(o.Seconds)})
+			view.Offsets = append(view.Offsets, utcOffset{o.FromMs, int64(o.Seconds)})
 		}
 	}
 	for i, agent := range r.RingOrder() {
 		if weights[agent] > 1 {
-			shown.Weights[shown.Ring[i]] = weights[agent]
+			view.Weights[view.Ring[i]] = weights[agent]
 		}
 	}
-	return shown
+	return view
 }

@@ -111,18 +111,18 @@ func ViewInbox(v *store.State, row store.Inbox) InboxView {
 			WhenOwnerAbsent: row.Rules.WhenOwnerAbsent.String(), LastAssignee: row.Rules.LastAssignee, SameCompany: viewSameCompany(row.SameCompany),
 			SetOwner: row.Rules.SetOwner.String(), Reassign: row.Rules.Reassign.String(),
 			Bot: AgentIDOrNull(v, row.Rules.Bot), Hours: scheduleIDOrNull(v, row.Rules.Hours), OutsideHours: row.Rules.Outside.String(),
-			AnsweringTakes: !row.Rules.OnlyAnswers, ReplyGoesTo: row.Rules.ReplyGoesTo.String(), ReopenWithinSeconds: fsm.ReopenPeriodMs(row) / 1000,
+			AnsweringTakes: !row.Rules.NoAssignOnReply, ReplyGoesTo: row.Rules.ReplyGoesTo.String(), ReopenWithinSeconds: fsm.ReopenPeriodMs(row) / 1000,
 		},
 		Access: ViewRoster(v, row.People.Access), Members: ViewRoster(v, row.People.Members),
 		Capacity: viewCapacity(v, row.Capacity), PhoneRegion: OrNull(row.PhoneRegion), ServiceLevel: viewServiceLevel(v, row.ServiceLevel), Revision: row.Revision,
 	}
 }
 
-func viewSameCompany(how *store.SameCompany) *sameCompanyView {
-	if how == nil {
+func viewSameCompany(setting *store.SameCompany) *sameCompanyView {
+	if setting == nil {
 		return nil
 	}
-	return &sameCompanyView{how.By, OrEmpty(how.Except)}
+	return &sameCompanyView{setting.By, OrEmpty(setting.Except)}
 }
 
 func viewReplyDestination(v *store.State, row store.Conversation) *replyTargetView {

@@ -46,7 +46,7 @@ func ViewOffer(v *store.State, row store.Offer) OfferView {
 	view := OfferView{
 		offerTerms:   viewOfferTerms(v, row),
 		Conversation: ConversationIDOrNull(v, row.Conversation), Team: TeamIDOrNull(v, row.Team),
-		Decision: row.Made.String(), State: row.StatusAt(v.NowMs).String(), EndedAt: FormatTimestamp(row.EndedMs),
+		Decision: row.DecisionRecord.String(), State: row.StatusAt(v.NowMs).String(), EndedAt: FormatTimestamp(row.EndedMs),
 	}
 	if rec, ok := findOfferEnd(v, row); ok {
 		view.By, view.Reason = OrNull(rec.Actor), OrNull(rec.Reason)
@@ -64,9 +64,9 @@ func findOfferEnd(v *store.State, row store.Offer) (store.Record, bool) {
 	if !ok || row.Status == store.OfferOpen {
 		return store.Record{}, false
 	}
-	looks := maxOfferRecordsScanned
+	scanBudget := maxOfferRecordsScanned
 	for rec := range v.ConversationHistory(conversation) {
-		if looks--; looks < 0 || rec.ID.Compare(row.Made) <= 0 {
+		if scanBudget--; scanBudget < 0 || rec.ID.Compare(row.DecisionRecord) <= 0 {
 			break
 		}
 		if rec.Offer == row.Handle {

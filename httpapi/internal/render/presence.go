@@ -21,12 +21,12 @@ type PresenceView struct {
 	// When the agent's wrap-up time ends; null unless the agent is in wrap-up.
 	WrapUpUntil Timestamp `json:"wrap_up_until"`
 
-	of store.AgentHandle
+	agent store.AgentHandle
 }
 
 // Redact implements Redactor.
 func (p *PresenceView) Redact(r *Redaction) {
-	if r.By.SeesAbsenceReason(r.View, p.of) {
+	if r.By.SeesAbsenceReason(r.View, p.agent) {
 		return
 	}
 	p.Reason = systemPresenceReasonOnly(p.Reason)
@@ -61,7 +61,7 @@ func ViewPresence(v *store.State, row store.Agent) PresenceView {
 	p := row.Presence
 	view := PresenceView{
 		Status: p.Status.String(), Reason: OrNull(p.Reason), Since: FormatTimestamp(p.SinceMs), By: p.By, Until: FormatTimestamp(p.UntilMs),
-		LeaseSeconds: LeaseSecondsOrNull(p.Lease.PeriodMs), LeaseExpires: FormatTimestamp(p.LeaseExpiresMs(v)), Deputy: AgentIDOrNull(v, p.Deputy), of: row.Handle,
+		LeaseSeconds: LeaseSecondsOrNull(p.Lease.PeriodMs), LeaseExpires: FormatTimestamp(p.LeaseExpiresMs(v)), Deputy: AgentIDOrNull(v, p.Deputy), agent: row.Handle,
 		WrapUpUntil: FormatTimestamp(row.WrapUpMs),
 	}
 	if plan := row.Plan; plan.FromMs != 0 {
@@ -90,12 +90,12 @@ type PresenceSpan struct {
 	By        string    `json:"by"`         // The actor who set the status; `system:timer` for a scheduled change.
 	PlannedBy *string   `json:"planned_by"` // The actor who scheduled the change.
 
-	of store.AgentHandle
+	agent store.AgentHandle
 }
 
 // Redact implements Redactor.
 func (p *PresenceSpan) Redact(r *Redaction) {
-	if !r.By.SeesAbsenceReason(r.View, p.of) {
+	if !r.By.SeesAbsenceReason(r.View, p.agent) {
 		p.Reason = systemPresenceReasonOnly(p.Reason)
 	}
 }
@@ -110,6 +110,6 @@ type PastPresence struct {
 func ViewPresenceSpan(p PastPresence) PresenceSpan {
 	return PresenceSpan{
 		ID: p.ID.String(), Status: p.Status.String(), Reason: OrNull(p.Reason), From: FormatTimestamp(p.TimeMs), To: FormatTimestamp(p.ToMs),
-		Until: FormatTimestamp(p.UntilMs), By: p.Actor, PlannedBy: OrNull(p.PlannedBy), of: p.Agent,
+		Until: FormatTimestamp(p.UntilMs), By: p.Actor, PlannedBy: OrNull(p.PlannedBy), agent: p.Agent,
 	}
 }

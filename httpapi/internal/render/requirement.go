@@ -29,11 +29,11 @@ type relaxationView struct {
 func viewRequirement(r store.Requirement, relaxed *store.Relaxation) requirementView {
 	view := requirementView{Language: OrNull(r.Language), Region: OrNull(r.Region), Skill: OrNull(r.Skill), Not: r.Not}
 	for _, need := range r.Skills {
-		shown := requiredSkillView{Skill: need.Skill, Level: max(need.Level, 1)}
+		item := requiredSkillView{Skill: need.Skill, Level: max(need.Level, 1)}
 		for _, step := range need.Relax {
-			shown.Relax = append(shown.Relax, relaxationView(step))
+			item.Relax = append(item.Relax, relaxationView(step))
 		}
-		view.Skills = append(view.Skills, shown)
+		view.Skills = append(view.Skills, item)
 	}
 	if relaxed != nil {
 		view.RelaxedSeconds = relaxed.Seconds

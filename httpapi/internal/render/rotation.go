@@ -49,16 +49,16 @@ func viewRotationTurns(v *store.State, row store.Team, inbox store.InboxHandle) 
 		view.Cursors = append(view.Cursors, cursorView{InboxIDOrNull(v, cursor.Inbox), OrNull(cursor.Restriction), AgentIDOrNull(v, cursor.Agent)})
 	}
 	for credit := range v.Credits.UnspentOfTeam(row.Handle) {
-		shown := creditView{
+		item := creditView{
 			Agent: AgentIDOrNull(v, credit.Agent), Reason: CreditReturned, Turns: credit.RemainingTurns(), Decision: OrNull(credit.Decision.String()),
 			Inbox: InboxIDOrNull(v, credit.Inbox), Restriction: OrNull(credit.Restriction), ExpiresAt: FormatTimestamp(credit.ExpiresMs),
 		}
 		if !credit.Decision.IsZero() {
-			shown.Reason = CreditRefund
+			item.Reason = CreditRefund
 		} else if credit.Granted > 0 {
-			shown.Reason = CreditGranted
+			item.Reason = CreditGranted
 		}
-		view.Credits = append(view.Credits, shown)
+		view.Credits = append(view.Credits, item)
 	}
 	if inbox != 0 || row.Rotation.Per == store.PerTeam {
 		for _, h := range v.ForecastTurns(row, inbox, upcomingTurns) {

@@ -64,7 +64,7 @@ type deadlineView struct {
 // ViewConversationWait renders a conversation's reply deadline, queue position and estimated wait.
 func ViewConversationWait(v *store.State, row *store.Conversation) (wait conversationWait) {
 	if r := row.Response; r.DueMs != 0 {
-		wait.ServiceLevel = &deadlineView{FormatTimestamp(r.DueMs), r.Breached, FormatTimestamp(r.EndedMs), r.Later}
+		wait.ServiceLevel = &deadlineView{FormatTimestamp(r.DueMs), r.Breached, FormatTimestamp(r.EndedMs), r.IsLaterReply}
 	}
 	if position := v.QueuePosition(row); position > 0 {
 		wait.QueuePosition = new(position)

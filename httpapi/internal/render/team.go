@@ -142,7 +142,7 @@ func ViewTeamWithMembers(v *store.State, row store.Team, seats []store.AgentHand
 		Supervisors: viewListedAgents(v, row.Supervisors), SelfJoin: row.SelfJoin, ShowTurns: row.ShowTurns,
 		teamRules: teamRules{
 			WhenAway: row.WhenAway.String(), DwellSeconds: row.DwellMs / 1000, UnassignOnClose: row.UnassignOnClose,
-			AutoAssign: !row.ByHand, HeldAlertSeconds: row.HeldAlertSeconds(),
+			AutoAssign: !row.AutoAssignOff, HeldAlertSeconds: row.HeldAlertSeconds(),
 			AssignmentMessage: OrNull(row.Greeting), Escalations: viewEscalations(v, row.Escalations), ServiceLevel: viewServiceLevel(v, row.ServiceLevel),
 		},
 		teamLimits: viewTeamLimits(v, row), PlainTeamSettings: store.ShowUnsetSettings(row.PlainTeamSettings),

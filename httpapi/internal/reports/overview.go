@@ -63,9 +63,9 @@ func getOverviewReport(a *rest.API, c *rest.Request) (rest.Response, error) {
 // service level of each inbox.
 func computeOverview(a *rest.API, r reportRequest) (overviewReport, map[store.InboxHandle]report.ServiceLevelStats) {
 	year, month, day := time.UnixMilli(r.nowMs).In(r.zone).Date()
-	r.about.FromMs, r.about.ToMs = time.Date(year, month, day, 0, 0, 0, 0, r.zone).UnixMilli(), math.MaxInt64
-	o := stateOf(a).ledger.Overview(r.view, r.teams, r.about, r.nowMs)
-	view := overviewReport{render.FormatTimestamp(r.nowMs), render.FormatTimestamp(r.about.FromMs), r.zone.String(), viewLiveFigures(o.All, r.nowMs), []teamOverview{}}
+	r.period.FromMs, r.period.ToMs = time.Date(year, month, day, 0, 0, 0, 0, r.zone).UnixMilli(), math.MaxInt64
+	o := stateOf(a).ledger.Overview(r.view, r.teams, r.period, r.nowMs)
+	view := overviewReport{render.FormatTimestamp(r.nowMs), render.FormatTimestamp(r.period.FromMs), r.zone.String(), viewLiveFigures(o.All, r.nowMs), []teamOverview{}}
 	for _, t := range o.Teams {
 		row := teamOverview{Team: render.OrNull(t.Team.ID), Name: t.Team.Name, liveFigures: viewLiveFigures(t.LiveStats, r.nowMs), Trouble: t.Problems}
 		if t.Capacity > 0 {

@@ -114,7 +114,7 @@ func getOwnTurnsReport(a *rest.API, c *rest.Request) (rest.Response, error) {
 
 // parseOwnTurnsQuery parses the parameters that other reports lack, and checks whose turns the caller may read.
 func parseOwnTurnsQuery(c *rest.Request, r reportRequest) (q report.OwnTurnsQuery, err error) {
-	q = report.OwnTurnsQuery{Period: r.about, Teams: r.teams, List: cmp.Or(c.Query["list"], report.ListMissed)}
+	q = report.OwnTurnsQuery{Period: r.period, Teams: r.teams, List: cmp.Or(c.Query["list"], report.ListMissed)}
 	if !slices.Contains(report.EntryLists, q.List) {
 		return q, rest.ValidationProblem(strictjson.QueryError("list", "unknown_value", fmt.Sprintf("%q is not one of %s", strictjson.TruncateInput(q.List), strings.Join(report.EntryLists, ", "))))
 	}
@@ -150,7 +150,7 @@ func parseOwnTurnsQuery(c *rest.Request, r reportRequest) (q report.OwnTurnsQuer
 func viewOwnTurns(c *rest.Request, r reportRequest, q report.OwnTurnsQuery, own report.OwnTurns) OwnTurnsReport {
 	v, rounded := r.view, viewAgentTurns(r.view, own.Share.Rounded())
 	view := OwnTurnsReport{
-		reportPeriod: r.shown, MembersSince: render.FormatTimestamp(own.MembersSinceMs), Teams: teamIDs(v, own.Teams), HiddenTeams: teamIDs(v, own.HiddenTeams),
+		reportPeriod: r.periodView, MembersSince: render.FormatTimestamp(own.MembersSinceMs), Teams: teamIDs(v, own.Teams), HiddenTeams: teamIDs(v, own.HiddenTeams),
 		TeamTurns: own.TeamTurns, Summary: own.Share.SentenceForAgent(), Share: viewAgentTurns(v, own.Share),
 		Rounded: roundedShare{int(rounded.FairShare), rounded.Lost, rounded.Gains}, WithoutTurn: []withoutTurn{},
 		List: q.List, Entries: []turnEntry{}, EntryCount: own.EntryCount,

@@ -75,12 +75,12 @@ type reportPeriod struct {
 
 // A reportRequest is a parsed report request and the state to compute it from.
 type reportRequest struct {
-	view  *store.State
-	about report.Period
-	zone  *time.Location
-	shown reportPeriod
-	teams store.ValueSetFilter[store.TeamHandle] // the teams that were asked for and that the caller may see
-	nowMs int64
+	view       *store.State
+	period     report.Period
+	zone       *time.Location
+	periodView reportPeriod
+	teams      store.ValueSetFilter[store.TeamHandle] // the teams that were asked for and that the caller may see
+	nowMs      int64
 }
 
 // parseReportRequest parses a report request, and limits it to what the caller may see.
@@ -106,7 +106,7 @@ func parseReportRequest(a *rest.API, c *rest.Request) (r reportRequest, err erro
 		return r, err
 	}
 	r.teams, r.nowMs = where.Team, rest.ClusterNowMs(a.Cluster, r.view)
-	r.about.Counts = func(inbox store.InboxHandle, team store.TeamHandle) bool {
+	r.period.Counts = func(inbox store.InboxHandle, team store.TeamHandle) bool {
 		return where.Inbox.Has(inbox) && where.Team.Has(team)
 	}
 	if r.zone, err = reportZone(c, r.view, where); err != nil {
@@ -117,17 +117,17 @@ func parseReportRequest(a *rest.API, c *rest.Request) (r reportRequest, err erro
 
 // parsePeriod parses the from and to parameters.
 func (r *reportRequest) parsePeriod(c *rest.Request) (err error) {
-	if r.about.FromMs, err = parseDateOrTimeParameter(c.Query, "from", time.UnixMilli(r.nowMs).In(r.zone), 0); err != nil {
+	if r.period.FromMs, err = parseDateOrTimeParameter(c.Query, "from", time.UnixMilli(r.nowMs).In(r.zone), 0); err != nil {
 		return err
 	}
-	if r.about.ToMs, err = parseDateOrTimeParameter(c.Query, "to", time.UnixMilli(r.nowMs).In(r.zone), 1); err != nil {
+	if r.period.ToMs, err = parseDateOrTimeParameter(c.Query, "to", time.UnixMilli(r.nowMs).In(r.zone), 1); err != nil {
 		return err
 	}
-	r.shown = r.periodOf(r.about.FromMs, r.about.ToMs)
-	if r.about.ToMs == 0 {
-		r.about.ToMs = math.MaxInt64
+	r.periodView = r.periodOf(r.period.FromMs, r.period.ToMs)
+	if r.period.ToMs == 0 {
+		r.period.ToMs = math.MaxInt64
 	}
-	if r.about.FromMs >= r.about.ToMs {
+	if r.period.FromMs >= r.period.ToMs {
 		return rest.ValidationProblem(strictjson.QueryError("to", "out_of_range", "must be later than from"))
 	}
 	return nil

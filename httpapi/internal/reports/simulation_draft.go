@@ -28,7 +28,7 @@ type revisionConverter struct {
 	command func(body []byte) (fsm.Command, error)
 }
 
-var replayables = map[store.ResourceKind]revisionConverter{
+var revisionConverters = map[store.ResourceKind]revisionConverter{
 	store.ResourceAgent: newRevisionConverter(&teams.AgentResource), store.ResourceGroup: newRevisionConverter(&teams.GroupResource), store.ResourceTeam: newRevisionConverter(&teams.TeamResource),
 	store.ResourceInbox: newRevisionConverter(&teams.InboxResource), store.ResourceSchedule: newRevisionConverter(&teams.ScheduleResource), store.ResourceContact: newRevisionConverter(&contacts.ContactResource),
 	store.ResourceAccount: newRevisionConverter(&contacts.AccountResource),
@@ -41,8 +41,8 @@ func newRevisionConverter[ID ~string, H ~uint32 | ~uint64, R any, V rest.Version
 			if err != nil {
 				return nil, err
 			}
-			shown, err := strictjson.DecodeObject(render.MarshalView(view))
-			body, _ := n.Shape.WritableFields(shown).(map[string]any)
+			doc, err := strictjson.DecodeObject(render.MarshalView(view))
+			body, _ := n.Shape.WritableFields(doc).(map[string]any)
 			return body, err
 		},
 		command: func(body []byte) (fsm.Command, error) {
@@ -61,7 +61,7 @@ func newRevisionConverter[ID ~string, H ~uint32 | ~uint64, R any, V rest.Version
 // revisionTranslator converts the revisions of v, with a merge patch for some resources.
 func revisionTranslator(v *store.State, patches map[store.ResourceRef]map[string]any) simulate.RevisionTranslator {
 	return func(r store.Revision) (fsm.Command, error) {
-		n := replayables[r.Kind]
+		n := revisionConverters[r.Kind]
 		body, err := n.body(v, r)
 		if err != nil {
 			return nil, err
@@ -89,8 +89,8 @@ func withUTCOffsets(put fsm.PutTeam, r store.Revision, nowMs int64) (fsm.Command
 	return put, nil
 }
 
-// draftRights are the permissions of the changes that a draft may contain.
-var draftRights = []string{"agents.write", "groups.write", "teams.write", "inboxes.write", "schedules.write", "rules.write"}
+// draftPermissions are the permissions of the changes that a draft may contain.
+var draftPermissions = []string{"agents.write", "groups.write", "teams.write", "inboxes.write", "schedules.write", "rules.write"}
 
 // buildDraft makes the changes on a copy of the state, as the caller. It returns nil if there are
 // none.
@@ -104,7 +104,7 @@ func buildDraft(a *rest.API, c *rest.Request, current *store.State, changes []ba
 			return nil, rest.ValidationProblem(fieldErrors...)
 		}
 		inner, err := one.ToRequest(a, c, d.State)
-		if err == nil && !slices.Contains(draftRights, inner.Route.Permission) {
+		if err == nil && !slices.Contains(draftPermissions, inner.Route.Permission) {
 			err = rest.ValidationProblem(strictjson.QueryError("path", "unsupported", "a draft can only change agents, groups, teams, inboxes, schedules and rules"))
 		}
 		if err == nil {
@@ -133,7 +133,7 @@ func buildDraft(a *rest.API, c *rest.Request, current *store.State, changes []ba
 // configurationPatch returns the merge patch from a resource's configuration in one state to that
 // in another.
 func configurationPatch(before, after *store.State, subject store.ResourceRef) (map[string]any, error) {
-	n, hasFields := replayables[subject.Kind]
+	n, hasFields := revisionConverters[subject.Kind]
 	old, existed := before.CurrentRevision(subject)
 	if !hasFields || !existed {
 		return nil, nil
@@ -151,7 +151,7 @@ func configurationPatch(before, after *store.State, subject store.ResourceRef) (
 func diffAsMergePatch(was, is map[string]any) map[string]any {
 	patch := map[string]any{}
 	for name := range was {
-		if _, stays := is[name]; !stays {
+		if _, kept := is[name]; !kept {
 			patch[name] = nil
 		}
 	}

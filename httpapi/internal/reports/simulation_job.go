@@ -127,16 +127,16 @@ func (j *simulationJob) run(ctx context.Context, do jobFunc, onNode bool) {
 		}
 	}()
 	began := time.Now()
-	rested := began
+	lastPause := began
 	j.result, j.err = do(ctx, func(done float64) error {
 		j.permille.Store(max(j.permille.Load(), int64(math.Floor(1000*done))))
-		if worked := time.Since(rested); onNode && worked >= jobSlice {
+		if worked := time.Since(lastPause); onNode && worked >= jobSlice {
 			if time.Since(began) > maxJobTime {
 				return &simulate.Error{Field: "since", Code: "too_much_history",
 					Detail: "the simulation took longer than 10 minutes, which is the limit on a node; choose a shorter period, or run it on a snapshot with --backup"}
 			}
 			time.Sleep(min(worked, jobPoll)) //tidy:sleep leaves the CPU to assignments
-			rested = time.Now()
+			lastPause = time.Now()
 		}
 		return ctx.Err()
 	})

@@ -99,14 +99,14 @@ type staffingView struct {
 var simulationShape, staffingShape = strictjson.ShapeOf[simulationRequest](), strictjson.ShapeOf[staffingRequest]()
 
 // durationParser converts fields in seconds, and collects those that are out of range.
-type durationParser struct{ faults []strictjson.FieldError }
+type durationParser struct{ fieldErrors []strictjson.FieldError }
 
 func (d *durationParser) ms(name string, seconds *uint32, otherwise int64) int64 {
 	if seconds == nil {
 		return otherwise * 1000
 	}
 	if *seconds > daySeconds {
-		d.faults = append(d.faults, strictjson.BodyError("/"+name, "out_of_range", fmt.Sprintf("%d is out of range; it must be from 0 to %d", *seconds, daySeconds)))
+		d.fieldErrors = append(d.fieldErrors, strictjson.BodyError("/"+name, "out_of_range", fmt.Sprintf("%d is out of range; it must be from 0 to %d", *seconds, daySeconds)))
 	}
 	return int64(*seconds) * 1000
 }
@@ -122,7 +122,7 @@ func (d *durationParser) model(p peopleSettings) simulate.Model {
 func (d *durationParser) instant(name, text string, nowMs int64) int64 {
 	at, err := filter.ParseTime(text, time.UnixMilli(nowMs))
 	if err != nil {
-		d.faults = append(d.faults, strictjson.BodyError("/"+name, "syntax", err.Error()))
+		d.fieldErrors = append(d.fieldErrors, strictjson.BodyError("/"+name, "syntax", err.Error()))
 	}
 	return at.UnixMilli()
 }
@@ -168,8 +168,8 @@ func prepareSimulation(a *rest.API, c *rest.Request, requested simulationRequest
 	q := simulate.CompareOptions{Translate: translate, Model: d.model(requested.peopleSettings), WithinMs: d.ms("within_seconds", requested.WithinSeconds, 120), Team: requested.Team}
 	q.Model.FixedClosing = requested.FixedClosing
 	switch {
-	case len(d.faults) > 0:
-		return nil, rest.ValidationProblem(d.faults...)
+	case len(d.fieldErrors) > 0:
+		return nil, rest.ValidationProblem(d.fieldErrors...)
 	case source.FromMs >= source.ToMs:
 		return nil, rest.ValidationProblem(strictjson.BodyError("/since", "out_of_range", "must be earlier than the end of the period"))
 	case len(requested.Like) > 0 && len(requested.Changes) == 0:
@@ -250,12 +250,12 @@ func (r staffingRequest) toStaffingOptions(zone *time.Location) (simulate.Staffi
 	q := simulate.StaffingOptions{Zone: zone, Model: d.model(r.peopleSettings), WorkMs: d.ms("work_seconds", &r.WorkSeconds, 0),
 		Goal: simulate.Goal{Percent: int(min(percent, math.MaxInt8)), WithinSeconds: d.ms("within_seconds", r.WithinSeconds, 120) / 1000}}
 	if percent < 1 || percent > 99 {
-		d.faults = append(d.faults, strictjson.BodyError("/percent", "out_of_range", fmt.Sprintf("%d is out of range; it must be from 1 to 99", percent)))
+		d.fieldErrors = append(d.fieldErrors, strictjson.BodyError("/percent", "out_of_range", fmt.Sprintf("%d is out of range; it must be from 1 to 99", percent)))
 	}
 	if r.Zone != "" {
 		var err error
 		if q.Zone, err = hours.LoadZone(r.Zone); err != nil {
-			d.faults = append(d.faults, strictjson.BodyError("/zone", "unknown_zone", err.Error()))
+			d.fieldErrors = append(d.fieldErrors, strictjson.BodyError("/zone", "unknown_zone", err.Error()))
 		}
 	}
 	if r.At != "" {
@@ -263,12 +263,12 @@ func (r staffingRequest) toStaffingOptions(zone *time.Location) (simulate.Staffi
 		day := slices.Index(simulate.Weekdays, name)
 		at, err := time.Parse("15:04", clock)
 		if day < 0 || err != nil || at.Minute() != 0 {
-			d.faults = append(d.faults, strictjson.BodyError("/at", "format", fmt.Sprintf(`%q is not a day and a full hour; use the form "mon 10:00"`, strictjson.TruncateInput(r.At))))
+			d.fieldErrors = append(d.fieldErrors, strictjson.BodyError("/at", "format", fmt.Sprintf(`%q is not a day and a full hour; use the form "mon 10:00"`, strictjson.TruncateInput(r.At))))
 		}
 		q.At = new(24*day + at.Hour())
 	}
-	if len(d.faults) > 0 {
-		return q, rest.ValidationProblem(d.faults...)
+	if len(d.fieldErrors) > 0 {
+		return q, rest.ValidationProblem(d.fieldErrors...)
 	}
 	return q, nil
 }

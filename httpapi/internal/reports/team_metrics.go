@@ -49,7 +49,7 @@ func (teamMetrics) Describe(to chan<- *prometheus.Desc) {
 func (m teamMetrics) Collect(to chan<- prometheus.Metric) {
 	v := m.api.Cluster.View(0)
 	r := reportRequest{view: v, zone: defaultZone(v, store.ConversationFilter{}), nowMs: rest.ClusterNowMs(m.api.Cluster, v)}
-	r.about.Counts = func(store.InboxHandle, store.TeamHandle) bool { return true }
+	r.period.Counts = func(store.InboxHandle, store.TeamHandle) bool { return true }
 	overview, ofInboxes := computeOverview(m.api, r)
 	gauge := func(desc *prometheus.Desc, value float64, labels ...string) {
 		to <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, labels...)

@@ -96,8 +96,8 @@ func getTurnsReport(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	shares := stateOf(a).ledger.TurnReport(r.view, r.about)
-	view := TurnsReport{r.shown, render.FormatTimestamp(shares.MembersSinceMs), !r.view.Settings.Reports.HideAgents, shares.Turns, []AgentTurns{}, shares.ToAccountOwners, []turnAdjustment{},
+	shares := stateOf(a).ledger.TurnReport(r.view, r.period)
+	view := TurnsReport{r.periodView, render.FormatTimestamp(shares.MembersSinceMs), !r.view.Settings.Reports.HideAgents, shares.Turns, []AgentTurns{}, shares.ToAccountOwners, []turnAdjustment{},
 		[]requirementTurns{}, shares.Requirements.Relaxations, shares.Requirements.Relaxed}
 	for _, row := range shares.Requirements.Demands {
 		view.Requirements = append(view.Requirements, requirementTurns(row))
@@ -111,9 +111,9 @@ func getTurnsReport(a *rest.API, c *rest.Request) (rest.Response, error) {
 			one.Kind, one.Turns, render.OrNull(one.Reason), one.Actor})
 	}
 	for _, share := range shares.Agents {
-		shown := viewAgentTurns(r.view, share)
-		shown.Text += phrases[share.Agent]
-		view.Agents = append(view.Agents, shown)
+		item := viewAgentTurns(r.view, share)
+		item.Text += phrases[share.Agent]
+		view.Agents = append(view.Agents, item)
 	}
 	return reportResponse(c, r.view, "turns", view)
 }

@@ -149,7 +149,7 @@ func getWaitingReport(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	show := waitingRenderer{r.view, q.WithinMs > 0}
 	times := stateOf(a).ledger.WaitReport(r.view, q)
-	view := waitingReport{reportPeriod: r.shown, PerAgent: q.PerAgent, waitingGroups: show.groups(times), Hours: []HourWaiting{}, WaitingNow: []waitingNowView{}}
+	view := waitingReport{reportPeriod: r.periodView, PerAgent: q.PerAgent, waitingGroups: show.groups(times), Hours: []HourWaiting{}, WaitingNow: []waitingNowView{}}
 	for _, t := range times.Hours {
 		view.Hours = append(view.Hours, HourWaiting{weekdayName(t.Day), t.Hour, show.figures(t.Figures)})
 	}
@@ -167,7 +167,7 @@ func getWaitingReport(a *rest.API, c *rest.Request) (rest.Response, error) {
 
 // parseWaitingQuery parses the parameters that only the waiting time report has.
 func (r reportRequest) parseWaitingQuery(c *rest.Request) (q report.WaitQuery, compare bool, err error) {
-	q = report.WaitQuery{Period: r.about, Zone: r.zone, NowMs: r.nowMs, PerAgent: !r.view.Settings.Reports.HideAgents}
+	q = report.WaitQuery{Period: r.period, Zone: r.zone, NowMs: r.nowMs, PerAgent: !r.view.Settings.Reports.HideAgents}
 	within, err := c.Query.Number("within_seconds", 1, store.MaxSeconds, 0)
 	if err != nil {
 		return q, false, err
@@ -177,10 +177,10 @@ func (r reportRequest) parseWaitingQuery(c *rest.Request) (q report.WaitQuery, c
 	if q.Clock, known = r.view.ClockByName(c.Query["hours"]); !known {
 		return q, false, rest.ValidationProblem(strictjson.QueryError("hours", "unknown_schedule", fmt.Sprintf("there is no schedule %q; use always, inbox or a schedule's id", strictjson.TruncateInput(c.Query["hours"]))))
 	}
-	with, compare := c.Query["compare"]
+	comparison, compare := c.Query["compare"]
 	switch {
-	case compare && with != comparePrevious:
-		err = rest.ValidationProblem(strictjson.QueryError("compare", "unknown_value", fmt.Sprintf("%q is not one of %s", strictjson.TruncateInput(with), comparePrevious)))
+	case compare && comparison != comparePrevious:
+		err = rest.ValidationProblem(strictjson.QueryError("compare", "unknown_value", fmt.Sprintf("%q is not one of %s", strictjson.TruncateInput(comparison), comparePrevious)))
 	case compare && (q.FromMs == 0 || q.FromMs > r.nowMs):
 		err = rest.ValidationProblem(strictjson.QueryError("from", "required", "a comparison needs a period that has started; set from to a time in the past"))
 	}

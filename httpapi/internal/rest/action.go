@@ -50,11 +50,11 @@ func ProposeAndRender[V any](a *API, c *Request, command fsm.Command, show func(
 	if err != nil {
 		return Response{}, err
 	}
-	shown, err := show(d)
+	body, err := show(d)
 	if err != nil {
 		return Response{}, err
 	}
-	return d.Response(shown), nil
+	return d.Response(body), nil
 }
 
 // ReadAction returns the action of a read route that responds with a V.
@@ -168,12 +168,12 @@ func SetFromPath(c *Request, field reflect.Value, id, name string) {
 // repeat the same value. For a precondition, an empty value means null.
 func setFromQuery(c *Request, field reflect.Value, text, name string) {
 	requested := reflect.New(field.Type())
-	if belief, ok := requested.Interface().(json.Unmarshaler); ok {
+	if unmarshaler, ok := requested.Interface().(json.Unmarshaler); ok {
 		stated := "null"
 		if text != "" {
 			stated = strconv.Quote(text)
 		}
-		if err := belief.UnmarshalJSON([]byte(stated)); err != nil {
+		if err := unmarshaler.UnmarshalJSON([]byte(stated)); err != nil {
 			c.FieldErrors = append(c.FieldErrors, strictjson.BodyError("/"+name, "type", err.Error()))
 		}
 	} else {

@@ -20,8 +20,8 @@ import (
 // returns the cluster's default, which applies to contacts created through the API.
 func InboxAddressNormalizer(v *store.State, id store.InboxID) address.Normalizer {
 	region := v.Settings.Numbering.Region
-	inbox, there := v.Inboxes.ByID(id)
-	if !there {
+	inbox, exists := v.Inboxes.ByID(id)
+	if !exists {
 		return address.Normalizer{Region: region}
 	}
 	return NewAddressNormalizer(inbox, region)
@@ -29,9 +29,9 @@ func InboxAddressNormalizer(v *store.State, id store.InboxID) address.Normalizer
 
 // NewAddressNormalizer is like InboxAddressNormalizer, given the inbox and the cluster's default region.
 func NewAddressNormalizer(inbox store.Inbox, region string) address.Normalizer {
-	how := address.NormalizerForChannel(inbox.Channel.Kind, region)
-	how.Region = cmp.Or(inbox.PhoneRegion, how.Region)
-	return how
+	normalizer := address.NormalizerForChannel(inbox.Channel.Kind, region)
+	normalizer.Region = cmp.Or(inbox.PhoneRegion, normalizer.Region)
+	return normalizer
 }
 
 // WithNormalizedAddresses adds the normal forms of its addresses to command, if the feature level
@@ -60,11 +60,11 @@ func (a *API) NormalizeCommandAddresses(command fsm.Command) fsm.Command {
 // FindContactByAddress returns the contact that has the address in any format. A string of digits
 // is also tried as a channel id.
 func FindContactByAddress(v *store.State, written string) (store.Contact, bool) {
-	from := store.Sender{Address: written, Normal: InboxAddressNormalizer(v, "").Normalize(written)}
+	from := store.Sender{Address: written, Normalized: InboxAddressNormalizer(v, "").Normalize(written)}
 	if row, found := v.Contacts.BySender(from); found {
 		return row, true
 	}
-	return v.Contacts.BySender(store.Sender{Address: written, Normal: address.Normalizer{}.Normalize(written)})
+	return v.Contacts.BySender(store.Sender{Address: written, Normalized: address.Normalizer{}.Normalize(written)})
 }
 
 // ValidatePhoneRegion returns a validation error if this node has no numbering plan for region.

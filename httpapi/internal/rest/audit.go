@@ -97,14 +97,14 @@ func concealPathVariables(salt string, vars map[string]string) map[string]string
 	if len(vars) == 0 {
 		return nil
 	}
-	shown := vars
+	loggedVars := vars
 	for name, id := range vars {
-		if concealed := audit.RedactID(salt, id); concealed != id {
-			shown = maps.Clone(shown)
-			shown[name] = concealed
+		if redacted := audit.RedactID(salt, id); redacted != id {
+			loggedVars = maps.Clone(loggedVars)
+			loggedVars[name] = redacted
 		}
 	}
-	return shown
+	return loggedVars
 }
 
 func (c *Request) auditOutcome(got Response) string {

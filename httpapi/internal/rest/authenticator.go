@@ -41,18 +41,18 @@ type AccessOptions struct {
 	// of access control. Zero means none.
 	OwnerKey store.SecretHash
 
-	// NearbyOnly rejects remote requests without a token while access control is off.
-	NearbyOnly bool
+	// LocalOnly rejects remote requests without a token while access control is off.
+	LocalOnly bool
 
 	Hosts Hosts
 
-	// Tell, if set, is called with the access control status, once initially and then on every
+	// OnControlChange, if set, is called with the access control status, once initially and then on every
 	// change. It must return quickly.
-	Tell func(controlled bool)
+	OnControlChange func(controlled bool)
 
-	// Recall, if set, returns the node's record from its previous run while its state may be older
+	// StoredMonitoringTokens, if set, returns the node's record from its previous run while its state may be older
 	// than that, and otherwise nil. A restarted node cannot replay its log without a quorum.
-	Recall func() MonitoringTokens
+	StoredMonitoringTokens func() MonitoringTokens
 }
 
 // MonitoringTokens lists the tokens that may use the monitoring routes (route.monitors), by the hashes of
@@ -61,7 +61,7 @@ type MonitoringTokens map[store.SecretHash]store.TokenID
 
 // MonitoringTokensOf returns the MonitoringTokens of a state.
 func MonitoringTokensOf(v *store.State) MonitoringTokens {
-	if !v.Settings.Access {
+	if !v.Settings.AccessControlOn {
 		return nil
 	}
 	list := MonitoringTokens{}
@@ -86,7 +86,7 @@ type Authenticator struct {
 
 	mu               sync.Mutex
 	state            *store.State
-	recalled         MonitoringTokens // see Recall; read before state, so that a nil list never comes with an outdated state
+	monitoringTokens MonitoringTokens // see StoredMonitoringTokens; read before state, so that a nil list never comes with an outdated state
 	at               time.Time
 	useRecordedAt    map[string]time.Time          // when use of a token or session was last recorded, by Via
 	anonymousClients map[anonymousClient]time.Time // latest request of each caller without a token
@@ -109,25 +109,25 @@ func (d *Authenticator) View() *store.State {
 // IsAccessControlled reports whether access control is on, in the view or in a later state that the
 // node had before its restart.
 func (d *Authenticator) IsAccessControlled() bool {
-	v, recalled := d.ViewAndMonitors()
-	return v.Settings.Access || recalled != nil
+	v, monitoringTokens := d.ViewAndMonitors()
+	return v.Settings.AccessControlOn || monitoringTokens != nil
 }
 
-// ViewAndMonitors returns the view, and the result of Recall that belongs to it.
+// ViewAndMonitors returns the view, and the result of StoredMonitoringTokens that belongs to it.
 func (d *Authenticator) ViewAndMonitors() (*store.State, MonitoringTokens) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if now := time.Now(); d.state == nil || now.Sub(d.at) > maxAuthViewAge {
 		before := d.state
-		if d.Recall != nil {
-			d.recalled = d.Recall()
+		if d.StoredMonitoringTokens != nil {
+			d.monitoringTokens = d.StoredMonitoringTokens()
 		}
 		d.state, d.at = d.api.Cluster.View(0), now
-		if d.Tell != nil && (before == nil || before.Settings.Access != d.state.Settings.Access) {
-			d.Tell(d.state.Settings.Access)
+		if d.OnControlChange != nil && (before == nil || before.Settings.AccessControlOn != d.state.Settings.AccessControlOn) {
+			d.OnControlChange(d.state.Settings.AccessControlOn)
 		}
 	}
-	return d.state, d.recalled
+	return d.state, d.monitoringTokens
 }
 
 // LocalState returns the current local state.
@@ -161,17 +161,17 @@ func (d *Authenticator) Invalidate() {
 
 // recordUse periodically records in the cluster that a token or session is in use.
 func (d *Authenticator) recordUse(v *store.State, p Principal) {
-	usedMs, often := p.Token.UsedMs, tokenUseInterval
+	usedMs, interval := p.Token.UsedMs, tokenUseInterval
 	var note fsm.Command = fsm.NoteTokens{IDs: []store.TokenID{p.Token.ID}}
 	if p.Session != nil {
-		usedMs, often, note = p.Session.UsedMs, sessionUseInterval, fsm.NoteSessions{Marks: []store.SessionID{store.SessionIDOf(p.Hash)}}
+		usedMs, interval, note = p.Session.UsedMs, sessionUseInterval, fsm.NoteSessions{Sessions: []store.SessionID{store.SessionIDOf(p.Hash)}}
 	}
-	if v.NowMs-usedMs < often.Milliseconds() {
+	if v.NowMs-usedMs < interval.Milliseconds() {
 		return
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if time.Since(d.useRecordedAt[p.Via]) < often {
+	if time.Since(d.useRecordedAt[p.Via]) < interval {
 		return
 	}
 	maps.DeleteFunc(d.useRecordedAt, func(_ string, at time.Time) bool { return time.Since(at) > tokenUseInterval })

@@ -86,10 +86,10 @@ type Unavailable interface {
 // An Upgrade is the status of a rolling upgrade. Until the upgrade is finished, new features are
 // rejected and any node can be downgraded.
 type Upgrade struct {
-	Finished  bool             `json:"finished"`        // Whether all nodes run the newer version and its features can be used.
-	Semantics uint32           `json:"semantics"`       // The active feature level, which every node can read.
-	WaitsFor  *string          `json:"waits_for"`       // The nodes that still run an older version, and what to do; null if there are none.
-	Closes    render.Timestamp `json:"way_back_closes"` // When the upgrade finishes automatically, ruling out a downgrade; null if it must be finished manually.
+	Finished          bool             `json:"finished"`        // Whether all nodes run the newer version and its features can be used.
+	Semantics         uint32           `json:"semantics"`       // The active feature level, which every node can read.
+	WaitsFor          *string          `json:"waits_for"`       // The nodes that still run an older version, and what to do; null if there are none.
+	DowngradeDeadline render.Timestamp `json:"way_back_closes"` // When the upgrade finishes automatically, ruling out a downgrade; null if it must be finished manually.
 }
 
 // NewUpgradeStatus builds an Upgrade. An empty waitsFor and a zero closesMs become null.
@@ -99,10 +99,10 @@ func NewUpgradeStatus(finished bool, featureLevel uint32, waitsFor string, close
 
 // A Check is one readiness check, shown as a line of /readyz.
 type Check struct {
-	Name   string
-	OK     bool
-	Detail string
-	Fails  Probes // the probes that fail if the check does
+	Name        string
+	OK          bool
+	Detail      string
+	FailsProbes Probes // the probes that fail if the check does
 }
 
 // Probes is a set of probes.
@@ -116,7 +116,7 @@ const (
 )
 
 // FailsReadiness reports whether the check fails readiness.
-func (c Check) FailsReadiness() bool { return !c.OK && c.Fails != NoProbe }
+func (c Check) FailsReadiness() bool { return !c.OK && c.FailsProbes != NoProbe }
 
 // FormatLine formats a check for a probe.
 func (c Check) FormatLine() string {

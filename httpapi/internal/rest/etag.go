@@ -55,10 +55,10 @@ func parsePreconditions(r *http.Request) (c Preconditions, err error) {
 	case len(match) > 0 && len(none) > 0:
 		return c, ValidationProblem(strictjson.HeaderError(IfNoneMatchHeader, "unexpected", "send either If-Match or If-None-Match, not both"))
 	case len(none) == 1 && none[0] == "*":
-		c.Precondition.Demand = fsm.MustNotExist
+		c.Precondition.Kind = fsm.MustNotExist
 		return c, nil
 	case len(match) == 1 && match[0] == "*":
-		c.Precondition.Demand = fsm.MustExist
+		c.Precondition.Kind = fsm.MustExist
 		return c, nil
 	case len(none) > 0:
 		c.ifNoneMatch, err = parseETags(IfNoneMatchHeader, strings.Join(none, ", "))
@@ -68,7 +68,7 @@ func parsePreconditions(r *http.Request) (c Preconditions, err error) {
 	if err != nil {
 		return c, err
 	}
-	c.Precondition = fsm.Precondition{Demand: fsm.MustHaveRevision, Revision: revisions[0]}
+	c.Precondition = fsm.Precondition{Kind: fsm.MustHaveRevision, Revision: revisions[0]}
 	if len(revisions) > 1 {
 		c.ifMatch = revisions
 	}
@@ -106,7 +106,7 @@ func parseETags(header, list string) (revisions []uint64, err error) {
 // requires. The current revision comes first if the client listed it, so that nothing can intervene
 // between this read and the write. A retry must use the same revision as the original request. The
 // idempotency key accepts no other, so the caller finds it by trying each in turn.
-func (a *API) resolvePreconditions(c *Request, command fsm.Command) (demands []fsm.Precondition, err error) {
+func (a *API) resolvePreconditions(c *Request, command fsm.Command) (preconditions []fsm.Precondition, err error) {
 	targeted, ok := command.(fsm.TargetedCommand)
 	if len(c.ifMatch) == 0 && len(c.ifNoneMatch) == 0 || !ok {
 		return []fsm.Precondition{c.Precondition}, nil
@@ -118,32 +118,32 @@ func (a *API) resolvePreconditions(c *Request, command fsm.Command) (demands []f
 	now := fsm.TargetOf(v, targeted)
 	if _, known := v.Keys.StoredOutcome(c.Key, v.NowMs); !known && now.Exists && slices.Contains(c.ifNoneMatch, now.Revision) {
 		return nil, RejectionProblem(&store.Rejection{
-			Reason: store.RevisionMismatch, Revision: now.Revision, Detail: fmt.Sprintf("%s %q has revision %d, which matches If-None-Match", now.Noun, now.ID, now.Revision),
+			Reason: store.RevisionMismatch, Revision: now.Revision, Detail: fmt.Sprintf("%s %q has revision %d, which matches If-None-Match", now.Resource, now.ID, now.Revision),
 		}, c.Key)
 	}
 	if len(c.ifMatch) == 0 {
 		return []fsm.Precondition{c.Precondition}, nil
 	}
 	for _, revision := range c.ifMatch {
-		demand := fsm.Precondition{Demand: fsm.MustHaveRevision, Revision: revision}
+		precondition := fsm.Precondition{Kind: fsm.MustHaveRevision, Revision: revision}
 		if revision == now.Revision {
-			demands = slices.Insert(demands, 0, demand)
+			preconditions = slices.Insert(preconditions, 0, precondition)
 			continue
 		}
-		demands = append(demands, demand)
+		preconditions = append(preconditions, precondition)
 	}
-	return demands, nil
+	return preconditions, nil
 }
 
 // WithPrecondition adds the request's precondition to an item. A command without an existing target
 // cannot have one.
 func (c *Request) WithPrecondition(it fsm.Item, command fsm.Command) (fsm.Item, error) {
-	it.If, it.Amends = c.Precondition, c.Amends
+	it.If, it.Amends = c.Precondition, c.Amendment
 	if _, ok := command.(fsm.TargetedCommand); ok || !c.Preconditions.isConditional() {
 		return it, nil
 	}
 	header := IfMatchHeader
-	if it.If.Demand == fsm.MustNotExist || len(c.ifNoneMatch) > 0 {
+	if it.If.Kind == fsm.MustNotExist || len(c.ifNoneMatch) > 0 {
 		header = IfNoneMatchHeader
 	}
 	return it, ValidationProblem(strictjson.HeaderError(header, "unsupported",

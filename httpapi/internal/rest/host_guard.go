@@ -23,8 +23,8 @@ type Hosts struct {
 	// from that machine are then checked even if Allowed is empty.
 	Private bool
 
-	Own     []string // the node's own names, besides localhost and IP addresses
-	Allowed []string // http.allowed_hosts: names, each with an optional port
+	OwnNames []string // the node's own names, besides localhost and IP addresses
+	Allowed  []string // http.allowed_hosts: names, each with an optional port
 
 	// IsProxy reports whether a peer is a trusted proxy, which may pass on any name; nil: none is.
 	IsProxy func(netip.Addr) bool
@@ -33,7 +33,7 @@ type Hosts struct {
 // AcceptsAnyHost reports whether a node that has no http.allowed_hosts serves every name only
 // because its cluster predates the check, and may already be called by another name.
 func AcceptsAnyHost(v *store.State) bool {
-	return !v.Settings.Access && v.FoundedAt == 0 && v.Nodes.Len() > 0
+	return !v.Settings.AccessControlOn && v.FoundedAt == 0 && v.Nodes.Len() > 0
 }
 
 // accepts reports whether a request passes whatever the cluster's state is.
@@ -48,7 +48,7 @@ func (h Hosts) accepts(r *http.Request) bool {
 		return true // nobody else's DNS decides where these point
 	}
 	named := func(host string) bool { return normalizeHost(host) == name }
-	return slices.ContainsFunc(h.Own, named) || slices.ContainsFunc(h.Allowed, named) ||
+	return slices.ContainsFunc(h.OwnNames, named) || slices.ContainsFunc(h.Allowed, named) ||
 		h.IsProxy != nil && h.IsProxy(peer) ||
 		schemeOf(r) == "https" || // the browser has checked the name against the certificate
 		isDeliveryPath(r.URL.Path) // signed by the provider, and often sent through a tunnel

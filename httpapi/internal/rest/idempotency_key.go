@@ -97,8 +97,8 @@ func rejectIdempotencyKey(r *http.Request) error {
 // inFlightKeys counts this node's requests in flight, by idempotency key. It is safe for concurrent
 // use.
 type inFlightKeys struct {
-	mu    sync.Mutex
-	calls map[store.KeyHash]int
+	mu       sync.Mutex
+	requests map[store.KeyHash]int
 }
 
 // enter registers a request. The caller must call leave when it ends.
@@ -106,15 +106,15 @@ func (u *inFlightKeys) enter(key store.IdempotencyKey) (leave func()) {
 	hash := key.Hash()
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if u.calls == nil {
-		u.calls = map[store.KeyHash]int{}
+	if u.requests == nil {
+		u.requests = map[store.KeyHash]int{}
 	}
-	u.calls[hash]++
+	u.requests[hash]++
 	return func() {
 		u.mu.Lock()
 		defer u.mu.Unlock()
-		if u.calls[hash]--; u.calls[hash] == 0 {
-			delete(u.calls, hash)
+		if u.requests[hash]--; u.requests[hash] == 0 {
+			delete(u.requests, hash)
 		}
 	}
 }
@@ -122,7 +122,7 @@ func (u *inFlightKeys) enter(key store.IdempotencyKey) (leave func()) {
 func (u *inFlightKeys) Has(key store.IdempotencyKey) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	return u.calls[key.Hash()] > 0
+	return u.requests[key.Hash()] > 0
 }
 
 // operationPath returns the path for looking up a request's outcome.

@@ -20,10 +20,10 @@ const MaxScanned = 10_000
 
 // PageSource describes how to build a page from a list's rows.
 type PageSource[V any] struct {
-	Rows  iter.Seq[V]                      // starts after the previous page
-	Keep  func(V) bool                     // nil: all
-	Token func(V) PageToken                // the token for a page that ends with this row
-	View  func(V) (body any, rowsRead int) // looked: number of other rows read
+	Rows   iter.Seq[V]                      // starts after the previous page
+	Filter func(V) bool                     // nil: all
+	Token  func(V) PageToken                // the token for a page that ends with this row
+	View   func(V) (body any, rowsRead int) // looked: number of other rows read
 }
 
 // BuildPage collects one page. It sets a next page token unless it is certain that nothing follows.
@@ -38,7 +38,7 @@ func BuildPage[V any](limit int, l PageSource[V]) render.ListView {
 			break
 		}
 		scanned++
-		if l.Keep == nil || l.Keep(row) {
+		if l.Filter == nil || l.Filter(row) {
 			if len(list.Items) == limit {
 				token := l.Token(last).String()
 				list.NextPageToken = &token

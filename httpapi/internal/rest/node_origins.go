@@ -46,16 +46,16 @@ func (a *API) OtherNodeOrigins(r *http.Request) []string {
 	if len(r.Header["Forwarded"])+len(r.Header["X-Forwarded-For"]) > 0 || PathPrefix(r) != "" {
 		return nil
 	}
-	here, ownPort := splitNodeAddress(r.Host)
+	ownHost, ownPort := splitNodeAddress(r.Host)
 	var list []string
 	v := a.Auth.View()
 	for node := range v.Nodes.All() {
 		host, port := splitNodeAddress(node.HTTP)
-		if node.Removed || port == "" || host == here && port == ownPort || v.Settings.Access && host != here {
+		if node.Removed || port == "" || host == ownHost && port == ownPort || v.Settings.AccessControlOn && host != ownHost {
 			continue
 		}
 		name, _, _ := net.SplitHostPort(node.HTTP) // splitNodeAddress has already validated it
-		if host == here {
+		if host == ownHost {
 			name = hostname(r.Host)
 		}
 		list = append(list, schemeOf(r)+"://"+net.JoinHostPort(name, port))

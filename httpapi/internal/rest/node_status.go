@@ -126,7 +126,7 @@ type BackupNote struct {
 
 	// Why expired conversations are not being archived and deleted; empty if there is no
 	// problem.
-	Unkept string `json:"retention_problem"`
+	RetentionProblem string `json:"retention_problem"`
 }
 
 // WithBackups returns p with the node's backup status.

@@ -28,9 +28,9 @@ type Patchable struct {
 	Kind  store.ResourceKind
 	Shape *strictjson.Shape // shape of the PUT body
 
-	view  func(v *store.State, id string) (Versioned, bool)
-	put   handler // applies the merged body
-	again handler // replays a known idempotency key, ignoring the body
+	view   func(v *store.State, id string) (Versioned, bool)
+	put    handler // applies the merged body
+	replay handler // replays a known idempotency key, ignoring the body
 }
 
 // patch is the PATCH handler.
@@ -80,23 +80,23 @@ func (n Patchable) attempt(a *API, c *Request, requested map[string]any, canonic
 		return Response{}, err
 	}
 	if _, known := v.Keys.StoredOutcome(c.Key, v.NowMs); known {
-		c.Amends = fsm.PatchMarkerOf(id, canonical, 0)
-		return n.again(a, c)
+		c.Amendment = fsm.PatchMarkerOf(id, canonical, 0)
+		return n.replay(a, c)
 	}
-	shown, ok := n.view(v, id)
+	current, ok := n.view(v, id)
 	if !ok {
 		return Response{}, NotFoundError(v, n.Kind.String(), id)
 	}
-	if c.Body, err = PatchedBody(n.Shape, shown, requested); err != nil {
+	if c.Body, err = PatchedBody(n.Shape, current, requested); err != nil {
 		return Response{}, err
 	}
-	c.Amends = fsm.PatchMarkerOf(id, canonical, shown.RevisionNumber())
+	c.Amendment = fsm.PatchMarkerOf(id, canonical, current.RevisionNumber())
 	return n.put(a, c)
 }
 
-// PatchedBody returns a PUT body: the writable fields of shown, with the patch applied.
-func PatchedBody(of *strictjson.Shape, shown Versioned, requested map[string]any) ([]byte, error) {
-	data, err := json.Marshal(shown)
+// PatchedBody returns a PUT body: the writable fields of current, with the patch applied.
+func PatchedBody(of *strictjson.Shape, current Versioned, requested map[string]any) ([]byte, error) {
+	data, err := json.Marshal(current)
 	if err != nil {
 		return nil, fmt.Errorf("encode patch target: %w", err)
 	}

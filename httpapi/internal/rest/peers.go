@@ -165,22 +165,22 @@ func (n *Peers) serveForwarded(ctx context.Context, sent []byte) ([]byte, error)
 
 // forwardedResponse is an http.ResponseWriter that buffers the response to a forwarded request.
 type forwardedResponse struct {
-	header http.Header
-	status int
-	begun  bool
-	body   bytes.Buffer
+	header  http.Header
+	status  int
+	started bool
+	body    bytes.Buffer
 }
 
 func (w *forwardedResponse) Header() http.Header { return w.header }
 
 func (w *forwardedResponse) WriteHeader(status int) {
-	if !w.begun {
-		w.begun, w.status = true, status
+	if !w.started {
+		w.started, w.status = true, status
 	}
 }
 
 func (w *forwardedResponse) Write(b []byte) (int, error) {
-	w.begun = true
+	w.started = true
 	return w.body.Write(b)
 }
 

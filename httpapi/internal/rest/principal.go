@@ -43,11 +43,11 @@ func (a *API) Authenticate(r *http.Request, rt *Route) (Principal, error) {
 	if err != nil {
 		return Principal{}, err
 	}
-	v, recalled := a.Auth.ViewAndMonitors()
-	controlled := v.Settings.Access || recalled != nil
-	shown, err := parseBearerSecret(r, controlled)
+	v, monitoringTokens := a.Auth.ViewAndMonitors()
+	controlled := v.Settings.AccessControlOn || monitoringTokens != nil
+	bearer, err := parseBearerSecret(r, controlled)
 	p := Principal{Name: render.AnonymousActor, claimedActor: stated, asOf: v.Index, ConnectionInfo: NewConnectionInfo(r)}
-	if cookie := secretInCookie(r); err == nil && shown == "" && cookie != "" {
+	if cookie := secretInCookie(r); err == nil && bearer == "" && cookie != "" {
 		if by, known, err := a.sessionPrincipal(r, v, p, cookie, rt); known {
 			return by, err
 		}
@@ -55,13 +55,13 @@ func (a *API) Authenticate(r *http.Request, rt *Route) (Principal, error) {
 	switch {
 	case err != nil:
 		return p, cmp.Or(a.RateLimiter.RecordInvalidToken(ClientIDOf(r.Context())), err)
-	case shown == "":
+	case bearer == "":
 		if stated != "" {
 			p.Name, p.Via = stated, render.ViaAsserted
 		}
 		open := rt.RequiredPermission().IsPublic()
 		if !controlled {
-			if a.Auth.NearbyOnly && !p.Local && !open {
+			if a.Auth.LocalOnly && !p.Local && !open {
 				return p, ForbiddenProblem("access control is off, so this node accepts only requests from its own machine; run rondo access start there, then send a token")
 			}
 			if !open { // public routes keep working under access control
@@ -74,7 +74,7 @@ func (a *API) Authenticate(r *http.Request, rt *Route) (Principal, error) {
 		}
 		return Principal{Name: render.AnonymousActor, Via: render.ViaAsserted, ConnectionInfo: p.ConnectionInfo}, nil
 	}
-	if p.Hash = secret.Hash(shown); subtle.ConstantTimeCompare(p.Hash[:], a.Auth.OwnerKey[:]) == 1 {
+	if p.Hash = secret.Hash(bearer); subtle.ConstantTimeCompare(p.Hash[:], a.Auth.OwnerKey[:]) == 1 {
 		p.Name, p.Via = render.OwnerActor, fsm.ViaOwner
 		if stated != "" {
 			p.Name = stated
@@ -86,13 +86,13 @@ func (a *API) Authenticate(r *http.Request, rt *Route) (Principal, error) {
 
 // authenticateSecret completes the principal of a caller who presented a token or session secret.
 func (a *API) authenticateSecret(p Principal, rt *Route) (Principal, error) {
-	v, recalled := a.Auth.ViewAndMonitors()
-	if id, ok := recalled[p.Hash]; ok && rt.isMonitoring() {
+	v, monitoringTokens := a.Auth.ViewAndMonitors()
+	if id, ok := monitoringTokens[p.Hash]; ok && rt.isMonitoring() {
 		p.Token, p.Via = &store.Token{ID: id, TokenScope: store.TokenScope{Role: store.RoleOperator}}, store.ViaOfToken(id)
 		err := p.resolveName(v)
 		return p, err
 	}
-	if v.Settings.Access {
+	if v.Settings.AccessControlOn {
 		var err error
 		if v, err = a.Auth.Freshness.FreshState(a, v); err != nil && !rt.isMonitoring() {
 			return p, err
@@ -101,7 +101,7 @@ func (a *API) authenticateSecret(p Principal, rt *Route) (Principal, error) {
 	// A state from before access control would give every token all permissions, and one from
 	// before a revocation would admit a token that the record omits. Earlier releases leave the
 	// record empty.
-	if outdated := recalled != nil && (!v.Settings.Access || rt.isMonitoring() && len(recalled) > 0); outdated || !p.lookUpSecret(v) {
+	if outdated := monitoringTokens != nil && (!v.Settings.AccessControlOn || rt.isMonitoring() && len(monitoringTokens) > 0); outdated || !p.lookUpSecret(v) {
 		if err := a.RateLimiter.RecordInvalidToken(p.Address); err != nil {
 			return p, err
 		}
@@ -118,7 +118,7 @@ func (a *API) authenticateSecret(p Principal, rt *Route) (Principal, error) {
 		return p, err
 	}
 	a.Auth.recordUse(v, p)
-	if id, isAgent := strings.CutPrefix(p.Name, "agent:"); isAgent && v.Settings.Access {
+	if id, isAgent := strings.CutPrefix(p.Name, "agent:"); isAgent && v.Settings.AccessControlOn {
 		if _, known := v.Agents.ByID(store.AgentID(id)); !known { // the agent may also be newer than the view
 			v = a.Auth.linearizableState()
 		}
@@ -186,7 +186,7 @@ func (a *API) sessionPrincipal(r *http.Request, v *store.State, p Principal, coo
 // again, against the state at that point of the log.
 func (p Principal) Authorize(v *store.State, rt *Route) error {
 	switch right := rt.RequiredPermission(); {
-	case !v.Settings.Access || p.Via == fsm.ViaOwner:
+	case !v.Settings.AccessControlOn || p.Via == fsm.ViaOwner:
 	case p.Token != nil:
 		if r := fsm.CheckPermission(v, p.Name, *p.Token, right.Permission); r != nil {
 			return RejectionProblem(r, store.IdempotencyKey{})
@@ -206,7 +206,7 @@ func (p *Principal) Reauthorize(v *store.State, rt *Route) error {
 	if v.Index <= p.asOf {
 		return nil
 	}
-	if p.Token != nil && v.Settings.Access {
+	if p.Token != nil && v.Settings.AccessControlOn {
 		if !p.lookUpSecret(v) {
 			return unauthorizedProblem("the token is no longer valid; sign in again")
 		}

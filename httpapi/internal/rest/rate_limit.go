@@ -30,7 +30,7 @@ var invalidTokenLimit = ratelimit.Rate{PerSecond: 1, Burst: 10}
 
 // rateLimiter holds a node's rate limiters.
 type rateLimiter struct {
-	terms         func() ratelimit.Rate
+	currentRate   func() ratelimit.Rate
 	requests      *ratelimit.Limiter // by token or address
 	invalidTokens *ratelimit.Limiter // by address
 	metrics       *metrics
@@ -66,18 +66,18 @@ func (a *API) AdmitCaller(r *http.Request, rt *Route) (Principal, error) {
 
 // Admit records a request and rejects it if it exceeds the rate limit.
 func (l *rateLimiter) Admit(ctx context.Context, by Principal) error {
-	who, whose := rateLimitKey(ctx, by)
-	terms := l.terms()
+	who, description := rateLimitKey(ctx, by)
+	terms := l.currentRate()
 	wait := l.requests.Reserve(who, terms)
 	if wait == 0 {
 		return nil
 	}
-	l.metrics.countRateLimited(whose)
-	return rateLimitedProblem(wait, fmt.Sprintf("this %s exceeded the rate limit of %d requests per second on this node (http.calls_per_second); retry after the time in Retry-After", whose, terms.PerSecond))
+	l.metrics.countRateLimited(description)
+	return rateLimitedProblem(wait, fmt.Sprintf("this %s exceeded the rate limit of %d requests per second on this node (http.calls_per_second); retry after the time in Retry-After", description, terms.PerSecond))
 }
 
 // rateLimitKey returns the rate limit key and its kind.
-func rateLimitKey(ctx context.Context, by Principal) (who, whose string) {
+func rateLimitKey(ctx context.Context, by Principal) (who, description string) {
 	if by.Token != nil {
 		return by.Via, "token"
 	}
@@ -88,7 +88,7 @@ func rateLimitKey(ctx context.Context, by Principal) (who, whose string) {
 // the time to wait.
 func (l *rateLimiter) BatchLineDelay(ctx context.Context, by Principal) time.Duration {
 	who, _ := rateLimitKey(ctx, by)
-	return l.requests.Reserve(who, l.terms())
+	return l.requests.Reserve(who, l.currentRate())
 }
 
 // RecordInvalidToken records an invalid token from address, and returns a problem if there were too

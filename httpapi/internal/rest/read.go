@@ -63,12 +63,12 @@ func parseFreshness(q QueryParams, rt *Route) (f freshness, err error) {
 	if f.minIndex, err = q.Number("min_index", 0, math.MaxUint64-1, 0); err != nil {
 		return f, err
 	}
-	switch how, given := q["consistency"]; {
-	case !given, how == "linearizable":
-	case how == "stale":
+	switch mode, given := q["consistency"]; {
+	case !given, mode == "linearizable":
+	case mode == "stale":
 		f.stale = true
 	default:
-		return f, ValidationProblem(strictjson.QueryError("consistency", "unknown_value", fmt.Sprintf("%q is not one of linearizable, stale", strictjson.TruncateInput(how))))
+		return f, ValidationProblem(strictjson.QueryError("consistency", "unknown_value", fmt.Sprintf("%q is not one of linearizable, stale", strictjson.TruncateInput(mode))))
 	}
 	if f.maxStale, err = q.duration("max_stale", maxMaxStale); err != nil {
 		return f, err
@@ -242,9 +242,9 @@ func (c *Request) waitOutsideLane(wait func() error) error {
 
 // WantsExplanations reports whether the request asks for explanations.
 func (c *Request) WantsExplanations() (bool, error) {
-	how, given := c.Query["explain"]
-	if given && how != explainText {
-		return false, ValidationProblem(strictjson.QueryError("explain", "unknown_value", fmt.Sprintf("%q is not valid; the only value is %s", strictjson.TruncateInput(how), explainText)))
+	mode, given := c.Query["explain"]
+	if given && mode != explainText {
+		return false, ValidationProblem(strictjson.QueryError("explain", "unknown_value", fmt.Sprintf("%q is not valid; the only value is %s", strictjson.TruncateInput(mode), explainText)))
 	}
 	return given, nil
 }

@@ -128,8 +128,8 @@ func RejectionProblem(r *store.Rejection, key store.IdempotencyKey) *Problem {
 	for _, f := range r.Fields {
 		p.Body.Errors = append(p.Body.Errors, strictjson.BodyError(f.Pointer, f.Code, f.Detail))
 	}
-	if r.Assignee != "" || !r.Decision.IsZero() || r.Differs != nil || r.Revision != 0 || r.Contact != "" || r.SinceMs != 0 {
-		p.Body.conflictInfo = &conflictInfo{Assignee: r.Assignee, Decision: r.Decision.String(), Differs: r.Differs, Revision: r.Revision,
+	if r.Assignee != "" || !r.Decision.IsZero() || r.DifferingFields != nil || r.Revision != 0 || r.Contact != "" || r.SinceMs != 0 {
+		p.Body.conflictInfo = &conflictInfo{Assignee: r.Assignee, Decision: r.Decision.String(), Differs: r.DifferingFields, Revision: r.Revision,
 			Since: render.FormatTimestamp(r.SinceMs), By: r.By, Contact: r.Contact}
 	}
 	if as.retryAfter > 0 {

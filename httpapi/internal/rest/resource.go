@@ -84,7 +84,7 @@ func (n *Resource[ID, H, R, V, P]) ListWhere(c *Request, v *store.State, l ListQ
 	}
 	return OKResponse(v, BuildPage(l.Limit, PageSource[R]{
 		Rows: rows,
-		Keep: func(row R) bool {
+		Filter: func(row R) bool {
 			return (n.Visible == nil || n.Visible(c, v, row)) && (keep == nil || keep(row))
 		},
 		Token: func(row R) PageToken {
@@ -99,8 +99,8 @@ func (n *Resource[ID, H, R, V, P]) ListWhere(c *Request, v *store.State, l ListQ
 func (n *Resource[ID, H, R, V, P]) ItemRenderer(v *store.State) func(R) (body any, rowsRead int) {
 	return func(row R) (any, int) {
 		view := n.View(v, row)
-		if far, ok := any(view).(interface{ RowsRead() int }); ok {
-			return view, far.RowsRead()
+		if rowCounter, ok := any(view).(interface{ RowsRead() int }); ok {
+			return view, rowCounter.RowsRead()
 		}
 		return view, 0
 	}
@@ -185,7 +185,7 @@ func (n *Resource[ID, H, R, V, P]) Patchable() Patchable {
 			}
 			return n.write(a, c, command)
 		},
-		again: func(a *API, c *Request) (Response, error) {
+		replay: func(a *API, c *Request) (Response, error) {
 			var bare P
 			reflect.ValueOf(&bare).Elem().Field(0).SetString(c.Path["id"])
 			return n.write(a, c, bare)
@@ -196,7 +196,7 @@ func (n *Resource[ID, H, R, V, P]) Patchable() Patchable {
 // Revisable adapts the resource for the revision routes.
 func (n *Resource[ID, H, R, V, P]) Revisable() revisable {
 	return revisable{
-		kind: n.Kind, drop: n.Computed,
+		kind: n.Kind, omitFields: n.Computed,
 		find: func(c *Request, v *store.State, id string) (uint64, bool) {
 			row, ok := n.Find(c, v, id)
 			_, handle := n.Key(row)

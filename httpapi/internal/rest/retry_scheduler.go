@@ -26,11 +26,11 @@ const (
 // A retryScheduler schedules the retries of rejected requests, except on operator routes. It is
 // safe for concurrent use.
 type retryScheduler struct {
-	mu     sync.Mutex
-	next   time.Time // retry time of the last rejected request
-	second time.Time // start of the current one-second window
-	count  int       // requests admitted in the current window
-	before int       // requests admitted in the previous window
+	mu            sync.Mutex
+	next          time.Time // retry time of the last rejected request
+	windowStart   time.Time // start of the current one-second window
+	count         int       // requests admitted in the current window
+	previousCount int       // requests admitted in the previous window
 }
 
 // recordAdmission counts an admitted request.
@@ -46,8 +46,8 @@ func (q *retryScheduler) nextRetryDelay(now time.Time) time.Duration {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.advanceWindow(now)
-	apart := time.Second / time.Duration(max(q.before/admissionsPerRetry, minRetriesPerSecond))
-	q.next = q.next.Add(apart)
+	interval := time.Second / time.Duration(max(q.previousCount/admissionsPerRetry, minRetriesPerSecond))
+	q.next = q.next.Add(interval)
 	if first := now.Add(minRetryDelay); q.next.Before(first) {
 		q.next = first
 	}
@@ -59,10 +59,10 @@ func (q *retryScheduler) nextRetryDelay(now time.Time) time.Duration {
 
 // advanceWindow starts a new window if the current one is over.
 func (q *retryScheduler) advanceWindow(now time.Time) {
-	switch since := now.Sub(q.second); {
+	switch since := now.Sub(q.windowStart); {
 	case since >= 2*time.Second:
-		q.second, q.before, q.count = now, 0, 0
+		q.windowStart, q.previousCount, q.count = now, 0, 0
 	case since >= time.Second:
-		q.second, q.before, q.count = now, q.count, 0
+		q.windowStart, q.previousCount, q.count = now, q.count, 0
 	}
 }

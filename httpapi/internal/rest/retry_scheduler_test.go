@@ -34,7 +34,7 @@ func TestRetryDelaysAreSpread(t *testing.T) {
 	}
 	now = now.Add(time.Second)
 	before := q.nextRetryDelay(now)
-	if apart := q.nextRetryDelay(now) - before; apart != time.Second/minRetriesPerSecond/4 {
-		t.Errorf("when many are let in, they come %s apart", apart)
+	if interval := q.nextRetryDelay(now) - before; interval != time.Second/minRetriesPerSecond/4 {
+		t.Errorf("when many are let in, they come %s apart", interval)
 	}
 }

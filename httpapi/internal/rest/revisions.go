@@ -54,10 +54,10 @@ type ChangeView struct {
 
 // A revisable is a kind of resource that has revisions.
 type revisable struct {
-	kind store.ResourceKind
-	find func(c *Request, v *store.State, id string) (handle uint64, ok bool)
-	View func(v *store.State, r store.Revision) (any, error)
-	drop []string // computed fields to omit
+	kind       store.ResourceKind
+	find       func(c *Request, v *store.State, id string) (handle uint64, ok bool)
+	View       func(v *store.State, r store.Revision) (any, error)
+	omitFields []string // computed fields to omit
 }
 
 // Routes returns a resource's revision routes. example is the id of a resource that the OpenAPI
@@ -68,20 +68,20 @@ func (n revisable) Routes(example string) []Route {
 	if strings.ContainsRune("aeiou", rune(name[0])) {
 		a = "an " + name
 	}
-	path, may := "/v1/"+all+"/{id}/revisions", all+".read"
+	path, permission := "/v1/"+all+"/{id}/revisions", all+".read"
 	if n.kind == store.ResourceAccount {
-		may = "contacts.read" // accounts have no permissions of their own
+		permission = "contacts.read" // accounts have no permissions of their own
 	}
 	return []Route{
-		{KindRead, "GET", path, may, nil, ListAction[revisionView](n.listRevisions), RouteDoc{
+		{KindRead, "GET", path, permission, nil, ListAction[revisionView](n.listRevisions), RouteDoc{
 			ID: "list" + Name + "Revisions", Summary: "List the revisions of " + a,
 			Description: "Returns up to 50 revisions, newest first, on a single page. Each shows who made the change and when.",
 			ExamplePath: strings.Replace(path, "{id}", example, 1),
 		}},
-		{KindRead, "GET", path + "/{revision}", may, nil, ReadAction[revisionDetail](n.getRevision), RouteDoc{
+		{KindRead, "GET", path + "/{revision}", permission, nil, ReadAction[revisionDetail](n.getRevision), RouteDoc{
 			ID: "get" + Name + "Revision", Summary: "Get a revision of " + a,
 		}},
-		{KindRead, "GET", path + "/{revision}/diff", may, []string{"against", "explain"}, ReadAction[DiffView](n.getDiff), RouteDoc{
+		{KindRead, "GET", path + "/{revision}/diff", permission, []string{"against", "explain"}, ReadAction[DiffView](n.getDiff), RouteDoc{
 			ID: "diff" + Name + "Revisions", Summary: "Compare revisions of " + a,
 			Description: "Compares the revision with the previous one, or with `against`. For lists, it shows the added and removed elements.",
 		}},
@@ -98,15 +98,15 @@ func (n revisable) configuration(v *store.State, r store.Revision) (resourceConf
 	if err != nil {
 		return nil, fmt.Errorf("render revision: %w", err)
 	}
-	var shown resourceConfiguration
-	if err := json.Unmarshal(data, &shown); err != nil {
+	var configuration resourceConfiguration
+	if err := json.Unmarshal(data, &configuration); err != nil {
 		return nil, fmt.Errorf("render revision: %w", err)
 	}
-	delete(shown, "revision")
-	for _, name := range n.drop {
-		delete(shown, name)
+	delete(configuration, "revision")
+	for _, name := range n.omitFields {
+		delete(configuration, name)
 	}
-	return shown, nil
+	return configuration, nil
 }
 
 func viewRevision(r store.Revision) revisionView {
@@ -167,11 +167,11 @@ func (n revisable) getRevision(a *API, c *Request) (Response, error) {
 	if err != nil {
 		return Response{}, err
 	}
-	shown, err := n.configuration(v, all[at])
+	configuration, err := n.configuration(v, all[at])
 	if err != nil {
 		return Response{}, err
 	}
-	return OKResponse(v, revisionDetail{viewRevision(all[at]), shown})
+	return OKResponse(v, revisionDetail{viewRevision(all[at]), configuration})
 }
 
 // findRevision returns the index of the revision with the given number, or a problem that names the

@@ -46,7 +46,7 @@ type Request struct {
 type Preconditions struct {
 	Precondition         fsm.Precondition
 	ifMatch, ifNoneMatch []uint64       // revisions from If-Match and If-None-Match; see resolvePreconditions
-	Amends               *fsm.Amendment // set for a PATCH
+	Amendment            *fsm.Amendment // set for a PATCH
 	Sandbox              sandbox        // set within a change set
 	Sequencer            sequencer      // set within a batch
 	AuditDetail          string         // what the audit log says of the change, besides the route
@@ -54,7 +54,7 @@ type Preconditions struct {
 }
 
 func (c Preconditions) isConditional() bool {
-	return c.Precondition.Demand != fsm.NoPrecondition || len(c.ifNoneMatch) > 0
+	return c.Precondition.Kind != fsm.NoPrecondition || len(c.ifNoneMatch) > 0
 }
 
 // A Response is a handler's response.
@@ -328,7 +328,7 @@ func (a *API) RunAndRedact(c *Request) (Response, error) {
 		return got, nil
 	}
 	// Without access control any caller may change any conversation, and sees the result.
-	r := render.Redaction{View: v, By: by, AllConversations: c.Route.IsWrite() && !v.Settings.Access, Preview: c.Route.Kind == KindPreview}
+	r := render.Redaction{View: v, By: by, AllConversations: c.Route.IsWrite() && !v.Settings.AccessControlOn, Preview: c.Route.Kind == KindPreview}
 	body := got.Body
 	switch {
 	case r.RedactValue(reflect.ValueOf(&body).Elem()):

@@ -23,8 +23,8 @@ func (c *Request) FindVisibleConversation(v *store.State, id string) (store.Conv
 // ConversationNotFound is like NotFoundError, but tells a caller who could see the conversation that it
 // was deleted by retention.
 func (c *Request) ConversationNotFound(v *store.State, id string) error {
-	row, ever := fsm.ConversationOrTombstoneByID(v, store.ConversationID(id))
-	if !ever || !c.CanSeeConversation(v, row) {
+	row, existed := fsm.ConversationOrTombstoneByID(v, store.ConversationID(id))
+	if !existed || !c.CanSeeConversation(v, row) {
 		return NotFoundError(v, "conversation", id)
 	}
 	p := RejectionProblem(fsm.ConversationNotFound(v, row.ID), store.IdempotencyKey{})

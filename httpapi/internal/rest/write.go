@@ -46,7 +46,7 @@ func (a *API) Propose(c *Request, command fsm.Command) (Applied, error) {
 	if err != nil {
 		return Applied{}, err
 	}
-	demands, err := a.resolvePreconditions(c, command)
+	preconditions, err := a.resolvePreconditions(c, command)
 	if err != nil {
 		return Applied{}, err
 	}
@@ -54,7 +54,7 @@ func (a *API) Propose(c *Request, command fsm.Command) (Applied, error) {
 	var out store.Outcome
 	var index uint64
 	c.Proposed = true
-	for _, item.If = range demands {
+	for _, item.If = range preconditions {
 		if c.Sequencer != nil {
 			out, index, err = c.Sequencer.Propose(c.Ctx, item)
 		} else {

@@ -48,12 +48,12 @@ func listRuleFields(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	view := ruleFieldsView{Items: []ruleFieldView{}}
 	for _, f := range fsm.ConditionFields() {
-		shown := ruleFieldView{Name: f.Name, Type: f.Type, Of: render.OrNull(f.Of), OfRequired: f.SubjectRequired,
+		item := ruleFieldView{Name: f.Name, Type: f.Type, Of: render.OrNull(f.Of), OfRequired: f.SubjectRequired,
 			Operators: f.Operators(), AnyCase: f.MayIgnoreCase() && !f.IsMultiValued(), Values: append([]string{}, f.Values...), About: f.Description}
 		if f.Max > 0 {
-			shown.Max = &f.Max
+			item.Max = &f.Max
 		}
-		view.Items = append(view.Items, shown)
+		view.Items = append(view.Items, item)
 	}
 	return rest.OKResponse(v, view)
 }

@@ -108,11 +108,11 @@ func lintRevision(a *rest.API, c *rest.Request, command fsm.RollBackRule) ([]ren
 		if kept.Revision != command.Revision {
 			continue
 		}
-		was, err := store.DecodeRevisionRow[store.Rule](kept)
+		previous, err := store.DecodeRevisionRow[store.Rule](kept)
 		if err != nil {
 			return nil, err
 		}
-		return lintRuleBody(a, c, command.ID, func(store.Rule) *store.RuleBody { return &was.Draft })
+		return lintRuleBody(a, c, command.ID, func(store.Rule) *store.RuleBody { return &previous.Draft })
 	}
 	return nil, nil // the command reports the unknown revision
 }

@@ -183,16 +183,16 @@ func rejectReservedRuleID(c *rest.Request, p *fsm.PutRule) {
 	}
 }
 
-// lintedAction returns the action of a route that activates a rule. judge lints the version to be
+// lintedAction returns the action of a route that activates a rule. lint checks the version to be
 // activated before the command is proposed.
-func lintedAction[C fsm.Command](judge func(*rest.API, *rest.Request, C) ([]render.WarningView, error)) rest.Action {
+func lintedAction[C fsm.Command](lint func(*rest.API, *rest.Request, C) ([]render.WarningView, error)) rest.Action {
 	in := rest.NewCommandInput[C]()
 	return rest.BodyAction[C, ruleView](func(a *rest.API, c *rest.Request) (rest.Response, error) {
 		command, err := in.Decode(c)
 		if err != nil {
 			return rest.Response{}, err
 		}
-		warnings, err := judge(a, c, command)
+		warnings, err := lint(a, c, command)
 		if err != nil {
 			return rest.Response{}, err
 		}
@@ -228,7 +228,7 @@ func listRules(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if l.Sort == rest.SortID {
 		return ruleResource.ListWhere(c, v, l, keep)
 	}
-	return rest.ListByNumberPair(v, l, rest.PageSource[store.Rule]{Rows: v.Rules.InOrder(), Keep: keep, View: ruleResource.ItemRenderer(v)},
+	return rest.ListByNumberPair(v, l, rest.PageSource[store.Rule]{Rows: v.Rules.InOrder(), Filter: keep, View: ruleResource.ItemRenderer(v)},
 		func(row store.Rule) (uint64, uint64) { return uint64(row.Position), uint64(row.Handle) },
 		func(position, handle uint64) iter.Seq[store.Rule] {
 			return v.Rules.After(uint32(min(position, fsm.MaxRulePlace)), store.RuleHandle(handle)) //nolint:gosec // a token of ours; any number is a place in the order
@@ -270,13 +270,13 @@ func diffRule(a *rest.API, c *rest.Request) (rest.Response, error) {
 	return rest.OKResponse(v, view)
 }
 
-// diffFromPublished returns the differences between the published version and then.
-func diffFromPublished(live *ruleBodyView, then ruleBodyView) ([]explain.Change, error) {
+// diffFromPublished returns the differences between the published version and draft.
+func diffFromPublished(live *ruleBodyView, draft ruleBodyView) ([]explain.Change, error) {
 	before, err := toJSONObject(live)
 	if err != nil {
 		return nil, err
 	}
-	after, err := toJSONObject(then)
+	after, err := toJSONObject(draft)
 	if err != nil {
 		return nil, err
 	}
@@ -293,12 +293,12 @@ func viewChanges(changes []explain.Change) []rest.ChangeView {
 
 // toJSONObject converts a view to a JSON object. Nil becomes an empty object.
 func toJSONObject(view any) (map[string]any, error) {
-	var shown map[string]any
-	if err := json.Unmarshal(render.MarshalView(view), &shown); err != nil {
+	var doc map[string]any
+	if err := json.Unmarshal(render.MarshalView(view), &doc); err != nil {
 		return nil, fmt.Errorf("render rule: %w", err)
 	}
-	if shown == nil {
-		shown = map[string]any{}
+	if doc == nil {
+		doc = map[string]any{}
 	}
-	return shown, nil
+	return doc, nil
 }

@@ -34,12 +34,12 @@ var endRunShape = strictjson.ShapeOf[fsm.EndRun]()
 type runView struct {
 	ID           string           `json:"id"`            // The run's numeric id.
 	Rule         *string          `json:"rule"`          // The rule's id.
-	Edition      uint64           `json:"rule_revision"` // The published version that the run started with and will finish on.
+	RuleRevision uint64           `json:"rule_revision"` // The published version that the run started with and will finish on.
 	Conversation *string          `json:"conversation"`  // The conversation's id; null if the run concerns only a contact.
 	Contact      *string          `json:"contact"`       // The contact's id.
 	Because      *string          `json:"because"`       // The id of the event that triggered the run.
 	Actor        *string          `json:"actor"`         // The actor who triggered the run.
-	For          string           `json:"waits_for"`     // What ends the wait.
+	WaitsFor     string           `json:"waits_for"`     // What ends the wait.
 	Until        render.Timestamp `json:"until"`         // When the wait ends; null if there is no deadline.
 	Schedule     *string          `json:"schedule"`      // The schedule that must open or close.
 	Tries        *uint8           `json:"tries"`         // The number of webhook attempts started so far.
@@ -56,12 +56,12 @@ func viewRun(v *store.State, row store.RuleRun) runView {
 	customer, _ := v.Contacts.Get(contact)
 	schedule, _ := v.Schedules.Get(row.Pending.Schedule)
 	view := runView{
-		ID: row.Handle.String(), Rule: render.RuleIDOrNull(v, row.Rule), Edition: row.Version,
+		ID: row.Handle.String(), Rule: render.RuleIDOrNull(v, row.Rule), RuleRevision: row.Version,
 		Conversation: render.ConversationIDOrNull(v, row.Conversation), Contact: render.OrNull(customer.ID), Because: render.OrNull(row.Trigger.String()), Actor: render.OrNull(row.By),
-		For: row.Pending.For.String(), Until: render.FormatTimestamp(row.Pending.DueMs), Schedule: render.OrNull(schedule.ID),
-		Step: row.At, Left: row.Pending.Left,
+		WaitsFor: row.Pending.For.String(), Until: render.FormatTimestamp(row.Pending.DueMs), Schedule: render.OrNull(schedule.ID),
+		Step: row.ResumeStep, Left: row.Pending.OwnsRouting,
 	}
-	if outline, _ := v.StepOutlineNumber(row.Rule, row.Version, row.At); outline != "" {
+	if outline, _ := v.StepOutlineNumber(row.Rule, row.Version, row.ResumeStep); outline != "" {
 		view.Place = &outline
 	}
 	if row.Pending.For == store.PendingWebhook {
@@ -106,11 +106,11 @@ func listRuns(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, rest.NotFoundError(v, "rule", c.Path["id"])
 	}
 	return rest.ListByNumberPair(v, l, rest.PageSource[store.RuleRun]{
-		Rows: v.Runs.OfRule(rule.Handle, 0, 0), Keep: func(row store.RuleRun) bool { return canSeeRun(c, v, row) },
+		Rows: v.Runs.OfRule(rule.Handle, 0, 0), Filter: func(row store.RuleRun) bool { return canSeeRun(c, v, row) },
 		View: func(row store.RuleRun) (any, int) { return viewRun(v, row), 0 },
 	}, func(row store.RuleRun) (uint64, uint64) { return row.Version, uint64(row.Handle) },
-		func(edition, handle uint64) iter.Seq[store.RuleRun] {
-			return v.Runs.OfRule(rule.Handle, edition, store.RunHandle(handle))
+		func(version, handle uint64) iter.Seq[store.RuleRun] {
+			return v.Runs.OfRule(rule.Handle, version, store.RunHandle(handle))
 		})
 }
 

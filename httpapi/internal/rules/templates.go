@@ -40,11 +40,11 @@ type parameterView struct {
 func viewTemplate(t ruletemplate.Template) templateView {
 	view := templateView{Name: t.Name, Title: t.Title, Sentence: t.Sentence, Needs: append([]string{}, t.Needs...), Parameters: []parameterView{}, Findings: []findingView{}}
 	for _, p := range t.Parameters {
-		shown := parameterView{Name: p.Name, Kind: string(p.Kind), About: p.About, Required: p.Required()}
+		item := parameterView{Name: p.Name, Kind: string(p.Kind), About: p.About, Required: p.Required()}
 		if p.Default != "" {
-			shown.Default = &p.Default
+			item.Default = &p.Default
 		}
-		view.Parameters = append(view.Parameters, shown)
+		view.Parameters = append(view.Parameters, item)
 	}
 	return view
 }

@@ -93,9 +93,9 @@ func testUnsavedRule(a *rest.API, c *rest.Request) (rest.Response, error) {
 		question := fsm.RuleTrial{Conversation: row.Handle, Form: written.On.Form}
 		tried := testedConversationView{row.ID, viewRuleMatch(written.RuleBody, fsm.DryRunRule(written.RuleBody, v, question)), []string{}}
 		if tried.Answers {
-			way := stepTracer{state: v, question: question, on: written.On.On, taken: []string{}}
-			way.follow(written.Steps, "/steps")
-			tried.Steps = way.taken
+			tracer := stepTracer{state: v, trial: question, on: written.On.On, stepsTaken: []string{}}
+			tracer.follow(written.Steps, "/steps")
+			tried.Steps = tracer.stepsTaken
 		}
 		view.Items = append(view.Items, tried)
 	}
@@ -104,10 +104,10 @@ func testUnsavedRule(a *rest.API, c *rest.Request) (rest.Response, error) {
 
 // stepTracer traces the path through a rule's steps.
 type stepTracer struct {
-	state    *store.State
-	question fsm.RuleTrial
-	on       string
-	taken    []string
+	state      *store.State
+	trial      fsm.RuleTrial
+	on         string
+	stepsTaken []string
 }
 
 // follow records the steps taken, and reports whether execution continues past them without a
@@ -116,17 +116,17 @@ func (w *stepTracer) follow(steps []store.Step, pointer string) bool {
 	for i, step := range steps {
 		at := pointer + "/" + strconv.Itoa(i)
 		if step.Branch == nil {
-			w.taken = append(w.taken, at)
+			w.stepsTaken = append(w.stepsTaken, at)
 			if step.Wait != nil || step.Jump != nil {
 				return false
 			}
 			continue
 		}
-		next, way := step.Branch.Else, "/branch/else"
-		if fsm.DryRunRule((store.RuleBody{On: store.Trigger{On: w.on}, When: step.Branch.If}), w.state, w.question).Matches {
-			next, way = step.Branch.Then, "/branch/then"
+		next, tracer := step.Branch.Else, "/branch/else"
+		if fsm.DryRunRule((store.RuleBody{On: store.Trigger{On: w.on}, When: step.Branch.If}), w.state, w.trial).Matches {
+			next, tracer = step.Branch.Then, "/branch/then"
 		}
-		if !w.follow(next, at+way) {
+		if !w.follow(next, at+tracer) {
 			return false
 		}
 	}

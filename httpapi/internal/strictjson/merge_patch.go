@@ -7,8 +7,8 @@ import (
 )
 
 // WritableFields returns the parts of a view that a PUT accepts.
-func (s *Shape) WritableFields(shown any) any {
-	switch value := shown.(type) {
+func (s *Shape) WritableFields(view any) any {
+	switch value := view.(type) {
 	case map[string]any:
 		if s.Kind != ShapeObject {
 			return value

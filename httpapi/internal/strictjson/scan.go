@@ -73,9 +73,9 @@ type scanner struct {
 
 // A pathElement is one path element: a field name or an array index.
 type pathElement struct {
-	name   []byte
-	index  int
-	chosen bool // the name is a map key
+	name     []byte
+	index    int
+	isMapKey bool // the name is a map key
 }
 
 // pointer returns the JSON pointer (RFC 6901) of the current value.
@@ -151,10 +151,10 @@ func (in *scanner) validate(s *Shape, found string, raw []byte) {
 	switch {
 	case s.Kind == shapeAny:
 	case s.Kind == ShapeOpaque:
-		if err := s.try(raw); err != nil {
+		if err := s.validate(raw); err != nil {
 			in.addError("type", "%s", strings.TrimPrefix(err.Error(), "it "))
 		}
-	case found == "null" && last >= 0 && in.path[last].name != nil && (in.merging || !in.path[last].chosen):
+	case found == "null" && last >= 0 && in.path[last].name != nil && (in.merging || !in.path[last].isMapKey):
 	case s.Kind == ShapeString && found == "a string", s.Kind == ShapeBool && (found == "true" || found == "false"):
 	case s.Kind == ShapeInteger && found == "a number":
 		if _, err := strconv.ParseUint(string(raw), 10, s.Bits); err != nil {
@@ -189,7 +189,7 @@ func (in *scanner) scanObject(s *Shape) bool {
 		}
 		in.at++
 		in.skipSpace()
-		in.path = append(in.path, pathElement{name: name, chosen: s.Kind == ShapeMap})
+		in.path = append(in.path, pathElement{name: name, isMapKey: s.Kind == ShapeMap})
 		if !in.scanValue(in.fieldShape(s, name, &seen)) {
 			return false
 		}
@@ -236,8 +236,8 @@ func (in *scanner) scanArray(s *Shape) bool {
 
 // seenFields tracks the fields seen in one object.
 type seenFields struct {
-	numbers uint64              // bit set of struct fields
-	names   map[string]struct{} // keys of a mapping
+	bits  uint64              // bit set of struct fields
+	names map[string]struct{} // keys of a mapping
 }
 
 // fieldShape returns a field's shape, and reports an unknown or duplicate field.
@@ -260,8 +260,8 @@ func (in *scanner) fieldShape(s *Shape, name []byte, seen *seenFields) *Shape {
 			return nil
 		}
 		bit := uint64(1) << f.Number
-		twice, next = seen.numbers&bit != 0, f.Shape
-		seen.numbers |= bit
+		twice, next = seen.bits&bit != 0, f.Shape
+		seen.bits |= bit
 	}
 	if twice {
 		in.addError("duplicate_field", "duplicate field")

@@ -15,11 +15,11 @@ import (
 // A Shape describes the JSON that decodes into a Go type. It is built once per command, so that
 // validation needs no reflection.
 type Shape struct {
-	Kind   shapeKind
-	Fields map[string]shapeField  // for an object
-	Elem   *Shape                 // element shape of an array or mapping
-	Bits   int                    // for an integer
-	try    func(raw []byte) error // validates an opaque value
+	Kind     shapeKind
+	Fields   map[string]shapeField  // for an object
+	Elem     *Shape                 // element shape of an array or mapping
+	Bits     int                    // for an integer
+	validate func(raw []byte) error // validates an opaque value
 
 	Ignored []string // object fields that are accepted and ignored
 }
@@ -61,7 +61,7 @@ type shapeCache map[reflect.Type]*Shape
 
 func (known shapeCache) of(t reflect.Type) *Shape {
 	if reflect.PointerTo(t).Implements(reflect.TypeFor[json.Unmarshaler]()) {
-		return &Shape{Kind: ShapeOpaque, try: func(raw []byte) error {
+		return &Shape{Kind: ShapeOpaque, validate: func(raw []byte) error {
 			return reflect.New(t).Interface().(json.Unmarshaler).UnmarshalJSON(raw)
 		}}
 	}
@@ -86,7 +86,7 @@ func (known shapeCache) of(t reflect.Type) *Shape {
 }
 
 func (known shapeCache) ofStruct(t reflect.Type) *Shape {
-	if s, begun := known[t]; begun {
+	if s, inProgress := known[t]; inProgress {
 		return s
 	}
 	s := &Shape{Kind: ShapeObject, Fields: map[string]shapeField{}}

@@ -257,8 +257,8 @@ func agentsByName(v *store.State, l rest.ListQuery, s agentSearch) (rest.PageSou
 		key, handle = string(text), store.AgentHandle(number)
 	}
 	return rest.PageSource[store.Agent]{
-		Rows: s.within(v.Agents.ByName(key, handle, l.Descending)),
-		Keep: s.matches,
+		Rows:   s.within(v.Agents.ByName(key, handle, l.Descending)),
+		Filter: s.matches,
 		Token: func(row store.Agent) rest.PageToken {
 			return l.Token(base64.RawURLEncoding.EncodeToString([]byte(row.SortKey)), strconv.FormatUint(uint64(row.Handle), 10))
 		},

@@ -61,34 +61,34 @@ func getHoldings(a *rest.API, c *rest.Request) (rest.Response, error) {
 	by := c.Principal.Caller(v)
 	view := holdingsView{Agent: agent.ID, Deleted: agent.Removed, Redistributing: fsm.IsRedistributing(v, agent.Handle), References: referencesTo(v, by, agent)}
 	for range fsm.ContactsOwnedBy(v, agent.Handle) {
-		if view.Contacts++; view.Contacts == conversations.MaxUpTo {
+		if view.Contacts++; view.Contacts == conversations.MaxCountLimit {
 			break
 		}
 	}
 	for range v.Accounts.OwnedBy(agent.Handle) {
-		if view.Accounts++; view.Accounts == conversations.MaxUpTo {
+		if view.Accounts++; view.Accounts == conversations.MaxCountLimit {
 			break
 		}
 	}
 	unclosed := store.ConversationFilter{Assignee: store.NewValueSetFilter(agent.Handle), Status: store.NewValueSetFilter(store.StatusOpen, store.StatusPending, store.StatusSnoozed)}
-	rows := v.SelectConversations(by.RestrictQuery(v, unclosed), 0, false, conversations.StepsPerCount*conversations.MaxUpTo)
+	rows := v.SelectConversations(by.RestrictQuery(v, unclosed), 0, false, conversations.StepsPerCount*conversations.MaxCountLimit)
 	row, more := rows.Next()
-	for ; more && view.Conversations+view.Leads < conversations.MaxUpTo; row, more = rows.Next() {
+	for ; more && view.Conversations+view.Leads < conversations.MaxCountLimit; row, more = rows.Next() {
 		if row.Lead {
 			view.Leads++
 		} else {
 			view.Conversations++
 		}
 	}
-	view.Exact = max(view.Contacts, view.Accounts) < conversations.MaxUpTo && !more && !rows.HitStepLimit()
+	view.Exact = max(view.Contacts, view.Accounts) < conversations.MaxCountLimit && !more && !rows.HitStepLimit()
 	return rest.OKResponse(v, view)
 }
 
 // referencesTo lists the settings that refer to an agent, as far as the caller may read them.
 func referencesTo(v *store.State, by fsm.Caller, agent store.Agent) []referenceView {
 	list, handle := []referenceView{}, agent.Handle
-	add := func(refers bool, kind, id string, blocks bool) {
-		if refers {
+	add := func(isReferenced bool, kind, id string, blocks bool) {
+		if isReferenced {
 			list = append(list, referenceView{kind, id, blocks})
 		}
 	}

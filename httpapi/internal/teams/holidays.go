@@ -102,9 +102,9 @@ func applyHolidays(a *rest.API, c *rest.Request, body holidaysBody) (rest.Respon
 			found.Days[i].UID = ""
 		}
 	}
-	shown := viewSchedule(v, row)
-	view := holidaysView{Schedule: shown, Closed: []ClosedDateView{}, Opened: []ClosedDateView{}, Skipped: []SkippedEventView{}}
-	exceptions := view.mergeHolidays(shown.Exceptions, found, int32(today))
+	rendered := viewSchedule(v, row)
+	view := holidaysView{Schedule: rendered, Closed: []ClosedDateView{}, Opened: []ClosedDateView{}, Skipped: []SkippedEventView{}}
+	exceptions := view.mergeHolidays(rendered.Exceptions, found, int32(today))
 	for _, s := range found.Skipped {
 		stated := SkippedEventView{Line: s.Line, Name: render.OrNull(s.Name), Reason: s.Reason}
 		if s.Date != 0 {
@@ -115,7 +115,7 @@ func applyHolidays(a *rest.API, c *rest.Request, body holidaysBody) (rest.Respon
 	if body.DryRun {
 		return rest.OKResponse(v, view)
 	}
-	if c.Body, err = rest.PatchedBody(ScheduleResource.Shape, shown, map[string]any{"exceptions": exceptions}); err != nil {
+	if c.Body, err = rest.PatchedBody(ScheduleResource.Shape, rendered, map[string]any{"exceptions": exceptions}); err != nil {
 		return rest.Response{}, err
 	}
 	command, err := ScheduleResource.Decode(c)
@@ -126,7 +126,7 @@ func applyHolidays(a *rest.API, c *rest.Request, body holidaysBody) (rest.Respon
 	if err != nil {
 		return rest.Response{}, fmt.Errorf("canonicalise request: %w", err)
 	}
-	c.Amends = fsm.PatchMarkerOf(string(row.ID), canonical, row.Revision)
+	c.Amendment = fsm.PatchMarkerOf(string(row.ID), canonical, row.Revision)
 	d, err := ScheduleResource.Propose(a, c, command)
 	if err != nil {
 		return rest.Response{}, err
@@ -204,8 +204,8 @@ func (e ExceptionView) ToCommand() fsm.ScheduleException {
 	return fsm.ScheduleException{Date: e.Date, Closed: e.Closed, From: text(e.From), To: text(e.To), Name: text(e.Name), UID: text(e.UID), Agents: rosterEntries(e.Agents), Shift: text(e.Shift)}
 }
 
-func rosterEntries(shown []render.ParticipantView) (roster []fsm.RosterEntry) {
-	for _, p := range shown {
+func rosterEntries(rendered []render.ParticipantView) (roster []fsm.RosterEntry) {
+	for _, p := range rendered {
 		if p.Agent != nil {
 			roster = append(roster, fsm.RosterEntry{Agent: store.AgentID(*p.Agent)})
 		} else if p.Group != nil {

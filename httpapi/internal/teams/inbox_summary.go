@@ -95,31 +95,31 @@ func getAwaySummary(a *rest.API, c *rest.Request) (rest.Response, error) {
 	by := c.Principal.Caller(v)
 	view := summaryView{Agent: row.ID, Since: render.FormatTimestamp(sinceMs), Now: render.FormatTimestamp(v.NowMs), Taken: summarizeReassigned(v, by, row, sinceMs), Rings: summarizeRings(v, row)}
 	if offer, ok := v.Offers.OpenOfferOfAgent(row.Handle); ok {
-		shown := render.ViewOffer(v, offer)
-		view.Offer = &shown
+		offerView := render.ViewOffer(v, offer)
+		view.Offer = &offerView
 	}
 	view.Yours, view.Wrote = summarizeAssigned(v, by, row, sinceMs)
 	return rest.OKResponse(v, view)
 }
 
 // summarizeAssigned returns the agent's open conversations, and those with messages since sinceMs.
-func summarizeAssigned(v *store.State, by fsm.Caller, agent store.Agent, sinceMs int64) (yours assignedSummary, wrote newMessagesSummary) {
-	yours.Items, wrote.Items = []store.ConversationID{}, []newMessagesView{}
-	looks := maxSummaryRecordsScanned
+func summarizeAssigned(v *store.State, by fsm.Caller, agent store.Agent, sinceMs int64) (assigned assignedSummary, wrote newMessagesSummary) {
+	assigned.Items, wrote.Items = []store.ConversationID{}, []newMessagesView{}
+	scanBudget := maxSummaryRecordsScanned
 	for row := range v.OpenConversationsOf(agent.Handle) {
-		if yours.Count == maxSummaryRecordsScanned {
-			yours.Cut, wrote.Cut = true, true
+		if assigned.Count == maxSummaryRecordsScanned {
+			assigned.Cut, wrote.Cut = true, true
 			break
 		}
 		if !by.SeesConversation(v, row) {
 			continue
 		}
-		if yours.Count++; yours.Count <= maxSummaryItems {
-			yours.Items = append(yours.Items, row.ID)
+		if assigned.Count++; assigned.Count <= maxSummaryItems {
+			assigned.Items = append(assigned.Items, row.ID)
 		}
 		newMessages, lastMs := newMessagesView{Conversation: row.ID}, int64(0)
 		for rec := range v.ConversationHistory(row) {
-			if looks--; looks < 0 || rec.TimeMs < sinceMs {
+			if scanBudget--; scanBudget < 0 || rec.TimeMs < sinceMs {
 				break
 			}
 			if rec.MessageID != "" {
@@ -136,9 +136,9 @@ func summarizeAssigned(v *store.State, by fsm.Caller, agent store.Agent, sinceMs
 			wrote.Items = append(wrote.Items, newMessages)
 		}
 	}
-	yours.Cut = yours.Cut || yours.Count > maxSummaryItems
-	wrote.Cut = wrote.Cut || wrote.Count > maxSummaryItems || looks < 0
-	return yours, wrote
+	assigned.Cut = assigned.Cut || assigned.Count > maxSummaryItems
+	wrote.Cut = wrote.Cut || wrote.Count > maxSummaryItems || scanBudget < 0
+	return assigned, wrote
 }
 
 // summarizeReassigned returns the conversations taken from the agent, newest first and once each. It
@@ -146,12 +146,12 @@ func summarizeAssigned(v *store.State, by fsm.Caller, agent store.Agent, sinceMs
 func summarizeReassigned(v *store.State, by fsm.Caller, agent store.Agent, sinceMs int64) reassignedSummary {
 	taken := reassignedSummary{Items: []reassignedView{}}
 	seen := map[store.ConversationHandle]bool{}
-	looks := 0
+	scanned := 0
 	for rec := range v.UnassignmentsOf(agent) {
 		if rec.TimeMs < sinceMs {
 			break
 		}
-		if looks++; looks > maxSummaryRecordsScanned {
+		if scanned++; scanned > maxSummaryRecordsScanned {
 			taken.Cut = true
 			break
 		}
@@ -175,19 +175,19 @@ func summarizeRings(v *store.State, agent store.Agent) ringsSummary {
 	budget := maxSummarySeats
 	for handle := range v.Members.TeamsOf(agent.Handle) {
 		team, _ := v.Teams.Get(handle)
-		seat, _ := v.Members.Lookup(handle, agent.Handle)
-		var places []store.RingPosition
-		places, budget = v.RingPositionsOf(team, agent.Handle, budget)
-		for _, p := range places {
+		member, _ := v.Members.Lookup(handle, agent.Handle)
+		var positions []store.RingPosition
+		positions, budget = v.RingPositionsOf(team, agent.Handle, budget)
+		for _, p := range positions {
 			if len(rings.Items) == maxSummaryItems {
 				rings.Cut = true
 				return rings
 			}
 			view := ringPositionView{Team: team.ID, Inbox: render.InboxIDOrNull(v, p.Inbox), Eligible: p.Eligible}
-			if seat.IsEligible() {
+			if member.IsEligible() {
 				view.Ahead = &p.Ahead
 			} else {
-				view.Reason = render.OrNull(seat.DisplayVerdict().String())
+				view.Reason = render.OrNull(member.DisplayVerdict().String())
 			}
 			rings.Items = append(rings.Items, view)
 		}

@@ -128,8 +128,8 @@ func listInboxes(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, err
 	}
 	team := store.Team{}
-	id, ofTeam := c.Query["team"]
-	if ofTeam {
+	id, hasTeam := c.Query["team"]
+	if hasTeam {
 		var ok bool
 		if team, ok = v.Teams.ByID(store.TeamID(id)); !ok {
 			return rest.Response{}, rest.UnknownFilterError(v, "team", "team", id)
@@ -138,6 +138,6 @@ func listInboxes(a *rest.API, c *rest.Request) (rest.Response, error) {
 	kind, ofKind := c.Query["channel"]
 	address, ofAddress := c.Query["address"]
 	return InboxResource.ListWhere(c, v, l, func(row store.Inbox) bool {
-		return (!ofTeam || row.Team == team.Handle) && (!ofKind || row.Channel.Kind == kind) && (!ofAddress || row.Channel.Address == address)
+		return (!hasTeam || row.Team == team.Handle) && (!ofKind || row.Channel.Kind == kind) && (!ofAddress || row.Channel.Address == address)
 	})
 }

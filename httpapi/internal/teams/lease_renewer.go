@@ -29,14 +29,14 @@ const (
 // third of a lease's worth. Every third of the shortest lease, it renews all of them in as few
 // commands as possible. It is idle while it holds no agents.
 type leaseRenewer struct {
-	cluster  rest.Cluster
-	log      hclog.Logger
-	stopping context.Context
-	timeout  time.Duration
-	sooner   chan struct{} // signals that a lease period has changed
+	cluster       rest.Cluster
+	log           hclog.Logger
+	stopping      context.Context
+	timeout       time.Duration
+	periodChanged chan struct{} // signals that a lease period has changed
 
 	mu      sync.Mutex
-	held    map[store.AgentID]*bufferedLease
+	leases  map[store.AgentID]*bufferedLease
 	Running bool
 	renewed time.Time // time of the last renewal
 }
@@ -45,13 +45,13 @@ type leaseRenewer struct {
 type bufferedLease struct {
 	period        time.Duration
 	lastHeartbeat time.Time
-	fresh         bool // a heartbeat arrived since the last renewal
+	needsRenewal  bool // a heartbeat arrived since the last renewal
 }
 
 // NewLeaseRenewer returns a renewer that runs only while it holds heartbeats.
 func NewLeaseRenewer(a *rest.API) *leaseRenewer {
 	return &leaseRenewer{cluster: a.Cluster, log: a.Log, stopping: a.Stopping, timeout: a.Timeout,
-		sooner: make(chan struct{}, 1), held: map[store.AgentID]*bufferedLease{}}
+		periodChanged: make(chan struct{}, 1), leases: map[store.AgentID]*bufferedLease{}}
 }
 
 // RecordHeartbeat buffers a heartbeat, and returns false if MaxBufferedLeases is reached. It is
@@ -59,22 +59,22 @@ func NewLeaseRenewer(a *rest.API) *leaseRenewer {
 func (r *leaseRenewer) RecordHeartbeat(id store.AgentID, period time.Duration) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	h := r.held[id]
+	h := r.leases[id]
 	if h == nil {
-		if len(r.held) >= MaxBufferedLeases {
+		if len(r.leases) >= MaxBufferedLeases {
 			return false
 		}
 		h = &bufferedLease{}
-		r.held[id] = h
+		r.leases[id] = h
 	}
 	if h.period != period {
 		h.period = period
 		select {
-		case r.sooner <- struct{}{}:
+		case r.periodChanged <- struct{}{}:
 		default:
 		}
 	}
-	h.lastHeartbeat, h.fresh = time.Now(), true
+	h.lastHeartbeat, h.needsRenewal = time.Now(), true
 	if !r.Running && r.stopping.Err() == nil {
 		r.Running, r.renewed = true, h.lastHeartbeat
 		go r.run()
@@ -94,7 +94,7 @@ func (r *leaseRenewer) run() {
 		case <-r.stopping.Done():
 			timer.Stop()
 			return
-		case <-r.sooner:
+		case <-r.periodChanged:
 			timer.Stop()
 			continue
 		case <-timer.C:
@@ -109,16 +109,16 @@ func (r *leaseRenewer) nextRenewal(retry bool) (wait time.Duration, ok bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	shortest := time.Duration(0)
-	for id, h := range r.held {
+	for id, h := range r.leases {
 		if time.Since(h.lastHeartbeat) > h.period {
-			delete(r.held, id) // a whole lease period passed without a heartbeat here
+			delete(r.leases, id) // a whole lease period passed without a heartbeat here
 			continue
 		}
 		if shortest == 0 || h.period < shortest {
 			shortest = h.period
 		}
 	}
-	if r.Running = len(r.held) > 0; !r.Running {
+	if r.Running = len(r.leases) > 0; !r.Running {
 		return 0, false
 	}
 	if retry {
@@ -132,17 +132,17 @@ func (r *leaseRenewer) nextRenewal(retry bool) (wait time.Duration, ok bool) {
 func (r *leaseRenewer) renewAll() bool {
 	r.mu.Lock()
 	var list []store.AgentID
-	for id, h := range r.held {
-		if h.fresh {
+	for id, h := range r.leases {
+		if h.needsRenewal {
 			list = append(list, id)
-			h.fresh = false
+			h.needsRenewal = false
 		}
 	}
 	r.renewed = time.Now()
 	r.mu.Unlock()
 
 	slices.Sort(list)
-	for chunk := range slices.Chunk(list, fsm.MaxRenewed) {
+	for chunk := range slices.Chunk(list, fsm.MaxRenewedAgents) {
 		ctx, cancel := context.WithTimeout(context.WithValue(r.stopping, rest.OperatorKey{}, true), r.timeout)
 		index := r.renew(ctx, chunk, rest.Principal{Name: renewerActor})
 		cancel()
@@ -158,8 +158,8 @@ func (r *leaseRenewer) requeue(list []store.AgentID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, id := range list {
-		if h := r.held[id]; h != nil {
-			h.fresh = true
+		if h := r.leases[id]; h != nil {
+			h.needsRenewal = true
 		}
 	}
 }

@@ -85,7 +85,7 @@ func listNotifications(a *rest.API, c *rest.Request) (rest.Response, error) {
 		rows = skipPageBoundary(rows, func(row store.Notification) bool { return row.Record == from })
 	}
 	return rest.OKResponse(v, notificationList{rest.BuildPage(limit, rest.PageSource[store.Notification]{
-		Rows: rows, Keep: keep,
+		Rows: rows, Filter: keep,
 		Token: func(row store.Notification) rest.PageToken {
 			return rest.PageToken{Mark: mark, Parts: []string{row.Record.String()}}
 		},
@@ -94,11 +94,11 @@ func listNotifications(a *rest.API, c *rest.Request) (rest.Response, error) {
 }
 
 // skipPageBoundary drops the first row if it ended the previous page.
-func skipPageBoundary[V any](rows iter.Seq[V], shown func(V) bool) iter.Seq[V] {
+func skipPageBoundary[V any](rows iter.Seq[V], isVisible func(V) bool) iter.Seq[V] {
 	return func(yield func(V) bool) {
 		first := true
 		for row := range rows {
-			skip := first && shown(row)
+			skip := first && isVisible(row)
 			if first = false; !skip && !yield(row) {
 				return
 			}

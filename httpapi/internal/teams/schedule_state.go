@@ -87,10 +87,10 @@ func getScheduleState(a *rest.API, c *rest.Request) (rest.Response, error) {
 		view.Shifts = append(view.Shifts, viewOnShift(v, shift.Name, shift.Agents))
 	}
 	for _, t := range turns[:min(maxTransitions, len(turns))] {
-		shown := transitionView{At: render.FormatTimestamp(t.AtMs), Open: t.On&1 == 1, Shifts: []string{}, People: []OnShiftView{}}
+		item := transitionView{At: render.FormatTimestamp(t.AtMs), Open: t.On&1 == 1, Shifts: []string{}, People: []OnShiftView{}}
 		for i, shift := range row.Hours.Shifts {
 			if t.On>>(1+i)&1 == 1 {
-				shown.Shifts = append(shown.Shifts, shift.Name)
+				item.Shifts = append(item.Shifts, shift.Name)
 			}
 		}
 		if t.AtMs >= people.Horizon.UntilMs {
@@ -99,9 +99,9 @@ func getScheduleState(a *rest.API, c *rest.Request) (rest.Response, error) {
 			}
 		}
 		for shift := range people.ActiveShifts(t.AtMs) {
-			shown.People = append(shown.People, viewOnShift(v, shift.Name, shift.Agents))
+			item.People = append(item.People, viewOnShift(v, shift.Name, shift.Agents))
 		}
-		view.Transitions = append(view.Transitions, shown)
+		view.Transitions = append(view.Transitions, item)
 	}
 	if len(turns) > 0 {
 		view.NextChange = render.FormatTimestamp(turns[0].AtMs)

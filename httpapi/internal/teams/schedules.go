@@ -118,13 +118,13 @@ func warnOfShiftGaps(v *store.State, row store.Schedule) []render.WarningView {
 	if err != nil || len(row.Hours.Shifts) == 0 {
 		return nil
 	}
-	works := func(handle store.AgentHandle) bool {
+	isActive := func(handle store.AgentHandle) bool {
 		agent, ok := v.Agents.Get(handle)
 		return ok && !agent.Suspended
 	}
 	staffed := func(p store.RosterEntry) bool {
 		group, _ := v.Groups.Get(p.Group)
-		return works(p.Agent) || slices.ContainsFunc(group.Members, works)
+		return isActive(p.Agent) || slices.ContainsFunc(group.Members, isActive)
 	}
 	for _, f := range slices.Concat([]store.ScheduleTransition{{AtMs: row.Horizon.FromMs, On: row.Horizon.On}}, row.Horizon.Transitions) {
 		gap := f.On&1 == 1
@@ -220,22 +220,22 @@ func viewSchedule(v *store.State, row store.Schedule) scheduleView {
 	}
 	for _, e := range row.Hours.Exceptions {
 		if e.Covers && len(e.Agents) == 0 { // its agents were deleted
-			if e.Shift = ""; e.Usual || e.CoverOnly {
+			if e.Shift = ""; e.UsualHours || e.CoverOnly {
 				continue
 			}
 		}
-		shown := ExceptionView{Date: formatDate(e.Date), Closed: e.Closed, Name: render.OrNull(e.Name), UID: render.OrNull(e.UID), Agents: render.ViewRoster(v, e.Agents), Shift: render.OrNull(e.Shift)}
-		if !e.Closed && !e.Usual {
-			shown.From, shown.To = render.OrNull(FormatTimeOfDay(e.From)), render.OrNull(FormatTimeOfDay(e.To))
+		item := ExceptionView{Date: formatDate(e.Date), Closed: e.Closed, Name: render.OrNull(e.Name), UID: render.OrNull(e.UID), Agents: render.ViewRoster(v, e.Agents), Shift: render.OrNull(e.Shift)}
+		if !e.Closed && !e.UsualHours {
+			item.From, item.To = render.OrNull(FormatTimeOfDay(e.From)), render.OrNull(FormatTimeOfDay(e.To))
 		}
-		view.Exceptions = append(view.Exceptions, shown)
+		view.Exceptions = append(view.Exceptions, item)
 	}
 	for _, s := range row.Hours.Shifts {
-		shown := shiftView{Name: s.Name, hoursView: viewHours(s.Hours), Agents: render.ViewRoster(v, s.Agents), Rotate: s.Rotate.String()}
+		item := shiftView{Name: s.Name, hoursView: viewHours(s.Hours), Agents: render.ViewRoster(v, s.Agents), Rotate: s.Rotate.String()}
 		if s.FirstDate != 0 {
-			shown.RotateFrom = render.OrNull(formatDate(s.FirstDate))
+			item.RotateFrom = render.OrNull(formatDate(s.FirstDate))
 		}
-		view.Shifts = append(view.Shifts, shown)
+		view.Shifts = append(view.Shifts, item)
 	}
 	for shift := range row.ActiveShifts(v.NowMs) {
 		view.OnShift = append(view.OnShift, shift.Name)

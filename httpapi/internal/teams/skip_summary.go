@@ -67,12 +67,12 @@ func getSkipSummary(a *rest.API, c *rest.Request) (rest.Response, error) {
 		team := render.TeamIDOrNull(v, rec.Team)
 		view.count(rec, p, team)
 		conversation, _ := v.ConversationIncludingDeleted(rec.Conversation)
-		shown := skipDecisionView{rec.ID.String(), render.FormatTimestamp(rec.TimeMs), p.Verdict.String(), render.OrNull(conversation.ID), team,
+		item := skipDecisionView{rec.ID.String(), render.FormatTimestamp(rec.TimeMs), p.Verdict.String(), render.OrNull(conversation.ID), team,
 			render.InboxIDOrNull(v, rec.Inbox), render.AgentIDOrNull(v, rec.Decision.Assignee)}
 		if at := (view.Total - 1) % MaxSkipItems; at < len(last) {
-			last[at] = shown
+			last[at] = item
 		} else {
-			last = append(last, shown)
+			last = append(last, item)
 		}
 	})
 	for i := range last { // newest first

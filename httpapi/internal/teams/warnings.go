@@ -20,7 +20,7 @@ func warnOfManualInbox(_ *store.State, put fsm.PutInbox) []render.WarningView {
 // warnOfAbsentTeam warns if a team assigns automatically, and none of its members is eligible.
 func warnOfAbsentTeam(v *store.State, put fsm.PutTeam) []render.WarningView {
 	team, _ := v.Teams.ByID(put.ID)
-	if team.ByHand {
+	if team.AutoAssignOff {
 		return nil
 	}
 	if team.Members == 0 {

@@ -55,7 +55,7 @@ func (c *Cluster) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64
 	defer c.mu.Unlock()
 	now := time.Now()
 	it.NotAfterMs = now.Add(time.Minute).UnixMilli()
-	outcomes, err := fsm.Apply(c.state, c.state.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinSemantics: 1, TimeMs: now.UnixMilli(), Items: []fsm.Item{it}})
+	outcomes, err := fsm.Apply(c.state, c.state.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinFeatureLevel: 1, TimeMs: now.UnixMilli(), Items: []fsm.Item{it}})
 	if err != nil {
 		return store.Outcome{}, 0, fmt.Errorf("apply: %w", err)
 	}

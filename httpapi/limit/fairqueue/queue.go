@@ -41,7 +41,7 @@ type client struct {
 }
 
 type waiter struct {
-	verdict      chan bool // receives one value; false means rejected
+	admitted     chan bool // receives one value; false means rejected
 	unrejectable bool      // cannot be rejected
 }
 
@@ -65,7 +65,7 @@ func (q *Queue) Acquire(name string, canceled <-chan struct{}) bool {
 		late = timer.C
 	}
 	select {
-	case ok = <-w.verdict:
+	case ok = <-w.admitted:
 		return ok
 	case <-canceled:
 	case <-late:
@@ -78,7 +78,7 @@ func (q *Queue) Acquire(name string, canceled <-chan struct{}) bool {
 // never rejected.
 func (q *Queue) Reacquire(name string) {
 	if w, _ := q.enqueue(name, true); w != nil {
-		<-w.verdict
+		<-w.admitted
 	}
 }
 
@@ -157,7 +157,7 @@ func findClientToEvict(waiting []*client, c *client) (found *client) {
 // rejectLastWaiter rejects the last waiter of c.
 func (q *Queue) rejectLastWaiter(c *client) {
 	last := len(c.waiting) - 1
-	c.waiting[last].verdict <- false
+	c.waiting[last].admitted <- false
 	q.removeWaiter(c, last)
 	c.total-- // never reaches 0, because c had the most requests
 	q.total--
@@ -183,7 +183,7 @@ func (q *Queue) cancelWaiter(name string, w *waiter) {
 			return
 		}
 	}
-	if <-w.verdict {
+	if <-w.admitted {
 		q.release(name)
 	}
 }
@@ -223,7 +223,7 @@ func (q *Queue) admitNext(share int) bool {
 	}
 	c := q.waitingClients[i]
 	q.waitingClients = slices.Delete(q.waitingClients, i, i+1)
-	c.waiting[0].verdict <- true
+	c.waiting[0].admitted <- true
 	if c.waiting = c.waiting[1:]; len(c.waiting) > 0 {
 		q.waitingClients = append(q.waitingClients, c)
 	}

@@ -61,14 +61,14 @@ func BenchmarkDelivery(b *testing.B) {
 	d.startSender(r)
 	for b.Loop() {
 		b.StopTimer()
-		before, had := d.Latest().Seq, r.attemptCount()
+		before, attemptsBefore := d.Latest().Seq, r.attemptCount()
 		d.mustApply(fsm.PutWebhook{ID: "crm", Name: "crm", URL: r.URL, Types: []string{"conversation.opened"}, Off: true})
 		for i := range events {
 			d.openConversations(fmt.Sprint("c", before, "-", i))
 		}
 		b.StartTimer()
 		d.mustApply(fsm.PutWebhook{ID: "crm", Name: "crm", URL: r.URL, Types: []string{"conversation.opened"}})
-		d.waitUntil("all are sent", func() bool { return r.attemptCount() >= had+events })
+		d.waitUntil("all are sent", func() bool { return r.attemptCount() >= attemptsBefore+events })
 	}
 	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*events), "ns/event")
 }

@@ -101,7 +101,7 @@ func TestRetrySchedule(t *testing.T) {
 		d.waitUntil("what comes later is sent", r.hasAccepted("bad", "taggedlater"))
 		dead := func() int { return d.Latest().WebhookBacklogOf(d.webhook("crm"), 100).Dead }
 		d.waitUntilReported("it is given up", func() bool { return dead() == 1 })
-		if d.webhook("crm").Off != store.WebhookIsOn {
+		if d.webhook("crm").DisabledReason != store.WebhookEnabled {
 			t.Error("the webhook is off, and others got through")
 		}
 		broken.Store(false)
@@ -136,16 +136,16 @@ func TestWebhookIsDisabledAfterLongOutage(t *testing.T) {
 		under := func() int { return len(slices.Collect(d.Latest().Deliveries.OfWebhook(d.webhook("crm").Handle))) }
 		d.waitUntilReported("the state knows", func() bool { return under() == fsm.MaxDeliveries })
 		hours := 0
-		for ; hours < 300 && d.webhook("crm").Off == store.WebhookIsOn; hours++ {
+		for ; hours < 300 && d.webhook("crm").DisabledReason == store.WebhookEnabled; hours++ {
 			d.advanceClock(time.Hour)
-			for had := -1; had != r.attemptCount(); waitForIdle() {
-				had = r.attemptCount()
+			for lastCount := -1; lastCount != r.attemptCount(); waitForIdle() {
+				lastCount = r.attemptCount()
 			}
 		}
 		if hours < 70 {
 			t.Errorf("it was switched off after %d hours", hours)
 		}
-		d.waitUntil("it is off", func() bool { return d.webhook("crm").Off == store.OffSinceFailed })
+		d.waitUntil("it is off", func() bool { return d.webhook("crm").DisabledReason == store.DisabledAfterFailures })
 		if rec := d.newestRecord("webhook.stopped"); rec.Webhook != d.webhook("crm").Handle {
 			t.Errorf("disabling the webhook caused no notification: %+v", rec)
 		}
@@ -221,7 +221,7 @@ func TestSuccessfulTestEndsOutage(t *testing.T) {
 		}
 		test := func() {
 			d.mustApply(fsm.TestWebhook{Webhook: "crm"})
-			d.waitUntil("the test event is sent", func() bool { return d.webhook("crm").Test.AnsweredMs != 0 })
+			d.waitUntil("the test event is sent", func() bool { return d.webhook("crm").Test.CompletedMs != 0 })
 		}
 		if test(); r.attemptCount() != 3 || d.webhook("crm").FailingMs == 0 {
 			t.Errorf("after a failed test: %d requests, failing since %d", r.attemptCount(), d.webhook("crm").FailingMs)
@@ -247,7 +247,7 @@ func TestGoneRedirectAndUnlistedHost(t *testing.T) {
 		d.putWebhook("stranger", stranger.URL)
 		d.startSender(gone, moved)
 		d.openConversations("a")
-		d.waitUntil("410 switches off", func() bool { return d.webhook("gone").Off == store.OffSinceGone })
+		d.waitUntil("410 switches off", func() bool { return d.webhook("gone").DisabledReason == store.DisabledEndpointGone })
 		failure := func(id string) (reason store.WebhookFailure) {
 			for row := range d.Latest().Deliveries.OfWebhook(d.webhook(id).Handle) {
 				reason = row.Failure
@@ -310,10 +310,10 @@ func TestSlowReceiverDoesNotBlockOthers(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		release := make(chan struct{})
-		var now, most atomic.Int64
+		var now, peak atomic.Int64
 		slow := newReceiver(t, func(eventSummary) int {
-			if n := now.Add(1); n > most.Load() {
-				most.Store(n)
+			if n := now.Add(1); n > peak.Load() {
+				peak.Store(n)
 			}
 			<-release
 			now.Add(-1)
@@ -336,8 +336,8 @@ func TestSlowReceiverDoesNotBlockOthers(t *testing.T) {
 		}
 		d.waitUntil("the slow one has as many as it may", func() bool { return now.Load() == MaxRequestsPerHost })
 		waitForIdle()
-		if most.Load() > MaxRequestsPerHost {
-			t.Errorf("%d calls at once, at most %d may be", most.Load(), MaxRequestsPerHost)
+		if peak.Load() > MaxRequestsPerHost {
+			t.Errorf("%d calls at once, at most %d may be", peak.Load(), MaxRequestsPerHost)
 		}
 		close(release)
 		for _, id := range ids {
@@ -427,7 +427,7 @@ func TestTestEventIsSentWhileDisabled(t *testing.T) {
 		d.putWebhook("crm", r.URL)
 		d.mustApply(fsm.PutWebhook{ID: "crm", Name: "crm", URL: r.URL, Off: true}, fsm.TestWebhook{Webhook: "crm"})
 		d.startSender(r)
-		d.waitUntil("it is answered", func() bool { return d.webhook("crm").Test.AnsweredMs != 0 })
+		d.waitUntil("it is answered", func() bool { return d.webhook("crm").Test.CompletedMs != 0 })
 		if test := d.webhook("crm").Test; test.Failure != "" || test.Status != http.StatusNoContent || r.attemptCount() != 1 || r.attempts[0] != fmt.Sprint("test-", test.Seq) {
 			t.Errorf("%+v after %v", test, r.attempts)
 		}

@@ -70,7 +70,7 @@ func (d *fixture) apply(items ...fsm.Item) []store.Outcome {
 	for i := range items {
 		items[i].NotAfterMs = d.nowMs + store.GeneratedKeyLifetimeMs
 	}
-	entry, err := fsm.DecodeEntry(fsm.EncodeEntry(fsm.Entry{MinSemantics: 1, TimeMs: d.nowMs, Items: items}))
+	entry, err := fsm.DecodeEntry(fsm.EncodeEntry(fsm.Entry{MinFeatureLevel: 1, TimeMs: d.nowMs, Items: items}))
 	if err != nil {
 		panic(err)
 	}

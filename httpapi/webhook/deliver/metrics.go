@@ -20,7 +20,7 @@ type deliveryMetrics struct {
 	failures  *prometheus.CounterVec
 }
 
-var reasons = append(fsm.WebhookFailures(), store.WebhookNoKey)
+var failureReasons = append(fsm.WebhookFailures(), store.WebhookNoKey)
 
 // newDeliveryMetrics registers the metrics, unless registry is nil.
 func newDeliveryMetrics(registry *prometheus.Registry, backlog func() (waiting int, oldestMs int64)) (*deliveryMetrics, error) {
@@ -32,7 +32,7 @@ func newDeliveryMetrics(registry *prometheus.Registry, backlog func() (waiting i
 			Name: "rondo_webhook_event_failures_total", Help: "Failed attempts to deliver an event to a webhook, by reason.",
 		}, []string{"reason"}),
 	}
-	for _, reason := range reasons {
+	for _, reason := range failureReasons {
 		m.failures.WithLabelValues(string(reason)) // start at 0, so that the first failure shows as an increase
 	}
 	if registry == nil {

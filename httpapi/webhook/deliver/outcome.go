@@ -9,7 +9,7 @@ import (
 // recordSuccess completes a delivery and releases the next event of its conversation. If the receiver
 // had been down, all other deliveries are retried immediately.
 func (c *webhookState) recordSuccess(l *activeDelivery, nowMs int64) {
-	c.news.Delivered++
+	c.stats.Delivered++
 	c.deliveredMs = nowMs
 	if c.failingMs != 0 && nowMs-c.failingMs >= probeIntervalMs {
 		c.retryAllEarly(nowMs)
@@ -48,8 +48,8 @@ func (c *webhookState) removeDelivery(l *activeDelivery) {
 	if c.byConversation[l.Conversation] == l {
 		delete(c.byConversation, l.Conversation)
 	}
-	if c.known[l.Event] {
-		delete(c.known, l.Event)
+	if c.stored[l.Event] {
+		delete(c.stored, l.Event)
 		c.done = append(c.done, l.Event)
 	}
 }
@@ -67,7 +67,7 @@ func (c *webhookState) recordFailure(l *activeDelivery, got attemptResult, nowMs
 	}
 	switch {
 	case got.status == http.StatusGone:
-		c.off = store.OffSinceGone
+		c.off = store.DisabledEndpointGone
 	case got.reason == store.WebhookNoKey:
 		l.DueMs = nowMs + missingKeyRetryMs
 	case got.retryAfter > 0 && nowMs-l.FirstMs < totalRetryTime.Milliseconds():
@@ -76,12 +76,12 @@ func (c *webhookState) recordFailure(l *activeDelivery, got attemptResult, nowMs
 		l.DueMs = nowMs + min(got.retryAfter, maxRetryAfter).Milliseconds()
 		c.retryAfterMs = max(c.retryAfterMs, l.DueMs)
 	case l.probing:
-		l.probing, l.DueMs = false, max(l.dueAgain, nowMs+retrySchedule[0].Milliseconds())
+		l.probing, l.DueMs = false, max(l.dueBeforeProbeMs, nowMs+retrySchedule[0].Milliseconds())
 	case int(l.Attempts) < len(retrySchedule):
 		l.DueMs = nowMs + retrySchedule[l.Attempts].Milliseconds()
 		l.Attempts++
 	case c.deliveredMs < l.FirstMs:
-		c.off = store.OffSinceFailed
+		c.off = store.DisabledAfterFailures
 	default:
 		l.Attempts++
 		c.moveToDeadLetters(l)
@@ -93,7 +93,7 @@ func (c *webhookState) recordFailure(l *activeDelivery, got attemptResult, nowMs
 func (c *webhookState) moveToDeadLetters(l *activeDelivery) {
 	dead := l.Delivery
 	dead.Dead, dead.DueMs = true, 0
-	c.dead = append(c.dead, dead)
-	delete(c.known, l.Event) // its row remains in the state
+	c.givenUp = append(c.givenUp, dead)
+	delete(c.stored, l.Event) // its row remains in the state
 	c.completeDelivery(l)
 }

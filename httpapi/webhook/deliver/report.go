@@ -27,18 +27,18 @@ const (
 // unreportedProgress is a webhook's progress since the last report.
 type unreportedProgress struct {
 	from       store.RecordID          // the position stored in the state
-	known      map[store.RecordID]bool // deliveries that have a row in the state
+	stored     map[store.RecordID]bool // deliveries that have a row in the state
 	dirty      map[store.RecordID]bool // deliveries whose row is out of date
 	done       []store.RecordID        // rows to delete
-	dead       []store.Delivery
-	news       fsm.DeliveryStats
+	givenUp    []store.Delivery
+	stats      fsm.DeliveryStats
 	reportedMs int64
 	scanned    int // records scanned
 	reporting  bool
 }
 
 func newUnreportedProgress(from store.RecordID, nowMs int64) unreportedProgress {
-	return unreportedProgress{from: from, known: map[store.RecordID]bool{}, dirty: map[store.RecordID]bool{}, reportedMs: nowMs}
+	return unreportedProgress{from: from, stored: map[store.RecordID]bool{}, dirty: map[store.RecordID]bool{}, reportedMs: nowMs}
 }
 
 // commitProgress commits the progress of the webhooks that are due. It does not wait; later progress
@@ -76,26 +76,26 @@ func (s *Sender) commitProgress(ctx context.Context) {
 }
 
 func (c *webhookState) isReportDue(nowMs int64) bool {
-	urgent := !c.statusReported && (c.off != store.WebhookIsOn || c.tested.AnsweredMs != 0)
-	news := c.scanned > maxUnreportedRecords || c.news.Delivered > 0 || len(c.done)+len(c.dead)+len(c.dirty) > 0
+	urgent := !c.statusReported && (c.off != store.WebhookEnabled || c.tested.CompletedMs != 0)
+	hasUpdates := c.scanned > maxUnreportedRecords || c.stats.Delivered > 0 || len(c.done)+len(c.givenUp)+len(c.dirty) > 0
 	age := time.Duration(nowMs-c.reportedMs) * time.Millisecond
-	return urgent || news && age >= reportInterval || c.head != c.from && age >= idleReportInterval
+	return urgent || hasUpdates && age >= reportInterval || c.head != c.from && age >= idleReportInterval
 }
 
 // takeReport returns the webhook's pending progress and resets it.
 func (c *webhookState) takeReport(nowMs int64) fsm.DeliveryReport {
 	r := fsm.DeliveryReport{
-		Webhook: c.webhook, Era: c.era, From: c.from, Position: c.head, Done: c.done, Waiting: c.dead,
-		DeliveryStats: fsm.DeliveryStats{Delivered: c.news.Delivered, DeliveredMs: c.deliveredMs, FailingMs: c.failingMs}, Off: c.off, Test: c.tested,
+		Webhook: c.webhook, Epoch: c.epoch, From: c.from, Position: c.head, Done: c.done, Waiting: c.givenUp,
+		DeliveryStats: fsm.DeliveryStats{Delivered: c.stats.Delivered, DeliveredMs: c.deliveredMs, FailingMs: c.failingMs}, DisabledReason: c.off, Test: c.tested,
 	}
 	for _, l := range c.deliveriesInOrder() {
 		if c.dirty[l.Event] {
 			r.Waiting = append(r.Waiting, l.Delivery)
-			c.known[l.Event] = true
+			c.stored[l.Event] = true
 		}
 	}
-	known := c.known
+	known := c.stored
 	c.unreportedProgress = newUnreportedProgress(c.head, nowMs)
-	c.known, c.reporting, c.statusReported = known, true, true
+	c.stored, c.reporting, c.statusReported = known, true, true
 	return r
 }

@@ -64,10 +64,10 @@ func (s *Sender) sendEvent(ctx context.Context, view *store.State, to destinatio
 		c.recordFailure(l, got, nowMs)
 	}
 	switch {
-	case c.off != store.WebhookIsOn:
+	case c.off != store.WebhookEnabled:
 		c.statusReported = false
 		s.Logger.Warn("disabled a webhook: its receiver is gone or keeps failing", "webhook", to.row.ID, "reason", c.off.String())
-	case s.Now().Sub(c.lookedAt) < maxViewAge:
+	case s.Now().Sub(c.refreshedAt) < maxViewAge:
 		s.startDueRequests(ctx, view, to.row, c)
 	}
 }
@@ -102,11 +102,11 @@ func (s *Sender) sendTestEvent(ctx context.Context, view *store.State, to destin
 	defer s.mu.Unlock()
 	s.finishRequest(to.requestKey)
 	if c := s.states[to.webhook]; c != nil && ctx.Err() == nil {
-		if got.err == nil && to.row.Off == store.WebhookIsOn {
+		if got.err == nil && to.row.DisabledReason == store.WebhookEnabled {
 			c.recordTestSuccess(s.nowMs(view))
 		}
 		c.statusReported = false
-		c.tested = store.WebhookTest{Seq: seq, AnsweredMs: s.nowMs(view), Failure: got.reason, Status: got.status, TookMs: uint32(got.took.Milliseconds())} //nolint:gosec // at most seconds
+		c.tested = store.WebhookTest{Seq: seq, CompletedMs: s.nowMs(view), Failure: got.reason, Status: got.status, TookMs: uint32(got.took.Milliseconds())} //nolint:gosec // at most seconds
 	}
 }
 
@@ -133,12 +133,12 @@ type statusError struct {
 func (e statusError) Error() string { return fmt.Sprintf("status %d", e.status) }
 
 func classifyError(err error) (reason store.WebhookFailure, after time.Duration) {
-	var answered statusError
+	var statusErr statusError
 	switch {
-	case errors.As(err, &answered) && answered.status >= 300 && answered.status < 400:
+	case errors.As(err, &statusErr) && statusErr.status >= 300 && statusErr.status < 400:
 		return store.WebhookRedirect, 0
-	case errors.As(err, &answered):
-		return store.WebhookStatus, answered.retryAfter
+	case errors.As(err, &statusErr):
+		return store.WebhookStatus, statusErr.retryAfter
 	case errors.Is(err, keyring.ErrNoKey), errors.Is(err, keyring.ErrDamaged):
 		return store.WebhookNoKey, 0
 	}

@@ -105,12 +105,12 @@ func (s *Sender) runPass(ctx context.Context) (delay time.Duration) {
 	if view.Settings.Outgoing.IsPaused() {
 		return 0
 	}
-	there := map[store.WebhookHandle]bool{}
+	live := map[store.WebhookHandle]bool{}
 	for row := range view.Webhooks.AscendByID("") {
-		there[row.Handle] = true
+		live[row.Handle] = true
 		s.processWebhook(ctx, view, row)
 	}
-	maps.DeleteFunc(s.states, func(h store.WebhookHandle, _ *webhookState) bool { return !there[h] })
+	maps.DeleteFunc(s.states, func(h store.WebhookHandle, _ *webhookState) bool { return !live[h] })
 	s.commitProgress(ctx)
 	return 0
 }
@@ -118,15 +118,15 @@ func (s *Sender) runPass(ctx context.Context) (delay time.Duration) {
 // processWebhook services one webhook.
 func (s *Sender) processWebhook(ctx context.Context, view *store.State, row store.Webhook) {
 	c := s.states[row.Handle]
-	if c == nil || c.era != row.Epoch {
+	if c == nil || c.epoch != row.Epoch {
 		c = newWebhookState(view, row, s.nowMs(view))
 		s.states[row.Handle] = c
 	}
-	c.lookedAt = s.Now()
-	if test := row.Test; test.Seq != 0 && test.AnsweredMs == 0 && c.tested.Seq != test.Seq {
+	c.refreshedAt = s.Now()
+	if test := row.Test; test.Seq != 0 && test.CompletedMs == 0 && c.tested.Seq != test.Seq {
 		s.startRequest(requestKey{webhook: row.Handle, test: test.Seq}, row, func(to destination) { s.sendTestEvent(ctx, view, to, test.Seq) })
 	}
-	if row.Off == store.WebhookIsOn && c.off == store.WebhookIsOn {
+	if row.DisabledReason == store.WebhookEnabled && c.off == store.WebhookEnabled {
 		s.startDueRequests(ctx, view, row, c)
 	}
 }
@@ -175,7 +175,7 @@ func (s *Sender) startRequest(f requestKey, row store.Webhook, send func(destina
 	if err != nil {
 		at = "" // the request will fail with its own error
 	}
-	if _, already := s.inFlight[f]; already {
+	if _, isInFlight := s.inFlight[f]; isInFlight {
 		return true
 	}
 	same := 0
@@ -217,7 +217,7 @@ func (s *Sender) measureBacklog() (waiting int, oldestMs int64) {
 		return 0, 0
 	}
 	view := s.Cluster.Latest()
-	wanted := slices.DeleteFunc(slices.Collect(view.Webhooks.AscendByID("")), func(row store.Webhook) bool { return row.Off == store.OffByPerson })
+	wanted := slices.DeleteFunc(slices.Collect(view.Webhooks.AscendByID("")), func(row store.Webhook) bool { return row.DisabledReason == store.DisabledManually })
 	for _, b := range view.WebhookBacklogsOf(wanted, maxMeasuredBacklog) {
 		waiting += b.Waiting
 		if b.OldestMs != 0 && (oldestMs == 0 || b.OldestMs < oldestMs) {

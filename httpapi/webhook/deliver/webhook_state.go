@@ -43,15 +43,15 @@ const (
 // retries and unreported progress.
 type webhookState struct {
 	webhook store.WebhookHandle
-	era     uint64
+	epoch   uint64
 
 	head           store.RecordID // Invariant: every event up to head is delivered, is an activeDelivery, or follows one.
 	deliveries     map[store.RecordID]*activeDelivery
 	byConversation map[store.ConversationHandle]*activeDelivery // the delivery that blocks each conversation
 	sending        int
 
-	lookedAt  time.Time // last comparison with a fresh view
-	lastTryMs int64
+	refreshedAt time.Time // last comparison with a fresh view
+	lastTryMs   int64
 	unreportedProgress
 
 	// The webhook's health.
@@ -66,10 +66,10 @@ type webhookState struct {
 // An activeDelivery is an event being delivered.
 type activeDelivery struct {
 	store.Delivery
-	sending   bool
-	probing   bool // this attempt is a probe and does not count
-	dueAgain  int64
-	following []queuedEvent // later events of its conversation
+	sending          bool
+	probing          bool // this attempt is a probe and does not count
+	dueBeforeProbeMs int64
+	following        []queuedEvent // later events of its conversation
 }
 
 type queuedEvent struct {
@@ -80,7 +80,7 @@ type queuedEvent struct {
 // newWebhookState resumes from the position stored in the state.
 func newWebhookState(view *store.State, row store.Webhook, nowMs int64) *webhookState {
 	c := &webhookState{
-		webhook: row.Handle, era: row.Epoch, head: row.Position, deliveries: map[store.RecordID]*activeDelivery{}, byConversation: map[store.ConversationHandle]*activeDelivery{},
+		webhook: row.Handle, epoch: row.Epoch, head: row.Position, deliveries: map[store.RecordID]*activeDelivery{}, byConversation: map[store.ConversationHandle]*activeDelivery{},
 		failingMs: row.FailingMs, deliveredMs: row.DeliveredMs,
 		unreportedProgress: newUnreportedProgress(row.Position, nowMs),
 	}
@@ -90,7 +90,7 @@ func newWebhookState(view *store.State, row store.Webhook, nowMs int64) *webhook
 		}
 		l := &activeDelivery{Delivery: d}
 		c.deliveries[d.Event] = l
-		c.known[d.Event] = true
+		c.stored[d.Event] = true
 		if d.Conversation != 0 {
 			c.byConversation[d.Conversation] = l
 			for _, rec := range row.ConversationEventsBetween(view, d.Conversation, d.Event, row.Position) {
@@ -122,9 +122,9 @@ func (c *webhookState) scanForNextEvent(read *eventCache, view *store.State, row
 	if len(c.deliveries) >= fsm.MaxDeliveries && !c.evictOldestDelivery() {
 		return false, false
 	}
-	looked := 0
+	scanned := 0
 	for rec := range read.eventsAfter(view, c.head) {
-		if looked++; looked > maxRecordsPerPass {
+		if scanned++; scanned > maxRecordsPerPass {
 			return false, true
 		}
 		c.head = rec.ID
@@ -180,6 +180,6 @@ func (c *webhookState) retryOldestEarly(nowMs int64) {
 // scheduleProbe schedules an attempt that does not count against the retry limit.
 func (l *activeDelivery) scheduleProbe(nowMs int64) {
 	if !l.sending && !l.probing && l.DueMs > nowMs {
-		l.probing, l.dueAgain, l.DueMs = true, l.DueMs, nowMs
+		l.probing, l.dueBeforeProbeMs, l.DueMs = true, l.DueMs, nowMs
 	}
 }

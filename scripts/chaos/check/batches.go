@@ -17,12 +17,12 @@ func checkBatches(e *indexedRun) *Check {
 	batches, lines, retried := 0, 0, 0
 	for i := range e.Ops {
 		op := &e.Ops[i]
-		if op.Kind != history.Batch || op.Tries.Again != 0 {
+		if op.Kind != history.Batch || op.Attempts.ResendOf != 0 {
 			continue
 		}
 		batches++
 		lines += len(op.Subject.Agents) + 2
-		if op.Tries.Unknown > 0 {
+		if op.Attempts.Unknown > 0 {
 			retried++
 		}
 		if violation := batchViolation(op, e.eventsCausedBy(op)); violation != "" {
@@ -36,7 +36,7 @@ func checkBatches(e *indexedRun) *Check {
 // batchViolation describes the violation in the events of a batch, or returns "" if there is none.
 func batchViolation(op *history.Op, records []*history.Record) string {
 	if op.Outcome == history.Rejected {
-		return fmt.Sprintf("was rejected (%d, %s), although each line is valid after the one before it", op.Answer.Status, op.Answer.Code)
+		return fmt.Sprintf("was rejected (%d, %s), although each line is valid after the one before it", op.Response.Status, op.Response.Code)
 	}
 	want := []string{typeOpened}
 	for _, agent := range op.Subject.Agents {

@@ -57,14 +57,14 @@ func (s *historyBuilder) addOfferEvent(id, kind, offer, conversation, agent stri
 func (s *historyBuilder) addOp(kind string, subject history.OpArguments, decision, assignee string, revision uint64) {
 	n := len(s.Ops) + 1
 	s.Ops = append(s.Ops, history.Op{N: n, Kind: kind, Actor: fmt.Sprintf("system:op-%d", n), Subject: subject,
-		BeginUs: int64(n * 100), EndUs: int64(n*100 + 50), Outcome: history.OK, Tries: history.Attempts{Sent: 1},
-		Answer: history.Response{Node: "n1", Status: 200, Index: uint64(20), Decision: decision, Conversation: subject.Conversation, Assignee: assignee, State: "open", Revision: revision}})
+		BeginUs: int64(n * 100), EndUs: int64(n*100 + 50), Outcome: history.OK, Attempts: history.Attempts{Sent: 1},
+		Response: history.Response{Node: "n1", Status: 200, Index: uint64(20), Decision: decision, Conversation: subject.Conversation, Assignee: assignee, State: "open", Revision: revision}})
 }
 
 // healthyHistory returns a valid history with two agents and four conversations, one of which was queued.
 func healthyHistory() *historyBuilder {
 	s := &historyBuilder{Run: &history.Run{
-		Config: history.Config{ForUs: 10e6, Nemeses: []string{"kill"}, Nodes: 2, Rate: 1, Watching: true,
+		Config: history.Config{DurationUs: 10e6, Nemeses: []string{"kill"}, Nodes: 2, Rate: 1, Watching: true,
 			Teams: []history.Team{{ID: "large", Members: []string{"a1", "a2"}, Inboxes: []string{"l1"}}}},
 		Faults:  []history.Fault{{Kind: "kill", Nodes: []string{"n1"}, BeginUs: 1, EndUs: 2}},
 		Terms:   []history.Term{{Term: 1, Leader: "n1"}, {Term: 2, Leader: "n2"}},
@@ -102,10 +102,10 @@ func healthyHistory() *historyBuilder {
 	s.addEvent("11.1", "conversation.assigned", "system:op-9", "c4", "", "", rotationDecision("11.1", "a1", "a2"))
 	s.addOp(history.Read, history.OpArguments{Conversation: "c4"}, "", "a1", 11)
 	again := s.Ops[0]
-	again.BeginUs, again.EndUs, again.Tries = 2000, 2050, history.Attempts{Sent: 1, Again: 1, Replayed: true, Unknown: 1}
-	again.Answer.Revision, again.Answer.State = 7, "closed"
-	s.Ops[4].Answer.State = "closed"
-	s.Ops[1].Tries.Unknown = 1
+	again.BeginUs, again.EndUs, again.Attempts = 2000, 2050, history.Attempts{Sent: 1, ResendOf: 1, Replayed: true, Unknown: 1}
+	again.Response.Revision, again.Response.State = 7, "closed"
+	s.Ops[4].Response.State = "closed"
+	s.Ops[1].Attempts.Unknown = 1
 	s.Ops = append(s.Ops, again)
 	return s
 }
@@ -179,18 +179,18 @@ func TestCorruptedEventsAreDetected(t *testing.T) {
 		}},
 		{"refused, and yet done", "repeated", "failed (refused, ) but took effect", func(s *historyBuilder) { s.Ops[3].Outcome = history.Rejected }},
 		{"nobody sent it", "repeated", "which no client used", func(s *historyBuilder) { s.events[4]["data"].(object)["actor"] = "system:op-77" }},
-		{"another answer the second time", "repeated", "was resent and returned", func(s *historyBuilder) { s.Ops[len(s.Ops)-1].Answer.Decision = "4.0" }},
-		{"a replay that does not say so", "repeated", "not marked as a replay", func(s *historyBuilder) { s.Ops[len(s.Ops)-1].Tries.Replayed = false }},
-		{"the key says no", "repeated", "idempotency key gave 409", func(s *historyBuilder) { s.Ops[1].Tries.Resolved = 409 }},
+		{"another answer the second time", "repeated", "was resent and returned", func(s *historyBuilder) { s.Ops[len(s.Ops)-1].Response.Decision = "4.0" }},
+		{"a replay that does not say so", "repeated", "not marked as a replay", func(s *historyBuilder) { s.Ops[len(s.Ops)-1].Attempts.Replayed = false }},
+		{"the key says no", "repeated", "idempotency key gave 409", func(s *historyBuilder) { s.Ops[1].Attempts.Resolved = 409 }},
 		{"decided out of order", "reordered", "open system:op-1 was decided at 3.0, although system:op-2", func(s *historyBuilder) {
 			s.Ops[0].BeginUs, s.Ops[0].EndUs = 270, 280
 		}},
-		{"an old index", "stale", "returned index 9, but 10 was already", func(s *historyBuilder) { s.Ops[9].Answer.Index = 9 }},
-		{"an old revision", "stale", "returned revision 9 of c4", func(s *historyBuilder) { s.Ops[9].Answer.Revision = 9 }},
+		{"an old index", "stale", "returned index 9, but 10 was already", func(s *historyBuilder) { s.Ops[9].Response.Index = 9 }},
+		{"an old revision", "stale", "returned revision 9 of c4", func(s *historyBuilder) { s.Ops[9].Response.Revision = 9 }},
 		{"not found", "stale", "did not find c4", func(s *historyBuilder) {
-			s.Ops[9].Outcome, s.Ops[9].Answer = history.Rejected, history.Response{Status: 404}
+			s.Ops[9].Outcome, s.Ops[9].Response = history.Rejected, history.Response{Status: 404}
 		}},
-		{"two contents of a revision", "stale", "revision 10 of c4 was open with assignee", func(s *historyBuilder) { s.Ops[9].Answer.Revision = 10 }},
+		{"two contents of a revision", "stale", "revision 10 of c4 was open with assignee", func(s *historyBuilder) { s.Ops[9].Response.Revision = 10 }},
 		{"time goes back", "time", "7.0 has the timestamp", func(s *historyBuilder) { s.events[6]["time"] = "2026-11-21T08:59:00.000Z" }},
 		{"the wrong turn", "ring", "it was the turn of a1", func(s *historyBuilder) {
 			maps.Copy(s.decision(2), object{"assignee": "a2", "cursor_after": "a2"})
@@ -322,7 +322,7 @@ func TestSnapshotAfterRestart(t *testing.T) {
 // addDamageFault adds damage to the files of a node, after which n2 ends with the given output.
 func addDamageFault(r *history.Run, node, output string) {
 	r.Faults = append(r.Faults, history.Fault{Kind: "damage", Nodes: []string{"n1", "n2"}, Damaged: node, BeginUs: 4e6, EndUs: 6e6})
-	r.Exits = []history.Exit{{Node: "n2", AtUs: 60e6, How: "exit status 1", Said: output}}
+	r.Exits = []history.Exit{{Node: "n2", AtUs: 60e6, How: "exit status 1", Output: output}}
 }
 
 // TestDamagedNodeMayExit checks that a damaged node may exit, however late, if it names the repair.
@@ -417,10 +417,10 @@ func TestInconclusiveRuns(t *testing.T) {
 		{"no fault", "0 faults of kind kill, need 1", func(r *history.Run) { r.Faults = nil }},
 		{"one kind is missing", "0 faults of kind power", func(r *history.Run) { r.Config.Nemeses = append(r.Config.Nemeses, "power") }},
 		{"one fault at a time", "0 faults overlapped, need 2", func(r *history.Run) {
-			r.Config.Nemeses, r.Config.ForUs = append(r.Config.Nemeses, "power"), 80e6
+			r.Config.Nemeses, r.Config.DurationUs = append(r.Config.Nemeses, "power"), 80e6
 		}},
 		{"no fault between regions met another", "0 faults between regions overlapped, need 2", func(r *history.Run) {
-			r.Config.Nemeses, r.Config.ForUs, r.Config.Lines = append(r.Config.Nemeses, "region"), 80e6, true
+			r.Config.Nemeses, r.Config.DurationUs, r.Config.Lines = append(r.Config.Nemeses, "region"), 80e6, true
 			for range 2 {
 				r.Faults = append(r.Faults, history.Fault{Kind: "kill", Overlaps: true}, history.Fault{Kind: "region", Line: true})
 			}
@@ -436,7 +436,7 @@ func TestInconclusiveRuns(t *testing.T) {
 		{"no leader change", "0 leader changes", func(r *history.Run) { r.Terms = r.Terms[:1] }},
 		{"no unknown outcome", "0 write attempts had an unknown outcome", func(r *history.Run) {
 			for i := range r.Ops {
-				r.Ops[i].Tries.Unknown = 0
+				r.Ops[i].Attempts.Unknown = 0
 			}
 		}},
 	} {

@@ -31,19 +31,19 @@ func checkNoLostWrites(e *indexedRun) *Check {
 			continue
 		}
 		acked++
-		if id := op.Answer.Decision; id != "" {
+		if id := op.Response.Decision; id != "" {
 			r := known[id]
-			if r == nil || r.Conversation != op.Answer.Conversation {
-				check.addViolation("%s %s was acknowledged with decision %s for %s, which is missing", op.Kind, op.Actor, id, op.Answer.Conversation)
+			if r == nil || r.Conversation != op.Response.Conversation {
+				check.addViolation("%s %s was acknowledged with decision %s for %s, which is missing", op.Kind, op.Actor, id, op.Response.Conversation)
 			}
 		}
-		if id := op.Answer.Conversation; id != "" && e.rows[id].ID == "" {
+		if id := op.Response.Conversation; id != "" && e.rows[id].ID == "" {
 			check.addViolation("%s %s was acknowledged, but conversation %s does not exist", op.Kind, op.Actor, id)
 		}
-		if id := op.Answer.Conversation; op.Kind == history.Close && !e.exact && e.rows[id].Status != "closed" && !reopened[id] {
+		if id := op.Response.Conversation; op.Kind == history.Close && !e.exact && e.rows[id].Status != "closed" && !reopened[id] {
 			check.addViolation("close %s was acknowledged, but %s is %s", op.Actor, id, e.rows[id].Status)
 		}
-		if e.exact && (op.Kind == history.Close || op.Kind == history.Presence || op.Kind == history.Message) && op.Tries.Again == 0 && len(e.eventsCausedBy(op)) == 0 {
+		if e.exact && (op.Kind == history.Close || op.Kind == history.Presence || op.Kind == history.Message) && op.Attempts.ResendOf == 0 && len(e.eventsCausedBy(op)) == 0 {
 			check.addViolation("%s %s was acknowledged but produced no event", op.Kind, op.Actor)
 		}
 	}
@@ -79,11 +79,11 @@ func checkNoDuplicateWrites(e *indexedRun) *Check {
 	retried, again := 0, 0
 	for i := range e.Ops {
 		op := &e.Ops[i]
-		if op.Tries.Again != 0 || !op.IsWrite() {
+		if op.Attempts.ResendOf != 0 || !op.IsWrite() {
 			continue
 		}
 		first[op.N] = op
-		if op.Tries.Unknown > 0 {
+		if op.Attempts.Unknown > 0 {
 			retried++
 		}
 		records := e.eventsCausedBy(op)
@@ -91,26 +91,26 @@ func checkNoDuplicateWrites(e *indexedRun) *Check {
 			check.addViolation("%s %s took effect %d times: %s and %s", op.Kind, op.Actor, len(records), records[0].ID, records[1].ID)
 		}
 		if (op.Outcome == history.Rejected || op.Outcome == history.Unsent) && len(records) > 0 {
-			check.addViolation("%s %s failed (%s, %s) but took effect: %s", op.Kind, op.Actor, op.Outcome, op.Answer.Code, records[0].ID)
+			check.addViolation("%s %s failed (%s, %s) but took effect: %s", op.Kind, op.Actor, op.Outcome, op.Response.Code, records[0].ID)
 		}
-		if became := op.Tries.Resolved; became == http.StatusOK && op.Outcome == history.Rejected || became == http.StatusConflict && op.Outcome == history.OK {
+		if became := op.Attempts.Resolved; became == http.StatusOK && op.Outcome == history.Rejected || became == http.StatusConflict && op.Outcome == history.OK {
 			check.addViolation("%s %s: the lookup of its idempotency key gave %d, but its outcome is %s", op.Kind, op.Actor, became, op.Outcome)
 		}
 	}
 	for i := range e.Ops {
 		op := &e.Ops[i]
-		if op.Tries.Again == 0 || op.Outcome == history.Unknown || op.Outcome == history.Unsent {
+		if op.Attempts.ResendOf == 0 || op.Outcome == history.Unknown || op.Outcome == history.Unsent {
 			continue
 		}
 		again++
-		was := first[op.Tries.Again]
+		was := first[op.Attempts.ResendOf]
 		switch {
 		case was == nil:
 			check.addViolation("%s %s was resent, but the original operation is not in the history", op.Kind, op.Actor)
-		case op.Outcome != was.Outcome || op.Answer.Decision != was.Answer.Decision || op.Answer.Conversation != was.Answer.Conversation:
+		case op.Outcome != was.Outcome || op.Response.Decision != was.Response.Decision || op.Response.Conversation != was.Response.Conversation:
 			check.addViolation("%s %s was resent and returned %s with decision %q for %s; the first response was %s with %q for %s", op.Kind, op.Actor,
-				op.Outcome, op.Answer.Decision, op.Answer.Conversation, was.Outcome, was.Answer.Decision, was.Answer.Conversation)
-		case !op.Tries.Replayed:
+				op.Outcome, op.Response.Decision, op.Response.Conversation, was.Outcome, was.Response.Decision, was.Response.Conversation)
+		case !op.Attempts.Replayed:
 			check.addViolation("%s %s was resent, but the response is not marked as a replay", op.Kind, op.Actor)
 		}
 	}

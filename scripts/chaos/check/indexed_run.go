@@ -81,7 +81,7 @@ func indexRun(run *history.Run) (*indexedRun, *Check) {
 	e := &indexedRun{Run: run, ops: map[string]*history.Op{}, recordsByActor: map[string][]*history.Record{},
 		rows: map[string]history.Conversation{}, agents: map[string]string{}}
 	for i := range run.Ops {
-		if op := &run.Ops[i]; op.Tries.Again == 0 {
+		if op := &run.Ops[i]; op.Attempts.ResendOf == 0 {
 			e.ops[op.Actor] = op
 		}
 	}
@@ -182,7 +182,7 @@ func (e *indexedRun) eventsCausedBy(op *history.Op) []*history.Record {
 		if slices.Contains(sideEffectTypes, r.Type) && op.Kind != history.Offer {
 			continue
 		}
-		own := r.Conversation != "" && r.Conversation == cmp.Or(op.Answer.Conversation, op.Subject.Conversation)
+		own := r.Conversation != "" && r.Conversation == cmp.Or(op.Response.Conversation, op.Subject.Conversation)
 		if types, ok := eventTypesByOp[op.Kind]; ok {
 			own = slices.Contains(types, r.Type)
 		}

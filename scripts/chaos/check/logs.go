@@ -80,9 +80,9 @@ func checkSnapshotInstallOrder(run *history.Run) *Check {
 	return check
 }
 
-// excuseUs is how long after a disk fault a node may still exit, because its watchdog fires or a
+// diskFaultGraceUs is how long after a disk fault a node may still exit, because its watchdog fires or a
 // restart fails.
-const excuseUs = 15e6
+const diskFaultGraceUs = 15e6
 
 // checkNoPanicsAndRecovery checks that no server panicked and that the cluster recovered after the last
 // fault. A server may exit only if its disk was failing, or if its files were damaged and its
@@ -98,7 +98,7 @@ func checkNoPanicsAndRecovery(run *history.Run) *Check {
 		var failing, damaged bool
 		for _, f := range run.Faults {
 			if f.BeginUs <= exit.AtUs {
-				failing = failing || f.Kind == "disk" && slices.Contains(f.Nodes, exit.Node) && exit.AtUs <= f.EndUs+excuseUs
+				failing = failing || f.Kind == "disk" && slices.Contains(f.Nodes, exit.Node) && exit.AtUs <= f.EndUs+diskFaultGraceUs
 				damaged = damaged || f.Damaged == exit.Node // the node may detect the damage much later
 			}
 		}
@@ -106,9 +106,9 @@ func checkNoPanicsAndRecovery(run *history.Run) *Check {
 		case failing:
 		case !damaged:
 			check.addViolation("%s exited unexpectedly at %.1f s: %s; see its log", exit.Node, float64(exit.AtUs)/1e6, exit.How)
-		case !repairAdvice.MatchString(exit.Said):
+		case !repairAdvice.MatchString(exit.Output):
 			check.addViolation("%s was damaged and exited at %.1f s without naming the repair: %s: %s", exit.Node, float64(exit.AtUs)/1e6, exit.How,
-				exit.Said[max(0, len(exit.Said)-300):])
+				exit.Output[max(0, len(exit.Output)-300):])
 		}
 	}
 	for _, problem := range run.End.Problems {

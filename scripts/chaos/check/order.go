@@ -41,10 +41,10 @@ func checkRealTimeOrder(e *indexedRun) *Check {
 	var newestOp *history.Op
 	compared := 0
 	of := func(op *history.Op) (eventID, bool) {
-		if op.Outcome != history.OK || op.Tries.Again != 0 || by[op.Answer.Decision] != op.Actor {
+		if op.Outcome != history.OK || op.Attempts.ResendOf != 0 || by[op.Response.Decision] != op.Actor {
 			return eventID{}, false
 		}
-		return parseEventID(op.Answer.Decision)
+		return parseEventID(op.Response.Decision)
 	}
 	visitInRealTimeOrder(e.Ops, func(op *history.Op) {
 		if p, ok := of(op); ok && newest.before(p) {
@@ -57,7 +57,7 @@ func checkRealTimeOrder(e *indexedRun) *Check {
 		}
 		compared++
 		if newestOp != nil && !newest.before(p) {
-			check.addViolation("%s %s was decided at %s, although %s was acknowledged at %s before it was invoked", op.Kind, op.Actor, op.Answer.Decision, newestOp.Actor, newestOp.Answer.Decision)
+			check.addViolation("%s %s was decided at %s, although %s was acknowledged at %s before it was invoked", op.Kind, op.Actor, op.Response.Decision, newestOp.Actor, newestOp.Response.Decision)
 		}
 	})
 	check.Examined = fmt.Sprintf("%d decisions compared with real time", compared)
@@ -75,11 +75,11 @@ func checkNoStaleReads(e *indexedRun) *Check {
 		if op.Outcome != history.OK {
 			return
 		}
-		if p, ok := parseEventID(op.Answer.Decision); ok {
+		if p, ok := parseEventID(op.Response.Decision); ok {
 			newest = max(newest, p.index)
 		}
-		if id := op.Answer.Conversation; id != "" {
-			revisions[id] = max(revisions[id], op.Answer.Revision)
+		if id := op.Response.Conversation; id != "" {
+			revisions[id] = max(revisions[id], op.Response.Revision)
 		}
 	}, func(op *history.Op) {
 		if op.Kind != history.Read {
@@ -87,13 +87,13 @@ func checkNoStaleReads(e *indexedRun) *Check {
 		}
 		id := op.Subject.Conversation
 		switch {
-		case op.Outcome == history.Rejected && op.Answer.Status == http.StatusNotFound && revisions[id] > 0:
-			check.addViolation("read %s on %s did not find %s, which was already acknowledged", op.Actor, op.Answer.Node, id)
+		case op.Outcome == history.Rejected && op.Response.Status == http.StatusNotFound && revisions[id] > 0:
+			check.addViolation("read %s on %s did not find %s, which was already acknowledged", op.Actor, op.Response.Node, id)
 		case op.Outcome != history.OK:
-		case op.Answer.Index < newest:
-			check.addViolation("read %s on %s returned index %d, but %d was already acknowledged", op.Actor, op.Answer.Node, op.Answer.Index, newest)
-		case op.Answer.Revision < revisions[id]:
-			check.addViolation("read %s on %s returned revision %d of %s, but %d was already acknowledged", op.Actor, op.Answer.Node, op.Answer.Revision, id, revisions[id])
+		case op.Response.Index < newest:
+			check.addViolation("read %s on %s returned index %d, but %d was already acknowledged", op.Actor, op.Response.Node, op.Response.Index, newest)
+		case op.Response.Revision < revisions[id]:
+			check.addViolation("read %s on %s returned revision %d of %s, but %d was already acknowledged", op.Actor, op.Response.Node, op.Response.Revision, id, revisions[id])
 		}
 		reads++
 	})
@@ -110,18 +110,18 @@ func checkRevisionContent(e *indexedRun, check *Check) {
 	seen := map[version]*history.Op{}
 	for i := range e.Ops {
 		op := &e.Ops[i]
-		if op.Outcome != history.OK || op.Answer.Conversation == "" {
+		if op.Outcome != history.OK || op.Response.Conversation == "" {
 			continue
 		}
-		v := version{op.Answer.Conversation, op.Answer.Revision}
+		v := version{op.Response.Conversation, op.Response.Revision}
 		was := seen[v]
 		if was == nil {
 			seen[v] = op
 			continue
 		}
-		if was.Answer.Assignee != op.Answer.Assignee || was.Answer.State != op.Answer.State {
+		if was.Response.Assignee != op.Response.Assignee || was.Response.State != op.Response.State {
 			check.addViolation("revision %d of %s was %s with assignee %q for %s, but %s with assignee %q for %s", v.revision, v.id,
-				was.Answer.State, was.Answer.Assignee, was.Actor, op.Answer.State, op.Answer.Assignee, op.Actor)
+				was.Response.State, was.Response.Assignee, was.Actor, op.Response.State, op.Response.Assignee, op.Actor)
 		}
 	}
 }

@@ -33,7 +33,7 @@ func (m *rotationModel) compareDecision(r *history.Record) []string {
 	if d.begun == (r.Type == typeOpened) {
 		report("unexpected %s (opened before: %v)", r.Type, d.begun)
 	}
-	if r.Decision.Previous != d.assignee && !d.loose {
+	if r.Decision.Previous != d.assignee && !d.closeUncertain {
 		report("previous_assignee is %s, expected %s", agentOrNobody(r.Decision.Previous), agentOrNobody(d.assignee))
 	}
 	if (r.Decision.Kind == kindRotation) != r.Decision.Turn {
@@ -45,18 +45,18 @@ func (m *rotationModel) compareDecision(r *history.Record) []string {
 	case kindWaiting:
 		m.compareWaiting(r, report)
 	case kindClaim:
-		if d.open && d.assignee != "" && !d.loose {
+		if d.open && d.assignee != "" && !d.closeUncertain {
 			report("claimed by %s while assigned to %s", r.Decision.Assignee, d.assignee)
 		}
 	case kindManual:
 	case kindLast:
-		if d.open && !d.loose || !m.mayKeepAssignee(r, r.Decision.Assignee) || r.Decision.Assignee != r.Decision.Previous {
+		if d.open && !d.closeUncertain || !m.mayKeepAssignee(r, r.Decision.Assignee) || r.Decision.Assignee != r.Decision.Previous {
 			report("reopened for %s, who is %s; the last assignee was %s", agentOrNobody(r.Decision.Assignee), m.statuses[r.Decision.Assignee], agentOrNobody(d.assignee))
 		}
 	default:
 		report("the workload cannot cause this kind of decision")
 	}
-	if r.Type == typeReopened && r.Decision.Kind != kindLast && m.mayKeepAssignee(r, d.assignee) && !d.loose {
+	if r.Type == typeReopened && r.Decision.Kind != kindLast && m.mayKeepAssignee(r, d.assignee) && !d.closeUncertain {
 		report("reopened, but not returned to %s, who could have kept it", d.assignee)
 	}
 	return differences
@@ -121,7 +121,7 @@ func (m *rotationModel) compareWaiting(r *history.Record, report reportFunc) {
 // oldestWaiting returns the oldest conversation that is certain to be waiting, or "".
 func (m *rotationModel) oldestWaiting(t *teamModel) string {
 	for _, id := range t.queue {
-		if !m.conversations[id].loose {
+		if !m.conversations[id].closeUncertain {
 			return id
 		}
 	}
@@ -129,8 +129,8 @@ func (m *rotationModel) oldestWaiting(t *teamModel) string {
 }
 
 func compareSkipped(d *history.Decision, skipped []history.SkippedAgent, report reportFunc) {
-	if shown := skipped[:min(len(skipped), maxSkipsShown)]; !slices.Equal(shown, d.Passed) {
-		report("skipped %v, expected %v", d.Passed, shown)
+	if shown := skipped[:min(len(skipped), maxSkipsShown)]; !slices.Equal(shown, d.Skipped) {
+		report("skipped %v, expected %v", d.Skipped, shown)
 	}
 	counts := map[string]int{}
 	for _, p := range skipped {

@@ -25,11 +25,11 @@ type teamModel struct {
 
 // A conversationModel is the model of one conversation.
 type conversationModel struct {
-	assignee string // the current assignee, or the last one if it is closed
-	excluded string // the agent from whom it was requeued, until it is assigned or closed
-	open     bool
-	begun    bool // at least one decision was made
-	loose    bool // the model cannot tell whether or when it was closed
+	assignee       string // the current assignee, or the last one if it is closed
+	excluded       string // the agent from whom it was requeued, until it is assigned or closed
+	open           bool
+	begun          bool // at least one decision was made
+	closeUncertain bool // the model cannot tell whether or when it was closed
 }
 
 // A stateChange is a change that is not a decision: a presence change or a close.
@@ -67,7 +67,7 @@ func checkRotationAgainstModel(e *indexedRun) *Check {
 			continue
 		}
 		if slices.ContainsFunc(e.Config.Teams, func(t history.Team) bool { return t.Changes && t.ID == r.Team }) {
-			m.conversation(r.Conversation).loose = true // checkOffers covers this team
+			m.conversation(r.Conversation).closeUncertain = true // checkOffers covers this team
 			continue
 		}
 		decisions++
@@ -89,7 +89,7 @@ func checkRotationAgainstModel(e *indexedRun) *Check {
 		m.applyDecision(r)
 	}
 	for id, d := range m.conversations {
-		if row := e.rows[id]; !d.loose && row.Assignee != d.assignee {
+		if row := e.rows[id]; !d.closeUncertain && row.Assignee != d.assignee {
 			check.addViolation("the final assignee of %s is %s, but the decisions assigned it to %s", id, agentOrNobody(row.Assignee), agentOrNobody(d.assignee))
 		}
 	}
@@ -120,16 +120,16 @@ func orderedStateChanges(e *indexedRun, m *rotationModel) []stateChange {
 	var list []stateChange
 	for i := range e.Ops {
 		op := &e.Ops[i]
-		if op.Tries.Again != 0 {
+		if op.Attempts.ResendOf != 0 {
 			continue
 		}
 		switch {
 		case op.Kind == history.Presence && op.Outcome == history.OK:
-			list = append(list, stateChange{atMs: op.Answer.AtMs, revision: op.Answer.Revision, agent: op.Subject.Agent, status: op.Subject.Status})
-		case op.Kind == history.Close && op.Outcome == history.OK && op.Answer.State == "closed" && !op.Tries.Replayed:
-			list = append(list, stateChange{atMs: op.Answer.AtMs, revision: op.Answer.Revision, closed: op.Subject.Conversation})
+			list = append(list, stateChange{atMs: op.Response.AtMs, revision: op.Response.Revision, agent: op.Subject.Agent, status: op.Subject.Status})
+		case op.Kind == history.Close && op.Outcome == history.OK && op.Response.State == "closed" && !op.Attempts.Replayed:
+			list = append(list, stateChange{atMs: op.Response.AtMs, revision: op.Response.Revision, closed: op.Subject.Conversation})
 		case op.Kind == history.Close && (op.Outcome == history.OK || op.Outcome == history.Unknown):
-			m.conversation(op.Subject.Conversation).loose = true
+			m.conversation(op.Subject.Conversation).closeUncertain = true
 		}
 	}
 	slices.SortFunc(list, func(a, b stateChange) int {
@@ -204,7 +204,7 @@ func (m *rotationModel) applyDecision(r *history.Record) {
 
 // ringKey returns the key of the ring that serves inbox.
 func (t *teamModel) ringKey(inbox string) string {
-	if t.PerBox {
+	if t.PerInbox {
 		return inbox
 	}
 	return ""

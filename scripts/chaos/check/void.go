@@ -40,7 +40,7 @@ func CountOverlappingFaults(run *history.Run) (n int) {
 // inconclusiveReasons returns the reasons why a run is void.
 func inconclusiveReasons(run *history.Run) []string {
 	var list []string
-	minimum := func(usEach float64) int { return max(1, int(float64(run.Config.ForUs)/usEach)) }
+	minimum := func(usEach float64) int { return max(1, int(float64(run.Config.DurationUs)/usEach)) }
 	if rate := OpsPerSecond(run); rate < float64(run.Config.Rate) {
 		list = append(list, fmt.Sprintf("%.0f operations per second, need %d", rate, run.Config.Rate))
 	}
@@ -69,7 +69,7 @@ func inconclusiveReasons(run *history.Run) []string {
 	unknown := 0
 	for _, op := range run.Ops {
 		if op.IsWrite() {
-			unknown += op.Tries.Unknown
+			unknown += op.Attempts.Unknown
 		}
 	}
 	if unknown < minimum(usPerUnknown) {
@@ -93,7 +93,7 @@ func tooFewRequests(run *history.Run, minimum int) (list []string) {
 		if op.IsWrite() {
 			kind = write
 		}
-		served[[2]string{op.Answer.Node, kind}]++
+		served[[2]string{op.Response.Node, kind}]++
 	}
 	if run.Config.Batches && batches < minimum {
 		list = append(list, fmt.Sprintf("%d batches succeeded, need %d", batches, minimum))
@@ -130,7 +130,7 @@ func tooFewFaults(run *history.Run, minimum int) (list []string) {
 	if len(run.Config.Nemeses) < 2 {
 		return list
 	}
-	required := int(float64(run.Config.ForUs) / usPerOverlap)
+	required := int(float64(run.Config.DurationUs) / usPerOverlap)
 	if n := CountOverlappingFaults(run); n < required {
 		list = append(list, fmt.Sprintf("%d faults overlapped, need %d", n, required))
 	}

@@ -35,7 +35,7 @@ type Decision struct {
 	CursorBefore string         `json:"cursor_before"`
 	CursorAfter  string         `json:"cursor_after"`
 	Turn         bool           `json:"consumed_turn"`
-	Passed       []SkippedAgent `json:"passed_over"`
+	Skipped      []SkippedAgent `json:"passed_over"`
 	Counts       map[string]int `json:"passed_over_counts"`
 }
 

@@ -25,15 +25,15 @@ type Run struct {
 
 // Config is the configuration of a run.
 type Config struct {
-	Seed     uint64   `json:"seed"`
-	ForUs    int64    `json:"for_us"`
-	Nemeses  []string `json:"nemeses"`
-	Nodes    int      `json:"nodes"`    // voters and read replicas
-	Replicas []string `json:"replicas"` // the machines of the read replicas
-	Rate     int      `json:"rate"`     // minimum operations per second; a slower run is void
-	Teams    []Team   `json:"teams"`
-	Lines    bool     `json:"lines"`   // the nemeses include faults between regions
-	Current  bool     `json:"current"` // every node ran this checkout throughout, so its decisions must be checkable
+	Seed       uint64   `json:"seed"`
+	DurationUs int64    `json:"for_us"`
+	Nemeses    []string `json:"nemeses"`
+	Nodes      int      `json:"nodes"`    // voters and read replicas
+	Replicas   []string `json:"replicas"` // the machines of the read replicas
+	Rate       int      `json:"rate"`     // minimum operations per second; a slower run is void
+	Teams      []Team   `json:"teams"`
+	Lines      bool     `json:"lines"`   // the nemeses include faults between regions
+	Current    bool     `json:"current"` // every node ran this checkout throughout, so its decisions must be checkable
 
 	// The optional endpoints of the binary under test.
 	Watching bool `json:"watching"` // GET /v1/events
@@ -44,11 +44,11 @@ type Config struct {
 
 // A Team is a team as it was set up. It stays that way unless Changes is set.
 type Team struct {
-	ID      string   `json:"id"`
-	Members []string `json:"members"` // in rotation order
-	Inboxes []string `json:"inboxes"`
-	PerBox  bool     `json:"per_inbox"` // each inbox has its own ring
-	Changes bool     `json:"changes"`   // the desk: it requires acceptance, and its members, rule and escalations change
+	ID       string   `json:"id"`
+	Members  []string `json:"members"` // in rotation order
+	Inboxes  []string `json:"inboxes"`
+	PerInbox bool     `json:"per_inbox"` // each inbox has its own ring
+	Changes  bool     `json:"changes"`   // the desk: it requires acceptance, and its members, rule and escalations change
 }
 
 // Operation kinds.
@@ -89,16 +89,16 @@ const (
 
 // An Op is one client operation, including all its retries.
 type Op struct {
-	N       int         `json:"n"` // sequence number, from 1
-	Client  int         `json:"client"`
-	Kind    string      `json:"kind"`
-	Actor   string      `json:"actor"` // unique to this operation, and named in its events
-	Subject OpArguments `json:"subject"`
-	BeginUs int64       `json:"begin_us"`
-	EndUs   int64       `json:"end_us"`
-	Outcome string      `json:"outcome"`
-	Answer  Response    `json:"answer"`
-	Tries   Attempts    `json:"tries"`
+	N        int         `json:"n"` // sequence number, from 1
+	Client   int         `json:"client"`
+	Kind     string      `json:"kind"`
+	Actor    string      `json:"actor"` // unique to this operation, and named in its events
+	Subject  OpArguments `json:"subject"`
+	BeginUs  int64       `json:"begin_us"`
+	EndUs    int64       `json:"end_us"`
+	Outcome  string      `json:"outcome"`
+	Response Response    `json:"answer"`
+	Attempts Attempts    `json:"tries"`
 }
 
 // IsWrite reports whether the operation is a write.
@@ -136,19 +136,19 @@ type Attempts struct {
 	Unknown  int  `json:"unknown,omitempty"`  // attempts with no response or the outcome "unknown"
 	Rejected int  `json:"rejected,omitempty"` // attempts with the outcome "rejected", which can be retried
 	Replayed bool `json:"replayed,omitempty"` // the last response replayed the outcome of an earlier attempt
-	Again    int  `json:"again,omitempty"`    // N of the successful operation that this one resends
+	ResendOf int  `json:"again,omitempty"`    // N of the successful operation that this one resends
 	Resolved int  `json:"resolved,omitempty"` // result of looking up the idempotency key: 200 committed, 409 rejected
 }
 
 // A Fault is one action of the nemesis.
 type Fault struct {
-	Kind     string   `json:"kind"` // one of nemesis.Kinds
-	What     string   `json:"what"` // description
-	Nodes    []string `json:"nodes"`
-	BeginUs  int64    `json:"begin_us"`
-	EndUs    int64    `json:"end_us"`   // when it was healed
-	Overlaps bool     `json:"overlaps"` // another fault was active at the same time
-	Line     bool     `json:"line"`     // it affected the link between a region and all others
+	Kind        string   `json:"kind"` // one of nemesis.Kinds
+	Description string   `json:"what"` // description
+	Nodes       []string `json:"nodes"`
+	BeginUs     int64    `json:"begin_us"`
+	EndUs       int64    `json:"end_us"`   // when it was healed
+	Overlaps    bool     `json:"overlaps"` // another fault was active at the same time
+	Line        bool     `json:"line"`     // it affected the link between a region and all others
 
 	Outcome string `json:"outcome,omitempty"` // description of its effect
 	Damaged string `json:"damaged,omitempty"` // the node whose files were damaged or rolled back
@@ -157,10 +157,10 @@ type Fault struct {
 
 // An Exit is a server exit that the nemesis did not request.
 type Exit struct {
-	Node string `json:"node"`
-	AtUs int64  `json:"at_us"`
-	How  string `json:"how"`
-	Said string `json:"said"` // the end of its output
+	Node   string `json:"node"`
+	AtUs   int64  `json:"at_us"`
+	How    string `json:"how"`
+	Output string `json:"said"` // the end of its output
 }
 
 // A Term is the first observation of a Raft term with a leader.

@@ -44,7 +44,7 @@ type jepsenOp struct {
 func WriteJepsen(dir string, run *Run) error {
 	ops := map[string][]jepsenOp{"assignment": nil, "register": nil, "append": nil}
 	for _, op := range run.Ops {
-		if op.Tries.Again == 0 { // a resent request is not a new operation
+		if op.Attempts.ResendOf == 0 { // a resent request is not a new operation
 			ops["assignment"] = append(ops["assignment"], op.toJepsenOp())
 		}
 	}
@@ -67,8 +67,8 @@ func WriteJepsen(dir string, run *Run) error {
 }
 
 func (o *Op) toJepsenOp() jepsenOp {
-	return jepsenOp{Span{o.Client, o.BeginUs, o.EndUs, o.Outcome, o.Answer.Node, o.Answer.Code}, ednKeyword(o.Kind),
-		map[string]any{"request": o.Subject}, map[string]any{"request": o.Subject, "response": o.Answer}, o.IsWrite()}
+	return jepsenOp{Span{o.Client, o.BeginUs, o.EndUs, o.Outcome, o.Response.Node, o.Response.Code}, ednKeyword(o.Kind),
+		map[string]any{"request": o.Subject}, map[string]any{"request": o.Subject, "response": o.Response}, o.IsWrite()}
 }
 
 // toJepsenOp shapes register operations for Knossos' cas-register under jepsen.independent, and
@@ -122,7 +122,7 @@ func jepsenEntries(ops []jepsenOp, faults []Fault) []jepsenEntry {
 	}
 	for _, f := range faults {
 		start := jepsenEntry{Time: f.BeginUs * 1000, Type: "info", Process: ednKeyword("nemesis"), F: ednKeyword("start-" + f.Kind),
-			Value: map[string]any{"what": f.What, "nodes": f.Nodes}}
+			Value: map[string]any{"what": f.Description, "nodes": f.Nodes}}
 		stop := start
 		stop.Time, stop.F = f.EndUs*1000, ednKeyword("stop-"+f.Kind)
 		// Jepsen logs each step of a nemesis twice, as its invocation and its completion.

@@ -13,11 +13,11 @@ func TestWriteJepsen(t *testing.T) {
 		return Span{Client: client, BeginUs: begin, EndUs: end, Outcome: outcome}
 	}
 	run := &Run{
-		Faults: []Fault{{Kind: "kill", What: "kill -9 all", Nodes: []string{"n1"}, BeginUs: 20, EndUs: 21}},
+		Faults: []Fault{{Kind: "kill", Description: "kill -9 all", Nodes: []string{"n1"}, BeginUs: 20, EndUs: 21}},
 		Ops: []Op{
-			{Kind: Close, Subject: OpArguments{Conversation: "c1"}, BeginUs: 1, EndUs: 2, Outcome: OK, Answer: Response{Node: "n1", AtMs: 1790000000000}},
-			{Kind: Close, BeginUs: 3, EndUs: 4, Outcome: OK, Tries: Attempts{Again: 1}},
-			{Kind: Read, BeginUs: 5, EndUs: 6, Outcome: Unknown, Answer: Response{Code: `Get "x": EOF`}},
+			{Kind: Close, Subject: OpArguments{Conversation: "c1"}, BeginUs: 1, EndUs: 2, Outcome: OK, Response: Response{Node: "n1", AtMs: 1790000000000}},
+			{Kind: Close, BeginUs: 3, EndUs: 4, Outcome: OK, Attempts: Attempts{ResendOf: 1}},
+			{Kind: Read, BeginUs: 5, EndUs: 6, Outcome: Unknown, Response: Response{Code: `Get "x": EOF`}},
 		},
 		KeyOps: []KeyOp{
 			{Span: span(1, 2, 3, OK), Kind: RegisterRead},

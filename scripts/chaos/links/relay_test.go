@@ -45,9 +45,9 @@ func TestRelay(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	here, there, other := newFakeDevice(), newFakeDevice(), newFakeDevice()
-	relay := StartRelay(Options{RoundTripTimes: rtts}, Host{netip.MustParseAddr("10.0.0.1"), 0, here},
-		Host{netip.MustParseAddr("10.0.0.2"), 1, there}, Host{netip.MustParseAddr("10.0.0.3"), 1, other})
+	local, remote, other := newFakeDevice(), newFakeDevice(), newFakeDevice()
+	relay := StartRelay(Options{RoundTripTimes: rtts}, Host{netip.MustParseAddr("10.0.0.1"), 0, local},
+		Host{netip.MustParseAddr("10.0.0.2"), 1, remote}, Host{netip.MustParseAddr("10.0.0.3"), 1, other})
 	next := uint32(0)
 	send := func() {
 		data := make([]byte, 24)
@@ -55,16 +55,16 @@ func TestRelay(t *testing.T) {
 		copy(data[16:], []byte{10, 0, 0, 2})
 		binary.BigEndian.PutUint32(data[20:], next)
 		next++
-		here.out <- data
+		local.out <- data
 	}
 	began := time.Now()
 	nothing := []byte{6 << 4} // a truncated IPv6 packet, which is ignored
-	here.out <- nothing
+	local.out <- nothing
 	for range 50 {
 		send()
 	}
 	for want := range uint32(50) {
-		if got := binary.BigEndian.Uint32((<-there.in)[20:]); got != want {
+		if got := binary.BigEndian.Uint32((<-remote.in)[20:]); got != want {
 			t.Fatalf("packet %d came in place of %d", got, want)
 		}
 	}
@@ -74,16 +74,16 @@ func TestRelay(t *testing.T) {
 
 	heal := relay.DegradeLink(1, LinkFault{DropInbound: true})
 	send()
-	here.out <- nothing
+	local.out <- nothing
 	heal()
 	send()
-	if got := binary.BigEndian.Uint32((<-there.in)[20:]); got != 51 {
+	if got := binary.BigEndian.Uint32((<-remote.in)[20:]); got != 51 {
 		t.Errorf("packet %d came, want 51: the one before was sent to a deaf region", got)
 	}
 	if err := relay.Close(); err != nil {
 		t.Error(err)
 	}
-	if len(other.in)+len(there.in) > 0 {
+	if len(other.in)+len(remote.in) > 0 {
 		t.Error("packets came that were not sent to this host")
 	}
 }

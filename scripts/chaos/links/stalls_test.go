@@ -10,8 +10,8 @@ import (
 // TestStalledFlowKeepsOrder checks that other connections overtake a stalled one, which keeps its order and
 // loses nothing.
 func TestStalledFlowKeepsOrder(t *testing.T) {
-	here, there := newFakeDevice(), newFakeDevice()
-	relay := StartRelay(Options{RoundTripTimes: RoundTripTimes{{0}}}, Host{netip.MustParseAddr("10.0.0.1"), 0, here}, Host{netip.MustParseAddr("10.0.0.2"), 0, there})
+	local, remote := newFakeDevice(), newFakeDevice()
+	relay := StartRelay(Options{RoundTripTimes: RoundTripTimes{{0}}}, Host{netip.MustParseAddr("10.0.0.1"), 0, local}, Host{netip.MustParseAddr("10.0.0.2"), 0, remote})
 	defer relay.Close()
 	const headers = 40
 	send := func(port uint16, payload string) {
@@ -19,12 +19,12 @@ func TestStalledFlowKeepsOrder(t *testing.T) {
 		data[0], data[9], data[32] = 4<<4|5, 6, 5<<4
 		copy(data[12:], []byte{10, 0, 0, 1, 10, 0, 0, 2})
 		binary.BigEndian.PutUint16(data[20:], port)
-		here.out <- append(data, payload...)
+		local.out <- append(data, payload...)
 	}
 	expect := func(payloads ...string) {
 		t.Helper()
 		for _, want := range payloads {
-			if got := string((<-there.in)[headers:]); got != want {
+			if got := string((<-remote.in)[headers:]); got != want {
 				t.Fatalf("%q arrived, want %q", got, want)
 			}
 		}

@@ -13,10 +13,10 @@ import (
 	"github.com/hanwen/go-fuse/v2/fuse"
 )
 
-// Paths locate a disk. Backing and Limbo must be on the same file system. Mount is the mount
+// Paths locate a disk. Backing and Trash must be on the same file system. Mount is the mount
 // point that the database uses, and Control is the socket that Dial connects to.
 type Paths struct {
-	Backing, Limbo, Mount, Control string
+	Backing, Trash, Mount, Control string
 }
 
 // A controlRequest is a request from a Client, sent as one line of JSON.
@@ -39,15 +39,15 @@ type controlResponse struct {
 // a newline to ready once the disk is usable. The database must run in another process.
 func Serve(p Paths, alive io.Reader, ready io.Writer) (err error) {
 	// An earlier process may have left files there, under names that this one will use.
-	if err := os.RemoveAll(p.Limbo); err != nil {
-		return fmt.Errorf("empty %s: %w", p.Limbo, err)
+	if err := os.RemoveAll(p.Trash); err != nil {
+		return fmt.Errorf("empty %s: %w", p.Trash, err)
 	}
-	for _, dir := range []string{p.Backing, p.Limbo, p.Mount} {
+	for _, dir := range []string{p.Backing, p.Trash, p.Mount} {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
 			return fmt.Errorf("create the directories of a disk: %w", err)
 		}
 	}
-	d := newDisk(p.Backing, p.Limbo)
+	d := newDisk(p.Backing, p.Trash)
 	root := &fs.LoopbackRoot{Path: p.Backing}
 	//nolint:staticcheck // what replaces it wraps the nodes below the root, and not the root
 	root.NewNode = func(data *fs.LoopbackRoot, _ *fs.Inode, _ string, _ *syscall.Stat_t) fs.InodeEmbedder {

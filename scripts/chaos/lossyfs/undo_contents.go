@@ -62,10 +62,10 @@ type undoRecord struct {
 	size   int64  // file size before the write
 }
 
-func newDisk(backing, limbo string) *disk {
+func newDisk(backing, trash string) *disk {
 	d := &disk{backing: backing, counts: &Counts{}}
 	d.contents = contentUndoLogs{files: map[uint64]*fileUndoLog{}, counts: d.counts}
-	d.names = directoryUndoLog{limbo: limbo, contents: &d.contents, counts: d.counts}
+	d.names = directoryUndoLog{trash: trash, contents: &d.contents, counts: d.counts}
 	return d
 }
 

@@ -16,17 +16,17 @@ import (
 type directoryChange struct {
 	pending []uint64     // inodes of the unsynced directories
 	undo    func() error // called in the reverse order of the changes
-	limbo   string       // file to delete once the change is durable, or empty
+	trash   string       // file to delete once the change is durable, or empty
 }
 
 // directoryUndoLog is the undo log of unsynced directory changes, oldest first. The disk's mu guards it.
 // Each method makes a change and records how to undo it.
 type directoryUndoLog struct {
-	limbo    string // directory for removed files that a rollback may restore
-	ops      []directoryChange
-	minted   int // counter for file names in limbo
-	contents *contentUndoLogs
-	counts   *Counts
+	trash      string // directory for removed files that a rollback may restore
+	ops        []directoryChange
+	trashCount int // counter for file names in limbo
+	contents   *contentUndoLogs
+	counts     *Counts
 }
 
 func (n *directoryUndoLog) create(path string, flags int, mode uint32) (*os.File, error) {
@@ -58,11 +58,11 @@ func (n *directoryUndoLog) mkdir(path string, mode uint32) error {
 }
 
 func (n *directoryUndoLog) unlink(path string) error {
-	limbo := n.newTrashPath()
-	if err := os.Rename(path, limbo); err != nil {
+	trash := n.newTrashPath()
+	if err := os.Rename(path, trash); err != nil {
 		return err
 	}
-	return n.recordChange(func() error { return os.Rename(limbo, path) }, limbo, filepath.Dir(path))
+	return n.recordChange(func() error { return os.Rename(trash, path) }, trash, filepath.Dir(path))
 }
 
 func (n *directoryUndoLog) rmdir(path string) error {
@@ -83,35 +83,35 @@ func (n *directoryUndoLog) rmdir(path string) error {
 }
 
 func (n *directoryUndoLog) rename(from, to string) error {
-	limbo := ""
+	trash := ""
 	if st, err := os.Lstat(to); err == nil && st.Mode().IsRegular() {
-		limbo = n.newTrashPath()
-		if err := os.Link(to, limbo); err != nil {
+		trash = n.newTrashPath()
+		if err := os.Link(to, trash); err != nil {
 			return err
 		}
 	}
 	if err := syscall.Rename(from, to); err != nil {
-		if limbo != "" {
-			err = errors.Join(err, os.Remove(limbo))
+		if trash != "" {
+			err = errors.Join(err, os.Remove(trash))
 		}
 		return err
 	}
 	undo := func() error {
-		if err := os.Rename(to, from); err != nil || limbo == "" {
+		if err := os.Rename(to, from); err != nil || trash == "" {
 			return err
 		}
-		return os.Rename(limbo, to)
+		return os.Rename(trash, to)
 	}
-	return n.recordChange(undo, limbo, filepath.Dir(from), filepath.Dir(to))
+	return n.recordChange(undo, trash, filepath.Dir(from), filepath.Dir(to))
 }
 
 func (n *directoryUndoLog) newTrashPath() string {
-	n.minted++
-	return filepath.Join(n.limbo, strconv.Itoa(n.minted))
+	n.trashCount++
+	return filepath.Join(n.trash, strconv.Itoa(n.trashCount))
 }
 
-func (n *directoryUndoLog) recordChange(undo func() error, limbo string, dirs ...string) error {
-	op := directoryChange{undo: undo, limbo: limbo}
+func (n *directoryUndoLog) recordChange(undo func() error, trash string, dirs ...string) error {
+	op := directoryChange{undo: undo, trash: trash}
 	for _, dir := range dirs {
 		var st syscall.Stat_t
 		if err := syscall.Stat(dir, &st); err != nil {
@@ -136,7 +136,7 @@ func (n *directoryUndoLog) markDirSynced(inode uint64) error {
 			kept = append(kept, op)
 			continue
 		}
-		errs = append(errs, n.deleteFromTrash(op.limbo))
+		errs = append(errs, n.deleteFromTrash(op.trash))
 	}
 	clear(n.ops[len(kept):])
 	n.ops = kept
@@ -144,15 +144,15 @@ func (n *directoryUndoLog) markDirSynced(inode uint64) error {
 }
 
 // deleteFromTrash deletes a file from limbo, and its undo log if that was its last link.
-func (n *directoryUndoLog) deleteFromTrash(limbo string) error {
-	if limbo == "" {
+func (n *directoryUndoLog) deleteFromTrash(trash string) error {
+	if trash == "" {
 		return nil
 	}
 	var st syscall.Stat_t
-	if err := syscall.Lstat(limbo, &st); err == nil && st.Nlink == 1 {
+	if err := syscall.Lstat(trash, &st); err == nil && st.Nlink == 1 {
 		n.contents.dropLog(st.Ino)
 	}
-	return os.Remove(limbo)
+	return os.Remove(trash)
 }
 
 func (n *directoryUndoLog) rollBack(random *rand.Rand, torn bool) error {

@@ -26,7 +26,7 @@ func (s delayFaults) stallConnections() *fault {
 		return s.delaySnapshot(s.Testbed.Voters)
 	}
 	f := &fault{description: "delayed connections and votes", duration: beyondTimeout + time.Second}
-	w := &stallPolicy{faultGenerator: s.faultGenerator, drawn: map[links.Flow]time.Time{}, nextElection: time.Now().Add(time.Second)}
+	w := &stallPolicy{faultGenerator: s.faultGenerator, lastConsidered: map[links.Flow]time.Time{}, nextElection: time.Now().Add(time.Second)}
 	f.inject = func() error { return s.Testbed.StallConnections(w.stall) }
 	f.heal = func() error {
 		err := s.Testbed.StallConnections(nil)
@@ -71,11 +71,11 @@ func (s delayFaults) delaySnapshot(replica int) *fault {
 // A stallPolicy decides which connections stall. Only the relay calls it.
 type stallPolicy struct {
 	faultGenerator
-	drawn         map[links.Flow]time.Time // when each flow was last considered for a stall
-	nextElection  time.Time
-	muted         int // the leader whose messages are delayed until mutedUntil
-	mutedUntil    time.Time
-	stalls, votes int
+	lastConsidered map[links.Flow]time.Time // when each flow was last considered for a stall
+	nextElection   time.Time
+	muted          int // the leader whose messages are delayed until mutedUntil
+	mutedUntil     time.Time
+	stalls, votes  int
 }
 
 func (w *stallPolicy) stall(from int, flow links.Flow, payload []byte) time.Duration {
@@ -102,16 +102,16 @@ func (w *stallPolicy) choose(from int, flow links.Flow, payload []byte) time.Dur
 	case vote && w.random.IntN(3) == 0:
 		w.votes++
 		return randomBetween(w.random, shortest, time.Second)
-	case now.Sub(w.drawn[flow]) < time.Second: // a busy flow stalls no more often than a quiet one
+	case now.Sub(w.lastConsidered[flow]) < time.Second: // a busy flow stalls no more often than a quiet one
 		return 0
 	}
-	w.drawn[flow] = now
-	switch dice := w.random.IntN(100); {
-	case dice >= 12:
+	w.lastConsidered[flow] = now
+	switch roll := w.random.IntN(100); {
+	case roll >= 12:
 		return 0
-	case w.stalls == 0 || dice == 0:
+	case w.stalls == 0 || roll == 0:
 		return beyondTimeout
-	case dice < 3:
+	case roll < 3:
 		return randomBetween(w.random, 500*time.Millisecond, 3*time.Second)
 	default:
 		return randomBetween(w.random, shortest, 500*time.Millisecond)

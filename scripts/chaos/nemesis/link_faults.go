@@ -23,12 +23,12 @@ func (s linkFaults) degradeLink(kind string) *fault {
 		whose = " (with the leader)"
 	}
 	f := &fault{nodes: regions.Nodes(region)}
-	var strain links.LinkFault
-	f.description, f.duration, strain = s.pickLinkFault(kind)
+	var linkFault links.LinkFault
+	f.description, f.duration, linkFault = s.pickLinkFault(kind)
 	f.description = fmt.Sprintf("%s%s %s", testbed.RegionName(region), whose, f.description)
 	heal := func() {}
 	f.inject = func() error {
-		heal = regions.DegradeLink(region, strain)
+		heal = regions.DegradeLink(region, linkFault)
 		return nil
 	}
 	f.heal = func() error {

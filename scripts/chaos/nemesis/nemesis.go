@@ -58,7 +58,7 @@ type fault struct {
 	heal        func() error
 	record      history.Fault
 	err         error // of begin and end
-	over        atomic.Bool
+	ended       atomic.Bool
 }
 
 const (
@@ -73,11 +73,11 @@ const (
 // A scheduler schedules the faults of a run. A single goroutine starts all of them.
 type scheduler struct {
 	faultGenerator
-	deck     []string // kinds that have not run in this round
-	decks    int      // rounds started
-	active   []*fault
-	ended    chan *fault
-	deadline time.Time
+	remainingKinds []string // kinds that have not run in this round
+	rounds         int      // rounds started
+	active         []*fault
+	ended          chan *fault
+	deadline       time.Time
 }
 
 // Run injects faults for o.Length, and heals them all before it returns. Cancelling ctx ends it
@@ -85,7 +85,7 @@ type scheduler struct {
 func Run(ctx context.Context, o Options) (err error) {
 	s := &scheduler{faultGenerator: faultGenerator{Options: o, ctx: ctx, random: rand.New(rand.NewPCG(o.Seed, 99)), damaged: &damagedNode{}},
 		ended: make(chan *fault, maxConcurrentFaults), deadline: time.Now().Add(o.Length)}
-	lasting, enough := context.WithCancel(ctx)
+	runCtx, enough := context.WithCancel(ctx)
 	defer enough()
 	next := time.Now().Add(s.randomPause())
 	for tick := time.NewTicker(pollInterval); err == nil && ctx.Err() == nil && !s.isDone(); {
@@ -93,20 +93,20 @@ func Run(ctx context.Context, o Options) (err error) {
 		case f := <-s.ended:
 			err = s.finishFault(f)
 		case <-tick.C:
-			if len(s.active) < maxConcurrentFaults && time.Now().After(next) && s.startNextFault(lasting) {
+			if len(s.active) < maxConcurrentFaults && time.Now().After(next) && s.startNextFault(runCtx) {
 				next = time.Now().Add(s.randomPause())
 			}
 		}
 	}
 	enough()
-	for len(s.active) > 0 || err == nil && s.startRepair(lasting) {
+	for len(s.active) > 0 || err == nil && s.startRepair(runCtx) {
 		err = errors.Join(err, s.finishFault(<-s.ended))
 	}
 	return err
 }
 
 func (s *scheduler) isDone() bool {
-	return time.Now().After(s.deadline) && (s.decks > 1 || s.decks == 1 && len(s.deck) == 0)
+	return time.Now().After(s.deadline) && (s.rounds > 1 || s.rounds == 1 && len(s.remainingKinds) == 0)
 }
 
 // randomPause returns a random pause between the starts of two faults.
@@ -116,29 +116,29 @@ func (s *scheduler) randomPause() time.Duration {
 
 // startNextFault starts a fault of the first kind in the deck that is compatible with the active faults,
 // and reports whether it started one.
-func (s *scheduler) startNextFault(lasting context.Context) bool {
-	if s.startRepair(lasting) {
+func (s *scheduler) startNextFault(runCtx context.Context) bool {
+	if s.startRepair(runCtx) {
 		return true
 	}
-	if len(s.deck) == 0 {
-		s.deck, s.decks = slices.Clone(s.Kinds), s.decks+1
-		s.random.Shuffle(len(s.deck), func(i, j int) { s.deck[i], s.deck[j] = s.deck[j], s.deck[i] })
-		if at := slices.Index(s.deck, Delay); at > 0 && s.decks == 1 { // its longest stalls need most of a short run
-			s.deck[0], s.deck[at] = s.deck[at], s.deck[0]
+	if len(s.remainingKinds) == 0 {
+		s.remainingKinds, s.rounds = slices.Clone(s.Kinds), s.rounds+1
+		s.random.Shuffle(len(s.remainingKinds), func(i, j int) { s.remainingKinds[i], s.remainingKinds[j] = s.remainingKinds[j], s.remainingKinds[i] })
+		if at := slices.Index(s.remainingKinds, Delay); at > 0 && s.rounds == 1 { // its longest stalls need most of a short run
+			s.remainingKinds[0], s.remainingKinds[at] = s.remainingKinds[at], s.remainingKinds[0]
 		}
 	}
 	const draws = 20
-	for at, kind := range s.deck {
+	for at, kind := range s.remainingKinds {
 		// These take many seconds and cannot be cut short.
-		if s.decks > 1 && (mayDestroyLog(kind) || kind == Delay) && time.Until(s.deadline) < 3*minFaultDuration {
+		if s.rounds > 1 && (mayDestroyLog(kind) || kind == Delay) && time.Until(s.deadline) < 3*minFaultDuration {
 			continue
 		}
 		for range draws {
-			if !s.startFault(lasting, kind, s.fork().newFault(kind)) {
+			if !s.startFault(runCtx, kind, s.fork().newFault(kind)) {
 				continue
 			}
-			s.deck = slices.Delete(s.deck, at, at+1)
-			if s.decks == 1 && time.Until(s.deadline) < minFaultDuration {
+			s.remainingKinds = slices.Delete(s.remainingKinds, at, at+1)
+			if s.rounds == 1 && time.Until(s.deadline) < minFaultDuration {
 				s.deadline = time.Now().Add(minFaultDuration)
 			}
 			return true
@@ -148,9 +148,9 @@ func (s *scheduler) startNextFault(lasting context.Context) bool {
 }
 
 // startRepair starts replacing a damaged node that exited after its fault had ended.
-func (s *scheduler) startRepair(lasting context.Context) bool {
+func (s *scheduler) startRepair(runCtx context.Context) bool {
 	at, ok := s.damaged.node(s.Testbed)
-	return ok && s.damaged.hasExited(s.Testbed) && s.startFault(lasting, Damage, dataDirFaults{s.fork()}.replaceDamagedNode(at))
+	return ok && s.damaged.hasExited(s.Testbed) && s.startFault(runCtx, Damage, dataDirFaults{s.fork()}.replaceDamagedNode(at))
 }
 
 // conflictsWithActive reports whether f would undo or wait for an active fault, or whether the two together
@@ -183,8 +183,8 @@ func areMutuallyExclusive(a, b string) bool {
 func isNetworkFault(kind string) bool { return kind == Partition || slices.Contains(LinkKinds, kind) }
 
 // startFault starts a fault unless it clashes. The fault arrives at s.ended when it is healed.
-func (s *scheduler) startFault(lasting context.Context, kind string, f *fault) bool {
-	f.record.Kind, f.record.What, f.record.BeginUs, f.record.Line = kind, f.description, s.Clock(), slices.Contains(LinkKinds, kind)
+func (s *scheduler) startFault(runCtx context.Context, kind string, f *fault) bool {
+	f.record.Kind, f.record.Description, f.record.BeginUs, f.record.Line = kind, f.description, s.Clock(), slices.Contains(LinkKinds, kind)
 	if s.conflictsWithActive(f) {
 		return false
 	}
@@ -194,18 +194,18 @@ func (s *scheduler) startFault(lasting context.Context, kind string, f *fault) b
 	s.OnBegin(f.record)
 	f.err = f.inject()
 	for _, other := range s.active {
-		if !other.over.Load() { // the other fault may have ended during f.begin
+		if !other.ended.Load() { // the other fault may have ended during f.begin
 			other.record.Overlaps, f.record.Overlaps = true, true
 		}
 	}
 	s.active = append(s.active, f)
 	go func() {
 		if f.err == nil {
-			sleep(lasting, f.duration)
+			sleep(runCtx, f.duration)
 			f.err = f.heal()
 		}
 		f.record.EndUs = s.Clock()
-		f.over.Store(true)
+		f.ended.Store(true)
 		s.ended <- f
 	}()
 	return true

@@ -51,8 +51,8 @@ func (s partitionFaults) randomPartition() *fault {
 func (s partitionFaults) isolate(side []int) error {
 	var errs []error
 	for _, here := range side {
-		for _, there := range s.otherNodes(side...) {
-			errs = append(errs, s.Testbed.DropPacketsTo(here, there), s.Testbed.DropPacketsTo(there, here))
+		for _, other := range s.otherNodes(side...) {
+			errs = append(errs, s.Testbed.DropPacketsTo(here, other), s.Testbed.DropPacketsTo(other, here))
 		}
 	}
 	return errors.Join(errs...)

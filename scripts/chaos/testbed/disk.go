@@ -16,7 +16,7 @@ import (
 // DiskPaths returns the paths of the disk that is stored in dir.
 func DiskPaths(dir string) lossyfs.Paths {
 	return lossyfs.Paths{
-		Backing: filepath.Join(dir, "backing"), Limbo: filepath.Join(dir, "limbo"),
+		Backing: filepath.Join(dir, "backing"), Trash: filepath.Join(dir, "limbo"),
 		Mount: filepath.Join(dir, "mount"), Control: filepath.Join(dir, "control"),
 	}
 }

@@ -70,14 +70,14 @@ func (n *network) build() error {
 		{"link", "set", bridge, "up"},
 	}
 	for at := range n.count {
-		ns, here, there := n.namespace(at), n.vethName(at), fmt.Sprintf("rc%dp%d", n.run, at+1)
+		ns, here, peer := n.namespace(at), n.vethName(at), fmt.Sprintf("rc%dp%d", n.run, at+1)
 		steps = append(steps, [][]string{
 			{"netns", "add", ns},
-			{"link", "add", here, "type", "veth", "peer", "name", there},
-			{"link", "set", there, "netns", ns},
+			{"link", "add", here, "type", "veth", "peer", "name", peer},
+			{"link", "set", peer, "netns", ns},
 			{"link", "set", here, "master", bridge, "up"},
-			{"-n", ns, "addr", "add", n.address(at) + "/24", "dev", there},
-			{"-n", ns, "link", "set", there, "up"},
+			{"-n", ns, "addr", "add", n.address(at) + "/24", "dev", peer},
+			{"-n", ns, "link", "set", peer, "up"},
 			{"-n", ns, "link", "set", "lo", "up"},
 		}...)
 	}
@@ -144,13 +144,13 @@ func runInNamespace(namespace string, act func() error) error {
 		return fmt.Errorf("open the current network namespace: %w", err)
 	}
 	defer home.Close()
-	there, err := os.Open(filepath.Join("/run/netns", namespace))
+	peer, err := os.Open(filepath.Join("/run/netns", namespace))
 	if err != nil {
 		runtime.UnlockOSThread()
 		return fmt.Errorf("open a network namespace: %w", err)
 	}
-	defer there.Close()
-	if err := unix.Setns(int(there.Fd()), unix.CLONE_NEWNET); err != nil {
+	defer peer.Close()
+	if err := unix.Setns(int(peer.Fd()), unix.CLONE_NEWNET); err != nil {
 		runtime.UnlockOSThread()
 		return fmt.Errorf("enter network namespace %s: %w", namespace, err)
 	}

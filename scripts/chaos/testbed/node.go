@@ -25,7 +25,7 @@ type node struct {
 	args      []string // the binary, then the flags that never change
 	log       string
 	clock     string // path of the clock offset file; see SkewClock
-	onExit    func(node, how, output string)
+	onExit    func(node, exitReason, output string)
 	disk      disk
 
 	mu         sync.Mutex
@@ -78,13 +78,13 @@ func (n *node) start() {
 		defer close(l.ended)
 		for {
 			from := n.logSize()
-			how := n.runOnce(l)
+			exitReason := n.runOnce(l)
 			select {
 			case <-l.quit:
 				return
 			default:
 			}
-			n.onExit(n.identity().id, how, n.logTail(from))
+			n.onExit(n.identity().id, exitReason, n.logTail(from))
 			n.mu.Lock()
 			n.current.exits++
 			n.mu.Unlock()

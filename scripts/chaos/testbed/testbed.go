@@ -28,7 +28,7 @@ type Options struct {
 
 	// OnExit is called when a server exits unexpectedly, with its exit status and the end of its
 	// output. It may be called from any goroutine.
-	OnExit func(node, how, output string)
+	OnExit func(node, exitReason, output string)
 }
 
 // A Testbed is a test cluster on this machine. Nodes are numbered from 0. Several goroutines may use

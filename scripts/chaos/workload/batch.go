@@ -61,7 +61,7 @@ func (r request) encode() ([]byte, error) {
 // parseBatchResponse parses the response to a batch into op and returns the outcome. Unless every
 // line has a definite outcome, the outcome is unknown and the whole batch is retried.
 func parseBatchResponse(op *history.Op, lines int, data []byte) string {
-	a := &op.Answer
+	a := &op.Response
 	outcome, replayed := history.OK, true
 	in := json.NewDecoder(bytes.NewReader(data))
 	for at := range lines {
@@ -73,7 +73,7 @@ func parseBatchResponse(op *history.Op, lines int, data []byte) string {
 		}
 		if err := in.Decode(&row); err != nil || row.Status >= 500 || row.Status == http.StatusTooManyRequests {
 			a.Status, a.Code = row.Status, fmt.Sprintf("line %d has no outcome", at+1)
-			op.Tries.Unknown++
+			op.Attempts.Unknown++
 			return history.Unknown
 		}
 		if at == 0 {
@@ -85,6 +85,6 @@ func parseBatchResponse(op *history.Op, lines int, data []byte) string {
 		}
 		a.Index, replayed = row.Index, replayed && row.Replayed
 	}
-	op.Tries.Replayed = replayed
+	op.Attempts.Replayed = replayed
 	return outcome
 }

@@ -107,7 +107,7 @@ func (c *client) retry(op *history.Op, r request, timeout time.Duration) {
 	defer cancel()
 	body, err := r.encode()
 	if err != nil {
-		op.Answer.Code = err.Error()
+		op.Response.Code = err.Error()
 	}
 	home := c.pickFirstNode()
 	for try := 0; ; try++ {
@@ -116,7 +116,7 @@ func (c *client) retry(op *history.Op, r request, timeout time.Duration) {
 		if op.Outcome == history.OK || op.Outcome == history.Rejected {
 			break
 		}
-		if op.Tries.Unknown > 0 && c.load.o.Config.Resolves && r.lines == nil && c.random.IntN(4) == 0 {
+		if op.Attempts.Unknown > 0 && c.load.o.Config.Resolves && r.lines == nil && c.random.IntN(4) == 0 {
 			c.resolveByIdempotencyKey(ctx, op, at, r)
 		}
 		wait := 20*time.Millisecond<<min(try, 4) + time.Duration(c.random.IntN(50))*time.Millisecond
@@ -128,7 +128,7 @@ func (c *client) retry(op *history.Op, r request, timeout time.Duration) {
 			break
 		}
 	}
-	if op.Outcome != history.OK && op.Outcome != history.Rejected && op.Tries.Unknown > 0 {
+	if op.Outcome != history.OK && op.Outcome != history.Rejected && op.Attempts.Unknown > 0 {
 		op.Outcome = history.Unknown
 	}
 }
@@ -137,10 +137,10 @@ func (c *client) retry(op *history.Op, r request, timeout time.Duration) {
 func (c *client) sendOnce(ctx context.Context, op *history.Op, at int, r request, body []byte) string {
 	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
 	defer cancel()
-	op.Answer = history.Response{Node: c.load.o.Names[at]}
+	op.Response = history.Response{Node: c.load.o.Names[at]}
 	req, err := http.NewRequestWithContext(ctx, r.method, c.load.o.Servers[at]+r.path, bytes.NewReader(body))
 	if err != nil {
-		op.Answer.Code = err.Error()
+		op.Response.Code = err.Error()
 		return history.Unsent
 	}
 	req.GetBody = nil // disable automatic retries in net/http
@@ -160,10 +160,10 @@ func (c *client) sendOnce(ctx context.Context, op *history.Op, at int, r request
 		return c.outcomeWithoutResponse(op, err)
 	}
 	defer resp.Body.Close()
-	op.Tries.Sent++
+	op.Attempts.Sent++
 	data, err := io.ReadAll(io.LimitReader(resp.Body, responseMaxBytes))
 	if err != nil {
-		op.Tries.Unknown++
+		op.Attempts.Unknown++
 		return history.Unknown
 	}
 	if r.received != nil {
@@ -178,13 +178,13 @@ func (c *client) sendOnce(ctx context.Context, op *history.Op, at int, r request
 // outcomeWithoutResponse returns the outcome of an attempt without a response: Unsent if the connection could not
 // be opened, otherwise Unknown.
 func (c *client) outcomeWithoutResponse(op *history.Op, err error) string {
-	op.Answer.Code = err.Error()
+	op.Response.Code = err.Error()
 	var dial *net.OpError
 	if errors.As(err, &dial) && dial.Op == "dial" {
 		return history.Unsent
 	}
-	op.Tries.Sent++
-	op.Tries.Unknown++
+	op.Attempts.Sent++
+	op.Attempts.Unknown++
 	return history.Unknown
 }
 
@@ -192,14 +192,14 @@ func (c *client) outcomeWithoutResponse(op *history.Op, err error) string {
 func parseResponse(op *history.Op, resp *http.Response, data []byte) string {
 	var s responseBody
 	err := json.Unmarshal(data, &s)
-	a := &op.Answer
+	a := &op.Response
 	a.Status, a.Code = resp.StatusCode, s.Code
 	a.Index, _ = strconv.ParseUint(resp.Header.Get("Rondo-Index"), 10, 64)
-	op.Tries.Replayed = resp.Header.Get("Idempotency-Replayed") == "true"
+	op.Attempts.Replayed = resp.Header.Get("Idempotency-Replayed") == "true"
 	switch {
 	case resp.StatusCode < 300 && err != nil:
 		a.Code = fmt.Sprintf("not JSON: %v", err)
-		op.Tries.Unknown++
+		op.Attempts.Unknown++
 		return history.Unknown
 	case resp.StatusCode < 300:
 		s.copyTo(a)
@@ -209,10 +209,10 @@ func parseResponse(op *history.Op, resp *http.Response, data []byte) string {
 		return history.OK
 	case resp.StatusCode >= 500 || resp.StatusCode == http.StatusTooManyRequests:
 		if s.Outcome == "rejected" {
-			op.Tries.Rejected++
+			op.Attempts.Rejected++
 			return history.Unsent
 		}
-		op.Tries.Unknown++
+		op.Attempts.Unknown++
 		return history.Unknown
 	default:
 		return history.Rejected
@@ -269,8 +269,8 @@ func (c *client) resolveByIdempotencyKey(ctx context.Context, op *history.Op, at
 	}
 	switch became.Outcome {
 	case "committed":
-		op.Tries.Resolved = http.StatusOK
+		op.Attempts.Resolved = http.StatusOK
 	case "rejected":
-		op.Tries.Resolved = http.StatusConflict
+		op.Attempts.Resolved = http.StatusConflict
 	}
 }

@@ -74,7 +74,7 @@ func (s *keyspace) perform(c *client, op history.KeyOp, n int) string {
 	op.Client, op.BeginUs = c.number, c.load.o.Clock()
 	last := &history.Op{Actor: fmt.Sprintf("system:%s-%d", s.name, n)}
 	op.Outcome = c.sendKeyOp(&op, last, fmt.Sprintf("/v1/contacts/%s-%d", s.name, op.Key))
-	op.EndUs, op.Node, op.Code = c.load.o.Clock(), last.Answer.Node, last.Answer.Code
+	op.EndUs, op.Node, op.Code = c.load.o.Clock(), last.Response.Node, last.Response.Code
 	c.load.o.Record.AppendKeyOp(op)
 	return op.Outcome
 }
@@ -94,7 +94,7 @@ func (c *client) sendKeyOp(op *history.KeyOp, last *history.Op, path string) str
 		case op.Kind == history.ListAppend:
 			values = append(current, op.Value)
 		case !slices.Equal(current, []int{op.Expect}):
-			last.Answer.Code = "value_mismatch"
+			last.Response.Code = "value_mismatch"
 			return history.Rejected
 		}
 		write.header = precondition
@@ -112,8 +112,8 @@ func (c *client) readKey(last *history.Op, path string) (values []int, precondit
 		precondition = http.Header{"If-Match": {header.Get("ETag")}}
 		_ = json.Unmarshal(body, &contact) // try reports a body that is not JSON
 	}}, nil)
-	if last.Answer.Status == http.StatusNotFound && last.Answer.Code == "not_found" {
-		last.Answer.Code = ""
+	if last.Response.Status == http.StatusNotFound && last.Response.Code == "not_found" {
+		last.Response.Code = ""
 		return nil, http.Header{"If-None-Match": {"*"}}, true
 	}
 	for field := range strings.SplitSeq(contact.Name, " ") {

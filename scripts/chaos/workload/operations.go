@@ -106,9 +106,9 @@ var writeMix = []struct {
 
 // performRandomWrite performs a random write.
 func performRandomWrite(c *client) {
-	dice := c.random.IntN(100)
+	roll := c.random.IntN(100)
 	for _, m := range writeMix {
-		if dice < m.until {
+		if roll < m.until {
 			m.act(c)
 			return
 		}
@@ -121,7 +121,7 @@ func (c *client) maybeResend(first *history.Op, r request) {
 		return
 	}
 	op := *first
-	op.BeginUs, op.Outcome, op.Answer, op.Tries = c.load.o.Clock(), "", history.Response{}, history.Attempts{Again: first.N}
+	op.BeginUs, op.Outcome, op.Response, op.Attempts = c.load.o.Clock(), "", history.Response{}, history.Attempts{ResendOf: first.N}
 	c.perform(&op, r)
 }
 
@@ -138,10 +138,10 @@ func (c *client) put(p *pool, item poolItem) {
 }
 
 func (c *client) trackOpened(op *history.Op) {
-	if op.Outcome != history.OK || op.Answer.Conversation == "" {
+	if op.Outcome != history.OK || op.Response.Conversation == "" {
 		return
 	}
-	item := poolItem{op.Answer.Conversation, op.Subject.Inbox}
+	item := poolItem{op.Response.Conversation, op.Subject.Inbox}
 	c.put(&c.load.state.open, item)
 	if item.inbox == ManualInbox {
 		c.put(&c.load.state.unowned, item)

@@ -178,7 +178,7 @@ func (t *progressCounter) add(op *history.Op) {
 	if op.Outcome != history.Unsent {
 		t.sum.Ended++
 	}
-	t.sum.Unknown += op.Tries.Unknown
+	t.sum.Unknown += op.Attempts.Unknown
 	if op.IsWrite() && op.Outcome == history.OK {
 		t.sum.Acked++
 		if t.sum.AckedUs > 0 {

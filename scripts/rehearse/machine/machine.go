@@ -18,8 +18,8 @@ import (
 // operator is the unprivileged user, with sudo, that runs commands.
 const operator = "kim"
 
-// questions is the number of prompts that one call to Run can answer.
-const questions = 100
+// maxPrompts is the number of prompts that one call to Run can answer.
+const maxPrompts = 100
 
 // bootTimeout bounds how long a machine may take until systemd has started everything.
 const bootTimeout = time.Minute
@@ -144,7 +144,7 @@ func (m *Machine) runAsRoot(program ...string) (string, error) {
 	}
 	args := append([]string{"--target", first, "--mount", "--uts", "--ipc", "--net", "--pid", "--cgroup", "--root", "--wd", "--", "/usr/bin/env", "-i", "PATH=/usr/sbin:/usr/bin", "LC_ALL=C.UTF-8"}, program...)
 	cmd := exec.Command("nsenter", args...)
-	cmd.Stdin = strings.NewReader(strings.Repeat("\n", questions))
+	cmd.Stdin = strings.NewReader(strings.Repeat("\n", maxPrompts))
 	out, err := cmd.CombinedOutput()
 	return string(out), err
 }

@@ -92,12 +92,12 @@ func (r *Network) dial(ctx context.Context, network, address string) (net.Conn, 
 		return nil, err
 	}
 	defer home.Close()
-	there, err := os.Open(filepath.Join("/run/netns", r.namespace))
+	target, err := os.Open(filepath.Join("/run/netns", r.namespace))
 	if err != nil {
 		return nil, err
 	}
-	defer there.Close()
-	if err := unix.Setns(int(there.Fd()), unix.CLONE_NEWNET); err != nil {
+	defer target.Close()
+	if err := unix.Setns(int(target.Fd()), unix.CLONE_NEWNET); err != nil {
 		return nil, fmt.Errorf("enter the network of the room: %w", err)
 	}
 	conn, err := new(net.Dialer).DialContext(ctx, network, address)

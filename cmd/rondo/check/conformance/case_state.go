@@ -52,10 +52,10 @@ type concurrentAttempt struct {
 
 // caseConversations are the conversations of a case.
 type caseConversations struct {
-	ids     []string     // conversation 1 is at 0
-	batch   []jsonObject // responses of the last step that opened conversations
-	open    int          // messages in the last burst that opened a conversation
-	numbers int          // senders generated so far
+	ids         []string     // conversation 1 is at 0
+	batch       []jsonObject // responses of the last step that opened conversations
+	open        int          // messages in the last burst that opened a conversation
+	senderCount int          // senders generated so far
 }
 
 // rememberConversation records the conversation in a response, unless it is already known.

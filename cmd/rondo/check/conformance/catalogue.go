@@ -17,18 +17,18 @@ var caseFiles embed.FS
 type Verdict string
 
 const (
-	AsIs     Verdict = "as is"      // passes as written
-	AnOption Verdict = "an option"  // passes with a setting that the case enables
-	Differs  Verdict = "differs"    // Rondo behaves differently, and the case shows how
-	CanNot   Verdict = "cannot be"  // impossible by design; not run
-	NotNow   Verdict = "not now"    // not supported; not run
-	Later    Verdict = "later"      // depends on a feature that is not built yet; not run
-	OnlyTest Verdict = "transcript" // cannot run on a live cluster; covered by a test
+	VerdictAsIs           Verdict = "as is"      // passes as written
+	VerdictWithOption     Verdict = "an option"  // passes with a setting that the case enables
+	VerdictDiffers        Verdict = "differs"    // Rondo behaves differently, and the case shows how
+	VerdictImpossible     Verdict = "cannot be"  // impossible by design; not run
+	VerdictUnsupported    Verdict = "not now"    // not supported; not run
+	VerdictPlanned        Verdict = "later"      // depends on a feature that is not built yet; not run
+	VerdictTranscriptOnly Verdict = "transcript" // cannot run on a live cluster; covered by a test
 )
 
-var notRunVerdicts = []Verdict{CanNot, NotNow, Later, OnlyTest}
+var notRunVerdicts = []Verdict{VerdictImpossible, VerdictUnsupported, VerdictPlanned, VerdictTranscriptOnly}
 
-var verdicts = []Verdict{AsIs, AnOption, Differs, CanNot, NotNow, Later, OnlyTest}
+var verdicts = []Verdict{VerdictAsIs, VerdictWithOption, VerdictDiffers, VerdictImpossible, VerdictUnsupported, VerdictPlanned, VerdictTranscriptOnly}
 
 // A Case is an entry of the catalogue (K1, K2, ...), or covers a requirement that no entry does
 // and takes its id (S1.10). It is immutable once loaded.
@@ -36,7 +36,7 @@ type Case struct {
 	ID      string // K7, S1.10
 	Title   string
 	Verdict Verdict
-	Reason  string // explains every verdict except AsIs and AnOption
+	Reason  string // explains every verdict except VerdictAsIs and VerdictWithOption
 	Text    string // the file as written; empty for cases without a file of their own
 	steps   []step
 }
@@ -110,7 +110,7 @@ func (c *Case) sortKey() int {
 
 // parseCase reads one file. Its steps begin with given, when, then or and.
 func parseCase(file, text string) (*Case, error) {
-	c := &Case{Verdict: AsIs, Text: text}
+	c := &Case{Verdict: VerdictAsIs, Text: text}
 	bad := func(line int, format string, args ...any) error {
 		return fmt.Errorf("%s:%d: %s", file, line, fmt.Sprintf(format, args...))
 	}
@@ -164,7 +164,7 @@ func (c *Case) parseVerdict(text string) error {
 		return fmt.Errorf("unknown verdict %q: use one of %q", name, verdicts)
 	}
 	c.Verdict, c.Reason = Verdict(name), reason
-	if c.Reason == "" && c.Verdict != AsIs && c.Verdict != AnOption {
+	if c.Reason == "" && c.Verdict != VerdictAsIs && c.Verdict != VerdictWithOption {
 		return fmt.Errorf("the verdict %q needs a reason after a colon", name)
 	}
 	return nil

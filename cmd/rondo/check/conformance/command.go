@@ -159,17 +159,17 @@ func (r *commandFlags) loadPreset() error {
 // runCases runs the cases and prints each result as it completes.
 func (r *commandFlags) runCases(cmd *cobra.Command, cases []*Case) ([]Result, error) {
 	out, o := cmd.OutOrStdout(), r.options
-	shown := newProgressDisplay(cmd.ErrOrStderr(), len(cases))
+	display := newProgressDisplay(cmd.ErrOrStderr(), len(cases))
 	var broken error
-	o.OnStart = shown.show
+	o.OnStart = display.show
 	o.OnDone = func(result Result) {
-		shown.hide()
+		display.hide()
 		if r.format == "text" && broken == nil {
 			_, broken = io.WriteString(out, result.formatLine())
 		}
 	}
 	results, err := Run(cmd.Context(), o, cases)
-	shown.hide()
+	display.hide()
 	switch {
 	case err != nil:
 	case r.format == "json":

@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// wanted lists the cases that must have steps.
-const wanted = `K1 K2 K3 K4 K5 K6 K7 K8 K9 K10 K11 K12 K13 K14 K15 K16 K17 K18 K19 K20 K21 K22 K23 K25 K26 K27 K28 K29 K30 K31 K32
+// requiredCases lists the cases that must have steps.
+const requiredCases = `K1 K2 K3 K4 K5 K6 K7 K8 K9 K10 K11 K12 K13 K14 K15 K16 K17 K18 K19 K20 K21 K22 K23 K25 K26 K27 K28 K29 K30 K31 K32
 	K33 K35 K36 K37 K38 K39 K40 K42 K47 K48 K49 K50 K51 K52 K53 K54 K55 K56 K57 K59 K60 K61 K62 K63 K64 K65 K66 K67 K68 K69
 	K70 K71 K72 K73 K74 K75 K76 K77 K78 K79 K81 K82 K83 K84 K85 K86 K87 K88 K89 K90 K91 K92 K94 K95 K97 K99 K100 K102 K103 K104 K105
 	K106 K107 K108 K109 K110 K111 K112 K113 K114 S1.10 S1.15 S2.6 S2.7 S2.8 S2.12 S2.14 S2.17 S3.2 S3.3 S3.11 S3.21 S3.25 S3.26 S3.29 S4.3
@@ -36,7 +36,7 @@ func TestCatalogueIsComplete(t *testing.T) {
 	if len(list) < catalogueSize {
 		t.Errorf("%d cases, want %d and more", len(list), catalogueSize)
 	}
-	if want := strings.Fields(wanted); !slices.Equal(runs, want) {
+	if want := strings.Fields(requiredCases); !slices.Equal(runs, want) {
 		t.Errorf("cases with steps are %v, want %v", runs, want)
 	}
 }

@@ -117,7 +117,7 @@ func mergeObjects(below, above jsonObject) jsonObject {
 	both := maps.Clone(below)
 	for name, value := range above {
 		object, is := value.(jsonObject)
-		if under, too := both[name].(jsonObject); is && too {
+		if under, inBoth := both[name].(jsonObject); is && inBoth {
 			value = mergeObjects(under, object)
 		}
 		both[name] = value
@@ -131,8 +131,8 @@ func putPresetRules(ctx context.Context, w *caseState, inbox, team string) error
 	if w.preset == nil || w.last.rejection != nil {
 		return nil
 	}
-	answered := w.last
-	defer func() { w.last = answered }()
+	original := w.last
+	defer func() { w.last = original }()
 	settings, err := w.preset.preset.Fill(w.id("teams", team), w.id("inboxes", inbox), w.preset.admin)
 	if err != nil {
 		return fmt.Errorf("fill in preset %s: %w", w.preset.preset.Name, err)

@@ -34,7 +34,7 @@ func (r Result) formatLine() string {
 		}
 		fmt.Fprintf(&b, "        its ids begin with %s\n", r.Prefix)
 	}
-	for _, left := range r.Left {
+	for _, left := range r.Leftovers {
 		fmt.Fprintf(&b, "      left behind: %s\n", indent(left))
 	}
 	return b.String()
@@ -66,36 +66,36 @@ func countOutcomes(results []Result) map[Outcome]int {
 
 // A resultView is the JSON form of a Result.
 type resultView struct {
-	ID      string   `json:"id"`
-	Title   string   `json:"title"`
-	Verdict Verdict  `json:"verdict"`
-	Reason  *string  `json:"reason"`
-	Outcome Outcome  `json:"outcome"`
-	Seconds float64  `json:"seconds"`
-	Prefix  *string  `json:"prefix"`
-	Failure *Failure `json:"failure"`
-	Left    []string `json:"left_behind"`
+	ID        string   `json:"id"`
+	Title     string   `json:"title"`
+	Verdict   Verdict  `json:"verdict"`
+	Reason    *string  `json:"reason"`
+	Outcome   Outcome  `json:"outcome"`
+	Seconds   float64  `json:"seconds"`
+	Prefix    *string  `json:"prefix"`
+	Failure   *Failure `json:"failure"`
+	Leftovers []string `json:"left_behind"`
 }
 
 func writeJSON(out io.Writer, results []Result) error {
-	shown := struct {
+	report := struct {
 		Passed int          `json:"passed"`
 		Failed int          `json:"failed"`
 		NotRun int          `json:"not_run"`
 		Cases  []resultView `json:"cases"`
 	}{Cases: []resultView{}}
 	counts := countOutcomes(results)
-	shown.Passed, shown.Failed, shown.NotRun = counts[Passed], counts[Failed], counts[NotRun]
+	report.Passed, report.Failed, report.NotRun = counts[Passed], counts[Failed], counts[NotRun]
 	for _, r := range results {
-		shown.Cases = append(shown.Cases, resultView{
+		report.Cases = append(report.Cases, resultView{
 			ID: r.Case.ID, Title: r.Case.Title, Verdict: r.Case.Verdict, Reason: orNull(r.Case.Reason), Outcome: r.Outcome,
-			Seconds: r.Duration.Seconds(), Prefix: orNull(r.Prefix), Failure: r.Failure, Left: append([]string{}, r.Left...),
+			Seconds: r.Duration.Seconds(), Prefix: orNull(r.Prefix), Failure: r.Failure, Leftovers: append([]string{}, r.Leftovers...),
 		})
 	}
 	encoder := json.NewEncoder(out)
 	encoder.SetEscapeHTML(false)
 	encoder.SetIndent("", "  ")
-	return encoder.Encode(shown)
+	return encoder.Encode(report)
 }
 
 func orNull(s string) *string {

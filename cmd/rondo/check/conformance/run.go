@@ -52,12 +52,12 @@ const (
 
 // A Result is the result of one case.
 type Result struct {
-	Case     *Case
-	Outcome  Outcome
-	Duration time.Duration
-	Prefix   string   // prefix of the ids that the case created
-	Failure  *Failure // set if Outcome is Failed
-	Left     []string // clean-up failures
+	Case      *Case
+	Outcome   Outcome
+	Duration  time.Duration
+	Prefix    string   // prefix of the ids that the case created
+	Failure   *Failure // set if Outcome is Failed
+	Leftovers []string // clean-up failures
 }
 
 // Run runs the cases and returns their results in order. A failed case is not an error; an error
@@ -143,7 +143,7 @@ func (o *Options) runCase(ctx context.Context, c *clusterClient, k *Case, run st
 		r.Outcome = Failed
 	}
 	if !o.Keep {
-		r.Left = cleanUpCase(ctx, w)
+		r.Leftovers = cleanUpCase(ctx, w)
 	}
 	return r
 }
@@ -211,20 +211,20 @@ func cleanUpCase(ctx context.Context, w *caseState) (left []string) {
 // deleted while another refers to it, and references have no cycles.
 func deleteResources(ctx context.Context, w *caseState, paths []string) (left []string) {
 	for {
-		var stay []string
+		var leftovers []string
 		left = nil
 		for _, path := range paths {
 			// 405: an older release that cannot delete this resource.
 			err := w.doIgnoringStatuses(ctx, http.MethodDelete, path, nil, http.StatusNotFound, http.StatusMethodNotAllowed)
 			if err != nil {
-				stay = append(stay, path)
+				leftovers = append(leftovers, path)
 				left = append(left, err.Error())
 			}
 		}
-		if len(stay) == 0 || len(stay) == len(paths) || ctx.Err() != nil {
+		if len(leftovers) == 0 || len(leftovers) == len(paths) || ctx.Err() != nil {
 			return left
 		}
-		paths = stay
+		paths = leftovers
 	}
 }
 

@@ -122,8 +122,8 @@ func TestKeepOptionAndUnexpectedRejection(t *testing.T) {
 			closed++
 		}
 	}
-	if closed != 0 || len(results[0].Left)+len(results[1].Left) != 0 {
-		t.Errorf("%d conversations were closed and %v tried, want all kept", closed, results[0].Left)
+	if closed != 0 || len(results[0].Leftovers)+len(results[1].Leftovers) != 0 {
+		t.Errorf("%d conversations were closed and %v tried, want all kept", closed, results[0].Leftovers)
 	}
 }
 

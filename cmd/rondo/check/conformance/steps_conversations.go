@@ -146,9 +146,9 @@ func undoAssignment(ctx context.Context, w *caseState, a []string) error {
 // addMessageStep adds a message to a conversation as the named agent.
 func addMessageStep(direction string) func(context.Context, *caseState, []string) error {
 	return func(ctx context.Context, w *caseState, a []string) error {
-		w.caseConversations.numbers++
+		w.caseConversations.senderCount++
 		return w.sendConversationAction(ctx, w.agentActor(a[0]), http.MethodPost, a[1], "messages",
-			jsonObject{"id": w.prefix + "m" + strconv.Itoa(w.caseConversations.numbers), "direction": direction})
+			jsonObject{"id": w.prefix + "m" + strconv.Itoa(w.caseConversations.senderCount), "direction": direction})
 	}
 }
 
@@ -158,9 +158,9 @@ func sendFirstOutboundMessage(ctx context.Context, w *caseState, a []string) err
 	if err != nil {
 		return err
 	}
-	w.caseConversations.numbers++
+	w.caseConversations.senderCount++
 	response, _, err := w.sendWrite(ctx, w.agentActor(a[0]), http.MethodPost, "/v1/inboxes/"+inbox+"/messages", jsonObject{
-		"id": w.prefix + "m" + strconv.Itoa(w.caseConversations.numbers), "direction": "outbound", "to": jsonObject{"address": w.contactAddress(a[1])},
+		"id": w.prefix + "m" + strconv.Itoa(w.caseConversations.senderCount), "direction": "outbound", "to": jsonObject{"address": w.contactAddress(a[1])},
 	})
 	if err == nil && w.last.rejection == nil {
 		w.setLastBatch([]jsonObject{response})

@@ -68,7 +68,7 @@ func fieldCondition(field, op, value string) jsonObject {
 func setRuleCondition(ctx context.Context, w *caseState, a []string) error {
 	return updateRuleDraft(ctx, w, a[0], func(body jsonObject) {
 		all := []jsonObject{fieldCondition(a[1], a[2], a[3])}
-		if when, asks := body["when"].(jsonObject); asks {
+		if when, hasCondition := body["when"].(jsonObject); hasCondition {
 			before, _ := when["all"].([]jsonObject)
 			all = append(slices.Clone(before), all...)
 		}
@@ -124,9 +124,9 @@ func addRuleBranchStep(ctx context.Context, w *caseState, a []string) error {
 }
 
 func addRuleAvailabilityBranch(ctx context.Context, w *caseState, a []string) error {
-	somebody := fieldCondition("team.eligible", "is", "true")
-	somebody["of"] = w.id("teams", a[2])
-	return addRuleStep(ctx, w, a[0], w.branchStepBody(somebody, a[1], a[3]))
+	anyEligible := fieldCondition("team.eligible", "is", "true")
+	anyEligible["of"] = w.id("teams", a[2])
+	return addRuleStep(ctx, w, a[0], w.branchStepBody(anyEligible, a[1], a[3]))
 }
 
 func (w *caseState) branchStepBody(condition jsonObject, team, other string) jsonObject {

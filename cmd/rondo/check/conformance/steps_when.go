@@ -53,7 +53,7 @@ func (w *caseState) inboxID(name string) (string, error) {
 
 // ensureDefaultContact creates the default contact on first use.
 func (w *caseState) ensureDefaultContact(ctx context.Context) (string, error) {
-	if _, there := w.bodies[w.resourcePath("contacts", defaultContact)]; !there {
+	if _, exists := w.bodies[w.resourcePath("contacts", defaultContact)]; !exists {
 		if err := givenContact(ctx, w, []string{defaultContact, ""}); err != nil {
 			return "", err
 		}
@@ -120,15 +120,15 @@ func openOutbound(ctx context.Context, w *caseState, a []string) error {
 
 // messageBody returns the body of a message with an id that is unique to this case.
 func (w *caseState) messageBody(who string) jsonObject {
-	w.caseConversations.numbers++
+	w.caseConversations.senderCount++
 	if who == "an unknown number" {
-		w.registerID("contacts", "the same number", fmt.Sprint("unknown", w.caseConversations.numbers))
+		w.registerID("contacts", "the same number", fmt.Sprint("unknown", w.caseConversations.senderCount))
 		who = "the same number"
 	}
 	if contact, ok := cutContactName(who); ok {
 		who = contact
 	}
-	return jsonObject{"id": w.prefix + "m" + strconv.Itoa(w.caseConversations.numbers), "direction": "inbound", "from": jsonObject{"address": w.contactAddress(who)}}
+	return jsonObject{"id": w.prefix + "m" + strconv.Itoa(w.caseConversations.senderCount), "direction": "inbound", "from": jsonObject{"address": w.contactAddress(who)}}
 }
 
 func cutContactName(who string) (string, bool) {

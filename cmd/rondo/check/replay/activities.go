@@ -18,18 +18,18 @@ const NoActivity = "none"
 // canonicalActivity returns the format's spelling of activity if it matches the closing or taking
 // activity, ignoring case.
 func (f Format) canonicalActivity(activity string) string {
-	for _, ours := range []string{f.Closed, f.Taken} {
-		if strings.EqualFold(activity, ours) || sheet.NormalizeName(activity) == sheet.NormalizeName(ours) && sheet.NormalizeName(ours) != "" {
-			return ours
+	for _, configured := range []string{f.Closed, f.Taken} {
+		if strings.EqualFold(activity, configured) || sheet.NormalizeName(activity) == sheet.NormalizeName(configured) && sheet.NormalizeName(configured) != "" {
+			return configured
 		}
 	}
 	return activity
 }
 
 // CheckActivities rejects a log in which no case is closed, because every case would stay open
-// forever. The taking activity is required only if the user named it in asked. says summarises
+// forever. The taking activity is required only if the user named it in requested. says summarises
 // the result for the user.
-func (l *Log) CheckActivities(asked Format) (message string, err error) {
+func (l *Log) CheckActivities(requested Format) (message string, err error) {
 	events := map[string]int{}
 	for _, e := range l.Events {
 		events[e.Activity]++
@@ -48,7 +48,7 @@ func (l *Log) CheckActivities(asked Format) (message string, err error) {
 		return message + fmt.Sprintf(", taken by %q (%s)", taken, formatThousands(int64(events[taken]))), nil
 	case taken == NoActivity:
 		return message + ", no taking activity", nil
-	case asked.Taken != "":
+	case requested.Taken != "":
 		return "", cli.UsageErrorf("no case is taken by %q: set --taken-activity to the activity that takes a case (or %s); the log has: %s", taken, NoActivity, formatActivities(events))
 	default:
 		return message + fmt.Sprintf("; no case is taken by %q, so the original assignments are unknown: set --taken-activity; the log has: %s", taken, formatActivities(events)), nil

@@ -25,7 +25,7 @@ func TestGoodHistoriesPass(t *testing.T) {
 			order = append(order, fmt.Sprintf("a%d", i))
 		}
 		s := newHistoryBuilder(order...)
-		s.loose = func() uint64 { return rapid.Uint64Range(0, 3).Draw(t, "loose") }
+		s.indexSlack = func() uint64 { return rapid.Uint64Range(0, 3).Draw(t, "loose") }
 		open := []string{}
 		for i := range rapid.IntRange(1, 80).Draw(t, "steps") {
 			agent := order[rapid.IntRange(0, len(order)-1).Draw(t, "agent")]

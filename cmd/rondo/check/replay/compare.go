@@ -94,9 +94,9 @@ func hasDifferentValues(list []int) bool {
 type strategyRun struct {
 	strategy string
 	*replayer
-	played   []CompletedStep
-	duration time.Duration
-	timeline Timeline
+	completed []CompletedStep
+	duration  time.Duration
+	timeline  Timeline
 }
 
 // compareStrategies replays the log once per strategy, concurrently, each with its own agents, team and
@@ -195,13 +195,13 @@ func (c *strategyRun) run(ctx context.Context) error {
 		return fmt.Errorf("set up the replay: %w", err)
 	}
 	started := time.Now()
-	played, err := c.playInOrder(ctx)
-	c.played, c.duration = played, time.Since(started)
+	completed, err := c.playInOrder(ctx)
+	c.completed, c.duration = completed, time.Since(started)
 	return err
 }
 
 func (c *strategyRun) fetchTimeline(ctx context.Context) error {
 	history, err := c.fetchHistory(ctx)
-	c.timeline = Timeline{History: history, Strategy: c.strategy, Capacity: c.capacity, Weights: c.weights, Steps: c.played}
+	c.timeline = Timeline{History: history, Strategy: c.strategy, Capacity: c.capacity, Weights: c.weights, Steps: c.completed}
 	return err
 }

@@ -72,10 +72,10 @@ func TestCompareMatchesKnownResult(t *testing.T) {
 		if o.Conversations != 7 || o.AssignedAtOnce != 3 || o.Waited != 2 || o.ClosedWaiting != 1 || o.StillWaiting != 1 || o.FoundAllFull != 4 {
 			t.Errorf("%s: %+v", s.Strategy, o)
 		}
-		if o.WaitOfAll != (WaitStats{5, 0, 9000, 9000}) || o.WaitOfWaited != (WaitStats{2, 2400, 9000, 9000}) || o.InVain != (WaitStats{2, 1800, 7200, 7200}) {
-			t.Errorf("%s: all %+v, waited %+v, in vain %+v", s.Strategy, o.WaitOfAll, o.WaitOfWaited, o.InVain)
+		if o.WaitOfAll != (WaitStats{5, 0, 9000, 9000}) || o.WaitOfWaited != (WaitStats{2, 2400, 9000, 9000}) || o.NeverAssigned != (WaitStats{2, 1800, 7200, 7200}) {
+			t.Errorf("%s: all %+v, waited %+v, in vain %+v", s.Strategy, o.WaitOfAll, o.WaitOfWaited, o.NeverAssigned)
 		}
-		if got := fmt.Sprint(o.Bars); got != "[{at once 3} {up to 1 minute 0} {up to 1 hour 1} {up to 4 hours 1} {up to 1 day 0} {up to 1 week 0} {longer 0} {never assigned 2}]" {
+		if got := fmt.Sprint(o.Histogram); got != "[{at once 3} {up to 1 minute 0} {up to 1 hour 1} {up to 4 hours 1} {up to 1 day 0} {up to 1 week 0} {longer 0} {never assigned 2}]" {
 			t.Errorf("%s: %s", s.Strategy, got)
 		}
 		if s.MostOpen != 1 || len(s.Agents) != 2 || s.Agents[0].Assigned != 3 || s.Agents[1].Assigned != 2 || *s.Agents[0].ReallyTaken != 4 || s.Agents[1].MostOpen != 1 {
@@ -228,7 +228,7 @@ func TestComparisonTextFitsWidth(t *testing.T) {
 	r := &Comparison{Log: LogReport{Tickets: 12_345}, Capacity: new(40)}
 	for _, s := range []string{RoundRobin, LeastOpen, Weighted} {
 		r.Strategies = append(r.Strategies, StrategyReport{Strategy: s,
-			Outcome: Outcome{Conversations: 12_345, Bars: []HistogramBucket{{"at once", 12_345}, {"never assigned", 1}}, WaitOfAll: WaitStats{1, 42, 86400, 1e7}},
+			Outcome: Outcome{Conversations: 12_345, Histogram: []HistogramBucket{{"at once", 12_345}, {"never assigned", 1}}, WaitOfAll: WaitStats{1, 42, 86400, 1e7}},
 			Agents:  []AgentWorkload{{Name: strings.Repeat("long ", 20), ReallyTaken: new(1_234), Weight: new(10), Assigned: 1_234, MostOpen: 40}}})
 	}
 	var b bytes.Buffer
@@ -274,13 +274,13 @@ func wantTimeline(t *testing.T, path, strategy string, capacity int, want Outcom
 	for _, step := range plan.Steps {
 		switch step.Kind {
 		case Available:
-			s.makeAvailable(order[step.Of])
+			s.makeAvailable(order[step.SubjectIndex])
 		case Unavailable:
-			s.makeUnavailable(order[step.Of])
+			s.makeUnavailable(order[step.SubjectIndex])
 		case Arrive:
-			s.addArrival(plan.Tickets[step.Of].ID)
+			s.addArrival(plan.Tickets[step.SubjectIndex].ID)
 		case Close:
-			s.addClose(plan.Tickets[step.Of].ID)
+			s.addClose(plan.Tickets[step.SubjectIndex].ID)
 		}
 		s.steps[len(s.steps)-1].At = step.At
 	}

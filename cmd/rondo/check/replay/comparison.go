@@ -72,10 +72,10 @@ func newStrategyReport(c *strategyRun) StrategyReport {
 	list, findings := c.timeline.decisionsWithSteps(), CheckTimeline(c.timeline)
 	s := StrategyReport{Strategy: c.strategy, OK: findings.OK(), Team: c.team, Inbox: c.inbox, Seconds: round(c.duration.Seconds(), 3),
 		Outcome: measureWaits(c.timeline, list), Checks: findings.Checks, Verified: findings.Verified}
-	had := holdIntervalsByAgent(c.timeline, list)
+	intervals := holdIntervalsByAgent(c.timeline, list)
 	for i, a := range c.plan.Agents {
-		peak, _ := maxOverlap(had[a.ID])
-		row := AgentWorkload{ID: a.ID, Name: a.Name, Assigned: len(had[a.ID]), MostOpen: peak}
+		peak, _ := maxOverlap(intervals[a.ID])
+		row := AgentWorkload{ID: a.ID, Name: a.Name, Assigned: len(intervals[a.ID]), MostOpen: peak}
 		if a.Taken > 0 {
 			row.ReallyTaken = new(a.Taken)
 		}

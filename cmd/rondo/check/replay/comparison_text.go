@@ -90,8 +90,8 @@ func (r *Comparison) writeOutcomes(b *strings.Builder) {
 	number("all available agents at capacity", func(s StrategyReport) int { return s.FoundAllFull })
 	times("wait, all assigned", func(s StrategyReport) WaitStats { return s.WaitOfAll })
 	times("wait, queued only", func(s StrategyReport) WaitStats { return s.WaitOfWaited })
-	if r.anyStrategy(func(s StrategyReport) bool { return s.InVain.Count > 0 }) {
-		times("wait, never assigned", func(s StrategyReport) WaitStats { return s.InVain })
+	if r.anyStrategy(func(s StrategyReport) bool { return s.NeverAssigned.Count > 0 }) {
+		times("wait, never assigned", func(s StrategyReport) WaitStats { return s.NeverAssigned })
 	}
 	number("peak open per agent", func(s StrategyReport) int { return s.MostOpen })
 	spread("  min / median / max over agents", func(a AgentWorkload) int { return a.MostOpen })
@@ -112,7 +112,7 @@ func (r *Comparison) anyStrategy(is func(StrategyReport) bool) bool {
 func (r *Comparison) writeHistogram(b *strings.Builder) {
 	peak := 1
 	for _, s := range r.Strategies {
-		for _, bar := range s.Bars {
+		for _, bar := range s.Histogram {
 			peak = max(peak, bar.Count)
 		}
 	}
@@ -124,15 +124,15 @@ func (r *Comparison) writeHistogram(b *strings.Builder) {
 		heads = append(heads, fmt.Sprintf("%-28s", s.Strategy))
 	}
 	line("waited", heads)
-	for i := range r.Strategies[0].Bars {
+	for i := range r.Strategies[0].Histogram {
 		var cells []string
 		for _, s := range r.Strategies {
-			n := s.Bars[i].Count
+			n := s.Histogram[i].Count
 			// Round up, so that small counts stay visible.
 			width := (n*barMaxWidth + peak - 1) / peak
 			cells = append(cells, fmt.Sprintf("%-28s", strings.TrimLeft(strings.Repeat("█", width)+" "+formatThousands(int64(n)), " ")))
 		}
-		line(r.Strategies[0].Bars[i].Waited, cells)
+		line(r.Strategies[0].Histogram[i].Waited, cells)
 	}
 }
 

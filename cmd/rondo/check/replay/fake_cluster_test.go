@@ -123,7 +123,7 @@ func (f *fakeCluster) handleWrite(r *http.Request, body map[string]any) fakeResp
 		m.openTicket(id)
 		return fakeResponse{201, map[string]any{"conversation": map[string]any{"id": id}, "decision": decisionJSON(m.decisions[len(m.decisions)-1])}}
 	case len(parts) == 3 && parts[2] == "close":
-		m := f.findModel(func(m *teamModel) bool { return m.ends[parts[1]] != nil })
+		m := f.findModel(func(m *teamModel) bool { return m.finalStates[parts[1]] != nil })
 		if m == nil {
 			return fakeResponse{404, problemBody("not_found")}
 		}
@@ -186,12 +186,12 @@ func (f *fakeCluster) handleRead(r *http.Request) fakeResponse {
 		}
 	case "/v1/conversations":
 		var ids []string
-		for id := range m.ends {
+		for id := range m.finalStates {
 			ids = append(ids, id)
 		}
 		slices.Sort(ids)
 		for _, id := range ids {
-			end := m.ends[id]
+			end := m.finalStates[id]
 			c := map[string]any{"id": id, "status": end.Status, "assignee": nil, "assignment": nil}
 			if end.Assignee != "" {
 				c["assignee"] = end.Assignee

@@ -65,11 +65,11 @@ func (f Format) columns() ([]sheet.Column, error) {
 	}
 	d := DefaultFormat()
 	list := []sheet.Column{{Name: d.Case, Aliases: caseNames}, {Name: d.Activity, Aliases: activityNames}, {Name: d.Resource, Aliases: resourceNames}, {Name: d.Time, Aliases: timeNames}}
-	for i, asked := range []struct{ name, flag string }{{f.Case, "--case-column"}, {f.Activity, "--activity-column"}, {f.Resource, "--resource-column"}, {f.Time, "--time-column"}} {
-		if asked.name != "" {
-			list[i] = sheet.Column{Name: asked.name}
+	for i, requested := range []struct{ name, flag string }{{f.Case, "--case-column"}, {f.Activity, "--activity-column"}, {f.Resource, "--resource-column"}, {f.Time, "--time-column"}} {
+		if requested.name != "" {
+			list[i] = sheet.Column{Name: requested.name}
 		}
-		list[i].Flag = asked.flag
+		list[i].Flag = requested.flag
 	}
 	names, optional := f.Attributes, f.Attributes == nil
 	if optional {
@@ -91,15 +91,15 @@ type Event struct {
 // A Log is an event log in memory, sorted by time. Events with equal times keep their file
 // order.
 type Log struct {
-	Format     Format // with the detected names
-	Events     []Event
-	Attributes map[string]map[string]string // by case: column to value, from the first event
-	Found      string                       // human-readable description of the detected format
+	Format      Format // with the detected names
+	Events      []Event
+	Attributes  map[string]map[string]string // by case: column to value, from the first event
+	Description string                       // human-readable description of the detected format
 }
 
 // printDetectedFormat prints the detected format.
 func (l *Log) printDetectedFormat(stderr io.Writer) {
-	for message := range strings.SplitSeq(l.Found, "\n") {
+	for message := range strings.SplitSeq(l.Description, "\n") {
 		fmt.Fprintln(stderr, "replay: "+message)
 	}
 }
@@ -152,24 +152,24 @@ func readLog(r io.Reader, format Format) (*Log, error) {
 		return nil, err
 	}
 	f := p.log.Format
-	p.log.Found = fmt.Sprintf("%s; columns %q, %q, %q, %q; %s", rows.DetectedFormat(), f.Case, f.Activity, f.Resource, f.Time, p.timestamps.describeFormat())
+	p.log.Description = fmt.Sprintf("%s; columns %q, %q, %q, %q; %s", rows.DetectedFormat(), f.Case, f.Activity, f.Resource, f.Time, p.timestamps.describeFormat())
 	slices.SortStableFunc(p.log.Events, func(a, b Event) int { return a.At.Compare(b.At) })
 	return p.log, nil
 }
 
 // A logParser turns rows into a Log.
 type logParser struct {
-	log        *Log
-	timestamps timestampParser
-	at         []int // column positions: case, activity, resource, time, attributes
-	attributes []string
-	names      map[string]string    // interned strings
-	activities map[string]string    // activity to its spelling in the format
-	first      map[string]time.Time // time of each case's first event
+	log           *Log
+	timestamps    timestampParser
+	columnIndexes []int // column positions: case, activity, resource, time, attributes
+	attributes    []string
+	names         map[string]string    // interned strings
+	activities    map[string]string    // activity to its spelling in the format
+	first         map[string]time.Time // time of each case's first event
 }
 
 func newLogParser(rows *sheet.Reader, format Format, columns []sheet.Column) *logParser {
-	p := &logParser{at: rows.ColumnIndexes, timestamps: timestampParser{layout: format.TimeLayout, dates: format.Dates}, names: map[string]string{}, activities: map[string]string{}, first: map[string]time.Time{}}
+	p := &logParser{columnIndexes: rows.ColumnIndexes, timestamps: timestampParser{layout: format.TimeLayout, dates: format.Dates}, names: map[string]string{}, activities: map[string]string{}, first: map[string]time.Time{}}
 	for i, name := range []*string{&format.Case, &format.Activity, &format.Resource, &format.Time} {
 		*name = rows.Header[rows.ColumnIndexes[i]]
 	}
@@ -199,7 +199,7 @@ func (p *logParser) parseEvent(row sheet.Row) error {
 		to   *string
 	}{{f.Case, &event.Case}, {f.Activity, &event.Activity}, {f.Resource, &event.Resource}} {
 		var err error
-		if *field.to, err = p.internField(row.Cells[p.at[i]]); err != nil {
+		if *field.to, err = p.internField(row.Cells[p.columnIndexes[i]]); err != nil {
 			return fmt.Errorf("line %d, column %q: %w", row.Line, field.name, err)
 		}
 	}
@@ -222,7 +222,7 @@ func (p *logParser) parseEvent(row sheet.Row) error {
 	if missing != "" {
 		return fmt.Errorf("line %d: %q is empty", row.Line, missing)
 	}
-	at := strings.TrimSpace(row.Cells[p.at[3]])
+	at := strings.TrimSpace(row.Cells[p.columnIndexes[3]])
 	var err error
 	if event.At, err = p.timestamps.parse(at, row.Line); err != nil {
 		hint := "which is " + errNoTime.Error() + ": set the format with --time-layout"
@@ -243,7 +243,7 @@ func (p *logParser) storeAttributes(event Event, row sheet.Row) error {
 	p.first[event.Case] = event.At
 	kept := make(map[string]string, len(p.attributes))
 	for i, name := range p.attributes {
-		at := p.at[4+i]
+		at := p.columnIndexes[4+i]
 		if at < 0 {
 			continue
 		}

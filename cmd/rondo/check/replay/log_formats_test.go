@@ -63,7 +63,7 @@ func TestDayFirstDatesDetectedLate(t *testing.T) {
 		t.Error(got)
 	}
 	log, err := ReadLog(strings.NewReader(text), Format{})
-	if err != nil || log.Events[0].At.Month() != time.April || !strings.Contains(log.Found, "semicolons") || !strings.Contains(log.Found, "the day first") {
+	if err != nil || log.Events[0].At.Month() != time.April || !strings.Contains(log.Description, "semicolons") || !strings.Contains(log.Description, "the day first") {
 		t.Errorf("%+v, %v", log, err)
 	}
 }
@@ -125,7 +125,7 @@ func TestSampleLogParses(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(plan.Tickets) != 56 || len(plan.Agents) != 4 || plan.Taken != 56 || !strings.Contains(log.Found, `closed by "Closed" (`) {
-		t.Errorf("%d tickets, %d agents, %d taken: %s", len(plan.Tickets), len(plan.Agents), plan.Taken, log.Found)
+	if len(plan.Tickets) != 56 || len(plan.Agents) != 4 || plan.Taken != 56 || !strings.Contains(log.Description, `closed by "Closed" (`) {
+		t.Errorf("%d tickets, %d agents, %d taken: %s", len(plan.Tickets), len(plan.Agents), plan.Taken, log.Description)
 	}
 }

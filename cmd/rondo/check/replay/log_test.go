@@ -58,15 +58,15 @@ func TestReadLogWithOtherColumns(t *testing.T) {
 }
 
 func TestReadLogRejectsInvalidInput(t *testing.T) {
-	fine := logRow("Case 1", "Assign", "Value 1", "09:00")
+	validRow := logRow("Case 1", "Assign", "Value 1", "09:00")
 	for _, test := range []struct{ name, text, says string }{
 		{"nothing", "", "needs a header row with the column names"},
 		{"header only", header, "no events"},
 		{"missing column", "Case ID,Activity,Who,Complete Timestamp\n", `missing column "Resource": use --resource-column; the file has: "Case ID", "Activity", "Who", "Complete Timestamp"`},
 		{"column twice", "Case ID,Activity,Resource,Resource,Complete Timestamp\n", `duplicate column "Resource"`},
-		{"bad time", header + fine + logRow("Case 2", "Assign", "Value 1", "25:00"), `line 3: "Complete Timestamp" is "2012/10/09 25:00:00.000"`},
-		{"too few fields", header + fine + "Case 2,Assign\n", "line 3"},
-		{"bad quote", header + fine + "Case \"2,Assign\n", "line 3"},
+		{"bad time", header + validRow + logRow("Case 2", "Assign", "Value 1", "25:00"), `line 3: "Complete Timestamp" is "2012/10/09 25:00:00.000"`},
+		{"too few fields", header + validRow + "Case 2,Assign\n", "line 3"},
+		{"bad quote", header + validRow + "Case \"2,Assign\n", "line 3"},
 		{"no case", header + logRow("", "Assign", "Value 1", "09:00"), `line 2: "Case ID" is empty`},
 		{"no resource", header + logRow("Case 1", "Assign", " ", "09:00"), `line 2: "Resource" is empty`},
 		{"no activity", header + logRow("Case 1", "", "Value 1", "09:00"), `line 2: "Activity" is empty`},
@@ -80,10 +80,10 @@ func TestReadLogRejectsInvalidInput(t *testing.T) {
 			}
 		})
 	}
-	if _, err := ReadLog(strings.NewReader(header+fine), Format{Attributes: []string{"colour"}}); err == nil {
+	if _, err := ReadLog(strings.NewReader(header+validRow), Format{Attributes: []string{"colour"}}); err == nil {
 		t.Error("an attribute column that does not exist was taken")
 	}
-	if _, err := ReadLog(strings.NewReader(header+fine), Format{Attributes: make([]string, AttributesMax+1)}); err == nil {
+	if _, err := ReadLog(strings.NewReader(header+validRow), Format{Attributes: make([]string, AttributesMax+1)}); err == nil {
 		t.Error("too many attribute columns were taken")
 	}
 }
@@ -146,13 +146,13 @@ func checkPlanOnModel(t *testing.T, plan *Plan) {
 	for _, step := range plan.Steps {
 		switch step.Kind {
 		case Available:
-			s.makeAvailable(order[step.Of])
+			s.makeAvailable(order[step.SubjectIndex])
 		case Unavailable:
-			s.makeUnavailable(order[step.Of])
+			s.makeUnavailable(order[step.SubjectIndex])
 		case Arrive:
-			s.addArrival(plan.Tickets[step.Of].ID)
+			s.addArrival(plan.Tickets[step.SubjectIndex].ID)
 		case Close:
-			id := plan.Tickets[step.Of].ID
+			id := plan.Tickets[step.SubjectIndex].ID
 			span := s.recordIndexRange(func() { s.teamModel.closeTicket(id) })
 			at[id] = &span
 		}

@@ -170,7 +170,7 @@ func (f *fakeCluster) putTeam(id string, body map[string]any) {
 	}
 	index := f.maxIndex()
 	f.model = newTeamModel(id, order)
-	f.model.index, f.model.began, f.model.weights = index+1, index+1, weights
+	f.model.index, f.model.createdIndex, f.model.weights = index+1, index+1, weights
 	f.model.strategy = fmt.Sprint(body["rotation"].(map[string]any)["strategy"])
 	f.model.capacity = f.limits[order[0]]
 	f.models = append(f.models, f.model)

@@ -11,21 +11,21 @@ import (
 // A teamModel is a reference team, simple enough to be obviously correct. It produces the histories that
 // the checks must accept, and decides for the fake cluster.
 type teamModel struct {
-	team      string
-	order     []string
-	available map[string]bool
-	cursor    string
-	queue     []string
-	index     uint64
-	decisions []Decision
-	began     uint64         // index at which the team was created
-	changes   []verify.Event // presence changes and closings
-	ends      map[string]*FinalState
+	team         string
+	order        []string
+	available    map[string]bool
+	cursor       string
+	queue        []string
+	index        uint64
+	decisions    []Decision
+	createdIndex uint64         // index at which the team was created
+	changes      []verify.Event // presence changes and closings
+	finalStates  map[string]*FinalState
 	strategyModel
 }
 
 func newTeamModel(team string, order []string) *teamModel {
-	return &teamModel{team: team, order: order, available: map[string]bool{}, index: 10, began: 10, ends: map[string]*FinalState{}, strategyModel: newStrategyModel()}
+	return &teamModel{team: team, order: order, available: map[string]bool{}, index: 10, createdIndex: 10, finalStates: map[string]*FinalState{}, strategyModel: newStrategyModel()}
 }
 
 // drainQueue assigns waiting conversations and records the decisions at the current index.
@@ -45,7 +45,7 @@ func (m *teamModel) drainQueue(arrival string) {
 			Cursor: Cursor{m.cursor, chosen}, Skipped: skipped, Counts: countSkipReasons(skipped)})
 		n++
 		m.cursor = chosen
-		m.ends[ticket].Assignee, m.ends[ticket].State = chosen, "assigned"
+		m.finalStates[ticket].Assignee, m.finalStates[ticket].State = chosen, "assigned"
 		m.open[chosen]++
 		m.slot = m.peeked
 	}
@@ -86,7 +86,7 @@ func countSkipReasons(skipped []SkippedAgent) map[string]int {
 
 func (m *teamModel) openTicket(ticket string) {
 	m.index++
-	m.ends[ticket] = &FinalState{Status: "open", State: "waiting"}
+	m.finalStates[ticket] = &FinalState{Status: "open", State: "waiting"}
 	m.queue = append(m.queue, ticket)
 	m.drainQueue(ticket)
 }
@@ -94,7 +94,7 @@ func (m *teamModel) openTicket(ticket string) {
 func (m *teamModel) closeTicket(ticket string) {
 	m.index++
 	m.recordEvent("conversation.closed", verify.Data{Conversation: ticket, Team: m.team, Inbox: m.inbox(), Routing: &verify.Routing{Status: "closed"}})
-	end := m.ends[ticket]
+	end := m.finalStates[ticket]
 	if end.Status = "closed"; end.Assignee == "" {
 		end.State = ""
 	} else {
@@ -115,23 +115,23 @@ func (m *teamModel) setPresence(agent string, available bool) {
 type historyBuilder struct {
 	*teamModel
 	h History
-	// loose simulates the imprecision of lost responses. It returns how far a response's index may be
+	// indexSlack simulates the imprecision of lost responses. It returns how far a response's index may be
 	// beyond that of the request.
-	loose func() uint64
-	steps []CompletedStep
+	indexSlack func() uint64
+	steps      []CompletedStep
 }
 
 func newHistoryBuilder(order ...string) *historyBuilder {
-	return &historyBuilder{teamModel: newTeamModel("t", order), h: History{Team: "t", Ring: order}, loose: func() uint64 { return 0 }}
+	return &historyBuilder{teamModel: newTeamModel("t", order), h: History{Team: "t", Ring: order}, indexSlack: func() uint64 { return 0 }}
 }
 
 // recordIndexRange returns the range of indexes between the call of do and its response. Empty entries
 // stand for other clients' requests.
 func (s *historyBuilder) recordIndexRange(do func()) IndexRange {
 	span := IndexRange{After: s.index}
-	s.index += s.loose()
+	s.index += s.indexSlack()
 	do()
-	s.index += s.loose()
+	s.index += s.indexSlack()
 	span.By = s.index
 	return span
 }
@@ -176,7 +176,7 @@ func (s *historyBuilder) history() History {
 	h.Presence = slices.Clone(h.Presence)
 	h.Tickets = slices.Clone(h.Tickets)
 	for i := range h.Tickets {
-		end := *s.ends[h.Tickets[i].ID]
+		end := *s.finalStates[h.Tickets[i].ID]
 		h.Tickets[i].Final = &end
 	}
 	return h
@@ -191,7 +191,7 @@ func (m *teamModel) events(decisions []Decision) []verify.Event {
 	var events []verify.Event
 	create := func(kind string, data verify.Data, c verify.Configuration) {
 		c.Created, data.Configuration = true, &c
-		events = append(events, verify.Event{ID: fmt.Sprint(m.began, ".", len(events)), Type: kind, Data: data})
+		events = append(events, verify.Event{ID: fmt.Sprint(m.createdIndex, ".", len(events)), Type: kind, Data: data})
 	}
 	team := verify.TeamConfig{Ring: m.order, Weights: map[string]int{}, AutoAssign: true,
 		Rotation: verify.Rotation{Strategy: m.strategy, AssignTo: "available", RespectCapacity: true}}

@@ -34,9 +34,9 @@ const (
 
 // A Step is one request of the replay.
 type Step struct {
-	At   time.Time // log time
-	Kind StepKind
-	Of   int // index of the agent (Available, Unavailable) or of the ticket
+	At           time.Time // log time
+	Kind         StepKind
+	SubjectIndex int // index of the agent (Available, Unavailable) or of the ticket
 }
 
 // An AgentPlan is one agent of the log.
@@ -79,7 +79,7 @@ func NewPlan(log *Log, prefix string) (*Plan, error) {
 	tickets := p.addTickets(log)
 	p.countTicketsTakenPerAgent(log, agents, tickets)
 	slices.SortFunc(p.Steps, func(a, b Step) int {
-		return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Of, b.Of))
+		return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.SubjectIndex, b.SubjectIndex))
 	})
 	return p, nil
 }

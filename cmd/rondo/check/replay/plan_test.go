@@ -35,20 +35,20 @@ func checkPlan(t *testing.T, p *Plan) {
 		}
 		switch s.Kind {
 		case Available, Unavailable:
-			if on[s.Of] == (s.Kind == Available) {
+			if on[s.SubjectIndex] == (s.Kind == Available) {
 				t.Fatalf("step %d changes nothing", i)
 			}
-			on[s.Of] = s.Kind == Available
+			on[s.SubjectIndex] = s.Kind == Available
 		case Arrive:
-			if arrived[s.Of] {
-				t.Fatalf("ticket %d arrives twice", s.Of)
+			if arrived[s.SubjectIndex] {
+				t.Fatalf("ticket %d arrives twice", s.SubjectIndex)
 			}
-			arrived[s.Of] = true
+			arrived[s.SubjectIndex] = true
 		case Close:
-			if !arrived[s.Of] || closed[s.Of] {
-				t.Fatalf("ticket %d is closed before it arrives, or twice", s.Of)
+			if !arrived[s.SubjectIndex] || closed[s.SubjectIndex] {
+				t.Fatalf("ticket %d is closed before it arrives, or twice", s.SubjectIndex)
 			}
-			closed[s.Of] = true
+			closed[s.SubjectIndex] = true
 		}
 	}
 	if slices.Contains(on, true) || slices.Contains(arrived, false) {
@@ -84,9 +84,9 @@ func TestPlanOfASmallLog(t *testing.T) {
 	for _, s := range p.Steps {
 		var who string
 		if s.Kind == Available || s.Kind == Unavailable {
-			who = p.Agents[s.Of].ID
+			who = p.Agents[s.SubjectIndex].ID
 		} else {
-			who = p.Tickets[s.Of].ID
+			who = p.Tickets[s.SubjectIndex].ID
 		}
 		fmt.Fprintln(&b, s.At.Format("02 15:04"), [...]string{"available", "arrives", "closes", "unavailable"}[s.Kind], who)
 	}

@@ -20,12 +20,12 @@ const (
 
 // progressCounters are updated by the workers and read concurrently.
 type progressCounters struct {
-	total    int
-	pace     func(logMs int64) time.Duration // remaining wall-clock time; nil when not paced
-	done     atomic.Int64
-	logMs    atomic.Int64 // log time of the newest step
-	retries  atomic.Int64 // attempts beyond the first
-	replayed atomic.Int64 // responses to retries that had already been applied
+	total         int
+	timeRemaining func(logMs int64) time.Duration // remaining wall-clock time; nil when not paced
+	done          atomic.Int64
+	logMs         atomic.Int64 // log time of the newest step
+	retries       atomic.Int64 // attempts beyond the first
+	replayed      atomic.Int64 // responses to retries that had already been applied
 }
 
 func newProgressCounters(steps []Step, speed float64) *progressCounters {
@@ -33,7 +33,7 @@ func newProgressCounters(steps []Step, speed float64) *progressCounters {
 	if speed > 0 && len(steps) > 0 {
 		c.logMs.Store(steps[0].At.UnixMilli())
 		endMs := steps[len(steps)-1].At.UnixMilli()
-		c.pace = func(logMs int64) time.Duration {
+		c.timeRemaining = func(logMs int64) time.Duration {
 			return time.Duration(float64(endMs-logMs) / speed * float64(time.Millisecond))
 		}
 	}
@@ -47,28 +47,28 @@ func (c *progressCounters) recordStep(s Step) {
 
 // A progressDisplay shows counters until it is stopped.
 type progressDisplay struct {
-	quit, gone chan struct{}
+	quit, done chan struct{}
 }
 
 // startProgress shows a progress bar on a terminal, and periodic lines elsewhere. Stop it before
 // writing anything else to w.
 func startProgress(w io.Writer, c *progressCounters) *progressDisplay {
-	p := &progressDisplay{quit: make(chan struct{}), gone: make(chan struct{})}
-	every, bar := lineInterval, isTerminal(w)
+	p := &progressDisplay{quit: make(chan struct{}), done: make(chan struct{})}
+	interval, bar := lineInterval, isTerminal(w)
 	if bar {
-		every = repaintInterval
+		interval = repaintInterval
 	}
-	go p.show(w, c, time.NewTicker(every), bar)
+	go p.show(w, c, time.NewTicker(interval), bar)
 	return p
 }
 
 func (p *progressDisplay) stop() {
 	close(p.quit)
-	<-p.gone
+	<-p.done
 }
 
 func (p *progressDisplay) show(w io.Writer, c *progressCounters, ticker *time.Ticker, bar bool) {
-	defer close(p.gone)
+	defer close(p.done)
 	defer ticker.Stop()
 	meter := rateMeter{started: time.Now()}
 	for {
@@ -111,7 +111,7 @@ type progressSample struct {
 	done, total int64
 	perSecond   float64
 	elapsed     time.Duration
-	left        time.Duration // negative if unknown
+	remaining   time.Duration // negative if unknown
 }
 
 func (m *rateMeter) sample(c *progressCounters, now time.Time) progressSample {
@@ -128,14 +128,14 @@ func (m *rateMeter) sample(c *progressCounters, now time.Time) progressSample {
 		m.perSecond += (rate - m.perSecond) * weight
 		m.last, m.lastDone = now, done
 	}
-	r := progressSample{done: done, total: total, perSecond: m.perSecond, elapsed: now.Sub(m.started), left: -1}
+	r := progressSample{done: done, total: total, perSecond: m.perSecond, elapsed: now.Sub(m.started), remaining: -1}
 	switch {
 	case done == total:
-		r.left = 0
-	case c.pace != nil:
-		r.left = c.pace(c.logMs.Load())
+		r.remaining = 0
+	case c.timeRemaining != nil:
+		r.remaining = c.timeRemaining(c.logMs.Load())
 	case m.perSecond >= 0.1:
-		r.left = time.Duration(float64(total-done) / m.perSecond * float64(time.Second))
+		r.remaining = time.Duration(float64(total-done) / m.perSecond * float64(time.Second))
 	}
 	return r
 }
@@ -157,9 +157,9 @@ func (r progressSample) formatLine() string {
 	switch {
 	case r.done == r.total:
 		return line + "  done in " + r.elapsed.Round(100*time.Millisecond).String()
-	case r.left < 0:
+	case r.remaining < 0:
 		return line + "  time left unknown"
 	default:
-		return line + "  " + r.left.Round(time.Second).String() + " left"
+		return line + "  " + r.remaining.Round(time.Second).String() + " left"
 	}
 }

@@ -150,7 +150,7 @@ func loadLogAndPlan(o Options) (*Log, *Plan, error) {
 	if err != nil {
 		return nil, nil, cli.UsageErrorf("%s: %w", o.Path, err)
 	}
-	log.Found += "\n" + activities
+	log.Description += "\n" + activities
 	plan, err := NewPlan(log, o.Prefix)
 	if err != nil {
 		return nil, nil, cli.UsageErrorf("plan the replay of %s: %w", o.Path, err)

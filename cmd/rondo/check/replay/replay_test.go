@@ -121,9 +121,9 @@ func TestPresenceIsABarrier(t *testing.T) {
 		case Available, Unavailable:
 			segments++
 		case Arrive:
-			position["POST /v1/conversations "+plan.Tickets[s.Of].ID] = segments
+			position["POST /v1/conversations "+plan.Tickets[s.SubjectIndex].ID] = segments
 		case Close:
-			position["POST /v1/conversations/"+plan.Tickets[s.Of].ID+"/close <nil>"] = segments
+			position["POST /v1/conversations/"+plan.Tickets[s.SubjectIndex].ID+"/close <nil>"] = segments
 		}
 	}
 	now, tickets := 0, 0

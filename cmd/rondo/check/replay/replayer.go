@@ -110,7 +110,7 @@ type presenceBody struct {
 }
 
 func (p *replayer) sendPresenceStep(ctx context.Context, c *client.Client, step Step) error {
-	agent, status := p.plan.Agents[step.Of], "available"
+	agent, status := p.plan.Agents[step.SubjectIndex], "available"
 	if step.Kind == Unavailable {
 		status = "unavailable"
 	}
@@ -125,15 +125,15 @@ func (p *replayer) sendPresenceStep(ctx context.Context, c *client.Client, step 
 }
 
 func (p *replayer) sendTicketStep(ctx context.Context, c *client.Client, step Step) error {
-	plan := p.plan.Tickets[step.Of]
+	plan := p.plan.Tickets[step.SubjectIndex]
 	if step.Kind == Arrive {
-		if err := p.openTicket(ctx, c, step.Of); err != nil {
+		if err := p.openTicket(ctx, c, step.SubjectIndex); err != nil {
 			return fmt.Errorf("open %s (%s): %w", plan.Case, plan.ID, err)
 		}
 		return nil
 	}
 	select {
-	case <-p.opened[step.Of]:
+	case <-p.opened[step.SubjectIndex]:
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}
@@ -143,7 +143,7 @@ func (p *replayer) sendTicketStep(ctx context.Context, c *client.Client, step St
 		return fmt.Errorf("close %s (%s): %w", plan.Case, plan.ID, err)
 	}
 	span.By = meta.Index
-	p.tickets[step.Of].Closed = &span
+	p.tickets[step.SubjectIndex].Closed = &span
 	return nil
 }
 
@@ -187,7 +187,7 @@ func (p *replayer) playInOrder(ctx context.Context) ([]CompletedStep, error) {
 	for i := range p.client.Servers() {
 		clients = append(clients, p.client.StartAt(i))
 	}
-	played := make([]CompletedStep, 0, len(p.plan.Steps))
+	completed := make([]CompletedStep, 0, len(p.plan.Steps))
 	started := time.Now()
 	for i, step := range p.plan.Steps {
 		if p.options.Speed > 0 {
@@ -200,22 +200,22 @@ func (p *replayer) playInOrder(ctx context.Context) ([]CompletedStep, error) {
 		if err != nil {
 			return nil, err
 		}
-		played = append(played, done)
+		completed = append(completed, done)
 		p.counters.recordStep(step)
 	}
-	return played, nil
+	return completed, nil
 }
 
 func (p *replayer) sendStepInOrder(ctx context.Context, c *client.Client, step Step) (CompletedStep, error) {
 	done := CompletedStep{At: step.At, Kind: step.Kind}
 	before := p.lastIndex.Load()
 	if step.Kind == Arrive || step.Kind == Close {
-		done.Of = p.plan.Tickets[step.Of].ID
+		done.Of = p.plan.Tickets[step.SubjectIndex].ID
 		if err := p.sendTicketStep(ctx, c, step); err != nil {
 			return done, err
 		}
 	} else {
-		done.Of = p.plan.Agents[step.Of].ID
+		done.Of = p.plan.Agents[step.SubjectIndex].ID
 		if err := p.sendPresenceStep(ctx, c, step); err != nil {
 			return done, err
 		}

@@ -15,8 +15,8 @@ func TestTextReport(t *testing.T) {
 	for i := range 13 {
 		failed.addViolation(fmt.Sprintf("%d.0", i), "c1", "bad")
 	}
-	fine := newCheck(DecidedOnce, "every ticket decided exactly once")
-	fine.Examined = "1 ticket"
+	passing := newCheck(DecidedOnce, "every ticket decided exactly once")
+	passing.Examined = "1 ticket"
 	start := time.Date(2012, 1, 2, 0, 0, 0, 0, time.UTC)
 	r := &Report{Prefix: "r1", Log: LogReport{Tickets: 4580, First: start, Last: start.AddDate(1, 0, 0)},
 		Run: RunReport{Seconds: 12.345, StepsPerSecond: 1234.5, TicketsPerSecond: 370, Retries: 1},
@@ -24,7 +24,7 @@ func TestTextReport(t *testing.T) {
 			{Name: "Value 1", ReallyTaken: new(1234), Assigned: 2, FairShare: 2.04, EligibleSeconds: 3 * 86400},
 			{Name: "A name that is far too long for any table", Assigned: 3, FairShare: 2.96, EligibleSeconds: 5 * 3600},
 		},
-		Totals: TotalReport{1234, 5, 3*86400 + 5*3600, 5}, Checks: []*Check{fine, failed},
+		Totals: TotalReport{1234, 5, 3*86400 + 5*3600, 5}, Checks: []*Check{passing, failed},
 		Waiting: []string{"c9"}, ClosedWaiting: make([]string, 12)}
 	var b bytes.Buffer
 	if err := r.write(&b, FormatText); err != nil {
@@ -91,8 +91,8 @@ func TestProgress(t *testing.T) {
 
 	paced := newProgressCounters(steps, 3600)
 	paced.recordStep(steps[99])
-	if got := (&rateMeter{started: start}).sample(paced, start.Add(time.Second)); got.left != 900*time.Second {
-		t.Errorf("left %v by the clock", got.left)
+	if got := (&rateMeter{started: start}).sample(paced, start.Add(time.Second)); got.remaining != 900*time.Second {
+		t.Errorf("left %v by the clock", got.remaining)
 	}
 
 	var b bytes.Buffer

@@ -23,7 +23,7 @@ func TestGoodTimelinesPass(t *testing.T) {
 		}
 		strategy := rapid.SampledFrom([]string{RoundRobin, LeastOpen, Weighted}).Draw(t, "strategy")
 		s := newTeamHistoryBuilder(strategy, rapid.IntRange(0, 3).Draw(t, "capacity"), weights, order...)
-		s.loose = func() uint64 { return rapid.Uint64Range(0, 3).Draw(t, "loose") }
+		s.indexSlack = func() uint64 { return rapid.Uint64Range(0, 3).Draw(t, "loose") }
 		var live []string
 		for i := range rapid.IntRange(1, 80).Draw(t, "steps") {
 			agent := order[rapid.IntRange(0, len(order)-1).Draw(t, "agent")]
@@ -50,11 +50,11 @@ func TestGoodTimelinesPass(t *testing.T) {
 		}
 		o := measureWaits(c, c.decisionsWithSteps())
 		sum := 0
-		for _, bar := range o.Bars {
+		for _, bar := range o.Histogram {
 			sum += bar.Count
 		}
 		if n := len(c.Tickets); sum != n || o.Conversations != n || o.AssignedAtOnce+o.Waited+o.ClosedWaiting+o.StillWaiting != n ||
-			o.WaitOfAll.Count != o.AssignedAtOnce+o.Waited || o.WaitOfWaited.Count != o.Waited || o.InVain.Count != o.ClosedWaiting+o.StillWaiting {
+			o.WaitOfAll.Count != o.AssignedAtOnce+o.Waited || o.WaitOfWaited.Count != o.Waited || o.NeverAssigned.Count != o.ClosedWaiting+o.StillWaiting {
 			t.Fatalf("%d tickets: %+v", n, o)
 		}
 	})
@@ -137,8 +137,8 @@ func TestCapacityHistoryMatchesKnownResult(t *testing.T) {
 	if c := quiet.timeline(); measureWaits(c, c.decisionsWithSteps()).FoundAllFull != 0 {
 		t.Error("found somebody full where nobody was")
 	}
-	if o.WaitOfWaited != (WaitStats{5, 6 * 60, 8 * 60, 8 * 60}) || o.WaitOfAll != (WaitStats{11, 0, 8 * 60, 8 * 60}) || o.InVain != (WaitStats{1, 180, 180, 180}) {
-		t.Errorf("waited %+v, all %+v, in vain %+v", o.WaitOfWaited, o.WaitOfAll, o.InVain)
+	if o.WaitOfWaited != (WaitStats{5, 6 * 60, 8 * 60, 8 * 60}) || o.WaitOfAll != (WaitStats{11, 0, 8 * 60, 8 * 60}) || o.NeverAssigned != (WaitStats{1, 180, 180, 180}) {
+		t.Errorf("waited %+v, all %+v, in vain %+v", o.WaitOfWaited, o.WaitOfAll, o.NeverAssigned)
 	}
 }
 
@@ -196,8 +196,8 @@ func TestCapacityAgainstEveryStep(t *testing.T) {
 		want := 0
 		for step := range 40 {
 			n := 0
-			for _, had := range list {
-				if had.from <= step && (had.until < 0 || step < had.until) {
+			for _, intervals := range list {
+				if intervals.from <= step && (intervals.until < 0 || step < intervals.until) {
 					n++
 				}
 			}

@@ -138,8 +138,8 @@ func parseNumericTimestamp(text string) (time.Time, bool) {
 	for limit := int64(epochMin); n >= limit && unit > time.Nanosecond; limit *= 1000 {
 		unit /= 1000
 	}
-	per := int64(time.Second / unit)
-	return time.Unix(n/per, n%per*int64(unit)+int64(math.Round(part*float64(unit)))).UTC(), true
+	unitsPerSecond := int64(time.Second / unit)
+	return time.Unix(n/unitsPerSecond, n%unitsPerSecond*int64(unit)+int64(math.Round(part*float64(unit)))).UTC(), true
 }
 
 // parseNumericDate parses a date of three numbers and the time after it.

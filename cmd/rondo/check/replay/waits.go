@@ -56,8 +56,8 @@ type Outcome struct {
 	StillWaiting   int               `json:"still_waiting"`
 	WaitOfAll      WaitStats         `json:"wait_of_assigned"`     // from arrival to assignment, including zero waits
 	WaitOfWaited   WaitStats         `json:"wait_of_waited"`       // the same, for queued conversations only
-	InVain         WaitStats         `json:"waited_in_vain"`       // never assigned: from arrival to closing or the end of the log
-	Bars           []HistogramBucket `json:"waiting_distribution"` // each conversation is in exactly one bucket
+	NeverAssigned  WaitStats         `json:"waited_in_vain"`       // never assigned: from arrival to closing or the end of the log
+	Histogram      []HistogramBucket `json:"waiting_distribution"` // each conversation is in exactly one bucket
 }
 
 // measureWaits computes waiting statistics from the log time of each decision. It verifies nothing.
@@ -88,7 +88,7 @@ func measureWaits(c Timeline, list []decisionWithStep) Outcome {
 	since := func(ticket string, until int) int64 {
 		return int64(c.Steps[until].At.Sub(c.Steps[arrived[ticket]].At) / time.Second)
 	}
-	var waited, vain []int64
+	var waited, neverAssigned []int64
 	for _, t := range c.Tickets {
 		at, given := assigned[t.ID]
 		end, closed := ended[t.ID]
@@ -99,16 +99,16 @@ func measureWaits(c Timeline, list []decisionWithStep) Outcome {
 			waited = append(waited, since(t.ID, at))
 		case closed:
 			o.ClosedWaiting++
-			vain = append(vain, since(t.ID, end))
+			neverAssigned = append(neverAssigned, since(t.ID, end))
 		default:
 			o.StillWaiting++
-			vain = append(vain, since(t.ID, len(c.Steps)-1))
+			neverAssigned = append(neverAssigned, since(t.ID, len(c.Steps)-1))
 		}
 	}
 	o.Waited = len(waited)
-	o.WaitOfWaited, o.InVain = newWaitStats(waited), newWaitStats(vain)
+	o.WaitOfWaited, o.NeverAssigned = newWaitStats(waited), newWaitStats(neverAssigned)
 	o.WaitOfAll = newWaitStats(append(make([]int64, o.AssignedAtOnce), waited...))
-	o.Bars = waitHistogram(o, waited)
+	o.Histogram = waitHistogram(o, waited)
 	return o
 }
 

@@ -120,7 +120,7 @@ func (v *Verifier) loadBaselineResources(b *Baseline) {
 		a := v.agent(listed.ID)
 		v.configureAgent(a, listed.Configuration)
 		a.status, a.sinceMs, v.listed = listed.Status, listed.SinceMs, append(v.listed, a)
-		a.wrapsUp = slices.Contains(b.WrappingUp, a.id)
+		a.wrappingUp = slices.Contains(b.WrappingUp, a.id)
 	}
 	for _, c := range b.Conversations {
 		v.loadBaselineConversation(c)

@@ -105,11 +105,11 @@ func pastAssignmentOf(contact, inbox, agent string) pastAssignment {
 
 // hasHadContact reports whether the agent was assigned a conversation in the inbox of the contact, or of one that
 // was merged into it. certain is false if the history cannot rule it out.
-func (v *Verifier) hasHadContact(agent, id, inbox string) (had, certain bool) {
+func (v *Verifier) hasHadContact(agent, id, inbox string) (wasAssigned, certain bool) {
 	certain = v.foundedAt != 0
 	ids := []string{v.survivingContact(id)}
 	for i := 0; i < len(ids); i++ {
-		if _, had := v.pastAssignments[pastAssignmentOf(ids[i], inbox, agent)]; had {
+		if _, wasAssigned := v.pastAssignments[pastAssignmentOf(ids[i], inbox, agent)]; wasAssigned {
 			return true, true
 		}
 		certain = certain && !mayBeRenamed(ids[i])

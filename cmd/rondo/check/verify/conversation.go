@@ -81,7 +81,7 @@ func (v *Verifier) conversationOf(e *Event) *conversation {
 		return c
 	}
 	c = &conversation{id: d.Conversation, fullHistory: opens || e.Type == "conversation.reopened", decided: opens}
-	c.openedHere = opens
+	c.openedInHistory = opens
 	if v.complete && !c.fullHistory && d.Routing.Status != "closed" {
 		v.addViolation(CheckOnce, e, "the conversation is closed, or was never opened")
 	}
@@ -213,7 +213,7 @@ func (v *Verifier) cancelLapPause(c *conversation) {
 // that follows.
 func (v *Verifier) endOffer(e *Event) {
 	c, a := v.conversations[e.Data.Conversation], v.agent(e.Data.Agent)
-	a.offer, a.answered = nil, true
+	a.offer, a.offerEnded = nil, true
 	v.countMissedOffers(e, a)
 	v.markTouched(a)
 	if c == nil {

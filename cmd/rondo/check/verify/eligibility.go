@@ -86,23 +86,25 @@ type member struct {
 
 	// What decides whether the member has returned.
 	present, wasPresent bool // the team's policy admits the agent's status now, and did at some time
-	dwelt               bool // an earlier dwell time may have delayed or prevented a return
+	dwellUncertain      bool // an earlier dwell time may have delayed or prevented a return
 	missedTurn          bool // during this absence
 	drainState
 }
 
 // An eligibility is what the events say about a member's eligibility for one conversation.
 type eligibility struct {
-	must skipReasons // these apply
+	certain skipReasons // these apply
 	// These may apply. Their conditions are met, but timers that leave no event end them.
-	may skipReasons
+	possible skipReasons
 	// These have just ended. The member may still be skipped for them, because a freed slot is
 	// only refilled at the end of its command, and timers that are due together fire one by one.
 	ended   skipReasons
 	unknown skipReasons // the history does not say
 }
 
-func (s eligibility) possibleReasons() skipReasons { return s.must | s.may | s.ended | s.unknown }
+func (s eligibility) possibleReasons() skipReasons {
+	return s.certain | s.possible | s.ended | s.unknown
+}
 
 // statusSkipReason returns the skip reason for a status under a team's assign_to.
 func statusSkipReason(status, assignTo string) skipReasons {
@@ -118,11 +120,11 @@ func (v *Verifier) eligibilityOf(m *member, c *conversation) (s eligibility) {
 	v.addPresenceReasons(&s, m, c)
 	v.addLimitReasons(&s, m, c)
 	v.addOfferReasons(&s, m, c)
-	s.must |= reasonIf(m.wrapsUp, skipWrapUp)
+	s.certain |= reasonIf(m.wrappingUp, skipWrapUp)
 	s.unknown |= reasonIf(!m.fullHistory, skipPlanned) | reasonIf(m.createdSeq == 0, skipWrapUp)
 	r := m.team.config.Rotation
 	if r.DrainBurst > 0 {
-		s.may |= reasonIf(m.drained >= m.team.burst && m.refillMs > v.firedMs, skipDrainAllowance)
+		s.possible |= reasonIf(m.drained >= m.team.burst && m.refillMs > v.firedMs, skipDrainAllowance)
 		s.unknown |= reasonIf(!m.fullHistory || m.createdSeq == 0 || !m.team.queueKnown, skipDrainAllowance)
 	}
 	return s
@@ -132,20 +134,20 @@ func (v *Verifier) addRequirementReasons(s *eligibility, a *agent, c *conversati
 	if a.config == nil {
 		s.unknown |= skipNotOnboarded | skipSuspended | reasonIf(c.requires.restrictionText() != "", skipRequirement)
 	} else {
-		s.must |= reasonIf(!a.config.Onboarded, skipNotOnboarded) | reasonIf(a.config.Suspended, skipSuspended) | reasonIf(!c.requires.isMetBy(a), skipRequirement)
+		s.certain |= reasonIf(!a.config.Onboarded, skipNotOnboarded) | reasonIf(a.config.Suspended, skipSuspended) | reasonIf(!c.requires.isMetBy(a), skipRequirement)
 	}
 	in, known := v.servingInbox(c)
 	if s.unknown |= reasonIf(!known, skipNoAccess); in == nil {
 		return
 	}
 	for _, list := range [][]Participant{in.Access, in.Members} {
-		listed, sure := len(list) == 0, true
+		listed, certain := len(list) == 0, true
 		for _, p := range list {
 			listed = listed || !in.removed && (p.Agent == a.id || v.groups[p.Group][a.id])
-			sure = sure && (p.Group == "" || v.groups[p.Group] != nil)
+			certain = certain && (p.Group == "" || v.groups[p.Group] != nil)
 		}
-		s.must |= reasonIf(!listed && sure, skipNoAccess)
-		s.unknown |= reasonIf(!listed && !sure, skipNoAccess)
+		s.certain |= reasonIf(!listed && certain, skipNoAccess)
+		s.unknown |= reasonIf(!listed && !certain, skipNoAccess)
 	}
 }
 
@@ -183,26 +185,26 @@ func (v *Verifier) addPresenceReasons(s *eligibility, m *member, c *conversation
 	}
 	s.unknown |= reasonIf(c.Override.OnShift != "", skipOffShift)
 	if m.config != nil && m.config.Removed { // up to feature level 8, assign_to applied until the agent had left the team
-		s.must, s.may = s.must|reasonIf(v.has(removedAgentUnavailable), skipUnavailable), s.may|skipUnavailable
+		s.certain, s.possible = s.certain|reasonIf(v.has(removedAgentUnavailable), skipUnavailable), s.possible|skipUnavailable
 	}
 	switch {
 	case assignTo == "anyone":
 	case m.status == "":
 		s.unknown |= skipAway | skipInBreak | skipUnavailable | skipSettling
 	default:
-		s.must |= statusSkipReason(m.status, assignTo)
-		s.may |= reasonIf(config.DwellSeconds > 0 && m.sinceMs+1000*config.DwellSeconds > v.firedMs, skipSettling)
+		s.certain |= statusSkipReason(m.status, assignTo)
+		s.possible |= reasonIf(config.DwellSeconds > 0 && m.sinceMs+1000*config.DwellSeconds > v.firedMs, skipSettling)
 	}
 }
 
 func (v *Verifier) addOfferReasons(s *eligibility, m *member, c *conversation) {
-	s.must |= reasonIf(m.offer != nil, skipOffered)
-	s.ended |= reasonIf(m.answered, skipOffered)
+	s.certain |= reasonIf(m.offer != nil, skipOffered)
+	s.ended |= reasonIf(m.offerEnded, skipOffered)
 	s.unknown |= reasonIf(m.createdSeq == 0, skipOffered) | reasonIf(!c.fullHistory, skipDeclined|skipExcluded)
-	s.may |= reasonIf(slices.Contains(c.tried, m.id), skipDeclined)
-	if certain, asked := c.offeredInLap[m.id]; asked {
-		s.must |= reasonIf(certain && (c.lapEndsMs == 0 || v.nowMs < c.lapEndsMs), skipDeclined)
-		s.may |= reasonIf(c.lapEndsMs == 0 || c.lapEndsMs > v.firedMs, skipDeclined)
+	s.possible |= reasonIf(slices.Contains(c.tried, m.id), skipDeclined)
+	if certain, offered := c.offeredInLap[m.id]; offered {
+		s.certain |= reasonIf(certain && (c.lapEndsMs == 0 || v.nowMs < c.lapEndsMs), skipDeclined)
+		s.possible |= reasonIf(c.lapEndsMs == 0 || c.lapEndsMs > v.firedMs, skipDeclined)
 	}
 }
 
@@ -214,5 +216,5 @@ func (v *Verifier) IsEligible(team, agent string) bool {
 		return false
 	}
 	s := v.eligibilityOf(m, &conversation{fullHistory: true})
-	return s.must|s.may|s.unknown == 0
+	return s.certain|s.possible|s.unknown == 0
 }

@@ -64,7 +64,7 @@ func (x *turnCheck) markMissedTurns(p pickResult) {
 	}
 	totals := x.totalsForTurn()
 	for _, s := range p.passed {
-		if standing := x.memberEligibility(s.member); !s.present && (standing.must|standing.unknown)&(skipRequirement|skipNoAccess) == 0 && x.compareLoad(s.member, p.member, totals) <= 0 {
+		if eligible := x.memberEligibility(s.member); !s.present && (eligible.certain|eligible.unknown)&(skipRequirement|skipNoAccess) == 0 && x.compareLoad(s.member, p.member, totals) <= 0 {
 			s.missedTurn = true
 		}
 	}
@@ -75,7 +75,7 @@ func (x *turnCheck) markMissedTurns(p pickResult) {
 func (x *turnCheck) hasOtherEligibleMember(m *member) bool {
 	return m.id != x.d.recipient() || slices.ContainsFunc(x.t.ring, func(other *member) bool {
 		s := x.memberEligibility(other)
-		return other != m && s.must == 0 && x.out[other] == 0 && (s.possibleReasons() == 0 || x.usedCredit() && !slices.Contains(x.d.Notes, "returned"))
+		return other != m && s.certain == 0 && x.out[other] == 0 && (s.possibleReasons() == 0 || x.usedCredit() && !slices.Contains(x.d.Notes, "returned"))
 	})
 }
 

@@ -44,7 +44,7 @@ func commandsOnNewestLeads(agents []store.AgentID, commands func(*greedyScenario
 }
 
 var (
-	own           = []store.AgentID{greedy}
+	greedyOnly    = []store.AgentID{greedy}
 	takeBreak     = fsm.PutPresence{Agent: greedy, Status: "in_break"}
 	comeBack      = fsm.PutPresence{Agent: greedy, Status: "available"}
 	leaveOwnTeam  = fsm.DeleteMember{Team: "t", Agent: greedy}
@@ -95,7 +95,7 @@ var greedyMoves = []greedyMove{
 	{name: "return", commands: fixedCommands(comeBack, rejoinOwnTeam)},
 	{name: "short break", commands: fixedCommands(takeBreak, comeBack)},
 	{name: "short absence", commands: fixedCommands(fsm.PutPresence{Agent: greedy, Status: "away", Deputy: "ana"}, fsm.DeletePlan{Agent: greedy}, comeBack)},
-	{name: "heartbeat", commands: fixedCommands(fsm.RenewPresence{Agents: own})},
+	{name: "heartbeat", commands: fixedCommands(fsm.RenewPresence{Agents: greedyOnly})},
 	{name: "end wrap-up", commands: fixedCommands(fsm.EndWrapUp{Agent: greedy})},
 	{name: "leave", commands: fixedCommands(leaveOwnTeam)},
 	{name: "rejoin", commands: fixedCommands(rejoinOwnTeam)},
@@ -112,17 +112,17 @@ var greedyMoves = []greedyMove{
 		fsm.CreditTurns{Team: "t", Agent: greedy}, fsm.CancelCredits{Team: "t", Agent: "ana"}, fsm.ResortRotation{Team: "t"},
 		fsm.PutTeam{ID: "t", Name: "T", Members: []fsm.TeamMember{{Agent: greedy}}}, fsm.DeleteMember{Team: "t", Agent: "ana"},
 		fsm.PutPresence{Agent: "ana", Status: "away"}, fsm.ReleaseAgent{Agent: "ana"})},
-	{name: "undo", commands: commandsOnNewestLeads(own, func(g *greedyScenario, id store.ConversationID) []fsm.Command {
+	{name: "undo", commands: commandsOnNewestLeads(greedyOnly, func(g *greedyScenario, id store.ConversationID) []fsm.Command {
 		c, _ := g.state.Conversations.ByID(id)
 		return []fsm.Command{fsm.UndoDecision{Decision: g.state.LastDecision(c).String()}}
 	})},
 	{name: "release", commands: fixedCommands(fsm.ReleaseAgent{Agent: greedy}, comeBack), rewarded: usesLeastOpen, shownAs: report.ActionReassigned},
-	{name: "close own", commands: commandsOnNewestLeads(own, closeConversation), rewarded: usesLeastOpen, shownAs: report.ActionClosedAtOnce},
-	{name: "snooze own", commands: commandsOnNewestLeads(own, snooze), rewarded: usesLeastOpen, shownAs: report.ActionClosedAtOnce},
-	{name: "reopen own", commands: commandsOnNewestLeads(own, closeAndReopen), rewarded: usesLeastOpen, shownAs: report.ActionClosedAtOnce},
-	{name: "requeue own", commands: commandsOnNewestLeads(own, requeue), rewarded: usesLeastOpen, shownAs: report.ActionReassigned},
-	{name: "pass own around", commands: commandsOnNewestLeads(own, transferAmongColleagues), rewarded: usesLeastOpen, shownAs: report.ActionReassigned},
-	{name: "transfer own", rewarded: usesLeastOpen, shownAs: report.ActionReassigned, commands: commandsOnNewestLeads(own, func(_ *greedyScenario, id store.ConversationID) []fsm.Command {
+	{name: "close own", commands: commandsOnNewestLeads(greedyOnly, closeConversation), rewarded: usesLeastOpen, shownAs: report.ActionClosedAtOnce},
+	{name: "snooze own", commands: commandsOnNewestLeads(greedyOnly, snooze), rewarded: usesLeastOpen, shownAs: report.ActionClosedAtOnce},
+	{name: "reopen own", commands: commandsOnNewestLeads(greedyOnly, closeAndReopen), rewarded: usesLeastOpen, shownAs: report.ActionClosedAtOnce},
+	{name: "requeue own", commands: commandsOnNewestLeads(greedyOnly, requeue), rewarded: usesLeastOpen, shownAs: report.ActionReassigned},
+	{name: "pass own around", commands: commandsOnNewestLeads(greedyOnly, transferAmongColleagues), rewarded: usesLeastOpen, shownAs: report.ActionReassigned},
+	{name: "transfer own", rewarded: usesLeastOpen, shownAs: report.ActionReassigned, commands: commandsOnNewestLeads(greedyOnly, func(_ *greedyScenario, id store.ConversationID) []fsm.Command {
 		return []fsm.Command{fsm.TransferConversation{Conversation: id, Team: "other"}, fsm.RemoveFromTeam{Conversation: id}, fsm.UnassignConversation{Conversation: id}}
 	})},
 	{name: "close colleagues'", commands: commandsOnNewestLeads(colleagues, closeConversation), rewarded: canWithdrawOffers, shownAs: report.ActionReassigned},
@@ -134,7 +134,7 @@ var greedyMoves = []greedyMove{
 	{name: "take a colleague's", commands: commandsOnNewestLeads(colleagues[:1], func(_ *greedyScenario, id store.ConversationID) []fsm.Command {
 		return []fsm.Command{fsm.UnassignConversation{Conversation: id}, fsm.ClaimConversation{Conversation: id, Agent: greedy}}
 	}), rewarded: canWithdrawOffers, shownAs: report.ActionReassigned},
-	{name: "make colleagues owners", rewarded: usesLeastOpen, shownAs: report.ActionReassigned, commands: commandsOnNewestLeads(own, func(_ *greedyScenario, id store.ConversationID) []fsm.Command {
+	{name: "make colleagues owners", rewarded: usesLeastOpen, shownAs: report.ActionReassigned, commands: commandsOnNewestLeads(greedyOnly, func(_ *greedyScenario, id store.ConversationID) []fsm.Command {
 		contact := store.ContactID(id)
 		return []fsm.Command{fsm.PutContactOwner{Contact: contact, Agent: "ana"}, fsm.PutContactOwner{Contact: contact, Agent: "cho"},
 			fsm.PutContactOwner{Contact: contact, Agent: "dee"}}

@@ -32,7 +32,7 @@ func TestTurnsReportNamesTheCause(t *testing.T) {
 			want: "3 turns above the fair share: 3 more on credited turns"},
 		{name: "absent colleague", level: 10, setup: fsm.PutPresence{Agent: "ana", Status: "away"},
 			want: "3 turns above the fair share: 3 more because others were skipped"},
-		{name: "closing at once", level: 10, rotation: store.RotationSettings{Strategy: "least_open"}, tactic: []greedyMove{{commands: commandsOnNewestLeads(own, closeConversation)}},
+		{name: "closing at once", level: 10, rotation: store.RotationSettings{Strategy: "least_open"}, tactic: []greedyMove{{commands: commandsOnNewestLeads(greedyOnly, closeConversation)}},
 			want: "21 turns above the fair share: 21 more because others were skipped; own actions: closed or snoozed within a minute (28)"},
 		{name: "withdrawing offers", level: 10, rotation: store.RotationSettings{OfferSeconds: new(uint32(30))}, slow: true,
 			tactic: []greedyMove{{commands: commandsOnNewestLeads(colleagues[:1], closeConversation)}},

@@ -50,9 +50,9 @@ type greedyScenario struct {
 
 func newGreedyScenario(t testing.TB, seed uint64, presets []preset.Preset) *greedyScenario {
 	g := &greedyScenario{testCluster: newTestCluster(t, uint32(*gameLevel)), Rand: rand.New(rand.NewPCG(seed, 1))}
-	boss := putAgent("boss")
-	boss.Role = "admin"
-	g.mustApply(boss, fsm.PutTeam{ID: "other", Name: "Other"})
+	manager := putAgent("boss")
+	manager.Role = "admin"
+	g.mustApply(manager, fsm.PutTeam{ID: "other", Name: "Other"})
 	for _, id := range append([]store.AgentID{greedy}, colleagues...) {
 		g.mustApply(putAgent(id), fsm.PutPresence{Agent: id, Status: "available"})
 	}
@@ -184,17 +184,17 @@ func (g *greedyScenario) acceptOffers(agents ...store.AgentID) {
 // turnsByAgent counts the conversations that each agent got automatically. One that comes back to the
 // greedy agent gains them nothing, so it counts once.
 func (g *greedyScenario) turnsByAgent() map[store.AgentID]int {
-	turns, had := map[store.AgentID]int{}, map[store.ConversationHandle]bool{}
+	turns, seen := map[store.AgentID]int{}, map[store.ConversationHandle]bool{}
 	for rec := range g.state.Records.From(store.RecordID{}) {
 		d := rec.Decision
 		if d == nil || d.Assignee == 0 {
 			continue
 		}
 		id := g.state.Agents.IDOf(d.Assignee)
-		if d.IsAutomatic() && d.Assignee != d.PreviousAssignee && (id != greedy || !had[rec.Conversation]) {
+		if d.IsAutomatic() && d.Assignee != d.PreviousAssignee && (id != greedy || !seen[rec.Conversation]) {
 			turns[id]++
 		}
-		had[rec.Conversation] = had[rec.Conversation] || id == greedy
+		seen[rec.Conversation] = seen[rec.Conversation] || id == greedy
 	}
 	return turns
 }

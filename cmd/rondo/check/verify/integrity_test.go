@@ -18,15 +18,15 @@ import (
 // TestOneLineCannotHideAWrongTurn edits each line before a wrong turn. The edit or the turn must be reported.
 func TestOneLineCannotHideAWrongTurn(t *testing.T) {
 	c := newTestClusterWithTurns(t)
-	honest := history(c.events())
-	wrong := slices.Index(honest, honest.openedEvent("rr3"))
+	unmodified := history(c.events())
+	wrong := slices.Index(unmodified, unmodified.openedEvent("rr3"))
 	lines := bytes.SplitAfter(c.eventLines(), []byte("\n"))[:wrong+1]
 	lines[wrong] = bytes.ReplaceAll(lines[wrong], []byte(`"assignee":"cho"`), []byte(`"assignee":"ben"`))
 	wantReported := func(what string, at int, edited ...[]byte) {
 		v := New()
 		err := Read(t.Context(), bytes.NewReader(slices.Concat(slices.Concat(lines[:at], edited, lines[at+1:])...)), v.Add)
 		if r := v.Report(false); err == nil && r.OK {
-			t.Errorf("%s at %s (%s) passes: %s", what, honest[at].ID, honest[at].Type, r.Summary())
+			t.Errorf("%s at %s (%s) passes: %s", what, unmodified[at].ID, unmodified[at].Type, r.Summary())
 		}
 	}
 	for at, line := range lines {
@@ -35,7 +35,7 @@ func TestOneLineCannotHideAWrongTurn(t *testing.T) {
 			wantReported("a removed line", at)
 			wantReported("another type", at, bytes.Replace(line, []byte(`"type":"`), []byte(`"type":"stream.`), 1))
 		}
-		wantReported("another type", at, bytes.Replace(line, []byte(`"type":"`+honest[at].Type), []byte(`"type":"group.changed`), 1))
+		wantReported("another type", at, bytes.Replace(line, []byte(`"type":"`+unmodified[at].Type), []byte(`"type":"group.changed`), 1))
 		for field, edited := range withoutEachField(t, line) {
 			wantReported("no "+field, at, edited)
 		}
@@ -85,7 +85,7 @@ func TestGapsAndMissingFieldsAreNamed(t *testing.T) {
 		return func(h history) history { change(h); return h }
 	}
 	reset := &Event{Type: "reset"}
-	for says, plant := range map[string]func(history) history{
+	for wantDetail, plant := range map[string]func(history) history{
 		"no event is missing after":     func(h history) history { return slices.Insert(h, len(h)-2, reset) },
 		"expired before they were read": func(h history) history { return slices.Replace(h, len(h)-3, len(h)-2, reset) },
 		"a filter such as --types":      func(h history) history { return slices.Delete(h, len(h)-3, len(h)-2) },
@@ -104,8 +104,8 @@ func TestGapsAndMissingFieldsAreNamed(t *testing.T) {
 		"inbox other, which no event":    edit(func(h history) { first(h).Type, h.openedEvent("rr4").Data.Inbox = "cluster.upgraded", "other" }),
 		"founded_at_level":               edit(func(h history) { first(h).Data.FoundedAt = 0 }),
 	} {
-		if got := verifyEvents(plant(c.events())).First; got == nil || got.Check != CheckOrder || !strings.Contains(got.Detail, says) {
-			t.Errorf("got %v, want %q", got, says)
+		if got := verifyEvents(plant(c.events())).First; got == nil || got.Check != CheckOrder || !strings.Contains(got.Detail, wantDetail) {
+			t.Errorf("got %v, want %q", got, wantDetail)
 		}
 	}
 }

@@ -90,14 +90,14 @@ func (v *Verifier) addLimitReasons(s *eligibility, m *member, c *conversation) {
 				freed++
 			}
 		}
-		s.must |= reasonIf(l.open > 0 && load >= l.open, skipAtCapacity)
+		s.certain |= reasonIf(l.open > 0 && load >= l.open, skipAtCapacity)
 		s.ended |= reasonIf(l.open > 0 && load+freed >= l.open, skipAtCapacity)
 		s.unknown |= reasonIf(l.open < 0 || m.createdSeq == 0, skipAtCapacity)
 	}
 	if limit := m.team.config.Rate.limitFor(m.id); limit > 0 {
-		s.must |= reasonIf(m.rateChargesAt(v.nowMs) >= limit, skipRateLimited)
+		s.certain |= reasonIf(m.rateChargesAt(v.nowMs) >= limit, skipRateLimited)
 		s.ended |= reasonIf(m.rateChargesAt(v.firedMs) >= limit || m.refundedSeq == v.last.Data.Seq, skipRateLimited)
-		s.may |= reasonIf(m.team.widenedMs >= m.team.config.rateWindowStart(v.firedMs), skipRateLimited)
+		s.possible |= reasonIf(m.team.widenedMs >= m.team.config.rateWindowStart(v.firedMs), skipRateLimited)
 		s.unknown |= reasonIf(!v.isRateWindowKnown(m), skipRateLimited)
 	}
 }
@@ -169,8 +169,8 @@ func (v *Verifier) checkLimits(e *Event, c *conversation, a *agent) {
 	}
 	t := v.team(c.team)
 	fresh := !d.isOwnerAssignment() && d.Kind != "transfer" && a.id != d.PreviousAssignee
-	noWork := d.Kind == "owner" && c.closesOnAssignment() && c.team == ""         // a form only reaches its contact's owner
-	if fresh && a.wrapsUp && !noWork && (d.Kind != "offer" || d.Assignee == "") { // an open offer can still be accepted
+	noWork := d.Kind == "owner" && c.closesOnAssignment() && c.team == ""            // a form only reaches its contact's owner
+	if fresh && a.wrappingUp && !noWork && (d.Kind != "offer" || d.Assignee == "") { // an open offer can still be accepted
 		v.addViolation(CheckLimits, e, "%s was in wrap-up", a.id)
 	}
 	if m := t.members[a.id]; m != nil && !t.replaced && t.config.Rate.limitFor(a.id) > 0 && fresh {

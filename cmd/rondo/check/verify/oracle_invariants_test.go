@@ -141,11 +141,11 @@ func (l *randomWorkload) checkFormEffects(seen featureCounts) {
 	if outcome.Rejection != nil {
 		return
 	}
-	led := false
+	wasLead := false
 	for c := range l.state.Conversations.OfContact(contact.Handle) {
-		led = led || c.Lead && (c.Status == store.StatusOpen || c.Revision >= outcome.Seq)
+		wasLead = wasLead || c.Lead && (c.Status == store.StatusOpen || c.Revision >= outcome.Seq)
 	}
-	if !led {
+	if !wasLead {
 		l.fail("the form of %s has no lead", contact.ID)
 	}
 	if form == "newsletter" {
@@ -202,30 +202,30 @@ func (l *randomWorkload) debitTurns(featureCounts) {
 // checkAgentDeletionEffects checks that a deleted agent's successors own every contact that no lead takes
 // elsewhere, and the agent keeps no account or open conversation.
 func (l *randomWorkload) checkAgentDeletionEffects(seen featureCounts) {
-	leaver, _ := l.state.Agents.ByID(l.randomAgent())
+	leavingAgent, _ := l.state.Agents.ByID(l.randomAgent())
 	team, _ := l.state.Teams.ByID(l.randomTeam())
-	owned := slices.Collect(fsm.ContactsOwnedBy(l.state, leaver.Handle))
-	if !l.accepts(fsm.DeleteAgent{ID: cmp.Or(leaver.ID, "nobody"), ToTeam: team.ID}) || team.ID == "" {
+	owned := slices.Collect(fsm.ContactsOwnedBy(l.state, leavingAgent.Handle))
+	if !l.accepts(fsm.DeleteAgent{ID: cmp.Or(leavingAgent.ID, "nobody"), ToTeam: team.ID}) || team.ID == "" {
 		return
 	}
-	for fsm.IsRedistributing(l.state, leaver.Handle) {
+	for fsm.IsRedistributing(l.state, leavingAgent.Handle) {
 		l.apply()
 	}
 	for _, handle := range owned {
 		contact, _ := l.state.Contacts.Get(handle)
 		lead, _ := l.state.Conversations.LatestInInbox(handle, 0)
-		if _, member := l.state.Members.Lookup(team.Handle, contact.Owner); contact.Owner == leaver.Handle || !member && !lead.KeepOpen {
-			l.fail("%s did not go to a successor of %s", contact.ID, leaver.ID)
+		if _, member := l.state.Members.Lookup(team.Handle, contact.Owner); contact.Owner == leavingAgent.Handle || !member && !lead.KeepOpen {
+			l.fail("%s did not go to a successor of %s", contact.ID, leavingAgent.ID)
 		}
 		seen["redistributed contact"]++
 	}
-	for account := range l.state.Accounts.OwnedBy(leaver.Handle) {
-		l.fail("%s still owns account %d", leaver.ID, account)
+	for account := range l.state.Accounts.OwnedBy(leavingAgent.Handle) {
+		l.fail("%s still owns account %d", leavingAgent.ID, account)
 	}
 	for c := range l.state.Conversations.All() {
-		if c.Status == store.StatusOpen && c.Assignment.Assignee == leaver.Handle {
-			l.fail("%s still has %s", leaver.ID, c.ID)
+		if c.Status == store.StatusOpen && c.Assignment.Assignee == leavingAgent.Handle {
+			l.fail("%s still has %s", leavingAgent.ID, c.ID)
 		}
 	}
-	l.mustApply(l.putAgent(leaver.ID), fsm.PutPresence{Agent: leaver.ID, Status: "available"})
+	l.mustApply(l.putAgent(leavingAgent.ID), fsm.PutPresence{Agent: leavingAgent.ID, Status: "available"})
 }

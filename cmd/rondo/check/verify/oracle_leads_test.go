@@ -47,14 +47,14 @@ func (l *randomWorkload) leadCommands() []fsm.Command {
 		id := l.randomContact()
 		return []fsm.Command{fsm.DeleteContactOwner{Contact: id}, fsm.AssignContact{Contact: id, Team: l.randomTeam(), KeepOpen: true, MintedID: l.newConversationID()}}
 	case roll < 54:
-		leaver := l.randomAgent()
-		return oneOf(l, []fsm.Command{fsm.RedistributeAgent{Agent: leaver, ToAgent: l.randomAgent(), Conversations: maybeValue(l, "keep")}},
-			[]fsm.Command{fsm.RedistributeAgent{Agent: leaver, ToTeam: l.randomTeam()}}, []fsm.Command{fsm.DeleteAgent{ID: leaver, ToTeam: l.randomTeam()}, l.putAgent(leaver)})
+		leavingAgent := l.randomAgent()
+		return oneOf(l, []fsm.Command{fsm.RedistributeAgent{Agent: leavingAgent, ToAgent: l.randomAgent(), Conversations: maybeValue(l, "keep")}},
+			[]fsm.Command{fsm.RedistributeAgent{Agent: leavingAgent, ToTeam: l.randomTeam()}}, []fsm.Command{fsm.DeleteAgent{ID: leavingAgent, ToTeam: l.randomTeam()}, l.putAgent(leavingAgent)})
 	case roll < 55:
 		l.nowMs += 2 * fsm.CreditLifeMs // refunds outlast this, returns do not
 		return nil
 	}
-	turn, _ := l.state.Records.At(lead.Decided)
+	turn, _ := l.state.Records.At(lead.LastDecision)
 	return []fsm.Command{oneOf[fsm.Command](l, fsm.WorkLead{Conversation: lead.ID}, fsm.WorkLead{Conversation: lead.ID}, fsm.RefundDecision{Decision: turn.ID.String()},
 		fsm.RequeueConversation{Conversation: lead.ID}, fsm.TransferConversation{Conversation: lead.ID, Team: l.randomTeam()},
 		fsm.AddMessage{Conversation: l.randomConversation(), ID: string(l.newConversationID()), Direction: "outbound", MintedID: l.newConversationID()})}

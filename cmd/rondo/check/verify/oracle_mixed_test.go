@@ -43,7 +43,7 @@ func TestOracleWithTickets(t *testing.T) {
 
 func (l *randomWorkload) ticketCommands() []fsm.Command {
 	if _, connected := l.state.Connectors.ByID("desk"); !connected {
-		return []fsm.Command{fsm.PutConnector{ID: "desk", Name: "Desk", Kind: "chatwoot", Inbox: "i0", Mapped: []store.InboxID{"i0", "i1"},
+		return []fsm.Command{fsm.PutConnector{ID: "desk", Name: "Desk", Kind: "chatwoot", Inbox: "i0", MappedInboxes: []store.InboxID{"i0", "i1"},
 			Settings: map[string]string{store.AssignmentsSetting: store.AssignmentsWrite}}}
 	}
 	if l.IntN(40) == 0 {
@@ -61,9 +61,9 @@ func (l *randomWorkload) ticketCommands() []fsm.Command {
 		ticket.Attributes = map[string]string{"provider_inbox": string(ticket.Inbox)}
 	}
 	if l.IntN(4) == 0 {
-		ticket.There, ticket.Agent = "7", oneOf(l, l.randomAgent(), l.randomAgent(), "")
+		ticket.RemoteAgent, ticket.Agent = "7", oneOf(l, l.randomAgent(), l.randomAgent(), "")
 	}
-	follow := fsm.FollowTicket{Ticket: ticket, Read: true, Assigns: l.IntN(6) == 0}
+	follow := fsm.FollowTicket{Ticket: ticket, FromAPI: true, Assigns: l.IntN(6) == 0}
 	message := fsm.ReceiveTicketMessage{Ticket: ticket, ID: string(ticket.MintedID), Outbound: l.IntN(4) == 0}
 	return oneOf(l, []fsm.Command{follow}, []fsm.Command{message}, []fsm.Command{follow, message},
 		[]fsm.Command{fsm.RequeueConversation{Conversation: ticket.FirstID}})

@@ -15,7 +15,7 @@ import (
 var (
 	firstSeed = flag.Uint64("seed", 0, "the first seed of TestOracle")
 	seeds     = flag.Uint64("seeds", 40, "how many seeds TestOracle runs")
-	keepIn    = flag.String("keep", "", "a directory in which TestOracle saves the events of each failing seed, instead of stopping at the first")
+	keepDir   = flag.String("keep", "", "a directory in which TestOracle saves the events of each failing seed, instead of stopping at the first")
 )
 
 const oracleEntries = 600
@@ -74,10 +74,10 @@ func TestOracle(t *testing.T) {
 
 // saveFailingEvents saves the events of a failing seed if -keep is set, and otherwise ends the test.
 func (l *randomWorkload) saveFailingEvents(seed uint64) {
-	if *keepIn == "" {
+	if *keepDir == "" {
 		l.t.FailNow()
 	}
-	if err := os.WriteFile(filepath.Join(*keepIn, fmt.Sprint(seed, ".ndjson")), l.eventLines(), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(*keepDir, fmt.Sprint(seed, ".ndjson")), l.eventLines(), 0o600); err != nil {
 		l.t.Fatal(err)
 	}
 }
@@ -155,7 +155,7 @@ func (l *randomWorkload) auditDecision(rec store.Record, earlier []store.Record)
 		return "the conversation of a blocked contact used a turn"
 	case byAgent && takes && inbox.Rules.Reassign == store.ReassignSupervisors && d.PreviousAssignee != 0 && d.PreviousAssignee != actor.Handle:
 		return "an agent took a colleague's conversation in an inbox where only supervisors may"
-	case slices.Contains(d.Notes, store.HasReopened) && team.UnassignOnClose && inbox.Mode == store.ModeManual && d.PreviousState.Home == 0:
+	case slices.Contains(d.Notes, store.AssignedByReopen) && team.UnassignOnClose && inbox.Mode == store.ModeManual && d.PreviousState.HomeTeam == 0:
 		return "reopening claimed a conversation although the team unassigns on close"
 	case d.Kind == store.DecidedOwner && d.Trigger == store.ContactChanged && isWastedTurn(rec, earlier):
 		return "it used a turn from the queue after its contact got an owner, and then moved to the owner"

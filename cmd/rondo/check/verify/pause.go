@@ -10,10 +10,10 @@ type missedOffers struct {
 
 // A pendingAutoPause is the offer that expired in the current command.
 type pendingAutoPause struct {
-	event *Event
-	agent *agent
-	must  bool // it completes the series
-	may   bool
+	event    *Event
+	agent    *agent
+	required bool // it completes the series
+	allowed  bool
 }
 
 // countMissedOffers follows the end of a's offer.
@@ -24,7 +24,7 @@ func (v *Verifier) countMissedOffers(e *Event, a *agent) {
 		a.missedOffers = missedOffers{missedKnown: true}
 	case e.Type != "offer.timed_out":
 	case config == nil || a.status == "":
-		a.missedKnown, v.pause = false, pendingAutoPause{agent: a, may: true}
+		a.missedKnown, v.pause = false, pendingAutoPause{agent: a, allowed: true}
 	case config.Rotation.PauseAfterMissed == 0 || a.status == "away":
 		v.pause = pendingAutoPause{agent: a}
 	default:
@@ -39,7 +39,7 @@ func (v *Verifier) checkAutoPause(e *Event, a *agent) {
 	if v.pause.agent != a || e.Data.Status != "away" {
 		return
 	}
-	if !v.pause.may {
+	if !v.pause.allowed {
 		v.addViolation(CheckLimits, e, "%s was paused after %d missed offers, which is not the team's pause_after_missed", a.id, a.missed)
 	}
 	v.pause = pendingAutoPause{}
@@ -48,7 +48,7 @@ func (v *Verifier) checkAutoPause(e *Event, a *agent) {
 // checkDuePauseApplied checks that a pause that was due has been made. It waits for the next command, because
 // a history may end at a decision, and the pause can follow the command's last decision.
 func (v *Verifier) checkDuePauseApplied() {
-	if p := v.pause; p.must {
+	if p := v.pause; p.required {
 		v.addViolation(CheckLimits, p.event, "%s has missed %d offers in a row, but was not paused", p.agent.id, p.agent.missed)
 	}
 }

@@ -83,10 +83,10 @@ func (v *Verifier) firstQueuedFor(m *member, before *conversation, lastSlot bool
 		}
 		s := v.eligibilityOf(m, w)
 		if lastSlot && !w.closesOnAssignment() && v.capacityLimits(m.agent, w)[0].open > 0 {
-			s.may &^= skipDrainAllowance
+			s.possible &^= skipDrainAllowance
 		}
-		known = known && (s.must != 0 || s.unknown == 0)
-		if s.must|s.may|s.unknown == 0 && (fired || s.ended&skipRateLimited == 0) &&
+		known = known && (s.certain != 0 || s.unknown == 0)
+		if s.certain|s.possible|s.unknown == 0 && (fired || s.ended&skipRateLimited == 0) &&
 			(first == nil || cmp.Or(w.compare(first), cmp.Compare(w.id, first.id)) < 0) {
 			first = w
 		}
@@ -97,10 +97,10 @@ func (v *Verifier) firstQueuedFor(m *member, before *conversation, lastSlot bool
 // A queueOvertake is a turn that passed a conversation queued in another of the agent's teams, or a
 // direct assignment that passed any. It is harmless if the agent has a slot left for that one.
 type queueOvertake struct {
-	event   *Event
-	member  *member
-	passed  *conversation
-	checked bool // the decision was counted as checked
+	event     *Event
+	member    *member
+	overtaken *conversation
+	checked   bool // the decision was counted as checked
 }
 
 // reservesForAgent reports whether e leaves its conversation unassigned for a reason that can mean waiting
@@ -148,15 +148,15 @@ func (v *Verifier) checkQueueOvertaking(e *Event, c *conversation, a *agent) {
 		switch {
 		case w != nil && sameQueue:
 			v.addViolation(CheckQueue, e, "it overtook %s (priority %d), which %s could have taken", w.id, w.Priority, a.id)
-		case w != nil && (other == nil || w.compare(other.passed) < 0):
-			other = &queueOvertake{event: e, member: m, passed: w}
+		case w != nil && (other == nil || w.compare(other.overtaken) < 0):
+			other = &queueOvertake{event: e, member: m, overtaken: w}
 		case !known:
 			why = missingStart
 		}
 	}
 	if v.countCheck(CheckQueue, why); other != nil {
 		other.checked = v.firstUncheckable == ""
-		v.overtakers = append(v.overtakers, *other)
+		v.overtakes = append(v.overtakes, *other)
 	}
 }
 
@@ -179,7 +179,7 @@ func (v *Verifier) checkDrainDelayedPriority(e *Event, c *conversation, a *agent
 	}
 	for _, m := range a.teams {
 		w, _ := v.firstQueuedFor(m, &conversation{Routing: Routing{Priority: c.Priority}}, true)
-		if w != nil && v.eligibilityOf(m, w).may&skipDrainAllowance != 0 {
+		if w != nil && v.eligibilityOf(m, w).possible&skipDrainAllowance != 0 {
 			v.addViolation(CheckQueue, e, "it took the last slot of %s from %s (priority %d) of team %s", a.id, w.id, w.Priority, m.team.id)
 		}
 	}
@@ -191,15 +191,15 @@ func (v *Verifier) markTouched(a *agent) {
 	}
 }
 
-// endCommand applies the checks that need all events of a command. whole is false if some of
+// endCommand applies the checks that need all events of a command. complete is false if some of
 // those may be missing.
-func (v *Verifier) endCommand(whole bool) {
-	for _, o := range v.overtakers {
+func (v *Verifier) endCommand(complete bool) {
+	for _, o := range v.overtakes {
 		switch {
-		case o.passed.queue != o.member.team || v.eligibilityOf(o.member, o.passed).must&(skipAtCapacity|skipOffered) == 0:
-		case whole:
+		case o.overtaken.queue != o.member.team || v.eligibilityOf(o.member, o.overtaken).certain&(skipAtCapacity|skipOffered) == 0:
+		case complete:
 			v.addViolation(CheckQueue, o.event, "it overtook %s (priority %d) of team %s, which %s could have taken",
-				o.passed.id, o.passed.Priority, o.member.team.id, o.member.id)
+				o.overtaken.id, o.overtaken.Priority, o.member.team.id, o.member.id)
 		case o.checked:
 			v.report.Checked--
 			v.unchecked[missingEnd]++
@@ -207,13 +207,13 @@ func (v *Verifier) endCommand(whole bool) {
 			v.report.Check(CheckQueue).NotCheckable++
 		}
 	}
-	if whole {
+	if complete {
 		v.checkUnusedCapacity()
 	}
 	for _, a := range v.touched {
-		a.touched, a.answered, a.freed = false, false, a.freed[:0]
+		a.touched, a.offerEnded, a.freed = false, false, a.freed[:0]
 	}
-	v.overtakers, v.touched, v.pause = nil, v.touched[:0], pendingAutoPause{}
+	v.overtakes, v.touched, v.pause = nil, v.touched[:0], pendingAutoPause{}
 }
 
 // An unusedCapacity is a member who was eligible for a queued conversation at the end of a command. That
@@ -226,7 +226,7 @@ type unusedCapacity struct {
 
 // checkUnusedCapacity reports the idle slots that have lasted, and looks for new ones.
 func (v *Verifier) checkUnusedCapacity() {
-	v.idle = slices.DeleteFunc(v.idle, func(s unusedCapacity) bool {
+	v.unusedCapacity = slices.DeleteFunc(v.unusedCapacity, func(s unusedCapacity) bool {
 		if w, _ := v.firstQueuedFor(s.member, nil, false); w != s.waiting || s.member.team.members[s.member.id] != s.member {
 			return true
 		}
@@ -239,8 +239,8 @@ func (v *Verifier) checkUnusedCapacity() {
 	for _, a := range v.touched {
 		for _, m := range a.teams {
 			w, _ := v.firstQueuedFor(m, nil, false)
-			if w != nil && !slices.ContainsFunc(v.idle, func(s unusedCapacity) bool { return s.waiting == w }) {
-				v.idle = append(v.idle, unusedCapacity{v.last, m, w})
+			if w != nil && !slices.ContainsFunc(v.unusedCapacity, func(s unusedCapacity) bool { return s.waiting == w }) {
+				v.unusedCapacity = append(v.unusedCapacity, unusedCapacity{v.last, m, w})
 			}
 		}
 	}

@@ -11,10 +11,10 @@ import (
 
 // assignmentOrigin is what a conversation's earlier events say about the reasons it can be assigned for.
 type assignmentOrigin struct {
-	openedHere bool     // the history has its opening, and it has not been closed since
-	writers    []string // the agents who opened it or wrote to the customer
-	undoKnown  bool     // the history has its latest decision
-	undoTo     string   // the assignee before that decision
+	openedInHistory bool     // the history has its opening, and it has not been closed since
+	writers         []string // the agents who opened it or wrote to the customer
+	undoKnown       bool     // the history has its latest decision
+	undoTo          string   // the assignee before that decision
 }
 
 // checkReason checks the stated reason of a decision that gives c to an agent without a turn. previous is c before it.
@@ -62,7 +62,7 @@ func (v *Verifier) disproveReason(e *Event, c, previous *conversation) (mismatch
 		return v.checkAbsence(d.Skipped[0].Agent), true
 	case "writer":
 		wrote := slices.Contains(c.writers, d.Assignee)
-		return mismatchIf(!wrote && c.openedHere, "that agent neither opened the conversation nor wrote in it"), !wrote
+		return mismatchIf(!wrote && c.openedInHistory, "that agent neither opened the conversation nor wrote in it"), !wrote
 	case "rule":
 		return mismatchIf(d.Rule == "" || v.foundedAt != 0 && !v.publishedRules[d.Rule], "it names no rule that was published"), true
 	case "fallback":
@@ -105,8 +105,8 @@ func (v *Verifier) checkLastAssignee(e *Event, c *conversation) (mismatch string
 	if d.hasNote("ticket_reopened") && (e.Type != "conversation.reopened" || d.Assignee != d.PreviousAssignee) {
 		return "no ticket of that agent was reopened", false
 	}
-	had, certain := v.hasHadContact(d.Assignee, e.Data.Contact, c.inbox)
-	return mismatchIf(!had && certain, "that agent never had a conversation of contact "+e.Data.Contact+" in this inbox"), !had
+	wasAssigned, certain := v.hasHadContact(d.Assignee, e.Data.Contact, c.inbox)
+	return mismatchIf(!wasAssigned && certain, "that agent never had a conversation of contact "+e.Data.Contact+" in this inbox"), !wasAssigned
 }
 
 // checkDefaultAssignee checks the inbox's mode. Events do not name its default assignee, so the decisions

@@ -60,10 +60,10 @@ func (h history) lastDecision(conversation string) *Event {
 	panic("no decision about " + conversation)
 }
 
-func wantFalseReason(t *testing.T, h history, at *Event, says string) {
+func wantFalseReason(t *testing.T, h history, at *Event, wantDetail string) {
 	t.Helper()
-	if found := verifyEvents(h).Check(CheckReasons).First; len(found) == 0 || found[0].Event != at.ID || !strings.Contains(found[0].Detail, says) {
-		t.Errorf("got %v, want %q at %s", found, says, at.ID)
+	if found := verifyEvents(h).Check(CheckReasons).First; len(found) == 0 || found[0].Event != at.ID || !strings.Contains(found[0].Detail, wantDetail) {
+		t.Errorf("got %v, want %q at %s", found, wantDetail, at.ID)
 	}
 }
 
@@ -72,7 +72,7 @@ func TestAnotherAgentForTheSameReasonIsReported(t *testing.T) {
 	if r := verifyEvents(c.events()); !r.OK || r.NotCheckable > 0 {
 		t.Fatalf("the story itself fails:\n%s", r)
 	}
-	for kind, says := range map[string]string{
+	for kind, wantDetail := range map[string]string{
 		"owner": "the owner of contact kim is ana", "last_assignee": "never had a conversation of contact max", "default_assignee": "inbox fixed was ana",
 		"fallback": "no team's fallback", "escalation": "does not lead to that agent", "undo": "before the undone decision was ana",
 		"transfer": "only lets the assignee keep", "writer": "neither opened",
@@ -83,7 +83,7 @@ func TestAnotherAgentForTheSameReasonIsReported(t *testing.T) {
 			t.Fatalf("the story has %+v for %s", d, kind)
 		}
 		e.Data.Decision.Assignee = "ben"
-		wantFalseReason(t, h, e, says)
+		wantFalseReason(t, h, e, wantDetail)
 	}
 	for conversation, fault := range map[string]struct {
 		says string

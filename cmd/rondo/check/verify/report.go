@@ -30,7 +30,7 @@ const (
 	missingStart    uncheckableReason = "missing_history"
 	missingEnd      uncheckableReason = "missing_end"
 	superseded      uncheckableReason = "configuration_replaced"
-	vagueCursor     uncheckableReason = "cursor_ambiguous"
+	ambiguousCursor uncheckableReason = "cursor_ambiguous"
 	onShift         uncheckableReason = "shift"
 	dwellCredit     uncheckableReason = "return_after_dwell"
 	accountOwner    uncheckableReason = "account_owner"
@@ -43,7 +43,7 @@ var uncheckableDetails = map[uncheckableReason]string{
 	missingStart:    "they depend on events that are missing from this history",
 	missingEnd:      "the history ends before their command is known to be complete",
 	superseded:      "one command changed the configuration again after them",
-	vagueCursor:     "a change to the ring left more than one valid next turn",
+	ambiguousCursor: "a change to the ring left more than one valid next turn",
 	onShift:         "a rule required a shift, and events do not say who works it",
 	dwellCredit:     "the team combines on_return next with dwell_seconds",
 	accountOwner:    "they went to an account's owner before feature level 9",
@@ -147,10 +147,10 @@ func (v *Verifier) markUncheckable(why uncheckableReason) {
 	}
 }
 
-// Report returns the result. Call it once, after the last event. whole says that the last command's
+// Report returns the result. Call it once, after the last event. complete says that the last command's
 // decisions are all known to have been added, which is not so for a file that may have been cut.
-func (v *Verifier) Report(whole bool) *Report {
-	v.endCommand(whole)
+func (v *Verifier) Report(complete bool) *Report {
+	v.endCommand(complete)
 	r := &v.report
 	r.OK, r.Because, r.LastEvent = r.Violations == 0, []Reason{}, v.last.ID
 	r.Agents = v.counts.sorted()

@@ -10,9 +10,9 @@ type ringKey struct{ inbox, restriction string }
 
 // A ringPosition is the place of the last turn in a ring.
 type ringPosition struct {
-	agent    string // who took the turn; "": nobody has yet
-	at       int    // 2i+1: at the ith member; 2i: before the ith member, because the agent has left
-	slot, of int    // of a weighted ring: which of the agent's slots it was, from 0
+	agent           string // who took the turn; "": nobody has yet
+	at              int    // 2i+1: at the ith member; 2i: before the ith member, because the agent has left
+	slot, slotCount int    // of a weighted ring: which of the agent's slots it was, from 0
 }
 
 // A cursor holds the positions at which a ring may be. There is more than one only between a
@@ -71,21 +71,21 @@ func (t *team) slotsAfter(key ringKey, from ringPosition, weighted bool) []ringS
 // compare orders positions within a lap of a ring of the given size. The nth slot of the ith
 // member, of weight w, is (n + (i + 1/2)/size) / w of the way round. Ties go by ring order.
 func (p ringPosition) compare(other ringPosition, size int) int {
-	return cmp.Or(cmp.Compare((2*size*p.slot+p.at)*max(other.of, 1), (2*size*other.slot+other.at)*max(p.of, 1)), cmp.Compare(p.at, other.at))
+	return cmp.Or(cmp.Compare((2*size*p.slot+p.at)*max(other.slotCount, 1), (2*size*other.slot+other.at)*max(p.slotCount, 1)), cmp.Compare(p.at, other.at))
 }
 
-// weightedSlotsAfter orders the members by their first slot after from. even ignores their weights.
-func weightedSlotsAfter(ring []*member, from ringPosition, even bool) []ringSlot {
+// weightedSlotsAfter orders the members by their first slot after from. equalWeights ignores weights.
+func weightedSlotsAfter(ring []*member, from ringPosition, equalWeights bool) []ringSlot {
 	var thisLap, nextLap []ringSlot
 	for i, m := range ring {
 		s := ringSlot{m, ringPosition{m.id, 2*i + 1, 0, m.weight()}}
-		if even {
-			s.of = 1
+		if equalWeights {
+			s.slotCount = 1
 		}
-		for s.slot < s.of && s.compare(from, len(ring)) <= 0 {
+		for s.slot < s.slotCount && s.compare(from, len(ring)) <= 0 {
 			s.slot++
 		}
-		if s.slot < s.of {
+		if s.slot < s.slotCount {
 			thisLap = append(thisLap, s)
 		} else {
 			s.slot = 0
@@ -138,7 +138,7 @@ func moveCursorsToNewRing(old, t *team, resorted bool) {
 }
 
 // positionsInNewRing returns the places in the ring after that p can be at, if the members stay in order.
-func positionsInNewRing(p ringPosition, before, after []*member) (places []ringPosition) {
+func positionsInNewRing(p ringPosition, before, after []*member) (positions []ringPosition) {
 	if p.agent == "" {
 		return []ringPosition{p}
 	}
@@ -152,12 +152,12 @@ func positionsInNewRing(p ringPosition, before, after []*member) (places []ringP
 	}
 	for i := first; ; i++ { // every gap among the members who joined where the agent was
 		p.at = 2 * i
-		places = append(places, p)
+		positions = append(positions, p)
 		if i == len(after) || slices.Contains(before, after[i]) {
-			return places
+			return positions
 		}
 		if after[i].id == p.agent {
-			places = append(places, ringPosition{p.agent, 2*i + 1, p.slot, p.of})
+			positions = append(positions, ringPosition{p.agent, 2*i + 1, p.slot, p.slotCount})
 		}
 	}
 }

@@ -108,8 +108,8 @@ func (x *turnCheck) advanceRing(picks []pickResult) {
 		return
 	}
 	x.spendDrainAllowances(m)
-	if m.dwelt && !x.usedCredit() { // so m has no credit for a return
-		m.dwelt = false
+	if m.dwellUncertain && !x.usedCredit() { // so m has no credit for a return
+		m.dwellUncertain = false
 		t.dropCredits(func(c credit) bool { return c.member == m && c.isForReturn() })
 	}
 	p := pickResult{ringSlot: ringSlot{member: m}}
@@ -209,7 +209,7 @@ func (x *turnCheck) moveCursor(m *member, picks []pickResult) {
 		positions = nil
 		for _, p := range picks {
 			if p.at = at; x.shared {
-				p.of = m.weight()
+				p.slotCount = m.weight()
 			}
 			positions = addPosition(positions, p.ringPosition)
 		}
@@ -227,7 +227,7 @@ func (x *turnCheck) spendDrainAllowances(m *member) {
 		if t.config == nil || other != m && (!replaces || len(t.subqueues) == 0 && t.queueKnown) {
 			continue
 		}
-		if other.drains || t.config.DwellSeconds > 0 { // the end of a dwell time is a return without an event
+		if other.draining || t.config.DwellSeconds > 0 { // the end of a dwell time is a return without an event
 			other.drained, other.refillMs = other.drained+1, max(other.refillMs, x.nowMs+1000*t.config.Rotation.DrainIntervalSeconds)
 		}
 	}

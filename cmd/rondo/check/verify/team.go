@@ -25,11 +25,11 @@ type agent struct {
 	touched bool // listed in clusterState.touched
 
 	// What occupies the agent.
-	load     map[loadKey]int
-	offer    *conversation
-	freed    []loadKey // slots that the current command freed
-	wrapsUp  bool
-	answered bool // the current command ended the agent's offer
+	load       map[loadKey]int
+	offer      *conversation
+	freed      []loadKey // slots that the current command freed
+	wrappingUp bool
+	offerEnded bool // the current command ended the agent's offer
 	missedOffers
 }
 
@@ -60,7 +60,7 @@ type team struct {
 
 // drainState is the state of a member who has returned to a queue.
 type drainState struct {
-	drains   bool  // returned to a queue that has not been empty since
+	draining bool  // returned to a queue that has not been empty since
 	drained  int   // turns since then
 	refillMs int64 // when the drain interval after the last of them ends
 }
@@ -189,7 +189,7 @@ func (v *Verifier) configureTeam(t *team, c *Configuration, resorted bool) {
 		v.resetTotals(t, old.config)
 	}
 	for _, m := range t.ring {
-		m.dwelt = m.dwelt || old.members[m.id] != nil && old.config.DwellSeconds > 0
+		m.dwellUncertain = m.dwellUncertain || old.members[m.id] != nil && old.config.DwellSeconds > 0
 		v.updateMemberAbsence(m)
 	}
 }
@@ -211,13 +211,13 @@ func (v *Verifier) updateMemberAbsence(m *member) {
 	goesFirst := t.config.Rotation.OnReturn == "next"
 	if m.present && !present || !goesFirst {
 		t.dropCredits(func(c credit) bool { return c.member == m && c.isForReturn() })
-		m.dwelt = m.dwelt && !m.present
+		m.dwellUncertain = m.dwellUncertain && !m.present
 	}
 	if present && !m.present {
 		if goesFirst && (m.missedTurn || !v.has(returnCreditNeedsMissedTurn)) && m.wasPresent && !m.config.Removed {
 			t.addCredit(credit{m, nil, v.last.Data.Seq, v.nowMs + creditLifetimeMs, 0})
 		}
-		m.drains = m.drains || len(t.subqueues) > 0 || !t.queueKnown
+		m.draining = m.draining || len(t.subqueues) > 0 || !t.queueKnown
 	}
 	m.present, m.wasPresent, m.missedTurn = present, m.wasPresent || present, m.missedTurn && goesFirst && !present
 }
@@ -229,7 +229,7 @@ func (t *team) endDraining() {
 	}
 	t.burst = t.config.Rotation.DrainBurst
 	for _, m := range t.currentAndFormerMembers() {
-		m.drains, m.drained = false, 0
+		m.draining, m.drained = false, 0
 	}
 }
 

@@ -33,8 +33,8 @@ func (v *Verifier) trackPresenceTimers(e *Event, a *agent) {
 	if a.untilMs = max(d.Until.UnixMilli(), 0); d.Actor != "system:timer" || dueMs <= 0 || dueMs > v.nowMs {
 		return
 	}
-	v.comeback = timedPresenceChange{d.Seq, dueMs}
-	v.returns = slices.DeleteFunc(v.returns, func(r reassignmentOnReturn) bool {
+	v.lastTimedChange = timedPresenceChange{d.Seq, dueMs}
+	v.returnReassignments = slices.DeleteFunc(v.returnReassignments, func(r reassignmentOnReturn) bool {
 		t := v.team(r.conversation.team)
 		m := t.members[a.id]
 		if r.dueMs != dueMs || t.unknownConfigReason() != "" || m == nil || m.skips > 0 || a.id == r.conversation.avoid {
@@ -50,7 +50,7 @@ func (v *Verifier) trackPresenceTimers(e *Event, a *agent) {
 
 // trackEarlyReturn notes a turn that gives c back to an agent at their comeback.
 func (v *Verifier) trackEarlyReturn(e *Event, c *conversation) {
-	if v.has(simultaneousTimers) && e.Data.Seq == v.comeback.seq && e.Data.Decision.recipient() == c.avoid {
-		v.returns = append(v.returns, reassignmentOnReturn{e, *c, v.comeback.dueMs})
+	if v.has(simultaneousTimers) && e.Data.Seq == v.lastTimedChange.seq && e.Data.Decision.recipient() == c.avoid {
+		v.returnReassignments = append(v.returnReassignments, reassignmentOnReturn{e, *c, v.lastTimedChange.dueMs})
 	}
 }

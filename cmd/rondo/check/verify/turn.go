@@ -82,7 +82,7 @@ func (x *turnCheck) recompute() (picks []pickResult, check, mismatch string) {
 		if i == 0 {
 			first = p.member
 		} else if p.member != first {
-			x.uncheckable = cmp.Or(x.uncheckable, vagueCursor)
+			x.uncheckable = cmp.Or(x.uncheckable, ambiguousCursor)
 		}
 		if failed, detail := x.compareWithDecision(p); detail == "" {
 			picks = append(picks, p)
@@ -118,8 +118,8 @@ func (x *turnCheck) pickWithPlannedSkips(slots []ringSlot) pickResult {
 		case p.member != nil && p.skips > 0:
 			x.out[p.member], skipped = skipPlanned, append(skipped, p)
 		case p.member == nil && len(skipped) > 0:
-			for _, inVain := range skipped {
-				delete(x.out, inVain.member)
+			for _, skippedPick := range skipped {
+				delete(x.out, skippedPick.member)
 			}
 			return skipped[0]
 		default:
@@ -182,7 +182,7 @@ func (x *turnCheck) compareLoad(m, best *member, totals map[*member]periodTotal)
 
 func (x *turnCheck) firstCredit() (credit, bool) {
 	if config := x.t.config; config.Rotation.OnReturn == "next" &&
-		(config.DwellSeconds > 0 || slices.ContainsFunc(x.t.ring, func(m *member) bool { return m.dwelt && x.canPick(m) })) {
+		(config.DwellSeconds > 0 || slices.ContainsFunc(x.t.ring, func(m *member) bool { return m.dwellUncertain && x.canPick(m) })) {
 		x.uncheckable = dwellCredit
 	} else if x.usedCredit() && (!x.t.ringKnown || x.agent(x.d.recipient()).createdSeq == 0) {
 		x.uncheckable = missingStart
@@ -211,7 +211,7 @@ func (x *turnCheck) memberEligibility(m *member) eligibility {
 // own account settles it.
 func (x *turnCheck) canPick(m *member) bool {
 	s := x.memberEligibility(m)
-	if s.must != 0 || x.out[m] != 0 {
+	if s.certain != 0 || x.out[m] != 0 {
 		return false
 	}
 	if s.possibleReasons() == 0 {
@@ -265,8 +265,8 @@ func (x *turnCheck) describeWrongAgent(p pickResult) string {
 	text := "it went to " + got
 	if m := x.t.members[got]; m == nil {
 		text += " (not a member)"
-	} else if s := x.memberEligibility(m); s.must != 0 {
-		text += " (" + s.must.String() + ")"
+	} else if s := x.memberEligibility(m); s.certain != 0 {
+		text += " (" + s.certain.String() + ")"
 	}
 	if p.member == nil {
 		return text + ", but nobody was eligible"

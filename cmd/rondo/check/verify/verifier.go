@@ -84,12 +84,12 @@ type clusterState struct {
 	escalated       *Event // the newest conversation.escalated
 
 	// What later events must settle.
-	touched    []*agent // whose eligibility the current command may have changed
-	overtakers []queueOvertake
-	idle       []unusedCapacity
-	comeback   timedPresenceChange // the newest
-	returns    []reassignmentOnReturn
-	pause      pendingAutoPause
+	touched             []*agent // whose eligibility the current command may have changed
+	overtakes           []queueOvertake
+	unusedCapacity      []unusedCapacity
+	lastTimedChange     timedPresenceChange // the newest
+	returnReassignments []reassignmentOnReturn
+	pause               pendingAutoPause
 }
 
 // New returns a verifier for a history that may start anywhere.
@@ -226,7 +226,7 @@ func (v *Verifier) applyEvent(e *Event) {
 	case "turn.credited", "turn.credit_cancelled":
 		v.applyTurnCredit(e)
 	case "agent.wrap_up_started", "agent.wrap_up_ended":
-		v.agent(d.Agent).wrapsUp = e.Type == "agent.wrap_up_started"
+		v.agent(d.Agent).wrappingUp = e.Type == "agent.wrap_up_started"
 		v.markTouched(v.agent(d.Agent))
 	case "conversation.escalated": // one that finds nobody else has no decision, but has tried the holder
 		if c := v.conversations[d.Conversation]; c != nil && d.Outcome == "nobody_else" && !slices.Contains(c.tried, d.Agent) {

@@ -303,7 +303,7 @@ func (l *randomWorkload) randomCommand() fsm.Command {
 func (l *randomWorkload) randomIntervention() fsm.Command {
 	id := l.randomConversation()
 	c, _ := l.state.Conversations.ByID(id)
-	decision, _ := l.state.Records.At(c.Decided)
+	decision, _ := l.state.Records.At(c.LastDecision)
 	return oneOf[fsm.Command](l,
 		fsm.RequeueConversation{Conversation: id}, fsm.RequeueConversation{Conversation: id},
 		fsm.TransferConversation{Conversation: id, Team: l.randomTeam(), Reassign: l.state.FeatureLevel >= 7 && l.opened%2 == 0}, fsm.UnassignConversation{Conversation: id},

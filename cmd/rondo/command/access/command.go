@@ -210,9 +210,9 @@ func (c command) warnAboutAnonymousClients(ctx context.Context, api *client.Clie
 	if err != nil {
 		return err
 	}
-	beside := *p
-	beside.Out = p.Err
-	return showAnonymousClients(&beside, anonymous)
+	errPrinter := *p
+	errPrinter.Out = p.Err
+	return showAnonymousClients(&errPrinter, anonymous)
 }
 
 func (c command) disableAccessControlCommand() *cobra.Command {

@@ -34,7 +34,7 @@ reports it and exits with a non-zero code. With -o json, each line is one entry.
 func Command(defaults []string) *cobra.Command {
 	o := cli.New(defaults)
 	filters := map[string]*string{}
-	var goOn bool
+	var proceed bool
 	cmd := &cobra.Command{
 		Use: "audit", Short: "Show the audit log of all nodes", Args: cobra.NoArgs,
 		Long: auditHelp + "\n\n" + cli.ExitHelp,
@@ -46,7 +46,7 @@ func Command(defaults []string) *cobra.Command {
 	o.AddFlags(cmd)
 	o.SetDefaultTimeout(cmd, 10*time.Minute)
 	f := cmd.Flags()
-	f.BoolVarP(&goOn, "follow", "f", false, "stream new entries until Ctrl-C")
+	f.BoolVarP(&proceed, "follow", "f", false, "stream new entries until Ctrl-C")
 	for flag, usage := range map[string]string{
 		"since": "start: a timestamp, or an age such as 30s, 2h or 7d (default 1d, or 30s with --follow)",
 		"until": "end: a timestamp or an age", "by": "filter by actor, such as agent:ana",
@@ -58,7 +58,7 @@ func Command(defaults []string) *cobra.Command {
 		if o.Output != cli.FormatTable && o.Output != cli.FormatJSON {
 			return cli.UsageErrorf("--output is %q: use table or json", o.Output)
 		}
-		if goOn && *filters["until"] != "" {
+		if proceed && *filters["until"] != "" {
 			return cli.UsageErrorf("--until cannot be used with --follow")
 		}
 		query := url.Values{}
@@ -68,13 +68,13 @@ func Command(defaults []string) *cobra.Command {
 			}
 		}
 		if !query.Has("since") {
-			query.Set("since", map[bool]string{false: "1d", true: "30s"}[goOn])
+			query.Set("since", map[bool]string{false: "1d", true: "30s"}[proceed])
 		}
-		if goOn {
+		if proceed {
 			query.Set("since", ageToTimestamp(query.Get("since"), time.Now()))
 		}
 		show := entryPrinter(o.Printer(cmd))
-		if goOn {
+		if proceed {
 			return followEntries(cmd.Context(), o, query, show, func(format string, args ...any) { fmt.Fprintf(cmd.ErrOrStderr(), format+"\n", args...) })
 		}
 		return o.WithClient(cmd.Context(), func(ctx context.Context, api *client.Client) error {
@@ -170,8 +170,8 @@ func followEntries(ctx context.Context, o *cli.Options, query url.Values, show f
 	}
 	defer api.Close()
 	var sources []*nodeIterator
-	look := time.NewTicker(pollInterval)
-	defer look.Stop()
+	ticker := time.NewTicker(pollInterval)
+	defer ticker.Stop()
 	for refreshedAt := (time.Time{}); ; {
 		if time.Since(refreshedAt) > nodeRefreshInterval {
 			ctx, cancel := context.WithTimeout(ctx, o.Timeout)
@@ -190,7 +190,7 @@ func followEntries(ctx context.Context, o *cli.Options, query url.Values, show f
 			s.resumeAfterLast()
 		}
 		select {
-		case <-look.C:
+		case <-ticker.C:
 		case <-ctx.Done():
 			return nil
 		}

@@ -140,11 +140,11 @@ func (c *command) verifyWithoutNode(cmd *cobra.Command, name, identity string) e
 		if err := f.Destination.Verify(cmd.Context(), name, identity, nil); err != nil {
 			return err
 		}
-		how := "checksums and snapshot verified"
+		description := "checksums and snapshot verified"
 		if f.Encrypted && identity == "" {
-			how = "checksum verified; use --identity to verify the contents"
+			description = "checksum verified; use --identity to verify the contents"
 		}
-		fmt.Fprintf(p.Err, "%s: %s\n", f.Destination, how)
+		fmt.Fprintf(p.Err, "%s: %s\n", f.Destination, description)
 	}
 	if failed != nil {
 		return failed

@@ -38,10 +38,10 @@ func backupPath(name string) string { return "/v1/backups/" + url.PathEscape(nam
 
 // runJob starts a job on a node and waits for it to finish, without a time limit.
 func (c *command) runJob(cmd *cobra.Command, path string) error {
-	var begun jobStatus
+	var started jobStatus
 	var server string
 	err := c.options.WithClient(cmd.Context(), func(ctx context.Context, api *client.Client) error {
-		meta, err := api.Do(ctx, http.MethodPost, path, nil, &begun)
+		meta, err := api.Do(ctx, http.MethodPost, path, nil, &started)
 		server = meta.Server
 		return err
 	})
@@ -49,9 +49,9 @@ func (c *command) runJob(cmd *cobra.Command, path string) error {
 		return err
 	}
 	p := c.options.Printer(cmd)
-	raw, ended, err := c.awaitJob(cmd.Context(), server, begun.Name, p)
+	raw, ended, err := c.awaitJob(cmd.Context(), server, started.Name, p)
 	if err != nil {
-		return fmt.Errorf("%w; %s may still be in progress: check with rondo backup list", err, begun.Name)
+		return fmt.Errorf("%w; %s may still be in progress: check with rondo backup list", err, started.Name)
 	}
 	done, err := p.PrintIfStructured(raw)
 	if err == nil && !done {
@@ -71,8 +71,8 @@ func (c *command) awaitJob(ctx context.Context, server, name string, p *cli.Prin
 	for reportedAt := time.Now(); ; {
 		var raw []byte
 		var now jobStatus
-		asking, cancel := context.WithTimeout(ctx, c.options.Timeout)
-		_, err := api.DoOn(asking, node, http.MethodGet, backupPath(name), nil, &raw)
+		requestCtx, cancel := context.WithTimeout(ctx, c.options.Timeout)
+		_, err := api.DoOn(requestCtx, node, http.MethodGet, backupPath(name), nil, &raw)
 		cancel()
 		if err == nil {
 			err = json.Unmarshal(raw, &now)

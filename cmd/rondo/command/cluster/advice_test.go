@@ -25,7 +25,7 @@ func TestAdviceWording(t *testing.T) {
 		{gossipWarning(exposed), "Set gossip.secret_key on all nodes"},
 		{hostWarning(exposed), "any host name is accepted without access control by n1."},
 		{hostWarning(exposed), `Set http.allowed_hosts to the names that your clients use (the nodes log them), or to ["localhost"]`},
-		{(&upgradeStatus{Closes: "noon"}).upgradeHint(), "To close it now, run: rondo cluster finish-upgrade."},
+		{(&upgradeStatus{DowngradeDeadline: "noon"}).upgradeHint(), "To close it now, run: rondo cluster finish-upgrade."},
 		{(&upgradeStatus{}).upgradeHint(), "until you close the downgrade window: rondo cluster finish-upgrade."},
 		{usage.Warning{Limit: usage.Keys, Max: 1000, Suggested: 6400}.Message(), "of memory for the higher limit, run: rondo cluster limits --idempotency-keys 6400"},
 	} {

@@ -25,19 +25,19 @@ const backupLateFactor = 2
 // local to one node, so the newest backup that any node reports counts.
 func backupsHint(nodes []nodeStatus, now time.Time) string {
 	var newest time.Time
-	var every time.Duration
-	var without, held, problems, unkept []string
+	var interval time.Duration
+	var without, held, problems, retentionProblems []string
 	for _, n := range nodes {
 		b := n.Backups
 		if b != nil && b.RetentionProblem != "" {
-			unkept = append(unkept, "\nConversation retention is blocked while "+n.ID+" is the leader: "+b.RetentionProblem)
+			retentionProblems = append(retentionProblems, "\nConversation retention is blocked while "+n.ID+" is the leader: "+b.RetentionProblem)
 		}
 		switch {
 		case b == nil && n.Reachable, b != nil && b.EverySeconds == 0:
 			without = append(without, n.ID)
 		case b == nil:
 		default:
-			every = max(every, time.Duration(b.EverySeconds)*time.Second)
+			interval = max(interval, time.Duration(b.EverySeconds)*time.Second)
 			if b.LastAt.After(newest) {
 				newest = b.LastAt
 			}
@@ -48,14 +48,14 @@ func backupsHint(nodes []nodeStatus, now time.Time) string {
 			}
 		}
 	}
-	if every == 0 {
-		return strings.TrimPrefix(strings.Join(unkept, ""), "\n")
+	if interval == 0 {
+		return strings.TrimPrefix(strings.Join(retentionProblems, ""), "\n")
 	}
 	message := "Not every destination has a verified backup yet."
 	if age := now.Sub(newest); !newest.IsZero() {
 		message = "The last verified backup is " + formatAge(age) + " old."
-		if age > backupLateFactor*every {
-			message = "WARNING: the last verified backup is " + formatAge(age) + " old, and one is due every " + formatAge(every) + "."
+		if age > backupLateFactor*interval {
+			message = "WARNING: the last verified backup is " + formatAge(age) + " old, and one is due every " + formatAge(interval) + "."
 		}
 	}
 	if len(without) > 0 {
@@ -67,7 +67,7 @@ func backupsHint(nodes []nodeStatus, now time.Time) string {
 	if len(problems) > 0 {
 		message += "\nBackups are failing on " + strings.Join(problems, "\n")
 	}
-	return message + strings.Join(unkept, "")
+	return message + strings.Join(retentionProblems, "")
 }
 
 // formatAge formats a duration in days, hours or minutes.

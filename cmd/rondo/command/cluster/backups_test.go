@@ -17,9 +17,9 @@ func TestBackupsHint(t *testing.T) {
 		return n
 	}
 	without, dead := nodeStatus{ID: "n3", Reachable: true}, nodeStatus{ID: "n4"}
-	withArchiveError := func(id string, every int64) nodeStatus {
+	withArchiveError := func(id string, interval int64) nodeStatus {
 		n := nodeStatus{ID: id, Reachable: true}
-		n.Backups = &backupStatus{EverySeconds: every, LastAt: now, RetentionProblem: "no room"}
+		n.Backups = &backupStatus{EverySeconds: interval, LastAt: now, RetentionProblem: "no room"}
 		return n
 	}
 	const stay = "Conversation retention is blocked while "

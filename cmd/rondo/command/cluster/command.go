@@ -188,11 +188,11 @@ func (o *options) withClient(ctx context.Context, f func(context.Context, *clien
 	if !slices.Contains([]string{formatText, formatJSON, cli.FormatYAML}, o.format) {
 		return cli.UsageErrorf("--output is %q: use text, json or yaml", o.format)
 	}
-	lonely := cli.ConnectTimeout
+	connectTimeout := cli.ConnectTimeout
 	if o.timeout != defaultTimeout {
-		lonely = o.timeout // honour an explicit --timeout
+		connectTimeout = o.timeout // honour an explicit --timeout
 	}
-	c, err := credentials.New(client.Options{Servers: o.serverAddresses(), Actor: o.actor, Lonely: lonely})
+	c, err := credentials.New(client.Options{Servers: o.serverAddresses(), Actor: o.actor, Lonely: connectTimeout})
 	if err != nil {
 		return err
 	}

@@ -18,13 +18,13 @@ var errLeftPaused = errors.New("nothing was changed: outgoing requests are still
 
 // outgoingRequestsStatus is the status of outgoing requests in GET /v1/cluster/health.
 type outgoingRequestsStatus struct {
-	Paused   bool
-	Since    string
-	Backup   string `json:"restored_from"`
-	Waiting  int
-	Exact    *bool `json:"waiting_exact"` // nil: an older release, whose count is always exact
-	Events   int
-	Restored int `json:"from_backup"`
+	Paused     bool
+	Since      string
+	Backup     string `json:"restored_from"`
+	Waiting    int
+	Exact      *bool `json:"waiting_exact"` // nil: an older release, whose count is always exact
+	Events     int
+	FromBackup int `json:"from_backup"`
 }
 
 // pauseWarning describes the paused requests, or returns "" if nothing is paused.
@@ -40,8 +40,8 @@ func (o outgoingRequestsStatus) pauseWarning() string {
 		queued += fmt.Sprintf(", including %s", cli.FormatCount(o.Events, "webhook event"))
 	}
 	message := fmt.Sprintf("Outgoing requests have been paused since %s, and %s.", o.Since, queued)
-	if o.Restored > 0 {
-		message += fmt.Sprintf(" When the backup was taken (%s), %s already queued: the old cluster may have sent them since.", o.Backup, formatRequestCount(o.Restored, "was", "were"))
+	if o.FromBackup > 0 {
+		message += fmt.Sprintf(" When the backup was taken (%s), %s already queued: the old cluster may have sent them since.", o.Backup, formatRequestCount(o.FromBackup, "was", "were"))
 	}
 	return message
 }
@@ -54,14 +54,14 @@ func (o outgoingRequestsStatus) statusHint() string {
 	return o.pauseWarning() + " To send them, run: rondo resume."
 }
 
-func formatRequestCount(n int, one, many string) string {
+func formatRequestCount(n int, one, plural string) string {
 	switch n {
 	case 0:
 		return "none " + one
 	case 1:
 		return "1 request " + one
 	}
-	return fmt.Sprintf("%d requests %s", n, many)
+	return fmt.Sprintf("%d requests %s", n, plural)
 }
 
 // PauseAndResumeCommands returns `rondo pause` and `rondo resume`.
@@ -133,8 +133,8 @@ func askSendOrDropHeldRequests(cmd *cobra.Command, queued outgoingRequestsStatus
 	question := "Send them now? [y/N] "
 	switch {
 	case *drop:
-		question = fmt.Sprintf("Drop %s from before the backup, and send the others now? [y/N] ", cli.FormatCount(queued.Restored, "request"))
-	case queued.Restored > 0:
+		question = fmt.Sprintf("Drop %s from before the backup, and send the others now? [y/N] ", cli.FormatCount(queued.FromBackup, "request"))
+	case queued.FromBackup > 0:
 		question = "Send all, or drop those from before the backup? [all/drop/N] "
 	case queued.Waiting == 0:
 		question = "Resume outgoing requests? [y/N] "
@@ -142,11 +142,11 @@ func askSendOrDropHeldRequests(cmd *cobra.Command, queued outgoingRequestsStatus
 	fmt.Fprint(cmd.ErrOrStderr(), question)
 	response, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // EOF counts as no
 	response = strings.ToLower(strings.TrimSpace(response))
-	chooses := !*drop && queued.Restored > 0
+	mustChoose := !*drop && queued.FromBackup > 0
 	switch {
-	case chooses && response == "drop":
+	case mustChoose && response == "drop":
 		*drop = true
-	case chooses && response == "all", !chooses && (response == "y" || response == "yes"):
+	case mustChoose && response == "all", !mustChoose && (response == "y" || response == "yes"):
 	default:
 		return errLeftPaused
 	}

@@ -24,7 +24,7 @@ const maxResponseBytes = 64 << 10
 // readyCommand checks the readiness of one node, for containers without curl. It ignores other nodes:
 // restarting a node because another one is down would make the outage worse.
 func (o *options) readyCommand() *cobra.Command {
-	var which string
+	var nodeID string
 	cmd := &cobra.Command{
 		Use:   "ready",
 		Short: "Check the readiness of one node",
@@ -36,29 +36,29 @@ Use it as a container health check. For the whole cluster, use rondo cluster sta
 			if len(addresses) != 1 {
 				return cli.UsageErrorf("pass exactly one --server: the node to check")
 			}
-			if !slices.Contains([]string{"readyz", "servez", "livez"}, which) {
-				return cli.UsageErrorf("--probe is %q: use readyz, servez or livez", which)
+			if !slices.Contains([]string{"readyz", "servez", "livez"}, nodeID) {
+				return cli.UsageErrorf("--probe is %q: use readyz, servez or livez", nodeID)
 			}
-			response, err := probeNode(cmd.Context(), addresses[0], which)
+			response, err := probeNode(cmd.Context(), addresses[0], nodeID)
 			if response != "" {
 				_, _ = fmt.Fprintln(cmd.OutOrStdout(), response)
 			}
 			return err
 		},
 	}
-	cmd.Flags().StringVar(&which, "probe", "readyz", "endpoint to check: readyz, servez or livez")
+	cmd.Flags().StringVar(&nodeID, "probe", "readyz", "endpoint to check: readyz, servez or livez")
 	return cmd
 }
 
 var errNotReady = errors.New("the node is not ready")
 
-func probeNode(ctx context.Context, address, which string) (string, error) {
+func probeNode(ctx context.Context, address, nodeID string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
 	if !strings.Contains(address, "://") {
 		address = "http://" + address
 	}
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, strings.TrimRight(address, "/")+"/"+which+"?verbose", nil)
+	r, err := http.NewRequestWithContext(ctx, http.MethodGet, strings.TrimRight(address, "/")+"/"+nodeID+"?verbose", nil)
 	if err != nil {
 		return "", cli.UsageErrorf("--server: %v", err)
 	}

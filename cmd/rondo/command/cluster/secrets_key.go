@@ -27,19 +27,19 @@ func (k *secretsKeyStatuses) fetch(ctx context.Context, c *client.Client) error 
 
 // missingKeyWarning names the nodes that lack the key, or returns "".
 func (k secretsKeyStatuses) missingKeyWarning() string {
-	var lacking []string
+	var withoutKey []string
 	held := false
 	for _, n := range k {
 		held = held || n.State == "holds"
 		if n.State == "lacks" {
-			lacking = append(lacking, n.Node)
+			withoutKey = append(withoutKey, n.Node)
 		}
 	}
 	switch {
-	case len(lacking) == 0:
+	case len(withoutKey) == 0:
 		return ""
 	case held:
-		return fmt.Sprintf("The secrets key is missing on %s. Other nodes serve the requests that need it. To copy it, run: rondo connector key.", strings.Join(lacking, ", "))
+		return fmt.Sprintf("The secrets key is missing on %s. Other nodes serve the requests that need it. To copy it, run: rondo connector key.", strings.Join(withoutKey, ", "))
 	default:
 		return "No reachable node has the secrets key: incoming deliveries are rejected and webhooks are on hold. To restore " +
 			"it from a copy, run: rondo connector key --from FILE."

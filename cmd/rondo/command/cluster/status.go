@@ -214,9 +214,9 @@ func hostWarning(nodes []nodeStatus) string {
 
 // An upgradeStatus is the upgrade status in GET /v1/cluster. The first release omits it.
 type upgradeStatus struct {
-	Finished bool
-	WaitsFor string `json:"waits_for"`
-	Closes   string `json:"way_back_closes"`
+	Finished          bool
+	WaitsFor          string `json:"waits_for"`
+	DowngradeDeadline string `json:"way_back_closes"`
 }
 
 // upgradeHint describes an unfinished upgrade, or returns "".
@@ -226,8 +226,8 @@ func (u *upgradeStatus) upgradeHint() string {
 		return ""
 	case u.WaitsFor != "":
 		return "The rolling upgrade is not finished, so new features are disabled: " + u.WaitsFor + "."
-	case u.Closes != "":
-		return "Every node is upgraded. The downgrade window closes at " + u.Closes + ", which enables new features. To close it now, run: rondo cluster finish-upgrade."
+	case u.DowngradeDeadline != "":
+		return "Every node is upgraded. The downgrade window closes at " + u.DowngradeDeadline + ", which enables new features. To close it now, run: rondo cluster finish-upgrade."
 	default:
 		return "Every node is upgraded. New features are disabled until you close the downgrade window: rondo cluster finish-upgrade."
 	}

@@ -113,15 +113,15 @@ func formatRole(n nodeStatus) string {
 
 // formatRoundTrip formats the round-trip time from the responding node to n.
 func formatRoundTrip(n nodeStatus) string {
-	switch trip := n.roundTrip(); {
+	switch roundTrip := n.roundTrip(); {
 	case !n.Reachable:
 		return "-"
-	case trip == 0:
+	case roundTrip == 0:
 		return "here"
-	case trip < distantRoundTrip:
-		return trip.Round(100 * time.Microsecond).String()
+	case roundTrip < distantRoundTrip:
+		return roundTrip.Round(100 * time.Microsecond).String()
 	default:
-		return trip.Round(time.Millisecond).String()
+		return roundTrip.Round(time.Millisecond).String()
 	}
 }
 

@@ -26,10 +26,10 @@ func voterInRegion(id, region, zone string, away time.Duration) nodeStatus {
 // TestNodeTableShowsRegions checks that the table shows each node's location and lag, and that its lines
 // are at most 100 columns wide, not counting the reason of an unhealthy node.
 func TestNodeTableShowsRegions(t *testing.T) {
-	leader, far, stuck := voterInRegion("n1", "eu-west-1", "a", 0), voterInRegion("n2", "ap-southeast-2", "b", 161*time.Millisecond), voterInRegion("n3", "eu-west-1", "b", 1234*time.Microsecond)
-	leader.Leader, far.LagEntries = true, 3
+	leader, distant, stuck := voterInRegion("n1", "eu-west-1", "a", 0), voterInRegion("n2", "ap-southeast-2", "b", 161*time.Millisecond), voterInRegion("n3", "eu-west-1", "b", 1234*time.Microsecond)
+	leader.Leader, distant.LagEntries = true, 3
 	stuck.Healthy, stuck.Reason, stuck.Pace, stuck.LagEntries, stuck.LagBytes, stuck.LagMs = false, "it is stuck", "stuck", 70, 18<<20, 95_000
-	got := renderNodeTable(t, leader, far, stuck)
+	got := renderNodeTable(t, leader, distant, stuck)
 	want := strings.Join([]string{
 		"NODE  ROLE    REGION            AWAY   LAG                  CLOCK  ADDRESS        VERSION  HEALTH",
 		"n2    voter   ap-southeast-2/b  161ms  3                    +0s    10.0.0.1:4600  v1.12.3  healthy",

@@ -100,14 +100,14 @@ func collectBundle(ctx context.Context, o *cli.Options, seconds int, progress io
 			}
 		}
 	}
-	var asking sync.WaitGroup
+	var requests sync.WaitGroup
 	for _, n := range nodes {
-		asking.Go(func() {
+		requests.Go(func() {
 			added := b.collectFromNode(ctx, visitor, n)
 			fmt.Fprintf(progress, "%s (%s): %d of %d files\n", n.id, n.url, added, len(b.endpoints))
 		})
 	}
-	asking.Wait()
+	requests.Wait()
 	if len(b.files) == 0 {
 		return nil, fmt.Errorf("no data was collected, so no file was written:\n%s", strings.Join(b.failures, "\n"))
 	}

@@ -115,7 +115,7 @@ func (w *streamFlags) printEvents(cmd *cobra.Command) error {
 		return err
 	}
 	defer c.Close()
-	shown := 0
+	printed := 0
 	for event, err := range c.Events(cmd.Context(), w.after, client.Only(w.filterQuery(cmd)), reportReconnects(cmd)) {
 		if cmd.Context().Err() != nil {
 			return nil
@@ -126,7 +126,7 @@ func (w *streamFlags) printEvents(cmd *cobra.Command) error {
 		if err := writeEvent(cli.NewEscapingWriter(cmd.OutOrStdout()), w.format, event); err != nil {
 			return fmt.Errorf("write an event: %w", err)
 		}
-		if shown++; shown == w.limit {
+		if printed++; printed == w.limit {
 			return nil
 		}
 	}

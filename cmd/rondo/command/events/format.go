@@ -28,7 +28,7 @@ func formatEvent(e client.Event) string {
 	if e.Gap != nil {
 		return "reset: " + e.Gap.Detail
 	}
-	var shown struct {
+	var event struct {
 		Data struct {
 			Status      string
 			Refunds     string
@@ -39,16 +39,16 @@ func formatEvent(e client.Event) string {
 			}
 		}
 	}
-	if err := json.Unmarshal(e.JSON, &shown); err != nil {
+	if err := json.Unmarshal(e.JSON, &event); err != nil {
 		return e.ID + " " + e.Type + " " + string(e.JSON)
 	}
 	words := []string{e.Time.Local().Format(time.DateTime), fmt.Sprintf("%-10s", e.ID), fmt.Sprintf("%-24s", e.Type), e.Subject}
-	if shown.Data.Status != "" {
-		words = append(words, shown.Data.Status)
+	if event.Data.Status != "" {
+		words = append(words, event.Data.Status)
 	}
-	words = append(words, shown.Data.Tags...)
-	if shown.Data.Refunds != "" {
-		words = append(words, "of "+cmp.Or(e.Data.Agent, "nobody")+", decision "+shown.Data.Refunds)
+	words = append(words, event.Data.Tags...)
+	if event.Data.Refunds != "" {
+		words = append(words, "of "+cmp.Or(e.Data.Agent, "nobody")+", decision "+event.Data.Refunds)
 	}
 	if e.Type == "team.member_removed" {
 		words = append(words, "from "+e.Data.Team)
@@ -56,7 +56,7 @@ func formatEvent(e client.Event) string {
 	for _, at := range []struct {
 		said string
 		time time.Time
-	}{{"from", shown.Data.From}, {"until", shown.Data.Until}} {
+	}{{"from", event.Data.From}, {"until", event.Data.Until}} {
 		if !at.time.IsZero() {
 			words = append(words, at.said, at.time.Local().Format(time.DateTime))
 		}
@@ -69,7 +69,7 @@ func formatEvent(e client.Event) string {
 		if d.Reason != "" {
 			what += ", " + d.Reason
 		}
-		words = append(words, "-> "+cmp.Or(d.Assignee, shown.Data.Decision.OfferedTo, "nobody")+" ("+what+")")
+		words = append(words, "-> "+cmp.Or(d.Assignee, event.Data.Decision.OfferedTo, "nobody")+" ("+what+")")
 	} else if strings.HasPrefix(e.Type, "offer.") {
 		words = append(words, "to "+e.Data.Agent)
 	}

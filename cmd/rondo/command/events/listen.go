@@ -97,7 +97,7 @@ func (l *listenFlags) run(cmd *cobra.Command) error {
 		return err
 	}
 	fmt.Fprintln(cmd.ErrOrStderr(), ready)
-	shown := 0
+	printed := 0
 	for event, err := range c.Events(cmd.Context(), strconv.FormatUint(meta.Index, 10), client.Only(l.filterQuery(cmd)), reportReconnects(cmd)) {
 		if cmd.Context().Err() != nil {
 			return nil
@@ -112,7 +112,7 @@ func (l *listenFlags) run(cmd *cobra.Command) error {
 		if _, err := fmt.Fprintln(cli.NewEscapingWriter(cmd.OutOrStdout()), line); err != nil {
 			return fmt.Errorf("write an event: %w", err)
 		}
-		if shown++; shown == l.limit {
+		if printed++; printed == l.limit {
 			return nil
 		}
 	}

@@ -66,8 +66,8 @@ type columnLayout struct {
 	labels      map[int]int         // the cell that says which kind of phone a cell holds
 	header      []string
 
-	ofAgents, ofContacts bool
-	splitName            bool // the file has a name column and only one of first name and last name
+	isAgentFile, isContactFile bool
+	splitName                  bool // the file has a name column and only one of first name and last name
 }
 
 // fieldPrefix starts the name of a column that sets a custom field, such as field.plan.
@@ -85,9 +85,9 @@ func allowsMultipleHeaders(name string) bool {
 // newColumnLayout applies the --map flags to columns.
 func newColumnLayout(columns []sheet.Column, maps []string) (*columnLayout, error) {
 	l := &columnLayout{mapped: map[string][]string{}, cellIndexes: map[string][]int{}, labels: map[int]int{}}
-	l.ofAgents, l.ofContacts = hasColumn(columns, "role"), hasColumn(columns, "addresses")
+	l.isAgentFile, l.isContactFile = hasColumn(columns, "role"), hasColumn(columns, "addresses")
 	for _, pair := range maps {
-		name, header, err := parseMapFlag(pair, columns, l.ofAgents || l.ofContacts)
+		name, header, err := parseMapFlag(pair, columns, l.isAgentFile || l.isContactFile)
 		if err != nil {
 			return nil, err
 		}
@@ -195,7 +195,7 @@ func (l *columnLayout) locateColumns(table *sheet.Reader) (string, error) {
 // address.
 func (l *columnLayout) isRepeatedHeader(i int, header string) bool {
 	name, plain := l.names[i], sheet.NormalizeName(header)
-	if l.ofAgents || !allowsMultipleHeaders(name) {
+	if l.isAgentFile || !allowsMultipleHeaders(name) {
 		return false
 	}
 	// An address column beside a sender's email address or phone number is a postal one.
@@ -210,8 +210,8 @@ var floatID = regexp.MustCompile(`^([0-9]+)\.0$`)
 // that a conversation is from its first address and a contact has the first company.
 func (l *columnLayout) extractRow(from sheet.Row) row {
 	r := row{line: from.Line, cells: map[string]string{}}
-	for name, places := range l.cellIndexes {
-		for _, at := range places {
+	for name, indexes := range l.cellIndexes {
+		for _, at := range indexes {
 			text := unescapeCell(strings.TrimSpace(from.Cells[at]))
 			if strings.HasSuffix(name, "id") {
 				text = floatID.ReplaceAllString(text, "$1")
@@ -235,7 +235,7 @@ func (l *columnLayout) extractRow(from sheet.Row) row {
 	if l.splitName {
 		r.joinNameParts()
 	}
-	if l.ofContacts {
+	if l.isContactFile {
 		r.moveAddressIDs()
 	}
 	return r

@@ -60,17 +60,17 @@ func Command(defaults []string) *cobra.Command {
 	var s importSource
 	var inbox string
 	var statusFlags []string
-	cmd.PersistentFlags().BoolVar(&s.dry, "dry-run", false, "show the result for each row without changing anything")
+	cmd.PersistentFlags().BoolVar(&s.dryRun, "dry-run", false, "show the result for each row without changing anything")
 	cmd.PersistentFlags().StringVar(&s.Encoding, "encoding", "", "file encoding, such as windows-1250 or shift_jis (default: detected)")
 	cmd.PersistentFlags().StringVar(&s.Sheet, "sheet", "", "sheet of a workbook, or file in a ZIP file (default: the one that has the columns)")
-	cmd.PersistentFlags().StringArrayVar(&s.maps, "map", nil, "read a column from another header, as COLUMN=HEADER; COLUMN= ignores it (repeatable)")
+	cmd.PersistentFlags().StringArrayVar(&s.mapFlags, "map", nil, "read a column from another header, as COLUMN=HEADER; COLUMN= ignores it (repeatable)")
 	conversations := importSubcommand(o, &s, "conversations", "Import open conversations with their assignees, without using turns", conversationsHelp,
 		func(r *nameIndex) (rowImporter, error) { return newConversationImporter(r, inbox, statusFlags) })
 	conversations.Flags().StringVar(&inbox, "inbox", "", "default inbox for rows that have none")
 	conversations.Flags().StringArrayVar(&statusFlags, "status", nil, "meaning of a status value, as STATUS=open or STATUS=closed (repeatable)")
 	cmd.AddCommand(
 		importSubcommand(o, &s, "agents", "Create or update agents", agentsHelp, func(r *nameIndex) (rowImporter, error) { return newAgentImporter(r), nil }),
-		importSubcommand(o, &s, "contacts", "Create or update contacts", contactsHelp, func(r *nameIndex) (rowImporter, error) { return &contactImporter{index: r, dry: s.dry}, nil }),
+		importSubcommand(o, &s, "contacts", "Create or update contacts", contactsHelp, func(r *nameIndex) (rowImporter, error) { return &contactImporter{index: r, dryRun: s.dryRun}, nil }),
 		conversations,
 	)
 	cli.UseClientExitCodes(cmd)
@@ -85,7 +85,7 @@ func importSubcommand(o *cli.Options, s *importSource, kind, short, long string,
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			file := *s
-			file.path, file.timeout, file.Prefer = args[0], o.Timeout, kind
+			file.path, file.timeout, file.PreferredSheet = args[0], o.Timeout, kind
 			var t rowImporter
 			err := o.WithClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 				who, err := fetchNameIndex(ctx, c)
@@ -111,9 +111,9 @@ func importSubcommand(o *cli.Options, s *importSource, kind, short, long string,
 type importSource struct {
 	path string // - is standard input
 	sheet.Options
-	maps    []string // the --map flags
-	dry     bool
-	timeout time.Duration // for one row
+	mapFlags []string // the --map flags
+	dryRun   bool
+	timeout  time.Duration // for one row
 }
 
 var errRejected = errors.New("rejected: fix them and run the command again; imported rows are not repeated")

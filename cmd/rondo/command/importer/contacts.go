@@ -22,7 +22,7 @@ var addressColumns = []string{"addresses", "phone", "mobile", "whatsapp", "email
 type contactImporter struct {
 	index  *nameIndex
 	ledger importedRecordTracker
-	dry    bool
+	dryRun bool
 }
 
 func (*contactImporter) columns() []sheet.Column { return contactColumns }
@@ -58,21 +58,21 @@ func (t *contactImporter) importRow(ctx context.Context, to importTarget, r row)
 	case existing.by != "" && existing.compareNames(wanted) == similar && len(wanted.nameWords()) < len(existing.nameWords()):
 		delete(doc, "name") // keep the fuller name
 	}
-	thing := manifest.Resource{Kind: catalog.Contact, ID: cmp.Or(existing.ID, wanted.ID), Doc: doc}
-	if thing.ID == "" {
+	resource := manifest.Resource{Kind: catalog.Contact, ID: cmp.Or(existing.ID, wanted.ID), Doc: doc}
+	if resource.ID == "" {
 		id, err := uuid.NewV7() // the id must not contain personal data, because it survives erasure
 		if err != nil {
 			return rowResult{}, fmt.Errorf("generate an id: %w", err)
 		}
-		thing.ID, thing.New = id.String(), true
+		resource.ID, resource.New = id.String(), true
 	}
-	earlier := t.ledger.get(thing.ID)
-	generated := thing.New || earlier.generated
-	a, err := putPerson(ctx, to, thing, wanted.Name)
+	earlier := t.ledger.get(resource.ID)
+	generated := resource.New || earlier.generated
+	a, err := putPerson(ctx, to, resource, wanted.Name)
 	if err == nil {
-		t.ledger.record(thing.ID, lastImportedRow{line: r.line, record: cmp.Or(r.cells["record id"], earlier.record), generated: generated})
+		t.ledger.record(resource.ID, lastImportedRow{line: r.line, record: cmp.Or(r.cells["record id"], earlier.record), generated: generated})
 	}
-	if generated && t.dry || thing.New && err != nil { // no contact will ever have this id
+	if generated && t.dryRun || resource.New && err != nil { // no contact will ever have this id
 		a.ID = ""
 	}
 	return a.withNote(note), err
@@ -114,7 +114,7 @@ func (t *contactImporter) identifyContact(ctx context.Context, c *client.Client,
 	for _, m := range found {
 		ids = append(ids, m.ID)
 	}
-	if err == nil && r.ticket.claim(ids...) {
+	if err == nil && r.orderToken.claim(ids...) {
 		found, fresh, err = findContacts(ctx, c, wanted)
 	}
 	if err != nil || len(found) == 0 {

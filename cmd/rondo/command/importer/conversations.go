@@ -260,8 +260,8 @@ func (p conversationPlan) execute(ctx context.Context, c *client.Client, key str
 	if p.assignee == "" || opened.Conversation.Status != "pending" {
 		return a, nil
 	}
-	give := cli.Doc{"agent": p.assignee, "if_assignee": opened.Conversation.Assignee} // a bot, or nobody
-	meta, err = c.Do(ctx, http.MethodPut, "/v1/conversations/"+url.PathEscape(p.id)+"/assignee", give, nil, client.Key(key+"-a"))
+	assignBody := cli.Doc{"agent": p.assignee, "if_assignee": opened.Conversation.Assignee} // a bot, or nobody
+	meta, err = c.Do(ctx, http.MethodPut, "/v1/conversations/"+url.PathEscape(p.id)+"/assignee", assignBody, nil, client.Key(key+"-a"))
 	var problem *client.Problem
 	if errors.As(err, &problem) && a.Outcome == unchanged && problem.Status == http.StatusConflict {
 		a.Detail = "changed since the last import"

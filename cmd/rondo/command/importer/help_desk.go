@@ -30,7 +30,7 @@ Unassigned conversations are imported when the customer next writes. With
 type helpDeskImport struct {
 	*cli.Options
 	connector string
-	dry       bool
+	dryRun    bool
 	shareOut  bool
 	agents    bool // first create agents who exist only in the help desk
 }
@@ -42,7 +42,7 @@ func HelpDeskImportCommand(o *cli.Options, complete cobra.CompletionFunc) *cobra
 		Use: "import CONNECTOR", Short: "Import a help desk's open conversations and their assignees", Long: deskHelp, Args: cobra.ExactArgs(1), ValidArgsFunction: complete,
 		Example: "  rondo connector import chatwoot --dry-run\n  rondo connector import chatwoot --create-agents\n  rondo connector import chatwoot",
 	}
-	cmd.Flags().BoolVar(&d.dry, "dry-run", false, "show the counts and assignees without changing anything")
+	cmd.Flags().BoolVar(&d.dryRun, "dry-run", false, "show the counts and assignees without changing anything")
 	cmd.Flags().BoolVar(&d.shareOut, "share-out", false, "also import unassigned conversations and route them now")
 	cmd.Flags().BoolVar(&d.agents, "create-agents", false, "first create agents who exist only in the help desk, as rondo import agents does")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -74,7 +74,7 @@ func (d helpDeskImport) run(ctx context.Context, c *client.Client, out *cli.Prin
 			return err
 		}
 	}
-	request := cli.Doc{"dry_run": d.dry}
+	request := cli.Doc{"dry_run": d.dryRun}
 	if len(pending) > 0 {
 		request["new_agents"] = slices.Sorted(maps.Keys(pending))
 	}
@@ -150,16 +150,16 @@ func (d helpDeskImport) createAgents(ctx context.Context, c *client.Client, out 
 	var response struct {
 		OnlyThere []struct{ ID, Name, Email string } `json:"only_there"`
 	}
-	asking, cancel := context.WithTimeout(ctx, d.Timeout)
+	requestCtx, cancel := context.WithTimeout(ctx, d.Timeout)
 	defer cancel()
-	if _, err := c.Do(asking, http.MethodGet, d.path("agents"), nil, &response); err != nil {
+	if _, err := c.Do(requestCtx, http.MethodGet, d.path("agents"), nil, &response); err != nil {
 		return err //nolint:wrapcheck // a client.Problem says all
 	}
-	who, err := fetchNameIndex(asking, c)
+	who, err := fetchNameIndex(requestCtx, c)
 	if err != nil {
 		return err
 	}
-	to, end, err := openTarget(ctx, c, out, d.dry, d.Timeout)
+	to, end, err := openTarget(ctx, c, out, d.dryRun, d.Timeout)
 	if err != nil {
 		return err
 	}
@@ -172,9 +172,9 @@ func (d helpDeskImport) createAgents(ctx context.Context, c *client.Client, out 
 		newImporter, cancel := context.WithTimeout(ctx, d.Timeout)
 		a, err := t.importRow(newImporter, to, row{cells: map[string]string{"name": user.Name, "email": user.Email}})
 		cancel()
-		would := ""
-		if d.dry {
-			would = "would be "
+		dryRunPrefix := ""
+		if d.dryRun {
+			dryRunPrefix = "would be "
 		}
 		switch conflict := new(cli.UsageError); {
 		case errors.As(err, &conflict):
@@ -182,10 +182,10 @@ func (d helpDeskImport) createAgents(ctx context.Context, c *client.Client, out 
 		case err != nil:
 			return fmt.Errorf("create an agent for %s: %w", user.Email, err)
 		default:
-			if d.dry {
+			if d.dryRun {
 				pending[user.ID] = a.ID
 			}
-			fmt.Fprintf(out.Err, "import: agent %s %s%s: %s\n", a.ID, would, a.Outcome, cli.SanitizeForTerminal(user.Email))
+			fmt.Fprintf(out.Err, "import: agent %s %s%s: %s\n", a.ID, dryRunPrefix, a.Outcome, cli.SanitizeForTerminal(user.Email))
 		}
 	}
 	return nil

@@ -11,15 +11,15 @@ import (
 
 // A helpDeskImportStatus is the status of a help desk import.
 type helpDeskImportStatus struct {
-	Running  bool
-	Stopped  bool
-	DryRun   bool `json:"dry_run"`
-	ShareOut bool `json:"share_out"`
-	Found    uint64
-	Counts   struct{ Opened, Given, Kept, Left, Refused uint32 }
-	Agents   []helpDeskUserCount
-	Detail   string
-	Fails    string `json:"desk_fails"`
+	Running     bool
+	Stopped     bool
+	DryRun      bool `json:"dry_run"`
+	ShareOut    bool `json:"share_out"`
+	Found       uint64
+	Counts      struct{ Opened, Given, Kept, Left, Refused uint32 }
+	Agents      []helpDeskUserCount
+	Detail      string
+	DeskFailure string `json:"desk_fails"`
 }
 
 // A helpDeskUserCount is the number of conversations assigned to one help desk user.
@@ -37,16 +37,16 @@ func decodeImportStatus(raw []byte) (state helpDeskImportStatus, err error) {
 
 // progressReporter reports an import's progress periodically, and errors immediately.
 type progressReporter struct {
-	out   *cli.Printer
-	next  time.Time
-	fails string
+	out         *cli.Printer
+	next        time.Time
+	lastFailure string
 }
 
 func (p *progressReporter) report(state helpDeskImportStatus) {
-	if state.Fails != p.fails {
-		p.fails = state.Fails
-		if state.Fails != "" {
-			fmt.Fprintf(p.out.Err, "import: a request to the help desk failed and will be retried: %s\n", cli.SanitizeForTerminal(state.Fails))
+	if state.DeskFailure != p.lastFailure {
+		p.lastFailure = state.DeskFailure
+		if state.DeskFailure != "" {
+			fmt.Fprintf(p.out.Err, "import: a request to the help desk failed and will be retried: %s\n", cli.SanitizeForTerminal(state.DeskFailure))
 		}
 	}
 	if now := time.Now(); now.After(p.next) {
@@ -69,18 +69,18 @@ func showHelpDeskImport(p *cli.Printer, raw []byte, pending map[string]string) e
 	unmatched := 0
 	for _, s := range state.Agents {
 		s.Agent = cmp.Or(s.Agent, pending[s.ID])
-		here, there := cli.Cell{Text: s.Agent}, s.Email
+		agentCell, deskUser := cli.Cell{Text: s.Agent}, s.Email
 		switch {
 		case s.ID == "":
-			here, there = cli.Cell{Text: "(unassigned)", Colour: cli.Dim}, ""
+			agentCell, deskUser = cli.Cell{Text: "(unassigned)", Colour: cli.Dim}, ""
 		case s.Agent == "":
 			unmatched++
-			here = cli.Cell{Text: "(no matching agent)", Colour: cli.Yellow}
+			agentCell = cli.Cell{Text: "(no matching agent)", Colour: cli.Yellow}
 		}
-		if there == "" {
-			there = s.Name
+		if deskUser == "" {
+			deskUser = s.Name
 		}
-		rows = append(rows, []cli.Cell{here, {Text: there}, {Text: fmt.Sprint(s.Conversations)}})
+		rows = append(rows, []cli.Cell{agentCell, {Text: deskUser}, {Text: fmt.Sprint(s.Conversations)}})
 	}
 	if p.Format == cli.FormatName {
 		return nil
@@ -92,18 +92,18 @@ func showHelpDeskImport(p *cli.Printer, raw []byte, pending map[string]string) e
 }
 
 func importSummary(s helpDeskImportStatus, unmatched int) string {
-	would := map[bool]string{true: "would be "}[s.DryRun]
+	dryRunPrefix := map[bool]string{true: "would be "}[s.DryRun]
 	text := fmt.Sprintf("%d open in the help desk", s.Found)
 	separator := ": "
-	for _, fate := range []struct {
+	for _, category := range []struct {
 		n    uint32
 		says string
 	}{
-		{s.Counts.Opened, would + "opened"}, {s.Counts.Given, would + "assigned as in the help desk"}, {s.Counts.Kept, "unchanged"},
-		{s.Counts.Left, "deferred until the customer writes"}, {s.Counts.Refused, would + "rejected"},
+		{s.Counts.Opened, dryRunPrefix + "opened"}, {s.Counts.Given, dryRunPrefix + "assigned as in the help desk"}, {s.Counts.Kept, "unchanged"},
+		{s.Counts.Left, "deferred until the customer writes"}, {s.Counts.Refused, dryRunPrefix + "rejected"},
 	} {
-		if fate.n > 0 {
-			text += fmt.Sprintf("%s%d %s", separator, fate.n, fate.says)
+		if category.n > 0 {
+			text += fmt.Sprintf("%s%d %s", separator, category.n, category.says)
 			separator = ", "
 		}
 	}

@@ -66,14 +66,14 @@ func nameKey(name string) string {
 	}, name))))
 }
 
-// nobody matches what exports write instead of an empty assignee or owner, and HubSpot's mark on
+// noOwnerPattern matches what exports write instead of an empty assignee or owner, and HubSpot's mark on
 // an owner who has left.
-var nobody = regexp.MustCompile(`^(?i:unassigned|not assigned|no (owner|one|agent)|nobody|nicht zugewiesen|.*\(deactivated user\))$`)
+var noOwnerPattern = regexp.MustCompile(`^(?i:unassigned|not assigned|no (owner|one|agent)|nobody|nicht zugewiesen|.*\(deactivated user\))$`)
 
 // resolveAgent returns the id of the agent with the given id, email address or name, or "" if name
 // stands for nobody.
 func (r *nameIndex) resolveAgent(column, name string) (string, error) {
-	if len(r.agents[nameKey(name)]) == 0 && (name == "" || nobody.MatchString(name) || noValue.MatchString(name)) {
+	if len(r.agents[nameKey(name)]) == 0 && (name == "" || noOwnerPattern.MatchString(name) || noValue.MatchString(name)) {
 		return "", nil
 	}
 	return resolveUniqueName(r.agents, column, "agent", name)

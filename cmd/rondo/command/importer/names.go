@@ -47,15 +47,17 @@ func normalisedWords(name string) []string {
 
 func isFormattingRune(r rune) bool { return unicode.Is(unicode.Cf, r) }
 
-// generations are the suffixes that tell a parent from a child of the same name.
-var generations = []string{"jr", "jnr", "junior", "sr", "snr", "senior", "ii", "iii", "iv"}
+// generationSuffixes are the suffixes that tell a parent from a child of the same name.
+var generationSuffixes = []string{"jr", "jnr", "junior", "sr", "snr", "senior", "ii", "iii", "iv"}
 
 // titles are the words beside a name that many people share.
 var titles = strings.Fields("mr mrs ms miss mx dr prof sir dame rev phd md esq herr frau med dipl ing mag mme mlle sra srta dra sig dott")
 
 // isNameSuffix reports whether words are only generations and titles.
 func isNameSuffix(words []string) bool {
-	return !slices.ContainsFunc(words, func(word string) bool { return !slices.Contains(generations, word) && !slices.Contains(titles, word) })
+	return !slices.ContainsFunc(words, func(word string) bool {
+		return !slices.Contains(generationSuffixes, word) && !slices.Contains(titles, word)
+	})
 }
 
 // hasFullName reports whether the name has more than one word.
@@ -104,5 +106,5 @@ func (p person) isRenamedTo(other person) bool {
 }
 
 func differInNameSuffix(a, b []string) bool {
-	return slices.ContainsFunc(generations, func(word string) bool { return slices.Contains(a, word) != slices.Contains(b, word) })
+	return slices.ContainsFunc(generationSuffixes, func(word string) bool { return slices.Contains(a, word) != slices.Contains(b, word) })
 }

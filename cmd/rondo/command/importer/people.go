@@ -10,17 +10,17 @@ import (
 )
 
 // putPerson creates or updates an agent or a contact. Like `rondo apply`, it sends only the differences.
-func putPerson(ctx context.Context, to importTarget, thing manifest.Resource, name string) (rowResult, error) {
-	a := rowResult{ID: thing.ID}
-	if fieldErrors := thing.Kind.Check(thing.Doc); len(fieldErrors) > 0 {
+func putPerson(ctx context.Context, to importTarget, resource manifest.Resource, name string) (rowResult, error) {
+	a := rowResult{ID: resource.ID}
+	if fieldErrors := resource.Kind.Check(resource.Doc); len(fieldErrors) > 0 {
 		return a, cli.UsageErrorf("%s %s", cli.DottedPath(fieldErrors[0].Pointer), fieldErrors[0].Message)
 	}
-	plan, err := manifest.BuildPlan(ctx, to.Client, manifest.Files{Resources: []manifest.Resource{thing}}, false)
+	plan, err := manifest.BuildPlan(ctx, to.Client, manifest.Files{Resources: []manifest.Resource{resource}}, false)
 	switch {
 	case err != nil:
 		return a, err
 	case len(plan.Steps) == 0:
-		return rowResult{ID: thing.ID, Outcome: unchanged}, nil
+		return rowResult{ID: resource.ID, Outcome: unchanged}, nil
 	case plan.Steps[0].Operation == manifest.Change:
 		var fields []string
 		for _, f := range plan.Steps[0].Fields {

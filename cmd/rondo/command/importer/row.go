@@ -24,7 +24,7 @@ type row struct {
 	line       int
 	cells      map[string]string // non-empty cells only
 	duplicates uint32            // number of identical earlier rows
-	ticket     *rowOrderToken
+	orderToken *rowOrderToken
 
 	senders []string // all addresses of a conversation's customer; the from cell has the first
 }
@@ -91,8 +91,8 @@ var (
 	formulaError = regexp.MustCompile(`^#(REF!|N/A|VALUE!|NAME\?|DIV/0!|NUM!|NULL!)$`)
 	// totalsLabel matches the label of a totals row.
 	totalsLabel = regexp.MustCompile(`^(?i:(grand |sub)?totals?|sum|summe|gesamt|total général|totale?)( ?:)?$`)
-	// amount matches the other cells of a totals row.
-	amount = regexp.MustCompile(`^[0-9.,]+$`)
+	// amountPattern matches the other cells of a totals row.
+	amountPattern = regexp.MustCompile(`^[0-9.,]+$`)
 )
 
 // isTotalsRow reports whether r is a totals row.
@@ -101,7 +101,7 @@ func (r row) isTotalsRow() bool {
 	for _, cell := range r.cells {
 		if totalsLabel.MatchString(cell) {
 			named = true
-		} else if !amount.MatchString(cell) {
+		} else if !amountPattern.MatchString(cell) {
 			return false
 		}
 	}
@@ -123,13 +123,13 @@ func (r row) validate() error {
 	return nil
 }
 
-// thousands matches a number such as 1,000, whose separator may be a decimal mark or not.
-var thousands = regexp.MustCompile(`^[1-9][0-9]{0,2}[.,][0-9]{3}$`)
+// thousandsPattern matches a number such as 1,000, whose separator may be a decimal mark or not.
+var thousandsPattern = regexp.MustCompile(`^[1-9][0-9]{0,2}[.,][0-9]{3}$`)
 
 // normaliseInteger normalises integers that a spreadsheet has written as 5.0 or 5.00E+00.
 func normaliseInteger(cell string) string {
 	n, err := strconv.ParseFloat(strings.Replace(norm.NFKC.String(cell), ",", ".", 1), 64)
-	if err != nil || n < 0 || n > 1e9 || n != math.Trunc(n) || thousands.MatchString(cell) {
+	if err != nil || n < 0 || n > 1e9 || n != math.Trunc(n) || thousandsPattern.MatchString(cell) {
 		return cell
 	}
 	return strconv.FormatFloat(n, 'f', 0, 64)

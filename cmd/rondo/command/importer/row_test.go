@@ -16,8 +16,8 @@ func TestCellParsing(t *testing.T) {
 			t.Errorf("the id of %q is %q, want %q", name, got, want)
 		}
 	}
-	for text, spoilt := range map[string]bool{"1.5551E+10": true, "4,91512E+12": true, "+15550111": false, "e5@example.org": false, "5551234567": false} {
-		if err := checkAddress("phone", text); (err != nil) != spoilt {
+	for text, corrupted := range map[string]bool{"1.5551E+10": true, "4,91512E+12": true, "+15550111": false, "e5@example.org": false, "5551234567": false} {
+		if err := checkAddress("phone", text); (err != nil) != corrupted {
 			t.Errorf("%q: %v", text, err)
 		}
 	}

@@ -87,7 +87,7 @@ func (s importSource) run(cmd *cobra.Command, c *client.Client, out *cli.Printer
 			in.size = fileInfo.Size()
 		}
 	}
-	columns, err := newColumnLayout(t.columns(), s.maps)
+	columns, err := newColumnLayout(t.columns(), s.mapFlags)
 	if err != nil {
 		return err
 	}
@@ -103,28 +103,28 @@ func (s importSource) run(cmd *cobra.Command, c *client.Client, out *cli.Printer
 
 	ctx, stop := context.WithCancelCause(cmd.Context())
 	defer stop(nil)
-	to, end, err := openTarget(ctx, c, out, s.dry, s.timeout)
+	to, end, err := openTarget(ctx, c, out, s.dryRun, s.timeout)
 	if err != nil {
 		return err
 	}
 	defer end()
 	jobs, order := make(chan rowJob), make(chan rowJob, 4*workers)
-	var crew sync.WaitGroup
+	var workerGroup sync.WaitGroup
 	for range workers {
-		crew.Go(func() {
+		workerGroup.Go(func() {
 			for j := range jobs {
 				s.processJob(ctx, stop, to, t, j)
 			}
 		})
 	}
 	var failed error
-	crew.Go(func() {
+	workerGroup.Go(func() {
 		defer close(order)
 		defer close(jobs)
 		failed = s.dispatchRows(ctx, table, columns, t, jobs, order)
 	})
 	printErr := s.printResults(out, order, in)
-	crew.Wait()
+	workerGroup.Wait()
 	return rootCause(printErr, failed, context.Cause(ctx))
 }
 
@@ -148,7 +148,7 @@ func (s importSource) dispatchRows(ctx context.Context, table *sheet.Reader, col
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
-		if err != nil && s.dry {
+		if err != nil && s.dryRun {
 			return cli.UsageErrorf("%s: %w; the real run would import the earlier rows", s.path, err)
 		}
 		if err != nil {
@@ -156,14 +156,14 @@ func (s importSource) dispatchRows(ctx context.Context, table *sheet.Reader, col
 		}
 		r := columns.extractRow(from)
 		position = position.next()
-		r.ticket = position
+		r.orderToken = position
 		if r.cells["id"] == "" {
 			print := r.computeFingerprint(t.columns())
 			r.duplicates = occurrences[print]
 			occurrences[print]++
 		}
 		alone, names := t.orderingKeys(r)
-		if alone || len(inFlight) > manyNames || slices.ContainsFunc(names, func(name string) bool { return inFlight[name] }) {
+		if alone || len(inFlight) > maxTrackedIDs || slices.ContainsFunc(names, func(name string) bool { return inFlight[name] }) {
 			pending.Wait()
 			clear(inFlight)
 		}
@@ -184,14 +184,14 @@ func (s importSource) dispatchRows(ctx context.Context, table *sheet.Reader, col
 	}
 }
 
-// manyNames limits the set of identifiers tracked for rows in flight.
-const manyNames = 1000
+// maxTrackedIDs limits the set of identifiers tracked for rows in flight.
+const maxTrackedIDs = 1000
 
 // processJob imports one row. An error that is not specific to the row stops the import.
 func (s importSource) processJob(ctx context.Context, stop context.CancelCauseFunc, to importTarget, t rowImporter, j rowJob) {
 	defer j.pending.Done()
 	defer close(j.done)
-	defer j.row.ticket.finish()
+	defer j.row.orderToken.finish()
 	if ctx.Err() != nil {
 		return
 	}
@@ -206,10 +206,10 @@ func (s importSource) processJob(ctx context.Context, stop context.CancelCauseFu
 	}
 	var problem *client.Problem
 	var usage *cli.UsageError
-	unanswered := errors.As(err, new(*client.UnansweredError)) // the batch may still apply the row
+	noResponse := errors.As(err, new(*client.UnansweredError)) // the batch may still apply the row
 	switch {
 	case err == nil:
-	case !unanswered && errors.As(err, &problem) && problem.Outcome != "unknown" && (!s.dry || problem.Status != http.StatusRequestEntityTooLarge):
+	case !noResponse && errors.As(err, &problem) && problem.Outcome != "unknown" && (!s.dryRun || problem.Status != http.StatusRequestEntityTooLarge):
 		a.Outcome, a.Detail = rejected, formatProblem(problem)
 	case errors.As(err, &usage):
 		a.Outcome, a.Detail = rejected, err.Error()
@@ -260,18 +260,18 @@ func (s importSource) printResults(out *cli.Printer, order <-chan rowJob, in *co
 		}
 	}
 	if out.Format != cli.FormatTable && out.Format != cli.FormatName && written == nil {
-		raw, err := json.Marshal(map[string]any{"dry_run": s.dry, "items": responses})
+		raw, err := json.Marshal(map[string]any{"dry_run": s.dryRun, "items": responses})
 		if err == nil {
 			_, err = out.PrintIfStructured(raw)
 		}
 		written = err
 	}
-	would := ""
-	if s.dry {
-		would = "would be "
+	dryRunPrefix := ""
+	if s.dryRun {
+		dryRunPrefix = "would be "
 	}
 	fmt.Fprintf(out.Err, "import: %s: %d %screated, %d changed, %d unchanged, %d skipped, %d rejected\n",
-		cli.FormatCount(rows, "row"), counts[created], would, counts[changed], counts[unchanged], counts[skipped], counts[rejected])
+		cli.FormatCount(rows, "row"), counts[created], dryRunPrefix, counts[changed], counts[unchanged], counts[skipped], counts[rejected])
 	if written == nil && counts[rejected] > 0 {
 		return fmt.Errorf("%d of %s %w", counts[rejected], cli.FormatCount(rows, "row"), errRejected)
 	}
@@ -319,7 +319,7 @@ func (s importSource) printResult(out *cli.Printer, a rowResult) error {
 	if a.ID != "" {
 		message += a.ID + " "
 	}
-	if s.dry && (a.Outcome == created || a.Outcome == changed) {
+	if s.dryRun && (a.Outcome == created || a.Outcome == changed) {
 		message += "would be "
 	}
 	message = cli.SanitizeForTerminal(message) + out.Colourize(colour, cmp.Or(outcomeLabels[a.Outcome], a.Outcome))

@@ -28,8 +28,8 @@ const (
 	logLines          = 10 // of a failed node, in the error
 	systemdDropIn     = "/etc/systemd/system/rondo.service.d/data-dir.conf"
 
-	// notMember starts the line of /readyz on a node that was removed or has lost its data.
-	notMember = "[-]membership"
+	// membershipFailurePrefix starts the line of /readyz on a node that was removed or has lost its data.
+	membershipFailurePrefix = "[-]membership"
 )
 
 var errRejected = errors.New("the cluster rejects this node, so it must join again with --replace")
@@ -225,8 +225,8 @@ func awaitReady(ctx context.Context, c server.Config, failed func() error) (*cli
 		switch {
 		case ready:
 			return client.New(options)
-		case strings.Contains(checks, notMember):
-			_, reason, _ := strings.Cut(checks, notMember)
+		case strings.Contains(checks, membershipFailurePrefix):
+			_, reason, _ := strings.Cut(checks, membershipFailurePrefix)
 			reason, _, _ = strings.Cut(reason, "\n")
 			return nil, fmt.Errorf("%w:%s", errRejected, reason)
 		case err == nil:

@@ -79,7 +79,7 @@ func (p *Plan) stepFailedError(i int, err error) error {
 		left = append(left, fmt.Sprintf("%s %s", s.Operation, s.resource.label()))
 	}
 	message := fmt.Sprintf("%d of %d applied. Failed: %s %s", i, len(p.Steps), step.Operation, step.resource.label())
-	if p.dry {
+	if p.isDryRun {
 		message = strings.Replace(message, "applied. Failed", "would be applied. Would fail", 1)
 	}
 	if step.resource.Where != "" {
@@ -90,7 +90,7 @@ func (p *Plan) stepFailedError(i int, err error) error {
 		left = append(left[:few:few], fmt.Sprintf("and %d more", len(left)-few))
 	}
 	hint := "Fix the problem and run the command again; applied changes are not repeated."
-	if p.dry {
+	if p.isDryRun {
 		hint = "Nothing was changed. Fix the problem and run the command again."
 	} else if len(left) > 0 {
 		hint = "Not applied: " + strings.Join(left, ", ") + ".\n" + hint

@@ -38,7 +38,7 @@ func (p *Plan) dryRun(ctx context.Context, c *client.Client, out *cli.Printer, c
 func (p *Plan) sendDryRun(ctx context.Context, dry *client.Client, out *cli.Printer, conversations string) error {
 	var warned warnings
 	applied := 0
-	p.dry = true
+	p.isDryRun = true
 	_, err := p.Apply(ctx, dry, conversations, func(step Step, response cli.Doc) {
 		applied++
 		warned.add(step, response)

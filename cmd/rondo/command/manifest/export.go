@@ -61,7 +61,7 @@ func exportCommand(defaults []string) *cobra.Command {
 		}
 		out := o.Printer(cmd)
 		return o.WithClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
-			wanted := ExportSelection{Kinds: kinds, Match: match, Named: cmd.Flags().Changed("nouns")}
+			wanted := ExportSelection{Kinds: kinds, Match: match, KindsExplicit: cmd.Flags().Changed("nouns")}
 			file, err := Export(ctx, c, wanted, func(note string) { fmt.Fprintln(out.Err, note) })
 			if err != nil {
 				return err
@@ -75,9 +75,9 @@ func exportCommand(defaults []string) *cobra.Command {
 
 // ExportSelection selects what to export.
 type ExportSelection struct {
-	Kinds []*catalog.Resource
-	Match string // id pattern, as in path.Match
-	Named bool   // Kinds were given explicitly, so a missing permission is an error
+	Kinds         []*catalog.Resource
+	Match         string // id pattern, as in path.Match
+	KindsExplicit bool   // Kinds were given explicitly, so a missing permission is an error
 }
 
 // Export returns the selected resources as YAML. It calls note for each type that is omitted
@@ -91,7 +91,7 @@ func Export(ctx context.Context, c *client.Client, wanted ExportSelection, note 
 			note(n.Plural + " omitted: not supported by this node")
 			continue
 		}
-		if errors.As(err, &problem) && problem.Status == http.StatusForbidden && !wanted.Named {
+		if errors.As(err, &problem) && problem.Status == http.StatusForbidden && !wanted.KindsExplicit {
 			note(n.Plural + " omitted: permission denied")
 			continue
 		}
@@ -99,7 +99,7 @@ func Export(ctx context.Context, c *client.Client, wanted ExportSelection, note 
 			return nil, fmt.Errorf("list %s: %w", n.Plural, err)
 		}
 		unset := (n == catalog.Reports || n == catalog.Limits || n == catalog.AccountSettings || n == catalog.Hosts) && catalog.RevisionOf(views[0]) == 0
-		if !wanted.Named && (unset || n == catalog.Account && len(views) == 0) {
+		if !wanted.KindsExplicit && (unset || n == catalog.Account && len(views) == 0) {
 			continue // never changed, and earlier releases would reject the section
 		}
 		if n.SingletonField != "" {

@@ -37,8 +37,8 @@ func (f *fakeCluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		f.serveRuleAction(w, r)
 		return
 	}
-	doc, there := f.resources[path]
-	say := func(status int, body any) {
+	doc, exists := f.resources[path]
+	respond := func(status int, body any) {
 		w.WriteHeader(status)
 		_ = json.NewEncoder(w).Encode(body)
 	}
@@ -47,28 +47,28 @@ func (f *fakeCluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		match := r.Header.Get("If-Match")
 		switch {
 		case f.rejections[path] != "":
-			say(http.StatusConflict, cli.Doc{"code": f.rejections[path], "title": "Refused", "detail": "so it is"})
+			respond(http.StatusConflict, cli.Doc{"code": f.rejections[path], "title": "Refused", "detail": "so it is"})
 			return
-		case there && match != fmt.Sprintf(`"%v"`, doc["revision"]), !there && r.Header.Get("If-None-Match") != "*":
-			say(http.StatusPreconditionFailed, cli.Doc{"code": "revision_mismatch", "title": "It is not what you have seen"})
+		case exists && match != fmt.Sprintf(`"%v"`, doc["revision"]), !exists && r.Header.Get("If-None-Match") != "*":
+			respond(http.StatusPreconditionFailed, cli.Doc{"code": "revision_mismatch", "title": "It is not what you have seen"})
 			return
 		}
 	}
 	switch {
-	case r.Method == http.MethodGet && strings.Count(path, "/") == 2 && !there:
+	case r.Method == http.MethodGet && strings.Count(path, "/") == 2 && !exists:
 		items := []cli.Doc{}
 		for _, p := range f.storedResourcePaths() {
 			if strings.HasPrefix(p, path+"/") {
 				items = append(items, f.resources[p])
 			}
 		}
-		say(200, cli.Doc{"items": items, "next_page_token": nil})
-	case r.Method == http.MethodGet && !there && (strings.HasPrefix(path, "/v1/cluster/") || path == "/v1/reports/settings"): // never set
-		say(200, cli.Doc{})
-	case r.Method == http.MethodGet && !there:
-		say(404, cli.Doc{"code": "not_found", "title": "Not found"})
+		respond(200, cli.Doc{"items": items, "next_page_token": nil})
+	case r.Method == http.MethodGet && !exists && (strings.HasPrefix(path, "/v1/cluster/") || path == "/v1/reports/settings"): // never set
+		respond(200, cli.Doc{})
+	case r.Method == http.MethodGet && !exists:
+		respond(404, cli.Doc{"code": "not_found", "title": "Not found"})
 	case r.Method == http.MethodGet:
-		say(200, doc)
+		respond(200, doc)
 	case r.Method == http.MethodDelete:
 		delete(f.resources, path)
 		w.WriteHeader(http.StatusNoContent)
@@ -81,7 +81,7 @@ func (f *fakeCluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		preserveRuleState(path, doc, body)
 		f.storeSecrets(path, doc, body)
 		f.resources[path] = body
-		say(200, body)
+		respond(200, body)
 	}
 }
 

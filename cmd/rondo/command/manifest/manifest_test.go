@@ -96,9 +96,9 @@ func TestExportRoundTrip(t *testing.T) {
 	}
 	f.resources["/v1/contacts/stranger"] = cli.Doc{"id": "stranger", "known": false}
 	for match, want := range map[string]string{"p*": "p1", "stranger": "contacts: {}"} {
-		some, err := run("", "export", "--nouns", "contacts", "--match", match)
-		if err != nil || !strings.Contains(some, want) || strings.Contains(some, "stranger") {
-			t.Errorf("like %s: %v\n%s", match, err, some)
+		exported, err := run("", "export", "--nouns", "contacts", "--match", match)
+		if err != nil || !strings.Contains(exported, want) || strings.Contains(exported, "stranger") {
+			t.Errorf("like %s: %v\n%s", match, err, exported)
 		}
 	}
 	delete(f.resources, "/v1/contacts/stranger")

@@ -53,7 +53,7 @@ type Plan struct {
 	Notes     []string `json:"notes"` // what was skipped, and why
 
 	problems []string // validation errors, with file and line
-	dry      bool     // the steps go to a copy of the state
+	isDryRun bool     // the steps go to a copy of the state
 }
 
 // BuildPlan reads the resources in files from the cluster and returns a plan. With prune, the plan

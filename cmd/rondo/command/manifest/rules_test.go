@@ -35,8 +35,8 @@ func (f *fakeCluster) serveRuleAction(w http.ResponseWriter, r *http.Request) {
 	at := strings.LastIndex(r.URL.Path, "/")
 	path, verb := r.URL.Path[:at], r.URL.Path[at+1:]
 	f.writes = append(f.writes, r.Method+" "+r.URL.RequestURI())
-	doc, there := f.resources[path]
-	if !there || r.Header.Get("If-Match") != fmt.Sprintf(`"%v"`, doc["revision"]) {
+	doc, exists := f.resources[path]
+	if !exists || r.Header.Get("If-Match") != fmt.Sprintf(`"%v"`, doc["revision"]) {
 		w.WriteHeader(http.StatusPreconditionFailed)
 		_ = json.NewEncoder(w).Encode(cli.Doc{"code": "revision_mismatch", "title": "It is not what you have seen"})
 		return
@@ -77,25 +77,25 @@ func TestRulesInFiles(t *testing.T) {
 	if out, err := run(ruleFile, "apply", "-f", "-"); err != nil || !slices.Equal(f.writes, want) {
 		t.Fatalf("%v %v\n%s", err, f.writes, out)
 	}
-	nothing := func(file, when string) {
+	wantNoChanges := func(file, when string) {
 		t.Helper()
 		if out, err := run(file, "apply", "-f", "-", "--prune"); err != nil || len(f.writes) != 0 || !strings.HasSuffix(out, "Nothing to do: 3 unchanged.\n") {
 			t.Errorf("%s: %v %v\n%s", when, err, f.writes, out)
 		}
 	}
-	nothing(ruleFile, "again")
+	wantNoChanges(ruleFile, "again")
 	file, err := run("", "export", "--nouns", "rules")
 	if err != nil || !strings.Contains(file, "state: published\n") || !strings.Contains(file, "state: draft\n") {
 		t.Errorf("%v\n%s", err, file)
 	}
-	nothing(file, "the export")
+	wantNoChanges(file, "the export")
 
 	vip := maps.Clone(f.resources["/v1/rules/vip"])
 	vip["steps"] = []any{cli.Doc{"close": cli.Doc{}}}
 	f.resources["/v1/rules/vip"] = vip
-	nothing(ruleFile, "with a draft beside it")
-	if beside, err := run("", "export", "--nouns", "rules"); err != nil || beside != file {
-		t.Errorf("with a draft beside it: %v\n%s", err, beside)
+	wantNoChanges(ruleFile, "with a draft beside it")
+	if exported, err := run("", "export", "--nouns", "rules"); err != nil || exported != file {
+		t.Errorf("with a draft beside it: %v\n%s", err, exported)
 	}
 
 	changed := strings.Replace(ruleFile, "agent: ann", "agent: bob", 1)
@@ -112,7 +112,7 @@ func TestRulesInFiles(t *testing.T) {
 	if out, err := run(paused, "apply", "-f", "-"); err != nil || !slices.Equal(f.writes, []string{"PUT /v1/rules/vip", "POST /v1/rules/vip/pause"}) {
 		t.Errorf("paused: %v %v\n%s", err, f.writes, out)
 	}
-	nothing(paused, "paused again")
+	wantNoChanges(paused, "paused again")
 }
 
 func TestUpdateOnlyDoesNotCreate(t *testing.T) {

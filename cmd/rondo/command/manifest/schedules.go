@@ -15,17 +15,17 @@ func diffField(f catalog.Field, have, want any) []FieldChange {
 		return []FieldChange{{f.Pointer, formatFieldValue(f, have), formatFieldValue(f, want)}}
 	}
 	var list []FieldChange
-	gone, come := multisetDifference(before, after), multisetDifference(after, before)
+	gone, added := multisetDifference(before, after), multisetDifference(after, before)
 	for _, part := range gone {
-		becomes := "-"
-		i := slices.IndexFunc(come, func(p catalog.HoursItem) bool { return p.Name == part.Name && p.Name != "" })
+		replacement := "-"
+		i := slices.IndexFunc(added, func(p catalog.HoursItem) bool { return p.Name == part.Name && p.Name != "" })
 		if i >= 0 {
-			becomes = come[i].Text
-			come = slices.Delete(come, i, i+1)
+			replacement = added[i].Text
+			added = slices.Delete(added, i, i+1)
 		}
-		list = append(list, FieldChange{itemPointer(f, part), part.Text, becomes})
+		list = append(list, FieldChange{itemPointer(f, part), part.Text, replacement})
 	}
-	for _, part := range come {
+	for _, part := range added {
 		list = append(list, FieldChange{itemPointer(f, part), "-", part.Text})
 	}
 	return list

@@ -73,20 +73,20 @@ func TestSchedulesInFiles(t *testing.T) {
 		}
 	}
 	addScheduleDefaults(f.resources["/v1/schedules/office"])
-	nothing := func(file, when string) {
+	wantNoChanges := func(file, when string) {
 		t.Helper()
 		if out, err := run(file, "apply", "-f", "-", "--prune"); err != nil || len(f.writes) != 0 || !strings.HasSuffix(out, "Nothing to do: 5 unchanged.\n") {
 			t.Errorf("%s: %v %v\n%s", when, err, f.writes, out)
 		}
 	}
-	nothing(scheduleManifest, "again")
-	nothing(strings.Replace(scheduleManifest, "[mon, tue, wed, thu, fri]", "[tue, mon, wed, fri, thu]", 1), "days in another order")
+	wantNoChanges(scheduleManifest, "again")
+	wantNoChanges(strings.Replace(scheduleManifest, "[mon, tue, wed, thu, fri]", "[tue, mon, wed, fri, thu]", 1), "days in another order")
 	file, err := run("", "export")
 	if err != nil || strings.Index(file, "schedules:") > strings.Index(file, "inboxes:") ||
 		!strings.Contains(file, "- {days: [sat], from: '10:00', to: '14:00'}") || !strings.Contains(file, "- {name: early, days: [mon], from: '06:00'") || strings.Contains(file, "on_shift") || strings.Contains(file, "closed: false") {
 		t.Errorf("%v\n%s", err, file)
 	}
-	nothing(file, "the export")
+	wantNoChanges(file, "the export")
 
 	if out, err := run("schedules: {}\ninboxes: {}\nrules: {}\n", "apply", "-f", "-", "--prune"); err != nil ||
 		!slices.Equal(f.writes, []string{"DELETE /v1/rules/night", "DELETE /v1/inboxes/sms", "DELETE /v1/schedules/office"}) {

@@ -77,8 +77,8 @@ func (p Preset) applyParameterDefaults(names Arguments) (Arguments, error) {
 		settled[parameter.Name] = parameter.Default
 		known = append(known, parameter.Name)
 		if parameter.Integer {
-			whole := catalog.Field{Kind: catalog.Number, Flag: "set " + parameter.Name}
-			if _, err := whole.Parse(names.Set[parameter.Name]); err != nil {
+			numberField := catalog.Field{Kind: catalog.Number, Flag: "set " + parameter.Name}
+			if _, err := numberField.Parse(names.Set[parameter.Name]); err != nil {
 				return names, err
 			}
 		}

@@ -228,12 +228,12 @@ func TestShowAndList(t *testing.T) {
 		t.Errorf("%v\n%s", err, out)
 	}
 	out, _, err = runCommand(t, "show", "crm", "-o", "json")
-	var shown struct {
+	var decoded struct {
 		Name  string
 		Cases map[string]string
 		Teams map[string]any
 	}
-	if err != nil || json.Unmarshal([]byte(out), &shown) != nil || shown.Name != "crm" || shown.Cases["K18"] == "" || shown.Teams["TEAM"] == nil {
+	if err != nil || json.Unmarshal([]byte(out), &decoded) != nil || decoded.Name != "crm" || decoded.Cases["K18"] == "" || decoded.Teams["TEAM"] == nil {
 		t.Errorf("%v\n%s", err, out)
 	}
 	if out, _, err := runCommand(t, "list", "-o", "name"); err != nil || out != strings.Join(presetNames, "\n")+"\n" {

@@ -19,11 +19,11 @@ func (Source) All() ([]httpapi.Preset, error) {
 	}
 	list := make([]httpapi.Preset, 0, len(all))
 	for _, p := range all {
-		shown := httpapi.Preset{Name: p.Name, Title: p.Title, Description: p.Description, NeedsAdmin: p.NeedsFallbackAgent(), Parameters: []httpapi.PresetParameter{}}
+		view := httpapi.Preset{Name: p.Name, Title: p.Title, Description: p.Description, NeedsAdmin: p.NeedsFallbackAgent(), Parameters: []httpapi.PresetParameter{}}
 		for _, parameter := range p.Parameters {
-			shown.Parameters = append(shown.Parameters, httpapi.PresetParameter{Name: parameter.Name, About: parameter.About, Default: parameter.Default})
+			view.Parameters = append(view.Parameters, httpapi.PresetParameter{Name: parameter.Name, About: parameter.About, Default: parameter.Default})
 		}
-		list = append(list, shown)
+		list = append(list, view)
 	}
 	return list, nil
 }
@@ -47,7 +47,7 @@ func (Source) Things(name string, of httpapi.PresetArguments) ([]httpapi.PresetR
 	}
 	resources := make([]httpapi.PresetResource, 0, len(files.Resources))
 	for _, wanted := range files.Resources {
-		resource := httpapi.PresetResource{Noun: wanted.Kind.Name, ID: wanted.ID, Doc: wanted.Doc}
+		resource := httpapi.PresetResource{Kind: wanted.Kind.Name, ID: wanted.ID, Doc: wanted.Doc}
 		if rate, _ := resource.Doc["rate"].(cli.Doc); rate != nil && rate["limit"] == nil {
 			resource.Doc["rate"] = nil // a rate limit without a limit is invalid
 		}
@@ -61,7 +61,7 @@ func (Source) Things(name string, of httpapi.PresetArguments) ([]httpapi.PresetR
 	}
 	order := []string{catalog.Team.Name, catalog.Inbox.Name, catalog.Rule.Name}
 	slices.SortStableFunc(resources, func(a, b httpapi.PresetResource) int {
-		return slices.Index(order, a.Noun) - slices.Index(order, b.Noun)
+		return slices.Index(order, a.Kind) - slices.Index(order, b.Kind)
 	})
 	return resources, nil
 }

@@ -20,14 +20,14 @@ func TestSourceProvidesTeamInboxAndRules(t *testing.T) {
 			names.Admin = "boss"
 		}
 		resources, err := Source{}.Things(p.Name, names)
-		if err != nil || len(resources) < 2 || resources[0].Noun != "team" || resources[1].Noun != "inbox" || resources[0].Doc["members"] == nil {
+		if err != nil || len(resources) < 2 || resources[0].Kind != "team" || resources[1].Kind != "inbox" || resources[0].Doc["members"] == nil {
 			t.Errorf("%s: %v %+v", p.Name, err, resources)
 		}
 		if rate, _ := resources[0].Doc["rate"].(map[string]any); rate != nil && rate["limit"] == nil {
 			t.Errorf("%s has a rate without a limit", p.Name)
 		}
 		for _, resource := range resources[2:] {
-			if resource.Noun != "rule" || resource.Doc["state"] != nil {
+			if resource.Kind != "rule" || resource.Doc["state"] != nil {
 				t.Errorf("%s: %+v", p.Name, resource)
 			}
 		}

@@ -40,12 +40,12 @@ the new cluster lacks. It changes nothing.`
 const confirmationWord = "off"
 
 type recoverOptions struct {
-	config       string
-	inspectOnly  bool
-	yes          bool
-	othersAreOff bool
-	missed       uint64
-	canPrompt    func() bool // reports whether the user can be prompted
+	config        string
+	inspectOnly   bool
+	yes           bool
+	othersStopped bool
+	missed        uint64
+	canPrompt     func() bool // reports whether the user can be prompted
 }
 
 // RecoverCommand returns `rondo recover`.
@@ -65,10 +65,10 @@ func RecoverCommand() *cobra.Command {
 	f.StringVar(&o.config, "config", "", configUsage)
 	f.BoolVar(&o.inspectOnly, "look", false, "show the node's data without changing anything (dry run)")
 	f.BoolVarP(&o.yes, "yes", "y", false, "do not ask for confirmation; requires --old-nodes-are-off")
-	f.BoolVar(&o.othersAreOff, "old-nodes-are-off", false, "confirm that all other nodes of the old cluster are permanently shut down")
+	f.BoolVar(&o.othersStopped, "old-nodes-are-off", false, "confirm that all other nodes of the old cluster are permanently shut down")
 	f.Uint64Var(&o.missed, "missed", 0, "list this node's events after the given entry, the last entry of the recovered node")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		if o.yes && !o.othersAreOff {
+		if o.yes && !o.othersStopped {
 			return cli.UsageErrorf("--yes requires --old-nodes-are-off: only you can confirm that the old nodes are shut down")
 		}
 		o.config = resolveConfigPath(o.config)
@@ -133,8 +133,8 @@ func (r *reportWriter) printSurvivingNodeData(s *recovery.SurvivingNodeData) {
 	if s.Quarantine != nil {
 		r.printRow("warning", "%v", s.Quarantine)
 	}
-	if s.Doubt != "" {
-		r.printRow("warning", "this node may have lost its own last entries (%s); recover from another node if one has a later entry", s.Doubt)
+	if s.TailLossReason != "" {
+		r.printRow("warning", "this node may have lost its own last entries (%s); recover from another node if one has a later entry", s.TailLossReason)
 	}
 	for i, m := range s.Others {
 		name := ""
@@ -157,7 +157,7 @@ func nodesStillReachableError(alive []recovery.Member) error {
 // confirmOldNodesOff requires the operator to confirm that the old nodes are shut down, which cannot be
 // verified.
 func (o *recoverOptions) confirmOldNodesOff(in io.Reader, out io.Writer, s *recovery.SurvivingNodeData) error {
-	if o.othersAreOff && (o.yes || !o.canPrompt()) || len(s.Others) == 0 && o.yes {
+	if o.othersStopped && (o.yes || !o.canPrompt()) || len(s.Others) == 0 && o.yes {
 		return nil
 	}
 	if !o.canPrompt() {

@@ -107,12 +107,12 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 		return fmt.Errorf("generate a cluster id: %w", err)
 	}
 	old, from, conversations := s.ClusterID, s.NowMs, s.Conversations.Len()
-	barred := server.RemovedNodesToExclude(c, s)
+	excludedNodes := server.RemovedNodesToExclude(c, s)
 	changed, err := fsm.Restore(s, id.String(), removed.list, time.Now().UnixMilli())
 	if err != nil {
 		return err
 	}
-	for _, row := range barred {
+	for _, row := range excludedNodes {
 		s.Nodes.Put(row)
 	}
 	address := cmp.Or(c.Cluster.Advertise, c.Cluster.Listen)
@@ -127,7 +127,7 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 	r.printRow("restored", "%s, as of %s (%s ago)", cli.FormatCount(conversations, "conversation"), formatTimestamp(from), formatAge(from))
 	r.printRow("from", "%s", loaded.name)
 	r.printRow("removed", "%s", removed.describe(changed))
-	r.printRow("paused", "outgoing requests: %s until rondo resume", describeQueuedRequests(changed.Calls))
+	r.printRow("paused", "outgoing requests: %s until rondo resume", describeQueuedRequests(changed.HeldRequests))
 	r.printRow("", "backups: none is taken until rondo resume")
 	for _, line := range copySharedSettings(o.config, c, s.Settings.Egress.Leader) {
 		r.printRow("settings", "%s", line)

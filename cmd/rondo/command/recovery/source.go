@@ -76,15 +76,15 @@ func (s *backupSource) openFile(path string, c server.Config) error {
 
 // openConfigured selects the first configured location that has backups.
 func (s *backupSource) openConfigured(c server.Config) error {
-	places, err := c.Backup.OpenDestinations()
+	destinations, err := c.Backup.OpenDestinations()
 	if err != nil {
 		return err
 	}
-	if len(places) == 0 {
+	if len(destinations) == 0 {
 		return cli.UsageErrorf("specify a snapshot file, a backup directory or s3://bucket/prefix (backup.to is not set in the configuration)")
 	}
 	var failures []error
-	for _, destination := range places {
+	for _, destination := range destinations {
 		list, err := destination.List(context.Background())
 		if err == nil && len(list) > 0 {
 			s.location = destination
@@ -168,9 +168,9 @@ func (s *backupSource) printBackups(ctx context.Context, out io.Writer) error {
 
 // removals are the erasures and revocations made after the backup.
 type removals struct {
-	list  fsm.Removed
-	known bool
-	upTo  time.Time // the list is complete up to this time
+	list          fsm.Removed
+	known         bool
+	completeUntil time.Time // the list is complete up to this time
 }
 
 // readErasuresAndRevocations reads the list of removals that is stored with the backups.
@@ -186,7 +186,7 @@ func (o *restoreOptions) readErasuresAndRevocations(ctx context.Context, loaded 
 		return removals{}, fmt.Errorf("%w. Nothing was restored, because contacts erased and tokens revoked since the backup would come back. To "+
 			"continue anyway, add --without-removals, then erase and revoke them manually before you allow access", err)
 	}
-	r := removals{known: true, upTo: list.UpToDate}
+	r := removals{known: true, completeUntil: list.UpToDate}
 	list = list.Since(time.UnixMilli(loaded.state.NowMs))
 	for _, c := range list.Contacts {
 		r.list.Contacts = append(r.list.Contacts, store.ContactID(c.ID))
@@ -202,5 +202,5 @@ func (r removals) describe(changed fsm.RestoreSummary) string {
 	if !r.known {
 		return "nothing: there is no list of later erasures and revocations. Reapply them manually before you allow access"
 	}
-	return fmt.Sprintf("%s erased and %s revoked after the backup, up to %s", cli.FormatCount(changed.Contacts, "contact"), cli.FormatCount(changed.Tokens, "token"), formatTimestamp(r.upTo.UnixMilli()))
+	return fmt.Sprintf("%s erased and %s revoked after the backup, up to %s", cli.FormatCount(changed.Contacts, "contact"), cli.FormatCount(changed.Tokens, "token"), formatTimestamp(r.completeUntil.UnixMilli()))
 }

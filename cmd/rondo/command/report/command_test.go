@@ -56,9 +56,9 @@ func TestReportsAreShown(t *testing.T) {
 		{"waiting --by hour", sampleWaiting, "/v1/reports/waiting?", "mon 09:00  7"},
 		{"waiting --by agent --from 7d --compare previous --within-seconds 60", sampleAgents, "/v1/reports/waiting?compare=previous&from=7d&within_seconds=60",
 			"87.5% (target 80%)  2 of 4\nConversations in the previous period: 0"},
-		{"waiting --by agent", `{"per_agent":false}`, "/v1/reports/waiting?", agentsOff},
+		{"waiting --by agent", `{"per_agent":false}`, "/v1/reports/waiting?", perAgentDisabledText},
 		{"overview", sampleTeams, "/v1/reports/overview?", "sales  3        14 min 0 s  1        2 of 5     9     75%   50%            overdue"},
-		{"settings --per-agent=false", `{"per_agent":false}`, "/v1/reports/settings", agentsOff},
+		{"settings --per-agent=false", `{"per_agent":false}`, "/v1/reports/settings", perAgentDisabledText},
 		{"waiting -o csv", "by,key\r\n", "/v1/reports/waiting?format=csv", "by,key\r\n"},
 		{"turns -o csv", "ana,Ana\u200f\r\n", "/v1/reports/turns?format=csv", "ana,Ana\u200f\r\n"},
 	} {

@@ -43,9 +43,9 @@ func settingsCommand(o *cli.Options) *cobra.Command {
 		if settings.PerAgent {
 			return p.Line("Figures per agent are switched on.")
 		}
-		return p.Line(agentsOff)
+		return p.Line(perAgentDisabledText)
 	}
 	return cmd
 }
 
-const agentsOff = "Figures per agent are switched off."
+const perAgentDisabledText = "Figures per agent are switched off."

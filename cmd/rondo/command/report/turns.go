@@ -56,7 +56,7 @@ func (r turnsReport) showAgents(p *cli.Printer) error {
 		total += fmt.Sprintf(" (and %d to account owners, without a turn)", r.Accounts)
 	}
 	if r.PerAgent != nil && !*r.PerAgent {
-		return p.Line("%s. %s", total, agentsOff)
+		return p.Line("%s. %s", total, perAgentDisabledText)
 	}
 	if err := r.printHeading(p, total); err != nil || len(r.Agents) == 0 {
 		return err

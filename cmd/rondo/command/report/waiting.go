@@ -69,7 +69,7 @@ func showWaitingTimeReport(p *cli.Printer, raw []byte, by string) error {
 		return err
 	}
 	if by == "agent" && r.PerAgent != nil && !*r.PerAgent {
-		return p.Line(agentsOff)
+		return p.Line(perAgentDisabledText)
 	}
 	if err := r.show(p, "Conversations", by); err != nil || r.Previous == nil {
 		return err

@@ -29,7 +29,7 @@ type action struct {
 	body         cli.Doc             // fixed fields of the request body
 	completeBody func(cli.Doc) error // completes the body; may be nil
 	show         func(*cli.Printer, []byte) error
-	waits        bool // --wait waits for the conversation's assignee
+	supportsWait bool // --wait waits for the conversation's assignee
 }
 
 // confirmedMarker is the pointer of a confirmation flag, which is required but not sent.
@@ -97,7 +97,7 @@ func (a action) command(o *cli.Options) *cobra.Command {
 	}
 	if a.isWrite() {
 		what := "every node has applied the change"
-		if a.waits {
+		if a.supportsWait {
 			what = "the conversation has an assignee (exit code 1 if it needs manual assignment, 4 on timeout)"
 		}
 		o.AddWriteFlags(cmd, what)
@@ -232,7 +232,7 @@ func (a action) run(cmd *cobra.Command, o *cli.Options, method, path string, bod
 		if err != nil || !o.Wait || !a.isWrite() {
 			return err
 		}
-		if a.waits {
+		if a.supportsWait {
 			return awaitAssignee(ctx, c, meta, &raw)
 		}
 		return cli.WaitForAllNodes(ctx, c, meta.Index)
@@ -241,8 +241,8 @@ func (a action) run(cmd *cobra.Command, o *cli.Options, method, path string, bod
 	if err != nil && !errors.As(err, &late) && !errors.Is(err, cli.ErrManualAssignment) {
 		return err
 	}
-	if shown := a.show(o.Printer(cmd), raw); shown != nil {
-		return shown
+	if showErr := a.show(o.Printer(cmd), raw); showErr != nil {
+		return showErr
 	}
 	return err
 }

@@ -84,9 +84,9 @@ func hasSuccessor(cmd *cobra.Command) bool {
 
 // getWithTimeout reads path into result, giving up after lookupTimeout.
 func getWithTimeout(ctx context.Context, o *cli.Options, path string, result any) error {
-	hasty := *o
-	hasty.Timeout = min(o.Timeout, lookupTimeout)
-	return hasty.WithClient(ctx, func(ctx context.Context, c *client.Client) error {
+	shortTimeout := *o
+	shortTimeout.Timeout = min(o.Timeout, lookupTimeout)
+	return shortTimeout.WithClient(ctx, func(ctx context.Context, c *client.Client) error {
 		_, err := c.Do(ctx, http.MethodGet, path, nil, result)
 		return err
 	})

@@ -187,7 +187,7 @@ func agentCommands(o *cli.Options) []*cobra.Command {
 				return err
 			}
 			p := o.Printer(cmd)
-			if shown, err := p.PrintIfStructured(raw); shown {
+			if printed, err := p.PrintIfStructured(raw); printed {
 				return err
 			}
 			return p.Text(strings.TrimRight(site, "/") + path + "\n")

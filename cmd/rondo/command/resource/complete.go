@@ -68,14 +68,14 @@ func idsWithPrefix(ctx context.Context, o *cli.Options, plural, prefix string) [
 	if ctx == nil {
 		ctx = context.Background()
 	}
-	hasty := *o
-	hasty.Timeout = completionTimeout
+	shortTimeout := *o
+	shortTimeout.Timeout = completionTimeout
 	n, ok := catalog.FindResource(plural)
-	if !ok || hasty.Validate() != nil {
+	if !ok || shortTimeout.Validate() != nil {
 		return nil
 	}
 	var found []cobra.Completion
-	_ = hasty.WithClient(ctx, func(ctx context.Context, c *client.Client) error {
+	_ = shortTimeout.WithClient(ctx, func(ctx context.Context, c *client.Client) error {
 		query := url.Values{"limit": {"200"}, "consistency": {"stale"}}
 		if n == catalog.Conversation {
 			query.Set("sort", "-opened_at")

@@ -70,9 +70,9 @@ func showHelpDesk(p *cli.Printer, raw []byte) error {
 	case doc["listed_at"] == nil:
 		fmt.Fprintf(&b, "the help desk's users have not been fetched yet; try again shortly\n")
 	}
-	matched, there := itemsAt(doc, "/matched"), itemsAt(doc, "/only_there")
+	matched, deskOnly := itemsAt(doc, "/matched"), itemsAt(doc, "/only_there")
 	fmt.Fprintf(&b, "%d matched\n", len(matched))
-	for _, one := range there {
+	for _, one := range deskOnly {
 		fmt.Fprintf(&b, "  only in the help desk: %s\n", strings.Join(strings.Fields(cli.FormatValue(one["id"])+" "+textOf(one["name"])+" "+textOf(one["email"])), " "))
 	}
 	for _, agent := range listAt(doc, "/only_here") {

@@ -97,9 +97,9 @@ func (a action) toConsoleCommand(of string) (consoleCommand, bool) {
 		words = []string{of, a.parent, words[1]}
 	}
 	c := consoleCommand{Call: placeholder.ReplaceAllString(a.route, "{}"), Words: strings.Join(words, " "), Flags: flagsByPointer(a.fields), Says: cli.Doc{}}
-	places := placeholder.FindAllStringSubmatch(a.route, -1)
+	placeholders := placeholder.FindAllStringSubmatch(a.route, -1)
 	for i := range a.args {
-		at := slices.IndexFunc(places, func(p []string) bool { return p[1] == strconv.Itoa(i) })
+		at := slices.IndexFunc(placeholders, func(p []string) bool { return p[1] == strconv.Itoa(i) })
 		arg := strconv.Itoa(at)
 		if at < 0 {
 			field := slices.IndexFunc(a.fields, func(f catalog.Field) bool { return strings.HasPrefix(f.Pointer, "{"+strconv.Itoa(i)+"}") })

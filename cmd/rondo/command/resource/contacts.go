@@ -51,7 +51,7 @@ var contactActions = []action{
 		fields: []catalog.Field{withPointer(contactConversations, "?conversations")}, show: showStateSummary(catalog.Contact)},
 	{use: "assign CONTACT TEAM", short: "Choose an owner from a team's rotation, without a conversation", args: []string{"contacts", "teams"}, route: "POST /v1/contacts/{0}/assign",
 		fields: []catalog.Field{argField(1, "/team"), {Pointer: "/keep_open", Kind: catalog.Bool, Flag: "keep-open", Help: "keep the lead open until it is worked, so that capacity and escalations apply"}},
-		show:   showAction, waits: true},
+		show:   showAction, supportsWait: true},
 	{use: "merge CONTACT OTHER", short: "Merge OTHER into CONTACT", args: []string{"contacts", "contacts"}, route: "POST /v1/contacts/{0}/merge",
 		fields: []catalog.Field{argField(1, "/from")}, show: showStateSummary(catalog.Contact)},
 	{use: "erase CONTACT", short: "Permanently erase a contact's name, addresses, tags and fields", args: []string{"contacts"}, route: "POST /v1/contacts/{0}/erase",

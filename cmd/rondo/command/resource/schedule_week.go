@@ -72,8 +72,8 @@ func fetchScheduleWeek(cmd *cobra.Command, o *cli.Options, path string, schedule
 	w.from = time.Date(year, month, day, 0, 0, 0, 0, w.zone)
 	w.until = time.Date(year, month, day+weekDays, 0, 0, 0, 0, w.zone)
 	end := w.until
-	for at, looks := w.from, 0; at.Before(end); looks++ {
-		if looks == maxStateRequests {
+	for at, scanned := w.from, 0; at.Before(end); scanned++ {
+		if scanned == maxStateRequests {
 			w.until = at
 			w.note = "too many transitions to show the whole week"
 			break

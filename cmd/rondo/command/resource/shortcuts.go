@@ -18,8 +18,8 @@ import (
 // A shortcut is a flag of create that also sets up what the resource needs in order to work. It
 // changes nothing else that exists, so a command that failed can be repeated.
 type shortcut struct {
-	flag, help string
-	alsoSet    bool // set has the flag too
+	flag, help   string
+	onSetCommand bool // set has the flag too
 
 	// run receives the resource's id and fields, calls write, and reports what else it changes to notes.
 	run func(ctx context.Context, c *client.Client, doc cli.Doc, notes io.Writer, write resourceWrite) (*client.Meta, error)
@@ -27,8 +27,8 @@ type shortcut struct {
 
 var shortcuts = map[*catalog.Resource]shortcut{
 	catalog.Team:    {flag: "create-agents", help: "also create the members that do not exist, as available agents", run: writeTeamWithAgents},
-	catalog.Inbox:   {flag: "assign-forms", help: "also publish a rule that assigns the inbox's form submissions to its team", alsoSet: true, run: writeInboxWithFormsRule},
-	catalog.Webhook: {flag: "allow-host", help: "also allow the URL's public host for the whole cluster", alsoSet: true, run: writeWebhookAllowingHost},
+	catalog.Inbox:   {flag: "assign-forms", help: "also publish a rule that assigns the inbox's form submissions to its team", onSetCommand: true, run: writeInboxWithFormsRule},
+	catalog.Webhook: {flag: "allow-host", help: "also allow the URL's public host for the whole cluster", onSetCommand: true, run: writeWebhookAllowingHost},
 }
 
 type resourceWriteFunc = func(context.Context, *client.Client, *[]byte) (*client.Meta, error)

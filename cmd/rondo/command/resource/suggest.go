@@ -47,8 +47,8 @@ func enableIDSuggestions(cmd *cobra.Command, o *cli.Options) {
 	if run := cmd.RunE; run != nil {
 		cmd.RunE = func(c *cobra.Command, args []string) error {
 			err := run(c, args)
-			if whole, found := expandIDPrefix(c, o, args, err); found {
-				err = run(c, whole)
+			if fullID, found := expandIDPrefix(c, o, args, err); found {
+				err = run(c, fullID)
 			}
 			return suggestSimilarID(c.Context(), o, err)
 		}
@@ -80,9 +80,9 @@ func expandIDPrefix(cmd *cobra.Command, o *cli.Options, args []string, err error
 	if failed != nil || len(found.Items) != 1 { // older nodes do not support prefix search
 		return nil, false
 	}
-	whole := slices.Clone(args)
-	whole[0] = found.Items[0].ID
-	return whole, true
+	fullID := slices.Clone(args)
+	fullID[0] = found.Items[0].ID
+	return fullID, true
 }
 
 func suggestSimilarID(ctx context.Context, o *cli.Options, err error) error {

@@ -157,7 +157,7 @@ func (w *watcher) streamEvents(ctx context.Context, teams []string, changes chan
 	for _, team := range teams[:min(len(teams), maxWatchedTeams)] {
 		filters = append(filters, url.Values{"team": {team}})
 	}
-	say := func(message string) {
+	showMessage := func(message string) {
 		select {
 		case streamErrors <- message:
 		default: // an error is already pending
@@ -166,12 +166,12 @@ func (w *watcher) streamEvents(ctx context.Context, teams []string, changes chan
 	for i, filter := range filters {
 		options := []client.EventOption{client.Only(filter)}
 		if i == 0 {
-			options = append(options, client.Trouble(func(err error) { say(err.Error() + "; reconnecting to the next node") }))
+			options = append(options, client.Trouble(func(err error) { showMessage(err.Error() + "; reconnecting to the next node") }))
 		}
 		go func() {
 			for _, err := range w.client.Events(ctx, "", options...) {
 				if err != nil && ctx.Err() == nil {
-					say(fmt.Sprintf("cannot stream events for %s, polling every %s instead: %v", filter.Encode(), refreshInterval, err))
+					showMessage(fmt.Sprintf("cannot stream events for %s, polling every %s instead: %v", filter.Encode(), refreshInterval, err))
 				}
 				select {
 				case changes <- struct{}{}:
@@ -202,15 +202,15 @@ func (w *watcher) fetchSnapshot(ctx context.Context) (agentWorkSnapshot, error) 
 		return d, err
 	}
 	d.offersFetchedAt = time.Now()
-	mine := url.Values{"assignee": {w.agent}, "status": {"open"}}
-	if d.Conversations, err = w.listConversations(ctx, mine, "-activity"); err != nil {
+	assignedQuery := url.Values{"assignee": {w.agent}, "status": {"open"}}
+	if d.Conversations, err = w.listConversations(ctx, assignedQuery, "-activity"); err != nil {
 		return d, err
 	}
-	if d.Open, err = w.countConversations(ctx, mine); err != nil {
+	if d.Open, err = w.countConversations(ctx, assignedQuery); err != nil {
 		return d, err
 	}
-	mine.Set("unread", "true")
-	if d.Unread, err = w.countConversations(ctx, mine); err != nil {
+	assignedQuery.Set("unread", "true")
+	if d.Unread, err = w.countConversations(ctx, assignedQuery); err != nil {
 		return d, err
 	}
 	if err := w.fetchQueue(ctx, &d); err != nil {

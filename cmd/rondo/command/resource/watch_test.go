@@ -36,37 +36,37 @@ func (n *streamingNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	n.mu.Lock()
 	open, gone, offer := n.open, n.gone, n.offer
 	n.mu.Unlock()
-	say := func(format string, args ...any) { _, _ = fmt.Fprintf(w, format, args...) }
+	writef := func(format string, args ...any) { _, _ = fmt.Fprintf(w, format, args...) }
 	switch path := r.URL.Path; {
 	case path == "/v1/events":
 		n.stream(w, r)
 	case gone:
 		w.WriteHeader(http.StatusNotFound)
-		say(`{"code":"not_found","title":"Not found"}`)
+		writef(`{"code":"not_found","title":"Not found"}`)
 	case path == "/v1/agents/ann":
-		say(`{"id":"ann","presence":{"status":"available"},"teams":["sales","support"]}`)
+		writef(`{"id":"ann","presence":{"status":"available"},"teams":["sales","support"]}`)
 	case path == "/v1/agents/ann/notifications":
-		say(`{"items":[{"id":"%d.0","kind":"assigned","conversation":"c%d","read":false}],"unread":%d}`, open, open, open)
+		writef(`{"items":[{"id":"%d.0","kind":"assigned","conversation":"c%d","read":false}],"unread":%d}`, open, open, open)
 	case path == "/v1/conversations/count" && r.URL.Query().Get("unread") != "":
-		say(`{"count":1,"exact":true}`)
+		writef(`{"count":1,"exact":true}`)
 	case path == "/v1/conversations/count" && r.URL.Query().Get("assignee") == "ann":
-		say(`{"count":%d,"exact":true}`, open)
+		writef(`{"count":%d,"exact":true}`, open)
 	case path == "/v1/conversations/count" && r.URL.Query().Get("team") == "sales,support":
-		say(`{"count":10000,"exact":false}`)
+		writef(`{"count":10000,"exact":false}`)
 	case path == "/v1/offers" && offer == "none": // like an older version
 		w.WriteHeader(http.StatusNotFound)
-		say(`{"code":"not_found","title":"Not found"}`)
+		writef(`{"code":"not_found","title":"Not found"}`)
 	case path == "/v1/offers" && r.URL.Query().Get("agent") == "ann":
-		say(`{"items":[%s],"next_page_token":null}`, offer)
+		writef(`{"items":[%s],"next_page_token":null}`, offer)
 	case path == "/v1/conversations/c9":
-		say(`{"id":"c9","contact":"p1","inbox":"sms"}`)
+		writef(`{"id":"c9","contact":"p1","inbox":"sms"}`)
 	case path == "/v1/contacts/p1":
-		say(`{"id":"p1","name":"Pia","addresses":["+1555"]}`)
+		writef(`{"id":"p1","name":"Pia","addresses":["+1555"]}`)
 	case path == "/v1/conversations":
-		say(`{"items":[{"id":"c1","contact":"p1","inbox":"sms","unread":2}],"next_page_token":null}`)
+		writef(`{"items":[{"id":"c1","contact":"p1","inbox":"sms","unread":2}],"next_page_token":null}`)
 	default:
 		w.WriteHeader(http.StatusBadRequest)
-		say(`{"code":"invalid","title":"Not asked for: %s"}`, r.URL.Query().Encode())
+		writef(`{"code":"invalid","title":"Not asked for: %s"}`, r.URL.Query().Encode())
 	}
 }
 

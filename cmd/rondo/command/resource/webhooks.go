@@ -85,8 +85,8 @@ func showWebhook(p *cli.Printer, raw []byte) error {
 // summariseWebhook summarises a webhook's status.
 func summariseWebhook(at func(string) string) string {
 	text := "on"
-	if because := at("off_because"); because != "-" {
-		text = "off (" + strings.ReplaceAll(because, "_", " ") + ")"
+	if reason := at("off_because"); reason != "-" {
+		text = "off (" + strings.ReplaceAll(reason, "_", " ") + ")"
 	}
 	text += fmt.Sprintf(", %s delivered, %s pending, %s failed", at("deliveries/delivered"), at("deliveries/waiting"), at("deliveries/given_up"))
 	if since := at("deliveries/failing_since"); since != "-" {
@@ -108,7 +108,7 @@ func printSigningSecret(p *cli.Printer, doc cli.Doc) error {
 }
 
 // A deliveryAdvice describes a delivery failure and how to fix it.
-type deliveryAdvice struct{ what, hint string }
+type deliveryAdvice struct{ problem, hint string }
 
 // deliveryAdvices maps the reasons for a failed delivery to their descriptions.
 var deliveryAdvices = map[string]deliveryAdvice{
@@ -138,7 +138,7 @@ func showWebhookTest(p *cli.Printer, raw []byte) error {
 	}
 	reason, _ := doc["reason"].(string)
 	known := deliveryAdvices[reason]
-	what := cmp.Or(known.what, "no response yet")
+	what := cmp.Or(known.problem, "no response yet")
 	if reason == "status" || reason == "redirect" {
 		what = fmt.Sprintf(what, doc["status"])
 	}

@@ -56,7 +56,7 @@ func writeCommand(o *cli.Options, n *catalog.Resource, create bool) *cobra.Comma
 	for _, f := range n.Fields {
 		w.addFieldFlag(cmd, f)
 	}
-	if s, has := shortcuts[n]; has && (create || s.alsoSet) {
+	if s, has := shortcuts[n]; has && (create || s.onSetCommand) {
 		cmd.Flags().BoolVar(&w.shortcut, s.flag, false, s.help)
 	}
 	o.AddWriteFlags(cmd, "every node has applied the change")
@@ -291,8 +291,8 @@ func sendWrite(cmd *cobra.Command, o *cli.Options, show func(*cli.Printer, []byt
 	if err != nil && !errors.As(err, &late) {
 		return err
 	}
-	if shown := show(o.Printer(cmd), raw); shown != nil {
-		return shown
+	if showErr := show(o.Printer(cmd), raw); showErr != nil {
+		return showErr
 	}
 	return err
 }

@@ -129,14 +129,14 @@ func eventsToTickets(events *replay.Log) (*simulate.ExternalLog, error) {
 	for _, step := range plan.Steps {
 		switch ms := step.At.UnixMilli(); step.Kind {
 		case replay.Available:
-			log.Agents[step.Of].Present = append(log.Agents[step.Of].Present, simulate.Span{FromMs: ms})
+			log.Agents[step.SubjectIndex].Present = append(log.Agents[step.SubjectIndex].Present, simulate.Span{FromMs: ms})
 		case replay.Unavailable:
-			present := log.Agents[step.Of].Present
+			present := log.Agents[step.SubjectIndex].Present
 			present[len(present)-1].ToMs = ms
 		case replay.Arrive:
-			log.Cases[step.Of].ArrivedMs = ms
+			log.Cases[step.SubjectIndex].ArrivedMs = ms
 		case replay.Close:
-			log.Cases[step.Of].ClosedMs = ms
+			log.Cases[step.SubjectIndex].ClosedMs = ms
 		}
 	}
 	for _, e := range events.Events {

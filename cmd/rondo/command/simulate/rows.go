@@ -60,7 +60,7 @@ func figureRows(c *simulate.Comparison, columns simulate.Columns) (rows []compar
 			value, text := f.value(column)
 			r.Cells, values = append(r.Cells, text), append(values, value)
 		}
-		if columns.Draft != nil && c.Fidelity.Trusted && r.Cells[1] != r.Cells[2] && r.Cells[1] != none && r.Cells[2] != none {
+		if columns.Draft != nil && c.Fidelity.Trusted && r.Cells[1] != r.Cells[2] && r.Cells[1] != emptyCell && r.Cells[2] != emptyCell {
 			if r.Change = f.sign; values[2] < values[1] {
 				r.Change = -f.sign
 			}
@@ -83,7 +83,7 @@ func agentRows(c *simulate.Comparison) (rows []comparisonRow) {
 }
 
 func differenceRows(c *simulate.Comparison) (rows []comparisonRow) {
-	fate := func(f simulate.Fate) string {
+	formatOutcome := func(f simulate.Fate) string {
 		switch {
 		case f.WaitSeconds == nil:
 			return "never assigned"
@@ -102,7 +102,7 @@ func differenceRows(c *simulate.Comparison) (rows []comparisonRow) {
 		return name + ", after " + formatDuration(*f.WaitSeconds)
 	}
 	for _, d := range c.Differences.Examples {
-		rows = append(rows, comparisonRow{Label: string(d.Conversation), Cells: []string{formatTimestamp(d.Arrived), fate(d.Unchanged), fate(d.Draft)}})
+		rows = append(rows, comparisonRow{Label: string(d.Conversation), Cells: []string{formatTimestamp(d.Arrived), formatOutcome(d.Unchanged), formatOutcome(d.Draft)}})
 	}
 	return rows
 }
@@ -141,11 +141,11 @@ func differencesText(c *simulate.Comparison) string {
 	return fmt.Sprintf("Assigned to another agent or at another time: %s of %s conversations.", formatCount(c.Differences.Count), formatCount(c.Columns.Actual.Conversations))
 }
 
-const none = "-"
+const emptyCell = "-"
 
 func formatPercent(percent *float64) (float64, string) {
 	if percent == nil {
-		return 0, none
+		return 0, emptyCell
 	}
 	return *percent, fmt.Sprintf("%.1f%%", *percent)
 }

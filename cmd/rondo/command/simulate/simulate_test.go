@@ -162,10 +162,10 @@ func TestEncryptedBackup(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ours, _ := age.GenerateX25519Identity()
-	theirs, _ := age.GenerateX25519Identity()
+	rightKey, _ := age.GenerateX25519Identity()
+	wrongKey, _ := age.GenerateX25519Identity()
 	var b bytes.Buffer
-	w, err := age.Encrypt(&b, ours.Recipient())
+	w, err := age.Encrypt(&b, rightKey.Recipient())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -174,7 +174,7 @@ func TestEncryptedBackup(t *testing.T) {
 		t.Fatal(err)
 	}
 	// The backup has no conversations, so a command that can read it reports too little history.
-	for identity, want := range map[string]string{"": "--identity", writeTempFile(t, theirs.String()): "none of the", writeTempFile(t, ours.String()): "too little history"} {
+	for identity, want := range map[string]string{"": "--identity", writeTempFile(t, wrongKey.String()): "none of the", writeTempFile(t, rightKey.String()): "too little history"} {
 		if _, err := execute(t.Context(), SimulateCommand(nil), "", "--backup", path, "--identity", identity); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
@@ -260,7 +260,7 @@ func BenchmarkSimulateWeek(b *testing.B) {
 	for i := range n {
 		id, atMs := store.ConversationID(fmt.Sprint("c", i)), t.NowMs+1000+i*(week-3600_000)/n
 		t.ScheduleAt(atMs, 0, func() {
-			t.MustApply(actor, fsm.ReceiveMessage{Inbox: "chat", ID: string(id), From: store.Sender{Address: string(id), Normal: string(id)}, MintedContact: store.ContactID(id), MintedID: id})
+			t.MustApply(actor, fsm.ReceiveMessage{Inbox: "chat", ID: string(id), From: store.Sender{Address: string(id), Normalized: string(id)}, MintedContact: store.ContactID(id), MintedID: id})
 		})
 		t.ScheduleAt(atMs+40_000, 0, func() {
 			t.MustApply(actor, fsm.AddMessage{Conversation: id, ID: "reply", Direction: "outbound", MintedID: id})

@@ -218,10 +218,10 @@ func rewriteErrorWithFlags(err error) error {
 
 // A progressMeter shows progress: in place on a terminal, and otherwise as a line every ten seconds.
 type progressMeter struct {
-	out      io.Writer
-	label    string
-	terminal bool
-	shown    time.Time
+	out       io.Writer
+	label     string
+	terminal  bool
+	lastDrawn time.Time
 }
 
 func newProgressMeter(out io.Writer, label string) *progressMeter {
@@ -230,7 +230,7 @@ func newProgressMeter(out io.Writer, label string) *progressMeter {
 }
 
 func (m *progressMeter) show(done float64) {
-	switch since := time.Since(m.shown); {
+	switch since := time.Since(m.lastDrawn); {
 	case m.terminal && since > time.Second/4:
 		fmt.Fprintf(m.out, "\r%s: %.0f%% (Ctrl-C to cancel)", m.label, 100*done)
 	case since > 10*time.Second:
@@ -238,7 +238,7 @@ func (m *progressMeter) show(done float64) {
 	default:
 		return
 	}
-	m.shown = time.Now()
+	m.lastDrawn = time.Now()
 }
 
 func (m *progressMeter) clear() {

@@ -39,9 +39,9 @@ func restore(path string, c server.Config, configFile string, out io.Writer) err
 	if err != nil {
 		return fmt.Errorf("generate a cluster id: %w", err)
 	}
-	barred := server.RemovedNodesToExclude(c, s)
+	excludedNodes := server.RemovedNodesToExclude(c, s)
 	fsm.ResetAsNewCluster(s, id.String())
-	for _, row := range barred {
+	for _, row := range excludedNodes {
 		s.Nodes.Put(row)
 	}
 	backups := pauseBackups(s)

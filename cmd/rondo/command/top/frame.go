@@ -51,18 +51,18 @@ func computeFrame(before, now *sample) frame {
 	all := histogram{}
 	var best metrics // from the node with the highest applied index
 	for _, n := range now.nodes {
-		m, was := now.metrics[n.ID], before.metrics[n.ID]
+		m, previous := now.metrics[n.ID], before.metrics[n.ID]
 		row := nodeFrame{ID: n.ID, Role: n.Role, Health: cmp.Or(n.Reason, "healthy"), Lag: n.LagEntries, Contact: n.LastContactMs, Clock: n.ClockSkewMs,
 			DiskFree: n.DiskFree, SyncMs: float64(n.DiskSyncUs) / 1000, Memory: m.value("process_resident_memory_bytes")}
 		if n.Leader {
 			f.Leader, row.Role = n.ID, "leader"
 		}
-		if m != nil && was != nil {
-			took := m.latencyHistogram().since(was.latencyHistogram())
-			row.Requests, row.P99 = round(counterIncrease(was.requestCount(), m.requestCount())/seconds), round(took.quantile(0.99))
+		if m != nil && previous != nil {
+			took := m.latencyHistogram().since(previous.latencyHistogram())
+			row.Requests, row.P99 = round(counterIncrease(previous.requestCount(), m.requestCount())/seconds), round(took.quantile(0.99))
 			f.Requests += row.Requests
 			all.add(took)
-			f.Assignments = max(f.Assignments, round(counterIncrease(was.value("rondo_assignments_total"), m.value("rondo_assignments_total"))/seconds))
+			f.Assignments = max(f.Assignments, round(counterIncrease(previous.value("rondo_assignments_total"), m.value("rondo_assignments_total"))/seconds))
 		}
 		f.LeaderChanges = max(f.LeaderChanges, m.value("rondo_leader_changes_total"))
 		if m != nil && (best == nil || m.value("rondo_applied_index") > best.value("rondo_applied_index")) {

@@ -20,7 +20,7 @@ const timeout = 2 * time.Second
 type sampler struct {
 	options *cli.Options
 	api     *client.Client
-	visitor cli.NodeFetcher
+	fetcher cli.NodeFetcher
 	last    *sample // nil before the first sample
 }
 
@@ -35,7 +35,7 @@ func newSampler(ctx context.Context, o *cli.Options) (*sampler, error) {
 	if err != nil {
 		return nil, err
 	}
-	if l.visitor, err = cli.NewNodeFetcher(o.Addresses()); err != nil {
+	if l.fetcher, err = cli.NewNodeFetcher(o.Addresses()); err != nil {
 		return nil, err
 	}
 	l.api, err = o.Client()
@@ -74,11 +74,11 @@ func (s *sampler) takeSample(ctx context.Context) (*sample, error) {
 	scheme, _, _ := strings.Cut(meta.Server, "://")
 	now := &sample{time.Now(), list.Items, map[string]metrics{}}
 	var mu sync.Mutex
-	var asking sync.WaitGroup
+	var requests sync.WaitGroup
 	rejected := 0
 	for _, n := range now.nodes {
-		asking.Go(func() {
-			status, text, err := s.visitor.Get(ctx, scheme+"://"+n.HTTP+"/metrics")
+		requests.Go(func() {
+			status, text, err := s.fetcher.Get(ctx, scheme+"://"+n.HTTP+"/metrics")
 			mu.Lock()
 			defer mu.Unlock()
 			if err == nil && status == http.StatusOK {
@@ -88,7 +88,7 @@ func (s *sampler) takeSample(ctx context.Context) (*sample, error) {
 			}
 		})
 	}
-	asking.Wait()
+	requests.Wait()
 	if rejected > 0 && len(now.metrics) == 0 {
 		return nil, errors.New("no node allows this token to read metrics: it needs the metrics.read permission (rondo login)")
 	}

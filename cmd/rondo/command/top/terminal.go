@@ -42,10 +42,10 @@ func runFullScreen(ctx context.Context, l *sampler, p *cli.Printer, out *os.File
 		awaitQuitKey(os.Stdin)
 		cancel()
 	}()
-	shown, errorText := frame{}, "connecting to the cluster"
+	current, errorText := frame{}, "connecting to the cluster"
 	for {
 		columns, rows, _ := term.GetSize(int(out.Fd())) // the terminal may have been resized
-		if err := p.Text(renderFrame(shown, errorText, columns, rows, p.Coloured)); err != nil {
+		if err := p.Text(renderFrame(current, errorText, columns, rows, p.Coloured)); err != nil {
 			return err
 		}
 		f, err := l.nextFrame(ctx)
@@ -56,7 +56,7 @@ func runFullScreen(ctx context.Context, l *sampler, p *cli.Printer, out *os.File
 			errorText = err.Error()
 			l.waitBeforeRetry(ctx)
 		default:
-			shown, errorText = f, ""
+			current, errorText = f, ""
 		}
 	}
 }

@@ -135,7 +135,7 @@ func (f Field) checkItem(at string, item any, addError func(at, message string))
 		return
 	}
 	entry, ok := withoutNulls(item).(cli.Doc)
-	if n, weighs := entry["weight"]; ok && weighs && f.Kind == Members {
+	if n, hasWeight := entry["weight"]; ok && hasWeight && f.Kind == Members {
 		entry = withoutDefaultWeight(entry)
 		if weight, number := n.(json.Number); !number || strings.ContainsAny(weight.String(), "-.eE") {
 			addError(at, "weight must be an integer")

@@ -25,8 +25,8 @@ func TestEscalations(t *testing.T) {
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v\nwant %v", got, want)
 	}
-	if shown := field.Format(got); shown != text {
-		t.Errorf("shown as %q", shown)
+	if formatted := field.Format(got); formatted != text {
+		t.Errorf("shown as %q", formatted)
 	}
 	for _, bad := range []string{"no_reply 300", "no_reply soon next", "no_reply 300 team", "no_reply 300 next:b", "no_reply 300 priority:much", "no_reply 300 next last", "a, "} {
 		if got, err := field.Parse(bad); err == nil {
@@ -36,8 +36,8 @@ func TestEscalations(t *testing.T) {
 	if none, err := field.Parse(""); err != nil || !field.Equal(none, nil) || field.Format(none) != "-" {
 		t.Errorf("no steps are %v, %v", none, err)
 	}
-	answered := []any{cli.Doc{"when": "no_reply", "after_seconds": json.Number("300"), "do": "next", "only_first": false, "team": nil, "agent": nil, "priority": nil}}
-	if asked, _ := field.Parse("no_reply 300 next"); !field.Equal(asked, answered) || field.Equal(asked, nil) {
+	fromServer := []any{cli.Doc{"when": "no_reply", "after_seconds": json.Number("300"), "do": "next", "only_first": false, "team": nil, "agent": nil, "priority": nil}}
+	if requested, _ := field.Parse("no_reply 300 next"); !field.Equal(requested, fromServer) || field.Equal(requested, nil) {
 		t.Error("what the cluster answers is not what was asked for")
 	}
 	errs := []string{}

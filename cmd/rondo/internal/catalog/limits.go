@@ -33,9 +33,9 @@ func ClearConflictingRateFields(body, wanted cli.Doc) {
 
 // parseWeightedMember parses a member with an optional weight: "ana=3", "group:night=2".
 func (f Field) parseWeightedMember(word string) (cli.Doc, error) {
-	id, weight, weighs := strings.Cut(word, "=")
+	id, weight, hasWeight := strings.Cut(word, "=")
 	entry := ParseMember(id)
-	if !weighs {
+	if !hasWeight {
 		return entry, nil
 	}
 	if _, err := strconv.ParseUint(weight, 10, 32); err != nil || f.Kind != Members {

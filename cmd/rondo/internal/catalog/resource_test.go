@@ -116,9 +116,9 @@ func TestWritableFields(t *testing.T) {
 }
 
 func TestSuggestField(t *testing.T) {
-	for typed, meant := range map[string]bool{"nmae": true, "nam": true, "names": true, "naem": true, "seat": false, "n": false} {
-		if cli.IsLikelyTypo(typed, "name") != meant {
-			t.Errorf("%s is near name: %v", typed, !meant)
+	for typed, wantSuggestion := range map[string]bool{"nmae": true, "nam": true, "names": true, "naem": true, "seat": false, "n": false} {
+		if cli.IsLikelyTypo(typed, "name") != wantSuggestion {
+			t.Errorf("%s is near name: %v", typed, !wantSuggestion)
 		}
 	}
 }

@@ -161,9 +161,9 @@ func parseWeeklyHours(flag, text string) (any, error) {
 			days = []any{}
 			continue
 		}
-		first, last, through := strings.Cut(word, "-")
+		first, last, isRange := strings.Cut(word, "-")
 		from, to := slices.Index(weekdays, first), slices.Index(weekdays, last)
-		if !through {
+		if !isRange {
 			to = from
 		}
 		if from < 0 || to < 0 {

@@ -92,13 +92,13 @@ func splitWords(text string) []string {
 	return strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' })
 }
 
-// nextPair matches the separator before a NAME=VALUE pair, and the name.
-var nextPair = regexp.MustCompile(`[, ]+[^, =]*=`)
+// pairStartPattern matches the separator before a NAME=VALUE pair, and the name.
+var pairStartPattern = regexp.MustCompile(`[, ]+[^, =]*=`)
 
 // splitKeyValuePairs splits text only where a new pair starts, so that a value can contain spaces and commas.
 func splitKeyValuePairs(text string) (list []string) {
 	from := 0
-	for _, at := range append(nextPair.FindAllStringIndex(text, -1), []int{len(text)}) {
+	for _, at := range append(pairStartPattern.FindAllStringIndex(text, -1), []int{len(text)}) {
 		if pair := strings.Trim(text[from:at[0]], ", "); pair != "" {
 			list = append(list, pair)
 		}

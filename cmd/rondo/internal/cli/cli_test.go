@@ -123,8 +123,8 @@ func TestExitCodes(t *testing.T) {
 		{&commandError{UsageErrorf("x")}, ExitUsage, true},
 		{&commandError{ErrChanges}, ExitChanges, true},
 	} {
-		if code, ours := ExitCode(c.err); code != c.code || ours != c.ours {
-			t.Errorf("%v: %d %v, want %d %v", c.err, code, ours, c.code, c.ours)
+		if code, hasCode := ExitCode(c.err); code != c.code || hasCode != c.ours {
+			t.Errorf("%v: %d %v, want %d %v", c.err, code, hasCode, c.code, c.ours)
 		}
 	}
 }
@@ -199,18 +199,18 @@ func newStubClient(t *testing.T, next func(r *http.Request) string) *client.Clie
 }
 
 func TestWaitForAssignment(t *testing.T) {
-	var asked []string
+	var requested []string
 	c := newStubClient(t, func(r *http.Request) string {
-		asked = append(asked, r.URL.RequestURI())
-		if len(asked) < 3 {
+		requested = append(requested, r.URL.RequestURI())
+		if len(requested) < 3 {
 			return `{"assignee":null,"assignment":{"state":"waiting","reason":"no_one_available"}}`
 		}
 		return `{"assignee":"ana","assignment":{"state":"assigned"}}`
 	})
 	raw, err := WaitForAssignment(t.Context(), c, "c/1", 17)
 	want := []string{"/v1/conversations/c%2F1?min_index=17", "/v1/conversations/c%2F1?wait=5s&min_index=41", "/v1/conversations/c%2F1?wait=5s&min_index=42"}
-	if err != nil || !strings.Contains(string(raw), "ana") || !slices.Equal(asked, want) {
-		t.Errorf("%v %s\n%v", err, raw, asked)
+	if err != nil || !strings.Contains(string(raw), "ana") || !slices.Equal(requested, want) {
+		t.Errorf("%v %s\n%v", err, raw, requested)
 	}
 }
 
@@ -233,19 +233,19 @@ func TestWaitForAssignmentGivesUp(t *testing.T) {
 }
 
 func TestWaitForAllNodes(t *testing.T) {
-	asked := 0
+	requested := 0
 	c := newStubClient(t, func(*http.Request) string {
-		asked++
-		return fmt.Sprintf(`{"items":[{"id":"n1","reachable":true,"applied_index":9},{"id":"n2","reachable":%t,"applied_index":%d}]}`, asked > 1, 5+asked)
+		requested++
+		return fmt.Sprintf(`{"items":[{"id":"n1","reachable":true,"applied_index":9},{"id":"n2","reachable":%t,"applied_index":%d}]}`, requested > 1, 5+requested)
 	})
-	if err := WaitForAllNodes(t.Context(), c, 9); err != nil || asked != 4 {
-		t.Errorf("%v after %d questions, want 4", err, asked)
+	if err := WaitForAllNodes(t.Context(), c, 9); err != nil || requested != 4 {
+		t.Errorf("%v after %d questions, want 4", err, requested)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	asked = 0
+	requested = 0
 	dead := newStubClient(t, func(*http.Request) string {
-		if asked++; asked == 2 {
+		if requested++; requested == 2 {
 			cancel()
 		}
 		return `{"items":[{"id":"n3","reachable":false}]}`

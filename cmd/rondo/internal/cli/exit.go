@@ -63,7 +63,7 @@ func (f *commandError) ExitCode() int {
 // ExitCode returns the exit code for a client command's error. ok is false if this package does
 // not define the code for err.
 func ExitCode(err error) (code int, ok bool) {
-	var ours *commandError
+	var commandErr *commandError
 	var usage *UsageError
 	var problem *client.Problem
 	var silent *client.UnansweredError
@@ -73,7 +73,7 @@ func ExitCode(err error) (code int, ok bool) {
 		return ExitChanges, true
 	case errors.As(err, &usage):
 		return ExitUsage, true
-	case !errors.As(err, &ours):
+	case !errors.As(err, &commandErr):
 		return ExitRejected, false
 	case errors.As(err, &late), errors.As(err, &silent):
 		return ExitTimeout, true
@@ -138,14 +138,14 @@ func ErrorWithHint(err error) string {
 	var problem *client.Problem
 	var silent *client.UnansweredError
 	var hinted *HintedError
-	var ours *commandError
+	var commandErr *commandError
 	var untrusted *client.UntrustedError
 	switch {
 	case errors.As(err, &untrusted):
 		if hint := tlsErrorHint(untrusted); hint != "" {
 			message += "\n" + hint
 		}
-	case !errors.As(err, &ours):
+	case !errors.As(err, &commandErr):
 	case errors.As(err, &hinted):
 		message += "\n" + hinted.Hint
 	case client.CodeOf(err) == "too_many_keys": // also after retries that timed out

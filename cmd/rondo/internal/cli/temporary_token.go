@@ -35,18 +35,18 @@ func UseTemporaryToken(cmd *cobra.Command, o *Options, role string) {
 }
 
 func createTemporaryToken(ctx context.Context, o *Options, command, role string) (revoke func() error) {
-	stay := func() error { return nil }
+	noRevoke := func() error { return nil }
 	if !credentials.UsesOwnerKey(o.Addresses()) {
-		return stay
+		return noRevoke
 	}
 	path := "/v1/tokens/" + strings.ToLower("cli-"+rand.Text())
 	var known struct {
 		Controlled bool `json:"access_controlled"`
 	}
 	var token struct{ Secret string }
-	asking, cancel := context.WithTimeout(ctx, temporaryTokenTimeout)
+	requestCtx, cancel := context.WithTimeout(ctx, temporaryTokenTimeout)
 	defer cancel()
-	err := o.WithClient(asking, func(ctx context.Context, api *client.Client) error {
+	err := o.WithClient(requestCtx, func(ctx context.Context, api *client.Client) error {
 		if _, err := api.Do(ctx, http.MethodGet, "/v1/cluster", nil, &known); err != nil || !known.Controlled {
 			return err
 		}
@@ -56,7 +56,7 @@ func createTemporaryToken(ctx context.Context, o *Options, command, role string)
 		return err
 	})
 	if err != nil || !known.Controlled || os.Setenv(credentials.TokenEnv, token.Secret) != nil {
-		return stay
+		return noRevoke
 	}
 	return func() error {
 		// Revoke the token even if the command was cancelled.

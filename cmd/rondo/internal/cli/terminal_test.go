@@ -24,13 +24,13 @@ func TestNamesCannotGarbleATerminal(t *testing.T) {
 		if err != nil || strings.ContainsAny(out.String(), harmful) {
 			t.Errorf("%s: %+q, %v", form, out.String(), err)
 		}
-		var back struct{ Name string }
+		var decoded struct{ Name string }
 		if decode == nil {
 			if want := "name  An n  \\ \U0001F469\u200d\U0001F4BB\n"; out.String() != want {
 				t.Errorf("table: %+q, want %+q", out.String(), want)
 			}
-		} else if err := decode([]byte(out.String()), &back); err != nil || back.Name != name {
-			t.Errorf("%s does not preserve the name: %+q, %v", form, back.Name, err)
+		} else if err := decode([]byte(out.String()), &decoded); err != nil || decoded.Name != name {
+			t.Errorf("%s does not preserve the name: %+q, %v", form, decoded.Name, err)
 		}
 	}
 }

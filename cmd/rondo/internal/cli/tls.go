@@ -59,11 +59,11 @@ func addPreRunHook(cmd *cobra.Command, first func(*cobra.Command) error) {
 		}
 	}
 	if complete := cmd.ValidArgsFunction; complete != nil {
-		cmd.ValidArgsFunction = func(c *cobra.Command, args []string, begun string) ([]cobra.Completion, cobra.ShellCompDirective) {
+		cmd.ValidArgsFunction = func(c *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 			if first(c) != nil {
 				return nil, cobra.ShellCompDirectiveNoFileComp
 			}
-			return complete(c, args, begun)
+			return complete(c, args, prefix)
 		}
 	}
 	for _, sub := range cmd.Commands() {

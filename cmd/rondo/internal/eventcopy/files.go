@@ -120,11 +120,11 @@ func (f *Files) reopenCurrentDay() (line []byte, err error) {
 		if before < 0 && begin > 0 {
 			continue
 		}
-		whole := begin + int64(end) + 1
-		if err := f.file.Truncate(whole); err != nil {
+		completeSize := begin + int64(end) + 1
+		if err := f.file.Truncate(completeSize); err != nil {
 			return nil, fmt.Errorf("truncate a partial line: %w", err)
 		}
-		if _, err := f.file.Seek(whole, io.SeekStart); err != nil || end < 0 {
+		if _, err := f.file.Seek(completeSize, io.SeekStart); err != nil || end < 0 {
 			return nil, err
 		}
 		return tail[before+1 : end], nil

@@ -121,8 +121,8 @@ const (
 // createTableIfMissing creates a table unless it exists, so that a user without the CREATE privilege can use
 // tables created in advance.
 func createTableIfMissing(ctx context.Context, tx pgx.Tx, name, statements string) error {
-	var there bool
-	if err := tx.QueryRow(ctx, "SELECT to_regclass($1) IS NOT NULL", name).Scan(&there); err != nil || there {
+	var exists bool
+	if err := tx.QueryRow(ctx, "SELECT to_regclass($1) IS NOT NULL", name).Scan(&exists); err != nil || exists {
 		return err
 	}
 	_, err := tx.Exec(ctx, fmt.Sprintf(statements, name))

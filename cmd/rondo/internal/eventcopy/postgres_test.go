@@ -56,14 +56,14 @@ func TestPostgresAddressRejectsPassword(t *testing.T) {
 
 // TestClassifyError checks that a database that is starting is retried, and a wrong password is not.
 func TestClassifyError(t *testing.T) {
-	var stays []string
+	var remaining []string
 	for _, code := range []string{"57P03", "28P01", "53100", "42501", "08006", "3D000"} {
 		var fatal permanentError
 		if errors.As(classifyError("write", &pgconn.PgError{Code: code}), &fatal) {
-			stays = append(stays, code)
+			remaining = append(remaining, code)
 		}
 	}
-	if want := []string{"28P01", "42501", "3D000"}; !slices.Equal(stays, want) {
-		t.Errorf("%v stay, want %v", stays, want)
+	if want := []string{"28P01", "42501", "3D000"}; !slices.Equal(remaining, want) {
+		t.Errorf("%v stay, want %v", remaining, want)
 	}
 }

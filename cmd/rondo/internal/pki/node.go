@@ -26,7 +26,7 @@ func (ca KeyPair) SignNode(id string, hosts []string, public crypto.PublicKey, n
 	if err != nil {
 		return nil, err
 	}
-	t.Subject.OrganizationalUnit = []string{wire.OneNode}
+	t.Subject.OrganizationalUnit = []string{wire.SingleNodeOU}
 	t.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
 	return ca.Sign(t, public, now, now.Add(nodeCertificateLifetime))
 }

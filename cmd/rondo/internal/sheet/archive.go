@@ -17,7 +17,7 @@ const (
 	maxArchiveBytes  = 64 << 20  // the file itself, which is held in memory
 	maxUnpackedBytes = 512 << 20 // all of its parts together
 	maxRatio         = 200       // unpacked size to file size
-	smallUnpacked    = 16 << 20  // maxRatio applies only above this size
+	ratioExemptBytes = 16 << 20  // maxRatio applies only above this size
 	maxTables        = 256       // sheets of a workbook, or tables of a ZIP file
 )
 
@@ -72,7 +72,7 @@ func readArchive(in io.Reader) (*zip.Reader, error) {
 	if err != nil {
 		return nil, fmt.Errorf("the workbook or ZIP file is damaged (%w): download it again, or save it as CSV", err)
 	}
-	limit := uint64(min(maxUnpackedBytes, max(smallUnpacked, maxRatio*len(data))))
+	limit := uint64(min(maxUnpackedBytes, max(ratioExemptBytes, maxRatio*len(data))))
 	left := limit
 	for _, f := range archive.File {
 		if f.UncompressedSize64 > left {
@@ -101,7 +101,7 @@ func (o Options) openZipEntry(f *zip.File, columns []Column) (*Reader, error) {
 // chooseTable opens the table that o names, or else the only one that has the requested columns. It
 // never guesses between two, because a sheet of customers also has the columns of agents.
 func (o Options) chooseTable(tables []table) (*Reader, error) {
-	var all, fitting []string
+	var all, matching []string
 	var best *Reader
 	var failed error
 	for _, t := range tables {
@@ -122,17 +122,17 @@ func (o Options) chooseTable(tables []table) (*Reader, error) {
 		case err != nil && failed == nil:
 			failed = err
 		case err != nil:
-		case s.countMatchedColumns() > 0 && o.Prefer != "" && NormalizeName(t.name) == NormalizeName(o.Prefer):
+		case s.countMatchedColumns() > 0 && o.PreferredSheet != "" && NormalizeName(t.name) == NormalizeName(o.PreferredSheet):
 			return s, nil
 		case best == nil || min(s.countMatchedColumns(), 2) > min(best.countMatchedColumns(), 2): // a single match may be a cover sheet's label
-			best, fitting = s, []string{t.name}
+			best, matching = s, []string{t.name}
 		case s.countMatchedColumns() > 0 && min(s.countMatchedColumns(), 2) == min(best.countMatchedColumns(), 2):
-			fitting = append(fitting, t.name)
+			matching = append(matching, t.name)
 		}
 	}
 	switch {
-	case len(fitting) > 1:
-		return nil, fmt.Errorf("several sheets have the columns (%s): choose one with --sheet", quoteNames(fitting))
+	case len(matching) > 1:
+		return nil, fmt.Errorf("several sheets have the columns (%s): choose one with --sheet", quoteNames(matching))
 	case failed != nil && (best == nil || best.countMatchedColumns() == 0):
 		return nil, failed
 	case best == nil:

@@ -98,7 +98,7 @@ func countNonEmpty(row []string) (n int) {
 
 // locateColumns returns the index of each column in header.
 func locateColumns(header []string, columns []Column) ([]int, error) {
-	places := make([]int, len(columns))
+	indexes := make([]int, len(columns))
 	for i, c := range columns {
 		at, err := findColumn(header, c)
 		if err != nil {
@@ -111,9 +111,9 @@ func locateColumns(header []string, columns []Column) ([]int, error) {
 			}
 			return nil, fmt.Errorf("%s; the file has: %s", missing, quoteNames(header))
 		}
-		places[i] = at
+		indexes[i] = at
 	}
-	return places, nil
+	return indexes, nil
 }
 
 // findColumn returns the index of column c, or -1 if it is missing. A duplicate is an error.

@@ -46,9 +46,9 @@ type Row struct {
 
 // Options say how to read a file.
 type Options struct {
-	Encoding string // passed to textfile.NewReader; "" means detect it
-	Sheet    string // the sheet of a workbook, or file of a ZIP archive; "" means the one that has the columns
-	Prefer   string // the sheet to take if several have the columns; may be ""
+	Encoding       string // passed to textfile.NewReader; "" means detect it
+	Sheet          string // the sheet of a workbook, or file of a ZIP archive; "" means the one that has the columns
+	PreferredSheet string // the sheet to take if several have the columns; may be ""
 }
 
 // Open locates the header of a delimited text file, a workbook or a ZIP file of either.

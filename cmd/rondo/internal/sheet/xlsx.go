@@ -26,9 +26,9 @@ const (
 
 // A workbook holds what is needed to interpret the cells of its sheets.
 type workbook struct {
-	shared   []string
-	formats  []string // number format by cell style
-	from1904 bool     // dates count from 1904 instead of 1900
+	sharedStrings []string
+	formats       []string // number format by cell style
+	from1904      bool     // dates count from 1904 instead of 1900
 }
 
 // findWorkbookPart returns a part by name, or nil. Part names are case-insensitive.
@@ -94,7 +94,7 @@ func findElements(archive *zip.Reader, name string, wanted ...string) (list []xm
 		if slices.Contains(wanted, e.Name.Local) {
 			list = append(list, e)
 		}
-		if len(list) > maxListEntries || p.decoder.InputOffset() > 2*smallUnpacked {
+		if len(list) > maxListEntries || p.decoder.InputOffset() > 2*ratioExemptBytes {
 			return fmt.Errorf("%q is too large", name)
 		}
 		return nil
@@ -185,8 +185,8 @@ func (w *workbook) readSharedStrings(archive *zip.Reader, name string) error {
 			return nil
 		}
 		text, err := p.readText("si")
-		w.shared = append(w.shared, text)
-		if size += len(text); size > maxSharedBytes || len(w.shared) > maxSharedStrings {
+		w.sharedStrings = append(w.sharedStrings, text)
+		if size += len(text); size > maxSharedBytes || len(w.sharedStrings) > maxSharedStrings {
 			return fmt.Errorf("more than %d distinct values or %d MiB of text: save the sheet as CSV", maxSharedStrings, maxSharedBytes>>20)
 		}
 		return err

@@ -67,7 +67,7 @@ func TestWorkbooksOfOtherPrograms(t *testing.T) {
 		{"openpyxl", Options{Sheet: "old"}, "2:1|Hidden||||\n"},
 		{"openpyxl", Options{Sheet: "New"}, `no sheet "New"; the file has: "Summary", "People", "Old"`},
 		{"xlsxwriter_inline", Options{}, want},
-		{"xlsxwriter_shared", Options{Prefer: "people"}, want},
+		{"xlsxwriter_shared", Options{PreferredSheet: "people"}, want},
 		{"xlsxwriter_shared", Options{}, `several sheets have the columns ("People", "Leads"): choose one with --sheet`},
 	} {
 		if got := dumpRows(c.options, readFixture(t, c.file)); got != c.want {
@@ -90,7 +90,7 @@ func TestDamagedAndOversizedWorkbooks(t *testing.T) {
 	}
 	var bomb bytes.Buffer
 	w := zip.NewWriter(&bomb)
-	if _, err := w.CreateRaw(&zip.FileHeader{Name: workbookPart, UncompressedSize64: smallUnpacked + 1}); err != nil || w.Close() != nil {
+	if _, err := w.CreateRaw(&zip.FileHeader{Name: workbookPart, UncompressedSize64: ratioExemptBytes + 1}); err != nil || w.Close() != nil {
 		t.Fatal(err)
 	}
 	for message, file := range map[string][]byte{
@@ -157,7 +157,7 @@ func TestSharedStringLimit(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	book := &workbook{shared: make([]string, maxSharedStrings-1, maxSharedStrings+1)}
+	book := &workbook{sharedStrings: make([]string, maxSharedStrings-1, maxSharedStrings+1)}
 	if err := book.readSharedStrings(archive, "s.xml"); err != nil {
 		t.Errorf("the last value within the limit: %v", err)
 	}

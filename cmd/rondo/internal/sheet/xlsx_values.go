@@ -14,10 +14,10 @@ func (w *workbook) cellText(stored, kind, style string) (string, error) {
 	switch kind {
 	case "s":
 		at, err := strconv.Atoi(strings.TrimSpace(stored))
-		if err != nil || at < 0 || at >= len(w.shared) {
+		if err != nil || at < 0 || at >= len(w.sharedStrings) {
 			return "", fmt.Errorf("the workbook is damaged: shared string %.20q is missing", stored)
 		}
-		return w.shared[at], nil
+		return w.sharedStrings[at], nil
 	case "b":
 		return strconv.FormatBool(stored == "1" || stored == "true"), nil
 	case "", "n":
@@ -34,8 +34,8 @@ func (w *workbook) cellText(stored, kind, style string) (string, error) {
 const dateFormat = "date"
 
 var (
-	// decoration matches the parts of a number format that do not determine its kind.
-	decoration = regexp.MustCompile(`"[^"]*"|\\.|_.|\[[^\]]*\]|(?i:general|e[+-])`)
+	// formatDecorationPattern matches the parts of a number format that do not determine its kind.
+	formatDecorationPattern = regexp.MustCompile(`"[^"]*"|\\.|_.|\[[^\]]*\]|(?i:general|e[+-])`)
 	// digitFormat matches formats that pad or group the digits of an integer, such as +0 or 00000.
 	digitFormat = regexp.MustCompile(`^\+?[-0# ()]+$`)
 )
@@ -46,7 +46,7 @@ func classifyNumberFormat(id string, custom map[string]string) string {
 	if n, _ := strconv.Atoi(id); !isCustom && (n >= 14 && n <= 22 || n >= 27 && n <= 36 || n >= 45 && n <= 47 || n >= 50 && n <= 58) {
 		return dateFormat
 	}
-	if strings.ContainsAny(strings.ToLower(decoration.ReplaceAllString(code, "")), "ymdhs") {
+	if strings.ContainsAny(strings.ToLower(formatDecorationPattern.ReplaceAllString(code, "")), "ymdhs") {
 		return dateFormat
 	}
 	if code = strings.NewReplacer(`"`, "", `\`, "").Replace(code); digitFormat.MatchString(code) && len(code) <= 40 {
@@ -57,8 +57,8 @@ func classifyNumberFormat(id string, custom map[string]string) string {
 
 // Limits of Excel's numbers.
 const (
-	exactBelow = 1e15    // it keeps 15 digits
-	lastSerial = 2958466 // the day after 9999-12-31
+	maxExactNumber = 1e15    // it keeps 15 digits
+	lastSerial     = 2958466 // the day after 9999-12-31
 )
 
 // formatNumber formats a stored number. A phone number keeps the plus and the leading zeros that its
@@ -70,7 +70,7 @@ func (w *workbook) formatNumber(stored, format string) string {
 		return stored
 	case format == dateFormat && n >= 0 && n < lastSerial:
 		return w.formatDate(n)
-	case math.Abs(n) >= exactBelow:
+	case math.Abs(n) >= maxExactNumber:
 		return strconv.FormatFloat(n, 'E', -1, 64)
 	case n < 0 || n != math.Trunc(n):
 		return strconv.FormatFloat(n, 'g', 15, 64)

@@ -32,7 +32,7 @@ type Fault struct {
 	RetryAfter string
 	Lost       bool          // carry out the request, and drop the connection
 	Held       chan struct{} // carry out the request, close the channel, and never respond
-	Lasting    bool          // also applies to all later requests
+	Persistent bool          // also applies to all later requests
 }
 
 // ServeHTTP implements http.Handler. It is safe for concurrent use.
@@ -44,7 +44,7 @@ func (d *Desk) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	)
 	d.WithLock(func() {
 		if at := slices.IndexFunc(d.Faults, func(f Fault) bool { return f.Method == "" || f.Method == r.Method }); at >= 0 {
-			if f = d.Faults[at]; !f.Lasting {
+			if f = d.Faults[at]; !f.Persistent {
 				d.Faults = slices.Delete(d.Faults, at, at+1)
 			}
 		}

@@ -139,8 +139,8 @@ func (c *company) changeShift() {
 // taking work while its customers keep writing.
 func (c *company) scheduleIncidents() {
 	for k := 0; k < len(c.teams); k += 8 {
-		t, lasts := c.teams[k], time.Duration(15+k)*time.Minute
-		c.scheduleAfter(historyLength-lasts, func() {
+		t, duration := c.teams[k], time.Duration(15+k)*time.Minute
+		c.scheduleAfter(historyLength-duration, func() {
 			t.incident = true
 			if k%16 == 0 {
 				for _, member := range t.put.Members {
@@ -151,7 +151,7 @@ func (c *company) scheduleIncidents() {
 				c.MustApply(system, t.put)
 			}
 			for range 30 + k {
-				c.scheduleAfter(time.Duration(c.random.Int64N(int64(lasts))), func() { c.openConversation(t) })
+				c.scheduleAfter(time.Duration(c.random.Int64N(int64(duration))), func() { c.openConversation(t) })
 			}
 		})
 	}

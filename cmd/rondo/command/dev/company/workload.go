@@ -53,7 +53,7 @@ func (c *company) openConversation(t *team) {
 	address := fmt.Sprintf("%s%d@example.org", idFromName(name), customer)
 	open := fsm.OpenConversation{
 		ID: store.ConversationID("t" + strconv.Itoa(c.opened)), Inbox: store.InboxID(t.put.ID), Tags: []string{topics[c.random.IntN(len(topics))]},
-		From: &store.Sender{Address: address, Normal: address, Name: name}, MintedContact: store.ContactID("c" + strconv.Itoa(customer)),
+		From: &store.Sender{Address: address, Normalized: address, Name: name}, MintedContact: store.ContactID("c" + strconv.Itoa(customer)),
 	}
 	if c.random.Float64() < vipShare {
 		open.Priority, open.Tags = 8, append(open.Tags, "vip")
