@@ -25,3 +25,9 @@ func Routes() RouteGroups {
 		Duplicates: duplicateRoutes,
 	}
 }
+
+// The converters with which a simulation replays revisions.
+var (
+	ContactRevisions = rest.NewRevisionConverter(&ContactResource)
+	AccountRevisions = rest.NewRevisionConverter(&AccountResource)
+)

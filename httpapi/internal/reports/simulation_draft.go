@@ -2,7 +2,6 @@ package reports
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"reflect"
 	"slices"
@@ -22,51 +21,21 @@ import (
 // A simulation replays revisions as commands. Like PATCH, it gets each from the resource's view, so
 // every field that PUT accepts carries over.
 
-// A revisionConverter converts the revisions of one kind of resource.
-type revisionConverter struct {
-	body    func(v *store.State, r store.Revision) (map[string]any, error) // the body of a PUT
-	command func(body []byte) (fsm.Command, error)
-}
-
-var revisionConverters = map[store.ResourceKind]revisionConverter{
-	store.ResourceAgent: newRevisionConverter(&teams.AgentResource), store.ResourceGroup: newRevisionConverter(&teams.GroupResource), store.ResourceTeam: newRevisionConverter(&teams.TeamResource),
-	store.ResourceInbox: newRevisionConverter(&teams.InboxResource), store.ResourceSchedule: newRevisionConverter(&teams.ScheduleResource), store.ResourceContact: newRevisionConverter(&contacts.ContactResource),
-	store.ResourceAccount: newRevisionConverter(&contacts.AccountResource),
-}
-
-func newRevisionConverter[ID ~string, H ~uint32 | ~uint64, R any, V rest.Versioned, P fsm.Command](n *rest.Resource[ID, H, R, V, P]) revisionConverter {
-	return revisionConverter{
-		body: func(v *store.State, r store.Revision) (map[string]any, error) {
-			view, err := n.Revisable().View(v, r)
-			if err != nil {
-				return nil, err
-			}
-			doc, err := strictjson.DecodeObject(render.MarshalView(view))
-			body, _ := n.Shape.WritableFields(doc).(map[string]any)
-			return body, err
-		},
-		command: func(body []byte) (fsm.Command, error) {
-			var command P
-			if err := json.Unmarshal(body, &command); err != nil {
-				return nil, fmt.Errorf("decode a revision as a request: %w", err)
-			}
-			for _, complete := range n.Complete {
-				complete(&rest.Request{}, &command)
-			}
-			return command, nil
-		},
-	}
+var revisionConverters = map[store.ResourceKind]rest.RevisionConverter{
+	store.ResourceAgent: teams.AgentRevisions, store.ResourceGroup: teams.GroupRevisions, store.ResourceTeam: teams.TeamRevisions,
+	store.ResourceInbox: teams.InboxRevisions, store.ResourceSchedule: teams.ScheduleRevisions,
+	store.ResourceContact: contacts.ContactRevisions, store.ResourceAccount: contacts.AccountRevisions,
 }
 
 // revisionTranslator converts the revisions of v, with a merge patch for some resources.
 func revisionTranslator(v *store.State, patches map[store.ResourceRef]map[string]any) simulate.RevisionTranslator {
 	return func(r store.Revision) (fsm.Command, error) {
 		n := revisionConverters[r.Kind]
-		body, err := n.body(v, r)
+		body, err := n.Body(v, r)
 		if err != nil {
 			return nil, err
 		}
-		command, err := n.command(render.MarshalView(strictjson.ApplyMergePatch(body, patches[store.ResourceRef{Kind: r.Kind, Handle: r.Handle}])))
+		command, err := n.Command(render.MarshalView(strictjson.ApplyMergePatch(body, patches[store.ResourceRef{Kind: r.Kind, Handle: r.Handle}])))
 		if put, isTeam := command.(fsm.PutTeam); isTeam && put.TimeZone != "" {
 			return withUTCOffsets(put, r, v.NowMs)
 		}
@@ -139,11 +108,11 @@ func configurationPatch(before, after *store.State, subject store.ResourceRef) (
 		return nil, nil
 	}
 	drafted, _ := after.CurrentRevision(subject)
-	was, err := n.body(before, old)
+	was, err := n.Body(before, old)
 	if err != nil {
 		return nil, err
 	}
-	is, err := n.body(after, drafted)
+	is, err := n.Body(after, drafted)
 	return diffAsMergePatch(was, is), err
 }
 

@@ -31,3 +31,12 @@ func Routes() RouteGroups {
 		Rotations:  rotationsRoutes,
 	}
 }
+
+// The converters with which a simulation replays revisions.
+var (
+	AgentRevisions    = rest.NewRevisionConverter(&AgentResource)
+	GroupRevisions    = rest.NewRevisionConverter(&GroupResource)
+	TeamRevisions     = rest.NewRevisionConverter(&TeamResource)
+	InboxRevisions    = rest.NewRevisionConverter(&InboxResource)
+	ScheduleRevisions = rest.NewRevisionConverter(&ScheduleResource)
+)
