@@ -133,7 +133,10 @@ func (n *signingNode) export(after string) (lines []string) {
 	t := n.c.t
 	t.Helper()
 	n.publish()
-	api, err := client.New(client.Options{Servers: []string{n.url}})
+	// Closing a server waits for its stream. One that lingered would give the next export its older view.
+	server := httptest.NewServer(n.handler)
+	defer server.Close()
+	api, err := client.New(client.Options{Servers: []string{server.URL}})
 	if err != nil {
 		t.Fatal(err)
 	}
