@@ -44,7 +44,7 @@ func Command(defaults []string) *cobra.Command {
   rondo checkpoint key > rondo.pub`,
 	}, func(ctx context.Context, api *client.Client) (response, error) {
 		if latest {
-			return send(ctx, api, http.MethodGet, checkpointsPath+"/latest", nil)
+			return fetchLatest(ctx, api)
 		}
 		return send(ctx, api, http.MethodPost, checkpointsPath, struct{}{})
 	})
@@ -90,6 +90,16 @@ func printingCommand(defaults []string, field string, cmd *cobra.Command, fetch 
 	}
 	cli.UseClientExitCodes(cmd)
 	return cmd
+}
+
+// fetchLatest returns the newest checkpoint. If there is none, its error names the command instead of the route.
+func fetchLatest(ctx context.Context, api *client.Client) (response, error) {
+	got, err := send(ctx, api, http.MethodGet, checkpointsPath+"/latest", nil)
+	if problem := (*client.Problem)(nil); errors.As(err, &problem) && problem.Code == "not_found" {
+		problem.Detail = "the event history has not been signed yet"
+		return nil, &cli.HintedError{Err: problem, Hint: "To sign it, run as an auditor or admin: rondo checkpoint"}
+	}
+	return got, err
 }
 
 // fetchKey returns the public key. The first checkpoint creates it.
