@@ -43,7 +43,7 @@ func BenchmarkVerify(b *testing.B) {
 		lines := c.eventLinesFrom(next)
 		next = c.state.Records.NewestRecordID().Next()
 		spent -= cpuTime(b)
-		if err := Read(b.Context(), bytes.NewReader(lines), v.Add); err != nil {
+		if err := Read(b.Context(), bytes.NewReader(lines), v.addExported); err != nil {
 			b.Fatal(err)
 		}
 		spent += cpuTime(b)

@@ -75,9 +75,17 @@ func (c *testCluster) eventLinesFrom(first store.RecordID) []byte {
 	return b.Bytes()
 }
 
+// events also checks that no real event is reported as lacking a field.
 func (c *testCluster) events() (events []*Event) {
 	c.t.Helper()
-	if err := Read(c.t.Context(), bytes.NewReader(c.eventLines()), func(e *Event) { events = append(events, e) }); err != nil {
+	var fields fieldCheck
+	add := func(e *Event) {
+		if name := fields.findMissing(e); name != "" {
+			c.t.Fatalf("the field %s is required, but the cluster sends %s", name, e.JSON)
+		}
+		events = append(events, e)
+	}
+	if err := Read(c.t.Context(), bytes.NewReader(c.eventLines()), add); err != nil {
 		c.t.Fatal(err)
 	}
 	return events

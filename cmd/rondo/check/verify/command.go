@@ -132,11 +132,11 @@ func readPaths(cmd *cobra.Command, paths []string, add func(*Event)) error {
 	return nil
 }
 
-// withProgress returns v.Add, extended to report progress to out.
+// withProgress returns v.addExported, extended to report progress to out.
 func withProgress(out io.Writer, v *Verifier) func(*Event) {
 	next := time.Now().Add(progressInterval)
 	return func(e *Event) {
-		v.Add(e)
+		v.addExported(e)
 		if now := time.Now(); now.After(next) {
 			next = now.Add(progressInterval)
 			fmt.Fprintf(out, "verify: %d events, up to %s (%s), %s\n", v.report.Events, e.ID,
@@ -158,8 +158,10 @@ func printReport(out *cli.Printer, r *Report, strict bool) error {
 	switch {
 	case err != nil:
 		return err
+	case r.Signature != nil && r.Signature.badCheckpoint:
+		return errors.New("a checkpoint does not match the key, so the events' signatures were not checked")
 	case r.Signature != nil && r.Signature.Status == SignatureInvalid:
-		return errors.New("the history is not what the cluster signed")
+		return errors.New("the history does not match the given key and checkpoint")
 	case !r.OK:
 		return fmt.Errorf("found %s; the first is event %s", cli.FormatCount(r.Violations, "violation"), r.First.Event)
 	case strict && r.NotCheckable > 0:

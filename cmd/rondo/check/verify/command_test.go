@@ -3,7 +3,6 @@ package verify
 import (
 	"bytes"
 	"compress/gzip"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -55,7 +54,7 @@ func TestVerifyEventFiles(t *testing.T) {
 		"a marked start":   {[]string{"1.ndjson", reset + late}, "--output=table", 0, "missing from this history"},
 		"a deleted start":  {[]string{"2.ndjson", late}, "--strict", 1, "--strict is set"},
 		"feature level 5":  {[]string{"1.ndjson", string(clusterWithValidHistory(t, 5).eventLines())}, "--output=table", 0, "Decisions: 0 checked"},
-		"a scoped token":   {[]string{"1.ndjson", strings.ReplaceAll(lines[1]+late, `"number"`, `"hidden"`)}, "--output=table", 0, "because the token cannot see"},
+		"a scoped token":   {[]string{"1.ndjson", strings.Join(withoutData(lines[15:len(lines)-1], numberedOnly...), "")}, "--output=table", 0, "because the token cannot see"},
 		"a cut line":       {[]string{"1.ndjson", early + lines[15][:50]}, "--strict", 2, "line 16 is truncated"},
 		"a cut archive":    {[]string{"1.ndjson.gz", gzipped(all)[:900]}, "--strict", 2, "truncated or damaged"},
 		"not gzip":         {[]string{"1.ndjson.gz", all}, "--strict", 2, "not a gzip file"},
@@ -85,16 +84,16 @@ func TestVerifyEventFiles(t *testing.T) {
 // TestVerifyLiveCluster checks that the command stops at the newest decision although the stream stays
 // open, and times out on a stream that never reaches it.
 func TestVerifyLiveCluster(t *testing.T) {
-	events := clusterWithValidHistory(t, store.MaxFeatureLevel).events()
+	c := clusterWithValidHistory(t, store.MaxFeatureLevel)
+	events, lines := c.events(), c.exportedLines()
 	for newest, want := range map[string]int{history(events).openedEvent("rr8").ID: cli.ExitOK, "9999.0": cli.ExitTimeout} {
 		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Path == "/v1/decisions" {
 				fmt.Fprintf(w, `{"items":[{"id":%q}]}`, newest)
 				return
 			}
-			for _, e := range events {
-				raw, _ := json.Marshal(e)
-				fmt.Fprintf(w, "id: %s\nevent: %s\ndata: %s\n\n", e.ID, e.Type, raw)
+			for i, e := range events {
+				fmt.Fprintf(w, "id: %s\nevent: %s\ndata: %s\n", e.ID, e.Type, lines[i])
 			}
 			_ = http.NewResponseController(w).Flush()
 			<-r.Context().Done()

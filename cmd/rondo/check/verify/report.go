@@ -194,6 +194,9 @@ func (r *Report) String() string {
 		fmt.Fprintf(&b, "%s %-28s %d checked", mark, c.Guarantee, c.Checked)
 		if c.NotCheckable > 0 {
 			fmt.Fprintf(&b, ", %d not checkable", c.NotCheckable)
+			if c.Name == CheckOrder {
+				b.WriteString(" (no event number; normal for a cluster's first event)")
+			}
 		}
 		if c.Violations > 0 {
 			fmt.Fprintf(&b, ", %d violated", c.Violations)

@@ -26,6 +26,8 @@ type SignatureReport struct {
 	Signed  int    `json:"signed"`  // events with a valid signature of their own
 	Covered uint64 `json:"covered"` // those of them that the newest checkpoint also covers
 	Skipped int    `json:"skipped"` // events before --from
+
+	badCheckpoint bool // a checkpoint does not match the keys, which says nothing about the events
 }
 
 // A keptCheckpoint is a checkpoint that the user gave, with a valid signature.
@@ -46,6 +48,8 @@ type signatureCheck struct {
 	problem     string // the first
 	first, last uint64 // the numbers of the events checked so far
 	lastID      string
+	lastTime    time.Time
+	source      string            // of the last event
 	contacts    map[string]string // ids, by the numbers that stand for them
 	complete    bool              // the newest checkpoint's own event was found
 
@@ -82,6 +86,8 @@ func (c *signatureCheck) add(e *Event) {
 	case c.problem != "":
 	case c.lastID == "" && e.Data.Number < c.from:
 		c.report.Skipped++
+	case e.isReset() && c.lastID == "":
+		c.fail("the history begins with a reset line, which says that earlier events had expired; to verify what follows it, use --from with the next event's data.number")
 	case e.isReset():
 		c.fail("a reset marks a gap after event %s; to verify only what follows it, use --from", c.lastID)
 	default:
@@ -98,9 +104,10 @@ func (c *signatureCheck) checkEvent(e *Event) {
 	case e.Data.Proof == nil:
 		c.fail("event %s is unsigned; if an earlier release exported it, start at the first signed event with --from", e.ID)
 	case !event.isSignedBy(c.keys):
-		c.fail("event %s was changed, or signed with another key", e.ID)
+		c.fail("event %s was changed, or signed with another key; if the key was replaced, repeat --key for both keys", e.ID)
 	default:
 		c.report.Signed++
+		c.lastTime, c.source = e.Time, event.textAt("source")
 		c.checkOrder(e, event.textAt("data.proof.previous"))
 		c.checkContact(e, event)
 		if c.problem == "" {
@@ -178,12 +185,19 @@ func (c *signatureCheck) matchCheckpoints() {
 // checkKept reports the first checkpoint that the events do not confirm.
 func (c *signatureCheck) checkKept() {
 	newest := c.newest()
+	cut, restored := c.last <= newest.last() || newest.matched && !c.complete, c.source != newest.source
 	switch {
 	case c.first == 0:
 		c.fail("there is no event with number %d or higher", cmp.Or(c.from, 1))
 	case newest.last()+1 < c.first:
 		c.fail("%s ends before the history starts; use a newer checkpoint", newest.name)
-	case c.last <= newest.last() || newest.matched && !c.complete:
+	case restored && (cut && c.lastTime.After(newest.time) || !cut && !newest.matched): // a history that stops earlier may only be cut
+		c.fail("the cluster was restored and lost events: %s is from %s and covers up to number %d, but the history is from %s and does not confirm it; "+
+			"to verify the rest, use a checkpoint from before the backup or after the restore", newest.name, newest.source, newest.last(), c.source)
+	case restored && cut:
+		c.fail("the end is cut, or was lost when the cluster was restored: the history is from %s and stops at event number %d, before the event of %s from %s; export it again",
+			c.source, c.last, newest.name, newest.source)
+	case cut:
 		c.fail("the end is cut: the history stops at event number %d, before the event of %s; if it is still being copied, try again", c.last, newest.name)
 	case !newest.matched:
 		c.fail("the events do not match %s: they were rewritten, or a restore lost some of them", newest.name)
@@ -231,6 +245,10 @@ func (c *signatureCheck) describeValid() string {
 	text := fmt.Sprintf("%d events are signed; %s (%s) covers %s", c.report.Signed, newest.name, newest.time.Format(time.RFC3339), covered)
 	for _, k := range c.kept[:len(c.kept)-1] {
 		text += ", and extends " + k.name
+	}
+	if start := max(c.first, newest.first); start < c.hashedFrom {
+		text += fmt.Sprintf("; numbers %d to %d have only their own signatures, because a history without its start can be hashed only from its first checkpoint "+
+			"(to cover them, add older files that include a checkpoint.signed event)", start, c.hashedFrom-1)
 	}
 	if c.report.Skipped > 0 {
 		text += fmt.Sprintf("; %d before --from were not checked", c.report.Skipped)

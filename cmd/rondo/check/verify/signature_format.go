@@ -205,6 +205,19 @@ func parseCheckpoint(signed string) (c checkpoint, err error) {
 	return c, nil
 }
 
+// signerOf returns the key that a note says it was signed with, as NAME+ID, or "".
+func signerOf(signed string) string {
+	_, err := note.Open([]byte(signed), nil)
+	if unverified := (*note.UnverifiedNoteError)(nil); errors.As(err, &unverified) && len(unverified.Note.UnverifiedSigs) > 0 {
+		first := unverified.Note.UnverifiedSigs[0]
+		return formatKeyID(first.Name, first.Hash)
+	}
+	return ""
+}
+
+// formatKeyID returns the start of a key's file.
+func formatKeyID(name string, hash uint32) string { return fmt.Sprintf("%s+%08x", name, hash) }
+
 // isNoteSignedBy reports whether one of the keys signed a note.
 func isNoteSignedBy(signed string, keys []note.Verifier) bool {
 	return slices.ContainsFunc(keys, func(key note.Verifier) bool {

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -81,14 +82,18 @@ func extractCheckpoint(text string) string {
 // openCheckpoint keeps a checkpoint. A wrong signature is a finding, and only a wrong form is an error.
 func (c *signatureCheck) openCheckpoint(name, signed string) error {
 	parsed, err := parseCheckpoint(signed)
-	switch {
+	switch signer := signerOf(signed); {
 	case err != nil:
 		return err
-	case !isNoteSignedBy(signed, c.keys):
-		c.fail("%s was changed, or signed with another key", name)
-	default:
+	case isNoteSignedBy(signed, c.keys):
 		c.keep(name, parsed)
+		return nil
+	case signer == "" || slices.ContainsFunc(c.keys, func(key note.Verifier) bool { return formatKeyID(key.Name(), key.KeyHash()) == signer }):
+		c.fail("%s was changed after it was signed; use another copy of it", name)
+	default:
+		c.fail("%s names another key, %s; if that is the cluster's current or former key, add it with --key", name, signer)
 	}
+	c.report.badCheckpoint = true
 	return nil
 }
 

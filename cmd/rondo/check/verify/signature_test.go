@@ -151,6 +151,7 @@ func TestRetentionKeepsHistoryVerifiable(t *testing.T) {
 	a.want("exported late, and cut", shortened[1:], SignatureInvalid, "the start is cut")
 	e, _ := decodeEvent([]byte(shortened[2]))
 	a.want("old files were deleted", shortened[2:], SignatureValid, "and extends", "--from", fmt.Sprint(e.Data.Number))
+	a.want("old files were deleted", shortened[2:], SignatureValid, fmt.Sprintf("; numbers %d to", e.Data.Number), "--from", fmt.Sprint(e.Data.Number))
 	newAuditor(t, key, kept[0], kept[11]).want("a checkpoint older than the export", shortened, SignatureInvalid, "cannot be compared")
 	wantNodeScript(t, key, kept[11], shortened, "valid: ")
 
@@ -171,6 +172,11 @@ func TestRestoreKeepsTheKeyAndShowsLostEvents(t *testing.T) {
 	}
 	n.openConversation("lost")
 	afterBackup := n.checkpoint()
+	for i := range 20 {
+		n.openConversation(store.ConversationID(fmt.Sprint("lost", i)))
+	}
+	longAfterBackup, unrestored := n.checkpoint(), n.export("0")
+	n.c.nowMs++
 
 	state, err := archive.Read(&backup)
 	if err == nil {
@@ -185,6 +191,12 @@ func TestRestoreKeepsTheKeyAndShowsLostEvents(t *testing.T) {
 	newest, lines := restored.checkpoint(), restored.export("0")
 	newAuditor(t, key, beforeBackup, newest).want("kept before the backup", lines, SignatureValid, "and extends")
 	newAuditor(t, key, afterBackup, newest).want("kept after the backup", lines, SignatureInvalid, "the cluster was restored")
+	const lost = "the cluster was restored and lost events"
+	newAuditor(t, key, afterBackup).want("only a lost checkpoint", lines, SignatureInvalid, lost)
+	newAuditor(t, key, longAfterBackup).want("only a lost checkpoint, beyond the end", lines, SignatureInvalid, lost)
+	newAuditor(t, key, newest).want("exported before the restore", unrestored, SignatureInvalid, lost)
+	newAuditor(t, key, beforeBackup).want("only a checkpoint before the backup", lines, SignatureValid, "")
+	newAuditor(t, key, beforeBackup).want("restored and cut", lines[:5], SignatureInvalid, "the end is cut, or was lost")
 
 	keyless := startSigningNode(c, new(keyring.Keyring), false)
 	keyless.openConversation("keyless")
@@ -254,6 +266,40 @@ func TestSignatureInputs(t *testing.T) {
 		signed[i] = strings.ReplaceAll(string(text), "\n", "")
 	}
 	a.want("reformatted", signed, SignatureValid, "")
+}
+
+func TestSignatureMessages(t *testing.T) {
+	n := startNodeToSign(t)
+	checkpoint, key, lines := n.checkpoint(), n.publicKey(), n.export("0")
+	a, other := newAuditor(t, key, checkpoint), startNodeToSign(t)
+	other.checkpoint()
+	wrongKey := newAuditor(t, other.publicKey(), checkpoint)
+	out, exit := runVerifyCommand(t, append(wrongKey.args, writeTempFile(t, "events", strings.Join(lines, "\n")))...)
+	keyID := strings.Join(strings.Split(key, "+")[:2], "+")
+	if exit != 1 || !strings.Contains(out, "names another key, "+keyID) || !strings.HasSuffix(out, "signatures were not checked") {
+		t.Errorf("a wrong key: exit %d:\n%s", exit, out)
+	}
+	reset := slices.Insert(slices.Clone(lines), 0, `{"type":"reset"}`)
+	a.want("a leading reset", reset, SignatureInvalid, "begins with a reset line")
+	a.want("a leading reset, with --from", reset, SignatureValid, "", "--from", "1")
+	if got := a.verify(lines); strings.Contains(got.Detail, "only their own") {
+		t.Errorf("a whole history: %s", got.Detail)
+	}
+}
+
+// TestUnnumberedEventIsProtected covers a cluster's first event, which is in no checkpoint's tree.
+func TestUnnumberedEventIsProtected(t *testing.T) {
+	n := startNodeToSign(t)
+	checkpoint, key, lines := n.checkpoint(), n.publicKey(), n.export("0")
+	if strings.Contains(lines[0], `"number"`) {
+		t.Fatalf("the first event has a number: %s", lines[0])
+	}
+	a, edited := newAuditor(t, key, checkpoint), replaceInLine(lines, "term.begun", `"node":"n1"`, `"node":"n2"`)
+	a.want("edited", edited, SignatureInvalid, "was changed")
+	a.want("dropped", lines[1:], SignatureInvalid, "the start is cut")
+	a.want("repeated", slices.Insert(slices.Clone(lines), 0, lines[0]), SignatureInvalid, "does not follow")
+	wantNodeScript(t, key, checkpoint, edited, "was changed")
+	wantNodeScript(t, key, checkpoint, lines[1:], "missing")
 }
 
 func TestManualListsTheLeaf(t *testing.T) {

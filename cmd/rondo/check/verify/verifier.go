@@ -13,8 +13,8 @@
 // Start with this file. Then read conversation.go (what is checked for each decision),
 // eligibility.go (who can be picked), turn.go and ring.go (whose turn it is), shared_ring.go,
 // totals.go, limits.go, queue.go, and reason.go, contact.go and account.go (assignments without a turn).
-// integrity.go finds gaps and missing fields, team.go follows the configuration, and baseline.go supplies
-// the state if the start of the history is missing.
+// integrity.go and exported_fields.go find gaps and missing fields, team.go follows the configuration, and
+// baseline.go supplies the state if the start of the history is missing.
 package verify
 
 import (
@@ -38,6 +38,7 @@ type Verifier struct {
 	previous Event // the one before last
 	lastID   EventID
 	integrityState
+	fields fieldCheck
 
 	// The feature levels whose guarantees are known to apply. A gap does not discard them. See has.
 	level7  bool
