@@ -2,14 +2,18 @@ package simulate
 
 import (
 	"fmt"
+	"slices"
 	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // An assumptionList collects the assumptions behind a result.
 type assumptionList struct {
 	list []Assumption
 	// hideCounts is set for a caller who sees only some conversations. The counts are those of the whole
-	// cluster, so each counted assumption is listed, without its count.
+	// cluster, so an assumption that applied is listed without its count. It then has a code of its own,
+	// so that no client reads its value of 0 as a count.
 	hideCounts bool
 }
 
@@ -27,7 +31,9 @@ func (l *assumptionList) addDuration(code string, ms int64, format string) {
 }
 
 func (l *assumptionList) addCount(code string, n int, text string) {
-	if l.add(l.hideCounts, code, text+"."); n > 0 && !l.hideCounts {
+	if l.hideCounts {
+		l.add(n > 0, code+"_uncounted", text+": at least one (the cluster-wide count is hidden).")
+	} else if n > 0 {
 		l.list = append(l.list, Assumption{code, int64(n), fmt.Sprintf("%s: %d.", text, n)})
 	}
 }
@@ -40,6 +46,7 @@ func listAssumptions(h *History, q CompareOptions, n replayDeviationCounts) []As
 	l.add(q.Draft != nil && len(q.Draft.Like) > 0, "like", "New agents come and go with the agents whose presence they were given.")
 	l.add(n.rescheduled > 0, "rescheduled", "Agents whose shifts the draft changes follow the new shifts. Their recorded presence applies only while they are on a shift.")
 	l.add(len(h.calls) > 0, "webhooks", "Webhook steps get the response that they really got, after the same time.")
+	l.add(h.ignoresRuleScope(q.Draft), "rule_scope", "Rules run on all conversations, even if their publisher's token or role is limited to some inboxes or teams.")
 	l.add(h.rebuilt, "rebuilt_start", "The history has no saved state before this period. Queues and rotations are rebuilt from events; quotas, totals, "+
 		"credits, skips and waiting rule runs start empty, and today's cluster-wide settings apply.")
 	l.addCount("inferred", h.inferred, "Requests from help desks and from earlier releases, which are inferred from their events")
@@ -70,6 +77,30 @@ func (l *assumptionList) addAboutPeople(h *History, model Model, n replayDeviati
 	l.addDuration("wrap_up", model.WrapUpMs, "A conversation keeps its slot for %s of wrap-up.")
 	l.addDuration("absence_gap", h.behavior.absenceGapMs, "The log has no presence. An agent who takes no call for %s counts as absent.")
 	l.add(h.behavior.tickets, "working_day", "The log has no presence. An agent counts as available from their first to their last event of each day.")
+}
+
+// ignoresRuleScope reports whether a replayed rule may be limited to what its publisher can see. Replays run
+// without access control, so they apply no such limit.
+func (h *History) ignoresRuleScope(d *Draft) bool {
+	for version := range h.start.RuleVersions.All() {
+		if version.Publisher != nil || h.rebuilt && mayBeScoped(h.Current, version.Rule, version.Version) {
+			return true
+		}
+	}
+	return h.publishedScopedRule || d != nil && slices.ContainsFunc(d.Changed, func(changed store.ResourceRef) bool {
+		if changed.Kind != store.ResourceRule {
+			return false
+		}
+		rule, _ := d.State.Rules.Get(store.RuleHandle(changed.Handle))
+		return !rule.Removed && rule.Live != nil && mayBeScoped(d.State, rule.Handle, rule.Version)
+	})
+}
+
+// mayBeScoped reports whether a rule's published version has a limited publisher. The publisher of a
+// version that was replaced is no longer known.
+func mayBeScoped(s *store.State, rule store.RuleHandle, number uint64) bool {
+	version, kept := s.RuleVersions.Get(store.RuleVersionKey{Rule: rule, Version: number})
+	return version.Publisher != nil || !kept && s.Settings.AccessControlOn
 }
 
 // combine returns the larger of each count.

@@ -166,7 +166,7 @@ var distributionMs = []int64{0, minuteMs, 5 * minuteMs, 15 * minuteMs, hourMs, 4
 
 func (m figureCalculator) figures(r *replayResult) Figures {
 	f := Figures{Conversations: len(m.counted), Distribution: make([]int, len(distributionMs)+2)}
-	var waits []int64
+	var waits, unassignedWaits []int64
 	var totalMs int64
 	within, levels := 0, map[store.EventType]int{}
 	for _, i := range m.counted {
@@ -178,7 +178,9 @@ func (m figureCalculator) figures(r *replayResult) Figures {
 		}
 		wait, assigned := o.waitMs()
 		if !assigned {
-			f.Unassigned++
+			if f.Unassigned++; o.arrivedMs > 0 {
+				unassignedWaits = append(unassignedWaits, (cmp.Or(o.closedMs, m.history.ToMs)-o.arrivedMs)/secondMs)
+			}
 			continue
 		}
 		class, _ := slices.BinarySearch(distributionMs, wait)
@@ -186,6 +188,9 @@ func (m figureCalculator) figures(r *replayResult) Figures {
 		if waits, totalMs = append(waits, wait/secondMs), totalMs+wait; wait <= m.question.WithinMs {
 			within++
 		}
+	}
+	if len(unassignedWaits) > 0 {
+		f.LongestUnassignedSeconds = new(slices.Max(unassignedWaits))
 	}
 	slices.Sort(waits)
 	f.Distribution[len(f.Distribution)-1], f.Waited, f.WithinPercent = f.Unassigned, len(waits)-f.Distribution[0], percent(within, f.Conversations)

@@ -67,10 +67,11 @@ type History struct {
 	clock  timeline.Recording
 	calls  map[webhookCall][]*webhookResponse
 
-	rebuilt            bool // start is rebuilt from events
-	hasManualDecisions bool
-	inferred           int // requests that were inferred from events
-	deleted            int // erased contacts and deleted accounts
+	rebuilt             bool // start is rebuilt from events
+	hasManualDecisions  bool
+	publishedScopedRule bool // see mayBeScoped
+	inferred            int  // requests that were inferred from events
+	deleted             int  // erased contacts and deleted accounts
 
 	contactStandIns map[store.ContactHandle]*contactStandIn
 

@@ -179,6 +179,9 @@ func (r *historyReader) read(first store.Record, limit int, progress ProgressFun
 			}
 			entry = entry[:0]
 		}
+		if rec.Event == store.RuleIsPublished && mayBeScoped(r.now, rec.Rule, rec.Version) {
+			r.publishedScopedRule = true
+		}
 		entry = append(entry, rec)
 	}
 	err := r.readEntry(entry)

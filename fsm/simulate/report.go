@@ -60,6 +60,9 @@ type Figures struct {
 	ServiceLevelPercent *float64 `json:"service_level_percent"` // The share of replies within the service level target; null if no target applied.
 	Fallbacks           int      `json:"fallbacks"`             // The number of conversations for which a fallback step ran.
 	Wait                Waits    `json:"wait"`
+	// The longest wait of the `unassigned` conversations, until their closing or the end of the period; null if
+	// there are none. `wait` does not include them.
+	LongestUnassignedSeconds *int64 `json:"longest_unassigned_seconds"`
 	// The number of conversations that were assigned at once, within 1, 5 and 15 minutes, within 1 and 4 hours, later,
 	// and never.
 	Distribution []int `json:"distribution"`

@@ -108,3 +108,16 @@ func TestDraftedServiceLevelTargets(t *testing.T) {
 		}
 	}
 }
+
+func TestUnassignedCustomersHaveAWait(t *testing.T) {
+	// The first call arrives at the start of the day, and is still queued at its end.
+	c := compareDraft(t, newSingleAgentCompany(t, 12), "agents/ana", `{"suspended":true}`)
+	if got := c.Columns.Draft.LongestUnassignedSeconds; got == nil || *got != day/second || c.Columns.Unchanged.LongestUnassignedSeconds != nil {
+		t.Errorf("still queued: %+v, unchanged %+v", c.Columns.Draft, c.Columns.Unchanged)
+	}
+	// A missed call is closed after 20 minutes.
+	c = compareDraft(t, newMissedCallsCompany(t, 0), "teams/desk", `{"name":"Calls"}`)
+	if got := c.Columns.Actual.LongestUnassignedSeconds; got == nil || *got != 20*60 {
+		t.Errorf("closed unassigned: %+v", c.Columns.Actual)
+	}
+}

@@ -20,7 +20,8 @@ test("a team's unsaved capacity is tried on last week, and stays unsaved", async
   const dialog = await tryChanges(page);
   await dialog.getByText("Customers would have waited longer.").waitFor();
   await dialog.getByText("reproduces 12 of 12 real decisions").waitFor();
-  assert.deepEqual(await cells(dialog, /^Never assigned/), ["0", "0", "8"]);
+  assert.deepEqual(await cells(dialog, /^Not assigned/), ["0", "0", "8"]);
+  assert.match((await cells(dialog, /^Longest wait \(not assigned\)/)).join(" "), /^– – \d/);
   await dialog.getByRole("button", { name: "Close" }).click();
   await page.getByRole("button", { name: "Discard" }).click();
   assert.equal((await callApi(node, "GET", `/teams/${team}`)).capacity.open, null);

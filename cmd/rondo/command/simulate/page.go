@@ -32,7 +32,7 @@ type pageTable struct {
 	Rows  []comparisonRow
 }
 
-var waitClasses = []string{"At once", "Up to 1m", "Up to 5m", "Up to 15m", "Up to 1h", "Up to 4h", "Longer", "Never"}
+var waitClasses = []string{"At once", "Up to 1m", "Up to 5m", "Up to 15m", "Up to 1h", "Up to 4h", "Longer", "Not assigned"}
 
 // writeHTMLReport writes one HTML page that loads nothing else and has no scripts.
 func writeHTMLReport(out io.Writer, c *simulate.Comparison, plan *manifest.Plan) error {

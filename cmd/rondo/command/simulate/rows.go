@@ -31,12 +31,18 @@ func comparedMetrics(c *simulate.Comparison) []metric {
 		{"Conversations", 0, func(f simulate.Figures) (float64, string) { return count(f.Conversations) }},
 		{"Assigned within " + formatDuration(c.WithinSeconds), 1, func(f simulate.Figures) (float64, string) { return formatPercent(&f.WithinPercent) }},
 		{"Service level", 1, func(f simulate.Figures) (float64, string) { return formatPercent(f.ServiceLevelPercent) }},
-		{"Had to wait", -1, func(f simulate.Figures) (float64, string) { return count(f.Waited) }},
-		{"Mean wait", -1, func(f simulate.Figures) (float64, string) { return wait(f.Wait.Mean) }},
-		{"Median wait", -1, func(f simulate.Figures) (float64, string) { return wait(f.Wait.Median) }},
-		{"95th percentile", -1, func(f simulate.Figures) (float64, string) { return wait(f.Wait.P95) }},
-		{"Longest wait", -1, func(f simulate.Figures) (float64, string) { return wait(f.Wait.Longest) }},
-		{"Never assigned", -1, func(f simulate.Figures) (float64, string) { return count(f.Unassigned) }},
+		{"Assigned after a wait", -1, func(f simulate.Figures) (float64, string) { return count(f.Waited) }},
+		{"Mean wait (assigned)", -1, func(f simulate.Figures) (float64, string) { return wait(f.Wait.Mean) }},
+		{"Median wait (assigned)", -1, func(f simulate.Figures) (float64, string) { return wait(f.Wait.Median) }},
+		{"95th percentile (assigned)", -1, func(f simulate.Figures) (float64, string) { return wait(f.Wait.P95) }},
+		{"Longest wait (assigned)", -1, func(f simulate.Figures) (float64, string) { return wait(f.Wait.Longest) }},
+		{"Not assigned", -1, func(f simulate.Figures) (float64, string) { return count(f.Unassigned) }},
+		{"Longest wait (not assigned)", -1, func(f simulate.Figures) (float64, string) {
+			if f.LongestUnassignedSeconds == nil {
+				return 0, emptyCell
+			}
+			return wait(*f.LongestUnassignedSeconds)
+		}},
 		{"Fallbacks", 0, func(f simulate.Figures) (float64, string) { return count(f.Fallbacks) }},
 	}
 }
@@ -86,7 +92,7 @@ func differenceRows(c *simulate.Comparison) (rows []comparisonRow) {
 	formatOutcome := func(f simulate.Fate) string {
 		switch {
 		case f.WaitSeconds == nil:
-			return "never assigned"
+			return "not assigned"
 		case f.Agent == nil:
 			return "after " + formatDuration(*f.WaitSeconds)
 		}

@@ -30,8 +30,9 @@ compare what happened, the unchanged simulation and a draft. Nothing is changed,
 and no other system is called.
 
 The draft is a file for rondo apply, with changes to agents, groups, teams,
-inboxes, schedules or rules. It applies throughout the period. A new agent needs
-a shift that controls presence, or --like.
+inboxes, schedules or rules. Its differences from today's configuration apply
+throughout the period; other values keep their history. A new agent needs a shift
+that controls presence, or --like.
 
 The first line says how many real decisions the unchanged simulation reproduces.
 Below 95% there is no verdict. Routing is exact, but people are a model, whose
@@ -114,7 +115,9 @@ func runSimulation(cmd *cobra.Command, src *historySource, request simulationReq
 		return err
 	}
 	if request.Changes = plan.Requests(); len(drafts) > 0 && len(request.Changes) == 0 {
-		return cli.UsageErrorf("the draft changes nothing that affects routing: edit it, or omit --with")
+		return cli.UsageErrorf("the draft changes nothing: it equals today's configuration, and only the differences are simulated. " +
+			"To judge a change that you already made, put the earlier value in the draft and set --since to the time of the change, " +
+			"or use --backup with a backup from before the change")
 	}
 	raw, err := src.pollForResult(cmd, c, "/v1/simulations", request)
 	if err != nil {

@@ -75,9 +75,10 @@ func TestOutput(t *testing.T) {
 	args := []string{"--log", writeCallLog(t), "--wrap-up", "0s", "--absence-gap", "10m"}
 	const draft = "teams: {support: {members: [{agent: ben}]}}"
 	for format, want := range map[string][]string{
-		"table": {"The unchanged simulation reproduces 24 of 24 real decisions (100.0%).\n", "WHAT HAPPENED  UNCHANGED  DRAFT", "24 (100%)", "Assumptions:"},
-		"html":  {"<h1>With the draft, customers wait longer.</h1>", "&lt;b&gt;Ana", `style="width: 100.0%"`},
-		"yaml":  {"reproduced: 24"},
+		"table": {"The unchanged simulation reproduces 24 of 24 real decisions (100.0%).\n", "WHAT HAPPENED  UNCHANGED  DRAFT", "24 (100%)", "Assumptions:",
+			"\nMean wait (assigned) ", "\nLongest wait (not assigned)  -              -  "},
+		"html": {"<h1>With the draft, customers wait longer.</h1>", "&lt;b&gt;Ana", `style="width: 100.0%"`},
+		"yaml": {"reproduced: 24"},
 	} {
 		out, err := execute(t.Context(), SimulateCommand(nil), draft, append(args, "-o", format)...)
 		for _, text := range want {
@@ -104,7 +105,7 @@ func TestErrors(t *testing.T) {
 	}{
 		{"teams:\n  support: {members: [{agent: zoe}]}", calls, `:2): Referenced resource not found: members/0/agent`},
 		{"teams: {support: {capacity: {opn: 1}}}", calls, "opn"},
-		{"teams: {support: {name: Support}}", calls, "the draft changes nothing"},
+		{"teams: {support: {name: Support}}", calls, "it equals today's configuration, and only the differences are simulated. To judge a change that you already made, put the earlier value"},
 		{"agents: {zoe: {name: Zoe}}", calls, "--like zoe=AGENT"},
 		{"", append([]string{"--since", "20m"}, calls...), "too little history"},
 		{"", []string{"--log", writeTempFile(t, "arrived,wait_seconds,handle_seconds,agent\n2026-03-02T09:00:00,NaN,1,ana\n")}, "line 2: wait_seconds"},

@@ -25,11 +25,12 @@ export const whatIf: Texts["whatIf"] = {
     conversations: "Konversationen",
     within: "Zugewiesen innerhalb von {time}",
     level: "Service-Level",
-    waited: "Mussten warten",
-    mean: "Mittlere Wartezeit",
-    p95: "Wartezeit, 95. Perzentil",
-    longest: "Längste Wartezeit",
-    unassigned: "Nie zugewiesen",
+    waited: "Nach Wartezeit zugewiesen",
+    mean: "Mittlere Wartezeit (zugewiesen)",
+    p95: "95. Perzentil (zugewiesen)",
+    longest: "Längste Wartezeit (zugewiesen)",
+    unassigned: "Nicht zugewiesen",
+    longestUnassigned: "Längste Wartezeit (nicht zugewiesen)",
     fallbacks: "Fallbacks",
   },
   perAgent: "Konversationen je Agent",
@@ -47,6 +48,7 @@ export const whatIf: Texts["whatIf"] = {
   after: "nach {time}",
   to: "{agent}, {when}",
   assumed: "Annahmen",
+  hiddenCount: "mindestens ein Fall (die Anzahl im Cluster ist ausgeblendet)",
   assumptions: {
     times: "Kunden melden sich und Agenten kommen und gehen zu den tatsächlichen Zeiten.",
     work: "Annehmen, Antworten und Schließen dauern ab der Zuweisung so lange wie tatsächlich, unabhängig vom Agenten und seiner Auslastung.",
@@ -65,6 +67,8 @@ export const whatIf: Texts["whatIf"] = {
     rescheduled:
       "Agenten mit geänderten Schichten folgen den neuen Schichten. Ihre aufgezeichnete Anwesenheit gilt nur während einer Schicht.",
     webhooks: "Webhook-Schritte erhalten ihre tatsächliche Antwort nach derselben Zeit.",
+    rule_scope:
+      "Regeln gelten für alle Konversationen, auch wenn sie mit Zugriff auf nur einige Postfächer oder Teams veröffentlicht wurden.",
     rebuilt_start:
       "Vor diesem Zeitraum ist kein Zustand gespeichert. Warteschlangen und Rotationen werden aus Ereignissen rekonstruiert. Kontingente, Summen, Gutschriften, Aussetzer und wartende Regeln beginnen leer, und es gelten die heutigen Cluster-Einstellungen.",
     inferred: "Aktionen aus Helpdesks und früheren Versionen, die aus ihren Ereignissen abgeleitet werden: {n}.",

@@ -43,10 +43,8 @@ export function SimulationComparison({ result }: { result: SimulationResult }) {
       )}
       <h3>{texts.assumed}</h3>
       <ul class="small soft">
-        {result.assumptions.map(({ code, value, text }) => (
-          <li key={code}>
-            {interpolate(omitHiddenCount(texts.assumptions[code] ?? text, value), { n: t.sla.number(value), time: formatWait(value) })}
-          </li>
+        {result.assumptions.map((assumption) => (
+          <li key={assumption.code}>{describeAssumption(assumption)}</li>
         ))}
       </ul>
     </>
@@ -68,6 +66,7 @@ function MetricsTable({ result, columns }: { result: SimulationResult; columns: 
     [figures.p95, (f) => f.wait.p95_seconds, formatWait, 1],
     [figures.longest, (f) => f.wait.longest_seconds, formatWait, 1],
     [figures.unassigned, (f) => f.unassigned, number, 1],
+    [figures.longestUnassigned, (f) => f.longest_unassigned_seconds, formatWait, 1],
     [figures.fallbacks, (f) => f.fallbacks, number, 0],
   ];
   return (
@@ -178,6 +177,8 @@ function ConversationDifferences({ result }: { result: SimulationResult }) {
 }
 
 /** A user who sees only some conversations gets counted assumptions without their counts. */
-function omitHiddenCount(template: string, count: number): string {
-  return count === 0 ? template.replace(": {n}", "") : template;
+function describeAssumption({ code, value, text }: SimulationResult["assumptions"][number]): string {
+  const counted = code.replace(/_uncounted$/, "");
+  const n = counted === code ? t.sla.number(value) : t.whatIf.hiddenCount;
+  return interpolate(t.whatIf.assumptions[counted] ?? text, { n, time: formatWait(value) });
 }
