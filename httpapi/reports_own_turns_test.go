@@ -93,6 +93,23 @@ func TestMyTurnsExplainsTheShare(t *testing.T) {
 	d.wantResponse("system:crm", "", 400, "the caller is not an agent")
 }
 
+func TestMyTurnsSummaryNamesTheTwoLargestCauses(t *testing.T) {
+	d := newTurnsDesk(t, newClusterAtLatestLevel(t))
+	d.send(`PUT /v1/inboxes/private {"name":"Private","access":[{"agent":"b"}],"assignment":{"mode":"rotation","team":"t"}}`)
+	d.open("private", 8)
+	d.send(`PUT /v1/agents/a/presence {"status":"away"}`)
+	d.open("i", 4)
+	d.send(`PUT /v1/agents/a/presence {"status":"in_break"}`)
+	d.open("i", 2)
+	d.send(`PUT /v1/agents/a/presence {"status":"available"}`, `PUT /v1/agents/b/presence {"status":"away"}`)
+	d.open("i", 20)
+	got := d.report("a", "")
+	if want := []string{"2 were missed while you were away", "1 was missed while you were on a break"}; !reflect.DeepEqual(got.OtherCauses, want) ||
+		got.Summary != "20 turns; 17 were due; 9 more because others were skipped; 3 were missed because you had no access to the inbox." {
+		t.Errorf("%q, and %q", got.Summary, got.OtherCauses)
+	}
+}
+
 func TestMyTurnsCountsOthersOnlyWhileAMember(t *testing.T) {
 	d := newTurnsDesk(t, newClusterAtLatestLevel(t))
 	d.open("i", 6)

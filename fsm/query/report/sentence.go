@@ -42,19 +42,41 @@ func (s AgentTurns) Sentence() string {
 }
 
 // SentenceForAgent explains the share to the agent, as in "41 turns; 44 were due; 3 were missed while
-// you were away." Its numbers are those of Sentence.
-func (s AgentTurns) SentenceForAgent() string {
-	whole := s.Rounded()
-	clauses := []string{pluralize(s.Turns, "turn"), countWithVerb(whole.Fair/100) + " due"}
-	for _, lost := range whole.Lost {
-		clauses = append(clauses, countWithVerb(lost.Turns/100)+" missed "+cmp.Or(missedPhrases[lost.Reason], "while you were "+lost.Phrase))
+// you were away." It names the largest causes, and returns the others, largest first. Its numbers are those
+// of Sentence.
+func (s AgentTurns) SentenceForAgent() (sentence string, otherCauses []string) {
+	type cause struct {
+		size   int
+		clause string
 	}
-	return strings.Join(append(clauses, whole.gainPhrases()...), "; ") + "."
+	whole := s.Rounded()
+	var causes []cause
+	for _, lost := range whole.Lost {
+		causes = append(causes, cause{lost.Turns, countWithVerb(lost.Turns/100) + " missed " + cmp.Or(missedPhrases[lost.Reason], "while you were "+lost.Phrase)})
+	}
+	for i, hundredths := range whole.Gains {
+		if hundredths != 0 {
+			causes = append(causes, cause{max(hundredths, -hundredths), gainPhrase(i, hundredths/100)})
+		}
+	}
+	slices.SortStableFunc(causes, func(a, b cause) int { return cmp.Compare(b.size, a.size) })
+	clauses := []string{pluralize(s.Turns, "turn"), countWithVerb(whole.Fair/100) + " due"}
+	for i, c := range causes {
+		if i < maxSentenceCauses {
+			clauses = append(clauses, c.clause)
+		} else {
+			otherCauses = append(otherCauses, c.clause)
+		}
+	}
+	return strings.Join(clauses, "; ") + ".", otherCauses
 }
+
+// maxSentenceCauses keeps an agent's sentence short enough for a headline.
+const maxSentenceCauses = 2
 
 // missedPhrases holds the wording of the skip reasons whose phrase cannot follow "while you were".
 var missedPhrases = map[string]string{
-	"no_access": "because you were not a member of the inbox",
+	"no_access": "because you had no access to the inbox",
 	"declined":  "because you did not accept an offer",
 	"busier":    "because you had more open conversations",
 	"skipping":  "because a skip was planned for you",
@@ -87,13 +109,18 @@ func (s AgentTurns) Rounded() AgentTurns {
 // gainPhrases describes the gains of a rounded share.
 func (s AgentTurns) gainPhrases() (phrases []string) {
 	for cause, hundredths := range s.Gains {
-		if n := hundredths / 100; n > 0 {
-			phrases = append(phrases, fmt.Sprintf("%d more %s", n, GainLabels[cause].More))
-		} else if n < 0 {
-			phrases = append(phrases, fmt.Sprintf("%d fewer %s", -n, GainLabels[cause].Fewer))
+		if hundredths != 0 {
+			phrases = append(phrases, gainPhrase(cause, hundredths/100))
 		}
 	}
 	return phrases
+}
+
+func gainPhrase(cause, turns int) string {
+	if turns < 0 {
+		return fmt.Sprintf("%d fewer %s", -turns, GainLabels[cause].Fewer)
+	}
+	return fmt.Sprintf("%d more %s", turns, GainLabels[cause].More)
 }
 
 func countWithVerb(n int) string {

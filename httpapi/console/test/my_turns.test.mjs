@@ -45,6 +45,20 @@ test("the German sentence has the same figures, and the screen fits on a phone",
   await colleague.getByText("31 Zuweisungen; 16 standen Ihnen zu; 15 mehr, weil andere übersprungen wurden.").waitFor();
 });
 
+test("the sentence names the two largest causes, and a list the others", async () => {
+  const causes = await createDesk(node, "Causes", ["Cy", "Di"]);
+  for (const [status, customers] of Object.entries({ in_break: 2, away: 6, unavailable: 4 })) {
+    await callApi(node, "PUT", "/agents/cy/presence", { status });
+    await assignNewCustomers(node, causes, customers);
+  }
+  const page = await openPage(browser, `${node.url}/#/turns`, { as: "cy" });
+  await page.getByText("0 turns; 6 were due; 3 were missed while you were away; 2 were missed while you were unavailable.").waitFor();
+  assert.equal(await page.getByRole("list", { name: "Other causes" }).textContent(), "1 was missed while you were on a break");
+  const german = await openPage(browser, `${node.url}/#/turns`, { as: "cy", locale: "de-DE" });
+  await german.getByText("3 entfielen, während Sie abwesend waren; 2 entfielen, während Sie nicht verfügbar waren.").waitFor();
+  assert.equal(await german.getByRole("list", { name: "Weitere Gründe" }).textContent(), "1 entfiel, während Sie in der Pause waren");
+});
+
 test("a supervisor turns it off for the team", async () => {
   const agent = await openPage(browser, `${node.url}/#/turns`, { as: "ada" });
   const entry = agent.getByRole("link", { name: "My turns" });

@@ -53,9 +53,13 @@ type OwnTurnsReport struct {
 	HiddenTeams  []store.TeamID   `json:"hidden_teams"` // The agent's teams that are not counted, because `show_turns` is off.
 	TeamTurns    int              `json:"team_turns"`   // The number of turns that all agents took in `teams`.
 
-	Summary string       `json:"summary"` // The share in one sentence, such as "41 turns; 44 were due; 3 were missed while you were away."
+	// The share and the two largest causes of its difference, such as "41 turns; 44 were due; 3 were missed while you were away".
+	Summary string `json:"summary"`
+	// The causes that `summary` leaves out, largest first, such as "1 more from refunds".
+	OtherCauses []string `json:"other_causes"`
+
 	Share   AgentTurns   `json:"share"`   // The agent's row in the turn distribution report of `teams`, without the reasons for adjustments.
-	Rounded roundedShare `json:"rounded"` // The figures of `summary`, for writing it in another language.
+	Rounded roundedShare `json:"rounded"` // The figures of `summary` and `other_causes`, for writing them in another language.
 
 	// The assignments that used no turn, by kind. Those to others count while the agent was a member of the team.
 	WithoutTurn []withoutTurn `json:"without_turn"`
@@ -149,9 +153,10 @@ func parseOwnTurnsQuery(c *rest.Request, r reportRequest) (q report.OwnTurnsQuer
 
 func viewOwnTurns(c *rest.Request, r reportRequest, q report.OwnTurnsQuery, own report.OwnTurns) OwnTurnsReport {
 	v, rounded := r.view, viewAgentTurns(r.view, own.Share.Rounded())
+	summary, otherCauses := own.Share.SentenceForAgent()
 	view := OwnTurnsReport{
 		reportPeriod: r.periodView, MembersSince: render.FormatTimestamp(own.MembersSinceMs), Teams: teamIDs(v, own.Teams), HiddenTeams: teamIDs(v, own.HiddenTeams),
-		TeamTurns: own.TeamTurns, Summary: own.Share.SentenceForAgent(), Share: viewAgentTurns(v, own.Share),
+		TeamTurns: own.TeamTurns, Summary: summary, OtherCauses: append([]string{}, otherCauses...), Share: viewAgentTurns(v, own.Share),
 		Rounded: roundedShare{int(rounded.FairShare), rounded.Lost, rounded.Gains}, WithoutTurn: []withoutTurn{},
 		List: q.List, Entries: []turnEntry{}, EntryCount: own.EntryCount,
 	}

@@ -82,7 +82,7 @@ func compareWithTurnReport(t *testing.T, s *store.State, ledger *report.EventLed
 		sum -= loss.Turns
 	}
 	if sum != 100*rounded.Turns || math.Abs(float64(rounded.Fair-own.Share.Fair)) > 50 {
-		t.Errorf("%q does not add up to %+v", own.Share.SentenceForAgent(), own.Share)
+		t.Errorf("%+v does not add up to %+v", rounded, own.Share)
 	}
 	return own
 }

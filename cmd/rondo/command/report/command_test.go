@@ -32,8 +32,8 @@ func runCommand(t *testing.T, response string, args ...string) (out, request str
 const (
 	sampleTurns = `{"from":"2026-11-30T23:00:00.000Z","to":null,"zone":"Europe/Berlin","kept_since":"2026-12-02T23:00:00.000Z","truncated":true,"turns":12,
 "agents":[{"agent":"ana","turns":3,"fair_share":6,"difference":-3,"text":"3 turns fewer than the fair share: 3 on a break"}]}`
-	sampleOwn = `{"zone":"Europe/Berlin","teams":["sales"],"hidden_teams":["vip"],"summary":"1 turn; 2 were due.","share":{"agent":"ana"},"list":"missed","entry_count":3,
-"without_turn":[{"kind":"owner","to_others":4,"to_agent":1}],"entries":[{"at":"2026-12-01T08:00:00.000Z","team":"sales","conversation":null,"reason":"away","lost":0.5}]}`
+	sampleOwn = `{"zone":"Europe/Berlin","teams":["sales"],"hidden_teams":["vip"],"summary":"1 turn; 2 were due.","other_causes":["1 more from refunds"],"share":{"agent":"ana"},"list":"missed","entry_count":3,
+"without_turn":[{"kind":"owner","to_others":4,"to_agent":1}],"entries":[{"at":"2026-12-01T08:00:00.000Z","team":"sales","conversation":null,"reason":"no_access","lost":0.5}]}`
 	sampleTeams = `{"teams":[{"team":"sales","waiting":3,"longest_wait_seconds":840,"overdue":1,"members":5,"available":2,"open":9,"load_percent":75,
 "service_level":{"percent":50},"trouble":["overdue"]}]}`
 	sampleAgents = `{"all":{"came":4,"first_reply":{"within":2}},"agents":[{"agent":"ana","came":4,"first_reply":{"count":3,"ongoing":1,"within":2},
@@ -49,8 +49,8 @@ func TestReportsAreShown(t *testing.T) {
 		{"turns", `{"per_agent":false,"relaxed":1,"relaxations":2,"requirements":[{"requirement":"skill=tax","turns":3,"queued":4,"skipped":5}]}`, "/v1/reports/turns?",
 			"relaxed skills: 1 (steps: 2)\nREQUIREMENT  TURNS  QUEUED  AGENTS SKIPPED\nskill=tax    3      4       5"},
 		{"my-turns --from 7d", sampleOwn, "/v1/reports/my-turns?from=7d", "Turns of ana in sales (Europe/Berlin)\n1 turn; 2 were due.\nNot counted, because show_turns is off: vip.\n"},
-		{"my-turns --agent ana", sampleOwn, "/v1/reports/my-turns?agent=ana", "WITHOUT A TURN  TO OTHERS  TO YOU\nowner           4          1\n"},
-		{"my-turns --limit 1", sampleOwn, "/v1/reports/my-turns?limit=1", "2026-12-01 09:00:00  sales  (hidden)      away    0.50\nThese are the newest 1 of 3."},
+		{"my-turns --agent ana", sampleOwn, "/v1/reports/my-turns?agent=ana", "OTHER CAUSES\n1 more from refunds\n\nWITHOUT A TURN          TO OTHERS  TO YOU\nto the contact's owner  4          1\n"},
+		{"my-turns --limit 1", sampleOwn, "/v1/reports/my-turns?limit=1", "2026-12-01 09:00:00  sales  (hidden)      without inbox access  0.50\nThese are the newest 1 of 3."},
 		{"my-turns --list received", `{"share":{"agent":"ana"}}`, "/v1/reports/my-turns?list=received", "ana was in none of the selected teams"},
 		{"waiting", sampleWaiting, "/v1/reports/waiting?", "all    7         1 min 15 s  2 h 5 min  2 d 2 h  -      -    -        2        7"},
 		{"waiting --by hour", sampleWaiting, "/v1/reports/waiting?", "mon 09:00  7"},

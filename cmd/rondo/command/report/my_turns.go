@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/rotation"
 )
 
 const (
@@ -42,6 +43,7 @@ type myTurnsReport struct {
 	Teams       []string
 	HiddenTeams []string `json:"hidden_teams"`
 	Summary     string
+	OtherCauses []string `json:"other_causes"`
 	Share       struct{ Agent string }
 	WithoutTurn []struct {
 		Kind     string
@@ -76,9 +78,15 @@ func showMyTurns(p *cli.Printer, raw []byte) error {
 			return err
 		}
 	}
-	var rows [][]string
+	var causes, rows [][]string
+	for _, cause := range r.OtherCauses {
+		causes = append(causes, []string{cause})
+	}
+	if err := printSection(p, []string{"OTHER CAUSES"}, causes); err != nil {
+		return err
+	}
 	for _, row := range r.WithoutTurn {
-		rows = append(rows, []string{row.Kind, fmt.Sprint(row.ToOthers), fmt.Sprint(row.ToAgent)})
+		rows = append(rows, []string{kindPhrase(row.Kind), fmt.Sprint(row.ToOthers), fmt.Sprint(row.ToAgent)})
 	}
 	if err := printSection(p, []string{"WITHOUT A TURN", "TO OTHERS", "TO YOU"}, rows); err != nil {
 		return err
@@ -92,9 +100,9 @@ func (r myTurnsReport) showEntries(p *cli.Printer) error {
 		row := []string{r.formatInZone(entry.At), entry.Team, cmp.Or(entry.Conversation, "(hidden)")}
 		switch r.List {
 		case "missed":
-			row = append(row, entry.Reason, fmt.Sprintf("%.2f", entry.Lost))
+			row = append(row, reasonPhrase(entry.Reason), fmt.Sprintf("%.2f", entry.Lost))
 		case "without_turn":
-			row = append(row, entry.Kind, cmp.Or(entry.Assignee, "(hidden)"))
+			row = append(row, kindPhrase(entry.Kind), cmp.Or(entry.Assignee, "(hidden)"))
 		}
 		rows = append(rows, row)
 	}
@@ -108,6 +116,26 @@ func (r myTurnsReport) showEntries(p *cli.Printer) error {
 	}
 	return p.Line("These are the newest %d of %d. For more, raise --limit or set an earlier --to.", len(rows), r.EntryCount)
 }
+
+// reasonPhrase describes a skip reason. One that only a newer server knows keeps its name.
+func reasonPhrase(name string) string {
+	for verdict := rotation.Eligible; verdict.FeatureLevel() > 0; verdict++ {
+		if verdict.String() == name {
+			return verdict.Phrase()
+		}
+	}
+	return name
+}
+
+// kindPhrases describes the decisions that use no turn, as the console does.
+var kindPhrases = map[string]string{
+	"owner": "to the contact's owner", "account_owner": "to the account's owner", "last_assignee": "to the previous assignee",
+	"default_assignee": "to the inbox's default assignee", "writer": "to the agent who wrote first", "deputy": "to a deputy",
+	"rule": "by a rule", "fallback": "by a fallback", "escalation": "by an escalation", "claim": "by a claim", "manual": "manually",
+	"transfer": "by a transfer", "offer": "by an offer", "undo": "by undoing a decision",
+}
+
+func kindPhrase(name string) string { return cmp.Or(kindPhrases[name], name) }
 
 // printSection prints a table after an empty line, unless it has no rows.
 func printSection(p *cli.Printer, headers []string, rows [][]string) error {

@@ -117,7 +117,7 @@ export const de: Texts = {
     unavailable: "nicht verfügbar",
     at_capacity: "ausgelastet",
     rate_limited: "Kontingent erreicht",
-    no_access: "kein Mitglied des Postfachs",
+    no_access: "kein Zugriff auf das Postfach",
     not_onboarded: "in Einarbeitung",
     declined: "abgelehnt",
     off_shift: "nicht im Dienst",

@@ -10,7 +10,7 @@ const missedBecause: Record<LostTurns["reason"], string> = {
   unavailable: "während Sie nicht verfügbar waren",
   at_capacity: "während Sie ausgelastet waren",
   rate_limited: "weil Ihr Kontingent erreicht war",
-  no_access: "weil Sie kein Mitglied des Postfachs waren",
+  no_access: "weil Sie keinen Zugriff auf das Postfach hatten",
   not_onboarded: "während Sie in Einarbeitung waren",
   declined: "weil Sie ein Angebot nicht angenommen haben",
   off_shift: "während Sie nicht im Dienst waren",
@@ -38,20 +38,27 @@ const gainedBecause: Record<GainedTurns["cause"], [more: string, fewer?: string]
   unexplained: [" ohne bekannten Grund"],
 };
 
-function summary({ share, rounded }: OwnTurnsReport): string {
+/** As on the server, the sentence names the two largest causes. */
+function explain({ share, rounded }: OwnTurnsReport) {
   const count = (n: number, singular: string, plural: string) => `${number(n)} ${n === 1 ? singular : plural}`;
   const gains = rounded.gains.map(({ cause, turns }) => {
     const [more, fewer = more] = gainedBecause[cause];
-    return turns > 0 ? `${number(turns)} mehr${more}` : `${number(-turns)} weniger${fewer}`;
+    return { size: Math.abs(turns), text: turns > 0 ? `${number(turns)} mehr${more}` : `${number(-turns)} weniger${fewer}` };
   });
-  const losses = rounded.lost.map(({ reason, turns }) => `${count(turns, "entfiel", "entfielen")}, ${missedBecause[reason]}`);
+  const losses = rounded.lost.map(({ reason, turns }) => ({
+    size: turns,
+    text: `${count(turns, "entfiel", "entfielen")}, ${missedBecause[reason]}`,
+  }));
+  const causes = [...losses, ...gains].sort((a, b) => b.size - a.size).map(({ text }) => text);
   const due = `${count(rounded.fair_share, "stand", "standen")} Ihnen zu`;
-  return `${[count(share.turns, "Zuweisung", "Zuweisungen"), due, ...losses, ...gains].join("; ")}.`;
+  const clauses = [count(share.turns, "Zuweisung", "Zuweisungen"), due, ...causes.slice(0, 2)];
+  return { summary: `${clauses.join("; ")}.`, other_causes: causes.slice(2) };
 }
 
 export const myTurns: typeof english = {
   number,
-  summary,
+  explain,
+  otherCauses: "Weitere Gründe",
   notAnAgent: "Nur Agenten erhalten Zuweisungen. Melden Sie sich als Agent an, oder wählen Sie einen Agenten im Benutzermenü.",
   turnedOff:
     "Ihr Anteil wird nicht angezeigt. Die Teamleitung kann das in den Teameinstellungen einschalten, sofern Kennzahlen pro Agent erlaubt sind.",

@@ -7,8 +7,9 @@ const number = new Intl.NumberFormat("en", { maximumFractionDigits: 2 }).format;
 /** Texts of the screen "My turns". */
 export const myTurns = {
   number,
-  /** The server writes the sentence in English. */
-  summary: (report: OwnTurnsReport) => report.summary,
+  /** The server writes the sentence and the other causes in English. */
+  explain: (report: OwnTurnsReport): Pick<OwnTurnsReport, "summary" | "other_causes"> => report,
+  otherCauses: "Other causes",
   notAnAgent: "Only agents have turns. Sign in as an agent, or choose one under “View as”.",
   turnedOff: "Your turns are not shown. A supervisor can turn this on in the team's settings, unless figures per agent are off.",
   noTeam: "You were in none of the selected teams in this period.",
@@ -36,7 +37,7 @@ export const myTurns = {
   newest: "These are the newest {shown} of {total}.",
   more: "Show more",
   shorten: "For older ones, choose a period that ends earlier.",
-  reason: { ...reasons, no_access: "not a member of the inbox", declined: "offer not accepted" } satisfies Record<
+  reason: { ...reasons, no_access: "no access to the inbox", declined: "offer not accepted" } satisfies Record<
     LostTurns["reason"],
     string
   > as Labels,

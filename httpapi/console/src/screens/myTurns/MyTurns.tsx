@@ -84,6 +84,7 @@ function Report({ params }: { params: ReportParams }) {
 }
 
 function Share({ report }: { report: OwnTurnsReport }) {
+  const { summary, other_causes } = texts.explain(report);
   const figures: [string, number][] = [
     [texts.received, report.share.turns],
     [texts.due, report.rounded.fair_share],
@@ -92,7 +93,14 @@ function Share({ report }: { report: OwnTurnsReport }) {
   ];
   return (
     <>
-      <p class="turns-summary">{texts.summary(report)}</p>
+      <p class="turns-summary">{summary}</p>
+      {other_causes.length > 0 && (
+        <ul class="turn-causes soft" aria-label={texts.otherCauses}>
+          {other_causes.map((cause) => (
+            <li key={cause}>{cause}</li>
+          ))}
+        </ul>
+      )}
       <RetentionWarning report={report} />
       {report.hidden_teams.length > 0 && (
         <p class="soft">{interpolate(texts.hiddenTeams, { teams: report.hidden_teams.map(teamName).join(", ") })}</p>
