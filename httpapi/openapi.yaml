@@ -23845,6 +23845,7 @@ paths:
                 hidden_teams: []
                 team_turns: 2
                 summary: 2 turns; 2 were due.
+                other_causes: []
                 share:
                   agent: mallory
                   name: Mallory P
@@ -39954,7 +39955,7 @@ components:
     OwnTurnsReport:
       type: object
       description: One agent's share of the turns, for that agent.
-      required: [from, to, zone, kept_since, truncated, members_since, teams, hidden_teams, team_turns, summary, share, rounded, without_turn, list, entries, entry_count]
+      required: [from, to, zone, kept_since, truncated, members_since, teams, hidden_teams, team_turns, summary, other_causes, share, rounded, without_turn, list, entries, entry_count]
       properties:
         from:
           type: string
@@ -39998,7 +39999,12 @@ components:
           description: The number of turns that all agents took in `teams`.
         summary:
           type: string
-          description: The share in one sentence, such as "41 turns; 44 were due; 3 were missed while you were away.".
+          description: The share and the two largest causes of its difference, such as "41 turns; 44 were due; 3 were missed while you were away".
+        other_causes:
+          type: array
+          items:
+            type: string
+          description: The causes that `summary` leaves out, largest first, such as "1 more from refunds".
         share:
           $ref: '#/components/schemas/AgentTurns'
         rounded:
@@ -43904,7 +43910,7 @@ components:
     SimulationFigures:
       type: object
       description: Describe the conversations that arrived in the period. A wait lasts from the arrival to the first assignment.
-      required: [conversations, waited, unassigned, within_percent, service_level_percent, fallbacks, wait, distribution]
+      required: [conversations, waited, unassigned, within_percent, service_level_percent, fallbacks, wait, longest_unassigned_seconds, distribution]
       properties:
         conversations:
           type: integer
@@ -43933,6 +43939,11 @@ components:
           description: The number of conversations for which a fallback step ran.
         wait:
           $ref: '#/components/schemas/SimulationWaits'
+        longest_unassigned_seconds:
+          type: integer
+          format: int64
+          nullable: true
+          description: The longest wait of the `unassigned` conversations, until their closing or the end of the period; null if there are none. `wait` does not include them.
         distribution:
           type: array
           items:
