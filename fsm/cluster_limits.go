@@ -2,7 +2,6 @@ package fsm
 
 import (
 	"cmp"
-	"sort"
 
 	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
@@ -88,43 +87,6 @@ func (tx *Tx) rejectAtKeyLimit(c Command) *store.Rejection {
 	}
 	return nil
 }
-
-// RecordBytesSince estimates the size of the records that were written after ms, to within a segment,
-// plus the size of their free text.
-func RecordBytesSince(r *store.Records, ms int64) int {
-	n := r.SegmentCount()
-	older := sort.Search(n, func(i int) bool { return r.RetainedSegment(uint64(i)).FirstMs > ms })
-	size := 0
-	if older < n {
-		size = (len(r.Full)-older)*store.SegmentBytes + len(r.Tail.Data)
-	}
-	// The text of one segment can be many times its size, so the exact record is needed.
-	if r.Texts.Len() > 0 {
-		for rec := range r.From(r.RetainedSegment(uint64(max(older-1, 0))).First) {
-			if rec.TimeMs > ms {
-				return size + textBytesFrom(r, rec.ID)
-			}
-		}
-	}
-	return size
-}
-
-// textBytesFrom returns the size of the free text of record from and later ones. It reads about
-// textSample rows at most, and extrapolates over the remaining log entries.
-func textBytesFrom(r *store.Records, from store.RecordID) int {
-	const textSample = 10_000
-	size, rows, last := uint64(0), 0, from.Index
-	for row := range r.Texts.From(from) {
-		if rows >= textSample && row.Record.Index > last {
-			return int(min(size*(r.NewestID.Index-from.Index+1)/(row.Record.Index-from.Index), uint64(*r.Texts.Bytes)))
-		}
-		size, rows, last = size+uint64(row.Size()), rows+1, row.Record.Index
-	}
-	return int(size)
-}
-
-// OldestRecordMs returns the time of the oldest stored record, or 0.
-func OldestRecordMs(r *store.Records) int64 { return r.RetainedSegment(0).FirstMs }
 
 // lowDiskAllowedCommand marks the commands that are accepted while disks are nearly full: those that the
 // cluster needs to operate, presence changes, and those that finish existing work. All others are

@@ -85,9 +85,9 @@ func keyLimitWarning(s *store.State) (Warning, bool) {
 // retention period, and before it deletes events of the last 24 hours. A history that stays at
 // its limit and loses only older events, with no period set, is working as configured.
 func historyLimitWarning(s *store.State) (Warning, bool) {
-	rate := ratePerHour(func(ms int64) int { return fsm.RecordBytesSince(&s.Records, ms) }, s.NowMs)
+	rate := ratePerHour(func(ms int64) int { return recordBytesSince(&s.Records, ms) }, s.NowMs)
 	used, limit := int64(s.Records.Bytes()), int64(s.Settings.HistoryLimit())
-	keptMs, periodMs := s.NowMs-fsm.OldestRecordMs(&s.Records), int64(s.Settings.History.Days)*dayMs
+	keptMs, periodMs := s.NowMs-s.Records.RetainedSegment(0).FirstMs, int64(s.Settings.History.Days)*dayMs
 	needed := max(2*limit, 30*rate)
 	if keptMs >= dayMs {
 		needed = max(needed, used/(keptMs/hourMs)*(periodMs/hourMs)*5/4)

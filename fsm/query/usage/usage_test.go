@@ -123,7 +123,7 @@ func TestHistoryForecastCountsNotes(t *testing.T) {
 		notes(200, "short")
 	}
 	perMinute := w.Records.Bytes() / 150
-	if got := fsm.RecordBytesSince(&w.Records, w.NowMs-100*60_000); got < 90*perMinute || got > 105*perMinute {
+	if got := recordBytesSince(&w.Records, w.NowMs-100*60_000); got < 90*perMinute || got > 105*perMinute {
 		t.Errorf("%d bytes in 100 minutes, at %d a minute", got, perMinute)
 	}
 	for range 90 {
