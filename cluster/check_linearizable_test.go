@@ -55,6 +55,9 @@ func checkLinearizable(ops []*clientOp, team int, final *observedTeamState) erro
 		}
 		list = append(list, porcupine.Operation{ClientId: o.Client, Input: o, Call: o.Call, Return: until})
 	}
+	if err := checkRealTimeOrder(list); err != nil {
+		return fmt.Errorf("team %d: no order of its %d calls explains what the clients saw: %w", team, len(list), err)
+	}
 	if final != nil {
 		read := &clientOp{Kind: opRead, Team: team, End: endDone, Seq: math.MaxUint64, View: final}
 		list = append(list, porcupine.Operation{Input: read, Call: last + 1, Return: last + 2})
@@ -67,6 +70,26 @@ func checkLinearizable(ops []*clientOp, team int, final *observedTeamState) erro
 	default:
 		return fmt.Errorf("team %d: no order of its %d calls explains what the clients saw", team, len(list))
 	}
+}
+
+// checkRealTimeOrder finds a request that began after another had returned, but precedes it in the log's
+// order. The model rejects that too, but only after trying every order of the concurrent reads.
+func checkRealTimeOrder(list []porcupine.Operation) error {
+	position := func(o *clientOp) int {
+		if o.Kind == opRead || o.Kind == opStale {
+			return 2*o.rank - 1 // before the change of the same rank
+		}
+		return 2 * o.rank
+	}
+	for _, earlier := range list {
+		for _, later := range list {
+			a, b := earlier.Input.(*clientOp), later.Input.(*clientOp)
+			if earlier.Return < later.Call && b.rank > 0 && position(b) < position(a) {
+				return fmt.Errorf("%s at seq %d began after %s at seq %d had returned", b.Kind, b.Seq, a.Kind, a.Seq)
+			}
+		}
+	}
+	return nil
 }
 
 // resolveUnknownOps gives each request with an unknown outcome its position in the log, which is the same on

@@ -119,6 +119,8 @@ func classifyTestResult(out string, err error) (verdict string, _ error) {
 		return "", errors.New("the test passes")
 	case find("[build failed]") >= 0, find("[setup failed]") >= 0:
 		return "", fmt.Errorf("the fault does not compile: %s", strings.Join(lines[:min(3, len(lines))], "; "))
+	case find("panic: test timed out") >= 0:
+		return "", errors.New("the test timed out")
 	case find("--- FAIL: ") >= 0:
 		if why := firstFailureMessage(lines); why != "" {
 			return strings.TrimSpace(strings.Split(lines[find("--- FAIL: ")], "(")[0]) + ": " + why, nil
@@ -135,7 +137,8 @@ func firstFailureMessage(lines []string) string {
 	for _, l := range lines {
 		_, message, ok := strings.Cut(l, "_test.go:")
 		_, message, _ = strings.Cut(message, ": ")
-		aside := strings.HasPrefix(message, "void: ") || strings.HasPrefix(message, "saved: ") || strings.Contains(message, " leader changes, ")
+		aside := strings.HasPrefix(message, "void: ") || strings.HasPrefix(message, "saved: ") || strings.Contains(message, " leader changes, ") ||
+			strings.Contains(message, " could not be judged ")
 		if ok && !aside {
 			return message[:min(100, len(message))]
 		}
