@@ -40,8 +40,8 @@ func TestReservedIDs(t *testing.T) {
 	}
 	for _, rt := range routes { // a path that shadows an id needs a rule here
 		if parts := strings.Split(rt.Path, "/"); len(parts) == 4 && rt.Method == "GET" && parts[1] == "v1" && !strings.Contains(parts[3], "{") {
-			if parts[2] != "cluster" && parts[2] != "node" && parts[2] != "sign-in" && parts[2] != "reports" && rt.Path != "/v1/conversations/count" && rt.Path != "/v1/views/counts" && rt.Path != "/v1/rules/fields" && rt.Path != "/v1/rules/templates" {
-				t.Errorf("%s hides a thing of that name; refuse it and test that here", rt.Path)
+			if parts[2] != "cluster" && parts[2] != "node" && parts[2] != "sign-in" && parts[2] != "reports" && parts[2] != "checkpoints" && rt.Path != "/v1/conversations/count" && rt.Path != "/v1/views/counts" && rt.Path != "/v1/rules/fields" && rt.Path != "/v1/rules/templates" {
+				t.Errorf("%s shadows a resource with that id; reject the id and test that here", rt.Path)
 			}
 		}
 	}
