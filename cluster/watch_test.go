@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"fmt"
+	"reflect"
 	"slices"
 	"sync"
 	"testing"
@@ -13,7 +14,10 @@ import (
 )
 
 // A seenRecord is the content seen under a record ID, and the node that showed it first.
-type seenRecord struct{ content, node string }
+type seenRecord struct {
+	record store.Record
+	node   string
+}
 
 // A recordWatcher follows the records of every node across restarts, as an event stream does.
 type recordWatcher struct {
@@ -46,19 +50,13 @@ func (o *recordWatcher) followNode(ctx context.Context, n *simNode) (ids []store
 
 // checkConsistent checks that a record ID has the same content on every node at all times.
 func (o *recordWatcher) checkConsistent(rec store.Record, node string) {
-	decision := rec.Decision
-	rec.Decision = nil
-	content := fmt.Sprintf("%+v", rec)
-	if decision != nil {
-		content += fmt.Sprintf("%+v", *decision)
-	}
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	first, known := o.seen[rec.ID]
 	if !known {
-		o.seen[rec.ID] = seenRecord{content, node}
-	} else if first.content != content {
-		o.t.Errorf("%s shows under %s\n%s\nand %s has shown\n%s", node, rec.ID, content, first.node, first.content)
+		o.seen[rec.ID] = seenRecord{rec, node}
+	} else if !reflect.DeepEqual(first.record, rec) {
+		o.t.Errorf("%s shows under %s\n%+v\nand %s has shown\n%+v", node, rec.ID, rec, first.node, first.record)
 	}
 }
 
