@@ -1,11 +1,11 @@
 import { defineConfig, type Plugin } from "vite";
 
-/** Lists the output files in src/shell/preload.ts. Translations and the large reader of workbooks are left out. */
+/** Lists the output files in src/shell/preload.ts. Translations are left out. */
 const listLazyFiles: Plugin = {
   name: "list-lazy-files",
   generateBundle(_, bundle) {
     const chunks = Object.values(bundle).filter((file) => file.type === "chunk");
-    const lazy = chunks.filter((chunk) => !chunk.isEntry && !/\/src\/texts\/|\/workbook\.ts$/.test(chunk.facadeModuleId ?? ""));
+    const lazy = chunks.filter((chunk) => !chunk.isEntry && !/\/src\/texts\//.test(chunk.facadeModuleId ?? ""));
     const holder = chunks.find((chunk) => chunk.code.includes("__LAZY_FILES__"));
     if (!holder) this.error("the placeholder of src/shell/preload.ts is not in the bundle");
     holder.code = holder.code.replace("__LAZY_FILES__", lazy.map((chunk) => chunk.fileName).join(" "));
