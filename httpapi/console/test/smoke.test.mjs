@@ -10,7 +10,7 @@ test("the console loads, shows a rotation and shows a new assignment", async () 
   const page = await openPage(browser, "about:blank");
   page.setDefaultTimeout(180_000); // the machine may be heavily loaded
   await page.goto(`${node.url}/#/now/sales`);
-  await page.getByRole("heading", { name: "Overview" }).waitFor();
+  await page.getByRole("heading", { name: "Sales", level: 1 }).waitFor();
 
   const { next } = await callApi(node, "GET", "/teams/sales/rotation");
   const { name } = await callApi(node, "GET", `/agents/${next[0]}`);
