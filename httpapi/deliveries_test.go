@@ -220,7 +220,7 @@ func TestContactWithoutPhoneNumber(t *testing.T) {
 	}
 }
 
-// TestDeliveryWithoutLeaderIsRetryable checks that the provider is told to retry, and that no message is lost.
+// TestDeliveryWithoutLeaderIsRetryable checks that the provider gets a retryable error, and that no message is lost.
 func TestDeliveryWithoutLeaderIsRetryable(t *testing.T) {
 	p := newConnectorFixture(t)
 	p.putConnector(t, "whatsapp", "")

@@ -58,7 +58,7 @@ func TestTwilioSignedURLBehindProxy(t *testing.T) {
 }
 
 // TestNodeWithoutKey checks that a node forwards a delivery that it cannot verify to another node. If no
-// node can verify it, the provider is told to retry.
+// node can verify it, the provider gets a retryable error.
 func TestNodeWithoutKey(t *testing.T) {
 	p := newConnectorFixture(t)
 	keys, err := keyring.Load(filepath.Join(t.TempDir(), "secrets.key"))

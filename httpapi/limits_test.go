@@ -273,7 +273,7 @@ func setUpTeamAndInbox(t testing.TB, h http.Handler) {
 }
 
 // TestConcurrentClaims checks that exactly one of many concurrent claims through different nodes succeeds,
-// and that the others are told who won.
+// and that the others' errors name the winner.
 func TestConcurrentClaims(t *testing.T) {
 	m := newFakeCluster(t)
 	nodes := []http.Handler{newHandler(t, m), newHandler(t, m), newHandler(t, m)}

@@ -9,7 +9,7 @@ import (
 )
 
 // TestPreviewsAreBounded checks that few previews run at once, because each copies the state, and that
-// excess requests are told to retry.
+// excess requests get a retryable error.
 func TestPreviewsAreBounded(t *testing.T) {
 	m := newFakeCluster(t)
 	h := newHandler(t, m)

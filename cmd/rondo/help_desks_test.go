@@ -103,7 +103,7 @@ func (d helpDeskCluster) awaitAssignees(id, rondoAssignee, deskAssignee string) 
 }
 
 // TestHelpDeskSync checks that assignments sync in both directions without echoing back, and that the
-// customer is told the assignee once.
+// customer is notified of the assignee once.
 func TestHelpDeskSync(t *testing.T) {
 	t.Parallel()
 	for kind := range deskKinds {

@@ -86,7 +86,7 @@ func resourceOf(r store.Revision) resource {
 
 // changedRevision returns the revision of the resource that a request changed or removed.
 func (r *historyReader) changedRevision(q request) (store.Revision, bool) {
-	rec := cmp.Or(q.findEvent(store.AgentRemoved, store.GroupRemoved, store.TeamRemoved), q.find(func(rec *store.Record) bool {
+	rec := cmp.Or(q.findEvent(store.AgentRemoved, store.GroupRemoved, store.TeamRemoved), q.findRecord(func(rec *store.Record) bool {
 		_, changed := ChangedResource(rec)
 		return changed
 	}))

@@ -6,7 +6,7 @@ import (
 )
 
 func (r *historyReader) readMessage(q request) {
-	rec := q.find(func(rec *store.Record) bool { return rec.MessageID != "" })
+	rec := q.findRecord(func(rec *store.Record) bool { return rec.MessageID != "" })
 	if rec == nil {
 		return
 	}

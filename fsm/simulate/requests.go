@@ -25,8 +25,8 @@ func (q request) subject() store.ConversationHandle {
 	return q.records[0].Conversation
 }
 
-// find returns the first record that matches, or nil.
-func (q request) find(matches func(*store.Record) bool) *store.Record {
+// findRecord returns the first record that matches, or nil.
+func (q request) findRecord(matches func(*store.Record) bool) *store.Record {
 	for i := range q.records {
 		if matches(&q.records[i]) {
 			return &q.records[i]
@@ -37,12 +37,12 @@ func (q request) find(matches func(*store.Record) bool) *store.Record {
 
 // findEvent returns the first record with one of the events, or nil.
 func (q request) findEvent(events ...store.EventType) *store.Record {
-	return q.find(func(rec *store.Record) bool { return slices.Contains(events, rec.Event) })
+	return q.findRecord(func(rec *store.Record) bool { return slices.Contains(events, rec.Event) })
 }
 
 // findOpening returns the first record of the conversation that the request opened, or nil.
 func (q request) findOpening() *store.Record {
-	return q.find(func(rec *store.Record) bool { return rec.Conversation != 0 && rec.Previous == 0 })
+	return q.findRecord(func(rec *store.Record) bool { return rec.Conversation != 0 && rec.Previous == 0 })
 }
 
 func (r *historyReader) addInput(q request, play func(*replay)) {
@@ -51,7 +51,7 @@ func (r *historyReader) addInput(q request, play func(*replay)) {
 
 // addRequestStep adds the step for a request about a conversation.
 func (r *historyReader) addRequestStep(q request, conversation store.ConversationHandle, s trackStep) {
-	if rec := q.find(func(rec *store.Record) bool { return rec.Conversation == conversation }); rec != nil && conversation != 0 {
+	if rec := q.findRecord(func(rec *store.Record) bool { return rec.Conversation == conversation }); rec != nil && conversation != 0 {
 		r.addStep(r.trackOf(rec), s, &q.records[0])
 	}
 }
@@ -153,7 +153,7 @@ func (r *historyReader) readStepOfEvent(q request) {
 }
 
 func (r *historyReader) readReassignment(q request) {
-	if rec := q.find(func(rec *store.Record) bool { return rec.Conversation == q.subject() }); rec != nil {
+	if rec := q.findRecord(func(rec *store.Record) bool { return rec.Conversation == q.subject() }); rec != nil {
 		r.addRequestStep(q, rec.Conversation, reassignmentStep(q.command, r.trackOf(rec).tenure.holder))
 	}
 }
@@ -197,7 +197,7 @@ func addressReassignment(command fsm.Command, id store.ConversationID, decision 
 
 func (r *historyReader) readCorrection(q request) {
 	_, isRefund := q.command.(fsm.RefundDecision)
-	if rec := q.find(func(rec *store.Record) bool {
+	if rec := q.findRecord(func(rec *store.Record) bool {
 		return isRefund && !rec.Refunds.IsZero() || !isRefund && !rec.Undoes.IsZero()
 	}); rec != nil {
 		r.addRequestStep(q, rec.Conversation, correctionStep(r.trackOf(rec), cmp.Or(rec.Undoes, rec.Refunds), isRefund))

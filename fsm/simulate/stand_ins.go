@@ -70,7 +70,7 @@ func (r *historyReader) readStandIns(rec *store.Record) {
 		if on := rule.Live.On; on.On == store.OnTagApplied && on.Tag != "" {
 			conversation.addTag(on.Tag)
 		}
-		satisfy(rule.Live.When, contact, conversation)
+		satisfyCondition(rule.Live.When, contact, conversation)
 	}
 }
 
@@ -106,13 +106,13 @@ func (c *conversationStandIn) tagStep(adds bool) trackStep {
 	}}
 }
 
-// satisfy gives stand-ins the values that a condition asks for by name.
-func satisfy(when *store.Condition, contact *contactStandIn, conversation *conversationStandIn) {
+// satisfyCondition gives stand-ins the values that a condition asks for by name.
+func satisfyCondition(when *store.Condition, contact *contactStandIn, conversation *conversationStandIn) {
 	if when == nil {
 		return
 	}
 	for _, part := range slices.Concat(when.All, when.Any[:min(len(when.Any), 1)]) {
-		satisfy(&part, contact, conversation)
+		satisfyCondition(&part, contact, conversation)
 	}
 	value := when.Value
 	if len(when.Values) > 0 {

@@ -72,12 +72,12 @@ func (r *replay) respondToWebhook(rec *store.Record) {
 	r.ScheduleAt(r.NowMs+a.delayMs, a.order, func() {
 		run, _ := r.State.Runs.Get(handle)
 		if step, waits := run.CurrentWebhookStep(r.State); waits {
-			r.tryApply(system, a.answer(run, step))
+			r.tryApply(system, a.toCommand(run, step))
 		}
 	})
 }
 
-func (a *webhookResponse) answer(run store.RuleRun, step store.WebhookStep) fsm.AnswerRun {
+func (a *webhookResponse) toCommand(run store.RuleRun, step store.WebhookStep) fsm.AnswerRun {
 	c := fsm.AnswerRun{WebhookTry: store.WebhookTry{Run: run.Handle, Call: run.Pending.FirstAttemptSeq, Try: run.Pending.Attempts}, OK: a.outcome == "answered"}
 	digits, hasStatus := strings.CutPrefix(a.outcome, "http_")
 	switch {

@@ -131,7 +131,7 @@ func wantAssignees(t *testing.T, c *testCluster, desk *chatwootFixture, inRondo 
 	})
 }
 
-// TestAssignmentsAreWritten also checks that the customer is told once who the assignee is.
+// TestAssignmentsAreWritten also checks that the customer is notified of the assignee once.
 func TestAssignmentsAreWritten(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -32,25 +32,25 @@ func (c *agentCounter) add(e *Event) {
 	case team == "":
 	case e.Type == "turn.refunded":
 		if turn, _ := ParseEventID(e.Data.Refunds); turn.Compare(c.first) >= 0 { // an earlier turn was never counted
-			c.row(team, e.Data.Agent).Turns--
+			c.countsFor(team, e.Data.Agent).Turns--
 		}
 	case e.Type == "offer.declined", e.Type == "offer.timed_out":
-		c.row(team, e.Data.Agent).Skipped["declined"]++
+		c.countsFor(team, e.Data.Agent).Skipped["declined"]++
 	case d == nil:
 	case d.ConsumedTurn || d.OfferedTo != "":
 		for _, skip := range d.Skipped {
-			c.row(team, skip.Agent).Skipped[skip.Reason]++
+			c.countsFor(team, skip.Agent).Skipped[skip.Reason]++
 		}
 		if d.ConsumedTurn {
-			c.row(team, d.Assignee).Turns++
+			c.countsFor(team, d.Assignee).Turns++
 		}
 	case d.Assignee == "" || d.Kind == "bot":
 	case d.Assignee != d.PreviousAssignee || d.Kind == "account_owner":
-		c.row(team, d.Assignee).WithoutTurn[d.Kind]++
+		c.countsFor(team, d.Assignee).WithoutTurn[d.Kind]++
 	}
 }
 
-func (c *agentCounter) row(team, agent string) *AgentCounts {
+func (c *agentCounter) countsFor(team, agent string) *AgentCounts {
 	key := [2]string{team, agent}
 	if c.rows[key] == nil {
 		c.rows[key] = &AgentCounts{Team: team, Agent: agent, Skipped: map[string]int{}, WithoutTurn: map[string]int{}}

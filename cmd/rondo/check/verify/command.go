@@ -81,7 +81,7 @@ func Command(defaults []string) *cobra.Command {
 			return err
 		}
 		report := v.Report(len(paths) == 0)
-		report.Signature = signatures.finish()
+		report.Signature = signatures.buildReport()
 		report.OK = report.OK && report.Signature.Status != SignatureInvalid
 		return printReport(o.Printer(cmd), report, strict)
 	}

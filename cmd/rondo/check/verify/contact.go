@@ -24,7 +24,7 @@ const (
 	ownerUnnamed // the change may have come before feature level 9
 )
 
-func (v *Verifier) contact(id string) *contact {
+func (v *Verifier) contactByID(id string) *contact {
 	c := v.contacts[id]
 	if c == nil {
 		c = new(contact)
@@ -53,7 +53,7 @@ func mayBeRenamed(contact string) bool { return strings.HasPrefix(contact, "eras
 func (v *Verifier) trackContact(e *Event) {
 	switch d := &e.Data; e.Type {
 	case "contact.changed", "contact.merged", "contact.erased":
-		c := v.contact(d.Contact)
+		c := v.contactByID(d.Contact)
 		switch c.owner, c.mergedInto = d.Owner, ""; {
 		case d.Owner != "", e.Type == "contact.erased":
 			c.ownerKnown = ownerStated
@@ -63,7 +63,7 @@ func (v *Verifier) trackContact(e *Event) {
 			c.ownerKnown = ownerUnnamed
 		}
 		if d.Merged != "" {
-			v.contact(d.Merged).mergedInto, c.mergedFrom = d.Contact, append(c.mergedFrom, d.Merged)
+			v.contactByID(d.Merged).mergedInto, c.mergedFrom = d.Contact, append(c.mergedFrom, d.Merged)
 		}
 	case "conversation.opened": // nothing is opened for a blocked contact
 		if c := v.contacts[d.Contact]; c != nil && c.ownerKnown == ownerOmitted && c.owner == "" {
@@ -75,7 +75,7 @@ func (v *Verifier) trackContact(e *Event) {
 // checkOwner checks a decision of the kind owner. Where no event states the owner, decisions must agree with each other.
 func (v *Verifier) checkOwner(e *Event) (mismatch string, given bool) {
 	d, id := e.Data.Decision, v.survivingContact(e.Data.Contact)
-	c := v.contact(id)
+	c := v.contactByID(id)
 	certain := c.ownerKnown == ownerStated || c.ownerKnown == ownerAsAtStart && v.foundedAt != 0 && !mayBeRenamed(id)
 	if !certain && c.ownerKnown == ownerOmitted {
 		v.markUncheckable(hiddenContact)

@@ -217,8 +217,8 @@ func (c *signatureCheck) checkKept() {
 	}
 }
 
-// finish returns the result. Call it once, after the last event.
-func (c *signatureCheck) finish() *SignatureReport {
+// buildReport returns the result. Call it once, after the last event.
+func (c *signatureCheck) buildReport() *SignatureReport {
 	r := &c.report
 	if len(c.kept) > 0 {
 		c.checkKept()

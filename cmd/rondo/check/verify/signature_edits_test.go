@@ -172,7 +172,7 @@ func TestNoRandomEditPasses(t *testing.T) {
 			}
 			check.add(e)
 		}
-		return check.finish().Status == SignatureValid
+		return check.buildReport().Status == SignatureValid
 	}
 	if !passes(lines) {
 		t.Fatal("the unchanged export fails")
