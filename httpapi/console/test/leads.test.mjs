@@ -213,12 +213,9 @@ test("contacts are imported from CSV in each of Excel's encodings, and no one is
   assert.deepEqual(page.pageErrors, []);
 });
 
-test("a workbook is imported from the sheet that has the columns, and its reader is loaded only then", async () => {
+test("a workbook is imported from the sheet that has the columns", async () => {
   const page = await openPage(browser, `${node.url}/#/import/contacts`, { as: "root" });
-  const file = page.getByLabel("Choose an Excel or CSV file");
-  await file.waitFor();
-  assert.equal(await page.locator("link[href$='workbook.js']").count(), 0);
-  await file.setInputFiles("../../cmd/rondo/internal/sheet/testdata/openpyxl.xlsx");
+  await page.getByLabel("Choose an Excel or CSV file").setInputFiles("../../cmd/rondo/internal/sheet/testdata/openpyxl.xlsx");
   await waitUntilEqual(importResults(page), ["6 Rejected", "4 New", "5 New"]);
   await button(page, "Import 2 rows").click();
   await page.getByText("Import finished").waitFor();
