@@ -5,7 +5,6 @@ import (
 	"embed"
 	"encoding/base64"
 	"net/http"
-	"regexp"
 	"strings"
 
 	"github.com/rondohq/rondo/httpapi/internal/access"
@@ -56,8 +55,9 @@ func pageAction(name string) rest.Action {
 // cspHashes returns the CSP hash sources for a page's script or style elements.
 func cspHashes(text, element string) string {
 	var list []string
-	for _, found := range regexp.MustCompile(`(?s)<`+element+`>(.*?)</`+element+`>`).FindAllStringSubmatch(text, -1) {
-		sum := sha256.Sum256([]byte(found[1]))
+	for _, after := range strings.Split(text, "<"+element+">")[1:] {
+		content, _, _ := strings.Cut(after, "</"+element+">")
+		sum := sha256.Sum256([]byte(content))
 		list = append(list, "'sha256-"+base64.StdEncoding.EncodeToString(sum[:])+"'")
 	}
 	return strings.Join(list, " ")

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -30,8 +31,10 @@ var placeholders = map[string]string{
 	"convs":  `(nothing|\d+(?:(?:, | and |, and )\d+)*)`, // numbers of conversations
 }
 
-// stepDefinitions is the whole grammar.
-var stepDefinitions = compileSteps(slices.Concat(givenSteps, capacitySteps, offerSteps, whenSteps, contactSteps, conversationSteps, thenSteps, queueSteps, notificationSteps, ruleSteps))
+// stepDefinitions returns the whole grammar. It is compiled on first use, so that other commands start faster.
+var stepDefinitions = sync.OnceValue(func() []*stepDefinition {
+	return compileSteps(slices.Concat(givenSteps, capacitySteps, offerSteps, whenSteps, contactSteps, conversationSteps, thenSteps, queueSteps, notificationSteps, ruleSteps))
+})
 
 func compileSteps(list []stepDefinition) []*stepDefinition {
 	var all []*stepDefinition
@@ -64,7 +67,7 @@ func matchStep(text string) (*stepDefinition, []string, error) {
 	}
 	var found *stepDefinition
 	var args []string
-	for _, r := range stepDefinitions {
+	for _, r := range stepDefinitions() {
 		m := r.compiled.FindStringSubmatch(text)
 		switch {
 		case m == nil:

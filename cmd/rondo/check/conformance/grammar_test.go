@@ -53,7 +53,7 @@ func TestEveryStepDefinitionIsUsed(t *testing.T) {
 			used[s.definition.pattern] = true
 		}
 	}
-	for _, r := range stepDefinitions {
+	for _, r := range stepDefinitions() {
 		if !used[r.pattern] {
 			t.Errorf("no case has a line like %q", r.pattern)
 		}
