@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
@@ -211,7 +212,16 @@ func TestNodeStatusesAgree(t *testing.T) {
 // TestRejectedAnnouncementIsRetried checks that an announcement without addresses is retried with backoff.
 func TestRejectedAnnouncementIsRetried(t *testing.T) {
 	skipIfShort(t)
-	withCluster(t, 47, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+		defer cancel()
+		w := newStoppedCluster(t, 3, 47)
+		defer w.close()
+		w.timing = idleTiming
+		for _, n := range w.nodes {
+			w.boot(n)
+		}
+		leader := w.awaitLeader(ctx)
 		bad := leader.group().overview.announcer
 		tasks := newTaskGroup()
 		a := &announcer{self: fsm.AnnounceNode{ID: "n9"}, proposer: bad.proposer, machine: bad.machine, leader: bad.leader, logger: bad.logger}

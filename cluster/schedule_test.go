@@ -13,14 +13,14 @@ import (
 )
 
 const (
-	transitionIntervalMs = 60_000
+	transitionIntervalMs = 12_000
 	transitionCount      = 15
 )
 
 // transitionCycle is the schedule's cycle: closed, open with the early shift, open with the late shift.
 var transitionCycle = []uint32{0, 0b011, 0b101}
 
-// horizonFrom returns a horizon with one transition per minute.
+// horizonFrom returns a horizon with transitionCount transitions at equal intervals.
 func horizonFrom(ms int64) store.ScheduleHorizon {
 	ahead := store.ScheduleHorizon{Zones: "test", FromMs: ms, UntilMs: ms + 24*3600*1000, On: transitionCycle[0]}
 	for i := range transitionCount {
@@ -29,7 +29,7 @@ func horizonFrom(ms int64) store.ScheduleHorizon {
 	return ahead
 }
 
-// TestScheduleTransitionsAcrossFailovers runs a schedule with a transition every minute. Around each one, the
+// TestScheduleTransitionsAcrossFailovers runs a schedule with a transition every 12 seconds. Around each one, the
 // leader is partitioned, crashes or continues. Each transition must be recorded once, in order, with its due
 // time, by an entry no older than that time, and ahead of anything that arrived later. Conversations that
 // arrive while the schedule is closed must wait for the next transition, whichever node leads then.

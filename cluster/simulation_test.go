@@ -97,6 +97,9 @@ func newTestCluster(t *testing.T, size int, seed uint64) *testCluster {
 	return w
 }
 
+// idleTiming is for tests that wait for minutes, whose cost would otherwise be mostly heartbeats.
+var idleTiming = RaftTimeouts{Heartbeat: 3 * time.Second, Election: 3 * time.Second, Lease: 3 * time.Second, Commit: 500 * time.Millisecond}
+
 // newStoppedCluster creates the machines without starting them.
 func newStoppedCluster(t *testing.T, size int, seed uint64) *testCluster {
 	t.Helper()

@@ -21,7 +21,7 @@ func withOldReleaseCluster(t *testing.T, downgradeWindow time.Duration, f func(c
 		defer cancel()
 		w := newStoppedCluster(t, 3, 91)
 		defer w.close()
-		w.downgradeWindow = downgradeWindow
+		w.downgradeWindow, w.timing = downgradeWindow, idleTiming
 		for _, n := range w.nodes {
 			n.release = store.FirstFeatureLevel
 			w.boot(n)
