@@ -3,13 +3,16 @@ import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, afterEach, beforeEach } from "node:test";
 import { setTimeout } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import { chromium } from "playwright-core";
+
+// An import would first scan the whole package for its exports, which takes half a second in each test file.
+const { chromium } = createRequire(import.meta.url)("playwright-core");
 
 const repository = new URL("../../..", import.meta.url);
 
@@ -116,7 +119,8 @@ export async function eventually(read, expected) {
  */
 export async function startBrowser(...flags) {
   const sandbox = process.getuid?.() === 0 ? ["--no-sandbox"] : [];
-  const args = [...sandbox, "--disable-gpu", ...flags];
+  const fewerProcesses = ["--in-process-gpu", "--enable-features=NetworkServiceInProcess2"]; // saves a tenth of the CPU time
+  const args = [...sandbox, "--disable-gpu", ...fewerProcesses, ...flags];
   // The headless shell is the same engine without the browser's own interface, and needs 40 % less CPU.
   const executablePath = process.env.CHROMIUM ?? ["/usr/bin/chromium-headless-shell", "/usr/bin/chromium"].find(existsSync);
   const browser = await chromium.launch({ executablePath, args });
