@@ -14,7 +14,7 @@ import (
 	"testing"
 )
 
-// rondoBinary is the path of the binary under test.
+// rondoBinary is the path of the binary under test. It is built here, unless RONDO_TEST_BINARY names one.
 var rondoBinary string
 
 // raceExitImmediately stops the race detector from sleeping at exit.
@@ -38,14 +38,12 @@ func buildAndRunTests(m *testing.M) (code int, err error) {
 		return 1, fmt.Errorf("make a directory for the binary: %w", err)
 	}
 	defer os.RemoveAll(dir)
-	rondoBinary = filepath.Join(dir, "rondo")
-	args := []string{"build", "-buildvcs=false", "-o", rondoBinary}
-	if raceDetector {
-		args = append(args, "-race")
-	}
-	build := exec.Command("go", append(args, ".")...)
-	if out, err := build.CombinedOutput(); err != nil {
-		return 1, fmt.Errorf("build the binary under test: %w\n%s", err, out)
+	if rondoBinary = os.Getenv("RONDO_TEST_BINARY"); rondoBinary == "" {
+		rondoBinary = filepath.Join(dir, "rondo")
+		build := exec.Command("go", "build", "-buildvcs=false", fmt.Sprintf("-race=%t", raceDetector), "-o", rondoBinary, ".")
+		if out, err := build.CombinedOutput(); err != nil {
+			return 1, fmt.Errorf("build the binary under test: %w\n%s", err, out)
+		}
 	}
 	// The race detector waits a second at the end of each process, and there are hundreds.
 	if err := os.Setenv("GORACE", raceExitImmediately); err != nil {
