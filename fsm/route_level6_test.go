@@ -195,6 +195,16 @@ func TestQueuedWorkFollowsNewOwner(t *testing.T) {
 	requireChangedAtLevel6(t, "lead", setup+inboxTranscriptLine("t", "t", `,"set_owner":"first_assignee"`)+openTranscriptLine("c1", "t", 0)+lead+rest, "c1:b lead:b c2:a", "c1:a lead:a c2:b")
 }
 
+// A rule's override sees at once that an agent's offer has ended. The agent's queues must still be served first.
+func TestRequeuedOverrideStaysBehindTheQueue(t *testing.T) {
+	const offers = `,"rotation":{"offer_seconds":30}`
+	setup := givenThree + teamTranscriptLine("t", "a", offers) + teamTranscriptLine("u", "a", offers) +
+		`! r {"on":{"on":"conversation_opened","inbox":"t"},"steps":[{"assign":{"team":"t","fewer_than":5}}]}` + "\n" + openTranscriptLine("c1", "t", 0)
+	requeue := conversationCommandLine("conversation.requeue", "c1")
+	requireChangedAtLevel6(t, "same team", setup+openTranscriptLine("c2", "t", 1)+requeue, "c1:a c2:waiting", "c1:waiting c2:a")
+	requireChangedAtLevel6(t, "other team", setup+openTranscriptLine("c2", "u", 1)+requeue, "c1:a c2:waiting", "c1:waiting c2:a")
+}
+
 func TestReassignSettingCannotBeBypassed(t *testing.T) {
 	setup := func(settings string) string {
 		return givenThree + teamTranscriptLine("t", "ac", settings) + inboxTranscriptLine("t", "t", `,"reassign":"supervisors","set_owner":"first_assignee"`) + openTranscriptLine("c1", "t", 0)
