@@ -2,8 +2,11 @@ package httpapi
 
 import (
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
+	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/events"
 )
@@ -28,4 +31,31 @@ func TestOnlyFollowedEventsArePrerendered(t *testing.T) {
 	want(0, 2, 4)
 	feed.Leave(second, 2)
 	want(2)
+}
+
+// A stalledFeedCluster does not tell the event feed about changes until resume is closed.
+type stalledFeedCluster struct {
+	*fakeCluster
+	resume chan struct{}
+}
+
+func (c stalledFeedCluster) Changed() <-chan struct{} { return c.resume }
+
+// TestStreamOpenedAfterErasureHidesErasedData opens a stream while the feed still has the state from before an erasure.
+func TestStreamOpenedAfterErasureHidesErasedData(t *testing.T) {
+	const reason = "asked for by Ann"
+	c := stalledFeedCluster{newFakeCluster(t), make(chan struct{})}
+	setUpInboxWithTeam(t, c.fakeCluster)
+	c.mustApply(t, openCommand("c1"), fsm.AssignConversation{Conversation: "c1", Agent: "uk", Reason: reason})
+	url, last := startEventServer(t, c, EventOptions{}).URL+"/v1/events?after=0", c.newestEventID()
+	before := openStream(t, url)
+	if before.readUntil(last); !strings.Contains(before.raw.String(), reason) {
+		t.Fatalf("void: the events have nothing to erase: %s", &before.raw)
+	}
+	c.mustApply(t, fsm.EraseContact{Contact: "ann"})
+	after := openStream(t, url)
+	time.AfterFunc(100*time.Millisecond, func() { close(c.resume) })
+	if after.readUntil(last); strings.Contains(after.raw.String(), reason) {
+		t.Errorf("the stream shows erased data: %s", &after.raw)
+	}
 }

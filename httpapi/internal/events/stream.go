@@ -151,6 +151,7 @@ type eventStream struct {
 	filter       eventFilter
 	position     store.RecordID // last record scanned
 	sentUpTo     store.RecordID // last id sent
+	newestAtOpen store.RecordID // the newest record when the stream was opened
 	pendingReset *streamReset   // reset to send first, or nil
 	signer       note.Signer    // nil: events are not signed
 	lastSigned   store.RecordID
@@ -189,16 +190,16 @@ func (e *eventServer) begin(w http.ResponseWriter, r *http.Request, rt *rest.Rou
 	if err != nil {
 		return nil, err
 	}
-	s := &eventStream{events: e, route: rt, by: by, filter: filter, position: after}
+	s := &eventStream{events: e, route: rt, by: by, filter: filter, position: after, newestAtOpen: v.Records.NewestRecordID()}
 	if s.signer, err = signerForStream(ctx, e.api, v, by, q); err != nil {
 		return nil, err
 	}
 	switch {
 	case !given:
-		s.position = v.Records.NewestRecordID()
+		s.position = s.newestAtOpen
 	case after.Index > v.Index:
 		s.pendingReset = resetForUnknownID(v, after)
-		s.position = v.Records.NewestRecordID()
+		s.position = s.newestAtOpen
 	}
 	s.writer = newEventWriter(w, r, v.Index, e.options.Timeout)
 	return s, nil
@@ -338,6 +339,9 @@ func (s *eventStream) heartbeat() {
 // bufferEvents buffers the events that the client has not seen, up to one write's worth, and reports
 // whether it has caught up.
 func (s *eventStream) bufferEvents(n *EventBatch, to streamViewer) (done bool) {
+	if n.last.Compare(s.newestAtOpen) < 0 {
+		return true // wait for the next poll: this view may predate an erasure that the client knows of
+	}
 	if s.position == n.after && n.events != nil {
 		for event := range n.candidatesFor(&s.filter) {
 			s.send(to, event)
