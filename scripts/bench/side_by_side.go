@@ -11,12 +11,39 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/httpapi/client"
+	"github.com/rondohq/rondo/scripts/released"
 )
 
-// benchSigning compares a cluster that signs its history with one that does not. The two run side
-// by side and take turns.
+// A clusterVariant is one of two clusters that are compared.
+type clusterVariant struct {
+	name    string
+	install func(ctx context.Context, dir string) error // puts the binary into dir
+	signs   bool
+}
+
+// benchSigning compares a cluster that signs its history with one that does not.
 func benchSigning(ctx context.Context, arguments []string) error {
-	flags := flag.NewFlagSet("signing", flag.ExitOnError)
+	return benchSideBySide(ctx, "signing", arguments, clusterVariant{"signed", installCurrent, true}, clusterVariant{"unsigned", installCurrent, false})
+}
+
+// benchRelease compares the working tree with the newest release.
+func benchRelease(ctx context.Context, arguments []string) error {
+	return benchSideBySide(ctx, "release", arguments, clusterVariant{"now", installCurrent, false}, clusterVariant{released.Newest().Name(), installNewestRelease, false})
+}
+
+func installCurrent(ctx context.Context, dir string) error { return buildRondo(ctx, dir) }
+
+func installNewestRelease(_ context.Context, dir string) error {
+	binary, err := released.Build(".", released.Newest())
+	if err != nil {
+		return err
+	}
+	return os.Symlink(binary, filepath.Join(dir, "rondo"))
+}
+
+// benchSideBySide runs a cluster of each variant. They take turns, and both stay up throughout.
+func benchSideBySide(ctx context.Context, command string, arguments []string, variants ...clusterVariant) error {
+	flags := flag.NewFlagSet(command, flag.ExitOnError)
 	length := flags.Duration("round", 3*time.Second, "duration of each round")
 	rounds := flags.Int("rounds", 15, "number of rounds; the median is reported")
 	base := flags.Int("port-base", 14600, "first of 100 ports")
@@ -26,30 +53,30 @@ func benchSigning(ctx context.Context, arguments []string) error {
 	if err := validateRounds(*rounds, *length); err != nil {
 		return err
 	}
-	dir, err := os.MkdirTemp("", "rondo-bench-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(dir)
-	if err := buildRondo(ctx, dir); err != nil {
-		return err
-	}
-	var products []*signingProduct
+	var products []*variantProduct
 	var all []namedProduct
-	for i, name := range []string{"signed", "unsigned"} {
-		c, err := startBuiltCluster(ctx, dir, *base+50*i, agents, "--data", filepath.Join(dir, name))
+	for i, v := range variants {
+		dir, err := os.MkdirTemp("", "rondo-bench-")
 		if err != nil {
-			return fmt.Errorf("%s: %w", name, err)
+			return err
+		}
+		defer os.RemoveAll(dir)
+		if err := v.install(ctx, dir); err != nil {
+			return err
+		}
+		c, err := startBuiltCluster(ctx, dir, *base+50*i, agents)
+		if err != nil {
+			return fmt.Errorf("%s: %w", v.name, err)
 		}
 		defer c.stop()
-		p := &signingProduct{rondoProduct: &rondoProduct{devCluster: c, through: "leader"}, signs: i == 0}
+		p := &variantProduct{rondoProduct: &rondoProduct{devCluster: c, through: "leader"}, signs: v.signs}
 		if p.heapBefore, err = liveHeap(ctx, c.servers); err != nil {
 			return err
 		}
-		products, all = append(products, p), append(all, namedProduct{p, name, majority})
+		products, all = append(products, p), append(all, namedProduct{p, v.name, majority})
 	}
 	fmt.Printf("%s; load average: %s\n", describeMachine(), loadAverage())
-	fmt.Printf("medians of %d alternating rounds of %s; Rondo / this is the signed throughput divided by that of the line\n\n", *rounds, *length)
+	fmt.Printf("medians of %d alternating rounds of %s; Rondo / this is the throughput of the first line divided by that of this one\n\n", *rounds, *length)
 	found, err := alternateRounds(ctx, compareOptions{roundDurations: roundDurations{*length / 6, *length}, connections: []int{64}, rounds: *rounds}, all)
 	if err != nil {
 		return err
@@ -68,8 +95,8 @@ func benchSigning(ctx context.Context, arguments []string) error {
 	return nil
 }
 
-// A signingProduct ends each round with a checkpoint, so that the round pays for hashing all of its events.
-type signingProduct struct {
+// A variantProduct that signs ends each round with a checkpoint, so that the round pays for hashing all of its events.
+type variantProduct struct {
 	*rondoProduct
 	signs bool // otherwise the round ends with a plain read, which shows the cost of measuring
 
@@ -78,7 +105,7 @@ type signingProduct struct {
 	closingCPU time.Duration
 }
 
-func (p *signingProduct) runRound(ctx context.Context, n int, t roundDurations) (roundResult, error) {
+func (p *variantProduct) runRound(ctx context.Context, n int, t roundDurations) (roundResult, error) {
 	r, err := p.rondoProduct.runRound(ctx, n, t)
 	if err != nil {
 		return r, err
