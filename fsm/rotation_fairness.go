@@ -124,13 +124,18 @@ func (tx *Tx) addQuotaNotes(d *store.Decision, c *store.Conversation) {
 	}
 	team, _ := tx.Teams.Get(c.Assignment.Team)
 	evens := team.Rotation.Strategy == store.FewestGiven
-	if evens && len(c.FormerAssignees) < store.MaxMembers {
-		c.FormerAssignees = withAgent(c.FormerAssignees, d.PreviousAssignee)
+	var former []store.AgentHandle
+	if c.FormerAssignees != nil {
+		former = *c.FormerAssignees
+	}
+	if evens && d.PreviousAssignee != 0 && len(former) < store.MaxMembers {
+		former = withAgent(former, d.PreviousAssignee)
+		c.FormerAssignees = new(former)
 	}
 	if _, member := tx.Members.Lookup(team.Handle, d.Assignee); !member {
 		return
 	}
-	if evens && team.Rotation.Totals.CountsDecision(d) && (slices.Contains(c.FormerAssignees, d.Assignee) || !d.IsAutomatic() && tx.isCalledByPeerOf(team, d.Assignee)) {
+	if evens && team.Rotation.Totals.CountsDecision(d) && (slices.Contains(former, d.Assignee) || !d.IsAutomatic() && tx.isCalledByPeerOf(team, d.Assignee)) {
 		d.Notes = append(d.Notes, store.NotInTotal)
 	}
 	if agent, _ := tx.Agents.Get(d.Assignee); agent.Limits.BindsManual && team.Rate.LimitFor(d.Assignee) > 0 && tx.isClaimOrSelfAssignment(d) {

@@ -1641,12 +1641,14 @@ func writeConversation(w *CodeWriter, v *Conversation) {
 		w.Field(101)
 		WriteNumber(w, &v.AwaitsAccount)
 	}
-	if len(v.FormerAssignees) > 0 {
+	if v.FormerAssignees != nil {
 		fields++
 		w.Field(170)
-		WriteLength(w, v.FormerAssignees)
-		for i := range v.FormerAssignees {
-			WriteNumber(w, &v.FormerAssignees[i])
+		if WriteNull(w, v.FormerAssignees == nil) {
+			WriteLength(w, (*v.FormerAssignees))
+			for i := range *v.FormerAssignees {
+				WriteNumber(w, &(*v.FormerAssignees)[i])
+			}
 		}
 	}
 	w.End(at, fields)
@@ -1753,9 +1755,11 @@ func readConversation(r *CodeReader, v *Conversation) {
 		case 101:
 			ReadNumber(r, &v.AwaitsAccount)
 		case 170:
-			ReadLength(r, &v.FormerAssignees)
-			for i := range v.FormerAssignees {
-				ReadNumber(r, &v.FormerAssignees[i])
+			if ReadPointer(r, &v.FormerAssignees) {
+				ReadLength(r, &(*v.FormerAssignees))
+				for i := range *v.FormerAssignees {
+					ReadNumber(r, &(*v.FormerAssignees)[i])
+				}
 			}
 		default:
 			r.OK = false

@@ -12,8 +12,8 @@ import (
 type Conversation struct {
 	Handle        ConversationHandle `cbor:"1,keyasint"`
 	ID            ConversationID     `cbor:"2,keyasint"`
-	Inbox         InboxHandle        `cbor:"3,keyasint"`
 	Contact       ContactHandle      `cbor:"4,keyasint"`
+	Inbox         InboxHandle        `cbor:"3,keyasint"`
 	Direction     Direction          `cbor:"5,keyasint"`
 	Status        ConversationStatus `cbor:"6,keyasint"`
 	Priority      uint8              `cbor:"7,keyasint,omitempty"` // 0 to MaxPriority: higher is served first
@@ -56,7 +56,7 @@ type Conversation struct {
 	Relaxation    *Relaxation `cbor:"100,keyasint,omitempty" since:"8"` // nil unless its skills relax; copy on write
 	AwaitsAccount InboxHandle `cbor:"101,keyasint,omitempty" since:"8"` // the inbox under whose setting its account had no owner, or one to wait for; see tryAccountOwnerForQueued
 
-	FormerAssignees []AgentHandle `cbor:"170,keyasint,omitempty" since:"10"` // under fewest_given: who has had it, sorted; copy on write
+	FormerAssignees *[]AgentHandle `cbor:"170,keyasint,omitempty" since:"10"` // under fewest_given: who has had it, sorted; copy on write; a pointer saves memory
 }
 
 // A MessageStats holds metadata about a conversation's messages, never their text.
@@ -73,6 +73,10 @@ type MessageStats struct {
 
 // An Assignment is a conversation's assignment state and when that began.
 type Assignment struct {
+	// Individual is set if a person assigned or unassigned this specific conversation. A change
+	// of the contact's owner then leaves it alone.
+	Individual bool `cbor:"23,keyasint,omitempty"`
+
 	State       AssignmentState `cbor:"1,keyasint"`
 	Cause       AssignmentCause `cbor:"2,keyasint,omitempty"`
 	SinceMs     int64           `cbor:"3,keyasint"`
@@ -82,10 +86,6 @@ type Assignment struct {
 	ReservedFor AgentHandle     `cbor:"17,keyasint,omitempty"` // the owner that it is held for
 	Offered     AgentHandle     `cbor:"32,keyasint,omitempty"` // recipient of the open offer
 	NextLapMs   int64           `cbor:"33,keyasint,omitempty"` // while waiting: when the next lap of offers starts
-
-	// Individual is set if a person assigned or unassigned this specific conversation. A change
-	// of the contact's owner then leaves it alone.
-	Individual bool `cbor:"23,keyasint,omitempty"`
 
 	// Company holds the traits of the contact's company while the conversation is reserved for an
 	// agent who may own it, so that a change to an account finds the reservations that it affects.

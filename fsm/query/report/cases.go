@@ -58,6 +58,8 @@ type supportCase struct {
 	handle      store.ConversationHandle
 	arrivedMs   int64
 	inbox       store.InboxHandle // of arrival; 0: a lead
+	assignee    store.AgentHandle // the person who has it, or had it when it was closed
+	assigneeMs  int64             // when assignee last changed
 	formerTeams []teamStay        // the teams that had it before, in time order
 	current     inboxTeam         // the current inbox and team
 	waited      interval          // until the first assignment
@@ -66,14 +68,12 @@ type supportCase struct {
 
 	slaEventMs int64    // of its first service level event; 0: none
 	abandoned  interval // the wait that its latest close ended, if the customer left
+	closedMs   int64    // of the close that a reopening without a message undid
+	laterWait  int      // number of the open wait for a later reply; 0: none
 
-	assignee   store.AgentHandle // the person who has it, or had it when it was closed
-	assigneeMs int64             // when assignee last changed
-	pending    bool              // assigned to a bot, or awaiting handoff
-	keptOpen   bool              // a lead that its assignee answers by working it, not by getting it
-	laterWait  int               // number of the open wait for a later reply; 0: none
-	returning  bool              // the case began when the customer wrote after a close
-	closedMs   int64             // of the close that a reopening without a message undid
+	pending   bool // assigned to a bot, or awaiting handoff
+	keptOpen  bool // a lead that its assignee answers by working it, not by getting it
+	returning bool // the case began when the customer wrote after a close
 }
 
 // A laterReplyWait is a wait for a reply after the first.
