@@ -59,9 +59,9 @@ var commandsNotStressed = map[string]string{
 	"term.begin": "once, at the beginning", "agent.presence_plan_delete": "plans are not drawn", "checkpoint.begin": "of the cluster", "checkpoint.report": "of the cluster",
 	"semantics.raise": "of the cluster", "node.announce": "of the cluster", "node.forget": "of the cluster", "presence.renew": "leases are not drawn",
 	"regions.prefer": "of the cluster", "retention.put": "once, at the beginning", "history.key_put": "of the cluster", "history.checkpoint_put": "of the cluster",
-	"account.put": "TestOracle draws them", "account.delete": "TestOracle draws them", "account_settings.put": "TestOracle draws them",
+	"account.put": skipReasonAccounts, "account.delete": skipReasonAccounts, "account_settings.put": skipReasonAccounts,
 	"report_settings.put": "does not affect routing", "hosts.put": "does not affect routing", "node_settings.note": "of the cluster",
-	"numbering.put": "no number is read in a storm", "addresses.read": "of the cluster",
+	"numbering.put": "no random command has a phone number", "addresses.read": "of the cluster",
 	"webhook.put": skipReasonWebhooks, "webhook.exchange": skipReasonWebhooks, "webhook.delete": skipReasonWebhooks, "webhook.resend": skipReasonWebhooks, "webhook.drop": skipReasonWebhooks, "webhook.test": skipReasonWebhooks, "webhook.report": skipReasonWebhooks,
 	"join_token.create": skipReasonTokens, "join_token.revoke": skipReasonTokens, "join_token.use": skipReasonTokens,
 	"access.start": skipReasonTokens, "access.stop": skipReasonTokens, "token.put": skipReasonTokens, "token.exchange": skipReasonTokens, "token.delete": skipReasonTokens, "token.note": skipReasonTokens,
@@ -78,8 +78,9 @@ var commandsNotStressed = map[string]string{
 }
 
 const (
+	skipReasonAccounts   = "the tests of cmd/rondo/check/verify draw them"
 	skipReasonConnectors = "a connector changes nothing by itself"
-	skipReasonTokens     = "nobody shows a token in a storm"
+	skipReasonTokens     = "no random command uses a token"
 	skipReasonWebhooks   = "webhooks change nothing else"
 )
 

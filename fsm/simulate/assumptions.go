@@ -63,7 +63,7 @@ func (l *assumptionList) addAboutPeople(h *History, model Model, n replayDeviati
 	l.add(true, "work", "Accepting, replying and closing take as long after the assignment as they really did, regardless of the assignee and their workload.")
 	l.add(model.FixedClosing, "fixed_closing", "As an exception, conversations close when they really did, however late they were assigned.")
 	l.add(h.hasManualDecisions, "manual", "Transfers are repeated. Claims, manual assignments and requeues are repeated if the conversation has the same assignee.")
-	l.add(n.answeredOffers > 0, "offer_responses", "An offer is accepted, declined or missed as the conversation's real offer was, whoever gets it.")
+	l.add(n.answeredOffers > 0, "offer_responses", "An offer is accepted, declined or missed as the conversation's real offer was, even if it goes to another agent.")
 	switch {
 	case n.assumedOffers == 0:
 	case h.behavior.acceptFitted:

@@ -51,36 +51,36 @@ func revisionAt(s *store.State, resource store.ResourceRef, seq uint64, orOldest
 	return kept[0], orOldest || (resource.Kind == store.ResourceRule || resource.Kind == store.ResourceAccount) && len(kept) == store.MaxRevisions
 }
 
-// A resource is what all configuration rows have in common.
-type resource struct {
+// A configurationRow is what all configuration rows have in common.
+type configurationRow struct {
 	id      string
 	removed bool
 	remove  fsm.Command
 }
 
-func resourceOf(r store.Revision) resource {
+func resourceOf(r store.Revision) configurationRow {
 	switch r.Kind {
 	case store.ResourceAgent:
 		row, _ := store.DecodeRevisionRow[store.Agent](r)
-		return resource{string(row.ID), row.Removed, fsm.DeleteAgent{ID: row.ID}}
+		return configurationRow{string(row.ID), row.Removed, fsm.DeleteAgent{ID: row.ID}}
 	case store.ResourceGroup:
 		row, _ := store.DecodeRevisionRow[store.Group](r)
-		return resource{string(row.ID), row.Removed, fsm.DeleteGroup{ID: row.ID}}
+		return configurationRow{string(row.ID), row.Removed, fsm.DeleteGroup{ID: row.ID}}
 	case store.ResourceTeam:
 		row, _ := store.DecodeRevisionRow[store.Team](r)
-		return resource{string(row.ID), row.Removed, fsm.DeleteTeam{ID: row.ID}}
+		return configurationRow{string(row.ID), row.Removed, fsm.DeleteTeam{ID: row.ID}}
 	case store.ResourceInbox:
 		row, _ := store.DecodeRevisionRow[store.Inbox](r)
-		return resource{string(row.ID), row.Removed, fsm.DeleteInbox{Inbox: row.ID}}
+		return configurationRow{string(row.ID), row.Removed, fsm.DeleteInbox{Inbox: row.ID}}
 	case store.ResourceAccount:
 		row, _ := store.DecodeRevisionRow[store.Account](r)
-		return resource{string(row.ID), row.Removed, fsm.DeleteAccount{ID: row.ID}}
+		return configurationRow{string(row.ID), row.Removed, fsm.DeleteAccount{ID: row.ID}}
 	case store.ResourceSchedule:
 		row, _ := store.DecodeRevisionRow[store.Schedule](r)
-		return resource{string(row.ID), row.Removed, fsm.DeleteSchedule{ID: row.ID}}
+		return configurationRow{string(row.ID), row.Removed, fsm.DeleteSchedule{ID: row.ID}}
 	default:
 		row, _ := store.DecodeRevisionRow[store.Rule](r)
-		return resource{string(row.ID), row.Removed, fsm.DeleteRule{ID: row.ID}}
+		return configurationRow{string(row.ID), row.Removed, fsm.DeleteRule{ID: row.ID}}
 	}
 }
 

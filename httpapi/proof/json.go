@@ -39,22 +39,22 @@ func AppendCanonical(to, text []byte) ([]byte, error) {
 	if !json.Valid(text) {
 		return to, errors.New("the text is not valid JSON")
 	}
-	p := parser{text}
+	p := jsonParser{text}
 	return p.readValue().appendTo(to), nil
 }
 
-// A parser reads text that is known to be valid JSON.
-type parser struct{ rest []byte }
+// A jsonParser reads text that is known to be valid JSON.
+type jsonParser struct{ rest []byte }
 
 // skipSeparators moves to the next value or closing bracket, and returns its first byte.
-func (p *parser) skipSeparators() byte {
+func (p *jsonParser) skipSeparators() byte {
 	for p.rest[0] <= ' ' || p.rest[0] == ',' || p.rest[0] == ':' {
 		p.rest = p.rest[1:]
 	}
 	return p.rest[0]
 }
 
-func (p *parser) readValue() jsonValue {
+func (p *jsonParser) readValue() jsonValue {
 	switch kind := p.skipSeparators(); kind {
 	case '{', '[':
 		return p.readMembers(kind)
@@ -74,7 +74,7 @@ func (p *parser) readValue() jsonValue {
 	return v
 }
 
-func (p *parser) readMembers(kind byte) jsonValue {
+func (p *jsonParser) readMembers(kind byte) jsonValue {
 	v := jsonValue{kind: kind}
 	for p.rest = p.rest[1:]; p.skipSeparators() != closingBracket(kind); {
 		var name string
@@ -90,7 +90,7 @@ func (p *parser) readMembers(kind byte) jsonValue {
 	return v
 }
 
-func (p *parser) readQuoted() []byte {
+func (p *jsonParser) readQuoted() []byte {
 	end := 1
 	for ; p.rest[end] != '"'; end++ {
 		if p.rest[end] == '\\' {

@@ -5,30 +5,30 @@ package verify
 // through the events. Which contacts are colleagues depends on addresses and fields, which events
 // omit, and is taken as given.
 
-// A resource is a contact, saved account, agent, team, inbox or group.
-type resource struct{ kind, id string }
+// A resourceRef is a contact, saved account, agent, team, inbox or group.
+type resourceRef struct{ kind, id string }
 
 // trackOwnership follows an event that can change an owner. Events before feature level 9 name no
 // owner, and so leave all of them unknown.
 func (v *Verifier) trackOwnership(e *Event) {
-	set := func(owned resource, owner string) {
+	set := func(owned resourceRef, owner string) {
 		if _, known := v.owners[owned]; known || owner != "" {
 			v.owners[owned] = owner
 		}
 	}
 	switch d := &e.Data; e.Type {
 	case "contact.merged":
-		set(resource{"contact", d.Merged}, "")
-		set(resource{"contact", d.Contact}, d.Owner)
+		set(resourceRef{"contact", d.Merged}, "")
+		set(resourceRef{"contact", d.Contact}, d.Owner)
 	case "contact.changed", "contact.erased":
-		set(resource{"contact", d.Contact}, d.Owner)
+		set(resourceRef{"contact", d.Contact}, d.Owner)
 	case "account.changed", "account.removed":
-		set(resource{"account", d.Account}, d.Owner)
+		set(resourceRef{"account", d.Account}, d.Owner)
 	}
 }
 
 // existingOwner returns the owner of owned if that agent is known not to have been removed.
-func (v *Verifier) existingOwner(owned resource) string {
+func (v *Verifier) existingOwner(owned resourceRef) string {
 	if a := v.agents[v.owners[owned]]; a != nil && a.config != nil && !a.config.Removed {
 		return a.id
 	}
@@ -45,13 +45,13 @@ func (v *Verifier) checkAccountOwner(e *Event) uncheckableReason {
 	if from == nil {
 		return accountOwner
 	}
-	saved := resource{"account", from.Account}
+	saved := resourceRef{"account", from.Account}
 	source := saved
 	if from.Colleague != "" {
-		source = resource{"contact", from.Colleague}
+		source = resourceRef{"contact", from.Colleague}
 	}
 	owner, known := v.owners[source]
-	switch own, named := v.existingOwner(resource{"contact", e.Data.Contact}), v.existingOwner(saved); {
+	switch own, named := v.existingOwner(resourceRef{"contact", e.Data.Contact}), v.existingOwner(saved); {
 	case own != "":
 		v.addViolation(CheckTurns, e, "%s got it as the account's owner, but the contact has the owner %s", to.id, own)
 	case named != "" && named != to.id:

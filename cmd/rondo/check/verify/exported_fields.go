@@ -154,7 +154,7 @@ func (c *fieldCheck) findMissingIn(parent, name string, container []byte) string
 		required = sentFields[parent+"."+name]
 	}
 	var found uint64 // a bit for each of required
-	for member, value := range members(container) {
+	for member, value := range jsonMembers(container) {
 		if i := slices.Index(required, string(member)); i >= 0 && (value[0] != 'n' || !slices.Contains(neverNull, required[i])) {
 			found |= 1 << i
 		}
@@ -195,7 +195,7 @@ func (c *fieldCheck) findMissingOfType(eventType string, line []byte) string {
 
 func membersWithValues(object []byte) map[string][]byte {
 	values := map[string][]byte{}
-	for name, value := range members(object) {
+	for name, value := range jsonMembers(object) {
 		if value[0] != 'n' {
 			values[string(name)] = value
 		}
@@ -203,9 +203,9 @@ func membersWithValues(object []byte) map[string][]byte {
 	return values
 }
 
-// members yields the names and values of an object, or the items of an array. container must be valid
+// jsonMembers yields the names and values of an object, or the items of an array. container must be valid
 // JSON. It is several times faster than decoding each event a second time.
-func members(container []byte) iter.Seq2[[]byte, []byte] {
+func jsonMembers(container []byte) iter.Seq2[[]byte, []byte] {
 	return func(yield func(name, value []byte) bool) {
 		var name []byte
 		for i, start, depth := 1, 1, 0; i < len(container); i++ {

@@ -159,7 +159,7 @@ func (v *Verifier) addMissingField(e *Event, name string) {
 // unknown configuration, which excuses every decision.
 func (v *Verifier) checkDecisionReferences(e *Event) {
 	d := &e.Data
-	for _, named := range [...]resource{{"team", d.Team}, {"inbox", d.Inbox}, {"inbox", cmp.Or(d.Routing, &Routing{}).ReplyInbox}, {"agent", d.Decision.recipient()}} {
+	for _, named := range [...]resourceRef{{"team", d.Team}, {"inbox", d.Inbox}, {"inbox", cmp.Or(d.Routing, &Routing{}).ReplyInbox}, {"agent", d.Decision.recipient()}} {
 		if named.id != "" && !v.configured[named] && v.unconfigured[named] == nil {
 			v.addViolation(CheckOrder, e, "it names the %s %s, which no event created", named.kind, named.id)
 		}
@@ -167,20 +167,20 @@ func (v *Verifier) checkDecisionReferences(e *Event) {
 }
 
 // changedResource returns what e reports a new configuration of, and whether it has that configuration.
-func (e *Event) changedResource() (changed resource, stated bool) {
+func (e *Event) changedResource() (changed resourceRef, stated bool) {
 	d := &e.Data
 	c := d.Configuration
 	switch e.Type {
 	case "agent.changed", "agent.removed":
-		return resource{"agent", d.Agent}, c != nil && c.Agent != nil
+		return resourceRef{"agent", d.Agent}, c != nil && c.Agent != nil
 	case "team.changed", "team.removed", "rotation.resorted":
-		return resource{"team", d.Team}, c != nil && c.Team != nil
+		return resourceRef{"team", d.Team}, c != nil && c.Team != nil
 	case "inbox.changed":
-		return resource{"inbox", d.Inbox}, c != nil && c.Inbox != nil
+		return resourceRef{"inbox", d.Inbox}, c != nil && c.Inbox != nil
 	case "group.changed", "group.removed":
-		return resource{"group", d.Group}, c != nil && c.Group != nil
+		return resourceRef{"group", d.Group}, c != nil && c.Group != nil
 	}
-	return resource{}, false
+	return resourceRef{}, false
 }
 
 // trackConfiguration notes a change without a configuration. The cluster omits it only if the same command

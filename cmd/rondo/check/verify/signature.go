@@ -32,7 +32,7 @@ type SignatureReport struct {
 
 // A keptCheckpoint is a checkpoint that the user gave, with a valid signature.
 type keptCheckpoint struct {
-	checkpoint
+	historyCheckpoint
 	name    string // for messages
 	matched bool   // the events hash to its root
 }
@@ -68,8 +68,8 @@ func (c *signatureCheck) fail(format string, args ...any) {
 }
 
 // keep adds a checkpoint. Call it before the first event.
-func (c *signatureCheck) keep(name string, signed checkpoint) {
-	c.kept = append(c.kept, &keptCheckpoint{checkpoint: signed, name: name})
+func (c *signatureCheck) keep(name string, signed historyCheckpoint) {
+	c.kept = append(c.kept, &keptCheckpoint{historyCheckpoint: signed, name: name})
 	slices.SortStableFunc(c.kept, func(a, b *keptCheckpoint) int {
 		return cmp.Or(a.time.Compare(b.time), cmp.Compare(a.last(), b.last()))
 	})

@@ -174,8 +174,8 @@ func rootOf(subtrees []tlog.Hash) tlog.Hash {
 	return tlog.NodeHash(subtrees[0], rootOf(subtrees[1:]))
 }
 
-// A checkpoint is a cluster's statement of its history.
-type checkpoint struct {
+// A historyCheckpoint is a cluster's statement of its history.
+type historyCheckpoint struct {
 	merkleTree
 	root   tlog.Hash
 	source string // the cluster; a restore changes it
@@ -185,7 +185,7 @@ type checkpoint struct {
 var errNotCheckpoint = errors.New("it is not a checkpoint")
 
 // parseCheckpoint reads a signed note without checking its signature.
-func parseCheckpoint(signed string) (c checkpoint, err error) {
+func parseCheckpoint(signed string) (c historyCheckpoint, err error) {
 	text, _, _ := strings.Cut(signed, "\n\n")
 	head, subtrees, _ := strings.Cut(text, "subtrees ")
 	var name, root, at string

@@ -62,8 +62,8 @@ type clusterState struct {
 	foundedAt  int // the feature level at the cluster's creation, if the events go back to it and state it
 	exactLevel int // the feature level, from the creation until it may have risen; otherwise 0
 
-	configured   map[resource]bool   // whose configuration an event has stated
-	unconfigured map[resource]*Event // changes of the current command without a configuration
+	configured   map[resourceRef]bool   // whose configuration an event has stated
+	unconfigured map[resourceRef]*Event // changes of the current command without a configuration
 
 	// The progress through a baseline.
 	loadingBaseline bool
@@ -75,8 +75,8 @@ type clusterState struct {
 	groups        map[string]map[string]bool // members; nil if unknown
 	conversations map[string]*conversation   // those that are not closed
 
-	owners    map[resource]string   // "": it has had an owner, and has none that counts now
-	newOwners map[string]ownerGrant // by contact
+	owners    map[resourceRef]string // "": it has had an owner, and has none that counts now
+	newOwners map[string]ownerGrant  // by contact
 
 	// What the reasons of assignments without a turn rest on.
 	contacts        map[string]*contact
@@ -101,8 +101,8 @@ func New() *Verifier {
 func newClusterState() clusterState {
 	return clusterState{agents: map[string]*agent{}, teams: map[string]*team{}, inboxes: map[string]*inbox{},
 		groups: map[string]map[string]bool{}, conversations: map[string]*conversation{},
-		owners: map[resource]string{}, newOwners: map[string]ownerGrant{},
-		configured: map[resource]bool{}, unconfigured: map[resource]*Event{}, contacts: map[string]*contact{},
+		owners: map[resourceRef]string{}, newOwners: map[string]ownerGrant{},
+		configured: map[resourceRef]bool{}, unconfigured: map[resourceRef]*Event{}, contacts: map[string]*contact{},
 		pastAssignments: map[pastAssignment]struct{}{}, publishedRules: map[string]bool{}}
 }
 

@@ -42,7 +42,7 @@ type Files struct {
 // Read parses files (- is standard input), each with one or more YAML documents. Validation
 // errors are returned in one usage error, with file and line.
 func Read(in io.Reader, names []string) (Files, error) {
-	all := parser{Files: Files{Kinds: map[*catalog.Resource]bool{}}, seen: map[string]string{}}
+	all := fileParser{Files: Files{Kinds: map[*catalog.Resource]bool{}}, seen: map[string]string{}}
 	for _, name := range names {
 		if err := all.readFile(in, name); err != nil {
 			return Files{}, err
@@ -54,19 +54,19 @@ func Read(in io.Reader, names []string) (Files, error) {
 	return all.Files, nil
 }
 
-type parser struct {
+type fileParser struct {
 	Files
 	seen     map[string]string // location of each resource, by "kind id"
 	problems []string
 }
 
-func (p *parser) addError(where, format string, args ...any) {
+func (p *fileParser) addError(where, format string, args ...any) {
 	if len(p.problems) < maxErrors {
 		p.problems = append(p.problems, where+": "+fmt.Sprintf(format, args...))
 	}
 }
 
-func (p *parser) readFile(in io.Reader, name string) error {
+func (p *fileParser) readFile(in io.Reader, name string) error {
 	if name != "-" {
 		f, err := os.Open(name)
 		if err != nil {
@@ -92,7 +92,7 @@ func (p *parser) readFile(in io.Reader, name string) error {
 func nodeLocation(file string, node *yaml.Node) string { return file + ":" + strconv.Itoa(node.Line) }
 
 // parseDocument reads the sections of one document.
-func (p *parser) parseDocument(file string, node *yaml.Node) {
+func (p *fileParser) parseDocument(file string, node *yaml.Node) {
 	if node.Kind == yaml.DocumentNode {
 		node = node.Content[0]
 	}
@@ -130,14 +130,14 @@ func kindOfSection(word string) *catalog.Resource {
 	return nil
 }
 
-func (p *parser) parseSection(file string, n *catalog.Resource, section *yaml.Node) {
+func (p *fileParser) parseSection(file string, n *catalog.Resource, section *yaml.Node) {
 	for i := 0; i+1 < len(section.Content); i += 2 {
 		p.parseResource(file, n, section.Content[i].Value, section.Content[i], section.Content[i+1])
 	}
 }
 
 // parseResource parses one resource. key is the YAML node of its id.
-func (p *parser) parseResource(file string, n *catalog.Resource, id string, key, body *yaml.Node) {
+func (p *fileParser) parseResource(file string, n *catalog.Resource, id string, key, body *yaml.Node) {
 	where := nodeLocation(file, key)
 	name := Resource{Kind: n, ID: id}.label()
 	if before, twice := p.seen[name]; twice {

@@ -32,7 +32,7 @@ export const connections: Texts["connections"] = {
       body_incomplete: "Die Payload war unvollständig.",
       relay_failed: "Die Weiterleitung an Ihr bisheriges System ist fehlgeschlagen.",
     },
-    cures: {
+    fixes: {
       wrong_method: "Wählen Sie in den Webhook-Einstellungen des Anbieters POST aus.",
       wrong_signature:
         "Prüfen Sie, ob das Secret mit dem des Anbieters übereinstimmt und ob dort genau die hier angezeigte URL eingetragen ist.",

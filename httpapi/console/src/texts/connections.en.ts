@@ -37,7 +37,7 @@ export const connections = {
       relay_failed: "It could not be relayed to your current system.",
     } as Labels,
     /** How to fix a rejection. For other reasons, the API's `detail` is shown. */
-    cures: {
+    fixes: {
       wrong_method: "Select POST in the provider’s webhook settings.",
       wrong_signature: "Check that the secret here matches the provider’s, and that the provider uses exactly the URL shown here.",
       late: "Ask your operator to check the clocks of Rondo’s servers.",

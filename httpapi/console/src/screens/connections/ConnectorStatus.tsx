@@ -16,20 +16,20 @@ export function ConnectorStatus({ connector: { last_event_at: last, refusals, po
   if (polling) return <PollingStatus polling={polling} last={last} full={full} />;
   const texts = t.connections.in;
   const { last_at: refused, count, reason, detail } = refusals;
-  const cure = texts.cures[reason ?? ""];
-  const mended = !!refused && !!last && last > refused;
+  const fix = texts.fixes[reason ?? ""];
+  const isResolved = !!refused && !!last && last > refused;
   return (
     <>
       <span class={last ? "soft" : "dim"}>
         {last ? <Interpolate text={texts.last} values={{ time: <ElapsedTime at={last} /> }} /> : texts.never}
       </span>
       {refused && (
-        <p class={`refused small ${mended ? "dim" : ""}`}>
-          <span class={mended ? "" : "late"}>
+        <p class={`refused small ${isResolved ? "dim" : ""}`}>
+          <span class={isResolved ? "" : "late"}>
             <Interpolate text={texts.rejected(count)} values={{ time: <ElapsedTime at={refused} /> }} /> {texts.why[reason ?? ""]}
           </span>{" "}
-          {mended && texts.fine}
-          {full && !mended && (cure ? <span class="hint">{cure}</span> : <TechnicalDetail detail={detail} />)}
+          {isResolved && texts.fine}
+          {full && !isResolved && (fix ? <span class="hint">{fix}</span> : <TechnicalDetail detail={detail} />)}
         </p>
       )}
     </>
