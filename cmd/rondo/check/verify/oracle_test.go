@@ -18,6 +18,16 @@ var (
 	keepDir   = flag.String("keep", "", "a directory in which TestOracle saves the events of each failing seed, instead of stopping at the first")
 )
 
+// TestMain runs fewer seeds with -short, unless a flag gives their number.
+func TestMain(m *testing.M) {
+	flag.Parse()
+	if testing.Short() {
+		*seeds, *games = 12, 200
+		flag.Parse()
+	}
+	os.Exit(m.Run())
+}
+
 const oracleEntries = 600
 
 // regressionSeeds reach cases that the default range misses.
