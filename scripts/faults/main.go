@@ -101,7 +101,7 @@ func plantFaults(dir string, faults []fault) (map[string]string, error) {
 // runTest runs the fault's test with the fault switched on, and describes the failure. The test
 // saves its artefacts in dir.
 func (f fault) runTest(dir, overlay string) (verdict string, err error) {
-	args := []string{"test", "-overlay", overlay, "-vet=off", "-count=1", "-failfast", "-timeout=10m", "-run", f.test[1]}
+	args := []string{"test", "-overlay", overlay, "-vet=off", "-count=1", "-cpu=1", "-failfast", "-timeout=10m", "-run", f.test[1]}
 	test := exec.Command("go", append(append(args, f.test[0]), f.test[2:]...)...)
 	test.Env = append(os.Environ(), "TMPDIR="+dir, faultVariable+"="+f.name)
 	out, err := test.CombinedOutput()
