@@ -128,6 +128,8 @@ func classifyTestResult(out string, err error) (verdict string, _ error) {
 		return "", errors.New("the test failed only because it did too little work (void)")
 	case find("panic: ") >= 0:
 		return lines[find("panic: ")], nil
+	case find("fatal error: stack overflow") >= 0:
+		return "stack overflow", nil
 	}
 	return "", fmt.Errorf("go test: %w: %s", err, strings.Join(lines[max(0, len(lines)-3):], "; "))
 }
