@@ -43,15 +43,12 @@ func printLines(out io.Writer, lines []string) {
 	}
 }
 
-// printSummary prints unfinished and void packages, the skipped tests and the final line. It reports
+// printSummary prints unfinished packages, the skipped tests and the final line. It reports
 // whether the run succeeded.
 func (r *report) printSummary(out io.Writer, strict bool) bool {
 	for _, p := range r.packages {
 		p.result = resultFailed
 		p.output = append(p.output, "go test ended before the package did\n")
-		r.printPackage(p, 0, nil, out)
-	}
-	for _, p := range r.void {
 		r.printPackage(p, 0, nil, out)
 	}
 	for _, step := range r.steps {

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"regexp"
-	"slices"
 	"strings"
 )
 
@@ -51,10 +50,6 @@ type packageResult struct {
 	result outcome
 }
 
-// raceDetectorCrash is printed when the race detector's own runtime fails an assertion. That ends the
-// process, but says nothing about the tests. A real race prints "WARNING: DATA RACE" instead.
-const raceDetectorCrash = "ThreadSanitizer: CHECK failed"
-
 // A report collects the events of a run.
 type report struct {
 	packages map[string]*packageResult
@@ -62,7 +57,6 @@ type report struct {
 	builds   map[string][]string // compiler output by import path
 	counts   [resultSkipped + 1]int
 	skipped  []skippedTest
-	void     []*packageResult // aborted by raceDetectorCrash and not yet rerun
 	timings  []testTiming
 	ran      bool // a package was seen
 }
@@ -151,29 +145,7 @@ func (r *report) handlePackageEvent(p *packageResult, e testEvent, out io.Writer
 		return
 	}
 	delete(r.packages, p.name)
-	r.void = slices.DeleteFunc(r.void, func(v *packageResult) bool { return v.name == p.name })
-	if p.abortedByRaceDetectorCrash() {
-		r.void = append(r.void, p)
-		fmt.Fprintf(out, "VOID %s %.1fs: the race detector crashed; the result of the rerun counts instead\n", p.name, e.Elapsed)
-		return
-	}
 	r.printPackage(p, e.Elapsed, r.builds[e.FailedBuild], out)
-}
-
-// abortedByRaceDetectorCrash reports whether p was aborted by a crash of the race detector before any test had
-// failed.
-func (p *packageResult) abortedByRaceDetectorCrash() bool {
-	mentions := func(lines []string) bool {
-		return slices.ContainsFunc(lines, func(line string) bool { return strings.HasPrefix(line, raceDetectorCrash) })
-	}
-	died := mentions(p.output)
-	for _, t := range p.order {
-		if t.result == resultFailed {
-			return false
-		}
-		died = died || mentions(t.output)
-	}
-	return p.result == resultFailed && died
 }
 
 func (r *report) packageNamed(name string) *packageResult {

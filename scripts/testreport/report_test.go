@@ -146,31 +146,16 @@ func TestReportOfBrokenRuns(t *testing.T) {
 	}
 }
 
-// TestReportOfRaceDetectorCrash checks that a package aborted by the race detector's own assertion gets the
-// result of its rerun. It fails if there is no rerun, or if a test had already failed.
+// TestReportOfRaceDetectorCrash checks that a package fails if the race detector's own assertion aborts it.
 func TestReportOfRaceDetectorCrash(t *testing.T) {
-	const (
-		started = `{"Action":"run","Package":"p","Test":"TestA"}` + "\n"
-		died    = started + `{"Action":"output","Package":"p","Test":"TestA","Output":"ThreadSanitizer: CHECK failed: tsan_rtl.cpp:346\n"}` + "\n" + `{"Action":"fail","Package":"p"}` + "\n"
-		passed  = started + `{"Action":"pass","Package":"p","Test":"TestA"}` + "\n" + `{"Action":"pass","Package":"p"}` + "\n"
-		wrong   = `{"Action":"run","Package":"p","Test":"TestB"}` + "\n" + `{"Action":"fail","Package":"p","Test":"TestB"}` + "\n"
-	)
-	for _, c := range []struct {
-		name, events, closing string
-		ok                    bool
-	}{
-		{"once", died + passed, "1 passed, 0 failed, 0 skipped", true},
-		{"twice", died + died, "0 passed, 1 failed, 0 skipped", false},
-		{"not run again", died, "0 passed, 1 failed, 0 skipped", false},
-		{"behind a failure", wrong + died + passed, "1 passed, 2 failed, 0 skipped", false},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			var out strings.Builder
-			ok, err := run(nil, strings.NewReader(c.events), &out)
-			if err != nil || ok != c.ok || !strings.HasSuffix(out.String(), "\n"+c.closing+"\n") {
-				t.Errorf("ok %v, error %v, want %q in\n%s", ok, err, c.closing, out.String())
-			}
-		})
+	const events = `{"Action":"run","Package":"p","Test":"TestA"}
+{"Action":"output","Package":"p","Test":"TestA","Output":"ThreadSanitizer: CHECK failed: tsan_rtl.cpp:346\n"}
+{"Action":"fail","Package":"p"}
+`
+	var out strings.Builder
+	ok, err := run(nil, strings.NewReader(events), &out)
+	if err != nil || ok || !strings.Contains(out.String(), "CHECK failed") || !strings.HasSuffix(out.String(), "\n0 passed, 1 failed, 0 skipped\n") {
+		t.Errorf("ok %v, error %v:\n%s", ok, err, out.String())
 	}
 }
 
