@@ -52,6 +52,29 @@ func TestRoundRobinAgainstModel(t *testing.T) {
 	})
 }
 
+// TestLeastOpenAgainstModel checks that LeastOpen picks as RoundRobin does among the eligible seats with the lowest load.
+func TestLeastOpenAgainstModel(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		ring := drawRing(t)
+		cursor := Key{Rank: rapid.StringMatching(`[a-c]?`).Draw(t, "rank"), Agent: rapid.Uint32Range(0, 9).Draw(t, "agent")}
+		const maxOpen = 2
+		open, lowest := map[uint32]uint32{}, uint32(maxOpen)
+		for _, seat := range ring {
+			open[seat.Agent] = rapid.Uint32Range(0, maxOpen).Draw(t, "open")
+		}
+		for _, seat := range ring {
+			if seat.Verdict == Eligible {
+				lowest = min(lowest, open[seat.Agent])
+			}
+		}
+		want := RoundRobin(slices.DeleteFunc(slices.Clone(ring), func(seat Seat) bool { return open[seat.Agent] != lowest }), cursor)
+		got := LeastOpen(ring, cursor, func(agent uint32) uint32 { return open[agent] })
+		if got.Found != want.Found || got.Found && got.Next != want.Next {
+			t.Fatalf("picked %v (%t), want %v (%t)", got.Next, got.Found, want.Next, want.Found)
+		}
+	})
+}
+
 // TestWindowedFairness checks the ring's guarantee: over any period in which two members are always eligible,
 // their numbers of turns differ by at most one, whatever the other members do, including joining and leaving.
 func TestWindowedFairness(t *testing.T) {
