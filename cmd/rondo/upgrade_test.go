@@ -19,7 +19,7 @@ import (
 
 var upgradeRounds = flag.Int("upgrade-rounds", 1, "how often TestUpgrade sends each kind of edit through each node, at each step of the upgrade")
 
-var allReleases = flag.Bool("all-releases", false, "run mixed clusters with every release in released.Runnable, not only the oldest and the newest")
+var allReleases = flag.Bool("all-releases", false, "run mixed clusters with every release in released.RunnableReleases, not only the oldest and the newest")
 
 // mixedClusterReleases returns the releases to run in a cluster with today's binary, which takes minutes
 // for each. The data that releases have written is tested for all of them.
