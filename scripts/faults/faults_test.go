@@ -123,6 +123,7 @@ func TestClassifyTestResult(t *testing.T) {
 		"--- FAIL: TestX (1s)\n    x_test.go:1: 3 leader changes, 4\n    x_test.go:2: void: too few calls": false,
 		"./x.go:1: syntax\nFAIL\tp [build failed]":                                                         false,
 		"panic: deadlock: all goroutines are blocked\n":                                                    true,
+		"--- FAIL: TestA (0.00s)\npanic: assertion failed [recovered]\n":                                   true,
 		"fatal error: stack overflow\n":                                                                    true,
 		"go: no such package":                                                                              false,
 		"panic: test timed out after 10m0s":                                                                false,

@@ -121,7 +121,7 @@ func classifyTestResult(out string, err error) (verdict string, _ error) {
 		return "", fmt.Errorf("the fault does not compile: %s", strings.Join(lines[:min(3, len(lines))], "; "))
 	case find("panic: test timed out") >= 0:
 		return "", errors.New("the test timed out")
-	case find("--- FAIL: ") >= 0:
+	case find("--- FAIL: ") >= 0 && find("panic: ") < 0:
 		if why := firstFailureMessage(lines); why != "" {
 			return strings.TrimSpace(strings.Split(lines[find("--- FAIL: ")], "(")[0]) + ": " + why, nil
 		}
