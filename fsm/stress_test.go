@@ -61,7 +61,7 @@ var commandsNotStressed = map[string]string{
 	"regions.prefer": "of the cluster", "retention.put": "once, at the beginning", "history.key_put": "of the cluster", "history.checkpoint_put": "of the cluster",
 	"account.put": skipReasonAccounts, "account.delete": skipReasonAccounts, "account_settings.put": skipReasonAccounts,
 	"report_settings.put": "does not affect routing", "hosts.put": "does not affect routing", "node_settings.note": "of the cluster",
-	"numbering.put": "no random command has a phone number", "addresses.read": "of the cluster",
+	"numbering.put": "numbering plans are not drawn", "addresses.read": "of the cluster",
 	"webhook.put": skipReasonWebhooks, "webhook.exchange": skipReasonWebhooks, "webhook.delete": skipReasonWebhooks, "webhook.resend": skipReasonWebhooks, "webhook.drop": skipReasonWebhooks, "webhook.test": skipReasonWebhooks, "webhook.report": skipReasonWebhooks,
 	"join_token.create": skipReasonTokens, "join_token.revoke": skipReasonTokens, "join_token.use": skipReasonTokens,
 	"access.start": skipReasonTokens, "access.stop": skipReasonTokens, "token.put": skipReasonTokens, "token.exchange": skipReasonTokens, "token.delete": skipReasonTokens, "token.note": skipReasonTokens,

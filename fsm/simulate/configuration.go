@@ -58,7 +58,7 @@ type configurationRow struct {
 	remove  fsm.Command
 }
 
-func resourceOf(r store.Revision) configurationRow {
+func decodeConfigurationRow(r store.Revision) configurationRow {
 	switch r.Kind {
 	case store.ResourceAgent:
 		row, _ := store.DecodeRevisionRow[store.Agent](r)
@@ -192,7 +192,7 @@ func (r *replay) commandForRevision(revision store.Revision) fsm.Command {
 // applyRevision gives a resource the configuration of a revision.
 func (r *replay) applyRevision(revision store.Revision) *store.Rejection {
 	var commands []fsm.Command
-	switch of := resourceOf(revision); {
+	switch of := decodeConfigurationRow(revision); {
 	case of.removed:
 		if rejection := r.Apply(system, of.remove).Rejection; rejection != nil && rejection.Reason != store.NotFound {
 			return rejection

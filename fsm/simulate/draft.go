@@ -30,7 +30,7 @@ func (d *Draft) replaces(r store.Revision) bool {
 		return false
 	}
 	drafted, _ := d.State.CurrentRevision(store.ResourceRef{Kind: r.Kind, Handle: r.Handle})
-	return r.Kind == store.ResourceRule || resourceOf(drafted).removed || resourceOf(r).removed
+	return r.Kind == store.ResourceRule || decodeConfigurationRow(drafted).removed || decodeConfigurationRow(r).removed
 }
 
 // applyDraft changes the configuration at the start of the period. If the draft refers to resources
@@ -94,10 +94,10 @@ func (h *History) revisionAtStart(resource store.ResourceRef) (store.Revision, b
 func missingResources(s, all *store.State, kinds []store.ResourceKind) (list []store.Revision) {
 	have := map[string]bool{}
 	for _, r := range currentRevisions(s) {
-		have[r.Kind.String()+" "+resourceOf(r).id] = !resourceOf(r).removed
+		have[r.Kind.String()+" "+decodeConfigurationRow(r).id] = !decodeConfigurationRow(r).removed
 	}
 	for _, r := range currentRevisions(all) {
-		if of := resourceOf(r); slices.Contains(kinds, r.Kind) && !of.removed && !have[r.Kind.String()+" "+of.id] {
+		if of := decodeConfigurationRow(r); slices.Contains(kinds, r.Kind) && !of.removed && !have[r.Kind.String()+" "+of.id] {
 			list = append(list, r)
 		}
 	}

@@ -199,7 +199,7 @@ func (r *historyReader) countDeletedData(fromMs int64) {
 	r.deleted = len(r.contactStandIns)
 	for account := range r.now.Accounts.All() {
 		oldest, _ := store.First(r.now.Revisions.OfResource(store.ResourceRef{Kind: store.ResourceAccount, Handle: uint64(account.Handle)}))
-		if oldest.TimeMs >= fromMs && resourceOf(oldest).removed {
+		if oldest.TimeMs >= fromMs && decodeConfigurationRow(oldest).removed {
 			r.deleted++
 		}
 	}

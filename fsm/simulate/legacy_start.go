@@ -43,7 +43,7 @@ func rewindState(now *store.State, first store.Record, period *historyReader, tr
 		switch err := w.putResource(r, existed); {
 		case err != nil:
 			return nil, fmt.Errorf("rebuild the configuration: %w", err)
-		case !existed || resourceOf(r).removed:
+		case !existed || decodeConfigurationRow(r).removed:
 		case r.Kind == store.ResourceTeam:
 			teams = append(teams, r)
 		case r.Kind == store.ResourceRule:

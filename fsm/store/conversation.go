@@ -56,7 +56,7 @@ type Conversation struct {
 	Relaxation    *Relaxation `cbor:"100,keyasint,omitempty" since:"8"` // nil unless its skills relax; copy on write
 	AwaitsAccount InboxHandle `cbor:"101,keyasint,omitempty" since:"8"` // the inbox under whose setting its account had no owner, or one to wait for; see tryAccountOwnerForQueued
 
-	FormerAssignees *[]AgentHandle `cbor:"170,keyasint,omitempty" since:"10"` // under fewest_given: who has had it, sorted; copy on write; a pointer saves memory
+	FormerAssignees *[]AgentHandle `cbor:"170,keyasint,omitempty" since:"10"` // under fewest_given: earlier assignees, sorted; copy on write; a pointer, to keep the row small
 }
 
 // A MessageStats holds metadata about a conversation's messages, never their text.

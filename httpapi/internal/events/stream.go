@@ -338,7 +338,7 @@ func (s *eventStream) heartbeat() {
 
 // bufferEvents buffers the events that the client has not seen, up to one write's worth, and reports
 // whether it has caught up.
-func (s *eventStream) bufferEvents(n *EventBatch, to streamViewer) (done bool) {
+func (s *eventStream) bufferEvents(n *EventBatch, to streamViewer) (caughtUp bool) {
 	if n.last.Compare(s.newestAtOpen) < 0 {
 		return true // wait for the next poll: this view may predate an erasure that the client knows of
 	}
