@@ -29,6 +29,7 @@ type raftRPCFilter struct {
 	history     *logDivergenceGuard
 	rollbacks   *rollbackDetector
 	resignation resignation
+	splitVotes  splitVoteGuard
 }
 
 // foundersIndex is the index of the only entry a founder has: the configuration.
@@ -52,7 +53,7 @@ func (f *raftRPCFilter) run() {
 	for {
 		select {
 		case rpc := <-f.Transport.Consumer():
-			if f.interceptUnsafeRPC(rpc) || f.maybeRejectVote(rpc) {
+			if f.interceptUnsafeRPC(rpc) || f.maybeRejectVote(rpc) || f.maybeServePreVote(rpc) {
 				continue
 			}
 			select {
