@@ -187,8 +187,8 @@ func inboxesUsingTeam(s *store.State, team store.TeamHandle) (list store.Message
 // clearPresence resets a removed agent's presence, plan and timers.
 func (tx *Tx) clearPresence(agent store.Agent) {
 	tx.cancelPresenceTimers(agent)
-	tx.Timers.Delete(agent.PlannedPresenceTimer())
-	agent.Presence, agent.Plan, agent.MissedOffers = store.Presence{SinceMs: tx.NowMs, By: tx.actor}, store.PlannedPresence{}, 0
+	tx.setPlans(&agent, nil)
+	agent.Presence, agent.MissedOffers = store.Presence{SinceMs: tx.NowMs, By: tx.actor}, 0
 	tx.Agents.Put(agent)
 	if !tx.Has(feature.RemovalUpdatesVerdicts) {
 		return
@@ -229,16 +229,18 @@ func (tx *Tx) removeAgentFromTeams(agent store.Agent) {
 // removeAgentFromInboxes removes the agent from inbox access and member lists. The last entry of a
 // list is kept, because an empty list would allow everyone.
 func (tx *Tx) removeAgentFromInboxes(agent store.Agent) {
+	isAgent := func(p store.RosterEntry) bool { return p.Agent == agent.Handle }
 	without := func(list store.Roster) store.Roster {
 		if len(list) < 2 {
 			return list
 		}
-		return slices.DeleteFunc(slices.Clone(list), func(p store.RosterEntry) bool { return p.Agent == agent.Handle })
+		return slices.DeleteFunc(slices.Clone(list), isAgent)
 	}
 	for _, handle := range slices.Collect(tx.Inboxes.ListingParticipant(store.RosterEntry{Agent: agent.Handle})) {
 		inbox, _ := tx.Inboxes.Get(handle)
 		row := inbox
 		row.People = store.InboxPeople{Access: without(inbox.People.Access), Members: without(inbox.People.Members)}
+		row.People.Excluded = store.NilIfEmpty(slices.DeleteFunc(slices.Clone(inbox.People.Excluded), isAgent))
 		if !row.People.Equal(inbox.People) {
 			tx.storeInbox(row) // no one gains access, so no queue needs serving
 		}

@@ -29,7 +29,7 @@ func (tx *Tx) spendDrainAllowance(team store.Team, agent store.AgentHandle) {
 // agent could take if eligible.
 func hasQueuedFor(s *store.State, team store.Team, agent store.AgentHandle, without store.ConversationHandle) bool {
 	_, found := queueLineSearch{team: team.Handle, agent: agent, without: without, canTake: func(c *store.Conversation, agent store.AgentHandle) bool {
-		return !c.WasOffered(agent) && assigneeCriteriaOf(s, c).allows(agent)
+		return !c.WasOffered(agent) && assigneeCriteriaOf(s, team.Handle, c).allows(agent)
 	}}.first(s)
 	return found
 }
@@ -276,5 +276,5 @@ func isBlockedOnlyByDrain(s *store.State, m store.Member, c *store.Conversation)
 	team, _ := s.Teams.Get(m.Team)
 	team, m.Draining = c.PolicyOverride().ApplyTo(team), false
 	return !c.ClosesOnAssignment() && !team.AutoAssignOff && !team.Rotation.IgnoreCapacity && !c.WasOffered(m.Agent) &&
-		s.MemberVerdictFor(team, c, m) == rotation.Eligible && assigneeCriteriaOf(s, c).allowsWithCapacity(m.Agent)
+		s.MemberVerdictFor(team, c, m) == rotation.Eligible && assigneeCriteriaOf(s, team.Handle, c).allowsWithCapacity(m.Agent)
 }

@@ -24,10 +24,12 @@ type EndWrapUp struct {
 }
 
 // Validate implements Command.
-func (c EndWrapUp) Validate() error { return DeletePlan(c).Validate() }
+func (c EndWrapUp) Validate() error { return DeletePlan{Agent: c.Agent}.Validate() }
 
-func (c EndWrapUp) target(s *store.State) Target          { return DeletePlan(c).target(s) }
-func (c EndWrapUp) isAllowed(tx *Tx, by store.Agent) bool { return DeletePlan(c).isAllowed(tx, by) }
+func (c EndWrapUp) target(s *store.State) Target { return DeletePlan{Agent: c.Agent}.target(s) }
+func (c EndWrapUp) isAllowed(tx *Tx, by store.Agent) bool {
+	return DeletePlan{Agent: c.Agent}.isAllowed(tx, by)
+}
 
 // apply accepts an agent who is not in wrap-up, because the request races with the timer.
 func (c EndWrapUp) apply(tx *Tx) (store.Result, error) {

@@ -248,6 +248,11 @@ func writeOpenConversation(w *store.CodeWriter, v *OpenConversation) {
 		w.Field(21)
 		store.WriteText(w, &v.MintedID)
 	}
+	if v.Excerpt.Subject != "" || v.Excerpt.Text != "" {
+		fields++
+		w.Field(240)
+		writeExcerpt(w, &v.Excerpt)
+	}
 	w.End(at, fields)
 }
 
@@ -289,6 +294,8 @@ func readOpenConversation(r *store.CodeReader, v *OpenConversation) {
 			store.ReadText(r, &v.MintedContact)
 		case 21:
 			store.ReadText(r, &v.MintedID)
+		case 240:
+			readExcerpt(r, &v.Excerpt)
 		default:
 			r.OK = false
 		}
@@ -479,6 +486,34 @@ func readReplyDesk(r *store.CodeReader, v *ReplyDesk) {
 	}
 }
 
+func writeExcerpt(w *store.CodeWriter, v *store.Excerpt) {
+	at, fields := w.Begin(), 0
+	if v.Subject != "" {
+		fields++
+		w.Field(1)
+		store.WriteText(w, &v.Subject)
+	}
+	if v.Text != "" {
+		fields++
+		w.Field(2)
+		store.WriteText(w, &v.Text)
+	}
+	w.End(at, fields)
+}
+
+func readExcerpt(r *store.CodeReader, v *store.Excerpt) {
+	for f := r.Fields(); r.Next(&f); {
+		switch f.Number {
+		case 1:
+			store.ReadText(r, &v.Subject)
+		case 2:
+			store.ReadText(r, &v.Text)
+		default:
+			r.OK = false
+		}
+	}
+}
+
 func (v OpenConversation) AppendCBOR(to []byte) (text []byte, whole bool) {
 	w := store.CodeWriter{Bytes: to}
 	writeOpenConversation(&w, &v)
@@ -594,6 +629,11 @@ func writeReceiveMessage(w *store.CodeWriter, v *ReceiveMessage) {
 			writeReplyAddress(w, &(*v.Reply))
 		}
 	}
+	if v.Excerpt.Subject != "" || v.Excerpt.Text != "" {
+		fields++
+		w.Field(240)
+		writeExcerpt(w, &v.Excerpt)
+	}
 	w.End(at, fields)
 }
 
@@ -640,6 +680,8 @@ func readReceiveMessage(r *store.CodeReader, v *ReceiveMessage) {
 			if store.ReadPointer(r, &v.Reply) {
 				readReplyAddress(r, &(*v.Reply))
 			}
+		case 240:
+			readExcerpt(r, &v.Excerpt)
 		default:
 			r.OK = false
 		}

@@ -8,7 +8,7 @@ import (
 )
 
 // EraseContact permanently deletes a contact's personal data: name, addresses, tags, fields,
-// language, region, owner, followers and revisions, and the attributes, tags and free text of
+// language, region, owner, followers and revisions, and the attributes, tags, previews and free text of
 // its conversations, and the submissions of its leads.
 //
 // The row keeps its id, unless that is an email address or a phone number. No record is changed, so
@@ -36,6 +36,7 @@ func (c EraseContact) apply(tx *Tx) (store.Result, error) {
 	tx.Contacts.Put(row)
 	tx.eraseMergedContacts(old)
 	tx.popAwaitedLinks(old)
+	tx.eraseAutomaticMessages(old)
 	tx.removeAllFollowers(row.Handle)
 	tx.LastAssignees.RemoveOfContact(row.Handle)
 	tx.Submissions.Delete(tx.Submissions.AwaitingLead(row.Handle)...)
@@ -67,6 +68,7 @@ func (tx *Tx) eraseConversationData(c store.Job, row store.Conversation) {
 	}
 	tx.deleteEndedOffersOf(row.Handle)
 	tx.Submissions.Delete(tx.Submissions.OfLead(row.Handle)...)
+	tx.deletePreview(row.Handle)
 	tx.unlinkConversation(row.Handle)
 	// A conversation that a tag kept out of the rotation stays out: an erasure assigns nothing.
 	if untag := tx.Has(feature.ErasableText) && len(row.Tags) > 0; untag || len(row.Attributes) > 0 {
@@ -201,7 +203,7 @@ func (tx *Tx) stepRepeatErasureJob(c store.Job) (more bool) {
 // IsErasureInProgress reports whether an erasure still has data to delete from the state.
 func IsErasureInProgress(s *store.State) bool {
 	for c := range s.Jobs.From(store.JobKey{Kind: store.JobErase}) {
-		if c.Kind == store.JobErase || c.Kind == store.JobEraseTexts || c.Kind == store.JobReerase {
+		if c.Kind == store.JobErase || c.Kind == store.JobEraseTexts || c.Kind == store.JobReerase || c.Kind == store.JobDeletePreviews {
 			return true
 		}
 	}

@@ -52,7 +52,8 @@ func (tx *Tx) unassignOnClose(c *store.Conversation) {
 }
 
 // ReopenConversation reopens a closed conversation of any age. It also wakes a snoozed
-// conversation and hands off a pending one.
+// conversation and hands off a pending one. A lead can be reopened if it has `keep_open`, was not worked,
+// and its contact has no other open lead.
 type ReopenConversation struct {
 	// The id of the conversation.
 	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
@@ -68,7 +69,7 @@ func (c ReopenConversation) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, ConversationNotFound(tx.State, c.Conversation)
 	case row.Status == store.StatusOpen:
 		return store.Result{}, store.Reject(store.AlreadyOpen, "conversation %q is already open", row.ID)
-	case row.Lead:
+	case row.Lead && !isReopenableLead(tx.State, row):
 		return store.Result{}, rejectIfLead(row)
 	case row.Status == store.StatusPending:
 		tx.handOffFromBot(&row, store.ConversationHandedOff)

@@ -45,6 +45,9 @@ type OpenConversation struct {
 
 	MintedContact store.ContactID      `json:"-" cbor:"20,keyasint,omitempty"`
 	MintedID      store.ConversationID `json:"-" cbor:"21,keyasint,omitempty"`
+
+	// Excerpt is set by the proposing node if the inbox keeps previews.
+	Excerpt store.Excerpt `json:"-" cbor:"240,keyasint,omitzero" since:"11"`
 }
 
 // ReplyDesk is the destination of the reply to an outbound conversation: a team or an inbox, but
@@ -109,6 +112,7 @@ func (c OpenConversation) Validate() error {
 	c.RepliesTo.check(&check, c.Direction)
 	c.checkStatus(&check)
 	checkPriority(&check, c.Priority)
+	c.Excerpt.Check(&check)
 	return check.Err()
 }
 
@@ -134,6 +138,7 @@ func checkFields(check *store.Validator, pointer string, fields map[string]strin
 
 func (c OpenConversation) withoutGenerated() Command {
 	c.MintedContact, c.MintedID = "", ""
+	c.Excerpt = store.Excerpt{}
 	if c.From != nil {
 		c.From = &store.Sender{Address: c.From.Address, Name: c.From.Name}
 	}
@@ -182,6 +187,7 @@ func (c OpenConversation) apply(tx *Tx) (store.Result, error) {
 		tx.recordFirstWriter(&row)
 		tx.holdUntilReply(&row)
 	} else {
+		tx.addToPreview(&row, c.Excerpt)
 		tx.routeNewConversation(&row, inbox, c.Status)
 	}
 	result := tx.conversationResult(true)

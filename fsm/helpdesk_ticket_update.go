@@ -90,6 +90,7 @@ func (x *ticketTx) updateAttributesAndInbox() (moved bool) {
 			x.tx.finishUnitOfWork()
 			x.tx.resetCommandState()
 			x.tx.subject = x.row.Handle
+			x.tx.copyPreview(&old, &x.row)
 			x.routeNewTicket(inbox)
 			x.linkConversation()
 			return true
@@ -197,7 +198,7 @@ func (x *ticketTx) resumeTicket() {
 // that it caused.
 const sameActionMs = 10_000
 
-// ReceiveTicketMessage records a message, without its text, in its ticket's conversation, and
+// ReceiveTicketMessage records a message in its ticket's conversation, and
 // opens that conversation if there is none. It never joins another conversation of the customer.
 type ReceiveTicketMessage struct {
 	Ticket
@@ -207,6 +208,9 @@ type ReceiveTicketMessage struct {
 	Outbound bool `json:"outbound" cbor:"12,keyasint,omitempty"`
 	// Whether the message was machine-generated. It then opens and reopens nothing.
 	Automatic bool `json:"automatic" cbor:"13,keyasint,omitempty"`
+
+	// Excerpt is set by the proposing node if the inbox keeps previews.
+	Excerpt store.Excerpt `json:"-" cbor:"240,keyasint,omitzero" since:"11"`
 }
 
 // Validate implements Command.
@@ -214,6 +218,7 @@ func (c ReceiveTicketMessage) Validate() error {
 	var check store.Validator
 	c.check(&check)
 	check.CheckIDUpTo("/id", c.ID, store.MaxLongIDBytes)
+	c.Excerpt.Check(&check)
 	return check.Err()
 }
 
@@ -224,7 +229,7 @@ func (c ReceiveTicketMessage) apply(tx *Tx) (store.Result, error) {
 	if err != nil {
 		return store.Result{}, err
 	}
-	sent := message{id: c.ID, sentMs: c.AtMs}
+	sent := message{id: c.ID, sentMs: c.AtMs, excerpt: c.Excerpt}
 	inbox, _ := tx.Inboxes.Get(x.row.Inbox)
 	switch contact := tx.State.ContactOf(x.row); {
 	case !x.ownsConversation || inbox.Removed:
@@ -254,7 +259,7 @@ func (c ReceiveTicketMessage) open(x *ticketTx, sent message) store.Result {
 	switch {
 	case !c.Outbound:
 		tx.message = sent
-		tx.recordInboundMessageStats(&x.row.Messages)
+		tx.recordInboundMessage(&x.row)
 		x.routeNewTicket(inbox)
 	case x.RemoteAgent == "":
 		tx.startOutbound(&x.row, sent)
@@ -309,12 +314,12 @@ func (x *ticketTx) addTicketInbound(inbox store.Inbox, sent message) {
 	case kept && x.AtMs <= x.link.AtMs+sameActionMs: // the customer reopened it, so the assignee must be eligible
 		x.markReturningIfReopened()
 		tx.message = sent
-		tx.recordInboundMessageStats(&c.Messages)
+		tx.recordInboundMessage(c)
 		tx.route(c, inbox, store.MessageReceived)
 		return
 	case x.isOutdated() && before != store.TicketOpen:
 		tx.message = sent
-		tx.recordInboundMessageStats(&c.Messages)
+		tx.recordInboundMessage(c)
 		tx.appendWithoutRouting(c)
 	case x.isOutdated():
 		x.deliverToTicket(inbox, sent)

@@ -113,7 +113,8 @@ func addInboxToBaseline(tx *Tx, b *store.Baseline, from uint64, _ int) (next uin
 	}
 	tx.saveInitialRevision(store.ResourceRef{Kind: store.ResourceInbox, Handle: uint64(row.Handle)}, row.Revision)
 	b.Inboxes = append(b.Inboxes, row.Handle)
-	return uint64(row.Handle) + 1, configurationBytes + listedBytes*(len(row.People.Access)+len(row.People.Members)+len(row.Capacity.Agents))
+	listed := len(row.People.Access) + len(row.People.Members) + len(row.People.Excluded) + len(row.Capacity.Agents)
+	return uint64(row.Handle) + 1, configurationBytes + listedBytes*listed
 }
 
 func addAgentToBaseline(tx *Tx, b *store.Baseline, from uint64, _ int) (next uint64, size int) {

@@ -25,7 +25,8 @@ var jobHandlers = [...]func(*Tx, store.Job) (more bool){
 	store.JobEraseTexts: (*Tx).stepEraseTextsJob,
 	store.JobReerase:    (*Tx).stepRepeatErasureJob,
 
-	store.JobBaseline: (*Tx).stepBaselineJob,
+	store.JobBaseline:       (*Tx).stepBaselineJob,
+	store.JobDeletePreviews: (*Tx).stepDeletePreviewsJob,
 }
 
 // startJob stores the job with the current command's actor. It starts after the entry's commands.

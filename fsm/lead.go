@@ -41,11 +41,21 @@ func (tx *Tx) closeLead(c *store.Conversation) {
 	tx.Conversations.Put(*c)
 }
 
+// isReopenableLead reports whether a closed lead was discarded, and nothing has taken its place.
+func isReopenableLead(s *store.State, lead store.Conversation) bool {
+	contact := s.ContactOf(lead)
+	_, replaced := openLeadOf(s, contact.Handle)
+	return s.Has(feature.LeadsReopen) && lead.KeepOpen && lead.Messages.FirstReplyMs == 0 && !replaced &&
+		contact.Handle == lead.Contact && contact.ErasedMs == 0 && !contact.Blocked
+}
+
 // rejectIfLead rejects an operation that does not apply to leads, if c is one.
 func rejectIfLead(c store.Conversation) error {
 	switch {
 	case c.KeepOpen:
-		return store.Reject(store.NotForLeads, "%q is a lead, which cannot be snoozed, reopened, moved to an inbox or sent customer messages; use a conversation with its contact instead", c.ID)
+		return store.Reject(store.NotForLeads,
+			"%q is a lead, which cannot be snoozed, moved, sent customer messages, or reopened once worked or replaced; use a conversation",
+			c.ID)
 	case c.Lead:
 		return store.Reject(store.NotForLeads, "%q is a lead: it has no messages and closes when its contact gets an owner", c.ID)
 	}

@@ -60,6 +60,9 @@ func (tx *Tx) takeAwaitingSubmissions(lead *store.Conversation, since uint64) bo
 	rows := tx.Submissions.AwaitingLead(lead.Contact)
 	tx.Submissions.Delete(rows...)
 	tx.addSubmissions(lead, rows, since)
+	if lead.Latest == 0 && len(rows) > 0 {
+		lead.Attributes = rows[0].Source()
+	}
 	return len(rows) > 0
 }
 

@@ -1,13 +1,14 @@
 package fsm
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// ReceiveMessage records a message from a channel, without its text. An inbound message joins
+// ReceiveMessage records a message from a channel. An inbound message joins
 // the contact's open or pending conversation in the inbox without using a turn, wakes a snoozed
 // conversation, or reopens one that was closed within the inbox's reopen period. Otherwise it
 // opens a new conversation.
@@ -48,11 +49,15 @@ type ReceiveMessage struct {
 	// The language, region and skill that the assignee must have, if this message opens a
 	// conversation. An existing conversation keeps its own requirements.
 	Requires *store.Requirement `json:"requires" cbor:"16,keyasint,omitempty"`
-	// Attributes are set by a connector, for the conversation that this message may open.
-	Attributes map[string]string `json:"-" cbor:"70,keyasint,omitempty" since:"7"`
+	// Custom attributes for a conversation that this message opens, such as `source`, `ad`, `landing_page` or `url`.
+	// At most 32. Those of an automatic outbound message go to the conversation of its reply.
+	Attributes map[string]string `json:"attributes" cbor:"70,keyasint,omitempty" since:"7"`
 
 	MintedContact store.ContactID      `json:"-" cbor:"20,keyasint"`
 	MintedID      store.ConversationID `json:"-" cbor:"21,keyasint"`
+
+	// Excerpt is set by the proposing node if the inbox keeps previews.
+	Excerpt store.Excerpt `json:"-" cbor:"240,keyasint,omitzero" since:"11"`
 }
 
 // Validate implements Command.
@@ -69,6 +74,7 @@ func (c ReceiveMessage) Validate() error {
 	c.Requires.Check(&check, "/requires")
 	checkSentAt(&check, c.SentAt)
 	c.Reply.Check(&check)
+	c.Excerpt.Check(&check)
 	for _, other := range c.OtherAddresses {
 		check.CheckAddress("/from/address", other.Address)
 	}
@@ -114,7 +120,7 @@ func parseTime(s string) (ms int64, err error) {
 // identifies a message.
 func (c ReceiveMessage) withoutGenerated() Command {
 	c.MintedContact, c.MintedID, c.SentAt, c.From.Name, c.From.Normalized, c.OtherAddresses = "", "", "", "", "", nil
-	c.Reply = nil
+	c.Reply, c.Excerpt = nil, store.Excerpt{}
 	if c.To != nil {
 		c.To = &store.Sender{Address: c.To.Address}
 	}
@@ -132,7 +138,7 @@ func (c ReceiveMessage) apply(tx *Tx) (store.Result, error) {
 		return tx.blockedContactResult(contact, inbox), nil
 	}
 	sentMs, _ := parseTime(c.SentAt)
-	tx.message, tx.replyTo = message{c.ID, sentMs, len(c.Tags) > 0}, c.Reply
+	tx.message, tx.replyTo = message{id: c.ID, sentMs: sentMs, hasTags: len(c.Tags) > 0, excerpt: c.Excerpt}, c.Reply
 	if c.Automatic {
 		return c.applyAutomatic(tx, inbox), nil
 	}
@@ -146,7 +152,7 @@ func (c ReceiveMessage) apply(tx *Tx) (store.Result, error) {
 	}
 	row := tx.newConversation(c.MintedID, inbox, contact)
 	row.Tags, row.Requires, row.Attributes = store.SortedTags(c.Tags), c.Requires.OrZero(), store.SortedAttributes(c.Attributes)
-	tx.recordInboundMessageStats(&row.Messages)
+	tx.recordInboundMessage(&row)
 	tx.routeNewConversation(&row, inbox, "")
 	tx.linkAwaitedConversations(contact)
 	return tx.conversationResult(true), nil
@@ -194,11 +200,12 @@ func (tx *Tx) appendWithoutRouting(c *store.Conversation) {
 	tx.Conversations.Put(*c)
 }
 
-// recordInboundMessageStats calls RecordInbound for the current command's message, and notes whether it is the customer's
-// first.
-func (tx *Tx) recordInboundMessageStats(t *store.MessageStats) {
-	tx.isFirstInbound = t.InboundMs == 0
-	t.RecordInbound(tx.NowMs)
+// recordInboundMessage notes what rules can ask about the current command's message. The caller routes and stores c.
+func (tx *Tx) recordInboundMessage(c *store.Conversation) {
+	tx.isFirstInbound = c.Messages.InboundMs == 0
+	c.Messages.RecordInbound(tx.NowMs)
+	tx.addToPreview(c, tx.message.excerpt)
+	tx.markReplyToAutomatic(c)
 }
 
 // addInbound adds a customer's message to c. If the inbox's reopen period has passed, it leaves c
@@ -219,7 +226,7 @@ func (tx *Tx) deliverInbound(c *store.Conversation, inbox store.Inbox, tags []st
 	} else if c.Direction == store.Outbound && c.Messages.InboundMs == 0 {
 		c.Response = newResponseWait(tx.State)
 	}
-	tx.recordInboundMessageStats(&c.Messages)
+	tx.recordInboundMessage(c)
 	if c.NoWakeOnMessage {
 		c.Tags, tx.subject = withTags(*c, tags), c.Handle
 		tx.appendWithoutRouting(c)
@@ -270,7 +277,7 @@ func (tx *Tx) startOutbound(c *store.Conversation, m message) {
 }
 
 // An automatic message is machine-generated, such as an out-of-office reply, a receipt or a
-// bounce. It is recorded and has no other effect: it never opens, wakes or reopens a
+// bounce. It is recorded, but it never opens, wakes or reopens a
 // conversation, does not count as a reply, and needs none.
 
 // addAutomaticMessage records an automatic message in c, whatever c's status.
@@ -294,6 +301,9 @@ func (c ReceiveMessage) applyAutomatic(tx *Tx, inbox store.Inbox) store.Result {
 	}
 	contact, _ := tx.Contacts.BySender(party)
 	row, found := tx.Conversations.LatestInInbox(contact.Handle, inbox.Handle)
+	if c.To != nil {
+		tx.rememberAutomaticMessage(store.HashRecipient(inbox.Handle, cmp.Or(party.Normalized, party.Address)), &row, c.Attributes)
+	}
 	if contact.Handle == 0 || !found {
 		return store.Result{Subject: store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(contact.Handle)}, Warnings: store.WarnAutomatic}
 	}

@@ -2,7 +2,7 @@ package fsm
 
 import "github.com/rondohq/rondo/fsm/store"
 
-// AddMessage records an inbound or outbound message, without its text, in a known conversation.
+// AddMessage records an inbound or outbound message in a known conversation.
 // An inbound message for a conversation that was closed long ago goes to the contact's unclosed
 // conversation in that inbox, or opens a new one.
 //
@@ -28,6 +28,13 @@ type AddMessage struct {
 	Reply *store.ReplyAddress `json:"-" cbor:"85,keyasint,omitempty" since:"7"`
 
 	MintedID store.ConversationID `json:"-" cbor:"21,keyasint"`
+
+	// Excerpt is set by the proposing node if the inbox keeps previews.
+	Excerpt store.Excerpt `json:"-" cbor:"240,keyasint,omitzero" since:"11"`
+
+	// Whether the agent reports this outbound message, because the channel does not. It counts as any reply does,
+	// and reports also count it separately.
+	SelfReported bool `json:"self_reported" cbor:"241,keyasint,omitempty" since:"11"`
 }
 
 // Validate implements Command.
@@ -39,11 +46,16 @@ func (c AddMessage) Validate() error {
 	check.CheckOneOf("/direction", c.Direction, store.DirectionNames...)
 	checkSentAt(&check, c.SentAt)
 	c.Reply.Check(&check)
+	c.Excerpt.Check(&check)
+	if c.SelfReported && (c.Automatic || c.Direction != store.Outbound.String()) {
+		check.Add("/self_reported", "unexpected", `only an agent's reply can be self-reported; set "direction":"outbound", and omit "automatic"`)
+	}
 	return check.Err()
 }
 
 func (c AddMessage) withoutGenerated() Command {
 	c.MintedID, c.SentAt, c.Reply = "", "", nil
+	c.Excerpt = store.Excerpt{}
 	return c
 }
 
@@ -58,7 +70,7 @@ func (c AddMessage) apply(tx *Tx) (store.Result, error) {
 	case !ok:
 		return store.Result{}, ConversationNotFound(tx.State, c.Conversation)
 	case row.KeepOpen && !inbound && !c.Automatic:
-		tx.message.id = c.ID
+		tx.message.id, tx.message.selfReported = c.ID, c.SelfReported
 		tx.message.sentMs, _ = parseTime(c.SentAt)
 		return WorkLead{row.ID}.apply(tx)
 	case row.Lead:
@@ -71,8 +83,11 @@ func (c AddMessage) apply(tx *Tx) (store.Result, error) {
 		return tx.blockedContactResult(contact, inbox), nil
 	}
 	sentMs, _ := parseTime(c.SentAt)
-	tx.message, tx.replyTo = message{id: c.ID, sentMs: sentMs}, c.Reply
+	tx.message, tx.replyTo = message{id: c.ID, sentMs: sentMs, excerpt: c.Excerpt, selfReported: c.SelfReported}, c.Reply
 	if c.Automatic {
+		if !inbound {
+			tx.rememberAutomaticMessageIn(&row)
+		}
 		tx.addAutomaticMessage(&row, inbound)
 		return tx.conversationResult(false), nil
 	}
@@ -92,7 +107,7 @@ func (c AddMessage) apply(tx *Tx) (store.Result, error) {
 		return tx.conversationResult(false), nil
 	}
 	next := tx.newConversation(c.MintedID, inbox, tx.State.ContactOf(row))
-	tx.recordInboundMessageStats(&next.Messages)
+	tx.recordInboundMessage(&next)
 	tx.routeNewConversation(&next, inbox, "")
 	tx.linkAwaitedConversations(tx.State.ContactOf(next))
 	return tx.conversationResult(true), nil

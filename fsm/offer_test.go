@@ -368,7 +368,7 @@ func TestHeartbeatDoesNotEndAPause(t *testing.T) {
 	h.nowMs += 5000
 	h.apply()
 	h.nowMs += 120_000 // past the pause between rounds
-	if h.mustApply(RenewPresence{[]store.AgentID{agentID(0)}}); h.conversation("c").Assignment.State != store.StateWaiting {
+	if h.mustApply(RenewPresence{Agents: []store.AgentID{agentID(0)}}); h.conversation("c").Assignment.State != store.StateWaiting {
 		t.Errorf("after a heartbeat: %+v", h.conversation("c").Assignment)
 	}
 	if h.mustApplyByAgent(agentID(0), setAvailable(0)); h.conversation("c").Assignment.State != store.StateOffered {

@@ -11,6 +11,7 @@ const (
 	ReasonLeaseExpired = "lease_expired"
 	ReasonHeartbeat    = "heartbeat"
 	ReasonUntilPassed  = "until_passed"
+	ReasonSignedOut    = "signed_out"
 )
 
 // setPresence sets and stores an agent's presence, emits the event, and serves the queues of the
@@ -104,7 +105,7 @@ func (tx *Tx) endTimedPresence(agent store.Agent) {
 // startPlannedPresence makes the agent's scheduled presence the current one.
 func (tx *Tx) startPlannedPresence(agent store.Agent) {
 	plan := agent.Plan
-	agent.Plan = store.PlannedPresence{}
+	tx.setPlans(&agent, agent.LaterPlans)
 	if lease := agent.Presence.Lease; lease.Automatic && plan.LeaseMs == 0 {
 		plan.LeaseMs = lease.PeriodMs
 	}
@@ -137,6 +138,9 @@ const MaxRenewedAgents = 256
 type RenewPresence struct {
 	// The ids of the agents who sent a heartbeat, from 1 to 256.
 	Agents []store.AgentID `json:"agents" cbor:"1,keyasint"`
+
+	// AgesMs holds how long the node has buffered the heartbeat of each agent. It is empty if they were not buffered.
+	AgesMs []uint32 `json:"-" cbor:"240,keyasint,omitempty" since:"11"`
 }
 
 // Validate implements Command.
@@ -156,15 +160,20 @@ func (c RenewPresence) Validate() error {
 }
 
 func (c RenewPresence) apply(tx *Tx) (store.Result, error) {
-	for _, id := range c.Agents {
+	for i, id := range c.Agents {
+		buffered := i < len(c.AgesMs)
 		agent, ok := tx.Agents.ByID(id)
 		lease := agent.Presence.Lease
 		switch {
 		case ok && HeartbeatChangesLease(tx.State, agent):
 			tx.toggleAutomaticLease(agent)
 		case !ok || lease.PeriodMs == 0:
+		case buffered && lease.Awaiting && agent.Presence.Reason == ReasonSignedOut: // the heartbeat may predate the sign-out
 		case lease.Awaiting:
 			tx.setPresence(agent, store.Presence{Status: rotation.StatusAvailable, Reason: ReasonHeartbeat, By: tx.actor, Lease: tx.newLease(lease.PeriodMs)}, "")
+		case buffered:
+			agent.Presence.Lease.ExpiresMs = max(lease.ExpiresMs, tx.NowMs-int64(c.AgesMs[i])+lease.PeriodMs)
+			tx.Agents.Put(agent)
 		default:
 			tx.renewLease(agent)
 		}

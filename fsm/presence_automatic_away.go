@@ -52,7 +52,7 @@ func (tx *Tx) withAutomaticLease(agent store.Agent, next store.Presence) store.P
 	case !isAutomatic(agent.Presence.Lease, next.Lease.PeriodMs):
 	case hasAutomaticAway(tx.State, agent.Handle):
 		next.Lease.Automatic = true
-	case next.Lease.Awaiting && next.Reason == ReasonLeaseExpired:
+	case next.Lease.Awaiting && (next.Reason == ReasonLeaseExpired || next.Reason == ReasonSignedOut):
 		next = agent.Presence
 		next.Lease = store.Lease{}
 	case next.Lease.Awaiting:

@@ -1,6 +1,10 @@
 package fsm
 
 import (
+	"cmp"
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -9,6 +13,7 @@ import (
 const (
 	MinLeaseSeconds = 10
 	MaxLeaseSeconds = 3600
+	MaxPlans        = 20 // per agent
 
 	// MaxPlanMs is how far in the future from and until may be: a year plus a margin, so that
 	// the same date next year is always accepted.
@@ -20,7 +25,7 @@ const (
 // otherwise, and no position in a rotation changes.
 //
 // Without From, the change applies immediately and leaves any plan in place. With From, it
-// replaces the agent's plan. For what happens at Until, see presenceAfterAbsence.
+// plans the change. For what happens at Until, see presenceAfterAbsence.
 type PutPresence struct {
 	// The id of the agent.
 	Agent store.AgentID `json:"agent" cbor:"1,keyasint"`
@@ -28,8 +33,8 @@ type PutPresence struct {
 	Status string `json:"status" cbor:"2,keyasint"`
 	// A free-text reason, at most 200 characters.
 	Reason string `json:"reason" cbor:"3,keyasint,omitempty"`
-	// When the status takes effect, in RFC 3339, at most a year ahead. The change replaces any
-	// planned change. If omitted, the status applies now and a planned change is kept.
+	// When the status takes effect, in RFC 3339, at most a year ahead. The change replaces the next
+	// planned change, unless `keep_plans` is set. If omitted, the status applies now and planned changes are kept.
 	From string `json:"from" cbor:"4,keyasint,omitempty"`
 	// When the absence ends, in RFC 3339, at most a year ahead. Not allowed with `available`. The
 	// agent then returns to the previous status, or to the status set by their shift; with a
@@ -44,6 +49,9 @@ type PutPresence struct {
 	// this agent without a turn: as owner, last assignee or default assignee, or by name from a
 	// rule, fallback or escalation. Not allowed with `available`.
 	Deputy store.AgentID `json:"deputy" cbor:"7,keyasint,omitempty" since:"3"`
+	// Whether a change with `from` is added to the planned changes, of which there can be 20. It then replaces only
+	// one with the same `from`.
+	KeepPlans bool `json:"keep_plans" cbor:"240,keyasint,omitempty" since:"11"`
 }
 
 // Validate implements Command.
@@ -100,8 +108,13 @@ func (c PutPresence) apply(tx *Tx) (store.Result, error) {
 		if isAutomatic(agent.Presence.Lease, leaseMs) {
 			leaseMs = 0 // the team's setting may have changed by then
 		}
-		tx.replacePresencePlan(agent, store.PlannedPresence{Status: status, Reason: c.Reason, FromMs: fromMs, UntilMs: untilMs, LeaseMs: leaseMs, By: tx.actor, Deputy: deputy})
-		return result, nil
+		plan := store.PlannedPresence{
+			Status: status, Reason: c.Reason, FromMs: fromMs, UntilMs: untilMs, LeaseMs: leaseMs, By: tx.actor, Deputy: deputy,
+		}
+		return result, tx.addPlan(agent, plan, c.KeepPlans)
+	}
+	if agent.Suspended && status == rotation.StatusAvailable && tx.Has(feature.SuspendedStayAbsent) {
+		return store.Result{}, suspendedRejection(store.NotPermitted, agent)
 	}
 	next := store.Presence{Status: status, Reason: c.Reason, By: tx.actor, UntilMs: untilMs, Lease: tx.newLease(leaseMs), Deputy: deputy}
 	next.Before = tx.statusesToRestore(agent.Presence, next, false)
@@ -146,32 +159,52 @@ func (tx *Tx) parseFutureTime(pointer, text string) (ms int64, err error) {
 	return ms, check.Err()
 }
 
-// replacePresencePlan replaces the agent's plan. The zero Plan cancels it.
-func (tx *Tx) replacePresencePlan(agent store.Agent, plan store.PlannedPresence) {
-	event := store.PresencePlanned
-	if plan.FromMs == 0 {
-		event = store.PlanCancelled
+// addPlan plans a presence. It replaces a plan with the same start and, unless keepNext is set, the next plan.
+func (tx *Tx) addPlan(agent store.Agent, plan store.PlannedPresence, keepNext bool) error {
+	plans := slices.DeleteFunc(agent.Plans(), func(p store.PlannedPresence) bool {
+		return p.FromMs == plan.FromMs || !keepNext && p == agent.Plan
+	})
+	if len(plans) >= MaxPlans {
+		return store.Reject(store.ListFull, "agent %q already has the maximum of %d planned changes; cancel one first", agent.ID, MaxPlans)
 	}
+	plans = append(plans, plan)
+	slices.SortFunc(plans, func(a, b store.PlannedPresence) int { return cmp.Compare(a.FromMs, b.FromMs) })
+	tx.storePlans(agent, plans, store.PresencePlanned, plan)
+	return nil
+}
+
+// storePlans stores the agent with plans, and emits an event about the one that has changed.
+func (tx *Tx) storePlans(agent store.Agent, plans []store.PlannedPresence, event store.EventType, changed store.PlannedPresence) {
+	tx.setPlans(&agent, plans)
+	agent.Revision = tx.Seq
+	tx.Agents.Put(agent)
+	tx.emit(store.Record{Event: event, Agent: agent.Handle, Status: changed.Status,
+		EventDetails: store.EventDetails{Reason: changed.Reason, FromMs: changed.FromMs, UntilMs: changed.UntilMs}}, nil)
+}
+
+// setPlans sets the agent's plans, which must be sorted, and the timer of the first. The caller stores the agent.
+func (tx *Tx) setPlans(agent *store.Agent, plans []store.PlannedPresence) {
 	tx.Timers.Delete(agent.PlannedPresenceTimer())
-	agent.Plan, agent.Revision = plan, tx.Seq
-	if plan.FromMs > 0 {
+	agent.Plan, agent.LaterPlans = store.PlannedPresence{}, nil
+	if len(plans) > 0 {
+		agent.Plan, agent.LaterPlans = plans[0], store.NilIfEmpty(plans[1:])
 		tx.Timers.Put(agent.PlannedPresenceTimer())
 	}
-	tx.Agents.Put(agent)
-	tx.emit(store.Record{Event: event, Agent: agent.Handle, Status: plan.Status,
-		EventDetails: store.EventDetails{Reason: plan.Reason, FromMs: plan.FromMs, UntilMs: plan.UntilMs}}, nil)
 }
 
 // DeletePlan cancels an agent's planned presence change. The current presence is unaffected.
 type DeletePlan struct {
 	// The id of the agent.
 	Agent store.AgentID `json:"agent" cbor:"1,keyasint"`
+	// The start of the change to cancel, in RFC 3339. If omitted, the next change is cancelled.
+	From string `json:"from" cbor:"240,keyasint,omitempty" since:"11"`
 }
 
 // Validate implements Command.
 func (c DeletePlan) Validate() error {
 	var check store.Validator
 	check.CheckID("/agent", string(c.Agent))
+	checkTime(&check, "/from", c.From)
 	return check.Err()
 }
 
@@ -183,7 +216,13 @@ func (c DeletePlan) apply(tx *Tx) (store.Result, error) {
 	case agent.Plan.FromMs == 0:
 		return store.Result{}, store.Reject(store.NotFound, "agent %q has no planned presence change", c.Agent)
 	}
-	tx.replacePresencePlan(agent, store.PlannedPresence{})
+	fromMs, _ := parseTime(c.From)
+	plans := agent.Plans()
+	at := slices.IndexFunc(plans, func(p store.PlannedPresence) bool { return c.From == "" || p.FromMs == fromMs })
+	if at < 0 {
+		return store.Result{}, store.Reject(store.NotFound, "agent %q has no change planned from %s; see presence.plans", c.Agent, c.From)
+	}
+	tx.storePlans(agent, slices.Delete(plans, at, at+1), store.PlanCancelled, store.PlannedPresence{FromMs: fromMs})
 	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(agent.Handle)}}, nil
 }
 

@@ -50,7 +50,7 @@ func TestHeartbeatsCostNoTimers(t *testing.T) {
 	records := h.state.Records.NewestRecordID()
 	for range 100 {
 		h.nowMs += 10_000
-		h.mustApply(RenewPresence{[]store.AgentID{agentID(0)}})
+		h.mustApply(RenewPresence{Agents: []store.AgentID{agentID(0)}})
 	}
 	after, _ := h.state.Agents.ByID(agentID(0))
 	switch {

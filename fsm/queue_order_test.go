@@ -305,7 +305,7 @@ func TestLineSearchAgreesWithScan(t *testing.T) {
 			OpenConversation{ID: id + "+", Inbox: "i", Contact: "p", Requires: new(h.conversation(id).Requires)}}[i%3]))
 		agent, without := h.agentHandle(2+i%6), h.conversation(store.ConversationID(fmt.Sprint("q", random.IntN(300)))).Handle
 		takes := func(c *store.Conversation, agent store.AgentHandle) bool {
-			return assigneeCriteriaOf(h.state, c).allows(agent)
+			return assigneeCriteriaOf(h.state, c.Assignment.Team, c).allows(agent)
 		}
 		var got, want []store.ConversationID
 		seen := map[store.QueueLine]bool{}

@@ -149,6 +149,7 @@ func (tx *Tx) deleteConversation(c store.Conversation) {
 	tx.deleteEndedOffersOf(c.Handle)
 	tx.unlinkConversation(c.Handle)
 	tx.Submissions.Delete(tx.Submissions.OfLead(c.Handle)...)
+	tx.deletePreview(c.Handle)
 	tx.saveLastAssignee(c)
 	tx.saveConversationActivity(c)
 	tx.storeTombstone(c)

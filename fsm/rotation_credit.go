@@ -43,7 +43,7 @@ func oldestCredit(s *store.State, team store.Team, c *store.Conversation, cursor
 // hasOtherEligibleMember reports whether a member who is not in out is eligible for c. Without one,
 // going first gains nothing, so a refund or a supervisor's credit is kept for later.
 func hasOtherEligibleMember(s *store.State, team store.Team, c *store.Conversation, out []uint32) bool {
-	for key := range ringForConversation(s, team, c, assigneeCriteriaOf(s, c), s.Members.Ring(team.Handle)).Eligible(rotation.Key{}) {
+	for key := range ringForConversation(s, team, c, assigneeCriteriaOf(s, team.Handle, c), s.Members.Ring(team.Handle)).Eligible(rotation.Key{}) {
 		if !slices.Contains(out, key.Agent) {
 			return true
 		}
@@ -63,7 +63,7 @@ func (tx *Tx) markMissedTurns(team store.Team, c *store.Conversation, ch turnPic
 	}
 	team = c.PolicyOverride().ApplyTo(team)
 	ring, from := tx.State.RingOf(team, ch.cursor)
-	criteria, score := assigneeCriteriaOf(tx.State, c), func(uint32) uint32 { return 0 }
+	criteria, score := assigneeCriteriaOf(tx.State, team.Handle, c), func(uint32) uint32 { return 0 }
 	if team.Rotation.Strategy.PicksLowest() {
 		score = tx.State.ScoreFunc(team, c.Inbox)
 	}

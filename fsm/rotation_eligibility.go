@@ -54,7 +54,7 @@ func (tx *Tx) recheckMember(t store.Timer, trigger store.EventType) {
 // isEligibleFor reports whether the agent is eligible for c. Unless c has a policy override, the
 // caller must have checked the agent's stored verdict.
 func isEligibleFor(s *store.State, team store.Team, c *store.Conversation, agent store.AgentHandle) bool {
-	if c.WasOffered(agent) || !assigneeCriteriaOf(s, c).allowsWithCapacity(agent) {
+	if c.WasOffered(agent) || !assigneeCriteriaOf(s, team.Handle, c).allowsWithCapacity(agent) {
 		return false
 	}
 	if c.PolicyOverride() == (store.PolicyOverride{}) {
@@ -155,15 +155,16 @@ type assigneeCriteria struct {
 }
 
 // assigneeCriteriaOf returns the demand of a conversation. All sources of demands are combined here.
-func assigneeCriteriaOf(s *store.State, c *store.Conversation) assigneeCriteria {
+func assigneeCriteriaOf(s *store.State, team store.TeamHandle, c *store.Conversation) assigneeCriteria {
 	serving, requires := servingInbox(s, *c), c.EffectiveRequirement()
 	d := assigneeCriteria{state: s, isAtCapacity: atCapacityFunc(s, c, serving)}
-	if requires.IsZero() && !serving.RestrictsAgents() {
+	restricted := serving.RestrictsAgents() || serving.HasExclusionsFor(team)
+	if requires.IsZero() && !restricted {
 		return d
 	}
 	needs := requires.Parts()
-	if serving.RestrictsAgents() {
-		needs = append(needs, inboxListCriterion(s, serving))
+	if restricted {
+		needs = append(needs, inboxListCriterion(s, serving, team))
 	}
 	store.SortRequirementParts(needs)
 	d.text, d.needs = store.FormatRequirementParts(needs), needs
@@ -171,8 +172,9 @@ func assigneeCriteriaOf(s *store.State, c *store.Conversation) assigneeCriteria 
 }
 
 // inboxListCriterion returns the need that the assignee is allowed by the inbox's lists.
-func inboxListCriterion(s *store.State, inbox store.Inbox) store.RequirementPart {
-	return store.RequirementPart{Name: "inbox", Value: string(inbox.ID), Verdict: rotation.NoAccess, Met: func(a *store.Agent) bool { return s.InboxAllowsAgent(inbox, a.Handle) }}
+func inboxListCriterion(s *store.State, inbox store.Inbox, team store.TeamHandle) store.RequirementPart {
+	allowed := func(a *store.Agent) bool { return s.InboxAllowsInTeam(inbox, team, a.Handle) }
+	return store.RequirementPart{Name: "inbox", Value: string(inbox.ID), Verdict: rotation.NoAccess, Met: allowed}
 }
 
 // atCapacityFunc returns a function that reports whether an agent is at the capacity of c's inbox, or

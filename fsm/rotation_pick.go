@@ -49,7 +49,7 @@ func pickNextExcept(s *store.State, team store.Team, c *store.Conversation, excl
 
 // pickNextSkipping is like pickNextExcept, but treats the agents in out as skipping this turn.
 func pickNextSkipping(s *store.State, team store.Team, c *store.Conversation, excluded store.AgentHandle, out []uint32) turnPick {
-	criteria := assigneeCriteriaOf(s, c)
+	criteria := assigneeCriteriaOf(s, team.Handle, c)
 	team = c.PolicyOverride().ApplyTo(team)
 	ch := turnPick{kind: store.DecidedRotation, cursor: cursorFor(s, team, c, criteria)}
 	if team.Rotation.Strategy == store.LeastOpen {
@@ -91,7 +91,7 @@ func pickNextSkipping(s *store.State, team store.Team, c *store.Conversation, ex
 
 // cursorOf returns the cursor of the ring that serves c, or a new cursor if none is stored.
 func cursorOf(s *store.State, team store.Team, c *store.Conversation) store.Cursor {
-	return cursorFor(s, team, c, assigneeCriteriaOf(s, c))
+	return cursorFor(s, team, c, assigneeCriteriaOf(s, team.Handle, c))
 }
 
 // cursorFor is cursorOf for a caller that already has the assignee criteria of c.

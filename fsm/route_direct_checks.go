@@ -120,10 +120,10 @@ func (a directAssignment) failedStaticChecks(s *store.State, required agentCheck
 		}
 	}
 	_, member := s.Members.Lookup(a.team, a.agent)
-	return failed | failIf(!s.InboxAllowsAgent(serving, a.agent), checkInboxMember) |
+	return failed | failIf(!s.InboxAllowsInTeam(serving, a.team, a.agent), checkInboxMember) |
 		failIf(a.team != 0 && !member, checkTeamMember) |
 		failIf(s.ExcludesAgent(a.conversation, a.agent), checkNotExcluded) |
-		failIf(required&checkSkills != 0 && !assigneeCriteriaOf(s, a.conversation).allows(a.agent), checkSkills) |
+		failIf(required&checkSkills != 0 && !assigneeCriteriaOf(s, a.team, a.conversation).allows(a.agent), checkSkills) |
 		failIf(agent.NotOnboarded, checkOnboarded) | failIf(agent.Suspended, checkNotSuspended)
 }
 

@@ -186,7 +186,7 @@ func reservedAccountOwner(s *store.State, c *store.Conversation) accountOwner {
 // awaitsAccountOwner reports whether c, which was reserved for its account's owner, would still go
 // to the agent in that role.
 func awaitsAccountOwner(s *store.State, c *store.Conversation, agent store.AgentHandle) bool {
-	return reservedAccountOwner(s, c).agent == agent && assigneeCriteriaOf(s, c).allows(agent)
+	return reservedAccountOwner(s, c).agent == agent && assigneeCriteriaOf(s, c.Assignment.Team, c).allows(agent)
 }
 
 // addNote adds a note to the next decision once, although several rule steps may try the same route.

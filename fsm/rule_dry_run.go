@@ -46,6 +46,9 @@ func tryFormRule(b store.RuleBody, s *store.State, q RuleTrial, given store.Cond
 	by := q.Inbox
 	if c, ok := s.Conversations.Get(q.Conversation); ok {
 		by = c.Inbox
+		if c.Lead {
+			facts.Source = c.Attributes
+		}
 	}
 	if inbox, ok := s.Inboxes.ByID(b.On.Inbox); b.On.Inbox != "" && (!ok || inbox.Handle != by) {
 		row, _ := s.Inboxes.Get(by)

@@ -61,7 +61,11 @@ func matchRuleWithFacts(s *store.State, f triggerFiring, facts store.ConditionCo
 }
 
 func (f triggerFiring) facts(s *store.State) store.ConditionContext {
-	facts := store.ConditionContext{State: s, Agent: f.agent, Form: f.form, Answers: s.Submissions.RuleFieldsOf(f.submission)}
+	facts := store.ConditionContext{State: s, Agent: f.agent, Form: f.form}
+	if f.submission != 0 {
+		row, _ := s.Submissions.OfEvent(f.submission)
+		facts.Answers, facts.Source = row.RuleFields, row.Source()
+	}
 	if f.causedByForm && f.conversation == 0 {
 		f.conversation = newestUnclosedOf(s, f.contact) // conditions may read what steps must not change
 	}

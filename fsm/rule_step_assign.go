@@ -140,7 +140,7 @@ func assignStepAllowsTeam(a *store.AssignStep, s *store.State, c store.Conversat
 		return !team.Rotation.ExcludesByTag(c) && pickNext(s, team, &c).Found
 	}
 	c.Relaxation = &store.Relaxation{Seconds: store.MaxRelaxSeconds}
-	criteria := assigneeCriteriaOf(s, &c)
+	criteria := assigneeCriteriaOf(s, team.Handle, &c)
 	for m := range s.Members.From(store.MemberKey{Team: team.Handle}) {
 		if m.Team != team.Handle {
 			return false

@@ -261,4 +261,8 @@ var gatedEnumValues = map[string]uint32{
 	"cause agent_suspended":    10,
 
 	"warning contact_full": 11,
+
+	"word of rules conversation.subject":              11,
+	"word of rules conversation.text":                 11,
+	"word of rules conversation.replies_to_automatic": 11,
 }

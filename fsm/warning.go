@@ -89,7 +89,7 @@ func (tx *Tx) inboxRotationWarnings(team store.Team, inbox store.Inbox) store.Wa
 	}
 	w := store.WarnInboxNoEligibleMember
 	for s := range tx.Members.Ring(team.Handle).After(rotation.Key{}) {
-		if !tx.State.InboxAllowsAgent(inbox, store.AgentHandle(s.Agent)) {
+		if !tx.State.InboxAllowsInTeam(inbox, team.Handle, store.AgentHandle(s.Agent)) {
 			continue
 		}
 		if s.Verdict.AllowsDirectAssignment() {
@@ -185,7 +185,7 @@ func memberIneligibilityCause(s *store.State, team store.Team, inbox store.Inbox
 	switch {
 	case team.AutoAssignOff && s.AgentHasAccess(inbox, handle):
 		return store.CauseNone
-	case team.AutoAssignOff, !s.InboxAllowsAgent(inbox, handle):
+	case team.AutoAssignOff, !s.InboxAllowsInTeam(inbox, team.Handle, handle):
 		return store.CauseNoAccess
 	case !(store.Requirement{Language: needs.Language}).IsMetBy(agent):
 		return store.CauseNoLanguage

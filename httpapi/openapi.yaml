@@ -147,6 +147,7 @@ paths:
                       planned: null
                       deputy: null
                       wrap_up_until: null
+                      plans: []
                     groups:
                       - uk
                     teams:
@@ -256,6 +257,7 @@ paths:
                   planned: null
                   deputy: null
                   wrap_up_until: null
+                  plans: []
                 groups: []
                 teams: []
                 open: 0
@@ -418,6 +420,7 @@ paths:
                   planned: null
                   deputy: null
                   wrap_up_until: null
+                  plans: []
                 groups:
                   - uk
                 teams:
@@ -568,6 +571,7 @@ paths:
                   planned: null
                   deputy: null
                   wrap_up_until: null
+                  plans: []
                 groups:
                   - uk
                 teams:
@@ -1121,6 +1125,7 @@ paths:
                   planned: null
                   deputy: null
                   wrap_up_until: null
+                  plans: []
                 heartbeat_seconds: null
         "400":
           $ref: '#/components/responses/Invalid'
@@ -2520,6 +2525,7 @@ paths:
                   planned: null
                   deputy: null
                   wrap_up_until: null
+                  plans: []
                 groups: []
                 teams: []
                 open: 0
@@ -2594,6 +2600,7 @@ paths:
 
             * `idempotency_key_reused`: Idempotency key reused.
             * `key_expired`: Idempotency key expired.
+            * `list_full`: List is full.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -2601,7 +2608,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [idempotency_key_reused, key_expired]
+          x-codes: [idempotency_key_reused, key_expired, list_full]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -2712,10 +2719,22 @@ paths:
             maxLength: 64
             pattern: ^[A-Za-z0-9+.:@_-]+$
           required: true
+        - name: from
+          in: query
+          description: The start of the change to cancel. Defaults to the next change.
+          schema:
+            type: string
+            format: date-time
         - $ref: '#/components/parameters/Idempotency-Key'
         - $ref: '#/components/parameters/If-Match'
         - $ref: '#/components/parameters/If-None-Match'
         - $ref: '#/components/parameters/Rondo-Actor'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/DeletePlan'
       responses:
         "200":
           description: Success.
@@ -3021,6 +3040,7 @@ paths:
                   planned: null
                   deputy: null
                   wrap_up_until: null
+                  plans: []
                 groups:
                   - uk
                 teams:
@@ -3484,6 +3504,7 @@ paths:
                   planned: null
                   deputy: null
                   wrap_up_until: null
+                  plans: []
                 groups:
                   - uk
                 teams:
@@ -5885,6 +5906,9 @@ paths:
                       agents: {}
                     phone_region: null
                     service_level: null
+                    excluded: []
+                    previews: false
+                    reply_url: null
                     revision: 7
                 next_page_token: null
         "400":
@@ -6011,6 +6035,9 @@ paths:
                   agents: {}
                 phone_region: null
                 service_level: null
+                excluded: []
+                previews: false
+                reply_url: null
                 revision: 7
         "400":
           $ref: '#/components/responses/Invalid'
@@ -6170,6 +6197,9 @@ paths:
                   agents: {}
                 phone_region: null
                 service_level: null
+                excluded: []
+                previews: false
+                reply_url: null
                 revision: 43
                 warnings:
                   - code: team_unavailable
@@ -6321,6 +6351,9 @@ paths:
                   agents: {}
                 phone_region: null
                 service_level: null
+                excluded: []
+                previews: false
+                reply_url: null
                 revision: 7
         "400":
           $ref: '#/components/responses/Invalid'
@@ -6565,6 +6598,9 @@ paths:
                   agents: {}
                 phone_region: null
                 service_level: null
+                excluded: []
+                previews: false
+                reply_url: null
                 revision: 26
                 warnings:
                   - code: team_unavailable
@@ -7026,6 +7062,9 @@ paths:
                   agents: {}
                 phone_region: null
                 service_level: null
+                excluded: []
+                previews: false
+                reply_url: null
                 revision: 27
                 warnings:
                   - code: team_unavailable
@@ -10211,7 +10250,7 @@ paths:
       operationId: listConversations
       tags: [conversations]
       summary: List conversations
-      description: 'Returns conversations, oldest first by default. `sort=activity` uses the latest of the opening, the last message, the last assignment change and the closing. `sort=-priority` returns the highest priority first, then the oldest. `sort=deadline` returns the customers who are waiting for a reply by their deadline, then the others, oldest first. `sort=queue` is the queue order, and the default when listing one team''s queued conversations. Filters can be combined; results match all of them. Agents see the conversations in inboxes they can access and, with `assignee=me`, all conversations assigned to them. Each page scans a limited number of rows, so a page can be short or empty and still have a next page. '
+      description: 'Returns conversations, oldest first by default. `sort=activity` uses the latest of the opening, the last message, the last assignment change and the closing. `sort=-priority` returns the highest priority first, then the oldest. `sort=deadline` returns the customers who are waiting for a reply by their deadline, then the others; ties go by priority, then age. `sort=queue` is the queue order, and the default when listing one team''s queued conversations. Filters can be combined; results match all of them. Agents see the conversations in inboxes they can access and, with `assignee=me`, all conversations assigned to them. Each page scans a limited number of rows, so a page can be short or empty and still have a next page. '
       parameters:
         - name: assignee
           in: query
@@ -10455,6 +10494,11 @@ paths:
                       since: "2026-11-21T09:00:00.190Z"
                       offer: null
                       asked: []
+                    channel: sms
+                    reply:
+                      url: sms:+15550112
+                      via: sms
+                      reported: false
                 next_page_token: null
         "400":
           $ref: '#/components/responses/Invalid'
@@ -10769,6 +10813,11 @@ paths:
                   since: "2026-11-21T09:00:00.190Z"
                   offer: null
                   asked: []
+                channel: sms
+                reply:
+                  url: sms:+15550112
+                  via: sms
+                  reported: false
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -16877,6 +16926,7 @@ paths:
                         planned: null
                         deputy: null
                         wrap_up_until: null
+                        plans: []
                       groups: []
                       teams:
                         - sales
@@ -16967,6 +17017,9 @@ paths:
                         agents: {}
                       phone_region: null
                       service_level: null
+                      excluded: []
+                      previews: false
+                      reply_url: null
                       revision: 98
                       warnings:
                         - code: team_unavailable
@@ -21688,6 +21741,8 @@ paths:
                   rules: []
                   explanation: 'Preview for 2026-11-21 09:00:00 UTC; nothing was changed. The conversation was opened in inbox Text messages (simulated). No rule matched: rule VIPs failed at its condition. Queued: no one in team Sales was available. Only agents who may be assigned in inbox Text messages were eligible; they have a separate rotation. Skipped: Mallory P (unavailable since 09:00). It is at position 2 of 2 in the queue.'
                 explanation: 'Preview for 2026-11-21 09:00:00 UTC; nothing was changed. The conversation was opened in inbox Text messages (simulated). No rule matched: rule VIPs failed at its condition. Queued: no one in team Sales was available. Only agents who may be assigned in inbox Text messages were eligible; they have a separate rotation. Skipped: Mallory P (unavailable since 09:00). It is at position 2 of 2 in the queue.'
+                read_in: nowhere
+                reports_replies: false
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -23208,6 +23263,7 @@ paths:
                       planned: null
                       deputy: null
                       wrap_up_until: null
+                      plans: []
                     heartbeat_seconds: null
         "400":
           $ref: '#/components/responses/Invalid'
@@ -24985,6 +25041,7 @@ paths:
                     abandoned: 0
                     percent: null
                     target_percent: null
+                  self_reported: 0
                 teams:
                   - team: sales
                     came: 2
@@ -25049,6 +25106,7 @@ paths:
                       abandoned: 0
                       percent: null
                       target_percent: null
+                    self_reported: 0
                 inboxes:
                   - inbox: sms
                     came: 2
@@ -25113,6 +25171,7 @@ paths:
                       abandoned: 0
                       percent: null
                       target_percent: null
+                    self_reported: 0
                 agents: []
                 days:
                   - date: "2026-11-21"
@@ -25178,6 +25237,7 @@ paths:
                       abandoned: 0
                       percent: null
                       target_percent: null
+                    self_reported: 0
                 hours:
                   - day: sat
                     hour: 9
@@ -25243,6 +25303,7 @@ paths:
                       abandoned: 0
                       percent: null
                       target_percent: null
+                    self_reported: 0
                 waiting_now:
                   - conversation: 01jd0000-0000-7000-8000-000000000001
                     since: "2026-11-21T09:00:00.200Z"
@@ -25315,6 +25376,7 @@ paths:
                       abandoned: 0
                       percent: null
                       target_percent: null
+                    self_reported: 0
                   teams: []
                   inboxes: []
                   agents: []
@@ -26131,6 +26193,46 @@ paths:
                     values: []
                     max: null
                     about: 'The landing_page attribute: the page where the customer started.'
+                  - name: conversation.replies_to_automatic
+                    type: yes_no
+                    of: null
+                    of_required: false
+                    operators:
+                      - is
+                    any_case: false
+                    values: []
+                    max: null
+                    about: Whether the customer is replying to an automatic message.
+                  - name: conversation.subject
+                    type: set
+                    of: null
+                    of_required: false
+                    operators:
+                      - has
+                      - has_not
+                      - has_any
+                      - has_all
+                      - set
+                      - not_set
+                    any_case: false
+                    values: []
+                    max: null
+                    about: The words and phrases in the subject, in any case. The inbox must keep previews.
+                  - name: conversation.text
+                    type: set
+                    of: null
+                    of_required: false
+                    operators:
+                      - has
+                      - has_not
+                      - has_any
+                      - has_all
+                      - set
+                      - not_set
+                    any_case: false
+                    values: []
+                    max: null
+                    about: The words and phrases in the subject and in the first and latest message, in any case. The inbox must keep previews.
                   - name: team.eligible
                     type: yes_no
                     of: team
@@ -26588,16 +26690,57 @@ paths:
                     title: 'Assignment: By Source'
                     sentence: Routes each new conversation to the team for its source, such as an ad campaign. Other sources go to a default team.
                     needs:
-                      - Conversations with a source attribute, set by the channel or when they are opened.
+                      - Conversations with a source attribute, from an ad on WhatsApp or Messenger (source ad) or from the API. For web forms, use Leads by Source.
                     parameters:
                       - name: sources
                         kind: teams
-                        about: 'the team for each source: ads=sales,newsletter=care'
+                        about: 'the team for each source: ad=sales,newsletter=care'
                         default: null
                         required: true
                       - name: team
                         kind: team
                         about: the default team
+                        default: null
+                        required: true
+                      - name: inbox
+                        kind: inbox
+                        about: limit the rule to this inbox
+                        default: null
+                        required: false
+                    rule: null
+                    findings: []
+                  - name: by-keyword
+                    title: 'Assignment: By Keyword'
+                    sentence: Routes each new conversation whose subject or text has one of the keywords to the team, in any case. Other conversations are routed as usual.
+                    needs:
+                      - An inbox that keeps previews.
+                    parameters:
+                      - name: keywords
+                        kind: words
+                        about: 'whole words or phrases: invoice,refund,credit card'
+                        default: null
+                        required: true
+                      - name: team
+                        kind: team
+                        about: the team to assign to
+                        default: null
+                        required: true
+                      - name: inbox
+                        kind: inbox
+                        about: limit the rule to this inbox
+                        default: null
+                        required: false
+                    rule: null
+                    findings: []
+                  - name: automatic-replies
+                    title: Replies to Automatic Messages
+                    sentence: Routes each conversation that opens with the reply to an automatic message, such as a campaign, to the team by round robin.
+                    needs:
+                      - Outbound messages that are marked automatic.
+                    parameters:
+                      - name: team
+                        kind: team
+                        about: the team to assign to
                         default: null
                         required: true
                       - name: inbox
@@ -26753,6 +26896,29 @@ paths:
                         required: true
                     rule: null
                     findings: []
+                  - name: leads-by-source
+                    title: Leads by Source
+                    sentence: Assigns each contact who submits a form to the team for the form's utm_source, as a lead. Other sources go to a default team.
+                    needs:
+                      - A web form with a field utm_source.
+                    parameters:
+                      - name: sources
+                        kind: teams
+                        about: 'the team for each source: google=sales,newsletter=care'
+                        default: null
+                        required: true
+                      - name: team
+                        kind: team
+                        about: the default team
+                        default: null
+                        required: true
+                      - name: form
+                        kind: form
+                        about: the form that triggers the rule
+                        default: null
+                        required: false
+                    rule: null
+                    findings: []
                   - name: unassign-after-close
                     title: Unassign after Close
                     sentence: Unassigns a conversation when it is closed, so the customer's next conversation goes through the rotation.
@@ -26901,6 +27067,12 @@ paths:
           schema:
             type: string
             maxLength: 2000
+        - name: keywords
+          in: query
+          description: 'For templates with this parameter: whole words or phrases: invoice,refund,credit card.'
+          schema:
+            type: string
+            maxLength: 2000
         - name: languages
           in: query
           description: 'For templates with this parameter: the team for each language: de=support-de,fr=support-fr.'
@@ -26959,7 +27131,7 @@ paths:
             maxLength: 2000
         - name: sources
           in: query
-          description: 'For templates with this parameter: the team for each source: ads=sales,newsletter=care.'
+          description: 'For templates with this parameter: the team for each source: google=sales,newsletter=care.'
           schema:
             type: string
             maxLength: 2000
@@ -34516,7 +34688,7 @@ components:
           description: Increases with every change to this resource.
     AddMessage:
       type: object
-      description: Records an inbound or outbound message, without its text, in a known conversation. An inbound message for a conversation that was closed long ago goes to the contact's unclosed conversation in that inbox, or opens a new one.
+      description: Records an inbound or outbound message in a known conversation. An inbound message for a conversation that was closed long ago goes to the contact's unclosed conversation in that inbox, or opens a new one.
       additionalProperties: false
       required: [id]
       properties:
@@ -34548,8 +34720,15 @@ components:
           nullable: true
           x-omitempty: true
           description: Whether the message was machine-generated, such as an out-of-office reply, a receipt or a bounce. An automatic message is recorded, but never opens, wakes or reopens a conversation, does not count as a reply, and needs none.
+        self_reported:
+          type: boolean
+          nullable: true
+          x-omitempty: true
+          description: Whether the agent reports this outbound message, because the channel does not. It counts as any reply does, and reports also count it separately.
+        subject:
+          description: The subject of the customer's message, as a string of plain text. If the inbox has `previews` on, its beginning is kept. Otherwise it is ignored, with a warning.
         text:
-          description: Accepted with a warning, but not stored. Omit this field.
+          description: The text of the customer's message, as a string of plain text. If the inbox has `previews` on, its beginning is kept. Otherwise it is ignored, with a warning.
     AddNode:
       type: object
       description: The node to add.
@@ -34869,7 +35048,7 @@ components:
     AgentWaiting:
       type: object
       description: The figures of one agent. A reply counts for the agent who wrote it, from when they got the conversation. A resolution counts for the assignee at the close.
-      required: [agent, name, came, first_reply, next_reply, resolution, speed_to_lead, service_level]
+      required: [agent, name, came, first_reply, next_reply, resolution, speed_to_lead, service_level, self_reported]
       properties:
         agent:
           type: string
@@ -34891,6 +35070,10 @@ components:
           $ref: '#/components/schemas/TookFigure'
         service_level:
           $ref: '#/components/schemas/LevelFigure'
+        self_reported:
+          type: integer
+          format: int64
+          description: How many of the replies in `first_reply` and `next_reply` were reported by an agent, and not by the channel.
     AnsweredConversation:
       type: object
       description: One of the agent's conversations with new messages.
@@ -36391,6 +36574,13 @@ components:
         explanation:
           type: string
           description: A human-readable description of the result.
+        read_in:
+          type: string
+          enum: [provider, rondo, help_desk, relay, reply_url, nowhere]
+          description: Where agents can read a customer's whole message. For `nowhere`, set the secret `relay_url` or the inbox's `reply_url`, or connect a help desk, unless agents use the provider's own app. Omitted for `slack` and `smtp`.
+        reports_replies:
+          type: boolean
+          description: Whether the connector reports the agents' replies. Omitted for `slack` and `smtp`.
     ConnectorTrouble:
       type: object
       description: A connector that has failed items.
@@ -36733,6 +36923,22 @@ components:
           items:
             $ref: '#/components/schemas/Submission'
           description: A lead's form submissions with their answers, oldest first. Only `GET /v1/conversations/{id}` returns them, and only those of inboxes that you can see.
+        channel:
+          type: string
+          description: The kind of channel, such as `sms`, `email` or `form`. Like `summary`, `preview` and `reply`, it is returned only when you get or list conversations. Omitted if unknown.
+        summary:
+          type: string
+          description: The subject and latest message, or the request in a lead's newest submission, as one line of up to 140 characters.
+        preview:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/MessagePreview'
+          description: Omitted unless the inbox keeps previews.
+        reply:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/ReplyLink'
+          description: Where to reply.
     ConversationAssignment:
       type: object
       description: A conversation's assignment state and the reason for it.
@@ -36974,7 +37180,7 @@ components:
     DayWaiting:
       type: object
       description: The waiting times for one day.
-      required: [date, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, abandoned, first_reply, next_reply, resolution, speed_to_lead, service_level]
+      required: [date, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, abandoned, first_reply, next_reply, resolution, speed_to_lead, service_level, self_reported]
       properties:
         date:
           type: string
@@ -37025,6 +37231,10 @@ components:
           $ref: '#/components/schemas/TookFigure'
         service_level:
           $ref: '#/components/schemas/LevelFigure'
+        self_reported:
+          type: integer
+          format: int64
+          description: How many of the replies in `first_reply` and `next_reply` were reported by an agent, and not by the channel.
     Deadline:
       type: object
       description: A conversation's deadline for a reply or, for a lead, for its assignment.
@@ -37291,6 +37501,22 @@ components:
           nullable: true
           x-omitempty: true
           description: 'What happens to the agent''s conversations in this team: `keep` (the default) or `requeue`. It can also be sent as a query parameter.'
+    DeletePlan:
+      type: object
+      description: Cancels an agent's planned presence change. The current presence is unaffected.
+      additionalProperties: false
+      properties:
+        agent:
+          type: string
+          description: Taken from the path. Omit this field.
+          nullable: true
+          x-omitempty: true
+        from:
+          type: string
+          format: date-time
+          nullable: true
+          x-omitempty: true
+          description: The start of the change to cancel, in RFC 3339. If omitted, the next change is cancelled.
     Delivery:
       type: object
       description: An event that has not been delivered to a webhook.
@@ -37856,6 +38082,9 @@ components:
         later_reply:
           type: boolean
           description: Whether a service level target was met or breached for a reply after the first. Omitted if false.
+        self_reported:
+          type: boolean
+          description: Whether an agent reported the reply, and not the channel. Omitted if false.
         run:
           type: string
           nullable: true
@@ -37981,7 +38210,7 @@ components:
           description: 'The result: `done`, `nobody_else` (no other agent was eligible), `at_capacity` (the target agent was full) or `unnecessary`. With `no_members`, `no_access`, `no_language`, `no_region`, `no_skill` or `agent_excluded`, no one at the target could ever take the conversation, so it did not move.'
     EventMessage:
       type: object
-      description: A received message. Its text is never stored.
+      description: A received message. Events never have its text.
       required: [id, sent_at]
       properties:
         id:
@@ -38602,7 +38831,7 @@ components:
     HourWaiting:
       type: object
       description: The waiting times for one hour of the week.
-      required: [day, hour, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, abandoned, first_reply, next_reply, resolution, speed_to_lead, service_level]
+      required: [day, hour, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, abandoned, first_reply, next_reply, resolution, speed_to_lead, service_level, self_reported]
       properties:
         day:
           type: string
@@ -38658,6 +38887,10 @@ components:
           $ref: '#/components/schemas/TookFigure'
         service_level:
           $ref: '#/components/schemas/LevelFigure'
+        self_reported:
+          type: integer
+          format: int64
+          description: How many of the replies in `first_reply` and `next_reply` were reported by an agent, and not by the channel.
     Identity:
       type: object
       description: The single sign-on account that an agent is linked to.
@@ -38891,7 +39124,7 @@ components:
     Inbox:
       type: object
       description: A channel address and its assignment settings.
-      required: [id, name, channel, assignment, access, members, capacity, phone_region, service_level, revision]
+      required: [id, name, channel, assignment, access, members, capacity, phone_region, service_level, excluded, previews, reply_url, revision]
       properties:
         id:
           type: string
@@ -38923,6 +39156,18 @@ components:
             - $ref: '#/components/schemas/ServiceLevel'
           nullable: true
           description: The target for replies; null if the target of a conversation's team applies.
+        excluded:
+          type: array
+          items:
+            $ref: '#/components/schemas/Participant'
+          description: The agents and groups that the inbox's own team skips. Other teams are not affected.
+        previews:
+          type: boolean
+          description: Whether conversations keep the subject and the beginning of the customer's first and latest message.
+        reply_url:
+          type: string
+          nullable: true
+          description: The URL template for replies, if the provider supplies no link; null uses the customer's address.
         revision:
           type: integer
           format: int64
@@ -39213,6 +39458,25 @@ components:
           nullable: true
           x-omitempty: true
           description: The target for replies in the inbox. It takes precedence over a team's target. If null, the target of the conversation's team applies.
+        previews:
+          type: boolean
+          nullable: true
+          x-omitempty: true
+          description: Whether conversations keep the subject and the first 500 characters of the customer's first and latest message. The default is false. Previews are deleted 7 days after closing, and when you turn this off.
+        reply_url:
+          type: string
+          nullable: true
+          x-omitempty: true
+          description: 'Where agents reply if the provider supplies no link: an `https`, `http`, `mailto`, `sms` or `tel` URL. After the host, it can contain `{address}`, `{email}`, `{phone}`, `{name}`, `{contact}` and `{conversation}`.'
+        excluded:
+          type: array
+          maxItems: 2000
+          uniqueItems: true
+          items:
+            $ref: '#/components/schemas/ParticipantInput'
+          nullable: true
+          x-omitempty: true
+          description: The agents and groups that the inbox's own team skips, at most 2000. Unlike `members`, it does not affect a fallback's or a rule's team.
     InboxRouting:
       type: object
       description: An inbox's routing configuration.
@@ -39238,6 +39502,11 @@ components:
           description: Who takes turns. Empty means everyone with access.
         capacity:
           $ref: '#/components/schemas/Capacity'
+        excluded:
+          type: array
+          items:
+            $ref: '#/components/schemas/Participant'
+          description: Whom the inbox's own team skips. Omitted if empty.
     InboxSummary:
       type: object
       description: A summary of what an agent missed.
@@ -39271,7 +39540,7 @@ components:
     InboxWaiting:
       type: object
       description: The waiting times for one inbox.
-      required: [inbox, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, abandoned, first_reply, next_reply, resolution, speed_to_lead, service_level]
+      required: [inbox, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, abandoned, first_reply, next_reply, resolution, speed_to_lead, service_level, self_reported]
       properties:
         inbox:
           type: string
@@ -39322,6 +39591,10 @@ components:
           $ref: '#/components/schemas/TookFigure'
         service_level:
           $ref: '#/components/schemas/LevelFigure'
+        self_reported:
+          type: integer
+          format: int64
+          description: How many of the replies in `first_reply` and `next_reply` were reported by an agent, and not by the channel.
     Invitation:
       type: object
       description: An invitation link for an agent.
@@ -39692,11 +39965,11 @@ components:
         members:
           type: integer
           format: int64
-          description: The number of agents.
+          description: The number of team members, except bots and suspended agents.
         available:
           type: integer
           format: int64
-          description: The number of agents whose status is `available`.
+          description: The number of them whose status is `available`.
         open:
           type: integer
           format: int64
@@ -39869,6 +40142,19 @@ components:
           maxLength: 64
           pattern: ^[A-Za-z0-9+.:@_-]*$
           description: The id of the duplicate to merge into this contact.
+    MessagePreview:
+      type: object
+      description: The beginning of what the customer wrote, as plain text. Shortened text ends in `…`.
+      properties:
+        subject:
+          type: string
+          description: The first subject, up to 200 characters.
+        first:
+          type: string
+          description: The first message, up to 500 characters.
+        latest:
+          type: string
+          description: The latest message. Omitted if it is the same as the first.
     MessageStep:
       type: object
       description: Requests an assignment message, which tells the customer who has the conversation.
@@ -40681,6 +40967,10 @@ components:
           nullable: true
           x-omitempty: true
           description: The language, region and skills that the assignee must have, and the agents to exclude.
+        subject:
+          description: The subject of the customer's message, as a string of plain text. If the inbox has `previews` on, its beginning is kept. Otherwise it is ignored, with a warning.
+        text:
+          description: The text of the customer's message, as a string of plain text. If the inbox has `previews` on, its beginning is kept. Otherwise it is ignored, with a warning.
     Opened:
       type: object
       description: The result of opening a conversation.
@@ -41253,7 +41543,7 @@ components:
     Presence:
       type: object
       description: An agent's availability. It applies to all their teams.
-      required: [status, reason, since, by, until, lease_seconds, lease_expires, planned, deputy, wrap_up_until]
+      required: [status, reason, since, by, until, lease_seconds, lease_expires, planned, deputy, wrap_up_until, plans]
       properties:
         status:
           type: string
@@ -41299,6 +41589,11 @@ components:
           format: date-time
           nullable: true
           description: When the agent's wrap-up time ends; null unless the agent is in wrap-up.
+        plans:
+          type: array
+          items:
+            $ref: '#/components/schemas/PresencePlan'
+          description: All planned presences, soonest first.
     PresencePlan:
       type: object
       description: A presence that is scheduled to begin later.
@@ -41346,7 +41641,7 @@ components:
         reason:
           type: string
           nullable: true
-          description: The reason given for the status, or `lease_expired`, `heartbeat`, `until_passed` or `missed_offers`.
+          description: The reason given for the status, or `lease_expired`, `signed_out`, `heartbeat`, `until_passed` or `missed_offers`.
         from:
           type: string
           format: date-time
@@ -41545,6 +41840,10 @@ components:
           nullable: true
           x-omitempty: true
           description: The language, region and skills that the assignee must have, and the agents to exclude.
+        subject:
+          description: The subject of the customer's message, as a string of plain text. If the inbox has `previews` on, its beginning is kept. Otherwise it is ignored, with a warning.
+        text:
+          description: The text of the customer's message, as a string of plain text. If the inbox has `previews` on, its beginning is kept. Otherwise it is ignored, with a warning.
     PreviousWaiting:
       type: object
       description: The figures of the period before the requested one. If the requested period has not ended, this one is shortened to the same length.
@@ -42289,6 +42588,25 @@ components:
           nullable: true
           x-omitempty: true
           description: The target for replies in the inbox. It takes precedence over a team's target. If null, the target of the conversation's team applies.
+        previews:
+          type: boolean
+          nullable: true
+          x-omitempty: true
+          description: Whether conversations keep the subject and the first 500 characters of the customer's first and latest message. The default is false. Previews are deleted 7 days after closing, and when you turn this off.
+        reply_url:
+          type: string
+          nullable: true
+          x-omitempty: true
+          description: 'Where agents reply if the provider supplies no link: an `https`, `http`, `mailto`, `sms` or `tel` URL. After the host, it can contain `{address}`, `{email}`, `{phone}`, `{name}`, `{contact}` and `{conversation}`.'
+        excluded:
+          type: array
+          maxItems: 2000
+          uniqueItems: true
+          items:
+            $ref: '#/components/schemas/ParticipantInput'
+          nullable: true
+          x-omitempty: true
+          description: The agents and groups that the inbox's own team skips, at most 2000. Unlike `members`, it does not affect a fallback's or a rule's team.
     PutLimits:
       type: object
       description: Sets the limits on idempotency keys and on the size of the event history.
@@ -42384,7 +42702,7 @@ components:
           format: date-time
           nullable: true
           x-omitempty: true
-          description: When the status takes effect, in RFC 3339, at most a year ahead. The change replaces any planned change. If omitted, the status applies now and a planned change is kept.
+          description: When the status takes effect, in RFC 3339, at most a year ahead. The change replaces the next planned change, unless `keep_plans` is set. If omitted, the status applies now and planned changes are kept.
         until:
           type: string
           format: date-time
@@ -42405,6 +42723,11 @@ components:
           nullable: true
           x-omitempty: true
           description: 'The id of the agent who, during the absence, receives the conversations that would go to this agent without a turn: as owner, last assignee or default assignee, or by name from a rule, fallback or escalation. Not allowed with `available`.'
+        keep_plans:
+          type: boolean
+          nullable: true
+          x-omitempty: true
+          description: Whether a change with `from` is added to the planned changes, of which there can be 20. It then replaces only one with the same `from`.
     PutPriority:
       type: object
       description: Sets a conversation's priority. A queued conversation moves to the position that its new priority and its age determine.
@@ -43014,7 +43337,7 @@ components:
           description: The ids of the notifications that were read, at most 500. Specify either this or `up_to`.
     ReceiveMessage:
       type: object
-      description: Records a message from a channel, without its text. An inbound message joins the contact's open or pending conversation in the inbox without using a turn, wakes a snoozed conversation, or reopens one that was closed within the inbox's reopen period. Otherwise it opens a new conversation.
+      description: Records a message from a channel. An inbound message joins the contact's open or pending conversation in the inbox without using a turn, wakes a snoozed conversation, or reopens one that was closed within the inbox's reopen period. Otherwise it opens a new conversation.
       additionalProperties: false
       required: [id]
       properties:
@@ -43078,8 +43401,18 @@ components:
           nullable: true
           x-omitempty: true
           description: The language, region and skill that the assignee must have, if this message opens a conversation. An existing conversation keeps its own requirements.
+        attributes:
+          type: object
+          maxProperties: 32
+          additionalProperties:
+            type: string
+          nullable: true
+          x-omitempty: true
+          description: Custom attributes for a conversation that this message opens, such as `source`, `ad`, `landing_page` or `url`. At most 32. Those of an automatic outbound message go to the conversation of its reply.
+        subject:
+          description: The subject of the customer's message, as a string of plain text. If the inbox has `previews` on, its beginning is kept. Otherwise it is ignored, with a warning.
         text:
-          description: Accepted with a warning, but not stored. Omit this field.
+          description: The text of the customer's message, as a string of plain text. If the inbox has `previews` on, its beginning is kept. Otherwise it is ignored, with a warning.
     ReceivedMessage:
       type: object
       description: The result of receiving a message.
@@ -43318,6 +43651,23 @@ components:
           nullable: true
           x-omitempty: true
           description: The id of the inbox whose settings route the reply.
+    ReplyLink:
+      type: object
+      description: Where an agent replies to the customer.
+      required: [url, via, reported]
+      properties:
+        url:
+          type: string
+          nullable: true
+          description: The provider's link, else the inbox's `reply_url`, else a link to the customer's address. Null if there is none. Addresses and names need the permission `contacts.read`.
+        via:
+          type: string
+          nullable: true
+          enum: [provider, template, email, sms, phone, whatsapp, null]
+          description: The kind of link.
+        reported:
+          type: boolean
+          description: Whether a connector reports the agents' replies. If not, record them with `self_reported`.
     ReportSettings:
       type: object
       description: The settings of all reports.
@@ -45814,6 +46164,9 @@ components:
             - $ref: '#/components/schemas/Decision'
           nullable: true
           description: The decision, as returned by `GET /v1/decisions/{id}`.
+        self_reported:
+          type: boolean
+          description: Whether an agent reported the reply, and not the channel. Omitted if false.
     Stranger:
       type: object
       description: A client that calls without a token.
@@ -46194,11 +46547,11 @@ components:
         members:
           type: integer
           format: int64
-          description: The number of agents.
+          description: The number of team members, except bots and suspended agents.
         available:
           type: integer
           format: int64
-          description: The number of agents whose status is `available`.
+          description: The number of them whose status is `available`.
         open:
           type: integer
           format: int64
@@ -46440,7 +46793,7 @@ components:
     TeamWaiting:
       type: object
       description: The waiting times for one team.
-      required: [team, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, abandoned, first_reply, next_reply, resolution, speed_to_lead, service_level]
+      required: [team, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, abandoned, first_reply, next_reply, resolution, speed_to_lead, service_level, self_reported]
       properties:
         team:
           type: string
@@ -46492,6 +46845,10 @@ components:
           $ref: '#/components/schemas/TookFigure'
         service_level:
           $ref: '#/components/schemas/LevelFigure'
+        self_reported:
+          type: integer
+          format: int64
+          description: How many of the replies in `first_reply` and `next_reply` were reported by an agent, and not by the channel.
     Template:
       type: object
       description: A rule template with parameters.
@@ -47351,7 +47708,7 @@ components:
     WaitingFigures:
       type: object
       description: The counts and waiting times of customers' requests. A request is an inbound conversation, a lead, the reply to an outbound conversation, or a message that reopens a closed conversation.
-      required: [came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, abandoned, first_reply, next_reply, resolution, speed_to_lead, service_level]
+      required: [came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, abandoned, first_reply, next_reply, resolution, speed_to_lead, service_level, self_reported]
       properties:
         came:
           type: integer
@@ -47399,6 +47756,10 @@ components:
           $ref: '#/components/schemas/TookFigure'
         service_level:
           $ref: '#/components/schemas/LevelFigure'
+        self_reported:
+          type: integer
+          format: int64
+          description: How many of the replies in `first_reply` and `next_reply` were reported by an agent, and not by the channel.
     WaitingNow:
       type: object
       description: A conversation that is still unassigned.

@@ -203,4 +203,9 @@ const (
 	InactiveRetention    Feature = 11 // The state tracks each contact's last activity, and inactive conversations and contacts can expire.
 	StrictSignOn         Feature = 11 // Sessions follow the issuer, admins approve links, and a new cluster enforces single sign-on.
 	ProxyByDefault       Feature = 11 // A new cluster sends webhooks and connectors' requests through the environment's proxy.
+	RepliesToAutomatic   Feature = 11 // A customer's reply to an automatic message marks its conversation.
+	LeadsReopen          Feature = 11 // A lead that was closed without being worked can be reopened.
+	SignOutEndsLease     Feature = 11 // Signing out ends the agent's lease.
+	SuspendedStayAbsent  Feature = 11 // A request cannot make a suspended agent available.
+	HeartbeatAges        Feature = 11 // A lease runs from the heartbeat, not from its renewal.
 )

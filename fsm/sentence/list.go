@@ -430,7 +430,7 @@ var sentences = []CatalogEntry{
 	419: {Text: "there is no join token %q"},
 	420: {Text: "%d is out of range; it must be from %d to %d, or omitted for the default"},
 	421: {Text: "idempotency key limit reached (%d keys), so new messages are rejected, and so are later lines of their batch; retry after older keys have expired, or raise the limit with rondo cluster limits"},
-	422: {Text: "%q is a lead, which cannot be snoozed, reopened, moved to an inbox or sent customer messages; use a conversation with its contact instead"},
+	422: {Text: "%q is a lead, which cannot be snoozed, moved, sent customer messages, or reopened once worked or replaced; use a conversation"},
 	423: {Text: "agent %q cannot take over; choose another agent who is onboarded and is not a bot"},
 	424: {Text: "conversation %q is not a lead; reply to it or close it instead"},
 	425: {Text: "decision %s was made at %s; a turn can only be refunded within 30 days"},
@@ -481,4 +481,9 @@ var sentences = []CatalogEntry{
 	470: {Text: "give the subject of the pending account"},
 	471: {Text: "no such account awaits approval; run rondo agent identity show %s"},
 	472: {Text: "the company account is linked to agent %q; unlink it first"},
+	473: {Text: "agent %q already has the maximum of %d planned changes; cancel one first"},
+	474: {Text: "agent %q has no change planned from %s; see presence.plans"},
+	475: {Text: `only an agent's reply can be self-reported; set "direction":"outbound", and omit "automatic"`},
+	476: {Text: "unknown placeholder; use one of %s"},
+	477: {Text: "use an https, http, mailto, sms or tel URL with a fixed host and no spaces, such as https://crm.example.com/chat?to={phone}"},
 }

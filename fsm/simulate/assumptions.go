@@ -46,6 +46,9 @@ func listAssumptions(h *History, q CompareOptions, n replayDeviationCounts) []As
 	l.add(q.Draft != nil && len(q.Draft.Like) > 0, "like", "New agents come and go with the agents whose presence they were given.")
 	l.add(n.rescheduled > 0, "rescheduled", "Agents whose shifts the draft changes follow the new shifts. Their recorded presence applies only while they are on a shift.")
 	l.add(len(h.calls) > 0, "webhooks", "Webhook steps get the response that they really got, after the same time.")
+	l.add(rulesReadMessages(h.start) || rulesReadMessages(h.Current) || q.Draft != nil && rulesReadMessages(q.Draft.State), "message_text",
+		"Rules see only the subject and first message of the previews that are still kept, and whether each conversation "+
+			"is now marked as a reply to an automatic message.")
 	l.add(h.ignoresRuleScope(q.Draft), "rule_scope", "Rules run on all conversations, even if their publisher's token or role is limited to some inboxes or teams.")
 	l.add(h.rebuilt, "rebuilt_start", "The history has no saved state before this period. Queues and rotations are rebuilt from events; quotas, totals, "+
 		"credits, skips and waiting rule runs start empty, and today's cluster-wide settings apply.")
@@ -110,4 +113,21 @@ func (n replayDeviationCounts) combine(o replayDeviationCounts) replayDeviationC
 		displaced: max(n.displaced, o.displaced), answeredOffers: max(n.answeredOffers, o.answeredOffers), assumedOffers: max(n.assumedOffers, o.assumedOffers),
 		paused: max(n.paused, o.paused), rescheduled: max(n.rescheduled, o.rescheduled),
 	}
+}
+
+// rulesReadMessages reports whether a published rule tests something about messages that events do not record.
+func rulesReadMessages(s *store.State) bool {
+	if s == nil {
+		return false
+	}
+	unrecorded := func(f store.ConditionField) bool { return f.ReadsPreview() || f.Name == store.AutomaticReplyField }
+	branches := func(in store.Instruction) bool {
+		return in.Step.Branch != nil && in.Step.Branch.If.HasField(unrecorded)
+	}
+	for rule := range s.Rules.All() {
+		if live := rule.Live; live != nil && (live.When.HasField(unrecorded) || slices.ContainsFunc(store.NewRuleProgram(live.Steps), branches)) {
+			return true
+		}
+	}
+	return false
 }

@@ -26,6 +26,7 @@ var requestReaders = indexByCommand([]commandGroup{
 	{(*historyReader).readContactRequest, `contact.put contact.owner_put contact.owner_delete contact.tag_put contact.tag_delete contact.assign
 		contact.merge contact.erase contact.qualify form.submit`},
 	{(*historyReader).readPresenceRequest, `agent.presence presence.renew presence.follow agent.calendar_put agent.calendar_delete agent.calendar_note`},
+	{(*historyReader).readSignOut, `agent.sign_out`},
 	{(*historyReader).readEndOfRun, `run.end`},
 
 	// What a help desk reports is replayed as the requests that have the same events; see inference.go.
@@ -42,7 +43,7 @@ var requestReaders = indexByCommand([]commandGroup{
 		contact.follow contact.unfollow conversation.follow conversation.unfollow conversation.note notifications.read agent.preferences_put
 		view.put view.delete reply.claim
 		access.start access.stop access.settings_put token.put token.exchange token.delete token.note join_token.create join_token.revoke join_token.use
-		session.try session.begin session.note password.set password.change agent.invite agent.sign_out agent.identity_unlink
+		session.try session.begin session.note password.set password.change agent.invite agent.identity_unlink
 		agent.identity_request agent.identity_approve
 		connector.put connector.delete connector.note connector.cursor_put connector.secret_rotate connector.item_note connector.items_retry connector.items_dismiss
 		help_desk.note help_desk.import help_desk.import_stop help_desk.import_note

@@ -168,7 +168,8 @@ func (r *historyReader) readContactRequest(q request) {
 	actor, command := q.actor(), completeContactCommand(r.now, q.command, rec, before, after)
 	switch c := q.command.(type) {
 	case fsm.SubmitForm:
-		c.RuleFields = r.now.Submissions.RuleFieldsOf(rec.Number)
+		submission, _ := r.now.Submissions.OfEvent(rec.Number)
+		c.RuleFields, c.Answers = submission.RuleFields, submission.Answers
 		r.addInput(q, formInput(*rec, c, before, after))
 	case fsm.PutContact:
 		keepsOwner := c.Owner == r.now.Agents.IDOf(before.Owner)

@@ -16,6 +16,7 @@ import (
 func openingInput(now *store.State, rec store.Record, row store.Conversation, id store.ConversationID) func(*replay) {
 	inbox, _ := now.Inboxes.Get(rec.Inbox)
 	open := fsm.OpenConversation{ID: id, Inbox: inbox.ID, Priority: rec.Routing.Priority, Tags: rec.Tags, Attributes: fieldMap(row.Attributes)}
+	open.Excerpt = now.PreviewOf(&row).Opening()
 	if requires := rec.Routing.Requires; !requires.IsZero() {
 		requires.Skills = row.Requires.Skills // events omit the steps of relaxation
 		open.Requires = &requires

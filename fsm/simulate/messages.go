@@ -90,7 +90,7 @@ func (r *replay) conversationForMessage(customer store.Contact, inbox store.Inbo
 // messageToInbox returns the message that opens a conversation like open, unless it joins one.
 func (r *replay) messageToInbox(open fsm.OpenConversation, customer store.Contact) fsm.ReceiveMessage {
 	c := fsm.ReceiveMessage{Inbox: open.Inbox, ID: r.newMessageID(), Direction: open.Direction, From: senderOf(customer), Tags: open.Tags, Requires: open.Requires,
-		Attributes: open.Attributes, MintedContact: customer.ID, MintedID: open.ID}
+		Attributes: open.Attributes, Excerpt: open.Excerpt, MintedContact: customer.ID, MintedID: open.ID}
 	if open.Direction == store.Outbound.String() {
 		c.From, c.To = store.Sender{}, new(c.From)
 	}

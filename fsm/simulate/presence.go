@@ -44,6 +44,19 @@ func (r *historyReader) readPresenceRequest(q request) {
 	}
 }
 
+// readSignOut reads a sign-out that ended a lease.
+func (r *historyReader) readSignOut(q request) {
+	rec := q.findEvent(store.PresenceChanged)
+	if rec == nil {
+		return
+	}
+	put := fsm.PutPresence{Agent: r.now.Agents.IDOf(rec.Agent), Status: rec.Status.String(), Reason: rec.Reason}
+	r.addInput(q, func(run *replay) {
+		run.tryApply(system, fsm.SignOut{ID: put.Agent})
+		run.setPresence(system, put, true)
+	})
+}
+
 // noteCalendar begins an absence from the agent's calendar, or ends it if untilMs is 0.
 func (r *replay) noteCalendar(agent store.Agent, untilMs int64) {
 	agent.Calendar = &store.AbsenceCalendar{UntilMs: 1} // any absence in the past

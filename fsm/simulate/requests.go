@@ -89,6 +89,7 @@ func (r *historyReader) trackOfOpening(rec *store.Record) (*trackInProgress, fsm
 	c := r.trackOf(rec)
 	row, kept := r.now.Conversations.Get(rec.Conversation)
 	open := fsm.OpenConversation{ID: c.id, Inbox: r.now.Inboxes.IDOf(rec.Inbox), Tags: rec.Tags, Attributes: fieldMap(row.Attributes)}
+	open.Excerpt = r.now.PreviewOf(&row).Opening()
 	if !kept {
 		row.Requires = rec.Routing.Requires
 	}

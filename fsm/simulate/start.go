@@ -72,6 +72,9 @@ func loadStartingPoint(now *store.State, p store.StartingPoint) (*store.State, e
 		today.Handle = c.Handle
 		then, _ := undoTextChanges(now, today, p.Index)
 		s.Conversations.Put(withTextOf(c, then))
+		if preview := now.PreviewOf(&today); preview.Conversation != 0 {
+			s.Previews.Put(store.Preview{Conversation: c.Handle, Subject: preview.Subject, First: preview.First})
+		}
 	}
 	for run := range s.Runs.All() { // a waiting run still reads its answers
 		if row, kept := now.Submissions.OfEvent(run.Submission); kept {

@@ -128,3 +128,13 @@ func (s *State) InboxAllowsAgent(inbox Inbox, agent AgentHandle) bool {
 
 // RestrictsAgents reports whether the inbox restricts who can be picked.
 func (i Inbox) RestrictsAgents() bool { return len(i.People.Access)+len(i.People.Members) > 0 }
+
+// HasExclusionsFor reports whether the inbox excludes anybody from a team's turns.
+func (i Inbox) HasExclusionsFor(team TeamHandle) bool {
+	return team == i.Team && len(i.People.Excluded) > 0
+}
+
+// InboxAllowsInTeam is InboxAllowsAgent for an assignment in a team, to which exclusions may apply.
+func (s *State) InboxAllowsInTeam(inbox Inbox, team TeamHandle, agent AgentHandle) bool {
+	return s.InboxAllowsAgent(inbox, agent) && !(inbox.HasExclusionsFor(team) && s.IsOnInboxList(inbox.Handle, ListExcluded, agent))
+}

@@ -51,6 +51,8 @@ type Agent struct {
 
 	MissedOffers uint32 `cbor:"181,keyasint,omitempty" since:"10"` // in a row; see offer.go
 	Suspended    bool   `cbor:"182,keyasint,omitempty" since:"10"` // see agent.go
+
+	LaterPlans []PlannedPresence `cbor:"240,keyasint,omitempty" since:"11"` // those after Plan, soonest first; copy on write
 }
 
 // Agents is the table of agents.

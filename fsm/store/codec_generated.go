@@ -289,6 +289,11 @@ func writeRecord(w *CodeWriter, v *Record) {
 			WriteNumber(w, &v.FormInboxes[i])
 		}
 	}
+	if v.SelfReported {
+		fields++
+		w.Field(240)
+		WriteBool(w, &v.SelfReported)
+	}
 	w.End(at, fields)
 }
 
@@ -424,6 +429,8 @@ func readRecord(r *CodeReader, v *Record) {
 			for i := range v.FormInboxes {
 				ReadNumber(r, &v.FormInboxes[i])
 			}
+		case 240:
+			ReadBool(r, &v.SelfReported)
 		default:
 			r.OK = false
 		}

@@ -1,6 +1,9 @@
 package store
 
-import "strconv"
+import (
+	"slices"
+	"strconv"
+)
 
 // Limits of conditions; each is tested.
 const (
@@ -49,6 +52,7 @@ type ConditionContext struct {
 	Agent        AgentHandle // for presence_changed: the agent whose presence changed
 	Form         string
 	Answers      []Attribute // of a submission; they take precedence over the contact's fields
+	Source       []Attribute // of a submission; they take precedence over the conversation's attributes
 }
 
 // Evaluate reports whether the condition is met and, if not, returns the JSON pointer of the first
@@ -107,4 +111,16 @@ func (c *Condition) AppendFailedPointer(f *ConditionContext, pointer []byte) []b
 		}
 	}
 	return pointer
+}
+
+// HasField reports whether a comparison in the tree has a field that matches. c may be nil.
+func (c *Condition) HasField(matches func(ConditionField) bool) bool {
+	if c == nil {
+		return false
+	}
+	if field, _ := LookupConditionField(c.Field); field != nil {
+		return matches(*field)
+	}
+	below := func(node Condition) bool { return node.HasField(matches) }
+	return c.Not.HasField(matches) || slices.ContainsFunc(c.All, below) || slices.ContainsFunc(c.Any, below)
 }

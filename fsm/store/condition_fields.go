@@ -41,6 +41,9 @@ const (
 	conversationSource
 	conversationAd
 	conversationLandingPage
+	conversationAutomaticReply
+	conversationSubject
+	conversationText
 	teamEligible
 	teamQueueLength
 	teamLongestWait
@@ -96,6 +99,9 @@ const (
 	maxConditionTime = 10 * 365 * 24 * 3600 // seconds
 )
 
+// AutomaticReplyField is the name of the field that reads AutomaticReplyAttribute.
+const AutomaticReplyField = "conversation.replies_to_automatic"
+
 // ConditionFields lists all fields in display order.
 var ConditionFields = []ConditionField{
 	newBoolField(contactKnown, "contact.known", "Whether the contact was saved explicitly, rather than created by a first message."),
@@ -131,6 +137,11 @@ var ConditionFields = []ConditionField{
 	{Name: "conversation.source", Type: FieldText, Number: conversationSource, valueFormat: formatFreeText, Description: "The source attribute: where the customer came from."},
 	{Name: "conversation.ad", Type: FieldText, Number: conversationAd, valueFormat: formatFreeText, Description: "The ad attribute: the advertisement that brought the customer."},
 	{Name: "conversation.landing_page", Type: FieldText, Number: conversationLandingPage, valueFormat: formatFreeText, Description: "The landing_page attribute: the page where the customer started."},
+	newBoolField(conversationAutomaticReply, AutomaticReplyField, "Whether the customer is replying to an automatic message."),
+	{Name: "conversation.subject", Type: FieldSet, Number: conversationSubject, valueFormat: formatFreeText,
+		Description: "The words and phrases in the subject, in any case. The inbox must keep previews."},
+	{Name: "conversation.text", Type: FieldSet, Number: conversationText, valueFormat: formatFreeText,
+		Description: "The words and phrases in the subject and in the first and latest message, in any case. The inbox must keep previews."},
 
 	newTeamField(FieldBool, teamEligible, "team.eligible", "Whether any member of the team is eligible for a turn now."),
 	newTeamField(FieldNumber, teamQueueLength, "team.queue_length", "The number of conversations in the team's queue."),
@@ -167,6 +178,11 @@ func (f ConditionField) Operators() []string {
 // MayIgnoreCase reports whether the field supports AnyCase. Ids and fixed values have one spelling.
 func (f ConditionField) MayIgnoreCase() bool {
 	return (f.Type == FieldText || f.Type == FieldSet) && f.Values == nil && f.resourceKind == ResourceNone
+}
+
+// ReadsPreview reports whether the field is the words of a preview, which are compared without regard to case.
+func (f ConditionField) ReadsPreview() bool {
+	return f.Number == conversationSubject || f.Number == conversationText
 }
 
 // IsMultiValued reports whether a text field can have several values, which are compared without regard

@@ -82,6 +82,9 @@ type FieldValue struct {
 
 // MatchesValue compares a fact with the node's operator and value.
 func (c *Condition) MatchesValue(field *ConditionField, found *FieldValue, nowMs int64) bool {
+	if field.ReadsPreview() {
+		return c.matchesWords(casefold.Words(found.Text))
+	}
 	if c.AnyCase || field.IsMultiValued() {
 		c = &Condition{Op: c.Op, Value: casefold.Text(c.Value), Values: foldAll(c.Values)}
 		found = &FieldValue{Text: casefold.Text(found.Text), set: foldAll(found.set)}
@@ -175,4 +178,13 @@ func (c *Condition) matchesSet(set []string) bool {
 	default:
 		return false
 	}
+}
+
+// matchesWords treats text as the set of its words and phrases.
+func (c *Condition) matchesWords(text string) bool {
+	if OperandKindOf(c.Op) == operandNone {
+		return c.matchesText(text, 0)
+	}
+	isMissing := func(phrase string) bool { return !casefold.ContainsWords(text, casefold.Words(phrase)) }
+	return c.matchesSet(slices.DeleteFunc(append([]string{c.Value}, c.Values...), isMissing))
 }

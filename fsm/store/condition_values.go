@@ -16,8 +16,16 @@ func (f *ConditionContext) fieldValue(field fieldNumber, name, of string) FieldV
 		return f.contactField(field, name)
 	case field < conversationInbox:
 		return f.contactAddressOrAccountField(field)
+	case field == conversationAttribute:
+		return f.attributeField(name)
+	case field == conversationSource:
+		return f.attributeField(SourceAttribute)
+	case field == conversationAd:
+		return f.attributeField(AdAttribute)
+	case field == conversationLandingPage:
+		return f.attributeField(LandingPageAttribute)
 	case field < teamEligible:
-		return f.conversationField(field, name)
+		return f.conversationField(field)
 	case field < agentStatus:
 		return f.teamField(field, of)
 	case field < scheduleOpenField:
@@ -89,7 +97,19 @@ func (f *ConditionContext) contactAddressOrAccountField(field fieldNumber) (foun
 	return found
 }
 
-func (f *ConditionContext) conversationField(field fieldNumber, name string) (found FieldValue) {
+// attributeField returns an attribute. A form's rules run before its lead exists, so they read the submission.
+func (f *ConditionContext) attributeField(name string) FieldValue {
+	value := AttributeValue(f.Source, name)
+	if value == "" && f.Conversation != nil {
+		value = AttributeValue(f.Conversation.Attributes, name)
+	}
+	return FieldValue{exists: value != "" || f.Conversation != nil, Text: value}
+}
+
+// previewSeparator keeps a phrase from spanning two messages. No condition's value can contain it.
+const previewSeparator = "\x7f"
+
+func (f *ConditionContext) conversationField(field fieldNumber) (found FieldValue) {
 	c := f.Conversation
 	if c == nil {
 		return found
@@ -120,14 +140,14 @@ func (f *ConditionContext) conversationField(field fieldNumber, name string) (fo
 		found.Text = f.State.agentIDOf(c.Assignment.Assignee)
 	case conversationUnread:
 		found.number = uint64(c.Messages.Unread)
-	case conversationAttribute:
-		found.Text = AttributeValue(c.Attributes, name)
-	case conversationSource:
-		found.Text = AttributeValue(c.Attributes, "source")
-	case conversationAd:
-		found.Text = AttributeValue(c.Attributes, "ad")
-	case conversationLandingPage:
-		found.Text = AttributeValue(c.Attributes, "landing_page")
+	case conversationAutomaticReply:
+		found.boolean = AttributeValue(c.Attributes, AutomaticReplyAttribute) == "true"
+	case conversationSubject:
+		found.Text = f.State.PreviewOf(c).Subject
+	case conversationText:
+		if p := f.State.PreviewOf(c); p.Conversation != 0 {
+			found.Text = p.Subject + previewSeparator + p.First + previewSeparator + p.Latest
+		}
 	default:
 		found.exists = false
 	}

@@ -24,6 +24,9 @@ type Inbox struct {
 	ServiceLevel ServiceLevel `cbor:"55,keyasint,omitzero" since:"7"`
 
 	SameCompany *SameCompany `cbor:"100,keyasint,omitempty" since:"8"` // nil: off; copy on write
+
+	Previews bool   `cbor:"240,keyasint,omitempty" since:"11"`
+	ReplyURL string `cbor:"241,keyasint,omitempty" since:"11"` // a template; see fsm.ReplyPlaceholders
 }
 
 // A Channel is the medium and address that customers write to.
@@ -40,11 +43,13 @@ type Channel struct {
 type InboxPeople struct {
 	Access  Roster `cbor:"1,keyasint,omitempty"` // who may read and claim
 	Members Roster `cbor:"2,keyasint,omitempty"` // who, among those with access, the rotation may pick
+
+	Excluded Roster `cbor:"3,keyasint,omitempty" since:"11"` // whom the inbox's own team skips
 }
 
 // Equal reports whether both values are the same.
 func (p InboxPeople) Equal(other InboxPeople) bool {
-	return slices.Equal(p.Access, other.Access) && slices.Equal(p.Members, other.Members)
+	return slices.Equal(p.Access, other.Access) && slices.Equal(p.Members, other.Members) && slices.Equal(p.Excluded, other.Excluded)
 }
 
 // InboxRouting are an inbox's routing settings other than its mode and team.
@@ -89,12 +94,13 @@ type InboxListKey struct {
 	List  InboxList
 }
 
-// An InboxList selects one of an inbox's two lists of people.
+// An InboxList selects one of an inbox's lists of people.
 type InboxList uint8
 
 const (
-	ListAccess  InboxList = iota // selects the access list
-	ListMembers                  // selects the member list
+	ListAccess   InboxList = iota // selects the access list
+	ListMembers                   // selects the member list
+	ListExcluded                  // selects the excluded agents
 )
 
 func newInboxes() Inboxes {
@@ -141,14 +147,11 @@ func (i *Inbox) listKeys() iter.Seq[InboxListKey] {
 		if i.Removed {
 			return
 		}
-		for _, p := range i.People.Access {
-			if !yield(InboxListKey{p.Agent, p.Group, i.Handle, ListAccess}) {
-				return
-			}
-		}
-		for _, p := range i.People.Members {
-			if !yield(InboxListKey{p.Agent, p.Group, i.Handle, ListMembers}) {
-				return
+		for _, list := range [...]InboxList{ListAccess, ListMembers, ListExcluded} {
+			for _, p := range *i.People.Roster(list) {
+				if !yield(InboxListKey{p.Agent, p.Group, i.Handle, list}) {
+					return
+				}
 			}
 		}
 	}
@@ -198,7 +201,7 @@ func (t Inboxes) HasListEntry(key InboxListKey) bool {
 	return ok
 }
 
-// ListingParticipant yields each inbox whose access or member list contains p, once.
+// ListingParticipant yields each inbox that has p on one of its lists, once.
 func (t Inboxes) ListingParticipant(p RosterEntry) iter.Seq[InboxHandle] {
 	return func(yield func(InboxHandle) bool) {
 		last := InboxHandle(0)
@@ -215,24 +218,19 @@ func (t Inboxes) ListingParticipant(p RosterEntry) iter.Seq[InboxHandle] {
 }
 
 func (l InboxList) String() string {
-	if l == ListMembers {
-		return "members"
-	}
-	return "access"
+	return [...]string{"access", "members", "excluded"}[l]
 }
 
 // Roster returns the selected list.
 func (p *InboxPeople) Roster(list InboxList) *Roster {
-	if list == ListMembers {
-		return &p.Members
-	}
-	return &p.Access
+	return [...]*Roster{&p.Access, &p.Members, &p.Excluded}[list]
 }
 
 // Equal reports whether both values are the same.
 func (i Inbox) Equal(other Inbox) bool {
 	return IsSameRow(i.SameCompany, other.SameCompany) && i.People.Equal(other.People) && i.Capacity.Equal(other.Capacity) && i.Handle == other.Handle && i.Name == other.Name && i.Channel == other.Channel && i.Mode == other.Mode &&
 		i.Team == other.Team && i.Rules == other.Rules && i.Removed == other.Removed && i.PhoneRegion == other.PhoneRegion &&
+		i.Previews == other.Previews && i.ReplyURL == other.ReplyURL &&
 		i.ServiceLevel.Percent == other.ServiceLevel.Percent && i.ServiceLevel.HasSameDeadlines(other.ServiceLevel)
 }
 

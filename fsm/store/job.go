@@ -52,6 +52,8 @@ const (
 	JobReerase    JobKind = 49 // erasures of earlier feature levels are repeated
 
 	JobBaseline JobKind = 60 // copy the state of routing into the event history
+
+	JobDeletePreviews JobKind = 80 // delete the previews of inboxes that no longer keep them
 )
 
 // Jobs is the table of chores. There is at most one per kind, agent, team and contact;

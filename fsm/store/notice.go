@@ -135,6 +135,7 @@ func (s *State) NoticesOf(rec *Record, conversation *Conversation) []Notice {
 	case RuleNotified:
 		n.notifyRuleRecipients()
 	case FormSubmitted:
+		n.notifyOfFurtherSubmission(rec)
 		n.notifyOfRestrictedSubmissions(rec)
 	case OfferMade:
 		n.add(rec.Agent, NoticeOffered)
@@ -305,7 +306,7 @@ func (n *noticeBuilder) notifyManualWork(conversation *Conversation) {
 	inbox, _ := n.state.Inboxes.Get(conversation.Inbox)
 	announced := 0
 	tell := func(agent AgentHandle) (more bool) {
-		if n.state.InboxAllowsAgent(inbox, agent) {
+		if n.state.InboxAllowsInTeam(inbox, at.Team, agent) {
 			n.add(agent, NoticeWork)
 			announced++
 		}

@@ -172,6 +172,9 @@ func (s *State) IsNoticeCurrent(rec Record, n Notice, channel NotificationChanne
 		return false
 	}
 	if lead, _ := s.Conversations.Get(s.NoticeSubject(&rec)); n.Kind == NoticeMessage && (lead.Lead || rec.Event == FormSubmitted) {
+		if inbox, _ := s.Inboxes.Get(rec.Inbox); rec.Event == FormSubmitted && lead.CurrentAssignee() == n.Agent {
+			return lead.Status != StatusClosed && s.AgentHasAccess(inbox, n.Agent)
+		}
 		return slices.ContainsFunc(s.SubmissionsOfLead(lead), func(row Submission) bool { // see notifyOfRestrictedSubmissions
 			return s.IsOnInboxList(row.Inbox, ListAccess, n.Agent)
 		})

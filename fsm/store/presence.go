@@ -45,7 +45,7 @@ type Lease struct {
 	Automatic bool `cbor:"5,keyasint,omitempty" since:"10"`
 }
 
-// A PlannedPresence is a presence scheduled to start later. An agent has at most one.
+// A PlannedPresence is a presence scheduled to start later.
 type PlannedPresence struct {
 	Status  rotation.Status `cbor:"1,keyasint"`
 	Reason  string          `cbor:"2,keyasint,omitempty"`
@@ -70,6 +70,14 @@ func (p Presence) LeaseExpiresMs(s *State) int64 {
 		return 0
 	}
 	return max(p.Lease.ExpiresMs, s.LeaseGraceMs+p.Lease.PeriodMs)
+}
+
+// Plans returns a copy of the agent's planned presences, soonest first.
+func (a Agent) Plans() []PlannedPresence {
+	if a.Plan.FromMs == 0 {
+		return nil
+	}
+	return append([]PlannedPresence{a.Plan}, a.LaterPlans...)
 }
 
 // PlannedPresenceTimer returns the timer at which the agent's planned presence starts.

@@ -50,6 +50,8 @@ type Record struct {
 	Replay  *ReplayDetails `cbor:"220,keyasint,omitempty" since:"10"`
 
 	FormInboxes []InboxHandle `cbor:"230,keyasint,omitempty" since:"11"` // as in the Conversation
+
+	SelfReported bool `cbor:"240,keyasint,omitempty" since:"11"` // for a reply: an agent reported it, not the channel
 }
 
 // An EventDetails holds the event-specific fields of a Record.

@@ -42,6 +42,7 @@ const (
 	recordAutomaticKey    = 43
 	recordRoutingKey      = 49
 	recordReturnedKey     = 155
+	recordSelfReportedKey = 240
 
 	routingOverrideKey  = 6
 	routingKeepOpenKey  = 90
@@ -84,13 +85,15 @@ func (s *partialDecoder) decodeRecord(packed []byte) bool {
 	}
 	rec.ID, rec.Event, rec.Conversation, rec.Agent, rec.Team, rec.Inbox = id, EventNone, 0, 0, 0, 0
 	rec.Decision, rec.Automatic, rec.Actor, rec.MessageID, rec.Routing, s.actor = nil, false, "", "", RoutingInputs{}, nil
-	rec.Returned = false
+	rec.Returned, rec.SelfReported = false, false
 	peek.EachField(packed, func(key uint64, value []byte) bool {
 		switch key {
 		case recordSeqKey:
 			rec.Seq = decodeUint[uint64](value)
 		case recordReturnedKey:
 			rec.Returned = value[0] == cborTrue
+		case recordSelfReportedKey:
+			rec.SelfReported = value[0] == cborTrue
 		case recordActorKey:
 			s.actor = value
 		case RecordTimeKey:

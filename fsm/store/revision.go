@@ -189,6 +189,7 @@ func (s *State) CurrentRevisionWithSeats(resource ResourceRef, listing []AgentHa
 	case ResourceAgent:
 		row, ok := s.Agents.Get(AgentHandle(resource.Handle))
 		row.Presence, row.Plan, row.LeftMs, row.WrapUpMs = Presence{}, PlannedPresence{}, 0, 0 // presence has its own history
+		row.LaterPlans = nil
 		row.LatestPresence, row.LatestLoss, row.Muted, row.OptedIn, row.MissedOffers = 0, 0, 0, 0, 0
 		return kept.withRow(row, row.Revision), ok
 	case ResourceGroup:

@@ -93,6 +93,10 @@ func (f *ConditionContext) DescribeField(name, of string) string {
 	switch {
 	case !fact.exists:
 		return name + " refers to something that does not exist"
+	case field.ReadsPreview() && fact.Text == "":
+		return name + " is empty, because none was sent, previews are off, or the preview was deleted"
+	case field.ReadsPreview(): // explanations never quote a message
+		return name + " is as in the conversation's preview"
 	case field.Type == FieldBool && fact.boolean:
 		return name + " is true"
 	case field.Type == FieldBool:

@@ -157,6 +157,12 @@ func writeTablesAddedLater(out *snapshotWriter, s *State) {
 	if s.Submissions.Len() > 0 {
 		WriteRows(out, "submissions", s.Submissions.Len(), s.Submissions.All())
 	}
+	if s.Previews.Len() > 0 {
+		WriteRows(out, "previews", s.Previews.Len(), s.Previews.All())
+	}
+	if s.AutomaticSent.Len() > 0 {
+		WriteRows(out, "automatic_messages", s.AutomaticSent.Len(), s.AutomaticSent.All())
+	}
 	if s.Activity.Len() > 0 {
 		WriteRows(out, "contact_activity", s.Activity.Len(), s.Activity.All())
 	}
@@ -290,6 +296,8 @@ func (in *snapshotReader) readTablesAddedLater(s *State) {
 	readRows(in, "former_members", s.FormerMembers.Put)
 	readRows(in, "failed_items", s.FailedItems.Put)
 	readRows(in, "submissions", s.Submissions.Put)
+	readRows(in, "previews", s.Previews.Put)
+	readRows(in, "automatic_messages", s.AutomaticSent.Put)
 	readRows(in, "contact_activity", s.Activity.Advance)
 	readRows(in, "starting_points", func(p StartingPoint) { s.StartingPoints = append(s.StartingPoints, p) })
 	readRows(in, "texts", s.Texts.Put)

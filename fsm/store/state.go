@@ -36,7 +36,7 @@ type State struct {
 	Accounts       Accounts          `bound:"configuration"`
 	Conversations  Conversations     `bound:"retention: closed_days, conversation_days"`
 	Queues         Queues            `bound:"per: Teams"`
-	Timers         Timers            `bound:"per: Agents, Members, Conversations, Runs, Schedules, Sessions, SignInFailures"`
+	Timers         Timers            `bound:"per: Agents, Members, Conversations, Runs, Schedules, Sessions, SignInFailures, AutomaticSent"`
 	Jobs           Jobs              `bound:"per: Agents, Teams, Inboxes, Rules, Contacts"`
 	Keys           IdempotencyKeys   `bound:"limit: Settings.MaxKeys"`
 	Nodes          Nodes             `bound:"configuration"`
@@ -67,6 +67,8 @@ type State struct {
 	LastAssignees  LastAssignees     `bound:"per: Contacts"`
 	Texts          RecordTexts       `bound:"per: Records"`
 	Submissions    Submissions       `bound:"per: Conversations, Runs"`
+	Previews       Previews          `bound:"per: Conversations"`
+	AutomaticSent  AutomaticMessages `bound:"expiry: TimerAutomaticMessage"`
 	Activity       ContactActivities `bound:"per: Contacts"`
 	Records        Records           `bound:"limit: Settings.RecordBytes"`
 
@@ -203,6 +205,8 @@ func NewState() *State {
 		LastAssignees:  newLastAssignees(),
 		Texts:          newRecordTexts(),
 		Submissions:    newSubmissions(),
+		Previews:       newPreviews(),
+		AutomaticSent:  newAutomaticMessages(),
 		Activity:       newContactActivities(),
 		Records:        newRecords(),
 	}).linkRecords()
@@ -283,6 +287,8 @@ func copyState(s, last *State, share bool) *State {
 		LastAssignees:  s.LastAssignees.clone(),
 		Texts:          cloneOrShare(share, s.Texts, last.Texts, RecordTexts.clone),
 		Submissions:    cloneOrShare(share, s.Submissions, last.Submissions, Submissions.clone),
+		Previews:       cloneOrShare(share, s.Previews, last.Previews, Previews.clone),
+		AutomaticSent:  cloneOrShare(share, s.AutomaticSent, last.AutomaticSent, AutomaticMessages.clone),
 		Activity:       cloneOrShare(share, s.Activity, last.Activity, ContactActivities.clone),
 		Records:        s.Records.clone(),
 

@@ -152,6 +152,15 @@ func (s *State) NoticeSubject(rec *Record) ConversationHandle {
 	return row.Lead
 }
 
+// notifyOfFurtherSubmission tells the assignee of the lead that a submission joins, if they may read it.
+func (n *noticeBuilder) notifyOfFurtherSubmission(rec *Record) {
+	lead, joined := n.state.Conversations.Get(n.state.NoticeSubject(rec))
+	inbox, _ := n.state.Inboxes.Get(rec.Inbox)
+	if joined && n.state.AgentHasAccess(inbox, lead.CurrentAssignee()) {
+		n.add(lead.CurrentAssignee(), NoticeMessage)
+	}
+}
+
 // notifyOfRestrictedSubmissions tells an inbox's access list when its submission joins a lead whose assignee
 // is not on the list, when the lead goes to such an agent, and when it closes unassigned, as in a merge.
 func (n *noticeBuilder) notifyOfRestrictedSubmissions(rec *Record) {

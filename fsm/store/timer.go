@@ -49,6 +49,9 @@ const (
 	TimerRecheck TimerKind = 142 // reserved; no release sets it
 
 	TimerFormerMember TimerKind = 150 // a former member's counts expire
+
+	TimerPreview          TimerKind = 160 // the preview of a closed conversation expires
+	TimerAutomaticMessage TimerKind = 161 // an automatic message no longer awaits a reply
 )
 
 // A Timer schedules work at a time on the cluster's clock.

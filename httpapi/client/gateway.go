@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// A Message describes a message on a channel. Its text is not sent to Rondo.
+// A Message describes a message on a channel.
 type Message struct {
 	ID        string    `json:"id"`                  // the channel's message id, used for deduplication
 	Direction string    `json:"direction,omitempty"` // inbound (default) or outbound
@@ -17,6 +17,12 @@ type Message struct {
 	SentAt    time.Time `json:"sent_at,omitzero"`
 	Automatic bool      `json:"automatic,omitempty"` // not written by a person
 	Tags      []string  `json:"tags,omitempty"`      // added to the conversation
+
+	Attributes map[string]string `json:"attributes,omitempty"` // for a conversation that it opens, such as source
+
+	// Subject and Text are plain text. Rondo keeps their beginning if the inbox has previews on.
+	Subject string `json:"subject,omitempty"`
+	Text    string `json:"text,omitempty"`
 }
 
 // A Sender identifies a customer by an address in any format.
@@ -35,6 +41,10 @@ type Opening struct {
 	Attributes map[string]string `json:"attributes,omitempty"`
 	Priority   int               `json:"priority,omitempty"` // 0 is normal, 9 is served first
 	Tags       []string          `json:"tags,omitempty"`
+
+	// Subject and Text are plain text. Rondo keeps their beginning if the inbox has previews on.
+	Subject string `json:"subject,omitempty"`
+	Text    string `json:"text,omitempty"`
 }
 
 // An Outcome is the effect of a request on a conversation.

@@ -53,11 +53,13 @@ type chatwootBody struct {
 	Inbox   chatwootParty `json:"inbox"`
 	Type    looseString   `json:"message_type"`
 	Private bool          `json:"private"`
+	Content looseString   `json:"content"`
 	Time    looseString   `json:"created_at"`
 	chatwootSenders
 	Conversation chatwootConversation `json:"conversation"`
 	Attributes   struct {
-		Rule looseString `json:"automation_rule_id"`
+		Rule  looseString `json:"automation_rule_id"`
+		Email looseObject `json:"email"`
 	} `json:"content_attributes"`
 }
 
@@ -72,6 +74,7 @@ type chatwootConversation struct {
 	InboxID  looseString `json:"inbox_id"`
 	Status   looseString `json:"status"`
 	Updated  looseString `json:"updated_at"`
+	Details  looseObject `json:"additional_attributes"`
 	Messages []struct {
 		AccountID looseString `json:"account_id"`
 	} `json:"messages"`
@@ -150,6 +153,8 @@ func (c Chatwoot) parseMessage(body chatwootBody) []Event {
 	switch body.Type {
 	case "incoming", "0":
 		e.Kind = Message
+		subject := cmp.Or(body.Attributes.Email.text("subject"), body.Conversation.Details.text("mail_subject"))
+		e.Content = TextContent(subject, cmp.Or(body.Attributes.Email.text("text_content", "quoted"), string(body.Content)))
 		e.Customer = firstPerson(body.Conversation.Meta.Sender, body.Sender, body.Contact)
 	case "outgoing", "1":
 		e.Kind = AgentReply

@@ -4,7 +4,7 @@
 //
 //	received, err := connectors.Receive(connectors.Meta{}, delivery, secrets)
 //
-// The package does no I/O and keeps no text but a form's. The caller reads the request, supplies
+// The package does no I/O. The caller reads the request, supplies
 // the secrets, turns the events into commands, and responds with 200 and ReceiveResult.Response once
 // they are committed.
 //

@@ -22,13 +22,15 @@ func (Email) Secrets() []SecretSetting { return []SecretSetting{emailToken} }
 // Verify implements Channel. It authenticates the mail server, not the author.
 func (Email) Verify(d Delivery, secrets Secrets) error { return verifyToken(d, secrets, emailToken) }
 
-// ParseEvents implements Channel. The email's body is only hashed.
+// ParseEvents implements Channel.
 func (c Email) ParseEvents(d Delivery) ([]Event, error) {
 	head, body := parseMailHeader(d.Body)
 	if head.first("From") == "" && head.first("Message-Id") == "" {
 		return nil, reject(Unreadable, "the body is not an email: post the raw message with its headers, not wrapped in a form or JSON")
 	}
-	return []Event{c.toEvent(head, mailID(head, body), c.isOutgoing(head))}, nil
+	e := c.toEvent(head, mailID(head, body), c.isOutgoing(head))
+	e.Content = MailContent(d.Body)
+	return []Event{e}, nil
 }
 
 // toEvent converts an email's header. sent is true if the company is known to have sent it.

@@ -24,7 +24,7 @@ const (
 
 // An Event is one item of a delivery. Fields that the provider does not send are empty.
 //
-// Invariant: an Event never contains a customer's text, except in Form.
+// Invariant: an Event has a customer's text only in Content and Form.
 type Event struct {
 	Kind Kind
 
@@ -52,6 +52,9 @@ type Event struct {
 	Change
 	Ticket Ticket
 	Form   *FilledForm // for Submission
+
+	Content *Content // nil if the provider sends none
+	Source  Source
 }
 
 // A Change is the new value that an event reports.

@@ -52,6 +52,9 @@ type GenericPointers struct {
 	Phone        string `json:"phone"`
 	Conversation string `json:"conversation"`
 	URL          string `json:"url"`
+	Subject      string `json:"subject,omitempty"`
+	Text         string `json:"text,omitempty"` // plain text
+	Source       string `json:"source,omitempty"`
 }
 
 // GenericTypes classifies a message by the value at Pointer. Without a Pointer, every message is
@@ -75,6 +78,7 @@ func (g Generic) Validate() error {
 		{"list", g.List}, {"types.pointer", g.Types.Pointer},
 		{"where.id", w.ID}, {"where.at", w.At}, {"where.account", w.Account}, {"where.customer_id", w.CustomerID}, {"where.name", w.Name},
 		{"where.email", w.Email}, {"where.phone", w.Phone}, {"where.conversation", w.Conversation}, {"where.url", w.URL},
+		{"where.subject", w.Subject}, {"where.text", w.Text}, {"where.source", w.Source},
 	} {
 		if field.pointer != "" && field.pointer[0] != '/' {
 			return reject(NotConfigured, "%s: a JSON pointer must start with /, such as /message/id", field.name)
@@ -159,6 +163,7 @@ func (g Generic) parseItem(item, body any) []Event {
 	w := g.Where
 	e := Event{
 		Kind: Message, ID: get(w.ID), At: parseTimestamp(looseString(get(w.At))), Customer: Person{get(w.CustomerID), get(w.Name), get(w.Email), get(w.Phone)},
+		Content: TextContent(get(w.Subject), get(w.Text)), Source: Source{Kind: get(w.Source)},
 		Location: Location{
 			Channel: "generic", Account: cmp.Or(get(w.Account), textAtPointer(body, w.Account)),
 			Conversation: Conversation{get(w.Conversation), get(w.URL)},

@@ -72,6 +72,10 @@ type intercomPart struct {
 	Time     looseString   `json:"created_at"`
 	Author   intercomParty `json:"author"`
 	Assignee intercomParty `json:"assigned_to"`
+
+	Subject     looseString `json:"subject"` // HTML, like the body
+	Body        looseString `json:"body"`
+	DeliveredAs looseString `json:"delivered_as"` // of the first part: how the conversation began
 }
 
 type intercomParty struct {
@@ -153,6 +157,9 @@ func (item intercomItem) messageEvents(e Event, parts ...intercomPart) (events [
 		}
 		if part.Author.isCustomer() {
 			e.Kind, e.Customer = Message, part.Author.person().filledFrom(e.Customer)
+			first := item.firstPart()
+			e.Content = HTMLContent(htmlText(string(first.Subject)), string(part.Body))
+			e.Source.Automatic = first.DeliveredAs == "automated" || first.DeliveredAs == "campaigns_initiated"
 		} else {
 			e.Agent = part.Author.person()
 		}

@@ -1,6 +1,7 @@
 package connectors
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -91,4 +92,27 @@ func zeroIfImplausible(at time.Time) time.Time {
 		return time.Time{}
 	}
 	return at
+}
+
+// A looseObject is a JSON value that an event can do without, so no form of it makes a delivery malformed.
+type looseObject []byte
+
+// UnmarshalJSON implements json.Unmarshaler. It never fails.
+func (o *looseObject) UnmarshalJSON(raw []byte) error {
+	*o = bytes.Clone(raw)
+	return nil
+}
+
+// text returns the string or number at a path of member names, or "".
+func (o looseObject) text(path ...string) string {
+	for _, name := range path {
+		var members map[string]looseObject
+		if len(o) == 0 || json.Unmarshal(o, &members) != nil {
+			return ""
+		}
+		o = members[name]
+	}
+	var value looseString
+	_ = json.Unmarshal(o, &value) // a missing member leaves it empty
+	return string(value)
 }

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/text/encoding/htmlindex"
 	"golang.org/x/text/encoding/ianaindex"
 )
 
@@ -62,6 +63,9 @@ func (h mailHeader) first(name string) string {
 var wordDecoder = &mime.WordDecoder{CharsetReader: func(charset string, input io.Reader) (io.Reader, error) {
 	encoding, err := ianaindex.MIME.Encoding(charset)
 	if err != nil || encoding == nil {
+		encoding, err = htmlindex.Get(charset) // it knows more labels, such as gb2312
+	}
+	if err != nil {
 		return input, nil // a garbled name is better than no sender
 	}
 	return encoding.NewDecoder().Reader(input), nil

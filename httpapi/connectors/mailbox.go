@@ -32,7 +32,7 @@ type Mail struct {
 	URL      string    // where an agent can open it, or ""
 }
 
-// MailFields lists the header fields that Mailbox reads. Subject and Received only help to tell
+// MailFields lists the header fields that Mailbox reads. Received only helps to tell
 // emails apart.
 var MailFields = strings.Fields(`From Sender Reply-To To Cc Date Subject Message-ID In-Reply-To References Received
 	Delivered-To X-Original-To X-Original-Sender Return-Path Auto-Submitted Precedence Content-Type
@@ -59,6 +59,7 @@ func (c Mailbox) Event(m Mail) Event {
 		e.Agent = onBehalf[0]
 	}
 	e.Conversation.URL = m.URL
+	e.Content = MailContent(m.Header)
 	return sanitizeEvents([]Event{e})[0]
 }
 

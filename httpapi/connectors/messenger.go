@@ -12,12 +12,16 @@ type messengerItem struct {
 	Recipient messengerParty `json:"recipient"`
 	Time      looseString    `json:"timestamp"`
 	Message   *struct {
-		ID      looseString `json:"mid"`
-		Echo    bool        `json:"is_echo"` // sent by the page
-		Deleted bool        `json:"is_deleted"`
+		ID       looseString `json:"mid"`
+		Echo     bool        `json:"is_echo"` // sent by the page
+		Deleted  bool        `json:"is_deleted"`
+		Text     looseString `json:"text"`
+		Referral looseObject `json:"referral"`
 	} `json:"message"`
 	Postback *struct { // the customer pressed a button
-		ID looseString `json:"mid"`
+		ID       looseString `json:"mid"`
+		Title    looseString `json:"title"`
+		Referral looseObject `json:"referral"`
 	} `json:"postback"`
 
 	others []string // names of the remaining fields
@@ -55,10 +59,12 @@ func (entry metaEntry) messengerEvents(channel string) (events []Event) {
 			continue
 		case item.Message != nil:
 			e.ID = string(item.Message.ID)
+			e.Content, e.Source = TextContent("", string(item.Message.Text)), messengerSource(item.Message.Referral)
 		case item.Postback != nil && item.Postback.ID == "":
 			continue // older pages repeat the button press without an id
 		case item.Postback != nil:
 			e.ID = string(item.Postback.ID)
+			e.Content, e.Source = TextContent("", string(item.Postback.Title)), messengerSource(item.Postback.Referral)
 		default:
 			events = append(events, item.unknownEvents()...)
 			continue
@@ -88,4 +94,12 @@ func (item messengerItem) unknownEvents() []Event {
 		return []Event{unknownEvent("")}
 	}
 	return []Event{unknownEvent(item.others[0])}
+}
+
+// messengerSource names an ad as WhatsApp does, so that one rule covers both. A link's source is its ref parameter.
+func messengerSource(referral looseObject) Source {
+	if ad := referral.text("ad_id"); ad != "" {
+		return Source{Kind: "ad", Ad: ad}
+	}
+	return Source{Kind: referral.text("ref"), LandingPage: referral.text("referer_uri")}
 }

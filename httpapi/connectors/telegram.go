@@ -1,6 +1,7 @@
 package connectors
 
 import (
+	"cmp"
 	"encoding/json"
 	"maps"
 	"slices"
@@ -28,6 +29,8 @@ type telegramMessage struct {
 	From                 telegramParty `json:"from"`
 	Chat                 telegramParty `json:"chat"`
 	Time                 looseString   `json:"date"`
+	Text                 looseString   `json:"text"`
+	Caption              looseString   `json:"caption"`
 	BusinessConnectionID looseString   `json:"business_connection_id"`
 	ByBot                *struct{}     `json:"sender_business_bot"`
 
@@ -98,6 +101,7 @@ func parseTelegramMessage(raw json.RawMessage, business bool) ([]Event, error) {
 	e := Event{
 		Kind: Message, ID: string(m.ID), At: parseTimestamp(m.Time), Automatic: m.From.Bot, Customer: m.From.person(),
 		Location: Location{Channel: telegram, Account: string(m.BusinessConnectionID), Conversation: Conversation{ID: string(m.Chat.ID)}},
+		Content:  TextContent("", string(cmp.Or(m.Text, m.Caption))),
 	}
 	if business && m.From.ID != m.Chat.ID {
 		e.Kind, e.Customer, e.Agent = AgentReply, m.Chat.person(), m.From.person()

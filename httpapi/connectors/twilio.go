@@ -146,6 +146,8 @@ func (Twilio) ParseEvents(d Delivery) ([]Event, error) {
 	e := Event{
 		Kind: Message, ID: form.Get("MessageSid"), Location: Location{Channel: channel, Account: form.Get("AccountSid"), Inbox: to},
 		Customer: Person{Name: form.Get("ProfileName"), Phone: from},
+		Content:  TextContent("", form.Get("Body")),
+		Source:   Source{Kind: form.Get("ReferralSourceType"), Ad: form.Get("ReferralSourceId"), LandingPage: form.Get("ReferralSourceUrl")},
 	}
 	if form.Get("OptOutType") == "STOP" || IsOptOut(form.Get("Body")) {
 		e.Type = OptOut

@@ -1,7 +1,7 @@
 package connectors
 
 import (
-	"encoding/json"
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -33,25 +33,27 @@ type whatsAppContact struct {
 }
 
 type whatsAppMessage struct {
-	ID         looseString  `json:"id"`
-	From       looseString  `json:"from"`
-	FromUserID looseString  `json:"from_user_id"`
-	To         looseString  `json:"to"`
-	ToUserID   looseString  `json:"to_user_id"`
-	GroupID    looseString  `json:"group_id"`
-	Time       looseString  `json:"timestamp"` // seconds, and sometimes milliseconds
-	Type       looseString  `json:"type"`
-	Text       isOptOutText `json:"text"`
+	ID         looseString `json:"id"`
+	From       looseString `json:"from"`
+	FromUserID looseString `json:"from_user_id"`
+	To         looseString `json:"to"`
+	ToUserID   looseString `json:"to_user_id"`
+	GroupID    looseString `json:"group_id"`
+	Time       looseString `json:"timestamp"` // seconds, and sometimes milliseconds
+	Type       looseString `json:"type"`
+
+	Text, Image, Video, Document, Button, Interactive looseObject
+	Referral                                          looseObject // the ad or post that the customer clicked
 }
 
-// An isOptOutText is all that is kept of a message's text: whether it is an opt-out keyword.
-type isOptOutText bool
+// content returns the text, the caption, or the label of what the customer chose.
+func (m whatsAppMessage) content() *Content {
+	return TextContent("", cmp.Or(m.Text.text("body"), m.Image.text("caption"), m.Video.text("caption"), m.Document.text("caption"),
+		m.Button.text("text"), m.Interactive.text("button_reply", "title"), m.Interactive.text("list_reply", "title")))
+}
 
-// UnmarshalJSON implements json.Unmarshaler. It never fails.
-func (o *isOptOutText) UnmarshalJSON(raw []byte) error {
-	var content struct{ Body looseString }
-	*o = isOptOutText(json.Unmarshal(raw, &content) == nil && IsOptOut(string(content.Body)))
-	return nil
+func (m whatsAppMessage) source() Source {
+	return Source{Kind: m.Referral.text("source_type"), Ad: m.Referral.text("source_id"), LandingPage: m.Referral.text("source_url")}
 }
 
 // whatsAppIgnoredTypes lists the message types to ignore: number changes, edits, deletions,
@@ -83,12 +85,13 @@ func (change whatsAppChange) messageEvents(kind Kind, messages []whatsAppMessage
 		}
 		events = append(events, Event{
 			Kind: kind, ID: string(m.ID), At: parseTimestamp(m.Time), Customer: change.person(phone, id, len(messages) == 1),
+			Content: m.content(), Source: m.source(),
 			Location: Location{
 				Channel: whatsApp, Account: string(change.Value.Metadata.NumberID), Inbox: withPlusPrefix(change.Value.Metadata.Number),
 				Conversation: Conversation{ID: string(m.GroupID)},
 			},
 		})
-		if kind == Message && m.Text {
+		if kind == Message && IsOptOut(m.Text.text("body")) {
 			events[len(events)-1].Type = OptOut
 		}
 	}

@@ -42,6 +42,9 @@ type zendeskBody struct {
 		Status    looseString `json:"status"`
 		Group     looseString `json:"group_id"`
 		Brand     looseString `json:"brand_id"`
+
+		Subject     looseString `json:"subject"`
+		Description looseString `json:"description"`
 	} `json:"detail"`
 	Event struct {
 		Current looseString `json:"current"` // the new value
@@ -49,6 +52,7 @@ type zendeskBody struct {
 		Comment struct {
 			ID     looseString `json:"id"`
 			Public *bool       `json:"is_public"`
+			Body   looseString `json:"body"`
 			Author struct {
 				ID    looseString `json:"id"`
 				Name  looseString `json:"name"`
@@ -62,7 +66,8 @@ type zendeskBody struct {
 			Type looseString `json:"type"`
 		} `json:"actor"`
 		Message struct {
-			ID looseString `json:"id"`
+			ID   looseString `json:"id"`
+			Body looseString `json:"body"`
 		} `json:"message"`
 
 		State   looseString `json:"new_state"`
@@ -139,6 +144,7 @@ func (body zendeskBody) createdEvent(e Event) Event {
 		return e
 	}
 	e.Kind, e.Agent = Message, Person{}
+	e.Content = TextContent(string(body.Detail.Subject), string(body.Detail.Description))
 	return e
 }
 
@@ -147,6 +153,7 @@ func (body zendeskBody) commentEvents(e Event) []Event {
 	comment := body.Event.Comment
 	writer := Person{ID: zendeskID(comment.Author.ID), Name: string(comment.Author.Name)}
 	e.ID = string(comment.ID)
+	e.Content = TextContent(string(body.Detail.Subject), string(comment.Body))
 	switch {
 	case comment.Public == nil:
 		return []Event{malformedEvent("ticket.comment_added without is_public")}
@@ -166,6 +173,7 @@ func (body zendeskBody) commentEvents(e Event) []Event {
 func (body zendeskBody) messageEvent(e Event) Event {
 	writer := Person{ID: string(body.Event.Actor.ID), Name: string(body.Event.Actor.Name)}
 	e.ID = string(body.Event.Message.ID)
+	e.Content = TextContent("", string(body.Event.Message.Body))
 	switch body.Event.Actor.Type {
 	case "end_user":
 		e.Kind, e.Customer, e.Agent = Message, writer, Person{}

@@ -83,7 +83,8 @@ var settings = slices.Concat([]setting{
 	stringSetting("cluster.listen", "listen address of the cluster port", func(c *Config) *string { return &c.Cluster.Listen }),
 	stringSetting("cluster.advertise", "address of the cluster port to advertise to other nodes; default: cluster.listen", func(c *Config) *string { return &c.Cluster.Advertise }),
 	intSetting("cluster.bootstrap_expect", "number of nodes to wait for before bootstrapping a new cluster", func(c *Config) *int { return &c.Cluster.BootstrapExpect }),
-	{"cluster.initial_voters", "all nodes of a new cluster: n1=HOST:PORT,n2=HOST:PORT,...", setVoters, func(c *Config) any { return c.Cluster.InitialVoters }},
+	{"cluster.initial_voters", "all nodes of a new cluster; in the file, one [[cluster.initial_voters]] table with id and address " +
+		"for each; as a flag or variable, n1=HOST:PORT,n2=HOST:PORT", setVoters, func(c *Config) any { return c.Cluster.InitialVoters }},
 	boolSetting("cluster.bootstrap_with_quorum", "bootstrap once a quorum of cluster.initial_voters is running, instead of all; remove it after the first start", func(c *Config) *bool { return &c.Cluster.BootstrapWithQuorum }),
 	intSetting("cluster.max_voters", "maximum number of voters; further nodes are non-voters", func(c *Config) *int { return &c.Cluster.MaxVoters }),
 	intSetting("cluster.stable_ms", "how long a new node must be healthy before it becomes a voter", func(c *Config) *int { return &c.Cluster.StableMs }),

@@ -138,6 +138,8 @@ func (p Parameter) parse(text string) (value any, code, detail string) {
 		return parseNumber(text, 0, store.MaxPriority)
 	case KindNumber:
 		return parseNumber(text, 0, MaxNumber)
+	case KindWords:
+		return parseWords(text)
 	case KindTeams:
 		return parsePairs(text)
 	default:
@@ -151,6 +153,20 @@ func parseNumber(text string, minimum, maximum uint64) (value any, code, detail 
 		return nil, "out_of_range", fmt.Sprintf("%q is not a whole number from %d to %d", truncate(text), minimum, maximum)
 	}
 	return n, "", ""
+}
+
+func parseWords(text string) (value any, code, detail string) {
+	var words []any
+	for word := range strings.SplitSeq(text, ",") {
+		word = strings.Join(strings.Fields(word), " ")
+		if word != "" && !slices.Contains(words, any(word)) {
+			words = append(words, word)
+		}
+	}
+	if len(words) == 0 || len(words) > store.MaxConditionValues {
+		return nil, "out_of_range", fmt.Sprintf("%d keywords: enter 1 to %d, separated by commas", len(words), store.MaxConditionValues)
+	}
+	return words, "", ""
 }
 
 func parsePairs(text string) (value any, code, detail string) {

@@ -52,7 +52,7 @@ func (p Parameter) Required() bool { return p.Default == "" && !p.Optional }
 // A Kind is the type of a parameter.
 type Kind string
 
-// The parameter kinds. All but the last six are ids.
+// The parameter kinds. All but the last seven are ids.
 const (
 	KindTeam     Kind = "team"
 	KindAgent    Kind = "agent"
@@ -67,9 +67,13 @@ const (
 	KindNumber   Kind = "number"
 	KindPriority Kind = "priority"
 	KindTeams    Kind = "teams" // pairs: de=support-de,fr=support-fr
+	KindWords    Kind = "words" // a list: invoice,credit card
 )
 
-var kinds = []Kind{KindTeam, KindAgent, KindInbox, KindSchedule, KindTag, KindField, KindForm, KindShift, KindText, KindSeconds, KindNumber, KindPriority, KindTeams}
+var kinds = []Kind{
+	KindTeam, KindAgent, KindInbox, KindSchedule, KindTag, KindField, KindForm,
+	KindShift, KindText, KindSeconds, KindNumber, KindPriority, KindTeams, KindWords,
+}
 
 var read = sync.OnceValues(func() ([]Template, error) { return parse(file) })
 

@@ -146,10 +146,10 @@ rule:
 name: by-source
 title: "Assignment: By Source"
 sentence: Routes each new conversation to the team for its source, such as an ad campaign. Other sources go to a default team.
-needs: ["Conversations with a source attribute, set by the channel or when they are opened."]
+needs: ["Conversations with a source attribute, from an ad on WhatsApp or Messenger (source ad) or from the API. For web forms, use Leads by Source."]
 sources: [S3.23, S4.5, S4.17]
 parameters:
-  - {name: sources, kind: teams, about: "the team for each source: ads=sales,newsletter=care"}
+  - {name: sources, kind: teams, about: "the team for each source: ad=sales,newsletter=care"}
   - {name: team, kind: team, about: the default team}
   - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
 rule:
@@ -164,6 +164,35 @@ rule:
         if: {not: {field: conversation.source, op: in, values: $keys.sources}}
         then:
           - assign: {team: $team}
+---
+name: by-keyword
+title: "Assignment: By Keyword"
+sentence: Routes each new conversation whose subject or text has one of the keywords to the team, in any case. Other conversations are routed as usual.
+needs: [An inbox that keeps previews.]
+sources: [S3.23]
+parameters:
+  - {name: keywords, kind: words, about: "whole words or phrases: invoice,refund,credit card"}
+  - {name: team, kind: team, about: the team to assign to}
+  - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
+rule:
+  on: {on: conversation_opened, inbox: $inbox}
+  when: {field: conversation.text, op: has_any, values: $keywords}
+  steps:
+    - assign: {team: $team}
+---
+name: automatic-replies
+title: Replies to Automatic Messages
+sentence: Routes each conversation that opens with the reply to an automatic message, such as a campaign, to the team by round robin.
+needs: [Outbound messages that are marked automatic.]
+sources: [S2.12]
+parameters:
+  - {name: team, kind: team, about: the team to assign to}
+  - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
+rule:
+  on: {on: conversation_opened, inbox: $inbox}
+  when: {field: conversation.replies_to_automatic, op: is, value: "true"}
+  steps:
+    - assign: {team: $team}
 ---
 name: vip
 title: VIP
@@ -275,6 +304,28 @@ rule:
   on: {on: form_submitted, form: $form}
   steps:
     - assign: {team: $team, keep_open: true}
+---
+name: leads-by-source
+title: Leads by Source
+sentence: Assigns each contact who submits a form to the team for the form's utm_source, as a lead. Other sources go to a default team.
+needs: [A web form with a field utm_source.]
+sources: [S4.17]
+parameters:
+  - {name: sources, kind: teams, about: "the team for each source: google=sales,newsletter=care"}
+  - {name: team, kind: team, about: the default team}
+  - {name: form, kind: form, optional: true, about: the form that triggers the rule}
+rule:
+  on: {on: form_submitted, form: $form}
+  steps:
+    - $each: sources
+      branch:
+        if: {field: conversation.source, op: is, value: $key, any_case: true}
+        then:
+          - assign: {team: $value, keep_open: true}
+    - branch:
+        if: {not: {field: conversation.source, op: in, values: $keys.sources, any_case: true}}
+        then:
+          - assign: {team: $team, keep_open: true}
 ---
 name: unassign-after-close
 title: Unassign after Close

@@ -71,6 +71,12 @@ func (s explainer) briefEvent(event store.EventType) (string, bool) {
 		return "Transferred to " + teamName(s) + s.byActorSuffix() + ".", true
 	case event == store.HeldAlert:
 		return "Alert: the conversation is still unassigned.", true
+	case event == store.MessageSent && s.rec.SelfReported:
+		return "Marked as replied" + s.byActorSuffix() + ".", true
+	case event == store.MessageSent && s.rec.Automatic:
+		return "Automatic message sent" + s.byActorSuffix() + ".", true
+	case event == store.MessageReceived && s.rec.Automatic:
+		return "Automatic message received.", true
 	case event == store.MessageReceived:
 		return "Message received.", true
 	}

@@ -50,7 +50,7 @@ var inboxRemover = strings.NewReplacer(", in {inbox},", "", ", in {inbox}", "", 
 
 // triggerTemplate returns the template that describes what triggered the decision.
 func (s explainer) triggerTemplate() string {
-	changed := s.decision.Trigger == store.ContactChanged
+	changed := s.followsOwnerChange()
 	switch {
 	case s.isLead() && s.decision.Trigger == store.ConversationOpened:
 		return "{Actor} asked {team} to assign an owner to a contact ({conversation})."
@@ -58,7 +58,7 @@ func (s explainer) triggerTemplate() string {
 		return "A new round of offers started for {conversation}."
 	case changed && s.decision.Kind == store.DecidedOwner:
 		return "{Actor} made {assignee} the owner of the contact."
-	case changed && s.decision.PreviousAssignee != 0 && s.decision.Kind != store.DecidedOwner:
+	case changed && s.decision.PreviousAssignee != 0 && s.formerOwner() == s.decision.PreviousAssignee:
 		return "{Actor} changed the contact, which {had} no longer owns."
 	}
 	phrase, known := s.decision.Trigger.Sentence()
@@ -68,9 +68,31 @@ func (s explainer) triggerTemplate() string {
 	return phrase
 }
 
+// followsOwnerChange reports whether a change of the contact caused the decision directly. A tag or a field
+// causes one only through a rule.
+func (s explainer) followsOwnerChange() bool {
+	return s.decision.Trigger == store.ContactChanged && s.rec.Rule == 0
+}
+
+// formerOwner returns who lost the contact in its last change before the record, or 0 if its revisions show nobody.
+func (s explainer) formerOwner() store.AgentHandle {
+	contact := store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(s.rec.Contact)}
+	after, changed := s.state.Revisions.CurrentAt(contact, s.rec.Seq)
+	before, kept := s.state.Revisions.CurrentAt(contact, after.Revision-1)
+	if !changed || !kept {
+		return 0
+	}
+	was, _ := store.DecodeRevisionRow[store.Contact](before)
+	now, _ := store.DecodeRevisionRow[store.Contact](after)
+	if was.Owner == now.Owner {
+		return 0
+	}
+	return was.Owner
+}
+
 // explainOwnerAssignment explains an assignment to the contact's owner.
 func explainOwnerAssignment(s explainer) string {
-	if s.decision.Trigger == store.ContactChanged {
+	if s.followsOwnerChange() {
 		return "It was assigned to the owner. No turn was used."
 	}
 	return "It was assigned to {assignee}, the contact's owner. No turn was used."

@@ -49,8 +49,9 @@ func (s interval) hasEnded() bool { return s.toMs != 0 }
 // A replyWait is a wait for a reply.
 type replyWait struct {
 	interval
-	by       store.AgentHandle // who replied; 0: unknown, or no one has yet
-	byFromMs int64             // when the wait became that agent's
+	by           store.AgentHandle // who replied; 0: unknown, or no one has yet
+	selfReported bool
+	byFromMs     int64 // when the wait became that agent's
 }
 
 // A supportCase holds the times of one case.
@@ -133,9 +134,9 @@ func (c *supportCase) restartWaits(ms int64) {
 // they are its assignee and that was after the customer wrote.
 func (c *supportCase) waitCreditedTo(wait interval, agent store.AgentHandle) replyWait {
 	if agent == c.assignee {
-		return replyWait{wait, agent, max(wait.fromMs, c.assigneeMs)}
+		return replyWait{interval: wait, by: agent, byFromMs: max(wait.fromMs, c.assigneeMs)}
 	}
-	return replyWait{wait, agent, wait.fromMs}
+	return replyWait{interval: wait, by: agent, byFromMs: wait.fromMs}
 }
 
 // addRecord updates the cases from rec.
@@ -302,8 +303,10 @@ func (l *supportCaseLog) addReply(c *supportCase, rec *store.Record, staff agent
 			c.replied.fromMs = rec.TimeMs
 		}
 		c.replied = c.waitCreditedTo(interval{c.replied.fromMs, rec.TimeMs}, by)
+		c.replied.selfReported = rec.SelfReported
 	} else if wait := l.detachLaterWait(c); wait != nil {
 		wait.replyWait = c.waitCreditedTo(interval{wait.fromMs, rec.TimeMs}, by)
+		wait.selfReported = rec.SelfReported
 	}
 }
 

@@ -95,8 +95,11 @@ func (t *TeamLiveStats) countMembers(s *store.State, all *LiveStats, counted map
 	limited := true
 	for _, m := range s.MembersOf(t.Team.Handle) {
 		agent, _ := s.Agents.Get(m.Agent)
+		if agent.Suspended || agent.Kind == store.Bot {
+			continue
+		}
 		available := 0
-		if agent.Presence.Status.String() == "available" && !agent.Suspended {
+		if agent.Presence.Status.String() == "available" {
 			open, limit := s.MemberLoad(t.Team.Handle, m.Agent)
 			available, limited = 1, limited && limit > 0
 			t.Capacity, t.Used = t.Capacity+int(limit), t.Used+int(min(open, limit))

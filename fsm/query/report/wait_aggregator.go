@@ -152,11 +152,22 @@ func (m *waitAggregator) addDurationSample(which int, at uint32, ms int64, over 
 // open, to the assignee.
 func (m *waitAggregator) addReplySample(which int, at uint32, c *supportCase, wait replyWait) {
 	m.addSample(which, at, c.inbox, wait.interval)
+	if wait.selfReported && which != toLead { // a lead is also in replied
+		m.countSelfReported(at, wait.by)
+	}
 	if !wait.hasEnded() {
 		wait = c.waitCreditedTo(wait.interval, c.assignee)
 	}
 	if own, ok := m.groupSetOfAgent(wait.by); ok {
 		m.addSample(which, own, c.inbox, interval{wait.byFromMs, wait.toMs})
+	}
+}
+
+func (m *waitAggregator) countSelfReported(at uint32, by store.AgentHandle) {
+	count := func(f *Figures) { f.SelfReported++ }
+	m.eachGroup(at, count)
+	if own, ok := m.groupSetOfAgent(by); ok {
+		m.eachGroup(own, count)
 	}
 }
 

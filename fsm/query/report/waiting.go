@@ -34,6 +34,7 @@ type Figures struct {
 	Silent       int           // closed without a reply
 	Pending      int           // with a bot, not handed off yet, or snoozed, and never assigned to a person
 	RepliedLater DurationStats
+	SelfReported int // of Replied.Count and RepliedLater.Count
 	Resolved     DurationStats
 	ToLead       DurationStats // Replied, for leads only
 	Level        ServiceLevelStats

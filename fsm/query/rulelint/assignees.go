@@ -133,7 +133,7 @@ func (j assigneeChecker) checkReachableInboxes(at stepLocation, pointer string, 
 		inboxes++
 		if j.anybodyMayTake(at, step, other, team) {
 			served = true
-		} else if other.People.Members = nil; j.anybodyMayTake(at, step, other, team) {
+		} else if other.People.Members, other.People.Excluded = nil, nil; j.anybodyMayTake(at, step, other, team) {
 			barred = append(barred, string(other.ID))
 		}
 	}
@@ -172,7 +172,8 @@ func (j assigneeChecker) inboxAt(at stepLocation) store.Inbox {
 
 func (j assigneeChecker) mayTake(at stepLocation, step store.AssignStep, inbox store.Inbox, handle store.AgentHandle) bool {
 	agent, ok := j.state.Agents.Get(handle)
-	if !ok || agent.NotOnboarded || agent.Suspended || !j.state.InboxAllowsPick(inbox, handle) {
+	team, _ := j.state.Teams.ByID(step.Team)
+	if !ok || agent.NotOnboarded || agent.Suspended || !j.state.InboxAllowsInTeam(inbox, team.Handle, handle) {
 		return false
 	}
 	required := requirementsAtStep(at, step)
@@ -219,12 +220,12 @@ func (j assigneeChecker) describeUnmetRequirements(at stepLocation, step store.A
 	if len(parts) > 0 {
 		description = "has " + strings.Join(parts, " and ")
 	}
-	if inbox.Handle != 0 && len(inbox.People.Access)+len(inbox.People.Members) > 0 {
+	if inbox.Handle != 0 && len(inbox.People.Access)+len(inbox.People.Members)+len(inbox.People.Excluded) > 0 {
 		if description != "" {
 			description += " and "
 		}
 		description += fmt.Sprintf("has access to inbox %q", inbox.ID)
-		if len(inbox.People.Members) > 0 {
+		if len(inbox.People.Members)+len(inbox.People.Excluded) > 0 {
 			description += " and is one of its members (Manage members)"
 		}
 	}

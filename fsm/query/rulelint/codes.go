@@ -33,6 +33,8 @@ const (
 	NeverTrue         Code = "never_holds"        // the condition of the rule or of a branch is never true
 	ChoiceNeverTrue   Code = "choice_never_holds" // one alternative of a condition is never true
 	ValueUnknown      Code = "value_unknown"      // a comparison names an id that does not exist
+	PreviewsOff       Code = "previews_off"       // a comparison reads text that no inbox keeps
+	FieldNeverSet     Code = "field_never_set"    // the trigger supplies no value for a field
 	RuleNeverReached  Code = "rule_never_reached" // an earlier rule always matches first
 	HidesRule         Code = "hides_rule"         // this rule makes a later rule unreachable
 	WaitPastSnooze    Code = "wait_past_snooze"

@@ -115,3 +115,24 @@ func checkFreeMailDomains(j *linter) {
 		})
 	})
 }
+
+// checkFieldsAreFilled finds comparisons with a field that has no value where the rule runs.
+func checkFieldsAreFilled(j *linter) {
+	on := j.body.On
+	previews := false
+	for inbox := range j.state.Inboxes.AscendByID("") {
+		previews = previews || inbox.Previews && (on.Inbox == "" || on.Inbox == inbox.ID)
+	}
+	j.eachCondition(func(c *store.Condition, pointer string) {
+		eachComparison(c, pointer, func(c *store.Condition, pointer string) {
+			switch readsPreview := c.HasField(store.ConditionField.ReadsPreview); {
+			case readsPreview && on.On == store.OnFormSubmitted:
+				j.addWarning(FieldNeverSet, pointer, "%s does not include a form's answers: test contact.field.NAME instead", c.Field)
+			case readsPreview && !previews:
+				j.addWarning(PreviewsOff, pointer, "%s is always empty, because previews are off: turn them on in the inbox", c.Field)
+			case c.Field == "form" && on.On != store.OnFormSubmitted && on.On != store.OnRule:
+				j.addWarning(FieldNeverSet, pointer, "form has a value only in a rule on form_submitted: change the trigger or the field")
+			}
+		})
+	})
+}

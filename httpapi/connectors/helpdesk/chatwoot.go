@@ -236,6 +236,7 @@ func (c Chatwoot) SendMessage(ctx context.Context, conversation, text string) (s
 
 // A chatwootMessage is forwarded unchanged, except that its text is dropped.
 type chatwootMessage struct {
+	Content    any             `json:"content"`
 	ID         looseID         `json:"id"`
 	Type       json.RawMessage `json:"message_type"`
 	Private    bool            `json:"private"`
@@ -313,7 +314,7 @@ func (c Chatwoot) messageWebhook(conversation chatwootConversation, m chatwootMe
 	return map[string]any{
 		"event": "message_created", "id": m.ID, "message_type": m.Type, "private": m.Private, "created_at": m.Created,
 		"account": map[string]any{"id": c.Account}, "inbox": map[string]any{"id": conversation.Inbox},
-		"sender": m.Sender, "content_attributes": m.Attributes,
+		"sender": m.Sender, "content": m.Content, "content_attributes": m.Attributes,
 		"conversation": map[string]any{
 			"id": conversation.ID, "inbox_id": conversation.Inbox, "status": conversation.Status,
 			"meta": map[string]any{"sender": conversation.Meta.Sender, "assignee": conversation.assignee(), "team": conversation.Meta.Team},

@@ -86,11 +86,11 @@ func (t Twilio) fetchMissedForNumber(ctx context.Context, number string, since t
 	return nil
 }
 
-// asWebhook returns the webhook payload for a message, without its text.
+// asWebhook returns the webhook payload for a message.
 func (m twilioMessage) asWebhook() url.Values {
 	form := url.Values{
 		"MessageSid": {m.SID}, "AccountSid": {m.Account}, "MessagingServiceSid": {m.Service},
-		"From": {m.From}, "To": {m.To}, "SmsStatus": {"received"},
+		"From": {m.From}, "To": {m.To}, "SmsStatus": {"received"}, "Body": {m.Body},
 	}
 	if connectors.IsOptOut(m.Body) {
 		form.Set("OptOutType", "STOP")

@@ -6,6 +6,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
@@ -26,13 +27,13 @@ func (t Ingester) recordAgentReply(ctx context.Context, c store.Connector, e con
 		return t.linkConversation(ctx, after, c, e, row)
 	}
 	to := senderAddresses(c, e)
-	if c.Links || e.Automatic || len(to) == 0 {
+	if c.Links || e.Automatic && !v.Has(feature.RepliesToAutomatic) || len(to) == 0 {
 		return nil
 	}
 	inbox, _ := v.Inboxes.Get(c.Inbox)
 	_, _, err := t.propose(ctx, c, e, actor, fsm.ReceiveMessage{
 		Inbox: inbox.ID, ID: e.DeduplicationKey(string(c.ID)), Direction: "outbound", To: &to[0], OtherAddresses: to[1:], SentAt: sentAt(e), Attributes: commandAttributes(v, c, e),
-		MintedContact: store.ContactID(uuid.NewString()), MintedID: store.ConversationID(uuid.NewString()),
+		MintedContact: store.ContactID(uuid.NewString()), MintedID: store.ConversationID(uuid.NewString()), Automatic: e.Automatic,
 	})
 	return err
 }

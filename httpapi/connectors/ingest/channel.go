@@ -23,6 +23,9 @@ const (
 	RedirectSetting = "redirect" // the page that follows an HTML form
 )
 
+// SentFolderOff is the value of the setting sent_folder with which no replies are read.
+const SentFolderOff = "off"
+
 // ChannelOf returns the channel that parses a connector's deliveries.
 func ChannelOf(c store.Connector) (connectors.Channel, error) {
 	return NewChannel(c.Kind, c.Setting)

@@ -46,7 +46,7 @@ func attributesOf(c store.Connector, e connectors.Event) map[string]string {
 // commandAttributes is attributesOf for a command, which can carry attributes only from
 // feature.HelpDeskTickets.
 func commandAttributes(v *store.State, c store.Connector, e connectors.Event) map[string]string {
-	if attributes := attributesOf(c, e); len(attributes) > 0 && v.Has(feature.HelpDeskTickets) {
+	if attributes := e.Source.AddTo(attributesOf(c, e)); len(attributes) > 0 && v.Has(feature.HelpDeskTickets) {
 		return attributes
 	}
 	return nil

@@ -20,12 +20,16 @@ func (t Ingester) recordCustomerMessage(ctx context.Context, c store.Connector, 
 		return err
 	}
 	from := senderAddresses(c, e)
+	excerpt := excerptToKeep(v, inbox.Handle, e)
 	var command fsm.Command = fsm.ReceiveMessage{
 		Inbox: inbox.ID, ID: e.DeduplicationKey(string(c.ID)), From: from[0], OtherAddresses: from[1:], SentAt: sentAt(e), Automatic: e.Automatic, Attributes: commandAttributes(v, c, e),
-		MintedContact: store.ContactID(uuid.NewString()), MintedID: store.ConversationID(uuid.NewString()),
+		MintedContact: store.ContactID(uuid.NewString()), MintedID: store.ConversationID(uuid.NewString()), Excerpt: excerpt,
 	}
 	if row, known := linkedConversation(v, c, e); known && row.Inbox == c.Inbox {
-		command = fsm.AddMessage{Conversation: row.ID, ID: e.DeduplicationKey(string(c.ID)), SentAt: sentAt(e), Automatic: e.Automatic, MintedID: store.ConversationID(uuid.NewString())}
+		command = fsm.AddMessage{
+			Conversation: row.ID, ID: e.DeduplicationKey(string(c.ID)), SentAt: sentAt(e), Automatic: e.Automatic,
+			MintedID: store.ConversationID(uuid.NewString()), Excerpt: excerpt,
+		}
 	}
 	out, after, err := t.propose(ctx, c, e, connectorActor(c), command)
 	if err != nil {
@@ -42,6 +46,21 @@ func (t Ingester) recordCustomerMessage(ctx context.Context, c store.Connector, 
 	}
 	row, _ := after.Conversations.Get(store.ConversationHandle(out.Subject.Handle))
 	return t.linkConversation(ctx, after, c, e, row)
+}
+
+// KeepsContent reports whether an inbox keeps a preview of an event.
+func KeepsContent(v *store.State, inbox store.InboxHandle, e connectors.Event) bool {
+	return e.Kind == connectors.Message && !e.Automatic && v.KeepsPreviews(inbox)
+}
+
+// excerptToKeep returns what a command may carry of an event's content.
+//
+// Invariant: a connector's text reaches the log in no other way.
+func excerptToKeep(v *store.State, inbox store.InboxHandle, e connectors.Event) store.Excerpt {
+	if !KeepsContent(v, inbox, e) {
+		return store.Excerpt{}
+	}
+	return e.Content.Excerpt()
 }
 
 // receivingInbox returns the connector's inbox. It checks ahead of the command, whose rejection would be

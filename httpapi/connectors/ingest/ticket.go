@@ -18,7 +18,7 @@ import (
 // isTicket reports whether e is about a help desk ticket that the state machine follows. The
 // messages of a link-only connector belong to the channel's conversation instead.
 func isTicket(v *store.State, c store.Connector, e connectors.Event) bool {
-	if !v.Has(feature.HelpDeskTickets) || e.RemoteID() == "" || c.Kind != "chatwoot" && c.Kind != "intercom" && c.Kind != "zendesk" {
+	if !v.Has(feature.HelpDeskTickets) || e.RemoteID() == "" || !isHelpDesk(c) {
 		return false
 	}
 	return !c.Links || e.Kind == connectors.StatusChanged || e.Kind == connectors.AssignmentChanged
@@ -155,7 +155,15 @@ func (t Ingester) ingestTicketMessage(ctx context.Context, c store.Connector, e 
 	if link.Conversation == 0 && (e.Automatic || len(ticket.Customer) == 0) {
 		return nil
 	}
-	out, _, err := t.propose(ctx, c, e, actor, fsm.ReceiveTicketMessage{Ticket: ticket, ID: e.DeduplicationKey(string(c.ID)), Outbound: outbound, Automatic: e.Automatic})
+	ticket.Attributes = e.Source.AddTo(ticket.Attributes)
+	inbox, _ := v.Inboxes.ByID(ticket.Inbox)
+	if _, row, own := fsm.FindTicket(v, c.Handle, ticket.Remote); own {
+		inbox.Handle = row.Inbox
+	}
+	out, _, err := t.propose(ctx, c, e, actor, fsm.ReceiveTicketMessage{
+		Ticket: ticket, ID: e.DeduplicationKey(string(c.ID)), Outbound: outbound, Automatic: e.Automatic,
+		Excerpt: excerptToKeep(v, inbox.Handle, e),
+	})
 	if r := out.Rejection; err == nil && r != nil && r.Reason != store.KeyReused {
 		return fmt.Errorf("%w: %s", ErrRetryLater, r.Detail)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
+	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 	"github.com/rondohq/rondo/httpapi/connectors/oauth"
 )
 
@@ -23,7 +24,7 @@ const (
 
 const (
 	// SentFolderOff is the value of sent_folder that ignores the sent folder.
-	SentFolderOff = "off"
+	SentFolderOff = ingest.SentFolderOff
 
 	requestTimeout = time.Minute
 )
@@ -56,6 +57,9 @@ type mailSource interface {
 	// completeHeader adds the header fields that list left out.
 	completeHeader(ctx context.Context, it *mailItem) error
 
+	// fetchContent returns the subject and the text. With an error, it returns what it could read, or nil.
+	fetchContent(ctx context.Context, it mailItem) (*connectors.Content, error)
+
 	close()
 }
 
@@ -85,6 +89,9 @@ type folderListing struct {
 type mailItem struct {
 	connectors.Mail
 	id string // the server's id, if completeHeader needs it
+
+	uid    uint32         // with IMAP
+	folder folderBookmark // in which uid is valid
 
 	arrived time.Time // Received, or the Date field if a migration has reset Received
 }

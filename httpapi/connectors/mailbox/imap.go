@@ -117,6 +117,9 @@ func (s *imapSource) fetchInto(ctx context.Context, found *folderListing, uids [
 func (s *imapSource) fetchEach(ctx context.Context, found *folderListing, uids []imap.UID) error {
 	items, err := s.fetch(ctx, uids)
 	if err == nil {
+		for i := range items {
+			items[i].folder = found.next
+		}
 		found.items = append(found.items, items...)
 		return nil
 	}
@@ -182,7 +185,8 @@ func (s *imapSource) fetch(ctx context.Context, uids []imap.UID) (items []mailIt
 		messages, err := s.client.Fetch(imap.UIDSetNum(uids...), options).Collect()
 		for _, m := range messages {
 			if len(m.BodySection) > 0 && !slices.Contains(m.Flags, imap.FlagDraft) {
-				items = append(items, mailItem{Mail: connectors.Mail{Header: m.BodySection[0].Bytes, Received: m.InternalDate}})
+				mail := connectors.Mail{Header: m.BodySection[0].Bytes, Received: m.InternalDate}
+				items = append(items, mailItem{Mail: mail, uid: uint32(m.UID)})
 			}
 		}
 		return items, err //nolint:wrapcheck // describe words it

@@ -223,6 +223,7 @@ func (p *poller) commitItems(ctx context.Context, at mailboxPosition, items []ma
 		if it.arrived.Unix() < at.Floor && (e.Automatic || e.Kind == connectors.Unknown) {
 			continue // it left no record if it was read before
 		}
+		p.addContent(ctx, &e, it)
 		if err := p.ingestEvent(ctx, e); err != nil {
 			return nil, nil, err
 		}

@@ -51,6 +51,8 @@ type batchLine struct {
 	request *rest.Request
 	err     error // if set, the handler does not run
 
+	followsInboxChange bool // it waits for earlier lines, because their settings decide whether its text is kept
+
 	items       chan *fsm.Item      // the item to propose; nil asks to wait for all earlier lines
 	results     chan proposalResult // the reply to asks
 	exclusive   bool                // all earlier lines are done, so the line may read and propose directly
@@ -119,6 +121,9 @@ func (l *batchLine) resolveRoute(requested batchRequest) error {
 	}
 	if !l.stream.dryRun { // a line of a dry run never pauses, so the next one starts after it has ended
 		c.Sequencer = l
+		changesInbox := rt.Permission == "inboxes.write"
+		l.followsInboxChange = l.stream.changedInbox && !changesInbox
+		l.stream.changedInbox = changesInbox
 	}
 	if c.Key, err = l.idempotencyKey(requested.Key); err != nil {
 		return err
@@ -173,6 +178,9 @@ func (l *batchLine) runHandler(ctx context.Context) (got rest.Response) {
 		}
 	}()
 	err := l.err
+	if l.followsInboxChange {
+		err = cmp.Or(err, l.AwaitEarlierLines())
+	}
 	if err == nil {
 		ctx, cancel := context.WithTimeout(ctx, a.Timeout)
 		defer cancel()

@@ -25,6 +25,8 @@ type batchStream struct {
 	principal   rest.Principal
 	lastStarted int // number of the last line started
 
+	changedInbox bool // the last line that was parsed changes an inbox
+
 	key             string // base of the lines' idempotency keys; "": none
 	stopOnRejection bool   // stop after the first rejection
 	dryRun          bool

@@ -1,8 +1,6 @@
 package conversations
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
 	"strings"
 
@@ -162,7 +160,8 @@ var conversationRoutes = []rest.Route{
 		Description: "Returns conversations, oldest first by default. `sort=activity` uses the latest of the opening, the last " +
 			"message, the last assignment change and the closing. `sort=-priority` returns the highest priority first, " +
 			"then the oldest. `sort=deadline` returns the customers who are waiting for a reply by their deadline, then the " +
-			"others, oldest first. `sort=queue` is the queue order, and the default when listing one team's queued conversations. " + filtersText + " " + visibilityText + " " + pagesText + " ",
+			"others; ties go by priority, then age. `sort=queue` is the queue order, and the default when listing one team's " +
+			"queued conversations. " + filtersText + " " + visibilityText + " " + pagesText + " ",
 		ExamplePath: "/v1/conversations?team=sales&status=open,closed&sort=-activity&limit=1",
 	}},
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/conversations/{id}/followers/{agent}", Permission: "contacts.follow", Action: rest.CommandAction[fsm.FollowConversation](renderConversation), RouteDoc: rest.RouteDoc{
@@ -187,9 +186,9 @@ const (
 
 // The decoders of the commands that open a conversation or add a message.
 var (
-	OpenInput       = rest.NewCommandInput[fsm.OpenConversation]()
-	MessageInput    = rest.NewCommandInput[fsm.ReceiveMessage]().IgnoringFields(messageText)
-	AddMessageInput = rest.NewCommandInput[fsm.AddMessage]().IgnoringFields(messageText)
+	OpenInput       = rest.NewCommandInput[fsm.OpenConversation]().IgnoringFields(excerptFields...)
+	MessageInput    = rest.NewCommandInput[fsm.ReceiveMessage]().IgnoringFields(excerptFields...)
+	AddMessageInput = rest.NewCommandInput[fsm.AddMessage]().IgnoringFields(excerptFields...)
 )
 
 // GenerateConversationIDs generates time-ordered ids for a conversation and a contact, for use if
@@ -227,6 +226,10 @@ func openConversation(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
+	command.Excerpt, err = excerptToKeep(a, c, &clean, excerptTarget{inbox: command.Inbox, unwanted: isOutbound(command.Direction)})
+	if err != nil {
+		return rest.Response{}, err
+	}
 	return rest.ProposeAndRender(a, c, command, func(d rest.Applied) (openedView, error) {
 		what, err := renderConversation(d)
 		what.Warnings = append(what.Warnings, render.ViewTextWarnings(clean.Warnings)...)
@@ -246,11 +249,17 @@ func ReceiveMessage(a *rest.API, c *rest.Request) (rest.Response, error) {
 		m.MintedID, m.MintedContact = conversation, contact
 		cleanSender(&clean, "from", &m.From)
 		cleanSender(&clean, "to", m.To)
+		cleanAttributes(&clean, m.Attributes)
 	})
 	if err != nil {
 		return rest.Response{}, err
 	}
 	c.Key = store.IdempotencyKey{Source: store.KeyMessage, Scope: string(command.Inbox), Text: command.ID}
+	target := excerptTarget{inbox: command.Inbox, unwanted: command.Automatic || isOutbound(command.Direction)}
+	command.Excerpt, err = excerptToKeep(a, c, &clean, target)
+	if err != nil {
+		return rest.Response{}, err
+	}
 	return proposeMessage(a, c, command, func(d rest.Applied) []render.WarningView {
 		return append(warnOfDuplicateMessage(d, command), render.ViewTextWarnings(clean.Warnings)...)
 	})
@@ -259,8 +268,12 @@ func ReceiveMessage(a *rest.API, c *rest.Request) (rest.Response, error) {
 // cleanOpening cleans the sender's name and the attributes' values, such as a subject.
 func cleanOpening(clean *customertext.Cleaner, o *fsm.OpenConversation) {
 	cleanSender(clean, "from", o.From)
-	for _, attribute := range store.SortedAttributes(o.Attributes) {
-		o.Attributes[attribute.Name] = clean.Line("attributes."+attribute.Name, attribute.Value, store.MaxAttributeRunes)
+	cleanAttributes(clean, o.Attributes)
+}
+
+func cleanAttributes(clean *customertext.Cleaner, attributes map[string]string) {
+	for _, attribute := range store.SortedAttributes(attributes) {
+		attributes[attribute.Name] = clean.Line("attributes."+attribute.Name, attribute.Value, store.MaxAttributeRunes)
 	}
 }
 
@@ -298,18 +311,13 @@ func addMessage(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	// Inbox ids contain no slash, so this scope cannot collide with an inbox's.
 	c.Key = store.IdempotencyKey{Source: store.KeyMessage, Scope: rest.ConversationScope + string(command.Conversation), Text: command.ID}
-	return proposeMessage(a, c, command, nil)
-}
-
-// messageText is the field with a message's content, which Rondo accepts and discards.
-const messageText = "text"
-
-func hasText(body []byte) bool {
-	if !bytes.Contains(body, []byte(messageText)) && bytes.IndexByte(body, '\\') < 0 { // a name can contain escapes
-		return false
+	var clean customertext.Cleaner
+	target := excerptTarget{conversation: command.Conversation, unwanted: command.Automatic || isOutbound(command.Direction)}
+	command.Excerpt, err = excerptToKeep(a, c, &clean, target)
+	if err != nil {
+		return rest.Response{}, err
 	}
-	var sent struct{ Text json.RawMessage }
-	return json.Unmarshal(body, &sent) == nil && len(sent.Text) > 0
+	return proposeMessage(a, c, command, func(rest.Applied) []render.WarningView { return render.ViewTextWarnings(clean.Warnings) })
 }
 
 // proposeMessage proposes a message command and renders the result.
@@ -323,12 +331,7 @@ func proposeMessage(a *rest.API, c *rest.Request, command fsm.Command, warn func
 		return rest.Response{}, err
 	}
 	received := ReceivedMessageView{Opened: d.Created, Reopened: decided.Event == store.ConversationReopened, Blocked: IsContactBlocked(d), ConversationChangeView: what}
-	if warn != nil {
-		received.Warnings = append(received.Warnings, warn(d)...)
-	}
-	if hasText(c.Body) {
-		received.Warnings = append(received.Warnings, render.WarningView{Code: "text_not_kept", Detail: "message text is not stored; the text field was ignored and can be omitted"})
-	}
+	received.Warnings = append(received.Warnings, warn(d)...)
 	return d.Response(received), nil
 }
 
@@ -361,7 +364,7 @@ func getConversation(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if !ok {
 		return rest.Response{}, c.ConversationNotFound(v, c.Path["id"])
 	}
-	view := render.ViewConversation(v, row)
+	view := render.NewRequestViewer(v, c.Principal.Caller(v)).View(row)
 	view.Submissions = render.ViewLeadSubmissions(v, row, c.Principal.Caller(v))
 	return rest.OKResponse(v, view)
 }

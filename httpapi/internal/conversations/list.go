@@ -84,6 +84,7 @@ func listByIDPrefix(c *rest.Request, v *store.State, q string, list Conversation
 	if l.After != nil {
 		from = store.ConversationID(l.After[0] + "\x00") // the smallest id after it
 	}
+	viewer := render.NewRequestViewer(v, c.Principal.Caller(v))
 	called := func(yield func(store.Conversation) bool) {
 		for row := range v.Conversations.AscendByID(from) {
 			if !strings.HasPrefix(string(row.ID), q) || !yield(row) {
@@ -94,7 +95,7 @@ func listByIDPrefix(c *rest.Request, v *store.State, q string, list Conversation
 	return rest.OKResponse(v, rest.BuildPage(l.Limit, rest.PageSource[store.Conversation]{
 		Rows: called, Filter: func(row store.Conversation) bool { return where.Matches(v, &row) },
 		Token: func(row store.Conversation) rest.PageToken { return l.Token(string(row.ID)) },
-		View:  func(row store.Conversation) (any, int) { return render.ViewConversation(v, row), 0 },
+		View:  func(row store.Conversation) (any, int) { return viewer.View(row), 0 },
 	}))
 }
 
@@ -123,13 +124,14 @@ func listConversationPage(c *rest.Request, v *store.State, list ConversationList
 	if err != nil {
 		return rest.Response{}, err
 	}
+	viewer := render.NewRequestViewer(v, c.Principal.Caller(v))
 	if sort == rest.SortQueue {
 		return rest.OKResponse(v, rest.BuildPage(l.Limit, rest.PageSource[store.Conversation]{
 			Rows: queueRows(v, where.Team, after), Filter: func(row store.Conversation) bool { return where.Matches(v, &row) },
 			Token: func(row store.Conversation) rest.PageToken {
 				return l.NumericToken(uint64(row.Priority), row.Assignment.QueueSeq, uint64(row.Handle))
 			},
-			View: func(row store.Conversation) (any, int) { return render.ViewConversation(v, row), 0 },
+			View: func(row store.Conversation) (any, int) { return viewer.View(row), 0 },
 		}))
 	}
 	if sort == rest.SortDeadline {
@@ -137,10 +139,10 @@ func listConversationPage(c *rest.Request, v *store.State, list ConversationList
 		if err != nil {
 			return rest.Response{}, err
 		}
-		return rest.OKResponse(v, readConversationPage(v, l, rows, rows.position))
+		return rest.OKResponse(v, readConversationPage(viewer, l, rows, rows.position))
 	}
 	rows, position := newConversationReader(v, where, sort, after)
-	return rest.OKResponse(v, readConversationPage(v, l, rows, position))
+	return rest.OKResponse(v, readConversationPage(viewer, l, rows, position))
 }
 
 // A conversationReader is a conversation cursor from package fsm.
@@ -193,7 +195,9 @@ func newConversationReader(v *store.State, w store.ConversationFilter, sort stri
 
 // readConversationPage collects one page. It sets a next page token unless it is certain that nothing
 // follows.
-func readConversationPage(v *store.State, l rest.ListQuery, rows conversationReader, position func() []uint64) *render.EncodedList {
+func readConversationPage(
+	viewer *render.RequestViewer, l rest.ListQuery, rows conversationReader, position func() []uint64,
+) *render.EncodedList {
 	list, view := render.NewEncodedList(), new(render.ConversationView)
 	end := func(at []uint64) {
 		token := l.NumericToken(at...).String()
@@ -215,7 +219,7 @@ func readConversationPage(v *store.State, l rest.ListQuery, rows conversationRea
 			end(at)
 			return list
 		}
-		*view = render.ViewConversation(v, row)
+		*view = viewer.View(row)
 		list.Add(view)
 		at = position()
 	}

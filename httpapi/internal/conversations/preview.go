@@ -11,13 +11,10 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
-	"github.com/rondohq/rondo/httpapi/internal/strictjson"
 )
 
 // A PreviewBody is the conversation to preview. It has the same fields as a request to open one.
 type PreviewBody fsm.OpenConversation
-
-var previewShape = strictjson.ShapeOf[PreviewBody]()
 
 // A PreviewView is the assignment that the next conversation would get, and why.
 type PreviewView struct {
@@ -36,7 +33,7 @@ func PreviewInbox(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	command, err := rest.DecodeCommand(c, previewShape, func(o *fsm.OpenConversation) {
+	command, err := rest.DecodeCommand(c, OpenInput.Shape, func(o *fsm.OpenConversation) {
 		rest.SetFromPath(c, reflect.ValueOf(&o.Inbox).Elem(), c.Path["id"], "inbox")
 		o.MintedID = conversation
 		cleanOpening(new(customertext.Cleaner), o)
@@ -48,6 +45,8 @@ func PreviewInbox(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, err
 	}
 	command.ID = "" // an id conflict is irrelevant to a preview
+	sent, _ := sentContent(c.Body)
+	command.Excerpt = sent.excerpt() // a dry run logs nothing
 	v, err := a.ReadState(c)
 	if err != nil {
 		return rest.Response{}, err

@@ -47,6 +47,9 @@ type timelineEntryView struct {
 	Outcome  *string              `json:"outcome"`
 	Note     *string              `json:"note,omitempty"` // The text of a note, or its id if it was added without text.
 	Decision *render.DecisionView `json:"decision"`       // The decision, as returned by `GET /v1/decisions/{id}`.
+
+	// Whether an agent reported the reply, and not the channel. Omitted if false.
+	SelfReported bool `json:"self_reported,omitempty"`
 }
 
 func getTimeline(a *rest.API, c *rest.Request) (rest.Response, error) {
@@ -94,7 +97,7 @@ func viewTimeline(v *store.State, row store.Conversation) TimelineView {
 func viewTimelineEntry(v *store.State, rec store.Record) timelineEntryView {
 	m := timelineEntryView{
 		ID: rec.ID.String(), At: render.FormatTimestamp(rec.TimeMs), atMs: rec.TimeMs, Event: rec.Event.String(), Actor: rec.Actor,
-		Sentence: explain.TimelineEntry(v, rec), Outcome: render.OrNull(rec.Outcome),
+		Sentence: explain.TimelineEntry(v, rec), Outcome: render.OrNull(rec.Outcome), SelfReported: rec.SelfReported,
 	}
 	if rec.Event == store.ConversationNoted {
 		m.Note = render.OrNull(cmp.Or(rec.Reason, rec.Note))

@@ -59,6 +59,12 @@ type ConnectorTestView struct {
 	Events      []ProviderEventView        `json:"events"`      // The events in the sample. Empty if it has none or could not be parsed.
 	Preview     *conversations.PreviewView `json:"preview"`     // The conversation that would be opened; null if none.
 	Explanation string                     `json:"explanation"` // A human-readable description of the result.
+
+	// Where agents can read a customer's whole message. For `nowhere`, set the secret `relay_url` or the inbox's
+	// `reply_url`, or connect a help desk, unless agents use the provider's own app. Omitted for `slack` and `smtp`.
+	ReadIn string `json:"read_in,omitempty"`
+	// Whether the connector reports the agents' replies. Omitted for `slack` and `smtp`.
+	ReportsReplies *bool `json:"reports_replies,omitempty"`
 }
 
 // A ConnectorProblemView is a problem that keeps messages from arriving or from being assigned.
@@ -103,6 +109,7 @@ func (h *Handlers) testConnector(a *rest.API, c *rest.Request) (rest.Response, e
 		err = t.run(address, requested.Sample)
 		h.checkCanSend(t)
 		checkMappedInboxesExist(t, v)
+		view.ReadIn, view.ReportsReplies = ingest.ReadingPlace(v, connector), new(ingest.ReportsReplies(connector))
 	}
 	if err != nil {
 		return rest.Response{}, err

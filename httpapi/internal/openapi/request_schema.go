@@ -104,8 +104,13 @@ func (p *prober) bodyWith(pointer string, value any) (body any, at string) {
 	return value, strings.NewReplacer("/*", "/0", "/%", "/a").Replace(pointer)
 }
 
-// droppedFields lists the fields that are accepted but not stored. See strictjson.Shape.Ignored.
-var droppedFields = map[string][]string{"fsm.ReceiveMessage": conversations.MessageInput.Shape.Ignored, "fsm.AddMessage": conversations.AddMessageInput.Shape.Ignored}
+// excerptFields lists the fields that a handler reads beside its command. See strictjson.Shape.Ignored.
+var excerptFields = map[string][]string{
+	"fsm.ReceiveMessage":        conversations.MessageInput.Shape.Ignored,
+	"fsm.AddMessage":            conversations.AddMessageInput.Shape.Ignored,
+	"fsm.OpenConversation":      conversations.OpenInput.Shape.Ignored,
+	"conversations.PreviewBody": conversations.OpenInput.Shape.Ignored,
+}
 
 // fieldsDefaultingToActor lists the fields that default to the agent in Rondo-Actor, and so are
 // optional.
@@ -351,8 +356,9 @@ func (p *prober) object(g *generator, pointer string, s *strictjson.Shape, typ s
 		}
 		setKey(properties, name, schema)
 	}
-	for _, name := range droppedFields[typ] {
-		setKey(properties, name, yamlMap("description", "Accepted with a warning, but not stored. Omit this field."))
+	for _, name := range excerptFields[typ] {
+		setKey(properties, name, yamlMap("description", "The "+name+" of the customer's message, as a string of plain text. "+
+			"If the inbox has `previews` on, its beginning is kept. Otherwise it is ignored, with a warning."))
 	}
 	schema := yamlMap("type", "object", "description", description, "additionalProperties", false, "required", required, "properties", properties)
 	return g.component(g.inputName(typ), schema)

@@ -18,6 +18,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/audit"
 	"github.com/rondohq/rondo/httpapi/clusterhealth"
+	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 	"github.com/rondohq/rondo/httpapi/internal/integrations"
 	"github.com/rondohq/rondo/httpapi/internal/operator"
 	"github.com/rondohq/rondo/httpapi/internal/render"
@@ -83,6 +84,8 @@ var fieldEnums = map[string][]string{
 	"integrations.webhookView.content_type":          {store.CloudEventsJSON, store.PlainJSON},
 	"render.fallbackView.to":                         enumValues(store.FallbackAction.String),
 	"rules.findingView.severity":                     {"error", "warning"},
+	"render.replyLinkView.via":                       render.ReplyLinkKinds,
+	"integrations.ConnectorTestView.read_in":         ingest.ReadingPlaces,
 	"reports.HourWaiting.day":                        {"mon", "tue", "wed", "thu", "fri", "sat", "sun"},
 	"render.inboxAssignmentView.outside_hours":       enumValues(store.OutsideHoursPolicy.String),
 	"rules.LintView.of":                              {rules.LintTargetDraft, rules.LintTargetLive},

@@ -37,6 +37,8 @@ type ConversationView struct {
 	// A lead's form submissions with their answers, oldest first. Only `GET /v1/conversations/{id}` returns
 	// them, and only those of inboxes that you can see.
 	Submissions []SubmissionView `json:"submissions,omitempty"`
+
+	conversationRequest
 }
 
 // conversationActivity is a conversation's kind and message activity.

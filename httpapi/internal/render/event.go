@@ -75,6 +75,8 @@ type EventDetails struct {
 	Turns uint8 `json:"turns,omitempty"`
 	// Whether a service level target was met or breached for a reply after the first. Omitted if false.
 	LaterReply bool `json:"later_reply,omitempty"`
+	// Whether an agent reported the reply, and not the channel. Omitted if false.
+	SelfReported bool `json:"self_reported,omitempty"`
 
 	eventRun
 
@@ -85,6 +87,7 @@ type EventDetails struct {
 
 func viewEventDetails(v *store.State, rec store.Record) EventDetails {
 	reported := EventDetails{Tags: append([]string{}, rec.Tags...), From: FormatTimestamp(rec.FromMs), Until: FormatTimestamp(rec.UntilMs), PlannedBy: OrNull(rec.PlannedBy), Merged: OrNull(v.Contacts.IDOf(rec.MergedContact)), Shift: OrNull(rec.Shift), Turns: rec.Turns, LaterReply: rec.LaterReply, eventRun: viewEventRun(rec)}
+	reported.SelfReported = rec.SelfReported
 	if rec.Event == store.ConversationPrioritized {
 		reported.Priority = new(rec.Priority)
 	}
@@ -98,7 +101,7 @@ func viewEventDetails(v *store.State, rec store.Record) EventDetails {
 	return reported
 }
 
-// A messageView is a received message. Its text is never stored.
+// A messageView is a received message. Events never have its text.
 type messageView struct {
 	ID     string    `json:"id"`
 	SentAt Timestamp `json:"sent_at"` // When the message was sent, according to the channel.

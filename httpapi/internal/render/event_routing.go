@@ -163,6 +163,8 @@ type inboxRouting struct {
 	Access   []ParticipantView `json:"access"`  // Who can read its conversations. Empty means everyone.
 	Members  []ParticipantView `json:"members"` // Who takes turns. Empty means everyone with access.
 	Capacity capacityView      `json:"capacity"`
+
+	Excluded []ParticipantView `json:"excluded,omitempty"` // Whom the inbox's own team skips. Omitted if empty.
 }
 
 // A groupRouting is a group's routing configuration.
@@ -197,7 +199,7 @@ func viewRevisionConfiguration(v *store.State, r store.Revision) *eventConfigura
 	case store.ResourceInbox:
 		return decodeConfiguration(r, func(row store.Inbox) eventConfiguration {
 			return eventConfiguration{Removed: row.Removed, Inbox: &inboxRouting{row.Mode.String(), TeamIDOrNull(v, row.Team),
-				ViewRoster(v, row.People.Access), ViewRoster(v, row.People.Members), viewCapacity(v, row.Capacity)}}
+				ViewRoster(v, row.People.Access), ViewRoster(v, row.People.Members), viewCapacity(v, row.Capacity), ViewRoster(v, row.People.Excluded)}}
 		})
 	case store.ResourceGroup:
 		return decodeConfiguration(r, func(row store.Group) eventConfiguration {

@@ -9,7 +9,7 @@ import (
 func (v InboxView) RevisionNumber() uint64 { return v.Revision }
 
 // RowsRead returns the number of other rows that were read to build the view.
-func (v InboxView) RowsRead() int { return len(v.Access) + len(v.Members) }
+func (v InboxView) RowsRead() int { return len(v.Access) + len(v.Members) + len(v.Excluded) }
 
 // An InboxView is a channel address and its assignment settings.
 type InboxView struct {
@@ -29,7 +29,13 @@ type InboxView struct {
 	PhoneRegion *string `json:"phone_region"`
 	// The target for replies; null if the target of a conversation's team applies.
 	ServiceLevel *serviceLevelView `json:"service_level"`
-	Revision     uint64            `json:"revision"` // Increases with every change to this resource.
+	// The agents and groups that the inbox's own team skips. Other teams are not affected.
+	Excluded []ParticipantView `json:"excluded"`
+	// Whether conversations keep the subject and the beginning of the customer's first and latest message.
+	Previews bool `json:"previews"`
+	// The URL template for replies, if the provider supplies no link; null uses the customer's address.
+	ReplyURL *string `json:"reply_url"`
+	Revision uint64  `json:"revision"` // Increases with every change to this resource.
 
 	Warnings []WarningView `json:"warnings,omitempty"` // Warnings about the change. Omitted if there are none.
 }
@@ -114,6 +120,7 @@ func ViewInbox(v *store.State, row store.Inbox) InboxView {
 			AnsweringTakes: !row.Rules.NoAssignOnReply, ReplyGoesTo: row.Rules.ReplyGoesTo.String(), ReopenWithinSeconds: fsm.ReopenPeriodMs(row) / 1000,
 		},
 		Access: ViewRoster(v, row.People.Access), Members: ViewRoster(v, row.People.Members),
+		Excluded: ViewRoster(v, row.People.Excluded), Previews: row.Previews, ReplyURL: OrNull(row.ReplyURL),
 		Capacity: viewCapacity(v, row.Capacity), PhoneRegion: OrNull(row.PhoneRegion), ServiceLevel: viewServiceLevel(v, row.ServiceLevel), Revision: row.Revision,
 	}
 }

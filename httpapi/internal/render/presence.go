@@ -20,6 +20,8 @@ type PresenceView struct {
 	Deputy       *string           `json:"deputy"`  // The agent who meanwhile gets conversations that would go to this agent without a turn.
 	// When the agent's wrap-up time ends; null unless the agent is in wrap-up.
 	WrapUpUntil Timestamp `json:"wrap_up_until"`
+	// All planned presences, soonest first.
+	Plans []presencePlanView `json:"plans"`
 
 	agent store.AgentHandle
 }
@@ -30,6 +32,9 @@ func (p *PresenceView) Redact(r *Redaction) {
 		return
 	}
 	p.Reason = systemPresenceReasonOnly(p.Reason)
+	for i := range p.Plans {
+		p.Plans[i].Reason = nil
+	}
 	if p.Planned != nil {
 		p.Planned.Reason = nil
 	}
@@ -38,7 +43,7 @@ func (p *PresenceView) Redact(r *Redaction) {
 // systemPresenceReasonOnly keeps only the reasons that Rondo itself gives, which say nothing about the person.
 func systemPresenceReasonOnly(reason *string) *string {
 	switch StringOrDefault(reason, "") {
-	case fsm.ReasonLeaseExpired, fsm.ReasonHeartbeat, fsm.ReasonUntilPassed, fsm.ReasonShift, store.ReasonMissedOffers:
+	case fsm.ReasonLeaseExpired, fsm.ReasonHeartbeat, fsm.ReasonUntilPassed, fsm.ReasonShift, fsm.ReasonSignedOut, store.ReasonMissedOffers:
 		return reason
 	default:
 		return nil
@@ -62,10 +67,16 @@ func ViewPresence(v *store.State, row store.Agent) PresenceView {
 	view := PresenceView{
 		Status: p.Status.String(), Reason: OrNull(p.Reason), Since: FormatTimestamp(p.SinceMs), By: p.By, Until: FormatTimestamp(p.UntilMs),
 		LeaseSeconds: LeaseSecondsOrNull(p.Lease.PeriodMs), LeaseExpires: FormatTimestamp(p.LeaseExpiresMs(v)), Deputy: AgentIDOrNull(v, p.Deputy), agent: row.Handle,
-		WrapUpUntil: FormatTimestamp(row.WrapUpMs),
+		WrapUpUntil: FormatTimestamp(row.WrapUpMs), Plans: []presencePlanView{},
 	}
-	if plan := row.Plan; plan.FromMs != 0 {
-		view.Planned = &presencePlanView{plan.Status.String(), OrNull(plan.Reason), FormatTimestamp(plan.FromMs), FormatTimestamp(plan.UntilMs), LeaseSecondsOrNull(plan.LeaseMs), plan.By, AgentIDOrNull(v, plan.Deputy)}
+	for _, plan := range row.Plans() {
+		view.Plans = append(view.Plans, presencePlanView{
+			Status: plan.Status.String(), Reason: OrNull(plan.Reason), From: FormatTimestamp(plan.FromMs), Until: FormatTimestamp(plan.UntilMs),
+			LeaseSeconds: LeaseSecondsOrNull(plan.LeaseMs), By: plan.By, Deputy: AgentIDOrNull(v, plan.Deputy),
+		})
+	}
+	if len(view.Plans) > 0 {
+		view.Planned = &view.Plans[0]
 	}
 	return view
 }
@@ -82,7 +93,7 @@ func LeaseSecondsOrNull(ms int64) *int64 {
 type PresenceSpan struct {
 	ID     string `json:"id"` // The id of the event that began the period.
 	Status string `json:"status"`
-	// The reason given for the status, or `lease_expired`, `heartbeat`, `until_passed` or `missed_offers`.
+	// The reason given for the status, or `lease_expired`, `signed_out`, `heartbeat`, `until_passed` or `missed_offers`.
 	Reason    *string   `json:"reason"`
 	From      Timestamp `json:"from"`       // When the period began.
 	To        Timestamp `json:"to"`         // When the period ended; null for the current one.

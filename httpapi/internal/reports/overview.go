@@ -29,8 +29,8 @@ type liveFigures struct {
 	LongestWait int64             `json:"longest_wait_seconds"` // How long it has waited; 0 if there is none.
 	Due         int               `json:"due"`                  // The number of unanswered conversations whose deadline has not passed.
 	Overdue     int               `json:"overdue"`              // The number still unanswered after their deadline.
-	Members     int               `json:"members"`              // The number of agents.
-	Available   int               `json:"available"`            // The number of agents whose status is `available`.
+	Members     int               `json:"members"`              // The number of team members, except bots and suspended agents.
+	Available   int               `json:"available"`            // The number of them whose status is `available`.
 	Open        int               `json:"open"`                 // The number of open conversations that count towards an agent's load.
 	Level       serviceLevelStats `json:"service_level"`
 }

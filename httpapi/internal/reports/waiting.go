@@ -71,6 +71,9 @@ type replyFigures struct {
 	Resolution durationStats     `json:"resolution"`    // The time to closing, excluding leads and abandoned requests.
 	ToLead     durationStats     `json:"speed_to_lead"` // The time until a lead was worked or, without `keep_open`, assigned.
 	Level      serviceLevelStats `json:"service_level"`
+
+	// How many of the replies in `first_reply` and `next_reply` were reported by an agent, and not by the channel.
+	SelfReported int `json:"self_reported"`
 }
 
 // A durationStats is the statistics of waits. The durations include ongoing waits, with their
@@ -221,7 +224,10 @@ func (w waitingRenderer) figures(f report.Figures) WaitingFigures {
 }
 
 func (w waitingRenderer) replies(f report.Figures) replyFigures {
-	return replyFigures{w.durationStats(f.Replied), w.durationStats(f.RepliedLater), w.durationStats(f.Resolved), w.durationStats(f.ToLead), viewServiceLevelStats(f.Level)}
+	return replyFigures{
+		w.durationStats(f.Replied), w.durationStats(f.RepliedLater), w.durationStats(f.Resolved), w.durationStats(f.ToLead),
+		viewServiceLevelStats(f.Level), f.SelfReported,
+	}
 }
 
 func (w waitingRenderer) durationStats(s report.DurationStats) durationStats {

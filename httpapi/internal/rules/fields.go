@@ -49,7 +49,8 @@ func listRuleFields(a *rest.API, c *rest.Request) (rest.Response, error) {
 	view := ruleFieldsView{Items: []ruleFieldView{}}
 	for _, f := range fsm.ConditionFields() {
 		item := ruleFieldView{Name: f.Name, Type: f.Type, Of: render.OrNull(f.Of), OfRequired: f.SubjectRequired,
-			Operators: f.Operators(), AnyCase: f.MayIgnoreCase() && !f.IsMultiValued(), Values: append([]string{}, f.Values...), About: f.Description}
+			Operators: f.Operators(), AnyCase: f.MayIgnoreCase() && !f.IsMultiValued() && !f.ReadsPreview(),
+			Values: append([]string{}, f.Values...), About: f.Description}
 		if f.Max > 0 {
 			item.Max = &f.Max
 		}

@@ -42,7 +42,7 @@ func (h *Handlers) agentRoutes() []rest.Route {
 				Description: "Sets whether the agent takes conversations, in all their teams at once. The agent or someone acting for them " +
 					"can set it; the `Rondo-Actor` header records who did. When an agent becomes available again, no one else's " +
 					"turn changes, and the agent receives queued conversations in batches.",
-				Rejections:  []store.RejectionReason{store.NotPermitted},
+				Rejections:  []store.RejectionReason{store.NotPermitted, store.ListFull, store.UpgradeUnfinished},
 				ExamplePath: "/v1/agents/mallory/presence", ExampleBody: `{"status":"available"}`,
 			}},
 		{Kind: rest.KindHeartbeat, Method: "POST", Path: "/v1/agents/{id}/heartbeat", Permission: "agents.presence",
@@ -55,11 +55,14 @@ func (h *Handlers) agentRoutes() []rest.Route {
 				Rejections:  []store.RejectionReason{store.NotPermitted},
 				ExamplePath: "/v1/agents/mallory/heartbeat",
 			}},
-		{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/agents/{id}/presence/plan", Permission: "agents.presence",
+		{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/agents/{id}/presence/plan", Permission: "agents.presence", Query: []string{"from"},
 			Action: rest.CommandAction[fsm.DeletePlan](AgentResource.RenderChanged), RouteDoc: rest.RouteDoc{
 				ID: "deletePresencePlan", Summary: "Cancel a planned presence change",
 				Description: "The agent's current presence does not change.",
-				Rejections:  []store.RejectionReason{store.NotPermitted},
+				Parameters: map[string]rest.ParameterDoc{
+					"from": {Description: "The start of the change to cancel. Defaults to the next change.", Schema: `{"type":"string","format":"date-time"}`},
+				},
+				Rejections: []store.RejectionReason{store.NotPermitted},
 			}},
 		{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/agents/{id}/wrap-up", Permission: "agents.presence",
 			Action: rest.CommandAction[fsm.EndWrapUp](AgentResource.RenderChanged), RouteDoc: rest.RouteDoc{

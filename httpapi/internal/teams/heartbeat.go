@@ -131,7 +131,7 @@ func (h *Handlers) recordHeartbeats(a *rest.API, c *rest.Request, ids []store.Ag
 	}
 	// If this fails, the renewer retries. The response then shows the old presence, and the next
 	// heartbeat the new one.
-	if index := h.renewer.renew(c.Ctx, awaited, c.Principal); index > 0 {
+	if index := h.renewer.renew(c.Ctx, fsm.RenewPresence{Agents: awaited}, c.Principal); index > 0 {
 		return a.Cluster.View(index), nil
 	}
 	return v, nil

@@ -105,7 +105,8 @@ func referencesTo(v *store.State, by fsm.Caller, agent store.Agent) []referenceV
 		add(inbox.Rules.Bot == handle, "inbox_bot", string(inbox.ID), true)
 	}
 	for other := range v.Agents.AscendByID("") {
-		add(other.Presence.Deputy == handle || other.Plan.Deputy == handle, "agent_deputy", string(other.ID), false)
+		planned := slices.ContainsFunc(other.Plans(), func(plan store.PlannedPresence) bool { return plan.Deputy == handle })
+		add(other.Presence.Deputy == handle || planned, "agent_deputy", string(other.ID), false)
 	}
 	for token := range v.Tokens.Active() {
 		add(token.Agent == handle && by.CheckPermission("access.read") == nil, "token", string(token.ID), false)

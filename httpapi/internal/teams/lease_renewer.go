@@ -10,14 +10,16 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 const (
-	// heartbeatsPerLease is the number of heartbeats, and of renewals, per lease period. One of each
-	// can be lost without the lease expiring.
+	// heartbeatsPerLease is the number of heartbeats per lease period, and renewalsPerLease that of renewals.
+	// Invariant: two heartbeats and one renewal take less than a period, so one heartbeat can be lost.
 	heartbeatsPerLease = 3
+	renewalsPerLease   = 4
 
 	// MaxBufferedLeases limits the agents whose heartbeats a node buffers.
 	MaxBufferedLeases = 100_000
@@ -26,7 +28,7 @@ const (
 )
 
 // A leaseRenewer buffers in memory the heartbeats received since the last renewal, so a crash loses a
-// third of a lease's worth. Every third of the shortest lease, it renews all of them in as few
+// quarter of a lease's worth. Every quarter of the shortest lease, it renews all of them in as few
 // commands as possible. It is idle while it holds no agents.
 type leaseRenewer struct {
 	cluster       rest.Cluster
@@ -124,7 +126,7 @@ func (r *leaseRenewer) nextRenewal(retry bool) (wait time.Duration, ok bool) {
 	if retry {
 		return renewRetry, true
 	}
-	return max(0, time.Until(r.renewed.Add(shortest/heartbeatsPerLease))), true
+	return max(0, time.Until(r.renewed.Add(shortest/renewalsPerLease))), true
 }
 
 // renewAll renews the leases of all agents with a fresh heartbeat, and reports whether it
@@ -144,7 +146,7 @@ func (r *leaseRenewer) renewAll() bool {
 	slices.Sort(list)
 	for chunk := range slices.Chunk(list, fsm.MaxRenewedAgents) {
 		ctx, cancel := context.WithTimeout(context.WithValue(r.stopping, rest.OperatorKey{}, true), r.timeout)
-		index := r.renew(ctx, chunk, rest.Principal{Name: renewerActor})
+		index := r.renew(ctx, r.bufferedRenewal(chunk), rest.Principal{Name: renewerActor})
 		cancel()
 		if index == 0 {
 			r.requeue(list) // renewing a lease twice is harmless
@@ -152,6 +154,20 @@ func (r *leaseRenewer) renewAll() bool {
 		}
 	}
 	return true
+}
+
+// bufferedRenewal returns the command for buffered heartbeats, with their ages, so that buffering extends no lease.
+func (r *leaseRenewer) bufferedRenewal(agents []store.AgentID) fsm.RenewPresence {
+	command := fsm.RenewPresence{Agents: agents}
+	if !r.cluster.View(0).Has(feature.HeartbeatAges) {
+		return command
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, id := range agents { // only run deletes leases, and it is the caller
+		command.AgesMs = append(command.AgesMs, uint32(time.Since(r.leases[id].lastHeartbeat).Milliseconds()))
+	}
+	return command
 }
 
 func (r *leaseRenewer) requeue(list []store.AgentID) {
@@ -169,19 +185,20 @@ const renewerActor = "system:heartbeat"
 
 // renew proposes the renewal of the agents' leases. It returns an index that includes the
 // renewal, or 0 if it failed or the outcome is unknown.
-func (r *leaseRenewer) renew(ctx context.Context, agents []store.AgentID, by rest.Principal) uint64 {
+func (r *leaseRenewer) renew(ctx context.Context, command fsm.RenewPresence, by rest.Principal) uint64 {
 	key, err := uuid.NewV7()
 	if err != nil {
 		r.log.Warn("cannot renew presence leases", "error", err)
 		return 0
 	}
-	item := fsm.NewItem(fsm.RenewPresence{Agents: agents}, by.Name, by.Via, store.IdempotencyKey{Source: store.KeyGenerated, Text: rest.GeneratedKeyPrefix + key.String()})
+	item := fsm.NewItem(command, by.Name, by.Via,
+		store.IdempotencyKey{Source: store.KeyGenerated, Text: rest.GeneratedKeyPrefix + key.String()})
 	out, index, err := r.cluster.Propose(ctx, item)
 	if err == nil && out.Rejection != nil {
 		err = out.Rejection
 	}
 	if err != nil {
-		r.log.Debug("presence leases are not renewed yet", "agents", len(agents), "error", err)
+		r.log.Debug("presence leases are not renewed yet", "agents", len(command.Agents), "error", err)
 		return 0
 	}
 	return index

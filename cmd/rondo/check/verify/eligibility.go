@@ -117,6 +117,7 @@ func statusSkipReason(status, assignTo string) skipReasons {
 // eligibilityOf returns the eligibility of m for c.
 func (v *Verifier) eligibilityOf(m *member, c *conversation) (s eligibility) {
 	v.addRequirementReasons(&s, m.agent, c)
+	v.addExclusionReason(&s, m, c)
 	v.addPresenceReasons(&s, m, c)
 	v.addLimitReasons(&s, m, c)
 	v.addOfferReasons(&s, m, c)
@@ -151,6 +152,17 @@ func (v *Verifier) addRequirementReasons(s *eligibility, a *agent, c *conversati
 	}
 }
 
+func (v *Verifier) addExclusionReason(s *eligibility, m *member, c *conversation) {
+	in, _ := v.servingInbox(c)
+	if in == nil || in.removed || in.Team != m.team.id {
+		return
+	}
+	for _, p := range in.Excluded {
+		s.certain |= reasonIf(p.Agent == m.agent.id || v.groups[p.Group][m.agent.id], skipNoAccess)
+		s.unknown |= reasonIf(p.Group != "" && v.groups[p.Group] == nil, skipNoAccess)
+	}
+}
+
 // servingInboxID returns the id of the inbox whose lists and ring apply to c. A lead has none.
 func (v *Verifier) servingInboxID(c *conversation) string {
 	if in := v.inboxes[c.ReplyInbox]; c.ReplyInbox != "" && (in == nil || !in.removed) {
@@ -165,10 +177,10 @@ func (v *Verifier) servingInbox(c *conversation) (in *inbox, known bool) {
 }
 
 // restrictionName returns the name of the ring for c's requirements and access lists.
-func (v *Verifier) restrictionName(c *conversation) (text string, known bool) {
+func (v *Verifier) restrictionName(t *team, c *conversation) (text string, known bool) {
 	var parts []string
 	in, known := v.servingInbox(c)
-	if in != nil && len(in.Access)+len(in.Members) > 0 {
+	if in != nil && (len(in.Access)+len(in.Members) > 0 || in.Team == t.id && len(in.Excluded) > 0) {
 		parts = append(parts, "inbox="+in.id)
 	}
 	if needs := c.requires.restrictionText(); needs != "" {

@@ -209,6 +209,8 @@ type InboxConfig struct {
 	Access   []Participant `json:"access"`
 	Members  []Participant `json:"members"`
 	Capacity Capacity      `json:"capacity"`
+	Team     string        `json:"team"`
+	Excluded []Participant `json:"excluded"` // only from the turns of Team
 }
 
 // A Participant is an agent or a group.

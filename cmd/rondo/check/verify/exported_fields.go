@@ -34,7 +34,7 @@ var sentFields = splitLists(map[string]string{
 	"team.service_level": "percent within_seconds hours", "service_level.by_priority": "priority within_seconds next_within_seconds",
 	"configuration.agent": "onboarded languages regions skills limits", "agent.limits": "open binds_people",
 	"configuration.inbox": "mode team access members capacity", "inbox.access": "agent group", "inbox.members": "agent group",
-	"inbox.capacity": "open agents", "configuration.group": "members",
+	"inbox.excluded": "agent group", "inbox.capacity": "open agents", "configuration.group": "members",
 
 	"baseline.groups": "id", "baseline.inboxes": "id", "baseline.agents": "id status since_ms", "baseline.teams": "id",
 	"baseline.conversations": "id", "conversations.routing": "status", "baseline.totals": "team agent", "baseline.absences": "team agent",

@@ -46,7 +46,7 @@ func (v *Verifier) checkTurn(e *Event, c *conversation) {
 	if !t.config.AutoAssign && !d.advancesRingCursor() {
 		return
 	}
-	if want, known := v.restrictionName(c); known && want != d.Restriction {
+	if want, known := v.restrictionName(t, c); known && want != d.Restriction {
 		v.addViolation(CheckTurns, e, "restriction is %q, but the conversation requires %q", d.Restriction, want)
 	}
 	x := &turnCheck{Verifier: v, d: d, c: c, t: t, key: v.ringKeyFor(t, c, d.Restriction), eligibilities: map[*member]eligibility{},

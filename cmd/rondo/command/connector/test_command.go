@@ -28,6 +28,7 @@ type testResult struct {
 		}
 	}
 	Explanation string
+	ReadIn      string `json:"read_in"`
 }
 
 func testCommand(o *cli.Options) *cobra.Command {
@@ -110,6 +111,10 @@ func (t testResult) describeAssignment() string {
 		if e.Kind == "unknown" && e.Type != nil && len(t.Missing) == 0 {
 			who += "Unrecognised event type: " + *e.Type + "\n"
 		}
+	}
+	if t.ReadIn == "nowhere" {
+		t.Explanation += "\nUnless agents use the provider's own app, nobody can read whole messages. " +
+			"Set the secret relay_url or the inbox's --reply-url, or connect a help desk."
 	}
 	return cli.SanitizeForTerminal(who + t.Explanation + "\n")
 }

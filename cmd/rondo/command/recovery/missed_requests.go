@@ -108,6 +108,10 @@ func requestOf(s *store.State, r store.Record) (batchRequest, error) {
 	}
 	if r.Event == store.ConversationOpened {
 		body.Tags, body.Requires = r.Tags, conversation.Requires
+		body.Attributes = map[string]string{}
+		for _, attribute := range conversation.Attributes {
+			body.Attributes[attribute.Name] = attribute.Value
+		}
 	}
 	switch {
 	case customer.ErasedMs != 0:
@@ -128,10 +132,6 @@ func requestOf(s *store.State, r store.Record) (batchRequest, error) {
 		return batchRequest{http.MethodPost, inboxPath + "/messages", body}, nil
 	}
 	body.ID, body.Inbox, body.Priority = string(conversation.ID), inbox.ID, r.Routing.Priority
-	body.Attributes = map[string]string{}
-	for _, attribute := range conversation.Attributes {
-		body.Attributes[attribute.Name] = attribute.Value
-	}
 	if len(customer.Addresses) == 0 {
 		body.From, body.Contact = nil, customer.ID
 	}

@@ -33,6 +33,7 @@ type waitingStats struct {
 	FirstReply                    durationStats `json:"first_reply"`
 	NextReply                     durationStats `json:"next_reply"`
 	Level                         serviceLevel  `json:"service_level"`
+	SelfReported                  int           `json:"self_reported"`
 }
 
 type durationStats struct {
@@ -93,7 +94,11 @@ func (r waitingTimeReport) show(p *cli.Printer, title, by string) error {
 	if r.All.FirstReply.Within != nil {
 		columns = append(columns, "REPLIED WITHIN")
 	}
-	if err := p.Table(columns, rows); err != nil || r.All.Abandoned.Count == 0 {
+	err := p.Table(columns, rows)
+	if err == nil && r.All.SelfReported > 0 {
+		err = p.Line("Self-reported: %d of %d replies.", r.All.SelfReported, r.All.FirstReply.Count+r.All.NextReply.Count)
+	}
+	if err != nil || r.All.Abandoned.Count == 0 {
 		return err
 	}
 	left := r.All.Abandoned

@@ -2,6 +2,7 @@ package resource
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -55,7 +56,8 @@ func conversationsField(pointer string) catalog.Field {
 }
 
 func presenceAction(use, short, status string) action {
-	fields := []catalog.Field{reasonField, fromField, untilField, leaseField}
+	keepPlans := catalog.Field{Pointer: "/keep_plans", Kind: catalog.Bool, Flag: "keep-plans", Help: "with --from, keep other planned changes"}
+	fields := []catalog.Field{reasonField, fromField, untilField, leaseField, keepPlans}
 	if status != "available" {
 		fields = append(fields, deputyField)
 	}
@@ -84,6 +86,10 @@ func showPresence(p *cli.Printer, raw []byte) error {
 		}
 		if status := field("/presence/planned/status"); status != "-" {
 			message += "; " + strings.ReplaceAll(status, "_", " ") + " from " + field("/presence/planned/from")
+		}
+		planned, _ := cli.Get(doc, "/presence/plans")
+		if plans, _ := planned.([]any); len(plans) > 1 {
+			message += fmt.Sprintf(", and %d more planned", len(plans)-1)
 		}
 		if doc["suspended"] == true {
 			message += "; suspended, so not assigned anything until you run: rondo agent set " + field("/id") + " --suspended=false"
@@ -149,7 +155,9 @@ func presenceCommand(defaults []string) *cobra.Command {
 				reasonField, fromField, untilField, leaseField}, show: showPresence},
 		{use: "show AGENT", short: "Show an agent and their presence", args: []string{"agents"}, route: "GET /v1/agents/{0}", show: showResource},
 		{use: "heartbeat AGENT", short: "Renew an agent's presence lease", args: []string{"agents"}, route: "POST /v1/agents/{0}/heartbeat", show: showPresence},
-		{use: "unplan AGENT", short: "Cancel a planned status change", args: []string{"agents"}, route: "DELETE /v1/agents/{0}/presence/plan", show: showBodyIfAny},
+		{use: "unplan AGENT", short: "Cancel a planned status change", args: []string{"agents"},
+			route: "DELETE /v1/agents/{0}/presence/plan", show: showBodyIfAny,
+			fields: []catalog.Field{{Pointer: "?from", Kind: catalog.Time, Flag: "from", Help: "start of the change (default: the next one)"}}},
 		{use: "end-wrap-up AGENT", short: "End an agent's wrap-up time early", args: []string{"agents"}, route: "DELETE /v1/agents/{0}/wrap-up", show: showPresence},
 		historyAction,
 	} {

@@ -53,11 +53,21 @@ var (
 	ifAssignee  = catalog.Field{Pointer: "/if_assignee", Kind: catalog.Text, Flag: "if-assignee", Help: "fail unless this agent is the assignee", CompletesFrom: "agents"}
 	ifDecision  = catalog.Field{Pointer: "/if_decision", Kind: catalog.Text, Flag: "if-decision", Help: "fail unless this is the latest decision"}
 	contactFlag = catalog.Field{Pointer: "/contact", Kind: catalog.Text, Flag: "contact", Help: "contact id (alternative to --from)", CompletesFrom: "contacts"}
+
+	subjectField   = catalog.Field{Pointer: "/subject", Kind: catalog.Text, Flag: "subject", Help: "subject, if the inbox keeps previews"}
+	textField      = catalog.Field{Pointer: "/text", Kind: catalog.Text, Flag: "text", Help: "customer's text, if the inbox keeps previews"}
+	automaticField = catalog.Field{Pointer: "/automatic", Kind: catalog.Bool, Flag: "automatic", Help: "no person wrote the message"}
+	attributeField = catalog.Field{
+		Pointer: "/attributes", Kind: catalog.Mapping, Flag: "attribute", Help: "attribute as NAME=VALUE (repeatable)",
+	}
 )
 
 var inboxActions = []action{
 	{use: "delete INBOX", short: "Delete an inbox that has no open conversations", args: []string{"inboxes"}, route: "DELETE /v1/inboxes/{0}", show: showDeleted},
-	{use: "preview INBOX", short: "Show who would get the next conversation and why (dry run)", args: []string{"inboxes"}, route: "POST /v1/inboxes/{0}/preview", fields: []catalog.Field{contactFlag, fromAddress, fromName, tagsField, requires, requiredSkills, excludedAgents}, show: showPreview},
+	{use: "preview INBOX", short: "Show who would get the next conversation and why (dry run)", args: []string{"inboxes"},
+		route: "POST /v1/inboxes/{0}/preview", fields: []catalog.Field{
+			contactFlag, fromAddress, fromName, tagsField, requires, requiredSkills, excludedAgents, attributeField, subjectField, textField,
+		}, show: showPreview},
 	{parent: "access", use: "add INBOX AGENT", short: "Grant an agent access to an inbox", args: []string{"inboxes", "agents"}, route: "PUT /v1/inboxes/{0}/access/{1}", show: showStateSummary(catalog.Inbox)},
 	{parent: "access", use: "remove INBOX AGENT", short: "Revoke an agent's access to an inbox", args: []string{"inboxes", "agents"}, route: "DELETE /v1/inboxes/{0}/access/{1}", fields: []catalog.Field{conversationsField("?conversations")}, show: showStateSummary(catalog.Inbox)},
 	{parent: "members", use: "add INBOX AGENT", short: "Make an agent eligible for assignment in an inbox", args: []string{"inboxes", "agents"}, route: "PUT /v1/inboxes/{0}/members/{1}", show: showStateSummary(catalog.Inbox)},
@@ -71,7 +81,7 @@ var conversationActions = []action{
 		contactFlag, fromAddress, fromName, direction, tagsField, requires, requiredSkills, excludedAgents,
 		{Pointer: "/status", Kind: catalog.Choice, Flag: "status", Choices: []string{"open", "pending"}, Help: "initial status; a pending conversation is not assigned until it is handed off"},
 		{Pointer: "/priority", Kind: catalog.Number, Flag: "priority", Help: "priority from 0 (default) to 9; higher is assigned first"},
-		{Pointer: "/attributes", Kind: catalog.Mapping, Flag: "attribute", Help: "attribute as NAME=VALUE (repeatable)"},
+		attributeField, subjectField, textField,
 		{Pointer: "/replies_to/team", Kind: catalog.Text, Flag: "replies-to-team", Help: "team that gets the reply to an outbound conversation", CompletesFrom: "teams"},
 		{Pointer: "/replies_to/inbox", Kind: catalog.Text, Flag: "replies-to-inbox", Help: "inbox that gets the reply to an outbound conversation", CompletesFrom: "inboxes"},
 	}, show: showAction, supportsWait: true},
@@ -115,15 +125,19 @@ var messageAction = action{
 		fromAddress, fromName, direction,
 		{Pointer: "/to/address", Kind: catalog.Text, Flag: "to", Help: "recipient's address, for an outbound message"},
 		{Pointer: "/to/name", Kind: catalog.Text, Flag: "to-name", Help: "recipient's name, for an outbound message"},
-		sentAt, tagsField, requires, requiredSkills, excludedAgents,
+		sentAt, tagsField, requires, requiredSkills, excludedAgents, attributeField, subjectField, textField, automaticField,
 	}, body: cli.Doc{"direction": "inbound"}, completeBody: generateMessageID, show: showAction, supportsWait: true,
 }
 
 // sendAction records a message in an existing conversation.
 var sendAction = action{
 	use: "send CONVERSATION", short: "Record a message in a conversation (outbound unless --direction is set)", args: []string{"conversations"}, route: "POST /v1/conversations/{0}/messages",
-	fields: []catalog.Field{{Pointer: "/id", Kind: catalog.Text, Flag: "id", Help: "the channel's message id (default: generated)"}, direction, sentAt},
-	body:   cli.Doc{"direction": "outbound"}, completeBody: generateMessageID, show: showAction,
+	fields: []catalog.Field{
+		{Pointer: "/id", Kind: catalog.Text, Flag: "id", Help: "the channel's message id (default: generated)"},
+		{Pointer: "/self_reported", Kind: catalog.Bool, Flag: "self-reported", Help: "an agent reports the reply, not the channel"},
+		direction, sentAt, subjectField, textField, automaticField,
+	},
+	body: cli.Doc{"direction": "outbound"}, completeBody: generateMessageID, show: showAction,
 }
 
 func generateMessageID(body cli.Doc) error {

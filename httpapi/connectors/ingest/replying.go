@@ -1,0 +1,77 @@
+package ingest
+
+import (
+	"strings"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/connectors"
+)
+
+// Where agents can read the whole of a connector's messages. A preview does not count.
+const (
+	readInProvider = "provider"
+	readInRondo    = "rondo"
+	readInHelpDesk = "help_desk"
+	readInRelay    = "relay"
+	readInReplyURL = "reply_url"
+	readNowhere    = "nowhere"
+)
+
+// ReadingPlaces lists the results of ReadingPlace.
+var ReadingPlaces = []string{readInProvider, readInRondo, readInHelpDesk, readInRelay, readInReplyURL, readNowhere}
+
+// ReadingPlace returns where agents can read a customer's whole message, as far as the configuration shows.
+func ReadingPlace(v *store.State, c store.Connector) string {
+	inbox, _ := v.Inboxes.Get(c.Inbox)
+	switch {
+	case c.Kind == fsm.FormKind:
+		return readInRondo
+	case isHelpDesk(c), ChannelKind(c) == "email", mappingOf(c).Where.URL != "":
+		return readInProvider
+	case len(c.SecretsAt(connectors.RelaySecret, v.NowMs)) > 0:
+		return readInRelay
+	case strings.HasPrefix(inbox.ReplyURL, "http"): // sms: and the like open an empty message
+		return readInReplyURL
+	}
+	for other := range v.Connectors.Active() {
+		if other.Links && other.Inbox == c.Inbox && isHelpDesk(other) {
+			return readInHelpDesk
+		}
+	}
+	return readNowhere
+}
+
+// ReportsReplies reports whether a connector is sure to see the agents' replies. WhatsApp, Telegram and mail
+// servers report them only in some setups, which Rondo cannot detect.
+func ReportsReplies(c store.Connector) bool {
+	if c.Kind == fsm.IMAPKind || c.Kind == fsm.Microsoft365Kind {
+		return c.Setting("sent_folder") != SentFolderOff
+	}
+	return isHelpDesk(c) || len(mappingOf(c).Types.Replies) > 0
+}
+
+// ChannelKind returns the usual kind of channel of a connector's messages, or "".
+func ChannelKind(c store.Connector) string {
+	switch c.Kind {
+	case "twilio":
+		return "sms"
+	case fsm.IMAPKind, fsm.Microsoft365Kind:
+		return "email"
+	case "generic":
+		return ""
+	default:
+		return c.Kind
+	}
+}
+
+func isHelpDesk(c store.Connector) bool {
+	return c.Kind == "chatwoot" || c.Kind == "intercom" || c.Kind == "zendesk"
+}
+
+// mappingOf returns a generic connector's mapping, or the zero value.
+func mappingOf(c store.Connector) connectors.Generic {
+	channel, _ := ChannelOf(c)
+	mapping, _ := channel.(connectors.Generic)
+	return mapping
+}

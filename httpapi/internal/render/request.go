@@ -1,0 +1,129 @@
+package render
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/input/customertext"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/connectors/ingest"
+)
+
+// conversationRequest is what the customer wants and where to reply.
+//
+// Invariant: only a RequestViewer fills it, so the responses to writes and the archives lack it.
+type conversationRequest struct {
+	// The kind of channel, such as `sms`, `email` or `form`. Like `summary`, `preview` and `reply`, it is returned
+	// only when you get or list conversations. Omitted if unknown.
+	Channel string `json:"channel,omitempty"`
+	// The subject and latest message, or the request in a lead's newest submission, as one line of up to 140 characters.
+	Summary string              `json:"summary,omitempty"`
+	Preview *messagePreviewView `json:"preview,omitempty"` // Omitted unless the inbox keeps previews.
+	Reply   *replyLinkView      `json:"reply,omitempty"`   // Where to reply.
+}
+
+// A messagePreviewView is the beginning of what the customer wrote, as plain text. Shortened text ends in `…`.
+type messagePreviewView struct {
+	Subject string `json:"subject,omitempty"` // The first subject, up to 200 characters.
+	First   string `json:"first,omitempty"`   // The first message, up to 500 characters.
+	Latest  string `json:"latest,omitempty"`  // The latest message. Omitted if it is the same as the first.
+}
+
+// A RequestViewer renders conversations with their requests, for one response.
+type RequestViewer struct {
+	state         *store.State
+	by            fsm.Caller
+	readsContacts bool
+	inboxes       map[store.InboxHandle]*inboxChannel
+}
+
+// NewRequestViewer returns a viewer for a caller.
+func NewRequestViewer(v *store.State, by fsm.Caller) *RequestViewer {
+	return &RequestViewer{v, by, by.CheckPermission("contacts.read") == nil, map[store.InboxHandle]*inboxChannel{}}
+}
+
+// View renders a conversation that the caller may see.
+func (r *RequestViewer) View(row store.Conversation) ConversationView {
+	view := ViewConversation(r.state, row)
+	inbox := row.Inbox
+	if p := r.state.PreviewOf(&row); p.Conversation != 0 {
+		view.Preview = &messagePreviewView{p.Subject, p.First, p.Latest}
+		view.Summary = summarizePreview(p)
+	}
+	if rows := (SubmissionReader{By: r.by}).visibleRows(r.state, row, r.state.SubmissionsOfLead(row)); len(rows) > 0 {
+		inbox = rows[len(rows)-1].Inbox
+		view.Channel = fsm.FormKind
+		view.Summary = summarizeSubmissions(rows)
+	}
+	// A list is encoded item by item, before the response is redacted.
+	view.Redact(&Redaction{View: r.state, By: r.by})
+
+	channel := r.channelOf(inbox)
+	var customer replyAddresses
+	if r.readsContacts {
+		customer = replyAddressesOf(r.state.ContactOf(row))
+	}
+	view.Channel = cmp.Or(view.Channel, channel.kind)
+	if view.Channel == "" && !row.Lead {
+		view.Channel = customer.likelyChannel()
+	}
+	link, via := replyLink(&row, channel.template, view.Channel, customer, view.Preview)
+	view.Reply = &replyLinkView{OrNull(link), OrNull(via), !row.Lead && (channel.reportsReplies || r.isLinkedToReporter(row.Handle))}
+	return view
+}
+
+func summarizePreview(p store.Preview) string {
+	text := cmp.Or(p.Latest, p.First)
+	if p.Subject != "" && text != "" {
+		text = p.Subject + ": " + text
+	}
+	return customertext.Summary(cmp.Or(text, p.Subject))
+}
+
+// summarizeSubmissions falls back to the first submission, because a later one may be a mere sign-up.
+func summarizeSubmissions(rows []store.Submission) string {
+	request := customertext.FindRequest(rows[len(rows)-1].Answers)
+	if request == "" {
+		request = customertext.FindRequest(rows[0].Answers)
+	}
+	return customertext.Summary(request)
+}
+
+// An inboxChannel is what an inbox and its connectors say about replying.
+type inboxChannel struct {
+	kind, template string
+	reportsReplies bool // all of its connectors do
+}
+
+func (r *RequestViewer) channelOf(handle store.InboxHandle) *inboxChannel {
+	if known := r.inboxes[handle]; known != nil {
+		return known
+	}
+	inbox, _ := r.state.Inboxes.Get(handle)
+	channel := &inboxChannel{kind: inbox.Channel.Kind, template: inbox.ReplyURL}
+	silent := false
+	for c := range r.state.Connectors.Active() {
+		if handle == 0 || c.Links || c.Kind == fsm.FormKind || c.Inbox != handle && !slices.Contains(c.MappedInboxes, handle) {
+			continue
+		}
+		channel.kind = cmp.Or(channel.kind, ingest.ChannelKind(c))
+		silent = silent || !ingest.ReportsReplies(c)
+		channel.reportsReplies = !silent
+	}
+	r.inboxes[handle] = channel
+	return channel
+}
+
+// isLinkedToReporter reports whether a conversation is linked to a provider that reports replies.
+func (r *RequestViewer) isLinkedToReporter(conversation store.ConversationHandle) bool {
+	if r.state.Links.Len() == 0 {
+		return false
+	}
+	for link := range r.state.Links.OfConversation(conversation) {
+		if c, _ := r.state.Connectors.Get(link.Connector); !c.Removed && ingest.ReportsReplies(c) {
+			return true
+		}
+	}
+	return false
+}
