@@ -3,7 +3,6 @@ package dev
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/rondohq/rondo/httpapi/client"
@@ -41,7 +40,7 @@ func createDemo(ctx context.Context, c *client.Client) error {
 		{"/v1/agents/mallory/presence", available},
 		{"/v1/agents/uk/presence", available},
 		{"/v1/teams/sales", body{"name": "Sales", "members": []body{{"agent": "chris"}, {"agent": "mallory"}, {"agent": "uk"}}}},
-		{"/v1/inboxes/sms", body{"name": "SMS", "channel": body{"kind": "sms", "address": "+15550100"}, "assignment": body{"mode": "rotation", "team": "sales"}}},
+		{"/v1/inboxes/sms", demoInbox("SMS", "sms", "+15550100", "sales")},
 	} {
 		if _, err := c.Do(ctx, "PUT", put.path, put.body, nil); err != nil {
 			return err
@@ -69,7 +68,7 @@ func createDemoSupportTeam(ctx context.Context, c *client.Client) error {
 	if _, err := c.Do(ctx, "PUT", "/v1/teams/support", team, nil); err != nil {
 		return err
 	}
-	inbox := fields{"name": "Web chat", "channel": fields{"kind": "chat"}, "assignment": fields{"mode": "rotation", "team": "support"}}
+	inbox := demoInbox("Web chat", "chat", "", "support")
 	_, err := c.Do(ctx, "PUT", "/v1/inboxes/chat", inbox, nil)
 	return err
 }
@@ -77,34 +76,9 @@ func createDemoSupportTeam(ctx context.Context, c *client.Client) error {
 // demoAgent is the agent for whom --access prints a sign-in.
 const demoAgent = "mallory"
 
-// fillDemoInbox gives demoAgent a few unread conversations. They are opened as pending and
-// assigned directly, so they use no turn and the sales rotation still starts at its first member.
-// Conversations that an earlier run created are left unchanged.
-func fillDemoInbox(ctx context.Context, c *client.Client) error {
-	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
-	defer cancel()
-	for i, name := range []string{"Marta Okonjo", "Tomas Reinholt", "Priya Lindqvist"} {
-		id := fmt.Sprintf("demo-%d", i+1)
-		path := "/v1/conversations/" + id
-		if _, err := c.Do(ctx, "GET", path, nil, nil); client.CodeOf(err) != "not_found" {
-			if err != nil {
-				return err
-			}
-			continue
-		}
-		from := fields{"address": fmt.Sprintf("+1555019%d", i), "name": name}
-		for _, request := range []struct {
-			method, path string
-			body         fields
-		}{
-			{"POST", "/v1/conversations", fields{"id": id, "inbox": "sms", "from": from, "status": "pending"}},
-			{"PUT", path + "/assignee", fields{"agent": demoAgent}},
-			{"POST", path + "/messages", fields{"id": id, "direction": "inbound"}},
-		} {
-			if _, err := c.Do(ctx, request.method, request.path, request.body, nil); err != nil {
-				return err
-			}
-		}
+func demoInbox(name, kind, address, team string) fields {
+	return fields{
+		"name": name, "previews": true,
+		"channel": fields{"kind": kind, "address": address}, "assignment": fields{"mode": "rotation", "team": team},
 	}
-	return nil
 }

@@ -1,6 +1,7 @@
 package dev
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -15,6 +16,8 @@ import (
 	"github.com/rondohq/rondo/fsm"
 )
 
+const defaultOpenPerAgent = 6
+
 // bootstrapDemoCompany makes the first node the only voter of a cluster that contains the generated
 // company. The other nodes join it. A node that already has data keeps it.
 func bootstrapDemoCompany(ctx context.Context, o Options, first *childProcess, out io.Writer) error {
@@ -23,7 +26,7 @@ func bootstrapDemoCompany(ctx context.Context, o Options, first *childProcess, o
 		return err
 	}
 	fmt.Fprintf(out, "Generating four weeks of history for %d agents...\n", o.Agents)
-	s, err := company.Build(ctx, o.Agents, time.Now())
+	s, err := company.BuildWithLoad(ctx, o.Agents, cmp.Or(o.Open, defaultOpenPerAgent), time.Now())
 	if err != nil {
 		return err
 	}

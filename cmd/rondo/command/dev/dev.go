@@ -32,6 +32,7 @@ type Options struct {
 	PortBase     int
 	Traffic      int // demo messages per minute
 	Agents       int // size of the generated company; 0 for none
+	Open         int // open conversations per agent of that company; 0: the default
 }
 
 const (
@@ -67,7 +68,8 @@ func Command() *cobra.Command {
 	f.StringVar(&o.Data, "data", "", "directory for data and logs (default: a temporary directory, removed at exit)")
 	f.BoolVar(&o.Demo, "demo", false, "create two demo teams and simulate customer messages")
 	f.IntVar(&o.Traffic, "traffic", 20, "with --demo, simulated messages per minute; 0 creates no conversations")
-	f.IntVar(&o.Agents, "agents", 0, "with --demo, also create a company of this many agents, with four weeks of history and 100 open conversations each")
+	f.IntVar(&o.Agents, "agents", 0, "with --demo, also create a company of this many agents, with four weeks of history")
+	f.IntVar(&o.Open, "open-per-agent", defaultOpenPerAgent, "with --agents, the approximate number of open conversations per agent")
 	f.BoolVar(&o.Access, "access", false, "enable access control and print credentials for an agent, a supervisor and an admin")
 	f.DurationVar(&o.RestartAfter, "restart-after", 5*time.Second, "delay before restarting a node that has exited; 0 disables restarts")
 	f.IntVar(&o.PortBase, "port-base", defaultPortBase, "first port to listen on")
@@ -89,6 +91,8 @@ func (o Options) validate() error {
 		return fmt.Errorf("--agents is %d: use a multiple of %d up to %d", o.Agents, company.TeamSize, company.MaxAgents)
 	case o.Agents > 0 && !o.Demo:
 		return errors.New("--agents fills the demo: add --demo")
+	case o.Open < 0 || o.Open > company.OpenPerAgent:
+		return fmt.Errorf("--open-per-agent is %d: use 1 to %d", o.Open, company.OpenPerAgent)
 	case o.RestartAfter < 0:
 		return fmt.Errorf("--restart-after is %v: use a duration such as 5s, or 0 for never", o.RestartAfter)
 	}

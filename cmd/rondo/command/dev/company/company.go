@@ -27,14 +27,14 @@ const (
 	TeamSize = 10
 	// MaxAgents is the size of the largest company.
 	MaxAgents = 500
-	// OpenPerAgent is the approximate number of open conversations per agent at the end.
+	// OpenPerAgent is the largest number of open conversations per agent at the end.
 	OpenPerAgent = 100
 
 	historyLength = 28 * 24 * time.Hour
 	nightStaff    = 3 // members of each team who work at night
 	dayStart      = 7 // local hour at which the day shift starts
 	dayEnd        = 19
-	capacity      = 2 * OpenPerAgent
+	minCapacity   = 30
 )
 
 // Invariant: departments × regions has at least MaxAgents / TeamSize combinations, and
@@ -68,13 +68,19 @@ type company struct {
 	end    time.Time
 	teams  []*team
 	opened int // number of conversations so far
+	open   int // approximate number of open conversations per agent at the end
 }
 
 // Build returns the state of a company after four weeks of work that end at now. agents must be a
 // multiple of TeamSize, up to MaxAgents. Shifts follow the time zone of now. The same arguments
 // always give the same state.
 func Build(ctx context.Context, agents int, now time.Time) (*store.State, error) {
-	c := &company{random: rand.New(rand.NewPCG(1, 2)), end: now}
+	return BuildWithLoad(ctx, agents, OpenPerAgent, now)
+}
+
+// BuildWithLoad is Build with about open conversations per agent at the end, from 1 to OpenPerAgent.
+func BuildWithLoad(ctx context.Context, agents, open int, now time.Time) (*store.State, error) {
+	c := &company{random: rand.New(rand.NewPCG(1, 2)), end: now, open: open}
 	c.State, c.NowMs = store.NewState(), now.Add(-historyLength).UnixMilli()
 	c.MustApply(system, fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.MaxFeatureLevel, Collation: collation.Version, ClusterID: "demo"})
 	c.MustApply(system, fsm.RaiseSemantics{To: store.MaxFeatureLevel, Founding: true})
@@ -92,6 +98,7 @@ func Build(ctx context.Context, agents int, now time.Time) (*store.State, error)
 
 func (c *company) addTeam(k int) {
 	name := departments[k%len(departments)] + " " + regions[k/len(departments)]
+	capacity := max(2*c.open, minCapacity)
 	t := &team{
 		put:       fsm.PutTeam{ID: store.TeamID(idFromName(name)), Name: name, SelfJoin: k%3 == 2, Capacity: &fsm.CapacitySettings{Open: new(uint32(capacity))}},
 		replyTime: time.Duration(60+c.random.IntN(100)) * time.Second,
@@ -108,7 +115,7 @@ func (c *company) addTeam(k int) {
 	c.MustApply(system, t.put)
 	c.MustApply(system, fsm.PutInbox{
 		ID: store.InboxID(t.put.ID), Name: name + " mail", Channel: store.Channel{Kind: "email", Address: string(t.put.ID) + "@example.com"},
-		Assignment: fsm.InboxAssignment{Mode: "rotation", Team: t.put.ID},
+		Assignment: fsm.InboxAssignment{Mode: "rotation", Team: t.put.ID}, Previews: true,
 	})
 	c.teams = append(c.teams, t)
 }
@@ -147,7 +154,7 @@ func (c *company) scheduleIncidents() {
 					c.MustApply(agentActor(member.Agent), fsm.PutPresence{Agent: member.Agent, Status: "in_break", Reason: "training"})
 				}
 			} else {
-				t.put.Capacity.Open = new(uint32(OpenPerAgent / 4))
+				t.put.Capacity.Open = new(uint32(max(c.open/4, 1)))
 				c.MustApply(system, t.put)
 			}
 			for range 30 + k {
