@@ -3,7 +3,7 @@
 //
 // Each node is a rondo server in its own network namespace, on a disk that loses unsynced
 // writes. A workload sends requests to all nodes while a nemesis injects faults. The history is
-// recorded, and then checked by package check, which shares no code with the server. This
+// recorded, and then checked by package checker, which shares no code with the server. This
 // package only connects the others and prints the report.
 //
 // Read main.go (flags), run.go (one run), leader_tracker.go, operator.go
@@ -12,6 +12,6 @@
 // recovery from gray failures.
 //
 // The packages are lossyfs (disks), links (wide-area links), testbed (nodes and network), damage
-// (file corruption), workload (clients), nemesis and gray (faults), history (the recorded run),
-// check (checkers) and measure (latency).
+// (file corruption), nemesis and gray (faults) and measure (latency). The packages workload (clients),
+// history (the recorded run) and checker are in cmd/rondo/check.
 package main

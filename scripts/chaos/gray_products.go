@@ -9,9 +9,9 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/rondohq/rondo/cmd/rondo/check/workload"
 	"github.com/rondohq/rondo/scripts/chaos/measure"
 	"github.com/rondohq/rondo/scripts/chaos/testbed"
-	"github.com/rondohq/rondo/scripts/chaos/workload"
 )
 
 // A grayProduct is one cluster of a product that "chaos gray" measures. Only setUp retries.

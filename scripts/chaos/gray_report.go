@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rondohq/rondo/scripts/chaos/check"
+	"github.com/rondohq/rondo/cmd/rondo/check/checker"
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
 	"github.com/rondohq/rondo/scripts/chaos/gray"
-	"github.com/rondohq/rondo/scripts/chaos/history"
 	"github.com/rondohq/rondo/scripts/chaos/testbed"
 )
 
@@ -47,7 +47,7 @@ func recoveryTime(rounds [][]history.Probe, fromUs, toUs int64, flaps bool) time
 			nextUs = rounds[at+1][0].BeginUs
 		}
 		switch {
-		case !check.IsAvailable(round):
+		case !checker.IsAvailable(round):
 			longestUs = max(longestUs, nextUs-startUs)
 		case flaps:
 			startUs = nextUs

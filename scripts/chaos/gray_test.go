@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rondohq/rondo/scripts/chaos/history"
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
 	"github.com/rondohq/rondo/scripts/tier"
 )
 

@@ -9,11 +9,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rondohq/rondo/scripts/chaos/check"
+	"github.com/rondohq/rondo/cmd/rondo/check/checker"
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
+	"github.com/rondohq/rondo/cmd/rondo/check/workload"
 	"github.com/rondohq/rondo/scripts/chaos/gray"
-	"github.com/rondohq/rondo/scripts/chaos/history"
 	"github.com/rondohq/rondo/scripts/chaos/testbed"
-	"github.com/rondohq/rondo/scripts/chaos/workload"
 )
 
 const (
@@ -129,7 +129,7 @@ func (t *grayTrial) measure(ctx context.Context) (_ *grayResult, err error) {
 	}
 	toUs := t.elapsedUs()
 	stopProbes()
-	rounds := check.ProbeRounds(t.writer.Activity().Probes, fromUs, toUs)
+	rounds := checker.ProbeRounds(t.writer.Activity().Probes, fromUs, toUs)
 	_, lastTerm := t.readLeadership(ctx)
 	return &grayResult{
 		recovery:  max(deliveryDelay, recoveryTime(rounds, fromUs, toUs, t.fault.Flaps)),

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rondohq/rondo/scripts/chaos/history"
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
 
 const (

@@ -13,9 +13,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/rondohq/rondo/scripts/chaos/check"
+	"github.com/rondohq/rondo/cmd/rondo/check/checker"
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
 	"github.com/rondohq/rondo/scripts/chaos/gray"
-	"github.com/rondohq/rondo/scripts/chaos/history"
 	"github.com/rondohq/rondo/scripts/chaos/lossyfs"
 	"github.com/rondohq/rondo/scripts/chaos/nemesis"
 	"github.com/rondohq/rondo/scripts/chaos/testbed"
@@ -215,7 +215,7 @@ func checkSavedRun(dir string) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	verdict := check.CheckRun(run)
+	verdict := checker.CheckRun(run)
 	printFindings(run, verdict)
 	printVerdict(run, verdict, dir)
 	return verdict.Passed(), nil

@@ -12,7 +12,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/rondohq/rondo/scripts/chaos/history"
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
 	"github.com/rondohq/rondo/scripts/chaos/measure"
 	"github.com/rondohq/rondo/scripts/chaos/testbed"
 )

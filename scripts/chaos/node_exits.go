@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/rondohq/rondo/scripts/chaos/history"
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
 
 const (

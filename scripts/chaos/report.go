@@ -7,8 +7,8 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/rondohq/rondo/scripts/chaos/check"
-	"github.com/rondohq/rondo/scripts/chaos/history"
+	"github.com/rondohq/rondo/cmd/rondo/check/checker"
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
 	"github.com/rondohq/rondo/scripts/chaos/nemesis"
 )
 
@@ -60,10 +60,10 @@ func printSummary(run *history.Run) {
 		}
 	}
 	fmt.Printf("%d faults overlapped; %d leader changes, %d unexpected exits; longest interval without an acknowledged write %.1f s, recovered in %.1f s\n",
-		check.CountOverlappingFaults(run), check.LeaderChanges(run), len(run.Exits), float64(run.End.GapUs)/microseconds, float64(run.End.RecoveredUs)/microseconds)
+		checker.CountOverlappingFaults(run), checker.LeaderChanges(run), len(run.Exits), float64(run.End.GapUs)/microseconds, float64(run.End.RecoveredUs)/microseconds)
 }
 
-func printFindings(run *history.Run, v check.Verdict) {
+func printFindings(run *history.Run, v checker.Verdict) {
 	for _, c := range v.Checks {
 		mark := "ok"
 		switch {
@@ -86,8 +86,8 @@ func printFindings(run *history.Run, v check.Verdict) {
 }
 
 // printVerdict prints the last line of a run.
-func printVerdict(run *history.Run, v check.Verdict, dir string) {
-	fmt.Printf("verdict: %s (seed %d, %.0f op/s, %d faults, %d leader changes)", v, run.Config.Seed, check.OpsPerSecond(run), len(run.Faults), check.LeaderChanges(run))
+func printVerdict(run *history.Run, v checker.Verdict, dir string) {
+	fmt.Printf("verdict: %s (seed %d, %.0f op/s, %d faults, %d leader changes)", v, run.Config.Seed, checker.OpsPerSecond(run), len(run.Faults), checker.LeaderChanges(run))
 	if dir != "" {
 		fmt.Printf(" %s", dir)
 	}
@@ -97,12 +97,12 @@ func printVerdict(run *history.Run, v check.Verdict, dir string) {
 const tableHeader = `| seed | kinds | verdict | op/s | operations | unknown attempts | faults | overlapping | leader changes | longest gap, s | recovered, s |
 |---|---|---|---|---|---|---|---|---|---|---|`
 
-func tableRow(run *history.Run, v check.Verdict) string {
+func tableRow(run *history.Run, v checker.Verdict) string {
 	unknown := 0
 	for _, op := range run.Ops {
 		unknown += op.Attempts.Unknown
 	}
 	return fmt.Sprintf("| %d | %s | %s | %.0f | %d | %d | %d | %d | %d | %.1f | %.1f |", run.Config.Seed, strings.Join(run.Config.Nemeses, ", "),
-		v, check.OpsPerSecond(run), len(run.Ops), unknown,
-		len(run.Faults), check.CountOverlappingFaults(run), check.LeaderChanges(run), float64(run.End.GapUs)/microseconds, float64(run.End.RecoveredUs)/microseconds)
+		v, checker.OpsPerSecond(run), len(run.Ops), unknown,
+		len(run.Faults), checker.CountOverlappingFaults(run), checker.LeaderChanges(run), float64(run.End.GapUs)/microseconds, float64(run.End.RecoveredUs)/microseconds)
 }

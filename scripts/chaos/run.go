@@ -13,11 +13,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/rondohq/rondo/scripts/chaos/check"
-	"github.com/rondohq/rondo/scripts/chaos/history"
+	"github.com/rondohq/rondo/cmd/rondo/check/checker"
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
+	"github.com/rondohq/rondo/cmd/rondo/check/workload"
 	"github.com/rondohq/rondo/scripts/chaos/nemesis"
 	"github.com/rondohq/rondo/scripts/chaos/testbed"
-	"github.com/rondohq/rondo/scripts/chaos/workload"
 )
 
 const (
@@ -59,7 +59,7 @@ type chaosRun struct {
 
 // A runResult is the verdict of a run and its row in the --repeat table.
 type runResult struct {
-	verdict check.Verdict
+	verdict checker.Verdict
 	row     string
 }
 
@@ -99,7 +99,7 @@ func executeRun(ctx context.Context, o options) (runResult, error) {
 	if err := history.WriteJepsen(dir, run); err != nil {
 		return runResult{}, err
 	}
-	verdict := check.CheckRun(run)
+	verdict := checker.CheckRun(run)
 	printSummary(run)
 	printFindings(run, verdict)
 	if verdict.Passed() && !o.keep {
@@ -300,7 +300,7 @@ func (c *chaosRun) runNemesis(ctx context.Context) (history.RunSummary, error) {
 			run.Config = c.config
 			run.End.Ended = c.load.Progress().Ended - before
 			run.End.ReceiverFailures = c.receiver.Failures()
-			missing := check.MissingEvidence(&run)
+			missing := checker.MissingEvidence(&run)
 			if len(missing) == 0 || c.elapsedUs()-started >= maxLengthFactor*c.config.DurationUs {
 				return false
 			}
@@ -356,7 +356,7 @@ func (c *chaosRun) recordDumps(ctx context.Context, end *history.RunSummary) err
 		dumps, problems := c.dumpNodes(ctx)
 		if c.config.Webhook {
 			c.fault.Store("waiting for webhook deliveries")
-			awaitDeliveries(ctx, c.receiver, check.AssignmentIDs(dumps[names[0]].Events))
+			awaitDeliveries(ctx, c.receiver, checker.AssignmentIDs(dumps[names[0]].Events))
 		}
 		// A timer may have fired during the dump. If there are new events, dump again.
 		if len(problems) == 0 && c.config.Watching && ctx.Err() == nil {

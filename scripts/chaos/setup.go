@@ -14,10 +14,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/rondohq/rondo/scripts/chaos/history"
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
+	"github.com/rondohq/rondo/cmd/rondo/check/workload"
 	"github.com/rondohq/rondo/scripts/chaos/nemesis"
 	"github.com/rondohq/rondo/scripts/chaos/testbed"
-	"github.com/rondohq/rondo/scripts/chaos/workload"
 	"github.com/rondohq/rondo/scripts/released"
 )
 

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rondohq/rondo/scripts/chaos/check"
-	"github.com/rondohq/rondo/scripts/chaos/history"
+	"github.com/rondohq/rondo/cmd/rondo/check/checker"
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
 	"github.com/rondohq/rondo/scripts/chaos/nemesis"
 	"github.com/rondohq/rondo/scripts/chaos/testbed"
 	"github.com/rondohq/rondo/scripts/released"
@@ -81,7 +81,7 @@ func TestShortRunsCoverEveryFault(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !check.CheckRun(run).Passed() {
+		if !checker.CheckRun(run).Passed() {
 			continue // the run was invalid and was repeated
 		}
 		for _, f := range run.Faults {

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rondohq/rondo/cmd/rondo/check/workload"
 	"github.com/rondohq/rondo/scripts/chaos/testbed"
-	"github.com/rondohq/rondo/scripts/chaos/workload"
 )
 
 const (

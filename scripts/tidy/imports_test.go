@@ -64,9 +64,12 @@ var importTable = map[string]importRow{
 
 	"cmd/rondo/check/verify":      {code: []string{"cmd/rondo/internal/cli", "httpapi/client"}, tests: []string{"..."}},
 	"cmd/rondo/check/conformance": {code: []string{"cmd/rondo/internal/cli", "cmd/rondo/internal/credentials", "httpapi/client"}},
+	"cmd/rondo/check/history":     {},
+	"cmd/rondo/check/workload":    {code: []string{"cmd/rondo/check/history"}},
+	"cmd/rondo/check/checker":     {code: []string{"cmd/rondo/check/history", "cmd/rondo/check/verify"}, tests: []string{"..."}},
 
-	"scripts/domains":     {code: []string{"fsm/casefold", "fsm/domains"}},
-	"scripts/chaos/check": {code: []string{"scripts/...", "cmd/rondo/check/verify"}, tests: []string{"..."}},
+	"scripts/domains": {code: []string{"fsm/casefold", "fsm/domains"}},
+	"scripts/chaos":   {code: []string{"scripts/...", "cmd/rondo/check/..."}, tests: []string{"..."}},
 
 	"scripts": {code: []string{"scripts/..."}, tests: []string{"..."}},
 }
@@ -147,7 +150,13 @@ func joinOrNothing(list []string) string {
 // client. A checker that shares code with the server would share its bugs.
 func checkCheckerIndependence(t *sourceTree) []finding {
 	var found []finding
-	for _, start := range []string{"cmd/rondo/check/verify", "cmd/rondo/check/replay", "httpapi/client", "cmd/rondo/check/conformance", "scripts/chaos/check", "scripts/chaos/workload"} {
+	roots := []string{"httpapi/client"}
+	for _, f := range t.goFiles(func(f *sourceFile) bool { return strings.HasPrefix(f.dir, "cmd/rondo/check/") }) {
+		if !slices.Contains(roots, f.dir) {
+			roots = append(roots, f.dir)
+		}
+	}
+	for _, start := range roots {
 		seen := map[string]bool{start: true}
 		for queue := []string{start}; len(queue) > 0; queue = queue[1:] {
 			for _, f := range t.goFiles(func(f *sourceFile) bool { return f.dir == queue[0] && f.isProduction() }) {
@@ -204,7 +213,7 @@ func TestCheckImports(t *testing.T) {
 		{"storage to wire in a test", singleFile("cluster/storage/a_test.go", sourceImporting("storage", own("cluster/wire"))), "cluster/storage may not import cluster/wire"},
 		{"folder without a row", singleFile("cluster/wire/deep/a.go", sourceImporting("deep", own("fsm"))), "cluster/wire may not import fsm"},
 		{"replay to fsm", singleFile("cmd/rondo/check/replay/a.go", sourceImporting("replay", own("fsm"))), "cmd/rondo/check/replay may not import fsm"},
-		{"scripts library", singleFile("scripts/chaos/load/a.go", sourceImporting("load", own("cluster"))), "scripts may not import cluster"},
+		{"scripts library", singleFile("scripts/bench/load/a.go", sourceImporting("load", own("cluster"))), "scripts may not import cluster"},
 		{"a dot import", singleFile("fsm/a.go", "package fsm\n\nimport . \"fmt\"\n"), "dot import"},
 		{"a name that only begins like a room", singleFile("rotation/a.go", sourceImporting("rotation", own("fsmx"))), "may not import fsmx"},
 
@@ -223,6 +232,7 @@ func TestCheckCheckerIndependence(t *testing.T) {
 			"cmd/rondo/check/replay/a.go": sourceImporting("replay", modulePath+"/cmd/rondo/command/dev"),
 			"cmd/rondo/command/dev/a.go":  sourceImporting("dev", modulePath+"/cluster"),
 		}, "cmd/rondo/command/dev/a.go:3: cmd/rondo/check/replay reaches cluster"},
+		{"any checker", singleFile("cmd/rondo/check/new/a.go", sourceImporting("a", modulePath+"/fsm")), "cmd/rondo/check/new reaches fsm"},
 		{"client only", singleFile("cmd/rondo/check/replay/a.go", sourceImporting("replay", modulePath+"/httpapi/client")), ""},
 	})
 }

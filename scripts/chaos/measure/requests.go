@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rondohq/rondo/scripts/chaos/history"
-	"github.com/rondohq/rondo/scripts/chaos/workload"
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
+	"github.com/rondohq/rondo/cmd/rondo/check/workload"
 )
 
 // Request kinds.

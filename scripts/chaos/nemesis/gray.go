@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
 	"github.com/rondohq/rondo/scripts/chaos/gray"
-	"github.com/rondohq/rondo/scripts/chaos/history"
 )
 
 const (

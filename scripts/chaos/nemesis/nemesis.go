@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
 	"github.com/rondohq/rondo/scripts/chaos/gray"
-	"github.com/rondohq/rondo/scripts/chaos/history"
 	"github.com/rondohq/rondo/scripts/chaos/testbed"
 )
 

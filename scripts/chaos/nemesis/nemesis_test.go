@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rondohq/rondo/scripts/chaos/history"
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
 
 // TestFaultConflicts checks that the next fault neither undoes nor waits for a fault in progress.

@@ -1,0 +1,78 @@
+// Package checker contains the checkers for the history of a run. They look for lost, duplicated
+// and reordered writes, stale reads, turns that went to the wrong agent, and watchers or nodes
+// that diverged. The package imports nothing from the server, and recomputes the server's
+// decisions.
+//
+// Checking is deterministic: the same history gives the same verdict. A run with too little
+// activity to prove anything is void, which is not a pass. Each checker has a test with a
+// corrupted history that it must reject.
+//
+// Read this file first, then indexed_run.go, exactly_once.go (lost, repeated),
+// order.go (reordered, stale, time), rotation_model.go and rotation_decisions.go (ring), offers.go, convergence.go (events,
+// nodes), batches.go, logs.go (leaders, snapshots, servers), available.go, delivered.go and void.go.
+// keys.go (register, append) and verify.go are independent of the others.
+package checker
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
+)
+
+// ViolationsShown is how many violations of one check are reported in full. The rest are only
+// counted.
+const ViolationsShown = 10
+
+// A Check is the result of one checker.
+type Check struct {
+	Name       string
+	Examined   string // summary of the checked data, for the report
+	Off        string // why the check was skipped; empty if it ran
+	Violations int
+	First      []string // the first ViolationsShown violations
+}
+
+func (c *Check) addViolation(format string, args ...any) {
+	c.Violations++
+	if len(c.First) < ViolationsShown {
+		c.First = append(c.First, fmt.Sprintf(format, args...))
+	}
+}
+
+// A Verdict is the result of checking a run.
+type Verdict struct {
+	Checks []*Check
+	Void   []string // reasons why the run is void
+}
+
+// Passed reports whether the run has no violations and is not void.
+func (v Verdict) Passed() bool { return v.String() == "pass" }
+
+func (v Verdict) String() string {
+	var broken []string
+	for _, c := range v.Checks {
+		if c.Violations > 0 {
+			broken = append(broken, c.Name)
+		}
+	}
+	switch {
+	case len(broken) > 0:
+		return "violation: " + strings.Join(broken, ", ")
+	case len(v.Void) > 0:
+		return "void"
+	default:
+		return "pass"
+	}
+}
+
+// CheckRun runs all checkers on a history.
+func CheckRun(run *history.Run) Verdict {
+	e, unreadable := indexRun(run)
+	v := Verdict{Void: inconclusiveReasons(run)}
+	v.Checks = append(v.Checks, unreadable, checkNoLostWrites(e), checkNoDuplicateWrites(e), checkRealTimeOrder(e), checkNoStaleReads(e), checkMonotonicEvents(e),
+		checkRotationAgainstModel(e), checkOffers(e), checkBatches(e), checkEvents(e), checkNodesConverged(run), checkOneLeaderPerTerm(run), checkSnapshotInstallOrder(run), checkNoPanicsAndRecovery(run),
+		checkRegistersAndLists(run, "register", false, checkRegister), checkRegistersAndLists(run, "append", true, checkList), checkWithVerifier(run))
+	v.Checks = append(v.Checks, checkAvailability(run), checkDeliveries(e))
+	return v
+}

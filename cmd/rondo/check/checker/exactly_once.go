@@ -1,0 +1,124 @@
+package checker
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
+)
+
+// checkNoLostWrites checks that every acknowledged write is present in the final state.
+func checkNoLostWrites(e *indexedRun) *Check {
+	check := &Check{Name: "lost"}
+	if len(e.Nodes) == 0 {
+		check.Off = "no node could be read" // the check "readable" reports this
+		return check
+	}
+	known := map[string]*history.Record{}
+	reopened := map[string]bool{}
+	for i := range e.records {
+		r := &e.records[i]
+		known[r.ID] = r
+		if r.Type == typeReopened {
+			reopened[r.Conversation] = true
+		}
+	}
+	acked := 0
+	for i := range e.Ops {
+		op := &e.Ops[i]
+		if op.Outcome != history.OK || !op.IsWrite() {
+			continue
+		}
+		acked++
+		if id := op.Response.Decision; id != "" {
+			r := known[id]
+			if r == nil || r.Conversation != op.Response.Conversation {
+				check.addViolation("%s %s was acknowledged with decision %s for %s, which is missing", op.Kind, op.Actor, id, op.Response.Conversation)
+			}
+		}
+		if id := op.Response.Conversation; id != "" && e.rows[id].ID == "" {
+			check.addViolation("%s %s was acknowledged, but conversation %s does not exist", op.Kind, op.Actor, id)
+		}
+		if id := op.Response.Conversation; op.Kind == history.Close && !e.exact && e.rows[id].Status != "closed" && !reopened[id] {
+			check.addViolation("close %s was acknowledged, but %s is %s", op.Actor, id, e.rows[id].Status)
+		}
+		if e.exact && (op.Kind == history.Close || op.Kind == history.Presence || op.Kind == history.Message) && op.Attempts.ResendOf == 0 && len(e.eventsCausedBy(op)) == 0 {
+			check.addViolation("%s %s was acknowledged but produced no event", op.Kind, op.Actor)
+		}
+	}
+	checkFinalPresence(e, check)
+	check.Examined = fmt.Sprintf("%d acknowledged writes", acked)
+	return check
+}
+
+// checkFinalPresence checks that each agent's final status matches the last acknowledged change. Only
+// one client at a time changes an agent's status, so the last change is well defined.
+func checkFinalPresence(e *indexedRun, check *Check) {
+	last := map[string]*history.Op{}
+	for i := range e.Ops {
+		op := &e.Ops[i]
+		if op.Kind != history.Presence {
+			continue
+		}
+		if now := last[op.Subject.Agent]; now == nil || now.BeginUs < op.BeginUs {
+			last[op.Subject.Agent] = op
+		}
+	}
+	for id, op := range last {
+		if op.Outcome == history.OK && e.agents[id] != op.Subject.Status {
+			check.addViolation("the status of %s was set to %s, but is %s", id, op.Subject.Status, e.agents[id])
+		}
+	}
+}
+
+// checkNoDuplicateWrites checks that no write took effect twice, and that no rejected write took effect.
+func checkNoDuplicateWrites(e *indexedRun) *Check {
+	check := &Check{Name: "repeated"}
+	first := map[int]*history.Op{}
+	retried, again := 0, 0
+	for i := range e.Ops {
+		op := &e.Ops[i]
+		if op.Attempts.ResendOf != 0 || !op.IsWrite() {
+			continue
+		}
+		first[op.N] = op
+		if op.Attempts.Unknown > 0 {
+			retried++
+		}
+		records := e.eventsCausedBy(op)
+		if len(records) > 1 && op.Kind != history.Batch { // checkBatches counts its lines
+			check.addViolation("%s %s took effect %d times: %s and %s", op.Kind, op.Actor, len(records), records[0].ID, records[1].ID)
+		}
+		if (op.Outcome == history.Rejected || op.Outcome == history.Unsent) && len(records) > 0 {
+			check.addViolation("%s %s failed (%s, %s) but took effect: %s", op.Kind, op.Actor, op.Outcome, op.Response.Code, records[0].ID)
+		}
+		if became := op.Attempts.Resolved; became == http.StatusOK && op.Outcome == history.Rejected || became == http.StatusConflict && op.Outcome == history.OK {
+			check.addViolation("%s %s: the lookup of its idempotency key gave %d, but its outcome is %s", op.Kind, op.Actor, became, op.Outcome)
+		}
+	}
+	for i := range e.Ops {
+		op := &e.Ops[i]
+		if op.Attempts.ResendOf == 0 || op.Outcome == history.Unknown || op.Outcome == history.Unsent {
+			continue
+		}
+		again++
+		was := first[op.Attempts.ResendOf]
+		switch {
+		case was == nil:
+			check.addViolation("%s %s was resent, but the original operation is not in the history", op.Kind, op.Actor)
+		case op.Outcome != was.Outcome || op.Response.Decision != was.Response.Decision || op.Response.Conversation != was.Response.Conversation:
+			check.addViolation("%s %s was resent and returned %s with decision %q for %s; the first response was %s with %q for %s", op.Kind, op.Actor,
+				op.Outcome, op.Response.Decision, op.Response.Conversation, was.Outcome, was.Response.Decision, was.Response.Conversation)
+		case !op.Attempts.Replayed:
+			check.addViolation("%s %s was resent, but the response is not marked as a replay", op.Kind, op.Actor)
+		}
+	}
+	for actor, records := range e.recordsByActor {
+		if e.ops[actor] == nil && strings.HasPrefix(actor, "system:op-") {
+			check.addViolation("event %s has the actor %s, which no client used", records[0].ID, actor)
+		}
+	}
+	check.Examined = fmt.Sprintf("%d writes retried, %d resent after success", retried, again)
+	return check
+}

@@ -1,0 +1,241 @@
+package checker
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
+)
+
+// A rotationModel is the sequential specification of the rotation, replayed from the events. It tracks
+// presence, cursors, queues and assignees.
+type rotationModel struct {
+	teams         map[string]*teamModel
+	statuses      map[string]string
+	conversations map[string]*conversationModel
+}
+
+// A teamModel is the model of one team.
+type teamModel struct {
+	history.Team
+	last  map[string]string // the agent who took the last turn, by ring
+	queue []string          // waiting conversations, oldest first
+}
+
+// A conversationModel is the model of one conversation.
+type conversationModel struct {
+	assignee       string // the current assignee, or the last one if it is closed
+	excluded       string // the agent from whom it was requeued, until it is assigned or closed
+	open           bool
+	begun          bool // at least one decision was made
+	closeUncertain bool // the model cannot tell whether or when it was closed
+}
+
+// A stateChange is a change that is not a decision: a presence change or a close.
+type stateChange struct {
+	atMs     int64
+	revision uint64
+	agent    string
+	status   string
+	closed   string
+}
+
+const available = "available"
+
+// checkRotationAgainstModel replays all decisions on the model and reports each difference: the wrong agent's
+// turn, wrong skipped agents or skip reasons, a conversation that overtook the queue, or a claim
+// of an assigned conversation.
+func checkRotationAgainstModel(e *indexedRun) *Check {
+	check := &Check{Name: "ring"}
+	m := newRotationModel(e)
+	var changes []stateChange
+	if !e.exact {
+		changes = orderedStateChanges(e, m)
+		for i := range e.Ops {
+			if op := &e.Ops[i]; op.Kind == history.Presence && op.Outcome == history.Unknown {
+				check.Off = fmt.Sprintf("it is unknown whether the status of %s changed to %s", op.Subject.Agent, op.Subject.Status)
+				return check
+			}
+		}
+	}
+	decisions := 0
+	for i := range e.records {
+		r := &e.records[i]
+		if r.Decision == nil {
+			m.applyEvent(r)
+			continue
+		}
+		if slices.ContainsFunc(e.Config.Teams, func(t history.Team) bool { return t.Changes && t.ID == r.Team }) {
+			m.conversation(r.Conversation).closeUncertain = true // checkOffers covers this team
+			continue
+		}
+		decisions++
+		m.excludeRequeuedAssignee(r, e.ops[r.Actor])
+		for len(changes) > 0 && changes[0].atMs < r.AtMs {
+			m.applyStateChange(changes[0])
+			changes = changes[1:]
+		}
+		differences := m.compareDecision(r)
+		// A change in the same millisecond may have come before or after the decision.
+		for len(differences) > 0 && len(changes) > 0 && changes[0].atMs == r.AtMs {
+			m.applyStateChange(changes[0])
+			changes = changes[1:]
+			differences = m.compareDecision(r)
+		}
+		for _, text := range differences {
+			check.addViolation("%s (%s, %s): %s", r.ID, r.Conversation, r.Decision.Kind, text)
+		}
+		m.applyDecision(r)
+	}
+	for id, d := range m.conversations {
+		if row := e.rows[id]; !d.closeUncertain && row.Assignee != d.assignee {
+			check.addViolation("the final assignee of %s is %s, but the decisions assigned it to %s", id, agentOrNobody(row.Assignee), agentOrNobody(d.assignee))
+		}
+	}
+	check.Examined = fmt.Sprintf("%d decisions in %d teams", decisions, len(m.teams))
+	return check
+}
+
+func newRotationModel(e *indexedRun) *rotationModel {
+	m := &rotationModel{teams: map[string]*teamModel{}, statuses: map[string]string{}, conversations: map[string]*conversationModel{}}
+	for _, t := range e.Config.Teams {
+		if t.Changes {
+			continue
+		}
+		m.teams[t.ID] = &teamModel{Team: t, last: map[string]string{}}
+		for _, id := range t.Members {
+			m.statuses[id] = "unavailable"
+			if !e.exact {
+				m.statuses[id] = available // set-up made every agent available
+			}
+		}
+	}
+	return m
+}
+
+// orderedStateChanges orders presence changes and closes by the timestamps in their responses. It is used
+// when the binary has no event stream.
+func orderedStateChanges(e *indexedRun, m *rotationModel) []stateChange {
+	var list []stateChange
+	for i := range e.Ops {
+		op := &e.Ops[i]
+		if op.Attempts.ResendOf != 0 {
+			continue
+		}
+		switch {
+		case op.Kind == history.Presence && op.Outcome == history.OK:
+			list = append(list, stateChange{atMs: op.Response.AtMs, revision: op.Response.Revision, agent: op.Subject.Agent, status: op.Subject.Status})
+		case op.Kind == history.Close && op.Outcome == history.OK && op.Response.State == "closed" && !op.Attempts.Replayed:
+			list = append(list, stateChange{atMs: op.Response.AtMs, revision: op.Response.Revision, closed: op.Subject.Conversation})
+		case op.Kind == history.Close && (op.Outcome == history.OK || op.Outcome == history.Unknown):
+			m.conversation(op.Subject.Conversation).closeUncertain = true
+		}
+	}
+	slices.SortFunc(list, func(a, b stateChange) int {
+		return cmp.Or(cmp.Compare(a.atMs, b.atMs), cmp.Compare(a.revision, b.revision))
+	})
+	return list
+}
+
+func (m *rotationModel) conversation(id string) *conversationModel {
+	if m.conversations[id] == nil {
+		m.conversations[id] = &conversationModel{}
+	}
+	return m.conversations[id]
+}
+
+// applyEvent applies an event that is not a decision.
+func (m *rotationModel) applyEvent(r *history.Record) {
+	switch r.Type {
+	case typePresence:
+		m.applyStateChange(stateChange{agent: r.Agent, status: r.Status})
+	case typeClosed:
+		m.applyStateChange(stateChange{closed: r.Conversation})
+	}
+}
+
+func (m *rotationModel) applyStateChange(at stateChange) {
+	if at.agent != "" {
+		m.statuses[at.agent] = at.status
+		return
+	}
+	d := m.conversation(at.closed)
+	d.open, d.excluded = false, ""
+	m.dequeue(at.closed)
+}
+
+func (m *rotationModel) dequeue(id string) {
+	for _, t := range m.teams {
+		t.queue = slices.DeleteFunc(t.queue, func(waiting string) bool { return waiting == id })
+	}
+}
+
+// excludeRequeuedAssignee remembers the assignee of a conversation that op requeues. From feature level 6, the
+// rotation skips that agent for the conversation.
+func (m *rotationModel) excludeRequeuedAssignee(r *history.Record, op *history.Op) {
+	if r.Number == 0 || op == nil || op.Kind != history.Requeue || op.Subject.Conversation != r.Conversation {
+		return
+	}
+	d := m.conversation(r.Conversation)
+	d.excluded = cmp.Or(d.assignee, d.excluded)
+}
+
+// applyDecision applies a decision to the model even if it is wrong, so that one mistake is reported only
+// once.
+func (m *rotationModel) applyDecision(r *history.Record) {
+	d := m.conversation(r.Conversation)
+	m.dequeue(r.Conversation)
+	d.assignee, d.open, d.begun = r.Decision.Assignee, true, true
+	if d.assignee != "" {
+		d.excluded = ""
+	}
+	t := m.teams[r.Team]
+	if t == nil {
+		return
+	}
+	if r.Decision.Kind == kindWaiting && slices.Contains(queueReasons, r.Decision.Reason) {
+		t.queue = append(t.queue, r.Conversation)
+	}
+	if r.Decision.Turn {
+		t.last[t.ringKey(r.Inbox)] = r.Decision.Assignee
+	}
+}
+
+// ringKey returns the key of the ring that serves inbox.
+func (t *teamModel) ringKey(inbox string) string {
+	if t.PerInbox {
+		return inbox
+	}
+	return ""
+}
+
+// nextAgent returns the agent whose turn it is for the conversation of r, and the agents who are skipped
+// with their reasons. An excluded agent gets the turn only if no other member is available.
+func (m *rotationModel) nextAgent(t *teamModel, r *history.Record) (string, []history.SkippedAgent) {
+	if d := m.conversations[r.Conversation]; d != nil && d.excluded != "" {
+		if id, skipped := m.nextAgentExcluding(t, r.Inbox, d.excluded); id != "" {
+			return id, skipped
+		}
+	}
+	return m.nextAgentExcluding(t, r.Inbox, "")
+}
+
+func (m *rotationModel) nextAgentExcluding(t *teamModel, inbox, excluded string) (string, []history.SkippedAgent) {
+	start := slices.Index(t.Members, t.last[t.ringKey(inbox)]) + 1
+	var skipped []history.SkippedAgent
+	for i := range t.Members {
+		id := t.Members[(start+i)%len(t.Members)]
+		reason := m.statuses[id]
+		if reason == available {
+			if id != excluded {
+				return id, skipped
+			}
+			reason = "excluded"
+		}
+		skipped = append(skipped, history.SkippedAgent{Agent: id, Reason: reason})
+	}
+	return "", skipped
+}
+
+func agentOrNobody(agent string) string { return cmp.Or(agent, "nobody") }
