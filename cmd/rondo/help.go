@@ -20,7 +20,7 @@ var commandGroups = []helpGroup{
 	{"Integrations and data", "connector events import export batch"},
 	{"Reports and analysis", "report top simulate staff verify checkpoint replay conformance"},
 	{"Access", "login logout token access audit"},
-	{"Running a cluster", "init join join-token server cluster config tls debug"},
+	{"Running a cluster", "init join join-token server cluster config tls debug drill"},
 	{"Backup and recovery", "backup snapshot restore recover pause resume"},
 	{"Other commands", "version help completion"},
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cmd/rondo/check/conformance"
+	"github.com/rondohq/rondo/cmd/rondo/check/drill"
 	"github.com/rondohq/rondo/cmd/rondo/check/replay"
 	"github.com/rondohq/rondo/cmd/rondo/check/verify"
 	"github.com/rondohq/rondo/cmd/rondo/command/access"
@@ -70,6 +71,7 @@ func rootCommand() *cobra.Command {
 	clientCommands := append(resource.Commands(replay.DevServers, connectorSubcommands), manifest.Commands(replay.DevServers)...)
 	clientCommands = append(clientCommands, access.Commands(replay.DevServers)...)
 	clientCommands = append(clientCommands, join.TokenCommand(replay.DevServers), checkpoint.Command(replay.DevServers))
+	clientCommands = append(clientCommands, drill.Command(replay.DevServers))
 	for _, cmd := range append(clientCommands, conformance.Command(replay.DevServers, conformancePreset), preset.Command(replay.DevServers), importer.Command(replay.DevServers), batch.Command(replay.DevServers), audit.Command(replay.DevServers), backup.Command(replay.DevServers), debug.Command(replay.DevServers), top.Command(replay.DevServers), report.Command(replay.DevServers), simulate.SimulateCommand(replay.DevServers), simulate.StaffingCommand(replay.DevServers), verify.Command(replay.DevServers)) {
 		root.AddCommand(cli.AddTLSFlags(cmd))
 	}
@@ -87,6 +89,7 @@ func rootCommand() *cobra.Command {
 var manualSections = map[string]string{
 	"init":    "/manual/install#create-the-cluster",
 	"join":    "/manual/install#join-the-other-machines",
+	"drill":   "/manual/drill",
 	"backup":  "/manual/backup-and-restore",
 	"restore": "/manual/backup-and-restore#restore-from-backup",
 	"recover": "/manual/backup-and-restore#recover-from-quorum-loss",

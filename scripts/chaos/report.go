@@ -6,13 +6,20 @@ import (
 	"slices"
 	"strings"
 	"text/tabwriter"
+	"time"
 
 	"github.com/rondohq/rondo/cmd/rondo/check/checker"
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
+	"github.com/rondohq/rondo/cmd/rondo/check/runreport"
 	"github.com/rondohq/rondo/scripts/chaos/nemesis"
 )
 
 const microseconds = 1e6
+
+// writeReport writes the same page and JSON as rondo drill.
+func writeReport(dir string, run *history.Run, v checker.Verdict, began time.Time) error {
+	return runreport.New(fmt.Sprintf("chaos test, seed %d", run.Config.Seed), began, run, v).WriteFiles(dir)
+}
 
 // printSummary prints the operation outcomes and the faults of a run.
 func printSummary(run *history.Run) {

@@ -100,13 +100,16 @@ func executeRun(ctx context.Context, o options) (runResult, error) {
 		return runResult{}, err
 	}
 	verdict := checker.CheckRun(run)
+	if err := writeReport(dir, run, verdict, c.began); err != nil {
+		return runResult{}, err
+	}
 	printSummary(run)
 	printFindings(run, verdict)
 	if verdict.Passed() && !o.keep {
 		err = os.RemoveAll(dir)
 		dir = ""
 	} else {
-		fmt.Printf("history kept in %s (to check it again: scripts/chaos/run --check %s)\n", dir, dir)
+		fmt.Printf("history and report.html kept in %s (to check it again: scripts/chaos/run --check %s)\n", dir, dir)
 	}
 	printVerdict(run, verdict, dir)
 	return runResult{verdict, tableRow(run, verdict)}, err
@@ -238,7 +241,7 @@ func (c *chaosRun) runWorkload(ctx context.Context) error {
 	urls, names := c.servers()
 	c.load = workload.New(workload.Options{Servers: urls, Names: names, Seed: c.seed, Writers: writers, Readers: readers,
 		Rate: headroom * max(c.plannedRate(), minRate), Config: c.config, Clock: c.elapsedUs, Record: c.writer,
-		Locations: clientLocations(c.testbed.Regions), Credentials: c.api.credentials})
+		Locations: clientLocations(c.testbed.Regions), Credentials: c.api.credentials, OnSample: c.writer.AppendSample})
 	background, endBackground := context.WithCancel(ctx)
 	working, endWork := context.WithCancel(ctx)
 	timeout, giveUp := context.WithCancel(ctx)

@@ -66,6 +66,8 @@ var importTable = map[string]importRow{
 	"cmd/rondo/check/conformance": {code: []string{"cmd/rondo/internal/cli", "cmd/rondo/internal/credentials", "httpapi/client"}},
 	"cmd/rondo/check/history":     {},
 	"cmd/rondo/check/workload":    {code: []string{"cmd/rondo/check/history"}},
+	"cmd/rondo/check/runreport":   {code: []string{"cmd/rondo/check/history", "cmd/rondo/check/checker"}},
+	"cmd/rondo/check/drill":       {code: []string{"cmd/rondo/check/...", "cmd/rondo/internal/...", "httpapi/client"}},
 	"cmd/rondo/check/checker":     {code: []string{"cmd/rondo/check/history", "cmd/rondo/check/verify"}, tests: []string{"..."}},
 
 	"scripts/domains": {code: []string{"fsm/casefold", "fsm/domains"}},

@@ -11,6 +11,7 @@
 // order.go (reordered, stale, time), rotation_model.go and rotation_decisions.go (ring), offers.go, convergence.go (events,
 // nodes), batches.go, logs.go (leaders, snapshots, servers), available.go, delivered.go and void.go.
 // keys.go (register, append) and verify.go are independent of the others.
+// drill.go selects the checkers for a drill, with ready.go and recovery.go (outages, RPO and RTO).
 package checker
 
 import (
@@ -44,6 +45,9 @@ func (c *Check) addViolation(format string, args ...any) {
 type Verdict struct {
 	Checks []*Check
 	Void   []string // reasons why the run is void
+
+	WritesLost int        // acknowledged writes that are missing, with those of Recoveries
+	Recoveries []Recovery // only in a drill
 }
 
 // Passed reports whether the run has no violations and is not void.
@@ -69,7 +73,7 @@ func (v Verdict) String() string {
 // CheckRun runs all checkers on a history.
 func CheckRun(run *history.Run) Verdict {
 	e, unreadable := indexRun(run)
-	v := Verdict{Void: inconclusiveReasons(run)}
+	v := Verdict{Void: inconclusiveReasons(run), WritesLost: len(findLostWrites(e))}
 	v.Checks = append(v.Checks, unreadable, checkNoLostWrites(e), checkNoDuplicateWrites(e), checkRealTimeOrder(e), checkNoStaleReads(e), checkMonotonicEvents(e),
 		checkRotationAgainstModel(e), checkOffers(e), checkBatches(e), checkEvents(e), checkNodesConverged(run), checkOneLeaderPerTerm(run), checkSnapshotInstallOrder(run), checkNoPanicsAndRecovery(run),
 		checkRegistersAndLists(run, "register", false, checkRegister), checkRegistersAndLists(run, "append", true, checkList), checkWithVerifier(run))

@@ -45,7 +45,7 @@ func checkDeliveries(e *indexedRun) *Check {
 		delete(deliveries, r.ID)
 		if isAssignment(r) {
 			assignments++
-			if len(positions) == 0 {
+			if len(positions) == 0 && e.End.WebhookBacklog == "" {
 				check.addViolation("assignment %s of %s to %s never arrived", r.ID, r.Conversation, r.Decision.Assignee)
 			}
 		}

@@ -115,7 +115,7 @@ func checkNoDuplicateWrites(e *indexedRun) *Check {
 		}
 	}
 	for actor, records := range e.recordsByActor {
-		if e.ops[actor] == nil && strings.HasPrefix(actor, "system:op-") {
+		if e.ops[actor] == nil && strings.HasPrefix(actor, e.Config.Actor("op-")) {
 			check.addViolation("event %s has the actor %s, which no client used", records[0].ID, actor)
 		}
 	}

@@ -27,6 +27,7 @@ const (
 	dumpDir    = "nodes"
 
 	probesFile     = "probes.ndjson"
+	samplesFile    = "samples.ndjson"
 	deliveriesFile = "deliveries.ndjson"
 )
 
@@ -72,6 +73,9 @@ func (w *Writer) AppendTerm(t Term) { appendActivity(w, termsFile, &w.activity.T
 
 // AppendProbe appends a completed probe.
 func (w *Writer) AppendProbe(p Probe) { appendActivity(w, probesFile, &w.activity.Probes, p) }
+
+// AppendSample appends a completed request.
+func (w *Writer) AppendSample(s Sample) { w.appendLine(samplesFile, s) }
 
 // AppendDelivery appends an accepted webhook request.
 func (w *Writer) AppendDelivery(d Delivery) {
@@ -166,7 +170,7 @@ func (w *Writer) Close() error {
 func Load(dir string) (*Run, error) {
 	run := &Run{Watches: map[string][]Event{}, Nodes: map[string]Dump{}, Logs: map[string][]string{}}
 	err := errors.Join(readJSONFile(dir, configFile, &run.Config), readJSONFile(dir, endFile, &run.End),
-		readLines(filepath.Join(dir, keysFile), &run.KeyOps),
+		readLines(filepath.Join(dir, keysFile), &run.KeyOps), readLines(filepath.Join(dir, samplesFile), &run.Samples),
 		readLines(filepath.Join(dir, probesFile), &run.Probes), readLines(filepath.Join(dir, deliveriesFile), &run.Deliveries),
 		readLines(filepath.Join(dir, opsFile), &run.Ops), readLines(filepath.Join(dir, faultsFile), &run.Faults),
 		readLines(filepath.Join(dir, exitsFile), &run.Exits), readLines(filepath.Join(dir, termsFile), &run.Terms))

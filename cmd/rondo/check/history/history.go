@@ -22,8 +22,10 @@ type Run struct {
 	Logs    map[string][]string // log lines, by machine
 	End     RunSummary
 
-	Probes     []Probe
-	Deliveries []Delivery // in order of arrival
+	Probes       []Probe
+	Deliveries   []Delivery // in order of arrival
+	Samples      []Sample
+	Replacements []Replacement // in time order
 }
 
 // Config is the configuration of a run.
@@ -39,6 +41,9 @@ type Config struct {
 	Lines      bool     `json:"lines"`   // the nemeses include faults between regions
 	Current    bool     `json:"current"` // every node ran this checkout throughout, so its decisions must be checkable
 
+	// Prefix begins every id and address of a drill, which shares its cluster with other work. It is empty in other runs.
+	Prefix string `json:"prefix,omitempty"`
+
 	ReceiverFailurePercent int `json:"receiver_failure_percent"` // of the webhook requests, while the nemesis runs
 
 	// The optional endpoints of the binary under test.
@@ -48,6 +53,9 @@ type Config struct {
 	Contacts bool `json:"contacts"` // /v1/contacts, which stores the registers and lists
 	Webhook  bool `json:"webhook"`  // a webhook for assignment.changed
 }
+
+// Actor returns the run's actor with the given name.
+func (c *Config) Actor(name string) string { return "system:" + c.Prefix + name }
 
 // A Team is a team as it was set up. It stays that way unless Changes is set.
 type Team struct {
@@ -181,6 +189,13 @@ type Term struct {
 	AtUs   int64  `json:"at_us"`
 }
 
+// A Replacement is the first observation of a new cluster id, which a restore or a site failover creates.
+type Replacement struct {
+	ClusterID      string
+	AtUs           int64
+	PreviousSeenUs int64 // when the previous cluster had last responded
+}
+
 // An Event is an event that a watcher received: its id and a hash of its data.
 type Event struct {
 	ID    string `json:"id"`
@@ -197,4 +212,7 @@ type RunSummary struct {
 	Problems    []string `json:"problems"`     // failures of repair or recovery
 
 	ReceiverFailures int `json:"receiver_failures"` // webhook requests that the receiver failed on purpose
+
+	// WebhookBacklog says why events were still waiting for delivery when the run ended. It is empty if none was.
+	WebhookBacklog string `json:"webhook_backlog,omitempty"`
 }

@@ -43,6 +43,9 @@ type jepsenOp struct {
 // below dir. scripts/TESTING.md describes the files.
 func WriteJepsen(dir string, run *Run) error {
 	ops := map[string][]jepsenOp{"assignment": nil, "register": nil, "append": nil}
+	if run.Config.Prefix != "" { // a drill has no registers or lists
+		ops = map[string][]jepsenOp{"assignment": nil}
+	}
 	for _, op := range run.Ops {
 		if op.Attempts.ResendOf == 0 { // a resent request is not a new operation
 			ops["assignment"] = append(ops["assignment"], op.toJepsenOp())

@@ -21,6 +21,15 @@ type Probe struct {
 // Served reports whether the write was acknowledged.
 func (p Probe) Served() bool { return p.Error == "" }
 
+// A Sample is one request to one node: an attempt of an operation.
+type Sample struct {
+	Node    string `json:"node"`
+	BeginUs int64  `json:"begin_us"`
+	EndUs   int64  `json:"end_us"`
+	Write   bool   `json:"write,omitempty"`
+	Error   string `json:"error,omitempty"` // why it had no definite response
+}
+
 // A Delivery is a webhook request that the receiver has accepted.
 type Delivery struct {
 	ID     string          `json:"id"` // the header webhook-id

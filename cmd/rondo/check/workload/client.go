@@ -14,6 +14,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
@@ -135,6 +136,37 @@ func (c *client) retry(op *history.Op, r request, timeout time.Duration) {
 
 // sendOnce sends a request once and returns the outcome of that attempt.
 func (c *client) sendOnce(ctx context.Context, op *history.Op, at int, r request, body []byte) string {
+	o := &c.load.o
+	sample := history.Sample{Node: o.Names[at], BeginUs: o.Clock(), Write: r.method != http.MethodGet}
+	outcome := c.roundTrip(ctx, op, at, r, body)
+	sample.EndUs = o.Clock()
+	if outcome == history.Unknown || outcome == history.Unsent {
+		sample.Error = DescribeFailure(op.Response.Status, op.Response.Code)
+	}
+	if o.OnSample != nil && c.timeout.Err() == nil {
+		o.OnSample(sample)
+	}
+	return outcome
+}
+
+// DescribeFailure names a failed request in a few words, without addresses or ids. Without a status, code is a client-side error.
+func DescribeFailure(status int, code string) string {
+	switch {
+	case status != 0:
+		return strings.TrimSpace(fmt.Sprintf("%d %.60s", status, code))
+	case strings.Contains(code, "deadline exceeded"), strings.Contains(code, "timeout"):
+		return "timeout"
+	case strings.Contains(code, "refused"):
+		return "connection refused"
+	case strings.Contains(code, "tls:"):
+		return "TLS error"
+	case strings.Contains(code, "dial "):
+		return "unreachable"
+	}
+	return "connection lost"
+}
+
+func (c *client) roundTrip(ctx context.Context, op *history.Op, at int, r request, body []byte) string {
 	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
 	defer cancel()
 	op.Response = history.Response{Node: c.load.o.Names[at]}
@@ -163,6 +195,7 @@ func (c *client) sendOnce(ctx context.Context, op *history.Op, at int, r request
 	op.Attempts.Sent++
 	data, err := io.ReadAll(io.LimitReader(resp.Body, responseMaxBytes))
 	if err != nil {
+		op.Response.Code = err.Error()
 		op.Attempts.Unknown++
 		return history.Unknown
 	}
@@ -214,6 +247,13 @@ func parseResponse(op *history.Op, resp *http.Response, data []byte) string {
 		}
 		op.Attempts.Unknown++
 		return history.Unknown
+	case s.Code == "": // from a proxy, which may have passed the request on
+		op.Attempts.Unknown++
+		return history.Unknown
+	case resp.StatusCode == http.StatusUnauthorized, resp.StatusCode == http.StatusRequestTimeout:
+		// The node did not look up the idempotency key, so an earlier attempt may have taken effect.
+		op.Attempts.Rejected++
+		return history.Unsent
 	default:
 		return history.Rejected
 	}

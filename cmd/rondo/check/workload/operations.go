@@ -81,15 +81,19 @@ func newSharedState(c history.Config) *sharedState {
 			}
 		}
 	}
-	w.inboxes = append(w.inboxes, ManualInbox)
+	if c.Prefix == "" {
+		w.inboxes = append(w.inboxes, ManualInbox)
+	}
 	return w
 }
 
-// writeMix is the distribution of write operations, in cumulative per cent.
-var writeMix = []struct {
+type writeShare struct {
 	until int
 	act   func(*client)
-}{
+}
+
+// writeMix is the distribution of write operations, in cumulative per cent.
+var writeMix = []writeShare{
 	{2, sendBatch},
 	{34, openConversation},
 	{49, receiveMessage},
@@ -107,7 +111,11 @@ var writeMix = []struct {
 // performRandomWrite performs a random write.
 func performRandomWrite(c *client) {
 	roll := c.random.IntN(100)
-	for _, m := range writeMix {
+	mix := writeMix
+	if c.load.o.Config.Prefix != "" {
+		mix = drillWriteMix
+	}
+	for _, m := range mix {
 		if roll < m.until {
 			m.act(c)
 			return
@@ -152,8 +160,8 @@ func openConversation(c *client) {
 	inboxes := c.load.state.inboxes
 	s := history.OpArguments{Inbox: inboxes[c.random.IntN(len(inboxes))]}
 	op := c.load.beginOp(c.number, history.Open, s)
-	op.Subject.Conversation = fmt.Sprintf("c%d", op.N)
-	op.Subject.Contact = fmt.Sprintf("+1%d", op.N)
+	op.Subject.Conversation = fmt.Sprintf("%sc%d", c.load.o.Config.Prefix, op.N)
+	op.Subject.Contact = senderAddress(c.load.o.Config.Prefix, openingSenders, op.N)
 	r := request{method: http.MethodPost, path: "/v1/conversations", body: map[string]any{
 		"id": op.Subject.Conversation, "inbox": s.Inbox, "direction": "inbound", "from": map[string]string{"address": op.Subject.Contact}}}
 	c.perform(op, r)
@@ -172,7 +180,7 @@ func receiveMessage(c *client) {
 	op := c.load.beginOp(c.number, history.Message, s)
 	op.Subject.Message = fmt.Sprintf("m%d", op.N)
 	if s.Contact == "" {
-		op.Subject.Contact = fmt.Sprintf("+2%d", op.N)
+		op.Subject.Contact = senderAddress(c.load.o.Config.Prefix, messageSenders, op.N)
 	}
 	r := request{method: http.MethodPost, path: "/v1/inboxes/" + s.Inbox + "/messages", keyless: true, body: map[string]any{
 		"id": op.Subject.Message, "direction": "inbound", "from": map[string]string{"address": op.Subject.Contact}}}

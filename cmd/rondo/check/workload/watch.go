@@ -19,7 +19,7 @@ import (
 func WatchEvents(ctx context.Context, api *http.Client, server string, onEvent func(history.Event, []byte)) {
 	after := "0"
 	for ctx.Err() == nil {
-		_ = readEventStream(ctx, api, server, after, func(e history.Event, data []byte) bool {
+		_ = readEventStream(ctx, api, server, url.Values{"after": {after}}, func(e history.Event, data []byte) bool {
 			after = e.ID
 			onEvent(e, data)
 			return true
@@ -35,10 +35,10 @@ func WatchEvents(ctx context.Context, api *http.Client, server string, onEvent f
 const streamIdleTimeout = 20 * time.Second
 
 // readEventStream reads one event stream connection. It skips messages that carry only a position.
-func readEventStream(ctx context.Context, api *http.Client, server, after string, onEvent func(history.Event, []byte) bool) error {
+func readEventStream(ctx context.Context, api *http.Client, server string, q url.Values, onEvent func(history.Event, []byte) bool) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, server+"/v1/events?after="+url.QueryEscape(after), nil)
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, server+"/v1/events?"+q.Encode(), nil)
 	if err != nil {
 		return err
 	}

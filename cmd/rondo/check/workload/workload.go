@@ -26,6 +26,7 @@ type Options struct {
 	Locations []ClientLocation // client locations, assigned round robin; if empty, all servers are local
 
 	Credentials Credentials
+	OnSample    func(history.Sample) // if set, is called concurrently after each attempt
 }
 
 // A Recorder receives completed operations. Its methods are called concurrently.
@@ -92,6 +93,12 @@ func (l *Workload) Run(ctx, timeout context.Context) {
 			if i >= l.o.Writers {
 				act = readConversation
 			}
+			// Clients that began together would send in bursts, and hide short outages between them.
+			group := l.o.Writers
+			if i >= l.o.Writers {
+				group = l.o.Readers
+			}
+			sleep(ctx, every*time.Duration(i%group)/time.Duration(group))
 			runAtInterval(ctx, every, func() { act(c) })
 		})
 	}
@@ -130,10 +137,14 @@ func runAtInterval(ctx context.Context, every time.Duration, act func()) {
 		if late := time.Since(next); late > every {
 			next = time.Now()
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(time.Until(next)):
-		}
+		sleep(ctx, time.Until(next))
+	}
+}
+
+func sleep(ctx context.Context, d time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
 	}
 }
 
@@ -143,7 +154,8 @@ func (l *Workload) beginOp(client int, kind string, s history.OpArguments) *hist
 	l.count++
 	n := l.count
 	l.next.Unlock()
-	return &history.Op{N: n, Client: client, Kind: kind, Actor: fmt.Sprintf("system:op-%d", n), Subject: s, BeginUs: l.o.Clock()}
+	actor := l.o.Config.Actor(fmt.Sprintf("op-%d", n))
+	return &history.Op{N: n, Client: client, Kind: kind, Actor: actor, Subject: s, BeginUs: l.o.Clock()}
 }
 
 // endOp records a completed operation.

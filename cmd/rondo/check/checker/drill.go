@@ -1,0 +1,130 @@
+package checker
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
+)
+
+// minDrillWrites is the number of acknowledged writes below which a drill proves nothing.
+const minDrillWrites = 20
+
+// CheckDrill runs the checkers that need nothing but a client's view of its own resources. run.Nodes holds one
+// node's dump, or none. digests has the DigestDump of each node that could be read.
+//
+// Invariant: a check without its evidence is off and makes the run void. It neither passes nor fails.
+func CheckDrill(run *history.Run, digests map[string]string) Verdict {
+	v := Verdict{Void: slices.Concat(run.End.Problems, tooFewDrillOps(run)), Recoveries: findRecoveries(run)}
+	stale := checkNoStaleReadsPerCluster(run, v.Recoveries)
+	e, readable := indexRun(run)
+	if len(run.Nodes) == 0 || readable.Violations > 0 {
+		if len(run.End.Problems) == 0 {
+			v.Void = append(v.Void, readable.First...)
+		}
+		for _, name := range []string{"lost", "repeated", "reordered", "ring", "time", "nodes", "delivered"} {
+			v.Checks = append(v.Checks, &Check{Name: name, Off: "the final state could not be read"})
+		}
+		v.Checks = append(v.Checks, stale, checkReadyNodesServe(run))
+		return v
+	}
+	e.exact = true // even if no event is left
+	for i := range v.Recoveries {
+		e.Run = withoutDiscardedOps(e, &v.Recoveries[i])
+		v.WritesLost += v.Recoveries[i].RPO.WritesLost
+	}
+	if len(v.Recoveries) > 0 && len(e.records) == 0 {
+		v.Void = append(v.Void, "the backup is older than the drill, so the RPO is only a lower bound; take a backup after the start")
+	}
+	v.WritesLost += len(findLostWrites(e))
+	lost, repeated, ring := checkNoLostWrites(e), checkNoDuplicateWrites(e), checkRotationAgainstModel(e)
+	if r := e.findRecord(e.isForeignChange); r != nil {
+		v.discount("another client changed the drill's conversations or agents, first in event "+r.ID, repeated, ring)
+		if v.WritesLost == 0 {
+			v.discount("another client changed the drill's agents", lost)
+		}
+	}
+	if r := e.findRecord(func(r history.Record) bool { return r.Type == typeRuleRan }); r != nil {
+		v.discount("a rule acted on the drill's conversations, first in event "+r.ID, repeated, ring)
+	}
+	delivered := checkLatestDeliveries(e, v.Recoveries)
+	if run.End.WebhookBacklog != "" && delivered.Violations == 0 {
+		delivered.Off = run.End.WebhookBacklog
+		v.Void = append(v.Void, run.End.WebhookBacklog)
+	}
+	v.Checks = []*Check{lost, repeated, checkRealTimeOrder(e), ring, checkMonotonicEvents(e), checkDigestsAgree(digests),
+		delivered, stale, checkReadyNodesServe(run)}
+	return v
+}
+
+func tooFewDrillOps(run *history.Run) []string {
+	writes, reads := 0, 0
+	for _, op := range run.Ops {
+		switch {
+		case op.Outcome != history.OK:
+		case op.IsWrite():
+			writes++
+		case op.Kind == history.Read:
+			reads++
+		}
+	}
+	if writes >= minDrillWrites && reads > 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("only %d writes and %d reads succeeded; a verdict needs %d writes and a read", writes, reads, minDrillWrites)}
+}
+
+func (e *indexedRun) findRecord(matches func(history.Record) bool) *history.Record {
+	if at := slices.IndexFunc(e.records, matches); at >= 0 {
+		return &e.records[at]
+	}
+	return nil
+}
+
+func (e *indexedRun) isForeignChange(r history.Record) bool {
+	return !strings.HasPrefix(r.Actor, e.Config.Actor(""))
+}
+
+// discount turns off those checks that have violations, because reason may explain them.
+func (v *Verdict) discount(reason string, checks ...*Check) {
+	for _, c := range checks {
+		if c.Violations == 0 {
+			continue
+		}
+		c.Violations = 0
+		c.Off = reason
+		if !slices.Contains(v.Void, reason) {
+			v.Void = append(v.Void, reason)
+		}
+	}
+}
+
+// DigestDump hashes the fields of a dump that the checkers read. Other fields may differ between releases.
+func DigestDump(d history.Dump) string {
+	e, _ := indexRun(&history.Run{Nodes: map[string]history.Dump{"": d}})
+	hash := sha256.New()
+	out := json.NewEncoder(hash)
+	for _, r := range e.records {
+		_ = out.Encode(r) // cannot fail: it was decoded from JSON
+	}
+	_ = out.Encode([]any{e.rows, e.agents})
+	return fmt.Sprintf("%d events and %d conversations with the hash %.8x", len(e.records), len(e.rows), hash.Sum(nil))
+}
+
+func checkDigestsAgree(digests map[string]string) *Check {
+	names := sortedKeys(digests)
+	if len(names) < 2 {
+		return &Check{Name: "nodes", Off: "the final state was read at only one address"}
+	}
+	slices.Sort(names)
+	check := &Check{Name: "nodes", Examined: strings.Join(names, ", ")}
+	for _, name := range names[1:] {
+		if digests[name] != digests[names[0]] {
+			check.addViolation("%s has %s, but %s has %s", names[0], digests[names[0]], name, digests[name])
+		}
+	}
+	return check
+}

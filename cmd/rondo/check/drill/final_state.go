@@ -1,0 +1,193 @@
+package drill
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/rondohq/rondo/cmd/rondo/check/checker"
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
+	"github.com/rondohq/rondo/cmd/rondo/check/workload"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+// The final state takes many requests to read, and a write that timed out may take effect between them.
+// So the drill notes the log index, reads the rows, writes a marker, and reads the events up to the marker.
+// Invariant: if none of those events is after the noted index, the rows and the events agree.
+
+// streamTimeout bounds the wait for a marker, because heartbeats keep a stream alive without it.
+const streamTimeout = 5 * time.Minute
+
+var (
+	errStillChanging = errors.New("the drill's conversations or agents keep changing")
+	errInboxDeleted  = errors.New("the drill's inbox no longer exists")
+)
+
+// A finalState is the drill's resources and events after the load.
+type finalState struct {
+	dump    history.Dump      // of the first endpoint that could be read
+	digests map[string]string // by endpoint
+	unread  []string          // a sentence for each other endpoint
+}
+
+// awaitFinalState retries until at least one endpoint can be read.
+func (d *drill) awaitFinalState(ctx context.Context) (finalState, error) {
+	deadline := time.Now().Add(d.Timeout)
+	for attempt := 0; ; attempt++ {
+		state, err := d.readFinalState(ctx)
+		switch {
+		case err == nil:
+			return state, nil
+		case ctx.Err() != nil:
+			return finalState{}, errors.New("the drill was interrupted")
+		case errors.Is(err, workload.ErrHistoryExpired), errors.Is(err, errInboxDeleted), attempt > 0 && time.Now().After(deadline):
+			return finalState{}, err
+		case attempt == 0:
+			d.logf("Waiting up to %s (--timeout) for the cluster: %v", d.Timeout, err)
+		}
+		cli.Sleep(ctx, time.Second)
+	}
+}
+
+func (d *drill) readFinalState(ctx context.Context) (finalState, error) {
+	state := finalState{digests: map[string]string{}}
+	var failures []string
+	var index uint64
+	for at, e := range d.endpoints {
+		dump, err := d.dumpEndpoint(ctx, at, &index)
+		switch {
+		case errors.Is(err, errStillChanging), errors.Is(err, workload.ErrHistoryExpired), errors.Is(err, errInboxDeleted):
+			return state, err
+		case err != nil:
+			failures = append(failures, fmt.Sprintf("%s (%s)", e.name, describeFailure(err)))
+			state.unread = append(state.unread, fmt.Sprintf("The final state of %s was not checked: %s.", e.name, describeFailure(err)))
+			continue
+		case len(state.digests) == 0:
+			state.dump = dump
+		}
+		state.digests[e.name] = checker.DigestDump(dump)
+	}
+	if len(state.digests) == 0 {
+		return state, errors.New(strings.Join(failures, ", "))
+	}
+	return state, nil
+}
+
+// dumpEndpoint reads the state at *index, which it sets to the current log index if it is 0.
+func (d *drill) dumpEndpoint(ctx context.Context, at int, index *uint64) (dump history.Dump, err error) {
+	cluster, err := d.pollCluster(ctx, at)
+	if err != nil {
+		return dump, err
+	}
+	if cluster != d.recorder.currentCluster() {
+		return dump, errors.New("it is not in the current cluster")
+	}
+	meta, err := d.api.DoOn(ctx, at, http.MethodGet, "/v1/inboxes/"+d.id, nil, nil, client.Once())
+	switch {
+	case isMissing(err) && len(d.recorder.snapshot().Replacements) > 0:
+		return dump, nil // the backup is older than the drill
+	case isMissing(err):
+		return dump, errInboxDeleted
+	case err != nil:
+		return dump, err
+	}
+	*index = cmp.Or(*index, meta.Index)
+	if dump, err = d.readRows(ctx, at); err != nil {
+		return dump, err
+	}
+	dump.Events, err = d.readEvents(ctx, at, *index)
+	return dump, err
+}
+
+func (d *drill) readRows(ctx context.Context, at int) (dump history.Dump, err error) {
+	get := func(ctx context.Context, path string, out any) error {
+		ctx, cancel := context.WithTimeout(ctx, d.Timeout)
+		defer cancel()
+		_, err := d.api.DoOn(ctx, at, http.MethodGet, path, nil, out)
+		return err
+	}
+	conversations, err := listAll[history.Conversation](ctx, get, "/v1/conversations?limit=200&inbox="+d.id)
+	if err != nil {
+		return dump, err
+	}
+	for _, c := range conversations {
+		line, _ := json.Marshal(c) // cannot fail: it was decoded from JSON
+		dump.Conversations = append(dump.Conversations, line)
+	}
+	for _, id := range d.config.Teams[0].Members {
+		var agent []byte
+		if err := get(ctx, "/v1/agents/"+id, &agent); err != nil {
+			return dump, err
+		}
+		dump.Agents = append(dump.Agents, agent)
+	}
+	return dump, nil
+}
+
+// writeMarker causes an event in each of the streams that readEvents reads, and returns the actor of both.
+func (d *drill) writeMarker(ctx context.Context, at int) (actor string, err error) {
+	actor = d.config.Actor("marker-" + rand.Text()[:8])
+	o := client.Options{Servers: []string{d.endpoints[at].url}, Actor: actor, Token: d.credentials.Token, Transport: d.credentials.Proxy}
+	api, err := client.New(o)
+	if err != nil {
+		return "", err
+	}
+	defer api.Close()
+	ctx, cancel := context.WithTimeout(ctx, d.Timeout)
+	defer cancel()
+	for _, status := range []string{"away", "unavailable"} { // at least one is a change
+		if _, err := api.Do(ctx, http.MethodPut, presencePath(d.probeAgent()), object{"status": status}, nil); err != nil {
+			return "", err
+		}
+	}
+	_, err = api.Do(ctx, http.MethodPatch, "/v1/inboxes/"+d.id, object{"name": strings.TrimPrefix(actor, "system:")}, nil)
+	return actor, err
+}
+
+// readEvents returns the events of the drill's conversations and team members, in log order.
+func (d *drill) readEvents(ctx context.Context, at int, index uint64) (lines [][]byte, err error) {
+	marker, err := d.writeMarker(ctx, at)
+	if err != nil {
+		return nil, err
+	}
+	type event struct {
+		index, n uint64
+		line     []byte
+	}
+	var events []event
+	keepOwn := func(r history.Record, line []byte) {
+		if r.Conversation != "" && r.Inbox == d.id || slices.Contains(d.config.Teams[0].Members, r.Agent) {
+			e := event{line: line}
+			_, _ = fmt.Sscanf(r.ID, "%d.%d", &e.index, &e.n) // the checker reports an invalid id
+			events = append(events, e)
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, streamTimeout)
+	defer cancel()
+	streams := d.credentials.NewHTTPClient(nil)
+	defer streams.CloseIdleConnections()
+	for _, query := range []url.Values{{"inbox": {d.id}}, {"types": {"agent.presence_changed"}}} {
+		query.Set("after", strconv.FormatUint(d.startIndex, 10))
+		if err := workload.ReadEventsUntil(ctx, streams, d.endpoints[at].url, query, marker, keepOwn); err != nil {
+			return nil, err
+		}
+	}
+	slices.SortStableFunc(events, func(a, b event) int { return cmp.Or(cmp.Compare(a.index, b.index), cmp.Compare(a.n, b.n)) })
+	for _, e := range events {
+		if e.index > index {
+			return nil, errStillChanging
+		}
+		lines = append(lines, e.line)
+	}
+	return lines, nil
+}

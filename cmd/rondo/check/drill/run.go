@@ -1,0 +1,200 @@
+package drill
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io"
+	mathrand "math/rand/v2"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/check/checker"
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
+	"github.com/rondohq/rondo/cmd/rondo/check/runreport"
+	"github.com/rondohq/rondo/cmd/rondo/check/workload"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+const (
+	progressInterval = 5 * time.Second
+	drainTimeout     = 10 * time.Second // for the operations in flight when the load ends
+)
+
+// A drill is one run of the command.
+type drill struct {
+	*options
+	id     string // of its team, inbox, webhook and temporary token
+	config history.Config
+	log    io.Writer
+
+	api         *client.Client // once endpoints is set, its servers are the endpoints, in order
+	endpoints   []endpoint
+	credentials workload.Credentials
+	startIndex  uint64 // a log index before the drill's first event
+
+	began    time.Time
+	recorder recorder
+	webhooks *workload.Receiver
+	notes    []string
+}
+
+func newDrill(o *options, id string, log io.Writer) *drill {
+	team := history.Team{ID: id, Inboxes: []string{id}}
+	for n := range teamSize {
+		team.Members = append(team.Members, fmt.Sprintf("%s-a%d", id, n+1))
+	}
+	config := history.Config{Prefix: id + "-", Teams: []history.Team{team}, Webhook: o.receiver != ""}
+	return &drill{options: o, id: id, config: config, log: log, began: time.Now()}
+}
+
+func (d *drill) elapsedUs() int64 { return time.Since(d.began).Microseconds() }
+
+func (d *drill) logf(format string, args ...any) {
+	fmt.Fprintln(d.log, cli.SanitizeForTerminal(fmt.Sprintf(format, args...)))
+}
+
+func (d *drill) addNote(format string, args ...any) {
+	d.notes = append(d.notes, fmt.Sprintf(format, args...))
+}
+
+func run(cmd *cobra.Command, o *options) error {
+	// A fault may end the operator's SSH session, and Ctrl-C also ends the reader of a pipe.
+	signal.Ignore(syscall.SIGHUP, syscall.SIGPIPE)
+	ctx := cmd.Context()
+	lasting, stop := untilSecondInterrupt(ctx)
+	defer stop()
+	d := newDrill(o, "drill-"+strings.ToLower(rand.Text()[:8]), cmd.ErrOrStderr())
+	d.dir = cmp.Or(d.dir, d.id)
+	if err := d.preflight(ctx, cmd.InOrStdin()); err != nil {
+		return cli.UsageErrorf("the drill did not start: %w", err)
+	}
+	if err := d.setUp(ctx, lasting); err != nil {
+		if _, cleanErr := d.clean(lasting); cleanErr != nil {
+			d.logf("%v", cleanErr)
+		}
+		_ = os.Remove(d.dir) // only if it is empty
+		return cli.UsageErrorf("the drill did not start: %w", err)
+	}
+	d.logf("Started %s: %d operations a second for %s, through %s.", d.id, d.rate, d.length, strings.Join(d.endpointNames(), ", "))
+	d.logf("Cause your faults now, and name them with: rondo drill label TEXT --out %s\nCtrl-C ends the drill early.", d.dir)
+	d.runLoad(ctx, lasting)
+	d.logf("Checking the result.")
+	recorded, digests := d.completeHistory(lasting)
+	report := runreport.New(d.id, d.began, recorded, checker.CheckDrill(recorded, digests))
+	remains, err := d.clean(lasting)
+	if err != nil {
+		remains = err.Error()
+	}
+	d.addNote("%s", remains)
+	report.Notes = d.notes
+	return d.publish(cmd.OutOrStdout(), report, recorded)
+}
+
+// untilSecondInterrupt returns a context that outlasts the interrupt which ends ctx.
+func untilSecondInterrupt(ctx context.Context) (context.Context, context.CancelFunc) {
+	lasting, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	context.AfterFunc(ctx, func() {
+		cli.Sleep(lasting, time.Second) // sudo and timeout can deliver one signal twice
+		again, stop := signal.NotifyContext(lasting, os.Interrupt, syscall.SIGTERM)
+		defer stop()
+		<-again.Done()
+		cancel()
+	})
+	return lasting, cancel
+}
+
+// runLoad runs the clients and the observers until the time is up or ctx is done.
+func (d *drill) runLoad(ctx, lasting context.Context) {
+	load := workload.New(workload.Options{
+		Servers:     d.api.Servers(),
+		Names:       d.endpointNames(),
+		Seed:        mathrand.Uint64(),
+		Writers:     max(3, d.rate*3/10),
+		Readers:     max(1, d.rate/10),
+		Rate:        d.rate,
+		Config:      d.config,
+		Clock:       d.elapsedUs,
+		Record:      &d.recorder,
+		OnSample:    d.recorder.appendSample,
+		Credentials: d.credentials,
+	})
+	working, endWork := context.WithTimeout(ctx, d.length)
+	defer endWork()
+	draining, endDrain := context.WithCancel(lasting)
+	defer endDrain()
+	var running sync.WaitGroup
+	running.Go(func() {
+		load.Run(working, draining)
+		endDrain()
+	})
+	running.Go(func() { d.prober().Run(working) })
+	for at := range d.endpoints {
+		running.Go(func() { d.watchCluster(draining, at) })
+	}
+	d.printProgress(working, load)
+	cli.Sleep(draining, drainTimeout)
+	endDrain()
+	running.Wait()
+}
+
+func (d *drill) printProgress(ctx context.Context, load *workload.Workload) {
+	for {
+		cli.Sleep(ctx, progressInterval)
+		if ctx.Err() != nil {
+			return
+		}
+		keepLabelsOpen(d.dir)
+		d.logf("%6s  %d writes acknowledged, %s", runreport.FormatTime(d.elapsedUs()), load.Progress().Acked, d.recorder.takeProgress())
+	}
+}
+
+// completeHistory adds the labels, the final state and the last deliveries to the recorded history.
+func (d *drill) completeHistory(ctx context.Context) (_ *history.Run, digests map[string]string) {
+	faults, err := closeLabels(d.dir, d.began)
+	if err != nil {
+		d.addNote("Labels are missing: %v.", err)
+	}
+	var end history.RunSummary
+	nodes := map[string]history.Dump{}
+	state, err := d.awaitFinalState(ctx)
+	if err == nil {
+		nodes[d.id] = state.dump
+		d.notes = append(d.notes, state.unread...)
+		end.WebhookBacklog = d.awaitDeliveries(ctx, checker.AssignmentIDs(state.dump.Events))
+	} else {
+		end.Problems = []string{fmt.Sprintf("the final state could not be read: %v", err)}
+	}
+	recorded := d.recorder.snapshot()
+	recorded.Config = d.config
+	recorded.Faults = faults
+	recorded.Nodes = nodes
+	recorded.End = end
+	return &recorded, state.digests
+}
+
+// publish prints the report and writes its files. It returns an error unless the drill has passed.
+func (d *drill) publish(out io.Writer, report *runreport.Report, recorded *history.Run) error {
+	err := errors.Join(report.WriteFiles(d.dir), history.WriteJepsen(d.dir, recorded))
+	fmt.Fprint(out, "\n", cli.SanitizeForTerminal(report.Text()))
+	if err == nil {
+		fmt.Fprintf(out, "Report: %s\n", filepath.Join(d.dir, runreport.PageFile))
+	}
+	switch {
+	case report.Verdict != runreport.Pass:
+		return errors.Join(err, verdictError(report.Verdict))
+	case err != nil:
+		return errors.Join(err, verdictError(runreport.Inconclusive))
+	}
+	return nil
+}

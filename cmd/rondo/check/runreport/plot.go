@@ -1,0 +1,206 @@
+package runreport
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+)
+
+// Requests are drawn on a grid, at most one of each kind in a cell, so a long run makes no larger a page.
+// The grid is stretched to any width. Text is placed in per cent and keeps its size.
+const (
+	gridWidth  = 1000
+	gridHeight = 100
+
+	// The latency axis is logarithmic, from 100 µs to 10 s.
+	lowestDecade = 2
+	decades      = 5
+
+	// With more faults, the plot shows only their numbers.
+	maxFaultsWithText = 8
+)
+
+// The states of a node, which are also CSS classes.
+const (
+	stateReady   = "ready"
+	stateUnready = "unready"
+	stateFailing = "failing"
+)
+
+var stateNames = map[string]string{stateReady: "ready", stateUnready: "down or not ready", stateFailing: "ready but fails writes"}
+
+// A page holds everything that page.html shows.
+type page struct {
+	*Report
+	Headline, Started, Length string
+
+	Figures    []figure
+	CheckRows  []checkRow
+	Timeline   []moment
+	Ticks      []bar
+	LeaderBars []bar
+	Lanes      [][]bar // faults and recoveries, in rows in which they do not overlap
+	Plots      []plot
+}
+
+type checkRow struct {
+	Check
+	Title, Outcome string
+}
+
+// A bar is a period on the time axis, in per cent.
+type bar struct {
+	Left, Width        float64
+	Number             int
+	Class, Text, Title string
+}
+
+// A plot is one node's requests, as SVG paths, and its health.
+type plot struct {
+	Name, Caption         string
+	Reads, Writes, Errors string
+	Health                []bar
+}
+
+func (r *Report) newPage() page {
+	p := page{
+		Report:   r,
+		Headline: headlines[r.Verdict],
+		Started:  r.StartedAt.Format("2006-01-02 15:04:05 UTC"),
+		Length:   formatLength(r.LengthUs),
+		Figures:  r.figures(),
+		Timeline: r.timeline(),
+		Ticks:    r.ticks(),
+		Lanes:    append(r.faultLanes(), r.recoveryLanes()...),
+	}
+	for _, c := range r.Checks {
+		p.CheckRows = append(p.CheckRows, checkRow{c, r.checkTitle(c), c.describeResult()})
+	}
+	for i, t := range r.Leaders {
+		endUs := r.LengthUs
+		if i+1 < len(r.Leaders) {
+			endUs = r.Leaders[i+1].AtUs
+		}
+		p.LeaderBars = append(p.LeaderBars, r.newBar(t.AtUs, endUs, "leader", t.Leader))
+	}
+	for _, n := range r.Nodes {
+		p.Plots = append(p.Plots, r.newPlot(&n))
+	}
+	return p
+}
+
+func (r *Report) wallClock(atUs int64) string {
+	return r.StartedAt.Add(time.Duration(atUs) * time.Microsecond).Format(time.TimeOnly)
+}
+
+func (r *Report) percent(us int64) float64 {
+	return math.Round(1e4*min(1, max(0, float64(us)/float64(max(r.LengthUs, 1))))) / 100
+}
+
+func (r *Report) newBar(beginUs, endUs int64, class, text string) bar {
+	return bar{Left: r.percent(beginUs), Width: r.percent(min(endUs, r.LengthUs) - beginUs), Class: class, Text: text, Title: text}
+}
+
+func (r *Report) ticks() (list []bar) {
+	const maxTicks = 6
+	var stepUs int64
+	for _, seconds := range []int64{1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1800, 3600, 7200} {
+		stepUs = seconds * 1e6
+		if r.LengthUs/stepUs <= maxTicks {
+			break
+		}
+	}
+	for atUs := int64(0); atUs < r.LengthUs-r.LengthUs/30; atUs += stepUs {
+		list = append(list, r.newBar(atUs, atUs, "", FormatTime(atUs)))
+	}
+	return list
+}
+
+func (r *Report) faultLanes() (lanes [][]bar) {
+	const numberWidth = 7 // per cent, on a phone
+	for i, f := range r.Faults {
+		b := r.newBar(f.BeginUs, f.EndUs, "fault", f.Label)
+		b.Number = i + 1
+		free := -1
+		if len(r.Faults) > maxFaultsWithText {
+			b.Text = ""
+			free = slices.IndexFunc(lanes, func(lane []bar) bool {
+				last := lane[len(lane)-1]
+				return last.Left+max(last.Width, numberWidth) < b.Left
+			})
+		}
+		if free < 0 {
+			lanes = append(lanes, []bar{b})
+		} else {
+			lanes[free] = append(lanes[free], b)
+		}
+	}
+	return lanes
+}
+
+func (r *Report) recoveryLanes() (lanes [][]bar) {
+	for _, recovery := range r.Recoveries {
+		rto := recovery.RTO
+		if rpo := recovery.RPO; rpo != nil && rpo.WritesLost > 0 {
+			lanes = append(lanes, []bar{r.newBar(rto.BeginUs-rpo.LengthUs, rto.BeginUs, "loss", "Writes lost (RPO)")})
+		}
+		lanes = append(lanes, []bar{r.newBar(rto.BeginUs, rto.EndUs, "outage", "Time to recover (RTO)")})
+	}
+	return lanes
+}
+
+func (r *Report) newPlot(n *Node) plot {
+	type dot struct {
+		path *strings.Builder
+		x, y int
+	}
+	var reads, writes, failures strings.Builder
+	drawn := map[dot]bool{}
+	for _, s := range n.samples {
+		height := (math.Log10(float64(max(s.EndUs-s.BeginUs, 1))) - lowestDecade) / decades
+		d := dot{&reads, int(r.percent(s.BeginUs) * gridWidth / 100), int(gridHeight * (1 - min(1, max(0.03, height))))}
+		if s.Error != "" {
+			d.path = &failures
+		} else if s.Write {
+			d.path = &writes
+		}
+		if !drawn[d] {
+			drawn[d] = true
+			fmt.Fprintf(d.path, "M%d %dh.01", d.x, d.y)
+		}
+	}
+	p := plot{Name: n.Name, Caption: n.describe(), Reads: reads.String(), Writes: writes.String(), Errors: failures.String()}
+	for _, period := range r.healthPeriods(n) {
+		p.Health = append(p.Health, r.newBar(period.beginUs, period.endUs, period.state, stateNames[period.state]))
+	}
+	return p
+}
+
+type period struct {
+	beginUs, endUs int64
+	state          string
+}
+
+// healthPeriods joins successive probes with the same result. The time long after a probe belongs to no period.
+func (r *Report) healthPeriods(n *Node) (periods []period) {
+	const probeValidUs = 2e6
+	for i, p := range n.probes {
+		next := period{p.BeginUs, min(r.LengthUs, p.BeginUs+probeValidUs), stateReady}
+		if i+1 < len(n.probes) {
+			next.endUs = min(next.endUs, n.probes[i+1].BeginUs)
+		}
+		if !p.Ready {
+			next.state = stateUnready
+		} else if !p.Served() {
+			next.state = stateFailing
+		}
+		if last := len(periods) - 1; last >= 0 && periods[last].state == next.state && periods[last].endUs == next.beginUs {
+			periods[last].endUs = next.endUs
+		} else {
+			periods = append(periods, next)
+		}
+	}
+	return periods
+}

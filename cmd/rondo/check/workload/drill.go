@@ -1,0 +1,88 @@
+package workload
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
+)
+
+// drillWriteMix needs only one team and one inbox. It closes as many conversations as it opens.
+var drillWriteMix = []writeShare{
+	{15, receiveMessage},
+	{80, openOrCloseConversation},
+	{86, assignConversation},
+	{94, requeueConversation},
+	{100, changePresence},
+}
+
+// drillPoolSize is small, so that reads often meet a conversation that has just changed.
+const drillPoolSize = 20
+
+func openOrCloseConversation(c *client) {
+	state := c.load.state
+	state.mu.Lock()
+	full := len(state.open.items) >= drillPoolSize
+	state.mu.Unlock()
+	if full {
+		closeConversation(c)
+	} else {
+		openConversation(c)
+	}
+}
+
+// The two groups of senders, and the size of each in a drill.
+const (
+	openingSenders = 1
+	messageSenders = 2
+	drillSenders   = 8
+)
+
+// senderAddress returns the address of a group's nth sender. A drill has few senders, whose
+// addresses cannot be those of real customers.
+func senderAddress(prefix string, group, n int) string {
+	if prefix == "" {
+		return fmt.Sprintf("+%d%d", group, n)
+	}
+	return fmt.Sprintf("%scustomer-%d%d", prefix, group, n%drillSenders)
+}
+
+// DrillAddresses returns the addresses of all senders of a drill.
+func DrillAddresses(prefix string) (addresses []string) {
+	for n := range drillSenders {
+		addresses = append(addresses, senderAddress(prefix, openingSenders, n), senderAddress(prefix, messageSenders, n))
+	}
+	return addresses
+}
+
+// ErrHistoryExpired means that the cluster no longer has the events of a run.
+var ErrHistoryExpired = errors.New("the cluster no longer has all events since the start; see rondo cluster limits")
+
+// ReadEventsUntil calls onEvent for the events that query selects, up to but without the first whose actor is last.
+// Unlike a pause in the stream, that event proves that none is outstanding.
+func ReadEventsUntil(ctx context.Context, api *http.Client, server string, query url.Values, last string,
+	onEvent func(history.Record, []byte)) error {
+	var ended bool
+	var result error
+	err := readEventStream(ctx, api, server, query, func(e history.Event, data []byte) bool {
+		var event struct{ Data history.Record }
+		result = json.Unmarshal(data, &event)
+		if e.Reset {
+			result = ErrHistoryExpired
+		}
+		ended = result != nil || event.Data.Actor == last
+		if !ended {
+			event.Data.ID = e.ID
+			onEvent(event.Data, data)
+		}
+		return !ended
+	})
+	if ended {
+		return result
+	}
+	return fmt.Errorf("read the events: %w", err)
+}
