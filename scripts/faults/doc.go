@@ -3,6 +3,7 @@
 //
 //	go run ./scripts/faults             all faults: half an hour on two busy cores
 //	go run ./scripts/faults cursor key  faults whose names contain one of the words
+//	go run ./scripts/faults -alone key  the same, without compiling the other faults
 //	go run ./scripts/faults -list       list names and tests
 //
 // A fault is a text replacement passed to go test as an overlay, so no file is changed. All faults

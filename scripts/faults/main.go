@@ -14,14 +14,15 @@ import (
 
 func main() {
 	listOnly := flag.Bool("list", false, "print the faults and run nothing")
+	alone := flag.Bool("alone", false, "plant only the selected faults, which compiles less")
 	flag.Parse()
-	if err := run(*listOnly, flag.Args()); err != nil {
+	if err := run(*listOnly, *alone, flag.Args()); err != nil {
 		fmt.Fprintln(os.Stderr, "faults:", err)
 		os.Exit(1)
 	}
 }
 
-func run(listOnly bool, words []string) error {
+func run(listOnly, alone bool, words []string) error {
 	all, err := parseFaults(faultsText)
 	if err != nil {
 		return err
@@ -43,7 +44,11 @@ func run(listOnly bool, words []string) error {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	overlays, err := plantFaults(dir, all) // all of them, so that every selection shares the build cache
+	planted := all // so that every selection shares the build cache
+	if alone {
+		planted = faults
+	}
+	overlays, err := plantFaults(dir, planted)
 	if err != nil {
 		return err
 	}
@@ -106,6 +111,7 @@ func (f fault) runTest(dir, overlay string) (verdict string, err error) {
 	test.Env = append(os.Environ(), "TMPDIR="+dir, faultVariable+"="+f.name)
 	// A test without arguments then runs as in CI, which shows that CI catches the fault.
 	test.Env = append(test.Env, "RONDO_TEST_TIER=ci", "RONDO_TEST_SEED=")
+	test.Env = append(test.Env, "RONDO_TEST_BINARY=", "RONDO_TEST_OVERLAY="+overlay) // process tests build their own binary
 	out, err := test.CombinedOutput()
 	return classifyTestResult(string(out), err)
 }

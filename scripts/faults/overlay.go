@@ -13,8 +13,9 @@ import (
 	"strings"
 )
 
-// faultVariable is the environment variable that names the fault to switch on.
-const faultVariable = "RONDO_PLANTED_FAULT"
+// faultVariable is the environment variable that names the fault to switch on. Process tests
+// would not pass it to their nodes if it began with RONDO_.
+const faultVariable = "PLANTED_FAULT"
 
 var packageClause = regexp.MustCompile(`(?m)^package \w+`)
 

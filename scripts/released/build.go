@@ -30,6 +30,13 @@ func Build(clone string, r Release) (string, error) {
 	return buildCached(clone, r)
 }
 
+// BuildWithWeakReadiness is Build for 0.15.0, whose nodes can be ready although they cannot write. One test
+// of the tier All needs that bug, so this release is built even when it is no longer the newest.
+func BuildWithWeakReadiness(clone string) (string, error) {
+	at := slices.IndexFunc(Releases, func(r Release) bool { return r.Name() == "75dc76d" })
+	return buildCached(clone, Releases[at])
+}
+
 func buildCached(clone string, r Release) (string, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil { // no home directory: fall back to Go's build cache

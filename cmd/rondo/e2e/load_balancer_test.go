@@ -42,6 +42,7 @@ var loadBalancers = []loadBalancer{
 type balancedCluster struct {
 	servers []*testServer
 	proxy   nodeClient
+	caFile  string
 }
 
 func startBalancedCluster(t *testing.T, balancer loadBalancer) balancedCluster {
@@ -55,7 +56,7 @@ func startBalancedCluster(t *testing.T, balancer loadBalancer) balancedCluster {
 	mustRunRondo(t, "tls", "node", "node", "--host", "127.0.0.1", "--host", "rondo.example.com", "--dir", dir)
 	ca, certificate, key := filepath.Join(dir, "ca.crt"), filepath.Join(dir, "node.crt"), filepath.Join(dir, "node.key")
 	address := portAt(allocatePortRange(t), 0, 0)
-	c := balancedCluster{newTestServers(t, 3), nodeClient{id: balancer.program, url: "https://" + address, https: newHTTPSClient(t, ca)}}
+	c := balancedCluster{newTestServers(t, 3), nodeClient{id: balancer.program, url: "https://" + address, https: newHTTPSClient(t, ca)}, ca}
 	replacements := []string{"DIR", dir, "/etc/" + balancer.program, dir, "bind :443", "bind " + address, "listen 443", "listen " + address}
 	for k, s := range c.servers {
 		host := strings.TrimPrefix(s.url, "http://")

@@ -35,7 +35,9 @@ func buildAndRunTests(m *testing.M) (code int, err error) {
 	defer os.RemoveAll(binaryDir)
 	if rondoBinary = os.Getenv("RONDO_TEST_BINARY"); rondoBinary == "" {
 		rondoBinary = filepath.Join(binaryDir, "rondo")
-		build := exec.Command("go", "build", "-buildvcs=false", "-ldflags=-w", fmt.Sprintf("-race=%t", raceDetector), "-o", rondoBinary, "..")
+		overlay := "-overlay=" + os.Getenv("RONDO_TEST_OVERLAY") // the planted bugs of scripts/faults
+		race := fmt.Sprintf("-race=%t", raceDetector)
+		build := exec.Command("go", "build", "-buildvcs=false", "-ldflags=-w", overlay, race, "-o", rondoBinary, "..")
 		if out, err := build.CombinedOutput(); err != nil {
 			return 1, fmt.Errorf("build the binary under test: %w\n%s", err, out)
 		}

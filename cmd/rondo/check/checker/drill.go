@@ -41,14 +41,14 @@ func CheckDrill(run *history.Run, digests map[string]string) Verdict {
 	}
 	v.WritesLost += len(findLostWrites(e))
 	lost, repeated, ring := checkNoLostWrites(e), checkNoDuplicateWrites(e), checkRotationAgainstModel(e)
+	if r := e.findRecord(func(r history.Record) bool { return r.Type == typeRuleRan }); r != nil {
+		v.discount("a rule acted on the drill's conversations, first in event "+r.ID, repeated, ring)
+	}
 	if r := e.findRecord(e.isForeignChange); r != nil {
 		v.discount("another client changed the drill's conversations or agents, first in event "+r.ID, repeated, ring)
 		if v.WritesLost == 0 {
 			v.discount("another client changed the drill's agents", lost)
 		}
-	}
-	if r := e.findRecord(func(r history.Record) bool { return r.Type == typeRuleRan }); r != nil {
-		v.discount("a rule acted on the drill's conversations, first in event "+r.ID, repeated, ring)
 	}
 	delivered := checkLatestDeliveries(e, v.Recoveries)
 	if run.End.WebhookBacklog != "" && delivered.Violations == 0 {
@@ -94,8 +94,7 @@ func (v *Verdict) discount(reason string, checks ...*Check) {
 		if c.Violations == 0 {
 			continue
 		}
-		c.Violations = 0
-		c.Off = reason
+		*c = Check{Name: c.Name, Off: reason}
 		if !slices.Contains(v.Void, reason) {
 			v.Void = append(v.Void, reason)
 		}

@@ -30,7 +30,9 @@ func checkNoLostWrites(e *indexedRun) *Check {
 		if op.Outcome != history.OK || !op.IsWrite() {
 			continue
 		}
-		acked++
+		if isFirstAck(op) {
+			acked++
+		}
 		if id := op.Response.Decision; id != "" {
 			r := known[id]
 			if r == nil || r.Conversation != op.Response.Conversation {

@@ -54,8 +54,12 @@ func longestOutageBetween(run *history.Run, fromUs, toUs int64) (longest Outage)
 		}
 	}
 	for _, op := range run.Ops {
-		if op.IsWrite() {
-			add(op.BeginUs, op.EndUs, op.Outcome == history.OK)
+		if !op.IsWrite() {
+			continue
+		}
+		add(op.BeginUs, op.EndUs, op.Outcome == history.OK)
+		if op.Outcome == history.Unknown || op.Outcome == history.Unsent { // it was retried on every node until its end
+			lastUs = max(lastUs, op.EndUs)
 		}
 	}
 	for _, p := range run.Probes {

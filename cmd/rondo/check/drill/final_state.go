@@ -37,7 +37,7 @@ var (
 type finalState struct {
 	dump    history.Dump      // of the first endpoint that could be read
 	digests map[string]string // by endpoint
-	unread  []string          // a sentence for each other endpoint
+	unread  []string          // the other endpoints, each with the reason
 }
 
 // awaitFinalState retries until at least one endpoint can be read.
@@ -61,7 +61,6 @@ func (d *drill) awaitFinalState(ctx context.Context) (finalState, error) {
 
 func (d *drill) readFinalState(ctx context.Context) (finalState, error) {
 	state := finalState{digests: map[string]string{}}
-	var failures []string
 	var index uint64
 	for at, e := range d.endpoints {
 		dump, err := d.dumpEndpoint(ctx, at, &index)
@@ -69,8 +68,7 @@ func (d *drill) readFinalState(ctx context.Context) (finalState, error) {
 		case errors.Is(err, errStillChanging), errors.Is(err, workload.ErrHistoryExpired), errors.Is(err, errInboxDeleted):
 			return state, err
 		case err != nil:
-			failures = append(failures, fmt.Sprintf("%s (%s)", e.name, describeFailure(err)))
-			state.unread = append(state.unread, fmt.Sprintf("The final state of %s was not checked: %s.", e.name, describeFailure(err)))
+			state.unread = append(state.unread, fmt.Sprintf("%s (%s)", e.name, describeFailure(err)))
 			continue
 		case len(state.digests) == 0:
 			state.dump = dump
@@ -78,7 +76,7 @@ func (d *drill) readFinalState(ctx context.Context) (finalState, error) {
 		state.digests[e.name] = checker.DigestDump(dump)
 	}
 	if len(state.digests) == 0 {
-		return state, errors.New(strings.Join(failures, ", "))
+		return state, errors.New(strings.Join(state.unread, ", "))
 	}
 	return state, nil
 }

@@ -90,8 +90,11 @@ func run(cmd *cobra.Command, o *options) error {
 	d.logf("Cause your faults now, and name them with: rondo drill label TEXT --out %s\nCtrl-C ends the drill early.", d.dir)
 	d.runLoad(ctx, lasting)
 	d.logf("Checking the result.")
-	recorded, digests := d.completeHistory(lasting)
-	report := runreport.New(d.id, d.began, recorded, checker.CheckDrill(recorded, digests))
+	recorded, state := d.completeHistory(lasting)
+	report := runreport.New(d.id, d.began, recorded, checker.CheckDrill(recorded, state.digests))
+	if len(state.unread) > 0 {
+		report.Summary = append(report.Summary, "Unavailable at the end, and so not compared: "+strings.Join(state.unread, ", ")+".")
+	}
 	remains, err := d.clean(lasting)
 	if err != nil {
 		remains = err.Error()
@@ -160,7 +163,7 @@ func (d *drill) printProgress(ctx context.Context, load *workload.Workload) {
 }
 
 // completeHistory adds the labels, the final state and the last deliveries to the recorded history.
-func (d *drill) completeHistory(ctx context.Context) (_ *history.Run, digests map[string]string) {
+func (d *drill) completeHistory(ctx context.Context) (*history.Run, finalState) {
 	faults, err := closeLabels(d.dir, d.began)
 	if err != nil {
 		d.addNote("Labels are missing: %v.", err)
@@ -170,7 +173,6 @@ func (d *drill) completeHistory(ctx context.Context) (_ *history.Run, digests ma
 	state, err := d.awaitFinalState(ctx)
 	if err == nil {
 		nodes[d.id] = state.dump
-		d.notes = append(d.notes, state.unread...)
 		end.WebhookBacklog = d.awaitDeliveries(ctx, checker.AssignmentIDs(state.dump.Events))
 	} else {
 		end.Problems = []string{fmt.Sprintf("the final state could not be read: %v", err)}
@@ -180,7 +182,7 @@ func (d *drill) completeHistory(ctx context.Context) (_ *history.Run, digests ma
 	recorded.Faults = faults
 	recorded.Nodes = nodes
 	recorded.End = end
-	return &recorded, state.digests
+	return &recorded, state
 }
 
 // publish prints the report and writes its files. It returns an error unless the drill has passed.

@@ -64,7 +64,7 @@ func (d *drill) recordDelivery(delivery history.Delivery) {
 // awaitDeliveries waits until the given events have arrived, or delivery stalls. If the cluster may
 // still deliver the rest, it says so. Otherwise they are missing, which the checker reports.
 func (d *drill) awaitDeliveries(ctx context.Context, ids []string) (backlog string) {
-	if !d.config.Webhook {
+	if !d.config.Webhook || len(ids) == 0 {
 		return ""
 	}
 	for lastProgress := time.Now(); time.Since(lastProgress) < d.Timeout && ctx.Err() == nil; cli.Sleep(ctx, pollInterval) {

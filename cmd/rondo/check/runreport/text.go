@@ -179,7 +179,7 @@ func (r *Report) Text() string {
 	for _, f := range r.figures() {
 		fmt.Fprintf(w, "%s\t%s\n", f.Name, f.Value)
 	}
-	fmt.Fprintf(w, "\n%s\n\n%s. %s\n", strings.Join(r.Notes, "\n"), headlines[r.Verdict], strings.Join(r.Summary, " "))
+	fmt.Fprintf(w, "\n%s\n\n%s. %s\n", strings.Join(r.Notes, "\n"), headlines[r.Verdict], strings.Join(r.Summary, "\n"))
 	_ = w.Flush() // a strings.Builder does not fail
 	return text.String()
 }

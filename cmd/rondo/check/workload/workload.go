@@ -190,7 +190,9 @@ func (t *progressCounter) add(op *history.Op) {
 	}
 	t.sum.Unknown += op.Attempts.Unknown
 	if op.IsWrite() && op.Outcome == history.OK {
-		t.sum.Acked++
+		if op.Attempts.ResendOf == 0 {
+			t.sum.Acked++
+		}
 		if t.sum.AckedUs > 0 {
 			t.sum.GapUs = max(t.sum.GapUs, op.EndUs-t.sum.AckedUs)
 		}

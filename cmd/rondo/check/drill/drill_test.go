@@ -1,0 +1,99 @@
+package drill
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
+)
+
+func TestInvalidArguments(t *testing.T) {
+	for args, want := range map[string]string{
+		"--for 0s":             "--for is 0s",
+		"--for 8h1s":           "use 1s to 8h",
+		"--for 10s --rate 501": "use 1 to 500",
+		"--for 1h --rate 28":   "use 1 to 27",
+		"--receiver :4690":     "HOST:PORT",
+		"clean sales":          "the id of a drill",
+		"label":                "1 to 200 characters",
+		"label unplugged":      "found 0 running drills",
+
+		"label " + strings.Repeat("x", maxLabelChars+1): "1 to 200 characters",
+	} {
+		cmd := Command(nil)
+		cmd.SetArgs(strings.Fields(args))
+		if err := cmd.Execute(); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %q", args, err, want)
+		}
+	}
+}
+
+func TestChooseEndpoints(t *testing.T) {
+	members := []member{{"n1", "a:1"}, {"n2", "b:1"}, {"n3", ""}}
+	for _, c := range []struct {
+		given, want string
+		areDefaults bool
+	}{
+		{"https://b:1", "n1 n2", false},
+		{"https://balancer", "balancer", false},
+		{"https://spare:1 https://a:1 https://b:1", "n1 n2 spare:1", false},
+		{"http://a:1 http://unused:1", "n1 n2", true},
+	} {
+		d := drill{endpoints: chooseEndpoints(strings.Fields(c.given), c.areDefaults, members)}
+		if got := strings.Join(d.endpointNames(), " "); got != c.want {
+			t.Errorf("%+v: got %s", c, got)
+		}
+	}
+}
+
+func TestRoomForTheDrill(t *testing.T) {
+	for used, want := range map[limitValues]bool{{80_000, 11}: true, {80_001, 0}: false, {0, 12}: false} {
+		if err := (clusterLimits{limitValues{100_000, 16}, used}).checkRoomFor(10_000); (err == nil) != want {
+			t.Errorf("with %+v in use: %v", used, err)
+		}
+	}
+}
+
+func TestNodesThatAreBehindChangeNothing(t *testing.T) {
+	var r recorder
+	for at, s := range []clusterStatus{
+		{"old", "n1", 5, 0}, {"old", "n2", 6, 0}, {"old", "n1", 5, 0}, {"old", "", 7, 0}, {"new", "n3", 2, 0}, {"old", "n2", 8, 0},
+	} {
+		r.observeCluster(s, int64(at))
+	}
+	want := []history.Replacement{{ClusterID: "new", AtUs: 4, PreviousSeenUs: 2}}
+	if len(r.run.Terms) != 3 || !slices.Equal(r.run.Replacements, want) {
+		t.Errorf("terms %+v, replacements %+v", r.run.Terms, r.run.Replacements)
+	}
+}
+
+func TestLabels(t *testing.T) {
+	dir, began := t.TempDir(), time.Now()
+	if err := openLabels(dir); err != nil {
+		t.Fatal(err)
+	}
+	for second, l := range []label{{Text: "cut\nn1"}, {Text: "kill"}, {Text: "slow"}, {Text: "cut n1", End: true}, {End: true}} {
+		l.At = began.Add(time.Duration(second) * time.Second)
+		if err := addLabel(dir, l); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if addLabel(dir, label{Text: "slow", End: true}) == nil {
+		t.Error("a label ended twice")
+	}
+	if err := os.Chtimes(filepath.Join(dir, labelsFile), began, began.Add(-time.Hour)); err != nil || addLabel(dir, label{Text: "x"}) == nil {
+		t.Errorf("a killed drill accepts a label (%v)", err)
+	}
+	faults, err := closeLabels(dir, began)
+	var seconds []int64
+	for _, f := range faults {
+		seconds = append(seconds, f.BeginUs/1e6, f.EndUs/1e6)
+	}
+	if err != nil || !slices.Equal(seconds, []int64{0, 3, 1, 1, 2, 4}) {
+		t.Errorf("got %+v, %v", faults, err)
+	}
+}

@@ -1,0 +1,59 @@
+package runreport
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/rondohq/rondo/cmd/rondo/check/checker"
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
+)
+
+func TestVerdictAndSummary(t *testing.T) {
+	restore := []checker.Recovery{{RTO: checker.Outage{EndUs: 30e6}, RPO: &checker.Loss{WritesLost: 7, LengthUs: 2e6}}}
+	stale := []*checker.Check{{Name: "stale", Violations: 1}}
+	for want, v := range map[string]checker.Verdict{
+		"Passed. No acknowledged write was lost, repeated or reordered.\nNothing failed": {},
+
+		"data loss. Restore or site failover: RPO 2.0 s (writes lost: 7), RTO 30.0 s.": {WritesLost: 7, Recoveries: restore},
+
+		"Inconclusive. No state.\nRestore":      {WritesLost: 7, Recoveries: restore, Void: []string{"no state"}},
+		"Failed. Found stale reads.\nNo state.": {Checks: stale, Void: []string{"no state"}},
+	} {
+		if got := New("drill", time.Time{}, &history.Run{}, v).Text(); !strings.Contains(got, want) {
+			t.Errorf("want %q in\n%s", want, got)
+		}
+	}
+	failover := &history.Run{Terms: []history.Term{{Term: 1}, {Term: 2}}}
+	if got := New("drill", time.Time{}, failover, checker.Verdict{}).Text(); strings.Contains(got, "Nothing failed") {
+		t.Errorf("after a leader change:\n%s", got)
+	}
+}
+
+func TestPageIsSmallSelfContainedAndEscaped(t *testing.T) {
+	const markup = `"><script>alert(1)</script>`
+	run := &history.Run{Faults: []history.Fault{{Description: markup, EndUs: 60e6}}, Terms: []history.Term{{Leader: markup}}}
+	for i := range int64(100_000) {
+		run.Samples = append(run.Samples, history.Sample{Node: markup, BeginUs: i * 1e5, EndUs: i*1e5 + 2000 + i%7*1000, Write: true})
+	}
+	run.Samples[50_000].Error = markup
+	v := checker.Verdict{Checks: []*checker.Check{{Name: "lost", Violations: 1, First: []string{markup}}}}
+	dir := t.TempDir()
+	if err := New("drill", time.Time{}, run, v).WriteFiles(dir); err != nil {
+		t.Fatal(err)
+	}
+	page, err := os.ReadFile(filepath.Join(dir, PageFile))
+	if err != nil || len(page) > 200<<10 {
+		t.Fatalf("%d bytes: %v", len(page), err)
+	}
+	for text, want := range map[string]bool{
+		"&lt;script&gt;": true, `class="error" d="M500 61h.01"`: true,
+		"<script": false, "src=": false, "href=": false, "ZgotmplZ": false,
+	} {
+		if strings.Contains(string(page), text) != want {
+			t.Errorf("the page contains %q: %t", text, !want)
+		}
+	}
+}

@@ -1,0 +1,45 @@
+package workload
+
+import (
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
+)
+
+func TestReadEventsUntilNeedsTheWholeHistory(t *testing.T) {
+	const event = "id: 1.0\ndata: {\"data\":{\"actor\":\"op\"}}\n\n"
+	const marker = "id: 2.0\ndata: {\"data\":{\"actor\":\"marker\"}}\n\n"
+	for stream, want := range map[string]error{
+		event + marker + event: nil,
+		event:                  io.EOF,
+		event + "event: reset\ndata: {\"reason\":\"too_old\"}\n\n" + marker: ErrHistoryExpired,
+	} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, stream) }))
+		count := 0
+		err := ReadEventsUntil(t.Context(), server.Client(), server.URL, nil, "marker", func(history.Record, []byte) { count++ })
+		server.Close()
+		if !errors.Is(err, want) || count != 1 {
+			t.Errorf("%q: %d events and %v, want 1 and %v", stream, count, err, want)
+		}
+	}
+}
+
+func TestOnlyTheClusterRejectsDefinitely(t *testing.T) {
+	for _, c := range []struct {
+		status     int
+		body, want string
+	}{
+		{http.StatusConflict, `{"code":"already_closed"}`, history.Rejected},
+		{http.StatusUnauthorized, `{"code":"invalid_token"}`, history.Unsent},
+		{http.StatusNotFound, "default backend", history.Unknown},
+		{http.StatusServiceUnavailable, "<html>", history.Unknown},
+	} {
+		if got := parseResponse(&history.Op{}, &http.Response{StatusCode: c.status}, []byte(c.body)); got != c.want {
+			t.Errorf("%+v: got %s", c, got)
+		}
+	}
+}
