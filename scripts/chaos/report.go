@@ -67,7 +67,8 @@ func printSummary(run *history.Run) {
 		}
 	}
 	fmt.Printf("%d faults overlapped; %d leader changes, %d unexpected exits; longest interval without an acknowledged write %.1f s, recovered in %.1f s\n",
-		checker.CountOverlappingFaults(run), checker.LeaderChanges(run), len(run.Exits), float64(run.End.GapUs)/microseconds, float64(run.End.RecoveredUs)/microseconds)
+		checker.CountOverlappingFaults(run), checker.LeaderChanges(run), len(run.Exits),
+		float64(run.End.GapUs)/microseconds, float64(run.End.RecoveredUs)/microseconds)
 }
 
 func printFindings(run *history.Run, v checker.Verdict) {
@@ -94,7 +95,8 @@ func printFindings(run *history.Run, v checker.Verdict) {
 
 // printVerdict prints the last line of a run.
 func printVerdict(run *history.Run, v checker.Verdict, dir string) {
-	fmt.Printf("verdict: %s (seed %d, %.0f op/s, %d faults, %d leader changes)", v, run.Config.Seed, checker.OpsPerSecond(run), len(run.Faults), checker.LeaderChanges(run))
+	fmt.Printf("verdict: %s (seed %d, %.0f op/s, %d faults, %d leader changes)",
+		v, run.Config.Seed, checker.OpsPerSecond(run), len(run.Faults), checker.LeaderChanges(run))
 	if dir != "" {
 		fmt.Printf(" %s", dir)
 	}
@@ -111,5 +113,6 @@ func tableRow(run *history.Run, v checker.Verdict) string {
 	}
 	return fmt.Sprintf("| %d | %s | %s | %.0f | %d | %d | %d | %d | %d | %.1f | %.1f |", run.Config.Seed, strings.Join(run.Config.Nemeses, ", "),
 		v, checker.OpsPerSecond(run), len(run.Ops), unknown,
-		len(run.Faults), checker.CountOverlappingFaults(run), checker.LeaderChanges(run), float64(run.End.GapUs)/microseconds, float64(run.End.RecoveredUs)/microseconds)
+		len(run.Faults), checker.CountOverlappingFaults(run), checker.LeaderChanges(run),
+		float64(run.End.GapUs)/microseconds, float64(run.End.RecoveredUs)/microseconds)
 }
