@@ -1,9 +1,11 @@
 import { render } from "preact";
 import { currentAgentId, loadCurrentUser } from "./data/api";
 import { startStream, streamStarted } from "./data/stream";
+import { offersRoot } from "./shell/alerts";
 import { Frame } from "./shell/Frame";
 import { startHeartbeat } from "./shell/heartbeat";
 import { startNotifications } from "./shell/notifications";
+import { Offers } from "./shell/Offers";
 import { preloadScreens } from "./shell/preload";
 import { startShortcuts } from "./shell/shortcuts";
 import { setTheme, theme } from "./shell/theme";
@@ -26,6 +28,7 @@ if (user && root) {
   // Data requests wait for the stream. Rendering and preloading come after them, so that they do not delay the requests.
   await Promise.race([streamStarted, new Promise((done) => setTimeout(done, 200))]);
   render(<Frame />, root);
+  render(<Offers />, offersRoot);
   setTimeout(preloadScreens);
   // The invitation page sets this. It is the first time that an invited agent can be told their id.
   if (sessionStorage.getItem("rondo.welcome"))

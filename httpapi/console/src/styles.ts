@@ -28,3 +28,4 @@ import "./screens/myTurns/myTurns.css";
 import "uplot/dist/uPlot.min.css";
 import "./screens/rules/rules.css";
 import "./screens/wallboard/wallboard.css";
+import "./shell/forcedColors.css";

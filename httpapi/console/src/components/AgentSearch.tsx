@@ -1,7 +1,7 @@
 import { Fragment } from "preact";
 import { useState } from "preact/hooks";
 import type { Agent } from "../../client/rondo";
-import { agents } from "../data/directory";
+import { selectableAgents } from "../data/directory";
 import { matchesSearch } from "../data/search";
 import { t } from "../texts";
 import { StatusIcon } from "./Avatar";
@@ -23,7 +23,7 @@ const isAbsent = (agent: Agent) => Number(agent.presence.status !== "available")
 
 /** Returns the agents whose names match: the team's members first, and among them the available ones. */
 export const findAgents = (text: string, { except, team }: Omit<Props, "onSelect">) =>
-  [...agents.value.values()]
+  selectableAgents()
     .filter((agent) => agent.id !== except && matchesSearch(agent.name, text.trim()))
     .sort((a, b) => isOutside(a, team) - isOutside(b, team) || isAbsent(a) - isAbsent(b) || compareNames(a.name, b.name));
 

@@ -46,6 +46,7 @@ async function statusOnReturn({ id }: Agent): Promise<Status> {
 
 /** A labelled Away switch. It applies immediately, without saving. */
 export function AwaySetting({ agent }: { agent: Agent }) {
+  if (agent.suspended) return null;
   return (
     <InlineLabel class="small" name={t.setup.away}>
       <AwaySwitch agent={agent} />

@@ -1,3 +1,4 @@
+import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Contact } from "../../client/rondo";
 import { runAction } from "../data/actions";
@@ -56,8 +57,13 @@ interface Confirmation {
 }
 
 /** A button that asks before it runs an action. */
-export const ConfirmButton = ({ name, ...question }: Confirmation & { name: string }) => (
-  <Menu name={name} button={name}>
+export const ConfirmButton = ({
+  name,
+  button = name,
+  hotkey,
+  ...question
+}: Confirmation & { name: string; button?: ComponentChildren; hotkey?: string }) => (
+  <Menu name={name} button={button} hotkey={hotkey}>
     {(close) => <ConfirmPrompt {...question} onClose={close} />}
   </Menu>
 );

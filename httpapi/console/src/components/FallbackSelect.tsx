@@ -1,5 +1,5 @@
 import type { FallbackSettings } from "../../client/rondo";
-import { agents, teams } from "../data/directory";
+import { selectableAgents, teams } from "../data/directory";
 import { interpolate, t } from "../texts";
 import { Select } from "./formControls";
 import { compareNames } from "./ParticipantPicker";
@@ -17,7 +17,7 @@ function toFallbackStep(value: string): FallbackSettings {
 function fallbackOptions(team: string, current: string): Record<string, string> {
   const options: Record<string, string> = { wait: t.teams.fallback.wait, team_inbox: t.teams.fallback.team_inbox };
   if (current === "steps") options.steps = t.teams.fallback.steps;
-  for (const agent of [...agents.value.values()].sort((agent, two) => compareNames(agent.name, two.name)))
+  for (const agent of selectableAgents(toFallbackStep(current).agent).sort((agent, two) => compareNames(agent.name, two.name)))
     options[`agent:${agent.id}`] = interpolate(t.teams.fallback.agent, { agent: agent.name });
   for (const other of [...teams.value.values()].sort((team, two) => compareNames(team.name, two.name)))
     if (other.id !== team) options[`team:${other.id}`] = interpolate(t.teams.fallback.team, { team: other.name });

@@ -1,7 +1,8 @@
 import type { ComponentChildren } from "preact";
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { formatError } from "../data/draft";
 import { t } from "../texts";
+import { useModal } from "./useModal";
 
 interface Props {
   title: string;
@@ -15,12 +16,11 @@ interface Props {
 
 /** A modal form. It is open for as long as it is rendered. */
 export function FormDialog({ title, submitLabel, onSubmit, onClose, children }: Props) {
-  const dialog = useRef<HTMLDialogElement>(null);
+  const [opener] = useState(document.activeElement);
+  const dialog = useModal();
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>();
   useLayoutEffect(() => {
-    const opener = document.activeElement;
-    dialog.current?.showModal();
     return () => queueMicrotask(() => opener instanceof HTMLElement && opener.focus()); // removing a dialog does not return the focus
   }, []);
   const submit = async (event: Event) => {

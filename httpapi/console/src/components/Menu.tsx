@@ -1,12 +1,13 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useModal } from "./useModal";
 
 interface Props {
   class?: string;
   name: string;
   button: ComponentChildren;
   /** The keyboard shortcut that opens the menu. */
-  hotkey?: string;
+  hotkey?: string | undefined;
   /** Renders the content. `close` closes the menu. */
   children: (close: () => void) => ComponentChildren;
 }
@@ -30,11 +31,10 @@ function moveFocus(event: KeyboardEvent): void {
 /** A button that opens a popover. Escape or a click outside closes it. */
 export function Menu({ class: className = "button", name, button, hotkey, children }: Props) {
   const [open, setOpen] = useState(false);
-  const dialog = useRef<HTMLDialogElement>(null);
+  const dialog = useModal(open);
   const opener = useRef<HTMLButtonElement>(null);
   useLayoutEffect(() => {
     if (!open || !dialog.current || !opener.current) return;
-    dialog.current.showModal();
     const from = opener.current.getBoundingClientRect();
     const own = dialog.current.getBoundingClientRect();
     const left = document.dir === "rtl" ? from.right - own.width : from.left;

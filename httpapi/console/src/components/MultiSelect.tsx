@@ -25,7 +25,9 @@ export function MultiSelect({ name, options, selected, onSelect, empty = t.clust
       button={
         <>
           <span class="unseen">{name}: </span>
-          <span class="cut">{summary}</span>
+          <span class="cut" dir="auto">
+            {summary}
+          </span>
           <Icon name="down" />
         </>
       }

@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 import type { Participant } from "../../client/rondo";
-import { agentName, agents } from "../data/directory";
+import { agentName, agents, selectableAgents } from "../data/directory";
 import { groupName, groups } from "../data/groups";
 import { matchesSearch } from "../data/search";
 import { t } from "../texts";
@@ -42,7 +42,9 @@ export function ParticipantPicker({ name, selected, onSelect, agentsOnly = false
       button={
         <>
           {button ? <Icon name="plus" /> : <span class="unseen">{name}: </span>}
-          <span class="cut">{button ?? (summary || empty)}</span>
+          <span class="cut" dir="auto">
+            {button ?? (summary || empty)}
+          </span>
           {!button && <Icon name="down" />}
         </>
       }
@@ -70,7 +72,9 @@ function ParticipantOptions({
 }: Required<Pick<Props, "name" | "selected" | "onSelect" | "agentsOnly">>) {
   const [text, setText] = useState("");
   const search = text.trim();
-  const people = [...agents.value.values()].filter((agent) => agent.kind !== "bot").map((agent) => ({ agent: agent.id, group: null }));
+  const people = selectableAgents(...selected.map(({ agent }) => agent))
+    .filter((agent) => agent.kind !== "bot")
+    .map((agent) => ({ agent: agent.id, group: null }));
   const all: Participant[] = [...(agentsOnly ? [] : [...groups.value.keys()].map((group) => ({ agent: null, group }))), ...people];
   const found = all
     .filter((participant) => matchesSearch(participantName(participant), search))

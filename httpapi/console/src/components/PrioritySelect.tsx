@@ -1,4 +1,4 @@
-import { priorityOptions } from "../screens/timeline/priority";
+import { allLevels, priorityOptions } from "../screens/timeline/priority";
 
 interface Props {
   /** null if none is chosen yet. */
@@ -12,7 +12,7 @@ interface Props {
 export function PrioritySelect({ value, onChange, min = 0, name }: Props) {
   return (
     <select aria-label={name} value={String(value)} onChange={(event) => onChange(Number(event.currentTarget.value))}>
-      {priorityOptions()
+      {priorityOptions(...allLevels)
         .filter(([priority]) => Number(priority) >= min)
         .map(([priority, label]) => (
           <option key={priority} value={priority}>

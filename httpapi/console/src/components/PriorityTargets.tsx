@@ -1,5 +1,5 @@
 import type { ServiceLevel } from "../../client/rondo";
-import { priorityLabel } from "../screens/timeline/priority";
+import { allLevels, namedLevels, priorityLabel } from "../screens/timeline/priority";
 import { interpolate, t } from "../texts";
 import { DurationField } from "./DurationField";
 import { InlineLabel, SettingButtonRow } from "./formControls";
@@ -17,7 +17,7 @@ interface Props {
 export function PriorityTargets({ level, onChange, fieldErrors }: Props) {
   // During a rolling upgrade, an older node may respond without the list.
   const entries = level.by_priority ?? [];
-  const unused = [9, 8, 7, 6, 5, 4, 3, 2, 1].find((priority) => !entries.some((entry) => entry.priority === priority));
+  const unused = [...namedLevels, ...allLevels].find((priority) => priority > 0 && !entries.some((entry) => entry.priority === priority));
   const change = (at: number, part: Partial<Entry>) =>
     onChange(entries.map((entry, index) => (index === at ? { ...entry, ...part } : entry)));
   const fieldError = Object.entries(fieldErrors).find(([pointer]) => pointer.startsWith("/service_level/by_priority"))?.[1];

@@ -1,8 +1,8 @@
 import type { ComponentChildren } from "preact";
 import type { LiveFigures } from "../../client/rondo";
 import { conversationsUrl } from "../data/conversationFilter";
-import { overdueUrl, waitingUrl } from "../data/overview";
-import { routeUrl, routeUrlWithParams } from "../shell/route";
+import { availableAgentsUrl, overdueUrl, waitingUrl } from "../data/overview";
+import { routeUrl } from "../shell/route";
 import { findScreen } from "../shell/screens";
 import { t } from "../texts";
 import { formatGoal, ServiceLevelValue } from "./ServiceLevel";
@@ -39,10 +39,7 @@ export const AvailableAgentsLink = ({
   team?: string | undefined;
   highlighted?: boolean;
 }) => (
-  <a
-    class={highlighted ? "count late" : "count"}
-    href={routeUrlWithParams("people", { team, status: metrics.available ? "available" : undefined })}
-  >
+  <a class={highlighted ? "count late" : "count"} href={availableAgentsUrl(metrics, team)}>
     {t.overview.openOf(metrics.available, metrics.members)}
   </a>
 );

@@ -11,6 +11,8 @@ interface ActionFeedback<N extends CallName> {
   successMessage?: string | ((response: Calls[N]["answer"]) => string | { unchanged: string });
   /** Undoes the change. It must be conditional on the response, so that it cannot overwrite a later change. */
   undo?: (response: Calls[N]["answer"]) => void;
+  /** Called after the success message is shown. */
+  onSuccess?: (response: Calls[N]["answer"]) => void;
   /** The expected revision. The write is rejected if the resource has changed since. */
   seenRevision?: number;
 }
@@ -45,6 +47,7 @@ export async function runAction<N extends CallName>(name: N, args: Given<N>, fee
   if (!text) return true;
   if (typeof text !== "string") showToast(text.unchanged);
   else showToast(text, undo && response !== undefined ? { name: t.actions.undo, run: () => undo(response) } : undefined, request);
+  if (response !== undefined) feedback.onSuccess?.(response);
   return true;
 }
 

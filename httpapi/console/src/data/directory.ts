@@ -140,6 +140,10 @@ export const inboxes = indexById<Inbox>(allInboxes, (row) => row.id);
 /** Rotations by team. */
 export const rings = computed(() => rotationCache.rows.value ?? new Map<string, Rotation>());
 
+/** The agents that a picker offers. A suspended agent is listed only while selected, so that they can be removed. */
+export const selectableAgents = (...selected: Array<string | null | undefined>) =>
+  [...agents.value.values()].filter((agent) => !agent.suspended || selected.includes(agent.id));
+
 /** Whether the directory has loaded, and the error if loading failed. */
 export const directoryStatus = computed(() => {
   const caches = [agentCache, rotationCache].map(({ rows }) => ({ value: rows.value, error: cacheError.value }));

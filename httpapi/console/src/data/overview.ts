@@ -1,5 +1,6 @@
 import { useEffect, useMemo } from "preact/hooks";
-import type { OverviewReport } from "../../client/rondo";
+import type { LiveFigures, OverviewReport } from "../../client/rondo";
+import { routeUrlWithParams } from "../shell/route";
 import { api } from "./api";
 import { minuteTick } from "./clock";
 import { type ConversationFilter, conversationsUrl } from "./conversationFilter";
@@ -33,3 +34,10 @@ export const waitingStates = ["waiting", "offered", "held", "manual"] as const;
 
 export const waitingUrl = (filter: ConversationFilter) => conversationsUrl({ ...filter, status: "open", state: waitingStates.join() });
 export const overdueUrl = (filter: ConversationFilter) => conversationsUrl({ ...filter, status: "open,snoozed", sla: "breached" });
+
+/** The team filter that matches the members of all teams, who are the agents that the overview counts. */
+export const anyTeam = "*";
+
+/** Builds the URL of the available members or, if there are none, of all members. */
+export const availableAgentsUrl = ({ available }: LiveFigures, team = anyTeam) =>
+  routeUrlWithParams("people", { team, status: available ? "available" : undefined });

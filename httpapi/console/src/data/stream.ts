@@ -64,9 +64,8 @@ export function subscribeToEvents(listener: (event: Event) => void, onReset: () 
   };
 }
 
-let ownsStream = false;
 /** Whether this tab reads the stream for all tabs. */
-export const isStreamOwner = () => ownsStream;
+let ownsStream = false;
 
 let markStarted: () => void = () => {};
 /** Resolves when the stream has started. Data loaded after that misses no updates. */

@@ -6,7 +6,6 @@ import { directoryStatus } from "../data/directory";
 import { canAdminister } from "../data/roles";
 import { interpolate, t } from "../texts";
 import { Navigation } from "./Navigation";
-import { Offers } from "./Offers";
 import { route } from "./route";
 import { ShortcutSheet } from "./ShortcutSheet";
 import { StatusBanner } from "./StatusBanner";
@@ -36,7 +35,6 @@ export function Frame() {
       <StatusBanner />
       <Navigation current={screen} skip={() => main.current?.focus()} />
       <main ref={main} tabIndex={-1}>
-        <Offers />
         <WrapUpBar />
         <ErrorBoundary>
           <ActiveScreen screen={screen} rest={rest} />

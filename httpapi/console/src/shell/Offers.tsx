@@ -1,6 +1,6 @@
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Offer } from "../../client/rondo";
 import { Interpolate } from "../components/Interpolate";
-import { Menu } from "../components/Menu";
 import { runAction } from "../data/actions";
 import { myOffers } from "../data/attention";
 import { clusterNow, secondTick } from "../data/clock";
@@ -8,15 +8,13 @@ import { conversationsUrl } from "../data/conversationFilter";
 import { customerName } from "../data/customers";
 import { agentName, rings, teamName } from "../data/directory";
 import { interpolate, t } from "../texts";
+import { announce } from "./alerts";
 
-/** The current agent's open offers. They float above every screen. */
+/** The current agent's open offers. They float above every screen and dialog. */
 export function Offers() {
   const offers = myOffers.value;
   return (
     <div class="offers">
-      <p class="unseen" role="status">
-        {offers.length > 0 && t.frame.offerWaits}
-      </p>
       {offers.map((offer) => (
         <OfferCard key={offer.id} offer={offer} />
       ))}
@@ -29,11 +27,16 @@ function OfferCard({ offer }: { offer: Offer }) {
   const path = { id: offer.id };
   const customer = customerName(offer.conversation);
   const after = rings.value.get(offer.team ?? "")?.next.find((agent) => agent !== offer.agent);
+  const [declining, setDeclining] = useState(false);
+  useEffect(() => announce(t.frame.offerWaits), []);
   const accept = async () => {
     const done = await runAction("POST /v1/offers/{id}/accept", { path, body: {} } as never, {
       successMessage: interpolate(t.actions.yours, { customer }),
     });
-    if (done && offer.conversation) location.hash = conversationsUrl({ assignee: "me" }, offer.conversation);
+    // Leaving the screen would discard an open form, or stop a bulk action.
+    if (!done || !offer.conversation || document.querySelector("dialog[open]:not(.menu)")) return;
+    document.querySelector<HTMLDialogElement>("dialog[open]")?.close();
+    location.hash = conversationsUrl({ assignee: "me" }, offer.conversation);
   };
   const decline = (reason: string) =>
     void runAction("POST /v1/offers/{id}/decline", { path, body: { reason } }, { successMessage: t.inbox.declined });
@@ -51,31 +54,26 @@ function OfferCard({ offer }: { offer: Offer }) {
       <button type="button" class="button main" data-key="a" onClick={accept}>
         {t.inbox.accept} <kbd>A</kbd>
       </button>
-      <Menu
-        name={t.inbox.decline}
-        hotkey="d"
-        button={
-          <>
-            {t.inbox.decline} <kbd>D</kbd>
-          </>
-        }
-      >
-        {(close) =>
-          Object.entries(t.inbox.reasons).map(([reason, text]) => (
-            <button
-              key={reason}
-              type="button"
-              onClick={() => {
-                close();
-                decline(reason);
-              }}
-            >
-              {text}
-            </button>
-          ))
-        }
-      </Menu>
+      <button type="button" class="button" data-key="d" aria-expanded={declining} onClick={() => setDeclining(!declining)}>
+        {t.inbox.decline} <kbd>D</kbd>
+      </button>
+      {declining && <DeclineReasons onSelect={decline} />}
     </section>
+  );
+}
+
+/** The reasons are part of the card, because a menu would make the other offers inert. */
+function DeclineReasons({ onSelect }: { onSelect: (reason: string) => void }) {
+  const group = useRef<HTMLFieldSetElement>(null);
+  useLayoutEffect(() => group.current?.querySelector("button")?.focus(), []);
+  return (
+    <fieldset ref={group} class="decline-reasons" aria-label={t.userMenu.reason}>
+      {Object.entries(t.inbox.reasons).map(([reason, text]) => (
+        <button key={reason} type="button" class="button" onClick={() => onSelect(reason)}>
+          {text}
+        </button>
+      ))}
+    </fieldset>
   );
 }
 

@@ -1,5 +1,5 @@
-import { useLayoutEffect, useRef } from "preact/hooks";
 import { Icon } from "../components/Icon";
+import { useModal } from "../components/useModal";
 import { teams } from "../data/directory";
 import { canUndoDecision } from "../data/undo";
 import { t } from "../texts";
@@ -62,8 +62,7 @@ function shortcutGroups(): Array<[string, Array<[keys: string, action: string]>]
 export const ShortcutSheet = () => (shortcutSheetOpen.value ? <ShortcutDialog /> : null);
 
 function ShortcutDialog() {
-  const dialog = useRef<HTMLDialogElement>(null);
-  useLayoutEffect(() => dialog.current?.showModal(), []);
+  const dialog = useModal();
   const onClose = () => {
     shortcutSheetOpen.value = false;
   };

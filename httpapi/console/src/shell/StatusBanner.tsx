@@ -9,6 +9,7 @@ import { nodeStalled } from "../data/stall";
 import { streamState } from "../data/stream";
 import { interpolate, t } from "../texts";
 import { formatDuration } from "../texts/times";
+import { announce } from "./alerts";
 import { showToast } from "./toast";
 
 /** The delay before the banner appears. It is checked every second, so the banner is up within two. */
@@ -31,10 +32,16 @@ export function StatusBanner() {
   const warning = shown
     ? interpolate(text, { time: formatDuration(Date.now() - since) })
     : stale && <p class="delayed">{t.errors.stale}</p>;
+  // The banner counts seconds, so it is no live region. Each change of state is announced once instead.
+  const state = [sessionEnded.value && t.errors.sessionEnded, shown && t.workspace.interrupted, stale && t.errors.stale].find(Boolean);
+  useEffect(() => {
+    if (state) announce(state);
+  }, [state]);
+  useEffect(() => (shown ? () => announce(t.workspace.reconnected) : undefined), [shown]);
   return (
-    <div id="banner" role="status">
+    <section id="banner" aria-label={t.workspace.warnings}>
       {sessionEnded.value ? <SessionEndedBanner /> : warning || <PausedBanner />}
-    </div>
+    </section>
   );
 }
 

@@ -3,21 +3,30 @@ import { Avatar, StatusIcon } from "../components/Avatar";
 import { Icon } from "../components/Icon";
 import { Menu } from "../components/Menu";
 import { currentAgentId, currentUser, liveNode, signOut } from "../data/api";
-import { agentName, agents } from "../data/directory";
+import { agentName, agents, selectableAgents } from "../data/directory";
+import { formatError } from "../data/errors";
 import { canAdminister } from "../data/roles";
 import { matchesSearch } from "../data/search";
 import { viewAs } from "../data/viewAs";
 import { interpolate, languages, setLanguage, t } from "../texts";
 import { MenuChoice } from "./MenuChoice";
 import { route, routeUrl } from "./route";
+import { SignOutDialog, staysAvailable } from "./SignOutDialog";
 import { findScreen, isSetting, type NavEntry, navigationEntries, phoneNavItemCount } from "./screens";
 import { openShortcutSheet } from "./shortcuts";
 import { setTheme, theme, themes } from "./theme";
+import { showToast } from "./toast";
 
 /** The user menu: account and display settings. */
 export function UserMenu() {
   const agent = agents.value.get(currentAgentId());
   const name = agent?.name ?? currentUser.value?.name ?? t.shell.selectAgent;
+  const [signingOut, setSigningOut] = useState(false);
+  const startSignOut = (closeMenu: () => void) => {
+    closeMenu();
+    if (agent && staysAvailable(agent)) setSigningOut(true);
+    else void signOut().catch((error) => showToast(formatError(error)));
+  };
   return (
     <div class="me">
       <Menu
@@ -26,7 +35,9 @@ export function UserMenu() {
         button={
           <>
             {agent ? <Avatar agent={agent.id} /> : <Icon name="people" />}
-            <span class="cut grow start roomy">{name}</span>
+            <span class="cut grow start roomy" dir="auto">
+              {name}
+            </span>
             <Icon name="more" />
             <span class="phone">{t.shell.more}</span>
           </>
@@ -43,7 +54,7 @@ export function UserMenu() {
               </button>
             )}
             {currentUser.value?.controlled ? (
-              <button type="button" onClick={signOut}>
+              <button type="button" onClick={() => startSignOut(close)}>
                 <Icon name="out" />
                 {t.shell.signOut}
               </button>
@@ -99,6 +110,7 @@ export function UserMenu() {
           </>
         )}
       </Menu>
+      {signingOut && <SignOutDialog onClose={() => setSigningOut(false)} />}
     </div>
   );
 }
@@ -136,7 +148,9 @@ function OverflowNavigation({ onClose }: { onClose: () => void }) {
 /** The "View as" selector, shown while access control is off. */
 function ViewAsPicker() {
   const [text, setText] = useState("");
-  const found = [...agents.value.values()].filter((agent) => matchesSearch(agent.name, text)).slice(0, 50);
+  const found = selectableAgents()
+    .filter((agent) => matchesSearch(agent.name, text))
+    .slice(0, 50);
   return (
     <>
       <p class="small dim">{t.shell.viewAs}</p>
@@ -156,7 +170,9 @@ function ViewAsPicker() {
         {found.map((agent) => (
           <button key={agent.id} type="button" aria-pressed={agent.id === currentAgentId()} onClick={() => viewAs(agent.id)}>
             <StatusIcon status={agent.presence.status} />
-            <span class="cut">{agentName(agent.id)}</span>
+            <span class="cut" dir="auto">
+              {agentName(agent.id)}
+            </span>
           </button>
         ))}
       </div>

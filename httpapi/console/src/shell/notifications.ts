@@ -1,12 +1,13 @@
 import { signal } from "@preact/signals";
 import { currentAgentId } from "../data/api";
+import { baseUrl } from "../data/baseUrl";
 import { loadCustomerName } from "../data/customers";
-import { isStreamOwner, subscribeToEvents } from "../data/stream";
+import { subscribeToEvents } from "../data/stream";
 import { interpolate, t } from "../texts";
+import { announce } from "./alerts";
 import { routeUrl } from "./route";
 
-// Sounds and browser notifications, both off by default. Only the tab that reads the event stream plays the
-// sound.
+// Sounds and browser notifications are off by default. All tabs share the preferences, and one tab alerts for each event.
 
 const storageKey = "rondo.notices";
 
@@ -15,14 +16,20 @@ interface NotificationPreferences {
   popup: boolean;
 }
 
-export const notificationPreferences = signal<NotificationPreferences>({
+const readPreferences = (): NotificationPreferences => ({
   sound: false,
   popup: false,
   ...JSON.parse(localStorage.getItem(storageKey) ?? "{}"),
 });
 
+export const notificationPreferences = signal(readPreferences());
+
+addEventListener("storage", ({ key }) => {
+  if (key === storageKey) notificationPreferences.value = readPreferences();
+});
+
 export async function setNotificationPreferences(change: Partial<NotificationPreferences>): Promise<void> {
-  const preferred = { ...notificationPreferences.value, ...change };
+  const preferred = { ...readPreferences(), ...change };
   if (change.popup) preferred.popup = (await Notification.requestPermission()) === "granted";
   notificationPreferences.value = preferred;
   localStorage.setItem(storageKey, JSON.stringify(preferred));
@@ -42,10 +49,14 @@ function beep(): void {
   });
 }
 
+async function describeNotice(kind: string, conversation: string | null): Promise<string> {
+  const text = interpolate(t.notice[kind] ?? kind, { by: "" });
+  return conversation ? `${await loadCustomerName(conversation)}: ${text}` : text;
+}
+
 /** Shows a browser notification. Clicking it opens the conversation. */
 async function showBrowserNotification(kind: string, conversation: string | null): Promise<void> {
-  const text = interpolate(t.notice[kind] ?? kind, { by: "" });
-  const body = conversation ? `${await loadCustomerName(conversation)}: ${text}` : text;
+  const body = await describeNotice(kind, conversation);
   const shown = new Notification("Rondo", { body, tag: conversation ?? kind });
   shown.onclick = () => {
     focus();
@@ -53,13 +64,37 @@ async function showBrowserNotification(kind: string, conversation: string | null
   };
 }
 
+const sleep = (ms: number) => new Promise((done) => setTimeout(done, ms));
+
+/** A hidden tab's timers can be a minute late. */
+const claimMs = 90_000;
+
+/**
+ * Runs `alert` in one tab. The focused tab goes first, because it needs no pop-up. Tabs that the user has never touched go
+ * last, because browsers mute them.
+ */
+async function alertInOneTab(eventId: string, alert: () => void): Promise<void> {
+  if (!navigator.locks) return alert(); // locks need HTTPS or localhost
+  if (!document.hasFocus()) await sleep(navigator.userActivation?.hasBeenActive ? 200 : 1500);
+  await navigator.locks.request(`rondo:alert:${baseUrl}:${currentAgentId()}:${eventId}`, { ifAvailable: true }, async (lock) => {
+    if (!lock) return;
+    alert();
+    await sleep(claimMs);
+  });
+}
+
 export function startNotifications(): void {
   subscribeToEvents(
-    ({ data }) => {
+    ({ id, data }) => {
       const notice = data.notices.find((notice) => notice.agent === currentAgentId() && notice.channels.includes("stream"));
-      if (!notice || !currentAgentId() || !isStreamOwner()) return;
-      if (notificationPreferences.value.sound) beep();
-      if (notificationPreferences.value.popup && document.hidden) void showBrowserNotification(notice.kind, data.conversation);
+      if (!notice || !currentAgentId()) return;
+      if (notice.kind !== "offered") void describeNotice(notice.kind, data.conversation).then(announce); // an offer announces itself
+      const { sound, popup } = readPreferences();
+      if (!sound && !popup) return;
+      void alertInOneTab(id, () => {
+        if (sound) beep();
+        if (popup && (document.hidden || !document.hasFocus())) void showBrowserNotification(notice.kind, data.conversation);
+      });
     },
     () => {},
   );

@@ -464,7 +464,7 @@ export const de: Texts = {
     days: ["Mo", "Di", "Mi", "Do", "Fr", "Sa", "So"],
     units: ["s", "min", "h", "T"],
     asTable: "Werte als Tabelle anzeigen",
-    now: "Derzeit nicht zugewiesen",
+    now: "Warten derzeit",
   },
 
   agentActivity: {
@@ -483,6 +483,7 @@ export const de: Texts = {
     somebody: "Jemand",
     nobody: "Keine Auswahl",
     save: "Speichern",
+    create: "Erstellen",
     discard: "Verwerfen",
     saved: "Die Änderungen wurden gespeichert und gelten ab der nächsten Konversation.",
     unsaved: "Nicht gespeicherte Änderungen",
@@ -517,7 +518,7 @@ export const de: Texts = {
     description: "Legen Sie fest, welche Agenten sich Konversationen teilen und wie diese zugewiesen werden.",
     name: "Teamname",
     create: "Team erstellen",
-    none: "Es gibt noch keine Teams. Geben Sie einen Namen ein, um Ihr erstes Team zu erstellen.",
+    none: "Es gibt noch keine Teams. Erstellen Sie eines, um Konversationen auf Agenten zu verteilen.",
     notFound: "Dieses Team existiert nicht mehr.",
     readOnly: "Nur die Teamleitung kann dieses Team bearbeiten.",
     members: "Mitglieder verwalten",
@@ -697,8 +698,9 @@ export const de: Texts = {
 
   agents: {
     title: "Agenten",
-    available: (free, all) => `${free} von ${all} verfügbar`,
-    none: "Es gibt noch keine Agenten. Geben Sie einen Namen ein, um den ersten Agenten hinzuzufügen.",
+    available: (free, all) => `${free} von ${all} Teammitgliedern verfügbar`,
+    anyTeam: "Beliebiges Team",
+    none: "Es gibt noch keine Agenten. Erstellen oder importieren Sie die ersten Agenten.",
     notFound: "Dieser Agent oder diese Gruppe existiert nicht mehr.",
     readOnly: "Nur Administratoren können Agenten bearbeiten.",
     name: "Name des Agenten",

@@ -442,7 +442,7 @@ export const en = {
     days: ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"],
     units: ["s", "min", "h", "d"],
     asTable: "Show the values as a table",
-    now: "Currently unassigned",
+    now: "Waiting now",
   },
 
   agentActivity: {
@@ -462,6 +462,7 @@ export const en = {
     somebody: "Someone",
     nobody: "None",
     save: "Save",
+    create: "Create",
     discard: "Discard",
     saved: "Changes saved. They apply from the next conversation.",
     unsaved: "Unsaved changes",
@@ -497,7 +498,7 @@ export const en = {
     description: "Choose which agents share conversations and how they are assigned.",
     name: "Team name",
     create: "Create team",
-    none: "No teams yet. Enter a name to create your first team.",
+    none: "No teams yet. Create one to share conversations among agents.",
     notFound: "This team no longer exists.",
     readOnly: "Only supervisors can edit this team.",
     members: "Manage members",
@@ -708,8 +709,9 @@ export const en = {
 
   agents: {
     title: "Agents",
-    available: (free: number, all: number) => `${free} of ${all} available`,
-    none: "No agents yet. Enter a name to add your first agent.",
+    available: (free: number, all: number) => `${free} of ${all} team members available`,
+    anyTeam: "Any team",
+    none: "No agents yet. Create or import your first agents.",
     notFound: "This agent or group no longer exists.",
     readOnly: "Only admins can edit agents.",
     name: "Agent name",

@@ -11,6 +11,8 @@ export const leads: typeof english = {
     shortened: "Einige Antworten haben ein Limit überschritten und wurden gekürzt.",
     omitted: "Spätere Einsendungen, die nicht mehr gespeichert sind: {n}",
   },
+  closeQuestion: "Ein geschlossener Lead kann nicht wieder geöffnet werden.",
+  closeAnswer: "Lead schließen",
   junk: "Spam",
   junkQuestion:
     "Der Lead wird geschlossen und in der Rotation nicht angerechnet, sodass der Agent einmal Vorrang hat. Das ist 30 Tage lang möglich.",

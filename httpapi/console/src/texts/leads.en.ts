@@ -11,6 +11,8 @@ export const leads = {
     shortened: "Some answers exceeded a limit and were shortened.",
     omitted: "Later submissions that are no longer kept: {n}",
   },
+  closeQuestion: "A closed lead cannot be reopened.",
+  closeAnswer: "Close lead",
   junk: "Junk",
   junkQuestion: "This closes the lead and refunds its turn, so the agent goes first once. Turns can be refunded for 30 days.",
   junkAnswer: "Close and refund",

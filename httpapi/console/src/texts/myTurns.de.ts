@@ -58,6 +58,12 @@ function explain({ share, rounded }: OwnTurnsReport) {
 export const myTurns: typeof english = {
   number,
   explain,
+  headline: (difference) => {
+    if (difference === 0) return "Sie haben Ihren Sollanteil erhalten.";
+    const turns = Math.abs(difference) === 1 ? "1 Zuweisung" : `${number(Math.abs(difference))} Zuweisungen`;
+    return `Sie haben ${turns} ${difference > 0 ? "mehr" : "weniger"} als Ihren Sollanteil erhalten.`;
+  },
+  calculation: "So ergibt sich das",
   otherCauses: "Weitere Gründe",
   notAnAgent: "Nur Agenten erhalten Zuweisungen. Melden Sie sich als Agent an, oder wählen Sie einen Agenten im Benutzermenü.",
   turnedOff:

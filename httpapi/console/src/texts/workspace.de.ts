@@ -17,6 +17,18 @@ export const workspace: typeof english = {
   findTarget: "Teams und Agenten suchen",
   snooze: { monday: "Nächsten Montag um 9:00 Uhr", other: "Anderer Zeitpunkt" },
 
+  moreViews: "Weitere Ansichten",
+  showing: "{customer} wird angezeigt",
+  undoAll: (n) => `Alle ${n} rückgängig machen`,
+  reopenedSome: (n, all) => `${n} von ${all} Konversationen wieder geöffnet.`,
+  warnings: "Warnungen",
+  interrupted: "Rondo ist nicht erreichbar. Die Verbindung wird automatisch wiederhergestellt.",
+  reconnected: "Rondo ist wieder erreichbar.",
+  signOut: {
+    warning: "Solange Sie verfügbar sind, erhalten Sie auch nach dem Abmelden neue Konversationen.",
+    unavailable: "Meinen Status auf „Nicht verfügbar“ setzen",
+  },
+
   myStatus: "Ihr Status",
   saveAbsence: "Grund und Dauer speichern",
   wrapUp: "Nachbearbeitung",
@@ -30,6 +42,7 @@ export const workspace: typeof english = {
 
   keys: {
     enabled: "Kürzel mit einzelnen Tasten verwenden",
+    typing: "Sie tippen außerhalb eines Textfelds. Die Tastenkürzel sind so lange pausiert.",
     everywhere: "Auf jeder Seite",
     inList: "In der Liste",
     inConversation: "In einer Konversation",

@@ -17,6 +17,18 @@ export const workspace = {
   findTarget: "Search teams and agents",
   snooze: { monday: "Next Monday at 9:00", other: "Another time" },
 
+  moreViews: "More views",
+  showing: "Showing {customer}",
+  undoAll: (n: number) => `Undo all ${n}`,
+  reopenedSome: (n: number, all: number) => `${n} of ${all} conversations reopened.`,
+  warnings: "Warnings",
+  interrupted: "Rondo cannot be reached. Retrying automatically.",
+  reconnected: "Rondo can be reached again.",
+  signOut: {
+    warning: "While you are Available, you get new conversations even after you sign out.",
+    unavailable: "Set my status to Unavailable",
+  },
+
   myStatus: "Your status",
   saveAbsence: "Save reason and duration",
   wrapUp: "Wrap-up",
@@ -30,6 +42,7 @@ export const workspace = {
 
   keys: {
     enabled: "Use single-key shortcuts",
+    typing: "You are typing outside a text field. Shortcuts are paused until you stop.",
     everywhere: "On every screen",
     inList: "In the list",
     inConversation: "In a conversation",

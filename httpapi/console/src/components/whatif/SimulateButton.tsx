@@ -1,9 +1,10 @@
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import type { Calls } from "../../../client/rondo";
 import { api, hasPermission } from "../../data/api";
 import { useJob } from "../../data/job";
 import type { RequestDescription } from "../../data/requestDescription";
 import { t } from "../../texts";
+import { useModal } from "../useModal";
 import { JobStatus } from "./JobStatus";
 import { SimulationComparison } from "./SimulationComparison";
 
@@ -36,8 +37,7 @@ export function SimulateButton({ changes, team }: { changes: () => SimulatedChan
 }
 
 function SimulationDialog({ request, onClose }: { request: SimulationRequest; onClose: () => void }) {
-  const dialog = useRef<HTMLDialogElement>(null);
-  useEffect(() => dialog.current?.showModal(), []);
+  const dialog = useModal();
   const job = useJob((signal) => api.call("POST /v1/simulations", { body: request }, { signal }), [request]);
   return (
     <dialog ref={dialog} class={job.result ? "what-if done" : "what-if"} aria-labelledby="what-if-title" onClose={onClose}>

@@ -70,8 +70,8 @@ export function AgentSettings({ agent }: { agent: Agent }) {
       </header>
       <div class="form">
         <div>
-          {canManage(agent) && <StatusControls agent={agent} />}
-          {canManage(agent) && <TimeOff agent={agent} />}
+          {canManage(agent) && !agent.suspended && <StatusControls agent={agent} />}
+          {canManage(agent) && !agent.suspended && <TimeOff agent={agent} />}
           <AgentTabs agent={agent} draft={draft} />
           <SaveBar draft={draft} names={{ ...t.agents.fields, skill_levels: t.accounts.levels }} formatValue={formatFieldValue} />
         </div>

@@ -8,6 +8,7 @@ import { useVirtualWindow } from "../../components/useVirtualWindow";
 import { SortHeader } from "../../components/VirtualTable";
 import { agentLoadUrl } from "../../data/conversationFilter";
 import { rings, teamName, teams } from "../../data/directory";
+import { anyTeam } from "../../data/overview";
 import { canSupervise } from "../../data/roles";
 import { matchesSearch } from "../../data/search";
 import { type RouteParams, routeParams, routeUrl, routeUrlWithParams } from "../../shell/route";
@@ -18,18 +19,21 @@ import { languageName, PresenceLabel } from "./agentLabels";
 const virtualizeThreshold = 60;
 const rowHeight = 44; // must match the row height in agents.css
 
-const statuses = ["available", "in_break", "away", "unavailable"];
+const statuses = ["available", "in_break", "away", "unavailable", "suspended"];
+
+const statusOf = (agent: Agent) => (agent.suspended ? "suspended" : agent.presence.status);
+const teamsOf = (agent: Agent) => (agent.teams.length ? [anyTeam, ...agent.teams] : []);
 
 /** Sort keys by column. The agents arrive sorted by name, which also breaks ties. */
 const sortKeys: Record<string, (agent: Agent) => number> = {
-  status: (agent) => statuses.indexOf(agent.presence.status),
+  status: (agent) => statuses.indexOf(statusOf(agent)),
   open: (agent) => agent.open,
 };
 
 /** Applies the filter and sort order in the URL. */
 function filterAndSortAgents(all: Agent[], { team, status, sort = "name" }: RouteParams): Agent[] {
   const allows = (list: string | undefined, values: string[]) => !list || list.split(",").some((item) => values.includes(item));
-  const found = all.filter((agent) => allows(team, agent.teams) && allows(status, [agent.presence.status]));
+  const found = all.filter((agent) => allows(team, teamsOf(agent)) && allows(status, [statusOf(agent)]));
   const key = sortKeys[sort.replace("-", "")];
   const sign = sort.startsWith("-") ? -1 : 1;
   if (key) return found.sort((a, b) => sign * (key(a) - key(b)));
@@ -59,13 +63,13 @@ export function AgentTable({ all }: { all: Agent[] }) {
           name={t.lists.filter.team}
           value={routeParams.value.team}
           onChange={(team) => updateParams({ team })}
-          options={() => toSortedOptions(teams.value)}
+          options={() => [[anyTeam, t.agents.anyTeam], ...toSortedOptions(teams.value)]}
         />
         <FilterMenu
           name={t.agents.status}
           value={routeParams.value.status}
           onChange={(status) => updateParams({ status })}
-          options={() => statuses.map((status) => [status, t.status[status] ?? status])}
+          options={() => statuses.map((status) => [status, t.status[status] ?? t.agents.fields.suspended])}
         />
         {found.length < all.length && <span class="soft">{t.setup.people(found.length)}</span>}
       </fieldset>
@@ -103,7 +107,7 @@ function AgentRow({ agent, at: position }: { agent: Agent; at: number }) {
       <td>
         <a class="row" href={routeUrl("people", agent.id)}>
           <Avatar agent={agent.id} next={agent.teams.some((team) => rings.value.get(team)?.next[0] === agent.id)} />
-          <b>{agent.name}</b>
+          <b dir="auto">{agent.name}</b>
         </a>
       </td>
       <td>
@@ -118,7 +122,7 @@ function AgentRow({ agent, at: position }: { agent: Agent; at: number }) {
       <td class="roomy wide-only soft">{agent.languages.map(languageName).join(", ")}</td>
       {canSupervise() && (
         <td>
-          <span class="row away-cell">
+          <span class="row away-cell" hidden={agent.suspended}>
             <a
               class="button plain roomy"
               href={`${routeUrl("people", agent.id)}?timeOff=new`}

@@ -1,4 +1,4 @@
-import { CreateForm } from "../../components/CreateForm";
+import { CreateButton } from "../../components/CreateButton";
 import { lazyScreen } from "../../components/lazyScreen";
 import { NotFound } from "../../components/NotFound";
 import { compareNames } from "../../components/ParticipantPicker";
@@ -6,8 +6,9 @@ import { api } from "../../data/api";
 import { createWithUniqueId } from "../../data/createResource";
 import { agentName, agents } from "../../data/directory";
 import { groups } from "../../data/groups";
+import { availableAgentsUrl, useOverview } from "../../data/overview";
 import { canAdminister } from "../../data/roles";
-import { routeUrl, routeUrlWithParams } from "../../shell/route";
+import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
 import { AgentTable } from "./AgentTable";
 import { GroupSettings } from "./GroupSettings";
@@ -40,26 +41,34 @@ export function AgentsScreen({ rest: [id, second] }: { rest: string[] }) {
   if (id && group === undefined) return <DeletedAgentPage key={id} id={id} />;
   if (id) return <NotFound key={group ?? id} backLink={["people", t.agents.title]} text={t.agents.notFound} />;
   const all = [...agents.value.values()].sort((a, b) => compareNames(a.name, b.name));
-  const free = all.filter((agent) => agent.presence.status === "available").length;
   return (
     <>
       <header class="head">
         <h1>{t.agents.title}</h1>
-        {all.length > 0 && (
-          <a class="link soft" href={routeUrlWithParams("people", { status: "available" })}>
-            {t.agents.available(free, all.length)}
-          </a>
-        )}
+        <Availability />
         {canAdminister() && (
-          <a class="button end" href={routeUrl("import", "agents")}>
-            {t.imports.open.agents}
-          </a>
+          <div class="row wrap end">
+            <a class="button" href={routeUrl("import", "agents")}>
+              {t.imports.open.agents}
+            </a>
+            <NewAgentForm />
+          </div>
         )}
       </header>
-      {canAdminister() && <NewAgentForm />}
       {all.length > 0 ? <AgentTable all={all} /> : <p class="soft">{t.agents.none}</p>}
       <GroupList />
     </>
+  );
+}
+
+/** The figure comes from the overview, so that both screens agree. */
+function Availability() {
+  const figures = useOverview().value?.all;
+  if (!figures?.members) return null;
+  return (
+    <a class="link soft" href={availableAgentsUrl(figures)}>
+      {t.agents.available(figures.available, figures.members)}
+    </a>
   );
 }
 
@@ -85,7 +94,7 @@ function GroupList() {
           </li>
         ))}
       </ul>
-      {canAdminister() && <CreateForm name={t.agents.createGroup} field={t.agents.groupName} create={create} />}
+      {canAdminister() && <CreateButton name={t.agents.createGroup} field={t.agents.groupName} create={create} />}
     </section>
   );
 }

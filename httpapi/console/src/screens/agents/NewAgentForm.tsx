@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { CreateForm } from "../../components/CreateForm";
+import { CreateButton } from "../../components/CreateButton";
 import { MultiSelect } from "../../components/MultiSelect";
 import { runAction } from "../../data/actions";
 import { api } from "../../data/api";
@@ -23,19 +23,17 @@ export function NewAgentForm() {
     location.hash = routeUrl("people", id);
   };
   return (
-    <CreateForm name={t.agents.create} field={t.agents.name} create={create}>
+    <CreateButton class="main" name={t.agents.create} field={t.agents.name} create={create}>
       {teams.value.size > 0 && (
-        <div class="new-agent-teams">
-          <span class="small soft" aria-hidden="true">
-            {t.membership.teams}
-          </span>
+        <div class="choice">
+          <span aria-hidden="true">{t.membership.teams}</span>
           <MultiSelect name={t.membership.teams} options={teams.value} selected={selected} onSelect={select} empty={t.sla.noTeam} />
         </div>
       )}
-      <label class="new-agent-available">
+      <label class="checkbox">
         <input type="checkbox" checked={available} onChange={(event) => setAvailable(event.currentTarget.checked)} />
         {t.membership.available}
       </label>
-    </CreateForm>
+    </CreateButton>
   );
 }

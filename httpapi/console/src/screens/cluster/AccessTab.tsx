@@ -1,6 +1,6 @@
 import type { Access as State } from "../../../client/rondo";
 import { CopyableText } from "../../components/CopyableText";
-import { CreateForm } from "../../components/CreateForm";
+import { CreateButton } from "../../components/CreateButton";
 import { InlineLabel, Select } from "../../components/formControls";
 import { NotFound } from "../../components/NotFound";
 import { compareNames } from "../../components/ParticipantPicker";
@@ -49,11 +49,11 @@ export function AccessTab({ id }: { id: string | undefined }) {
         </ul>
         {tokens.length === 0 && <p class="soft">{texts.none}</p>}
         {hasPermission("access.write") && (
-          <CreateForm name={texts.create} field={texts.name} create={(name) => createToken(name, role)}>
+          <CreateButton name={texts.create} field={texts.name} create={(name) => createToken(name, role)}>
             <InlineLabel name={texts.role}>
               <Select value={role} options={texts.roles} onSelect={setRole} />
             </InlineLabel>
-          </CreateForm>
+          </CreateButton>
         )}
       </section>
     </div>

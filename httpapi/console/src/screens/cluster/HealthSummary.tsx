@@ -1,4 +1,5 @@
 import type { Cluster, ClusterHealth } from "../../../client/rondo";
+import { ManualLinks } from "../../components/ManualLinks";
 import { runAction } from "../../data/actions";
 import { hasPermission, liveNode } from "../../data/api";
 import { routeUrl } from "../../shell/route";
@@ -29,8 +30,17 @@ export function HealthSummary({ health, cluster, lost }: Props) {
       <ul>
         {!lost &&
           !cutOff &&
-          health?.to_do.map((action) => <li key={action.do + action.node + action.says}>{describeRecommendedAction(action, health)}</li>)}
-        {!lost && health?.notices?.map((notice) => <li key={notice}>{notice}</li>)}
+          health?.to_do.map((action) => (
+            <li key={action.do + action.node + action.says}>
+              <ManualLinks text={describeRecommendedAction(action, health)} />
+            </li>
+          ))}
+        {!lost &&
+          health?.notices?.map((notice) => (
+            <li key={notice}>
+              <ManualLinks text={notice} />
+            </li>
+          ))}
         {health && health.state !== "well" && (
           <li>
             <a class="link" href={`${liveNode.value}/manual/runbook`} target="_blank" rel="noopener">

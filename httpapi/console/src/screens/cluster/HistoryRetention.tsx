@@ -45,14 +45,7 @@ function HistoryRetentionForm({ retention, onSaved }: { retention: Kept; onSaved
   return (
     <>
       <SettingRow name={texts.fields.days} hint={texts.hint} error={draft.fieldErrors["/days"]}>
-        <NumberField
-          value={days}
-          onChange={(days) => draft.set({ days })}
-          min={minDays}
-          max={maxDays}
-          placeholder={always}
-          unit={days === null ? "" : unit}
-        />
+        <NumberField value={days} onChange={(days) => draft.set({ days })} min={minDays} max={maxDays} placeholder={always} unit={unit} />
       </SettingRow>
       <SaveBar
         draft={draft}

@@ -62,7 +62,7 @@ function InactiveRetentionForm({ retention, onSaved }: { retention: Saved; onSav
             min={minDays}
             max={maxDays}
             placeholder={texts.never}
-            unit={draft.form[field] === null ? "" : unit}
+            unit={unit}
           />
         </SettingRow>
       ))}

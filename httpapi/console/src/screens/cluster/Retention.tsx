@@ -82,7 +82,7 @@ function RetentionForm({ retention, onSaved, backedUp }: FieldsProps) {
           min={minDays}
           max={maxDays}
           placeholder={texts.always}
-          unit={days === null ? "" : texts.unit}
+          unit={texts.unit}
         />
       </SettingRow>
       {days !== null && (

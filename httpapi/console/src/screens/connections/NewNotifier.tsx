@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { CreateForm } from "../../components/CreateForm";
+import { CreateButton } from "../../components/CreateButton";
 import { InlineLabel, Select } from "../../components/formControls";
 import { api, liveNode } from "../../data/api";
 import { createWithUniqueId } from "../../data/createResource";
@@ -16,10 +16,10 @@ export function NewNotifier() {
     location.hash = routeUrl("connections", "in", data.id);
   };
   return (
-    <CreateForm name={texts.create} field={texts.name} create={create} defaultName={texts.names[kind]}>
+    <CreateButton name={texts.create} field={texts.name} create={create} defaultName={texts.names[kind]}>
       <InlineLabel name={texts.provider}>
         <Select value={kind} options={{ slack: texts.kinds.slack, smtp: texts.kinds.smtp }} onSelect={setKind} />
       </InlineLabel>
-    </CreateForm>
+    </CreateButton>
   );
 }

@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { CreateForm, FieldError } from "../../components/CreateForm";
+import { CreateButton, FieldError } from "../../components/CreateButton";
 import { InlineLabel } from "../../components/formControls";
 import { api, currentUser } from "../../data/api";
 import { createWithUniqueId } from "../../data/createResource";
@@ -22,7 +22,7 @@ export function NewWebhook() {
     location.hash = routeUrl("connections", "out", data.id);
   };
   return (
-    <CreateForm name={texts.create} field={texts.name} create={create}>
+    <CreateButton name={texts.create} field={texts.name} create={create}>
       {(fieldErrors) => (
         <>
           <label>
@@ -51,6 +51,6 @@ export function NewWebhook() {
           </InlineLabel>
         </>
       )}
-    </CreateForm>
+    </CreateButton>
   );
 }

@@ -4,7 +4,7 @@ import type { Connector } from "../../../client/rondo";
 import { InlineLabel, Select, SettingRow } from "../../components/formControls";
 import { compareNames } from "../../components/ParticipantPicker";
 import { api, currentAgentId } from "../../data/api";
-import { agents } from "../../data/directory";
+import { selectableAgents } from "../../data/directory";
 import { formatError } from "../../data/draft";
 import { interpolate, languages, t } from "../../texts";
 import { Diagnostic } from "./Diagnostic";
@@ -79,7 +79,7 @@ function SmtpAuthFields({ connector, draft }: Omit<SetupProps, "reload">) {
 
 function TestMessage({ connector: { id } }: { connector: Connector }) {
   const texts = t.sending.notifier;
-  const all = [...agents.value.values()].sort((a, b) => compareNames(a.name, b.name));
+  const all = selectableAgents().sort((a, b) => compareNames(a.name, b.name));
   const [selected, select] = useState(currentAgentId());
   const agent = all.find((agent) => agent.id === selected) ?? all[0];
   const [result, setResult] = useState<{ sent: string; error: ComponentChildren }>({ sent: "", error: "" });

@@ -6,7 +6,7 @@ import { Select, SettingRow } from "../../components/formControls";
 import { compareNames } from "../../components/ParticipantPicker";
 import { SaveBar } from "../../components/SaveBar";
 import { api, hasPermission } from "../../data/api";
-import { agentName, agents } from "../../data/directory";
+import { agentName, selectableAgents } from "../../data/directory";
 import { formatError, useDraft } from "../../data/draft";
 import { useLive } from "../../data/live";
 import { canSupervise } from "../../data/roles";
@@ -39,7 +39,7 @@ function AccountForm({ account }: { account: Account }) {
   });
   const { form, set, fieldErrors } = draft;
   const edits = canSupervise() && hasPermission("contacts.write");
-  const people = [...agents.value.values()].sort((a, b) => compareNames(a.name, b.name));
+  const people = selectableAgents(form.owner).sort((a, b) => compareNames(a.name, b.name));
   const owners: Record<string, string> = { "": texts.derived, ...Object.fromEntries(people.map(({ id, name }) => [id, name])) };
   if (form.owner) owners[form.owner] ??= agentName(form.owner);
   const name = account.name || account.id;

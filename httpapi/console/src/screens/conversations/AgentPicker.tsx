@@ -1,12 +1,12 @@
 import { Avatar, StatusIcon } from "../../components/Avatar";
 import { NoTeams } from "../../components/NoTeams";
-import { agents } from "../../data/directory";
+import { selectableAgents } from "../../data/directory";
 import { viewAs } from "../../data/viewAs";
 import { t } from "../../texts";
 
 /** Selects whose conversations to view while access control is off. The user keeps their permissions. */
 export function AgentPicker() {
-  const all = [...agents.value.values()];
+  const all = selectableAgents();
   return (
     <>
       {all.length > 0 && <p class="soft whose">{t.inbox.selectAgent}</p>}

@@ -1,4 +1,5 @@
-import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { useModal } from "../../components/useModal";
 import { VirtualTable } from "../../components/VirtualTable";
 import type { ConversationFilter } from "../../data/conversationFilter";
 import { formatError } from "../../data/draft";
@@ -62,9 +63,8 @@ function useBulkAction({ action, selection, filter }: Props) {
 export function BulkDialog(props: Props) {
   const { phase, total, results, errorMessage, start, stop } = useBulkAction(props);
   const texts = t.lists.bulk;
-  const dialog = useRef<HTMLDialogElement>(null);
+  const dialog = useModal();
   const dismiss = useRef<HTMLButtonElement>(null);
-  useLayoutEffect(() => dialog.current?.showModal(), []);
   useEffect(() => dismiss.current?.focus(), [phase]);
   const busy = phase === "collecting" || phase === "running";
   const size = selectionSize(props.selection, props.total);

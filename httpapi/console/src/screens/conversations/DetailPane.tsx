@@ -1,10 +1,12 @@
-import { useLayoutEffect, useRef } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import type { Conversation as Row } from "../../../client/rondo";
 import { Icon } from "../../components/Icon";
 import { type ConversationFilter, conversationsUrl } from "../../data/conversationFilter";
+import { loadCustomerName } from "../../data/customers";
+import { announce } from "../../shell/alerts";
 import { route, routeParams } from "../../shell/route";
 import { useShortcuts } from "../../shell/shortcuts";
-import { t } from "../../texts";
+import { interpolate, t } from "../../texts";
 import { Conversation } from "../timeline/Conversation";
 import { type OnHandled, OnHandledContext } from "../timeline/handled";
 import type { Total } from "./selection";
@@ -63,6 +65,10 @@ export function DetailPane({ id, rows, total, filter }: Props) {
   useLayoutEffect(() => {
     pane.current?.scrollTo(0, 0);
     if (!document.activeElement?.closest(".pane-bar, dialog")) pane.current?.focus({ preventScroll: true });
+  }, [id]);
+
+  useEffect(() => {
+    void loadCustomerName(id).then((customer) => route.value[1] === id && announce(interpolate(t.workspace.showing, { customer })));
   }, [id]);
 
   const step = (row: Row | undefined, icon: "up" | "down", name: string) => (

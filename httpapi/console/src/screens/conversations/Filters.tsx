@@ -6,7 +6,7 @@ import { contactName, useContact } from "../../data/contacts";
 import { type ConversationFilter, conversationsUrl, type FilterName, filterNames } from "../../data/conversationFilter";
 import { agentName, agents, inboxes, teams } from "../../data/directory";
 import { t } from "../../texts";
-import { priorityOptions } from "../timeline/priority";
+import { allLevels, namedLevelOf, priorityOptions } from "../timeline/priority";
 import { isBuiltInTab } from "./Tabs";
 
 const ages = ["5m", "15m", "1h", "4h", "1d", "7d"];
@@ -23,6 +23,11 @@ const agentOptions = (...special: string[]): Option[] => [
   ...[...special, ...(currentAgentId() ? ["me"] : [])].map((id): Option => [id, agentLabel(id)]),
   ...toSortedOptions(agents.value),
 ];
+
+// A priority's name covers up to three levels, and the filter matches all of them.
+const toNamedLevels = (levels: string | undefined) => levels && [...new Set(levels.split(",").map(Number).map(namedLevelOf))].join();
+const toAllLevels = (named: string | undefined) =>
+  named && allLevels.filter((level) => named.split(",").includes(String(namedLevelOf(level)))).join();
 
 type FacetConfig = Omit<Parameters<typeof FilterMenu>[0], "name" | "value" | "onChange">;
 
@@ -67,9 +72,9 @@ export function Filters({ filter, onChange, children }: Props) {
   const onTab = isBuiltInTab(filter);
   const isShown = (name: FilterName) =>
     hiddenFilters.includes(name) ? filter[name] && (expanded || !onTab) : filter[name] || expanded || !secondaryFilters.includes(name);
-  const shown = { ...filter, status: filter.status === "all" ? undefined : filter.status };
+  const shown = { ...filter, status: filter.status === "all" ? undefined : filter.status, priority: toNamedLevels(filter.priority) };
   const setter = (name: FilterName) => (value: string | undefined) =>
-    onChange({ [name]: value ?? (name === "status" ? "all" : undefined) });
+    onChange({ [name]: name === "priority" ? toAllLevels(value) : (value ?? (name === "status" ? "all" : undefined)) });
   return (
     <fieldset class="list-filters" aria-label={t.lists.filters}>
       {children}

@@ -1,3 +1,5 @@
+import { Icon } from "../../components/Icon";
+import { Menu } from "../../components/Menu";
 import { scrollToSelectedTab } from "../../components/scrollToSelectedTab";
 import { api, currentAgentId, currentUser } from "../../data/api";
 import { type ConversationFilter, claimable, conversationsUrl, isSameFilter, parseFilter } from "../../data/conversationFilter";
@@ -20,29 +22,53 @@ const filters = {
 
 export const isBuiltInTab = (filter: ConversationFilter) => Object.values(filters).some((tab) => isSameFilter(filter, parseFilter(tab)));
 
+interface ListLink {
+  key: string;
+  name: string;
+  target: ConversationFilter;
+}
+
+const builtInList = (key: keyof typeof filters): ListLink => ({ key, name: t.lists.shortcuts[key], target: filters[key] });
+const teamList = (team: string): ListLink => ({ key: `team ${team}`, name: teamName(team), target: { ...claimable, team } });
+
 /** An agent with more teams uses the Team filter. */
 const maxTeamTabs = 5;
 
-/** Links to the most common filters, and to the unassigned conversations of each of the agent's teams. */
+/** Tabs for the three daily lists. A menu has the unassigned conversations of the agent's teams, and other common filters. */
 export function Tabs({ filter }: { filter: ConversationFilter | undefined }) {
   const agent = currentAgentId();
   const teams = agents.value.get(agent)?.teams ?? [];
   const counts = useCounts();
-  const tab = (key: string, name: string, target: ConversationFilter) => (
-    <a key={key} href={conversationsUrl(target)} aria-current={filter && isSameFilter(filter, parseFilter(target)) ? "page" : undefined}>
-      {name} <span class="small dim">{counts?.get(key)}</span>
+  const isCurrent = ({ target }: ListLink) => filter !== undefined && isSameFilter(filter, parseFilter(target));
+  const link = (list: ListLink, onClick?: () => void) => (
+    <a key={list.key} href={conversationsUrl(list.target)} aria-current={isCurrent(list) ? "page" : undefined} onClick={onClick}>
+      {list.name} <span class="small dim">{counts?.get(list.key)}</span>
     </a>
   );
-  const builtIn = (key: keyof typeof filters) => tab(key, t.lists.shortcuts[key], filters[key]);
+  const others = [
+    ...(teams.length <= maxTeamTabs ? teams.map(teamList) : []),
+    ...(["waiting", "urgent", "following", "outbound", "snoozed", "closed"] as const)
+      .filter((key) => agent || key !== "following")
+      .map(builtInList),
+  ];
+  const current = others.find(isCurrent);
+  const button = (
+    <>
+      <span class={current && "unseen"}>{t.workspace.moreViews}</span> {current?.name}
+      <Icon name="down" />
+    </>
+  );
   return (
-    <nav class="tabs" ref={scrollToSelectedTab} aria-label={t.inbox.lists}>
-      {(agent || !currentUser.value?.controlled) && builtIn("mine")}
-      {builtIn("unassigned")}
-      {teams.length <= maxTeamTabs && teams.map((team) => tab(`team ${team}`, teamName(team), { ...filters.unassigned, team }))}
-      {(["open", "waiting", "urgent", "following", "outbound", "snoozed", "closed"] as const).map(
-        (key) => (agent || key !== "following") && builtIn(key),
-      )}
-    </nav>
+    <div class="view-tabs">
+      <nav class="tabs" ref={scrollToSelectedTab} aria-label={t.inbox.lists}>
+        {(agent || !currentUser.value?.controlled) && link(builtInList("mine"))}
+        {link(builtInList("unassigned"))}
+        {link(builtInList("open"))}
+      </nav>
+      <Menu class={current ? "button plain current" : "button plain"} name={t.workspace.moreViews} button={button}>
+        {(close) => others.map((list) => link(list, close))}
+      </Menu>
+    </div>
   );
 }
 

@@ -2,7 +2,7 @@ import { CommaListField, findListError } from "../../components/CommaListField";
 import { NumberField, Select, SettingButtonRow, SettingRow, Switch } from "../../components/formControls";
 import { compareNames, ParticipantPicker, participantName, toggleParticipant } from "../../components/ParticipantPicker";
 import { formatExactDuration } from "../../components/ServiceLevel";
-import { agents, teams } from "../../data/directory";
+import { selectableAgents, teams } from "../../data/directory";
 import type { Draft } from "../../data/draft";
 import { useSchedules } from "../../data/schedules";
 import { routeUrl } from "../../shell/route";
@@ -152,7 +152,7 @@ function SameCompanyFields({ draft: { form, set, fieldErrors } }: SectionProps) 
 export function AdvancedSettings({ draft }: SectionProps) {
   const { form, set, fieldErrors } = draft;
   const { fields, options } = t.inboxes;
-  const bots = [...agents.value.values()].filter((agent) => agent.kind === "bot");
+  const bots = selectableAgents(form.bot).filter((agent) => agent.kind === "bot");
   return (
     <section>
       <SettingRow name={fields.known_without_owner}>

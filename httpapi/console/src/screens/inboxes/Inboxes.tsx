@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import type { Inbox } from "../../../client/rondo";
 import { useCountLinks } from "../../components/CountLinks";
-import { CreateForm } from "../../components/CreateForm";
+import { CreateButton } from "../../components/CreateButton";
 import { NotFound } from "../../components/NotFound";
 import { compareNames } from "../../components/ParticipantPicker";
 import { api } from "../../data/api";
@@ -34,7 +34,10 @@ function InboxList() {
       <header class="head">
         <h1>{t.inboxes.title}</h1>
         <p class="soft">{t.inboxes.description}</p>
-        <ConnectChannelLink />
+        <div class="row end">
+          {canAdminister() && <NewInbox />}
+          <ConnectChannelLink />
+        </div>
       </header>
       <ul class="rows">
         {all.map((inbox) => (
@@ -57,7 +60,6 @@ function InboxList() {
         ))}
       </ul>
       {!all.length && <p class="soft">{t.inboxes.none}</p>}
-      {canAdminister() && <NewInbox />}
     </>
   );
 }
@@ -82,7 +84,7 @@ function NewInbox() {
     location.hash = routeUrl("inboxes", response.data.id);
   };
   return (
-    <CreateForm name={t.inboxes.create} field={t.inboxes.name} create={create}>
+    <CreateButton class="" name={t.inboxes.create} field={t.inboxes.name} create={create}>
       <label>
         {t.inboxes.fields.kind}
         <select value={kind} onChange={(event) => setKind(event.currentTarget.value)}>
@@ -93,6 +95,6 @@ function NewInbox() {
           ))}
         </select>
       </label>
-    </CreateForm>
+    </CreateButton>
   );
 }

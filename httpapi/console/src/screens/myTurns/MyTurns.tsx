@@ -93,14 +93,7 @@ function Share({ report }: { report: OwnTurnsReport }) {
   ];
   return (
     <>
-      <p class="turns-summary">{summary}</p>
-      {other_causes.length > 0 && (
-        <ul class="turn-causes soft" aria-label={texts.otherCauses}>
-          {other_causes.map((cause) => (
-            <li key={cause}>{cause}</li>
-          ))}
-        </ul>
-      )}
+      <p class="turns-summary">{texts.headline(Math.round(report.share.turns - report.rounded.fair_share))}</p>
       <RetentionWarning report={report} />
       {report.hidden_teams.length > 0 && (
         <p class="soft">{interpolate(texts.hiddenTeams, { teams: report.hidden_teams.map(teamName).join(", ") })}</p>
@@ -113,6 +106,17 @@ function Share({ report }: { report: OwnTurnsReport }) {
           </div>
         ))}
       </dl>
+      <details class="turns-calculation">
+        <summary>{texts.calculation}</summary>
+        <p>{summary}</p>
+        {other_causes.length > 0 && (
+          <ul class="turn-causes soft" aria-label={texts.otherCauses}>
+            {other_causes.map((cause) => (
+              <li key={cause}>{cause}</li>
+            ))}
+          </ul>
+        )}
+      </details>
     </>
   );
 }

@@ -1,5 +1,5 @@
 import { compareNames } from "../../components/ParticipantPicker";
-import { agents, inboxes, teams } from "../../data/directory";
+import { agents, inboxes, selectableAgents, teams } from "../../data/directory";
 import { t } from "../../texts";
 import { schedules } from "./data";
 
@@ -13,9 +13,8 @@ export const isResourceKind = (kind: string): kind is ResourceKind => kind in re
 
 /** Returns resource names by id. `empty` is the label of the empty option. */
 export function resourceOptions(kind: ResourceKind, current: string | null | undefined, empty?: string): Record<string, string> {
-  const named = [...resourcesByKind[kind].value.values()]
-    .map(({ id, name }) => [id, name] as const)
-    .sort(([, item], [, other]) => compareNames(item, other));
+  const resources = kind === "agent" ? selectableAgents(current) : [...resourcesByKind[kind].value.values()];
+  const named = resources.map(({ id, name }) => [id, name] as const).sort(([, item], [, other]) => compareNames(item, other));
   const choices: Record<string, string> = { ...(empty !== undefined && { "": empty }), ...Object.fromEntries(named) };
   if (current) choices[current] ??= current; // deleted, but the rule still refers to it
   return choices;

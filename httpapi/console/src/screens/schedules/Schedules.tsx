@@ -1,4 +1,4 @@
-import { CreateForm } from "../../components/CreateForm";
+import { CreateButton } from "../../components/CreateButton";
 import { NotFound } from "../../components/NotFound";
 import { compareNames } from "../../components/ParticipantPicker";
 import { api } from "../../data/api";
@@ -32,6 +32,7 @@ export function Schedules({ rest: [id] }: { rest: string[] }) {
         <p class="soft">
           {t.schedules.description} {!canSupervise() && t.schedules.readOnly}
         </p>
+        {canSupervise() && <CreateButton class="main end" name={t.schedules.create} field={t.schedules.name} create={create} />}
       </header>
       <ul class="rows">
         {[...schedules]
@@ -46,7 +47,6 @@ export function Schedules({ rest: [id] }: { rest: string[] }) {
           ))}
       </ul>
       {!schedules.length && <p class="soft">{t.schedules.none}</p>}
-      {canSupervise() && <CreateForm name={t.schedules.create} field={t.schedules.name} create={create} />}
     </>
   );
 }

@@ -3,7 +3,7 @@ import type { Schedule, ScheduleException } from "../../../client/rondo";
 import { Select } from "../../components/formControls";
 import { compareNames } from "../../components/ParticipantPicker";
 import { api } from "../../data/api";
-import { agentName, agents } from "../../data/directory";
+import { agentName, selectableAgents } from "../../data/directory";
 import { type Draft, formatError } from "../../data/draft";
 import { interpolate, t } from "../../texts";
 import { setShiftCover, toInstant } from "./duties";
@@ -75,7 +75,9 @@ async function fetchAgentsOnDuty(schedule: Schedule, shift: ShiftRow, { agent, d
 }
 
 function DutyFields({ duty, onChange }: { duty: Duty; onChange: (duty: Duty) => void }) {
-  const people = [...agents.value.values()].sort((a, b) => compareNames(a.name, b.name)).map(({ id, name }) => [id, name]);
+  const people = selectableAgents()
+    .sort((a, b) => compareNames(a.name, b.name))
+    .map(({ id, name }) => [id, name]);
   return (
     <span class="row">
       <Select

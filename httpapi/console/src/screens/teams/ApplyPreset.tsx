@@ -5,7 +5,7 @@ import { Select, SettingRow, Switch } from "../../components/formControls";
 import { compareNames } from "../../components/ParticipantPicker";
 import { runAction } from "../../data/actions";
 import { api } from "../../data/api";
-import { agents, inboxes } from "../../data/directory";
+import { inboxes, selectableAgents } from "../../data/directory";
 import { formatError } from "../../data/draft";
 import { interpolate, t } from "../../texts";
 import { schedules } from "../rules/data";
@@ -51,7 +51,7 @@ function PresetForm({ preset, team, onClose }: PresetFormProps) {
   const [admin, setAdmin] = useState("");
   const [values, setValues] = useState<Record<string, string>>({});
   const [error, setError] = useState("");
-  const people = Object.fromEntries([...agents.value.values()].map((agent) => [agent.id, agent.name]));
+  const people = Object.fromEntries(selectableAgents().map((agent) => [agent.id, agent.name]));
   const pick = (id: string, on: boolean) => setSelected(new Set(on ? [...selected, id] : [...selected].filter((item) => item !== id)));
   const save = async () => {
     const set = Object.entries(values).map(([parameter, value]) => `${parameter}=${value}`);

@@ -1,5 +1,5 @@
 import { useCountLinks } from "../../components/CountLinks";
-import { CreateForm } from "../../components/CreateForm";
+import { CreateButton } from "../../components/CreateButton";
 import { MiniRing } from "../../components/MiniRing";
 import { NotFound } from "../../components/NotFound";
 import { compareNames } from "../../components/ParticipantPicker";
@@ -33,6 +33,7 @@ function TeamList() {
       <header class="head">
         <h1>{t.teams.title}</h1>
         <p class="soft">{t.teams.description}</p>
+        {canAdminister() && <CreateButton class="main end" name={t.teams.create} field={t.teams.name} create={create} />}
       </header>
       <ul class="rows">
         {all.map((team) => {
@@ -40,7 +41,7 @@ function TeamList() {
           return (
             <li key={team.id}>
               <MiniRing ring={ring} />
-              <a class="grow cut" href={routeUrl("teams", team.id)}>
+              <a class="grow cut" dir="auto" href={routeUrl("teams", team.id)}>
                 <b>{team.name}</b>
               </a>
               <span class="soft">{ring?.next[0] && interpolate(t.overview.nextIs, { agent: agentName(ring.next[0]) })}</span>
@@ -55,7 +56,6 @@ function TeamList() {
         })}
       </ul>
       {!all.length && <p class="soft">{t.teams.none}</p>}
-      {canAdminister() && <CreateForm name={t.teams.create} field={t.teams.name} create={create} />}
     </>
   );
 }

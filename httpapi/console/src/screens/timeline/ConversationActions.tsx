@@ -1,5 +1,6 @@
 import { useContext, useRef } from "preact/hooks";
 import type { Conversation } from "../../../client/rondo";
+import { ConfirmButton } from "../../components/ContactActions";
 import { Icon } from "../../components/Icon";
 import { runAction } from "../../data/actions";
 import { currentAgentId, hasPermission } from "../../data/api";
@@ -89,7 +90,7 @@ function CloseButton({ row }: { row: Conversation }) {
   const close = async () => {
     if (busy.current) return; // a second request would fail, and its error would replace the toast with Undo
     busy.current = true;
-    const done = await runAction("POST /v1/conversations/{id}/close", { path }, { successMessage, ...(row.kind !== "lead" && { undo }) });
+    const done = await runAction("POST /v1/conversations/{id}/close", { path }, { successMessage, ...(row.kind !== "lead" && undo) });
     busy.current = false;
     if (done) onHandled(row, "close");
   };
@@ -99,10 +100,26 @@ function CloseButton({ row }: { row: Conversation }) {
     if (event.detail > 1 && (event as PointerEvent).pointerType === "mouse") return;
     void (open ? close() : reopen(row));
   };
-  return (
-    <button type="button" class="button" data-key="e" onClick={onClick}>
+  const label = (
+    <>
       <Icon name={open ? "done" : "reopen"} />
       {open ? t.actions.close : t.actions.reopen} <kbd>E</kbd>
+    </>
+  );
+  if (row.kind === "lead")
+    return (
+      <ConfirmButton
+        name={t.actions.close}
+        button={label}
+        hotkey="e"
+        question={t.leads.closeQuestion}
+        confirmLabel={t.leads.closeAnswer}
+        run={close}
+      />
+    );
+  return (
+    <button type="button" class="button" data-key="e" onClick={onClick}>
+      {label}
     </button>
   );
 }

@@ -132,7 +132,7 @@ function Properties({ row }: { row: Conversation }) {
           value={row.priority}
           onChange={(event) => prioritise(event.currentTarget)}
         >
-          {priorityOptions().map(([value, label]) => (
+          {priorityOptions(row.priority).map(([value, label]) => (
             <option key={value} value={value}>
               {label}
             </option>

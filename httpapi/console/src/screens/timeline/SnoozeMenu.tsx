@@ -29,7 +29,7 @@ export function SnoozeMenu({ row }: { row: Conversation }) {
     void runAction(
       "POST /v1/conversations/{id}/snooze",
       { path: { id: row.id }, body: { until } },
-      { successMessage, ...(row.status === "open" && { undo: undoByReopening(row, onHandled) }) },
+      { successMessage, ...(row.status === "open" && undoByReopening(row, onHandled)) },
     ).then((done) => done && onHandled(row, "snooze"));
   };
   return (

@@ -1,6 +1,7 @@
 import { createContext } from "preact";
 import type { Conversation, ConversationChange } from "../../../client/rondo";
 import { runAction } from "../../data/actions";
+import { addToastAction, showToast } from "../../shell/toast";
 import { t } from "../../texts";
 
 /** Called with the conversation as it was, after an action that ends the user's work on it, or its undo, has succeeded. */
@@ -17,8 +18,31 @@ export const reopen = (seen: Conversation) =>
     { successMessage: t.actions.reopened, seenRevision: seen.revision },
   );
 
-/** Returns the undo of closing or snoozing, which leads back to the conversation. */
-export const undoByReopening =
-  (row: Conversation, onHandled: OnHandled) =>
-  ({ conversation }: ConversationChange) =>
+/** Conversations that are closed or snoozed with shorter gaps than this form a series, which can be undone as a whole. */
+const maxGapMs = 8000;
+let series: Conversation[] = [];
+let lastHandledAt = 0;
+
+async function reopenSeries(onHandled: OnHandled): Promise<void> {
+  const rows = series.splice(0);
+  const reopened: Conversation[] = [];
+  for (const row of rows) {
+    if (await runAction("POST /v1/conversations/{id}/reopen", { path: { id: row.id } }, { seenRevision: row.revision })) reopened.push(row);
+  }
+  if (reopened[0]) onHandled(reopened[0], "undo");
+  showToast(t.workspace.reopenedSome(reopened.length, rows.length));
+}
+
+/** Returns the feedback that undoes closing or snoozing, and leads back to the conversation. */
+export const undoByReopening = (row: Conversation, onHandled: OnHandled) => ({
+  undo: ({ conversation }: ConversationChange) => {
+    series = [];
     void reopen(conversation ?? row).then((done) => done && onHandled(row, "undo"));
+  },
+  onSuccess: ({ conversation }: ConversationChange) => {
+    const earlier = Date.now() - lastHandledAt < maxGapMs ? series.filter(({ id }) => id !== row.id) : [];
+    series = [...earlier, conversation ?? row];
+    lastHandledAt = Date.now();
+    if (earlier.length) addToastAction({ name: t.workspace.undoAll(series.length), run: () => void reopenSeries(onHandled) });
+  },
+});

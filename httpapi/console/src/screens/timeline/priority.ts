@@ -8,8 +8,19 @@ export function priorityName(priority: number): string {
   return isUrgent(priority) ? urgent : priority >= 4 ? high : priority >= 1 ? medium : normal;
 }
 
-/** Names a priority with its level, which orders queues and selects service level targets. */
-export const priorityLabel = (priority: number) => (priority ? `${priorityName(priority)} (${priority})` : priorityName(0));
+/** The lowest level of each name, highest first. */
+export const namedLevels = [7, 4, 1, 0];
 
-/** The priorities and their labels, highest first. */
-export const priorityOptions = (): Array<[string, string]> => [9, 8, 7, 6, 5, 4, 3, 2, 1, 0].map((n) => [String(n), priorityLabel(n)]);
+export const allLevels = [9, 8, 7, 6, 5, 4, 3, 2, 1, 0];
+
+export const namedLevelOf = (priority: number) => namedLevels.find((level) => level <= priority) ?? 0;
+
+/** Names one level, such as "Urgent" for 7 and "Urgent +2" for 9. */
+export function priorityLabel(priority: number): string {
+  const above = priority - namedLevelOf(priority);
+  return above ? `${priorityName(priority)} +${above}` : priorityName(priority);
+}
+
+/** The four named priorities and any other levels that are given, with their labels, highest first. */
+export const priorityOptions = (...others: number[]): Array<[string, string]> =>
+  allLevels.filter((level) => namedLevels.includes(level) || others.includes(level)).map((level) => [String(level), priorityLabel(level)]);

@@ -64,7 +64,9 @@ function TeamTile({ row }: { row: TeamOverview }) {
   const [trouble] = row.trouble;
   return (
     <li class={trouble && severity[trouble]}>
-      <h2 class="cut">{row.team ? <a href={routeUrl("now", row.team)}>{row.name}</a> : t.sla.noTeam}</h2>
+      <h2 class="cut" dir="auto">
+        {row.team ? <a href={routeUrl("now", row.team)}>{row.name}</a> : t.sla.noTeam}
+      </h2>
       <p class="cut">{trouble ? t.sla.trouble[trouble] : wallboard.fine}</p>
       <dl>
         <div>

@@ -1,6 +1,7 @@
 import { signal } from "@preact/signals";
-import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
+import { useEffect, useRef } from "preact/hooks";
 import { Icon } from "../../components/Icon";
+import { useModal } from "../../components/useModal";
 import { t } from "../../texts";
 import type { ResultGroup, SearchResult } from "./results";
 import { useSearchResults } from "./useSearchResults";
@@ -25,9 +26,8 @@ export const Search = () => (isOpen.value ? <SearchDialog /> : null);
 
 /** The search dialog. The arrow keys move through the results, and Enter selects one. */
 function SearchDialog() {
-  const dialog = useRef<HTMLDialogElement>(null);
+  const dialog = useModal();
   const search = useSearchResults();
-  useLayoutEffect(() => dialog.current?.showModal(), []); // before the next keystroke
   const selectResult = (searchResult: SearchResult | undefined) => {
     if (!searchResult?.href && !searchResult?.run) return;
     dialog.current?.close();

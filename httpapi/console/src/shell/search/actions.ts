@@ -1,5 +1,5 @@
 import { setPresence } from "../../components/AwaySetting";
-import { focusCreateForm } from "../../components/CreateForm";
+import { openCreateDialog } from "../../components/CreateButton";
 import { currentAgentId, hasPermission } from "../../data/api";
 import { agents } from "../../data/directory";
 import { canAdminister, canSupervise } from "../../data/roles";
@@ -46,7 +46,7 @@ function linkActions(): SearchResult[] {
   );
 }
 
-/** Each action opens a screen and focuses its name field. */
+/** Each action opens a screen and its form. */
 function createActions(): SearchResult[] {
   const all = [
     { screen: "people", allowed: canAdminister(), name: t.search.addAgent, description: t.agents.create },
@@ -57,7 +57,7 @@ function createActions(): SearchResult[] {
   ];
   return all.flatMap(({ screen, allowed, name, description }) =>
     allowed && findScreen(screen)
-      ? [{ id: `add ${screen}`, name, description, icon: "plus", href: routeUrl(screen), run: () => focusCreateForm(description) }]
+      ? [{ id: `add ${screen}`, name, description, icon: "plus", href: routeUrl(screen), run: () => openCreateDialog(description) }]
       : [],
   );
 }
