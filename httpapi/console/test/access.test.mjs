@@ -71,6 +71,7 @@ const screens = [
   "schedules",
   "rules",
   "rules/new/round-robin",
+  "rules/new/by-keyword",
   "rules/vip",
   "reports",
   "turns?list=received",

@@ -1,10 +1,12 @@
 // What is copied as a command does in a shell what the console does.
+
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { runnerImport } from "vite";
 import { callApi, openPage, rondoBinary, sendCustomerMessage, startBrowser, startCluster } from "./cluster.mjs";
+import { createByName } from "./desk.mjs";
 
 const cluster = await startCluster();
 const browser = await startBrowser();
@@ -159,8 +161,7 @@ test("what no command can do has none", async () => {
 
 test("all that was done in a tab is a script", async () => {
   const page = await openPage(browser, `${node.url}/#/people`, { permissions });
-  await page.getByLabel("Agent name").fill("Zoë O'Neil");
-  await page.getByRole("button", { name: "Create agent" }).click();
+  await createByName(page, "Create agent", "Zoë O'Neil");
   await page.locator("h1 input").waitFor();
   await page
     .getByRole("button", { name: "Viewing as" })

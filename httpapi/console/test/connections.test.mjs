@@ -106,6 +106,7 @@ test("the wizard connects a number, and shows its first message arriving", async
   await page.getByRole("dialog").getByRole("button", { name: "Mallory Quinn" }).click();
   await page.keyboard.press("Escape");
   await page.getByLabel("Channel name").fill("Hotline");
+  await page.getByLabel("Show message previews").check();
   assert.doesNotMatch(await page.evaluate(() => JSON.stringify(sessionStorage)), /a-mistyped-secret/);
   await page.getByRole("button", { name: "Connect", exact: true }).click();
 
@@ -123,7 +124,15 @@ test("the wizard connects a number, and shows its first message arriving", async
   await saveChanges(page);
   await page.getByText("Send another test message.").waitFor();
   assert.equal(await send(address), 200);
-  await page.getByText("A message from Bo Test arrived.").waitFor();
+  await page.getByText("A message from Bo Test arrived, but nobody can read all of it.").waitFor();
+  assert.equal(await page.getByRole("link", { name: "Done" }).count(), 0);
+  await page.getByLabel("WhatsApp Business app").check();
+  await page.getByText("It works.").waitFor();
+  await page.getByLabel("WhatsApp Business app").uncheck();
+  await page.getByLabel("Reply link").fill("https://chat.example.com/{phone}");
+  await page.getByRole("button", { name: "Use this link" }).click();
+  await page.getByText("It works. A message from Bo Test arrived.").waitFor();
+  assert.equal((await callApi(node, "GET", "/inboxes/hotline")).previews, true);
   await page.getByText("Assigned to Mallory Quinn.").waitFor();
   await page.getByLabel("Public address").fill("rondo.example.com");
   await page.getByRole("button", { name: "Use this address" }).click();
@@ -217,17 +226,18 @@ function isSignedWith({ headers, body }, secret) {
 test("a webhook is told what happens, and what has failed is sent again", async () => {
   const endpoint = await startReceiver();
   const page = await openPage(browser, `${node.url}/#/connections`, { permissions });
-  const goes = page.locator("section", { hasText: "Webhooks" });
+  await page.getByRole("button", { name: "Create webhook" }).click();
+  const goes = page.getByRole("dialog");
   await goes.getByLabel("Name").fill("The CRM");
   await goes.getByLabel("Endpoint URL").fill(endpoint.host);
-  await goes.getByRole("button", { name: "Create webhook" }).click();
+  await goes.getByRole("button", { name: "Create" }).click();
   const address = goes.locator("label", { hasText: "Endpoint URL" });
   await address.getByText("the URL must start with https:// or http://").waitFor();
   await goes.getByLabel("Endpoint URL").fill(`http://${endpoint.host}/rondo`);
-  await goes.getByRole("button", { name: "Create webhook" }).click();
+  await goes.getByRole("button", { name: "Create" }).click();
   await address.getByText("the host is not listed in webhook_hosts").waitFor();
   await allowHost(cluster, endpoint.host);
-  await goes.getByRole("button", { name: "Create webhook" }).click();
+  await goes.getByRole("button", { name: "Create" }).click();
   const secret = await copyWithButton(page, "Copy secret");
 
   await page.getByRole("button", { name: "Send test event" }).click();

@@ -127,11 +127,13 @@ test("the details panel edits priority, tags, notes and the contact's name", asy
 });
 
 test("the page links to where the agent replies, or says that there is no link", async () => {
+  await api("POST", "/conversations", { id: "unlinked", inbox: "sms", from: { address: "visitor-7" } });
+  await goTo("story/unlinked");
   await page.getByText("No reply link. Reply in the application you use for SMS.").waitFor();
   const url = "https://desk.example.com/tickets/7";
   await api("POST", "/conversations", { id: "linked", inbox: "sms", contact: ann.contact, attributes: { url } });
   await goTo("story/linked");
-  assert.equal(await page.getByRole("link", { name: "Open in channel" }).getAttribute("href"), url);
+  assert.equal(await page.getByRole("link", { name: /^Reply/ }).getAttribute("href"), url);
 });
 
 test("S4.8 S4.9 S4.10 S4.12 a conversation is reassigned by name, taken over and unassigned", async () => {

@@ -40,6 +40,11 @@ const tab = (name) =>
     .getByRole("link", { name: new RegExp(`^${name}( \\d+)?$`) })
     .click();
 
+async function openOtherView(name) {
+  await page.getByRole("button", { name: "More views" }).click();
+  await dialog.getByRole("link", { name }).click();
+}
+
 /** Waits for a bulk action to end with a summary, and closes its dialog. */
 async function waitForBulkSummary(summary) {
   await dialog.getByText(summary, { exact: true }).waitFor();
@@ -65,7 +70,7 @@ test("every filter works by click and as a link, and columns sort", async () => 
   for (const [facet, option, query, rows] of [
     ["Team", "Night", "team=night", ["Cem"]],
     ["Inbox", "Web form", "inbox=web", ["Cem"]],
-    ["Priority", "High (5)", "priority=5", ["Bob"]],
+    ["Priority", "High", "priority=6,5,4", ["Bob"]],
     ["Tag", "vip", "tag=vip", ["Ann"]],
     ["Older than", "1 h", "older_than=1h", []],
     ["Status", "Snoozed", "status=open,snoozed", ["Ann", "Bob", "Cem", "Dia", "Eva"]],
@@ -79,7 +84,7 @@ test("every filter works by click and as a link, and columns sort", async () => 
   await expectRows(page, ["Dia", "Bob", "Ann"]);
   await page.getByRole("columnheader").getByRole("button", { name: "Priority" }).click();
   await expectRows(page, ["Bob", "Ann", "Dia"]);
-  await tab("Snoozed");
+  await openOtherView("Snoozed");
   await expectRows(page, ["Eva"]);
   await goTo("conversations?team=missing");
   await page
@@ -107,13 +112,13 @@ test("the search narrows the list, and the export holds the same rows with names
   assert.match(header, /^Customer,.*,Assignee,Team,Priority,/);
   assert.deepEqual(
     rows.map((row) => row.split(",").slice(0, 7).join()),
-    ["Bob,SMS,'+1,Open,Mallory Quinn,Sales,High (5)"],
+    ["Bob,SMS,'+1,Open,Mallory Quinn,Sales,High +1"],
   );
   await api("DELETE", `/conversations/${bob.id}/tags/+1`);
 });
 
 test("S1.15 S1.17 outbound conversations have their own list, and are unassigned until the reply", async () => {
-  await tab("Outbound");
+  await openOtherView("Outbound");
   await expectRows(page, ["Dia"]);
   const row = page.getByRole("row", { name: /Dia/ });
   await row.getByText("Unassigned").waitFor();
@@ -193,9 +198,9 @@ test("bulk actions report a result for each row", async () => {
 
   await page.getByLabel("Select Dia").click();
   await button("Set priority").click();
-  await button("Urgent (9)").click();
+  await button("Urgent").click();
   await waitForBulkSummary("Changed: 1");
-  assert.equal((await getConversation(dia.id)).priority, 9);
+  assert.equal((await getConversation(dia.id)).priority, 7);
 
   await page.getByLabel("Select all rows").click();
   await button("Transfer").click();
@@ -285,7 +290,7 @@ test("the list filters and sorts by service level, and a queued conversation sho
   await page.getByRole("cell", { name: /overdue$/ }).waitFor();
   await goTo("conversations?priority=9&inbox=slow,fast");
   await expectRows(page, ["Customer of fast", "Customer of slow"]); // without a sort order, the most urgent is first
-  await tab("Reply due");
+  await openOtherView("Reply due");
   await expectRows(page, ["Customer of fast", "Customer of slow"]);
   await page.getByRole("link", { name: "Customer of fast" }).click();
   const panel = page.getByRole("complementary", { name: "Details" });

@@ -51,3 +51,10 @@ export async function fillDuration(page, name, amount, unit) {
   await page.getByRole("combobox", { name: `Unit for ${name}`, exact: true }).selectOption(unit);
   await page.getByRole("spinbutton", { name, exact: true }).fill(String(amount));
 }
+
+/** Creates a resource from its name, in the dialog that the button `opener` opens. */
+export async function createByName(page, opener, name) {
+  await page.getByRole("button", { name: opener }).click();
+  await page.getByRole("dialog").getByLabel("name").fill(name);
+  await page.getByRole("button", { name: "Create", exact: true }).click();
+}

@@ -46,7 +46,7 @@ test("“Add agent” leads into the field for the name", async () => {
   await page.getByRole("button", { name: "Search" }).click();
   await page.keyboard.type("add ag");
   await page.keyboard.press("Enter");
-  await page.waitForFunction(() => document.activeElement?.closest("form.add"));
+  await page.waitForFunction(() => document.activeElement?.closest(".form-dialog"));
   await page.keyboard.type("Nora");
   await page.keyboard.press("Enter");
   await page.waitForURL(/people\/nora/);

@@ -87,11 +87,12 @@ test("a lead entered by hand is assigned with its note, and entering it again co
 test("a new agent joins teams at once, and time off has dates and a deputy", async () => {
   await createDesk(node, "Late", ["Lia"]);
   const page = await openPage(browser, `${node.url}/#/people`, { as: "root", timezoneId: "Asia/Tokyo" });
+  await button(page, "Create agent").click();
   await page.getByLabel("Agent name").fill("Nia");
   await button(page, "Teams: No team").click();
   await button(page.getByRole("dialog"), "Late").click();
   await page.keyboard.press("Escape");
-  await button(page, "Create agent").click();
+  await button(page, "Create").click();
   await button(page, "Add to team").click();
   await button(page.getByRole("dialog"), "Sales").click();
   await waitUntilEqual(field("/agents/nia", "teams"), ["late", "sales"]);

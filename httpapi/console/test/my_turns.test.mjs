@@ -16,9 +16,13 @@ await callApi(node, "PUT", "/inboxes/closed", { name: "Closed", access: [{ agent
 const { conversation } = await sendCustomerMessage(node, "Secret Customer", "closed");
 await callApi(node, "PUT", `/conversations/${conversation.id}/assignee`, { agent: "bo" });
 
+const openCalculation = (page) => page.locator(".turns-calculation:not([open]) summary").click();
+
 test("an agent reads their share, each skip, and what went to others", async () => {
   const page = await openPage(browser, node.url, { as: "ada" });
   await openFromMenu(page, "My turns");
+  await page.getByText("You got 15 turns fewer than your fair share.").waitFor();
+  await openCalculation(page);
   await page.getByText("1 turn; 16 were due; 15 were missed while you were away.").waitFor();
   await page.getByRole("row", { name: "<b>Kim</b> Share away 1" }).waitFor();
   await page.getByText("These are the newest 25 of 30.").waitFor();
@@ -33,15 +37,19 @@ test("an agent reads their share, each skip, and what went to others", async () 
 
   await page.getByLabel("Period").selectOption("own");
   await page.getByLabel("To", { exact: true }).fill("2020-01-31");
+  await page.getByText("You got your fair share of turns.").waitFor();
+  await openCalculation(page);
   await page.getByText("0 turns; 0 were due.").waitFor();
   assert.deepEqual(page.pageErrors, []);
 });
 
 test("the German sentence has the same figures, and the screen fits on a phone", async () => {
   const page = await openPage(browser, `${node.url}/#/turns`, { as: "ada", locale: "de-DE", viewport: { width: 360, height: 740 } });
+  await openCalculation(page);
   await page.getByText("1 Zuweisung; 16 standen Ihnen zu; 15 entfielen, während Sie abwesend waren.").waitFor();
   assert.equal(await page.locator("main").evaluate((main) => main.scrollWidth - main.clientWidth), 0);
   const colleague = await openPage(browser, `${node.url}/#/turns`, { as: "bo", locale: "de-DE" });
+  await openCalculation(colleague);
   await colleague.getByText("31 Zuweisungen; 16 standen Ihnen zu; 15 mehr, weil andere übersprungen wurden.").waitFor();
 });
 
@@ -52,9 +60,11 @@ test("the sentence names the two largest causes, and a list the others", async (
     await assignNewCustomers(node, causes, customers);
   }
   const page = await openPage(browser, `${node.url}/#/turns`, { as: "cy" });
+  await openCalculation(page);
   await page.getByText("0 turns; 6 were due; 3 were missed while you were away; 2 were missed while you were unavailable.").waitFor();
   assert.equal(await page.getByRole("list", { name: "Other causes" }).textContent(), "1 was missed while you were on a break");
   const german = await openPage(browser, `${node.url}/#/turns`, { as: "cy", locale: "de-DE" });
+  await openCalculation(german);
   await german.getByText("3 entfielen, während Sie abwesend waren; 2 entfielen, während Sie nicht verfügbar waren.").waitFor();
   assert.equal(await german.getByRole("list", { name: "Weitere Gründe" }).textContent(), "1 entfiel, während Sie in der Pause waren");
 });

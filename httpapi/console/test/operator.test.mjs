@@ -1,5 +1,6 @@
 // What the operator sees and does: the lead is handed over, a node dies, one is added, and
 // programs are let in.
+
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -8,6 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { callApi, openPage, rondoBinary, sendCustomerMessage, startBrowser, startCluster } from "./cluster.mjs";
+import { createByName } from "./desk.mjs";
 
 const cluster = await startCluster();
 const browser = await startBrowser();
@@ -204,8 +206,7 @@ test("a node is added by what stands there to copy, and is removed again", async
 test("a token is made and narrowed, and lets a program do no more than that", async () => {
   let page = await openPage(browser, `${first.url}/#/cluster/access`);
   await page.getByText("Access control is off").waitFor();
-  await page.getByLabel("Token name").fill("The gateway");
-  await page.getByRole("button", { name: "Create token" }).click();
+  await createByName(page, "Create token", "The gateway");
   const secret = await page.locator(".secret pre").textContent();
   await page.getByRole("button", { name: "Allowed inboxes" }).click();
   await page.locator("dialog").getByRole("button", { name: "sms" }).click();

@@ -81,3 +81,16 @@ test("a session that ends during an edit says so, and the draft is there after s
   await eventually(async () => (await callApi(node, "GET", "/teams/sales", undefined, admin)).rotation.strategy, "least_open");
   assert.deepEqual(page.pageErrors, []);
 });
+
+test("signing out offers to make an available agent unavailable", async () => {
+  const { path } = await callApi(node, "POST", "/agents/chris/invite", {}, admin);
+  const page = await openPage(browser, node.url + path);
+  for (const field of ["password", "again"]) await page.locator(`[name=${field}]`).fill("a fourth long password");
+  await page.keyboard.press("Enter");
+  await page.getByRole("button", { name: "Your status" }).waitFor();
+  await page.getByRole("button", { name: "Chris Alder" }).click();
+  await page.getByRole("button", { name: "Sign out" }).click();
+  await page.getByRole("dialog", { name: "Sign out" }).getByRole("button", { name: "Sign out" }).click();
+  await page.waitForURL("**/sign-in");
+  assert.equal((await callApi(node, "GET", "/agents/chris", undefined, admin)).presence.status, "unavailable");
+});

@@ -71,6 +71,8 @@ for (const [name, headers, start, cookiePath] of [
       await route.fulfill({ response });
     });
     await page.getByRole("button", { name: "Sign out" }).click();
+    await page.getByLabel("Set my status to Unavailable").uncheck();
+    await page.getByRole("button", { name: "Sign out" }).click();
     // The event stream also notices the end of the session, and its reload can replace the first navigation.
     await page.locator("[name=password]").waitFor();
     assert.equal(page.url(), `${site}/sign-in`);

@@ -1,9 +1,10 @@
 // Round robin, presence and manual assignment, set up by clicking and checked with incoming messages. scripts/README.md
 // explains the numbers in the test names.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { callApi, eventually, openPage, sendCustomerMessage, startBrowser, startNode } from "./cluster.mjs";
-import { assignNewCustomers, createDesk, openFromMenu, openTab, saveChanges } from "./desk.mjs";
+import { assignNewCustomers, createByName, createDesk, openFromMenu, openTab, saveChanges } from "./desk.mjs";
 
 const cluster = await startNode();
 const browser = await startBrowser();
@@ -146,7 +147,8 @@ test("S4.1 S4.2 S4.4 the inbox lists an agent's own, a team's and a colleague's 
     return texts.length > 0 && texts.every((text) => text.includes("UK Team"));
   });
   await rows.filter({ hasText: "Mia Noor" }).waitFor();
-  await steps.click("Sales", page.getByRole("navigation", { name: "Views" }));
+  await steps.click("More views");
+  await steps.click("Sales", page.getByRole("dialog"));
   await rows.filter({ hasText: "Nat Orr" }).waitFor();
   await steps.click("Mine");
   await rows.filter({ hasText: "Nat Orr" }).waitFor({ state: "detached" });
@@ -195,8 +197,7 @@ async function setStatus(page, agent, status) {
 test("S1.3 S1.7 a new team takes turns alphabetically, and then starts again", async () => {
   await createDesk(node, "Pool", ["Zoe", "Abe", "Max"]);
   const page = await openScreenAs("teams");
-  await page.getByLabel("Team name").fill("Letters");
-  await page.getByRole("button", { name: "Create team" }).click();
+  await createByName(page, "Create team", "Letters");
   await page.getByRole("button", { name: "Add members" }).click();
   for (const name of ["Zoe", "Abe", "Max"]) await page.getByRole("dialog").getByRole("button", { name, exact: true }).click();
   await page.keyboard.press("Escape");

@@ -171,12 +171,12 @@ test("priorities are chosen and shown by name", async () => {
   const when = { field: "conversation.priority", op: "at_least", value: "1" };
   await update("/rules/named", { name: "Named", on: opened, when, steps: [{ set_priority: { priority: 3 } }] });
   const page = await openPage(browser, `${url}/#/rules/named`);
-  await page.getByRole("combobox", { name: "Set priority" }).selectOption({ label: "Urgent (9)" });
-  await page.getByRole("combobox", { name: "Value" }).selectOption({ label: "High (4)" });
+  await page.getByRole("combobox", { name: "Set priority" }).selectOption({ label: "Urgent +2" });
+  await page.getByRole("combobox", { name: "Value" }).selectOption({ label: "High" });
   await page.getByRole("button", { name: "Save", exact: true }).click();
   await page.getByText("Draft saved").waitFor();
   await page.goto(`${url}/#/rules`);
-  await page.getByText(/at least High \(4\).*set the priority to Urgent \(9\)/).waitFor();
+  await page.getByText(/at least High.*set the priority to Urgent \+2/).waitFor();
 });
 
 test("undoing a move or a deletion changes everything or nothing", async () => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { callApi, openPage, startBrowser, startNodes } from "./cluster.mjs";
-import { fillDuration, openTab } from "./desk.mjs";
+import { createByName, fillDuration, openTab } from "./desk.mjs";
 
 const cluster = await startNodes();
 const browser = await startBrowser();
@@ -87,8 +87,7 @@ test("a team's history says who changed what", async () => {
 
 test("a week is painted, and typed", async () => {
   const page = await openPage(browser, `${url}/#/schedules`);
-  await page.getByLabel("Schedule name").fill("Office");
-  await page.getByRole("button", { name: "Create schedule" }).click();
+  await createByName(page, "Create schedule", "Office");
   const plot = page.locator(".plot");
   const box = await plot.boundingBox();
   const point = (day, hour) => [box.x + (box.width * hour) / 24 + 2, box.y + (box.height * (day + 0.5)) / 7];

@@ -27,7 +27,8 @@ test("the forms save a reopen period, a suspension and further targets", async (
   await openTab(page, "Service level");
   await fillDuration(page, "Later replies within", 2, "hours");
   await page.getByRole("button", { name: "Add priority" }).click();
-  await page.getByLabel("From priority").selectOption({ label: "High (4)" });
+  assert.equal(await page.getByLabel("From priority").inputValue(), "7", "the proposal covers every urgent level");
+  await page.getByLabel("From priority").selectOption({ label: "High" });
   await fillDuration(page, "First reply", 15, "minutes");
   await saveChanges(page);
   const { assignment, service_level: level } = await callApi(node, "GET", `/inboxes/${id}`);

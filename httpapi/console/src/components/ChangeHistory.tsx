@@ -81,12 +81,24 @@ function flattenSettings({ seats: _, rotation, assignment, capacity, channel, ..
   return Object.assign({ open, individual_capacities }, others, rotation, assignment, channel);
 }
 
-function describeChanges(before: Settings, after: Settings, { names, formatValue }: Props): string[] {
+const participantLists = ["members", "supervisors", "access", "excluded"];
+
+/** An inbox's empty list allows everyone, so its first entry removes agents instead of adding one. */
+const describeAllowList = (list: Participant[]) =>
+  list.length ? interpolate(t.forms.history.only, { names: t.list(list.map(participantName)) }) : t.inboxes.everybody;
+
+function describeChanges(before: Settings, after: Settings, { collection, names, formatValue }: Props): string[] {
   return Object.keys({ ...before, ...after }).flatMap((key) => {
     const [from, to] = [before[key] ?? null, after[key] ?? null];
     if (isEqual(from, to)) return [];
     const field = names[key] ?? key;
-    if (key in names && Array.isArray(from) && Array.isArray(to)) return describeListChanges(field, from, to);
+    if (participantLists.includes(key)) {
+      const [was, is] = [(from ?? []) as Participant[], (to ?? []) as Participant[]];
+      if (isEqual(was, is)) return [];
+      if (key === "excluded") return describeListChanges(field, is, was); // excluding an agent removes a member
+      if (collection === "teams" || (was.length && is.length)) return describeListChanges(field, was, is);
+      return interpolate(t.forms.history.changed, { field, from: describeAllowList(was), to: describeAllowList(is) });
+    }
     const format = (value: unknown) => (key in names ? formatValue(key as never, value) : JSON.stringify(value));
     const values = { field, from: format(from), to: format(to) };
     return interpolate(values.from === values.to ? t.forms.history.edited : t.forms.history.changed, values);

@@ -39,7 +39,7 @@ export function MultiSelect({ name, options, selected, onSelect, empty = t.clust
           </button>
           {all.map((item) => (
             <button key={item.id} type="button" aria-pressed={selected.includes(item.id)} onClick={() => toggle(item.id)}>
-              <span class="cut">{item.name}</span>
+              <bdi class="cut">{item.name}</bdi>
             </button>
           ))}
         </div>

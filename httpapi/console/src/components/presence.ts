@@ -12,3 +12,6 @@ export const describeReturn = (until: string) =>
 /** Describes a status: its reason and the agent's return time. */
 export const describeStatus = ({ reason, until }: Agent["presence"]): string =>
   [statusReason(reason), until && describeReturn(until)].filter(Boolean).join(", ");
+
+/** Returns the planned changes, soonest first. During a rolling upgrade, an older node responds with only one. */
+export const plansOf = ({ plans, planned }: Agent["presence"]) => plans ?? (planned ? [planned] : []);

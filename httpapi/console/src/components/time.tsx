@@ -1,10 +1,10 @@
 import { clusterNow, secondTick } from "../data/clock";
 import { formatClockTime, formatDuration, formatFullTime } from "../texts/times";
 
-/** Shows the elapsed time, updated every second. */
+/** Shows the elapsed time, updated every second. A live region around it does not announce the updates. */
 export function ElapsedTime({ at }: { at: string }) {
   secondTick.value;
-  return <bdi>{formatDuration(clusterNow() - Date.parse(at))}</bdi>;
+  return <bdi aria-live="off">{formatDuration(clusterNow() - Date.parse(at))}</bdi>;
 }
 
 /** Shows a countdown in seconds. */

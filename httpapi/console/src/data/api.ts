@@ -78,6 +78,9 @@ export const currentAgentId = () => (currentUser.value?.actor.startsWith("agent:
 
 export const hasPermission = (permission: string) => currentUser.value?.rights.includes(permission) ?? false;
 
+/** Whether the cluster has reached a feature level. Until an upgrade is finished, it rejects the fields of newer levels. */
+export const isUpgradedTo = (level: number) => (currentUser.value?.semantics ?? 0) >= level;
+
 /** Reloads the page from the node that is currently responding, because the one that served it may be down. */
 export function reloadPage(): void {
   if (api.node === baseUrl) location.reload();
@@ -85,6 +88,7 @@ export function reloadPage(): void {
 }
 
 let signingOut = false;
+export const isSigningOut = () => signingOut;
 let leaving = false;
 /** Whether the page is being replaced by the sign-in page. */
 export const isLeavingToSignIn = () => leaving;

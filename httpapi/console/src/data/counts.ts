@@ -7,7 +7,7 @@ import { useLive } from "./live";
 export const listThrottleMs = 1000;
 
 /** Reports whether an event may change a list of conversations. */
-export const affectsConversations = (event: Event) => event.data.conversation !== null || event.type.startsWith("contact.");
+export const affectsConversations = (event: Event) => event.data.conversation !== null || /^(contact|form|inbox)\./.test(event.type);
 
 /** Counts the conversations that match a filter, optionally for each team or inbox, in one request. */
 export function useConversationCount(filter: ConversationFilter, groupBy?: "team" | "inbox") {

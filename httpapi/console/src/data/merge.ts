@@ -36,8 +36,17 @@ export function findRows(response: unknown): Row[] {
   return typeof response === "object" && response ? Object.values(response).filter(isRow) : [];
 }
 
+/** Responses to writes lack these fields of a conversation, so the loaded values stay until the next load. */
+const fieldsOfReads = ["channel", "summary", "preview", "reply", "submissions"];
+
+const keepFieldsOfReads = (shown: Row, row: Row): Row => ({
+  ...Object.fromEntries(Object.entries(shown).filter(([key]) => fieldsOfReads.includes(key))),
+  ...row,
+});
+
 /** A team and an inbox can have the same id, so the fields tell the kind. Only responses to writes have warnings. */
-const isSameKind = (shown: Row, row: Row) => Object.keys(shown).every((key) => key === "warnings" || key in row);
+const isSameKind = (shown: Row, row: Row) =>
+  Object.keys(shown).every((key) => key === "warnings" || fieldsOfReads.includes(key) || key in row);
 
 /** Returns loaded data with newer versions of the resources in it. Parts without any keep their identity. */
 export function replaceRows<T>(data: T, rows: Row[]): T {
@@ -45,7 +54,7 @@ export function replaceRows<T>(data: T, rows: Row[]): T {
   const replace = (value: unknown, depth: number): unknown => {
     if (isRow(value)) {
       const row = byId.get(value.id);
-      return row && row.revision > value.revision && isSameKind(value, row) ? row : value;
+      return row && row.revision > value.revision && isSameKind(value, row) ? keepFieldsOfReads(value, row) : value;
     }
     if (depth === 0 || !(Array.isArray(value) || isObject(value))) return value;
     const before = Object.values(value);

@@ -1,5 +1,5 @@
 import { computed, effect } from "@preact/signals";
-import { api, currentAgentId, hasPermission } from "../data/api";
+import { api, currentAgentId, hasPermission, isSigningOut } from "../data/api";
 import { agents, teams } from "../data/directory";
 import { keepsPermissions } from "../data/viewAs";
 
@@ -19,7 +19,9 @@ export function startHeartbeat(): void {
     if (revision.value === undefined || (!lease && !automatic)) return;
     const path = { id: currentAgentId() };
     // A lost heartbeat needs no message: the next one replaces it, and the banner reports a lost connection.
-    const send = () => void api.call("POST /v1/agents/{id}/heartbeat", { path }).catch(() => undefined);
+    const send = () => {
+      if (!isSigningOut()) void api.call("POST /v1/agents/{id}/heartbeat", { path }).catch(() => undefined);
+    };
     const first = setTimeout(send);
     const timer = setInterval(send, Math.min(lease ? lease / 3 : Infinity, maxIntervalSeconds) * 1000);
     document.addEventListener("visibilitychange", send); // phones stop the timers of hidden pages

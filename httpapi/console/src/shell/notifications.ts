@@ -1,9 +1,10 @@
 import { signal } from "@preact/signals";
+import type { Event } from "../../client/rondo";
 import { currentAgentId } from "../data/api";
 import { baseUrl } from "../data/baseUrl";
 import { loadCustomerName } from "../data/customers";
 import { subscribeToEvents } from "../data/stream";
-import { interpolate, t } from "../texts";
+import { t } from "../texts";
 import { announce } from "./alerts";
 import { routeUrl } from "./route";
 
@@ -49,14 +50,22 @@ function beep(): void {
   });
 }
 
-async function describeNotice(kind: string, conversation: string | null): Promise<string> {
-  const text = interpolate(t.notice[kind] ?? kind, { by: "" });
+const conversationOf = ({ data }: Event) => data.conversation ?? data.submissions?.[0]?.lead ?? null;
+
+/** A further form notifies as a message does, and has no kind of its own. */
+export const noticeText = (kind: string, isForm: boolean) =>
+  kind === "message_received" && isForm ? t.requests.submittedAgain : (t.notice[kind] ?? kind);
+
+async function describeNotice(kind: string, event: Event): Promise<string> {
+  const conversation = conversationOf(event);
+  const text = noticeText(kind, event.type === "form.submitted");
   return conversation ? `${await loadCustomerName(conversation)}: ${text}` : text;
 }
 
 /** Shows a browser notification. Clicking it opens the conversation. */
-async function showBrowserNotification(kind: string, conversation: string | null): Promise<void> {
-  const body = await describeNotice(kind, conversation);
+async function showBrowserNotification(kind: string, event: Event): Promise<void> {
+  const conversation = conversationOf(event);
+  const body = await describeNotice(kind, event);
   const shown = new Notification("Rondo", { body, tag: conversation ?? kind });
   shown.onclick = () => {
     focus();
@@ -85,15 +94,15 @@ async function alertInOneTab(eventId: string, alert: () => void): Promise<void> 
 
 export function startNotifications(): void {
   subscribeToEvents(
-    ({ id, data }) => {
-      const notice = data.notices.find((notice) => notice.agent === currentAgentId() && notice.channels.includes("stream"));
+    (event) => {
+      const notice = event.data.notices.find((notice) => notice.agent === currentAgentId() && notice.channels.includes("stream"));
       if (!notice || !currentAgentId()) return;
-      if (notice.kind !== "offered") void describeNotice(notice.kind, data.conversation).then(announce); // an offer announces itself
+      if (notice.kind !== "offered") void describeNotice(notice.kind, event).then(announce); // an offer announces itself
       const { sound, popup } = readPreferences();
       if (!sound && !popup) return;
-      void alertInOneTab(id, () => {
+      void alertInOneTab(event.id, () => {
         if (sound) beep();
-        if (popup && (document.hidden || !document.hasFocus())) void showBrowserNotification(notice.kind, data.conversation);
+        if (popup && (document.hidden || !document.hasFocus())) void showBrowserNotification(notice.kind, event);
       });
     },
     () => {},

@@ -3,12 +3,26 @@ import type { Texts } from "./en";
 export const connect: Texts["connect"] = {
   title: "Kanal verbinden",
   steps: ["Kanal", "Zugangsdaten", "Wer antwortet", "Testnachricht"],
-  choose: "Wo schreiben Ihnen Ihre Kunden?",
+  choose: "Wo lesen und antworten Ihre Agenten?",
+  about: "Rondo weist jede Konversation zu und verlinkt sie. Die Agenten antworten in der Anwendung, die sie bereits nutzen.",
   groups: {
-    website: "Website",
-    messaging: "Messaging",
-    email: "E-Mail",
-    other: "Helpdesks und andere Systeme",
+    helpDesk: "In einem Helpdesk",
+    email: "In einem E-Mail-Postfach",
+    website: "Sie lesen Leads in Rondo und antworten per Telefon oder E-Mail",
+    messaging: "In einer Messaging-App oder Ihrem eigenen System",
+  },
+  reading: {
+    notice:
+      "Rondo zeigt höchstens eine Vorschau. Die ganze Nachricht lesen Ihre Agenten in einer anderen Anwendung, die Sie im letzten Schritt verknüpfen.",
+    nowhere: "Noch kann niemand die ganze Nachricht eines Kunden lesen.",
+    fixes: "Rondo speichert höchstens eine Vorschau. Wählen Sie eine dieser Lösungen:",
+    helpDesk: "Verbinden Sie den Helpdesk, in dem Ihre Agenten diese Nachrichten lesen",
+    relay: "Leiten Sie die Nachrichten an Ihr bisheriges System weiter (siehe unten).",
+    link: "Geben Sie einen Link zu der Anwendung ein, die die Nachrichten anzeigt.",
+    saveLink: "Link verwenden",
+    app: "Unsere Agenten lesen diese Nachrichten in der App {app}",
+    arrived: "Eine Nachricht von {customer} ist eingegangen, aber niemand kann sie ganz lesen. Erledigen Sie Schritt 1.",
+    unchecked: "Eine Nachricht von {customer} ist eingegangen. Rondo prüft, wo Agenten sie lesen können …",
   },
   providers: {
     form: {

@@ -3,12 +3,26 @@
 export const connect = {
   title: "Connect a channel",
   steps: ["Channel", "Credentials", "Who answers", "Test message"],
-  choose: "Where do your customers write to you?",
+  choose: "Where do your agents read and reply?",
+  about: "Rondo assigns each conversation and links to it. Agents write their replies in the application that they already use.",
   groups: {
-    website: "Website",
-    messaging: "Messaging",
-    email: "Email",
-    other: "Help desks and other systems",
+    helpDesk: "In a help desk",
+    email: "In a mailbox",
+    website: "They read leads in Rondo, then call or email",
+    messaging: "In a messaging app or your own system",
+  },
+  reading: {
+    notice:
+      "Rondo shows at most a preview of each message. Your agents need another application to read all of it, which you link in the last step.",
+    nowhere: "Nobody can read a customer’s whole message yet.",
+    fixes: "Rondo keeps at most a preview. Do one of the following:",
+    helpDesk: "Connect the help desk in which your agents read these messages",
+    relay: "Pass the messages on to your own system, under “Keep your current system” below.",
+    link: "Enter a link to the application that shows the messages.",
+    saveLink: "Use this link",
+    app: "Our agents read these messages in the {app} app",
+    arrived: "A message from {customer} arrived, but nobody can read all of it. Complete step 1.",
+    unchecked: "A message from {customer} arrived. Checking where agents can read it…",
   },
   providers: {
     form: {

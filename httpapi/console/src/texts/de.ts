@@ -15,6 +15,7 @@ import { contacts, details, lists } from "./lists.de";
 import { mailboxes } from "./mailboxes.de";
 import { backups, membership, newLead, timeOff } from "./management.de";
 import { quotas } from "./quotas.de";
+import { requests } from "./requests.de";
 import { rules } from "./rules.de";
 import { sending } from "./sending.de";
 import { sla } from "./sla.de";
@@ -137,6 +138,7 @@ export const de: Texts = {
     until_passed: "Status abgelaufen",
     missed_offers: "nach verpassten Angeboten pausiert",
     lease_expired: "Verbindung abgebrochen",
+    signed_out: "abgemeldet",
     heartbeat: "wieder verbunden",
     shift: "laut Schichtplan",
   },
@@ -281,7 +283,6 @@ export const de: Texts = {
     closed: "Die Konversation mit {customer} wurde geschlossen.",
     reopen: "Wieder öffnen",
     reopened: "Wieder geöffnet.",
-    open: "Im Kanal öffnen",
     undoDecision: "Entscheidung rückgängig machen",
     undone: "Die Änderung wurde rückgängig gemacht.",
   },
@@ -330,6 +331,7 @@ export const de: Texts = {
       "turn.refunded": "Die Zuweisung wird in der Rotation nicht angerechnet.",
       "fallback.due": "Kein Agent war verfügbar, daher wurde der Fallback angewendet.",
     } satisfies SomeLabels<Event["type"]>,
+    selfReportedEntry: { "message.sent": "{by} hat die Konversation als beantwortet markiert." },
     entryInInbox: {
       "conversation.opened": "Im Postfach {inbox} eröffnet.",
       "conversation.moved": "Die Konversation wurde in das Postfach {inbox} verschoben.",
@@ -602,6 +604,7 @@ export const de: Texts = {
   lists,
   contacts,
   details,
+  requests,
   workspace,
 
   inboxes: {
@@ -637,6 +640,8 @@ export const de: Texts = {
       ),
     ruleFirst: "Die Regel „{rule}“ hat Vorrang",
     rulesFirst: (n) => `${n} Regeln haben Vorrang`,
+    allowList: "Hier wird nur an {names} verteilt, auch in Fallback-Teams und Regeln.",
+    allowOthers: "Andere Teams zulassen",
     atLeastOne: "Round Robin erfordert mindestens ein Mitglied. Wählen Sie „Manuelle Zuweisung“, um es zu deaktivieren.",
     toTeam: "Teameinstellungen",
     noTeam: "Round Robin erfordert ein Team. Erstellen Sie zuerst ein Team.",

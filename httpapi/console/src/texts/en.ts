@@ -34,6 +34,7 @@ import { contacts, details, lists } from "./lists.en";
 import { mailboxes } from "./mailboxes.en";
 import { backups, membership, newLead, timeOff } from "./management.en";
 import { quotas } from "./quotas.en";
+import { requests } from "./requests.en";
 import { rules } from "./rules.en";
 import { sending } from "./sending.en";
 import { sla } from "./sla.en";
@@ -145,6 +146,7 @@ export const en = {
     until_passed: "status expired",
     missed_offers: "paused after missed offers",
     lease_expired: "connection timed out",
+    signed_out: "signed out",
     heartbeat: "reconnected",
     shift: "set by shift",
   } as Labels,
@@ -292,7 +294,6 @@ export const en = {
     closed: "Conversation with {customer} closed.",
     reopen: "Reopen",
     reopened: "Conversation reopened.",
-    open: "Open in channel",
     undoDecision: "Undo this decision",
     undone: "Change undone.",
   },
@@ -311,6 +312,7 @@ export const en = {
     entry: {} as Labels,
     /** Replace the entries of `entry` if the inbox is known. */
     entryInInbox: {} as Labels,
+    selfReportedEntry: {} as Labels,
     /** `outcome` and `why` follow an entry of `entry` that has a decision. */
     outcome: { assigned: "Assigned to {agent}.", offered: "Offered to {agent}.", unassigned: "Not assigned." },
     why: "Reason: {why}.",
@@ -601,6 +603,7 @@ export const en = {
   lists,
   contacts,
   details,
+  requests,
   workspace,
 
   inboxes: {
@@ -636,6 +639,8 @@ export const en = {
       plural(n, "1 member without inbox access is not listed.", "{n} members without inbox access are not listed."),
     ruleFirst: "The rule “{rule}” applies first",
     rulesFirst: (n: number) => `${n} rules apply first`,
+    allowList: "Only {names} can take turns here, even in fallback teams and rules.",
+    allowOthers: "Allow other teams",
     atLeastOne: "Round robin needs at least one member. To turn it off, select Manual assignment.",
     toTeam: "Team settings",
     noTeam: "Round robin requires a team. Create a team first.",

@@ -20,6 +20,7 @@ export const forms: Texts["forms"] = {
     edited: "{field}: geändert",
     added: "{field}: {names} hinzugefügt",
     removed: "{field}: {names} entfernt",
+    only: "nur {names}",
     reordered: "{field}: Reihenfolge oder Gewichtung geändert",
     noSettings: "Keine Einstellung wurde geändert.",
     anonymous: "Anonymer Benutzer",
@@ -77,15 +78,17 @@ export const forms: Texts["forms"] = {
   presetHours: { inbox: "Geschäftszeiten des Postfachs", always: "Immer" },
   rules: {
     create: "Neue Regel",
-    notAutomatic: "Antworten auf automatische Nachrichten zählen nicht.",
+    notAutomatic: "Antworten auf automatische Nachrichten zählen nicht. Für sie gibt es eine eigene Vorlage.",
     groups: {
       share: "Konversationen im Team verteilen",
+      request: "Nach Anfrage verteilen",
       customer: "Nach Kunde zuweisen",
       leads: "Leads",
       followUp: "Neu zuweisen und eskalieren",
       other: "Weitere Vorlagen",
     },
     warnings: {
+      previews_off: "Kein Postfach dieser Regel speichert Nachrichtentext. Schalten Sie unter „Kanäle“ die Vorschau ein.",
       team_empty: "Das Team hat keine Mitglieder, daher greift immer seine Ausweichregel.",
       team_by_hand: "Das Team weist nicht automatisch zu, daher müssen Agenten diese Konversationen übernehmen.",
       team_not_in_rotation: "Round Robin ist in den Postfächern des Teams aus, diese Regel verwendet es dennoch.",

@@ -22,6 +22,7 @@ export const forms = {
     edited: "{field}: changed",
     added: "{field}: added {names}",
     removed: "{field}: removed {names}",
+    only: "only {names}",
     reordered: "{field}: order or weights changed",
     noSettings: "No setting changed.",
     anonymous: "Anonymous user",
@@ -76,15 +77,17 @@ export const forms = {
   presetHours: { inbox: "The inbox’s office hours", always: "Always" },
   rules: {
     create: "New rule",
-    notAutomatic: "Replies to automatic messages do not count.",
+    notAutomatic: "Replies to automatic messages do not count. They have their own template.",
     groups: {
       share: "Share conversations in a team",
+      request: "Route by request",
       customer: "Route by customer",
       leads: "Leads",
       followUp: "Reassign and escalate",
       other: "More templates",
     },
     warnings: {
+      previews_off: "No inbox of this rule keeps message text. Turn on previews under Channels.",
       team_empty: "The team has no members, so its fallback gets every conversation.",
       team_by_hand: "The team does not assign automatically, so agents must claim these conversations.",
       team_not_in_rotation: "Round robin is off in the team’s inboxes, but this rule still uses it.",

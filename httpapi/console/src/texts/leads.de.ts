@@ -11,7 +11,7 @@ export const leads: typeof english = {
     shortened: "Einige Antworten haben ein Limit überschritten und wurden gekürzt.",
     omitted: "Spätere Einsendungen, die nicht mehr gespeichert sind: {n}",
   },
-  closeQuestion: "Ein geschlossener Lead kann nicht wieder geöffnet werden.",
+  closeQuestion: "Dieser Lead kann nach dem Schließen nicht wieder geöffnet werden.",
   closeAnswer: "Lead schließen",
   junk: "Spam",
   junkQuestion:

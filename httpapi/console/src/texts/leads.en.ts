@@ -11,7 +11,7 @@ export const leads = {
     shortened: "Some answers exceeded a limit and were shortened.",
     omitted: "Later submissions that are no longer kept: {n}",
   },
-  closeQuestion: "A closed lead cannot be reopened.",
+  closeQuestion: "This lead cannot be reopened after it is closed.",
   closeAnswer: "Close lead",
   junk: "Junk",
   junkQuestion: "This closes the lead and refunds its turn, so the agent goes first once. Turns can be refunded for 30 days.",

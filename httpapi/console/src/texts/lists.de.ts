@@ -202,7 +202,7 @@ export const contacts: Texts["contacts"] = {
 
   erase: "Daten löschen",
   erasing:
-    "Name, Adressen, Tags und Felder von {customer} werden gelöscht, ebenso die Notizen und Tags der Konversationen. Das lässt sich nicht rückgängig machen.",
+    "Name, Adressen, Tags und Felder von {customer} werden gelöscht, ebenso die Vorschauen, Notizen und Tags der Konversationen. Das lässt sich nicht rückgängig machen.",
   eraseNow: "Endgültig löschen",
   wasErased: "Die Daten des Kontakts wurden gelöscht.",
   erasedName: "Gelöschter Kontakt",
@@ -256,5 +256,4 @@ export const details: Texts["details"] = {
   addNote: "Notiz hinzufügen",
   takeOver: "Mir zuweisen",
   noLink: "Es gibt keinen Antwortlink. Antworten Sie in der Anwendung, die Sie für {inbox} verwenden.",
-  leadHasNoLink: "Ein Lead hat keine Nachrichten, daher gibt es keinen Antwortlink.",
 };

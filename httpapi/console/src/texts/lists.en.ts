@@ -201,7 +201,7 @@ export const contacts = {
 
   erase: "Erase",
   erasing:
-    "This deletes the name, addresses, tags and fields of {customer}, and the notes and tags of their conversations. You cannot undo this.",
+    "This deletes the name, addresses, tags and fields of {customer}, and the previews, notes and tags of their conversations. You cannot undo this.",
   eraseNow: "Erase permanently",
   wasErased: "Contact erased.",
   erasedName: "Erased contact",
@@ -255,5 +255,4 @@ export const details = {
   addNote: "Add note",
   takeOver: "Take over",
   noLink: "No reply link. Reply in the application you use for {inbox}.",
-  leadHasNoLink: "A lead has no messages, so there is no reply link.",
 };

@@ -35,7 +35,7 @@ export const timeOff: Texts["timeOff"] = {
   startsNow: "Der Status wechselt sofort auf „Abwesend“.",
   endsItself: "Nach dem letzten Tag gilt wieder der vorherige Status.",
   noEnd: "Ohne letzten Tag gilt die Abwesenheit, bis jemand sie beendet.",
-  replaces: "Pro Agent lässt sich eine Abwesenheit planen. Beim Speichern wird diese ersetzt: {absence}",
+  replaces: "Beim Speichern wird diese Abwesenheit ersetzt: {absence}",
   saved: "Die Abwesenheit von {agent} wurde gespeichert.",
   canceled: "Die geplante Abwesenheit wurde gelöscht.",
 };

@@ -33,7 +33,7 @@ export const timeOff = {
   startsNow: "The status changes to Away now.",
   endsItself: "The previous status returns after the last day.",
   noEnd: "Without a last day, the absence lasts until someone ends it.",
-  replaces: "An agent can have one planned absence. Saving replaces this one: {absence}",
+  replaces: "Saving replaces this absence: {absence}",
   saved: "Time off for {agent} was saved.",
   canceled: "The planned time off was canceled.",
 };

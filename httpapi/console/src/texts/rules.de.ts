@@ -108,8 +108,12 @@ export const rules: Texts["rules"] = {
   pairKey: "{name}, Zeile {n}",
   pairTeam: "{name}, Zeile {n}: Team",
   teamOfOthers: "Standardteam",
-  example: { languages: "de", regions: "US-TX", sources: "ads" },
+  example: { languages: "de", regions: "US-TX", sources: "ad" },
 
+  parameterHints: {
+    keywords: "Trennen Sie Wörter oder Wortgruppen durch Kommas. Es zählen ganze Wörter in beliebiger Schreibung.",
+    sources: "Die Quelle ist „ad“ bei einer Meta-Anzeige, utm_source bei einem Formular oder das Attribut „source“.",
+  },
   aboutMessage:
     "Die Nachricht wird bei der Zuweisung ausgelöst, auch nach einer Wartezeit. Ihr Helpdesk-Konnektor oder Ihre Anwendung sendet sie an den Kunden. Sie können {{agent.name}} und {{contact.name}} verwenden.",
   qualified: "Qualifizierungskriterien",
@@ -206,6 +210,10 @@ export const rules: Texts["rules"] = {
     "contact.returning": ["Kunde ist wiederkehrend", "Kunde ist nicht wiederkehrend"],
     "contact.vip": ["Kunde ist VIP", "Kunde ist kein VIP"],
     "contact.qualified": ["Lead ist qualifiziert", "Lead ist nicht qualifiziert"],
+    "conversation.replies_to_automatic": [
+      "Kunde antwortet auf eine automatische Nachricht",
+      "Kunde antwortet nicht auf eine automatische Nachricht",
+    ],
     "team.eligible": ["in {of} ist ein Agent verfügbar", "in {of} ist kein Agent verfügbar"],
     "schedule.open": ["{of} ist geöffnet", "{of} ist geschlossen"],
   },
@@ -233,6 +241,8 @@ export const rules: Texts["rules"] = {
     "conversation.assignee": "Bearbeiter",
     "conversation.unread": "Anzahl ungelesener Nachrichten",
     "conversation.attribute.": "Attribut {name}",
+    "conversation.text": "Wörter in Betreff oder Text",
+    "conversation.subject": "Wörter im Betreff",
     "conversation.source": "Quelle",
     "conversation.ad": "Werbeanzeige",
     "conversation.landing_page": "Landingpage",
@@ -373,6 +383,18 @@ export const rules: Texts["rules"] = {
       title: "Nach Region",
       sentence: "Die Region des Kunden bestimmt das Team. Alle übrigen Konversationen gehen an ein Standardteam.",
     },
+    "by-keyword": {
+      title: "Nach Stichwort",
+      sentence: "Konversationen, deren Betreff oder Text eines der Stichwörter enthält, gehen an ein Team.",
+    },
+    "automatic-replies": {
+      title: "Antworten auf automatische Nachrichten",
+      sentence: "Antworten auf eine automatische Nachricht, z. B. eine Kampagne, gehen an ein Team.",
+    },
+    "leads-by-source": {
+      title: "Leads nach Quelle",
+      sentence: "Das Formularfeld utm_source bestimmt das Team. Alle übrigen Leads gehen an ein Standardteam.",
+    },
     "by-source": {
       title: "Nach Quelle",
       sentence: "Die Quelle, z. B. eine Werbeanzeige, bestimmt das Team. Alle übrigen Konversationen gehen an ein Standardteam.",
@@ -436,6 +458,7 @@ export const rules: Texts["rules"] = {
     tag: "Tag",
     field: "Feld",
     form: "Formular",
+    keywords: "Stichwörter",
     languages: "Teams nach Sprache",
     regions: "Teams nach Region",
     sources: "Teams nach Quelle",

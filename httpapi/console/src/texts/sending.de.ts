@@ -4,7 +4,7 @@ export const sending: Texts["sending"] = {
   relay: {
     title: "Bisheriges System weiter nutzen",
     description:
-      "Dieser Anbieter sendet Nachrichten nur an eine URL, und Rondo speichert ihren Text nicht. Wenn Ihre Agenten diese Nachrichten in einem Helpdesk lesen, verbinden Sie stattdessen den Helpdesk. Geben Sie andernfalls hier die Webhook-URL Ihres bisherigen Systems ein, bevor Sie die URL beim Anbieter ändern.",
+      "Dieser Anbieter sendet Nachrichten nur an eine URL, und Rondo speichert höchstens eine Vorschau. Wenn Ihre Agenten diese Nachrichten in einem Helpdesk lesen, verbinden Sie stattdessen den Helpdesk. Geben Sie andernfalls hier die Webhook-URL Ihres bisherigen Systems ein, bevor Sie die URL beim Anbieter ändern.",
     on: "Rondo leitet jede Zustellung an Ihr bisheriges System weiter und gibt dessen Antwort an den Anbieter zurück.",
     stop: "Weiterleitung beenden",
     stopped: "Zustellungen werden nicht mehr weitergeleitet.",

@@ -7,7 +7,7 @@ export const sending = {
   relay: {
     title: "Keep your current system",
     description:
-      "This provider sends messages to one URL only, and Rondo does not store their text. If your agents read these messages in a help desk, connect the help desk instead. Otherwise, enter your current system’s webhook URL here before you change the URL at the provider.",
+      "This provider sends messages to one URL only, and Rondo keeps at most a preview. If your agents read these messages in a help desk, connect the help desk instead. Otherwise, enter your current system’s webhook URL here before you change the URL at the provider.",
     on: "Rondo passes every delivery on to your current system and returns its response to the provider.",
     stop: "Stop relaying",
     stopped: "Deliveries are no longer relayed.",

@@ -3,9 +3,10 @@ import type { Agent, PresencePlan } from "../../../client/rondo";
 import { setPresence } from "../../components/AwaySetting";
 import { FormDialog } from "../../components/FormDialog";
 import { compareNames } from "../../components/ParticipantPicker";
-import { statusReason } from "../../components/presence";
+import { plansOf, statusReason } from "../../components/presence";
 import { useRouteParam } from "../../components/useRouteParam";
 import { runAction } from "../../data/actions";
+import { isUpgradedTo } from "../../data/api";
 import { clusterNow } from "../../data/clock";
 import { agentName, agents } from "../../data/directory";
 import { storedDraft } from "../../data/textDraft";
@@ -29,6 +30,8 @@ const dayOf = (time: string | number) => formatIsoDate(new Date(time));
 /** The last day of an absence that ends at `until`. */
 const lastDayOf = (until: string) => dayOf(Date.parse(until) - 1);
 
+const planArgs = ({ id }: Agent, from: string) => ({ path: { id }, ...(isUpgradedTo(11) && { query: { from } }) });
+
 function describeAbsence({ status, from, until, deputy, reason }: Absence): string {
   const texts = t.timeOff;
   const period = interpolate(until ? texts.period : texts.openPeriod, {
@@ -39,16 +42,17 @@ function describeAbsence({ status, from, until, deputy, reason }: Absence): stri
   return [period, statusReason(reason), deputy && interpolate(texts.coveredBy, { agent: agentName(deputy) })].filter(Boolean).join(" · ");
 }
 
-/** An agent's current and planned absence. `?timeOff=new` opens the form, so that other screens can link to it. */
+/** An agent's current and planned absences. `?timeOff=new` opens the form, so that other screens can link to it. */
 export function TimeOff({ agent }: { agent: Agent }) {
   const texts = t.timeOff;
   const [editing, setEditing] = useRouteParam("timeOff");
   const { presence } = agent;
-  const { planned } = presence;
+  const plans = plansOf(presence);
   const current = presence.status === "away" ? { ...presence, from: presence.since } : undefined;
-  const cancel = () => runAction("DELETE /v1/agents/{id}/presence/plan", { path: { id: agent.id } }, { successMessage: texts.canceled });
+  const cancel = ({ from }: Absence) =>
+    runAction("DELETE /v1/agents/{id}/presence/plan", planArgs(agent, from), { successMessage: texts.canceled });
   const row = (absence: Absence, key: string, endLabel: string, end: () => unknown) => (
-    <li class="wrap">
+    <li key={key} class="wrap">
       <span class="grow">{describeAbsence(absence)}</span>
       <button type="button" class="button plain" onClick={() => setEditing(key)}>
         {texts.edit}
@@ -58,21 +62,21 @@ export function TimeOff({ agent }: { agent: Agent }) {
       </button>
     </li>
   );
-  const edited = editing === "current" ? current : editing === "planned" ? planned : undefined;
+  const edited = editing === "current" ? current : plans.find((plan) => plan.from === editing);
   return (
     <section class="time-off" aria-label={texts.title}>
       <div class="row wrap">
         <h2>{texts.title}</h2>
-        <span class="soft grow">{!current && !planned && texts.none}</span>
+        <span class="soft grow">{!current && !plans.length && texts.none}</span>
         <button type="button" class="button" onClick={() => setEditing("new")}>
           {texts.add}
         </button>
       </div>
       <ul class="rows">
         {current && row(current, "current", texts.end, () => setPresence(agent, "available"))}
-        {planned && row(planned, "planned", texts.cancel, cancel)}
+        {plans.map((plan) => row(plan, plan.from, texts.cancel, () => cancel(plan)))}
       </ul>
-      {editing && <TimeOffDialog agent={agent} absence={edited ?? undefined} onClose={() => setEditing(undefined)} />}
+      {editing && <TimeOffDialog agent={agent} absence={edited} onClose={() => setEditing(undefined)} />}
     </section>
   );
 }
@@ -94,16 +98,21 @@ function TimeOffDialog({ agent, absence, onClose }: { agent: Agent; absence: Abs
   };
   const update = (field: keyof typeof form) => (event: { currentTarget: { value: string } }) =>
     setForm({ ...form, [field]: event.currentTarget.value });
-  const { planned, lease_seconds } = agent.presence;
+  const { lease_seconds } = agent.presence;
   const editsPlan = absence !== undefined && Date.parse(absence.from) > clusterNow();
   // A day that was not edited keeps its time of day, which the API or a calendar may have set.
   const from = editsPlan && form.first === initial.first ? absence.from : form.first > today ? startOfDay(form.first).toISOString() : null;
+  const replaced = from && plansOf(agent.presence).find((plan) => plan.from !== absence?.from && (plan.from === from || !isUpgradedTo(11)));
   const submit = async () => {
     const path = { id: agent.id };
     const until = form.last === initial.last ? (absence?.until ?? null) : form.last ? startOfDay(form.last, 1).toISOString() : null;
     const body = { status: "away" as const, from, until, deputy: form.deputy || null, reason: form.reason.trim() || null, lease_seconds };
-    await writeRequest("PUT /v1/agents/{id}/presence", { path, body }).send();
-    if (editsPlan && !from) await writeRequest("DELETE /v1/agents/{id}/presence/plan", { path }).send();
+    await writeRequest("PUT /v1/agents/{id}/presence", {
+      path,
+      body: { ...body, ...(from && isUpgradedTo(11) && { keep_plans: true }) },
+    }).send();
+    const leavesOldPlan = editsPlan && from !== absence.from && (!from || isUpgradedTo(11));
+    if (leavesOldPlan) await writeRequest("DELETE /v1/agents/{id}/presence/plan", planArgs(agent, absence.from)).send();
     showToast(interpolate(texts.saved, { agent: agent.name }));
     close();
   };
@@ -142,7 +151,7 @@ function TimeOffDialog({ agent, absence, onClose }: { agent: Agent; absence: Abs
       </label>
       <p class="small soft">{[!from && texts.startsNow, form.last ? texts.endsItself : texts.noEnd].filter(Boolean).join(" ")}</p>
       {agent.open > 0 && <p class="small soft">{texts.keepsOpen}</p>}
-      {from && planned && !editsPlan && <p class="late">{interpolate(texts.replaces, { absence: describeAbsence(planned) })}</p>}
+      {replaced && <p class="late">{interpolate(texts.replaces, { absence: describeAbsence(replaced) })}</p>}
     </FormDialog>
   );
 }

@@ -1,11 +1,18 @@
+import { SettingRow, Switch } from "../../components/formControls";
 import { compareNames, ParticipantPicker } from "../../components/ParticipantPicker";
 import { agents, inboxes, teams } from "../../data/directory";
 import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
 import type { ChannelForm } from "./createChannel";
 
+interface Props {
+  form: ChannelForm;
+  set: (change: Partial<ChannelForm>) => void;
+  offersPreviews: boolean;
+}
+
 /** Chooses who answers the new channel, and its name. */
-export function AnswerFields({ form, set }: { form: ChannelForm; set: (change: Partial<ChannelForm>) => void }) {
+export function AnswerFields({ form, set, offersPreviews }: Props) {
   const texts = t.connect;
   const offered = { team: teams.value.size > 0, agents: true, inbox: inboxes.value.size > 0 };
   const { target } = form;
@@ -66,6 +73,13 @@ export function AnswerFields({ form, set }: { form: ChannelForm; set: (change: P
         {texts.name}
         <input type="text" required maxLength={200} value={form.name} onInput={(event) => set({ name: event.currentTarget.value })} />
       </label>
+      {offersPreviews && !(target === "inbox" && inboxes.value.get(form.inbox)?.previews) && (
+        <div>
+          <SettingRow name={t.requests.fields.previews} hint={t.requests.previewsHint}>
+            <Switch checked={form.previews} onChange={(previews) => set({ previews })} />
+          </SettingRow>
+        </div>
+      )}
     </>
   );
 }

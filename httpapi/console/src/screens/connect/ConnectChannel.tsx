@@ -42,6 +42,7 @@ export function ConnectChannel({ rest: [provider = "", connector] }: { rest: str
 function ChannelStep() {
   return (
     <WizardStep step={0} title={t.connect.choose}>
+      <p class="soft">{t.connect.about}</p>
       {Object.entries(t.connect.groups).map(([group, title]) => (
         <TileGroup key={group} title={title}>
           {(Object.keys(channels) as ChannelProvider[])
@@ -78,6 +79,7 @@ function FormSteps({ provider }: { provider: ChannelProvider }) {
     team: otherTeam ? "" : onlyTeam,
     agents: [],
     inbox: "",
+    previews: false,
   };
   const set = (change: Partial<ChannelForm>) => storeDraft({ ...form, ...change });
   const secrets = enteredSecrets.value[provider];
@@ -114,7 +116,7 @@ function FormSteps({ provider }: { provider: ChannelProvider }) {
     <WizardStep step={answering ? 2 : 1} title={answering ? texts.whoAnswers : texts.providers[provider].name} isForm={provider === "form"}>
       <form class="wizard-form" onSubmit={submit}>
         {answering ? (
-          <AnswerFields form={form} set={set} />
+          <AnswerFields form={form} set={set} offersPreviews={provider !== "form"} />
         ) : (
           <CredentialFields provider={provider} draft={{ form, set, fieldErrors }} secrets={secrets ?? {}} setSecrets={setSecrets} />
         )}

@@ -4,7 +4,7 @@ import { t } from "../../texts";
 import { authMethod } from "../connections/Mailbox";
 import { SettingFields } from "../connections/SettingFields";
 import { formProvider } from "../connections/webForm";
-import { type ChannelProvider, credentialNames } from "./channels";
+import { type ChannelProvider, channels, credentialNames } from "./channels";
 
 interface Props {
   provider: ChannelProvider;
@@ -21,6 +21,7 @@ export function CredentialFields({ provider, draft, secrets, setSecrets }: Props
   return (
     <>
       <p class="soft">{t.connect.providers[provider].introduction}</p>
+      {channels[provider].group === "messaging" && <p class="soft">{t.connect.reading.notice}</p>}
       {provider === "imap" && (
         <InlineLabel name={t.mailboxes.signIn}>
           <Select

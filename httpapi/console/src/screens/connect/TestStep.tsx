@@ -25,6 +25,7 @@ import { ChangeCredentials } from "./ChangeCredentials";
 import { type ChannelProvider, channels, isChannelProvider } from "./channels";
 import { HostPermission } from "./HostPermission";
 import { OperatorRequest } from "./OperatorRequest";
+import { ReadingStep, useReading } from "./ReadingStep";
 import { WizardStep } from "./WizardStep";
 
 interface Props {
@@ -44,10 +45,13 @@ export function TestStep({ id }: { id: string }) {
 function ProviderSteps({ connector, provider, reload }: Props & { provider: ChannelProvider }) {
   const texts = t.connect;
   const draft = useConnectorDraft(connector, reload);
+  const reading = useReading(connector);
+  const works = connector.last_event_at && reading.isReadable;
   const lateSecret = usesSignature(connector.settings.mapping) ? "signing_secret" : channels[provider].lateSecret;
   return (
     <WizardStep step={3} title={provider === "form" ? texts.form.finish : texts.finish} isForm={provider === "form"}>
       <ol class="steps">
+        <ReadingStep connector={connector} reading={reading} />
         {!connector.polling && !isPublicHttpsUrl(deliveryUrl(connector)) && <PublicAddress connector={connector} reload={reload} />}
         {!connector.polling && (
           <li>
@@ -69,13 +73,13 @@ function ProviderSteps({ connector, provider, reload }: Props & { provider: Chan
         <li>
           <p>{texts.providers[provider].test}</p>
           {provider === "form" && <MissingFormRule connector={connector} />}
-          <Arrival connector={connector} reload={reload} />
+          <Arrival isReadable={reading.isReadable} connector={connector} reload={reload} />
           <ChangeCredentials connector={connector} provider={provider} draft={draft} />
         </li>
       </ol>
       <p class="row wrap deeds">
-        <a class={connector.last_event_at ? "button main" : "button"} href={routeUrl("inboxes")}>
-          {connector.last_event_at ? texts.done : texts.later}
+        <a class={works ? "button main" : "button"} href={routeUrl("inboxes")}>
+          {works ? texts.done : texts.later}
         </a>
         <a class="link" href={routeUrl("connections", "in", connector.id)}>
           {texts.moreSettings}
@@ -106,7 +110,7 @@ function PublicAddress({ connector, reload }: Props) {
 }
 
 /** Waits for a message. The inbox may have other sources, so the connector must also have accepted a delivery. */
-function Arrival({ connector, reload }: Props) {
+function Arrival({ connector, reload, isReadable }: Props & { isReadable: boolean | undefined }) {
   const [conversation, setConversation] = useState<string | null>(null);
   useEffect(() => {
     let formContact: string | null = null; // a lead's events name no inbox, so it is recognised by its contact
@@ -127,7 +131,7 @@ function Arrival({ connector, reload }: Props) {
   return (
     <div class="arrival" role="status">
       {conversation && received ? (
-        <ArrivedMessage id={conversation} />
+        <ArrivedMessage id={conversation} isReadable={isReadable} />
       ) : (
         <>
           <p class="row">
@@ -141,8 +145,9 @@ function Arrival({ connector, reload }: Props) {
   );
 }
 
-function ArrivedMessage({ id }: { id: string }) {
+function ArrivedMessage({ id, isReadable }: { id: string; isReadable: boolean | undefined }) {
   const texts = t.connect;
+  const reservation = isReadable === undefined ? texts.reading.unchecked : texts.reading.arrived;
   const { value: conversation } = useLive(
     `arrived/${id}`,
     async (query) => (await api.call("GET /v1/conversations/{id}", { path: { id }, query })).data,
@@ -151,8 +156,10 @@ function ArrivedMessage({ id }: { id: string }) {
   return (
     <>
       <p class="row">
-        <Icon name="done" />
-        <b>{interpolate(texts.arrived, { customer: customerName(id) })}</b>
+        {isReadable && <Icon name="done" />}
+        <b class={isReadable === false ? "late" : undefined}>
+          {interpolate(isReadable ? texts.arrived : reservation, { customer: customerName(id) })}
+        </b>
       </p>
       {conversation && (
         <p>

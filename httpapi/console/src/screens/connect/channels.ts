@@ -6,7 +6,8 @@ import { isHtmlForm } from "../connections/webForm";
 export type ChannelProvider = Exclude<Provider, "slack" | "smtp">;
 
 interface Channel {
-  group: "website" | "messaging" | "email" | "other";
+  /** Where agents read and reply. */
+  group: "helpDesk" | "email" | "messaging" | "website";
   icon: IconName;
   /** The channel kind of a new inbox. */
   kind: string;
@@ -20,10 +21,10 @@ interface Channel {
 }
 
 export const channels: Record<ChannelProvider, Channel> = {
-  form: { group: "website", icon: "list", kind: "form", settings: [], secrets: [] },
+  form: { group: "website", icon: "form", kind: "form", settings: [], secrets: [] },
   twilio: { group: "messaging", icon: "phone", kind: "sms", settings: ["numbers", "account"], secrets: ["auth_token"], address: "numbers" },
-  whatsapp: { group: "messaging", icon: "chat", kind: "whatsapp", settings: [], secrets: ["app_secret"] },
-  telegram: { group: "messaging", icon: "go", kind: "telegram", settings: [], secrets: [] },
+  whatsapp: { group: "messaging", icon: "bubble", kind: "whatsapp", settings: [], secrets: ["app_secret"] },
+  telegram: { group: "messaging", icon: "send", kind: "telegram", settings: [], secrets: [] },
   imap: { group: "email", icon: "mail", kind: "email", settings: ["server", "username"], secrets: [], address: "username" },
   microsoft365: {
     group: "email",
@@ -35,23 +36,23 @@ export const channels: Record<ChannelProvider, Channel> = {
   },
   email: { group: "email", icon: "mail", kind: "email", settings: ["own"], secrets: [], address: "own" },
   chatwoot: {
-    group: "other",
+    group: "helpDesk",
     icon: "inbox",
     kind: "chat",
     settings: ["site", "account"],
     secrets: ["api_token"],
     lateSecret: "webhook_secret",
   },
-  intercom: { group: "other", icon: "inbox", kind: "chat", settings: [], secrets: ["client_secret", "api_token"] },
+  intercom: { group: "helpDesk", icon: "inbox", kind: "chat", settings: [], secrets: ["client_secret", "api_token"] },
   zendesk: {
-    group: "other",
+    group: "helpDesk",
     icon: "inbox",
     kind: "email",
     settings: ["site", "client_id"],
     secrets: ["client_secret"],
     lateSecret: "signing_secret",
   },
-  generic: { group: "other", icon: "plug", kind: "chat", settings: ["mapping"], secrets: [] },
+  generic: { group: "messaging", icon: "plug", kind: "chat", settings: ["mapping"], secrets: [] },
 };
 
 export const isChannelProvider = (name: string): name is ChannelProvider => Object.hasOwn(channels, name);

@@ -1,4 +1,5 @@
 import { type Calls, type Connector, NoAnswer, Refusal } from "../../../client/rondo";
+import { runAction } from "../../data/actions";
 import { api } from "../../data/api";
 import { createWithUniqueId } from "../../data/createResource";
 import { publishFormRule } from "../connections/MissingFormRule";
@@ -15,6 +16,7 @@ export interface ChannelForm {
   team: string;
   agents: string[];
   inbox: string;
+  previews: boolean;
 }
 
 const pickEntered = (values: Record<string, string>, names: string[]) =>
@@ -41,6 +43,8 @@ export async function createChannel(provider: ChannelProvider, entered: ChannelF
     await generateVerifyToken(data).catch(() => undefined); // the next step offers a retry and shows the error
     if (provider === "form" && form.target !== "inbox")
       await publishFormRule(inbox, form.target === "team" ? form.team : inbox).catch(() => undefined); // likewise
+    if (form.previews && form.target === "inbox")
+      await runAction("PATCH /v1/inboxes/{id}", { path: { id: inbox }, body: { previews: true } });
     return data;
   } catch (error) {
     const rejected = error instanceof Refusal || (error instanceof NoAnswer && error.outcome === "rejected");
@@ -53,14 +57,14 @@ export async function createChannel(provider: ChannelProvider, entered: ChannelF
 }
 
 /** Creates the inbox and returns its id, which a new team shares. */
-function createInbox(provider: ChannelProvider, { name, settings, target, team, agents }: ChannelForm): Promise<string> {
+function createInbox(provider: ChannelProvider, { name, settings, target, team, agents, previews }: ChannelForm): Promise<string> {
   const { kind, address: setting = "" } = channels[provider];
   const address = settings[setting]?.split(",")[0]?.trim() || null;
   const channel = { kind: address?.startsWith("whatsapp:") ? "whatsapp" : kind, address: address?.replace(/^whatsapp:/, "") ?? null };
   return createWithUniqueId(name, async (id) => {
     const assignment = { mode: "rotation", team: target === "team" ? team : id };
     const changes: Calls["POST /v1/changes"]["body"]["changes"] = [
-      { method: "PUT", path: `/v1/inboxes/${id}`, body: { name, channel, assignment }, if_match: "0" },
+      { method: "PUT", path: `/v1/inboxes/${id}`, body: { name, channel, assignment, ...(previews && { previews }) }, if_match: "0" },
     ];
     if (target === "agents")
       changes.unshift({

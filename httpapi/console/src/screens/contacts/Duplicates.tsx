@@ -41,7 +41,7 @@ export function MergeList({ contacts, into }: { contacts: Contact[]; into: Conta
     <ul class="rows">
       {contacts.map((contact) => (
         <li key={contact.id}>
-          <span class="grow cut">
+          <span class="grow cut" dir="auto">
             <a class="link" href={routeUrl("contacts", contact.id)}>
               <bdi>{contactName(contact)}</bdi>
             </a>{" "}

@@ -1,5 +1,7 @@
+import type { ComponentChildren } from "preact";
 import type { Conversation } from "../../../client/rondo";
 import { StatusIcon } from "../../components/Avatar";
+import { ChannelIcon } from "../../components/ChannelIcon";
 import { TimeLeft } from "../../components/TimeLeft";
 import { ElapsedTime } from "../../components/time";
 import { SortHeader, VirtualTable } from "../../components/VirtualTable";
@@ -78,7 +80,7 @@ export function ConversationTable({ rows, more, openId, onVisibleRange, selectio
   return (
     <VirtualTable
       name={t.lists.title}
-      class="conversations"
+      class={filter.assignee === "me" ? "conversations mine" : "conversations"}
       rows={rows}
       more={more}
       currentId={openId}
@@ -129,18 +131,27 @@ function ConversationCells({ row, openId, filter, selected, toggle }: CellProps)
           </label>
         </td>
       )}
-      <td class="customer" title={`${customer}\n${origin}`}>
-        <a class={row.unread ? "cut unread" : "cut"} href={paneUrl(row.id)} data-id={row.id} aria-current={row.id === openId || undefined}>
-          <bdi>{customer}</bdi>
-        </a>
-        <span class="origin small dim">
-          <Priority priority={row.priority} />
-          <bdi class="cut">{origin}</bdi>
+      <td class="customer" title={[customer, origin, row.summary].filter(Boolean).join("\n")}>
+        <div class="customer-line">
+          <ChannelIcon row={row} />
+          <a
+            class={row.unread ? "cut unread" : "cut"}
+            href={paneUrl(row.id)}
+            data-id={row.id}
+            aria-current={row.id === openId || undefined}
+          >
+            <bdi>{customer}</bdi>
+          </a>
+          {row.summary && <bdi class="cut small dim beside-name">{openId ? assignee : origin}</bdi>}
           {row.tags.map((tag) => (
             <span key={tag} class="tag">
               {tag}
             </span>
           ))}
+        </div>
+        <span class="origin small dim">
+          <Priority priority={row.priority} />
+          <bdi class={row.summary ? "cut summary" : "cut"}>{row.summary || origin}</bdi>
         </span>
       </td>
       {openId ? (
@@ -173,13 +184,10 @@ function DetailCells({ row }: { row: Conversation }) {
           <div class="small dim">{interpolate(t.details.position, { position: t.lists.number(row.queue_position) })}</div>
         )}
       </td>
-      <td>
+      <td class="who">
         {row.assignee ? <Assignee id={row.assignee} /> : <span class="dim">{t.inbox.unassigned}</span>}
         <div class="roomy small dim cut">
           <bdi>{teamName(row.team)}</bdi>
-        </div>
-        <div class="phone small">
-          <TimeLeft conversation={row} />
         </div>
       </td>
       <td class="roomy">
@@ -189,7 +197,11 @@ function DetailCells({ row }: { row: Conversation }) {
         <TimeLeft conversation={row} />
       </td>
       <TimeAgoCell class="roomy wide" time={lastActivity(row)} />
-      <TimeAgoCell class="" time={row.opened_at} />
+      <TimeAgoCell class="" time={row.opened_at}>
+        <div class="phone small">
+          <TimeLeft conversation={row} />
+        </div>
+      </TimeAgoCell>
     </>
   );
 }
@@ -205,8 +217,9 @@ function Assignee({ id }: { id: string }) {
   );
 }
 
-const TimeAgoCell = ({ class: className, time }: { class: string; time: string | null }) => (
+const TimeAgoCell = ({ class: className, time, children }: { class: string; time: string | null; children?: ComponentChildren }) => (
   <td class={`${className} soft number`} title={time ? formatFullTime(time) : undefined}>
     {time && <ElapsedTime at={time} />}
+    {children}
   </td>
 );

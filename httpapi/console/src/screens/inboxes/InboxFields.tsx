@@ -43,6 +43,27 @@ export function ChannelFields({ draft: { form, set, fieldErrors } }: SectionProp
   );
 }
 
+export function ReplyFields({ draft: { form, set, fieldErrors } }: SectionProps) {
+  const texts = t.requests;
+  return (
+    <section class="part">
+      <h2>{texts.settings}</h2>
+      <SettingRow name={texts.fields.previews} hint={texts.previewsHint} error={fieldErrors["/previews"]}>
+        <Switch checked={form.previews} onChange={(previews) => set({ previews })} />
+      </SettingRow>
+      <SettingRow name={texts.fields.reply_url} hint={`${texts.replyUrlHint} ${texts.placeholders}`} error={fieldErrors["/reply_url"]}>
+        <input
+          type="text"
+          inputMode="url"
+          placeholder="https://crm.example.com/chat/{phone}"
+          value={form.reply_url ?? ""}
+          onInput={(event) => set({ reply_url: event.currentTarget.value.trim() || null })}
+        />
+      </SettingRow>
+    </section>
+  );
+}
+
 export function AssignmentModeFields({ draft }: SectionProps) {
   const { form, set, fieldErrors } = draft;
   const select = (mode: InboxForm["mode"]) => {

@@ -12,7 +12,7 @@ import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
 import { channelName } from "./channelName";
 import type { InboxForm } from "./form";
-import { AdvancedSettings, AssignmentModeFields, AssignmentOptions, ChannelFields, formatReopenPeriod } from "./InboxFields";
+import { AdvancedSettings, AssignmentModeFields, AssignmentOptions, ChannelFields, formatReopenPeriod, ReplyFields } from "./InboxFields";
 import { InboxProviders } from "./InboxProviders";
 import { NextAssignmentPreview } from "./NextAssignmentPreview";
 import { type InboxAndTeamForm, useInboxDraft } from "./useInboxDraft";
@@ -23,6 +23,8 @@ export function InboxSettings({ inbox }: { inbox: Inbox }) {
   const draft = useInboxDraft(inbox);
   const names = {
     ...t.inboxes.fields,
+    ...t.requests.fields,
+    excluded: t.inboxes.fields.members,
     same_company: t.accounts.sameCompany,
     assign_to: t.teams.fields.assign_to,
     fallback: t.inboxes.ifNobody,
@@ -50,6 +52,7 @@ export function InboxSettings({ inbox }: { inbox: Inbox }) {
                   <>
                     <ChannelFields draft={draft} />
                     <AssignmentModeFields draft={draft} />
+                    <ReplyFields draft={draft} />
                   </>
                 ),
               },

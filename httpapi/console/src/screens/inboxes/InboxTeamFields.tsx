@@ -29,23 +29,15 @@ export function InboxTeamFields({ draft }: { draft: Draft<InboxAndTeamForm> }) {
         <Select
           value={form.team ?? ""}
           options={Object.fromEntries(all.map((team) => [team.id, team.name]))}
-          onSelect={(id) => set({ team: id, members: [] })} // the selection named members of the previous team
+          onSelect={(id) => set({ team: id, members: [], excluded: [] })} // the selection named members of the previous team
         />
       </SettingRow>
-      {team && <MemberCheckboxes team={team} access={form.access} selected={form.members} onSelect={(members) => set({ members })} />}
+      {team && <MemberCheckboxes team={team} draft={draft} />}
     </>
   );
 }
 
 const maxUnfoldedMembers = 12;
-
-interface MemberCheckboxesProps {
-  team: Team;
-  /** The inbox's access list. */
-  access: Participant[];
-  selected: Participant[];
-  onSelect: (selected: Participant[]) => void;
-}
 
 /** Reports whether a list of agents and groups includes a participant. An empty list includes everyone. */
 const includesParticipant = (list: Participant[], participant: Participant) =>
@@ -54,22 +46,27 @@ const includesParticipant = (list: Participant[], participant: Participant) =>
 const isIncludedByGroup = (list: Participant[], participant: Participant) =>
   list.some(({ group }) => group && groups.value.get(group)?.members.some(({ agent }) => agent === participant.agent));
 
-/** Selects the members who take turns in this inbox. An empty list means all members. Members without access are not listed. */
-function MemberCheckboxes({ team, access, selected, onSelect }: MemberCheckboxesProps) {
+/**
+ * Selects the members who take turns in this inbox. Unticking excludes an agent from this team's turns only. An inbox can also
+ * have an allow list, `members`, which restricts every team and stays until the user converts it.
+ */
+function MemberCheckboxes({ team, draft: { form, set } }: { team: Team; draft: Draft<InboxAndTeamForm> }) {
+  const { access, members, excluded } = form;
   const seats: Participant[] = team.seats.map((agent) => ({ agent, group: null }));
   const admitted = seats
     .filter((participant) => includesParticipant(access, participant))
     .sort((a, b) => compareNames(participantName(a), participantName(b)));
-  const isIn = (participant: Participant) => includesParticipant(selected, participant);
-  const rows = [...selected.filter((participant) => participant.group), ...admitted];
+  const isExcluded = (participant: Participant) => excluded.length > 0 && includesParticipant(excluded, participant);
+  const isIn = (participant: Participant) => includesParticipant(members, participant) && !isExcluded(participant);
+  const rows = [...excluded.filter((participant) => participant.group), ...admitted];
   const serving = admitted.filter(isIn).length;
-  const tick = (participant: Participant, on: boolean) => {
-    const next = toggleParticipant(selected.length ? selected : seats, participant, on);
-    const everybody =
-      seats.every((seat) => next.some((other) => participantKey(other) === participantKey(seat))) && next.every((other) => other.agent);
-    onSelect(everybody ? [] : next);
-  };
-  const last = rows.filter(isIn).length === 1;
+  const tick = (participant: Participant, on: boolean) =>
+    set({
+      excluded: toggleParticipant(excluded, participant, !on),
+      ...(on && !includesParticipant(members, participant) && { members: [...members, participant] }),
+    });
+  const convertAllowList = () => set({ members: [], excluded: [...excluded, ...seats.filter((seat) => !isIn(seat) && !isExcluded(seat))] });
+  const last = serving === 1;
   return (
     <details class="ticks" open={seats.length <= maxUnfoldedMembers}>
       <summary>
@@ -82,7 +79,7 @@ function MemberCheckboxes({ team, access, selected, onSelect }: MemberCheckboxes
               <input
                 type="checkbox"
                 checked={isIn(participant)}
-                disabled={isIncludedByGroup(selected, participant) || (last && isIn(participant))}
+                disabled={isIncludedByGroup(excluded, participant) || (last && isIn(participant))}
                 onChange={(event) => tick(participant, event.currentTarget.checked)}
               />
               {participant.agent && <Avatar agent={participant.agent} />}
@@ -92,6 +89,14 @@ function MemberCheckboxes({ team, access, selected, onSelect }: MemberCheckboxes
         ))}
       </ul>
       {admitted.length < seats.length && <p class="small dim">{t.inboxes.withoutAccess(seats.length - admitted.length)}</p>}
+      {members.length > 0 && (
+        <p class="small soft">
+          {interpolate(t.inboxes.allowList, { names: t.list(members.map(participantName)) })}{" "}
+          <button type="button" class="link" onClick={convertAllowList}>
+            {t.inboxes.allowOthers}
+          </button>
+        </p>
+      )}
       {last && <p class="small dim">{t.inboxes.atLeastOne}</p>}
       <p class="row wrap">
         <a class="link small" href={routeUrl("teams", team.id)}>

@@ -1,3 +1,6 @@
 import { t } from "../../texts";
 
-export const channelName = (kind: string | null) => (kind ? (t.inboxes.kinds[kind] ?? kind) : "");
+export function channelName(kind: string | null): string {
+  if (kind === "form") return t.connect.providers.form.name;
+  return kind ? (t.inboxes.kinds[kind] ?? kind) : "";
+}

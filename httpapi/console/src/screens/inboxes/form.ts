@@ -4,16 +4,20 @@ import type { ServiceLevelForm } from "../../components/ServiceLevel";
 import { mergeLists } from "../../data/merge";
 
 /** The editable fields of an inbox, flattened. */
-export function toForm({ name, channel, assignment, access, members, capacity, service_level }: Inbox) {
-  const others = { open: capacity.open, service_level: service_level as ServiceLevelForm | null };
+export function toForm({ name, channel, assignment, access, members, excluded = [], previews, reply_url, capacity, service_level }: Inbox) {
+  const others = { excluded, previews, reply_url, open: capacity.open, service_level: service_level as ServiceLevelForm | null };
   return { name, kind: channel.kind, address: channel.address, access, members, ...others, ...assignment };
 }
 
 export type InboxForm = ReturnType<typeof toForm>;
 
-export const fieldMergers = { access: mergeLists<Participant>(participantKey), members: mergeLists<Participant>(participantKey) };
+export const fieldMergers = {
+  access: mergeLists<Participant>(participantKey),
+  members: mergeLists<Participant>(participantKey),
+  excluded: mergeLists<Participant>(participantKey),
+};
 
-const ownFields: Array<keyof InboxForm> = ["name", "access", "members", "service_level"];
+const ownFields: Array<keyof InboxForm> = ["name", "access", "members", "excluded", "previews", "reply_url", "service_level"];
 const channelFields: Array<keyof InboxForm> = ["kind", "address"];
 
 /** Builds the patch that saves the given fields. */

@@ -1,15 +1,20 @@
+import type { Notification } from "../../../client/rondo";
 import { Timestamp } from "../../components/time";
 import { runAction } from "../../data/actions";
 import { api, currentAgentId } from "../../data/api";
 import { customerName } from "../../data/customers";
-import { actorName, teamName } from "../../data/directory";
+import { teamName } from "../../data/directory";
 import { useLive } from "../../data/live";
 import { NotificationSwitches } from "../../shell/NotificationSwitches";
+import { noticeText } from "../../shell/notifications";
 import { routeUrl } from "../../shell/route";
-import { interpolate, t } from "../../texts";
+import { t } from "../../texts";
 
 /** These kinds follow the name after a colon. The others continue the sentence that the name starts. */
 const kindsAfterColon = ["waiting", "rule", "new_work"];
+
+/** Only a lead belongs to no inbox. */
+const isAboutLead = ({ inbox }: Notification) => inbox === null;
 
 /** An agent's notifications and notification settings. */
 export function Notifications() {
@@ -48,7 +53,7 @@ export function Notifications() {
                 row.team && teamName(row.team)
               )}
               {kindsAfterColon.includes(row.kind) ? ": " : " "}
-              {interpolate(t.notice[row.kind] ?? row.kind, { by: actorName(row.actor ?? "") })}
+              {noticeText(row.kind, isAboutLead(row))}
             </span>
             <Timestamp class="small dim" time={row.at} />
           </li>

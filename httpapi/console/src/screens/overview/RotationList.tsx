@@ -31,7 +31,7 @@ export function RotationList({ ring, offers }: { ring: RingRotation; offers: Off
             <li key={member.agent} class={position === 0 ? "first" : position < 0 && !member.eligible ? "gone" : ""}>
               <span class="place">{position < 0 ? "" : position + 1}</span>
               <Avatar agent={member.agent} next={position === 0} />
-              <span class="grow cut">
+              <span class="grow cut" dir="auto">
                 <AgentActivityLink id={member.agent} />
                 <MemberStatus
                   member={member}

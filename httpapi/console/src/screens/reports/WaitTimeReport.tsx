@@ -145,6 +145,12 @@ function MeasureDetails({ report: { all }, measure, query }: MeasureProps & { qu
         [texts.abandonedLongest, formatMeasure(all.abandoned.longest_seconds, "waited")],
       );
   }
+  const countsReplies = measure === "service_level" || measure === "first_reply" || measure === "next_reply";
+  if (countsReplies && all.self_reported > 0)
+    figures.push([
+      t.requests.selfReported,
+      t.workspace.position(t.sla.number(all.self_reported), t.sla.number(all.first_reply.count + all.next_reply.count)),
+    ]);
   return (
     <dl class="figures">
       {figures.map(([name, value]) => (

@@ -2,6 +2,7 @@ import type { Condition, RuleField } from "../../../client/rondo";
 import { InlineLabel, NumberField, Select } from "../../components/formControls";
 import { Icon } from "../../components/Icon";
 import { PrioritySelect } from "../../components/PrioritySelect";
+import { inboxes } from "../../data/directory";
 import { interpolate, t } from "../../texts";
 import { fields } from "./data";
 import { InlineInput, ResourceSelect } from "./fields";
@@ -16,6 +17,10 @@ const unaryOperators = ["set", "not_set"];
 const dateOperators = ["before", "after", "on_or_before", "on_or_after"];
 const operatorsWithoutCase = [...unaryOperators, ...dateOperators, "at_least", "at_most", "more_than", "less_than"];
 
+/** Only an inbox with previews fills the fields for message text. */
+const canBeFilled = ({ name }: RuleField) =>
+  !["conversation.text", "conversation.subject"].includes(name) || [...inboxes.value.values()].some((inbox) => inbox.previews);
+
 interface Props {
   node: Condition;
   onChange: (node: Condition) => void;
@@ -25,7 +30,8 @@ interface Props {
 export function ComparisonFields({ node, onChange }: Props) {
   const known = fields.value.value ?? [];
   const field = known.find((ruleField) => ruleField.name === customFieldPrefix(node.field ?? ""));
-  const options = Object.fromEntries(known.map((ruleField) => [ruleField.name, fieldName(ruleField)]));
+  const offered = known.filter((ruleField) => ruleField === field || canBeFilled(ruleField));
+  const options = Object.fromEntries(offered.map((ruleField) => [ruleField.name, fieldName(ruleField)]));
   if (!field) options[node.field ?? ""] = node.field ?? "";
   const select = (name: string) => {
     const next = known.find((ruleField) => ruleField.name === name);

@@ -48,7 +48,7 @@ export function NewRule({ template }: { template: Template }) {
                 <SettingRow
                   key={parameter.name}
                   name={parameterName(parameter, template)}
-                  hint={parameter.name === "message" && t.rules.aboutMessage}
+                  hint={parameter.name === "message" ? t.rules.aboutMessage : t.rules.parameterHints[parameter.name]}
                   error={fieldErrors[parameter.name]}
                 >
                   <ParameterField

@@ -8,18 +8,9 @@ export const templateDescription = ({ name, sentence }: Template) => t.rules.tem
 
 const groups = {
   share: ["round-robin", "round-robin-online", "least-open", "by-shift", "office-hours"],
-  customer: [
-    "by-language",
-    "language-teams",
-    "by-region",
-    "by-source",
-    "vip",
-    "new-and-returning",
-    "dedicated-agent",
-    "agent-from-field",
-    "tag-team",
-  ],
-  leads: ["qualified-leads", "form-leads"],
+  request: ["by-keyword", "by-source", "automatic-replies"],
+  customer: ["by-language", "language-teams", "by-region", "vip", "new-and-returning", "dedicated-agent", "agent-from-field", "tag-team"],
+  leads: ["qualified-leads", "form-leads", "leads-by-source"],
   followUp: ["unassign-after-close", "prompt-transfer", "next-shift", "escalate"],
 };
 

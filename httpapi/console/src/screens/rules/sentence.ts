@@ -66,7 +66,8 @@ function describeComparison({ field: name, of, op, value, values, any_case }: Co
   if (pair) return interpolate(pair[value === "false" ? 1 : 0], placeholders);
   const what = interpolate(t.rules.field[field] ?? t.rules.field[customFieldPrefix(field)] ?? field, placeholders);
   const compared = (values?.length ? values : [value ?? ""]).map((item) => describeValue(field, item));
-  return [what, t.rules.op[op ?? ""] ?? op, t.list(compared.filter(Boolean)), any_case && `(${t.accounts.anyCase})`]
+  const list = new Intl.ListFormat(t.language, { type: op === "has_any" ? "disjunction" : "conjunction" });
+  return [what, t.rules.op[op ?? ""] ?? op, list.format(compared.filter(Boolean)), any_case && `(${t.accounts.anyCase})`]
     .filter(Boolean)
     .join(" ");
 }

@@ -15,12 +15,11 @@ import { interpolate, isolateBidi, t } from "../../texts";
 import { Assignee } from "./Assignee";
 import { ConversationActions } from "./ConversationActions";
 import { DetailsPanel } from "./DetailsPanel";
-import { ReplyLink } from "./ReplyLink";
-import { Submissions } from "./Submissions";
+import { Request } from "./Request";
 import { describeState } from "./state";
 
 /**
- * A conversation's assignee, actions, timeline and details. `listed` is its row in a list. It is shown until the conversation
+ * A conversation's request, actions, timeline and details. `listed` is its row in a list. It is shown until the conversation
  * has loaded, so that a key pressed right after moving to it is not lost.
  */
 export function Conversation({ id, listed }: { id: string; listed?: Row | undefined }) {
@@ -36,6 +35,7 @@ export function Conversation({ id, listed }: { id: string; listed?: Row | undefi
     },
     ({ type, data }) =>
       data.conversation === id ||
+      type === "inbox.changed" ||
       ((type.startsWith("contact.") || type === "form.submitted") &&
         (!shown.current || [data.contact, data.merged].includes(shown.current.contact))),
   );
@@ -54,11 +54,11 @@ export function Conversation({ id, listed }: { id: string; listed?: Row | undefi
       </header>
       <div class="conversation-body">
         <div>
-          <div class="facts row wrap soft">
+          <Request row={row} />
+          <div class="facts row wrap">
+            <h2 class="grow">{t.requests.routing}</h2>
             <Assignee row={row} />
-            <ReplyLink row={row} />
           </div>
-          <Submissions row={row} />
           {timeline && <Timeline timeline={timeline} closed={row.status === "closed"} />}
         </div>
         <DetailsPanel row={row} timeline={timeline} />
@@ -115,7 +115,10 @@ const withCustomerName = (sentence: string, id: string) =>
 /** A timeline entry. The API provides English sentences; other languages use `timeline.entry`. */
 function TimelineEntry({ entry, conversation }: { entry: StoryMoment; conversation: string }) {
   const inbox = inboxName(entry.decision?.inbox);
-  const template = (inbox && t.timeline.entryInInbox[entry.event]) || t.timeline.entry[entry.event];
+  const template =
+    (entry.self_reported && t.timeline.selfReportedEntry[entry.event]) ||
+    (inbox && t.timeline.entryInInbox[entry.event]) ||
+    t.timeline.entry[entry.event];
   if (!template) return <p>{withCustomerName(withLocalTimes(entry.sentence), conversation)}</p>;
   const { decision } = entry;
   const agent = agentName(decision?.offered_to ?? decision?.assignee);

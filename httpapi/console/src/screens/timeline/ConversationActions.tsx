@@ -3,14 +3,14 @@ import type { Conversation } from "../../../client/rondo";
 import { ConfirmButton } from "../../components/ContactActions";
 import { Icon } from "../../components/Icon";
 import { runAction } from "../../data/actions";
-import { currentAgentId, hasPermission } from "../../data/api";
+import { currentAgentId, hasPermission, isUpgradedTo } from "../../data/api";
 import { customerName } from "../../data/customers";
 import { agents } from "../../data/directory";
 import { canUndoDecision, restoreAssignee } from "../../data/undo";
 import { interpolate, t } from "../../texts";
 import { canReassign } from "./Assignee";
-import { OnHandledContext, reopen, undoByReopening } from "./handled";
-import { LeadActions } from "./Lead";
+import { isSecondClick, OnHandledContext, reopen, undoByReopening } from "./handled";
+import { JunkButton } from "./Lead";
 import { SnoozeMenu } from "./SnoozeMenu";
 import { TransferMenu } from "./TransferMenu";
 
@@ -20,12 +20,12 @@ export function ConversationActions({ row }: { row: Conversation }) {
   return (
     <div class="row wrap end conversation-actions">
       {currentAgentId() && open && !row.assignee && hasPermission("conversations.claim") && <ClaimButton row={row} />}
-      {row.kind === "lead" && <LeadActions row={row} />}
+      {row.kind === "lead" && <JunkButton row={row} />}
       {currentAgentId() && open && canTakeOver(row) && <TakeOverButton row={row} />}
       {currentAgentId() && hasPermission("contacts.follow") && <FollowButton row={row} />}
       {open && canReassign(row) && <TransferMenu row={row} />}
       {open && row.status !== "pending" && row.kind !== "lead" && hasPermission("conversations.close") && <SnoozeMenu row={row} />}
-      {(open || row.kind !== "lead") && hasPermission("conversations.close") && <CloseButton row={row} />}
+      {(open || canReopen(row)) && hasPermission("conversations.close") && <CloseButton row={row} />}
     </div>
   );
 }
@@ -81,6 +81,8 @@ function FollowButton({ row }: { row: Conversation }) {
   );
 }
 
+const canReopen = (row: Conversation) => row.kind !== "lead" || (row.keep_open && !row.first_reply_at && isUpgradedTo(11));
+
 function CloseButton({ row }: { row: Conversation }) {
   const onHandled = useContext(OnHandledContext);
   const path = { id: row.id };
@@ -90,14 +92,13 @@ function CloseButton({ row }: { row: Conversation }) {
   const close = async () => {
     if (busy.current) return; // a second request would fail, and its error would replace the toast with Undo
     busy.current = true;
-    const done = await runAction("POST /v1/conversations/{id}/close", { path }, { successMessage, ...(row.kind !== "lead" && undo) });
+    const done = await runAction("POST /v1/conversations/{id}/close", { path }, { successMessage, ...(canReopen(row) && undo) });
     busy.current = false;
     if (done) onHandled(row, "close");
   };
   const open = row.status !== "closed";
   const onClick = (event: MouseEvent) => {
-    // The second click of a double click would close the next conversation, which is already shown.
-    if (event.detail > 1 && (event as PointerEvent).pointerType === "mouse") return;
+    if (isSecondClick(event)) return;
     void (open ? close() : reopen(row));
   };
   const label = (
@@ -106,7 +107,7 @@ function CloseButton({ row }: { row: Conversation }) {
       {open ? t.actions.close : t.actions.reopen} <kbd>E</kbd>
     </>
   );
-  if (row.kind === "lead")
+  if (!canReopen(row))
     return (
       <ConfirmButton
         name={t.actions.close}

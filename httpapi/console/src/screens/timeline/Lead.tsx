@@ -1,37 +1,17 @@
-import { useContext } from "preact/hooks";
 import type { Conversation } from "../../../client/rondo";
 import { ConfirmButton } from "../../components/ContactActions";
-import { Icon } from "../../components/Icon";
 import { runAction } from "../../data/actions";
 import { api, hasPermission } from "../../data/api";
-import { customerName } from "../../data/customers";
 import { agentName } from "../../data/directory";
 import { formatError } from "../../data/draft";
 import { canSupervise } from "../../data/roles";
 import { showToast } from "../../shell/toast";
 import { interpolate, t } from "../../texts";
-import { OnHandledContext } from "./handled";
 
-/** The two outcomes of a lead: it was worked, or it was junk. */
-export function LeadActions({ row }: { row: Conversation }) {
-  const successMessage = interpolate(t.leads.worked, { customer: customerName(row.id) });
-  const onHandled = useContext(OnHandledContext);
-  const work = () =>
-    void runAction("POST /v1/conversations/{id}/worked", { path: { id: row.id } }, { successMessage }).then(
-      (done) => done && onHandled(row, "close"),
-    );
+export function JunkButton({ row }: { row: Conversation }) {
+  if (!canSupervise() || !hasPermission("decisions.refund")) return null;
   return (
-    <>
-      {row.status === "open" && row.assignee && hasPermission("conversations.close") && (
-        <button type="button" class="button main" onClick={work}>
-          <Icon name="done" />
-          {t.leads.work}
-        </button>
-      )}
-      {canSupervise() && hasPermission("decisions.refund") && (
-        <ConfirmButton name={t.leads.junk} question={t.leads.junkQuestion} confirmLabel={t.leads.junkAnswer} run={() => discardLead(row)} />
-      )}
-    </>
+    <ConfirmButton name={t.leads.junk} question={t.leads.junkQuestion} confirmLabel={t.leads.junkAnswer} run={() => discardLead(row)} />
   );
 }
 

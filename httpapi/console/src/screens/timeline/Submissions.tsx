@@ -3,20 +3,23 @@ import { Timestamp } from "../../components/time";
 import { inboxName } from "../../data/directory";
 import { interpolate, t } from "../../texts";
 
-/** What the customer entered in a lead's forms, oldest first. */
+/** Longer answers are the request itself, and are shown above the short ones. */
+const maxShortAnswer = 40;
+
+/** What the customer entered in a lead's forms, newest first. */
 export function Submissions({ row }: { row: Conversation }) {
   const texts = t.leads.submission;
   return (
     <>
-      {row.submissions?.map(({ id, form, inbox, at, answers, labels, shortened, omitted_after: omitted }) => (
+      {row.submissions?.toReversed().map(({ id, form, inbox, at, answers, labels, shortened, omitted_after: omitted }) => (
         <section key={`${form} ${id} ${at}`} class="submission">
           <header class="row wrap">
-            <h2 class="grow">{interpolate(texts.title, { form, inbox: inboxName(inbox) })}</h2>
+            <h2 class="grow small soft">{interpolate(texts.title, { form, inbox: inboxName(inbox) })}</h2>
             {at && <Timestamp class="small dim" time={at} />}
           </header>
           <dl>
             {labels?.map((label) => (
-              <div key={label}>
+              <div key={label} class={(answers?.[label]?.length ?? 0) > maxShortAnswer ? "long" : undefined}>
                 <dt class="small soft" dir="auto">
                   {label}
                 </dt>
