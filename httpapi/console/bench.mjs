@@ -63,7 +63,7 @@ const median = (times) => times.toSorted((a, b) => a - b)[Math.floor(times.lengt
 const printRow = (name, ...figures) => console.log(name.padEnd(28) + figures.map((figure) => String(figure).padStart(13)).join(""));
 
 test(`load times with ${agents} agents`, async () => {
-  const [node] = (await startNodes("--demo", "--agents", agents, "--nodes", "1")).nodes;
+  const [node] = (await startNodes("--demo", "--agents", agents, "--open-per-agent", "100", "--nodes", "1")).nodes;
   if (servesOtherConsole) console.warn("The binary embeds another build. Files are served from dist instead, which adds to every figure.");
   const browser = await startBrowser();
   const { count } = await callApi(node, "GET", "/conversations/count?status=open&up_to=100000");

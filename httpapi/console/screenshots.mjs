@@ -33,11 +33,13 @@ test("daily screens", async () => {
   await screenshot("conversations", page);
 
   const agent = await offerToBusyAgent(node);
-  const [newest] = (await callApi(node, "GET", `/conversations?assignee=${agent}&status=open&state=assigned&sort=-opened_at`)).items;
+  const [newest] = (
+    await callApi(node, "GET", `/conversations?assignee=${agent}&status=open&state=assigned&kind=conversation&sort=-opened_at`)
+  ).items;
   const url = `${node.url}/#/conversations/${newest.id}?assignee=me&sort=-opened_at`;
   const inbox = await openPage(browser, url, { ...settings, as: agent });
   await inbox.getByRole("button", { name: /^Accept/ }).waitFor();
-  await inbox.getByText("Show rotation").first().click();
+  await inbox.locator(".message-text").first().waitFor();
   await screenshot("inbox", inbox);
   await saveScreenshots(page, screenshots);
 });

@@ -5,10 +5,17 @@ export type CallName = keyof Calls;
 
 type Needed<Name extends string, T> = Nothing extends T ? { [K in Name]?: T } : { [K in Name]: T };
 
+/** A DELETE needs no body, so a call keeps compiling when its operation gains one. */
+type BodyOf<N extends CallName> = undefined extends Calls[N]["body"]
+  ? { body?: undefined }
+  : N extends `DELETE ${string}`
+    ? { body?: Calls[N]["body"] }
+    : { body: Calls[N]["body"] };
+
 /** The arguments of an operation: path parameters, query and body. */
 export type Given<N extends CallName> = Needed<"path", Calls[N]["path"]> & {
   query?: Calls[N]["query"];
-} & (undefined extends Calls[N]["body"] ? { body?: undefined } : { body: Calls[N]["body"] });
+} & BodyOf<N>;
 
 export interface Answer<N extends CallName> {
   data: Calls[N]["answer"];

@@ -17,7 +17,7 @@ test("an SMS shows its text, links to the reply, and counts once it is marked as
   await row.getByRole("img", { name: "SMS" }).waitFor();
   await row.getByRole("link").click();
   assert.equal(await page.locator(".message-text").textContent(), text);
-  assert.equal(await page.getByRole("link", { name: "Reply by SMS" }).getAttribute("href"), "sms:+15550123456");
+  assert.equal(await page.getByRole("link", { name: /^Reply/ }).getAttribute("href"), "sms:+15550123456");
   await page.getByRole("button", { name: "Mark as replied" }).click();
   await page.getByText(/^Replied /).waitFor();
 

@@ -72,6 +72,9 @@ test("previews and a reply link are set for an inbox, and a keyword rule uses th
   await page.getByRole("textbox", { name: "Keywords" }).fill("refund, money back");
   await page.getByRole("combobox", { name: "Team", exact: true }).selectOption("refunds");
   await page.locator(".rule-says", { hasText: "refund or money back" }).waitFor();
+  await button(page, "Customize").click();
+  const fields = await page.getByRole("combobox", { name: "Field", exact: true }).locator("option").allTextContents();
+  assert.deepEqual([fields.includes("the words in the subject"), fields.includes("the form")], [true, false]);
   await button(page, "Save and publish").click();
   await page.getByText("By keyword is now live.").waitFor();
   const message = { id: "5", from: { address: "al@example.com", name: "A&B" }, text: "I want my MONEY back!" };

@@ -52,14 +52,15 @@ export const connect: Texts["connect"] = {
     imap: {
       name: "Gmail oder IMAP",
       description: "Jedes Postfach mit IMAP-Zugang",
-      introduction: "Rondo liest die Kopfzeilen neuer E-Mails und markiert sie nicht als gelesen. Der Server für Gmail ist imap.gmail.com.",
+      introduction:
+        "Rondo liest die Kopfzeilen neuer E-Mails, für die Vorschau auch den Text, und markiert sie nicht als gelesen. Der Server für Gmail ist imap.gmail.com.",
       test: "Senden Sie von einer externen Adresse eine E-Mail an dieses Postfach. Sie kann eine halbe Minute brauchen.",
     },
     microsoft365: {
       name: "Microsoft 365",
       description: "Ein Outlook-Postfach oder freigegebenes Postfach",
       introduction:
-        "Bitten Sie Ihre Microsoft-365-Administration um eine App-Registrierung in Microsoft Entra mit der Microsoft-Graph-Anwendungsberechtigung Mail.ReadBasic.All, beschränkt auf dieses Postfach.",
+        "Bitten Sie Ihre Microsoft-365-Administration um eine App-Registrierung in Microsoft Entra mit der Microsoft-Graph-Anwendungsberechtigung Mail.ReadBasic.All (Mail.Read für die Vorschau), beschränkt auf dieses Postfach.",
       test: "Senden Sie von einer externen Adresse eine E-Mail an dieses Postfach. Sie kann eine halbe Minute brauchen.",
     },
     email: {

@@ -52,14 +52,15 @@ export const connect = {
     imap: {
       name: "Gmail or IMAP",
       description: "Any mailbox with IMAP access",
-      introduction: "Rondo reads the headers of new email and does not mark it as read. For Gmail, the server is imap.gmail.com.",
+      introduction:
+        "Rondo reads the headers of new email, and its text if previews are on. It marks nothing as read. For Gmail, the server is imap.gmail.com.",
       test: "Send an email to this mailbox from an outside address. It can take half a minute to arrive.",
     },
     microsoft365: {
       name: "Microsoft 365",
       description: "An Outlook or shared mailbox",
       introduction:
-        "Ask your Microsoft 365 admin for an app registration in Microsoft Entra with the Microsoft Graph application permission Mail.ReadBasic.All, restricted to this mailbox.",
+        "Ask your Microsoft 365 admin for an app registration in Microsoft Entra with the Microsoft Graph application permission Mail.ReadBasic.All (Mail.Read for previews), restricted to this mailbox.",
       test: "Send an email to this mailbox from an outside address. It can take half a minute to arrive.",
     },
     email: {

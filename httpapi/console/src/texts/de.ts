@@ -327,6 +327,8 @@ export const de: Texts = {
       "offer.timed_out": "Das Angebot ist abgelaufen.",
       "offer.withdrawn": "Das Angebot wurde zurückgezogen.",
       "assignment.message_due": "Die Zuweisungsnachricht an den Kunden wurde ausgelöst.",
+      "contact.changed": "{by} hat den Kontakt geändert.",
+      "form.submitted": "Der Kunde hat ein Formular gesendet.",
       "lead.worked": "{by} hat den Lead bearbeitet.",
       "turn.refunded": "Die Zuweisung wird in der Rotation nicht angerechnet.",
       "fallback.due": "Kein Agent war verfügbar, daher wurde der Fallback angewendet.",

@@ -89,6 +89,7 @@ export const forms: Texts["forms"] = {
     },
     warnings: {
       previews_off: "Kein Postfach dieser Regel speichert Nachrichtentext. Schalten Sie unter „Kanäle“ die Vorschau ein.",
+      field_never_set: "Dieser Auslöser liefert keinen Wert für das Feld. Wählen Sie ein anderes Feld oder einen anderen Auslöser.",
       team_empty: "Das Team hat keine Mitglieder, daher greift immer seine Ausweichregel.",
       team_by_hand: "Das Team weist nicht automatisch zu, daher müssen Agenten diese Konversationen übernehmen.",
       team_not_in_rotation: "Round Robin ist in den Postfächern des Teams aus, diese Regel verwendet es dennoch.",

@@ -88,6 +88,7 @@ export const forms = {
     },
     warnings: {
       previews_off: "No inbox of this rule keeps message text. Turn on previews under Channels.",
+      field_never_set: "This trigger supplies no value for the field. Choose another field or trigger.",
       team_empty: "The team has no members, so its fallback gets every conversation.",
       team_by_hand: "The team does not assign automatically, so agents must claim these conversations.",
       team_not_in_rotation: "Round robin is off in the team’s inboxes, but this rule still uses it.",

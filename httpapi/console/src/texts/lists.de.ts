@@ -215,6 +215,9 @@ export const details: Texts["details"] = {
   contact: "Kontakt",
   openContact: "Kontaktseite",
   providerAttributes: {
+    source: "Quelle",
+    ad: "Anzeige",
+    landing_page: "Landingpage",
     provider_account: "Konto beim Anbieter",
     provider_address: "Empfangsadresse",
     provider_brand: "Helpdesk-Marke",

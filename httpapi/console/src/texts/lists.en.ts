@@ -214,6 +214,9 @@ export const details = {
   contact: "Contact",
   openContact: "Contact page",
   providerAttributes: {
+    source: "Source",
+    ad: "Ad",
+    landing_page: "Landing page",
     provider_account: "Provider account",
     provider_address: "Received at",
     provider_brand: "Help desk brand",

@@ -24,13 +24,14 @@ export const mailboxes: Texts["mailboxes"] = {
   last: "Letzte E-Mail vor {time} empfangen.",
   never: "Noch keine neuen E-Mails.",
 
-  server: "Rondo liest die Kopfzeilen neuer E-Mails und markiert sie nicht als gelesen. Der Server für Gmail ist imap.gmail.com.",
+  server:
+    "Rondo liest die Kopfzeilen neuer E-Mails, für die Vorschau auch den Text, und markiert sie nicht als gelesen. Der Server für Gmail ist imap.gmail.com.",
   encryption: "Verschlüsselung",
   encryptions: { "": "TLS (Port 993)", starttls: "STARTTLS (Port 143)" },
   signIn: "Anmeldemethode",
   signIns: { password: "Passwort", service_account: "Google-Dienstkonto", refresh_token: "OAuth-2-Aktualisierungstoken" },
   register:
-    "Erstellen Sie in Microsoft Entra eine App-Registrierung und erteilen Sie ihr mit Administratorzustimmung die Microsoft-Graph-Anwendungsberechtigung Mail.ReadBasic.All. Die Berechtigung gilt für alle E-Mail-Konten; das Handbuch beschreibt, wie Sie sie auf eines beschränken. Geben Sie dann ein:",
+    "Erstellen Sie in Microsoft Entra eine App-Registrierung und erteilen Sie ihr mit Administratorzustimmung die Microsoft-Graph-Anwendungsberechtigung Mail.ReadBasic.All (Mail.Read für die Vorschau). Die Berechtigung gilt für alle E-Mail-Konten; das Handbuch beschreibt, wie Sie sie auf eines beschränken. Geben Sie dann ein:",
   allow: "Erlauben Sie diese Hosts unter Verbindungen > Erlaubte Hosts: {hosts}",
   options:
     "Optionale Einstellungen. E-Mails von Ihren eigenen Adressen und im Ordner für gesendete E-Mails gelten als Antworten von Agenten.",

@@ -25,13 +25,14 @@ export const mailboxes = {
   last: "Last email received {time} ago.",
   never: "No new email yet.",
 
-  server: "Rondo reads the headers of new email and does not mark it as read. For Gmail, the server is imap.gmail.com.",
+  server:
+    "Rondo reads the headers of new email, and its text if previews are on. It marks nothing as read. For Gmail, the server is imap.gmail.com.",
   encryption: "Encryption",
   encryptions: { "": "TLS (port 993)", starttls: "STARTTLS (port 143)" },
   signIn: "Sign-in method",
   signIns: { password: "Password", service_account: "Google service account", refresh_token: "OAuth 2 refresh token" },
   register:
-    "In Microsoft Entra, create an app registration and grant it the Microsoft Graph application permission Mail.ReadBasic.All with admin consent. This permission covers every mailbox; the manual explains how to restrict it to one. Then enter:",
+    "In Microsoft Entra, create an app registration and grant it the Microsoft Graph application permission Mail.ReadBasic.All (Mail.Read for previews) with admin consent. This permission covers every mailbox; the manual explains how to restrict it to one. Then enter:",
   allow: "Allow these hosts under Connections > Allowed hosts: {hosts}",
   options: "Optional settings. Email from your own addresses and in the sent folder counts as an agent reply.",
 };

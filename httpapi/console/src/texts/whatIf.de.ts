@@ -52,6 +52,8 @@ export const whatIf: Texts["whatIf"] = {
   assumptions: {
     times: "Kunden melden sich und Agenten kommen und gehen zu den tatsächlichen Zeiten.",
     work: "Annehmen, Antworten und Schließen dauern ab der Zuweisung so lange wie tatsächlich, unabhängig vom Agenten und seiner Auslastung.",
+    message_text:
+      "Regeln sehen nur Betreff und erste Nachricht der noch gespeicherten Vorschauen, und ob eine Konversation heute als Antwort auf eine automatische Nachricht gilt.",
     fixed_closing: "Ausnahmsweise enden Konversationen zur tatsächlichen Zeit, wie spät sie auch zugewiesen wurden.",
     manual:
       "Weiterleitungen werden wiederholt. Übernahmen, manuelle Zuweisungen und Rückgaben werden wiederholt, wenn derselbe Agent zuständig ist.",

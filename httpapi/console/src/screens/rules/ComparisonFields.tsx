@@ -1,4 +1,6 @@
-import type { Condition, RuleField } from "../../../client/rondo";
+import { createContext } from "preact";
+import { useContext } from "preact/hooks";
+import type { Condition, RuleField, Trigger } from "../../../client/rondo";
 import { InlineLabel, NumberField, Select } from "../../components/formControls";
 import { Icon } from "../../components/Icon";
 import { PrioritySelect } from "../../components/PrioritySelect";
@@ -17,9 +19,16 @@ const unaryOperators = ["set", "not_set"];
 const dateOperators = ["before", "after", "on_or_before", "on_or_after"];
 const operatorsWithoutCase = [...unaryOperators, ...dateOperators, "at_least", "at_most", "more_than", "less_than"];
 
-/** Only an inbox with previews fills the fields for message text. */
-const canBeFilled = ({ name }: RuleField) =>
-  !["conversation.text", "conversation.subject"].includes(name) || [...inboxes.value.values()].some((inbox) => inbox.previews);
+/** The trigger of the rule that is being edited. */
+export const TriggerContext = createContext<Trigger | undefined>(undefined);
+
+/** Only a form's trigger fills the form, and only an inbox with previews fills the fields for message text. */
+function canBeFilled({ name }: RuleField, trigger: Trigger | undefined): boolean {
+  if (name === "form") return trigger?.on === "form_submitted" || trigger?.on === "rule";
+  if (name !== "conversation.text" && name !== "conversation.subject") return true;
+  const covered = [...inboxes.value.values()].filter(({ id }) => !trigger?.inbox || id === trigger.inbox);
+  return trigger?.on !== "form_submitted" && covered.some((inbox) => inbox.previews);
+}
 
 interface Props {
   node: Condition;
@@ -30,7 +39,8 @@ interface Props {
 export function ComparisonFields({ node, onChange }: Props) {
   const known = fields.value.value ?? [];
   const field = known.find((ruleField) => ruleField.name === customFieldPrefix(node.field ?? ""));
-  const offered = known.filter((ruleField) => ruleField === field || canBeFilled(ruleField));
+  const trigger = useContext(TriggerContext);
+  const offered = known.filter((ruleField) => ruleField === field || canBeFilled(ruleField, trigger));
   const options = Object.fromEntries(offered.map((ruleField) => [ruleField.name, fieldName(ruleField)]));
   if (!field) options[node.field ?? ""] = node.field ?? "";
   const select = (name: string) => {

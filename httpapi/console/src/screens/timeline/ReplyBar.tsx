@@ -28,7 +28,8 @@ function answeredAt({ first_reply_at: first, last_inbound_at: received, last_out
 function canReportReply(row: Conversation): boolean {
   if (row.status === "closed") return false;
   if (row.kind === "lead") return row.assignee !== null && hasPermission("conversations.close");
-  const awaitsReply = !answeredAt(row) || row.unread > 0;
+  const isDue = Boolean(row.service_level && !row.service_level.ended_at);
+  const awaitsReply = isDue || !answeredAt(row) || row.unread > 0;
   return awaitsReply && row.reply?.reported === false && hasPermission("messages.receive");
 }
 
@@ -46,13 +47,14 @@ export function ReplyBar({ row }: { row: Conversation }) {
         <a
           class="button main"
           href={url}
+          title={texts.replyVia[row.reply?.via ?? ""]}
           target={isWebLink(url) ? "_blank" : undefined}
           rel="noopener noreferrer"
           data-key="o"
           onClick={markRead}
         >
           <Icon name="reply" />
-          {texts.replyVia[row.reply?.via ?? ""] ?? texts.reply} <kbd>O</kbd>
+          {texts.reply} <kbd>O</kbd>
         </a>
       ) : (
         <p class="small soft">{row.kind === "lead" ? texts.noAddress : interpolate(t.details.noLink, { inbox: inboxName(row.inbox) })}</p>
