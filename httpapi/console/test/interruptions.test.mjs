@@ -21,7 +21,7 @@ test("a sentence typed outside a field changes nothing, and a series of closes i
   page.on("request", (request) => request.method() !== "GET" && !request.url().endsWith("/read") && writes.push(request.url()));
   await page.getByRole("heading", { name: "Customer 1" }).waitFor();
   await page.clock.pauseAt(Date.now() + 60_000); // a slow machine must not look like a pause in typing
-  for (const sentence of ["Hello, we are here", "email me", "so sorry", "refund sent"]) {
+  for (const sentence of ["Hello, we are here", "email me", "so sorry", "for you"]) {
     await page.getByRole("heading", { name: "Customer 1" }).click();
     await page.locator("[data-key=e]").focus();
     await page.keyboard.type(`${sentence}\n`);

@@ -29,7 +29,6 @@ function shortcutGroups(): Array<[string, Array<[keys: string, action: string]>]
         ["Esc", t.inbox.back],
         ["C", t.actions.claim],
         ["O", t.requests.reply],
-        ["R", t.requests.markReplied],
         ["N", keys.note],
         [`${keys.control} Enter`, t.details.addNote],
         ["P", t.actions.transfer],

@@ -95,11 +95,11 @@ function MarkRepliedButton({ row }: { row: Conversation }) {
     busy.current = false;
     if (done && isLead) onHandled(row, "close");
   };
-  // Working a lead cannot be undone, so it has no key.
+  // A recorded reply cannot be undone, so the button has no key.
   return (
-    <button type="button" class="button" data-key={isLead ? undefined : "r"} onClick={onClick}>
+    <button type="button" class="button" onClick={onClick}>
       <Icon name="done" />
-      {isLead ? t.leads.work : t.requests.markReplied} {!isLead && <kbd>R</kbd>}
+      {isLead ? t.leads.work : t.requests.markReplied}
     </button>
   );
 }
