@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
@@ -112,10 +113,13 @@ func init() {
 	maps.Copy(laterRows, map[string]any{"agents, suspended": store.Agent{Handle: 1, ID: "chris", Suspended: true}})
 }
 
-// suspendTargetAgent also makes z available again, as a supervisor could.
+// suspendTargetAgent also makes z available again, as a planned change could.
 func suspendTargetAgent(s *directRouteFixture) {
 	s.z.Suspended = new(true)
-	s.mustApply(s.z, PutPresence{Agent: "z", Status: "available"})
+	soon := time.UnixMilli(s.nowMs + 1).UTC().Format(time.RFC3339Nano)
+	s.mustApply(s.z, PutPresence{Agent: "z", Status: "available", From: soon})
+	s.nowMs++
+	s.apply()
 }
 
 func TestNoRouteLeadsToASuspendedAgent(t *testing.T) {

@@ -368,7 +368,8 @@ func teamGrowthCases() []growthCase {
 		growthCaseOf("agent.presence", free, away, PutPresence{Agent: "novice", Status: "available"}),
 		growthCaseFrom("agent.presence, planned", plan),
 		growthCaseFrom("agent.presence_plan_delete", func(h *harness) Command { h.mustApply(plan(h)); return DeletePlan{Agent: "novice"} }),
-		growthCaseOf("presence.renew", PutPresence{Agent: "novice", Status: "available", LeaseSeconds: new(uint32(60))}, RenewPresence{Agents: []store.AgentID{"novice"}}),
+		growthCaseOf("presence.renew", PutPresence{Agent: "novice", Status: "available", LeaseSeconds: new(uint32(60))},
+			RenewPresence{Agents: []store.AgentID{"novice"}}),
 		growthCaseOf("agent.release", free, ReleaseAgent{Agent: "novice", To: toRequeue}),
 		growthCaseOf("agent.delete", DeleteAgent{ID: "spare"}).growsWith("others"), // it looks for references
 		growthCaseOf("agent.redistribute", PutContactOwner{Contact: "p", Agent: "spare"}, RedistributeAgent{Agent: "spare", ToTeam: "t"}),

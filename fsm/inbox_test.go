@@ -249,3 +249,37 @@ func TestScheduleQueriesForRules(t *testing.T) {
 		t.Errorf("when it is removed: %s", got)
 	}
 }
+
+func init() {
+	laterSamples["later entry of inbox.put, excluded"] = PutInbox{Excluded: []RosterEntry{{Agent: "chris"}}}
+	laterRows["inboxes, excluded"] = store.Inbox{People: store.InboxPeople{Excluded: store.Roster{{Agent: 1}}}}
+}
+
+func TestExclusionAppliesOnlyToTheOwnTeam(t *testing.T) {
+	h := newSalesHarness(t, PutTeam{})
+	inbox := inboxWithPreviews(false)
+	inbox.Excluded = []RosterEntry{{Agent: agentID(0)}, {Agent: agentID(2)}}
+	h.mustApply(inbox, openCommand("c1"), openCommand("c2"), TransferConversation{Conversation: "c2", Team: "sales"})
+	h.wantAssignee("c1", "", store.StatusOpen)
+	h.wantAssignee("c2", agentID(0), store.StatusOpen)
+	h.mustApply(PutMember{Team: "t", Agent: agentID(1)})
+	h.wantAssignee("c1", agentID(1), store.StatusOpen)
+
+	h.mustApply(DeleteMember{Team: "t", Agent: agentID(1)}, openCommand("c3"))
+	inbox.Assignment.Team = "sales"
+	h.mustApply(inbox)
+	h.wantAssignee("c3", agentID(2), store.StatusOpen)
+}
+
+func TestReplyURLIsValidated(t *testing.T) {
+	for template, valid := range map[string]bool{
+		"https://crm.example/{contact}?n={name}#{conversation}": true, "sms:{phone}": true, "mailto:{email}": true,
+		"javascript:alert(1)": false, "data:text/html,x": false, "{address}": false, "//crm.example": false, "https:{name}": false,
+		"https://{name}.example/": false, "https://crm.example{name}": false, "https:///{name}": false, `https://\/{name}`: false,
+		"https://crm.example/{text}": false, "https://crm.example/" + strings.Repeat("x", store.MaxAttributeRunes): false,
+	} {
+		if err := (PutInbox{ID: "i", Name: "I", ReplyURL: template}).Validate(); (err == nil) != valid {
+			t.Errorf("%s: %v", template, err)
+		}
+	}
+}

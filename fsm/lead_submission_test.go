@@ -347,3 +347,16 @@ func TestAccessListLearnsOfSubmissionsThatTheAssigneeCannotRead(t *testing.T) {
 		}
 	}
 }
+
+func TestFurtherSubmissionNotifiesTheAssignee(t *testing.T) {
+	h := newFormHarness(t, assignToSalesStep(true))
+	h.mustApply(formFrom("p", "1"))
+	h.mustApply(formFrom("p", "2"))
+	rec := h.lastRecords()[0]
+	if len(rec.Notices) != 1 || rec.Notices[0].Agent != h.latestLeadOf("p").CurrentAssignee() {
+		t.Fatalf("%s notifies %+v", rec.Event, rec.Notices)
+	}
+	if !h.state.IsNoticeCurrent(rec, rec.Notices[0], store.ChannelList, h.nowMs) {
+		t.Error("the notice would not be sent")
+	}
+}

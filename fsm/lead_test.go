@@ -380,3 +380,19 @@ func TestRecordedFormsDoNotHideAResponse(t *testing.T) {
 		t.Error("the owner's response was not found")
 	}
 }
+
+func TestDiscardedLeadCanBeReopened(t *testing.T) {
+	h := newFormHarness(t, assignToSalesStep(true))
+	first := h.submitForm()[0].ID
+	h.mustApply(CloseConversation{first}, ReopenConversation{first})
+	h.wantAssignee(first, agentID(0), store.StatusOpen)
+	h.wantOwner("p", agentID(0))
+
+	h.mustApply(CloseConversation{first})
+	second := h.submitForm()[1].ID
+	h.mustReject(ReopenConversation{first})
+	h.mustApply(WorkLead{second})
+	h.mustReject(ReopenConversation{second})
+	h.mustApply(EraseContact{"p"})
+	h.mustReject(ReopenConversation{first})
+}

@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -273,4 +274,37 @@ func TestStoredShiftCoverIsUnchanged(t *testing.T) {
 	if row, _ := h.state.Schedules.ByID("office"); row.Hours.Exceptions[0].CoverOnly || !row.Hours.Exceptions[1].CoverOnly {
 		t.Errorf("%+v", row.Hours.Exceptions)
 	}
+}
+
+func init() {
+	laterSamples["later entry of presence.renew, ages"] = RenewPresence{AgesMs: []uint32{1}}
+	laterRows["agents, later plans"] = store.Agent{LaterPlans: []store.PlannedPresence{{FromMs: 1}}}
+}
+
+func TestSeveralPlannedAbsences(t *testing.T) {
+	h := newSalesHarness(t, PutTeam{})
+	startMs := h.nowMs
+	day := func(n int) string { return time.UnixMilli(startMs + int64(n)*store.DayMs).UTC().Format(time.RFC3339) }
+	off := func(from, until int) PutPresence {
+		return PutPresence{Agent: agentID(0), Status: "away", From: day(from), Until: day(until), KeepPlans: true}
+	}
+	replacing := off(2, 3)
+	replacing.KeepPlans = false
+	h.mustApply(off(6, 9), off(1, 2), off(4, 5), off(7, 8), off(9, 10), replacing, DeletePlan{Agent: agentID(0), From: day(4)})
+	h.mustReject(DeletePlan{Agent: agentID(0), From: day(4)})
+	var away []int
+	for n := 1; n <= 10; n++ {
+		h.passSeconds(store.DayMs / 1000)
+		if agent, _ := h.state.Agents.ByID(agentID(0)); agent.Presence.Status != rotation.StatusAvailable {
+			away = append(away, n)
+		}
+	}
+	if !slices.Equal(away, []int{2, 6, 7, 8, 9}) {
+		t.Errorf("away on the days %v", away)
+	}
+	for n := range MaxPlans {
+		h.mustApply(off(20+n, 21+n))
+	}
+	h.mustApply(off(20, 22))
+	h.mustReject(off(19, 20))
 }

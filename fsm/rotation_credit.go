@@ -43,7 +43,8 @@ func oldestCredit(s *store.State, team store.Team, c *store.Conversation, cursor
 // hasOtherEligibleMember reports whether a member who is not in out is eligible for c. Without one,
 // going first gains nothing, so a refund or a supervisor's credit is kept for later.
 func hasOtherEligibleMember(s *store.State, team store.Team, c *store.Conversation, out []uint32) bool {
-	for key := range ringForConversation(s, team, c, assigneeCriteriaOf(s, team.Handle, c), s.Members.Ring(team.Handle)).Eligible(rotation.Key{}) {
+	criteria := assigneeCriteriaOf(s, team.Handle, c)
+	for key := range ringForConversation(s, team, c, criteria, s.Members.Ring(team.Handle)).Eligible(rotation.Key{}) {
 		if !slices.Contains(out, key.Agent) {
 			return true
 		}

@@ -13,6 +13,7 @@ import (
 func (w *stressRun) checkRules(t *rapid.T) {
 	s := w.state
 	checkSubmissions(t, s)
+	checkPreviews(t, s)
 	busy := s.Jobs.Len() > 0
 	if due, ok := s.NextDueTime(); ok && due <= s.NowMs {
 		busy = true

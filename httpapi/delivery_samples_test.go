@@ -125,7 +125,14 @@ func (p connectorFixture) wantEachMessageOnce(t *testing.T, written []string) {
 // TestNoTextIsKept checks that message text from customers and agents appears nowhere: not in the Raft log,
 // the state, backups, the node's log or any response.
 func TestNoTextIsKept(t *testing.T) {
+	for _, level := range []uint32{store.FirstFeatureLevel, store.MaxFeatureLevel} {
+		t.Run(fmt.Sprint("level ", level), func(t *testing.T) { testNoTextIsKept(t, level) })
+	}
+}
+
+func testNoTextIsKept(t *testing.T, level uint32) {
 	p := newConnectorFixture(t)
+	p.state.FeatureLevel = level
 	var entries, log, state bytes.Buffer
 	p.onEntry = func(e fsm.Entry) { entries.Write(fsm.EncodeEntry(e)) }
 	h, err := New(Options{Cluster: p.fakeCluster, Version: "test", Logger: hclog.New(&hclog.LoggerOptions{Level: hclog.Trace, Output: &log}), Trust: Trust{Keys: newTestKeys(t)}})
@@ -134,6 +141,7 @@ func TestNoTextIsKept(t *testing.T) {
 	}
 	p.Handler = h
 	texts := 0
+	sendTextByEveryRoute(t, p, "text_not_kept")
 	for kind := range samplePrefixes {
 		p.putConnector(t, kind, "")
 		for _, body := range providerSamples(t, kind) {

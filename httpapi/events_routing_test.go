@@ -33,7 +33,8 @@ func TestArchivedRevisionIsServed(t *testing.T) {
 	for i := range store.MaxRevisions + 5 {
 		g.mustRequest(t, "admin", "PUT", "/v1/teams/t", fmt.Sprintf(`{"name":"T%d"}`, i))
 		if i == 1 {
-			second = g.View(0).Seq
+			team, _ := g.View(0).Teams.ByID("t") // Seq may already count the note that the token was used
+			second = team.Revision
 		}
 	}
 	path := fmt.Sprint("/v1/teams/t/revisions/", second)

@@ -139,7 +139,7 @@ func TestSubmissionsFollowAccessRights(t *testing.T) {
 		"ben":    {"sms-answer", "!web"},
 	} {
 		wantTexts(t, g.request(token, "GET", lead, "").body, texts...)
-		wantTexts(t, g.request(token, "GET", "/v1/conversations", "").body, `"kind":"lead"`, "!-answer")
+		wantTexts(t, g.request(token, "GET", "/v1/conversations", "").body, `"kind":"lead"`, `!"answers"`, texts[1])
 	}
 	wantTexts(t, g.request("admin", "GET", "/v1/conversations?inbox=sms&sort=-activity", "").body, `"kind":"lead"`)
 	wantTexts(t, g.request("admin", "GET", "/v1/conversations/count?inbox=sms,web", "").body, `"count":1`)

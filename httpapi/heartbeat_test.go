@@ -196,3 +196,34 @@ func TestBufferedLeaseLimit(t *testing.T) {
 		}
 	})
 }
+
+func TestLeaseRunsFromTheHeartbeat(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		x := newHeartbeatFixture(t, 1, 180)
+		x.cluster.state.FeatureLevel = store.MaxFeatureLevel
+		for _, silence := range []int{60, 120, 60, 178} { // one heartbeat is lost
+			x.sendHeartbeats(x.agents)
+			x.advanceTime(silence)
+		}
+		wantTexts(t, x.mustRequest("GET", "/v1/agents/a0/presence/history", "").body, "!lease_expired")
+		x.advanceTime(3)
+		wantTexts(t, x.mustRequest("GET", "/v1/agents/a0", "").body, "lease_expired")
+	})
+}
+
+func TestSignOutEndsTheLease(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		x := newHeartbeatFixture(t, 1, 180)
+		x.cluster.state.FeatureLevel = store.MaxFeatureLevel
+		x.sendHeartbeats(x.agents)
+		wantTexts(t, x.mustRequest("DELETE", "/v1/agents/a0/sessions", "").body, `"status":"unavailable","reason":"signed_out"`)
+		x.advanceTime(90)
+		if len(x.offlineAgents()) != 1 {
+			t.Error("a buffered heartbeat undid the sign-out")
+		}
+		x.sendHeartbeats(x.agents)
+		if len(x.offlineAgents()) != 0 {
+			t.Error("a new heartbeat did not bring the agent back")
+		}
+	})
+}

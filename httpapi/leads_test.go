@@ -48,3 +48,18 @@ func TestSpeedToLead(t *testing.T) {
 		t.Errorf("%+v", all)
 	}
 }
+
+func TestTimelineNamesOnlyRealOwnerChanges(t *testing.T) {
+	p := newFixtureWithPreviews(t)
+	p.mustPut(t, "/v1/agents/ana", `{"name":"Ana"}`)
+	p.mustPut(t, "/v1/inboxes/i", `{"name":"I","assignment":{"mode":"default_assignee","agent":"chris"}}`)
+	p.mustPut(t, "/v1/contacts/p", `{"name":"P"}`)
+	p.mustPut(t, "/v1/rules/r", `{"name":"R","on":{"on":"tag_applied"},"steps":[{"assign":{"agent":"ana"}}]}`)
+	doRequest(p, "POST", "/v1/rules/r/publish", "")
+	doRequest(p, "POST", "/v1/conversations", `{"id":"c","inbox":"i","contact":"p"}`)
+	p.mustPut(t, "/v1/contacts/p/tags/vip", "")
+	wantTexts(t, doRequest(p, "GET", "/v1/conversations/c/story?text", "").body, "to Ana", "!no longer owns")
+	p.mustPut(t, "/v1/contacts/p/owner", `{"agent":"ana"}`)
+	doRequest(p, "DELETE", "/v1/contacts/p/owner", "")
+	wantTexts(t, doRequest(p, "GET", "/v1/conversations/c/story?text", "").body, "Ana no longer owns")
+}

@@ -1,6 +1,8 @@
 package httpapi
 
 import (
+	"encoding/json"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -158,5 +160,31 @@ func TestFairShareFollowsARulesStrategy(t *testing.T) {
 		if agent := getReport[reports.TurnsReport](t, h, "/v1/reports/turns").Agents[i]; agent.FairShare != want || agent.Turns != int(want) {
 			t.Errorf("%+v, want %v", agent, want)
 		}
+	}
+}
+
+func TestDeadlineOrderBreaksTiesByPriority(t *testing.T) {
+	p := newFixtureWithPreviews(t)
+	p.mustPut(t, "/v1/inboxes/timed", `{"name":"T","service_level":{"within_seconds":60}}`)
+	nowMs := p.nowMs
+	for i, priority := range []int{0, 9, 5, 9, 0, 0, 3} {
+		p.nowMs = nowMs // equal deadlines
+		const open = `{"id":"%d","inbox":%q,"from":{"address":"a@example.com"},"priority":%d}`
+		doRequest(p, "POST", "/v1/conversations", fmt.Sprintf(open, i, []string{"support", "timed"}[i/5], priority))
+	}
+	order, next := "", ""
+	for range 7 {
+		var page struct {
+			Items []struct{ ID string }
+			Next  string `json:"next_page_token"`
+		}
+		r := doRequest(p, "GET", "/v1/conversations?sort=deadline&limit=1"+next, "")
+		if err := json.Unmarshal([]byte(r.body), &page); err != nil || len(page.Items) != 1 {
+			t.Fatal(err, r.body)
+		}
+		order, next = order+page.Items[0].ID, "&page_token="+page.Next
+	}
+	if order != "6513204" {
+		t.Errorf("the order is %s", order)
 	}
 }

@@ -62,6 +62,9 @@ func TestSuspendedAgentDoesNotWork(t *testing.T) {
 		{"PUT", "/v1/schedules/s", `{"name":"S","zone":"UTC","shifts":[{"name":"day",` + week + `,"agents":[{"agent":"ana"},{"agent":"ben"}]}]}`, `"id":"s"`},
 		{"GET", "/v1/schedules/s/state", "", `"agents":["ana"],"suspended":["ben"]`},
 		{"PUT", "/v1/inboxes/i", `{"name":"I"}`, `"id":"i"`},
+		{"PUT", "/v1/agents/ben/presence", `{"status":"available"}`, "is suspended"},
+		{"PUT", "/v1/teams/t", `{"name":"T","members":[{"agent":"ana"},{"agent":"ben"}]}`, `"id":"t"`},
+		{"GET", "/v1/reports/overview", "", `"members":1,`},
 		{"POST", "/v1/conversations", `{"id":"c","inbox":"i","direction":"inbound","from":{"address":"p@example.com"}}`, `"id":"c"`},
 		{"PUT", "/v1/conversations/c/assignee", `{"agent":"ben"}`, `"title":"Agent is suspended"`},
 	} {

@@ -146,6 +146,9 @@ func (d *randomDesk) putInbox(id store.InboxID, team store.TeamID) fsm.Command {
 	if d.random.IntN(4) == 0 {
 		c.Assignment.Hours, c.Assignment.OutsideHours = "office", anyOf(d, store.OutsideHoursNames...)
 	}
+	if d.state.FeatureLevel == store.MaxFeatureLevel {
+		c.Excluded, c.Previews = sometimes(d, []fsm.RosterEntry{{Agent: d.agent()}}), sometimes(d, true)
+	}
 	for _, i := range d.random.Perm(len(randomAgents))[:sometimes(d, 4)] {
 		c.Access = append(c.Access, fsm.RosterEntry{Agent: randomAgents[i]})
 	}

@@ -128,12 +128,14 @@ func (d *randomDesk) drawPresence(me store.AgentID) fsm.Command {
 		return fsm.RenewPresence{Agents: anyOf(d, []store.AgentID{me}, randomAgents)}
 	case roll < 16:
 		return fsm.PutPresence{Agent: me, Status: anyOf(d, "away", "in_break", "unavailable"), From: sometimes(d, formatTime(d.nowMs+20*second)),
-			Until: anyOf(d, "", until, until), Deputy: sometimes(d, d.agent())}
+			Until: anyOf(d, "", until, until), Deputy: sometimes(d, d.agent()),
+			KeepPlans: sometimes(d, d.state.FeatureLevel == store.MaxFeatureLevel)}
 	case roll < 17 && agent.Calendar != nil:
 		return anyOf[fsm.Command](d, fsm.NoteCalendar{Agent: me, SetMs: agent.Calendar.SetMs, FromMs: d.nowMs, UntilMs: d.nowMs + hour},
 			fsm.NoteCalendar{Agent: me, SetMs: agent.Calendar.SetMs}, fsm.DeleteCalendar{Agent: me})
 	default:
 		return anyOf[fsm.Command](d, fsm.DeletePlan{Agent: me}, fsm.EndWrapUp{Agent: me}, fsm.ReleaseAgent{Agent: me, To: anyOf(d, "requeue", "keep"), Until: until},
+			fsm.SignOut{ID: me},
 			putCalendar(me), fsm.FollowAvailability{Connector: "desk", RemoteAgent: string(me), Agent: me, Status: anyOf(d, "available", "available", "away")})
 	}
 }

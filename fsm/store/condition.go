@@ -65,7 +65,7 @@ func (c *Condition) Evaluate(f ConditionContext) (met bool, failed string) {
 	return false, string(c.AppendFailedPointer(&f, nil))
 }
 
-// IsMet is like Evaluate, without the pointer. It allocates only in index searches.
+// IsMet is like Evaluate, without the pointer. It allocates only in index searches, and to fold case.
 func (c *Condition) IsMet(f *ConditionContext) bool {
 	switch {
 	case c == nil:

@@ -83,7 +83,7 @@ type FieldValue struct {
 // MatchesValue compares a fact with the node's operator and value.
 func (c *Condition) MatchesValue(field *ConditionField, found *FieldValue, nowMs int64) bool {
 	if field.ReadsPreview() {
-		return c.matchesWords(casefold.Words(found.Text))
+		return c.matchesWords(found.Text)
 	}
 	if c.AnyCase || field.IsMultiValued() {
 		c = &Condition{Op: c.Op, Value: casefold.Text(c.Value), Values: foldAll(c.Values)}
@@ -185,6 +185,10 @@ func (c *Condition) matchesWords(text string) bool {
 	if OperandKindOf(c.Op) == operandNone {
 		return c.matchesText(text, 0)
 	}
+	if text == "" {
+		return c.matchesSet(nil)
+	}
+	text = casefold.Words(text)
 	isMissing := func(phrase string) bool { return !casefold.ContainsWords(text, casefold.Words(phrase)) }
 	return c.matchesSet(slices.DeleteFunc(append([]string{c.Value}, c.Values...), isMissing))
 }

@@ -168,7 +168,7 @@ var keyOrders = slices.Concat(
 	namedOrder[AgentID, AgentHandle](), namedOrder[GroupID, GroupHandle](), namedOrder[TeamID, TeamHandle](), namedOrder[InboxID, InboxHandle](),
 	namedOrder[ContactID, ContactHandle](), namedOrder[ConversationID, ConversationHandle](), namedOrder[ScheduleID, ScheduleHandle](),
 	namedOrder[RuleID, RuleHandle](), namedOrder[ViewID, ViewHandle](), numberOrder[OfferHandle](), numberOrder[RunHandle](), numberOrder[handlePair](), numberOrder[teamInboxKey](), numberOrder[queueBlock](),
-	numberOrder[InboxListHandle](),
+	numberOrder[InboxListHandle](), numberOrder[RecipientHash](),
 	namedOrder[AccountID, AccountHandle](), accountOrders,
 	conversationOrders, contactOrders, teamOrders, settingOrders, innerOrders, entryOrders, retentionOrders)
 

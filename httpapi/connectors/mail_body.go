@@ -76,7 +76,7 @@ func decodeCharset(text []byte, label string) string {
 
 var (
 	// quotedLines matches a quotation and its attribution, such as "On 3 May 2026, Ann <ann@example.com> wrote:".
-	quotedLines = regexp.MustCompile(`(?m)(^.*[0-9].*\n?.*(wrote|schrieb|écrit|escribió).*:\s*)?^>.*\n?`)
+	quotedLines = regexp.MustCompile(`(?m)(^(On|Am|Le|El) .*[0-9].*\n?.*(wrote|schrieb|écrit|escribió).*:\s*)?^>.*\n?`)
 	// earlierMail matches the header that Outlook puts above the email that is answered.
 	earlierMail = regexp.MustCompile(`(?m)^\s*(-{3,} ?Original Message|(_{10,}\s+)?(From|Von|De) ?: .*\s+(Sent|Gesendet|Envoyé|Enviado) ?:)`)
 )

@@ -17,7 +17,8 @@ func TestViolationsAreDetected(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const presence = `"presence":{"wrap_up_until":null,"status":"away","reason":null,"since":"2026-11-21T09:00:00.000Z","by":"system:x","until":null,"lease_seconds":null,"lease_expires":null,"planned":null,"deputy":null}`
+	const presence = `"presence":{"wrap_up_until":null,"plans":[],"status":"away","reason":null,"since":"2026-11-21T09:00:00.000Z",` +
+		`"by":"system:x","until":null,"lease_seconds":null,"lease_expires":null,"planned":null,"deputy":null}`
 	const agent = `{"id":"a","name":"A","kind":"person","email":"","role":"agent","onboarded":true,"suspended":false,"languages":[],"regions":[],"skills":[],"skill_levels":{},"fields":{},"limits":{"open":null,"binds_people":false},` +
 		presence + `,"groups":[],"teams":[],"open":0,"revision":1}`
 	const refused = `{"type":"/errors/invalid","status":400,"code":"invalid","title":"T","detail":"D","errors":[{"pointer":"/name","code":"required","detail":"D"}]}`

@@ -17,15 +17,15 @@ import (
 // requiredTemplates are the templates that the product promises.
 var requiredTemplates = []string{
 	"round-robin", "round-robin-online", "least-open", "by-shift", "office-hours", "by-language", "language-teams", "by-region", "by-source",
-	"vip", "new-and-returning", "dedicated-agent", "agent-from-field", "tag-team", "qualified-leads", "form-leads", "unassign-after-close",
-	"prompt-transfer", "next-shift", "escalate",
+	"by-keyword", "automatic-replies", "vip", "new-and-returning", "dedicated-agent", "agent-from-field", "tag-team", "qualified-leads",
+	"form-leads", "leads-by-source", "unassign-after-close", "prompt-transfer", "next-shift", "escalate",
 }
 
 // validValues holds a value for each parameter that is valid in the state from newState.
 var validValues = map[string]string{
 	"team": "sales", "to": "vip", "new": "sales", "returning": "vip", "agent": "ana", "inbox": "wa", "schedule": "office", "shift": "day",
 	"seconds": "60", "tag": "gold", "field": "owner", "form": "landing", "message": "{{agent.name}} is with you", "priority": "2", "fewer_than": "5",
-	"languages": "de=sales, fr=vip", "regions": "US-TX=sales,US-NY=vip", "sources": "ads=sales,news=vip",
+	"languages": "de=sales, fr=vip", "regions": "US-TX=sales,US-NY=vip", "sources": "ads=sales,news=vip", "keywords": "refund",
 }
 
 func newState(t *testing.T) *store.State {
@@ -36,7 +36,7 @@ func newState(t *testing.T) *store.State {
 		fsm.PutAgent{ID: "ben", Name: "Ben", Languages: []string{"fr"}},
 		fsm.PutTeam{ID: "sales", Name: "Sales", Members: teamMembers("ana", "ben")},
 		fsm.PutTeam{ID: "vip", Name: "VIP", Members: teamMembers("ana")},
-		fsm.PutInbox{ID: "wa", Name: "WhatsApp", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "sales"}},
+		fsm.PutInbox{ID: "wa", Name: "WhatsApp", Previews: true, Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "sales"}},
 	} {
 		it := fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint(i)})
 		it.NotAfterMs = 60_000

@@ -18,7 +18,8 @@ func BenchmarkReportOverYear(b *testing.B) {
 		from, agent := inboxTeam{store.InboxHandle(i%7 + 1), store.TeamHandle(i%5 + 1)}, store.AgentHandle(i%100+1)
 		after := func(seconds int) interval { return interval{ms, ms + 1 + int64(seconds)*1000} }
 		l.cases.list = append(l.cases.list, supportCase{handle: store.ConversationHandle(i + 1), arrivedMs: ms, inbox: from.inbox, current: from, assignee: agent,
-			waited: after(i * 7919 % 3600), replied: replyWait{after(i * 104729 % 86400), agent, ms}, resolved: after(i * 7919 % 86400)})
+			waited: after(i * 7919 % 3600), replied: replyWait{interval: after(i * 104729 % 86400), by: agent, byFromMs: ms},
+			resolved: after(i * 7919 % 86400)})
 		l.slots = append(l.slots, ringVisit{ms: ms, team: store.TeamHandle(i%5 + 1), inbox: 1, RingVisit: store.RingVisit{SkippedMember: store.SkippedMember{Agent: store.AgentHandle(i%100 + 1)}, TookTurn: true}})
 	}
 	all := Period{ToMs: math.MaxInt64, Counts: func(store.InboxHandle, store.TeamHandle) bool { return true }}

@@ -234,7 +234,7 @@ func (c Chatwoot) SendMessage(ctx context.Context, conversation, text string) (s
 	return string(listed.ID), err
 }
 
-// A chatwootMessage is forwarded unchanged, except that its text is dropped.
+// A chatwootMessage is forwarded unchanged.
 type chatwootMessage struct {
 	Content    any             `json:"content"`
 	ID         looseID         `json:"id"`

@@ -116,7 +116,7 @@ func TestChatwootFetchesMissedMessages(t *testing.T) {
 			changes++ // the current assignee
 			return nil
 		}
-		if err != nil || response.Event != "message_created" || response.Content != nil {
+		if err != nil || response.Event != "message_created" || response.Content != "SECRET" {
 			t.Errorf("%s: %v", body, err)
 		}
 		number, err := strconv.Atoi(response.ID)

@@ -29,7 +29,7 @@ func TestTwilioFetchMissed(t *testing.T) {
 	var receive []string
 	err := account.FetchMissed(t.Context(), since, func(body []byte) error {
 		form, err := url.ParseQuery(string(body))
-		if form.Get("AccountSid") != deskmock.TwilioAccount || form.Get("From") != "+15550111" || form.Has("Body") {
+		if form.Get("AccountSid") != deskmock.TwilioAccount || form.Get("From") != "+15550111" || form.Get("Body") == "" {
 			t.Errorf("the payload is %s", body)
 		}
 		receive = append(receive, form.Get("MessageSid")+form.Get("OptOutType"))

@@ -21,6 +21,8 @@ type object = map[string]any
 // reference leaves a choice it takes the harder one: results come oldest first by default, every round has a
 // new delta link, and only single incoming messages have headers.
 type graphMock struct {
+	readsBodies bool // the application has Mail.Read
+
 	t *testing.T
 
 	mu       sync.Mutex
@@ -126,6 +128,12 @@ func (g *graphMock) respond(r *http.Request) (int, object) {
 	case strings.HasPrefix(path, "messages/") && query.Get("$select") == "internetMessageHeaders":
 		n, _ := strconv.Atoi(strings.TrimSuffix(strings.TrimPrefix(path, "messages/AAkA/"), "="))
 		return http.StatusOK, object{"internetMessageHeaders": g.mails[n].headers}
+	case query.Get("$select") == "subject":
+		return http.StatusOK, object{"subject": "Order"}
+	case query.Get("$select") == "subject,body" && g.readsBodies:
+		return http.StatusOK, object{"subject": "Order", "body": object{"contentType": "html", "content": "<p>Hello</p>"}}
+	case query.Get("$select") == "subject,body":
+		return g.errorResponse(http.StatusForbidden, "ErrorAccessDenied")
 	case path == "mailFolders/inbox/childFolders":
 		return http.StatusOK, object{"value": []object{{"id": "AQMkBilling", "displayName": "Billing"}}}
 	}

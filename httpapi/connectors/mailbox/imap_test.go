@@ -26,6 +26,7 @@ func TestDovecot(t *testing.T) {
 		"scan after a migration": testIMAPScanAfterMigration, "gradual migration": testIMAPGradualMigration,
 		"migration of recent mail": testIMAPMigrationOfRecentMail, "renamed folder": testIMAPRenamedFolder, "new alias": testIMAPScanAfterNewAlias,
 		"no Message-ID": testIMAPWithoutMessageID, "former ids": testIMAPFormerIDs, "new user name": testIMAPNewUsername,
+		"previews": testIMAPPreviews,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, d) })
 	}

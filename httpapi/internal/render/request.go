@@ -65,6 +65,9 @@ func (r *RequestViewer) View(row store.Conversation) ConversationView {
 		customer = replyAddressesOf(r.state.ContactOf(row))
 	}
 	view.Channel = cmp.Or(view.Channel, channel.kind)
+	if view.Channel == viaWhatsApp && view.Attributes["provider_page"] != "" { // one connector serves all of Meta's products
+		view.Channel = "messenger"
+	}
 	if view.Channel == "" && !row.Lead {
 		view.Channel = customer.likelyChannel()
 	}

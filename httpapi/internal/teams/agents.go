@@ -60,7 +60,8 @@ func (h *Handlers) agentRoutes() []rest.Route {
 				ID: "deletePresencePlan", Summary: "Cancel a planned presence change",
 				Description: "The agent's current presence does not change.",
 				Parameters: map[string]rest.ParameterDoc{
-					"from": {Description: "The start of the change to cancel. Defaults to the next change.", Schema: `{"type":"string","format":"date-time"}`},
+					"from": {Description: "The start of the change to cancel. Defaults to the next change.",
+						Schema: `{"type":"string","format":"date-time"}`},
 				},
 				Rejections: []store.RejectionReason{store.NotPermitted},
 			}},

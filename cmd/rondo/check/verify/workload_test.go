@@ -192,6 +192,9 @@ func (l *randomWorkload) putInbox(id store.InboxID) fsm.Command {
 	in := fsm.PutInbox{ID: id, Name: "I", Access: maybeValue(l, list), Members: rareValue(l, list[:5]), Capacity: rareValue(l, &fsm.CapacitySettings{Open: l.randomLimit(2)}),
 		Assignment: fsm.InboxAssignment{Mode: "rotation", Team: l.randomTeam(), LastAssignee: maybeValue(l, true), SetOwner: rareValue(l, "first_assignee"),
 			Reassign: maybeValue(l, "supervisors"), WhenOwnerAbsent: oneOf(l, "reassign", "keep", "wait")}}
+	if l.state.FeatureLevel >= 11 {
+		in.Excluded = rareValue(l, oneOf(l, list[:1], list[4:]))
+	}
 	switch l.IntN(10) {
 	case 0:
 		in.Assignment.Mode = "manual"

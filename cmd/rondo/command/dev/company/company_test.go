@@ -3,6 +3,7 @@ package company
 import (
 	"context"
 	"errors"
+	"slices"
 	"testing"
 	"time"
 
@@ -56,5 +57,19 @@ func TestNamesAreUnique(t *testing.T) {
 	}
 	if len(seen) != MaxAgents || len(departments)*len(regions) < MaxAgents/TeamSize {
 		t.Errorf("%d names and %d teams are too few for %d agents", len(seen), len(departments)*len(regions), MaxAgents)
+	}
+}
+
+func TestBuildWithLoad(t *testing.T) {
+	tier.Require(t, tier.CI)
+	s, err := BuildWithLoad(t.Context(), TeamSize, 6, monday.AddDate(0, 0, 2))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for agent := range s.Agents.All() {
+		open := slices.Collect(s.OpenConversationsOf(agent.Handle))
+		if len(open) == 0 || len(open) > 20 || s.PreviewOf(&open[0]).First == "" {
+			t.Errorf("%s has %d open conversations, want a few, with previews", agent.ID, len(open))
+		}
 	}
 }
