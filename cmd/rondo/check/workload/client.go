@@ -140,6 +140,9 @@ func (c *client) sendOnce(ctx context.Context, op *history.Op, at int, r request
 	sample := history.Sample{Node: o.Names[at], BeginUs: o.Clock(), Write: r.method != http.MethodGet}
 	outcome := c.roundTrip(ctx, op, at, r, body)
 	sample.EndUs = o.Clock()
+	if outcome == history.Rejected && o.Config.Prefix != "" {
+		outcome = classifyDrillRejection(op)
+	}
 	if outcome == history.Unknown || outcome == history.Unsent {
 		sample.Error = DescribeFailure(op.Response.Status, op.Response.Code)
 	}
@@ -152,6 +155,8 @@ func (c *client) sendOnce(ctx context.Context, op *history.Op, at int, r request
 // DescribeFailure names a failed request in a few words, without addresses or ids. Without a status, code is a client-side error.
 func DescribeFailure(status int, code string) string {
 	switch {
+	case strings.HasSuffix(code, "has no outcome"):
+		return "incomplete batch"
 	case status != 0:
 		return strings.TrimSpace(fmt.Sprintf("%d %.60s", status, code))
 	case strings.Contains(code, "deadline exceeded"), strings.Contains(code, "timeout"):
@@ -247,13 +252,6 @@ func parseResponse(op *history.Op, resp *http.Response, data []byte) string {
 		}
 		op.Attempts.Unknown++
 		return history.Unknown
-	case s.Code == "": // from a proxy, which may have passed the request on
-		op.Attempts.Unknown++
-		return history.Unknown
-	case resp.StatusCode == http.StatusUnauthorized, resp.StatusCode == http.StatusRequestTimeout:
-		// The node did not look up the idempotency key, so an earlier attempt may have taken effect.
-		op.Attempts.Rejected++
-		return history.Unsent
 	default:
 		return history.Rejected
 	}

@@ -35,6 +35,21 @@ func openOrCloseConversation(c *client) {
 	}
 }
 
+// classifyDrillRejection returns the outcome of a rejected attempt. A drill may run through a proxy, and
+// its token may expire, so not every rejection is definite.
+func classifyDrillRejection(op *history.Op) string {
+	switch status := op.Response.Status; {
+	case op.Response.Code == "": // from a proxy, which may have passed the request on
+		op.Attempts.Unknown++
+		return history.Unknown
+	case status == http.StatusUnauthorized, status == http.StatusForbidden, status == http.StatusRequestTimeout:
+		// The node may not have looked up the idempotency key, so an earlier attempt may have taken effect.
+		op.Attempts.Rejected++
+		return history.Unsent
+	}
+	return history.Rejected
+}
+
 // The two groups of senders, and the size of each in a drill.
 const (
 	openingSenders = 1

@@ -31,14 +31,13 @@ func TestReadEventsUntilNeedsTheWholeHistory(t *testing.T) {
 func TestOnlyTheClusterRejectsDefinitely(t *testing.T) {
 	for _, c := range []struct {
 		status     int
-		body, want string
+		code, want string
 	}{
-		{http.StatusConflict, `{"code":"already_closed"}`, history.Rejected},
-		{http.StatusUnauthorized, `{"code":"invalid_token"}`, history.Unsent},
-		{http.StatusNotFound, "default backend", history.Unknown},
-		{http.StatusServiceUnavailable, "<html>", history.Unknown},
+		{http.StatusConflict, "already_closed", history.Rejected},
+		{http.StatusUnauthorized, "invalid_token", history.Unsent},
+		{http.StatusNotFound, "", history.Unknown},
 	} {
-		if got := parseResponse(&history.Op{}, &http.Response{StatusCode: c.status}, []byte(c.body)); got != c.want {
+		if got := classifyDrillRejection(&history.Op{Response: history.Response{Status: c.status, Code: c.code}}); got != c.want {
 			t.Errorf("%+v: got %s", c, got)
 		}
 	}
