@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 	"sync"
 	"syscall"
@@ -29,6 +30,7 @@ import (
 const (
 	progressInterval = 5 * time.Second
 	drainTimeout     = 10 * time.Second // for the operations in flight when the load ends
+	gcPercent        = 30               // the drill may share its machine with a node
 )
 
 // A drill is one run of the command.
@@ -71,6 +73,7 @@ func (d *drill) addNote(format string, args ...any) {
 func run(cmd *cobra.Command, o *options) error {
 	// A fault may end the operator's SSH session, and Ctrl-C also ends the reader of a pipe.
 	signal.Ignore(syscall.SIGHUP, syscall.SIGPIPE)
+	debug.SetGCPercent(gcPercent)
 	ctx := cmd.Context()
 	lasting, stop := untilSecondInterrupt(ctx)
 	defer stop()
@@ -95,6 +98,7 @@ func run(cmd *cobra.Command, o *options) error {
 	if len(state.unread) > 0 {
 		report.Summary = append(report.Summary, "Unavailable at the end, and so not compared: "+strings.Join(state.unread, ", ")+".")
 	}
+	recorded.Nodes = nil // frees the events, which no file contains
 	remains, err := d.clean(lasting)
 	if err != nil {
 		remains = err.Error()

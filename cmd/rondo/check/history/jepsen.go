@@ -1,6 +1,7 @@
 package history
 
 import (
+	"bufio"
 	"bytes"
 	"cmp"
 	"encoding/json"
@@ -108,7 +109,7 @@ func jepsenEntries(ops []jepsenOp, faults []Fault) []jepsenEntry {
 	for _, c := range ops {
 		clients = max(clients, c.Client+1)
 	}
-	var list []jepsenEntry
+	list := make([]jepsenEntry, 0, 2*len(ops)+4*len(faults))
 	retired := map[int]int{} // by client
 	for _, c := range ops {
 		invoke := jepsenEntry{Time: c.BeginUs * 1000, Type: "invoke", Process: c.Client + clients*retired[c.Client], F: c.f, Value: c.argument}
@@ -141,25 +142,42 @@ func jepsenEntries(ops []jepsenOp, faults []Fault) []jepsenEntry {
 
 // writeEntries writes base.edn, with one map per line, and base.json, with one array.
 func writeEntries(base string, list []jepsenEntry) error {
-	var text bytes.Buffer
-	lines := make([]string, len(list))
+	ednFile, err := os.Create(base + ".edn")
+	if err != nil {
+		return err
+	}
+	jsonFile, err := os.Create(base + ".json")
+	if err != nil {
+		return errors.Join(err, ednFile.Close())
+	}
+	err = encodeEntries(bufio.NewWriter(ednFile), bufio.NewWriter(jsonFile), list)
+	return errors.Join(err, ednFile.Close(), jsonFile.Close())
+}
+
+// encodeEntries leaves write errors to Flush, which returns the first one.
+func encodeEntries(text, array *bufio.Writer, list []jepsenEntry) error {
+	fmt.Fprint(array, "[\n")
 	for i, e := range list {
 		line, err := json.Marshal(e)
 		if err != nil {
 			return err
 		}
-		lines[i] = string(line)
-		fmt.Fprintf(&text, "{:index %d, :time %d, :type :%s, :process %s, :f :%s, :value %s", e.Index, e.Time, e.Type, encodeEDN(e.Process), e.F, encodeEDN(e.Value))
+		if i > 0 {
+			fmt.Fprint(array, ",\n")
+		}
+		fmt.Fprintf(array, "%s", line)
+		fmt.Fprintf(text, "{:index %d, :time %d, :type :%s, :process %s, :f :%s, :value %s",
+			e.Index, e.Time, e.Type, encodeEDN(e.Process), e.F, encodeEDN(e.Value))
 		if e.Node != "" {
-			text.WriteString(", :node " + encodeEDN(e.Node))
+			fmt.Fprint(text, ", :node "+encodeEDN(e.Node))
 		}
 		if e.Error != "" {
-			text.WriteString(", :error " + encodeEDN(e.Error))
+			fmt.Fprint(text, ", :error "+encodeEDN(e.Error))
 		}
-		text.WriteString("}\n")
+		fmt.Fprint(text, "}\n")
 	}
-	return errors.Join(os.WriteFile(base+".edn", text.Bytes(), 0o644),
-		os.WriteFile(base+".json", []byte("[\n"+strings.Join(lines, ",\n")+"\n]\n"), 0o644))
+	fmt.Fprint(array, "\n]\n")
+	return errors.Join(text.Flush(), array.Flush())
 }
 
 // encodeEDN encodes v, which json.Marshal must accept, as EDN. Map keys and field names become
@@ -182,7 +200,7 @@ func encodeEDN(v any) string {
 		}
 		return "{" + strings.Join(parts, ", ") + "}"
 	}
-	data, _ := json.Marshal(v) // writeEntries has already marshalled it
+	data, _ := json.Marshal(v) // encodeEntries has already marshalled it
 	switch v.(type) {
 	case int, string, bool, json.Number:
 		return string(data) // the same syntax in EDN
