@@ -33,7 +33,8 @@ type consoleCommand struct {
 // handwrittenCommands lists the commands that the tables lack, and the requests that have no command.
 var handwrittenCommands = []consoleCommand{
 	{Call: "DELETE /v1/agents/{}", Words: "agent delete", Args: []string{"0"}, Flags: map[string][2]string{"?conversations": {"conversations", "text"}}, Rest: "--yes"},
-	{Call: "DELETE /v1/agents/{}/presence/plan", Words: "presence unplan", Args: []string{"0"}},
+	{Call: "DELETE /v1/agents/{}/presence/plan", Words: "presence unplan", Args: []string{"0"},
+		Flags: map[string][2]string{"?from": {"from", "text"}}},
 	{Call: "POST /v1/agents/{}/heartbeat", Words: "presence heartbeat", Args: []string{"0"}},
 	{Call: "DELETE /v1/agents/{}/wrap-up", Words: "presence end-wrap-up", Args: []string{"0"}},
 	{Call: "DELETE /v1/cluster/nodes/{}", Words: "cluster remove", Args: []string{"0"}, Rest: "--yes"},
@@ -56,6 +57,7 @@ var handwrittenCommands = []consoleCommand{
 		Flags: map[string][2]string{"/conversation_days": {"conversations", "number"}, "/contact_days": {"contacts", "number"}}},
 	{Call: "PUT /v1/cluster/limits", Words: "cluster limits", Flags: map[string][2]string{"/idempotency_keys": {"idempotency-keys", "number"}, "/history_mib": {"history-mib", "number"}}},
 	{Call: "POST /v1/conversations/{}/notes", Words: "conversation note", Args: []string{"0"}, Flags: flagsByPointer(noteAction.fields)},
+	{Call: "POST /v1/conversations/{}/messages", Words: "conversation send", Args: []string{"0"}, Flags: flagsByPointer(sendAction.fields)},
 	{Call: "PUT /v1/reports/settings", Words: "report settings", Flags: map[string][2]string{"/per_agent": {"per-agent", "bool"}}},
 	{Call: "POST /v1/cluster/accept-time", Words: "cluster accept-time"},
 	{Call: "POST /v1/cluster/finish-upgrade", Words: "cluster finish-upgrade"},
