@@ -36,6 +36,8 @@ test("daily screens", async () => {
   const [newest] = (
     await callApi(node, "GET", `/conversations?assignee=${agent}&status=open&state=assigned&kind=conversation&sort=-opened_at`)
   ).items;
+  const [notification] = (await callApi(node, "GET", `/agents/${agent}/notifications?limit=1`)).items;
+  await callApi(node, "POST", `/agents/${agent}/notifications/read`, { up_to: notification.id });
   const url = `${node.url}/#/conversations/${newest.id}?assignee=me&sort=-opened_at`;
   const inbox = await openPage(browser, url, { ...settings, as: agent });
   await inbox.getByRole("button", { name: /^Accept/ }).waitFor();
@@ -51,7 +53,7 @@ test("what-if", async () => {
     viewport: viewportSize,
     reducedMotion: "reduce",
   });
-  await page.getByLabel(/^Capacity/).fill("100");
+  await page.getByLabel(/^Capacity/).fill("7");
   await page.getByRole("button", { name: "Try on last week" }).click();
   await page.locator(".verdict").waitFor({ timeout: 120_000 });
   await page.evaluate(() => document.activeElement.blur());

@@ -54,7 +54,7 @@ async function waitForBulkSummary(summary) {
 }
 
 test("S4.4 S4.23 the assignee filter is kept in the URL and survives a reload", async () => {
-  await expectRows(page, ["Ann", "Bob", "Cem", "Dia"]);
+  await expectRows(page, ["Bob", "Ann", "Cem", "Dia"]); // without deadlines, a higher priority comes first
   await toggleFilterOption(page, "Assignee", "Chris Alder");
   await expectRows(page, ["Ann"]);
   assert.match(page.url(), /assignee=chris/);
@@ -175,7 +175,7 @@ test("S4.7 a filter is saved as a personal view, shared with a team, and deleted
 });
 
 test("bulk actions report a result for each row", async () => {
-  await goTo("conversations?inbox=sms");
+  await goTo("conversations?inbox=sms&sort=opened_at");
   await expectRows(page, ["Ann", "Bob", "Dia"]);
   for (const key of "jxjx") await page.keyboard.press(key);
   await page.getByText("2 selected").waitFor();
@@ -215,7 +215,7 @@ test("bulk actions report a result for each row", async () => {
 
 test("a bulk action does not take a conversation that was claimed in the meantime", async () => {
   await goTo("conversations?assignee=none");
-  await expectRows(page, ["Ann", "Bob", "Dia"]);
+  await expectRows(page, ["Dia", "Bob", "Ann"]);
   await page.getByLabel("Select all rows").click();
   const claimFirst = async (route) => {
     await api("POST", `/conversations/${ann.id}/claim`, { agent: "chris" });
@@ -234,7 +234,7 @@ test("counts link to their lists, and the agents list filters and sorts", async 
   await expectRows(page, ["Cem"]);
   await goTo("teams");
   await page.locator("main li", { hasText: "Night" }).getByRole("link", { name: "4 open" }).click();
-  await expectRows(page, ["Ann", "Bob", "Cem", "Dia"]);
+  await expectRows(page, ["Dia", "Bob", "Ann", "Cem"]);
   await goTo("teams");
   await page.locator("main li", { hasText: "Sales" }).getByRole("link", { name: "3 agents" }).click();
   const agents = () => page.locator("tbody td:first-child b").allInnerTexts();
@@ -245,7 +245,7 @@ test("counts link to their lists, and the agents list filters and sorts", async 
     .getByRole("row", { name: /Mallory/ })
     .locator(".load")
     .click();
-  await expectRows(page, ["Bob", "Dia"]);
+  await expectRows(page, ["Dia", "Bob"]);
   await goTo("people");
   await toggleFilterOption(page, "Status", "Away");
   await waitUntilEqual(agents, ["Hiro Tanaka"]);

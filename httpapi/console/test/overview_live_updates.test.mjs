@@ -180,7 +180,7 @@ test("a node that hangs is announced, and the page moves to another", async () =
   const page = await openPage(browser, `${cluster.others[0].url}/#/now`, { countsRequests: true });
   await waitUntilSettled(page);
   await page.route(`${cluster.others[0].url}/livez`, () => {});
-  await page.getByText("Updates are delayed").waitFor();
+  await page.locator("#banner").getByText("Updates are delayed").waitFor();
   await page.getByText(`Reconnected to ${new URL(cluster.others[1].url).host}`).waitFor();
 });
 
