@@ -32,8 +32,9 @@ await allowHost(cluster, host);
 test("an admin connects Slack, and an agent who opts in gets a link to the conversation", async () => {
   await callApi(node, "PUT", "/agents/noor", { name: "Noor", email: "noor@example.com" });
   const page = await openPage(browser, `${node.url}/#/connections`);
-  await page.getByLabel("Provider").selectOption({ label: "Notifications by Slack" });
   await page.getByRole("button", { name: "Set up notifications" }).click();
+  await page.getByLabel("Provider").selectOption({ label: "Notifications by Slack" });
+  await page.getByRole("button", { name: "Create", exact: true }).click();
   await page.getByLabel("Recipient").selectOption({ label: "Noor" });
   await page.getByRole("button", { name: "Send test message" }).click();
   await page.getByText("Bot_token is not set").waitFor();
