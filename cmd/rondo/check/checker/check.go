@@ -80,3 +80,10 @@ func CheckRun(run *history.Run) Verdict {
 	v.Checks = append(v.Checks, checkAvailability(run), checkDeliveries(e))
 	return v
 }
+
+func formatCount(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}

@@ -65,8 +65,8 @@ func checkDeliveries(e *indexedRun) *Check {
 	for _, id := range slices.Sorted(maps.Keys(deliveries)) {
 		check.addViolation("event %s arrived, but is not in the event history", id)
 	}
-	check.Examined = fmt.Sprintf("%d assignments; the receiver accepted %d requests and failed %d",
-		assignments, len(e.Deliveries), e.End.ReceiverFailures)
+	check.Examined = fmt.Sprintf("%s; the receiver accepted %s and failed %d",
+		formatCount(assignments, "assignment"), formatCount(len(e.Deliveries), "request"), e.End.ReceiverFailures)
 	return check
 }
 

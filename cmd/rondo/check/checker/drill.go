@@ -10,8 +10,8 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
 
-// minDrillWrites is the number of acknowledged writes below which a drill proves nothing.
-const minDrillWrites = 20
+// MinDrillWrites is the number of acknowledged writes below which a drill proves nothing.
+const MinDrillWrites = 20
 
 // CheckDrill runs the checkers that need nothing but a client's view of its own resources. run.Nodes holds one
 // node's dump, or none. digests has the DigestDump of each node that could be read.
@@ -41,6 +41,7 @@ func CheckDrill(run *history.Run, digests map[string]string) Verdict {
 	}
 	v.WritesLost += len(findLostWrites(e))
 	lost, repeated, ring := checkNoLostWrites(e), checkNoDuplicateWrites(e), checkRotationAgainstModel(e)
+	lost.Examined += describeDiscardedWrites(run, e.Run, v.Recoveries)
 	if r := e.findRecord(func(r history.Record) bool { return r.Type == typeRuleRan }); r != nil {
 		v.discount("a rule acted on the drill's conversations, first in event "+r.ID, repeated, ring)
 	}
@@ -65,16 +66,17 @@ func tooFewDrillOps(run *history.Run) []string {
 	for _, op := range run.Ops {
 		switch {
 		case op.Outcome != history.OK:
-		case op.IsWrite():
+		case isFirstAck(&op):
 			writes++
 		case op.Kind == history.Read:
 			reads++
 		}
 	}
-	if writes >= minDrillWrites && reads > 0 {
+	if writes >= MinDrillWrites && reads > 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("only %d writes and %d reads succeeded; a verdict needs %d writes and a read", writes, reads, minDrillWrites)}
+	return []string{fmt.Sprintf("only %s and %s succeeded; a verdict needs %d writes and a read",
+		formatCount(writes, "write"), formatCount(reads, "read"), MinDrillWrites)}
 }
 
 func (e *indexedRun) findRecord(matches func(history.Record) bool) *history.Record {
@@ -119,7 +121,7 @@ func checkDigestsAgree(digests map[string]string) *Check {
 		return &Check{Name: "nodes", Off: "the final state was read at only one address"}
 	}
 	slices.Sort(names)
-	check := &Check{Name: "nodes", Examined: strings.Join(names, ", ")}
+	check := &Check{Name: "nodes", Examined: "compared " + strings.Join(names, ", ")}
 	for _, name := range names[1:] {
 		if digests[name] != digests[names[0]] {
 			check.addViolation("%s has %s, but %s has %s", names[0], digests[names[0]], name, digests[name])

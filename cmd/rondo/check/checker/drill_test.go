@@ -3,6 +3,7 @@ package checker
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
@@ -19,7 +20,7 @@ func newDrillBuilder() *drillBuilder {
 	s.Run = &history.Run{Watches: map[string][]history.Event{}, Nodes: map[string]history.Dump{}}
 	s.Config.Teams = []history.Team{{ID: "large", Members: []string{"a1"}, Inboxes: []string{"l1"}}}
 	s.addEvent("1.0", typePresence, "system:set-up", "", "a1", "available", nil)
-	s.open(minDrillWrites)
+	s.open(MinDrillWrites)
 	s.read()
 	return s
 }
@@ -76,7 +77,7 @@ func TestCheckDrill(t *testing.T) {
 		change     func(*drillBuilder)
 	}{
 		{"healthy", "pass", 0, func(*drillBuilder) {}},
-		{"no read", "void", 0, func(s *drillBuilder) { s.Ops = s.Ops[:minDrillWrites] }},
+		{"no read", "void", 0, func(s *drillBuilder) { s.Ops = s.Ops[:MinDrillWrites] }},
 		{"a lost tail without a restore", "violation: lost", 2, func(s *drillBuilder) { s.events = s.events[:len(s.events)-2] }},
 		{"a restore", "pass", 3, (*drillBuilder).loseThreeInRestore},
 		{"two restores", "pass", 6, func(s *drillBuilder) {
@@ -104,7 +105,7 @@ func TestCheckDrill(t *testing.T) {
 			again.Response.Decision = "22.0"
 			s.addEvent("22.0", typeOpened, again.Actor, again.Subject.Conversation, "", "", rotationDecision("22.0", "a1", "a1"))
 		}},
-		{"a backup older than the drill", "void", minDrillWrites, func(s *drillBuilder) { s.restore(len(s.events)) }},
+		{"a backup older than the drill", "void", MinDrillWrites, func(s *drillBuilder) { s.restore(len(s.events)) }},
 		{"a wrong turn", "violation: ring", 0, (*drillBuilder).assignOutOfTurn},
 		{"a wrong turn beside a rule", "void", 0, func(s *drillBuilder) {
 			s.assignOutOfTurn()
@@ -189,5 +190,27 @@ func TestReadyNodesServe(t *testing.T) {
 		if got := checkReadyNodesServe(&run); got.Violations != want {
 			t.Errorf("%s: %v, want %d violations", probes, got.First, want)
 		}
+	}
+}
+
+func TestWriteCountsAddUp(t *testing.T) {
+	s := newDrillBuilder()
+	s.open(3)
+	s.addOp(history.Requeue, history.OpArguments{Conversation: "c1"}, "", "a1", 1)
+	s.stamp()
+	s.restore(3)
+	s.open(2)
+	want := "22 acknowledged writes; 3 more in the RPO; 1 more that"
+	if got := CheckDrill(s.buildRun(), nil).Checks[0].Examined; !strings.HasPrefix(got, want) || AcknowledgedWrites(s.Run) != 26 {
+		t.Errorf("of %d writes: %s", AcknowledgedWrites(s.Run), got)
+	}
+}
+
+func TestResentWriteCountsOnce(t *testing.T) {
+	s := newDrillBuilder()
+	s.Ops = s.Ops[:2]
+	s.Ops[1].Attempts.ResendOf = 1
+	if got := tooFewDrillOps(s.Run); len(got) != 1 || !strings.HasPrefix(got[0], "only 1 write and 0 reads") {
+		t.Errorf("got %q", got)
 	}
 }

@@ -50,7 +50,7 @@ func checkNoLostWrites(e *indexedRun) *Check {
 		}
 	}
 	checkFinalPresence(e, check)
-	check.Examined = fmt.Sprintf("%d acknowledged writes", acked)
+	check.Examined = formatCount(acked, "acknowledged write")
 	return check
 }
 
@@ -121,6 +121,6 @@ func checkNoDuplicateWrites(e *indexedRun) *Check {
 			check.addViolation("event %s has the actor %s, which no client used", records[0].ID, actor)
 		}
 	}
-	check.Examined = fmt.Sprintf("%d writes retried, %d resent after success", retried, again)
+	check.Examined = fmt.Sprintf("%s retried, %d resent after success", formatCount(retried, "write"), again)
 	return check
 }

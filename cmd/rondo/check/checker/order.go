@@ -2,7 +2,6 @@ package checker
 
 import (
 	"cmp"
-	"fmt"
 	"net/http"
 	"slices"
 
@@ -60,7 +59,7 @@ func checkRealTimeOrder(e *indexedRun) *Check {
 			check.addViolation("%s %s was decided at %s, although %s was acknowledged at %s before it was invoked", op.Kind, op.Actor, op.Response.Decision, newestOp.Actor, newestOp.Response.Decision)
 		}
 	})
-	check.Examined = fmt.Sprintf("%d decisions compared with real time", compared)
+	check.Examined = formatCount(compared, "decision") + " compared with real time"
 	return check
 }
 
@@ -98,7 +97,7 @@ func checkNoStaleReads(e *indexedRun) *Check {
 		reads++
 	})
 	checkRevisionContent(e, check)
-	check.Examined = fmt.Sprintf("%d linearizable reads", reads)
+	check.Examined = formatCount(reads, "linearizable read")
 	return check
 }
 
@@ -128,7 +127,7 @@ func checkRevisionContent(e *indexedRun, check *Check) {
 
 // checkMonotonicEvents checks that event ids increase and that event timestamps never decrease.
 func checkMonotonicEvents(e *indexedRun) *Check {
-	check := &Check{Name: "time", Examined: fmt.Sprintf("%d events", len(e.records))}
+	check := &Check{Name: "time", Examined: formatCount(len(e.records), "event")}
 	for i := 1; i < len(e.records); i++ {
 		last, r := &e.records[i-1], &e.records[i]
 		before, _ := parseEventID(last.ID)

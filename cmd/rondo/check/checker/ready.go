@@ -2,7 +2,6 @@ package checker
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 
@@ -20,7 +19,7 @@ const (
 // checkReadyNodesServe is checkAvailability for faults of unknown timing. It reports each period above
 // readyGraceUs in which a node was ready but failed its write in two thirds of the probes.
 func checkReadyNodesServe(run *history.Run) *Check {
-	check := &Check{Name: "available", Examined: fmt.Sprintf("%d probes", len(run.Probes))}
+	check := &Check{Name: "available", Examined: formatCount(len(run.Probes), "probe")}
 	byNode := map[string][]history.Probe{}
 	for _, p := range run.Probes {
 		byNode[p.Node] = append(byNode[p.Node], p)

@@ -44,6 +44,16 @@ func LongestOutage(run *history.Run) Outage { return longestOutageBetween(run, 0
 
 // longestOutageBetween returns the longest outage that overlaps a period.
 func longestOutageBetween(run *history.Run, fromUs, toUs int64) (longest Outage) {
+	for _, gap := range Outages(run) {
+		if gap.EndUs >= fromUs && gap.BeginUs <= toUs && gap.LengthUs() > longest.LengthUs() {
+			longest = gap
+		}
+	}
+	return longest
+}
+
+// Outages returns every pause between acknowledged writes, however short, in time order.
+func Outages(run *history.Run) (outages []Outage) {
 	var acks []int64
 	firstUs, lastUs := int64(math.MaxInt64), int64(0)
 	add := func(beginUs, endUs int64, acked bool) {
@@ -70,12 +80,12 @@ func longestOutageBetween(run *history.Run, fromUs, toUs int64) (longest Outage)
 	for at, ackUs := range append(acks, lastUs) {
 		gap := Outage{previousUs, ackUs, at == len(acks)}
 		// Once the clients have stopped, a pause between their last responses is no outage.
-		if gap.EndUs >= fromUs && gap.BeginUs <= min(toUs, lastUs) && gap.LengthUs() > longest.LengthUs() {
-			longest = gap
+		if gap.BeginUs <= lastUs && gap.LengthUs() > 0 {
+			outages = append(outages, gap)
 		}
 		previousUs = ackUs
 	}
-	return longest
+	return outages
 }
 
 func findRecoveries(run *history.Run) (list []Recovery) {
@@ -163,6 +173,31 @@ func withoutDiscardedOps(e *indexedRun, r *Recovery) *history.Run {
 	return &kept
 }
 
+// describeDiscardedWrites accounts for the acknowledged writes of all that kept lacks, so that a report's counts add up.
+func describeDiscardedWrites(all, kept *history.Run, recoveries []Recovery) (text string) {
+	inRPO := 0
+	for _, r := range recoveries {
+		inRPO += r.RPO.WritesLost
+	}
+	if inRPO > 0 {
+		text = fmt.Sprintf("; %d more in the RPO", inRPO)
+	}
+	if rest := AcknowledgedWrites(all) - AcknowledgedWrites(kept) - inRPO; rest > 0 {
+		text += fmt.Sprintf("; %d more that may have changed nothing, or that the drill resent to the new cluster", rest)
+	}
+	return text
+}
+
+// AcknowledgedWrites counts each acknowledged write once, even if it was resent.
+func AcknowledgedWrites(run *history.Run) (count int) {
+	for i := range run.Ops {
+		if isFirstAck(&run.Ops[i]) {
+			count++
+		}
+	}
+	return count
+}
+
 // checkNoStaleReadsPerCluster checks each cluster's reads against its own writes. Either cluster
 // may have served a read during the outage between them.
 func checkNoStaleReadsPerCluster(run *history.Run, recoveries []Recovery) *Check {
@@ -176,7 +211,7 @@ func checkNoStaleReadsPerCluster(run *history.Run, recoveries []Recovery) *Check
 		all.Violations += one.Violations
 		all.First = append(all.First, one.First...)
 		if at > 0 {
-			all.Examined += ", then "
+			all.Examined += "; after a recovery, "
 		}
 		all.Examined += one.Examined
 		fromUs = r.RTO.EndUs

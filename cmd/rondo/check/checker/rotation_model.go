@@ -93,7 +93,7 @@ func checkRotationAgainstModel(e *indexedRun) *Check {
 			check.addViolation("the final assignee of %s is %s, but the decisions assigned it to %s", id, agentOrNobody(row.Assignee), agentOrNobody(d.assignee))
 		}
 	}
-	check.Examined = fmt.Sprintf("%d decisions replayed on a model", decisions)
+	check.Examined = formatCount(decisions, "decision") + " replayed on a model"
 	return check
 }
 

@@ -55,8 +55,9 @@ func (d *drill) clean(ctx context.Context) (remains string, err error) {
 	if err != nil {
 		return "", fmt.Errorf("%s is still in the cluster (%s). To remove it, run: rondo drill clean %s", d.id, describeFailure(err), d.id)
 	}
-	return fmt.Sprintf("The drill's team, inbox, agents and contacts are removed. Its %s, events and audit log entries\n"+
-		"remain until retention deletes them, and its idempotency keys for 24 hours.", cli.FormatCount(conversations, "closed conversation")), nil
+	return fmt.Sprintf("The drill's team, inbox and agents are removed. Its contacts are erased, and stay listed as blank rows.\n"+
+		"Its %s, events and audit log entries remain until retention deletes them,\n"+
+		"and its idempotency keys for 24 hours.", cli.FormatCount(conversations, "closed conversation")), nil
 }
 
 func (d *drill) removeResources(ctx context.Context) (conversations int, err error) {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rondohq/rondo/cmd/rondo/check/checker"
 	"github.com/rondohq/rondo/cmd/rondo/check/runreport"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
@@ -25,6 +26,9 @@ const (
 	maxRate       = 500
 	defaultRate   = 40
 )
+
+// minOperations leaves room for reads beside the writes that a verdict needs.
+const minOperations = 2 * checker.MinDrillWrites
 
 // exitCodes continues the exit codes of package cli.
 var exitCodes = map[string]int{runreport.Fail: cli.ExitRejected, runreport.Inconclusive: 6, runreport.DataLoss: 7}
@@ -102,6 +106,9 @@ func (o *options) validate() error {
 	case o.rate < 1 || o.rate > o.highestRate():
 		return cli.UsageErrorf("--rate is %d: use 1 to %d; a drill has at most %d operations, and %d a second",
 			o.rate, o.highestRate(), maxOperations, maxRate)
+	case float64(o.rate)*o.length.Seconds() < minOperations:
+		return cli.UsageErrorf("--for %s at --rate %d is too short for a verdict: raise either, to reach %d operations",
+			o.length, o.rate, minOperations)
 	case o.Timeout <= 0:
 		return cli.UsageErrorf("--timeout is %s: use a duration such as 30s", o.Timeout)
 	case o.receiver != "" && (err != nil || host == "" || port == ""):

@@ -1,8 +1,6 @@
 package drill
 
 import (
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -18,6 +16,7 @@ func TestInvalidArguments(t *testing.T) {
 		"--for 10s --rate 501": "use 1 to 500",
 		"--for 1h --rate 28":   "use 1 to 27",
 		"--receiver :4690":     "HOST:PORT",
+		"--for 39s --rate 1":   "to reach 40 operations",
 		"clean sales":          "the id of a drill",
 		"label":                "1 to 200 characters",
 		"label unplugged":      "found 0 running drills",
@@ -73,7 +72,8 @@ func TestNodesThatAreBehindChangeNothing(t *testing.T) {
 
 func TestLabels(t *testing.T) {
 	dir, began := t.TempDir(), time.Now()
-	if err := openLabels(dir); err != nil {
+	file, err := openLabels(dir)
+	if err != nil {
 		t.Fatal(err)
 	}
 	for second, l := range []label{{Text: "cut\nn1"}, {Text: "kill"}, {Text: "slow"}, {Text: "cut n1", End: true}, {End: true}} {
@@ -85,7 +85,7 @@ func TestLabels(t *testing.T) {
 	if addLabel(dir, label{Text: "slow", End: true}) == nil {
 		t.Error("a label ended twice")
 	}
-	if err := os.Chtimes(filepath.Join(dir, labelsFile), began, began.Add(-time.Hour)); err != nil || addLabel(dir, label{Text: "x"}) == nil {
+	if err := file.Close(); err != nil || addLabel(dir, label{Text: "x"}) == nil {
 		t.Errorf("a killed drill accepts a label (%v)", err)
 	}
 	faults, err := closeLabels(dir, began)
@@ -95,5 +95,17 @@ func TestLabels(t *testing.T) {
 	}
 	if err != nil || !slices.Equal(seconds, []int64{0, 3, 1, 1, 2, 4}) {
 		t.Errorf("got %+v, %v", faults, err)
+	}
+}
+
+func TestProgressNamesOnlyAServingLeader(t *testing.T) {
+	var r recorder
+	r.observeCluster(clusterStatus{ID: "c", Leader: "n1"}, 0)
+	r.appendProbe(history.Probe{EndUs: 4.5e6})
+	r.appendProbe(history.Probe{EndUs: 9.5e6, Error: "503 no_leader"})
+	for nowUs, want := range map[int64]string{5e6: "leader n1", 10e6: "no leader is serving"} {
+		if got := r.takeProgress(nowUs); got != want {
+			t.Errorf("at %d: got %q, want %q", nowUs, got, want)
+		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 	"unicode/utf8"
 
@@ -19,10 +20,9 @@ import (
 )
 
 // Labels reach a drill through a file in its directory, because the cluster may be down. The drill
-// touches the file while it runs, and removes it at the end.
+// locks the file while it runs, and removes it at the end.
 const (
 	labelsFile    = "labels.ndjson"
-	labelsMaxIdle = 4 * progressInterval // after this, the drill was killed
 	maxLabelChars = 200
 )
 
@@ -78,20 +78,32 @@ func findLabelsFile(dir string) (string, error) {
 	if dir == "" {
 		paths, _ = filepath.Glob(filepath.Join("*", labelsFile)) // the pattern is valid
 	}
-	paths = slices.DeleteFunc(paths, func(path string) bool {
-		info, err := os.Stat(path)
-		return err != nil || time.Since(info.ModTime()) > labelsMaxIdle
-	})
+	paths = slices.DeleteFunc(paths, func(path string) bool { return !isLocked(path) })
 	if len(paths) != 1 {
 		return "", cli.UsageErrorf("found %d running drills; pass the directory of one to --out", len(paths))
 	}
 	return paths[0], nil
 }
 
-func openLabels(dir string) error { return os.WriteFile(filepath.Join(dir, labelsFile), nil, 0o644) }
+// openLabels accepts labels until the returned file is closed, as it is when the drill is killed.
+func openLabels(dir string) (*os.File, error) {
+	file, err := os.OpenFile(filepath.Join(dir, labelsFile), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o644)
+	if err != nil {
+		return nil, err
+	}
+	if err := syscall.Flock(int(file.Fd()), syscall.LOCK_EX); err != nil {
+		return nil, errors.Join(fmt.Errorf("lock %s: %w", file.Name(), err), file.Close())
+	}
+	return file, nil
+}
 
-func keepLabelsOpen(dir string) {
-	_ = os.Chtimes(filepath.Join(dir, labelsFile), time.Time{}, time.Now()) // closeLabels reports a missing file
+func isLocked(path string) bool {
+	file, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	return errors.Is(syscall.Flock(int(file.Fd()), syscall.LOCK_SH|syscall.LOCK_NB), syscall.EWOULDBLOCK)
 }
 
 // closeLabels returns the labelled faults of a drill, and accepts no more.

@@ -76,7 +76,7 @@ func (r *recorder) currentCluster() string {
 }
 
 // takeProgress describes the errors since the previous call.
-func (r *recorder) takeProgress() string {
+func (r *recorder) takeProgress(nowUs int64) string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var failing []string
@@ -87,11 +87,20 @@ func (r *recorder) takeProgress() string {
 	}
 	r.reported = len(r.run.Samples)
 	text := "leader " + r.run.Terms[len(r.run.Terms)-1].Leader
+	if !r.servedSince(nowUs - runreport.NoticeableOutageUs) {
+		text = "no leader is serving"
+	}
 	if len(failing) == 0 {
 		return text
 	}
 	slices.Sort(failing)
 	return fmt.Sprintf("%s, %s on %s", text, cli.FormatCount(len(failing), "new error"), strings.Join(slices.Compact(failing), ", "))
+}
+
+// servedSince reports whether a write has had a definite response since a time. The caller holds r.mu.
+func (r *recorder) servedSince(us int64) bool {
+	return slices.ContainsFunc(r.run.Probes, func(p history.Probe) bool { return p.Served() && p.EndUs >= us }) ||
+		slices.ContainsFunc(r.run.Samples, func(s history.Sample) bool { return s.Write && s.Error == "" && s.EndUs >= us })
 }
 
 // A clusterStatus is one node's response to GET /v1/cluster.

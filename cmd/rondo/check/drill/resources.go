@@ -36,7 +36,8 @@ func (d *drill) setUp(ctx, lasting context.Context) error {
 			return err
 		}
 	}
-	return openLabels(d.dir)
+	d.labels, err = openLabels(d.dir)
+	return err
 }
 
 // findOrCreateToken returns a token for all nodes. An owner key is valid on one node only, and until that node restarts.

@@ -48,6 +48,7 @@ type drill struct {
 	began    time.Time
 	recorder recorder
 	webhooks *workload.Receiver
+	labels   *os.File
 	notes    []string
 }
 
@@ -89,7 +90,9 @@ func run(cmd *cobra.Command, o *options) error {
 		_ = os.Remove(d.dir) // only if it is empty
 		return cli.UsageErrorf("the drill did not start: %w", err)
 	}
-	d.logf("Started %s: %d operations a second for %s, through %s.", d.id, d.rate, d.length, strings.Join(d.endpointNames(), ", "))
+	defer d.labels.Close()
+	d.logf("Started %s: %s a second for %s, through %s.",
+		d.id, cli.FormatCount(d.rate, "operation"), d.length, strings.Join(d.endpointNames(), ", "))
 	d.logf("Cause your faults now, and name them with: rondo drill label TEXT --out %s\nCtrl-C ends the drill early.", d.dir)
 	d.runLoad(ctx, lasting)
 	d.logf("Checking the result.")
@@ -145,7 +148,7 @@ func (d *drill) runLoad(ctx, lasting context.Context) {
 		load.Run(working, draining)
 		endDrain()
 	})
-	running.Go(func() { d.prober().Run(working) })
+	running.Go(func() { d.prober().Run(draining) })
 	for at := range d.endpoints {
 		running.Go(func() { d.watchCluster(draining, at) })
 	}
@@ -161,8 +164,9 @@ func (d *drill) printProgress(ctx context.Context, load *workload.Workload) {
 		if ctx.Err() != nil {
 			return
 		}
-		keepLabelsOpen(d.dir)
-		d.logf("%6s  %d writes acknowledged, %s", runreport.FormatTime(d.elapsedUs()), load.Progress().Acked, d.recorder.takeProgress())
+		nowUs := d.elapsedUs()
+		d.logf("%6s  %s acknowledged, %s", runreport.FormatTime(nowUs), cli.FormatCount(load.Progress().Acked, "write"),
+			d.recorder.takeProgress(nowUs))
 	}
 }
 

@@ -35,12 +35,14 @@ var stateNames = map[string]string{stateReady: "ready", stateUnready: "down or n
 type page struct {
 	*Report
 	Headline, Started, Length string
+	ReadyButFailed            bool // on any node
 
 	Figures    []figure
 	CheckRows  []checkRow
 	Timeline   []moment
 	Ticks      []bar
 	LeaderBars []bar
+	Elections  []bar
 	Lanes      [][]bar // faults and recoveries, in rows in which they do not overlap
 	Plots      []plot
 }
@@ -83,12 +85,36 @@ func (r *Report) newPage() page {
 		if i+1 < len(r.Leaders) {
 			endUs = r.Leaders[i+1].AtUs
 		}
-		p.LeaderBars = append(p.LeaderBars, r.newBar(t.AtUs, endUs, "leader", t.Leader))
+		p.LeaderBars = append(p.LeaderBars, r.servingBars(t.AtUs, endUs, t.Leader)...)
+		if i > 0 {
+			p.Elections = append(p.Elections, r.newBar(t.AtUs, t.AtUs, "election", ""))
+		}
+	}
+	for _, o := range r.outages {
+		p.LeaderBars = append(p.LeaderBars, r.newBar(o.BeginUs, o.EndUs, "leader outage", "none serving"))
 	}
 	for _, n := range r.Nodes {
 		p.Plots = append(p.Plots, r.newPlot(&n))
+		p.ReadyButFailed = p.ReadyButFailed || n.ReadyButFailed > 0
 	}
 	return p
+}
+
+// servingBars returns the parts of a leader's term that are outside every noticeable outage.
+func (r *Report) servingBars(beginUs, endUs int64, leader string) (bars []bar) {
+	for _, o := range r.outages {
+		if untilUs := min(o.BeginUs, endUs); beginUs < untilUs {
+			bars = append(bars, r.newBar(beginUs, untilUs, "leader", leader))
+		}
+		if o.Ongoing {
+			return bars
+		}
+		beginUs = max(beginUs, o.EndUs)
+	}
+	if beginUs < endUs {
+		bars = append(bars, r.newBar(beginUs, endUs, "leader", leader))
+	}
+	return bars
 }
 
 func (r *Report) wallClock(atUs int64) string {

@@ -36,8 +36,8 @@ const (
 	NotChecked   = "not_checked"
 )
 
-// noticeableOutageUs is the shortest outage that counts as a failure by itself.
-const noticeableOutageUs = 1e6
+// NoticeableOutageUs is the shortest outage that counts as a failure by itself.
+const NoticeableOutageUs = 1e6
 
 // A Report is the result of a run. Times are microseconds since StartedAt.
 type Report struct {
@@ -59,6 +59,8 @@ type Report struct {
 	Leaders []history.Term `json:"leaders"`
 	Faults  []Fault        `json:"faults,omitempty"`
 	Notes   []string       `json:"notes,omitempty"`
+
+	outages []checker.Outage // the noticeable ones, in time order
 }
 
 // A Check is the result of one checker.
@@ -96,17 +98,15 @@ func New(name string, startedAt time.Time, run *history.Run, v checker.Verdict) 
 		Name:          name,
 		StartedAt:     startedAt.UTC(),
 		Verdict:       Pass,
+		Writes:        checker.AcknowledgedWrites(run),
 		LongestOutage: checker.LongestOutage(run),
 		LeaderChanges: checker.LeaderChanges(run),
 		Recoveries:    v.Recoveries,
 		Leaders:       run.Terms,
 	}
-	for _, op := range run.Ops {
-		if op.IsWrite() && op.Outcome == history.OK && op.Attempts.ResendOf == 0 {
-			r.Writes++
-		}
-	}
-	r.FailureObserved = r.LeaderChanges > 0 || r.LongestOutage.LengthUs() >= noticeableOutageUs
+	r.LengthUs = r.LongestOutage.EndUs
+	r.outages = slices.DeleteFunc(checker.Outages(run), func(o checker.Outage) bool { return o.LengthUs() < NoticeableOutageUs })
+	r.FailureObserved = r.LeaderChanges > 0 || r.LongestOutage.LengthUs() >= NoticeableOutageUs
 	r.addNodes(run)
 	for _, f := range run.Faults {
 		r.Faults = append(r.Faults, Fault{describeFault(f), f.BeginUs, f.EndUs})
@@ -183,8 +183,12 @@ func (n *Node) count() {
 		n.P99Us = latencies[len(latencies)*99/100]
 	}
 	slices.SortFunc(n.probes, func(a, b history.Probe) int { return cmp.Compare(a.BeginUs, b.BeginUs) })
-	for _, p := range n.probes {
-		if p.Ready && !p.Served() {
+	for i, p := range n.probes {
+		switch {
+		case !p.Ready || p.Served():
+		case i+1 < len(n.probes) && !n.probes[i+1].Ready && n.probes[i+1].BeginUs <= p.EndUs:
+			n.probes[i].Ready = false // the node went down while the write was in flight
+		default:
 			n.ReadyButFailed++
 		}
 	}

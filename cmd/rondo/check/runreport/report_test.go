@@ -1,6 +1,7 @@
 package runreport
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -54,6 +55,55 @@ func TestPageIsSmallSelfContainedAndEscaped(t *testing.T) {
 	} {
 		if strings.Contains(string(page), text) != want {
 			t.Errorf("the page contains %q: %t", text, !want)
+		}
+	}
+}
+
+// probedReport has two probes a second: "." served, "F" ready but failed, "T" ready but timed out, "-" not ready.
+func probedReport(probes string, ops ...history.Op) *Report {
+	run := &history.Run{Terms: []history.Term{{Leader: "n1"}}, Ops: ops}
+	for i, state := range probes {
+		atUs := int64(i) * 5e5
+		p := history.Probe{Node: "n1", BeginUs: atUs, EndUs: atUs, Ready: state != '-'}
+		if state != '.' {
+			p.Error = "failed"
+		}
+		if state == 'T' {
+			p.EndUs += history.ProbeTimeout.Microseconds()
+		}
+		run.Probes = append(run.Probes, p)
+	}
+	return New("drill", time.Time{}, run, checker.Verdict{})
+}
+
+func TestLeaderBarShowsOutages(t *testing.T) {
+	for probes, want := range map[string]string{
+		"...........": "n1 0+100;",
+		"...--------": "n1 0+20;none serving 20+80;",
+		"...----....": "n1 0+20;n1 70+30;none serving 20+50;",
+	} {
+		var got strings.Builder
+		for _, b := range probedReport(probes).newPage().LeaderBars {
+			fmt.Fprintf(&got, "%s %g+%g;", b.Text, b.Left, b.Width)
+		}
+		if got.String() != want {
+			t.Errorf("%s: got %s, want %s", probes, &got, want)
+		}
+	}
+}
+
+func TestOutageUntilTheEnd(t *testing.T) {
+	r := probedReport("...----", history.Op{Kind: history.Open, Outcome: history.Unknown, BeginUs: 1e6, EndUs: 3.4e6})
+	if r.LengthUs != r.LongestOutage.EndUs || !strings.Contains(fmt.Sprint(r.timeline()), "not ready, until the end") {
+		t.Errorf("length %d, outage %+v, timeline %v", r.LengthUs, r.LongestOutage, r.timeline())
+	}
+}
+
+func TestWriteInFlightWhenANodeGoesDown(t *testing.T) {
+	for probes, want := range map[string]int{".T--": 0, ".F--": 1, ".T..": 1, ".TTT-": 2} {
+		r := probedReport(probes)
+		if got := r.Nodes[0].ReadyButFailed; got != want || r.newPage().ReadyButFailed != (want > 0) {
+			t.Errorf("%s: ready but failed %d times, want %d", probes, got, want)
 		}
 	}
 }

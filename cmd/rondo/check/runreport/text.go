@@ -129,6 +129,9 @@ func (c Check) describeResult() string {
 
 func (n *Node) describe() string {
 	parts := []string{fmt.Sprintf("%d requests", n.Requests)}
+	if n.Requests == 1 {
+		parts[0] = "1 request"
+	}
 	if n.MedianUs > 0 {
 		parts = append(parts, fmt.Sprintf("writes: median %s, p99 %s", formatLength(n.MedianUs), formatLength(n.P99Us)))
 	}
