@@ -40,3 +40,20 @@ func TestRevokedTokenStaysRevokedAfterARestart(t *testing.T) {
 		}
 	}
 }
+
+// TestRestartedNodeCallsNoTokenInvalid uses a state that, as if from an old snapshot, precedes the token.
+func TestRestartedNodeCallsNoTokenInvalid(t *testing.T) {
+	g, older := newSecuredAPI(t), newSecuredAPI(t)
+	record := MonitoringTokensOf(g.View(0))
+	access := AccessOptions{StoredMonitoringTokens: func() MonitoringTokens { return record }}
+	var err error
+	g.handler, err = New(Options{Cluster: &clusterWithoutQuorum{older.fakeCluster}, Access: access})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for n := range 30 {
+		if r := g.request("admin", "GET", "/v1/agents", ""); r.status != http.StatusServiceUnavailable {
+			t.Fatalf("request %d gets %d %s", n, r.status, r.body)
+		}
+	}
+}

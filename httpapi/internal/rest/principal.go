@@ -107,6 +107,9 @@ func (a *API) authenticateSecret(p Principal, rt *Route) (Principal, error) {
 	// record empty.
 	if outdated := monitoringTokens != nil && (!v.Settings.AccessControlOn || rt.isMonitoring() && len(monitoringTokens) > 0); outdated || !p.lookUpSecret(v) {
 		if err := a.RateLimiter.RecordInvalidToken(p.Address); err != nil {
+			if monitoringTokens != nil { // the node has not replayed its log, so the token may be valid
+				return p, a.unconfirmedSecretProblem()
+			}
 			return p, err
 		}
 		var err error
