@@ -30,14 +30,25 @@ type FilledRule struct {
 	store.RuleBody
 }
 
-// WithoutKeepOpen removes the option keep_open from the steps of a filled rule, for a cluster
-// below feature.OpenLeads. Its leads then close on assignment.
+// WithoutKeepOpen removes the options keep_open and any_case from the steps of a filled rule, for a cluster
+// below feature.OpenLeads, which has neither. Its leads then close on assignment.
 func WithoutKeepOpen(rule map[string]any) {
-	steps, _ := rule["steps"].([]any)
-	for _, step := range steps {
-		fields, _ := step.(map[string]any)
-		assign, _ := fields["assign"].(map[string]any)
-		delete(assign, "keep_open")
+	deleteNested(rule["steps"], "keep_open")
+	deleteNested(rule["steps"], "any_case")
+}
+
+// deleteNested deletes a member from every object in decoded JSON.
+func deleteNested(v any, member string) {
+	switch v := v.(type) {
+	case map[string]any:
+		delete(v, member)
+		for _, below := range v {
+			deleteNested(below, member)
+		}
+	case []any:
+		for _, item := range v {
+			deleteNested(item, member)
+		}
 	}
 }
 

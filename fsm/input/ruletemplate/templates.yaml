@@ -157,11 +157,11 @@ rule:
   steps:
     - $each: sources
       branch:
-        if: {field: conversation.source, op: is, value: $key}
+        if: {field: conversation.source, op: is, value: $key, any_case: true}
         then:
           - assign: {team: $value}
     - branch:
-        if: {not: {field: conversation.source, op: in, values: $keys.sources}}
+        if: {not: {field: conversation.source, op: in, values: $keys.sources, any_case: true}}
         then:
           - assign: {team: $team}
 ---

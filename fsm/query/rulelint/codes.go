@@ -36,6 +36,7 @@ const (
 	PreviewsOff       Code = "previews_off"       // a comparison reads text that no inbox keeps
 	FieldNeverSet     Code = "field_never_set"    // the trigger supplies no value for a field
 	RuleNeverReached  Code = "rule_never_reached" // an earlier rule always matches first
+	RulePartlyHidden  Code = "rule_partly_hidden" // an earlier rule takes everything from one inbox or form
 	HidesRule         Code = "hides_rule"         // this rule makes a later rule unreachable
 	WaitPastSnooze    Code = "wait_past_snooze"
 	WebhookNotAllowed Code = "webhook_not_allowed"

@@ -63,3 +63,19 @@ func TestEvaluatedComparisonsAreSound(t *testing.T) {
 		}
 	}
 }
+
+func TestFieldsThatNothingFills(t *testing.T) {
+	l := newFixture(t)
+	rule := func(on, comparison string) string {
+		return `{"on":` + on + `,"when":` + comparisonJSON(comparison) + `,"steps":[` + assignStepJSON("sales") + `]}`
+	}
+	const opened, submitted = `{"on":"conversation_opened"}`, `{"on":"form_submitted"}`
+	const keyword = "conversation.text has refund"
+	l.wantFindings(rule(opened, keyword), "warning previews_off /when")
+	l.apply(fsm.PutInbox{ID: "sms", Name: "SMS", Previews: true})
+	l.wantFindings(rule(opened, keyword))
+	l.wantFindings(rule(`{"on":"conversation_opened","inbox":"wa"}`, keyword), "warning previews_off /when")
+	l.wantFindings(rule(submitted, keyword), "warning field_never_set /when")
+	l.wantFindings(rule(opened, "form is demo"), "warning field_never_set /when")
+	l.wantFindings(rule(submitted, "form is demo"))
+}

@@ -191,8 +191,14 @@ func TestShadowedRules(t *testing.T) {
 	l.publish("wa", rule(wa, ""))
 	l.draft("paused", rule(opens, ""))
 	const never = "warning rule_never_reached /on"
+	const partly = "warning rule_partly_hidden /on"
 	l.wantFindings(rule(opens, ""))
-	l.wantFindings(rule(opens, allJSON("contact.new is true", "contact.vip is true")), never)
+	l.wantFindings(rule(opens, allJSON("contact.new is true", "contact.vip is true")), never, partly)
+	l.wantFindings(rule(opens, "conversation.inbox is mail"))
+	l.wantFindings(rule(`{"on":"conversation_opened","inbox":"mail"}`, "contact.new is true"))
+	l.publish("website", rule(`{"on":"form_submitted","inbox":"wa"}`, ""))
+	bySource := `{"branch":{"if":` + comparisonJSON("conversation.source is ad") + `,"then":[` + assignStepJSON("sales") + `]}}`
+	l.wantFindings(`{"on":{"on":"form_submitted"},"steps":[`+bySource+`]}`, partly)
 	l.wantFindings(rule(wa, "contact.new is true"), never)
 	l.wantFindings(rule(`{"on":"conversation_closed","inbox":"wa"}`, "contact.vip is true"))
 	l.publish("inbox", rule(`{"on":"tag_applied"}`, "conversation.inbox is wa"))

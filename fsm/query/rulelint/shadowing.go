@@ -2,6 +2,7 @@ package rulelint
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/rondohq/rondo/fsm/store"
 )
@@ -21,6 +22,9 @@ func checkShadowedRules(j *linter) {
 		switch {
 		case before && shadows(*body, j.body):
 			j.addWarning(RuleNeverReached, "/on", "rule %q comes first and matches everything that this rule would: move this rule above it, or narrow its condition", other.ID)
+		case before && shadowsPartly(*body, j.body):
+			j.addWarning(RulePartlyHidden, "/on",
+				"rule %q comes first and takes everything from its inbox or form: to apply this rule there too, move it above that rule", other.ID)
 		case !before && shadows(j.body, *body):
 			j.addWarning(HidesRule, "/on", "this rule makes the later rule %q unreachable: narrow this rule's condition, or move it below that rule", other.ID)
 		}
@@ -46,6 +50,20 @@ func shadows(first, second store.RuleBody) bool {
 		return first.When == nil
 	}
 	return implies(&holds, first.When)
+}
+
+// shadowsPartly reports whether first keeps a whole inbox or form from the conditions of second. A second rule
+// without conditions is a default for the remaining inboxes, which is meant to come last.
+func shadowsPartly(first, second store.RuleBody) bool {
+	branches := slices.ContainsFunc(second.Steps, func(s store.Step) bool { return s.Branch != nil })
+	if first.When != nil || second.When == nil && !branches {
+		return false
+	}
+	shared := second.On
+	shared.Inbox = cmp.Or(shared.Inbox, first.On.Inbox)
+	shared.Form = cmp.Or(shared.Form, first.On.Form)
+	isRuledOut := func(fact store.Condition) bool { return second.When != nil && contradict(&fact, second.When) }
+	return triggerCovers(first.On, shared) && !slices.ContainsFunc(triggerFacts(shared), isRuledOut)
 }
 
 // triggerCovers reports whether trigger a fires whenever b does.
