@@ -383,6 +383,12 @@ func TestRecordedFormsDoNotHideAResponse(t *testing.T) {
 
 func TestDiscardedLeadCanBeReopened(t *testing.T) {
 	h := newFormHarness(t, assignToSalesStep(true))
+	wantStaysClosed := func(id store.ConversationID) {
+		t.Helper()
+		if r := h.mustReject(ReopenConversation{id}); r.Reason != store.NotForLeads {
+			t.Errorf("reopening %s: %v", id, r)
+		}
+	}
 	first := h.submitForm()[0].ID
 	h.mustApply(CloseConversation{first}, ReopenConversation{first})
 	h.wantAssignee(first, agentID(0), store.StatusOpen)
@@ -390,9 +396,9 @@ func TestDiscardedLeadCanBeReopened(t *testing.T) {
 
 	h.mustApply(CloseConversation{first})
 	second := h.submitForm()[1].ID
-	h.mustReject(ReopenConversation{first})
+	wantStaysClosed(first)
 	h.mustApply(WorkLead{second})
-	h.mustReject(ReopenConversation{second})
+	wantStaysClosed(second)
 	h.mustApply(EraseContact{"p"})
-	h.mustReject(ReopenConversation{first})
+	wantStaysClosed(first)
 }
