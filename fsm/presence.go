@@ -109,6 +109,10 @@ func (tx *Tx) startPlannedPresence(agent store.Agent) {
 	if lease := agent.Presence.Lease; lease.Automatic && plan.LeaseMs == 0 {
 		plan.LeaseMs = lease.PeriodMs
 	}
+	overlaps := agent.Presence.UntilMs == 0 || agent.Presence.UntilMs > plan.FromMs
+	if overlaps && plan.Deputy == 0 && plan.Status != rotation.StatusAvailable && tx.Has(feature.OverlapsKeepDeputy) {
+		plan.Deputy = agent.Presence.Deputy
+	}
 	next := store.Presence{Status: plan.Status, Reason: plan.Reason, By: plan.By, UntilMs: plan.UntilMs, Lease: tx.newLease(plan.LeaseMs), Deputy: plan.Deputy}
 	next.Before = tx.statusesToRestore(agent.Presence, next, true)
 	if agent.Presence.IsEquivalent(next) {

@@ -291,7 +291,9 @@ func TestSeveralPlannedAbsences(t *testing.T) {
 	replacing := off(2, 3)
 	replacing.KeepPlans = false
 	h.mustApply(off(6, 9), off(1, 2), off(4, 5), off(7, 8), off(9, 10), replacing, DeletePlan{Agent: agentID(0), From: day(4)})
-	h.mustReject(DeletePlan{Agent: agentID(0), From: day(4)})
+	if r := h.mustReject(DeletePlan{Agent: agentID(0), From: day(4)}); r.Reason != store.NotFound {
+		t.Errorf("got %v, want %s", r, store.NotFound)
+	}
 	var away []int
 	for n := 1; n <= 10; n++ {
 		h.passSeconds(store.DayMs / 1000)
@@ -306,5 +308,23 @@ func TestSeveralPlannedAbsences(t *testing.T) {
 		h.mustApply(off(20+n, 21+n))
 	}
 	h.mustApply(off(20, 22))
-	h.mustReject(off(19, 20))
+	if r := h.mustReject(off(19, 20)); r.Reason != store.ListFull {
+		t.Errorf("got %v, want %s", r, store.ListFull)
+	}
+}
+
+func TestOverlappingAbsenceKeepsDeputy(t *testing.T) {
+	h := newSalesHarness(t, PutTeam{})
+	day := func(n int64) string { return time.UnixMilli(h.nowMs + n*store.DayMs).UTC().Format(time.RFC3339) }
+	off := func(from, until int64, deputy store.AgentID) PutPresence {
+		return PutPresence{Agent: agentID(0), Status: "away", From: day(from), Until: day(until), Deputy: deputy, KeepPlans: true}
+	}
+	h.mustApply(off(1, 5, agentID(1)), off(2, 3, ""), off(3, 4, agentID(2)), off(5, 6, ""))
+	for i, want := range []store.AgentID{agentID(1), agentID(1), agentID(2), agentID(1), ""} {
+		h.passSeconds(store.DayMs / 1000)
+		agent, _ := h.state.Agents.ByID(agentID(0))
+		if deputy, _ := h.state.Agents.Get(agent.Presence.Deputy); deputy.ID != want {
+			t.Errorf("day %d: the deputy is %q, want %q", i+1, deputy.ID, want)
+		}
+	}
 }

@@ -208,4 +208,5 @@ const (
 	SignOutEndsLease     Feature = 11 // Signing out ends the agent's lease.
 	SuspendedStayAbsent  Feature = 11 // A request cannot make a suspended agent available.
 	HeartbeatAges        Feature = 11 // A lease runs from the heartbeat, not from its renewal.
+	OverlapsKeepDeputy   Feature = 11 // A planned absence without a deputy keeps the deputy of the absence that it interrupts.
 )
