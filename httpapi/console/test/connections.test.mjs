@@ -129,6 +129,14 @@ test("the wizard connects a number, and shows its first message arriving", async
   await page.getByLabel("WhatsApp Business app").check();
   await page.getByText("It works.").waitFor();
   await page.getByLabel("WhatsApp Business app").uncheck();
+  for (const [link, reason] of [
+    ["tel:{phone}", "shows no messages"],
+    ["https://chat.example.com/{email}", "this channel does not supply"],
+  ]) {
+    await page.getByLabel("Reply link").fill(link);
+    await page.getByRole("button", { name: "Use this link" }).click();
+    await page.getByText(reason).waitFor();
+  }
   await page.getByLabel("Reply link").fill("https://chat.example.com/{phone}");
   await page.getByRole("button", { name: "Use this link" }).click();
   await page.getByText("It works. A message from Bo Test arrived.").waitFor();

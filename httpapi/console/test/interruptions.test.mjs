@@ -85,3 +85,19 @@ test("an assignment is announced, and sounds once if another tab turned the soun
   await eventually(() => first.evaluate("spoken"), ["Lou: was assigned to you", "Showing Lou"]);
   await eventually(async () => (await first.evaluate("tones")) + (await second.evaluate("tones")), 2);
 });
+
+test("the Undo of a slowly typed first letter neither expires nor is replaced", async () => {
+  await assignNewCustomers(node, await createDesk(node, "Slow", ["Sol"]), 2);
+  const page = await open("", { as: "sol" });
+  await page.clock.install();
+  await page.getByRole("link", { name: "Customer 1" }).click();
+  await page.getByRole("heading", { name: "Customer 1" }).waitFor();
+  await page.keyboard.press("e");
+  await page.getByRole("heading", { name: "Customer 2" }).waitFor();
+  await page.keyboard.type("ine neue");
+  await page.clock.runFor(20_000);
+  await button(page, "Mark as replied").click();
+  await page.locator("#toast").getByText("Customer 2").waitFor();
+  await button(page, "Undo").click();
+  await eventually(async () => (await api("GET", "/conversations/count?assignee=sol&status=open")).count, 2);
+});

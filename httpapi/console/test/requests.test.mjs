@@ -117,6 +117,11 @@ test("several absences are planned, moved and canceled separately", async () => 
   };
   await plan("Add time off", 30, 40);
   await plan("Add time off", 5, 5);
+  await page.getByText(/^Away on /).waitFor();
+  await button(page, "Add time off").last().click();
+  await page.getByLabel("First day").fill(day(35));
+  await page.getByText("This overlaps another absence: Away from").waitFor();
+  await page.keyboard.press("Escape");
   await plan("Edit", 31, 40);
   assert.deepEqual(await firstDays(), [day(5), day(31)]);
   await button(page, "Cancel time off").last().click();
@@ -138,4 +143,30 @@ test("Agents and Overview count the same agents, and a picker leaves out a suspe
   await page.getByRole("button", { name: /^Inbox access/ }).click();
   await button(page, "Cal").waitFor();
   assert.equal(await button(page, "Sus").count(), 0);
+});
+
+test("after a reply on a phone, Next leads to the next waiting customer, and nothing hides Reply or Unassign", async () => {
+  const settings = { inbox: { previews: true, service_level: { within_seconds: 900 } } };
+  await createDesk(node, "Order", ["Maximiliane-Wilhelmine-Auguste"], settings);
+  for (const name of ["One", "Two", "Three"]) {
+    await api("POST", "/inboxes/order/messages", { id: name, from: { address: `${name}@example.com`, name }, text: "Hello\n".repeat(60) });
+  }
+  const page = await open("", { as: "maximiliane-wilhelmine-auguste", viewport: { width: 360, height: 640 } });
+  await page.getByRole("link", { name: "One", exact: true }).click();
+  await button(page, "Mark as replied").click();
+  await page.getByText("3 of 3").waitFor();
+  await page.keyboard.press("j");
+  await page.getByRole("heading", { name: "Two", exact: true }).waitFor();
+  await page.getByRole("link", { name: /^Reply/ }).waitFor();
+  await button(page, "Mark as replied").click();
+  const toast = await page.locator("#toast > div", { hasText: "Two" }).boundingBox();
+  const reply = await page.getByRole("link", { name: /^Reply/ }).boundingBox();
+  assert.ok(reply.y + reply.height <= toast.y, "the toast is below Reply");
+  const unassign = await page.locator(".facts .icon-only").boundingBox();
+  assert.ok(unassign.x + unassign.width <= 360, "Unassign is on the screen");
+
+  const { items } = await api("GET", "/conversations?inbox=order");
+  await api("POST", `/contacts/${items[0].contact}/erase`, {});
+  await page.goto(`${node.url}/#/notifications`);
+  await page.locator(".told").getByText("Unknown contact").first().waitFor();
 });

@@ -70,7 +70,7 @@ export function VirtualTable<T extends { id: string }>({
 }
 
 interface SortProps {
-  name: string;
+  name: ComponentChildren;
   class?: string;
   /** The column's sort orders, in the order in which clicks select them. A leading minus means descending. */
   orders: string[];

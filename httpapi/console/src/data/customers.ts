@@ -1,5 +1,6 @@
 import { effect, type Signal, signal } from "@preact/signals";
 import type { Customer } from "../../client/rondo";
+import { t } from "../texts";
 import { api, hasPermission } from "./api";
 import { isTransient } from "./live";
 import { deliveredIndex, subscribeToEvents } from "./stream";
@@ -58,10 +59,14 @@ export function getCustomer(conversation: string): Customer | undefined {
   return row.value;
 }
 
+/** An erased contact keeps only its id, and a generated id tells the user nothing. */
+const generatedId = /^[0-9a-f]{8}-[0-9a-f-]{27}$/;
+
 /** Returns the customer's name, or the conversation's origin if there is no name. */
 export function customerName(conversation: string | null): string {
   const customer = conversation ? getCustomer(conversation) : undefined;
-  return customer?.name ?? customer?.address ?? customer?.contact ?? "…";
+  if (!customer) return "…";
+  return customer.name ?? customer.address ?? (generatedId.test(customer.contact) ? t.workspace.unknownContact : customer.contact);
 }
 
 /** Resolves to the customer's name once it has loaded, or to a fallback after a timeout. */

@@ -1,7 +1,5 @@
 import { Icon } from "../components/Icon";
 import { useModal } from "../components/useModal";
-import { teams } from "../data/directory";
-import { canUndoDecision } from "../data/undo";
 import { t } from "../texts";
 import { navigationEntries } from "./screens";
 import { setShortcutsEnabled, shortcutSheetOpen, shortcutsEnabled } from "./shortcuts";
@@ -9,8 +7,6 @@ import { setShortcutsEnabled, shortcutSheetOpen, shortcutsEnabled } from "./shor
 /** Lists the shortcuts by group. A space separates the keys of one shortcut. */
 function shortcutGroups(): Array<[string, Array<[keys: string, action: string]>]> {
   const { keys, next, previous } = t.workspace;
-  const undoes = [null, ...teams.value.keys()].some(canUndoDecision);
-  const undoDecision: [string, string] = ["U", t.actions.undoDecision];
   return [
     [
       keys.inList,
@@ -35,7 +31,6 @@ function shortcutGroups(): Array<[string, Array<[keys: string, action: string]>]
         ["S", t.actions.snooze],
         ["F", t.actions.follow],
         ["E", keys.close],
-        ...(undoes ? [undoDecision] : []),
       ],
     ],
     [

@@ -1,9 +1,9 @@
 import { t } from "../texts";
-import { showHint } from "./toast";
+import { holdUndo, showHint } from "./toast";
 
 // Agents reply in another window, so a sentence can land in the console. A character that is no shortcut counts as typing, and
 // suspends all shortcuts until a pause. A sentence can also begin with a shortcut, so a key that changes something waits
-// briefly for a second character.
+// briefly for a second character. If that comes too late, the Undo of the change stays on the screen.
 
 const secondCharacterMs = 300;
 const pauseMs = 2000;
@@ -48,6 +48,7 @@ export function discardTyping(event: KeyboardEvent): boolean {
   if (event.timeStamp - typedAt > pauseMs || !(isCharacter(event) || event.key === "Enter")) return false;
   event.preventDefault(); // Space and Enter would press the focused button
   typedAt = event.timeStamp;
+  holdUndo();
   showHint(t.workspace.keys.typing, pauseMs);
   return true;
 }

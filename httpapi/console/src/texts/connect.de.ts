@@ -19,6 +19,10 @@ export const connect: Texts["connect"] = {
     helpDesk: "Verbinden Sie den Helpdesk, in dem Ihre Agenten diese Nachrichten lesen",
     relay: "Leiten Sie die Nachrichten an Ihr bisheriges System weiter (siehe unten).",
     link: "Geben Sie einen Link zu der Anwendung ein, die die Nachrichten anzeigt.",
+    placeholders: "Sie können {address}, {name}, {contact} und {conversation} verwenden.",
+    notWebLink: "Der Link {link} ist gespeichert, zeigt aber keine Nachrichten. Geben Sie einen Link ein, der mit https:// beginnt.",
+    unfilledLink:
+      "Der Link {link} braucht eine Rufnummer oder E-Mail-Adresse, die dieser Kanal nicht liefert. Nutzen Sie einen anderen Platzhalter.",
     saveLink: "Link verwenden",
     app: "Unsere Agenten lesen diese Nachrichten in der App {app}",
     arrived: "Eine Nachricht von {customer} ist eingegangen, aber niemand kann sie ganz lesen. Erledigen Sie Schritt 1.",

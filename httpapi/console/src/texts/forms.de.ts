@@ -107,6 +107,8 @@ export const forms: Texts["forms"] = {
       choice_never_holds: "Diese Alternative widerspricht dem Rest der Bedingung.",
       value_unknown: "Dieser Wert trifft nie zu.",
       rule_never_reached: "Eine frühere Regel greift immer zuerst. Verschieben Sie diese Regel nach oben.",
+      rule_partly_hidden:
+        "Eine frühere Regel übernimmt alles aus einem Postfach oder Formular. Verschieben Sie diese Regel nach oben, damit sie dort gilt.",
       hides_rule: "Diese Regel verhindert, dass eine spätere Regel je ausgeführt wird.",
       webhook_not_allowed: "Der Host des Webhooks ist nicht erlaubt. Erlauben Sie ihn unter Verbindungen.",
       message_not_sent:

@@ -106,6 +106,7 @@ export const forms = {
       choice_never_holds: "This alternative contradicts the rest of the condition.",
       value_unknown: "This value never matches.",
       rule_never_reached: "An earlier rule always matches first. Move this rule up.",
+      rule_partly_hidden: "An earlier rule takes everything from one inbox or form. To apply this rule there too, move it up.",
       hides_rule: "This rule keeps a later rule from ever running.",
       webhook_not_allowed: "The webhook’s host is not allowed. Allow it under Connections.",
       message_not_sent:

@@ -71,6 +71,7 @@ export const lists: Texts["lists"] = {
     priority: "Priorität",
     deadline: "Erste Antwort",
     activity: "Aktivität",
+    orDue: "/Frist",
     opened: "Alter",
   },
 

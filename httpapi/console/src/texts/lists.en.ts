@@ -75,6 +75,7 @@ export const lists = {
     priority: "Priority",
     deadline: "First reply",
     activity: "Last activity",
+    orDue: "/due",
     opened: "Age",
   },
 

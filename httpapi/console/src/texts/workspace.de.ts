@@ -19,6 +19,8 @@ export const workspace: typeof english = {
 
   moreViews: "Weitere Ansichten",
   showing: "{customer} wird angezeigt",
+  keepChange: "Änderung behalten",
+  unknownContact: "Unbekannter Kontakt",
   undoAll: (n) => `Alle ${n} rückgängig machen`,
   reopenedSome: (n, all) => `${n} von ${all} Konversationen wieder geöffnet.`,
   warnings: "Warnungen",

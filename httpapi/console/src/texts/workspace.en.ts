@@ -19,6 +19,8 @@ export const workspace = {
 
   moreViews: "More views",
   showing: "Showing {customer}",
+  keepChange: "Keep change",
+  unknownContact: "Unknown contact",
   undoAll: (n: number) => `Undo all ${n}`,
   reopenedSome: (n: number, all: number) => `${n} of ${all} conversations reopened.`,
   warnings: "Warnings",

@@ -30,11 +30,15 @@ const dayOf = (time: string | number) => formatIsoDate(new Date(time));
 /** The last day of an absence that ends at `until`. */
 const lastDayOf = (until: string) => dayOf(Date.parse(until) - 1);
 
+const overlaps = ({ status, from, until }: Absence, days: { first: string; last: string }) =>
+  status !== "available" && (!days.last || dayOf(from) <= days.last) && (!until || lastDayOf(until) >= days.first);
+
 const planArgs = ({ id }: Agent, from: string) => ({ path: { id }, ...(isUpgradedTo(11) && { query: { from } }) });
 
 function describeAbsence({ status, from, until, deputy, reason }: Absence): string {
   const texts = t.timeOff;
-  const period = interpolate(until ? texts.period : texts.openPeriod, {
+  const isOneDay = until && isMidnight(from) && isMidnight(until) && dayOf(from) === lastDayOf(until);
+  const period = interpolate(isOneDay ? texts.oneDay : until ? texts.period : texts.openPeriod, {
     status: t.status[status] ?? status,
     from: formatDayOrTime(from),
     until: !until ? "" : isMidnight(until) ? formatShortDate(lastDayOf(until)) : formatClockTime(until),
@@ -103,6 +107,8 @@ function TimeOffDialog({ agent, absence, onClose }: { agent: Agent; absence: Abs
   // A day that was not edited keeps its time of day, which the API or a calendar may have set.
   const from = editsPlan && form.first === initial.first ? absence.from : form.first > today ? startOfDay(form.first).toISOString() : null;
   const replaced = from && plansOf(agent.presence).find((plan) => plan.from !== absence?.from && (plan.from === from || !isUpgradedTo(11)));
+  const running = from && agent.presence.status === "away" ? [{ ...agent.presence, from: agent.presence.since }] : [];
+  const overlapped = [...running, ...plansOf(agent.presence)].find((other) => other.from !== absence?.from && overlaps(other, form));
   const submit = async () => {
     const path = { id: agent.id };
     const until = form.last === initial.last ? (absence?.until ?? null) : form.last ? startOfDay(form.last, 1).toISOString() : null;
@@ -152,6 +158,7 @@ function TimeOffDialog({ agent, absence, onClose }: { agent: Agent; absence: Abs
       <p class="small soft">{[!from && texts.startsNow, form.last ? texts.endsItself : texts.noEnd].filter(Boolean).join(" ")}</p>
       {agent.open > 0 && <p class="small soft">{texts.keepsOpen}</p>}
       {replaced && <p class="late">{interpolate(texts.replaces, { absence: describeAbsence(replaced) })}</p>}
+      {!replaced && overlapped && <p class="late">{interpolate(texts.overlaps, { absence: describeAbsence(overlapped) })}</p>}
     </FormDialog>
   );
 }

@@ -12,15 +12,19 @@ import { hasSingleWebhook } from "../connections/Sending";
 const businessApps: Partial<Record<Connector["kind"], string>> = { whatsapp: "WhatsApp Business", telegram: "Telegram Business" };
 
 /** Finds out whether agents can read a customer's whole message. `isReadable` is undefined while that is unknown. */
-export function useReading({ id }: Connector) {
+export function useReading({ id, inbox }: Connector) {
   const [usesApp, setUsesApp] = storedDraft<true>(`reads in app ${id}`);
   const { value: test, error } = useLive(
     `reading ${id}`,
-    async (query) => (await api.call("POST /v1/connectors/{id}/test", { path: { id }, body: {}, query })).data,
+    async (query) => {
+      const { read_in } = (await api.call("POST /v1/connectors/{id}/test", { path: { id }, body: {}, query })).data;
+      const target = read_in === "nowhere" && inbox ? await api.call("GET /v1/inboxes/{id}", { path: { id: inbox }, query }) : undefined;
+      return { read_in, link: target?.data.reply_url };
+    },
     ({ type }) => /^(connector|inbox)\./.test(type),
   );
   const needsFix = test?.read_in === "nowhere";
-  return { needsFix, isReadable: test && (!needsFix || usesApp.value === true), setUsesApp, error };
+  return { needsFix, testedLink: test?.link, isReadable: test && (!needsFix || usesApp.value === true), setUsesApp, error };
 }
 
 /** The ways to fix a setup in which nobody can read the messages. */
@@ -28,6 +32,7 @@ export function ReadingStep({ connector: { kind, inbox }, reading }: { connector
   const texts = t.connect.reading;
   if (reading.error) return <li class="late">{formatError(reading.error)}</li>;
   if (!reading.needsFix) return null;
+  const link = reading.testedLink;
   const app = businessApps[kind];
   const saveLink = async (reply_url: string) => {
     await api.call("PATCH /v1/inboxes/{id}", { path: { id: inbox ?? "" }, body: { reply_url } });
@@ -47,8 +52,13 @@ export function ReadingStep({ connector: { kind, inbox }, reading }: { connector
             </li>
             {hasSingleWebhook(kind) && <li>{texts.relay}</li>}
             <li>
-              {texts.link} {t.requests.placeholders}
+              {texts.link} {texts.placeholders}
               <CreateForm name={texts.saveLink} field={t.requests.fields.reply_url} create={saveLink} icon="done" />
+              {link && (
+                <p class="late" role="alert">
+                  {interpolate(link.startsWith("http") ? texts.unfilledLink : texts.notWebLink, { link })}
+                </p>
+              )}
             </li>
           </ul>
         </>

@@ -74,7 +74,12 @@ export function ConversationTable({ rows, more, openId, onVisibleRange, selectio
           <SortHeader class="roomy wide time" name={columns.activity} orders={["-activity", "activity"]} {...sorting} />
         </>
       )}
-      <SortHeader class="time" name={columns.opened} orders={["opened_at", "-opened_at"]} {...sorting} />
+      <SortHeader
+        class="time"
+        name={<span data-or-due={columns.orDue}>{columns.opened}</span>}
+        orders={["opened_at", "-opened_at"]}
+        {...sorting}
+      />
     </>
   );
   return (

@@ -30,13 +30,18 @@ interface Props {
 /** The open conversation beside its list. Closing or snoozing it opens the next one. */
 export function DetailPane({ id, rows, total, filter }: Props) {
   const index = rows.findIndex((row) => row.id === id);
-  // A conversation that leaves the list keeps its place, between the rows that were its neighbours.
+  // A conversation that leaves the list, or that a reply moves within it, keeps its place between the rows that were its neighbours.
   const place = useRef(0);
   const successors = useRef<string[]>([]);
-  if (index >= 0) successors.current = rows.slice(index + 1, index + 1 + maxSuccessors).map((row) => row.id);
-  const found = index >= 0 ? index : rows.findIndex((row) => successors.current.includes(row.id));
+  const listed = rows[index];
+  const whenOpened = useRef(listed);
+  if (whenOpened.current?.id !== id) whenOpened.current = listed;
+  const isInPlace = listed && listed.last_outbound_at === whenOpened.current?.last_outbound_at;
+  if (isInPlace) successors.current = rows.slice(index + 1, index + 1 + maxSuccessors).map((row) => row.id);
+  const found = isInPlace ? index : rows.findIndex((row) => successors.current.includes(row.id));
   if (found >= 0) place.current = found;
-  const [previous, next] = [rows[place.current - 1], rows[index < 0 ? place.current : index + 1]];
+  const previous = rows.findLast((row, at) => at < place.current && row.id !== id);
+  const next = rows.find((row, at) => at >= place.current && row.id !== id);
 
   // The list is reloaded after a delay, so it may still hold conversations that are done, as they were before or after the action.
   const handled = useRef(new Map<string, Row>());
@@ -89,7 +94,7 @@ export function DetailPane({ id, rows, total, filter }: Props) {
         {step(next, "down", t.workspace.next)}
       </div>
       <OnHandledContext.Provider value={advance}>
-        <Conversation key={id} id={id} listed={rows[index]} />
+        <Conversation key={id} id={id} listed={listed} />
       </OnHandledContext.Provider>
     </section>
   );

@@ -35,7 +35,7 @@ export function Assignee({ row }: { row: Conversation }) {
   const { assignee } = row;
   const who = assignee ? (
     <>
-      <Avatar agent={assignee} /> <b>{agentName(assignee)}</b>
+      <Avatar agent={assignee} /> <b class="cut">{agentName(assignee)}</b>
     </>
   ) : (
     t.inbox.nobody

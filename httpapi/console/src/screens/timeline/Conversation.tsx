@@ -94,7 +94,7 @@ function Timeline({ timeline, closed }: { timeline: Story; closed: boolean }) {
               <TimelineEntry entry={entry} conversation={timeline.conversation} />
               {entry.decision && <DecisionDiagram decision={entry.decision} />}
               {entry.id === last && !closed && entry.decision && canUndo(entry.decision) && (
-                <button type="button" class="link small" data-key="u" onClick={() => entry.decision && undoDecision(entry.decision)}>
+                <button type="button" class="link small" onClick={() => entry.decision && undoDecision(entry.decision)}>
                   {t.actions.undoDecision}
                 </button>
               )}

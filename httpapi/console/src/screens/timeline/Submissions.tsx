@@ -20,7 +20,7 @@ export function Submissions({ row }: { row: Conversation }) {
           <dl>
             {labels?.map((label) => (
               <div key={label} class={(answers?.[label]?.length ?? 0) > maxShortAnswer ? "long" : undefined}>
-                <dt class="small soft" dir="auto">
+                <dt class={label.includes("_") ? "small soft identifier" : "small soft"} dir="auto">
                   {label}
                 </dt>
                 <dd dir="auto">{answers?.[label]}</dd>

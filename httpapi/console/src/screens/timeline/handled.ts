@@ -23,8 +23,8 @@ const maxGapMs = 8000;
 let series: Conversation[] = [];
 let lastHandledAt = 0;
 
-async function reopenSeries(onHandled: OnHandled): Promise<void> {
-  const rows = series.splice(0);
+async function reopenSeries(rows: Conversation[], onHandled: OnHandled): Promise<void> {
+  series = [];
   const reopened: Conversation[] = [];
   for (const row of rows) {
     if (await runAction("POST /v1/conversations/{id}/reopen", { path: { id: row.id } }, { seenRevision: row.revision })) reopened.push(row);
@@ -41,9 +41,10 @@ export const undoByReopening = (row: Conversation, onHandled: OnHandled) => ({
   },
   onSuccess: ({ conversation }: ConversationChange) => {
     const earlier = Date.now() - lastHandledAt < maxGapMs ? series.filter(({ id }) => id !== row.id) : [];
-    series = [...earlier, conversation ?? row];
+    const rows = [...earlier, conversation ?? row];
+    series = rows;
     lastHandledAt = Date.now();
-    if (earlier.length) addToastAction({ name: t.workspace.undoAll(series.length), run: () => void reopenSeries(onHandled) });
+    if (earlier.length) addToastAction({ name: t.workspace.undoAll(series.length), run: () => void reopenSeries(rows, onHandled) });
   },
 });
 
