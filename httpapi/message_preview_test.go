@@ -134,6 +134,15 @@ func TestConnectorTestSaysWhereMessagesAreRead(t *testing.T) {
 	}
 	want("zendesk", `"read_in":"provider","reports_replies":true`)
 	want("telegram", `"read_in":"nowhere","reports_replies":false`)
+	for _, c := range []struct{ kind, template, place string }{
+		{"whatsapp", "https://crm.example/{phone}", "reply_url"},
+		{"whatsapp", "https://crm.example/{email}", "nowhere"},
+		{"whatsapp", "tel:{phone}", "nowhere"},
+		{"telegram", "https://crm.example/{phone}", "nowhere"},
+	} {
+		p.mustPut(t, "/v1/inboxes/support", fmt.Sprintf(`{"name":"S","reply_url":%q}`, c.template))
+		want(c.kind, fmt.Sprintf(`"read_in":%q`, c.place))
+	}
 	p.putConnector(t, "zendesk", `,"opens":false`)
 	want("telegram", `"read_in":"help_desk"`)
 	p.mustPut(t, "/v1/inboxes/support", `{"name":"S","reply_url":"https://crm.example/{address}"}`)

@@ -31,7 +31,7 @@ func ReadingPlace(v *store.State, c store.Connector) string {
 		return readInProvider
 	case len(c.SecretsAt(connectors.RelaySecret, v.NowMs)) > 0:
 		return readInRelay
-	case strings.HasPrefix(inbox.ReplyURL, "http"): // sms: and the like open an empty message
+	case canShowMessages(inbox.ReplyURL, c):
 		return readInReplyURL
 	}
 	for other := range v.Connectors.Active() {
@@ -40,6 +40,22 @@ func ReadingPlace(v *store.State, c store.Connector) string {
 		}
 	}
 	return readNowhere
+}
+
+// canShowMessages reports whether a reply_url leads to a web page, and needs no address that the connector's senders lack.
+func canShowMessages(template string, c store.Connector) bool {
+	if !strings.HasPrefix(template, "http") { // sms: and the like open an empty message
+		return false
+	}
+	needsEmail, needsPhone := strings.Contains(template, "{email}"), strings.Contains(template, "{phone}")
+	switch c.Kind {
+	case "whatsapp", "twilio":
+		return !needsEmail
+	case "generic": // a sender has one address, of any kind
+		return !needsEmail || !needsPhone
+	default:
+		return !needsEmail && !needsPhone
+	}
 }
 
 // ReportsReplies reports whether a connector is sure to see the agents' replies. WhatsApp, Telegram and mail

@@ -114,7 +114,7 @@ func (t testResult) describeAssignment() string {
 	}
 	if t.ReadIn == "nowhere" {
 		t.Explanation += "\nUnless agents use the provider's own app, nobody can read whole messages. " +
-			"Set the secret relay_url or the inbox's --reply-url, or connect a help desk."
+			"Set the secret relay_url, set the inbox's --reply-url to a web link with {address}, or connect a help desk."
 	}
 	return cli.SanitizeForTerminal(who + t.Explanation + "\n")
 }
