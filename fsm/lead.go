@@ -54,7 +54,7 @@ func rejectIfLead(c store.Conversation) error {
 	switch {
 	case c.KeepOpen:
 		return store.Reject(store.NotForLeads,
-			"%q is a lead, which cannot be snoozed, moved, sent customer messages, or reopened once worked or replaced; use a conversation",
+			"%q is a lead, which cannot be snoozed, moved, sent messages, or reopened once worked or replaced; use a conversation",
 			c.ID)
 	case c.Lead:
 		return store.Reject(store.NotForLeads, "%q is a lead: it has no messages and closes when its contact gets an owner", c.ID)

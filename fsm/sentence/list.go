@@ -430,7 +430,7 @@ var sentences = []CatalogEntry{
 	419: {Text: "there is no join token %q"},
 	420: {Text: "%d is out of range; it must be from %d to %d, or omitted for the default"},
 	421: {Text: "idempotency key limit reached (%d keys), so new messages are rejected, and so are later lines of their batch; retry after older keys have expired, or raise the limit with rondo cluster limits"},
-	422: {Text: "%q is a lead, which cannot be snoozed, moved, sent customer messages, or reopened once worked or replaced; use a conversation"},
+	422: {Text: "%q is a lead, which cannot be snoozed, moved, sent messages, or reopened once worked or replaced; use a conversation"},
 	423: {Text: "agent %q cannot take over; choose another agent who is onboarded and is not a bot"},
 	424: {Text: "conversation %q is not a lead; reply to it or close it instead"},
 	425: {Text: "decision %s was made at %s; a turn can only be refunded within 30 days"},
