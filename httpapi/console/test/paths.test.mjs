@@ -126,7 +126,7 @@ test("S4.24 S4.27 a follower is notified when the customer writes", async () => 
   const [address] = (await callApi(node, "GET", `/contacts/${contact}`)).addresses;
   await callApi(node, "POST", "/inboxes/sms/messages", { id: "follows", direction: "inbound", from: { address } });
   await page.getByRole("link", { name: /notifications?$/i }).click();
-  await page.getByText("sent a message (following)").waitFor();
+  await page.locator("main").getByText("sent a message (following)").waitFor();
   assert.deepEqual(page.pageErrors, []);
 });
 
