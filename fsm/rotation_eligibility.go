@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"iter"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -232,7 +233,7 @@ func (tx *Tx) serveAfterAttributeChange(agent store.Agent) {
 		m, _ := tx.Members.Lookup(handle, agent.Handle)
 		if m.Draining && !hasQueuedFor(tx.State, team, agent.Handle, 0) {
 			tx.endDrainingOf(team, agent.Handle)
-		} else if m.Verdict == rotation.Eligible {
+		} else if m.Verdict == rotation.Eligible || tx.Has(feature.SkillsServeOverrides) && hasQueuedOverrides(tx.State, handle) {
 			teams = append(teams, team)
 		}
 	}

@@ -209,4 +209,5 @@ const (
 	SuspendedStayAbsent  Feature = 11 // A request cannot make a suspended agent available.
 	HeartbeatAges        Feature = 11 // A lease runs from the heartbeat, not from its renewal.
 	OverlapsKeepDeputy   Feature = 11 // A planned absence without a deputy keeps the deputy of the absence that it interrupts.
+	SkillsServeOverrides Feature = 11 // An ineligible agent's new skills also serve conversations that override the team's policy.
 )
