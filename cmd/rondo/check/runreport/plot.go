@@ -37,14 +37,14 @@ type page struct {
 	Headline, Started, Length string
 	ReadyButFailed            bool // on any node
 
-	Figures    []figure
+	Figures    []headlineFigure
 	CheckRows  []checkRow
-	Timeline   []moment
-	Ticks      []bar
-	LeaderBars []bar
-	Elections  []bar
-	Lanes      [][]bar // faults and recoveries, in rows in which they do not overlap
-	Plots      []plot
+	Timeline   []timelineRow
+	Ticks      []timeBar
+	LeaderBars []timeBar
+	Elections  []timeBar
+	Lanes      [][]timeBar // faults and recoveries, in rows in which they do not overlap
+	Plots      []nodePlot
 }
 
 type checkRow struct {
@@ -52,18 +52,18 @@ type checkRow struct {
 	Title, Outcome string
 }
 
-// A bar is a period on the time axis, in per cent.
-type bar struct {
+// A timeBar is a period on the time axis, in per cent.
+type timeBar struct {
 	Left, Width        float64
 	Number             int
 	Class, Text, Title string
 }
 
-// A plot is one node's requests, as SVG paths, and its health.
-type plot struct {
+// A nodePlot is one node's requests, as SVG paths, and its health.
+type nodePlot struct {
 	Name, Caption         string
 	Reads, Writes, Errors string
-	Health                []bar
+	Health                []timeBar
 }
 
 func (r *Report) newPage() page {
@@ -74,7 +74,7 @@ func (r *Report) newPage() page {
 		Length:   formatLength(r.LengthUs),
 		Figures:  r.figures(),
 		Timeline: r.timeline(),
-		Ticks:    r.ticks(),
+		Ticks:    r.timeAxisTicks(),
 		Lanes:    append(r.faultLanes(), r.recoveryLanes()...),
 	}
 	for _, c := range r.Checks {
@@ -101,7 +101,7 @@ func (r *Report) newPage() page {
 }
 
 // servingBars returns the parts of a leader's term that are outside every noticeable outage.
-func (r *Report) servingBars(beginUs, endUs int64, leader string) (bars []bar) {
+func (r *Report) servingBars(beginUs, endUs int64, leader string) (bars []timeBar) {
 	for _, o := range r.outages {
 		if untilUs := min(o.BeginUs, endUs); beginUs < untilUs {
 			bars = append(bars, r.newBar(beginUs, untilUs, "leader", leader))
@@ -121,15 +121,16 @@ func (r *Report) wallClock(atUs int64) string {
 	return r.StartedAt.Add(time.Duration(atUs) * time.Microsecond).Format(time.TimeOnly)
 }
 
-func (r *Report) percent(us int64) float64 {
+func (r *Report) percentOfRun(us int64) float64 {
 	return math.Round(1e4*min(1, max(0, float64(us)/float64(max(r.LengthUs, 1))))) / 100
 }
 
-func (r *Report) newBar(beginUs, endUs int64, class, text string) bar {
-	return bar{Left: r.percent(beginUs), Width: r.percent(min(endUs, r.LengthUs) - beginUs), Class: class, Text: text, Title: text}
+func (r *Report) newBar(beginUs, endUs int64, class, text string) timeBar {
+	width := r.percentOfRun(min(endUs, r.LengthUs) - beginUs)
+	return timeBar{Left: r.percentOfRun(beginUs), Width: width, Class: class, Text: text, Title: text}
 }
 
-func (r *Report) ticks() (list []bar) {
+func (r *Report) timeAxisTicks() (list []timeBar) {
 	const maxTicks = 6
 	var stepUs int64
 	for _, seconds := range []int64{1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1800, 3600, 7200} {
@@ -144,7 +145,7 @@ func (r *Report) ticks() (list []bar) {
 	return list
 }
 
-func (r *Report) faultLanes() (lanes [][]bar) {
+func (r *Report) faultLanes() (lanes [][]timeBar) {
 	const numberWidth = 7 // per cent, on a phone
 	for i, f := range r.Faults {
 		b := r.newBar(f.BeginUs, f.EndUs, "fault", f.Label)
@@ -152,13 +153,13 @@ func (r *Report) faultLanes() (lanes [][]bar) {
 		free := -1
 		if len(r.Faults) > maxFaultsWithText {
 			b.Text = ""
-			free = slices.IndexFunc(lanes, func(lane []bar) bool {
+			free = slices.IndexFunc(lanes, func(lane []timeBar) bool {
 				last := lane[len(lane)-1]
 				return last.Left+max(last.Width, numberWidth) < b.Left
 			})
 		}
 		if free < 0 {
-			lanes = append(lanes, []bar{b})
+			lanes = append(lanes, []timeBar{b})
 		} else {
 			lanes[free] = append(lanes[free], b)
 		}
@@ -166,18 +167,18 @@ func (r *Report) faultLanes() (lanes [][]bar) {
 	return lanes
 }
 
-func (r *Report) recoveryLanes() (lanes [][]bar) {
+func (r *Report) recoveryLanes() (lanes [][]timeBar) {
 	for _, recovery := range r.Recoveries {
 		rto := recovery.RTO
 		if rpo := recovery.RPO; rpo != nil && rpo.WritesLost > 0 {
-			lanes = append(lanes, []bar{r.newBar(rto.BeginUs-rpo.LengthUs, rto.BeginUs, "loss", "Writes lost (RPO)")})
+			lanes = append(lanes, []timeBar{r.newBar(rto.BeginUs-rpo.LengthUs, rto.BeginUs, "loss", "Writes lost (RPO)")})
 		}
-		lanes = append(lanes, []bar{r.newBar(rto.BeginUs, rto.EndUs, "outage", "Time to recover (RTO)")})
+		lanes = append(lanes, []timeBar{r.newBar(rto.BeginUs, rto.EndUs, "outage", "Time to recover (RTO)")})
 	}
 	return lanes
 }
 
-func (r *Report) newPlot(n *Node) plot {
+func (r *Report) newPlot(n *Node) nodePlot {
 	type dot struct {
 		path *strings.Builder
 		x, y int
@@ -186,7 +187,7 @@ func (r *Report) newPlot(n *Node) plot {
 	drawn := map[dot]bool{}
 	for _, s := range n.samples {
 		height := (math.Log10(float64(max(s.EndUs-s.BeginUs, 1))) - lowestDecade) / decades
-		d := dot{&reads, int(r.percent(s.BeginUs) * gridWidth / 100), int(gridHeight * (1 - min(1, max(0.03, height))))}
+		d := dot{&reads, int(r.percentOfRun(s.BeginUs) * gridWidth / 100), int(gridHeight * (1 - min(1, max(0.03, height))))}
 		if s.Error != "" {
 			d.path = &failures
 		} else if s.Write {
@@ -197,7 +198,7 @@ func (r *Report) newPlot(n *Node) plot {
 			fmt.Fprintf(d.path, "M%d %dh.01", d.x, d.y)
 		}
 	}
-	p := plot{Name: n.Name, Caption: n.describe(), Reads: reads.String(), Writes: writes.String(), Errors: failures.String()}
+	p := nodePlot{Name: n.Name, Caption: n.describe(), Reads: reads.String(), Writes: writes.String(), Errors: failures.String()}
 	for _, period := range r.healthPeriods(n) {
 		p.Health = append(p.Health, r.newBar(period.beginUs, period.endUs, period.state, stateNames[period.state]))
 	}

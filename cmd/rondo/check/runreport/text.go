@@ -146,9 +146,9 @@ func (n *Node) describe() string {
 	return strings.Join(parts, "; ")
 }
 
-type figure struct{ Name, Value string }
+type headlineFigure struct{ Name, Value string }
 
-func (r *Report) figures() []figure {
+func (r *Report) figures() []headlineFigure {
 	lost, outage := "unknown", "none"
 	if r.WritesLost != nil {
 		lost = strconv.Itoa(*r.WritesLost)
@@ -156,7 +156,7 @@ func (r *Report) figures() []figure {
 	if r.FailureObserved {
 		outage = formatOutage(r.LongestOutage)
 	}
-	return []figure{
+	return []headlineFigure{
 		{"Writes acknowledged", strconv.Itoa(r.Writes)},
 		{"Writes lost", lost},
 		{"Longest outage", outage},
@@ -187,8 +187,8 @@ func (r *Report) Text() string {
 	return text.String()
 }
 
-// A moment is a row of the timeline.
-type moment struct {
+// A timelineRow is one event of the run.
+type timelineRow struct {
 	atUs            int64
 	At, Clock, Text string
 	Fault           int // its number, from 1; 0 for other rows
@@ -197,9 +197,9 @@ type moment struct {
 // maxStateRows limits the timeline's rows about one node's health. Its plot shows them all.
 const maxStateRows = 20
 
-func (r *Report) timeline() (rows []moment) {
+func (r *Report) timeline() (rows []timelineRow) {
 	add := func(atUs int64, fault int, text string) {
-		rows = append(rows, moment{atUs, FormatTime(atUs), r.wallClock(atUs), text, fault})
+		rows = append(rows, timelineRow{atUs, FormatTime(atUs), r.wallClock(atUs), text, fault})
 	}
 	for i, f := range r.Faults {
 		text := f.Label
@@ -228,6 +228,6 @@ func (r *Report) timeline() (rows []moment) {
 	for _, recovery := range r.Recoveries {
 		add(recovery.RTO.EndUs, 0, describeRecovery(recovery))
 	}
-	slices.SortStableFunc(rows, func(a, b moment) int { return cmp.Compare(a.atUs, b.atUs) })
+	slices.SortStableFunc(rows, func(a, b timelineRow) int { return cmp.Compare(a.atUs, b.atUs) })
 	return rows
 }
