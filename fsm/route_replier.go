@@ -119,7 +119,8 @@ func (tx *Tx) tryAssignToFirstWriter(c *store.Conversation, inbox store.Inbox, e
 		return false
 	}
 	c.Writer = 0
-	direct := directAssignment{route: routeWriter, conversation: c, inbox: &inbox, team: inbox.Team, agent: writer}
+	// The inbox is copied here, because taking its address would allocate on every call.
+	direct := directAssignment{route: routeWriter, conversation: c, inbox: new(inbox), team: inbox.Team, agent: writer}
 	if tx.yieldAndCheck(direct) != 0 {
 		tx.notes = append(tx.notes, store.WriterAbsent)
 		return false
