@@ -10,6 +10,7 @@ import (
 	"runtime/debug"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
@@ -37,9 +38,14 @@ func stabilizeSyncPools(t *testing.T) {
 	})
 }
 
-// TestRequestAllocations enforces maxRequestAllocations and maxRequestBytes.
+// TestRequestAllocations enforces maxRequestAllocations and maxRequestBytes. It runs in virtual time: the authenticator
+// clones the state at intervals, and the next write copies what it touches, so a slow machine would allocate more.
 func TestRequestAllocations(t *testing.T) {
 	stabilizeSyncPools(t)
+	synctest.Test(t, checkRequestAllocations)
+}
+
+func checkRequestAllocations(t *testing.T) {
 	const calls = 1000
 	one := conversationOpener(t)
 	for range calls {
@@ -70,9 +76,13 @@ func TestRequestAllocations(t *testing.T) {
 // collection takes seconds and slows pages down, so the budget determines how many pages are slow.
 const pageBytes = 75_000
 
-// TestPageAllocations enforces pageBytes.
+// TestPageAllocations enforces pageBytes, also in virtual time.
 func TestPageAllocations(t *testing.T) {
 	stabilizeSyncPools(t)
+	synctest.Test(t, checkPageAllocations)
+}
+
+func checkPageAllocations(t *testing.T) {
 	const pages = 50
 	m := newFakeCluster(t)
 	setUpInboxWithTeam(t, m)
