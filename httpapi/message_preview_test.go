@@ -2,11 +2,13 @@ package httpapi
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
@@ -72,6 +74,78 @@ func TestBatchFollowsItsOwnPreviewSetting(t *testing.T) {
 	postLines(p, fmt.Sprintf(put, false), messageLine("1", "SECRET"), messageLine("2", "SECRET"),
 		fmt.Sprintf(put, true), messageLine("3", "WANTED"))
 	wantTexts(t, entries.String(), "WANTED", "!SECRET")
+}
+
+// A staleFollower shows an old state until its next linearizable read.
+type staleFollower struct {
+	*fakeCluster
+	old   atomic.Pointer[store.State]
+	reads atomic.Int64
+}
+
+func (f *staleFollower) View(index uint64) *store.State {
+	if old := f.old.Load(); old != nil && index <= old.Index {
+		return old
+	}
+	return f.fakeCluster.View(index)
+}
+
+func (f *staleFollower) Borrow(index uint64) (*store.State, func()) { return f.View(index), func() {} }
+
+func (f *staleFollower) Read(ctx context.Context, stale bool, minIndex uint64) (*store.State, error) {
+	if stale {
+		return f.View(minIndex), nil
+	}
+	f.reads.Add(1)
+	f.old.Store(nil)
+	return f.fakeCluster.Read(ctx, stale, minIndex)
+}
+
+func newFollowerWithPreviews(t *testing.T) (connectorFixture, *staleFollower) {
+	t.Helper()
+	p := newFixtureWithPreviews(t)
+	follower := &staleFollower{fakeCluster: p.fakeCluster}
+	handler, err := New(Options{Cluster: follower, Trust: Trust{Keys: p.keys}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	p.Handler = handler
+	return p, follower
+}
+
+func TestStaleNodeLogsNoTextAfterPreviewsAreOff(t *testing.T) {
+	samples := map[string]string{"twilio": "twilio-sms.form", "chatwoot": "chatwoot-incoming.json"}
+	for _, route := range []string{"message", "batch", "twilio", "chatwoot"} {
+		t.Run(route, func(t *testing.T) {
+			p, follower := newFollowerWithPreviews(t)
+			if samples[route] != "" {
+				p.putConnector(t, route, "")
+			}
+			withPreviews := p.View(0)
+			p.mustPut(t, "/v1/inboxes/support", `{"name":"Support"}`)
+			follower.old.Store(withPreviews)
+			var entries bytes.Buffer
+			p.onEntry = func(e fsm.Entry) { entries.Write(fsm.EncodeEntry(e)) }
+			switch route {
+			case "message":
+				doRequest(p, "POST", supportMessages, `{"id":"1","from":{"address":"a@example.com"},"text":"SECRET"}`)
+			case "batch":
+				postLines(p, messageLine("1", "SECRET"), messageLine("2", "SECRET"))
+			default:
+				p.wantDeliveryStatus(t, route, deliverySample(t, samples[route]), http.StatusOK)
+			}
+			wantTexts(t, entries.String(), "!SECRET")
+			wantTexts(t, doRequest(p, "GET", "/v1/conversations/count", "").body, `"count":1`)
+		})
+	}
+}
+
+func TestBatchConfirmsPreviewsOnce(t *testing.T) {
+	p, follower := newFollowerWithPreviews(t)
+	wantTexts(t, postLines(p, messageLine("1", "a"), messageLine("2", "b"), messageLine("3", "c")), `"line":3`, "!text_not_kept")
+	if reads := follower.reads.Load(); reads != 1 {
+		t.Errorf("%d linearizable reads, want 1", reads)
+	}
 }
 
 func TestPreviewsFromEachProvider(t *testing.T) {

@@ -20,6 +20,11 @@ type Cluster interface {
 	View(index uint64) *store.State
 }
 
+// A replica is a Cluster whose View can be behind the leader. See httpapi.Cluster for Read.
+type replica interface {
+	Read(ctx context.Context, stale bool, minIndex uint64) (*store.State, error)
+}
+
 // An Ingester applies provider events to the cluster. It is safe for concurrent use.
 type Ingester struct {
 	Cluster

@@ -20,7 +20,10 @@ func (t Ingester) recordCustomerMessage(ctx context.Context, c store.Connector, 
 		return err
 	}
 	from := senderAddresses(c, e)
-	excerpt := excerptToKeep(v, inbox.Handle, e)
+	excerpt, err := t.excerptToKeep(ctx, v, inbox.Handle, e)
+	if err != nil {
+		return err
+	}
 	var command fsm.Command = fsm.ReceiveMessage{
 		Inbox: inbox.ID, ID: e.DeduplicationKey(string(c.ID)), From: from[0], OtherAddresses: from[1:], SentAt: sentAt(e), Automatic: e.Automatic, Attributes: commandAttributes(v, c, e),
 		MintedContact: store.ContactID(uuid.NewString()), MintedID: store.ConversationID(uuid.NewString()), Excerpt: excerpt,
@@ -53,14 +56,22 @@ func KeepsContent(v *store.State, inbox store.InboxHandle, e connectors.Event) b
 	return e.Kind == connectors.Message && !e.Automatic && v.KeepsPreviews(inbox)
 }
 
-// excerptToKeep returns what a command may carry of an event's content.
+// excerptToKeep returns what a command may carry of an event's content. It confirms with the leader that previews
+// are still on, because v may be behind.
 //
 // Invariant: a connector's text reaches the log in no other way.
-func excerptToKeep(v *store.State, inbox store.InboxHandle, e connectors.Event) store.Excerpt {
-	if !KeepsContent(v, inbox, e) {
-		return store.Excerpt{}
+func (t Ingester) excerptToKeep(ctx context.Context, v *store.State, inbox store.InboxHandle, e connectors.Event) (store.Excerpt, error) {
+	if node, canLag := t.Cluster.(replica); canLag && KeepsContent(v, inbox, e) {
+		current, err := node.Read(ctx, false, 0)
+		if err != nil {
+			return store.Excerpt{}, fmt.Errorf("read the inbox's preview setting: %w", err)
+		}
+		v = current
 	}
-	return e.Content.Excerpt()
+	if !KeepsContent(v, inbox, e) {
+		return store.Excerpt{}, nil
+	}
+	return e.Content.Excerpt(), nil
 }
 
 // receivingInbox returns the connector's inbox. It checks ahead of the command, whose rejection would be

@@ -160,9 +160,13 @@ func (t Ingester) ingestTicketMessage(ctx context.Context, c store.Connector, e 
 	if _, row, own := fsm.FindTicket(v, c.Handle, ticket.Remote); own {
 		inbox.Handle = row.Inbox
 	}
+	excerpt, err := t.excerptToKeep(ctx, v, inbox.Handle, e)
+	if err != nil {
+		return err
+	}
 	out, _, err := t.propose(ctx, c, e, actor, fsm.ReceiveTicketMessage{
 		Ticket: ticket, ID: e.DeduplicationKey(string(c.ID)), Outbound: outbound, Automatic: e.Automatic,
-		Excerpt: excerptToKeep(v, inbox.Handle, e),
+		Excerpt: excerpt,
 	})
 	if r := out.Rejection; err == nil && r != nil && r.Reason != store.KeyReused {
 		return fmt.Errorf("%w: %s", ErrRetryLater, r.Detail)

@@ -213,6 +213,9 @@ func (l *batchLine) AwaitEarlierLines() error {
 	return err
 }
 
+func (l *batchLine) IsStateConfirmed() bool { return l.stream.stateConfirmed.Load() }
+func (l *batchLine) MarkStateConfirmed()    { l.stream.stateConfirmed.Store(true) }
+
 // Propose proposes an item, preserving the order of the lines.
 func (l *batchLine) Propose(ctx context.Context, item fsm.Item) (store.Outcome, uint64, error) {
 	var p proposalResult

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
@@ -25,7 +26,8 @@ type batchStream struct {
 	principal   rest.Principal
 	lastStarted int // number of the last line started
 
-	changedInbox bool // the last line that was parsed changes an inbox
+	changedInbox   bool        // the last line that was parsed changes an inbox
+	stateConfirmed atomic.Bool // this node has applied all that was committed before the batch began
 
 	key             string // base of the lines' idempotency keys; "": none
 	stopOnRejection bool   // stop after the first rejection

@@ -72,18 +72,22 @@ func excerptToKeep(a *rest.API, c *rest.Request, clean *customertext.Cleaner, ta
 	return excerpt, err
 }
 
-// arePreviewsOn confirms with the leader that previews are still on, because this node may be behind. The lines
-// of a batch do not, since a read would make each wait for the one before.
+// arePreviewsOn confirms with the leader that previews are still on, because this node may be behind. A batch
+// does so once, since a read makes a line wait for the ones before.
 func arePreviewsOn(a *rest.API, c *rest.Request, target excerptTarget) (bool, error) {
+	confirmed := c.Sequencer != nil && c.Sequencer.IsStateConfirmed()
 	local, release := a.Cluster.Borrow(0)
 	keeps, known := target.keepsPreviews(local)
 	release()
-	if known && c.Sandbox == nil && (!keeps || c.Sequencer != nil) {
+	if known && c.Sandbox == nil && (!keeps || confirmed) {
 		return keeps, nil
 	}
 	v, err := a.ReadState(c)
 	if err != nil {
 		return false, err
+	}
+	if c.Sequencer != nil {
+		c.Sequencer.MarkStateConfirmed()
 	}
 	keeps, _ = target.keepsPreviews(v)
 	return keeps, nil

@@ -30,6 +30,10 @@ type sandbox interface {
 type sequencer interface {
 	AwaitEarlierLines() error
 	Propose(ctx context.Context, item fsm.Item) (store.Outcome, uint64, error)
+
+	// IsStateConfirmed reports whether a line of the batch has called MarkStateConfirmed, after a linearizable read.
+	IsStateConfirmed() bool
+	MarkStateConfirmed()
 }
 
 // Propose submits a command to the cluster. Any result other than success is an error, usually a
