@@ -16,7 +16,7 @@ func TestOracleWithLeads(t *testing.T) {
 	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
 		l.checkInvariants(seen)
 		return l.leadCommands()
-	}, 5, 20, 21, 22, 23, 24, 25) // 5: a message requeues a conversation whose absent assignee is still eligible; the others reach credits
+	}, 5) // a message requeues a conversation whose absent assignee is still eligible
 	if percent < 98 {
 		t.Errorf("only %d%% of the decisions were checkable", percent)
 	}

@@ -21,6 +21,7 @@ type randomWorkload struct {
 	sales     bool // leads, owners and deputies dominate; see salesCommands
 	timed     bool // agents often come back at the same instant; see simultaneousReturnCommands
 	accounts  bool // accounts, skill levels and exclusions; see workload_accounts_test.go
+	excludes  bool // inboxes exclude agents
 	periodic  bool // quotas, totals, corrections and wrap-up are used; see workload_periods_test.go
 	opened    int
 	lastTeam  fsm.Command                  // repeated, as `rondo apply` does
@@ -45,6 +46,8 @@ func newRandomWorkload(t testing.TB, seed uint64) *randomWorkload {
 func newRandomWorkloadAtLevel(t testing.TB, seed uint64, level uint32) *randomWorkload {
 	l := &randomWorkload{testCluster: newTestCluster(t, level), timed: seed%8 == 3, periodic: level >= 8 && seed%3 == 1, Rand: rand.New(rand.NewPCG(seed, 0)), blocked: map[store.ContactHandle]bool{}, sales: seed%8 == 7 || seed%8 == 5, rarity: 2 + int(seed%4)}
 	l.accounts = level >= 8 && (seed%8 == 1 || seed%8 == 4 || seed%16 == 7)
+	// Invariant: a new feature draws random numbers in some seeds only, so that regressionSeeds keep their loads.
+	l.excludes = level >= 11 && seed%5 == 4
 	for i := range loadAgents {
 		l.mustApply(l.putAgent(store.AgentID(fmt.Sprint("a", i))), fsm.PutPresence{Agent: store.AgentID(fmt.Sprint("a", i)), Status: "available"})
 	}
@@ -192,7 +195,7 @@ func (l *randomWorkload) putInbox(id store.InboxID) fsm.Command {
 	in := fsm.PutInbox{ID: id, Name: "I", Access: maybeValue(l, list), Members: rareValue(l, list[:5]), Capacity: rareValue(l, &fsm.CapacitySettings{Open: l.randomLimit(2)}),
 		Assignment: fsm.InboxAssignment{Mode: "rotation", Team: l.randomTeam(), LastAssignee: maybeValue(l, true), SetOwner: rareValue(l, "first_assignee"),
 			Reassign: maybeValue(l, "supervisors"), WhenOwnerAbsent: oneOf(l, "reassign", "keep", "wait")}}
-	if l.state.FeatureLevel >= 11 {
+	if l.excludes {
 		in.Excluded = rareValue(l, oneOf(l, list[:1], list[4:]))
 	}
 	switch l.IntN(10) {
