@@ -20,8 +20,8 @@ type Cluster interface {
 	View(index uint64) *store.State
 }
 
-// A replica is a Cluster whose View can be behind the leader. See httpapi.Cluster for Read.
-type replica interface {
+// A linearizableReader is a Cluster that can catch up with the leader. See httpapi.Cluster for Read.
+type linearizableReader interface {
 	Read(ctx context.Context, stale bool, minIndex uint64) (*store.State, error)
 }
 

@@ -61,7 +61,7 @@ func KeepsContent(v *store.State, inbox store.InboxHandle, e connectors.Event) b
 //
 // Invariant: a connector's text reaches the log in no other way.
 func (t Ingester) excerptToKeep(ctx context.Context, v *store.State, inbox store.InboxHandle, e connectors.Event) (store.Excerpt, error) {
-	if node, canLag := t.Cluster.(replica); canLag && KeepsContent(v, inbox, e) {
+	if node, canLag := t.Cluster.(linearizableReader); canLag && KeepsContent(v, inbox, e) {
 		current, err := node.Read(ctx, false, 0)
 		if err != nil {
 			return store.Excerpt{}, fmt.Errorf("read the inbox's preview setting: %w", err)
