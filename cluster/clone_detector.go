@@ -74,14 +74,18 @@ func (w *cloneDetector) configuredAddress(id string) string {
 }
 
 // isOriginalRunning reports whether another process with the claimant's id and with data responds at its
-// seat. A node of another cluster never counts, because the handshake rejects it.
+// seat. A node of another cluster never counts; with an older release, it can respond on a connection
+// from before it had a cluster.
 func (w *cloneDetector) isOriginalRunning(ctx context.Context, c wire.NodeClaim) bool {
 	configuredAddress := w.configuredAddress(c.NodeID)
 	if configuredAddress == "" {
 		return false
 	}
 	holder, err := w.peers.fetchStatsAt(ctx, configuredAddress)
-	return err == nil && holder.NodeID == c.NodeID && holder.Member.Incarnation != c.Incarnation && holder.HasState && !holder.Member.IsClone
+	if err != nil || holder.ClusterID != w.disk.ClusterID() {
+		return false
+	}
+	return holder.NodeID == c.NodeID && holder.Member.Incarnation != c.Incarnation && holder.HasState && !holder.Member.IsClone
 }
 
 // run loops until ctx ends. A copy that advertises its original's address never hears a leader,

@@ -191,3 +191,29 @@ func TestCloneOfTheOnlyVoterNeverLeads(t *testing.T) {
 		w.stop(clone)
 	})
 }
+
+// The handshake admits a node that has no cluster yet, and that node may then create its own.
+func TestOtherClusterFormsAtTheOldAddress(t *testing.T) {
+	withCluster(t, 848, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		old := w.nodesExcept(leader)[0]
+		moved := w.cloneNode(old)
+		w.nodes[slices.Index(w.nodes, old)] = moved
+		for _, n := range w.nodesExcept(moved) {
+			w.stop(n)
+		}
+		stranger := &simNode{name: old.name, disk: memdisk.New(99)}
+		partner := &simNode{name: "partner", disk: memdisk.New(100)}
+		otherCluster := Bootstrap{InitialVoters: []Voter{{stranger.name, stranger.name}, {partner.name, partner.name}}}
+		w.bootAs(stranger, otherCluster)
+		w.bootAs(moved, Bootstrap{})
+		sleep(ctx, 2*cloneCheckInterval)
+		w.bootAs(partner, otherCluster)
+		w.await(ctx, "the other cluster", func() bool { return stranger.group().Latest().ClusterID != "" })
+		sleep(ctx, 10*cloneCheckInterval)
+		if c := findHealthCheck(moved, membershipCheck); strings.Contains(c.Detail, "is a copy of") {
+			t.Error(c.Detail)
+		}
+		w.stop(stranger)
+		w.stop(partner)
+	})
+}

@@ -322,6 +322,7 @@ func (l *Listener) serve(tracked *trackedConn) error {
 	if layer != nil {
 		return layer.handToRaft(&closeReportingConn{Conn: conn, node: theirs.NodeID, onLost: l.options.Gate.Lost})
 	}
+	conn = l.options.restrictToSameCluster(conn, theirs)
 	return newFrameConn(conn, theirs.NodeID, l.currentHandler).serve(l.ctx)
 }
 

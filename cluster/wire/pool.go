@@ -134,11 +134,12 @@ func (p *Pool) removeConn(to dialTarget, c *peerConn) {
 func (p *Pool) serve(to dialTarget, c *peerConn) {
 	ctx, cancel := context.WithTimeout(p.ctx, p.options.HelloTimeout)
 	var conn net.Conn
+	var theirs hello
 	var err error
 	if to.node != "" {
-		conn, _, err = p.options.dialNode(ctx, to.node, protoFrames, 0)
+		conn, theirs, err = p.options.dialNode(ctx, to.node, protoFrames, 0)
 	} else {
-		conn, _, err = p.options.dial(ctx, to, protoFrames, 0)
+		conn, theirs, err = p.options.dial(ctx, to, protoFrames, 0)
 	}
 	cancel()
 	if err != nil {
@@ -149,6 +150,7 @@ func (p *Pool) serve(to dialTarget, c *peerConn) {
 		return
 	}
 	close(c.ready)
+	conn = p.options.restrictToSameCluster(conn, theirs)
 	err = c.run(p.ctx, conn)
 	p.removeConn(to, c)
 	c.failPending(err)
