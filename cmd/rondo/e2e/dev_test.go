@@ -46,6 +46,7 @@ func TestDevKeepsData(t *testing.T) {
 	for run, name := range []string{"first run", "second run"} {
 		t.Run(name, func(t *testing.T) {
 			c := startDevCluster(t, "--nodes", "1", "--demo", "--data", dir)
+			retirePortRange(c.basePort)
 			if c.dir != dir || len(c.nodes) != 1 {
 				t.Errorf("%d nodes in %s, want one in %s", len(c.nodes), c.dir, dir)
 			}
@@ -79,6 +80,7 @@ func TestDevRestartsOnOtherPorts(t *testing.T) {
 	for run, name := range []string{"first ports", "second ports", "third ports"} {
 		t.Run(name, func(t *testing.T) {
 			c := startDevCluster(t, "--data", dir)
+			retirePortRange(c.basePort)
 			for k := range run {
 				c.nodeAt(k).get(t, fmt.Sprintf("/v1/agents/a%d", k)).want(t, http.StatusOK, `{"name":"A"}`)
 			}

@@ -215,6 +215,7 @@ const (
 var (
 	portsMu        sync.Mutex
 	allocatedPorts = map[int]bool{}
+	retiredPorts   = map[int]bool{}
 )
 
 // allocatePortRange returns the first port of a free range for a whole cluster. No other test in this
@@ -226,7 +227,7 @@ func allocatePortRange(t *testing.T) int {
 	var last error
 	for range 200 {
 		base := portFirst + portsPerCluster*rand.IntN((portLast-portFirst)/portsPerCluster)
-		if allocatedPorts[base] {
+		if allocatedPorts[base] || retiredPorts[base] {
 			continue
 		}
 		if last = checkPortsFree(base); last == nil {
@@ -237,6 +238,14 @@ func allocatePortRange(t *testing.T) int {
 	}
 	t.Fatalf("no free range of ports between %d and %d: %v", portFirst, portLast, last)
 	return 0
+}
+
+// retirePortRange keeps all later tests off a range that a data directory still refers to. Its nodes would
+// take another test's new nodes, which have the same ids, for members with wiped disks.
+func retirePortRange(base int) {
+	portsMu.Lock()
+	defer portsMu.Unlock()
+	retiredPorts[base] = true
 }
 
 func releasePortRange(base int) {

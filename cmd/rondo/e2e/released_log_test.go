@@ -20,13 +20,12 @@ import (
 	"github.com/rondohq/rondo/scripts/tier"
 )
 
-// recordedPorts are the first ports of the clusters in the recorded data directories. No test may
-// use them: a node that finds another n1 at its old address takes itself for a copy.
+// recordedPorts are the first ports of the clusters in the recorded data directories.
 var recordedPorts = []int{14430, 15240, 19020, 20460, 22080, 22350, 22890, 23070, 24150, 25140, 26310, 26490, 29280, 30990, 31080}
 
 func init() {
 	for _, base := range recordedPorts {
-		allocatedPorts[base] = true
+		retirePortRange(base)
 	}
 }
 
