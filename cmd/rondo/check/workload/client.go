@@ -98,6 +98,7 @@ const responseMaxBytes = 4 << 20
 func (c *client) perform(op *history.Op, r request) {
 	c.retry(op, r, opTimeout)
 	c.load.endOp(op)
+	c.load.announceWrite(op)
 }
 
 // retry sends a write to one node after another until its outcome is known or timeout has

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"time"
 
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
@@ -32,6 +33,31 @@ func openOrCloseConversation(c *client) {
 		closeConversation(c)
 	} else {
 		openConversation(c)
+	}
+}
+
+// maxWriteWait is shorter than a reader's interval, so that reads keep their rate while writes fail.
+const maxWriteWait = 200 * time.Millisecond
+
+// awaitWrite returns the conversation of the next acknowledged write, or "" after maxWriteWait. A follower
+// lags for only milliseconds, which reads on a fixed schedule rarely hit at a drill's low rate.
+func (l *Workload) awaitWrite() string {
+	select {
+	case id := <-l.justWritten:
+		return id
+	case <-time.After(maxWriteWait):
+		return ""
+	}
+}
+
+// announceWrite passes the conversation of an acknowledged write to a reader in awaitWrite, if there is one.
+func (l *Workload) announceWrite(op *history.Op) {
+	if op.Outcome != history.OK || op.Response.Conversation == "" {
+		return
+	}
+	select {
+	case l.justWritten <- op.Response.Conversation:
+	default:
 	}
 }
 

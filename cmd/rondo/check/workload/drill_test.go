@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"testing"
+	"testing/synctest"
 
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
@@ -41,4 +42,25 @@ func TestOnlyTheClusterRejectsDefinitely(t *testing.T) {
 			t.Errorf("%+v: got %s", c, got)
 		}
 	}
+}
+
+func TestReaderWaitsForTheNextAcknowledgedWrite(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		load := New(Options{})
+		announce := func(outcome, id string) {
+			load.announceWrite(&history.Op{Outcome: outcome, Response: history.Response{Conversation: id}})
+		}
+		announce(history.OK, "earlier")
+		result := make(chan string)
+		go func() { result <- load.awaitWrite() }()
+		synctest.Wait()
+		announce(history.Unknown, "unknown")
+		announce(history.OK, "acknowledged")
+		if id := <-result; id != "acknowledged" {
+			t.Errorf("got %q, want the acknowledged write", id)
+		}
+		if id := load.awaitWrite(); id != "" {
+			t.Errorf("got %q without a write", id)
+		}
+	})
 }

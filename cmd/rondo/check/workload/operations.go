@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
@@ -262,6 +263,9 @@ func readConversation(c *client) {
 	item, ok := c.pick(&c.load.state.open, false)
 	if !ok {
 		return
+	}
+	if c.load.o.Config.Prefix != "" && c.random.IntN(2) == 0 {
+		item.id = cmp.Or(c.load.awaitWrite(), item.id)
 	}
 	kind, path := history.Read, "/v1/conversations/"+url.PathEscape(item.id)
 	if c.random.IntN(3) == 0 {

@@ -50,6 +50,7 @@ type Workload struct {
 	tally       progressCounter
 	next        sync.Mutex
 	count       int
+	justWritten chan string // conversation ids; unbuffered, so only a reader that waits gets one
 }
 
 // attemptTimeout limits one attempt, and opTimeout an operation with all its retries. opTimeout is
@@ -68,7 +69,7 @@ func New(o Options) *Workload {
 		}
 		o.Locations = []ClientLocation{all}
 	}
-	l := &Workload{o: o, state: newSharedState(o.Config)}
+	l := &Workload{o: o, state: newSharedState(o.Config), justWritten: make(chan string)}
 	if o.Config.Contacts {
 		l.keyspaces = newKeyspaces()
 	}
