@@ -43,7 +43,12 @@ func run(listOnly, alone bool, words []string) error {
 	if err != nil {
 		return err
 	}
-	defer os.RemoveAll(dir)
+	missed := 0
+	defer func() {
+		if missed == 0 { // a miss may not repeat, so its logs are the only evidence
+			_ = os.RemoveAll(dir)
+		}
+	}()
 	planted := all // so that every selection shares the build cache
 	if alone {
 		planted = faults
@@ -52,7 +57,6 @@ func run(listOnly, alone bool, words []string) error {
 	if err != nil {
 		return err
 	}
-	missed := 0
 	for _, f := range faults {
 		began := time.Now()
 		verdict, err := f.runTest(dir, overlays[f.name])
@@ -65,7 +69,7 @@ func run(listOnly, alone bool, words []string) error {
 		fmt.Printf("caught      %-45s %s, in %s\n", f.name, verdict, took)
 	}
 	if missed > 0 {
-		return fmt.Errorf("%d of %d faults were not caught", missed, len(faults))
+		return fmt.Errorf("%d of %d faults were not caught; the files that the tests saved are in %s", missed, len(faults), dir)
 	}
 	fmt.Printf("all %d faults were caught\n", len(faults))
 	return nil
