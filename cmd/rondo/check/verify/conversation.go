@@ -26,6 +26,9 @@ type conversation struct {
 	tried        []string        // agents from whom an escalation took it
 	avoid        string          // the agent from whom it was requeued or transferred
 
+	keptByTicket   bool // the latest decision kept the assignee of a reopened ticket
+	avoidUncertain bool // it may have been reopened instead of requeued, in which case avoid does not apply
+
 	// Where it takes a slot or waits for one.
 	countedFor  *agent // for whose load it counts
 	loadKey     loadKey
@@ -184,9 +187,27 @@ func (v *Verifier) recordPreviousAssignees(e *Event, c, previous *conversation) 
 	case c.State != "held" && slices.Contains([]string{"conversation.reopened", "conversation.moved", "conversation.handed_off", "decision.undone"}, cause):
 	case d.Trigger == "conversation.unassigned" && d.Reason == "pending": // the help desk's bot has its ticket
 	case d.Kind == "transfer" && !escalated: // it stays with the assignee, or must be claimed
+	case cause == "message.received" && c.State != "held":
+		// A help desk can report a reopening before the message that caused it. That message routes the
+		// conversation like any reopening, and its event looks like a requeue by when_away.
+		if v.mayRequeueOnMessage(previous.team, holder) {
+			c.avoid = holder
+			c.avoidUncertain = previous.keptByTicket
+		}
 	default:
 		c.avoid = holder
+		c.avoidUncertain = false
 	}
+	c.keptByTicket = d.hasNote("ticket_reopened")
+}
+
+// mayRequeueOnMessage reports whether the team's when_away may apply to the assignee.
+func (v *Verifier) mayRequeueOnMessage(teamID, assignee string) bool {
+	if teamID == "" || v.agent(assignee).status == "available" {
+		return false
+	}
+	config := v.team(teamID).config
+	return config == nil || config.WhenAway != "keep"
 }
 
 // markLapUncertain notes that the lap of offers may have ended, or that its pause may have begun again.

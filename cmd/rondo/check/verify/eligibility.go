@@ -65,6 +65,7 @@ type TeamConfig struct {
 	Rotation     Rotation       `json:"rotation"`
 	AutoAssign   bool           `json:"auto_assign"`
 	DwellSeconds int64          `json:"dwell_seconds"`
+	WhenAway     string         `json:"when_away"`
 	Capacity     Capacity       `json:"capacity"`
 	Rate         Rate           `json:"rate"`
 	Offsets      []Offset       `json:"utc_offsets"`

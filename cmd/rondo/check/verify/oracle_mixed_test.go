@@ -37,7 +37,28 @@ func runOracleWithExtraCommands(t *testing.T, extra func(l *randomWorkload) []fs
 // TestOracleWithTickets adds help desk tickets and service level deadlines to the load.
 func TestOracleWithTickets(t *testing.T) {
 	const absentOwnerTookTheSlot = 1024
-	if percent := runOracleWithExtraCommands(t, (*randomWorkload).ticketCommands, absentOwnerTookTheSlot); percent < 98 {
+	const messageFollowedItsReopening = 452074634
+	percent := runOracleWithExtraCommands(t, (*randomWorkload).ticketCommands, absentOwnerTookTheSlot, messageFollowedItsReopening)
+	if percent < 98 {
+		t.Errorf("only %d%% of the decisions were checkable", percent)
+	}
+}
+
+// TestOracleWithTicketsOfAbsentAgents mixes the two ways in which a message takes a ticket from its assignee.
+func TestOracleWithTicketsOfAbsentAgents(t *testing.T) {
+	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
+		switch l.IntN(20) {
+		case 0:
+			team := l.putTeam(l.randomTeam()).(fsm.PutTeam)
+			team.WhenAway = "next_message"
+			return []fsm.Command{team}
+		case 1, 2, 3, 4, 5:
+			return []fsm.Command{fsm.PutPresence{Agent: l.randomAgent(), Status: oneOf(l, "available", "away")}}
+		default:
+			return l.ticketCommands()
+		}
+	})
+	if percent < 98 {
 		t.Errorf("only %d%% of the decisions were checkable", percent)
 	}
 }

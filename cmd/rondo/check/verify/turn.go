@@ -57,7 +57,7 @@ func (v *Verifier) checkTurn(e *Event, c *conversation) {
 	}
 	v.countCheck(CheckTurns, x.uncheckable)
 	if d.advancesRingCursor() {
-		if c.avoid != "" {
+		if c.avoid != "" && !c.avoidUncertain {
 			v.countCheck(CheckReturn, x.uncheckable)
 			v.trackEarlyReturn(e, c)
 		}
@@ -101,12 +101,17 @@ func (x *turnCheck) pickAvoidingPrevious(slots []ringSlot) pickResult {
 	x.out = map[*member]skipReasons{}
 	if m := x.t.members[x.c.avoid]; m != nil {
 		x.out[m] = skipExcluded
-		if p := x.pickWithPlannedSkips(slots); p.member != nil {
+		if p := x.pickWithPlannedSkips(slots); p.member != nil && (!x.c.avoidUncertain || x.agreesWithDecision(p)) {
 			return p
 		}
 		clear(x.out)
 	}
 	return x.pickWithPlannedSkips(slots)
+}
+
+func (x *turnCheck) agreesWithDecision(p pickResult) bool {
+	_, mismatch := x.compareWithDecision(p)
+	return mismatch == ""
 }
 
 // pickWithPlannedSkips passes the turn on from members with a planned skip, unless nobody else can take it.
