@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/rondohq/rondo/scripts/tier"
 )
@@ -32,15 +33,20 @@ func TestStateIsIndependentOfEnvironment(t *testing.T) {
 	}
 	startAll(t, all, 0, 1, 2)
 	all[0].requestWithRetry(t, "PUT", "/v1/agents/ann", `{"name":"Ilgın Öz"}`).want(t, http.StatusCreated, `{"id":"ann"}`)
+	year := time.Now().Year() + 1 // a schedule does not cover the past
 	for k, s := range all {
 		body := `{"name":"Office","zone":"Europe/Berlin","weekly":[{"days":["sun"],"from":"01:30","to":"02:30"},{"days":["mon"],"from":"09:00","to":"17:30"}],
-			"exceptions":[{"date":"2030-12-24","closed":true}],"shifts":[{"name":"night","days":["sat"],"from":"22:00","to":"02:30","agents":[{"agent":"ann"}]}]}`
+			"exceptions":[{"date":"` + fmt.Sprint(year) + `-12-24","closed":true}],
+			"shifts":[{"name":"night","days":["sat"],"from":"22:00","to":"02:30","agents":[{"agent":"ann"}]}]}`
 		s.requestWithRetry(t, "PUT", fmt.Sprintf("/v1/schedules/s%d", k), body).want(t, http.StatusCreated, `{"zone":"Europe/Berlin"}`)
 	}
 	// Ask each node about the schedule that each received, on both days of the year when clocks change.
+	spring := lastSunday(year, time.March).Format(time.DateOnly)
+	autumn := lastSunday(year, time.October).Format(time.DateOnly)
+	autumnEve := lastSunday(year, time.October).AddDate(0, 0, -1).Format(time.DateOnly)
 	for _, at := range []struct{ moment, next string }{
-		{"2030-03-31T00:00:00Z", "2030-03-31T00:30:00.000Z"}, {"2030-03-31T00:45:00Z", "2030-03-31T01:00:00.000Z"},
-		{"2030-10-26T23:00:00Z", "2030-10-26T23:30:00.000Z"}, {"2030-10-26T23:45:00Z", "2030-10-27T00:30:00.000Z"},
+		{spring + "T00:00:00Z", spring + "T00:30:00.000Z"}, {spring + "T00:45:00Z", spring + "T01:00:00.000Z"},
+		{autumnEve + "T23:00:00Z", autumnEve + "T23:30:00.000Z"}, {autumnEve + "T23:45:00Z", autumn + "T00:30:00.000Z"},
 	} {
 		for _, s := range all {
 			for k := range all {
@@ -58,6 +64,11 @@ func TestStateIsIndependentOfEnvironment(t *testing.T) {
 	all[1].requestWithRetry(t, "PUT", "/v1/schedules/later", `{"name":"Later","zone":"Australia/Lord_Howe","weekly":[{"days":["mon","tue"],"from":"09:00","to":"17:30"}]}`).want(t, http.StatusCreated, `{"id":"later"}`)
 	wantIdenticalStates(t, all)
 	stopAll(t, all)
+}
+
+func lastSunday(year int, month time.Month) time.Time {
+	lastDay := time.Date(year, month+1, 0, 0, 0, 0, 0, time.UTC)
+	return lastDay.AddDate(0, 0, -int(lastDay.Weekday()))
 }
 
 // wantIdenticalStates waits until all nodes have the same index, and compares their snapshots byte for

@@ -155,6 +155,9 @@ test("the roster shows who works, with a cover of two hours", async () => {
 });
 
 test("two people swap their duties", async () => {
+  const year = new Date().getUTCFullYear() + 1; // a schedule does not cover the past
+  const marchDate = (day) => `${year}-03-${String(day).padStart(2, "0")}`;
+  const secondSunday = 14 - new Date(marchDate(14)).getUTCDay();
   const shift = {
     name: "late",
     days: ["sat", "sun"],
@@ -162,11 +165,11 @@ test("two people swap their duties", async () => {
     to: "22:00",
     agents: [{ agent: "ana" }, { agent: "chloe" }],
     rotate: "daily",
-    rotate_from: "2031-03-01",
+    rotate_from: marchDate(1),
   };
   await callApi(cluster.leader, "PUT", "/schedules/duty", { name: "Duty", zone: "America/New_York", shifts: [shift] });
   const onAt = async (date) => (await callApi(cluster.leader, "GET", `/schedules/duty/state?at=${date}T23:30:00Z`)).shifts[0].agents;
-  const dates = ["2031-03-08", "2031-03-09"]; // clocks change in between
+  const dates = [marchDate(secondSunday - 1), marchDate(secondSunday)]; // clocks change in between
   const before = [await onAt(dates[0]), await onAt(dates[1])];
   assert.notDeepEqual(before[0], before[1]);
   const page = await openPage(browser, `${url}/#/schedules/duty`);
