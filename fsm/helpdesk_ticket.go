@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -218,6 +219,9 @@ func (x *ticketTx) adoptAssignee(event store.EventType, greets bool) {
 		if !greets {
 			c.Greeted = agent.Handle
 		}
+	}
+	if tx.Has(feature.TicketOfferMovesOn) {
+		deprioritizeAgent(tx.State, c, c.Assignment.Offered)
 	}
 	tx.removeFromQueue(c, team)
 	tx.unsnooze(c)

@@ -29,7 +29,11 @@ type ticketHarness struct {
 }
 
 func newTicketHarness(t *testing.T) *ticketHarness {
-	h := &ticketHarness{harness: newHarness(t)}
+	return newTicketHarnessAt(t, store.MaxFeatureLevel)
+}
+
+func newTicketHarnessAt(t *testing.T, level uint32) *ticketHarness {
+	h := &ticketHarness{harness: newHarnessAt(t, level)}
 	h.mustApply(PutAgent{ID: "ann", Name: "Ann"}, PutAgent{ID: "bob", Name: "Bob"},
 		PutPresence{Agent: "ann", Status: "available"}, PutPresence{Agent: "bob", Status: "available"},
 		PutTeam{ID: "desk", Name: "Desk", Members: []TeamMember{{Agent: "ann"}, {Agent: "bob"}}},
@@ -113,6 +117,23 @@ func TestTicketKeepsItsAssignee(t *testing.T) {
 	h.followTicket(reopened)
 	h.receiveMessage(reopened)
 	h.wantConversation("1", store.StatusOpen, "ann") // the message reopened it
+}
+
+func TestTicketUnassignedDuringOfferMovesOn(t *testing.T) {
+	for level, want := range map[uint32]store.AgentID{10: "ann", 11: "bob"} {
+		h := newTicketHarnessAt(t, level)
+		offers := &store.RotationSettings{OfferSeconds: new(uint32(60))}
+		h.mustApply(PutTeam{ID: "desk", Name: "Desk", Members: []TeamMember{{Agent: "ann"}, {Agent: "bob"}}, Rotation: offers})
+		h.receiveMessage(h.ticket("1", store.TicketOpen))
+		h.receiveMessage(h.ticket("2", store.TicketOpen)) // makes ann next again
+		h.followTicket(h.ticket("2", store.TicketClosed))
+		h.mustApply(FollowTicket{Ticket: h.ticket("1", store.TicketOpen), Assigns: true})
+		h.mustApply(RequeueConversation{Conversation: "t1"})
+		row := h.wantConversation("1", store.StatusOpen, "")
+		if offered, _ := h.state.Agents.Get(row.Assignment.Offered); offered.ID != want {
+			t.Errorf("level %d: the ticket is offered to %q, want %q", level, offered.ID, want)
+		}
+	}
 }
 
 func TestTicketStartedByAnAgentHasNoDeadline(t *testing.T) {

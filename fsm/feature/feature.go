@@ -198,6 +198,7 @@ const (
 	SubmissionIDsPerForm Feature = 11 // Two forms of an inbox can use the same submission id.
 	LeadOwnersNeedAccess Feature = 11 // A form's lead skips an owner who is not on the access list of the form's inbox.
 	AwayRequeueMovesOn   Feature = 11 // A conversation that a message takes from an absent assignee prefers any other member.
+	TicketOfferMovesOn   Feature = 11 // A ticket that is unassigned during an offer prefers any other member when it is requeued.
 	ReplacedNodesStop    Feature = 11 // A node that supports this level stops when its cluster is replaced.
 	InclusiveFilters     Feature = 11 // A webhook's new inbox filter matches form leads, and its new team filter all transfers.
 	InactiveRetention    Feature = 11 // The state tracks each contact's last activity, and inactive conversations and contacts can expire.

@@ -46,6 +46,7 @@ func TestOracleWithTickets(t *testing.T) {
 
 // TestOracleWithTicketsOfAbsentAgents mixes the two ways in which a message takes a ticket from its assignee.
 func TestOracleWithTicketsOfAbsentAgents(t *testing.T) {
+	const unassignedDuringOffer = 52
 	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
 		switch l.IntN(20) {
 		case 0:
@@ -57,7 +58,7 @@ func TestOracleWithTicketsOfAbsentAgents(t *testing.T) {
 		default:
 			return l.ticketCommands()
 		}
-	})
+	}, unassignedDuringOffer)
 	if percent < 98 {
 		t.Errorf("only %d%% of the decisions were checkable", percent)
 	}
