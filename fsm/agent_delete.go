@@ -60,12 +60,17 @@ func (c DeleteAgent) apply(tx *Tx) (store.Result, error) {
 	agent.Revision = tx.Seq
 	tx.Agents.Put(agent)
 	tx.emit(store.Record{Event: store.AgentRemoved, Agent: agent.Handle}, nil)
+	redistributes := to != store.Redistribution{}
+	if redistributes && tx.Has(feature.SuccessorsGetWaiting) {
+		tx.startRedistribution(to, agent.Handle) // see rerouteReservedForAgent
+	}
 	for _, depart := range agentRemovalSteps {
 		depart(tx, agent)
 	}
-	if to != (store.Redistribution{}) {
+	if redistributes && !tx.Has(feature.SuccessorsGetWaiting) {
 		tx.startRedistribution(to, agent.Handle)
-	} else if c.Conversations != toKeep {
+	}
+	if !redistributes && c.Conversations != toKeep {
 		tx.startJob(store.Job{Kind: store.JobRequeue, Agent: agent.Handle, Trigger: store.AgentRemoved})
 	}
 	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(agent.Handle)}, Warnings: ruleReferenceWarnings(tx.State, store.ResourceAgent, string(agent.ID))}, nil
@@ -250,5 +255,8 @@ func (tx *Tx) removeAgentFromInboxes(agent store.Agent) {
 // rerouteReservedForAgent reroutes the conversations that are held for the agent as owner. The
 // contacts keep the agent as their owner, so that recreating the agent restores ownership.
 func (tx *Tx) rerouteReservedForAgent(agent store.Agent) {
+	if tx.Has(feature.SuccessorsGetWaiting) && IsRedistributing(tx.State, agent.Handle) {
+		return // the job reroutes them, once their contacts have new owners
+	}
 	tx.releaseObsoleteReservations(agent.Handle)
 }

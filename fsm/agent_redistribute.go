@@ -129,6 +129,9 @@ func (tx *Tx) stepRedistributeJob(job store.Job) (more bool) {
 	}
 	c, found := nextUnclosedOfAgent(tx.Conversations, job.Agent, job.Resume.Conversation())
 	found = found && !job.Redistribution.Keep
+	if !found && tx.Has(feature.SuccessorsGetWaiting) {
+		tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: job.Agent}) // reroutes what still waits for the agent
+	}
 	if more = tx.advanceJob(job, c, found); found && more && c.Assignment.SinceMs <= job.StartedMs {
 		tx.assignToOwnerOrRequeue(job, c)
 	}

@@ -171,3 +171,26 @@ func TestReinstatedAgentFollowsTheShift(t *testing.T) {
 		}
 	}
 }
+
+func TestSuccessorGetsConversationThatWaitedForDeletedOwner(t *testing.T) {
+	transcript := givenThree + statusTranscriptLine("a", "away") + teamTranscriptLine("t", "ab", "") +
+		inboxTranscriptLine("t", "t", `,"when_owner_absent":"wait"`) +
+		`> contact.put {"id":"p","name":"P","owner":"a"}` + "\n" + openTranscriptLine("c1", "t", 0) +
+		`> agent.delete {"id":"a","to_agent":"c"}` + "\n+1s\n"
+	requireChangedAtLevel(t, 11, "deletion", transcript, "c1:b", "c1:c")
+}
+
+func TestRedistributedSnoozedConversationMovesOn(t *testing.T) {
+	for level, want := range map[uint32]store.AgentID{10: agentID(0), 11: agentID(1)} {
+		h := newHarnessAt(t, level)
+		h.setUpTeam(2, store.RotationSettings{})
+		h.mustApply(setAvailable(0), setAvailable(1), PutContact{ID: "p", Name: "P"})
+		h.mustApply(OpenConversation{ID: "c0", Inbox: "i", Contact: "p"}, OpenConversation{ID: "c1", Inbox: "i", Contact: "p"})
+		until := time.UnixMilli(h.nowMs).Add(time.Hour)
+		h.mustApply(SnoozeConversation{Conversation: "c0", Until: until.Format(time.RFC3339)})
+		h.mustApply(RedistributeAgent{Agent: agentID(0), ToAgent: agentID(1)})
+		h.nowMs = until.UnixMilli()
+		h.apply()
+		h.wantAssignee("c0", want, store.StatusOpen)
+	}
+}

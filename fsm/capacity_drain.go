@@ -233,7 +233,7 @@ func (tx *Tx) firstHeldBackUnderLimit(at store.LoadKey, c *store.Conversation, f
 			search.before = queueKeyOf(c)
 		}
 		search.forEachHead(tx.State, func(head *store.Conversation) bool {
-			ahead := countQueuedAhead(tx.State, head, c, free)
+			ahead := countQueuedAhead(tx.State, m, head, c, free)
 			if ahead > 0 && (best.Handle == 0 || head.QueueKey().Precedes(best)) {
 				best = head.QueueKey()
 			}
@@ -259,22 +259,36 @@ func mayHoldBack(s *store.State, m store.Member) bool {
 }
 
 // countQueuedAhead returns how many conversations of a line, from head on, are ahead of c, up to limit.
-func countQueuedAhead(s *store.State, head, c *store.Conversation, limit uint32) (n uint32) {
+// Leads that need no slot wait for m's drain allowance, and do not count. The search passes as many of
+// them as one entry could serve.
+func countQueuedAhead(s *store.State, m store.Member, head, c *store.Conversation, limit uint32) (n uint32) {
+	passesLeads := s.Has(feature.LeadsKeepQueueOrder) && isOutOfAllowance(m)
+	passed := 0
 	from := store.QueueLineKey{QueueLine: head.QueueLine(), QueueKey: head.QueueKey()}
 	for next := range s.Conversations.Lines.From(from) {
-		if n == limit || next.Team != from.Team || next.QueueLine != from.QueueLine || !isServedBefore(s, s.Conversations.Find(next.Handle), c) {
+		if n == limit || passed == StepsPerEntry || next.Team != from.Team || next.QueueLine != from.QueueLine {
 			break
 		}
-		n++
+		row := s.Conversations.Find(next.Handle)
+		switch {
+		case !isServedBefore(s, row, c):
+			return n
+		case passesLeads && row.ClosesOnAssignment():
+			passed++
+		default:
+			n++
+		}
 	}
 	return n
 }
 
-// isBlockedOnlyByDrain reports whether a queued conversation needs a slot, and m could take it but
-// for the drain allowance.
+// isBlockedOnlyByDrain reports whether m could take a queued conversation but for the drain allowance.
 func isBlockedOnlyByDrain(s *store.State, m store.Member, c *store.Conversation) bool {
+	if c.ClosesOnAssignment() && !s.Has(feature.LeadsKeepQueueOrder) {
+		return false
+	}
 	team, _ := s.Teams.Get(m.Team)
 	team, m.Draining = c.PolicyOverride().ApplyTo(team), false
-	return !c.ClosesOnAssignment() && !team.AutoAssignOff && !team.Rotation.IgnoreCapacity && !c.WasOffered(m.Agent) &&
+	return !team.AutoAssignOff && !team.Rotation.IgnoreCapacity && !c.WasOffered(m.Agent) &&
 		s.MemberVerdictFor(team, c, m) == rotation.Eligible && assigneeCriteriaOf(s, team.Handle, c).allowsWithCapacity(m.Agent)
 }

@@ -341,3 +341,11 @@ func capacityLimitCases() []sizeLimitCase {
 	}
 	return list
 }
+
+func TestSlotRefilledAtPauseCounts(t *testing.T) {
+	transcript := givenThree + limitOfA +
+		teamTranscriptLine("calls", "a", `,"rotation":{"offer_seconds":10,"pause_after_missed":1}`) +
+		teamTranscriptLine("mail", "a", `,"rotation":{"assign_to":"anyone"}`) +
+		openTranscriptLine("call", "calls", 0) + openTranscriptLine("m1", "mail", 0) + openTranscriptLine("m2", "mail", 0) + "+11s\n"
+	requireChangedAtLevel(t, 11, "pause", transcript, "call:waiting m1:a m2:a", "call:waiting m1:a m2:waiting")
+}

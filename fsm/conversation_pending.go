@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -120,6 +121,9 @@ func (tx *Tx) unassignFromRemovedAgent(c *store.Conversation) {
 	case store.StatusPending:
 		tx.handOffFromBot(c, store.ConversationHandedOff)
 	case store.StatusSnoozed:
+		if tx.Has(feature.SnoozedMoveOn) {
+			deprioritizeAgent(tx.State, c, c.Assignment.Assignee)
+		}
 		tx.setAssignment(c, store.Assignment{SinceMs: tx.NowMs, Team: c.Assignment.Team},
 			store.Decision{Kind: store.DecidedUnassign, Trigger: store.ConversationUnassigned, PreviousAssignee: c.Assignment.Assignee}, store.ConversationUnassigned)
 	default:

@@ -62,7 +62,7 @@ func isEligibleFor(s *store.State, team store.Team, c *store.Conversation, agent
 		return true
 	}
 	m, seated := s.Members.Lookup(team.Handle, agent)
-	return seated && s.MemberVerdictFor(c.PolicyOverride().ApplyTo(team), c, m) == rotation.Eligible
+	return seated && s.VerdictUnderOverride(c.PolicyOverride().ApplyTo(team), c, m) == rotation.Eligible
 }
 
 // conversationRing is a ring with verdicts for one specific conversation.
@@ -91,7 +91,7 @@ func ringForConversation(s *store.State, team store.Team, c *store.Conversation,
 func overrideVerdictFunc(s *store.State, team store.Team, c *store.Conversation) func(store.AgentHandle) rotation.Verdict {
 	return func(agent store.AgentHandle) rotation.Verdict {
 		m, _ := s.Members.Lookup(team.Handle, agent)
-		return s.MemberVerdictFor(team, c, m)
+		return s.VerdictUnderOverride(team, c, m)
 	}
 }
 

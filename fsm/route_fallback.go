@@ -3,6 +3,7 @@ package fsm
 import (
 	"cmp"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -41,6 +42,10 @@ func (tx *Tx) runFallback(c *store.Conversation, turn rotation.Turn, o decisionC
 			return
 		}
 		ch := tx.pickInQueueOrder(team, c)
+		if ch.Found && tx.Has(feature.OverridesKeepOrder) {
+			tx.assignTurnInQueueOrder(c, team, ch, o)
+			return
+		}
 		if ch.Found {
 			tx.assignTurn(c, team, ch, o)
 			return

@@ -14,8 +14,14 @@ import (
 // of all conversations, in the form "c1:ana c2:waiting", with before and after.
 func requireChangedAtLevel6(t *testing.T, name, transcript, before, after string) {
 	t.Helper()
+	requireChangedAtLevel(t, 6, name, transcript, before, after)
+}
+
+// requireChangedAtLevel is requireChangedAtLevel6 for a change at any feature level.
+func requireChangedAtLevel(t *testing.T, changedAt uint32, name, transcript, before, after string) {
+	t.Helper()
 	for i, want := range []string{before, after} {
-		level := uint32(5 + i)
+		level := changedAt - 1 + uint32(i)
 		t.Run(fmt.Sprint(name, " at level ", level), func(t *testing.T) {
 			s := newTranscriptRunner(t)
 			s.state.FeatureLevel, s.replica.FeatureLevel = level, level

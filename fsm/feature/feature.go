@@ -211,4 +211,9 @@ const (
 	HeartbeatAges        Feature = 11 // A lease runs from the heartbeat, not from its renewal.
 	OverlapsKeepDeputy   Feature = 11 // A planned absence without a deputy keeps the deputy of the absence that it interrupts.
 	SkillsServeOverrides Feature = 11 // An ineligible agent's new skills also serve conversations that override the team's policy.
+	RefilledSlotsCount   Feature = 11 // An agent whose last slot is freed and filled in one command is at capacity again.
+	OverridesKeepOrder   Feature = 11 // A policy override gets no freed slot or renewed rate limit before the queues are served.
+	LeadsKeepQueueOrder  Feature = 11 // A queued lead that needs no slot does not hide the leads behind it from queue order.
+	SnoozedMoveOn        Feature = 11 // A snoozed conversation that was redistributed prefers any other member when it wakes.
+	SuccessorsGetWaiting Feature = 11 // A conversation that waits for a deleted owner is routed once its contact has a successor.
 )

@@ -319,3 +319,16 @@ func (s *State) MemberVerdictFor(team Team, c *Conversation, m Member) rotation.
 	agent, _ := s.Agents.Get(m.Agent)
 	return s.MemberVerdict(team, agent, m, c.PolicyOverride())
 }
+
+// VerdictUnderOverride returns m's verdict for c. team must already have c's override applied. As for
+// a stored verdict, a rate limit lasts until its timer has fired, because that serves the queues in order.
+func (s *State) VerdictUnderOverride(team Team, c *Conversation, m Member) rotation.Verdict {
+	verdict := s.MemberVerdictFor(team, c, m)
+	if verdict != rotation.Eligible || m.RateMs == 0 || m.RateMs > s.NowMs || !s.Has(feature.OverridesKeepOrder) {
+		return verdict
+	}
+	if _, pending := s.Timers.Get(m.RateTimer()); pending {
+		return rotation.RateLimited
+	}
+	return verdict
+}

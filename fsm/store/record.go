@@ -199,7 +199,7 @@ func (s *State) PausedMembersFor(team Team, c *Conversation, everyone bool) []Ag
 		if c.WasOffered(agent) || stored && m.Verdict == rotation.Eligible {
 			return !c.WasOffered(agent)
 		}
-		verdict := s.MemberVerdictFor(team, c, m)
+		verdict := s.VerdictUnderOverride(team, c, m)
 		if verdict == rotation.Eligible {
 			return !stored // a stored verdict is only updated at the end of the command
 		}
