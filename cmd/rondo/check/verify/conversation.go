@@ -37,6 +37,7 @@ type conversation struct {
 	heapIndex   int // in the heap of its line
 
 	reservedAt uint64 // the seq from which it has waited for one agent; 0: it does not
+	restoredAt uint64 // the queue position that an undo of the latest decision restores; 0: none, or unknown
 }
 
 // applyRoutingEvent follows an event that has routing inputs, and checks its decision.
@@ -69,7 +70,7 @@ func (v *Verifier) applyRoutingEvent(e *Event) {
 		c.offeredInLap = nil
 	}
 	if queue != nil && len(queue.subqueues) == 0 {
-		queue.endDraining()
+		queue.endDraining(v.nowMs)
 	}
 }
 
@@ -118,6 +119,12 @@ func (v *Verifier) applyDecision(e *Event, c, previous *conversation) {
 		v.checkQueueOvertaking(e, &arrival, to)
 	}
 
+	if d.Kind == "account_owner" && previous.State == "waiting" {
+		if m := v.team(c.team).members[d.Assignee]; m != nil {
+			v.spendOtherDrainAllowances(m, c)
+		}
+	}
+	c.restoredAt = previous.QueuedAt
 	v.countDecisionInTotal(d, c)
 	v.moveLoadTo(c, to)
 	c.assignee, c.decided, c.offeredTo, c.endedSeq = d.Assignee, true, d.OfferedTo, 0

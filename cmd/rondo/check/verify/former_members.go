@@ -12,6 +12,7 @@ const formerMemberRetentionMs = 31 * 24 * 3600 * 1000
 type formerMember struct {
 	*member
 	leftMs int64
+	burst  int // the team's drain_burst at that time
 }
 
 type baselineAbsence struct {
@@ -29,7 +30,7 @@ func (v *Verifier) leaveTeam(m *member, config *TeamConfig) {
 	m.team.dropCredits(func(c credit) bool { return c.member == m })
 	if v.has(formerMembersKeepCounts) {
 		m.rateCharges = slices.DeleteFunc(m.rateCharges, func(c rateCharge) bool { return c.ms < config.rateWindowStart(v.nowMs) })
-		m.team.former[m.id] = formerMember{m, v.nowMs}
+		m.team.former[m.id] = formerMember{m, v.nowMs, config.Rotation.DrainBurst}
 	}
 }
 
@@ -42,6 +43,9 @@ func (v *Verifier) joinTeam(t *team, id string, joined bool) *member {
 		m.fullHistory, m.skips, m.total, m.drainState = previous.fullHistory, previous.skips, previous.total, previous.drainState
 		if t.config.Rate.limitFor(id) > 0 {
 			m.rateCharges = previous.rateCharges
+		}
+		if m.draining && previous.burst > 0 {
+			t.burst = min(t.burst, previous.burst)
 		}
 	}
 	delete(t.former, id)
@@ -65,7 +69,7 @@ func (x *turnCheck) markMissedTurns(p pickResult) {
 	totals := x.totalsForTurn()
 	for _, s := range p.passed {
 		if eligible := x.memberEligibility(s.member); !s.present && (eligible.certain|eligible.unknown)&(skipRequirement|skipNoAccess) == 0 && x.compareLoad(s.member, p.member, totals) <= 0 {
-			s.missedTurn = true
+			s.missedTurn = s.missedTurn || x.uncheckable != missingStart // otherwise the loads or totals may be wrong
 		}
 	}
 }
@@ -88,7 +92,7 @@ func (v *Verifier) loadBaselineAbsences(t *team, absences []baselineAbsence) {
 			m := &member{agent: v.agent(a.Agent), team: t}
 			loadBaselineMember(m, a.baselineMember)
 			m.skips, m.total = a.Debits, periodTotal{a.FromMs, a.Level}
-			t.former[a.Agent] = formerMember{m, a.LeftMs}
+			t.former[a.Agent] = formerMember{member: m, leftMs: a.LeftMs}
 		case t.members[a.Agent] != nil:
 			t.members[a.Agent].missedTurn = true
 		}

@@ -12,11 +12,15 @@ import (
 // TestOracleWithLeads adds forms, leads that stay open, late refunds, redistributions and silent
 // customers to the load. It fails if the seeds no longer reach one of salesFeatures.
 func TestOracleWithLeads(t *testing.T) {
+	regressions := []uint64{
+		5,      // a message requeues a conversation whose absent assignee is still eligible
+		800128, // a lead that stays open waits behind one that needs no slot
+	}
 	seen := featureCounts{}
 	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
 		l.checkInvariants(seen)
 		return l.leadCommands()
-	}, 5) // a message requeues a conversation whose absent assignee is still eligible
+	}, regressions...)
 	if percent < 98 {
 		t.Errorf("only %d%% of the decisions were checkable", percent)
 	}

@@ -36,9 +36,14 @@ func runOracleWithExtraCommands(t *testing.T, extra func(l *randomWorkload) []fs
 
 // TestOracleWithTickets adds help desk tickets and service level deadlines to the load.
 func TestOracleWithTickets(t *testing.T) {
-	const absentOwnerTookTheSlot = 1024
-	const messageFollowedItsReopening = 452074634
-	percent := runOracleWithExtraCommands(t, (*randomWorkload).ticketCommands, absentOwnerTookTheSlot, messageFollowedItsReopening)
+	regressions := []uint64{
+		245,       // an undo frees a slot for which a lead is waiting
+		520,       // a fallback is due at the end of a rate window, under a policy override
+		992,       // a policy override meets a rate window whose timer has not fired yet
+		1024,      // an absent owner takes the slot
+		452074634, // a message follows the reopening that it caused
+	}
+	percent := runOracleWithExtraCommands(t, (*randomWorkload).ticketCommands, regressions...)
 	if percent < 98 {
 		t.Errorf("only %d%% of the decisions were checkable", percent)
 	}
@@ -46,7 +51,12 @@ func TestOracleWithTickets(t *testing.T) {
 
 // TestOracleWithTicketsOfAbsentAgents mixes the two ways in which a message takes a ticket from its assignee.
 func TestOracleWithTicketsOfAbsentAgents(t *testing.T) {
-	const unassignedDuringOffer = 52
+	regressions := []uint64{
+		52,     // a ticket is unassigned during an offer
+		129,    // an offer expires while a backlog holds a policy override
+		984,    // an expired offer falls back to another team of the same agent
+		700612, // a member leaves in the command that empties and refills the queue
+	}
 	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
 		switch l.IntN(20) {
 		case 0:
@@ -58,7 +68,7 @@ func TestOracleWithTicketsOfAbsentAgents(t *testing.T) {
 		default:
 			return l.ticketCommands()
 		}
-	}, unassignedDuringOffer)
+	}, regressions...)
 	if percent < 98 {
 		t.Errorf("only %d%% of the decisions were checkable", percent)
 	}
@@ -94,6 +104,14 @@ func (l *randomWorkload) ticketCommands() []fsm.Command {
 
 // TestOracleAfterDwell switches dwell_seconds on and off in teams whose returning members go first.
 func TestOracleAfterDwell(t *testing.T) {
+	regressions := []uint64{
+		545,    // a new member leaves before their dwell time ends
+		700029, // a planned skip cancels a credit that the events do not show
+		700172, // the end of a dwell time starts a drain limit
+		700231, // a member is absent while the totals are unknown
+		700365, // a member rejoins after drain_burst has grown
+		700570, // a member takes a turn while absent
+	}
 	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
 		if l.IntN(10) > 0 {
 			return []fsm.Command{fsm.PutPresence{Agent: l.randomAgent(), Status: oneOf(l, "available", "available", "available", "in_break")}}
@@ -101,7 +119,7 @@ func TestOracleAfterDwell(t *testing.T) {
 		team := l.putTeam(l.randomTeam()).(fsm.PutTeam)
 		team.Rotation.OnReturn, team.DwellSeconds = oneOf(l, "next", "next", ""), oneOf(l, nil, nil, l.randomLimit(60))
 		return []fsm.Command{team}
-	})
+	}, regressions...)
 	if percent < 70 {
 		t.Errorf("only %d%% of the decisions were checkable", percent)
 	}
@@ -109,6 +127,7 @@ func TestOracleAfterDwell(t *testing.T) {
 
 // TestOracleWithPausesAndSuspensions also changes reopen periods, so that messages open new conversations.
 func TestOracleWithPausesAndSuspensions(t *testing.T) {
+	const accountOwnerUsedAnotherAllowance = 700396
 	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
 		switch l.IntN(20) {
 		case 0:
@@ -130,7 +149,7 @@ func TestOracleWithPausesAndSuspensions(t *testing.T) {
 		default:
 			return []fsm.Command{fsm.PutPresence{Agent: l.randomAgent(), Status: "available"}}
 		}
-	})
+	}, accountOwnerUsedAnotherAllowance)
 	if percent < 95 {
 		t.Errorf("only %d%% of the decisions were checkable", percent)
 	}

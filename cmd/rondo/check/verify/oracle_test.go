@@ -33,9 +33,10 @@ const oracleEntries = 600
 
 // regressionSeeds reach cases that the default range misses.
 var regressionSeeds = []uint64{
-	45,  // a new owner frees a slot just after the contact's conversation took a turn
-	128, // an agent is removed while available, and restored
-	198, // a turn is taken in the middle of an agent's removal
+	45,     // a new owner frees a slot just after the contact's conversation took a turn
+	128,    // an agent is removed while available, and restored
+	198,    // a turn is taken in the middle of an agent's removal
+	800699, // an undo restores a conversation's position in the queue
 }
 
 // oracleSeeds returns the range given by -seed and -seeds, plus regressionSeeds if it starts at 0.
@@ -163,12 +164,13 @@ func (l *randomWorkload) auditDecision(rec store.Record, earlier []store.Record)
 	actor, _ := l.state.Agents.ByID(store.AgentID(id))
 	takes := d.Kind == store.DecidedClaim || d.Kind == store.DecidedOwner && d.Trigger == store.ContactChanged
 	contact, _ := l.state.Contacts.Get(rec.Contact)
+	inManualInbox := !rec.Routing.Lead && inbox.Mode == store.ModeManual // a lead has no inbox
 	switch {
 	case l.state.FeatureLevel >= 7 && (d.Turn || rec.Event == store.OfferMade) && contact.Blocked && contact.Revision < rec.Seq:
 		return "the conversation of a blocked contact used a turn"
 	case byAgent && takes && inbox.Rules.Reassign == store.ReassignSupervisors && d.PreviousAssignee != 0 && d.PreviousAssignee != actor.Handle:
 		return "an agent took a colleague's conversation in an inbox where only supervisors may"
-	case slices.Contains(d.Notes, store.AssignedByReopen) && team.UnassignOnClose && inbox.Mode == store.ModeManual && d.PreviousState.HomeTeam == 0:
+	case slices.Contains(d.Notes, store.AssignedByReopen) && team.UnassignOnClose && inManualInbox && d.PreviousState.HomeTeam == 0:
 		return "reopening claimed a conversation although the team unassigns on close"
 	case d.Kind == store.DecidedOwner && d.Trigger == store.ContactChanged && isWastedTurn(rec, earlier):
 		return "it used a turn from the queue after its contact got an owner, and then moved to the owner"
@@ -181,6 +183,9 @@ func (l *randomWorkload) auditDecision(rec store.Record, earlier []store.Record)
 func isWastedTurn(rec store.Record, earlier []store.Record) bool {
 	served := false
 	for i, before := range slices.Backward(earlier) {
+		if before.Event == store.ContactMerged && before.Contact == rec.Contact && !served {
+			return false // the merge came after the turn
+		}
 		if before.Event == store.ContactChanged && before.Contact == rec.Contact {
 			return served && slices.ContainsFunc(earlier[:i], func(r store.Record) bool { return r.Seq == before.Seq && r.Routing.Lead })
 		}

@@ -123,6 +123,8 @@ func (v *Verifier) queuePosition(e *Event, c, previous *conversation) uint64 {
 		return cmp.Or(previous.QueuedAt, e.Data.Seq)
 	case v.has(strictQueueOrder) && previous.reservedAt != 0:
 		return previous.reservedAt
+	case e.Type == "decision.undone":
+		return previous.restoredAt
 	default:
 		return e.Data.Seq
 	}

@@ -108,7 +108,7 @@ func (x *turnCheck) advanceRing(picks []pickResult) {
 		return
 	}
 	x.spendDrainAllowances(m)
-	if m.dwellUncertain && !x.usedCredit() { // so m has no credit for a return
+	if m.dwellUncertain && m.present && !x.usedCredit() { // so m has no credit for a return
 		m.dwellUncertain = false
 		t.dropCredits(func(c credit) bool { return c.member == m && c.isForReturn() })
 	}
@@ -119,6 +119,9 @@ func (x *turnCheck) advanceRing(picks []pickResult) {
 	}
 	if len(picks) == 0 || x.uncheckable == missingStart {
 		defer x.resumeAfterUncheckedTurn(m) // the turn's effect on balances, credits and skips is unknown
+	}
+	if x.uncheckable == dwellCredit {
+		defer t.forgetPlannedSkips() // a skip that cancels an unknown credit leaves no trace
 	}
 	var moved []*member
 	for _, taken := range append(p.skipped, p) {
@@ -151,16 +154,21 @@ func (x *turnCheck) advanceRing(picks []pickResult) {
 
 func (x *turnCheck) usedCredit() bool { return x.d.usedCredit() }
 
+// forgetPlannedSkips follows a turn that may have used any of the team's planned skips.
+func (t *team) forgetPlannedSkips() {
+	for _, m := range t.ring {
+		if m.skips > 0 {
+			m.skips, m.fullHistory = 0, false
+		}
+	}
+}
+
 // resumeAfterUncheckedTurn continues after a turn of m that was not recomputed.
 func (x *turnCheck) resumeAfterUncheckedTurn(m *member) {
 	if x.usedCredit() || x.uncheckable != "" {
 		x.t.dropCredits(func(c credit) bool { return c.member == m || x.uncheckable != "" })
 	}
-	for _, other := range x.t.ring {
-		if other.skips > 0 { // the turn may have used the skip
-			other.skips, other.fullHistory = 0, false
-		}
-	}
+	x.t.forgetPlannedSkips()
 	if x.uncheckable != "" || x.usedCredit() || x.shared && x.usesSharedRing() {
 		x.t.ringKnown = false
 	}
@@ -217,18 +225,30 @@ func (x *turnCheck) moveCursor(m *member, picks []pickResult) {
 	t.cursors[x.key] = &cursor{positions}
 }
 
-// spendDrainAllowances counts a turn against m's drain limit. A turn beyond that limit may have replaced
-// one that another team would have given the agent's slot to, and then counts in that team too.
+// spendDrainAllowances counts a turn against m's drain limit.
 func (x *turnCheck) spendDrainAllowances(m *member) {
-	limits := x.Verifier.capacityLimits(m.agent, x.c)
-	replaces := x.memberEligibility(m).possibleReasons()&skipDrainAllowance != 0 && (limits[0].open != 0 || limits[2].open != 0)
-	for _, other := range m.agent.teams {
-		t := other.team
-		if t.config == nil || other != m && (!replaces || len(t.subqueues) == 0 && t.queueKnown) {
-			continue
+	x.spendOtherDrainAllowances(m, x.c)
+	m.spendDrainAllowance(x.nowMs)
+}
+
+// spendOtherDrainAllowances follows an assignment of the queued conversation c to m. If it is beyond m's
+// drain limit, it may have replaced one that another team would have given the agent's slot to, and
+// then counts in that team.
+func (v *Verifier) spendOtherDrainAllowances(m *member, c *conversation) {
+	limits := v.capacityLimits(m.agent, c)
+	if limits[0].open == 0 && limits[2].open == 0 || v.eligibilityOf(m, c).possibleReasons()&skipDrainAllowance == 0 {
+		return
+	}
+	for _, other := range m.teams {
+		if t := other.team; other != m && t.config != nil && (len(t.subqueues) > 0 || !t.queueKnown) {
+			other.spendDrainAllowance(v.nowMs)
 		}
-		if other.draining || t.config.DwellSeconds > 0 { // the end of a dwell time is a return without an event
-			other.drained, other.refillMs = other.drained+1, max(other.refillMs, x.nowMs+1000*t.config.Rotation.DrainIntervalSeconds)
-		}
+	}
+}
+
+func (m *member) spendDrainAllowance(nowMs int64) {
+	if config := m.team.config; m.draining || config.DwellSeconds > 0 { // the end of a dwell time is a return without an event
+		m.drained++
+		m.refillMs = max(m.refillMs, nowMs+1000*config.Rotation.DrainIntervalSeconds)
 	}
 }

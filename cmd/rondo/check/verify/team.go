@@ -189,8 +189,13 @@ func (v *Verifier) configureTeam(t *team, c *Configuration, resorted bool) {
 		v.resetTotals(t, old.config)
 	}
 	for _, m := range t.ring {
-		m.dwellUncertain = m.dwellUncertain || old.members[m.id] != nil && old.config.DwellSeconds > 0
+		hadDwell := old.members[m.id] != nil && old.config.DwellSeconds > 0
+		m.dwellUncertain = m.dwellUncertain || hadDwell
 		v.updateMemberAbsence(m)
+		if hadDwell { // the end of a dwell time is a return without an event
+			m.dwellUncertain = m.dwellUncertain || !m.present
+			m.draining = m.draining || len(t.subqueues) > 0
+		}
 	}
 }
 
@@ -222,14 +227,17 @@ func (v *Verifier) updateMemberAbsence(m *member) {
 	m.present, m.wasPresent, m.missedTurn = present, m.wasPresent || present, m.missedTurn && goesFirst && !present
 }
 
-// endDraining notes that the team's queue is empty.
-func (t *team) endDraining() {
+// endDraining notes that the team's queue is empty. A member who has left in this millisecond keeps
+// their drain limit, because the cluster cannot tell a queue that begins now from the one they left.
+func (t *team) endDraining(nowMs int64) {
 	if !t.queueKnown || t.config == nil {
 		return
 	}
 	t.burst = t.config.Rotation.DrainBurst
 	for _, m := range t.currentAndFormerMembers() {
-		m.draining, m.drained = false, 0
+		if former, left := t.former[m.id]; !left || former.leftMs < nowMs {
+			m.draining, m.drained = false, 0
+		}
 	}
 }
 
