@@ -62,7 +62,7 @@ func (c DeleteAgent) apply(tx *Tx) (store.Result, error) {
 	tx.emit(store.Record{Event: store.AgentRemoved, Agent: agent.Handle}, nil)
 	redistributes := to != store.Redistribution{}
 	if redistributes && tx.Has(feature.SuccessorsGetWaiting) {
-		tx.startRedistribution(to, agent.Handle) // see rerouteReservedForAgent
+		tx.startRedistribution(to, agent.Handle) // see reservationsAwaitSuccessors
 	}
 	for _, depart := range agentRemovalSteps {
 		depart(tx, agent)
@@ -255,8 +255,7 @@ func (tx *Tx) removeAgentFromInboxes(agent store.Agent) {
 // rerouteReservedForAgent reroutes the conversations that are held for the agent as owner. The
 // contacts keep the agent as their owner, so that recreating the agent restores ownership.
 func (tx *Tx) rerouteReservedForAgent(agent store.Agent) {
-	if tx.Has(feature.SuccessorsGetWaiting) && IsRedistributing(tx.State, agent.Handle) {
-		return // the job reroutes them, once their contacts have new owners
+	if !reservationsAwaitSuccessors(tx.State, agent.Handle) {
+		tx.releaseObsoleteReservations(agent.Handle)
 	}
-	tx.releaseObsoleteReservations(agent.Handle)
 }

@@ -153,6 +153,9 @@ func (tx *Tx) assignToOwnerOrRequeue(c store.Job, row store.Conversation) {
 	owner, team := ownerOf(tx.State, tx.State.ContactOf(row)), row.Assignment.Team
 	direct := directAssignment{route: routeOwner, conversation: &row, team: team, agent: owner}
 	succeeds := owner != 0 && owner != c.Agent && row.Status == store.StatusOpen && direct.failedChecks(tx.State)&^(checkPresence|checkLimits) == 0
+	if succeeds && tx.Has(feature.RedistributedMoveOn) {
+		deprioritizeAgent(tx.State, &row, row.Assignment.Assignee) // the owner may leave before their wrap-up time ends
+	}
 	switch {
 	case succeeds && tx.yieldAndCheck(direct) == 0:
 		tx.assignRoutedToOwner(&row, team, owner, store.ConversationAssigned)
@@ -179,6 +182,16 @@ func ContactsOwnedBy(s *store.State, agent store.AgentHandle) iter.Seq[store.Con
 func OwnsContacts(s *store.State, agent store.AgentHandle) bool {
 	_, ok := store.First(ContactsOwnedBy(s, agent))
 	return ok
+}
+
+// reservationsAwaitSuccessors reports whether the conversations that wait for a deleted agent must stay until
+// the job has passed on their contacts. Otherwise they would be routed as if they had no owner.
+func reservationsAwaitSuccessors(s *store.State, agent store.AgentHandle) bool {
+	if s.Jobs.Len() == 0 || !s.Has(feature.SuccessorsGetWaiting) {
+		return false
+	}
+	row, _ := s.Agents.Get(agent)
+	return row.Removed && IsRedistributing(s, agent)
 }
 
 // IsRedistributing reports whether the agent's work is still being passed on.

@@ -194,3 +194,21 @@ func TestRedistributedSnoozedConversationMovesOn(t *testing.T) {
 		h.wantAssignee("c0", want, store.StatusOpen)
 	}
 }
+
+func TestWaitingConversationsFollowLongRedistribution(t *testing.T) {
+	h := newSalesHarness(t, PutTeam{})
+	h.mustApply(PutPresence{Agent: agentID(2), Status: "away"},
+		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "sales", WhenOwnerAbsent: "wait"}})
+	const contacts = 2*StepsPerEntry + 10
+	for i := range contacts {
+		contact := store.ContactID(fmt.Sprint("p", i))
+		h.mustApply(PutContact{ID: contact, Name: "P", Owner: agentID(2)},
+			OpenConversation{ID: store.ConversationID(fmt.Sprint("c", i)), Inbox: "i", Contact: contact})
+	}
+	h.mustApply(DeleteAgent{ID: agentID(2), ToAgent: agentID(1)})
+	h.finishJobs()
+	h.apply()
+	for i := range contacts {
+		h.wantAssignee(store.ConversationID(fmt.Sprint("c", i)), agentID(1), store.StatusOpen)
+	}
+}

@@ -121,7 +121,7 @@ func (tx *Tx) unassignFromRemovedAgent(c *store.Conversation) {
 	case store.StatusPending:
 		tx.handOffFromBot(c, store.ConversationHandedOff)
 	case store.StatusSnoozed:
-		if tx.Has(feature.SnoozedMoveOn) {
+		if tx.Has(feature.RedistributedMoveOn) {
 			deprioritizeAgent(tx.State, c, c.Assignment.Assignee)
 		}
 		tx.setAssignment(c, store.Assignment{SinceMs: tx.NowMs, Team: c.Assignment.Team},

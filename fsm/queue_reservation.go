@@ -17,7 +17,7 @@ func (tx *Tx) serveReservations(agent store.AgentHandle, event store.EventType) 
 	for {
 		c, ok := tx.nextReserved(agent, done)
 		switch {
-		case !ok:
+		case !ok, reservationsAwaitSuccessors(tx.State, agent):
 			return
 		case !tx.spendBudgetStep():
 			tx.scheduleReservationReview(&c)

@@ -214,6 +214,7 @@ const (
 	RefilledSlotsCount   Feature = 11 // An agent whose last slot is freed and filled in one command is at capacity again.
 	OverridesKeepOrder   Feature = 11 // A policy override gets no freed slot or renewed rate limit before the queues are served.
 	LeadsKeepQueueOrder  Feature = 11 // A queued lead that needs no slot does not hide the leads behind it from queue order.
-	SnoozedMoveOn        Feature = 11 // A snoozed conversation that was redistributed prefers any other member when it wakes.
+	RedistributedMoveOn  Feature = 11 // A redistributed conversation prefers any other member, also after a snooze or a wait.
 	SuccessorsGetWaiting Feature = 11 // A conversation that waits for a deleted owner is routed once its contact has a successor.
+	InboxQueueGoesFirst  Feature = 11 // A changed inbox serves its queue before it reroutes what waited for its default assignee.
 )

@@ -156,6 +156,8 @@ func (d agentDeletion) show(p *cli.Printer, raw []byte) error {
 		return err
 	}
 	switch {
+	case d.conversationCount == "no conversations" && d.redistributesContacts:
+		return p.Line("the agent had no active conversations; their contacts pass to the new owners")
 	case d.conversationCount == "no conversations":
 		return p.Line("the agent had no active conversations")
 	case d.keepsConversations:
