@@ -182,7 +182,8 @@ func (v *Verifier) recordPreviousAssignees(e *Event, c, previous *conversation) 
 	holder, escalated := d.PreviousAssignee, d.Trigger == "conversation.escalated"
 	byRule := d.Rule != "" && (cause == "conversation.assigned" || strings.HasPrefix(cause, "offer."))
 	taken := !afterOffer && (byRule || cause == "conversation.transferred" || cause == "conversation.unassigned")
-	if previous.endedSeq == e.Data.Seq && (escalated || taken || d.Trigger == "conversation.requeued") {
+	requeued := d.Trigger == "conversation.requeued" && !v.team(previous.team).removed // an offer also ends with its team
+	if previous.endedSeq == e.Data.Seq && (escalated || taken || requeued) {
 		holder = previous.offeredTo
 	}
 	switch {

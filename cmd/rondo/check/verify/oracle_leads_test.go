@@ -13,8 +13,10 @@ import (
 // customers to the load. It fails if the seeds no longer reach one of salesFeatures.
 func TestOracleWithLeads(t *testing.T) {
 	regressions := []uint64{
-		5,      // a message requeues a conversation whose absent assignee is still eligible
-		800128, // a lead that stays open waits behind one that needs no slot
+		5,       // a message requeues a conversation whose absent assignee is still eligible
+		800128,  // a lead that stays open waits behind one that needs no slot
+		1100326, // a deleted owner leaves a group while conversations wait for them
+		1100455, // a successor leaves during their wrap-up time
 	}
 	seen := featureCounts{}
 	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {

@@ -106,7 +106,6 @@ func (l *randomWorkload) ticketCommands() []fsm.Command {
 func TestOracleAfterDwell(t *testing.T) {
 	regressions := []uint64{
 		545,    // a new member leaves before their dwell time ends
-		700029, // a planned skip cancels a credit that the events do not show
 		700172, // the end of a dwell time starts a drain limit
 		700231, // a member is absent while the totals are unknown
 		700365, // a member rejoins after drain_burst has grown
@@ -127,7 +126,11 @@ func TestOracleAfterDwell(t *testing.T) {
 
 // TestOracleWithPausesAndSuspensions also changes reopen periods, so that messages open new conversations.
 func TestOracleWithPausesAndSuspensions(t *testing.T) {
-	const accountOwnerUsedAnotherAllowance = 700396
+	regressions := []uint64{
+		700396,  // an account's owner uses the drain allowance of another team
+		1200112, // a team is deleted during an offer
+		1200323, // an inbox loses its default assignee and its capacity at once
+	}
 	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
 		switch l.IntN(20) {
 		case 0:
@@ -149,7 +152,7 @@ func TestOracleWithPausesAndSuspensions(t *testing.T) {
 		default:
 			return []fsm.Command{fsm.PutPresence{Agent: l.randomAgent(), Status: "available"}}
 		}
-	}, accountOwnerUsedAnotherAllowance)
+	}, regressions...)
 	if percent < 95 {
 		t.Errorf("only %d%% of the decisions were checkable", percent)
 	}

@@ -120,9 +120,6 @@ func (x *turnCheck) advanceRing(picks []pickResult) {
 	if len(picks) == 0 || x.uncheckable == missingStart {
 		defer x.resumeAfterUncheckedTurn(m) // the turn's effect on balances, credits and skips is unknown
 	}
-	if x.uncheckable == dwellCredit {
-		defer t.forgetPlannedSkips() // a skip that cancels an unknown credit leaves no trace
-	}
 	var moved []*member
 	for _, taken := range append(p.skipped, p) {
 		if taken.member != m || !x.has(ignoredSkipStaysPending) { // a skip in vain stays pending
@@ -154,21 +151,16 @@ func (x *turnCheck) advanceRing(picks []pickResult) {
 
 func (x *turnCheck) usedCredit() bool { return x.d.usedCredit() }
 
-// forgetPlannedSkips follows a turn that may have used any of the team's planned skips.
-func (t *team) forgetPlannedSkips() {
-	for _, m := range t.ring {
-		if m.skips > 0 {
-			m.skips, m.fullHistory = 0, false
-		}
-	}
-}
-
 // resumeAfterUncheckedTurn continues after a turn of m that was not recomputed.
 func (x *turnCheck) resumeAfterUncheckedTurn(m *member) {
 	if x.usedCredit() || x.uncheckable != "" {
 		x.t.dropCredits(func(c credit) bool { return c.member == m || x.uncheckable != "" })
 	}
-	x.t.forgetPlannedSkips()
+	for _, other := range x.t.ring {
+		if other.skips > 0 { // the turn may have used the skip
+			other.skips, other.fullHistory = 0, false
+		}
+	}
 	if x.uncheckable != "" || x.usedCredit() || x.shared && x.usesSharedRing() {
 		x.t.ringKnown = false
 	}

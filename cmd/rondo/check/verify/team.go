@@ -38,7 +38,8 @@ type team struct {
 	id       string
 	config   *TeamConfig // nil: unknown
 	replaced bool        // config is outdated until the current command changes it again
-	seenMs   int64       // since when the members' assignments are known, unless they are whole
+	removed  bool
+	seenMs   int64 // since when the members' assignments are known, unless they are whole
 	members  map[string]*member
 	former   map[string]formerMember
 

@@ -216,6 +216,7 @@ func (v *Verifier) applyEvent(e *Event) {
 	case "routing.baseline":
 		v.loadBaseline(d.Baseline)
 	case "team.changed", "team.removed", "rotation.resorted":
+		v.team(d.Team).removed = e.Type == "team.removed"
 		v.configureTeam(v.team(d.Team), d.Configuration, e.Type == "rotation.resorted")
 	case "inbox.changed":
 		v.configureInbox(d.Inbox, d.Configuration)
