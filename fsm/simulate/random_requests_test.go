@@ -122,6 +122,8 @@ func (d *randomDesk) drawPresence(me store.AgentID) fsm.Command {
 	until := formatTime(d.nowMs + anyOf(d, 30*second, 10*minute, 3*hour))
 	agent, _ := d.state.Agents.ByID(me)
 	switch roll := d.random.IntN(20); {
+	case roll%2 == 0 && agent.Plan.FromMs != 0: // plans are rare and start soon
+		return fsm.DeletePlan{Agent: me}
 	case roll < 9:
 		return fsm.PutPresence{Agent: me, Status: "available", LeaseSeconds: sometimes(d, sometimes(d, new(uint32(300))))}
 	case roll < 12:
