@@ -20,6 +20,7 @@ type conversation struct {
 	offeredTo    string // the recipient of its open offer, or of the one that the command endedSeq ended
 	endedSeq     uint64
 	credit       credit          // on which the open offer was made
+	offerDueMs   int64           // when an offer on a credit expires
 	onCredit     bool            // the latest offer was made on a credit
 	offeredInLap map[string]bool // agents who declined in this lap; false: the lap may have ended
 	lapEndsMs    int64           // 0: the pause before the next lap has not begun
@@ -252,7 +253,7 @@ func (v *Verifier) endOffer(e *Event) {
 		v.addViolation(CheckOnce, e, "%s has no open offer for it", a.id)
 	}
 	c.offeredTo, c.endedSeq = a.id, e.Data.Seq
-	if c.credit.member != nil && e.Type != "offer.withdrawn" {
+	if c.credit.member != nil && e.Type != "offer.withdrawn" && c.credit.expiresMs > min(v.nowMs, c.offerDueMs) {
 		c.credit.spend(v)
 	}
 	c.credit = credit{}

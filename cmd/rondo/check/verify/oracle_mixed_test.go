@@ -105,11 +105,12 @@ func (l *randomWorkload) ticketCommands() []fsm.Command {
 // TestOracleAfterDwell switches dwell_seconds on and off in teams whose returning members go first.
 func TestOracleAfterDwell(t *testing.T) {
 	regressions := []uint64{
-		545,    // a new member leaves before their dwell time ends
-		700172, // the end of a dwell time starts a drain limit
-		700231, // a member is absent while the totals are unknown
-		700365, // a member rejoins after drain_burst has grown
-		700570, // a member takes a turn while absent
+		545,       // a new member leaves before their dwell time ends
+		700172,    // the end of a dwell time starts a drain limit
+		700231,    // a member is absent while the totals are unknown
+		700365,    // a member rejoins after drain_burst has grown
+		700570,    // a member takes a turn while absent
+		909005596, // a credit expires during its offer
 	}
 	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
 		if l.IntN(10) > 0 {

@@ -132,7 +132,8 @@ func (x *turnCheck) advanceRing(picks []pickResult) {
 				taken.addToTotal(x.nowMs, 1)
 			}
 		case taken.member == m && x.d.OfferedTo != "":
-			x.c.credit = taken.credit // spent when the agent responds
+			x.c.credit = taken.credit // spent when the agent responds, unless it has expired by then
+			x.c.offerDueMs = x.nowMs + 1000*t.config.Rotation.OfferSeconds
 		default:
 			taken.credit.spend(x.Verifier)
 		}
