@@ -136,6 +136,24 @@ func TestTicketUnassignedDuringOfferMovesOn(t *testing.T) {
 	}
 }
 
+func TestTicketMovedWhileClosedReopensInItsNewInbox(t *testing.T) {
+	for level, want := range map[uint32]store.InboxID{10: "support", 11: "sales"} {
+		h := newTicketHarnessAt(t, level)
+		h.receiveMessage(h.ticket("1", store.TicketOpen))
+		for _, status := range []string{store.TicketClosed, store.TicketOpen} {
+			moved := h.ticket("1", status)
+			moved.Inbox = "sales"
+			moved.Attributes = map[string]string{"provider_inbox": "6"}
+			h.followTicket(moved)
+		}
+		connector, _ := h.state.Connectors.ByID("cw")
+		_, row, _ := FindTicket(h.state, connector.Handle, "1")
+		if inbox, _ := h.state.Inboxes.Get(row.Inbox); inbox.ID != want || row.Status != store.StatusOpen {
+			t.Errorf("level %d: the ticket is %s in %q, want open in %q", level, row.Status, inbox.ID, want)
+		}
+	}
+}
+
 func TestTicketStartedByAnAgentHasNoDeadline(t *testing.T) {
 	h := newTicketHarness(t)
 	h.mustApply(PutTeam{ID: "desk", Name: "Desk", Members: []TeamMember{{Agent: "ann"}}, ServiceLevel: &ServiceLevelSettings{WithinSeconds: 60}})

@@ -84,7 +84,12 @@ func (x *ticketTx) updateAttributesAndInbox() (moved bool) {
 		return false
 	}
 	old := x.row
-	if inbox, _ := x.tx.Inboxes.ByID(x.Inbox); len(x.connector.MappedInboxes) > 0 && inbox.Handle != old.Inbox && x.Status != store.TicketClosed {
+	inbox, _ := x.tx.Inboxes.ByID(x.Inbox)
+	mapsElsewhere := len(x.connector.MappedInboxes) > 0 && inbox.Handle != old.Inbox
+	if mapsElsewhere && x.Status == store.TicketClosed && x.tx.Has(feature.ClosedTicketsMove) {
+		return false // the old attributes reveal the move when the ticket reopens
+	}
+	if mapsElsewhere && x.Status != store.TicketClosed {
 		if _, ok := x.prepareConversation(); ok {
 			_, _ = CloseConversation{old.ID}.apply(x.tx) // rejected if it is closed already
 			x.tx.finishUnitOfWork()

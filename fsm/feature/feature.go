@@ -217,4 +217,5 @@ const (
 	RedistributedMoveOn  Feature = 11 // A redistributed conversation prefers any other member, also after a snooze or a wait.
 	SuccessorsGetWaiting Feature = 11 // A conversation that waits for a deleted owner is routed once its contact has a successor.
 	InboxQueueGoesFirst  Feature = 11 // A changed inbox serves its queue before it reroutes what waited for its default assignee.
+	ClosedTicketsMove    Feature = 11 // A ticket that moved while it was closed continues in its new inbox when it reopens.
 )
