@@ -84,9 +84,9 @@ func (x *ticketTx) updateAttributesAndInbox() (moved bool) {
 		return false
 	}
 	old := x.row
-	inbox, _ := x.tx.Inboxes.ByID(x.Inbox)
+	inbox, hasInbox := x.tx.Inboxes.ByID(x.Inbox)
 	mapsElsewhere := len(x.connector.MappedInboxes) > 0 && inbox.Handle != old.Inbox
-	if mapsElsewhere && x.Status == store.TicketClosed && x.tx.Has(feature.ClosedTicketsMove) {
+	if mapsElsewhere && hasInbox && x.Status == store.TicketClosed && x.tx.Has(feature.ClosedTicketsMove) {
 		return false // the old attributes reveal the move when the ticket reopens
 	}
 	if mapsElsewhere && x.Status != store.TicketClosed {
