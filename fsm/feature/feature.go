@@ -24,7 +24,7 @@ const (
 
 	// MaxLevel is the highest level that this binary supports. A node stops before applying an
 	// entry that needs a higher one.
-	MaxLevel = 11
+	MaxLevel = 12
 )
 
 // IsSupported reports whether this binary can read what was written at a level.
@@ -218,4 +218,15 @@ const (
 	SuccessorsGetWaiting Feature = 11 // A conversation that waits for a deleted owner is routed once its contact has a successor.
 	InboxQueueGoesFirst  Feature = 11 // A changed inbox serves its queue before it reroutes what waited for its default assignee.
 	ClosedTicketsMove    Feature = 11 // A ticket that moved while it was closed continues in its new inbox when it reopens.
+)
+
+// Level 12: routing.
+const (
+	Settling Feature = 12 // One step at the end of each unit of work updates verdicts, reviews reservations and serves queues.
+)
+
+// Level 12: access.
+const (
+	IndirectWritesNeedAccess Feature = 12 // A command cannot change, as a side effect, a conversation that its caller cannot read.
+	InboxIsolation           Feature = 12 // Inboxes can be isolated from each other.
 )
