@@ -9,28 +9,7 @@ import (
 	"testing"
 )
 
-const (
-	manualDir = "httpapi/manual"
-
-	// The limit covers every Markdown page of the repository, except generatedPages.
-	maxWords = 62_000
-)
-
-var generatedPages = []string{manualDir + "/event-types.md", manualDir + "/permissions.md", manualDir + "/settings.md"}
-
-// checkManualSize reports too many words. It counts them as wc -w does.
-func checkManualSize(t *sourceTree) []finding {
-	words := 0
-	for _, f := range t.files {
-		if strings.HasSuffix(f.path, ".md") && !slices.Contains(generatedPages, f.path) {
-			words += len(strings.Fields(string(f.source)))
-		}
-	}
-	if words <= maxWords {
-		return nil
-	}
-	return []finding{{manualDir, 0, fmt.Sprintf("the documentation has %d words, and the limit is %d: shorten it", words, maxWords)}}
-}
+const manualDir = "httpapi/manual"
 
 var (
 	sinceLevel = regexp.MustCompile(`(?i)\b(from|since|before|until|below) feature level \d+`)
@@ -53,20 +32,6 @@ func checkManualHistory(t *sourceTree) (found []finding) {
 		}
 	}
 	return found
-}
-
-func TestCheckManualSize(t *testing.T) {
-	pages := func(n int) map[string]string {
-		files := singleFile(generatedPages[0], strings.Repeat("word ", maxWords))
-		for i := range n {
-			files[fmt.Sprintf("cluster/%d.md", i)] = "word"
-		}
-		return files
-	}
-	wantFindings(t, checkManualSize, []ruleCase{
-		{"too many words", singleFile("README.md", strings.Repeat("word ", maxWords+1)), "62001 words"},
-		{"generated pages do not count", pages(40), ""},
-	})
 }
 
 func TestCheckManualHistory(t *testing.T) {

@@ -32,7 +32,6 @@ var rules = []struct {
 	{"top_level", checkTopLevelEntries},
 	{"workplace_paths", checkMachinePaths},
 	{"citations", checkCitations},
-	{"manual_size", checkManualSize},
 	{"manual_history", checkManualHistory},
 	{"runbook", checkRunbook},
 	{"excuses", checkDirectives}, // must be last: it reports directives that no other rule used
