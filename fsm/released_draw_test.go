@@ -120,7 +120,9 @@ func (d routingGenerator) command(t *rapid.T, me store.AgentID) Command {
 			PutAccount{ID: "firm", Domains: []string{"firm0.example"}, Owner: valueOrZero(d, me)})
 	case roll < 94:
 		return anyOf[Command](d, PutMember{Team: team, Agent: me, Weight: d.drawSmallLimit()}, DeleteMember{Team: team, Agent: me}, EndWrapUp{Agent: me},
-			CreditTurns{Team: team, Agent: me, Turns: d.drawSmallLimit()}, SkipTurn{Team: team, Agent: me}, RedistributeAgent{Agent: me, ToTeam: team}, ReleaseAgent{Agent: me})
+			CreditTurns{Team: team, Agent: me, Turns: d.drawSmallLimit()}, SkipTurn{Team: team, Agent: me},
+			RedistributeAgent{Agent: me, ToTeam: team},
+			ReleaseAgent{Agent: me, To: "requeue"})
 	default:
 		return anyOf[Command](d, d.putTeam(team), d.putInbox(anyOf(d, routingInboxes...), team), d.putAgent(me))
 	}

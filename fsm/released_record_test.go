@@ -25,6 +25,7 @@ import (
 const (
 	stormLogs, stormEntries     = 3, 60
 	routingLogs, routingEntries = 6, 120
+	intakeLogs                  = 12 // as long as routing logs
 )
 
 // TestRecordLogs writes the recording of each released feature level that has none.
@@ -40,8 +41,8 @@ func TestRecordLogs(t *testing.T) {
 			continue
 		}
 		r := recording{Release: newest[level].Commit, Logs: append(transcriptLogs(t, level, logs), sampleLog(level))}
-		for i := range stormLogs + routingLogs {
-			r.Logs = append(r.Logs, randomLog(level, i, i < stormLogs))
+		for i := range stormLogs + routingLogs + intakeLogs {
+			r.Logs = append(r.Logs, randomLog(level, i))
 		}
 		logs = append(logs, r.Logs...)
 		var names []string
@@ -104,8 +105,8 @@ func sampleLog(level uint32) recordedLog {
 	return compactLog(recordedLog{Name: fmt.Sprint("samples ", level), Level: level}, entries)
 }
 
-// randomLog draws a stress log if ofStorm is set, and otherwise one that concentrates on routing.
-func randomLog(level uint32, n int, ofStorm bool) recordedLog {
+// randomLog draws a level's nth log. Stress logs come first, then those that concentrate on routing and on intake.
+func randomLog(level uint32, n int) recordedLog {
 	return rapid.Custom(func(t *rapid.T) recordedLog {
 		w := &stressRun{state: store.NewState(), nowMs: 1_800_000_000_000}
 		w.state.FeatureLevel = level
@@ -116,8 +117,11 @@ func randomLog(level uint32, n int, ofStorm bool) recordedLog {
 		}
 		add([]Item{w.item("system:node", BeginTerm{Node: "n1", Term: 1, ClusterID: "test"})})
 		name, setup, next, length := "storm", w.drawSetup, w.drawEntry, stormEntries
-		if !ofStorm {
-			d := newRoutingGenerator(w, uint64(n))
+		switch d := newRoutingGenerator(w, uint64(n)); {
+		case n >= stormLogs+routingLogs:
+			intake := intakeGenerator{routingGenerator: d, accessControl: n%2 == 0}
+			name, setup, next, length = "intake", intake.drawSetup, intake.drawEntry, routingEntries
+		case n >= stormLogs:
 			name, setup, next, length = "routing", d.drawSetup, d.drawEntry, routingEntries
 		}
 		add(setup(t))

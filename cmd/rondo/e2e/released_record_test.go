@@ -164,6 +164,7 @@ func recordDataDirectory(t *testing.T, r released.Release, binary string) {
 	}
 	proposeAsNode(t, []*testServer{s}, nodeOnlyCommands(t, s.nodeClient, ".lap1")...)
 	exerciseKnownFeatures(t, s, r)
+	time.Sleep(backgroundWork) //nolint:forbidigo // the log must also have the commands of periodic tasks
 	eventually(t, "the node has reported to the checkpoint", func() error {
 		got, err := s.getOnce("/readyz?verbose")
 		if err == nil && !strings.Contains(string(got.raw), "checkpoint ok 1 of 1 voters had the hash") {
