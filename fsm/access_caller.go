@@ -98,39 +98,48 @@ func (by Caller) SeesConversation(s *store.State, c store.Conversation) bool {
 	case by.Agent.Handle == 0:
 		return true
 	case by.Agent.Handle == store.NoAgent:
-		inbox, _ := s.Inboxes.Get(c.Inbox)
+		inbox, _ := s.Inboxes.Get(s.AccessInboxOf(&c))
 		return by.onAccessList(s, inbox)
 	}
 	return s.CanSeeConversation(by.Agent, c)
 }
 
-// hasConversationInScope reports whether the scope covers a conversation's inbox, or that of one of a
-// lead's submissions.
+// hasConversationInScope reports whether the scope covers a conversation's inbox or, for a lead without one, that of
+// one of its submissions. If inboxes are isolated, only the first submission counts.
 func (by Caller) hasConversationInScope(s *store.State, c *store.Conversation) bool {
 	covers := func(inbox store.InboxHandle) bool { return by.token.Covers(inbox, c.Assignment.Team) }
-	return covers(c.Inbox) || slices.ContainsFunc(s.Conversations.FormInboxesOf(c), covers)
+	if c.Inbox != 0 || s.Settings.IsolateInboxes {
+		return covers(s.AccessInboxOf(c))
+	}
+	return covers(0) || slices.ContainsFunc(s.Conversations.FormInboxesOf(c), covers)
 }
 
-// SeesSubmissions reports whether the caller may see a lead's submissions to an inbox: only if they would
-// see the lead as somebody else's conversation in that inbox. Being the assignee is not enough, because a
-// submission joins the open lead regardless of its assignee.
+// SeesSubmissions reports whether the caller may see a lead's submissions to an inbox. A lead without an inbox
+// can hold those of several, so the caller must be able to see it as somebody else's conversation in that inbox.
 func (by Caller) SeesSubmissions(s *store.State, lead store.Conversation, inbox store.InboxHandle) bool {
-	lead.Inbox, lead.FormInboxes = inbox, 0
-	lead.Assignment.Assignee = 0
+	if lead.Inbox == 0 {
+		lead.Inbox, lead.FormInboxes = inbox, 0
+		lead.Assignment.Assignee = 0
+	}
 	return by.SeesConversation(s, lead)
 }
 
 // RestrictQuery restricts a query to the conversations that the caller may see.
 func (by Caller) RestrictQuery(s *store.State, w store.ConversationFilter) store.ConversationFilter {
 	w = w.Intersect(store.ConversationFilter{Inbox: by.token.Inboxes, Team: by.token.Teams})
+	if s.Settings.IsolateInboxes {
+		w.AccessInbox = store.IntersectValues(w.AccessInbox, by.token.Inboxes)
+	}
+	var visible store.ConversationFilter
 	switch own := len(w.Assignee) == 1 && w.Assignee[0] == by.Agent.Handle; {
 	case by.Agent.Handle == 0 || own && !by.Agent.Removed:
 	case by.Agent.Handle == store.NoAgent:
-		w.Inbox = store.IntersectValues(w.Inbox, s.InboxesMatching(func(inbox store.Inbox) bool { return by.onAccessList(s, inbox) }))
+		visible.Inbox = s.InboxesMatching(func(inbox store.Inbox) bool { return by.onAccessList(s, inbox) })
 	default:
-		w.Inbox = store.IntersectValues(w.Inbox, s.InboxesVisibleTo(by.Agent))
+		visible.Inbox = s.InboxesVisibleTo(by.Agent)
 	}
-	return w
+	visible.AccessInbox = visible.Inbox
+	return w.Intersect(visible)
 }
 
 // SeesContact reports whether the caller may learn a contact's id: with the right to read contacts,
@@ -139,7 +148,7 @@ func (by Caller) SeesContact(s *store.State, contact store.ContactHandle) bool {
 	if !by.token.IsScoped() {
 		return by.role != store.RoleOperator
 	}
-	for handle := range s.Conversations.InboxesOf(contact) {
+	for _, handle := range s.AccessInboxesOfContact(contact) {
 		if inbox, _ := s.Inboxes.Get(handle); by.SeesInbox(s, inbox) {
 			return true
 		}
@@ -215,6 +224,9 @@ func (by Caller) SeesRecord(s *store.State, rec store.Record) bool {
 func conversationOf(s *store.State, rec store.Record) store.Conversation {
 	if row, ok := s.ConversationIncludingDeleted(rec.Conversation); ok {
 		return row
+	}
+	if s.Has(feature.InboxIsolation) {
+		rec.Inbox = rec.OriginInbox()
 	}
 	return store.Conversation{Inbox: rec.Inbox, Assignment: store.Assignment{Team: rec.Team}}
 }

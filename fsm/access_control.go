@@ -85,12 +85,15 @@ type PutAccessSettings struct {
 	// If `true`, agents can change only their own conversations and claim those of their teams. They
 	// cannot edit contacts, or create conversations, inbound messages and leads.
 	RestrictAgents *bool `json:"restrict_agents" cbor:"2,keyasint,omitempty" since:"10"`
+	// If `true`, agents, restricted supervisors and scoped tokens see only the contacts, teams, agents and rules of their
+	// own inboxes, and a form's answers are not copied to its contact.
+	IsolateInboxes *bool `json:"isolate_inboxes" cbor:"3,keyasint,omitempty" since:"12"`
 }
 
 // Validate implements Command.
 func (c PutAccessSettings) Validate() error {
 	var check store.Validator
-	if c.RestrictSupervisors == nil && c.RestrictAgents == nil {
+	if c.RestrictSupervisors == nil && c.RestrictAgents == nil && c.IsolateInboxes == nil {
 		check.Add("/restrict_supervisors", "required", "set it to true or false")
 	}
 	return check.Err()
@@ -101,5 +104,6 @@ func (PutAccessSettings) isAllowed(*Tx, store.Agent) bool { return false }
 func (c PutAccessSettings) apply(tx *Tx) (store.Result, error) {
 	tx.Settings.RestrictSupervisors = *cmp.Or(c.RestrictSupervisors, &tx.Settings.RestrictSupervisors)
 	tx.Settings.RestrictAgents = *cmp.Or(c.RestrictAgents, &tx.Settings.RestrictAgents)
+	tx.Settings.IsolateInboxes = *cmp.Or(c.IsolateInboxes, &tx.Settings.IsolateInboxes)
 	return store.Result{}, nil
 }

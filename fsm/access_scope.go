@@ -92,7 +92,7 @@ func (r *scopeChecker) checkID(id any) {
 // checkConversation checks a conversation against the scope, and reports whether the caller sees it.
 func (r *scopeChecker) checkConversation(row store.Conversation) bool {
 	inbox := row.Inbox
-	if row.FromForm { // not any submission's inbox, or submitting a form would give control of another inbox's lead
+	if row.FromForm && inbox == 0 { // not any submission's inbox, or submitting a form would give control of another inbox's lead
 		inbox = r.state.Conversations.OriginInboxOf(&row)
 	}
 	r.recordScope(r.caller.token.Covers(inbox, row.Assignment.Team))
@@ -234,9 +234,9 @@ func seesUnclosedConversationsOf(s *store.State, by Caller, contact store.Contac
 	return true
 }
 
-// seesInboxesOf reports whether the caller sees every inbox in which a contact has a conversation.
+// seesInboxesOf reports whether the caller sees every inbox through which a contact has come.
 func seesInboxesOf(s *store.State, by Caller, contact store.ContactHandle) bool {
-	for handle := range s.Conversations.InboxesOf(contact) {
+	for _, handle := range s.AccessInboxesOfContact(contact) {
 		if inbox, ok := s.Inboxes.Get(handle); ok && !by.SeesInbox(s, inbox) {
 			return false
 		}

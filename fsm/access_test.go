@@ -10,6 +10,7 @@ import (
 func init() {
 	samples = append(samples, PutAccessSettings{RestrictSupervisors: new(true)})
 	laterSamples["later entry of access.settings_put, restrict_agents"] = PutAccessSettings{RestrictAgents: new(true)}
+	laterSamples["later entry of access.settings_put, isolate_inboxes"] = PutAccessSettings{IsolateInboxes: new(true)}
 	laterRows["editions, with a publisher"] = store.RuleVersion{Rule: 1, Version: 3, Publisher: &store.TokenScope{Role: store.RoleSupervisor, Agent: 2, Inboxes: []store.InboxHandle{4}, Teams: []store.TeamHandle{5}}}
 }
 

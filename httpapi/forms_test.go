@@ -136,11 +136,12 @@ func TestSubmissionsFollowAccessRights(t *testing.T) {
 		"admin":  {"web-answer", "sms-answer", `"form_inboxes":["web","sms"]`},
 		"web":    {"web-answer", "!sms"},
 		"scoped": {"sms-answer", "!web"},
-		"ben":    {"sms-answer", "!web"},
 	} {
 		wantTexts(t, g.request(token, "GET", lead, "").body, texts...)
 		wantTexts(t, g.request(token, "GET", "/v1/conversations", "").body, `"kind":"lead"`, `!"answers"`, texts[1])
 	}
+	wantTexts(t, g.request("ben", "GET", lead, "").body, `"not_found"`) // the lead belongs to its first inbox
+	wantTexts(t, g.request("ben", "GET", "/v1/conversations?inbox=sms", "").body, `"items":[]`)
 	wantTexts(t, g.request("admin", "GET", "/v1/conversations?inbox=sms&sort=-activity", "").body, `"kind":"lead"`)
 	wantTexts(t, g.request("admin", "GET", "/v1/conversations/count?inbox=sms,web", "").body, `"count":1`)
 	wantTexts(t, g.request("scoped", "PUT", lead+"/assignee", `{"agent":"ben"}`).body, "outside its scope")

@@ -15172,6 +15172,7 @@ paths:
                 controlled: false
                 restrict_supervisors: false
                 restrict_agents: false
+                isolate_inboxes: false
                 strangers:
                   - address: 192.0.2.1
                     actor: system:anonymous
@@ -15194,7 +15195,7 @@ paths:
       operationId: putAccessSettings
       tags: [access]
       summary: Update access settings
-      description: Sets whether inbox access lists apply to supervisors and to the rules that they publish. It is on in a new cluster, and off in one that was upgraded from a release without the setting. `restrict_agents` limits agents to their own conversations, and is off by default.
+      description: Sets whether inbox access lists apply to supervisors and to the rules that they publish. It is on in a new cluster, and off in one that was upgraded from a release without the setting. `restrict_agents` limits agents to their own conversations, and is off by default. `isolate_inboxes` hides the contacts and configuration of other inboxes, and is also off by default.
       parameters:
         - $ref: '#/components/parameters/Idempotency-Key'
         - $ref: '#/components/parameters/Rondo-Actor'
@@ -15226,6 +15227,7 @@ paths:
                 controlled: false
                 restrict_supervisors: true
                 restrict_agents: false
+                isolate_inboxes: false
                 strangers: []
         "400":
           $ref: '#/components/responses/Invalid'
@@ -17353,7 +17355,7 @@ paths:
                 version: test
                 upgrade:
                   finished: true
-                  semantics: 11
+                  semantics: 12
                   waits_for: null
                   way_back_closes: null
                 access_controlled: false
@@ -17475,7 +17477,7 @@ paths:
                 $ref: '#/components/schemas/Upgrade'
               example:
                 finished: true
-                semantics: 11
+                semantics: 12
                 waits_for: null
                 way_back_closes: null
         "400":
@@ -34562,7 +34564,7 @@ components:
     Access:
       type: object
       description: The status of access control.
-      required: [controlled, restrict_supervisors, restrict_agents, strangers]
+      required: [controlled, restrict_supervisors, restrict_agents, isolate_inboxes, strangers]
       properties:
         controlled:
           type: boolean
@@ -34573,6 +34575,9 @@ components:
         restrict_agents:
           type: boolean
           description: Whether agents are limited to their own conversations.
+        isolate_inboxes:
+          type: boolean
+          description: Whether callers see only the contacts and configuration of their own inboxes.
         strangers:
           type: array
           items:
@@ -42073,6 +42078,11 @@ components:
           nullable: true
           x-omitempty: true
           description: If `true`, agents can change only their own conversations and claim those of their teams. They cannot edit contacts, or create conversations, inbound messages and leads.
+        isolate_inboxes:
+          type: boolean
+          nullable: true
+          x-omitempty: true
+          description: If `true`, agents, restricted supervisors and scoped tokens see only the contacts, teams, agents and rules of their own inboxes, and a form's answers are not copied to its contact.
     PutAccount:
       type: object
       description: Creates or replaces a saved account. The change applies to later conversations; it moves no assigned conversation and changes no contact's owner.

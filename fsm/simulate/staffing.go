@@ -91,7 +91,7 @@ func ReadTeamDemand(s *store.State, team store.Team, fromMs int64, counts func(s
 			for _, rec := range slices.Backward(records[rec.Conversation]) {
 				o.applyRecord(s, &rec)
 			}
-			if delete(records, rec.Conversation); o.team == team.ID && o.arrivedMs > 0 && counts(rec.Inbox) {
+			if delete(records, rec.Conversation); o.team == team.ID && o.arrivedMs > 0 && counts(rec.OriginInbox()) {
 				o.decisions, d.outcomes = nil, append(d.outcomes, o)
 			}
 		}

@@ -7,6 +7,36 @@ import (
 	"github.com/rondohq/rondo/fsm/feature"
 )
 
+// AccessInboxOf returns the inbox whose access list applies to c: its own or, for a lead without one, that of
+// its first submission. It returns 0 for a lead that came through no inbox.
+func (s *State) AccessInboxOf(c *Conversation) InboxHandle {
+	if c.Inbox != 0 || !s.Has(feature.InboxIsolation) {
+		return c.Inbox
+	}
+	return s.Conversations.OriginInboxOf(c)
+}
+
+// OriginInbox returns the record's inbox or, for a lead without one, that of its first submission.
+func (rec *Record) OriginInbox() InboxHandle {
+	if rec.Inbox == 0 && len(rec.FormInboxes) > 0 {
+		return rec.FormInboxes[0]
+	}
+	return rec.Inbox
+}
+
+// AccessInboxesOfContact returns the inboxes through which a contact has a conversation, a lead or a submission.
+// An inbox can appear more than once.
+func (s *State) AccessInboxesOfContact(contact ContactHandle) []InboxHandle {
+	inboxes := slices.Collect(s.Conversations.InboxesOf(contact))
+	if !s.Has(feature.InboxIsolation) {
+		return inboxes
+	}
+	for _, row := range s.Submissions.AwaitingLead(contact) {
+		inboxes = append(inboxes, row.Inbox)
+	}
+	return slices.AppendSeq(inboxes, inboxesInIndex(s.Conversations.byContactForm, contact))
+}
+
 // HasInboxAccess reports whether the agent may read and claim the inbox's conversations. Admins
 // always may; other agents are subject to the access list.
 func (s *State) HasInboxAccess(inbox Inbox, agent Agent) bool {
@@ -24,8 +54,8 @@ func (s *State) AgentIncludingRemoved(id AgentID) (Agent, bool) {
 	return s.Agents.ByIDIncludingRemoved(id)
 }
 
-// InboxesVisibleTo returns the inboxes whose conversations the agent may see, plus 0 for leads,
-// which have no inbox. Nil means all inboxes, as for admins or when no inbox is restricted. For
+// InboxesVisibleTo returns the inboxes whose conversations the agent may see, plus 0 for leads
+// that have no inbox. Nil means all inboxes, as for admins or when no inbox is restricted. For
 // a removed inbox, its last access list applies.
 func (s *State) InboxesVisibleTo(by Agent) ValueSetFilter[InboxHandle] {
 	switch {
@@ -58,16 +88,17 @@ func (s *State) InboxesMatching(admits func(Inbox) bool) ValueSetFilter[InboxHan
 	return seen
 }
 
-// CanSeeConversation reports whether the agent may see c: either c is assigned to the agent, or it is in an
-// inbox that InboxesVisibleTo returns.
+// CanSeeConversation reports whether the agent may see c: either c is assigned to the agent, or
+// InboxesVisibleTo returns its AccessInboxOf.
 func (s *State) CanSeeConversation(by Agent, c Conversation) bool {
+	handle := s.AccessInboxOf(&c)
 	switch {
 	case by.Removed:
 		return false
-	case s.SeesAllInboxes(by) || c.Assignment.Assignee == by.Handle || c.Inbox == 0:
+	case s.SeesAllInboxes(by) || c.Assignment.Assignee == by.Handle || handle == 0:
 		return true
 	}
-	inbox, ok := s.Inboxes.Get(c.Inbox)
+	inbox, ok := s.Inboxes.Get(handle)
 	return ok && s.AgentHasAccess(inbox, by.Handle)
 }
 

@@ -227,7 +227,7 @@ func (t Conversations) reindex(old, row *Conversation) {
 	t.ByInbox.reindex(old, row)
 	t.unqueuedIndexes.reindex(old, row)
 	t.LoadCounters.reindex(old, row)
-	t.backlog.reindex(old, row)
+	t.backlog.reindex(t.inOriginInbox(old), t.inOriginInbox(row))
 }
 
 // LatestInInbox returns the conversation that a new message from the contact in the inbox belongs to:

@@ -52,6 +52,10 @@ type ConversationFilter struct {
 	// ContactTests must all accept the contact. They have no index, so Contact is faster for a few contacts.
 	ContactTests []func(Contact) bool
 	FlagFilter
+
+	// These two limit a query to what its caller may see. They have no index.
+	AccessInbox   ValueSetFilter[InboxHandle] // see AccessInboxOf
+	InboxlessTeam ValueSetFilter[TeamHandle]  // the team of a lead that came through no inbox
 }
 
 // FlagFilter holds the flag and time filters of a ConversationFilter.
@@ -100,6 +104,8 @@ func (w ConversationFilter) Intersect(other ConversationFilter) ConversationFilt
 		Contact: IntersectValues(w.Contact, other.Contact), Owner: IntersectValues(w.Owner, other.Owner), Status: IntersectValues(w.Status, other.Status),
 		State: IntersectValues(w.State, other.State), Tags: slices.Concat(w.Tags, other.Tags), Priority: IntersectValues(w.Priority, other.Priority),
 		ContactTests: slices.Concat(w.ContactTests, other.ContactTests), FlagFilter: w.FlagFilter.intersect(other.FlagFilter),
+		AccessInbox:   IntersectValues(w.AccessInbox, other.AccessInbox),
+		InboxlessTeam: IntersectValues(w.InboxlessTeam, other.InboxlessTeam),
 	}
 }
 
@@ -122,7 +128,19 @@ func (w *ConversationFilter) Matches(s *State, c *Conversation) bool {
 }
 
 func (w *ConversationFilter) matchesInbox(s *State, c *Conversation) bool {
-	return w.Inbox.Has(c.Inbox) || slices.ContainsFunc(s.Conversations.FormInboxesOf(c), w.Inbox.Has)
+	if !w.allowsAccess(s.AccessInboxOf(c), c.Assignment.Team) {
+		return false
+	}
+	return w.Inbox.Has(c.Inbox) || c.Inbox == 0 && slices.ContainsFunc(s.Conversations.FormInboxesOf(c), w.Inbox.Has)
+}
+
+func (w *ConversationFilter) allowsAccess(inbox InboxHandle, team TeamHandle) bool {
+	return w.AccessInbox.Has(inbox) && (inbox != 0 || w.InboxlessTeam.Has(team))
+}
+
+// MatchesSource reports whether the filter admits what came through an inbox and belongs to a team.
+func (w *ConversationFilter) MatchesSource(inbox InboxHandle, team TeamHandle) bool {
+	return w.Inbox.Has(inbox) && w.Team.Has(team) && w.allowsAccess(inbox, team)
 }
 
 func (w *FlagFilter) matchesFlags(c *Conversation) bool {

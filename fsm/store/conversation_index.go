@@ -92,13 +92,15 @@ func (c *Conversation) appendTagKeys(to []tagKey) []tagKey {
 	return to
 }
 
-// ListIndexes holds the indexes that only list queries use. A row can have several keys in each.
+// ListIndexes holds the indexes of lists and access checks. A row can have several keys in each.
 type ListIndexes struct {
 	Marks       Index[PhaseKey, Conversation]
 	byTag       Index[tagKey, Conversation]
 	ByActivity  Index[ActivityKey, Conversation]
 	byFormInbox Index[PhaseKey, Conversation]
 	inboxLists  Table[InboxListHandle, SharedInboxList] // not derived: snapshots have it before the conversations
+
+	byContactForm Index[ContactInboxKey, Conversation] // leads without an inbox, by each of their FormInboxes
 }
 
 func newListIndexes() ListIndexes {
@@ -108,12 +110,15 @@ func newListIndexes() ListIndexes {
 		ByActivity:  newMultiKeyIndex[Conversation](activityKeyPacking),
 		inboxLists:  newTable[SharedInboxList](numberKeys[InboxListHandle]().keyPacking),
 		byFormInbox: newMultiKeyIndex[Conversation](phaseKeys),
+
+		byContactForm: newMultiKeyIndex[Conversation](contactInboxKeys),
 	}
 }
 
 func (r ListIndexes) clone() ListIndexes {
 	return ListIndexes{
 		cloneIndex(r.Marks), cloneIndex(r.byTag), cloneIndex(r.ByActivity), cloneIndex(r.byFormInbox), cloneTable(r.inboxLists),
+		cloneIndex(r.byContactForm),
 	}
 }
 
@@ -137,6 +142,27 @@ func (r ListIndexes) reindex(old, row *Conversation) {
 	reindexAll(r.byTag, tagged, tags)
 	reindexAll(r.ByActivity, beat, beats)
 	reindexAll(r.byFormInbox, r.formInboxKeys(old), r.formInboxKeys(row))
+	reindexAll(r.byContactForm, r.contactFormKeys(old), r.contactFormKeys(row))
+}
+
+func (r ListIndexes) contactFormKeys(c *Conversation) (keys []ContactInboxKey) {
+	if c == nil || c.Inbox != 0 {
+		return nil
+	}
+	for _, inbox := range r.FormInboxesOf(c) {
+		keys = append(keys, ContactInboxKey{c.Contact, inbox, c.Handle})
+	}
+	return keys
+}
+
+// inOriginInbox returns c, which may be nil, or a copy of a lead without an inbox as if it were in its form's inbox.
+func (r ListIndexes) inOriginInbox(c *Conversation) *Conversation {
+	if c == nil || c.Inbox != 0 || c.FormInboxes == 0 {
+		return c
+	}
+	lead := *c
+	lead.Inbox = r.OriginInboxOf(c)
+	return &lead
 }
 
 // contactIndexes holds the indexes of conversations by contact and inbox.
@@ -164,9 +190,13 @@ func (t contactIndexes) reindex(old, row *Conversation) {
 
 // InboxesOf yields the inboxes in which a contact has conversations, each once.
 func (t Conversations) InboxesOf(contact ContactHandle) iter.Seq[InboxHandle] {
+	return inboxesInIndex(t.ByContact, contact)
+}
+
+func inboxesInIndex(index Index[ContactInboxKey, Conversation], contact ContactHandle) iter.Seq[InboxHandle] {
 	return func(yield func(InboxHandle) bool) {
 		for from := (ContactInboxKey{Contact: contact, Inbox: 1}); ; from.Inbox++ {
-			key, ok := t.ByContact.Next(from)
+			key, ok := index.Next(from)
 			if !ok || key.Contact != contact || !yield(key.Inbox) {
 				return
 			}

@@ -122,11 +122,14 @@ const MaxSupervisorsNotified = 100
 // inbox. It depends only on its arguments.
 func (s *State) NoticesOf(rec *Record, conversation *Conversation) []Notice {
 	n := noticeBuilder{state: s, rec: noticeSource{rec.Event, rec.Actor, rec.Conversation, rec.Agent, rec.Team, rec.Inbox, rec.Decision, rec.Escalation, rec.Outcome}}
+	if s.Has(feature.InboxIsolation) {
+		n.rec.Inbox = rec.OriginInbox()
+	}
 	switch rec.Event {
 	case QueueWaiting, QueueAlert:
 		n.notifySupervisors(rec.Team, NoticeWaiting, nil)
 	case HeldAlert:
-		inbox, _ := s.Inboxes.Get(rec.Inbox)
+		inbox, _ := s.Inboxes.Get(n.rec.Inbox)
 		n.notifySupervisors(rec.Team, NoticeHeld, &inbox)
 	case ConversationEscalated:
 		n.notifyEscalation()
@@ -165,7 +168,7 @@ func (rec *Record) isCustomerMessage(conversation *Conversation) bool {
 	case MessageReceived:
 		return !rec.Automatic
 	case ConversationOpened:
-		return conversation.Direction == Inbound && !conversation.Lead
+		return conversation.Direction == Inbound && conversation.Inbox != 0
 	case ConversationReopened:
 		return rec.MessageID != ""
 	default:
@@ -246,7 +249,7 @@ func (n *noticeBuilder) notifyFollowers(conversation *Conversation) {
 	if n.state.Followers.Len() == 0 {
 		return
 	}
-	inbox, _ := n.state.Inboxes.Get(conversation.Inbox)
+	inbox, _ := n.state.Inboxes.Get(n.state.AccessInboxOf(conversation))
 	for agent := range n.state.Followers.OfContact(n.state.ContactOf(*conversation).Handle) {
 		if n.state.MayFollowInInbox(inbox, agent) {
 			n.add(agent, NoticeFollowed)
@@ -266,7 +269,7 @@ func (s *State) MayFollowInInbox(inbox Inbox, agent AgentHandle) bool {
 
 // notifySupervisors notifies the team's supervisors who have access to inbox. If there are none, it
 // notifies all supervisors and admins with access, so that nothing goes unnoticed. A nil inbox
-// skips the access check.
+// stands for the whole team.
 func (n *noticeBuilder) notifySupervisors(handle TeamHandle, kind NoticeKind, inbox *Inbox) {
 	team, _ := n.state.Teams.Get(handle)
 	found := false
@@ -284,10 +287,24 @@ func (n *noticeBuilder) notifySupervisors(handle TeamHandle, kind NoticeKind, in
 		if asked++; asked > MaxSupervisorsNotified {
 			return
 		}
-		if inbox == nil || n.state.MayFollowInInbox(*inbox, agent) {
+		if inbox == nil && n.state.mayHearOfTeam(handle, agent) || inbox != nil && n.state.MayFollowInInbox(*inbox, agent) {
 			n.add(agent, kind)
 		}
 	}
+}
+
+// mayHearOfTeam reports whether a supervisor or admin may be notified about the queue of a team that they do not
+// supervise. If inboxes are isolated, they need access to one of its inboxes.
+func (s *State) mayHearOfTeam(team TeamHandle, handle AgentHandle) bool {
+	if agent, _ := s.Agents.Get(handle); !s.Settings.IsolateInboxes || s.SeesAllInboxes(agent) {
+		return true
+	}
+	for inbox := range s.Inboxes.All() {
+		if inbox.Team == team && !inbox.Removed && s.AgentHasAccess(inbox, handle) {
+			return true
+		}
+	}
+	return false
 }
 
 // MaxNotifiedOfClaimable limits the agents notified of a new conversation to claim.
@@ -304,9 +321,10 @@ func (n *noticeBuilder) notifyManualWork(conversation *Conversation) {
 		return
 	}
 	inbox, _ := n.state.Inboxes.Get(conversation.Inbox)
+	accessInbox, _ := n.state.Inboxes.Get(n.state.AccessInboxOf(conversation))
 	announced := 0
 	tell := func(agent AgentHandle) (more bool) {
-		if n.state.InboxAllowsInTeam(inbox, at.Team, agent) {
+		if n.state.InboxAllowsInTeam(inbox, at.Team, agent) && n.state.AgentHasAccess(accessInbox, agent) {
 			n.add(agent, NoticeWork)
 			announced++
 		}

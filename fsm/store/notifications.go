@@ -171,7 +171,8 @@ func (s *State) IsNoticeCurrent(rec Record, n Notice, channel NotificationChanne
 	if agent.Removed || agent.Suspended || listed.Read || agent.ChannelsFor(n.Kind)&channel == 0 {
 		return false
 	}
-	if lead, _ := s.Conversations.Get(s.NoticeSubject(&rec)); n.Kind == NoticeMessage && (lead.Lead || rec.Event == FormSubmitted) {
+	lead, _ := s.Conversations.Get(s.NoticeSubject(&rec))
+	if n.Kind == NoticeMessage && (lead.Lead && lead.Inbox == 0 || rec.Event == FormSubmitted) {
 		if inbox, _ := s.Inboxes.Get(rec.Inbox); rec.Event == FormSubmitted && lead.CurrentAssignee() == n.Agent {
 			return lead.Status != StatusClosed && s.AgentHasAccess(inbox, n.Agent)
 		}
@@ -183,7 +184,7 @@ func (s *State) IsNoticeCurrent(rec Record, n Notice, channel NotificationChanne
 		return n.Kind != NoticePaused || agent.Presence.Reason == ReasonMissedOffers
 	}
 	c, ok := s.Conversations.Get(rec.Conversation)
-	inbox, _ := s.Inboxes.Get(c.Inbox)
+	inbox, _ := s.Inboxes.Get(s.AccessInboxOf(&c))
 	switch {
 	case !ok || c.Status == StatusClosed || s.ContactOf(c).ErasedMs != 0:
 		return false

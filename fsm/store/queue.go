@@ -178,7 +178,7 @@ func (n *noticeBuilder) notifyUnattendedTeam(conversation *Conversation) {
 	if team.Unattended {
 		return
 	}
-	inbox, _ := n.state.Inboxes.Get(conversation.Inbox)
+	inbox, _ := n.state.Inboxes.Get(n.state.AccessInboxOf(conversation))
 	n.notifySupervisors(team.Handle, NoticeWaiting, &inbox)
 }
 
@@ -282,7 +282,7 @@ func (b backlogIndexes) reindex(old, row *Conversation) {
 // A CustomerBacklog counts the unfinished conversations of one team and inbox.
 type CustomerBacklog struct {
 	Team       TeamHandle  // 0: none
-	Inbox      InboxHandle // 0: leads
+	Inbox      InboxHandle // 0: leads that came through no inbox
 	Unassigned int         // open, and in need of an assignee
 	SinceMs    int64       // when the oldest of those began to wait
 	Running    int         // unanswered, with time left

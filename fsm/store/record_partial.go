@@ -21,9 +21,10 @@ func (r *Records) PartialRecords(id RecordID) iter.Seq[*Record] {
 
 // A partialDecoder partially decodes records one at a time, reusing its memory.
 type partialDecoder struct {
-	rec      Record
-	decision Decision
-	actor    []byte
+	rec       Record
+	decision  Decision
+	actor     []byte
+	formInbox [1]InboxHandle // only the first is decoded
 
 	texts map[string]string // restrictions and actors are interned, because few distinct ones occur
 }
@@ -42,6 +43,7 @@ const (
 	recordAutomaticKey    = 43
 	recordRoutingKey      = 49
 	recordReturnedKey     = 155
+	recordFormInboxesKey  = 230
 	recordSelfReportedKey = 240
 
 	routingOverrideKey  = 6
@@ -86,6 +88,7 @@ func (s *partialDecoder) decodeRecord(packed []byte) bool {
 	rec.ID, rec.Event, rec.Conversation, rec.Agent, rec.Team, rec.Inbox = id, EventNone, 0, 0, 0, 0
 	rec.Decision, rec.Automatic, rec.Actor, rec.MessageID, rec.Routing, s.actor = nil, false, "", "", RoutingInputs{}, nil
 	rec.Returned, rec.SelfReported = false, false
+	rec.FormInboxes = nil
 	peek.EachField(packed, func(key uint64, value []byte) bool {
 		switch key {
 		case recordSeqKey:
@@ -108,6 +111,11 @@ func (s *partialDecoder) decodeRecord(packed []byte) bool {
 			rec.Team = decodeUint[TeamHandle](value)
 		case recordInboxKey:
 			rec.Inbox = decodeUint[InboxHandle](value)
+		case recordFormInboxesKey:
+			if _, n, items, ok := peek.ReadHead(value); ok && n > 0 {
+				s.formInbox[0] = decodeUint[InboxHandle](items)
+				rec.FormInboxes = s.formInbox[:]
+			}
 		case RecordDecisionKey:
 			rec.Decision = s.decodeDecision(value)
 		case recordAutomaticKey:

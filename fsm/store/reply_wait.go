@@ -189,7 +189,7 @@ func (n *noticeBuilder) notifyBreach(conversation *Conversation) {
 		n.add(assignee.Handle, NoticeBreached)
 		return
 	}
-	inbox, _ := n.state.Inboxes.Get(conversation.Inbox)
+	inbox, _ := n.state.Inboxes.Get(n.state.AccessInboxOf(conversation))
 	n.notifySupervisors(n.rec.Team, NoticeBreached, &inbox)
 }
 

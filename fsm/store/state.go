@@ -145,6 +145,7 @@ type Settings struct {
 	Regions PreferredRegions `cbor:"31,keyasint,omitzero" since:"5"`
 
 	RestrictAgents bool `cbor:"150,keyasint,omitempty" since:"10"` // see fsm.rejectActionAffectingColleagues
+	IsolateInboxes bool `cbor:"151,keyasint,omitempty" since:"12"` // see fsm/access_isolation.go
 
 	Retention ConversationRetention `cbor:"32,keyasint,omitzero" since:"5"`
 

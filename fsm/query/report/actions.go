@@ -66,7 +66,7 @@ type agentActionLog struct {
 }
 
 func (l *agentActionLog) addRecord(s *store.State, rec *store.Record) {
-	one, d := agentAction{ms: rec.TimeMs, inboxTeam: inboxTeam{rec.Inbox, rec.Team}}, rec.Decision
+	one, d := agentAction{ms: rec.TimeMs, inboxTeam: sourceOf(rec)}, rec.Decision
 	if rec.TimeMs >= l.recentMs+atOnceMs {
 		l.recent, l.earlier, l.recentMs = map[store.ConversationHandle]agentAction{}, l.recent, rec.TimeMs
 	}

@@ -37,9 +37,12 @@ type latestCaseRef struct {
 
 // An inboxTeam is the inbox and team that a figure counts for.
 type inboxTeam struct {
-	inbox store.InboxHandle // 0: a lead
+	inbox store.InboxHandle // 0: a lead that came through no inbox
 	team  store.TeamHandle
 }
+
+// sourceOf counts a form's lead for the form's inbox even if rules route it, so that the inbox's access list covers its figures.
+func sourceOf(rec *store.Record) inboxTeam { return inboxTeam{rec.OriginInbox(), rec.Team} }
 
 // An interval is a period. toMs is 0 while it is open.
 type interval struct{ fromMs, toMs int64 }
@@ -58,7 +61,7 @@ type replyWait struct {
 type supportCase struct {
 	handle      store.ConversationHandle
 	arrivedMs   int64
-	inbox       store.InboxHandle // of arrival; 0: a lead
+	inbox       store.InboxHandle // of arrival; see sourceOf
 	assignee    store.AgentHandle // the person who has it, or had it when it was closed
 	assigneeMs  int64             // when assignee last changed
 	formerTeams []teamStay        // the teams that had it before, in time order
@@ -73,6 +76,7 @@ type supportCase struct {
 	laterWait  int      // number of the open wait for a later reply; 0: none
 
 	pending   bool // assigned to a bot, or awaiting handoff
+	lead      bool
 	keptOpen  bool // a lead that its assignee answers by working it, not by getting it
 	returning bool // the case began when the customer wrote after a close
 }
@@ -95,7 +99,7 @@ type slaOutcome struct {
 	leftSeq   uint64 // the command that closed an abandoned case; 0: met or breached
 }
 
-func (c *supportCase) isLead() bool   { return c.inbox == 0 }
+func (c *supportCase) isLead() bool   { return c.lead }
 func (c *supportCase) isClosed() bool { return c.resolved.hasEnded() }
 
 // isAbandoned reports whether the customer left before anyone took the case.
@@ -144,7 +148,7 @@ func (l *supportCaseLog) addRecord(rec *store.Record, staff agentDirectory) {
 	if rec.Conversation == 0 {
 		return
 	}
-	from := inboxTeam{rec.Inbox, rec.Team}
+	from := sourceOf(rec)
 	if rec.Event == store.ServiceLevelMet || rec.Event == store.ServiceLevelBreached {
 		l.addSLAOutcome(rec)
 		return
@@ -233,7 +237,7 @@ func (l *supportCaseLog) caseOf(rec *store.Record) (*supportCase, int) {
 		return nil, 0
 	}
 	start := interval{fromMs: rec.TimeMs}
-	l.list = appendOne(l.list, supportCase{handle: rec.Conversation, arrivedMs: rec.TimeMs, inbox: rec.Inbox,
+	l.list = appendOne(l.list, supportCase{handle: rec.Conversation, arrivedMs: rec.TimeMs, inbox: rec.OriginInbox(), lead: rec.Inbox == 0,
 		waited: start, replied: replyWait{interval: start}, resolved: start, assigneeMs: rec.TimeMs, keptOpen: rec.Routing.KeepOpen,
 		returning: returns && (c != nil || !known)})
 	assigned := t.number == 0 && t.person != 0 && !returns && rec.Decision == nil // before the customer replied
@@ -281,7 +285,8 @@ func (l *supportCaseLog) closeCase(c *supportCase, number int, rec *store.Record
 	_, byAgent := staff.named[rec.Actor]
 	if !c.waited.hasEnded() && !c.replied.hasEnded() && !c.pending && !c.isLead() && !byAgent && !strings.HasPrefix(rec.Actor, "rule:") {
 		c.abandoned = interval{c.waited.fromMs, rec.TimeMs}
-		l.outcomes = appendOne(l.outcomes, slaOutcome{ms: rec.TimeMs, inboxTeam: c.current, number: number, leftSeq: rec.Seq})
+		target := inboxTeam{rec.Inbox, c.current.team}
+		l.outcomes = appendOne(l.outcomes, slaOutcome{ms: rec.TimeMs, inboxTeam: target, number: number, leftSeq: rec.Seq})
 	}
 	if wait := l.detachLaterWait(c); wait != nil {
 		wait.abandoned = true

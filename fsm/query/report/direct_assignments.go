@@ -25,7 +25,7 @@ func (l *EventLedger) addDirectAssignment(rec *store.Record) {
 	if d == nil || d.Turn || d.Assignee == 0 || d.Kind == store.DecidedBot || d.Assignee == d.PreviousAssignee && d.Kind != store.DecidedAccountOwner {
 		return
 	}
-	l.direct = appendOne(l.direct, directAssignment{rec.TimeMs, rec.Conversation, inboxTeam{rec.Inbox, rec.Team}, d.Assignee, d.Kind})
+	l.direct = appendOne(l.direct, directAssignment{rec.TimeMs, rec.Conversation, sourceOf(rec), d.Assignee, d.Kind})
 }
 
 // addAccounts counts the period's assignments to account owners. An owner need not be in any

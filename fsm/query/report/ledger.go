@@ -115,11 +115,13 @@ func (l *EventLedger) addRecord(s *store.State, rec *store.Record, staff agentDi
 		first = l.wentFirst[d.Assignee]
 	}
 	for at := range rec.RingVisits {
-		l.slots = appendOne(l.slots, ringVisit{rec.TimeMs, rec.Conversation, rec.Team, rec.Inbox, at, rec.Routing.Override.Strategy, false, false, first})
+		visit := ringVisit{rec.TimeMs, rec.Conversation, rec.Team, rec.OriginInbox(), at, rec.Routing.Override.Strategy, false, false, first}
+		l.slots = appendOne(l.slots, visit)
 	}
 	l.actions.addRecord(s, rec)
 	if rec.Event == store.OfferWithdrawn {
-		l.slots = appendOne(l.slots, ringVisit{ms: rec.TimeMs, team: rec.Team, inbox: rec.Inbox, RingVisit: store.RingVisit{SkippedMember: store.SkippedMember{Agent: rec.Agent}}, withdrawn: true})
+		at := store.RingVisit{SkippedMember: store.SkippedMember{Agent: rec.Agent}}
+		l.slots = appendOne(l.slots, ringVisit{ms: rec.TimeMs, team: rec.Team, inbox: rec.OriginInbox(), RingVisit: at, withdrawn: true})
 		return
 	}
 	l.addDirectAssignment(rec)

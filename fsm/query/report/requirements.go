@@ -37,7 +37,7 @@ func (d requirementEntry) timeMs() int64 { return d.ms }
 
 // addRequirementEntry adds rec to the ledger if it is a step of relaxation or a restricted decision.
 func (l *EventLedger) addRequirementEntry(rec *store.Record) {
-	entry, d := requirementEntry{ms: rec.TimeMs, inboxTeam: inboxTeam{rec.Inbox, rec.Team}}, rec.Decision
+	entry, d := requirementEntry{ms: rec.TimeMs, inboxTeam: sourceOf(rec)}, rec.Decision
 	switch {
 	case rec.Event == store.RequirementRelaxed:
 		entry.relaxed = rec.Conversation

@@ -31,7 +31,8 @@ var accessRoutes = []rest.Route{
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/access/settings", Permission: "access.write", Action: rest.CommandAction[fsm.PutAccessSettings](renderAccess), RouteDoc: rest.RouteDoc{
 		ID: "putAccessSettings", Summary: "Update access settings", Tag: "access",
 		Description: "Sets whether inbox access lists apply to supervisors and to the rules that they publish. It is on in a new cluster, and off in one that was upgraded from a release without the setting. " +
-			"`restrict_agents` limits agents to their own conversations, and is off by default.",
+			"`restrict_agents` limits agents to their own conversations, and is off by default. " +
+			"`isolate_inboxes` hides the contacts and configuration of other inboxes, and is also off by default.",
 		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/access/settings", ExampleBody: `{"restrict_supervisors":true}`,
 	}},
@@ -48,13 +49,21 @@ type accessView struct {
 	RestrictSupervisors bool `json:"restrict_supervisors"`
 	// Whether agents are limited to their own conversations.
 	RestrictAgents bool `json:"restrict_agents"`
+	// Whether callers see only the contacts and configuration of their own inboxes.
+	IsolateInboxes bool `json:"isolate_inboxes"`
 	// Clients that called this node without a token in the last day, most recent first. Empty
 	// while access control is on.
 	Strangers []rest.AnonymousClientView `json:"strangers"`
 }
 
 func viewAccess(s *store.State) accessView {
-	return accessView{s.Settings.AccessControlOn, s.Settings.RestrictSupervisors, s.Settings.RestrictAgents, []rest.AnonymousClientView{}}
+	return accessView{
+		Controlled:          s.Settings.AccessControlOn,
+		RestrictSupervisors: s.Settings.RestrictSupervisors,
+		RestrictAgents:      s.Settings.RestrictAgents,
+		IsolateInboxes:      s.Settings.IsolateInboxes,
+		Strangers:           []rest.AnonymousClientView{},
+	}
 }
 
 func getAccess(a *rest.API, c *rest.Request) (rest.Response, error) {

@@ -115,9 +115,7 @@ func parseReportRequest(a *rest.API, c *rest.Request) (r reportRequest, err erro
 		return r, err
 	}
 	r.teams, r.nowMs = where.Team, rest.ClusterNowMs(a.Cluster, r.view)
-	r.period.Counts = func(inbox store.InboxHandle, team store.TeamHandle) bool {
-		return where.Inbox.Has(inbox) && where.Team.Has(team)
-	}
+	r.period.Counts = where.MatchesSource
 	if r.zone, err = reportZone(c, r.view, where); err != nil {
 		return r, err
 	}

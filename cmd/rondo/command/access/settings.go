@@ -14,11 +14,13 @@ import (
 func (c command) setCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "set", Short: "Restrict what supervisors and agents can do", Args: cobra.NoArgs,
-		Example: "  rondo access set --restrict-agents\n  rondo access set --restrict-supervisors=false",
+		Example: "  rondo access set --restrict-agents\n  rondo access set --isolate-inboxes\n  rondo access set --restrict-supervisors=false",
 	}
 	flags := map[string]*bool{
 		"restrict-supervisors": cmd.Flags().Bool("restrict-supervisors", false, "supervisors, and the rules they publish, need to be on an inbox's access list"),
 		"restrict-agents":      cmd.Flags().Bool("restrict-agents", false, "agents change only their own conversations, and cannot edit contacts or create conversations"),
+		"isolate-inboxes": cmd.Flags().Bool("isolate-inboxes", false,
+			"agents, supervisors and scoped tokens see only the contacts, teams, agents and rules of their own inboxes"),
 	}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		settings := map[string]bool{}
@@ -28,7 +30,8 @@ func (c command) setCommand() *cobra.Command {
 			}
 		}
 		if len(settings) == 0 {
-			return cli.UsageErrorf("nothing to set: specify --restrict-supervisors or --restrict-agents, with =false to turn it off")
+			return cli.UsageErrorf(
+				"nothing to set: specify --restrict-supervisors, --restrict-agents or --isolate-inboxes, with =false to turn it off")
 		}
 		p := c.options.Printer(cmd)
 		return c.options.WithClient(cmd.Context(), func(ctx context.Context, api *client.Client) error {
@@ -51,6 +54,15 @@ func (c command) setCommand() *cobra.Command {
 
 // showSettings prints the access settings, unless the node is too old to have them.
 func showSettings(p *cli.Printer, doc map[string]any) error {
+	if doc["isolate_inboxes"] == true {
+		line := "inboxes are isolated; an inbox without an access list is still visible to every agent"
+		if doc["controlled"] != true {
+			line = "inboxes are isolated only once access control is on; run rondo access start"
+		}
+		if err := p.Line("%s", line); err != nil {
+			return err
+		}
+	}
 	if doc["restrict_agents"] == true {
 		if err := p.Line("agents can change only their own conversations"); err != nil {
 			return err

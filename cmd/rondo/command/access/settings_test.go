@@ -21,6 +21,7 @@ func TestSetAccessSettings(t *testing.T) {
 		"--restrict-supervisors":       "access lists apply to supervisors",
 		"--restrict-supervisors=false": "supervisors have access to every inbox",
 		"--restrict-agents":            "only their own conversations",
+		"--isolate-inboxes":            "isolated only once access control is on",
 		"--timeout=1m":                 "nothing to set",
 	} {
 		var out strings.Builder
