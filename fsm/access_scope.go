@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -193,6 +194,9 @@ func (r *scopeChecker) checkAffectedConversations(c Command) {
 	case EraseContact:
 		contact, _ := s.Contacts.ByID(c.Contact)
 		seen = seesInboxesOf(s, r.caller, contact.Handle)
+	}
+	if seen && s.Has(feature.IndirectWritesNeedAccess) {
+		seen = seesSideEffects(s, r.caller, c)
 	}
 	if !seen && r.hidden == nil {
 		r.hidden = store.Reject(store.NoAccess, "this request would change conversations that you do not have access to; ask an admin")
