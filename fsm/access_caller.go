@@ -18,6 +18,9 @@ type Caller struct {
 	accessControlOn bool        // access control is on and a token was sent, so role applies
 	role            store.Role  // the token's role
 	level           uint32      // the cluster's feature level
+
+	actor   string      // the principal; set only if isolated
+	visible *visibleSet // nil unless isolated; a cache, so goroutines must not share an isolated Caller
 }
 
 // NewCaller returns the caller for a principal and its token, which may be nil.
@@ -36,6 +39,9 @@ func NewCaller(s *store.State, actor string, token *store.Token) Caller {
 		by.Agent = store.Agent{Handle: store.NoAgent, Role: by.role}
 	}
 	by.Agent.Role = min(by.Agent.Role, by.role)
+	if s.Settings.IsolateInboxes && (token.IsScoped() || by.Agent.Handle != 0 && !s.SeesAllInboxes(by.Agent)) {
+		by.actor, by.visible = actor, new(visibleSet)
+	}
 	return by
 }
 
@@ -95,6 +101,8 @@ func (by Caller) SeesConversation(s *store.State, c store.Conversation) bool {
 	switch {
 	case by.role == store.RoleOperator || !by.hasConversationInScope(s, &c):
 		return false
+	case by.IsIsolated() && s.AccessInboxOf(&c) == 0 && !by.token.IsScoped(): // a lead without an inbox belongs to its team
+		return c.Assignment.Assignee == by.Agent.Handle || c.Assignment.Team != 0 && !by.HidesTeam(s, c.Assignment.Team)
 	case by.Agent.Handle == 0:
 		return true
 	case by.Agent.Handle == store.NoAgent:
@@ -131,7 +139,11 @@ func (by Caller) RestrictQuery(s *store.State, w store.ConversationFilter) store
 		w.AccessInbox = store.IntersectValues(w.AccessInbox, by.token.Inboxes)
 	}
 	var visible store.ConversationFilter
-	switch own := len(w.Assignee) == 1 && w.Assignee[0] == by.Agent.Handle; {
+	own := len(w.Assignee) == 1 && w.Assignee[0] == by.Agent.Handle
+	if !own && !by.token.IsScoped() {
+		visible.InboxlessTeam = by.VisibleTeams(s)
+	}
+	switch {
 	case by.Agent.Handle == 0 || own && !by.Agent.Removed:
 	case by.Agent.Handle == store.NoAgent:
 		visible.Inbox = s.InboxesMatching(func(inbox store.Inbox) bool { return by.onAccessList(s, inbox) })
@@ -143,8 +155,11 @@ func (by Caller) RestrictQuery(s *store.State, w store.ConversationFilter) store
 }
 
 // SeesContact reports whether the caller may learn a contact's id: with the right to read contacts,
-// or through an inbox that the contact has written to.
+// or through an inbox that the contact has written to. An isolated caller always needs the inbox.
 func (by Caller) SeesContact(s *store.State, contact store.ContactHandle) bool {
+	if by.IsIsolated() {
+		return by.seesIsolatedContact(s, contact)
+	}
 	if !by.token.IsScoped() {
 		return by.role != store.RoleOperator
 	}
@@ -156,10 +171,22 @@ func (by Caller) SeesContact(s *store.State, contact store.ContactHandle) bool {
 	return false
 }
 
-// SeesConnector reports whether all of a connector's inboxes are within the caller's scope.
+// SeesRun reports whether the caller may see a rule's run: by its conversation or, before it has one, by its form's
+// inbox and its contact.
+func (by Caller) SeesRun(s *store.State, run store.RuleRun) bool {
+	if c, ok := s.Conversations.Get(run.Conversation); ok {
+		return by.SeesConversation(s, c)
+	}
+	if inbox, ok := s.Inboxes.Get(run.FormInbox); ok && s.Has(feature.InboxIsolation) {
+		return by.SeesInbox(s, inbox)
+	}
+	return !by.Hides(s, store.ResourceContact, uint64(run.Contact)) && !by.Hides(s, store.ResourceRule, uint64(run.Rule))
+}
+
+// SeesConnector reports whether all of a connector's inboxes are within the caller's scope, and not hidden by isolation.
 func (by Caller) SeesConnector(s *store.State, c store.Connector) bool {
 	for _, handle := range append([]store.InboxHandle{c.Inbox}, c.MappedInboxes...) {
-		if inbox, _ := s.Inboxes.Get(handle); by.token.IsScoped() && !by.token.CoversInbox(inbox) {
+		if inbox, _ := s.Inboxes.Get(handle); by.token.IsScoped() && !by.token.CoversInbox(inbox) || by.HidesInbox(s, handle) {
 			return false
 		}
 	}
@@ -198,6 +225,8 @@ func (by Caller) SeesRecord(s *store.State, rec store.Record) bool {
 		return true
 	case rec.Conversation != 0:
 		return by.SeesConversation(s, conversationOf(s, rec))
+	case by.hidesSubjectOf(s, &rec):
+		return false
 	case rec.Contact != 0 && rec.Inbox != 0:
 		inbox, _ := s.Inboxes.Get(rec.Inbox)
 		return by.SeesInbox(s, inbox)

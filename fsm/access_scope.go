@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/rondohq/rondo/fsm/feature"
@@ -39,7 +40,7 @@ func rejectOutOfScope(s *store.State, by Caller, c Command) *store.Rejection {
 	if by.token.IsScoped() && (r.outside || !r.inside) {
 		return outOfScopeRejection(by)
 	}
-	return r.hidden
+	return cmp.Or(rejectIsolatedWrite(s, by, c), r.hidden)
 }
 
 func outOfScopeRejection(by Caller) *store.Rejection {
@@ -119,7 +120,7 @@ func (r *scopeChecker) checkImpliedRows(c Command) {
 		r.checkOffer(c.Offer)
 	case EndRun:
 		run, _ := s.Runs.Get(c.Run)
-		if row, ok := s.Conversations.Get(run.Conversation); ok && !r.checkConversation(row) {
+		if row, ok := s.Conversations.Get(run.Conversation); ok && !r.checkConversation(row) || !r.caller.SeesRun(s, run) {
 			r.hidden = store.Reject(store.NotFound, "there is no %s %q", "run", c.Run.String())
 		}
 	case RenewPresence:

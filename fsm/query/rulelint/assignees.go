@@ -130,6 +130,9 @@ func (j assigneeChecker) checkReachableInboxes(at stepLocation, pointer string, 
 	var barred []string // by their member lists alone; an access list is meant to keep teams out
 	inboxes, served := 0, false
 	for other := range j.state.Inboxes.AscendByID("") {
+		if !j.env.Inboxes.Has(other.Handle) {
+			continue
+		}
 		inboxes++
 		if j.anybodyMayTake(at, step, other, team) {
 			served = true
@@ -266,7 +269,7 @@ func (j assigneeChecker) checkInboxAccess(severity Severity, at stepLocation, po
 	}
 	var closed []string
 	for inbox := range j.state.Inboxes.AscendByID("") {
-		if !j.state.HasInboxAccess(inbox, agent) {
+		if j.env.Inboxes.Has(inbox.Handle) && !j.state.HasInboxAccess(inbox, agent) {
 			closed = append(closed, string(inbox.ID))
 		}
 	}

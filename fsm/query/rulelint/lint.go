@@ -54,6 +54,9 @@ type Environment struct {
 	// CannotSend returns why a connector cannot send assignment messages and how to fix that, or
 	// "" if it can. If it is nil, assignment messages are not checked.
 	CannotSend func(store.Connector) string
+
+	// Inboxes are those that findings may name; nil means all.
+	Inboxes store.ValueSetFilter[store.InboxHandle]
 }
 
 // A linter collects the findings for one rule.

@@ -45,7 +45,7 @@ func (j *linter) reasonsCannotSend(only store.InboxID) (reasons []string, sends 
 		why, named := j.env.CannotSend(c), false
 		for _, handle := range inboxesOf(c) {
 			switch inbox, ok := j.state.Inboxes.Get(handle); {
-			case !ok || inbox.Removed || only != "" && inbox.ID != only:
+			case !ok || inbox.Removed || only != "" && inbox.ID != only || !j.env.Inboxes.Has(handle):
 			case why == "":
 				sends = true
 			case !covered[handle] && !c.Links && !named && len(reasons) < maxListedConnectors:

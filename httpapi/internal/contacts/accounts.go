@@ -129,6 +129,9 @@ func getContactAccount(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.OKResponse(v, contactAccountView{})
 	}
 	owner, colleague := v.AccountOwner(all)
+	if c.Principal.Caller(v).Hides(v, store.ResourceContact, uint64(colleague)) {
+		colleague = 0
+	}
 	first := all[0]
 	return rest.OKResponse(v, contactAccountView{&first.Key, &first.By, first.Saved.Handle != 0, render.OrNull(first.Saved.Name), render.AgentIDOrNull(v, owner), render.OrNull(v.Contacts.IDOf(colleague))})
 }

@@ -2,9 +2,11 @@ package contacts
 
 import (
 	"cmp"
+	"iter"
 	"net/url"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
@@ -40,7 +42,7 @@ func listDuplicates(a *rest.API, c *rest.Request) (rest.Response, error) {
 		}
 	}
 	return rest.OKResponse(v, rest.BuildPage(l.Limit, rest.PageSource[store.DuplicateContacts]{
-		Rows:  v.Contacts.Duplicates(after),
+		Rows:  visibleDuplicates(v, c.Principal.Caller(v), after),
 		Token: func(d store.DuplicateContacts) rest.PageToken { return l.Token(url.PathEscape(d.Address)) },
 		View: func(d store.DuplicateContacts) (any, int) {
 			view := duplicateView{Address: d.Address, Keep: string(bestMergeTarget(d.Contacts).ID)}
@@ -50,6 +52,18 @@ func listDuplicates(a *rest.API, c *rest.Request) (rest.Response, error) {
 			return view, len(d.Contacts)
 		},
 	}))
+}
+
+// visibleDuplicates yields the groups of duplicates after an address, without the contacts that isolation hides.
+func visibleDuplicates(v *store.State, by fsm.Caller, after string) iter.Seq[store.DuplicateContacts] {
+	return func(yield func(store.DuplicateContacts) bool) {
+		for group := range v.Contacts.Duplicates(after) {
+			group.Contacts = slices.DeleteFunc(group.Contacts, func(row store.Contact) bool { return !by.SeesContact(v, row.Handle) })
+			if len(group.Contacts) > 1 && !yield(group) {
+				return
+			}
+		}
+	}
 }
 
 // bestMergeTarget returns the best merge target. It prefers a known contact, then one with an

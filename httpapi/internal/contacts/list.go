@@ -19,6 +19,7 @@ type contactFilter struct {
 	store.ContactFilter
 	unownedIn *store.State // if set, only contacts that have no owner, or one who is deleted in this state
 	followed  store.ValueSetFilter[store.ContactHandle]
+	isVisible func(store.ContactHandle) bool // nil: every contact is
 }
 
 func (w contactFilter) matches(row store.Contact) bool {
@@ -27,7 +28,7 @@ func (w contactFilter) matches(row store.Contact) bool {
 			return false
 		}
 	}
-	return w.Matches(row) && w.followed.Has(row.Handle)
+	return w.Matches(row) && w.followed.Has(row.Handle) && (w.isVisible == nil || w.isVisible(row.Handle))
 }
 
 // parseContactFilter parses the contact list filters, except address and q.
@@ -88,6 +89,10 @@ func listContacts(a *rest.API, c *rest.Request) (rest.Response, error) {
 	where, filtered, err := parseContactFilter(v, c.Query)
 	if err != nil {
 		return rest.Response{}, err
+	}
+	if by := c.Principal.Caller(v); by.IsIsolated() {
+		where.isVisible = func(contact store.ContactHandle) bool { return by.SeesContact(v, contact) }
+		filtered = filtered || l.Sort == "" // a scan by id cannot stop at a hidden row; see WithoutHidden
 	}
 	if address, given := c.Query["address"]; given {
 		// Addresses are unique. An unknown address is not an error, because the customer may not

@@ -221,7 +221,9 @@ func decisionRenderer(c *rest.Request, v *store.State) (func(store.Record) rende
 	if err != nil {
 		return nil, err
 	}
+	by := c.Principal.Caller(v)
 	return func(rec store.Record) render.DecisionView {
+		rec = by.VisibleRecord(v, rec)
 		view := render.ViewDecision(v, rec)
 		if explained {
 			view.Explanation = explain.Decision(v, rec)

@@ -67,12 +67,12 @@ func PreviewInbox(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	return previewResponse(d, named, hint)
+	return previewResponse(d, by, named, hint)
 }
 
 // previewResponse renders the result of a dry run, hiding the generated ids, which are of no use.
 // named says that the contact exists and that the caller may learn its id.
-func previewResponse(d rest.Applied, named bool, hint string) (rest.Response, error) {
+func previewResponse(d rest.Applied, by fsm.Caller, named bool, hint string) (rest.Response, error) {
 	action, rec, err := ViewConversationChange(d)
 	if err != nil {
 		return rest.Response{}, err
@@ -86,7 +86,7 @@ func previewResponse(d rest.Applied, named bool, hint string) (rest.Response, er
 	if action.Decision == nil {
 		return rest.Response{}, fmt.Errorf("preview of %q made no decision", action.Conversation.ID)
 	}
-	view := ViewPreview(d, action, rec)
+	view := ViewPreview(d, action, by.VisibleRecord(d.State, rec))
 	if !named {
 		view.Conversation.Contact, view.Conversation.Followers = render.PlaceholderID, []string{}
 	}

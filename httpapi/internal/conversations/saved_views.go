@@ -132,7 +132,11 @@ func validateView(c *rest.Request, p *fsm.PutView) {
 
 // canUseView reports whether the caller may use a view.
 func canUseView(c *rest.Request, v *store.State, row store.SavedView) bool {
-	actor := c.Principal.Caller(v).Agent
+	by := c.Principal.Caller(v)
+	if by.Hides(v, store.ResourceView, uint64(row.Handle)) {
+		return false
+	}
+	actor := by.Agent
 	return actor.Handle == 0 || !actor.Removed && row.IsUsableBy(v, actor)
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/explain"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
@@ -65,7 +66,7 @@ func getTimeline(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if !ok {
 		return rest.Response{}, c.ConversationNotFound(v, c.Path["id"])
 	}
-	timeline := viewTimeline(v, row)
+	timeline := viewTimeline(v, c.Principal.Caller(v), row)
 	if plain {
 		return rest.OKResponse(v, timeline.plainText())
 	}
@@ -81,14 +82,14 @@ func wantsPlainText(c *rest.Request) (bool, error) {
 	return given, nil
 }
 
-func viewTimeline(v *store.State, row store.Conversation) TimelineView {
+func viewTimeline(v *store.State, by fsm.Caller, row store.Conversation) TimelineView {
 	timeline := TimelineView{Conversation: row.ID, Moments: []timelineEntryView{}, Truncated: v.IsHistoryTruncated(row)}
 	for rec := range v.ConversationHistory(row) {
 		if len(timeline.Moments) == maxTimelineEntries {
 			timeline.Truncated = true
 			break
 		}
-		timeline.Moments = append(timeline.Moments, viewTimelineEntry(v, rec))
+		timeline.Moments = append(timeline.Moments, viewTimelineEntry(v, by.VisibleRecord(v, rec)))
 	}
 	slices.Reverse(timeline.Moments)
 	return timeline

@@ -378,6 +378,9 @@ func (s *eventStream) send(to streamViewer, event *feedEvent) {
 	previous := s.position
 	s.position = event.record.ID
 	if s.filter.Accepts(event.record) && to.by.SeesRecord(to.view, event.record) {
+		if to.by.IsIsolated() { // such a stream cannot share the encoded event
+			event = newFeedEvent(event.view, to.by.VisibleRecord(to.view, event.record))
+		}
 		switch {
 		case s.filter.SelectsAsAssignment(&event.record), s.filter.answers && event.record.Event == store.FormSubmitted:
 			s.writer.writeEvent(s.encodeForSubscriber(to, event))

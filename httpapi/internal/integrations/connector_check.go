@@ -322,7 +322,7 @@ func (r *connectorTestCluster) recordOutcome(out store.Outcome) error {
 		view.Explanation = fmt.Sprintf("The delivery belongs to the existing conversation %s.", action.Conversation.ID)
 		return nil
 	}
-	preview := conversations.ViewPreview(d, action, rec)
+	preview := conversations.ViewPreview(d, action, r.test.Request.Principal.Caller(d.State).VisibleRecord(d.State, rec))
 	if _, known := r.before.Contacts.ByID(preview.Conversation.Contact); !known {
 		preview.Conversation.Contact = render.PlaceholderID
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/explain"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
@@ -73,6 +74,7 @@ func getAssigneeComparison(a *rest.API, c *rest.Request) (rest.Response, error) 
 		return rest.Response{}, err
 	}
 	view := comparisonView{Connector: connector.ID, AssignmentMode: cmp.Or(connector.AssignmentSyncMode(), "off"), Items: []differenceView{}}
+	by := c.Principal.Caller(v)
 	found, turns := assigneePairLookup(v, connector), map[string]*comparedTurnsView{}
 	for m := range v.DeskSyncs.NewestOfConnector(connector.Handle) {
 		if view.Compared+view.Unknown == maxCompared {
@@ -89,7 +91,7 @@ func getAssigneeComparison(a *rest.API, c *rest.Request) (rest.Response, error) 
 		if s.isSame() && m.Reason == "" {
 			view.Same++
 		} else if len(view.Items) < maxDifferences {
-			view.Items = append(view.Items, viewDifference(v, m, s))
+			view.Items = append(view.Items, viewDifference(v, by, m, s))
 		}
 	}
 	view.Turns = sortedComparedTurns(turns)
@@ -154,14 +156,14 @@ func sortedComparedTurns(turns map[string]*comparedTurnsView) []comparedTurnsVie
 	return list
 }
 
-func viewDifference(v *store.State, m store.DeskSync, s assigneePair) differenceView {
+func viewDifference(v *store.State, by fsm.Caller, m store.DeskSync, s assigneePair) differenceView {
 	row, _ := v.Conversations.Get(m.Conversation)
 	view := differenceView{
 		Conversation: row.ID, Remote: m.Remote, Here: render.OrNull(string(s.rondoAgent.ID)), There: render.OrNull(s.account()),
 		Reason: render.OrNull(m.Reason), Detail: render.OrNull(m.Detail),
 	}
 	if rec, kept := v.Records.At(s.decision); kept && rec.Decision != nil {
-		view.Why = render.OrNull(explain.Decision(v, rec))
+		view.Why = render.OrNull(explain.Decision(v, by.VisibleRecord(v, rec)))
 	}
 	return view
 }

@@ -100,7 +100,11 @@ func getHelpDesk(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	delete(deskAgents, "")
 	matchedEmails := map[string]bool{}
+	by := c.Principal.Caller(v)
 	for agent := range v.Agents.AscendByID("") {
+		if by.Hides(v, store.ResourceAgent, uint64(agent.Handle)) {
+			continue
+		}
 		email := strings.ToLower(agent.Email)
 		if one, both := deskAgents[email]; both {
 			matchedEmails[email] = true

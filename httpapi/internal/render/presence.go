@@ -28,6 +28,7 @@ type PresenceView struct {
 
 // Redact implements Redactor.
 func (p *PresenceView) Redact(r *Redaction) {
+	p.By = r.By.VisibleActor(r.View, p.By)
 	if r.By.SeesAbsenceReason(r.View, p.agent) {
 		return
 	}
@@ -39,6 +40,9 @@ func (p *PresenceView) Redact(r *Redaction) {
 		p.Planned.Reason = nil
 	}
 }
+
+// Redact implements Redactor.
+func (p *presencePlanView) Redact(r *Redaction) { p.By = r.By.VisibleActor(r.View, p.By) }
 
 // systemPresenceReasonOnly keeps only the reasons that Rondo itself gives, which say nothing about the person.
 func systemPresenceReasonOnly(reason *string) *string {
@@ -106,6 +110,8 @@ type PresenceSpan struct {
 
 // Redact implements Redactor.
 func (p *PresenceSpan) Redact(r *Redaction) {
+	p.By = r.By.VisibleActor(r.View, p.By)
+	p.PlannedBy = OrNull(r.By.VisibleActor(r.View, StringOrDefault(p.PlannedBy, "")))
 	if !r.By.SeesAbsenceReason(r.View, p.agent) {
 		p.Reason = systemPresenceReasonOnly(p.Reason)
 	}

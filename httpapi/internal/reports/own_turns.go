@@ -176,6 +176,12 @@ func viewOwnTurns(c *rest.Request, r reportRequest, q report.OwnTurnsQuery, own 
 	return view
 }
 
+// Redact removes the teams that isolation hides.
+func (v *OwnTurnsReport) Redact(r *render.Redaction) {
+	v.Teams = render.VisibleIDs(r, store.ResourceTeam, v.Teams)
+	v.HiddenTeams = render.VisibleIDs(r, store.ResourceTeam, v.HiddenTeams)
+}
+
 // viewTurnEntry hides the conversation itself, because the redaction of responses would drop the whole
 // entry, and does not apply to CSV.
 func viewTurnEntry(v *store.State, caller fsm.Caller, list string, entry report.TurnEntry) turnEntry {

@@ -114,7 +114,8 @@ func parseReportRequest(a *rest.API, c *rest.Request) (r reportRequest, err erro
 	if err != nil {
 		return r, err
 	}
-	r.teams, r.nowMs = where.Team, rest.ClusterNowMs(a.Cluster, r.view)
+	r.teams = store.IntersectValues(where.Team, c.Principal.Caller(r.view).VisibleTeams(r.view))
+	r.nowMs = rest.ClusterNowMs(a.Cluster, r.view)
 	r.period.Counts = where.MatchesSource
 	if r.zone, err = reportZone(c, r.view, where); err != nil {
 		return r, err

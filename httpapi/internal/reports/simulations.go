@@ -227,7 +227,7 @@ func (h *Handlers) prepareStaffing(a *rest.API, c *rest.Request, requested staff
 	}
 	team, known := v.Teams.ByID(requested.Team)
 	where := c.Principal.Caller(v).RestrictQuery(v, store.ConversationFilter{})
-	if !known || !where.Team.Has(team.Handle) {
+	if !known || !where.Team.Has(team.Handle) || c.Principal.Caller(v).HidesTeam(v, team.Handle) {
 		return nil, rest.ValidationProblem(strictjson.BodyError("/team", "unknown_team", fmt.Sprintf("there is no team %q that you can see", strictjson.TruncateInput(string(requested.Team)))))
 	}
 	q, err := requested.toStaffingOptions(defaultZone(v, store.ConversationFilter{Team: store.NewValueSetFilter(team.Handle)}))

@@ -174,7 +174,8 @@ func (c *Request) endsLongPoll(got Response, err error) bool {
 // new as the first.
 func (a *API) ReadState(c *Request) (*store.State, error) {
 	if c.Sandbox != nil {
-		return c.Sandbox.CurrentState(), nil
+		v := c.Sandbox.CurrentState()
+		return v, c.rejectHiddenResources(v)
 	}
 	if c.Sequencer != nil {
 		if err := c.Sequencer.AwaitEarlierLines(); err != nil {
@@ -215,7 +216,7 @@ func (a *API) ReadState(c *Request) (*store.State, error) {
 			return nil, err
 		}
 	}
-	return v, nil
+	return v, c.rejectHiddenResources(v)
 }
 
 // indexNotReachedProblem returns the problem for a min_index that was not reached in time.

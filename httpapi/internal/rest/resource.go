@@ -83,7 +83,7 @@ func (n *Resource[ID, H, R, V, P]) ListWhere(c *Request, v *store.State, l ListQ
 		rows = table.AscendByID(after)
 	}
 	return OKResponse(v, BuildPage(l.Limit, PageSource[R]{
-		Rows: rows,
+		Rows: n.WithoutHidden(c, v, rows),
 		Filter: func(row R) bool {
 			return (n.Visible == nil || n.Visible(c, v, row)) && (keep == nil || keep(row))
 		},

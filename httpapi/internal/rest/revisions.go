@@ -142,6 +142,10 @@ func (n revisable) revisionsFromPath(a *API, c *Request) (*store.State, []store.
 			list = slices.Insert(list, at, r)
 		}
 	}
+	by := c.Principal.Caller(v)
+	for i := range list {
+		list[i].Actor = by.VisibleActor(v, list[i].Actor)
+	}
 	return v, list, nil
 }
 

@@ -323,13 +323,13 @@ func (got *Response) setHeaders(header http.Header, contentType string, length i
 // RunAndRedact runs a route's handler and redacts its response.
 func (a *API) RunAndRedact(c *Request) (Response, error) {
 	got, err := c.Route.Handler(a, c)
-	if err != nil || got.Body == nil || c.Route.isLiveness() {
-		return got, err
+	if err != nil {
+		return got, a.redactProblem(c, err)
 	}
-	v := c.renderedFrom
-	if v == nil {
-		v = a.Auth.View()
+	if got.Body == nil || c.Route.isLiveness() {
+		return got, nil
 	}
+	v := a.stateForRedaction(c)
 	by := c.Principal.Caller(v)
 	if by.IsUnrestricted() {
 		return got, nil
@@ -346,6 +346,13 @@ func (a *API) RunAndRedact(c *Request) (Response, error) {
 	}
 	got.Body = body
 	return got, nil
+}
+
+func (a *API) stateForRedaction(c *Request) *store.State {
+	if c.renderedFrom != nil {
+		return c.renderedFrom
+	}
+	return a.Auth.View()
 }
 
 // SleepUnlessCanceled blocks for d, or until ctx ends.

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"slices"
 	"sync"
 
 	"github.com/rondohq/rondo/fsm/store"
@@ -44,7 +45,9 @@ func (h *Handlers) getRuleActivity(a *rest.API, c *rest.Request) (rest.Response,
 	if err != nil {
 		return rest.Response{}, err
 	}
-	return rest.OKResponse(v, h.activity.countRunsUpTo(v))
+	view, by := h.activity.countRunsUpTo(v), c.Principal.Caller(v)
+	view.Items = slices.DeleteFunc(view.Items, func(item ruleRunCountView) bool { return by.HidesID(v, store.ResourceRule, string(item.Rule)) })
+	return rest.OKResponse(v, view)
 }
 
 // A ruleActivity counts rule runs. The zero value is ready to use.

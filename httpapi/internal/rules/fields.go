@@ -141,6 +141,9 @@ func (t ruleTestBody) resolve(c *rest.Request, v *store.State) (q fsm.RuleTrial,
 	if r := c.Principal.Caller(v).CheckPermission("contacts.read"); r != nil {
 		return q, rest.RejectionProblem(r, store.IdempotencyKey{})
 	}
+	if err := c.RejectHiddenIDs(v, t); err != nil {
+		return q, err
+	}
 	contact, ok := v.Contacts.ByID(t.Contact)
 	if !ok {
 		return q, contacts.ContactNotFound(v, string(t.Contact))

@@ -35,6 +35,9 @@ type LintView struct {
 	Findings    []findingView `json:"findings"`    // The findings, errors first.
 }
 
+// Redact masks the hidden resources that the finding names.
+func (v *findingView) Redact(r *render.Redaction) { v.Detail = r.MaskIDs(v.Detail) }
+
 func viewFindings(found []rulelint.Finding) []findingView {
 	views := make([]findingView, 0, len(found))
 	for _, f := range found {
@@ -44,10 +47,14 @@ func viewFindings(found []rulelint.Finding) []findingView {
 }
 
 // lintEnvironment returns the inputs that lint needs in addition to the state.
-func lintEnvironment(a *rest.API, v *store.State) rulelint.Environment {
-	return rulelint.Environment{Schedule: LintScheduleLookup(v), WebhookAllowed: a.WebhookAllowed, CannotSend: func(c store.Connector) string {
+func lintEnvironment(a *rest.API, c *rest.Request, v *store.State) rulelint.Environment {
+	env := rulelint.Environment{Schedule: LintScheduleLookup(v), WebhookAllowed: a.WebhookAllowed, CannotSend: func(c store.Connector) string {
 		return outbound.WhyCannotSend(c, v.NowMs, a.WebhookAllowed)
 	}}
+	if by := c.Principal.Caller(v); by.IsIsolated() {
+		env.Inboxes = v.InboxesMatching(func(inbox store.Inbox) bool { return by.SeesInbox(v, inbox) })
+	}
+	return env
 }
 
 // The versions of a rule that can be linted.
@@ -82,7 +89,7 @@ func lintRule(a *rest.API, c *rest.Request) (rest.Response, error) {
 		p.Index = v.Index
 		return rest.Response{}, p
 	}
-	found := rulelint.CheckRule(v, row.ID, *body, lintEnvironment(a, v))
+	found := rulelint.CheckRule(v, row.ID, *body, lintEnvironment(a, c, v))
 	return rest.OKResponse(v, LintView{row.ID, of, row.Revision, rulelint.CountErrors(found) == 0, viewFindings(found)})
 }
 
@@ -130,7 +137,7 @@ func lintRuleBody(a *rest.API, c *rest.Request, id store.RuleID, of func(store.R
 	if !ok || body == nil {
 		return nil, nil
 	}
-	return findingsToWarnings(v, rulelint.CheckRule(v, id, *body, lintEnvironment(a, v)))
+	return findingsToWarnings(v, rulelint.CheckRule(v, id, *body, lintEnvironment(a, c, v)))
 }
 
 // findingsToWarnings converts findings to a problem or to warnings.

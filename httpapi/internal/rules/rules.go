@@ -222,7 +222,11 @@ func listRules(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if triggers := fsm.Triggers(); ofTrigger && !slices.Contains(triggers, on) {
 		return rest.Response{}, rest.ValidationProblem(strictjson.QueryError("on", "unknown_value", fmt.Sprintf("%q is not one of %s", strictjson.TruncateInput(on), strings.Join(triggers, ", "))))
 	}
+	by := c.Principal.Caller(v)
 	keep := func(row store.Rule) bool {
+		if by.Hides(v, store.ResourceRule, uint64(row.Handle)) {
+			return false
+		}
 		return (!ofState || row.State.String() == state) && (!ofTrigger || row.Draft.On.On == on || row.Live != nil && row.Live.On.On == on)
 	}
 	if l.Sort == rest.SortID {

@@ -70,10 +70,9 @@ func viewRun(v *store.State, row store.RuleRun) runView {
 	return view
 }
 
-// canSeeRun reports whether the caller may see the run's conversation, if it has one.
+// canSeeRun reports whether the caller may see the run.
 func canSeeRun(c *rest.Request, v *store.State, row store.RuleRun) bool {
-	conversation, ok := v.Conversations.Get(row.Conversation)
-	return !ok || c.CanSeeConversation(v, conversation)
+	return c.Principal.Caller(v).SeesRun(v, row)
 }
 
 // runFromPath parses the run id in the path.

@@ -129,6 +129,9 @@ func getTemplate(a *rest.API, c *rest.Request) (rest.Response, error) {
 		ruletemplate.WithoutKeepOpen(filled.Document)
 	}
 	view.Rule = filled.Document
-	view.Findings = viewFindings(rulelint.CheckRule(v, store.RuleID(""), filled.RuleBody, lintEnvironment(a, v)))
+	if err := c.RejectHiddenIDs(v, filled.RuleBody); err != nil {
+		return rest.Response{}, err
+	}
+	view.Findings = viewFindings(rulelint.CheckRule(v, store.RuleID(""), filled.RuleBody, lintEnvironment(a, c, v)))
 	return rest.OKResponse(v, view)
 }

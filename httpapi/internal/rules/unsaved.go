@@ -46,7 +46,7 @@ func lintUnsavedRule(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	found := rulelint.CheckRule(v, written.ID, written.RuleBody, lintEnvironment(a, v))
+	found := rulelint.CheckRule(v, written.ID, written.RuleBody, lintEnvironment(a, c, v))
 	row, _ := v.Rules.ByID(written.ID)
 	changes, err := diffFromPublished(viewRule(v, row).Live, viewRuleBody(written.RuleBody))
 	if err != nil {
@@ -60,7 +60,10 @@ func decodeUnsavedRule(a *rest.API, c *rest.Request) (written fsm.PutRule, v *st
 		return written, nil, err
 	}
 	v, err = a.ReadState(c)
-	return written, v, err
+	if err != nil {
+		return written, nil, err
+	}
+	return written, v, c.RejectHiddenIDs(v, written)
 }
 
 // An UnsavedRuleTestView is the result of testing a rule on recent conversations.

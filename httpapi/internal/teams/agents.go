@@ -239,6 +239,7 @@ func listAgents(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
+	rows.Rows = AgentResource.WithoutHidden(c, v, rows.Rows)
 	return rest.OKResponse(v, rest.BuildPage(l.Limit, rows))
 }
 

@@ -2,6 +2,7 @@ package teams
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
@@ -60,12 +61,18 @@ func getHoldings(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	by := c.Principal.Caller(v)
 	view := holdingsView{Agent: agent.ID, Deleted: agent.Removed, Redistributing: fsm.IsRedistributing(v, agent.Handle), References: referencesTo(v, by, agent)}
-	for range fsm.ContactsOwnedBy(v, agent.Handle) {
+	for contact := range fsm.ContactsOwnedBy(v, agent.Handle) {
+		if by.Hides(v, store.ResourceContact, uint64(contact)) {
+			continue
+		}
 		if view.Contacts++; view.Contacts == conversations.MaxCountLimit {
 			break
 		}
 	}
-	for range v.Accounts.OwnedBy(agent.Handle) {
+	for account := range v.Accounts.OwnedBy(agent.Handle) {
+		if by.Hides(v, store.ResourceAccount, uint64(account)) {
+			continue
+		}
 		if view.Accounts++; view.Accounts == conversations.MaxCountLimit {
 			break
 		}
@@ -88,7 +95,8 @@ func getHoldings(a *rest.API, c *rest.Request) (rest.Response, error) {
 func referencesTo(v *store.State, by fsm.Caller, agent store.Agent) []referenceView {
 	list, handle := []referenceView{}, agent.Handle
 	add := func(isReferenced bool, kind, id string, blocks bool) {
-		if isReferenced {
+		isHidden := func(of store.ResourceKind) bool { return strings.HasPrefix(kind, of.String()) && by.HidesID(v, of, id) }
+		if isReferenced && !slices.ContainsFunc(fsm.IsolatedKinds, isHidden) {
 			list = append(list, referenceView{kind, id, blocks})
 		}
 	}

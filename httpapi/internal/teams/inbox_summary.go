@@ -93,7 +93,10 @@ func getAwaySummary(a *rest.API, c *rest.Request) (rest.Response, error) {
 		sinceMs = ms
 	}
 	by := c.Principal.Caller(v)
-	view := summaryView{Agent: row.ID, Since: render.FormatTimestamp(sinceMs), Now: render.FormatTimestamp(v.NowMs), Taken: summarizeReassigned(v, by, row, sinceMs), Rings: summarizeRings(v, row)}
+	view := summaryView{
+		Agent: row.ID, Since: render.FormatTimestamp(sinceMs), Now: render.FormatTimestamp(v.NowMs),
+		Taken: summarizeReassigned(v, by, row, sinceMs), Rings: summarizeRings(v, by, row),
+	}
 	if offer, ok := v.Offers.OpenOfferOfAgent(row.Handle); ok {
 		offerView := render.ViewOffer(v, offer)
 		view.Offer = &offerView
@@ -170,7 +173,7 @@ func summarizeReassigned(v *store.State, by fsm.Caller, agent store.Agent, since
 }
 
 // summarizeRings returns the agent's position in each of their teams.
-func summarizeRings(v *store.State, agent store.Agent) ringsSummary {
+func summarizeRings(v *store.State, by fsm.Caller, agent store.Agent) ringsSummary {
 	rings := ringsSummary{Items: []ringPositionView{}}
 	budget := maxSummarySeats
 	for handle := range v.Members.TeamsOf(agent.Handle) {
@@ -179,6 +182,9 @@ func summarizeRings(v *store.State, agent store.Agent) ringsSummary {
 		var positions []store.RingPosition
 		positions, budget = v.RingPositionsOf(team, agent.Handle, budget)
 		for _, p := range positions {
+			if by.HidesTeam(v, handle) || by.HidesInbox(v, p.Inbox) {
+				continue
+			}
 			if len(rings.Items) == maxSummaryItems {
 				rings.Cut = true
 				return rings

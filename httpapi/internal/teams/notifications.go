@@ -79,6 +79,7 @@ func listNotifications(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
+	by := c.Principal.Caller(v)
 	_, unread := v.Notifications.Counts(agent.Handle)
 	rows := v.Notifications.Descend(agent.Handle, from)
 	if after != nil {
@@ -89,7 +90,7 @@ func listNotifications(a *rest.API, c *rest.Request) (rest.Response, error) {
 		Token: func(row store.Notification) rest.PageToken {
 			return rest.PageToken{Mark: mark, Parts: []string{row.Record.String()}}
 		},
-		View: func(row store.Notification) (any, int) { return viewNotification(v, c.Principal.Caller(v), row), 0 },
+		View: func(row store.Notification) (any, int) { return viewNotification(v, by, row), 0 },
 	}), unread})
 }
 
@@ -133,8 +134,11 @@ func viewNotification(v *store.State, by fsm.Caller, row store.Notification) Not
 		contact, _ := v.Contacts.Get(c.Contact)
 		view.Conversation, view.Contact, view.Inbox = render.OrNull(c.ID), render.OrNull(contact.ID), render.InboxIDOrNull(v, c.Inbox)
 	}
-	if rec, ok := v.Records.ByID(row.Record); ok {
-		view.Actor = render.OrNull(rec.Actor)
+	if rec, ok := v.Records.ByID(row.Record); ok && (!by.IsIsolated() || by.SeesRecord(v, rec)) {
+		view.Actor = render.OrNull(by.VisibleRecord(v, rec).Actor)
+	}
+	if by.HidesTeam(v, row.Team) {
+		view.Team = nil
 	}
 	return view
 }

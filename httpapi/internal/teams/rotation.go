@@ -65,7 +65,7 @@ func listRotations(a *rest.API, c *rest.Request) (rest.Response, error) {
 		rows = v.Teams.AscendByID(after)
 	}
 	return rest.OKResponse(v, rest.BuildPage(l.Limit, rest.PageSource[store.Team]{
-		Rows:  rows,
+		Rows:  TeamResource.WithoutHidden(c, v, rows),
 		Token: func(row store.Team) rest.PageToken { return l.Token(string(row.ID)) },
 		View: func(row store.Team) (any, int) {
 			view := render.ViewRotation(v, row, 0)

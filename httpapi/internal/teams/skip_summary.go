@@ -63,7 +63,11 @@ func getSkipSummary(a *rest.API, c *rest.Request) (rest.Response, error) {
 	view := skipSummaryView{Agent: row.ID, Since: render.FormatTimestamp(search.SinceMs), Until: render.FormatTimestamp(search.UntilMs), Items: []skipDecisionView{},
 		skipCounts: skipCounts{ByReason: map[string]int{}, ByTeam: map[string]int{}}}
 	var last []skipDecisionView // ring buffer
+	by := c.Principal.Caller(v)
 	next := search.Each(v, func(rec store.Record, p store.SkippedMember) {
+		if by.IsIsolated() && !by.SeesRecord(v, rec) {
+			return
+		}
 		team := render.TeamIDOrNull(v, rec.Team)
 		view.count(rec, p, team)
 		conversation, _ := v.ConversationIncludingDeleted(rec.Conversation)

@@ -1,0 +1,161 @@
+package fsm
+
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// A visibleSet is the configuration that an isolated caller sees: the teams, agents, groups, rules and schedules
+// that their inboxes and their own teams refer to, directly or through each other.
+type visibleSet struct {
+	state *store.State
+	has   map[store.ResourceRef]bool // only looked up, because Apply must not depend on a map's order
+	teams []store.TeamHandle
+}
+
+// visibleSet returns the caller's set, which is built on first use. The caller must be isolated.
+func (by Caller) visibleSet(s *store.State) *visibleSet {
+	set := by.visible
+	if set.state == s {
+		return set
+	}
+	*set = visibleSet{state: s, has: map[store.ResourceRef]bool{}}
+	for _, team := range by.token.Teams {
+		set.addTeam(team)
+	}
+	var inboxes []store.InboxHandle
+	hasInbox := map[store.TeamHandle]bool{}
+	for inbox := range s.Inboxes.AscendByID("") {
+		hasInbox[inbox.Team] = true
+		if by.SeesInbox(s, inbox) {
+			inboxes = append(inboxes, inbox.Handle)
+			set.addInbox(inbox)
+		}
+	}
+	for team := range s.Teams.AscendByID("") {
+		_, isMember := s.Members.Lookup(team.Handle, by.Agent.Handle)
+		isOwn := !by.token.IsScoped() && (isMember || slices.Contains(team.Supervisors, by.Agent.Handle))
+		if isOwn || !hasInbox[team.Handle] && areMembersOnAccessLists(s, team.Handle, inboxes) {
+			set.addTeam(team.Handle)
+		}
+	}
+	for rule := range s.Rules.InOrder() {
+		if set.coversRule(&rule.Draft) && (rule.Live == nil || set.coversRule(rule.Live)) {
+			set.add(store.ResourceRule, uint64(rule.Handle))
+			set.addReferencesOf(&rule.Draft)
+			set.addReferencesOf(rule.Live)
+		}
+	}
+	return set
+}
+
+// areMembersOnAccessLists reports whether a team has members, and each is on the access list of one of the inboxes.
+// It finds the teams that only receive transfers.
+func areMembersOnAccessLists(s *store.State, team store.TeamHandle, inboxes []store.InboxHandle) bool {
+	members := s.MembersOf(team)
+	for _, m := range members {
+		if !slices.ContainsFunc(inboxes, func(inbox store.InboxHandle) bool { return s.IsOnInboxList(inbox, store.ListAccess, m.Agent) }) {
+			return false
+		}
+	}
+	return len(members) > 0
+}
+
+// add adds a resource, and reports whether it is new.
+func (set *visibleSet) add(kind store.ResourceKind, handle uint64) bool {
+	ref := store.ResourceRef{Kind: kind, Handle: handle}
+	if handle == 0 || set.has[ref] {
+		return false
+	}
+	set.has[ref] = true
+	return true
+}
+
+func (set *visibleSet) addAgents(agents ...store.AgentHandle) {
+	for _, agent := range agents {
+		set.add(store.ResourceAgent, uint64(agent))
+	}
+}
+
+func (set *visibleSet) addRoster(roster store.Roster) {
+	for _, entry := range roster {
+		set.addAgents(entry.Agent)
+		if set.add(store.ResourceGroup, uint64(entry.Group)) {
+			group, _ := set.state.Groups.Get(entry.Group)
+			set.addAgents(group.Members...)
+		}
+	}
+}
+
+func (set *visibleSet) addInbox(inbox store.Inbox) {
+	set.add(store.ResourceInbox, uint64(inbox.Handle))
+	set.addTeam(inbox.Team)
+	set.addRoster(slices.Concat(inbox.People.Access, inbox.People.Members, inbox.People.Excluded))
+	set.addAgents(inbox.Rules.DefaultAssignee, inbox.Rules.Bot)
+	set.add(store.ResourceSchedule, uint64(inbox.Rules.Hours))
+	set.add(store.ResourceSchedule, uint64(inbox.ServiceLevel.Clock))
+}
+
+func (set *visibleSet) addTeam(handle store.TeamHandle) {
+	if !set.add(store.ResourceTeam, uint64(handle)) {
+		return
+	}
+	team, _ := set.state.Teams.Get(handle)
+	set.teams = append(set.teams, handle)
+	set.addRoster(team.Roster)
+	set.addAgents(team.Supervisors...)
+	set.add(store.ResourceSchedule, uint64(team.ServiceLevel.Clock))
+	for _, m := range set.state.MembersOf(handle) {
+		set.addAgents(m.Agent)
+	}
+	for _, step := range team.Rotation.Steps() {
+		set.addAgents(step.Agent)
+		set.addTeam(step.Team)
+	}
+	for _, step := range team.Escalations {
+		set.addAgents(step.Agent)
+		set.addTeam(step.Team)
+		set.add(store.ResourceSchedule, uint64(step.Clock))
+	}
+}
+
+// coversRule reports whether a rule's trigger is limited to a visible inbox or team, and the rule names no hidden inbox.
+// A rule without an inbox must name no hidden team either, because its own team may be shared.
+func (set *visibleSet) coversRule(body *store.RuleBody) bool {
+	covered := body.On.Inbox != "" || body.On.Team != ""
+	set.eachReference(body, func(ref store.ResourceRef) {
+		if ref.Kind == store.ResourceInbox || ref.Kind == store.ResourceTeam && body.On.Inbox == "" {
+			covered = covered && set.has[ref]
+		}
+	})
+	return covered
+}
+
+func (set *visibleSet) addReferencesOf(body *store.RuleBody) {
+	set.eachReference(body, func(ref store.ResourceRef) {
+		switch ref.Kind {
+		case store.ResourceTeam:
+			set.addTeam(store.TeamHandle(ref.Handle))
+		case store.ResourceAgent, store.ResourceSchedule:
+			set.add(ref.Kind, ref.Handle)
+		default: // another rule needs its own trigger in a visible inbox
+		}
+	})
+}
+
+// eachReference calls f for each resource that a rule's body, which may be nil, names. An unknown one has the handle 0.
+func (set *visibleSet) eachReference(body *store.RuleBody, f func(store.ResourceRef)) {
+	eachRuleReference(set.state, body, func(kind store.ResourceKind, id string) {
+		f(store.ResourceRef{Kind: kind, Handle: IsolatedHandleOf(set.state, kind, id)})
+	})
+}
+
+func eachRuleReference(s *store.State, body *store.RuleBody, f func(kind store.ResourceKind, id string)) {
+	if body == nil {
+		return
+	}
+	body.VisitReferences(store.ReferenceVisitor{State: s, Compared: true, Found: func(name store.Reference) {
+		f(isolatedKindNamed(name.Kind), name.ID)
+	}})
+}

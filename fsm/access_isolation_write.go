@@ -1,0 +1,97 @@
+package fsm
+
+import (
+	"reflect"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// rejectIsolatedWrite returns why isolation forbids a command, or nil.
+//
+// Invariant: an isolated caller's command names no hidden resource, at any depth. A reference from the caller's
+// own team or rule would make the resource visible.
+func rejectIsolatedWrite(s *store.State, by Caller, c Command) *store.Rejection {
+	if !by.IsIsolated() {
+		return nil
+	}
+	var body *store.RuleBody
+	switch command := c.(type) {
+	case ReceiveMessage:
+		c = ReceiveMessage{Inbox: command.Inbox} // a customer's message must not be lost over an agent in its requirement
+	case OrderRules, PutCriteria:
+		return store.Reject(store.NotPermitted, "this setting applies to every inbox, and isolate_inboxes is on; ask an admin")
+	case PutRule:
+		body = &command.RuleBody
+	case RollBackRule:
+		body = draftAt(s, command.ID, command.Revision)
+	case PutContact:
+		if old, _ := s.Contacts.ByID(command.ID); s.Agents.IDOf(old.Owner) == command.Owner {
+			command.Owner = "" // a shared contact can keep an owner from another inbox
+			c = command
+		}
+	}
+	check := hiddenIDCheck{state: s, caller: by}
+	check.visit(reflect.ValueOf(c))
+	eachRuleReference(s, body, check.checkID)
+	if check.rejection == nil && body != nil && !by.visibleSet(s).coversRule(body) {
+		return store.Reject(store.NotPermitted,
+			"while isolate_inboxes is on, your rule can name only your own inboxes and teams; set on.inbox or on.team to one of them")
+	}
+	return check.rejection
+}
+
+// RejectHiddenIDs returns a rejection if a request's value holds the id of a resource that isolation hides, or else nil.
+func (by Caller) RejectHiddenIDs(s *store.State, value any) *store.Rejection {
+	check := hiddenIDCheck{state: s, caller: by}
+	if by.IsIsolated() {
+		check.visit(reflect.ValueOf(value))
+	}
+	return check.rejection
+}
+
+// A hiddenIDCheck finds the first id of a hidden resource in a value.
+type hiddenIDCheck struct {
+	state     *store.State
+	caller    Caller
+	rejection *store.Rejection
+}
+
+var kindsByIDType = map[reflect.Type]store.ResourceKind{
+	reflect.TypeFor[store.InboxID]():     store.ResourceInbox,
+	reflect.TypeFor[store.TeamID]():      store.ResourceTeam,
+	reflect.TypeFor[store.AgentID]():     store.ResourceAgent,
+	reflect.TypeFor[store.GroupID]():     store.ResourceGroup,
+	reflect.TypeFor[store.RuleID]():      store.ResourceRule,
+	reflect.TypeFor[store.ScheduleID]():  store.ResourceSchedule,
+	reflect.TypeFor[store.ContactID]():   store.ResourceContact,
+	reflect.TypeFor[store.AccountID]():   store.ResourceAccount,
+	reflect.TypeFor[store.ViewID]():      store.ResourceView,
+	reflect.TypeFor[store.ConnectorID](): store.ResourceConnector,
+}
+
+func (h *hiddenIDCheck) visit(v reflect.Value) {
+	switch v.Kind() {
+	case reflect.String:
+		h.checkID(kindsByIDType[v.Type()], v.String())
+	case reflect.Pointer:
+		h.visit(v.Elem())
+	case reflect.Slice:
+		for i := range v.Len() {
+			h.visit(v.Index(i))
+		}
+	case reflect.Struct:
+		for i := range v.NumField() {
+			if v.Type().Field(i).Name == "Hours" && v.Field(i).Kind() == reflect.String { // a schedule's id, or a keyword
+				h.checkID(store.ResourceSchedule, v.Field(i).String())
+			}
+			h.visit(v.Field(i))
+		}
+	default: // maps hold only limits and attributes, which make nothing visible
+	}
+}
+
+func (h *hiddenIDCheck) checkID(kind store.ResourceKind, id string) {
+	if h.rejection == nil && id != "" && h.caller.HidesID(h.state, kind, id) {
+		h.rejection = store.Reject(store.NotFound, "there is no %s %q", kind.String(), id)
+	}
+}

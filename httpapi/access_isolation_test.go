@@ -1,0 +1,59 @@
+package httpapi
+
+import (
+	"net/http"
+	"testing"
+)
+
+func TestIsolationCanBeTurnedOff(t *testing.T) {
+	c := newClientsFixture(t, "rules", true)
+	lists := []string{"agents", "groups", "teams", "inboxes", "rules", "schedules", "contacts", "accounts", "connectors"}
+	for _, list := range lists {
+		wantTexts(t, c.mustSend("south-boss", "GET /v1/"+list).body, "south", "!north")
+	}
+	wantTexts(t, c.mustSend("admin", `PUT /v1/access/settings {"isolate_inboxes":false}`).body, `"restrict_supervisors":true`)
+	for _, list := range lists {
+		wantTexts(t, c.mustSend("south-boss", "GET /v1/"+list).body, "south", "north")
+	}
+}
+
+func TestIsolatedCounts(t *testing.T) {
+	c := newClientsFixture(t, "rules", true)
+	c.mustSend("admin", `POST /v1/conversations {"inbox":"south-pool","contact":"shared"}`)
+	workForNorth := func() {
+		c.mustSend("admin", `PUT /v1/conversations/north-talk/assignee {"agent":"shared"}`,
+			`POST /v1/conversations {"inbox":"north-pool","contact":"shared"}`)
+	}
+	c.wantCountsOnlyForAdmin("south-auditor", workForNorth, "teams/shared/rotation", "rotations", "agents/shared", "reports/overview")
+	wantTexts(t, c.mustSend("south-auditor", "GET /v1/teams/shared/rotation").body, `"waiting":{"count":1,`)
+}
+
+func TestIsolatedCallersKeepWhatTheyCreate(t *testing.T) {
+	c := newClientsFixture(t, "rules", true)
+	c.mustSend("south-agent", `PUT /v1/contacts/new {"name":"New"}`, `GET /v1/contacts/new`)
+	c.wantStatus("south-boss", `GET /v1/contacts/new`, http.StatusNotFound)
+	c.mustSend("south-agent", `POST /v1/conversations {"inbox":"south-inbox","contact":"new"}`)
+	c.mustSendFor("south", "south-boss", `GET /v1/contacts/new`, `PUT /v1/schedules/new `+clientSchedule, `GET /v1/schedules/new`,
+		`PUT /v1/rules/new `+clientRule, `POST /v1/rules/new/publish`, `PUT /v1/accounts/new {"name":"New"}`, `GET /v1/accounts/new`)
+	for _, collection := range []string{"contacts", "schedules", "rules", "accounts"} {
+		c.wantStatus("north-boss", "GET /v1/"+collection+"/new", http.StatusNotFound)
+	}
+}
+
+func TestIsolatedWritesCannotNameHiddenResources(t *testing.T) {
+	c := newClientsFixture(t, "rules", true)
+	for _, request := range []string{
+		`PUT /v1/teams/north-team/members/south-boss`,
+		`PUT /v1/teams/south-team/members/north-agent`,
+		`PATCH /v1/teams/south-team {"rotation":{"fallback":{"to":"team","team":"north-team"}}}`,
+		`PATCH /v1/teams/south-team {"service_level":{"within_seconds":60,"hours":"north-hours"}}`,
+		`PATCH /v1/rules/south-rule {"steps":[{"assign":{"team":"north-team"}}]}`,
+		`PUT /v1/agents/north-agent/presence {"status":"away"}`,
+		`PUT /v1/contacts/north-imported {"name":"X"}`,
+	} {
+		c.wantStatus("south-boss", request, http.StatusNotFound)
+	}
+	wantTexts(t, c.send("south-boss", `PATCH /v1/rules/south-rule {"on":{"inbox":null}}`).body, "set on.inbox or on.team")
+	c.mustSend("admin", `PUT /v1/contacts/shared/owner?conversations=none {"agent":"north-agent"}`)
+	wantTexts(t, c.mustSend("south-agent", `PATCH /v1/contacts/shared {"name":"X"}`).body, `"owner":"north-agent"`)
+}

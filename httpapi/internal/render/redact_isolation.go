@@ -1,0 +1,138 @@
+package render
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// An agent, group or team can serve several isolated inboxes. Its configuration is shown whole, but the lists and
+// counts that are computed for it cover only what the caller sees.
+
+// maxQueueSteps limits the work of counting the visible part of one queue.
+const maxQueueSteps = 500_000
+
+// VisibleIDs returns a copy of ids without those that isolation hides.
+func VisibleIDs[ID ~string](r *Redaction, kind store.ResourceKind, ids []ID) []ID {
+	if !r.By.IsIsolated() {
+		return ids
+	}
+	return slices.DeleteFunc(slices.Clone(ids), func(id ID) bool { return r.By.HidesID(r.View, kind, string(id)) })
+}
+
+// Hides reports whether isolation hides the resource with an optional id.
+func (r *Redaction) Hides(kind store.ResourceKind, id *string) bool {
+	return id != nil && r.By.HidesID(r.View, kind, *id)
+}
+
+var quotedWord = regexp.MustCompile(`"[^" ]+"`)
+
+// MaskIDs replaces the quoted ids of hidden resources in a message. An id stays if a visible resource has it too.
+func (r *Redaction) MaskIDs(message string) string {
+	if !r.By.IsIsolated() {
+		return message
+	}
+	return quotedWord.ReplaceAllStringFunc(message, func(quoted string) string {
+		masked := quoted
+		for _, kind := range fsm.IsolatedKinds {
+			handle := fsm.IsolatedHandleOf(r.View, kind, strings.Trim(quoted, `"`))
+			if r.By.Hides(r.View, kind, handle) {
+				masked = "(hidden)"
+			} else if handle != 0 {
+				return quoted
+			}
+		}
+		return masked
+	})
+}
+
+// Redact masks the hidden resources that the warning names.
+func (v *WarningView) Redact(r *Redaction) { v.Detail = r.MaskIDs(v.Detail) }
+
+// Redact removes the agent's work for hidden inboxes.
+func (v *AgentView) Redact(r *Redaction) {
+	v.Teams = VisibleIDs(r, store.ResourceTeam, v.Teams)
+	v.Groups = VisibleIDs(r, store.ResourceGroup, v.Groups)
+	if r.By.IsIsolated() {
+		v.Open = min(v.Open, r.countVisibleLoad(v.ID))
+	}
+}
+
+// Redact removes the member's work for hidden inboxes.
+func (v *MemberView) Redact(r *Redaction) {
+	if r.By.IsIsolated() && v.Agent != nil {
+		v.Open = min(v.Open, uint32(r.countVisibleLoad(store.AgentID(*v.Agent))))
+	}
+}
+
+func (r *Redaction) countVisibleLoad(id store.AgentID) (count int) {
+	agent, _ := r.View.Agents.ByID(id)
+	for row := range r.View.OpenConversationsOf(agent.Handle) {
+		if r.By.SeesConversation(r.View, row) {
+			count++
+		}
+	}
+	if offer, open := r.View.Offers.OpenOfferOfAgent(agent.Handle); open {
+		if row, _ := r.View.Conversations.Get(offer.Conversation); r.By.SeesConversation(r.View, row) {
+			count++
+		}
+	}
+	return count
+}
+
+// Redact removes the group's hidden teams.
+func (v *GroupView) Redact(r *Redaction) { v.Teams = VisibleIDs(r, store.ResourceTeam, v.Teams) }
+
+// Redact removes the hidden rules that did not match, and a hidden actor.
+func (v *DecisionView) Redact(r *Redaction) {
+	if !r.By.IsIsolated() {
+		return
+	}
+	id, _ := store.ParseRecordID(v.ID) // a preview has no id, and its actor is the caller
+	if rec, kept := r.View.Records.ByID(id); kept {
+		v.Actor = r.By.VisibleRecord(r.View, rec).Actor
+	}
+	v.RulesMissed = slices.DeleteFunc(slices.Clone(v.RulesMissed), func(missed unmatchedRuleView) bool {
+		return r.Hides(store.ResourceRule, missed.Rule)
+	})
+}
+
+// Redact removes the rings and the queued conversations of hidden inboxes.
+func (v *RotationView) Redact(r *Redaction) {
+	if !r.By.IsIsolated() {
+		return
+	}
+	v.Cursors = slices.DeleteFunc(slices.Clone(v.Cursors), func(c cursorView) bool { return r.hidesRing(c.Inbox, c.Restriction) })
+	v.Credits = slices.DeleteFunc(slices.Clone(v.Credits), func(c creditView) bool { return r.hidesRing(c.Inbox, c.Restriction) })
+	team, _ := r.View.Teams.ByID(v.Team)
+	queued := store.ConversationFilter{
+		Team:   store.NewValueSetFilter(team.Handle),
+		Status: store.NewValueSetFilter(store.StatusOpen),
+		State:  store.NewValueSetFilter(store.StateWaiting),
+	}
+	rows := r.View.SelectConversations(r.By.RestrictQuery(r.View, queued), 0, false, maxQueueSteps)
+	var visible queueView
+	oldestMs := r.View.NowMs
+	for row, found := rows.Next(); found; row, found = rows.Next() {
+		visible.Count++
+		oldestMs = min(oldestMs, row.Assignment.SinceMs)
+	}
+	if visible.Count > 0 {
+		visible.OldestSince, visible.Alerted = FormatTimestamp(oldestMs), v.Waiting.Alerted
+	}
+	v.Waiting = visible
+}
+
+var restrictionInbox = regexp.MustCompile(`\binbox=([^;]+)`)
+
+func (r *Redaction) hidesRing(inbox, restriction *string) bool {
+	if inbox == nil && restriction != nil {
+		if match := restrictionInbox.FindStringSubmatch(*restriction); match != nil {
+			inbox = &match[1]
+		}
+	}
+	return r.Hides(store.ResourceInbox, inbox)
+}

@@ -1,0 +1,86 @@
+package rest
+
+import (
+	"errors"
+	"iter"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+)
+
+// resourceParameters are the query parameters that select what a response is about.
+var resourceParameters = []struct {
+	name string
+	kind store.ResourceKind
+}{{"inbox", store.ResourceInbox}, {"team", store.ResourceTeam}, {"agent", store.ResourceAgent}, {"as", store.ResourceAgent}}
+
+// rejectHiddenResources responds to a request whose path or query names a resource that isolation hides as if the
+// resource did not exist. ReadState calls it, so it also covers a route that is added later.
+func (c *Request) rejectHiddenResources(v *store.State) error {
+	if !v.Settings.IsolateInboxes {
+		return nil
+	}
+	by := c.Principal.Caller(v)
+	for _, kind := range fsm.IsolatedKinds {
+		if strings.HasPrefix(c.Route.Path, "/v1/"+ResourcePlurals[kind.String()]+"/{id}") && by.HidesID(v, kind, c.Path["id"]) {
+			return NotFoundError(v, kind.String(), c.Path["id"])
+		}
+	}
+	for _, parameter := range resourceParameters {
+		for id := range strings.SplitSeq(c.Query[parameter.name], ",") {
+			if by.HidesID(v, parameter.kind, id) {
+				return UnknownFilterError(v, parameter.name, parameter.kind.String(), id)
+			}
+		}
+	}
+	return nil
+}
+
+// RejectHiddenIDs returns a problem if a request's body names a resource that isolation hides. Commands need no such
+// call, because Apply checks them.
+func (c *Request) RejectHiddenIDs(v *store.State, body any) error {
+	if r := c.Principal.Caller(v).RejectHiddenIDs(v, body); r != nil {
+		return RejectionProblem(r, store.IdempotencyKey{})
+	}
+	return nil
+}
+
+// WithoutHidden leaves out the rows that isolation hides. A page's Filter would not do, because a page token
+// holds the id or name of the last row that was scanned.
+func (n *Resource[ID, H, R, V, P]) WithoutHidden(c *Request, v *store.State, rows iter.Seq[R]) iter.Seq[R] {
+	by := c.Principal.Caller(v)
+	if !by.IsIsolated() {
+		return rows
+	}
+	return func(yield func(R) bool) {
+		for row := range rows {
+			if _, handle := n.Key(row); !by.Hides(v, n.Kind, uint64(handle)) && !yield(row) {
+				return
+			}
+		}
+	}
+}
+
+// redactProblem masks the hidden resources that a conflict names, such as the contact who has an address.
+func (a *API) redactProblem(c *Request, err error) error {
+	var p *Problem
+	if !errors.As(err, &p) || p.Body.Status != http.StatusConflict && p.Body.Status != http.StatusUnprocessableEntity {
+		return err
+	}
+	v := a.stateForRedaction(c)
+	if !v.Settings.IsolateInboxes || p.Body.Code == string(store.UnknownReference) { // it repeats what was requested
+		return err
+	}
+	r := render.Redaction{View: v, By: c.Principal.Caller(v)}
+	masked := *p
+	masked.Body.Detail = r.MaskIDs(p.Body.Detail)
+	masked.Body.Errors = slices.Clone(p.Body.Errors)
+	for i, field := range masked.Body.Errors {
+		masked.Body.Errors[i].Detail = r.MaskIDs(field.Detail)
+	}
+	return &masked
+}
