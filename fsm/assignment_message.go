@@ -50,7 +50,7 @@ func AssignmentMessage(s *store.State, rec store.Record) (string, bool) {
 // the team has a template. The caller stores the conversation.
 func (tx *Tx) emitAssignmentMessage(rec *store.Record, conversation *store.Conversation) {
 	if rec.Decision == nil || conversation.CurrentAssignee() == 0 || conversation.CurrentAssignee() == conversation.Greeted ||
-		conversation.Lead || conversation.Status == store.StatusPending || conversation.Status == store.StatusClosed {
+		conversation.IsStandaloneLead() || conversation.Status == store.StatusPending || conversation.Status == store.StatusClosed {
 		return
 	}
 	team, _ := tx.Teams.Get(conversation.Assignment.Team)
@@ -66,7 +66,8 @@ func (tx *Tx) emitAssignmentMessage(rec *store.Record, conversation *store.Conve
 
 // awaitsAssignee reports whether a message step must wait for c to be assigned.
 func (tx *Tx) awaitsAssignee(c store.Conversation) bool {
-	return tx.Has(feature.MessageStepAwaitsAssignee) && !c.Lead && c.Status != store.StatusClosed && (c.CurrentAssignee() == 0 || c.Status == store.StatusPending)
+	return tx.Has(feature.MessageStepAwaitsAssignee) && !c.IsStandaloneLead() && c.Status != store.StatusClosed &&
+		(c.CurrentAssignee() == 0 || c.Status == store.StatusPending)
 }
 
 // deferStepMessage stores the current step on c, replacing an earlier one. A step without a template

@@ -87,13 +87,13 @@ func (tx *Tx) isBlockedOnlyByWrapUp(team store.TeamHandle, agent store.AgentHand
 // did. A lead has no inbox, so it remembers the one whose settings apply.
 func (tx *Tx) holdForWrapUp(c *store.Conversation, inbox store.Inbox, owner store.AgentHandle, event store.EventType) bool {
 	team := inbox.Team
-	if !tx.Has(feature.LeadsWaitForWrapUp) && c.Lead {
+	if !tx.Has(feature.LeadsWaitForWrapUp) && c.IsStandaloneLead() {
 		return false
 	}
 	if !tx.isBlockedOnlyByWrapUp(team, owner) {
 		return false
 	}
-	if c.Lead {
+	if c.IsStandaloneLead() {
 		c.AwaitsAccount = inbox.Handle
 	}
 	tx.setAssignment(c,

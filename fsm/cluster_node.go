@@ -224,6 +224,9 @@ func (c RaiseSemantics) apply(tx *Tx) (store.Result, error) {
 	if activates(feature.StrictQueueOrder) {
 		tx.migrateReservationOrder()
 	}
+	if activates(feature.LeadsFollowAccess) {
+		tx.updateQueuedLeadLines()
+	}
 	if c.Founding && tx.Has(feature.FoundingLevelRecorded) && tx.actor != restorePrincipal {
 		tx.FoundedAt = c.To
 	}

@@ -93,10 +93,13 @@ func (c MergeContacts) apply(tx *Tx) (store.Result, error) {
 func (tx *Tx) moveToSurvivingContact(c store.Job, row store.Conversation) {
 	from, _ := tx.Contacts.Get(c.Contact)
 	into := tx.State.SurvivingContact(from)
-	other, asked := tx.Conversations.LatestInInbox(into.Handle, 0)
+	other, asked := duplicateLeadOf(tx.State, into.Handle, &row)
+	if asked && !tx.Has(feature.LeadsFollowAccess) {
+		other, _ = tx.Conversations.LatestInInbox(into.Handle, 0) // the newest, if an old merge has left several
+	}
 	row.Contact, row.Revision = into.Handle, tx.Seq
 	tx.Conversations.Put(row)
-	if tx.Has(feature.MergeClosesDuplicateLead) && row.Lead && row.Status != store.StatusClosed && asked && other.Status != store.StatusClosed {
+	if tx.Has(feature.MergeClosesDuplicateLead) && row.Lead && row.Status != store.StatusClosed && asked {
 		duplicate := lessAdvancedLead(row, other)
 		tx.closeAsSideEffect(duplicate)
 		tx.copySubmissionsToOpenLead(duplicate)

@@ -137,7 +137,8 @@ func (tx *Tx) makeAssigneeOwner(c *store.Conversation) {
 			}
 		}
 		tx.closeLead(c)
-	case (c.Lead || agent.Kind != store.Bot) && contact.ContactEnd == (store.ContactEnd{}) && (c.ReplacesOwner || ownerOf(tx.State, contact) == 0):
+	case (c.IsStandaloneLead() || agent.Kind != store.Bot) && contact.ContactEnd == (store.ContactEnd{}) &&
+		(c.ReplacesOwner || ownerOf(tx.State, contact) == 0):
 		if tx.Has(feature.ProvisionalOwnership) {
 			c.MadeOwner, c.ReplacesOwner = true, false
 			tx.Conversations.Put(*c)
@@ -151,13 +152,16 @@ func (tx *Tx) makeAssigneeOwner(c *store.Conversation) {
 
 // closeWaitingLead ends a waiting lead that would replace the owner whom the contact has just got.
 func (tx *Tx) closeWaitingLead(contact store.ContactHandle) {
-	if lead, asked := tx.Conversations.LatestInInbox(contact, 0); asked && lead.Status != store.StatusClosed && !lead.KeepOpen {
-		tx.startJob(closeLeadsJob(contact))
+	for _, lead := range openStandaloneLeads(tx.State, contact) {
+		if !tx.Conversations.Find(lead).KeepOpen {
+			tx.startJob(closeLeadsJob(contact))
+			return
+		}
 	}
 }
 
 // addOwnershipNotes adds the notes that say what d means for the ownership of c's contact.
-// Ownership that came with an open lead always follows the lead. Ownership that came with a
+// Ownership that came with an open lead follows the lead. Ownership that came with a
 // conversation follows it only through an escalation, and only if the owner has never responded to
 // the contact.
 func (tx *Tx) addOwnershipNotes(d *store.Decision, c *store.Conversation) {
@@ -166,13 +170,13 @@ func (tx *Tx) addOwnershipNotes(d *store.Decision, c *store.Conversation) {
 	}
 	contact := tx.State.ContactOf(*c)
 	lost := c.MadeOwner && d.PreviousAssignee != 0 && contact.Owner == d.PreviousAssignee &&
-		(c.Lead || tx.isEscalationDecision(d) && !c.Messages.HasReply() && !hasOwnerWrittenToContact(tx.State, contact))
+		(tx.ownershipFollowsLead(d, c) || tx.isEscalationDecision(d) && !c.Messages.HasReply() && !hasOwnerWrittenToContact(tx.State, contact))
 	if lost {
 		d.Notes = append(d.Notes, store.OwnershipLost)
 	}
 	next, assigned := tx.Agents.Get(d.Assignee)
 	vacant := lost || c.Lead && (c.ReplacesOwner || ownerOf(tx.State, contact) == 0)
-	if assigned && vacant && (c.Lead || next.Kind != store.Bot) && contact.ContactEnd == (store.ContactEnd{}) {
+	if assigned && vacant && (c.IsStandaloneLead() || next.Kind != store.Bot) && contact.ContactEnd == (store.ContactEnd{}) {
 		d.Notes = append(d.Notes, store.BecameOwner)
 	}
 }
@@ -293,7 +297,7 @@ func (tx *Tx) moveToOwnerForJob(c store.Job, row store.Conversation) (served boo
 		if isReservationObsolete(tx.State, &row) {
 			tx.rerouteReservation(&row)
 		}
-	case row.ClosesOnAssignment() && owner != 0:
+	case row.ClosesOnAssignment() && owner != 0 && failed&checkAccessList == 0:
 		tx.reassignToOwner(&row, owner)
 	case row.KeepOpen && c.Kind == store.JobLeads: // it will not replace the owner
 	case at.Individual, at.State == store.StateHeld, at.State == store.StateOutbound, at.SinceMs > c.StartedMs:

@@ -179,7 +179,7 @@ func (c ClaimConversation) apply(tx *Tx) (store.Result, error) {
 	if err != nil {
 		return store.Result{}, err
 	}
-	inbox, _ := tx.Inboxes.Get(row.Inbox)
+	inbox, _ := tx.Inboxes.Get(tx.State.AccessInboxOf(&row))
 	if failedClaimChecks(tx.State, row, agent)&checkAccessList != 0 {
 		return store.Result{}, store.Reject(store.NoAccess, "agent %q has no access to inbox %q; grant access, or ask a supervisor to assign conversation %q", agent.ID, inbox.ID, row.ID)
 	}

@@ -52,8 +52,8 @@ func (tx *Tx) unassignOnClose(c *store.Conversation) {
 }
 
 // ReopenConversation reopens a closed conversation of any age. It also wakes a snoozed
-// conversation and hands off a pending one. A lead can be reopened if it has `keep_open`, was not worked,
-// and its contact has no other open lead.
+// conversation and hands off a pending one. A lead can be reopened unless another open lead has replaced it.
+// A lead without an inbox must also have `keep_open`, and must not have been worked.
 type ReopenConversation struct {
 	// The id of the conversation.
 	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
@@ -69,7 +69,7 @@ func (c ReopenConversation) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, ConversationNotFound(tx.State, c.Conversation)
 	case row.Status == store.StatusOpen:
 		return store.Result{}, store.Reject(store.AlreadyOpen, "conversation %q is already open", row.ID)
-	case row.Lead && !isReopenableLead(tx.State, row):
+	case row.IsStandaloneLead() && !isReopenableLead(tx.State, row):
 		return store.Result{}, rejectIfLead(row)
 	case row.Status == store.StatusPending:
 		tx.handOffFromBot(&row, store.ConversationHandedOff)
@@ -77,6 +77,9 @@ func (c ReopenConversation) apply(tx *Tx) (store.Result, error) {
 	}
 	if inbox, _ := tx.Inboxes.Get(row.Inbox); inbox.Removed {
 		return store.Result{}, store.Reject(store.InboxRemoved, "inbox %q was deleted; create it again, or open a conversation in another inbox", inbox.ID)
+	}
+	if err := rejectSecondInboxLead(tx.State, row, row.Inbox); err != nil {
+		return store.Result{}, err
 	}
 	tx.reopens = row.Status == store.StatusClosed
 	tx.reopen(&row)
@@ -168,7 +171,7 @@ func (c SnoozeConversation) apply(tx *Tx) (store.Result, error) {
 	switch {
 	case err != nil:
 		return store.Result{}, err
-	case row.Lead:
+	case row.IsStandaloneLead():
 		return store.Result{}, rejectIfLead(row)
 	case row.Status == store.StatusPending:
 		return store.Result{}, store.Reject(store.ConversationPending, "conversation %q is pending and cannot be snoozed; hand it off first", row.ID)

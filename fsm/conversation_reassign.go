@@ -59,6 +59,9 @@ func (tx *Tx) authorizeReassignment(row store.Conversation, to store.Agent) erro
 		return nil
 	}
 	inbox, _ := tx.Inboxes.Get(row.Inbox)
+	if row.IsStandaloneLead() {
+		inbox = formAccessOf(tx.State, &row)
+	}
 	team, _ := tx.Teams.Get(row.Assignment.Team)
 	assignee, _ := tx.Agents.Get(row.Assignment.Assignee)
 	bot := by.Kind == store.Bot

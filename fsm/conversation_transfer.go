@@ -254,7 +254,7 @@ func (c RequeueConversation) apply(tx *Tx) (store.Result, error) {
 	}
 	inbox := servingInbox(tx.State, row)
 	switch _, named := explicitTeam(tx.State, row); {
-	case row.Lead && !named:
+	case row.IsStandaloneLead() && !named:
 		return store.Result{}, store.Reject(store.NoRotation, "the team of lead %q was deleted; assign or claim the lead", row.ID)
 	case inbox.Mode != store.ModeRotation && !named:
 		return store.Result{}, store.Reject(store.NoRotation, "inbox %q has no rotation; assign or claim conversation %q instead", inbox.ID, row.ID)

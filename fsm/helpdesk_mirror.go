@@ -11,7 +11,8 @@ import (
 // row for the same remote id is kept.
 func (tx *Tx) startHelpDeskSync(connector store.Connector, remote string, conversation store.Conversation) {
 	row, known := tx.DeskSyncs.Get(store.DeskSyncKey{Conversation: conversation.Handle, Connector: connector.Handle})
-	if remote == "" || connector.AssignmentSyncMode() == "" || conversation.Lead || conversation.Status == store.StatusClosed || known && row.Remote == remote {
+	if remote == "" || connector.AssignmentSyncMode() == "" || conversation.IsStandaloneLead() ||
+		conversation.Status == store.StatusClosed || known && row.Remote == remote {
 		return
 	}
 	row = store.DeskSync{Conversation: conversation.Handle, Connector: connector.Handle, Remote: remote}

@@ -51,6 +51,7 @@ func (tx *Tx) fillRecordRouting(rec *store.Record, c *store.Conversation) {
 		return
 	}
 	rec.Routing = c.RoutingInputs()
+	rec.Routing.FormInbox = tx.State.RestrictingFormInbox(c)
 	if d := rec.Decision; d != nil && (rec.Event == store.OfferMade || d.Turn && d.Kind != store.DecidedOffer) {
 		rec.Routing.Paused = tx.paused
 	}

@@ -51,7 +51,7 @@ func (tx *Tx) stepRequeueJob(job store.Job) (more bool) {
 	c, found := nextUnclosedOfAgent(tx.Conversations, job.Agent, job.Resume.Conversation())
 	more = tx.advanceJob(job, c, found)
 	if found && more && c.Assignment.SinceMs <= job.StartedMs && (job.Team == 0 || c.Assignment.Team == job.Team) &&
-		(job.Inbox == 0 || c.Inbox == job.Inbox) {
+		(job.Inbox == 0 || tx.State.AccessInboxOf(&c) == job.Inbox) {
 		tx.unassignForJob(job, c)
 	}
 	return more

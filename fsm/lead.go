@@ -1,17 +1,20 @@
 package fsm
 
 import (
+	"cmp"
 	"strconv"
 
 	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A lead is a conversation without an inbox or messages, whose assignee becomes the contact's
-// owner. By default it closes as soon as it is assigned. With KeepOpen it stays open until it is
+// A lead is a conversation whose assignee becomes the contact's owner. An inbox lead is otherwise an ordinary
+// conversation; see lead_inbox.go. This file is about standalone leads, which have no inbox and no messages.
+//
+// By default, a standalone lead closes as soon as it is assigned. With KeepOpen it stays open until it is
 // worked, and until then it takes a slot, is escalated and has a deadline like any conversation.
 //
-// Invariant: a contact has at most one open lead.
+// Invariant: a contact gets no second open standalone lead, unless access lists separate the two; see lead_access.go.
 //
 // Invariant: a form, and every rule that it sets off, changes no conversation other than a lead.
 
@@ -25,17 +28,9 @@ func (tx *Tx) newLead(id store.ConversationID, contact store.Contact, team store
 	return lead
 }
 
-// openLeadOf returns the contact's open lead.
-func openLeadOf(s *store.State, contact store.ContactHandle) (store.Conversation, bool) {
-	key, ok := s.Conversations.Live.Next(store.ContactInboxKey{Contact: contact})
-	if !ok || key.Contact != contact || key.Inbox != 0 {
-		return store.Conversation{}, false
-	}
-	return s.Conversations.Get(key.Handle)
-}
-
 // closeLead closes the lead c and stores it.
 func (tx *Tx) closeLead(c *store.Conversation) {
+	tx.unsnooze(c)
 	c.Status, c.ClosedMs, c.Revision = store.StatusClosed, tx.NowMs, tx.Seq
 	tx.emit(store.Record{Event: store.ConversationIsClosed}, c)
 	tx.Conversations.Put(*c)
@@ -44,7 +39,7 @@ func (tx *Tx) closeLead(c *store.Conversation) {
 // isReopenableLead reports whether a closed lead was discarded, and nothing has taken its place.
 func isReopenableLead(s *store.State, lead store.Conversation) bool {
 	contact := s.ContactOf(lead)
-	_, replaced := openLeadOf(s, contact.Handle)
+	_, replaced := duplicateLeadOf(s, contact.Handle, &lead)
 	return s.Has(feature.LeadsReopen) && lead.KeepOpen && lead.Messages.FirstReplyMs == 0 && !replaced &&
 		contact.Handle == lead.Contact && contact.ErasedMs == 0 && !contact.Blocked
 }
@@ -71,7 +66,7 @@ func (tx *Tx) runAssignStepForContact(a *store.AssignStep, exec *ruleExecution, 
 	if overridesOwner(tx.State, exec) {
 		owner = 0
 	}
-	lead, had := tx.Conversations.LatestInInbox(contact.Handle, 0)
+	lead, had := latestLeadForForm(tx.State, contact.Handle, submissionInboxOf(tx.State, exec.run))
 	switch {
 	case !ok:
 		return runOtherwiseOrFail(exec, in, "the contact no longer exists")
@@ -100,6 +95,7 @@ func (tx *Tx) openLeadByStep(a *store.AssignStep, exec *ruleExecution, in store.
 	lead := tx.newLead(generateLeadID(tx.State), contact, team.Handle, a.KeepOpen)
 	lead.FromForm, lead.ReplacesOwner = exec.run.FromForm, a.KeepOpen && overridesOwner(tx.State, exec)
 	tx.subject, tx.triggerOverride = lead.Handle, exec.run.Trigger
+	tx.setFormInbox(&lead, submissionInboxOf(tx.State, exec.run))
 	form := tx.formInboxOf(exec)
 	switch {
 	case isActiveAgent(tx.State, owner) && !a.KeepOpen && mayOwnFormLead(tx.State, form, owner):
@@ -125,6 +121,12 @@ func (tx *Tx) formInboxOf(exec *ruleExecution) store.InboxHandle {
 	return exec.trigger.inbox
 }
 
+// submissionInboxOf returns the inbox of the submission that has led to a run, or 0.
+func submissionInboxOf(s *store.State, run store.RuleRun) store.InboxHandle {
+	submission, _ := s.Submissions.OfEvent(run.Submission)
+	return cmp.Or(submission.Inbox, run.FormInbox)
+}
+
 // mayOwnFormLead reports whether the access list of a form's inbox lets its lead go to an owner.
 func mayOwnFormLead(s *store.State, form store.InboxHandle, owner store.AgentHandle) bool {
 	return s.AgentHasAccess(inboxSettingsForLead(s, 0, form), owner)
@@ -143,6 +145,9 @@ func (tx *Tx) tryOwnersForLead(lead *store.Conversation, team store.TeamHandle, 
 // before the run began, and the run was started by the lead's opening, another form or the
 // contact's qualification. Assigning c again would use a second turn.
 func isRepeatedFormLead(exec *ruleExecution, c *store.Conversation) bool {
+	if c.IsInboxLead() {
+		return false // see keepsArrival
+	}
 	again := exec.run.FromForm || exec.run.Trigger == store.ContactQualified || exec.run.Trigger == store.ConversationOpened
 	at := c.Assignment
 	placed := c.KeepOpen && (c.CurrentAssignee() != 0 || at.Offered != 0 || at.ReservedFor != 0) || c.Lead && (at.Cause == store.CauseAccountOwnerAbsent || at.Cause == store.CauseOwnerWrapUp)
@@ -202,35 +207,47 @@ func (c WorkLead) apply(tx *Tx) (store.Result, error) {
 	return tx.conversationResult(false), nil
 }
 
-// markLeadWorked records the first response to an assigned lead, and closes it.
+// markLeadWorked records a response to an assigned lead, and closes it.
 func (tx *Tx) markLeadWorked(lead store.Conversation) {
-	tx.subject = lead.Handle
-	lead.Messages.RecordOutbound(tx.NowMs)
-	lead.Messages.FirstReplyMs, lead.Revision = tx.NowMs, tx.Seq
-	tx.emit(store.Record{Event: store.LeadWorked, Agent: lead.Assignment.Assignee}, &lead)
-	tx.Conversations.Put(lead)
+	tx.recordLeadResponse(&lead)
 	tx.message = message{}
 	tx.closeAsSideEffect(lead)
 }
 
-// markLeadWorkedByMessage works the open lead of c's contact if the lead's assignee has just
-// written in c. A program is assumed to write for c's assignee.
+// recordLeadResponse records that the contact of a lead was approached outside it, and stores the lead.
+func (tx *Tx) recordLeadResponse(lead *store.Conversation) {
+	tx.subject = lead.Handle
+	lead.Messages.RecordOutbound(tx.NowMs)
+	lead.Messages.FirstReplyMs, lead.Revision = cmp.Or(lead.Messages.FirstReplyMs, tx.NowMs), tx.Seq
+	tx.emit(store.Record{Event: store.LeadWorked, Agent: lead.Assignment.Assignee}, lead)
+	tx.Conversations.Put(*lead)
+}
+
+// markLeadWorkedByMessage works the leads of c's contact whose assignee has just written in c, because a form has
+// no channel for replies. An inbox lead stays open. A program is assumed to write for c's assignee.
 func (tx *Tx) markLeadWorkedByMessage(c *store.Conversation) {
-	if !tx.Has(feature.OpenLeads) {
+	if !tx.Has(feature.OpenLeads) || c.Lead {
 		return
 	}
-	lead, open := openLeadOf(tx.State, c.Contact)
-	if !open || lead.CurrentAssignee() == 0 {
-		return
-	}
-	writer := c.CurrentAssignee()
-	if by, known := actingAgent(tx.State, tx.actor); known {
-		writer = by.Handle
-	}
-	if writer == lead.CurrentAssignee() {
+	for _, handle := range append(openStandaloneLeads(tx.State, c.Contact), tx.Conversations.UnclosedInboxLeads(c.Contact)...) {
+		writer := c.CurrentAssignee()
+		if by, known := actingAgent(tx.State, tx.actor); known {
+			writer = by.Handle
+		}
+		lead, _ := tx.Conversations.Get(handle)
+		if writer == 0 || writer != lead.CurrentAssignee() || lead.Status == store.StatusClosed || lead.Status == store.StatusPending {
+			continue
+		}
+		if tx.Has(feature.IndirectWritesNeedAccess) && !tx.caller().SeesConversation(tx.State, lead) {
+			continue
+		}
 		was := tx.commandState
 		tx.resetCommandState()
-		tx.markLeadWorked(lead)
+		if lead.IsStandaloneLead() {
+			tx.markLeadWorked(lead)
+		} else if lead.Messages.SinceMs != 0 {
+			tx.recordLeadResponse(&lead)
+		}
 		tx.commandState = was
 	}
 }

@@ -10,9 +10,9 @@ import (
 
 // SubmitForm records a form submission in an inbox. The contact with the sender's address is
 // updated, or a new one is created. Omitted values, and whether the contact is known, are
-// unchanged. Rules determine what happens next, and never change the contact's conversations. The
-// contact gets a lead even if no rule assigns it. That lead closes immediately, unless a published
-// rule for the form has an `assign` step with `keep_open`.
+// unchanged. The contact gets a lead, and their conversations never change. If the inbox's
+// `assignment.forms` is `assign`, the lead is in the inbox and is routed like a message. Otherwise only rules
+// assign it, and it closes immediately unless a published rule for the form has an `assign` step with `keep_open`.
 type SubmitForm struct {
 	// The id of the inbox.
 	Inbox store.InboxID `json:"inbox" cbor:"1,keyasint"`
@@ -29,6 +29,7 @@ type SubmitForm struct {
 	// The answers, by label. The lead keeps 200 of up to 10,000 characters. The first 32 also become
 	// custom fields of the contact, as one line of up to 500 characters, and an empty value removes such
 	// a field. Numbers, booleans and lists are stored as text. What exceeds a limit causes a warning.
+	// With `isolate_inboxes`, the contact keeps no answers.
 	Fields map[string]string `json:"fields" cbor:"5,keyasint,omitempty"`
 	// The contact's language. If omitted, it is unchanged.
 	Language string `json:"language" cbor:"6,keyasint,omitempty"`
@@ -50,6 +51,8 @@ type SubmitForm struct {
 	Phone store.Sender `json:"-" cbor:"25,keyasint,omitzero" since:"11"`
 	// RuleFields are answers that the submission's rules read as fields of the contact, who does not keep them.
 	RuleFields []store.Attribute `json:"-" cbor:"26,keyasint,omitempty" since:"11"`
+	// Excerpt is the subject and message among the answers, for rules.
+	Excerpt store.Excerpt `json:"-" cbor:"27,keyasint,omitzero" since:"12"`
 }
 
 // Validate implements Command.
@@ -75,6 +78,7 @@ func (c SubmitForm) Validate() error {
 	if len(c.RuleFields) > store.MaxAttributes {
 		check.Add("/fields", "too_many", "%d items, but at most %d are allowed", len(c.RuleFields), store.MaxAttributes)
 	}
+	c.Excerpt.Check(&check)
 	size := 0
 	for _, answer := range c.Answers {
 		size += len(answer.Label) + len(answer.Value)
@@ -89,7 +93,7 @@ func (c SubmitForm) Validate() error {
 func (c SubmitForm) withoutGenerated() Command {
 	c.MintedContact, c.From.Normalized = "", ""
 	c.Answers, c.Shortened, c.Anonymous, c.Phone = nil, false, false, store.Sender{}
-	c.RuleFields = nil
+	c.RuleFields, c.Excerpt = nil, store.Excerpt{}
 	return c
 }
 
@@ -101,6 +105,9 @@ func (c SubmitForm) apply(tx *Tx) (store.Result, error) {
 	sender := c.identifyingSender(tx.State)
 	if contact, blocked := blockedSender(tx.State, sender); blocked {
 		return tx.blockedContactResult(contact, inbox), nil
+	}
+	if tx.Settings.IsolateInboxes {
+		c = c.withFieldsOnlyForRules()
 	}
 	old, known := tx.Contacts.BySender(sender)
 	if known && (c.Public || !canOverwriteContact(tx.State, tx.caller(), old)) {
@@ -136,18 +143,40 @@ func (c SubmitForm) apply(tx *Tx) (store.Result, error) {
 	if c.Region != "" {
 		row.Region = c.Region
 	}
-	submission := tx.recordSubmission(c, row.Handle, inbox)
+	result := c.submit(tx, row, old, inbox)
+	if overfull {
+		result.Warnings |= store.WarnContactFull
+	}
+	result.Created = !known
+	return result, nil
+}
+
+// submit records the form, stores the changed contact, and gets the submission to its lead.
+func (c SubmitForm) submit(tx *Tx, contact, old store.Contact, inbox store.Inbox) store.Result {
+	if usesInboxLead(tx.State, contact.Handle, inbox) {
+		submission, lead := tx.recordInboxSubmission(c, contact, inbox)
+		result := c.updateContact(tx, contact, old)
+		c.fireTriggers(tx, contact, inbox, submission)
+		tx.deliverSubmission(submission, lead, inbox)
+		result.Decision = tx.lastDecision
+		return result
+	}
+	submission := tx.recordSubmission(c, contact.Handle, inbox)
+	result := c.updateContact(tx, contact, old)
+	c.fireTriggers(tx, contact, inbox, submission)
+	if tx.Has(feature.FormsRouteOnlyLeads) && (tx.Has(feature.LeadForEveryForm) || tx.Rules.HasTrigger(store.OnFormSubmitted)) {
+		tx.rules.forms = append(tx.rules.forms, formSubmission{contact.Handle, c.Form, inbox.Handle, tx.Seq})
+	}
+	return result
+}
+
+func (c SubmitForm) updateContact(tx *Tx, row, old store.Contact) store.Result {
 	result := tx.putContact(row, old)
 	if len(c.RuleFields) > 0 {
 		stored, _ := tx.Contacts.Get(row.Handle)
 		tx.qualifyIfCriteriaMet(stored, c.RuleFields...)
 	}
-	if overfull {
-		result.Warnings |= store.WarnContactFull
-	}
-	result.Created = !known
-	c.fireTriggers(tx, row, inbox, submission)
-	return result, nil
+	return result
 }
 
 // identifyingSender returns the address by which the form finds its contact. Colleagues can share a phone,
@@ -201,9 +230,6 @@ func (c SubmitForm) fireTriggers(tx *Tx, contact store.Contact, inbox store.Inbo
 				tx.rules.firings[i].submission = submission
 			}
 		}
-		if tx.Has(feature.LeadForEveryForm) || tx.Rules.HasTrigger(store.OnFormSubmitted) {
-			tx.rules.forms = append(tx.rules.forms, formSubmission{contact.Handle, c.Form, inbox.Handle, tx.Seq})
-		}
 	}
 }
 
@@ -212,6 +238,13 @@ func (c SubmitForm) fireTriggers(tx *Tx, contact store.Contact, inbox store.Inbo
 // that has written to no inbox outside the scope.
 func canOverwriteContact(s *store.State, by Caller, contact store.Contact) bool {
 	return !by.token.IsScoped() || !contact.Known && seesInboxesOf(s, by, contact.Handle)
+}
+
+// withFieldsOnlyForRules returns the form with its answers kept off the contact, whom other inboxes share.
+func (c SubmitForm) withFieldsOnlyForRules() SubmitForm {
+	c.RuleFields = mergedFields(c.RuleFields, store.SortedAttributes(c.Fields))
+	c.Fields = nil
+	return c
 }
 
 // withoutExistingValues returns the form without the values that the contact already has.
@@ -251,7 +284,8 @@ func mergedFields(have, more []store.Attribute) (list []store.Attribute) {
 	return list
 }
 
-// A submission gets a lead even if no rule assigns one, for example because it is outside every
+// In an inbox that leaves its forms to rules, a submission gets a standalone lead
+// even if no rule assigns one, for example because it is outside every
 // territory. The lead stays open if the form is a lead form: one for which a published rule has an
 // assign step with keep_open. The lead of any other form, such as a newsletter sign-up, only records
 // the submission.
@@ -272,6 +306,9 @@ func (tx *Tx) requireLeadForForm(r store.RuleRun) {
 	if r.MayStillOpenLead() {
 		tx.rules.forms = append(tx.rules.forms, formSubmission{r.Contact, r.Form, r.FormInbox, r.StartedSeq})
 	}
+	if lead := tx.Conversations.Find(r.Conversation); lead != nil && lead.AwaitsFormRules {
+		tx.rules.formLeads = append(tx.rules.formLeads, lead.Handle)
+	}
 }
 
 // openMissingLeads opens a lead for each submission whose rules have ended without one. That of a
@@ -283,7 +320,7 @@ func (tx *Tx) openMissingLeads() {
 		row, ok := tx.Contacts.Get(form.contact)
 		contact := tx.State.SurvivingContact(row)
 		if !ok || contact.ErasedMs != 0 || contact.Blocked || form.hasLead(tx.State, contact.Handle) {
-			tx.settleAwaitingSubmissions(contact)
+			tx.settleAwaitingSubmissions(contact, form.inbox)
 			continue
 		}
 		team, keepOpen := form.leadTeam(tx.State)
@@ -293,6 +330,7 @@ func (tx *Tx) openMissingLeads() {
 		tx.resetCommandState()
 		lead := tx.newLead(generateLeadID(tx.State), contact, team, keepOpen)
 		lead.FromForm, tx.subject, tx.triggerOverride = keepOpen, lead.Handle, store.FormSubmitted
+		tx.setFormInbox(&lead, form.inbox)
 		if !keepOpen {
 			tx.recordFormAsClosedLead(&lead)
 		} else if !tx.tryOwnersForLead(&lead, team, form.inbox, store.ConversationOpened) {
@@ -309,23 +347,59 @@ func (tx *Tx) recordFormAsClosedLead(lead *store.Conversation) {
 	tx.closeLead(lead)
 }
 
+// tryDiscardSubmission carries out the close step of a form's run if there is no lead to close, and reports
+// whether it did. Anybody can type any address, so junk never closes an inbox lead that it has only joined.
+func (tx *Tx) tryDiscardSubmission(exec *ruleExecution) bool {
+	if !tx.Has(feature.InboxLeads) || exec.run.Trigger != store.FormSubmitted {
+		return false
+	}
+	row, kept := tx.Submissions.OfEvent(exec.run.Submission)
+	contact, exists := exec.contact(tx)
+	if exec.run.Conversation != 0 || !kept || row.Lead != 0 || !exists {
+		return row.Joined
+	}
+	lead := tx.newLead(generateLeadID(tx.State), contact, 0, false)
+	tx.subject, tx.triggerOverride = lead.Handle, store.FormSubmitted
+	tx.setFormInbox(&lead, row.Inbox)
+	tx.recordFormAsClosedLead(&lead)
+	setRunSubject(exec, lead)
+	return true
+}
+
+// LeadOfForm returns the lead that a form has opened or joined, given the outcome of its submission to an inbox.
+func LeadOfForm(s *store.State, out store.Outcome, inbox store.InboxHandle) (store.Conversation, bool) {
+	contact := store.ContactHandle(out.Subject.Handle)
+	if rec, kept := s.Records.ByID(out.Decision); kept && rec.Routing.Lead && rec.Inbox != 0 && rec.Contact == contact {
+		return s.Conversations.Get(rec.Conversation) // a rule may have moved it
+	}
+	if lead, had := s.Conversations.LatestInboxLead(contact, inbox); had && lead.Revision >= out.Seq {
+		return lead, true
+	}
+	return formSubmission{inbox: inbox, seq: out.Seq}.lead(s, contact)
+}
+
 // LeadChangedSince returns the contact's open lead, or else their newest one if the command seq or a later
 // one changed it.
 func LeadChangedSince(s *store.State, contact store.ContactHandle, seq uint64) (store.Conversation, bool) {
-	lead, had := s.Conversations.LatestInInbox(contact, 0)
-	return lead, had && (lead.Status != store.StatusClosed || lead.Revision >= seq)
+	return formSubmission{seq: seq}.lead(s, contact)
+}
+
+// lead is LeadChangedSince for the standalone leads that the submission may join.
+func (f formSubmission) lead(s *store.State, contact store.ContactHandle) (store.Conversation, bool) {
+	lead, had := latestLeadForForm(s, contact, f.inbox)
+	return lead, had && (lead.Status != store.StatusClosed || lead.Revision >= f.seq)
 }
 
 // hasLead reports whether the contact has a lead for the submission, or a waiting run may open one.
 func (f formSubmission) hasLead(s *store.State, contact store.ContactHandle) bool {
-	_, has := LeadChangedSince(s, contact, f.seq)
-	return has || mayRunOpenLead(s, contact)
+	_, has := f.lead(s, contact)
+	return has || mayRunOpenLead(s, contact, f.inbox)
 }
 
-// mayRunOpenLead reports whether a waiting run may still open a lead for one of the contact's forms.
-func mayRunOpenLead(s *store.State, contact store.ContactHandle) bool {
+// mayRunOpenLead reports whether a waiting run may still open a lead that the contact's forms in an inbox can join.
+func mayRunOpenLead(s *store.State, contact store.ContactHandle, form store.InboxHandle) bool {
 	for run := range s.Runs.OfSubject(0, contact) {
-		if run.MayStillOpenLead() {
+		if run.MayStillOpenLead() && mayShareLead(s, run.FormInbox, form) {
 			return true
 		}
 	}
@@ -337,7 +411,7 @@ func mayRunOpenLead(s *store.State, contact store.ContactHandle) bool {
 func (f formSubmission) leadTeam(s *store.State) (team store.TeamHandle, wanted bool) {
 	trigger := triggerFiring{triggerName: store.OnFormSubmitted, value: f.form, firingCause: firingCause{inbox: f.inbox}}
 	for rule := range s.Rules.PublishedFor(store.OnFormSubmitted) {
-		if !triggerMatches(rule.Live.On, s, trigger, nil) {
+		if !triggerMatches(rule.Live.On, s, trigger, nil) || !publisherSeesForm(s, rule, f.inbox) {
 			continue
 		}
 		for _, in := range store.NewRuleProgram(rule.Live.Steps) {

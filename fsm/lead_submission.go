@@ -19,12 +19,9 @@ func (tx *Tx) recordSubmission(c SubmitForm, contact store.ContactHandle, inbox 
 		tx.emit(rec, nil)
 		return 0
 	}
-	event = tx.Events + 1
-	tx.Submissions.Put(store.Submission{
-		Contact: contact, Event: event, TimeMs: tx.NowMs, Inbox: inbox.Handle,
-		Form: c.Form, ID: c.ID, Answers: c.Answers, Shortened: c.Shortened, RuleFields: c.RuleFields,
-	})
-	if lead, open := openLeadOf(tx.State, contact); open {
+	row := c.newSubmission(tx.State, contact, inbox)
+	tx.Submissions.Put(row)
+	if lead, open := openLeadForForm(tx.State, contact, inbox.Handle); open {
 		tx.storeLeadWithAwaitingSubmissions(lead)
 		rec.Team = lead.Assignment.Team
 		if !tx.State.AgentHasAccess(inbox, lead.CurrentAssignee()) {
@@ -32,12 +29,34 @@ func (tx *Tx) recordSubmission(c SubmitForm, contact store.ContactHandle, inbox 
 		}
 	}
 	tx.dropExcessSubmissions(tx.Submissions.AwaitingLead(contact))
+	tx.emitFormSubmitted(rec, row.Event)
+	return row.Event
+}
+
+// newSubmission returns the row of a form that the next record will report.
+func (c SubmitForm) newSubmission(s *store.State, contact store.ContactHandle, inbox store.Inbox) store.Submission {
+	return store.Submission{
+		Contact: contact, Event: s.Events + 1, TimeMs: s.NowMs, Inbox: inbox.Handle,
+		Form: c.Form, ID: c.ID, Answers: c.Answers, Shortened: c.Shortened, RuleFields: c.RuleFields, Excerpt: c.Excerpt,
+	}
+}
+
+func (tx *Tx) emitFormSubmitted(rec store.Record, event uint64) {
 	position := tx.emit(rec, nil)
 	if row, kept := tx.Submissions.OfEvent(event); kept {
 		row.Record = position
 		tx.Submissions.Put(row)
 	}
-	return event
+}
+
+// leadOfSubmission returns the lead on which the rules of a submission act, or 0 if they have yet to open one.
+func leadOfSubmission(s *store.State, contact store.ContactHandle, event uint64) store.ConversationHandle {
+	row, _ := s.Submissions.OfEvent(event)
+	lead, _ := s.Conversations.Get(row.Lead)
+	if !lead.IsInboxLead() {
+		lead, _ = openLeadForForm(s, contact, row.Inbox)
+	}
+	return lead.Handle
 }
 
 // submissionBehind returns the Event of the submission that has led to a new firing, or 0.
@@ -46,10 +65,8 @@ func (tx *Tx) submissionBehind(f triggerFiring) uint64 {
 	switch {
 	case exec != nil && (f.causedByForm || f.conversation != 0 && f.conversation == exec.run.Conversation):
 		return exec.run.Submission
-	case f.causedByForm: // openMissingLeads has opened the lead
-		if rows := tx.Submissions.OfLead(f.conversation); len(rows) > 0 {
-			return rows[len(rows)-1].Event
-		}
+	case f.causedByForm: // no rule has opened the lead
+		return tx.Submissions.NewestOfLead(f.conversation).Event
 	}
 	return 0
 }
@@ -58,6 +75,8 @@ func (tx *Tx) submissionBehind(f triggerFiring) uint64 {
 // whether there were any. The caller must then store the lead.
 func (tx *Tx) takeAwaitingSubmissions(lead *store.Conversation, since uint64) bool {
 	rows := tx.Submissions.AwaitingLead(lead.Contact)
+	origin := tx.Conversations.OriginInboxOf(lead)
+	rows = slices.DeleteFunc(rows, func(row store.Submission) bool { return !mayShareLead(tx.State, origin, row.Inbox) })
 	tx.Submissions.Delete(rows...)
 	tx.addSubmissions(lead, rows, since)
 	if lead.Latest == 0 && len(rows) > 0 {
@@ -85,7 +104,11 @@ func (tx *Tx) addSubmissions(lead *store.Conversation, rows []store.Submission, 
 			inboxes = append(inboxes, row.Inbox)
 		}
 	}
+	if lead.IsInboxLead() {
+		inboxes = []store.InboxHandle{lead.Inbox}
+	}
 	lead.FormInboxes, lead.Revision = tx.Conversations.InternInboxList(inboxes), tx.Seq
+	updateLeadQueueLine(tx.State, lead)
 	tx.dropExcessSubmissions(tx.Submissions.OfLead(lead.Handle))
 }
 
@@ -142,12 +165,12 @@ func undeliveredEventsWith(s *store.State, row store.Submission) (list []undeliv
 
 // settleAwaitingSubmissions handles submissions for which no lead will be opened. It deletes them if the
 // contact was blocked while a rule waited, and otherwise adds them to the lead that a merge has supplied.
-func (tx *Tx) settleAwaitingSubmissions(contact store.Contact) {
+func (tx *Tx) settleAwaitingSubmissions(contact store.Contact, form store.InboxHandle) {
 	if contact.Blocked {
 		tx.Submissions.Delete(tx.Submissions.AwaitingLead(contact.Handle)...)
 		return
 	}
-	if lead, has := tx.Conversations.LatestInInbox(contact.Handle, 0); has && !mayRunOpenLead(tx.State, contact.Handle) {
+	if lead, has := latestLeadForForm(tx.State, contact.Handle, form); has && !mayRunOpenLead(tx.State, contact.Handle, form) {
 		tx.storeLeadWithAwaitingSubmissions(lead)
 	}
 }
@@ -165,7 +188,7 @@ func (tx *Tx) moveAwaitingSubmissions(from, into store.ContactHandle) {
 // stays open. The closed lead keeps its own, because its events may not have been delivered yet.
 func (tx *Tx) copySubmissionsToOpenLead(closed store.Conversation) {
 	rows := tx.Submissions.OfLead(closed.Handle)
-	if lead, open := openLeadOf(tx.State, closed.Contact); open && len(rows) > 0 {
+	if lead, open := duplicateLeadOf(tx.State, closed.Contact, &closed); open && len(rows) > 0 {
 		tx.addSubmissions(&lead, rows, tx.Events+1)
 		tx.Conversations.Put(lead)
 	}

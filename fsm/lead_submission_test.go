@@ -276,9 +276,9 @@ func checkSubmissions(t *rapid.T, s *store.State) {
 	for row := range s.Submissions.All() {
 		lead, _ := s.Conversations.Get(row.Lead)
 		switch {
-		case row.Lead == 0 && !mayRunOpenLead(s, row.Contact):
+		case row.Lead == 0 && !mayRunOpenLead(s, row.Contact, row.Inbox):
 			t.Fatalf("no lead will take the submission %+v", row)
-		case row.Lead != 0 && !slices.Contains(s.Conversations.FormInboxesOf(&lead), row.Inbox):
+		case row.Lead != 0 && !lead.IsInboxLead() && !slices.Contains(s.Conversations.FormInboxesOf(&lead), row.Inbox):
 			t.Fatalf("the submission %+v belongs to %+v", row, lead)
 		case row.Lead != 0 && store.IsErased(&s.Contacts, lead.Contact) && !IsErasureInProgress(s):
 			t.Fatalf("an erasure left the submission %+v", row)
@@ -337,6 +337,7 @@ func TestAccessListLearnsOfSubmissionsThatTheAssigneeCannotRead(t *testing.T) {
 		"merged":   {formFrom("p", "1"), emptyTeam, byOther, MergeContacts{Contact: "p", From: "q"}},
 	} {
 		h := newFormHarness(t, assignToSalesStep(true))
+		h.state.FeatureLevel = uint32(feature.LeadsFollowAccess) - 1 // later, such a submission gets a lead of its own
 		h.mustApply(PutInbox{ID: "hr", Name: "HR", Access: []RosterEntry{{Agent: agentID(2)}}})
 		h.mustApply(commands...)
 		reader, _ := h.state.Agents.ByID(agentID(2))

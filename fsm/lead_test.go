@@ -344,7 +344,7 @@ func TestLeadAfterARuleHasWaited(t *testing.T) {
 		}
 		h.passSeconds(61)
 		contact, _ := h.state.Contacts.ByID("p")
-		if lead, _ := openLeadOf(h.state, contact.Handle); tag == "pro" {
+		if lead, _ := openLeadForForm(h.state, contact.Handle, 0); tag == "pro" {
 			h.wantAssignee(lead.ID, agentID(1), store.StatusOpen)
 		} else {
 			h.wantUnassigned(lead.ID, store.CauseNoRule, "")

@@ -50,6 +50,7 @@ type ReceiveMessage struct {
 	// conversation. An existing conversation keeps its own requirements.
 	Requires *store.Requirement `json:"requires" cbor:"16,keyasint,omitempty"`
 	// Custom attributes for a conversation that this message opens, such as `source`, `ad`, `landing_page` or `url`.
+	// A message that reopens a conversation replaces only those that describe its source.
 	// At most 32. Those of an automatic outbound message go to the conversation of its reply.
 	Attributes map[string]string `json:"attributes" cbor:"70,keyasint,omitempty" since:"7"`
 
@@ -146,12 +147,15 @@ func (c ReceiveMessage) apply(tx *Tx) (store.Result, error) {
 		return c.applyOutbound(tx, inbox)
 	}
 	contact := tx.findOrCreateContactByAny(c.From, c.OtherAddresses, c.MintedContact)
-	if latest, found := tx.Conversations.LatestInInbox(contact.Handle, inbox.Handle); found && tx.addInbound(&latest, inbox, c.Tags) {
+	attributes := store.SortedAttributes(c.Attributes)
+	latest, found := tx.Conversations.LatestInInbox(contact.Handle, inbox.Handle)
+	tx.replaceSourceOnReturn(&latest, attributes)
+	if found && tx.addInbound(&latest, inbox, c.Tags) {
 		tx.linkAwaitedConversations(contact)
 		return tx.conversationResult(false), nil
 	}
 	row := tx.newConversation(c.MintedID, inbox, contact)
-	row.Tags, row.Requires, row.Attributes = store.SortedTags(c.Tags), c.Requires.OrZero(), store.SortedAttributes(c.Attributes)
+	row.Tags, row.Requires, row.Attributes = store.SortedTags(c.Tags), c.Requires.OrZero(), attributes
 	tx.recordInboundMessage(&row)
 	tx.routeNewConversation(&row, inbox, "")
 	tx.linkAwaitedConversations(contact)

@@ -6,7 +6,7 @@ import "github.com/rondohq/rondo/fsm/store"
 // An inbound message for a conversation that was closed long ago goes to the contact's unclosed
 // conversation in that inbox, or opens a new one.
 //
-// An outbound message to a lead that is kept open marks it as worked.
+// An outbound message to an open lead that has no inbox marks it as worked.
 //
 // In other respects it behaves like ReceiveMessage.
 type AddMessage struct {
@@ -69,11 +69,11 @@ func (c AddMessage) apply(tx *Tx) (store.Result, error) {
 	switch {
 	case !ok:
 		return store.Result{}, ConversationNotFound(tx.State, c.Conversation)
-	case row.KeepOpen && !inbound && !c.Automatic:
+	case row.IsStandaloneLead() && row.KeepOpen && !inbound && !c.Automatic:
 		tx.message.id, tx.message.selfReported = c.ID, c.SelfReported
 		tx.message.sentMs, _ = parseTime(c.SentAt)
 		return WorkLead{row.ID}.apply(tx)
-	case row.Lead:
+	case row.IsStandaloneLead():
 		return store.Result{}, rejectIfLead(row)
 	case inbound && inbox.Removed:
 		return store.Result{}, store.Reject(store.InboxRemoved, "inbox %q was deleted; create it again, or send the message to another inbox", inbox.ID)

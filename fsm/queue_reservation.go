@@ -72,7 +72,7 @@ func (tx *Tx) canTakeReservationClass(agent store.AgentHandle, b store.Reservati
 // isReservationObsoleteFor reports whether the reservation of c is obsolete, because the agent is
 // suspended, or is no longer the owner of the contact or account or the inbox's default assignee.
 func isReservationObsoleteFor(s *store.State, c *store.Conversation, agent store.AgentHandle) bool {
-	if row, _ := s.Agents.Get(agent); row.Suspended {
+	if row, _ := s.Agents.Get(agent); row.Suspended || c.IsStandaloneLead() && !s.AgentHasAccess(formAccessOf(s, c), agent) {
 		return true
 	}
 	if c.Assignment.Cause == store.CauseMode {
@@ -89,7 +89,7 @@ func isReservationObsoleteFor(s *store.State, c *store.Conversation, agent store
 
 // rerouteReservation routes a conversation whose reservation is obsolete.
 func (tx *Tx) rerouteReservation(c *store.Conversation) {
-	if c.Lead && tx.Has(feature.LeadsGoToOwners) {
+	if c.IsStandaloneLead() && tx.Has(feature.LeadsGoToOwners) {
 		if tx.subject = c.Handle; tx.tryOwnersForLead(c, c.Assignment.Team, c.AwaitsAccount, store.ConversationRequeued) {
 			return
 		}

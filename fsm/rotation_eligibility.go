@@ -159,6 +159,9 @@ type assigneeCriteria struct {
 func assigneeCriteriaOf(s *store.State, team store.TeamHandle, c *store.Conversation) assigneeCriteria {
 	serving, requires := servingInbox(s, *c), c.EffectiveRequirement()
 	d := assigneeCriteria{state: s, isAtCapacity: atCapacityFunc(s, c, serving)}
+	if c.IsStandaloneLead() {
+		serving = formAccessOf(s, c)
+	}
 	restricted := serving.RestrictsAgents() || serving.HasExclusionsFor(team)
 	if requires.IsZero() && !restricted {
 		return d

@@ -217,6 +217,8 @@ func (tx *Tx) reopen(c *store.Conversation) {
 	tx.unsnooze(c)
 	if tx.message.id != "" && c.Status == store.StatusClosed {
 		c.FormerAssignees = nil // the customer has a new enquiry
+		c.MadeOwner = c.MadeOwner && !c.Lead
+		tx.message.reopens = c.Handle
 	}
 	c.Status, c.ClosedMs = store.StatusOpen, 0
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
@@ -311,12 +313,20 @@ func (tx *Tx) deferToRules(c *store.Conversation, inbox store.Inbox, event store
 	if tx.Rules.Live.Len() == 0 {
 		return false
 	}
-	left := *c // c as the rules will see it
-	left.Assignment = store.Assignment{State: store.StateManual, Cause: store.CauseRule, SinceMs: tx.NowMs, Team: inbox.Team}
-	facts := store.ConditionContext{State: tx.State, Conversation: &left, Contact: tx.State.ContactOf(*c)}
+	if event == store.ConversationReopened && tx.deferToFormRules(c, inbox, event) {
+		return true
+	}
+	left := leftToRules(*c, inbox, tx.NowMs)
+	contact := tx.State.ContactOf(*c)
 	var missed []store.UnmatchedRule
 	for _, on := range tx.triggersOf(c, event) {
-		rule, before, ok := matchRuleWithFacts(tx.State, triggerFiring{triggerName: on, conversation: c.Handle, contact: c.Contact}, facts)
+		f := tx.newConversationFiring(on, c, event)
+		if f.causedByForm {
+			f.submission = tx.message.submission
+		}
+		facts := f.ownFacts(tx.State)
+		facts.Conversation, facts.Contact = &left, contact
+		rule, before, ok := matchRuleWithFacts(tx.State, f, facts)
 		missed = append(missed, before...)
 		missed = missed[:min(len(missed), MaxUnmatchedRules)]
 		if ok {
@@ -327,6 +337,12 @@ func (tx *Tx) deferToRules(c *store.Conversation, inbox store.Inbox, event store
 	}
 	tx.evaluatedRules = evaluatedRules{unmatched: missed}
 	return false
+}
+
+// leftToRules returns c as the rules will see it.
+func leftToRules(c store.Conversation, inbox store.Inbox, nowMs int64) store.Conversation {
+	c.Assignment = store.Assignment{State: store.StateManual, Cause: store.CauseRule, SinceMs: nowMs, Team: inbox.Team}
+	return c
 }
 
 // addRuleToDecision adds to d the rule that made it and the rules evaluated before.

@@ -114,7 +114,8 @@ func (tx *Tx) yieldAndCheck(a directAssignment) agentCheckSet {
 func (a directAssignment) failedStaticChecks(s *store.State, required agentCheckSet) (failed agentCheckSet) {
 	serving := servingInbox(s, *a.conversation)
 	agent, _ := s.Agents.Get(a.agent)
-	if !s.AgentHasAccess(*cmp.Or(a.inbox, &serving), a.agent) {
+	barredFromForm := a.conversation.IsStandaloneLead() && !s.AgentHasAccess(formAccessOf(s, a.conversation), a.agent)
+	if barredFromForm || !s.AgentHasAccess(*cmp.Or(a.inbox, &serving), a.agent) {
 		if failed = checkAccess; agent.Role == store.RoleAdmin {
 			failed = checkAdminAccess
 		}

@@ -175,7 +175,7 @@ func (tx *Tx) tryAssignToAccountOwner(c *store.Conversation, inbox store.Inbox, 
 // reservedAccountOwner returns the present owner of the account for whose owner c was reserved.
 func reservedAccountOwner(s *store.State, c *store.Conversation) accountOwner {
 	handle := c.AwaitsAccount
-	if c.Assignment.Cause == store.CauseOwnerWrapUp && !c.Lead {
+	if c.Assignment.Cause == store.CauseOwnerWrapUp && !c.IsStandaloneLead() {
 		handle = c.Inbox
 	}
 	inbox, _ := s.Inboxes.Get(handle)

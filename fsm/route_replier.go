@@ -18,7 +18,8 @@ func (a InboxAssignment) replySettings() store.ReplySettings {
 func (tx *Tx) assignToReplier(c *store.Conversation) store.Warnings {
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
 	by, known := actingAgent(tx.State, tx.actor)
-	free := c.Assignment.State != store.StateAssigned && c.Assignment.State != store.StateOutbound && c.Status != store.StatusClosed && !c.Lead
+	free := c.Assignment.State != store.StateAssigned && c.Assignment.State != store.StateOutbound &&
+		c.Status != store.StatusClosed && !c.IsStandaloneLead()
 	if !tx.Has(feature.AssignToReplier) {
 		return 0
 	}

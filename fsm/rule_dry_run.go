@@ -47,7 +47,9 @@ func tryFormRule(b store.RuleBody, s *store.State, q RuleTrial, given store.Cond
 	if c, ok := s.Conversations.Get(q.Conversation); ok {
 		by = c.Inbox
 		if c.Lead {
-			facts.Source = c.Attributes
+			submission := s.Submissions.NewestOfLead(c.Handle)
+			facts.Source, facts.Answers, facts.Message = c.Attributes, submission.RuleFields, &submission.Excerpt
+			by = s.Conversations.OriginInboxOf(&c)
 		}
 	}
 	if inbox, ok := s.Inboxes.ByID(b.On.Inbox); b.On.Inbox != "" && (!ok || inbox.Handle != by) {

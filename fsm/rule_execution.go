@@ -31,6 +31,7 @@ type ruleExecution struct {
 	trigger   triggerFiring         // the firing; only partly set after a wait
 	unmatched []store.UnmatchedRule // rules evaluated before this one; empty after a wait
 	program   store.RuleProgram
+	arrival   arrivalState // notAnArrival after a wait
 
 	nextStep      int            // the next step
 	currentStep   int            // the current step
@@ -49,7 +50,7 @@ func (tx *Tx) newExecution(rule store.Rule, f triggerFiring) *ruleExecution {
 			StartedSeq: cmp.Or(f.begunSeq, tx.Seq), Trigger: f.event, Depth: f.depth, Form: f.form, Agent: f.agent, FromForm: f.causedByForm,
 			Submission: f.submission,
 		},
-		rule: rule, program: store.NewRuleProgram(rule.Live.Steps), trigger: f, failedStep: -1,
+		rule: rule, program: store.NewRuleProgram(rule.Live.Steps), trigger: f, failedStep: -1, arrival: arrivalStateOf(tx.State, f),
 	}
 	if f.causedByForm {
 		exec.run.FormInbox = f.inbox

@@ -1,6 +1,9 @@
 package fsm
 
-import "github.com/rondohq/rondo/fsm/store"
+import (
+	"github.com/rondohq/rondo/fsm/feature"
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // A triggerFiring is one occurrence of a trigger. It holds handles, because rows are read only when
 // it is processed, after the command, timer or step that caused it.
@@ -12,6 +15,7 @@ type triggerFiring struct {
 	schedule     store.ScheduleHandle // for schedule and shift triggers
 	value        string               // the tag, field, form, shift or status, depending on the trigger
 	rule         store.RuleHandle     // for OnRule: the rule to run
+	message      store.Excerpt        // if isReturn: what the customer wrote
 
 	store.ReplyDeadline // for WaitTriggers: only rules with exactly this deadline match
 	firingCause
@@ -47,7 +51,7 @@ func matchRuleWithFacts(s *store.State, f triggerFiring, facts store.ConditionCo
 		if !triggerMatches(row.Live.On, s, f, facts.Conversation) || f.rule != 0 && f.rule != row.Handle || f.Seconds != 0 && (f.Seconds != row.Live.On.ForSeconds || f.Clock != row.Live.On.Clock(s)) {
 			continue
 		}
-		if !publisherSeesConversation(s, row.Handle, row.Version, facts.Conversation) {
+		if !publisherSeesConversation(s, row.Handle, row.Version, facts.Conversation) || !publisherSeesForm(s, row, f.formInbox(s)) {
 			continue
 		}
 		if row.Live.When.IsMet(&facts) {
@@ -60,12 +64,33 @@ func matchRuleWithFacts(s *store.State, f triggerFiring, facts store.ConditionCo
 	return store.Rule{}, missed, false
 }
 
-func (f triggerFiring) facts(s *store.State) store.ConditionContext {
+// formInbox returns the inbox of the submission behind f, or 0.
+func (f triggerFiring) formInbox(s *store.State) store.InboxHandle {
+	if f.submission == 0 {
+		return f.inbox
+	}
+	row, _ := s.Submissions.OfEvent(f.submission)
+	return row.Inbox
+}
+
+// ownFacts returns the facts that the firing itself supplies.
+func (f triggerFiring) ownFacts(s *store.State) store.ConditionContext {
 	facts := store.ConditionContext{State: s, Agent: f.agent, Form: f.form}
+	if f.isReturn() {
+		facts.Message = new(f.message)
+	}
 	if f.submission != 0 {
 		row, _ := s.Submissions.OfEvent(f.submission)
 		facts.Answers, facts.Source = row.RuleFields, row.Source()
+		if s.Has(feature.InboxLeads) && (f.form != "" || f.isReturn()) {
+			facts.Message = new(row.Excerpt)
+		}
 	}
+	return facts
+}
+
+func (f triggerFiring) facts(s *store.State) store.ConditionContext {
+	facts := f.ownFacts(s)
 	if f.causedByForm && f.conversation == 0 {
 		f.conversation = newestUnclosedOf(s, f.contact) // conditions may read what steps must not change
 	}
@@ -87,6 +112,8 @@ func triggerMatches(t store.Trigger, s *store.State, f triggerFiring, c *store.C
 // firstMissedFilter returns the name of the first filter that the firing does not match, or "".
 func firstMissedFilter(t store.Trigger, s *store.State, f triggerFiring, c *store.Conversation) string {
 	switch {
+	case f.isReturn() && (!t.IncludeReopened || c != nil && c.Status == store.StatusClosed):
+		return "include_reopened"
 	case t.Tag != "" && t.Tag != f.value:
 		return "tag"
 	case t.Field != "" && t.Field != f.value:

@@ -10,11 +10,12 @@ import (
 // MaxRuns limits the waiting runs across all rules.
 const MaxRuns = 10_000
 
-// hasWaitingRun reports whether a run of the rule is waiting for the same conversation or contact.
-// Runs from before the rule was deleted do not count.
-func hasWaitingRun(s *store.State, rule store.RuleHandle, conversation store.ConversationHandle, contact store.ContactHandle) bool {
-	for run := range s.Runs.OfSubject(conversation, contact) {
-		if run.Rule == rule && s.RuleVersions.Has(rule, run.Version) {
+// hasWaitingRun reports whether a run of next's rule is waiting for the same conversation or contact.
+// Runs from before the rule was deleted do not count, and neither do those for a form that needs another lead.
+func hasWaitingRun(s *store.State, next store.RuleRun) bool {
+	for run := range s.Runs.OfSubject(next.Conversation, next.Contact) {
+		sameLead := next.Conversation != 0 || mayShareLead(s, run.FormInbox, next.FormInbox)
+		if run.Rule == next.Rule && s.RuleVersions.Has(run.Rule, run.Version) && sameLead {
 			return true
 		}
 	}
@@ -158,7 +159,7 @@ func (tx *Tx) endRunsForErasure(conversation store.ConversationHandle, contact s
 // of the same rule, from's run ends.
 func (tx *Tx) moveRuns(from, into store.ContactHandle) {
 	for _, run := range slices.Collect(tx.Runs.OfSubject(0, from)) {
-		if hasWaitingRun(tx.State, run.Rule, 0, into) {
+		if hasWaitingRun(tx.State, store.RuleRun{Rule: run.Rule, Contact: into, FormInbox: run.FormInbox}) {
 			tx.endRun(run, OutcomeAlreadyRunning)
 			continue
 		}

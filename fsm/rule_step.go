@@ -133,6 +133,9 @@ func runFollowStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 }
 
 func runCloseStep(tx *Tx, exec *ruleExecution, _ store.Instruction) error {
+	if tx.tryDiscardSubmission(exec) {
+		return nil
+	}
 	c, err := exec.requireConversation(tx)
 	if err != nil {
 		return err
@@ -264,9 +267,12 @@ func runMoveStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	switch {
 	case !ok:
 		return store.Reject(store.NotFound, "there is no inbox %q", s.Inbox)
-	case row.Lead:
+	case row.IsStandaloneLead():
 		return rejectIfLead(row)
 	case row.Inbox != inbox.Handle:
+		if err := rejectSecondInboxLead(tx.State, row, inbox.Handle); err != nil {
+			return err
+		}
 		tx.moveToInbox(&row, inbox)
 	}
 	return nil
@@ -282,6 +288,9 @@ func (tx *Tx) moveToInbox(c *store.Conversation, inbox store.Inbox) {
 	team, _ := tx.Teams.Get(was.Team)
 	tx.removeFromQueue(c, team)
 	c.Inbox, c.HomeTeam, c.RepliesTo = inbox.Handle, 0, store.ReplyDestination{}
+	if c.Lead {
+		tx.setFormInbox(c, inbox.Handle)
+	}
 	stays := c.Status != store.StatusOpen || slices.Contains([]store.AssignmentState{store.StateOutbound, store.StateHeld}, was.State) || c.AwaitsRule()
 	if was.Assignee != 0 {
 		stays = tx.yieldAndCheckAssignee(routeMoved, *c, inbox.Team)
@@ -312,7 +321,7 @@ func runNotifyStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 		if !ok {
 			return store.Reject(store.NotFound, "there is no agent %q", s.Agent)
 		}
-		inbox, _ := tx.Inboxes.Get(c.Inbox)
+		inbox, _ := tx.Inboxes.Get(tx.State.AccessInboxOf(&c))
 		if hasConversation && c.CurrentAssignee() != agent.Handle && !tx.State.MayFollowInInbox(inbox, agent.Handle) {
 			return store.Reject(store.NoAccess, "agent %q has no access to inbox %q", agent.ID, inbox.ID)
 		}
@@ -349,7 +358,7 @@ func runSendMessageStep(tx *Tx, exec *ruleExecution, in store.Instruction) error
 	contact, exists := exec.contact(tx)
 	waits := tx.awaitsAssignee(c)
 	switch {
-	case !waits && (c.CurrentAssignee() == 0 || c.Lead || c.Status != store.StatusOpen):
+	case !waits && (c.CurrentAssignee() == 0 || c.IsStandaloneLead() || c.Status != store.StatusOpen):
 		return store.Reject(store.NotFound, "an assignment message needs an open, assigned conversation that is not a lead")
 	case !exists || contact.Blocked:
 		return store.Reject(store.BlockedContact, "the contact is blocked or no longer exists")

@@ -23,14 +23,16 @@ func runAssignStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	switch {
 	case exec.trigger.explicitlyRouted && !a.Nobody: // an explicit team or inbox takes precedence over rules
 		return nil
-	case isRepeatedFormLead(exec, &c) && !a.Nobody:
+	case (isRepeatedFormLead(exec, &c) || keepsArrival(tx.State, exec, a, &c)) && !a.Nobody:
 		return nil
 	case c.Status == store.StatusClosed && a.Nobody:
 		tx.unassignClosed(&c)
 		return nil
 	case c.Status == store.StatusClosed, c.Status == store.StatusPending: // must be reopened or handed off first
 		return runOtherwiseOrFail(exec, in, "conversation %q is %s", c.ID, c.Status)
-	case c.AwaitsRule() && !overridesOwner(tx.State, exec) && tx.tryOwnersBeforeRule(&c):
+	case c.IsInboxLead() && exec.run.Trigger == store.FormSubmitted && overridesOwner(tx.State, exec):
+		c.ReplacesOwner = !a.Nobody
+	case (c.AwaitsRule() || isUntouchedArrival(exec, &c)) && !overridesOwner(tx.State, exec) && tx.tryOwnersBeforeRule(&c):
 		return nil
 	case c.Assignment.Cause == store.CauseNoRule && !a.Nobody && !overridesOwner(tx.State, exec):
 		team, _ := tx.Teams.ByID(a.Team)

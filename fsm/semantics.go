@@ -250,9 +250,12 @@ var gatedEnumValues = map[string]uint32{
 	"lost access requeue":  3,
 	"reply goes to inbox":  3,
 	"reply goes to writer": 3,
-	"rotate none":          3,
-	"rotate daily":         3,
-	"rotate weekly":        3,
+
+	"forms rules":   12,
+	"forms assign":  12,
+	"rotate none":   3,
+	"rotate daily":  3,
+	"rotate weekly": 3,
 
 	"event assignment.changed": 10,
 	"role integration":         10,

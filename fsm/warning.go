@@ -21,7 +21,7 @@ func (tx *Tx) assigneeWarnings(row store.Conversation, agent store.Agent) (w sto
 	if isOverLimit(tx.State, row) {
 		w |= store.WarnOverCapacity
 	}
-	if inbox, _ := tx.Inboxes.Get(row.Inbox); !tx.State.AgentHasAccess(inbox, agent.Handle) {
+	if inbox, _ := tx.Inboxes.Get(tx.State.AccessInboxOf(&row)); !tx.State.AgentHasAccess(inbox, agent.Handle) {
 		w |= store.WarnAssigneeNoAccess
 	}
 	return w

@@ -167,6 +167,7 @@ func goldenLines() (lines [][2]string) {
 func enumerations() map[string][]string {
 	return map[string][]string{
 		"set owner": store.SetOwnerNames,
+		"forms":     store.FormRoutingNames,
 		"event":     store.LabelNames(store.EventLabels[:]), "decision": store.DecisionKinds, "cause": store.LabelNames(store.CauseLabels[:]), "note": store.LabelNames(store.NoteLabels[:]), "state": store.AssignmentStates, "status": store.ConversationStatuses,
 		"order": store.OrderNames, "per": store.RingScopeNames, "fallback": store.FallbackNames, "mode": store.ModeNames, "direction": store.DirectionNames, "agent kind": store.AgentKindNames, "role": store.AgentRoleNames,
 		"notice": store.NoticeKinds, "channel": store.ChannelNames, "when away": store.AwayPolicyNames, "known without owner": store.UnownedContactPolicyNames, "when owner absent": store.OwnerAbsentPolicyNames,

@@ -133,7 +133,7 @@ func TestFormConnectorTest(t *testing.T) {
 		}
 		wantTexts(t, test(), `"missing":[]`, `"assignee":"chris"`, "sample@customer.example")
 		doRequest(p, "DELETE", "/v1/rules/forms", "")
-		wantTexts(t, test(), "rondo inbox set support --assign-forms")
+		wantTexts(t, test(), "rondo inbox set support --forms assign")
 	}
 }
 
@@ -229,9 +229,12 @@ func TestTeamWebhookGetsFurtherSubmissions(t *testing.T) {
 	p.sendForm("POST", "email=kim@example.com&message=First")
 	p.sendForm("POST", "email=kim@example.com&message=Further")
 	const restricted = `{"form":"f","from":{"address":"kim@example.com"},"fields":{"message":"Private"}}`
-	p.mustPut(t, leadPathOf(t, doRequest(p, "POST", "/v1/inboxes/hr/forms", restricted))+"/assignee", `{"agent":"ben"}`)
+	private := leadPathOf(t, doRequest(p, "POST", "/v1/inboxes/hr/forms", restricted))
+	lead, _ := store.First(p.View(0).Conversations.All())
+	for _, path := range []string{private, "/v1/conversations/" + string(lead.ID)} {
+		p.mustPut(t, path+"/assignee", `{"agent":"ben"}`)
+	}
 	v := p.View(0)
-	lead, _ := store.First(v.Conversations.All())
 	received := func(eventType string, inclusive bool) string {
 		var hook store.Webhook
 		hook.Team, hook.Inclusive, hook.Format.Answers = lead.Assignment.Team, inclusive, true
@@ -247,5 +250,6 @@ func TestTeamWebhookGetsFurtherSubmissions(t *testing.T) {
 	wantTexts(t, received("form.submitted", true), "Further", `"team":"sales"`, fmt.Sprintf(`"lead":%q`, lead.ID), "!Private")
 	wantTexts(t, received("form.submitted", false), "!form.submitted")
 	wantTexts(t, received("assignment.changed", true), "First", "Further", "!Private")
-	wantTexts(t, doRequest(p, "GET", "/v1/agents/hil/notifications", "").body, fmt.Sprintf(`"conversation":%q`, lead.ID))
+	privateID := strings.TrimPrefix(private, "/v1/conversations/")
+	wantTexts(t, doRequest(p, "GET", "/v1/agents/hil/notifications", "").body, fmt.Sprintf(`"conversation":%q`, privateID))
 }

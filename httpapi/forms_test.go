@@ -126,7 +126,9 @@ func newLeadFromTwoInboxes(t *testing.T) (securedAPI, string) {
 	lead := leadPathOf(t, g.request("web", "POST", "/v1/inboxes/web/forms", fmt.Sprintf(form, "web")))
 	wantTexts(t, g.request("scoped", "GET", lead, "").body, `"not_found"`)
 	wantTexts(t, g.request("scoped", "GET", "/v1/conversations", "").body, `"items":[]`)
+	g.mustRequest(t, "admin", "PATCH", "/v1/inboxes/web", `{"access":[]}`) // a submission joins only while the lists are the same
 	g.mustRequest(t, "scoped", "POST", "/v1/inboxes/sms/forms", fmt.Sprintf(form, "sms"))
+	g.mustRequest(t, "admin", "PATCH", "/v1/inboxes/web", `{"access":[{"agent":"ana"}]}`)
 	return g, lead
 }
 

@@ -5899,6 +5899,7 @@ paths:
                       answering_takes: true
                       reply_goes_to: inbox
                       reopen_within_seconds: 604800
+                      forms: rules
                     access: []
                     members: []
                     capacity:
@@ -6028,6 +6029,7 @@ paths:
                   answering_takes: true
                   reply_goes_to: inbox
                   reopen_within_seconds: 604800
+                  forms: rules
                 access: []
                 members: []
                 capacity:
@@ -6186,6 +6188,7 @@ paths:
                   answering_takes: true
                   reply_goes_to: inbox
                   reopen_within_seconds: 604800
+                  forms: rules
                 access:
                   - agent: mallory
                     group: null
@@ -6344,6 +6347,7 @@ paths:
                   answering_takes: true
                   reply_goes_to: inbox
                   reopen_within_seconds: 604800
+                  forms: rules
                 access: []
                 members: []
                 capacity:
@@ -6589,6 +6593,7 @@ paths:
                   answering_takes: true
                   reply_goes_to: inbox
                   reopen_within_seconds: 604800
+                  forms: rules
                 access:
                   - agent: mallory
                     group: null
@@ -6844,7 +6849,7 @@ paths:
       operationId: submitForm
       tags: [inboxes]
       summary: Submit a form
-      description: Records a form from a prospect. Updates the contact that has the address, or creates one. Omitted fields and the contact's `known` flag do not change. The contact gets a lead, and rules triggered by `form_submitted` decide who is assigned. As with messages, the id is the idempotency key. To look up the outcome, use `GET /v1/operations/{key}?form_inbox=`.
+      description: Records a form from a prospect. Updates the contact that has the address, or creates one. Omitted fields and the contact's `known` flag do not change. The contact gets a lead. Rules triggered by `form_submitted` run first. If the inbox's `assignment.forms` is `assign`, the lead is then routed like a message. As with messages, the id is the idempotency key. To look up the outcome, use `GET /v1/operations/{key}?form_inbox=`.
       parameters:
         - name: id
           in: path
@@ -7051,6 +7056,7 @@ paths:
                   answering_takes: true
                   reply_goes_to: inbox
                   reopen_within_seconds: 604800
+                  forms: rules
                 access:
                   - agent: mallory
                     group: null
@@ -17012,6 +17018,7 @@ paths:
                         answering_takes: true
                         reply_goes_to: inbox
                         reopen_within_seconds: 604800
+                        forms: rules
                       access: []
                       members: []
                       capacity:
@@ -26219,7 +26226,7 @@ paths:
                     any_case: false
                     values: []
                     max: null
-                    about: The words and phrases in the subject, in any case. The inbox must keep previews.
+                    about: The words and phrases in the subject, in any case. Except for forms, the inbox must keep previews.
                   - name: conversation.text
                     type: set
                     of: null
@@ -26234,7 +26241,7 @@ paths:
                     any_case: false
                     values: []
                     max: null
-                    about: The words and phrases in the subject and in the first and latest message, in any case. The inbox must keep previews.
+                    about: The words and phrases in the subject and in the first and latest message, in any case. Except for forms, the inbox must keep previews.
                   - name: team.eligible
                     type: yes_no
                     of: team
@@ -26690,7 +26697,7 @@ paths:
                     findings: []
                   - name: by-source
                     title: 'Assignment: By Source'
-                    sentence: Routes each new conversation to the team for its source, such as an ad campaign. Other sources go to a default team.
+                    sentence: Routes each new or reopened conversation to the team for its source, such as an ad campaign. Other sources go to a default team.
                     needs:
                       - Conversations with a source attribute, from an ad on WhatsApp or Messenger (source ad) or from the API. For web forms, use Leads by Source.
                     parameters:
@@ -26713,9 +26720,9 @@ paths:
                     findings: []
                   - name: by-keyword
                     title: 'Assignment: By Keyword'
-                    sentence: Routes each new conversation whose subject or text has one of the keywords to the team, in any case. Other conversations are routed as usual.
+                    sentence: Routes each new or reopened conversation whose subject or text has one of the keywords to the team, in any case. Other conversations are routed as usual.
                     needs:
-                      - An inbox that keeps previews.
+                      - An inbox that keeps previews or assigns its forms.
                     parameters:
                       - name: keywords
                         kind: words
@@ -26736,7 +26743,7 @@ paths:
                     findings: []
                   - name: automatic-replies
                     title: Replies to Automatic Messages
-                    sentence: Routes each conversation that opens with the reply to an automatic message, such as a campaign, to the team by round robin.
+                    sentence: Routes each conversation that opens or reopens with the reply to an automatic message, such as a campaign, to the team by round robin.
                     needs:
                       - Outbound messages that are marked automatic.
                     parameters:
@@ -26882,7 +26889,7 @@ paths:
                     findings: []
                   - name: form-leads
                     title: Leads from a Form
-                    sentence: Assigns each contact who submits the form to the team as a lead, by round robin. The lead stays open until it is worked.
+                    sentence: Assigns the leads of one form to the team by round robin, instead of to the team of the form's inbox.
                     needs:
                       - A web form that submits to an inbox.
                     parameters:
@@ -26902,7 +26909,7 @@ paths:
                     title: Leads by Source
                     sentence: Assigns each contact who submits a form to the team for the form's utm_source, as a lead. Other sources go to a default team.
                     needs:
-                      - A web form with a field utm_source.
+                      - A web form that sends utm_source, as the HTML from Rondo does.
                     parameters:
                       - name: sources
                         kind: teams
@@ -39186,7 +39193,7 @@ components:
     InboxAssignment:
       type: object
       description: An inbox's assignment settings.
-      required: [mode, team, agent, assign_unknown, known_without_owner, when_owner_absent, last_assignee, same_company, set_owner, reassign, bot, hours, outside_hours, answering_takes, reply_goes_to, reopen_within_seconds]
+      required: [mode, team, agent, assign_unknown, known_without_owner, when_owner_absent, last_assignee, same_company, set_owner, reassign, bot, hours, outside_hours, answering_takes, reply_goes_to, reopen_within_seconds, forms]
       properties:
         mode:
           type: string
@@ -39249,6 +39256,10 @@ components:
           type: integer
           format: int64
           description: How long after a conversation is closed a customer's message reopens it. 0 means never.
+        forms:
+          type: string
+          enum: [rules, assign]
+          description: 'What routes form submissions. `assign`: a submission opens a lead in this inbox, which is routed like a message. `rules` (the default): the lead has no inbox, and only rules assign it.'
     InboxAssignmentInput:
       type: object
       description: 'Defines how an inbox assigns conversations: manually, to one agent, or by a team''s rotation. Only one mode is active at a time.'
@@ -39351,6 +39362,12 @@ components:
           nullable: true
           x-omitempty: true
           description: How long after a conversation is closed a customer's message reopens it, up to 30 days. A later message opens a new conversation. The default is 604800 (a week), and 0 means never.
+        forms:
+          type: string
+          enum: [rules, assign, null]
+          nullable: true
+          x-omitempty: true
+          description: What routes form submissions. With `assign`, a submission opens a lead in this inbox, which is routed like a message. With `rules` (the default), the lead has no inbox and only rules assign it. Changing to `assign` pauses any rule that does nothing but assign all of this inbox's forms to one team.
     InboxChannel:
       type: object
       description: The channel on which customers reach an inbox.
@@ -43418,7 +43435,7 @@ components:
             type: string
           nullable: true
           x-omitempty: true
-          description: Custom attributes for a conversation that this message opens, such as `source`, `ad`, `landing_page` or `url`. At most 32. Those of an automatic outbound message go to the conversation of its reply.
+          description: Custom attributes for a conversation that this message opens, such as `source`, `ad`, `landing_page` or `url`. A message that reopens a conversation replaces only those that describe its source. At most 32. Those of an automatic outbound message go to the conversation of its reply.
         subject:
           description: The subject of the customer's message, as a string of plain text. If the inbox has `previews` on, its beginning is kept. Otherwise it is ignored, with a warning.
         text:
@@ -44382,6 +44399,9 @@ components:
           type: integer
           format: int64
           description: In `turn.refunded`, when the refunded turn counted towards the team's rate limit, in Unix milliseconds.
+        form_inbox:
+          type: string
+          description: For a lead without an inbox, the inbox of its first form, whose access list applies.
     Rule:
       type: object
       description: A rule, with its draft and its published version.
@@ -46253,7 +46273,7 @@ components:
           description: How many submissions after this one are missing from the list, because it is at its limit. Omitted if 0.
     SubmitForm:
       type: object
-      description: Records a form submission in an inbox. The contact with the sender's address is updated, or a new one is created. Omitted values, and whether the contact is known, are unchanged. Rules determine what happens next, and never change the contact's conversations. The contact gets a lead even if no rule assigns it. That lead closes immediately, unless a published rule for the form has an `assign` step with `keep_open`.
+      description: Records a form submission in an inbox. The contact with the sender's address is updated, or a new one is created. Omitted values, and whether the contact is known, are unchanged. The contact gets a lead, and their conversations never change. If the inbox's `assignment.forms` is `assign`, the lead is in the inbox and is routed like a message. Otherwise only rules assign it, and it closes immediately unless a published rule for the form has an `assign` step with `keep_open`.
       additionalProperties: false
       required: [form]
       properties:
@@ -46290,7 +46310,7 @@ components:
                   type: string
           nullable: true
           x-omitempty: true
-          description: The answers, by label. The lead keeps 200 of up to 10,000 characters. The first 32 also become custom fields of the contact, as one line of up to 500 characters, and an empty value removes such a field. Numbers, booleans and lists are stored as text. What exceeds a limit causes a warning.
+          description: The answers, by label. The lead keeps 200 of up to 10,000 characters. The first 32 also become custom fields of the contact, as one line of up to 500 characters, and an empty value removes such a field. Numbers, booleans and lists are stored as text. What exceeds a limit causes a warning. With `isolate_inboxes`, the contact keeps no answers.
         language:
           type: string
           nullable: true
@@ -46320,7 +46340,7 @@ components:
           allOf:
             - $ref: '#/components/schemas/Decision'
           nullable: true
-          description: The decision that a rule made immediately; null if there is none.
+          description: The decision that was made immediately; null if there is none.
         blocked:
           type: boolean
           description: Whether the contact is blocked, in which case nothing changed and no one was notified.
@@ -47282,6 +47302,11 @@ components:
           nullable: true
           x-omitempty: true
           description: Which time counts towards `for_seconds`. With `always` (the default), all time counts. With `inbox` or the id of a schedule, time counts only while the inbox's schedule or that schedule is open.
+        include_reopened:
+          type: boolean
+          nullable: true
+          x-omitempty: true
+          description: 'For `conversation_opened`: whether the rule also runs when a customer''s message or form reopens a closed conversation. The default is false.'
     TriggerPatch:
       type: object
       description: A JSON merge patch. It has the fields of Trigger, all optional.
@@ -47343,6 +47368,11 @@ components:
           nullable: true
           x-omitempty: true
           description: Which time counts towards `for_seconds`. With `always` (the default), all time counts. With `inbox` or the id of a schedule, time counts only while the inbox's schedule or that schedule is open.
+        include_reopened:
+          type: boolean
+          nullable: true
+          x-omitempty: true
+          description: 'For `conversation_opened`: whether the rule also runs when a customer''s message or form reopens a closed conversation. The default is false.'
     TurnAdjustment:
       type: object
       description: A supervisor's correction of a member's turns.

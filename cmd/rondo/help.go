@@ -34,7 +34,7 @@ var flagGroups = map[string][]helpGroup{
 		{"Queue and offer flags", "drain- offer- alert-after held-alert when-away escalate sla-"},
 	},
 	"inbox": {
-		{"Common flags", "name team mode assign-forms agent channel address file"},
+		{"Common flags", "name team mode forms agent channel address file"},
 		{"Ownership flags", "assign-unknown known-without-owner when-owner-absent set-owner same-company same-company- last-assignee reply-goes-to answering-takes"},
 		{"Access and capacity flags", "access members reassign max-open agent-max-open"},
 		{"Office hours and service level flags", "hours outside-hours sla-"},
@@ -55,7 +55,7 @@ var examples = map[string]string{
 	"rondo agent set":           "  rondo agent set ana --languages en,es --max-open 5",
 	"rondo team create":         "  rondo team create sales --members ana,ben,cho --create-agents",
 	"rondo team set":            "  rondo team set sales --strategy least_open --max-open 5",
-	"rondo inbox create":        "  rondo inbox create web --team sales --mode rotation --assign-forms",
+	"rondo inbox create":        "  rondo inbox create web --team sales --mode rotation --forms assign",
 	"rondo inbox set":           "  rondo inbox set web --team sales --mode rotation",
 	"rondo contact create":      `  rondo contact create kim --name "Kim Park" --addresses kim@example.com --owner ana`,
 	"rondo contact set":         "  rondo contact set kim --tags vip",

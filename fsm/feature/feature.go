@@ -225,8 +225,15 @@ const (
 	Settling Feature = 12 // One step at the end of each unit of work updates verdicts, reviews reservations and serves queues.
 )
 
+// Level 12: forms.
+const (
+	InboxLeads        Feature = 12 // An inbox can route its forms like messages, and rules can read and close a submission.
+	LeadsFollowAccess Feature = 12 // The access list of a form's inbox decides who gets a standalone lead, and which lead a form joins.
+	RulesOnReturn     Feature = 12 // A customer who reopens a conversation updates its source, and can trigger rules on opening.
+)
+
 // Level 12: access.
 const (
 	IndirectWritesNeedAccess Feature = 12 // A command cannot change, as a side effect, a conversation that its caller cannot read.
-	InboxIsolation           Feature = 12 // Inboxes can be isolated from each other.
+	InboxIsolation           Feature = 12 // A form's lead is as visible as its inbox, and inboxes can be isolated from each other.
 )

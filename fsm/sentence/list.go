@@ -488,4 +488,5 @@ var sentences = []CatalogEntry{
 	477: {Text: "use an https, http, mailto, sms or tel URL with a fixed host and no spaces, such as https://crm.example.com/chat?to={phone}"},
 	478: {Text: "this setting applies to every inbox, and isolate_inboxes is on; ask an admin"},
 	479: {Text: "while isolate_inboxes is on, your rule can name only your own inboxes and teams; set on.inbox or on.team to one of them"},
+	480: {Text: "the contact already has the open lead %q in this inbox; use that lead, or close it first"},
 }

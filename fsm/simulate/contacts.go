@@ -169,7 +169,7 @@ func (r *historyReader) readContactRequest(q request) {
 	switch c := q.command.(type) {
 	case fsm.SubmitForm:
 		submission, _ := r.now.Submissions.OfEvent(rec.Number)
-		c.RuleFields, c.Answers = submission.RuleFields, submission.Answers
+		c.RuleFields, c.Answers, c.Excerpt = submission.RuleFields, submission.Answers, submission.Excerpt
 		r.addInput(q, formInput(*rec, c, before, after))
 	case fsm.PutContact:
 		keepsOwner := c.Owner == r.now.Agents.IDOf(before.Owner)

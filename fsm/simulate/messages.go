@@ -1,6 +1,8 @@
 package simulate
 
 import (
+	"cmp"
+
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 )
@@ -32,7 +34,30 @@ func (r *historyReader) readMessage(q request) {
 		step.kind, step.work = stepReply, !automatic
 	}
 	step.command = taggedMessageCommand(direction, automatic, tags)
+	if rec.Event == store.ConversationReopened {
+		row, _ := r.now.Conversations.Get(rec.Conversation)
+		preview := r.now.PreviewOf(&row)
+		step.command = withExcerpt(step.command, store.Excerpt{Text: cmp.Or(preview.Latest, preview.First)})
+	}
 	r.addRequestStep(q, rec.Conversation, step)
+}
+
+// withExcerpt gives a message a text, for the rules that read what a returning customer wrote.
+func withExcerpt(
+	message func(*replay, store.Conversation) fsm.Command, excerpt store.Excerpt,
+) func(*replay, store.Conversation) fsm.Command {
+	return func(r *replay, c store.Conversation) fsm.Command {
+		switch command := message(r, c).(type) {
+		case fsm.AddMessage:
+			command.Excerpt = excerpt
+			return command
+		case fsm.ReceiveMessage:
+			command.Excerpt = excerpt
+			return command
+		default:
+			return command
+		}
+	}
 }
 
 // taggedMessageCommand is like messageCommand. Only a message that is addressed to the inbox can add tags.

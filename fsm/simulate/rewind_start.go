@@ -304,7 +304,7 @@ func applyRecordTo(c *store.Conversation, rec *store.Record) {
 		}
 	case rec.Event == store.ConversationRead:
 		talk.Unread = 0
-	case rec.Previous == 0 && c.KeepOpen:
+	case rec.Previous == 0 && c.KeepOpen && c.Inbox == 0:
 		talk.SinceMs = rec.TimeMs
 	case rec.Automatic || rec.MessageID == "":
 	case rec.Event == store.MessageSent:

@@ -75,6 +75,11 @@ func loadStartingPoint(now *store.State, p store.StartingPoint) (*store.State, e
 		if preview := now.PreviewOf(&today); preview.Conversation != 0 {
 			s.Previews.Put(store.Preview{Conversation: c.Handle, Subject: preview.Subject, First: preview.First})
 		}
+		for _, row := range now.Submissions.OfLead(c.Handle) { // rules read an inbox lead's message
+			if c.IsInboxLead() && row.Event <= s.Events {
+				s.Submissions.Put(row)
+			}
+		}
 	}
 	for run := range s.Runs.All() { // a waiting run still reads its answers
 		if row, kept := now.Submissions.OfEvent(run.Submission); kept {

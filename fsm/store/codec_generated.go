@@ -234,7 +234,7 @@ func writeRecord(w *CodeWriter, v *Record) {
 		w.Field(48)
 		WriteNumber(w, &v.Number)
 	}
-	if v.Routing.Status != 0 || v.Routing.State != 0 || v.Routing.Priority != 0 || v.Routing.QueueSeq != 0 || !v.Routing.Requires.IsZero() || v.Routing.Override.AssignTo != 0 || v.Routing.Override.Strategy != 0 || v.Routing.Override.FewerThan != 0 || v.Routing.Override.AnyLoad || v.Routing.Override.Shift != 0 || v.Routing.ReplyInbox != 0 || v.Routing.Lead || v.Routing.Refunded != "" || v.Routing.Paused != nil || v.Routing.ChargedMs != 0 || v.Routing.KeepOpen {
+	if v.Routing.Status != 0 || v.Routing.State != 0 || v.Routing.Priority != 0 || v.Routing.QueueSeq != 0 || !v.Routing.Requires.IsZero() || v.Routing.Override.AssignTo != 0 || v.Routing.Override.Strategy != 0 || v.Routing.Override.FewerThan != 0 || v.Routing.Override.AnyLoad || v.Routing.Override.Shift != 0 || v.Routing.ReplyInbox != 0 || v.Routing.Lead || v.Routing.Refunded != "" || v.Routing.Paused != nil || v.Routing.ChargedMs != 0 || v.Routing.KeepOpen || v.Routing.FormInbox != 0 {
 		fields++
 		w.Field(49)
 		writeRoutingInputs(w, &v.Routing)
@@ -1004,6 +1004,11 @@ func writeRoutingInputs(w *CodeWriter, v *RoutingInputs) {
 		w.Field(90)
 		WriteBool(w, &v.KeepOpen)
 	}
+	if v.FormInbox != 0 {
+		fields++
+		w.Field(250)
+		WriteNumber(w, &v.FormInbox)
+	}
 	w.End(at, fields)
 }
 
@@ -1037,6 +1042,8 @@ func readRoutingInputs(r *CodeReader, v *RoutingInputs) {
 			ReadSigned(r, &v.ChargedMs)
 		case 90:
 			ReadBool(r, &v.KeepOpen)
+		case 250:
+			ReadNumber(r, &v.FormInbox)
 		default:
 			r.OK = false
 		}
@@ -1676,6 +1683,16 @@ func writeConversation(w *CodeWriter, v *Conversation) {
 		w.Field(230)
 		WriteNumber(w, &v.FormInboxes)
 	}
+	if v.AwaitsFormRules {
+		fields++
+		w.Field(250)
+		WriteBool(w, &v.AwaitsFormRules)
+	}
+	if v.QueuesByFormInbox {
+		fields++
+		w.Field(251)
+		WriteBool(w, &v.QueuesByFormInbox)
+	}
 	w.End(at, fields)
 }
 
@@ -1788,6 +1805,10 @@ func readConversation(r *CodeReader, v *Conversation) {
 			}
 		case 230:
 			ReadNumber(r, &v.FormInboxes)
+		case 250:
+			ReadBool(r, &v.AwaitsFormRules)
+		case 251:
+			ReadBool(r, &v.QueuesByFormInbox)
 		default:
 			r.OK = false
 		}

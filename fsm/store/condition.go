@@ -53,6 +53,7 @@ type ConditionContext struct {
 	Form         string
 	Answers      []Attribute // of a submission; they take precedence over the contact's fields
 	Source       []Attribute // of a submission; they take precedence over the conversation's attributes
+	Message      *Excerpt    // of a submission or a returning customer; if not nil, it replaces the conversation's text
 }
 
 // Evaluate reports whether the condition is met and, if not, returns the JSON pointer of the first

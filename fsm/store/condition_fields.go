@@ -139,9 +139,10 @@ var ConditionFields = []ConditionField{
 	{Name: "conversation.landing_page", Type: FieldText, Number: conversationLandingPage, valueFormat: formatFreeText, Description: "The landing_page attribute: the page where the customer started."},
 	newBoolField(conversationAutomaticReply, AutomaticReplyField, "Whether the customer is replying to an automatic message."),
 	{Name: "conversation.subject", Type: FieldSet, Number: conversationSubject, valueFormat: formatFreeText,
-		Description: "The words and phrases in the subject, in any case. The inbox must keep previews."},
+		Description: "The words and phrases in the subject, in any case. Except for forms, the inbox must keep previews."},
 	{Name: "conversation.text", Type: FieldSet, Number: conversationText, valueFormat: formatFreeText,
-		Description: "The words and phrases in the subject and in the first and latest message, in any case. The inbox must keep previews."},
+		Description: "The words and phrases in the subject and in the first and latest message, in any case. " +
+			"Except for forms, the inbox must keep previews."},
 
 	newTeamField(FieldBool, teamEligible, "team.eligible", "Whether any member of the team is eligible for a turn now."),
 	newTeamField(FieldNumber, teamQueueLength, "team.queue_length", "The number of conversations in the team's queue."),

@@ -24,6 +24,8 @@ func (f *ConditionContext) fieldValue(field fieldNumber, name, of string) FieldV
 		return f.attributeField(AdAttribute)
 	case field == conversationLandingPage:
 		return f.attributeField(LandingPageAttribute)
+	case field == conversationSubject, field == conversationText:
+		return f.textField(field)
 	case field < teamEligible:
 		return f.conversationField(field)
 	case field < agentStatus:
@@ -109,6 +111,31 @@ func (f *ConditionContext) attributeField(name string) FieldValue {
 // previewSeparator keeps a phrase from spanning two messages. No condition's value can contain it.
 const previewSeparator = "\x7f"
 
+// textField returns the subject or the text that the customer wrote.
+func (f *ConditionContext) textField(field fieldNumber) FieldValue {
+	var preview Preview
+	var message Excerpt
+	switch c := f.Conversation; {
+	case f.Message != nil:
+		message = *f.Message
+	case c == nil:
+		return FieldValue{}
+	default:
+		preview = f.State.PreviewOf(c)
+		if c.IsInboxLead() {
+			message = f.State.Submissions.NewestOfLead(c.Handle).Excerpt
+		}
+	}
+	found := FieldValue{exists: true, Text: cmp.Or(message.Subject, preview.Subject)}
+	if field == conversationText && preview.Conversation != 0 {
+		found.Text += previewSeparator + preview.First + previewSeparator + preview.Latest
+	}
+	if field == conversationText && message.Text != "" {
+		found.Text += previewSeparator + message.Text
+	}
+	return found
+}
+
 func (f *ConditionContext) conversationField(field fieldNumber) (found FieldValue) {
 	c := f.Conversation
 	if c == nil {
@@ -142,12 +169,6 @@ func (f *ConditionContext) conversationField(field fieldNumber) (found FieldValu
 		found.number = uint64(c.Messages.Unread)
 	case conversationAutomaticReply:
 		found.boolean = AttributeValue(c.Attributes, AutomaticReplyAttribute) == "true"
-	case conversationSubject:
-		found.Text = f.State.PreviewOf(c).Subject
-	case conversationText:
-		if p := f.State.PreviewOf(c); p.Conversation != 0 {
-			found.Text = p.Subject + previewSeparator + p.First + previewSeparator + p.Latest
-		}
 	default:
 		found.exists = false
 	}

@@ -29,7 +29,7 @@ type Conversation struct {
 	RepliesTo     ReplyDestination   `cbor:"17,keyasint,omitzero"` // if outbound: where the reply is routed
 	Messages      MessageStats       `cbor:"18,keyasint,omitzero"`
 	UntilMs       int64              `cbor:"19,keyasint,omitempty"`           // if snoozed: when it wakes
-	Lead          bool               `cbor:"20,keyasint,omitempty"`           // a request for an owner of the contact; has no messages
+	Lead          bool               `cbor:"20,keyasint,omitempty"`           // its assignee becomes the contact's owner; see lead.go
 	KeepOpen      bool               `cbor:"90,keyasint,omitempty" since:"8"` // of a lead: it stays open until it is worked; see lead.go
 	FromForm      bool               `cbor:"91,keyasint,omitempty" since:"8"` // of a lead: a form caused or routed it
 	ReplacesOwner bool               `cbor:"92,keyasint,omitempty" since:"8"` // of an open lead: its first assignee replaces the contact's owner
@@ -49,6 +49,11 @@ type Conversation struct {
 
 	MadeOwner bool `cbor:"93,keyasint,omitempty" since:"8"` // the assignee owns the contact because of this assignment; see addOwnershipNotes
 
+	// AwaitsFormRules is set on a new inbox lead until the rules on its form have run.
+	AwaitsFormRules bool `cbor:"250,keyasint,omitempty" since:"12"`
+	// QueuesByFormInbox gives a standalone lead the queue line of its form's inbox. An index cannot ask for the feature level.
+	QueuesByFormInbox bool `cbor:"251,keyasint,omitempty" since:"12"`
+
 	Writer AgentHandle `cbor:"50,keyasint,omitempty" since:"3"` // first writer of an outbound conversation, until it is assigned
 
 	Response ResponseWait `cbor:"55,keyasint,omitzero" since:"7"` // see sla.go
@@ -56,8 +61,8 @@ type Conversation struct {
 	Relaxation    *Relaxation `cbor:"100,keyasint,omitempty" since:"8"` // nil unless its skills relax; copy on write
 	AwaitsAccount InboxHandle `cbor:"101,keyasint,omitempty" since:"8"` // the inbox under whose setting its account had no owner, or one to wait for; see tryAccountOwnerForQueued
 
-	// FormInboxes names the inboxes of a lead's submissions, oldest first. Filters and token scopes use
-	// it, and routing does not. Here it fills padding.
+	// FormInboxes names the inboxes of a lead's submissions, oldest first. For an inbox lead, it names
+	// only Inbox. Here it fills padding.
 	FormInboxes InboxListHandle `cbor:"230,keyasint,omitempty" since:"11"`
 
 	FormerAssignees *[]AgentHandle `cbor:"170,keyasint,omitempty" since:"10"` // under fewest_given: earlier assignees, sorted; copy on write; a pointer, to keep the row small
@@ -231,12 +236,12 @@ func (t Conversations) reindex(old, row *Conversation) {
 }
 
 // LatestInInbox returns the conversation that a new message from the contact in the inbox belongs to:
-// the newest that is not closed, or else the newest.
+// the newest that is not closed, or else the newest. A lead never takes the messages of an unclosed conversation.
 func (t Conversations) LatestInInbox(contact ContactHandle, inbox InboxHandle) (Conversation, bool) {
 	for _, index := range []Index[ContactInboxKey, Conversation]{t.Live, t.ByContact} {
 		key, ok := First(index.Descend(ContactInboxKey{contact, inbox, math.MaxUint64}))
 		if ok && key.Contact == contact && key.Inbox == inbox {
-			return t.Get(key.Handle)
+			return t.Get(t.preferConversation(key))
 		}
 	}
 	return Conversation{}, false

@@ -167,8 +167,9 @@ func (r ListIndexes) inOriginInbox(c *Conversation) *Conversation {
 
 // contactIndexes holds the indexes of conversations by contact and inbox.
 type contactIndexes struct {
-	ByContact Index[ContactInboxKey, Conversation]
-	Live      Index[ContactInboxKey, Conversation] // only unclosed conversations
+	ByContact  Index[ContactInboxKey, Conversation]
+	Live       Index[ContactInboxKey, Conversation] // only unclosed conversations
+	inboxLeads Index[ContactInboxKey, Conversation] // only unclosed inbox leads
 }
 
 func newContactIndexes() contactIndexes {
@@ -176,16 +177,20 @@ func newContactIndexes() contactIndexes {
 	return contactIndexes{
 		newIndex(contactInboxKeys, func(c *Conversation) (ContactInboxKey, bool) { return key(c), true }),
 		newIndex(contactInboxKeys, func(c *Conversation) (ContactInboxKey, bool) { return key(c), c.Status != StatusClosed }),
+		newIndex(contactInboxKeys, func(c *Conversation) (ContactInboxKey, bool) {
+			return key(c), c.IsInboxLead() && c.Status != StatusClosed
+		}),
 	}
 }
 
 func (t contactIndexes) clone() contactIndexes {
-	return contactIndexes{cloneIndex(t.ByContact), cloneIndex(t.Live)}
+	return contactIndexes{cloneIndex(t.ByContact), cloneIndex(t.Live), cloneIndex(t.inboxLeads)}
 }
 
 func (t contactIndexes) reindex(old, row *Conversation) {
 	t.ByContact.reindex(old, row)
 	t.Live.reindex(old, row)
+	t.inboxLeads.reindex(old, row)
 }
 
 // InboxesOf yields the inboxes in which a contact has conversations, each once.

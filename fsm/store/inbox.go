@@ -68,7 +68,22 @@ type InboxRouting struct {
 	Bot AgentHandle `cbor:"21,keyasint,omitempty"` // receives new conversations before any person
 
 	ReopenMs int64 `cbor:"180,keyasint,omitempty" since:"10"` // the reopen period; 0: the default; negative: never
+
+	Forms FormRouting `cbor:"250,keyasint,omitempty" since:"12"`
 }
+
+// FormRouting selects what routes an inbox's form submissions.
+type FormRouting uint8
+
+const (
+	FormsByRules FormRouting = iota // only rules, as standalone leads
+	FormsByInbox                    // rules and then the inbox, as leads in the inbox
+)
+
+// FormRoutingNames holds the API names of the values, indexed by their stored numbers.
+var FormRoutingNames = []string{"rules", "assign"}
+
+func (f FormRouting) String() string { return enumName(FormRoutingNames, int(f)) }
 
 // Inboxes is the table of inboxes. A removed inbox can only be found by handle.
 type Inboxes struct {

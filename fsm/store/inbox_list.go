@@ -13,8 +13,7 @@ type SharedInboxList struct {
 	Inboxes []InboxHandle   `cbor:"2,keyasint"`
 }
 
-// InternInboxList returns the handle of a list, and stores the list if it is new. The caller must then Put a
-// conversation, because only that marks the table as changed.
+// InternInboxList returns the handle of a list, and stores the list if it is new.
 func (r ListIndexes) InternInboxList(inboxes []InboxHandle) InboxListHandle {
 	const multiplier = 65599
 	var handle InboxListHandle // a hash, so that finding a list needs no index
@@ -33,6 +32,11 @@ func (r ListIndexes) InternInboxList(inboxes []InboxHandle) InboxListHandle {
 	}
 }
 
+// hasSameInboxLists reports whether no list was added since the clone old. A lead that is never stored can add one.
+func (r ListIndexes) hasSameInboxLists(old ListIndexes) bool {
+	return r.inboxLists.Len() == old.inboxLists.Len()
+}
+
 func (r ListIndexes) putInboxList(row SharedInboxList) { r.inboxLists.set(row.Handle, &row) }
 
 // FormInboxesOf returns the inboxes of a lead's submissions. The caller must not change the list.
@@ -44,15 +48,18 @@ func (r ListIndexes) FormInboxesOf(c *Conversation) []InboxHandle {
 	return row.Inboxes
 }
 
-// OriginInboxOf returns a conversation's inbox or, for a lead, that of its first submission.
+// OriginInboxOf returns a conversation's inbox or, for a standalone lead, that of its first submission.
 func (r ListIndexes) OriginInboxOf(c *Conversation) InboxHandle {
-	if inboxes := r.FormInboxesOf(c); len(inboxes) > 0 {
+	if inboxes := r.FormInboxesOf(c); c.Inbox == 0 && len(inboxes) > 0 {
 		return inboxes[0]
 	}
 	return c.Inbox
 }
 
 func (r ListIndexes) formInboxKeys(c *Conversation) (keys []PhaseKey) {
+	if c == nil || c.Inbox != 0 { // ByInbox lists an inbox lead
+		return nil
+	}
 	for _, inbox := range r.FormInboxesOf(c) {
 		keys = append(keys, PhaseKey{uint32(inbox), c.phase(), c.Handle})
 	}

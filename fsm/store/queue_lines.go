@@ -19,7 +19,11 @@ type QueueLine struct {
 
 // QueueLine returns the line of its team's queue that c waits in.
 func (c *Conversation) QueueLine() QueueLine {
-	return QueueLine{c.Inbox, c.RepliesTo.Inbox, c.EffectiveRequirement().canonicalText() + c.PolicyOverride().canonicalText() + encodeOfferedAgents(c.OfferedTo)}
+	requires := c.EffectiveRequirement().canonicalText() + c.PolicyOverride().canonicalText() + encodeOfferedAgents(c.OfferedTo)
+	if c.QueuesByFormInbox {
+		requires += ";forms=" + strconv.FormatUint(uint64(c.FormInboxes), 10)
+	}
+	return QueueLine{c.Inbox, c.RepliesTo.Inbox, requires}
 }
 
 // A QueueLineKey is a position in a line.

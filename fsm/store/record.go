@@ -157,6 +157,8 @@ type RoutingInputs struct {
 	ChargedMs int64 `cbor:"11,keyasint,omitempty" since:"7"` // for turn.refunded: when the turn counted towards a rate limit
 
 	KeepOpen bool `cbor:"90,keyasint,omitempty" since:"8"`
+
+	FormInbox InboxHandle `cbor:"250,keyasint,omitempty" since:"12"` // see State.RestrictingFormInbox
 }
 
 // HasRouting reports whether rec.Routing is set. It is set on decisions, and on the other events

@@ -213,7 +213,7 @@ func (s *partialDecoder) decodeRouting(packed []byte) {
 		if key == routingKeepOpenKey {
 			s.rec.Routing.KeepOpen = value[0] == cborTrue
 		}
-		return key < routingOverrideKey || s.rec.Inbox == 0 // only leads have no inbox
+		return key < routingKeepOpenKey
 	})
 }
 

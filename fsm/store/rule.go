@@ -200,7 +200,7 @@ type triggerKind struct {
 
 // triggerKinds lists all triggers. Their names are stored and must never change.
 var triggerKinds = []triggerKind{
-	{OnOpened, []string{"inbox", "team"}, nil},
+	{OnOpened, []string{"inbox", "team", "include_reopened"}, nil},
 	{OnFirstInbound, []string{"inbox", "team"}, nil},
 	{OnReply, []string{"inbox", "team"}, nil},
 	{OnClosed, []string{"inbox", "team"}, nil},
@@ -282,7 +282,7 @@ func (t Trigger) filters() []triggerFilter {
 		id("inbox", string(t.Inbox)), id("team", string(t.Team)), id("tag", t.Tag), id("field", t.Field), id("form", t.Form),
 		id("schedule", string(t.Schedule)), id("shift", t.Shift),
 		{"status", t.Status != "", false, ""}, {"for_seconds", t.ForSeconds != 0, false, ""},
-		id("hours", t.Hours),
+		id("hours", t.Hours), {"include_reopened", t.IncludeReopened, false, ""},
 	}
 }
 

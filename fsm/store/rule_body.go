@@ -69,6 +69,9 @@ type Trigger struct {
 	// time counts. With `inbox` or the id of a schedule, time counts only while the inbox's
 	// schedule or that schedule is open.
 	Hours string `json:"hours,omitempty" cbor:"11,keyasint,omitempty" since:"3"`
+	// For `conversation_opened`: whether the rule also runs when a customer's message or form reopens a closed
+	// conversation. The default is false.
+	IncludeReopened bool `json:"include_reopened,omitempty" cbor:"12,keyasint,omitempty" since:"12"`
 }
 
 // A Step is one action of a rule. Set exactly one field besides `label`.

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/rondohq/rondo/fsm/casefold"
@@ -23,6 +24,11 @@ var sourceAttributes = map[string]string{
 	"utmmedium":   "medium",
 	"utmterm":     "term",
 	"landingpage": LandingPageAttribute,
+}
+
+// IsSource reports whether the attribute says where a conversation came from.
+func (a Attribute) IsSource() bool {
+	return slices.Contains([]string{SourceAttribute, AdAttribute, CampaignAttribute, "medium", "term", LandingPageAttribute}, a.Name)
 }
 
 var labelSeparators = strings.NewReplacer("_", "", "-", "", " ", "")

@@ -243,6 +243,7 @@ func cloneOrShare[T interface{ version() any }](share bool, now, last T, clone f
 }
 
 func copyState(s, last *State, share bool) *State {
+	shareConversations := share && s.Conversations.hasSameInboxLists(last.Conversations.ListIndexes)
 	return (&State{
 		Meta:           s.Meta,
 		Agents:         cloneOrShare(share, s.Agents, last.Agents, Agents.clone),
@@ -255,7 +256,7 @@ func copyState(s, last *State, share bool) *State {
 		Inboxes:        cloneOrShare(share, s.Inboxes, last.Inboxes, Inboxes.clone),
 		Contacts:       cloneOrShare(share, s.Contacts, last.Contacts, Contacts.clone),
 		Accounts:       cloneOrShare(share, s.Accounts, last.Accounts, Accounts.clone),
-		Conversations:  cloneOrShare(share, s.Conversations, last.Conversations, Conversations.clone),
+		Conversations:  cloneOrShare(shareConversations, s.Conversations, last.Conversations, Conversations.clone),
 		Queues:         cloneOrShare(share, s.Queues, last.Queues, Queues.clone),
 		Timers:         cloneOrShare(share, s.Timers, last.Timers, Timers.clone),
 		Jobs:           cloneOrShare(share, s.Jobs, last.Jobs, Jobs.clone),

@@ -2,6 +2,7 @@ package store
 
 import (
 	"cmp"
+	"math"
 	"slices"
 )
 
@@ -39,6 +40,9 @@ type Submission struct {
 	RuleFields []Attribute `cbor:"12,keyasint,omitempty"` // what its rules read in place of the contact's fields
 
 	Record RecordPosition `cbor:"13,keyasint,omitempty"` // of its form.submitted record
+
+	Excerpt Excerpt `cbor:"14,keyasint,omitzero" since:"12"`  // the subject and message that rules read
+	Joined  bool    `cbor:"15,keyasint,omitempty" since:"12"` // it joined an inbox lead that was not closed
 }
 
 // An Answer is one input of a form.
@@ -83,6 +87,15 @@ func (t Submissions) Delete(rows ...Submission) {
 
 // OfLead returns a lead's submissions in the order in which it got them.
 func (t Submissions) OfLead(lead ConversationHandle) []Submission { return t.ofOwner(uint64(lead)) }
+
+// NewestOfLead returns a lead's newest submission, or the zero value.
+func (t Submissions) NewestOfLead(lead ConversationHandle) Submission {
+	row, _ := First(t.Descend(submissionKey{uint64(lead), math.MaxUint64, math.MaxUint64}))
+	if row.Lead != lead {
+		return Submission{}
+	}
+	return row
+}
 
 // AwaitingLead returns a contact's submissions that have no lead yet, oldest first.
 func (t Submissions) AwaitingLead(contact ContactHandle) []Submission {
@@ -153,10 +166,11 @@ func (s *State) NoticeSubject(rec *Record) ConversationHandle {
 }
 
 // notifyOfFurtherSubmission tells the assignee of the lead that a submission joins, if they may read it.
+// An inbox lead gets the notices of a message instead.
 func (n *noticeBuilder) notifyOfFurtherSubmission(rec *Record) {
 	lead, joined := n.state.Conversations.Get(n.state.NoticeSubject(rec))
 	inbox, _ := n.state.Inboxes.Get(rec.Inbox)
-	if joined && n.state.AgentHasAccess(inbox, lead.CurrentAssignee()) {
+	if joined && lead.IsStandaloneLead() && n.state.AgentHasAccess(inbox, lead.CurrentAssignee()) {
 		n.add(lead.CurrentAssignee(), NoticeMessage)
 	}
 }
@@ -166,10 +180,10 @@ func (n *noticeBuilder) notifyOfFurtherSubmission(rec *Record) {
 func (n *noticeBuilder) notifyOfRestrictedSubmissions(rec *Record) {
 	switch {
 	case rec.Event == FormSubmitted:
-		if lead, joined := n.state.Conversations.Get(n.state.NoticeSubject(rec)); joined {
+		if lead, joined := n.state.Conversations.Get(n.state.NoticeSubject(rec)); joined && lead.IsStandaloneLead() {
 			n.notifyAccessListsWithout(lead.CurrentAssignee(), rec.Inbox)
 		}
-	case len(rec.FormInboxes) == 0:
+	case len(rec.FormInboxes) == 0 || rec.Inbox != 0:
 	case rec.ChangesAssignee() && rec.Decision.Assignee != 0:
 		n.notifyAccessListsWithout(rec.Decision.Assignee, rec.FormInboxes...)
 	case rec.Event == ConversationIsClosed:

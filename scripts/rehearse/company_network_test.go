@@ -66,7 +66,7 @@ func TestCompanyNetwork(t *testing.T) {
 		sudo rondo agent create ana --name Ana --email ana@example.com
 		sudo rondo agent available ana
 		sudo rondo team create sales --members ana
-		sudo rondo inbox create web --team sales --mode rotation --assign-forms
+		sudo rondo inbox create web --team sales --mode rotation --forms assign
 		sudo rondo webhook create hooks --url https://hooks.example.com/rondo --include-answers
 		sudo rondo webhook test hooks
 		sudo `+sectionCommands(t, readPage(t, "forms.md"), "Web forms"))

@@ -19,7 +19,7 @@ func startSalesNode(t *testing.T, flags ...string) *testServer {
 	s.start(t, flags...)
 	s.awaitReady(t)
 	mustRunRondo(t, "team", "create", "sales", "--members", "ana,ben,cho", "--create-agents", "--server", s.url)
-	mustRunRondo(t, "inbox", "create", "web", "--team", "sales", "--mode", "rotation", "--assign-forms", "--server", s.url)
+	mustRunRondo(t, "inbox", "create", "web", "--team", "sales", "--mode", "rotation", "--forms", "assign", "--server", s.url)
 	return s
 }
 

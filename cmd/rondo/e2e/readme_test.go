@@ -88,7 +88,7 @@ func TestReadmeQuickStart(t *testing.T) {
 		}
 	}
 	run("rondo inbox create manual --team care", "", "--mode rotation")
-	run("rondo contact submit-form manual demo --from max@example.com", "", "rondo inbox set INBOX --assign-forms")
+	run("rondo contact submit-form manual demo --from max@example.com", "", "rondo inbox set INBOX --forms assign")
 	run("rondo inbox set manual --assign-forms", "", "forms go to team care")
 	run("rondo contact submit-form manual demo --from max@example.com", "", "is owned by jon")
 	fails("rondo inbox set manual --assign-forms", "rule manual-forms already exists")

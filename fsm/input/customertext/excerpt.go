@@ -21,6 +21,17 @@ func Excerpt(subject, text string) store.Excerpt {
 	}
 }
 
+// FormExcerpt returns the subject and the request among a form's answers.
+func FormExcerpt(answers []store.Answer) store.Excerpt {
+	subject := ""
+	for _, answer := range answers {
+		if key := labelKey(answer.Label); key == "subject" || key == "betreff" {
+			subject = answer.Value
+		}
+	}
+	return Excerpt(subject, FindRequest(answers))
+}
+
 // Summary returns the beginning of text as one line.
 func Summary(text string) string { return abbreviate(text, SingleLine, MaxSummaryRunes) }
 

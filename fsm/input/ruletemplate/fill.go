@@ -37,6 +37,9 @@ func WithoutKeepOpen(rule map[string]any) {
 	deleteNested(rule["steps"], "any_case")
 }
 
+// WithoutReopened removes the option include_reopened from a filled rule, for a cluster below feature.RulesOnReturn.
+func WithoutReopened(rule map[string]any) { deleteNested(rule["on"], "include_reopened") }
+
 // deleteNested deletes a member from every object in decoded JSON.
 func deleteNested(v any, member string) {
 	switch v := v.(type) {

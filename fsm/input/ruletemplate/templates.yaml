@@ -145,7 +145,7 @@ rule:
 ---
 name: by-source
 title: "Assignment: By Source"
-sentence: Routes each new conversation to the team for its source, such as an ad campaign. Other sources go to a default team.
+sentence: Routes each new or reopened conversation to the team for its source, such as an ad campaign. Other sources go to a default team.
 needs: ["Conversations with a source attribute, from an ad on WhatsApp or Messenger (source ad) or from the API. For web forms, use Leads by Source."]
 sources: [S3.23, S4.5, S4.17]
 parameters:
@@ -153,7 +153,7 @@ parameters:
   - {name: team, kind: team, about: the default team}
   - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
 rule:
-  on: {on: conversation_opened, inbox: $inbox}
+  on: {on: conversation_opened, inbox: $inbox, include_reopened: true}
   steps:
     - $each: sources
       branch:
@@ -167,29 +167,29 @@ rule:
 ---
 name: by-keyword
 title: "Assignment: By Keyword"
-sentence: Routes each new conversation whose subject or text has one of the keywords to the team, in any case. Other conversations are routed as usual.
-needs: [An inbox that keeps previews.]
+sentence: Routes each new or reopened conversation whose subject or text has one of the keywords to the team, in any case. Other conversations are routed as usual.
+needs: [An inbox that keeps previews or assigns its forms.]
 sources: [S3.23]
 parameters:
   - {name: keywords, kind: words, about: "whole words or phrases: invoice,refund,credit card"}
   - {name: team, kind: team, about: the team to assign to}
   - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
 rule:
-  on: {on: conversation_opened, inbox: $inbox}
+  on: {on: conversation_opened, inbox: $inbox, include_reopened: true}
   when: {field: conversation.text, op: has_any, values: $keywords}
   steps:
     - assign: {team: $team}
 ---
 name: automatic-replies
 title: Replies to Automatic Messages
-sentence: Routes each conversation that opens with the reply to an automatic message, such as a campaign, to the team by round robin.
+sentence: Routes each conversation that opens or reopens with the reply to an automatic message, such as a campaign, to the team by round robin.
 needs: [Outbound messages that are marked automatic.]
 sources: [S2.12]
 parameters:
   - {name: team, kind: team, about: the team to assign to}
   - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
 rule:
-  on: {on: conversation_opened, inbox: $inbox}
+  on: {on: conversation_opened, inbox: $inbox, include_reopened: true}
   when: {field: conversation.replies_to_automatic, op: is, value: "true"}
   steps:
     - assign: {team: $team}
@@ -294,7 +294,7 @@ rule:
 ---
 name: form-leads
 title: Leads from a Form
-sentence: Assigns each contact who submits the form to the team as a lead, by round robin. The lead stays open until it is worked.
+sentence: Assigns the leads of one form to the team by round robin, instead of to the team of the form's inbox.
 needs: [A web form that submits to an inbox.]
 sources: [S4.17, S4.22]
 parameters:
@@ -308,7 +308,7 @@ rule:
 name: leads-by-source
 title: Leads by Source
 sentence: Assigns each contact who submits a form to the team for the form's utm_source, as a lead. Other sources go to a default team.
-needs: [A web form with a field utm_source.]
+needs: ["A web form that sends utm_source, as the HTML from Rondo does."]
 sources: [S4.17]
 parameters:
   - {name: sources, kind: teams, about: "the team for each source: google=sales,newsletter=care"}

@@ -58,7 +58,7 @@ func conversationName(s explainer) string {
 }
 
 func inboxName(s explainer) string {
-	if d := s.rec.Decision; s.rec.Routing.Lead && d != nil && slices.Contains(d.Notes, store.OwnerNoAccess) {
+	if d := s.rec.Decision; s.isLead() && d != nil && slices.Contains(d.Notes, store.OwnerNoAccess) {
 		return "the form's inbox"
 	}
 	if s.rec.Inbox == 0 && s.rec.Routing.Lead {

@@ -26,7 +26,7 @@ func explainTransfer(s explainer) string {
 	}
 }
 
-// isLead reports whether the record is about a lead, which has no inbox.
+// isLead reports whether the record is about a lead that has no inbox.
 func (s explainer) isLead() bool {
 	row, _ := s.state.ConversationIncludingDeleted(s.rec.Conversation)
 	return row.Lead && s.rec.Inbox == 0
@@ -37,7 +37,7 @@ func (s explainer) isLead() bool {
 func (s explainer) leadOutcome() string {
 	switch {
 	case s.decision.Assignee == 0:
-	case s.rec.Routing.KeepOpen:
+	case s.rec.Routing.KeepOpen && s.rec.Inbox == 0:
 		return "The lead stays open until it is worked."
 	case s.isLead() && s.decision.Kind != store.DecidedOwner:
 		return "{Assignee} is now the contact's owner."

@@ -99,8 +99,9 @@ type slaOutcome struct {
 	leftSeq   uint64 // the command that closed an abandoned case; 0: met or breached
 }
 
-func (c *supportCase) isLead() bool   { return c.lead }
-func (c *supportCase) isClosed() bool { return c.resolved.hasEnded() }
+func (c *supportCase) isLead() bool           { return c.lead || c.keptOpen }
+func (c *supportCase) isStandaloneLead() bool { return c.lead }
+func (c *supportCase) isClosed() bool         { return c.resolved.hasEnded() }
 
 // isAbandoned reports whether the customer left before anyone took the case.
 func (c *supportCase) isAbandoned() bool {
@@ -283,7 +284,8 @@ func (l *supportCaseLog) addSLAOutcome(rec *store.Record) {
 func (l *supportCaseLog) closeCase(c *supportCase, number int, rec *store.Record, staff agentDirectory) {
 	c.resolved.toMs, c.abandoned = rec.TimeMs, interval{}
 	_, byAgent := staff.named[rec.Actor]
-	if !c.waited.hasEnded() && !c.replied.hasEnded() && !c.pending && !c.isLead() && !byAgent && !strings.HasPrefix(rec.Actor, "rule:") {
+	if !c.waited.hasEnded() && !c.replied.hasEnded() && !c.pending && !c.isStandaloneLead() &&
+		!byAgent && !strings.HasPrefix(rec.Actor, "rule:") {
 		c.abandoned = interval{c.waited.fromMs, rec.TimeMs}
 		target := inboxTeam{rec.Inbox, c.current.team}
 		l.outcomes = appendOne(l.outcomes, slaOutcome{ms: rec.TimeMs, inboxTeam: target, number: number, leftSeq: rec.Seq})

@@ -227,7 +227,7 @@ func (m *waitAggregator) addReplyAndClose(at uint32, c *supportCase) {
 	}
 	if c.isAbandoned() {
 		m.addSample(abandoned, at, c.inbox, c.abandoned)
-	} else if c.isClosed() && !c.isLead() {
+	} else if c.isClosed() && !c.isStandaloneLead() {
 		m.addSample(resolved, at, c.inbox, c.resolved)
 		if own, ok := m.groupSetOfAgent(c.assignee); ok {
 			m.addSample(resolved, own, c.inbox, c.resolved)

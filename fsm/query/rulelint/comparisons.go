@@ -119,15 +119,14 @@ func checkFreeMailDomains(j *linter) {
 // checkFieldsAreFilled finds comparisons with a field that has no value where the rule runs.
 func checkFieldsAreFilled(j *linter) {
 	on := j.body.On
-	previews := false
+	previews := on.On == store.OnFormSubmitted // a form needs none
 	for inbox := range j.state.Inboxes.AscendByID("") {
-		previews = previews || inbox.Previews && (on.Inbox == "" || on.Inbox == inbox.ID)
+		hasText := inbox.Previews || inbox.Rules.Forms == store.FormsByInbox
+		previews = previews || hasText && (on.Inbox == "" || on.Inbox == inbox.ID)
 	}
 	j.eachCondition(func(c *store.Condition, pointer string) {
 		eachComparison(c, pointer, func(c *store.Condition, pointer string) {
 			switch readsPreview := c.HasField(store.ConditionField.ReadsPreview); {
-			case readsPreview && on.On == store.OnFormSubmitted:
-				j.addWarning(FieldNeverSet, pointer, "%s does not include a form's answers: test contact.field.NAME instead", c.Field)
 			case readsPreview && !previews:
 				j.addWarning(PreviewsOff, pointer, "%s is always empty, because previews are off: turn them on in the inbox", c.Field)
 			case c.Field == "form" && on.On != store.OnFormSubmitted && on.On != store.OnRule:

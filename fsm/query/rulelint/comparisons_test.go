@@ -75,7 +75,7 @@ func TestFieldsThatNothingFills(t *testing.T) {
 	l.apply(fsm.PutInbox{ID: "sms", Name: "SMS", Previews: true})
 	l.wantFindings(rule(opened, keyword))
 	l.wantFindings(rule(`{"on":"conversation_opened","inbox":"wa"}`, keyword), "warning previews_off /when")
-	l.wantFindings(rule(submitted, keyword), "warning field_never_set /when")
+	l.wantFindings(rule(submitted, keyword))
 	l.wantFindings(rule(opened, "form is demo"), "warning field_never_set /when")
 	l.wantFindings(rule(submitted, "form is demo"))
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/input/customertext"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
@@ -42,6 +43,9 @@ func (t Ingester) submitForm(ctx context.Context, c store.Connector, e connector
 		command.Phone.Address = person.Phone
 	}
 	command.Answers, command.Shortened = clean.Answers("answers", e.Form.Inputs)
+	if v.Has(feature.InboxLeads) {
+		command.Excerpt = customertext.FormExcerpt(command.Answers)
+	}
 	companyField := v.Settings.Accounts.CompanyField()
 	if person.Company != "" {
 		command.Fields = clean.Fields("answers", []customertext.Input{{Label: companyField, Value: person.Company}})

@@ -18,6 +18,11 @@ const formHTML = `<form action="{address}" method="post" accept-charset="utf-8">
   <p><label>Message <textarea name="message" rows="5"></textarea></label></p>
   <input name="_gotcha" hidden style="display:none" tabindex="-1" autocomplete="off">
   <button>Send</button>
+  <script>
+    for (const [name, value] of new URLSearchParams(location.search))
+      if (name.startsWith("utm_"))
+        document.currentScript.before(Object.assign(document.createElement("input"), { type: "hidden", name, value }));
+  </script>
 </form>`
 
 var formGuide = Guide{

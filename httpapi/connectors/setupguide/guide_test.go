@@ -1,6 +1,7 @@
 package setupguide
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -39,7 +40,7 @@ func TestEveryKindHasGuide(t *testing.T) {
 		entered := mailbox.IsPolled(kind) // a mailbox has no webhook URL
 		for _, step := range guide.StepsWith("https://rondo.example.com/in", map[string]string{"verify_token": "v", "secret_token": "s", "token": "t"}) {
 			entered = entered || strings.Contains(step.Enter, "https://rondo.example.com/in")
-			if strings.ContainsAny(step.Enter, "{}") {
+			if regexp.MustCompile(`\{\S|\S\}`).MatchString(step.Enter) {
 				t.Errorf("%s: %q is not filled in", kind, step.Enter)
 			}
 		}

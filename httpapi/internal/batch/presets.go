@@ -149,6 +149,9 @@ func (h *Handlers) getPreset(a *rest.API, c *rest.Request) (rest.Response, error
 		if !v.Has(feature.OpenLeads) {
 			ruletemplate.WithoutKeepOpen(subject.Doc)
 		}
+		if !v.Has(feature.RulesOnReturn) {
+			ruletemplate.WithoutReopened(subject.Doc)
+		}
 		view.Changes = append(view.Changes, subject.changes(v)...)
 	}
 	return rest.OKResponse(v, view)

@@ -22,7 +22,7 @@ var formInput = rest.NewCommandInput[fsm.SubmitForm]()
 // A FormSubmissionView is the result of a form submission.
 type FormSubmissionView struct {
 	Contact  render.ContactView   `json:"contact"`  // The contact who submitted the form. Contains only the id unless you have the `contacts.read` permission.
-	Decision *render.DecisionView `json:"decision"` // The decision that a rule made immediately; null if there is none.
+	Decision *render.DecisionView `json:"decision"` // The decision that was made immediately; null if there is none.
 	Blocked  bool                 `json:"blocked"`  // Whether the contact is blocked, in which case nothing changed and no one was notified.
 	// The id of the contact's lead. Null if the contact is blocked, a rule is still waiting, or you cannot see the lead.
 	Lead *store.ConversationID `json:"lead"`
@@ -110,6 +110,7 @@ func SubmitForm(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	v, release := a.Cluster.Borrow(0)
 	keepsSubmissions := v.Has(feature.LeadsKeepSubmissions)
+	keepsExcerpt := v.Has(feature.InboxLeads)
 	release()
 	var typed typedValues
 	var more []render.WarningView
@@ -117,6 +118,9 @@ func SubmitForm(a *rest.API, c *rest.Request) (rest.Response, error) {
 	command, err := formInput.Decode(c, func(f *fsm.SubmitForm) {
 		f.ID, f.MintedContact = cmp.Or(f.ID, c.DefaultFormID(), string(contact)), contact
 		more = cleanForm(f, typed, keepsSubmissions)
+		if keepsExcerpt {
+			f.Excerpt = customertext.FormExcerpt(f.Answers)
+		}
 	})
 	if err != nil {
 		return rest.Response{}, err
@@ -126,12 +130,13 @@ func SubmitForm(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	row, ok := d.State.Contacts.Get(store.ContactHandle(d.Subject.Handle))
+	row, ok := d.State.Contacts.Get(senderOf(d))
 	if !ok {
 		return rest.Response{}, rest.MissingSubjectError(d.Subject)
 	}
 	view := FormSubmissionView{Contact: render.ViewContact(d.State, row), Blocked: conversations.IsContactBlocked(d)}
-	if lead, has := fsm.LeadChangedSince(d.State, row.Handle, d.Seq); has && !view.Blocked {
+	inbox, _ := d.State.Inboxes.ByIDIncludingRemoved(command.Inbox)
+	if lead, has := fsm.LeadOfForm(d.State, d.Outcome, inbox.Handle); has && !view.Blocked {
 		view.Lead = &lead.ID
 	}
 	if rec, kept := d.State.Records.ByID(d.Decision); kept && rec.Decision != nil {
@@ -142,4 +147,13 @@ func SubmitForm(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	view.Contact.Warnings = render.ViewWarnings(d.Warnings, more...)
 	return d.Response(view), nil
+}
+
+// senderOf returns the contact who submitted a form. The outcome for a blocked sender names their open conversation instead.
+func senderOf(d rest.Applied) store.ContactHandle {
+	if d.Subject.Kind != store.ResourceConversation {
+		return store.ContactHandle(d.Subject.Handle)
+	}
+	conversation, _ := d.State.ConversationIncludingDeleted(store.ConversationHandle(d.Subject.Handle))
+	return conversation.Contact
 }

@@ -94,6 +94,8 @@ func previewResponse(d rest.Applied, by fsm.Caller, named bool, hint string) (re
 		view.Explanation += " " + hint
 		view.Warnings = append(view.Warnings, render.WarningView{Code: "would_append", Detail: hint})
 	}
+	inbox, _ := d.State.Inboxes.Get(rec.Inbox)
+	view.Warnings = append(view.Warnings, render.WarnOfFormRouting(d.State, inbox)...)
 	return rest.Response{Status: http.StatusOK, Body: view, Index: view.Index}, nil
 }
 

@@ -293,7 +293,7 @@ func (r *connectorTestCluster) Propose(_ context.Context, it fsm.Item) (store.Ou
 func (r *connectorTestCluster) recordOutcome(out store.Outcome) error {
 	view := r.test.View
 	if r.test.Connector.Kind == fsm.FormKind && out.Subject.Kind == store.ResourceContact && !out.Replayed {
-		lead, has := fsm.LeadChangedSince(r.scratch, store.ContactHandle(out.Subject.Handle), out.Seq)
+		lead, has := fsm.LeadOfForm(r.scratch, out, r.test.Connector.Inbox)
 		if !has {
 			view.Explanation = "No lead would be opened at once, because a rule waits first or the contact is blocked."
 			return nil
@@ -343,7 +343,7 @@ func explainUnassigned(v *store.State, row store.Conversation) string {
 		return fmt.Sprintf("inbox %[1]s does not assign conversations, so an agent must claim them; to assign automatically, run rondo "+
 			"inbox set %[1]s --mode rotation --team TEAM", inbox.ID)
 	case store.CauseNoRule:
-		return fmt.Sprintf("no rule assigns this form; to assign every form of inbox %[1]s, run rondo inbox set %[1]s --assign-forms", inbox.ID)
+		return fmt.Sprintf("no rule assigns this form; to assign every form of inbox %[1]s, run rondo inbox set %[1]s --forms assign", inbox.ID)
 	case store.NoMembers:
 		return fmt.Sprintf("team %[1]s has no members; run rondo team members add %[1]s AGENT", team.ID)
 	case store.NoOneAvailable:

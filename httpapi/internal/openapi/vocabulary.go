@@ -47,6 +47,7 @@ var fieldEnums = map[string][]string{
 	"contacts.contactAccountView.by":                 {store.ByDomain, store.ByField},
 	"render.inboxAssignmentView.mode":                enumValues(store.AssignmentMode.String),
 	"render.inboxAssignmentView.reassign":            enumValues(store.ReassignPolicy.String),
+	"render.inboxAssignmentView.forms":               enumValues(store.FormRouting.String),
 	"render.inboxAssignmentView.when_owner_absent":   enumValues(store.OwnerAbsentPolicy.String),
 	"render.assignmentView.reason":                   enumValues(store.AssignmentCause.String),
 	"render.assignmentView.state":                    enumValues(store.AssignmentState.String),

@@ -34,6 +34,8 @@ type routingView struct {
 	Paused []store.AgentID `json:"paused,omitempty"`
 	// In `turn.refunded`, when the refunded turn counted towards the team's rate limit, in Unix milliseconds.
 	ChargedMs int64 `json:"charged_at_ms,omitempty"`
+	// For a lead without an inbox, the inbox of its first form, whose access list applies.
+	FormInbox *string `json:"form_inbox,omitempty"`
 }
 
 // An overrideView is the options of a rule's `assign` step that replace a team's settings.
@@ -56,6 +58,7 @@ func viewRouting(v *store.State, r store.RoutingInputs) (view eventRouting) {
 	view.Routing = &routingView{
 		Status: r.Status.String(), State: r.State.String(), Priority: r.Priority, QueuedAt: r.QueueSeq,
 		Lead: r.Lead, KeepOpen: r.KeepOpen, ReplyInbox: InboxIDOrNull(v, r.ReplyInbox), Refunded: r.Refunded, Paused: agentIDs(v, r.Paused), ChargedMs: r.ChargedMs,
+		FormInbox: InboxIDOrNull(v, r.FormInbox),
 	}
 	if !r.Requires.IsZero() {
 		view.Requires = new(r.Requires)

@@ -92,6 +92,9 @@ type inboxAssignmentView struct {
 	ReplyGoesTo string `json:"reply_goes_to"`
 	// How long after a conversation is closed a customer's message reopens it. 0 means never.
 	ReopenWithinSeconds int64 `json:"reopen_within_seconds"`
+	// What routes form submissions. `assign`: a submission opens a lead in this inbox, which is routed like a
+	// message. `rules` (the default): the lead has no inbox, and only rules assign it.
+	Forms string `json:"forms"`
 }
 
 // A sameCompanyView is how an inbox recognises colleagues.
@@ -118,6 +121,7 @@ func ViewInbox(v *store.State, row store.Inbox) InboxView {
 			SetOwner: row.Rules.SetOwner.String(), Reassign: row.Rules.Reassign.String(),
 			Bot: AgentIDOrNull(v, row.Rules.Bot), Hours: scheduleIDOrNull(v, row.Rules.Hours), OutsideHours: row.Rules.Outside.String(),
 			AnsweringTakes: !row.Rules.NoAssignOnReply, ReplyGoesTo: row.Rules.ReplyGoesTo.String(), ReopenWithinSeconds: fsm.ReopenPeriodMs(row) / 1000,
+			Forms: row.Rules.Forms.String(),
 		},
 		Access: ViewRoster(v, row.People.Access), Members: ViewRoster(v, row.People.Members),
 		Excluded: ViewRoster(v, row.People.Excluded), Previews: row.Previews, ReplyURL: OrNull(row.ReplyURL),

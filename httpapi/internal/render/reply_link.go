@@ -35,16 +35,19 @@ var ReplyLinkKinds = []string{viaProvider, viaTemplate, viaEmail, viaSMS, viaPho
 // replyAddresses holds a contact's first address of each kind.
 type replyAddresses struct{ contact, name, first, email, phone string }
 
+var phoneSeparators = strings.NewReplacer(" ", "", "(", "", ")", "", "-", "", ".", "", "/", "")
+
 func replyAddressesOf(contact store.Contact) replyAddresses {
 	found := replyAddresses{contact: string(contact.ID), name: contact.Name}
 	for i := range contact.Addresses {
 		address := contact.NormalizedAddress(i)
 		found.first = cmp.Or(found.first, address)
-		switch digits := strings.TrimPrefix(address, "+"); {
+		number := phoneSeparators.Replace(address) // a number without a country keeps its spelling
+		switch digits := strings.TrimPrefix(number, "+"); {
 		case strings.Count(address, "@") == 1 && !strings.ContainsAny(address, " ,;:<>"): // one recipient, and no provider's id
 			found.email = cmp.Or(found.email, address)
 		case len(digits) >= 3 && len(digits) <= 15 && strings.Trim(digits, "0123456789") == "":
-			found.phone = cmp.Or(found.phone, address)
+			found.phone = cmp.Or(found.phone, number)
 		}
 	}
 	return found

@@ -128,6 +128,9 @@ func getTemplate(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if !v.Has(feature.OpenLeads) {
 		ruletemplate.WithoutKeepOpen(filled.Document)
 	}
+	if !v.Has(feature.RulesOnReturn) {
+		ruletemplate.WithoutReopened(filled.Document)
+	}
 	view.Rule = filled.Document
 	if err := c.RejectHiddenIDs(v, filled.RuleBody); err != nil {
 		return rest.Response{}, err

@@ -23,6 +23,9 @@ var InboxResource = rest.Resource[store.InboxID, store.InboxHandle, store.Inbox,
 	CommandInput: rest.NewCommandInput[fsm.PutInbox](),
 	SetWarnings:  func(view *render.InboxView, warnings []render.WarningView) { view.Warnings = warnings },
 	WarnOfNew:    warnOfManualInbox,
+	WarnOfRow: func(v *store.State, row store.Inbox) []render.WarningView {
+		return append(render.WarnOfPausedFormRules(v, row), render.WarnOfFormRouting(v, row)...)
+	},
 
 	Prepare: func(_ *rest.API, put *fsm.PutInbox) error { return rest.ValidatePhoneRegion(put.PhoneRegion) },
 }
@@ -66,8 +69,9 @@ var inboxRoutes = append([]rest.Route{
 	{Kind: rest.KindMessage, Method: "POST", Path: "/v1/inboxes/{id}/forms", Permission: "messages.receive", Action: rest.BodyAction[fsm.SubmitForm, contacts.FormSubmissionView](contacts.SubmitForm), RouteDoc: rest.RouteDoc{
 		ID: "submitForm", Summary: "Submit a form", Statuses: rest.OKOrCreated,
 		Description: "Records a form from a prospect. Updates the contact that has the address, or creates one. Omitted fields and " +
-			"the contact's `known` flag do not change. The contact gets a lead, and rules triggered by " +
-			"`form_submitted` decide who is assigned. As with messages, the id is the idempotency key. To look up the " +
+			"the contact's `known` flag do not change. The contact gets a lead. Rules triggered by " +
+			"`form_submitted` run first. If the inbox's `assignment.forms` is `assign`, the lead is then routed like a " +
+			"message. As with messages, the id is the idempotency key. To look up the " +
 			"outcome, use `GET /v1/operations/{key}?form_inbox=`.",
 		Rejections:  []store.RejectionReason{store.ListFull, store.TooManyTags},
 		ExamplePath: "/v1/inboxes/sms/forms", ExampleBody: `{"id":"f1","form":"landing-1","from":{"address":"+15550177","name":"Dee"},"fields":{"plan":"gold"},"language":"es"}`,

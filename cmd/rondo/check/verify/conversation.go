@@ -11,7 +11,8 @@ type conversation struct {
 	Routing
 	id, inbox, team string
 	requires        Requirement
-	fullHistory     bool // everything since it was opened or reopened is known
+	fullHistory     bool   // everything since it was opened or reopened is known
+	routedAt        uint64 // the number of the event that Routing is from; 0: a baseline
 	assignmentOrigin
 
 	// Who has, was offered or has had the conversation.
@@ -50,6 +51,7 @@ func (v *Verifier) applyRoutingEvent(e *Event) {
 	}
 	queue, previous := c.dequeue(), *c
 	c.Routing, c.requires, c.inbox, c.team = *d.Routing, d.Requires, d.Inbox, d.Team
+	c.routedAt = d.Number
 	if d.Decision != nil {
 		v.applyDecision(e, c, &previous)
 	} else if c.Status != "open" {

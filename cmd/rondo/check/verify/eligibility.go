@@ -173,6 +173,9 @@ func (v *Verifier) servingInboxID(c *conversation) string {
 }
 
 func (v *Verifier) servingInbox(c *conversation) (in *inbox, known bool) {
+	if c.Lead && c.inbox == "" {
+		return v.formAccessOf(c)
+	}
 	id := v.servingInboxID(c)
 	return v.inboxes[id], v.inboxes[id] != nil || id == ""
 }

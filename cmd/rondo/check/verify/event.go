@@ -75,6 +75,7 @@ type Routing struct {
 	Refunded   string   `json:"refunded_restriction"`
 	Paused     []string `json:"paused"`
 	ChargedMs  int64    `json:"charged_at_ms"`
+	FormInbox  string   `json:"form_inbox"`
 }
 
 // closesOnAssignment reports whether the conversation is a lead that needs no slot.

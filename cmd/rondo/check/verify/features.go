@@ -17,6 +17,7 @@ const (
 	refundCreditNeedsRival      feature = 10 // A refund's credit is spent only if another member could take the turn.
 	ignoredSkipStaysPending     feature = 10 // A planned skip stays pending if no one else could take the turn.
 	totalsResetOnChange         feature = 10 // Another strategy, period or time zone clears the totals.
+	leadsFollowAccess           feature = 12 // The access list of a form's inbox applies to a lead without an inbox.
 )
 
 // has reports whether the events so far show that f applies. For level 9 they must go back to the
@@ -27,6 +28,7 @@ func (v *Verifier) has(f feature) bool {
 
 // learnFeatureLevel notes the levels that e is evidence of. A baseline is too; see loadBaseline.
 func (v *Verifier) learnFeatureLevel(e *Event) {
+	v.leadForms.learn(e)
 	v.level7 = v.level7 || e.shownFeatureLevel() >= 7
 	v.ownersNamed = v.ownersNamed || e.shownFeatureLevel() >= 9
 	v.level9 = v.level9 || e.Data.FoundedAt >= 9

@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	features "github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -66,16 +68,75 @@ func (l *randomWorkload) leadCommands() []fsm.Command {
 		fsm.AddMessage{Conversation: l.randomConversation(), ID: string(l.newConversationID()), Direction: "outbound", MintedID: l.newConversationID()})}
 }
 
+// TestOracleWithInboxLeads switches inboxes between the two ways of routing forms, and handles their leads like conversations.
+func TestOracleWithInboxLeads(t *testing.T) {
+	handled := 0
+	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
+		if !l.state.Has(features.InboxLeads) {
+			return l.leadCommands()
+		}
+		l.auditLeads()
+		leads := slices.DeleteFunc(slices.Collect(l.state.Conversations.All()), func(c store.Conversation) bool { return !c.IsInboxLead() })
+		switch n := l.IntN(12); {
+		case n < 2:
+			inbox := l.putInbox(l.randomInbox()).(fsm.PutInbox)
+			inbox.Assignment.Forms = "assign"
+			return []fsm.Command{inbox}
+		case n == 2:
+			body := store.RuleBody{
+				On:    store.Trigger{On: store.OnOpened, Inbox: l.randomInbox(), IncludeReopened: true},
+				Steps: []store.Step{{Assign: &store.AssignStep{Team: l.randomTeam()}}},
+			}
+			return []fsm.Command{fsm.PutRule{ID: "return", Name: "Return", RuleBody: body}, fsm.PublishRule{ID: "return"}}
+		case n < 6:
+			id := string(l.newConversationID())
+			from := store.Sender{Address: l.randomID("visitor", 8) + "@example.com"}
+			form := oneOf(l, "demo", "quote")
+			return []fsm.Command{fsm.SubmitForm{Inbox: l.randomInbox(), ID: id, Form: form, From: from, MintedContact: store.ContactID("of-" + id)}}
+		case n < 10 && len(leads) > 0:
+			handled++
+			return []fsm.Command{l.inboxLeadCommand(oneOf(l, leads...).ID)}
+		default:
+			return l.leadCommands()
+		}
+	})
+	if percent < 98 || handled == 0 {
+		t.Errorf("%d%% of the decisions were checkable, with %d commands on inbox leads", percent, handled)
+	}
+}
+
+func (l *randomWorkload) inboxLeadCommand(id store.ConversationID) fsm.Command {
+	until := time.UnixMilli(l.state.NowMs).Add(time.Minute).UTC().Format(time.RFC3339)
+	return oneOf[fsm.Command](l,
+		fsm.WorkLead{Conversation: id},
+		fsm.CloseConversation{Conversation: id},
+		fsm.ReopenConversation{Conversation: id},
+		fsm.SnoozeConversation{Conversation: id, Until: until},
+		fsm.RequeueConversation{Conversation: id},
+		fsm.TransferConversation{Conversation: id, Team: l.randomTeam()},
+		fsm.AddMessage{Conversation: id, ID: fmt.Sprint("m", l.keys), Direction: "outbound", MintedID: l.newConversationID()})
+}
+
+// A leadSlot holds at most one open lead, however the access lists have changed.
+type leadSlot struct {
+	contact     store.ContactHandle
+	inbox, form store.InboxHandle
+}
+
+func slotOfLead(s *store.State, c *store.Conversation) leadSlot {
+	return leadSlot{c.Contact, c.Inbox, s.RestrictingFormInbox(c)}
+}
+
 // auditLeads checks the invariants of leads, which events do not reveal.
 func (l *randomWorkload) auditLeads() {
-	var open []store.ContactHandle
+	var open []leadSlot
 	for c := range l.state.Conversations.All() {
 		if !c.Lead || c.Status == store.StatusClosed {
 			continue
 		}
-		if slices.Contains(open, c.Contact) || !c.KeepOpen && c.Assignment.Assignee != 0 {
+		if slices.Contains(open, slotOfLead(l.state, &c)) || !c.KeepOpen && c.Assignment.Assignee != 0 {
 			l.t.Fatalf("entry %d: lead %s is its contact's second open lead, or did not close on assignment", l.state.Index, c.ID)
 		}
-		open = append(open, c.Contact)
+		open = append(open, slotOfLead(l.state, &c))
 	}
 }

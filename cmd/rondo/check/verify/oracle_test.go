@@ -136,13 +136,13 @@ func (l *randomWorkload) auditEntry() string {
 			continue
 		}
 		contact, _ := s.Contacts.Get(rec.Contact)
-		leads, blocked := 0, contact.Blocked && !l.blocked[contact.Handle] && contact.Revision == rec.Seq
+		leads, blocked := map[leadSlot]int{}, contact.Blocked && !l.blocked[contact.Handle] && contact.Revision == rec.Seq
 		l.blocked[contact.Handle] = contact.Blocked
 		for c := range s.Conversations.OfContact(rec.Contact) {
 			if c.Lead && c.Status == store.StatusOpen {
-				leads++
+				leads[slotOfLead(s, &c)]++
 			}
-			if leads > 1 {
+			if leads[slotOfLead(s, &c)] > 1 {
 				return fmt.Sprintf("event %s: contact %s has two open leads", rec.ID, contact.ID)
 			}
 			if blocked && c.Assignment.State == store.StateWaiting && c.Assignment.QueueSeq < rec.Seq {
@@ -164,7 +164,7 @@ func (l *randomWorkload) auditDecision(rec store.Record, earlier []store.Record)
 	actor, _ := l.state.Agents.ByID(store.AgentID(id))
 	takes := d.Kind == store.DecidedClaim || d.Kind == store.DecidedOwner && d.Trigger == store.ContactChanged
 	contact, _ := l.state.Contacts.Get(rec.Contact)
-	inManualInbox := !rec.Routing.Lead && inbox.Mode == store.ModeManual // a lead has no inbox
+	inManualInbox := rec.Inbox != 0 && inbox.Mode == store.ModeManual
 	switch {
 	case l.state.FeatureLevel >= 7 && (d.Turn || rec.Event == store.OfferMade) && contact.Blocked && contact.Revision < rec.Seq:
 		return "the conversation of a blocked contact used a turn"

@@ -9,6 +9,7 @@ import (
 // A subqueueKey identifies the queued conversations of a team that the same agents can take.
 type subqueueKey struct {
 	inbox, replyInbox string
+	formInbox         string
 	requires          string
 	override          Override
 	only              *conversation // one that some agents have declined has a line of its own
@@ -41,7 +42,7 @@ func (c *conversation) compare(other *conversation) int {
 }
 
 func (v *Verifier) enqueue(c *conversation) {
-	c.queue, c.subqueueKey = v.team(c.team), subqueueKey{c.inbox, c.ReplyInbox, c.requires.restrictionText(), c.Override, nil}
+	c.queue, c.subqueueKey = v.team(c.team), subqueueKey{c.inbox, c.ReplyInbox, c.FormInbox, c.requires.restrictionText(), c.Override, nil}
 	if len(c.offeredInLap) > 0 {
 		c.subqueueKey.only = c
 	}

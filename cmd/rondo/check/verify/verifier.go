@@ -43,6 +43,8 @@ type Verifier struct {
 	// The feature levels whose guarantees are known to apply. A gap does not discard them. See has.
 	level7  bool
 	level10 bool
+
+	leadForms leadForms
 	// An event has shown feature level 9 or higher.
 	ownersNamed bool
 

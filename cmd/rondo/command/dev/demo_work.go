@@ -67,6 +67,8 @@ func demoChannels() []demoRequest {
 		"name": "New business", "members": []fields{{"agent": "chris"}, {"agent": demoAgent}},
 		"service_level": fields{"within_seconds": 3600, "hours": "office-hours"},
 	}
+	website := demoInbox("Website", "form", "", "new-business")
+	website["assignment"] = fields{"mode": "rotation", "team": "new-business", "forms": "assign"}
 	withTarget := func(inbox fields, seconds int) fields {
 		inbox["service_level"] = fields{"within_seconds": seconds}
 		return inbox
@@ -76,7 +78,7 @@ func demoChannels() []demoRequest {
 		{"PUT", "/v1/teams/new-business", newBusiness},
 		{"PUT", "/v1/inboxes/email", withTarget(demoInbox("Email", "email", "help@example.com", "support"), 3600)},
 		{"PUT", "/v1/inboxes/whatsapp", withTarget(demoInbox("WhatsApp", "whatsapp", "+15550101", "support"), 900)},
-		{"PUT", "/v1/inboxes/website", demoInbox("Website", "form", "", "new-business")},
+		{"PUT", "/v1/inboxes/website", website},
 		{"PUT", "/v1/connectors/contact-us", fields{"name": "Contact form", "kind": "form", "inbox": "website"}},
 	}
 }
@@ -90,12 +92,6 @@ func demoRules() []demoRequest {
 			"steps": []fields{{"set_priority": fields{"priority": 7}}, {"assign": fields{"team": "support"}}},
 		}},
 		{"POST", "/v1/rules/payments-first/publish", fields{}},
-		{"PUT", "/v1/rules/website-leads", fields{
-			"name":  "Leads from the website",
-			"on":    fields{"on": "form_submitted", "inbox": "website"},
-			"steps": []fields{{"assign": fields{"team": "new-business", "keep_open": true}}},
-		}},
-		{"POST", "/v1/rules/website-leads/publish", fields{}},
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 
 	"github.com/rondohq/rondo/cluster/recovery"
 	"github.com/rondohq/rondo/fsm/store"
@@ -87,7 +88,8 @@ func isCustomerRequest(s *store.State, r store.Record) bool {
 	case store.FormSubmitted:
 		return true
 	case store.MessageReceived, store.ConversationReopened:
-		return r.MessageID != "" && !r.Automatic
+		isForm := slices.ContainsFunc(s.Submissions.OfLead(r.Conversation), func(row store.Submission) bool { return row.ID == r.MessageID })
+		return r.MessageID != "" && !r.Automatic && !isForm // a form has an event of its own
 	case store.ConversationOpened:
 		conversation, _ := s.ConversationIncludingDeleted(r.Conversation)
 		return !conversation.Lead && conversation.Direction == store.Inbound

@@ -34,7 +34,7 @@ var submitFormAction = action{
 	}, completeBody: generateMessageID, show: showFormSubmission,
 }
 
-// showFormSubmission prints the contact, any decision that a rule made immediately, and the lead.
+// showFormSubmission prints the contact, any decision that was made immediately, and the lead.
 func showFormSubmission(p *cli.Printer, raw []byte) error {
 	return showDoc(p, raw, func(doc cli.Doc) error {
 		contact, _ := doc["contact"].(cli.Doc)
@@ -58,7 +58,8 @@ func showFormSubmission(p *cli.Printer, raw []byte) error {
 			message += "; lead " + cli.FormatValue(doc["lead"])
 		}
 		if doc["lead"] != nil && doc["decision"] == nil && contact["revision"] != nil && contact["owner"] == nil { // only the id, without contacts.read
-			p.Warning("nothing assigns this lead, unless it was already queued; to assign the next forms, run: rondo inbox set INBOX --assign-forms", "no_rule")
+			p.Warning("nothing assigns this lead, unless it was already waiting; "+
+				"if the inbox leaves its forms to rules, run: rondo inbox set INBOX --forms assign", "no_rule")
 		}
 		return p.Line("%s", message)
 	})

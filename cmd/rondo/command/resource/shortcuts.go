@@ -20,14 +20,16 @@ import (
 type shortcut struct {
 	flag, help   string
 	onSetCommand bool // set has the flag too
+	hidden       bool // it is kept for existing scripts
 
 	// run receives the resource's id and fields, calls write, and reports what else it changes to notes.
 	run func(ctx context.Context, c *client.Client, doc cli.Doc, notes io.Writer, write resourceWrite) (*client.Meta, error)
 }
 
 var shortcuts = map[*catalog.Resource]shortcut{
-	catalog.Team:    {flag: "create-agents", help: "also create the members that do not exist, as available agents", run: writeTeamWithAgents},
-	catalog.Inbox:   {flag: "assign-forms", help: "also publish a rule that assigns the inbox's form submissions to its team", onSetCommand: true, run: writeInboxWithFormsRule},
+	catalog.Team: {flag: "create-agents", help: "also create the members that do not exist, as available agents", run: writeTeamWithAgents},
+	catalog.Inbox: {flag: "assign-forms", help: "also publish a rule that assigns the inbox's form submissions to its team",
+		onSetCommand: true, hidden: true, run: writeInboxWithFormsRule},
 	catalog.Webhook: {flag: "allow-host", help: "also allow the URL's public host for the whole cluster", onSetCommand: true, run: writeWebhookAllowingHost},
 }
 

@@ -66,6 +66,9 @@ func summariseInbox(at func(string) string) string {
 	case "default_assignee":
 		message = "default assignee " + at("assignment/agent")
 	}
+	if at("assignment/forms") == "assign" {
+		message += ", also for forms"
+	}
 	for _, part := range []struct{ field, before string }{{"access", "access: "}, {"members", "members: "}} {
 		if text := at(part.field); text != "-" {
 			message += "; " + part.before + text

@@ -58,6 +58,7 @@ func writeCommand(o *cli.Options, n *catalog.Resource, create bool) *cobra.Comma
 	}
 	if s, has := shortcuts[n]; has && (create || s.onSetCommand) {
 		cmd.Flags().BoolVar(&w.shortcut, s.flag, false, s.help)
+		cmd.Flags().Lookup(s.flag).Hidden = s.hidden
 	}
 	o.AddWriteFlags(cmd, "every node has applied the change")
 	cmd.RunE = w.run
