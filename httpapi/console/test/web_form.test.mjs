@@ -96,8 +96,7 @@ test("Tally is connected in German to an inbox that has no rule for forms yet", 
   await page.getByRole("radio").last().check();
   await page.locator(".wizard-form select").selectOption("sales");
   await page.getByRole("button", { name: "Verbinden", exact: true }).click();
-  await page.getByRole("button", { name: /Dem Team .*Sales.* zuweisen/ }).click();
-  await page.getByText("Keine Regel weist dieses Formular zu").waitFor({ state: "hidden" });
+  await eventually(async () => (await callApi(node, "GET", "/inboxes/sales")).assignment.forms, "assign");
 
   const url = await copyableText(page, "URL kopieren");
   const body = JSON.stringify({ eventType: "FORM_RESPONSE", data: { submissionId: "1", fields: [{ label: "Name", value: "Uta" }] } });
@@ -107,4 +106,62 @@ test("Tally is connected in German to an inbox that has no rule for forms yet", 
   assert.equal((await fetch(url, { method: "POST", body })).status, 401);
   assert.equal((await fetch(url, { method: "POST", body, headers: { "Tally-Signature": signature } })).status, 200);
   await page.locator(".arrival").getByText("Uta").waitFor();
+});
+
+test("the pasted form passes on UTM parameters, and also submits without JavaScript", async () => {
+  const html = await copyableText(await openPage(browser, `${node.url}/#/connect/form/web-form`), "Copy HTML");
+  const site = await serve((_, response) => response.setHeader("Content-Type", "text/html").end(html));
+  for (const [javaScriptEnabled, attributes] of [
+    [true, { source: "google", campaign: '"><b>' }],
+    [false, {}],
+  ]) {
+    const page = await (await browser.newContext({ javaScriptEnabled })).newPage();
+    await page.goto(`http://localhost:${site.port}/?utm_source=google&utm_campaign=%22%3E%3Cb%3E&email=other@example.com`);
+    await page.getByLabel("Email").fill(`${javaScriptEnabled}@example.com`);
+    await page.getByLabel("Message").fill(`Script ${javaScriptEnabled}`);
+    await page.getByLabel("Email").press("Enter");
+    const leads = async () => (await callApi(node, "GET", "/conversations?inbox=web-form")).items;
+    await eventually(async () => (await leads()).find(({ summary }) => summary === `Script ${javaScriptEnabled}`)?.attributes, attributes);
+  }
+});
+
+test("one click lets an inbox take over from its rule, and its lead is handled like a conversation", async () => {
+  const api = (...request) => callApi(node, ...request);
+  await createDesk(node, "Emea", ["Dan"]);
+  await api("PUT", "/inboxes/site", { name: "Site", channel: { kind: "form" }, assignment: { mode: "rotation", team: "emea" } });
+  const steps = [{ assign: { team: "sales", keep_open: true } }];
+  await api("PUT", "/rules/site-forms", { name: "Forms in site", on: { on: "form_submitted", inbox: "site" }, steps });
+  await api("POST", "/rules/site-forms/publish");
+  const page = await openPage(browser, `${node.url}/#/inboxes`);
+  await page.getByRole("link", { name: "Does not apply to forms" }).click();
+  await page.getByRole("link", { name: "Forms in site" }).waitFor();
+  await page.getByRole("button", { name: "Use inbox settings for forms" }).click();
+  await page.getByText("Only rules assign").waitFor({ state: "hidden" });
+
+  const message = "<b>Call</b> +49 (0)30 1234567 or o'neil@example.com by 2027-01-15 or 15.01.2027. Order #12345678, budget 1.000.000.";
+  const fields = { phone: "(415) 555-0188", size: "1000-5000", message };
+  const { lead } = await api("POST", "/inboxes/site/forms", { form: "quote", from: { address: "pia@example.com" }, fields });
+  await page.goto(`${node.url}/#/conversations/${lead}`);
+  await page.locator(".submission").getByText(message).waitFor();
+  const links = await page.locator(".submission a").evaluateAll((all) => all.map((link) => link.href));
+  assert.deepEqual(links, ["tel:4155550188", "tel:+49301234567", "mailto:o'neil@example.com"]);
+
+  const state = async () => {
+    const { assignee, status, first_reply_at } = await api("GET", `/conversations/${lead}`);
+    return [assignee, status, Boolean(first_reply_at)];
+  };
+  await page.getByRole("button", { name: "Mark as replied" }).click();
+  await eventually(state, ["dan", "open", true]);
+  await page
+    .locator(".conversation-actions")
+    .getByRole("button", { name: /Snooze/ })
+    .waitFor();
+  await page
+    .locator(".conversation-actions")
+    .getByRole("button", { name: /^Close/ })
+    .click();
+  await eventually(state, ["dan", "closed", true]);
+  await page.getByRole("button", { name: /^Undo/ }).last().click();
+  await eventually(state, ["dan", "open", true]);
+  assert.deepEqual(page.pageErrors, []);
 });

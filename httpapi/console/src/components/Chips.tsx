@@ -2,10 +2,13 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { interpolate, t } from "../texts";
 import { Icon } from "./Icon";
+import { LinkedText } from "./LinkedText";
 
 interface Props {
   values: string[];
   label?: (value: string) => string;
+  /** Whether email addresses and phone numbers are links. */
+  linked?: boolean;
   /** Removes a value. If omitted, the list is read-only. */
   onRemove: ((value: string) => unknown) | undefined;
   /** The control that adds a value. It is hidden if the list is read-only. */
@@ -13,12 +16,12 @@ interface Props {
 }
 
 /** A short list of values, each with a button that removes it. */
-export function Chips({ values, label = (value) => value, onRemove, children }: Props) {
+export function Chips({ values, label = (value) => value, linked, onRemove, children }: Props) {
   return (
     <div class="chips">
       {values.map((value) => (
         <span key={value} class="chip">
-          <bdi class="cut">{label(value)}</bdi>
+          <bdi class="cut">{linked ? <LinkedText text={value} /> : label(value)}</bdi>
           {onRemove && (
             <button type="button" aria-label={interpolate(t.details.remove, { name: label(value) })} onClick={() => onRemove(value)}>
               <Icon name="close" />

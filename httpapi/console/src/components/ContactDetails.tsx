@@ -59,7 +59,7 @@ export function ContactDetails({ contact }: { contact: Contact }) {
       <dl class="details">
         {text("name")}
         <DetailRow name={texts.addresses}>
-          <Chips values={addresses} onRemove={edits ? removeAddress : undefined}>
+          <Chips values={addresses} linked onRemove={edits ? removeAddress : undefined}>
             <AddValueField name={texts.addAddress} add={(address) => editAddresses(contact, (all) => [...all, address])} />
           </Chips>
         </DetailRow>

@@ -686,11 +686,13 @@ export const en = {
       outside_hours: "Outside office hours",
       answering_takes: "Assign an unassigned conversation to the agent who replies",
       reply_goes_to: "Assign replies to outbound messages to the sender",
+      forms: "Form submissions",
       reopen_within_seconds: "Reopen period",
     },
     hints: {
       access: "These agents can view and claim conversations in this inbox.",
       assign_unknown: "Assign conversations from unknown senders automatically. When this is off, agents must claim them.",
+      forms: "Rules on forms always run first.",
       reopen_within_seconds: "A message within this time after closing reopens the conversation. A later one opens a new conversation.",
     },
     options: {
@@ -703,6 +705,7 @@ export const en = {
         keep: "Assign to the owner anyway",
         wait: "Wait for the owner",
       } satisfies Record<InboxAssignment["when_owner_absent"], string>,
+      forms: { assign: "Assign like messages", rules: "Assign only by rules" } satisfies Record<InboxAssignment["forms"], string>,
       reassign: { anyone: "Everyone", supervisors: "Supervisors only" } satisfies Record<InboxAssignment["reassign"], string>,
       outside_hours: {
         assign: "Assign as usual",

@@ -19,8 +19,17 @@ export const leads: typeof english = {
   junkAnswer: "Schließen und nicht anrechnen",
   refunded: "Der Lead wird {agent} nicht angerechnet.",
   noTurn: "Der Lead wurde nicht per Rotation zugewiesen und daher auch nicht angerechnet.",
+  keepOpenHint: "Weist ein Postfach seine Formulare selbst zu, bleiben Leads immer offen.",
   keepOpen: "Lead offen halten, bis er bearbeitet ist",
   speed: "Reaktionszeit bei Leads (Median)",
+  routing: {
+    byRules:
+      "Nur Regeln weisen die Formulare dieses Postfachs zu. Team, Mitglieder, Geschäftszeiten und Limits gelten nicht für Leads, und Leads ohne Regel werden nicht zugewiesen.",
+    notForForms: "Gilt nicht für Formulare",
+    convert: "Einstellungen auf Formulare anwenden",
+    converted: "Das Postfach weist seine Formulare jetzt selbst zu. Offene Leads bleiben unverändert.",
+    alwaysOwner: "Der Bearbeiter eines Leads wird auch ohne diese Einstellung zum Kundenbetreuer.",
+  },
   unworked: "Leads ohne Reaktion",
 
   holdings: {

@@ -18,8 +18,17 @@ export const leads = {
   junkAnswer: "Close and refund",
   refunded: "The turn was refunded to {agent}.",
   noTurn: "The lead used no turn, so there is nothing to refund.",
+  keepOpenHint: "In an inbox that assigns its forms, leads always stay open.",
   keepOpen: "Keep a lead open until it is worked",
   speed: "Speed to lead (median)",
+  routing: {
+    byRules:
+      "Only rules assign this inbox’s forms. Its team, members, office hours and limits do not apply to leads, and leads without a rule stay unassigned.",
+    notForForms: "Does not apply to forms",
+    convert: "Use inbox settings for forms",
+    converted: "The inbox now assigns its forms. Open leads stay where they are.",
+    alwaysOwner: "The assignee of a lead becomes the owner even when this is off.",
+  },
   unworked: "Leads without a response",
 
   holdings: {

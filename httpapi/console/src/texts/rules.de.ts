@@ -5,7 +5,7 @@ const plural = (n: number, singular: string, pluralForm: string) => (n === 1 ? s
 export const rules: Texts["rules"] = {
   title: "Regeln",
   description:
-    "Regeln werden der Reihe nach geprüft, und die erste zutreffende gilt. Trifft keine zu, gelten die Einstellungen des Postfachs.",
+    "Regeln werden der Reihe nach geprüft, und die erste zutreffende gilt. Trifft keine zu, gelten die Einstellungen des Postfachs. Ausgenommen sind Formulare, die ein Postfach nur durch Regeln zuweist.",
   none: "Es gibt noch keine Regeln, daher gelten die Einstellungen der Postfächer. Wählen Sie eine Vorlage für Ihre erste Regel aus.",
   notFound: "Diese Regel existiert nicht mehr.",
   readOnly: "Nur die Teamleitung kann Regeln bearbeiten.",
@@ -140,6 +140,7 @@ export const rules: Texts["rules"] = {
     on: "Auslöser",
     strategy: "Zuweisungsmethode",
     assign_to: "Berücksichtigte Agenten",
+    include_reopened: "auch beim Wiederöffnen",
     even_if_owned: "Vorrang vor Kundenbetreuer",
     value: "Wert",
     template: "Nachricht",
@@ -189,7 +190,8 @@ export const rules: Texts["rules"] = {
     schedule_closed: "die Geschäftszeiten von {schedule} enden",
     shift_ended: "eine Schicht in {schedule} endet",
   },
-  where: { inbox: "(Postfach {value})", team: "(Team {value})" },
+  where: { inbox: "(Postfach {value})", team: "(Team {value})", reopened: "(oder der Kunde sie wieder öffnet)" },
+  includeReopened: "Auch wenn ein Kunde sie wieder öffnet",
   filters: {
     tag: "Tag",
     field: "Feld",
@@ -426,7 +428,7 @@ export const rules: Texts["rules"] = {
     },
     "form-leads": {
       title: "Leads aus Formularen",
-      sentence: "Kontakte, die das Formular senden, werden als neue Leads per Round Robin im Team zugewiesen.",
+      sentence: "Die Leads eines Formulars gehen per Round Robin an dieses Team statt an das Team des Postfachs.",
     },
     "unassign-after-close": {
       title: "Zuweisung nach dem Schließen aufheben",

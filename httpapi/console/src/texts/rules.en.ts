@@ -10,7 +10,8 @@ type StepKind = Exclude<keyof Step, "label">;
 
 export const rules = {
   title: "Rules",
-  description: "Rules are checked in order, and the first match applies. If none matches, the inbox settings apply.",
+  description:
+    "Rules are checked in order, and the first match applies. If none matches, the inbox settings apply, except to forms that an inbox leaves to rules.",
   none: "No rules yet, so each inbox uses its own settings. Choose a template to create your first rule.",
   notFound: "This rule no longer exists.",
   readOnly: "Only supervisors can edit rules.",
@@ -146,6 +147,7 @@ export const rules = {
     on: "trigger",
     strategy: "assignment method",
     assign_to: "eligible agents",
+    include_reopened: "also on reopening",
     even_if_owned: "override owner",
     value: "value",
     template: "message",
@@ -197,7 +199,8 @@ export const rules = {
     shift_ended: "a shift in {schedule} ends",
   } satisfies SomeLabels<Trigger["on"]> as Labels,
   /** Appended to a trigger that is limited to an inbox or a team. */
-  where: { inbox: "in {value}", team: "for {value}" },
+  where: { inbox: "in {value}", team: "for {value}", reopened: "(or the customer reopens it)" },
+  includeReopened: "Also when a customer reopens it",
   /** Labels of trigger filters. */
   filters: {
     tag: "Tag",

@@ -13,7 +13,6 @@ import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
 import { ConnectorStatus } from "../connections/ConnectorStatus";
 import { useConnectorDraft } from "../connections/form";
-import { MissingFormRule } from "../connections/MissingFormRule";
 import { useClearSecretOnLeave } from "../connections/newSecret";
 import { isPublicHttpsUrl, ProviderValues } from "../connections/ProviderUrlStep";
 import { completeDeliveryUrl, deliveryUrl, usesSignature } from "../connections/providers";
@@ -21,6 +20,7 @@ import { SecretField } from "../connections/SecretField";
 import { hasSingleWebhook, RelaySettings } from "../connections/Sending";
 import { useConnector } from "../connections/useConnectors";
 import { isHtmlForm } from "../connections/webForm";
+import { FormRoutingNotice } from "../inboxes/FormRoutingNotice";
 import { ChangeCredentials } from "./ChangeCredentials";
 import { type ChannelProvider, channels, isChannelProvider } from "./channels";
 import { HostPermission } from "./HostPermission";
@@ -72,7 +72,7 @@ function ProviderSteps({ connector, provider, reload }: Props & { provider: Chan
         <HostPermission connector={connector} />
         <li>
           <p>{texts.providers[provider].test}</p>
-          {provider === "form" && <MissingFormRule connector={connector} />}
+          {provider === "form" && <FormRoutingNotice id={connector.inbox} />}
           <Arrival isReadable={reading.isReadable} connector={connector} reload={reload} />
           <ChangeCredentials connector={connector} provider={provider} draft={draft} />
         </li>
@@ -113,13 +113,13 @@ function PublicAddress({ connector, reload }: Props) {
 function Arrival({ connector, reload, isReadable }: Props & { isReadable: boolean | undefined }) {
   const [conversation, setConversation] = useState<string | null>(null);
   useEffect(() => {
-    let formContact: string | null = null; // a lead's events name no inbox, so it is recognised by its contact
+    let formContact: string | null = null; // a lead may have no inbox, so it is recognised by its contact
     return subscribeToEvents(
       ({ type, data }) => {
         const inInbox = data.inbox === connector.inbox;
         if (type === "form.submitted" && inInbox) formContact = data.contact;
         const isMessage = (type === "conversation.opened" || type === "message.received") && inInbox;
-        const isLead = !!data.conversation && !data.inbox && data.contact === formContact;
+        const isLead = !!data.conversation && (inInbox || !data.inbox) && data.contact === formContact;
         if (!(connector.kind === "form" ? isLead : isMessage)) return;
         setConversation(data.conversation);
         reload();

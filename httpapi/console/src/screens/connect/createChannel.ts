@@ -2,9 +2,9 @@ import { type Calls, type Connector, NoAnswer, Refusal } from "../../../client/r
 import { runAction } from "../../data/actions";
 import { api } from "../../data/api";
 import { createWithUniqueId } from "../../data/createResource";
-import { publishFormRule } from "../connections/MissingFormRule";
 import { compactPhoneNumbers } from "../connections/providers";
 import { generateVerifyToken } from "../connections/verifyToken";
+import { assignForms, canAssignForms, isFormRuleOf } from "../inboxes/FormRoutingNotice";
 import { type ChannelProvider, channels, credentialNames } from "./channels";
 
 /** The wizard's input, without the secrets. */
@@ -41,8 +41,7 @@ export async function createChannel(provider: ChannelProvider, entered: ChannelF
       api.call("PUT /v1/connectors/{id}", { path: { id }, body }, { create: true }),
     );
     await generateVerifyToken(data).catch(() => undefined); // the next step offers a retry and shows the error
-    if (provider === "form" && form.target !== "inbox")
-      await publishFormRule(inbox, form.target === "team" ? form.team : inbox).catch(() => undefined); // likewise
+    if (provider === "form" && form.target === "inbox") await assignFormsUnlessRouted(inbox).catch(() => undefined); // likewise
     if (form.previews && form.target === "inbox")
       await runAction("PATCH /v1/inboxes/{id}", { path: { id: inbox }, body: { previews: true } });
     return data;
@@ -56,13 +55,23 @@ export async function createChannel(provider: ChannelProvider, entered: ChannelF
   }
 }
 
+/** Lets an existing inbox assign its forms. If rules already route them, the next step leaves that choice to the user. */
+async function assignFormsUnlessRouted(inbox: string): Promise<void> {
+  const { items } = await api.all("GET /v1/rules", {});
+  if (canAssignForms() && !items.some((rule) => isFormRuleOf(inbox, rule))) await assignForms(inbox);
+}
+
 /** Creates the inbox and returns its id, which a new team shares. */
 function createInbox(provider: ChannelProvider, { name, settings, target, team, agents, previews }: ChannelForm): Promise<string> {
   const { kind, address: setting = "" } = channels[provider];
   const address = settings[setting]?.split(",")[0]?.trim() || null;
   const channel = { kind: address?.startsWith("whatsapp:") ? "whatsapp" : kind, address: address?.replace(/^whatsapp:/, "") ?? null };
   return createWithUniqueId(name, async (id) => {
-    const assignment = { mode: "rotation", team: target === "team" ? team : id };
+    const assignment = {
+      mode: "rotation",
+      team: target === "team" ? team : id,
+      ...(provider === "form" && canAssignForms() && { forms: "assign" }),
+    };
     const changes: Calls["POST /v1/changes"]["body"]["changes"] = [
       { method: "PUT", path: `/v1/inboxes/${id}`, body: { name, channel, assignment, ...(previews && { previews }) }, if_match: "0" },
     ];

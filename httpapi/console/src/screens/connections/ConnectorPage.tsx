@@ -6,12 +6,12 @@ import { SaveBar } from "../../components/SaveBar";
 import { hasPermission } from "../../data/api";
 import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
+import { FormRoutingNotice } from "../inboxes/FormRoutingNotice";
 import { ConnectorFields } from "./ConnectorFields";
 import { ConnectorStatus } from "./ConnectorStatus";
 import { FailedItems } from "./FailedItems";
 import { useConnectorDraft } from "./form";
 import { HelpDeskSync } from "./HelpDeskSync";
-import { MissingFormRule } from "./MissingFormRule";
 import { NotifierSettings } from "./NotifierSettings";
 import { useClearSecretOnLeave } from "./newSecret";
 import { isHelpDesk, isNotifier } from "./providers";
@@ -52,7 +52,7 @@ function ConnectorDetails({ connector, reload }: { connector: Connector; reload:
         <SendFailure connector={connector} />
       </div>
       {connector.failed_items > 0 && <FailedItems connector={connector} reload={reload} />}
-      {allowed && connector.kind === "form" && <MissingFormRule connector={connector} />}
+      {allowed && connector.kind === "form" && <FormRoutingNotice id={connector.inbox} />}
       {allowed && receives && <TestConnector connector={connector} />}
       {allowed && <RelaySettings connector={connector} draft={draft} reload={reload} />}
       {allowed && receives && <SetupSteps connector={connector} draft={draft} reload={reload} />}

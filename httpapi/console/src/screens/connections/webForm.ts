@@ -10,7 +10,7 @@ export const formProvider = (settings: Connector["settings"]) => (settings.provi
 export const isHtmlForm = ({ kind, settings }: Pick<Connector, "kind" | "settings">) =>
   kind === "form" && formProvider(settings) === "html";
 
-/** Returns a form to paste into a page. */
+/** Returns a form to paste into a page. Its script only adds the page's UTM parameters, so the form also works without it. */
 export function formHtml(url: string): string {
   const texts = t.connect.form.sample;
   const checkbox = (value: string) => `<label><input type="checkbox" name="topics" value="${value}"> ${value}</label>`;
@@ -22,5 +22,10 @@ export function formHtml(url: string): string {
   <p><label>${texts.message} <textarea name="message" rows="5"></textarea></label></p>
   <input name="_gotcha" hidden style="display:none" tabindex="-1" autocomplete="off">
   <button>${texts.send}</button>
+  <script>
+    for (const [name, value] of new URLSearchParams(location.search))
+      if (name.startsWith("utm_"))
+        document.currentScript.before(Object.assign(document.createElement("input"), { type: "hidden", name, value }));
+  </script>
 </form>`;
 }

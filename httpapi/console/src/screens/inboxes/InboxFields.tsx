@@ -9,6 +9,7 @@ import { routeUrl } from "../../shell/route";
 import { findScreen } from "../../shell/screens";
 import { t } from "../../texts";
 import { channelName } from "./channelName";
+import { canAssignForms } from "./FormRoutingNotice";
 import type { InboxForm } from "./form";
 import { InboxTeamFields, SharedTeamFields } from "./InboxTeamFields";
 import type { InboxAndTeamForm } from "./useInboxDraft";
@@ -176,6 +177,11 @@ export function AdvancedSettings({ draft }: SectionProps) {
   const bots = selectableAgents(form.bot).filter((agent) => agent.kind === "bot");
   return (
     <section>
+      {canAssignForms() && (
+        <SettingRow name={fields.forms} hint={t.inboxes.hints.forms} error={fieldErrors["/assignment/forms"]}>
+          <Select value={form.forms} options={options.forms} onSelect={(forms) => set({ forms })} />
+        </SettingRow>
+      )}
       <SettingRow name={fields.known_without_owner}>
         <Select
           value={form.known_without_owner}
@@ -209,7 +215,7 @@ export function AdvancedSettings({ draft }: SectionProps) {
       <SettingRow name={fields.reply_goes_to}>
         <Switch checked={form.reply_goes_to === "writer"} onChange={(on) => set({ reply_goes_to: on ? "writer" : "inbox" })} />
       </SettingRow>
-      <SettingRow name={fields.set_owner}>
+      <SettingRow name={fields.set_owner} hint={form.forms === "assign" && t.leads.routing.alwaysOwner}>
         <Switch checked={form.set_owner === "first_assignee"} onChange={(on) => set({ set_owner: on ? "first_assignee" : "never" })} />
       </SettingRow>
       <SettingRow name={fields.reassign}>

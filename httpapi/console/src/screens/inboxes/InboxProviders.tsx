@@ -29,8 +29,7 @@ export function FinishSetupLink({ connector }: { connector: Connector }) {
 }
 
 /** Shows where an inbox's messages come from, and whether they arrive. */
-export function InboxProviders({ inbox }: { inbox: Inbox }) {
-  const connectors = useInboxConnectors()(inbox);
+export function InboxProviders({ connectors }: { connectors: Connector[] | undefined }) {
   if (!connectors) return null;
   return (
     <section class="part providers">

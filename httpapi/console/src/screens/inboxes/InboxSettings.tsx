@@ -11,10 +11,12 @@ import { canAdminister } from "../../data/roles";
 import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
 import { channelName } from "./channelName";
+import { FormRoutingNotice, leavesFormsToRules } from "./FormRoutingNotice";
 import type { InboxForm } from "./form";
 import { AdvancedSettings, AssignmentModeFields, AssignmentOptions, ChannelFields, formatReopenPeriod, ReplyFields } from "./InboxFields";
-import { InboxProviders } from "./InboxProviders";
+import { InboxProviders, useInboxConnectors } from "./InboxProviders";
 import { NextAssignmentPreview } from "./NextAssignmentPreview";
+import { OverridingRulesNotice, useAssigningRules } from "./OverridingRulesNotice";
 import { type InboxAndTeamForm, useInboxDraft } from "./useInboxDraft";
 
 /** The settings of an inbox. */
@@ -30,6 +32,9 @@ export function InboxSettings({ inbox }: { inbox: Inbox }) {
     fallback: t.inboxes.ifNobody,
   };
   const canEdit = canAdminister();
+  const rules = useAssigningRules();
+  const connectors = useInboxConnectors()(inbox);
+  const formsByRules = leavesFormsToRules(inbox, rules, connectors);
   return (
     <>
       <header class="head">
@@ -40,6 +45,7 @@ export function InboxSettings({ inbox }: { inbox: Inbox }) {
         />
         {!canEdit && <p class="soft">{t.inboxes.readOnly}</p>}
       </header>
+      {formsByRules && <FormRoutingNotice id={inbox.id} />}
       <div class="form">
         <div>
           <FormTabs
@@ -99,8 +105,9 @@ export function InboxSettings({ inbox }: { inbox: Inbox }) {
           <SaveBar draft={draft} names={names} missingInput={describeMissingInput(draft.form)} formatValue={formatFieldValue} />
         </div>
         <aside class="side">
-          <NextAssignmentPreview inbox={inbox} unsaved={draft.changed.length > 0} />
-          <InboxProviders inbox={inbox} />
+          {!(formsByRules && inbox.channel.kind === "form") && <NextAssignmentPreview inbox={inbox} unsaved={draft.changed.length > 0} />}
+          <OverridingRulesNotice inbox={inbox} rules={rules} />
+          <InboxProviders connectors={connectors} />
         </aside>
       </div>
     </>

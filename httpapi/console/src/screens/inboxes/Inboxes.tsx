@@ -12,6 +12,7 @@ import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
 import { ConnectChannelLink } from "../connect/ConnectChannelLink";
 import { channelName } from "./channelName";
+import { leavesFormsToRules } from "./FormRoutingNotice";
 import { FinishSetupLink, useInboxConnectors } from "./InboxProviders";
 import { InboxSettings } from "./InboxSettings";
 import { OverridingRulesNotice, useAssigningRules } from "./OverridingRulesNotice";
@@ -53,6 +54,11 @@ function InboxList() {
               ))}
             <span class="soft number takes">
               {describeAssignmentTarget(inbox)}
+              {leavesFormsToRules(inbox, rules, connectorsOf(inbox)) && (
+                <a class="small late" href={routeUrl("inboxes", inbox.id)}>
+                  {t.leads.routing.notForForms}
+                </a>
+              )}
               <OverridingRulesNotice inbox={inbox} rules={rules} />
             </span>
             {countLinks(inbox.id)}

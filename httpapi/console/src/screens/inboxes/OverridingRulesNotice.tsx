@@ -4,12 +4,12 @@ import { useLive } from "../../data/live";
 import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
 
-const newConversationTriggers = ["conversation_opened", "first_inbound_message", "reply_to_outbound"];
+const newConversationTriggers = ["conversation_opened", "first_inbound_message", "reply_to_outbound", "form_submitted"];
 
 const hasAssignStep = (steps: Step[] | null | undefined): boolean =>
   (steps ?? []).some(({ assign, move, branch }) => assign || move || hasAssignStep(branch?.then) || hasAssignStep(branch?.else));
 
-/** Returns the live rules that assign new conversations. */
+/** Returns the live rules that assign new conversations and leads. */
 export function useAssigningRules(): Rule[] {
   const rules = useLive(
     "assigning rules",
@@ -23,7 +23,8 @@ export function useAssigningRules(): Rule[] {
 
 /** Names the rules that take precedence over an inbox's own assignment settings. */
 export function OverridingRulesNotice({ inbox, rules }: { inbox: Inbox; rules: Rule[] }) {
-  const [first, ...more] = rules.filter(({ live }) => !live?.on.inbox || live.on.inbox === inbox.id);
+  const relevant = rules.filter(({ live }) => live?.on.on !== "form_submitted" || inbox.assignment.forms === "assign");
+  const [first, ...more] = relevant.filter(({ live }) => !live?.on.inbox || live.on.inbox === inbox.id);
   if (!first) return null;
   return (
     <a class="small link" href={more.length ? routeUrl("rules") : routeUrl("rules", first.id)}>

@@ -75,7 +75,7 @@ export function AssignFields({ assign, onChange, at, StepList }: Props) {
 
 function KeepOpenSwitch({ assign: { keep_open, ...rest }, onChange }: Omit<Props, "at" | "StepList">) {
   return (
-    <SettingRow name={t.leads.keepOpen}>
+    <SettingRow name={t.leads.keepOpen} hint={t.leads.keepOpenHint}>
       <Switch checked={keep_open ?? false} onChange={(on) => onChange(on ? { ...rest, keep_open: true } : rest)} />
     </SettingRow>
   );

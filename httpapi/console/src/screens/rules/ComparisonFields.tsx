@@ -22,12 +22,12 @@ const operatorsWithoutCase = [...unaryOperators, ...dateOperators, "at_least", "
 /** The trigger of the rule that is being edited. */
 export const TriggerContext = createContext<Trigger | undefined>(undefined);
 
-/** Only a form's trigger fills the form, and only an inbox with previews fills the fields for message text. */
+/** Only a form's trigger fills the form, and only forms and previews fill the fields for message text. */
 function canBeFilled({ name }: RuleField, trigger: Trigger | undefined): boolean {
   if (name === "form") return trigger?.on === "form_submitted" || trigger?.on === "rule";
   if (name !== "conversation.text" && name !== "conversation.subject") return true;
   const covered = [...inboxes.value.values()].filter(({ id }) => !trigger?.inbox || id === trigger.inbox);
-  return trigger?.on !== "form_submitted" && covered.some((inbox) => inbox.previews);
+  return trigger?.on === "form_submitted" || covered.some((inbox) => inbox.previews || inbox.assignment.forms === "assign");
 }
 
 interface Props {

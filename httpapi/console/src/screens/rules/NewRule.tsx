@@ -26,7 +26,7 @@ export function NewRule({ template }: { template: Template }) {
   const [own, setOwn] = useState<Body>();
   const { filled, fieldErrors, fresh } = useFilledTemplate(template, values);
   const created = filled && templateToRuleBody(filled);
-  const body = own ?? (created && event ? { ...created, on: { ...created.on, on: event } } : created);
+  const body = own ?? (created && event ? { ...created, on: withEvent(created.on, event) } : created);
   const validation = useRuleValidation("-", name, body);
   const missingParameter = own
     ? undefined
@@ -84,4 +84,10 @@ export function NewRule({ template }: { template: Template }) {
       </div>
     </CriteriaContext.Provider>
   );
+}
+
+/** Only the trigger on opening can include reopened conversations. */
+function withEvent(trigger: Body["on"], on: Body["on"]["on"]): Body["on"] {
+  const { include_reopened: _, ...filters } = trigger;
+  return on === trigger.on ? trigger : { ...filters, on };
 }

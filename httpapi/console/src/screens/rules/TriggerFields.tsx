@@ -1,6 +1,7 @@
 import type { Trigger } from "../../../client/rondo";
 import { DurationField } from "../../components/DurationField";
-import { InlineLabel, Select } from "../../components/formControls";
+import { InlineLabel, Select, Switch } from "../../components/formControls";
+import { isUpgradedTo } from "../../data/api";
 import { t } from "../../texts";
 import { schedules } from "./data";
 import { InlineInput, ResourceSelect } from "./fields";
@@ -51,9 +52,18 @@ export function TriggerFields({ on, onChange }: Props) {
           <TriggerFilter member={member} on={on} onChange={onChange} />
         </InlineLabel>
       ))}
+      {on.on === "conversation_opened" && isUpgradedTo(12) && <ReopenedSwitch on={on} onChange={onChange} />}
       {on.on === "reply_to_outbound" && <p class="rule-finding small dim">{t.forms.rules.notAutomatic}</p>}
       <FindingList at="/on" />
     </div>
+  );
+}
+
+function ReopenedSwitch({ on: { include_reopened, ...rest }, onChange }: Props) {
+  return (
+    <InlineLabel name={t.rules.includeReopened}>
+      <Switch checked={include_reopened ?? false} onChange={(on) => onChange(on ? { ...rest, include_reopened: true } : rest)} />
+    </InlineLabel>
   );
 }
 

@@ -31,6 +31,7 @@ export function describeTrigger(on: Trigger): string {
   const which = t.rules.onWhich[on.on] ?? "";
   const known = which && [...which.matchAll(/\{(\w+)\}/g)].every(([, name]) => on[name as keyof Trigger]);
   const where = [
+    on.include_reopened && t.rules.where.reopened,
     on.inbox && interpolate(t.rules.where.inbox, { value: inboxName(on.inbox) }),
     on.team && interpolate(t.rules.where.team, { value: teamName(on.team) }),
   ];

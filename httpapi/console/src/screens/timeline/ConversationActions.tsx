@@ -10,7 +10,7 @@ import { canUndoDecision, restoreAssignee } from "../../data/undo";
 import { interpolate, t } from "../../texts";
 import { canReassign } from "./Assignee";
 import { isSecondClick, OnHandledContext, reopen, undoByReopening } from "./handled";
-import { JunkButton } from "./Lead";
+import { isStandaloneLead, JunkButton } from "./Lead";
 import { SnoozeMenu } from "./SnoozeMenu";
 import { TransferMenu } from "./TransferMenu";
 
@@ -24,7 +24,7 @@ export function ConversationActions({ row }: { row: Conversation }) {
       {currentAgentId() && open && canTakeOver(row) && <TakeOverButton row={row} />}
       {currentAgentId() && hasPermission("contacts.follow") && <FollowButton row={row} />}
       {open && canReassign(row) && <TransferMenu row={row} />}
-      {open && row.status !== "pending" && row.kind !== "lead" && hasPermission("conversations.close") && <SnoozeMenu row={row} />}
+      {open && row.status !== "pending" && !isStandaloneLead(row) && hasPermission("conversations.close") && <SnoozeMenu row={row} />}
       {(open || canReopen(row)) && hasPermission("conversations.close") && <CloseButton row={row} />}
     </div>
   );
@@ -81,7 +81,7 @@ function FollowButton({ row }: { row: Conversation }) {
   );
 }
 
-const canReopen = (row: Conversation) => row.kind !== "lead" || (row.keep_open && !row.first_reply_at && isUpgradedTo(11));
+const canReopen = (row: Conversation) => !isStandaloneLead(row) || (row.keep_open && !row.first_reply_at && isUpgradedTo(11));
 
 function CloseButton({ row }: { row: Conversation }) {
   const onHandled = useContext(OnHandledContext);

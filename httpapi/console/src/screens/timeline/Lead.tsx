@@ -8,6 +8,9 @@ import { canSupervise } from "../../data/roles";
 import { showToast } from "../../shell/toast";
 import { interpolate, t } from "../../texts";
 
+/** A lead without an inbox has no messages, and closes when it is worked. Any other lead is handled like a conversation. */
+export const isStandaloneLead = (row: Conversation) => row.kind === "lead" && !row.inbox;
+
 export function JunkButton({ row }: { row: Conversation }) {
   if (!canSupervise() || !hasPermission("decisions.refund")) return null;
   return (

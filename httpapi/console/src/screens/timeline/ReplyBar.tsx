@@ -10,6 +10,7 @@ import { inboxName } from "../../data/directory";
 import { leaveField } from "../../shell/shortcuts";
 import { interpolate, t } from "../../texts";
 import { isSecondClick, OnHandledContext } from "./handled";
+import { isStandaloneLead } from "./Lead";
 
 const isWebLink = (url: string) => /^https?:\/\//i.test(url);
 
@@ -27,7 +28,7 @@ function answeredAt({ first_reply_at: first, last_inbound_at: received, last_out
 
 function canReportReply(row: Conversation): boolean {
   if (row.status === "closed") return false;
-  if (row.kind === "lead") return row.assignee !== null && hasPermission("conversations.close");
+  if (isStandaloneLead(row)) return row.assignee !== null && hasPermission("conversations.close");
   const isDue = Boolean(row.service_level && !row.service_level.ended_at);
   const awaitsReply = isDue || !answeredAt(row) || row.unread > 0;
   return awaitsReply && row.reply?.reported === false && hasPermission("messages.receive");
@@ -75,11 +76,11 @@ export function ReplyBar({ row }: { row: Conversation }) {
   );
 }
 
-/** A reply to a lead also closes it. */
+/** A reply to a standalone lead also closes it. */
 function MarkRepliedButton({ row }: { row: Conversation }) {
   const onHandled = useContext(OnHandledContext);
   const busy = useRef(false);
-  const isLead = row.kind === "lead";
+  const isLead = isStandaloneLead(row);
   const report = () => {
     const path = { id: row.id };
     const feedback = { successMessage: interpolate(isLead ? t.leads.worked : t.requests.marked, { customer: customerName(row.id) }) };

@@ -1,11 +1,13 @@
 import type { Conversation } from "../../../client/rondo";
 import { ChannelIcon } from "../../components/ChannelIcon";
+import { LinkedText } from "../../components/LinkedText";
 import { Timestamp } from "../../components/time";
 import { getCustomer } from "../../data/customers";
 import { inboxes, inboxName } from "../../data/directory";
 import { canAdminister } from "../../data/roles";
 import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
+import { isStandaloneLead } from "./Lead";
 import { ReplyBar } from "./ReplyBar";
 import { Submissions } from "./Submissions";
 
@@ -16,11 +18,13 @@ export function Request({ row }: { row: Conversation }) {
       <p class="row small soft">
         <ChannelIcon row={row} />
         <bdi class="cut">{inboxName(row.inbox) || t.lists.kinds[row.kind]}</bdi>
-        <bdi class="cut end">{getCustomer(row.id)?.address}</bdi>
+        <bdi class="cut end">
+          <LinkedText text={getCustomer(row.id)?.address} />
+        </bdi>
       </p>
-      {row.kind !== "lead" && <Preview row={row} />}
+      {(row.kind !== "lead" || row.preview) && <Preview row={row} />}
       <Submissions row={row} />
-      {row.keep_open && row.status === "open" && <p class="small dim">{t.leads.open}</p>}
+      {isStandaloneLead(row) && row.keep_open && row.status === "open" && <p class="small dim">{t.leads.open}</p>}
       <ReplyBar row={row} />
     </section>
   );
@@ -51,7 +55,7 @@ function Message({ label, time, text }: { label: string | undefined; time?: stri
         </p>
       )}
       <p class="message-text" dir="auto">
-        {text}
+        <LinkedText text={text} />
       </p>
     </div>
   );

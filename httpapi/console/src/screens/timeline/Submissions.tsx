@@ -1,4 +1,5 @@
 import type { Conversation } from "../../../client/rondo";
+import { LinkedText } from "../../components/LinkedText";
 import { Timestamp } from "../../components/time";
 import { inboxName } from "../../data/directory";
 import { interpolate, t } from "../../texts";
@@ -23,7 +24,7 @@ export function Submissions({ row }: { row: Conversation }) {
                 <dt class={label.includes("_") ? "small soft identifier" : "small soft"} dir="auto">
                   {label}
                 </dt>
-                <dd dir="auto">{answers?.[label]}</dd>
+                <dd dir="auto">{label.startsWith("utm_") ? answers?.[label] : <LinkedText text={answers?.[label]} />}</dd>
               </div>
             ))}
           </dl>

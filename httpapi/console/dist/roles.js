@@ -1,1 +1,0 @@
-import{Ct as e,Et as t,F as n,Rt as r,wt as i}from"./createResource.js";var a=()=>i.value?.role??(r?void 0:n.value.get(e())?.role)??`admin`,o=()=>a()===`agent`,s=()=>a()===`admin`&&t(`agents.write`),c=()=>a()===`admin`||a()===`supervisor`,l=t=>c()||t.supervisors.some(t=>t.agent===e());export{o as i,c as n,l as r,s as t};
