@@ -13,7 +13,7 @@ import (
 // contains its name, which is the marker. The agent, group, team and contact called "shared" serve both.
 
 // formModes are the ways in which an inbox's forms become leads.
-var formModes = []string{"rules"}
+var formModes = []string{"rules", "assign"}
 
 // southCallers are the tokens of south's staff and programs, by id.
 var southCallers = map[string]string{

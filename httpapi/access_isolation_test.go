@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"net/http"
+	"strings"
 	"testing"
 )
 
@@ -56,4 +57,15 @@ func TestIsolatedWritesCannotNameHiddenResources(t *testing.T) {
 	wantTexts(t, c.send("south-boss", `PATCH /v1/rules/south-rule {"on":{"inbox":null}}`).body, "set on.inbox or on.team")
 	c.mustSend("admin", `PUT /v1/contacts/shared/owner?conversations=none {"agent":"north-agent"}`)
 	wantTexts(t, c.mustSend("south-agent", `PATCH /v1/contacts/shared {"name":"X"}`).body, `"owner":"north-agent"`)
+}
+
+func TestIsolatedSupervisorsAreNotNotifiedOfOtherQueues(t *testing.T) {
+	for _, isolated := range []bool{false, true} {
+		c := newClientsFixture(t, "rules", isolated)
+		notices := c.mustSend("admin", "GET /v1/agents/south-boss/notifications").body
+		wantTexts(t, notices, `"team":"shared"`)
+		if strings.Contains(notices, "north-experts") == isolated {
+			t.Errorf("isolated is %t, and south's supervisor has %s", isolated, notices)
+		}
+	}
 }

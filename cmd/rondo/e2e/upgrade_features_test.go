@@ -53,6 +53,7 @@ var gatedFeatures = []gatedFeature{
 	{11, exerciseInactiveRetention},
 	{11, exerciseFormConnector},
 	{11, exerciseLinkApproval},
+	{12, exerciseInboxIsolation},
 }
 
 const upgradeUnfinishedProblem = `{"code":"upgrade_unfinished"}`
@@ -345,6 +346,17 @@ func exerciseAccessSettings(t *testing.T, servers []*testServer, status int) {
 	}
 	servers[0].requestWithRetry(t, http.MethodGet, "/v1/access", "").want(t, status, on)
 	servers[0].requestWithRetry(t, http.MethodPut, "/v1/access/settings", on).want(t, status, on)
+}
+
+func exerciseInboxIsolation(t *testing.T, servers []*testServer, status int) {
+	t.Helper()
+	for _, body := range []string{`{"isolate_inboxes":true}`, `{"isolate_inboxes":false}`} {
+		want := body
+		if status != http.StatusOK {
+			want = upgradeUnfinishedProblem
+		}
+		servers[0].requestWithRetry(t, http.MethodPut, "/v1/access/settings", body).want(t, status, want)
+	}
 }
 
 // exercisePasswordChange signs the agent news in and changes their password.
