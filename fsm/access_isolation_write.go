@@ -1,10 +1,6 @@
 package fsm
 
-import (
-	"reflect"
-
-	"github.com/rondohq/rondo/fsm/store"
-)
+import "github.com/rondohq/rondo/fsm/store"
 
 // rejectIsolatedWrite returns why isolation forbids a command, or nil.
 //
@@ -31,7 +27,7 @@ func rejectIsolatedWrite(s *store.State, by Caller, c Command) *store.Rejection 
 		}
 	}
 	check := hiddenIDCheck{state: s, caller: by}
-	check.visit(reflect.ValueOf(c))
+	forEachNestedID(c, check.checkID)
 	eachRuleReference(s, body, check.checkID)
 	if check.rejection == nil && body != nil && !by.visibleSet(s).coversRule(body) {
 		return store.Reject(store.NotPermitted,
@@ -44,7 +40,7 @@ func rejectIsolatedWrite(s *store.State, by Caller, c Command) *store.Rejection 
 func (by Caller) RejectHiddenIDs(s *store.State, value any) *store.Rejection {
 	check := hiddenIDCheck{state: s, caller: by}
 	if by.IsIsolated() {
-		check.visit(reflect.ValueOf(value))
+		forEachNestedID(value, check.checkID)
 	}
 	return check.rejection
 }
@@ -54,40 +50,6 @@ type hiddenIDCheck struct {
 	state     *store.State
 	caller    Caller
 	rejection *store.Rejection
-}
-
-var kindsByIDType = map[reflect.Type]store.ResourceKind{
-	reflect.TypeFor[store.InboxID]():     store.ResourceInbox,
-	reflect.TypeFor[store.TeamID]():      store.ResourceTeam,
-	reflect.TypeFor[store.AgentID]():     store.ResourceAgent,
-	reflect.TypeFor[store.GroupID]():     store.ResourceGroup,
-	reflect.TypeFor[store.RuleID]():      store.ResourceRule,
-	reflect.TypeFor[store.ScheduleID]():  store.ResourceSchedule,
-	reflect.TypeFor[store.ContactID]():   store.ResourceContact,
-	reflect.TypeFor[store.AccountID]():   store.ResourceAccount,
-	reflect.TypeFor[store.ViewID]():      store.ResourceView,
-	reflect.TypeFor[store.ConnectorID](): store.ResourceConnector,
-}
-
-func (h *hiddenIDCheck) visit(v reflect.Value) {
-	switch v.Kind() {
-	case reflect.String:
-		h.checkID(kindsByIDType[v.Type()], v.String())
-	case reflect.Pointer:
-		h.visit(v.Elem())
-	case reflect.Slice:
-		for i := range v.Len() {
-			h.visit(v.Index(i))
-		}
-	case reflect.Struct:
-		for i := range v.NumField() {
-			if v.Type().Field(i).Name == "Hours" && v.Field(i).Kind() == reflect.String { // a schedule's id, or a keyword
-				h.checkID(store.ResourceSchedule, v.Field(i).String())
-			}
-			h.visit(v.Field(i))
-		}
-	default: // maps hold only limits and attributes, which make nothing visible
-	}
 }
 
 func (h *hiddenIDCheck) checkID(kind store.ResourceKind, id string) {

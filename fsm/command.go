@@ -133,6 +133,47 @@ func NewCommandByName(name string) (any, bool) {
 	return nil, false
 }
 
+var kindsByIDType = map[reflect.Type]store.ResourceKind{
+	reflect.TypeFor[store.InboxID]():     store.ResourceInbox,
+	reflect.TypeFor[store.TeamID]():      store.ResourceTeam,
+	reflect.TypeFor[store.AgentID]():     store.ResourceAgent,
+	reflect.TypeFor[store.GroupID]():     store.ResourceGroup,
+	reflect.TypeFor[store.RuleID]():      store.ResourceRule,
+	reflect.TypeFor[store.ScheduleID]():  store.ResourceSchedule,
+	reflect.TypeFor[store.ContactID]():   store.ResourceContact,
+	reflect.TypeFor[store.AccountID]():   store.ResourceAccount,
+	reflect.TypeFor[store.ViewID]():      store.ResourceView,
+	reflect.TypeFor[store.ConnectorID](): store.ResourceConnector,
+}
+
+// forEachNestedID calls f with each id of kindsByIDType in a value, at any depth, except in maps.
+func forEachNestedID(value any, f func(kind store.ResourceKind, id string)) {
+	visitIDs(reflect.ValueOf(value), f)
+}
+
+func visitIDs(v reflect.Value, f func(kind store.ResourceKind, id string)) {
+	switch v.Kind() {
+	case reflect.String:
+		if kind, isID := kindsByIDType[v.Type()]; isID {
+			f(kind, v.String())
+		}
+	case reflect.Pointer:
+		visitIDs(v.Elem(), f)
+	case reflect.Slice:
+		for i := range v.Len() {
+			visitIDs(v.Index(i), f)
+		}
+	case reflect.Struct:
+		for i := range v.NumField() {
+			if v.Type().Field(i).Name == "Hours" && v.Field(i).Kind() == reflect.String { // a schedule's id, or a keyword
+				f(store.ResourceSchedule, v.Field(i).String())
+			}
+			visitIDs(v.Field(i), f)
+		}
+	default:
+	}
+}
+
 // forEachStringField calls f with each non-empty exported string field of c, which includes its ids.
 func forEachStringField(c Command, f func(id any)) {
 	v := reflect.ValueOf(c)
