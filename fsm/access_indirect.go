@@ -25,6 +25,8 @@ func seesSideEffects(s *store.State, by Caller, c Command) bool {
 		return seesWhatFollowsLead(s, by, c.Conversation)
 	case AssignConversation:
 		return seesWhatFollowsLead(s, by, c.Conversation)
+	case SubmitForm: // as with a message, a channel's delivery is never rejected
+		return by.role == store.RoleConnector || by.role == store.RoleIntegration || seesLeadThatFormJoins(s, by, c)
 	case PutAccount:
 		owner, _ := s.Agents.ByIDIncludingRemoved(c.Owner)
 		return seesAccountChange(s, by, store.Account{ID: c.ID, Name: c.Name, Domains: c.Domains, Owner: owner.Handle})
@@ -52,6 +54,13 @@ func seesWorkOf(s *store.State, by Caller, id store.AgentID, team store.TeamHand
 func seesWhatFollowsLead(s *store.State, by Caller, id store.ConversationID) bool {
 	lead, _ := s.Conversations.ByID(id)
 	return !lead.ClosesOnAssignment() || lead.FromForm || lead.Status == store.StatusClosed || seesUnclosedConversationsOf(s, by, lead.Contact)
+}
+
+func seesLeadThatFormJoins(s *store.State, by Caller, form SubmitForm) bool {
+	inbox, _ := s.Inboxes.ByID(form.Inbox)
+	contact, _ := s.Contacts.BySender(form.identifyingSender(s))
+	lead, joins := s.Conversations.UnclosedInboxLead(contact.Handle, inbox.Handle)
+	return !joins || by.SeesConversation(s, lead)
 }
 
 func seesAccountChange(s *store.State, by Caller, row store.Account) bool {

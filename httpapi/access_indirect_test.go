@@ -61,3 +61,11 @@ func TestIndirectWritesNeedAccess(t *testing.T) {
 	c.mustSend("south-boss", `PUT `+customer+`/tags/vip`, `PATCH `+customer+` {"name":"X"}`, `PUT /v1/contacts/south-customer/tags/spam`,
 		`PATCH /v1/contacts/south-customer {"blocked":true}`, `DELETE /v1/teams/shared/members/shared?conversations=keep`, account)
 }
+
+func TestFormCannotJoinLeadOutsideScope(t *testing.T) {
+	c := newClientsFixture(t, "assign", false)
+	const form = `POST /v1/inboxes/south-inbox/forms {"form":"f","from":{"address":"south@forms.example"}}`
+	c.mustSend("south-manager", form)
+	c.mustSend("admin", "PUT /v1/conversations/"+c.ids["leadsouth"]+`/team {"team":"south-experts"}`)
+	c.wantStatus("south-manager", form, http.StatusForbidden)
+}
