@@ -63,6 +63,8 @@ type replayedLog struct {
 type replayedEntry struct {
 	index uint64
 	nowMs int64
+
+	deferredTimers bool // it used its step budget before all due timers had fired
 }
 
 func replayLog(entries []appliedEntry) replayedLog {
@@ -87,12 +89,13 @@ func replayLog(entries []appliedEntry) replayedLog {
 				gone[into.Handle] = slices.Concat(gone[into.Handle], gone[from.Handle], personalDataOf(c.state, from))
 			}
 		}
+		seqBefore := c.state.Seq
 		outcomes, err := fsm.Apply(c.state, e.Index, entry)
 		if err != nil {
 			c.broken = true
 			return c
 		}
-		c.entries = append(c.entries, replayedEntry{e.Index, c.state.NowMs})
+		c.entries = append(c.entries, replayedEntry{e.Index, c.state.NowMs, hasDeferredTimers(c.state, seqBefore)})
 		for i, o := range outcomes {
 			if !isExpired(o) {
 				item := entry.Items[i]

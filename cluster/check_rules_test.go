@@ -127,7 +127,7 @@ func (j *logChecker) checkUndecidedConversations(s *store.State, conversations m
 }
 
 // checkScheduleTransitions checks that each transition is recorded once, in order, with its due time, and in
-// the first entry that reaches that time.
+// the first entry that reaches that time and has a step left for it.
 func (j *logChecker) checkScheduleTransitions(log replayedLog) {
 	row, _ := log.state.Schedules.ByID(ruleSchedule)
 	next, before := int64(0), store.Record{}
@@ -155,7 +155,7 @@ func (j *logChecker) checkScheduleTransitions(log replayedLog) {
 			j.addViolation("record %s: %s at %d", rec.ID, rec.Event, rec.FromMs)
 		case rec.TimeMs < rec.FromMs:
 			j.addViolation("record %s tells at %d the turn of %d", rec.ID, rec.TimeMs, rec.FromMs)
-		case before.TimeMs >= rec.FromMs && before.ID.Index != rec.ID.Index:
+		case before.TimeMs >= rec.FromMs && before.ID.Index != rec.ID.Index && !log.deferredTimersIn(before.ID.Index):
 			j.addViolation("record %s tells the turn of %d too late: record %s of before is of %d", rec.ID, rec.FromMs, before.ID, before.TimeMs)
 		}
 		next, before = rec.FromMs+ruleTransitionMs, rec
@@ -163,4 +163,24 @@ func (j *logChecker) checkScheduleTransitions(log replayedLog) {
 	if next != 0 && next <= log.state.NowMs {
 		j.addViolation("the turn of %d was never told, and it is %d", next, log.state.NowMs)
 	}
+}
+
+// hasDeferredTimers reports whether the last entry left a due timer, and did enough work to justify that. A step
+// leaves a Seq or a record, except in a rule that loops.
+func hasDeferredTimers(s *store.State, seqBefore uint64) bool {
+	if timer, found := s.Timers.Earliest(); !found || timer.DueMs > s.NowMs {
+		return false
+	}
+	steps := s.Seq - seqBefore
+	for rec := range s.Records.From(store.RecordID{Index: s.Index}) {
+		steps++
+		if rec.Event == store.RuleRan && rec.Outcome == fsm.OutcomeTooManySteps {
+			steps += fsm.MaxStepsOfRun
+		}
+	}
+	return steps >= fsm.StepsPerEntry
+}
+
+func (l replayedLog) deferredTimersIn(index uint64) bool {
+	return slices.ContainsFunc(l.entries, func(e replayedEntry) bool { return e.index == index && e.deferredTimers })
 }
