@@ -146,7 +146,7 @@ func (c SignIn) apply(tx *Tx) (store.Result, error) {
 		agent.Role, agent.Revision = store.Role(role), tx.Seq
 		tx.Agents.Put(agent)
 		tx.emit(store.Record{Event: store.AgentChanged, Agent: agent.Handle}, nil)
-		tx.serveAfterAttributeChange(agent)
+		tx.legacyServeAfterAttributeChange(agent)
 	}
 	if c.SignOn.Enforced {
 		tx.endUnenforcedSessions(agent.Handle)

@@ -92,9 +92,12 @@ func (tx *Tx) putAccount(row store.Account, event store.EventType) {
 	old.Tags, old.Revision = row.Tags, row.Revision
 	switch {
 	case !tx.Has(feature.NarrowReservationReview):
-		tx.reviewReservations()
-	case !store.IsSameRow(old, row):
-		tx.scheduleObsoleteReviews(tx.State.ReservationsOfAccounts(append(before, tx.State.AccountsReferencedBy(old, row)...)))
+		tx.legacyReviewReservations()
+	case store.IsSameRow(old, row):
+	case tx.Has(feature.Settling): // the change log cannot tell which accounts these were before the write
+		tx.markConversations(tx.ReservationsOfAccounts(append(before, tx.AccountsReferencedBy(old, row)...))...)
+	default:
+		tx.legacyScheduleObsoleteReviews(tx.State.ReservationsOfAccounts(append(before, tx.State.AccountsReferencedBy(old, row)...)))
 	}
 }
 
@@ -174,7 +177,7 @@ func (c PutAccountSettings) apply(tx *Tx) (store.Result, error) {
 	if !store.IsSameRow(next, old) {
 		next.Revision = tx.Seq
 		tx.Settings.Accounts = next
-		tx.reviewReservations()
+		tx.legacyReviewReservations()
 	}
 	return store.Result{Created: old.Revision == 0 && tx.Settings.Accounts.Revision != 0}, nil
 }

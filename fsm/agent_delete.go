@@ -110,7 +110,7 @@ var agentRemovalSteps = []func(tx *Tx, agent store.Agent){
 	(*Tx).removeAgentFromGroups,
 	(*Tx).removeAgentFromTeams,
 	(*Tx).removeAgentFromInboxes,
-	(*Tx).rerouteReservedForAgent,
+	(*Tx).legacyRerouteReservedForAgent,
 	(*Tx).removeAgentFollows,
 	(*Tx).deleteAgentViews,
 	(*Tx).removeAgentFromSchedules,
@@ -195,17 +195,7 @@ func (tx *Tx) clearPresence(agent store.Agent) {
 	tx.setPlans(&agent, nil)
 	agent.Presence, agent.MissedOffers = store.Presence{SinceMs: tx.NowMs, By: tx.actor}, 0
 	tx.Agents.Put(agent)
-	if !tx.Has(feature.RemovalUpdatesVerdicts) {
-		return
-	}
-	// Leaving a group or team can route conversations while the agent is still in other teams,
-	// which must not go by the old status. rejudge would withdraw an offer for the wrong reason.
-	for _, handle := range slices.Collect(tx.Members.TeamsOf(agent.Handle)) {
-		team, _ := tx.Teams.Get(handle)
-		m, _ := tx.Members.Lookup(handle, agent.Handle)
-		m.Verdict = tx.State.MemberVerdict(team, agent, m, store.PolicyOverride{})
-		tx.Members.Put(m)
-	}
+	tx.legacyUpdateRemovedAgentVerdicts(agent)
 }
 
 func (tx *Tx) removeAgentFromGroups(agent store.Agent) {
@@ -249,13 +239,5 @@ func (tx *Tx) removeAgentFromInboxes(agent store.Agent) {
 		if !row.People.Equal(inbox.People) {
 			tx.storeInbox(row) // no one gains access, so no queue needs serving
 		}
-	}
-}
-
-// rerouteReservedForAgent reroutes the conversations that are held for the agent as owner. The
-// contacts keep the agent as their owner, so that recreating the agent restores ownership.
-func (tx *Tx) rerouteReservedForAgent(agent store.Agent) {
-	if !reservationsAwaitSuccessors(tx.State, agent.Handle) {
-		tx.releaseObsoleteReservations(agent.Handle)
 	}
 }

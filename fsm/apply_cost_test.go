@@ -20,6 +20,7 @@ const (
 
 // TestCostOfAssignment enforces assignmentAllocations and assignmentBytes.
 func TestCostOfAssignment(t *testing.T) {
+	withoutInvariantChecks(t)
 	tier.Require(t, tier.CI)
 	const existing, entries, batch = 20_000, 100, 32
 	h := newHarness(t)
@@ -78,6 +79,7 @@ func requireCostWithin(t *testing.T, what string, got, limit uint64) {
 // TestCostOfAttributes checks that a valid attribute allocates only its JSON pointer. This matters because
 // every node validates every attribute.
 func TestCostOfAttributes(t *testing.T) {
+	withoutInvariantChecks(t)
 	fields := map[string]string{"campaign": "spring", "source": "landing page", "plan": "pro", "seats": "12"}
 	var check store.Validator
 	const limit = 8

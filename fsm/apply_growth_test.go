@@ -56,6 +56,7 @@ func TestEveryCommandHasAGrowthCase(t *testing.T) {
 // TestCommandCostIsIndependentOfClusterSize checks that at ten times the size a command costs at most twice
 // as much, or 15 times as much if its work grows with that dimension.
 func TestCommandCostIsIndependentOfClusterSize(t *testing.T) {
+	withoutInvariantChecks(t)
 	tier.Require(t, tier.CI)
 	baseline := newGrowthHarness(t, usualSize)
 	for _, respect := range slices.Sorted(maps.Keys(tenfold)) {
@@ -72,6 +73,7 @@ func TestCommandCostIsIndependentOfClusterSize(t *testing.T) {
 
 // TestCostAtLargeSizes checks that the most common requests stay cheap at the product's limits.
 func TestCostAtLargeSizes(t *testing.T) {
+	withoutInvariantChecks(t)
 	tier.Require(t, tier.CI)
 	few, many := newGrowthHarness(t, growthSize{100, 20, 1}), newGrowthHarness(t, growthSize{10_000, 20, 1})
 	for _, c := range growthCases() {

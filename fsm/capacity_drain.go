@@ -66,6 +66,16 @@ func (tx *Tx) endDrainingOf(team store.Team, agent store.AgentHandle) {
 	tx.Members.Put(m)
 }
 
+// endNeedlessDraining ends draining for a member who can no longer take anything in the queue.
+func (tx *Tx) endNeedlessDraining(handle store.TeamHandle, agent store.AgentHandle) {
+	if !tx.Members.LookupRef(handle, agent).Draining {
+		return
+	}
+	if team, _ := tx.Teams.Get(handle); !hasQueuedFor(tx.State, team, agent, 0) {
+		tx.endDrainingOf(team, agent)
+	}
+}
+
 // endDraining ends draining for all members, once the team's queue is empty.
 func (tx *Tx) endDraining(team store.Team) {
 	for {
@@ -145,10 +155,10 @@ func (tx *Tx) swapForHeldBackConversation(team store.Team, c *store.Conversation
 
 // assignReservedInOrder assigns the reserved conversation c and returns true, or serves a held-back
 // conversation instead.
-func (tx *Tx) assignReservedInOrder(c *store.Conversation, trigger store.EventType) bool {
-	served, _ := tx.serveHeldBackConversation(c.Assignment.Team, c, c.Assignment.ReservedFor, trigger)
+func (tx *Tx) assignReservedInOrder(c *store.Conversation, agent store.AgentHandle, trigger store.EventType) bool {
+	served, _ := tx.serveHeldBackConversation(c.Assignment.Team, c, agent, trigger)
 	if !served {
-		tx.assignReserved(c, c.Assignment.ReservedFor, trigger)
+		tx.assignReserved(c, agent, trigger)
 	}
 	return !served
 }

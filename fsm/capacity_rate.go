@@ -1,16 +1,11 @@
 package fsm
 
 import (
-	"encoding/binary"
 	"slices"
 
 	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
-
-func withAssignmentTime(g store.AssignmentTimes, ms int64) store.AssignmentTimes {
-	return store.AssignmentTimes(binary.BigEndian.AppendUint64([]byte(g), uint64(ms)))
-}
 
 // resetRateTimer drops expired assignment times and resets the member's rate timer. The caller stores
 // the row.
@@ -21,10 +16,10 @@ func (tx *Tx) resetRateTimer(row *store.Member, team store.Team) {
 	}
 	limit := team.Rate.LimitFor(row.Agent)
 	if limit == 0 {
-		row.AssignmentTimes = ""
+		row.SetAssignmentTimes("")
 		return
 	}
-	row.AssignmentTimes = row.RateLimitedAssignments(tx.State, team)
+	row.SetAssignmentTimes(row.RateLimitedAssignments(tx.State, team))
 	if over := len(row.AssignmentTimes)/store.AssignmentTimeBytes - int(limit); over >= 0 {
 		if row.RateMs = store.AssignmentTimeAt(row.AssignmentTimes, over) + team.Rate.WindowMs; team.Rate.Period != 0 {
 			_, row.RateMs = team.Zone.PeriodBounds(team.Rate.Period, tx.NowMs)
@@ -34,7 +29,7 @@ func (tx *Tx) resetRateTimer(row *store.Member, team store.Team) {
 }
 
 // chargeRateLimit counts an automatic assignment against a member's rate limit.
-func (tx *Tx) chargeRateLimit(handle store.TeamHandle, to store.AgentHandle) {
+func (tx *Tx) chargeRateLimit(handle store.TeamHandle, to store.AgentHandle, decision store.RecordID) {
 	if tx.Teams.Limited.Len() == 0 {
 		return
 	}
@@ -44,7 +39,11 @@ func (tx *Tx) chargeRateLimit(handle store.TeamHandle, to store.AgentHandle) {
 	if !member || limit == 0 {
 		return
 	}
-	m.AssignmentTimes = withAssignmentTime(m.RateLimitedAssignments(tx.State, team), tx.NowMs)
+	if !tx.Has(feature.RefundsByDecision) {
+		decision = store.RecordID{}
+	}
+	m.SetAssignmentTimes(m.RateLimitedAssignments(tx.State, team))
+	m.AddRateCharge(tx.NowMs, decision)
 	tx.Members.Put(m)
 	if len(m.AssignmentTimes)/store.AssignmentTimeBytes >= int(limit) {
 		agent, _ := tx.Agents.Get(to)
@@ -60,14 +59,21 @@ func (tx *Tx) refundRateLimit(rec store.Record) {
 	}
 	tx.subtractFromTotal(rec)
 	m, _ := tx.Members.Lookup(rec.Team, d.Assignee)
-	for i := range len(m.AssignmentTimes) / store.AssignmentTimeBytes {
-		if store.AssignmentTimeAt(m.AssignmentTimes, i) == rec.TimeMs {
-			m.AssignmentTimes = m.AssignmentTimes[:i*store.AssignmentTimeBytes] + m.AssignmentTimes[(i+1)*store.AssignmentTimeBytes:]
-			tx.Members.Put(m)
-			tx.freedSlots = append(tx.freedSlots, freedSlot{store.LoadKey{Agent: m.Agent, Team: m.Team}, store.TurnRefunded})
-			return
-		}
+	if refunded, charged := m.WithoutRateCharge(&rec); charged {
+		tx.Members.Put(refunded)
+		tx.legacyServeAfterRefund(refunded)
 	}
+}
+
+// wasRateCharged reports whether a refunded turn counted towards a rate limit.
+func wasRateCharged(s *store.State, turn *store.Record) bool {
+	if !s.Has(feature.RefundsByDecision) {
+		team, _ := s.Teams.Get(turn.Team)
+		return team.Rate.HasLimits() && turn.Decision.Assignee != turn.Decision.PreviousAssignee
+	}
+	m, _ := s.Members.Lookup(turn.Team, turn.Decision.Assignee)
+	_, charged := m.WithoutRateCharge(turn)
+	return charged
 }
 
 // handleRateWindowEnd re-evaluates a member after an assignment has left the rate window.

@@ -71,16 +71,16 @@ func (tx *Tx) endWrapUp(agent store.Agent) {
 	agent.WrapUpMs = 0
 	tx.Agents.Put(agent)
 	tx.emit(store.Record{Event: store.WrapUpEnded, Agent: agent.Handle}, nil)
-	tx.updateEligibilityInAllTeams(agent, store.WrapUpEnded)
-	tx.releaseWrapUpReservations(agent.Handle)
+	tx.legacyUpdateEligibilityInAllTeams(agent, store.WrapUpEnded)
+	tx.legacyReleaseWrapUpReservations(agent.Handle)
 }
 
 // isBlockedOnlyByWrapUp reports whether the agent would be available for a team but for wrap-up.
-func (tx *Tx) isBlockedOnlyByWrapUp(team store.TeamHandle, agent store.AgentHandle) bool {
-	if m, member := tx.Members.Lookup(team, agent); member {
+func isBlockedOnlyByWrapUp(s *store.State, team store.TeamHandle, agent store.AgentHandle) bool {
+	if m, member := s.Members.Lookup(team, agent); member {
 		return m.Verdict == rotation.WrapUp
 	}
-	return tx.State.IsInWrapUp(agent) && tx.isAvailableForTeam(team, agent) && !tx.State.IsLimitReached(store.LoadKey{Agent: agent})
+	return s.IsInWrapUp(agent) && isAvailableIn(s, team, agent) && !s.IsLimitReached(store.LoadKey{Agent: agent})
 }
 
 // holdForWrapUp reserves c for an owner who could take it but for wrap-up, and reports whether it
@@ -90,7 +90,7 @@ func (tx *Tx) holdForWrapUp(c *store.Conversation, inbox store.Inbox, owner stor
 	if !tx.Has(feature.LeadsWaitForWrapUp) && c.IsStandaloneLead() {
 		return false
 	}
-	if !tx.isBlockedOnlyByWrapUp(team, owner) {
+	if !isBlockedOnlyByWrapUp(tx.State, team, owner) {
 		return false
 	}
 	if c.IsStandaloneLead() {

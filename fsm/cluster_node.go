@@ -227,6 +227,9 @@ func (c RaiseSemantics) apply(tx *Tx) (store.Result, error) {
 	if activates(feature.LeadsFollowAccess) {
 		tx.updateQueuedLeadLines()
 	}
+	if activates(feature.Settling) && tx.Agents.Len() > 0 {
+		tx.startJob(store.Job{Kind: store.JobSettle, Trigger: store.ClusterUpgraded})
+	}
 	if c.Founding && tx.Has(feature.FoundingLevelRecorded) && tx.actor != restorePrincipal {
 		tx.FoundedAt = c.To
 	}

@@ -43,10 +43,10 @@ func (c EraseContact) apply(tx *Tx) (store.Result, error) {
 	tx.endRunsForErasure(0, row.Handle)
 	tx.emit(store.Record{Event: store.ContactErased, Contact: row.Handle}, nil)
 	if old.Owner != 0 {
-		tx.releaseContactReservations(old)
+		tx.legacyReleaseContactReservations(old)
 	}
 	if tx.Has(feature.NarrowReservationReview) {
-		tx.reviewReservationsOf(row.Handle)
+		tx.legacyReviewReservationsOf(row.Handle)
 	}
 	tx.startTextErasure(row.Handle)
 	tx.runJobNow(store.Job{Kind: store.JobErase, Trigger: store.ContactErased, Contact: row.Handle})

@@ -74,11 +74,11 @@ func (c MergeContacts) apply(tx *Tx) (store.Result, error) {
 	tx.mergeLastAssignees(from.Handle, row.Handle)
 	tx.emit(store.Record{Event: store.ContactMerged, Contact: row.Handle, EventDetails: store.EventDetails{MergedContact: from.Handle}}, nil)
 	if into.Owner != row.Owner && into.Owner != 0 { // the previous owner was removed
-		tx.releaseContactReservations(into)
+		tx.legacyReleaseContactReservations(into)
 	}
 	if tx.Has(feature.NarrowReservationReview) {
-		tx.reviewReservationsOf(row.Handle)
-		tx.reviewReservationsOf(from.Handle)
+		tx.legacyReviewReservationsOf(row.Handle)
+		tx.legacyReviewReservationsOf(from.Handle)
 	}
 	tx.fireContactTriggers(row, into)
 	tx.runJobNow(store.Job{Kind: store.JobMerge, Trigger: store.ContactMerged, Contact: from.Handle})

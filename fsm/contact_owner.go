@@ -8,7 +8,7 @@ import (
 )
 
 // PutContactOwner makes an agent the owner of a contact and marks the contact as known. By
-// default, the contact's open, pending and snoozed conversations also go to the new owner,
+// default, the contact's open and snoozed conversations also go to the new owner,
 // without a turn.
 //
 // With "none", only conversations that were waiting for the previous owner move. A job handles
@@ -19,7 +19,7 @@ type PutContactOwner struct {
 	// The id of the new owner.
 	Agent store.AgentID `json:"agent" cbor:"2,keyasint"`
 
-	// What happens to the contact's open, pending and snoozed conversations if this request
+	// What happens to the contact's open and snoozed conversations if this request
 	// changes the owner. With `all` (the default) they go to the new owner, except those that a
 	// person assigned or unassigned individually; if the owner is removed, they are requeued. With
 	// `none` they stay where they are. The value applies to this request only and is neither
@@ -102,10 +102,10 @@ func (tx *Tx) putContact(row, old store.Contact) store.Result {
 		tx.Contacts.Put(row)
 		tx.emit(store.Record{Event: store.ContactChanged, Contact: row.Handle}, nil)
 		if row.Owner != old.Owner && old.Owner != 0 {
-			tx.releaseContactReservations(old)
+			tx.legacyReleaseContactReservations(old)
 		}
-		tx.reviewAccountReservations(row, old)
-		tx.reviewReservationsOf(row.Handle)
+		tx.legacyReviewAccountReservations(row, old)
+		tx.legacyReviewReservationsOf(row.Handle)
 		tx.fireContactTriggers(row, old)
 	}
 	if row.Equal(old) && !slices.Equal(row.NormalizedAddresses, old.NormalizedAddresses) {
@@ -212,7 +212,7 @@ func hasOwnerWrittenToContact(s *store.State, contact store.Contact) bool {
 			forms--
 			continue
 		}
-		if c.Assignment.Assignee == contact.Owner && c.Messages.OutboundMs != 0 {
+		if c.Assignment.Assignee == contact.Owner && c.Messages.HasPersonWritten() {
 			return true
 		}
 		if left--; left == 0 {
@@ -226,7 +226,7 @@ func hasOwnerWrittenToContact(s *store.State, contact store.Contact) bool {
 // while a conversation is being routed, so a timer reroutes those that wait for the previous owner.
 func (tx *Tx) replaceOwner(contact store.Contact, owner store.AgentHandle) {
 	tx.setOwnerByAssignment(contact, owner)
-	tx.reviewFormerOwnerReservations(contact)
+	tx.legacyReviewFormerOwnerReservations(contact)
 }
 
 // setOwnerByAssignment sets a contact's owner as the result of an assignment.
@@ -237,7 +237,7 @@ func (tx *Tx) setOwnerByAssignment(contact store.Contact, owner store.AgentHandl
 	contact.Owner, contact.Revision = owner, tx.Seq
 	tx.Contacts.Put(contact)
 	tx.emit(store.Record{Event: store.ContactChanged, Contact: contact.Handle}, nil)
-	tx.reviewReservationsOf(contact.Handle)
+	tx.legacyReviewReservationsOf(contact.Handle)
 }
 
 // By default, changing a contact's owner also moves the contact's conversations to the new
@@ -253,6 +253,9 @@ const (
 // changed. A command must call it last, because its decisions get their own sequence numbers.
 func (tx *Tx) cascadeOwnerChange(row, old store.Contact) {
 	if row.Owner != old.Owner && old.Handle != 0 {
+		if tx.Has(feature.Settling) {
+			tx.finishUnitOfWork() // what waited for the previous owner is routed, and not handed to an absent new one
+		}
 		tx.runJobNow(ownerChangeJob(row.Handle, old.Owner))
 	}
 }
@@ -294,17 +297,16 @@ func (tx *Tx) moveToOwnerForJob(c store.Job, row store.Conversation) (served boo
 	direct := directAssignment{route: routeNewOwner, conversation: &row, inbox: &inbox, team: at.Team, agent: owner, waiveOptional: !c.WithinLimits}
 	switch failed := direct.failedChecks(tx.State); {
 	case failed&checkNotSuspended != 0:
-		if isReservationObsolete(tx.State, &row) {
-			tx.rerouteReservation(&row)
+		if row.IsReserved() {
+			tx.legacyRerouteIfObsolete(&row)
 		}
 	case row.ClosesOnAssignment() && owner != 0 && failed&checkAccessList == 0:
 		tx.reassignToOwner(&row, owner)
 	case row.KeepOpen && c.Kind == store.JobLeads: // it will not replace the owner
+	case row.Status == store.StatusPending && tx.Has(feature.PendingFollowsBot): // the handoff finds the owner
 	case at.Individual, at.State == store.StateHeld, at.State == store.StateOutbound, at.SinceMs > c.StartedMs:
 	case failed&checkNotExcluded != 0:
-		if at.ReservedFor != 0 && isReservationObsoleteFor(tx.State, &row, at.ReservedFor) {
-			tx.rerouteReservation(&row)
-		}
+		tx.legacyRerouteIfObsolete(&row)
 	case c.WithinLimits && servedSinceChange(tx.State, &row, contact):
 	case (at.Assignee != 0 || !c.WithinLimits) && tx.isReassignmentForbidden(row, owner):
 	case owner == 0:
@@ -312,9 +314,7 @@ func (tx *Tx) moveToOwnerForJob(c store.Job, row store.Conversation) (served boo
 			tx.requeue(&row, store.ConversationRequeued)
 		}
 	case failed&checkCapacity != 0:
-		if at.ReservedFor != 0 && isReservationObsoleteFor(tx.State, &row, at.ReservedFor) {
-			tx.rerouteReservation(&row)
-		}
+		tx.legacyRerouteIfObsolete(&row)
 	case at.Assignee != owner && at.ReservedFor != owner && failed == 0:
 		if served = c.WithinLimits && row.Status == store.StatusOpen && tx.yieldToHeldBackIfEnabled(at.Team, &row, owner); served {
 			row, _ = tx.Conversations.Get(row.Handle)

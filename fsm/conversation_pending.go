@@ -89,12 +89,27 @@ func (tx *Tx) unsnooze(c *store.Conversation) {
 }
 
 // openForAssignee opens c for the agent who is about to get it. A pending conversation stays
-// pending if that agent is a bot. The caller stores c.
+// pending if that agent is a bot, and one that goes back to its inbox's bot is pending again. The caller stores c.
 func (tx *Tx) openForAssignee(c *store.Conversation, agent store.Agent) {
 	tx.unsnooze(c)
 	if c.Status == store.StatusPending && agent.Kind != store.Bot {
 		c.Status = store.StatusOpen
 	}
+	if isInboxBot(tx.State, c, agent) {
+		c.Status = store.StatusPending
+	}
+}
+
+// isInboxBot reports whether c is pending while the agent has it.
+func isInboxBot(s *store.State, c *store.Conversation, agent store.Agent) bool {
+	inbox := s.Inboxes.Find(c.Inbox)
+	return s.Has(feature.PendingFollowsBot) && agent.Kind == store.Bot && inbox != nil && inbox.Rules.Bot == agent.Handle
+}
+
+// isOpenWithBot reports whether a bot has c although it is not pending, for example through a fallback.
+func isOpenWithBot(s *store.State, c *store.Conversation) bool {
+	assignee, _ := s.Agents.Get(c.CurrentAssignee())
+	return s.Has(feature.PendingFollowsBot) && c.Status == store.StatusOpen && assignee.Kind == store.Bot && c.Inbox != 0
 }
 
 // isAlreadyAssignedTo reports whether assigning c to agent would change nothing.
@@ -152,7 +167,7 @@ func (c HandOffConversation) apply(tx *Tx) (store.Result, error) {
 	switch {
 	case err != nil:
 		return store.Result{}, err
-	case row.Status != store.StatusPending:
+	case row.Status != store.StatusPending && !isOpenWithBot(tx.State, &row):
 		return store.Result{}, store.Reject(store.NotPending, "conversation %q is %s, not pending, so it cannot be handed off; requeue or assign it instead", row.ID, row.Status)
 	}
 	tx.handOffFromBot(&row, store.ConversationHandedOff)

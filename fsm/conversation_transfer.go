@@ -293,7 +293,7 @@ func (tx *Tx) requeue(c *store.Conversation, event store.EventType) {
 	case tx.closeRequeuedIfBlocked(c):
 	case tx.tryExplicitDestination(c, event):
 	case inbox.Mode == store.ModeDefaultAssignee && (inbox.Rules.DefaultAssignee == had ||
-		c.TakenFrom != 0 && tx.deputyOf(c, inbox, inbox.Rules.DefaultAssignee) == c.TakenFrom):
+		c.TakenFrom != 0 && deputyOf(tx.State, c, inbox, inbox.Rules.DefaultAssignee) == c.TakenFrom):
 		tx.leaveUnassigned(c, inbox.Team, store.CauseMode, event) // otherwise it would go straight back to the same agent
 	default:
 		tx.routeByInboxMode(c, inbox, event)

@@ -133,14 +133,7 @@ func (tx *Tx) restoreBeforeDecision(c *store.Conversation, d store.Decision) {
 		back = store.Assignment{State: store.StateHeld, Cause: store.CauseUnassigned, SinceMs: tx.NowMs, Team: cmp.Or(was.Team, now.Team)}
 	}
 	tx.setAssignment(c, back, store.Decision{Kind: store.DecidedUndo, Trigger: store.DecisionUndone, PreviousAssignee: now.Assignee, Cause: back.Cause}, store.DecisionUndone)
-	if back.ReservedFor != 0 {
-		tx.releaseObsoleteAmong(back.ReservedFor, func() []store.ConversationHandle { return []store.ConversationHandle{c.Handle} })
-		tx.serveReservations(back.ReservedFor, store.DecisionUndone)
-	}
-	if back.Cause == store.CauseOutsideHours { // the inbox may have opened since
-		inbox, _ := tx.Inboxes.Get(c.Inbox)
-		tx.routeHeldOutsideHours(inbox, store.DecisionUndone)
-	}
+	tx.legacyServeAfterUndo(c, back)
 }
 
 // wouldQueueAssign reports whether the team's queue would assign c to the agent, either immediately

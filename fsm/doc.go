@@ -26,12 +26,14 @@
 //  7. assignTurn consumes the turn, or calls makeOffer if the team requires acceptance.
 //  8. setAssignment stores the conversation and passes the decision to emit, which appends it to
 //     the event history. runRecordHooks then updates timers and notifications (tx.go).
+//  9. settle derives the consequences of everything that the command wrote (settle.go).
 //
 // # Files
 //
 // Files are grouped by prefix:
 //
 //   - apply, tx, entry, timer, job: applying a Raft entry, and its background work
+//   - settle*, invariants*: the consequences of a change, and what tests check after every entry
 //   - command*, semantics, codec_generated: the command registry, preconditions, feature levels
 //   - message*, conversation_*, lead*, contact*, account: customers and their requests
 //   - agent*, group, team*, inbox*, schedule*, view: the configuration

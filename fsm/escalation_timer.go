@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -42,7 +43,7 @@ func (tx *Tx) escalationAfterRecord(rec *store.Record, c *store.Conversation) *s
 	if byPerson {
 		e.SinceMs, e.OfferedMs = tx.NowMs, 0
 	}
-	replied := rec.Event == store.MessageSent && !rec.Automatic
+	replied := rec.Event == store.MessageSent && !rec.Automatic && countsAsReply(tx.State, rec.Actor, c)
 	if byPerson || replied {
 		e.Completed, e.TriedAgents = nil, nil
 	}
@@ -55,7 +56,7 @@ func (tx *Tx) escalationAfterRecord(rec *store.Record, c *store.Conversation) *s
 			e.OfferedMs = tx.NowMs
 		}
 	}
-	if isAssignmentRecord(rec) {
+	if isAssignmentRecord(tx.State, rec) {
 		if e.AssignmentCount < math.MaxUint8 {
 			e.AssignmentCount++
 		}
@@ -80,7 +81,8 @@ func escalationOf(s *store.State, c *store.Conversation, upTo store.RecordPositi
 		return *c.Escalation
 	}
 	e := store.Escalation{Team: c.Assignment.Team, AssignmentCount: countAssignmentsSinceOpen(s, upTo),
-		Seen: c.Messages.Unread == 0 && c.Messages.InboundMs != 0 || c.Messages.OutboundMs != 0 && c.Messages.OutboundMs >= c.Assignment.SinceMs}
+		Seen: c.Messages.Unread == 0 && c.Messages.InboundMs != 0 ||
+			c.Messages.HasPersonWritten() && c.Messages.OutboundMs >= c.Assignment.SinceMs}
 	if offer, open := s.Offers.OpenOfferOfConversation(c.Handle); open {
 		e.OfferedMs = offer.MadeMs
 	}
@@ -112,8 +114,11 @@ func isSelfAssignment(s *store.State, rec *store.Record) bool {
 }
 
 // isAssignmentRecord reports whether rec assigns the conversation, including to its previous
-// assignee on reopening.
-func isAssignmentRecord(rec *store.Record) bool {
+// assignee on reopening. A bot that has it before the handoff is not its first assignee.
+func isAssignmentRecord(s *store.State, rec *store.Record) bool {
+	if rec.Routing.Status == store.StatusPending && s.Has(feature.BotsDoNotReply) {
+		return false
+	}
 	d := rec.Decision
 	return d != nil && d.Assignee != 0 && (d.Assignee != d.PreviousAssignee || wasClosedBefore(d))
 }
@@ -131,7 +136,7 @@ func countAssignmentsSinceOpen(s *store.State, at store.RecordPosition) (n uint8
 		if at == 0 || !ok || rec.Event == store.ConversationIsClosed {
 			return n
 		}
-		if isAssignmentRecord(&rec) {
+		if isAssignmentRecord(s, &rec) {
 			n++
 		}
 		at = rec.Previous

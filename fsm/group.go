@@ -201,7 +201,7 @@ func (tx *Tx) changeGroup(old, row store.Group) {
 	if !slices.Equal(old.Members, row.Members) {
 		moved := slices.Concat(store.AgentsMissingFrom(old.Members, row.Members), store.AgentsMissingFrom(row.Members, old.Members))
 		tx.syncTeamsOfGroup(row.Handle, moved)
-		tx.serveQueuesAfterGroupChange(row)
+		tx.legacyServeQueuesAfterGroupChange(row)
 		tx.syncPresenceAfterGroupEdit(old, moved)
 	}
 }

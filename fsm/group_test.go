@@ -77,6 +77,7 @@ func countAllocations(f func()) uint64 {
 // TestCostOfOneGroupMember checks that the cost per team does not depend on the size of the group, and that
 // the change completes within its own entry.
 func TestCostOfOneGroupMember(t *testing.T) {
+	withoutInvariantChecks(t)
 	const teams, mostPerTeam = 30, 300
 	h := newGroupHarness(t, 500, teams)
 	for _, c := range []Command{PutGroupMember{"g", agentID(0)}, DeleteGroupMember{"g", agentID(1)}, DeleteAgent{ID: agentID(2)}, groupOf(3, 498)} {

@@ -42,6 +42,9 @@ type Ticket struct {
 	// The help desk's time of the report, or 0. It only orders reports about this ticket.
 	AtMs int64 `json:"at_ms" cbor:"10,keyasint,omitempty"`
 
+	// MayBeWithBot is set if the help desk has one word for snoozed and for with its bot. See StatusAfter.
+	MayBeWithBot bool `json:"-" cbor:"250,keyasint,omitempty" since:"12"`
+
 	// FirstID is the id of the ticket's first conversation, derived from the ticket's id. It
 	// outlives the link, so a ticket whose contact was erased is not mistaken for a new one.
 	FirstID       store.ConversationID `json:"-" cbor:"19,keyasint"`
@@ -138,6 +141,7 @@ func (t Ticket) beginTx(tx *Tx) (*ticketTx, error) {
 		x.Agent = "" // like an assignee who is no agent here
 	}
 	x.link, x.row, x.ownsConversation = FindTicket(tx.State, connector.Handle, t.Remote)
+	x.Status = x.StatusAfter(x.link)
 	tx.subject = x.row.Handle
 	return x, nil
 }
@@ -202,6 +206,10 @@ func (x *ticketTx) linkConversation() {
 // storeLink records that the ticket's status has been followed.
 func (x *ticketTx) storeLink() {
 	x.link.Status, x.link.AtMs = x.Status, max(x.link.AtMs, x.AtMs)
+	if x.Status == store.TicketOpen || x.Status == store.TicketSnoozed {
+		x.link.FormerAssignee = 0
+		x.link.FormerRemoteAssignee = ""
+	}
 	x.tx.Links.Put(x.link)
 }
 

@@ -119,13 +119,17 @@ func (x *ticketTx) applyStatusChange(assigns bool) {
 	case closed && (x.Status == store.TicketClosed || !x.mayReopenTicket()):
 	case x.Status == store.TicketPending:
 		x.leaveToHelpDeskBot()
+	case x.leavesBotWithFormerAssignee():
+		if x.Status == store.TicketOpen {
+			x.handOffFromHelpDeskBot()
+		}
 	case assigns, x.RemoteAgent != "" && x.row.Status == store.StatusPending && before != store.TicketOpen, closed && x.hasUnknownAssignee():
 		x.assignTicket()
 	case x.Status == store.TicketClosed:
 	case closed, x.Status == store.TicketOpen && x.row.Status == store.StatusSnoozed:
 		x.resumeTicket()
 	case x.Status == store.TicketOpen && x.row.Status == store.StatusPending:
-		x.tx.handOffFromBot(&x.row, store.ConversationHandedOff)
+		x.handOffFromHelpDeskBot()
 	}
 	if closed && x.row.Status != store.StatusClosed && x.tx.Has(feature.CustomerReturnTime) {
 		x.link.ReopenedMs = cmp.Or(x.AtMs, x.tx.NowMs)
@@ -169,6 +173,7 @@ func (x *ticketTx) leaveToHelpDeskBot() {
 		event := store.ConversationUnassigned
 		if c.Status == store.StatusClosed {
 			event = store.ConversationReopened
+			x.rememberFormerAssignee()
 		}
 		inbox, _ := tx.Inboxes.Get(c.Inbox)
 		team, _ := tx.Teams.Get(c.Assignment.Team)
@@ -296,10 +301,7 @@ func (x *ticketTx) addTicketReply(sent message) {
 		tx.addOutbound(c)
 		return
 	}
-	c.Messages.RecordOutbound(tx.NowMs)
-	c.Revision = tx.Seq
-	tx.emit(store.Record{Event: store.MessageSent}, c)
-	tx.Conversations.Put(*c)
+	tx.storeOutbound(c)
 	if c.CurrentAssignee() == 0 {
 		x.requestVerification()
 	}

@@ -61,7 +61,7 @@ func TestBaselineLeavesOutOversizedTeamState(t *testing.T) {
 	for i := range 30 {
 		m, _ := h.state.Members.Lookup(h.teamHandle("t"), h.agentHandle(i))
 		for range MaxRateLimit {
-			m.AssignmentTimes = withAssignmentTime(m.AssignmentTimes, h.nowMs)
+			m.AddRateCharge(h.nowMs, store.RecordID{})
 		}
 		h.state.Members.Put(m)
 	}

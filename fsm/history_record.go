@@ -61,7 +61,7 @@ func (tx *Tx) fillRecordRouting(rec *store.Record, c *store.Conversation) {
 	case store.TurnRefunded:
 		if turn, _ := tx.Records.ByID(rec.Refunds); turn.Decision != nil {
 			rec.Team, rec.Routing.Refunded = turn.Team, turn.Decision.Restriction // c may be in another team by now
-			if team, _ := tx.Teams.Get(turn.Team); tx.Has(feature.RefundRecordsCharge) && team.Rate.HasLimits() && turn.Decision.Assignee != turn.Decision.PreviousAssignee {
+			if tx.Has(feature.RefundRecordsCharge) && wasRateCharged(tx.State, &turn) {
 				rec.Routing.ChargedMs = turn.TimeMs
 			}
 		}

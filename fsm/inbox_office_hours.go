@@ -41,20 +41,6 @@ func (tx *Tx) outsideHoursAction(c *store.Conversation, inbox store.Inbox) store
 	return store.OutsideAssign
 }
 
-// routeHeldForSchedule routes the held conversations of all inboxes that use schedule, if it is open.
-func (tx *Tx) routeHeldForSchedule(schedule store.Schedule) {
-	if !tx.State.IsScheduleOpen(schedule.Handle) {
-		return
-	}
-	for key := range tx.Inboxes.Hours.From(store.InboxScheduleKey{Schedule: schedule.Handle}) {
-		if key.Schedule != schedule.Handle {
-			return
-		}
-		inbox, _ := tx.Inboxes.Get(key.Inbox)
-		tx.routeHeldOutsideHours(inbox, store.ScheduleOpened)
-	}
-}
-
 // routeHeldOutsideHours routes the conversations held outside office hours, in order of arrival, if
 // the inbox is open. trigger is recorded in the decisions. If the entry runs out of steps, a timer
 // continues.

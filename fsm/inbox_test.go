@@ -12,21 +12,11 @@ import (
 // putGroup writes a group row as PutGroup would, and updates the inboxes.
 func (h *harness) putGroup(id store.GroupID, members ...int) {
 	h.t.Helper()
-	row, known := h.state.Groups.ByID(id)
-	if !known {
-		row = store.Group{Handle: store.GroupHandle(h.state.NewSmallHandle()), ID: id, Name: string(id)}
-	}
-	row.Members = nil
+	group := PutGroup{ID: id, Name: string(id)}
 	for _, i := range members {
-		agent, _ := h.state.Agents.ByID(agentID(i))
-		row.Members = append(row.Members, agent.Handle)
+		group.Members = append(group.Members, ListedAgent{Agent: agentID(i)})
 	}
-	h.state.Groups.Put(row)
-	h.state.Index++
-	tx := &Tx{State: h.state, steps: StepsPerEntry}
-	tx.beginTimerWork()
-	tx.serveQueuesAfterGroupChange(row)
-	tx.sealHashChain()
+	h.mustApply(group)
 	checkState(h.t, h.state)
 }
 

@@ -27,6 +27,7 @@ var jobHandlers = [...]func(*Tx, store.Job) (more bool){
 
 	store.JobBaseline:       (*Tx).stepBaselineJob,
 	store.JobDeletePreviews: (*Tx).stepDeletePreviewsJob,
+	store.JobSettle:         (*Tx).stepSettleJob,
 }
 
 // startJob stores the job with the current command's actor. It starts after the entry's commands.
@@ -40,7 +41,9 @@ func (tx *Tx) startJob(c store.Job) {
 func (tx *Tx) runJobs() {
 	for tx.Jobs.Len() > 0 { // iterating allocates, even over an empty table
 		job, _ := store.First(tx.Jobs.All())
-		if !jobHandlers[job.Kind](tx, job) {
+		more := jobHandlers[job.Kind](tx, job)
+		tx.finishBackgroundWork()
+		if !more {
 			return
 		}
 	}

@@ -143,9 +143,9 @@ func (tx *Tx) migrateReservationOrder() {
 	}
 }
 
-// legacyReviewFormerOwnerReservations is reviewFormerOwnerReservations, which covered all of the
+// legacyReviewAllOfFormerOwner is legacyReviewFormerOwnerReservations, which covered all of the
 // agent's reservations.
-func (tx *Tx) legacyReviewFormerOwnerReservations(old store.Contact) {
+func (tx *Tx) legacyReviewAllOfFormerOwner(old store.Contact) {
 	if tx.Has(feature.OwnerChangeReviewsReservations) {
 		tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: old.Owner})
 	}

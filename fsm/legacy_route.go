@@ -32,3 +32,9 @@ func legacyIgnoresQueue(s *store.State, route directAssignmentKind) bool {
 func (tx *Tx) legacyAbsentOwnerMayTake(direct directAssignment) bool {
 	return direct.failedChecks(tx.State) == 0
 }
+
+// legacyChecksSkippedAfterYield returns the checks that are not repeated after the queue has gone first, although
+// it can have given the agent an offer.
+func legacyChecksSkippedAfterYield(s *store.State) agentCheckSet {
+	return failIf(!s.Has(feature.Settling), ^checkLimits)
+}

@@ -261,10 +261,9 @@ func (tx *Tx) addOutbound(c *store.Conversation) store.Warnings {
 	if c.Assignment.State == store.StateOutbound && c.Messages.OutboundMs == 0 {
 		tx.recordFirstWriter(c)
 	}
-	c.Messages.RecordOutbound(tx.NowMs)
-	c.Revision = tx.Seq
-	tx.emit(store.Record{Event: store.MessageSent}, c)
-	tx.Conversations.Put(*c)
+	if isReply := tx.storeOutbound(c); !isReply {
+		return 0
+	}
 	warnings := tx.assignToReplier(c)
 	tx.markLeadWorkedByMessage(c)
 	return warnings

@@ -50,14 +50,20 @@ func (tx *Tx) setPresence(agent store.Agent, next store.Presence, planned string
 	tx.updateTeamsAfterPresence(agent)
 }
 
-// updateTeamsAfterPresence re-evaluates an agent in each of their teams after a presence change,
-// and starts requeueing their conversations where a team's when_away requires it.
+// hasPresence reports whether setting the agent's presence would change nothing. A bot works until it has a
+// status, so its first one is always a change.
+func hasPresence(s *store.State, agent *store.Agent, presence store.Presence) bool {
+	isFirstOfBot := agent.Kind == store.Bot && agent.LatestPresence == 0 && s.Has(feature.PendingFollowsBot)
+	return !isFirstOfBot && agent.Presence.IsEquivalent(presence)
+}
+
+// updateTeamsAfterPresence starts requeueing an agent's conversations where a team's when_away requires it.
 func (tx *Tx) updateTeamsAfterPresence(agent store.Agent) {
 	for handle := range tx.Members.TeamsOf(agent.Handle) {
 		team, _ := tx.Teams.Get(handle)
 		tx.scheduleAwayRequeue(team, agent)
 	}
-	tx.updateEligibilityInAllTeams(agent, store.PresenceChanged)
+	tx.legacyUpdateEligibilityInAllTeams(agent, store.PresenceChanged)
 }
 
 // cancelPresenceTimers cancels the timers of the agent's current presence.
@@ -115,7 +121,7 @@ func (tx *Tx) startPlannedPresence(agent store.Agent) {
 	}
 	next := store.Presence{Status: plan.Status, Reason: plan.Reason, By: plan.By, UntilMs: plan.UntilMs, Lease: tx.newLease(plan.LeaseMs), Deputy: plan.Deputy}
 	next.Before = tx.statusesToRestore(agent.Presence, next, true)
-	if agent.Presence.IsEquivalent(next) {
+	if hasPresence(tx.State, &agent, next) {
 		agent.Revision = tx.Seq
 		tx.Agents.Put(agent)
 		return

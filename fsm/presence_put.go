@@ -118,7 +118,7 @@ func (c PutPresence) apply(tx *Tx) (store.Result, error) {
 	}
 	next := store.Presence{Status: status, Reason: c.Reason, By: tx.actor, UntilMs: untilMs, Lease: tx.newLease(leaseMs), Deputy: deputy}
 	next.Before = tx.statusesToRestore(agent.Presence, next, false)
-	if agent.Presence.IsEquivalent(next) {
+	if hasPresence(tx.State, &agent, next) {
 		tx.renewLease(agent)
 		return result, nil
 	}

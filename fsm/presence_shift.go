@@ -84,6 +84,7 @@ func (tx *Tx) syncAgentWithShift(row store.Schedule, t store.ShiftChange, handle
 	agent, _ := tx.Agents.Get(handle)
 	_, on := shiftStatus(tx.State, handle)
 	tx.setShiftPresence(agent, begins, on)
+	tx.settleShiftStep()
 }
 
 // setShiftPresence updates the presence of an agent after a shift change. begins means that one of
@@ -181,7 +182,7 @@ func (tx *Tx) syncPresenceAfterGroupEdit(old store.Group, moved []store.AgentHan
 	}
 	if running {
 		tx.markStaleOffers()
-		tx.serveQueuesWithOverrides()
+		tx.legacyServeQueuesWithOverrides()
 	}
 }
 
@@ -217,4 +218,5 @@ func (tx *Tx) syncPresenceWithShift(handle store.AgentHandle) {
 		_, on := shiftStatus(tx.State, handle)
 		tx.setShiftPresence(agent, on, on)
 	}
+	tx.settleShiftStep()
 }

@@ -81,3 +81,12 @@ func (tx *Tx) endUnstaffedEpisode(handle store.TeamHandle) {
 		tx.Teams.Put(team)
 	}
 }
+
+// resetQueueAlert applies a changed team's settings to the alert of its queue, if it has one.
+func (tx *Tx) resetQueueAlert(team store.Team) {
+	if q, ok := tx.Queues.Get(team.Handle); ok {
+		oldest, _ := tx.Conversations.OldestQueued(team.Handle)
+		tx.setQueueAlert(&q, team, oldest.Assignment.SinceMs)
+		tx.Queues.Put(q)
+	}
+}

@@ -85,7 +85,7 @@ func (tx *Tx) serveEarliest(team store.Team, c store.Conversation, ch turnPick, 
 		return
 	}
 	if reserved, found := tx.firstReservedAhead(team, &c, store.AgentHandle(ch.Next.Agent)); found {
-		tx.assignReservedInOrder(&reserved, trigger)
+		tx.assignReservedInOrder(&reserved, store.AgentHandle(ch.Next.Agent), trigger)
 		return
 	}
 	if tx.applyPendingContactJobs(c) || !team.Rotation.ExcludesByTag(c) && tx.tryAccountOwnerForQueued(team, c, trigger) ||
@@ -134,16 +134,10 @@ func (tx *Tx) firstReservedAhead(team store.Team, c *store.Conversation, agent s
 	if !hasSharedLimits(tx.State, team) || tx.Conversations.Reserved.Len() == 0 {
 		return store.Conversation{}, false
 	}
-	for passed := (map[store.ReservationClass]store.QueueKey{}); ; {
-		r, found := tx.nextReserved(agent, passed)
-		if !found || !isServedBefore(tx.State, &r, c) {
-			return r, false
-		}
-		if stands := r.Handle != tx.routing && !isReservationObsoleteFor(tx.State, &r, agent); stands || !tx.Has(feature.StrictQueueOrder) {
-			return r, stands
-		}
-		passed[r.ReservationClass()] = r.QueueKey()
+	if !tx.Has(feature.Settling) {
+		return tx.legacyFirstReservedAhead(c, agent)
 	}
+	return tx.firstReservedFor(agent, queueKeyOf(c))
 }
 
 // wouldOvertake reports whether giving the arriving conversation c to the agent would overtake one in

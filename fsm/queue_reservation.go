@@ -1,78 +1,161 @@
 package fsm
 
 import (
-	"math"
 	"slices"
 
 	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// serveReservations assigns an agent the reserved conversations that they can take, in serving order.
-// Call it after any change that can make the agent available, free a slot or grant inbox access;
-// it costs one lookup if nothing is reserved. Each conversation uses one of the entry's steps,
-// and a timer continues if they run out.
-func (tx *Tx) serveReservations(agent store.AgentHandle, event store.EventType) {
-	done := map[store.ReservationClass]store.QueueKey(nil)
-	for {
-		c, ok := tx.nextReserved(agent, done)
-		switch {
-		case !ok, reservationsAwaitSuccessors(tx.State, agent):
+// serveReservations assigns an agent the reserved conversations that they can take, in queue order. Each
+// uses one of the entry's steps, and a timer continues if they run out.
+func (tx *Tx) serveReservations(agent store.AgentHandle, trigger store.EventType) {
+	if !tx.Has(feature.Settling) {
+		tx.legacyServeReservations(agent, trigger)
+		return
+	}
+	for tx.Conversations.Reserved.Len() > 0 {
+		c, found := tx.firstReservedFor(agent, store.QueueKey{})
+		if !found {
 			return
-		case !tx.spendBudgetStep():
-			tx.scheduleReservationReview(&c)
+		}
+		if !tx.spendBudgetStep() {
+			tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: agent, Ref: uint64(c.Handle)})
 			return
-		case done == nil:
-			done = map[store.ReservationClass]store.QueueKey{}
 		}
-		class, key := c.ReservationClass(), c.QueueKey()
-		if isReservationObsoleteFor(tx.State, &c, agent) {
-			tx.rerouteReservation(&c)
-		} else if !tx.assignReservedInOrder(&c, event) {
-			continue // c is still reserved
-		}
-		done[class] = key // never revisit it, whatever the result
+		tx.assignReservedInOrder(&c, agent, trigger)
 	}
 }
 
-// nextReserved returns the first reserved conversation in queue order that the agent can take now.
-// done holds the last position processed in each class.
-func (tx *Tx) nextReserved(agent store.AgentHandle, done map[store.ReservationClass]store.QueueKey) (store.Conversation, bool) {
-	if !tx.Has(feature.QueueOrderAcrossTeams) {
-		return tx.legacyNextReserved(agent, done)
+// settleReservationsOf follows a change of an agent's availability. It serves the agent and their deputies,
+// and marks the reservations that rest on the agent's wrap-up time.
+func (tx *Tx) settleReservationsOf(agent store.AgentHandle, trigger store.EventType) {
+	if tx.Conversations.Reserved.Len() == 0 {
+		return
 	}
-	var next store.QueueKey
-	for at := (store.ReservedQueueKey{Agent: agent}); ; at.Place = store.LastInQueue {
-		head, ok := tx.Conversations.ReservedByPriority.Next(at)
-		if !ok || head.Agent != agent {
-			return tx.Conversations.Get(next.Handle)
-		}
-		at = head
-		if last, some := done[at.Class]; some {
-			at.Place = last
-			at.Place.Handle++
-			head, ok = tx.Conversations.ReservedByPriority.Next(at)
-		}
-		if ok && head.Agent == agent && head.Class == at.Class && (next.Handle == 0 || head.Place.Precedes(next)) && tx.canTakeReservationClass(agent, at.Class) {
-			next = head.Place
+	recipient := agent
+	for depth := 0; recipient != 0 && depth <= maxDeputies; depth++ {
+		tx.serveReservations(recipient, trigger)
+		recipient = tx.Agents.Find(recipient).Presence.Deputy
+	}
+	for _, class := range reservationClassesBetween(tx.State, agent, agent) {
+		if class.Cause == store.CauseOwnerWrapUp && !isBlockedOnlyByWrapUp(tx.State, class.Team, agent) {
+			tx.markReservationClass(class)
 		}
 	}
 }
 
-// canTakeReservationClass reports whether an agent can take the reserved conversations of a class.
-// It is also true for a removed or suspended agent, so that their reservations are released.
-func (tx *Tx) canTakeReservationClass(agent store.AgentHandle, b store.ReservationClass) bool {
-	direct := directAssignment{route: routeOwner, conversation: &store.Conversation{Inbox: b.Inbox}, team: b.Team, agent: agent}
-	if b.Cause == store.CauseMode {
+// firstReservedFor returns the first reserved conversation that would go to the agent now, by name or as
+// a deputy. Unless before is zero, the conversation must precede that position.
+func (tx *Tx) firstReservedFor(agent store.AgentHandle, before store.QueueKey) (first store.Conversation, found bool) {
+	for _, named := range agentsRepresentedBy(tx.State, agent) {
+		for _, class := range reservationClassesBetween(tx.State, named, named) {
+			if !mayTakeReservationClass(tx.State, agent, class) {
+				continue
+			}
+			for key := range tx.Conversations.ReservedByPriority.From(store.ReservedQueueKey{Agent: named, Class: class.ReservationClass}) {
+				if key.Agent != named || key.Class != class.ReservationClass || before.Handle != 0 && !key.Place.Precedes(before) {
+					break
+				}
+				if c := tx.Conversations.Find(key.Place.Handle); c.Handle != tx.routing && reservationRecipient(tx.State, c) == agent {
+					first, found = *c, true
+					before = key.Place
+					break
+				}
+			}
+		}
+	}
+	return first, found
+}
+
+// agentsRepresentedBy returns the agent, and those whose chain of deputies leads to the agent.
+func agentsRepresentedBy(s *store.State, agent store.AgentHandle) []store.AgentHandle {
+	agents := []store.AgentHandle{agent}
+	for i := 0; i < len(agents); i++ {
+		for _, absent := range s.Agents.WithDeputy(agents[i]) {
+			if absent != agent { // everyone has at most one deputy, so a cycle must include the agent
+				agents = append(agents, absent)
+			}
+		}
+	}
+	return agents
+}
+
+// mayTakeReservationClass rules out a whole class by the agent's presence and limits, without reading its
+// conversations.
+func mayTakeReservationClass(s *store.State, agent store.AgentHandle, class store.ReservationKey) bool {
+	direct := directAssignment{route: routeOwner, conversation: &store.Conversation{Inbox: class.Inbox}, team: class.Team, agent: agent}
+	if agent == class.Agent {
+		inbox := s.Inboxes.Find(class.Inbox)
+		direct.waiveOptional = class.Cause == store.CauseMode || inbox == nil || inbox.Rules.WhenOwnerAbsent == store.OwnerKeep
+	}
+	return direct.failedChecks(s)&^checkAccessList == 0
+}
+
+// reservationRecipient returns who would get the reserved conversation c now: the agent for whom it waits,
+// or their deputy. It returns 0 if c must keep waiting, or if the reservation is obsolete.
+func reservationRecipient(s *store.State, c *store.Conversation) store.AgentHandle {
+	direct := reservedRoute(s, c)
+	var recipient store.AgentHandle
+	if c.Assignment.Cause == store.CauseMode || !isAvailableIn(s, direct.team, direct.agent) {
+		inbox := *direct.inbox
+		inbox.Team = direct.team
+		recipient = deputyOf(s, direct.conversation, inbox, direct.agent)
+	}
+	if recipient == 0 && direct.failedChecks(s) == 0 {
+		recipient = direct.agent
+	}
+	if recipient == 0 || isReservationObsolete(s, c) {
+		return 0
+	}
+	return recipient
+}
+
+// reservedRoute returns the assignment for which c is reserved, under the present settings of its inbox.
+func reservedRoute(s *store.State, c *store.Conversation) directAssignment {
+	at := &c.Assignment
+	if c.PolicyOverride() != (store.PolicyOverride{}) { // an override is for a turn, and a class has none
+		c = new(*c)
+		c.Constraints = &store.RuleConstraints{Team: c.Constraints.Team, Requires: c.Constraints.Requires}
+	}
+	direct := directAssignment{route: routeOwner, conversation: c, inbox: s.Inboxes.Find(c.Inbox), team: at.Team, agent: at.ReservedFor}
+	switch {
+	case at.Cause == store.CauseMode:
 		direct.route = routeDefaultAssignee
+		direct.inbox = new(servingInbox(s, *c))
+	case direct.inbox == nil:
+		direct.inbox = new(inboxSettingsForLead(s, at.Team, s.Conversations.OriginInboxOf(c)))
+		if account := s.Inboxes.Find(c.AwaitsAccount); account != nil && at.Cause == store.CauseAccountOwnerAbsent {
+			direct.inbox.Rules.WhenOwnerAbsent = account.Rules.WhenOwnerAbsent
+		}
 	}
-	return !isActiveAgent(tx.State, agent) || direct.failedChecks(tx.State) == 0
+	direct.waiveOptional = direct.inbox.Rules.WhenOwnerAbsent == store.OwnerKeep
+	return direct
 }
 
-// isReservationObsoleteFor reports whether the reservation of c is obsolete, because the agent is
-// suspended, or is no longer the owner of the contact or account or the inbox's default assignee.
+// isWaitStillRequired reports whether the settings still make c wait for its agent, provided that the agent
+// is still the owner or default assignee.
+func isWaitStillRequired(s *store.State, c *store.Conversation) bool {
+	direct := reservedRoute(s, c)
+	switch failed := direct.failedChecks(s); {
+	case failed&^(checkPresence|checkLimits) != 0: // waiting would not help
+		return false
+	case c.Assignment.Cause == store.CauseOwnerWrapUp:
+		return failed == 0 || isBlockedOnlyByWrapUp(s, direct.team, direct.agent)
+	case direct.inbox.Team != direct.team:
+		return false
+	default:
+		return c.Assignment.Cause == store.CauseMode || direct.inbox.Rules.WhenOwnerAbsent != store.OwnerReassign
+	}
+}
+
+// isReservationObsoleteFor reports whether the reservation of c is obsolete, because routing would
+// no longer make c wait for the agent.
 func isReservationObsoleteFor(s *store.State, c *store.Conversation, agent store.AgentHandle) bool {
-	if row, _ := s.Agents.Get(agent); row.Suspended || c.IsStandaloneLead() && !s.AgentHasAccess(formAccessOf(s, c), agent) {
+	if row, _ := s.Agents.Get(agent); row.Suspended {
+		return true
+	}
+	if s.Has(feature.Settling) && !isWaitStillRequired(s, c) {
 		return true
 	}
 	if c.Assignment.Cause == store.CauseMode {
@@ -90,24 +173,17 @@ func isReservationObsoleteFor(s *store.State, c *store.Conversation, agent store
 // rerouteReservation routes a conversation whose reservation is obsolete.
 func (tx *Tx) rerouteReservation(c *store.Conversation) {
 	if c.IsStandaloneLead() && tx.Has(feature.LeadsGoToOwners) {
-		if tx.subject = c.Handle; tx.tryOwnersForLead(c, c.Assignment.Team, c.AwaitsAccount, store.ConversationRequeued) {
+		form := c.AwaitsAccount
+		if tx.Has(feature.Settling) {
+			form = tx.Conversations.OriginInboxOf(c)
+		}
+		tx.subject = c.Handle
+		if tx.tryOwnersForLead(c, c.Assignment.Team, form, store.ConversationRequeued) {
 			return
 		}
 	}
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
 	tx.route(c, inbox, store.ConversationRequeued)
-}
-
-// serveAllReservations calls serveReservations for every agent with a reservation.
-func (tx *Tx) serveAllReservations(event store.EventType) {
-	for agent := store.AgentHandle(0); ; {
-		next, ok := tx.Conversations.Reserved.Next(store.ReservationKey{Agent: agent + 1})
-		if !ok {
-			return
-		}
-		agent = next.Agent
-		tx.serveReservations(agent, event)
-	}
 }
 
 // nextUnclosedOfAgent returns the agent's first conversation with a handle >= from that is not
@@ -121,73 +197,6 @@ func nextUnclosedOfAgent(t store.Conversations, agent store.AgentHandle, from st
 		}
 	}
 	return t.Get(next)
-}
-
-// A reservation becomes obsolete when its agent is no longer the owner; see
-// isReservationObsoleteFor. A change reviews only the reservations that it can affect, so its cost
-// does not depend on how many others there are.
-
-// releaseObsoleteReservations reroutes all of an agent's obsolete reservations, even if the agent
-// cannot take conversations now. Call it after a change that can affect them all.
-func (tx *Tx) releaseObsoleteReservations(agent store.AgentHandle) {
-	for at := (store.ReservationKey{Agent: agent}); ; at.Handle++ {
-		next, ok := tx.Conversations.Reserved.Next(at)
-		if !ok || next.Agent != agent {
-			return
-		}
-		at = next
-		c, _ := tx.Conversations.Get(at.Handle)
-		if !isReservationObsoleteFor(tx.State, &c, agent) {
-			tx.refreshCompanyHashes(c)
-			continue
-		}
-		if !tx.spendBudgetStep() {
-			tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: agent})
-			return
-		}
-		tx.rerouteReservation(&c)
-	}
-}
-
-// releaseObsoleteAmong is releaseObsoleteReservations for the reservations that affected returns.
-// Other agents' are left alone.
-func (tx *Tx) releaseObsoleteAmong(agent store.AgentHandle, affected func() []store.ConversationHandle) {
-	if !tx.Has(feature.NarrowReservationReview) {
-		tx.releaseObsoleteReservations(agent)
-		return
-	}
-	for _, handle := range affected() {
-		switch c, _ := tx.Conversations.Get(handle); {
-		case c.Assignment.ReservedFor != agent || !isReservationObsolete(tx.State, &c):
-		case tx.spendBudgetStep():
-			tx.rerouteReservation(&c)
-		default:
-			tx.scheduleReservationReview(&c)
-		}
-	}
-}
-
-// releaseContactReservations is releaseObsoleteReservations for the owner of a contact, whose row
-// old has been replaced.
-func (tx *Tx) releaseContactReservations(old store.Contact) {
-	tx.releaseObsoleteAmong(old.Owner, func() []store.ConversationHandle { return reservationsDependingOn(tx.State, &old) })
-}
-
-// releaseWrapUpReservations is releaseObsoleteReservations for an agent whose wrap-up has ended.
-func (tx *Tx) releaseWrapUpReservations(agent store.AgentHandle) {
-	tx.releaseObsoleteAmong(agent, func() (held []store.ConversationHandle) {
-		for at := (store.ReservationKey{Agent: agent}); ; at.Handle++ {
-			var ok bool
-			switch at, ok = tx.Conversations.Reserved.Next(at); {
-			case !ok || at.Agent != agent:
-				return held
-			case at.Cause == store.CauseOwnerWrapUp:
-				held = append(held, at.Handle)
-			default:
-				at.Handle = math.MaxUint64 - 1 // the next class
-			}
-		}
-	})
 }
 
 func isReservationObsolete(s *store.State, c *store.Conversation) bool {
@@ -223,88 +232,6 @@ func (tx *Tx) scheduleReservationReview(c *store.Conversation) {
 		timer.Ref = uint64(c.Handle)
 	}
 	tx.Timers.Put(timer)
-}
-
-// scheduleObsoleteReviews calls scheduleReservationReview for the obsolete reservations among some
-// conversations.
-func (tx *Tx) scheduleObsoleteReviews(handles []store.ConversationHandle) {
-	for _, handle := range handles {
-		if c := tx.Conversations.Find(handle); isReservationObsolete(tx.State, c) {
-			tx.scheduleReservationReview(c)
-		}
-	}
-}
-
-// runReservationReview handles a TimerOwner. The timer's own step pays for one conversation.
-func (tx *Tx) runReservationReview(t store.Timer) {
-	if t.Ref == 0 {
-		tx.releaseObsoleteReservations(t.Agent)
-	} else if c, _ := tx.Conversations.Get(store.ConversationHandle(t.Ref)); isReservationObsolete(tx.State, &c) {
-		tx.rerouteReservation(&c)
-	}
-	tx.serveReservations(t.Agent, store.QueueResumed)
-}
-
-// reviewReservations lets timers reroute the reservations that have become obsolete. Call it after a
-// change that can give every account another owner.
-func (tx *Tx) reviewReservations() {
-	for at := (store.ReservationKey{Agent: 1}); ; {
-		next, ok := tx.Conversations.Reserved.Next(at)
-		if !ok {
-			return
-		}
-		if at = next; next.Cause == store.CauseAccountOwnerAbsent {
-			tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: next.Agent})
-			at = store.ReservationKey{Agent: next.Agent + 1}
-		} else {
-			at.Handle = math.MaxUint64 // the next class
-		}
-	}
-}
-
-// reviewReservationsOf is reviewReservations for one contact, whose owner or account may have changed.
-func (tx *Tx) reviewReservationsOf(contact store.ContactHandle) {
-	if !tx.Has(feature.NarrowReservationReview) && tx.Inboxes.ByCompany.Len() == 0 {
-		return
-	}
-	if tx.Conversations.Reserved.Len() == 0 {
-		return
-	}
-	for key := range tx.Conversations.Live.From(store.ContactInboxKey{Contact: contact}) {
-		if key.Contact != contact {
-			return
-		}
-		c, _ := tx.Conversations.Get(key.Handle)
-		if tx.refreshCompanyHashes(c); c.Assignment.Cause == store.CauseAccountOwnerAbsent && c.Assignment.ReservedFor != 0 {
-			tx.scheduleReservationReview(&c)
-		}
-	}
-}
-
-// reviewFormerOwnerReservations reviews, by timers, what was reserved for the owner of a contact
-// whose row old has been replaced.
-func (tx *Tx) reviewFormerOwnerReservations(old store.Contact) {
-	switch held, ok := tx.Conversations.Reserved.Next(store.ReservationKey{Agent: old.Owner}); {
-	case !ok || held.Agent != old.Owner:
-	case !tx.Has(feature.NarrowReservationReview):
-		tx.legacyReviewFormerOwnerReservations(old)
-	default:
-		tx.scheduleObsoleteReviews(reservationsDependingOn(tx.State, &old))
-	}
-}
-
-// reviewAccountReservations reviews, by timers, the reservations in the accounts that a contact
-// joins or leaves as row replaces old, because the contact's owner may own them.
-func (tx *Tx) reviewAccountReservations(row, old store.Contact) {
-	if !tx.Has(feature.NarrowReservationReview) {
-		return
-	}
-	if row.Owner == 0 && old.Owner == 0 || tx.Conversations.Reserved.Len() == 0 {
-		return
-	}
-	if row.Owner != old.Owner || row.Blocked != old.Blocked || tx.State.ContactCompanyHashes(&row) != tx.State.ContactCompanyHashes(&old) {
-		tx.scheduleObsoleteReviews(append(reservationsDependingOn(tx.State, &old), reservationsDependingOn(tx.State, &row)...))
-	}
 }
 
 // ReservationCompanyHashes returns Assignment.Company for c, which is reserved for a cause.

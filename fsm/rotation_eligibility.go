@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"iter"
 
-	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -224,23 +223,4 @@ func (d assigneeCriteria) allowsWithCapacity(agent store.AgentHandle) bool {
 
 func (d assigneeCriteria) allows(agent store.AgentHandle) bool {
 	return d.verdictFor(agent) == rotation.Eligible
-}
-
-// serveAfterAttributeChange serves the queues of an agent's teams after their languages, regions or
-// skills changed.
-func (tx *Tx) serveAfterAttributeChange(agent store.Agent) {
-	tx.markOfferIfStale(agent.Handle)
-	var teams []store.Team
-	for handle := range tx.Members.TeamsOf(agent.Handle) {
-		team, _ := tx.Teams.Get(handle)
-		m, _ := tx.Members.Lookup(handle, agent.Handle)
-		if m.Draining && !hasQueuedFor(tx.State, team, agent.Handle, 0) {
-			tx.endDrainingOf(team, agent.Handle)
-		} else if m.Verdict == rotation.Eligible || tx.Has(feature.SkillsServeOverrides) && hasQueuedOverrides(tx.State, handle) {
-			teams = append(teams, team)
-		}
-	}
-	for _, team := range teams {
-		tx.serveQueueForAgent(team, agent.Handle, store.AgentChanged)
-	}
 }

@@ -170,7 +170,7 @@ func (tx *Tx) ownerChosenByAgent(row, old store.Contact) bool {
 // saveFormerMemberCounts stores what a leaving member must not lose by rejoining.
 func (tx *Tx) saveFormerMemberCounts(m store.Member) {
 	team, _ := tx.Teams.Get(m.Team)
-	m.AssignmentTimes = m.RateLimitedAssignments(tx.State, team)
+	m.SetAssignmentTimes(m.RateLimitedAssignments(tx.State, team))
 	if !tx.Has(feature.FormerMembersKeepCounts) {
 		return
 	}
@@ -183,7 +183,7 @@ func (tx *Tx) saveFormerMemberCounts(m store.Member) {
 }
 
 // restoreFormerMemberCounts returns the new member m with the counts that they had when they left.
-// The caller stores the row and calls updateEligibility.
+// The caller stores the row.
 func (tx *Tx) restoreFormerMemberCounts(team store.Team, m store.Member) store.Member {
 	former, found := tx.FormerMembers.Lookup(m.Team, m.Agent)
 	if !found {
@@ -197,6 +197,7 @@ func (tx *Tx) restoreFormerMemberCounts(team store.Team, m store.Member) store.M
 	m.Total, m.Skips, m.MoreSkips = was.Total, was.Skips, was.MoreSkips
 	if team.Rate.LimitFor(m.Agent) > 0 {
 		m.AssignmentTimes = was.AssignmentTimes
+		m.ChargedDecisions = was.ChargedDecisions
 	}
 	q, _ := tx.Queues.Get(m.Team)
 	if was.Draining && q.SinceMs <= former.LeftMs && team.Rotation.DrainsInBatches() && hasQueuedFor(tx.State, team, m.Agent, 0) {

@@ -105,7 +105,7 @@ func (a directAssignment) failedChecks(s *store.State) agentCheckSet {
 func (tx *Tx) yieldAndCheck(a directAssignment) agentCheckSet {
 	failed := a.failedChecks(tx.State)
 	if failed == 0 && !legacyIgnoresQueue(tx.State, a.route) && tx.yieldToHeldBack(a.team, a.conversation, a.agent) {
-		return a.failedChecks(tx.State) & checkLimits
+		return a.failedChecks(tx.State) &^ legacyChecksSkippedAfterYield(tx.State)
 	}
 	return failed
 }

@@ -60,6 +60,10 @@ func (tx *Tx) runFinalFallbackStep(c *store.Conversation, team store.Team, step 
 	if step.To == store.FallbackAgent && failedFallbackChecks(tx.State, c, step) == 0 && tx.yieldToHeldBackForDeputy(c, step.Agent) {
 		if ch := pickNext(tx.State, team, c); !ch.Found {
 			turn = ch.Turn // the skip reasons may have changed
+		} else if tx.Has(feature.Settling) { // the queue is now empty, which has ended a member's drain limit
+			o.step = nil
+			tx.assignOrQueue(c, team, o)
+			return
 		}
 	}
 	if failedFallbackChecks(tx.State, c, step) != 0 {
@@ -194,11 +198,8 @@ func nextDueFallback(s *store.State, chain store.TeamHandle) (handle store.Conve
 	}
 }
 
-// finishUnitOfWork finishes a command, timer or job step. It withdraws stale offers, fills freed
-// slots and resets the timers of changed fallback chains.
-func (tx *Tx) finishUnitOfWork() {
-	tx.withdrawMarkedOffers()
-	tx.fillFreedSlots()
+// resetFallbackTimers resets the timers of the fallback chains that have changed.
+func (tx *Tx) resetFallbackTimers() {
 	for _, chain := range tx.fallbackChains {
 		_, dueMs, ok := nextDueFallback(tx.State, chain)
 		old, armed := tx.Timers.OfFallback(chain)

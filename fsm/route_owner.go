@@ -35,7 +35,8 @@ func (tx *Tx) tryAssignToContactOwner(c *store.Conversation, inbox store.Inbox, 
 		return true
 	case access && rule == store.OwnerReassign && tx.holdForWrapUp(c, inbox, owner, event):
 		return true
-	case access && (rule != store.OwnerReassign || tx.isBlockedOnlyByWrapUp(inbox.Team, owner)): // even OwnerKeep does not exceed the owner's capacity
+	case access && (rule != store.OwnerReassign || isBlockedOnlyByWrapUp(tx.State, inbox.Team, owner)):
+		// Even OwnerKeep does not exceed the owner's capacity.
 		tx.setAssignment(c,
 			store.Assignment{State: store.StateManual, Cause: store.CauseOwnerAbsent, SinceMs: tx.NowMs, Team: inbox.Team, ReservedFor: owner},
 			store.Decision{Kind: store.DecidedWaiting, Trigger: event, PreviousAssignee: c.Assignment.Assignee, Cause: store.CauseOwnerAbsent}, event)
@@ -84,10 +85,12 @@ func ownerOf(s *store.State, contact store.Contact) store.AgentHandle {
 	return owner.Handle
 }
 
-// assignReserved assigns a conversation that was held for an owner or default assignee.
+// assignReserved assigns a conversation that was held for an owner or default assignee, to them or their deputy.
 func (tx *Tx) assignReserved(c *store.Conversation, owner store.AgentHandle, trigger store.EventType) {
 	d := store.Decision{Kind: store.DecidedOwner, Trigger: trigger}
 	switch cause := c.Assignment.Cause; {
+	case owner != c.Assignment.ReservedFor:
+		d = deputyDecision(tx.State, c, c.Assignment.ReservedFor, trigger)
 	case cause == store.CauseMode:
 		d.Kind = store.DecidedDefaultAssignee
 	case (cause == store.CauseAccountOwnerAbsent || cause == store.CauseOwnerWrapUp) && tx.State.ContactOf(*c).Owner != owner:
@@ -161,7 +164,7 @@ func (tx *Tx) tryAssignToAccountOwner(c *store.Conversation, inbox store.Inbox, 
 		return true
 	case rule == store.OwnerReassign && tx.holdForWrapUp(c, inbox, owner, event):
 		return true
-	case rule != store.OwnerReassign || tx.isBlockedOnlyByWrapUp(inbox.Team, owner):
+	case rule != store.OwnerReassign || isBlockedOnlyByWrapUp(tx.State, inbox.Team, owner):
 		c.AwaitsAccount = inbox.Handle
 		tx.setAssignment(c,
 			store.Assignment{State: store.StateManual, Cause: store.CauseAccountOwnerAbsent, SinceMs: tx.NowMs, Team: inbox.Team, ReservedFor: owner},
@@ -264,20 +267,25 @@ const maxDeputies = 8
 // tryAssignToDeputy assigns c to the absent agent's deputy. It reports false if there is no eligible
 // deputy, and the caller continues routing.
 func (tx *Tx) tryAssignToDeputy(c *store.Conversation, inbox store.Inbox, absent store.AgentHandle, event store.EventType) bool {
-	deputy := tx.deputyOf(c, inbox, absent)
+	deputy := deputyOf(tx.State, c, inbox, absent)
 	for deputy != 0 && tx.yieldToHeldBackIfEnabled(inbox.Team, c, deputy) {
-		deputy = tx.deputyOf(c, inbox, absent)
+		deputy = deputyOf(tx.State, c, inbox, absent)
 	}
 	if deputy == 0 {
 		return false
 	}
-	agent, _ := tx.Agents.Get(absent)
-	verdict := rotation.Judge(agent.Presence.Status, rotation.AssignToAvailable)
 	tx.setAssignment(c,
 		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: deputy},
-		store.Decision{Kind: store.DecidedDeputy, Trigger: event, PreviousAssignee: c.Assignment.Assignee,
-			Skipped: []store.SkippedMember{{Agent: absent, Verdict: verdict}}, Counts: []store.SkipCount{{Verdict: verdict, N: 1}}}, event)
+		deputyDecision(tx.State, c, absent, event), event)
 	return true
+}
+
+// deputyDecision returns the decision that gives c to a deputy of the absent agent.
+func deputyDecision(s *store.State, c *store.Conversation, absent store.AgentHandle, trigger store.EventType) store.Decision {
+	agent, _ := s.Agents.Get(absent)
+	verdict := rotation.Judge(agent.Presence.Status, rotation.AssignToAvailable)
+	return store.Decision{Kind: store.DecidedDeputy, Trigger: trigger, PreviousAssignee: c.Assignment.Assignee,
+		Skipped: []store.SkippedMember{{Agent: absent, Verdict: verdict}}, Counts: []store.SkipCount{{Verdict: verdict, N: 1}}}
 }
 
 // agentOrDeputy returns the named agent's deputy if the agent is absent and has an eligible one, or
@@ -287,7 +295,7 @@ func (tx *Tx) agentOrDeputy(c *store.Conversation, named store.AgentHandle) (age
 	if tx.Has(feature.DeputyUsesTeamLimits) {
 		inbox.Team = c.Assignment.Team // the deputy gets c in this team, so its limits apply
 	}
-	if deputy := tx.deputyOf(c, inbox, named); deputy != 0 {
+	if deputy := deputyOf(tx.State, c, inbox, named); deputy != 0 {
 		return deputy, []store.DecisionNote{store.DeputyInstead}
 	}
 	return named, nil
@@ -295,13 +303,13 @@ func (tx *Tx) agentOrDeputy(c *store.Conversation, named store.AgentHandle) (age
 
 // deputyOf returns the absent agent's deputy, or 0. If the deputy cannot take c, for example
 // because of absence, capacity or access, the deputy's own deputy is tried.
-func (tx *Tx) deputyOf(c *store.Conversation, inbox store.Inbox, absent store.AgentHandle) store.AgentHandle {
-	agent, _ := tx.Agents.GetUnlessRemoved(absent)
+func deputyOf(s *store.State, c *store.Conversation, inbox store.Inbox, absent store.AgentHandle) store.AgentHandle {
+	agent, _ := s.Agents.GetUnlessRemoved(absent)
 	asked := []store.AgentHandle{absent}
 	for at := agent.Presence.Deputy; at != 0 && !slices.Contains(asked, at) && len(asked) <= maxDeputies; {
-		deputy, exists := tx.Agents.GetUnlessRemoved(at)
+		deputy, exists := s.Agents.GetUnlessRemoved(at)
 		direct := directAssignment{route: routeDeputy, conversation: c, inbox: &inbox, team: inbox.Team, agent: at}
-		if exists && direct.failedChecks(tx.State) == 0 {
+		if exists && direct.failedChecks(s) == 0 {
 			return at
 		}
 		asked, at = append(asked, at), deputy.Presence.Deputy

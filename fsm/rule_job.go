@@ -3,7 +3,6 @@ package fsm
 import (
 	"slices"
 
-	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -109,7 +108,7 @@ func (tx *Tx) fireScheduleTriggers(was, row store.Schedule) {
 		tx.startScheduleTriggerJobs(row.Handle, open)
 	}
 	tx.markStaleOffers()
-	tx.serveQueuesOnShiftStart(was, row)
+	tx.legacyServeQueuesOnShiftStart(was, row)
 	if !tx.Rules.HasTrigger(store.OnShiftEnded) {
 		return
 	}
@@ -123,27 +122,5 @@ func (tx *Tx) fireScheduleTriggers(was, row store.Schedule) {
 				tx.startShiftEndTriggerJob(row.Handle, shift.Name, agent.Handle)
 			}
 		}
-	}
-}
-
-// serveQueuesOnShiftStart serves the queues that may be waiting for an on-shift agent, when a shift
-// starts.
-func (tx *Tx) serveQueuesOnShiftStart(was, row store.Schedule) {
-	changes := func(s store.ShiftRow) bool { return tx.shiftChangedAgents(was, row, s.Name) }
-	edited := tx.Has(feature.ShiftEditsApplyAtOnce) && was.Revision != row.Revision // a new shift can have the bit of an old one
-	if edited && row.Horizon.On>>1 != 0 || row.Horizon.On>>1&^(was.Horizon.On>>1) != 0 || slices.ContainsFunc(row.Hours.Shifts, changes) {
-		tx.serveQueuesWithOverrides()
-	}
-}
-
-// serveQueuesWithOverrides serves the queues that hold conversations with an override, such as a
-// shift.
-func (tx *Tx) serveQueuesWithOverrides() {
-	if !hasAnyQueuedOverride(tx.State) {
-		return
-	}
-	for _, waits := range tx.Conversations.Overriding.Keys() {
-		team, _ := tx.Teams.Get(waits)
-		tx.serveQueue(team, store.ShiftBegan)
 	}
 }

@@ -104,6 +104,9 @@ func (tx *Tx) applyAssignStep(a *store.AssignStep, exec *ruleExecution, in store
 // assignStepAllowsAgent reports whether the step may assign c to the agent, who must exist, pass the
 // checks of routeRule and meet the step's condition on their load.
 func (tx *Tx) assignStepAllowsAgent(a *store.AssignStep, c store.Conversation, agent store.Agent) bool {
+	if isInboxBot(tx.State, &c, agent) && !isBotAvailable(tx.State, agent.Handle) {
+		return false // the handoff would follow at once, and could trigger the rule again
+	}
 	holds := c.CurrentAssignee() == agent.Handle && c.Status == store.StatusOpen // c is already part of the load
 	if c.Status = store.StatusOpen; c.Constraints != nil {
 		c.Constraints = &store.RuleConstraints{Team: c.Constraints.Team, Requires: c.Constraints.Requires} // ignore_limits of an earlier step does not apply

@@ -68,7 +68,7 @@ func (tx *Tx) updateResponseWait(rec *store.Record, c *store.Conversation) {
 // for later replies applies. resumed means that c has needed a person only from now on.
 func (tx *Tx) awaitLaterReply(c *store.Conversation, resumed bool) {
 	r, sinceMs := &c.Response, c.Messages.SinceMs
-	if sinceMs == 0 || c.Messages.OutboundMs == 0 || c.Messages.InboundMs < r.EndedMs || r.StartPending || r.IsWaiting() ||
+	if sinceMs == 0 || !c.Messages.HasPersonWritten() || c.Messages.InboundMs < r.EndedMs || r.StartPending || r.IsWaiting() ||
 		c.Status == store.StatusPending || c.Status == store.StatusClosed {
 		return
 	}
@@ -84,8 +84,7 @@ func (tx *Tx) awaitLaterReply(c *store.Conversation, resumed bool) {
 	tx.setDeadline(c)
 }
 
-// respondingAgent reports whether rec is a response, and returns the agent to credit. A program is
-// assumed to write for the assignee, or for the bot while the conversation is pending.
+// respondingAgent reports whether rec is a response, and returns the agent to credit.
 func respondingAgent(s *store.State, rec *store.Record, c *store.Conversation) (store.AgentHandle, bool) {
 	if c.ClosesOnAssignment() {
 		return c.Assignment.Assignee, rec.Decision != nil && c.Assignment.Assignee != 0
@@ -93,10 +92,7 @@ func respondingAgent(s *store.State, rec *store.Record, c *store.Conversation) (
 	if rec.Event != store.MessageSent && rec.Event != store.LeadWorked || rec.Automatic {
 		return 0, false
 	}
-	if by, known := actingAgent(s, rec.Actor); known {
-		return by.Handle, by.Kind != store.Bot
-	}
-	return c.CurrentAssignee(), c.Status != store.StatusPending
+	return replyAuthor(s, rec.Actor, c)
 }
 
 // recordResponse ends the wait with a response.

@@ -71,10 +71,7 @@ func (c PutMember) apply(tx *Tx) (store.Result, error) {
 	tx.Members.Put(m)
 	team.Members++
 	tx.changeTeam(team)
-	if tx.updateEligibility(team, m, agent) {
-		tx.serveQueueForAgent(team, agent.Handle, store.TeamChanged)
-	}
-	tx.serveReservations(agent.Handle, store.TeamChanged)
+	tx.legacyServeListedMember(team, m, agent)
 	return result, nil
 }
 

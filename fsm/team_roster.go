@@ -94,8 +94,7 @@ func resolveAgentList(s *store.State, c *store.Validator, pointer string, list [
 }
 
 // replaceTeamRoster replaces the team old with row, and makes agents, the expansion of roster, its
-// members. Remaining members keep their position. If anything changed, it emits the event,
-// re-evaluates all members and serves the queue.
+// members. Remaining members keep their position. If anything changed, it emits the event.
 func (tx *Tx) replaceTeamRoster(old, row store.Team, roster store.Roster, agents []store.Agent) store.Team {
 	row.Roster = nil
 	if roster.HasGroup() {
@@ -112,7 +111,7 @@ func (tx *Tx) replaceTeamRoster(old, row store.Team, roster store.Roster, agents
 	}
 	tx.changeTeamListing(row, listing)
 	row.Revision = tx.Seq
-	tx.updateTeamEligibility(row)
+	tx.legacyUpdateTeamEligibility(row)
 	return row
 }
 
@@ -156,26 +155,6 @@ func (tx *Tx) rejectAtTeamsPerGroupLimit(team store.TeamHandle, group store.Grou
 	return nil
 }
 
-// updateEligibilityInAllTeams re-evaluates an agent in all their teams, and serves the queues of
-// the teams in which they became eligible.
-func (tx *Tx) updateEligibilityInAllTeams(agent store.Agent, trigger store.EventType) {
-	var returned []store.Team
-	for handle := range tx.Members.TeamsOf(agent.Handle) {
-		team, _ := tx.Teams.Get(handle)
-		m, _ := tx.Members.Lookup(handle, agent.Handle)
-		if tx.updateEligibility(team, m, agent) {
-			returned = append(returned, team)
-		}
-	}
-	if agent.Limits.Open > 0 { // only with an overall limit do teams compete for the agent
-		tx.sortTeamsByUrgency(returned)
-	}
-	for _, team := range returned {
-		tx.serveQueueForAgent(team, agent.Handle, trigger)
-	}
-	tx.serveReservations(agent.Handle, trigger)
-}
-
 // lastPosition returns the position after the last member of a team.
 func (tx *Tx) lastPosition(team store.TeamHandle) (position uint32) {
 	for s := range tx.Members.Ring(team).After(rotation.Key{}) {
@@ -199,7 +178,8 @@ func (tx *Tx) syncMembership(team store.Team, handle store.AgentHandle) (done bo
 	tx.seatBudget.spent += store.CostOfTeam
 	switch {
 	case seated && entry < 0:
-		tx.serveChangedTeam(tx.removeMember(team, handle))
+		team = tx.removeMember(team, handle)
+		tx.legacyServeChangedTeam(team)
 	case agent.Removed || entry < 0: // a removed agent is about to leave every other list
 	case seated:
 		return m.Weight == weightOf(tx.State, team, handle) && (!byList || m.Rank == store.RosterRank(entry, agent))
@@ -222,9 +202,7 @@ func (tx *Tx) addMember(team store.Team, agent store.Agent, entry int) {
 	team.Members++
 	tx.seatBudget.moved = agent.Handle
 	tx.changeTeamListing(team, slices.Concat(listing[:at], []store.AgentHandle{agent.Handle}, listing[at:]))
-	tx.updateEligibility(team, m, agent)
-	tx.serveReservations(agent.Handle, store.TeamChanged)
-	tx.serveChangedTeam(team)
+	tx.legacyServeGroupMember(team, m, agent)
 }
 
 // removeMember removes a seated agent's seat, and stores and returns the team.

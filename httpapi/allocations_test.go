@@ -32,7 +32,9 @@ const (
 func stabilizeSyncPools(t *testing.T) {
 	tier.Require(t, tier.CI)
 	percent, procs := debug.SetGCPercent(-1), runtime.GOMAXPROCS(1)
+	fsm.SetInvariantChecks(false) // they allocate
 	t.Cleanup(func() {
+		fsm.SetInvariantChecks(true)
 		debug.SetGCPercent(percent)
 		runtime.GOMAXPROCS(procs)
 	})

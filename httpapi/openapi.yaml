@@ -36795,7 +36795,7 @@ components:
           enum: [all, none, null]
           nullable: true
           x-omitempty: true
-          description: What happens to the contact's open, pending and snoozed conversations if this request changes the owner. With `all` (the default) they go to the new owner, except those that a person assigned or unassigned individually; if the owner is removed, they are requeued. With `none` they stay where they are. The value applies to this request only and is neither stored nor returned. It can also be given as a query parameter.
+          description: What happens to the contact's open and snoozed conversations if this request changes the owner. With `all` (the default) they go to the new owner, except those that a person assigned or unassigned individually; if the owner is removed, they are requeued. With `none` they stay where they are. The value applies to this request only and is neither stored nor returned. It can also be given as a query parameter.
     Conversation:
       type: object
       description: A customer conversation or lead, the unit of assignment.
@@ -42438,10 +42438,10 @@ components:
           enum: [all, none, null]
           nullable: true
           x-omitempty: true
-          description: What happens to the contact's open, pending and snoozed conversations if this request changes the owner. With `all` (the default) they go to the new owner, except those that a person assigned or unassigned individually; if the owner is removed, they are requeued. With `none` they stay where they are. The value applies to this request only and is neither stored nor returned. It can also be given as a query parameter.
+          description: What happens to the contact's open and snoozed conversations if this request changes the owner. With `all` (the default) they go to the new owner, except those that a person assigned or unassigned individually; if the owner is removed, they are requeued. With `none` they stay where they are. The value applies to this request only and is neither stored nor returned. It can also be given as a query parameter.
     PutContactOwner:
       type: object
-      description: Makes an agent the owner of a contact and marks the contact as known. By default, the contact's open, pending and snoozed conversations also go to the new owner, without a turn.
+      description: Makes an agent the owner of a contact and marks the contact as known. By default, the contact's open and snoozed conversations also go to the new owner, without a turn.
       additionalProperties: false
       required: [agent]
       properties:
@@ -42461,7 +42461,7 @@ components:
           enum: [all, none, null]
           nullable: true
           x-omitempty: true
-          description: What happens to the contact's open, pending and snoozed conversations if this request changes the owner. With `all` (the default) they go to the new owner, except those that a person assigned or unassigned individually; if the owner is removed, they are requeued. With `none` they stay where they are. The value applies to this request only and is neither stored nor returned. It can also be given as a query parameter.
+          description: What happens to the contact's open and snoozed conversations if this request changes the owner. With `all` (the default) they go to the new owner, except those that a person assigned or unassigned individually; if the owner is removed, they are requeued. With `none` they stay where they are. The value applies to this request only and is neither stored nor returned. It can also be given as a query parameter.
     PutCriteria:
       type: object
       description: Sets the condition under which a contact is qualified automatically. Contacts that already meet it are qualified at their next change.

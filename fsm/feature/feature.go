@@ -222,7 +222,11 @@ const (
 
 // Level 12: routing.
 const (
-	Settling Feature = 12 // One step at the end of each unit of work updates verdicts, reviews reservations and serves queues.
+	Settling          Feature = 12 // One step at the end of each unit of work updates verdicts, reviews reservations and serves queues.
+	RefundsByDecision Feature = 12 // A refund finds its rate charge by the decision, not by the time.
+	BotsDoNotReply    Feature = 12 // A bot's message is no reply, and the wait for a person starts at the handoff.
+	PendingFollowsBot Feature = 12 // A conversation is pending while its inbox's bot has it, and a bot's first status counts.
+	BotReopensTickets Feature = 12 // A ticket that reopens for the help desk's bot is routed like a reopened one at the handoff.
 )
 
 // Level 12: forms.

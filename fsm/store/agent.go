@@ -61,6 +61,9 @@ type Agents struct {
 	names       Index[NameKey, Agent]
 	supervisors Index[AgentHandle, Agent] // supervisors and admins
 	limited     Index[AgentHandle, Agent] // agents with their own limits, or in wrap-up
+	deputies    Index[handlePair, Agent]  // deputy and absent agent
+
+	changes *ChangeLog
 }
 
 func newAgents() Agents {
@@ -69,19 +72,42 @@ func newAgents() Agents {
 		newIndex(nameKeys, func(a *Agent) (NameKey, bool) { return NameKey{a.SortKey, a.Handle}, !a.Removed }),
 		newIndex(numberKeys[AgentHandle](), func(a *Agent) (AgentHandle, bool) { return a.Handle, a.Role >= RoleSupervisor && !a.Removed }),
 		newIndex(numberKeys[AgentHandle](), func(a *Agent) (AgentHandle, bool) { return a.Handle, a.Limits != AgentLimits{} || a.WrapUpMs != 0 }),
+		newIndex(numberKeys[handlePair](), func(a *Agent) (handlePair, bool) {
+			return handlePair(packPair(uint32(a.Presence.Deputy), uint32(a.Handle))), a.Presence.Deputy != 0
+		}),
+		nil,
 	}
 }
 
 func (t Agents) clone() Agents {
-	return Agents{cloneNamedTable(t.NamedTable), cloneIndex(t.names), cloneIndex(t.supervisors), cloneIndex(t.limited)}
+	return Agents{
+		cloneNamedTable(t.NamedTable),
+		cloneIndex(t.names),
+		cloneIndex(t.supervisors),
+		cloneIndex(t.limited),
+		cloneIndex(t.deputies),
+		nil,
+	}
 }
 
 // Put stores row under its handle.
 func (t Agents) Put(row Agent) {
 	old := t.put(row.Handle, &row)
+	t.changes.addAgent(old, &row)
 	t.names.reindex(old, &row)
 	t.supervisors.reindex(old, &row)
 	t.limited.reindex(old, &row)
+	t.deputies.reindex(old, &row)
+}
+
+// WithDeputy returns the agents who have named deputy.
+func (t Agents) WithDeputy(deputy AgentHandle) (absent []AgentHandle) {
+	key, ok := t.deputies.Next(handlePair(packPair(uint32(deputy), 0)))
+	for ok && highHalf[AgentHandle](uint64(key)) == deputy {
+		absent = append(absent, lowHalf[AgentHandle](uint64(key)))
+		key, ok = t.deputies.Next(key + 1)
+	}
+	return absent
 }
 
 // ByEmail returns the agent with the given e-mail address. It reports false if several agents

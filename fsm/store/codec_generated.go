@@ -1542,7 +1542,7 @@ func writeConversation(w *CodeWriter, v *Conversation) {
 		w.Field(17)
 		writeReplyDestination(w, &v.RepliesTo)
 	}
-	if v.Messages.Unread != 0 || v.Messages.InboundMs != 0 || v.Messages.OutboundMs != 0 || v.Messages.FirstReplyMs != 0 || v.Messages.ReplyWait.SinceMs != 0 || v.Messages.ReplyWait.TriggeredSeconds != 0 || v.Messages.ReplyWait.DueMs != 0 || v.Messages.ReplyWait.TriggeredByClock != nil || v.Messages.ReturnedMs != 0 {
+	if v.Messages.Unread != 0 || v.Messages.OnlyBotWrote || v.Messages.InboundMs != 0 || v.Messages.OutboundMs != 0 || v.Messages.FirstReplyMs != 0 || v.Messages.ReplyWait.SinceMs != 0 || v.Messages.ReplyWait.TriggeredSeconds != 0 || v.Messages.ReplyWait.DueMs != 0 || v.Messages.ReplyWait.TriggeredByClock != nil || v.Messages.ReturnedMs != 0 {
 		fields++
 		w.Field(18)
 		writeMessageStats(w, &v.Messages)
@@ -2021,6 +2021,11 @@ func writeMessageStats(w *CodeWriter, v *MessageStats) {
 		w.Field(155)
 		WriteSigned(w, &v.ReturnedMs)
 	}
+	if v.OnlyBotWrote {
+		fields++
+		w.Field(250)
+		WriteBool(w, &v.OnlyBotWrote)
+	}
 	w.End(at, fields)
 }
 
@@ -2048,6 +2053,8 @@ func readMessageStats(r *CodeReader, v *MessageStats) {
 			}
 		case 155:
 			ReadSigned(r, &v.ReturnedMs)
+		case 250:
+			ReadBool(r, &v.OnlyBotWrote)
 		default:
 			r.OK = false
 		}

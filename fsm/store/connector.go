@@ -151,6 +151,10 @@ type ConversationLink struct {
 	ReopenDecision RecordPosition `cbor:"72,keyasint,omitempty" since:"7"` // the decision that reopened it for an ineligible assignee
 
 	ReopenedMs int64 `cbor:"155,keyasint,omitempty" since:"8"` // the help desk's time of a reopening that no message has followed yet
+
+	// While the help desk's bot has a ticket that was closed before: who had it then, here and at the help desk.
+	FormerAssignee       AgentHandle `cbor:"250,keyasint,omitempty" since:"12"`
+	FormerRemoteAssignee string      `cbor:"251,keyasint,omitempty" since:"12"`
 }
 
 // ConversationLinks is the table of links, indexed in both directions.

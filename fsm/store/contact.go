@@ -59,6 +59,8 @@ type Contacts struct {
 	Ended              Index[ContactHandle, Contact] // merged or erased
 
 	colleagues Index[companyContactKey, Contact] // see account_colleagues.go
+
+	changes *ChangeLog
 }
 
 // A MergedContactKey is a key in the index of merged contacts by surviving contact.
@@ -84,17 +86,28 @@ func NewContacts() Contacts {
 		}),
 		newIndex(numberKeys[ContactHandle](), func(c *Contact) (ContactHandle, bool) { return c.Handle, c.ContactEnd != ContactEnd{} }),
 		newMultiKeyIndex[Contact](colleagueKeys), // maintained by Put
+		nil,
 	}
 }
 
 func (t Contacts) clone() Contacts {
-	return Contacts{cloneNamedTable(t.NamedTable), cloneIndex(t.Addresses), cloneIndex(t.DuplicateAddresses), cloneIndex(t.Owners), cloneIndex(t.Properties), cloneIndex(t.Merged),
-		cloneIndex(t.Ended), cloneIndex(t.colleagues)}
+	return Contacts{
+		cloneNamedTable(t.NamedTable),
+		cloneIndex(t.Addresses),
+		cloneIndex(t.DuplicateAddresses),
+		cloneIndex(t.Owners),
+		cloneIndex(t.Properties),
+		cloneIndex(t.Merged),
+		cloneIndex(t.Ended),
+		cloneIndex(t.colleagues),
+		nil,
+	}
 }
 
 // Put stores row under its handle.
 func (t Contacts) Put(row Contact) {
 	old := t.put(row.Handle, &row)
+	t.changes.addContact(old, &row)
 	t.reindex(old, &row)
 	if old == nil {
 		packOldRows(t.NamedTable, row.Handle, func(*Contact) bool { return true })
@@ -113,7 +126,9 @@ func (t Contacts) reindex(old, row *Contact) {
 
 // Delete removes a contact and its index entries.
 func (t Contacts) Delete(handle ContactHandle) {
-	t.reindex(t.drop(handle), &Contact{Handle: handle, Known: true}) // such a row is in no index
+	old := t.drop(handle)
+	t.changes.addContact(old, nil)
+	t.reindex(old, &Contact{Handle: handle, Known: true}) // such a row is in no index
 }
 
 // Equal reports whether both values are the same.

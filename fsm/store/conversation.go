@@ -70,10 +70,11 @@ type Conversation struct {
 
 // A MessageStats holds metadata about a conversation's messages, never their text.
 type MessageStats struct {
-	Unread       uint32 `cbor:"1,keyasint,omitempty"` // customer messages since the last read or reply
-	InboundMs    int64  `cbor:"2,keyasint,omitempty"` // last message from the customer
-	OutboundMs   int64  `cbor:"3,keyasint,omitempty"` // last message to the customer
-	FirstReplyMs int64  `cbor:"4,keyasint,omitempty"` // first reply to a customer message
+	Unread       uint32 `cbor:"1,keyasint,omitempty"`              // customer messages since the last read or reply
+	OnlyBotWrote bool   `cbor:"250,keyasint,omitempty" since:"12"` // no person has written to the customer; here it fills padding
+	InboundMs    int64  `cbor:"2,keyasint,omitempty"`              // last message from the customer
+	OutboundMs   int64  `cbor:"3,keyasint,omitempty"`              // last message to the customer
+	FirstReplyMs int64  `cbor:"4,keyasint,omitempty"`              // first reply to a customer message
 
 	ReplyWait // 5 to 7; see rule_no_reply.go
 
@@ -135,6 +136,8 @@ type Conversations struct {
 	unqueuedIndexes // pending, snoozed, or held for an owner
 	LoadCounters    loadCounters
 	backlog         backlogIndexes
+
+	changes *ChangeLog
 }
 
 // A QueueKey is a position in a team's queue: highest priority first, then oldest.
@@ -198,17 +201,32 @@ func newConversations() Conversations {
 		newUnqueuedIndexes(),
 		newLoadCounters(),
 		newBacklogIndexes(),
+		nil,
 	}
 }
 
 func (t Conversations) clone() Conversations {
-	return Conversations{cloneNamedTable(t.NamedTable), t.queueIndexes.clone(), t.contactIndexes.clone(), t.ListIndexes.clone(), cloneCounter(t.Load), cloneIndex(t.ByAssignee), cloneIndex(t.OpenByAssignee),
-		cloneIndex(t.ByTeam), cloneIndex(t.ByInbox), t.unqueuedIndexes.clone(), t.LoadCounters.clone(), t.backlog.clone()}
+	return Conversations{
+		cloneNamedTable(t.NamedTable),
+		t.queueIndexes.clone(),
+		t.contactIndexes.clone(),
+		t.ListIndexes.clone(),
+		cloneCounter(t.Load),
+		cloneIndex(t.ByAssignee),
+		cloneIndex(t.OpenByAssignee),
+		cloneIndex(t.ByTeam),
+		cloneIndex(t.ByInbox),
+		t.unqueuedIndexes.clone(),
+		t.LoadCounters.clone(),
+		t.backlog.clone(),
+		nil,
+	}
 }
 
 // Put stores row under its handle.
 func (t Conversations) Put(row Conversation) {
 	old := t.put(row.Handle, &row)
+	t.changes.addConversation(&row)
 	t.reindex(old, &row)
 	if old == nil {
 		packOldRows(t.NamedTable, row.Handle, isAssigned)

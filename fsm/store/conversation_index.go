@@ -254,6 +254,11 @@ func (c *Conversation) IsPendingOrSnoozed() bool {
 	return c.Status == StatusPending || c.Status == StatusSnoozed
 }
 
+// IsPendingWithAssignee reports whether c awaits a handoff from its assignee, which should be a bot.
+func (c *Conversation) IsPendingWithAssignee() bool {
+	return c.Status == StatusPending && c.Assignment.Assignee != 0
+}
+
 // A conversation can be reserved for one agent: the owner of the contact or account, who is absent or at
 // capacity, or the inbox's default assignee, who is at capacity. It stays in the team inbox,
 // where anyone can claim it, and is assigned to that agent as soon as they can take it.

@@ -151,7 +151,7 @@ func (f EscalationStep) ConditionSince(c *Conversation) (sinceMs int64, counts b
 
 // HasReply reports whether the customer has ever had a reply.
 func (t *MessageStats) HasReply() bool {
-	return t.FirstReplyMs != 0 || t.InboundMs == 0 && t.OutboundMs != 0
+	return t.FirstReplyMs != 0 || t.InboundMs == 0 && t.HasPersonWritten()
 }
 
 // PendingSince reports whether the step has yet to run, and returns the time to count from. A step

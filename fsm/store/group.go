@@ -20,6 +20,8 @@ type Group struct {
 type Groups struct {
 	NamedTable[GroupID, GroupHandle, Group]
 	ofAgent Index[agentGroupKey, Group]
+
+	changes *ChangeLog
 }
 
 type agentGroupKey struct {
@@ -31,14 +33,22 @@ func newGroups() Groups {
 	return Groups{
 		newSoftDeleteTable(func(g *Group) (GroupID, GroupHandle) { return g.ID, g.Handle }, func(g *Group) bool { return g.Removed }),
 		newMultiKeyIndex[Group](agentGroupKeys), // maintained by Put
+		nil,
 	}
 }
 
-func (t Groups) clone() Groups { return Groups{cloneNamedTable(t.NamedTable), cloneIndex(t.ofAgent)} }
+func (t Groups) clone() Groups {
+	return Groups{
+		cloneNamedTable(t.NamedTable),
+		cloneIndex(t.ofAgent),
+		nil,
+	}
+}
 
 // Put stores row under its handle.
 func (t Groups) Put(row Group) {
 	old := t.put(row.Handle, &row)
+	t.changes.addGroup(old)
 	var before []AgentHandle
 	if old != nil {
 		before = old.Members

@@ -94,6 +94,8 @@ type Inboxes struct {
 	Limited  Index[InboxHandle, Inbox] // with a capacity
 
 	ByCompany Index[CompanyInboxKey, Inbox]
+
+	changes *ChangeLog
 }
 
 type inboxChannelKey struct {
@@ -129,16 +131,26 @@ func newInboxes() Inboxes {
 		newInboxScheduleIndex(),
 		newIndex(numberKeys[InboxHandle](), func(i *Inbox) (InboxHandle, bool) { return i.Handle, i.Capacity.HasLimits() }),
 		newCompanyInboxIndex(),
+		nil,
 	}
 }
 
 func (t Inboxes) clone() Inboxes {
-	return Inboxes{cloneNamedTable(t.NamedTable), cloneIndex(t.channels), cloneIndex(t.listed), cloneIndex(t.Hours), cloneIndex(t.Limited), cloneIndex(t.ByCompany)}
+	return Inboxes{
+		cloneNamedTable(t.NamedTable),
+		cloneIndex(t.channels),
+		cloneIndex(t.listed),
+		cloneIndex(t.Hours),
+		cloneIndex(t.Limited),
+		cloneIndex(t.ByCompany),
+		nil,
+	}
 }
 
 // Put stores row under its handle.
 func (t Inboxes) Put(row Inbox) {
 	old := t.put(row.Handle, &row)
+	t.changes.addInbox(old)
 	t.channels.reindex(old, &row)
 	t.Hours.reindex(old, &row)
 	t.Limited.reindex(old, &row)

@@ -54,6 +54,8 @@ const (
 	JobBaseline JobKind = 60 // copy the state of routing into the event history
 
 	JobDeletePreviews JobKind = 80 // delete the previews of inboxes that no longer keep them
+
+	JobSettle JobKind = 90 // settle every agent once, after an upgrade
 )
 
 // Jobs is the table of chores. There is at most one per kind, agent, team and contact;

@@ -1,7 +1,7 @@
 package store
 
 // A JobPosition is where a job or a timer continues in a later entry. The kind of job or timer
-// decides what it holds: the handle of the next conversation, contact or run, or a ShiftChange.
+// decides what it holds: the handle of the next conversation, contact, agent or run, or a ShiftChange.
 type JobPosition uint64
 
 // Conversation returns the first conversation that has not been processed.
@@ -9,6 +9,9 @@ func (p JobPosition) Conversation() ConversationHandle { return ConversationHand
 
 // Contact returns the first contact that has not been processed.
 func (p JobPosition) Contact() ContactHandle { return ContactHandle(p) }
+
+// Agent returns the first agent who has not been processed.
+func (p JobPosition) Agent() AgentHandle { return AgentHandle(p) }
 
 // Run returns the first run that has not been processed.
 func (p JobPosition) Run() RunHandle { return RunHandle(p) }

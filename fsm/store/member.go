@@ -32,6 +32,8 @@ type Member struct {
 	AssignmentTimes cbor.ByteString `cbor:"30,keyasint,omitempty"`
 	RateMs          int64           `cbor:"31,keyasint,omitempty"` // when the rate limit lifts; 0: not limited           // 30, 31
 
+	ChargedDecisions cbor.ByteString `cbor:"250,keyasint,omitempty" since:"12"` // see rate_charge.go
+
 	Weight uint8 `cbor:"32,keyasint,omitempty"` // turns per lap in a weighted rotation; 0 means 1
 
 	Skips     bool  `cbor:"33,keyasint,omitempty" since:"2"`  // skips the next turn
@@ -68,6 +70,8 @@ type Members struct {
 	ofAgent  Index[agentTeamKey, Member]
 	draining Index[MemberKey, Member]
 	Skipping Index[MemberKey, Member]
+
+	changes *ChangeLog
 }
 
 // A MemberKey identifies a member.
@@ -108,6 +112,7 @@ func newMembers() Members {
 			func(m *Member) (MemberKey, bool) { return MemberKey{m.Team, m.Agent}, m.Draining }),
 		newIndex(memberKeys,
 			func(m *Member) (MemberKey, bool) { return MemberKey{m.Team, m.Agent}, m.Skips }),
+		nil,
 	}
 }
 
@@ -132,7 +137,15 @@ func newSeatIndex() Index[seatKey, Member] {
 }
 
 func (t Members) clone() Members {
-	return Members{cloneTable(t.Table), cloneIndex(t.seats), cloneIndex(t.Eligible), cloneIndex(t.ofAgent), cloneIndex(t.draining), cloneIndex(t.Skipping)}
+	return Members{
+		cloneTable(t.Table),
+		cloneIndex(t.seats),
+		cloneIndex(t.Eligible),
+		cloneIndex(t.ofAgent),
+		cloneIndex(t.draining),
+		cloneIndex(t.Skipping),
+		nil,
+	}
 }
 
 // Put stores row under its team and agent.
@@ -144,6 +157,7 @@ func (t Members) Delete(team TeamHandle, agent AgentHandle) {
 }
 
 func (t Members) reindex(old, row *Member) {
+	t.changes.addMember(old, row)
 	t.seats.reindex(old, row)
 	t.Eligible.reindex(old, row)
 	t.ofAgent.reindex(old, row)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -237,6 +238,9 @@ func (s *State) offerReachesRateLimit(m Member) bool {
 	offer, _ := s.Offers.OpenOfferOfAgent(m.Agent)
 	team, _ := s.Teams.Get(m.Team)
 	n, limit := s.RateLimitUsage(team, m), team.Rate.LimitFor(m.Agent)
+	if s.Has(feature.Settling) { // no timer would tell the waiting conversations that a charge has expired during the offer
+		n = uint32(len(m.AssignmentTimes) / AssignmentTimeBytes)
+	}
 	return limit > 0 && (n >= limit || offer.Team == m.Team && n+1 >= limit)
 }
 

@@ -23,11 +23,21 @@ func (t *MessageStats) RecordInbound(nowMs int64) {
 // RecordOutbound records an outgoing message, which also marks the conversation as read.
 func (t *MessageStats) RecordOutbound(nowMs int64) {
 	t.Unread, t.OutboundMs = 0, nowMs
+	t.OnlyBotWrote = false
 	t.SinceMs, t.TriggeredSeconds, t.TriggeredByClock = 0, 0, nil
 	if t.InboundMs != 0 && t.FirstReplyMs == 0 {
 		t.FirstReplyMs = nowMs
 	}
 }
+
+// RecordBotOutbound records a bot's message, which ends no wait.
+func (t *MessageStats) RecordBotOutbound(nowMs int64) {
+	t.OnlyBotWrote = !t.HasPersonWritten()
+	t.OutboundMs = nowMs
+}
+
+// HasPersonWritten reports whether a person has ever written to the customer.
+func (t *MessageStats) HasPersonWritten() bool { return t.OutboundMs != 0 && !t.OnlyBotWrote }
 
 // An agent who replies to an unassigned conversation becomes its assignee, as if they had
 // claimed it. An agent who reopens a closed conversation can take it in the same way.
@@ -125,7 +135,7 @@ var WaitTriggers = []string{OnNoReply, OnCustomerSilent}
 // CurrentWait returns the trigger for the side that is due to write, and since when. sinceMs is 0 if there
 // are no messages. A new assignment restarts the customer's silence.
 func (c *Conversation) CurrentWait() (on string, sinceMs int64) {
-	if c.Messages.SinceMs != 0 || c.Messages.OutboundMs == 0 {
+	if c.Messages.SinceMs != 0 || !c.Messages.HasPersonWritten() {
 		return OnNoReply, c.Messages.SinceMs
 	}
 	return OnCustomerSilent, max(c.Messages.OutboundMs, c.Assignment.SinceMs)

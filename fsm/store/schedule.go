@@ -173,6 +173,8 @@ type Schedules struct {
 	NamedTable[ScheduleID, ScheduleHandle, Schedule]
 	present   Index[ScheduleHandle, Schedule]
 	following Index[scheduleRosterKey, Schedule]
+
+	changes *ChangeLog
 }
 
 func newSchedules() Schedules {
@@ -180,16 +182,23 @@ func newSchedules() Schedules {
 		newSoftDeleteTable(func(r *Schedule) (ScheduleID, ScheduleHandle) { return r.ID, r.Handle }, func(r *Schedule) bool { return r.Removed }),
 		newIndex(numberKeys[ScheduleHandle](), func(r *Schedule) (ScheduleHandle, bool) { return r.Handle, !r.Removed }),
 		newMultiKeyIndex[Schedule](scheduleRosterKeys), // maintained by Put
+		nil,
 	}
 }
 
 func (t Schedules) clone() Schedules {
-	return Schedules{cloneNamedTable(t.NamedTable), cloneIndex(t.present), cloneIndex(t.following)}
+	return Schedules{
+		cloneNamedTable(t.NamedTable),
+		cloneIndex(t.present),
+		cloneIndex(t.following),
+		nil,
+	}
 }
 
 // Put stores row under its handle.
 func (t Schedules) Put(row Schedule) {
 	old := t.put(row.Handle, &row)
+	t.changes.addSchedule(old)
 	t.present.reindex(old, &row)
 	if old != nil {
 		for key := range old.rosterKeys() {

@@ -52,6 +52,8 @@ type Teams struct {
 	Limited Index[TeamHandle, Team] // with a capacity, a rate or totals to keep
 
 	Escalating Index[TeamHandle, Team] // with escalations
+
+	changes *ChangeLog
 }
 
 // A groupTeamKey is an index key for a group listed in a team.
@@ -68,16 +70,24 @@ func newTeams() Teams {
 			return t.Handle, t.Capacity.HasLimits() || t.Rate.HasLimits() || t.Rotation.Strategy == FewestGiven
 		}),
 		newIndex(numberKeys[TeamHandle](), func(t *Team) (TeamHandle, bool) { return t.Handle, len(t.Escalations) > 0 && !t.Removed }),
+		nil,
 	}
 }
 
 func (t Teams) clone() Teams {
-	return Teams{cloneNamedTable(t.NamedTable), cloneIndex(t.ofGroup), cloneIndex(t.Limited), cloneIndex(t.Escalating)}
+	return Teams{
+		cloneNamedTable(t.NamedTable),
+		cloneIndex(t.ofGroup),
+		cloneIndex(t.Limited),
+		cloneIndex(t.Escalating),
+		nil,
+	}
 }
 
 // Put stores row under its handle.
 func (t Teams) Put(row Team) {
 	old := t.put(row.Handle, &row)
+	t.changes.addTeam(old, &row)
 	t.Limited.reindex(old, &row)
 	t.Escalating.reindex(old, &row)
 	if old != nil && slices.Equal(old.Roster, row.Roster) {

@@ -70,6 +70,8 @@ type Change struct {
 type Ticket struct {
 	Status   string // such as store.TicketOpen; if it is set, the event's Location is complete
 	Assignee Person // never a bot or a team
+
+	MayBeWithBot bool `json:",omitempty"` // Status is snoozed, but the same word can mean that a bot has the ticket
 }
 
 // A Location locates an event at the provider.

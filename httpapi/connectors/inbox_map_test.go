@@ -84,6 +84,21 @@ func TestTicketStatuses(t *testing.T) {
 	}
 }
 
+func TestChatwootReplyNeedsAPerson(t *testing.T) {
+	for fields, automatic := range map[string]bool{
+		`"sender":{"id":1,"type":"user"}`: false,
+		`"sender":null`:                   true,
+		`"sender":null,"content_attributes":{"external_echo":true}`:                 false,
+		`"sender":{"id":1,"type":"user"},"additional_attributes":{"campaign_id":4}`: true,
+	} {
+		body := `{"event":"message_created","id":1,"message_type":"outgoing",` + fields + `}`
+		events, err := Chatwoot{}.ParseEvents(Delivery{Body: []byte(body)})
+		if err != nil || len(events) != 1 || events[0].Automatic != automatic {
+			t.Errorf("%s: %+v, %v", fields, events, err)
+		}
+	}
+}
+
 func TestIntercomValidatesWithHead(t *testing.T) {
 	if got, err := Receive(Intercom{}, Delivery{Method: http.MethodHead}, nil); err != nil || len(got.Events) > 0 {
 		t.Errorf("HEAD: %+v, %v", got, err)

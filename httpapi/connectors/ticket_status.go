@@ -18,7 +18,7 @@ var statuses = map[string]string{
 
 // newTicket returns a ticket's state. Its Status is "" if word is not recognised.
 func newTicket(providerStatus string, assignee Person) Ticket {
-	return Ticket{statuses[strings.ToLower(providerStatus)], assignee}
+	return Ticket{Status: statuses[strings.ToLower(providerStatus)], Assignee: assignee}
 }
 
 // withStatus returns e as a StatusChanged event, or an Unknown event if word is not recognised.

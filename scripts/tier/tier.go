@@ -11,6 +11,7 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 )
 
@@ -87,4 +88,9 @@ func Seeds(count int) (seeds []uint64) {
 		seeds = append(seeds, Seed()+i)
 	}
 	return seeds
+}
+
+// IsBenchmarking reports whether the run includes benchmarks. It works before the flags are parsed.
+func IsBenchmarking() bool {
+	return slices.ContainsFunc(os.Args, func(arg string) bool { return strings.HasPrefix(arg, "-test.bench") })
 }

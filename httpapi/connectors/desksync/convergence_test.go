@@ -239,6 +239,11 @@ func (s *simulation) wantConverged() {
 		if ticket.Assignee == "" && want == store.StatusSnoozed && (row.Status == store.StatusPending || s.desk.Kind == "chatwoot" && ticket.Status == "pending") {
 			want = store.StatusPending
 		}
+		reopenedForBot := s.desk.Kind == "chatwoot" && ticket.Status == "pending" && row.Status == store.StatusPending && s.wasClosed(row)
+		if reopenedForBot {
+			want = store.StatusPending // Chatwoot still shows its former assignee
+			account = strings.TrimPrefix(ticket.Assignee, "9")
+		}
 		switch live = live && inboxes[ticket.Source] != ""; {
 		case !live && own && row.Status != store.StatusClosed:
 			s.t.Errorf("ticket %+v is %s in Rondo", *ticket, row.Status)
@@ -248,6 +253,9 @@ func (s *simulation) wantConverged() {
 			s.t.Errorf("ticket %+v overrules a person, who chose one of %q", *ticket, c.allowed)
 		}
 		s.round[ticket.ID] = &roundChoices{allowed: listUnlessEmpty(ticket.Assignee)}
+		if reopenedForBot {
+			s.round[ticket.ID] = &roundChoices{} // nobody has chosen that assignee
+		}
 		if live {
 			unresolved++
 		} else {

@@ -172,10 +172,12 @@ func isTicketOutOfSync(view *store.State, link store.ConversationLink, row store
 	switch {
 	case ticket.Status == "":
 		return false // a status that this version does not know
-	case ticket.Status != link.Status:
+	case ticket.StatusAfter(link) != link.Status:
 		return true
 	case ticket.Status == store.TicketClosed || m.DueMs != 0:
 		return false
+	case link.FormerRemoteAssignee != "": // the bot has it, whomever the help desk shows
+		return moved
 	default:
 		return moved || m.RemoteAssignee != assignee || ticket.Agent != "" && m.Agent == 0 && row.Status != store.StatusClosed
 	}

@@ -87,7 +87,10 @@ func (v *conversationSync) applyTicketChanges(ctx context.Context, note *fsm.Not
 	closed := ticket.Status == store.TicketClosed
 	_, moved := fsm.MergeAttributes(v.conversation.Attributes, ticket.Attributes)
 	assigns := ticket.RemoteAgent == deskTicket.Assignee && deskTicket.Status != store.TicketDeleted && v.deskAssigneeWins(deskTicket.Assignee, closed)
-	if assigns || moved && !closed || ticket.Status != link.Status {
+	status := ticket.StatusAfter(link)
+	showsFormerAssignee := status == store.TicketPending && ticket.RemoteAgent != ""
+	assigns = assigns && !showsFormerAssignee
+	if assigns || moved && !closed || status != link.Status {
 		rejection, done := v.propose(ctx, fsm.FollowTicket{Ticket: ticket, FromAPI: true, Assigns: assigns}, v.actor())
 		if !done || !v.load() {
 			if note.Retryable = true; rejection != nil {
@@ -98,6 +101,9 @@ func (v *conversationSync) applyTicketChanges(ctx context.Context, note *fsm.Not
 	}
 	if v.connector.AssignmentSyncMode() == store.AssignmentsCompare {
 		return deskTicket.Status != store.TicketDeleted
+	}
+	if showsFormerAssignee && v.conversation.Status == store.StatusPending {
+		return false // the handoff decides whether they keep it
 	}
 	return !closed && (v.conversation.Status != store.StatusClosed || v.agent.Handle != 0)
 }

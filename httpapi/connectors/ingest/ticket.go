@@ -62,6 +62,7 @@ func (t Ingester) ticketOf(v *store.State, c store.Connector, e connectors.Event
 	if mode := c.AssignmentSyncMode(); mode == store.AssignmentsWrite || mode == "" && known {
 		ticket.RemoteAgent, ticket.Agent = e.Ticket.Assignee.ID, agent.ID
 	}
+	ticket.MayBeWithBot = e.Ticket.MayBeWithBot && v.Has(feature.BotReopensTickets)
 	return ticket, true
 }
 
@@ -140,7 +141,7 @@ func changesState(v *store.State, c store.Connector, e connectors.Event, ticket 
 	m, _ := v.DeskSyncByRemoteID(c.Handle, ticket.Remote)
 	_, moved := fsm.MergeAttributes(row.Attributes, ticket.Attributes)
 	reassigned := c.AssignmentSyncMode() != "" && (!m.RemoteKnown || m.RemoteAssignee != e.Assignee.ID || m.DueMs != 0)
-	return moved || reassigned || ticket.Status != "" && ticket.Status != link.Status
+	return moved || reassigned || ticket.Status != "" && ticket.StatusAfter(link) != link.Status
 }
 
 func (t Ingester) ingestTicketMessage(ctx context.Context, c store.Connector, e connectors.Event, ticket fsm.Ticket) error {

@@ -168,7 +168,8 @@ func (v *Verifier) checkLimits(e *Event, c *conversation, a *agent) {
 		}
 	}
 	t := v.team(c.team)
-	fresh := !d.isOwnerAssignment() && d.Kind != "transfer" && a.id != d.PreviousAssignee
+	returnsAfterBot := e.Type == "conversation.handed_off" && d.Kind == "last_assignee" && d.Trigger == "conversation.reopened"
+	fresh := !d.isOwnerAssignment() && d.Kind != "transfer" && a.id != d.PreviousAssignee && !returnsAfterBot
 	noWork := d.Kind == "owner" && c.closesOnAssignment() && c.team == ""            // a form only reaches its contact's owner
 	if fresh && a.wrappingUp && !noWork && (d.Kind != "offer" || d.Assignee == "") { // an open offer can still be accepted
 		v.addViolation(CheckLimits, e, "%s was in wrap-up", a.id)

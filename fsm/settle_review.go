@@ -1,0 +1,251 @@
+package fsm
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/feature"
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// This is the last step of settle. It routes conversations again that wait for something that no longer
+// applies: an owner, a bot or office hours. A change marks only the conversations that it can affect.
+
+// reviewMarks holds the work for reviewConversations that is not in the change log.
+type reviewMarks struct {
+	conversations    []store.ConversationHandle
+	heldInboxes      []heldInbox
+	accountsRevision uint64 // of the account settings that were last reviewed
+}
+
+// A heldInbox has conversations that were held outside office hours.
+type heldInbox struct {
+	inbox   store.InboxHandle
+	trigger store.EventType
+}
+
+func (tx *Tx) hasConversationsToReview() bool {
+	marked := len(tx.changes.Contacts) + len(tx.changes.Conversations) + len(tx.review.conversations) + len(tx.review.heldInboxes)
+	return marked > 0 || tx.review.accountsRevision != tx.Settings.Accounts.Revision
+}
+
+func (tx *Tx) reviewConversations() {
+	if tx.review.accountsRevision != tx.Settings.Accounts.Revision {
+		tx.review.accountsRevision = tx.Settings.Accounts.Revision
+		tx.markAccountReservations()
+	}
+	for _, change := range takeAll(&tx.changes.Contacts) {
+		tx.markContactReservations(change)
+	}
+	tx.clearCommandCause()
+	tx.settleWrittenConversations()
+	for _, c := range tx.takeStrandedConversations() {
+		tx.rerouteIfStranded(c.Handle)
+	}
+	for _, held := range takeAll(&tx.review.heldInboxes) {
+		tx.runOutsideCommand(func() { tx.routeHeldOutsideHours(*tx.Inboxes.Find(held.inbox), held.trigger) })
+	}
+}
+
+// settleWrittenConversations marks the conversations in the change log. An undo, for example, can restore
+// a wait whose reason has ended.
+func (tx *Tx) settleWrittenConversations() {
+	trigger := store.QueueResumed
+	if tx.lastEvent == store.DecisionUndone {
+		trigger = store.DecisionUndone
+	}
+	for _, handle := range takeAll(&tx.changes.Conversations) {
+		switch c := tx.Conversations.Find(handle); {
+		case c == nil:
+		case c.Assignment.Cause == store.CauseOutsideHours:
+			tx.markHeldOutsideHours(c.Inbox, trigger)
+		case c.IsReserved() && reservationRecipient(tx.State, c) != 0:
+			tx.settleReservationsOf(c.Assignment.ReservedFor, trigger)
+		default:
+			tx.markConversations(handle)
+		}
+	}
+}
+
+// isStranded reports whether c waits for an agent or a bot for whom routing would not make it wait now.
+func isStranded(s *store.State, c *store.Conversation) bool {
+	if c.IsPendingWithAssignee() {
+		return !isBotAvailable(s, c.Assignment.Assignee)
+	}
+	awaitsSuccessor := reservationsAwaitSuccessors(s, c.Assignment.ReservedFor) && ownerOf(s, s.ContactOf(*c)) == 0
+	return !awaitsSuccessor && isReservationObsolete(s, c)
+}
+
+// takeStrandedConversations clears the marks, and returns the marked conversations that are stranded, in
+// queue order.
+func (tx *Tx) takeStrandedConversations() (stranded []*store.Conversation) {
+	handles := takeAll(&tx.review.conversations)
+	slices.Sort(handles)
+	for _, handle := range slices.Compact(handles) {
+		switch c := tx.Conversations.Find(handle); {
+		case c == nil:
+		case isStranded(tx.State, c):
+			stranded = append(stranded, c)
+		default:
+			tx.refreshCompanyHashes(*c)
+		}
+	}
+	slices.SortFunc(stranded, func(a, b *store.Conversation) int { return queueKeyOf(a).Compare(queueKeyOf(b)) })
+	return stranded
+}
+
+// rerouteIfStranded checks again, because rerouting an earlier conversation can change an owner.
+func (tx *Tx) rerouteIfStranded(handle store.ConversationHandle) {
+	c, _ := tx.Conversations.Get(handle)
+	switch {
+	case !isStranded(tx.State, &c):
+	case c.IsReserved() && hasPendingContactJob(tx.State, &c):
+		tx.scheduleReservationReview(&c) // the job may close or move c, which would waste a turn
+	case tx.spendBudgetStep():
+		tx.rerouteStranded(&c)
+	default:
+		tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: cmp.Or(c.Assignment.ReservedFor, c.Assignment.Assignee)})
+	}
+}
+
+func (tx *Tx) rerouteStranded(c *store.Conversation) {
+	tx.runOutsideCommand(func() {
+		if c.Status == store.StatusPending {
+			release, _ := tx.Jobs.Get(store.JobKey{Kind: store.JobRequeue, Agent: c.Assignment.Assignee})
+			tx.triggerOverride = release.Trigger
+			tx.notes = append(tx.notes, store.BotAbsent)
+			tx.handOffFromBot(c, store.ConversationHandedOff)
+		} else {
+			tx.rerouteReservation(c)
+		}
+	})
+	// Invariant: routing has the last word. If it ever disagreed with isStranded, another review would never end.
+	isRerouted := func(handle store.ConversationHandle) bool { return handle == c.Handle }
+	tx.changes.Conversations = slices.DeleteFunc(tx.changes.Conversations, isRerouted)
+}
+
+// runOutsideCommand routes without the current command's message, notes and reason. If the command's own
+// conversation gets a decision, the caller is still told about it.
+func (tx *Tx) runOutsideCommand(route func()) {
+	command := tx.commandState
+	tx.resetCommandState()
+	route()
+	if tx.subject == command.subject && !tx.lastDecision.IsZero() {
+		command.lastDecision = tx.lastDecision
+	}
+	tx.commandState = command
+}
+
+func hasPendingContactJob(s *store.State, c *store.Conversation) bool {
+	if s.Jobs.Len() == 0 {
+		return false
+	}
+	isPending := func(kind store.JobKind) bool { return s.Jobs.Find(store.JobKey{Kind: kind, Contact: c.Contact}) != nil }
+	kinds := []store.JobKind{store.JobOwner, store.JobErase, store.JobLeads, store.JobBlocked}
+	return slices.ContainsFunc(kinds, isPending) || isMergeInProgress(s, s.ContactOf(*c).Handle)
+}
+
+// resumeReview handles a TimerOwner. The timer's own step pays for one conversation.
+func (tx *Tx) resumeReview(t store.Timer) {
+	if !tx.Has(feature.Settling) {
+		tx.legacyRunReservationReview(t)
+		return
+	}
+	if t.Ref == 0 {
+		tx.markReservationsOf(t.Agent)
+		tx.markPendingOf(t.Agent)
+	} else if c, _ := tx.Conversations.Get(store.ConversationHandle(t.Ref)); isStranded(tx.State, &c) {
+		tx.rerouteStranded(&c)
+	}
+	tx.settleReservationsOf(t.Agent, store.QueueResumed)
+}
+
+func (tx *Tx) markConversations(handles ...store.ConversationHandle) {
+	tx.review.conversations = append(tx.review.conversations, handles...)
+}
+
+func (tx *Tx) markHeldOutsideHours(inbox store.InboxHandle, trigger store.EventType) {
+	if _, held := oldestHeldOutsideHours(tx.State, inbox); held {
+		tx.review.heldInboxes = append(tx.review.heldInboxes, heldInbox{inbox, trigger})
+	}
+}
+
+// markPendingOf marks the pending conversations of an agent who cannot work as a bot.
+func (tx *Tx) markPendingOf(agent store.AgentHandle) {
+	if isBotAvailable(tx.State, agent) {
+		return
+	}
+	for key := range tx.Conversations.PendingOrSnoozed.From(store.AssigneeKey{Agent: agent}) {
+		if key.Agent != agent {
+			return
+		}
+		tx.markConversations(key.Handle)
+	}
+}
+
+// markContactReservations marks the contact's own reservations and, if the contact may have made someone
+// an account's owner, those of their colleagues.
+func (tx *Tx) markContactReservations(change store.ContactChange) {
+	if tx.Conversations.Reserved.Len() == 0 {
+		return
+	}
+	for _, contact := range []*store.Contact{change.Old, change.New} {
+		if contact != nil && contact.Owner != 0 && mayChangeAccountOwner(tx.State, change) {
+			tx.markConversations(reservationsDependingOn(tx.State, contact)...)
+		}
+	}
+	contact := cmp.Or(change.Old, change.New).Handle
+	for key := range tx.Conversations.Live.From(store.ContactInboxKey{Contact: contact}) {
+		if key.Contact != contact {
+			return
+		}
+		tx.markConversations(key.Handle)
+	}
+}
+
+func mayChangeAccountOwner(s *store.State, change store.ContactChange) bool {
+	old, row := change.Old, change.New
+	return old == nil || row == nil || old.Owner != row.Owner || old.OwnedSeq != row.OwnedSeq || old.OwnerByAgent != row.OwnerByAgent ||
+		old.Blocked != row.Blocked || s.ContactCompanyHashes(old) != s.ContactCompanyHashes(row)
+}
+
+// markAccountReservations marks the reservations that can rest on any account's owner.
+func (tx *Tx) markAccountReservations() {
+	for _, class := range reservationClasses(tx.State) {
+		if class.Cause == store.CauseAccountOwnerAbsent || class.Cause == store.CauseOwnerWrapUp {
+			tx.markReservationClass(class)
+		}
+	}
+}
+
+func (tx *Tx) markReservationsOf(agent store.AgentHandle) {
+	for _, class := range reservationClassesBetween(tx.State, agent, agent) {
+		tx.markReservationClass(class)
+	}
+}
+
+func (tx *Tx) markReservationClass(first store.ReservationKey) {
+	for key := range tx.Conversations.Reserved.From(first) {
+		if key.Agent != first.Agent || key.ReservationClass != first.ReservationClass {
+			return
+		}
+		tx.markConversations(key.Handle)
+	}
+}
+
+// reservationClasses returns the first key of each agent's classes, at one lookup each.
+func reservationClasses(s *store.State) []store.ReservationKey {
+	return reservationClassesBetween(s, 0, math.MaxUint32)
+}
+
+// reservationClassesBetween is reservationClasses for the agents from first to last, inclusive.
+func reservationClassesBetween(s *store.State, first, last store.AgentHandle) (classes []store.ReservationKey) {
+	key, ok := s.Conversations.Reserved.Next(store.ReservationKey{Agent: first})
+	for ok && key.Agent <= last {
+		classes = append(classes, key)
+		key.Handle = math.MaxUint64
+		key, ok = s.Conversations.Reserved.Next(key)
+	}
+	return classes
+}

@@ -1,0 +1,114 @@
+package store
+
+// A ChangeLog lists the writes that can affect routing. The tables add to it in Put, so a command
+// cannot change a row without marking it. Package fsm empties it at the end of each unit of work.
+//
+// Invariant: a ChangeLog is not part of the state, and clones do not share it.
+type ChangeLog struct {
+	Agents        []AgentChange
+	Teams         []TeamChange
+	Inboxes       []InboxHandle
+	Groups        []GroupHandle
+	Schedules     []ScheduleHandle
+	Memberships   []Membership // added or deleted
+	Members       []Membership // changed otherwise
+	Contacts      []ContactChange
+	Conversations []ConversationHandle // reserved, with a bot, or held outside office hours
+}
+
+// An AgentChange holds an agent's row before and after a write.
+type AgentChange struct{ Old, New *Agent }
+
+// A TeamChange holds a team's row before and after a write.
+type TeamChange struct{ Old, New *Team }
+
+// A ContactChange holds a contact's row before and after a write. Old is nil for a new contact, and New
+// for a deleted one.
+type ContactChange struct{ Old, New *Contact }
+
+// A Membership names an agent in a team.
+type Membership struct {
+	Team  TeamHandle
+	Agent AgentHandle
+}
+
+// LogChangesTo makes the tables add their changes to log, or to no log if it is nil.
+func (s *State) LogChangesTo(log *ChangeLog) {
+	s.Agents.changes = log
+	s.Teams.changes = log
+	s.Inboxes.changes = log
+	s.Groups.changes = log
+	s.Schedules.changes = log
+	s.Members.changes = log
+	s.Contacts.changes = log
+	s.Conversations.changes = log
+}
+
+// addAgent leaves out bookkeeping that changes no revision, such as a heartbeat.
+func (l *ChangeLog) addAgent(old, row *Agent) {
+	if l == nil || old == nil {
+		return
+	}
+	if old.Revision != row.Revision || old.LatestPresence != row.LatestPresence || old.WrapUpMs != row.WrapUpMs {
+		l.Agents = append(l.Agents, AgentChange{old, row})
+	}
+}
+
+func (l *ChangeLog) addTeam(old, row *Team) {
+	if l != nil && old != nil {
+		l.Teams = append(l.Teams, TeamChange{old, row})
+	}
+}
+
+func (l *ChangeLog) addInbox(old *Inbox) {
+	if l != nil && old != nil {
+		l.Inboxes = append(l.Inboxes, old.Handle)
+	}
+}
+
+func (l *ChangeLog) addGroup(old *Group) {
+	if l != nil && old != nil {
+		l.Groups = append(l.Groups, old.Handle)
+	}
+}
+
+func (l *ChangeLog) addSchedule(old *Schedule) {
+	if l != nil && old != nil {
+		l.Schedules = append(l.Schedules, old.Handle)
+	}
+}
+
+func (l *ChangeLog) addMember(old, row *Member) {
+	switch {
+	case l == nil || old == nil && row == nil:
+	case old == nil:
+		l.Memberships = append(l.Memberships, Membership{row.Team, row.Agent})
+	case row == nil:
+		l.Memberships = append(l.Memberships, Membership{old.Team, old.Agent})
+	case old.withoutTurnOrder() != row.withoutTurnOrder():
+		l.Members = append(l.Members, Membership{row.Team, row.Agent})
+	}
+}
+
+// withoutTurnOrder clears the fields that only decide which eligible member is next. Any other field,
+// including a new one, counts as a possible change of eligibility.
+func (m Member) withoutTurnOrder() Member {
+	m.Rank = ""
+	m.Position = 0
+	m.Total = MemberTotal{}
+	m.LastTurn = RecordID{}
+	return m
+}
+
+// addContact leaves out a new contact without an owner, on whom nothing can depend yet.
+func (l *ChangeLog) addContact(old, row *Contact) {
+	if l != nil && (old != nil || row != nil && row.Owner != 0) {
+		l.Contacts = append(l.Contacts, ContactChange{old, row})
+	}
+}
+
+func (l *ChangeLog) addConversation(row *Conversation) {
+	if l != nil && (row.IsReserved() || row.IsPendingWithAssignee() || row.Assignment.Cause == CauseOutsideHours) {
+		l.Conversations = append(l.Conversations, row.Handle)
+	}
+}

@@ -1,0 +1,8 @@
+package httpapi
+
+import (
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/scripts/tier"
+)
+
+func init() { fsm.SetInvariantChecks(!tier.IsBenchmarking()) }
