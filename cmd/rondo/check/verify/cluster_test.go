@@ -14,10 +14,11 @@ import (
 
 // A testCluster is the real state machine on a virtual clock, without Raft or HTTP.
 type testCluster struct {
-	t     testing.TB
-	state *store.State
-	nowMs int64
-	keys  int
+	onError func(error) // gets a broken invariant; nil: it ends the test
+	t       testing.TB
+	state   *store.State
+	nowMs   int64
+	keys    int
 }
 
 func newTestCluster(t testing.TB, level uint32) *testCluster {
@@ -47,7 +48,9 @@ func (c *testCluster) apply(commands ...fsm.Command) []store.Outcome {
 		items = append(items, item)
 	}
 	outcomes, err := fsm.Apply(c.state, c.state.Index+1, fsm.NewEntry(c.state.FeatureLevel, c.nowMs, items))
-	if err != nil {
+	if err != nil && c.onError != nil {
+		c.onError(err)
+	} else if err != nil {
 		c.t.Fatal(err)
 	}
 	return outcomes

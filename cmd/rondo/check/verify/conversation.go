@@ -38,6 +38,8 @@ type conversation struct {
 	subqueueKey subqueueKey
 	heapIndex   int // in the heap of its line
 
+	reservation *reservation // nil unless it waits for an agent whom the events name
+
 	reservedAt uint64 // the seq from which it has waited for one agent; 0: it does not
 	restoredAt uint64 // the queue position that an undo of the latest decision restores; 0: none, or unknown
 }
@@ -63,6 +65,7 @@ func (v *Verifier) applyRoutingEvent(e *Event) {
 	case d.Decision != nil:
 		c.reservedAt = cmp.Or(c.QueuedAt, d.Seq)
 	}
+	v.trackReservation(e, c)
 
 	switch {
 	case c.Status == "closed":
@@ -120,6 +123,7 @@ func (v *Verifier) applyDecision(e *Event, c, previous *conversation) {
 		arrival := *c
 		arrival.QueuedAt = v.queuePosition(e, c, previous)
 		v.checkQueueOvertaking(e, &arrival, to)
+		v.noteReservationOvertake(e, &arrival, to)
 	}
 
 	if d.Kind == "account_owner" && previous.State == "waiting" {

@@ -16,6 +16,7 @@ import (
 func TestOracleWithLeads(t *testing.T) {
 	regressions := []uint64{
 		5,       // a message requeues a conversation whose absent assignee is still eligible
+		2077,    // the queue goes before a fallback, which ends a drain limit
 		800128,  // a lead that stays open waits behind one that needs no slot
 		1100326, // a deleted owner leaves a group while conversations wait for them
 		1100455, // a successor leaves during their wrap-up time

@@ -96,6 +96,7 @@ func (l *randomWorkload) ticketCommands() []fsm.Command {
 	if l.IntN(4) == 0 {
 		ticket.RemoteAgent, ticket.Agent = "7", oneOf(l, l.randomAgent(), l.randomAgent(), "")
 	}
+	ticket.MayBeWithBot = l.keys%2 == 0 && l.state.FeatureLevel >= 12
 	follow := fsm.FollowTicket{Ticket: ticket, FromAPI: true, Assigns: l.IntN(6) == 0}
 	message := fsm.ReceiveTicketMessage{Ticket: ticket, ID: string(ticket.MintedID), Outbound: l.IntN(4) == 0}
 	return oneOf(l, []fsm.Command{follow}, []fsm.Command{message}, []fsm.Command{follow, message},
@@ -110,18 +111,39 @@ func TestOracleAfterDwell(t *testing.T) {
 		700231,    // a member is absent while the totals are unknown
 		700365,    // a member rejoins after drain_burst has grown
 		700570,    // a member takes a turn while absent
+		700780,    // a planned skip cancels out a return that no event shows
+		700871,    // a refunded turn shares its millisecond with a counted one
 		909005596, // a credit expires during its offer
 	}
-	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
-		if l.IntN(10) > 0 {
-			return []fsm.Command{fsm.PutPresence{Agent: l.randomAgent(), Status: oneOf(l, "available", "available", "available", "in_break")}}
-		}
-		team := l.putTeam(l.randomTeam()).(fsm.PutTeam)
-		team.Rotation.OnReturn, team.DwellSeconds = oneOf(l, "next", "next", ""), oneOf(l, nil, nil, l.randomLimit(60))
-		return []fsm.Command{team}
-	}, regressions...)
+	percent := runOracleWithExtraCommands(t, (*randomWorkload).dwellCommands, regressions...)
 	if percent < 70 {
 		t.Errorf("only %d%% of the decisions were checkable", percent)
+	}
+}
+
+func (l *randomWorkload) dwellCommands() []fsm.Command {
+	if l.IntN(10) > 0 {
+		return []fsm.Command{fsm.PutPresence{Agent: l.randomAgent(), Status: oneOf(l, "available", "available", "available", "in_break")}}
+	}
+	team := l.putTeam(l.randomTeam()).(fsm.PutTeam)
+	team.Rotation.OnReturn, team.DwellSeconds = oneOf(l, "next", "next", ""), oneOf(l, nil, nil, l.randomLimit(60))
+	return []fsm.Command{team}
+}
+
+// TestPlannedSkipAfterDwellIsNoViolation replays two loads that reach the case at feature level 11. The first also has
+// a real fault of that level in queue order, so only the turns are judged.
+func TestPlannedSkipAfterDwellIsNoViolation(t *testing.T) {
+	tier.Require(t, tier.CI)
+	for _, seed := range []uint64{700029, 700780} {
+		l := newRandomWorkloadAtLevel(t, seed, 11)
+		for range oracleEntries / 2 {
+			l.apply(l.dwellCommands()...)
+			l.run(1)
+		}
+		if r := verifyEvents(l.events()); r.Check(CheckTurns).Violations > 0 || r.NotCheckable == 0 {
+			t.Errorf("seed %d: %v; %s", seed, r.First, r.Summary())
+			l.saveFailingEvents(seed)
+		}
 	}
 }
 
@@ -131,6 +153,7 @@ func TestOracleWithPausesAndSuspensions(t *testing.T) {
 		700396,  // an account's owner uses the drain allowance of another team
 		1200112, // a team is deleted during an offer
 		1200323, // an inbox loses its default assignee and its capacity at once
+		1200495, // a refunded turn shares its millisecond with a counted one
 	}
 	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
 		switch l.IntN(20) {

@@ -212,6 +212,7 @@ func (v *Verifier) endCommand(complete bool) {
 	}
 	if complete {
 		v.checkUnusedCapacity()
+		v.checkReservationOvertakes()
 	}
 	for _, a := range v.touched {
 		a.touched, a.offerEnded, a.freed = false, false, a.freed[:0]

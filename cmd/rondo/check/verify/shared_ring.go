@@ -117,7 +117,7 @@ func (x *turnCheck) advanceRing(picks []pickResult) {
 		p = picks[0]
 		x.markMissedTurns(p)
 	}
-	if len(picks) == 0 || x.uncheckable == missingStart {
+	if len(picks) == 0 || x.uncheckable == missingStart || x.mayHaveSkippedUnseenReturn(m) {
 		defer x.resumeAfterUncheckedTurn(m) // the turn's effect on balances, credits and skips is unknown
 	}
 	var moved []*member
@@ -148,6 +148,15 @@ func (x *turnCheck) advanceRing(picks []pickResult) {
 	if p.credit.member == nil {
 		x.moveCursor(m, picks)
 	}
+}
+
+// mayHaveSkippedUnseenReturn reports whether a planned skip may have cancelled out a credit for a return that
+// no event shows, because a dwell time ended. The decision looks the same either way, but later turns do not.
+func (x *turnCheck) mayHaveSkippedUnseenReturn(recipient *member) bool {
+	config := x.t.config
+	return config.Rotation.OnReturn == "next" && slices.ContainsFunc(x.t.ring, func(m *member) bool {
+		return m != recipient && m.skips > 0 && (config.DwellSeconds > 0 || m.dwellUncertain) && x.memberEligibility(m).certain == 0
+	})
 }
 
 func (x *turnCheck) usedCredit() bool { return x.d.usedCredit() }

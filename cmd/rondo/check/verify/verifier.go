@@ -12,7 +12,7 @@
 //
 // Start with this file. Then read conversation.go (what is checked for each decision),
 // eligibility.go (who can be picked), turn.go and ring.go (whose turn it is), shared_ring.go,
-// totals.go, limits.go, queue.go, and reason.go, contact.go and account.go (assignments without a turn).
+// totals.go, limits.go, queue.go, reservation.go, and reason.go, contact.go and account.go (assignments without a turn).
 // integrity.go and exported_fields.go find gaps and missing fields, team.go follows the configuration, and
 // baseline.go supplies the state if the start of the history is missing.
 package verify
@@ -86,6 +86,9 @@ type clusterState struct {
 	publishedRules  map[string]bool
 	escalated       *Event // the newest conversation.escalated
 
+	reservations         map[*agent]map[*conversation]struct{}
+	reservationOvertakes []reservationOvertake
+
 	// What later events must settle.
 	touched             []*agent // whose eligibility the current command may have changed
 	overtakes           []queueOvertake
@@ -105,7 +108,8 @@ func newClusterState() clusterState {
 		groups: map[string]map[string]bool{}, conversations: map[string]*conversation{},
 		owners: map[resourceRef]string{}, newOwners: map[string]ownerGrant{},
 		configured: map[resourceRef]bool{}, unconfigured: map[resourceRef]*Event{}, contacts: map[string]*contact{},
-		pastAssignments: map[pastAssignment]struct{}{}, publishedRules: map[string]bool{}}
+		pastAssignments: map[pastAssignment]struct{}{}, publishedRules: map[string]bool{},
+		reservations: map[*agent]map[*conversation]struct{}{}}
 }
 
 // Add checks the next event.

@@ -45,6 +45,11 @@ func newRandomWorkload(t testing.TB, seed uint64) *randomWorkload {
 
 func newRandomWorkloadAtLevel(t testing.TB, seed uint64, level uint32) *randomWorkload {
 	l := &randomWorkload{testCluster: newTestCluster(t, level), timed: seed%8 == 3, periodic: level >= 8 && seed%3 == 1, Rand: rand.New(rand.NewPCG(seed, 0)), blocked: map[store.ContactHandle]bool{}, sales: seed%8 == 7 || seed%8 == 5, rarity: 2 + int(seed%4)}
+	l.onError = func(err error) {
+		l.onError = func(error) {} // later ones follow from the first
+		t.Errorf("-seed %d: %v", seed, err)
+		l.saveFailingEvents(seed)
+	}
 	l.accounts = level >= 8 && (seed%8 == 1 || seed%8 == 4 || seed%16 == 7)
 	// Invariant: a new feature draws random numbers in some seeds only, so that regressionSeeds keep their loads.
 	l.excludes = level >= 11 && seed%5 == 4
