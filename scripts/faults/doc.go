@@ -12,7 +12,8 @@
 //
 // Each entry of faults.txt has a name after "==", what the fault breaks, the package and pattern
 // of the test that catches it, the file, and the original and replacement lines between <<<<,
-// ==== and >>>>. A test checks that each entry still matches the code.
+// ==== and >>>>. A test checks that each entry still matches the code. An optional "reports:" line gives
+// text that the failure must contain.
 //
 // An entry also has one "guarantee:" line for each guarantee of httpapi/manual/guarantees.md that the
 // fault breaks. The name is the bold text that begins the guarantee, without links or a final

@@ -16,6 +16,7 @@ type fault struct {
 	name, breaks string
 	guarantees   []string // the guarantees of httpapi/manual/guarantees.md that the fault breaks, if any
 	test         []string // package, pattern, arguments
+	reports      string   // text that the failure must contain, if one particular check must catch the fault
 	file         string   // relative to the repository root
 	search       string   // whole lines that occur exactly once in file
 	replace      string
@@ -42,10 +43,12 @@ func parseFaults(text string) (faults []fault, err error) {
 				f.guarantees = append(f.guarantees, value)
 			case "test":
 				f.test = strings.Fields(value)
+			case "reports":
+				f.reports = value
 			case "file":
 				f.file = value
 			default:
-				return nil, fmt.Errorf("fault %q: unknown key %q: use breaks, guarantee, test or file", name, key)
+				return nil, fmt.Errorf("fault %q: unknown key %q: use breaks, guarantee, test, reports or file", name, key)
 			}
 		}
 		if f.breaks == "" || f.file == "" || len(f.test) < 2 {

@@ -117,7 +117,11 @@ func (f fault) runTest(dir, overlay string) (verdict string, err error) {
 	test.Env = append(test.Env, "RONDO_TEST_TIER=ci", "RONDO_TEST_SEED=")
 	test.Env = append(test.Env, "RONDO_TEST_BINARY=", "RONDO_TEST_OVERLAY="+overlay) // process tests build their own binary
 	out, err := test.CombinedOutput()
-	return classifyTestResult(string(out), err)
+	verdict, err = classifyTestResult(string(out), err)
+	if err == nil && !strings.Contains(string(out), f.reports) {
+		return "", fmt.Errorf("the test does not report %q, but: %s", f.reports, verdict)
+	}
+	return verdict, err
 }
 
 // classifyTestResult distinguishes a real test failure from a pass, a build error or a void run.
