@@ -46,7 +46,9 @@ func (h *Handlers) getRuleActivity(a *rest.API, c *rest.Request) (rest.Response,
 		return rest.Response{}, err
 	}
 	view, by := h.activity.countRunsUpTo(v), c.Principal.Caller(v)
-	view.Items = slices.DeleteFunc(view.Items, func(item ruleRunCountView) bool { return by.HidesID(v, store.ResourceRule, string(item.Rule)) })
+	view.Items = slices.DeleteFunc(view.Items, func(item ruleRunCountView) bool {
+		return by.HidesID(v, store.ResourceRule, string(item.Rule))
+	})
 	return rest.OKResponse(v, view)
 }
 
