@@ -146,12 +146,18 @@ func (by Caller) RestrictQuery(s *store.State, w store.ConversationFilter) store
 	switch {
 	case by.Agent.Handle == 0 || own && !by.Agent.Removed:
 	case by.Agent.Handle == store.NoAgent:
-		visible.Inbox = s.InboxesMatching(func(inbox store.Inbox) bool { return by.onAccessList(s, inbox) })
+		visible.Inbox = by.admittingInboxes(s)
 	default:
 		visible.Inbox = s.InboxesVisibleTo(by.Agent)
 	}
 	visible.AccessInbox = visible.Inbox
 	return w.Intersect(visible)
+}
+
+// admittingInboxes returns the inboxes whose access lists admit the caller. Its closure moves the Caller to the heap,
+// which only the callers who need it should pay for.
+func (by Caller) admittingInboxes(s *store.State) store.ValueSetFilter[store.InboxHandle] {
+	return s.InboxesMatching(func(inbox store.Inbox) bool { return by.onAccessList(s, inbox) })
 }
 
 // SeesContact reports whether the caller may learn a contact's id: with the right to read contacts,

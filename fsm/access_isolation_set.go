@@ -16,10 +16,13 @@ type visibleSet struct {
 
 // visibleSet returns the caller's set, which is built on first use. The caller must be isolated.
 func (by Caller) visibleSet(s *store.State) *visibleSet {
-	set := by.visible
-	if set.state == s {
-		return set
+	if by.visible.state != s {
+		by.visible.build(s, by)
 	}
+	return by.visible
+}
+
+func (set *visibleSet) build(s *store.State, by Caller) {
 	*set = visibleSet{state: s, has: map[store.ResourceRef]bool{}}
 	for _, team := range by.token.Teams {
 		set.addTeam(team)
@@ -47,7 +50,6 @@ func (by Caller) visibleSet(s *store.State) *visibleSet {
 			set.addReferencesOf(rule.Live)
 		}
 	}
-	return set
 }
 
 // areMembersOnAccessLists reports whether a team has members, and each is on the access list of one of the inboxes.
