@@ -15206,7 +15206,7 @@ paths:
         - $ref: '#/components/parameters/Idempotency-Key'
         - $ref: '#/components/parameters/Rondo-Actor'
       requestBody:
-        required: true
+        required: false
         content:
           application/json:
             schema:
@@ -42085,10 +42085,11 @@ components:
       type: object
       description: Changes the cluster's access settings. An omitted setting keeps its value.
       additionalProperties: false
-      required: [restrict_supervisors]
       properties:
         restrict_supervisors:
           type: boolean
+          nullable: true
+          x-omitempty: true
           description: If `true`, a supervisor must be on an inbox's access list, like an agent. If `false`, supervisors have access to every inbox.
         restrict_agents:
           type: boolean
