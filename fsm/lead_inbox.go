@@ -124,7 +124,8 @@ func rejectSecondInboxLead(s *store.State, c store.Conversation, inbox store.Inb
 	if !c.Lead || !exists || other.Handle == c.Handle {
 		return nil
 	}
-	return store.Reject(store.NotForLeads, "the contact already has the open lead %q in this inbox; use that lead, or close it first", other.ID)
+	return store.Reject(store.NotForLeads,
+		"the contact already has the open lead %q in this inbox; use that lead, or close it first", other.ID)
 }
 
 // ownershipFollowsLead reports whether an ownership that came with a lead moves with the decision d. An inbox lead

@@ -52,7 +52,10 @@ func keepsArrival(s *store.State, exec *ruleExecution, step *store.AssignStep, c
 	if exec.arrival != arrivalKept {
 		return exec.arrival == arrivalRouted
 	}
-	if ownerOf(s, s.ContactOf(*c)) == c.Assignment.Assignee && !overridesOwner(s, exec) {
+	inbox, _ := s.Inboxes.Get(c.Inbox)
+	account, _ := accountOwnerOf(s, c, inbox)
+	owned := ownerOf(s, s.ContactOf(*c)) != 0 || account.agent != 0
+	if owned && !overridesOwner(s, exec) || hasExplicitDestination(s, *c) { // both take precedence over rules
 		return true
 	}
 	team, ok := s.Teams.ByID(step.Team)
@@ -67,8 +70,7 @@ func keepsArrival(s *store.State, exec *ruleExecution, step *store.AssignStep, c
 // isUntouchedArrival reports whether no rule has routed c yet, so that its owners still come first.
 func isUntouchedArrival(exec *ruleExecution, c *store.Conversation) bool {
 	at := c.Assignment
-	return exec.arrival == arrivalKept && at.State == store.StateAssigned ||
-		exec.arrival == arrivalUnrouted && at.State == store.StateManual && at.ReservedFor == 0 && c.Status == store.StatusOpen
+	return exec.arrival == arrivalUnrouted && at.State == store.StateManual && at.ReservedFor == 0 && c.Status == store.StatusOpen
 }
 
 // newConversationFiring returns the firing for an event of c. The rules for a returning customer read only the new

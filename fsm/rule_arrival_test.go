@@ -19,6 +19,7 @@ func TestRulesOnOpeningForAReturningCustomer(t *testing.T) {
 		"the assignee is away":          {true, "invoice", away, 2, 2},
 		"the same team":                 {true, "demo", nil, 0, 1},
 		"no keyword":                    {true, "thanks", nil, 0, 1},
+		"a colleague is the owner":      {true, "invoice", PutContactOwner{Contact: "kim", Agent: agentID(1)}, 0, 1},
 		"the assignee is the owner":     {true, "invoice", owned, 0, 1},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -97,8 +97,8 @@ func TestDemoData(t *testing.T) {
 	}
 	var inbox struct{ Items []json.RawMessage }
 	got := n.get(t, "/v1/conversations?assignee=mallory&status=open&unread=true")
-	if err := json.Unmarshal(got.raw, &inbox); err != nil || len(inbox.Items) != 3 {
-		t.Errorf("want 3 unread conversations for mallory (%v): %s", err, got.raw)
+	if err := json.Unmarshal(got.raw, &inbox); err != nil || len(inbox.Items) != 4 {
+		t.Errorf("want 3 unread conversations and a lead for mallory (%v): %s", err, got.raw)
 	}
 	for i, agent := range []string{"chris", "mallory", "uk", "chris"} {
 		message := fmt.Sprintf(`{"id":"SM%d","direction":"inbound","from":{"address":"+1555011%[1]d"}}`, i+1)

@@ -44,7 +44,7 @@ func TestReadmeQuickStart(t *testing.T) {
 		t.Fatalf("the first job has %d commands", len(job))
 	}
 	run(job[0], "", "agent cho created")
-	run(job[1], "", "rule web-forms published")
+	run(job[1], "", "rotation in team sales, also for forms")
 	run(job[2]+" --off", "", "types assignment.changed")
 	hook := strings.NewReplacer("create crm", "create flows",
 		"https://crm.example.com/rondo --allow-host", receiver.URL+"/hook").Replace(job[2])
@@ -78,7 +78,8 @@ func TestReadmeQuickStart(t *testing.T) {
 	}
 
 	file := codeBlockAfterHeading(t, "../../../httpapi/manual/cli.md", "### The first job as a file")
-	file = strings.NewReplacer("ana", "ida", "ben", "jon", "cho", "kay", "sales", "care", "web-", "site-", "web:", "site:", "web}", "site}", "crm: {", "erp: {off: true, ").Replace(file)
+	file = strings.NewReplacer("ana", "ida", "ben", "jon", "cho", "kay", "sales", "care", "web:", "site:",
+		"crm: {", "erp: {off: true, ").Replace(file)
 	run("rondo apply -f -", file, "")
 	run("rondo contact submit-form site demo --from lee@example.com", "", "is owned by ida")
 	fails := func(line, want string) {
@@ -92,6 +93,9 @@ func TestReadmeQuickStart(t *testing.T) {
 	run("rondo inbox set manual --assign-forms", "", "forms go to team care")
 	run("rondo contact submit-form manual demo --from max@example.com", "", "is owned by jon")
 	fails("rondo inbox set manual --assign-forms", "rule manual-forms already exists")
+	run("rondo inbox set manual --team sales --mode rotation", "", "rondo inbox set manual --forms assign")
+	run("rondo inbox set manual --forms assign", "", `rule "manual-forms" was paused`)
+	run("rondo contact submit-form manual demo --from ned@example.com", "", "is owned by ben")
 	fails("rondo inbox set typo --assign-forms", "needs --team")
 	fails("rondo team create care --members zed --create-agents", "rondo team set care")
 	fails("rondo team create late --members zed,a/b --create-agents", "a/b")

@@ -11,10 +11,13 @@ import (
 
 // WarnOfFormRouting warns if an inbox's settings do not decide where its forms go, although they seem to.
 func WarnOfFormRouting(v *store.State, inbox store.Inbox) []WarningView {
-	if inbox.Removed || !v.Has(feature.InboxLeads) {
+	if inbox.Removed {
 		return nil
 	}
 	fix := fmt.Sprintf("set assignment.forms to assign (rondo inbox set %s --forms assign)", inbox.ID)
+	if !v.Has(feature.InboxLeads) {
+		fix = "finish the upgrade, and then " + fix
+	}
 	hasRule := false
 	for rule := range v.Rules.PublishedFor(store.OnFormSubmitted) {
 		hasRule = hasRule || rule.Live.On.Inbox == "" || rule.Live.On.Inbox == inbox.ID
@@ -27,10 +30,10 @@ func WarnOfFormRouting(v *store.State, inbox store.Inbox) []WarningView {
 			return nil
 		}
 		if inbox.Rules.Forms == store.FormsByInbox {
-			fix = fmt.Sprintf("pause the rule (rondo rule pause %s)", rule.ID)
+			fix = fmt.Sprintf("pause the rule (rondo rule pause %q)", rule.ID)
 		}
 		return []WarningView{{Code: "form_rule_disagrees", Detail: fmt.Sprintf(
-			"rule %s sends this inbox's forms to team %s, so leads ignore the inbox's %s; to route them like messages, %s",
+			"rule %q sends this inbox's forms to team %q, so leads ignore the inbox's %s; to route them like messages, %s",
 			rule.ID, team, strings.Join(ignored, ", "), fix)}}
 	}
 	if hasRule || inbox.Rules.Forms == store.FormsByInbox || !receivesForms(v, inbox) {
@@ -44,7 +47,7 @@ func WarnOfPausedFormRules(v *store.State, inbox store.Inbox) (warnings []Warnin
 	for rule := range v.Rules.InOrder() {
 		if _, isCatchAll := fsm.CatchAllFormTeam(rule, inbox.ID); isCatchAll && rule.Revision == inbox.Revision {
 			warnings = append(warnings, WarningView{Code: "form_rule_paused", Detail: fmt.Sprintf(
-				"rule %s was paused, because the inbox now assigns its own forms; open leads stay where they are", rule.ID)})
+				"rule %q was paused, because the inbox now assigns its own forms; open leads stay where they are", rule.ID)})
 		}
 	}
 	return warnings

@@ -71,6 +71,7 @@ func (l *randomWorkload) leadCommands() []fsm.Command {
 
 // TestOracleWithInboxLeads switches inboxes between the two ways of routing forms, and handles their leads like conversations.
 func TestOracleWithInboxLeads(t *testing.T) {
+	const reopenedWithAbsentOwner = 5043
 	handled := 0
 	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
 		if !l.state.Has(features.InboxLeads) {
@@ -100,7 +101,7 @@ func TestOracleWithInboxLeads(t *testing.T) {
 		default:
 			return l.leadCommands()
 		}
-	})
+	}, reopenedWithAbsentOwner)
 	if percent < 98 || handled == 0 {
 		t.Errorf("%d%% of the decisions were checkable, with %d commands on inbox leads", percent, handled)
 	}
