@@ -53,7 +53,7 @@ func (k *routingChecker) report(violation string, args ...any) {
 
 func (k *routingChecker) checkEntry() error {
 	tx := k.tx
-	if tx.hasConfigurationChanges() || len(tx.changes.Members)+len(tx.freedSlots) > 0 || tx.hasConversationsToReview() {
+	if tx.hasConfigurationChanges() || len(tx.Changes().Members)+len(tx.freedSlots) > 0 || tx.hasConversationsToReview() {
 		k.report("unsettled write: it was made after the last unit of work")
 	}
 	if !isCheckDue(tx.Index, tx.Members.Len()+tx.Conversations.Live.Len()) || isAwaitingFirstSettle(tx.State) {

@@ -15,7 +15,7 @@ import (
 func (tx *Tx) legacySettle() {
 	tx.withdrawMarkedOffers()
 	tx.fillFreedSlots()
-	tx.changes = store.ChangeLog{}
+	*tx.Changes() = store.ChangeLog{}
 }
 
 // legacyUpdateTeamEligibility re-evaluates every member and serves the queue after a team has changed.

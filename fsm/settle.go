@@ -42,7 +42,7 @@ func (tx *Tx) settle() {
 			tx.withdrawMarkedOffers()
 		case len(tx.freedSlots) > 0:
 			tx.fillFreedSlots()
-		case len(tx.changes.Members) > 0:
+		case len(tx.Changes().Members) > 0:
 			tx.settleMembers()
 		case tx.hasConversationsToReview():
 			tx.reviewConversations()
@@ -81,7 +81,7 @@ type servingTarget struct {
 }
 
 func (tx *Tx) hasConfigurationChanges() bool {
-	log := &tx.changes
+	log := tx.Changes()
 	return len(log.Agents)+len(log.Teams)+len(log.Memberships)+len(log.Inboxes)+len(log.Groups)+len(log.Schedules) > 0
 }
 
@@ -89,25 +89,25 @@ func (tx *Tx) hasConfigurationChanges() bool {
 // what those changes have unblocked.
 func (tx *Tx) settleConfiguration() {
 	var plan servingPlan
-	for _, change := range takeAll(&tx.changes.Agents) {
+	for _, change := range takeAll(&tx.Changes().Agents) {
 		tx.settleAgent(&plan, change)
 	}
-	for _, change := range takeAll(&tx.changes.Teams) {
+	for _, change := range takeAll(&tx.Changes().Teams) {
 		tx.settleTeam(&plan, change)
 	}
-	for _, m := range takeAll(&tx.changes.Memberships) {
+	for _, m := range takeAll(&tx.Changes().Memberships) {
 		tx.settleMember(&plan, m, store.TeamChanged)
 		plan.agents = append(plan.agents, servingTarget{agent: m.Agent, trigger: store.TeamChanged})
 	}
-	groups := takeAll(&tx.changes.Groups)
-	inboxes := takeAll(&tx.changes.Inboxes)
+	groups := takeAll(&tx.Changes().Groups)
+	inboxes := takeAll(&tx.Changes().Inboxes)
 	for _, group := range groups {
 		inboxes = slices.AppendSeq(inboxes, tx.Inboxes.ListingParticipant(store.RosterEntry{Group: group}))
 	}
 	if len(inboxes) > 0 {
 		tx.settleInboxes(&plan, inboxes)
 	}
-	if schedules := takeAll(&tx.changes.Schedules); len(schedules)+len(groups) > 0 {
+	if schedules := takeAll(&tx.Changes().Schedules); len(schedules)+len(groups) > 0 {
 		tx.settleSchedules(&plan, schedules) // a group can be on a shift
 	}
 	tx.serveByPlan(&plan)
@@ -117,9 +117,9 @@ func (tx *Tx) settleConfiguration() {
 // agents fit in an entry. What waits for the schedule itself is routed once they all have their presence.
 func (tx *Tx) settleShiftStep() {
 	if tx.Has(feature.Settling) {
-		schedules := takeAll(&tx.changes.Schedules)
+		schedules := takeAll(&tx.Changes().Schedules)
 		tx.settleConfiguration()
-		tx.changes.Schedules = append(schedules, tx.changes.Schedules...)
+		tx.Changes().Schedules = append(schedules, tx.Changes().Schedules...)
 	}
 }
 
@@ -267,7 +267,7 @@ func (tx *Tx) settleMembers() {
 	if tx.lastEvent == store.TurnRefunded {
 		trigger = store.TurnRefunded
 	}
-	for _, key := range slices.Compact(takeAll(&tx.changes.Members)) {
+	for _, key := range slices.Compact(takeAll(&tx.Changes().Members)) {
 		if m := tx.Members.LookupRef(key.Team, key.Agent); m != nil && isMemberStale(tx.State, m) {
 			tx.settleMember(&plan, key, trigger)
 		}
@@ -281,7 +281,7 @@ func (tx *Tx) settleMembers() {
 // settleAssignee recomputes the verdict of a member whose state an assignment has changed. That cannot wait
 // for settle, because the same unit of work may assign another conversation.
 func (tx *Tx) settleAssignee(key store.Membership) {
-	if !tx.Has(feature.Settling) || !slices.Contains(tx.changes.Members, key) {
+	if !tx.Has(feature.Settling) || !slices.Contains(tx.Changes().Members, key) {
 		return
 	}
 	if m := tx.Members.LookupRef(key.Team, key.Agent); m != nil && m.Verdict == rotation.Eligible && isMemberStale(tx.State, m) {

@@ -26,7 +26,7 @@ type heldInbox struct {
 }
 
 func (tx *Tx) hasConversationsToReview() bool {
-	marked := len(tx.changes.Contacts) + len(tx.changes.Conversations) + len(tx.review.conversations) + len(tx.review.heldInboxes)
+	marked := len(tx.Changes().Contacts) + len(tx.Changes().Conversations) + len(tx.review.conversations) + len(tx.review.heldInboxes)
 	return marked > 0 || tx.review.accountsRevision != tx.Settings.Accounts.Revision
 }
 
@@ -35,7 +35,7 @@ func (tx *Tx) reviewConversations() {
 		tx.review.accountsRevision = tx.Settings.Accounts.Revision
 		tx.markAccountReservations()
 	}
-	for _, change := range takeAll(&tx.changes.Contacts) {
+	for _, change := range takeAll(&tx.Changes().Contacts) {
 		tx.markContactReservations(change)
 	}
 	tx.clearCommandCause()
@@ -55,7 +55,7 @@ func (tx *Tx) settleWrittenConversations() {
 	if tx.lastEvent == store.DecisionUndone {
 		trigger = store.DecisionUndone
 	}
-	for _, handle := range takeAll(&tx.changes.Conversations) {
+	for _, handle := range takeAll(&tx.Changes().Conversations) {
 		switch c := tx.Conversations.Find(handle); {
 		case c == nil:
 		case c.Assignment.Cause == store.CauseOutsideHours:
@@ -122,7 +122,7 @@ func (tx *Tx) rerouteStranded(c *store.Conversation) {
 	})
 	// Invariant: routing has the last word. If it ever disagreed with isStranded, another review would never end.
 	isRerouted := func(handle store.ConversationHandle) bool { return handle == c.Handle }
-	tx.changes.Conversations = slices.DeleteFunc(tx.changes.Conversations, isRerouted)
+	tx.Changes().Conversations = slices.DeleteFunc(tx.Changes().Conversations, isRerouted)
 }
 
 // runOutsideCommand routes without the current command's message, notes and reason. If the command's own

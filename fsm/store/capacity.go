@@ -167,6 +167,7 @@ type loadCounters struct {
 type loadChangeLog struct {
 	recording bool
 	List      []LoadChange
+	rows      *ChangeLog // see State.Changes
 }
 
 // A LoadChange is one conversation more or less under a key.

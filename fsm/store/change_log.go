@@ -32,6 +32,15 @@ type Membership struct {
 	Agent AgentHandle
 }
 
+// Changes returns the state's own log. All entries reuse it, so that a plain assignment allocates nothing for it.
+func (s *State) Changes() *ChangeLog {
+	unshared := s.Conversations.LoadCounters.Changes
+	if unshared.rows == nil {
+		unshared.rows = new(ChangeLog)
+	}
+	return unshared.rows
+}
+
 // LogChangesTo makes the tables add their changes to log, or to no log if it is nil.
 func (s *State) LogChangesTo(log *ChangeLog) {
 	s.Agents.changes = log
