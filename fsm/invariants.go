@@ -56,12 +56,18 @@ func (k *routingChecker) checkEntry() error {
 	if tx.hasConfigurationChanges() || len(tx.Changes().Members)+len(tx.freedSlots) > 0 || tx.hasConversationsToReview() {
 		k.report("unsettled write: it was made after the last unit of work")
 	}
-	if !isCheckDue(tx.Index, tx.Members.Len()+tx.Conversations.Live.Len()) || isAwaitingFirstSettle(tx.State) {
+	if isAwaitingFirstSettle(tx.State) {
 		return k.violation
 	}
-	k.checkVerdicts()
-	k.checkCounts()
-	if !hasDueTimer(tx.State) {
+	rows := &tx.Conversations
+	if isCheckDue(tx.Index, tx.Members.Len()) {
+		k.checkVerdicts()
+	}
+	if isCheckDue(tx.Index, tx.Teams.Len()+tx.Members.Len()+rows.Live.Len()) {
+		k.checkCounts()
+	}
+	waiting := rows.Queues.Len() + rows.Reserved.Len() + rows.PendingOrSnoozed.Len() + rows.OutsideHours.Len()
+	if isCheckDue(tx.Index, waiting) && !hasDueTimer(tx.State) {
 		k.checkQueues()
 		k.checkReservations()
 		k.checkPending()

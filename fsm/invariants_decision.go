@@ -25,7 +25,7 @@ func (k *routingChecker) checkDecision(c store.Conversation, d store.Decision, e
 		k.checkNamedRecipient(&c, &d)
 	}
 	isDeferring := k.tx.steps == 0 || isAwaitingFirstSettle(s) || hasDeferredReview(s)
-	if isDeferring || !isCheckDue(s.Events, 10*(s.Conversations.Queues.Len()+s.Conversations.Reserved.Len())/3) {
+	if isDeferring || !isCheckDue(s.Events, s.Conversations.Queues.Len()+s.Conversations.Reserved.Len()) {
 		return
 	}
 	c.Assignment.QueueSeq = positionBeforeDecision(&c, &stored, &d)
@@ -177,15 +177,23 @@ func canTakeQueuedUnlessDraining(s *store.State, c *store.Conversation, agent st
 }
 
 // checkUnitOfWork reports the earlier conversations that still wait, and whose slot is gone. If a slot was left
-// but the agent has an offer, it is the offer that keeps them from taking it.
+// for one, and something else has kept the agent from taking it, it was not overtaken.
 func (k *routingChecker) checkUnitOfWork() {
 	s := k.tx.State
 	for _, o := range takeAll(&k.overtakes) {
 		now := s.Conversations.Find(o.earlier.Handle)
 		agent := o.slot.Agent
 		isFull := s.IsLimitReached(o.slot) && s.IsAtCapacityFor(now, now.Assignment.Team, agent)
-		if now.Assignment == o.earlier.Assignment && isFull && (o.wasLastSlot || !s.HasOpenOffer(agent)) {
+		if now.Latest == o.earlier.Latest && isFull && (o.wasLastSlot || !hasOtherObstacle(s, now, o.slot)) {
 			k.report("overtaking: %s took the slot of %s from %s (%s)", o.by, s.Agents.IDOf(agent), now.ID, now.Assignment.Cause)
 		}
 	}
+}
+
+// hasOtherObstacle reports whether an offer, a rate limit or a limit other than slot keeps slot's agent from taking c.
+func hasOtherObstacle(s *store.State, c *store.Conversation, slot store.LoadKey) bool {
+	m, isMember := s.Members.Lookup(c.Assignment.Team, slot.Agent)
+	limits := limitKeys(store.LoadKey{Agent: slot.Agent, Team: c.Assignment.Team, Inbox: c.Inbox})
+	isOtherAndReached := func(limit store.LoadKey) bool { return limit != slot && s.IsLimitReached(limit) }
+	return s.HasOpenOffer(slot.Agent) || isMember && s.IsRateLimited(m) || slices.ContainsFunc(limits, isOtherAndReached)
 }
