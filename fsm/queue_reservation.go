@@ -68,6 +68,16 @@ func (tx *Tx) firstReservedFor(agent store.AgentHandle, before store.QueueKey) (
 	return first, found
 }
 
+// isBehindDeferredReservation reports whether c could take a slot from an earlier reserved conversation, which this
+// entry has no step left to assign.
+func (tx *Tx) isBehindDeferredReservation(c *store.Conversation, agent store.AgentHandle) bool {
+	if tx.steps > 0 || !tx.Has(feature.Settling) || tx.HasNoCapacityLimits() || c.ClosesOnAssignment() {
+		return false
+	}
+	earlier, found := tx.firstReservedFor(agent, queueKeyOf(c))
+	return found && earlier.Handle != c.Handle
+}
+
 // agentsRepresentedBy returns the agent, and those whose chain of deputies leads to the agent.
 func agentsRepresentedBy(s *store.State, agent store.AgentHandle) []store.AgentHandle {
 	agents := []store.AgentHandle{agent}

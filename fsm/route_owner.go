@@ -24,6 +24,7 @@ func (tx *Tx) tryAssignToContactOwner(c *store.Conversation, inbox store.Inbox, 
 	if failed == 0 && tx.yieldToHeldBack(inbox.Team, c, owner) {
 		failed = direct.failedChecks(tx.State)
 	}
+	failed |= failIf(tx.isBehindDeferredReservation(c, owner), checkCapacity)
 	access, rule := failed&checkAccessList == 0, inbox.Rules.WhenOwnerAbsent
 	switch {
 	case !tx.isAvailableForTeam(inbox.Team, owner) && tx.tryAssignToDeputy(c, inbox, owner, event):

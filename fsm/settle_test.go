@@ -199,3 +199,20 @@ func TestRefundFindsChargeFromBeforeUpgrade(t *testing.T) {
 	h.mustApply(RefundDecision{Decision: old.Decision.String()})
 	h.wantAssignee("waiting", "ben", store.StatusOpen)
 }
+
+func TestArrivalDoesNotOvertakeDeferredReservation(t *testing.T) {
+	for _, contact := range []store.ContactID{"p", "colleague", "stranger"} {
+		h := newOwnerOutsideTeamHarness(t, store.MaxFeatureLevel)
+		team := teamOfBen(StepsPerEntry + 1)
+		team.Members = []TeamMember{{Agent: "ana"}}
+		h.mustApply(team)
+		for i := range StepsPerEntry {
+			h.mustApply(openCommand(fmt.Sprint("c", i)))
+		}
+		h.mustApply(openCommand("deferred"))
+		h.mustApply(PutPresence{Agent: "ana", Status: "available"}, openFor("late", contact))
+		h.apply()
+		h.wantAssignee("deferred", "ana", store.StatusOpen)
+		h.wantAssignee("late", "", store.StatusOpen)
+	}
+}
