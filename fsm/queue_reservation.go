@@ -107,7 +107,7 @@ func mayTakeReservationClass(s *store.State, agent store.AgentHandle, class stor
 func reservationRecipient(s *store.State, c *store.Conversation) store.AgentHandle {
 	direct := reservedRoute(s, c)
 	var recipient store.AgentHandle
-	if c.Assignment.Cause == store.CauseMode || !isAvailableIn(s, direct.team, direct.agent) {
+	if isForDefaultAssignee(c.Assignment.Cause) || !isAvailableIn(s, direct.team, direct.agent) {
 		inbox := *direct.inbox
 		inbox.Team = direct.team
 		recipient = deputyOf(s, direct.conversation, inbox, direct.agent)
@@ -130,7 +130,7 @@ func reservedRoute(s *store.State, c *store.Conversation) directAssignment {
 	}
 	direct := directAssignment{route: routeOwner, conversation: c, inbox: s.Inboxes.Find(c.Inbox), team: at.Team, agent: at.ReservedFor}
 	switch {
-	case at.Cause == store.CauseMode:
+	case isForDefaultAssignee(at.Cause):
 		direct.route = routeDefaultAssignee
 		direct.inbox = new(servingInbox(s, *c))
 	case direct.inbox == nil:
@@ -148,27 +148,27 @@ func reservedRoute(s *store.State, c *store.Conversation) directAssignment {
 func isWaitStillRequired(s *store.State, c *store.Conversation) bool {
 	direct := reservedRoute(s, c)
 	switch failed := direct.failedChecks(s); {
-	case failed&^(checkPresence|checkLimits) != 0: // waiting would not help
+	case failed&^(checkPresence|checkLimits|checkNotSuspended) != 0: // waiting would not help
 		return false
 	case c.Assignment.Cause == store.CauseOwnerWrapUp:
 		return failed == 0 || isBlockedOnlyByWrapUp(s, direct.team, direct.agent)
 	case direct.inbox.Team != direct.team:
 		return false
 	default:
-		return c.Assignment.Cause == store.CauseMode || direct.inbox.Rules.WhenOwnerAbsent != store.OwnerReassign
+		return isForDefaultAssignee(c.Assignment.Cause) || direct.inbox.Rules.WhenOwnerAbsent != store.OwnerReassign
 	}
 }
 
 // isReservationObsoleteFor reports whether the reservation of c is obsolete, because routing would
 // no longer make c wait for the agent.
 func isReservationObsoleteFor(s *store.State, c *store.Conversation, agent store.AgentHandle) bool {
-	if row, _ := s.Agents.Get(agent); row.Suspended {
+	if row, _ := s.Agents.Get(agent); row.Suspended != (c.Assignment.Cause == store.CauseAgentSuspended) {
 		return true
 	}
 	if s.Has(feature.Settling) && !isWaitStillRequired(s, c) {
 		return true
 	}
-	if c.Assignment.Cause == store.CauseMode {
+	if isForDefaultAssignee(c.Assignment.Cause) {
 		serving := servingInbox(s, *c)
 		_, exists := s.Agents.GetUnlessRemoved(agent)
 		return !exists || serving.Mode != store.ModeDefaultAssignee || serving.Rules.DefaultAssignee != agent
@@ -178,6 +178,21 @@ func isReservationObsoleteFor(s *store.State, c *store.Conversation, agent store
 	}
 	contact, _ := s.Contacts.Get(c.Contact)
 	return ownerOf(s, contact) != agent && (c.Assignment.Cause != store.CauseAccountOwnerAbsent || !awaitsAccountOwner(s, c, agent))
+}
+
+// leaveForSuspendedAssignee leaves c to be claimed. Unless someone does, it is routed again when the suspension ends
+// or the inbox changes its default assignee.
+func (tx *Tx) leaveForSuspendedAssignee(c *store.Conversation, inbox store.Inbox, event store.EventType) {
+	next := store.Assignment{State: store.StateManual, Cause: store.CauseAgentSuspended, SinceMs: tx.NowMs, Team: inbox.Team}
+	if tx.Has(feature.Settling) {
+		next.ReservedFor = inbox.Rules.DefaultAssignee
+	}
+	decision := store.Decision{Kind: store.DecidedWaiting, Trigger: event, PreviousAssignee: c.Assignment.Assignee, Cause: next.Cause}
+	tx.setAssignment(c, next, decision, event)
+}
+
+func isForDefaultAssignee(cause store.AssignmentCause) bool {
+	return cause == store.CauseMode || cause == store.CauseAgentSuspended
 }
 
 // rerouteReservation routes a conversation whose reservation is obsolete.

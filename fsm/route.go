@@ -89,7 +89,7 @@ func (tx *Tx) routeToDefaultAssignee(c *store.Conversation, inbox store.Inbox, e
 		tx.leaveUnassigned(c, inbox.Team, store.CauseAgentExcluded, event)
 	case tx.tryAssignToDeputy(c, inbox, agent, event):
 	case direct.failedChecks(tx.State)&checkNotSuspended != 0:
-		tx.leaveUnassigned(c, inbox.Team, store.CauseAgentSuspended, event)
+		tx.leaveForSuspendedAssignee(c, inbox, event)
 	case tx.yieldAndCheck(direct) != 0:
 		tx.reserveForDefaultAssignee(c, inbox.Team, agent, event)
 	default:

@@ -234,7 +234,7 @@ func (tx *Tx) settleInboxes(plan *servingPlan, inboxes []store.InboxHandle) {
 	}
 	for _, class := range reservationClasses(tx.State) {
 		// A lead without an inbox and a reply for a default assignee can follow the settings of any inbox.
-		if class.Inbox == 0 || class.Cause == store.CauseMode || slices.Contains(inboxes, class.Inbox) {
+		if class.Inbox == 0 || isForDefaultAssignee(class.Cause) || slices.Contains(inboxes, class.Inbox) {
 			plan.agents = append(plan.agents, servingTarget{agent: class.Agent, trigger: store.InboxChanged})
 			tx.markReservationClass(class)
 		}

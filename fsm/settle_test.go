@@ -216,3 +216,17 @@ func TestArrivalDoesNotOvertakeDeferredReservation(t *testing.T) {
 		h.wantAssignee("late", "", store.StatusOpen)
 	}
 }
+
+func TestWaitForSuspendedDefaultAssigneeEnds(t *testing.T) {
+	inboxOf := func(agent store.AgentID) Command {
+		return PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "default_assignee", Team: "t", Agent: agent}}
+	}
+	changes := map[store.AgentID]Command{"ana": PutAgent{ID: "ana", Name: "Ana", Suspended: new(false)}, "ben": inboxOf("ben")}
+	for want, change := range changes {
+		h := newOwnerOutsideTeamHarness(t, store.MaxFeatureLevel)
+		h.mustApply(inboxOf("ana"), PutAgent{ID: "ana", Name: "Ana", Suspended: new(true)}, openFor("c", "stranger"))
+		h.wantAssignee("c", "", store.StatusOpen)
+		h.mustApply(change)
+		h.wantAssignee("c", want, store.StatusOpen)
+	}
+}

@@ -315,7 +315,7 @@ const MaxNotifiedOfClaimable = 100
 // allows them to take it. If there is no team and the inbox lists no one, no one is notified.
 func (n *noticeBuilder) notifyManualWork(conversation *Conversation) {
 	at, d := conversation.Assignment, n.rec.Decision
-	came := d != nil && at.State == StateManual && at.ReservedFor == 0 &&
+	came := d != nil && at.State == StateManual && (at.ReservedFor == 0 || at.Cause == CauseAgentSuspended) &&
 		(at.Cause == CauseMode || at.Cause == CauseTransferred || at.Cause == CauseNoRule || at.Cause == CauseAgentSuspended)
 	if !n.state.Has(feature.ManualWorkNotices) || !came || conversation.Status != StatusOpen || conversation.ClosesOnAssignment() {
 		return
