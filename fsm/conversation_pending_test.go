@@ -112,3 +112,21 @@ func TestUpgradeOpensConversationPendingWithPerson(t *testing.T) {
 	h.mustApply(RaiseSemantics{To: feature.Settling.Level()})
 	h.wantAssignee("c", "ben", store.StatusOpen)
 }
+
+func TestUndoOfReturnToBot(t *testing.T) {
+	h := newBotHarness(t, store.MaxFeatureLevel)
+	returned := h.mustApply(HandOffConversation{"c"}, AssignConversation{Conversation: "c", Agent: "robo"})[1]
+	if returned.Warnings != 0 {
+		t.Errorf("giving it back to a working bot warns: %v", returned.Warnings)
+	}
+	h.mustApply(UndoDecision{Decision: returned.Decision.String()})
+	h.wantAssignee("c", "ana", store.StatusOpen)
+}
+
+func TestBotWorksAgainAfterTimedPause(t *testing.T) {
+	h := newBotHarness(t, store.MaxFeatureLevel)
+	h.mustApply(PutPresence{Agent: "robo", Status: "in_break", Until: h.inSeconds(60)})
+	h.passSeconds(60)
+	h.mustApply(openCommand("next"))
+	h.wantAssignee("next", "robo", store.StatusPending)
+}

@@ -109,6 +109,8 @@ func (tx *Tx) restoreBeforeDecision(c *store.Conversation, d store.Decision) {
 	c.HomeTeam = was.HomeTeam
 	if was.Status == store.StatusPending {
 		c.Status = store.StatusPending
+	} else if was.State != store.StateNone && tx.Has(feature.PendingFollowsBot) {
+		c.Status = store.StatusOpen // the decision may have given it back to the bot
 	}
 	back := store.Assignment{State: was.State, Cause: was.Cause, SinceMs: was.SinceMs, Team: was.Team, ReservedFor: was.ReservedFor, Individual: was.Individual}
 	switch {

@@ -50,11 +50,23 @@ func (tx *Tx) setPresence(agent store.Agent, next store.Presence, planned string
 	tx.updateTeamsAfterPresence(agent)
 }
 
-// hasPresence reports whether setting the agent's presence would change nothing. A bot works until it has a
-// status, so its first one is always a change.
+// isBotWithoutStatus reports whether the agent is a bot that works because nobody has given it a status.
+func isBotWithoutStatus(s *store.State, agent *store.Agent) bool {
+	return agent.Kind == store.Bot && agent.LatestPresence == 0 && s.Has(feature.PendingFollowsBot)
+}
+
+// hasPresence reports whether setting the agent's presence would change nothing.
 func hasPresence(s *store.State, agent *store.Agent, presence store.Presence) bool {
-	isFirstOfBot := agent.Kind == store.Bot && agent.LatestPresence == 0 && s.Has(feature.PendingFollowsBot)
-	return !isFirstOfBot && agent.Presence.IsEquivalent(presence)
+	return !isBotWithoutStatus(s, agent) && agent.Presence.IsEquivalent(presence)
+}
+
+// effectivePresence returns the presence to which the agent would return after a timed absence.
+func effectivePresence(s *store.State, agent *store.Agent) store.Presence {
+	presence := agent.Presence
+	if isBotWithoutStatus(s, agent) {
+		presence.Status = rotation.StatusAvailable
+	}
+	return presence
 }
 
 // updateTeamsAfterPresence starts requeueing an agent's conversations where a team's when_away requires it.
@@ -120,7 +132,7 @@ func (tx *Tx) startPlannedPresence(agent store.Agent) {
 		plan.Deputy = agent.Presence.Deputy
 	}
 	next := store.Presence{Status: plan.Status, Reason: plan.Reason, By: plan.By, UntilMs: plan.UntilMs, Lease: tx.newLease(plan.LeaseMs), Deputy: plan.Deputy}
-	next.Before = tx.statusesToRestore(agent.Presence, next, true)
+	next.Before = tx.statusesToRestore(effectivePresence(tx.State, &agent), next, true)
 	if hasPresence(tx.State, &agent, next) {
 		agent.Revision = tx.Seq
 		tx.Agents.Put(agent)

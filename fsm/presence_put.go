@@ -117,7 +117,7 @@ func (c PutPresence) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, suspendedRejection(store.NotPermitted, agent)
 	}
 	next := store.Presence{Status: status, Reason: c.Reason, By: tx.actor, UntilMs: untilMs, Lease: tx.newLease(leaseMs), Deputy: deputy}
-	next.Before = tx.statusesToRestore(agent.Presence, next, false)
+	next.Before = tx.statusesToRestore(effectivePresence(tx.State, &agent), next, false)
 	if hasPresence(tx.State, &agent, next) {
 		tx.renewLease(agent)
 		return result, nil

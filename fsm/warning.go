@@ -10,6 +10,12 @@ import (
 
 // assigneeWarnings returns the warnings for a manual assignment.
 func (tx *Tx) assigneeWarnings(row store.Conversation, agent store.Agent) (w store.Warnings) {
+	if isInboxBot(tx.State, &row, agent) { // it needs no status, membership or slot
+		if isBotAvailable(tx.State, agent.Handle) {
+			return 0
+		}
+		return store.WarnAssigneeAbsent
+	}
 	if agent.Presence.Status != rotation.StatusAvailable {
 		w |= store.WarnAssigneeAbsent
 	}

@@ -13712,7 +13712,7 @@ paths:
                     at: "2026-11-21T09:00:00.260Z"
                     event: message.sent
                     actor: system:anonymous
-                    sentence: Reply sent.
+                    sentence: Message sent.
                     rule: null
                     rule_revision: null
                     outcome: null

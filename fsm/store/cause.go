@@ -57,7 +57,7 @@ var CauseLabels = [causeCount]EnumLabel{
 	CauseUnassigned:        {"unassigned", "On hold: stays unassigned until it is claimed, assigned manually or requeued."},
 	CauseUnknownSender:     {"unknown_sender", "Waiting to be claimed: {inbox} does not assign unknown senders automatically."},
 	CauseKnownWithoutOwner: {"known_without_owner", "Waiting to be claimed: {inbox} does not assign contacts without an owner automatically."},
-	CauseOwnerAbsent:       {"owner_absent", "The contact's owner was unavailable: {inbox} holds it until {owner} returns or someone claims it."},
+	CauseOwnerAbsent:       {"owner_absent", "The contact's owner was absent or busy: {inbox} holds it for {owner}, or for a claim."},
 	CauseExcluded:          {"excluded", "Waiting to be claimed: {team} excludes conversations with {tag} from its rotation."},
 	CausePending:           {"pending", "Pending: not assigned to an agent until it is handed off."},
 	CauseTransferred:       {"transferred", "Waiting to be claimed: {team} does not assign transferred conversations automatically."},

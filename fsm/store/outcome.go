@@ -78,7 +78,8 @@ var WarningTable = []struct {
 	Bit            Warnings
 	Name, Sentence string
 }{
-	{WarnAssigneeAbsent, "assignee_absent", "the conversation was assigned although the assignee is not available; it stays assigned until someone moves it"},
+	{WarnAssigneeAbsent, "assignee_absent",
+		"the assignee is not available; a person keeps the conversation until someone moves it, and an inbox's bot hands it off"},
 	{WarnAssigneeNotMember, "assignee_not_member", "the assignee is not a member of the conversation's team; the conversation stays in that team"},
 	{WarnFallbackAbsent, "fallback_absent", "the fallback agent is not available but would still be assigned conversations"},
 	{WarnTeamEmpty, "team_empty", "an inbox routes to this team, but the team has no members; new conversations are queued or go to the fallback until you add some (rondo team set TEAM --members AGENT)"},

@@ -46,6 +46,7 @@ const (
 	recordFormInboxesKey  = 230
 	recordSelfReportedKey = 240
 
+	routingStatusKey    = 1
 	routingOverrideKey  = 6
 	routingKeepOpenKey  = 90
 	overrideStrategyKey = 2
@@ -199,9 +200,12 @@ func (s *partialDecoder) intern(value []byte) string {
 	return text
 }
 
-// decodeRouting reads a rule's strategy, and whether a lead is kept open, from the routing inputs.
+// decodeRouting reads the status, a rule's strategy, and whether a lead is kept open, from the routing inputs.
 func (s *partialDecoder) decodeRouting(packed []byte) {
 	peek.EachField(packed, func(key uint64, value []byte) bool {
+		if key == routingStatusKey {
+			s.rec.Routing.Status = decodeUint[ConversationStatus](value)
+		}
 		if key == routingOverrideKey {
 			peek.EachField(value, func(key uint64, value []byte) bool {
 				if key == overrideStrategyKey {

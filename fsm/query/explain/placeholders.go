@@ -128,7 +128,17 @@ func describeRing(s explainer) string {
 	return ""
 }
 
+const defaultAssigneeAtLimit = "Waiting for the inbox's default assignee, who cannot take it now"
+
+// waitsForDefaultAssignee tells that wait from manual assignment, which has the same cause and skips nobody.
+func (s explainer) waitsForDefaultAssignee() bool {
+	return s.decision.Cause == store.CauseMode && len(s.decision.Skipped) > 0
+}
+
 func (s explainer) describeCause() string {
+	if s.waitsForDefaultAssignee() {
+		return defaultAssigneeAtLimit + "."
+	}
 	if phrase, known := s.decision.Cause.Sentence(); known {
 		return phrase
 	}

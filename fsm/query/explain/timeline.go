@@ -151,6 +151,9 @@ func (s explainer) briefState() string {
 	if d.Cause == store.CauseRule && d.Rule != "" {
 		return "Passed to " + ruleName(s.state, store.RuleID(d.Rule))
 	}
+	if s.waitsForDefaultAssignee() {
+		return defaultAssigneeAtLimit
+	}
 	if phrase, known := briefCauses[d.Cause]; known {
 		return s.expandTemplate(phrase)
 	}

@@ -11,7 +11,7 @@ var briefEvents = map[store.EventType]string{
 	store.ConversationUntagged:  "Tag removed",
 	store.ConversationRead:      "Read",
 	store.ConversationMoved:     "Moved to another inbox",
-	store.MessageSent:           "Reply sent",
+	store.MessageSent:           "Message sent",
 	store.LeadWorked:            "Lead worked",
 	store.TurnRefunded:          "Turn refunded",
 }
@@ -45,7 +45,7 @@ var briefCauses = map[store.AssignmentCause]string{
 	store.CauseUnknownSender:     "Unassigned: unknown senders are assigned manually",
 	store.CauseBlocked:           "Unassigned: the contact is blocked",
 	store.CauseKnownWithoutOwner: "Unassigned: contacts without an owner are assigned manually",
-	store.CauseOwnerAbsent:       "Waiting for the contact's owner, who is not available",
+	store.CauseOwnerAbsent:       "Waiting for the contact's owner, who cannot take it now",
 	store.CauseExcluded:          "Unassigned: {tag} is excluded from the rotation",
 	store.CausePending:           "Pending until handoff",
 	store.CauseTransferred:       "Unassigned until claimed",

@@ -320,7 +320,7 @@ func (l *supportCaseLog) addReply(c *supportCase, rec *store.Record, staff agent
 func (c *supportCase) applyDecision(rec *store.Record, staff agentDirectory) {
 	d, was := rec.Decision, c.pending
 	withBot := staff.bots[d.Assignee]
-	c.pending = d.Kind == store.DecidedBot || d.Cause == store.CausePending || was && withBot
+	c.pending = d.Kind == store.DecidedBot || d.Cause == store.CausePending || withBot && (was || rec.Routing.Status == store.StatusPending)
 	if was && !c.pending {
 		if c.assigneeMs = rec.TimeMs; !c.waited.hasEnded() {
 			c.resolved.fromMs = rec.TimeMs
