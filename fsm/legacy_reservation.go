@@ -178,7 +178,8 @@ func (tx *Tx) nextReserved(agent store.AgentHandle, done map[store.ReservationCl
 			at.Place.Handle++
 			head, ok = tx.Conversations.ReservedByPriority.Next(at)
 		}
-		if ok && head.Agent == agent && head.Class == at.Class && (next.Handle == 0 || head.Place.Precedes(next)) && tx.canTakeReservationClass(agent, at.Class) {
+		if ok && head.Agent == agent && head.Class == at.Class && (next.Handle == 0 || head.Place.Precedes(next)) &&
+			tx.canTakeReservationClass(agent, at.Class) {
 			next = head.Place
 		}
 	}

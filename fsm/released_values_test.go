@@ -39,7 +39,7 @@ func TestReleasedValues(t *testing.T) {
 		if level > newest {
 			return
 		}
-		if _, recorded := accepted[v.name()]; !recorded && (v.uninformative || v.isOmittedDefault()) {
+		if _, recorded := accepted[v.name()]; v.uninformative && !recorded {
 			return
 		}
 		if accepted[v.name()] != level {
@@ -63,12 +63,7 @@ type variant struct {
 	// uninformative is set if a release accepts the variant even if it never recorded it: the command
 	// is the recorded one, or the value is a new dotted word in a field that takes any domain name.
 	uninformative bool
-
-	original Item // the recorded command
 }
-
-// isOmittedDefault reports whether the value never reaches the log, as for the default of a new enum.
-func (v variant) isOmittedDefault() bool { return slices.Equal(v.item().Body, v.original.Body) }
 
 func (v variant) name() string { return fmt.Sprintf("%s = %.60s", v.field, fmt.Sprint(v.value)) }
 func (v variant) item() Item   { return NewItem(v.command, "", "", store.IdempotencyKey{}) }
@@ -103,8 +98,7 @@ func eachCommandVariant(t *testing.T, logs []recordedLog, try func(variant)) {
 					takesDomains := field.Kind() == reflect.String && accepts("no.such_word") && !accepts("nosuchword")
 					for _, value := range valuesFor(field, words, accepts) {
 						command := with(value)
-						uninformative := field.Equal(was) && was.IsZero() || takesDomains && strings.Contains(field.String(), ".")
-						try(variant{command, log.Level, name, value, uninformative, it})
+						try(variant{command, log.Level, name, value, field.Equal(was) && was.IsZero() || takesDomains && strings.Contains(field.String(), ".")})
 					}
 					field.Set(was)
 				})

@@ -26,7 +26,7 @@ func TestInboxTakesOverFromItsFormRule(t *testing.T) {
 	wantTexts(t, send("GET", "/v1/conversations/count?inbox=web", ""), `"count":1`)
 	wantTexts(t, send("GET", "/v1/reports/waiting?inbox=web&from=1d", ""), `"leads":1`)
 
-	g.mustRequest(t, "admin", "POST", "/v1/rules/web-forms/resume", "")
+	wantTexts(t, send("POST", "/v1/rules/web-forms/resume", ""), "form_rule_disagrees")
 	wantTexts(t, send("PATCH", "/v1/inboxes/web", `{"name":"Site"}`), `rondo rule pause \"web-forms\"`)
 }
 
@@ -54,4 +54,14 @@ func TestBlockedSenderWithAnOpenConversationSubmitsAForm(t *testing.T) {
 		r := doRequest(h, "POST", "/v1/inboxes/i/forms", `{"id":"s","form":"f","from":{"address":"spam@example.com"}}`)
 		wantTexts(t, r.body, `"blocked":true`, `"lead":null`, `"id":"spam"`)
 	}
+}
+
+func TestInboxStopsAssigningFormsOnlyOnRequest(t *testing.T) {
+	g := newSecuredAPIWithIntegrationTokens(t)
+	send := func(method, body string) string { return g.request("admin", method, "/v1/inboxes/site", body).body }
+	send("PUT", `{"name":"Site","assignment":{"mode":"rotation","team":"sales","forms":"assign"}}`)
+	wantTexts(t, send("PUT", `{"name":"Site","assignment":{"mode":"manual"}}`), `"forms":"assign"`)
+	g.mustRequest(t, "admin", "PUT", "/v1/rules/junk", `{"name":"Junk","on":{"on":"form_submitted","form":"spam"},"steps":[{"close":{}}]}`)
+	g.mustRequest(t, "admin", "POST", "/v1/rules/junk/publish", "")
+	wantTexts(t, send("PATCH", `{"assignment":{"forms":"rules"}}`), `"forms":"rules"`, "forms_unassigned")
 }

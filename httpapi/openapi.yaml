@@ -26907,7 +26907,7 @@ paths:
                     findings: []
                   - name: leads-by-source
                     title: Leads by Source
-                    sentence: Assigns each contact who submits a form to the team for the form's utm_source, as a lead. Other sources go to a default team.
+                    sentence: Assigns each contact who submits a form to the team for the form's utm_source, as a lead. Other sources are left to the inbox, or go to a default team.
                     needs:
                       - A web form that sends utm_source, as the HTML from Rondo does.
                     parameters:
@@ -26918,12 +26918,17 @@ paths:
                         required: true
                       - name: team
                         kind: team
-                        about: the default team
+                        about: the team for all other sources, if the inbox does not assign its forms
                         default: null
-                        required: true
+                        required: false
                       - name: form
                         kind: form
                         about: the form that triggers the rule
+                        default: null
+                        required: false
+                      - name: inbox
+                        kind: inbox
+                        about: limit the rule to this inbox
                         default: null
                         required: false
                     rule: null
@@ -39367,7 +39372,7 @@ components:
           enum: [rules, assign, null]
           nullable: true
           x-omitempty: true
-          description: What routes form submissions. With `assign`, a submission opens a lead in this inbox, which is routed like a message. With `rules` (the default), the lead has no inbox and only rules assign it. Changing to `assign` pauses any rule that does nothing but assign all of this inbox's forms to one team.
+          description: What routes form submissions. With `assign`, a submission opens a lead in this inbox, which is routed like a message. With `rules` (the default), the lead has no inbox and only rules assign it. Changing to `assign` pauses any rule that does nothing but assign all of this inbox's forms to one team. If omitted, an existing inbox keeps its value.
     InboxChannel:
       type: object
       description: The channel on which customers reach an inbox.

@@ -307,22 +307,24 @@ rule:
 ---
 name: leads-by-source
 title: Leads by Source
-sentence: Assigns each contact who submits a form to the team for the form's utm_source, as a lead. Other sources go to a default team.
+sentence: Assigns each contact who submits a form to the team for the form's utm_source, as a lead. Other sources are left to the inbox, or go to a default team.
 needs: ["A web form that sends utm_source, as the HTML from Rondo does."]
 sources: [S4.17]
 parameters:
   - {name: sources, kind: teams, about: "the team for each source: google=sales,newsletter=care"}
-  - {name: team, kind: team, about: the default team}
+  - {name: team, kind: team, optional: true, about: "the team for all other sources, if the inbox does not assign its forms"}
   - {name: form, kind: form, optional: true, about: the form that triggers the rule}
+  - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
 rule:
-  on: {on: form_submitted, form: $form}
+  on: {on: form_submitted, form: $form, inbox: $inbox}
   steps:
     - $each: sources
       branch:
         if: {field: conversation.source, op: is, value: $key, any_case: true}
         then:
           - assign: {team: $value, keep_open: true}
-    - branch:
+    - $with: team
+      branch:
         if: {not: {field: conversation.source, op: in, values: $keys.sources, any_case: true}}
         then:
           - assign: {team: $team, keep_open: true}

@@ -2,6 +2,7 @@ package render
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
@@ -20,7 +21,9 @@ func WarnOfFormRouting(v *store.State, inbox store.Inbox) []WarningView {
 	}
 	hasRule := false
 	for rule := range v.Rules.PublishedFor(store.OnFormSubmitted) {
-		hasRule = hasRule || rule.Live.On.Inbox == "" || rule.Live.On.Inbox == inbox.ID
+		applies := rule.Live.On.Inbox == "" || rule.Live.On.Inbox == inbox.ID
+		discards := slices.ContainsFunc(rule.Live.Steps, func(step store.Step) bool { return step.Close != nil })
+		hasRule = hasRule || applies && !discards
 		team, isCatchAll := fsm.CatchAllFormTeam(rule, inbox.ID)
 		if !isCatchAll {
 			continue
@@ -32,9 +35,7 @@ func WarnOfFormRouting(v *store.State, inbox store.Inbox) []WarningView {
 		if inbox.Rules.Forms == store.FormsByInbox {
 			fix = fmt.Sprintf("pause the rule (rondo rule pause %q)", rule.ID)
 		}
-		return []WarningView{{Code: "form_rule_disagrees", Detail: fmt.Sprintf(
-			"rule %q sends this inbox's forms to team %q, so leads ignore the inbox's %s; to route them like messages, %s",
-			rule.ID, team, strings.Join(ignored, ", "), fix)}}
+		return warnOfIgnoredSettings(rule.ID, team, ignored, fix)
 	}
 	if hasRule || inbox.Rules.Forms == store.FormsByInbox || !receivesForms(v, inbox) {
 		return nil
@@ -42,12 +43,28 @@ func WarnOfFormRouting(v *store.State, inbox store.Inbox) []WarningView {
 	return []WarningView{{Code: "forms_unassigned", Detail: "no rule assigns this inbox's forms, so their leads close unassigned; " + fix}}
 }
 
+// WarnOfCatchAllFormRule warns if a rule that is about to be published would take all leads from an inbox that assigns them.
+func WarnOfCatchAllFormRule(v *store.State, id store.RuleID, body *store.RuleBody) []WarningView {
+	inbox, _ := v.Inboxes.ByID(body.On.Inbox)
+	team, isCatchAll := fsm.CatchAllFormTeam(store.Rule{Live: body}, inbox.ID)
+	if !isCatchAll || inbox.Rules.Forms != store.FormsByInbox {
+		return nil
+	}
+	return warnOfIgnoredSettings(id, team, []string{"team", "mode", "office hours"}, "pause the rule")
+}
+
+func warnOfIgnoredSettings(rule store.RuleID, team store.TeamID, settings []string, fix string) []WarningView {
+	return []WarningView{{Code: "form_rule_disagrees", Detail: fmt.Sprintf(
+		"rule %q sends this inbox's forms to team %q, so leads ignore the inbox's %s; to route them like messages, %s",
+		rule, team, strings.Join(settings, ", "), fix)}}
+}
+
 // WarnOfPausedFormRules names the rules that the latest change of an inbox has paused.
 func WarnOfPausedFormRules(v *store.State, inbox store.Inbox) (warnings []WarningView) {
 	for rule := range v.Rules.InOrder() {
 		if _, isCatchAll := fsm.CatchAllFormTeam(rule, inbox.ID); isCatchAll && rule.Revision == inbox.Revision {
 			warnings = append(warnings, WarningView{Code: "form_rule_paused", Detail: fmt.Sprintf(
-				"rule %q was paused, because the inbox now assigns its own forms; open leads stay where they are", rule.ID)})
+				"rule %q is paused, because the inbox assigns its own forms; open leads stay where they are", rule.ID)})
 		}
 	}
 	return warnings
@@ -85,5 +102,15 @@ func receivesForms(v *store.State, inbox store.Inbox) bool {
 			return true
 		}
 	}
-	return inbox.Channel.Kind == fsm.FormKind
+	return inbox.Channel.Kind == fsm.FormKind || assignedFormsBefore(v, inbox)
+}
+
+// assignedFormsBefore reports whether the inbox assigned its forms until its latest change.
+func assignedFormsBefore(v *store.State, inbox store.Inbox) bool {
+	previous, found := v.Revisions.CurrentAt(store.ResourceRef{Kind: store.ResourceInbox, Handle: uint64(inbox.Handle)}, inbox.Revision-1)
+	if !found {
+		return false
+	}
+	row, _ := store.DecodeRevisionRow[store.Inbox](previous)
+	return row.Rules.Forms == store.FormsByInbox
 }

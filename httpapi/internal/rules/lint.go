@@ -137,7 +137,8 @@ func lintRuleBody(a *rest.API, c *rest.Request, id store.RuleID, of func(store.R
 	if !ok || body == nil {
 		return nil, nil
 	}
-	return findingsToWarnings(v, rulelint.CheckRule(v, id, *body, lintEnvironment(a, c, v)))
+	warnings, err := findingsToWarnings(v, rulelint.CheckRule(v, id, *body, lintEnvironment(a, c, v)))
+	return append(warnings, render.WarnOfCatchAllFormRule(v, id, body)...), err
 }
 
 // findingsToWarnings converts findings to a problem or to warnings.

@@ -4,6 +4,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/contacts"
 	"github.com/rondohq/rondo/httpapi/internal/conversations"
@@ -27,7 +28,16 @@ var InboxResource = rest.Resource[store.InboxID, store.InboxHandle, store.Inbox,
 		return append(render.WarnOfPausedFormRules(v, row), render.WarnOfFormRouting(v, row)...)
 	},
 
-	Prepare: func(_ *rest.API, put *fsm.PutInbox) error { return rest.ValidatePhoneRegion(put.PhoneRegion) },
+	Prepare: prepareInbox,
+}
+
+// prepareInbox completes a command. It lets a client send back the `forms: rules` that it has read while the
+// cluster is still being upgraded, when no inbox can have the setting.
+func prepareInbox(a *rest.API, put *fsm.PutInbox) error {
+	if put.Assignment.Forms == store.FormsByRules.String() && !a.Cluster.View(0).Has(feature.InboxLeads) {
+		put.Assignment.Forms = ""
+	}
+	return rest.ValidatePhoneRegion(put.PhoneRegion)
 }
 
 var inboxRoutes = append([]rest.Route{

@@ -23,7 +23,8 @@ func TestOracleWithBotsAndOwners(t *testing.T) {
 	if percent < 95 {
 		t.Errorf("only %d%% of the decisions were checkable", percent)
 	}
-	for _, feature := range []string{"bot", "bot_absent", "conversation.handed_off", "deputy", "owner_absent", "contact.merged", "form.submitted"} {
+	features := []string{"bot", "bot_absent", "conversation.handed_off", "deputy", "owner_absent", "contact.merged", "form.submitted"}
+	for _, feature := range features {
 		if seen[feature] < 3 && *seeds >= 40 {
 			t.Errorf("the load reaches %q only %d times", feature, seen[feature])
 		}

@@ -55,11 +55,11 @@ func showFormSubmission(p *cli.Printer, raw []byte) error {
 			message += "; decision " + cli.FormatValue(id)
 		}
 		if doc["lead"] != nil {
-			message += "; lead " + cli.FormatValue(doc["lead"])
+			message += "; lead " + cli.FormatValue(doc["lead"]) + describeLeadDecision(doc, contact["owner"])
 		}
 		if doc["lead"] != nil && doc["decision"] == nil && contact["revision"] != nil && contact["owner"] == nil { // only the id, without contacts.read
-			p.Warning("nothing assigns this lead, unless it was already waiting; "+
-				"if the inbox leaves its forms to rules, run: rondo inbox set INBOX --forms assign", "no_rule")
+			p.Warning("the form either joined a waiting lead, or nothing assigns its lead; "+
+				"in that case, run: rondo inbox set INBOX --forms assign", "no_rule")
 		}
 		return p.Line("%s", message)
 	})
@@ -97,4 +97,17 @@ func setCriteriaCommand(o *cli.Options) *cobra.Command {
 		})
 	}
 	return cmd
+}
+
+// describeLeadDecision says where a lead is, unless it went to the contact's owner.
+func describeLeadDecision(doc cli.Doc, owner any) string {
+	decision, _ := doc["decision"].(cli.Doc)
+	switch {
+	case decision["assignee"] != nil && decision["assignee"] != owner:
+		return " is assigned to " + cli.FormatValue(decision["assignee"])
+	case decision["assignee"] == nil && decision["reason"] != nil:
+		return " is unassigned (" + cli.FormatValue(decision["reason"]) + ")"
+	default:
+		return ""
+	}
 }

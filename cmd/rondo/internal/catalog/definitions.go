@@ -245,7 +245,7 @@ var inboxFields = []Field{
 	{Pointer: "/assignment/mode", Kind: Choice, Flag: "mode", Choices: []string{"manual", "default_assignee", "rotation"}, Default: "manual", Help: "how new conversations are assigned"},
 	{Pointer: "/assignment/team", Kind: Text, Flag: "team", Help: "team for --mode rotation", CompletesFrom: "teams"},
 	{Pointer: "/assignment/agent", Kind: Text, Flag: "agent", Help: "agent for --mode default_assignee", CompletesFrom: "agents"},
-	{Pointer: "/assignment/forms", Kind: Choice, Flag: "forms", Choices: []string{"rules", "assign"}, Default: "rules",
+	{Pointer: "/assignment/forms", Kind: Choice, Flag: "forms", Choices: []string{"rules", "assign"}, Default: "rules", KeptIfOmitted: true,
 		Help: "whether form submissions are left to rules, or assigned like messages"},
 	{Pointer: "/assignment/assign_unknown", Kind: Bool, Flag: "assign-unknown", Default: true, Help: "if false, conversations from unknown senders go to the team inbox"},
 	{Pointer: "/assignment/known_without_owner", Kind: Choice, Flag: "known-without-owner", Choices: []string{"rotation", "team_inbox"}, Default: "rotation", Help: "where known contacts without an owner go"},

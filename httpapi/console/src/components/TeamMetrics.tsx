@@ -83,5 +83,4 @@ export function TeamMetrics({ metrics, team }: { metrics: LiveFigures; team?: st
   );
 }
 
-export const openConversationsUrl = (team: string | undefined) =>
-  conversationsUrl({ team, status: "open", state: "assigned,offered", kind: "conversation" });
+export const openConversationsUrl = (team: string | undefined) => conversationsUrl({ team, status: "open", state: "assigned,offered" });

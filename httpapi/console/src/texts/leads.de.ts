@@ -24,10 +24,14 @@ export const leads: typeof english = {
   speed: "Reaktionszeit bei Leads (Median)",
   routing: {
     byRules:
-      "Nur Regeln weisen die Formulare dieses Postfachs zu. Team, Mitglieder, Geschäftszeiten und Limits gelten nicht für Leads, und Leads ohne Regel werden nicht zugewiesen.",
+      "Nur Regeln weisen die Formulare dieses Postfachs zu. Team, Mitglieder, Geschäftszeiten und Limits gelten nicht für Leads, und Leads ohne Regel werden ohne Zuweisung geschlossen.",
+    rulesFirst:
+      "Regeln sehen jedes Formular zuerst. Team, Modus und Geschäftszeiten dieses Postfachs gelten nur für Leads, die diese Regeln nicht zuweisen:",
+    afterUpgrade: "Nach Abschluss des Upgrades lässt sich das ändern.",
     notForForms: "Gilt nicht für Formulare",
     convert: "Einstellungen auf Formulare anwenden",
-    converted: "Das Postfach weist seine Formulare jetzt selbst zu. Offene Leads bleiben unverändert.",
+    converted:
+      "Das Postfach weist seine Formulare jetzt selbst zu. Eine Regel, die das bisher tat, ist pausiert. Offene Leads bleiben unverändert.",
     alwaysOwner: "Der Bearbeiter eines Leads wird auch ohne diese Einstellung zum Kundenbetreuer.",
   },
   unworked: "Leads ohne Reaktion",

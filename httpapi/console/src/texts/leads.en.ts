@@ -23,10 +23,12 @@ export const leads = {
   speed: "Speed to lead (median)",
   routing: {
     byRules:
-      "Only rules assign this inbox’s forms. Its team, members, office hours and limits do not apply to leads, and leads without a rule stay unassigned.",
+      "Only rules assign this inbox’s forms. Its team, members, office hours and limits do not apply to leads, and leads without a rule are closed unassigned.",
+    rulesFirst: "Rules see every form first. This inbox’s team, mode and office hours apply only to leads that these rules do not assign:",
+    afterUpgrade: "You can change this once the upgrade is finished.",
     notForForms: "Does not apply to forms",
     convert: "Use inbox settings for forms",
-    converted: "The inbox now assigns its forms. Open leads stay where they are.",
+    converted: "The inbox now assigns its forms, and any rule that stood in for it is paused. Open leads stay where they are.",
     alwaysOwner: "The assignee of a lead becomes the owner even when this is off.",
   },
   unworked: "Leads without a response",

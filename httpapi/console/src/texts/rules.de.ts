@@ -395,7 +395,7 @@ export const rules: Texts["rules"] = {
     },
     "leads-by-source": {
       title: "Leads nach Quelle",
-      sentence: "Das Formularfeld utm_source bestimmt das Team. Alle übrigen Leads gehen an ein Standardteam.",
+      sentence: "Das Formularfeld utm_source bestimmt das Team. Alle übrigen Leads verteilt das Postfach oder ein Standardteam.",
     },
     "by-source": {
       title: "Nach Quelle",

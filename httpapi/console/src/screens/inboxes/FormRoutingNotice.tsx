@@ -13,6 +13,8 @@ export const canAssignForms = () => isUpgradedTo(12);
 export const isFormRuleOf = (inbox: string, { state, live }: Rule) =>
   state === "published" && live?.on.on === "form_submitted" && (live.on.inbox ?? inbox) === inbox;
 
+const seesEveryForm = ({ live }: Rule) => !live?.when && !live?.on.form;
+
 /** Reports whether an inbox receives forms to which its settings do not apply. */
 export function leavesFormsToRules(inbox: Inbox, rules: Rule[], connectors: Array<{ kind: string }> = []): boolean {
   const hasOwnRule = rules.some((rule) => isFormRuleOf(inbox.id, rule) && rule.live?.on.inbox);
@@ -33,18 +35,20 @@ export function FormRoutingNotice({ id }: { id: string | null }) {
   const texts = t.leads.routing;
   const rules = useAssigningRules();
   const inbox = inboxes.value.get(id ?? "");
-  if (!inbox || inbox.assignment.forms === "assign") return null;
+  if (!inbox) return null;
+  const assignsForms = inbox.assignment.forms === "assign";
+  const shown = rules.filter((rule) => isFormRuleOf(inbox.id, rule) && (!assignsForms || seesEveryForm(rule)));
+  if (assignsForms && shown.length === 0) return null;
   return (
     <p class="row wrap form-routing" role="status">
-      <span class="late">{texts.byRules}</span>
-      {rules
-        .filter((rule) => isFormRuleOf(inbox.id, rule))
-        .map((rule) => (
-          <a key={rule.id} class="link" href={routeUrl("rules", rule.id)}>
-            {rule.name}
-          </a>
-        ))}
-      {canAdminister() && canAssignForms() && (
+      <span class="late">{assignsForms ? texts.rulesFirst : texts.byRules}</span>
+      {shown.map((rule) => (
+        <a key={rule.id} class="link" href={routeUrl("rules", rule.id)}>
+          {rule.name}
+        </a>
+      ))}
+      {!canAssignForms() && <span>{texts.afterUpgrade}</span>}
+      {!assignsForms && canAdminister() && canAssignForms() && (
         <button type="button" class="button" onClick={() => assignForms(inbox.id)}>
           {texts.convert}
         </button>

@@ -45,7 +45,7 @@ export function InboxSettings({ inbox }: { inbox: Inbox }) {
         />
         {!canEdit && <p class="soft">{t.inboxes.readOnly}</p>}
       </header>
-      {formsByRules && <FormRoutingNotice id={inbox.id} />}
+      {(formsByRules || inbox.assignment.forms === "assign") && <FormRoutingNotice id={inbox.id} />}
       <div class="form">
         <div>
           <FormTabs
