@@ -104,7 +104,8 @@ func contactAfter(s *store.State, c Command) (row, old store.Contact) {
 
 func seesContactChange(s *store.State, by Caller, row, old store.Contact) bool {
 	// A block also drops the contact's later messages, so inboxes with only closed conversations count too.
-	if row.Blocked != old.Blocked && !seesInboxesOf(s, by, old.Handle) {
+	// A removed address can be given to a blocked contact, which has the same effect.
+	if (row.Blocked != old.Blocked || removesAddress(row, old)) && !seesInboxesOf(s, by, old.Handle) {
 		return false
 	}
 	var affected []store.ConversationHandle
@@ -126,6 +127,15 @@ func seesContactChange(s *store.State, by Caller, row, old store.Contact) bool {
 		}
 	}
 	return seesAll(s, by, affected) && !startsRuleOnHiddenConversation(s, by, row, old)
+}
+
+func removesAddress(row, old store.Contact) bool {
+	for i, address := range old.Addresses {
+		if !slices.Contains(row.Addresses, address) && !row.HasNormalizedAddress(old.NormalizedAddress(i)) {
+			return true
+		}
+	}
+	return false
 }
 
 // startsRuleOnHiddenConversation reports whether a change to a contact would start a rule on a conversation that the

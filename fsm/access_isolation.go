@@ -186,6 +186,20 @@ func (by Caller) hidesSubjectOf(s *store.State, rec *store.Record) bool {
 		by.Hides(s, store.ResourceView, uint64(rec.View))
 }
 
+// HidesNotification reports whether isolation hides what another agent's notification is about. Agents keep all their
+// own notifications, so that they can mark them as read.
+func (by Caller) HidesNotification(s *store.State, row store.Notification) bool {
+	if !by.IsIsolated() || row.Agent == by.Agent.Handle {
+		return false
+	}
+	if row.Conversation != 0 {
+		c, kept := s.ConversationIncludingDeleted(row.Conversation)
+		return !kept || !by.SeesConversation(s, c)
+	}
+	rec, kept := s.Records.ByID(row.Record)
+	return !kept || by.HidesTeam(s, row.Team) || !by.SeesRecord(s, rec)
+}
+
 // VisibleActor returns the actor of a change to a resource that inboxes can share. An isolated caller
 // gets HiddenActor unless it is the caller, a timer, or an agent, rule or connector that they see.
 func (by Caller) VisibleActor(s *store.State, actor string) string {
@@ -213,11 +227,17 @@ func (by Caller) VisibleRecord(s *store.State, rec store.Record) store.Record {
 		return by.Hides(s, store.ResourceAgent, uint64(n.Agent))
 	})
 	rec.PlannedBy = by.VisibleActor(s, rec.PlannedBy)
-	if rec.Decision != nil && len(rec.Decision.UnmatchedRules) > 0 {
+	if rec.Decision != nil {
 		decision := *rec.Decision
 		decision.UnmatchedRules = slices.DeleteFunc(slices.Clone(decision.UnmatchedRules), func(missed store.UnmatchedRule) bool {
 			return by.Hides(s, store.ResourceRule, uint64(missed.Rule))
 		})
+		if by.Hides(s, store.ResourceAccount, uint64(decision.Account)) {
+			decision.Account = 0
+		}
+		if by.Hides(s, store.ResourceContact, uint64(decision.Colleague)) {
+			decision.Colleague = 0
+		}
 		rec.Decision = &decision
 	}
 	return rec

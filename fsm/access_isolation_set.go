@@ -48,8 +48,20 @@ func (set *visibleSet) build(s *store.State, by Caller) {
 			set.add(store.ResourceRule, uint64(rule.Handle))
 			set.addReferencesOf(&rule.Draft)
 			set.addReferencesOf(rule.Live)
+		} else if isOwnRuleForAllInboxes(s, by, rule) && (rule.Draft.On.Inbox == "" || set.coversRule(&rule.Draft)) {
+			set.add(store.ResourceRule, uint64(rule.Handle)) // without its references, which isolation has never checked
 		}
 	}
+}
+
+// isOwnRuleForAllInboxes reports whether the caller has published a rule without an inbox. Such a rule can predate
+// isolation and still runs on their conversations, so they must be able to pause it.
+func isOwnRuleForAllInboxes(s *store.State, by Caller, rule store.Rule) bool {
+	if rule.Live == nil || rule.Live.On.Inbox != "" || by.token.IsScoped() {
+		return false
+	}
+	version, _ := s.RuleVersions.Get(store.RuleVersionKey{Rule: rule.Handle, Version: rule.Version})
+	return version.Publisher != nil && version.Publisher.Agent == by.Agent.Handle
 }
 
 // areMembersOnAccessLists reports whether a team has members, and each is on the access list of one of the inboxes.

@@ -18,6 +18,10 @@ func rejectIsolatedWrite(s *store.State, by Caller, c Command) *store.Rejection 
 		return store.Reject(store.NotPermitted, "this setting applies to every inbox, and isolate_inboxes is on; ask an admin")
 	case PutRule:
 		body = &command.RuleBody
+	case PublishRule:
+		if rule, exists := s.Rules.ByID(command.ID); exists {
+			body = &rule.Draft
+		}
 	case RollBackRule:
 		body = draftAt(s, command.ID, command.Revision)
 	case PutContact:

@@ -60,7 +60,9 @@ func (c PutAccount) apply(tx *Tx) (store.Result, error) {
 	var check store.Validator
 	for i, domain := range c.Domains {
 		if other, taken := tx.Accounts.ByAlias("@" + domain); taken && other.ID != c.ID {
-			return store.Result{}, store.Reject(store.AddressTaken, "account %q already has the domain %q; remove it there first", other.ID, domain)
+			return store.Result{}, store.Reject(store.AddressTaken,
+				"account %q already has the domain %q; leave it out, or have someone with access to that account remove it",
+				other.ID, domain)
 		}
 		if !slices.Contains(old.Domains, domain) && IsFreeDomain(tx.State, domain) {
 			check.Add("/domains/"+strconv.Itoa(i), "free_mail",

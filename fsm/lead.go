@@ -72,7 +72,7 @@ func (tx *Tx) runAssignStepForContact(a *store.AssignStep, exec *ruleExecution, 
 		return runOtherwiseOrFail(exec, in, "the contact no longer exists")
 	case contact.Blocked:
 		return runOtherwiseOrFail(exec, in, "contact %q is blocked", contact.ID)
-	case owner != 0 && (!exec.run.FromForm || exec.run.Trigger != store.FormSubmitted):
+	case owner != 0 && !tx.opensLeadDespiteOwner(exec, owner):
 		return nil
 	case had && lead.Status != store.StatusClosed:
 		setRunSubject(exec, lead)
@@ -87,6 +87,16 @@ func (tx *Tx) runAssignStepForContact(a *store.AssignStep, exec *ruleExecution, 
 		return nil // an earlier step or rule has already made this form's lead
 	}
 	return tx.openLeadByStep(a, exec, in, contact, owner)
+}
+
+// opensLeadDespiteOwner reports whether a run opens a lead for a contact who has an owner. A contact trigger that a form
+// has fired does so only if the owner has no access to the form's inbox.
+func (tx *Tx) opensLeadDespiteOwner(exec *ruleExecution, owner store.AgentHandle) bool {
+	if !exec.run.FromForm {
+		return false
+	}
+	return exec.run.Trigger == store.FormSubmitted ||
+		tx.Has(feature.LeadsFollowAccess) && !mayOwnFormLead(tx.State, tx.formInboxOf(exec), owner)
 }
 
 // openLeadByStep opens a lead and assigns it, to owner if that is not 0 and the owner can take it.

@@ -165,7 +165,7 @@ func (c SubmitForm) submit(tx *Tx, contact, old store.Contact, inbox store.Inbox
 	result := c.updateContact(tx, contact, old)
 	c.fireTriggers(tx, contact, inbox, submission)
 	if tx.Has(feature.FormsRouteOnlyLeads) && (tx.Has(feature.LeadForEveryForm) || tx.Rules.HasTrigger(store.OnFormSubmitted)) {
-		tx.rules.forms = append(tx.rules.forms, formSubmission{contact.Handle, c.Form, inbox.Handle, tx.Seq})
+		tx.rules.forms = append(tx.rules.forms, formSubmission{contact: contact.Handle, form: c.Form, inbox: inbox.Handle, seq: tx.Seq})
 	}
 	return result
 }
@@ -299,12 +299,17 @@ type formSubmission struct {
 	form    string
 	inbox   store.InboxHandle
 	seq     uint64 // when its rules began
+
+	ruleLacksAccess bool // a rule would have handled it, but its publisher cannot see the inbox
 }
 
 // requireLeadForForm makes runRules check that r's form has a lead. Call it when r stops waiting.
 func (tx *Tx) requireLeadForForm(r store.RuleRun) {
 	if r.MayStillOpenLead() {
-		tx.rules.forms = append(tx.rules.forms, formSubmission{r.Contact, r.Form, r.FormInbox, r.StartedSeq})
+		tx.rules.forms = append(tx.rules.forms, formSubmission{contact: r.Contact, form: r.Form, inbox: r.FormInbox, seq: r.StartedSeq})
+		cause := firingCause{form: r.Form, inbox: r.FormInbox, submission: r.Submission, causedByForm: true}
+		f := triggerFiring{triggerName: store.OnFormSubmitted, contact: r.Contact, value: r.Form, firingCause: cause}
+		tx.keepLeadIfRuleLacksAccess(f)
 	}
 	if lead := tx.Conversations.Find(r.Conversation); lead != nil && lead.AwaitsFormRules {
 		tx.rules.formLeads = append(tx.rules.formLeads, lead.Handle)
@@ -407,21 +412,29 @@ func mayRunOpenLead(s *store.State, contact store.ContactHandle, form store.Inbo
 }
 
 // leadTeam reports whether the form is a lead form. team is the first team to which one of its
-// rules assigns with keep_open, or 0.
+// rules assigns with keep_open, or 0. A rule whose publisher has no access cannot choose the team, so the inbox's is used.
 func (f formSubmission) leadTeam(s *store.State) (team store.TeamHandle, wanted bool) {
 	trigger := triggerFiring{triggerName: store.OnFormSubmitted, value: f.form, firingCause: firingCause{inbox: f.inbox}}
 	for rule := range s.Rules.PublishedFor(store.OnFormSubmitted) {
-		if !triggerMatches(rule.Live.On, s, trigger, nil) || !publisherSeesForm(s, rule, f.inbox) {
+		if !triggerMatches(rule.Live.On, s, trigger, nil) {
 			continue
 		}
 		for _, in := range store.NewRuleProgram(rule.Live.Steps) {
 			if a := in.Step.Assign; a != nil && a.KeepOpen {
+				if !publisherSeesForm(s, rule, f.inbox) {
+					f.ruleLacksAccess = true
+					break
+				}
 				if row, ok := s.Teams.ByID(a.Team); ok {
 					return row.Handle, true
 				}
 				wanted = true
 			}
 		}
+	}
+	if f.ruleLacksAccess {
+		inbox, _ := s.Inboxes.Get(f.inbox)
+		return inbox.Team, true
 	}
 	return 0, wanted
 }

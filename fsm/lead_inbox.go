@@ -72,7 +72,7 @@ func (tx *Tx) deferToFormRules(lead *store.Conversation, inbox store.Inbox, even
 			continue
 		}
 		facts := f.facts(tx.State)
-		facts.Conversation = &left
+		f.conversation, facts.Conversation = lead.Handle, &left
 		rule, missed, ok := matchRuleWithFacts(tx.State, f, facts)
 		if !ok {
 			continue

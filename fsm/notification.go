@@ -125,8 +125,9 @@ func (c ReadNotifications) apply(tx *Tx) (store.Result, error) {
 	}
 
 	_, before := tx.Notifications.Counts(agent.Handle)
+	by := tx.caller()
 	for _, row := range read {
-		if !row.Read {
+		if !row.Read && !by.HidesNotification(tx.State, row) {
 			row.Read = true
 			tx.Notifications.Put(row)
 		}

@@ -13,7 +13,8 @@ type RuleTrial struct {
 	Conversation store.ConversationHandle // 0: use Inbox and Contact
 	Inbox        store.InboxHandle
 	Contact      store.ContactHandle
-	Form         string // the form to treat as submitted
+	Form         string  // the form to treat as submitted
+	Caller       *Caller // limits the contact's other conversations that a form's rule reads; nil: no limit
 }
 
 // DryRunRule reports whether the body would match if its trigger fired now. It changes nothing, and is
@@ -52,6 +53,9 @@ func tryFormRule(b store.RuleBody, s *store.State, q RuleTrial, given store.Cond
 			by = s.Conversations.OriginInboxOf(&c)
 		}
 	}
+	facts.Conversation = conversationReadByForm(s, given.Contact.Handle, by, func(c *store.Conversation) bool {
+		return q.Caller == nil || q.Caller.SeesConversation(s, *c)
+	})
 	if inbox, ok := s.Inboxes.ByID(b.On.Inbox); b.On.Inbox != "" && (!ok || inbox.Handle != by) {
 		row, _ := s.Inboxes.Get(by)
 		return store.RuleTrialResult{Pointer: "/on/inbox", Explanation: fmt.Sprintf("the rule applies only to inbox %s; the form's inbox would be %s", b.On.Inbox, cmp.Or(string(row.ID), "none"))}

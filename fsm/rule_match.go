@@ -48,6 +48,7 @@ func matchRule(s *store.State, f triggerFiring) (rule store.Rule, missed []store
 // matchRuleWithFacts is matchRule for a caller that already has the facts.
 func matchRuleWithFacts(s *store.State, f triggerFiring, facts store.ConditionContext) (rule store.Rule, missed []store.UnmatchedRule, ok bool) {
 	for row := range s.Rules.PublishedFor(f.triggerName) {
+		f.limitFactsToRule(&facts, row.Handle, row.Version)
 		if !triggerMatches(row.Live.On, s, f, facts.Conversation) || f.rule != 0 && f.rule != row.Handle || f.Seconds != 0 && (f.Seconds != row.Live.On.ForSeconds || f.Clock != row.Live.On.Clock(s)) {
 			continue
 		}

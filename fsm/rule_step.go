@@ -187,7 +187,10 @@ func runAddCommentStep(tx *Tx, exec *ruleExecution, in store.Instruction) error 
 
 func runBranchStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	s := in.Step.Branch
-	met, _ := s.If.Evaluate(exec.firing().facts(tx.State))
+	f := exec.firing()
+	facts := f.facts(tx.State)
+	f.limitFactsToRule(&facts, exec.run.Rule, exec.run.Version)
+	met, _ := s.If.Evaluate(facts)
 	exec.nextStep = in.Otherwise
 	if met {
 		exec.nextStep = in.Then

@@ -69,3 +69,14 @@ func TestFormCannotJoinLeadOutsideScope(t *testing.T) {
 	c.mustSend("admin", "PUT /v1/conversations/"+c.ids["leadsouth"]+`/team {"team":"south-experts"}`)
 	c.wantStatus("south-manager", form, http.StatusForbidden)
 }
+
+func TestRemovingAnAddressNeedsAccess(t *testing.T) {
+	for _, isolated := range []bool{false, true} {
+		c := newClientsFixture(t, "rules", isolated)
+		const replace = ` {"addresses":["other@firm.example"]}`
+		c.expect("south-agent", `PATCH /v1/contacts/shared`+replace, http.StatusForbidden, "no_access")
+		c.mustSend("south-agent", `PATCH /v1/contacts/south-customer`+replace,
+			`PATCH /v1/contacts/shared {"addresses":["second@firm.example","Shared@firm.example"]}`)
+		c.mustSend("admin", `PATCH /v1/contacts/shared {"addresses":[]}`)
+	}
+}

@@ -2,8 +2,11 @@ package httpapi
 
 import (
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 func TestIsolationCanBeTurnedOff(t *testing.T) {
@@ -67,5 +70,56 @@ func TestIsolatedSupervisorsAreNotNotifiedOfOtherQueues(t *testing.T) {
 		if strings.Contains(notices, "north-experts") == isolated {
 			t.Errorf("isolated is %t, and south's supervisor has %s", isolated, notices)
 		}
+	}
+}
+
+func TestIsolatedNotificationsOfASharedAgent(t *testing.T) {
+	c := newClientsFixture(t, "rules", true)
+	const list, readAll = `GET /v1/agents/shared/notifications?unread=true`, `POST /v1/agents/shared/notifications/read {"up_to":"99999.0"}`
+	c.mustSend("admin", readAll, `PUT /v1/conversations/north-talk/assignee {"agent":"shared"}`)
+	c.expect("south-boss", list, http.StatusOK, `"items":[]`, `"unread":0`)
+	c.mustSend("admin", `PUT /v1/conversations/south-talk/assignee {"agent":"shared"}`)
+	c.expect("south-boss", list, http.StatusOK, "south-talk", `"unread":1`)
+	c.expect("south-boss", readAll, http.StatusOK, `"unread":0`)
+	c.expect("admin", list, http.StatusOK, "north-talk", `"unread":1`)
+}
+
+func TestPublisherKeepsRuleFromBeforeIsolation(t *testing.T) {
+	c := newClientsFixture(t, "rules", false)
+	c.publishRule("south-boss", onHotTag+`,"steps":[{"assign":{"team":"north-team"}}]`)
+	c.mustSend("admin", `PUT /v1/access/settings {"isolate_inboxes":true}`)
+	c.expect("south-boss", `GET /v1/rules`, http.StatusOK, `"id":"r"`)
+	c.wantStatus("north-boss", `GET /v1/rules/r`, http.StatusNotFound)
+	c.wantStatus("south-boss", `GET /v1/teams/north-team`, http.StatusNotFound)
+	c.wantStatus("south-boss", `POST /v1/rules/r/publish`, http.StatusNotFound)
+	c.mustSend("south-boss", `POST /v1/rules/r/pause`)
+	c.publishRule("south-boss", onSouthForm+`,"steps":`+toSouthTeam)
+}
+
+func TestWarningOfInboxThatIsNotIsolated(t *testing.T) {
+	c := newClientsFixture(t, "rules", true)
+	c.expect("admin", `GET /v1/access`, http.StatusOK, "!south")
+	c.expect("admin", `PUT /v1/inboxes/lobby {"name":"L"}`, http.StatusCreated, "inbox_not_isolated")
+	c.expect("admin", `GET /v1/access`, http.StatusOK, "lobby")
+	c.expect("admin", `PUT /v1/access/settings {"isolate_inboxes":false}`, http.StatusOK, "!warnings")
+	c.expect("admin", `PUT /v1/access/settings {"isolate_inboxes":true}`, http.StatusOK, "lobby")
+}
+
+func TestIsolatedDecisionNamesNoHiddenAccount(t *testing.T) {
+	c := newClientsFixture(t, "rules", true)
+	c.mustSend("admin", `PATCH /v1/inboxes/south-inbox {"assignment":{"same_company":{"by":"domain"}}}`,
+		`PUT /v1/agents/shared/presence {"status":"available"}`,
+		`PUT /v1/accounts/north-big {"domains":["big.example"]}`,
+		`PUT /v1/contacts/north-buyer {"name":"B","addresses":["b@big.example"],"owner":"shared"}`,
+		`POST /v1/conversations {"id":"new","inbox":"south-inbox","from":{"address":"kim@big.example"}}`)
+	c.expect("south-boss", `PUT /v1/accounts/big {"domains":["big.example"]}`, http.StatusConflict, "someone with access", "!north")
+	server := httptest.NewServer(c.handler)
+	t.Cleanup(server.Close)
+	t.Cleanup(server.CloseClientConnections)
+	for by, want := range map[string]string{"admin": `"colleague":"north-buyer"`, "south-boss": "!north"} {
+		stream := openStream(t, server.URL+"/v1/events?after=0", rest.SecretHeader, "Bearer "+c.secrets[by])
+		c.mustSend("admin", `POST /v1/conversations/south-talk/notes {"id":"`+by+`"}`)
+		stream.readUntil(c.newestEventID())
+		wantTexts(t, stream.raw.String(), "account_owner", want)
 	}
 }

@@ -25,7 +25,7 @@ var walkIDs = map[string][]string{
 	"accounts":      {"$-account"},
 	"agents":        {"$-agent", "shared"},
 	"connectors":    {"$-connector"},
-	"contacts":      {"$-customer", "$-imported", "$-prospect", "<sender>", "shared"},
+	"contacts":      {"$-customer", "$-imported", "$-prospect", "<sender>", "shared", "south-buyer"},
 	"conversations": {"$-talk", "$-queued", "<lead>", "south-pending"},
 	"decisions":     {"<decision>"},
 	"groups":        {"$-group", "shared"},
@@ -182,6 +182,12 @@ func newIsolationWalk(t *testing.T, formMode string) *isolationWalk {
 		c.ids["offer"+client] = firstID(t, c.mustSendFor(client, "admin", "GET /v1/offers?team=$-team"))
 	}
 	c.mustSend("admin", `POST /v1/inboxes/north-pool/messages {"id":"twice",`+toShared+`}`)
+	// North has saved the company of one of south's contacts, and owns a colleague of the others.
+	c.mustSend("admin", `PATCH /v1/accounts/north-account {"domains":["north.example","big.example"]}`,
+		`PUT /v1/contacts/south-buyer {"name":"B","addresses":["buyer@big.example"]}`,
+		`POST /v1/conversations {"inbox":"south-inbox","contact":"south-buyer"}`,
+		`PUT /v1/contacts/north-colleague {"name":"C","fields":{"company":"Firm"},"owner":"north-agent"}`,
+		`PATCH /v1/contacts/south-customer {"fields":{"company":"Firm"}}`)
 	c.base = c.Copy()
 	markers := regexp.MustCompile(`(?i)north[\w@.-]*|` + c.ids["leadnorth"] + `\b|` + c.ids["sendernorth"])
 	return &isolationWalk{accessFixture: c, markers: markers}

@@ -34595,6 +34595,11 @@ components:
           items:
             $ref: '#/components/schemas/Stranger'
           description: Clients that called this node without a token in the last day, most recent first. Empty while access control is on.
+        warnings:
+          type: array
+          items:
+            $ref: '#/components/schemas/Warning'
+          description: The inboxes that are not isolated because they have no access list, and the rules whose publisher has no access to their inbox. Omitted if there are none.
     Account:
       type: object
       description: 'A saved account: a company whose contacts share an owner.'
@@ -38575,6 +38580,11 @@ components:
           format: int64
           minimum: 0
           description: Increases with every change to this resource.
+        warnings:
+          type: array
+          items:
+            $ref: '#/components/schemas/Warning'
+          description: Warnings about the change. Omitted if there are none.
     GroupCount:
       type: object
       description: The number of conversations of one assignee, inbox or team.

@@ -442,7 +442,7 @@ var sentences = []CatalogEntry{
 	431: {Text: "%q is not an email domain; use the part after the @, such as example.com"},
 	432: {Text: "%q is not in the agent's skills; add it to skills, or remove its level"},
 	433: {Text: "a skill level must be from 1 to %d"},
-	434: {Text: "account %q already has the domain %q; remove it there first"},
+	434: {Text: "account %q already has the domain %q; leave it out, or have someone with access to that account remove it"},
 	435: {Text: "any_case applies to one comparison; set it next to each field"},
 	436: {Text: `case does not matter for %s with operator %q; omit "any_case"`},
 	437: {Text: "each step must lower the level, which is %d before this one; use 0 in the last step to drop the skill"},

@@ -18,7 +18,7 @@ const (
 	TeamNotInRotation    Code = "team_not_in_rotation" // none of the team's inboxes is in rotation mode
 	NobodyEligible       Code = "nobody_eligible"      // no member of the team can ever be assigned
 	AgentNotOnboarded    Code = "agent_not_onboarded"  //
-	AgentNoAccess        Code = "agent_no_access"      // the agent has no access to the inbox
+	AgentNoAccess        Code = "agent_no_access"      // the agent, or the rule's publisher, has no access to the inbox
 	WeightsWithOffers    Code = "weights_with_offers"  // the step sets the weighted strategy in a team that uses offers
 
 	FallbackCycle Code = "fallback_cycle" // a fallback leads back to the team that could not assign

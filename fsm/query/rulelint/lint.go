@@ -57,6 +57,9 @@ type Environment struct {
 
 	// Inboxes are those that findings may name; nil means all.
 	Inboxes store.ValueSetFilter[store.InboxHandle]
+
+	// KeepsPublisher is true unless the rule is about to be published, which replaces its publisher.
+	KeepsPublisher bool
 }
 
 // A linter collects the findings for one rule.
@@ -80,7 +83,7 @@ func CheckRule(s *store.State, id store.RuleID, body store.RuleBody, env Environ
 	}
 	for _, ask := range []func(*linter){
 		checkReferences, checkTimeZones, checkTargetTeams, checkNamedAgents, checkFallbackCycles, checkRuleCycles, checkControlFlow, checkConditions, checkFreeMailDomains, checkShadowedRules, checkWaitsOutlastingSnooze, checkSelfTriggering, checkWebhookURLs, checkAssignmentMessages, checkEvenIfOwned, checkShiftCoverage,
-		checkFieldsAreFilled,
+		checkFieldsAreFilled, checkPublisherAccess,
 	} {
 		ask(j)
 	}

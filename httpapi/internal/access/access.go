@@ -54,15 +54,23 @@ type accessView struct {
 	// Clients that called this node without a token in the last day, most recent first. Empty
 	// while access control is on.
 	Strangers []rest.AnonymousClientView `json:"strangers"`
+	// The inboxes that are not isolated because they have no access list, and the rules whose publisher has no access
+	// to their inbox. Omitted if there are none.
+	Warnings []render.WarningView `json:"warnings,omitempty"`
 }
 
 func viewAccess(s *store.State) accessView {
+	var warnings []render.WarningView
+	for inbox := range s.Inboxes.AscendByID("") {
+		warnings = append(warnings, render.WarnOfInboxAccess(s, inbox)...)
+	}
 	return accessView{
 		Controlled:          s.Settings.AccessControlOn,
 		RestrictSupervisors: s.Settings.RestrictSupervisors,
 		RestrictAgents:      s.Settings.RestrictAgents,
 		IsolateInboxes:      s.Settings.IsolateInboxes,
 		Strangers:           []rest.AnonymousClientView{},
+		Warnings:            warnings,
 	}
 }
 

@@ -125,11 +125,18 @@ func getContactAccount(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, ContactNotFound(v, c.Path["id"])
 	}
 	all := v.AccountMemberships(&row, nil)
+	owner, colleague := v.AccountOwner(all)
+	by := c.Principal.Caller(v)
+	all = slices.DeleteFunc(all, func(m store.AccountMembership) bool {
+		return by.Hides(v, store.ResourceAccount, uint64(m.Saved.Handle))
+	})
 	if len(all) == 0 {
 		return rest.OKResponse(v, contactAccountView{})
 	}
-	owner, colleague := v.AccountOwner(all)
-	if c.Principal.Caller(v).Hides(v, store.ResourceContact, uint64(colleague)) {
+	if by.Hides(v, store.ResourceAgent, uint64(owner)) {
+		owner, colleague = 0, 0
+	}
+	if by.Hides(v, store.ResourceContact, uint64(colleague)) {
 		colleague = 0
 	}
 	first := all[0]

@@ -16,6 +16,8 @@ type GroupView struct {
 	Members  []listedAgentView `json:"members"`  // The members, in the order listed.
 	Teams    []store.TeamID    `json:"teams"`    // The ids of the teams that include the group.
 	Revision uint64            `json:"revision"` // Increases with every change to this resource.
+
+	Warnings []WarningView `json:"warnings,omitempty"` // Warnings about the change. Omitted if there are none.
 }
 
 // RevisionNumber returns the revision for the ETag.

@@ -89,7 +89,9 @@ func lintRule(a *rest.API, c *rest.Request) (rest.Response, error) {
 		p.Index = v.Index
 		return rest.Response{}, p
 	}
-	found := rulelint.CheckRule(v, row.ID, *body, lintEnvironment(a, c, v))
+	env := lintEnvironment(a, c, v)
+	env.KeepsPublisher = true
+	found := rulelint.CheckRule(v, row.ID, *body, env)
 	return rest.OKResponse(v, LintView{row.ID, of, row.Revision, rulelint.CountErrors(found) == 0, viewFindings(found)})
 }
 
@@ -137,7 +139,9 @@ func lintRuleBody(a *rest.API, c *rest.Request, id store.RuleID, of func(store.R
 	if !ok || body == nil {
 		return nil, nil
 	}
-	warnings, err := findingsToWarnings(v, rulelint.CheckRule(v, id, *body, lintEnvironment(a, c, v)))
+	env := lintEnvironment(a, c, v)
+	env.KeepsPublisher = body == row.Live // the rule is only resumed
+	warnings, err := findingsToWarnings(v, rulelint.CheckRule(v, id, *body, env))
 	return append(warnings, render.WarnOfCatchAllFormRule(v, id, body)...), err
 }
 

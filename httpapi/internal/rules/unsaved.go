@@ -91,9 +91,10 @@ func testUnsavedRule(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, err
 	}
 	view := UnsavedRuleTestView{Index: v.Index, Items: []testedConversationView{}}
+	caller := c.Principal.Caller(v)
 	rows := v.SelectConversations(where, math.MaxUint64, true, rest.MaxScanned)
 	for row, ok := rows.Next(); ok && len(view.Items) < MaxTestedConversations; row, ok = rows.Next() {
-		question := fsm.RuleTrial{Conversation: row.Handle, Form: written.On.Form}
+		question := fsm.RuleTrial{Conversation: row.Handle, Form: written.On.Form, Caller: &caller}
 		tried := testedConversationView{row.ID, viewRuleMatch(written.RuleBody, fsm.DryRunRule(written.RuleBody, v, question)), []string{}}
 		if tried.Answers {
 			tracer := stepTracer{state: v, trial: question, on: written.On.On, stepsTaken: []string{}}

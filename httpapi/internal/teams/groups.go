@@ -17,6 +17,8 @@ var GroupResource = rest.Resource[store.GroupID, store.GroupHandle, store.Group,
 	View:         render.ViewGroup,
 	CommandInput: rest.NewCommandInput[fsm.PutGroup](),
 	Computed:     []string{"teams"},
+	SetWarnings:  func(view *render.GroupView, warnings []render.WarningView) { view.Warnings = warnings },
+	WarnOfRow:    render.WarnOfGroupAccess,
 }
 
 var groupRoutes = append([]rest.Route{

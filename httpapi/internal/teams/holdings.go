@@ -126,6 +126,7 @@ func referencesTo(v *store.State, by fsm.Caller, agent store.Agent) []referenceV
 func renderDeletedAgent(d rest.Applied) (render.AgentView, error) {
 	view, err := AgentResource.RenderChanged(d)
 	handle := store.AgentHandle(d.Subject.Handle)
+	view.Warnings = append(view.Warnings, render.WarnOfRulesPublishedBy(d.State, handle)...)
 	if fsm.OwnsContacts(d.State, handle) && !fsm.IsRedistributing(d.State, handle) {
 		view.Warnings = append(view.Warnings, render.WarningView{Code: "owns_contacts", Detail: "the deleted agent still owns contacts, which are routed as if they had no owner; " +
 			"list them with GET /v1/contacts?owner=" + string(view.ID) + ", and pass them on with POST /v1/agents/" + string(view.ID) + "/redistribute"})

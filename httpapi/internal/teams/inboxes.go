@@ -25,7 +25,8 @@ var InboxResource = rest.Resource[store.InboxID, store.InboxHandle, store.Inbox,
 	SetWarnings:  func(view *render.InboxView, warnings []render.WarningView) { view.Warnings = warnings },
 	WarnOfNew:    warnOfManualInbox,
 	WarnOfRow: func(v *store.State, row store.Inbox) []render.WarningView {
-		return append(render.WarnOfPausedFormRules(v, row), render.WarnOfFormRouting(v, row)...)
+		warnings := append(render.WarnOfPausedFormRules(v, row), render.WarnOfFormRouting(v, row)...)
+		return append(warnings, render.WarnOfInboxAccess(v, row)...)
 	},
 
 	Prepare: prepareInbox,

@@ -69,7 +69,7 @@ func listNotifications(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	from := store.RecordID{Index: math.MaxUint64, N: math.MaxUint32}
+	from := highestRecordID
 	if after != nil {
 		if from, err = store.ParseRecordID(after[0]); err != nil {
 			return rest.Response{}, rest.InvalidPageTokenProblem()
@@ -80,8 +80,8 @@ func listNotifications(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, err
 	}
 	by := c.Principal.Caller(v)
-	_, unread := v.Notifications.Counts(agent.Handle)
-	rows := v.Notifications.Descend(agent.Handle, from)
+	unread := countUnread(v, by, agent.Handle)
+	rows := visibleNotifications(v, by, agent.Handle, from)
 	if after != nil {
 		rows = skipPageBoundary(rows, func(row store.Notification) bool { return row.Record == from })
 	}
@@ -92,6 +92,32 @@ func listNotifications(a *rest.API, c *rest.Request) (rest.Response, error) {
 		},
 		View: func(row store.Notification) (any, int) { return viewNotification(v, by, row), 0 },
 	}), unread})
+}
+
+var highestRecordID = store.RecordID{Index: math.MaxUint64, N: math.MaxUint32}
+
+// visibleNotifications yields an agent's notifications that isolation does not hide, newest first.
+func visibleNotifications(v *store.State, by fsm.Caller, agent store.AgentHandle, from store.RecordID) iter.Seq[store.Notification] {
+	return func(yield func(store.Notification) bool) {
+		for row := range v.Notifications.Descend(agent, from) {
+			if !by.HidesNotification(v, row) && !yield(row) {
+				return
+			}
+		}
+	}
+}
+
+func countUnread(v *store.State, by fsm.Caller, agent store.AgentHandle) (unread int) {
+	if !by.IsIsolated() {
+		_, unread = v.Notifications.Counts(agent)
+		return unread
+	}
+	for row := range visibleNotifications(v, by, agent, highestRecordID) {
+		if !row.Read {
+			unread++
+		}
+	}
+	return unread
 }
 
 // skipPageBoundary drops the first row if it ended the previous page.
@@ -147,6 +173,14 @@ func viewNotification(v *store.State, by fsm.Caller, row store.Notification) Not
 type unreadView struct {
 	Agent  store.AgentID `json:"agent"`
 	Unread int           `json:"unread"` // The total number of unread notifications.
+}
+
+// Redact leaves hidden notifications out of the count.
+func (v *unreadView) Redact(r *render.Redaction) {
+	if r.By.IsIsolated() {
+		agent, _ := r.View.Agents.ByID(v.Agent)
+		v.Unread = countUnread(r.View, r.By, agent.Handle)
+	}
 }
 
 func renderUnreadCount(d rest.Applied) (unreadView, error) {

@@ -54,9 +54,12 @@ func (c command) setCommand() *cobra.Command {
 
 // showSettings prints the access settings, unless the node is too old to have them.
 func showSettings(p *cli.Printer, doc map[string]any) error {
-	if doc["isolate_inboxes"] == true {
-		line := "inboxes are isolated; an inbox without an access list is still visible to every agent"
-		if doc["controlled"] != true {
+	p.PrintWarnings(doc)
+	if isolated, known := doc["isolate_inboxes"].(bool); known {
+		line := "inboxes are isolated"
+		if !isolated {
+			line = "inboxes are not isolated: agents see all contacts and the whole configuration"
+		} else if doc["controlled"] != true {
 			line = "inboxes are isolated only once access control is on; run rondo access start"
 		}
 		if err := p.Line("%s", line); err != nil {

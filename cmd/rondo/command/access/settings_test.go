@@ -22,6 +22,7 @@ func TestSetAccessSettings(t *testing.T) {
 		"--restrict-supervisors=false": "supervisors have access to every inbox",
 		"--restrict-agents":            "only their own conversations",
 		"--isolate-inboxes":            "isolated only once access control is on",
+		"--isolate-inboxes=false":      "inboxes are not isolated",
 		"--timeout=1m":                 "nothing to set",
 	} {
 		var out strings.Builder

@@ -43,13 +43,16 @@ func showFormSubmission(p *cli.Printer, raw []byte) error {
 		}
 		p.PrintWarnings(contact)
 		message := "contact " + resourceID(contact)
+		readable := contact["revision"] != nil && cli.FormatValue(contact["revision"]) != "0" // without contacts.read, only the id is set
 		switch {
 		case doc["blocked"] == true:
 			message += " is blocked: the form was ignored"
 		case contact["owner"] != nil:
 			message += " is owned by " + p.Colourize(cli.Green, cli.FormatValue(contact["owner"]))
-		default:
+		case readable:
 			message += " has no owner"
+		default:
+			message += " submitted the form"
 		}
 		if id, _ := cli.Get(doc, "/decision/id"); id != nil {
 			message += "; decision " + cli.FormatValue(id)
@@ -57,7 +60,7 @@ func showFormSubmission(p *cli.Printer, raw []byte) error {
 		if doc["lead"] != nil {
 			message += "; lead " + cli.FormatValue(doc["lead"]) + describeLeadDecision(doc, contact["owner"])
 		}
-		if doc["lead"] != nil && doc["decision"] == nil && contact["revision"] != nil && contact["owner"] == nil { // only the id, without contacts.read
+		if doc["lead"] != nil && doc["decision"] == nil && readable && contact["owner"] == nil {
 			p.Warning("the form either joined a waiting lead, or nothing assigns its lead; "+
 				"in that case, run: rondo inbox set INBOX --forms assign", "no_rule")
 		}

@@ -58,7 +58,9 @@ func TestRunsAreShown(t *testing.T) {
 		{`{"contact":{"id":"p1","owner":"ana"},"decision":{"id":"9.1"},"blocked":false}`, "contact p1 is owned by ana; decision 9.1\n"},
 		{`{"contact":{"id":"p1","owner":"ana"},"decision":{"id":"9.1","assignee":"cho"},"lead":"l"}`,
 			"contact p1 is owned by ana; decision 9.1; lead l is assigned to cho\n"},
-		{`{"contact":{"id":"p1","owner":null},"decision":null,"lead":"lead-7"}`, "contact p1 has no owner; lead lead-7\n"},
+		{`{"contact":{"id":"p1","owner":null,"revision":0},"lead":"lead-7"}`, "contact p1 submitted the form; lead lead-7\n"},
+		{`{"contact":{"id":"p1","owner":null,"revision":4},"decision":{"id":"9.1"},"lead":"lead-7"}`,
+			"contact p1 has no owner; decision 9.1; lead lead-7\n"},
 		{`{"contact":{"id":"p1","owner":null},"decision":null,"blocked":true}`, "contact p1 is blocked: the form was ignored\n"},
 	} {
 		if out, _, err := runCommand(t, 200, c.answer, "contact", "submit-form", "site", "landing", "--from", "ann@x"); err != nil || out != c.want {
