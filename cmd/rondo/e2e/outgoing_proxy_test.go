@@ -88,7 +88,8 @@ func TestUpgradedClusterBypassesTheProxyUntilTold(t *testing.T) {
 	older := slices.DeleteFunc(released.RunnableReleases(), hasProxy)
 	s.useBinary(releasedBinary(t, older[len(older)-1]))
 	s.start(t)
-	mustRunRondo(t, "webhook", "create", "crm", "--url", "http://"+receiver, "--content-type", "application/json", "--server", s.url)
+	webhook := `{"name":"CRM","types":["conversation.opened"],"url":"http://` + receiver + `"}` // the CLI's defaults are too new
+	s.requestWithRetry(t, http.MethodPut, "/v1/webhooks/crm", webhook).want(t, http.StatusCreated, `{"id":"crm"}`)
 	s.useBinary("")
 	s.restart(t)
 	s.wantWebhookTest(t, `{"reason":"connection"}`)

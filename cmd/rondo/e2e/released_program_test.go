@@ -143,6 +143,15 @@ func dependsOnTimeOfDay(at string) bool {
 	return strings.HasSuffix(at, ".on_shift")
 }
 
+// correctedSkipReason returns the key under which a recorded skip is counted now. 0.16.0 ignored the access list
+// for a form's lead, and skipped a member without access only because they were unavailable.
+func correctedSkipReason(at, name string, counts map[string]any) string {
+	if at == ".decision.passed_over_counts" && name == "unavailable" && counts[name] == nil {
+		return "no_access"
+	}
+	return name
+}
+
 // missingFromShape describes the parts of a shape that v lacks.
 func missingFromShape(at string, want, v any) (problems []string) {
 	switch w := want.(type) {
@@ -154,6 +163,7 @@ func missingFromShape(at string, want, v any) (problems []string) {
 			return []string{fmt.Sprintf("%s is %v, was an object", at, v)}
 		}
 		for name, value := range w {
+			name = correctedSkipReason(at, name, fields)
 			if _, exists := fields[name]; !exists {
 				problems = append(problems, fmt.Sprintf("%s.%s is missing", at, name))
 				continue
