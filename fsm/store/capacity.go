@@ -107,6 +107,9 @@ func (s *State) isAtCapacity(team Team, agent AgentHandle) bool {
 // IsRateLimited reports whether the rate limit prevents another assignment to a member. The stored
 // verdict is not enough, because it may name another reason, such as being away.
 func (s *State) IsRateLimited(m Member) bool {
+	if s.Has(feature.Settling) && s.awaitsRateTimer(m) {
+		return true
+	}
 	team, _ := s.Teams.Get(m.Team)
 	return m.Verdict == rotation.RateLimited || s.offerReachesRateLimit(m) || s.Has(feature.RateLimitBehindVerdict) && m.HasReachedRateLimit(s, team)
 }

@@ -338,11 +338,13 @@ func (s *State) MemberVerdictFor(team Team, c *Conversation, m Member) rotation.
 // a stored verdict, a rate limit lasts until its timer has fired, because that serves the queues in order.
 func (s *State) VerdictUnderOverride(team Team, c *Conversation, m Member) rotation.Verdict {
 	verdict := s.MemberVerdictFor(team, c, m)
-	if verdict != rotation.Eligible || m.RateMs == 0 || m.RateMs > s.NowMs || !s.Has(feature.OverridesKeepOrder) {
-		return verdict
-	}
-	if _, pending := s.Timers.Get(m.RateTimer()); pending {
+	if verdict == rotation.Eligible && s.Has(feature.OverridesKeepOrder) && s.awaitsRateTimer(m) {
 		return rotation.RateLimited
 	}
 	return verdict
+}
+
+// awaitsRateTimer reports whether m's rate limit has run out, but its timer has not fired yet.
+func (s *State) awaitsRateTimer(m Member) bool {
+	return m.RateMs != 0 && m.RateMs <= s.NowMs && s.Timers.Find(m.RateTimer()) != nil
 }

@@ -10,6 +10,10 @@ import (
 // TestOracleWithBotsAndOwners mixes bots and forms with the changes that end a wait for an owner: deputies, access
 // lists, merges and new settings.
 func TestOracleWithBotsAndOwners(t *testing.T) {
+	regressions := []uint64{
+		10093, // a conversation has a slot left, but meets a rate limit
+		30160, // an absent default assignee's rate window has passed, and its timer has not fired yet
+	}
 	seen := featureCounts{}
 	next := map[*randomWorkload]store.RecordID{}
 	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
@@ -19,7 +23,7 @@ func TestOracleWithBotsAndOwners(t *testing.T) {
 		clear(next)
 		next[l] = store.RecordID{Index: l.state.Index + 1}
 		return append(l.botCommands(), l.ownerCommands()...)
-	})
+	}, regressions...)
 	if percent < 95 {
 		t.Errorf("only %d%% of the decisions were checkable", percent)
 	}
