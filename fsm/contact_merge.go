@@ -195,6 +195,22 @@ func isMergeInProgress(s *store.State, contact store.ContactHandle) bool {
 	return false
 }
 
+// findContactJob returns a contact's pending job of a kind. The key of a JobOwner also has the previous owner, so
+// this costs a lookup for each agent who has such jobs.
+func findContactJob(s *store.State, kind store.JobKind, contact store.ContactHandle) (store.Job, bool) {
+	for agent := store.AgentHandle(0); ; {
+		job, found := s.Jobs.Get(store.JobKey{Kind: kind, Agent: agent, Contact: contact})
+		if found || !s.Has(feature.Settling) {
+			return job, found
+		}
+		next, found := store.First(s.Jobs.From(store.JobKey{Kind: kind, Agent: agent + 1}))
+		if !found || next.Kind != kind {
+			return store.Job{}, false
+		}
+		agent = next.Agent
+	}
+}
+
 // applyPendingContactJobs applies the pending jobs of c's contact to c, which is about to be served
 // from a queue. Otherwise c would use a turn just before the job moves it to the contact's new
 // owner or closes it. It reports whether c or another conversation has left a queue, in which case
@@ -204,7 +220,7 @@ func (tx *Tx) applyPendingContactJobs(c store.Conversation) (left bool) {
 		return false
 	}
 	for _, kind := range []store.JobKind{store.JobBlocked, store.JobOwner, store.JobLeads} {
-		job, pending := tx.Jobs.Get(store.JobKey{Kind: kind, Contact: c.Contact})
+		job, pending := findContactJob(tx.State, kind, c.Contact)
 		if !pending || kind == store.JobLeads && !c.Lead {
 			continue
 		}

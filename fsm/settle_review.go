@@ -141,7 +141,10 @@ func hasPendingContactJob(s *store.State, c *store.Conversation) bool {
 	if s.Jobs.Len() == 0 {
 		return false
 	}
-	isPending := func(kind store.JobKind) bool { return s.Jobs.Find(store.JobKey{Kind: kind, Contact: c.Contact}) != nil }
+	isPending := func(kind store.JobKind) bool {
+		_, found := findContactJob(s, kind, c.Contact)
+		return found
+	}
 	kinds := []store.JobKind{store.JobOwner, store.JobErase, store.JobLeads, store.JobBlocked}
 	return slices.ContainsFunc(kinds, isPending) || isMergeInProgress(s, s.ContactOf(*c).Handle)
 }

@@ -29,12 +29,13 @@ const silenceMs = 20_000
 type recordWatcher struct {
 	next    store.RecordID
 	replied map[store.ConversationHandle]int64 // reply time, until the customer writes or the rule runs
+	pending map[store.ConversationHandle]bool  // a message from the load is then the bot's, and no reply
 }
 
 // checkInvariants checks the invariants that hold between entries, and sometimes one command's effect.
 func (l *randomWorkload) checkInvariants(seen featureCounts) {
 	if l.watch == nil {
-		l.watch = &recordWatcher{replied: map[store.ConversationHandle]int64{}}
+		l.watch = &recordWatcher{replied: map[store.ConversationHandle]int64{}, pending: map[store.ConversationHandle]bool{}}
 		l.mustApply(fsm.PutRule{ID: "silent", Name: "Silent", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnCustomerSilent, ForSeconds: silenceMs / 1000},
 			Steps: []store.Step{{Snooze: &store.SnoozeStep{Seconds: 600}}}}}, fsm.PublishRule{ID: "silent"})
 	}
@@ -84,6 +85,9 @@ func (l *randomWorkload) fail(format string, args ...any) {
 
 func (l *randomWorkload) checkSilentCustomers(rec store.Record, seen featureCounts) {
 	repliedMs, silent := l.watch.replied[rec.Conversation]
+	if rec.HasRouting() {
+		l.watch.pending[rec.Conversation] = rec.Routing.Status == store.StatusPending
+	}
 	switch {
 	case rec.Event == store.ConversationSnoozed && rec.Actor == "rule:silent":
 		if seen["silent customer"]++; !silent || rec.TimeMs-repliedMs < silenceMs {
@@ -92,7 +96,7 @@ func (l *randomWorkload) checkSilentCustomers(rec store.Record, seen featureCoun
 		delete(l.watch.replied, rec.Conversation)
 	case rec.Actor == "rule:silent" && rec.Outcome == fsm.OutcomeDecidedByPerson: // a person has put it on hold
 		delete(l.watch.replied, rec.Conversation)
-	case rec.Event == store.MessageSent:
+	case rec.Event == store.MessageSent && (silent || !l.watch.pending[rec.Conversation]):
 		l.watch.replied[rec.Conversation] = rec.TimeMs
 	case rec.Event == store.MessageReceived, rec.Event == store.ConversationReopened && rec.MessageID != "":
 		delete(l.watch.replied, rec.Conversation)

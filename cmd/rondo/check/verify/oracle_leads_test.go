@@ -20,6 +20,8 @@ func TestOracleWithLeads(t *testing.T) {
 		800128,  // a lead that stays open waits behind one that needs no slot
 		1100326, // a deleted owner leaves a group while conversations wait for them
 		1100455, // a successor leaves during their wrap-up time
+		4100221, // a queue is served while a job moves its conversation from one owner to another
+		4100448, // a message is sent while the conversation is pending
 	}
 	seen := featureCounts{}
 	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
