@@ -28,7 +28,7 @@ func (k *routingChecker) checkDecision(c store.Conversation, d store.Decision, e
 	if isDeferring || !isCheckDue(s.Events, s.Conversations.Queues.Len()+s.Conversations.Reserved.Len()) {
 		return
 	}
-	c.Assignment.QueueSeq = positionBeforeDecision(&c, &stored, &d)
+	c.Assignment.QueueSeq = k.positionBeforeDecision(&c, &stored, &d)
 	for _, earlier := range k.earlierConversationsFor(agent, &c) {
 		if isTurn && !earlier.IsReserved() && earlier.Assignment.Team == c.Assignment.Team {
 			k.report("overtaking: %s goes to %s before %s of the same queue", c.ID, s.Agents.IDOf(agent), earlier.ID)
@@ -115,9 +115,13 @@ func hasDeferredReview(s *store.State) bool {
 }
 
 // positionBeforeDecision returns the QueueSeq with which c competed for its recipient, or 0 for an arrival.
-func positionBeforeDecision(c, stored *store.Conversation, d *store.Decision) uint64 {
-	if d.Trigger == store.ConversationEscalated && !stored.Assignment.IsQueued() {
-		return max(c.Escalation.Seq, 1)
+func (k *routingChecker) positionBeforeDecision(c, stored *store.Conversation, d *store.Decision) uint64 {
+	trigger := d.Trigger
+	if c.Handle == k.tx.subject {
+		trigger = cmp.Or(k.tx.triggerOverride, trigger)
+	}
+	if trigger == store.ConversationEscalated && !stored.Assignment.IsQueued() {
+		return openedSeq(k.tx.State, stored)
 	}
 	return cmp.Or(c.Assignment.QueueSeq, stored.Assignment.QueueSeq)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"iter"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -23,6 +24,9 @@ func (tx *Tx) updateEligibility(team store.Team, m store.Member, agent store.Age
 		row.SettledMs = 0
 		tx.resetRateTimer(&row, team) // the rate window still matters for policy overrides
 	case tx.updateDwellTimer(team, &row, agent):
+		if tx.Has(feature.Settling) {
+			tx.resetRateTimer(&row, team) // reservations and policy overrides do not wait for the dwell time
+		}
 	default:
 		came := !m.Verdict.IsPresent()
 		if came && !m.Draining && team.Rotation.DrainsInBatches() && hasQueuedFor(tx.State, team, m.Agent, 0) {

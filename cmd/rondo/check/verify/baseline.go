@@ -158,6 +158,7 @@ func (v *Verifier) loadBaselineTeam(t *team, from baselineTeam, totals []baselin
 		return
 	}
 	t.ringKnown, t.restricted, t.credits, t.uncountedMs = true, from.Restricted, nil, 0
+	t.skipsUncertain = false
 	for _, listed := range from.Members {
 		loadBaselineMember(t.members[listed.Agent], listed)
 	}

@@ -52,10 +52,11 @@ func TestOracleWithTickets(t *testing.T) {
 // TestOracleWithTicketsOfAbsentAgents mixes the two ways in which a message takes a ticket from its assignee.
 func TestOracleWithTicketsOfAbsentAgents(t *testing.T) {
 	regressions := []uint64{
-		52,     // a ticket is unassigned during an offer
-		129,    // an offer expires while a backlog holds a policy override
-		984,    // an expired offer falls back to another team of the same agent
-		700612, // a member leaves in the command that empties and refills the queue
+		52,      // a ticket is unassigned during an offer
+		129,     // an offer expires while a backlog holds a policy override
+		984,     // an expired offer falls back to another team of the same agent
+		700612,  // a member leaves in the command that empties and refills the queue
+		4100215, // an owner's rate window passes while a conversation is reserved for them
 	}
 	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
 		switch l.IntN(20) {
@@ -113,6 +114,9 @@ func TestOracleAfterDwell(t *testing.T) {
 		700570,    // a member takes a turn while absent
 		700780,    // a planned skip cancels out a return that no event shows
 		700871,    // a refunded turn shares its millisecond with a counted one
+		4100220,   // a rate window passes during a dwell time
+		4100236,   // an uncertain skip changes an order by recency
+		4100287,   // an escalation to another team keeps the place of the opening
 		909005596, // a credit expires during its offer
 	}
 	percent := runOracleWithExtraCommands(t, (*randomWorkload).dwellCommands, regressions...)

@@ -19,7 +19,7 @@ func (x *turnCheck) possibleOrders() (orders [][]ringSlot, known bool) {
 	t, key := x.t, x.key
 	cursorless := key.restriction != "" && t.cursors[key] == nil && x.d.CursorBefore == ""
 	x.shared = cursorless && x.d.advancesRingCursor()
-	if t.ordersByRecency() && slices.ContainsFunc(t.ring, func(m *member) bool { return m.createdSeq == 0 }) {
+	if t.ordersByRecency() && (t.skipsUncertain || slices.ContainsFunc(t.ring, func(m *member) bool { return m.createdSeq == 0 })) {
 		return nil, false
 	}
 	if cursorless {
@@ -169,6 +169,7 @@ func (x *turnCheck) resumeAfterUncheckedTurn(m *member) {
 	for _, other := range x.t.ring {
 		if other.skips > 0 { // the turn may have used the skip
 			other.skips, other.fullHistory = 0, false
+			x.t.skipsUncertain = true
 		}
 	}
 	if x.uncheckable != "" || x.usedCredit() || x.shared && x.usesSharedRing() {

@@ -56,6 +56,8 @@ type team struct {
 	restricted bool                        // a conversation with a restriction has taken a turn
 	credits    []credit                    // oldest first
 
+	skipsUncertain bool // a member may have an unknown planned skip, which would change an order by recency
+
 	uncountedMs int64 // when an assignment last could not be added to the totals
 }
 
