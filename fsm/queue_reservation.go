@@ -14,16 +14,25 @@ func (tx *Tx) serveReservations(agent store.AgentHandle, trigger store.EventType
 		tx.legacyServeReservations(agent, trigger)
 		return
 	}
+	wasDeputy := false
 	for tx.Conversations.Reserved.Len() > 0 {
 		c, found := tx.firstReservedFor(agent, store.QueueKey{})
 		if !found {
-			return
+			break
 		}
 		if !tx.spendBudgetStep() {
 			tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: agent, Ref: uint64(c.Handle)})
 			return
 		}
+		wasDeputy = wasDeputy || c.Assignment.ReservedFor != agent
 		tx.assignReservedInOrder(&c, agent, trigger)
+	}
+	if !wasDeputy {
+		return
+	}
+	// What the deputy had no room for can go to an absent agent whose inbox ignores their presence.
+	for _, absent := range agentsRepresentedBy(tx.State, agent)[1:] {
+		tx.serveReservations(absent, trigger)
 	}
 }
 

@@ -56,7 +56,7 @@ func TestOracleWithTicketsOfAbsentAgents(t *testing.T) {
 		129,     // an offer expires while a backlog holds a policy override
 		984,     // an expired offer falls back to another team of the same agent
 		700612,  // a member leaves in the command that empties and refills the queue
-		4100215, // an owner's rate window passes while a conversation is reserved for them
+		4100215, // a deputy's last slot is taken just as the absent owner's wrap-up ends
 	}
 	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
 		switch l.IntN(20) {
