@@ -194,8 +194,12 @@ func (k *routingChecker) checkUnitOfWork() {
 	}
 }
 
-// hasOtherObstacle reports whether an offer, a rate limit or a limit other than slot keeps slot's agent from taking c.
+// hasOtherObstacle reports whether an offer, a rate limit, a rule's fewer_than or a limit other than slot keeps
+// slot's agent from taking c.
 func hasOtherObstacle(s *store.State, c *store.Conversation, slot store.LoadKey) bool {
+	if limit := c.PolicyOverride().FewerThan; limit > 0 && s.OpenConversationLoad(store.LoadKey{Agent: slot.Agent}) >= limit {
+		return true
+	}
 	m, isMember := s.Members.Lookup(c.Assignment.Team, slot.Agent)
 	limits := limitKeys(store.LoadKey{Agent: slot.Agent, Team: c.Assignment.Team, Inbox: c.Inbox})
 	isOtherAndReached := func(limit store.LoadKey) bool { return limit != slot && s.IsLimitReached(limit) }

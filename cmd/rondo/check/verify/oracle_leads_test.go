@@ -22,6 +22,7 @@ func TestOracleWithLeads(t *testing.T) {
 		1100455, // a successor leaves during their wrap-up time
 		4100221, // a queue is served while a job moves its conversation from one owner to another
 		4100448, // a message is sent while the conversation is pending
+		4200154, // a held-back conversation also fails its fewer_than condition
 	}
 	seen := featureCounts{}
 	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
@@ -73,7 +74,10 @@ func (l *randomWorkload) leadCommands() []fsm.Command {
 
 // TestOracleWithInboxLeads switches inboxes between the two ways of routing forms, and handles their leads like conversations.
 func TestOracleWithInboxLeads(t *testing.T) {
-	const reopenedWithAbsentOwner = 5043
+	regressions := []uint64{
+		5043,    // a lead is reopened while its owner is absent
+		4200371, // a colleague's timer gives a deputy's last slot to an earlier reservation
+	}
 	handled := 0
 	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
 		if !l.state.Has(features.InboxLeads) {
@@ -103,7 +107,7 @@ func TestOracleWithInboxLeads(t *testing.T) {
 		default:
 			return l.leadCommands()
 		}
-	}, reopenedWithAbsentOwner)
+	}, regressions...)
 	if percent < 98 || handled == 0 {
 		t.Errorf("%d%% of the decisions were checkable, with %d commands on inbox leads", percent, handled)
 	}
