@@ -94,7 +94,7 @@ func TestReadmeQuickStart(t *testing.T) {
 	run("rondo contact submit-form manual demo --from max@example.com", "", "is owned by jon")
 	fails("rondo inbox set manual --assign-forms", "rule manual-forms already exists")
 	run("rondo inbox set manual --team sales --mode rotation", "", "rondo inbox set manual --forms assign")
-	run("rondo inbox set manual --forms assign", "", `rule "manual-forms" was paused`)
+	run("rondo inbox set manual --forms assign", "", `rule "manual-forms" is paused`)
 	run("rondo contact submit-form manual demo --from ned@example.com", "", "is owned by ben")
 	fails("rondo inbox set typo --assign-forms", "needs --team")
 	fails("rondo team create care --members zed --create-agents", "rondo team set care")
