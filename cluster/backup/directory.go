@@ -9,6 +9,8 @@ import (
 	"os"
 	"path/filepath"
 	"syscall"
+
+	"github.com/rondohq/rondo/cluster/atomicfile"
 )
 
 // A directoryStore is a store in a local or mounted directory.
@@ -69,14 +71,14 @@ func (d directoryStore) create(ctx context.Context, name string, write func(io.W
 	if err := f.Close(); err != nil {
 		return err
 	}
-	return d.sync()
+	return atomicfile.SyncDir(string(d))
 }
 
 func (d directoryStore) rename(_ context.Context, from, to string) error {
 	if err := os.Rename(filepath.Join(string(d), from), filepath.Join(string(d), to)); err != nil {
 		return d.explainError(err)
 	}
-	return d.sync()
+	return atomicfile.SyncDir(string(d)) // unlike RenameFile, it rejects a file system that cannot make the backup durable
 }
 
 func (d directoryStore) remove(_ context.Context, name string) error {
@@ -89,15 +91,6 @@ func (d directoryStore) remove(_ context.Context, name string) error {
 
 // discard implements objectStore. Temporary names are unique, so the file is the caller's.
 func (d directoryStore) discard(ctx context.Context, name string) error { return d.remove(ctx, name) }
-
-// sync makes directory entries durable.
-func (d directoryStore) sync() error {
-	f, err := os.Open(string(d))
-	if err != nil {
-		return d.explainError(err)
-	}
-	return errors.Join(f.Sync(), f.Close())
-}
 
 // explainError adds a suggested fix to a file system error.
 func (d directoryStore) explainError(err error) error {

@@ -14,6 +14,8 @@ import (
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 	"go.etcd.io/bbolt"
 	berrors "go.etcd.io/bbolt/errors"
+
+	"github.com/rondohq/rondo/cluster/atomicfile"
 )
 
 const (
@@ -159,7 +161,7 @@ func openLocked(dir string, o Options, walBytes int64, lock *dirLock) (*Disk, er
 	}
 	// bolt syncs its file but not the directory entry that names it.
 	for _, d := range []string{group, filepath.Dir(group), dir} {
-		if err := syncDir(d); err != nil {
+		if err := atomicfile.SyncDir(d); err != nil {
 			return nil, errors.Join(err, bolt.Close())
 		}
 	}
@@ -210,7 +212,7 @@ func createBolt(path string) error {
 	if err := store.Close(); err != nil {
 		return err
 	}
-	return os.Rename(path+".tmp", path)
+	return atomicfile.RenameFile(path+".tmp", path)
 }
 
 func openUnchecked(path string) (*raftboltdb.BoltStore, error) {

@@ -10,6 +10,8 @@ import (
 	"sync"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/rondohq/rondo/cluster/atomicfile"
 )
 
 const (
@@ -161,39 +163,10 @@ func (d dirFiles) ReadFile(name string) (string, error) {
 }
 
 func (d dirFiles) WriteFile(name, content string) error {
-	path := filepath.Join(string(d), name)
-	if err := writeSynced(path+".tmp", content); err != nil {
+	if err := atomicfile.WriteFile(filepath.Join(string(d), name), []byte(content+"\n"), fileMode); err != nil {
 		return fmt.Errorf("write %s: %w", name, err)
 	}
-	if err := os.Rename(path+".tmp", path); err != nil {
-		return fmt.Errorf("write %s: %w", name, err)
-	}
-	return syncDir(string(d))
-}
-
-func writeSynced(path, content string) error {
-	f, err := os.OpenFile(path, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, fileMode)
-	if err != nil {
-		return err
-	}
-	if _, err := f.WriteString(content + "\n"); err != nil {
-		return errors.Join(err, f.Close())
-	}
-	if err := f.Sync(); err != nil {
-		return errors.Join(err, f.Close())
-	}
-	return f.Close()
-}
-
-func syncDir(dir string) error {
-	f, err := os.Open(dir)
-	if err != nil {
-		return fmt.Errorf("sync directory: %w", err)
-	}
-	if err := f.Sync(); err != nil {
-		return errors.Join(fmt.Errorf("sync directory %s: %w", dir, err), f.Close())
-	}
-	return f.Close()
+	return nil
 }
 
 // NodeIDOf returns the node id stored in data directory dir, or "" if there is none. It only

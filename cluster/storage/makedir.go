@@ -6,6 +6,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"github.com/rondohq/rondo/cluster/atomicfile"
 )
 
 // makeDir is a durable os.MkdirAll. It syncs the parents, because a new directory survives a
@@ -24,7 +26,7 @@ func makeDir(dir string) error {
 	}
 	for _, parent := range parents {
 		// An unreadable parent means that this user did not create the directory.
-		if err := syncDir(parent); err != nil && !errors.Is(err, fs.ErrPermission) {
+		if err := atomicfile.SyncDir(parent); err != nil && !errors.Is(err, fs.ErrPermission) {
 			return fmt.Errorf("make data directory: %w", err)
 		}
 	}

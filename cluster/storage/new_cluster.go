@@ -9,6 +9,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
+
+	"github.com/rondohq/rondo/cluster/atomicfile"
 )
 
 // ErrNotEmpty means that the directory for a new cluster is not empty.
@@ -115,7 +117,7 @@ func (f ClusterSeed) initDirectory(dir string) error {
 		}
 	}
 	for _, d := range []string{group, filepath.Dir(group), dir} {
-		if err := syncDir(d); err != nil {
+		if err := atomicfile.SyncDir(d); err != nil {
 			return err
 		}
 	}

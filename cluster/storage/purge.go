@@ -9,6 +9,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"github.com/rondohq/rondo/cluster/atomicfile"
 )
 
 // A PurgeWatermark says how far a disk is purged: it holds nothing that had been deleted from the state
@@ -94,11 +96,11 @@ func dropSnapshotsIn(dir string, before uint64) error {
 		if err := os.Rename(path, path+".tmp"); err != nil && !errors.Is(err, fs.ErrNotExist) { // Raft deletes old ones too
 			return err
 		}
-		if err := errors.Join(syncDir(dir), os.RemoveAll(path+".tmp")); err != nil {
+		if err := errors.Join(atomicfile.SyncDir(dir), os.RemoveAll(path+".tmp")); err != nil {
 			return err
 		}
 	}
-	return syncDir(dir)
+	return atomicfile.SyncDir(dir)
 }
 
 // wipe overwrites all records of the journal, once bolt has their entries.

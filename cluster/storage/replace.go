@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/rondohq/rondo/cluster/atomicfile"
 )
 
 const (
@@ -86,7 +88,7 @@ func MoveContentsAside(dir string) (kept string, err error) {
 			return "", fmt.Errorf("keep the old state: %w", err)
 		}
 	}
-	return kept, errors.Join(syncDir(filepath.Join(dir, kept)), syncDir(dir))
+	return kept, errors.Join(atomicfile.SyncDir(filepath.Join(dir, kept)), atomicfile.SyncDir(dir))
 }
 
 func (f ClusterSeed) validate() error {
@@ -159,7 +161,7 @@ func installStagedState(dir, kept string) error {
 		if err := os.Rename(filepath.Join(dir, name), filepath.Join(away, name)); err != nil {
 			return fmt.Errorf("keep the old state: %w", err)
 		}
-		if err := errors.Join(syncDir(dir), syncDir(away)); err != nil {
+		if err := errors.Join(atomicfile.SyncDir(dir), atomicfile.SyncDir(away)); err != nil {
 			return err
 		}
 	}
@@ -168,7 +170,7 @@ func installStagedState(dir, kept string) error {
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("install the new state: %w", err)
 		}
-		if err := errors.Join(syncDir(founding), syncDir(dir)); err != nil {
+		if err := errors.Join(atomicfile.SyncDir(founding), atomicfile.SyncDir(dir)); err != nil {
 			return err
 		}
 	}

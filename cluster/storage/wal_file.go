@@ -6,6 +6,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"github.com/rondohq/rondo/cluster/atomicfile"
 )
 
 // walStorage creates, reads and removes a log's journal file.
@@ -41,7 +43,7 @@ func (j walPath) CreateWAL(size int64) (walFile, error) {
 		err = f.Sync()
 	}
 	if err == nil {
-		err = syncDir(filepath.Dir(string(j)))
+		err = atomicfile.SyncDir(filepath.Dir(string(j)))
 	}
 	var direct walFile
 	if err == nil {

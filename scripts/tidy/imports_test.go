@@ -13,6 +13,9 @@ type importRow struct {
 	code, tests []string
 }
 
+// atomicFilePackage knows nothing of Rondo, so sharing it couples no layers.
+const atomicFilePackage = "cluster/atomicfile"
+
 // importTable defines the layers: rotation <- fsm <- cluster and httpapi <- cmd. The row of the
 // longest matching directory applies.
 var importTable = map[string]importRow{
@@ -43,6 +46,7 @@ var importTable = map[string]importRow{
 	"cluster/storage":         {code: []string{"cluster/stopwatch"}, tests: []string{"cluster/storage/memdisk"}},
 	"cluster/storage/memdisk": {},
 	"cluster/wire":            {tests: []string{"cluster/sim"}},
+	atomicFilePackage:         {},
 	"cluster/gossip":          {},
 	"cluster/stopwatch":       {},
 	"cluster/sim":             {tests: []string{"cluster/...", "fsm/...", "rotation"}},
@@ -128,6 +132,9 @@ func allowedImports(f *sourceFile) (name string, allowed []string) {
 	if slices.Contains(allowed, "fsm/store") {
 		allowed = append(allowed, "fsm/feature") // the argument of State.Has
 	}
+	if slices.Contains([]string{"cluster/backup", "cluster/recovery", "cluster/storage", "httpapi"}, name) {
+		allowed = append(allowed, atomicFilePackage)
+	}
 	// Like tests, the OpenAPI generator is not linked into the binary.
 	if f.test || bytes.HasPrefix(f.source, []byte("//go:build openapi\n")) {
 		allowed = append(allowed, row.tests...)
@@ -167,6 +174,7 @@ func checkCheckerIndependence(t *sourceTree) []finding {
 					room, _, _ := strings.Cut(dir, "/")
 					switch {
 					case !ours || seen[dir] || dir == "httpapi/client": // checked as its own root
+					case dir == atomicFilePackage: // the CLI saves its token with it; no verdict depends on it
 					case slices.Contains([]string{"fsm", "cluster", "httpapi", "rotation"}, room):
 						found = append(found, t.findingAt(f, spec.Pos(), "%s reaches %s through this import: a checker must not share code with the server, so use the HTTP API and recompute the result", start, dir))
 					default:

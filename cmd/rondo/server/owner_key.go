@@ -2,11 +2,11 @@ package server
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/rondohq/rondo/cluster/atomicfile"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi"
 	"github.com/rondohq/rondo/httpapi/auth/secret"
@@ -39,12 +39,7 @@ func rotateOwnerKey(dataDir string, logger hclog.Logger) store.SecretHash {
 func writeOwnerKey(dataDir string) (store.SecretHash, error) {
 	key := secret.New()
 	path := filepath.Join(dataDir, ownerKeyFile)
-	fresh := path + ".new"
-	_ = os.Remove(fresh) // a leftover file may have other permissions
-	if err := os.WriteFile(fresh, []byte(key+"\n"), 0o600); err != nil {
-		return store.SecretHash{}, fmt.Errorf("write owner.key: %w", err)
-	}
-	if err := os.Rename(fresh, path); err != nil {
+	if err := atomicfile.WriteFile(path, []byte(key+"\n"), 0o600); err != nil {
 		return store.SecretHash{}, fmt.Errorf("write owner.key: %w", err)
 	}
 	return secret.Hash(key), nil

@@ -9,6 +9,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/rondohq/rondo/cluster/atomicfile"
 )
 
 // A RetentionPolicy is the retention policy of the audit log.
@@ -86,12 +88,8 @@ func (k retentionJob) archive(from, to string) error {
 	default:
 		return fmt.Errorf("archive %s: a different file exists at %s; move it away", from, to)
 	}
-	part := to + ".part"
-	if err := k.copyFile(from, part); err != nil {
+	if err := k.copyFile(from, to); err != nil {
 		return fmt.Errorf("archive %s: %w; check that audit.archive_dir exists and is writable by this node", from, err)
-	}
-	if err := os.Rename(part, to); err != nil {
-		return fmt.Errorf("archive %s: %w", from, err)
 	}
 	return nil
 }
@@ -102,13 +100,13 @@ func (k retentionJob) copyFile(from, to string) error {
 		return err
 	}
 	defer in.Close()
-	_ = os.Remove(to) // a partial copy, which may have other permissions
-	out, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
-	if err != nil {
+	if err := atomicfile.RemoveLeftovers(to); err != nil {
 		return err
 	}
-	_, err = io.Copy(out, cancelableReader{in, k.stopping})
-	return errors.Join(err, out.Sync(), out.Close())
+	return atomicfile.ReplaceFile(to, 0o600, func(out *os.File) error {
+		_, err := io.Copy(out, cancelableReader{in, k.stopping})
+		return err
+	})
 }
 
 // cancelableReader aborts a copy on shutdown. The copy is repeated after the next start.

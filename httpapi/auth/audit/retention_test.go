@@ -29,7 +29,8 @@ func TestRetentionArchivesAndDeletesOldFiles(t *testing.T) {
 		{"for ever", 0, true, nil, names, "", ""},
 		{"two days", 2, false, nil, retained, "", ""},
 		{"two days, archived", 2, true, nil, retained, "n1-2026-12-18.ndjson n1-2026-12-19.2.ndjson", ""},
-		{"archived before the machine failed", 2, true, map[string]string{"n1-2026-12-18.ndjson": "2026-12-18.ndjson", "n1-2026-12-19.2.ndjson.part": "half"}, retained, "n1-2026-12-18.ndjson n1-2026-12-19.2.ndjson", ""},
+		{"archived before the machine failed", 2, true, map[string]string{"n1-2026-12-18.ndjson": "2026-12-18.ndjson",
+			".n1-2026-12-19.2.ndjson~A.partial": "half"}, retained, "n1-2026-12-18.ndjson n1-2026-12-19.2.ndjson", ""},
 		{"never over another file", 2, true, map[string]string{"n1-2026-12-18.ndjson": "else"}, append([]string{names[0]}, retained...), "n1-2026-12-18.ndjson n1-2026-12-19.2.ndjson", "a different file exists"},
 		{"no archive there", 2, true, map[string]string{"": ""}, names, "", "check that audit.archive_dir exists"},
 	} {

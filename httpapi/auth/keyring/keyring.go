@@ -10,10 +10,11 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/rondohq/rondo/cluster/atomicfile"
 )
 
 // Prefix starts every encoded key, so that people and secret scanners recognise it.
@@ -154,7 +155,8 @@ func (k *Keyring) Add(text string) (added bool, err error) {
 		return false, err
 	}
 	if k.path != "" {
-		if err := writeFileAtomically(k.path, (&Keyring{keys: keys}).Text()); err != nil {
+		text := fileComment + (&Keyring{keys: keys}).Text()
+		if err := atomicfile.WriteFile(k.path, []byte(text), 0o600); err != nil {
 			return false, fmt.Errorf("save the encryption key file: %w", err)
 		}
 	}
@@ -164,24 +166,3 @@ func (k *Keyring) Add(text string) (added bool, err error) {
 
 // fileComment is the header of the key file.
 const fileComment = "# Encryption key for the secrets of this cluster's connectors and webhooks.\n# Backups do not include it: keep a copy in your password manager.\n"
-
-// writeFileAtomically replaces the file atomically.
-func writeFileAtomically(path, text string) error {
-	fresh, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*") // mode 0600
-	if err != nil {
-		return err
-	}
-	_, err = fresh.WriteString(fileComment + text)
-	err = errors.Join(err, fresh.Sync(), fresh.Close())
-	if err == nil {
-		err = os.Rename(fresh.Name(), path)
-	}
-	if err != nil {
-		return errors.Join(err, os.Remove(fresh.Name()))
-	}
-	folder, err := os.Open(filepath.Dir(path))
-	if err != nil {
-		return err
-	}
-	return errors.Join(folder.Sync(), folder.Close())
-}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
+	"github.com/rondohq/rondo/cluster/atomicfile"
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/cmd/rondo/internal/pki"
 	"github.com/rondohq/rondo/cmd/rondo/internal/textfile"
@@ -137,7 +138,7 @@ func (m *localMachine) commitConfig() error {
 			return err
 		}
 	}
-	if err := os.Rename(m.draftConfigPath(), m.config); err != nil {
+	if err := atomicfile.RenameFile(m.draftConfigPath(), m.config); err != nil {
 		return fmt.Errorf("install the configuration: %w", err)
 	}
 	if err := os.Remove(m.tlsPath(joinKeyFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -12,12 +12,12 @@ import (
 	"io/fs"
 	"net/http"
 	"os"
-	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"time"
 
 	"github.com/rondohq/rondo/cluster/archive"
+	"github.com/rondohq/rondo/cluster/atomicfile"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/internal/credentials"
 	"github.com/rondohq/rondo/fsm/store"
@@ -102,7 +102,7 @@ func saveFrom(ctx context.Context, server string, o saveOptions, out, progress i
 			return fmt.Errorf("save from %s: %w; %w", server, cancelCauseOr(ctx, err), errPartial)
 		}
 		out, o.path = progress, "standard output"
-	} else if err := writeFileAtomically(o.path, download); err != nil {
+	} else if err := atomicfile.ReplaceFile(o.path, 0o600, func(f *os.File) error { return download(f) }); err != nil {
 		return fmt.Errorf("save from %s: %w; %s was not written", server, cancelCauseOr(ctx, err), o.path)
 	}
 	stop()
@@ -127,33 +127,6 @@ func describeErrorResponse(r *http.Response) string {
 		return r.Status + " (is it a Rondo node of this version?)"
 	}
 	return fmt.Sprintf("%d %s: %s", r.StatusCode, problem.Code, problem.Detail)
-}
-
-// writeFileAtomically writes a file atomically and durably. On failure it removes the temporary file.
-func writeFileAtomically(path string, write func(io.Writer) error) (err error) {
-	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".*.partial")
-	if err != nil {
-		return err
-	}
-	defer func() {
-		if err != nil {
-			err = errors.Join(err, f.Close(), os.Remove(f.Name()))
-		}
-	}()
-	if err := write(f); err != nil {
-		return err
-	}
-	if err := f.Sync(); err != nil {
-		return err
-	}
-	if err := os.Rename(f.Name(), path); err != nil {
-		return err
-	}
-	dir, err := os.Open(filepath.Dir(path))
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close(), f.Close())
 }
 
 // A hashingReader counts and hashes what is read through it.

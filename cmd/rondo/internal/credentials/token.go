@@ -10,6 +10,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/rondohq/rondo/cluster/atomicfile"
 )
 
 // Environment variables for the token, in order of precedence. A token is never accepted as an
@@ -167,12 +169,7 @@ func SaveToken(servers []string, text string) (path string, err error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return path, fmt.Errorf("save the token: %w", err)
 	}
-	// Replace the file atomically.
-	fresh := path + ".new"
-	if err := os.WriteFile(fresh, []byte(lines.String()), 0o600); err != nil {
-		return path, fmt.Errorf("save the token: %w", err)
-	}
-	if err := os.Rename(fresh, path); err != nil {
+	if err := atomicfile.WriteFile(path, []byte(lines.String()), 0o600); err != nil {
 		return path, fmt.Errorf("save the token: %w", err)
 	}
 	return path, nil

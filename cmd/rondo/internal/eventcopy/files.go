@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/atomicfile"
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
@@ -177,7 +178,7 @@ func (f *Files) startDay(day string) (err error) {
 	if f.file, err = os.OpenFile(f.path(day), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o640); err != nil {
 		return err
 	}
-	return syncDirectory(f.directory)
+	return atomicfile.SyncDir(f.directory)
 }
 
 // compressPastDays compresses the files of all days before the current one.
@@ -200,28 +201,18 @@ func compressFile(path string) error {
 		return err
 	}
 	defer from.Close()
-	const half = ".gz.new"
-	to, err := os.OpenFile(path+half, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o640)
+	if err := atomicfile.RemoveLeftovers(path + ".gz"); err != nil {
+		return err
+	}
+	err = atomicfile.ReplaceFile(path+".gz", 0o640, func(to *os.File) error {
+		packed := gzip.NewWriter(to)
+		_, err := io.Copy(packed, from)
+		return errors.Join(err, packed.Close())
+	})
 	if err != nil {
 		return err
 	}
-	packed := gzip.NewWriter(to)
-	_, err = io.Copy(packed, from)
-	if err := errors.Join(err, packed.Close(), to.Sync(), to.Close()); err != nil {
-		return err
-	}
-	if err := os.Rename(path+half, path+".gz"); err != nil {
-		return err
-	}
-	return errors.Join(syncDirectory(filepath.Dir(path)), os.Remove(path))
-}
-
-func syncDirectory(path string) error {
-	d, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
+	return os.Remove(path)
 }
 
 // Close closes the current file and releases the lock.

@@ -8,9 +8,9 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"slices"
 
+	"github.com/rondohq/rondo/cluster/atomicfile"
 	"github.com/rondohq/rondo/cmd/rondo/internal/tlsfiles"
 )
 
@@ -125,19 +125,15 @@ func ReadCA(bundleFile, keyFile string) (KeyPair, error) {
 // WriteFile replaces a file atomically, because a node may be reading it. prepare can change the
 // new file's owner before the file appears.
 func WriteFile(path string, content []byte, mode fs.FileMode, prepare ...func(*os.File) error) error {
-	f, err := os.CreateTemp(filepath.Dir(path), ".*"+filepath.Base(path)) // created with mode 0600
+	err := atomicfile.ReplaceFile(path, PrivateFileMode, func(f *os.File) error {
+		_, err := f.Write(content)
+		for _, do := range prepare {
+			err = errors.Join(err, do(f))
+		}
+		return errors.Join(err, f.Chmod(mode))
+	})
 	if err != nil {
 		return fmt.Errorf("write %s: %w", path, err)
-	}
-	_, err = f.Write(content)
-	for _, do := range prepare {
-		err = errors.Join(err, do(f))
-	}
-	if err = errors.Join(err, f.Chmod(mode), f.Sync(), f.Close()); err == nil {
-		err = os.Rename(f.Name(), path)
-	}
-	if err != nil {
-		return errors.Join(fmt.Errorf("write %s: %w", path, err), os.Remove(f.Name()))
 	}
 	return nil
 }
