@@ -17,12 +17,12 @@ type visibleSet struct {
 // visibleSet returns the caller's set, which is built on first use. The caller must be isolated.
 func (by Caller) visibleSet(s *store.State) *visibleSet {
 	if by.visible.state != s {
-		by.visible.build(s, by)
+		by.visible.collectResources(s, by)
 	}
 	return by.visible
 }
 
-func (set *visibleSet) build(s *store.State, by Caller) {
+func (set *visibleSet) collectResources(s *store.State, by Caller) {
 	*set = visibleSet{state: s, has: map[store.ResourceRef]bool{}}
 	for _, team := range by.token.Teams {
 		set.addTeam(team)

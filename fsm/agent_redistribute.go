@@ -132,7 +132,8 @@ func (tx *Tx) stepRedistributeJob(job store.Job) (more bool) {
 	if !found && tx.Has(feature.SuccessorsGetWaiting) {
 		tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: job.Agent}) // reroutes what still waits for the agent
 	}
-	if more = tx.advanceJob(job, c, found); found && more && c.Assignment.SinceMs <= job.StartedMs {
+	more = tx.advanceJob(job, store.JobPosition(c.Handle), found)
+	if found && more && c.Assignment.SinceMs <= job.StartedMs {
 		tx.assignToOwnerOrRequeue(job, c)
 	}
 	return more

@@ -41,8 +41,8 @@ func isCheckDue(n uint64, rows int) bool { return n%uint64(1+rows/checkedRowsPer
 
 type routingChecker struct {
 	tx        *Tx
-	violation error      // the first
-	overtakes []overtake // of the current unit of work
+	violation error                  // the first
+	overtakes []overtakingAssignment // of the current unit of work
 }
 
 func (k *routingChecker) report(violation string, args ...any) {

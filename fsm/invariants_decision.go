@@ -126,9 +126,9 @@ func (k *routingChecker) positionBeforeDecision(c, stored *store.Conversation, d
 	return cmp.Or(c.Assignment.QueueSeq, stored.Assignment.QueueSeq)
 }
 
-// An overtake is an assignment that passed an earlier conversation which the same agent could take. Across
+// An overtakingAssignment is an assignment that passed an earlier conversation which the same agent could take. Across
 // queues, that is harmless if the agent has a slot for both.
-type overtake struct {
+type overtakingAssignment struct {
 	by          store.ConversationID
 	earlier     *store.Conversation
 	slot        store.LoadKey // the limit under which both need a slot
@@ -166,7 +166,8 @@ func (k *routingChecker) noteOvertake(c, stored, earlier *store.Conversation) {
 	needed := limitKeys(store.LoadKey{Agent: responsibleAgent(c), Team: earlier.Assignment.Team, Inbox: earlier.Inbox})
 	for _, slot := range limitKeys(c.LoadKey()) {
 		if slices.Contains(needed, slot) && !slices.Contains(limitKeys(stored.LoadKey()), slot) {
-			k.overtakes = append(k.overtakes, overtake{c.ID, earlier, slot, s.OpenConversationLoad(slot)+1 == s.CapacityLimit(slot)})
+			isLastSlot := s.OpenConversationLoad(slot)+1 == s.CapacityLimit(slot)
+			k.overtakes = append(k.overtakes, overtakingAssignment{c.ID, earlier, slot, isLastSlot})
 		}
 	}
 }

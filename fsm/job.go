@@ -52,7 +52,7 @@ func (tx *Tx) runJobs() {
 // stepRequeueJob requeues the agent's next conversation.
 func (tx *Tx) stepRequeueJob(job store.Job) (more bool) {
 	c, found := nextUnclosedOfAgent(tx.Conversations, job.Agent, job.Resume.Conversation())
-	more = tx.advanceJob(job, c, found)
+	more = tx.advanceJob(job, store.JobPosition(c.Handle), found)
 	if found && more && c.Assignment.SinceMs <= job.StartedMs && (job.Team == 0 || c.Assignment.Team == job.Team) &&
 		(job.Inbox == 0 || tx.State.AccessInboxOf(&c) == job.Inbox) {
 		tx.unassignForJob(job, c)
@@ -64,7 +64,7 @@ func (tx *Tx) stepRequeueJob(job store.Job) (more bool) {
 // fallback.
 func (tx *Tx) stepRerouteJob(job store.Job) (more bool) {
 	c, found := tx.nextToReroute(job)
-	more = tx.advanceJob(job, c, found)
+	more = tx.advanceJob(job, store.JobPosition(c.Handle), found)
 	switch {
 	case !found || !more:
 	case c.Assignment.Team == job.Team:
@@ -77,9 +77,9 @@ func (tx *Tx) stepRerouteJob(job store.Job) (more bool) {
 	return more
 }
 
-// advanceJob spends a step on next and advances the job past it. If found is false, it deletes the
+// advanceJob spends a step on the row at next and advances the job past it. If found is false, it deletes the
 // job.
-func (tx *Tx) advanceJob(c store.Job, next store.Conversation, found bool) (more bool) {
+func (tx *Tx) advanceJob(c store.Job, next store.JobPosition, found bool) (more bool) {
 	if !found {
 		tx.Jobs.Delete(c)
 		return true
@@ -87,7 +87,7 @@ func (tx *Tx) advanceJob(c store.Job, next store.Conversation, found bool) (more
 	if !tx.spendBudgetStep() {
 		return false
 	}
-	c.Resume = store.JobPosition(next.Handle) + 1
+	c.Resume = next + 1
 	tx.Jobs.Put(c)
 	return true
 }

@@ -143,7 +143,7 @@ func (c SubmitForm) apply(tx *Tx) (store.Result, error) {
 	if c.Region != "" {
 		row.Region = c.Region
 	}
-	result := c.submit(tx, row, old, inbox)
+	result := c.processSubmission(tx, row, old, inbox)
 	if overfull {
 		result.Warnings |= store.WarnContactFull
 	}
@@ -151,8 +151,8 @@ func (c SubmitForm) apply(tx *Tx) (store.Result, error) {
 	return result, nil
 }
 
-// submit records the form, stores the changed contact, and gets the submission to its lead.
-func (c SubmitForm) submit(tx *Tx, contact, old store.Contact, inbox store.Inbox) store.Result {
+// processSubmission records the form, stores the changed contact, and gets the submission to its lead.
+func (c SubmitForm) processSubmission(tx *Tx, contact, old store.Contact, inbox store.Inbox) store.Result {
 	if usesInboxLead(tx.State, contact.Handle, inbox) {
 		submission, lead := tx.recordInboxSubmission(c, contact, inbox)
 		result := c.updateContact(tx, contact, old)
@@ -380,24 +380,24 @@ func LeadOfForm(s *store.State, out store.Outcome, inbox store.InboxHandle) (sto
 	if lead, had := s.Conversations.LatestInboxLead(contact, inbox); had && lead.Revision >= out.Seq {
 		return lead, true
 	}
-	return formSubmission{inbox: inbox, seq: out.Seq}.lead(s, contact)
+	return formSubmission{inbox: inbox, seq: out.Seq}.findLead(s, contact)
 }
 
 // LeadChangedSince returns the contact's open lead, or else their newest one if the command seq or a later
 // one changed it.
 func LeadChangedSince(s *store.State, contact store.ContactHandle, seq uint64) (store.Conversation, bool) {
-	return formSubmission{seq: seq}.lead(s, contact)
+	return formSubmission{seq: seq}.findLead(s, contact)
 }
 
-// lead is LeadChangedSince for the standalone leads that the submission may join.
-func (f formSubmission) lead(s *store.State, contact store.ContactHandle) (store.Conversation, bool) {
+// findLead is LeadChangedSince for the standalone leads that the submission may join.
+func (f formSubmission) findLead(s *store.State, contact store.ContactHandle) (store.Conversation, bool) {
 	lead, had := latestLeadForForm(s, contact, f.inbox)
 	return lead, had && (lead.Status != store.StatusClosed || lead.Revision >= f.seq)
 }
 
 // hasLead reports whether the contact has a lead for the submission, or a waiting run may open one.
 func (f formSubmission) hasLead(s *store.State, contact store.ContactHandle) bool {
-	_, has := f.lead(s, contact)
+	_, has := f.findLead(s, contact)
 	return has || mayRunOpenLead(s, contact, f.inbox)
 }
 

@@ -63,7 +63,7 @@ func (tx *Tx) deletePreview(conversation store.ConversationHandle) {
 func (tx *Tx) stepDeletePreviewsJob(job store.Job) (more bool) {
 	row, found := store.First(tx.Previews.From(job.Resume.Conversation()))
 	c, _ := tx.Conversations.Get(row.Conversation)
-	more = tx.advanceJob(job, c, found)
+	more = tx.advanceJob(job, store.JobPosition(c.Handle), found)
 	if found && more && !tx.State.KeepsPreviews(c.Inbox) {
 		tx.deletePreview(row.Conversation)
 	}

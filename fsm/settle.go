@@ -310,15 +310,10 @@ func computeVerdict(s *store.State, m *store.Member) rotation.Verdict {
 // leave conversations waiting for no reason.
 func (tx *Tx) stepSettleJob(job store.Job) (more bool) {
 	agent, found := store.First(tx.Agents.From(job.Resume.Agent()))
-	if !found {
-		tx.Jobs.Delete(job)
-		return true
+	more = tx.advanceJob(job, store.JobPosition(agent.Handle), found)
+	if !found || !more {
+		return more
 	}
-	if !tx.spendBudgetStep() {
-		return false
-	}
-	job.Resume = store.JobPosition(agent.Handle) + 1
-	tx.Jobs.Put(job)
 	tx.beginTimerWork()
 	var plan servingPlan
 	tx.settleAgentInAllTeams(&plan, agent.Handle, store.QueueResumed)

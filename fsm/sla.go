@@ -188,7 +188,8 @@ func (tx *Tx) startDeadlineJobIfChanged(was, now store.ServiceLevel, trigger sto
 func (tx *Tx) stepDeadlineJob(job store.Job) (more bool) {
 	next, found := store.NextOpenConversation(tx.Conversations.Marks, store.MarkPhase, job.Resume.Conversation())
 	c, _ := tx.Conversations.Get(store.ConversationHandle(next))
-	if more = tx.advanceJob(job, c, found); !more || !found {
+	more = tx.advanceJob(job, store.JobPosition(c.Handle), found)
+	if !more || !found {
 		return more
 	}
 	was := c.Response.DueMs

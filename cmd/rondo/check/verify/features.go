@@ -28,7 +28,7 @@ func (v *Verifier) has(f feature) bool {
 
 // learnFeatureLevel notes the levels that e is evidence of. A baseline is too; see loadBaseline.
 func (v *Verifier) learnFeatureLevel(e *Event) {
-	v.leadForms.learn(e)
+	v.leadForms.recordEvent(e)
 	v.level7 = v.level7 || e.shownFeatureLevel() >= 7
 	v.ownersNamed = v.ownersNamed || e.shownFeatureLevel() >= 9
 	v.level9 = v.level9 || e.Data.FoundedAt >= 9

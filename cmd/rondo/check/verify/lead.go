@@ -9,7 +9,7 @@ type leadForms struct {
 	changedAt      uint64 // the number of the newest event that can have given a lead its form's inbox
 }
 
-func (f *leadForms) learn(e *Event) {
+func (f *leadForms) recordEvent(e *Event) {
 	f.restrictAccess = f.restrictAccess || e.shownFeatureLevel() >= int(leadsFollowAccess) ||
 		e.Data.Routing != nil && e.Data.Routing.FormInbox != ""
 	if e.Type == "form.submitted" || e.Type == "contact.merged" || e.Type == "cluster.upgraded" {
