@@ -25,7 +25,8 @@ func (singlePresetSource) Things(_ string, of PresetArguments) ([]PresetResource
 	}
 	subjects := []PresetResource{{Kind: "team", ID: of.Team, Doc: map[string]any{"unassign_on_close": true}}}
 	for _, inbox := range of.Inboxes {
-		subjects = append(subjects, PresetResource{Kind: "inbox", ID: inbox, Doc: map[string]any{"assignment": map[string]any{"mode": "rotation", "team": of.Team}}})
+		assignment := map[string]any{"mode": "rotation", "team": of.Team, "forms": "assign"}
+		subjects = append(subjects, PresetResource{Kind: "inbox", ID: inbox, Doc: map[string]any{"assignment": assignment}})
 	}
 	steps := []any{map[string]any{"assign": map[string]any{"agent": who}}}
 	return append(subjects, PresetResource{Kind: "rule", ID: of.Team + ".old", Doc: nil},
@@ -56,5 +57,13 @@ func TestPresets(t *testing.T) {
 		if r := doRequest(h, "GET", path, ""); !strings.Contains(r.body, want) {
 			t.Errorf("%s: %s, want %s", path, r.body, want)
 		}
+	}
+}
+
+func TestPresetFitsTheFeatureLevel(t *testing.T) {
+	for level, want := range map[uint32]string{11: "!forms", 12: `"forms":"assign"`} {
+		m := newFakeCluster(t)
+		m.state.FeatureLevel = level
+		wantTexts(t, doRequest(newHandler(t, m), "GET", "/v1/presets/salesmsg?team=sales&inboxes=web", "").body, "/v1/inboxes/web", want)
 	}
 }

@@ -40,6 +40,9 @@ func WithoutKeepOpen(rule map[string]any) {
 // WithoutReopened removes the option include_reopened from a filled rule, for a cluster below feature.RulesOnReturn.
 func WithoutReopened(rule map[string]any) { deleteNested(rule["on"], "include_reopened") }
 
+// WithoutFormRouting removes assignment.forms from an inbox that accompanies a rule, for a cluster in which only rules route forms.
+func WithoutFormRouting(inbox map[string]any) { deleteNested(inbox["assignment"], "forms") }
+
 // deleteNested deletes a member from every object in decoded JSON.
 func deleteNested(v any, member string) {
 	switch v := v.(type) {

@@ -152,6 +152,9 @@ func (h *Handlers) getPreset(a *rest.API, c *rest.Request) (rest.Response, error
 		if !v.Has(feature.RulesOnReturn) {
 			ruletemplate.WithoutReopened(subject.Doc)
 		}
+		if !v.Has(feature.InboxLeads) {
+			ruletemplate.WithoutFormRouting(subject.Doc)
+		}
 		view.Changes = append(view.Changes, subject.changes(v)...)
 	}
 	return rest.OKResponse(v, view)

@@ -117,7 +117,7 @@ func (n Arguments) substituteDocument(kind *catalog.Resource, pattern any) (cli.
 type omittedField struct{}
 
 // substitute returns a copy of v with its placeholders substituted. A value that contains a parameter
-// is parsed like the flag of the field at pointer.
+// is parsed like the flag of the field at pointer. "VALUE if $NAME" is omitted unless the parameter is set.
 func (n Arguments) substitute(kind *catalog.Resource, pointer string, v any) (any, error) {
 	switch v := v.(type) {
 	case cli.Doc:
@@ -135,6 +135,12 @@ func (n Arguments) substitute(kind *catalog.Resource, pointer string, v any) (an
 	case string:
 		if v == membersPlaceholder {
 			return n.memberList(), nil
+		}
+		if value, parameter, isConditional := strings.Cut(v, " if $"); isConditional {
+			if n.Set[parameter] == "" {
+				return omittedField{}, nil
+			}
+			return n.substitute(kind, pointer, value)
 		}
 		if !strings.Contains(v, "$") {
 			return n.resolvePlaceholder(v), nil

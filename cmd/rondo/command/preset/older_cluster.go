@@ -13,7 +13,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// dropUnsupportedFields removes an option from a preset's rules if the cluster would reject it. The cluster's
+// dropUnsupportedFields removes an option from a preset's resources if the cluster would reject it. The cluster's
 // own template shows whether it would, and needs no permission beyond reading rules. If the request
 // fails, applying the preset reports why.
 func dropUnsupportedFields(ctx context.Context, o *cli.Options, files manifest.Files) {
@@ -25,7 +25,10 @@ func dropUnsupportedFields(ctx context.Context, o *cli.Options, files manifest.F
 		remove         func(map[string]any)
 	}{
 		{"keep_open", "qualified-leads?team=any", ruletemplate.WithoutKeepOpen},
-		{"include_reopened", "by-source?team=any&sources=any%3Dany", ruletemplate.WithoutReopened},
+		{"include_reopened", "by-source?team=any&sources=any%3Dany", func(doc map[string]any) {
+			ruletemplate.WithoutReopened(doc)
+			ruletemplate.WithoutFormRouting(doc) // it needs the same feature level
+		}},
 	} {
 		var template []byte
 		err := o.WithClient(ctx, func(ctx context.Context, c *client.Client) error {

@@ -192,6 +192,15 @@ func TestApplySendsTheSettings(t *testing.T) {
 	}
 }
 
+func TestPresetWithAFormMakesTheInboxAssignForms(t *testing.T) {
+	for set, want := range map[string]bool{"form=demo": true, "tag=hot": false} {
+		out, puts, err := runCommand(t, "apply", "crm", "--team", "sales", "--inbox", "web", "--set", set)
+		if sent := strings.Join(puts, "\n"); err != nil || strings.Contains(sent, `"forms":"assign"`) != want {
+			t.Errorf("with %s: %v\n%s\n%s", set, err, sent, out)
+		}
+	}
+}
+
 func TestApplyRejectsMissingArguments(t *testing.T) {
 	for args, message := range map[string]string{
 		"apply nobody --team t":        `unknown preset "nobody"; available presets: chatwoot, crm`,

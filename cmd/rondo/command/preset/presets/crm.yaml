@@ -25,7 +25,7 @@ parameters:
   - {name: regions, about: "GEOGRAPHIC AREA: team per region, such as US-TX=south; others go to TEAM"}
   - {name: schedule, about: "TIME OF DAY: schedule whose shifts list the members"}
   - {name: tag, about: "TAG-BASED: conversations that get this tag are assigned by the team's rotation"}
-  - {name: form, about: "FORM SUBMISSION: contacts who submit this form become leads of the team, open until worked"}
+  - {name: form, about: "FORM SUBMISSION: form whose leads always go to TEAM; also makes each INBOX assign its other forms"}
 rules:
   - id: INBOX-custom-field
     template: agent-from-field
@@ -73,6 +73,7 @@ inboxes:
     assignment:
       mode: rotation
       team: TEAM
+      forms: assign if $form
       assign_unknown: true
       known_without_owner: rotation
       when_owner_absent: reassign
