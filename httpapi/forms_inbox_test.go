@@ -16,11 +16,19 @@ func TestInboxTakesOverFromItsFormRule(t *testing.T) {
 	g.mustRequest(t, "admin", "PUT", "/v1/rules/web-forms", rule)
 	g.mustRequest(t, "admin", "POST", "/v1/rules/web-forms/publish", "")
 	wantTexts(t, send("PUT", "/v1/inboxes/web", inbox), "!forms_unassigned", "!form_rule")
+	wantInReads := func(texts ...string) {
+		t.Helper()
+		wantTexts(t, send("GET", "/v1/inboxes/web", ""), texts...)
+		wantTexts(t, send("GET", "/v1/inboxes", ""), texts...)
+	}
+	wantInReads("!warnings")
 	wantTexts(t, send("PATCH", "/v1/inboxes/web", `{"assignment":{"mode":"manual"}}`), "form_rule_disagrees", "--forms assign")
+	wantInReads("form_rule_disagrees", "rondo inbox set web --forms assign")
 	wantTexts(t, send("POST", "/v1/inboxes/web/preview", `{"from":{"address":"a@example.com"}}`), "form_rule_disagrees")
 
 	wantTexts(t, send("PATCH", "/v1/inboxes/web", `{"assignment":{"forms":"yes"}}`), "/assignment/forms", "assign")
 	wantTexts(t, send("PATCH", "/v1/inboxes/web", `{"assignment":{"forms":"assign"}}`), "form_rule_paused", "!form_rule_disagrees")
+	wantInReads("!warnings")
 	lead := leadPathOf(t, g.request("admin", "POST", "/v1/inboxes/web/forms", fmt.Sprintf(formWithMessage, "(415) 555-0188", "Call")))
 	wantTexts(t, send("GET", lead, ""), `"kind":"lead"`, `"assignee":null`, `"reason":"mode"`, "tel:4155550188")
 	wantTexts(t, send("GET", "/v1/conversations/count?inbox=web", ""), `"count":1`)

@@ -39204,7 +39204,7 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/Warning'
-          description: Warnings about the change. Omitted if there are none.
+          description: Warnings about the change or a form rule. Omitted if there are none.
     InboxAssignment:
       type: object
       description: An inbox's assignment settings.

@@ -94,6 +94,8 @@ func TestReadmeQuickStart(t *testing.T) {
 	run("rondo contact submit-form manual demo --from max@example.com", "", "is owned by jon")
 	fails("rondo inbox set manual --assign-forms", "rule manual-forms already exists")
 	run("rondo inbox set manual --team sales --mode rotation", "", "rondo inbox set manual --forms assign")
+	run("rondo inbox show manual", "", "rondo inbox set manual --forms assign")
+	run("rondo inbox list", "", `manual: rule "manual-forms" sends`)
 	run("rondo inbox set manual --forms assign", "", `rule "manual-forms" is paused`)
 	run("rondo contact submit-form manual demo --from ned@example.com", "", "is owned by ben")
 	fails("rondo inbox set typo --assign-forms", "needs --team")

@@ -15,15 +15,26 @@ func WarnOfFormRouting(v *store.State, inbox store.Inbox) []WarningView {
 	if inbox.Removed {
 		return nil
 	}
-	fix := fmt.Sprintf("set assignment.forms to assign (rondo inbox set %s --forms assign)", inbox.ID)
-	if !v.Has(feature.InboxLeads) {
-		fix = "finish the upgrade, and then " + fix
-	}
-	hasRule := false
 	for rule := range v.Rules.PublishedFor(store.OnFormSubmitted) {
 		applies := rule.Live.On.Inbox == "" || rule.Live.On.Inbox == inbox.ID
 		discards := slices.ContainsFunc(rule.Live.Steps, func(step store.Step) bool { return step.Close != nil })
-		hasRule = hasRule || applies && !discards
+		if applies && !discards {
+			return WarnOfDisagreeingFormRule(v, inbox)
+		}
+	}
+	if inbox.Rules.Forms == store.FormsByInbox || !receivesForms(v, inbox) {
+		return nil
+	}
+	detail := "no rule assigns this inbox's forms, so their leads close unassigned; " + describeFormConversion(v, inbox)
+	return []WarningView{{Code: "forms_unassigned", Detail: detail}}
+}
+
+// WarnOfDisagreeingFormRule warns if a rule takes all of an inbox's forms, and routes them differently than the inbox would.
+func WarnOfDisagreeingFormRule(v *store.State, inbox store.Inbox) []WarningView {
+	for rule := range v.Rules.PublishedFor(store.OnFormSubmitted) {
+		if rule.Live.On.Inbox != inbox.ID { // spares a list of inboxes the comparison with every rule's body
+			continue
+		}
 		team, isCatchAll := fsm.CatchAllFormTeam(rule, inbox.ID)
 		if !isCatchAll {
 			continue
@@ -32,15 +43,22 @@ func WarnOfFormRouting(v *store.State, inbox store.Inbox) []WarningView {
 		if len(ignored) == 0 {
 			return nil
 		}
+		fix := describeFormConversion(v, inbox)
 		if inbox.Rules.Forms == store.FormsByInbox {
 			fix = fmt.Sprintf("pause the rule (rondo rule pause %q)", rule.ID)
 		}
 		return warnOfIgnoredSettings(rule.ID, team, ignored, fix)
 	}
-	if hasRule || inbox.Rules.Forms == store.FormsByInbox || !receivesForms(v, inbox) {
-		return nil
+	return nil
+}
+
+// describeFormConversion says how to make an inbox assign its own forms.
+func describeFormConversion(v *store.State, inbox store.Inbox) string {
+	fix := fmt.Sprintf("set assignment.forms to assign (rondo inbox set %s --forms assign)", inbox.ID)
+	if !v.Has(feature.InboxLeads) {
+		return "finish the upgrade, and then " + fix
 	}
-	return []WarningView{{Code: "forms_unassigned", Detail: "no rule assigns this inbox's forms, so their leads close unassigned; " + fix}}
+	return fix
 }
 
 // WarnOfCatchAllFormRule warns if a rule that is about to be published would take all leads from an inbox that assigns them.

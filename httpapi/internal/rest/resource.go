@@ -24,6 +24,7 @@ type Resource[ID ~string, H ~uint32 | ~uint64, R any, V Versioned, P fsm.Command
 	SetWarnings func(*V, []render.WarningView)             // adds warnings to the view; nil: it has none
 	WarnOfNew   func(*store.State, P) []render.WarningView // warns that a new row will assign nothing; may be nil
 	WarnOfRow   func(*store.State, R) []render.WarningView // returns warnings that the written row itself shows; may be nil
+	WarnOnRead  func(*store.State, R) []render.WarningView // returns the warnings of GET and of lists; may be nil
 	Prepare     func(*API, *P) error                       // completes the command on this node; may be nil
 	ViewPast    func(*store.State, R, store.Revision) V    // renders a revision; nil: use view
 }
@@ -53,8 +54,17 @@ func (n *Resource[ID, H, R, V, P]) GetAction() Action {
 		if !ok {
 			return Response{}, NotFoundError(v, n.Kind.String(), c.Path["id"])
 		}
-		return OKResponse(v, n.View(v, row))
+		return OKResponse(v, n.renderForRead(v, row))
 	})
+}
+
+func (n *Resource[ID, H, R, V, P]) renderForRead(v *store.State, row R) V {
+	if n.WarnOnRead == nil {
+		return n.View(v, row)
+	}
+	view := n.View(v, row)
+	n.SetWarnings(&view, n.WarnOnRead(v, row))
+	return view
 }
 
 // ListAction returns the action that lists the resources by id.
@@ -98,7 +108,7 @@ func (n *Resource[ID, H, R, V, P]) ListWhere(c *Request, v *store.State, l ListQ
 // ItemRenderer returns a function that renders a list row and reports how many other rows it read.
 func (n *Resource[ID, H, R, V, P]) ItemRenderer(v *store.State) func(R) (body any, rowsRead int) {
 	return func(row R) (any, int) {
-		view := n.View(v, row)
+		view := n.renderForRead(v, row)
 		if rowCounter, ok := any(view).(interface{ RowsRead() int }); ok {
 			return view, rowCounter.RowsRead()
 		}

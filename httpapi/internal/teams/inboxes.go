@@ -28,6 +28,7 @@ var InboxResource = rest.Resource[store.InboxID, store.InboxHandle, store.Inbox,
 		warnings := append(render.WarnOfPausedFormRules(v, row), render.WarnOfFormRouting(v, row)...)
 		return append(warnings, render.WarnOfInboxAccess(v, row)...)
 	},
+	WarnOnRead: render.WarnOfDisagreeingFormRule,
 
 	Prepare: prepareInbox,
 }

@@ -169,6 +169,9 @@ func showList(cmd *cobra.Command, o *cli.Options, l listRequest, columns []catal
 	if err := printTable(p, columns, docs); err != nil {
 		return err
 	}
+	for _, doc := range docs {
+		p.PrintWarningsWithPrefix(resourceID(doc)+": ", doc)
+	}
 	if got.Unread != nil {
 		if err := p.Line("%d unread", *got.Unread); err != nil {
 			return err

@@ -103,11 +103,14 @@ func (p *Printer) Table(header []string, rows [][]Cell) error {
 }
 
 // PrintWarnings prints the warnings in a response, if any.
-func (p *Printer) PrintWarnings(response Doc) {
+func (p *Printer) PrintWarnings(response Doc) { p.PrintWarningsWithPrefix("", response) }
+
+// PrintWarningsWithPrefix is PrintWarnings for an item of a list, which the prefix identifies.
+func (p *Printer) PrintWarningsWithPrefix(prefix string, response Doc) {
 	list, _ := response["warnings"].([]any)
 	for _, item := range list {
 		if w, ok := item.(Doc); ok {
-			p.Warning(FormatValue(w["detail"]), FormatValue(w["code"]))
+			p.Warning(prefix+FormatValue(w["detail"]), FormatValue(w["code"]))
 		}
 	}
 }

@@ -44,7 +44,7 @@ const keepFieldsOfReads = (shown: Row, row: Row): Row => ({
   ...row,
 });
 
-/** A team and an inbox can have the same id, so the fields tell the kind. Only responses to writes have warnings. */
+/** A team and an inbox can have the same id, so the fields tell the kind. Warnings are omitted if there are none. */
 const isSameKind = (shown: Row, row: Row) =>
   Object.keys(shown).every((key) => key === "warnings" || fieldsOfReads.includes(key) || key in row);
 
