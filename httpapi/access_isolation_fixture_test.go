@@ -21,6 +21,7 @@ var southCallers = map[string]string{
 	"south-boss":    `"agent":"south-boss"`,
 	"south-auditor": `"role":"auditor","inboxes":["south-inbox","south-pool"]`,
 	"south-admin":   `"role":"admin","inboxes":["south-inbox","south-pool"]`,
+	"south-head":    `"role":"admin","teams":["south-team","south-experts"]`,
 	"south-manager": `"role":"supervisor","teams":["south-team"]`,
 }
 
@@ -102,7 +103,8 @@ func newClientsFixture(t *testing.T, formMode string, isolated bool) *accessFixt
 	c := &accessFixture{t: t, ids: map[string]string{}}
 	c.securedAPI = newSecuredAPIWith(t, func(m *fakeCluster) http.Handler {
 		m.state.FeatureLevel = store.MaxFeatureLevel
-		return store.Must(New(Options{Cluster: m, Trust: Trust{Keys: newTestKeys(t)}, WebhookAllowed: func(string) bool { return true }}))
+		allowAll := func(string) bool { return true }
+		return store.Must(New(Options{Cluster: m, Presets: singlePresetSource{}, Trust: Trust{Keys: newTestKeys(t)}, WebhookAllowed: allowAll}))
 	})
 	c.mustSend("admin", fmt.Sprintf(`PUT /v1/access/settings {"restrict_supervisors":true,"isolate_inboxes":%t}`, isolated))
 	c.mustSend("admin", sharedSetUp...)

@@ -22,7 +22,7 @@ import (
 
 // walkIDs fill in {id}, by the first word of the path. $ is a client, and <name> is one of its generated ids.
 var walkIDs = map[string][]string{
-	"accounts":      {"$-account"},
+	"accounts":      {"$-account", "south-own"},
 	"agents":        {"$-agent", "shared"},
 	"connectors":    {"$-connector"},
 	"contacts":      {"$-customer", "$-imported", "$-prospect", "<sender>", "shared", "south-buyer"},
@@ -33,15 +33,17 @@ var walkIDs = map[string][]string{
 	"offers":        {"<offer>"},
 	"rules":         {"$-rule", "$-missed"},
 	"runs":          {"<run>"},
-	"schedules":     {"$-hours"},
-	"teams":         {"$-team", "shared"},
-	"views":         {"$-view", "all"},
-	"webhooks":      {"$-webhook"},
+	"schedules":     {"$-hours", "$-spare"},
+	"teams":         {"$-team", "shared", "south-experts"},
+	"views":         {"$-view", "south-own", "all"},
+	"webhooks":      {"$-webhook", "$-team-webhook"},
 }
 
 const (
 	calendarBody = ` {"url":"https://calendar.example.com/a.ics","zone":"UTC"}`
 	toShared     = `"from":{"address":"shared@firm.example"}`
+	southLeaders = `"supervisors":[{"agent":"shared"},{"agent":"south-agent"}]`
+	teamWebhook  = ` {"name":"$","url":"https://$.example.com/hook","team":"$-team","off":true}`
 	globalRule   = ` {"name":"X","on":{"on":"conversation_opened"},"steps":[{"assign":{"agent":"$-agent"}},{"send_assignment_message":{}}]}`
 )
 
@@ -53,6 +55,7 @@ var walkRequests = map[string][]string{
 	"GET /v1/conversations/count": {"?group_by=inbox", "?group_by=team", "?group_by=assignee"},
 	"GET /v1/customers":           {"?conversations=$-talk,<lead>"},
 	"GET /v1/operations/{key}":    {"?inbox=$-inbox"},
+	"GET /v1/presets/{name}":      {"", "?team=$-team&inboxes=$-inbox"},
 	"GET /v1/reports/my-turns":    {"", "?agent=shared", "?agent=shared&list=received", "?agent=$-agent"},
 	"GET /v1/rules":               {"", "?sort=id"},
 	"GET /v1/teams/{id}/rotation": {"", "?inbox=$-pool"},
@@ -73,7 +76,7 @@ var walkRequests = map[string][]string{
 	"POST /v1/conversations/{id}/notes":    {` {"id":"n"}`},
 	"POST /v1/conversations/{id}/snooze":   {` {"until":"2026-12-01T00:00:00Z"}`},
 	"PUT /v1/conversations/{id}/assignee":  {` {"agent":"south-away"}`, ` {"agent":"north-agent"}`},
-	"PUT /v1/conversations/{id}/team":      {` {"team":"south-experts"}`, ` {"team":"north-team"}`},
+	"PUT /v1/conversations/{id}/team":      {` {"team":"south-experts"}`, ` {"team":"south-team"}`, ` {"team":"north-team"}`},
 	"POST /v1/heartbeats":                  {` {"agents":["$-agent"]}`},
 	"PUT /v1/inboxes/{id}":                 {" " + clientInbox, ` {"name":"X","assignment":{"mode":"rotation","team":"north-team"}}`},
 	"POST /v1/inboxes/{id}/forms":          {` {"form":"f",` + toShared + `}`},
@@ -87,24 +90,35 @@ var walkRequests = map[string][]string{
 	"PUT /v1/schedules/{id}":               {" " + clientSchedule},
 	"POST /v1/simulations":                 {` {}`, ` {"changes":[{"method":"PATCH","path":"/v1/teams/$-team","body":{"name":"X"}}]}`},
 	"POST /v1/staffing":                    {` {"team":"$-team","work_seconds":60}`},
-	"PUT /v1/teams/{id}":                   {` {"name":"X","members":[{"agent":"$-agent"}]}`},
+	"PUT /v1/teams/{id}":                   {` {"name":"X","members":[{"agent":"$-agent"}]}`, ` {"name":"X",` + southLeaders + `}`},
 	"POST /v1/teams/{id}/rotation/credit":  {` {"agent":"shared"}`},
 	"POST /v1/teams/{id}/rotation/skip":    {` {"agent":"shared"}`},
-	"PUT /v1/views/{id}":                   {` {"name":"X","team":"$-team"}`},
-	"PUT /v1/webhooks/{id}":                {" " + clientWebhook},
+	"PUT /v1/views/{id}":                   {` {"name":"X","team":"$-team"}`, ` {"name":"X","owner":"$-agent"}`},
+	"PUT /v1/webhooks/{id}":                {" " + clientWebhook, teamWebhook},
 }
 
 // walkPreparations are the admin's requests without which an operation has nothing to do.
 var walkPreparations = map[string][]string{
 	"POST /v1/conversations/{id}/handoff": {
-		`PATCH /v1/inboxes/south-pool {"assignment":{"bot":"south-bot"}}`,
+		`PATCH /v1/inboxes/south-pool {"assignment":{"bot":"south-bot","team":"south-team"}}`,
 		`POST /v1/conversations {"id":"south-pending","inbox":"south-pool","contact":"south-customer"}`,
 	},
-	"DELETE /v1/inboxes/{id}": {`POST /v1/conversations/south-pooled/close`, `POST /v1/conversations/south-queued/close`},
+	"DELETE /v1/schedules/{id}": {
+		`PUT /v1/schedules/south-spare {"name":"S","zone":"UTC","shifts":[{"name":"day","agents":[{"agent":"south-agent"}],` +
+			`"days":["mon"],"from":"09:00","to":"17:00"}]}`,
+	},
+	"DELETE /v1/inboxes/{id}": {
+		`POST /v1/conversations/south-pooled/close`,
+		`POST /v1/conversations/south-queued/close`,
+		`PATCH /v1/inboxes/south-pool {"assignment":{"team":"south-team"}}`,
+	},
 	"DELETE /v1/inboxes/{id}/members/{agent}": {
 		`PATCH /v1/inboxes/south-inbox {"members":[{"agent":"south-agent"},{"agent":"shared"}]}`,
 	},
-	"DELETE /v1/agents/{id}/calendar":                 {`PUT /v1/agents/shared/calendar` + calendarBody},
+	"DELETE /v1/agents/{id}/calendar": {
+		`PUT /v1/agents/shared/calendar` + calendarBody,
+		`PUT /v1/agents/south-agent/calendar` + calendarBody,
+	},
 	"GET /v1/checkpoints/key":                         {`POST /v1/checkpoints`},
 	"GET /v1/checkpoints/latest":                      {`POST /v1/checkpoints`},
 	"POST /v1/conversations/{id}/reopen":              {`POST /v1/conversations/south-talk/close`},
@@ -116,36 +130,20 @@ var walkPreparations = map[string][]string{
 	"DELETE /v1/teams/{id}/rotation/skip/{agent}":     {`POST /v1/teams/south-team/rotation/skip {"agent":"south-agent"}`},
 }
 
-// walkRejections are the operations in which no caller of south succeeds, although one has the permission, with a
-// text that one of them must get. Their errors are checked like any response.
-var walkRejections = map[string]string{
-	"DELETE /v1/schedules/{id}": "in_use",
-	"DELETE /v1/teams/{id}":     "not_permitted",
-	"POST /v1/checkpoints":      "not_permitted",
-	"PUT /v1/account-settings":  "not_permitted",
-	"PUT /v1/criteria":          "not_permitted",
-	"PUT /v1/numbering":         "not_permitted",
-	"PUT /v1/rules/order":       "not_permitted",
-	"GET /v1/presets/{name}":    "not_found", // presets are fixed texts, and the fixture has none
-
-	// These take another credential than a token, and respond only about that credential.
-	"GET /v1/sign-in/openid":          "/sign-in",
-	"GET /v1/sign-in/openid/callback": "/sign-in",
-	"POST /v1/cluster/join":           "invalid",
-	"POST /v1/password":               "invalid",
-	"POST /v1/password/change":        "not_permitted",
-	"POST /v1/sign-in":                "invalid",
-	"POST /v1/sign-in/openid/logout":  "invalid",
+// clusterWideOperations affect every client, so each of south's callers must be forbidden them, even with the permission.
+var clusterWideOperations = []string{
+	"POST /v1/checkpoints", "PUT /v1/account-settings", "PUT /v1/criteria", "PUT /v1/numbering", "PUT /v1/rules/order",
 }
 
 // TestIsolatedInboxes sends every operation as each of south's callers, about south, north and what they share. No
-// response may have a marker of north, and no write may change north's conversations. An operation counts as covered only
-// if it succeeds for one of the callers, if none has its permission, or if walkRejections lists it.
+// response may have a marker of north, and no write may change north's conversations. See checkCoverage for
+// which requests must succeed.
 func TestIsolatedInboxes(t *testing.T) {
 	tier.Require(t, tier.CI)
 	for _, formMode := range formModes {
 		t.Run(formMode, func(t *testing.T) {
 			w := newIsolationWalk(t, formMode)
+			w.walkSignIn()
 			for _, rt := range routes {
 				switch rt.Path {
 				case "/v1/events": // TestIsolatedEventStream
@@ -165,6 +163,8 @@ type isolationWalk struct {
 	*accessFixture
 	markers      *regexp.Regexp
 	shownToAdmin int
+
+	succeededWithoutToken map[string]bool // by operation; see walkSignIn
 }
 
 func newIsolationWalk(t *testing.T, formMode string) *isolationWalk {
@@ -176,12 +176,18 @@ func newIsolationWalk(t *testing.T, formMode string) *isolationWalk {
 		}
 		c.mustSendFor(client, "admin", `PATCH /v1/teams/$-team {"rotation":{"offer_seconds":3600}}`,
 			`POST /v1/conversations {"id":"$-offered","inbox":"$-inbox","contact":"$-customer"}`)
+		c.mustSendFor(client, "admin", `PUT /v1/webhooks/$-team-webhook`+teamWebhook)
 		c.submitForm(client, "shared@firm.example")
 		c.ids["decision"+client] = firstID(t, c.mustSendFor(client, "admin", "GET /v1/conversations/$-talk/decisions"))
 		c.ids["run"+client] = firstID(t, c.mustSendFor(client, "admin", "GET /v1/rules/$-rule/runs"))
 		c.ids["offer"+client] = firstID(t, c.mustSendFor(client, "admin", "GET /v1/offers?team=$-team"))
 	}
 	c.mustSend("admin", `POST /v1/inboxes/north-pool/messages {"id":"twice",`+toShared+`}`)
+	c.mustSend("admin", `PUT /v1/accounts/south-own {"name":"S","owner":"south-agent"}`,
+		`PATCH /v1/teams/south-team {`+southLeaders+`}`,
+		`PUT /v1/agents/south-agent/presence {"status":"away","from":"2026-12-01T00:00:00Z"}`,
+		`PUT /v1/schedules/north-spare `+clientSchedule)
+	c.mustSend("south-agent", `PUT /v1/views/south-own {"name":"S","owner":"south-agent"}`)
 	// North has saved the company of one of south's contacts, and owns a colleague of the others.
 	c.mustSend("admin", `PATCH /v1/accounts/north-account {"domains":["north.example","big.example"]}`,
 		`PUT /v1/contacts/south-buyer {"name":"B","addresses":["buyer@big.example"]}`,
@@ -209,33 +215,48 @@ func (w *isolationWalk) walkOperation(rt rest.Route) {
 		w.base, w.handler = base, handler
 		w.reset()
 	}()
-	permitted, succeeded, rejections := false, false, map[string]bool{}
+	responses := map[string][]testResponse{} // of the callers who have the permission
 	for _, request := range w.requestsOf(rt) {
 		for _, by := range slices.Sorted(maps.Keys(southCallers)) {
 			if !w.hasPermission(by, rt) {
 				w.wantStatus(by, request, http.StatusForbidden)
 				continue
 			}
-			r := w.sendAndCheck(rt, by, request)
-			permitted = true
-			succeeded = succeeded || r.status < 300
-			if r.status >= 300 {
-				rejections[r.body] = true
-			}
+			responses[by] = append(responses[by], w.sendAndCheck(rt, by, request))
 			if batch.IsAllowedInBatch(&rt) {
 				w.sendAndCheck(rt, by, inBatch(request))
 			}
 		}
-		if permitted && !rt.IsWrite() && w.markerIn(request, w.send("admin", request)) != "" {
+		if len(responses) > 0 && !rt.IsWrite() && w.markerIn(request, w.send("admin", request)) != "" {
 			w.shownToAdmin++
 		}
 	}
-	problems := strings.Join(slices.Sorted(maps.Keys(rejections)), "")
-	switch want, listed := walkRejections[operation]; {
-	case listed && (succeeded || !strings.Contains(problems, want)):
-		w.t.Errorf("%s: want only rejections, and one with %s:\n%s", operation, want, problems)
-	case !listed && permitted && !succeeded:
-		w.t.Errorf("%s is not covered; add it to walkIDs, walkRequests or walkPreparations:\n%s", operation, problems)
+	if len(responses) > 0 && !w.succeededWithoutToken[operation] {
+		w.checkCoverage(operation, responses)
+	}
+}
+
+// checkCoverage requires a success for each caller, because a rejection does not show what the operation would reveal.
+// A caller is exempt if their role or scope forbids the operation, but only a cluster-wide one may be forbidden to all.
+func (w *isolationWalk) checkCoverage(operation string, responses map[string][]testResponse) {
+	anySucceeded := false
+	for by, list := range responses {
+		byStatus := map[int]string{}
+		for _, r := range list {
+			if !strings.Contains(r.body, `"code":"reserved"`) { // nobody can write a built-in view
+				byStatus[r.status] = r.body
+			}
+		}
+		statuses := slices.Sorted(maps.Keys(byStatus))
+		succeeded := len(statuses) > 0 && statuses[0] < 300
+		anySucceeded = anySucceeded || succeeded
+		statuses = slices.DeleteFunc(statuses, func(status int) bool { return status == http.StatusNotFound }) // requests about north
+		if !succeeded && !slices.Equal(statuses, []int{http.StatusForbidden}) {
+			w.t.Errorf("%s never succeeds as %s; extend walkIDs, walkRequests or walkPreparations: %v", operation, by, byStatus)
+		}
+	}
+	if want := !slices.Contains(clusterWideOperations, operation); anySucceeded != want {
+		w.t.Errorf("%s succeeds for one of south's callers: got %t, want %t", operation, anySucceeded, want)
 	}
 }
 
