@@ -228,17 +228,34 @@ func (by Caller) VisibleRecord(s *store.State, rec store.Record) store.Record {
 	})
 	rec.PlannedBy = by.VisibleActor(s, rec.PlannedBy)
 	if rec.Decision != nil {
-		decision := *rec.Decision
-		decision.UnmatchedRules = slices.DeleteFunc(slices.Clone(decision.UnmatchedRules), func(missed store.UnmatchedRule) bool {
-			return by.Hides(s, store.ResourceRule, uint64(missed.Rule))
-		})
-		if by.Hides(s, store.ResourceAccount, uint64(decision.Account)) {
-			decision.Account = 0
-		}
-		if by.Hides(s, store.ResourceContact, uint64(decision.Colleague)) {
-			decision.Colleague = 0
-		}
-		rec.Decision = &decision
+		rec.Decision = new(by.redactDecision(s, *rec.Decision))
 	}
 	return rec
+}
+
+// redactDecision removes the hidden resources that a decision only considered. Those that handled the conversation stay.
+func (by Caller) redactDecision(s *store.State, decision store.Decision) store.Decision {
+	decision.UnmatchedRules = slices.DeleteFunc(slices.Clone(decision.UnmatchedRules), func(missed store.UnmatchedRule) bool {
+		return by.Hides(s, store.ResourceRule, uint64(missed.Rule))
+	})
+	if by.Hides(s, store.ResourceAccount, uint64(decision.Account)) {
+		decision.Account = 0
+	}
+	if by.Hides(s, store.ResourceContact, uint64(decision.Colleague)) {
+		decision.Colleague = 0
+	}
+	decision.CursorBefore = by.maskAgent(s, decision.CursorBefore)
+	decision.CursorAfter = by.maskAgent(s, decision.CursorAfter)
+	decision.Skipped = slices.Clone(decision.Skipped)
+	for i, skipped := range decision.Skipped {
+		decision.Skipped[i].Agent = by.maskAgent(s, skipped.Agent)
+	}
+	return decision
+}
+
+func (by Caller) maskAgent(s *store.State, agent store.AgentHandle) store.AgentHandle {
+	if by.Hides(s, store.ResourceAgent, uint64(agent)) {
+		return store.HiddenAgent
+	}
+	return agent
 }

@@ -45,6 +45,9 @@ func (by Caller) RejectHiddenIDs(s *store.State, value any) *store.Rejection {
 	check := hiddenIDCheck{state: s, caller: by}
 	if by.IsIsolated() {
 		forEachNestedID(value, check.checkID)
+		if rule, isRule := value.(PutRule); isRule { // conditions hold their ids as plain text
+			eachRuleReference(s, &rule.RuleBody, check.checkID)
+		}
 	}
 	return check.rejection
 }

@@ -14,7 +14,7 @@ type RuleTrial struct {
 	Inbox        store.InboxHandle
 	Contact      store.ContactHandle
 	Form         string  // the form to treat as submitted
-	Caller       *Caller // limits the contact's other conversations that a form's rule reads; nil: no limit
+	Caller       *Caller // limits the explanation, and the contact's other conversations that a form's rule reads; nil: no limit
 }
 
 // DryRunRule reports whether the body would match if its trigger fired now. It changes nothing, and is
@@ -44,6 +44,7 @@ func DryRunRule(b store.RuleBody, s *store.State, q RuleTrial) store.RuleTrialRe
 func tryFormRule(b store.RuleBody, s *store.State, q RuleTrial, given store.ConditionContext) store.RuleTrialResult {
 	facts := firingForContact(s, given.Contact, store.FormSubmitted).facts(s)
 	facts.Form = q.Form
+	facts.Hides = given.Hides
 	by := q.Inbox
 	if c, ok := s.Conversations.Get(q.Conversation); ok {
 		by = c.Inbox
@@ -66,6 +67,9 @@ func tryFormRule(b store.RuleBody, s *store.State, q RuleTrial, given store.Cond
 func (q RuleTrial) facts(s *store.State) store.ConditionContext {
 	facts := triggerFiring{conversation: q.Conversation, contact: q.Contact}.facts(s)
 	facts.Form = q.Form
+	if q.Caller != nil {
+		facts.Hides = q.Caller.Hides
+	}
 	if inbox, ok := s.Inboxes.Get(q.Inbox); ok && facts.Conversation == nil {
 		facts.Conversation = &store.Conversation{
 			Handle: store.ConversationHandle(s.LastHandle + 1), Inbox: inbox.Handle, Contact: facts.Contact.Handle, OpenedMs: s.NowMs,

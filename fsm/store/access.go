@@ -111,6 +111,9 @@ func SupervisesTeam(team Team, agent Agent) bool {
 // names no agent. The stand-in has that role, is on no list and owns nothing.
 const NoAgent AgentHandle = math.MaxUint32
 
+// HiddenAgent replaces an agent in a record that is shown to a caller who may not see that agent. It is never stored.
+const HiddenAgent = NoAgent - 1
+
 // IsScoped reports whether a token is limited to some inboxes or teams.
 func (t TokenScope) IsScoped() bool { return len(t.Inboxes)+len(t.Teams) > 0 }
 

@@ -54,6 +54,9 @@ type ConditionContext struct {
 	Answers      []Attribute // of a submission; they take precedence over the contact's fields
 	Source       []Attribute // of a submission; they take precedence over the conversation's attributes
 	Message      *Excerpt    // of a submission or a returning customer; if not nil, it replaces the conversation's text
+
+	// Hides reports whether explanations must not describe a resource; nil hides nothing. It never affects evaluation.
+	Hides func(s *State, kind ResourceKind, handle uint64) bool
 }
 
 // Evaluate reports whether the condition is met and, if not, returns the JSON pointer of the first

@@ -175,12 +175,16 @@ func (f *ConditionContext) conversationField(field fieldNumber) (found FieldValu
 	return found
 }
 
-// teamField returns a field of the team named by of, or else of the conversation's team.
-func (f *ConditionContext) teamField(field fieldNumber, of string) (found FieldValue) {
-	team, ok := f.State.Teams.ByID(TeamID(of))
+// subjectTeam returns the team named by of, or else the conversation's team.
+func (f *ConditionContext) subjectTeam(of string) (Team, bool) {
 	if of == "" && f.Conversation != nil {
-		team, ok = f.State.Teams.GetUnlessRemoved(f.Conversation.Assignment.Team)
+		return f.State.Teams.GetUnlessRemoved(f.Conversation.Assignment.Team)
 	}
+	return f.State.Teams.ByID(TeamID(of))
+}
+
+func (f *ConditionContext) teamField(field fieldNumber, of string) (found FieldValue) {
+	team, ok := f.subjectTeam(of)
 	if !ok {
 		return found
 	}
@@ -201,17 +205,20 @@ func (f *ConditionContext) teamField(field fieldNumber, of string) (found FieldV
 	return found
 }
 
-// agentField returns a field of the agent named by of, or else of the agent whose presence changed,
-// or else of the assignee.
-func (f *ConditionContext) agentField(field fieldNumber, of string) (found FieldValue) {
-	agent, ok := f.State.Agents.ByID(AgentID(of))
+// subjectAgent returns the agent named by of, or else the agent whose presence changed, or else the assignee.
+func (f *ConditionContext) subjectAgent(of string) (Agent, bool) {
 	switch {
-	case of != "":
-	case f.Agent != 0:
-		agent, ok = f.State.Agents.GetUnlessRemoved(f.Agent)
-	case f.Conversation != nil:
-		agent, ok = f.State.Agents.GetUnlessRemoved(f.Conversation.Assignment.Assignee)
+	case of == "" && f.Agent != 0:
+		return f.State.Agents.GetUnlessRemoved(f.Agent)
+	case of == "" && f.Conversation != nil:
+		return f.State.Agents.GetUnlessRemoved(f.Conversation.Assignment.Assignee)
+	default:
+		return f.State.Agents.ByID(AgentID(of))
 	}
+}
+
+func (f *ConditionContext) agentField(field fieldNumber, of string) (found FieldValue) {
+	agent, ok := f.subjectAgent(of)
 	if !ok {
 		return found
 	}

@@ -2,6 +2,7 @@ package store
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -93,6 +94,8 @@ func (f *ConditionContext) DescribeField(name, of string) string {
 	switch {
 	case !fact.exists:
 		return name + " refers to something that does not exist"
+	case f.isValueHidden(field, of):
+		return name + " is hidden, because inboxes are isolated"
 	case field.ReadsPreview() && fact.Text == "":
 		return name + " is empty, because none was sent, previews are off, or the preview was deleted"
 	case field.ReadsPreview(): // explanations never quote a message
@@ -110,4 +113,36 @@ func (f *ConditionContext) DescribeField(name, of string) string {
 	default:
 		return name + " is empty"
 	}
+}
+
+// isValueHidden reports whether a field's value describes a hidden resource. The other fields are those of the
+// contact and the conversation, which the caller can read anyway.
+func (f *ConditionContext) isValueHidden(field *ConditionField, of string) bool {
+	s := f.State
+	switch {
+	case f.Hides == nil:
+		return false
+	case field.Number == contactAccountOwner:
+		owner, _ := s.AccountOwner(s.AccountMemberships(&f.Contact, nil))
+		return f.hasHiddenAccount() || f.Hides(s, ResourceAgent, uint64(owner))
+	case field.Number == contactAccount, field.Number == contactAccountTags:
+		return f.hasHiddenAccount()
+	case field.Of == "team":
+		team, _ := f.subjectTeam(of)
+		return f.Hides(s, ResourceTeam, uint64(team.Handle))
+	case field.Of == "agent":
+		agent, _ := f.subjectAgent(of)
+		return f.Hides(s, ResourceAgent, uint64(agent.Handle))
+	case field.Of == "schedule":
+		schedule, _ := s.ScheduleHandleByID(ScheduleID(of))
+		return f.Hides(s, ResourceSchedule, uint64(schedule))
+	default:
+		return false
+	}
+}
+
+func (f *ConditionContext) hasHiddenAccount() bool {
+	return slices.ContainsFunc(f.State.AccountMemberships(&f.Contact, nil), func(m AccountMembership) bool {
+		return f.Hides(f.State, ResourceAccount, uint64(m.Saved.Handle))
+	})
 }

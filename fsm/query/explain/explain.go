@@ -52,8 +52,13 @@ func joinWithAnd(parts []string) string {
 	return strings.Join(parts[:last], ", ") + " and " + parts[last]
 }
 
+const hiddenAgentName = "a hidden agent"
+
 // agentName returns an agent's name, followed by the id if another agent has the same name.
 func agentName(v *store.State, h store.AgentHandle) string {
+	if h == store.HiddenAgent {
+		return hiddenAgentName
+	}
 	row, ok := v.Agents.Get(h)
 	if !ok {
 		return "nobody"

@@ -23,7 +23,7 @@ var placeholders = map[string]func(explainer) string{
 	"{actor}":        func(s explainer) string { return ActorName(s.state, s.rec.Actor, false) },
 	"{Actor}":        func(s explainer) string { return ActorName(s.state, s.rec.Actor, true) },
 	"{assignee}":     assigneeName,
-	"{Assignee}":     func(s explainer) string { return capitalizeNobody(assigneeName(s)) },
+	"{Assignee}":     func(s explainer) string { return capitalizeUnnamedAgent(assigneeName(s)) },
 	"{before}":       func(s explainer) string { return agentName(s.state, s.decision.PreviousAssignee) },
 
 	"{opener}": describeOpening, "{again}": describeReopening, "{asked}": claimActorText,
@@ -36,9 +36,9 @@ var placeholders = map[string]func(explainer) string{
 	"{undone}": func(s explainer) string { return s.rec.Undoes.String() },
 }
 
-func capitalizeNobody(name string) string {
-	if name == "nobody" {
-		return "Nobody"
+func capitalizeUnnamedAgent(name string) string {
+	if name == "nobody" || name == hiddenAgentName {
+		return capitalize(name)
 	}
 	return name
 }

@@ -54,7 +54,7 @@ func (s explainer) listSkipped() (who string, n uint32) {
 func (s explainer) skipReason(p store.SkippedMember) string {
 	word, phrase := p.Verdict.String(), p.Verdict.Phrase()
 	row, ok := s.state.Agents.Get(p.Agent)
-	if lacks := s.describeUnmetRequirements(row); word == "requirement" && lacks != "" {
+	if lacks := s.describeUnmetRequirements(row); ok && word == "requirement" && lacks != "" {
 		return lacks
 	}
 	if period := s.team.Rate.Period; word == "rate_limited" && period != 0 {

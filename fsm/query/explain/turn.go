@@ -109,9 +109,9 @@ func describeLastTurn(s explainer) string {
 	case s.decision.CursorBefore == 0:
 		return "This was the rotation's first turn."
 	case asked:
-		return agentName(s.state, s.decision.CursorBefore) + " had the previous offer."
+		return capitalizeUnnamedAgent(agentName(s.state, s.decision.CursorBefore)) + " had the previous offer."
 	default:
-		return agentName(s.state, s.decision.CursorBefore) + " had the previous turn."
+		return capitalizeUnnamedAgent(agentName(s.state, s.decision.CursorBefore)) + " had the previous turn."
 	}
 }
 

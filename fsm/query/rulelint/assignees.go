@@ -68,7 +68,7 @@ func (j assigneeChecker) inboxesIfNoneRotates(team store.Team) (ids []string) {
 		case inbox.Team != team.Handle:
 		case inbox.Mode == store.ModeRotation:
 			return nil
-		default:
+		case j.env.Inboxes.Has(inbox.Handle):
 			ids = append(ids, string(inbox.ID)+": "+inbox.Mode.String())
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"reflect"
+	"slices"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/customertext"
@@ -25,6 +26,11 @@ type PreviewView struct {
 	Rules        []ruleRunView           `json:"rules"`              // The rules that would run, in order.
 	Explanation  string                  `json:"explanation"`        // A plain-language explanation.
 	Warnings     []render.WarningView    `json:"warnings,omitempty"` // Warnings about the result. Omitted if there are none.
+}
+
+// Redact removes the runs of hidden rules.
+func (v *PreviewView) Redact(r *render.Redaction) {
+	v.Rules = slices.DeleteFunc(slices.Clone(v.Rules), func(run ruleRunView) bool { return r.Hides(store.ResourceRule, run.Rule) })
 }
 
 // PreviewInbox responds with the assignment that an inbox's next conversation would get.

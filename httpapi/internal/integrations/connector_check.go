@@ -326,6 +326,9 @@ func (r *connectorTestCluster) recordOutcome(out store.Outcome) error {
 	if _, known := r.before.Contacts.ByID(preview.Conversation.Contact); !known {
 		preview.Conversation.Contact = render.PlaceholderID
 	}
+	if r.test.Request.Principal.Caller(r.before).HidesID(r.before, store.ResourceContact, string(preview.Conversation.Contact)) {
+		preview.Conversation.Contact, preview.Conversation.Followers = render.PlaceholderID, []string{}
+	}
 	view.Preview, view.Explanation = &preview, preview.Explanation
 	row, _ := r.scratch.Conversations.Get(store.ConversationHandle(out.Subject.Handle))
 	if row.Assignment.State != store.StateAssigned && row.Assignment.State != store.StateOffered {

@@ -86,7 +86,7 @@ func (r *Redaction) countVisibleLoad(id store.AgentID) (count int) {
 // Redact removes the group's hidden teams.
 func (v *GroupView) Redact(r *Redaction) { v.Teams = VisibleIDs(r, store.ResourceTeam, v.Teams) }
 
-// Redact removes the hidden rules that did not match, and a hidden actor.
+// Redact removes the hidden rules that did not match, the hidden agents who were only considered, and a hidden actor.
 func (v *DecisionView) Redact(r *Redaction) {
 	if !r.By.IsIsolated() {
 		return
@@ -98,6 +98,19 @@ func (v *DecisionView) Redact(r *Redaction) {
 	v.RulesMissed = slices.DeleteFunc(slices.Clone(v.RulesMissed), func(missed unmatchedRuleView) bool {
 		return r.Hides(store.ResourceRule, missed.Rule)
 	})
+	v.CursorBefore = r.maskAgent(v.CursorBefore)
+	v.CursorAfter = r.maskAgent(v.CursorAfter)
+	v.PassedOver = slices.Clone(v.PassedOver)
+	for i, skipped := range v.PassedOver {
+		v.PassedOver[i].Agent = r.maskAgent(skipped.Agent)
+	}
+}
+
+func (r *Redaction) maskAgent(id *string) *string {
+	if r.Hides(store.ResourceAgent, id) {
+		return nil
+	}
+	return id
 }
 
 // Redact removes the rings and the queued conversations of hidden inboxes.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -15,6 +16,7 @@ import (
 	"github.com/rondohq/rondo/fsm/simulate"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/batch"
+	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 	"github.com/rondohq/rondo/httpapi/internal/strictjson"
 )
@@ -77,6 +79,26 @@ type SimulationView struct {
 	jobProgress
 
 	Result *simulate.Comparison `json:"result"` // Null until `done`.
+}
+
+// Redact removes hidden agents, such as those who have moved to another inbox since the simulated period.
+func (v *SimulationView) Redact(r *render.Redaction) {
+	if v.Result == nil || !r.By.IsIsolated() {
+		return
+	}
+	isHidden := func(id *store.AgentID) bool { return r.Hides(store.ResourceAgent, (*string)(id)) }
+	result := *v.Result
+	result.Agents = slices.DeleteFunc(slices.Clone(result.Agents), func(share simulate.AgentShare) bool { return isHidden(&share.Agent) })
+	examples := slices.Clone(result.Differences.Examples)
+	for i := range examples {
+		for _, fate := range []*simulate.Fate{&examples[i].Unchanged, &examples[i].Draft} {
+			if isHidden(fate.Agent) {
+				fate.Agent = nil
+			}
+		}
+	}
+	result.Differences.Examples = examples
+	v.Result = &result
 }
 
 // A staffingRequest is a team and its goal.
@@ -181,6 +203,9 @@ func (h *Handlers) prepareSimulation(a *rest.API, c *rest.Request, requested sim
 	case len(requested.Changes) > maxDraftChanges:
 		return nil, rest.ValidationProblem(strictjson.BodyError("/changes", "length", fmt.Sprintf("has %d changes; at most %d are allowed", len(requested.Changes), maxDraftChanges)))
 	}
+	if err := c.RejectHiddenIDs(v, slices.Sorted(maps.Values(requested.Like))); err != nil {
+		return nil, err
+	}
 	if q.Draft, err = buildDraft(a, c, v, requested.Changes); err != nil {
 		return nil, err
 	}
@@ -188,10 +213,12 @@ func (h *Handlers) prepareSimulation(a *rest.API, c *rest.Request, requested sim
 	if q.Draft != nil {
 		q.Draft.Like, drafted = requested.Like, q.Draft.State
 	}
-	if _, known := drafted.Teams.ByID(requested.Team); requested.Team != "" && !known {
+	by := c.Principal.Caller(v)
+	_, exists := drafted.Teams.ByID(requested.Team)
+	if requested.Team != "" && (!exists || by.HidesID(v, store.ResourceTeam, string(requested.Team))) {
 		return nil, rest.ValidationProblem(strictjson.BodyError("/team", "unknown_team", fmt.Sprintf("there is no team %q", strictjson.TruncateInput(string(requested.Team)))))
 	}
-	if by := c.Principal.Caller(v); !by.IsUnrestricted() {
+	if !by.IsUnrestricted() {
 		q.CanSee = func(id store.ConversationID) bool {
 			row, known := fsm.ConversationOrTombstoneByID(v, id)
 			return known && by.SeesConversation(v, row)

@@ -2,6 +2,7 @@ import type { Decision } from "../../client/rondo";
 import { agentName, rings } from "../data/directory";
 import { interpolate, t } from "../texts";
 import { arcPath, pointAt, topAngle } from "./circle";
+import { describeSkip } from "./decision";
 
 /** Draws the rotation for one decision and lists every skipped agent. It starts collapsed, because the timeline entry has the summary. */
 export function DecisionDiagram({ decision }: { decision: Decision }) {
@@ -39,10 +40,8 @@ export function DecisionDiagram({ decision }: { decision: Decision }) {
         </svg>
         <ul>
           <li>{before ? interpolate(t.timeline.after, { agent: agentName(before) }) : start}</li>
-          {decision.passed_over.map((passed) => (
-            <li key={passed.agent}>
-              {interpolate(t.timeline.skipped, { agent: agentName(passed.agent), reason: t.reason[passed.reason] ?? passed.reason })}
-            </li>
+          {decision.passed_over.map((passed, index) => (
+            <li key={passed.agent ?? index}>{interpolate(t.timeline.skipped, describeSkip(passed))}</li>
           ))}
         </ul>
       </div>

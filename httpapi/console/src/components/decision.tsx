@@ -56,12 +56,14 @@ export function explainDecision(decision: Decision): string {
   return all.filter(Boolean).join(", ");
 }
 
+/** Returns the name and the reason of a skipped agent. The agent is null if isolation hides them. */
+export const describeSkip = ({ agent, reason }: Decision["passed_over"][number]) => ({
+  agent: agent ? agentName(agent) : t.decision.hiddenAgent,
+  reason: t.reason[reason] ?? reason,
+});
+
 function describeSkipped(decision: Decision): string {
-  const people = decision.passed_over
-    .slice(0, maxNamed)
-    .map((passed) =>
-      interpolate(t.decision.skippedAgent, { agent: agentName(passed.agent), reason: t.reason[passed.reason] ?? passed.reason }),
-    );
+  const people = decision.passed_over.slice(0, maxNamed).map((passed) => interpolate(t.decision.skippedAgent, describeSkip(passed)));
   const counted = Object.values(decision.passed_over_counts).reduce((sum, n) => sum + n, 0);
   const more = Math.max(decision.passed_over.length, counted) - people.length;
   if (more > 0) people.push(t.decision.skippedMore(more));

@@ -203,6 +203,7 @@ export const de: Texts = {
       deputy: "Vertretung, außer der Reihe",
     },
     skipped: "übersprungen: {people}",
+    hiddenAgent: "ein ausgeblendeter Agent",
     skippedAgent: "{agent} ({reason})",
     skippedMore: (n) => plural(n, "1 weiterer Agent", "{n} weitere"),
     said: "„{said}“",

@@ -213,6 +213,7 @@ export const en = {
       deputy: "deputy for an absent agent, no turn used",
     } satisfies Record<Decision["kind"], string> as Labels,
     skipped: "skipped {people}",
+    hiddenAgent: "a hidden agent",
     skippedAgent: "{agent} ({reason})",
     skippedMore: (n: number) => plural(n, "1 more", "{n} more"),
     said: "“{said}”",
