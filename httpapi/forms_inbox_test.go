@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"fmt"
+	"regexp"
 	"testing"
 )
 
@@ -24,6 +25,8 @@ func TestInboxTakesOverFromItsFormRule(t *testing.T) {
 	wantInReads("!warnings")
 	wantTexts(t, send("PATCH", "/v1/inboxes/web", `{"assignment":{"mode":"manual"}}`), "form_rule_disagrees", "--forms assign")
 	wantInReads("form_rule_disagrees", "rondo inbox set web --forms assign")
+	read := regexp.MustCompile(`,"revision":\d+`).ReplaceAllString(send("GET", "/v1/inboxes/web", ""), "")
+	g.mustRequest(t, "admin", "PUT", "/v1/inboxes/web", read)
 	wantTexts(t, send("POST", "/v1/inboxes/web/preview", `{"from":{"address":"a@example.com"}}`), "form_rule_disagrees")
 
 	wantTexts(t, send("PATCH", "/v1/inboxes/web", `{"assignment":{"forms":"yes"}}`), "/assignment/forms", "assign")

@@ -21,7 +21,7 @@ var InboxResource = rest.Resource[store.InboxID, store.InboxHandle, store.Inbox,
 	},
 	Key:          func(row store.Inbox) (store.InboxID, store.InboxHandle) { return row.ID, row.Handle },
 	View:         render.ViewInbox,
-	CommandInput: rest.NewCommandInput[fsm.PutInbox](),
+	CommandInput: rest.NewCommandInput[fsm.PutInbox]().IgnoringFields("warnings"), // programs write back what they have read
 	SetWarnings:  func(view *render.InboxView, warnings []render.WarningView) { view.Warnings = warnings },
 	WarnOfNew:    warnOfManualInbox,
 	WarnOfRow: func(v *store.State, row store.Inbox) []render.WarningView {
