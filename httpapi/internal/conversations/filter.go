@@ -20,6 +20,7 @@ func ResolveConversationFilters(c *rest.Request, v *store.State, list Conversati
 	if err != nil {
 		return store.ConversationFilter{}, err
 	}
+	r.acceptsDeleted = list.AcceptsDeleted
 	where := store.ConversationFilter{}
 	if text, given := c.Query[searchParameter]; given {
 		if where, err = resolveSearch(c, v, text); err != nil {
@@ -42,6 +43,13 @@ type filterResolver struct {
 	v       *store.State
 	me      store.Agent // the agent that `me` refers to; zero: none
 	lenient bool        // an unknown id matches nothing instead of failing
+
+	acceptsDeleted func(v *store.State, id string) bool // see ConversationList
+}
+
+// mayName reports whether a filter may name a team or an inbox.
+func (r *filterResolver) mayName(id string, deleted bool) bool {
+	return !deleted || r.acceptsDeleted != nil && r.acceptsDeleted(r.v, id)
 }
 
 func newFilterResolver(c *rest.Request, v *store.State) (*filterResolver, error) {
@@ -85,14 +93,16 @@ func (r *filterResolver) addField(w *store.ConversationFilter, field string, val
 		err = r.restrictToFollowedContacts(w, values)
 	case filter.Team:
 		w.Team, err = resolveHandles(r, field, "team", values, func(id string) (store.TeamHandle, bool) {
-			row, ok := v.Teams.ByID(store.TeamID(id))
-			return row.Handle, ok || id == filter.None // a team with that id takes precedence
+			if row, ok := v.Teams.ByIDIncludingRemoved(store.TeamID(id)); ok && r.mayName(id, row.Removed) {
+				return row.Handle, true
+			}
+			return 0, id == filter.None // a team with that id takes precedence
 		})
 	case filter.Inbox:
 		var inboxes store.ValueSetFilter[store.InboxHandle]
 		inboxes, err = resolveHandles(r, field, "inbox", values, func(id string) (store.InboxHandle, bool) {
-			row, ok := v.Inboxes.ByID(store.InboxID(id))
-			return row.Handle, ok
+			row, ok := v.Inboxes.ByIDIncludingRemoved(store.InboxID(id))
+			return row.Handle, ok && r.mayName(id, row.Removed)
 		})
 		w.Inbox = store.IntersectValues(w.Inbox, inboxes)
 	case filter.Contact:

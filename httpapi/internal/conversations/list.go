@@ -37,6 +37,9 @@ type ConversationList struct {
 	Filters []filter.Filter // all must match
 	saved   bool            // the last filter is a saved view's, and may name deleted resources
 	sort    string          // default sort order
+
+	// AcceptsDeleted, if set, selects the deleted teams and inboxes that a filter may name.
+	AcceptsDeleted func(v *store.State, id string) bool
 }
 
 // isQueue reports whether the list is a single team's queue.

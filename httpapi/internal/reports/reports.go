@@ -110,13 +110,15 @@ func parseReportRequest(a *rest.API, c *rest.Request) (r reportRequest, err erro
 	if r.view, err = a.ReadState(c); err != nil {
 		return r, err
 	}
-	where, err := conversations.ResolveConversationFilters(c, r.view, conversations.ConversationList{Filters: []filter.Filter{f}})
+	list := conversations.ConversationList{Filters: []filter.Filter{f}, AcceptsDeleted: isDrill}
+	where, err := conversations.ResolveConversationFilters(c, r.view, list)
 	if err != nil {
 		return r, err
 	}
 	r.teams = store.IntersectValues(where.Team, c.Principal.Caller(r.view).VisibleTeams(r.view))
 	r.nowMs = rest.ClusterNowMs(a.Cluster, r.view)
 	r.period.Counts = where.MatchesSource
+	r.excludeDrills(slices.Concat(f[filter.Team], f[filter.Inbox]))
 	if r.zone, err = reportZone(c, r.view, where); err != nil {
 		return r, err
 	}

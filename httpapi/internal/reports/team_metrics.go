@@ -53,6 +53,7 @@ func (m teamMetrics) Collect(to chan<- prometheus.Metric) {
 	v := m.api.Cluster.View(0)
 	r := reportRequest{view: v, zone: defaultZone(v, store.ConversationFilter{}), nowMs: rest.ClusterNowMs(m.api.Cluster, v)}
 	r.period.Counts = func(store.InboxHandle, store.TeamHandle) bool { return true }
+	r.excludeDrills(nil)
 	overview, ofInboxes := m.handlers.computeOverview(m.api, r)
 	gauge := func(desc *prometheus.Desc, value float64, labels ...string) {
 		to <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, labels...)
