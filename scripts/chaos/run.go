@@ -252,7 +252,10 @@ func (c *chaosRun) runWorkload(ctx context.Context) error {
 	if c.config.Watching {
 		for at := range urls {
 			crowd.Go(func() {
-				workload.WatchEvents(background, c.api.http, urls[at], func(e history.Event, _ []byte) { c.writer.AppendEvent(names[at], e) })
+				workload.WatchEvents(background, c.api.http, urls[at], func(e history.Event, _ []byte) {
+					e.AtUs = c.elapsedUs()
+					c.writer.AppendEvent(names[at], e)
+				})
 			})
 		}
 	}

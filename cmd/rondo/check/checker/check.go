@@ -7,11 +7,11 @@
 // activity to prove anything is void, which is not a pass. Each checker has a test with a
 // corrupted history that it must reject.
 //
-// Read this file first, then indexed_run.go, exactly_once.go (lost, repeated),
+// Read this file first, then indexed_run.go, exactly_once.go (lost, repeated), versions.go and responses.go,
 // order.go (reordered, stale, time), rotation_model.go and rotation_decisions.go (ring), offers.go, convergence.go (events,
-// nodes), batches.go, logs.go (leaders, snapshots, servers), available.go, delivered.go and void.go.
+// nodes), batches.go, logs.go (leaders, snapshots, servers), available.go, rejections.go, delivered.go and void.go.
 // keys.go (register, append) and verify.go are independent of the others.
-// drill.go selects the checkers for a drill, with ready.go and recovery.go (outages, RPO and RTO).
+// drill.go selects the checkers for a drill, with drill_streams.go, headers.go, ready.go, outages.go and recovery.go (RPO and RTO).
 package checker
 
 import (
@@ -48,6 +48,15 @@ type Verdict struct {
 
 	WritesLost int        // acknowledged writes that are missing, with those of Recoveries
 	Recoveries []Recovery // only in a drill
+	Rejections []LastingRejection
+}
+
+// markIncomplete makes the run void if there is a reason why check lacked evidence, and it found no violation anyway.
+func (v *Verdict) markIncomplete(check *Check, reason string) {
+	if reason != "" && check.Violations == 0 {
+		check.Off = reason
+		v.Void = append(v.Void, reason)
+	}
 }
 
 // Passed reports whether the run has no violations and is not void.
@@ -77,7 +86,8 @@ func CheckRun(run *history.Run) Verdict {
 	v.Checks = append(v.Checks, unreadable, checkNoLostWrites(e), checkNoDuplicateWrites(e), checkRealTimeOrder(e), checkNoStaleReads(e), checkMonotonicEvents(e),
 		checkRotationAgainstModel(e), checkOffers(e), checkBatches(e), checkEvents(e), checkNodesConverged(run), checkOneLeaderPerTerm(run), checkSnapshotInstallOrder(run), checkNoPanicsAndRecovery(run),
 		checkRegistersAndLists(run, "register", false, checkRegister), checkRegistersAndLists(run, "append", true, checkList), checkWithVerifier(run))
-	v.Checks = append(v.Checks, checkAvailability(run), checkDeliveries(e))
+	rejections := v.checkRejections(run)
+	v.Checks = append(v.Checks, checkResponses(e), rejections, checkAvailability(run), checkDeliveries(e))
 	return v
 }
 

@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -43,6 +44,7 @@ func (s *historyBuilder) addEvent(id, kind, actor, conversation, agent, status s
 		data["decision"] = withFields(decision, object{"id": id})
 	}
 	index, _ := parseEventID(id)
+	data["seq"] = index.index
 	s.events = append(s.events, object{"id": id, "type": kind, "data": data,
 		"time": fmt.Sprintf("2026-11-21T09:00:%02d.000Z", index.index)})
 }
@@ -58,7 +60,8 @@ func (s *historyBuilder) addOp(kind string, subject history.OpArguments, decisio
 	n := len(s.Ops) + 1
 	s.Ops = append(s.Ops, history.Op{N: n, Kind: kind, Actor: fmt.Sprintf("system:op-%d", n), Subject: subject,
 		BeginUs: int64(n * 100), EndUs: int64(n*100 + 50), Outcome: history.OK, Attempts: history.Attempts{Sent: 1},
-		Response: history.Response{Node: "n1", Status: 200, Index: uint64(20), Decision: decision, Conversation: subject.Conversation, Assignee: assignee, State: "open", Revision: revision}})
+		Response: history.Response{Node: "n1", Status: 200, Index: revision, Decision: decision, Conversation: subject.Conversation,
+			Assignee: assignee, State: cmp.Or(subject.Status, "open"), Revision: revision}})
 }
 
 // healthyHistory returns a valid history with two agents and four conversations, one of which was queued.
@@ -123,6 +126,7 @@ func (s *historyBuilder) buildRun() *history.Run {
 			if rows[id] == nil {
 				rows[id] = object{"id": id, "status": "open"}
 			}
+			rows[id]["revision"] = data["seq"]
 			if decision, ok := data["decision"].(object); ok {
 				rows[id]["assignee"] = decision["assignee"]
 			} else {
@@ -352,6 +356,7 @@ func TestBatchViolations(t *testing.T) {
 			s.addOp(history.Batch, history.OpArguments{Conversation: "b1", Agents: []string{"a1", "a2"}}, "", "", 0)
 			op := &s.Ops[len(s.Ops)-1]
 			op.Outcome = test.outcome
+			op.Response.Decision, op.Response.Revision = "12.0", 12
 			previous := ""
 			for i, step := range strings.Fields(test.happened) {
 				id := fmt.Sprintf("%d.0", 12+i)

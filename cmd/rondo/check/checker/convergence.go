@@ -22,19 +22,7 @@ func checkEvents(e *indexedRun) *Check {
 	for _, node := range slices.Sorted(maps.Keys(e.Watches)) {
 		seen := e.Watches[node]
 		total += len(seen)
-		for i, event := range seen {
-			if event.Reset {
-				check.addViolation("the watcher of %s was reset at %s", node, event.ID)
-				break
-			}
-			if i >= len(e.records) {
-				check.addViolation("the watcher of %s saw %s, which is not in the event history", node, event.ID)
-				break
-			}
-			if want := e.records[i].ID; event.ID != want {
-				check.addViolation("the watcher of %s saw %s, expected %s", node, event.ID, want)
-				break
-			}
+		for _, event := range seen[:compareStream(check, node, seen, e.records)] {
 			if sum, known := sums[event.ID]; known && sum != event.Sum {
 				check.addViolation("the watcher of %s saw different content for event %s than another watcher", node, event.ID)
 			}
@@ -49,6 +37,24 @@ func checkEvents(e *indexedRun) *Check {
 	}
 	check.Examined = fmt.Sprintf("%d events on %d nodes", total, len(e.Watches))
 	return check
+}
+
+// compareStream reports the first event that a watcher received out of place, and returns the number of events before it.
+func compareStream(check *Check, node string, seen []history.Event, records []history.Record) int {
+	for i, event := range seen {
+		switch {
+		case event.Reset:
+			check.addViolation("the watcher of %s was reset at %s", node, event.ID)
+		case i >= len(records):
+			check.addViolation("the watcher of %s saw %s, which is not in the event history", node, event.ID)
+		case event.ID != records[i].ID:
+			check.addViolation("the watcher of %s saw %s, expected %s", node, event.ID, records[i].ID)
+		default:
+			continue
+		}
+		return i
+	}
+	return len(seen)
 }
 
 // checkNodesConverged checks that all nodes converged to the same final state.

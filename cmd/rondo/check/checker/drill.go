@@ -19,16 +19,19 @@ const MinDrillWrites = 20
 // Invariant: a check without its evidence is off and makes the run void. It neither passes nor fails.
 func CheckDrill(run *history.Run, digests map[string]string) Verdict {
 	v := Verdict{Void: slices.Concat(run.End.Problems, tooFewDrillOps(run)), Recoveries: findRecoveries(run)}
-	stale := checkNoStaleReadsPerCluster(run, v.Recoveries)
+	stripped := findStrippedHeaders(run)
+	stale := checkNoStaleReadsPerCluster(run, v.Recoveries, stripped)
+	v.requireHeader(stale, "Rondo-Index", stripped.index)
+	rejections := v.checkRejections(run)
 	e, readable := indexRun(run)
 	if len(run.Nodes) == 0 || readable.Violations > 0 {
 		if len(run.End.Problems) == 0 {
 			v.Void = append(v.Void, readable.First...)
 		}
-		for _, name := range []string{"lost", "repeated", "reordered", "ring", "time", "nodes", "delivered"} {
+		for _, name := range []string{"lost", "repeated", "reordered", "responses", "ring", "time", "events", "nodes", "delivered"} {
 			v.Checks = append(v.Checks, &Check{Name: name, Off: "the final state could not be read"})
 		}
-		v.Checks = append(v.Checks, stale, checkReadyNodesServe(run))
+		v.Checks = append(v.Checks, stale, checkReadyNodesServe(run), rejections)
 		return v
 	}
 	e.exact = true // even if no event is left
@@ -40,24 +43,25 @@ func CheckDrill(run *history.Run, digests map[string]string) Verdict {
 		v.Void = append(v.Void, "the backup is older than the drill, so the RPO is only a lower bound; take a backup after the start")
 	}
 	v.WritesLost += len(findLostWrites(e))
-	lost, repeated, ring := checkNoLostWrites(e), checkNoDuplicateWrites(e), checkRotationAgainstModel(e)
+	e.stripped = findStrippedHeaders(e.Run) // without the writes that were resent to a new cluster, which are no replays
+	lost, repeated, ring, responses := checkNoLostWrites(e), checkNoDuplicateWrites(e), checkRotationAgainstModel(e), checkResponses(e)
+	v.requireHeader(repeated, "Idempotency-Replayed", e.stripped.replayed)
 	lost.Examined += describeDiscardedWrites(run, e.Run, v.Recoveries)
 	if r := e.findRecord(func(r history.Record) bool { return r.Type == typeRuleRan }); r != nil {
-		v.discount("a rule acted on the drill's conversations, first in event "+r.ID, repeated, ring)
+		v.discount("a rule acted on the drill's conversations, first in event "+r.ID, repeated, ring, responses)
 	}
 	if r := e.findRecord(e.isForeignChange); r != nil {
-		v.discount("another client changed the drill's conversations or agents, first in event "+r.ID, repeated, ring)
+		v.discount("another client changed the drill's conversations or agents, first in event "+r.ID, repeated, ring, responses)
 		if v.WritesLost == 0 {
 			v.discount("another client changed the drill's agents", lost)
 		}
 	}
 	delivered := checkLatestDeliveries(e, v.Recoveries)
-	if run.End.WebhookBacklog != "" && delivered.Violations == 0 {
-		delivered.Off = run.End.WebhookBacklog
-		v.Void = append(v.Void, run.End.WebhookBacklog)
-	}
-	v.Checks = []*Check{lost, repeated, checkRealTimeOrder(e), ring, checkMonotonicEvents(e), checkDigestsAgree(digests),
-		delivered, stale, checkReadyNodesServe(run)}
+	v.markIncomplete(delivered, run.End.WebhookBacklog)
+	streams := checkDrillStreams(e)
+	v.markIncomplete(streams, run.End.StreamBacklog)
+	v.Checks = []*Check{lost, repeated, checkRealTimeOrder(e), responses, ring, checkMonotonicEvents(e), streams, checkDigestsAgree(digests),
+		delivered, stale, checkReadyNodesServe(run), rejections}
 	return v
 }
 
@@ -73,10 +77,31 @@ func tooFewDrillOps(run *history.Run) []string {
 		}
 	}
 	if writes >= MinDrillWrites && reads > 0 {
-		return nil
+		return findKindsWithoutSuccess(run)
 	}
 	return []string{fmt.Sprintf("only %s and %s succeeded; a verdict needs %d writes and a read",
 		formatCount(writes, "write"), formatCount(reads, "read"), MinDrillWrites)}
+}
+
+// findKindsWithoutSuccess names the kinds of operation that always failed, more often than conflicts between clients explain.
+func findKindsWithoutSuccess(run *history.Run) (reasons []string) {
+	const minAttempts = 10
+	attempts, succeeded, codes := map[string]int{}, map[string]bool{}, map[string]string{}
+	for _, op := range run.Ops {
+		switch op.Outcome {
+		case history.OK:
+			succeeded[op.Kind] = true
+		case history.Rejected:
+			attempts[op.Kind]++
+			codes[op.Kind] = op.Response.Code
+		}
+	}
+	for _, kind := range history.Kinds {
+		if attempts[kind] >= minAttempts && !succeeded[kind] {
+			reasons = append(reasons, fmt.Sprintf("all %d operations of kind %s were rejected (%.60s)", attempts[kind], kind, codes[kind]))
+		}
+	}
+	return reasons
 }
 
 func (e *indexedRun) findRecord(matches func(history.Record) bool) *history.Record {

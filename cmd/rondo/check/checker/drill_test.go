@@ -25,6 +25,18 @@ func newDrillBuilder() *drillBuilder {
 	return s
 }
 
+// buildRun adds one stream, which has received the conversations' events.
+func (s *drillBuilder) buildRun() *history.Run {
+	run := s.historyBuilder.buildRun()
+	clear(run.Watches)
+	for _, line := range run.Nodes["n1"].Events {
+		if r, _ := parseEvent(line); r.Conversation != "" {
+			run.Watches["n1"] = append(run.Watches["n1"], history.Event{ID: r.ID, Sum: DigestEvent(line)})
+		}
+	}
+	return run
+}
+
 // stamp moves the last operation to the current time.
 func (s *drillBuilder) stamp() *history.Op {
 	op := &s.Ops[len(s.Ops)-1]
@@ -42,13 +54,13 @@ func (s *drillBuilder) open(count int) {
 		if len(s.events) == 1 {
 			before = ""
 		}
-		s.addOp(history.Open, history.OpArguments{Conversation: conversation, Inbox: "l1"}, id, "a1", 1)
+		s.addOp(history.Open, history.OpArguments{Conversation: conversation, Inbox: "l1"}, id, "a1", uint64(len(s.events)+1))
 		s.addEvent(id, typeOpened, s.stamp().Actor, conversation, "", "", rotationDecision(id, "a1", before))
 	}
 }
 
 func (s *drillBuilder) read() *history.Op {
-	s.addOp(history.Read, history.OpArguments{Conversation: "c1"}, "", "a1", 1)
+	s.addOp(history.Read, history.OpArguments{Conversation: "c1"}, "", "a1", 2)
 	return s.stamp()
 }
 
@@ -64,6 +76,11 @@ func (s *drillBuilder) loseThreeInRestore() {
 	s.restore(3)
 	s.open(2)
 	s.read()
+}
+
+func (s *drillBuilder) resendFirstWrite(marked bool) {
+	s.Ops = append(s.Ops, s.Ops[0])
+	s.stamp().Attempts = history.Attempts{ResendOf: 1, Replayed: marked}
 }
 
 func (s *drillBuilder) assignOutOfTurn() {
@@ -114,6 +131,29 @@ func TestCheckDrill(t *testing.T) {
 		{"a lost write beside another client", "violation: lost", 1, func(s *drillBuilder) {
 			s.events = s.events[:len(s.events)-1]
 			s.addEvent("30.0", typeClosed, "agent:ana", "c1", "", "", nil)
+		}},
+		{"a stripped index", "void", 0, func(s *drillBuilder) { s.read().Response.Index = 0 }},
+		{"no replay is marked", "void", 0, func(s *drillBuilder) { s.resendFirstWrite(false) }},
+		{"one replay is not marked", "violation: repeated", 0, func(s *drillBuilder) {
+			s.resendFirstWrite(true)
+			s.resendFirstWrite(false)
+		}},
+		{"no assignment succeeds", "void", 0, func(s *drillBuilder) {
+			for range 10 {
+				s.addOp(history.Assign, history.OpArguments{Conversation: "c1"}, "", "", 0)
+				s.stamp().Outcome = history.Rejected
+			}
+		}},
+		{"a wrong response after the restore", "violation: responses", 3, func(s *drillBuilder) {
+			s.loseThreeInRestore()
+			s.read().Response.Revision = 99
+		}},
+		{"a surviving write returned a discarded revision", "pass", 3, func(s *drillBuilder) {
+			s.open(1)
+			s.Ops[len(s.Ops)-1].Response.Revision++
+			s.open(3)
+			s.restore(3)
+			s.open(1)
 		}},
 		{"missed deliveries", "violation: delivered", 0, func(s *drillBuilder) { s.Config.Webhook = true }},
 		{"waiting deliveries", "void", 0, func(s *drillBuilder) {
@@ -196,7 +236,7 @@ func TestReadyNodesServe(t *testing.T) {
 func TestWriteCountsAddUp(t *testing.T) {
 	s := newDrillBuilder()
 	s.open(3)
-	s.addOp(history.Requeue, history.OpArguments{Conversation: "c1"}, "", "a1", 1)
+	s.addOp(history.Assign, history.OpArguments{Conversation: "c1", Agent: "a1"}, "", "a1", 2)
 	s.stamp()
 	s.restore(3)
 	s.open(2)
@@ -213,4 +253,37 @@ func TestResentWriteCountsOnce(t *testing.T) {
 	if got := tooFewDrillOps(s.Run); len(got) != 1 || !strings.HasPrefix(got[0], "only 1 write and 0 reads") {
 		t.Errorf("got %q", got)
 	}
+}
+
+func TestDrillStreams(t *testing.T) {
+	type stream = []history.Event
+	for want, change := range map[string]func(stream) stream{
+		"saw 3.0, expected 2.0":           func(s stream) stream { return slices.Concat(stream{s[1], s[0]}, s[2:]) },
+		"saw 2.0, expected 3.0":           func(s stream) stream { return slices.Insert(s, 1, s[0]) },
+		"was reset":                       func(s stream) stream { return append(s, history.Event{Reset: true}) },
+		"not in the event history":        func(s stream) stream { return append(s, history.Event{ID: "21.1"}) },
+		"different content for event 2.0": func(s stream) stream { return append(stream{{ID: "2.0"}}, s[1:]...) },
+		"no watcher saw more than 19":     func(s stream) stream { return s[:19] },
+	} {
+		run := newDrillBuilder().buildRun()
+		run.Watches["n1"] = change(run.Watches["n1"])
+		wantViolation(t, CheckDrill(run, nil), "events", want)
+	}
+
+	run := newDrillBuilder().buildRun()
+	run.Watches["frozen"] = run.Watches["n1"][:5]
+	if v := CheckDrill(run, nil); !v.Passed() {
+		t.Errorf("with one stream behind: %s", v)
+	}
+	delete(run.Watches, "n1")
+	run.End.StreamBacklog = "behind"
+	if v := CheckDrill(run, nil); v.String() != "void" {
+		t.Errorf("with every stream behind: %s", v)
+	}
+
+	s := newDrillBuilder()
+	s.loseThreeInRestore()
+	run = s.buildRun()
+	run.Watches["n2"] = stream{{ID: "25.0", AtUs: s.nowUs}, {ID: "24.0", AtUs: s.nowUs}}
+	wantViolation(t, CheckDrill(run, nil), "events", "saw 24.0 after 25.0")
 }

@@ -45,13 +45,21 @@ func checkNoLostWrites(e *indexedRun) *Check {
 		if id := op.Response.Conversation; op.Kind == history.Close && !e.exact && e.rows[id].Status != "closed" && !reopened[id] {
 			check.addViolation("close %s was acknowledged, but %s is %s", op.Actor, id, e.rows[id].Status)
 		}
-		if e.exact && (op.Kind == history.Close || op.Kind == history.Presence || op.Kind == history.Message) && op.Attempts.ResendOf == 0 && len(e.eventsCausedBy(op)) == 0 {
+		if e.exact && isFirstAck(op) && e.lacksOwnEvent(op) && e.needsEvent(op) {
 			check.addViolation("%s %s was acknowledged but produced no event", op.Kind, op.Actor)
 		}
 	}
 	checkFinalPresence(e, check)
 	check.Examined = formatCount(acked, "acknowledged write")
 	return check
+}
+
+// lacksOwnEvent reports whether op has no event. That of a requeue may be an offer, which is otherwise a side effect.
+func (e *indexedRun) lacksOwnEvent(op *history.Op) bool {
+	if op.Kind == history.Requeue {
+		return !e.tookEffect(op)
+	}
+	return len(e.eventsCausedBy(op)) == 0
 }
 
 // checkFinalPresence checks that each agent's final status matches the last acknowledged change. Only
@@ -112,7 +120,7 @@ func checkNoDuplicateWrites(e *indexedRun) *Check {
 		case op.Outcome != was.Outcome || op.Response.Decision != was.Response.Decision || op.Response.Conversation != was.Response.Conversation:
 			check.addViolation("%s %s was resent and returned %s with decision %q for %s; the first response was %s with %q for %s", op.Kind, op.Actor,
 				op.Outcome, op.Response.Decision, op.Response.Conversation, was.Outcome, was.Response.Decision, was.Response.Conversation)
-		case !op.Attempts.Replayed:
+		case !op.Attempts.Replayed && !e.stripped.replayed[op.Response.Node]:
 			check.addViolation("%s %s was resent, but the response is not marked as a replay", op.Kind, op.Actor)
 		}
 	}

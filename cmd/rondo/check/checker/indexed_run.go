@@ -18,6 +18,7 @@ const (
 	typeReopened = "conversation.reopened"
 	typeClosed   = "conversation.closed"
 	typeAssigned = "conversation.assigned"
+	typeRequeued = "conversation.requeued"
 	typeReceived = "message.received"
 	typePresence = "agent.presence_changed"
 
@@ -31,6 +32,15 @@ const (
 	typeWithdrawn = "offer.withdrawn"
 	typeEscalated = "conversation.escalated"
 	typeRuleRan   = "rule.ran"
+)
+
+// Statuses of a conversation and error codes, as the API names them.
+const (
+	statusOpen   = "open"
+	statusClosed = "closed"
+
+	codeNotFound         = "not_found"
+	codeUnknownReference = "unknown_reference"
 )
 
 // eventTypesByOp maps an operation kind to the event types it can produce; each operation produces one
@@ -58,6 +68,13 @@ type indexedRun struct {
 	recordsByActor map[string][]*history.Record // by actor
 	rows           map[string]history.Conversation
 	agents         map[string]string // final status, by agent
+
+	versions map[string][]conversationVersion // by conversation, in log order
+	commits  commitTimeline
+
+	// Only in a drill.
+	stripped  strippedHeaders
+	unsettled []Outage // periods whose responses may show writes that a Recovery discarded
 }
 
 // An eventID is a parsed event id: INDEX.N.
@@ -105,6 +122,8 @@ func indexRun(run *history.Run) (*indexedRun, *Check) {
 	for i := range e.records {
 		e.recordsByActor[e.records[i].Actor] = append(e.recordsByActor[e.records[i].Actor], &e.records[i])
 	}
+	e.versions = indexVersions(e.records)
+	e.commits = newCommitTimeline(run)
 	for _, line := range d.Conversations {
 		var row history.Conversation
 		if err := json.Unmarshal(line, &row); err != nil {

@@ -89,7 +89,7 @@ func checkNoStaleReads(e *indexedRun) *Check {
 		case op.Outcome == history.Rejected && op.Response.Status == http.StatusNotFound && revisions[id] > 0:
 			check.addViolation("read %s on %s did not find %s, which was already acknowledged", op.Actor, op.Response.Node, id)
 		case op.Outcome != history.OK:
-		case op.Response.Index < newest:
+		case op.Response.Index < newest && (op.Response.Index > 0 || !e.stripped.index[op.Response.Node]):
 			check.addViolation("read %s on %s returned index %d, but %d was already acknowledged", op.Actor, op.Response.Node, op.Response.Index, newest)
 		case op.Response.Revision < revisions[id]:
 			check.addViolation("read %s on %s returned revision %d of %s, but %d was already acknowledged", op.Actor, op.Response.Node, op.Response.Revision, id, revisions[id])

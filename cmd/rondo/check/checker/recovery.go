@@ -13,21 +13,13 @@ import (
 // one survived is still a violation. Operations are matched to events by their actors, because
 // releases up to 0.15.0 use the lost events' ids again.
 
-// An Outage is the time between two acknowledged writes.
-type Outage struct {
-	BeginUs int64 `json:"begin_us"`
-	EndUs   int64 `json:"end_us"`
-	Ongoing bool  `json:"ongoing"` // it lasted until the end of the run
-}
-
-// LengthUs returns the length of the outage.
-func (o Outage) LengthUs() int64 { return o.EndUs - o.BeginUs }
-
 // A Recovery is a restore or a site failover.
 type Recovery struct {
 	ClusterID string `json:"cluster_id"` // of the new cluster
 	RTO       Outage `json:"rto"`
 	RPO       *Loss  `json:"rpo"` // nil if the final state could not be read
+
+	gap Outage // from the old cluster's last acknowledged write to the new one's first; a part of RTO
 }
 
 // A Loss is the acknowledged writes that a Recovery discarded.
@@ -39,66 +31,22 @@ type Loss struct {
 // replacementLagUs is how long a new cluster may serve writes before a drill notices its id.
 const replacementLagUs = 3e6
 
-// LongestOutage returns the longest time in which no node acknowledged a write.
-func LongestOutage(run *history.Run) Outage { return longestOutageBetween(run, 0, math.MaxInt64) }
-
-// longestOutageBetween returns the longest outage that overlaps a period.
-func longestOutageBetween(run *history.Run, fromUs, toUs int64) (longest Outage) {
-	for _, gap := range Outages(run) {
-		if gap.EndUs >= fromUs && gap.BeginUs <= toUs && gap.LengthUs() > longest.LengthUs() {
-			longest = gap
-		}
-	}
-	return longest
-}
-
-// Outages returns every pause between acknowledged writes, however short, in time order.
-func Outages(run *history.Run) (outages []Outage) {
-	var acks []int64
-	firstUs, lastUs := int64(math.MaxInt64), int64(0)
-	add := func(beginUs, endUs int64, acked bool) {
-		firstUs = min(firstUs, beginUs)
-		lastUs = max(lastUs, beginUs)
-		if acked {
-			acks = append(acks, endUs)
-		}
-	}
-	for _, op := range run.Ops {
-		if !op.IsWrite() {
-			continue
-		}
-		add(op.BeginUs, op.EndUs, op.Outcome == history.OK)
-		if op.Outcome == history.Unknown || op.Outcome == history.Unsent { // it was retried on every node until its end
-			lastUs = max(lastUs, op.EndUs)
-		}
-	}
-	for _, p := range run.Probes {
-		add(p.BeginUs, p.EndUs, p.Served())
-	}
-	slices.Sort(acks)
-	previousUs := firstUs
-	for at, ackUs := range append(acks, lastUs) {
-		gap := Outage{previousUs, ackUs, at == len(acks)}
-		// Once the clients have stopped, a pause between their last responses is no outage.
-		if gap.BeginUs <= lastUs && gap.LengthUs() > 0 {
-			outages = append(outages, gap)
-		}
-		previousUs = ackUs
-	}
-	return outages
-}
-
 func findRecoveries(run *history.Run) (list []Recovery) {
+	gaps, outages := writeGaps(run), Outages(run)
 	for _, r := range run.Replacements {
-		outage := longestOutageBetween(run, min(r.PreviousSeenUs, r.AtUs-replacementLagUs), r.AtUs)
-		if outage == (Outage{}) { // the clients had stopped
-			outage = Outage{r.PreviousSeenUs, r.AtUs, true}
+		gap := LongestOutageBetween(gaps, min(r.PreviousSeenUs, r.AtUs-replacementLagUs), r.AtUs)
+		if gap == (Outage{}) { // the clients had stopped
+			gap = Outage{r.PreviousSeenUs, r.AtUs, true}
 		}
-		if len(list) > 0 && outage.BeginUs <= list[len(list)-1].RTO.BeginUs { // a second attempt in the same outage
+		if len(list) > 0 && gap.BeginUs <= list[len(list)-1].gap.BeginUs { // a second attempt in the same outage
 			list[len(list)-1].ClusterID = r.ClusterID
 			continue
 		}
-		list = append(list, Recovery{ClusterID: r.ClusterID, RTO: outage})
+		recovery := Recovery{ClusterID: r.ClusterID, RTO: gap, gap: gap}
+		if at := slices.IndexFunc(outages, func(o Outage) bool { return o.BeginUs <= gap.BeginUs && gap.EndUs <= o.EndUs }); at >= 0 {
+			recovery.RTO = outages[at]
+		}
+		list = append(list, recovery)
 	}
 	return list
 }
@@ -114,12 +62,24 @@ func findLostWrites(e *indexedRun) (lost []*history.Op) {
 		if !e.exact || !isFirstAck(op) || e.tookEffect(op) {
 			continue
 		}
-		alwaysHasEvent := slices.Contains([]string{history.Open, history.Message, history.Close, history.Presence}, op.Kind)
-		if alwaysHasEvent || op.Response.Decision != "" && conversations[op.Response.Decision] != op.Response.Conversation {
+		if e.needsEvent(op) || op.Response.Decision != "" && conversations[op.Response.Decision] != op.Response.Conversation {
 			lost = append(lost, op)
 		}
 	}
 	return lost
+}
+
+// needsEvent reports whether op cannot succeed without an event. An assignment can, if its agent already was the assignee.
+func (e *indexedRun) needsEvent(op *history.Op) bool {
+	switch op.Kind {
+	case history.Open, history.Message, history.Close, history.Presence, history.Requeue, history.Offer:
+		return true
+	case history.Assign, history.Claim:
+		return !e.mayHaveMet(op, func(v conversationVersion) bool {
+			return v.assignee == op.Subject.Agent && v.status == statusOpen && v.event.Seq <= op.Response.Revision
+		})
+	}
+	return false
 }
 
 func isFirstAck(op *history.Op) bool {
@@ -128,9 +88,9 @@ func isFirstAck(op *history.Op) bool {
 
 func (e *indexedRun) tookEffect(op *history.Op) bool { return len(e.recordsByActor[op.Actor]) > 0 }
 
-// withoutDiscardedOps sets r.RPO, and returns the run without the operations that r discarded.
+// withoutDiscardedOps sets r.RPO, extends e.unsettled, and returns the run without the operations that r discarded.
 func withoutDiscardedOps(e *indexedRun, r *Recovery) *history.Run {
-	outageUs := r.RTO.BeginUs
+	outageUs := r.gap.BeginUs
 	resentLater := map[int]bool{} // the new cluster may have applied these operations again
 	for _, op := range e.Ops {
 		if op.Attempts.ResendOf != 0 && op.EndUs > outageUs && e.ops[op.Actor] != nil && e.ops[op.Actor].EndUs <= outageUs {
@@ -144,6 +104,7 @@ func withoutDiscardedOps(e *indexedRun, r *Recovery) *history.Run {
 		}
 	}
 	isDiscarded := func(op *history.Op) bool { return survivorUs <= op.EndUs && op.EndUs <= outageUs && !e.tookEffect(op) }
+	e.unsettled = append(e.unsettled, Outage{BeginUs: survivorUs, EndUs: r.gap.EndUs})
 	r.RPO = &Loss{}
 	for _, op := range findLostWrites(e) {
 		if isDiscarded(op) {
@@ -200,21 +161,21 @@ func AcknowledgedWrites(run *history.Run) (count int) {
 
 // checkNoStaleReadsPerCluster checks each cluster's reads against its own writes. Either cluster
 // may have served a read during the outage between them.
-func checkNoStaleReadsPerCluster(run *history.Run, recoveries []Recovery) *Check {
+func checkNoStaleReadsPerCluster(run *history.Run, recoveries []Recovery, stripped strippedHeaders) *Check {
 	all := &Check{Name: "stale"}
 	fromUs := int64(0)
-	for at, r := range append(slices.Clone(recoveries), Recovery{RTO: Outage{BeginUs: math.MaxInt64}}) {
+	for at, r := range append(slices.Clone(recoveries), Recovery{gap: Outage{BeginUs: math.MaxInt64}}) {
 		ops := slices.DeleteFunc(slices.Clone(run.Ops), func(op history.Op) bool {
-			return op.EndUs < fromUs || op.EndUs > r.RTO.BeginUs || at > 0 && op.Kind == history.Stale // an old node may still serve these
+			return op.EndUs < fromUs || op.EndUs > r.gap.BeginUs || at > 0 && op.Kind == history.Stale // an old node may still serve these
 		})
-		one := checkNoStaleReads(&indexedRun{Run: &history.Run{Ops: ops}})
+		one := checkNoStaleReads(&indexedRun{Run: &history.Run{Ops: ops}, stripped: stripped})
 		all.Violations += one.Violations
 		all.First = append(all.First, one.First...)
 		if at > 0 {
 			all.Examined += "; after a recovery, "
 		}
 		all.Examined += one.Examined
-		fromUs = r.RTO.EndUs
+		fromUs = r.gap.EndUs
 	}
 	return all
 }
@@ -228,7 +189,7 @@ func checkLatestDeliveries(e *indexedRun, recoveries []Recovery) *Check {
 	if len(recoveries) == 0 {
 		return checkDeliveries(e)
 	}
-	sinceUs := recoveries[len(recoveries)-1].RTO.EndUs
+	sinceUs := recoveries[len(recoveries)-1].gap.EndUs
 	first := slices.IndexFunc(e.records, func(r history.Record) bool { return e.ops[r.Actor] != nil && e.ops[r.Actor].BeginUs > sinceUs })
 	if first < 0 {
 		return &Check{Name: "delivered", Off: "the new cluster assigned nothing"}

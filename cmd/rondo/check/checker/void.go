@@ -24,8 +24,15 @@ func OpsPerSecond(run *history.Run) float64 {
 	return float64(run.End.Ended) / (float64(max(run.End.WorkedUs, 1)) / 1e6)
 }
 
-// LeaderChanges returns the number of terms with a leader after the first.
-func LeaderChanges(run *history.Run) int { return max(0, len(run.Terms)-1) }
+// LeaderChanges returns how often another node became the leader. The re-election of a leader does not count.
+func LeaderChanges(run *history.Run) (count int) {
+	for at := 1; at < len(run.Terms); at++ {
+		if run.Terms[at].Leader != run.Terms[at-1].Leader {
+			count++
+		}
+	}
+	return count
+}
 
 // CountOverlappingFaults returns the number of faults that overlapped with another fault.
 func CountOverlappingFaults(run *history.Run) (n int) {

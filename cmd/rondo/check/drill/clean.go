@@ -52,6 +52,10 @@ func cleanCommand(o *options) *cobra.Command {
 // clean removes whichever of the drill's resources exist, and says what remains.
 func (d *drill) clean(ctx context.Context) (remains string, err error) {
 	conversations, err := d.removeResources(ctx)
+	if isDenied(err) {
+		return "", fmt.Errorf("%s could not clean up (%s). If rondo team list shows it, run with a valid token: rondo drill clean %s",
+			d.id, describeFailure(err), d.id)
+	}
 	if err != nil {
 		return "", fmt.Errorf("%s is still in the cluster (%s). To remove it, run: rondo drill clean %s", d.id, describeFailure(err), d.id)
 	}

@@ -3,7 +3,7 @@
 // The workload, the checkers and the report are those of scripts/chaos.
 //
 // Read this file, then run.go. The steps of a drill are in endpoints.go, preflight.go, resources.go,
-// observe.go, labels.go, webhook.go, final_state.go and clean.go.
+// observe.go, streams.go, labels.go, webhook.go, final_state.go and clean.go.
 package drill
 
 import (

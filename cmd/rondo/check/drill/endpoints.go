@@ -53,8 +53,11 @@ func (d *drill) endpointNames() (names []string) {
 }
 
 // connect sets d.api to the given addresses, with the user's credentials.
-func (d *drill) connect() (err error) {
-	d.api, err = credentials.New(client.Options{Servers: d.Addresses(), Lonely: cli.ConnectTimeout})
+func (d *drill) connect() error {
+	api, err := credentials.New(client.Options{Servers: d.Addresses(), Lonely: cli.ConnectTimeout})
+	if err == nil {
+		d.api = api
+	}
 	return err
 }
 

@@ -31,13 +31,20 @@ const streamTimeout = 5 * time.Minute
 var (
 	errStillChanging = errors.New("the drill's conversations or agents keep changing")
 	errInboxDeleted  = errors.New("the drill's inbox no longer exists")
+	errActorStripped = errors.New("requests arrive without the header Rondo-Actor; make every proxy pass it on")
 )
+
+// isPermanent reports whether the final state stays unreadable however long the drill waits.
+func isPermanent(err error) bool {
+	return errors.Is(err, workload.ErrHistoryExpired) || errors.Is(err, errInboxDeleted) || errors.Is(err, errActorStripped)
+}
 
 // A finalState is the drill's resources and events after the load.
 type finalState struct {
 	dump    history.Dump      // of the first endpoint that could be read
 	digests map[string]string // by endpoint
 	unread  []string          // the other endpoints, each with the reason
+	index   uint64            // of the log; 0 if a restore has discarded the drill
 }
 
 // awaitFinalState retries until at least one endpoint can be read.
@@ -50,7 +57,7 @@ func (d *drill) awaitFinalState(ctx context.Context) (finalState, error) {
 			return state, nil
 		case ctx.Err() != nil:
 			return finalState{}, errors.New("the drill was interrupted")
-		case errors.Is(err, workload.ErrHistoryExpired), errors.Is(err, errInboxDeleted), attempt > 0 && time.Now().After(deadline):
+		case isPermanent(err), d.hasLostToken(), attempt > 0 && time.Now().After(deadline):
 			return finalState{}, err
 		case attempt == 0:
 			d.logf("Waiting up to %s (--timeout) for the cluster: %v", d.Timeout, err)
@@ -61,11 +68,10 @@ func (d *drill) awaitFinalState(ctx context.Context) (finalState, error) {
 
 func (d *drill) readFinalState(ctx context.Context) (finalState, error) {
 	state := finalState{digests: map[string]string{}}
-	var index uint64
 	for at, e := range d.endpoints {
-		dump, err := d.dumpEndpoint(ctx, at, &index)
+		dump, err := d.dumpEndpoint(ctx, at, &state.index)
 		switch {
-		case errors.Is(err, errStillChanging), errors.Is(err, workload.ErrHistoryExpired), errors.Is(err, errInboxDeleted):
+		case errors.Is(err, errStillChanging), isPermanent(err):
 			return state, err
 		case err != nil:
 			state.unread = append(state.unread, fmt.Sprintf("%s (%s)", e.name, describeFailure(err)))
@@ -87,7 +93,7 @@ func (d *drill) dumpEndpoint(ctx context.Context, at int, index *uint64) (dump h
 	if err != nil {
 		return dump, err
 	}
-	if cluster != d.recorder.currentCluster() {
+	if cluster.ID != d.recorder.currentCluster() {
 		return dump, errors.New("it is not in the current cluster")
 	}
 	meta, err := d.api.DoOn(ctx, at, http.MethodGet, "/v1/inboxes/"+d.id, nil, nil, client.Once())
@@ -99,7 +105,7 @@ func (d *drill) dumpEndpoint(ctx context.Context, at int, index *uint64) (dump h
 	case err != nil:
 		return dump, err
 	}
-	*index = cmp.Or(*index, meta.Index)
+	*index = cmp.Or(*index, meta.Index, cluster.Index) // a proxy may strip the header; an older index only costs a retry
 	if dump, err = d.readRows(ctx, at); err != nil {
 		return dump, err
 	}
@@ -143,44 +149,43 @@ func (d *drill) writeMarker(ctx context.Context, at int) (actor string, err erro
 	defer api.Close()
 	ctx, cancel := context.WithTimeout(ctx, d.Timeout)
 	defer cancel()
+	var agent struct{ Presence struct{ By string } }
 	for _, status := range []string{"away", "unavailable"} { // at least one is a change
-		if _, err := api.Do(ctx, http.MethodPut, presencePath(d.probeAgent()), object{"status": status}, nil); err != nil {
+		if _, err := api.Do(ctx, http.MethodPut, presencePath(d.probeAgent()), object{"status": status}, &agent); err != nil {
 			return "", err
 		}
+	}
+	if !strings.HasPrefix(agent.Presence.By, d.config.Actor("")) {
+		return "", errActorStripped
 	}
 	_, err = api.Do(ctx, http.MethodPatch, "/v1/inboxes/"+d.id, object{"name": strings.TrimPrefix(actor, "system:")}, nil)
 	return actor, err
 }
 
-// readEvents returns the events of the drill's conversations and team members, in log order.
+// readEvents returns the events of the drill's conversations and team members.
 func (d *drill) readEvents(ctx context.Context, at int, index uint64) (lines [][]byte, err error) {
 	marker, err := d.writeMarker(ctx, at)
 	if err != nil {
 		return nil, err
 	}
-	type event struct {
-		index, n uint64
-		line     []byte
-	}
-	var events []event
-	keepOwn := func(r history.Record, line []byte) {
-		if r.Conversation != "" && r.Inbox == d.id || slices.Contains(d.config.Teams[0].Members, r.Agent) {
-			e := event{line: line}
-			_, _ = fmt.Sscanf(r.ID, "%d.%d", &e.index, &e.n) // the checker reports an invalid id
-			events = append(events, e)
-		}
-	}
+	var events []streamedEvent
 	ctx, cancel := context.WithTimeout(ctx, streamTimeout)
 	defer cancel()
 	streams := d.credentials.NewHTTPClient(nil)
 	defer streams.CloseIdleConnections()
 	for _, query := range []url.Values{{"inbox": {d.id}}, {"types": {"agent.presence_changed"}}} {
+		var received []streamedEvent
+		keepOwn := func(r history.Record, line []byte) {
+			if d.isOwnConversation(r) || slices.Contains(d.config.Teams[0].Members, r.Agent) {
+				received = append(received, streamedEvent{parsePosition(r.ID), line})
+			}
+		}
 		query.Set("after", strconv.FormatUint(d.startIndex, 10))
 		if err := workload.ReadEventsUntil(ctx, streams, d.endpoints[at].url, query, marker, keepOwn); err != nil {
 			return nil, err
 		}
+		events = mergeStreams(events, received)
 	}
-	slices.SortStableFunc(events, func(a, b event) int { return cmp.Or(cmp.Compare(a.index, b.index), cmp.Compare(a.n, b.n)) })
 	for _, e := range events {
 		if e.index > index {
 			return nil, errStillChanging
@@ -188,4 +193,33 @@ func (d *drill) readEvents(ctx context.Context, at int, index uint64) (lines [][
 		lines = append(lines, e.line)
 	}
 	return lines, nil
+}
+
+func (d *drill) isOwnConversation(r history.Record) bool {
+	return r.Conversation != "" && r.Inbox == d.id
+}
+
+// A logPosition is a parsed event id.
+type logPosition struct{ index, n uint64 }
+
+func parsePosition(id string) (p logPosition) {
+	_, _ = fmt.Sscanf(id, "%d.%d", &p.index, &p.n) // the checker reports an invalid id
+	return p
+}
+
+type streamedEvent struct {
+	logPosition
+	line []byte
+}
+
+// mergeStreams interleaves two streams by position. It keeps the order of each, so that the checker sees any disorder.
+func mergeStreams(a, b []streamedEvent) (merged []streamedEvent) {
+	for len(a) > 0 && len(b) > 0 {
+		if cmp.Or(cmp.Compare(a[0].index, b[0].index), cmp.Compare(a[0].n, b[0].n)) > 0 {
+			a, b = b, a
+		}
+		merged = append(merged, a[0])
+		a = a[1:]
+	}
+	return slices.Concat(merged, a, b)
 }

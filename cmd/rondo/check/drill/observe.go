@@ -29,9 +29,10 @@ type recorder struct {
 
 	mu            sync.Mutex
 	run           history.Run
-	clusters      []string // ids, in order of appearance
-	clusterSeenUs int64    // when the newest cluster last responded
-	reported      int      // samples that a progress line has covered
+	clusters      []string       // ids, in order of appearance
+	clusterSeenUs int64          // when the newest cluster last responded
+	reported      int            // samples that a progress line has covered
+	denial        history.Sample // the first write that was denied since one was served; zero if there is none
 }
 
 func appendLocked[T any](r *recorder, list *[]T, item T) {
@@ -52,7 +53,34 @@ func (r *recorder) AppendOp(op history.Op) {
 // AppendKeyOp implements workload.Recorder.
 func (r *recorder) AppendKeyOp(op history.KeyOp) { appendLocked(r, &r.run.KeyOps, op) }
 
-func (r *recorder) appendSample(s history.Sample) { appendLocked(r, &r.run.Samples, s) }
+func (r *recorder) appendSample(s history.Sample) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.run.Samples = append(r.run.Samples, s)
+	switch {
+	case !s.Write:
+	case s.Error == "":
+		r.denial = history.Sample{}
+	case s.IsDenied() && !r.denial.IsDenied():
+		r.denial = s
+	}
+}
+
+// currentDenial returns the request since which the cluster has rejected the drill's token, and whether there is one.
+func (r *recorder) currentDenial() (history.Sample, bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.denial, r.denial.IsDenied()
+}
+
+// denialGraceUs is how long the load continues after a denial, because the other endpoints may still accept the token.
+const denialGraceUs = 3e6
+
+// hasLostToken reports whether the drill's token has stopped working for good.
+func (d *drill) hasLostToken() bool {
+	denial, denied := d.recorder.currentDenial()
+	return denied && d.elapsedUs()-denial.EndUs > denialGraceUs
+}
 
 func (r *recorder) appendProbe(p history.Probe) {
 	if p.Error != errProbeDenied.Error() {
@@ -141,16 +169,16 @@ func readClusterStatus(ctx context.Context, api *client.Client, at int) (status 
 	return status, err
 }
 
-// pollCluster records an endpoint's view of the cluster, and returns its cluster's id.
-func (d *drill) pollCluster(ctx context.Context, at int) (string, error) {
+// pollCluster records an endpoint's view of the cluster, and returns it.
+func (d *drill) pollCluster(ctx context.Context, at int) (clusterStatus, error) {
 	status, err := readClusterStatus(ctx, d.api, at)
 	if err != nil {
-		return "", err
+		return status, err
 	}
 	if news := d.recorder.observeCluster(status, d.elapsedUs()); news != "" {
 		d.logf("%6s  %s", runreport.FormatTime(d.elapsedUs()), news)
 	}
-	return status.ID, nil
+	return status, nil
 }
 
 func (d *drill) watchCluster(ctx context.Context, at int) {

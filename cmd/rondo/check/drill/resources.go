@@ -13,7 +13,7 @@ const teamSize = 6
 
 type object = map[string]any
 
-// probeAgent is in no team, so its presence affects nothing.
+// probeAgent is in no team, so its presence affects nothing. Reports recognise a drill by this agent.
 func (d *drill) probeAgent() string { return d.id + "-probe" }
 
 func presencePath(agent string) string { return "/v1/agents/" + agent + "/presence" }

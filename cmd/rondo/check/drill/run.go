@@ -94,14 +94,20 @@ func run(cmd *cobra.Command, o *options) error {
 	d.logf("Started %s: %s a second for %s, through %s.",
 		d.id, cli.FormatCount(d.rate, "operation"), d.length, strings.Join(d.endpointNames(), ", "))
 	d.logf("Cause your faults now, and name them with: rondo drill label TEXT --out %s\nCtrl-C ends the drill early.", d.dir)
+	watchers := d.startWatchers(lasting)
 	d.runLoad(ctx, lasting)
 	d.logf("Checking the result.")
-	recorded, state := d.completeHistory(lasting)
+	recorded, state := d.completeHistory(lasting, watchers)
 	report := runreport.New(d.id, d.began, recorded, checker.CheckDrill(recorded, state.digests))
 	if len(state.unread) > 0 {
 		report.Summary = append(report.Summary, "Unavailable at the end, and so not compared: "+strings.Join(state.unread, ", ")+".")
 	}
 	recorded.Nodes = nil // frees the events, which no file contains
+	if recorded.End.DeniedUs > 0 {
+		if err := d.connect(); err != nil { // unlike the temporary token, a node's owner key may still work
+			d.logf("%v", err)
+		}
+	}
 	remains, err := d.clean(lasting)
 	if err != nil {
 		remains = err.Error()
@@ -124,7 +130,7 @@ func untilSecondInterrupt(ctx context.Context) (context.Context, context.CancelF
 	return lasting, cancel
 }
 
-// runLoad runs the clients and the observers until the time is up or ctx is done.
+// runLoad runs the clients and the observers until the time is up, the token stops working or ctx is done.
 func (d *drill) runLoad(ctx, lasting context.Context) {
 	load := workload.New(workload.Options{
 		Servers:     d.api.Servers(),
@@ -152,6 +158,13 @@ func (d *drill) runLoad(ctx, lasting context.Context) {
 	for at := range d.endpoints {
 		running.Go(func() { d.watchCluster(draining, at) })
 	}
+	running.Go(func() {
+		for draining.Err() == nil && !d.hasLostToken() {
+			cli.Sleep(draining, pollInterval)
+		}
+		endWork()
+		endDrain()
+	})
 	d.printProgress(working, load)
 	cli.Sleep(draining, drainTimeout)
 	endDrain()
@@ -170,23 +183,32 @@ func (d *drill) printProgress(ctx context.Context, load *workload.Workload) {
 	}
 }
 
-// completeHistory adds the labels, the final state and the last deliveries to the recorded history.
-func (d *drill) completeHistory(ctx context.Context) (*history.Run, finalState) {
+// completeHistory adds the labels, the final state, the streams and the last deliveries to the recorded history.
+func (d *drill) completeHistory(ctx context.Context, watchers *streamWatchers) (*history.Run, finalState) {
 	faults, err := closeLabels(d.dir, d.began)
 	if err != nil {
 		d.addNote("Labels are missing: %v.", err)
 	}
 	var end history.RunSummary
 	nodes := map[string]history.Dump{}
+	lostToken := d.hasLostToken() // which has then ended the load
 	state, err := d.awaitFinalState(ctx)
 	if err == nil {
 		nodes[d.id] = state.dump
 		end.WebhookBacklog = d.awaitDeliveries(ctx, checker.AssignmentIDs(state.dump.Events))
+		end.StreamBacklog = watchers.awaitEventAfter(ctx, state.index, d.Timeout)
 	} else {
 		end.Problems = []string{fmt.Sprintf("the final state could not be read: %v", err)}
 	}
+	if denial, _ := d.recorder.currentDenial(); lostToken || err != nil && denial.IsDenied() {
+		end.DeniedUs = denial.EndUs
+		end.Problems = []string{fmt.Sprintf("the drill's token was rejected from %s (%s), so nothing after that was measured; "+
+			"it has expired, was revoked, or is missing from a restored backup", runreport.FormatTime(denial.EndUs), denial.Error)}
+	}
 	recorded := d.recorder.snapshot()
+	recorded.Watches = watchers.stopAndCollect(state.index)
 	recorded.Config = d.config
+	recorded.Config.Proxied = d.recorder.proxied
 	recorded.Faults = faults
 	recorded.Nodes = nodes
 	recorded.End = end

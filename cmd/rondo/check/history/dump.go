@@ -13,6 +13,7 @@ type Dump struct {
 // A Record holds the fields of a decision or event that the checkers use.
 type Record struct {
 	Number       uint64    `json:"number"` // 0 below feature level 6
+	Seq          uint64    `json:"seq"`    // the revision of whatever its command changed
 	ID           string    `json:"id"`
 	AtMs         int64     `json:"at_ms"`
 	Type         string    `json:"type"`

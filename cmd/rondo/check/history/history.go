@@ -44,6 +44,9 @@ type Config struct {
 	// Prefix begins every id and address of a drill, which shares its cluster with other work. It is empty in other runs.
 	Prefix string `json:"prefix,omitempty"`
 
+	// Proxied means that some address may be that of a load balancer, which can try several nodes with one request.
+	Proxied bool `json:"proxied,omitempty"`
+
 	ReceiverFailurePercent int `json:"receiver_failure_percent"` // of the webhook requests, while the nemesis runs
 
 	// The optional endpoints of the binary under test.
@@ -119,6 +122,11 @@ type Op struct {
 // IsWrite reports whether the operation is a write.
 func (o *Op) IsWrite() bool { return o.Kind != Read && o.Kind != Stale }
 
+// IsIntake reports whether the operation brings in a new conversation or message.
+func (o *Op) IsIntake() bool {
+	return o.Attempts.ResendOf == 0 && (o.Kind == Open || o.Kind == Message || o.Kind == Batch)
+}
+
 // An OpArguments holds the arguments of an operation.
 type OpArguments struct {
 	Conversation string `json:"conversation,omitempty"`
@@ -143,6 +151,8 @@ type Response struct {
 	State        string `json:"state,omitempty"`    // status of the conversation or agent
 	Revision     uint64 `json:"revision,omitempty"` // of the conversation or agent
 	AtMs         int64  `json:"at_ms,omitempty"`    // when the presence changed or the conversation was closed
+
+	DecidedAssignee *string `json:"decided_assignee,omitempty"` // the assignee in Decision; nil if it was not recorded
 }
 
 // Attempts summarises the attempts of an operation.
@@ -153,6 +163,10 @@ type Attempts struct {
 	Replayed bool `json:"replayed,omitempty"` // the last response replayed the outcome of an earlier attempt
 	ResendOf int  `json:"again,omitempty"`    // N of the successful operation that this one resends
 	Resolved int  `json:"resolved,omitempty"` // result of looking up the idempotency key: 200 committed, 409 rejected
+
+	// RejectedUntilUs is the time until which the client was assured that the write had not taken effect: the start
+	// of the first attempt that was not rejected. It is 0 if that was the first attempt.
+	RejectedUntilUs int64 `json:"rejected_until_us,omitempty"`
 }
 
 // A Fault is one action of the nemesis.
@@ -201,6 +215,7 @@ type Event struct {
 	ID    string `json:"id"`
 	Sum   uint64 `json:"sum"`
 	Reset bool   `json:"reset,omitempty"`
+	AtUs  int64  `json:"at_us,omitempty"` // when it arrived
 }
 
 // RunSummary summarises a finished run.
@@ -215,4 +230,10 @@ type RunSummary struct {
 
 	// WebhookBacklog says why events were still waiting for delivery when the run ended. It is empty if none was.
 	WebhookBacklog string `json:"webhook_backlog,omitempty"`
+
+	// StreamBacklog says why no stream of a drill had reached the last event when the run ended. It is empty if one had.
+	StreamBacklog string `json:"stream_backlog,omitempty"`
+
+	// DeniedUs is the time from which the cluster rejected a drill's token, or 0. Later failures say nothing about the cluster.
+	DeniedUs int64 `json:"denied_us,omitempty"`
 }

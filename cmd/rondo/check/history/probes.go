@@ -15,7 +15,8 @@ type Probe struct {
 	BeginUs int64  `json:"begin_us"`
 	EndUs   int64  `json:"end_us"` // of the write
 	Ready   bool   `json:"ready"`
-	Error   string `json:"error,omitempty"` // of the write
+	ReadyUs int64  `json:"ready_us,omitempty"` // when the readiness check ended
+	Error   string `json:"error,omitempty"`    // of the write
 }
 
 // Served reports whether the write was acknowledged.
@@ -27,8 +28,13 @@ type Sample struct {
 	BeginUs int64  `json:"begin_us"`
 	EndUs   int64  `json:"end_us"`
 	Write   bool   `json:"write,omitempty"`
-	Error   string `json:"error,omitempty"` // why it had no definite response
+	Error   string `json:"error,omitempty"`  // why it had no definite response, or why intake or a read was rejected
+	Kind    string `json:"kind,omitempty"`   // of its Op; empty for a KeyOp
+	Status  int    `json:"status,omitempty"` // 0 without a response
 }
+
+// IsDenied reports whether the request failed because of its token.
+func (s Sample) IsDenied() bool { return s.Status == 401 || s.Status == 403 }
 
 // A Delivery is a webhook request that the receiver has accepted.
 type Delivery struct {

@@ -223,7 +223,13 @@ func (r *Report) healthPeriods(n *Node) (periods []period) {
 		} else if !p.Served() {
 			next.state = stateFailing
 		}
-		if last := len(periods) - 1; last >= 0 && periods[last].state == next.state && periods[last].endUs == next.beginUs {
+		last := len(periods) - 1
+		adjacent := last >= 0 && periods[last].endUs == next.beginUs
+		if adjacent && p.Ready && periods[last].state == stateUnready { // a frozen node responds once it resumes
+			next.beginUs = min(max(next.beginUs, p.ReadyUs), next.endUs)
+			periods[last].endUs = next.beginUs
+		}
+		if adjacent && (periods[last].state == next.state || next.beginUs == next.endUs) {
 			periods[last].endUs = next.endUs
 		} else {
 			periods = append(periods, next)

@@ -54,6 +54,8 @@ type Report struct {
 	LeaderChanges   int                `json:"leader_changes"`
 	Recoveries      []checker.Recovery `json:"recoveries,omitempty"`
 
+	Rejections []checker.LastingRejection `json:"lasting_rejections,omitempty"`
+
 	Checks  []Check        `json:"checks"`
 	Nodes   []Node         `json:"nodes"`
 	Leaders []history.Term `json:"leaders"`
@@ -90,6 +92,9 @@ type Fault struct {
 	Label   string `json:"label"`
 	BeginUs int64  `json:"begin_us"`
 	EndUs   int64  `json:"end_us"`
+
+	// Outage is the longest outage that overlaps the fault. A moment extends to the next fault.
+	Outage checker.Outage `json:"outage"`
 }
 
 // New summarises a run and its verdict.
@@ -102,20 +107,45 @@ func New(name string, startedAt time.Time, run *history.Run, v checker.Verdict) 
 		LongestOutage: checker.LongestOutage(run),
 		LeaderChanges: checker.LeaderChanges(run),
 		Recoveries:    v.Recoveries,
+		Rejections:    v.Rejections,
 		Leaders:       run.Terms,
 	}
 	r.LengthUs = r.LongestOutage.EndUs
 	r.outages = slices.DeleteFunc(checker.Outages(run), func(o checker.Outage) bool { return o.LengthUs() < NoticeableOutageUs })
-	r.FailureObserved = r.LeaderChanges > 0 || r.LongestOutage.LengthUs() >= NoticeableOutageUs
+	r.FailureObserved = len(run.Terms) > 1 || r.LongestOutage.LengthUs() >= NoticeableOutageUs
 	r.addNodes(run)
-	for _, f := range run.Faults {
-		r.Faults = append(r.Faults, Fault{describeFault(f), f.BeginUs, f.EndUs})
-		r.LengthUs = max(r.LengthUs, f.EndUs)
-	}
-	slices.SortStableFunc(r.Faults, func(a, b Fault) int { return cmp.Compare(a.BeginUs, b.BeginUs) })
+	r.addFaults(run)
 	r.addVerdict(v)
 	r.Summary = r.summarize(v.Void)
 	return r
+}
+
+func (r *Report) addFaults(run *history.Run) {
+	for _, f := range run.Faults {
+		r.Faults = append(r.Faults, Fault{Label: describeFault(f), BeginUs: f.BeginUs, EndUs: f.EndUs})
+		r.LengthUs = max(r.LengthUs, f.EndUs)
+	}
+	slices.SortStableFunc(r.Faults, func(a, b Fault) int { return cmp.Compare(a.BeginUs, b.BeginUs) })
+	outages := checker.Outages(run)
+	for at, f := range r.Faults {
+		candidates, untilUs := outages, f.EndUs
+		if f.EndUs == f.BeginUs {
+			untilUs = r.LengthUs
+			if at+1 < len(r.Faults) {
+				candidates = outagesBeforeFault(outages, r.Faults[at+1])
+			}
+		}
+		r.Faults[at].Outage = checker.LongestOutageBetween(candidates, f.BeginUs, untilUs)
+	}
+}
+
+// outagesBeforeFault leaves out the outage that a fault caused, although that begins with the last write before the fault.
+func outagesBeforeFault(outages []checker.Outage, f Fault) []checker.Outage {
+	at := slices.IndexFunc(outages, func(o checker.Outage) bool { return o.EndUs > f.BeginUs && f.BeginUs-o.BeginUs < NoticeableOutageUs })
+	if at < 0 {
+		return outages
+	}
+	return outages[:at]
 }
 
 func (r *Report) addVerdict(v checker.Verdict) {

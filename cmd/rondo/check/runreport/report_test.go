@@ -61,6 +61,10 @@ func TestPageIsSmallSelfContainedAndEscaped(t *testing.T) {
 
 // probedReport has two probes a second: "." served, "F" ready but failed, "T" ready but timed out, "-" not ready.
 func probedReport(probes string, ops ...history.Op) *Report {
+	return New("drill", time.Time{}, probedRun(probes, ops...), checker.Verdict{})
+}
+
+func probedRun(probes string, ops ...history.Op) *history.Run {
 	run := &history.Run{Terms: []history.Term{{Leader: "n1"}}, Ops: ops}
 	for i, state := range probes {
 		atUs := int64(i) * 5e5
@@ -73,7 +77,7 @@ func probedReport(probes string, ops ...history.Op) *Report {
 		}
 		run.Probes = append(run.Probes, p)
 	}
-	return New("drill", time.Time{}, run, checker.Verdict{})
+	return run
 }
 
 func TestLeaderBarShowsOutages(t *testing.T) {
@@ -105,5 +109,50 @@ func TestWriteInFlightWhenANodeGoesDown(t *testing.T) {
 		if got := r.Nodes[0].ReadyButFailed; got != want || r.newPage().ReadyButFailed != (want > 0) {
 			t.Errorf("%s: ready but failed %d times, want %d", probes, got, want)
 		}
+	}
+}
+
+func TestEachFaultHasItsOwnOutage(t *testing.T) {
+	run := probedRun("...--.....------....----..")
+	run.Faults = []history.Fault{
+		{Description: "kill", BeginUs: 1.1e6, EndUs: 1.1e6},
+		{Description: "stop", BeginUs: 4.6e6, EndUs: 6e6},
+		{Description: "drop", BeginUs: 9e6, EndUs: 9e6},
+	}
+	text := New("drill", time.Time{}, run, checker.Verdict{}).Text()
+	for _, want := range []string{"kill  outage: 1.5 s", "stop  outage: 3.5 s", "drop  outage: 2.5 s"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("want %q in\n%s", want, text)
+		}
+	}
+}
+
+func TestSummaryNamesLastingRejections(t *testing.T) {
+	var v checker.Verdict
+	for node, kind := range map[string]string{"n1": history.Open, "n2": history.Message} {
+		period := checker.Outage{BeginUs: 4e6, EndUs: 24e6}
+		v.Rejections = append(v.Rejections, checker.LastingRejection{Outage: period, Node: node, Kind: kind, Error: "429 too_many_keys"})
+	}
+	const want = "From 0:04, n1 and n2 rejected messages and new conversations for 20.0 s: 429 too_many_keys."
+	if got := New("drill", time.Time{}, &history.Run{}, v).Summary; got[1] != want {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestReelectionIsNoLeaderChange(t *testing.T) {
+	run := &history.Run{Terms: []history.Term{{Leader: "n1"}, {Leader: "n1"}, {Leader: "n2"}}}
+	if got := New("drill", time.Time{}, run, checker.Verdict{}).LeaderChanges; got != 1 {
+		t.Errorf("%d leader changes", got)
+	}
+}
+
+func TestFrozenNodeIsReadyFromItsResponse(t *testing.T) {
+	run := probedRun("..----......")
+	for at := 6; at < 10; at++ {
+		run.Probes[at].ReadyUs = 4.8e6
+	}
+	r := New("drill", time.Time{}, run, checker.Verdict{})
+	if got := r.healthPeriods(&r.Nodes[0]); len(got) != 3 || got[1] != (period{1e6, 4.8e6, stateUnready}) {
+		t.Errorf("got %+v", got)
 	}
 }

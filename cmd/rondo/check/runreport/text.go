@@ -17,25 +17,27 @@ var headlines = map[string]string{Pass: "Passed", Fail: "Failed", Inconclusive: 
 
 // checkTitles names what each checker looks for.
 var checkTitles = map[string]string{
-	"lost":      "Lost writes",
-	"repeated":  "Repeated writes",
-	"reordered": "Reordered writes",
-	"stale":     "Stale reads",
-	"ring":      "Turns out of order",
-	"time":      "Events out of order",
-	"nodes":     "Nodes that disagree",
-	"available": "Ready nodes that kept failing",
-	"delivered": "Missed or wrong webhooks",
-	"readable":  "Unreadable records",
-	"offers":    "Conflicting offers",
-	"batches":   "Batches out of order",
-	"events":    "Gaps in event streams",
-	"leaders":   "Terms with two leaders",
-	"snapshots": "Snapshots out of order",
-	"servers":   "Crashes and failed recoveries",
-	"register":  "Non-linearizable registers",
-	"append":    "Non-linearizable lists",
-	"verify":    "Wrong decisions",
+	"lost":       "Lost writes",
+	"repeated":   "Repeated writes",
+	"reordered":  "Reordered writes",
+	"responses":  "Wrong responses",
+	"rejections": "Ready nodes that kept rejecting",
+	"stale":      "Stale reads",
+	"ring":       "Turns out of order",
+	"time":       "Events out of order",
+	"nodes":      "Nodes that disagree",
+	"available":  "Ready nodes that kept failing",
+	"delivered":  "Missed or wrong webhooks",
+	"readable":   "Unreadable records",
+	"offers":     "Conflicting offers",
+	"batches":    "Batches out of order",
+	"events":     "Broken event streams",
+	"leaders":    "Terms with two leaders",
+	"snapshots":  "Snapshots out of order",
+	"servers":    "Crashes and failed recoveries",
+	"register":   "Non-linearizable registers",
+	"append":     "Non-linearizable lists",
+	"verify":     "Wrong decisions",
 }
 
 // FormatTime formats a time since the start as M:SS or H:MM:SS.
@@ -85,6 +87,48 @@ func describeRecovery(r checker.Recovery) string {
 	return fmt.Sprintf("Restore or site failover: RPO %s, RTO %s.", rpo, formatOutage(r.RTO))
 }
 
+// requestNames names the kinds of operation whose own name does not say enough.
+var requestNames = map[string]string{
+	history.Open:    "new conversations",
+	history.Message: "messages",
+	history.Read:    "reads",
+	history.Stale:   "stale reads",
+}
+
+// describeRejections returns one sentence for each error, however many nodes and kinds of request had it.
+func describeRejections(all []checker.LastingRejection) (sentences []string) {
+	byError := map[string][]checker.LastingRejection{}
+	for _, r := range all {
+		byError[r.Error] = append(byError[r.Error], r)
+	}
+	for _, cause := range slices.Sorted(maps.Keys(byError)) {
+		var nodes, kinds []string
+		var longest checker.Outage
+		for _, r := range byError[cause] {
+			nodes = append(nodes, r.Node)
+			kinds = append(kinds, cmp.Or(requestNames[r.Kind], r.Kind+" requests"))
+			if r.LengthUs() > longest.LengthUs() {
+				longest = r.Outage
+			}
+		}
+		sentences = append(sentences, fmt.Sprintf("From %s, %s rejected %s for %s: %s.",
+			FormatTime(longest.BeginUs), joinDistinct(nodes), joinDistinct(kinds), formatOutage(longest), cause))
+	}
+	return sentences
+}
+
+func joinDistinct(words []string) string {
+	return strings.Join(slices.Compact(slices.Sorted(slices.Values(words))), " and ")
+}
+
+// describeOutage does not call the pauses between the writes of an undisturbed run outages.
+func (r *Report) describeOutage(o checker.Outage) string {
+	if !r.FailureObserved || o.LengthUs() == 0 {
+		return "none"
+	}
+	return formatOutage(o)
+}
+
 func (r *Report) summarize(void []string) (sentences []string) {
 	var found []string
 	for _, c := range r.Checks {
@@ -98,6 +142,7 @@ func (r *Report) summarize(void []string) (sentences []string) {
 	if r.Verdict == Pass {
 		sentences = append(sentences, "No acknowledged write was lost, repeated or reordered.")
 	}
+	sentences = append(sentences, describeRejections(r.Rejections)...)
 	for _, reason := range void {
 		sentences = append(sentences, strings.ToUpper(reason[:1])+reason[1:]+".")
 	}
@@ -149,17 +194,14 @@ func (n *Node) describe() string {
 type headlineFigure struct{ Name, Value string }
 
 func (r *Report) figures() []headlineFigure {
-	lost, outage := "unknown", "none"
+	lost := "unknown"
 	if r.WritesLost != nil {
 		lost = strconv.Itoa(*r.WritesLost)
-	}
-	if r.FailureObserved {
-		outage = formatOutage(r.LongestOutage)
 	}
 	return []headlineFigure{
 		{"Writes acknowledged", strconv.Itoa(r.Writes)},
 		{"Writes lost", lost},
-		{"Longest outage", outage},
+		{"Longest outage", r.describeOutage(r.LongestOutage)},
 		{"Leader changes", strconv.Itoa(r.LeaderChanges)},
 	}
 }
@@ -179,6 +221,12 @@ func (r *Report) Text() string {
 		fmt.Fprintf(w, "%s\t%s\n", n.Name, n.describe())
 	}
 	fmt.Fprintln(w)
+	for _, f := range r.Faults {
+		fmt.Fprintf(w, "%s\t%s\toutage: %s\n", FormatTime(f.BeginUs), f.Label, r.describeOutage(f.Outage))
+	}
+	if len(r.Faults) > 0 {
+		fmt.Fprintln(w)
+	}
 	for _, f := range r.figures() {
 		fmt.Fprintf(w, "%s\t%s\n", f.Name, f.Value)
 	}
@@ -206,7 +254,7 @@ func (r *Report) timeline() (rows []timelineRow) {
 		if f.EndUs > f.BeginUs {
 			text += ", for " + formatLength(f.EndUs-f.BeginUs)
 		}
-		add(f.BeginUs, i+1, text)
+		add(f.BeginUs, i+1, text+"; outage: "+r.describeOutage(f.Outage))
 	}
 	for _, t := range r.Leaders {
 		add(t.AtUs, 0, fmt.Sprintf("%s is the leader (term %d)", t.Leader, t.Term))
@@ -223,7 +271,7 @@ func (r *Report) timeline() (rows []timelineRow) {
 		}
 	}
 	if r.FailureObserved {
-		add(r.LongestOutage.BeginUs, 0, "Longest outage: no write is acknowledged for "+formatOutage(r.LongestOutage))
+		add(r.LongestOutage.BeginUs, 0, "Longest outage: no new conversation or message is accepted for "+formatOutage(r.LongestOutage))
 	}
 	for _, recovery := range r.Recoveries {
 		add(recovery.RTO.EndUs, 0, describeRecovery(recovery))

@@ -114,6 +114,9 @@ func (c *client) retry(op *history.Op, r request, timeout time.Duration) {
 	home := c.pickFirstNode()
 	for try := 0; ; try++ {
 		at := (home + try) % len(c.load.o.Servers)
+		if try > 0 && op.Attempts.Unknown == 0 {
+			op.Attempts.RejectedUntilUs = c.load.o.Clock()
+		}
 		op.Outcome = c.sendOnce(ctx, op, at, r, body)
 		if op.Outcome == history.OK || op.Outcome == history.Rejected {
 			break
@@ -138,19 +141,35 @@ func (c *client) retry(op *history.Op, r request, timeout time.Duration) {
 // sendOnce sends a request once and returns the outcome of that attempt.
 func (c *client) sendOnce(ctx context.Context, op *history.Op, at int, r request, body []byte) string {
 	o := &c.load.o
-	sample := history.Sample{Node: o.Names[at], BeginUs: o.Clock(), Write: r.method != http.MethodGet}
+	sample := history.Sample{Node: o.Names[at], BeginUs: o.Clock(), Write: r.method != http.MethodGet, Kind: op.Kind}
+	if op.IsIntake() {
+		c.load.intakeWaitingSinceUs.CompareAndSwap(0, sample.BeginUs)
+	}
 	outcome := c.roundTrip(ctx, op, at, r, body)
 	sample.EndUs = o.Clock()
+	sample.Status = op.Response.Status
+	if op.IsIntake() && outcome == history.OK {
+		c.load.intakeWaitingSinceUs.Store(0)
+	}
 	if outcome == history.Rejected && o.Config.Prefix != "" {
 		outcome = classifyDrillRejection(op)
 	}
-	if outcome == history.Unknown || outcome == history.Unsent {
+	if outcome == history.Unknown || outcome == history.Unsent || outcome == history.Rejected && !mayBeRejected(op) {
 		sample.Error = DescribeFailure(op.Response.Status, op.Response.Code)
 	}
 	if o.OnSample != nil && c.timeout.Err() == nil {
 		o.OnSample(sample)
 	}
 	return outcome
+}
+
+// mayBeRejected reports whether a healthy cluster can reject op as it did. Clients contend for
+// conversations, and a node may not have one yet, but nothing conflicts with intake.
+func mayBeRejected(op *history.Op) bool {
+	if op.IsWrite() {
+		return !op.IsIntake()
+	}
+	return op.Response.Status == http.StatusNotFound
 }
 
 // DescribeFailure names a failed request in a few words, without addresses or ids. Without a status, code is a client-side error.
@@ -274,10 +293,12 @@ func (s *responseBody) copyTo(a *history.Response) {
 		a.Conversation, a.State, a.AtMs = "", s.Presence.Status, s.Presence.Since.UnixMilli()
 	}
 	var decision struct {
-		ID string `json:"id"`
+		ID       string `json:"id"`
+		Assignee string `json:"assignee"`
 	}
-	if json.Unmarshal(s.Decision, &decision) == nil {
+	if json.Unmarshal(s.Decision, &decision) == nil && decision.ID != "" {
 		a.Decision = decision.ID
+		a.DecidedAssignee = &decision.Assignee
 	}
 }
 

@@ -13,5 +13,5 @@
 // Read workload.go first (the clients), then operations.go and team_operations.go (the operations), client.go (requests
 // and retries), batch.go (batches), watch.go (event streams) and dump.go (the final state of a
 // node). prober.go (readiness) and receiver.go (webhooks) are independent of the clients.
-// drill.go has what differs when the cluster is shared with other work.
+// intake_probe.go finds the end of an outage, and drill.go has what differs when the cluster is shared with other work.
 package workload

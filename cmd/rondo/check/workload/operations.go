@@ -158,6 +158,14 @@ func (c *client) trackOpened(op *history.Op) {
 }
 
 func openConversation(c *client) {
+	op, r := c.beginOpen()
+	c.perform(op, r)
+	c.trackOpened(op)
+	c.maybeResend(op, r)
+}
+
+// beginOpen invokes an operation that opens a conversation.
+func (c *client) beginOpen() (*history.Op, request) {
 	inboxes := c.load.state.inboxes
 	s := history.OpArguments{Inbox: inboxes[c.random.IntN(len(inboxes))]}
 	op := c.load.beginOp(c.number, history.Open, s)
@@ -165,9 +173,7 @@ func openConversation(c *client) {
 	op.Subject.Contact = senderAddress(c.load.o.Config.Prefix, openingSenders, op.N)
 	r := request{method: http.MethodPost, path: "/v1/conversations", body: map[string]any{
 		"id": op.Subject.Conversation, "inbox": s.Inbox, "direction": "inbound", "from": map[string]string{"address": op.Subject.Contact}}}
-	c.perform(op, r)
-	c.trackOpened(op)
-	c.maybeResend(op, r)
+	return op, r
 }
 
 func receiveMessage(c *client) {

@@ -36,17 +36,18 @@ func (p Prober) Run(ctx context.Context) {
 func (p Prober) probe(ctx context.Context, at int, beginUs int64) history.Probe {
 	ctx, cancel := context.WithTimeout(ctx, history.ProbeTimeout)
 	defer cancel()
-	ready := make(chan bool)
-	go func() {
+	probe := history.Probe{Node: p.Names[at], BeginUs: beginUs}
+	var readiness sync.WaitGroup
+	readiness.Go(func() {
 		ctx, cancel := context.WithTimeout(ctx, readinessTimeout)
 		defer cancel()
-		ready <- p.CheckReady(ctx, at) == nil
-	}()
-	probe := history.Probe{Node: p.Names[at], BeginUs: beginUs}
+		probe.Ready = p.CheckReady(ctx, at) == nil
+		probe.ReadyUs = p.Clock()
+	})
 	if err := p.Write(ctx, at); err != nil {
 		probe.Error = err.Error()
 	}
 	probe.EndUs = p.Clock()
-	probe.Ready = <-ready
+	readiness.Wait()
 	return probe
 }

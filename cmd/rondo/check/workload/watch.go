@@ -4,9 +4,11 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"hash/fnv"
 	"io"
+	"maps"
 	"net/http"
 	"net/url"
 	"time"
@@ -17,33 +19,37 @@ import (
 // WatchEvents follows the event stream of a node from the oldest event until ctx is done, and calls
 // onEvent for each event. After a disconnect it resumes from the last event.
 func WatchEvents(ctx context.Context, api *http.Client, server string, onEvent func(history.Event, []byte)) {
-	after := "0"
-	for ctx.Err() == nil {
-		_ = readEventStream(ctx, api, server, url.Values{"after": {after}}, func(e history.Event, data []byte) bool {
-			after = e.ID
+	FollowEvents(ctx, api, []string{server}, url.Values{"after": {"0"}}, onEvent)
+}
+
+// FollowEvents is WatchEvents for the events that query selects. It resumes on each of servers in turn.
+func FollowEvents(ctx context.Context, api *http.Client, servers []string, query url.Values, onEvent func(history.Event, []byte)) {
+	query = maps.Clone(query)
+	for attempt := 0; ctx.Err() == nil; attempt++ {
+		_ = readEventStream(ctx, api, servers[attempt%len(servers)], query, func(e history.Event, data []byte) bool {
+			query.Set("after", e.ID)
 			onEvent(e, data)
 			return true
 		})
-		select {
-		case <-ctx.Done():
-		case <-time.After(200 * time.Millisecond):
-		}
+		sleep(ctx, 200*time.Millisecond)
 	}
 }
 
 // streamIdleTimeout is how long a stream may send nothing, not even a heartbeat, before it is closed.
 const streamIdleTimeout = 20 * time.Second
 
+var errStreamIdle = errors.New("the event stream stalled; if it passes through a proxy, turn off response buffering for /v1/events")
+
 // readEventStream reads one event stream connection. It skips messages that carry only a position.
 func readEventStream(ctx context.Context, api *http.Client, server string, q url.Values, onEvent func(history.Event, []byte) bool) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, server+"/v1/events?"+q.Encode(), nil)
 	if err != nil {
 		return err
 	}
 	req.Header.Set("Accept", "text/event-stream")
-	watchdog := time.AfterFunc(streamIdleTimeout, cancel)
+	watchdog := time.AfterFunc(streamIdleTimeout, func() { cancel(errStreamIdle) }) // the request fails with this cause
 	defer watchdog.Stop()
 	resp, err := api.Do(req)
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
@@ -51,6 +52,8 @@ type Workload struct {
 	next        sync.Mutex
 	count       int
 	justWritten chan string // conversation ids; unbuffered, so only a reader that waits gets one
+
+	intakeWaitingSinceUs atomic.Int64 // the first attempt at intake since one was accepted; 0 if there is none
 }
 
 // attemptTimeout limits one attempt, and opTimeout an operation with all its retries. opTimeout is
@@ -114,7 +117,9 @@ func (l *Workload) Run(ctx, timeout context.Context) {
 			})
 		}
 	}
+	stopProbes := l.startIntakeProbes(timeout)
 	clients.Wait()
+	stopProbes()
 	for _, caller := range l.httpClients {
 		caller.CloseIdleConnections()
 	}
