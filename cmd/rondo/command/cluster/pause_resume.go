@@ -97,7 +97,9 @@ func (o *options) resumeCommand() *cobra.Command {
 "rondo restore" is paused until you run this command. A restored cluster also takes no
 backups until then, so do not run it during a rehearsal.
 
-The command shows how many requests are queued. Requests that were already queued when the
+The command lists the hosts and backup destinations that it enables.
+
+It also shows how many requests are queued. Requests that were already queued when the
 backup was taken may have been sent by the old cluster; --drop-restored discards them. Their
 rules continue as if the request had failed, and webhooks do not receive events from before
 the backup. On a terminal the command asks for confirmation, unless you pass --yes.`,
@@ -109,14 +111,19 @@ the backup. On a terminal the command asks for confirmation, unless you pass --y
 	cmd.Flags().BoolVar(&drop, "drop-restored", false, "discard the requests that were already queued when the backup was taken")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		var health struct{ Outgoing outgoingRequestsStatus }
+		var destinations string
 		if err := o.withClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 			_, err := c.Do(ctx, http.MethodGet, "/v1/cluster/health", nil, &health)
+			if health.Outgoing.Paused && o.format == formatText {
+				destinations = describeDestinations(ctx, c, health.Outgoing.Backup != "")
+			}
 			return err
 		}); err != nil {
 			return err
 		}
 		if queued := health.Outgoing; queued.Paused && o.format == formatText {
 			fmt.Fprintln(cmd.ErrOrStderr(), queued.pauseWarning())
+			fmt.Fprintln(cmd.ErrOrStderr(), destinations)
 			if !yes && o.canPrompt() {
 				if err := askSendOrDropHeldRequests(cmd, queued, &drop); err != nil {
 					return err

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -36,5 +37,15 @@ func TestRestoreCarriesSharedSettings(t *testing.T) {
 		if got := load().WebhookHosts; !slices.Equal(got, c.want) || !strings.Contains(message, c.says) || !strings.Contains(message, "webhook_secret is not in backups") {
 			t.Errorf("%q: webhook_hosts is %q after: %s", c.file, got, message)
 		}
+	}
+}
+
+func TestStagingCopyGetsNoHostsOfProduction(t *testing.T) {
+	path, config := filepath.Join(t.TempDir(), "rondo.toml"), server.Defaults()
+	if err := errors.Join(os.WriteFile(path, []byte("admin_hosts = 'off'\nwebhook_hosts = []\n"), 0o600), config.LoadFile(path)); err != nil {
+		t.Fatal(err)
+	}
+	if lines := copySharedSettings(path, config, store.NodeSettings{WebhookHosts: []string{"10.0.0.7"}, AdminHosts: "on"}); len(lines) > 0 {
+		t.Errorf("the restore says %q", lines)
 	}
 }
