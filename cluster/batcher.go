@@ -230,6 +230,9 @@ func (b *batcher) sendOnce(now batch) batchAttempt {
 		}
 		now.fail(CodeNotUnderstood, err) // a retry would fail the same way
 		return batchAttempt{}
+	case errors.Is(err, errSuccessorHeld):
+		now.fail(CodeNotMember, err)
+		return batchAttempt{}
 	case errors.Is(err, errPartitioned):
 		now.fail(CodeNoLeader, err) // retries would fail for some time
 		return batchAttempt{}

@@ -39,6 +39,7 @@ type forwarder struct {
 	peers       *peerClient
 	space       *spaceMonitor
 	partition   *partitionDetector
+	replacement *replacementGuard
 
 	injectRPC func(ctx context.Context, request any) (response any, err error) // see Connections
 }
@@ -46,6 +47,9 @@ type forwarder struct {
 // send implements batchSender.
 func (c *forwarder) send(ctx context.Context, items []fsm.Item, from batchItemMetadata) (batchResult, error) {
 	if stamp, leads := c.leaderState.timestampForTerm(c.replica.raft.CurrentTerm()); leads {
+		if err := c.replacement.checkMayAppend(items); err != nil {
+			return batchResult{}, err
+		}
 		ctx, cancel := context.WithTimeout(ctx, appendTimeout)
 		defer cancel()
 		return c.appendAdmitted(ctx, stamp, items, from)

@@ -176,6 +176,7 @@ func OpenGroup(o GroupOptions) (*Group, error) {
 	space := newSpaceMonitor(o, r, peers)
 	cutOff := &partitionDetector{replica: r, peers: peers, leader: leader}
 	forwarder := &forwarder{replica: r, leaderState: leaderState, leader: leader, peers: peers, space: space, partition: cutOff, injectRPC: o.InjectRPC}
+	forwarder.replacement = o.replacement
 	g.proposer = &proposer{
 		batcher: newBatcher(tasks, forwarder), machine: r.machine, leaderState: leaderState,
 		notice: func() *commitIndexNotice { return newCommitIndexNotice(r, o.Transport) }, logger: o.Logger,
@@ -242,6 +243,8 @@ func (g *Group) Handler() wire.Handler {
 			return g.overview.fitness.destinations.serve(ctx, f)
 		case wire.LogEntry:
 			return g.serveLogEntry(f)
+		case wire.Standing:
+			return g.serveStanding(f)
 		case wire.Members:
 			return g.Members.memberClient.serve(ctx, f)
 		case wire.PeerRequest:

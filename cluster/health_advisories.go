@@ -104,18 +104,26 @@ func votersDueForPromotion(servers []serverStatus, p MembershipPolicy, primarySi
 // clusters would each keep their own order of turns.
 func (o *statusReporter) singleClusterCheck() Check {
 	guard, own := o.membership.replacement, o.clusterID()
-	if guard.rejection.Load() != nil {
-		return Check{gossipCheck, true, "not checked, because this cluster was replaced"}
+	if guard.requestError() != nil {
+		return Check{gossipCheck, true, "not checked, because this node serves no requests"}
 	}
-	var others, replaced []string
+	var others, replaced, members []string
+	lineage, servers := guard.lineage.Load(), o.replica.servers()
 	for _, n := range o.membership.addresses.gossipHints.peerMetadata() {
 		switch {
 		case own == "" || n.ClusterID == "" || n.ClusterID == own:
-		case guard.replacementOf(n.ClusterID) != nil:
+		case lineage.ReplacementOf(n.ClusterID) != nil:
 			replaced = append(replaced, n.ID)
+		case hasMemberAt(servers, n.ID, n.ClusterAddr), slices.Contains(lineage.RelatedAddresses(), n.ClusterAddr):
+			members = append(members, n.ID)
 		default:
 			others = append(others, n.ID)
 		}
+	}
+	if len(others) == 0 && len(members) > 0 { // emptying them could discard the cluster that must continue
+		slices.Sort(members)
+		return Check{gossipCheck, false, fmt.Sprintf("gossip shows nodes of another cluster on this cluster's machines (%s), as after a recovery "+
+			"or restore there: keep their data, and see /manual/runbook#duplicate-node-or-second-cluster", strings.Join(members, ", "))}
 	}
 	if len(others) == 0 && len(replaced) > 0 {
 		return Check{gossipCheck, false, fmt.Sprintf("gossip shows nodes of the cluster that this one replaced (%s): run rondo cluster status "+

@@ -129,7 +129,7 @@ func (m *Members) Remove(ctx context.Context, id string) error {
 // Leave removes this node, which the caller must then stop. It is idempotent.
 func (m *Members) Leave(ctx context.Context) error {
 	var no *MembershipError
-	if err := m.CheckStillMember(); errors.As(err, &no) && no.code == CodeNotMember {
+	if err := m.status.finalRemovalError(); errors.As(err, &no) && no.code == CodeNotMember {
 		return nil
 	}
 	return m.Remove(ctx, m.self)
@@ -163,6 +163,9 @@ func (m *Members) AcceptTime(ctx context.Context) error {
 // CheckStillMember returns a *MembershipError with instructions if this node is no longer a member, and
 // otherwise nil.
 func (m *Members) CheckStillMember() error { return m.status.removalError() }
+
+// CheckNotRemoved is CheckStillMember, but returns nil while a successor only waits.
+func (m *Members) CheckNotRemoved() error { return m.status.finalRemovalError() }
 
 // notMemberError is CheckStillMember as a request error, with an outcome.
 func (m *Members) notMemberError() error {

@@ -48,6 +48,17 @@ const (
 
 // removalError implements Members.Standing.
 func (s *membershipStatus) removalError() error {
+	if err := s.finalRemovalError(); err != nil {
+		return err
+	}
+	if no := s.replacement.holdError(); no != nil {
+		return no
+	}
+	return nil
+}
+
+// finalRemovalError is removalError without the reasons that can end.
+func (s *membershipStatus) finalRemovalError() error {
 	if no := cmp.Or(s.replacement.rejection.Load(), s.clones.rejection.Load(), s.removal.Load()); no != nil {
 		return no
 	}
@@ -91,7 +102,8 @@ func (s *membershipStatus) admitPeer(id string, blank bool) error {
 // Such a node may only ask for its status, which tells it to stop, and repeat its own removal.
 func (s *membershipStatus) isFromRemovedNode(from string, f wire.Frame) bool {
 	// Members are checked first, because taking a view for every frame would slow down writes.
-	if f.Kind == wire.Stats || slices.ContainsFunc(s.replica.servers(), func(m raft.Server) bool { return string(m.ID) == from }) {
+	asksForStatus := f.Kind == wire.Stats || f.Kind == wire.Standing
+	if asksForStatus || slices.ContainsFunc(s.replica.servers(), func(m raft.Server) bool { return string(m.ID) == from }) {
 		return false
 	}
 	var r memberRequest
@@ -120,7 +132,7 @@ func (s *membershipStatus) statusOf(requester string) uint8 {
 
 // run loops until it finds that this node is no longer a member, or ctx ends.
 func (s *membershipStatus) run(ctx context.Context) {
-	for ctx.Err() == nil && s.removalError() == nil {
+	for ctx.Err() == nil && s.finalRemovalError() == nil {
 		if no := s.detectRemoval(ctx); no != nil {
 			s.removal.Store(no)
 			s.logger.Error("this node is no longer a cluster member", "reason", no.code, "detail", no.detail)

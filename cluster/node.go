@@ -61,6 +61,7 @@ type Node struct {
 	running   sync.WaitGroup
 
 	replacement *replacementGuard
+	monitorPool *wire.Pool // see replacementMonitor
 }
 
 // OpenNode starts a node. It serves as soon as a leader is known; a new cluster
@@ -106,6 +107,9 @@ func (n *Node) open() (err error) {
 	if n.pool, err = wire.NewPool(options); err != nil {
 		return fmt.Errorf("open connections: %w", err)
 	}
+	if n.monitorPool, err = wire.NewPool(wire.Options{NodeID: options.NodeID, TLS: options.TLS, Dial: options.Dial}); err != nil {
+		return fmt.Errorf("open connections: %w", err)
+	}
 	layer := n.listener.RaftLayer(advertisedAddr(o.Self.Cluster))
 	rollbacks := newRollbackDetector(o.Logger)
 	network := wire.NewTransport(layer, wire.TransportConfig{
@@ -132,8 +136,9 @@ func (n *Node) open() (err error) {
 		return errors.Join(fmt.Errorf("open group 0 of data directory %s: %w", o.DataDir, err), transport.Close())
 	}
 	gate.group.Store(n.group)
-	n.running.Go(func() { n.replacement.askMembers(n.ctx, n.pool) })
-	n.listener.Handle(n.group.Handler())
+	n.listener.Handle(n.group.Handler()) // first, so that of two rivals that start together, at least one sees the other
+	monitor := &replacementMonitor{guard: n.replacement, group: n.group, pool: n.monitorPool}
+	n.running.Go(func() { monitor.run(n.ctx, n.pool) })
 	n.discovery, err = startDiscovery(n)
 	return err
 }
@@ -182,6 +187,9 @@ func (n *Node) Close() error {
 	}
 	if n.pool != nil {
 		errs = append(errs, n.pool.Close())
+	}
+	if n.monitorPool != nil {
+		errs = append(errs, n.monitorPool.Close())
 	}
 	if n.listener != nil {
 		errs = append(errs, n.listener.Close())

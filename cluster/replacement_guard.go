@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -14,6 +15,7 @@ import (
 	"github.com/rondohq/rondo/cluster/recovery"
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/cluster/wire"
+	"github.com/rondohq/rondo/fsm"
 )
 
 // replacementCheckTimeout is how long a starting node waits for silent members before it may lead.
@@ -21,19 +23,25 @@ const replacementCheckTimeout = 2 * time.Second
 
 // A replacementGuard stops a node whose cluster was replaced by a restore or recovery. Nodes of the
 // successor, and nodes that have already stopped, say so in the handshake. No polling is needed: a
-// leader calls every member, and so does a node without a leader.
+// leader calls every member, and so does a node without a leader. The guard also holds back a successor that must
+// not serve; see replacementMonitor.
 //
 // Invariant: a copy of production cannot stop production, whatever its data and certificates. A node
 // believes only a member that it has dialled at the address in Raft's configuration, and only about
-// a successor that was created on such a member.
+// a successor that was created on such a member, or that such a member has met as a rival.
 type replacementGuard struct {
 	disk   *storage.Disk
 	gate   *peerGate
 	logger hclog.Logger
 
-	lineage        atomic.Pointer[recovery.Lineage]
-	rejection      atomic.Pointer[MembershipError] // set if this node's cluster was replaced
-	marked         chan struct{}                   // closed once this process has stored a replacement
+	lineage   atomic.Pointer[recovery.Lineage]
+	storing   sync.Mutex                      // orders the writes of lineage and decision
+	rejection atomic.Pointer[MembershipError] // set if this node's cluster was replaced
+	isPaused  atomic.Bool                     // see recovery.Pause and recovery.Concede
+
+	mustReopen     chan struct{}
+	requestReopen  func()        // closes mustReopen
+	lineageOffered chan struct{} // a caller says that this cluster has a lineage
 	firstCheckDone chan struct{}
 }
 
@@ -46,11 +54,16 @@ func newReplacementGuard(gate *peerGate, logger hclog.Logger) (*replacementGuard
 	if err != nil {
 		return nil, err
 	}
-	g := &replacementGuard{disk: gate.disk, gate: gate, logger: logger, marked: make(chan struct{}), firstCheckDone: make(chan struct{})}
+	g := &replacementGuard{
+		disk: gate.disk, gate: gate, logger: logger,
+		mustReopen: make(chan struct{}), lineageOffered: make(chan struct{}, 1), firstCheckDone: make(chan struct{}),
+	}
+	g.requestReopen = sync.OnceFunc(func() { close(g.mustReopen) })
 	g.lineage.Store(&lineage)
 	if own := lineage.ReplacementOf(g.disk.ClusterID()); own != nil {
 		g.rejectAllRequests(own, lineage.StayReason)
 	}
+	g.logIfWaiting()
 	return g, nil
 }
 
@@ -58,7 +71,7 @@ func newReplacementGuard(gate *peerGate, logger hclog.Logger) (*replacementGuard
 func (g *replacementGuard) rejectAllRequests(own *wire.Replacement, stayReason string) (first bool) {
 	advice := ""
 	if stayReason != "" {
-		advice = ". " + stayReason + " To add it to the new cluster, see /manual/backup-and-restore#rejoin-the-other-nodes"
+		advice = ". " + stayReason + " For details, see /manual/backup-and-restore#rejoin-the-other-nodes"
 	}
 	no := newMembershipError(CodeNotMember, "this node serves no requests, because its cluster was replaced by cluster %s, created on %s%s",
 		own.Successor, own.Founder, advice)
@@ -69,9 +82,102 @@ func (g *replacementGuard) rejectAllRequests(own *wire.Replacement, stayReason s
 	return first
 }
 
-// replacementOf implements wire.Options.ReplacementOf.
+// requestError returns why this node serves no requests, or nil.
+func (g *replacementGuard) requestError() *MembershipError {
+	if no := g.rejection.Load(); no != nil {
+		return no
+	}
+	return g.holdError()
+}
+
+// holdError is the part of requestError that can end. Raft keeps running meanwhile, so that the node
+// learns of a client write that was in flight.
+func (g *replacementGuard) holdError() *MembershipError {
+	if waiting := g.lineage.Load().FindWaiting(); waiting != nil {
+		return newMembershipError(CodeNotMember, "this node serves no requests, because the old cluster has continued since the failover "+
+			"on %s, and has later writes. To keep the old cluster, which loses nothing, run rondo recover --abandon on this node. To stop the "+
+			"old cluster instead, run rondo recover --confirm (/manual/two-sites#abandon-or-confirm-a-failover)", waiting.Founder)
+	}
+	if g.isPaused.Load() {
+		return newMembershipError(CodeNotMember, "this node serves no requests, because a recovery has left two clusters. "+
+			"One of them continues within seconds, once all their nodes run (/manual/two-sites#failover-on-two-nodes)")
+	}
+	return nil
+}
+
+// errSuccessorHeld marks a batch that the leader has rejected because of holdError.
+var errSuccessorHeld = errors.New("the cluster accepts no writes")
+
+// checkMayAppend rejects the writes that were queued or forwarded before the leader began to hold back. One
+// of them would make a waiting successor final.
+func (g *replacementGuard) checkMayAppend(items []fsm.Item) error {
+	no := g.holdError()
+	if no != nil && slices.ContainsFunc(items, func(it fsm.Item) bool { return it.Principal != principalNode || it.Via != "" }) {
+		return fmt.Errorf("%w: %w", errSuccessorHeld, no)
+	}
+	return nil
+}
+
+func (g *replacementGuard) logIfWaiting() {
+	if g.lineage.Load().FindWaiting() != nil {
+		g.logger.Error("the failover waits for an operator", "detail", g.requestError().detail)
+	}
+}
+
+// updateLineage reports whether the changed lineage is stored. It takes effect in any case.
+func (g *replacementGuard) updateLineage(change func(recovery.Lineage) recovery.Lineage) (isStored bool) {
+	g.storing.Lock()
+	defer g.storing.Unlock()
+	before := g.lineage.Load()
+	after := change(*before)
+	text := after.Encode()
+	if text == before.Encode() {
+		return true
+	}
+	g.lineage.Store(&after)
+	if before.FindWaiting() == nil {
+		g.logIfWaiting()
+	}
+	err := g.disk.SetLineage(text)
+	if err != nil {
+		g.logger.Error("failed to record a recovery in the data directory; do not start this node again", "error", err)
+	}
+	return err == nil
+}
+
+// refreshStanding records the cluster's first client write in the lineage, and returns this node's Standing.
+func (g *replacementGuard) refreshStanding(group *Group) recovery.Standing {
+	state := group.Latest()
+	if g.lineage.Load().LacksWork() {
+		g.updateLineage(func(l recovery.Lineage) recovery.Lineage { return l.WithWorkOf(state) })
+	}
+	lineage := g.lineage.Load()
+	return recovery.Standing{
+		ClusterID:   g.disk.ClusterID(),
+		Lineage:     *lineage,
+		CanLead:     group.replica.hasLeaderContact() || len(group.replica.servers()) == 1,
+		HasConceded: lineage.HasConceded(state),
+	}
+}
+
+// replacementOf implements wire.Options.ReplacementOf. A successor keeps a tentative replacement to itself
+// until it has polled the predecessor, and while it waits: a lagging node or an older release would obey it.
 func (g *replacementGuard) replacementOf(clusterID string) *wire.Replacement {
-	return g.lineage.Load().ReplacementOf(clusterID)
+	lineage := g.lineage.Load()
+	if own := lineage.ReplacementOf(g.disk.ClusterID()); own != nil {
+		lineage = new(lineage.With(*own))
+	}
+	found := lineage.ReplacementOf(clusterID)
+	if found == nil || !found.Tentative || clusterID == g.disk.ClusterID() {
+		return found
+	}
+	if group := g.gate.group.Load(); group != nil && !g.refreshStanding(group).IsTentative() {
+		found.Tentative = false
+	}
+	if found.Tentative && (!g.isFirstCheckDone() || lineage.FindWaiting() != nil) {
+		return nil
+	}
+	return found
 }
 
 // stopIfCredible implements wire.Options.OnReplaced.
@@ -80,22 +186,57 @@ func (g *replacementGuard) stopIfCredible(claim *wire.ReplacedError) {
 	if group == nil || claim.Predecessor != g.disk.ClusterID() {
 		return
 	}
-	members := group.replica.servers()
-	if !hasMemberAt(members, claim.NodeID, claim.Address) || !hasMemberAt(members, claim.Founder, claim.FounderAddress) {
+	if !g.isCredible(group.replica.servers(), claim) {
 		return
 	}
-	if !g.rejectAllRequests(&claim.Replacement, "") {
+	if claim.Tentative && (slices.Contains(g.lineage.Load().Abandoned, claim.Successor) || g.hasContinued(group, claim.Replacement)) {
 		return
 	}
-	lineage := g.lineage.Load().With(claim.Replacement)
-	g.lineage.Store(&lineage)
+	g.stopForGood(group, claim.Replacement)
+}
+
+func (g *replacementGuard) isCredible(members []raft.Server, claim *wire.ReplacedError) bool {
+	if len(members) == 0 { // a follower that has no state yet
+		return slices.Contains(g.lineage.Load().Peers, claim.Address)
+	}
+	hasSource := hasMemberAt(members, claim.Founder, claim.FounderAddress) || hasMemberAt(members, claim.Witness, claim.WitnessAddress)
+	return hasSource && hasMemberAt(members, claim.NodeID, claim.Address)
+}
+
+// hasContinued counts only a leader that has committed an entry, because Raft may elect one during askMembers.
+func (g *replacementGuard) hasContinued(group *Group, r wire.Replacement) bool {
+	hasLeader := group.replica.hasLeaderContact() && group.proposer.knowsTime.Load()
+	return recovery.HasContinued(r, group.Latest(), g.disk.Logs(), hasLeader)
+}
+
+func (g *replacementGuard) stopForGood(group *Group, r wire.Replacement) {
+	if !g.rejectAllRequests(&r, "") {
+		return
+	}
 	group.overview.leaderState.stepDown()
+	isStored := g.updateLineage(func(l recovery.Lineage) recovery.Lineage {
+		l.Replacements = append([]wire.Replacement{r}, l.Replacements...)
+		return l
+	})
 	_ = group.replica.abortRPCs() // ends the Raft connections that were admitted earlier
-	if err := g.disk.SetLineage(lineage.Encode()); err != nil {
-		g.logger.Error("failed to mark the data directory as replaced; do not start this node again", "error", err)
+	if isStored {
+		g.requestReopen()
+	}
+}
+
+// requestReturn abandons the failover on this node too. It does not repeat an attempt that has failed.
+func (g *replacementGuard) requestReturn() {
+	g.storing.Lock()
+	defer g.storing.Unlock()
+	if stored, err := g.disk.Decision(); err != nil || stored != "" {
 		return
 	}
-	close(g.marked)
+	if err := g.disk.SetDecision(string(recovery.Abandon)); err != nil {
+		g.logger.Error("failed to return to the old cluster; run rondo recover --abandon", "error", err)
+		return
+	}
+	g.logger.Info("returning to the old cluster, because the failover was abandoned")
+	g.requestReopen()
 }
 
 func hasMemberAt(members []raft.Server, id, address string) bool {
@@ -105,7 +246,6 @@ func hasMemberAt(members []raft.Server, id, address string) bool {
 // askMembers calls every member once. Otherwise the voters of a site whose power returns could
 // elect a leader, and assign, before they have called the other site.
 func (g *replacementGuard) askMembers(ctx context.Context, pool FrameSender) {
-	defer close(g.firstCheckDone)
 	ctx, cancel := context.WithTimeout(ctx, replacementCheckTimeout)
 	defer cancel()
 	group := g.gate.group.Load()
@@ -124,7 +264,7 @@ func (g *replacementGuard) askMembers(ctx context.Context, pool FrameSender) {
 	calls.Wait()
 }
 
-// awaitMayLead waits for askMembers, and reports whether the cluster is still in service.
+// awaitMayLead waits for the first poll, and reports whether the cluster is still in service.
 func (g *replacementGuard) awaitMayLead(ctx context.Context) bool {
 	select {
 	case <-g.firstCheckDone:
@@ -134,19 +274,23 @@ func (g *replacementGuard) awaitMayLead(ctx context.Context) bool {
 	}
 }
 
-// MaySendOutgoing reports whether this node, if it leads, may call other systems.
-func (g *Group) MaySendOutgoing() bool {
+func (g *replacementGuard) isFirstCheckDone() bool {
 	select {
-	case <-g.Members.status.replacement.firstCheckDone:
-		return g.Members.CheckStillMember() == nil
+	case <-g.firstCheckDone:
+		return true
 	default:
 		return false
 	}
 }
 
+// MaySendOutgoing reports whether this node, if it leads, may call other systems.
+func (g *Group) MaySendOutgoing() bool {
+	return g.Members.status.replacement.isFirstCheckDone() && g.Members.CheckStillMember() == nil
+}
+
 // IsReplaced reports whether a restore or recovery has replaced this node's cluster.
 func (g *Group) IsReplaced() bool { return g.Members.status.replacement.rejection.Load() != nil }
 
-// Replaced returns a channel that is closed when the running node learns that its cluster was replaced. The
-// caller should then close the node, call recovery.FollowSuccessor, and open the node again.
-func (n *Node) Replaced() <-chan struct{} { return n.replacement.marked }
+// Replaced returns a channel that is closed when the running node learns that its cluster was replaced, or gets
+// a recovery.Decision. The caller should then close the node, call recovery.PrepareDirectory, and open the node again.
+func (n *Node) Replaced() <-chan struct{} { return n.replacement.mustReopen }

@@ -20,6 +20,7 @@ func (g *Group) serveLogEntry(f wire.Frame) wire.Frame {
 	end := logEndOf(g.replica.raft)
 	report := recovery.LogReport{
 		NodeID: string(g.replica.self), HasLeader: g.replica.hasLeaderContact(), LastIndex: end.Index, LastTerm: end.Term,
+		HasCaughtUp: g.CaughtUp(),
 	}
 	var entry raft.Log
 	if index > 0 && index <= end.Index && g.tailGuard.disk.Logs().GetLog(index, &entry) == nil {
@@ -34,7 +35,7 @@ func (n *Node) askSuccessorToAdd(peers []string) (reason string) {
 	waiting := "waiting to be added to cluster " + n.disk.ClusterID()
 	leader := n.findLeaderAddress(peers)
 	if leader == "" {
-		return waiting + ", whose leader is not reachable"
+		return waiting + ", whose leader is not reachable (/manual/backup-and-restore#rejoin-the-other-nodes)"
 	}
 	payload, err := frameEncoding.Marshal(memberRequest{Action: actionAdd, ID: string(n.options.Self.ID), Address: n.options.Self.Cluster})
 	if err != nil {

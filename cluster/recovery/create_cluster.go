@@ -27,11 +27,13 @@ type Successor struct {
 	OnlyIfEmpty  bool         // fail instead of moving the content of DataDir aside
 	RemovedNodes []store.Node // stay removed
 
-	// StopsPredecessor says that the operator has confirmed that the old cluster is given up.
+	// StopsPredecessor says that the operator has confirmed that the old cluster is given up. After a
+	// recovery that is tentative (see DecideMeeting), but a restore is meant to discard later writes.
 	StopsPredecessor bool
 
 	term           uint64
 	followers      []string
+	members        []Member // of the predecessor; nil: those in its state
 	lineage        Lineage
 	checkUnchanged func() error
 }
@@ -44,6 +46,9 @@ type CreatedCluster struct {
 	Upgraded bool   // the feature level had to be raised
 }
 
+// WasMadeOnMember reports whether the old cluster knows the founder at its address, and would believe it.
+func (c CreatedCluster) WasMadeOnMember() bool { return hasFounderOf(c.Replacement, c.Replacement) }
+
 // Create turns state into that of the new cluster, and writes the data directory of its only voter.
 func (next Successor) Create(state *store.State) (created CreatedCluster, err error) {
 	next.ClusterID = cmp.Or(next.ClusterID, uuid.NewString())
@@ -52,11 +57,20 @@ func (next Successor) Create(state *store.State) (created CreatedCluster, err er
 		Predecessor: state.ClusterID, Successor: next.ClusterID,
 		Founder: string(next.Founder.ID), FounderAddress: next.Founder.Cluster,
 		SharedIndex: max(state.Index, next.SharedIndex), SharedMs: state.NowMs, Followers: next.followers,
+		Tentative: !next.FromBackup, CreatedMs: next.NowMs,
+		Descent: wire.Descent{Branch: next.ClusterID, Members: map[string]string{}},
+	}
+	if next.members == nil {
+		next.members = listMembers(state)
+	}
+	for _, member := range next.members {
+		created.Members[member.ID] = member.Address
 	}
 	levelBefore := state.FeatureLevel
 	if created.RestoreSummary, err = fsm.BecomeSuccessor(state, next.Succession); err != nil {
 		return created, err
 	}
+	created.StartIndex = state.Index
 	created.Upgraded = state.FeatureLevel != levelBefore
 	for _, row := range next.RemovedNodes {
 		state.Nodes.Put(row)
@@ -68,7 +82,7 @@ func (next Successor) Create(state *store.State) (created CreatedCluster, err er
 		CheckUnchanged: next.checkUnchanged,
 	}
 	if next.StopsPredecessor {
-		seed.Lineage = next.lineage.With(created.Replacement).Encode()
+		seed.Lineage = next.newLineage(created.Replacement).Encode()
 	}
 	if next.OnlyIfEmpty {
 		return created, storage.InitDirectory(next.DataDir, seed)
@@ -77,11 +91,47 @@ func (next Successor) Create(state *store.State) (created CreatedCluster, err er
 	return created, err
 }
 
+// newLineage returns the founder's lineage. A rollback to a backup from before an earlier restore or recovery
+// also replaces the cluster that resulted from that.
+func (next Successor) newLineage(r wire.Replacement) Lineage {
+	if !next.FromBackup {
+		return next.lineage.With(r)
+	}
+	current := ReadRolledBackCluster(next.DataDir, r.Predecessor)
+	lineage := current.With(r)
+	if current.ClusterID != r.Predecessor {
+		r.Predecessor, r.Descent = current.ClusterID, wire.Descent{}
+		isOutdated := func(known wire.Replacement) bool { return known.Predecessor == r.Predecessor }
+		lineage.Replacements = append(slices.DeleteFunc(lineage.Replacements, isOutdated), r)
+	}
+	return lineage.withAllConfirmed()
+}
+
+// ReadRolledBackCluster returns the cluster that a confirmed restore into dir gives up: the directory's own
+// if that has replaced the backup's cluster, and otherwise the backup's.
+func ReadRolledBackCluster(dir, backupClusterID string) Standing {
+	own, err := readStanding(dir)
+	if err != nil || own.ClusterID != backupClusterID && own.ReplacementOf(backupClusterID) == nil {
+		return Standing{ClusterID: backupClusterID} // a restore must work on a damaged directory
+	}
+	return own
+}
+
+func listMembers(state *store.State) (members []Member) {
+	for node := range state.Nodes.All() {
+		if !node.Removed {
+			members = append(members, Member{ID: string(node.ID), Address: node.Cluster})
+		}
+	}
+	return members
+}
+
 // CreateSuccessor is Successor.Create for a surviving node, which keeps its id. s must not be used afterwards.
 func (s *SurvivingNodeData) CreateSuccessor(next Successor) (CreatedCluster, error) {
 	next.Founder.ID = store.NodeID(s.NodeID)
 	next.SharedIndex, next.term = s.Last, s.Term
-	next.lineage = s.Lineage
+	next.lineage = s.Lineage.WithWorkOf(s.State)
+	next.members = slices.DeleteFunc(append([]Member{s.Self}, s.Others...), func(m Member) bool { return m.ID == "" })
 	next.followers = s.followers()
 	next.checkUnchanged = s.checkUnchanged
 	return next.Create(s.State)

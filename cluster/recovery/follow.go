@@ -23,8 +23,12 @@ func (s *SurvivingNodeData) EventsAfter(index uint64) iter.Seq[store.Record] {
 	if replaced := s.Lineage.ReplacementOf(s.State.ClusterID); replaced != nil && replaced.SharedIndex == index {
 		sharedMs = replaced.SharedMs
 	}
+	return eventsAfter(s.State, index, sharedMs)
+}
+
+func eventsAfter(s *store.State, index uint64, sharedMs int64) iter.Seq[store.Record] {
 	return func(yield func(store.Record) bool) {
-		for rec := range s.State.Records.From(store.RecordID{Index: index - min(index, maxUncommittedEntries)}) {
+		for rec := range s.Records.From(store.RecordID{Index: index - min(index, maxUncommittedEntries)}) {
 			if (rec.ID.Index > index || rec.TimeMs > sharedMs) && !yield(rec) {
 				return
 			}
@@ -32,13 +36,15 @@ func (s *SurvivingNodeData) EventsAfter(index uint64) iter.Seq[store.Record] {
 	}
 }
 
-// hasEventsAfter ignores the events that a cluster writes about itself.
-func (s *SurvivingNodeData) hasEventsAfter(index uint64) bool {
+// HasEventsAfter reports whether EventsAfter has any but the events that a cluster writes about itself.
+func (s *SurvivingNodeData) HasEventsAfter(index uint64) bool {
 	for rec := range s.EventsAfter(index) {
 		switch rec.Event {
 		case store.TermBegun, store.NodeAnnounced, store.CheckpointSigned, store.RoutingBaseline:
 		default:
-			return true
+			if !isConcession(s.State, rec) && rec.Actor != store.RestoreActor {
+				return true
+			}
 		}
 	}
 	return s.State.Deleted.Last.Index > index
@@ -49,19 +55,23 @@ func (s *SurvivingNodeData) hasEventsAfter(index uint64) bool {
 // join the successor under its own id. Otherwise the lineage records why the node stays out.
 func FollowSuccessor(dir, advertisedAddress string) (kept string, err error) {
 	lineage, err := ReadLineage(dir)
-	if err != nil || len(lineage.Replacements) == 0 || lineage.StayReason != "" {
+	if err != nil || lineage.Encode() == "" || lineage.StayReason != "" {
 		return "", err
 	}
-	if lineage.HasFollowed() {
-		kept, _, err = storage.FinishDirectoryReplacement(dir)
-		return kept, err
+	if lineage.HasFollowed() || lineage.HasReturned {
+		if kept, finished, err := storage.FinishDirectoryReplacement(dir); err != nil || finished {
+			return kept, err
+		}
 	}
-	clusterID, err := storage.ClusterIDOf(dir)
-	replaced := lineage.ReplacementOf(clusterID)
+	own, err := readStanding(dir)
+	replaced := own.ReplacementOf(own.ClusterID)
 	if err != nil || replaced == nil {
 		return "", err
 	}
 	s, err := Read(dir)
+	if errors.Is(err, ErrNoState) { // the cluster was replaced before it had sent its state
+		return moveToSuccessor(dir, own, nil, nil)
+	}
 	if err != nil {
 		return "", err
 	}
@@ -69,28 +79,49 @@ func FollowSuccessor(dir, advertisedAddress string) (kept string, err error) {
 	if lineage.StayReason != "" {
 		return "", storage.SetLineageOf(dir, lineage.Encode())
 	}
-	lineage.Peers = []string{replaced.FounderAddress}
-	for _, member := range s.Others {
-		if member.ID != replaced.Founder {
-			lineage.Peers = append(lineage.Peers, member.Address)
-		}
+	return moveToSuccessor(dir, own, s.Others, s.checkUnchanged)
+}
+
+// moveToSuccessor moves the data of a replaced node aside, and binds the node to the successor.
+func moveToSuccessor(dir string, own Standing, others []Member, checkUnchanged func() error) (kept string, err error) {
+	nodeID, err := storage.NodeIDOf(dir)
+	if err != nil {
+		return "", err
 	}
-	seed := storage.ClusterSeed{NodeID: s.NodeID, ClusterID: replaced.Successor, Lineage: lineage.Encode(), CheckUnchanged: s.checkUnchanged}
+	replaced := own.ReplacementOf(own.ClusterID)
+	peers := append(own.RelatedAddresses(), replaced.FounderAddress)
+	for _, member := range others {
+		peers = append(peers, member.Address)
+	}
+	slices.Sort(peers)
+	lineage := own.With(*replaced)
+	lineage.Peers = slices.Compact(peers)
+	seed := storage.ClusterSeed{NodeID: nodeID, ClusterID: replaced.Successor, Lineage: lineage.Encode(), CheckUnchanged: checkUnchanged}
 	return storage.ReplaceDataDirectory(dir, seed)
 }
 
 // reasonToStay returns why the node must not follow the successor by itself, or "".
 func (s *SurvivingNodeData) reasonToStay(advertisedAddress string, replaced *wire.Replacement) string {
-	sharedIndex := replaced.SharedIndex
+	reason := "The new cluster has all its events."
+	hasEvents := s.HasEventsAfter(replaced.SharedIndex)
+	if hasEvents {
+		reason = fmt.Sprintf("It has events that the new cluster lacks (--missed %d).", replaced.SharedIndex)
+	}
 	switch {
-	case s.hasEventsAfter(sharedIndex):
-		return fmt.Sprintf("It has events that the new cluster lacks: stop it, and list them with rondo recover --missed %d.", sharedIndex)
-	case s.IsClone || s.Quarantine != nil || s.Self.Address != advertisedAddress:
-		return "It may be a copy of a member."
+	case s.mayBeCopy(advertisedAddress):
+		return reason + " It may be a copy of a member, so it needs rondo join --replace."
+	case hasEvents:
+		return reason + " Run rondo recover --rejoin on it, which saves them to a file."
 	case !slices.Contains(replaced.Followers, s.NodeID):
-		return "The new cluster has all its events."
+		return reason + " Run rondo recover --rejoin on it."
 	}
 	return ""
+}
+
+// mayBeCopy trusts a node that is missing from its own configuration only if it was still joining.
+func (s *SurvivingNodeData) mayBeCopy(advertisedAddress string) bool {
+	wasJoining := s.Self == Member{} && s.Lineage.HasFollowed() && !s.State.Nodes.IsRemoved(store.NodeID(s.NodeID))
+	return s.IsClone || s.Quarantine != nil || s.Self.Address != advertisedAddress && !wasJoining
 }
 
 // ReadNewest is Read, except for a node that began to follow a successor and never got its state. For
@@ -102,15 +133,46 @@ func ReadNewest(dir string) (*SurvivingNodeData, error) {
 	}
 	lineage, _ := ReadLineage(dir) // otherwise the error of Read is reported
 	kept, _ := storage.KeptDirectories(dir)
-	if !lineage.HasFollowed() || len(kept) == 0 {
+	if !lineage.HasFollowed() {
 		return nil, err
 	}
-	return Read(kept[0])
+	for _, path := range kept {
+		if s, err := Read(path); !errors.Is(err, ErrNoState) {
+			return s, err
+		}
+	}
+	return nil, err
+}
+
+// A ReplacedDirectory holds a node's data of a cluster that was replaced after entry SharedIndex.
+type ReplacedDirectory struct {
+	Path        string
+	SharedIndex uint64
+}
+
+// ListReplacedDirectories returns those among dir and the readable states that it keeps, newest first.
+func ListReplacedDirectories(dir string) (list []ReplacedDirectory) {
+	kept, _ := storage.KeptDirectories(dir)
+	for _, path := range append([]string{dir}, kept...) {
+		own, _ := readStanding(path)
+		if replaced := own.ReplacementOf(own.ClusterID); replaced != nil {
+			list = append(list, ReplacedDirectory{path, replaced.SharedIndex})
+		}
+	}
+	return list
 }
 
 // ReadPredecessor reads the data of the cluster that wrote the entries after index. If the node has
 // since moved to a successor, that data is in a subdirectory.
 func ReadPredecessor(dir string, index uint64) (*SurvivingNodeData, error) {
+	for _, replaced := range ListReplacedDirectories(dir) {
+		if replaced.SharedIndex != index {
+			continue
+		}
+		if s, err := Read(replaced.Path); !errors.Is(err, ErrNoState) {
+			return s, err
+		}
+	}
 	s, err := ReadNewest(dir)
 	if err != nil {
 		return nil, err

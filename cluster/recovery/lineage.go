@@ -1,11 +1,15 @@
 package recovery
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/cluster/wire"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A Lineage is what a node knows about replaced clusters.
@@ -14,6 +18,7 @@ import (
 // it, so no restored copy inherits the right to stop a cluster.
 type Lineage struct {
 	// Replacements has the clusters that the node's cluster replaced, and the node's own cluster once that is replaced.
+	// Newer ancestors come first.
 	Replacements []wire.Replacement `json:"replacements"`
 
 	// Peers are the cluster addresses at which a node that follows a successor looks for its leader.
@@ -21,6 +26,11 @@ type Lineage struct {
 
 	// StayReason says why a node of a replaced cluster does not follow; "" until that is decided.
 	StayReason string `json:"stay_reason,omitempty"`
+
+	// Abandoned has the ids of the successors that an operator has given up. HasReturned is set if the node
+	// came to its cluster from one of them.
+	Abandoned   []string `json:"abandoned,omitempty"`
+	HasReturned bool     `json:"has_returned,omitempty"`
 }
 
 // ParseLineage is the inverse of Lineage.Encode.
@@ -45,7 +55,7 @@ func ReadLineage(dir string) (Lineage, error) {
 
 // Encode returns the stored form.
 func (l Lineage) Encode() string {
-	if len(l.Replacements) == 0 {
+	if len(l.Replacements) == 0 && len(l.Abandoned) == 0 {
 		return ""
 	}
 	text, _ := json.Marshal(l) // strings and numbers cannot fail
@@ -70,10 +80,135 @@ func (l Lineage) ReplacementOf(clusterID string) *wire.Replacement {
 func (l Lineage) With(next wire.Replacement) Lineage {
 	all := []wire.Replacement{next}
 	for _, earlier := range l.Replacements {
-		if earlier.Predecessor != next.Predecessor {
-			earlier.Successor = next.Successor
-			all = append(all, earlier)
+		if earlier.Predecessor == next.Predecessor || earlier.Predecessor == next.Successor {
+			continue
+		}
+		earlier.Successor = next.Successor
+		earlier.HasWork = false // the new cluster's own state decides that
+		if next.SharedIndex != 0 && next.SharedIndex < earlier.SharedIndex {
+			earlier.SharedIndex, earlier.SharedMs = next.SharedIndex, next.SharedMs
+		}
+		if next.Branch == "" || next.SharedIndex < earlier.StartIndex {
+			earlier.Descent = wire.Descent{} // it may be no ancestor of the new cluster
+		}
+		all = append(all, earlier)
+	}
+	return Lineage{Replacements: all, Abandoned: l.Abandoned}
+}
+
+// IsTentative reports whether the node is part of a failover that can still be abandoned.
+func (l Lineage) IsTentative() bool {
+	return slices.ContainsFunc(l.Replacements, func(r wire.Replacement) bool { return r.Tentative })
+}
+
+// LacksWork reports whether the node's cluster is a successor with no known client write.
+func (l Lineage) LacksWork() bool { return slices.ContainsFunc(l.Replacements, lacksWork) }
+
+func lacksWork(r wire.Replacement) bool { return r.Branch != "" && !r.HasWork }
+
+// FindWaiting returns the replacement that waits for an operator, or nil.
+func (l Lineage) FindWaiting() *wire.Replacement {
+	for i := range l.Replacements {
+		if l.Replacements[i].Waiting {
+			return &l.Replacements[i]
 		}
 	}
-	return Lineage{Replacements: all}
+	return nil
+}
+
+// RelatedAddresses returns the cluster addresses at which predecessors and rivals may run. A copy that was
+// not created on a member has none.
+func (l Lineage) RelatedAddresses() []string {
+	addresses := slices.Clone(l.Peers)
+	for _, r := range l.Replacements {
+		if hasFounderOf(r, r) {
+			addresses = slices.AppendSeq(addresses, maps.Values(r.Members))
+		}
+	}
+	return addresses
+}
+
+// withEach returns a copy in which change has been applied to every replacement. It keeps the invariant that
+// only a successor without work is tentative, and only a tentative one waits.
+func (l Lineage) withEach(change func(*wire.Replacement)) Lineage {
+	l.Replacements = slices.Clone(l.Replacements)
+	for i := range l.Replacements {
+		r := &l.Replacements[i]
+		change(r)
+		r.Tentative = r.Tentative && !r.HasWork
+		r.Waiting = r.Waiting && r.Tentative
+	}
+	return l
+}
+
+// WithWorkOf returns the lineage after the client writes in the node's state. Work also ends the tentative
+// replacements that the cluster has inherited.
+func (l Lineage) WithWorkOf(s *store.State) Lineage {
+	hasNewerWork := false
+	return l.withEach(func(r *wire.Replacement) {
+		if lacksWork(*r) {
+			r.HasWork = hasWorkAfter(s, r.StartIndex)
+		}
+		hasNewerWork = hasNewerWork || r.HasWork
+		r.Tentative = r.Tentative && !hasNewerWork
+	})
+}
+
+// WithWaitFor returns the lineage after the verdict Wait.
+func (l Lineage) WithWaitFor(predecessor string) Lineage {
+	return l.withEach(func(r *wire.Replacement) { r.Waiting = r.Waiting || r.Predecessor == predecessor })
+}
+
+func (l Lineage) withAllConfirmed() Lineage {
+	return l.withEach(func(r *wire.Replacement) { r.Tentative = false })
+}
+
+// WithNewsFrom returns the lineage of a node of cluster clusterID after it has heard from another node.
+// Members share all that they know, so that it outlives the founder. A stopped node learns only that its
+// replacement has become final.
+func (l Lineage) WithNewsFrom(other Standing, clusterID string) Lineage {
+	if known := other.ReplacementOf(clusterID); known != nil {
+		return l.withEach(func(r *wire.Replacement) {
+			r.Tentative = r.Tentative && (r.Predecessor != clusterID || known.Tentative)
+		})
+	}
+	if other.ClusterID != clusterID || l.ReplacementOf(clusterID) != nil {
+		return l
+	}
+	merged := l
+	merged.Replacements = slices.Clone(l.Replacements)
+	for _, theirs := range other.Replacements {
+		if l.ReplacementOf(theirs.Predecessor) == nil {
+			merged.Replacements = append(merged.Replacements, theirs)
+		}
+	}
+	merged = merged.withEach(func(r *wire.Replacement) {
+		if theirs := other.ReplacementOf(r.Predecessor); theirs != nil {
+			*r = mergeReplacements(*r, *theirs)
+		}
+	})
+	slices.SortStableFunc(merged.Replacements, func(a, b wire.Replacement) int { return cmp.Compare(b.StartIndex, a.StartIndex) })
+	return merged
+}
+
+// mergeReplacements combines two members' records of one predecessor. Each flag changes in one direction only.
+func mergeReplacements(ours, theirs wire.Replacement) wire.Replacement {
+	merged := ours
+	if ours.Branch == "" && theirs.Branch != "" {
+		merged = theirs
+	}
+	merged.Tentative = ours.Tentative && theirs.Tentative
+	merged.Waiting = ours.Waiting || theirs.Waiting
+	merged.HasWork = ours.HasWork || theirs.HasWork
+	return merged
+}
+
+// afterReturn returns the lineage with which a node goes back to the cluster of s.
+func (s Standing) afterReturn(abandoned []string) Lineage {
+	l := s.Lineage
+	isUndone := func(r wire.Replacement) bool { return r.Predecessor == s.ClusterID && r.Tentative }
+	l.Replacements = slices.DeleteFunc(slices.Clone(l.Replacements), isUndone)
+	l.Abandoned = slices.Compact(slices.Sorted(slices.Values(slices.Concat(l.Abandoned, abandoned))))
+	l.StayReason, l.HasReturned = "", true
+	return l
 }

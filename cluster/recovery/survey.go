@@ -22,6 +22,8 @@ type LogReport struct {
 	LastIndex uint64    `cbor:"3,keyasint"`
 	LastTerm  uint64    `cbor:"4,keyasint"`
 	Entry     *raft.Log `cbor:"5,keyasint,omitempty"` // nil if the log does not have it
+
+	HasCaughtUp bool `cbor:"6,keyasint,omitempty"` // the node serves requests
 }
 
 // FetchLogReport asks the node at address about its log, and for the entry at index.
@@ -55,13 +57,14 @@ func (m Member) String() string { return m.ID + " at " + m.Address }
 // returns their ids. It fails if the old cluster can continue, or if a reachable member cannot be asked.
 func (s *SurvivingNodeData) CatchUpWithSurvivors(ctx context.Context, security *wire.TLS) (ids []string, err error) {
 	clusterID := s.State.ClusterID
-	pool, err := wire.NewPool(wire.Options{NodeID: s.NodeID, ClusterID: func() string { return clusterID }, TLS: security})
+	options := wire.Options{NodeID: s.NodeID, ClusterID: func() string { return clusterID }, TLS: security, Dial: s.Dial}
+	pool, err := wire.NewPool(options)
 	if err != nil {
 		return nil, err
 	}
 	defer pool.Close()
 	var running []runningMember
-	for _, member := range ReachableMembers(ctx, s.Others) {
+	for _, member := range probeMembers(ctx, options, s.Others) {
 		report, err := FetchLogReport(ctx, pool, member.Address, s.Last)
 		if err := checkSurvivor(member, report, err); err != nil {
 			return nil, err
@@ -80,18 +83,17 @@ func (s *SurvivingNodeData) CatchUpWithSurvivors(ctx context.Context, security *
 
 // CheckClusterHasNoLeader fails if one of the nodes in a backup's state reports a leader to node self.
 func CheckClusterHasNoLeader(ctx context.Context, state *store.State, self store.NodeID, security *wire.TLS) error {
-	clusterID := state.ClusterID
+	return CheckNodesHaveNoLeader(ctx, state, state.ClusterID, self, security)
+}
+
+// CheckNodesHaveNoLeader is CheckClusterHasNoLeader for any cluster that runs on the nodes of state.
+func CheckNodesHaveNoLeader(ctx context.Context, state *store.State, clusterID string, self store.NodeID, security *wire.TLS) error {
 	pool, err := wire.NewPool(wire.Options{NodeID: string(self), ClusterID: func() string { return clusterID }, TLS: security})
 	if err != nil {
 		return err
 	}
 	defer pool.Close()
-	var others []Member
-	for node := range state.Nodes.All() {
-		if !node.Removed && node.ID != self {
-			others = append(others, Member{ID: string(node.ID), Address: node.Cluster})
-		}
-	}
+	others := slices.DeleteFunc(listMembers(state), func(m Member) bool { return m.ID == string(self) })
 	for _, member := range ReachableMembers(ctx, others) {
 		if report, err := FetchLogReport(ctx, pool, member.Address, 0); err == nil && report.HasLeader {
 			return fmt.Errorf("%s still has a leader, and this restore would stop that cluster. "+
@@ -115,6 +117,9 @@ func checkSurvivor(member Member, report LogReport, err error) error {
 	case errors.As(err, &replaced):
 		return fmt.Errorf("%s says that cluster %s, created on %s, has already replaced this one: start this node instead. "+
 			"If that cluster is lost too, stop %s and try again", member, replaced.Successor, replaced.Founder, member.ID)
+	case errors.Is(err, wire.ErrOtherCluster):
+		return fmt.Errorf("%s is in another cluster, perhaps after a recovery there: run rondo cluster status on it. "+
+			"If that cluster is not to continue, stop %s and try again", member, member.ID)
 	case err != nil:
 		return fmt.Errorf("%s is still reachable, but does not report its log (%w). If it is starting, wait. "+
 			"Otherwise stop it (sudo systemctl disable --now rondo) and try again", member, err)

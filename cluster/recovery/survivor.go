@@ -1,8 +1,10 @@
 package recovery
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"path/filepath"
 	"time"
@@ -37,6 +39,9 @@ type SurvivingNodeData struct {
 	Quarantine error // why the node must not run on this directory again, or nil
 	IsClone    bool
 	Lineage    Lineage
+
+	// Dial replaces the dialer of CatchUpWithSurvivors, for simulation; nil dials TCP.
+	Dial func(ctx context.Context, address string) (net.Conn, error)
 
 	running     []string // the members that CatchUpWithSurvivors reached
 	dir         string

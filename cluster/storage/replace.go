@@ -55,7 +55,7 @@ func ReplaceDataDirectory(dir string, f ClusterSeed) (kept string, err error) {
 	}
 	used := slices.ContainsFunc(movedEntries, func(name string) bool { return exists(filepath.Join(dir, name)) })
 	if used {
-		kept = keptPrefix + time.Now().UTC().Format("20060102T150405.000Z")
+		kept = newKeptName()
 	}
 	if err := f.stage(founding, kept); err != nil {
 		return "", errors.Join(err, os.RemoveAll(founding))
@@ -72,7 +72,7 @@ func MoveContentsAside(dir string) (kept string, err error) {
 	}
 	defer func() { err = errors.Join(err, lock.release(), ChownToDirectoryOwner(dir)) }()
 	entries, err := os.ReadDir(dir)
-	kept = keptPrefix + time.Now().UTC().Format("20060102T150405.000Z")
+	kept = newKeptName()
 	if err := errors.Join(err, os.Mkdir(filepath.Join(dir, kept), dirMode)); err != nil {
 		return "", fmt.Errorf("keep the old state: %w", err)
 	}
@@ -89,6 +89,38 @@ func MoveContentsAside(dir string) (kept string, err error) {
 		}
 	}
 	return kept, errors.Join(atomicfile.SyncDir(filepath.Join(dir, kept)), atomicfile.SyncDir(dir))
+}
+
+func newKeptName() string { return keptPrefix + time.Now().UTC().Format("20060102T150405.000Z") }
+
+// ReinstateKeptDirectory exchanges the state in dir for the earlier one at path, one of its KeptDirectories.
+// After a crash, FinishDirectoryReplacement completes the operation.
+func ReinstateKeptDirectory(dir, path string) (err error) {
+	lock, err := lockDir(dir)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, lock.release(), ChownToDirectoryOwner(dir)) }()
+	kept, founding := newKeptName(), filepath.Join(dir, foundingDir)
+	entries, err := os.ReadDir(path)
+	if err := errors.Join(err, os.RemoveAll(founding), os.Mkdir(filepath.Join(dir, kept), dirMode)); err != nil {
+		return fmt.Errorf("keep the current state: %w", err)
+	}
+	for _, e := range entries { // other files would be deleted with the staging directory
+		if slices.Contains(movedEntries, e.Name()) {
+			continue
+		}
+		if err := os.Rename(filepath.Join(path, e.Name()), filepath.Join(dir, kept, e.Name())); err != nil {
+			return fmt.Errorf("keep the other files of the earlier state: %w", err)
+		}
+	}
+	if err := dirFiles(path).WriteFile(keptFile, kept); err != nil {
+		return err
+	}
+	if err := atomicfile.RenameFile(path, founding); err != nil {
+		return fmt.Errorf("stage the earlier state: %w", err)
+	}
+	return installStagedState(dir, kept)
 }
 
 func (f ClusterSeed) validate() error {

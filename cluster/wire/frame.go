@@ -38,6 +38,9 @@ const (
 	// LogEntry asks a member for an entry of its log, and for the end of that log.
 	LogEntry Kind = 10
 
+	// Standing asks a node of any cluster what it knows about recoveries.
+	Standing Kind = 11
+
 	// Ping asks the leader for its progress.
 	Ping Kind = 20
 

@@ -24,6 +24,29 @@ type Replacement struct {
 
 	// Followers are the ids of the old members that join the successor by themselves if they lose nothing.
 	Followers []string `json:"followers,omitempty" cbor:"7,keyasint,omitempty"`
+
+	// Tentative is set from the recovery, at wall time CreatedMs, until the successor's first client write or
+	// an operator's confirmation. A predecessor that has continued ignores a tentative replacement.
+	Tentative bool  `json:"tentative,omitempty" cbor:"8,keyasint,omitempty"`
+	CreatedMs int64 `json:"created_ms,omitempty" cbor:"9,keyasint,omitempty"`
+
+	// If the predecessor lost to a rival, whose founder it does not know, this is its own member that met the rival.
+	Witness        string `json:"witness,omitempty" cbor:"10,keyasint,omitempty"`
+	WitnessAddress string `json:"witness_address,omitempty" cbor:"11,keyasint,omitempty"`
+
+	// Waiting is set once a tentative successor has found that the predecessor has continued.
+	Waiting bool `json:"waiting,omitempty" cbor:"-"`
+
+	Descent `cbor:"-"`
+}
+
+// A Descent is what a cluster knows about its descent from a predecessor, and compares with its rivals. It is
+// no part of the handshake, and is zero for a cluster that was replaced without being an ancestor.
+type Descent struct {
+	Branch     string            `json:"branch,omitempty"`      // the direct successor's id, whereas Successor is the newest
+	StartIndex uint64            `json:"start_index,omitempty"` // the last entry of the direct successor's initial state
+	Members    map[string]string `json:"members,omitempty"`     // the predecessor's cluster addresses, by node id
+	HasWork    bool              `json:"has_work,omitempty"`    // a client write follows StartIndex
 }
 
 // A ReplacedError is the error of a call to a node which says that the caller's cluster was

@@ -289,6 +289,8 @@ func (o Health) Summary(nodes []Node) string {
 		StateStopped:    fmt.Sprintf("The cluster has no quorum: %d of %d voters are available, and %d are needed. Nothing is decided until it has one.", o.Healthy, o.Voters, quorum(o.Voters)),
 	}[o.State]
 	switch {
+	case isIsolated(nodes) && findRecoveryAdvice(nodes) != "":
+		return findRecoveryAdvice(nodes)
 	case o.Voters > 0 && isIsolated(nodes):
 		return "This node takes no part in the cluster, so it cannot tell whether the others are healthy. To find out, run rondo cluster status on another node."
 	case hearsUnreachableLeader(nodes) || o.State == StateStopped && mayHaveQuorumElsewhere(nodes):
@@ -301,7 +303,7 @@ func (o Health) Summary(nodes []Node) string {
 	for _, d := range o.Actions {
 		text += " " + d.Describe(nodes)
 	}
-	if o.State == StateStopped && !hasLeader(nodes) && o.Voters > 0 {
+	if o.State == StateStopped && !hasLeader(nodes) && o.Voters > 0 && !slices.ContainsFunc(nodes, isInOtherCluster) {
 		text += " Without a quorum no node can be removed. If machines or their data are permanently lost, use rondo recover (/manual/backup-and-restore#recover-from-quorum-loss)."
 	}
 	if sites := describeSites(Sites(nodes)); sites != "" && hasLeader(nodes) {
@@ -353,9 +355,8 @@ func toleranceText(n int) string {
 func (d Action) Describe(nodes []Node) string {
 	switch d.Kind {
 	case ActionStartNode:
-		if !hasLeader(nodes) && slices.ContainsFunc(nodes, func(n Node) bool { return n.ID == d.Node && n.Reason == otherClusterReason }) {
-			return "A node of another cluster responds at the address of " + d.Node + ". If the cluster was recovered or restored there, " +
-				"keep that cluster, and rejoin this node to it (/manual/backup-and-restore#rejoin-the-other-nodes)."
+		if slices.ContainsFunc(nodes, func(n Node) bool { return n.ID == d.Node && isInOtherCluster(n) }) {
+			return describeOtherCluster(d.Node, hasLeader(nodes))
 		}
 		if hasLeader(nodes) && slices.ContainsFunc(nodes, func(n Node) bool { return n.ID == d.Node && n.MayBeRunning }) {
 			return "The other nodes cannot reach " + d.Node + ": check its machine and its cluster port. " +

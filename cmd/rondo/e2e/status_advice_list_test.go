@@ -21,7 +21,7 @@ var adviceSources = map[string]*regexp.Regexp{
 	"../../../httpapi/clusterhealth": regexp.MustCompile(``),
 	"../../../fsm/query/usage":       regexp.MustCompile(``),
 	"../../../cluster": regexp.MustCompile(`^(healthChecks|\w+Check|stopIfDiverged|evaluateCheckpoint|setHealth|` +
-		`nonMemberStatus|wipedNodeError|removedNodeError|rejectAllRequests|status|describeLag|likelyBottleneck|memoryAdvice)$`),
+		`nonMemberStatus|wipedNodeError|removedNodeError|rejectAllRequests|holdError|status|describeLag|likelyBottleneck|memoryAdvice)$`),
 }
 
 // advicePattern matches a text that names a command or a page, or has a clause in the imperative.
@@ -45,8 +45,16 @@ var followedAdvice = map[string][]struct{ phrase, marker string }{
 		{"keep that cluster, and rejoin this node to it", "#rejoin-the-other-nodes"},
 	},
 	"TestFailoverWithLostWrites": {
-		{"To add it to the new cluster, see", "#rejoin-the-other-nodes"},
+		{"For details, see", "#rejoin-the-other-nodes"},
 		{"gossip shows nodes of the cluster that this one replaced", "that this one replaced"},
+	},
+	"TestFailoverDecisions": {
+		{"run rondo recover --abandon on this node", "rondo recover --confirm"},
+		{"If a failover was begun there", "run rondo recover --abandon on "},
+		{"another cluster on this cluster's machines", "#duplicate-node-or-second-cluster"},
+	},
+	"TestWinnerPausesUntilItsRivalGivesWay": {
+		{"a recovery has left two clusters", "#failover-on-two-nodes"},
 	},
 	"TestAdviceOnLinks": {
 		{"check its machine and its cluster port", "failing=response"},

@@ -20,6 +20,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/recovery"
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/httpapi/client"
@@ -251,12 +252,11 @@ func (j joinMachine) recoverLostConversations(member joinMachine) (listed string
 		j.t.Fatalf("the status of %s does not name the entry and the new cluster:\n%s", j.id, status)
 	}
 	blocks := twoSitesCommands(j.t, "Recover lost conversations")
-	for _, line := range blocks[0] {
-		listed += j.runPageCommands(strings.ReplaceAll(line, "ENTRY", entry[1]))
+	report := j.runPageCommands(blocks[0]...)
+	if file := regexp.MustCompile(`\S+lost.ndjson`).FindString(report); file != "" {
+		j.runPageCommands(strings.ReplaceAll(blocks[1][0], "FILE", file))
 	}
-	j.joinThrough(member, "--replace")
-	j.runPageCommands(blocks[1]...)
-	return listed
+	return readFile(j.t, regexp.MustCompile(`\S+lost.txt`).FindString(report))
 }
 
 // wantSignedHistoryWithBreak continues the machine's export, and verifies it.
@@ -304,6 +304,14 @@ func runTwoSitesPage(t *testing.T, random *rand.Rand) {
 		}
 		pause()
 	}
+	eventually(t, "the new cluster has accepted a write, or waits", func() error {
+		if lineage, _ := recovery.ReadLineage(founder.path("data")); lineage.FindWaiting() != nil {
+			founder.runPageCommands(twoSitesCommands(t, "Abandon or confirm a failover")[1]...)
+		} else if lineage.IsTentative() {
+			return errorText("neither")
+		}
+		return nil
+	})
 	founder.awaitFollowsOrStays(founder)
 	for _, m := range c.machines {
 		if m.awaitFollowsOrStays(founder) {

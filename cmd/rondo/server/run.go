@@ -185,7 +185,7 @@ func startBackgroundJobs(stopping context.Context, b *backend, outgoing *integra
 	reload.backups.start(stopping, leader)
 	go reload.run(stopping, sup, b.group, outgoing)
 	go b.hostWarnings.runChecks(stopping, &reload.initial, b.group, sup.Alive != nil)
-	go runCertificateRenewal(stopping, &reload.initial, b.group.Members.CheckStillMember, reload.logger.Named("tls"))
+	go runCertificateRenewal(stopping, &reload.initial, b.group.Members.CheckNotRemoved, reload.logger.Named("tls"))
 	go b.certificates.runExpiryWarnings(stopping, reload.logger.Named("tls"))
 }
 

@@ -17,13 +17,14 @@ import (
 // errClusterReplaced restarts the node within its process, because not every node has a supervisor.
 var errClusterReplaced = errors.New("the node's cluster was replaced")
 
-// followSuccessor moves a starting node to the cluster that replaced its own, if that loses nothing.
+// followSuccessor moves a starting node to the cluster that replaced its own, if that loses nothing, or where
+// an operator has decided.
 // After a failure the node still starts, so that it can raise its alert and tell the other members.
 func followSuccessor(o cluster.NodeOptions) {
-	kept, err := recovery.FollowSuccessor(o.DataDir, o.Self.Cluster)
+	kept, err := recovery.PrepareDirectory(o.DataDir, o.Self.Cluster)
 	switch {
 	case err != nil:
-		o.Logger.Error("failed to follow the new cluster; correct the cause and restart this node", "error", err)
+		o.Logger.Error("failed to move this node to another cluster; correct the cause and restart this node", "error", err)
 	case kept != "":
 		o.Logger.Info("following the new cluster, which has all events of this node", "old_data", filepath.Join(o.DataDir, kept))
 	}

@@ -22,19 +22,26 @@ func (o *recoverOptions) printMissed(dataDir string, out, warnings io.Writer) er
 	if o.asRequests && s.Last < o.missed {
 		fmt.Fprintf(warnings, "There are no requests, because this node's log ends at entry %d.\n", s.Last)
 	}
-	if deleted := s.State.Deleted.Last; deleted.Index > o.missed {
-		fmt.Fprintf(warnings, "The list is incomplete, because events up to %s are no longer retained.\n", deleted)
-	}
+	warnOfDeletedEvents(warnings, s, o.missed)
 	if o.asRequests {
 		return printMissedRequests(out, warnings, s, o.missed)
 	}
 	return printMissedEvents(out, s, o.missed)
 }
 
+func warnOfDeletedEvents(warnings io.Writer, s *recovery.SurvivingNodeData, after uint64) {
+	if deleted := s.State.Deleted.Last; deleted.Index > after {
+		fmt.Fprintf(warnings, "The list is incomplete, because events up to %s are no longer retained.\n", deleted)
+	}
+}
+
 // warnOfUnexpectedEntry keeps a mistyped entry from passing for proof that nothing was lost. It is no
 // error, because other procedures list events from other entries.
 func warnOfUnexpectedEntry(warnings io.Writer, dataDir string, read *recovery.SurvivingNodeData, entry uint64) {
 	lineage, _ := recovery.ReadLineage(dataDir) // the caller has read the directory
+	if own := read.Lineage.ReplacementOf(read.State.ClusterID); own != nil && own.SharedIndex == entry {
+		return
+	}
 	var latest uint64
 	for _, replacement := range slices.Concat(lineage.Replacements, read.Lineage.Replacements) {
 		latest = max(latest, replacement.SharedIndex)
@@ -86,7 +93,7 @@ func printMissedEvents(out io.Writer, s *recovery.SurvivingNodeData, after uint6
 		fmt.Fprintf(out, "Nothing is missing: this node has no events after entry %d.\n", after)
 	default:
 		fmt.Fprintf(out, "\n%s after entry %d. The running cluster does not have these events, so follow up with these customers.\n", cli.FormatCount(missed, "event"), after)
-		fmt.Fprintln(out, "To send their messages and forms again, add --requests and pass the output to rondo batch.")
+		fmt.Fprintln(out, "To send their messages and forms again, pass lost.ndjson, or the output of --requests, to rondo batch.")
 	}
 	return nil
 }

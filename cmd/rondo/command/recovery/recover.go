@@ -32,8 +32,13 @@ cluster. The running survivors then join by themselves. In a cluster with a prim
 site, so does every node that lost nothing. Power off the nodes that cannot reach
 this one, because nothing else stops them.
 
-If an old node's disk becomes readable again, use --missed to list the events that
-the new cluster lacks, and add --requests to send them again. It changes nothing.`
+Until the new cluster has accepted a write, it does not stop an old cluster that has
+continued. It then waits for --abandon, which returns its nodes to the old cluster,
+or for --confirm, which stops the old cluster.
+
+On an old node that stays out, --rejoin moves the node to the new cluster, and saves
+the writes which that lacks to a file for rondo batch. These three flags work while
+the node runs. On a stopped node, --missed only lists the lost events.`
 
 // confirmationWord is the word that the operator types to confirm that the old nodes are shut down.
 const confirmationWord = "off"
@@ -45,6 +50,9 @@ type recoverOptions struct {
 	othersStopped bool
 	missed        uint64
 	asRequests    bool
+	confirm       bool
+	abandon       bool
+	rejoin        bool
 	canPrompt     func() bool // reports whether the user can be prompted
 }
 
@@ -58,6 +66,8 @@ func RecoverCommand() *cobra.Command {
 		Example: `  rondo recover --look --config /etc/rondo/rondo.toml
   rondo recover --config /etc/rondo/rondo.toml
   rondo recover --config /etc/rondo/rondo.toml --yes --old-nodes-are-off
+  rondo recover --abandon          # undo a recovery that has accepted no write
+  rondo recover --rejoin           # on an old node: join the new cluster
   rondo recover --missed 48211     # on an old node: list the events after entry 48211
   rondo recover --missed 48211 --requests > lost.ndjson`,
 		Args: cobra.NoArgs,
@@ -65,21 +75,29 @@ func RecoverCommand() *cobra.Command {
 	f := addServerFlags(cmd)
 	f.StringVar(&o.config, "config", "", configUsage)
 	f.BoolVar(&o.inspectOnly, "look", false, "show the node's data without changing anything (dry run)")
-	f.BoolVarP(&o.yes, "yes", "y", false, "do not ask for confirmation; requires --old-nodes-are-off")
+	f.BoolVarP(&o.yes, "yes", "y", false, "do not ask for confirmation; a recovery then requires --old-nodes-are-off")
 	f.BoolVar(&o.othersStopped, "old-nodes-are-off", false, "confirm that the old cluster is given up, and its unreachable nodes are off")
 	f.Uint64Var(&o.missed, "missed", 0, "list this node's events after the given entry, the last entry of the recovered node")
 	f.BoolVar(&o.asRequests, "requests", false, "with --missed: print the lost messages, forms and conversations as input for rondo batch")
+	f.BoolVar(&o.abandon, "abandon", false, "give up a recovery that has accepted no write, and return this node to the old cluster")
+	f.BoolVar(&o.confirm, "confirm", false, "let a waiting recovery stop the old cluster, although that has later writes")
+	f.BoolVar(&o.rejoin, "rejoin", false, "move this node of a replaced cluster to the new one, and save its lost writes to a file")
+	cmd.MarkFlagsMutuallyExclusive("abandon", "confirm", "rejoin", "look")
+	cmd.MarkFlagsMutuallyExclusive("abandon", "confirm", "rejoin", "missed")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if o.asRequests && o.missed == 0 {
 			return cli.UsageErrorf("--requests requires --missed ENTRY")
 		}
-		if o.yes && !o.othersStopped {
+		if o.yes && !o.othersStopped && o.chosenDecision() == "" {
 			return cli.UsageErrorf("--yes requires --old-nodes-are-off: only you can confirm that the old nodes are shut down")
 		}
 		o.config = resolveConfigPath(o.config)
 		config, err := server.LoadConfigForOfflineCommand(o.config, os.Environ(), cmd.Flags())
 		if err != nil {
 			return cli.UsageErrorf("configuration:\n%w", err)
+		}
+		if o.chosenDecision() != "" {
+			return o.runDecision(cmd.Context(), config, cmd.InOrStdin(), cmd.OutOrStdout())
 		}
 		if o.missed > 0 {
 			return o.printMissed(config.DataDir, cmd.OutOrStdout(), cmd.ErrOrStderr())
@@ -129,10 +147,12 @@ func (o *recoverOptions) recover(ctx context.Context, c server.Config, in io.Rea
 	r.printRow("recovered", "%s", cli.FormatCount(s.State.Conversations.Len(), "conversation"))
 	r.printRemovals(later, created.RestoreSummary, "the last entry")
 	r.printNewCluster(c, created)
-	r.printNextSteps(c, o.config, created.Followers, false)
+	r.printNextSteps(c, o.config, created, next)
 	if len(s.Others) > 0 {
 		r.printf(`  5. If an old node's disk becomes readable, list the events that this node lacks before
      you reuse it:      sudo rondo recover --missed %d
+
+If the old cluster returns first, undo this recovery:  sudo rondo recover --abandon
 `, s.Last)
 	}
 	return r.err

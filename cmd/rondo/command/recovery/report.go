@@ -87,15 +87,24 @@ func (r *reportWriter) printEffectOnOldCluster(c server.Config, recordedAddress 
 	}
 }
 
-// printNextSteps prints the remaining steps.
-func (r *reportWriter) printNextSteps(c server.Config, configFile string, followers []string, resume bool) {
-	start, rondo, at := "sudo systemctl start rondo", "sudo rondo", ""
-	if configFile != credentials.PackagedConfig {
-		start, rondo, at = "rondo server --node-id "+c.NodeID+" --data-dir "+c.DataDir+" ...", "rondo", " --server "+apiURL(c)
+func formatStartCommand(c server.Config, configFile string) string {
+	switch configFile {
+	case credentials.PackagedConfig:
+		return "sudo systemctl start rondo"
+	case "":
+		return "rondo server --node-id " + c.NodeID + " --data-dir " + c.DataDir + " ..."
+	default:
+		return "rondo server --config " + configFile
 	}
-	if configFile != credentials.PackagedConfig && configFile != "" {
-		start = "rondo server --config " + configFile
-		if c.Cluster.CAKey != "" { // --server would need the CA and a token
+}
+
+// printNextSteps prints the remaining steps.
+func (r *reportWriter) printNextSteps(c server.Config, configFile string, created recovery.CreatedCluster, next recovery.Successor) {
+	followers, resume := created.Followers, next.FromBackup
+	start, rondo, at := formatStartCommand(c, configFile), "sudo rondo", ""
+	if configFile != credentials.PackagedConfig {
+		rondo, at = "rondo", " --server "+apiURL(c)
+		if configFile != "" && c.Cluster.CAKey != "" { // --server would need the CA and a token
 			rondo, at = credentials.NodeConfigEnv+"="+configFile+" rondo", ""
 		}
 	}
@@ -105,11 +114,14 @@ func (r *reportWriter) printNextSteps(c server.Config, configFile string, follow
 	}
 	stopped := "Keep every node of the old cluster stopped: it has the same conversations."
 	add := "Add the other nodes one at a time"
+	if next.StopsPredecessor && created.WasMadeOnMember() {
+		stopped = "Keep the old nodes off until they can reach this one."
+		others = "start each, and run on it:  sudo rondo recover --rejoin\n     For replacement machines: " + others
+	}
 	if len(followers) > 0 {
-		stopped = "Keep the lost nodes powered off until they can reach this one."
 		add = "These nodes join by themselves if they lost nothing: " + strings.Join(followers, ", ") + ".\n     Add those that stay out"
 	}
-	if resume {
+	if !next.StopsPredecessor {
 		r.printf("\nIf this is a rehearsal, leave the old cluster running, and take only steps 2 and 3.\n")
 	}
 	r.printf(`
@@ -118,7 +130,6 @@ Next:
   2. Start this node:   %s
   3. Check it:          %s cluster status%s
   4. %s: %s
-     Nodes that still have data from the old cluster are rejected.
 `, stopped, start, rondo, at, add, others)
 	if resume {
 		r.printf("  5. Resume outgoing requests and backups, unless this is a rehearsal:  %s resume%s\n", rondo, at)

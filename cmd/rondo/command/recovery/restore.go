@@ -33,7 +33,8 @@ too, so that a rehearsal writes nothing to the backup location.
 
 The new cluster has a new id, rejects nodes of the old cluster, and repeats no
 event id. It never affects the old cluster, unless you restore on one of its members
-with --old-nodes-are-off: then old nodes stop as soon as they reach this one.`
+with --old-nodes-are-off: then old nodes stop as soon as they reach this one. Use that
+flag to roll back to a backup.`
 
 type restoreOptions struct {
 	backupSource
@@ -102,8 +103,11 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 	s := loaded.state
 	if o.othersStopped {
 		security, _ := server.LoadClusterTLS(c) // a node that cannot ask the old cluster cannot stop it either
-		if err := recovery.CheckClusterHasNoLeader(ctx, s, server.NewSuccessor(c, s).Founder.ID, security); err != nil {
-			return fmt.Errorf("%w. Nothing was changed", err)
+		current := recovery.ReadRolledBackCluster(c.DataDir, s.ClusterID)
+		for _, clusterID := range slices.Compact([]string{s.ClusterID, current.ClusterID}) {
+			if err := recovery.CheckNodesHaveNoLeader(ctx, s, clusterID, store.NodeID(c.NodeID), security); err != nil {
+				return fmt.Errorf("%w. Nothing was changed", err)
+			}
 		}
 	}
 	later, err := o.readLaterChanges(ctx, c, s)
@@ -134,8 +138,11 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 	if o.othersStopped {
 		recorded, _ := oldNodes.Announced(next.Founder.ID)
 		r.printEffectOnOldCluster(c, recorded.Cluster, oldNodes)
+	} else if created.WasMadeOnMember() && len(created.Members) > 1 {
+		r.printRow("warning", "the other old nodes will NOT stop, and could serve the old data. For a rollback, "+
+			"repeat this command with --replace --old-nodes-are-off")
 	}
-	r.printNextSteps(c, o.config, created.Followers, true)
+	r.printNextSteps(c, o.config, created, next)
 	return r.err
 }
 

@@ -1,0 +1,189 @@
+package recovery
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/rondohq/rondo/cluster/storage"
+)
+
+// A Decision is an operator's word on a failover. It changes the data directory, so a running node gets
+// it as a file (storage.SetDecisionOf), closes itself, and applies it in PrepareDirectory. That needs
+// neither a leader nor a service manager.
+type Decision string
+
+// The decisions.
+const (
+	Confirm Decision = "confirm" // the successor stops its predecessor, whatever that has done since
+	Abandon Decision = "abandon" // the node returns to the predecessor
+	Rejoin  Decision = "rejoin"  // the node follows the successor, although that lacks some of its events
+)
+
+// FailedDecisionPrefix starts the text that replaces a stored Decision which could not be applied.
+const FailedDecisionPrefix = "failed: "
+
+// ErrAlreadyDecided means that a Decision would change nothing, because it is in effect.
+var ErrAlreadyDecided = errors.New("the decision is already in effect")
+
+var errFailoverFinal = errors.New("the failover cannot be abandoned, because the new cluster was confirmed or has accepted writes. " +
+	"To return to the old site, see /manual/two-sites#fail-back")
+
+// IsPendingDecision reports whether a stored decision is still to be applied.
+func IsPendingDecision(stored string) bool {
+	return stored != "" && !strings.HasPrefix(stored, FailedDecisionPrefix)
+}
+
+// PrepareDirectory applies the stored decision of a starting node, and then calls FollowSuccessor.
+func PrepareDirectory(dir, advertisedAddress string) (kept string, err error) {
+	stored, err := storage.DecisionOf(dir)
+	if err != nil {
+		return "", err
+	}
+	if IsPendingDecision(stored) {
+		outcome := ""
+		if err = ApplyDecision(dir, advertisedAddress, Decision(stored)); err != nil && !errors.Is(err, ErrAlreadyDecided) {
+			outcome = FailedDecisionPrefix + err.Error()
+		}
+		err = errors.Join(err, storage.SetDecisionOf(dir, outcome))
+	}
+	kept, followErr := FollowSuccessor(dir, advertisedAddress)
+	return kept, errors.Join(err, followErr)
+}
+
+// CheckDecision returns why a decision does not fit the data directory, which may be open.
+func CheckDecision(dir string, d Decision) error {
+	own, err := readStanding(dir)
+	if err != nil {
+		return err
+	}
+	replaced := own.ReplacementOf(own.ClusterID)
+	switch {
+	case d == Confirm && replaced != nil:
+		return fmt.Errorf("this node's cluster was replaced by the one created on %s: run rondo cluster status there", replaced.Founder)
+	case d == Rejoin && replaced != nil, d != Rejoin && own.IsTentative():
+		return nil
+	case d == Rejoin && own.FindWaiting() != nil:
+		return errors.New("this node's failover waits for --abandon or --confirm: run rondo cluster status")
+	case d == Rejoin && own.HasFollowed() && !own.HasReturned,
+		d == Confirm && len(own.Replacements) > 0, d == Abandon && own.HasReturned && replaced == nil:
+		return ErrAlreadyDecided
+	case d == Rejoin:
+		return errors.New("this node knows of no cluster that has replaced its own. Start it where it can reach the new cluster, " +
+			"or see /manual/backup-and-restore#rejoin-the-other-nodes")
+	case len(own.Replacements) > 0:
+		return errFailoverFinal
+	default:
+		return errors.New("this node is part of no failover: run the command on the machine where you ran rondo recover")
+	}
+}
+
+// ApplyDecision changes the data directory of a stopped node.
+func ApplyDecision(dir, advertisedAddress string, d Decision) error {
+	if _, _, err := storage.FinishDirectoryReplacement(dir); err != nil {
+		return err
+	}
+	if err := CheckDecision(dir, d); err != nil {
+		return err
+	}
+	own, err := readStanding(dir)
+	if err != nil {
+		return err
+	}
+	switch d {
+	case Confirm:
+		return storage.SetLineageOf(dir, own.withAllConfirmed().Encode())
+	case Abandon:
+		return abandonFailover(dir, own)
+	case Rejoin:
+		return rejoinSuccessor(dir, advertisedAddress, own)
+	default:
+		return fmt.Errorf("the decision %q is unknown to this release", d)
+	}
+}
+
+// readStanding returns the part of a Standing that is stored outside the state.
+func readStanding(dir string) (own Standing, err error) {
+	if own.Lineage, err = ReadLineage(dir); err != nil {
+		return own, err
+	}
+	own.ClusterID, err = storage.ClusterIDOf(dir)
+	return own, err
+}
+
+func rejoinSuccessor(dir, advertisedAddress string, own Standing) error {
+	s, err := Read(dir)
+	if err != nil {
+		return err
+	}
+	if s.mayBeCopy(advertisedAddress) {
+		return errors.New("this node may be a copy of a member, so it cannot keep its id: use rondo join --replace " +
+			"(/manual/backup-and-restore#rejoin-the-other-nodes)")
+	}
+	_, err = moveToSuccessor(dir, own, s.Others, s.checkUnchanged)
+	return err
+}
+
+// abandonFailover puts back the data that the node had in the predecessor. That is safe for Raft, because
+// the node has neither voted nor acknowledged an entry there since the data was moved aside.
+func abandonFailover(dir string, own Standing) error {
+	abandoned := own.Abandoned
+	if replaced := own.ReplacementOf(own.ClusterID); replaced != nil {
+		abandoned = append(abandoned, replaced.Successor)
+		if replaced.Tentative { // the node never left
+			return storage.SetLineageOf(dir, own.afterReturn(abandoned).Encode())
+		}
+	}
+	s, err := Read(dir)
+	if err == nil {
+		own.Lineage = own.WithWorkOf(s.State)
+	} else if !errors.Is(err, ErrNoState) {
+		return err
+	}
+	if !own.IsTentative() {
+		return errFailoverFinal
+	}
+	path, skipped := findDataToReturnTo(dir, own.Lineage)
+	if path == "" {
+		return fmt.Errorf("%s no longer has this node's earlier data: replace the node in the old cluster (/manual/operate#replace-a-node)", dir)
+	}
+	earlier, err := readStanding(path)
+	if err != nil {
+		return err
+	}
+	abandoned = slices.Concat(abandoned, skipped, []string{own.ClusterID})
+	if err := storage.SetLineageOf(path, earlier.afterReturn(abandoned).Encode()); err != nil {
+		return err
+	}
+	return storage.ReinstateKeptDirectory(dir, path)
+}
+
+// findDataToReturnTo returns the node's kept directory of the predecessor, or "". After repeated recoveries,
+// it skips the clusters in between, unless one has other members and nothing older has continued.
+func findDataToReturnTo(dir string, l Lineage) (path string, skipped []string) {
+	var newer []string
+	for _, r := range l.Replacements {
+		if kept := findKeptDirectory(dir, r.Predecessor); r.Tentative && kept != "" {
+			path, skipped = kept, newer
+			if r.Waiting || l.FindWaiting() == nil && len(r.Members) != 1 {
+				break
+			}
+		}
+		newer = append(newer, r.Predecessor)
+	}
+	return path, skipped
+}
+
+// findKeptDirectory returns the newest data that the node has kept of a cluster, or "". Unreadable data does not count.
+func findKeptDirectory(dir, clusterID string) string {
+	self, _ := storage.NodeIDOf(dir)
+	paths, _ := storage.KeptDirectories(dir)
+	for _, path := range paths {
+		node, _ := storage.NodeIDOf(path)
+		if id, _ := storage.ClusterIDOf(path); id == clusterID && node == self {
+			return path
+		}
+	}
+	return ""
+}

@@ -1,0 +1,168 @@
+package recovery
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/rondohq/rondo/cluster/recovery"
+	"github.com/rondohq/rondo/cluster/storage"
+	"github.com/rondohq/rondo/cluster/wire"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/server"
+)
+
+const (
+	decisionTimeout   = 3 * time.Minute // covers reading a large state
+	startTimeout      = 30 * time.Second
+	decisionPollPause = 100 * time.Millisecond
+	unlockedTime      = 2 * time.Second // longer than a starting or reopening node leaves its directory unlocked
+)
+
+var decisionResults = map[recovery.Decision]string{
+	recovery.Confirm: "The failover is confirmed. The old cluster's nodes stop as soon as they reach the new cluster.\n" +
+		"On each one that stays out, run: rondo recover --rejoin",
+	recovery.Abandon: "The failover is abandoned, and this node is a member of the old cluster again.\n" +
+		"Nodes that had joined the new cluster return by themselves once they reach this one.",
+	recovery.Rejoin: "This node has moved to the new cluster.",
+}
+
+// chosenDecision returns the decision among the flags, or "".
+func (o *recoverOptions) chosenDecision() recovery.Decision {
+	switch {
+	case o.confirm:
+		return recovery.Confirm
+	case o.abandon:
+		return recovery.Abandon
+	case o.rejoin:
+		return recovery.Rejoin
+	default:
+		return ""
+	}
+}
+
+// runDecision implements --confirm, --abandon and --rejoin. Each can be repeated.
+func (o *recoverOptions) runDecision(ctx context.Context, c server.Config, in io.Reader, out io.Writer) error {
+	decision := o.chosenDecision()
+	if decision == recovery.Rejoin {
+		awaitNewsOfSuccessor(ctx, c)
+	}
+	err := recovery.CheckDecision(c.DataDir, decision)
+	if err == nil && decision == recovery.Confirm && !o.yes && o.canPrompt() {
+		err = askToStopOldCluster(in, out)
+	}
+	isRunning := isNodeRunning(ctx, c.DataDir)
+	address := cmp.Or(c.Cluster.Advertise, c.Cluster.Listen)
+	switch {
+	case errors.Is(err, recovery.ErrAlreadyDecided):
+		err = nil
+	case err == nil && isRunning:
+		err = sendDecisionToNode(ctx, c.DataDir, decision)
+	case err == nil:
+		err = errors.Join(storage.SetDecisionOf(c.DataDir, ""), recovery.ApplyDecision(c.DataDir, address, decision))
+	}
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(out, decisionResults[decision])
+	if decision == recovery.Rejoin {
+		if err := SaveLostWrites(c.DataDir, out); err != nil {
+			return fmt.Errorf("%w; the old data is kept, so correct the cause and repeat the command", err)
+		}
+	}
+	if !isRunning {
+		fmt.Fprintln(out, "The node is not running. Start it:", formatStartCommand(c, o.config))
+		return nil
+	}
+	if decision == recovery.Abandon { // the old cluster may still be unreachable
+		return nil
+	}
+	return awaitNodeCaughtUp(ctx, c)
+}
+
+func askToStopOldCluster(in io.Reader, out io.Writer) error {
+	fmt.Fprint(out, "This stops the old cluster permanently, and the new one lacks its later writes. Continue? [y/N] ")
+	response, _ := bufio.NewReader(in).ReadString('\n') // EOF means no
+	response = strings.ToLower(strings.TrimSpace(response))
+	if response != "y" && response != "yes" {
+		return errors.New("nothing was changed")
+	}
+	return nil
+}
+
+func isNodeRunning(ctx context.Context, dataDir string) bool {
+	lock, _ := storage.LockHolder(dataDir)
+	for end := time.Now().Add(unlockedTime); lock == "" && ctx.Err() == nil && time.Now().Before(end); {
+		cli.Sleep(ctx, decisionPollPause)
+		lock, _ = storage.LockHolder(dataDir)
+	}
+	return lock != ""
+}
+
+// sendDecisionToNode waits until the running node has applied the decision. It withdraws one that was not
+// applied, which a later start would obey in circumstances that the operator has not seen.
+func sendDecisionToNode(ctx context.Context, dataDir string, decision recovery.Decision) (err error) {
+	if err := storage.SetDecisionOf(dataDir, string(decision)); err != nil {
+		return fmt.Errorf("pass the decision to the node: %w", err)
+	}
+	defer func() { err = errors.Join(err, storage.SetDecisionOf(dataDir, "")) }()
+	ctx, cancel := context.WithTimeout(ctx, decisionTimeout)
+	defer cancel()
+	for ; ctx.Err() == nil; cli.Sleep(ctx, decisionPollPause) {
+		stored, err := storage.DecisionOf(dataDir)
+		if err != nil || stored == "" {
+			return err
+		}
+		if reason, hasFailed := strings.CutPrefix(stored, recovery.FailedDecisionPrefix); hasFailed {
+			return errors.New(reason)
+		}
+	}
+	return errors.New("the running node has not applied the decision: stop the node, and repeat the command")
+}
+
+// awaitNewsOfSuccessor gives a node that was just started the time to learn that its cluster was replaced, and
+// to decide whether it follows by itself.
+func awaitNewsOfSuccessor(ctx context.Context, c server.Config) {
+	ctx, cancel := context.WithTimeout(ctx, startTimeout)
+	defer cancel()
+	for ; ctx.Err() == nil; cli.Sleep(ctx, decisionPollPause) {
+		lineage, err := recovery.ReadLineage(c.DataDir)
+		if err != nil || lineage.StayReason != "" || checkNodeCaughtUp(ctx, c) == nil || !isNodeRunning(ctx, c.DataDir) {
+			return
+		}
+	}
+}
+
+// awaitNodeCaughtUp waits until the local node serves, so that a switchover can follow at once.
+func awaitNodeCaughtUp(ctx context.Context, c server.Config) (err error) {
+	for end := time.Now().Add(decisionTimeout); ctx.Err() == nil && time.Now().Before(end); cli.Sleep(ctx, decisionPollPause) {
+		if err = checkNodeCaughtUp(ctx, c); err == nil {
+			return nil
+		}
+	}
+	return fmt.Errorf("the node does not serve yet (%w), but keeps trying: run rondo cluster status to see why", cmp.Or(ctx.Err(), err))
+}
+
+// checkNodeCaughtUp asks on the cluster port, for which the node's own files always have credentials.
+func checkNodeCaughtUp(ctx context.Context, c server.Config) error {
+	security, tlsErr := server.LoadClusterTLS(c)
+	nodeID, idErr := storage.NodeIDOf(c.DataDir)
+	if err := errors.Join(tlsErr, idErr); err != nil {
+		return err
+	}
+	pool, err := wire.NewPool(wire.Options{NodeID: nodeID, TLS: security})
+	if err != nil {
+		return err
+	}
+	defer pool.Close()
+	report, err := recovery.FetchLogReport(ctx, pool, c.Cluster.Listen, 0)
+	if err == nil && !report.HasCaughtUp {
+		return errors.New("it has not caught up with a leader")
+	}
+	return err
+}

@@ -1,0 +1,60 @@
+package recovery
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+
+	"github.com/rondohq/rondo/cluster/atomicfile"
+	"github.com/rondohq/rondo/cluster/recovery"
+	"github.com/rondohq/rondo/cluster/storage"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+// SaveLostWrites writes the output of --missed for the data that a node has most recently moved aside for a
+// successor. The files are stored with that data, because they name customers and must be deleted with it.
+func SaveLostWrites(dataDir string, out io.Writer) error {
+	for _, replaced := range recovery.ListReplacedDirectories(dataDir) {
+		s, err := recovery.Read(replaced.Path)
+		if errors.Is(err, recovery.ErrNoState) {
+			continue
+		}
+		if err == nil {
+			err = writeLostFiles(s, replaced, out)
+		}
+		if err != nil {
+			return fmt.Errorf("save the lost writes of %s: %w", replaced.Path, err)
+		}
+		break
+	}
+	return nil
+}
+
+func writeLostFiles(s *recovery.SurvivingNodeData, replaced recovery.ReplacedDirectory, out io.Writer) error {
+	r := reportWriter{out: out}
+	r.printRow("old state", "saved in %s", replaced.Path)
+	if !s.HasEventsAfter(replaced.SharedIndex) {
+		r.printRow("lost events", "none")
+		return r.err
+	}
+	warnOfDeletedEvents(out, s, replaced.SharedIndex)
+	var events, requests bytes.Buffer
+	eventsPath, requestsPath := filepath.Join(replaced.Path, "lost.txt"), filepath.Join(replaced.Path, "lost.ndjson")
+	err := errors.Join(
+		printMissedEvents(&events, s, replaced.SharedIndex),
+		printMissedRequests(&requests, out, s, replaced.SharedIndex),
+		atomicfile.WriteFile(eventsPath, events.Bytes(), 0o600),
+		atomicfile.WriteFile(requestsPath, requests.Bytes(), 0o600),
+		storage.ChownToDirectoryOwner(replaced.Path),
+	)
+	if err != nil {
+		return err
+	}
+	r.printRow("lost events", "listed in %s", eventsPath)
+	if count := bytes.Count(requests.Bytes(), []byte("\n")); count > 0 {
+		r.printRow("to resend", "%s: sudo rondo batch %s", cli.FormatCount(count, "request"), requestsPath)
+	}
+	return r.err
+}

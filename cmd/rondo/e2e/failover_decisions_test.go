@@ -1,0 +1,56 @@
+package e2e
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/rondohq/rondo/scripts/tier"
+)
+
+// TestFailoverDecisions starts a successor after the old cluster has continued, and abandons it. It then does so
+// again and confirms it, and finally rolls back to a backup of the first cluster.
+func TestFailoverDecisions(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	c := startSiteCluster(t, "a", "b")
+	primary, standby := c.machines[0], c.machines[1]
+	primary.runPageCommands("rondo cluster hosts --allow crm.example.com")
+	backup := strings.Fields(primary.runPageCommands("rondo backup now"))[0]
+	failover := twoSitesCommands(t, "Failover")[0]
+	standby.wantCommandFails("part of no failover", "recover", "--abandon")
+	for round, decision := range twoSitesCommands(t, "Abandon or confirm a failover") {
+		primary.kill()
+		standby.runPageCommands(failover[:2]...)
+		primary.powerOn()
+		c.sendCustomers(primary, round, round+1)
+		standby.runPageCommands(failover[2:]...)
+		standby.awaitResponse("/readyz", "rondo recover --confirm")
+		standby.wantCommandFails("waits for --abandon or --confirm", "recover", "--rejoin")
+		standby.awaitResponse("/v1/cluster/health", "This node serves no requests, because the old cluster has continued")
+		primary.awaitResponse("/v1/cluster/health", "run rondo recover --abandon on "+standby.id)
+		primary.awaitResponse("/readyz?verbose", "#duplicate-node-or-second-cluster")
+		standby.runPageCommands(decision[0], decision[0])
+		if round == 0 && standby.awaitFollowsOrStays(primary) {
+			t.Fatal("the standby has not returned")
+		}
+	}
+	primary.awaitFollowsOrStays(standby)
+	primary.recoverLostConversations(standby)
+	c.wantCustomersAssigned(primary, 2)
+	standby.wantCommandFails("cannot be abandoned", "recover", "--abandon")
+
+	var rollback []string
+	for _, line := range manualSectionCommands(t, "Roll back to a backup") {
+		rollback = append(rollback, "sudo "+strings.NewReplacer("/var/backups/rondo", c.backups, "NAME", backup).Replace(line))
+	}
+	primary.runPageCommands(rollback[0])
+	primary.wantCommandFails("still has a leader", strings.Fields(rollback[2])[2:]...)
+	standby.runPageCommands(rollback[0])
+	primary.runPageCommands(rollback[1:4]...)
+	primary.awaitFollowsOrStays(primary)
+	wantContains(t, standby.runPageCommands(rollback[4:]...), "2 requests")
+	_, listed := standby.runRondo(0, "resume")
+	for _, want := range []string{"admin_hosts: crm.example.com", "webhook_hosts: 127.0.0.1:", "backup.to: " + c.backups} {
+		wantContains(t, listed, want)
+	}
+}

@@ -1,0 +1,26 @@
+package clusterhealth
+
+import "strings"
+
+func isInOtherCluster(n Node) bool { return n.Reason == otherClusterReason }
+
+// describeOtherCluster never advises giving up a cluster: only the other node knows whether its recovery is final.
+func describeOtherCluster(node string, hasLeader bool) string {
+	text := "A node of another cluster responds at the address of " + node + ". "
+	if hasLeader {
+		return text + "If a failover was begun there, run rondo recover --abandon on " + node + "."
+	}
+	return text + "Run rondo cluster status there. If it is a recovered or restored cluster that accepts writes, " +
+		"keep that cluster, and rejoin this node to it (/manual/backup-and-restore#rejoin-the-other-nodes)."
+}
+
+// findRecoveryAdvice returns the reason of a node that a recovery keeps from serving, or "". Package cluster
+// names the next step in it.
+func findRecoveryAdvice(nodes []Node) string {
+	for _, n := range nodes {
+		if n.CannotVote && strings.Contains(n.Reason, "serves no requests") {
+			return asSentence(n.Reason)
+		}
+	}
+	return ""
+}
