@@ -170,10 +170,11 @@ func (m *localMachine) mergedConfig(c httpapi.JoinCredentials) ([]byte, error) {
 		maps.Copy(section, values)
 		maps.DeleteFunc(section, func(key string, value any) bool {
 			list, isList := value.([]string)
-			return key == "advertise" || slices.Contains(dropped, key) || isList && len(list) == 0
+			return slices.Contains(dropped, key) || isList && len(list) == 0
 		})
 		file[name] = section
 	}
+	m.dropOutdatedAdvertise(file)
 	file["node_id"], file["data_dir"] = m.id, m.dataDir
 	delete(file, "insecure_listen")
 	if len(c.Settings.WebhookHosts) > 0 {

@@ -21,6 +21,7 @@ import (
 	"github.com/rondohq/rondo/cluster/recovery"
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/cluster/wire"
+	recoverycommand "github.com/rondohq/rondo/cmd/rondo/command/recovery"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/internal/pki"
 	"github.com/rondohq/rondo/cmd/rondo/internal/tlsfiles"
@@ -36,7 +37,8 @@ whole command.
 The join token identifies the cluster's certificate authority (CA), and is sent
 only to a server that the CA has signed. The node's private key is generated here
 and never leaves this machine. The node enters only the cluster that issued the
-token. Your own API certificate and http.tls_client_ca are kept.
+token. Your own API certificate and http.tls_client_ca are kept. With --replace, so
+are the node's address, ports and advertise settings, unless you give new ones.
 
 ` + machineHelp
 
@@ -78,6 +80,9 @@ func JoinCommand() *cobra.Command {
 		defer cancel()
 		if o.replace && o.hasFollowedCluster(ctx) {
 			o.replace = false // emptying a member would cost it its id
+		}
+		if o.replace {
+			o.keepPreviousAddresses(cmd.Flags().Changed("port"))
 		}
 		o.clientTLS = o.https
 		o.keepsAPITLS = true
@@ -156,8 +161,14 @@ func (o *joinOptions) setUp(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	wasReplaced := recovery.CheckDecision(o.dataDir, recovery.Rejoin) == nil
 	if err := o.clearPreviousNode(ctx); err != nil {
 		return err
+	}
+	if wasReplaced {
+		if err := recoverycommand.SaveLostWrites(o.dataDir, o.progress); err != nil {
+			o.logf("Warning: %v.", err) // damaged data is a reason to replace a node
+		}
 	}
 	if err := o.writeNodeFiles(key, credentials); err != nil {
 		return err

@@ -60,6 +60,8 @@ type localMachine struct {
 	timeout     time.Duration
 	keepsAPITLS bool // the operator's API certificate and client CA stay in the configuration
 
+	keepsPorts, keepsAdvertise bool // see keepPreviousAddresses
+
 	previousConfig server.Config // the settings in the file when the command began
 }
 
@@ -160,6 +162,9 @@ func serviceUser() *fileOwner {
 
 // addressAtPortOffset returns the address of the API (0), the cluster port (1) or gossip (2).
 func (m *localMachine) addressAtPortOffset(offset int) string {
+	if _, port := m.previousListenAddress(offset); m.keepsPorts && port != "" {
+		return net.JoinHostPort(m.address, port)
+	}
 	return net.JoinHostPort(m.address, strconv.Itoa(m.port+offset))
 }
 
