@@ -4,14 +4,14 @@ import "strings"
 
 func isInOtherCluster(n Node) bool { return n.Reason == otherClusterReason }
 
-// describeOtherCluster never advises giving up a cluster: only the other node knows whether its recovery is final.
+// describeOtherCluster defers to the other node, because only that one knows whether its recovery is final.
 func describeOtherCluster(node string, hasLeader bool) string {
 	text := "A node of another cluster responds at the address of " + node + ". "
 	if hasLeader {
 		return text + "If a failover was begun there, run rondo recover --abandon on " + node + "."
 	}
-	return text + "Run rondo cluster status there. If it is a recovered or restored cluster that accepts writes, " +
-		"keep that cluster, and rejoin this node to it (/manual/backup-and-restore#rejoin-the-other-nodes)."
+	return text + "If the cluster was recovered or restored there, keep that cluster, and rejoin this node to it " +
+		"(/manual/backup-and-restore#rejoin-the-other-nodes), unless the status of " + node + " says that the old cluster has continued."
 }
 
 // findRecoveryAdvice returns the reason of a node that a recovery keeps from serving, or "". Package cluster

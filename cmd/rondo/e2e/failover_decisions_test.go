@@ -40,8 +40,10 @@ func TestFailoverDecisions(t *testing.T) {
 	standby.wantCommandFails("cannot be abandoned", "recover", "--abandon")
 
 	var rollback []string
-	for _, line := range manualSectionCommands(t, "Roll back to a backup") {
-		rollback = append(rollback, "sudo "+strings.NewReplacer("/var/backups/rondo", c.backups, "NAME", backup).Replace(line))
+	for _, title := range []string{"Roll back to a backup", "Roll back one node", "Add the other nodes again"} {
+		for _, line := range manualSectionCommands(t, title) {
+			rollback = append(rollback, "sudo "+strings.NewReplacer("/var/backups/rondo", c.backups, "NAME", backup).Replace(line))
+		}
 	}
 	primary.runPageCommands(rollback[0])
 	primary.wantCommandFails("still has a leader", strings.Fields(rollback[2])[2:]...)

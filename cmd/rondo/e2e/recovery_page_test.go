@@ -124,7 +124,7 @@ func TestRecoveryPage(t *testing.T) {
 	wantContains(t, s.runManualSection(t, "Resume webhooks and backups", backups), "outgoing requests are resumed")
 	s.get(t, "/v1/cluster/health").want(t, http.StatusOK, `{"outgoing":{"paused":false}}`)
 
-	s.stop(t)
+	s.runManualSection(t, "Roll back to a backup", backups)
 	s.runManualSection(t, "Restore the data", backups)
 	s.get(t, "/v1/cluster/health").want(t, http.StatusOK, `{"outgoing":{"paused":true}}`)
 	s.stop(t)
