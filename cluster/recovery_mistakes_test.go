@@ -239,7 +239,8 @@ func TestWinnerPausesUntilItsRivalGivesWay(t *testing.T) {
 	tier.Require(t, tier.CI)
 	withTwoSites(t, 5, func(w *twoSiteWorld) {
 		winner, loser := w.standby[0], w.standby[1]
-		w.stopNodes(w.machines...)
+		w.losePrimarySite()
+		w.stopNodes(winner, loser)
 		w.must(w.recoverOn(winner, "first"))
 		w.must(w.recoverOn(loser, "second"))
 		w.net.BlockConnections(loser.name, winner.name)
@@ -249,7 +250,7 @@ func TestWinnerPausesUntilItsRivalGivesWay(t *testing.T) {
 		}
 		w.net.Heal()
 		w.passTime(meetingTime)
-		w.wantOnlyServing("first", 2)
+		w.wantOnlyServing("first", 3)
 	})
 }
 

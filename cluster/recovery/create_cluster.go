@@ -58,7 +58,7 @@ func (next Successor) Create(state *store.State) (created CreatedCluster, err er
 		Founder: string(next.Founder.ID), FounderAddress: next.Founder.Cluster,
 		SharedIndex: max(state.Index, next.SharedIndex), SharedMs: state.NowMs, Followers: next.followers,
 		Tentative: !next.FromBackup, CreatedMs: next.NowMs,
-		Descent: wire.Descent{Branch: next.ClusterID, Members: map[string]string{}},
+		Descent: wire.Descent{Branch: next.ClusterID, IsRollback: next.FromBackup, Members: map[string]string{}},
 	}
 	if next.members == nil {
 		next.members = listMembers(state)

@@ -36,7 +36,7 @@ const (
 //
 // A successor is tentative until its first client write or an operator's confirmation, and until then
 // waits if its predecessor has continued. Of two successors, the one that has accepted work outranks
-// the one that has not, and otherwise the lower cluster id does.
+// the one that has not, and the lower cluster id breaks a tie.
 //
 // Invariant: rivals never all stop. A rank only rises, and a cluster stops only when it is outranked
 // and its own rank is final: it has work, or its log has a concession before any work. The highest rank
@@ -84,11 +84,19 @@ func decideRivalry(own, other Standing) Verdict {
 	}
 }
 
+// outranks also orders successors without work by their data. Otherwise a forgotten recovery could undo a
+// rollback, or discard the writes that a later recovery has.
 func outranks(a, b wire.Replacement) bool {
-	if a.HasWork != b.HasWork {
+	switch {
+	case a.HasWork != b.HasWork:
 		return a.HasWork
+	case !a.HasWork && a.IsRollback != b.IsRollback:
+		return a.IsRollback
+	case !a.HasWork && a.SharedIndex != b.SharedIndex:
+		return a.SharedIndex > b.SharedIndex
+	default:
+		return a.Branch < b.Branch
 	}
-	return a.Branch < b.Branch
 }
 
 // findFork returns the two replacements of the newest cluster from which both descend, if both were

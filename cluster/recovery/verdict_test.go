@@ -30,6 +30,8 @@ func TestDecideMeeting(t *testing.T) {
 	elsewhere := func(s *Standing) { s.Replacements[0].FounderAddress = "staging" }
 	unconfirmed := func(s *Standing) { s.Lineage = Lineage{} }
 	recoveredAgain := func(s *Standing) { s.ClusterID = "z" }
+	newer := func(s *Standing) { s.Replacements[0].SharedIndex++ }
+	rollback := func(s *Standing) { s.Replacements[0].IsRollback = true }
 	continued := Standing{ClusterID: "old", CanLead: true, HasContinued: true}
 	returned := Standing{ClusterID: "old", Lineage: Lineage{Abandoned: []string{"b1"}}}
 	for name, c := range map[string]struct {
@@ -44,6 +46,8 @@ func TestDecideMeeting(t *testing.T) {
 		"abandoned":               {newStanding("b1"), returned, [2]Verdict{Return, Continue}},
 		"abandoned too late":      {newStanding("b1", worked), returned, [2]Verdict{Continue, Continue}},
 		"rivals without work":     {newStanding("b1"), newStanding("b2"), [2]Verdict{Pause, Concede}},
+		"a rival has newer data":  {newStanding("b1"), newStanding("b2", newer), [2]Verdict{Concede, Pause}},
+		"a rival is a rollback":   {newStanding("b1", newer), newStanding("b2", rollback), [2]Verdict{Concede, Pause}},
 		"one rival has work":      {newStanding("b1"), newStanding("b2", worked), [2]Verdict{Concede, Continue}},
 		"both rivals have work":   {newStanding("b1", worked), newStanding("b2", worked), [2]Verdict{Continue, Stop}},
 		"a rival has conceded":    {newStanding("b1", conceded), newStanding("b2"), [2]Verdict{Stop, Continue}},
