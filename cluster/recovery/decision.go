@@ -70,8 +70,8 @@ func CheckDecision(dir string, d Decision) error {
 		d == Confirm && len(own.Replacements) > 0, d == Abandon && own.HasReturned && replaced == nil:
 		return ErrAlreadyDecided
 	case d == Rejoin:
-		return errors.New("this node knows of no cluster that has replaced its own. Start it where it can reach the new cluster, " +
-			"or see /manual/backup-and-restore#rejoin-the-other-nodes")
+		return errors.New("this node knows of no cluster that has replaced its own. If it is not in the new cluster yet, " +
+			"start it where it can reach that cluster, or see /manual/backup-and-restore#rejoin-the-other-nodes")
 	case len(own.Replacements) > 0:
 		return errFailoverFinal
 	default:

@@ -32,6 +32,12 @@ var decisionResults = map[recovery.Decision]string{
 	recovery.Rejoin: "This node has moved to the new cluster.",
 }
 
+var repeatedDecisionResults = map[recovery.Decision]string{
+	recovery.Confirm: "The failover is already final.",
+	recovery.Abandon: "This node has already returned to the old cluster.",
+	recovery.Rejoin:  "This node has already joined the newest cluster that it knows of.",
+}
+
 // chosenDecision returns the decision among the flags, or "".
 func (o *recoverOptions) chosenDecision() recovery.Decision {
 	switch {
@@ -57,10 +63,11 @@ func (o *recoverOptions) runDecision(ctx context.Context, c server.Config, in io
 		err = askToStopOldCluster(in, out)
 	}
 	isRunning := isNodeRunning(ctx, c.DataDir)
+	result := decisionResults[decision]
 	address := cmp.Or(c.Cluster.Advertise, c.Cluster.Listen)
 	switch {
 	case errors.Is(err, recovery.ErrAlreadyDecided):
-		err = nil
+		result, err = repeatedDecisionResults[decision], nil
 	case err == nil && isRunning:
 		err = sendDecisionToNode(ctx, c.DataDir, decision)
 	case err == nil:
@@ -69,7 +76,7 @@ func (o *recoverOptions) runDecision(ctx context.Context, c server.Config, in io
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(out, decisionResults[decision])
+	fmt.Fprintln(out, result)
 	if decision == recovery.Rejoin {
 		if err := SaveLostWrites(c.DataDir, out); err != nil {
 			return fmt.Errorf("%w; the old data is kept, so correct the cause and repeat the command", err)

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -82,9 +83,12 @@ func RecoverCommand() *cobra.Command {
 	f.BoolVar(&o.abandon, "abandon", false, "give up a recovery that has accepted no write, and return this node to the old cluster")
 	f.BoolVar(&o.confirm, "confirm", false, "let a waiting recovery stop the old cluster, although that has later writes")
 	f.BoolVar(&o.rejoin, "rejoin", false, "move this node of a replaced cluster to the new one, and save its lost writes to a file")
-	cmd.MarkFlagsMutuallyExclusive("abandon", "confirm", "rejoin", "look")
-	cmd.MarkFlagsMutuallyExclusive("abandon", "confirm", "rejoin", "missed")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		modes := []bool{o.abandon, o.confirm, o.rejoin, o.inspectOnly || o.missed > 0}
+		modes = slices.DeleteFunc(modes, func(isSet bool) bool { return !isSet })
+		if len(modes) > 1 {
+			return cli.UsageErrorf("--abandon, --confirm and --rejoin cannot be combined with each other, --look or --missed: use only one")
+		}
 		if o.asRequests && o.missed == 0 {
 			return cli.UsageErrorf("--requests requires --missed ENTRY")
 		}
