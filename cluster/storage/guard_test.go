@@ -67,7 +67,7 @@ func TestGuardStopsAtTheFirstError(t *testing.T) {
 		"StoreLogs":   func(s Stores) error { return s.Logs.StoreLogs([]*raft.Log{entry}) },
 		"DeleteRange": func(s Stores) error { return s.Logs.DeleteRange(1, 1) },
 		"Set":         func(s Stores) error { return s.Stable.Set([]byte("k"), []byte("v")) },
-		"SetUint64":   func(s Stores) error { return s.Stable.SetUint64([]byte(keyLastVoteTerm), 3) },
+		"SetUint64":   func(s Stores) error { return s.Stable.SetUint64([]byte("number"), 3) },
 		"FirstIndex":  func(s Stores) error { _, err := s.Logs.FirstIndex(); return err },
 		"LastIndex":   func(s Stores) error { _, err := s.Logs.LastIndex(); return err },
 	} {
@@ -84,7 +84,7 @@ func TestGuardStopsAtTheFirstError(t *testing.T) {
 				if err := s.Logs.StoreLog(entry); !errors.Is(err, ErrStopped) || !errors.Is(err, errBroken) {
 					t.Fatalf("a write after the failure: %v", err)
 				}
-				if err := s.Stable.Set([]byte(keyLastVoteCand), []byte("x")); !errors.Is(err, ErrStopped) {
+				if err := persistVote(s.Stable, 3, "x"); !errors.Is(err, ErrStopped) {
 					t.Fatalf("a vote after the failure: %v", err)
 				}
 			}
@@ -111,7 +111,7 @@ func TestGuardAcceptsTermWriteAfterFailure(t *testing.T) {
 	if err := healthy.Stable.SetUint64([]byte(keyCurrentTerm), 9); err != nil {
 		t.Errorf("a heartbeat after the close would end the process: %v", err)
 	}
-	if err := healthy.Stable.SetUint64([]byte(keyLastVoteTerm), 9); !errors.Is(err, ErrClosed) {
+	if err := persistVote(healthy.Stable, 9, "x"); !errors.Is(err, ErrClosed) {
 		t.Errorf("a vote after the close: %v", err)
 	}
 	b.broken.Store(false)

@@ -2,6 +2,7 @@ package storage
 
 import (
 	"fmt"
+	"sync/atomic"
 
 	"github.com/hashicorp/raft"
 )
@@ -17,43 +18,41 @@ const (
 // candidate. A crash between them pairs the new term with an old candidate, which would then get
 // the vote without a log comparison.
 //
-// The decorator clears the candidate before writing a new term. A cleared candidate reads as
-// "not voted", so the log check applies. Clearing is safe because Raft has already saved the
-// higher CurrentTerm and rejects requests for the old term.
-func AtomicVotes(raw raft.StableStore) raft.StableStore { return &atomicVoteStore{raw} }
+// The decorator holds the vote's term back, and writes it after the candidate. A crash between those
+// writes pairs the new candidate with an old term. That is harmless, because Raft has already saved
+// the higher CurrentTerm, and rejects requests for the old term before it reads the vote.
+//
+// Invariant: Raft grants a vote only after the write of the candidate has returned.
+func AtomicVotes(raw raft.StableStore) raft.StableStore { return &atomicVoteStore{StableStore: raw} }
 
-type atomicVoteStore struct{ raft.StableStore }
+type atomicVoteStore struct {
+	raft.StableStore
+	heldTerm atomic.Uint64 // of the vote that is being saved; 0: none
+}
 
 func (s *atomicVoteStore) SetUint64(key []byte, val uint64) error {
 	if string(key) == keyLastVoteTerm {
-		if err := s.clearCandidate(val); err != nil {
-			return err
-		}
+		s.heldTerm.Store(val)
+		return nil
 	}
 	return s.StableStore.SetUint64(key, val)
 }
 
-// clearCandidate clears the candidate, unless the stored vote is for the same term, where clearing would
-// allow a second vote.
-func (s *atomicVoteStore) clearCandidate(term uint64) error {
-	last, err := s.GetUint64([]byte(keyLastVoteTerm))
-	if err != nil && !isNotFound(err) {
-		return fmt.Errorf("read the previous vote: %w", err)
+func (s *atomicVoteStore) Set(key, val []byte) error {
+	if string(key) != keyLastVoteCand {
+		return s.StableStore.Set(key, val)
 	}
-	candidate, err := s.Get([]byte(keyLastVoteCand))
-	if err != nil && !isNotFound(err) {
-		return fmt.Errorf("read the previous vote: %w", err)
+	term := s.heldTerm.Swap(0)
+	if term == 0 {
+		return fmt.Errorf("save the vote: Raft did not save %s first", keyLastVoteTerm)
 	}
-	if last == term || len(candidate) == 0 {
-		return nil
+	if err := s.StableStore.Set(key, val); err != nil {
+		return err
 	}
-	if err := s.Set([]byte(keyLastVoteCand), nil); err != nil {
-		return fmt.Errorf("clear the previous vote: %w", err)
-	}
-	return nil
+	return s.StableStore.SetUint64([]byte(keyLastVoteTerm), term)
 }
 
-// Get returns nil for a cleared candidate, however the store represents an empty value, because
+// Get returns nil for an empty candidate, however the store represents an empty value, because
 // Raft treats any non-nil value as a vote.
 func (s *atomicVoteStore) Get(key []byte) ([]byte, error) {
 	val, err := s.StableStore.Get(key)

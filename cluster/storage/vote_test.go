@@ -58,8 +58,9 @@ func TestTornVoteWrite(t *testing.T) {
 					if fix && stale {
 						t.Error("the stale log got the vote")
 					}
-					if fix && !fresh {
-						t.Error("the up-to-date log did not get the vote")
+					// Once the vote for Y is fully on disk, X gets no vote, however good its log.
+					if fix && fresh != (writes < 2) {
+						t.Errorf("the up-to-date log got the vote: %t", fresh)
 					}
 				})
 			}
@@ -128,8 +129,7 @@ func voteAfterCrash(t *testing.T, logs raft.LogStore, raw raft.StableStore, fix 
 		return response.Granted
 	}
 	stale = ask(1, 1)
-	// Once the vote for Y is fully on disk, X gets no vote, however good its log.
-	fresh = writes == 2 && !fix || ask(10, 5)
+	fresh = ask(10, 5)
 	return stale, fresh
 }
 
@@ -190,8 +190,8 @@ func TestVoteOfADiskIsNotTorn(t *testing.T) {
 		}
 	}
 	mem = mem.Crash()
-	candidate, err := open().Stable().Get([]byte(keyLastVoteCand))
-	if err != nil || len(candidate) > 0 {
-		t.Errorf("after the crash the vote of term 6 is for %q (%v), and nobody was voted for", candidate, err)
+	term, err := open().Stable().GetUint64([]byte(keyLastVoteTerm))
+	if err != nil || term != 5 {
+		t.Errorf("after the crash the vote for n2 is of term %d (%v), want 5", term, err)
 	}
 }

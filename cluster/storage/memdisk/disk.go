@@ -12,6 +12,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -49,6 +50,8 @@ type Disk struct {
 	pending []*pendingWrite
 	wal     unsyncedWrites
 	crashed chan struct{}
+
+	syncsVotesTwice atomic.Bool
 }
 
 // Image is what survives a crash. Entries and snapshots in it are never
@@ -103,6 +106,9 @@ func (d *Disk) SetWriteDelay(delay time.Duration) {
 	defer d.mu.Unlock()
 	d.delay = delay
 }
+
+// SyncVotesTwice makes each write of term or vote take the write delay twice, as a bolt commit does, until a crash.
+func (d *Disk) SyncVotesTwice() { d.syncsVotesTwice.Store(true) }
 
 // WriteDelay returns the delay set by SetWriteDelay.
 func (d *Disk) WriteDelay() time.Duration {

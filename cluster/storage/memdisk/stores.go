@@ -111,6 +111,11 @@ type stableStore struct{ disk *Disk }
 
 func (s stableStore) Set(key, val []byte) error {
 	k, v := string(key), bytes.Clone(val)
+	if s.disk.syncsVotesTwice.Load() {
+		if err := s.disk.write(func(*Image) {}); err != nil {
+			return err
+		}
+	}
 	return s.disk.write(func(i *Image) {
 		i.values[k] = v
 		if k == keyCurrentTerm && len(v) >= 8 && i.watcher.Term != nil {
