@@ -86,6 +86,10 @@ const (
 	// minCommandsAtStop is the shortest log that is worth a snapshot before the node stops.
 	minCommandsAtStop = 1000
 
+	// rowsPerCommandAtStop is how many rows a snapshot may have for each command that it saves. Writing
+	// alone would break even at twenty, but the log is also compacted, and the new rows must be read again.
+	rowsPerCommandAtStop = 5
+
 	// stopSnapshotTimeout keeps a graceful stop within the 60 s that the systemd unit and the chart allow.
 	stopSnapshotTimeout = 25 * time.Second
 )
@@ -96,8 +100,10 @@ func (l logSinceSnapshot) isWorthEarlySnapshot(took time.Duration) bool {
 	return l.applyTime >= max(minReplayTime, took/2)
 }
 
-func (l logSinceSnapshot) isWorthSnapshotAtStop(took time.Duration) bool {
-	return l.commands >= minCommandsAtStop && l.applyTime >= took/20 && took < stopSnapshotTimeout
+// isWorthSnapshotAtStop reports whether a snapshot of so many rows takes less time than the replay that it
+// saves. The last one took the given time, which is 0 if this process has taken none.
+func (l logSinceSnapshot) isWorthSnapshotAtStop(rows uint64, took time.Duration) bool {
+	return l.commands >= minCommandsAtStop && l.commands*rowsPerCommandAtStop >= rows && l.applyTime >= took && took < stopSnapshotTimeout
 }
 
 // countStateRows measures the size of the state by its large tables.

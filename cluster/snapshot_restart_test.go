@@ -49,3 +49,20 @@ func TestGracefulStopLeavesNothingToReplay(t *testing.T) {
 		w.healAndConverge(ctx)
 	})
 }
+
+func TestSnapshotAtStopMustSaveTime(t *testing.T) {
+	log := logSinceSnapshot{commands: 100_000, applyTime: 4 * time.Second}
+	for name, c := range map[string]struct {
+		rows uint64
+		took time.Duration
+		want bool
+	}{
+		"a small state":                        {300_000, time.Second, true},
+		"a large state that was only restored": {3_000_000, 0, false},
+		"a disk that writes snapshots slowly":  {300_000, 5 * time.Second, false},
+	} {
+		if got := log.isWorthSnapshotAtStop(c.rows, c.took); got != c.want {
+			t.Errorf("%s: takes a snapshot: %t, want %t", name, got, c.want)
+		}
+	}
+}

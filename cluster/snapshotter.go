@@ -126,12 +126,13 @@ func (k *snapshotter) hasRoomForExtraSnapshot() bool {
 	return err == nil && (!space.Known || space.Free > 2*size+min(margin, space.Total/10))
 }
 
-// SnapshotBeforeStop takes a snapshot if that shortens the next start, and reports whether it tried. It
+// SnapshotBeforeStop takes a snapshot if that shortens the whole restart, and reports whether it tried. It
 // gives up after 25 seconds, which loses nothing.
 func (g *Group) SnapshotBeforeStop() (tried bool) {
 	k := g.snapshotter
 	load := k.replica.machine.load.current()
-	if !g.CaughtUp() || !load.isWorthSnapshotAtStop(time.Duration(k.took.Load())) || !k.hasRoomForExtraSnapshot() {
+	savesTime := load.isWorthSnapshotAtStop(k.replica.machine.countStateRows(), time.Duration(k.took.Load()))
+	if !g.CaughtUp() || !savesTime || !k.hasRoomForExtraSnapshot() {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(g.tasks.ctx, stopSnapshotTimeout)

@@ -34,6 +34,7 @@ type restartVariant struct {
 	loads, restores     []time.Duration // of the snapshot alone, and until the node is ready
 	peakMemory          string
 	afterCrash          time.Duration // mean
+	afterLastCrash      time.Duration // with the same log as the graceful stop
 	stop, afterStop     time.Duration
 	throughputUnderLoad float64
 }
@@ -210,6 +211,7 @@ func (v *restartVariant) measureUnderLoad(ctx context.Context, original string, 
 			v.afterStop = took
 		} else {
 			v.afterCrash += took / crashImages
+			v.afterLastCrash = took
 		}
 	}
 	return nil
@@ -257,6 +259,7 @@ func printRestarts(old, now *restartVariant) error {
 	}
 	row("ready from the snapshot", medianOf(old.restores), medianOf(now.restores))
 	row("ready after kill -9", old.afterCrash, now.afterCrash)
+	row("ready after kill -9 in place of the graceful stop", old.afterLastCrash, now.afterLastCrash)
 	row("graceful stop", old.stop, now.stop)
 	row("ready after a graceful stop", old.afterStop, now.afterStop)
 	fmt.Fprintf(out, "peak memory of the restore\t%s\t%s\t\n", old.peakMemory, now.peakMemory)
