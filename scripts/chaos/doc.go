@@ -9,7 +9,7 @@
 // Read main.go (flags), run.go (one run), leader_tracker.go, operator.go
 // (membership), setup.go and report.go. "chaos measure" (measure.go) checks
 // nothing: it prints request latency between regions. "chaos gray" (gray_benchmark.go) measures
-// recovery from gray failures.
+// recovery from gray failures, and "chaos failover" (failover_benchmark.go) from a leader that vanishes.
 //
 // The packages are lossyfs (disks), links (wide-area links), testbed (nodes and network), damage
 // (file corruption), nemesis and gray (faults) and measure (latency). The packages workload (clients),

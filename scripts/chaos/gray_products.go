@@ -54,7 +54,7 @@ func (*rondoProduct) String() string { return "Rondo" }
 func (p *rondoProduct) configure(o *testbed.Options) {
 	o.Binary = p.binary
 	o.TLS = true
-	o.Settings = []string{"--disk-reserve-mib", "0"} // writing the reserve would take the CPU from other trials
+	o.Settings = append(o.Settings, "--disk-reserve-mib", "0") // writing the reserve would take the CPU from other trials
 }
 
 func (p *rondoProduct) setUp(ctx context.Context, bed *testbed.Testbed, receiver *workload.Receiver) error {

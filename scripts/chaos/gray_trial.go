@@ -34,34 +34,43 @@ type grayTrial struct {
 
 func (t *grayTrial) elapsedUs() int64 { return time.Since(t.began).Microseconds() }
 
-func (t *grayTrial) run(ctx context.Context, dir string) (_ *grayResult, err error) {
+func (t *grayTrial) run(ctx context.Context, dir string) (result *grayResult, err error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, err
 	}
-	t.writer = history.NewWriter(dir)
 	options := testbed.Options{Dir: dir, ServeDisk: []string{self, "disk"}, Nodes: 3}
-	options.OnExit = func(node, exitReason, output string) {
-		t.writer.AppendExit(history.Exit{Node: node, AtUs: t.elapsedUs(), How: exitReason, Output: output})
-	}
 	if t.fault.FiveVoters {
 		options.Nodes = 5
 	}
+	err = t.withCluster(ctx, options, func() (err error) {
+		result, err = t.measure(ctx)
+		return err
+	})
+	return result, err
+}
+
+// withCluster calls use while a new cluster of the product runs.
+func (t *grayTrial) withCluster(ctx context.Context, options testbed.Options, use func() error) (err error) {
+	t.writer = history.NewWriter(options.Dir)
+	options.OnExit = func(node, exitReason, output string) {
+		t.writer.AppendExit(history.Exit{Node: node, AtUs: t.elapsedUs(), How: exitReason, Output: output})
+	}
 	t.product.configure(&options)
 	if t.bed, err = testbed.New(options); err != nil {
-		return nil, err
+		return err
 	}
 	defer func() { err = errors.Join(err, t.bed.Close(), t.writer.Close()) }()
 	receiver := workload.NewReceiver(0, t.elapsedUs, t.writer.AppendDelivery)
 	stopReceiver, err := serveReceiver(t.bed, receiver)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer stopReceiver()
 	if err := t.startCluster(ctx, receiver); err != nil {
-		return nil, err
+		return err
 	}
-	return t.measure(ctx)
+	return use()
 }
 
 func (t *grayTrial) startCluster(ctx context.Context, receiver *workload.Receiver) error {
@@ -73,6 +82,10 @@ func (t *grayTrial) startCluster(ctx context.Context, receiver *workload.Receive
 	if err := t.product.setUp(ctx, t.bed, receiver); err != nil {
 		return err
 	}
+	return t.awaitAllServing(ctx)
+}
+
+func (t *grayTrial) awaitAllServing(ctx context.Context) error {
 	for at := range t.bed.NodeCount() {
 		if err := retry(ctx, func() error { return errors.Join(t.product.checkReady(ctx, at), t.write(ctx, at)) }); err != nil {
 			return err

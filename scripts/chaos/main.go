@@ -73,7 +73,9 @@ func main() {
 		return
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	benchmarks := map[string]func(context.Context, []string) error{"measure": measureRegions, "gray": benchmarkGrayFailures}
+	benchmarks := map[string]func(context.Context, []string) error{
+		"measure": measureRegions, "gray": benchmarkGrayFailures, "failover": benchmarkFailover,
+	}
 	if len(os.Args) > 1 && benchmarks[os.Args[1]] != nil {
 		err := benchmarks[os.Args[1]](ctx, os.Args[2:])
 		stop()
