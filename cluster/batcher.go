@@ -170,7 +170,17 @@ func (b *batcher) requeueFailed(done batchAttempt, held batch) batch {
 		return held
 	}
 	b.backOff()
-	return append(done.batch, held...)
+	// The batches that were in flight to a lost leader fail together, and share this backoff.
+	failed := done.batch
+	for {
+		select {
+		case next := <-b.finished:
+			b.inFlight--
+			failed = slices.Concat(failed, next.batch)
+		default:
+			return append(failed, held...)
+		}
+	}
 }
 
 // drainQueues takes queued proposals without blocking, up to the node's limit, operators first.

@@ -58,9 +58,13 @@ func (l *connectionWarmer) remoteVoters() (voters []peer) {
 	return voters
 }
 
-// sendEmptyAppend sends an AppendEntries of term 0, which every node ignores.
+// newIgnoredAppend returns an AppendEntries of term 0, which every node ignores.
+func newIgnoredAppend() *raft.AppendEntriesRequest {
+	return &raft.AppendEntriesRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
+}
+
 func (l *connectionWarmer) sendEmptyAppend(to peer) {
-	request := &raft.AppendEntriesRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
+	request := newIgnoredAppend()
 	// Unreachable nodes are reported elsewhere.
 	_ = l.transport.AppendEntries(raft.ServerID(to.id), raft.ServerAddress(to.address), request, new(raft.AppendEntriesResponse))
 }

@@ -208,7 +208,7 @@ func (w *spaceMonitor) healthCheck() Check {
 func (w *spaceMonitor) admitItems(
 	items []fsm.Item, behind []bool, view func() *store.State,
 ) (admitted []fsm.Item, rejected []*store.Rejection) {
-	if !w.quorumLacksSpace.Load() && w.enforcedMemoryStage() == memoryAvailable || len(items) == 0 {
+	if w.admitsAllItems() || len(items) == 0 {
 		return items, nil
 	}
 	s := view()
@@ -230,6 +230,10 @@ func (w *spaceMonitor) admitItems(
 		}
 	}
 	return admitted, rejected
+}
+
+func (w *spaceMonitor) admitsAllItems() bool {
+	return !w.quorumLacksSpace.Load() && w.enforcedMemoryStage() == memoryAvailable
 }
 
 // rejectIfNoSpace returns nil if there is disk space and memory for an item.

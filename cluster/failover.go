@@ -3,7 +3,6 @@ package cluster
 import (
 	"context"
 	"errors"
-	"slices"
 	"sync"
 	"syscall"
 	"time"
@@ -19,8 +18,8 @@ const (
 	probePause   = 10 * time.Millisecond
 	probeTimeout = 500 * time.Millisecond
 
-	// candidateStagger, plus two round trips, separates successive candidates. It is longer than
-	// two vote writes take, so the first candidate has won by then.
+	// candidateStagger, plus two round trips, separates successive candidates, so that the first has
+	// won by then. With slow disks, the duration of a vote replaces it.
 	candidateStagger = 40 * time.Millisecond
 
 	// rivalCandidateDelay, plus one round trip, is the extra wait when another node is already a
@@ -32,12 +31,12 @@ const (
 )
 
 // A fastFailover starts an election as soon as the leader's process is known to be dead,
-// instead of waiting for the heartbeat timeouts (480 to 850 ms). When a process dies, the kernel
+// instead of waiting for its silence. When a process dies, the kernel
 // immediately closes its connections and refuses new ones.
 //
 // Only that combination counts: the leader closed a connection that it had opened, and its port
 // refuses a new one. A lost machine, a partition, a frozen process and a quickly restarted
-// leader are left to the heartbeat timeout.
+// leader are left to silentLeaderDetector.
 //
 // Candidates start in id order, candidateStagger apart, so if the first lacks entries, the next
 // follows. Each starts at most one election per term, which bounds the cost of a false positive,
@@ -53,9 +52,8 @@ type fastFailover struct {
 	replica     *replica
 	leader      *leaderChangeNotifier
 	connections Connections
+	peers       *peerClient
 	logger      hclog.Logger
-
-	farthestRTT func() time.Duration // round-trip time to the farthest voter
 
 	mu               sync.Mutex               // serialises senders on suspicions
 	suspicions       chan deadLeaderSuspicion // holds only the newest suspicion
@@ -68,13 +66,12 @@ type deadLeaderSuspicion struct {
 	leader  raft.ServerID
 	address raft.ServerAddress
 
-	silent bool // a quorum has lost contact; the process may be alive
-	rank   int  // this node's rank among the nodes that confirmed it
+	silent bool // a quorum has lost contact, and this node is its best candidate; the process may be alive
 }
 
-func newFastFailover(o GroupOptions, r *replica, leader *leaderChangeNotifier, farthest func() time.Duration) *fastFailover {
+func newFastFailover(o GroupOptions, r *replica, leader *leaderChangeNotifier, peers *peerClient) *fastFailover {
 	return &fastFailover{
-		replica: r, leader: leader, connections: o.Connections, logger: o.Logger, farthestRTT: farthest, suspicions: make(chan deadLeaderSuspicion, 1),
+		replica: r, leader: leader, connections: o.Connections, logger: o.Logger, peers: peers, suspicions: make(chan deadLeaderSuspicion, 1),
 	}
 }
 
@@ -122,18 +119,19 @@ func (h *fastFailover) awaitCandidacy(ctx context.Context, s deadLeaderSuspicion
 	if h.lastElectionTerm >= s.term {
 		return false
 	}
-	rank := s.rank
-	if !s.silent {
-		var voter bool
-		if rank, voter = candidateRank(h.replica.servers(), h.replica.self, s.leader); !voter {
-			return false
-		}
-		if err := h.confirmDead(ctx, string(s.address)); err != nil {
-			h.logger.Info("leader closed a connection but is not confirmed dead", "leader", string(s.leader), "reason", err)
-			return false
-		}
+	if s.silent {
+		return h.replica.raft.CurrentTerm() == s.term && h.isStillLeaderless(ctx, s)
 	}
-	sleep(ctx, time.Duration(rank)*(candidateStagger+2*h.farthestRTT()))
+	rank, voter := candidateRank(h.replica.servers(), h.replica.self, s.leader)
+	if !voter {
+		return false
+	}
+	if err := h.confirmDead(ctx, string(s.address)); err != nil {
+		h.logger.Info("leader closed a connection but is not confirmed dead", "leader", string(s.leader), "reason", err)
+		return false
+	}
+	stagger := max(candidateStagger, h.peers.voteDuration()) + 2*h.peers.farthestVoterRTT()
+	sleep(ctx, time.Duration(rank)*stagger)
 	return h.isStillLeaderless(ctx, s) && ctx.Err() == nil
 }
 
@@ -177,7 +175,7 @@ func (h *fastFailover) isStillLeaderless(ctx context.Context, s deadLeaderSuspic
 		_, leader := r.LeaderWithID()
 		return r.State() == raft.Follower && (leader == s.leader || leader == "")
 	}
-	ctx, cancel := context.WithTimeout(ctx, rivalCandidateDelay+h.farthestRTT())
+	ctx, cancel := context.WithTimeout(ctx, max(rivalCandidateDelay, h.peers.voteDuration())+h.peers.farthestVoterRTT())
 	defer cancel()
 	for ctx.Err() == nil {
 		changed := h.leader.nextChange()
@@ -195,7 +193,7 @@ func (h *fastFailover) isStillLeaderless(ctx context.Context, s deadLeaderSuspic
 // candidateRank returns self's rank by id among the voters other than the leader, and whether self
 // is a voter.
 func candidateRank(servers []raft.Server, self, leader raft.ServerID) (rank int, voter bool) {
-	voter = slices.ContainsFunc(servers, func(s raft.Server) bool { return s.ID == self && s.Suffrage == raft.Voter })
+	voter = isVoterIn(servers, self)
 	for _, s := range servers {
 		if s.Suffrage == raft.Voter && s.ID != leader && s.ID < self {
 			rank++

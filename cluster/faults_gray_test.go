@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hashicorp/raft"
+
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/scripts/tier"
 )
@@ -39,12 +41,25 @@ func slowSyncsOf(delay time.Duration) func(*testCluster, *simNode, *simNode) {
 
 func dropLargePackets(w *testCluster, victim, _ *simNode) { w.net.DropLargeWrites(victim.name, 400) }
 
+// blockMainLoop makes Raft wait, for longer than resignationCooldown, until its response to a request is read.
+func blockMainLoop(_ *testCluster, victim, _ *simNode) {
+	g := victim.group()
+	unread := make(chan raft.RPCResponse)
+	g.failover.connections.Transport.(*raftRPCFilter).rpcs <- raft.RPC{Command: newIgnoredAppend(), RespChan: unread}
+	go func() {
+		sleep(g.tasks.ctx, 2*resignationCooldown)
+		<-unread
+	}()
+}
+
 var grayFaults = []grayFault{
 	{"leader's port closed", true, faultUnreachable, closeClusterPort},
 	{"leader cannot connect", true, 0, blockOutgoingConnections},
 	{"leader's syncs take 2 s", true, faultSlowSyncs, slowSyncsOf(2 * time.Second)},
 	{"leader's syncs take 5 s", true, faultSlowSyncs, slowSyncsOf(5 * time.Second)},
 	{"leader's large packets lost", true, faultStalled, dropLargePackets},
+	{"leader's main loop stuck", true, faultMainLoopStuck, blockMainLoop},
+	{"follower's main loop stuck", false, 0, blockMainLoop},
 	{"follower's port closed", false, 0, closeClusterPort},
 	{"follower cannot connect", false, 0, blockOutgoingConnections},
 	{"follower's syncs take 2 s", false, 0, slowSyncsOf(2 * time.Second)},

@@ -10,7 +10,6 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rondohq/rondo/cluster/storage"
-	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -50,10 +49,13 @@ type fitnessMonitor struct {
 	space        *spaceMonitor
 	clocks       *clockMonitor
 	destinations *destinationMonitor
+	leaderState  *leaderState
+	mainLoop     *mainLoopMonitor
 	logger       hclog.Logger
 
 	stall            commitStall
 	probedStall      *time.Time  // the start of the last stall that was probed
+	resignedTerm     uint64      // the last term in which this node resigned
 	slowerThanQuorum atomic.Bool // this node's disk is slow, and a quorum's disks are not
 	lastHandover     atomic.Pointer[handover]
 }
@@ -63,7 +65,13 @@ func (m *fitnessMonitor) run(ctx context.Context) {
 	for ; ctx.Err() == nil; sleep(ctx, fitnessCheckInterval) {
 		m.stall.observe(m.replica)
 		m.compareDisks(ctx)
-		if m.replica.isLeader() && !m.resignation.isInEffect() {
+		switch {
+		case !m.replica.isLeader():
+		case m.mainLoop.isStuck() && m.resignedTerm == m.replica.raft.CurrentTerm():
+			// Raft cannot learn of the next leader. A second resignation would depose that leader.
+			m.resignation.begin(peer{})
+			m.leaderState.stepDown()
+		case !m.resignation.isInEffect():
 			m.handOverIfUnfit(ctx)
 		}
 	}
@@ -140,7 +148,8 @@ func (m *fitnessMonitor) ownFaults() faultSet {
 		faultIf(m.space.disk.SyncLatency().IsSlow, faultSlowSyncs) |
 		faultIf(m.stall.duration() >= unexplainedStallAfter, faultStalled) |
 		faultIf(m.space.memory.usage().isLow(), faultMemoryLow) |
-		faultIf(m.space.full.Load(), faultDiskFull)
+		faultIf(m.space.full.Load(), faultDiskFull) |
+		faultIf(m.mainLoop.isStuck(), faultMainLoopStuck)
 }
 
 // fitnessOf assumes that a voter shares each of the leader's faults, unless its report shows otherwise.
@@ -152,20 +161,16 @@ func (m *fitnessMonitor) fitnessOf(r voterStats, leaderFaults faultSet, commit u
 		faultIf(!r.syncsFasterThan(m.space.disk.SyncLatency().Latest), faultSlowSyncs) |
 		faultIf(!member.Memory.hasMoreRoomThan(m.space.memory.usage()), faultMemoryLow) |
 		faultIf(!isWaitingForEntries || member.HandedOverFor == faultStalled, faultStalled)
-	reported := faultIf(m.clocks.skewOf(r).Abs() > skewLimit, faultClock) |
+	observed := faultIf(m.clocks.skewOf(r).Abs() > skewLimit, faultClock) |
 		faultIf(member.CutFromLeader != "" && leaderFaults&faultUnreachable == 0, faultUnreachable) |
-		faultIf(member.SlowSyncs, faultSlowSyncs) |
-		faultIf(member.Memory.isLow(), faultMemoryLow) |
-		faultIf(member.DiskFull, faultDiskFull)
-	row, _ := state.Nodes.Announced(store.NodeID(r.peer.id))
-	return voterFitness{
-		peer:        r.peer,
-		faults:      reported | shared&leaderFaults,
-		unreachable: member.Unreachable,
-		mayLead:     !member.ReadReplica && r.stats.LastIndex+maxTransferLag >= commit,
-		regionRank:  regionRank(state.Settings.Regions.Names, row.Region),
-		lastIndex:   r.stats.LastIndex,
-	}
+		faultIf(member.MainLoopBlocked, faultMainLoopStuck)
+	fitness := reportedFitness(r, state, commit)
+	fitness.faults |= observed | shared&leaderFaults
+	return fitness
+}
+
+func (m *fitnessMonitor) fitnessAsSuccessor(r voterStats, commit uint64) voterFitness {
+	return m.fitnessOf(r, m.ownFaults(), commit)
 }
 
 func (m *fitnessMonitor) transferTo(ctx context.Context, id string, reason faultSet) {
@@ -188,8 +193,9 @@ func (m *fitnessMonitor) resign(term uint64, successor peer, reason faultSet) {
 	if !m.replica.isLeader() || m.replica.raft.CurrentTerm() != term {
 		return
 	}
-	m.recordHandover(successor.id, reason)
+	m.resignedTerm = term
 	m.resignation.begin(successor)
+	m.recordHandover(successor.id, reason) // logs, so it comes last
 }
 
 func (m *fitnessMonitor) recordHandover(successor string, reason faultSet) {

@@ -145,11 +145,12 @@ type memberStats struct {
 	Clones  []uint64 `cbor:"136,keyasint,omitempty"` // the Incarnation of each process that it knows to be a copy
 
 	// See fitnessMonitor. Older releases omit these fields.
-	LogSyncUs     int64    `cbor:"201,keyasint,omitempty"` // storage.SyncLatency.Latest
-	SlowSyncs     bool     `cbor:"202,keyasint,omitempty"`
-	Unreachable   []string `cbor:"203,keyasint,omitempty"` // the nodes that did not respond to its last poll
-	CutFromLeader string   `cbor:"204,keyasint,omitempty"` // the leader that it hears but cannot reach
-	HandedOverFor faultSet `cbor:"205,keyasint,omitempty"` // why it recently gave up leadership
+	LogSyncUs       int64    `cbor:"201,keyasint,omitempty"` // storage.SyncLatency.Latest
+	SlowSyncs       bool     `cbor:"202,keyasint,omitempty"`
+	Unreachable     []string `cbor:"203,keyasint,omitempty"` // the nodes that did not respond to its last poll
+	CutFromLeader   string   `cbor:"204,keyasint,omitempty"` // the leader that it hears but cannot reach
+	HandedOverFor   faultSet `cbor:"205,keyasint,omitempty"` // why it recently gave up leadership
+	MainLoopBlocked bool     `cbor:"206,keyasint,omitempty"` // it may not count as stuck yet
 }
 
 func (s Stats) isSameProcess(other Stats) bool {

@@ -23,7 +23,7 @@ type RaftTimeouts struct {
 	Commit    time.Duration // an idle leader sends the commit index this often
 }
 
-// LANTiming is the default timing, for a single site. A silent leader is replaced within about a
+// LANTiming is the default timing, for a single site. A silent leader is replaced within half a
 // second, and a dead process sooner (see fastFailover). Only with this timing do the timeouts
 // adapt to latency.
 var LANTiming = RaftTimeouts{300 * time.Millisecond, 300 * time.Millisecond, 300 * time.Millisecond, 50 * time.Millisecond}
@@ -167,11 +167,11 @@ func OpenGroup(o GroupOptions) (*Group, error) {
 	g := &Group{tasks: tasks, replica: r, peerRequests: peerRequestRouter{self: string(o.Self.ID)}}
 	leader := newLeaderChangeNotifier()
 	leader.observeRaft(r.raft, tasks)
-	peers := &peerClient{pool: o.Pool, group: g.id, replica: r, rollbacks: o.rollbacks}
+	peers := &peerClient{pool: o.Pool, group: g.id, replica: r, ownSync: o.Disk.LastSyncDuration, rollbacks: o.rollbacks}
 	g.peerRequests.peers = peers
 	leaderState := newLeaderState()
 	o.clones = newCloneDetector(o, peers, leaderState)
-	g.failover = newFastFailover(o, r, leader, peers.farthestVoterRTT)
+	g.failover = newFastFailover(o, r, leader, peers)
 	g.transfer = &leadershipTransfer{replica: r, peers: peers, leader: leader, logger: o.Logger, lock: make(chan struct{}, 1)}
 	space := newSpaceMonitor(o, r, peers)
 	cutOff := &partitionDetector{replica: r, peers: peers, leader: leader}
@@ -189,7 +189,9 @@ func OpenGroup(o GroupOptions) (*Group, error) {
 	fitness := &fitnessMonitor{
 		replica: r, peers: peers, transfer: g.transfer, resignation: o.resignation, space: space, clocks: clocks,
 		destinations: &destinationMonitor{replica: r, peers: peers}, logger: o.Logger,
+		leaderState: leaderState, mainLoop: &mainLoopMonitor{replica: r, disk: o.Disk, injectRPC: o.InjectRPC},
 	}
+	g.transfer.fitnessOf = fitness.fitnessAsSuccessor
 	writePath := &writePathMonitor{replica: r, peers: peers, leader: leader, fitness: fitness, logger: o.Logger}
 	points := &checkpointer{self: o.Self.ID, interval: o.Maintenance.Checkpoint, replica: r, proposer: g.proposer, leaderState: leaderState, logger: o.Logger}
 	g.upgrade = &featureLevelUpgrader{self: o.Self, downgradeWindow: o.Maintenance.DowngradeWindow, replica: r, peers: peers, proposer: g.proposer, leaderState: leaderState, logger: o.Logger}
@@ -202,7 +204,7 @@ func OpenGroup(o GroupOptions) (*Group, error) {
 	g.Members = openMembers(o, g, peers, leaderState, leader)
 	g.overview.membership, g.overview.sources.replication = g.Members.status, g.Members.autopilot.members.health.replicationReports
 	leaderTerm := &leaderTerm{
-		self: o.Self, clusterID: o.Disk.ClusterID, replica: r, peers: peers, replacement: o.replacement,
+		self: o.Self, clusterID: o.Disk.ClusterID, replica: r, peers: peers, replacement: o.replacement, logs: o.Disk.Logs(), space: space,
 		leaderState: leaderState, leader: leader, proposer: g.proposer, clocks: clocks, clones: o.clones, logger: o.Logger,
 	}
 	if err := g.snapshotter.detectSnapshotFallback(); err != nil {
@@ -211,8 +213,8 @@ func OpenGroup(o GroupOptions) (*Group, error) {
 	tasks.running.Go(func() { leaderTerm.watchLeadership(tasks.ctx, notify) })
 	tasks.running.Go(func() { o.clones.run(tasks.ctx, g.Members.status) })
 	tasks.running.Go(func() { g.upgrade.run(tasks.ctx, g.Members.memberClient.finishUpgrade) })
-	for _, run := range append(multiRegionTasks(o, g.failover, peers, leader),
-		fitness.run, fitness.destinations.run, writePath.run,
+	for _, run := range append(electionTasks(o, g.failover, g.overview.stats),
+		fitness.run, fitness.mainLoop.run, fitness.destinations.run, writePath.run,
 		space.memory.run,
 		g.snapshotter.run, g.tailGuard.run, g.failover.run, arrival.run, clocks.run, cutOff.run, points.run, space.run, replay.run, g.Members.autopilot.run, g.Members.status.run, g.Members.regions.run,
 	) {
@@ -323,7 +325,7 @@ func (g *Group) Health() []Check {
 	return append(g.overview.healthChecks(), g.snapshotter.healthCheck())
 }
 
-// Transfer transfers leadership to a reachable, caught-up voter and returns once this node has
+// Transfer transfers leadership to the best reachable, caught-up voter and returns once this node has
 // stepped down. It does nothing on a follower, and returns ErrNoSuccessor if there is no such
 // voter.
 func (g *Group) Transfer(ctx context.Context) error { return g.transfer.transfer(ctx, anySuccessor) }

@@ -8,6 +8,12 @@ import (
 	"github.com/hashicorp/raft"
 )
 
+// gapDecayDivisor makes a past gap between heartbeats count 100 ms less after each minute.
+const gapDecayDivisor = 600
+
+// reconnectionTime is how long heartbeats may be irregular when they begin.
+const reconnectionTime = 2 * time.Second
+
 // heartbeatBuffer holds the leader's latest heartbeat until Raft's main loop has time for it.
 //
 // Invariant: only the main loop changes term and state. The transport therefore responds to a
@@ -17,6 +23,10 @@ type heartbeatBuffer struct {
 	newest  *raft.AppendEntriesRequest // the latest one of the highest term
 	at      time.Time                  // when newest arrived
 	pending chan struct{}              // signals that Raft has not seen newest
+
+	longestGap   time.Duration // between two heartbeats of one term; see recentGap
+	longestGapAt time.Time
+	connectedAt  time.Time // when the current series of heartbeats began
 }
 
 func newHeartbeatBuffer() *heartbeatBuffer { return &heartbeatBuffer{pending: make(chan struct{}, 1)} }
@@ -28,11 +38,35 @@ func (h *heartbeatBuffer) receive(request *raft.AppendEntriesRequest) {
 	if h.newest != nil && request.Term < h.newest.Term {
 		return
 	}
+	h.recordGap(request.Term)
 	h.newest, h.at = request, time.Now()
 	select {
 	case h.pending <- struct{}{}:
 	default:
 	}
+}
+
+// recordGap requires the mutex. An outage, and the reconnections after it or after an election, say nothing about load.
+func (h *heartbeatBuffer) recordGap(term uint64) {
+	switch gap := time.Since(h.at); {
+	case h.newest == nil || term != h.newest.Term || gap >= maxLeaderSilence:
+		h.connectedAt = time.Now()
+	case time.Since(h.connectedAt) > reconnectionTime && gap > h.decayedGap():
+		h.longestGap = gap
+		h.longestGapAt = time.Now()
+	}
+}
+
+// decayedGap requires the mutex.
+func (h *heartbeatBuffer) decayedGap() time.Duration {
+	return h.longestGap - time.Since(h.longestGapAt)/gapDecayDivisor
+}
+
+// recentGap returns the longest gap between a leader's heartbeats, reduced according to its age.
+func (h *heartbeatBuffer) recentGap() time.Duration {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return max(h.decayedGap(), 0)
 }
 
 func (h *heartbeatBuffer) last() (*raft.AppendEntriesRequest, time.Time) {

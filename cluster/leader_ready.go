@@ -19,9 +19,12 @@ const (
 // A leaderState tracks whether the leader is ready to timestamp and append entries. A leader
 // elected by Raft becomes ready once the first entry of its term is applied, so that it has
 // everything its predecessors acknowledged. After a process pause it must become ready again.
+//
+// Across regions it may append a round trip before it is ready; see leaderTerm.acceptWritesEarly.
 type leaderState struct {
 	mu           sync.Mutex
-	held         bool
+	held         bool // it may append entries
+	caughtUp     bool // it has applied the first entry of its term
 	term         uint64
 	clock        clusterClock
 	lastTimeRead time.Time // when the time was last read
@@ -33,6 +36,20 @@ func (o *leaderState) becomeReady(term uint64, c clusterClock) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.held, o.term, o.clock, o.lastTimeRead = true, term, c, time.Now()
+	o.caughtUp = true
+}
+
+func (o *leaderState) acceptWrites(term uint64, c clusterClock) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.held, o.term, o.clock, o.lastTimeRead = true, term, c, time.Now()
+	o.caughtUp = false
+}
+
+func (o *leaderState) isAcceptingWrites() bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.held
 }
 
 func (o *leaderState) stepDown() {
@@ -44,7 +61,7 @@ func (o *leaderState) stepDown() {
 func (o *leaderState) isReady() bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.held
+	return o.held && o.caughtUp
 }
 
 // clusterTime returns the cluster time if this node is the ready leader. Unlike stamp, it does not count
@@ -52,10 +69,10 @@ func (o *leaderState) isReady() bool {
 func (o *leaderState) clusterTime() (ms int64, ok bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.clock.nowMs(time.Now()), o.held
+	return o.clock.nowMs(time.Now()), o.held && o.caughtUp
 }
 
-// timestampForTerm returns the cluster time if this node is the ready leader in term. The term is checked
+// timestampForTerm returns the cluster time if this node may append entries in term. The term is checked
 // because the node may have lost and regained leadership without having been notified yet.
 func (o *leaderState) timestampForTerm(term uint64) (ms int64, ok bool) {
 	o.mu.Lock()

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/uuid"
 	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/raft"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
@@ -23,6 +24,8 @@ type leaderTerm struct {
 	self        Identity
 	clusterID   func() string // returns the cluster id from the disk
 	replica     *replica
+	logs        raft.LogStore
+	space       *spaceMonitor
 	peers       *peerClient
 	leaderState *leaderState
 	leader      *leaderChangeNotifier
@@ -73,6 +76,7 @@ func (i *leaderTerm) runLeaderDuties(ctx context.Context) {
 			i.proposeTimerTicks(ctx, term)
 			continue // after a process pause the node may still be the leader
 		}
+		i.leaderState.stepDown()
 		i.logger.Warn("new leader is not ready yet; retrying", "term", term, "error", err)
 		sleep(ctx, retryPause)
 	}
@@ -93,7 +97,9 @@ func (i *leaderTerm) appendFirstEntry(ctx context.Context, term uint64) error {
 		Node: i.self.ID, Term: term, Version: i.self.Version,
 		Semantics: i.self.Semantics, Collation: i.self.Collation, ClusterID: clusterID,
 	}
+	stopWatching := i.acceptWritesEarly(ctx, term, c)
 	index, err := i.appendDirect(ctx, c, begin)
+	stopWatching()
 	if err != nil {
 		return err
 	}
@@ -173,6 +179,9 @@ func (i *leaderTerm) proposeTimerTicks(ctx context.Context, term uint64) {
 // the estimate it does not wait for the rest, which often include the dead leader. Otherwise it
 // waits for all, because two wrong clocks can be the majority of the first three of five.
 func (i *leaderTerm) readVoterClocks(ctx context.Context) clockReading {
+	if recent := i.recentVoterClocks(); len(recent.clocksMs) >= recent.quorum && recent.stateMs > 0 && !recent.isFarFromEstimate() {
+		return recent
+	}
 	ctx, cancel := context.WithTimeout(ctx, statsTimeout)
 	defer cancel()
 	responses, asked, voters := i.peers.pollVoters(ctx)

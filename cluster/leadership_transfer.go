@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -28,6 +29,8 @@ type leadershipTransfer struct {
 	peers   *peerClient
 	leader  *leaderChangeNotifier
 	logger  hclog.Logger
+
+	fitnessOf func(r voterStats, commit uint64) voterFitness
 
 	lock  chan struct{} // held during a transfer, so that the next one sees in stuck how it ended
 	stuck stalledTransferTargets
@@ -93,8 +96,7 @@ func (s *stalledTransferTargets) has(term uint64, to string, wholeLog bool) bool
 	return failed && term == s.term && !(wholeLog && time.Since(at) >= stalledTransferBackoff)
 }
 
-// transfer implements Group.Transfer. It picks the reachable, caught-up voter with the longest
-// log among those that isSuitable accepts.
+// transfer implements Group.Transfer. It picks the bestSuccessor among the voters that isSuitable accepts.
 func (h *leadershipTransfer) transfer(ctx context.Context, isSuitable func(voterStats) bool) error {
 	var err error
 	for range maxTransferAttempts {
@@ -149,27 +151,33 @@ func (h *leadershipTransfer) transferOnce(ctx context.Context, isSuitable func(v
 	}
 }
 
-// pickSuccessor picks the target. It returns early when a voter has the whole log.
-func (h *leadershipTransfer) pickSuccessor(ctx context.Context, isSuitable func(voterStats) bool) (best peer, found bool) {
-	last, limit := h.replica.raft.LastIndex(), uint64(0)
+// pickSuccessor picks the target. It waits for the remaining voters only while one of them could be
+// better, because some may be down.
+func (h *leadershipTransfer) pickSuccessor(ctx context.Context, isSuitable func(voterStats) bool) (peer, bool) {
+	last := h.replica.raft.LastIndex()
 	ctx, cancel := context.WithTimeout(ctx, statsTimeout)
 	defer cancel()
+	awaited, _ := h.replica.peers()
 	responses, asked, _ := h.peers.pollVoters(ctx)
+	var candidates []voterFitness
 	for range asked {
-		select {
-		case a := <-responses:
-			switch {
-			case a.err != nil, a.stats.Member.ReadReplica, a.stats.LastIndex+maxTransferLag < last, !isSuitable(a):
-			case a.stats.LastIndex >= last:
-				return a.peer, true
-			case !found || a.stats.LastIndex > limit:
-				best, found, limit = a.peer, true, a.stats.LastIndex
-			}
-		case <-ctx.Done():
-			return best, found
+		report := <-responses
+		awaited = slices.DeleteFunc(awaited, func(p peer) bool { return !p.voter || p.id == report.peer.id })
+		if report.err == nil && isSuitable(report) {
+			candidates = append(candidates, h.fitnessOf(report, last))
+		}
+		best, found := bestSuccessor(candidates)
+		if found && best.faults == 0 && best.lastIndex >= last && !h.hasBetterRegion(awaited, best.regionRank) {
+			break
 		}
 	}
-	return best, found
+	best, found := bestSuccessor(candidates)
+	return best.peer, found
+}
+
+func (h *leadershipTransfer) hasBetterRegion(voters []peer, rank int) bool {
+	state := h.replica.machine.Latest()
+	return slices.ContainsFunc(voters, func(p peer) bool { return regionRankOfNode(state, p.id) < rank })
 }
 
 func anySuccessor(voterStats) bool { return true }

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/storage/memdisk"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -203,4 +204,42 @@ func TestTransfersAreSerialized(t *testing.T) {
 			t.Errorf("the transfer to the node that has recovered: %v", err)
 		}
 	})
+}
+
+// TestEveryHandoverAvoidsAFaultyVoter gives the fault to the follower that would otherwise win: the nearer one, with the lower id.
+func TestEveryHandoverAvoidsAFaultyVoter(t *testing.T) {
+	faults := map[string]func(*simNode){
+		"full disk":   func(n *simNode) { n.disk.SetSpace(memdisk.Space{Free: 1 << 20, Total: 100 << 30, Known: true}) },
+		"wrong clock": func(n *simNode) { n.skew.Store(int64(time.Hour)) },
+		"slow syncs":  func(n *simNode) { n.disk.SetWriteDelay(1500 * time.Millisecond) },
+	}
+	handovers := map[string]func(context.Context, *simNode) error{
+		"stop":    func(ctx context.Context, n *simNode) error { return n.group().Transfer(ctx) },
+		"removal": func(ctx context.Context, n *simNode) error { return n.group().Members.Remove(ctx, n.name) },
+		"transfer": func(ctx context.Context, n *simNode) error {
+			_, err := n.group().Members.Transfer(ctx, "")
+			return err
+		},
+	}
+	for fault, inject := range faults {
+		for reason, handOver := range handovers {
+			t.Run(fault+"/"+reason, func(t *testing.T) {
+				withCluster(t, 66, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+					faulty, healthy := w.nodesExcept(leader)[0], w.nodesExcept(leader)[1]
+					w.net.SetLatency(leader.name, healthy.name, time.Millisecond)
+					sleep(ctx, 2*time.Second) // the last entries of the setup are stored
+					inject(faulty)
+					sleep(ctx, 6*time.Second)
+					term := leader.term()
+					// The next leader postpones a removal while the slow voter is still storing its vote.
+					if err := handOver(ctx, leader); err != nil && errorCode(err) != CodeNoQuorum {
+						t.Fatal(err)
+					}
+					if next := w.awaitLeader(ctx); next != healthy || next.term() != term+1 {
+						t.Errorf("%s leads after %d elections, want %s after one", next.name, next.term()-term, healthy.name)
+					}
+				})
+			})
+		}
+	}
 }

@@ -117,6 +117,7 @@ func (n *Node) open() (err error) {
 	})
 	transport := newRaftRPCFilter(network, gate.mayVoteFor, n.disk.Progress().ExpectSnapshot, where.recordReported, n.ctx.Done())
 	transport.rollbacks, transport.resignation.transport = rollbacks, network
+	transport.peers = gate.peers
 	transport.history = &logDivergenceGuard{n.disk.Logs(), gate.raft, logThenFatal(o.Logger, n.quarantine)}
 	transport.OnHeartbeat(transport.heartbeats.receive)
 	n.running.Go(transport.run)

@@ -118,3 +118,9 @@ func (c *partitionDetector) countReachableVoters(ctx context.Context, timeout ti
 	}
 	return reached, voters, leader
 }
+
+// hasLostLeader reports whether the voter has no leader, or has lost contact with leader.
+func (r voterStats) hasLostLeader(leader raft.ServerID) bool {
+	more := r.stats.Member
+	return !more.HasLeaderContact || more.Leader == string(leader) && time.Duration(more.ContactMs)*time.Millisecond >= confirmedSilence
+}

@@ -74,6 +74,14 @@ func (g *peerGate) raft() *raft.Raft {
 	return nil
 }
 
+// peers returns nil until the group is open.
+func (g *peerGate) peers() *peerClient {
+	if group := g.group.Load(); group != nil {
+		return group.overview.peers
+	}
+	return nil
+}
+
 // Lost implements wire.Gate.
 func (g *peerGate) Lost(id string) {
 	if group := g.group.Load(); group != nil {

@@ -119,10 +119,11 @@ func (p *peerClient) hasNearbyQuorum() bool {
 	return near > voters/2
 }
 
-// multiRegionTasks returns the background tasks that a multi-region group needs.
-func multiRegionTasks(o GroupOptions, c *fastFailover, peers *peerClient, leader *leaderChangeNotifier) []func(context.Context) {
+// electionTasks returns the background tasks that adapt elections to distance and load.
+func electionTasks(o GroupOptions, c *fastFailover, ownStats func() Stats) []func(context.Context) {
+	peers, leader := c.peers, c.leader
 	tuner := &timeoutTuner{replica: peers.replica, peers: peers, leader: leader, minTiming: o.Timing, logger: o.Logger}
-	silent := &silentLeaderDetector{c, peers}
+	silent := &silentLeaderDetector{failover: c, replica: c.replica, peers: peers, ownStats: ownStats}
 	links := &connectionWarmer{peers.replica, peers, o.Transport}
 	if !o.Timing.isDefault() {
 		return []func(context.Context){links.run} // explicit timeouts disable adaptive timing

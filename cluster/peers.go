@@ -22,6 +22,7 @@ type peerClient struct {
 	pool    FrameSender
 	group   uint64
 	replica *replica
+	ownSync func() time.Duration // how long this node's last disk sync took
 
 	rtts      rttTracker
 	polls     sync.Map // by node id: the latest pollResult
@@ -30,11 +31,13 @@ type peerClient struct {
 	forwardResponses atomic.Uint64 // counts the leader's responses to forwarded batches
 }
 
-// A pollResult is what this node keeps of another's Stats. It is zero if that node did not respond.
+// A pollResult is what this node keeps of another's Stats.
 type pollResult struct {
 	responded     bool
 	sync          time.Duration
 	cutFromLeader string
+	clockMs       int64
+	receivedAt    time.Time
 }
 
 // send sends a frame to the node with an id.
@@ -65,7 +68,13 @@ func (p *peerClient) fetchStats(ctx context.Context, id raft.ServerID) (Stats, e
 	known := p.rollbacks.knownLogOf(id)
 	stats, err := requestStats(ctx, p.pool.CallNode, p.group, string(id))
 	if !errors.Is(err, context.Canceled) { // a caller that has enough responses cancels the rest
-		p.polls.Store(string(id), pollResult{err == nil, time.Duration(stats.Member.SyncUs) * time.Microsecond, stats.Member.CutFromLeader})
+		p.polls.Store(string(id), pollResult{
+			responded:     err == nil,
+			sync:          time.Duration(stats.Member.SyncUs) * time.Microsecond,
+			cutFromLeader: stats.Member.CutFromLeader,
+			clockMs:       stats.ClockMs,
+			receivedAt:    time.Now(),
+		})
 	}
 	if err == nil && !stats.Member.IsClone {
 		p.rollbacks.compareLastIndex(id, stats.LastIndex, known.committed)
@@ -82,15 +91,17 @@ func (p *peerClient) fetchStatsAt(ctx context.Context, address string) (Stats, e
 	return requestStats(ctx, p.pool.Call, p.group, address)
 }
 
-// slowestSync returns the longest disk sync that any other voter has last reported.
-func (p *peerClient) slowestSync() (longest time.Duration) {
-	others, _ := p.replica.peers()
+// lastVoterPolls returns the last poll of each other voter that responded to it, except a leader, and the size of a quorum.
+func (p *peerClient) lastVoterPolls() (polls []pollResult, quorum int) {
+	others, voters := p.replica.peers()
+	_, leader := p.replica.raft.LeaderWithID()
 	for _, other := range others {
-		if poll, ok := p.polls.Load(other.id); ok && other.voter {
-			longest = max(longest, poll.(pollResult).sync)
+		poll, ok := p.polls.Load(other.id)
+		if ok && other.voter && other.id != string(leader) && poll.(pollResult).responded {
+			polls = append(polls, poll.(pollResult))
 		}
 	}
-	return longest
+	return polls, quorumSize(voters)
 }
 
 // unreachableNodes returns the members that did not respond when they were last polled.

@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -30,18 +29,17 @@ func preferredSuccessor(servers []serverStatus, self string, preferred []string)
 	if at < 0 || slices.ContainsFunc(servers, func(s serverStatus) bool { return s.transferredTo == self }) {
 		return serverStatus{}, false
 	}
-	var able []serverStatus
+	var candidates []voterFitness
 	for _, s := range servers {
-		if s.voter && s.isEligibleLeaderIn(preferred) && regionRank(preferred, s.region) < regionRank(preferred, servers[at].region) {
-			able = append(able, s)
-		}
+		rank := regionRank(preferred, s.region)
+		mayLead := s.voter && s.isEligibleLeaderIn(preferred) && rank < regionRank(preferred, servers[at].region)
+		candidates = append(candidates, voterFitness{peer: peer{id: s.id}, mayLead: mayLead, regionRank: rank, lastIndex: s.lastIndex})
 	}
-	if len(able) == 0 {
+	best, found := bestSuccessor(candidates)
+	if !found {
 		return serverStatus{}, false
 	}
-	return slices.MinFunc(able, func(a, b serverStatus) int {
-		return cmp.Or(cmp.Compare(regionRank(preferred, a.region), regionRank(preferred, b.region)), cmp.Compare(a.behind, b.behind), cmp.Compare(a.id, b.id))
-	}), true
+	return servers[slices.IndexFunc(servers, func(s serverStatus) bool { return s.id == best.id })], true
 }
 
 func (s serverStatus) isEligibleLeaderIn(preferred []string) bool {

@@ -94,11 +94,11 @@ func (d *proposer) submit(ctx context.Context, it *fsm.Item) proposalResult {
 	return r
 }
 
-// serve handles a frame from another node. Only a ready leader accepts it; forwarding it again
+// serve handles a frame from another node. Only a leader accepts it; forwarding it again
 // could create a loop.
 func (d *proposer) serve(ctx context.Context, from string, f wire.Frame) wire.Frame {
 	start := time.Now()
-	if !d.leaderState.isReady() {
+	if !d.leaderState.isAcceptingWrites() {
 		return errorFrame(codeNotLeader, errNotReady.Error())
 	}
 	request, err := decodeProposeRequest(f)

@@ -24,6 +24,7 @@ type raftRPCFilter struct {
 	rpcs           chan raft.RPC
 	done           <-chan struct{}
 
+	peers       func() *peerClient // returns nil until the group is open; no election succeeds before that
 	heartbeats  *heartbeatBuffer
 	history     *logDivergenceGuard
 	rollbacks   *rollbackDetector
@@ -54,6 +55,9 @@ func (f *raftRPCFilter) run() {
 		case rpc := <-f.Transport.Consumer():
 			if f.interceptUnsafeRPC(rpc) || f.maybeRejectVote(rpc) || f.maybeServePreVote(rpc) {
 				continue
+			}
+			if vote, ok := rpc.Command.(*raft.RequestVoteRequest); ok {
+				vote.ID = f.candidateIDForRaft(vote.ID, logEnd{vote.LastLogTerm, vote.LastLogIndex})
 			}
 			select {
 			case f.rpcs <- rpc:
@@ -118,6 +122,10 @@ func (f *raftRPCFilter) AppendEntries(
 ) error {
 	if f.resignation.isInEffect() {
 		return errResigned
+	}
+	if f.isFirstProbeOfDistantNode(id, request) {
+		*response = raft.AppendEntriesResponse{Term: request.Term, Success: true}
+		return nil
 	}
 	before := f.rollbacks.knownLogOf(id)
 	err := f.Transport.AppendEntries(id, target, request, response)

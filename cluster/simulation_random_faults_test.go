@@ -16,9 +16,10 @@ import (
 
 // The values of scenario.Extra.
 const (
-	extraReplica = "read replica"
-	extraSpare   = "spare"        // gets a vote when a voter leaves
-	extraStandby = "standby site" // three more nodes, in a second region
+	extraReplica     = "read replica"
+	extraSpare       = "spare"             // gets a vote when a voter leaves
+	extraStandby     = "standby site"      // three more nodes, in a second region
+	extraReplicaPair = "two read replicas" // which can become the fourth and fifth voter
 )
 
 // swarmFaults returns the faults that swarm scenarios use in addition to leaderFaults.
@@ -37,6 +38,7 @@ func swarmFaults() []fault {
 
 // scenarioFromSeed derives a scenario from a seed alone. One in eight has leader faults under the full load.
 // The others are swarm scenarios, most of them under the light load. One in eight has two sites, and one gray faults.
+// One in sixteen has a voter that misses promotions.
 func scenarioFromSeed(seed uint64) scenario {
 	rng := rand.New(rand.NewPCG(seed, 1000))
 	s := scenario{Seed: seed, Nodes: 3 + 2*(rng.IntN(4)/3)}
@@ -52,6 +54,12 @@ func scenarioFromSeed(seed uint64) scenario {
 		sites.LinkDelay, sites.Duration = s.LinkDelay, 10*time.Second
 		sites.LatencyFaults = randomSubset(rng, allLatencyFaults, 0.3)
 		return sites
+	}
+	if seed%16 == 3 {
+		promotions := promotionScenario(seed)
+		promotions.LinkDelay = s.LinkDelay
+		promotions.LatencyFaults = randomSubset(rng, allLatencyFaults, 0.3)
+		return promotions
 	}
 	if seed%8 == 5 {
 		gray := grayScenario(seed)
@@ -101,7 +109,8 @@ func randomElement[T any](rng *rand.Rand, list []T) T { return list[rng.IntN(len
 // injectRandomFaults injects each fault of the scenario once, and then random ones until the time is up. It
 // returns the number of leader changes.
 func (s *simulation) injectRandomFaults(load context.Context, working *sync.WaitGroup) (changes int) {
-	faults := slices.DeleteFunc(slices.Concat(leaderFaults(), swarmFaults(), siteFaults(), graySwarmFaults()), func(f fault) bool {
+	known := slices.Concat(leaderFaults(), swarmFaults(), siteFaults(), graySwarmFaults(), promotionFaults())
+	faults := slices.DeleteFunc(known, func(f fault) bool {
 		return !slices.Contains(s.scenario.Faults, f.name) || len(s.nodes) < f.nodes
 	})
 	s.rng.Shuffle(len(faults), func(i, j int) { faults[i], faults[j] = faults[j], faults[i] })

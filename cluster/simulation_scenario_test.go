@@ -74,7 +74,7 @@ func defaultScenarios() (scenarios []scenario, changes int) {
 	for i := range count / 4 {
 		scenarios = append(scenarios, allFaultsScenario(uint64(201+i)))
 	}
-	return append(scenarios, sitesScenario(301), grayScenario(302)), changes
+	return append(scenarios, sitesScenario(301), grayScenario(302), promotionScenario(303)), changes
 }
 
 // TestSimulation is described in scripts/TESTING.md.
@@ -135,6 +135,8 @@ func (s scenario) startCluster(ctx context.Context, t *testing.T, abort func()) 
 	switch s.ExtraNodeRole {
 	case extraStandby:
 		size += 3
+	case extraReplicaPair:
+		size += 2
 	case extraReplica, extraSpare:
 		size++
 	}
@@ -146,7 +148,10 @@ func (s scenario) startCluster(ctx context.Context, t *testing.T, abort func()) 
 		w.members = MembershipPolicy{StableFor: 500 * time.Millisecond, Every: 500 * time.Millisecond, MaxVoters: s.Nodes}
 	}
 	for _, n := range w.nodes[s.Nodes:] {
-		n.joins, n.readReplica = true, s.ExtraNodeRole == extraReplica
+		n.joins, n.readReplica = true, s.ExtraNodeRole == extraReplica || s.ExtraNodeRole == extraReplicaPair
+	}
+	if s.ExtraNodeRole == extraReplicaPair {
+		w.members.MaxVoters = size
 	}
 	if s.ExtraNodeRole == extraStandby {
 		w.members.DeadVoterAfter = 3 * time.Second

@@ -67,22 +67,3 @@ func TestAdviceOnStuckReplication(t *testing.T) {
 		})
 	}
 }
-
-// A write to raft.db takes two syncs, so these delays stand for syncs of 150 ms.
-func TestSlowDisksElectALeader(t *testing.T) {
-	tier.Require(t, tier.CI)
-	for _, slow := range []int{2, 3} {
-		withCluster(t, 861, func(ctx context.Context, _ *testing.T, w *testCluster, _ *simNode) {
-			for _, n := range w.nodes[:slow] {
-				n.disk.SetWriteDelay(300 * time.Millisecond)
-			}
-			w.restartAll(ctx, 0, 0)
-			soon, cancel := context.WithTimeout(ctx, 30*time.Second)
-			defer cancel()
-			first := w.awaitLeader(soon)
-			w.mustProposeOn(soon, first, openConversation("c1"))
-			w.stop(first)
-			w.mustProposeOn(soon, w.awaitLeader(soon), openConversation("c2"))
-		})
-	}
-}

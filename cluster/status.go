@@ -126,6 +126,7 @@ func (o *statusReporter) memberStats() memberStats {
 	syncs := o.space.disk.SyncLatency()
 	more.LogSyncUs, more.SlowSyncs = syncs.Latest.Microseconds(), syncs.IsSlow
 	more.Unreachable, more.CutFromLeader = o.peers.unreachableNodes(), string(o.writePath.unreachableLeader())
+	more.MainLoopBlocked = o.fitness.mainLoop.blocked.Load()
 	more.HandedOverFor = o.fitness.recentHandover().reason
 	more.Notices = append(o.peers.rollbacks.notices(), o.fitness.notices()...)
 	more.Notices = append(more.Notices, o.space.memory.notices()...)
@@ -258,6 +259,8 @@ func (n *NodeStatus) setHealth(a *Stats, announced bool, newest uint64) {
 		n.Reason = wipedNodeError(n.ID).detail
 	case doubt >= 0:
 		n.Reason = n.Failing[doubt].Detail
+	case a.Member.MainLoopBlocked && blocked >= 0:
+		n.Reason = n.Failing[blocked].Detail
 	case !a.Member.HasLeaderContact:
 		n.Reason = "no known leader"
 	case n.Leader && !a.Leader:

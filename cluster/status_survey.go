@@ -83,6 +83,9 @@ func (o *statusReporter) surveyServers(ctx context.Context) *survey {
 	}
 	wg.Wait()
 	_, s.leader = o.replica.raft.LeaderWithID()
+	if o.fitness.mainLoop.isStuck() {
+		s.leader = "" // Raft has missed any election since
+	}
 	s.leaderIsHeard = o.replica.lastContact().After(polled) || o.writePath.unreachableLeader() != "" && o.replica.hasLeaderContact()
 	for i, server := range s.servers {
 		if stats := s.statsOf(i); s.leader == "" && stats != nil && stats.Leader {

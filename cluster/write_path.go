@@ -59,6 +59,10 @@ type writePathMonitor struct {
 // obstacle returns why requests to this node cannot succeed, or nil.
 func (m *writePathMonitor) obstacle() *Error {
 	reject := func(code, reason string) *Error { return newRejectedError(code, unavailableError(reason)) }
+	if m.fitness.mainLoop.isStuck() {
+		detail := fmt.Sprintf("Raft's main loop on %s makes no progress: use another node, and restart this one if that lasts", m.replica.self)
+		return reject(CodeNotReady, detail)
+	}
 	if m.fitness.slowerThanQuorum.Load() {
 		took := m.fitness.space.disk.SyncLatency().Latest.Round(100 * time.Millisecond)
 		return reject(CodeNotReady, fmt.Sprintf("a disk sync on %s takes %s: use another node, and check the disk", m.replica.self, took))

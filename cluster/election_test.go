@@ -1,0 +1,133 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/rondohq/rondo/scripts/tier"
+)
+
+var benchmarkRTTs = [3][3]time.Duration{
+	{0, 40 * time.Millisecond, 160 * time.Millisecond},
+	{40 * time.Millisecond, 0, 90 * time.Millisecond},
+	{160 * time.Millisecond, 90 * time.Millisecond, 0},
+}
+
+// withLoadedCluster runs f while n1 leads, and the last node causes an entry at each interval. Node i is in
+// region regions[i] of the benchmarks' layout.
+func withLoadedCluster(t *testing.T, regions []int, seed uint64, interval time.Duration, f func(context.Context, *testCluster)) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+		w := newStoppedCluster(t, len(regions), seed)
+		w.setRegionRTTs(regions, benchmarkRTTs)
+		w.snapshots = SnapshotPolicy{}
+		for _, n := range w.nodes {
+			w.boot(n)
+		}
+		defer w.close()
+		defer cancel()
+		w.setUpTeam(ctx, 3, nil)
+		w.healAndConverge(ctx)
+		w.transferTo(ctx, w.nodes[0])
+		loaded := w.nodes[len(regions)-1].group()
+		go func() {
+			for ; ctx.Err() == nil; sleep(ctx, interval) {
+				_, _ = loaded.Fence(ctx) // fails during elections
+			}
+		}()
+		f(ctx, w)
+	})
+}
+
+func (w *testCluster) transferTo(ctx context.Context, n *simNode) {
+	w.t.Helper()
+	w.await(ctx, n.name+" to lead", func() bool {
+		_, err := n.group().Members.Transfer(ctx, n.nodeID())
+		return err == nil && w.leader() == n
+	})
+}
+
+// TestSlowDisksElectALeader asserts the bound of the availability guarantee.
+func TestSlowDisksElectALeader(t *testing.T) {
+	tier.Require(t, tier.CI)
+	losses := map[string]func(context.Context, *testCluster){
+		"crash":     func(_ context.Context, w *testCluster) { w.powerOff(w.nodes[0]) },
+		"isolation": func(_ context.Context, w *testCluster) { w.net.Isolate(w.nodes[0].name) },
+		"partition of all": func(ctx context.Context, w *testCluster) {
+			for _, n := range w.nodes {
+				w.net.Isolate(n.name)
+			}
+			sleep(ctx, 5*time.Second)
+			w.net.Heal()
+		},
+	}
+	for name, loseLeader := range losses {
+		for _, sync := range []time.Duration{150 * time.Millisecond, 800 * time.Millisecond, 2 * time.Second} {
+			for _, seed := range tier.Seeds(tier.Pick(1, 2, 20)) {
+				t.Run(fmt.Sprint(name, "/", sync, "/", seed), func(t *testing.T) {
+					withLoadedCluster(t, make([]int, 3+2*(seed%2)), seed, sync, func(ctx context.Context, w *testCluster) {
+						for _, n := range w.nodes {
+							n.disk.SetWriteDelay(sync)
+							n.disk.SyncVotesTwice()
+						}
+						sleep(ctx, randomDuration(w.rng, 2*time.Second, 10*time.Second))
+						term := w.nodes[0].term()
+						loseLeader(ctx, w)
+						lost := time.Now()
+						soon, cancel := context.WithTimeout(ctx, 5*time.Second+60*sync)
+						defer cancel()
+						w.await(soon, "a new leader", func() bool { return w.leader() != nil && w.leader().term() > term })
+						w.t.Logf("a leader is ready after %d syncs and %d terms", time.Since(lost)/sync, w.leader().term()-term)
+						if _, failed := propose(ctx, w.leader(), time.Minute, openConversation("c"), "c"); failed != nil {
+							w.t.Error(failed)
+						}
+						for _, n := range w.nodes {
+							n.disk.SetWriteDelay(time.Millisecond)
+						}
+					})
+				})
+			}
+		}
+	}
+}
+
+// TestSilentLeaderIsReplacedInTime asserts, in virtual time, 300 ms of silence plus three round trips.
+func TestSilentLeaderIsReplacedInTime(t *testing.T) {
+	const ms = time.Millisecond
+	for name, c := range map[string]struct {
+		regions []int
+		lost    int
+		limit   time.Duration
+	}{
+		"three in one site": {[]int{0, 0, 0}, 1, 350 * ms},
+		"five in one site":  {[]int{0, 0, 0, 0, 0}, 1, 350 * ms},
+		"a region":          {[]int{0, 0, 1, 1, 2}, 2, 600 * ms},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withLoadedCluster(t, c.regions, tier.Seed(), 50*ms, func(ctx context.Context, w *testCluster) {
+				var outages []time.Duration
+				for round := range 5 {
+					w.transferTo(ctx, w.nodes[0])
+					sleep(ctx, 6*time.Second)
+					for _, n := range w.nodes[:c.lost] {
+						w.net.Isolate(n.name)
+					}
+					lost := time.Now()
+					w.mustProposeOn(ctx, w.nodes[2], openConversation(conversationID(round)))
+					outages = append(outages, time.Since(lost))
+					w.healAndConverge(ctx)
+				}
+				slices.Sort(outages)
+				w.t.Log(outages)
+				if outages[len(outages)/2] > c.limit {
+					w.t.Errorf("writes stopped for %v, want a median of at most %s", outages, c.limit)
+				}
+			})
+		})
+	}
+}

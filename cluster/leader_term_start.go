@@ -1,0 +1,83 @@
+package cluster
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// A new leader has four things to do, each of which takes a round trip: probe the voters' logs, read
+// their clocks, commit BeginTerm and commit the waiting writes. This file makes them take one in all.
+
+// firstEntryPollInterval is how often a new leader looks for BeginTerm in its log.
+const firstEntryPollInterval = time.Millisecond
+
+// recentVoterClocks returns the clocks of the voters that have just been polled, as they are before an election.
+func (i *leaderTerm) recentVoterClocks() clockReading {
+	polls, quorum := i.peers.lastVoterPolls()
+	reading := clockReading{
+		stateMs:    i.replica.machine.Latest().NowMs,
+		estimateMs: i.replica.machine.nowMs(),
+		clocksMs:   []int64{i.clocks.wall().UnixMilli()},
+		quorum:     quorum,
+	}
+	for _, poll := range polls {
+		if age := time.Since(poll.receivedAt); age < statsTimeout {
+			reading.clocksMs = append(reading.clocksMs, poll.clockMs+age.Milliseconds())
+		}
+	}
+	return reading
+}
+
+// acceptWritesEarly accepts writes as soon as BeginTerm is in the log, unless stop has been called. Log order puts
+// them after it, and after everything that earlier leaders acknowledged. Whatever reads the leader's state
+// without a fence still waits until the leader is ready.
+func (i *leaderTerm) acceptWritesEarly(ctx context.Context, term uint64, c clusterClock) (stop func()) {
+	if !i.mayAcceptWritesEarly() || i.logEndsWithCommandOf(term) {
+		return func() {}
+	}
+	ctx, cancel := context.WithTimeout(ctx, i.peers.farthestVoterRTT())
+	var watching sync.WaitGroup
+	watching.Go(func() {
+		for ; ctx.Err() == nil; sleep(ctx, firstEntryPollInterval) {
+			if i.logEndsWithCommandOf(term) {
+				i.leaderState.acceptWrites(term, c)
+				i.leader.notifyChange() // wake the batcher
+				return
+			}
+		}
+	})
+	return func() {
+		cancel()
+		watching.Wait()
+	}
+}
+
+// mayAcceptWritesEarly reports whether that saves time, and no entry that is still unapplied could change how a
+// write is admitted. A node that has caught up once is in no new cluster. Without space,
+// admission looks for idempotency keys in the state.
+func (i *leaderTerm) mayAcceptWritesEarly() bool {
+	return i.peers.farthestVoterRTT() > 0 && i.proposer.knowsTime.Load() && i.space.admitsAllItems() &&
+		i.replica.machine.Latest().ClusterID == i.clusterID()
+}
+
+func (i *leaderTerm) logEndsWithCommandOf(term uint64) bool {
+	var last raft.Log
+	err := i.logs.GetLog(i.replica.raft.LastIndex(), &last)
+	return err == nil && last.Term == term && last.Type == raft.LogCommand
+}
+
+// isFirstProbeOfDistantNode reports whether request is the empty one with which a new leader greets a distant node.
+// Raft sends no entry until it has the response, so the filter responds in that node's place.
+//
+// Invariant: the response to a request without entries counts towards no commit. If the logs differ, the
+// node rejects the next request instead.
+func (f *raftRPCFilter) isFirstProbeOfDistantNode(id raft.ServerID, request *raft.AppendEntriesRequest) bool {
+	if len(request.Entries) > 0 || request.PrevLogEntry == 0 || request.PrevLogTerm >= request.Term {
+		return false
+	}
+	peers := f.peers()
+	return peers != nil && peers.rtts.confirmedRTT(string(id)) >= remoteRTT
+}
