@@ -8,6 +8,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hashicorp/raft"
+
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/scripts/tier"
 )
 
@@ -129,5 +132,75 @@ func TestSilentLeaderIsReplacedInTime(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+// TestOneVoteForUnknownCandidates matters because Raft sees all unknown candidates under one id.
+func TestOneVoteForUnknownCandidates(t *testing.T) {
+	withCluster(t, 73, func(_ context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		voter, sender := w.nodesExcept(leader)[0], w.nodesExcept(leader)[1]
+		w.stop(leader)
+		sender.group().overview.fitness.resignation.begin(peer{}) // neither node campaigns meanwhile
+		voter.group().overview.fitness.resignation.begin(peer{})
+		transport := sender.group().failover.connections.Transport.(*raftRPCFilter).Transport
+		end := logEndOf(voter.group().replica.raft)
+		for _, c := range []struct {
+			candidate    string
+			extraEntries uint64
+			want         bool
+		}{{"n4", 0, false}, {"n4", 1, true}, {"n5", 2, false}, {"n4", 1, true}} {
+			request := &raft.RequestVoteRequest{
+				RPCHeader:          raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(c.candidate), Addr: []byte("reused")},
+				Term:               end.Term + 10,
+				LastLogTerm:        end.Term,
+				LastLogIndex:       end.Index + c.extraEntries,
+				LeadershipTransfer: true,
+			}
+			var response raft.RequestVoteResponse
+			if err := transport.RequestVote(raft.ServerID(voter.name), "", request, &response); err != nil || response.Granted != c.want {
+				t.Errorf("%+v: granted %t, error %v", c, response.Granted, err)
+			}
+		}
+	})
+}
+
+// TestElectionTimerShrinksWhenDisksRecover checks that a passing slowness of the disks causes no long outage.
+func TestElectionTimerShrinksWhenDisksRecover(t *testing.T) {
+	withCluster(t, 74, func(ctx context.Context, _ *testing.T, w *testCluster, _ *simNode) {
+		for _, n := range w.nodes {
+			n.disk.SetWriteDelay(5 * time.Second)
+		}
+		sleep(ctx, 2*timeoutTuneInterval)
+		for _, n := range w.nodes {
+			w.net.Isolate(n.name)
+		}
+		sleep(ctx, time.Minute)
+		for _, n := range w.nodes {
+			n.disk.SetWriteDelay(time.Millisecond)
+		}
+		w.net.Heal()
+		soon, cancel := context.WithTimeout(ctx, 5*time.Second)
+		defer cancel()
+		w.awaitLeader(soon)
+	})
+}
+
+func TestChooseCandidate(t *testing.T) {
+	silent := memberStats{HasLeaderContact: true, Leader: "old", ContactMs: 250}
+	for name, c := range map[string]struct {
+		change func(a, b *memberStats)
+		want   string
+	}{
+		"equal voters":          {func(_, _ *memberStats) {}, "a"},
+		"a full disk":           {func(a, _ *memberStats) { a.DiskFull = true }, "b"},
+		"a later log":           {func(_, b *memberStats) { b.LogEnd.Index, b.DiskFull = 1, true }, "b"},
+		"one hears the leader":  {func(_, b *memberStats) { b.ContactMs = 100 }, ""},
+		"an election has begun": {func(_, b *memberStats) { b.HasLeaderContact, b.Leader = false, "" }, ""},
+	} {
+		reports := []voterStats{{peer: peer{id: "a"}, stats: Stats{Member: silent}}, {peer: peer{id: "b"}, stats: Stats{Member: silent}}}
+		c.change(&reports[0].stats.Member, &reports[1].stats.Member)
+		if got := chooseCandidate(reports, "old", 2, store.NewState()); got != c.want {
+			t.Errorf("%s: the candidate is %q, want %q", name, got, c.want)
+		}
 	}
 }

@@ -56,7 +56,8 @@ func TestSharedOrBriefFaultsMoveNothing(t *testing.T) {
 				blockOutgoingConnections(w, n, leader)
 			}
 		},
-		"160 ms and packet loss": injectLossyLongLinks,
+		"160 ms and packet loss":       injectLossyLongLinks,
+		"the leader pauses for 200 ms": injectBriefLeaderPauses,
 	} {
 		t.Run(name, func(t *testing.T) {
 			withCluster(t, tier.Seed(), func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
@@ -79,6 +80,17 @@ func TestSharedOrBriefFaultsMoveNothing(t *testing.T) {
 			})
 		})
 	}
+}
+
+// injectBriefLeaderPauses holds the leader's packets, in both directions, during the first 200 ms of every second.
+func injectBriefLeaderPauses(_ context.Context, w *testCluster, leader *simNode) {
+	start := time.Now()
+	w.net.SetPerConnectionDelay(func(s sim.Stream, _ int) time.Duration {
+		if s.From != leader.name && s.To != leader.name {
+			return 0
+		}
+		return max(0, 200*time.Millisecond-time.Since(start)%time.Second)
+	})
 }
 
 // injectLossyLongLinks loses 2 % of the packets, which TCP sends again after a timeout that doubles.

@@ -132,7 +132,7 @@ func canDemote(servers []serverStatus, voter serverStatus) bool {
 	return after.voters > 0 && before.voters != minVotersKept && after.tolerance() >= min(max(before.tolerance(), 0), 1)
 }
 
-// haveHealthyVotersStored must hold for the last promotion before a demotion. hashicorp/raft rejects a
+// haveHealthyVotersStored must hold for the last promotion before a demotion. An older release rejects a
 // candidate that it does not know as a voter, so until then a lagging voter can elect only the old voters.
 func haveHealthyVotersStored(voters []serverStatus, index uint64) bool {
 	return !slices.ContainsFunc(voters, func(s serverStatus) bool { return s.voter && s.healthy && s.lastIndex < index })

@@ -51,7 +51,9 @@ func (m *replacementMonitor) run(ctx context.Context, memberPool FrameSender) {
 
 func (m *replacementMonitor) awaitNextPoll(ctx context.Context) {
 	lineage := m.guard.lineage.Load()
-	isRecent := func(r wire.Replacement) bool { return r.Tentative || time.Since(time.UnixMilli(r.CreatedMs)) < recentRecoveryAge }
+	isRecent := func(r wire.Replacement) bool {
+		return r.Tentative || time.Since(time.UnixMilli(r.CreatedMs)) < recentRecoveryAge
+	}
 	switch {
 	case len(lineage.Replacements) == 0:
 		select {

@@ -283,10 +283,11 @@ func EffectOfNodeRemoval(nodes []Node, id string) string {
 // Summary summarises the health and the recommended actions in a few sentences.
 func (o Health) Summary(nodes []Node) string {
 	text := map[string]string{
-		StateHealthy:    healthyText(len(nodes)) + " " + toleranceText(o.FailureTolerance),
-		StateImpaired:   "The cluster is degraded but accepts writes. " + toleranceText(o.FailureTolerance),
-		StateLeaderless: "There is no leader. An election takes less than a second; check again. If this lasts, see /manual/runbook#no-leader-or-quorum-lost.",
-		StateStopped:    fmt.Sprintf("The cluster has no quorum: %d of %d voters are available, and %d are needed. Nothing is decided until it has one.", o.Healthy, o.Voters, quorum(o.Voters)),
+		StateHealthy:  healthyText(len(nodes)) + " " + toleranceText(o.FailureTolerance),
+		StateImpaired: "The cluster is degraded but accepts writes. " + toleranceText(o.FailureTolerance),
+		StateLeaderless: "There is no leader. An election takes less than a second unless the disks are slow; check again. " +
+			"If this lasts, see /manual/runbook#no-leader-or-quorum-lost.",
+		StateStopped: fmt.Sprintf("The cluster has no quorum: %d of %d voters are available, and %d are needed. Nothing is decided until it has one.", o.Healthy, o.Voters, quorum(o.Voters)),
 	}[o.State]
 	switch {
 	case isIsolated(nodes) && findRecoveryAdvice(nodes) != "":

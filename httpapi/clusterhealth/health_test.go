@@ -130,7 +130,8 @@ func TestAdviceWording(t *testing.T) {
 		wantText string
 	}{
 		{"~", func(n []Node) { n[0].Voter = false }, "This node is waiting for a cluster"},
-		{"~~~", func([]Node) {}, "An election takes less than a second; check again. If this lasts, see /manual/runbook#no-leader-or-quorum-lost."},
+		{"~~~", func([]Node) {}, "An election takes less than a second unless the disks are slow; check again. " +
+			"If this lasts, see /manual/runbook#no-leader-or-quorum-lost."},
 		{"--~", func(n []Node) { n[2].RecordFailedCheck("membership", "") }, "To find out, run rondo cluster status on another node."},
 		{"+", func(n []Node) { n[0].DiskFull = true }, "The cluster rejects new work."},
 		{"+..", func([]Node) {}, "set cluster.max_voters to 3 or more on every node, and restart them."},

@@ -40,7 +40,7 @@ var followedAdvice = map[string][]struct{ phrase, marker string }{
 		{"If they should belong to this one, move their data directories aside", "failing=gossip"},
 		{"and remove %s: rondo cluster remove %s", "rondo cluster remove"},
 		{"use rondo recover", "rondo recover"},
-		{"An election takes less than a second; check again", "state=leaderless"},
+		{"An election takes less than a second unless the disks are slow; check again", "state=leaderless"},
 		{"run rondo cluster status on another node", "rondo cluster status"},
 		{"keep that cluster, and rejoin this node to it", "#rejoin-the-other-nodes"},
 	},

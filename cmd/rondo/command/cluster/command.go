@@ -131,7 +131,7 @@ Like remove, the command warns if no further failure can be tolerated, and asks 
 func (o *options) transferLeadershipCommand() *cobra.Command {
 	var to string
 	cmd := &cobra.Command{Use: "transfer", Short: "Transfer leadership to another node", Args: cobra.NoArgs}
-	cmd.Flags().StringVar(&to, "to", "", "id of the new leader (default: the most up-to-date voter)")
+	cmd.Flags().StringVar(&to, "to", "", "id of the new leader (default: the healthiest voter, in the preferred region if possible)")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return o.sendAndPrint(cmd, http.MethodPost, "/v1/cluster/transfer", map[string]string{"to": to}, "%s is the leader\n")
 	}
