@@ -56,6 +56,7 @@ func runRecoveryWithMistakes(w *twoSiteWorld) {
 }
 
 func (w *twoSiteWorld) isChosen(oneIn int, what string) bool {
+	w.t.Helper()
 	isChosen := w.random.IntN(oneIn) == 0
 	if isChosen {
 		w.t.Log(what)

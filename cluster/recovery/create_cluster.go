@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"io"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -44,6 +45,8 @@ type CreatedCluster struct {
 	fsm.RestoreSummary
 	Kept     string // the subdirectory with the previous content of the data directory, or ""
 	Upgraded bool   // the feature level had to be raised
+
+	HasRolledBack bool // Kept is among ListReplacedDirectories, and has the discarded writes
 }
 
 // WasMadeOnMember reports whether the old cluster knows the founder at its address, and would believe it.
@@ -88,7 +91,21 @@ func (next Successor) Create(state *store.State) (created CreatedCluster, err er
 		return created, storage.InitDirectory(next.DataDir, seed)
 	}
 	created.Kept, err = storage.ReplaceDataDirectory(next.DataDir, seed)
+	if err == nil && next.FromBackup && next.StopsPredecessor && created.Kept != "" {
+		created.HasRolledBack = markRolledBack(filepath.Join(next.DataDir, created.Kept), created.Replacement)
+	}
 	return created, err
+}
+
+// markRolledBack records r in the founder's previous data, which may be the only copy of discarded writes. It
+// reports false if that data is damaged, or belongs to an unrelated cluster.
+func markRolledBack(kept string, r wire.Replacement) bool {
+	previous := ReadRolledBackCluster(kept, r.Predecessor)
+	if id, err := storage.ClusterIDOf(kept); err != nil || id != previous.ClusterID {
+		return false
+	}
+	r.Predecessor = previous.ClusterID
+	return storage.SetLineageOf(kept, previous.With(r).Encode()) == nil
 }
 
 // newLineage returns the founder's lineage. A rollback to a backup from before an earlier restore or recovery

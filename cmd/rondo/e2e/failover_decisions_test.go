@@ -48,7 +48,7 @@ func TestFailoverDecisions(t *testing.T) {
 	primary.runPageCommands(rollback[0])
 	primary.wantCommandFails("still has a leader", strings.Fields(rollback[2])[2:]...)
 	standby.runPageCommands(rollback[0])
-	primary.runPageCommands(rollback[1:4]...)
+	wantContains(t, primary.runPageCommands(rollback[1:4]...), "2 requests")
 	primary.awaitFollowsOrStays(primary)
 	wantContains(t, standby.runPageCommands(rollback[4:]...), "2 requests")
 	_, listed := standby.runRondo(0, "resume")

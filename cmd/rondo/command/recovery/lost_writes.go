@@ -34,7 +34,6 @@ func SaveLostWrites(dataDir string, out io.Writer) error {
 
 func writeLostFiles(s *recovery.SurvivingNodeData, replaced recovery.ReplacedDirectory, out io.Writer) error {
 	r := reportWriter{out: out}
-	r.printRow("old state", "saved in %s", replaced.Path)
 	if !s.HasEventsAfter(replaced.SharedIndex) {
 		r.printRow("lost events", "none")
 		return r.err

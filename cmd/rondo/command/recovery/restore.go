@@ -142,6 +142,11 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 		r.printRow("warning", "the other old nodes will NOT stop, and could serve the old data. For a rollback, "+
 			"repeat this command with --replace --old-nodes-are-off")
 	}
+	if created.HasRolledBack {
+		if err := SaveLostWrites(c.DataDir, out); err != nil {
+			r.printRow("warning", "%v", err) // the restore itself is complete
+		}
+	}
 	r.printNextSteps(c, o.config, created, next)
 	return r.err
 }
