@@ -122,8 +122,9 @@ func (o *statusReporter) singleClusterCheck() Check {
 	}
 	if len(others) == 0 && len(members) > 0 { // emptying them could discard the cluster that must continue
 		slices.Sort(members)
-		return Check{gossipCheck, false, fmt.Sprintf("gossip shows nodes of another cluster on this cluster's machines (%s), as after a recovery "+
-			"or restore there: keep their data, and see /manual/runbook#duplicate-node-or-second-cluster", strings.Join(members, ", "))}
+		return Check{gossipCheck, false, fmt.Sprintf("gossip shows nodes of another cluster on this cluster's machines (%s), "+
+			"as after a recovery or restore there: keep their data, and see /manual/runbook#duplicate-node-or-second-cluster",
+			strings.Join(members, ", "))}
 	}
 	if len(others) == 0 && len(replaced) > 0 {
 		return Check{gossipCheck, false, fmt.Sprintf("gossip shows nodes of the cluster that this one replaced (%s): run rondo cluster status "+
