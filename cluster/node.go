@@ -139,7 +139,7 @@ func (n *Node) open() (err error) {
 	gate.group.Store(n.group)
 	n.listener.Handle(n.group.Handler()) // first, so that of two rivals that start together, at least one sees the other
 	monitor := &replacementMonitor{guard: n.replacement, group: n.group, pool: n.monitorPool}
-	n.running.Go(func() { monitor.run(n.ctx, n.pool) })
+	n.group.tasks.running.Go(func() { monitor.run(n.group.tasks.ctx, n.pool) })
 	n.discovery, err = startDiscovery(n)
 	return err
 }

@@ -38,9 +38,12 @@ func (m *replacementMonitor) run(ctx context.Context, memberPool FrameSender) {
 	mustConcede := len(m.guard.lineage.Load().Replacements) > 0 && m.pollRelatedNodes(ctx)
 	asking.Wait()
 	close(m.guard.firstCheckDone)
-	for ctx.Err() == nil {
+	for {
 		if !mustConcede || !m.commitConcession(ctx) {
 			m.awaitNextPoll(ctx)
+		}
+		if ctx.Err() != nil {
+			return
 		}
 		if stored, _ := m.guard.disk.Decision(); recovery.IsPendingDecision(stored) { // otherwise the command times out
 			m.guard.requestReopen()

@@ -139,7 +139,8 @@ func awaitNewsOfSuccessor(ctx context.Context, c server.Config) {
 	defer cancel()
 	for ; ctx.Err() == nil; cli.Sleep(ctx, decisionPollPause) {
 		lineage, err := recovery.ReadLineage(c.DataDir)
-		if err != nil || lineage.StayReason != "" || checkNodeCaughtUp(ctx, c) == nil || !isNodeRunning(ctx, c.DataDir) {
+		needsOperator := lineage.StayReason != "" || lineage.FindWaiting() != nil
+		if err != nil || needsOperator || checkNodeCaughtUp(ctx, c) == nil || !isNodeRunning(ctx, c.DataDir) {
 			return
 		}
 	}
