@@ -100,7 +100,7 @@ func Start(o Options) (*Gossip, error) {
 	if err != nil {
 		return nil, fmt.Errorf("start gossip: %w", err)
 	}
-	list, err := memberlist.Create(c)
+	list, err := createMemberlist(c)
 	if err != nil {
 		return nil, fmt.Errorf("start gossip on %s: %w", o.Bind, err)
 	}
