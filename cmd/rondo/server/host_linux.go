@@ -1,7 +1,6 @@
 package server
 
 import (
-	"bytes"
 	"os"
 	"path"
 	"slices"
@@ -92,15 +91,10 @@ func memoryLimit(root string) (lowest uint64) {
 		if len(parts) != 3 || parts[1] != "" && !slices.Contains(strings.Split(parts[1], ","), "memory") {
 			continue
 		}
-		below, files := "sys/fs/cgroup", []string{"memory.max", "memory.high"} // above memory.high, the kernel stalls the process
-		if parts[1] != "" {                                                    // cgroup v1
-			below, files = "sys/fs/cgroup/memory", []string{"memory.limit_in_bytes"}
-		}
 		for group := path.Join("/", parts[2]); ; group = path.Dir(group) {
-			for _, file := range files {
-				text, _ := os.ReadFile(path.Join(root, below, group, file))
+			for _, text := range readCgroupLimits(root, group, parts[1] != "") {
 				// "No limit" is written as "max" or a number near 2^63.
-				limit, err := strconv.ParseUint(string(bytes.TrimSpace(text)), 10, 64)
+				limit, err := strconv.ParseUint(strings.TrimSpace(text), 10, 64)
 				if err == nil && limit < 1<<60 && (lowest == 0 || limit < lowest) {
 					lowest = limit
 				}
@@ -113,17 +107,33 @@ func memoryLimit(root string) (lowest uint64) {
 	return lowest
 }
 
+// readCgroupLimits returns the memory limits of one cgroup, with "" for those that it lacks.
+func readCgroupLimits(root, group string, isV1 bool) []string {
+	if isV1 {
+		// A container sees no directory above its own, so only memory.stat shows a limit such as that of an ECS task.
+		dir := path.Join(root, "sys/fs/cgroup/memory", group)
+		own, _ := os.ReadFile(path.Join(dir, "memory.limit_in_bytes"))
+		return []string{string(own), readField(path.Join(dir, "memory.stat"), "hierarchical_memory_limit")}
+	}
+	dir := path.Join(root, "sys/fs/cgroup", group)
+	hard, _ := os.ReadFile(path.Join(dir, "memory.max"))
+	high, _ := os.ReadFile(path.Join(dir, "memory.high")) // above it, the kernel stalls the process
+	return []string{string(hard), string(high)}
+}
+
 // readKiBField reads a line such as "MemAvailable: 123 kB" and returns bytes, or 0.
 func readKiBField(file, name string) uint64 {
-	text, err := os.ReadFile(file)
-	if err != nil {
-		return 0
-	}
+	n, _ := strconv.ParseUint(readField(file, name), 10, 54)
+	return n << 10
+}
+
+// readField returns the second word of the line that starts with name, or "".
+func readField(file, name string) string {
+	text, _ := os.ReadFile(file)
 	for line := range strings.Lines(string(text)) {
 		if words := strings.Fields(line); len(words) > 1 && words[0] == name {
-			n, _ := strconv.ParseUint(words[1], 10, 54)
-			return n << 10
+			return words[1]
 		}
 	}
-	return 0
+	return ""
 }

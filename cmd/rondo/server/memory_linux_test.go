@@ -29,6 +29,21 @@ func TestCgroupMemoryLimit(t *testing.T) {
 	}
 }
 
+func TestCgroupV1LimitAboveTheContainer(t *testing.T) {
+	const unlimited = "9223372036854771712"
+	for inherited, want := range map[string]uint64{"700": 700, unlimited: 0} {
+		root := t.TempDir()
+		err := os.CopyFS(root, fstest.MapFS{
+			"proc/self/cgroup":                           {Data: []byte("9:memory:/ecs/task/container\n")},
+			"sys/fs/cgroup/memory/memory.limit_in_bytes": {Data: []byte(unlimited + "\n")},
+			"sys/fs/cgroup/memory/memory.stat":           {Data: []byte("rss 5\nhierarchical_memory_limit " + inherited + "\n")},
+		})
+		if got := memoryLimit(root); err != nil || got != want {
+			t.Errorf("below a limit of %s: %d, %v", inherited, got, err)
+		}
+	}
+}
+
 func TestGuardedLimit(t *testing.T) {
 	for _, test := range []struct{ total, configured, want uint64 }{
 		{0, 0, 0}, {1000, 0, 900}, {1000, 500, 500}, {1000, 2000, 1000}, {0, 500, 500}, {1000, math.MaxInt64, 0},
