@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -146,6 +147,8 @@ type Group struct {
 
 	// Members manages the group's membership.
 	Members *Members
+
+	promotionSettled atomic.Bool // see CheckPromotion
 }
 
 // OpenGroup starts group 0 from its disk.

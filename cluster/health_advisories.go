@@ -80,7 +80,7 @@ func (b *healthTracker) configuredServers(servers []raft.Server, nodes store.Nod
 		list[i] = serverStatus{id: string(s.ID), voter: s.Suffrage == raft.Voter, placement: placementOf(nodes, string(s.ID), nil)}
 		if at := slices.IndexFunc(surveyed, func(known serverStatus) bool { return known.id == list[i].id }); at >= 0 {
 			list[i].readReplica = surveyed[at].readReplica
-			list[i].wasDeadVoter = surveyed[at].wasDeadVoter
+			list[i].isVoteDelayed = surveyed[at].outages > 0 // a standby votes in its place, so no fault tolerance is missing
 		}
 	}
 	return list

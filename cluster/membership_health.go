@@ -32,7 +32,8 @@ type serverHealth struct {
 	healthySince time.Time // zero if unhealthy
 	respondedAt  time.Time
 	healthyAt    time.Time // when it was last healthy, or first polled
-	wasDeadVoter bool      // see serverStatus
+	outages      int       // see serverStatus
+	isDeadVoter  bool      // at the last poll
 	applied      uint64    // at its last response; 0: no response in this term
 	incarnation  uint64    // process id; see memberStats.Incarnation
 	lagSamples   lagSamples
@@ -84,13 +85,8 @@ func (b *healthTracker) pollServers(ctx context.Context) []serverStatus {
 		list[i].voter, list[i].placement = s.Suffrage == raft.Voter, placementOf(nodes, string(s.ID), responses[i])
 		list[i].applied, list[i].behind, list[i].replication = line.applied, last-min(last, line.applied), line.replication
 		list[i].dead = now.Sub(line.healthyAt) >= b.policy.DeadVoterAfter
-		switch {
-		case list[i].voter && list[i].dead:
-			line.wasDeadVoter = true
-		case switchedOver || list[i].healthyFor >= voteReturnDelay:
-			line.wasDeadVoter = false
-		}
-		list[i].wasDeadVoter = line.wasDeadVoter
+		line.countOutages(list[i], switchedOver)
+		list[i].outages, list[i].isVoteDelayed = line.outages, list[i].healthyFor < voteReturnDelay(line.outages)
 		if responses[i] != nil {
 			list[i].lastIndex = responses[i].LastIndex
 		}
@@ -129,6 +125,17 @@ func (l *serverHealth) recordPoll(now time.Time, responses, healthy bool) {
 		l.healthySince = time.Time{}
 	case l.healthySince.IsZero():
 		l.healthySince = now
+	}
+}
+
+func (l *serverHealth) countOutages(s serverStatus, switchedOver bool) {
+	wasDeadVoter := l.isDeadVoter
+	l.isDeadVoter = s.voter && s.dead
+	switch {
+	case l.isDeadVoter && !wasDeadVoter:
+		l.outages++
+	case switchedOver || s.healthyFor >= outageMemory:
+		l.outages = 0
 	}
 }
 

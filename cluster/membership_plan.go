@@ -22,8 +22,9 @@ type serverStatus struct {
 	lastIndex   uint64            // of its log; 0: no response to this poll
 	replication ReplicationStatus // at its last response
 
-	dead         bool // unhealthy for MembershipPolicy.DeadVoterAfter
-	wasDeadVoter bool // since the last switchover, and not yet healthy for voteReturnDelay
+	dead          bool // unhealthy for MembershipPolicy.DeadVoterAfter
+	outages       int  // how often it died as a voter; reset by a switchover and after outageMemory
+	isVoteDelayed bool // it has not been healthy for voteReturnDelay, so it displaces no healthy standby
 
 	placement
 }

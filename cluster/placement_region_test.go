@@ -14,7 +14,7 @@ import (
 // parseServerTopology parses a cluster, leader first. Each word is REGION or REGION/ZONE, with suffixes for a
 // node that is a non-voter (.), is unhealthy (-), has only just become healthy (~), is behind (<), has a full
 // disk (#), is a read replica (r), or manually transferred leadership to the leader (!). A node can also be
-// dead (+), or have lost its vote that way (^).
+// dead (+), or have lost its vote that way repeatedly (^).
 func parseServerTopology(text string) (list []serverStatus) {
 	for i, word := range strings.Fields(text) {
 		where := strings.TrimRight(word, ".-~<#r!+^")
@@ -28,7 +28,7 @@ func parseServerTopology(text string) (list []serverStatus) {
 		if strings.Contains(marks, "+") {
 			s.healthy, s.dead = false, true
 		}
-		s.wasDeadVoter = strings.Contains(marks, "^")
+		s.isVoteDelayed = strings.Contains(marks, "^")
 		if strings.Contains(marks, "<") {
 			s.behind = maxTransferLag + 1
 		}

@@ -90,24 +90,77 @@ func TestSwitchoverFailsNoWrite(t *testing.T) {
 	})
 }
 
-func TestFlappingNodeMovesItsVoteOnce(t *testing.T) {
+func TestPatchingKeepsTheQuorumInThePrimarySite(t *testing.T) {
+	tier.Require(t, tier.CI)
+	withSites(t, "a a a b b", func(ctx context.Context, w *testCluster) {
+		w.mustPropose(ctx, fsm.SetPrimarySite{Site: "a"})
+		for _, n := range w.nodes[:3] {
+			w.requireVotersWithin(ctx, 30*time.Second, "n1 n2 n3")
+			w.powerOff(n)
+			sleep(ctx, 80*time.Second)
+			if voters := w.currentVoters(ctx); strings.Contains(voters, n.name) || strings.Contains(voters, "n4 n5") {
+				w.t.Fatalf("while %s is down the voters are %s, want one standby in its place", n.name, voters)
+			}
+			w.boot(n)
+		}
+		w.requireVotersWithin(ctx, 30*time.Second, "n1 n2 n3")
+	})
+}
+
+func TestPromotionCheckWaitsOnlyForADueVote(t *testing.T) {
+	withSites(t, "a a a a", func(ctx context.Context, w *testCluster) {
+		spare := w.nodes[3]
+		wantCheck := func(situation string, ok bool) {
+			if c := spare.group().CheckPromotion(ctx); c.OK != ok {
+				w.t.Fatalf("%s: %+v", situation, c)
+			}
+		}
+		wantCheck("as the fourth node", true)
+		w.powerOff(spare)
+		sleep(ctx, 3*time.Second)
+		if err := w.nodes[0].group().Members.Remove(ctx, "n3"); err != nil {
+			w.t.Fatal(err)
+		}
+		w.powerOff(w.nodes[2])
+		w.boot(spare)
+		w.await(ctx, "the spare to catch up", spare.group().CaughtUp)
+		w.requireVotersWithin(ctx, 0, "n1 n2")
+		wantCheck("as the third node", false)
+		w.requireVotersWithin(ctx, 30*time.Second, "n1 n2 n4")
+		wantCheck("as a voter", true)
+	})
+}
+
+func TestFlappingNodeStopsGettingItsVoteBack(t *testing.T) {
 	tier.Require(t, tier.CI)
 	withSites(t, "a a a b", func(ctx context.Context, w *testCluster) {
 		w.mustPropose(ctx, fsm.SetPrimarySite{Site: "a"})
 		if _, err := w.nodes[0].group().Members.Transfer(ctx, "n1"); err != nil {
 			w.t.Fatal(err)
 		}
-		flap := func() {
+		flap := func(votersAfterwards string) {
 			w.net.Isolate("n3")
 			sleep(ctx, 70*time.Second)
+			w.requireVotersWithin(ctx, 0, "n1 n2 n4")
 			w.net.Heal()
 			sleep(ctx, 30*time.Second)
-			w.requireVotersWithin(ctx, 0, "n1 n2 n4")
+			w.requireVotersWithin(ctx, 0, votersAfterwards)
 		}
-		flap()
-		flap()
-		w.requireVotersWithin(ctx, voteReturnDelay, "n1 n2 n3")
-		flap()
+		flap("n1 n2 n3")
+		flap("n1 n2 n4")
+		flap("n1 n2 n4")
+		if c := w.nodes[0].group().Members.autopilot.pendingPromotionCheck(); !c.OK {
+			w.t.Errorf("a lent vote fails the plain check: %s", c.Detail)
+		}
+		if c := w.nodes[2].group().CheckPromotion(ctx); !c.OK {
+			w.t.Errorf("the node waits for a vote that the leader delays: %s", c.Detail)
+		}
+		w.requireVotersWithin(ctx, 2*time.Minute, "n1 n2 n3")
+		flap("n1 n2 n4")
+		sleep(ctx, 9*time.Minute)
+		w.requireVotersWithin(ctx, 0, "n1 n2 n4")
+		w.requireVotersWithin(ctx, time.Minute, "n1 n2 n3")
+		flap("n1 n2 n4")
 		w.mustPropose(ctx, fsm.SetPrimarySite{Site: "a"})
 		w.requireVotersWithin(ctx, 5*time.Second, "n1 n2 n3")
 	})
@@ -140,7 +193,7 @@ func injectSwitchover(s *simulation, leader *simNode) {
 	want := map[string]string{"a": "n1 n2 n3", "b": "n4 n5 n6"}[site]
 	// An interrupted switchover continues by itself. But a voter that these faults kept down has lent its
 	// vote, which returns before voteReturnDelay only if the operator repeats the switchover.
-	hasLentVote := func(server serverStatus) bool { return server.isInSite(site) && server.wasDeadVoter && !server.voter }
+	hasLentVote := func(server serverStatus) bool { return server.isInSite(site) && server.isVoteDelayed && !server.voter }
 	for start := time.Now(); s.currentVoters(s.ctx) != want && time.Since(start) < time.Minute; sleep(s.ctx, time.Second) {
 		current := s.awaitLeader(s.ctx)
 		if slices.ContainsFunc(current.group().Members.autopilot.members.health.lastPoll(), hasLentVote) {

@@ -8,16 +8,28 @@ import (
 
 // Voter placement. wantedVoters says which servers should vote, and nextVoterChange takes one step
 // towards them. A vote stays where it is unless moving it makes the cluster safer or follows a
-// switchover, so a node that fails and returns causes at most one swap.
+// switchover, so a node that fails and returns causes at most one swap. Only in the primary site does
+// its vote return, after voteReturnDelay.
 
 const (
 	// minSitesToSpread is the number of sites that it takes to survive the loss of any one.
 	minSitesToSpread = 3
 
-	// voteReturnDelay is how long a dead voter must be healthy again before its vote returns to
-	// the primary site.
-	voteReturnDelay = 10 * time.Minute
+	// outageMemory is how long a node must stay healthy before its earlier outages no longer count.
+	outageMemory = time.Hour
 )
+
+// voteReturnDelay returns how long a node of the primary site must be healthy before it takes its vote back from a
+// standby. Maintenance causes an outage or two, and waits for the vote. More mean that the node is flapping.
+func voteReturnDelay(outages int) time.Duration {
+	switch outages {
+	case 0, 1:
+		return 0
+	case 2:
+		return 2 * time.Minute
+	}
+	return 10 * time.Minute
+}
 
 // failureTolerance returns how many voter failures a cluster of that size tolerates.
 func failureTolerance(voters int) int { return voters - quorumSize(voters) }
@@ -45,7 +57,7 @@ func containsServer(servers []serverStatus, id string) bool {
 // an operator has switched over.
 func wantedVoters(servers []serverStatus, p MembershipPolicy, primarySite, leader string) []serverStatus {
 	voters := filterServers(servers, func(s serverStatus) bool { return s.voter && !s.readReplica })
-	candidates := slices.Concat(voters, promotableServers(servers, p))
+	candidates := slices.Concat(voters, promotionCandidates(servers, p, primarySite))
 	count := largestOddUpTo(min(len(candidates), p.MaxVoters))
 
 	inPrimary := countServers(servers, func(s serverStatus) bool { return !s.readReplica && s.isInSite(primarySite) })
@@ -72,6 +84,17 @@ func wantedVoters(servers []serverStatus, p MembershipPolicy, primarySite, leade
 	return pickVoters(candidates, count, leader, sites, "")
 }
 
+// promotionCandidates leaves out the standby while a node of the primary site is about to become promotable.
+func promotionCandidates(servers []serverStatus, p MembershipPolicy, primarySite string) []serverStatus {
+	isStabilising := func(s serverStatus) bool {
+		return s.isInSite(primarySite) && !s.voter && !s.readReplica && s.healthy && s.healthyFor < p.StableFor
+	}
+	if slices.ContainsFunc(servers, isStabilising) {
+		servers = filterServers(servers, func(s serverStatus) bool { return s.isInSite(primarySite) })
+	}
+	return promotableServers(servers, p)
+}
+
 // pickVoters picks count of the candidates. If spreadOver is not nil, the loss of any one of its
 // sites leaves a quorum. That outranks replacing a dead voter: a site that held a quorum would
 // acknowledge writes that no other site has.
@@ -79,13 +102,14 @@ func pickVoters(candidates []serverStatus, count int, leader string, spreadOver 
 	fitsInSite := func(s serverStatus) bool {
 		return spreadOver == nil || spreadOver.countBySite(picked)[spreadOver[s.id]] < failureTolerance(count)
 	}
-	servesPrimary := func(s serverStatus) bool { return s.isInSite(primarySite) && (s.voter || !s.wasDeadVoter) }
+	servesPrimary := func(s serverStatus) bool { return s.isInSite(primarySite) && (s.voter || !s.isVoteDelayed) }
 	compare := func(a, b serverStatus) int {
 		return cmp.Or(
 			compareTrueFirst(fitsInSite(a), fitsInSite(b)),
 			compareTrueFirst(!a.dead, !b.dead),
 			compareTrueFirst(servesPrimary(a), servesPrimary(b)),
 			compareTrueFirst(a.voter, b.voter),
+			compareTrueFirst(a.isInSite(primarySite), b.isInSite(primarySite)),
 			compareTrueFirst(a.id == leader, b.id == leader),
 			compareTrueFirst(a.healthy, b.healthy),
 			cmp.Compare(countServers(picked, a.sharesRegionWith), countServers(picked, b.sharesRegionWith)),

@@ -86,6 +86,9 @@ func TestVotersGatherInThePrimarySite(t *testing.T) {
 		{"us us us+ eu. eu. eu.", "+d -c"}, // the standby borrows a dead voter's vote
 		{"us us us.^ eu eu. eu.", ""},      // until that node has been healthy for long
 		{"us us us. eu eu. eu.", "+c -d"},
+		{"us us+ us.^ eu eu. eu.", "+c -b"}, // even a flapping node comes before a second standby
+		{"us us+ us.~ eu eu. eu.", ""},      // and so does one that has only just returned
+		{"us us+ us.- eu eu. eu.", "+e -b"},
 	} {
 		steps, _, ends := simulateVoterChanges(parseServerTopology(c.nodes), MembershipPolicy{}.withDefaults(), "us")
 		if got := strings.Join(steps, " "); got != c.steps || !ends {

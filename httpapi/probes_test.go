@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"context"
 	"strings"
 	"testing"
 )
@@ -28,5 +29,20 @@ func TestProbesFailOnTheirOwnChecks(t *testing.T) {
 	}
 	if r := doRequest(Starting(nil, nil), "GET", "/servez", ""); r.status != 503 || r.body != "not serving\n" {
 		t.Errorf("/servez while starting: %d %q", r.status, r.body)
+	}
+}
+
+type unpromotedCluster struct{ *fakeCluster }
+
+func (unpromotedCluster) CheckPromotion(context.Context) Check { return Check{Name: "promotion"} }
+
+func TestOnlyServezWaitsForAPromotion(t *testing.T) {
+	h, err := New(Options{Cluster: unpromotedCluster{newFakeCluster(t)}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	ready, serving := doRequest(h, "GET", "/readyz", ""), doRequest(h, "GET", "/servez", "")
+	if ready.status != 200 || serving.status != 503 || !strings.Contains(serving.body, "[-]promotion") {
+		t.Errorf("/readyz %d %q, /servez %d %q", ready.status, ready.body, serving.status, serving.body)
 	}
 }

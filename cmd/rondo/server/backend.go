@@ -183,6 +183,12 @@ func (b *backend) Health() []httpapi.Check {
 	return list
 }
 
+// CheckPromotion is the check that only /servez runs.
+func (b *backend) CheckPromotion(ctx context.Context) httpapi.Check {
+	c := b.group.CheckPromotion(ctx)
+	return httpapi.Check{Name: c.Name, OK: c.OK, Detail: c.Detail}
+}
+
 // probesFailedBy returns the probes that a check fails. A state that differs from the other nodes' must
 // not be served even as stale.
 func probesFailedBy(c cluster.Check) httpapi.Probes {

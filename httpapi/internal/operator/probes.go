@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"context"
 	"net/http"
 	"slices"
 	"strings"
@@ -22,6 +23,12 @@ func getReadyz(a *rest.API, c *rest.Request) (rest.Response, error) {
 	return probeResponse(a, c, a.Cluster.Health(), "ready"), nil
 }
 
+// A promotionChecker is a Cluster whose nodes join without a vote. Only /servez waits for the vote: disruption budgets
+// rely on that probe, while a load balancer can use the node at once.
+type promotionChecker interface {
+	CheckPromotion(ctx context.Context) rest.Check
+}
+
 // getServez reports whether this node serves stale reads and the console, which need no quorum.
 func getServez(a *rest.API, c *rest.Request) (rest.Response, error) {
 	state := rest.Check{Name: "state", OK: true, Detail: "stale reads are served"}
@@ -33,6 +40,9 @@ func getServez(a *rest.API, c *rest.Request) (rest.Response, error) {
 		state.OK, state.Detail = false, err.Error()
 	}
 	checks := slices.DeleteFunc(slices.Clone(a.Cluster.Health()), func(check rest.Check) bool { return check.FailsProbes != rest.AllProbes })
+	if member, ok := a.Cluster.(promotionChecker); ok && state.OK {
+		checks = append(checks, member.CheckPromotion(c.Ctx))
+	}
 	return probeResponse(a, c, append(checks, state), "serving"), nil
 }
 
