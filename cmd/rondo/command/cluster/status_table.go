@@ -83,17 +83,27 @@ func columnsFor(nodes []nodeStatus) []column {
 		list = append(list, column{"REGION", func(n nodeStatus) string { return orDash(n.regionAndZone()) }})
 	}
 	if slices.ContainsFunc(nodes, func(n nodeStatus) bool { return n.Region != nodes[0].Region || n.roundTrip() >= distantRoundTrip }) {
-		list = append(list, column{"AWAY", formatRoundTrip}, column{"LAG", formatLag})
+		list = append(list, column{"AWAY", dashIfUnreachable(formatRoundTrip)}, column{"LAG", dashIfUnreachable(formatLag)})
 	} else {
 		list = append(list,
-			column{"APPLIED", func(n nodeStatus) string { return strconv.FormatUint(n.AppliedIndex, 10) }},
-			column{"LAG", formatLag},
-			column{"CONTACT", func(n nodeStatus) string { return formatMillis(n.LastContactMs) }})
+			column{"APPLIED", dashIfUnreachable(func(n nodeStatus) string { return strconv.FormatUint(n.AppliedIndex, 10) })},
+			column{"LAG", dashIfUnreachable(formatLag)},
+			column{"CONTACT", dashIfUnreachable(func(n nodeStatus) string { return formatMillis(n.LastContactMs) })})
 	}
 	return append(list,
-		column{"CLOCK", func(n nodeStatus) string { return formatSignedMillis(n.ClockSkewMs) }},
+		column{"CLOCK", dashIfUnreachable(func(n nodeStatus) string { return formatSignedMillis(n.ClockSkewMs) })},
 		column{"ADDRESS", func(n nodeStatus) string { return orDash(n.HTTP) }},
 		column{"VERSION", func(n nodeStatus) string { return orDash(n.Version) }})
+}
+
+// dashIfUnreachable wraps a figure that the node itself reports. Its zero value would look like a node that is current.
+func dashIfUnreachable(cell func(nodeStatus) string) func(nodeStatus) string {
+	return func(n nodeStatus) string {
+		if !n.Reachable {
+			return "-"
+		}
+		return cell(n)
+	}
 }
 
 // sortByRegion sorts the nodes by region, keeping their order otherwise.
@@ -114,8 +124,6 @@ func formatRole(n nodeStatus) string {
 // formatRoundTrip formats the round-trip time from the responding node to n.
 func formatRoundTrip(n nodeStatus) string {
 	switch roundTrip := n.roundTrip(); {
-	case !n.Reachable:
-		return "-"
 	case roundTrip == 0:
 		return "here"
 	case roundTrip < distantRoundTrip:

@@ -62,3 +62,13 @@ func TestNodeTableOmitsUniformColumns(t *testing.T) {
 		}
 	}
 }
+
+func TestUnreachableNodeHasNoFigures(t *testing.T) {
+	for region, want := range map[string]string{"eu": "n2 voter - - - - h:1 - unreachable", "us": "n2 voter us - - - h:1 - unreachable"} {
+		down := nodeStatus{ID: "n2", Role: "voter", HTTP: "h:1", Reason: "unreachable", nodePlacement: nodePlacement{Region: region}}
+		got := renderNodeTable(t, voterInRegion("n1", "eu", "", 0), down)
+		if !strings.HasSuffix(strings.Join(strings.Fields(got), " "), want) {
+			t.Errorf("got\n%swant %s", got, want)
+		}
+	}
+}

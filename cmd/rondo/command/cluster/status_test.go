@@ -66,7 +66,7 @@ func TestStatus(t *testing.T) {
 	want := []string{
 		"NODE  ROLE      APPLIED  LAG  CONTACT  CLOCK  ADDRESS      VERSION  HEALTH",
 		"n1    leader    70       0    0s       -12ms  127.0.0.1:1  v1       healthy",
-		"n2    nonvoter  0        70   0s       +0s    -            -        it does not answer",
+		"n2    nonvoter  -        -    -        -      -            -        it does not answer",
 		"", "The cluster is degraded but accepts writes. No node failure can be tolerated. Start n2 again; if its machine is lost, remove it and add another node.",
 	}
 	if err != nil || out != strings.Join(want, "\n")+"\n" {
