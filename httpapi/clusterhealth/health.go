@@ -26,6 +26,8 @@ type Node struct {
 	ReadReplica bool          // never a voter
 	Zone        string        // "" if not configured
 	Lag         time.Duration // age of the oldest entry that it has not applied
+
+	InPrimarySite bool // see MarkPrimarySite
 }
 
 // CheckResults are the consequences of a node's failing checks.

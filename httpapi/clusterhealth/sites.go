@@ -12,6 +12,7 @@ import (
 type Site struct {
 	Name      string
 	Voters    int
+	IsPrimary bool
 	MayFail   bool          // the healthy voters in other sites are a quorum
 	Reachable bool          // one of its nodes responded
 	Lag       time.Duration // of its most current node, if Reachable
@@ -33,6 +34,7 @@ func Sites(nodes []Node) (sites []Site) {
 		votersHere, healthyHere := countHealthyVoters(bySite[name])
 		site := Site{Name: name, Voters: votersHere, MayFail: healthy-healthyHere >= quorum(voters)}
 		for _, n := range bySite[name] {
+			site.IsPrimary = site.IsPrimary || n.InPrimarySite
 			if n.Reachable && (!site.Reachable || n.Lag < site.Lag) {
 				site.Reachable, site.Lag = true, n.Lag
 			}
@@ -75,6 +77,8 @@ func describeSites(sites []Site) string {
 			sentences = append(sentences, fmt.Sprintf("Site %s does not respond.", s.Name))
 		case !s.MayFail:
 			sentences = append(sentences, fmt.Sprintf("Losing site %s would stop writes.", s.Name))
+		case s.IsPrimary:
+			sentences = append(sentences, fmt.Sprintf("Primary site %s does not hold the quorum.", s.Name))
 		case s.Voters == 0 || len(sites) == 2: // one of two sites holds the quorum, and need not wait for the other
 			sentences = append(sentences, fmt.Sprintf("Standby site %s may fail, and is %s behind.", s.Name, s.Lag.Round(time.Millisecond)))
 		default:

@@ -29,6 +29,8 @@ type healthView struct {
 	// the idempotency key limit reject them.
 	AcceptsWork bool `json:"accepts_work"`
 
+	PrimarySite string `json:"primary_site,omitempty"` // The site that should hold all voters. Omitted if there is none.
+
 	Outgoing outgoingView         `json:"outgoing"` // The status of outgoing requests to other systems.
 	Webhooks []webhookTroubleView `json:"webhooks"` // Webhooks that need attention.
 	Limits   []limitWarningView   `json:"limits"`   // Limits that are reached, or will be within six hours.
@@ -59,8 +61,10 @@ func getHealth(a *rest.API, c *rest.Request) (rest.Response, error) {
 	reportMissingKeys(c.Ctx, a, known)
 	o := clusterhealth.AssessClusterHealth(known)
 	v := a.Cluster.View(0)
+	clusterhealth.MarkPrimarySite(known, v.Settings.Regions.PrimarySite)
 	view := healthView{State: o.State, Says: o.Summary(known), Voters: o.Voters, Healthy: o.Healthy, MayFail: o.FailureTolerance, ToDo: []operatorActionView{}, Nodes: nodes,
 		AcceptsWork: o.AcceptsWork, Outgoing: viewOutgoing(v), Webhooks: unhealthyWebhooks(v), Limits: limitWarnings(v)}
+	view.PrimarySite = v.Settings.Regions.PrimarySite
 	view.Connectors = connectorsWithFailedItems(v)
 	view.Notices = healthNotices(v, nodes)
 	for _, d := range o.Actions {

@@ -26,7 +26,8 @@ var regionRoutes = []rest.Route{
 		RouteDoc: rest.RouteDoc{
 			ID: "switchOver", Summary: "Move the voters to a site", Tag: "cluster",
 			Description: "Sets the primary site. The votes and the leadership then move to its healthy nodes, one at a time. " +
-				"The node list shows the progress.",
+				"The node list shows the progress. Unlike `rondo cluster switchover`, the request does not check " +
+				"the health, memory or disks of the site's nodes.",
 			Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 			ExamplePath: "/v1/cluster/switchover", ExampleBody: `{"site":""}`,
 		},

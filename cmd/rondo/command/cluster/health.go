@@ -18,6 +18,7 @@ import (
 type clusterHealth struct {
 	State, Says string
 	MayFail     uint            `json:"may_fail"`
+	PrimarySite string          `json:"primary_site"`
 	Nodes       json.RawMessage // the node list that State is based on
 	Outgoing    outgoingRequestsStatus
 	Webhooks    unhealthyWebhooks
@@ -50,7 +51,7 @@ func toHealthNodes(nodes []nodeStatus) []clusterhealth.Node {
 	for _, n := range nodes {
 		known = append(known, clusterhealth.Node{
 			ID: n.ID, Voter: n.Role == "voter", IsLeader: n.Leader, Reachable: n.Reachable, Healthy: n.Healthy, Reason: n.Reason, DiskFull: n.DiskFull,
-			Region: n.Region, ReadReplica: n.ReadReplica,
+			Region: n.Region, Zone: n.Zone, ReadReplica: n.ReadReplica,
 		})
 		for _, c := range n.Failing {
 			known[len(known)-1].RecordFailedCheck(c.Name, c.Detail)
@@ -64,8 +65,13 @@ func toHealthNodes(nodes []nodeStatus) []clusterhealth.Node {
 // cluster with full disks healthy.
 func (h *clusterHealth) checkHealthy(nodes []nodeStatus, mayFail uint) error {
 	problems := mismatchedSettings(nodes)
+	known := toHealthNodes(nodes)
+	clusterhealth.MarkPrimarySite(known, h.PrimarySite)
+	if lent := clusterhealth.DescribeLentVotes(known); lent != "" && mayFail > 0 {
+		problems = append(problems, lent)
+	}
 	leads := false
-	for _, n := range toHealthNodes(nodes) {
+	for _, n := range known {
 		leads = leads || n.IsLeader
 		if !n.Healthy {
 			problems = append(problems, n.ID+": "+n.Reason)

@@ -64,7 +64,8 @@ func (o *options) statusCommand() *cobra.Command {
 		Example: "  rondo cluster status --check --may-fail 1 --wait 2m    # wait until the next node may be stopped",
 	}
 	cmd.Flags().BoolVar(&check, "check", false, "fail unless the cluster accepts new work, all nodes are healthy and no problem or promotion is pending")
-	cmd.Flags().UintVar(&mayFail, "may-fail", 0, "with --check: also fail unless the cluster tolerates this many node failures")
+	cmd.Flags().UintVar(&mayFail, "may-fail", 0,
+		"with --check: also fail unless the cluster tolerates this many node failures, and the primary site has its votes")
 	cmd.Flags().DurationVar(&wait, "wait", 0, "with --check: how long to wait for the cluster to become healthy")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if wait != 0 && !check {

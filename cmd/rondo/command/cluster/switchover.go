@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -18,7 +19,7 @@ import (
 const minSiteNodes = 3
 
 func (o *options) switchoverCommand() *cobra.Command {
-	var none bool
+	var none, force bool
 	var wait time.Duration
 	cmd := &cobra.Command{
 		Use:   "switchover SITE",
@@ -26,19 +27,21 @@ func (o *options) switchoverCommand() *cobra.Command {
 		Long: `Make a region or zone the primary site. Its nodes become the voters, and the other nodes
 become the standby. The cluster keeps serving, and loses no write.
 
-The site needs three healthy nodes that are not read replicas.`,
+The site needs three healthy nodes that are not read replicas. The command changes nothing
+if the memory or disk of one of them is nearly full, unless you pass --force.`,
 		Example: `  rondo cluster switchover b
   rondo cluster switchover --none    # any site can have voters`,
 		Args: cobra.MaximumNArgs(1),
 	}
 	cmd.Flags().BoolVar(&none, "none", false, "allow voters in any site")
+	cmd.Flags().BoolVar(&force, "force", false, "switch over even if memory or disks in the site are nearly full")
 	cmd.Flags().DurationVar(&wait, "wait", 2*time.Minute, "how long to wait for the site's nodes, and then for the move")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if none == (len(args) == 1) || slices.Contains(args, "") {
 			return cli.UsageErrorf("pass either a site or --none")
 		}
 		if !none {
-			return o.switchOver(cmd, args[0], wait)
+			return o.switchOver(cmd, args[0], wait, force)
 		}
 		response, err := o.setPrimarySite(cmd.Context(), "")
 		if err != nil {
@@ -49,15 +52,19 @@ The site needs three healthy nodes that are not read replicas.`,
 	return cmd
 }
 
-func (o *options) switchOver(cmd *cobra.Command, site string, wait time.Duration) error {
-	if _, err := o.awaitNodes(cmd, wait, func(nodes []nodeStatus) error { return checkSiteCanTakeOver(nodes, site) }); err != nil {
+func (o *options) switchOver(cmd *cobra.Command, site string, wait time.Duration, force bool) error {
+	nodes, err := o.awaitNodes(cmd, wait, func(nodes []nodeStatus) error { return checkSiteCanTakeOver(nodes, site) })
+	if err == nil && !force {
+		err = checkSiteHasRoom(nodes, site)
+	}
+	if err != nil {
 		return fmt.Errorf("nothing was changed: %w", err)
 	}
 	response, err := o.setPrimarySite(cmd.Context(), site)
 	if err != nil {
 		return err
 	}
-	nodes, err := o.awaitNodes(cmd, wait, func(nodes []nodeStatus) error { return checkSiteHasVoters(nodes, site) })
+	nodes, err = o.awaitNodes(cmd, wait, func(nodes []nodeStatus) error { return checkSiteHasVoters(nodes, site) })
 	if err != nil {
 		return fmt.Errorf("the switchover is not finished, and continues in the background: %w; see rondo cluster status", err)
 	}
@@ -126,6 +133,29 @@ func checkSiteCanTakeOver(nodes []nodeStatus, site string) error {
 			site, cli.FormatCount(healthy, "healthy node"), minSiteNodes)
 	}
 	return nil
+}
+
+// checkSiteHasRoom looks at every node that may vote, because voter placement can pick any of them.
+func checkSiteHasRoom(nodes []nodeStatus, site string) error {
+	var full []string
+	for _, n := range nodes {
+		if !n.isInSite(site) || n.ReadReplica {
+			continue
+		}
+		if n.DiskFull {
+			full = append(full, "the disk of "+n.ID)
+		}
+		for _, check := range n.Failing {
+			if check.Name == "memory" {
+				full = append(full, "the memory of "+n.ID)
+			}
+		}
+	}
+	if len(full) == 0 {
+		return nil
+	}
+	return fmt.Errorf("site %q is nearly full (%s), so it could reject new work; add memory or disk space there, or pass --force",
+		site, strings.Join(full, ", "))
 }
 
 func checkSiteHasVoters(nodes []nodeStatus, site string) error {

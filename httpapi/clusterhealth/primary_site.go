@@ -1,0 +1,39 @@
+package clusterhealth
+
+import (
+	"fmt"
+	"strings"
+)
+
+// minPrimaryVoters is the number of voters with which the primary site needs no standby.
+const minPrimaryVoters = 3
+
+// MarkPrimarySite records the primary site, which is a region, a zone or "", in its nodes.
+func MarkPrimarySite(nodes []Node, site string) {
+	for i, n := range nodes {
+		nodes[i].InPrimarySite = site != "" && (n.Region == site || n.Zone == site)
+	}
+}
+
+// DescribeLentVotes names the standby nodes that vote in place of members of the primary site, or returns "".
+// Until those votes have returned, stopping a node there makes the quorum depend on the standby site.
+func DescribeLentVotes(nodes []Node) string {
+	var borrowers []string
+	primaryVoters, hasCandidate := 0, false
+	for _, n := range nodes {
+		switch {
+		case !n.InPrimarySite && n.Voter:
+			borrowers = append(borrowers, n.ID)
+		case !n.InPrimarySite || n.ReadReplica:
+		case n.Voter:
+			primaryVoters++
+		default:
+			hasCandidate = true
+		}
+	}
+	if len(borrowers) == 0 || !hasCandidate && primaryVoters < minPrimaryVoters {
+		return ""
+	}
+	return fmt.Sprintf("there are voters outside the primary site (%s), so stop no other node until their votes have returned "+
+		"(/manual/operate#voter-placement)", strings.Join(borrowers, ", "))
+}

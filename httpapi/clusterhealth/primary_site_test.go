@@ -1,0 +1,27 @@
+package clusterhealth
+
+import (
+	"strings"
+	"testing"
+)
+
+// TestSummaryWithAPrimarySite describes nodes by their regions. A dot marks a non-voter, and an r a read replica.
+func TestSummaryWithAPrimarySite(t *testing.T) {
+	for _, c := range []struct{ regions, want, unwanted string }{
+		{"a a a b. b.", "Standby site b may fail", "outside"},
+		{"a a a. b b.", "outside the primary site (n4)", "Add a node"},
+		{"a a a b b.", "outside the primary site (n4)", "Add a node"},
+		{"a a. a. b b", "outside the primary site (n4, n5)", "Standby site a"},
+		{"a a a.r b b.", "Add a node", "outside"}, // no node can take the vote back
+	} {
+		nodes := parseNodes("+++++")
+		for i, word := range strings.Fields(c.regions) {
+			nodes[i].Region, nodes[i].Voter, nodes[i].ReadReplica = word[:1], len(word) == 1, strings.HasSuffix(word, "r")
+		}
+		MarkPrimarySite(nodes, "a")
+		health := AssessClusterHealth(nodes)
+		if got := health.Summary(nodes); health.State != StateHealthy || !strings.Contains(got, c.want) || strings.Contains(got, c.unwanted) {
+			t.Errorf("%+v: %s: %s", c, health.State, got)
+		}
+	}
+}
