@@ -111,8 +111,13 @@ func TestDeliveriesAreCounted(t *testing.T) {
 	}
 	p.wantDeliveryStatus(t, "telegram", "no JSON", 400)
 	doRequest(p, "POST", "/v1/connectors/telegram/deliveries", "{}")
+	doRequest(p, "GET", "/v1/connectors/telegram/deliveries", "")
+	doRequest(p, "GET", "/v1/connectors/telegram/deliveries?token=x", "", "Accept", "text/html,*/*")
+	doRequest(p, "GET", "/v1/connectors/telegram/deliveries?Body=Hello", "")
 	metrics := doRequest(p, "GET", "/metrics", "").body
-	for result, n := range map[string]int{"taken": integrations.MaxUnknownTypes + 11, "unreadable": 1, "not_signed": 1} {
+	for result, n := range map[string]int{
+		"taken": integrations.MaxUnknownTypes + 11, "unreadable": 1, "not_signed": 1, "spam": 2, "wrong_method": 1, "wrong_signature": 0,
+	} {
 		if line := fmt.Sprintf(`rondo_connector_deliveries_total{connector="telegram",kind="telegram",result=%q} %d`, result, n); !strings.Contains(metrics, line+"\n") {
 			t.Errorf("there is no %s", line)
 		}

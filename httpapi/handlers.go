@@ -39,7 +39,7 @@ func newHandlers(a *rest.API, o Options) (h handlers, err error) {
 	if err != nil {
 		return handlers{}, err
 	}
-	h.integrations, err = integrations.NewHandlers(o.Hosts, o.Registry)
+	h.integrations, err = integrations.NewHandlers(a, o.Hosts, o.Registry)
 	if err != nil {
 		return handlers{}, err
 	}

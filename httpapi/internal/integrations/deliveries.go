@@ -93,13 +93,7 @@ func (h *Handlers) serveDelivery(a *rest.API, w http.ResponseWriter, r *http.Req
 		}
 	}
 	if connector.ID != "" {
-		if rejection.status == http.StatusTooManyRequests && connector.Kind != fsm.FormKind { // a visitor may not retry
-			h.metrics.countDelivery(connector, "busy")
-		} else {
-			h.metrics.countDelivery(connector, rejection.reason)
-			h.activity.record(a, fsm.ConnectorNote{ID: connector.ID, Rejected: 1, Reason: rejection.reason,
-				Detail: store.SanitizeText(rejection.detail, store.MaxAttributeRunes)})
-		}
+		h.recordRejection(a, r, connector, rejection)
 	}
 	if response != nil {
 		return response.send(w), rejection
@@ -108,6 +102,20 @@ func (h *Handlers) serveDelivery(a *rest.API, w http.ResponseWriter, r *http.Req
 		w.Header().Set("Retry-After", "5")
 	}
 	return writePlainResponse(w, rejection.status, "text/plain; charset=utf-8", rejection.detail+"\n"), rejection
+}
+
+// recordRejection counts a rejection, and notes it on the connector if it can mean a lost message.
+func (h *Handlers) recordRejection(a *rest.API, r *http.Request, connector store.Connector, rejection *deliveryRejection) {
+	switch {
+	case isPageVisit(r):
+		h.metrics.countDelivery(connector, string(connectors.Spam))
+	case rejection.status == http.StatusTooManyRequests && connector.Kind != fsm.FormKind: // a visitor may not retry
+		h.metrics.countDelivery(connector, "busy")
+	default:
+		h.metrics.countDelivery(connector, rejection.reason)
+		h.activity.record(a, fsm.ConnectorNote{ID: connector.ID, Rejected: 1, Reason: rejection.reason,
+			Detail: store.SanitizeText(rejection.detail, store.MaxAttributeRunes)})
+	}
 }
 
 func writePlainResponse(w http.ResponseWriter, status int, contentType, text string) int {

@@ -1,12 +1,16 @@
 package integrations
 
 import (
+	"net/http"
+	"slices"
+	"strings"
 	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 // MaxUnknownTypes bounds the cardinality of the type label, whose values providers choose.
@@ -46,10 +50,48 @@ func newDeliveryMetrics() *deliveryMetrics {
 	}
 }
 
+// deliveryResults are the values of the label result.
+var deliveryResults = []string{
+	"taken", "busy", "body_incomplete", "body_too_large", "not_committed",
+	rest.CodeInternal, rest.CodeNoSecretKey, rest.CodeTooBusy, CodeRelayFailed, codeFormRateLimited,
+	string(connectors.NotConfigured), string(connectors.WrongMethod), string(connectors.NotSigned), string(connectors.WrongSignature),
+	string(connectors.StaleTimestamp), string(connectors.Unreadable), string(connectors.Spam),
+}
+
+// A deliveryCollector exports every result of every connector from 0. Prometheus sees no increase in a series that
+// starts at 1, so a quiet connector could reject all its messages without an alert.
+type deliveryCollector struct {
+	*prometheus.CounterVec
+	cluster rest.Cluster
+}
+
+// Collect implements prometheus.Collector.
+func (d deliveryCollector) Collect(to chan<- prometheus.Metric) {
+	for c := range d.cluster.View(0).Connectors.Active() {
+		if store.ChannelOfNotifierKind(c.Kind) != 0 {
+			continue // it receives no deliveries
+		}
+		for _, result := range deliveryResults {
+			d.WithLabelValues(string(c.ID), c.Kind, result)
+		}
+	}
+	d.CounterVec.Collect(to)
+}
+
+// isPageVisit reports whether a browser, link preview or uptime monitor has merely opened a connector's URL. A provider
+// that is wrongly set to GET differs: it puts the message in the query, and does not ask for HTML.
+func isPageVisit(r *http.Request) bool {
+	isRead := r.Method == http.MethodGet || r.Method == http.MethodHead
+	return isRead && (r.URL.RawQuery == "" || strings.HasPrefix(r.Header.Get("Accept"), "text/html"))
+}
+
 // countDelivery counts a delivery.
 func (m *deliveryMetrics) countDelivery(c store.Connector, result string) {
 	if result == string(connectors.EmptyForm) || result == string(connectors.ContactBlocked) {
 		result = string(connectors.Spam) // bots send these to any public form, and spam raises no alert
+	}
+	if !slices.Contains(deliveryResults, result) {
+		result = "not_committed" // the cluster was unavailable; a series of its own would start at 1
 	}
 	if m != nil {
 		m.deliveries.WithLabelValues(string(c.ID), c.Kind, result).Inc()

@@ -17,11 +17,12 @@ type Handlers struct {
 
 // NewHandlers returns the handlers of a node. hosts returns the hosts that
 // handlers may call. hosts and registry may be nil.
-func NewHandlers(hosts func() egress.Allowlist, registry *prometheus.Registry) (*Handlers, error) {
+func NewHandlers(a *rest.API, hosts func() egress.Allowlist, registry *prometheus.Registry) (*Handlers, error) {
 	h := &Handlers{forms: newFormLimits(), Egress: NewEgressClient(hosts)}
 	if registry == nil {
 		return h, nil
 	}
 	h.metrics = newDeliveryMetrics()
-	return h, rest.RegisterMetrics(registry, h.metrics.deliveries, h.metrics.receivedEvents, h.metrics.unknownEvents)
+	deliveries := deliveryCollector{h.metrics.deliveries, a.Cluster}
+	return h, rest.RegisterMetrics(registry, deliveries, h.metrics.receivedEvents, h.metrics.unknownEvents)
 }
