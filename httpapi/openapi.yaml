@@ -19180,7 +19180,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/PurgeNote'
               example:
-                index: 157
+                index: 158
                 at: "2026-11-21T09:00:00.700Z"
         "400":
           $ref: '#/components/responses/Invalid'
@@ -19695,6 +19695,49 @@ paths:
           $ref: '#/components/responses/Failed'
         "503":
           $ref: '#/components/responses/Unavailable'
+  /v1/cluster/retention/preview:
+    get:
+      operationId: previewRetention
+      tags: [cluster]
+      summary: Preview a retention period of closed conversations
+      description: Counts the conversations that this period would delete now. Nothing is changed.
+      parameters:
+        - name: closed_days
+          in: query
+          description: The retention period. If omitted, no conversation is counted.
+          schema:
+            type: integer
+            minimum: 7
+            maximum: 36500
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/min_index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/RetentionPreview'
+              example:
+                due: 0
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
   /v1/cluster/secrets-key:
     get:
       operationId: listKeyHolders
@@ -19860,7 +19903,7 @@ paths:
       operationId: switchOver
       tags: [cluster]
       summary: Move the voters to a site
-      description: Sets the primary site. The votes and the leadership then move to its healthy nodes, one at a time. The node list shows the progress.
+      description: Sets the primary site. The votes and the leadership then move to its healthy nodes, one at a time. The node list shows the progress. Unlike `rondo cluster switchover`, the request does not check the health, memory or disks of the site's nodes.
       parameters:
         - $ref: '#/components/parameters/Idempotency-Key'
         - $ref: '#/components/parameters/If-Match'
@@ -21672,7 +21715,7 @@ paths:
                     channel: whatsapp
                     customer: "+12025550143"
                 preview:
-                  index: 184
+                  index: 185
                   at: "2026-11-21T09:00:00.830Z"
                   conversation:
                     id: preview
@@ -36224,6 +36267,9 @@ components:
         accepts_work:
           type: boolean
           description: Whether new conversations are accepted. False without a leader, and while full disks, full memory or the idempotency key limit reject them.
+        primary_site:
+          type: string
+          description: The site that should hold all voters. Omitted if there is none.
         outgoing:
           $ref: '#/components/schemas/Outgoing'
         webhooks:
@@ -43943,6 +43989,15 @@ components:
           type: string
           nullable: true
           description: Why due conversations are not being deleted, and what to do; null if no problem is known.
+    RetentionPreview:
+      type: object
+      description: The effect that a retention period would have now.
+      required: [due]
+      properties:
+        due:
+          type: integer
+          format: int64
+          description: The number of conversations that would be deleted, capped at 10,000.
     RetryFailedItems:
       type: object
       description: Makes a connector retry failed items now, instead of after their backoff.

@@ -121,4 +121,9 @@ func TestInactiveRetentionPreview(t *testing.T) {
 	want("GET", path, "", 200, `"closed_conversations":1,"deleted_contacts":1`)
 	want("GET", "/v1/contacts/owned", "", 404, "")
 	want("GET", "/v1/conversations/old/story", "", 200, `"event":"conversation.closed","actor":"system:inactivity"`)
+
+	m.advanceTime(8 * 24 * time.Hour)
+	want("GET", "/v1/cluster/retention/preview?closed_days=7", "", 200, `{"due":1}`)
+	want("GET", "/v1/cluster/retention/preview?closed_days=9", "", 200, `{"due":0}`)
+	want("GET", "/v1/cluster/retention", "", 200, `"closed_days":30`)
 }

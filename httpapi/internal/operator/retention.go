@@ -23,6 +23,19 @@ var retentionRoutes = []rest.Route{
 		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/cluster/retention", ExampleBody: `{"closed_days":365}`,
 	}},
+	{
+		Kind: rest.KindRead, Method: "GET", Path: "/v1/cluster/retention/preview", Permission: "cluster.read",
+		Query:  []string{"closed_days"},
+		Action: rest.ReadAction[retentionPreviewView](previewRetention),
+		RouteDoc: rest.RouteDoc{
+			ID: "previewRetention", Summary: "Preview a retention period of closed conversations", Tag: "cluster",
+			Description: "Counts the conversations that this period would delete now. Nothing is changed.",
+			Parameters: map[string]rest.ParameterDoc{
+				"closed_days": {Description: "The retention period. If omitted, no conversation is counted.", Schema: retentionDaysSchema},
+			},
+			ExamplePath: "/v1/cluster/retention/preview?closed_days=365",
+		},
+	},
 }
 
 // A retentionView is the retention settings and status for closed conversations.
@@ -77,6 +90,25 @@ func getRetention(a *rest.API, c *rest.Request) (rest.Response, error) {
 		}
 	}
 	return rest.OKResponse(v, view)
+}
+
+// A retentionPreviewView is the effect that a retention period would have now.
+type retentionPreviewView struct {
+	Due int `json:"due"` // The number of conversations that would be deleted, capped at 10,000.
+}
+
+func previewRetention(a *rest.API, c *rest.Request) (rest.Response, error) {
+	days, err := c.Query.Number("closed_days", fsm.MinClosedDays, fsm.MaxClosedDays, 0)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	v, err := a.ReadState(c)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	withPeriod := *v // shares the tables, which are only read
+	withPeriod.Settings.Retention.ClosedDays = uint32(days)
+	return rest.OKResponse(v, retentionPreviewView{viewRetention(&withPeriod).Due})
 }
 
 var retentionInput = rest.NewCommandInput[fsm.PutRetention]()

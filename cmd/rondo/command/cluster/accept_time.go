@@ -1,14 +1,14 @@
 package cluster
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
 const acceptTimeHelp = `Advance cluster time to the nodes' clocks. If the clocks are more than
@@ -44,7 +44,5 @@ func askToAcceptTime(cmd *cobra.Command, nodes []nodeStatus) bool {
 			}
 		}
 	}
-	fmt.Fprint(cmd.ErrOrStderr(), "Are the nodes' clocks right? Advancing cluster time cannot be undone. [y/N] ")
-	response, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // EOF counts as no
-	return slices.Contains([]string{"y", "yes"}, strings.ToLower(strings.TrimSpace(response)))
+	return cli.AskYesOrNo(cmd, "Are the nodes' clocks right? Advancing cluster time cannot be undone.")
 }

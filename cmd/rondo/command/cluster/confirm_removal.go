@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"bufio"
 	"cmp"
 	"context"
 	"errors"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/internal/credentials"
 	"github.com/rondohq/rondo/httpapi/client"
 	"github.com/rondohq/rondo/httpapi/clusterhealth"
@@ -40,10 +40,7 @@ func (o *options) confirmRemoval(cmd *cobra.Command, id string, yes bool) error 
 	if who == "" {
 		who = "the node at " + o.serverAddresses()[0]
 	}
-	fmt.Fprintf(cmd.ErrOrStderr(), "Remove %s permanently? Its id cannot be reused. [y/N] ", who)
-	response, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // EOF counts as no
-	switch strings.ToLower(strings.TrimSpace(response)) {
-	case "y", "yes":
+	if cli.AskYesOrNo(cmd, "Remove "+who+" permanently? Its id cannot be reused.") {
 		return nil
 	}
 	return errDeclined

@@ -27,6 +27,7 @@ type limitsInUse struct {
 
 func (o *options) limitsCommand() *cobra.Command {
 	var requests limitValues
+	var yes bool
 	cmd := &cobra.Command{
 		Use:   "limits",
 		Short: "Show or set the limits on idempotency keys and event history",
@@ -46,6 +47,7 @@ A limit that you do not name keeps its value.`,
 	}
 	cmd.Flags().Uint64Var(&requests.Keys, "idempotency-keys", 0, "number of idempotency keys from which new messages are rejected (initially 10000000)")
 	cmd.Flags().Uint64Var(&requests.HistoryMiB, "history-mib", 0, "size of the event history in MiB (initially 1024)")
+	addYesFlag(cmd, &yes)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		switch given := cmd.Flags().Changed; {
 		case given("idempotency-keys") && requests.Keys == 0, given("history-mib") && requests.HistoryMiB == 0:
@@ -53,12 +55,18 @@ A limit that you do not name keeps its value.`,
 		case requests == limitValues{}:
 			return requestAndPrintSetting[limitsInUse](o, cmd, http.MethodGet, limitsPath, nil)
 		}
-		var now limitValues
+		var now limitsInUse
 		if err := o.withClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 			_, err := c.Do(ctx, http.MethodGet, limitsPath, nil, &now)
 			return err
 		}); err != nil {
 			return err
+		}
+		if limit, used := requests.HistoryMiB, now.Used.HistoryMiB; limit > 0 && limit < min(used, now.HistoryMiB) {
+			preview := fmt.Sprintf("Would delete the oldest %d MiB of the event history, which has %d MiB.", used-limit, used)
+			if err := o.confirmDeletion(cmd, preview, yes); err != nil {
+				return err
+			}
 		}
 		return requestAndPrintSetting[limitsInUse](o, cmd, http.MethodPut, limitsPath, limitValues{cmp.Or(requests.Keys, now.Keys), cmp.Or(requests.HistoryMiB, now.HistoryMiB)})
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -34,7 +35,7 @@ const (
 )
 
 func (o *options) retentionCommand() *cobra.Command {
-	var forever bool
+	var forever, yes bool
 	var archive string
 	cmd := &cobra.Command{
 		Use:   "keep [DAYS]",
@@ -57,6 +58,7 @@ Without an argument, the command shows the current policy and its progress.`,
 	}
 	cmd.Flags().BoolVar(&forever, "forever", false, "keep closed conversations indefinitely")
 	cmd.Flags().StringVar(&archive, "archive", "", `"backups" archives conversations to backup.to before deleting them; "none" does not (default "backups")`)
+	addYesFlag(cmd, &yes)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		switch {
 		case forever && len(args)+len(archive) > 0:
@@ -76,9 +78,23 @@ Without an argument, the command shows the current policy and its progress.`,
 		if policy.ClosedDays = &n; archive != "" {
 			policy.Archive = &archive
 		}
+		if err := previewAndConfirm(o, cmd, fmt.Sprint(retentionPath, "/preview?closed_days=", days), policy.describeDeletion, yes); err != nil {
+			return err
+		}
 		return requestAndPrintSetting[retentionStatus](o, cmd, http.MethodPut, retentionPath, policy)
 	}
 	return cmd
+}
+
+func (p retentionPolicy) describeDeletion(preview struct{ Due int }) string {
+	count := cli.FormatCount(preview.Due, "closed conversation")
+	if preview.Due >= maxDueCount {
+		count = "at least " + count
+	}
+	if p.Archive != nil && *p.Archive == archiveNone {
+		return "Would delete " + count + " now, without an archive."
+	}
+	return "Would archive and delete " + count + " now."
 }
 
 // requestAndPrintSetting makes a request about a setting, and prints the setting from the response.
@@ -132,7 +148,7 @@ type historyRetention struct {
 }
 
 func (o *options) historyRetentionCommand() *cobra.Command {
-	var forever bool
+	var forever, yes bool
 	cmd := &cobra.Command{
 		Use:   "keep-history [DAYS]",
 		Short: "Set the retention period of events, decisions and presence history",
@@ -147,6 +163,7 @@ command shows the current period.`,
 		Args: cobra.MaximumNArgs(1),
 	}
 	cmd.Flags().BoolVar(&forever, "forever", false, "remove the retention period")
+	addYesFlag(cmd, &yes)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		switch {
 		case forever && len(args) > 0:
@@ -160,9 +177,23 @@ command shows the current period.`,
 		if err != nil || days == 0 {
 			return cli.UsageErrorf("%q is not a number of days; use --forever to remove the period", args[0])
 		}
-		return requestAndPrintSetting[historyRetention](o, cmd, http.MethodPut, historyRetentionPath, historyRetention{Days: new(uint32(days))})
+		wanted := historyRetention{Days: new(uint32(days))}
+		if err := previewAndConfirm(o, cmd, historyRetentionPath, wanted.describeDeletion, yes); err != nil {
+			return err
+		}
+		return requestAndPrintSetting[historyRetention](o, cmd, http.MethodPut, historyRetentionPath, wanted)
 	}
 	return cmd
+}
+
+func (h historyRetention) describeDeletion(current historyRetention) string {
+	cutoff := time.Now().UTC().AddDate(0, 0, -int(*h.Days))
+	oldest, err := time.Parse(time.RFC3339, current.OldestAt)
+	if err != nil || oldest.After(cutoff) {
+		return "No event is that old yet, so nothing would be deleted now."
+	}
+	return fmt.Sprintf("Would delete the events, decisions and presence history from %s to %s.",
+		oldest.Format(time.DateOnly), cutoff.Format(time.DateOnly))
 }
 
 func (h historyRetention) text() string {

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -24,7 +25,7 @@ type inactivePeriods struct {
 
 func (o *options) inactiveRetentionCommand() *cobra.Command {
 	var conversations, contacts string
-	var dryRun bool
+	var dryRun, yes bool
 	cmd := &cobra.Command{
 		Use:   "keep-inactive",
 		Short: "Close inactive conversations and delete inactive contacts",
@@ -35,9 +36,12 @@ Conversations and leads are closed unless they are snoozed or a rule is running 
 Closing triggers rules and webhooks. rondo cluster keep archives and deletes them when its
 own period has passed since the closing.
 
-Contacts are deleted with their ownership and are not archived. That cannot be undone, so
-try --dry-run first. A contact stays while it is blocked, or while a conversation or an event
-about it is retained; see rondo cluster keep and rondo cluster keep-history.`,
+Contacts are deleted with their ownership and are not archived. That cannot be undone.
+A contact stays while it is blocked, or while a conversation or an event
+about it is retained; see rondo cluster keep and rondo cluster keep-history.
+
+A period applies at once, and then daily. The command shows what it would close and delete,
+and asks on a terminal, unless you pass --yes.`,
 		Example: `  rondo cluster keep-inactive --conversations 90 --contacts 730 --dry-run
   rondo cluster keep-inactive --conversations 90 --contacts 730
   rondo cluster keep-inactive --contacts forever`,
@@ -46,6 +50,7 @@ about it is retained; see rondo cluster keep and rondo cluster keep-history.`,
 	cmd.Flags().StringVar(&conversations, "conversations", "", "close conversations after this many `days` (at least 7), or \"forever\"")
 	cmd.Flags().StringVar(&contacts, "contacts", "", "delete contacts after this many `days` (at least 7), or \"forever\"")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "count what would be closed and deleted now, and change nothing")
+	addYesFlag(cmd, &yes)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if conversations == "" && contacts == "" && !dryRun {
 			return requestAndPrintSetting[inactiveStatus](o, cmd, http.MethodGet, inactiveRetentionPath, nil)
@@ -67,10 +72,17 @@ about it is retained; see rondo cluster keep and rondo cluster keep-history.`,
 		if dryRun {
 			return requestAndPrintSetting[inactivePreview](o, cmd, http.MethodGet, periods.previewPath(), nil)
 		}
+		if isNumberOfDays(conversations) || isNumberOfDays(contacts) {
+			if err := previewAndConfirm(o, cmd, periods.previewPath(), inactivePreview.describeDeletion, yes); err != nil {
+				return err
+			}
+		}
 		return requestAndPrintSetting[inactiveStatus](o, cmd, http.MethodPut, inactiveRetentionPath, periods)
 	}
 	return cmd
 }
+
+func isNumberOfDays(period string) bool { return period != "" && period != "forever" }
 
 // parsePeriod returns the days that a flag sets, or current if its value is empty.
 func parsePeriod(flag, value string, current *uint32) (*uint32, error) {
@@ -126,7 +138,9 @@ type inactivePreview struct {
 	Partial              bool `json:"partial"`
 }
 
-func (p inactivePreview) text() string {
+func (p inactivePreview) text() string { return p.describeDeletion() + "\nNothing was changed." }
+
+func (p inactivePreview) describeDeletion() string {
 	message := fmt.Sprintf("Would close %s, including %s.\nWould delete %s, including %d with an owner.\n",
 		cli.FormatCount(p.Conversations, "conversation"), cli.FormatCount(p.Leads, "lead"),
 		cli.FormatCount(p.Contacts, "contact"), p.OwnedContacts)
@@ -141,5 +155,5 @@ func (p inactivePreview) text() string {
 	if p.Partial {
 		message += "Counting ran out of time, so the real numbers may be higher.\n"
 	}
-	return message + "Nothing was changed."
+	return strings.TrimSuffix(message, "\n")
 }

@@ -53,7 +53,10 @@ To change a secret, use rondo connector set or rondo webhook rotate.
 
 With --prune, resources that are in no file are deleted, but only for types that
 have a section (an empty one, such as "groups: {}", counts). Contacts and private
-views are never pruned.`
+views are never pruned.
+
+On a terminal, apply shows the changes and asks before it deletes a resource or
+changes a retention period or limit, unless you pass --yes.`
 
 const applyExample = `  rondo export > desk.yaml
   rondo apply -f desk.yaml --dry-run     # show the changes; exit code 5 if there are any
@@ -67,7 +70,12 @@ type ApplyOptions struct {
 	DryRun        bool
 	Prune         bool
 	Conversations string // handling of pruned agents' conversations: requeue or keep
+
+	asksBeforeDeleting bool
 }
+
+// canPrompt is a variable for tests.
+var canPrompt = cli.IsInteractive
 
 // Commands returns `rondo apply` and `rondo export`.
 func Commands(defaults []string) []*cobra.Command {
@@ -89,6 +97,7 @@ func applyCommand(defaults []string) *cobra.Command {
 	f.BoolVar(&mode.Prune, "prune", false, "delete resources that are in no file")
 	f.StringVar(&mode.Conversations, "conversations", "requeue", "how to handle the open conversations of pruned agents: requeue or keep")
 	f.BoolVar(&o.Wait, "wait", false, "wait until every node has applied the change")
+	yes := f.BoolP("yes", "y", false, "skip the confirmation prompt")
 	mode.AddFlags(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		switch {
@@ -101,6 +110,7 @@ func applyCommand(defaults []string) *cobra.Command {
 		if err != nil {
 			return err
 		}
+		mode.asksBeforeDeleting = !*yes && canPrompt()
 		return Run(cmd, o, files, mode)
 	}
 	cli.UseClientExitCodes(cmd)
@@ -123,6 +133,11 @@ func Run(cmd *cobra.Command, o *cli.Options, files Files, mode ApplyOptions) err
 		}
 		if mode.DryRun {
 			return plan.dryRun(ctx, c, out, mode.Conversations)
+		}
+		if mode.asksBeforeDeleting {
+			if err := plan.confirmDeletions(cmd); err != nil {
+				return err
+			}
 		}
 		return applyAndPrint(ctx, c, o, out, plan, mode)
 	})

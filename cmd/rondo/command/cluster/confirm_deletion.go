@@ -1,0 +1,41 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+// confirmDeletion shows what a new setting would delete and, on a terminal, asks for confirmation. It writes only to
+// standard error, because scripts parse standard output.
+func (o *options) confirmDeletion(cmd *cobra.Command, preview string, yes bool) error {
+	fmt.Fprintln(cmd.ErrOrStderr(), preview)
+	if yes || !o.canPrompt() || cli.AskYesOrNo(cmd, "This starts at once and cannot be undone. Continue?") {
+		return nil
+	}
+	return cli.ErrDeclined
+}
+
+// previewAndConfirm is confirmDeletion with the response of path as the preview. A rejected preview does not end the
+// command: an older release lacks the route, and the write reports an invalid period itself.
+func previewAndConfirm[V any](o *options, cmd *cobra.Command, path string, describe func(V) string, yes bool) error {
+	var preview V
+	err := o.withClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+		_, err := c.Do(ctx, http.MethodGet, path, nil, &preview)
+		return err
+	})
+	problem, isRejected := errors.AsType[*client.Problem](err)
+	switch {
+	case err == nil:
+		return o.confirmDeletion(cmd, describe(preview), yes)
+	case !isRejected || problem.Status >= http.StatusInternalServerError && problem.Code != "memory_full":
+		return err
+	}
+	return o.confirmDeletion(cmd, "The node cannot show what would be deleted: "+cli.SanitizeForTerminal(problem.Detail), yes)
+}

@@ -1,0 +1,64 @@
+package cluster
+
+import (
+	"bytes"
+	"errors"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+// TestDeletionIsPreviewedAndConfirmed checks that a person is asked and a script is not, and that both see the preview.
+func TestDeletionIsPreviewedAndConfirmed(t *testing.T) {
+	var written atomic.Bool
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		written.Store(r.Method == http.MethodPut)
+		if r.URL.Query().Get("closed_days") == "91" { // as from an older release
+			w.Header().Set("Content-Type", "application/problem+json")
+			w.WriteHeader(http.StatusNotFound)
+			_, _ = w.Write([]byte(`{"status":404,"code":"not_found"}`))
+			return
+		}
+		_, _ = w.Write([]byte(`{"due":3,"contacts":50,"oldest_at":"2001-02-03T04:05:06Z","history_mib":1024,"used":{"history_mib":900}}`))
+	}))
+	defer server.Close()
+	for args, preview := range map[string]string{
+		"keep 90":                          "Would archive and delete 3 closed conversations",
+		"keep 90 --archive none":           "Would delete 3 closed conversations",
+		"keep 91":                          "cannot show what would be deleted",
+		"keep-history 30":                  "from 2001-02-03 to",
+		"keep-history 36500":               "No event is that old",
+		"keep-inactive --contacts 30":      "Would delete 50 contacts",
+		"limits --history-mib 100":         "oldest 800 MiB",
+		"limits --history-mib 950":         "",
+		"keep-inactive --contacts forever": "",
+		"keep --forever":                   "",
+	} {
+		for _, c := range []struct {
+			isTerminal   bool
+			answer, flag string
+			declines     bool
+		}{{false, "", "", false}, {true, "\n", "", true}, {true, "y\n", "", false}, {true, "", " --yes", false}} {
+			o := &options{servers: []string{server.URL}, timeout: defaultTimeout, format: formatText}
+			o.canPrompt = func() bool { return c.isTerminal }
+			cmd := &cobra.Command{SilenceUsage: true}
+			cmd.AddCommand(o.retentionCommand(), o.historyRetentionCommand(), o.inactiveRetentionCommand(), o.limitsCommand())
+			var stdout, stderr bytes.Buffer
+			cmd.SetIn(strings.NewReader(c.answer))
+			cmd.SetOut(&stdout)
+			cmd.SetErr(&stderr)
+			cmd.SetArgs(strings.Fields(args + c.flag))
+			err := cmd.ExecuteContext(t.Context())
+			declined := c.declines && preview != ""
+			if errors.Is(err, cli.ErrDeclined) != declined || written.Load() == declined || !strings.Contains(stderr.String(), preview) {
+				t.Errorf("%s, %+v: written: %v, error: %v\n%s", args, c, written.Load(), err, &stderr)
+			}
+		}
+	}
+}
