@@ -62,6 +62,9 @@ resources:
 readinessPath: /servez
 # How long a restarted pod must be ready before a rolling update continues.
 minReadySeconds: 10
+# With OnDelete, a change reaches a pod only when you delete or evict it. Use it to repair a
+# broken pod, and with tools that run helm template, where the chart cannot check the pods' health.
+updateStrategy: RollingUpdate
 
 # Allow several pods on one host. Needed for evaluation on fewer than three hosts, where pods
 # would otherwise stay pending.

@@ -74,7 +74,7 @@ func startControlPlane(t *testing.T, program string) *controlPlane {
 		}
 	}
 	c.start(t, "kube-controller-manager", "--kubeconfig", "kubeconfig", "--secure-port", "0", "--leader-elect=false",
-		"--controllers", "statefulset,job,garbagecollector,pvc-protection")
+		"--controllers", "statefulset,job,disruption,garbagecollector,pvc-protection")
 	c.defineCustomResource(t, "cert-manager.io", "Certificate")
 	c.defineCustomResource(t, "monitoring.coreos.com", "PodMonitor")
 	c.defineCustomResource(t, "monitoring.coreos.com", "PrometheusRule")

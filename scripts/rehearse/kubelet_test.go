@@ -62,6 +62,7 @@ type apiContainer struct {
 	}
 	VolumeMounts   []struct{ Name, MountPath string }
 	ReadinessProbe apiProbe
+	StartupProbe   *apiProbe
 }
 
 type apiProbe struct {
@@ -260,17 +261,26 @@ func (k *kubelet) mountVolumes(pod apiPod) (paths []string, err error) {
 func (k *kubelet) reportPodStatus(p *process) error {
 	spec, phase, ready := p.pod.Spec.Containers[0], "Running", false
 	state := map[string]any{"running": struct{}{}}
+	_, err := os.Stat(filepath.Join(k.dir, p.pod.Metadata.UID+".broken"))
+	isBroken := err == nil // a test keeps the container down until its pod is replaced
+	if isBroken {
+		_ = p.cmd.Process.Kill()
+	}
 	select {
 	case <-p.exited:
 		code := p.cmd.ProcessState.ExitCode()
 		state = map[string]any{"terminated": map[string]int{"exitCode": code}}
+		if isBroken {
+			break
+		}
 		if p.pod.Spec.RestartPolicy == "Always" {
 			return k.launchPod(p.pod, state)
 		}
 		phase = map[bool]string{true: "Succeeded", false: "Failed"}[code == 0]
 	default:
 		// To save CPU, a ready container is not probed again.
-		p.ready = p.ready || k.probePasses(p, spec.ReadinessProbe)
+		hasStarted := p.ready || spec.StartupProbe == nil || k.probePasses(p, *spec.StartupProbe)
+		p.ready = p.ready || hasStarted && k.probePasses(p, spec.ReadinessProbe)
 		ready = p.ready
 	}
 	status := map[string]any{
@@ -281,7 +291,7 @@ func (k *kubelet) reportPodStatus(p *process) error {
 	if fmt.Sprint(status) == p.reported {
 		return nil
 	}
-	err := k.sendRequest("PATCH", core+"pods/"+p.pod.Metadata.Name+"/status", map[string]any{"metadata": map[string]string{"uid": p.pod.Metadata.UID}, "status": status}, nil)
+	err = k.sendRequest("PATCH", core+"pods/"+p.pod.Metadata.Name+"/status", map[string]any{"metadata": map[string]string{"uid": p.pod.Metadata.UID}, "status": status}, nil)
 	if err == nil {
 		p.reported = fmt.Sprint(status)
 	}

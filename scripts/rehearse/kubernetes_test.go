@@ -114,11 +114,9 @@ func (w workstation) wantCluster(nodes int, ids ...string) {
 	}
 }
 
-// TestKubernetes follows kubernetes.md through the life of a release. RONDO_BINARY names a binary
-// to use instead of the packaged one.
-func TestKubernetes(t *testing.T) {
-	tier.Require(t, tier.All)
-	t.Parallel()
+// startWorkstation starts Kubernetes without a release. RONDO_BINARY names a binary to use instead of the packaged one.
+func startWorkstation(t *testing.T) workstation {
+	t.Helper()
 	program := os.Getenv("RONDO_BINARY")
 	if program == "" {
 		program = builtPackage(t, "rondo-linux-???64")
@@ -131,12 +129,20 @@ func TestKubernetes(t *testing.T) {
 	w.writeFile(t, "test.yaml", testValues)
 	w.runScript("kubectl label namespace default pod-security.kubernetes.io/enforce=restricted pod-security.kubernetes.io/warn=restricted")
 	startKubelet(t, w.controlPlane, program)
+	return w
+}
+
+// TestKubernetes follows kubernetes.md through the life of a release.
+func TestKubernetes(t *testing.T) {
+	tier.Require(t, tier.All)
+	t.Parallel()
+	w := startWorkstation(t)
 	w.validateValues()
 
 	w.runScript(w.sectionCommands("Create certificates") + w.sectionCommands("Install the chart") + "sh rondo-0.sh agent put ann --name 'Ann Lee'")
 	w.runScript(w.sectionCommands("Monitoring")+"tar -tzf rondo-debug.tar.gz", "rondo-debug/rondo-2/heap.pprof")
 	w.runScript(w.sectionCommands("Upgrade the chart or the image")+"rondo snapshot inspect before-upgrade.snapshot", "agents")
-	w.scale()
+	w.wantPodsKept("rondo-0 rondo-1 rondo-2", w.scale)
 	w.restoreIntoNewRelease()
 }
 
@@ -162,8 +168,6 @@ func (w workstation) validateValues() {
 }
 
 func (w workstation) scale() {
-	const pods = "kubectl get pods rondo-0 rondo-1 rondo-2 --output 'jsonpath={.items[*].metadata.uid}'"
-	before := w.runScript(pods)
 	w.runScript(w.sectionCommands("Scale up"))
 	w.wantCluster(5)
 	w.wantRejected(upgrade+"--set nodes=3", "rondo-3 may still be a member")
@@ -172,16 +176,14 @@ func (w workstation) scale() {
 	w.wantRejected(upgrade+"--set nodes=5", "kubectl delete pvc data-rondo-3")
 	w.runScript("kubectl delete" + deleteVolumes)
 	w.wantCluster(3)
-	if after := w.runScript(pods); after != before {
-		w.t.Errorf("scaling restarted the remaining pods: %s, before %s", after, before)
-	}
 }
 
 // restoreIntoNewRelease restores a backup into a new release, which uses cert-manager and client
 // certificates. That release then loses one volume, and later its quorum.
 func (w workstation) restoreIntoNewRelease() {
 	w.runScript("sh rondo-0.sh backup now; command helm uninstall rondo; kubectl wait pods --all --for=delete; kubectl delete pvc --all")
-	w.writeFile(w.t, "test.yaml", testValues+"requireClientCertificates: true\ncertManager: {issuerRef: {name: ca}}\n")
+	values := strings.Replace(testValues, "settings: {", "settings: {cluster.bootstrap_expect: 0, ", 1)
+	w.writeFile(w.t, "test.yaml", values+"requireClientCertificates: true\ncertManager: {issuerRef: {name: ca}}\n")
 	w.runScript(w.sectionCommands("Restore from backup"), "new cluster")
 	w.runScript(w.sectionCommands("Start the pods"))
 	w.wantCluster(3)

@@ -7,20 +7,33 @@
 {{- if and .Values.certManager.csi (not .Values.certManager.issuerRef.name) }}
 {{- fail "certManager.csi needs an issuer: set certManager.issuerRef.name" }}
 {{- end }}
+{{- include "rondo.rejectUnsafeRollout" . }}
+{{- include "rondo.rejectVolumeChange" . }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ include "rondo.fullname" . }}
   labels: {{ include "rondo.labels" (list .) }}
-  annotations: {{ toJson .Values.annotations }}
+  annotations: {{ merge (dict "rondo/rollout" (include "rondo.rolloutChecksum" .) "rondo/volume-size" .Values.volume.size) (.Values.annotations | default dict) | toJson }}
 spec:
   serviceName: {{ include "rondo.fullname" . }}-nodes
   replicas: {{ ternary 0 .Values.nodes .Values.stopped }}
   podManagementPolicy: Parallel # a new cluster bootstraps only once all pods are running
   minReadySeconds: {{ .Values.minReadySeconds }}
+  {{- if eq .Values.updateStrategy "OnDelete" }}
+  updateStrategy: {type: OnDelete, rollingUpdate: null} # null removes the default, which Kubernetes rejects beside OnDelete
+  {{- else }}
+  updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 0}} # server-side apply can remove only what it has set
+  {{- end }}
   selector:
     matchLabels: {{ include "rondo.selector" . }}
   template:
+    {{- include "rondo.podTemplate" . }}
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec: {{- include "rondo.claim" . | nindent 8 }}
+
+{{- define "rondo.podTemplate" }}
     metadata:
       labels: {{ include "rondo.labels" (list . .Values.podLabels) }}
       annotations: {{ toJson .Values.podAnnotations }}
@@ -58,13 +71,21 @@ spec:
             - {name: cluster, containerPort: 4601}
             - {name: gossip, containerPort: 4602}
             - {name: gossip-udp, containerPort: 4602, protocol: UDP}
-          # No startup probe is needed: a node is live while it loads its state.
+          {{- if ne .Values.readinessPath "/servez" }}
+          # Only /servez waits for a new node's vote. Loading the state has no time limit.
+          startupProbe:
+            {{- include "rondo.probe" (list . "/servez") | nindent 12 }}
+            periodSeconds: 5
+            timeoutSeconds: 5
+            failureThreshold: 1000000
+          {{- end }}
+          # A node is live while it loads its state.
           livenessProbe:
             {{- include "rondo.probe" (list . "/livez") | nindent 12 }}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # A node is not ready until it has caught up once, which makes a rolling update safe.
+          # A node is not ready until it has caught up once and has its vote, which makes a rolling update safe.
           readinessProbe:
             {{- include "rondo.probe" (list . .Values.readinessPath) | nindent 12 }}
             periodSeconds: 5
@@ -72,6 +93,4 @@ spec:
       {{- with include "rondo.volumes" (list . "${POD_NAME}") }}
       volumes: {{- . | nindent 8 }}
       {{- end }}
-  volumeClaimTemplates:
-    - metadata: {name: data}
-      spec: {{- include "rondo.claim" . | nindent 8 }}
+{{- end }}
