@@ -78,7 +78,8 @@ func (d directoryStore) rename(_ context.Context, from, to string) error {
 	if err := os.Rename(filepath.Join(string(d), from), filepath.Join(string(d), to)); err != nil {
 		return d.explainError(err)
 	}
-	return atomicfile.SyncDir(string(d)) // unlike RenameFile, it rejects a file system that cannot make the backup durable
+	// Unlike RenameFile, SyncDir rejects a file system that cannot make the backup durable.
+	return atomicfile.SyncDir(string(d))
 }
 
 func (d directoryStore) remove(_ context.Context, name string) error {

@@ -75,6 +75,9 @@ var followedAdvice = map[string][]struct{ phrase, marker string }{
 		{"Add a voting node.", "remains a voter"},
 		{"synchronise the clock (NTP)", "NTP"},
 	},
+	"TestAdviceOnLentVotes": {
+		{"stop no other node until their votes have returned", "#voter-placement"},
+	},
 	"TestAdviceOnBackups": {
 		{"set backup.to on every node.", "backups_scheduled=false"},
 	},

@@ -80,6 +80,31 @@ func TestAdviceOnVoters(t *testing.T) {
 	c.awaitHealthy(t, "1")
 }
 
+// TestAdviceOnLentVotes waits as advised, and then stops a node of the primary site while the standby is down.
+func TestAdviceOnLentVotes(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	acquireClusterSlot(t)
+	all := newTestServers(t, 4)
+	first, second, standby, patched := all[0], all[1], all[2], all[3]
+	const fast = "--cluster-stable-ms=300"
+	first.start(t, "--cluster-bootstrap-expect=1", "--gossip-join=", fast, "--region=a")
+	startJoiningNode(t, second, fast, "--region=a")
+	startJoiningNode(t, standby, fast, "--region=b")
+	first.awaitHealthy(t, "1")
+	startJoiningNode(t, patched, fast, "--region=a")
+	first.awaitStatusAdvice(t, 0, strings.TrimPrefix(patched.url, "http://"))
+	patched.stop(t)
+	first.requestWithRetry(t, http.MethodPost, "/v1/cluster/switchover", `{"site":"a"}`)
+	first.awaitStatusAdvice(t, 1, "outside the primary site (n3)", "#voter-placement")
+
+	startJoiningNode(t, patched, fast, "--region=a")
+	first.awaitHealthy(t, "1")
+	standby.kill(t)
+	second.stop(t)
+	first.writeContact(t, "ann")
+}
+
 // TestAdviceOnBackups follows the advice on backup settings.
 func TestAdviceOnBackups(t *testing.T) {
 	tier.Require(t, tier.CI)

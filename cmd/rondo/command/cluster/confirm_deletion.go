@@ -22,20 +22,19 @@ func (o *options) confirmDeletion(cmd *cobra.Command, preview string, yes bool) 
 	return cli.ErrDeclined
 }
 
-// previewAndConfirm is confirmDeletion with the response of path as the preview. A rejected preview does not end the
-// command: an older release lacks the route, and the write reports an invalid period itself.
+// previewAndConfirm is confirmDeletion with the response of path as the preview. The command continues without a
+// preview if an older release lacks the route.
 func previewAndConfirm[V any](o *options, cmd *cobra.Command, path string, describe func(V) string, yes bool) error {
 	var preview V
 	err := o.withClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 		_, err := c.Do(ctx, http.MethodGet, path, nil, &preview)
 		return err
 	})
-	problem, isRejected := errors.AsType[*client.Problem](err)
-	switch {
-	case err == nil:
-		return o.confirmDeletion(cmd, describe(preview), yes)
-	case !isRejected || problem.Status >= http.StatusInternalServerError && problem.Code != "memory_full":
+	if problem, ok := errors.AsType[*client.Problem](err); ok && problem.Status == http.StatusNotFound {
+		return o.confirmDeletion(cmd, "This node's version cannot show what would be deleted.", yes)
+	}
+	if err != nil {
 		return err
 	}
-	return o.confirmDeletion(cmd, "The node cannot show what would be deleted: "+cli.SanitizeForTerminal(problem.Detail), yes)
+	return o.confirmDeletion(cmd, describe(preview), yes)
 }
