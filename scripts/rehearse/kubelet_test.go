@@ -291,7 +291,8 @@ func (k *kubelet) reportPodStatus(p *process) error {
 	if fmt.Sprint(status) == p.reported {
 		return nil
 	}
-	err = k.sendRequest("PATCH", core+"pods/"+p.pod.Metadata.Name+"/status", map[string]any{"metadata": map[string]string{"uid": p.pod.Metadata.UID}, "status": status}, nil)
+	patch := map[string]any{"metadata": map[string]string{"uid": p.pod.Metadata.UID}, "status": status}
+	err = k.sendRequest("PATCH", core+"pods/"+p.pod.Metadata.Name+"/status", patch, nil)
 	if err == nil {
 		p.reported = fmt.Sprint(status)
 	}

@@ -144,6 +144,7 @@ func TestKubernetes(t *testing.T) {
 	w.runScript(w.sectionCommands("Upgrade the chart or the image")+"rondo snapshot inspect before-upgrade.snapshot", "agents")
 	w.wantPodsKept("rondo-0 rondo-1 rondo-2", w.scale)
 	w.restoreIntoNewRelease()
+	w.rollBackWithOldVolumes()
 }
 
 // validateValues has the API server validate the resources that the procedures do not create.
@@ -194,4 +195,26 @@ func (w workstation) restoreIntoNewRelease() {
 	w.runScript(w.sectionCommands("Recover from quorum loss"), "last entry", "new cluster")
 	w.runScript(w.sectionCommands("Start the pods"))
 	w.wantCluster(3, "rondo-1-g2")
+}
+
+// rollBackWithOldVolumes checks that the pods whose volumes an operator has kept form no second cluster, and can rejoin.
+func (w workstation) rollBackWithOldVolumes() {
+	w.runScript("sh rondo-0.sh resume; sh rondo-0.sh backup now")
+	w.runScript("sh rondo-0.sh agent put late --name Late\n" + upgrade + "--set stopped=true\n" +
+		"kubectl wait pod --selector app.kubernetes.io/name=rondo --for=delete")
+	w.runScript("name=$(cd backups; ls -t *.snapshot | head -1)\n" +
+		upgrade + `--set "job.pod=0,job.args={restore,--replace,--old-nodes-are-off,--backup,$name}"`)
+	w.runScript(upgrade + "--set stopped=false,job=null\n" +
+		"kubectl wait pod rondo-0 --for=create; kubectl wait pod rondo-0 --for=condition=Ready")
+	for _, pod := range []string{"rondo-1", "rondo-2"} {
+		rondo := "kubectl exec " + pod + " -- /usr/bin/rondo "
+		w.runScript("until " + rondo + "cluster status | grep -e --rejoin; do sleep 1; done")
+		w.wantRejected(rondo+"cluster ready --probe servez", "not serving")
+		w.runScript(rondo + "recover --rejoin")
+	}
+	w.runScript(w.sectionCommands("Start the pods"))
+	w.wantCluster(3)
+	if agents := w.runScript("sh rondo-2.sh agent list"); strings.Contains(agents, "Late") {
+		w.t.Errorf("a write after the backup has survived the rollback:\n%s", agents)
+	}
 }
