@@ -44,7 +44,7 @@ func main() {
 		return
 	}
 	if !errors.Is(err, cli.ErrChanges) { // the dry run has already printed the changes
-		fmt.Fprintf(os.Stderr, "rondo: %s\n", cli.SanitizeForTerminal(cli.ErrorWithHint(err)))
+		printError(err)
 	}
 	if errors.Is(err, server.ErrFatal) {
 		os.Exit(exitFatal)
@@ -54,4 +54,21 @@ func main() {
 		os.Exit(coded.ExitCode())
 	}
 	os.Exit(exitFailed)
+}
+
+// A nodeError ends rondo server, which must exit even if nothing reads its standard error.
+type nodeError struct {
+	error
+	dataDir string // "" if it is unknown
+}
+
+func (e nodeError) Unwrap() error { return e.error }
+
+func printError(err error) {
+	message := fmt.Sprintf("rondo: %s\n", cli.SanitizeForTerminal(cli.ErrorWithHint(err)))
+	if node, ok := errors.AsType[nodeError](err); ok {
+		server.WriteExitError(os.Stderr, node.dataDir, message)
+		return
+	}
+	fmt.Fprint(os.Stderr, message)
 }

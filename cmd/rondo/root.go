@@ -170,6 +170,7 @@ A node listens beyond loopback only if all its ports are encrypted, or with
 		if err := server.HideSecrets(cmd.Flags()); err != nil {
 			return err
 		}
+		signal.Ignore(syscall.SIGPIPE) // or the node would die with the reader of its log
 		hangup := make(chan os.Signal, 1)
 		signal.Notify(hangup, syscall.SIGHUP) // register first, so that an early SIGHUP cannot terminate the process
 		load := func() (server.Config, error) { return server.Load(file, os.Environ(), cmd.Flags()) }
@@ -178,13 +179,16 @@ A node listens beyond loopback only if all its ports are encrypted, or with
 			for _, unknown := range server.UnknownVariables(os.Environ()) { // often the cause
 				err = fmt.Errorf("%w\n%s", err, unknown)
 			}
-			return cli.UsageErrorf("configuration:\n%w", err)
+			return nodeError{error: cli.UsageErrorf("configuration:\n%w", err)}
 		}
 		sup := server.SupervisorLink{Reload: hangup, LoadConfig: load, WallClock: wallClock}
 		if supervised {
 			sup.Ready, sup.Alive = os.NewFile(3, "ready"), os.NewFile(4, "alive")
 		}
-		return server.Run(cmd.Context(), cfg, version(), os.Stderr, sup)
+		if err := server.Run(cmd.Context(), cfg, version(), os.Stderr, sup); err != nil {
+			return nodeError{err, cfg.DataDir}
+		}
+		return nil
 	}
 	return cmd
 }

@@ -307,6 +307,15 @@ groups:
           runbook: /manual/runbook#connector-has-failed-items
           runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#connector-has-failed-items'
 
+      - alert: RondoLogOutputBlocked
+        expr: rondo_log_blocked_seconds > 60 or increase(rondo_log_dropped_lines_total[1h]) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: The log output of {{ $labels.instance }} is blocked or has gaps
+          description: The node keeps serving, but drops the log lines that it cannot write. Check the program that reads its standard error.
+          runbook: /manual/runbook#log-output-blocked
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#log-output-blocked'
+
       - alert: RondoAuditLinesLost
         expr: sum by (job, instance) (increase(rondo_audit_lost_lines_total[1h])) > 0
         labels: {severity: ticket}

@@ -330,6 +330,14 @@ tests:
       - expr: count by (alertname) (ALERTS{alertname="RondoConnectorFailedItems",alertstate="firing"})
         eval_time: 50m
         exp_samples: []
+  - name: RondoLogOutputBlocked
+    interval: 1m
+    input_series:
+      - {series: 'rondo_log_dropped_lines_total{job="rondo",instance="n1"}', values: '0x10 3x10'}
+      - {series: 'rondo_log_blocked_seconds{job="rondo",instance="n2"}', values: '0x9 30+60x10'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoLogOutputBlocked",alertstate="firing"})', eval_time: 10m, exp_samples: []}
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoLogOutputBlocked",alertstate="firing"})', eval_time: 15m, exp_samples: [{labels: '{alertname="RondoLogOutputBlocked"}', value: 2}]}
   - name: RondoAuditLinesLost
     interval: 1m
     input_series:

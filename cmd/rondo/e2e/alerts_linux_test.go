@@ -33,6 +33,7 @@ import (
 var simulatedAlerts = []struct{ alert, why, series string }{
 	{"RondoNodeLostEntries", "it needs a rolled-back disk; TestRolledBackNodeIsDetected causes it", `rondo_node_lost_entries{node="n2"} 5`},
 	{"RondoNodeCannotWrite", "it needs a firewall; TestReadyNodesServeWrites causes it", `rondo_check_ok{check="commit"} 0`},
+	{"RondoLogOutputBlocked", "this test reads the logs; TestNodeServesAndExitsWithBlockedLog causes it", `rondo_log_blocked_seconds 90`},
 	{"RondoKeysNearLimit", "it takes eight million changes", `rondo_keys 8.5e+06`},
 	{"RondoMemoryFull", "it would disturb the other faults; TestMemoryFull causes it", `rondo_check_ok{check="memory"} 0`},
 	{"RondoMemoryFillsUp", "a forecast takes three hours", `rondo_memory_full_in_seconds 3600`},

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"io"
 	"os"
 	"path"
 	"slices"
@@ -136,4 +137,11 @@ func readField(file, name string) string {
 		}
 	}
 	return ""
+}
+
+// growPipe makes room in out, if it is a pipe, for a full logQueue. A stalled reader then finds a node's last lines after its exit.
+func growPipe(out io.Writer) {
+	if file, ok := out.(*os.File); ok {
+		_, _ = unix.FcntlInt(file.Fd(), unix.F_SETPIPE_SZ, 2*logQueueBytes) // fails for other files
+	}
 }

@@ -2,6 +2,8 @@
 
 package server
 
+import "io"
+
 // Host checks are implemented for Linux only.
 
 // EphemeralVolumeKind always returns "" on this platform.
@@ -17,3 +19,6 @@ func isClockUnsynchronised() bool { return false }
 func availableMemory() uint64 { return 0 }
 
 func memoryTotal() uint64 { return 0 }
+
+// growPipe does nothing, because pipes have a fixed size on this platform.
+func growPipe(io.Writer) {}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"log"
 	"sync"
 
 	"github.com/hashicorp/go-hclog"
@@ -22,10 +23,23 @@ func (c *Config) checkLogFormat() (errs []error) {
 	return errs
 }
 
-// newLogger returns the node's unbuffered logger and the buffer of its recent lines.
-func newLogger(c *Config, out io.Writer) (hclog.Logger, *logRingBuffer) {
+// newLogger returns the node's logger and the buffer of its recent lines, which also gets those that out drops.
+func newLogger(c *Config, out *logQueue) (hclog.Logger, *logRingBuffer) {
 	kept := &logRingBuffer{}
-	return hclog.New(&hclog.LoggerOptions{Name: c.NodeID, Level: hclog.LevelFromString(c.LogLevel), Output: io.MultiWriter(out, kept), JSONFormat: c.LogFormat == logJSON}), kept
+	logger := hclog.New(&hclog.LoggerOptions{
+		Name:       c.NodeID,
+		Level:      hclog.LevelFromString(c.LogLevel),
+		Output:     io.MultiWriter(out, kept),
+		JSONFormat: c.LogFormat == logJSON,
+	})
+	out.setResumeHandler(func(lines, total uint64) {
+		logger.Error("log lines were dropped: check the program that reads standard error", "lines", lines, "total", total)
+	})
+	if log.Writer() == out.out { // net/http's client and other libraries would bypass the queue
+		log.SetFlags(0)
+		log.SetOutput(logger.StandardWriter(&hclog.StandardLoggerOptions{ForceLevel: hclog.Warn}))
+	}
+	return logger, kept
 }
 
 // logBufferBytes is the size of the buffer of recent log lines.

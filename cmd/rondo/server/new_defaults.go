@@ -62,8 +62,8 @@ func settingWarnings(c *Config, v *store.State) (warnings []string) {
 		c.unknownIssuerWarnings())
 }
 
-// reportSettingWarnings keeps the warnings in the node's status, and logs each new one, until ctx ends.
-func reportSettingWarnings(ctx context.Context, group *cluster.Group, config *reloader) {
+// reportNotices keeps the warnings about settings and the log output in the node's status, and logs each new one about a setting.
+func reportNotices(ctx context.Context, group *cluster.Group, config *reloader, log *logQueue) {
 	ticker := time.NewTicker(settingWarningInterval)
 	defer ticker.Stop()
 	var reported []string
@@ -85,7 +85,7 @@ func reportSettingWarnings(ctx context.Context, group *cluster.Group, config *re
 				config.logger.Warn("check this setting", "detail", warning)
 			}
 		}
-		group.SetNotices(warnings)
+		group.SetNotices(slices.Concat(warnings, log.listNotices(effective.NodeID)))
 		reported = warnings
 	}
 }

@@ -48,10 +48,12 @@ type SupervisorLink struct {
 }
 
 // Run runs a node until ctx ends, its supervisor exits, or a fatal error occurs. It returns nil
-// only after a graceful shutdown. It logs to log.
+// only after a graceful shutdown. It logs to log, and drops lines rather than wait for it.
 func Run(ctx context.Context, c Config, version string, log io.Writer, sup SupervisorLink) error {
+	queue := &logQueue{out: log}
+	defer flushLog(queue)
 	for {
-		if err := runNode(ctx, c, version, log, sup); !errors.Is(err, errClusterReplaced) {
+		if err := runNode(ctx, c, version, queue, sup); !errors.Is(err, errClusterReplaced) {
 			return err
 		}
 		sup.Ready = nil // already notified
@@ -65,7 +67,7 @@ func Run(ctx context.Context, c Config, version string, log io.Writer, sup Super
 }
 
 // runNode is Run, but also ends with errClusterReplaced.
-func runNode(ctx context.Context, c Config, version string, log io.Writer, sup SupervisorLink) error {
+func runNode(ctx context.Context, c Config, version string, log *logQueue, sup SupervisorLink) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	if err := c.prepareCertificateAndNodeID(); err != nil {
@@ -76,6 +78,9 @@ func runNode(ctx context.Context, c Config, version string, log io.Writer, sup S
 		logger.Warn("check this setting", "detail", w.Key+" "+w.Detail)
 	}
 	registry, metricsHandler, err := newMetricsRegistry()
+	if err == nil {
+		err = log.registerMetrics(registry)
+	}
 	certificates, errCertificates := loadPortCertificates(c, logger.Named("tls"))
 	trusted, errTrusted := loadSecretsKeyring(c)
 	if err := errors.Join(err, errCertificates, errTrusted, c.useZoneData()); err != nil {
@@ -100,7 +105,7 @@ func runNode(ctx context.Context, c Config, version string, log io.Writer, sup S
 	if err := errors.Join(err, errAudit, setUpBackups(reload, b, registry, logger.Named("backup")), registerGroupMetrics(registry, node.Group(), c, version), certificates.registerMetrics(registry)); err != nil {
 		return errors.Join(fmt.Errorf("register metrics: %w", err), port.Close(), node.Close())
 	}
-	defer auditLog.Close()
+	defer finishFile(logger, auditDir(c.DataDir), auditLog.Close)
 	reload.certificates, reload.setGossipKeys = certificates, func(k gossip.Keys) error { return node.SetGossipKeys(k) }
 	stopping, stopWaiting := context.WithCancel(context.Background())
 	defer stopWaiting()
@@ -117,7 +122,7 @@ func runNode(ctx context.Context, c Config, version string, log io.Writer, sup S
 		return errors.Join(fmt.Errorf("build the API: %w", err), port.Close(), node.Close())
 	}
 	startKeyFetcher(stopping, peerAdapter{node.Group(), store.NodeID(c.NodeID)}, trusted.Keys, registry)
-	startBackgroundJobs(stopping, b, outgoing, reload, sup)
+	startBackgroundJobs(stopping, b, outgoing, reload, log, sup)
 	startup.switchTo(handler)
 	announceReady(c, b, version, logger, sup.Ready)
 
@@ -131,7 +136,7 @@ func runNode(ctx context.Context, c Config, version string, log io.Writer, sup S
 	}
 	b.draining.Store(true)
 	port.AwaitProxies()
-	access.update()
+	finishFile(logger, access.path, access.update)
 	outgoing.stopAndWait(stopWaiting)
 	return shutDown(logger, port, node)
 }
@@ -171,7 +176,8 @@ func serveHTTPPort(c Config, certificates portCertificates, handler http.Handler
 // startBackgroundJobs starts the background jobs, which run until stopping ends. The leader extends
 // schedules, normalises contact addresses, applies conversation retention and sends webhook
 // requests and events. Every node reloads its configuration on request.
-func startBackgroundJobs(stopping context.Context, b *backend, outgoing *integrations, reload *reloader, sup SupervisorLink) {
+func startBackgroundJobs(stopping context.Context, b *backend, outgoing *integrations, reload *reloader,
+	log *logQueue, sup SupervisorLink) {
 	leader := leaderAdapter{b.group, store.NodeID(reload.initial.NodeID)}
 	go jobs.RunScheduleExtender(stopping, jobs.Options{Cluster: b, Logger: reload.logger.Named("schedules")}, leader)
 	go jobs.RunZoneCorrector(stopping, jobs.Options{Cluster: b, Logger: reload.logger.Named("schedules")}, b.group.CaughtUp)
@@ -180,7 +186,7 @@ func startBackgroundJobs(stopping context.Context, b *backend, outgoing *integra
 		newArchiveStore(reload.backups.scheduler))
 	go recordSharedSettings(stopping, leader, reload)
 	go recordEnforcementOnce(stopping, leader, reload.initial.OIDC)
-	go reportSettingWarnings(stopping, b.group, reload)
+	go reportNotices(stopping, b.group, reload, log)
 	outgoing.start(stopping)
 	reload.backups.start(stopping, leader)
 	go reload.run(stopping, sup, b.group, outgoing)
