@@ -5,6 +5,7 @@
 package gray
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -34,6 +35,7 @@ type Fault struct {
 	BlocksWebhooks bool
 	BlocksElection bool // Raft cannot elect a leader, so no target applies
 
+	target time.Duration // if set, replaces WriteTarget
 	inject injector
 }
 
@@ -78,12 +80,15 @@ var Faults = []Fault{
 	{Name: "constrained-election", Description: "Constrained election", FiveVoters: true, BlocksElection: true, inject: constrainElection},
 }
 
+// BlockedLogs is a kind of its own in the nemesis, and so not in Faults. It affects every node, so that no handover can hide it.
+var BlockedLogs = Fault{Name: "logs-blocked", Description: "No log is read", target: 2 * time.Second, inject: blockLogs}
+
 // RecoveryTarget returns how soon every ready node must serve writes again, with at least one node ready.
 func (f Fault) RecoveryTarget() time.Duration {
 	if f.SlowDisk && !f.OnFollower {
 		return SlowLeaderTarget
 	}
-	return WriteTarget
+	return cmp.Or(f.target, WriteTarget)
 }
 
 // Inject starts the fault. nodes lists all nodes, starting with L and A. Call heal even if Inject fails.

@@ -100,6 +100,18 @@ func pauseLeader(bed *testbed.Testbed, nodes []int) (func() error, error) {
 	}, nil
 }
 
+// blockLogs also pauses L, because a healthy cluster logs little. An election always logs from Raft's main loop.
+func blockLogs(bed *testbed.Testbed, nodes []int) (func() error, error) {
+	bed.SetLogsBlocked(true, nodes...)
+	bed.Pause(leader(nodes)...)
+	<-time.After(1500 * time.Millisecond)
+	bed.Resume(leader(nodes)...)
+	return func() error {
+		bed.SetLogsBlocked(false, nodes...)
+		return nil
+	}, nil
+}
+
 func delaySyncs(on nodeSelector, delayMs int) injector {
 	return func(bed *testbed.Testbed, nodes []int) (func() error, error) {
 		setDelay := func(ms int) error {

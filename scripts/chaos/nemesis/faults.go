@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rondohq/rondo/scripts/chaos/gray"
 	"github.com/rondohq/rondo/scripts/chaos/lossyfs"
 	"github.com/rondohq/rondo/scripts/chaos/testbed"
 )
@@ -62,6 +63,8 @@ func (s faultGenerator) newFault(kind string) *fault {
 		return linkFaults{s}.degradeLink(kind)
 	case Gray:
 		return grayFaults{s}.nextFault()
+	case Log:
+		return grayFaults{s}.newGrayFault(gray.BlockedLogs)
 	case Disk:
 		return nodeFaults{s}.degradeDisk()
 	default:

@@ -27,10 +27,15 @@ func UsableGrayFaults(faults []gray.Fault, voters int) []gray.Fault {
 // other fault, so a quorum of healthy voters exists and the cluster must stay available.
 type grayFaults struct{ faultGenerator }
 
+func isGrayFailure(kind string) bool { return kind == Gray || kind == Log }
+
 // nextFault returns the next fault in GrayFaults. Consecutive seeds start at different places in that list.
 func (s grayFaults) nextFault() *fault {
 	const stride = 7
-	chosen := s.GrayFaults[(s.Seed*stride+*s.grayCount)%uint64(len(s.GrayFaults))]
+	return s.newGrayFault(s.GrayFaults[(s.Seed*stride+*s.grayCount)%uint64(len(s.GrayFaults))])
+}
+
+func (s grayFaults) newGrayFault(chosen gray.Fault) *fault {
 	f := &fault{description: chosen.Name, heal: func() error { return nil }}
 	f.inject = func() error {
 		if err := s.retryStep("catch up", s.checkServingUnlessRepairIsDue, s.allNodes()...)(); err != nil {
@@ -42,7 +47,9 @@ func (s grayFaults) nextFault() *fault {
 			f.record.Missed = true
 			return nil
 		}
-		*s.grayCount++
+		if f.record.Kind == Gray {
+			*s.grayCount++
+		}
 		return s.injectGrayFault(f, chosen, append([]int{leader}, s.otherNodes(leader)...))
 	}
 	return f

@@ -23,6 +23,7 @@ const (
 	Rollback  = "rollback"
 	Member    = "member"
 	Gray      = "gray"
+	Log       = "log"
 
 	Region = "region"
 	Oneway = "oneway"
@@ -35,7 +36,7 @@ const (
 var (
 	LinkKinds = []string{Region, Oneway, Thin, Lossy}
 	Kinds     = append([]string{
-		Kill, Pause, Freeze, Partition, Power, Disk, Clock, Binary, Delay, Sync, Damage, Rollback, Member, Gray,
+		Kill, Pause, Freeze, Partition, Power, Disk, Clock, Binary, Delay, Sync, Damage, Rollback, Member, Gray, Log,
 	}, LinkKinds...)
 )
 

@@ -146,7 +146,7 @@ func (s *scheduler) startNextFault(runCtx context.Context) bool {
 	const draws = 20
 	for at, kind := range s.remainingKinds {
 		// These take many seconds and cannot be cut short.
-		if s.rounds > 1 && (mayDestroyLog(kind) || kind == Delay || kind == Gray) && time.Until(s.deadline) < 3*minFaultDuration {
+		if s.rounds > 1 && (mayDestroyLog(kind) || kind == Delay || isGrayFailure(kind)) && time.Until(s.deadline) < 3*minFaultDuration {
 			continue
 		}
 		for range draws {
@@ -175,7 +175,7 @@ func (s *scheduler) conflictsWithActive(f *fault) bool {
 	return slices.ContainsFunc(s.active, func(other *fault) bool {
 		a, b := f.record.Kind, other.record.Kind
 		switch {
-		case a == Gray || b == Gray: // see grayFaults
+		case isGrayFailure(a) || isGrayFailure(b): // see grayFaults
 			return true
 		case a == b || areMutuallyExclusive(a, b) || areMutuallyExclusive(b, a):
 			return true

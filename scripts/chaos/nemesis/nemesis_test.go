@@ -30,6 +30,7 @@ func TestFaultConflicts(t *testing.T) {
 		"a rollback beside a delay":         {of(Delay), of(Rollback, 1), true},
 		"a partition beside a slow sync":    {of(Sync, 0), of(Partition, 1), true},
 		"a partition beside a gray failure": {of(Gray), of(Partition, 1), true},
+		"a blocked log beside a downgrade":  {of(Binary, 0), of(Log), true},
 		"a gray failure beside a kill":      {of(Kill, 0), of(Gray), true},
 		"two lines, each in its way":        {of(Region, 0), of(Lossy, 0), false},
 	} {
@@ -48,8 +49,8 @@ func TestParseKinds(t *testing.T) {
 		kinds   int
 		says    string
 	}{
-		{"all", false, 14, ""},
-		{"all", true, 18, ""},
+		{"all", false, 15, ""},
+		{"all", true, 19, ""},
 		{"kill,region", true, 2, ""},
 		{"kill,region", false, 0, `nemesis "region" needs regions: add --regions`},
 		{"kill,flood", true, 0, `unknown nemesis "flood": use all, or a comma-separated list of kill, `},

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 )
@@ -28,6 +29,7 @@ type node struct {
 	clock     string // path of the clock offset file; see SkewClock
 	onExit    func(node, exitReason, output string)
 	disk      disk
+	output    atomic.Pointer[logPipe] // of the current process
 
 	mu         sync.Mutex
 	supervisor *supervisor
@@ -123,11 +125,18 @@ func (n *node) runOnce(l *supervisor) string {
 		return err.Error()
 	}
 	defer log.Close()
+	pipe, err := openLogPipe(log)
+	if err != nil {
+		return err.Error()
+	}
+	defer pipe.Close()
+	n.output.Store(pipe)
+	defer n.output.Store(nil)
 	cmd := exec.Command(n.args[0], append([]string{"server"}, n.flags()...)...)
 	if n.command != nil {
 		cmd = exec.Command(n.command[0], n.command[1:]...)
 	}
-	cmd.Stdout, cmd.Stderr = log, log
+	cmd.Stdout, cmd.Stderr = pipe.input, pipe.input
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Env = append(cleanEnvironment(), clockVariable+"="+n.clock)
 	l.mu.Lock()
