@@ -118,7 +118,12 @@ func describeRejections(all []checker.LastingRejection) (sentences []string) {
 }
 
 func joinDistinct(words []string) string {
-	return strings.Join(slices.Compact(slices.Sorted(slices.Values(words))), " and ")
+	words = slices.Compact(slices.Sorted(slices.Values(words)))
+	last := len(words) - 1
+	if last == 0 {
+		return words[0]
+	}
+	return strings.Join(words[:last], ", ") + " and " + words[last]
 }
 
 // describeOutage does not call the pauses between the writes of an undisturbed run outages.
