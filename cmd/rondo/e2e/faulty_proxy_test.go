@@ -102,7 +102,7 @@ func (p *faultyProxy) ServeHTTP(w http.ResponseWriter, in *http.Request) {
 	}
 	response := handle(p, r)
 	if response == nil {
-		panic(http.ErrAbortHandler) //nolint:forbidigo // closes the connection
+		panic(http.ErrAbortHandler) // closes the connection
 	}
 	maps.Copy(w.Header(), response.header)
 	w.WriteHeader(response.status)
