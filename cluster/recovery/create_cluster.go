@@ -98,40 +98,30 @@ func (next Successor) Create(state *store.State) (created CreatedCluster, err er
 }
 
 // markRolledBack records r in the founder's previous data, which may be the only copy of discarded writes. It
-// reports false if that data is damaged, or belongs to an unrelated cluster.
+// reports false if that data is damaged.
 func markRolledBack(kept string, r wire.Replacement) bool {
-	previous := ReadRolledBackCluster(kept, r.Predecessor)
-	if id, err := storage.ClusterIDOf(kept); err != nil || id != previous.ClusterID {
+	previous, err := readStanding(kept)
+	if err != nil || previous.ClusterID == "" {
 		return false
 	}
 	r.Predecessor = previous.ClusterID
 	return storage.SetLineageOf(kept, previous.With(r).Encode()) == nil
 }
 
-// newLineage returns the founder's lineage. A rollback to a backup from before an earlier restore or recovery
-// also replaces the cluster that resulted from that.
+// newLineage returns the founder's lineage. A rollback also replaces the cluster of the data directory, which
+// is not the backup's if there has been a restore or recovery since.
 func (next Successor) newLineage(r wire.Replacement) Lineage {
 	if !next.FromBackup {
 		return next.lineage.With(r)
 	}
-	current := ReadRolledBackCluster(next.DataDir, r.Predecessor)
+	current, _ := readStanding(next.DataDir) // a restore must work on a damaged directory
 	lineage := current.With(r)
-	if current.ClusterID != r.Predecessor {
+	if current.ClusterID != "" && current.ClusterID != r.Predecessor {
 		r.Predecessor, r.Descent = current.ClusterID, wire.Descent{}
 		isOutdated := func(known wire.Replacement) bool { return known.Predecessor == r.Predecessor }
 		lineage.Replacements = append(slices.DeleteFunc(lineage.Replacements, isOutdated), r)
 	}
 	return lineage.withAllConfirmed()
-}
-
-// ReadRolledBackCluster returns the cluster that a confirmed restore into dir gives up: the directory's own
-// if that has replaced the backup's cluster, and otherwise the backup's.
-func ReadRolledBackCluster(dir, backupClusterID string) Standing {
-	own, err := readStanding(dir)
-	if err != nil || own.ClusterID != backupClusterID && own.ReplacementOf(backupClusterID) == nil {
-		return Standing{ClusterID: backupClusterID} // a restore must work on a damaged directory
-	}
-	return own
 }
 
 func listMembers(state *store.State) (members []Member) {

@@ -75,3 +75,24 @@ func TestLineageNamesTheNewestSuccessor(t *testing.T) {
 		t.Errorf("%+v", lineage)
 	}
 }
+
+// The directory does not know the backup's cluster after an unconfirmed restore.
+func TestRollbackReplacesTheDirectorysCluster(t *testing.T) {
+	dir := replacedDirectory(t, fsm.PutAgent{ID: "ana", Name: "Ana"}, 2, 20, "a1")
+	backup, err := Read(dir)
+	if err != nil || storage.SetLineageOf(dir, "{}") != nil {
+		t.Fatal("prepare the directory:", err)
+	}
+	backup.State.ClusterID = "older"
+	succession := fsm.Succession{Founder: store.Node{ID: "a1", Cluster: testAddress}, FromBackup: true}
+	if _, err := (Successor{Succession: succession, DataDir: dir, StopsPredecessor: true}).Create(backup.State); err != nil {
+		t.Fatal(err)
+	}
+	l, err := ReadLineage(dir)
+	if err != nil || l.ReplacementOf("old") == nil || l.ReplacementOf("older") == nil || l.IsTentative() {
+		t.Errorf("the lineage is %s (%v)", l.Encode(), err)
+	}
+	if list := ListReplacedDirectories(dir); len(list) != 1 {
+		t.Errorf("the discarded writes are in %v, want the kept directory", list)
+	}
+}

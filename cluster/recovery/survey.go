@@ -11,6 +11,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 	"github.com/hashicorp/raft"
 
+	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/cluster/wire"
 	"github.com/rondohq/rondo/fsm/store"
 )
@@ -83,11 +84,23 @@ func (s *SurvivingNodeData) CatchUpWithSurvivors(ctx context.Context, security *
 
 // CheckClusterHasNoLeader fails if one of the nodes in a backup's state reports a leader to node self.
 func CheckClusterHasNoLeader(ctx context.Context, state *store.State, self store.NodeID, security *wire.TLS) error {
-	return CheckNodesHaveNoLeader(ctx, state, state.ClusterID, self, security)
+	return checkNodesHaveNoLeader(ctx, state, state.ClusterID, self, security)
 }
 
-// CheckNodesHaveNoLeader is CheckClusterHasNoLeader for any cluster that runs on the nodes of state.
-func CheckNodesHaveNoLeader(ctx context.Context, state *store.State, clusterID string, self store.NodeID, security *wire.TLS) error {
+// CheckRollbackStopsNoLeader is CheckClusterHasNoLeader for both clusters that a confirmed restore into dir replaces.
+func CheckRollbackStopsNoLeader(ctx context.Context, backup *store.State, dir string, self store.NodeID, security *wire.TLS) error {
+	current, _ := storage.ClusterIDOf(dir) // an unreadable id is not replaced
+	if err := CheckClusterHasNoLeader(ctx, backup, self, security); err != nil || current == "" || current == backup.ClusterID {
+		return err
+	}
+	nodes := backup
+	if s, err := Read(dir); err == nil { // its members may have changed since the backup
+		nodes = s.State
+	}
+	return checkNodesHaveNoLeader(ctx, nodes, current, self, security)
+}
+
+func checkNodesHaveNoLeader(ctx context.Context, state *store.State, clusterID string, self store.NodeID, security *wire.TLS) error {
 	pool, err := wire.NewPool(wire.Options{NodeID: string(self), ClusterID: func() string { return clusterID }, TLS: security})
 	if err != nil {
 		return err

@@ -103,11 +103,8 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 	s := loaded.state
 	if o.othersStopped {
 		security, _ := server.LoadClusterTLS(c) // a node that cannot ask the old cluster cannot stop it either
-		current := recovery.ReadRolledBackCluster(c.DataDir, s.ClusterID)
-		for _, clusterID := range slices.Compact([]string{s.ClusterID, current.ClusterID}) {
-			if err := recovery.CheckNodesHaveNoLeader(ctx, s, clusterID, store.NodeID(c.NodeID), security); err != nil {
-				return fmt.Errorf("%w. Nothing was changed", err)
-			}
+		if err := recovery.CheckRollbackStopsNoLeader(ctx, s, c.DataDir, store.NodeID(c.NodeID), security); err != nil {
+			return fmt.Errorf("%w. Nothing was changed", err)
 		}
 	}
 	later, err := o.readLaterChanges(ctx, c, s)
@@ -135,7 +132,9 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 		r.printRow("settings", "%s", line)
 	}
 	r.printNewCluster(c, created)
-	if o.othersStopped {
+	if created.HasRolledBack && !created.WasMadeOnMember() {
+		r.printRow("old cluster", "only the cluster that this node was in stops; the backup has no member %s at this address", c.NodeID)
+	} else if o.othersStopped {
 		recorded, _ := oldNodes.Announced(next.Founder.ID)
 		r.printEffectOnOldCluster(c, recorded.Cluster, oldNodes)
 	} else if created.WasMadeOnMember() && len(created.Members) > 1 {
