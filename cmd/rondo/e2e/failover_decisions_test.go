@@ -15,7 +15,7 @@ func TestFailoverDecisions(t *testing.T) {
 	c := startSiteCluster(t, "a", "b")
 	primary, standby := c.machines[0], c.machines[1]
 	primary.runPageCommands("rondo cluster hosts --allow crm.example.com")
-	backup := strings.Fields(primary.runPageCommands("rondo backup now"))[0]
+	backup := primary.takeBackup()
 	failover := twoSitesCommands(t, "Failover")[0]
 	standby.wantCommandFails("part of no failover", "recover", "--abandon")
 	for round, decision := range twoSitesCommands(t, "Abandon or confirm a failover") {

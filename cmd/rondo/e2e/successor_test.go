@@ -31,6 +31,20 @@ func (j joinMachine) awaitResponse(path, want string) {
 	})
 }
 
+// takeBackup returns the name of a new backup. It retries while the first scheduled backup runs.
+func (j joinMachine) takeBackup() (name string) {
+	j.t.Helper()
+	eventually(j.t, j.id+" takes a backup", func() error {
+		output, ok := j.tryRondo("backup", "now")
+		if !ok {
+			return errorText(output)
+		}
+		name = strings.Fields(output)[0]
+		return nil
+	})
+	return name
+}
+
 // TestFailoverWithLostWrites recovers on the standby that is furthest behind, after the primary has gone on alone.
 func TestFailoverWithLostWrites(t *testing.T) {
 	tier.Require(t, tier.CI)
@@ -111,7 +125,7 @@ func TestRehearsalsNeverStopProduction(t *testing.T) {
 	t.Parallel()
 	c := startSiteCluster(t, "a", "b", "")
 	production, member, staging := c.machines[0], c.machines[1], c.machines[2]
-	saved := strings.Fields(production.runPageCommands("rondo backup now"))[0]
+	saved := production.takeBackup()
 	restore := "rondo restore --replace --backup " + saved
 	member.stopGracefully()
 	staging.runPageCommands("cp -a " + member.dir + "/. .")
