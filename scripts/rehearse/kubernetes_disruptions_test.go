@@ -77,6 +77,7 @@ func (w workstation) correctABadValue() {
 
 // wantVoteWhenReady replaces the node of the last pod, and checks the fault tolerance as soon as the pod is Ready.
 func (w workstation) wantVoteWhenReady(oldID, generation string) {
+	w.runScript("sh rondo-0.sh cluster status --check --may-fail 1 --wait 1m")
 	replace := strings.Replace(w.sectionCommands("Replace the node"), "remove rondo-2", "remove "+oldID, 1)
 	w.runScript(upgrade + "--set certManager.generation=" + generation + "\n" + strings.Replace(replace, " --wait 5m", "", 1))
 }
