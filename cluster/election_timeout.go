@@ -44,7 +44,7 @@ type timeoutTuner struct {
 
 // run loops until ctx ends.
 func (p *timeoutTuner) run(ctx context.Context) {
-	wait, adopted, adoptedElection := p.targetTimeout(0, 0), p.minTiming.Heartbeat, p.minTiming.Election
+	wait, adopted, adoptedElection := p.minTiming.Heartbeat, p.minTiming.Heartbeat, p.minTiming.Election
 	for ctx.Err() == nil {
 		changed := p.leader.nextChange()
 		rtt, slowest := p.peers.farthestVoterRTT(), p.peers.slowestVoterRTT()
@@ -52,7 +52,7 @@ func (p *timeoutTuner) run(ctx context.Context) {
 			p.logger.Info("adjusted the heartbeat timeout to voter latency", "wait", next, "before", wait, "round_trip", rtt.Round(time.Millisecond), "slowest", slowest.Round(time.Millisecond))
 			wait = next
 		}
-		now := wait
+		now := max(wait, p.replica.heartbeats.silenceLimit()+detectorHeadStart)
 		election := 2 * p.peers.voteDuration() // the candidate stores its vote, and then the voters store theirs
 		if p.replica.isLeader() {
 			now = p.minTiming.Heartbeat // Raft derives the leader's heartbeat interval from this value
@@ -71,7 +71,7 @@ func (p *timeoutTuner) run(ctx context.Context) {
 }
 
 func (p *timeoutTuner) targetTimeout(rtt, slowest time.Duration) time.Duration {
-	more := max(detectorHeadStart, 3*rtt, min(slowest, maxLoadAllowance))
+	more := max(3*rtt, min(slowest, maxLoadAllowance))
 	return min(p.minTiming.Heartbeat+more.Round(10*time.Millisecond), maxTimeout)
 }
 

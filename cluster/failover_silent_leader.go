@@ -44,7 +44,7 @@ type silentLeaderDetector struct {
 func (d *silentLeaderDetector) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		// Polling starts early enough for the reports to arrive by the limit.
-		pollAfter := max(confirmedSilence, d.silenceLimit()-d.peers.farthestVoterRTT()-silencePollInterval)
+		pollAfter := max(confirmedSilence, d.replica.heartbeats.silenceLimit()-d.peers.farthestVoterRTT()-silencePollInterval)
 		if wait := pollAfter - time.Since(d.replica.lastContact()); wait > 0 {
 			sleepAndAllowForPause(ctx, wait)
 			continue
@@ -67,10 +67,6 @@ func sleepAndAllowForPause(ctx context.Context, wait time.Duration) {
 	}
 }
 
-func (d *silentLeaderDetector) silenceLimit() time.Duration {
-	return min(max(minLeaderSilence, 2*d.replica.heartbeats.recentGap()), maxLeaderSilence)
-}
-
 // awaitConfirmation polls the other voters while leader stays silent, and reports whether this node should stand.
 func (d *silentLeaderDetector) awaitConfirmation(ctx context.Context, leader raft.ServerID) bool {
 	if !d.isFollowerOf(leader) || !isVoterIn(d.replica.servers(), d.replica.self) {
@@ -84,7 +80,7 @@ func (d *silentLeaderDetector) awaitConfirmation(ctx context.Context, leader raf
 	poll := time.NewTimer(0)
 	defer poll.Stop()
 	for d.isFollowerOf(leader) && d.replica.lastContact().Equal(contact) {
-		if time.Since(contact) >= d.silenceLimit() && d.isChosenCandidate(leader, slices.Collect(maps.Values(reports))) {
+		if time.Since(contact) >= d.replica.heartbeats.silenceLimit() && d.isChosenCandidate(leader, slices.Collect(maps.Values(reports))) {
 			return true
 		}
 		select {

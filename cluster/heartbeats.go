@@ -24,7 +24,7 @@ type heartbeatBuffer struct {
 	at      time.Time                  // when newest arrived
 	pending chan struct{}              // signals that Raft has not seen newest
 
-	longestGap   time.Duration // between two heartbeats of one term; see recentGap
+	longestGap   time.Duration // between two heartbeats of one term; see silenceLimit
 	longestGapAt time.Time
 	connectedAt  time.Time // when the current series of heartbeats began
 }
@@ -49,7 +49,10 @@ func (h *heartbeatBuffer) receive(request *raft.AppendEntriesRequest) {
 // recordGap requires the mutex. An outage, and the reconnections after it or after an election, say nothing about load.
 func (h *heartbeatBuffer) recordGap(term uint64) {
 	switch gap := time.Since(h.at); {
-	case h.newest == nil || term != h.newest.Term || gap >= maxLeaderSilence:
+	case h.newest == nil || term != h.newest.Term:
+		h.connectedAt = time.Now()
+		h.longestGap = 0 // the pause that deposed one leader says nothing about the next
+	case gap >= maxLeaderSilence:
 		h.connectedAt = time.Now()
 	case time.Since(h.connectedAt) > reconnectionTime && gap > h.decayedGap():
 		h.longestGap = gap
@@ -57,16 +60,16 @@ func (h *heartbeatBuffer) recordGap(term uint64) {
 	}
 }
 
-// decayedGap requires the mutex.
+// decayedGap returns the longest gap, reduced according to its age. It requires the mutex.
 func (h *heartbeatBuffer) decayedGap() time.Duration {
 	return h.longestGap - time.Since(h.longestGapAt)/gapDecayDivisor
 }
 
-// recentGap returns the longest gap between a leader's heartbeats, reduced according to its age.
-func (h *heartbeatBuffer) recentGap() time.Duration {
+// silenceLimit returns how long the leader may be silent; see minLeaderSilence.
+func (h *heartbeatBuffer) silenceLimit() time.Duration {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return max(h.decayedGap(), 0)
+	return min(max(minLeaderSilence, 2*h.decayedGap()), maxLeaderSilence)
 }
 
 func (h *heartbeatBuffer) last() (*raft.AppendEntriesRequest, time.Time) {

@@ -69,7 +69,9 @@ func (f *raftRPCFilter) isCandidateIn(term uint64) bool {
 
 // RequestPreVote implements raft.WithPreVote. A candidate votes for itself without asking the
 // transport, so a node that must not have its own vote is kept from getting the others'.
-func (f *raftRPCFilter) RequestPreVote(id raft.ServerID, target raft.ServerAddress, request *raft.RequestPreVoteRequest, response *raft.RequestPreVoteResponse) error {
+func (f *raftRPCFilter) RequestPreVote(
+	id raft.ServerID, target raft.ServerAddress, request *raft.RequestPreVoteRequest, response *raft.RequestPreVoteResponse,
+) error {
 	if !f.mayCampaign(request.ID, logEnd{request.LastLogTerm, request.LastLogIndex}) || !f.awaitRivalElection(request.Term-1) {
 		response.Term = request.Term
 		return nil
@@ -78,7 +80,9 @@ func (f *raftRPCFilter) RequestPreVote(id raft.ServerID, target raft.ServerAddre
 }
 
 // RequestVote implements raft.Transport, like RequestPreVote. TimeoutNow skips the pre-vote.
-func (f *raftRPCFilter) RequestVote(id raft.ServerID, target raft.ServerAddress, request *raft.RequestVoteRequest, response *raft.RequestVoteResponse) error {
+func (f *raftRPCFilter) RequestVote(
+	id raft.ServerID, target raft.ServerAddress, request *raft.RequestVoteRequest, response *raft.RequestVoteResponse,
+) error {
 	if !f.mayCampaign(request.ID, logEnd{request.LastLogTerm, request.LastLogIndex}) {
 		response.Term = request.Term
 		return nil

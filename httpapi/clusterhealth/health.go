@@ -289,7 +289,8 @@ func (o Health) Summary(nodes []Node) string {
 		StateImpaired: "The cluster is degraded but accepts writes. " + toleranceText(o.FailureTolerance),
 		StateLeaderless: "There is no leader. An election takes less than a second unless the disks are slow; check again. " +
 			"If this lasts, see /manual/runbook#no-leader-or-quorum-lost.",
-		StateStopped: fmt.Sprintf("The cluster has no quorum: %d of %d voters are available, and %d are needed. Nothing is decided until it has one.", o.Healthy, o.Voters, quorum(o.Voters)),
+		StateStopped: fmt.Sprintf("The cluster has no quorum: %d of %d voters are available, and %d are needed. "+
+			"Nothing is decided until it has one.", o.Healthy, o.Voters, quorum(o.Voters)),
 	}[o.State]
 	switch {
 	case isIsolated(nodes) && findRecoveryAdvice(nodes) != "":
