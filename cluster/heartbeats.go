@@ -60,9 +60,10 @@ func (h *heartbeatBuffer) recordGap(term uint64) {
 	}
 }
 
-// decayedGap returns the longest gap, reduced according to its age. It requires the mutex.
+// decayedGap returns the longest gap, reduced according to its age at the last heartbeat. It must not shrink
+// during an election, because that would restart the candidate's timer. It requires the mutex.
 func (h *heartbeatBuffer) decayedGap() time.Duration {
-	return h.longestGap - time.Since(h.longestGapAt)/gapDecayDivisor
+	return h.longestGap - h.at.Sub(h.longestGapAt)/gapDecayDivisor
 }
 
 // silenceLimit returns how long the leader may be silent; see minLeaderSilence.
