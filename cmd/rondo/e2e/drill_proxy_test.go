@@ -85,7 +85,7 @@ var quickProxyCases = []proxyCase{
 		fault: proxyFault{operation: onEvery(`.`, denyAfterAWhile), other: denyAfterAWhile}},
 }
 
-// slowProxyCases outlast a timeout.
+// slowProxyCases outlast a timeout, or repeat a unit test from end to end.
 var slowProxyCases = []proxyCase{
 	{name: "answers new conversations with 500", verdict: "fail", says: "rejected new conversations", faults: 700,
 		fault: proxyFault{operation: onEvery(`/conversations$`, respondWithProblem(500, "internal", ""))}},
@@ -93,6 +93,10 @@ var slowProxyCases = []proxyCase{
 		fault: proxyFault{operation: onEvery(`/conversations$`, respondWithProblem(409, "conflict", ""))}},
 	{name: "answers reads with 500", verdict: "fail", says: "rejected reads", faults: 400,
 		fault: proxyFault{operation: onEvery(`^GET`, respondWithProblem(500, "internal", ""))}},
+	{name: "answers intake with a plain 403", verdict: "fail", says: "new conversations for", faults: 700,
+		fault: proxyFault{operation: onEvery(`/(conversations|messages)$`, respondWithPage(403))}},
+	{name: "returns another contact", verdict: "fail", says: "wrong responses",
+		fault: proxyFault{operation: onEvery(`/(conversations|messages)$`, replaceContact)}},
 	{name: "rejects intake at a limit", verdict: "inconclusive", says: "429 too_many_keys",
 		fault: proxyFault{operation: onEvery(`/(conversations|messages)$`, respondWithProblem(429, "too_many_keys", "rejected"))}},
 	{name: "returns 504 and forwards later", verdict: "pass", faults: 400,

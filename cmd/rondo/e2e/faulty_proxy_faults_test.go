@@ -86,6 +86,12 @@ func inventRevision(_ *faultyProxy, r proxyRequest) *proxyResponse {
 	return response
 }
 
+func replaceContact(_ *faultyProxy, r proxyRequest) *proxyResponse {
+	response := r.forward()
+	response.body = regexp.MustCompile(`"contact":\s*"`).ReplaceAllString(response.body, `${0}other-`)
+	return response
+}
+
 // repeatWithoutKey returns the second response, which rejects a close that has taken effect.
 func repeatWithoutKey(_ *faultyProxy, r proxyRequest) *proxyResponse {
 	r.forward()

@@ -49,6 +49,8 @@ func compareStream(check *Check, node string, seen []history.Event, records []hi
 			check.addViolation("the watcher of %s saw %s, which is not in the event history", node, event.ID)
 		case event.ID != records[i].ID:
 			check.addViolation("the watcher of %s saw %s, expected %s", node, event.ID, records[i].ID)
+		case event.Name != "" && event.Name != records[i].Type:
+			check.addViolation("the watcher of %s saw %s under the name %q, but its type is %s", node, event.ID, event.Name, records[i].Type)
 		default:
 			continue
 		}

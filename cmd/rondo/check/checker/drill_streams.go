@@ -47,6 +47,9 @@ func checkDrillStreams(e *indexedRun) *Check {
 		check.addViolation("no watcher saw more than %d of %d events", longest, len(records))
 	}
 	check.Examined = fmt.Sprintf("%s on %s, as received", formatCount(total, "event"), formatCount(len(e.Watches), "stream"))
+	if e.End.StreamsResumed > 0 {
+		check.Examined += "; resumed " + formatCount(e.End.StreamsResumed, "time")
+	}
 	return check
 }
 

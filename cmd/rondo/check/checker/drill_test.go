@@ -287,3 +287,18 @@ func TestDrillStreams(t *testing.T) {
 	run.Watches["n2"] = stream{{ID: "25.0", AtUs: s.nowUs}, {ID: "24.0", AtUs: s.nowUs}}
 	wantViolation(t, CheckDrill(run, nil), "events", "saw 24.0 after 25.0")
 }
+
+func TestRenamedEventBreaksAStream(t *testing.T) {
+	run := newDrillBuilder().buildRun()
+	run.Watches["n1"][0].Name = typeOpened
+	run.Watches["n1"][1].Name = "agent.deleted"
+	wantViolation(t, CheckDrill(run, nil), "events", `under the name "agent.deleted"`)
+}
+
+func TestResumedStreamsAreReported(t *testing.T) {
+	e, _ := indexRun(newDrillBuilder().buildRun())
+	e.End.StreamsResumed = 3
+	if check := checkDrillStreams(e); check.Violations > 0 || !strings.HasSuffix(check.Examined, "resumed 3 times") {
+		t.Errorf("got %+v", check)
+	}
+}

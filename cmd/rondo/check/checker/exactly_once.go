@@ -118,10 +118,10 @@ func checkNoDuplicateWrites(e *indexedRun) *Check {
 		case was == nil:
 			check.addViolation("%s %s was resent, but the original operation is not in the history", op.Kind, op.Actor)
 		case op.Outcome != was.Outcome || op.Response.Decision != was.Response.Decision || op.Response.Conversation != was.Response.Conversation:
-			check.addViolation("%s %s was resent and returned %s with decision %q for %s; the first response was %s with %q for %s", op.Kind, op.Actor,
-				op.Outcome, op.Response.Decision, op.Response.Conversation, was.Outcome, was.Response.Decision, was.Response.Conversation)
+			check.addViolation("%s %s was resent and %s, although it first %s%s",
+				op.Kind, op.Actor, describeResponse(op), describeResponse(was), suggestStrippedKey(op))
 		case !op.Attempts.Replayed && !e.stripped.replayed[op.Response.Node]:
-			check.addViolation("%s %s was resent, but the response is not marked as a replay", op.Kind, op.Actor)
+			check.addViolation("%s %s was resent, but the response is not marked as a replay%s", op.Kind, op.Actor, suggestStrippedKey(op))
 		}
 	}
 	for actor, records := range e.recordsByActor {
@@ -131,4 +131,25 @@ func checkNoDuplicateWrites(e *indexedRun) *Check {
 	}
 	check.Examined = fmt.Sprintf("%s retried, %d resent after success", formatCount(retried, "write"), again)
 	return check
+}
+
+// describeResponse describes a definite response as the predicate of a sentence.
+func describeResponse(op *history.Op) string {
+	switch response := op.Response; {
+	case op.Outcome == history.Rejected:
+		return fmt.Sprintf("was rejected with %d %s", response.Status, response.Code)
+	case response.Decision != "":
+		return fmt.Sprintf("returned decision %s for %s", response.Decision, response.Conversation)
+	case response.Conversation != "":
+		return "succeeded for " + response.Conversation
+	}
+	return "succeeded"
+}
+
+// suggestStrippedKey names the likely cause if a resent write was treated as a new one. A message has its key in the body.
+func suggestStrippedKey(op *history.Op) string {
+	if op.Attempts.Replayed || op.Kind == history.Message {
+		return ""
+	}
+	return "; the likely cause is a proxy that removes the header Idempotency-Key"
 }

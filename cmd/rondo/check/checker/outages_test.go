@@ -61,6 +61,8 @@ func TestLastingRejections(t *testing.T) {
 		{".xxxxx.", 500, "500 internal", "pass", 1},
 		{"." + long + ".", 500, "500 internal", "violation: rejections", 1},
 		{"." + long + ".", 409, "409 conflict", "violation: rejections", 1},
+		{"." + long + ".", 403, "403", "violation: rejections", 1},
+		{"." + long + ".", 403, "403 forbidden", "violation: rejections", 1},
 		{"." + long + ".", 429, "429 too_many_keys", "pass", 1},
 		{"." + long, 503, "503 memory_full", "void", 1},
 	} {

@@ -56,7 +56,11 @@ func findLastingRejections(run *history.Run) (list []LastingRejection) {
 	requests := map[string][]history.Probe{} // by kind; a request to a serving node is a probe of that kind
 	lastServedUs := map[string]int64{}       // by kind
 	for _, s := range run.Samples {
-		if s.Kind == "" || s.Status == 0 || s.IsDenied() {
+		if s.Kind == "" || s.Status == 0 {
+			continue
+		}
+		forbidden := s.Status == http.StatusUnauthorized || s.Status == http.StatusForbidden
+		if forbidden && (run.End.DeniedUs > 0 || !wasTokenAcceptedAfter(probes[s.Node], s.BeginUs)) {
 			continue
 		}
 		request := history.Probe{Node: s.Node, BeginUs: s.BeginUs, Ready: wasServing(probes[s.Node], s.BeginUs), Error: s.Error}
@@ -81,6 +85,12 @@ func findLastingRejections(run *history.Run) (list []LastingRejection) {
 func wasServing(probes []history.Probe, us int64) bool {
 	next := sort.Search(len(probes), func(at int) bool { return probes[at].BeginUs > us })
 	return next > 0 && isReadyAndServed(probes[next-1])
+}
+
+// wasTokenAcceptedAfter reports whether a node served its next probe, within a second. Denied probes are not recorded.
+func wasTokenAcceptedAfter(probes []history.Probe, us int64) bool {
+	next := sort.Search(len(probes), func(at int) bool { return probes[at].BeginUs > us })
+	return next < len(probes) && probes[next].Served() && probes[next].BeginUs-us <= 1e6
 }
 
 func mostFrequentError(probes []history.Probe) string {

@@ -125,6 +125,8 @@ func (e *indexedRun) findWrongDecision(op *history.Op) string {
 	case named != nil && a.DecidedAssignee != nil && *a.DecidedAssignee != named.Decision.Assignee:
 		return fmt.Sprintf("returned decision %s for %s, but the history has %s",
 			a.Decision, agentOrNobody(*a.DecidedAssignee), agentOrNobody(named.Decision.Assignee))
+	case named != nil && a.DecisionDetails != nil:
+		return findWrongDecisionDetail(a.DecisionDetails, named)
 	}
 	return ""
 }
@@ -147,6 +149,8 @@ func (e *indexedRun) findWrongConversation(op *history.Op) string {
 	case a.State != v.status || a.Assignee != v.assignee:
 		return fmt.Sprintf("returned revision %d of %s as %s with %s, but after event %s it was %s with %s",
 			a.Revision, a.Conversation, a.State, agentOrNobody(a.Assignee), v.event.ID, v.status, agentOrNobody(v.assignee))
+	case a.ConversationDetails != nil:
+		return e.findWrongConversationDetail(a, v.event)
 	}
 	return ""
 }

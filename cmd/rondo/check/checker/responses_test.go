@@ -96,3 +96,10 @@ func TestRejectedWriteThatTookEffect(t *testing.T) {
 		}
 	}
 }
+
+func TestRejectedResendNamesTheHeader(t *testing.T) {
+	s := healthyHistory()
+	s.addConflict(history.Close, "c1", "already_closed").Attempts.ResendOf = 5
+	wantViolation(t, CheckRun(s.buildRun()), "repeated", "was rejected with 409 already_closed, although it first succeeded for c1; "+
+		"the likely cause is a proxy that removes the header Idempotency-Key")
+}

@@ -109,3 +109,23 @@ func TestProgressNamesOnlyAServingLeader(t *testing.T) {
 		}
 	}
 }
+
+func TestTokenIsLostOnlyIfNodesDenyEveryWrite(t *testing.T) {
+	for name, c := range map[string]struct {
+		cause string
+		probe history.Probe
+		want  bool
+	}{
+		"a proxy's error page":       {"403", history.Probe{}, false},
+		"a later probe is served":    {"403 forbidden", history.Probe{BeginUs: 3}, false},
+		"an earlier probe is served": {"403 forbidden", history.Probe{BeginUs: 1}, true},
+		"probes are denied too":      {"403 forbidden", history.Probe{BeginUs: 3, Error: errProbeDenied.Error()}, true},
+	} {
+		var r recorder
+		r.appendSample(history.Sample{Write: true, EndUs: 2, Status: 403, Error: c.cause})
+		r.appendProbe(c.probe)
+		if _, denied := r.currentDenial(); denied != c.want {
+			t.Errorf("%s: denied is %t", name, denied)
+		}
+	}
+}

@@ -57,7 +57,7 @@ func (d *drill) awaitFinalState(ctx context.Context) (finalState, error) {
 			return state, nil
 		case ctx.Err() != nil:
 			return finalState{}, errors.New("the drill was interrupted")
-		case isPermanent(err), d.hasLostToken(), attempt > 0 && time.Now().After(deadline):
+		case isPermanent(err), d.hasLostToken(), time.Now().After(deadline) && (attempt > 0 || !errors.Is(err, errStillChanging)):
 			return finalState{}, err
 		case attempt == 0:
 			d.logf("Waiting up to %s (--timeout) for the cluster: %v", d.Timeout, err)
@@ -181,7 +181,7 @@ func (d *drill) readEvents(ctx context.Context, at int, index uint64) (lines [][
 			}
 		}
 		query.Set("after", strconv.FormatUint(d.startIndex, 10))
-		if err := workload.ReadEventsUntil(ctx, streams, d.endpoints[at].url, query, marker, keepOwn); err != nil {
+		if err := workload.ReadEventsUntil(ctx, streams, d.endpoints[at].url, query, marker, d.Timeout, keepOwn); err != nil {
 			return nil, err
 		}
 		events = mergeStreams(events, received)

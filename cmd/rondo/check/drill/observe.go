@@ -83,8 +83,14 @@ func (d *drill) hasLostToken() bool {
 }
 
 func (r *recorder) appendProbe(p history.Probe) {
-	if p.Error != errProbeDenied.Error() {
-		appendLocked(r, &r.run.Probes, p)
+	if p.Error == errProbeDenied.Error() {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.run.Probes = append(r.run.Probes, p)
+	if p.Served() && p.BeginUs > r.denial.EndUs { // the token works, even if every client is retrying a denied request
+		r.denial = history.Sample{}
 	}
 }
 

@@ -206,7 +206,7 @@ func (d *drill) completeHistory(ctx context.Context, watchers *streamWatchers) (
 			"it has expired, was revoked, or is missing from a restored backup", runreport.FormatTime(denial.EndUs), denial.Error)}
 	}
 	recorded := d.recorder.snapshot()
-	recorded.Watches = watchers.stopAndCollect(state.index)
+	recorded.Watches, end.StreamsResumed = watchers.stopAndCollect(state.index)
 	recorded.Config = d.config
 	recorded.Config.Proxied = d.recorder.proxied
 	recorded.Faults = faults

@@ -19,9 +19,10 @@ import (
 // A streamWatcher follows the events of the drill's inbox through the faults. It begins at one endpoint, and
 // resumes at the next whenever its stream breaks.
 type streamWatcher struct {
-	name   string
-	events []history.Event // of the drill's conversations, as received
-	index  atomic.Uint64   // the highest log index of any event, including the markers
+	name    string
+	events  []history.Event // of the drill's conversations, as received
+	index   atomic.Uint64   // the highest log index of any event, including the markers
+	resumed int             // how often the stream broke and continued
 }
 
 // streamWatchers holds one watcher for each endpoint.
@@ -48,6 +49,9 @@ func (d *drill) startWatchers(ctx context.Context) *streamWatchers {
 func (d *drill) recordEvent(w *streamWatcher, event history.Event, line []byte) {
 	event.AtUs = d.elapsedUs()
 	event.Sum = checker.DigestEvent(line)
+	if event.Resumed {
+		w.resumed++
+	}
 	var parsed struct{ Data history.Record }
 	if err := json.Unmarshal(line, &parsed); err != nil || event.Reset || d.isOwnConversation(parsed.Data) {
 		w.events = append(w.events, event)
@@ -69,16 +73,18 @@ func (s *streamWatchers) awaitEventAfter(ctx context.Context, index uint64, time
 }
 
 // stopAndCollect ends the streams, and returns what each has received up to the final state's log index.
-func (s *streamWatchers) stopAndCollect(index uint64) map[string][]history.Event {
+// It also returns how often they were resumed.
+func (s *streamWatchers) stopAndCollect(index uint64) (watches map[string][]history.Event, resumed int) {
 	s.cancel()
 	s.running.Wait()
-	watches := map[string][]history.Event{}
+	watches = map[string][]history.Event{}
 	for _, w := range s.list {
 		events := w.events
 		for len(events) > 0 && parsePosition(events[len(events)-1].ID).index > index {
 			events = events[:len(events)-1]
 		}
 		watches[w.name] = events
+		resumed += w.resumed
 	}
-	return watches
+	return watches, resumed
 }

@@ -19,6 +19,7 @@ type Record struct {
 	Type         string    `json:"type"`
 	Actor        string    `json:"actor"`
 	Conversation string    `json:"conversation"`
+	Contact      string    `json:"contact"`
 	Agent        string    `json:"agent"`
 	Offer        string    `json:"offer"`
 	Status       string    `json:"status"`
@@ -48,10 +49,13 @@ type SkippedAgent struct {
 
 // A Conversation is a parsed line of Dump.Conversations.
 type Conversation struct {
-	ID       string `json:"id"`
-	Inbox    string `json:"inbox"`
-	Contact  string `json:"contact"`
-	Status   string `json:"status"`
-	Assignee string `json:"assignee"`
-	Revision uint64 `json:"revision"`
+	ID        string `json:"id"`
+	Inbox     string `json:"inbox"`
+	Contact   string `json:"contact"`
+	Team      string `json:"team"`
+	Direction string `json:"direction"`
+	OpenedAt  string `json:"opened_at"`
+	Status    string `json:"status"`
+	Assignee  string `json:"assignee"`
+	Revision  uint64 `json:"revision"`
 }

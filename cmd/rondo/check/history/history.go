@@ -153,6 +153,32 @@ type Response struct {
 	AtMs         int64  `json:"at_ms,omitempty"`    // when the presence changed or the conversation was closed
 
 	DecidedAssignee *string `json:"decided_assignee,omitempty"` // the assignee in Decision; nil if it was not recorded
+
+	ConversationDetails *ConversationDetails `json:"conversation_details,omitempty"` // nil if they were not recorded
+	DecisionDetails     *DecisionDetails     `json:"decision_details,omitempty"`
+}
+
+// ConversationDetails holds the further fields of a returned conversation that the history determines.
+type ConversationDetails struct {
+	Inbox     string `json:"inbox"`
+	Contact   string `json:"contact"`
+	Team      string `json:"team"`
+	Direction string `json:"direction"`
+	OpenedAt  string `json:"opened_at"`
+}
+
+// DecisionDetails holds the further fields of a returned decision that its event determines.
+type DecisionDetails struct {
+	Actor        string `json:"actor"`
+	Conversation string `json:"conversation"`
+	Inbox        string `json:"inbox"`
+	Team         string `json:"team"`
+	Kind         string `json:"kind"`
+	Reason       string `json:"reason,omitempty"`
+	Previous     string `json:"previous_assignee,omitempty"`
+	CursorBefore string `json:"cursor_before,omitempty"`
+	CursorAfter  string `json:"cursor_after,omitempty"`
+	Turn         bool   `json:"consumed_turn,omitempty"`
 }
 
 // Attempts summarises the attempts of an operation.
@@ -216,6 +242,9 @@ type Event struct {
 	Sum   uint64 `json:"sum"`
 	Reset bool   `json:"reset,omitempty"`
 	AtUs  int64  `json:"at_us,omitempty"` // when it arrived
+
+	Name    string `json:"name,omitempty"`    // the stream's field "event"; empty if it was not recorded
+	Resumed bool   `json:"resumed,omitempty"` // it is the first event after the stream broke
 }
 
 // RunSummary summarises a finished run.
@@ -233,6 +262,9 @@ type RunSummary struct {
 
 	// StreamBacklog says why no stream of a drill had reached the last event when the run ended. It is empty if one had.
 	StreamBacklog string `json:"stream_backlog,omitempty"`
+
+	// StreamsResumed counts how often a stream of a drill broke and then received events again.
+	StreamsResumed int `json:"streams_resumed,omitempty"`
 
 	// DeniedUs is the time from which the cluster rejected a drill's token, or 0. Later failures say nothing about the cluster.
 	DeniedUs int64 `json:"denied_us,omitempty"`

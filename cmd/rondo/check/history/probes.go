@@ -2,6 +2,7 @@ package history
 
 import (
 	"encoding/json"
+	"strings"
 	"time"
 )
 
@@ -33,8 +34,10 @@ type Sample struct {
 	Status  int    `json:"status,omitempty"` // 0 without a response
 }
 
-// IsDenied reports whether the request failed because of its token.
-func (s Sample) IsDenied() bool { return s.Status == 401 || s.Status == 403 }
+// IsDenied reports whether a node denied the request. A proxy's error page has no error code after its status.
+func (s Sample) IsDenied() bool {
+	return strings.HasPrefix(s.Error, "401 ") || strings.HasPrefix(s.Error, "403 ")
+}
 
 // A Delivery is a webhook request that the receiver has accepted.
 type Delivery struct {

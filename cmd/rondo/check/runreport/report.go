@@ -12,6 +12,7 @@ import (
 	"errors"
 	"html/template"
 	"maps"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -99,34 +100,34 @@ type Fault struct {
 
 // New summarises a run and its verdict.
 func New(name string, startedAt time.Time, run *history.Run, v checker.Verdict) *Report {
+	outages := listReportedOutages(run)
 	r := &Report{
 		Name:          name,
 		StartedAt:     startedAt.UTC(),
 		Verdict:       Pass,
 		Writes:        checker.AcknowledgedWrites(run),
-		LongestOutage: checker.LongestOutage(run),
+		LongestOutage: checker.LongestOutageBetween(outages, 0, math.MaxInt64),
 		LeaderChanges: checker.LeaderChanges(run),
 		Recoveries:    v.Recoveries,
 		Rejections:    v.Rejections,
 		Leaders:       run.Terms,
 	}
 	r.LengthUs = r.LongestOutage.EndUs
-	r.outages = slices.DeleteFunc(checker.Outages(run), func(o checker.Outage) bool { return o.LengthUs() < NoticeableOutageUs })
+	r.outages = slices.DeleteFunc(slices.Clone(outages), func(o checker.Outage) bool { return o.LengthUs() < NoticeableOutageUs })
 	r.FailureObserved = len(run.Terms) > 1 || r.LongestOutage.LengthUs() >= NoticeableOutageUs
 	r.addNodes(run)
-	r.addFaults(run)
+	r.addFaults(run, outages)
 	r.addVerdict(v)
 	r.Summary = r.summarize(v.Void)
 	return r
 }
 
-func (r *Report) addFaults(run *history.Run) {
+func (r *Report) addFaults(run *history.Run, outages []checker.Outage) {
 	for _, f := range run.Faults {
 		r.Faults = append(r.Faults, Fault{Label: describeFault(f), BeginUs: f.BeginUs, EndUs: f.EndUs})
 		r.LengthUs = max(r.LengthUs, f.EndUs)
 	}
 	slices.SortStableFunc(r.Faults, func(a, b Fault) int { return cmp.Compare(a.BeginUs, b.BeginUs) })
-	outages := checker.Outages(run)
 	for at, f := range r.Faults {
 		candidates, untilUs := outages, f.EndUs
 		if f.EndUs == f.BeginUs {

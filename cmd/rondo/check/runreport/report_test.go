@@ -156,3 +156,25 @@ func TestFrozenNodeIsReadyFromItsResponse(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 }
+
+func TestShortGapIsAnOutageOnlyIfWritesWereDisturbed(t *testing.T) {
+	for _, c := range []struct {
+		failed            history.Sample
+		terms             []history.Term
+		longest, labelled int64
+	}{
+		{failed: history.Sample{BeginUs: 2.1e6, EndUs: 2.2e6, Error: "500"}},
+		{failed: history.Sample{BeginUs: 2.1e6, EndUs: 2.2e6, Error: "500", Write: true}, longest: 5e5, labelled: 5e5},
+		{failed: history.Sample{BeginUs: 0.1e6, EndUs: 0.2e6, Error: "500", Write: true}, longest: 5e5},
+		{terms: []history.Term{{Leader: "n2", AtUs: 2.4e6}}, longest: 5e5, labelled: 5e5},
+	} {
+		run := probedRun("........")
+		run.Samples = []history.Sample{c.failed}
+		run.Terms = append(run.Terms, c.terms...)
+		run.Faults = []history.Fault{{BeginUs: 2e6, EndUs: 2e6}}
+		r := New("drill", time.Time{}, run, checker.Verdict{})
+		if r.LongestOutage.LengthUs() != c.longest || r.Faults[0].Outage.LengthUs() != c.labelled {
+			t.Errorf("%+v: got %+v, and %+v for the label", c, r.LongestOutage, r.Faults[0].Outage)
+		}
+	}
+}

@@ -126,9 +126,8 @@ func joinDistinct(words []string) string {
 	return strings.Join(words[:last], ", ") + " and " + words[last]
 }
 
-// describeOutage does not call the pauses between the writes of an undisturbed run outages.
-func (r *Report) describeOutage(o checker.Outage) string {
-	if !r.FailureObserved || o.LengthUs() == 0 {
+func describeOutage(o checker.Outage) string {
+	if o.LengthUs() == 0 {
 		return "none"
 	}
 	return formatOutage(o)
@@ -206,7 +205,7 @@ func (r *Report) figures() []headlineFigure {
 	return []headlineFigure{
 		{"Writes acknowledged", strconv.Itoa(r.Writes)},
 		{"Writes lost", lost},
-		{"Longest outage", r.describeOutage(r.LongestOutage)},
+		{"Longest outage", describeOutage(r.LongestOutage)},
 		{"Leader changes", strconv.Itoa(r.LeaderChanges)},
 	}
 }
@@ -227,7 +226,7 @@ func (r *Report) Text() string {
 	}
 	fmt.Fprintln(w)
 	for _, f := range r.Faults {
-		fmt.Fprintf(w, "%s\t%s\toutage: %s\n", FormatTime(f.BeginUs), f.Label, r.describeOutage(f.Outage))
+		fmt.Fprintf(w, "%s\t%s\toutage: %s\n", FormatTime(f.BeginUs), f.Label, describeOutage(f.Outage))
 	}
 	if len(r.Faults) > 0 {
 		fmt.Fprintln(w)
@@ -259,7 +258,7 @@ func (r *Report) timeline() (rows []timelineRow) {
 		if f.EndUs > f.BeginUs {
 			text += ", for " + formatLength(f.EndUs-f.BeginUs)
 		}
-		add(f.BeginUs, i+1, text+"; outage: "+r.describeOutage(f.Outage))
+		add(f.BeginUs, i+1, text+"; outage: "+describeOutage(f.Outage))
 	}
 	for _, t := range r.Leaders {
 		add(t.AtUs, 0, fmt.Sprintf("%s is the leader (term %d)", t.Leader, t.Term))
@@ -275,7 +274,7 @@ func (r *Report) timeline() (rows []timelineRow) {
 			add(p.beginUs, 0, fmt.Sprintf("%s is %s, %s", n.Name, stateNames[p.state], length))
 		}
 	}
-	if r.FailureObserved {
+	if r.LongestOutage.LengthUs() > 0 {
 		add(r.LongestOutage.BeginUs, 0, "Longest outage: no new conversation or message is accepted for "+formatOutage(r.LongestOutage))
 	}
 	for _, recovery := range r.Recoveries {

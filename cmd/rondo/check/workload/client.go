@@ -85,6 +85,23 @@ type conversationBody struct {
 	Assignee string    `json:"assignee"`
 	Revision uint64    `json:"revision"`
 	ClosedAt time.Time `json:"closed_at"`
+
+	// Like Status, these are strings in a conversation, but need not be in other responses.
+	Inbox     any `json:"inbox"`
+	Contact   any `json:"contact"`
+	Team      any `json:"team"`
+	Direction any `json:"direction"`
+	OpenedAt  any `json:"opened_at"`
+}
+
+func (c *conversationBody) toDetails() *history.ConversationDetails {
+	var details history.ConversationDetails
+	details.Inbox, _ = c.Inbox.(string)
+	details.Contact, _ = c.Contact.(string)
+	details.Team, _ = c.Team.(string)
+	details.Direction, _ = c.Direction.(string)
+	details.OpenedAt, _ = c.OpenedAt.(string)
+	return &details
 }
 
 type presenceBody struct {
@@ -263,6 +280,7 @@ func parseResponse(op *history.Op, resp *http.Response, data []byte) string {
 		s.copyTo(a)
 		if slices.Contains([]string{history.Member, history.Rule, history.Escalation}, op.Kind) {
 			a.Conversation = "" // the id is that of a team or a rule
+			a.ConversationDetails = nil
 		}
 		return history.OK
 	case resp.StatusCode >= 500 || resp.StatusCode == http.StatusTooManyRequests:
@@ -292,13 +310,19 @@ func (s *responseBody) copyTo(a *history.Response) {
 	if s.Presence != nil {
 		a.Conversation, a.State, a.AtMs = "", s.Presence.Status, s.Presence.Since.UnixMilli()
 	}
+	if a.Conversation != "" {
+		a.ConversationDetails = c.toDetails()
+	}
 	var decision struct {
+		history.DecisionDetails
+
 		ID       string `json:"id"`
 		Assignee string `json:"assignee"`
 	}
 	if json.Unmarshal(s.Decision, &decision) == nil && decision.ID != "" {
 		a.Decision = decision.ID
 		a.DecidedAssignee = &decision.Assignee
+		a.DecisionDetails = &decision.DecisionDetails
 	}
 }
 

@@ -105,11 +105,11 @@ var ErrHistoryExpired = errors.New("the cluster no longer has all events since t
 
 // ReadEventsUntil calls onEvent for the events that query selects, up to but without the first whose actor is last.
 // Unlike a pause in the stream, that event proves that none is outstanding.
-func ReadEventsUntil(ctx context.Context, api *http.Client, server string, query url.Values, last string,
+func ReadEventsUntil(ctx context.Context, api *http.Client, server string, query url.Values, last string, idleTimeout time.Duration,
 	onEvent func(history.Record, []byte)) error {
 	var ended bool
 	var result error
-	err := readEventStream(ctx, api, server, query, func(e history.Event, data []byte) bool {
+	err := readEventStream(ctx, api, server, query, idleTimeout, func(e history.Event, data []byte) bool {
 		var event struct{ Data history.Record }
 		result = json.Unmarshal(data, &event)
 		if e.Reset {

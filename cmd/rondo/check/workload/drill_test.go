@@ -1,12 +1,15 @@
 package workload
 
 import (
+	"context"
 	"errors"
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
@@ -21,7 +24,8 @@ func TestReadEventsUntilNeedsTheWholeHistory(t *testing.T) {
 	} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, stream) }))
 		count := 0
-		err := ReadEventsUntil(t.Context(), server.Client(), server.URL, nil, "marker", func(history.Record, []byte) { count++ })
+		countEvent := func(history.Record, []byte) { count++ }
+		err := ReadEventsUntil(t.Context(), server.Client(), server.URL, nil, "marker", streamIdleTimeout, countEvent)
 		server.Close()
 		if !errors.Is(err, want) || count != 1 {
 			t.Errorf("%q: %d events and %v, want 1 and %v", stream, count, err, want)
@@ -63,4 +67,34 @@ func TestReaderWaitsForTheNextAcknowledgedWrite(t *testing.T) {
 			t.Errorf("got %q without a write", id)
 		}
 	})
+}
+
+func TestReadEventsUntilGivesUpOnAStalledStream(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }))
+	defer server.Close()
+	ctx, cancel := context.WithTimeout(t.Context(), streamIdleTimeout/2)
+	defer cancel()
+	if err := ReadEventsUntil(ctx, server.Client(), server.URL, nil, "marker", time.Millisecond, nil); !errors.Is(err, errStreamIdle) {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestWatcherRecordsNamesAndResumptions(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = io.WriteString(w, "event: first\ndata: {}\n\ndata: {}\n\n")
+	}))
+	defer server.Close()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	want := []history.Event{{Name: "first"}, {Name: "message"}, {Name: "first", Resumed: true}, {Name: "message"}}
+	var got []history.Event
+	WatchEvents(ctx, server.Client(), server.URL, func(e history.Event, _ []byte) {
+		got = append(got, history.Event{Name: e.Name, Resumed: e.Resumed})
+		if len(got) == len(want) {
+			cancel()
+		}
+	})
+	if !slices.Equal(got, want) {
+		t.Errorf("got %+v", got)
+	}
 }

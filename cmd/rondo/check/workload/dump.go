@@ -131,7 +131,7 @@ func ReadEvents(ctx context.Context, api *http.Client, server string) ([][]byte,
 	for {
 		stream, enough := context.WithCancel(ctx)
 		idle := time.AfterFunc(streamEnd, enough)
-		err := readEventStream(stream, api, server, url.Values{"after": {after}}, func(e history.Event, data []byte) bool {
+		err := readEventStream(stream, api, server, url.Values{"after": {after}}, streamIdleTimeout, func(e history.Event, data []byte) bool {
 			idle.Reset(streamEnd)
 			after = e.ID
 			lines = append(lines, compactJSON(data))

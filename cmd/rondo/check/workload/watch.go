@@ -3,6 +3,7 @@ package workload
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,8 +26,13 @@ func WatchEvents(ctx context.Context, api *http.Client, server string, onEvent f
 // FollowEvents is WatchEvents for the events that query selects. It resumes on each of servers in turn.
 func FollowEvents(ctx context.Context, api *http.Client, servers []string, query url.Values, onEvent func(history.Event, []byte)) {
 	query = maps.Clone(query)
+	received := false
 	for attempt := 0; ctx.Err() == nil; attempt++ {
-		_ = readEventStream(ctx, api, servers[attempt%len(servers)], query, func(e history.Event, data []byte) bool {
+		resuming := received
+		_ = readEventStream(ctx, api, servers[attempt%len(servers)], query, streamIdleTimeout, func(e history.Event, data []byte) bool {
+			e.Resumed = resuming
+			resuming = false
+			received = true
 			query.Set("after", e.ID)
 			onEvent(e, data)
 			return true
@@ -41,7 +47,8 @@ const streamIdleTimeout = 20 * time.Second
 var errStreamIdle = errors.New("the event stream stalled; if it passes through a proxy, turn off response buffering for /v1/events")
 
 // readEventStream reads one event stream connection. It skips messages that carry only a position.
-func readEventStream(ctx context.Context, api *http.Client, server string, q url.Values, onEvent func(history.Event, []byte) bool) error {
+func readEventStream(ctx context.Context, api *http.Client, server string, q url.Values, idleTimeout time.Duration,
+	onEvent func(history.Event, []byte) bool) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, server+"/v1/events?"+q.Encode(), nil)
@@ -49,7 +56,7 @@ func readEventStream(ctx context.Context, api *http.Client, server string, q url
 		return err
 	}
 	req.Header.Set("Accept", "text/event-stream")
-	watchdog := time.AfterFunc(streamIdleTimeout, func() { cancel(errStreamIdle) }) // the request fails with this cause
+	watchdog := time.AfterFunc(idleTimeout, func() { cancel(errStreamIdle) }) // the request fails with this cause
 	defer watchdog.Stop()
 	resp, err := api.Do(req)
 	if err != nil {
@@ -67,7 +74,7 @@ func readEventStream(ctx context.Context, api *http.Client, server string, q url
 		if err != nil {
 			return err
 		}
-		watchdog.Reset(streamIdleTimeout)
+		watchdog.Reset(idleTimeout)
 		name, value, _ := bytes.Cut(bytes.TrimRight(line, "\r\n"), []byte(":"))
 		value = bytes.TrimPrefix(value, []byte(" "))
 		switch string(name) {
@@ -79,7 +86,8 @@ func readEventStream(ctx context.Context, api *http.Client, server string, q url
 			data = append(data, value...)
 		case "":
 			if len(line) <= 2 && len(data) > 0 {
-				if !onEvent(history.Event{ID: id, Sum: checksum(data), Reset: kind == "reset"}, data) {
+				kind = cmp.Or(kind, "message") // the default of server-sent events
+				if !onEvent(history.Event{ID: id, Name: kind, Sum: checksum(data), Reset: kind == "reset"}, data) {
 					return io.EOF
 				}
 			}
