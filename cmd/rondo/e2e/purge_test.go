@@ -176,7 +176,7 @@ func TestLimitsCommand(t *testing.T) {
 	s.start(t)
 	s.awaitReady(t)
 	s.wantClusterCommandOutput(t, `{"idempotency_keys":10000000}`, "limits")
-	wantCommandRejected(t, "idempotency_keys", "cluster", "limits", "--idempotency-keys", "5", "--server", s.url)
+	wantCommandRejected(t, "--idempotency-keys", "cluster", "limits", "--idempotency-keys", "5", "--server", s.url)
 	s.wantClusterCommandOutput(t, `{"history_mib":64,"used":{"history_mib":0}}`, "limits", "--history-mib", "64")
 	s.wantClusterCommandOutput(t, `{"idempotency_keys":1000,"history_mib":64,"used":{"history_mib":0}}`, "limits", "--idempotency-keys", "1000")
 	s.requestWithRetry(t, http.MethodPut, "/v1/inboxes/i", `{"name":"I"}`)

@@ -38,3 +38,12 @@ func previewAndConfirm[V any](o *options, cmd *cobra.Command, path string, descr
 	}
 	return o.confirmDeletion(cmd, describe(preview), yes)
 }
+
+// checkRange rejects a value that the cluster would reject, so that nobody is asked to confirm it. Zero means unset.
+// The error is no usage error, because scripts expect the exit code of the cluster's rejection.
+func checkRange(name string, value, minimum, maximum uint64) error {
+	if value != 0 && (value < minimum || value > maximum) {
+		return fmt.Errorf("%s: %d is out of range; use a number from %d to %d", name, value, minimum, maximum)
+	}
+	return nil
+}

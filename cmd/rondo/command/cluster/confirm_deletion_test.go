@@ -62,3 +62,15 @@ func TestDeletionIsPreviewedAndConfirmed(t *testing.T) {
 		}
 	}
 }
+
+func TestInvalidSettingIsRejectedBeforeThePreview(t *testing.T) {
+	for _, args := range []string{
+		"keep 6", "keep 90 --archive tape", "keep-history 1", "keep-history 36501", "keep-inactive --contacts 36501",
+		"limits --history-mib 1", "limits --history-mib 100 --idempotency-keys 5",
+	} {
+		out, writes, err := runCommand(t, 200, "{}", strings.Fields(args)...)
+		if err == nil || !strings.Contains(err.Error(), "; use ") || len(writes) > 0 {
+			t.Errorf("%s: %q, %q, %v", args, out, writes, err)
+		}
+	}
+}

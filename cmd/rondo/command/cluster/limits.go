@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
@@ -54,6 +55,12 @@ A limit that you do not name keeps its value.`,
 			return cli.UsageErrorf("a limit cannot be 0 or switched off; pass a positive number")
 		case requests == limitValues{}:
 			return requestAndPrintSetting[limitsInUse](o, cmd, http.MethodGet, limitsPath, nil)
+		}
+		if err := cmp.Or(
+			checkRange("--idempotency-keys", requests.Keys, fsm.MinKeyLimit, fsm.MaxKeyLimit),
+			checkRange("--history-mib", requests.HistoryMiB, fsm.MinHistoryMiB, fsm.MaxHistoryMiB),
+		); err != nil {
+			return err
 		}
 		var now limitsInUse
 		if err := o.withClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
@@ -40,7 +41,7 @@ func (o *options) retentionCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "keep [DAYS]",
 		Short: "Set the retention period of closed conversations",
-		Long: `Delete closed conversations DAYS after their last activity. Deletion runs in the
+		Long: `Delete closed conversations DAYS (at least 7) after their last activity. Deletion runs in the
 background, oldest first, and cannot be undone. By default conversations are kept
 indefinitely, and memory use on every node grows daily.
 
@@ -73,6 +74,12 @@ Without an argument, the command shows the current policy and its progress.`,
 		days, err := strconv.ParseUint(args[0], 10, 32)
 		if err != nil || days == 0 {
 			return cli.UsageErrorf("%q is not a number of days; use --forever to keep conversations indefinitely", args[0])
+		}
+		if err := checkRange("DAYS", days, fsm.MinClosedDays, fsm.MaxClosedDays); err != nil {
+			return err
+		}
+		if archive != "" && archive != fsm.ArchiveBackups && archive != archiveNone {
+			return fmt.Errorf("--archive: %q is unknown; use %q or %q", archive, fsm.ArchiveBackups, archiveNone)
 		}
 		n, policy := uint32(days), retentionPolicy{}
 		if policy.ClosedDays = &n; archive != "" {
@@ -176,6 +183,9 @@ command shows the current period.`,
 		days, err := strconv.ParseUint(args[0], 10, 32)
 		if err != nil || days == 0 {
 			return cli.UsageErrorf("%q is not a number of days; use --forever to remove the period", args[0])
+		}
+		if err := checkRange("DAYS", days, fsm.MinHistoryDays, fsm.MaxHistoryDays); err != nil {
+			return err
 		}
 		wanted := historyRetention{Days: new(uint32(days))}
 		if err := previewAndConfirm(o, cmd, historyRetentionPath, wanted.describeDeletion, yes); err != nil {

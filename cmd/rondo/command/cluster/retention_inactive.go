@@ -92,10 +92,10 @@ func parsePeriod(flag, value string, current *uint32) (*uint32, error) {
 	case value == "forever":
 		return nil, nil
 	case err != nil || days < fsm.MinClosedDays:
-		return nil, cli.UsageErrorf("%s: %q is not a number of days from %d; for example, use 90 or \"forever\"",
+		return nil, cli.UsageErrorf("%s: %q is not a valid period; use a number of days that is at least %d, or \"forever\"",
 			flag, value, fsm.MinClosedDays)
 	default:
-		return new(uint32(days)), nil
+		return new(uint32(days)), checkRange(flag, days, fsm.MinClosedDays, fsm.MaxClosedDays)
 	}
 }
 
