@@ -112,6 +112,7 @@ func (o *statusReporter) singleClusterCheck() Check {
 	for _, n := range o.membership.addresses.gossipHints.peerMetadata() {
 		switch {
 		case own == "" || n.ClusterID == "" || n.ClusterID == own:
+		case hasMemberAt(servers, n.ID, n.ClusterAddr) && !o.mayHaveLeftCluster(n.ID):
 		case lineage.ReplacementOf(n.ClusterID) != nil:
 			replaced = append(replaced, n.ID)
 		case hasMemberAt(servers, n.ID, n.ClusterAddr), slices.Contains(lineage.RelatedAddresses(), n.ClusterAddr):
@@ -123,14 +124,24 @@ func (o *statusReporter) singleClusterCheck() Check {
 	if len(others) == 0 && len(members) > 0 { // emptying them could discard the cluster that must continue
 		slices.Sort(members)
 		return Check{gossipCheck, false, fmt.Sprintf("gossip shows nodes of another cluster on this cluster's machines (%s), "+
-			"as after a recovery or restore there: keep their data, and see /manual/runbook#duplicate-node-or-second-cluster",
+			"as after a recovery or restore there: keep their data, run rondo cluster status on them to see whether they must rejoin, "+
+			"and see /manual/runbook#duplicate-node-or-second-cluster",
 			strings.Join(members, ", "))}
 	}
 	if len(others) == 0 && len(replaced) > 0 {
-		return Check{gossipCheck, false, fmt.Sprintf("gossip shows nodes of the cluster that this one replaced (%s): run rondo cluster status "+
-			"on them, and see /manual/backup-and-restore#rejoin-the-other-nodes", strings.Join(replaced, ", "))}
+		return Check{gossipCheck, false, fmt.Sprintf("gossip shows nodes of the cluster that this one replaced (%s): run rondo recover --rejoin "+
+			"on those that stay out, and see /manual/backup-and-restore#rejoin-the-other-nodes", strings.Join(replaced, ", "))}
 	}
 	return otherClusterCheck(others)
+}
+
+// mayHaveLeftCluster reports whether to believe gossip, which can be half a minute old, that a member is in another cluster.
+// A response to a poll disproves that. Only the leader polls every member, so its followers leave the question to it.
+func (o *statusReporter) mayHaveLeftCluster(member string) bool {
+	if o.replica.isLeader() {
+		return slices.Contains(o.peers.unreachableNodes(), member)
+	}
+	return !o.replica.hasLeaderContact()
 }
 
 // otherClusterCheck fails if others, the ids of another cluster's nodes, is not empty.

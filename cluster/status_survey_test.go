@@ -55,3 +55,21 @@ func TestNodeThatCannotConnectStillNamesTheLeader(t *testing.T) {
 		}
 	})
 }
+
+func TestPollsOverruleGossipAboutAMember(t *testing.T) {
+	withCluster(t, 4, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		member := w.nodesExcept(leader)[0]
+		sleep(ctx, 6*time.Second)
+		for _, n := range w.nodesExcept(member) {
+			if n.group().overview.mayHaveLeftCluster(member.name) {
+				t.Errorf("%s would believe stale gossip about a member that responds", n.name)
+			}
+		}
+		w.net.Cut(leader.name, member.name)
+		leader.group().Nodes(ctx)
+		if !leader.group().overview.mayHaveLeftCluster(member.name) {
+			t.Error("the leader would ignore gossip about a member that does not respond")
+		}
+		w.healAndConverge(ctx)
+	})
+}

@@ -40,6 +40,8 @@ type CheckResults struct {
 	Problems    []string
 	RejectsWork bool
 
+	SeesOtherCluster bool // one of the Problems is about nodes that may have to rejoin
+
 	FailedLinks           []string // such as "n2 cannot reach n3"
 	RejectsRequests       bool     // it cannot get its own entries committed, but may replicate the leader's
 	MayBeRunning          bool     // it does not respond, but its machine has not refused the connection either
@@ -62,6 +64,7 @@ func (n *CheckResults) RecordFailedCheck(check, detail string) {
 	case "keys", "memory", "intake", "voters", "gossip", "time", "identity", "tls":
 		n.Problems = append(n.Problems, detail)
 		n.RejectsWork = n.RejectsWork || check == "keys" || check == "intake"
+		n.SeesOtherCluster = n.SeesOtherCluster || check == "gossip"
 	}
 }
 
@@ -308,7 +311,7 @@ func (o Health) Summary(nodes []Node) string {
 		text += " " + d.Describe(nodes)
 	}
 	if o.State == StateStopped && !hasLeader(nodes) && o.Voters > 0 && !slices.ContainsFunc(nodes, isInOtherCluster) {
-		text += " Without a quorum no node can be removed. If machines or their data are permanently lost, use rondo recover (/manual/backup-and-restore#recover-from-quorum-loss)."
+		text += " Without a quorum no node can be removed. " + describeQuorumRecovery(nodes)
 	}
 	if sites := describeSites(Sites(nodes)); sites != "" && hasLeader(nodes) {
 		text += " " + sites

@@ -48,8 +48,12 @@ func describeCutOff(nodes []Node) string {
 	case certificates != "":
 		return text + " The other nodes may still have a quorum: run rondo cluster status on one of them."
 	}
-	return text + " Writes through this node fail. The other nodes may still have a quorum: run rondo cluster status on one of them." +
+	text += " Writes through this node fail. The other nodes may still have a quorum: run rondo cluster status on one of them." +
 		" If they are down, start them, or see /manual/runbook#no-leader-or-quorum-lost."
+	if isPrimarySiteUnreachable(nodes) {
+		text += " " + describeQuorumRecovery(nodes)
+	}
+	return text
 }
 
 // linkActions returns one action for all failed links, or none.

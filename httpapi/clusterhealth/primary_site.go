@@ -2,6 +2,7 @@ package clusterhealth
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -13,6 +14,10 @@ func MarkPrimarySite(nodes []Node, site string) {
 	for i, n := range nodes {
 		nodes[i].InPrimarySite = site != "" && (n.Region == site || n.Zone == site)
 	}
+}
+
+func isPrimarySiteUnreachable(nodes []Node) bool {
+	return slices.ContainsFunc(Sites(nodes), func(s Site) bool { return s.IsPrimary && !s.Reachable })
 }
 
 // DescribeLentVotes names the standby nodes that vote in place of members of the primary site, or returns "".

@@ -25,3 +25,25 @@ func TestSummaryWithAPrimarySite(t *testing.T) {
 		}
 	}
 }
+
+func TestLostPrimarySiteLinksToFailover(t *testing.T) {
+	for _, isSilent := range []bool{false, true} {
+		for primary, want := range map[string]bool{"a": true, "": false} {
+			nodes := []Node{{ID: "a1", Region: "a", Voter: true}, {ID: "b1", Region: "b", Reachable: true}}
+			nodes[0].MayBeRunning = isSilent
+			MarkPrimarySite(nodes, primary)
+			if got := AssessClusterHealth(nodes).Summary(nodes); strings.Contains(got, "two-sites#failover") != want {
+				t.Errorf("primary site %q: %s", primary, got)
+			}
+		}
+	}
+}
+
+func TestNoNewNodeIsAdvisedWhileOthersCanRejoin(t *testing.T) {
+	nodes := parseNodes("+++")
+	nodes[0].Region, nodes[1].Region, nodes[2].Region = "a", "a", "b"
+	nodes[0].RecordFailedCheck("gossip", "rejoin b2")
+	if got := AssessClusterHealth(nodes).Summary(nodes); strings.Contains(got, "Add a node") {
+		t.Error(got)
+	}
+}

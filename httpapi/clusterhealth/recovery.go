@@ -24,3 +24,10 @@ func findRecoveryAdvice(nodes []Node) string {
 	}
 	return ""
 }
+
+func describeQuorumRecovery(nodes []Node) string {
+	if isPrimarySiteUnreachable(nodes) {
+		return "If the primary site is lost, make sure that it is off, and use rondo recover on one standby node (/manual/two-sites#failover)."
+	}
+	return "If machines or their data are permanently lost, use rondo recover (/manual/backup-and-restore#recover-from-quorum-loss)."
+}

@@ -19,6 +19,9 @@ func (nodes voterDistribution) advice() string {
 	if lent := DescribeLentVotes(nodes); lent != "" {
 		return asSentence(lent)
 	}
+	if slices.ContainsFunc(nodes, func(n Node) bool { return n.SeesOtherCluster }) {
+		return "" // rejoining those nodes may suffice
+	}
 	votes, capacity, all, named := map[string]int{}, map[string]int{}, 0, true
 	byRegion := spansRegions(slices.DeleteFunc(slices.Clone(nodes), func(n Node) bool { return n.ReadReplica }))
 	kind := "Zone"

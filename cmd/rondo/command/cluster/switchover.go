@@ -100,6 +100,9 @@ func (o *options) awaitNodes(cmd *cobra.Command, wait time.Duration, check func(
 		}); err != nil {
 			return nil, err
 		}
+		if err := checkNoRecoveryStepIsDue(list.Items); err != nil {
+			return nil, err
+		}
 		err := check(list.Items)
 		if err == nil || time.Now().After(deadline) {
 			return list.Items, err
@@ -116,6 +119,29 @@ func (o *options) awaitNodes(cmd *cobra.Command, wait time.Duration, check func(
 	}
 }
 
+// checkNoRecoveryStepIsDue fails if a node serves no requests until an operator runs the command in its reason.
+func checkNoRecoveryStepIsDue(nodes []nodeStatus) error {
+	for _, n := range nodes {
+		namesCommand := strings.Contains(n.Reason, "rondo recover") || strings.Contains(n.Reason, "rondo join")
+		if namesCommand && strings.Contains(n.Reason, "serves no requests") {
+			return fmt.Errorf("%s: %s", n.ID, n.Reason)
+		}
+	}
+	return nil
+}
+
+// adviseOnMissingNodes prefers a failing gossip check, which names nodes that run outside the cluster.
+func adviseOnMissingNodes(nodes []nodeStatus) string {
+	for _, n := range nodes {
+		for _, check := range n.Failing {
+			if check.Name == "gossip" {
+				return check.Detail
+			}
+		}
+	}
+	return "start its nodes, or check their region, zone and read_replica settings; after a failover, run rondo recover --rejoin on them"
+}
+
 func (n nodeStatus) isInSite(site string) bool { return n.Region == site || n.Zone == site }
 
 func checkSiteCanTakeOver(nodes []nodeStatus, site string) error {
@@ -129,8 +155,8 @@ func checkSiteCanTakeOver(nodes []nodeStatus, site string) error {
 		}
 	}
 	if healthy < minSiteNodes {
-		return fmt.Errorf("site %q has %s that may vote, and needs %d; start its nodes, or check their region, zone and read_replica settings",
-			site, cli.FormatCount(healthy, "healthy node"), minSiteNodes)
+		return fmt.Errorf("site %q has %s that may vote, and needs %d; %s",
+			site, cli.FormatCount(healthy, "healthy node"), minSiteNodes, adviseOnMissingNodes(nodes))
 	}
 	return nil
 }
