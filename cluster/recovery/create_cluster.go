@@ -68,6 +68,9 @@ func (next Successor) Create(state *store.State) (created CreatedCluster, err er
 	}
 	for _, member := range next.members {
 		created.Members[member.ID] = member.Address
+		if member.Voter {
+			created.Voters = append(created.Voters, member.ID)
+		}
 	}
 	levelBefore := state.FeatureLevel
 	if created.RestoreSummary, err = fsm.BecomeSuccessor(state, next.Succession); err != nil {

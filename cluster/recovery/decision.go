@@ -75,7 +75,8 @@ func CheckDecision(dir string, d Decision) error {
 	case len(own.Replacements) > 0:
 		return errFailoverFinal
 	default:
-		return errors.New("this node is part of no failover: run the command on the machine where you ran rondo recover")
+		return errors.New("this node knows of no failover, so there is nothing to abandon or confirm: " +
+			"run the command on the machine where you ran rondo recover")
 	}
 }
 

@@ -101,6 +101,17 @@ func (l Lineage) IsTentative() bool {
 	return slices.ContainsFunc(l.Replacements, func(r wire.Replacement) bool { return r.Tentative })
 }
 
+// FindTentative returns the failover that can still be abandoned, or nil. It skips the single-node clusters
+// that repeating a recovery leaves behind.
+func (l Lineage) FindTentative() (found *wire.Replacement) {
+	for _, r := range l.Replacements {
+		if r.Tentative && (found == nil || len(found.Members) == 1) {
+			found = &r
+		}
+	}
+	return found
+}
+
 // LacksWork reports whether the node's cluster is a successor with no known client write.
 func (l Lineage) LacksWork() bool { return slices.ContainsFunc(l.Replacements, lacksWork) }
 

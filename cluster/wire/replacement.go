@@ -46,6 +46,7 @@ type Descent struct {
 	Branch     string            `json:"branch,omitempty"`      // the direct successor's id, whereas Successor is the newest
 	StartIndex uint64            `json:"start_index,omitempty"` // the last entry of the direct successor's initial state
 	Members    map[string]string `json:"members,omitempty"`     // the predecessor's cluster addresses, by node id
+	Voters     []string          `json:"voters,omitempty"`      // the ids of its voters; unknown after a restore
 	IsRollback bool              `json:"is_rollback,omitempty"` // the direct successor was restored from a backup
 	HasWork    bool              `json:"has_work,omitempty"`    // a client write follows StartIndex
 }

@@ -17,7 +17,8 @@ func TestFailoverDecisions(t *testing.T) {
 	primary.runPageCommands("rondo cluster hosts --allow crm.example.com")
 	backup := primary.takeBackup()
 	failover := twoSitesCommands(t, "Failover")[0]
-	standby.wantCommandFails("part of no failover", "recover", "--abandon")
+	standby.wantCommandFails("knows of no failover", "recover", "--abandon")
+	standby.wantCommandFails("systemctl stop rondo", "recover", "--look")
 	for round, decision := range twoSitesCommands(t, "Abandon or confirm a failover") {
 		primary.kill()
 		standby.runPageCommands(failover[:2]...)
@@ -35,6 +36,8 @@ func TestFailoverDecisions(t *testing.T) {
 		}
 	}
 	primary.awaitFollowsOrStays(standby)
+	primary.wantCommandFails("rondo recover --rejoin", "cluster", "switchover", "a", "--wait", "1h")
+	standby.wantCommandFails("rondo recover --rejoin", "cluster", "switchover", "a", "--wait", "0s")
 	primary.recoverLostConversations(standby)
 	c.wantCustomersAssigned(primary, 2)
 	standby.wantCommandFails("cannot be abandoned", "recover", "--abandon")
@@ -55,4 +58,22 @@ func TestFailoverDecisions(t *testing.T) {
 	for _, want := range []string{"admin_hosts: crm.example.com", "webhook_hosts: 127.0.0.1:", "backup.to: " + c.backups} {
 		wantContains(t, listed, want)
 	}
+}
+
+// TestAbandonKeepsTheOnlyWorkingCluster repeats the recovery first, which must change neither the advice nor the check.
+func TestAbandonKeepsTheOnlyWorkingCluster(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	c := startSiteCluster(t, "a", "b")
+	primary, standby := c.machines[0], c.machines[1]
+	failover := twoSitesCommands(t, "Failover")[0]
+	primary.kill()
+	_, nextSteps, _ := strings.Cut(standby.runPageCommands(failover[:2]...), "Next:")
+	wantContains(t, nextSteps, "--abandon")
+	wantContains(t, standby.runPageCommands(failover[1:]...), nextSteps)
+	standby.awaitFollowsOrStays(standby)
+	standby.wantCommandFails("only working cluster", "recover", "--abandon")
+	standby.runRondo(0, "recover", "--abandon", "--force")
+	primary.powerOn()
+	primary.runRondo(0, "cluster", "status", "--check", "--wait", "1m")
 }

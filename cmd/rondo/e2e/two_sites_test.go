@@ -254,7 +254,11 @@ func (j joinMachine) recoverLostConversations(member joinMachine) (listed string
 	blocks := twoSitesCommands(j.t, "Recover lost conversations")
 	report := j.runPageCommands(blocks[0]...)
 	if file := regexp.MustCompile(`\S+lost.ndjson`).FindString(report); file != "" {
-		j.runPageCommands(strings.ReplaceAll(blocks[1][0], "FILE", file))
+		j.awaitResponse("/v1/cluster/health", "rondo batch "+file)
+		for _, line := range blocks[1] {
+			j.runPageCommands(strings.ReplaceAll(line, "FILE", file))
+		}
+		wantContains(j.t, j.runPageCommands(blocks[0]...), "the saved requests were deleted")
 	}
 	return readFile(j.t, regexp.MustCompile(`\S+lost.txt`).FindString(report))
 }

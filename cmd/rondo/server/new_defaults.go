@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/cluster"
+	"github.com/rondohq/rondo/cluster/recovery"
 	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
@@ -62,7 +63,8 @@ func settingWarnings(c *Config, v *store.State) (warnings []string) {
 		c.unknownIssuerWarnings())
 }
 
-// reportNotices keeps the warnings about settings and the log output in the node's status, and logs each new one about a setting.
+// reportNotices keeps the warnings about settings, lost requests and the log output in the node's status,
+// and logs each new one about a setting.
 func reportNotices(ctx context.Context, group *cluster.Group, config *reloader, log *logQueue) {
 	ticker := time.NewTicker(settingWarningInterval)
 	defer ticker.Stop()
@@ -85,7 +87,8 @@ func reportNotices(ctx context.Context, group *cluster.Group, config *reloader, 
 				config.logger.Warn("check this setting", "detail", warning)
 			}
 		}
-		group.SetNotices(slices.Concat(warnings, log.listNotices(effective.NodeID)))
+		lost := recovery.ListLostRequestNotices(config.initial.DataDir, effective.NodeID)
+		group.SetNotices(slices.Concat(warnings, lost, log.listNotices(effective.NodeID)))
 		reported = warnings
 	}
 }

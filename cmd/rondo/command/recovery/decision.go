@@ -62,6 +62,9 @@ func (o *recoverOptions) runDecision(ctx context.Context, c server.Config, in io
 	if err == nil && decision == recovery.Confirm && !o.yes && o.canPrompt() {
 		err = askToStopOldCluster(in, out)
 	}
+	if err == nil && decision == recovery.Abandon && !o.force {
+		err = checkAbandonKeepsService(ctx, c)
+	}
 	isRunning := isNodeRunning(ctx, c.DataDir)
 	result := decisionResults[decision]
 	address := cmp.Or(c.Cluster.Advertise, c.Cluster.Listen)
@@ -90,6 +93,14 @@ func (o *recoverOptions) runDecision(ctx context.Context, c server.Config, in io
 		return nil
 	}
 	return awaitNodeCaughtUp(ctx, c)
+}
+
+func checkAbandonKeepsService(ctx context.Context, c server.Config) error {
+	security, err := server.LoadClusterTLS(c)
+	if err != nil {
+		return fmt.Errorf("check whether the old cluster can serve: %w; to skip the check, add --force", err)
+	}
+	return recovery.CheckAbandonKeepsService(ctx, c.DataDir, security)
 }
 
 func askToStopOldCluster(in io.Reader, out io.Writer) error {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 
 	"github.com/rondohq/rondo/cluster/atomicfile"
@@ -38,22 +39,32 @@ func writeLostFiles(s *recovery.SurvivingNodeData, replaced recovery.ReplacedDir
 		r.printRow("lost events", "none")
 		return r.err
 	}
+	eventsPath, requestsPath := filepath.Join(replaced.Path, "lost.txt"), filepath.Join(replaced.Path, recovery.LostRequestsFile)
+	_, eventsErr := os.Stat(eventsPath)
+	_, requestsErr := os.Stat(requestsPath)
+	if eventsErr == nil && errors.Is(requestsErr, os.ErrNotExist) { // saving them again would ask for a second resend
+		r.printRow("lost events", "listed in %s", eventsPath)
+		r.printRow("to resend", "nothing, because the saved requests were deleted; to save them again, delete that list too")
+		return r.err
+	}
 	warnOfDeletedEvents(out, s, replaced.SharedIndex)
 	var events, requests bytes.Buffer
-	eventsPath, requestsPath := filepath.Join(replaced.Path, "lost.txt"), filepath.Join(replaced.Path, "lost.ndjson")
 	err := errors.Join(
 		printMissedEvents(&events, s, replaced.SharedIndex),
 		printMissedRequests(&requests, out, s, replaced.SharedIndex),
-		atomicfile.WriteFile(eventsPath, events.Bytes(), 0o600),
 		atomicfile.WriteFile(requestsPath, requests.Bytes(), 0o600),
-		storage.ChownToDirectoryOwner(replaced.Path),
 	)
+	if err == nil { // last, because this file shows that the requests were saved
+		err = atomicfile.WriteFile(eventsPath, events.Bytes(), 0o600)
+	}
+	err = errors.Join(err, storage.ChownToDirectoryOwner(replaced.Path))
 	if err != nil {
 		return err
 	}
 	r.printRow("lost events", "listed in %s", eventsPath)
 	if count := bytes.Count(requests.Bytes(), []byte("\n")); count > 0 {
 		r.printRow("to resend", "%s: sudo rondo batch %s", cli.FormatCount(count, "request"), requestsPath)
+		r.printRow("afterwards", "delete that file, which clears the notice in rondo cluster status")
 	}
 	return r.err
 }

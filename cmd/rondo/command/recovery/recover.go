@@ -35,11 +35,12 @@ this one, because nothing else stops them.
 
 Until the new cluster has accepted a write, it does not stop an old cluster that has
 continued. It then waits for --abandon, which returns its nodes to the old cluster,
-or for --confirm, which stops the old cluster.
+or for --confirm, which stops the old cluster. While only the new cluster can serve,
+--abandon requires --force.
 
 On an old node that stays out, --rejoin moves the node to the new cluster, and saves
-the writes which that lacks to a file for rondo batch. These three flags work while
-the node runs. On a stopped node, --missed only lists the lost events.`
+the writes that the new cluster lacks to a file for rondo batch. These three flags work
+while the node runs. On a stopped node, --missed only lists the lost events.`
 
 // confirmationWord is the word that the operator types to confirm that the old nodes are shut down.
 const confirmationWord = "off"
@@ -54,6 +55,7 @@ type recoverOptions struct {
 	confirm       bool
 	abandon       bool
 	rejoin        bool
+	force         bool
 	canPrompt     func() bool // reports whether the user can be prompted
 }
 
@@ -81,6 +83,7 @@ func RecoverCommand() *cobra.Command {
 	f.Uint64Var(&o.missed, "missed", 0, "list this node's events after the given entry, the last entry of the recovered node")
 	f.BoolVar(&o.asRequests, "requests", false, "with --missed: print the lost messages, forms and conversations as input for rondo batch")
 	f.BoolVar(&o.abandon, "abandon", false, "give up a recovery that has accepted no write, and return this node to the old cluster")
+	f.BoolVar(&o.force, "force", false, "with --abandon: stop the new cluster even if the old cluster has no quorum")
 	f.BoolVar(&o.confirm, "confirm", false, "let a waiting recovery stop the old cluster, although that has later writes")
 	f.BoolVar(&o.rejoin, "rejoin", false, "move this node of a replaced cluster to the new one, and save its lost writes to a file")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -88,6 +91,9 @@ func RecoverCommand() *cobra.Command {
 		modes = slices.DeleteFunc(modes, func(isSet bool) bool { return !isSet })
 		if len(modes) > 1 {
 			return cli.UsageErrorf("--abandon, --confirm and --rejoin cannot be combined with each other, --look or --missed: use only one")
+		}
+		if o.force && !o.abandon {
+			return cli.UsageErrorf("--force requires --abandon")
 		}
 		if o.asRequests && o.missed == 0 {
 			return cli.UsageErrorf("--requests requires --missed ENTRY")
@@ -104,11 +110,19 @@ func RecoverCommand() *cobra.Command {
 			return o.runDecision(cmd.Context(), config, cmd.InOrStdin(), cmd.OutOrStdout())
 		}
 		if o.missed > 0 {
-			return o.printMissed(config.DataDir, cmd.OutOrStdout(), cmd.ErrOrStderr())
+			return explainRunningNode(o.printMissed(config.DataDir, cmd.OutOrStdout(), cmd.ErrOrStderr()), config.DataDir)
 		}
-		return o.recover(cmd.Context(), config, cmd.InOrStdin(), cmd.OutOrStdout())
+		return explainRunningNode(o.recover(cmd.Context(), config, cmd.InOrStdin(), cmd.OutOrStdout()), config.DataDir)
 	}
 	return cmd
+}
+
+// explainRunningNode replaces the advice of storage.ErrLocked, which is meant for a second server.
+func explainRunningNode(err error, dataDir string) error {
+	if !errors.Is(err, storage.ErrLocked) {
+		return err
+	}
+	return fmt.Errorf("%w: a node is running in %s; stop it (sudo systemctl stop rondo), and repeat the command", storage.ErrLocked, dataDir)
 }
 
 func (o *recoverOptions) recover(ctx context.Context, c server.Config, in io.Reader, out io.Writer) error {
@@ -140,6 +154,7 @@ func (o *recoverOptions) recover(ctx context.Context, c server.Config, in io.Rea
 			return err
 		}
 	}
+	earlier := s.Lineage.WithWorkOf(s.State).FindTentative()
 	next := server.NewSuccessor(c, s.State)
 	next.Removed = later.removals
 	next.StopsPredecessor = true
@@ -151,13 +166,18 @@ func (o *recoverOptions) recover(ctx context.Context, c server.Config, in io.Rea
 	r.printRow("recovered", "%s", cli.FormatCount(s.State.Conversations.Len(), "conversation"))
 	r.printRemovals(later, created.RestoreSummary, "the last entry")
 	r.printNewCluster(c, created)
+	hasOldNodes, sharedIndex := len(s.Others) > 0, s.Last
+	if !hasOldNodes && earlier != nil { // a repeated recovery, so the old nodes are those of the first one
+		hasOldNodes, sharedIndex = len(earlier.Members) > 1, earlier.SharedIndex
+		created.Followers = earlier.Followers
+	}
 	r.printNextSteps(c, o.config, created, next)
-	if len(s.Others) > 0 {
+	if hasOldNodes {
 		r.printf(`  5. If an old node's disk becomes readable, list the events that this node lacks before
      you reuse it:      sudo rondo recover --missed %d
 
 If the old cluster returns first, undo this recovery:  sudo rondo recover --abandon
-`, s.Last)
+`, sharedIndex)
 	}
 	return r.err
 }

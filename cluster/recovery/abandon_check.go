@@ -1,0 +1,96 @@
+package recovery
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/rondohq/rondo/cluster/storage"
+	"github.com/rondohq/rondo/cluster/wire"
+)
+
+// CheckAbandonKeepsService fails if the successor serves and the predecessor could not. One node's Abandon
+// spreads to all nodes of the successor, so no cluster would serve afterwards.
+func CheckAbandonKeepsService(ctx context.Context, dir string, security *wire.TLS) error {
+	own, err := readStanding(dir)
+	if err != nil {
+		return err
+	}
+	self, err := storage.NodeIDOf(dir)
+	if err != nil {
+		return err
+	}
+	pool, err := wire.NewPool(wire.Options{NodeID: self, TLS: security})
+	if err != nil {
+		return err
+	}
+	defer pool.Close()
+	successor, addresses := own.ClusterID, own.RelatedAddresses()
+	if replaced := own.ReplacementOf(own.ClusterID); replaced != nil {
+		successor = replaced.Successor
+	}
+	for _, r := range own.Replacements {
+		addresses = append(addresses, r.FounderAddress)
+	}
+	for _, other := range fetchStandings(ctx, pool, addresses) {
+		if other.ClusterID != successor || !other.canServe() {
+			continue
+		}
+		failover := other.FindTentative()
+		if failover == nil {
+			return errFailoverFinal
+		}
+		return checkOldQuorumIsReachable(ctx, *failover, self)
+	}
+	return nil
+}
+
+func (s Standing) canServe() bool {
+	return s.CanLead && s.FindWaiting() == nil && s.ReplacementOf(s.ClusterID) == nil
+}
+
+// fetchStandings returns a zero Standing for each node that does not report one.
+func fetchStandings(ctx context.Context, pool *wire.Pool, addresses []string) []Standing {
+	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
+	defer cancel()
+	addresses = slices.Compact(slices.Sorted(slices.Values(addresses)))
+	standings := make([]Standing, len(addresses))
+	var calls sync.WaitGroup
+	for i, address := range addresses {
+		calls.Go(func() {
+			var standing Standing
+			response, err := pool.Call(ctx, address, wire.Frame{Kind: wire.Standing, Payload: []byte("{}")})
+			if err == nil && json.Unmarshal(response.Payload, &standing) == nil {
+				standings[i] = standing
+			}
+		})
+	}
+	calls.Wait()
+	return standings
+}
+
+// checkOldQuorumIsReachable also counts the voters that have joined the successor, because they would return.
+func checkOldQuorumIsReachable(ctx context.Context, failover wire.Replacement, self string) error {
+	var others []Member
+	for _, id := range failover.Voters {
+		if id != self {
+			others = append(others, Member{ID: id, Address: failover.Members[id]})
+		}
+	}
+	reachable := ReachableMembers(ctx, others)
+	var missing []string
+	for _, voter := range others {
+		if !slices.Contains(reachable, voter) {
+			missing = append(missing, voter.ID)
+		}
+	}
+	if 2*len(missing) < len(failover.Voters) {
+		return nil
+	}
+	return fmt.Errorf("abandoning the failover would stop the only working cluster, because the old cluster has no quorum (unreachable: %s). "+
+		"Start those nodes and repeat the command, or add --force to accept an outage until they run. Nothing was changed",
+		strings.Join(missing, ", "))
+}
