@@ -45,12 +45,23 @@ func newClusterClock(r clockReading, now time.Time) clusterClock {
 // median returns the median clock. With an even count it picks the middle reading nearer to the
 // estimate: two nodes cannot tell which of them is wrong, but the state can.
 func (r clockReading) median() int64 {
-	sorted := slices.Sorted(slices.Values(r.clocksMs))
-	lower, upper := sorted[(len(sorted)-1)/2], sorted[len(sorted)/2]
+	lower, upper := r.middleClocks()
 	if r.stateMs > 0 && absDifference(upper, r.estimateMs) < absDifference(lower, r.estimateMs) {
 		return upper
 	}
 	return lower
+}
+
+func (r clockReading) middleClocks() (lower, upper int64) {
+	sorted := slices.Sorted(slices.Values(r.clocksMs))
+	return sorted[(len(sorted)-1)/2], sorted[len(sorted)/2]
+}
+
+// isConclusive reports whether no further clock is worth waiting for. A quorum is not enough: two wrong clocks
+// can be the majority of the first three of five, and after a restart the estimate is too old to break a tie.
+func (r clockReading) isConclusive() bool {
+	lower, upper := r.middleClocks()
+	return len(r.clocksMs) >= r.quorum && upper-lower <= skewWarning.Milliseconds() && !r.isFarFromEstimate()
 }
 
 // isFarFromEstimate reports whether the clocks are far from the estimate, because the cluster was down or

@@ -207,3 +207,16 @@ func TestClusterTimeCatchesUpAfterShutdown(t *testing.T) {
 		}
 	})
 }
+
+func TestTwoClocksThatDisagreeAreInconclusive(t *testing.T) {
+	const now, restored = 1_000_000, 997_000
+	for _, c := range []struct {
+		clocksMs []int64
+		want     bool
+	}{{[]int64{now}, false}, {[]int64{now, now - 2000}, false}, {[]int64{now, now - 40}, true}, {[]int64{now, now - 2000, now}, true}} {
+		reading := clockReading{stateMs: restored, estimateMs: restored, clocksMs: c.clocksMs, quorum: 2}
+		if got := reading.isConclusive(); got != c.want {
+			t.Errorf("%v is conclusive: %t, want %t", c.clocksMs, got, c.want)
+		}
+	}
+}

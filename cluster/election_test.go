@@ -204,3 +204,26 @@ func TestChooseCandidate(t *testing.T) {
 		}
 	}
 }
+
+// TestEarlyWritesFollowUnappliedTimestamps gives the new leader a slow clock, and entries that it has not applied.
+func TestEarlyWritesFollowUnappliedTimestamps(t *testing.T) {
+	withLoadedCluster(t, []int{2, 0, 1}, 75, 10*time.Millisecond, func(ctx context.Context, w *testCluster) {
+		sleep(ctx, 6*time.Second)
+		for _, n := range w.nodes[1:] {
+			n.skew.Store(int64(-3 * time.Second))
+		}
+		_, _ = propose(ctx, w.nodes[0], 5*time.Millisecond, openConversation("uncommitted"), "uncommitted")
+		w.net.Isolate(w.nodes[0].name)
+		w.mustProposeOn(ctx, w.nodes[1], openConversation("early"))
+		leader := w.awaitLeader(ctx, w.nodes[0])
+		var previousMs int64
+		for index := leader.group().AppliedIndex() - 10; index <= leader.group().AppliedIndex(); index++ {
+			if _, entry, ok := commandAt(w.t, leader, index); ok {
+				if entry.TimeMs < previousMs {
+					w.t.Errorf("entry %d is stamped %d, after %d", index, entry.TimeMs, previousMs)
+				}
+				previousMs = entry.TimeMs
+			}
+		}
+	})
+}

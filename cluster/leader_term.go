@@ -97,7 +97,11 @@ func (i *leaderTerm) appendFirstEntry(ctx context.Context, term uint64) error {
 		Node: i.self.ID, Term: term, Version: i.self.Version,
 		Semantics: i.self.Semantics, Collation: i.self.Collation, ClusterID: clusterID,
 	}
-	stopWatching := i.acceptWritesEarly(ctx, term, c)
+	stopWatching := func() {}
+	if latestMs, known := i.latestLoggedTime(); known && i.mayAcceptWritesEarly(term) {
+		c = c.advanceTo(latestMs, time.Now())
+		stopWatching = i.acceptWritesEarly(ctx, term, c)
+	}
 	index, err := i.appendDirect(ctx, c, begin)
 	stopWatching()
 	if err != nil {
@@ -175,11 +179,10 @@ func (i *leaderTerm) proposeTimerTicks(ctx context.Context, term uint64) {
 	}
 }
 
-// readVoterClocks reads the wall clocks of the voters that respond in time. If a quorum agrees with
-// the estimate it does not wait for the rest, which often include the dead leader. Otherwise it
-// waits for all, because two wrong clocks can be the majority of the first three of five.
+// readVoterClocks reads the wall clocks of the voters that respond in time. Once the reading is
+// conclusive it does not wait for the rest, which often include the dead leader.
 func (i *leaderTerm) readVoterClocks(ctx context.Context) clockReading {
-	if recent := i.recentVoterClocks(); len(recent.clocksMs) >= recent.quorum && recent.stateMs > 0 && !recent.isFarFromEstimate() {
+	if recent := i.recentVoterClocks(); recent.stateMs > 0 && recent.isConclusive() {
 		return recent
 	}
 	ctx, cancel := context.WithTimeout(ctx, statsTimeout)
@@ -189,7 +192,7 @@ func (i *leaderTerm) readVoterClocks(ctx context.Context) clockReading {
 	r.stateMs = i.replica.machine.Latest().NowMs
 	r.estimateMs = i.replica.machine.nowMs()
 	for range asked {
-		if len(r.clocksMs) >= r.quorum && !r.isFarFromEstimate() {
+		if r.isConclusive() {
 			break
 		}
 		select {

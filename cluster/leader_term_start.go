@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/rondohq/rondo/fsm"
 )
 
 // A new leader has four things to do, each of which takes a round trip: probe the voters' logs, read
@@ -34,10 +36,9 @@ func (i *leaderTerm) recentVoterClocks() clockReading {
 // acceptWritesEarly accepts writes as soon as BeginTerm is in the log, unless stop has been called. Log order puts
 // them after it, and after everything that earlier leaders acknowledged. Whatever reads the leader's state
 // without a fence still waits until the leader is ready.
+//
+// Invariant: c is not behind latestLoggedTime, so the timestamps of writes never decrease.
 func (i *leaderTerm) acceptWritesEarly(ctx context.Context, term uint64, c clusterClock) (stop func()) {
-	if !i.mayAcceptWritesEarly() || i.logEndsWithCommandOf(term) {
-		return func() {}
-	}
 	ctx, cancel := context.WithTimeout(ctx, i.peers.farthestVoterRTT())
 	var watching sync.WaitGroup
 	watching.Go(func() {
@@ -58,9 +59,33 @@ func (i *leaderTerm) acceptWritesEarly(ctx context.Context, term uint64, c clust
 // mayAcceptWritesEarly reports whether that saves time, and no entry that is still unapplied could change how a
 // write is admitted. A node that has caught up once is in no new cluster. Without space,
 // admission looks for idempotency keys in the state.
-func (i *leaderTerm) mayAcceptWritesEarly() bool {
+func (i *leaderTerm) mayAcceptWritesEarly(term uint64) bool {
 	return i.peers.farthestVoterRTT() > 0 && i.proposer.knowsTime.Load() && i.space.admitsAllItems() &&
-		i.replica.machine.Latest().ClusterID == i.clusterID()
+		i.replica.machine.Latest().ClusterID == i.clusterID() && !i.logEndsWithCommandOf(term)
+}
+
+// latestLoggedTime returns the latest timestamp of any entry, applied or not. It gives up if many are unapplied.
+func (i *leaderTerm) latestLoggedTime() (ms int64, known bool) {
+	state, last := i.replica.machine.Latest(), i.replica.raft.LastIndex()
+	if last > state.Index+remoteWindow {
+		return 0, false
+	}
+	ms = state.NowMs
+	for index := state.Index + 1; index <= last; index++ {
+		var stored raft.Log
+		if i.logs.GetLog(index, &stored) != nil {
+			return 0, false
+		}
+		if stored.Type != raft.LogCommand {
+			continue
+		}
+		entry, err := fsm.DecodeEntry(stored.Data)
+		if err != nil {
+			return 0, false
+		}
+		ms = max(ms, entry.TimeMs)
+	}
+	return ms, true
 }
 
 func (i *leaderTerm) logEndsWithCommandOf(term uint64) bool {
