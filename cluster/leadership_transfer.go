@@ -103,6 +103,9 @@ func (h *leadershipTransfer) transfer(ctx context.Context, isSuitable func(voter
 		if !h.replica.isLeader() {
 			return nil
 		}
+		if _, voters := h.replica.peers(); voters == 1 {
+			return ErrNoSuccessor // retries would only delay the stop of a single node
+		}
 		to, failed := h.transferOnce(ctx, isSuitable)
 		if failed == nil || to != "" && !h.replica.isLeader() { // the transfer succeeded although Raft reported an error
 			h.last.record(to)

@@ -243,3 +243,12 @@ func TestEveryHandoverAvoidsAFaultyVoter(t *testing.T) {
 		}
 	}
 }
+
+func TestSingleVoterDoesNotWaitForASuccessor(t *testing.T) {
+	withLoadedCluster(t, []int{0}, 67, time.Second, func(ctx context.Context, w *testCluster) {
+		start := time.Now()
+		if err := w.nodes[0].group().Transfer(ctx); !errors.Is(err, ErrNoSuccessor) || time.Since(start) > 0 {
+			w.t.Errorf("got %v after %s of virtual time, want ErrNoSuccessor at once", err, time.Since(start))
+		}
+	})
+}
