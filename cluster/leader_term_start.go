@@ -16,6 +16,9 @@ import (
 // firstEntryPollInterval is how often a new leader looks for BeginTerm in its log.
 const firstEntryPollInterval = time.Millisecond
 
+// firstAppendDelayDivisor is the part of a round trip for which a term's first request waits for more entries.
+const firstAppendDelayDivisor = 5
+
 // recentVoterClocks returns the clocks of the voters that have just been polled, as they are before an election.
 func (i *leaderTerm) recentVoterClocks() clockReading {
 	polls, quorum := i.peers.lastVoterPolls()
@@ -94,15 +97,33 @@ func (i *leaderTerm) logEndsWithCommandOf(term uint64) bool {
 	return err == nil && last.Term == term && last.Type == raft.LogCommand
 }
 
-// isFirstProbeOfDistantNode reports whether request is the empty one with which a new leader greets a distant node.
-// Raft sends no entry until it has the response, so the filter responds in that node's place.
+// extendFirstAppend waits briefly for the first entries of a term, and adds them to a new leader's first request to a
+// distant node. Raft sends at most its no-op, and nothing else until the response arrives.
 //
-// Invariant: the response to a request without entries counts towards no commit. If the logs differ, the
-// node rejects the next request instead.
-func (f *raftRPCFilter) isFirstProbeOfDistantNode(id raft.ServerID, request *raft.AppendEntriesRequest) bool {
-	if len(request.Entries) > 0 || request.PrevLogEntry == 0 || request.PrevLogTerm >= request.Term {
-		return false
-	}
+// Invariant: the transport checks afterwards that the term has not ended, so all entries are from one log.
+// Raft reads from the request which entries were sent.
+func (f *raftRPCFilter) extendFirstAppend(id raft.ServerID, request *raft.AppendEntriesRequest) {
 	peers := f.peers()
-	return peers != nil && peers.rtts.confirmedRTT(string(id)) >= remoteRTT
+	if peers == nil || !isFirstAppendOfTerm(request) {
+		return
+	}
+	rtt := peers.rtts.confirmedRTT(string(id))
+	if rtt < remoteRTT {
+		return
+	}
+	sleepUntilWoken(context.Background(), rtt/firstAppendDelayDivisor, f.done)
+	last := min(f.history.raft().LastIndex(), request.PrevLogEntry+maxAppendEntries)
+	for index := request.PrevLogEntry + uint64(len(request.Entries)) + 1; index <= last; index++ {
+		entry := new(raft.Log)
+		if f.history.GetLog(index, entry) != nil {
+			return
+		}
+		request.Entries = append(request.Entries, entry)
+	}
+}
+
+// isFirstAppendOfTerm is false for heartbeats, which name no previous entry.
+func isFirstAppendOfTerm(request *raft.AppendEntriesRequest) bool {
+	followsEarlierTerm := request.PrevLogEntry > 0 && request.PrevLogTerm < request.Term
+	return followsEarlierTerm && (len(request.Entries) == 0 || request.Entries[0].Term == request.Term)
 }

@@ -23,6 +23,9 @@ const (
 	// enqueueTimeout bounds the wait for Raft to accept an entry.
 	enqueueTimeout = time.Second
 
+	// maxAppendEntries limits the entries in one request to a follower.
+	maxAppendEntries = 64
+
 	// stopTimeout is how long Raft may take to stop.
 	stopTimeout = 10 * time.Second
 )
@@ -131,7 +134,7 @@ func raftConfig(o GroupOptions, notify chan<- bool) *raft.Config {
 	c.ElectionTimeout = o.Timing.Election
 	c.LeaderLeaseTimeout = o.Timing.Lease
 	c.CommitTimeout = o.Timing.Commit
-	c.MaxAppendEntries = 64
+	c.MaxAppendEntries = maxAppendEntries
 	c.BatchApplyCh = false
 	c.SnapshotThreshold = math.MaxUint64
 	c.SnapshotInterval = 24 * time.Hour

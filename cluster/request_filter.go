@@ -123,10 +123,7 @@ func (f *raftRPCFilter) AppendEntries(
 	if f.resignation.isInEffect() {
 		return errResigned
 	}
-	if f.isFirstProbeOfDistantNode(id, request) {
-		*response = raft.AppendEntriesResponse{Term: request.Term, Success: true}
-		return nil
-	}
+	f.extendFirstAppend(id, request)
 	before := f.rollbacks.knownLogOf(id)
 	err := f.Transport.AppendEntries(id, target, request, response)
 	if err == nil && !response.Success {
