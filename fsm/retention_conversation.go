@@ -113,12 +113,17 @@ func (tx *Tx) deleteExpiredConversations() {
 
 // DeletableConversations yields the conversations that can be deleted now, least recently active first.
 func DeletableConversations(s *store.State) iter.Seq[store.Conversation] {
+	return ConversationsDeletableUnder(s, s.Settings.Retention)
+}
+
+// ConversationsDeletableUnder is DeletableConversations for a retention period that need not be in effect.
+func ConversationsDeletableUnder(s *store.State, retention store.ConversationRetention) iter.Seq[store.Conversation] {
 	return func(yield func(store.Conversation) bool) {
-		if s.Settings.Retention.ClosedDays == 0 {
+		if retention.ClosedDays == 0 {
 			return
 		}
 		for at := range s.Conversations.ByActivity.From(store.ActivityKey{}) {
-			if at.Team != 0 || at.Assigned || at.Ms+s.Settings.Retention.LifetimeMs() > s.NowMs {
+			if at.Team != 0 || at.Assigned || at.Ms+retention.LifetimeMs() > s.NowMs {
 				return
 			}
 			if row, _ := s.Conversations.Get(at.Handle); isDeletable(s, row) && !yield(row) {

@@ -64,12 +64,18 @@ func viewRetention(v *store.State) retentionView {
 	if r.Archived {
 		view.Archive = render.OrNull(fsm.ArchiveBackups)
 	}
-	for range fsm.DeletableConversations(v) {
-		if view.Due++; view.Due == maxDueCount {
+	view.Due = countDueConversations(v, r)
+	return view
+}
+
+func countDueConversations(v *store.State, retention store.ConversationRetention) (count int) {
+	for range fsm.ConversationsDeletableUnder(v, retention) {
+		count++
+		if count == maxDueCount {
 			break
 		}
 	}
-	return view
+	return count
 }
 
 func getRetention(a *rest.API, c *rest.Request) (rest.Response, error) {
@@ -106,9 +112,8 @@ func previewRetention(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	withPeriod := *v // shares the tables, which are only read
-	withPeriod.Settings.Retention.ClosedDays = uint32(days)
-	return rest.OKResponse(v, retentionPreviewView{viewRetention(&withPeriod).Due})
+	due := countDueConversations(v, store.ConversationRetention{ClosedDays: uint32(days)})
+	return rest.OKResponse(v, retentionPreviewView{due})
 }
 
 var retentionInput = rest.NewCommandInput[fsm.PutRetention]()
