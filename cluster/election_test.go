@@ -123,7 +123,7 @@ func TestSilentLeaderIsReplacedInTime(t *testing.T) {
 					lost := time.Now()
 					w.mustProposeOn(ctx, w.nodes[2], openConversation(conversationID(round)))
 					outages = append(outages, time.Since(lost))
-					w.healAndConverge(ctx)
+					w.net.Heal() // the load continues, so the nodes need not reach the same index
 				}
 				slices.Sort(outages)
 				w.t.Log(outages)
