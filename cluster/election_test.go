@@ -123,7 +123,8 @@ func TestSilentLeaderIsReplacedInTime(t *testing.T) {
 					lost := time.Now()
 					w.mustProposeOn(ctx, w.nodes[2], openConversation(conversationID(round)))
 					outages = append(outages, time.Since(lost))
-					w.net.Heal() // the load continues, so the nodes need not reach the same index
+					w.net.Heal()
+					sleep(ctx, time.Second) // the old leader learns of the election
 				}
 				slices.Sort(outages)
 				w.t.Log(outages)
