@@ -74,7 +74,6 @@ func (o *statusReporter) listOutsiders() []outsider {
 }
 
 // failBackNotices names, on the leader, the nodes that have neither returned nor been replaced since a recent failover.
-// rondo cluster switchover recognises the notice by its link, and then waits for a site that is still too small.
 func (o *statusReporter) failBackNotices() []string {
 	guard := o.membership.replacement
 	replacements := guard.lineage.Load().Replacements

@@ -108,9 +108,9 @@ func TestAdviceOnASmallStandbySite(t *testing.T) {
 	standby.powerOn()
 	standby.awaitResponse("/v1/cluster/health", "#fail-back")
 	wantContains(t, standby.runPageCommands("rondo recover --rejoin"), "already in the new cluster")
-	standby.wantCommandFails("waiting: ", "cluster", "switchover", "a", "--timeout", "2s")
+	standby.wantCommandFails("waiting: ", "cluster", "switchover", "a", "--wait", "2s")
 	powerOnSiteA()
 	standby.awaitResponse("/v1/cluster/health", "run: rondo cluster switchover a")
 	standby.runPageCommands("rondo cluster switchover a", "rondo cluster status --check --may-fail 1 --wait 1m")
-	standby.wantCommandFails("pass --wait", "cluster", "switchover", "b")
+	standby.wantCommandFails("and needs 3", "cluster", "switchover", "b", "--wait", "0s")
 }

@@ -28,10 +28,7 @@ func (o *options) switchoverCommand() *cobra.Command {
 become the standby. The cluster keeps serving, and loses no write.
 
 The site needs three healthy nodes that are not read replicas. The command changes nothing
-if the memory or disk of one of them is nearly full, unless you pass --force.
-
-If the site has fewer than three nodes and no others are expected, the command fails at once.
-Pass --wait to wait for new nodes. Without --wait, --timeout limits the whole command.`,
+if the memory or disk of one of them is nearly full, unless you pass --force.`,
 		Example: `  rondo cluster switchover b
   rondo cluster switchover --none    # any site can have voters`,
 		Args: cobra.MaximumNArgs(1),
@@ -56,19 +53,7 @@ Pass --wait to wait for new nodes. Without --wait, --timeout limits the whole co
 }
 
 func (o *options) switchOver(cmd *cobra.Command, site string, wait time.Duration, force bool) error {
-	started, hasWaitFlag := time.Now(), cmd.Flags().Changed("wait")
-	nextDeadline := func() time.Time {
-		if cmd.Flags().Changed("timeout") && !hasWaitFlag {
-			return started.Add(o.timeout)
-		}
-		return time.Now().Add(wait)
-	}
-	if !hasWaitFlag {
-		if err := o.checkSiteIsLargeEnough(cmd.Context(), site); err != nil {
-			return fmt.Errorf("nothing was changed: %w", err)
-		}
-	}
-	nodes, err := o.awaitNodes(cmd, nextDeadline(), func(nodes []nodeStatus) error { return checkSiteCanTakeOver(nodes, site) })
+	nodes, err := o.awaitNodes(cmd, wait, func(nodes []nodeStatus) error { return checkSiteCanTakeOver(nodes, site) })
 	if err == nil && !force {
 		err = checkSiteHasRoom(nodes, site)
 	}
@@ -79,7 +64,7 @@ func (o *options) switchOver(cmd *cobra.Command, site string, wait time.Duration
 	if err != nil {
 		return err
 	}
-	nodes, err = o.awaitNodes(cmd, nextDeadline(), func(nodes []nodeStatus) error { return checkSiteHasVoters(nodes, site) })
+	nodes, err = o.awaitNodes(cmd, wait, func(nodes []nodeStatus) error { return checkSiteHasVoters(nodes, site) })
 	if err != nil {
 		return fmt.Errorf("the switchover is not finished, and continues in the background: %w; see rondo cluster status", err)
 	}
@@ -105,7 +90,8 @@ func (o *options) printSwitchover(cmd *cobra.Command, response []byte, message s
 }
 
 // awaitNodes polls the node list until check accepts it, and says what it waits for.
-func (o *options) awaitNodes(cmd *cobra.Command, deadline time.Time, check func([]nodeStatus) error) ([]nodeStatus, error) {
+func (o *options) awaitNodes(cmd *cobra.Command, wait time.Duration, check func([]nodeStatus) error) ([]nodeStatus, error) {
+	deadline := time.Now().Add(wait)
 	reported := ""
 	for {
 		var list struct{ Items []nodeStatus }
@@ -124,7 +110,7 @@ func (o *options) awaitNodes(cmd *cobra.Command, deadline time.Time, check func(
 		}
 		if err.Error() != reported {
 			reported = err.Error()
-			fmt.Fprintln(cmd.ErrOrStderr(), "waiting:", reported)
+			fmt.Fprintf(cmd.ErrOrStderr(), "waiting: %s (--wait ends in %s)\n", reported, time.Until(deadline).Round(time.Second))
 		}
 		select {
 		case <-cmd.Context().Done():
@@ -165,31 +151,6 @@ func (n nodeStatus) failureDetail(name string) string {
 		}
 	}
 	return ""
-}
-
-// checkSiteIsLargeEnough fails if waiting cannot help, because the site has too few nodes, healthy or not.
-func (o *options) checkSiteIsLargeEnough(ctx context.Context, site string) error {
-	report, err := fetchStatusReport(ctx, o, true)
-	if err != nil {
-		return err
-	}
-	members := countNodes(report.nodes, func(n nodeStatus) bool { return n.isInSite(site) && !n.ReadReplica })
-	if members >= minSiteNodes || report.mayGainNodes() {
-		return nil
-	}
-	return fmt.Errorf("site %q has %s that may vote, and needs %d; add nodes there, or check their region, zone and read_replica settings. "+
-		"To wait for new nodes, pass --wait", site, cli.FormatCount(members, "node"), minSiteNodes)
-}
-
-// mayGainNodes reports whether nodes are joining, or may return after a failover. Only a leader can rule that out.
-func (report *statusReport) mayGainNodes() bool {
-	hasLeader := slices.ContainsFunc(report.nodes, func(n nodeStatus) bool { return n.Leader && n.Healthy })
-	isJoining := slices.ContainsFunc(report.nodes, func(n nodeStatus) bool {
-		isUnannounced := n.HTTP == "" && n.regionAndZone() == ""
-		return isUnannounced || n.failureDetail("gossip") != "" || strings.Contains(n.failureDetail("voters"), " to join")
-	})
-	awaitsFailBack := strings.Contains(strings.Join(report.health.Notices, "\n"), "/manual/two-sites#fail-back")
-	return !hasLeader || isJoining || awaitsFailBack
 }
 
 func countNodes(nodes []nodeStatus, matches func(nodeStatus) bool) (count int) {

@@ -41,23 +41,13 @@ func TestOnlyMayFailWaitsForLentVotes(t *testing.T) {
 	}
 }
 
-func TestSwitchoverWaitsOnlyIfItCanSucceed(t *testing.T) {
-	const rejected, waited = "pass --wait", "healthy node"
-	for name, c := range map[string]struct{ site, fields, notice, flag, want string }{
-		"a small site":      {site: "b", flag: "--force", want: rejected},
-		"a mistyped site":   {site: "c", flag: "--timeout=1h", want: rejected},
-		"an explicit wait":  {site: "b", flag: "--wait=0s", want: waited},
-		"an unhealthy node": {site: "a", fields: `,"healthy":false`, flag: "--timeout=1s", want: waited},
-		"a fail-back":       {site: "b", notice: "(/manual/two-sites#fail-back)", flag: "--timeout=1s", want: waited},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			response := fmt.Sprintf(`{"notices":[%q],"items":%s}`, c.notice, twoSiteNodes(c.fields, "nonvoter"))
-			_, writes, err := runCommand(t, 200, response, "switchover", c.site, c.flag)
-			if err == nil || !strings.Contains(err.Error(), c.want) || len(writes) > 0 {
-				t.Errorf("got %v after %q, want only an error with %q", err, writes, c.want)
-			}
-		})
+func TestSwitchoverChangesNothingWithoutThreeHealthyNodes(t *testing.T) {
+	for site, fields := range map[string]string{"a": `,"healthy":false`, "b": "", "mistyped": ""} {
+		response := `{"items":` + twoSiteNodes(fields, "nonvoter") + "}"
+		_, writes, err := runCommand(t, 200, response, "switchover", site, "--wait=0s")
+		if err == nil || !strings.Contains(err.Error(), "healthy node") || len(writes) > 0 {
+			t.Errorf("site %s: got %v after %q, want only an error about its nodes", site, err, writes)
+		}
 	}
 }
 
