@@ -9,9 +9,18 @@ import (
 
 var (
 	weightedStrategy    = requireStrategy(store.Weighted)
-	leastOpenStrategy   = requireStrategy(store.LeastOpen)
 	fewestGivenStrategy = requireStrategy(store.FewestGiven)
 )
+
+// Presets set least_open_by under every strategy, so the advice also says how to keep the strategy.
+var leastOpenStrategy = Condition{Name: "least_open_strategy", check: func(s subject) *gap {
+	missing := requireStrategy(store.LeastOpen).check(s)
+	if missing == nil {
+		return nil
+	}
+	missing.fix = "reset it with --least-open-by overall, or " + missing.fix
+	return missing
+}}
 
 func requireStrategy(strategy store.Strategy) Condition {
 	return Condition{Name: strategy.String() + "_strategy", check: func(s subject) *gap {

@@ -29,8 +29,6 @@ type Resource struct {
 	UpdateOnly bool // update it if it exists, but never create it
 	New        bool // its id was just generated, so it cannot exist
 
-	AcceptedValues map[string]string // by pointer: a current value that stays although Doc has another
-
 	file string
 	body *yaml.Node // its YAML node; nil if it is not from a file
 }

@@ -165,9 +165,6 @@ func (p *Plan) planResource(ctx context.Context, c *client.Client, resource Reso
 			step.planRuleState(f, cli.FormatValue(have), want)
 			continue
 		}
-		if accepted, isSet := resource.AcceptedValues[f.Pointer]; isSet && f.Equal(have, accepted) {
-			continue
-		}
 		if named && !f.Equal(have, want) {
 			step.Fields = append(step.Fields, diffField(f, have, want)...)
 			cli.Set(step.body, f.Pointer, want)

@@ -50,10 +50,7 @@ func (p Preset) Instantiate(names Arguments) (manifest.Files, error) {
 				if err != nil {
 					return filled, err
 				}
-				filled.Resources = append(filled.Resources, manifest.Resource{
-					Kind: section.noun, ID: id, Doc: doc, Where: "preset " + p.Name,
-					AcceptedValues: findAcceptedValues(section.noun, settings[word]),
-				})
+				filled.Resources = append(filled.Resources, manifest.Resource{Kind: section.noun, ID: id, Doc: doc, Where: "preset " + p.Name})
 			}
 		}
 	}
@@ -116,26 +113,11 @@ func (n Arguments) substituteDocument(kind *catalog.Resource, pattern any) (cli.
 	return doc, nil
 }
 
-// findAcceptedValues returns the VALUE of each "VALUE if $NAME=WORD", by pointer. Earlier releases set these values
-// unconditionally. They have no effect unless the condition holds, so a resource that has one is up to date.
-func findAcceptedValues(kind *catalog.Resource, pattern any) map[string]string {
-	values := map[string]string{}
-	for _, field := range kind.Fields {
-		setting, _ := cli.Get(pattern, field.Pointer)
-		text, _ := setting.(string)
-		if value, condition, _ := strings.Cut(text, " if $"); strings.Contains(condition, "=") {
-			values[field.Pointer] = value
-		}
-	}
-	return values
-}
-
 // omittedField marks a field that is omitted because its placeholder is empty.
 type omittedField struct{}
 
 // substitute returns a copy of v with its placeholders substituted. A value that contains a parameter
-// is parsed like the flag of the field at pointer. "VALUE if $NAME" is omitted unless the parameter is set, and
-// "VALUE if $NAME=WORD" is the field's default unless the parameter has that value.
+// is parsed like the flag of the field at pointer. "VALUE if $NAME" is omitted unless the parameter is set.
 func (n Arguments) substitute(kind *catalog.Resource, pointer string, v any) (any, error) {
 	switch v := v.(type) {
 	case cli.Doc:
@@ -155,12 +137,7 @@ func (n Arguments) substitute(kind *catalog.Resource, pointer string, v any) (an
 			return n.parseMembers()
 		}
 		if value, parameter, isConditional := strings.Cut(v, " if $"); isConditional {
-			name, wanted, isComparison := strings.Cut(parameter, "=")
-			if isComparison && n.Set[name] != wanted {
-				field, _ := kind.Field(pointer)
-				return field.Default, nil
-			}
-			if n.Set[name] == "" {
+			if n.Set[parameter] == "" {
 				return omittedField{}, nil
 			}
 			return n.substitute(kind, pointer, value)

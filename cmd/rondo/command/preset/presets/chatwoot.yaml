@@ -36,6 +36,7 @@ cases:
   K84: a returning agent is the least recently assigned, and is next
 parameters:
   - {name: strategy, default: round_robin, about: "round_robin, or least_open for \"balanced\" (fewest open conversations in the inbox)"}
+  - {name: least_open_by, default: inbox, about: "what least_open counts; with round_robin, choose overall to avoid a warning"}
   - {name: max_open, about: "maximum open conversations per agent in the inbox; empty for no limit"}
   - {name: rate_limit, default: "100", about: "fair distribution: maximum assignments per agent within the window"}
   - {name: rate_window, default: "3600", about: "fair distribution: length of the window in seconds"}
@@ -50,7 +51,7 @@ teams:
     rate: {limit: $rate_limit, window_seconds: $rate_window, period: null, agents: null}
     rotation:
       strategy: $strategy
-      least_open_by: inbox if $strategy=least_open
+      least_open_by: $least_open_by
       order: least_recently_assigned
       per: team
       assign_to: available

@@ -22,6 +22,7 @@ cases:
   K6: away applies in every team, and the event records who set it
 parameters:
   - {name: strategy, default: round_robin, about: "round_robin, or least_open for \"balanced\""}
+  - {name: least_open_by, default: team, about: "what least_open counts; with round_robin, choose overall to avoid a warning"}
   - {name: max_open, about: "maximum open conversations per member in the team; empty for no limit"}
 rules:
   - id: TEAM-qualified-leads
@@ -38,7 +39,7 @@ teams:
     rate: {limit: null, window_seconds: null, period: null, agents: null}
     rotation:
       strategy: $strategy
-      least_open_by: team if $strategy=least_open
+      least_open_by: $least_open_by
       order: name
       per: team
       assign_to: not_away
