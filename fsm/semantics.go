@@ -274,4 +274,5 @@ var gatedEnumValues = map[string]uint32{
 	"word of rules conversation.subject":              11,
 	"word of rules conversation.text":                 11,
 	"word of rules conversation.replies_to_automatic": 11,
+	"word of rules conversation.last_channel":         12,
 }

@@ -74,14 +74,13 @@ func TestWhatsAppDeliveriesDuringAnUpgrade(t *testing.T) {
 	p.wantOneConversation(t, `"channel":"whatsapp"`, "https://wa.me/12025550111")
 }
 
-func TestRulesReadTheConversationsOwnChannel(t *testing.T) {
-	for level, want := range map[uint32]string{11: `"tags":[]`, store.MaxFeatureLevel: `"tags":["chat"]`} {
+func TestRulesReadTheChannelOfTheInboxOrOfTheMessage(t *testing.T) {
+	for field, want := range map[string]string{"conversation.channel": `"tags":[]`, "conversation.last_channel": `"tags":["chat"]`} {
 		p := newConnectorFixture(t)
-		p.state.FeatureLevel = level
 		p.mustPut(t, "/v1/inboxes/support", `{"name":"Support","channel":{"kind":"email"}}`)
 		p.putConnector(t, "whatsapp", "")
 		p.mustPut(t, "/v1/rules/chat", `{"name":"Chat","on":{"on":"conversation_opened"},
-			"when":{"field":"conversation.channel","op":"is","value":"whatsapp"},"steps":[{"add_tag":{"tag":"chat"}}]}`)
+			"when":{"field":"`+field+`","op":"is","value":"whatsapp"},"steps":[{"add_tag":{"tag":"chat"}}]}`)
 		doRequest(p, "POST", "/v1/rules/chat/publish", "")
 		p.deliverWhatsApp(t, `"id":"1","type":"text","from":"12025550111"`)
 		p.wantOneConversation(t, want)

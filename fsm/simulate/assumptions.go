@@ -121,7 +121,7 @@ func rulesReadMessages(s *store.State) bool {
 		return false
 	}
 	unrecorded := func(f store.ConditionField) bool {
-		return f.ReadsPreview() || f.Name == store.AutomaticReplyField || f.Name == "conversation.channel"
+		return f.ReadsPreview() || f.Name == store.AutomaticReplyField || f.Name == "conversation.last_channel"
 	}
 	branches := func(in store.Instruction) bool {
 		return in.Step.Branch != nil && in.Step.Branch.If.HasField(unrecorded)

@@ -128,7 +128,7 @@ func TestReplayedRulesSeeTheChannel(t *testing.T) {
 	w.applyCommand("agent.put", `{"id":"ben","name":"Ben"}`)
 	w.applyCommand("agent.presence", `{"agent":"ben","status":"available"}`)
 	w.applyCommand("rule.put", `{"id":"texts","name":"Texts","on":{"on":"conversation_opened"},
-		"when":{"field":"conversation.channel","op":"is","value":"sms"},"steps":[{"assign":{"agent":"ben"}}]}`)
+		"when":{"field":"conversation.last_channel","op":"is","value":"sms"},"steps":[{"assign":{"agent":"ben"}}]}`)
 	w.applyCommand("rule.publish", `{"id":"texts"}`)
 	for i := range int64(12) {
 		id := fmt.Sprint("c", i)

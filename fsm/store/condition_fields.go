@@ -28,6 +28,7 @@ const (
 	contactAccountTags
 	conversationInbox
 	conversationChannel
+	conversationLastChannel
 	conversationDirection
 	conversationPriority
 	conversationTagsField
@@ -123,6 +124,8 @@ var ConditionFields = []ConditionField{
 
 	{Name: "conversation.inbox", Type: FieldText, Number: conversationInbox, resourceKind: ResourceInbox, Description: "The id of the conversation's inbox."},
 	{Name: "conversation.channel", Type: FieldText, Number: conversationChannel,
+		Description: "The channel kind of the conversation's inbox."},
+	{Name: "conversation.last_channel", Type: FieldText, Number: conversationLastChannel,
 		Description: "The channel on which the customer last wrote or, if no connector reported one, the inbox's."},
 	{Name: "conversation.direction", Type: FieldText, Number: conversationDirection, Values: DirectionNames, Description: "Whether the conversation is inbound or outbound."},
 	{Name: "conversation.priority", Type: FieldNumber, Number: conversationPriority, Max: MaxPriority, Description: "The priority of the conversation; 0 is normal."},

@@ -146,7 +146,10 @@ func (f *ConditionContext) conversationField(field fieldNumber) (found FieldValu
 	case conversationInbox:
 		inbox, _ := f.State.Inboxes.Get(c.Inbox)
 		found.Text = string(inbox.ID)
-	case conversationChannel: // before feature.ConversationChannels, no conversation has its own
+	case conversationChannel:
+		inbox, _ := f.State.Inboxes.Get(c.Inbox)
+		found.Text = inbox.Channel.Kind
+	case conversationLastChannel:
 		inbox, _ := f.State.Inboxes.Get(c.Inbox)
 		found.Text = cmp.Or(c.Channel.String(), inbox.Channel.Kind)
 	case conversationDirection:

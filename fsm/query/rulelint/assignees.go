@@ -150,7 +150,8 @@ func (j assigneeChecker) checkReachableInboxes(at stepLocation, pointer string, 
 
 // mayRestrictInboxes reports whether a condition may keep some inboxes' conversations from a step.
 func mayRestrictInboxes(c store.Condition) bool {
-	return c.Field == fieldInbox || c.Field == "conversation.channel" || c.Not != nil && mayRestrictInboxes(*c.Not) ||
+	isChannel := c.Field == "conversation.channel" || c.Field == "conversation.last_channel"
+	return c.Field == fieldInbox || isChannel || c.Not != nil && mayRestrictInboxes(*c.Not) ||
 		slices.ContainsFunc(c.All, mayRestrictInboxes) || slices.ContainsFunc(c.Any, mayRestrictInboxes)
 }
 

@@ -236,6 +236,7 @@ export const rules: Texts["rules"] = {
     "contact.field.": "Kundenfeld {name}",
     "conversation.inbox": "Postfach",
     "conversation.channel": "Kanal",
+    "conversation.last_channel": "Kanal der letzten Nachricht",
     "conversation.direction": "Richtung",
     "conversation.priority": "Priorität",
     "conversation.tags": "Tags der Konversation",

@@ -246,6 +246,7 @@ export const rules = {
     "contact.field.": "the customer field {name}",
     "conversation.inbox": "the inbox",
     "conversation.channel": "the channel",
+    "conversation.last_channel": "the channel of the last message",
     "conversation.direction": "the direction",
     "conversation.priority": "the priority",
     "conversation.tags": "the conversation’s tags",

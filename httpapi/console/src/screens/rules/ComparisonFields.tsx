@@ -9,7 +9,7 @@ import { interpolate, t } from "../../texts";
 import { fields } from "./data";
 import { InlineInput, ResourceSelect } from "./fields";
 import { isResourceKind, type ResourceKind } from "./resourceOptions";
-import { customFieldPrefix, describeValue } from "./sentence";
+import { customFieldPrefix, describeValue, isChannelField } from "./sentence";
 
 /** The most commonly used fields, listed first. */
 export const newComparison = (): Condition => ({ field: "contact.vip", op: "is", value: "true" });
@@ -172,7 +172,7 @@ function ValueInput({ field, value, onChange }: { field: RuleField; value: strin
   if (resourceKind) return <ResourceSelect kind={resourceKind} value={value} onChange={onChange} />;
   if (field.name === "conversation.priority")
     return <PrioritySelect name={name} value={value ? Number(value) : null} onChange={(priority) => onChange(String(priority))} />;
-  const few = field.name === "conversation.channel" ? Object.keys(t.inboxes.kinds) : field.values;
+  const few = isChannelField(field.name) ? Object.keys(t.inboxes.kinds) : field.values;
   if (few.length) {
     const options = [...new Set([...few, value])].filter((item) => item || !value);
     return (

@@ -83,12 +83,14 @@ export function resourceName(kind: string, id: string | null | undefined): strin
   return kind === "schedule" ? scheduleName(id) : (id ?? "");
 }
 
+export const isChannelField = (field: string) => field === "conversation.channel" || field === "conversation.last_channel";
+
 export function describeValue(field: string, value: string): string {
   if (field === "conversation.inbox") return inboxName(value);
   if (field === "conversation.team") return teamName(value);
   if (field === "conversation.assignee" || field === "contact.owner" || field === "contact.account_owner") return agentName(value);
   if (field === "conversation.priority" && /^\d$/.test(value)) return priorityLabel(Number(value));
-  if (field === "conversation.channel") return t.inboxes.kinds[value] ?? value;
+  if (isChannelField(field)) return t.inboxes.kinds[value] ?? value;
   return t.rules.value[value] ?? t.status[value] ?? value;
 }
 
