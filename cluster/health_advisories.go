@@ -113,7 +113,7 @@ func (o *statusReporter) singleClusterCheck() Check {
 	}
 	var others, replaced, members []string
 	lineage, servers := guard.lineage.Load(), o.replica.servers()
-	for _, n := range o.listOutsiders() {
+	for _, n := range o.listForeignNodes() {
 		switch {
 		case hasMemberAt(servers, n.id, n.address) && !o.mayHaveLeftCluster(n.id):
 		case n.isReplaced:

@@ -39,7 +39,7 @@ type replacementGuard struct {
 	rejection atomic.Pointer[MembershipError] // set if this node's cluster was replaced
 	isPaused  atomic.Bool                     // see recovery.Pause and recovery.Concede
 
-	outsiders outsiderTracker
+	foreignNodes foreignNodeTracker
 
 	mustReopen     chan struct{}
 	requestReopen  func()        // closes mustReopen

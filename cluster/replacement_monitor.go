@@ -88,17 +88,17 @@ func (m *replacementMonitor) pollRelatedNodes(ctx context.Context) (mustConcede 
 		calls.Go(func() {
 			other, err := m.fetchStanding(ctx, address, own)
 			if stopped, ok := errors.AsType[*wire.PeerReplacedError](err); ok {
-				m.guard.outsiders.recordStanding(address, own, standingOfReplacedPeer(stopped))
+				m.guard.foreignNodes.recordStanding(address, own, standingOfReplacedPeer(stopped))
 			}
 			if err != nil {
 				return
 			}
 			verdicts[i] = m.handleStanding(other)
-			m.guard.outsiders.recordStanding(address, own, other)
+			m.guard.foreignNodes.recordStanding(address, own, other)
 		})
 	}
 	calls.Wait()
-	m.guard.outsiders.finishPoll()
+	m.guard.foreignNodes.finishPoll()
 	mustConcede = slices.Contains(verdicts, recovery.Concede)
 	m.guard.isPaused.Store(own.HasConceded || mustConcede || slices.Contains(verdicts, recovery.Pause))
 	return mustConcede

@@ -22,12 +22,12 @@ type formEnvelope struct {
 // unwrapFormEnvelope recognises a builder by the shape of the body. Any other body consists only of answers.
 func unwrapFormEnvelope(body formFields) formEnvelope {
 	switch {
-	case body.valueAt("triggerType") == "form_submission" && body.below("payload", "data") != nil:
-		return formEnvelope{"webflow", body.valueAt("payload", "id"), body.valueAt("payload", "name"), body.below("payload", "data")}
-	case body.valueAt("site") != "" && body.valueAt("_id") != "" && body.below("data") != nil: // version 1 of Webflow's API
-		return formEnvelope{"webflow", body.valueAt("_id"), body.valueAt("name"), body.below("data")}
-	case strings.HasPrefix(body.valueAt("event"), "response") && body.below("data", "data") != nil:
-		return unwrapFormbricks(body.below("data"))
+	case body.valueAt("triggerType") == "form_submission" && body.selectNested("payload", "data") != nil:
+		return formEnvelope{"webflow", body.valueAt("payload", "id"), body.valueAt("payload", "name"), body.selectNested("payload", "data")}
+	case body.valueAt("site") != "" && body.valueAt("_id") != "" && body.selectNested("data") != nil: // version 1 of Webflow's API
+		return formEnvelope{"webflow", body.valueAt("_id"), body.valueAt("name"), body.selectNested("data")}
+	case strings.HasPrefix(body.valueAt("event"), "response") && body.selectNested("data", "data") != nil:
+		return unwrapFormbricks(body.selectNested("data"))
 	case body.valueAt("form_id") != "" && body.valueAt("is_starred") != "":
 		return unwrapGravityForms(body)
 	case body.valueAt("form", "id") != "" && body.valueAt("form", "name") != "" && slices.ContainsFunc(body, isElementorValue):
@@ -51,7 +51,7 @@ func isFormbricksContactInfo(answer formFields) bool {
 
 func unwrapFormbricks(response formFields) formEnvelope {
 	var fields formFields
-	for _, answer := range response.below("data").splitByGroup() {
+	for _, answer := range response.selectNested("data").splitByGroup() {
 		if isFormbricksContactInfo(answer) {
 			for i, name := range formbricksContactInfo {
 				answer[i] = newFormField([]string{answer[i].Label, name}, answer[i].Value)
@@ -101,7 +101,7 @@ func isElementorValue(f customertext.Field) bool {
 // unwrapElementor reads a webhook with "Advanced Data", which describes each input with its id, type, title and value.
 func unwrapElementor(body formFields) formEnvelope {
 	var fields formFields
-	for _, group := range body.below("fields").splitByGroup() {
+	for _, group := range body.selectNested("fields").splitByGroup() {
 		id := group[0].Path[0]
 		kind := group.valueAt(id, "type")
 		field := newFormField([]string{cmp.Or(group.valueAt(id, "title"), id)}, group.valueAt(id, "value"))

@@ -102,8 +102,8 @@ func (fields formFields) valueAt(path ...string) string {
 	return ""
 }
 
-// below returns the fields that are nested under a path, as if they were the whole body.
-func (fields formFields) below(path ...string) (nested formFields) {
+// selectNested returns the fields that are nested under a path, as if they were the whole body.
+func (fields formFields) selectNested(path ...string) (nested formFields) {
 	for _, field := range fields {
 		if len(field.Path) > len(path) && slices.Equal(field.Path[:len(path)], path) {
 			nested = append(nested, newFormField(field.Path[len(path):], field.Value))

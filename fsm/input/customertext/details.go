@@ -92,19 +92,19 @@ func readChoice(fields []Field, meaning Meaning, choice string) (detail Detail) 
 	return detail
 }
 
-// A candidate is a field from which a detail can be guessed.
-type candidate struct {
+// A candidateField is a field from which a detail can be guessed.
+type candidateField struct {
 	Field
 	labelled Meaning // what its label asks for
 	group    string  // see parsePath
 }
 
-func listCandidates(fields []Field, chosen Details) (typed, hidden []candidate) {
+func listCandidates(fields []Field, chosen Details) (typed, hidden []candidateField) {
 	for _, field := range fields {
 		if field.namesRecipient() || chosen.usesLabel(field.Label) {
 			continue
 		}
-		c := candidate{Field: field}
+		c := candidateField{Field: field}
 		c.labelled, c.group = field.parsePath()
 		if field.Hidden {
 			hidden = append(hidden, c)
@@ -116,7 +116,7 @@ func listCandidates(fields []Field, chosen Details) (typed, hidden []candidate) 
 }
 
 // keepFirstUsable also records, with an empty value, that the form asks for the meaning.
-func (d Details) keepFirstUsable(meaning Meaning, c candidate) {
+func (d Details) keepFirstUsable(meaning Meaning, c candidateField) {
 	if meaning == "" || d[meaning].Value != "" {
 		return
 	}
@@ -127,7 +127,7 @@ func (d Details) keepFirstUsable(meaning Meaning, c candidate) {
 }
 
 // addStated adds the details that labels and types state.
-func (d Details) addStated(candidates []candidate) {
+func (d Details) addStated(candidates []candidateField) {
 	for _, c := range candidates {
 		if c.group == "" {
 			d.keepFirstUsable(c.labelled, c)
@@ -141,7 +141,7 @@ func (d Details) addStated(candidates []candidate) {
 }
 
 // addInferred adds an address that can only be the sender's, and the details that are nested beside it.
-func (d Details) addInferred(candidates []candidate) {
+func (d Details) addInferred(candidates []candidateField) {
 	var sender candidate
 	if _, asked := d[Email]; !asked {
 		sender = findSoleAddress(candidates, Email, Email)
@@ -167,7 +167,7 @@ func (d Details) combineParts() {
 }
 
 // addHidden fills in the details that no typed answer gives.
-func (d Details) addHidden(candidates []candidate) {
+func (d Details) addHidden(candidates []candidateField) {
 	hidden := Details{}
 	hidden.addStated(candidates)
 	if _, asked := d[Email]; !asked && d[Phone].Value == "" { // an unlabelled hidden address is often a salesperson's
@@ -181,8 +181,8 @@ func (d Details) addHidden(candidates []candidate) {
 	}
 }
 
-// findSoleAddress returns the candidate with the only address of a kind under the given labels, or the zero value.
-func findSoleAddress(candidates []candidate, kind Meaning, labels ...Meaning) (sole candidate) {
+// findSoleAddress returns the candidateField with the only address of a kind under the given labels, or the zero value.
+func findSoleAddress(candidates []candidateField, kind Meaning, labels ...Meaning) (sole candidateField) {
 	for _, c := range candidates {
 		c.Value = strings.TrimSpace(c.Value)
 		switch {
@@ -190,7 +190,7 @@ func findSoleAddress(candidates []candidate, kind Meaning, labels ...Meaning) (s
 		case sole.Value == "":
 			sole = c
 		case !strings.EqualFold(sole.Value, c.Value):
-			return candidate{}
+			return candidateField{}
 		}
 	}
 	return sole
@@ -220,7 +220,7 @@ func joinNameParts(parts ...Detail) (name Detail) {
 }
 
 // findRequest applies FindRequest to the answers that are no other detail. A subject can be the whole request.
-func (d Details) findRequest(candidates []candidate) Detail {
+func (d Details) findRequest(candidates []candidateField) Detail {
 	var inputs []Input
 	for _, c := range candidates {
 		if !d.usesLabel(c.Label) || cmp.Or(c.labelled, c.Meaning) == Subject {

@@ -29,11 +29,11 @@ type Condition struct {
 	Name string
 
 	code  string
-	check func(subject) *gap // nil if the condition holds
+	check func(subject) *unmetCondition // nil if the condition holds
 }
 
-// A gap describes an unmet condition.
-type gap struct {
+// An unmetCondition says what is missing, and how to supply it.
+type unmetCondition struct {
 	reason  string // completes "... has no effect, because"
 	problem string // replaces that whole clause if only a part of the effect is lost
 	fix     string
@@ -94,7 +94,7 @@ func checkSettings(settings []Setting, s subject) (findings []Finding) {
 	return findings
 }
 
-func newFinding(path string, condition Condition, missing *gap) Finding {
+func newFinding(path string, condition Condition, missing *unmetCondition) Finding {
 	problem := cmp.Or(missing.problem, path+" has no effect, because "+missing.reason)
 	return Finding{
 		Setting: path,

@@ -10,7 +10,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-var noFormRule = Condition{Name: "no_form_rule", code: "form_rule_disagrees", check: func(s subject) *gap {
+var noFormRule = Condition{Name: "no_form_rule", code: "form_rule_disagrees", check: func(s subject) *unmetCondition {
 	for rule := range s.state.Rules.PublishedFor(store.OnFormSubmitted) {
 		if rule.Live.On.Inbox != s.inbox.ID { // spares a list of inboxes the comparison with every rule's body
 			continue
@@ -28,7 +28,7 @@ var noFormRule = Condition{Name: "no_form_rule", code: "form_rule_disagrees", ch
 	return nil
 }}
 
-var formRouting = Condition{Name: "form_routing", code: "forms_unassigned", check: func(s subject) *gap {
+var formRouting = Condition{Name: "form_routing", code: "forms_unassigned", check: func(s subject) *unmetCondition {
 	if s.inbox.Rules.Forms == store.FormsByInbox || !s.receivesForms() {
 		return nil
 	}
@@ -53,7 +53,7 @@ func CheckFormRule(s *store.State, id store.RuleID, body *store.RuleBody) []Find
 	return []Finding{newFinding("assignment.forms", noFormRule, missing)}
 }
 
-func (s subject) describeFormRule(rule store.RuleID, team store.TeamID, ignored []string) *gap {
+func (s subject) describeFormRule(rule store.RuleID, team store.TeamID, ignored []string) *unmetCondition {
 	missing := s.describeFormConversion(fmt.Sprintf(
 		"rule %q sends this inbox's forms to team %q, so leads ignore the inbox's %s", rule, team, strings.Join(ignored, ", ")))
 	if s.inbox.Rules.Forms == store.FormsByInbox {
@@ -65,12 +65,12 @@ func (s subject) describeFormRule(rule store.RuleID, team store.TeamID, ignored 
 }
 
 // describeFormConversion says how to make the inbox assign its own forms.
-func (s subject) describeFormConversion(problem string) *gap {
+func (s subject) describeFormConversion(problem string) *unmetCondition {
 	fix := "set assignment.forms to assign"
 	if !s.state.Has(feature.InboxLeads) {
 		fix = "finish the upgrade, and then " + fix
 	}
-	return &gap{problem: problem, fix: fix, command: s.formatInboxCommand("--forms assign")}
+	return &unmetCondition{problem: problem, fix: fix, command: s.formatInboxCommand("--forms assign")}
 }
 
 // settingsIgnoredByFormRule names the inbox's settings that have no effect on the leads that a rule assigns to team.

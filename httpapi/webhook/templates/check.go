@@ -36,7 +36,7 @@ func Check(put fsm.PutWebhook) (found []store.FieldError) {
 }
 
 func (p placeholder) checkUse(put fsm.PutWebhook) error {
-	s, _, found := p.findSource()
+	s, _, found := p.findDefinition()
 	needsConversation := slices.Contains([]string{"agent", "assignee", "conversation", "inbox", "team"}, p.subject())
 	switch {
 	case !found || len(p.name) > maxNameBytes:
@@ -52,7 +52,7 @@ func (p placeholder) checkUse(put fsm.PutWebhook) error {
 // listAlternatives lists the placeholders with the same first word or, if there are none, all.
 func (p placeholder) listAlternatives() string {
 	var all, related []string
-	for _, s := range sources {
+	for _, s := range definitions {
 		name := s.name
 		if strings.HasSuffix(name, ".") {
 			name += "NAME"

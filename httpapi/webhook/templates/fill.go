@@ -45,7 +45,7 @@ func FillURL(row store.Webhook, v *Values) (string, error) {
 func EscapeForURL(value string) string { return strings.ReplaceAll(url.QueryEscape(value), "+", "%20") }
 
 func (p placeholder) readValue(format store.WebhookFormat, v *Values) (string, error) {
-	s, key, found := p.findSource()
+	s, key, found := p.findDefinition()
 	if !found || !s.isAllowedBy(format) {
 		return "", MissingValueError{p.name}
 	}

@@ -24,8 +24,8 @@ const (
 	needsAnswers = "include_answers"
 )
 
-// A source defines a placeholder. If its name ends with a dot, a key follows, such as the name of a custom field.
-type source struct {
+// A definition describes a placeholder. If its name ends with a dot, a key follows, such as the name of a custom field.
+type definition struct {
 	name  string
 	needs string
 	read  func(v *Values, key string) string
@@ -38,7 +38,7 @@ var agentRoles = map[string]func(*Values) *store.Agent{
 	"owner":    func(v *Values) *store.Agent { return &v.Owner },
 }
 
-var sources = slices.Concat([]source{
+var definitions = slices.Concat([]definition{
 	{"contact.id", "", func(v *Values, _ string) string { return string(v.Contact.ID) }},
 	{"contact.name", needsDetails, func(v *Values, _ string) string { return v.Contact.Name }},
 	{"contact.email", needsDetails, func(v *Values, _ string) string { return v.Email }},
@@ -56,11 +56,11 @@ var sources = slices.Concat([]source{
 	{"event.id", "", func(v *Values, _ string) string { return v.EventID }},
 	{"event.type", "", func(v *Values, _ string) string { return v.EventType }},
 	{"event.time", "", func(v *Values, _ string) string { return v.EventTime }},
-}, listAgentSources("owner"), listAgentSources("assignee"), listAgentSources("agent"))
+}, listAgentDefinitions("owner"), listAgentDefinitions("assignee"), listAgentDefinitions("agent"))
 
-func listAgentSources(role string) []source {
+func listAgentDefinitions(role string) []definition {
 	agent := agentRoles[role]
-	return []source{
+	return []definition{
 		{role + ".id", "", func(v *Values, _ string) string { return string(agent(v).ID) }},
 		{role + ".name", needsDetails, func(v *Values, _ string) string { return agent(v).Name }},
 		{role + ".email", needsDetails, func(v *Values, _ string) string { return agent(v).Email }},
@@ -77,11 +77,11 @@ func findField(fields []store.Attribute, name string) string {
 	return ""
 }
 
-func (s source) isAllowedBy(format store.WebhookFormat) bool {
+func (s definition) isAllowedBy(format store.WebhookFormat) bool {
 	return (s.needs != needsDetails || format.Details) && (s.needs != needsAnswers || format.Answers)
 }
 
-// A placeholder is one use of a source in a template.
+// A placeholder is one use of a definition in a template.
 type placeholder struct {
 	text     string // as written
 	offset   int
@@ -89,14 +89,14 @@ type placeholder struct {
 	fallback string
 }
 
-func (p placeholder) findSource() (s source, key string, found bool) {
-	for _, s := range sources {
+func (p placeholder) findDefinition() (s definition, key string, found bool) {
+	for _, s := range definitions {
 		key, hasPrefix := strings.CutPrefix(p.name, s.name)
 		if hasPrefix && strings.HasSuffix(s.name, ".") == (key != "") {
 			return s, key, true
 		}
 	}
-	return source{}, "", false
+	return definition{}, "", false
 }
 
 func (p placeholder) subject() string {

@@ -27,7 +27,7 @@ func SampleValues(view *store.State, row store.Webhook, id string, nowMs int64) 
 	}
 	v.Contact.ContactTraits = store.ContactTraits{Language: "en", Region: "US"}
 	addSample := func(p placeholder) (string, error) {
-		if _, key, _ := p.findSource(); key != "" {
+		if _, key, _ := p.findDefinition(); key != "" {
 			v.Answers[key] = "Sample " + key
 			v.Contact.Fields = append(v.Contact.Fields, store.Attribute{Name: key, Value: "Sample " + key})
 			agent.Fields = append(agent.Fields, store.Attribute{Name: key, Value: findFieldOfAnyAgent(view, key)})

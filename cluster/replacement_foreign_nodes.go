@@ -13,22 +13,22 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// An outsider is a running node of another cluster.
-type outsider struct {
+// A foreignNode is a running node of another cluster.
+type foreignNode struct {
 	id, address string
 	isReplaced  bool // this cluster has replaced its cluster
 }
 
-// An outsiderTracker has the nodes of predecessors and rivals that respond to the replacementMonitor. Gossip
+// A foreignNodeTracker has the nodes of predecessors and rivals that respond to the replacementMonitor. Gossip
 // finds them only half a minute after a partition, and cannot tell which rival has given way.
-type outsiderTracker struct {
+type foreignNodeTracker struct {
 	mu        sync.Mutex
-	byAddress map[string]outsider
+	byAddress map[string]foreignNode
 	responded []string // addresses, in the current poll
 }
 
 // recordStanding ignores unrelated clusters, because an old machine may have been put to another use.
-func (t *outsiderTracker) recordStanding(address string, own, other recovery.Standing) {
+func (t *foreignNodeTracker) recordStanding(address string, own, other recovery.Standing) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	isReplaced := own.HasReplaced(other)
@@ -37,39 +37,39 @@ func (t *outsiderTracker) recordStanding(address string, own, other recovery.Sta
 		return
 	}
 	if t.byAddress == nil {
-		t.byAddress = map[string]outsider{}
+		t.byAddress = map[string]foreignNode{}
 	}
-	t.byAddress[address] = outsider{id: other.NodeID, address: address, isReplaced: isReplaced}
+	t.byAddress[address] = foreignNode{id: other.NodeID, address: address, isReplaced: isReplaced}
 	t.responded = append(t.responded, address)
 }
 
 // finishPoll drops the nodes that have not responded since its last call.
-func (t *outsiderTracker) finishPoll() {
+func (t *foreignNodeTracker) finishPoll() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	maps.DeleteFunc(t.byAddress, func(address string, _ outsider) bool { return !slices.Contains(t.responded, address) })
+	maps.DeleteFunc(t.byAddress, func(address string, _ foreignNode) bool { return !slices.Contains(t.responded, address) })
 	t.responded = nil
 }
 
-func (t *outsiderTracker) listNodes() []outsider {
+func (t *foreignNodeTracker) listNodes() []foreignNode {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return slices.Collect(maps.Values(t.byAddress))
 }
 
-// listOutsiders returns the nodes of other clusters that polls or gossip have found, sorted by id.
-func (o *statusReporter) listOutsiders() []outsider {
+// listForeignNodes returns the nodes of other clusters that polls or gossip have found, sorted by id.
+func (o *statusReporter) listForeignNodes() []foreignNode {
 	guard, own := o.membership.replacement, o.clusterID()
-	found := guard.outsiders.listNodes()
+	found := guard.foreignNodes.listNodes()
 	for _, n := range o.membership.addresses.gossipHints.peerMetadata() {
-		wasPolled := slices.ContainsFunc(found, func(known outsider) bool { return known.address == n.ClusterAddr })
+		wasPolled := slices.ContainsFunc(found, func(known foreignNode) bool { return known.address == n.ClusterAddr })
 		if wasPolled || own == "" || n.ClusterID == "" || n.ClusterID == own {
 			continue
 		}
 		isReplaced := guard.lineage.Load().ReplacementOf(n.ClusterID) != nil
-		found = append(found, outsider{id: n.ID, address: n.ClusterAddr, isReplaced: isReplaced})
+		found = append(found, foreignNode{id: n.ID, address: n.ClusterAddr, isReplaced: isReplaced})
 	}
-	slices.SortFunc(found, func(a, b outsider) int { return strings.Compare(a.id, b.id) })
+	slices.SortFunc(found, func(a, b foreignNode) int { return strings.Compare(a.id, b.id) })
 	return found
 }
 
