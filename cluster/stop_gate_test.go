@@ -96,3 +96,19 @@ func TestStopDoesNotWaitInVain(t *testing.T) {
 		})
 	}
 }
+
+func TestWaitingForAWipedVoterIsNotUseful(t *testing.T) {
+	for check, want := range map[string]bool{"clock": true, membershipCheck: false} {
+		nodes := make([]NodeStatus, 2)
+		for i, id := range []string{"n1", "n2"} {
+			nodes[i].ID = id
+			nodes[i].Voter = true
+			nodes[i].Reachable = true
+		}
+		nodes[0].Healthy = true
+		nodes[1].Failing = []Check{{Name: check}}
+		if _, isUseful := assessStop(nodes, "n1"); isUseful != want {
+			t.Errorf("n2 fails the check %s: waiting is useful = %t, want %t", check, isUseful, want)
+		}
+	}
+}
