@@ -142,7 +142,7 @@ func (d Details) addStated(candidates []candidateField) {
 
 // addInferred adds an address that can only be the sender's, and the details that are nested beside it.
 func (d Details) addInferred(candidates []candidateField) {
-	var sender candidate
+	var sender candidateField
 	if _, asked := d[Email]; !asked {
 		sender = findSoleAddress(candidates, Email, Email)
 		if sender.Value == "" {
@@ -181,7 +181,7 @@ func (d Details) addHidden(candidates []candidateField) {
 	}
 }
 
-// findSoleAddress returns the candidateField with the only address of a kind under the given labels, or the zero value.
+// findSoleAddress returns the candidate with the only address of a kind under the given labels, or the zero value.
 func findSoleAddress(candidates []candidateField, kind Meaning, labels ...Meaning) (sole candidateField) {
 	for _, c := range candidates {
 		c.Value = strings.TrimSpace(c.Value)
