@@ -77,6 +77,7 @@ func TestWhatsAppDeliveriesDuringAnUpgrade(t *testing.T) {
 func TestRulesReadTheChannelOfTheInboxOrOfTheMessage(t *testing.T) {
 	for field, want := range map[string]string{"conversation.channel": `"tags":[]`, "conversation.last_channel": `"tags":["chat"]`} {
 		p := newConnectorFixture(t)
+		p.state.FeatureLevel = store.MaxFeatureLevel
 		p.mustPut(t, "/v1/inboxes/support", `{"name":"Support","channel":{"kind":"email"}}`)
 		p.putConnector(t, "whatsapp", "")
 		p.mustPut(t, "/v1/rules/chat", `{"name":"Chat","on":{"on":"conversation_opened"},

@@ -29528,6 +29528,24 @@ paths:
                     any_case: true
                     values: []
                     max: null
+                    about: The channel kind of the conversation's inbox.
+                  - name: conversation.last_channel
+                    type: text
+                    of: null
+                    of_required: false
+                    operators:
+                      - is
+                      - is_not
+                      - in
+                      - not_in
+                      - starts_with
+                      - contains
+                      - set
+                      - not_set
+                      - ends_with
+                    any_case: true
+                    values: []
+                    max: null
                     about: The channel on which the customer last wrote or, if no connector reported one, the inbox's.
                   - name: conversation.direction
                     type: text

@@ -142,6 +142,10 @@ var unmetConditions = map[string]struct{ steps, value, command string }{
 	"company_by_domain":     {steps: `inbox assignment.same_company.by "field"`, command: "rondo inbox set i --same-company both"},
 	"inbox_access":          {steps: `inbox access [{"agent":"b"}]`, command: "rondo inbox access add i a"},
 	"form_routing":          {steps: `inbox channel.kind "form"`, value: `"rules"`, command: "rondo inbox set i --forms assign"},
+	"no_rule_override": {command: "rondo rule pause", steps: `PUT rules/r {"name":"R","on":{"on":"conversation_opened"},
+		"steps":[{"assign":{"team":"t","strategy":"round_robin","assign_to":"not_away","ignore_limits":true}}]}; POST rules/r/publish`},
+	"no_assigning_rule": {command: "rondo rule pause", steps: `available c;
+		PUT rules/r {"name":"R","on":{"on":"conversation_opened"},"steps":[{"assign":{"agent":"c"}}]}; POST rules/r/publish`},
 	"no_form_rule": {command: "rondo rule pause", steps: stepsManualInbox + `inbox assignment.forms "assign";
 		PUT rules/r {"name":"R","on":{"on":"form_submitted","inbox":"i"},"steps":[{"assign":{"team":"t","keep_open":true}}]};
 		POST rules/r/publish`},

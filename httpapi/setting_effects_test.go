@@ -211,3 +211,14 @@ func TestNewModeWarnsOfEarlierConversations(t *testing.T) {
 	wantTexts(t, run.runSteps(`message 1; inbox assignment.mode "manual"; inbox assignment.mode "rotation"`), "!earlier_unassigned")
 	wantTexts(t, run.runSteps(`inbox assignment.mode "manual"; message 2; inbox assignment.mode "rotation"`), "bulk requeue --inbox i")
 }
+
+func TestOverridingRuleWarnsOnlyOfAChange(t *testing.T) {
+	run := startEffectRun(t)
+	run.runSteps(unmetConditions["no_rule_override"].steps)
+	wantTexts(t, run.runSteps(`inbox assignment.mode "manual"`), effect.OverriddenCode)
+	wantTexts(t, run.runSteps(`inbox assignment.mode "rotation"`), "!"+effect.OverriddenCode)
+	wantTexts(t, run.runSteps(`team rotation.strategy "least_open"`), effect.OverriddenCode)
+	wantTexts(t, run.runSteps(`team name "Renamed"`), "!"+effect.OverriddenCode)
+	wantTexts(t, run.runSteps("GET ineffective-settings"), `{"items":[]}`)
+	wantTexts(t, run.runSteps(`POST rules/r/pause; inbox assignment.mode "manual"`), "!"+effect.OverriddenCode)
+}

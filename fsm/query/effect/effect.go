@@ -1,6 +1,6 @@
 // Package effect finds the settings of teams and inboxes that have no effect as configured.
 //
-// settings.go declares the conditions that each setting depends on, and conditions.go and forms.go check them.
+// settings.go declares the conditions that each setting depends on, and conditions.go, forms.go and rules.go check them.
 // Nothing is stored, so a finding appears and disappears with whichever team, inbox, group or rule causes it.
 // Conditions never look at presence or load: a team whose members are all away is configured correctly.
 package effect
@@ -28,12 +28,14 @@ type Setting struct {
 type Condition struct {
 	Name string
 
-	code  string
-	check func(subject) *unmetCondition // nil if the condition holds
+	code      string
+	check     func(subject) *unmetCondition // nil if the condition holds
+	isChanged func(subject) bool            // if set, only a write that changes the setting is checked, even if it sets the default
 }
 
 // An unmetCondition says what is missing, and how to supply it.
 type unmetCondition struct {
+	scope   string // limits "... has no effect" to some conversations
 	reason  string // completes "... has no effect, because"
 	problem string // replaces that whole clause if only a part of the effect is lost
 	fix     string
@@ -46,6 +48,8 @@ type subject struct {
 	team     store.Team // for an inbox, its team
 	inbox    store.Inbox
 	previous store.Inbox // the inbox before the write; on a read, the inbox itself
+
+	previousTeam store.Team // likewise for a team
 }
 
 // A Finding is a setting with an unmet condition.
@@ -59,10 +63,15 @@ type Finding struct {
 
 // CheckTeam returns a team's settings without effect.
 func CheckTeam(s *store.State, team store.Team) []Finding {
+	return CheckTeamChange(s, team, team)
+}
+
+// CheckTeamChange is CheckTeam for the response to a write. It also reports a new value that a rule overrides.
+func CheckTeamChange(s *store.State, previous, team store.Team) []Finding {
 	if team.Removed {
 		return nil
 	}
-	return checkSettings(TeamSettings, subject{state: s, team: team})
+	return checkSettings(TeamSettings, subject{state: s, team: team, previousTeam: previous})
 }
 
 // CheckInbox returns an inbox's settings without effect.
@@ -82,10 +91,14 @@ func CheckInboxChange(s *store.State, previous, inbox store.Inbox) []Finding {
 
 func checkSettings(settings []Setting, s subject) (findings []Finding) {
 	for _, setting := range settings {
-		if len(setting.Needs) == 0 || !setting.isSet(s) {
-			continue
-		}
 		for _, condition := range setting.Needs {
+			applies := setting.isSet
+			if condition.isChanged != nil {
+				applies = condition.isChanged
+			}
+			if !applies(s) {
+				continue
+			}
 			if missing := condition.check(s); missing != nil {
 				findings = append(findings, newFinding(setting.Path, condition, missing))
 			}
@@ -95,7 +108,7 @@ func checkSettings(settings []Setting, s subject) (findings []Finding) {
 }
 
 func newFinding(path string, condition Condition, missing *unmetCondition) Finding {
-	problem := cmp.Or(missing.problem, path+" has no effect, because "+missing.reason)
+	problem := cmp.Or(missing.problem, path+" has no effect"+missing.scope+", because "+missing.reason)
 	return Finding{
 		Setting: path,
 		Needs:   condition.Name,
@@ -109,6 +122,9 @@ func newFinding(path string, condition Condition, missing *unmetCondition) Findi
 func ListNames() (paths, conditions []string) {
 	for _, setting := range slices.Concat(TeamSettings, InboxSettings) {
 		for _, condition := range setting.Needs {
+			if condition.isChanged != nil { // never listed by a read
+				continue
+			}
 			paths = append(paths, setting.Path)
 			conditions = append(conditions, condition.Name)
 		}

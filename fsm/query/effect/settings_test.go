@@ -50,8 +50,9 @@ func compareRows(t *testing.T, table string, rows []Setting, fields []string) {
 			continue
 		}
 		fields = slices.Delete(fields, at, at+1)
-		if (row.isSet == nil) != (len(row.Needs) == 0) {
-			t.Errorf("%s: %s must have both Needs and isSet, or neither", table, row.Path)
+		needsIsSet := slices.ContainsFunc(row.Needs, func(c Condition) bool { return c.isChanged == nil })
+		if (row.isSet != nil) != needsIsSet {
+			t.Errorf("%s: %s must have isSet exactly if a condition has no isChanged", table, row.Path)
 		}
 	}
 	for _, path := range fields {

@@ -63,3 +63,17 @@ test("a form names the settings without effect until they apply or are reset", a
   assert.deepEqual([assignment.outside_hours, assignment.mode], ["assign", "rotation"]);
   assert.deepEqual(page.pageErrors, []);
 });
+
+test("a form says that a rule overrides the saved change", async () => {
+  const id = await createDesk(node, "Ruled", ["Vic"]);
+  const steps = [{ assign: { team: id, strategy: "round_robin" } }];
+  await callApi(node, "PUT", `/rules/${id}`, { name: "Ruled", on: { on: "conversation_opened", inbox: id }, steps });
+  await callApi(node, "POST", `/rules/${id}/publish`, {});
+  const page = await openPage(browser, `${node.url}/#/teams/${id}`);
+  await page.getByLabel("Assignment method").selectOption("least_open");
+  await page.getByRole("button", { name: "Save", exact: true }).click();
+  await page.getByText("a published rule overrides it").waitFor();
+  await page.getByRole("link", { name: "Open rules" }).click();
+  await page.getByRole("link", { name: "Ruled" }).first().waitFor();
+  assert.deepEqual(page.pageErrors, []);
+});

@@ -29,7 +29,7 @@ func ViewWarnings(w store.Warnings, known ...WarningView) []WarningView {
 }
 
 // trailingCodes follow all other warnings, because programs that predate them may read only the first.
-var trailingCodes = []string{effect.DefaultCode, "assigns_outside_hours", "earlier_unassigned"}
+var trailingCodes = []string{effect.DefaultCode, effect.OverriddenCode, "assigns_outside_hours", "earlier_unassigned"}
 
 // ViewTextWarnings renders the warnings from cleaning a customer's text.
 func ViewTextWarnings(warnings []customertext.Warning) (views []WarningView) {

@@ -21,7 +21,7 @@ var TeamResource = rest.Resource[store.TeamID, store.TeamHandle, store.Team, ren
 	CommandInput: rest.NewCommandInput[fsm.PutTeam]().IgnoringFields("warnings"), // programs write back what they have read
 	SetWarnings:  func(view *render.TeamView, warnings []render.WarningView) { view.Warnings = warnings },
 	WarnOfPut:    warnOfAbsentTeam,
-	WarnOfRow:    warnOfTeamSettings,
+	WarnOfRow:    warnOfChangedTeam,
 	WarnOnRead:   warnOfTeamSettings,
 	Prepare:      prepareTeam,
 	ViewPast: func(v *store.State, row store.Team, r store.Revision) render.TeamView {

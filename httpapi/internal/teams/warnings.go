@@ -34,12 +34,20 @@ func warnOfTeamSettings(v *store.State, team store.Team) []render.WarningView {
 	return render.WarnOfIneffectiveSettings(effect.CheckTeam(v, team))
 }
 
+func warnOfChangedTeam(v *store.State, team store.Team) []render.WarningView {
+	previous := findPreviousRow[store.Team](v, store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(team.Handle)}, team.Revision)
+	return render.WarnOfIneffectiveSettings(effect.CheckTeamChange(v, previous, team))
+}
+
 func warnOfInboxSettings(v *store.State, inbox store.Inbox) []render.WarningView {
 	return render.WarnOfIneffectiveSettings(effect.CheckInbox(v, inbox))
 }
 
 func warnOfChangedInbox(v *store.State, inbox store.Inbox) []render.WarningView {
-	previous := findPreviousInbox(v, inbox)
+	previous := findPreviousRow[store.Inbox](v, store.ResourceRef{Kind: store.ResourceInbox, Handle: uint64(inbox.Handle)}, inbox.Revision)
+	if previous.Removed {
+		previous = store.Inbox{}
+	}
 	return slices.Concat(
 		render.WarnOfPausedFormRules(v, inbox),
 		render.WarnOfIneffectiveSettings(effect.CheckInboxChange(v, previous, inbox)),
@@ -48,15 +56,15 @@ func warnOfChangedInbox(v *store.State, inbox store.Inbox) []render.WarningView 
 	)
 }
 
-// findPreviousInbox returns an inbox as it was before its latest change, or the zero value if it is new.
-func findPreviousInbox(v *store.State, inbox store.Inbox) store.Inbox {
-	revision, found := v.Revisions.CurrentAt(store.ResourceRef{Kind: store.ResourceInbox, Handle: uint64(inbox.Handle)}, inbox.Revision-1)
+// findPreviousRow returns a resource as it was before a revision, or the zero value if it was new.
+func findPreviousRow[R any](v *store.State, resource store.ResourceRef, revision uint64) (none R) {
+	earlier, found := v.Revisions.CurrentAt(resource, revision-1)
 	if !found {
-		return store.Inbox{}
+		return none
 	}
-	previous, err := store.DecodeRevisionRow[store.Inbox](revision)
-	if err != nil || previous.Removed {
-		return store.Inbox{}
+	previous, err := store.DecodeRevisionRow[R](earlier)
+	if err != nil {
+		return none
 	}
 	return previous
 }
@@ -92,6 +100,6 @@ func warnOfEarlierConversations(v *store.State, previous, inbox store.Inbox) []r
 		action = "assign " + string(v.Agents.IDOf(inbox.Rules.DefaultAssignee))
 	}
 	return []render.WarningView{{Code: "earlier_unassigned", Detail: fmt.Sprintf(
-		"the new mode applies only to new conversations; assign those that arrived earlier "+
+		"the mode applies only to new conversations; assign those that arrived earlier "+
 			"(rondo conversation bulk %s --inbox %s --state manual --yes)", action, inbox.ID)}}
 }

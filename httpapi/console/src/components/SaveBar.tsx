@@ -26,6 +26,17 @@ interface Props<F> {
   children?: ComponentChildren;
 }
 
+function RuleOverrideNotice() {
+  return (
+    <div class="save" role="status">
+      <p class="grow">{t.effects.overridden}</p>
+      <a class="button" href="#/rules">
+        {t.effects.openRules}
+      </a>
+    </div>
+  );
+}
+
 /** Shows unsaved changes and other users' concurrent changes, with Save and Discard buttons. */
 export function SaveBar<F extends object>({
   draft,
@@ -54,7 +65,7 @@ export function SaveBar<F extends object>({
     leave();
   };
   const touched = Object.keys(conflicts) as Array<keyof F & string>;
-  if (!changed.length && !errorMessage) return null;
+  if (!changed.length && !errorMessage) return draft.isOverriddenByRule ? <RuleOverrideNotice /> : null;
   return (
     <section class="save" aria-label={t.setup.unsaved}>
       <div class="grow">

@@ -45,6 +45,8 @@ export interface Draft<F> {
   /** The request that saving would send. */
   change: () => WriteRequest;
   saving: boolean;
+  /** Whether a rule overrides a setting that the last save changed. Only the response to the save reports that. */
+  isOverriddenByRule: boolean;
   /** Why the last save was rejected. */
   errorMessage: string;
   /** Validation errors by JSON pointer, such as /members/0. */
@@ -63,6 +65,10 @@ function getEdits<F extends object>(subject: string) {
 addEventListener("beforeunload", (event) => {
   if (!isLeavingToSignIn() && [...subjects].some((subject) => getEdits(subject)[0].value)) event.preventDefault();
 });
+
+function hasWarning(row: { revision: number; warnings?: Array<{ code: string }> }, code: string): boolean {
+  return row.warnings?.some((warning) => warning.code === code) ?? false;
+}
 
 /** Discards the draft of a deleted resource. */
 export const discardDraft = (subject: string) => getEdits(subject)[1](undefined);
@@ -139,6 +145,7 @@ export function useDraft<R extends { revision: number }, F extends object>(sourc
     save,
     change: () => source.change(form, changed),
     saving,
+    isOverriddenByRule: answered?.subject === subject && hasWarning(answered.row, "overridden_by_rule"),
     errorMessage: late && changed.length ? t.setup.late : formatError(error),
     fieldErrors: getFieldErrors(error),
   };

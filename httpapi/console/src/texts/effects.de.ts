@@ -2,6 +2,8 @@ import type { effects as english } from "./effects.en";
 
 export const effects: typeof english = {
   title: "Einstellungen ohne Wirkung",
+  overridden: "Die Änderung ist gespeichert, aber eine veröffentlichte Regel hat bei der Zuweisung Vorrang.",
+  openRules: "Regeln öffnen",
   reset: "Zurücksetzen",
   resetOf: "„{setting}“ zurücksetzen",
   wasReset: "Die Einstellung „{setting}“ wurde zurückgesetzt.",

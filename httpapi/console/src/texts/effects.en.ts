@@ -3,6 +3,8 @@ import type { IneffectiveSetting } from "../../client/rondo";
 /** Texts about settings that have no effect as configured. */
 export const effects = {
   title: "Settings without effect",
+  overridden: "Your change is saved, but a published rule overrides it for the conversations that the rule assigns.",
+  openRules: "Open rules",
   reset: "Reset",
   resetOf: "Reset “{setting}”",
   wasReset: "“{setting}” was reset.",

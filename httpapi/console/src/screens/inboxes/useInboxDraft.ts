@@ -67,6 +67,7 @@ export function useInboxDraft(inbox: Inbox): Draft<InboxAndTeamForm> {
       own.discard();
       team.discard();
     },
+    isOverriddenByRule: own.isOverriddenByRule || team.isOverriddenByRule,
     save: async () => (!own.changed.length || (await own.save())) && (!team.changed.length || (await team.save())),
     change: () => (!team.changed.length ? own.change() : own.changed.length ? changeBoth() : team.change()),
   };
