@@ -28,8 +28,12 @@ func (f Field) Parse(text string) (any, error) {
 	case Number:
 		return f.parseNumber(text)
 	case List:
+		split := splitWords
+		if f.Pointer == "/addresses" {
+			split = splitAddresses
+		}
 		list := []any{}
-		for _, word := range splitWords(text) {
+		for _, word := range split(text) {
 			list = append(list, word)
 		}
 		return list, nil

@@ -1,0 +1,50 @@
+package catalog
+
+import (
+	"regexp"
+	"strings"
+)
+
+// A number with fewer digits is a short code. The maximum is that of E.164.
+const minPhoneDigits, maxPhoneDigits = 7, 15
+
+var (
+	// phonePrefixPattern matches a country or area code, but neither a whole number nor a short code such as 22395.
+	phonePrefixPattern = regexp.MustCompile(`^(\(?[+(0](\d[()./-]*){0,6}|\d{1,3}([./-]\d{1,3})?)$`)
+	phoneDigitsPattern = regexp.MustCompile(`^[\d ()./-]+$`)
+	digitPattern       = regexp.MustCompile(`\d`)
+)
+
+// IsNationalNumber reports whether an address looks like a phone number without an international prefix (+ or 00).
+func IsNationalNumber(address string) bool {
+	return phoneDigitsPattern.MatchString(address) && !strings.HasPrefix(address, "00") && countDigits(address) >= minPhoneDigits
+}
+
+// splitAddresses splits text at commas and spaces, except for the spaces inside a phone number.
+func splitAddresses(text string) (addresses []string) {
+	for item := range strings.SplitSeq(text, ",") {
+		for words := splitWords(item); len(words) > 0; {
+			count := countWordsOfFirstAddress(words)
+			addresses = append(addresses, strings.Join(words[:count], " "))
+			words = words[count:]
+		}
+	}
+	return addresses
+}
+
+func countWordsOfFirstAddress(words []string) int {
+	count := 1
+	if !phonePrefixPattern.MatchString(words[0]) {
+		return count
+	}
+	digits := countDigits(words[0])
+	for i := 1; i < len(words) && phoneDigitsPattern.MatchString(words[i]); i++ {
+		digits += countDigits(words[i])
+		if digits >= minPhoneDigits && digits <= maxPhoneDigits {
+			count = i + 1
+		}
+	}
+	return count
+}
+
+func countDigits(text string) int { return len(digitPattern.FindAllString(text, -1)) }
