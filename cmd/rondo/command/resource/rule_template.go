@@ -176,8 +176,16 @@ func (u useTemplateFlags) run(cmd *cobra.Command, o *cli.Options, path string) (
 		}
 		at := "/v1/rules/" + url.PathEscape(u.id)
 		meta, err := c.Do(ctx, http.MethodPut, at, rule, &raw, options...)
-		if err == nil && u.publish {
+		if err != nil {
+			return alreadyExistsError(err, "Choose another --id, or add --replace to overwrite the rule's draft.\n"+
+				"To publish its existing draft, run: rondo rule publish "+u.id)
+		}
+		if u.publish {
 			meta, err = c.Do(ctx, http.MethodPost, at+"/publish", nil, &raw)
+		}
+		if err != nil {
+			o.Printer(cmd).PrintNote(fmt.Sprintf("rule %s was saved as a draft; fix the error below and run rondo rule publish %[1]s, "+
+				"or repeat this command with --replace", u.id))
 		}
 		if err != nil || !o.Wait {
 			return err
