@@ -61,8 +61,8 @@ func showFormSubmission(p *cli.Printer, raw []byte) error {
 			message += "; lead " + cli.FormatValue(doc["lead"]) + describeLeadDecision(doc, contact["owner"])
 		}
 		if doc["lead"] != nil && doc["decision"] == nil && readable && contact["owner"] == nil {
-			p.Warning("the form either joined a waiting lead, or nothing assigns its lead; "+
-				"in that case, run: rondo inbox set INBOX --forms assign", "no_rule")
+			p.Warning("the form either joined a waiting lead, or nothing assigns its lead, which is then closed unassigned; "+
+				"to assign future leads, run: rondo inbox set INBOX --forms assign", "no_rule")
 		}
 		return p.Line("%s", message)
 	})
