@@ -254,6 +254,9 @@ func (a action) run(cmd *cobra.Command, o *cli.Options, method, path string, bod
 	if err != nil && !errors.As(err, &late) && !errors.Is(err, cli.ErrManualAssignment) {
 		return err
 	}
+	if a.body["blocked"] == true {
+		warnIfBlockedNumberIsNational(cmd.Context(), o, o.Printer(cmd), raw)
+	}
 	if showErr := a.show(o.Printer(cmd), raw); showErr != nil {
 		return showErr
 	}

@@ -2,12 +2,16 @@ package resource
 
 import (
 	"cmp"
+	"context"
+	"encoding/json"
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
@@ -17,29 +21,60 @@ func describePerson(contact cli.Doc) string {
 	return fmt.Sprintf("%s (%s)", cmp.Or(name, "no name"), prefixedOrPlaceholder(cli.FormatValue(contact["addresses"]), "no address", ""))
 }
 
-// namePersonOnErase makes the erase command read the contact first, because its response no longer says who that was.
+// namePersonOnErase makes the erase command read the contact first, because its response no longer says who that was
+// or whether they were blocked.
 func namePersonOnErase(o *cli.Options, erase *cobra.Command) {
 	run := erase.RunE
 	erase.RunE = func(cmd *cobra.Command, args []string) error {
-		if o.Output != cli.FormatTable || cmd.Flag(yesField.Flag).Value.String() != "true" {
+		if cmd.Flag(confirmEraseField.Flag).Value.String() != "true" {
 			return run(cmd, args)
 		}
 		var contact cli.Doc
 		lookupErr := getWithTimeout(cmd.Context(), o, "/v1/contacts/"+url.PathEscape(args[0]), &contact)
-		if err := run(cmd, args); err != nil || lookupErr != nil {
+		if contact["blocked"] == true {
+			o.Printer(cmd).Warning("erasing this contact lifts their block, so their messages open conversations again; "+
+				"to block them afterwards, run: rondo contact create ID --addresses ADDRESS --blocked", "block_lifted")
+		}
+		if err := run(cmd, args); err != nil || lookupErr != nil || o.Output != cli.FormatTable {
 			return err
 		}
 		return o.Printer(cmd).Line("    was %s", describePerson(contact))
 	}
 }
 
-// suggestContactCommand returns a hint for a contact command that has not found a resource, if another command fits better.
-func suggestContactCommand(cmd *cobra.Command, kind, missing string) string {
-	switch {
-	case kind == "team" && strings.HasSuffix(cmd.Use, " CONTACT TEAM"):
-		return "This command takes a team. To give the contact to an agent, run: rondo contact owner set CONTACT " + missing + "\n"
-	case kind == "contact" && cmd.Name() == "block" && addressPattern.MatchString(missing):
-		return fmt.Sprintf("To block an address that has not written yet, run: rondo contact create ID --addresses %s --blocked\n", missing)
+// warnIfBlockedNumberIsNational warns if a contact's block misses the international form, in which providers report senders.
+func warnIfBlockedNumberIsNational(ctx context.Context, o *cli.Options, p *cli.Printer, response []byte) {
+	var contact struct {
+		Blocked   bool
+		Addresses []string
 	}
-	return ""
+	if json.Unmarshal(response, &contact) != nil || !contact.Blocked {
+		return
+	}
+	national := slices.IndexFunc(contact.Addresses, catalog.IsNationalNumber)
+	var numbering struct {
+		Region string `json:"phone_region"`
+	}
+	if national >= 0 && getWithTimeout(ctx, o, "/v1/numbering", &numbering) == nil && numbering.Region == "" {
+		p.Warning(fmt.Sprintf("no default country is set, so blocking %s does not block its international form; %s",
+			contact.Addresses[national], countryCodeAdvice), "no_country_code")
+	}
+}
+
+const countryCodeAdvice = "write the number with + and its country code (such as +14155550123), " +
+	"or set a default country: rondo contact numbering set REGION"
+
+// suggestBlockingAddress returns a hint for blocking an address that no contact has, or "" if text is not an address.
+func suggestBlockingAddress(text string) string {
+	const hint = "To block an address that has not written yet, run: rondo contact create ID --addresses %s --blocked\n"
+	if catalog.IsNationalNumber(text) {
+		return "If the country code is missing, " + countryCodeAdvice + "\n" + fmt.Sprintf(hint, "NUMBER")
+	}
+	if !addressPattern.MatchString(text) {
+		return ""
+	}
+	if strings.ContainsAny(text, " ()") {
+		text = "'" + text + "'"
+	}
+	return fmt.Sprintf(hint, text)
 }

@@ -26,8 +26,9 @@ var (
 	ownedConversations = []string{"all", "none"}
 
 	contactConversations = catalog.Field{Kind: catalog.Choice, Flag: "conversations", Choices: ownedConversations,
-		Help: "which conversations follow the change of owner, except manually assigned ones (default all)"}
-	yesField = catalog.Field{Pointer: confirmedMarker, Kind: catalog.Bool, Flag: "yes", Help: "confirm this action, which cannot be undone"}
+		Help: "which conversations follow the change of owner, except manually assigned or unassigned (held) ones (default all)"}
+	confirmEraseField = catalog.Field{Pointer: confirmedMarker, Kind: catalog.Bool, Flag: "yes",
+		Help: "confirm this action, which cannot be undone; erasing a blocked contact lifts their block"}
 )
 
 // withPointer returns a copy of f with its Pointer set to pointer.
@@ -55,7 +56,7 @@ var contactActions = []action{
 	{use: "merge CONTACT OTHER", short: "Merge OTHER into CONTACT", args: []string{"contacts", "contacts"}, route: "POST /v1/contacts/{0}/merge",
 		fields: []catalog.Field{argField(1, "/from")}, show: showStateSummary(catalog.Contact)},
 	{use: "erase CONTACT", short: "Permanently erase a contact's name, addresses, tags and fields", args: []string{"contacts"}, route: "POST /v1/contacts/{0}/erase",
-		fields: []catalog.Field{yesField}, show: showErasedContact},
+		fields: []catalog.Field{confirmEraseField}, show: showErasedContact},
 	{use: "tag CONTACT TAG", short: "Add a tag to a contact", args: []string{"contacts", ""}, route: "PUT /v1/contacts/{0}/tags/{1}", show: showStateSummary(catalog.Contact)},
 	{use: "untag CONTACT TAG", short: "Remove a tag from a contact", args: []string{"contacts", ""}, route: "DELETE /v1/contacts/{0}/tags/{1}", show: showStateSummary(catalog.Contact)},
 	{use: "follow CONTACT AGENT", short: "Notify an agent of a contact's messages", args: []string{"contacts", "agents"}, route: "PUT /v1/contacts/{0}/followers/{1}", show: showStateSummary(catalog.Contact)},

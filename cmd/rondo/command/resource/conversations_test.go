@@ -59,6 +59,12 @@ func TestConversationActionRequests(t *testing.T) {
 		{"notification preferences ann", "GET /v1/agents/ann/preferences", ""},
 	} {
 		_, requests, err := runCommand(t, 200, `{"items":[],"next_page_token":null}`, strings.Fields(c.args)...)
+		if strings.HasPrefix(c.args, "contact erase") && len(requests) == 2 {
+			requests = requests[1:] // the first request checks for a block
+		}
+		if strings.HasPrefix(c.args, "view create") && len(requests) == 2 {
+			requests = requests[:1] // the second request checks the filter
+		}
 		if err != nil || len(requests) != 1 || requests[0].line != c.line || strings.TrimSpace(requests[0].body) != c.body {
 			t.Errorf("rondo %s: %v\nasked %+v\nwant  %s %s", c.args, err, requests, c.line, c.body)
 		}

@@ -17,6 +17,9 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
+// lastEntryPattern matches the API's advice for removing the last entry of an inbox's list.
+var lastEntryPattern = regexp.MustCompile(`(?<reason>the (?<list>\w+) list of inbox "(?<inbox>[^"]+)".*, )\w+ the inbox with an empty list`)
+
 // rewriteErrorWithFlags rewrites the field pointers in a validation error as the corresponding flags, or as
 // the argument names in use.
 func rewriteErrorWithFlags(err error, fields []catalog.Field, use string) error {
@@ -24,6 +27,7 @@ func rewriteErrorWithFlags(err error, fields []catalog.Field, use string) error 
 	if !errors.As(err, &problem) {
 		return err
 	}
+	problem.Detail = lastEntryPattern.ReplaceAllString(problem.Detail, "${reason}run: rondo inbox set ${inbox} --${list}=")
 	for i, e := range problem.Errors {
 		for _, f := range fields {
 			pointer, name := f.Pointer, "--"+f.Flag
@@ -35,6 +39,11 @@ func rewriteErrorWithFlags(err error, fields []catalog.Field, use string) error 
 			}
 			if name != "--" && pointer != confirmedMarker && (e.Pointer == pointer || strings.HasPrefix(e.Pointer, pointer+"/")) {
 				problem.Rename(i, name)
+				if f.Kind == catalog.Number {
+					emptyFlag := strings.NewReplacer("or null for", "or empty ("+name+"=) for")
+					problem.Detail = emptyFlag.Replace(problem.Detail)
+					problem.Errors[i].Detail = emptyFlag.Replace(e.Detail)
+				}
 				break
 			}
 		}
@@ -91,6 +100,21 @@ func expandIDPrefix(cmd *cobra.Command, o *cli.Options, args []string, err error
 	return fullID, true
 }
 
+// suggestOtherCommand returns a hint for a command that has not found a resource, if another command fits better.
+func suggestOtherCommand(cmd *cobra.Command, kind, missing string) string {
+	switch {
+	case kind == "team" && strings.HasSuffix(cmd.Use, " CONTACT TEAM"):
+		return "This command takes a team. To give the contact to an agent, run: rondo contact owner set CONTACT " + missing + "\n"
+	case kind == "team" && cmd.Use == "transfer CONVERSATION TEAM":
+		return "This command takes a team. For an agent, run: rondo conversation assign CONVERSATION " + missing + "\n"
+	case kind == "agent" && cmd.Use == "assign CONVERSATION AGENT":
+		return "This command takes an agent. For a team, run: rondo conversation transfer CONVERSATION " + missing + "\n"
+	case kind == "contact" && cmd.Name() == "block":
+		return suggestBlockingAddress(missing)
+	}
+	return ""
+}
+
 func suggestSimilarID(cmd *cobra.Command, o *cli.Options, err error) error {
 	var problem *client.Problem
 	var hinted *cli.HintedError
@@ -107,7 +131,7 @@ func suggestSimilarID(cmd *cobra.Command, o *cli.Options, err error) error {
 	if !known {
 		return err
 	}
-	hint := suggestContactCommand(cmd, name, missing) + "To see the existing ids, run: rondo " + n.Name + " list"
+	hint := suggestOtherCommand(cmd, name, missing) + "To see the existing ids, run: rondo " + n.Name + " list"
 	for _, id := range idsWithPrefix(cmd.Context(), o, n.Plural, "") {
 		id, _, _ = strings.Cut(id, "\t") // the name follows the tab
 		if strings.EqualFold(id, missing) || cli.IsLikelyTypo(strings.ToLower(missing), strings.ToLower(id)) {

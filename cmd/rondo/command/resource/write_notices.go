@@ -3,6 +3,7 @@ package resource
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/url"
 	"regexp"
@@ -19,7 +20,7 @@ const maxComparedIDs = 1000
 
 var (
 	digitRun       = regexp.MustCompile(`\d+`)
-	addressPattern = regexp.MustCompile(`^(\+\d+|.+@.+\..+)$`)
+	addressPattern = regexp.MustCompile(`^(\+\d[\d ()./-]*|.+@.+\..+)$`)
 )
 
 // printNotices says what a successful create or set has done that its command line does not show.
@@ -38,6 +39,31 @@ func (w *writeOperation) printNotices(ctx context.Context, p *cli.Printer, id st
 	if !w.create || w.file != "" {
 		for _, note := range w.kind.DescribeAPIDefaults(given, created) {
 			p.PrintNote(note)
+		}
+	}
+}
+
+// printLikelyMistakes points out values that the cluster has accepted, but that may not do what the user expects.
+func (w *writeOperation) printLikelyMistakes(ctx context.Context, p *cli.Printer, given cli.Doc, response []byte) {
+	switch w.kind {
+	case catalog.Contact:
+		warnIfBlockedNumberIsNational(ctx, w.o, p, response)
+	case catalog.View:
+		filter, _ := given["filter"].(string)
+		if filter == "" {
+			return
+		}
+		err := getWithTimeout(ctx, w.o, "/v1/conversations?limit=1&"+filter, new(cli.Doc))
+		if problem, rejected := errors.AsType[*client.Problem](err); rejected && problem.Code == "unknown_reference" {
+			p.Warning("the view was saved, but check its filter: "+problem.Detail, problem.Code)
+		}
+	case catalog.Schedule:
+		for _, item := range listAt(given, "/weekly") {
+			hours, _ := item.(cli.Doc)
+			from, to := cli.FormatValue(hours["from"]), cli.FormatValue(hours["to"])
+			if to < from && to != "00:00" {
+				p.PrintNote(fmt.Sprintf("%s-%s runs overnight and ends the next day; times use the 24-hour clock", from, to))
+			}
 		}
 	}
 }
