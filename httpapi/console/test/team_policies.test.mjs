@@ -73,6 +73,7 @@ test("a form says that a rule overrides the saved change", async () => {
   await page.getByLabel("Assignment method").selectOption("least_open");
   await page.getByRole("button", { name: "Save", exact: true }).click();
   await page.getByText("a published rule overrides it").waitFor();
+  await page.getByText("Changes saved").waitFor({ state: "detached" });
   await page.getByRole("link", { name: "Open rules" }).click();
   await page.getByRole("link", { name: "Ruled" }).first().waitFor();
   assert.deepEqual(page.pageErrors, []);

@@ -1,10 +1,10 @@
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { actorName } from "../data/directory";
 import type { Draft } from "../data/draft";
 import { isSecret } from "../data/edits";
 import { summarizeFieldErrors } from "../data/errors";
-import { showToast } from "../shell/toast";
+import { hideToast, showToast } from "../shell/toast";
 import { interpolate, t } from "../texts";
 import { CopyAsCommandMenu } from "./CopyAsCommandMenu";
 
@@ -27,6 +27,7 @@ interface Props<F> {
 }
 
 function RuleOverrideNotice() {
+  useEffect(hideToast, []); // the toast says that the change applies
   return (
     <div class="save" role="status">
       <p class="grow">{t.effects.overridden}</p>

@@ -44,6 +44,10 @@ export function holdUndo(): void {
   currentToast.value = undefined;
 }
 
+export function hideToast(): void {
+  currentToast.value = undefined;
+}
+
 function dismiss(toast: ToastMessage): void {
   heldToasts.value = heldToasts.value.filter((held) => held !== toast);
   if (currentToast.value === toast) currentToast.value = undefined;
