@@ -234,16 +234,20 @@ var modeForTeam = Condition{Name: "automatic_mode", code: "manual_mode", check: 
 	}
 }}
 
-var defaultAssigneeMode = Condition{Name: "default_assignee_mode", code: "default_assignee_turned_off", check: func(s subject) *unmetCondition {
-	if s.inbox.Mode == store.ModeDefaultAssignee {
-		return nil
-	}
-	return &unmetCondition{
-		problem: fmt.Sprintf("assignment.agent has no effect in %s mode, so the default assignee was cleared", s.inbox.Mode),
-		fix:     "to assign everything to that agent, set assignment.mode to default_assignee",
-		command: s.formatInboxCommand("--mode default_assignee --agent " + string(s.state.Agents.IDOf(s.inbox.Rules.DefaultAssignee))),
-	}
-}}
+var defaultAssigneeMode = Condition{
+	Name: "default_assignee_mode",
+	code: "default_assignee_turned_off",
+	check: func(s subject) *unmetCondition {
+		if s.inbox.Mode == store.ModeDefaultAssignee {
+			return nil
+		}
+		return &unmetCondition{
+			problem: fmt.Sprintf("assignment.agent has no effect in %s mode, so the default assignee was cleared", s.inbox.Mode),
+			fix:     "to assign everything to that agent, set assignment.mode to default_assignee",
+			command: s.formatInboxCommand("--mode default_assignee --agent " + string(s.state.Agents.IDOf(s.inbox.Rules.DefaultAssignee))),
+		}
+	},
+}
 
 var inboxTeam = Condition{Name: "team", check: func(s subject) *unmetCondition {
 	if s.inbox.Team != 0 {
