@@ -79,6 +79,9 @@ func (c *partitionDetector) probeVoters(ctx context.Context) {
 	if reached < quorumSize(voters) {
 		reached, voters, leader = c.countReachableVoters(ctx, statsTimeout/2)
 	}
+	if leader == string(c.replica.self) { // this node has stepped down, and the voters do not know it yet
+		leader = ""
+	}
 	if leader != c.missedLeader {
 		c.missedLeader, c.missedLeaderSince = leader, time.Now()
 	}
