@@ -50,6 +50,9 @@ func buildCached(clone string, r Release) (string, error) {
 func buildIn(cache, clone string, r Release) (string, error) {
 	// The path includes the Go version, so that an upgrade triggers a rebuild.
 	dir := filepath.Join(cache, fmt.Sprintf("%s-%s-%s-%s", r.Name(), runtime.Version(), runtime.GOOS, runtime.GOARCH))
+	if strings.Contains(os.Getenv("GOFLAGS"), "-overlay=") { // scripts/atdate: old and new nodes must agree on the time
+		dir += "-overlay"
+	}
 	binary := filepath.Join(dir, "rondo")
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", err

@@ -31,6 +31,7 @@ type loadBalancer struct {
 var loadBalancers = []loadBalancer{
 	{"haproxy", "global\n    maxconn 200\n%s", "-db -f DIR/proxy.conf"},
 	{"nginx", `daemon off; master_process off; pid DIR/pid; events {}
+		env FAKETIME; env FAKETIME_DONT_FAKE_MONOTONIC; # scripts/atdate sets them, and nginx clears its environment
 		http {
 			access_log off;
 			client_body_temp_path DIR; proxy_temp_path DIR; fastcgi_temp_path DIR; uwsgi_temp_path DIR; scgi_temp_path DIR;
