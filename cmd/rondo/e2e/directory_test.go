@@ -23,7 +23,7 @@ func TestAdviceOnSingleSignOn(t *testing.T) {
 	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
-	older := slices.DeleteFunc(slices.Clone(released.Releases), func(r released.Release) bool {
+	older := slices.DeleteFunc(released.RunnableReleases(), func(r released.Release) bool {
 		return feature.StrictSignOn.ActiveAt(uint32(r.FeatureLevel))
 	})
 	s, restored := newSingleNodeServer(t, "n1"), newSingleNodeServer(t, "n2")
