@@ -36,6 +36,9 @@ func TestUnchangedSimulationReproducesRandomHistories(t *testing.T) {
 		if f.Reproduced != f.Decisions || assumptionValue(c, "rejected") != 0 {
 			t.Logf("seed %d: %d of %d decisions, %d rejected requests, %d erased contacts and deleted accounts",
 				seed, f.Reproduced, f.Decisions, assumptionValue(c, "rejected"), assumptionValue(c, "deleted_data"))
+			if assumptionValue(c, "deleted_data") == 0 {
+				t.Errorf("seed %d: no deleted data explains the difference", seed)
+			}
 		}
 	}
 	t.Logf("%d of %d decisions; %d of %d histories are trusted", all.Reproduced, all.Decisions, trusted, *histories)

@@ -235,7 +235,8 @@ func (w *stateRewinder) putConversation(c store.Conversation) {
 	if c.Status == store.StatusSnoozed {
 		s.Timers.Put(store.Timer{DueMs: c.UntilMs, Kind: store.TimerWake, Ref: uint64(c.Handle)})
 	}
-	if s.Conversations.Put(c); c.Status == store.StatusOpen {
+	copyConversation(s, w.now, c)
+	if c.Status == store.StatusOpen {
 		w.unclosed = append(w.unclosed, c.Handle)
 	}
 }

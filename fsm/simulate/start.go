@@ -71,7 +71,7 @@ func loadStartingPoint(now *store.State, p store.StartingPoint) (*store.State, e
 		today, _ := now.ConversationIncludingDeleted(c.Handle)
 		today.Handle = c.Handle
 		then, _ := undoTextChanges(now, today, p.Index)
-		s.Conversations.Put(withTextOf(c, then))
+		copyConversation(s, now, withTextOf(c, then))
 		if preview := now.PreviewOf(&today); preview.Conversation != 0 {
 			s.Previews.Put(store.Preview{Conversation: c.Handle, Subject: preview.Subject, First: preview.First})
 		}
@@ -98,6 +98,12 @@ func loadStartingPoint(now *store.State, p store.StartingPoint) (*store.State, e
 		}
 	}
 	return disableSideEffects(s), nil
+}
+
+// copyConversation stores a conversation in another state, with the list of form inboxes that its row only refers to.
+func copyConversation(to, from *store.State, c store.Conversation) {
+	c.FormInboxes = to.Conversations.InternInboxList(from.Conversations.FormInboxesOf(&c))
+	to.Conversations.Put(c)
 }
 
 // undoTextChanges returns today's row of a conversation with the tags that it had after the entry at index,
@@ -191,7 +197,7 @@ func (r *historyReader) putClosedConversation(handle store.ConversationHandle, p
 	if last, ok := r.now.Records.At(c.Latest); ok { // a merge moves a conversation without a record
 		c.Contact = survivorAt(r.now, last.Contact, p.Seq)
 	}
-	r.start.Conversations.Put(c)
+	copyConversation(r.start, r.now, c)
 	return nil
 }
 

@@ -128,3 +128,26 @@ func TestInactiveClosingsAreReplayed(t *testing.T) {
 		t.Errorf("%+v, %+v", f, w.State.InactiveSweep)
 	}
 }
+
+func TestWaitingLeadKeepsItsAccessList(t *testing.T) {
+	w := newHourlyCompany(t, "", func(func(int64, string, string)) {})
+	w.applyCommand("agent.put", `{"id":"ben","name":"Ben"}`)
+	w.applyCommand("team.put", `{"id":"sales","name":"Sales","members":[{"agent":"ana"},{"agent":"ben"}]}`)
+	w.applyCommand("inbox.put", `{"id":"web","name":"Web","access":[{"agent":"ana"}]}`)
+	w.applyCommand("rule.put", `{"id":"leads","name":"Leads","on":{"on":"form_submitted"},"steps":[{"assign":{"team":"sales"}}]}`)
+	w.applyCommand("rule.publish", `{"id":"leads"}`)
+	w.MustApply("connector:web", fsm.SubmitForm{Inbox: "web", ID: "f", Form: "demo", From: senderOf("kim"), MintedContact: "kim"})
+	for i, agent := range []string{"ben", "ana"} { // the first command of the day writes a starting point
+		w.runUntil(monday + 3*day + int64(2*i)*hour)
+		w.applyCommand("inbox.put", `{"id":%q,"name":"Other"}`, agent)
+		for n := range 10 { // a simulation needs that many
+			w.applyCommand("conversation.open", `{"id":"%[1]s%[2]d","inbox":%[1]q,"contact":"customer"}`, agent, n)
+		}
+		w.applyCommand("agent.presence", `{"agent":%q,"status":"available"}`, agent)
+	}
+	w.runUntil(w.NowMs + hour)
+	c := runComparison(t, httpapi.Offline{State: w.State}, `{"since":%q}`, formatTime(monday+3*day+hour))
+	if f := c.Fidelity; f.Decisions != 1 || f.Reproduced != 1 {
+		t.Errorf("ben has no access, so ana must get the lead: %+v", f)
+	}
+}
