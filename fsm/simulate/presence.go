@@ -15,26 +15,20 @@ func (r *historyReader) readPresenceRequest(q request) {
 		r.addInput(q, func(run *replay) { run.setPresence(actor, put, false) })
 		return
 	}
-	_, heartbeat := q.command.(fsm.RenewPresence)
+	if _, ok := q.command.(fsm.RenewPresence); ok {
+		r.readHeartbeat(q)
+		return
+	}
 	_, helpDesk := q.command.(fsm.FollowAvailability)
-	for _, rec := range q.records {
-		if rec.Event != store.PresenceChanged || rec.Seq != q.records[0].Seq {
-			continue
-		}
-		put := fsm.PutPresence{Agent: r.now.Agents.IDOf(rec.Agent), Status: rec.Status.String(), Reason: rec.Reason}
+	for _, rec := range q.listPresenceChanges() {
+		put := r.buildPresenceCommand(&rec)
 		untilMs := rec.UntilMs
 		r.addInput(q, func(run *replay) {
 			agent, exists := run.State.Agents.ByID(put.Agent)
-			switch lease := agent.Presence.Lease; {
+			switch {
 			case !exists:
-			case heartbeat && lease.Awaiting:
-				run.repeat(actor, fsm.RenewPresence{Agents: []store.AgentID{agent.ID}})
-			case heartbeat || helpDesk:
-				put := put
-				if lease.PeriodMs > 0 {
-					put.LeaseSeconds = new(uint32(lease.PeriodMs / secondMs))
-				}
-				run.setPresence(actor, put, false)
+			case helpDesk:
+				run.setPresence(actor, withLeaseOf(put, agent), false)
 			case put.Reason == store.ReasonOutOfOffice:
 				run.noteCalendar(agent, untilMs)
 			default:
@@ -44,13 +38,57 @@ func (r *historyReader) readPresenceRequest(q request) {
 	}
 }
 
+// readHeartbeat reads a heartbeat that brought agents back. They return in one command, because waiting
+// conversations are shared among all of them.
+func (r *historyReader) readHeartbeat(q request) {
+	actor := q.actor()
+	var changes []fsm.PutPresence
+	for _, rec := range q.listPresenceChanges() {
+		changes = append(changes, r.buildPresenceCommand(&rec))
+	}
+	r.addInput(q, func(run *replay) {
+		var returning []store.AgentID
+		for _, put := range changes {
+			if agent, _ := run.State.Agents.ByID(put.Agent); agent.Presence.Lease.Awaiting {
+				returning = append(returning, agent.ID)
+			} else {
+				run.setPresence(actor, withLeaseOf(put, agent), false)
+			}
+		}
+		if len(returning) > 0 {
+			run.repeat(actor, fsm.RenewPresence{Agents: returning})
+		}
+	})
+}
+
+// listPresenceChanges returns the changes that the command made itself, without their consequences.
+func (q request) listPresenceChanges() (changes []store.Record) {
+	for _, rec := range q.records {
+		if rec.Event == store.PresenceChanged && rec.Seq == q.records[0].Seq {
+			changes = append(changes, rec)
+		}
+	}
+	return changes
+}
+
+func (r *historyReader) buildPresenceCommand(rec *store.Record) fsm.PutPresence {
+	return fsm.PutPresence{Agent: r.now.Agents.IDOf(rec.Agent), Status: rec.Status.String(), Reason: rec.Reason}
+}
+
+func withLeaseOf(put fsm.PutPresence, agent store.Agent) fsm.PutPresence {
+	if periodMs := agent.Presence.Lease.PeriodMs; periodMs > 0 {
+		put.LeaseSeconds = new(uint32(periodMs / secondMs))
+	}
+	return put
+}
+
 // readSignOut reads a sign-out that ended a lease.
 func (r *historyReader) readSignOut(q request) {
 	rec := q.findEvent(store.PresenceChanged)
 	if rec == nil {
 		return
 	}
-	put := fsm.PutPresence{Agent: r.now.Agents.IDOf(rec.Agent), Status: rec.Status.String(), Reason: rec.Reason}
+	put := r.buildPresenceCommand(rec)
 	r.addInput(q, func(run *replay) {
 		run.tryApply(system, fsm.SignOut{ID: put.Agent})
 		run.setPresence(system, put, true)
