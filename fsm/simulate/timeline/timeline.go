@@ -82,16 +82,25 @@ func (t *Timeline) RunUntil(ctx context.Context, endMs int64) error {
 		if t.NowMs = max(t.NowMs, next); !acts {
 			return nil
 		}
-		if t.batch != batch && batch.HasTimers {
-			t.tick(fsm.TimerPhase)
+		if t.batch != batch {
+			t.beginBatch(batch)
 		}
-		t.batch = batch
 		heap.Pop(&t.planned).(action).do()
 	}
 	if t.err != nil {
 		return t.err
 	}
 	return ctx.Err()
+}
+
+// beginBatch fires the timers that are due, as every real entry does before its commands.
+func (t *Timeline) beginBatch(batch Batch) {
+	t.batch = batch
+	if batch.HasTimers {
+		t.tick(fsm.TimerPhase)
+	} else if due, ok := t.State.NextDueTime(); ok && due <= t.NowMs { // such as the end of a dwell time, which has no record
+		t.applyEntry(fsm.TimerPhase)
+	}
 }
 
 // workBefore applies one entry without commands, if any must precede an action of a batch at ms.
