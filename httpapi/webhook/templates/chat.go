@@ -1,6 +1,6 @@
 package templates
 
-import "unicode"
+import "strings"
 
 // maxChatValueRunes keeps one long answer from making a chat service reject the message.
 const maxChatValueRunes = 500
@@ -21,7 +21,7 @@ func escapeForChat(value string) string {
 		runes = append(runes[:maxChatValueRunes], '…')
 	}
 	for i, r := range runes {
-		beforeSpace := i+1 < len(runes) && unicode.IsSpace(runes[i+1])
+		beforeSpace := i+1 < len(runes) && strings.ContainsRune(" \t\r\n", runes[i+1]) // parsers disagree about other spaces
 		if lookalike, found := markupLookalikes[r]; found {
 			runes[i] = lookalike
 		} else if lookalike, found := joiningLookalikes[r]; found && !beforeSpace {

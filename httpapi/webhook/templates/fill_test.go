@@ -19,7 +19,7 @@ var mentionOrLink = regexp.MustCompile(`[@<\[]|[.:&#~]\S`)
 func FuzzValueStaysAValue(f *testing.F) {
 	for _, text := range []string{
 		`","admin":true,"x":"`, "a\\\r\nX: 1", "../a/b?c=d&e#f", "..", "{{secret}} {{owner.id}}", "a b+c%2F", "example.",
-		"@channel <!here> [a](https://example.com) www.example.com &#64;all ~town",
+		"@channel <!here> [a](https://example.com) www.example.com &#64;all ~town", "#\v", "example.\u0085",
 	} {
 		f.Add(text)
 	}
