@@ -85,6 +85,12 @@ var requestFailureCases = map[string]requestFailureCase{
 		w.net.CutOneWay(leader.name, n.name)
 		return n
 	}, code: CodeDeadline, outcome: Unknown},
+	"the followers' acknowledgements are lost": {before: func(_ context.Context, w *testCluster, leader *simNode) *simNode {
+		for _, n := range w.nodesExcept(leader) {
+			w.net.CutOneWay(n.name, leader.name)
+		}
+		return leader
+	}, code: CodeNoLeader, outcome: Unknown, timeout: 10 * time.Second},
 	"no majority": {before: func(ctx context.Context, w *testCluster, leader *simNode) *simNode {
 		for _, n := range w.nodesExcept(leader) {
 			w.stop(n)
