@@ -24,8 +24,8 @@ const (
 	needsAnswers = "include_answers"
 )
 
-// A definition describes a placeholder. If its name ends with a dot, a key follows, such as the name of a custom field.
-type definition struct {
+// A placeholderDefinition describes a placeholder. If its name ends with a dot, a key follows, such as the name of a custom field.
+type placeholderDefinition struct {
 	name  string
 	needs string
 	read  func(v *Values, key string) string
@@ -38,7 +38,7 @@ var agentRoles = map[string]func(*Values) *store.Agent{
 	"owner":    func(v *Values) *store.Agent { return &v.Owner },
 }
 
-var definitions = slices.Concat([]definition{
+var definitions = slices.Concat([]placeholderDefinition{
 	{"contact.id", "", func(v *Values, _ string) string { return string(v.Contact.ID) }},
 	{"contact.name", needsDetails, func(v *Values, _ string) string { return v.Contact.Name }},
 	{"contact.email", needsDetails, func(v *Values, _ string) string { return v.Email }},
@@ -58,9 +58,9 @@ var definitions = slices.Concat([]definition{
 	{"event.time", "", func(v *Values, _ string) string { return v.EventTime }},
 }, listAgentDefinitions("owner"), listAgentDefinitions("assignee"), listAgentDefinitions("agent"))
 
-func listAgentDefinitions(role string) []definition {
+func listAgentDefinitions(role string) []placeholderDefinition {
 	agent := agentRoles[role]
-	return []definition{
+	return []placeholderDefinition{
 		{role + ".id", "", func(v *Values, _ string) string { return string(agent(v).ID) }},
 		{role + ".name", needsDetails, func(v *Values, _ string) string { return agent(v).Name }},
 		{role + ".email", needsDetails, func(v *Values, _ string) string { return agent(v).Email }},
@@ -77,11 +77,11 @@ func findField(fields []store.Attribute, name string) string {
 	return ""
 }
 
-func (s definition) isAllowedBy(format store.WebhookFormat) bool {
+func (s placeholderDefinition) isAllowedBy(format store.WebhookFormat) bool {
 	return (s.needs != needsDetails || format.Details) && (s.needs != needsAnswers || format.Answers)
 }
 
-// A placeholder is one use of a definition in a template.
+// A placeholder is one use of a placeholderDefinition in a template.
 type placeholder struct {
 	text     string // as written
 	offset   int
@@ -89,14 +89,14 @@ type placeholder struct {
 	fallback string
 }
 
-func (p placeholder) findDefinition() (s definition, key string, found bool) {
+func (p placeholder) findDefinition() (s placeholderDefinition, key string, found bool) {
 	for _, s := range definitions {
 		key, hasPrefix := strings.CutPrefix(p.name, s.name)
 		if hasPrefix && strings.HasSuffix(s.name, ".") == (key != "") {
 			return s, key, true
 		}
 	}
-	return definition{}, "", false
+	return placeholderDefinition{}, "", false
 }
 
 func (p placeholder) subject() string {
