@@ -9,8 +9,8 @@ import (
 const minPhoneDigits, maxPhoneDigits = 7, 15
 
 var (
-	// phonePrefixPattern matches a country or area code, but neither a whole number nor a short code such as 22395.
-	phonePrefixPattern = regexp.MustCompile(`^(\(?[+(0](\d[()./-]*){0,6}|\d{1,3}([./-]\d{1,3})?)$`)
+	// phonePrefixPattern matches a country code or an area code in parentheses. Plain digits may be a list of extensions.
+	phonePrefixPattern = regexp.MustCompile(`^\(?[+(](\d[()./-]*){0,6}$`)
 	phoneDigitsPattern = regexp.MustCompile(`^[\d ()./-]+$`)
 	digitPattern       = regexp.MustCompile(`\d`)
 )
@@ -18,6 +18,11 @@ var (
 // IsNationalNumber reports whether an address looks like a phone number without an international prefix (+ or 00).
 func IsNationalNumber(address string) bool {
 	return phoneDigitsPattern.MatchString(address) && !strings.HasPrefix(address, "00") && countDigits(address) >= minPhoneDigits
+}
+
+// IsPhoneFragment reports whether an address looks like a phone number, but has too few digits.
+func IsPhoneFragment(address string) bool {
+	return phoneDigitsPattern.MatchString(address) && countDigits(address) < minPhoneDigits
 }
 
 // splitAddresses splits text at commas and spaces, except for the spaces inside a phone number.
