@@ -269,7 +269,7 @@ rule:
 name: tag-team
 title: A Tag Chooses the Team
 sentence: Assigns a conversation to the team by round robin when the tag is added to the conversation or its contact.
-needs: ["An agent or another rule that adds the tag."]
+needs: ["An agent or another rule that adds the tag, in the same letter case. Tags that a conversation arrives with do not trigger the rule."]
 sources: [S4.5, S4.18, S4.22]
 parameters:
   - {name: tag, kind: tag, about: the tag that triggers the rule}
@@ -283,7 +283,7 @@ rule:
 name: qualified-leads
 title: Qualified Leads
 sentence: Assigns a contact to the team as a lead, by round robin, when the contact first meets the qualification criteria. The lead stays open until it is worked.
-needs: [Qualification criteria.]
+needs: ["Qualification criteria, or an agent who qualifies contacts manually."]
 sources: [S2.14, S2.15, S2.16]
 parameters:
   - {name: team, kind: team, about: the team to assign leads to}

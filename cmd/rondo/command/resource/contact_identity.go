@@ -61,6 +61,24 @@ func warnIfBlockedNumberIsNational(ctx context.Context, o *cli.Options, p *cli.P
 	}
 }
 
+// warnIfNumberIsSplit warns if consecutive addresses may be the parts of a phone number that was written with spaces.
+func warnIfNumberIsSplit(p *cli.Printer, addresses []any) {
+	for i := 1; i < len(addresses); i++ {
+		first, second := cli.FormatValue(addresses[i-1]), cli.FormatValue(addresses[i])
+		if catalog.IsPhoneFragment(first) && (catalog.IsPhoneFragment(second) || catalog.IsNationalNumber(second)) {
+			p.Warning(fmt.Sprintf("%s and %s were saved as separate addresses; if they are parts of one phone number, "+
+				"set --addresses again with + and its country code (such as +14155550123)", first, second), "split_number")
+			return
+		}
+	}
+}
+
+func showNewNumbering(p *cli.Printer, response []byte) error {
+	p.PrintNote("stored numbers are converted in the background; until then, a message from one of them creates a second contact, " +
+		"which is not blocked (find these with: rondo contact duplicates)")
+	return showResource(p, response)
+}
+
 const countryCodeAdvice = "write the number with + and its country code (such as +14155550123), " +
 	"or set a default country: rondo contact numbering set REGION"
 

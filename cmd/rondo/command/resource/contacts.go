@@ -10,7 +10,7 @@ const (
 If a contact has an owner, their conversations go to the owner before any
 rotation is used. You can name a contact by id or by any of their addresses.`
 	contactExamples = `  rondo contact create p1 --name Ann --addresses +15550111
-  rondo contact owner set p1 mallory        # also reassigns open conversations
+  rondo contact owner set p1 mallory        # also moves automatically assigned conversations
   rondo contact route p1 sales              # choose an owner by rotation
   rondo contact list --q '+1 555 0111'      # search by name, or address in any format
   rondo contact duplicates                  # list duplicates; --merge merges them
@@ -43,7 +43,7 @@ var contactActions = []action{
 	{parent: "criteria", use: "show", short: "Show the criteria for qualified contacts", route: "GET /v1/criteria", show: showResource},
 	{parent: "numbering", use: "show", short: "Show the default country for phone numbers", route: "GET /v1/numbering", show: showResource},
 	{parent: "numbering", use: "set REGION", short: "Set the default country for phone numbers, such as DE", args: []string{""}, route: "PUT /v1/numbering",
-		fields: []catalog.Field{argField(0, "/phone_region")}, show: showResource},
+		fields: []catalog.Field{argField(0, "/phone_region")}, show: showNewNumbering},
 	{parent: "numbering", use: "clear", short: "Clear the default country; numbers without a country code are stored as given", route: "PUT /v1/numbering", show: showResource},
 	{parent: "owner", use: "set CONTACT AGENT", short: "Set a contact's owner", args: []string{"contacts", "agents"}, route: "PUT /v1/contacts/{0}/owner",
 		fields: []catalog.Field{argField(1, "/agent"), withPointer(contactConversations, "/conversations")}, show: showStateSummary(catalog.Contact)},

@@ -180,6 +180,9 @@ func (u useTemplateFlags) run(cmd *cobra.Command, o *cli.Options, path string) (
 			return alreadyExistsError(err, "Choose another --id, or add --replace to overwrite the rule's draft.\n"+
 				"To publish its existing draft, run: rondo rule publish "+u.id)
 		}
+		for _, prerequisite := range listAt(filled, "/needs") {
+			o.Printer(cmd).PrintNote("check this template's prerequisite: " + cli.FormatValue(prerequisite))
+		}
 		if u.publish {
 			meta, err = c.Do(ctx, http.MethodPost, at+"/publish", nil, &raw)
 		}

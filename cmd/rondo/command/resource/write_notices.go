@@ -28,11 +28,13 @@ func (w *writeOperation) printNotices(ctx context.Context, p *cli.Printer, id st
 	if created && !w.create {
 		p.PrintNote(fmt.Sprintf("there was no %s %s, so set created it", w.kind.Name, id))
 		if similar := findSimilarID(ctx, w.o, w.kind, id); similar != "" {
-			p.Warning(fmt.Sprintf("%s %s is unchanged; if you meant that %[1]s, repeat the command as: rondo %[1]s set %[2]s",
+			p.Warning(fmt.Sprintf("%s %s is unchanged; if you meant that %[1]s, repeat your flags after: rondo %[1]s set %[2]s",
 				w.kind.Name, similar), "similar_id")
 		}
 	}
-	if created && w.kind == catalog.Contact && given["addresses"] == nil && addressPattern.MatchString(id) {
+	// Digits alone are also a usual id in a CRM, so they count as an address only if the command blocks them.
+	looksLikeAddress := addressPattern.MatchString(id) || given["blocked"] == true && catalog.IsNationalNumber(id)
+	if created && w.kind == catalog.Contact && given["addresses"] == nil && looksLikeAddress {
 		p.Warning(fmt.Sprintf("%s is only the new contact's id, so messages from that address do not reach the contact; "+
 			"add the address (rondo contact set %[1]s --addresses %[1]s)", id), "no_address")
 	}
@@ -47,7 +49,13 @@ func (w *writeOperation) printNotices(ctx context.Context, p *cli.Printer, id st
 func (w *writeOperation) printLikelyMistakes(ctx context.Context, p *cli.Printer, given cli.Doc, response []byte) {
 	switch w.kind {
 	case catalog.Contact:
+		warnIfNumberIsSplit(p, listAt(given, "/addresses"))
 		warnIfBlockedNumberIsNational(ctx, w.o, p, response)
+	case catalog.Rule:
+		rule, _ := cli.DecodeDoc(response) // printing the result reports an invalid response
+		if rule["changed"] == true && rule["live"] != nil {
+			p.PrintNote("the draft has unpublished changes; to apply them, run: rondo rule publish " + resourceID(rule))
+		}
 	case catalog.View:
 		filter, _ := given["filter"].(string)
 		if filter == "" {
@@ -80,7 +88,29 @@ func (w *writeOperation) printRemovedEntries(p *cli.Printer, flagValues map[stri
 		if len(removed) > 0 {
 			p.PrintNote(fmt.Sprintf("--%s replaces the whole list, so it removed %s", f.Flag, strings.Join(removed, ", ")))
 		}
+		if reset := listResetWeights(f, w.previous, current); len(reset) > 0 {
+			p.PrintNote(fmt.Sprintf("--%s replaces the whole list, so it reset the weight of %s to 1", f.Flag, strings.Join(reset, ", ")))
+		}
 	}
+}
+
+// listResetWeights returns the members who are still listed, but have lost their weight.
+func listResetWeights(f catalog.Field, previous, current cli.Doc) (names []string) {
+	if f.Kind != catalog.Members {
+		return nil
+	}
+	readWeight := func(resource cli.Doc, position int) string {
+		member, _ := listAt(resource, f.Pointer)[position].(cli.Doc)
+		return cli.FormatValue(member["weight"])
+	}
+	previousNames := listEntryNames(f, previous)
+	for position, name := range listEntryNames(f, current) {
+		previousPosition := slices.Index(previousNames, name)
+		if previousPosition >= 0 && readWeight(current, position) == "1" && readWeight(previous, previousPosition) != "1" {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // listEntryNames returns the items of a list field without their weights, or the keys of a map field.
