@@ -30,6 +30,15 @@ func TestIsolationHidesIneffectiveSettings(t *testing.T) {
 	wantTexts(t, c.mustSend("south-boss", "GET /v1/ineffective-settings").body, "south-team", "south-inbox", "!north")
 }
 
+func TestIsolationHidesOverridingRulesAndTheirInboxes(t *testing.T) {
+	c := newClientsFixture(t, "rules", true)
+	c.mustSend("admin", `PUT /v1/rules/north-all {"name":"All","on":{"on":"conversation_opened","inbox":"north-inbox"},
+		"steps":[{"assign":{"team":"south-team","strategy":"round_robin"}}]}`)
+	wantTexts(t, c.mustSend("admin", "POST /v1/rules/north-all/publish").body, "overridden_by_rule", "north-inbox")
+	changed := c.mustSend("south-boss", `PATCH /v1/teams/south-team {"rotation":{"strategy":"least_open"}}`)
+	wantTexts(t, changed.body, "overridden_by_rule", "!north")
+}
+
 func TestIsolatedCounts(t *testing.T) {
 	c := newClientsFixture(t, "rules", true)
 	c.mustSend("admin", `POST /v1/conversations {"inbox":"south-pool","contact":"shared"}`)

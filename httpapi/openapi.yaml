@@ -30447,7 +30447,7 @@ paths:
                     title: A Tag Chooses the Team
                     sentence: Assigns a conversation to the team by round robin when the tag is added to the conversation or its contact.
                     needs:
-                      - An agent or another rule that adds the tag.
+                      - An agent or another rule that adds the tag, in the same letter case. Tags that a conversation arrives with do not trigger the rule.
                     parameters:
                       - name: tag
                         kind: tag
@@ -30470,7 +30470,7 @@ paths:
                     title: Qualified Leads
                     sentence: Assigns a contact to the team as a lead, by round robin, when the contact first meets the qualification criteria. The lead stays open until it is worked.
                     needs:
-                      - Qualification criteria.
+                      - Qualification criteria, or an agent who qualifies contacts manually.
                     parameters:
                       - name: team
                         kind: team
@@ -44605,11 +44605,11 @@ components:
           description: The name of the team or inbox.
         setting:
           type: string
-          enum: [assignment.agent, assignment.assign_unknown, assignment.forms, assignment.hours, assignment.known_without_owner, assignment.mode, assignment.outside_hours, assignment.same_company.except, assignment.team, capacity.agents, capacity.open, dwell_seconds, escalations, excluded, members, members.weight, rate.agents, rotation.alert_after_seconds, rotation.count_manual, rotation.count_owned, rotation.drain_burst, rotation.drain_interval_seconds, rotation.exclude_tags, rotation.fallback, rotation.least_open_by, rotation.max_catch_up, rotation.offer_pause_seconds, rotation.offer_seconds, rotation.on_return, rotation.order, rotation.pause_after_missed, rotation.per, rotation.period, rotation.strategy, service_level.hours, when_away]
+          enum: [assignment.agent, assignment.assign_unknown, assignment.forms, assignment.hours, assignment.known_without_owner, assignment.last_assignee, assignment.mode, assignment.outside_hours, assignment.same_company.except, assignment.team, capacity.agents, capacity.open, dwell_seconds, escalations, excluded, members, members.weight, rate.agents, rotation.alert_after_seconds, rotation.assign_to, rotation.count_manual, rotation.count_owned, rotation.drain_burst, rotation.drain_interval_seconds, rotation.exclude_tags, rotation.fallback, rotation.least_open_by, rotation.max_catch_up, rotation.offer_pause_seconds, rotation.offer_seconds, rotation.on_return, rotation.order, rotation.pause_after_missed, rotation.per, rotation.period, rotation.strategy, service_level.hours, when_away]
           description: The setting's field.
         needs:
           type: string
-          enum: [auto_assign, automatic_mode, company_by_domain, default_assignee_mode, drain_burst, fallback_step, fewest_given_strategy, form_routing, inbox_access, least_open_strategy, member_weights, no_form_rule, offers, office_hours, one_rotation, outside_hours, presence, respect_capacity, rotation_mode, team, team_membership, weighted_strategy]
+          enum: [auto_assign, automatic_mode, company_by_domain, default_assignee_mode, drain_burst, fallback_step, fewest_given_strategy, form_routing, inbox_access, least_open_strategy, member_weights, no_assigning_rule, no_form_rule, no_rule_override, offers, office_hours, one_rotation, outside_hours, presence, respect_capacity, rotation_mode, team, team_membership, weighted_strategy]
           description: The condition that is not met.
         code:
           type: string
@@ -50566,6 +50566,11 @@ components:
           items:
             type: string
           description: The rule ids, in evaluation order.
+        warnings:
+          type: array
+          items:
+            $ref: '#/components/schemas/Warning'
+          description: The published rules that an earlier rule keeps from running.
     RulePage:
       type: object
       description: One page of a list.

@@ -142,6 +142,8 @@ var unmetConditions = map[string]struct{ steps, value, command string }{
 	"company_by_domain":     {steps: `inbox assignment.same_company.by "field"`, command: "rondo inbox set i --same-company both"},
 	"inbox_access":          {steps: `inbox access [{"agent":"b"}]`, command: "rondo inbox access add i a"},
 	"form_routing":          {steps: `inbox channel.kind "form"`, value: `"rules"`, command: "rondo inbox set i --forms assign"},
+	"new_member_access": {value: `[{"agent":"a"},{"agent":"b"},{"agent":"c"}]`, command: "rondo inbox access add",
+		steps: stepsAllAway + `available c; DELETE inboxes/j; inbox access [{"agent":"a"},{"agent":"b"}]`},
 	"no_rule_override": {command: "rondo rule pause", steps: `PUT rules/r {"name":"R","on":{"on":"conversation_opened"},
 		"steps":[{"assign":{"team":"t","strategy":"round_robin","assign_to":"not_away","ignore_limits":true}}]}; POST rules/r/publish`},
 	"no_assigning_rule": {command: "rondo rule pause", steps: `available c;

@@ -212,13 +212,62 @@ func TestNewModeWarnsOfEarlierConversations(t *testing.T) {
 	wantTexts(t, run.runSteps(`inbox assignment.mode "manual"; message 2; inbox assignment.mode "rotation"`), "bulk requeue --inbox i")
 }
 
-func TestOverridingRuleWarnsOnlyOfAChange(t *testing.T) {
+func TestRuleThatLeavesASettingUnusedWarnsUntilPaused(t *testing.T) {
+	for _, c := range []struct{ setting, steps, condition string }{
+		{"members.weight", `team rotation.strategy "weighted"; team members ` + weightedMembers, "no_rule_override"},
+		{"rotation.assign_to", `team rotation.assign_to "anyone"`, "no_rule_override"},
+		{"capacity.open", "team capacity.open 1", "no_rule_override"},
+		{"capacity.agents", `inbox capacity.agents {"a":1}`, "no_rule_override"},
+		{"assignment.mode", "", "no_assigning_rule"},
+	} {
+		t.Run(c.setting, func(t *testing.T) {
+			run := startEffectRun(t)
+			warning := c.setting + " has no effect on the conversations that rule"
+			wantTexts(t, run.runSteps(c.steps+";"+unmetConditions[c.condition].steps), warning)
+			wantTexts(t, run.runSteps("GET ineffective-settings"), warning)
+			wantTexts(t, run.runSteps("POST rules/r/pause; GET ineffective-settings"), `{"items":[]}`)
+			wantTexts(t, run.runSteps("POST rules/r/resume"), warning)
+		})
+	}
+}
+
+func TestWritesReportOverriddenDefaultsAndAgentCapacity(t *testing.T) {
 	run := startEffectRun(t)
 	run.runSteps(unmetConditions["no_rule_override"].steps)
+	wantTexts(t, run.runSteps(`team rotation.assign_to "available"`), "rotation.assign_to has no effect", "!ignore_limits")
+	wantTexts(t, run.runSteps(`PATCH agents/a {"limits":{"open":1}}`), "limits.open has no effect")
+	wantTexts(t, run.runSteps("available a"), "!no effect")
+	wantTexts(t, run.runSteps(`PATCH agents/c {"limits":{"open":1}}`), "!no effect")
+	wantTexts(t, run.runSteps("GET ineffective-settings"), `{"items":[]}`)
+}
+
+func TestPartialOverrideWarnsOnlyOfAChange(t *testing.T) {
+	run := startEffectRun(t)
+	run.runSteps(`PUT rules/r {"name":"R","on":{"on":"conversation_opened","inbox":"i"},
+		"steps":[{"assign":{"team":"t","strategy":"round_robin"}}]}; POST rules/r/publish`)
 	wantTexts(t, run.runSteps(`inbox assignment.mode "manual"`), effect.OverriddenCode)
 	wantTexts(t, run.runSteps(`inbox assignment.mode "rotation"`), "!"+effect.OverriddenCode)
 	wantTexts(t, run.runSteps(`team rotation.strategy "least_open"`), effect.OverriddenCode)
 	wantTexts(t, run.runSteps(`team name "Renamed"`), "!"+effect.OverriddenCode)
 	wantTexts(t, run.runSteps("GET ineffective-settings"), `{"items":[]}`)
+	wantTexts(t, run.runSteps("DELETE inboxes/j; GET ineffective-settings"), effect.OverriddenCode)
 	wantTexts(t, run.runSteps(`POST rules/r/pause; inbox assignment.mode "manual"`), "!"+effect.OverriddenCode)
+}
+
+func TestNewMemberOutsideAllInboxesWarnsOnce(t *testing.T) {
+	run := startEffectRun(t)
+	wantTexts(t, run.runSteps(`inbox members [{"agent":"a"}]; PUT teams/t/members/c`), "!member_no_access")
+	wantTexts(t, run.runSteps("DELETE inboxes/j; DELETE teams/t/members/c"), "!member_no_access")
+	wantTexts(t, run.runSteps("PUT teams/t/members/c"), "member_no_access", "rondo inbox members add")
+	wantTexts(t, run.runSteps("GET ineffective-settings"), `{"items":[]}`)
+}
+
+func TestResumedRuleNamesTheRuleThatItPartlyShadows(t *testing.T) {
+	run := startEffectRun(t)
+	run.runSteps(`PUT rules/all {"name":"All","on":{"on":"conversation_opened","inbox":"i"},"steps":[{"assign":{"team":"t"}}]};
+		PUT rules/vip {"name":"VIP","on":{"on":"conversation_opened"},"when":{"field":"contact.tags","op":"has","value":"vip"},
+		"steps":[{"assign":{"agent":"a"}}]}; POST rules/all/publish; POST rules/all/pause; POST rules/vip/publish`)
+	wantTexts(t, run.runSteps("POST rules/all/resume"), "hides_rule")
+	wantTexts(t, run.runSteps(`PUT rules/order {"rules":["vip"]}`), "!warnings")
+	wantTexts(t, run.runSteps(`PUT rules/order {"rules":["all"]}`), "rule_partly_hidden", "!hides_rule")
 }

@@ -24,7 +24,8 @@ var leastOpenStrategy = Condition{Name: "least_open_strategy", check: func(s sub
 
 func requireStrategy(strategy store.Strategy) Condition {
 	return Condition{Name: strategy.String() + "_strategy", check: func(s subject) *unmetCondition {
-		if s.team.Rotation.Strategy == strategy || s.isStrategyUsedByRule(strategy) {
+		setsStrategy := func(step *store.AssignStep) bool { return step.Strategy == strategy.String() }
+		if s.team.Rotation.Strategy == strategy || s.isTeamUsedByRule(setsStrategy) {
 			return nil
 		}
 		flags := "--strategy " + strategy.String()
@@ -37,21 +38,6 @@ func requireStrategy(strategy store.Strategy) Condition {
 			command: s.formatTeamCommand(flags),
 		}
 	}}
-}
-
-// isStrategyUsedByRule reports whether a published rule assigns to the team with the strategy, in place of the team's own.
-func (s subject) isStrategyUsedByRule(strategy store.Strategy) bool {
-	for rule := range s.state.Rules.InOrder() {
-		if rule.State != store.RulePublished {
-			continue
-		}
-		for _, instruction := range store.NewRuleProgram(rule.Live.Steps) {
-			if step := instruction.Step.Assign; step != nil && step.Team == s.team.ID && step.Strategy == strategy.String() {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 var memberWeights = Condition{Name: "member_weights", check: func(s subject) *unmetCondition {

@@ -1,6 +1,6 @@
 // Package effect finds the settings of teams and inboxes that have no effect as configured.
 //
-// settings.go declares the conditions that each setting depends on, and conditions.go, forms.go and rules.go check them.
+// settings.go declares the conditions that each setting depends on, and the other files check them.
 // Nothing is stored, so a finding appears and disappears with whichever team, inbox, group or rule causes it.
 // Conditions never look at presence or load: a team whose members are all away is configured correctly.
 package effect
@@ -28,9 +28,9 @@ type Setting struct {
 type Condition struct {
 	Name string
 
-	code      string
-	check     func(subject) *unmetCondition // nil if the condition holds
-	isChanged func(subject) bool            // if set, only a write that changes the setting is checked, even if it sets the default
+	code        string
+	check       func(subject) *unmetCondition // nil if the condition holds
+	checksWrite func(subject) bool            // whether to check a write even if the setting has its default; may be nil
 }
 
 // An unmetCondition says what is missing, and how to supply it.
@@ -40,6 +40,7 @@ type unmetCondition struct {
 	problem string // replaces that whole clause if only a part of the effect is lost
 	fix     string
 	command string
+	rule    store.RuleID
 }
 
 // A subject is the team or inbox that is being checked.
@@ -52,6 +53,8 @@ type subject struct {
 	previousTeam store.Team // likewise for a team
 }
 
+func isTeamWrite(s subject) bool { return s.team.Revision != s.previousTeam.Revision }
+
 // A Finding is a setting with an unmet condition.
 type Finding struct {
 	Setting string
@@ -59,6 +62,8 @@ type Finding struct {
 	Code    string
 	Detail  string // what is missing, and how to supply it
 	Command string // supplies it; words in capitals are placeholders
+
+	OverriddenBy store.RuleID // set with OverriddenCode
 }
 
 // CheckTeam returns a team's settings without effect.
@@ -66,7 +71,7 @@ func CheckTeam(s *store.State, team store.Team) []Finding {
 	return CheckTeamChange(s, team, team)
 }
 
-// CheckTeamChange is CheckTeam for the response to a write. It also reports a new value that a rule overrides.
+// CheckTeamChange is CheckTeam for the response to a write. It also reports a new value that loses a part of its effect.
 func CheckTeamChange(s *store.State, previous, team store.Team) []Finding {
 	if team.Removed {
 		return nil
@@ -91,12 +96,10 @@ func CheckInboxChange(s *store.State, previous, inbox store.Inbox) []Finding {
 
 func checkSettings(settings []Setting, s subject) (findings []Finding) {
 	for _, setting := range settings {
+		isSet := setting.isSet != nil && setting.isSet(s)
 		for _, condition := range setting.Needs {
-			applies := setting.isSet
-			if condition.isChanged != nil {
-				applies = condition.isChanged
-			}
-			if !applies(s) {
+			checksWrite := condition.checksWrite != nil && condition.checksWrite(s)
+			if !isSet && !checksWrite {
 				continue
 			}
 			if missing := condition.check(s); missing != nil {
@@ -115,16 +118,18 @@ func newFinding(path string, condition Condition, missing *unmetCondition) Findi
 		Code:    cmp.Or(condition.code, DefaultCode),
 		Detail:  fmt.Sprintf("%s; %s (%s)", problem, missing.fix, missing.command),
 		Command: missing.command,
+
+		OverriddenBy: missing.rule,
 	}
 }
 
 // ListNames returns the paths of the settings that have conditions, and the names of those conditions, both sorted.
 func ListNames() (paths, conditions []string) {
 	for _, setting := range slices.Concat(TeamSettings, InboxSettings) {
+		if setting.isSet == nil { // never listed by a read
+			continue
+		}
 		for _, condition := range setting.Needs {
-			if condition.isChanged != nil { // never listed by a read
-				continue
-			}
 			paths = append(paths, setting.Path)
 			conditions = append(conditions, condition.Name)
 		}

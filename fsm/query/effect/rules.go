@@ -7,8 +7,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// OverriddenCode is the warning code for a changed setting that a rule overrides. Rules exist to override settings, so
-// reads do not repeat the warning, and a rule with a condition causes none.
+// OverriddenCode is the warning code for a setting that a rule without a condition overrides. The warning stays while
+// no new conversation uses the setting. A partial override can be intended, so only a change of the setting reports it.
 const OverriddenCode = "overridden_by_rule"
 
 var (
@@ -18,12 +18,17 @@ var (
 		func(s subject) bool { return !slices.Equal(s.team.Weights, s.previousTeam.Weights) })
 	noRuleForEligibility = requireNoTeamOverride("assign_to", overridesEligibility,
 		func(s subject) bool { return s.team.Rotation.AssignTo != s.previousTeam.Rotation.AssignTo })
-	noRuleForCapacity = requireNoTeamOverride("ignore_limits", overridesLimits,
-		func(s subject) bool {
-			return s.team.Capacity.Open > 0 && s.team.Capacity.Open != s.previousTeam.Capacity.Open
-		})
-	noRuleForAgentCapacity = requireNoTeamOverride("ignore_limits", overridesLimits,
+	noRuleForCapacity = requireNoTeamOverride("ignore_limits", overridesCapacity,
+		func(s subject) bool { return s.team.Capacity.Open != s.previousTeam.Capacity.Open })
+	noRuleForAgentCapacity = requireNoTeamOverride("ignore_limits", overridesAgentCapacity,
 		func(s subject) bool { return !slices.Equal(s.team.Capacity.Agents, s.previousTeam.Capacity.Agents) })
+
+	noRuleForInboxCapacity = requireNoInboxLimitOverride(
+		func(s subject) bool {
+			return s.inbox.Capacity.Open > 0 && s.inbox.Capacity.Open != s.previous.Capacity.Open
+		})
+	noRuleForInboxAgentCapacity = requireNoInboxLimitOverride(
+		func(s subject) bool { return !slices.Equal(s.inbox.Capacity.Agents, s.previous.Capacity.Agents) })
 
 	noRuleForMode = requireNoAssigningRule(
 		func(s subject) bool { return s.inbox.Mode != s.previous.Mode })
@@ -34,6 +39,15 @@ var (
 			return s.inbox.Mode == s.previous.Mode && s.inbox.Rules.DefaultAssignee != s.previous.Rules.DefaultAssignee
 		})
 )
+
+// routingByInbox is for the settings that apply only if no rule assigns, even if the rule uses the inbox's team.
+var routingByInbox = Condition{Name: "no_assigning_rule", code: OverriddenCode, check: func(s subject) *unmetCondition {
+	rule, found := s.findRuleAssigningAll(s.inbox.ID)
+	if !found {
+		return nil
+	}
+	return describeAssigningRule(rule)
+}}
 
 func overridesStrategy(team store.Team, step *store.AssignStep) bool {
 	return step.Strategy != "" && step.Strategy != team.Rotation.Strategy.String()
@@ -47,55 +61,65 @@ func overridesEligibility(team store.Team, step *store.AssignStep) bool {
 	return step.AssignTo != "" && step.AssignTo != team.Rotation.AssignTo.String()
 }
 
-func overridesLimits(_ store.Team, step *store.AssignStep) bool { return step.IgnoreLimit }
+func overridesCapacity(team store.Team, step *store.AssignStep) bool {
+	return team.Capacity.Open > 0 && step.IgnoreLimit
+}
+
+func overridesAgentCapacity(team store.Team, step *store.AssignStep) bool {
+	return len(team.Capacity.Agents) > 0 && step.IgnoreLimit
+}
 
 func requireNoTeamOverride(option string, overrides func(store.Team, *store.AssignStep) bool, isChanged func(subject) bool) Condition {
-	return Condition{Name: "no_rule_override", code: OverriddenCode, isChanged: isChanged, check: func(s subject) *unmetCondition {
-		rule, found := s.findUnconditionalRule(func(_ store.Trigger, step *store.AssignStep) bool {
-			return step.Team == s.team.ID && overrides(s.team, step)
-		})
+	return Condition{Name: "no_rule_override", code: OverriddenCode, checksWrite: isTeamWrite, check: func(s subject) *unmetCondition {
+		isOverride := func(step *store.AssignStep) bool { return step.Team == s.team.ID && overrides(s.team, step) }
+		rule, found := s.findUnconditionalRule(func(body *store.RuleBody) bool { return hasAssignStep(body, isOverride) })
 		if !found {
 			return nil
 		}
-		return &unmetCondition{
-			scope:   fmt.Sprintf(" on the conversations that rule %q assigns", rule),
-			reason:  "the rule sets " + option,
-			fix:     "remove that option from the rule, or pause the rule",
-			command: fmt.Sprintf("rondo rule pause %q", rule), // isolation masks only quoted ids
+		keepsSetting := func(step *store.AssignStep) bool { return !isOverride(step) }
+		if !isChanged(s) && (s.isTeamUsedByRule(keepsSetting) || s.isTeamUsedByInbox()) {
+			return nil
 		}
+		return describeOptionOverride(rule, option)
+	}}
+}
+
+func requireNoInboxLimitOverride(isChanged func(subject) bool) Condition {
+	return Condition{Name: "no_rule_override", code: OverriddenCode, checksWrite: isChanged, check: func(s subject) *unmetCondition {
+		rule, found := s.findInboxOverride(isChanged(s), func(step *store.AssignStep) bool { return step.IgnoreLimit })
+		if !found {
+			return nil
+		}
+		return describeOptionOverride(rule, "ignore_limits")
 	}}
 }
 
 func requireNoAssigningRule(isChanged func(subject) bool) Condition {
-	return Condition{Name: "no_assigning_rule", code: OverriddenCode, isChanged: isChanged, check: func(s subject) *unmetCondition {
-		rule, found := s.findUnconditionalRule(func(on store.Trigger, step *store.AssignStep) bool {
-			coversInbox := (on.Inbox == "" || on.Inbox == s.inbox.ID) && (on.Team == "" || on.Team == s.team.ID)
-			agreesWithInbox := s.inbox.Mode == store.ModeRotation && step.Team == s.team.ID
-			return coversInbox && !agreesWithInbox
+	return Condition{Name: "no_assigning_rule", code: OverriddenCode, checksWrite: isChanged, check: func(s subject) *unmetCondition {
+		rule, found := s.findInboxOverride(isChanged(s), func(step *store.AssignStep) bool {
+			return s.inbox.Mode != store.ModeRotation || step.Team != s.team.ID
 		})
 		if !found {
 			return nil
 		}
-		return &unmetCondition{
-			scope:   fmt.Sprintf(" on the conversations that rule %q assigns", rule),
-			reason:  "rules run first",
-			fix:     "to let the inbox assign them, pause the rule",
-			command: fmt.Sprintf("rondo rule pause %q", rule),
-		}
+		return describeAssigningRule(rule)
 	}}
 }
 
-// findUnconditionalRule returns the first published rule that runs for every new conversation and has a matching step.
-func (s subject) findUnconditionalRule(matches func(store.Trigger, *store.AssignStep) bool) (store.RuleID, bool) {
-	for rule := range s.state.Rules.PublishedFor(store.OnOpened) {
-		if rule.Live.When != nil {
-			continue
-		}
-		for _, instruction := range store.NewRuleProgram(rule.Live.Steps) {
-			if step := instruction.Step.Assign; step != nil && matches(rule.Live.On, step) {
-				return rule.ID, true
-			}
-		}
+func describeAssigningRule(rule store.RuleID) *unmetCondition {
+	return describeOverride(rule, "rules run first", "to let the inbox assign them, pause the rule")
+}
+
+func describeOptionOverride(rule store.RuleID, option string) *unmetCondition {
+	return describeOverride(rule, "the rule sets "+option, "remove that option from the rule, or let the inbox's mode decide by pausing the rule")
+}
+
+func describeOverride(rule store.RuleID, reason, fix string) *unmetCondition {
+	return &unmetCondition{
+		rule:    rule,
+		scope:   fmt.Sprintf(" on the conversations that rule %q assigns", rule),
+		reason:  reason,
+		fix:     fix,
+		command: fmt.Sprintf("rondo rule pause %q", rule), // isolation masks only quoted ids
 	}
-	return "", false
 }

@@ -50,9 +50,12 @@ func compareRows(t *testing.T, table string, rows []Setting, fields []string) {
 			continue
 		}
 		fields = slices.Delete(fields, at, at+1)
-		needsIsSet := slices.ContainsFunc(row.Needs, func(c Condition) bool { return c.isChanged == nil })
-		if (row.isSet != nil) != needsIsSet {
-			t.Errorf("%s: %s must have isSet exactly if a condition has no isChanged", table, row.Path)
+		needsIsSet := slices.ContainsFunc(row.Needs, func(c Condition) bool { return c.checksWrite == nil })
+		if needsIsSet && row.isSet == nil {
+			t.Errorf("%s: %s has a condition that is never checked: add isSet", table, row.Path)
+		}
+		if len(row.Needs) == 0 && row.isSet != nil {
+			t.Errorf("%s: %s has isSet, but no condition", table, row.Path)
 		}
 	}
 	for _, path := range fields {

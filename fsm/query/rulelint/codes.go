@@ -37,7 +37,7 @@ const (
 	FieldNeverSet     Code = "field_never_set"    // the trigger supplies no value for a field
 	RuleNeverReached  Code = "rule_never_reached" // an earlier rule always matches first
 	RulePartlyHidden  Code = "rule_partly_hidden" // an earlier rule takes everything from one inbox or form
-	HidesRule         Code = "hides_rule"         // this rule makes a later rule unreachable
+	HidesRule         Code = "hides_rule"         // this rule makes a later rule unreachable, everywhere or for one inbox or form
 	WaitPastSnooze    Code = "wait_past_snooze"
 	WebhookNotAllowed Code = "webhook_not_allowed"
 	MessageNotSent    Code = "message_not_sent" // no connector can send the assignment message

@@ -27,6 +27,9 @@ func checkShadowedRules(j *linter) {
 				"rule %q comes first and takes everything from its inbox or form: to apply this rule there too, move it above that rule", other.ID)
 		case !before && shadows(j.body, *body):
 			j.addWarning(HidesRule, "/on", "this rule makes the later rule %q unreachable: narrow this rule's condition, or move it below that rule", other.ID)
+		case !before && shadowsPartly(j.body, *body):
+			j.addWarning(HidesRule, "/on",
+				"this rule keeps the later rule %q from its inbox or form: to apply that rule there too, move this one below it", other.ID)
 		}
 	}
 }

@@ -74,6 +74,8 @@ test("a form says that a rule overrides the saved change", async () => {
   await page.getByRole("button", { name: "Save", exact: true }).click();
   await page.getByText("a published rule overrides it").waitFor();
   await page.getByText("Changes saved").waitFor({ state: "detached" });
+  await page.reload();
+  await page.getByText("“Assignment method” has no effect on new conversations").waitFor();
   await page.getByRole("link", { name: "Open rules" }).click();
   await page.getByRole("link", { name: "Ruled" }).first().waitFor();
   assert.deepEqual(page.pageErrors, []);

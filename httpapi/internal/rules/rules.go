@@ -198,7 +198,8 @@ func lintedAction[C fsm.Command](lint func(*rest.API, *rest.Request, C) ([]rende
 		}
 		return rest.ProposeAndRender(a, c, command, func(d rest.Applied) (ruleView, error) {
 			rule, err := ruleResource.RenderChanged(d)
-			rule.Warnings = append(rule.Warnings, warnings...)
+			overrides := warnOfOverriddenSettings(d.State, c.Principal.Caller(d.State), store.RuleID(c.Path["id"]))
+			rule.Warnings = slices.Concat(rule.Warnings, warnings, overrides)
 			return rule, err
 		})
 	})
@@ -242,10 +243,12 @@ func listRules(a *rest.API, c *rest.Request) (rest.Response, error) {
 // A ruleOrderView is the evaluation order of all rules.
 type ruleOrderView struct {
 	Rules []store.RuleID `json:"rules"` // The rule ids, in evaluation order.
+
+	Warnings []render.WarningView `json:"warnings,omitempty"` // The published rules that an earlier rule keeps from running.
 }
 
 func renderRuleOrder(d rest.Applied) (ruleOrderView, error) {
-	return ruleOrderView{Rules: fsm.RuleOrder(d.State)}, nil
+	return ruleOrderView{Rules: fsm.RuleOrder(d.State), Warnings: warnOfShadowedRules(d.State)}, nil
 }
 
 // diffRule returns what publishing the draft would change.

@@ -31,6 +31,7 @@ var AgentResource = rest.Resource[store.AgentID, store.AgentHandle, store.Agent,
 	CommandInput: rest.NewCommandInput(SetNameSortKey),
 	Computed:     []string{"presence", "groups", "teams", "open"},
 	SetWarnings:  func(view *render.AgentView, warnings []render.WarningView) { view.Warnings = warnings },
+	WarnOfPut:    warnOfAgentSettings,
 	Prepare:      dropSuspendedFalse,
 }
 

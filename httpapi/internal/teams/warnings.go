@@ -6,6 +6,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/effect"
+	"github.com/rondohq/rondo/fsm/query/rulelint"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
@@ -39,6 +40,11 @@ func warnOfChangedTeam(v *store.State, team store.Team) []render.WarningView {
 	return render.WarnOfIneffectiveSettings(effect.CheckTeamChange(v, previous, team))
 }
 
+func warnOfAgentSettings(d rest.Applied, put fsm.PutAgent) []render.WarningView {
+	agent, _ := d.State.Agents.ByID(put.ID)
+	return render.WarnOfIneffectiveSettings(effect.CheckAgent(d.State, agent))
+}
+
 func warnOfInboxSettings(v *store.State, inbox store.Inbox) []render.WarningView {
 	return render.WarnOfIneffectiveSettings(effect.CheckInbox(v, inbox))
 }
@@ -53,6 +59,7 @@ func warnOfChangedInbox(v *store.State, inbox store.Inbox) []render.WarningView 
 		render.WarnOfIneffectiveSettings(effect.CheckInboxChange(v, previous, inbox)),
 		warnOfEarlierConversations(v, previous, inbox),
 		render.WarnOfInboxAccess(v, inbox),
+		warnOfRulesReadingPreviews(v, previous, inbox),
 	)
 }
 
@@ -77,8 +84,8 @@ func warnOfClearedAssignee(d rest.Applied, put fsm.PutInbox) []render.WarningVie
 	requested, _ := d.State.Inboxes.ByID(put.ID)
 	agent, _ := d.State.Agents.ByID(put.Assignment.Agent)
 	requested.Rules.DefaultAssignee = agent.Handle
-	isOfOtherSetting := func(finding effect.Finding) bool { return finding.Setting != "assignment.agent" }
-	return render.WarnOfIneffectiveSettings(slices.DeleteFunc(effect.CheckInbox(d.State, requested), isOfOtherSetting))
+	isUnrelated := func(finding effect.Finding) bool { return finding.Code != "default_assignee_turned_off" }
+	return render.WarnOfIneffectiveSettings(slices.DeleteFunc(effect.CheckInbox(d.State, requested), isUnrelated))
 }
 
 // warnOfEarlierConversations warns that an inbox that has left manual mode does not assign what it received before.
@@ -102,4 +109,17 @@ func warnOfEarlierConversations(v *store.State, previous, inbox store.Inbox) []r
 	return []render.WarningView{{Code: "earlier_unassigned", Detail: fmt.Sprintf(
 		"the mode applies only to new conversations; assign those that arrived earlier "+
 			"(rondo conversation bulk %s --inbox %s --state manual --yes)", action, inbox.ID)}}
+}
+
+// warnOfRulesReadingPreviews names the rules that lose their input when an inbox turns previews off.
+func warnOfRulesReadingPreviews(v *store.State, previous, inbox store.Inbox) (warnings []render.WarningView) {
+	if !previous.Previews || inbox.Previews {
+		return nil
+	}
+	for _, rule := range rulelint.ListRulesReadingPreviews(v, inbox.ID) {
+		warnings = append(warnings, render.WarningView{Code: string(rulelint.PreviewsOff), Detail: fmt.Sprintf(
+			"rule %q tests the text of messages, which this inbox no longer keeps; turn previews on again (rondo inbox set %s --previews)",
+			rule, inbox.ID)})
+	}
+	return warnings
 }

@@ -2,6 +2,7 @@ package manifest
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -32,11 +33,15 @@ func (w *warnings) updateIneffectiveSettings(ctx context.Context, c *client.Clie
 	if _, err := c.Do(ctx, http.MethodGet, "/v1/ineffective-settings", nil, &list); err != nil {
 		return
 	}
+	hasRules := slices.ContainsFunc(resources, func(resource Resource) bool { return resource.Kind == catalog.Rule })
 	*w = slices.DeleteFunc(*w, func(one resourceWarning) bool {
-		return isInFiles[one.resources[0]] && slices.Contains(provisionalCodes, one.code)
+		isProvisional := slices.Contains(provisionalCodes, one.code) || hasRules && one.code == "overridden_by_rule"
+		return isInFiles[one.resources[0]] && isProvisional
 	})
 	for _, item := range list.Items {
 		if label := item.Kind + " " + item.ID; isInFiles[label] {
+			fromRule := fmt.Sprintf("%s %q: %s", item.Kind, item.ID, item.Detail) // publishing reports the same finding
+			*w = slices.DeleteFunc(*w, func(one resourceWarning) bool { return one.detail == fromRule })
 			w.addForResource(label, item.Code, item.Detail)
 		}
 	}

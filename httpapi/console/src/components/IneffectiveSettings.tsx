@@ -15,6 +15,7 @@ function getSettingLabel({ setting }: IneffectiveSetting): string {
     "rate.agents": t.quotas.individual,
     "assignment.mode": t.inboxes.modes.rotation.name,
     "rotation.strategy": team.strategy,
+    "rotation.assign_to": team.assign_to,
     "rotation.order": team.order,
     "rotation.per": team.per,
     "rotation.fallback": team.fallback,
@@ -32,6 +33,7 @@ function getSettingLabel({ setting }: IneffectiveSetting): string {
     "assignment.forms": inbox.forms,
     "assignment.assign_unknown": inbox.assign_unknown,
     "assignment.known_without_owner": inbox.known_without_owner,
+    "assignment.last_assignee": inbox.last_assignee,
     "assignment.hours": inbox.hours,
     "assignment.outside_hours": inbox.outside_hours,
   };
@@ -48,7 +50,8 @@ export function describeIneffectiveSetting(item: IneffectiveSetting): string {
 const needsCommand: Array<IneffectiveSetting["needs"]> = ["drain_burst", "respect_capacity"];
 
 /** A part of these settings may still have an effect, which a reset would remove too. */
-function canReset({ kind, setting, needs }: IneffectiveSetting): boolean {
+function canReset({ kind, setting, needs, code }: IneffectiveSetting): boolean {
+  if (code === "overridden_by_rule") return false;
   const appliesInOtherTeams = kind === "inbox" && needs === "respect_capacity";
   return !appliesInOtherTeams && !["members", "escalations", "rate.agents", "assignment.mode"].includes(setting);
 }
@@ -81,6 +84,7 @@ export function IneffectiveSettings({ kind, row, canEdit }: { kind: IneffectiveS
         <p key={`${item.setting} ${item.needs}`} class="row wrap">
           <span class="late">{describeIneffectiveSetting(item)}</span>
           {needsCommand.includes(item.needs) && <code>{item.command}</code>}
+          {item.code === "overridden_by_rule" && <a href="#/rules">{t.effects.openRules}</a>}
           {canEdit && canReset(item) && (
             <button
               type="button"

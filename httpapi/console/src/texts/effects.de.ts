@@ -41,6 +41,8 @@ export const effects: typeof english = {
     team: "Die Einstellung „{setting}“ wirkt erst, wenn das Postfach ein Team hat.",
     company_by_domain: "Die Einstellung „{setting}“ wirkt erst, wenn Kollegen an ihrer E-Mail-Domain erkannt werden.",
     inbox_access: "Ein Mitglied des Postfachs erhält erst Konversationen, wenn Sie ihm Zugriff darauf geben.",
+    no_rule_override: "Die Einstellung „{setting}“ gilt nicht für neue Konversationen, weil eine veröffentlichte Regel Vorrang hat.",
+    no_assigning_rule: "Die Einstellung „{setting}“ gilt nicht für neue Konversationen, weil eine veröffentlichte Regel sie zuweist.",
     no_form_rule: "Die Einstellungen des Postfachs gelten nicht für Formulare, weil eine Regel alle Formulare zuweist.",
     form_routing: "Leads aus Formularen bleiben ohne Zuweisung, bis das Postfach oder eine Regel sie zuweist.",
   },

@@ -43,6 +43,8 @@ export const effects = {
     team: "“{setting}” has no effect until the inbox has a team.",
     company_by_domain: "“{setting}” has no effect until colleagues are recognized by their email domain.",
     inbox_access: "A member of the inbox gets no conversations until you give them access to it.",
+    no_rule_override: "“{setting}” has no effect on new conversations, because a published rule overrides this setting.",
+    no_assigning_rule: "“{setting}” has no effect on new conversations, because a published rule assigns them first.",
     no_form_rule: "The inbox’s settings have no effect on forms, because a rule assigns all of them.",
     form_routing: "Leads from forms are not assigned until the inbox or a rule assigns them.",
   } satisfies Record<IneffectiveSetting["needs"], string>,

@@ -109,7 +109,7 @@ export const forms: Texts["forms"] = {
       rule_never_reached: "Eine frühere Regel greift immer zuerst. Verschieben Sie diese Regel nach oben.",
       rule_partly_hidden:
         "Eine frühere Regel übernimmt alles aus einem Postfach oder Formular. Verschieben Sie diese Regel nach oben, damit sie dort gilt.",
-      hides_rule: "Diese Regel verhindert, dass eine spätere Regel je ausgeführt wird.",
+      hides_rule: "Wo diese Regel gilt, wird eine spätere Regel nie ausgeführt.",
       webhook_not_allowed: "Der Host des Webhooks ist nicht erlaubt. Erlauben Sie ihn unter Integrationen.",
       message_not_sent:
         "Einige Kunden erhalten die Zuweisungsnachricht nicht. Verbinden Sie ihren Kanal und aktivieren Sie unter Kanäle seine Zuweisungsnachricht.",

@@ -107,7 +107,7 @@ export const forms = {
       value_unknown: "This value never matches.",
       rule_never_reached: "An earlier rule always matches first. Move this rule up.",
       rule_partly_hidden: "An earlier rule takes everything from one inbox or form. To apply this rule there too, move it up.",
-      hides_rule: "This rule keeps a later rule from ever running.",
+      hides_rule: "Where this rule applies, a later rule never runs.",
       webhook_not_allowed: "The webhook’s host is not allowed. Allow it under Integrations.",
       message_not_sent:
         "Some customers will not get the assignment message. Connect their channel and turn on its assignment message under Channels.",

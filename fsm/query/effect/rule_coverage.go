@@ -1,0 +1,84 @@
+package effect
+
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// findUnconditionalRule returns the first matching published rule that runs for new conversations without a condition.
+func (s subject) findUnconditionalRule(matches func(*store.RuleBody) bool) (store.RuleID, bool) {
+	for rule := range s.state.Rules.PublishedFor(store.OnOpened) {
+		if rule.Live.When == nil && matches(rule.Live) {
+			return rule.ID, true
+		}
+	}
+	return "", false
+}
+
+// findRuleAssigningAll returns a rule that assigns all new conversations of one of the team's inboxes.
+func (s subject) findRuleAssigningAll(inbox store.InboxID) (store.RuleID, bool) {
+	return s.findUnconditionalRule(func(body *store.RuleBody) bool {
+		return coversInbox(body.On, inbox, s.team.ID) && alwaysAssigns(body)
+	})
+}
+
+// findInboxOverride returns a rule that assigns all of the inbox's new conversations with overriding steps, or with
+// includePartial some of them.
+func (s subject) findInboxOverride(includePartial bool, isOverride func(*store.AssignStep) bool) (store.RuleID, bool) {
+	keepsSetting := func(step *store.AssignStep) bool { return !isOverride(step) }
+	return s.findUnconditionalRule(func(body *store.RuleBody) bool {
+		if !coversInbox(body.On, s.inbox.ID, s.team.ID) {
+			return false
+		}
+		if includePartial {
+			return hasAssignStep(body, isOverride)
+		}
+		return alwaysAssigns(body) && !hasAssignStep(body, keepsSetting)
+	})
+}
+
+// isTeamUsedByRule reports whether a published rule has a matching step that assigns to the team.
+func (s subject) isTeamUsedByRule(matches func(*store.AssignStep) bool) bool {
+	usesTeam := func(step *store.AssignStep) bool { return step.Team == s.team.ID && matches(step) }
+	for rule := range s.state.Rules.InOrder() {
+		if rule.State == store.RulePublished && hasAssignStep(rule.Live, usesTeam) {
+			return true
+		}
+	}
+	return false
+}
+
+// isTeamUsedByInbox reports whether the rules leave an inbox any new conversations to assign to the team.
+func (s subject) isTeamUsedByInbox() bool {
+	for inbox := range s.state.Inboxes.AscendByID("") {
+		if inbox.Team != s.team.Handle || inbox.Mode != store.ModeRotation {
+			continue
+		}
+		if _, found := s.findRuleAssigningAll(inbox.ID); !found {
+			return true
+		}
+	}
+	return false
+}
+
+func coversInbox(on store.Trigger, inbox store.InboxID, team store.TeamID) bool {
+	return (on.Inbox == "" || on.Inbox == inbox) && (on.Team == "" || on.Team == team)
+}
+
+func hasAssignStep(body *store.RuleBody, matches func(*store.AssignStep) bool) bool {
+	for _, instruction := range store.NewRuleProgram(body.Steps) {
+		if step := instruction.Step.Assign; step != nil && matches(step) {
+			return true
+		}
+	}
+	return false
+}
+
+// alwaysAssigns reports whether a rule has an assignment that depends on neither a branch, the contact nor presence.
+func alwaysAssigns(body *store.RuleBody) bool {
+	return slices.ContainsFunc(body.Steps, func(step store.Step) bool {
+		assign := step.Assign
+		return assign != nil && !assign.OnlyAvailable && !assign.Owner && assign.Field == ""
+	})
+}
