@@ -16,6 +16,25 @@ var newMemberAccess = Condition{
 	check:       checkNewMemberAccess,
 }
 
+// The team's capacity also limits a non-member, such as a fallback agent, so only the write that sets the limit is checked.
+var newCapacityForMember = Condition{Name: teamMembership.Name, code: "capacity_for_non_member", check: checkNewCapacities}
+
+func checkNewCapacities(s subject) *unmetCondition {
+	for _, limit := range s.team.Capacity.Agents {
+		_, isMember := s.state.Members.Lookup(s.team.Handle, limit.Agent)
+		if isMember || slices.Contains(s.previousTeam.Capacity.Agents, limit) {
+			continue
+		}
+		id := s.state.Agents.IDOf(limit.Agent)
+		return &unmetCondition{
+			problem: fmt.Sprintf("agent %q is not a member, so capacity.agents limits only the team's conversations that go to them directly", id),
+			fix:     "add the agent to the team",
+			command: fmt.Sprintf("rondo team members add %s %s", s.team.ID, id),
+		}
+	}
+	return nil
+}
+
 func checkNewMemberAccess(s subject) *unmetCondition {
 	var inboxes []store.Inbox
 	for inbox := range s.state.Inboxes.AscendByID("") {

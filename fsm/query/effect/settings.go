@@ -77,7 +77,7 @@ var TeamSettings = []Setting{
 
 	{Path: "capacity.open", Needs: []Condition{respectCapacity, noRuleForCapacity},
 		isSet: func(s subject) bool { return s.team.Capacity.Open > 0 }},
-	{Path: "capacity.agents", Needs: []Condition{respectCapacity, noRuleForAgentCapacity},
+	{Path: "capacity.agents", Needs: []Condition{respectCapacity, noRuleForAgentCapacity, newCapacityForMember},
 		isSet: func(s subject) bool { return len(s.team.Capacity.Agents) > 0 }},
 
 	{Path: "service_level.within_seconds"},
