@@ -59,7 +59,8 @@ func conversationsField(pointer string) catalog.Field {
 }
 
 func presenceAction(use, short, status string) action {
-	keepPlans := catalog.Field{Pointer: "/keep_plans", Kind: catalog.Bool, Flag: "keep-plans", Help: "with --from, keep other planned changes"}
+	keepPlans := catalog.Field{Pointer: "/keep_plans", Kind: catalog.Bool, Flag: "keep-plans",
+		Help: "with --from, do not replace the next planned change"}
 	fields := []catalog.Field{reasonField, fromField, untilField, leaseField, keepPlans}
 	if status != "available" {
 		fields = append(fields, deputyField)
@@ -67,6 +68,7 @@ func presenceAction(use, short, status string) action {
 	return action{
 		use: use, short: short, args: []string{"agents"}, route: "PUT /v1/agents/{0}/presence",
 		body: cli.Doc{"status": status}, fields: fields, show: showPresence,
+		warn: warnOfReplacedPlan, needsPrevious: hasStartTime,
 	}
 }
 
@@ -180,7 +182,7 @@ func presenceCommand(defaults []string) *cobra.Command {
 	for _, a := range append([]action{
 		{use: "set AGENT", short: "Set an agent's status, now or at a later time", args: []string{"agents"}, route: "PUT /v1/agents/{0}/presence",
 			fields: []catalog.Field{{Pointer: "/status", Kind: catalog.Choice, Flag: "status", Choices: []string{"available", "away", "unavailable", "in_break"}, Help: "new status"},
-				reasonField, fromField, untilField, leaseField}, show: showPresence},
+				reasonField, fromField, untilField, leaseField}, show: showPresence, warn: warnOfReplacedPlan, needsPrevious: hasStartTime},
 		{use: "show AGENT", short: "Show an agent and their presence", args: []string{"agents"}, route: "GET /v1/agents/{0}", show: showResource},
 	}, presenceActions...) {
 		addAction(cmd, o, a)

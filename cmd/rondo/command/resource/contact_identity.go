@@ -3,16 +3,15 @@ package resource
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"net/url"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/fsm/input/address"
 )
 
 // describePerson names a contact and their addresses, so that the user can tell whether a command has reached the right person.
@@ -35,29 +34,73 @@ func namePersonOnErase(o *cli.Options, erase *cobra.Command) {
 			o.Printer(cmd).Warning("erasing this contact lifts their block, so their messages open conversations again; "+
 				"to block them afterwards, run: rondo contact create ID --addresses ADDRESS --blocked", "block_lifted")
 		}
-		if err := run(cmd, args); err != nil || lookupErr != nil || o.Output != cli.FormatTable {
+		if err := run(cmd, args); err != nil || lookupErr != nil {
 			return err
+		}
+		warnOfRemainingDuplicates(cmd.Context(), o, o.Printer(cmd), contact)
+		if o.Output != cli.FormatTable {
+			return nil
 		}
 		return o.Printer(cmd).Line("    was %s", describePerson(contact))
 	}
 }
 
-// warnIfBlockedNumberIsNational warns if a contact's block misses the international form, in which providers report senders.
-func warnIfBlockedNumberIsNational(ctx context.Context, o *cli.Options, p *cli.Printer, response []byte) {
-	var contact struct {
-		Blocked   bool
-		Addresses []string
+// warnOfRemainingDuplicates names the contacts that still have an address of an erased contact, and so may be the same person.
+func warnOfRemainingDuplicates(ctx context.Context, o *cli.Options, p *cli.Printer, erased cli.Doc) {
+	for _, item := range listAt(erased, "/addresses") {
+		text := cli.FormatValue(item)
+		var found struct{ Items []struct{ ID string } }
+		if err := getWithTimeout(ctx, o, "/v1/contacts?address="+url.QueryEscape(text), &found); err != nil {
+			p.Warning("could not check for duplicates of the erased contact; search for their addresses (rondo contact list --q ADDRESS)",
+				"duplicate_remains")
+			return
+		}
+		for _, duplicate := range found.Items {
+			p.Warning(fmt.Sprintf("contact %s also has the address %s, and was not erased; if it is the same person, "+
+				"erase it too (rondo contact erase %[1]s --yes)", duplicate.ID, text), "duplicate_remains")
+		}
 	}
-	if json.Unmarshal(response, &contact) != nil || !contact.Blocked {
+}
+
+// warnOfIneffectiveBlock warns if a blocked contact has an address in a form in which providers do not report senders.
+func warnOfIneffectiveBlock(ctx context.Context, o *cli.Options, p *cli.Printer, change resourceChange) {
+	if change.current["blocked"] != true {
 		return
 	}
-	national := slices.IndexFunc(contact.Addresses, catalog.IsNationalNumber)
+	for _, item := range listAt(change.current, "/addresses") {
+		switch text := cli.FormatValue(item); {
+		case catalog.IsNationalNumber(text):
+			warnIfCountryIsUnknown(ctx, o, p, text)
+		case isMalformedEmail(text):
+			p.Warning(fmt.Sprintf("%s is not one complete email address, and a block matches only exact addresses; "+
+				"list them with commas, or close a whole domain's conversations with a rule on contact.domain", text), "inexact_address")
+		}
+	}
+}
+
+// isMalformedEmail reports whether text is a pattern, a list or a part of an email address. A handle such as @kim is not.
+func isMalformedEmail(text string) bool {
+	user, domain, found := strings.Cut(text, "@")
+	if !found {
+		return false
+	}
+	return strings.ContainsAny(text, "*;") || strings.Contains(domain, "@") || (user == "") == strings.Contains(domain, ".")
+}
+
+func warnIfCountryIsUnknown(ctx context.Context, o *cli.Options, p *cli.Printer, number string) {
 	var numbering struct {
 		Region string `json:"phone_region"`
 	}
-	if national >= 0 && getWithTimeout(ctx, o, "/v1/numbering", &numbering) == nil && numbering.Region == "" {
+	if getWithTimeout(ctx, o, "/v1/numbering", &numbering) != nil {
+		return
+	}
+	normalForm := address.Normalizer{Region: numbering.Region}.Normalize(number)
+	if numbering.Region == "" {
 		p.Warning(fmt.Sprintf("no default country is set, so blocking %s does not block its international form; %s",
-			contact.Addresses[national], countryCodeAdvice), "no_country_code")
+			number, countryCodeAdvice), "no_country_code")
+	} else if !strings.HasPrefix(normalForm, "+") {
+		p.Warning(fmt.Sprintf("%s is not a number of the default country (%s), so its international form is not blocked; "+
+			"write the number with + and its country code", number, numbering.Region), "no_country_code")
 	}
 }
 

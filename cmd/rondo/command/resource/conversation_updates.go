@@ -43,6 +43,14 @@ func fetchWriteIndex(ctx context.Context, c *client.Client, write *client.Meta) 
 	return operation.Index
 }
 
+// showManualAssignment is showAction with a note if the agent already had the conversation, which makes no decision.
+func showManualAssignment(p *cli.Printer, raw []byte) error {
+	if doc, err := cli.DecodeDoc(raw); err == nil && doc["conversation"] != nil && doc["decision"] == nil {
+		p.PrintNote("the agent already had this conversation, so nothing changed; an automatic assignment does not become a manual one")
+	}
+	return showAction(p, raw)
+}
+
 // showConversationUpdate is showAction with a second line that says what has changed.
 func showConversationUpdate(describe func(field func(path string) string) string) func(*cli.Printer, []byte) error {
 	return func(p *cli.Printer, raw []byte) error {

@@ -43,7 +43,7 @@ agents were skipped and why.`
 var (
 	fromAddress = catalog.Field{Pointer: "/from/address", Kind: catalog.Text, Flag: "from", Help: "sender's address"}
 	fromName    = catalog.Field{Pointer: "/from/name", Kind: catalog.Text, Flag: "name", Help: "sender's name"}
-	tagsField   = catalog.Field{Pointer: "/tags", Kind: catalog.List, Flag: "tags", Help: "comma-separated tags"}
+	tagsField   = catalog.Field{Pointer: "/tags", Kind: catalog.List, Flag: "tags", Help: "comma-separated tags, case-sensitive"}
 	requires    = catalog.Field{Pointer: "/requires", Kind: catalog.Mapping, Flag: "requires", Help: "requirement for the agent, such as language=es, region=EU or skill=vip (repeatable)"}
 
 	requiredSkills = catalog.Field{Pointer: "/requires/skills", Kind: catalog.Skills, Flag: "skills", Help: "required skills, such as tax,billing=4; billing=4/2@1m/0@5m asks for level 2 after a minute and for none after five"}
@@ -94,7 +94,8 @@ var conversationActions = []action{
 		}, show: showAction, supportsWait: true},
 	{use: "claim CONVERSATION AGENT", short: "Claim an unassigned conversation for an agent", args: []string{"conversations", "agents"}, route: "POST /v1/conversations/{0}/claim", fields: []catalog.Field{argField(1, "/agent")}, show: showAction},
 	{use: "assign CONVERSATION AGENT", short: "Assign a conversation to an agent, replacing any assignee", args: []string{"conversations", "agents"}, route: "PUT /v1/conversations/{0}/assignee", fields: []catalog.Field{argField(1, "/agent"),
-		{Pointer: "/team", Kind: catalog.Text, Flag: "team", Help: "also transfer the conversation to this team", CompletesFrom: "teams"}, reasonField, ifAssignee, ifDecision}, show: showAction},
+		{Pointer: "/team", Kind: catalog.Text, Flag: "team", Help: "also transfer the conversation to this team", CompletesFrom: "teams"},
+		reasonField, ifAssignee, ifDecision}, show: showManualAssignment, repeatsDecision: true},
 	{use: "transfer CONVERSATION TEAM", short: "Transfer a conversation to a team; an assignee who is a member keeps it", args: []string{"conversations", "teams"}, route: "PUT /v1/conversations/{0}/team",
 		fields: []catalog.Field{argField(1, "/team"), {Pointer: "/if_team", Kind: catalog.Text, Flag: "if-team", Help: "fail unless the conversation is in this team", CompletesFrom: "teams"},
 			{Pointer: "/reassign", Kind: catalog.Bool, Flag: "reassign", Help: "assign it to another member, even if its assignee is in the team"}, reasonField, ifAssignee, ifDecision}, show: showAction, supportsWait: true},

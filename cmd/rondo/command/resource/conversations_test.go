@@ -65,6 +65,9 @@ func TestConversationActionRequests(t *testing.T) {
 		if strings.HasPrefix(c.args, "view create") && len(requests) == 2 {
 			requests = requests[:1] // the second request checks the filter
 		}
+		if strings.HasPrefix(c.args, "contact tag") && len(requests) == 2 {
+			requests = requests[:1] // the second request reads the rules, to compare the letter case
+		}
 		if err != nil || len(requests) != 1 || requests[0].line != c.line || strings.TrimSpace(requests[0].body) != c.body {
 			t.Errorf("rondo %s: %v\nasked %+v\nwant  %s %s", c.args, err, requests, c.line, c.body)
 		}

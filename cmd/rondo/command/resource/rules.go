@@ -25,7 +25,8 @@ and the first rule whose conditions match runs.`
 )
 
 var ruleActions = []action{
-	{use: "publish RULE", short: "Publish a rule's draft", args: []string{"rules"}, route: "POST /v1/rules/{0}/publish", show: showRuleState},
+	{use: "publish RULE", short: "Publish a rule's draft, which also resumes a paused rule", args: []string{"rules"},
+		route: "POST /v1/rules/{0}/publish", show: showRuleState},
 	{use: "pause RULE", short: "Pause a rule; runs in progress continue", args: []string{"rules"}, route: "POST /v1/rules/{0}/pause", show: showRuleState},
 	{use: "resume RULE", short: "Resume a paused rule", args: []string{"rules"}, route: "POST /v1/rules/{0}/resume", show: showRuleState},
 	{use: "rollback RULE REVISION", short: "Restore and publish an earlier revision", args: []string{"rules", ""},

@@ -47,14 +47,19 @@ func (w *writeOperation) printNotices(ctx context.Context, p *cli.Printer, id st
 
 // printLikelyMistakes points out values that the cluster has accepted, but that may not do what the user expects.
 func (w *writeOperation) printLikelyMistakes(ctx context.Context, p *cli.Printer, given cli.Doc, response []byte) {
+	current, _ := cli.DecodeDoc(response) // printing the result reports an invalid response
 	switch w.kind {
 	case catalog.Contact:
 		warnIfNumberIsSplit(p, listAt(given, "/addresses"))
-		warnIfBlockedNumberIsNational(ctx, w.o, p, response)
+		warnOfIneffectiveBlock(ctx, w.o, p, resourceChange{current: current})
+		if given["tags"] != nil || given["language"] != nil || given["region"] != nil {
+			warnOfCaseMismatches(ctx, w.o, p, resourceChange{current: current})
+		}
 	case catalog.Rule:
-		rule, _ := cli.DecodeDoc(response) // printing the result reports an invalid response
-		if rule["changed"] == true && rule["live"] != nil {
-			p.PrintNote("the draft has unpublished changes; to apply them, run: rondo rule publish " + resourceID(rule))
+		printUnpublishedChanges(p, current)
+	case catalog.Team:
+		if w.previous != nil && len(listAt(given, "/escalations")) > 0 {
+			p.PrintNote("escalations also apply to the team's conversations that are already open")
 		}
 	case catalog.View:
 		filter, _ := given["filter"].(string)
@@ -74,6 +79,17 @@ func (w *writeOperation) printLikelyMistakes(ctx context.Context, p *cli.Printer
 			}
 		}
 	}
+}
+
+func printUnpublishedChanges(p *cli.Printer, rule cli.Doc) {
+	if rule["changed"] != true || rule["live"] == nil {
+		return
+	}
+	purpose := "to apply them"
+	if rule["state"] == "paused" {
+		purpose += " and resume the rule"
+	}
+	p.PrintNote(fmt.Sprintf("the draft has unpublished changes; %s, run: rondo rule publish %s", purpose, resourceID(rule)))
 }
 
 // printRemovedEntries names what a list has lost, because --members ana=2 looks as if it changed only ana.
