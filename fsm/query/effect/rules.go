@@ -111,7 +111,8 @@ func describeAssigningRule(rule store.RuleID) *unmetCondition {
 }
 
 func describeOptionOverride(rule store.RuleID, option string) *unmetCondition {
-	return describeOverride(rule, "the rule sets "+option, "remove that option from the rule, or let the inbox's mode decide by pausing the rule")
+	const fix = "remove that option from the rule, or let the inbox's mode decide by pausing the rule"
+	return describeOverride(rule, "the rule sets "+option, fix)
 }
 
 func describeOverride(rule store.RuleID, reason, fix string) *unmetCondition {

@@ -9,10 +9,36 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-func hasStartTime(body cli.Doc) bool { return body["from"] != nil }
+// mayReplaceAbsence reports whether a presence request can cancel a plan, or drop a part of the current absence.
+func mayReplaceAbsence(body cli.Doc) bool {
+	return body["from"] != nil || body["status"] != "available"
+}
+
+func warnOfReplacedAbsence(_ context.Context, _ *cli.Options, p *cli.Printer, change resourceChange) {
+	warnOfDroppedFields(p, change)
+	warnOfReplacedPlan(p, change)
+}
+
+// warnOfDroppedFields warns if the same status, set again, has lost its end or its deputy.
+func warnOfDroppedFields(p *cli.Printer, change resourceChange) {
+	before, after := fieldFormatter(change.previous), fieldFormatter(change.current)
+	if before("presence/status") != after("presence/status") {
+		return
+	}
+	var flags []string
+	for _, name := range []string{"until", "deputy"} {
+		if value := before("presence/" + name); value != "-" && after("presence/"+name) == "-" {
+			flags = append(flags, "--"+name+" "+value)
+		}
+	}
+	if len(flags) > 0 {
+		p.Warning("this replaced the whole absence; to keep its other details, repeat the command with "+strings.Join(flags, " "),
+			"absence_replaced")
+	}
+}
 
 // warnOfReplacedPlan names a planned status that a new plan with another start has cancelled.
-func warnOfReplacedPlan(_ context.Context, _ *cli.Options, p *cli.Printer, change resourceChange) {
+func warnOfReplacedPlan(p *cli.Printer, change resourceChange) {
 	replaced, _ := cli.Get(change.previous, "/presence/planned")
 	plan, wasPlanned := replaced.(cli.Doc)
 	hasSameStart := func(other any) bool {

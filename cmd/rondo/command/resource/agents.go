@@ -68,7 +68,7 @@ func presenceAction(use, short, status string) action {
 	return action{
 		use: use, short: short, args: []string{"agents"}, route: "PUT /v1/agents/{0}/presence",
 		body: cli.Doc{"status": status}, fields: fields, show: showPresence,
-		warn: warnOfReplacedPlan, needsPrevious: hasStartTime,
+		warn: warnOfReplacedAbsence, needsPrevious: mayReplaceAbsence,
 	}
 }
 
@@ -91,6 +91,7 @@ func showPresence(p *cli.Printer, raw []byte) error {
 		}
 		if status := field("/presence/planned/status"); status != "-" {
 			message += "; " + strings.ReplaceAll(status, "_", " ") + " from " + field("/presence/planned/from")
+			message += prefixedOrPlaceholder(field("/presence/planned/until"), "", " until ")
 		}
 		planned, _ := cli.Get(doc, "/presence/plans")
 		if plans, _ := planned.([]any); len(plans) > 1 {
@@ -182,7 +183,8 @@ func presenceCommand(defaults []string) *cobra.Command {
 	for _, a := range append([]action{
 		{use: "set AGENT", short: "Set an agent's status, now or at a later time", args: []string{"agents"}, route: "PUT /v1/agents/{0}/presence",
 			fields: []catalog.Field{{Pointer: "/status", Kind: catalog.Choice, Flag: "status", Choices: []string{"available", "away", "unavailable", "in_break"}, Help: "new status"},
-				reasonField, fromField, untilField, leaseField}, show: showPresence, warn: warnOfReplacedPlan, needsPrevious: hasStartTime},
+				reasonField, fromField, untilField, leaseField}, show: showPresence,
+			warn: warnOfReplacedAbsence, needsPrevious: mayReplaceAbsence},
 		{use: "show AGENT", short: "Show an agent and their presence", args: []string{"agents"}, route: "GET /v1/agents/{0}", show: showResource},
 	}, presenceActions...) {
 		addAction(cmd, o, a)

@@ -90,6 +90,9 @@ func TestActionRequests(t *testing.T) {
 		{"conversation list --state waiting --sort queue --limit 7", "GET /v1/conversations?limit=7&sort=queue&state=waiting", ""},
 	} {
 		_, requests, err := runCommand(t, 200, `{"items":[],"next_page_token":null}`, strings.Fields(c.args)...)
+		if strings.HasSuffix(c.line, "/presence") && len(requests) == 2 {
+			requests = requests[1:] // the first request reads the absence that the second may replace
+		}
 		if err != nil || len(requests) != 1 || requests[0].line != c.line || strings.TrimSpace(requests[0].body) != c.body {
 			t.Errorf("rondo %s: %v\nasked %+v\nwant  %s %s", c.args, err, requests, c.line, c.body)
 		}

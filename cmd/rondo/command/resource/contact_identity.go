@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -38,6 +39,7 @@ func namePersonOnErase(o *cli.Options, erase *cobra.Command) {
 			return err
 		}
 		warnOfRemainingDuplicates(cmd.Context(), o, o.Printer(cmd), contact)
+		noteNationalFormIsSeparate(cmd.Context(), o, o.Printer(cmd), contact)
 		if o.Output != cli.FormatTable {
 			return nil
 		}
@@ -67,6 +69,7 @@ func warnOfIneffectiveBlock(ctx context.Context, o *cli.Options, p *cli.Printer,
 	if change.current["blocked"] != true {
 		return
 	}
+	noteNationalFormIsSeparate(ctx, o, p, change.current)
 	for _, item := range listAt(change.current, "/addresses") {
 		switch text := cli.FormatValue(item); {
 		case catalog.IsNationalNumber(text):
@@ -88,20 +91,38 @@ func isMalformedEmail(text string) bool {
 }
 
 func warnIfCountryIsUnknown(ctx context.Context, o *cli.Options, p *cli.Printer, number string) {
-	var numbering struct {
-		Region string `json:"phone_region"`
-	}
-	if getWithTimeout(ctx, o, "/v1/numbering", &numbering) != nil {
+	country, err := fetchDefaultCountry(ctx, o)
+	if err != nil {
 		return
 	}
-	normalForm := address.Normalizer{Region: numbering.Region}.Normalize(number)
-	if numbering.Region == "" {
+	normalForm := address.Normalizer{Region: country}.Normalize(number)
+	if country == "" {
 		p.Warning(fmt.Sprintf("no default country is set, so blocking %s does not block its international form; %s",
 			number, countryCodeAdvice), "no_country_code")
 	} else if !strings.HasPrefix(normalForm, "+") {
 		p.Warning(fmt.Sprintf("%s is not a number of the default country (%s), so its international form is not blocked; "+
-			"write the number with + and its country code", number, numbering.Region), "no_country_code")
+			"write the number with + and its country code", number, country), "no_country_code")
 	}
+}
+
+// noteNationalFormIsSeparate says that blocking or erasing an international number misses a contact who wrote it without +.
+func noteNationalFormIsSeparate(ctx context.Context, o *cli.Options, p *cli.Printer, contact cli.Doc) {
+	isInternational := func(item any) bool { return strings.HasPrefix(cli.FormatValue(item), "+") }
+	if !slices.ContainsFunc(listAt(contact, "/addresses"), isInternational) {
+		return
+	}
+	if country, err := fetchDefaultCountry(ctx, o); err == nil && country == "" {
+		p.PrintNote("no default country is set, so the same number without its country code counts as another contact; " +
+			"to match both forms, run: rondo contact numbering set REGION")
+	}
+}
+
+func fetchDefaultCountry(ctx context.Context, o *cli.Options) (string, error) {
+	var numbering struct {
+		Region string `json:"phone_region"`
+	}
+	err := getWithTimeout(ctx, o, "/v1/numbering", &numbering)
+	return numbering.Region, err
 }
 
 // warnIfNumberIsSplit warns if consecutive addresses may be the parts of a phone number that was written with spaces.

@@ -149,6 +149,7 @@ func (w *writeOperation) run(cmd *cobra.Command, args []string) error {
 		w.printNotices(cmd.Context(), p, args[0], catalog.Merge(whole, plain), created)
 		w.printLikelyMistakes(cmd.Context(), p, catalog.Merge(whole, plain), raw)
 		w.printRemovedEntries(p, flagValues, raw)
+		w.printImpliedChanges(p, flagValues, raw)
 		return showWriteResult(w.kind, &created, flagValues)(p, raw)
 	}
 	if err = sendWrite(cmd, w.o, show, write); whole != nil {

@@ -96,6 +96,9 @@ func printUnpublishedChanges(p *cli.Printer, rule cli.Doc) {
 func (w *writeOperation) printRemovedEntries(p *cli.Printer, flagValues map[string]any, response []byte) {
 	current, _ := cli.DecodeDoc(response) // printing the result reports an invalid response
 	for _, f := range w.kind.Fields {
+		if flagValues[f.Pointer] != nil {
+			printShortenedSteps(p, f, w.previous, current)
+		}
 		kept := listEntryNames(f, current)
 		if flagValues[f.Pointer] == nil || len(kept) == 0 { // an empty flag is meant to remove everything
 			continue
@@ -106,6 +109,33 @@ func (w *writeOperation) printRemovedEntries(p *cli.Printer, flagValues map[stri
 		}
 		if reset := listResetWeights(f, w.previous, current); len(reset) > 0 {
 			p.PrintNote(fmt.Sprintf("--%s replaces the whole list, so it reset the weight of %s to 1", f.Flag, strings.Join(reset, ", ")))
+		}
+	}
+}
+
+// printShortenedSteps is for lists whose items have no name. An edited item would look removed, so only a shorter list counts.
+func printShortenedSteps(p *cli.Printer, f catalog.Field, previous, current cli.Doc) {
+	before, after := listAt(previous, f.Pointer), listAt(current, f.Pointer)
+	hasUnnamedItems := slices.Contains([]catalog.Kind{catalog.Escalations, catalog.Targets, catalog.DatedHours, catalog.Shifts}, f.Kind)
+	if hasUnnamedItems && len(after) > 0 && len(after) < len(before) {
+		p.PrintNote(fmt.Sprintf("--%s replaces the whole list, which was: %s", f.Flag, f.FormatWithUnits(before)))
+	}
+}
+
+// printImpliedChanges names the settings that have changed without their flag, as --same-company does with --same-company-except.
+func (w *writeOperation) printImpliedChanges(p *cli.Printer, flagValues map[string]any, response []byte) {
+	current, err := cli.DecodeDoc(response)
+	if w.previous == nil || err != nil {
+		return
+	}
+	for _, f := range w.kind.Fields {
+		if _, isGiven := flagValues[f.Pointer]; isGiven || f.Flag == "" || f.Kind == catalog.Tree {
+			continue
+		}
+		before, _ := cli.Get(w.previous, f.Pointer)
+		after, _ := cli.Get(current, f.Pointer)
+		if text := f.FormatWithUnits(after); text != f.FormatWithUnits(before) {
+			p.PrintNote(fmt.Sprintf("this also changed --%s, which is now %s", f.Flag, prefixedOrPlaceholder(text, "unset", "")))
 		}
 	}
 }

@@ -276,7 +276,8 @@ var inboxFields = []Field{
 	{Pointer: "/assignment/reopen_within_seconds", Kind: Number, Flag: "reopen-within", Default: jsonNumber("604800"), AcceptsNever: true,
 		Help: "time after closing in which a message reopens a conversation; 0 means never"},
 	{Pointer: "/assignment/same_company/by", Kind: Choice, Flag: "same-company", Choices: []string{"domain", "field", "both"}, Essential: true, Help: "send colleagues to their account's owner (--same-company= turns this off); recognise them by"},
-	{Pointer: "/assignment/same_company/except", Kind: List, Flag: "same-company-except", Help: "comma-separated domains that form no account in this inbox"},
+	{Pointer: "/assignment/same_company/except", Kind: List, Flag: "same-company-except",
+		Help: "comma-separated domains that form no account in this inbox; implies --same-company"},
 	{Pointer: "/assignment/last_assignee", Kind: Bool, Flag: "last-assignee", Default: false, Help: "prefer the contact's previous assignee"},
 }
 

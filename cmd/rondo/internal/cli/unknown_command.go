@@ -22,6 +22,8 @@ var verbSynonyms = []string{
 	"available online",
 	"unavailable offline",
 	"block ban spam",
+	"pause disable deactivate",
+	"resume enable activate unpause",
 }
 
 // subcommandHints covers the guesses for which the answer is not a sibling command.
