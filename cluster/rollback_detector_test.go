@@ -4,6 +4,8 @@ import (
 	"context"
 	"testing"
 	"time"
+
+	"github.com/hashicorp/raft"
 )
 
 func TestRolledBackNodeIsDetected(t *testing.T) {
@@ -21,13 +23,18 @@ func TestRolledBackNodeIsDetected(t *testing.T) {
 				w.linkDelay = c.linkDelay
 				w.applyLinkDelay()
 				sleep(ctx, time.Second)
+				detector := victim.group().overview.peers.rollbacks
 				if !c.wasLeader {
 					victim = w.nodesExcept(victim)[0]
 				}
 				earlier := victim.disk.Copy()
-				w.mustProposeOn(ctx, victim, openConversation("c1"))
+				outcome := w.mustProposeOn(ctx, victim, openConversation("c1"))
 				if c.wasLeader {
 					sleep(ctx, pingInterval+time.Millisecond)
+				} else { // the other follower can complete the quorum first
+					w.await(ctx, "the follower's acknowledgement", func() bool {
+						return detector.knownLogOf(raft.ServerID(victim.name)).acknowledged >= outcome.Index
+					})
 				}
 				w.powerOff(victim)
 				leader := w.awaitLeader(ctx)
