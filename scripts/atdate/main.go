@@ -32,9 +32,8 @@ func runAtDate(args []string) error {
 	if err != nil {
 		return fmt.Errorf("%q is not a time such as 2028-02-29T12:00:00Z", args[0])
 	}
-	libraries, _ := filepath.Glob("/usr/lib/*/faketime/libfaketimeMT.so.1")
-	if len(libraries) == 0 {
-		return errors.New("libfaketime is not installed: apt-get install libfaketime")
+	if _, err := exec.LookPath("faketime"); err != nil {
+		return errors.New("faketime is not installed: apt-get install faketime")
 	}
 	overlay, err := testbed.WriteCachedClockOverlay()
 	if err != nil {
@@ -50,15 +49,15 @@ func runAtDate(args []string) error {
 	if err != nil {
 		return err
 	}
-	cmd := exec.Command(args[1], args[2:]...)
+	// The wrapper owns one semaphore for the whole run. Without it, each program leaves one behind under its
+	// process id, and a later program with the same id can fail to start.
+	wrapperArgs := []string{"-m", "--exclude-monotonic", "-f", fmt.Sprintf("%+d", offset/time.Second)}
+	cmd := exec.Command("faketime", append(wrapperArgs, args[1:]...)...)
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 	cmd.Env = append(os.Environ(),
 		clock,
 		"GOFLAGS="+os.Getenv("GOFLAGS")+" -overlay="+overlay,
 		"RONDO_TEST_OVERLAY="+overlay,
-		"LD_PRELOAD="+libraries[0],
-		fmt.Sprintf("FAKETIME=%+d", offset/time.Second),
-		"FAKETIME_DONT_FAKE_MONOTONIC=1",
 	)
 	return cmd.Run()
 }
