@@ -249,13 +249,5 @@ func (l *fileLayout) cliInvocation() string {
 	if l.isPackageInstall() {
 		return "sudo rondo"
 	}
-	return credentials.NodeConfigEnv + "=" + shellQuote(l.config) + " rondo"
-}
-
-// shellQuote returns a path or address as one word for a shell.
-func shellQuote(path string) string {
-	if strings.Trim(strings.ToLower(path), "abcdefghijklmnopqrstuvwxyz0123456789/:._-") == "" {
-		return path
-	}
-	return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'"
+	return credentials.NodeConfigEnv + "=" + cli.ShellQuote(l.config) + " rondo"
 }

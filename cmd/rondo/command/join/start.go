@@ -75,7 +75,7 @@ func (m *localMachine) clearPreviousNode(ctx context.Context) error {
 // --no-start, or without a required client certificate, it returns a nil client.
 func (r *nodeRunner) start(ctx context.Context) (*client.Client, error) {
 	unit := r.hasSystemdUnit(ctx)
-	command := "rondo server --config " + shellQuote(r.config)
+	command := "rondo server --config " + cli.ShellQuote(r.config)
 	if unit {
 		command = "sudo systemctl enable --now " + serviceName
 		if err := r.allowDataDir(ctx); err != nil {

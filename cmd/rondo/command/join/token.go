@@ -70,7 +70,7 @@ func (t joinTokenLimits) createToken(ctx context.Context, api *client.Client, id
 		return token, err
 	}
 	token.Token = newSecret + "." + token.CAPin
-	token.JoinCommand = "sudo rondo join " + shellQuote(address) + " --token " + token.Token
+	token.JoinCommand = "sudo rondo join " + cli.ShellQuote(address) + " --token " + token.Token
 	return token, nil
 }
 
