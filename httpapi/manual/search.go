@@ -146,7 +146,7 @@ func (s *section) questionWeight() float64 {
 // pages for an identifier, so a search for one ignores these weights.
 var pageWeights = map[string]float64{
 	"versions": 0.7, "event-types": 0.6, "permissions": 0.7, "concepts": 0.8, "tutorial": 0.8,
-	"settings": 0.85, "limits": 0.85, "routing-reference": 0.85,
+	"settings": 0.85, "limits": 0.85, "routing-reference": 0.85, "forms-reference": 0.85,
 }
 
 // isIdentifier reports whether text looks like the name of one setting, flag or event type.
