@@ -79,7 +79,7 @@ func TestFirstJobWithWebhook(t *testing.T) {
 		t.Errorf("the receiver got:\n%s\n%s", a, b)
 	}
 
-	file := codeBlockAfterHeading(t, "../../../httpapi/manual/cli.md", "### The first job as a file")
+	file := codeBlockAfterHeading(t, "../../../httpapi/manual/cli.md", "### Example: web leads to a CRM")
 	file = strings.NewReplacer("ana", "ida", "ben", "jon", "cho", "kay", "sales", "care", "web:", "site:",
 		"crm: {", "erp: {off: true, ").Replace(file)
 	run("rondo apply -f -", file, "")
