@@ -55,5 +55,11 @@ func warnOfReplacedPlan(p *cli.Printer, change resourceChange) {
 			command += fmt.Sprintf(" --%s %s", flag, cli.FormatValue(plan[flag]))
 		}
 	}
+	if plan["lease_seconds"] != nil {
+		command += " --lease " + cli.FormatValue(plan["lease_seconds"]) + "s"
+	}
+	if plan["reason"] != nil {
+		command += " --reason " + cli.ShellQuote(cli.FormatValue(plan["reason"]))
+	}
 	p.Warning("this cancelled the status that was planned next; to have both, plan it again ("+command+")", "plan_replaced")
 }

@@ -81,7 +81,8 @@ func warnOfIneffectiveBlock(ctx context.Context, o *cli.Options, p *cli.Printer,
 	}
 }
 
-// isMalformedEmail reports whether text is a pattern, a list or a part of an email address. A handle such as @kim is not.
+// isMalformedEmail reports whether text is a pattern, a list or a part of an email address. A handle such as @kim is not,
+// but @kim.lee is, because it cannot be told from a domain.
 func isMalformedEmail(text string) bool {
 	user, domain, found := strings.Cut(text, "@")
 	if !found {
