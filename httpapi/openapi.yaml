@@ -24856,7 +24856,7 @@ paths:
       operationId: listDoubles
       tags: [contacts]
       summary: List duplicate contacts
-      description: Returns groups of contacts that have the same address in different formats, sorted by address. Duplicates predate address normalisation; no new ones are created. Until you merge them, a message goes to the contact with the exact same format, or else to one that was saved explicitly. If any of them is blocked, the message is blocked. To merge them, use `POST /v1/contacts/{id}/merge`.
+      description: Returns groups of contacts that have the same address in different formats, sorted by address. Duplicates predate address normalisation, or a change of the default country. Until you merge them, a message goes to the contact with the exact same format, or else to one that was saved explicitly. If any of them is blocked, the message is blocked. To merge them, use `POST /v1/contacts/{id}/merge`.
       x-permission: contacts.read
       parameters:
         - name: limit

@@ -16,7 +16,7 @@ var duplicateRoutes = []rest.Route{
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/doubles", Permission: "contacts.read", Query: []string{"limit", "page_token"}, Action: rest.ListAction[duplicateView](listDuplicates), RouteDoc: rest.RouteDoc{
 		ID: "listDoubles", Summary: "List duplicate contacts", Tag: "contacts",
 		Description: "Returns groups of contacts that have the same address in different formats, sorted by address. Duplicates " +
-			"predate address normalisation; no new ones are created. Until you merge them, a message goes to the contact " +
+			"predate address normalisation, or a change of the default country. Until you merge them, a message goes to the contact " +
 			"with the exact same format, or else to one that was saved explicitly. If any of them is blocked, the message " +
 			"is blocked. To merge them, use `POST /v1/contacts/{id}/merge`.",
 		ExamplePath: "/v1/doubles",
