@@ -95,6 +95,9 @@ func BenchmarkCostByClusterSize(b *testing.B) {
 			base := newGrowthHarness(b, sizes[name])
 			for _, c := range growthCases() {
 				b.Run(c.name, func(b *testing.B) {
+					if c.name == "team.member_put" && sizes[name].members == store.MaxMembers {
+						b.Skip("the team is at its limit of members")
+					}
 					h, item := c.prepare(b, base)
 					for b.Loop() {
 						b.StopTimer()
