@@ -14,9 +14,20 @@ import (
 )
 
 // shims adapts the page's commands to the stand-in kubelet, and adds testValues to each release.
+// It waits for deleted pods itself, because kubectl can mistake a pod's replacement for the old pod, and then
+// waits forever: https://github.com/kubernetes/kubernetes/issues/135562.
 const shims = `
+await_deleted_pods() {
+	while [ -n "$(command kubectl get pods --output 'jsonpath={.items[*].metadata.deletionTimestamp}')" ]; do sleep 0.2; done
+}
 kubectl() {
 	case $1 in
+	delete)
+		case $2 in
+		pod | pods) command kubectl "$@" --wait=false && await_deleted_pods ;;
+		*) command kubectl "$@" ;;
+		esac
+		;;
 	exec) script=$2.sh; shift 4; sh "$script" "$@" ;;
 	logs) cat "$(command kubectl get pods --selector job-name=rondo-job --sort-by .metadata.creationTimestamp --output 'jsonpath={.items[-1].metadata.name}').log" ;;
 	*) command kubectl "$@" ;;
