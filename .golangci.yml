@@ -1,7 +1,7 @@
 # Used by scripts/lint. Checks that scripts/tidy and go vet already make are not repeated.
 version: "2"
 run:
-  build-tags: [openapi, record] # include the OpenAPI generator and the recorder of releases
+  build-tags: [openapi, record, gates] # include the OpenAPI generator, the recorder of releases and the gate suite
 linters:
   default: standard # errcheck, govet, ineffassign, staticcheck, unused
   enable:

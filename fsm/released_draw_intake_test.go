@@ -81,7 +81,8 @@ func (d intakeGenerator) intakeCommand(t *rapid.T) Command {
 	case roll < 52:
 		return d.botCommand(id)
 	case roll < 64:
-		return anyOf[Command](g, RefundDecision{Decision: d.recentTurn(), Reason: "spam"}, WorkLead{id})
+		return anyOf[Command](g, RefundDecision{Decision: d.recentTurn(), Reason: "spam"}, WorkLead{id},
+			QualifyContact{Contact: d.contactOf(id)})
 	case roll < 74:
 		return anyOf[Command](g, PutInboxAccess{inbox, d.agent()}, PutInboxAccess{inbox, "sue"},
 			DeleteInboxAccess{Inbox: inbox, Agent: d.agent()}, d.putBotInbox(inbox, d.team()))
@@ -133,6 +134,7 @@ func (d intakeGenerator) putBotInbox(id store.InboxID, team store.TeamID) Comman
 	for {
 		c := d.putInbox(id, team).(PutInbox)
 		c.Assignment.Bot = anyOf[store.AgentID](d.routingGenerator, "bot", "")
+		c.Assignment.Forms = anyOf(d.routingGenerator, "assign", "assign", "")
 		if c.Validate() == nil {
 			return c
 		}
@@ -144,6 +146,9 @@ func (d intakeGenerator) putFormRule(inbox store.InboxID) Command {
 	steps := valueOrZero(g, []store.Step{{Wait: &store.WaitStep{Seconds: 60}}})
 	steps = append(steps, store.Step{Assign: &store.AssignStep{Team: d.team(), KeepOpen: anyOf(g, true, true, true, false)}})
 	body := store.RuleBody{On: store.Trigger{On: store.OnFormSubmitted, Inbox: inbox}, Steps: steps}
+	if d.random.IntN(3) == 0 {
+		body.On = anyOf(g, store.Trigger{On: store.OnOpened, Inbox: inbox, IncludeReopened: true}, store.Trigger{On: store.OnContactQualified})
+	}
 	return PutRule{ID: store.RuleID(inbox), Name: "R", RuleBody: body}
 }
 

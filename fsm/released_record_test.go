@@ -30,10 +30,7 @@ const (
 
 // TestRecordLogs writes the recording of each released feature level that has none.
 func TestRecordLogs(t *testing.T) {
-	newest := map[uint32]released.Release{}
-	for _, r := range released.Releases {
-		newest[uint32(r.FeatureLevel)] = r
-	}
+	newest := newestReleaseByLevel()
 	var logs []recordedLog
 	for level := uint32(store.FirstFeatureLevel); level <= uint32(len(newest)); level++ {
 		if _, err := os.Stat(recordingPath(level)); err == nil {
@@ -52,7 +49,11 @@ func TestRecordLogs(t *testing.T) {
 				names, items = append(names, v.name()), append(items, it)
 			}
 		})
-		output := runInRelease(t, newest[level], logs, items)
+		var entries [][]Entry
+		for _, log := range logs {
+			entries = append(entries, log.entriesAt(level))
+		}
+		output := runInRelease(t, newest[level], entries, items)
 		for _, results := range output.Results {
 			r.Digests = append(r.Digests, digestOf(results))
 		}
@@ -61,10 +62,22 @@ func TestRecordLogs(t *testing.T) {
 				r.Values = append(r.Values, names[i])
 			}
 		}
-		writer := store.Must(zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedBestCompression)))
-		if err := os.WriteFile(recordingPath(level), writer.EncodeAll(store.Must(cbor.Marshal(r)), nil), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		writeCompressedCBOR(t, recordingPath(level), r)
+	}
+}
+
+func newestReleaseByLevel() map[uint32]released.Release {
+	newest := map[uint32]released.Release{}
+	for _, r := range released.Releases {
+		newest[uint32(r.FeatureLevel)] = r
+	}
+	return newest
+}
+
+func writeCompressedCBOR(t *testing.T, path string, value any) {
+	writer := store.Must(zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedBestCompression)))
+	if err := os.WriteFile(path, writer.EncodeAll(store.Must(cbor.Marshal(value)), nil), 0o644); err != nil {
+		t.Fatal(err)
 	}
 }
 
@@ -155,7 +168,7 @@ type releaseOutput struct {
 }
 
 // runInRelease applies the logs and validates the items with the release's own package fsm.
-func runInRelease(t *testing.T, r released.Release, logs []recordedLog, items []Item) (result releaseOutput) {
+func runInRelease(t *testing.T, r released.Release, logs [][]Entry, items []Item) (result releaseOutput) {
 	source := t.TempDir()
 	if err := released.CheckOut(".", r, source); err != nil {
 		t.Fatal(err)
@@ -172,11 +185,11 @@ func runInRelease(t *testing.T, r released.Release, logs []recordedLog, items []
 	}
 	encoded := make([][][]byte, len(logs))
 	for i, log := range logs {
-		for _, e := range log.entriesAt(uint32(r.FeatureLevel)) {
+		for _, e := range log {
 			encoded[i] = append(encoded[i], EncodeEntry(e))
 		}
 	}
-	cmd := exec.CommandContext(t.Context(), "go", "run", "adapter.go", "replay.go")
+	cmd := exec.CommandContext(t.Context(), "go", "run", "-trimpath", "adapter.go", "replay.go")
 	cmd.Dir, cmd.Stderr = source, os.Stderr
 	cmd.Stdin = bytes.NewReader(store.Must(cbor.Marshal(map[string]any{"Logs": encoded, "Items": items, "SnapshotInterval": snapshotInterval})))
 	output, err := cmd.Output()

@@ -65,13 +65,9 @@ func TestReleasedLogs(t *testing.T) {
 		}
 		for i, log := range logs {
 			entries := log.entriesAt(level)
-			got, want := digestOf(replayEntries(t, entries)), r.Digests[i]
-			if got.Sum == want.Sum {
+			at, differs := digestOf(replayEntries(t, entries)).firstDifference(r.Digests[i])
+			if !differs {
 				continue
-			}
-			at := 0
-			for at < len(entries)-1 && got.Steps[at] == want.Steps[at] {
-				at++
 			}
 			t.Errorf("at feature level %d, log %q differs from release %.7s in entry %d, or in a row that changed in the %d entries before it. "+
 				"Apply may behave differently only from level %d on. The entry:%s",
@@ -84,16 +80,24 @@ func recordingPath(level uint32) string { return fmt.Sprintf("testdata/released/
 
 func readRecording(t *testing.T, level uint32) (r recording) {
 	t.Helper()
-	packed, err := os.ReadFile(recordingPath(level))
-	if err != nil {
+	if err := readCompressedCBOR(recordingPath(level), &r); err != nil {
 		t.Fatalf(`%v; see "Make a release" in scripts/README.md`, err)
+	}
+	return r
+}
+
+func readCompressedCBOR(path string, value any) error {
+	packed, err := os.ReadFile(path)
+	if err != nil {
+		return err
 	}
 	reader := store.Must(zstd.NewReader(nil))
 	defer reader.Close()
-	if err := cbor.Unmarshal(store.Must(reader.DecodeAll(packed, nil)), &r); err != nil {
-		t.Fatal(err)
+	data, err := reader.DecodeAll(packed, nil)
+	if err != nil {
+		return fmt.Errorf("%s: %w", path, err)
 	}
-	return r
+	return cbor.Unmarshal(data, value)
 }
 
 // entriesAt returns the log as written by a cluster that ends at the given level. The level is raised within
@@ -124,23 +128,42 @@ func (l recordedLog) entriesAt(level uint32) []Entry {
 	return entries
 }
 
-// replayEntries does with this state machine what testdata/released/replay.go.txt does with a release's.
 func replayEntries(t *testing.T, entries []Entry) []entryResult {
 	t.Helper()
+	results, err := applyToNewState(entries)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return results
+}
+
+// applyToNewState does with this state machine what testdata/released/replay.go.txt does with a release's.
+func applyToNewState(entries []Entry) ([]entryResult, error) {
 	s := store.NewState()
 	results := make([]entryResult, len(entries))
 	for i, e := range entries {
 		outcomes, err := Apply(s, uint64(i+1), e)
 		if err != nil {
-			t.Fatal(err)
+			return nil, err
 		}
 		results[i] = entryResult{Outcomes: outcomes, Chain: s.Chain}
 		if (i+1)%snapshotInterval == 0 || i+1 == len(entries) {
-			sum := sha256.Sum256(snapshotBytes(t, s))
-			results[i].Snapshot = sum[:]
+			sum := sha256.New()
+			if err := s.WriteSnapshot(sum); err != nil {
+				return nil, err
+			}
+			results[i].Snapshot = sum.Sum(nil)
 		}
 	}
-	return results
+	return results, nil
+}
+
+// firstDifference returns the position of the first entry at which two digests of one log are seen to differ.
+func (d logDigest) firstDifference(other logDigest) (at int, differs bool) {
+	for at < len(d.Steps)-1 && d.Steps[at] == other.Steps[at] {
+		at++
+	}
+	return at, d.Sum != other.Sum
 }
 
 func digestOf(results []entryResult) (d logDigest) {

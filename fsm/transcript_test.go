@@ -74,8 +74,12 @@ type transcriptRunner struct {
 }
 
 func newTranscriptRunner(t *testing.T) *transcriptRunner {
+	return newTranscriptRunnerAt(t, store.MaxFeatureLevel)
+}
+
+func newTranscriptRunnerAt(t *testing.T, level uint32) *transcriptRunner {
 	s := &transcriptRunner{t: t, state: store.NewState(), replica: store.NewState(), nowMs: time.Date(2026, 11, 21, 9, 0, 0, 0, time.UTC).UnixMilli()}
-	s.state.FeatureLevel, s.replica.FeatureLevel = store.MaxFeatureLevel, store.MaxFeatureLevel
+	s.state.FeatureLevel, s.replica.FeatureLevel = level, level
 	s.apply(NewItem(BeginTerm{Node: "n1", Term: 1, Semantics: store.MaxFeatureLevel, Collation: collation.Version, ClusterID: "test"}, "system:node", "", store.IdempotencyKey{Source: store.KeyGenerated, Scope: "", Text: "begin"}))
 	return s
 }

@@ -1,0 +1,139 @@
+//go:build gates
+
+package fsm
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/rondohq/rondo/fsm/feature"
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+const exemptGatesPath = "testdata/released/exempt-gates.txt"
+
+// A featureGate is one use of a feature, as scripts/gates reports it.
+type featureGate struct {
+	Name     string
+	Position string
+	Level    uint32
+}
+
+// A releasedReplay is a log with the digest that a release computed for it.
+type releasedReplay struct {
+	name    string
+	entries []Entry
+	want    logDigest
+	reaches map[string]bool // by gate name
+}
+
+// TestGates forces each gate on at the level before its own, and expects a recorded log to differ.
+func TestGates(t *testing.T) {
+	var gates []featureGate
+	if err := json.Unmarshal([]byte(os.Getenv("RONDO_TEST_GATES")), &gates); err != nil {
+		t.Fatalf("the list of gates is missing (%v); run go run ./scripts/gates", err)
+	}
+	withoutInvariantChecks(t) // only a difference that a real replica would have counts
+	exempt := readExemptGates(t, gates)
+	directed := directedReplays(t)
+	byLevel := map[uint32][]releasedReplay{}
+	var selected, protected, listed int
+	for _, gate := range gates {
+		if byLevel[gate.Level] == nil {
+			byLevel[gate.Level] = slices.Concat(directed, replaysAtLevel(t, gate.Level-1))
+		}
+		replays := byLevel[gate.Level]
+		t.Run(gate.Name, func(t *testing.T) {
+			selected++
+			at := slices.IndexFunc(replays, func(r releasedReplay) bool { return r.reaches[gate.Name] && r.differsWithGateOn(gate.Name) })
+			switch {
+			case at >= 0 && exempt[gate.Name]:
+				t.Errorf("%s: log %q protects the gate: remove it from fsm/%s", gate.Position, replays[at].name, exemptGatesPath)
+			case at >= 0:
+				protected++
+				t.Logf("%s: protected by log %q", gate.Position, replays[at].name)
+			case exempt[gate.Name]:
+				listed++
+			default:
+				t.Errorf(`%s: no log differs when the gate is forced on: add a directed log at level %d; see "Feature levels" in scripts/README.md`,
+					gate.Position, gate.Level-1)
+			}
+		})
+	}
+	if selected == 0 {
+		t.Fatal("no gate matches the pattern; go run ./scripts/gates -v lists their names")
+	}
+	fmt.Printf("%d gates: %d protected by a log, %d exempt\n", selected, protected, listed)
+}
+
+// readExemptGates returns the names of the gates whose effect no log can show.
+func readExemptGates(t *testing.T, gates []featureGate) map[string]bool {
+	exempt := map[string]bool{}
+	for line := range strings.Lines(string(store.Must(os.ReadFile(exemptGatesPath)))) {
+		name, reason, _ := strings.Cut(strings.TrimSpace(line), " ")
+		if name == "" || name[0] == '#' {
+			continue
+		}
+		if reason == "" {
+			t.Errorf("fsm/%s: %s has no reason: say why no log can show its effect", exemptGatesPath, name)
+		}
+		if !slices.ContainsFunc(gates, func(gate featureGate) bool { return gate.Name == name }) {
+			t.Errorf("fsm/%s: there is no gate %s: correct or remove its line", exemptGatesPath, name)
+		}
+		exempt[name] = true
+	}
+	return exempt
+}
+
+func directedReplays(t *testing.T) (replays []releasedReplay) {
+	for _, r := range readDirectedRecordings(t) {
+		replays = append(replays, newReleasedReplay(t, r.Log, r.Log.Level, r.Digest))
+	}
+	return replays
+}
+
+// replaysAtLevel returns the logs that the release of a level replayed, newest first.
+func replaysAtLevel(t *testing.T, level uint32) (replays []releasedReplay) {
+	var logs []recordedLog
+	for earlier := uint32(store.FirstFeatureLevel); earlier <= level; earlier++ {
+		logs = append(logs, readRecording(t, earlier).Logs...)
+	}
+	for i, want := range slices.Backward(readRecording(t, level).Digests) {
+		replays = append(replays, newReleasedReplay(t, logs[i], level, want))
+	}
+	return replays
+}
+
+// newReleasedReplay replays a log with no gate forced, to learn which gates it reaches.
+func newReleasedReplay(t *testing.T, log recordedLog, level uint32, want logDigest) releasedReplay {
+	r := releasedReplay{name: log.Name, entries: log.entriesAt(level), want: want, reaches: map[string]bool{}}
+	feature.AtGate = func(name string, f feature.Feature) feature.Feature {
+		r.reaches[name] = true
+		return f
+	}
+	if at, differs := digestOf(replayEntries(t, r.entries)).firstDifference(want); differs {
+		t.Fatalf("at feature level %d, log %q differs by entry %d although no gate is forced, so a change in Apply lacks its gate:%s",
+			level, log.Name, at+1, describeItems(r.entries[at].Items))
+	}
+	return r
+}
+
+func (r releasedReplay) differsWithGateOn(gate string) (differs bool) {
+	feature.AtGate = func(name string, f feature.Feature) feature.Feature {
+		if name == gate {
+			return f - 1
+		}
+		return f
+	}
+	defer func() {
+		if recover() != nil { // the release did not panic
+			differs = true
+		}
+	}()
+	results, err := applyToNewState(r.entries)
+	return err != nil || digestOf(results).Sum != r.want.Sum
+}
