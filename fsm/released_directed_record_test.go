@@ -61,7 +61,7 @@ func runDirectedTranscript(t *testing.T, path string) (log recordedLog, lastLeve
 	if strings.Contains(text, "\n! ") {
 		t.Fatal("a line that starts with ! bypasses the log: use the commands rule.put and rule.publish")
 	}
-	s := newTranscriptRunnerAt(t, log.Level)
+	s := newTranscriptRunnerFor(t, log)
 	if err := os.WriteFile(path, []byte(s.replay(text)), 0o644); err != nil {
 		t.Fatal(err)
 	}
@@ -71,4 +71,16 @@ func runDirectedTranscript(t *testing.T, path string) (log recordedLog, lastLeve
 		}
 	}
 	return compactLog(log, s.log), s.state.FeatureLevel
+}
+
+// newTranscriptRunnerFor starts from the state in which a replay of log starts. That replay raises the level with a
+// command, which shifts every later revision.
+func newTranscriptRunnerFor(t *testing.T, log recordedLog) *transcriptRunner {
+	s := newTranscriptRunner(t)
+	first := compactLog(log, s.log).entriesAt(log.Level)[0]
+	s.state = store.NewState()
+	s.replica = store.NewState()
+	store.Must(Apply(s.state, 1, first))
+	store.Must(Apply(s.replica, 1, first))
+	return s
 }

@@ -74,12 +74,8 @@ type transcriptRunner struct {
 }
 
 func newTranscriptRunner(t *testing.T) *transcriptRunner {
-	return newTranscriptRunnerAt(t, store.MaxFeatureLevel)
-}
-
-func newTranscriptRunnerAt(t *testing.T, level uint32) *transcriptRunner {
 	s := &transcriptRunner{t: t, state: store.NewState(), replica: store.NewState(), nowMs: time.Date(2026, 11, 21, 9, 0, 0, 0, time.UTC).UnixMilli()}
-	s.state.FeatureLevel, s.replica.FeatureLevel = level, level
+	s.state.FeatureLevel, s.replica.FeatureLevel = store.MaxFeatureLevel, store.MaxFeatureLevel
 	s.apply(NewItem(BeginTerm{Node: "n1", Term: 1, Semantics: store.MaxFeatureLevel, Collation: collation.Version, ClusterID: "test"}, "system:node", "", store.IdempotencyKey{Source: store.KeyGenerated, Scope: "", Text: "begin"}))
 	return s
 }
@@ -199,6 +195,10 @@ func (s *transcriptRunner) fillGenerated(pointer any) Command {
 		}
 	case *SubmitForm:
 		c.MintedContact = store.ContactID(fmt.Sprintf("contact-%d", s.minted))
+	case *FollowTicket:
+		c.FirstID = store.ConversationID("ticket-" + c.Remote)
+		c.MintedContact = store.ContactID(fmt.Sprintf("contact-%d", s.minted))
+		c.MintedID = store.ConversationID(fmt.Sprintf("conversation-%d", s.minted))
 	case *AssignContact:
 		c.MintedID = store.ConversationID(fmt.Sprintf("lead-%d", s.minted))
 	case *PutToken:
