@@ -181,7 +181,7 @@ func (d *drill) readEvents(ctx context.Context, at int, index uint64) (lines [][
 			}
 		}
 		query.Set("after", strconv.FormatUint(d.startIndex, 10))
-		if err := workload.ReadEventsUntil(ctx, streams, d.endpoints[at].url, query, marker, d.Timeout, keepOwn); err != nil {
+		if err := workload.ReadEventsUntilActor(ctx, streams, d.endpoints[at].url, query, marker, d.Timeout, keepOwn); err != nil {
 			return nil, err
 		}
 		events = mergeStreams(events, received)

@@ -103,9 +103,9 @@ func DrillAddresses(prefix string) (addresses []string) {
 // ErrHistoryExpired means that the cluster no longer has the events of a run.
 var ErrHistoryExpired = errors.New("the cluster no longer has all events since the start; see rondo cluster limits")
 
-// ReadEventsUntil calls onEvent for the events that query selects, up to but without the first whose actor is last.
+// ReadEventsUntilActor calls onEvent for the events that query selects, up to but without the first whose actor is last.
 // Unlike a pause in the stream, that event proves that none is outstanding.
-func ReadEventsUntil(ctx context.Context, api *http.Client, server string, query url.Values, last string, idleTimeout time.Duration,
+func ReadEventsUntilActor(ctx context.Context, api *http.Client, server string, query url.Values, last string, idleTimeout time.Duration,
 	onEvent func(history.Record, []byte)) error {
 	var ended bool
 	var result error

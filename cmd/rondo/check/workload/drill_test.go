@@ -25,7 +25,7 @@ func TestReadEventsUntilNeedsTheWholeHistory(t *testing.T) {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, stream) }))
 		count := 0
 		countEvent := func(history.Record, []byte) { count++ }
-		err := ReadEventsUntil(t.Context(), server.Client(), server.URL, nil, "marker", streamIdleTimeout, countEvent)
+		err := ReadEventsUntilActor(t.Context(), server.Client(), server.URL, nil, "marker", streamIdleTimeout, countEvent)
 		server.Close()
 		if !errors.Is(err, want) || count != 1 {
 			t.Errorf("%q: %d events and %v, want 1 and %v", stream, count, err, want)
@@ -74,7 +74,7 @@ func TestReadEventsUntilGivesUpOnAStalledStream(t *testing.T) {
 	defer server.Close()
 	ctx, cancel := context.WithTimeout(t.Context(), streamIdleTimeout/2)
 	defer cancel()
-	if err := ReadEventsUntil(ctx, server.Client(), server.URL, nil, "marker", time.Millisecond, nil); !errors.Is(err, errStreamIdle) {
+	if err := ReadEventsUntilActor(ctx, server.Client(), server.URL, nil, "marker", time.Millisecond, nil); !errors.Is(err, errStreamIdle) {
 		t.Errorf("got %v", err)
 	}
 }
