@@ -19,7 +19,11 @@ type testEvent struct {
 	Output      string
 	Elapsed     float64 // seconds
 	FailedBuild string
+	Suite       string // added by scripts/suites, because two suites can test a package at the same time
 }
+
+// A packageRun identifies the tests of one package in one suite.
+type packageRun struct{ suite, name string }
 
 type outcome int
 
@@ -52,7 +56,7 @@ type packageResult struct {
 
 // A report collects the events of a run.
 type report struct {
-	packages map[string]*packageResult
+	packages map[packageRun]*packageResult
 	builds   map[string][]string // compiler output by import path
 	counts   [resultSkipped + 1]int
 	skipped  []skippedTest
@@ -64,7 +68,7 @@ type report struct {
 }
 
 func newReport() *report {
-	return &report{packages: map[string]*packageResult{}, builds: map[string][]string{}, seen: map[string]string{}}
+	return &report{packages: map[packageRun]*packageResult{}, builds: map[string][]string{}, seen: map[string]string{}}
 }
 
 // readEvents consumes events from in and prints each package as it finishes. Other lines come from the
@@ -98,7 +102,7 @@ func (r *report) handleEvent(e testEvent, out io.Writer) {
 		return
 	}
 	r.ran = true
-	p := r.packageNamed(e.Package)
+	p := r.resultOf(packageRun{e.Suite, e.Package})
 	if e.Test == "" {
 		r.handlePackageEvent(p, e, out)
 		return
@@ -137,15 +141,15 @@ func (r *report) handlePackageEvent(p *packageResult, e testEvent, out io.Writer
 	default:
 		return
 	}
-	delete(r.packages, p.name)
+	delete(r.packages, packageRun{e.Suite, e.Package})
 	r.printPackage(p, e.Elapsed, r.builds[e.FailedBuild], out)
 }
 
-func (r *report) packageNamed(name string) *packageResult {
-	if r.packages[name] == nil {
-		r.packages[name] = &packageResult{name: name, tests: map[string]*testResult{}}
+func (r *report) resultOf(key packageRun) *packageResult {
+	if r.packages[key] == nil {
+		r.packages[key] = &packageResult{name: key.name, tests: map[string]*testResult{}}
 	}
-	return r.packages[name]
+	return r.packages[key]
 }
 
 func (p *packageResult) testNamed(name string) *testResult {

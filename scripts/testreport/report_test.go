@@ -184,3 +184,20 @@ func TestSlowestTests(t *testing.T) {
 		t.Errorf("got:\n%s\nwant it to contain:\n%s", got, want)
 	}
 }
+
+func TestSuitesCanTestOnePackageAtOnce(t *testing.T) {
+	const events = `{"Suite":"seeds","Action":"fail","Package":"p","Test":"TestA"}
+{"Suite":"dates","Action":"pass","Package":"p","Test":"TestA"}
+{"Suite":"dates","Action":"pass","Package":"p"}
+{"Suite":"seeds","Action":"fail","Package":"p"}
+`
+	var out strings.Builder
+	if _, err := run(nil, strings.NewReader(events), &out); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{"ok   p", "FAIL p", "1 passed, 1 failed, 0 skipped"} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("the report lacks %q:\n%s", want, out.String())
+		}
+	}
+}

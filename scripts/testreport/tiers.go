@@ -74,6 +74,9 @@ func declaredTests(sources fs.FS, file string) (names []string, err error) {
 	if strings.HasPrefix(string(source), "//go:build record\n") { // tools for making a release
 		return nil, nil
 	}
+	if strings.HasPrefix(string(source), "//go:build gates\n") { // scripts/gates runs it, as one step
+		return nil, nil
+	}
 	parsed, err := parser.ParseFile(token.NewFileSet(), file, source, parser.SkipObjectResolution)
 	if err != nil {
 		return nil, err
