@@ -6,15 +6,7 @@
 // This package knows nothing about Raft and stores nothing. Listening, TLS and connection
 // timeouts belong to cmd.
 //
-// This directory has New and Options (api.go), the route table (routes.go), and the tests that
-// drive the whole API. The rest is in internal, where a package imports only those listed before
-// it:
-//   - strictjson: validation of request bodies
-//   - render: the shared response types, and redaction
-//   - rest: the request pipeline, from authentication to the response
-//   - conversations, contacts, teams, events, operator, access, batch, integrations, rules,
-//     reports: the routes and handlers of each group of resources
-//   - openapi: the generator of openapi.yaml
+// README.md says what to read first, and lists the subpackages.
 //
 // Each resource has its own file (internal/teams/agents.go and so on) with its routes and their
 // OpenAPI descriptions. A new command needs one row there:
@@ -28,8 +20,5 @@
 // regenerate openapi.yaml, run scripts/generate.
 //
 // A configurable resource is declared once, as a rest.Resource, which provides GET, list, PUT,
-// PATCH and revisions. The leader's background jobs are in package jobs.
-//
-// The transcripts in testdata show the API by example. openapi.yaml is the machine-readable
-// reference.
+// PATCH and revisions.
 package httpapi
