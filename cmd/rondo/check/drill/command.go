@@ -3,7 +3,7 @@
 // The workload, the checkers and the report are those of scripts/chaos.
 //
 // Read this file, then run.go. The steps of a drill are in endpoints.go, preflight.go, resources.go,
-// observe.go, streams.go, labels.go, webhook.go, final_state.go and clean.go.
+// membership.go, observe.go, streams.go, labels.go, webhook.go, final_state.go, outage.go and clean.go.
 package drill
 
 import (
@@ -37,9 +37,9 @@ const commandHelp = `Load a running cluster while you cause faults, then check t
 repeated or reordered. The drill itself breaks nothing. It uses its own team and
 inbox, and removes them at the end. Ctrl-C ends it early, with a verdict.
 
-If --server is the address of a member, the drill uses every member. It uses any
-other address, such as a load balancer's, as given. With access control, it needs
-an unscoped admin token that acts for others, or sudo on a node.
+If --server is the address of a member, the drill uses every member, also those
+that join later. It uses any other address, such as a load balancer's, as given.
+With access control, it needs an unscoped admin token that acts for others, or sudo.
 
 It writes report.html, report.json and the history in Jepsen's format.
 
@@ -59,6 +59,8 @@ type options struct {
 	dir      string
 	receiver string
 	yes      bool
+
+	maxOutage time.Duration // 0: no limit
 }
 
 // Command returns `rondo drill`.
@@ -79,17 +81,21 @@ func Command(defaultServers []string) *cobra.Command {
 	f.IntVar(&o.rate, "rate", defaultRate, "operations per second, at most 500; a long drill lowers the default")
 	f.StringVar(&o.dir, "out", "", "new directory for the report (default: the drill's id)")
 	f.StringVar(&o.receiver, "receiver", "", "check webhook delivery to this HOST:PORT of this machine, which webhook_hosts must list")
+	f.DurationVar(&o.maxOutage, "max-outage", 0, "fail if an outage lasts longer than this (default: no limit)")
 	f.BoolVar(&o.yes, "yes", false, "start even if existing webhooks or rules would see the drill's conversations")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if !f.Changed("rate") {
 			o.rate = min(defaultRate, o.highestRate())
+		}
+		if f.Changed("max-outage") && o.maxOutage <= 0 {
+			return cli.UsageErrorf("--max-outage is %s: use a duration such as 5s, or omit the flag for no limit", o.maxOutage)
 		}
 		if err := o.validate(); err != nil {
 			return err
 		}
 		return run(cmd, o)
 	}
-	cmd.AddCommand(labelCommand(), cleanCommand(o))
+	cmd.AddCommand(labelCommand(o), cleanCommand(o))
 	cli.UseUsageErrors(cmd)
 	return cmd
 }

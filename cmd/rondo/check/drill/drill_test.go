@@ -19,8 +19,9 @@ func TestInvalidArguments(t *testing.T) {
 		"--for 39s --rate 1":   "to reach 40 operations",
 		"clean sales":          "the id of a drill",
 		"label":                "1 to 200 characters",
-		"label unplugged":      "found 0 running drills",
+		"--max-outage 0s":      "omit the flag for no limit",
 
+		"label unplugged --timeout 1ms":                 "found 0 running drills",
 		"label " + strings.Repeat("x", maxLabelChars+1): "1 to 200 characters",
 	} {
 		cmd := Command(nil)
@@ -42,8 +43,8 @@ func TestChooseEndpoints(t *testing.T) {
 		{"https://spare:1 https://a:1 https://b:1", "n1 n2 spare:1", false},
 		{"http://a:1 http://unused:1", "n1 n2", true},
 	} {
-		d := drill{endpoints: chooseEndpoints(strings.Fields(c.given), c.areDefaults, members)}
-		if got := strings.Join(d.endpointNames(), " "); got != c.want {
+		chosen := chooseEndpoints(strings.Fields(c.given), c.areDefaults, members)
+		if got := strings.Join(endpointNames(chosen), " "); got != c.want {
 			t.Errorf("%+v: got %s", c, got)
 		}
 	}
@@ -76,7 +77,7 @@ func TestLabels(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for second, l := range []label{{Text: "cut\nn1"}, {Text: "kill"}, {Text: "slow"}, {Text: "cut n1", End: true}, {End: true}} {
+	for second, l := range []label{{Text: cleanLabelText("cut\nn1")}, {Text: "kill"}, {Text: "slow"}, {Text: "cut n1", End: true}, {End: true}} {
 		l.At = began.Add(time.Duration(second) * time.Second)
 		if err := addLabel(dir, l); err != nil {
 			t.Fatal(err)

@@ -26,18 +26,12 @@ type member struct{ ID, HTTP string }
 func chooseEndpoints(given []string, areDefaults bool, members []member) []endpoint {
 	var nodes, others []endpoint
 	for _, server := range given {
-		scheme, address, _ := strings.Cut(server, "://")
+		_, address, _ := strings.Cut(server, "://")
 		if !slices.ContainsFunc(members, func(m member) bool { return m.HTTP == address }) {
 			others = append(others, endpoint{name: address, url: server})
 			continue
 		}
-		nodes = nil
-		for _, m := range members {
-			node := endpoint{m.ID, scheme + "://" + m.HTTP, true}
-			if m.HTTP != "" && !slices.ContainsFunc(nodes, func(e endpoint) bool { return e.url == node.url }) {
-				nodes = append(nodes, node)
-			}
-		}
+		nodes = memberEndpoints(server, members)
 	}
 	if areDefaults && len(nodes) > 0 {
 		return nodes
@@ -45,8 +39,24 @@ func chooseEndpoints(given []string, areDefaults bool, members []member) []endpo
 	return append(nodes, others...)
 }
 
-func (d *drill) endpointNames() (names []string) {
-	for _, e := range d.endpoints {
+// memberEndpoints returns the members that have an address, with the scheme of sampleURL.
+func memberEndpoints(sampleURL string, members []member) (nodes []endpoint) {
+	scheme, _, _ := strings.Cut(sampleURL, "://")
+	for _, m := range members {
+		node := endpoint{m.ID, scheme + "://" + m.HTTP, true}
+		if m.HTTP != "" && !hasURL(nodes, node.url) {
+			nodes = append(nodes, node)
+		}
+	}
+	return nodes
+}
+
+func hasURL(endpoints []endpoint, url string) bool {
+	return slices.ContainsFunc(endpoints, func(e endpoint) bool { return e.url == url })
+}
+
+func endpointNames(endpoints []endpoint) (names []string) {
+	for _, e := range endpoints {
 		names = append(names, e.name)
 	}
 	return names
@@ -68,17 +78,9 @@ func (d *drill) connectToEndpoints(ctx context.Context, token string) error {
 		d.credentials.TLS = transport.TLSClientConfig.Clone()
 		d.credentials.TLS.NextProtos = nil
 	}
-	o := client.Options{Actor: d.config.Actor("set-up"), Token: token, Transport: d.credentials.Proxy}
-	for _, e := range d.endpoints {
-		o.Servers = append(o.Servers, e.url)
+	for _, e := range d.endpoints.current() {
 		d.recorder.proxied = d.recorder.proxied || !e.member
-	}
-	api, err := client.New(o)
-	if err != nil {
-		return err
-	}
-	for at, e := range d.endpoints {
-		status, err := readClusterStatus(ctx, api, at)
+		status, err := d.readClusterStatus(ctx, e)
 		switch {
 		case err != nil:
 			d.logf("WARNING: %s does not serve the drill yet: %v", e.name, err)
@@ -86,8 +88,44 @@ func (d *drill) connectToEndpoints(ctx context.Context, token string) error {
 			return fmt.Errorf("%s belongs to another cluster; pass only addresses of one cluster to --server", e.name)
 		}
 	}
-	d.api = api
-	return nil
+	return d.useCurrentEndpoints()
+}
+
+// useCurrentEndpoints sets d.api to the current endpoints, in order.
+func (d *drill) useCurrentEndpoints() error {
+	api, err := d.newClient(d.config.Actor("set-up"), d.endpoints.current()...)
+	if err == nil {
+		d.api = api
+	}
+	return err
+}
+
+func (d *drill) newClient(actor string, endpoints ...endpoint) (*client.Client, error) {
+	o := client.Options{Actor: actor, Token: d.credentials.Token, Transport: d.credentials.Proxy}
+	for _, e := range endpoints {
+		o.Servers = append(o.Servers, e.url)
+	}
+	return client.New(o)
+}
+
+// sendTo sends a request that is not part of the history to one endpoint.
+func (d *drill) sendTo(
+	ctx context.Context, e endpoint, method, path string, body, out any, options ...client.CallOption,
+) (*client.Meta, error) {
+	api, err := d.clientFor(e)
+	if err != nil {
+		return nil, err
+	}
+	return api.DoOn(ctx, 0, method, path, body, out, options...)
+}
+
+func (d *drill) clientFor(e endpoint) (api *client.Client, err error) {
+	d.clientsMu.Lock()
+	defer d.clientsMu.Unlock()
+	if d.clients[e] == nil {
+		d.clients[e], err = d.newClient(d.config.Actor("set-up"), e)
+	}
+	return d.clients[e], err
 }
 
 // send sends a request that is not part of the history, with retries.

@@ -68,8 +68,8 @@ func (d *drill) awaitFinalState(ctx context.Context) (finalState, error) {
 
 func (d *drill) readFinalState(ctx context.Context) (finalState, error) {
 	state := finalState{digests: map[string]string{}}
-	for at, e := range d.endpoints {
-		dump, err := d.dumpEndpoint(ctx, at, &state.index)
+	for _, e := range d.endpoints.current() {
+		dump, err := d.dumpEndpoint(ctx, e, &state.index)
 		switch {
 		case errors.Is(err, errStillChanging), isPermanent(err):
 			return state, err
@@ -88,15 +88,15 @@ func (d *drill) readFinalState(ctx context.Context) (finalState, error) {
 }
 
 // dumpEndpoint reads the state at *index, which it sets to the current log index if it is 0.
-func (d *drill) dumpEndpoint(ctx context.Context, at int, index *uint64) (dump history.Dump, err error) {
-	cluster, err := d.pollCluster(ctx, at)
+func (d *drill) dumpEndpoint(ctx context.Context, e endpoint, index *uint64) (dump history.Dump, err error) {
+	cluster, err := d.pollCluster(ctx, e)
 	if err != nil {
 		return dump, err
 	}
 	if cluster.ID != d.recorder.currentCluster() {
 		return dump, errors.New("it is not in the current cluster")
 	}
-	meta, err := d.api.DoOn(ctx, at, http.MethodGet, "/v1/inboxes/"+d.id, nil, nil, client.Once())
+	meta, err := d.sendTo(ctx, e, http.MethodGet, "/v1/inboxes/"+d.id, nil, nil, client.Once())
 	switch {
 	case isMissing(err) && len(d.recorder.snapshot().Replacements) > 0:
 		return dump, nil // the backup is older than the drill
@@ -106,18 +106,18 @@ func (d *drill) dumpEndpoint(ctx context.Context, at int, index *uint64) (dump h
 		return dump, err
 	}
 	*index = cmp.Or(*index, meta.Index, cluster.Index) // a proxy may strip the header; an older index only costs a retry
-	if dump, err = d.readRows(ctx, at); err != nil {
+	if dump, err = d.readRows(ctx, e); err != nil {
 		return dump, err
 	}
-	dump.Events, err = d.readEvents(ctx, at, *index)
+	dump.Events, err = d.readEvents(ctx, e, *index)
 	return dump, err
 }
 
-func (d *drill) readRows(ctx context.Context, at int) (dump history.Dump, err error) {
+func (d *drill) readRows(ctx context.Context, e endpoint) (dump history.Dump, err error) {
 	get := func(ctx context.Context, path string, out any) error {
 		ctx, cancel := context.WithTimeout(ctx, d.Timeout)
 		defer cancel()
-		_, err := d.api.DoOn(ctx, at, http.MethodGet, path, nil, out)
+		_, err := d.sendTo(ctx, e, http.MethodGet, path, nil, out)
 		return err
 	}
 	conversations, err := listAll[history.Conversation](ctx, get, "/v1/conversations?limit=200&inbox="+d.id)
@@ -139,10 +139,9 @@ func (d *drill) readRows(ctx context.Context, at int) (dump history.Dump, err er
 }
 
 // writeMarker causes an event in each of the streams that readEvents reads, and returns the actor of both.
-func (d *drill) writeMarker(ctx context.Context, at int) (actor string, err error) {
+func (d *drill) writeMarker(ctx context.Context, e endpoint) (actor string, err error) {
 	actor = d.config.Actor("marker-" + rand.Text()[:8])
-	o := client.Options{Servers: []string{d.endpoints[at].url}, Actor: actor, Token: d.credentials.Token, Transport: d.credentials.Proxy}
-	api, err := client.New(o)
+	api, err := d.newClient(actor, e)
 	if err != nil {
 		return "", err
 	}
@@ -163,8 +162,8 @@ func (d *drill) writeMarker(ctx context.Context, at int) (actor string, err erro
 }
 
 // readEvents returns the events of the drill's conversations and team members.
-func (d *drill) readEvents(ctx context.Context, at int, index uint64) (lines [][]byte, err error) {
-	marker, err := d.writeMarker(ctx, at)
+func (d *drill) readEvents(ctx context.Context, e endpoint, index uint64) (lines [][]byte, err error) {
+	marker, err := d.writeMarker(ctx, e)
 	if err != nil {
 		return nil, err
 	}
@@ -181,16 +180,16 @@ func (d *drill) readEvents(ctx context.Context, at int, index uint64) (lines [][
 			}
 		}
 		query.Set("after", strconv.FormatUint(d.startIndex, 10))
-		if err := workload.ReadEventsUntilActor(ctx, streams, d.endpoints[at].url, query, marker, d.Timeout, keepOwn); err != nil {
+		if err := workload.ReadEventsUntilActor(ctx, streams, e.url, query, marker, d.Timeout, keepOwn); err != nil {
 			return nil, err
 		}
 		events = mergeStreams(events, received)
 	}
-	for _, e := range events {
-		if e.index > index {
+	for _, event := range events {
+		if event.index > index {
 			return nil, errStillChanging
 		}
-		lines = append(lines, e.line)
+		lines = append(lines, event.line)
 	}
 	return lines, nil
 }

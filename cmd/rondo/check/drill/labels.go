@@ -2,9 +2,11 @@ package drill
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,6 +18,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
+	"github.com/rondohq/rondo/cmd/rondo/check/runreport"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
@@ -32,33 +35,56 @@ type label struct {
 	End  bool      `json:"end,omitempty"`
 }
 
-func labelCommand() *cobra.Command {
+func labelCommand(o *options) *cobra.Command {
 	var dir string
 	var end bool
 	cmd := &cobra.Command{
 		Use:   "label [TEXT]",
 		Short: "Name a fault in the report of a running drill",
 		Long: `Mark this moment in the report of a drill that runs on this machine. A later
---end turns the mark into a shaded period. Without TEXT, it ends the latest label.`,
+--end turns the mark into a shaded period. Without TEXT, it ends the latest label.
+A new label waits up to --timeout for a drill that is still starting.`,
 		Args: cobra.MaximumNArgs(1),
 	}
 	cmd.Flags().StringVar(&dir, "out", "", "the drill's directory (default: that of the one drill running in the current directory)")
 	cmd.Flags().BoolVar(&end, "end", false, "end the fault")
-	cmd.RunE = func(_ *cobra.Command, args []string) error {
-		return addLabel(dir, label{At: time.Now(), Text: strings.Join(args, ""), End: end})
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		text := cleanLabelText(strings.Join(args, ""))
+		if text == "" && !end || utf8.RuneCountInString(text) > maxLabelChars {
+			return cli.UsageErrorf("TEXT must have 1 to %d characters, such as \"n2 unplugged\"", maxLabelChars)
+		}
+		if !end {
+			awaitDrill(cmd.Context(), cmd.ErrOrStderr(), dir, o.Timeout)
+		}
+		return addLabel(dir, label{At: time.Now(), Text: text, End: end})
 	}
 	return cmd
 }
 
+func cleanLabelText(text string) string {
+	return strings.Join(strings.Fields(cli.SanitizeForTerminal(text)), " ")
+}
+
+// awaitDrill waits until a drill accepts labels, unless the drill in dir has already ended.
+func awaitDrill(ctx context.Context, log io.Writer, dir string, timeout time.Duration) {
+	_, err := os.Stat(filepath.Join(dir, runreport.JSONFile))
+	if dir != "" && err == nil || len(findLabelsFiles(dir)) > 0 {
+		return
+	}
+	fmt.Fprintf(log, "Waiting up to %s (--timeout) for a drill to start.\n", timeout)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	for ctx.Err() == nil && len(findLabelsFiles(dir)) == 0 {
+		cli.Sleep(ctx, pollInterval)
+	}
+}
+
 func addLabel(dir string, l label) error {
-	l.Text = strings.Join(strings.Fields(cli.SanitizeForTerminal(l.Text)), " ")
-	if l.Text == "" && !l.End || utf8.RuneCountInString(l.Text) > maxLabelChars {
-		return cli.UsageErrorf("TEXT must have 1 to %d characters, such as \"n2 unplugged\"", maxLabelChars)
+	paths := findLabelsFiles(dir)
+	if len(paths) != 1 {
+		return cli.UsageErrorf("found %d running drills; pass the directory of one to --out", len(paths))
 	}
-	path, err := findLabelsFile(dir)
-	if err != nil {
-		return err
-	}
+	path := paths[0]
 	earlier, err := readLabels(path)
 	if err != nil {
 		return err
@@ -73,16 +99,13 @@ func addLabel(dir string, l label) error {
 	return errors.Join(json.NewEncoder(file).Encode(l), file.Close())
 }
 
-func findLabelsFile(dir string) (string, error) {
+// findLabelsFiles returns the labels files of the drills that are running in dir, or else in the current directory.
+func findLabelsFiles(dir string) []string {
 	paths := []string{filepath.Join(dir, labelsFile)}
 	if dir == "" {
 		paths, _ = filepath.Glob(filepath.Join("*", labelsFile)) // the pattern is valid
 	}
-	paths = slices.DeleteFunc(paths, func(path string) bool { return !isLocked(path) })
-	if len(paths) != 1 {
-		return "", cli.UsageErrorf("found %d running drills; pass the directory of one to --out", len(paths))
-	}
-	return paths[0], nil
+	return slices.DeleteFunc(paths, func(path string) bool { return !isLocked(path) })
 }
 
 // openLabels accepts labels until the returned file is closed, as it is when the drill is killed.

@@ -168,16 +168,16 @@ func (r *recorder) observeCluster(s clusterStatus, atUs int64) (news string) {
 	return s.Leader + " leads a new cluster, after a restore or site failover"
 }
 
-func readClusterStatus(ctx context.Context, api *client.Client, at int) (status clusterStatus, err error) {
+func (d *drill) readClusterStatus(ctx context.Context, e endpoint) (status clusterStatus, err error) {
 	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
-	_, err = api.DoOn(ctx, at, http.MethodGet, "/v1/cluster", nil, &status, client.Once())
+	_, err = d.sendTo(ctx, e, http.MethodGet, "/v1/cluster", nil, &status, client.Once())
 	return status, err
 }
 
 // pollCluster records an endpoint's view of the cluster, and returns it.
-func (d *drill) pollCluster(ctx context.Context, at int) (clusterStatus, error) {
-	status, err := readClusterStatus(ctx, d.api, at)
+func (d *drill) pollCluster(ctx context.Context, e endpoint) (clusterStatus, error) {
+	status, err := d.readClusterStatus(ctx, e)
 	if err != nil {
 		return status, err
 	}
@@ -187,9 +187,9 @@ func (d *drill) pollCluster(ctx context.Context, at int) (clusterStatus, error) 
 	return status, nil
 }
 
-func (d *drill) watchCluster(ctx context.Context, at int) {
+func (d *drill) watchCluster(ctx context.Context, e endpoint) {
 	for ctx.Err() == nil {
-		_, _ = d.pollCluster(ctx, at) // the probes record failures
+		_, _ = d.pollCluster(ctx, e) // the probes record failures
 		cli.Sleep(ctx, pollInterval)
 	}
 }
@@ -202,23 +202,23 @@ func isDenied(err error) bool {
 	return errors.As(err, &p) && (p.Status == http.StatusUnauthorized || p.Status == http.StatusForbidden)
 }
 
-func (d *drill) prober() workload.Prober {
+func (d *drill) prober(e endpoint) workload.Prober {
 	return workload.Prober{
-		Names:    d.endpointNames(),
+		Names:    []string{e.name},
 		Interval: probeInterval,
 		Clock:    d.elapsedUs,
 		Record:   d.recorder.appendProbe,
-		Write:    d.sendProbeWrite,
-		CheckReady: func(ctx context.Context, at int) error {
-			_, err := d.api.DoOn(ctx, at, http.MethodGet, "/readyz", nil, nil, client.Once())
+		Write:    func(ctx context.Context, _ int) error { return d.sendProbeWrite(ctx, e) },
+		CheckReady: func(ctx context.Context, _ int) error {
+			_, err := d.sendTo(ctx, e, http.MethodGet, "/readyz", nil, nil, client.Once())
 			return err
 		},
 	}
 }
 
 // sendProbeWrite commits an entry that changes nothing.
-func (d *drill) sendProbeWrite(ctx context.Context, at int) error {
-	_, err := d.api.DoOn(ctx, at, http.MethodPut, presencePath(d.probeAgent()), object{"status": "unavailable"}, nil, client.Once())
+func (d *drill) sendProbeWrite(ctx context.Context, e endpoint) error {
+	_, err := d.sendTo(ctx, e, http.MethodPut, presencePath(d.probeAgent()), object{"status": "unavailable"}, nil, client.Once())
 	switch {
 	case err == nil, isMissing(err): // a restored cluster commits the entry before it finds that the agent is missing
 		return nil

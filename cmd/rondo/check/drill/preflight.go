@@ -43,7 +43,8 @@ func (d *drill) preflight(ctx context.Context, in io.Reader) error {
 	if err := d.get(ctx, "/v1/cluster/nodes", &members); err != nil {
 		return err
 	}
-	d.endpoints = chooseEndpoints(d.api.Servers(), cli.Addresses(d.Servers, nil) == nil, members.Items)
+	chosen := chooseEndpoints(d.api.Servers(), cli.Addresses(d.Servers, nil) == nil, members.Items)
+	d.endpoints = &endpointSet{list: chosen, members: chosen, source: status}
 	if err := d.checkLimits(ctx); err != nil {
 		return err
 	}
@@ -109,14 +110,15 @@ func (d *drill) checkLimits(ctx context.Context) error {
 		return err
 	}
 	probeRate := int(time.Second / probeInterval)
-	if err := limits.checkRoomFor((d.rate + probeRate*len(d.endpoints)) * int(d.length.Seconds())); err != nil {
+	if err := limits.checkRoomFor((d.rate + probeRate*len(d.endpoints.current())) * int(d.length.Seconds())); err != nil {
 		return err
 	}
 	var settings struct{ Items []struct{ Key, Value string } }
 	if err := d.get(ctx, "/v1/node/settings", &settings); err != nil {
 		return err
 	}
-	needed := d.rate + 2*probeRate + int(time.Second/pollInterval) // during a fault, one node may get the whole load
+	pollRate := int(time.Second/pollInterval + 2*time.Second/membershipInterval)
+	needed := d.rate + 2*probeRate + pollRate // during a fault, one node may get the whole load
 	for _, s := range settings.Items {
 		if limit, _ := strconv.Atoi(s.Value); s.Key == "http.calls_per_second" && limit > 0 && limit <= needed {
 			return fmt.Errorf("it sends a node up to %d requests a second, and %s is %d; lower --rate", needed, s.Key, limit)

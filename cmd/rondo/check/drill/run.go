@@ -40,10 +40,13 @@ type drill struct {
 	config history.Config
 	log    io.Writer
 
-	api         *client.Client // once endpoints is set, its servers are the endpoints, in order
-	endpoints   []endpoint
+	api         *client.Client // for requests that any endpoint can serve
+	endpoints   *endpointSet
 	credentials workload.Credentials
 	startIndex  uint64 // a log index before the drill's first event
+
+	clientsMu sync.Mutex
+	clients   map[endpoint]*client.Client
 
 	began    time.Time
 	recorder recorder
@@ -58,7 +61,7 @@ func newDrill(o *options, id string, log io.Writer) *drill {
 		team.Members = append(team.Members, fmt.Sprintf("%s-a%d", id, n+1))
 	}
 	config := history.Config{Prefix: id + "-", Teams: []history.Team{team}, Webhook: o.receiver != ""}
-	return &drill{options: o, id: id, config: config, log: log, began: time.Now()}
+	return &drill{options: o, id: id, config: config, log: log, began: time.Now(), clients: map[endpoint]*client.Client{}}
 }
 
 func (d *drill) elapsedUs() int64 { return time.Since(d.began).Microseconds() }
@@ -92,13 +95,17 @@ func run(cmd *cobra.Command, o *options) error {
 	}
 	defer d.labels.Close()
 	d.logf("Started %s: %s a second for %s, through %s.",
-		d.id, cli.FormatCount(d.rate, "operation"), d.length, strings.Join(d.endpointNames(), ", "))
+		d.id, cli.FormatCount(d.rate, "operation"), d.length, strings.Join(endpointNames(d.endpoints.current()), ", "))
 	d.logf("Cause your faults now, and name them with: rondo drill label TEXT --out %s\nCtrl-C ends the drill early.", d.dir)
 	watchers := d.startWatchers(lasting)
 	d.runLoad(ctx, lasting)
 	d.logf("Checking the result.")
 	recorded, state := d.completeHistory(lasting, watchers)
-	report := runreport.New(d.id, d.began, recorded, checker.CheckDrill(recorded, state.digests))
+	verdict := checker.CheckDrill(recorded, state.digests)
+	if d.maxOutage > 0 {
+		verdict.Checks = append(verdict.Checks, checkOutages(runreport.ReportedOutages(recorded), d.maxOutage))
+	}
+	report := runreport.New(d.id, d.began, recorded, verdict)
 	if len(state.unread) > 0 {
 		report.Summary = append(report.Summary, "Unavailable at the end, and so not compared: "+strings.Join(state.unread, ", ")+".")
 	}
@@ -134,7 +141,7 @@ func untilSecondInterrupt(ctx context.Context) (context.Context, context.CancelF
 func (d *drill) runLoad(ctx, lasting context.Context) {
 	load := workload.New(workload.Options{
 		Servers:     d.api.Servers(),
-		Names:       d.endpointNames(),
+		Names:       endpointNames(d.endpoints.current()),
 		Seed:        mathrand.Uint64(),
 		Writers:     max(3, d.rate*3/10),
 		Readers:     max(1, d.rate/10),
@@ -154,10 +161,7 @@ func (d *drill) runLoad(ctx, lasting context.Context) {
 		load.Run(working, draining)
 		endDrain()
 	})
-	running.Go(func() { d.prober().Run(draining) })
-	for at := range d.endpoints {
-		running.Go(func() { d.watchCluster(draining, at) })
-	}
+	running.Go(func() { d.followEndpoints(draining, load) })
 	running.Go(func() {
 		for draining.Err() == nil && !d.hasLostToken() {
 			cli.Sleep(draining, pollInterval)
@@ -193,6 +197,9 @@ func (d *drill) completeHistory(ctx context.Context, watchers *streamWatchers) (
 	nodes := map[string]history.Dump{}
 	lostToken := d.hasLostToken() // which has then ended the load
 	state, err := d.awaitFinalState(ctx)
+	if err := d.useCurrentEndpoints(); err != nil {
+		d.logf("%v", err)
+	}
 	if err == nil {
 		nodes[d.id] = state.dump
 		end.WebhookBacklog = d.awaitDeliveries(ctx, checker.AssignmentIDs(state.dump.Events))

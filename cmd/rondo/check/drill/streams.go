@@ -25,7 +25,7 @@ type streamWatcher struct {
 	resumed int             // how often the stream broke and continued
 }
 
-// streamWatchers holds one watcher for each endpoint.
+// streamWatchers holds one watcher for each endpoint with which the drill began.
 type streamWatchers struct {
 	list    []*streamWatcher
 	cancel  context.CancelFunc
@@ -35,13 +35,17 @@ type streamWatchers struct {
 func (d *drill) startWatchers(ctx context.Context) *streamWatchers {
 	all := &streamWatchers{}
 	ctx, all.cancel = context.WithCancel(ctx)
-	servers, streams := d.api.Servers(), d.credentials.NewHTTPClient(nil)
+	streams := d.credentials.NewHTTPClient(nil)
 	query := url.Values{"inbox": {d.id}, "after": {strconv.FormatUint(d.startIndex, 10)}}
-	for at, e := range d.endpoints {
+	for at, e := range d.endpoints.current() {
 		w := &streamWatcher{name: e.name}
 		all.list = append(all.list, w)
 		record := func(event history.Event, line []byte) { d.recordEvent(w, event, line) }
-		all.running.Go(func() { workload.FollowEvents(ctx, streams, slices.Concat(servers[at:], servers[:at]), query, record) })
+		pickServer := func(attempt int) string {
+			endpoints := d.endpoints.current()
+			return endpoints[(at+attempt)%len(endpoints)].url
+		}
+		all.running.Go(func() { workload.FollowEventsAt(ctx, streams, pickServer, query, record) })
 	}
 	return all
 }

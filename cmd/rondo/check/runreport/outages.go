@@ -10,8 +10,8 @@ import (
 // termDelayUs is how long after an election the polls may first see the new term.
 const termDelayUs = 250e3
 
-// listReportedOutages leaves out the workload's own pauses: the short gaps without a failed write or an election.
-func listReportedOutages(run *history.Run) (outages []checker.Outage) {
+// ReportedOutages leaves out the workload's own pauses: the short gaps without a failed write or an election.
+func ReportedOutages(run *history.Run) (outages []checker.Outage) {
 	gaps := checker.Outages(run)
 	disturbed := make([]bool, len(gaps))
 	markDisturbed := func(fromUs, toUs int64) {

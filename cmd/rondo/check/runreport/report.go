@@ -100,7 +100,7 @@ type Fault struct {
 
 // New summarises a run and its verdict.
 func New(name string, startedAt time.Time, run *history.Run, v checker.Verdict) *Report {
-	outages := listReportedOutages(run)
+	outages := ReportedOutages(run)
 	r := &Report{
 		Name:          name,
 		StartedAt:     startedAt.UTC(),

@@ -28,6 +28,7 @@ var checkTitles = map[string]string{
 	"nodes":      "Nodes that disagree",
 	"available":  "Ready nodes that kept failing",
 	"delivered":  "Missed or wrong webhooks",
+	"outage":     "Outages over the limit",
 	"readable":   "Unreadable records",
 	"offers":     "Conflicting offers",
 	"batches":    "Batches out of order",

@@ -28,7 +28,7 @@ type client struct {
 	near       []int // indexes of the servers in the client's region
 	timeout    context.Context
 	random     *rand.Rand
-	avoidUntil []time.Time // by node: until when the client avoids it
+	avoidUntil map[int]time.Time // by node: until when the client avoids it
 }
 
 // avoidDuration is how long a client avoids a node after a request to it timed out.
@@ -38,15 +38,20 @@ const avoidDuration = 3 * time.Second
 // timed out, or clients would spend the run waiting for frozen nodes. One operation in ten goes
 // to a node in any region.
 func (c *client) pickFirstNode() int {
-	at := c.near[c.random.IntN(len(c.near))]
-	if len(c.near) < len(c.avoidUntil) && c.random.IntN(10) == 0 {
-		at = c.random.IntN(len(c.avoidUntil))
+	all := c.load.servers.currentIndexes()
+	near := c.near
+	if len(near) == 0 {
+		near = all
 	}
-	for range c.avoidUntil {
+	at := near[c.random.IntN(len(near))]
+	if len(near) < len(all) && c.random.IntN(10) == 0 {
+		at = all[c.random.IntN(len(all))]
+	}
+	for range all {
 		if !time.Now().Before(c.avoidUntil[at]) || c.random.IntN(10) == 0 {
 			break
 		}
-		at = (at + 1) % len(c.avoidUntil)
+		at = c.load.servers.nextAfter(at)
 	}
 	return at
 }
@@ -128,9 +133,8 @@ func (c *client) retry(op *history.Op, r request, timeout time.Duration) {
 	if err != nil {
 		op.Response.Code = err.Error()
 	}
-	home := c.pickFirstNode()
+	at := c.pickFirstNode()
 	for try := 0; ; try++ {
-		at := (home + try) % len(c.load.o.Servers)
 		if try > 0 && op.Attempts.Unknown == 0 {
 			op.Attempts.RejectedUntilUs = c.load.o.Clock()
 		}
@@ -149,6 +153,7 @@ func (c *client) retry(op *history.Op, r request, timeout time.Duration) {
 		if ctx.Err() != nil {
 			break
 		}
+		at = c.load.servers.nextAfter(at)
 	}
 	if op.Outcome != history.OK && op.Outcome != history.Rejected && op.Attempts.Unknown > 0 {
 		op.Outcome = history.Unknown
@@ -158,7 +163,7 @@ func (c *client) retry(op *history.Op, r request, timeout time.Duration) {
 // sendOnce sends a request once and returns the outcome of that attempt.
 func (c *client) sendOnce(ctx context.Context, op *history.Op, at int, r request, body []byte) string {
 	o := &c.load.o
-	sample := history.Sample{Node: o.Names[at], BeginUs: o.Clock(), Write: r.method != http.MethodGet, Kind: op.Kind}
+	sample := history.Sample{Node: c.load.servers.at(at).Name, BeginUs: o.Clock(), Write: r.method != http.MethodGet, Kind: op.Kind}
 	if op.IsIntake() {
 		c.load.intakeWaitingSinceUs.CompareAndSwap(0, sample.BeginUs)
 	}
@@ -211,8 +216,8 @@ func DescribeFailure(status int, code string) string {
 func (c *client) roundTrip(ctx context.Context, op *history.Op, at int, r request, body []byte) string {
 	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
 	defer cancel()
-	op.Response = history.Response{Node: c.load.o.Names[at]}
-	req, err := http.NewRequestWithContext(ctx, r.method, c.load.o.Servers[at]+r.path, bytes.NewReader(body))
+	op.Response = history.Response{Node: c.load.servers.at(at).Name}
+	req, err := http.NewRequestWithContext(ctx, r.method, c.load.servers.at(at).URL+r.path, bytes.NewReader(body))
 	if err != nil {
 		op.Response.Code = err.Error()
 		return history.Unsent
@@ -335,7 +340,7 @@ func (c *client) resolveByIdempotencyKey(ctx context.Context, op *history.Op, at
 	if r.keyless {
 		path = "/v1/operations/" + url.PathEscape(op.Subject.Message) + "?inbox=" + url.QueryEscape(op.Subject.Inbox)
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.load.o.Servers[at]+path, nil)
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.load.servers.at(at).URL+path, nil)
 	if err != nil {
 		return
 	}

@@ -2,6 +2,7 @@ package workload
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 )
@@ -18,21 +19,30 @@ const (
 func (l *Workload) startIntakeProbes(timeout context.Context) (stop func()) {
 	ctx, cancel := context.WithCancel(timeout)
 	var clients sync.WaitGroup
-	for at := range l.o.Servers {
-		c := l.newClient(timeout, l.o.Writers+l.o.Readers+at, 0)
-		clients.Go(func() {
-			runAtInterval(ctx, intakePollInterval, func() {
-				if l.isIntakeStalled() {
-					c.openConversationOnce(at)
-					sleep(ctx, intakeProbeInterval)
+	started := map[int]bool{}
+	clients.Go(func() {
+		runAtInterval(ctx, intakePollInterval, func() {
+			for _, at := range l.servers.currentIndexes() {
+				if !started[at] {
+					started[at] = true
+					clients.Go(func() { l.newClient(timeout, l.o.Writers+l.o.Readers+at, 0).probeIntake(ctx, at) })
 				}
-			})
+			}
 		})
-	}
+	})
 	return func() {
 		cancel()
 		clients.Wait()
 	}
+}
+
+func (c *client) probeIntake(ctx context.Context, at int) {
+	runAtInterval(ctx, intakePollInterval, func() {
+		if c.load.isIntakeStalled() && slices.Contains(c.load.servers.currentIndexes(), at) {
+			c.openConversationOnce(at)
+			sleep(ctx, intakeProbeInterval)
+		}
+	})
 }
 
 func (l *Workload) isIntakeStalled() bool {

@@ -56,7 +56,7 @@ func (c *client) getUnrecorded(path string, into any) bool {
 	ctx, cancel := context.WithTimeout(c.timeout, attemptTimeout)
 	defer cancel()
 	at := c.pickFirstNode()
-	data, err := getOnce(ctx, c.http, c.load.o.Servers[at]+path)
+	data, err := getOnce(ctx, c.http, c.load.servers.at(at).URL+path)
 	if err != nil {
 		c.avoidIfTimedOut(ctx, at)
 	}

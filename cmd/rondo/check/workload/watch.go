@@ -25,11 +25,17 @@ func WatchEvents(ctx context.Context, api *http.Client, server string, onEvent f
 
 // FollowEvents is WatchEvents for the events that query selects. It resumes on each of servers in turn.
 func FollowEvents(ctx context.Context, api *http.Client, servers []string, query url.Values, onEvent func(history.Event, []byte)) {
+	FollowEventsAt(ctx, api, func(attempt int) string { return servers[attempt%len(servers)] }, query, onEvent)
+}
+
+// FollowEventsAt is FollowEvents for servers that change. It calls pickServer before each connection.
+func FollowEventsAt(ctx context.Context, api *http.Client, pickServer func(attempt int) string, query url.Values,
+	onEvent func(history.Event, []byte)) {
 	query = maps.Clone(query)
 	received := false
 	for attempt := 0; ctx.Err() == nil; attempt++ {
 		resuming := received
-		_ = readEventStream(ctx, api, servers[attempt%len(servers)], query, streamIdleTimeout, func(e history.Event, data []byte) bool {
+		_ = readEventStream(ctx, api, pickServer(attempt), query, streamIdleTimeout, func(e history.Event, data []byte) bool {
 			e.Resumed = resuming
 			resuming = false
 			received = true

@@ -39,12 +39,13 @@ type Recorder interface {
 // A ClientLocation is a location of clients.
 type ClientLocation struct {
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
-	Near []int // indexes of the local servers, which get most requests
+	Near []int // indexes of the local servers, which get most requests; if empty, all
 }
 
 // A Workload is the set of clients of one run. It is safe for concurrent use.
 type Workload struct {
 	o           Options
+	servers     serverList
 	httpClients []*http.Client // one for each place
 	state       *sharedState
 	keyspaces   []*keyspace
@@ -66,13 +67,13 @@ const (
 // New returns a Workload. Call Run to start its clients.
 func New(o Options) *Workload {
 	if len(o.Locations) == 0 {
-		all := ClientLocation{Dial: (&net.Dialer{Timeout: time.Second}).DialContext}
-		for at := range o.Servers {
-			all.Near = append(all.Near, at)
-		}
-		o.Locations = []ClientLocation{all}
+		o.Locations = []ClientLocation{{Dial: (&net.Dialer{Timeout: time.Second}).DialContext}}
 	}
 	l := &Workload{o: o, state: newSharedState(o.Config), justWritten: make(chan string)}
+	for at, url := range o.Servers {
+		l.servers.known = append(l.servers.known, Server{o.Names[at], url})
+		l.servers.current = append(l.servers.current, at)
+	}
 	if o.Config.Contacts {
 		l.keyspaces = newKeyspaces()
 	}
@@ -130,7 +131,7 @@ func (l *Workload) Run(ctx, timeout context.Context) {
 func (l *Workload) newClient(timeout context.Context, number int, stream uint64) *client {
 	at := number % len(l.httpClients)
 	return &client{load: l, number: number, http: l.httpClients[at], near: l.o.Locations[at].Near, timeout: timeout,
-		random: rand.New(rand.NewPCG(l.o.Seed, stream<<32|uint64(number))), avoidUntil: make([]time.Time, len(l.o.Servers))}
+		random: rand.New(rand.NewPCG(l.o.Seed, stream<<32|uint64(number))), avoidUntil: map[int]time.Time{}}
 }
 
 // runAtInterval calls act once per interval until ctx is done. After a delay it does not burst to catch
