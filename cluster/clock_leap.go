@@ -131,6 +131,15 @@ func (g *Group) IsClockTrusted() bool {
 	return w.maxLeap == 0 || g.IsCaughtUpOrReadyLeader() && w.wall().UnixMilli()-g.replica.machine.nowMs() <= w.maxLeap.Milliseconds()
 }
 
+// ClusterTime returns the time with which the leader would stamp an entry now. A follower estimates it from the newest
+// entry. It does not depend on this node's wall clock, and is safe for concurrent use.
+func (g *Group) ClusterTime() time.Time {
+	if ms, leads := g.overview.clocks.leaderState.clusterTime(); leads {
+		return time.UnixMilli(ms)
+	}
+	return time.UnixMilli(g.replica.machine.nowMs())
+}
+
 // ClusterTimeOffset returns how far cluster time is ahead of the nodes' clocks, or false if this node is
 // not the leader. It is safe for concurrent use.
 func (g *Group) ClusterTimeOffset() (time.Duration, bool) {

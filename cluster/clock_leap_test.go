@@ -137,3 +137,17 @@ func TestLeapsAreTakenDuringAnUpgrade(t *testing.T) {
 		w.wantClusterTime(ctx, 9*testDay, "")
 	})
 }
+
+func TestClusterTimeIgnoresTheLeadersFastClock(t *testing.T) {
+	withLeapGuardedCluster(t, 3, func(ctx context.Context, t *testing.T, w *testCluster) {
+		w.awaitLeader(ctx).skew.Store(int64(time.Hour))
+		for second := range 30 { // longer than the leader takes to transfer leadership
+			for _, n := range w.nodes {
+				if ahead := time.Until(n.group().ClusterTime()); ahead.Abs() > time.Second {
+					t.Fatalf("after %d s, the cluster time of %s is %s ahead, want at most 1s", second, n.id, ahead)
+				}
+			}
+			sleep(ctx, time.Second)
+		}
+	})
+}

@@ -30,7 +30,7 @@ type DestinationProgress struct {
 
 // prepareBackup prepares a backup of the current state.
 func (k *Scheduler) prepareBackup(ctx context.Context, plan *Plan) (PendingBackup, error) {
-	at := time.Now().UTC().Truncate(time.Second) // before the state is taken
+	at := k.clusterTime().UTC().Truncate(time.Second) // before the state is taken
 	s, err := k.cluster.Read(ctx)
 	if err != nil {
 		return PendingBackup{}, err

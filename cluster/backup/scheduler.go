@@ -119,12 +119,13 @@ func (k *Scheduler) takeBackupIfDue(ctx context.Context, plan *Plan, p *Destinat
 	defer slot.release()
 	list, err := p.listWithTimeout(ctx)
 	if err != nil {
-		k.recordFailure(p, err, time.Now().Truncate(plan.Every))
+		k.recordFailure(p, err, k.clusterTime().Truncate(plan.Every))
 		return time.Now().Add(retryAfter)
 	}
 	now, cluster := time.Now(), k.cluster.Latest().ClusterID
 	k.statuses.recordListing(p, list, cluster, now)
-	wait, due := plan.nextBackupDue(list, cluster, now)
+	clusterNow := k.clusterTime()
+	wait, due := plan.nextBackupDue(list, cluster, clusterNow)
 	if !due || ctx.Err() != nil {
 		return now.Add(wait)
 	}
@@ -132,7 +133,7 @@ func (k *Scheduler) takeBackupIfDue(ctx context.Context, plan *Plan, p *Destinat
 	if err == nil {
 		err = k.addBackupRun(pending, p).executePart(ctx, k, 0)
 	} else if !errors.Is(err, ErrPaused) {
-		k.recordFailure(p, fmt.Errorf("read the cluster state: %w", err), now.Truncate(plan.Every))
+		k.recordFailure(p, fmt.Errorf("read the cluster state: %w", err), clusterNow.Truncate(plan.Every))
 	}
 	if err != nil {
 		return now.Add(min(wait, retryAfter))

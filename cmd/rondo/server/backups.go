@@ -40,8 +40,13 @@ func (s backupCluster) Read(ctx context.Context) (*store.State, error) {
 // Latest implements backup.Cluster.
 func (s backupCluster) Latest() *store.State { return s.group.Latest() }
 
+var _ backup.Clock = backupCluster{}
+
+// ClusterTime implements backup.Clock.
+func (s backupCluster) ClusterTime() time.Time { return s.group.ClusterTime() }
+
 // Held implements backup.Cluster. A rehearsed restore or a cloned machine has production's
-// destinations in its configuration, and a wrong clock would date a backup ahead of all later ones.
+// destinations in its configuration, and after a leap of the clocks, the date is in doubt.
 func (s backupCluster) Held() string {
 	switch {
 	case s.group.Latest().Settings.Outgoing.RestoredMs != 0:

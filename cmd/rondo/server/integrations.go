@@ -75,6 +75,8 @@ type leaderAdapter struct {
 	self store.NodeID
 }
 
+var _ leaderloop.Clock = leaderAdapter{}
+
 var _ leaderloop.Cluster = leaderAdapter{}
 
 // Leads implements leaderloop.Node. A node that has applied the first entry of its own term has

@@ -11,6 +11,7 @@ import (
 	"github.com/rondohq/rondo/fsm/input/hours"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/egress"
+	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
 const (
@@ -43,8 +44,8 @@ func (f *feed) absenceAt(now time.Time) (fromMs, untilMs int64) {
 
 // fetch reloads the feed. On failure, the previous events are kept.
 func (f *feed) fetch(ctx context.Context, s *Syncer) {
-	now := time.Now()
-	f.nextFetch = now.Add(FetchInterval)
+	now := leaderloop.Now(s.Cluster)
+	f.nextFetch = time.Now().Add(FetchInterval)
 	f.reason, f.detail = "", ""
 	address, err := s.DecryptURL(f.agent)
 	if err != nil {

@@ -109,7 +109,7 @@ func (s *Syncer) commitAbsence(ctx context.Context, f *feed) {
 	if note.ReadFailed {
 		note.FromMs, note.UntilMs = known.FromMs, known.UntilMs
 	} else {
-		note.FromMs, note.UntilMs = f.absenceAt(time.Now())
+		note.FromMs, note.UntilMs = f.absenceAt(leaderloop.Now(s.Cluster))
 	}
 	if ctx.Err() != nil || note.FromMs == known.FromMs && note.UntilMs == known.UntilMs && note.Reason == known.Reason && note.Detail == known.Detail {
 		return

@@ -9,11 +9,12 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
 	"github.com/rondohq/rondo/httpapi/connectors/retry"
+	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
 // isMessageExpired reports whether a conversation's assignment message is too old to be sent.
-func isMessageExpired(m store.DeskSync) bool {
-	return m.Message != 0 && time.Since(time.UnixMilli(m.MessageMs)) > retry.MessageTTL
+func (v conversationSync) isMessageExpired() bool {
+	return v.Message != 0 && leaderloop.Now(v.Cluster).Sub(time.UnixMilli(v.MessageMs)) > retry.MessageTTL
 }
 
 // sendAssignmentMessage sends the assignment message that is due. It marks the message in the state
@@ -25,7 +26,7 @@ func (v conversationSync) sendAssignmentMessage(ctx context.Context, note *fsm.N
 	case v.Reason == MessageUnsure && note.Reason == "" && note.Agent == v.agent.ID && v.Agent == v.agent.Handle:
 		note.Reason, note.Detail = v.Reason, v.Detail // a further sync does not resolve the uncertainty
 	}
-	stale := isMessageExpired(v.DeskSync)
+	stale := v.isMessageExpired()
 	if v.Message == 0 || !stale && (v.connector.AssignmentSyncMode() != store.AssignmentsWrite || note.Agent != v.agent.ID) {
 		return nil // the new assignee gets a new message
 	}

@@ -49,7 +49,7 @@ func (s *Syncer) syncConversation(ctx context.Context, a *account, m store.DeskS
 	item.Conversation = v.conversation.ID
 	note := fsm.NoteMirror{Connector: a.connector.ID, Conversation: v.conversation.ID, RequestSeq: v.RequestSeq}
 	err := v.syncAssignee(ctx, &note)
-	if err == nil && note.RemoteKnown || isMessageExpired(v.DeskSync) {
+	if err == nil && note.RemoteKnown || v.isMessageExpired() {
 		err = cmp.Or(err, v.sendAssignmentMessage(ctx, &note))
 	}
 	if ctx.Err() != nil {

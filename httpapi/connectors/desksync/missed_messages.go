@@ -46,7 +46,7 @@ func MissedMessagesFetchedUntilMs(view *store.State, connector store.ConnectorHa
 // the state: a polling cursor or, for a help desk and below feature.PollCursors,
 // store.HelpDesk.CaughtUpMs.
 func (s *Syncer) fetchMissedMessages(ctx context.Context, a *account) {
-	began, view := time.Now(), s.Cluster.Latest()
+	began, view := leaderloop.PollTime(s.Cluster), s.Cluster.Latest()
 	cursor := leaderloop.OpenCursor(s.Cluster, a.connector, missedStream)
 	connector, _ := view.Connectors.Get(a.connector.Handle)
 	fetchedUntilMs, found := MissedMessagesFetchedUntilMs(view, connector.Handle), false

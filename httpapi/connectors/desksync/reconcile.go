@@ -49,7 +49,7 @@ func (s *Syncer) reconcile(ctx context.Context, a *account) {
 	stored := leaderloop.OpenCursor(s.Cluster, a.connector, reconcileStream)
 	var cursor ticketCursor
 	if _, err := fmt.Sscan(stored.Position, &cursor.firstReconciled, &cursor.newest); err != nil {
-		now := time.Now().Unix()
+		now := leaderloop.PollTime(s.Cluster).Unix()
 		_ = stored.Advance(ctx, ticketCursor{now, now}.String()) // otherwise the next reconciliation is the first
 		return
 	}
@@ -66,7 +66,7 @@ func (s *Syncer) reconcile(ctx context.Context, a *account) {
 		if ctx.Err() != nil || a.isBackingOff() || !s.Cluster.Leads() {
 			return
 		}
-		cursor.newest = max(cursor.newest, min(deskTicket.Updated.Unix(), time.Now().Unix()))
+		cursor.newest = max(cursor.newest, min(deskTicket.Updated.Unix(), leaderloop.PollTime(s.Cluster).Unix()))
 	}
 	a.declined = declined
 	if !complete || stored.Advance(ctx, cursor.String()) == nil {

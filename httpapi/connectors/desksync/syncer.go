@@ -110,7 +110,7 @@ func (s *Syncer) startDueTasks(ctx context.Context) (delay time.Duration) {
 	if view.Settings.Outgoing.IsPaused() {
 		return 0
 	}
-	nowMs := max(view.NowMs, time.Now().UnixMilli())
+	nowMs := max(view.NowMs, leaderloop.Now(s.Cluster).UnixMilli())
 	for connector := range view.Connectors.Active() {
 		a := s.accountFor(connector)
 		if a.queueRequestedRetries(view); a.isBackingOff() {

@@ -18,8 +18,10 @@ const (
 // bookmark. Where a migration has reset the server's time, the Date field replaces it, so that
 // copied mail is treated as old mail. The bookmark remembers the migration, because later scans
 // list the same copies.
-func correctArrivalTimes(channel connectors.Mailbox, at mailboxPosition, from folderBookmark, found *folderListing) (items []mailItem) {
-	mark, now := &found.next, time.Now()
+func correctArrivalTimes(
+	channel connectors.Mailbox, at mailboxPosition, from folderBookmark, found *folderListing, now time.Time,
+) (items []mailItem) {
+	mark := &found.next
 	mark.Reset, mark.Redated = from.Reset, from.Redated
 	if from.Validity != 0 && mark.Validity != from.Validity {
 		mark.Reset = now.Unix()

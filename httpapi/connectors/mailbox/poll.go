@@ -95,7 +95,7 @@ func (p *poller) recordFailure(ctx context.Context, cursor *leaderloop.Cursor, f
 		return
 	}
 	p.Logger.Warn("cannot read a mailbox", "connector", p.connector.ID, "reason", f.reason, "detail", f.Error())
-	if err := cursor.Put(ctx, at.resume(p.connector, p.configured, time.Now()).String(), f.reason, f.Error()); err != nil {
+	if err := cursor.Put(ctx, at.resume(p.connector, p.configured, leaderloop.PollTime(p.Cluster)).String(), f.reason, f.Error()); err != nil {
 		p.Logger.Debug("could not commit a mailbox's status; will retry", "connector", p.connector.ID, "error", err)
 	}
 }
@@ -107,7 +107,7 @@ func (p *poller) ingestNewMail(ctx context.Context, cursor *leaderloop.Cursor) (
 			return err
 		}
 	}
-	began, stored := time.Now(), parsePosition(cursor.Position)
+	began, stored := leaderloop.PollTime(p.Cluster), parsePosition(cursor.Position)
 	at := stored.resume(p.connector, p.configured, began)
 	if p.channel.StableIDs = p.Cluster.Latest().Has(feature.StableMailIDs); p.channel.StableIDs {
 		at.Stable = cmp.Or(at.Stable, began.Unix())
@@ -183,7 +183,7 @@ func (p *poller) listNewMail(ctx context.Context, at mailboxPosition, added time
 			return all, err
 		}
 		all.unreadable = slices.Concat(all.unreadable, waiting, failed)
-		for _, it := range correctArrivalTimes(p.channel, at, from, &found) {
+		for _, it := range correctArrivalTimes(p.channel, at, from, &found, leaderloop.PollTime(p.Cluster)) {
 			if it.Sent = f.sent; !it.arrived.Before(since) && (!found.scanned || !isTooOldToDeduplicate(p.channel, at, it)) {
 				all.items = append(all.items, it)
 			}
@@ -298,7 +298,8 @@ func (p *poller) ingestEvent(ctx context.Context, e connectors.Event) error {
 
 // recordActivity updates the time of the connector's latest message, at most once a minute.
 func (p *poller) recordActivity(ctx context.Context) {
-	if c, _ := p.Cluster.Latest().Connectors.Get(p.connector.Handle); time.Since(time.UnixMilli(c.Stats.EventMs)) < time.Minute {
+	c, _ := p.Cluster.Latest().Connectors.Get(p.connector.Handle)
+	if leaderloop.Now(p.Cluster).Sub(time.UnixMilli(c.Stats.EventMs)) < time.Minute {
 		return
 	}
 	note := fsm.NoteConnectors{Notes: []fsm.ConnectorNote{{ID: p.connector.ID, Event: true}}}

@@ -52,7 +52,7 @@ type Options struct {
 	Cluster leaderloop.Cluster
 	Transport
 	Logger hclog.Logger
-	Now    func() time.Time // default: time.Now
+	Now    func() time.Time // default: the cluster time
 }
 
 // A Sender sends messages while its node is the leader. Call Run only once.
@@ -87,7 +87,7 @@ func New(o Options) *Sender {
 		o.Logger = hclog.NewNullLogger()
 	}
 	if o.Now == nil {
-		o.Now = time.Now
+		o.Now = func() time.Time { return leaderloop.Now(o.Cluster) }
 	}
 	return &Sender{Options: o, wake: make(chan struct{}, 1), states: map[store.ConnectorHandle]*connectorState{}}
 }

@@ -52,7 +52,7 @@ type Options struct {
 	Registry *prometheus.Registry
 	Logger   hclog.Logger
 
-	Now func() time.Time // default: time.Now
+	Now func() time.Time // default: the cluster time
 }
 
 // A Sender delivers events to webhooks while its node is the leader. Call Run only once.
@@ -91,7 +91,7 @@ func New(o Options) (*Sender, error) {
 		o.Logger = hclog.NewNullLogger()
 	}
 	if o.Now == nil {
-		o.Now = time.Now
+		o.Now = func() time.Time { return leaderloop.Now(o.Cluster) }
 	}
 	s := &Sender{Options: o, wake: make(chan struct{}, 1), states: map[store.WebhookHandle]*webhookState{}, inFlight: map[requestKey]string{}}
 	var err error
@@ -276,8 +276,7 @@ func (s *Sender) wakeUp() {
 	}
 }
 
-// nowMs returns the later of the local clock and the cluster's clock, which does not advance
-// while the cluster is idle.
+// nowMs returns the cluster time, which is never before the state's.
 func (s *Sender) nowMs(view *store.State) int64 { return max(view.NowMs, s.Now().UnixMilli()) }
 
 // measureBacklog returns the backlog of all webhooks not disabled manually, if this node is the

@@ -59,13 +59,14 @@ func newWebhookState(view *store.State, row store.Webhook, nowMs int64) *webhook
 	c := &webhookState{
 		webhook: row.Handle, epoch: row.Epoch, head: row.Position, deliveries: map[store.RecordID]*activeDelivery{},
 		blocking:  map[store.OrderKey]*activeDelivery{},
-		failingMs: row.FailingMs, deliveredMs: row.DeliveredMs,
+		failingMs: min(row.FailingMs, nowMs), deliveredMs: min(row.DeliveredMs, nowMs),
 		unreportedProgress: newUnreportedProgress(row.Position, nowMs),
 	}
 	for d := range view.Deliveries.OfWebhook(row.Handle) {
 		if d.Dead {
 			continue
 		}
+		d = withoutFutureAttempts(d, nowMs)
 		l := &activeDelivery{Delivery: d, othersSucceeded: row.DeliveredMs > d.LastMs}
 		scheduledMs := d.LastMs + retryDelay(d.Attempts).Milliseconds()
 		switch { // see recordFailure
@@ -88,6 +89,16 @@ func newWebhookState(view *store.State, row store.Webhook, nowMs int64) *webhook
 		}
 	}
 	return c
+}
+
+// withoutFutureAttempts moves an attempt that an older release has dated by a fast clock to the present. The delay
+// until the next attempt stays the same.
+func withoutFutureAttempts(d store.Delivery, nowMs int64) store.Delivery {
+	aheadMs := max(d.LastMs-nowMs, 0)
+	d.LastMs -= aheadMs
+	d.DueMs -= aheadMs
+	d.FirstMs = min(d.FirstMs, nowMs)
+	return d
 }
 
 // deliveriesInOrder lists the deliveries, the oldest event first.
