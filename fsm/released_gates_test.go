@@ -26,12 +26,13 @@ type featureGate struct {
 // A releasedReplay is a log with the digest that a release computed for it.
 type releasedReplay struct {
 	name    string
+	level   uint32 // from which a forced gate is on
 	entries []Entry
 	want    logDigest
 	reaches map[string]bool // by gate name
 }
 
-// TestGates forces each gate on at the level before its own, and expects a recorded log to differ.
+// TestGates forces each gate on in turn, and expects a directed log, or a log of the level before its own, to differ.
 func TestGates(t *testing.T) {
 	var gates []featureGate
 	if err := json.Unmarshal([]byte(os.Getenv("RONDO_TEST_GATES")), &gates); err != nil {
@@ -110,7 +111,7 @@ func replaysAtLevel(t *testing.T, level uint32) (replays []releasedReplay) {
 
 // newReleasedReplay replays a log with no gate forced, to learn which gates it reaches.
 func newReleasedReplay(t *testing.T, log recordedLog, level uint32, want logDigest) releasedReplay {
-	r := releasedReplay{name: log.Name, entries: log.entriesAt(level), want: want, reaches: map[string]bool{}}
+	r := releasedReplay{name: log.Name, level: level, entries: log.entriesAt(level), want: want, reaches: map[string]bool{}}
 	feature.AtGate = func(name string, f feature.Feature) feature.Feature {
 		r.reaches[name] = true
 		return f
@@ -125,7 +126,7 @@ func newReleasedReplay(t *testing.T, log recordedLog, level uint32, want logDige
 func (r releasedReplay) differsWithGateOn(gate string) (differs bool) {
 	feature.AtGate = func(name string, f feature.Feature) feature.Feature {
 		if name == gate {
-			return f - 1
+			return min(f, feature.Feature(r.level))
 		}
 		return f
 	}

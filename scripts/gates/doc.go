@@ -3,7 +3,7 @@
 // A gate is one use of a feature in the code that Apply can reach. Without it, a new binary would replay
 // an older level's entries differently, and replicas would diverge during a rolling upgrade. The command
 // compiles package fsm once, with every gate switchable (overlay.go). TestGates then forces each gate on in
-// turn, at the level before its own, and expects a recorded log to differ.
+// turn, and expects a recorded log of an older level to differ.
 //
 //	go run ./scripts/gates [-record] [PATTERN]
 //
