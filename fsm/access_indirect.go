@@ -141,17 +141,20 @@ func removesAddress(row, old store.Contact) bool {
 // startsRuleOnHiddenConversation reports whether a change to a contact would start a rule on a conversation that the
 // caller cannot see. It tests the triggers of fireContactTriggers.
 func startsRuleOnHiddenConversation(s *store.State, by Caller, row, old store.Contact) bool {
-	f := firingForContact(s, old, store.ContactChanged)
-	facts := f.facts(s)
-	if facts.Conversation == nil || by.SeesConversation(s, *facts.Conversation) {
-		return false
-	}
 	criteria := s.Settings.Criteria.Qualified
 	if criteria != nil && row.QualifiedMs == 0 && criteria.IsMet(&store.ConditionContext{State: s, Contact: row}) {
 		row.QualifiedMs = s.NowMs
 	}
-	facts.Contact = row
 	matches := func(trigger string, values ...string) bool {
+		f := firingForContact(s, old, store.ContactChanged)
+		if trigger == store.OnContactQualified {
+			f.conversation = subjectOfQualification(s, old.Handle)
+		}
+		facts := f.facts(s)
+		if facts.Conversation == nil || by.SeesConversation(s, *facts.Conversation) {
+			return false
+		}
+		facts.Contact = row
 		return slices.ContainsFunc(values, func(value string) bool {
 			f.triggerName, f.value = trigger, value
 			_, _, found := matchRuleWithFacts(s, f, facts)

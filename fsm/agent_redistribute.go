@@ -151,7 +151,7 @@ func (tx *Tx) recordSuccessor(team store.Team, successor store.AgentHandle) {
 func (tx *Tx) assignToOwnerOrRequeue(c store.Job, row store.Conversation) {
 	tx.beginJobStep(c)
 	tx.subject = row.Handle
-	owner, team := ownerOf(tx.State, tx.State.ContactOf(row)), row.Assignment.Team
+	owner, team := ownerFor(tx.State, &row), row.Assignment.Team
 	direct := directAssignment{route: routeOwner, conversation: &row, team: team, agent: owner}
 	succeeds := owner != 0 && owner != c.Agent && row.Status == store.StatusOpen && direct.failedChecks(tx.State)&^(checkPresence|checkLimits) == 0
 	if succeeds && tx.Has(feature.RedistributedMoveOn) {

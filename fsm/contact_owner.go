@@ -120,13 +120,17 @@ func (tx *Tx) putContact(row, old store.Contact) store.Result {
 
 // makeAssigneeOwner makes c's new assignee the contact's owner, if c is a lead or its inbox is set to
 // do so. The inbox setting never makes a bot an owner. c must already be stored.
-func (tx *Tx) makeAssigneeOwner(c *store.Conversation) {
+func (tx *Tx) makeAssigneeOwner(c *store.Conversation, d *store.Decision) {
 	if inbox, _ := tx.Inboxes.Get(c.Inbox); !c.Lead && inbox.Rules.SetOwner == store.NeverSetOwner {
 		return
 	}
 	agent, _ := tx.Agents.Get(c.Assignment.Assignee)
 	contact := tx.State.ContactOf(*c)
 	switch {
+	case !slices.Contains(d.Notes, store.BecameOwner) && (ignoresOwners(tx.State, c) || isAccountStandIn(tx.State, c, agent.Handle)):
+		if c.ClosesOnAssignment() {
+			tx.closeLead(c)
+		}
 	case c.ClosesOnAssignment():
 		if contact.ContactEnd == (store.ContactEnd{}) && contact.Owner != agent.Handle {
 			if c.FromForm {
@@ -150,6 +154,25 @@ func (tx *Tx) makeAssigneeOwner(c *store.Conversation) {
 	}
 }
 
+// isAccountStandIn reports whether the agent has c in place of the owner of its contact's account.
+func isAccountStandIn(s *store.State, c *store.Conversation, agent store.AgentHandle) bool {
+	if c.ReplacesOwner || s.Inboxes.ByCompany.Len() == 0 {
+		return false
+	}
+	account, _ := accountOwnerOf(s, c, accountSettingsOf(s, c))
+	return account.agent != 0 && account.agent != agent && s.Has(feature.StandInsOwnNothing)
+}
+
+// isOwnedThroughAccount reports whether the owner of c's contact also owns the account, and not because of this contact.
+func isOwnedThroughAccount(s *store.State, c *store.Conversation, contact store.Contact) bool {
+	inbox := accountSettingsOf(s, c)
+	if inbox.SameCompany == nil || !s.Has(feature.StandInsOwnNothing) {
+		return false
+	}
+	account, _ := ownerOfContactAccount(s, contact, inbox)
+	return account.agent == contact.Owner && account.colleague != contact.Handle
+}
+
 // closeWaitingLead ends a waiting lead that would replace the owner whom the contact has just got.
 func (tx *Tx) closeWaitingLead(contact store.ContactHandle) {
 	for _, lead := range openStandaloneLeads(tx.State, contact) {
@@ -163,19 +186,22 @@ func (tx *Tx) closeWaitingLead(contact store.ContactHandle) {
 // addOwnershipNotes adds the notes that say what d means for the ownership of c's contact.
 // Ownership that came with an open lead follows the lead. Ownership that came with a
 // conversation follows it only through an escalation, and only if the owner has never responded to
-// the contact.
+// the contact. An account's owner loses a contact only through a handover.
 func (tx *Tx) addOwnershipNotes(d *store.Decision, c *store.Conversation) {
-	if d.PreviousAssignee == d.Assignee || c.Status == store.StatusClosed {
+	if d.PreviousAssignee == d.Assignee || c.Status == store.StatusClosed || ignoresOwners(tx.State, c) {
 		return
 	}
 	contact := tx.State.ContactOf(*c)
 	lost := c.MadeOwner && d.PreviousAssignee != 0 && contact.Owner == d.PreviousAssignee &&
 		(tx.ownershipFollowsLead(d, c) || tx.isEscalationDecision(d) && !c.Messages.HasReply() && !hasOwnerWrittenToContact(tx.State, contact))
+	lost = lost && (tx.isHandover(d, c) || !isOwnedThroughAccount(tx.State, c, contact))
 	if lost {
 		d.Notes = append(d.Notes, store.OwnershipLost)
 	}
 	next, assigned := tx.Agents.Get(d.Assignee)
 	vacant := lost || c.Lead && (c.ReplacesOwner || ownerOf(tx.State, contact) == 0)
+	carriesOwnership := c.MadeOwner && d.PreviousAssignee == 0
+	vacant = vacant && (carriesOwnership || !isAccountStandIn(tx.State, c, d.Assignee))
 	if assigned && vacant && (c.IsStandaloneLead() || next.Kind != store.Bot) && contact.ContactEnd == (store.ContactEnd{}) {
 		d.Notes = append(d.Notes, store.BecameOwner)
 	}
@@ -192,6 +218,8 @@ func (tx *Tx) transferLostOwnership(rec *store.Record, c *store.Conversation) {
 		var next store.AgentHandle
 		if slices.Contains(d.Notes, store.BecameOwner) {
 			next, c.MadeOwner = d.Assignee, true
+		} else if c.Lead && d.Assignee == 0 {
+			c.MadeOwner = tx.Has(feature.StandInsOwnNothing) // the next assignee is a successor, not a stand-in
 		}
 		tx.replaceOwner(tx.State.ContactOf(*c), next)
 	}
@@ -296,6 +324,7 @@ func (tx *Tx) moveToOwnerForJob(c store.Job, row store.Conversation) (served boo
 	inbox, _ := tx.Inboxes.Get(row.Inbox)
 	direct := directAssignment{route: routeNewOwner, conversation: &row, inbox: &inbox, team: at.Team, agent: owner, waiveOptional: !c.WithinLimits}
 	switch failed := direct.failedChecks(tx.State); {
+	case ignoresOwners(tx.State, &row):
 	case failed&checkNotSuspended != 0:
 		if row.IsReserved() {
 			tx.legacyRerouteIfObsolete(&row)

@@ -1,9 +1,11 @@
 package fsm
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -52,8 +54,51 @@ func (tx *Tx) markQualified(row store.Contact) {
 	tx.Contacts.Put(row)
 	tx.emit(store.Record{Event: store.ContactQualified, Contact: row.Handle}, nil)
 	f := firingForContact(tx.State, row, store.ContactQualified)
-	f.triggerName = store.OnContactQualified
+	f.triggerName, f.conversation = store.OnContactQualified, subjectOfQualification(tx.State, row.Handle)
 	tx.queueFiring(f)
+}
+
+// subjectOfQualification returns what the rules on a contact's qualification act on: the newest lead that stays open, or else the
+// newest unclosed conversation, or 0. A lead that ignores owners is no sales lead, and does not count.
+func subjectOfQualification(s *store.State, contact store.ContactHandle) store.ConversationHandle {
+	if !s.Has(feature.LeadHandovers) {
+		return newestUnclosedOf(s, contact)
+	}
+	var lead, other store.ConversationHandle
+	for key := range s.Conversations.Live.From(store.ContactInboxKey{Contact: contact}) {
+		if key.Contact != contact {
+			break
+		}
+		switch c := s.Conversations.Find(key.Handle); {
+		case ignoresOwners(s, c):
+		case c.KeepOpen:
+			lead = max(lead, c.Handle)
+		default:
+			other = max(other, c.Handle)
+		}
+	}
+	return cmp.Or(lead, other)
+}
+
+// handsOverQualifiedLead reports whether an assign step takes the lead c from where it was before its contact was qualified.
+// Like a repeated form, a qualification uses no turn for a lead that is already in the right place.
+func handsOverQualifiedLead(s *store.State, exec *ruleExecution, step *store.AssignStep, c *store.Conversation) bool {
+	at := c.Assignment
+	if exec.run.Trigger != store.ContactQualified || step.Nobody || !c.KeepOpen {
+		return false
+	}
+	isRouted := at.Assignee != 0 || at.ReservedFor != 0 || at.IsQueued()
+	if !isRouted || c.Status == store.StatusClosed || c.Status == store.StatusPending {
+		return false
+	}
+	if rec, _ := s.NewestDecision(*c); exec.run.FromForm && exec.arrival != arrivalKept && rec.Seq >= exec.run.StartedSeq {
+		return false // the form that qualified the contact has just routed it
+	}
+	team, toTeam := s.Teams.ByID(step.Team)
+	_, isMember := s.Members.Lookup(team.Handle, at.Assignee)
+	staysWithOwner := isMember && !c.MadeOwner && at.Assignee == ownerFor(s, c) && !overridesOwner(s, exec)
+	staysInTeam := toTeam && team.Handle == at.Team && (isMember || at.Assignee == 0 || !overridesOwner(s, exec))
+	return !staysWithOwner && !staysInTeam && s.Has(feature.LeadHandovers)
 }
 
 // PutCriteria sets the condition under which a contact is qualified automatically. Contacts that

@@ -91,6 +91,7 @@ func (c AssignConversation) apply(tx *Tx) (store.Result, error) {
 	switch {
 	case moves:
 		tx.callerReason = string(c.Reason)
+		tx.reassigned = row.Handle
 		row.HomeTeam = team.Handle
 		tx.assignManuallyInTeam(&row, agent, store.DecidedTransfer, team.Handle)
 	case isAssignee:
@@ -278,6 +279,7 @@ func (c UnassignConversation) apply(tx *Tx) (store.Result, error) {
 		return tx.conversationResult(false), nil
 	}
 	tx.callerReason = string(c.Reason)
+	tx.reassigned = row.Handle
 	team, _ := tx.Teams.Get(row.Assignment.Team)
 	before := row.Assignment.Assignee
 	deprioritizeAgent(tx.State, &row, row.Assignment.Offered)

@@ -53,7 +53,8 @@ func (tx *Tx) unassignOnClose(c *store.Conversation) {
 
 // ReopenConversation reopens a closed conversation of any age. It also wakes a snoozed
 // conversation and hands off a pending one. A lead can be reopened unless another open lead has replaced it.
-// A lead without an inbox must also have `keep_open`, and must not have been worked.
+// A lead without an inbox must also have `keep_open`, and must not have been worked. The exception is a lead that
+// closed with the reason `no_rule`: it moves into its form's inbox, and a rule for the form or else the inbox routes it.
 type ReopenConversation struct {
 	// The id of the conversation.
 	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
@@ -69,21 +70,27 @@ func (c ReopenConversation) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, ConversationNotFound(tx.State, c.Conversation)
 	case row.Status == store.StatusOpen:
 		return store.Result{}, store.Reject(store.AlreadyOpen, "conversation %q is already open", row.ID)
+	case tx.rules.current == nil && isReopenableSubmission(tx.State, &row):
+		return tx.reopenSubmission(row)
 	case row.IsStandaloneLead() && !isReopenableLead(tx.State, row):
 		return store.Result{}, rejectIfLead(row)
 	case row.Status == store.StatusPending:
 		tx.handOffFromBot(&row, store.ConversationHandedOff)
 		return tx.conversationResult(false), nil
 	}
-	if inbox, _ := tx.Inboxes.Get(row.Inbox); inbox.Removed {
-		return store.Result{}, store.Reject(store.InboxRemoved, "inbox %q was deleted; create it again, or open a conversation in another inbox", inbox.ID)
-	}
-	if err := rejectSecondInboxLead(tx.State, row, row.Inbox); err != nil {
+	if err := rejectReopeningInInbox(tx.State, row); err != nil {
 		return store.Result{}, err
 	}
 	tx.reopens = row.Status == store.StatusClosed
 	tx.reopen(&row)
 	return tx.conversationResult(false), nil
+}
+
+func rejectReopeningInInbox(s *store.State, c store.Conversation) error {
+	if inbox, _ := s.Inboxes.Get(c.Inbox); inbox.Removed {
+		return store.Reject(store.InboxRemoved, "inbox %q was deleted; create it again, or open a conversation in another inbox", inbox.ID)
+	}
+	return rejectSecondInboxLead(s, c, c.Inbox)
 }
 
 // DefaultReopenMs is the reopen period of an inbox that does not set one.

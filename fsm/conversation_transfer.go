@@ -221,6 +221,7 @@ func (c RemoveFromTeam) target(s *store.State) Target { return conversationTarge
 
 // RequeueConversation returns an assigned or held conversation to the rotation. The next
 // assignment uses a turn, and goes to the previous assignee only if no one else is eligible.
+// An ownership that came with a lead moves to its next assignee.
 type RequeueConversation struct {
 	// The id of the conversation.
 	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
@@ -269,6 +270,7 @@ func (c RequeueConversation) apply(tx *Tx) (store.Result, error) {
 	deprioritizeAgent(tx.State, &row, row.Assignment.Offered)
 	tx.removeFromQueue(&row, store.Team{}) // withdraws any open offer
 	tx.callerReason = string(c.Reason)
+	tx.reassigned = row.Handle
 	tx.requeue(&row, store.ConversationRequeued)
 	result := tx.conversationResult(false)
 	result.Warnings = tx.noEligibleMemberWarnings(row.Handle)

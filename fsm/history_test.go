@@ -261,7 +261,7 @@ func TestRecordSketchesMatchRecords(t *testing.T) {
 		if rec.Automatic = rec.Automatic && rec.Event == store.MessageSent; rec.Event == store.MessageSent {
 			kept.Automatic = rec.Automatic
 		}
-		kept.Routing.Status = rec.Routing.Status
+		kept.Status, kept.Routing.Status = rec.Status, rec.Routing.Status
 		if kept.Routing.Override.Strategy = rec.Routing.Override.Strategy; rec.MessageID != "" {
 			kept.MessageID = store.PlaceholderMessageID
 		}

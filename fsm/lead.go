@@ -63,10 +63,11 @@ func rejectIfLead(c store.Conversation) error {
 func (tx *Tx) runAssignStepForContact(a *store.AssignStep, exec *ruleExecution, in store.Instruction) error {
 	contact, ok := exec.contact(tx)
 	owner := ownerOf(tx.State, contact)
-	if overridesOwner(tx.State, exec) {
+	form := submissionInboxOf(tx.State, exec.run)
+	if overridesOwner(tx.State, exec) || formsIgnoreOwners(tx.State, form) {
 		owner = 0
 	}
-	lead, had := latestLeadForForm(tx.State, contact.Handle, submissionInboxOf(tx.State, exec.run))
+	lead, had := latestLeadForForm(tx.State, contact.Handle, form)
 	switch {
 	case !ok:
 		return runOtherwiseOrFail(exec, in, "the contact no longer exists")
@@ -83,7 +84,7 @@ func (tx *Tx) runAssignStepForContact(a *store.AssignStep, exec *ruleExecution, 
 		return runAssignStep(tx, exec, in)
 	case a.Nobody:
 		return nil // already unassigned
-	case owner != 0 && had && lead.FromForm && lead.Revision >= exec.run.StartedSeq:
+	case (owner != 0 || formsIgnoreOwners(tx.State, form)) && had && lead.FromForm && lead.Revision >= exec.run.StartedSeq:
 		return nil // an earlier step or rule has already made this form's lead
 	}
 	return tx.openLeadByStep(a, exec, in, contact, owner)
@@ -103,7 +104,8 @@ func (tx *Tx) opensLeadDespiteOwner(exec *ruleExecution, owner store.AgentHandle
 func (tx *Tx) openLeadByStep(a *store.AssignStep, exec *ruleExecution, in store.Instruction, contact store.Contact, owner store.AgentHandle) (err error) {
 	team, _ := tx.Teams.ByID(a.Team)
 	lead := tx.newLead(generateLeadID(tx.State), contact, team.Handle, a.KeepOpen)
-	lead.FromForm, lead.ReplacesOwner = exec.run.FromForm, a.KeepOpen && overridesOwner(tx.State, exec)
+	lead.FromForm = exec.run.FromForm
+	lead.ReplacesOwner = overridesOwner(tx.State, exec) && (a.KeepOpen || tx.Has(feature.StandInsOwnNothing))
 	tx.subject, tx.triggerOverride = lead.Handle, exec.run.Trigger
 	tx.setFormInbox(&lead, submissionInboxOf(tx.State, exec.run))
 	form := tx.formInboxOf(exec)
@@ -301,7 +303,7 @@ func (c AssignContact) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, store.RejectUnknownReference("/team", "team", string(c.Team))
 	}
-	lead, asked := tx.Conversations.LatestInInbox(contact.Handle, 0)
+	lead, asked := latestLeadForForm(tx.State, contact.Handle, 0)
 	switch owner, owned := tx.Agents.GetUnlessRemoved(contact.Owner); {
 	case contact.Blocked:
 		return store.Result{}, store.Reject(store.BlockedContact, "contact %q is blocked and cannot be assigned an owner", contact.ID)

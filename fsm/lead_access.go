@@ -9,7 +9,7 @@ import (
 
 // A standalone lead has no inbox, but the access list of its first form's inbox applies to it.
 //
-// Invariant: a submission joins a standalone lead only if the same agents may see both.
+// Invariant: a submission joins a standalone lead only if the same agents may see both, and both treat owners alike.
 
 // formAccessOf returns the inbox of a standalone lead's form, reduced to its access list. For any other
 // conversation, it returns an inbox that restricts nobody.
@@ -44,7 +44,8 @@ func mayShareLead(s *store.State, origin, form store.InboxHandle) bool {
 	}
 	first, _ := s.Inboxes.Get(origin)
 	second, _ := s.Inboxes.Get(form)
-	return !s.Settings.IsolateInboxes && hasSameEntries(first.People.Access, second.People.Access)
+	return !s.Settings.IsolateInboxes && first.Rules.FormOwners == second.Rules.FormOwners &&
+		hasSameEntries(first.People.Access, second.People.Access)
 }
 
 func hasSameEntries(a, b store.Roster) bool {
@@ -52,15 +53,24 @@ func hasSameEntries(a, b store.Roster) bool {
 }
 
 // latestLeadForForm returns the contact's open standalone lead that a submission to the inbox form may join, or else
-// the newest such lead. If form is 0, any standalone lead matches.
+// the newest such lead. If form is 0, any standalone lead matches that does not ignore owners.
 func latestLeadForForm(s *store.State, contact store.ContactHandle, form store.InboxHandle) (store.Conversation, bool) {
 	if form == 0 || !s.Has(feature.LeadsFollowAccess) {
-		return s.Conversations.LatestInInbox(contact, 0)
+		return latestLeadForOwner(s, contact)
 	}
 	if lead, open := openLeadForForm(s, contact, form); open {
 		return lead, true
 	}
 	return s.Conversations.NewestMatching(contact, 0, func(lead *store.Conversation) bool { return mayJoinLead(s, lead, form) })
+}
+
+func latestLeadForOwner(s *store.State, contact store.ContactHandle) (store.Conversation, bool) {
+	if lead, found := s.Conversations.LatestInInbox(contact, 0); !ignoresOwners(s, &lead) {
+		return lead, found
+	}
+	return s.Conversations.NewestMatching(contact, 0, func(lead *store.Conversation) bool {
+		return lead.Status != store.StatusClosed && !ignoresOwners(s, lead)
+	})
 }
 
 // openLeadForForm returns the contact's open standalone lead that a submission to the inbox form joins. It prefers

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -124,6 +125,10 @@ func rejectSecondInboxLead(s *store.State, c store.Conversation, inbox store.Inb
 	if !c.Lead || !exists || other.Handle == c.Handle {
 		return nil
 	}
+	return secondLeadRejection(other)
+}
+
+func secondLeadRejection(other store.Conversation) error {
 	return store.Reject(store.NotForLeads,
 		"the contact already has the open lead %q in this inbox; use that lead, or close it first", other.ID)
 }
@@ -139,7 +144,17 @@ func (tx *Tx) ownershipFollowsLead(d *store.Decision, c *store.Conversation) boo
 	case !c.Messages.HasReply():
 		return true
 	default:
-		deliberate := d.Kind == store.DecidedManual || d.Kind == store.DecidedUndo || d.Trigger == store.ConversationTransferred
-		return deliberate && tx.rules.current == nil
+		return tx.isHandover(d, c)
 	}
+}
+
+// isHandover reports whether d deliberately takes c from its assignee: on a request about c, or because its contact was qualified.
+func (tx *Tx) isHandover(d *store.Decision, c *store.Conversation) bool {
+	deliberate := tx.reassigned == c.Handle
+	if exec := tx.rules.current; exec != nil {
+		deliberate = exec.run.Trigger == store.ContactQualified
+	} else if d.Kind == store.DecidedManual || d.Kind == store.DecidedUndo || d.Trigger == store.ConversationTransferred {
+		return true
+	}
+	return deliberate && tx.Has(feature.LeadHandovers)
 }

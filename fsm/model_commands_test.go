@@ -329,19 +329,21 @@ func (d *model) open(id, inbox, contact, direction, language, skill string, tags
 	return outcomeCreated
 }
 
+// isOwnerAvailable accepts a nil team and a nil owner.
+func (t *modelTeam) isOwnerAvailable(owner *modelAgent) bool {
+	if owner != nil && t != nil && t.member(owner) != nil {
+		return t.accepts(owner.status)
+	}
+	return owner != nil && owner.status == "available"
+}
+
 // route assigns c to the contact's owner if available, and otherwise by the inbox's mode.
 func (d *model) route(c *modelConversation, event string) {
 	owner, t := c.contact.owner, c.inbox.team
-	if owner != nil {
-		isAvailable := owner.status == "available"
-		if t != nil && t.member(owner) != nil {
-			isAvailable = t.accepts(owner.status)
-		}
-		if isAvailable {
-			c.team = t
-			d.setAssignment(c, "assigned", owner, modelDecision{kind: "owner", trigger: event})
-			return
-		}
+	if t.isOwnerAvailable(owner) {
+		c.team = t
+		d.setAssignment(c, "assigned", owner, modelDecision{kind: "owner", trigger: event})
+		return
 	}
 	d.routeByMode(c, event)
 }

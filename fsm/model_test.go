@@ -444,12 +444,17 @@ func (d *model) serveQueue(t *modelTeam, trigger string) {
 		}
 		d.steps--
 		next, by, passed := d.pick(t, c)
-		if next.agent == c.takenFrom && d.refillColleague(next.agent) {
+		toOwner := t.isOwnerAvailable(c.contact.owner) && c.contact.owner != c.takenFrom && !c.isExcludedFrom(t)
+		if !toOwner && next.agent == c.takenFrom && d.refillColleague(next.agent) {
 			continue
 		}
 		d.removeFromQueue(c)
 		if c.isExcludedFrom(t) {
 			d.setAssignment(c, "manual", nil, modelDecision{kind: "waiting", trigger: trigger, cause: "excluded"})
+			continue
+		}
+		if toOwner {
+			d.setAssignment(c, "assigned", c.contact.owner, modelDecision{kind: "owner", trigger: trigger})
 			continue
 		}
 		d.assignTurn(t, c, next, by, modelDecision{trigger: trigger, skipped: passed})

@@ -72,8 +72,12 @@ func hasSharedLimits(s *store.State, team store.Team) bool {
 // serveEarliest makes one assignment from the queues: c, for which ch is the choice in team, or a
 // conversation that c must not overtake.
 func (tx *Tx) serveEarliest(team store.Team, c store.Conversation, ch turnPick, trigger store.EventType) {
+	var toOwner store.Decision
+	var agent store.AgentHandle
 	for { // ends because each conversation precedes the last
-		earlier, found := tx.firstQueuedAhead(team, &c, store.AgentHandle(ch.Next.Agent))
+		toOwner = tx.queuedOwnerDecision(team, &c, trigger)
+		agent = cmp.Or(toOwner.Assignee, store.AgentHandle(ch.Next.Agent))
+		earlier, found := tx.firstQueuedAhead(team, &c, agent)
 		if !found {
 			break
 		}
@@ -81,20 +85,25 @@ func (tx *Tx) serveEarliest(team store.Team, c store.Conversation, ch turnPick, 
 		team, _ = tx.Teams.Get(c.Assignment.Team)
 		ch = pickNext(tx.State, team, &c)
 	}
-	if tx.fireColleagueTimerFirst(&c, store.AgentHandle(ch.Next.Agent)) {
+	if tx.fireColleagueTimerFirst(&c, agent) {
 		return
 	}
-	if reserved, found := tx.firstReservedAhead(team, &c, store.AgentHandle(ch.Next.Agent)); found {
-		tx.assignReservedInOrder(&reserved, store.AgentHandle(ch.Next.Agent), trigger)
+	if reserved, found := tx.firstReservedAhead(team, &c, agent); found {
+		tx.assignReservedInOrder(&reserved, agent, trigger)
 		return
 	}
-	if tx.applyPendingContactJobs(c) || !team.Rotation.ExcludesByTag(c) && tx.tryAccountOwnerForQueued(team, c, trigger) ||
-		tx.swapForHeldBackConversation(team, &c, store.AgentHandle(ch.Next.Agent), trigger) {
+	if tx.applyPendingContactJobs(c) || !team.Rotation.ExcludesByTag(c) && tx.legacyTryAccountOwnerForQueued(team, c, trigger) ||
+		tx.swapForHeldBackConversation(team, &c, agent, trigger) {
 		return
 	}
 	tx.removeFromQueue(&c, team)
 	if team.Rotation.ExcludesByTag(c) { // the tag was excluded after c was queued
 		tx.excludeFromRotation(&c, trigger, store.ConversationAssigned, nil)
+		return
+	}
+	if toOwner.Assignee != 0 {
+		next := store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: team.Handle, Assignee: agent}
+		tx.setAssignment(&c, next, toOwner, store.ConversationAssigned)
 		return
 	}
 	tx.assignTurn(&c, team, ch, decisionContext{trigger: trigger, event: store.ConversationAssigned})

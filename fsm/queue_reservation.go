@@ -182,6 +182,9 @@ func isReservationObsoleteFor(s *store.State, c *store.Conversation, agent store
 		_, exists := s.Agents.GetUnlessRemoved(agent)
 		return !exists || serving.Mode != store.ModeDefaultAssignee || serving.Rules.DefaultAssignee != agent
 	}
+	if ignoresOwners(s, c) {
+		return true
+	}
 	if c.Assignment.Cause == store.CauseOwnerWrapUp {
 		return !awaitsWrapUp(s, c, agent)
 	}

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/rondohq/rondo/fsm/feature"
@@ -15,6 +16,9 @@ import (
 // tryAssignToContactOwner assigns c to its contact's owner or the owner's deputy, or holds it for the
 // owner. It reports false if c should be routed as if there were no owner.
 func (tx *Tx) tryAssignToContactOwner(c *store.Conversation, inbox store.Inbox, owner store.AgentHandle, event store.EventType) bool {
+	if ignoresOwners(tx.State, c) {
+		return false
+	}
 	direct := directAssignment{route: routeOwner, conversation: c, inbox: &inbox, team: inbox.Team, agent: owner}
 	failed := direct.failedChecks(tx.State)
 	if failed&checkNotExcluded != 0 {
@@ -86,6 +90,24 @@ func ownerOf(s *store.State, contact store.Contact) store.AgentHandle {
 	return owner.Handle
 }
 
+// ownerFor returns the owner of c's contact, or 0 if there is none or c ignores owners.
+func ownerFor(s *store.State, c *store.Conversation) store.AgentHandle {
+	if ignoresOwners(s, c) {
+		return 0
+	}
+	return ownerOf(s, s.ContactOf(*c))
+}
+
+// ignoresOwners reports whether c is a lead that neither goes to an owner nor makes one.
+func ignoresOwners(s *store.State, c *store.Conversation) bool {
+	return c.Lead && formsIgnoreOwners(s, s.Conversations.OriginInboxOf(c))
+}
+
+func formsIgnoreOwners(s *store.State, handle store.InboxHandle) bool {
+	inbox := s.Inboxes.Find(handle)
+	return inbox != nil && inbox.Rules.FormOwners == store.FormsIgnoreOwners
+}
+
 // assignReserved assigns a conversation that was held for an owner or default assignee, to them or their deputy.
 func (tx *Tx) assignReserved(c *store.Conversation, owner store.AgentHandle, trigger store.EventType) {
 	d := store.Decision{Kind: store.DecidedOwner, Trigger: trigger}
@@ -110,13 +132,18 @@ type accountOwner struct {
 // accountOwnerOf returns the owner of the account of c's contact under the inbox's setting, and
 // whether the contact has an account. A contact with an owner of their own has none here.
 func accountOwnerOf(s *store.State, c *store.Conversation, inbox store.Inbox) (owner accountOwner, belongs bool) {
-	if inbox.SameCompany == nil {
+	if inbox.SameCompany == nil || ignoresOwners(s, c) {
 		return owner, false
 	}
 	contact := s.ContactOf(*c)
 	if contact.Blocked || ownerOf(s, contact) != 0 {
 		return owner, false
 	}
+	return ownerOfContactAccount(s, contact, inbox)
+}
+
+// ownerOfContactAccount is accountOwnerOf without regard to the contact's own owner. The inbox must set SameCompany.
+func ownerOfContactAccount(s *store.State, contact store.Contact, inbox store.Inbox) (owner accountOwner, belongs bool) {
 	accounts := s.AccountMemberships(&contact, inbox.SameCompany)
 	for i, m := range accounts {
 		accounts[i].IgnoreAgentChoices = inbox.Rules.Reassign == store.ReassignSupervisors
@@ -212,16 +239,13 @@ func inboxSettingsForLead(s *store.State, team store.TeamHandle, form store.Inbo
 	return settings
 }
 
-// tryAccountOwnerForLead is tryAssignToAccountOwner for a lead that is bound for team. It uses the settings
-// of the form's inbox if that routes by account, and otherwise of the team's oldest inbox that
-// does.
+// tryAccountOwnerForLead is tryAssignToAccountOwner for a lead that is bound for team.
 func (tx *Tx) tryAccountOwnerForLead(lead *store.Conversation, team store.TeamHandle, form store.InboxHandle, event store.EventType) bool {
 	if tx.Inboxes.ByCompany.Len() == 0 {
 		return false
 	}
-	inbox := inboxSettingsForLead(tx.State, team, form)
-	if key, ok := tx.Inboxes.ByCompany.Next(store.CompanyInboxKey{Team: team}); inbox.SameCompany == nil && ok && key.Team == team {
-		inbox = inboxSettingsForLead(tx.State, team, key.Inbox)
+	inbox := accountSettingsForLead(tx.State, team, form)
+	if inbox.Handle != form {
 		inbox.People.Access = nil // only the form's list applies
 		if account, _ := accountOwnerOf(tx.State, lead, inbox); account.agent != 0 && !mayOwnFormLead(tx.State, form, account.agent) {
 			tx.addNote(store.AccountOwnerSkipped)
@@ -231,30 +255,23 @@ func (tx *Tx) tryAccountOwnerForLead(lead *store.Conversation, team store.TeamHa
 	return tx.tryAssignToAccountOwner(lead, inbox, event)
 }
 
-// tryAccountOwnerForQueued assigns c, which is next to be served from team's queue, to the owner
-// that its account has gained while c waited. Otherwise colleagues who wait together would be split
-// among agents. The owner must be a member who could take c now without overtaking anything.
-func (tx *Tx) tryAccountOwnerForQueued(team store.Team, c store.Conversation, trigger store.EventType) bool {
-	if c.AwaitsAccount == 0 {
-		return false
+// accountSettingsForLead returns the settings of the form's inbox if that routes by account, and otherwise of the team's
+// oldest inbox that does.
+func accountSettingsForLead(s *store.State, team store.TeamHandle, form store.InboxHandle) store.Inbox {
+	inbox := inboxSettingsForLead(s, team, form)
+	if key, ok := s.Inboxes.ByCompany.Next(store.CompanyInboxKey{Team: team}); inbox.SameCompany == nil && ok && key.Team == team {
+		return inboxSettingsForLead(s, team, key.Inbox)
 	}
-	inbox, _ := tx.Inboxes.Get(c.AwaitsAccount)
-	account, _ := accountOwnerOf(tx.State, &c, inbox)
-	owner := account.agent
-	m, member := tx.Members.Lookup(team.Handle, owner)
-	direct := directAssignment{route: routeAccountOwner, conversation: &c, team: team.Handle, agent: owner}
-	if !member || m.Verdict != rotation.Eligible || !isEligibleFor(tx.State, team, &c, owner) || direct.failedChecks(tx.State) != 0 ||
-		tx.wouldOvertake(team, c, owner) || tx.firstHeldBackConversation(team.Handle, &c, owner) != 0 {
-		return false
+	return inbox
+}
+
+// accountSettingsOf returns the settings under which c goes to the owner of an account.
+func accountSettingsOf(s *store.State, c *store.Conversation) store.Inbox {
+	if c.IsStandaloneLead() {
+		return accountSettingsForLead(s, cmp.Or(c.RepliesTo.Team, c.Assignment.Team), s.Conversations.OriginInboxOf(c))
 	}
-	if _, reserved := tx.firstReservedAhead(team, &c, owner); reserved {
-		return false
-	}
-	tx.removeFromQueue(&c, team)
-	tx.setAssignment(&c,
-		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: team.Handle, Assignee: owner},
-		account.decision(tx.State, trigger, 0), store.ConversationAssigned)
-	return true
+	inbox, _ := s.Inboxes.Get(c.Inbox)
+	return inbox
 }
 
 // An absent agent can name a deputy. The deputy receives the conversations that would go to the

@@ -54,7 +54,7 @@ func keepsArrival(s *store.State, exec *ruleExecution, step *store.AssignStep, c
 	}
 	inbox, _ := s.Inboxes.Get(c.Inbox)
 	account, _ := accountOwnerOf(s, c, inbox)
-	owned := ownerOf(s, s.ContactOf(*c)) != 0 || account.agent != 0
+	owned := ownerFor(s, c) != 0 || account.agent != 0
 	if owned && !overridesOwner(s, exec) || hasExplicitDestination(s, *c) { // both take precedence over rules
 		return true
 	}

@@ -3,6 +3,7 @@ package fsm
 import (
 	"cmp"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -23,6 +24,8 @@ func runAssignStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	switch {
 	case exec.trigger.explicitlyRouted && !a.Nobody: // an explicit team or inbox takes precedence over rules
 		return nil
+	case handsOverQualifiedLead(tx.State, exec, a, &c):
+		c.ReplacesOwner = overridesOwner(tx.State, exec)
 	case (isRepeatedFormLead(exec, &c) || keepsArrival(tx.State, exec, a, &c)) && !a.Nobody:
 		return nil
 	case c.Status == store.StatusClosed && a.Nobody:
@@ -162,6 +165,7 @@ func assignStepAllowsTeam(a *store.AssignStep, s *store.State, c store.Conversat
 func (tx *Tx) assignStepToTeam(a *store.AssignStep, c *store.Conversation, team store.Team, event store.EventType) {
 	was, next := c.Assignment, *c
 	recordStepConstraints(tx.State, &next, a, team)
+	next.Constraints.OwnerFirst = tx.Has(feature.QueuesServeOwners) && was.Assignee == 0 && !overridesOwner(tx.State, tx.rules.current)
 	if was.IsQueued() && was.Team == team.Handle && c.PolicyOverride() == next.PolicyOverride() && store.IsSameRow(c.StatedRequirement(), next.StatedRequirement()) {
 		tx.Conversations.Put(next) // keeps its position in the queue
 		return

@@ -269,6 +269,9 @@ var gatedEnumValues = map[string]uint32{
 	"notice paused":            10,
 	"cause agent_suspended":    10,
 
+	"form owners use":    13,
+	"form owners ignore": 13,
+
 	"warning contact_full": 11,
 
 	"word of rules conversation.subject":              11,

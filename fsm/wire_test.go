@@ -166,6 +166,8 @@ func goldenLines() (lines [][2]string) {
 // enumerations returns the names of each enum in the state, indexed by their stored numbers.
 func enumerations() map[string][]string {
 	return map[string][]string{
+		"form owners": store.FormOwnerPolicyNames,
+
 		"set owner": store.SetOwnerNames,
 		"forms":     store.FormRoutingNames,
 		"event":     store.LabelNames(store.EventLabels[:]), "decision": store.DecisionKinds, "cause": store.LabelNames(store.CauseLabels[:]), "note": store.LabelNames(store.NoteLabels[:]), "state": store.AssignmentStates, "status": store.ConversationStatuses,

@@ -76,3 +76,18 @@ func TestInboxStopsAssigningFormsOnlyOnRequest(t *testing.T) {
 	g.mustRequest(t, "admin", "POST", "/v1/rules/junk/publish", "")
 	wantTexts(t, send("PATCH", `{"assignment":{"forms":"rules"}}`), `"forms":"rules"`, "forms_unassigned")
 }
+
+func TestExplicitSetOwnerNeverWarnsOfForms(t *testing.T) {
+	g := newSecuredAPIWithIntegrationTokens(t)
+	send := func(method, assignment string) string {
+		return g.request("admin", method, "/v1/inboxes/site", `{"name":"Site","assignment":{`+assignment+`}}`).body
+	}
+	wantTexts(t, send("PUT", `"set_owner":"never"`), "!forms_make_owners")
+	wantTexts(t, send("PATCH", `"forms":"assign"`), "!forms_make_owners")
+	wantTexts(t, send("PATCH", `"set_owner":"never"`), "forms_make_owners", "rondo inbox set site --form-owners ignore")
+	wantTexts(t, send("PUT", `"set_owner":"never"`), "forms_make_owners")
+	wantTexts(t, send("PUT", `"set_owner":"never","form_owners":"use"`), "!forms_make_owners")
+	wantTexts(t, send("PATCH", `"form_owners":"never"`), "/assignment/form_owners", "ignore")
+	send("PATCH", `"form_owners":"ignore"`)
+	wantTexts(t, send("PUT", `"set_owner":"never"`), "!forms_make_owners", `"form_owners":"ignore"`)
+}

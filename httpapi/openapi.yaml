@@ -6678,6 +6678,7 @@ paths:
                       reply_goes_to: inbox
                       reopen_within_seconds: 604800
                       forms: rules
+                      form_owners: use
                     access: []
                     members: []
                     capacity:
@@ -6810,6 +6811,7 @@ paths:
                   reply_goes_to: inbox
                   reopen_within_seconds: 604800
                   forms: assign
+                  form_owners: use
                 access: []
                 members: []
                 capacity:
@@ -6982,6 +6984,7 @@ paths:
                   reply_goes_to: inbox
                   reopen_within_seconds: 604800
                   forms: rules
+                  form_owners: use
                 access:
                   - agent: mallory
                     group: null
@@ -7149,6 +7152,7 @@ paths:
                   reply_goes_to: inbox
                   reopen_within_seconds: 604800
                   forms: rules
+                  form_owners: use
                 access: []
                 members: []
                 capacity:
@@ -7250,6 +7254,7 @@ paths:
                   reply_goes_to: inbox
                   reopen_within_seconds: 604800
                   forms: rules
+                  form_owners: use
                 access:
                   - agent: ana
                     group: null
@@ -7442,6 +7447,7 @@ paths:
                   reply_goes_to: inbox
                   reopen_within_seconds: 604800
                   forms: rules
+                  form_owners: use
                 access:
                   - agent: mallory
                     group: null
@@ -7635,6 +7641,7 @@ paths:
                   reply_goes_to: inbox
                   reopen_within_seconds: 604800
                   forms: rules
+                  form_owners: use
                 access:
                   - agent: ana
                     group: null
@@ -7997,6 +8004,7 @@ paths:
                   reply_goes_to: inbox
                   reopen_within_seconds: 604800
                   forms: rules
+                  form_owners: use
                 access:
                   - agent: mallory
                     group: null
@@ -8176,6 +8184,7 @@ paths:
                   reply_goes_to: inbox
                   reopen_within_seconds: 604800
                   forms: rules
+                  form_owners: use
                 access:
                   - agent: ana
                     group: null
@@ -8771,6 +8780,7 @@ paths:
                     answering_takes: true
                     assign_unknown: true
                     bot: null
+                    form_owners: use
                     forms: rules
                     hours: null
                     known_without_owner: rotation
@@ -19272,6 +19282,7 @@ paths:
                         reply_goes_to: inbox
                         reopen_within_seconds: 604800
                         forms: rules
+                        form_owners: use
                       access: []
                       members: []
                       capacity:
@@ -19704,7 +19715,7 @@ paths:
                 version: test
                 upgrade:
                   finished: true
-                  semantics: 12
+                  semantics: 13
                   waits_for: null
                   way_back_closes: null
                 access_controlled: false
@@ -19834,7 +19845,7 @@ paths:
                 $ref: '#/components/schemas/Upgrade'
               example:
                 finished: true
-                semantics: 12
+                semantics: 13
                 waits_for: null
                 way_back_closes: null
         "400":
@@ -34556,7 +34567,7 @@ paths:
                   - views.write
                   - webhooks.read
                   - webhooks.write
-                semantics: 12
+                semantics: 13
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -44162,7 +44173,7 @@ components:
     InboxAssignment:
       type: object
       description: An inbox's assignment settings.
-      required: [mode, team, agent, assign_unknown, known_without_owner, when_owner_absent, last_assignee, same_company, set_owner, reassign, bot, hours, outside_hours, answering_takes, reply_goes_to, reopen_within_seconds, forms]
+      required: [mode, team, agent, assign_unknown, known_without_owner, when_owner_absent, last_assignee, same_company, set_owner, reassign, bot, hours, outside_hours, answering_takes, reply_goes_to, reopen_within_seconds, forms, form_owners]
       properties:
         mode:
           type: string
@@ -44229,6 +44240,10 @@ components:
           type: string
           enum: [rules, assign]
           description: 'What routes form submissions. `assign`: a submission opens a lead in this inbox, which is routed like a message. `rules` (the default): the lead has no inbox, and only rules assign it.'
+        form_owners:
+          type: string
+          enum: [use, ignore]
+          description: '`use` (the default): a form''s lead goes to the owner of its contact or account, and otherwise makes its assignee the owner. `ignore`: it does neither.'
     InboxAssignmentInput:
       type: object
       description: 'Defines how an inbox assigns conversations: manually, to one agent, or by a team''s rotation. Only one mode is active at a time.'
@@ -44286,7 +44301,7 @@ components:
           enum: [never, first_assignee, null]
           nullable: true
           x-omitempty: true
-          description: 'Whether the assignee becomes the owner of a contact that has none: `never` (the default) or `first_assignee`.'
+          description: 'Whether the assignee becomes the owner of a contact that has none: `never` (the default) or `first_assignee`. For leads from forms, `form_owners` decides instead.'
         reassign:
           type: string
           enum: [anyone, supervisors, null]
@@ -44337,6 +44352,12 @@ components:
           nullable: true
           x-omitempty: true
           description: What routes form submissions. With `assign`, a submission opens a lead in this inbox, which is routed like a message. With `rules` (the default), the lead has no inbox and only rules assign it. Changing to `assign` pauses any rule that does nothing but assign all of this inbox's forms to one team. If omitted, an existing inbox keeps its value.
+        form_owners:
+          type: string
+          enum: [use, ignore, null]
+          nullable: true
+          x-omitempty: true
+          description: With `use` (the default), a form's lead goes to the owner of its contact or account, and otherwise makes its assignee the owner. With `ignore` it does neither, which suits a support form. If omitted, an existing inbox keeps its value.
       nullable: true
     InboxChannel:
       type: object
@@ -49668,7 +49689,7 @@ components:
           description: Increases with every change to this resource.
     RequeueConversation:
       type: object
-      description: Returns an assigned or held conversation to the rotation. The next assignment uses a turn, and goes to the previous assignee only if no one else is eligible.
+      description: Returns an assigned or held conversation to the rotation. The next assignment uses a turn, and goes to the previous assignee only if no one else is eligible. An ownership that came with a lead moves to its next assignee.
       additionalProperties: false
       properties:
         conversation:

@@ -78,6 +78,8 @@ var inboxEffectCases = map[string]effectCase{
 	"assignment.mode":  {`"rotation"`, stepsManualInbox, "message 1"},
 	"assignment.team":  {`"u"`, `PUT teams/u {"name":"U","members":[{"agent":"b"}]}`, "message 1"},
 	"assignment.agent": {`"b"`, `inbox assignment {"mode":"default_assignee","agent":"a"}`, "message 1"},
+	"assignment.form_owners": {`"ignore"`, `inbox assignment.forms "assign"`,
+		`POST inboxes/i/forms {"id":"f","form":"f","from":{"address":"1"}}; find contacts "owner":"a"`},
 	"assignment.forms": {`"assign"`, "",
 		`POST inboxes/i/forms {"id":"f","form":"f","from":{"address":"1"}}; find contacts "owner":"a"`},
 	"assignment.assign_unknown":      {"false", "", "message 1"},

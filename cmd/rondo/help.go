@@ -35,7 +35,8 @@ var flagGroups = map[string][]helpGroup{
 	},
 	"inbox": {
 		{"Common flags", "name team mode forms agent channel address file"},
-		{"Ownership flags", "assign-unknown known-without-owner when-owner-absent set-owner same-company same-company- last-assignee reply-goes-to answering-takes"},
+		{"Ownership flags", "assign-unknown known-without-owner when-owner-absent set-owner form-owners " +
+			"same-company same-company- last-assignee reply-goes-to answering-takes"},
 		{"Access and capacity flags", "access members reassign max-open agent-max-open"},
 		{"Office hours and service level flags", "hours outside-hours sla-"},
 	},

@@ -259,3 +259,12 @@ const (
 	IndirectWritesNeedAccess Feature = 12 // A command cannot change, as a side effect, a conversation that its caller cannot read.
 	InboxIsolation           Feature = 12 // A form's lead is as visible as its inbox, and inboxes can be isolated from each other.
 )
+
+// Level 13: ownership.
+const (
+	FormOwners          Feature = 13 // An inbox's forms can ignore owners.
+	QueuesServeOwners   Feature = 13 // A queued conversation goes to its owner, if the owner can take it when it is served.
+	StandInsOwnNothing  Feature = 13 // Standing in for an account's owner gives no ownership.
+	LeadHandovers       Feature = 13 // Qualifying, requeuing or unassigning hands over a lead, with the ownership that came with it.
+	UnroutedLeadsReopen Feature = 13 // A lead that closed because nothing routed it can be reopened in its form's inbox.
+)

@@ -149,6 +149,7 @@ func (d *randomDesk) putInbox(id store.InboxID, team store.TeamID) fsm.Command {
 	if d.state.FeatureLevel == store.MaxFeatureLevel {
 		c.Excluded, c.Previews = sometimes(d, []fsm.RosterEntry{{Agent: d.agent()}}), sometimes(d, true)
 		c.Assignment.Forms = anyOf(d, store.FormRoutingNames...)
+		c.Assignment.FormOwners = anyOf(d, "use", "use", "ignore")
 	}
 	for _, i := range d.random.Perm(len(randomAgents))[:sometimes(d, 4)] {
 		c.Access = append(c.Access, fsm.RosterEntry{Agent: randomAgents[i]})

@@ -115,7 +115,7 @@ const (
 
 	ReopenedAtDesk // the assignee kept it, whatever their limits, because its ticket was reopened
 
-	OwnershipLost       // the previous assignee owned the contact without having responded
+	OwnershipLost       // the previous assignee owned the contact only through this conversation
 	BecameOwner         // the assignee of an open lead or an escalated conversation is the new owner
 	AccountOwnerSkipped // the owner of the contact's account is not eligible
 	OwnerExcluded       // the conversation excludes the contact's owner
@@ -148,7 +148,7 @@ var NoteLabels = [noteCount]EnumLabel{
 	DeputyInstead:       {"deputy_instead", "{Assignee} is the deputy of the intended agent, who was absent."},
 	SharedRing:          {"shared_ring", "This requirement shares a ring with others, in which {assignee} was furthest behind a fair share."},
 	ReopenedAtDesk:      {"ticket_reopened", "The ticket was reopened at the help desk, so it stays with {assignee}."},
-	OwnershipLost:       {"ownership_lost", "The previous assignee had not responded and no longer owns the contact."},
+	OwnershipLost:       {"ownership_lost", "The previous assignee no longer owns the contact."},
 	BecameOwner:         {"became_owner", "{Assignee} is now the contact's owner."},
 	AccountOwnerSkipped: {"account_owner_skipped", "The owner of the contact's account was skipped: not eligible."},
 	OwnerExcluded:       {"owner_excluded", "The contact's owner was skipped: excluded from this conversation."},

@@ -2153,6 +2153,11 @@ func writeRuleConstraints(w *CodeWriter, v *RuleConstraints) {
 		w.Field(3)
 		writePolicyOverride(w, &v.Override)
 	}
+	if v.OwnerFirst {
+		fields++
+		w.Field(4)
+		WriteBool(w, &v.OwnerFirst)
+	}
 	w.End(at, fields)
 }
 
@@ -2165,6 +2170,8 @@ func readRuleConstraints(r *CodeReader, v *RuleConstraints) {
 			readRequirement(r, &v.Requires)
 		case 3:
 			readPolicyOverride(r, &v.Override)
+		case 4:
+			ReadBool(r, &v.OwnerFirst)
 		default:
 			r.OK = false
 		}

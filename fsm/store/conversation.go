@@ -48,7 +48,9 @@ type Conversation struct {
 
 	NoWakeOnMessage bool `cbor:"51,keyasint,omitempty" since:"3"` // if snoozed: customer messages do not wake it
 
-	MadeOwner bool `cbor:"93,keyasint,omitempty" since:"8"` // the assignee owns the contact because of this assignment; see addOwnershipNotes
+	// MadeOwner says that the assignee owns the contact because of this assignment. On an unassigned lead, it says
+	// that the lead has taken that ownership with it. See addOwnershipNotes.
+	MadeOwner bool `cbor:"93,keyasint,omitempty" since:"8"`
 
 	// AwaitsFormRules is set on a new inbox lead until the rules on its form have run.
 	AwaitsFormRules bool `cbor:"250,keyasint,omitempty" since:"12"`
@@ -60,7 +62,7 @@ type Conversation struct {
 	Response ResponseWait `cbor:"55,keyasint,omitzero" since:"7"` // see sla.go
 
 	Relaxation    *Relaxation `cbor:"100,keyasint,omitempty" since:"8"` // nil unless its skills relax; copy on write
-	AwaitsAccount InboxHandle `cbor:"101,keyasint,omitempty" since:"8"` // the inbox under whose setting its account had no owner, or one to wait for; see tryAccountOwnerForQueued
+	AwaitsAccount InboxHandle `cbor:"101,keyasint,omitempty" since:"8"` // the inbox whose same_company setting applied
 
 	// FormInboxes names the inboxes of a lead's submissions, oldest first. For an inbox lead, it names
 	// only Inbox. Here it fills padding.

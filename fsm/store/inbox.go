@@ -70,7 +70,22 @@ type InboxRouting struct {
 	ReopenMs int64 `cbor:"180,keyasint,omitempty" since:"10"` // the reopen period; 0: the default; negative: never
 
 	Forms FormRouting `cbor:"250,keyasint,omitempty" since:"12"`
+
+	FormOwners FormOwnerPolicy `cbor:"251,keyasint,omitempty" since:"13"`
 }
+
+// A FormOwnerPolicy determines whether the leads from an inbox's forms have anything to do with owners.
+type FormOwnerPolicy uint8
+
+const (
+	FormsUseOwners    FormOwnerPolicy = iota // a lead goes to the owner, or makes its assignee the owner
+	FormsIgnoreOwners                        // it does neither
+)
+
+// FormOwnerPolicyNames holds the API names of the values, indexed by their stored numbers.
+var FormOwnerPolicyNames = []string{"use", "ignore"}
+
+func (p FormOwnerPolicy) String() string { return enumName(FormOwnerPolicyNames, int(p)) }
 
 // FormRouting selects what routes an inbox's form submissions.
 type FormRouting uint8

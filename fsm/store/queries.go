@@ -155,7 +155,8 @@ func (rec *Record) RingVisits(yield func(RingVisit) bool) {
 
 // A RingRevision is a team's ring as of one revision.
 type RingRevision struct {
-	SinceMs  int64 // 0: before revisions were kept
+	SinceMs  int64  // 0: before revisions were kept
+	Seq      uint64 // of the change
 	PerInbox bool
 	ByWait   bool // the order is least recently assigned
 	Seats    []SeatRevision
@@ -178,7 +179,13 @@ type SeatRevision struct {
 // RingRevisions returns a team's past rings from its stored revisions, oldest first. whole is true
 // if they go back to the team's creation.
 func (s *State) RingRevisions(team TeamHandle) (rings []RingRevision, whole bool) {
-	for revision := range s.Revisions.OfResource(ResourceRef{ResourceTeam, uint64(team)}) {
+	return s.RingRevisionsSince(team, 0)
+}
+
+// RingRevisionsSince is RingRevisions without the rings that were replaced before ms. whole is true if they go back to
+// that time, to the start of the event history, or to the team's creation.
+func (s *State) RingRevisionsSince(team TeamHandle, ms int64) (rings []RingRevision, whole bool) {
+	for revision := range s.Revisions.newestFirst(ResourceRef{ResourceTeam, uint64(team)}) {
 		row, err := DecodeRevisionRow[Team](revision)
 		if err != nil {
 			continue // written by a newer release
@@ -190,9 +197,15 @@ func (s *State) RingRevisions(team TeamHandle) (rings []RingRevision, whole bool
 				ring.Seats = append(ring.Seats, SeatRevision{agent, max(weights[agent], 1)})
 			}
 		}
+		ring.Seq = revision.Revision
 		rings = append(rings, ring)
+		whole = ring.SinceMs < ms || !revision.Event.IsZero() // see Revisions.IsFirst
+		if ring.SinceMs < ms {
+			break
+		}
 	}
-	return rings, len(rings) < MaxRevisions
+	slices.Reverse(rings)
+	return rings, whole || len(rings) < MaxRevisions
 }
 
 // SkipReasonNames returns the names of all skip reasons.

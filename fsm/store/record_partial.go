@@ -39,6 +39,7 @@ const (
 	recordAgentKey        = 9
 	recordTeamKey         = 10
 	recordInboxKey        = 11
+	recordStatusKey       = 12
 	recordMessageKey      = 16
 	recordAutomaticKey    = 43
 	recordRoutingKey      = 49
@@ -73,7 +74,7 @@ var PartiallyDecodedEvents = [EventCount]bool{
 	OfferDeclined: true, OfferTimedOut: true, OfferWithdrawn: true, TurnRefunded: true, MessageReceived: true,
 	ServiceLevelMet: true, ServiceLevelBreached: true, LeadWorked: true,
 	SkipPlanned: true, SkipCancelled: true, TurnsCredited: true, CreditCancelled: true, RequirementRelaxed: true,
-	ConversationSnoozed: true, ConversationRequeued: true, ConversationTransferred: true,
+	ConversationSnoozed: true, ConversationRequeued: true, ConversationTransferred: true, PresenceChanged: true,
 }
 
 // decodeRecord partially decodes a record, and reports whether reports count it.
@@ -89,7 +90,7 @@ func (s *partialDecoder) decodeRecord(packed []byte) bool {
 	rec.ID, rec.Event, rec.Conversation, rec.Agent, rec.Team, rec.Inbox = id, EventNone, 0, 0, 0, 0
 	rec.Decision, rec.Automatic, rec.Actor, rec.MessageID, rec.Routing, s.actor = nil, false, "", "", RoutingInputs{}, nil
 	rec.Returned, rec.SelfReported = false, false
-	rec.FormInboxes = nil
+	rec.FormInboxes, rec.Status = nil, 0
 	peek.EachField(packed, func(key uint64, value []byte) bool {
 		switch key {
 		case recordSeqKey:
@@ -112,6 +113,8 @@ func (s *partialDecoder) decodeRecord(packed []byte) bool {
 			rec.Team = decodeUint[TeamHandle](value)
 		case recordInboxKey:
 			rec.Inbox = decodeUint[InboxHandle](value)
+		case recordStatusKey:
+			rec.Status = decodeUint[rotation.Status](value)
 		case recordFormInboxesKey:
 			if _, n, items, ok := peek.ReadHead(value); ok && n > 0 {
 				s.formInbox[0] = decodeUint[InboxHandle](items)
@@ -143,7 +146,7 @@ func decodeUint[N ~uint8 | ~uint32 | ~uint64 | ~int64](value []byte) N {
 	return N(n)
 }
 
-// decodeDecision partially decodes a decision. It sets Counts only if there is a restriction.
+// decodeDecision partially decodes a decision. It sets Counts only if there is a restriction, or if Skipped is full.
 func (s *partialDecoder) decodeDecision(packed []byte) *Decision {
 	d := &s.decision
 	*d = Decision{Skipped: d.Skipped[:0], Counts: d.Counts[:0], Notes: d.Notes[:0]}
@@ -174,12 +177,14 @@ func (s *partialDecoder) decodeDecision(packed []byte) *Decision {
 			counts = value
 		case decisionRestrictionKey:
 			d.Restriction = s.intern(value)
-			eachPair(counts, func(verdict, n uint64) {
-				d.Counts = append(d.Counts, SkipCount{Verdict: rotation.Verdict(verdict), N: uint32(n)})
-			})
 		}
 		return key < decisionRestrictionKey
 	})
+	if d.Restriction != "" || len(d.Skipped) >= rotation.PassedOverLimit {
+		eachPair(counts, func(verdict, n uint64) {
+			d.Counts = append(d.Counts, SkipCount{Verdict: rotation.Verdict(verdict), N: uint32(n)})
+		})
+	}
 	return d
 }
 

@@ -1,6 +1,10 @@
 package store
 
-import "slices"
+import (
+	"iter"
+	"math"
+	"slices"
+)
 
 // A revision beyond MaxRevisions may still explain a retained event. It is then archived instead
 // of deleted, and stays until retention deletes the event that displaced it. Every event that
@@ -78,9 +82,33 @@ func (t Revisions) archive(old, next Revision, until RecordID) {
 
 // expandRevision returns a stored revision with everything that it shares with its successors.
 func (t Revisions) expandRevision(r Revision) Revision {
-	if at := r.Archived; at.Depth != 0 {
-		next, _ := First(t.From(revisionKey{r.Kind, r.Handle, r.Revision + 1}))
+	var next Revision
+	if r.Archived.Depth != 0 {
+		next, _ = First(t.From(revisionKey{r.Kind, r.Handle, r.Revision + 1}))
 		next = t.expandRevision(next)
+	}
+	return r.expandFrom(next)
+}
+
+// newestFirst yields all revisions of a resource, including the archived ones.
+func (t Revisions) newestFirst(resource ResourceRef) iter.Seq[Revision] {
+	return func(yield func(Revision) bool) {
+		var expanded Revision
+		for row := range t.Descend(revisionKey{resource.Kind, resource.Handle, math.MaxUint64}) {
+			if row.Kind != resource.Kind || row.Handle != resource.Handle {
+				return
+			}
+			expanded = row.expandFrom(expanded)
+			if !yield(expanded) {
+				return
+			}
+		}
+	}
+}
+
+// expandFrom is expandRevision for a caller that has the expanded successor.
+func (r Revision) expandFrom(next Revision) Revision {
+	if at := r.Archived; at.Depth != 0 {
 		r.Row = restoreSharedEnds(r.Middle, next.Row, at.Row)
 		r.Seats, r.Ring = restoreSharedEnds(r.Seats, next.Seats, at.Seats), restoreSharedEnds(r.Ring, next.Ring, at.Ring)
 	}

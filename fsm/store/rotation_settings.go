@@ -221,6 +221,8 @@ type RuleConstraints struct {
 	Team     TeamHandle     `cbor:"1,keyasint,omitempty"`
 	Requires Requirement    `cbor:"2,keyasint,omitzero"`
 	Override PolicyOverride `cbor:"3,keyasint,omitzero"`
+
+	OwnerFirst bool `cbor:"4,keyasint,omitempty" since:"13"` // in the team's queue, an owner takes precedence over the rule
 }
 
 // ruleConstraints returns the RuleConstraints that currently applies to c.

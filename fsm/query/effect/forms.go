@@ -99,6 +99,19 @@ func settingsIgnoredByFormRule(v *store.State, inbox store.Inbox, team store.Tea
 	return names
 }
 
+// FormsMakeOwners reports whether an inbox is set up to receive forms, and their leads make owners.
+func FormsMakeOwners(s *store.State, inbox store.Inbox) bool {
+	if inbox.Rules.FormOwners == store.FormsIgnoreOwners {
+		return false
+	}
+	for rule := range s.Rules.PublishedFor(store.OnFormSubmitted) {
+		if rule.Live.On.Inbox == "" || rule.Live.On.Inbox == inbox.ID {
+			return true
+		}
+	}
+	return subject{state: s, inbox: inbox, previous: inbox}.receivesForms()
+}
+
 func (s subject) receivesForms() bool {
 	for connector := range s.state.Connectors.Active() {
 		if connector.Kind == fsm.FormKind && connector.Inbox == s.inbox.Handle {

@@ -125,6 +125,7 @@ var InboxSettings = []Setting{
 	{Path: "assignment.last_assignee", Needs: []Condition{routingByInbox},
 		isSet: func(s subject) bool { return s.inbox.Rules.LastAssignee }},
 	{Path: "assignment.set_owner"},
+	{Path: "assignment.form_owners"},
 	{Path: "assignment.reassign"},
 	{Path: "assignment.bot"},
 	{Path: "assignment.answering_takes"},

@@ -96,8 +96,10 @@ test("Tally is connected in German to an inbox that has no rule for forms yet", 
   await page.getByLabel("Erstellt mit").selectOption("Tally");
   await page.getByRole("button", { name: "Weiter" }).click();
   await page.getByRole("radio").last().check();
-  await page.locator(".wizard-form select").selectOption("sales");
+  await page.locator(".wizard-form select").first().selectOption("sales");
+  await page.getByLabel("Zweck der Formulare").selectOption("Supportanfragen");
   await page.getByRole("button", { name: "Verbinden", exact: true }).click();
+  await eventually(async () => (await callApi(node, "GET", "/inboxes/sales")).assignment.form_owners, "ignore");
   await eventually(async () => (await callApi(node, "GET", "/inboxes/sales")).assignment.forms, "assign");
 
   const url = await copyableText(page, "URL kopieren");
@@ -181,4 +183,21 @@ test("one click lets an inbox take over from its rule, and its lead is handled l
   await page.getByRole("button", { name: /^Undo/ }).last().click();
   await eventually(state, ["dan", "open", true]);
   assert.deepEqual(page.pageErrors, []);
+});
+
+test("a lead that nothing routed is reopened, and qualifying hands it to the closers", async () => {
+  const api = (...request) => callApi(node, ...request);
+  await createDesk(node, "Qualifiers", ["Quinn"]);
+  await createDesk(node, "Closers", ["Cleo"]);
+  await api("PUT", "/rules/qualified", { name: "Qualified", on: { on: "contact_qualified" }, steps: [{ assign: { team: "closers" } }] });
+  await api("POST", "/rules/qualified/publish");
+  const { lead } = await api("POST", "/inboxes/qualifiers/forms", { form: "demo", from: { address: "rob@example.com" } });
+  const readAssignee = async () => (await api("GET", `/conversations/${lead}`)).assignee;
+  const page = await openPage(browser, `${node.url}/#/conversations/${lead}`);
+  await page.getByRole("button", { name: /^Reopen/ }).click();
+  await eventually(readAssignee, "quinn");
+  await page.getByRole("button", { name: "Qualify" }).click();
+  await page.getByRole("button", { name: "Mark as qualified" }).click();
+  await eventually(readAssignee, "cleo");
+  await page.locator(".conversation-actions .tag", { hasText: "Qualified" }).waitFor();
 });

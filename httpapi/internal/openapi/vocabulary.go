@@ -58,6 +58,7 @@ var fieldEnums = map[string][]string{
 	"contacts.contactAccountView.by":                 {store.ByDomain, store.ByField},
 	"render.inboxAssignmentView.mode":                enumValues(store.AssignmentMode.String),
 	"render.inboxAssignmentView.reassign":            enumValues(store.ReassignPolicy.String),
+	"render.inboxAssignmentView.form_owners":         enumValues(store.FormOwnerPolicy.String),
 	"render.inboxAssignmentView.forms":               enumValues(store.FormRouting.String),
 	"render.inboxAssignmentView.when_owner_absent":   enumValues(store.OwnerAbsentPolicy.String),
 	"render.assignmentView.reason":                   enumValues(store.AssignmentCause.String),

@@ -95,6 +95,9 @@ type inboxAssignmentView struct {
 	// What routes form submissions. `assign`: a submission opens a lead in this inbox, which is routed like a
 	// message. `rules` (the default): the lead has no inbox, and only rules assign it.
 	Forms string `json:"forms"`
+	// `use` (the default): a form's lead goes to the owner of its contact or account, and otherwise makes its assignee the
+	// owner. `ignore`: it does neither.
+	FormOwners string `json:"form_owners"`
 }
 
 // A sameCompanyView is how an inbox recognises colleagues.
@@ -121,7 +124,7 @@ func ViewInbox(v *store.State, row store.Inbox) InboxView {
 			SetOwner: row.Rules.SetOwner.String(), Reassign: row.Rules.Reassign.String(),
 			Bot: AgentIDOrNull(v, row.Rules.Bot), Hours: scheduleIDOrNull(v, row.Rules.Hours), OutsideHours: row.Rules.Outside.String(),
 			AnsweringTakes: !row.Rules.NoAssignOnReply, ReplyGoesTo: row.Rules.ReplyGoesTo.String(), ReopenWithinSeconds: fsm.ReopenPeriodMs(row) / 1000,
-			Forms: row.Rules.Forms.String(),
+			Forms: row.Rules.Forms.String(), FormOwners: row.Rules.FormOwners.String(),
 		},
 		Access: ViewRoster(v, row.People.Access), Members: ViewRoster(v, row.People.Members),
 		Excluded: ViewRoster(v, row.People.Excluded), Previews: row.Previews, ReplyURL: OrNull(row.ReplyURL),

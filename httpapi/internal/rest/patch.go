@@ -43,7 +43,16 @@ func (n Patchable) patch(a *API, c *Request) (Response, error) {
 	if err != nil {
 		return Response{}, fmt.Errorf("canonicalise patch: %w", err)
 	}
+	c.patch = canonical
 	return RetryOnConflict(func() (Response, error) { return n.attempt(a, c, requested, canonical) })
+}
+
+// statedBody returns the fields that the caller has sent.
+func (c *Request) statedBody() []byte {
+	if c.patch != nil {
+		return c.patch
+	}
+	return c.Body
 }
 
 // RetryOnConflict retries attempt after a concurrent write, up to MaxAttempts times in all.

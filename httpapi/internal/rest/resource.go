@@ -27,6 +27,9 @@ type Resource[ID ~string, H ~uint32 | ~uint64, R any, V Versioned, P fsm.Command
 	WarnOnRead  func(*store.State, R) []render.WarningView // returns the warnings of GET and of lists; may be nil
 	Prepare     func(*API, *P) error                       // completes the command on this node; may be nil
 	ViewPast    func(*store.State, R, store.Revision) V    // renders a revision; nil: use view
+
+	// WarnOfBody returns warnings that depend on which fields the caller has stated, in a PUT or a PATCH. It may be nil.
+	WarnOfBody func(d Applied, put P, body []byte) []render.WarningView
 }
 
 // A ResourceTable holds the rows of one kind of resource.
@@ -159,6 +162,9 @@ func (n *Resource[ID, H, R, V, P]) write(a *API, c *Request, command P) (Respons
 	var more []render.WarningView
 	if n.WarnOfPut != nil {
 		more = n.WarnOfPut(d, command)
+	}
+	if n.WarnOfBody != nil {
+		more = append(more, n.WarnOfBody(d, command, c.statedBody())...)
 	}
 	view, err := n.renderChangedWithWarnings(d, more)
 	if err != nil {

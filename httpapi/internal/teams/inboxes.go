@@ -25,16 +25,20 @@ var InboxResource = rest.Resource[store.InboxID, store.InboxHandle, store.Inbox,
 	SetWarnings:  func(view *render.InboxView, warnings []render.WarningView) { view.Warnings = warnings },
 	WarnOfPut:    warnOfClearedAssignee,
 	WarnOfRow:    warnOfChangedInbox,
+	WarnOfBody:   warnOfFormOwners,
 	WarnOnRead:   warnOfInboxSettings,
 
 	Prepare: prepareInbox,
 }
 
-// prepareInbox completes a command. It lets a client send back the `forms: rules` that it has read while the
+// prepareInbox completes a command. It lets a client send back the defaults for forms that it has read while the
 // cluster is still being upgraded, when no inbox can have the setting.
 func prepareInbox(a *rest.API, put *fsm.PutInbox) error {
 	if put.Assignment.Forms == store.FormsByRules.String() && !a.Cluster.View(0).Has(feature.InboxLeads) {
 		put.Assignment.Forms = ""
+	}
+	if put.Assignment.FormOwners == store.FormsUseOwners.String() && !a.Cluster.View(0).Has(feature.FormOwners) {
+		put.Assignment.FormOwners = ""
 	}
 	return rest.ValidatePhoneRegion(put.PhoneRegion)
 }

@@ -1,6 +1,7 @@
 package teams
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 
@@ -86,6 +87,26 @@ func warnOfClearedAssignee(d rest.Applied, put fsm.PutInbox) []render.WarningVie
 	requested.Rules.DefaultAssignee = agent.Handle
 	isUnrelated := func(finding effect.Finding) bool { return finding.Code != "default_assignee_turned_off" }
 	return render.WarnOfIneffectiveSettings(slices.DeleteFunc(effect.CheckInbox(d.State, requested), isUnrelated))
+}
+
+// warnOfFormOwners warns a caller who asks for no owners, and says nothing about forms, that forms still make owners.
+func warnOfFormOwners(d rest.Applied, put fsm.PutInbox, body []byte) []render.WarningView {
+	var stated struct {
+		Assignment map[string]any `json:"assignment"`
+	}
+	if err := json.Unmarshal(body, &stated); err != nil {
+		return nil
+	}
+	if stated.Assignment["set_owner"] != store.NeverSetOwner.String() || stated.Assignment["form_owners"] != nil {
+		return nil
+	}
+	inbox, _ := d.State.Inboxes.ByID(put.ID)
+	if !effect.FormsMakeOwners(d.State, inbox) {
+		return nil
+	}
+	return []render.WarningView{{Code: "forms_make_owners", Detail: fmt.Sprintf(
+		"set_owner applies only to messages, so the assignee of a form's lead still becomes the contact's owner; "+
+			"to prevent that, set assignment.form_owners to ignore (rondo inbox set %s --form-owners ignore)", inbox.ID)}}
 }
 
 // warnOfEarlierConversations warns that an inbox that has left manual mode does not assign what it received before.

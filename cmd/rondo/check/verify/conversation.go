@@ -126,7 +126,7 @@ func (v *Verifier) applyDecision(e *Event, c, previous *conversation) {
 		v.noteReservationOvertake(e, &arrival, to)
 	}
 
-	if d.Kind == "account_owner" && previous.State == "waiting" {
+	if previous.State == "waiting" && slices.Contains([]string{"owner", "account_owner", "deputy"}, d.Kind) {
 		if m := v.team(c.team).members[d.Assignee]; m != nil {
 			v.spendOtherDrainAllowances(m, c)
 		}

@@ -263,6 +263,8 @@ var inboxFields = []Field{
 	{Pointer: "/assignment/agent", Kind: Text, Flag: "agent", Help: "agent for --mode default_assignee", CompletesFrom: "agents"},
 	{Pointer: "/assignment/forms", Kind: Choice, Flag: "forms", Choices: []string{"rules", "assign"}, Default: "rules", KeptIfOmitted: true,
 		Help: "whether form submissions are left to rules, or assigned like messages"},
+	{Pointer: "/assignment/form_owners", Kind: Choice, Flag: "form-owners", Choices: []string{"use", "ignore"}, Default: "use",
+		KeptIfOmitted: true, Help: "whether leads from forms go to owners and make owners; choose ignore for a support form"},
 	{Pointer: "/assignment/assign_unknown", Kind: Bool, Flag: "assign-unknown", Default: true, Help: "if false, conversations from unknown senders go to the team inbox"},
 	{Pointer: "/assignment/known_without_owner", Kind: Choice, Flag: "known-without-owner", Choices: []string{"rotation", "team_inbox"}, Default: "rotation", Help: "where known contacts without an owner go"},
 	{Pointer: "/assignment/when_owner_absent", Kind: Choice, Flag: "when-owner-absent", Choices: []string{"reassign", "keep", "wait"}, Default: "reassign", Help: "what to do if the contact's owner is absent"},

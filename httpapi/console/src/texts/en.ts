@@ -718,12 +718,14 @@ export const en = {
       outside_hours: "Outside office hours",
       answering_takes: "Assign an unassigned conversation to the agent who replies",
       reply_goes_to: "Assign replies to outbound messages to the sender",
+      form_owners: "Purpose of forms",
       forms: "Form submissions",
       reopen_within_seconds: "Reopen period",
     },
     hints: {
       access: "These agents can view and claim conversations in this inbox.",
       assign_unknown: "Assign conversations from unknown senders automatically. When this is off, agents must claim them.",
+      form_owners: "A sales lead goes to the customer’s owner, or makes its assignee the owner. A support request does neither.",
       forms: "Rules on forms always run first.",
       reopen_within_seconds: "A message within this time after closing reopens the conversation. A later one opens a new conversation.",
     },
@@ -737,6 +739,7 @@ export const en = {
         keep: "Assign to the owner anyway",
         wait: "Wait for the owner",
       } satisfies Record<InboxAssignment["when_owner_absent"], string>,
+      form_owners: { use: "Sales leads", ignore: "Support requests" } satisfies Record<InboxAssignment["form_owners"], string>,
       forms: { assign: "Assign like messages", rules: "Assign only by rules" } satisfies Record<InboxAssignment["forms"], string>,
       reassign: { anyone: "Everyone", supervisors: "Supervisors only" } satisfies Record<InboxAssignment["reassign"], string>,
       outside_hours: {

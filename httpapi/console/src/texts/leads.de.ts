@@ -13,6 +13,10 @@ export const leads: typeof english = {
   },
   closeQuestion: "Dieser Lead kann nach dem Schließen nicht wieder geöffnet werden.",
   closeAnswer: "Lead schließen",
+  qualify: "Qualifizieren",
+  qualifyQuestion: "Der Kunde gilt danach dauerhaft als qualifiziert. Eine Regel kann den Lead dann an ein anderes Team übergeben.",
+  qualifyAnswer: "Als qualifiziert markieren",
+  qualified: "Qualifiziert",
   junk: "Spam",
   junkQuestion:
     "Der Lead wird geschlossen und in der Rotation nicht angerechnet, sodass der Agent einmal Vorrang hat. Das ist 30 Tage lang möglich.",

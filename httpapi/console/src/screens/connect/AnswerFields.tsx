@@ -1,8 +1,9 @@
-import { SettingRow, Switch } from "../../components/formControls";
+import { Select, SettingRow, Switch } from "../../components/formControls";
 import { compareNames, ParticipantPicker } from "../../components/ParticipantPicker";
 import { agents, inboxes, teams } from "../../data/directory";
 import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
+import { canFormsIgnoreOwners } from "../inboxes/FormRoutingNotice";
 import { PhoneCountryField } from "../inboxes/PhoneCountryField";
 import type { ChannelForm } from "./createChannel";
 
@@ -17,6 +18,7 @@ export function AnswerFields({ form, set, isWebForm }: Props) {
   const texts = t.connect;
   const offered = { team: teams.value.size > 0, agents: true, inbox: inboxes.value.size > 0 };
   const { target } = form;
+  const existingInbox = target === "inbox" ? inboxes.value.get(form.inbox) : undefined;
   return (
     <>
       <fieldset class="modes" aria-label={texts.whoAnswers}>
@@ -74,12 +76,23 @@ export function AnswerFields({ form, set, isWebForm }: Props) {
         {texts.name}
         <input type="text" required maxLength={200} value={form.name} onInput={(event) => set({ name: event.currentTarget.value })} />
       </label>
+      {isWebForm && canFormsIgnoreOwners() && (
+        <div>
+          <SettingRow name={t.inboxes.fields.form_owners} hint={t.inboxes.hints.form_owners}>
+            <Select
+              value={form.formOwners ?? existingInbox?.assignment.form_owners ?? "use"}
+              options={t.inboxes.options.form_owners}
+              onSelect={(formOwners) => set({ formOwners })}
+            />
+          </SettingRow>
+        </div>
+      )}
       {isWebForm && target !== "inbox" && (
         <div>
           <PhoneCountryField value={form.country} onSelect={(country) => set({ country })} />
         </div>
       )}
-      {!isWebForm && !(target === "inbox" && inboxes.value.get(form.inbox)?.previews) && (
+      {!isWebForm && !existingInbox?.previews && (
         <div>
           <SettingRow name={t.requests.fields.previews} hint={t.requests.previewsHint}>
             <Switch checked={form.previews} onChange={(previews) => set({ previews })} />

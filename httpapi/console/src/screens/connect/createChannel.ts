@@ -1,4 +1,4 @@
-import { type Calls, type Connector, NoAnswer, Refusal } from "../../../client/rondo";
+import { type Calls, type Connector, type InboxAssignment, NoAnswer, Refusal } from "../../../client/rondo";
 import { runAction } from "../../data/actions";
 import { api } from "../../data/api";
 import { createWithUniqueId } from "../../data/createResource";
@@ -18,6 +18,8 @@ export interface ChannelForm {
   inbox: string;
   previews: boolean;
   country?: string | null;
+  /** Unset until the user chooses, so that an existing inbox keeps its setting. */
+  formOwners?: InboxAssignment["form_owners"];
 }
 
 const pickEntered = (values: Record<string, string>, names: string[]) =>
@@ -43,6 +45,8 @@ export async function createChannel(provider: ChannelProvider, entered: ChannelF
     );
     await generateVerifyToken(data).catch(() => undefined); // the next step offers a retry and shows the error
     if (provider === "form" && form.target === "inbox") await assignFormsUnlessRouted(inbox).catch(() => undefined); // likewise
+    if (form.formOwners && form.target === "inbox")
+      await runAction("PATCH /v1/inboxes/{id}", { path: { id: inbox }, body: { assignment: { form_owners: form.formOwners } } });
     if (form.previews && form.target === "inbox")
       await runAction("PATCH /v1/inboxes/{id}", { path: { id: inbox }, body: { previews: true } });
     return data;
@@ -63,7 +67,8 @@ async function assignFormsUnlessRouted(inbox: string): Promise<void> {
 }
 
 /** Creates the inbox and returns its id, which a new team shares. */
-function createInbox(provider: ChannelProvider, { name, settings, target, team, agents, previews, country }: ChannelForm): Promise<string> {
+function createInbox(provider: ChannelProvider, form: ChannelForm): Promise<string> {
+  const { name, settings, target, team, agents, previews, country, formOwners } = form;
   const { kind, address: setting = "" } = channels[provider];
   const address = settings[setting]?.split(",")[0]?.trim() || null;
   const channel = { kind: address?.startsWith("whatsapp:") ? "whatsapp" : kind, address: address?.replace(/^whatsapp:/, "") ?? null };
@@ -72,6 +77,7 @@ function createInbox(provider: ChannelProvider, { name, settings, target, team, 
       mode: "rotation",
       team: target === "team" ? team : id,
       ...(provider === "form" && canAssignForms() && { forms: "assign" }),
+      ...(formOwners && { form_owners: formOwners }),
     };
     const inbox = { name, channel, assignment, ...(previews && { previews }), ...(country && { phone_region: country }) };
     const changes: Calls["POST /v1/changes"]["body"]["changes"] = [

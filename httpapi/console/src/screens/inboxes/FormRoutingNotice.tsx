@@ -10,6 +10,8 @@ import { useAssigningRules } from "./OverridingRulesNotice";
 /** Reports whether inboxes can assign their forms. During a rolling upgrade, only rules can. */
 export const canAssignForms = () => isUpgradedTo(12);
 
+export const canFormsIgnoreOwners = () => isUpgradedTo(13);
+
 export const isFormRuleOf = (inbox: string, { state, live }: Rule) =>
   state === "published" && live?.on.on === "form_submitted" && (live.on.inbox ?? inbox) === inbox;
 

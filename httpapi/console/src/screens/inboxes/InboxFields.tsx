@@ -9,7 +9,7 @@ import { routeUrl } from "../../shell/route";
 import { findScreen } from "../../shell/screens";
 import { t } from "../../texts";
 import { channelName } from "./channelName";
-import { canAssignForms } from "./FormRoutingNotice";
+import { canAssignForms, canFormsIgnoreOwners } from "./FormRoutingNotice";
 import type { InboxForm } from "./form";
 import { InboxTeamFields, SharedTeamFields } from "./InboxTeamFields";
 import { PhoneCountryField } from "./PhoneCountryField";
@@ -183,6 +183,11 @@ export function AdvancedSettings({ draft }: SectionProps) {
           <Select value={form.forms} options={options.forms} onSelect={(forms) => set({ forms })} />
         </SettingRow>
       )}
+      {canFormsIgnoreOwners() && (
+        <SettingRow name={fields.form_owners} hint={t.inboxes.hints.form_owners}>
+          <Select value={form.form_owners} options={options.form_owners} onSelect={(form_owners) => set({ form_owners })} />
+        </SettingRow>
+      )}
       <SettingRow name={fields.known_without_owner}>
         <Select
           value={form.known_without_owner}
@@ -216,7 +221,7 @@ export function AdvancedSettings({ draft }: SectionProps) {
       <SettingRow name={fields.reply_goes_to}>
         <Switch checked={form.reply_goes_to === "writer"} onChange={(on) => set({ reply_goes_to: on ? "writer" : "inbox" })} />
       </SettingRow>
-      <SettingRow name={fields.set_owner} hint={form.forms === "assign" && t.leads.routing.alwaysOwner}>
+      <SettingRow name={fields.set_owner} hint={form.forms === "assign" && form.form_owners === "use" && t.leads.routing.alwaysOwner}>
         <Switch checked={form.set_owner === "first_assignee"} onChange={(on) => set({ set_owner: on ? "first_assignee" : "never" })} />
       </SettingRow>
       <PhoneCountryField

@@ -10,7 +10,7 @@ import { canUndoDecision, restoreAssignee } from "../../data/undo";
 import { interpolate, t } from "../../texts";
 import { canReassign } from "./Assignee";
 import { isSecondClick, OnHandledContext, reopen, undoByReopening } from "./handled";
-import { isStandaloneLead, JunkButton } from "./Lead";
+import { isStandaloneLead, JunkButton, QualifyButton } from "./Lead";
 import { SnoozeMenu } from "./SnoozeMenu";
 import { TransferMenu } from "./TransferMenu";
 
@@ -20,6 +20,7 @@ export function ConversationActions({ row }: { row: Conversation }) {
   return (
     <div class="row wrap end conversation-actions">
       {currentAgentId() && open && !row.assignee && hasPermission("conversations.claim") && <ClaimButton row={row} />}
+      {row.kind === "lead" && open && <QualifyButton row={row} />}
       {row.kind === "lead" && <JunkButton row={row} />}
       {currentAgentId() && open && canTakeOver(row) && <TakeOverButton row={row} />}
       {currentAgentId() && hasPermission("contacts.follow") && <FollowButton row={row} />}
@@ -81,7 +82,10 @@ function FollowButton({ row }: { row: Conversation }) {
   );
 }
 
-const canReopen = (row: Conversation) => !isStandaloneLead(row) || (row.keep_open && !row.first_reply_at && isUpgradedTo(11));
+const closedUnrouted = (row: Conversation) => row.status === "closed" && row.assignment.reason === "no_rule";
+
+const canReopen = (row: Conversation) =>
+  !isStandaloneLead(row) || (closedUnrouted(row) && isUpgradedTo(13)) || (row.keep_open && !row.first_reply_at && isUpgradedTo(11));
 
 function CloseButton({ row }: { row: Conversation }) {
   const onHandled = useContext(OnHandledContext);

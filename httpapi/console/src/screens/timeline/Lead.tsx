@@ -2,7 +2,8 @@ import type { Conversation } from "../../../client/rondo";
 import { ConfirmButton } from "../../components/ContactActions";
 import { runAction } from "../../data/actions";
 import { api, hasPermission } from "../../data/api";
-import { agentName } from "../../data/directory";
+import { useContact } from "../../data/contacts";
+import { agentName, inboxes } from "../../data/directory";
 import { formatError } from "../../data/draft";
 import { canSupervise } from "../../data/roles";
 import { showToast } from "../../shell/toast";
@@ -10,6 +11,22 @@ import { interpolate, t } from "../../texts";
 
 /** A lead without an inbox has no messages, and closes when it is worked. Any other lead is handled like a conversation. */
 export const isStandaloneLead = (row: Conversation) => row.kind === "lead" && !row.inbox;
+
+/** Qualifies the contact of a sales lead, or shows that they are qualified. */
+export function QualifyButton({ row }: { row: Conversation }) {
+  const contact = useContact(row.contact).value;
+  const inbox = inboxes.value.get(row.inbox ?? row.form_inboxes?.[0] ?? "");
+  if (!contact || inbox?.assignment.form_owners === "ignore") return null;
+  if (contact.qualified_at)
+    return (
+      <span class="tag" data-tint="green">
+        {t.leads.qualified}
+      </span>
+    );
+  if (!hasPermission("contacts.write")) return null;
+  const qualify = () => runAction("POST /v1/contacts/{id}/qualify", { path: { id: contact.id } });
+  return <ConfirmButton name={t.leads.qualify} question={t.leads.qualifyQuestion} confirmLabel={t.leads.qualifyAnswer} run={qualify} />;
+}
 
 export function JunkButton({ row }: { row: Conversation }) {
   if (!canSupervise() || !hasPermission("decisions.refund")) return null;
