@@ -1,0 +1,93 @@
+package month
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"time"
+
+	"github.com/rondohq/rondo/cmd/rondo/command/preset"
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/simulate/timeline"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi"
+)
+
+// Configuration and reports go through the HTTP API. The daily work is applied as commands, which is much cheaper.
+
+const (
+	system     = "system:month"
+	supervisor = "agent:boss"
+)
+
+type object = map[string]any
+
+// A virtualCluster serves the API from a timeline, one request at a time.
+type virtualCluster struct {
+	httpapi.Cluster // nil: the month asks nothing about nodes
+	clock           *timeline.Timeline
+}
+
+func (v virtualCluster) Propose(_ context.Context, item fsm.Item) (store.Outcome, uint64, error) {
+	command, err := fsm.DecodeItem(item)
+	if err != nil {
+		return store.Outcome{}, 0, err
+	}
+	outcome := v.clock.Apply(item.Principal, command)
+	return outcome, v.Applied(), v.clock.Err()
+}
+
+func (v virtualCluster) Read(context.Context, bool, uint64) (*store.State, error) {
+	return v.clock.State, nil
+}
+
+func (v virtualCluster) View(uint64) *store.State             { return v.clock.State }
+func (v virtualCluster) Borrow(uint64) (*store.State, func()) { return v.clock.State, func() {} }
+func (v virtualCluster) Copy() *store.State                   { return v.clock.State.Clone() }
+func (v virtualCluster) Applied() uint64                      { return v.clock.State.Index }
+func (v virtualCluster) Now() time.Time                       { return time.UnixMilli(v.clock.NowMs) }
+func (v virtualCluster) Age() time.Duration                   { return 0 }
+func (v virtualCluster) Changed() <-chan struct{}             { return nil }
+func (v virtualCluster) Upgrade() httpapi.Upgrade             { return httpapi.Upgrade{Finished: true} }
+
+func (c *company) startCluster() {
+	c.clock = &timeline.Timeline{State: store.NewState(), NowMs: monthStart.UnixMilli(), Observe: c.observe}
+	c.clock.MustApply(system, fsm.BeginTerm{Node: "n1", Term: 1, Collation: collation.Version, ClusterID: "month"})
+	c.clock.MustApply(system, fsm.RaiseSemantics{To: store.MaxFeatureLevel, Founding: true})
+	options := httpapi.Options{Cluster: virtualCluster{clock: c.clock}, Stopping: c.t.Context(), Timeout: 20 * time.Second}
+	options.Presets = preset.Source{}
+	api, err := httpapi.New(options)
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	c.api = api
+}
+
+// send makes a request that must succeed, and returns the body of the response.
+func (c *company) send(method, path string, body object) []byte {
+	c.t.Helper()
+	var encoded []byte
+	if body != nil {
+		encoded = store.Must(json.Marshal(body))
+	}
+	request := httptest.NewRequest(method, "http://localhost"+path, bytes.NewReader(encoded))
+	request.Header.Set("Content-Type", "application/json")
+	request.Header.Set("Rondo-Actor", system)
+	response := httptest.NewRecorder()
+	c.api.ServeHTTP(response, request)
+	if response.Code >= http.StatusMultipleChoices {
+		c.t.Fatalf("%s %s: status %d: %s", method, path, response.Code, response.Body)
+	}
+	return response.Body.Bytes()
+}
+
+// get decodes the response to a read into view.
+func (c *company) get(path string, view any) {
+	c.t.Helper()
+	if err := json.Unmarshal(c.send(http.MethodGet, path, nil), view); err != nil {
+		c.t.Fatalf("GET %s: %v", path, err)
+	}
+}
