@@ -79,7 +79,9 @@ func (c MakeChanges) apply(tx *Tx) (store.Result, error) {
 func (c MakeChanges) applyChanges(tx *Tx) (store.Result, error) {
 	var done store.Result
 	spent := tx.seatBudget.spent
+	lastStaffing := lastStaffingChange(tx.State, c.Changes)
 	for i, one := range c.Changes {
+		tx.defersServing = i < lastStaffing
 		tx.resetCommandState()
 		tx.Seq++
 		command, err := DecodeItem(one.item())

@@ -139,7 +139,7 @@ func (tx *Tx) presenceFromHelpDesk(connector store.Connector, was store.Presence
 	next := store.Presence{Status: status, Reason: connector.Name, By: by, Lease: was.Lease}
 	next.Lease.Awaiting = false
 	switch {
-	case was.Status == status:
+	case was.Status == status, was.IsIndefinite():
 		return next, false
 	case was.Status != rotation.StatusAvailable && was.By != by && !silent:
 		return next, false // the absence was set by someone else, who must end it

@@ -33,6 +33,7 @@ func (tx *Tx) fillRecordReplay(rec *store.Record, c *store.Conversation) {
 	}
 	if request := tx.request; request.command != nil {
 		rec.Command, tx.request = uint16(request.kind), pendingRequest{}
+		details.DefersServing = tx.defersServing
 		subject, options := conversationOptionsOf(request.command)
 		if subject == "" && options == nil {
 			options = optionsOf(request.command)
@@ -47,7 +48,7 @@ func (tx *Tx) fillRecordReplay(rec *store.Record, c *store.Conversation) {
 			}
 		}
 	}
-	if details.Options != nil || details.Subject != 0 || details.Closed != nil {
+	if details.Options != nil || details.Subject != 0 || details.Closed != nil || details.DefersServing {
 		rec.Replay = new(details)
 	}
 }

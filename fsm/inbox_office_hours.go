@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -59,7 +60,13 @@ func (tx *Tx) routeHeldOutsideHours(inbox store.Inbox, trigger store.EventType) 
 		}
 		c, _ := tx.Conversations.Get(handle)
 		tx.subject, tx.triggerOverride = c.Handle, trigger
+		wasReleasing := tx.releasesBacklog
+		tx.releasesBacklog = tx.Has(feature.SharedMornings)
 		tx.routeDuringOfficeHours(&c, inbox, store.ConversationRequeued)
+		if tx.releasesBacklog && c.Assignment.State == store.StateWaiting {
+			tx.planServing().addQueue(servingTarget{team: c.Assignment.Team, trigger: trigger})
+		}
+		tx.releasesBacklog = wasReleasing
 		tx.triggerOverride = store.EventNone
 	}
 }

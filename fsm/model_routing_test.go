@@ -181,7 +181,7 @@ func (c *modelConversation) nextFallback() (ms int64, step modelFallbackStep, ok
 func (d *model) runFallback(c *modelConversation, x modelDecision) {
 	for {
 		ms, step, ok := c.nextFallback()
-		if !ok || ms > d.nowMs {
+		if !ok || ms > d.nowMs || d.postponeFallback(c, x.skipped) {
 			d.addToQueue(c, x)
 			return
 		}
@@ -252,6 +252,9 @@ func (d *model) runDueFallbacks(chain *modelTeam, trigger string) {
 			continue
 		}
 		_, _, passed := d.pick(c.team, c)
+		if !c.isExcludedFrom(c.team) && d.postponeFallback(c, passed) {
+			continue
+		}
 		d.removeFromQueue(c)
 		if c.isExcludedFrom(c.team) {
 			d.setAssignment(c, "manual", nil, modelDecision{kind: "waiting", trigger: trigger, cause: "excluded"})
@@ -422,22 +425,63 @@ func creationOrder(m *modelMember) int {
 	return m.agent.creationOrder
 }
 
-func (d *model) refillDrainAllowance(t *modelTeam, m *modelMember) {
-	m.allowance, m.refillMs = 1, 0
-	if t.skipReason(m) == "" {
+// refillDrainAllowances fires all drain timers of an instant, and then serves the queues. The first is paid for.
+func (d *model) refillDrainAllowances(ms int64) {
+	var teams []*modelTeam
+	for i, timer := range d.timers() {
+		if timer.kind != int(store.TimerAllowance) || timer.ms != ms {
+			break
+		}
+		if i > 0 {
+			if d.steps == 0 {
+				d.exceededSteps = true
+				break
+			}
+			d.steps--
+			d.seq++
+		}
+		t, m := d.teams[timer.team], timer.member
+		m.allowance, m.refillMs = 1, 0
+		if t.skipReason(m) == "" && !slices.Contains(teams, t) {
+			teams = append(teams, t)
+		}
+	}
+	for _, t := range teams {
 		d.serveQueue(t, "allowance.due")
 	}
 }
 
-// refillColleague fires another agent's drain timer of the current instant, if there is one.
-func (d *model) refillColleague(agent *modelAgent) bool {
-	for _, timer := range d.timers() {
-		if timer.kind == 1 && timer.ms == d.instantMs && timer.member.agent != agent {
-			d.refillDrainAllowance(d.teams[timer.team], timer.member)
+// drainedMembers returns the skipped members who lack only an allowance.
+func (t *modelTeam) drainedMembers(passed []string) (drained []*modelMember) {
+	for _, skipped := range passed {
+		for _, m := range t.members {
+			if skipped == m.agent.id+" drain_allowance" {
+				drained = append(drained, m)
+			}
+		}
+	}
+	return drained
+}
+
+// extendAllowance keeps the drain limit from passing a turn to a member with a lower weight.
+func (t *modelTeam) extendAllowance(next *modelMember, passed []string) bool {
+	for _, m := range t.drainedMembers(passed) {
+		if t.rules.strategy == "weighted" && modelWeight(m.agent.id) > modelWeight(next.agent.id) {
+			m.allowance, m.refillMs = 1, 0
 			return true
 		}
 	}
 	return false
+}
+
+// postponeFallback keeps a team's immediate fallback from taking what only the drain limit delays.
+func (d *model) postponeFallback(c *modelConversation, passed []string) bool {
+	_, step, _ := c.nextFallback()
+	if c.chain != c.team || c.step != 0 || step.afterMs != 0 || len(c.team.drainedMembers(passed)) == 0 {
+		return false
+	}
+	c.stepMs = d.nowMs + c.team.rules.intervalMs
+	return true
 }
 
 // The model of weighted rotation. A lap is written out as a list of every turn of every member, each with its

@@ -14,8 +14,6 @@ import (
 // the decisions, their order and their content. It does not cover limits, rates, office hours or rules.
 // capacity_test.go checks the limits separately.
 type model struct {
-	instantMs int64 // when the timer being fired was due
-
 	nowMs int64
 	seq   uint64
 	steps int // left in this entry
@@ -445,7 +443,7 @@ func (d *model) serveQueue(t *modelTeam, trigger string) {
 		d.steps--
 		next, by, passed := d.pick(t, c)
 		toOwner := t.isOwnerAvailable(c.contact.owner) && c.contact.owner != c.takenFrom && !c.isExcludedFrom(t)
-		if !toOwner && next.agent == c.takenFrom && d.refillColleague(next.agent) {
+		if t.extendAllowance(next, passed) {
 			continue
 		}
 		d.removeFromQueue(c)
@@ -499,7 +497,7 @@ func (d *model) assignTurn(t *modelTeam, c *modelConversation, next *modelMember
 		x.note, x.after, by.spent = "turn_refunded", x.cursor, true
 	}
 	d.setAssignment(c, "assigned", next.agent, x)
-	if next.draining {
+	if next.draining && x.note != "turn_refunded" {
 		if next.allowance--; next.allowance == 0 {
 			next.refillMs = d.nowMs + t.rules.intervalMs
 		}
@@ -543,7 +541,6 @@ func (t *modelTeam) endDraining() {
 func (d *model) beginEntry(nowMs int64) {
 	d.nowMs, d.steps = max(d.nowMs, nowMs), StepsPerEntry
 	d.decisions, d.turns = nil, nil
-	defer func() { d.instantMs = 0 }()
 	for d.steps > 0 {
 		timers := d.timers()
 		if len(timers) == 0 || timers[0].ms > d.nowMs {
@@ -551,7 +548,6 @@ func (d *model) beginEntry(nowMs int64) {
 		}
 		d.steps--
 		d.seq++
-		d.instantMs = timers[0].ms
 		if held := timers[0].held; held != nil {
 			held.alertedMs = held.sinceMs
 			continue
@@ -573,8 +569,8 @@ func (d *model) beginEntry(nowMs int64) {
 			t.credits = slices.DeleteFunc(t.credits, func(c *modelCredit) bool { return c == credit })
 			continue
 		}
-		if m := timers[0].member; m != nil {
-			d.refillDrainAllowance(t, m)
+		if timers[0].member != nil {
+			d.refillDrainAllowances(timers[0].ms)
 			continue
 		}
 		t.episode.alertMs = 0

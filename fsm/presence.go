@@ -23,6 +23,9 @@ func (tx *Tx) setPresence(agent store.Agent, next store.Presence, planned string
 	was := agent.Presence
 	next = tx.withAutomaticLease(agent, next)
 	next.SinceMs = tx.NowMs
+	if tx.sharedInstantMs != 0 && next.Status == rotation.StatusAvailable {
+		next.SinceMs = max(tx.sharedInstantMs, was.SinceMs) // so that dwell times end together, whichever entry starts them
+	}
 	if next.Status == was.Status {
 		next.SinceMs = was.SinceMs
 	} else {
@@ -132,6 +135,7 @@ func (tx *Tx) startPlannedPresence(agent store.Agent) {
 		plan.Deputy = agent.Presence.Deputy
 	}
 	next := store.Presence{Status: plan.Status, Reason: plan.Reason, By: plan.By, UntilMs: plan.UntilMs, Lease: tx.newLease(plan.LeaseMs), Deputy: plan.Deputy}
+	next.Indefinite = plan.Indefinite || staysIndefinite(agent.Presence, next)
 	next.Before = tx.statusesToRestore(effectivePresence(tx.State, &agent), next, true)
 	if hasPresence(tx.State, &agent, next) {
 		agent.Revision = tx.Seq

@@ -17,8 +17,11 @@ const maxFormerStatuses = 4
 // absence; a plan or a different status nests a new absence inside it.
 func (tx *Tx) statusesToRestore(was, next store.Presence, planned bool) []store.PreviousPresence {
 	former := store.PreviousPresence{Status: was.Status, Reason: was.Reason, UntilMs: was.UntilMs, Deputy: was.Deputy}
+	former.Indefinite = was.Indefinite
 	switch {
 	case !tx.Has(feature.NestedAbsences), next.UntilMs == 0, was.Status == rotation.StatusAvailable:
+		return nil
+	case was.Indefinite && was.Status == next.Status && !planned: // the absence now has an end
 		return nil
 	case was.UntilMs == 0:
 		if was.Lease.Awaiting {
@@ -32,6 +35,11 @@ func (tx *Tx) statusesToRestore(was, next store.Presence, planned bool) []store.
 	}
 	list = withoutEndedAbsences(list, next.UntilMs)
 	return store.NilIfEmpty(list[max(0, len(list)-maxFormerStatuses):])
+}
+
+// staysIndefinite reports whether next continues an indefinite absence. An agent who signs out while on sick leave has not come back.
+func staysIndefinite(was, next store.Presence) bool {
+	return was.IsIndefinite() && next.Status != rotation.StatusAvailable && next.UntilMs == 0
 }
 
 // withoutEndedAbsences returns list without the absences that have ended by ms.
@@ -51,6 +59,9 @@ func (tx *Tx) presenceAfterAbsence(agent store.Agent) store.Presence {
 	}
 	follows, on := shiftStatusAt(tx.State, agent.Handle, tx.NowMs)
 	switch {
+	case agent.Presence.IsIndefinite() && len(before) > 0:
+		next := before[0]
+		return store.Presence{Status: next.Status, Reason: next.Reason, By: tx.actor, Lease: lease, Deputy: next.Deputy, Indefinite: true}
 	case follows && !on:
 		return tx.offShiftPresence(lease)
 	case on && len(before) > 0 && before[0].Reason == ReasonShift: // the agent's shift starts at this moment

@@ -52,6 +52,10 @@ type PutPresence struct {
 	// Whether a change with `from` is added to the planned changes, of which there can be 20. It then replaces only
 	// one with the same `from`.
 	KeepPlans bool `json:"keep_plans" cbor:"240,keyasint,omitempty" since:"11"`
+	// Whether the absence lasts until further notice. Otherwise the agent's next shift ends an absence that has no `until`.
+	// Not allowed with `until` or `available`. An indefinite absence lasts until a request makes the agent available,
+	// gives the same status an `until`, or sets this field to false without `from`.
+	Indefinite *bool `json:"indefinite" cbor:"241,keyasint,omitempty" since:"13"`
 }
 
 // Validate implements Command.
@@ -65,8 +69,12 @@ func (c PutPresence) Validate() error {
 	check.CheckOneOf("/status", c.Status, "available", "away", "unavailable", "in_break")
 	checkTime(&check, "/from", c.From)
 	checkTime(&check, "/until", c.Until)
+	checkIndefinite(&check, c.isIndefinite(), c.Until)
 	if c.Until != "" && c.Status == "available" {
 		check.Add("/until", "unexpected", `until sets the end of an absence; to end availability at a given time, send another status with "from"`)
+	}
+	if c.isIndefinite() && c.Status == "available" {
+		check.Add("/indefinite", "unexpected", "only an absence can be indefinite; omit the field")
 	}
 	if c.Deputy != "" {
 		check.CheckID("/deputy", string(c.Deputy))
@@ -78,6 +86,14 @@ func (c PutPresence) Validate() error {
 		check.Add("/lease_seconds", "out_of_range", "%d is out of range; it must be from %d to %d", *n, MinLeaseSeconds, MaxLeaseSeconds)
 	}
 	return check.Err()
+}
+
+func (c PutPresence) isIndefinite() bool { return c.Indefinite != nil && *c.Indefinite }
+
+func checkIndefinite(c *store.Validator, indefinite bool, until string) {
+	if indefinite && until != "" {
+		c.Add("/indefinite", "ambiguous", "an indefinite absence has no end; specify only one of indefinite and until")
+	}
 }
 
 func checkTime(c *store.Validator, pointer, s string) {
@@ -110,6 +126,7 @@ func (c PutPresence) apply(tx *Tx) (store.Result, error) {
 		}
 		plan := store.PlannedPresence{
 			Status: status, Reason: c.Reason, FromMs: fromMs, UntilMs: untilMs, LeaseMs: leaseMs, By: tx.actor, Deputy: deputy,
+			Indefinite: c.isIndefinite(),
 		}
 		return result, tx.addPlan(agent, plan, c.KeepPlans)
 	}
@@ -117,7 +134,11 @@ func (c PutPresence) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, suspendedRejection(store.NotPermitted, agent)
 	}
 	next := store.Presence{Status: status, Reason: c.Reason, By: tx.actor, UntilMs: untilMs, Lease: tx.newLease(leaseMs), Deputy: deputy}
+	next.Indefinite = c.isIndefinite() || c.Indefinite == nil && staysIndefinite(agent.Presence, next)
 	next.Before = tx.statusesToRestore(effectivePresence(tx.State, &agent), next, false)
+	if c.Indefinite != nil {
+		next.Before = store.NilIfEmpty(slices.DeleteFunc(next.Before, func(p store.PreviousPresence) bool { return p.Indefinite }))
+	}
 	if hasPresence(tx.State, &agent, next) {
 		tx.renewLease(agent)
 		return result, nil

@@ -32,8 +32,8 @@ func (tx *Tx) diffShifts(was, row store.Schedule) (t store.ShiftChange) {
 
 // syncPresenceWithShifts updates the presence of the agents affected by a transition, if the schedule
 // controls presence. Agents whose shift starts become available, and agents who are no longer on
-// any such shift become unavailable. This overrides a manually set presence, unless it has an
-// end time in the future.
+// any such shift become unavailable. This overrides a manually set presence, unless it is
+// indefinite or has an end time in the future.
 //
 // It starts after the agent last. If the entry runs out of steps, it continues with a timer at
 // dueMs, the time of the transition, which fires before any later timer.
@@ -84,7 +84,7 @@ func (tx *Tx) syncAgentWithShift(row store.Schedule, t store.ShiftChange, handle
 	agent, _ := tx.Agents.Get(handle)
 	_, on := shiftStatus(tx.State, handle)
 	tx.setShiftPresence(agent, begins, on)
-	tx.settleShiftStep()
+	tx.legacySettleShiftStep()
 }
 
 // setShiftPresence updates the presence of an agent after a shift change. begins means that one of
@@ -92,6 +92,7 @@ func (tx *Tx) syncAgentWithShift(row store.Schedule, t store.ShiftChange, handle
 func (tx *Tx) setShiftPresence(agent store.Agent, begins, on bool) {
 	begins = begins && !agent.Suspended
 	switch {
+	case agent.Presence.IsIndefinite():
 	case agent.Presence.UntilMs <= tx.NowMs:
 		tx.followShift(agent, begins, on)
 	case !tx.Has(feature.ShiftsDuringAbsence):
@@ -148,6 +149,43 @@ func shiftStatusBy(s *store.State, agent store.AgentHandle, at func(store.Schedu
 		}
 	}
 	return follows, false
+}
+
+// ShiftEndsAbsenceAt returns when a shift would put an agent back into a rotation, who has an open-ended status from
+// fromMs on. It returns 0 if none does within the schedules' horizons.
+func ShiftEndsAbsenceAt(s *store.State, agent store.AgentHandle, status rotation.Status, fromMs int64) (endMs int64) {
+	if status == rotation.StatusAvailable {
+		return 0
+	}
+	isPickedOffShift := false // the end of a shift replaces away with unavailable, which such a team picks
+	for team := range s.Members.TeamsOf(agent) {
+		isPickedOffShift = isPickedOffShift || status == rotation.StatusAway && s.Teams.Find(team).Rotation.AssignTo == rotation.AssignToNotAway
+	}
+	for handle := range s.Schedules.ControllingPresenceOf(s, agent) {
+		schedule := s.Schedules.Find(handle)
+		before := activeShiftsOf(s, schedule, agent, fromMs)
+		for _, transition := range schedule.Horizon.Transitions {
+			if transition.AtMs < fromMs || endMs != 0 && transition.AtMs >= endMs {
+				continue
+			}
+			after := activeShiftsOf(s, schedule, agent, transition.AtMs)
+			begins := slices.ContainsFunc(after, func(name string) bool { return !slices.Contains(before, name) })
+			if begins || isPickedOffShift && len(before) > 0 && len(after) == 0 {
+				endMs = transition.AtMs
+			}
+			before = after
+		}
+	}
+	return endMs
+}
+
+func activeShiftsOf(s *store.State, schedule *store.Schedule, agent store.AgentHandle, ms int64) (names []string) {
+	for shift := range schedule.ActiveShifts(ms) {
+		if shift.HasAgent(s, agent) {
+			names = append(names, shift.Name)
+		}
+	}
+	return names
 }
 
 // syncPresenceAfterShiftEdit updates the presence of the agents whom an edit has put on a running
@@ -218,5 +256,5 @@ func (tx *Tx) syncPresenceWithShift(handle store.AgentHandle) {
 		_, on := shiftStatus(tx.State, handle)
 		tx.setShiftPresence(agent, on, on)
 	}
-	tx.settleShiftStep()
+	tx.legacySettleShiftStep()
 }

@@ -14,6 +14,11 @@ func (tx *Tx) serveReservations(agent store.AgentHandle, trigger store.EventType
 		tx.legacyServeReservations(agent, trigger)
 		return
 	}
+	if tx.sharedInstantMs != 0 {
+		plan := tx.planServing()
+		plan.agents = append(plan.agents, servingTarget{agent: agent, trigger: trigger})
+		return
+	}
 	wasDeputy := false
 	for tx.Conversations.Reserved.Len() > 0 {
 		c, found := tx.firstReservedFor(agent, store.QueueKey{})

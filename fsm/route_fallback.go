@@ -14,7 +14,7 @@ func (tx *Tx) runFallback(c *store.Conversation, turn rotation.Turn, o decisionC
 	for {
 		team, _ := tx.Teams.Get(c.Assignment.Team)
 		step, dueMs, ok := tx.NextFallbackStep(c.Assignment.FallbackProgress)
-		if !ok || dueMs > tx.NowMs && !o.allDeclined {
+		if !ok || !o.allDeclined && (dueMs > tx.NowMs || tx.postponeFallbackForDrain(c, team, turn)) {
 			if o.allDeclined {
 				o.cause = store.CauseDeclined
 			}
@@ -170,6 +170,10 @@ func (tx *Tx) runDueFallbacks(chain store.TeamHandle, trigger store.EventType) {
 		if team.Rotation.ExcludesByTag(c) { // the exclusion was added after c was queued
 			tx.removeFromQueue(&c, team)
 			tx.excludeFromRotation(&c, trigger, store.ConversationAssigned, nil)
+			continue
+		}
+		if tx.postponeFallbackForDrain(&c, team, turn) {
+			tx.Conversations.Put(c)
 			continue
 		}
 		if step, _, _ := tx.NextFallbackStep(c.Assignment.FallbackProgress); failedFallbackChecks(tx.State, &c, step) != 0 {

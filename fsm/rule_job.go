@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -82,7 +83,9 @@ func (tx *Tx) stepRuleJob(c store.Job) {
 		tx.queueFiring(triggerFiring{triggerName: c.On, conversation: row.Handle, contact: row.Contact, agent: c.Agent, schedule: c.Schedule, value: c.StatusOrShift,
 			firingCause: firingCause{event: c.Trigger}})
 	}
+	tx.releasesBacklog = c.Trigger == store.ScheduleOpened && tx.Has(feature.SharedMornings)
 	tx.runRules()
+	tx.releasesBacklog = false
 }
 
 // shouldJobFire reports whether the job should fire for a conversation. An inbox's job skips

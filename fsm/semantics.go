@@ -266,6 +266,7 @@ var gatedEnumValues = map[string]uint32{
 	"event owner.changed":      12,
 	"role integration":         10,
 	"note not_reopened":        10,
+	"note from_backlog":        13,
 	"notice paused":            10,
 	"cause agent_suspended":    10,
 

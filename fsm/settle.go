@@ -36,7 +36,7 @@ func (tx *Tx) settle() {
 	for {
 		tx.processLoadChanges()
 		switch {
-		case tx.hasConfigurationChanges():
+		case tx.plannedServing != nil || tx.hasConfigurationChanges():
 			tx.settleConfiguration()
 		case tx.Offers.Stale.Len() > 0 && tx.spendBudgetStep():
 			tx.withdrawMarkedOffers()
@@ -80,6 +80,24 @@ type servingTarget struct {
 	trigger store.EventType
 }
 
+// addQueue plans to serve a queue once, for all members who have become eligible.
+func (plan *servingPlan) addQueue(queue servingTarget) {
+	at := slices.IndexFunc(plan.queues, func(target servingTarget) bool { return target.team == queue.team })
+	if at < 0 {
+		plan.queues = append(plan.queues, queue)
+	} else if plan.queues[at].agent != queue.agent {
+		plan.queues[at].agent = 0
+	}
+}
+
+// planServing returns the plan that settle serves next.
+func (tx *Tx) planServing() *servingPlan {
+	if tx.plannedServing == nil {
+		tx.plannedServing = new(servingPlan)
+	}
+	return tx.plannedServing
+}
+
 func (tx *Tx) hasConfigurationChanges() bool {
 	log := tx.Changes()
 	return len(log.Agents)+len(log.Teams)+len(log.Memberships)+len(log.Inboxes)+len(log.Groups)+len(log.Schedules) > 0
@@ -88,7 +106,8 @@ func (tx *Tx) hasConfigurationChanges() bool {
 // settleConfiguration recomputes the verdicts that changes of presence and configuration affect, and assigns
 // what those changes have unblocked.
 func (tx *Tx) settleConfiguration() {
-	var plan servingPlan
+	plan := *tx.planServing()
+	tx.plannedServing = nil
 	for _, change := range takeAll(&tx.Changes().Agents) {
 		tx.settleAgent(&plan, change)
 	}
@@ -111,16 +130,6 @@ func (tx *Tx) settleConfiguration() {
 		tx.settleSchedules(&plan, schedules) // a group can be on a shift
 	}
 	tx.serveByPlan(&plan)
-}
-
-// settleShiftStep settles one agent's start or end of a shift, so that the result does not depend on how many
-// agents fit in an entry. What waits for the schedule itself is routed once they all have their presence.
-func (tx *Tx) settleShiftStep() {
-	if tx.Has(feature.Settling) {
-		schedules := takeAll(&tx.Changes().Schedules)
-		tx.settleConfiguration()
-		tx.Changes().Schedules = append(schedules, tx.Changes().Schedules...)
-	}
 }
 
 func (tx *Tx) serveByPlan(plan *servingPlan) {
@@ -179,12 +188,7 @@ func (tx *Tx) settleMember(plan *servingPlan, key store.Membership, trigger stor
 	if !returned && !mayHaveNewSkills || tx.Queues.Find(key.Team) == nil {
 		return
 	}
-	at := slices.IndexFunc(plan.queues, func(target servingTarget) bool { return target.team == key.Team })
-	if at < 0 {
-		plan.queues = append(plan.queues, servingTarget{key.Team, key.Agent, trigger})
-	} else if plan.queues[at].agent != key.Agent {
-		plan.queues[at].agent = 0
-	}
+	plan.addQueue(servingTarget{key.Team, key.Agent, trigger})
 }
 
 func (tx *Tx) settleTeam(plan *servingPlan, change store.TeamChange) {

@@ -32,6 +32,7 @@ var update = flag.Bool("update", false, "rewrite the generated files; scripts/ge
 //	> @agent:mallory #key1 conversation.close {}  the principal and the idempotency key
 //	> ~gateway message.receive {}                 the token
 //	> =5 agent.put {"id":"chris","name":"C"}      if its revision is 5; =* if it exists, =! if not
+//	> changes.make agent.put {}; team.put {}      a change set
 //	+60s                                          time passes; the leader ticks
 //	! vip {"on":{"on":"tag_applied"},"steps":[]}  publishes a rule
 //	? ring sales                                  queries the state
@@ -156,6 +157,12 @@ func (s *transcriptRunner) parseItem(line string) Item {
 	pointer, ok := NewCommandByName(name)
 	if !ok {
 		s.t.Fatalf("there is no command %q", name)
+	}
+	if set, ok := pointer.(*MakeChanges); ok {
+		for change := range strings.SplitSeq(body, "; ") {
+			set.Changes = append(set.Changes, NewChange(s.parseItem(change)))
+		}
+		body = "{}"
 	}
 	d := json.NewDecoder(strings.NewReader(body))
 	d.DisallowUnknownFields()

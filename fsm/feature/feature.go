@@ -268,3 +268,8 @@ const (
 	LeadHandovers       Feature = 13 // Qualifying, requeuing or unassigning hands over a lead, with the ownership that came with it.
 	UnroutedLeadsReopen Feature = 13 // A lead that closed because nothing routed it can be reopened in its form's inbox.
 )
+
+// Level 13: mornings.
+const (
+	SharedMornings Feature = 13 // Agents who start work together share the backlog, and every backlog goes through the drain limit.
+)

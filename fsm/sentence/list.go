@@ -499,4 +499,6 @@ var sentences = []CatalogEntry{
 	488: {Text: "only a body template is escaped; set body, or omit escape_chat"},
 	489: {Text: "the URL has no place for the secret; write {{secret}} in its path or query"},
 	490: {Text: "the secret header %s needs a value, because the header or the URL is new"},
+	491: {Text: "an indefinite absence has no end; specify only one of indefinite and until"},
+	492: {Text: "only an absence can be indefinite; omit the field"},
 }

@@ -68,7 +68,7 @@ func newHistoryReader(src HistorySource) *historyReader {
 	h := &History{Current: s, FromMs: src.FromMs, ToMs: min(src.ToMs, s.NowMs), origin: StartHistory, calls: map[webhookCall][]*webhookResponse{},
 		responses: map[store.AgentID][]int64{}, pauses: map[store.AgentID][]int64{}, expiries: map[store.AgentID][]int64{},
 		contactStandIns: map[store.ContactHandle]*contactStandIn{},
-		clock:           timeline.Recording{Elections: map[int64]bool{}, Batches: map[int]timeline.Batch{}}}
+		clock:           timeline.Recording{Elections: map[int64]bool{}, Batches: map[int]timeline.Batch{}, Deferring: map[int]bool{}}}
 	return &historyReader{History: h, now: s, open: map[store.ConversationHandle]*trackInProgress{}, contacts: map[store.ContactHandle]bool{},
 		asked: map[store.RunHandle]*webhookResponse{}, absences: map[store.AgentHandle]int64{}, accountsRevision: s.Settings.Accounts.Revision,
 		accountDomains: map[store.AccountHandle]*[]string{}, firstAccountDomains: map[store.AccountHandle]*[]string{},
@@ -228,6 +228,9 @@ func (r *historyReader) readEntry(records []store.Record) error {
 		}
 		if command != nil && shared {
 			r.clock.Batches[r.order] = batch
+		}
+		if details := records[0].Replay; details != nil && details.DefersServing {
+			r.clock.Deferring[r.order] = true
 		}
 		if read := requestReaders[fsm.Kind(records[0].Command).Name()]; read != nil {
 			read(r, request{command, records[:lengthUntil(records, isRequest)]})

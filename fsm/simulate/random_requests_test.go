@@ -205,6 +205,14 @@ func (d *randomDesk) drawConfiguration() fsm.Command {
 			batch.Changes = append(batch.Changes, fsm.NewChange(fsm.NewItem(c, "", "", store.IdempotencyKey{})))
 		}
 		batch.Changes = batch.Changes[d.random.IntN(2) : 3+d.random.IntN(2)]
+		if d.state.FeatureLevel == store.MaxFeatureLevel {
+			for _, id := range sometimes(d, randomAgents[:4]) {
+				for _, status := range []string{"away", "available"} {
+					presence := fsm.NewItem(fsm.PutPresence{Agent: id, Status: status}, "", "", store.IdempotencyKey{})
+					batch.Changes = append(batch.Changes, fsm.NewChange(presence))
+				}
+			}
+		}
 		return batch
 	}
 }

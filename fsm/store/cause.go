@@ -126,6 +126,8 @@ const (
 	ClaimUsesQuota // a claim that counts towards the assignee's quota
 
 	NotReopened // the inbox's reopen period kept the message out of a recently closed conversation
+
+	FromBacklog // queued with the other conversations that waited for a schedule to open
 	noteCount
 )
 
@@ -157,6 +159,7 @@ var NoteLabels = [noteCount]EnumLabel{
 	NotInTotal:          {"not_in_total", "This does not add to the total of {assignee}, who had the conversation before or got it from a colleague."},
 	ClaimUsesQuota:      {"claim_uses_quota", "The claim counts towards the quota of {assignee}."},
 	NotReopened:         {"not_reopened", "The contact's previous conversation was not reopened, because the reopen period of {inbox} had passed."},
+	FromBacklog:         {"from_backlog", "The conversation waited for opening hours, so the drain limit of {team} applies."},
 }
 
 func (n DecisionNote) String() string { return labelName(NoteLabels[:], int(n)) }

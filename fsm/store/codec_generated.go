@@ -1471,6 +1471,11 @@ func writeReplayDetails(w *CodeWriter, v *ReplayDetails) {
 		w.Field(3)
 		WriteRaw(w, &v.Closed)
 	}
+	if v.DefersServing {
+		fields++
+		w.Field(4)
+		WriteBool(w, &v.DefersServing)
+	}
 	w.End(at, fields)
 }
 
@@ -1483,6 +1488,8 @@ func readReplayDetails(r *CodeReader, v *ReplayDetails) {
 			ReadNumber(r, &v.Subject)
 		case 3:
 			ReadRaw(r, &v.Closed)
+		case 4:
+			ReadBool(r, &v.DefersServing)
 		default:
 			r.OK = false
 		}

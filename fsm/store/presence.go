@@ -19,6 +19,9 @@ type Presence struct {
 	Lease   Lease              `cbor:"6,keyasint,omitzero"`
 	Before  []PreviousPresence `cbor:"7,keyasint,omitempty" since:"3"` // with UntilMs: the presence to return to; empty: available
 	Deputy  AgentHandle        `cbor:"8,keyasint,omitempty" since:"3"` // receives the agent's direct assignments meanwhile
+
+	// Indefinite marks an absence that no shift ends. Invariant: UntilMs is 0.
+	Indefinite bool `cbor:"9,keyasint,omitempty" since:"13"`
 }
 
 // ReasonMissedOffers is the reason of an agent who was paused for letting offers expire.
@@ -54,12 +57,19 @@ type PlannedPresence struct {
 	LeaseMs int64           `cbor:"5,keyasint,omitempty"`
 	By      string          `cbor:"6,keyasint"` // principal who scheduled it
 	Deputy  AgentHandle     `cbor:"7,keyasint,omitempty" since:"3"`
+
+	Indefinite bool `cbor:"8,keyasint,omitempty" since:"13"`
 }
 
 // IsEquivalent reports whether changing p to next would make no visible difference.
 func (p Presence) IsEquivalent(next Presence) bool {
 	return p.Status == next.Status && p.Reason == next.Reason && p.UntilMs == next.UntilMs && p.Deputy == next.Deputy &&
-		p.Lease.PeriodMs == next.Lease.PeriodMs && p.Lease.Awaiting == next.Lease.Awaiting
+		p.Lease.PeriodMs == next.Lease.PeriodMs && p.Lease.Awaiting == next.Lease.Awaiting && p.IsIndefinite() == next.IsIndefinite()
+}
+
+// IsIndefinite reports whether the agent is absent until further notice, possibly beneath an absence that has an end.
+func (p Presence) IsIndefinite() bool {
+	return p.Indefinite || len(p.Before) > 0 && p.Before[len(p.Before)-1].Indefinite
 }
 
 // LeaseExpiresMs returns when the presence expires without a heartbeat, or 0 if no lease is
@@ -111,6 +121,8 @@ type PreviousPresence struct {
 	UntilMs int64           `cbor:"3,keyasint,omitempty"` // end of this status, if it is itself a timed absence
 	AwaitMs int64           `cbor:"4,keyasint,omitempty"` // lease period, if the agent was waiting for a heartbeat
 	Deputy  AgentHandle     `cbor:"5,keyasint,omitempty"`
+
+	Indefinite bool `cbor:"6,keyasint,omitempty" since:"13"`
 }
 
 // The following are read-only queries about an agent's presence history, lost conversations and

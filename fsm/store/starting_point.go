@@ -42,6 +42,8 @@ type ReplayDetails struct {
 	// Closed is the conversation's row before the record, if it has been closed since before the newest
 	// starting point. See RoutingRow.
 	Closed cbor.RawMessage `cbor:"3,keyasint,omitempty" since:"10"`
+	// DefersServing is set if the command left the queues to a later change of its change set.
+	DefersServing bool `cbor:"4,keyasint,omitempty" since:"13"`
 }
 
 // RoutingRow returns c without the fields that an erasure or retention must be able to delete.

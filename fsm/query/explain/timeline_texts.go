@@ -92,5 +92,6 @@ var briefNotes = map[store.DecisionNote]string{
 	store.NotInTotal:          "Not counted in the agent's total.",
 	store.ClaimUsesQuota:      "Counted against the agent's quota.",
 	store.LowestTotal:         "Lowest total in this period.",
+	store.FromBacklog:         "Waited for opening hours.",
 	store.NotReopened:         "Previous conversation not reopened: the reopen period had passed.",
 }

@@ -30,6 +30,8 @@ type Recording struct {
 	Elections map[int64]bool
 	// Batches has, by their order, the actions that shared their entry with other work.
 	Batches map[int]Batch
+	// Deferring has, by their order, the actions that left the queues to a later change of their change set.
+	Deferring map[int]bool
 }
 
 // A Batch is an entry. No timer or job runs between its commands.
@@ -46,11 +48,12 @@ type Timeline struct {
 	// Observe, if set, is called for each new record. It may schedule actions, but not apply commands.
 	Observe func(*store.Record)
 
-	planned   actionHeap
-	added     int
-	usedTicks int
-	batch     Batch // that is being applied
-	err       error // the first failure; it ends the run
+	planned     actionHeap
+	added       int
+	usedTicks   int
+	batch       Batch // that is being applied
+	isDeferring bool  // the running action is in Deferring
+	err         error // the first failure; it ends the run
 }
 
 // ScheduleAt schedules do for ms, or for now if that has passed. Actions of one instant run by ascending
@@ -85,7 +88,9 @@ func (t *Timeline) RunUntil(ctx context.Context, endMs int64) error {
 		if t.batch != batch {
 			t.beginBatch(batch)
 		}
+		t.isDeferring = t.Deferring[t.planned[0].order]
 		heap.Pop(&t.planned).(action).do()
+		t.isDeferring = false
 	}
 	if t.err != nil {
 		return t.err
@@ -159,6 +164,9 @@ func (t *Timeline) Apply(actor string, c fsm.Command) store.Outcome {
 	phases := fsm.AllPhases
 	if t.batch != (Batch{}) {
 		phases = 0
+	}
+	if t.isDeferring {
+		phases |= fsm.DeferServing
 	}
 	if outcomes := t.applyEntry(phases, item); len(outcomes) > 0 {
 		return outcomes[0]

@@ -31,6 +31,8 @@ type conversation struct {
 	keptByTicket   bool // the latest decision kept the assignee of a reopened ticket
 	avoidUncertain bool // it may have been reopened instead of requeued, in which case avoid does not apply
 
+	awaitsOfficeHours bool
+
 	// Where it takes a slot or waits for one.
 	countedFor  *agent // for whose load it counts
 	loadKey     loadKey
@@ -108,6 +110,7 @@ func (v *Verifier) applyDecision(e *Event, c, previous *conversation) {
 	d := e.Data.Decision
 	v.checkDecisionContinuity(e, c)
 	v.recordPreviousAssignees(e, c, previous)
+	v.trackMorningDecision(e, c)
 	if d.advancesRingCursor() || d.Kind == "fallback" || c.State == "waiting" && d.Reason != "queue_ahead" {
 		v.checkTurn(e, c)
 	}

@@ -18,12 +18,13 @@ const (
 	ignoredSkipStaysPending     feature = 10 // A planned skip stays pending if no one else could take the turn.
 	totalsResetOnChange         feature = 10 // Another strategy, period or time zone clears the totals.
 	leadsFollowAccess           feature = 12 // The access list of a form's inbox applies to a lead without an inbox.
+	sharedMornings              feature = 13 // Simultaneous presence changes precede any turn, and every backlog is queued.
 )
 
 // has reports whether the events so far show that f applies. For level 9 they must go back to the
 // cluster's creation, so evidence of a higher level does not stand in for it.
 func (v *Verifier) has(f feature) bool {
-	return f == 7 && v.level7 || f == 9 && v.level9 || f == 10 && v.level10
+	return f == 7 && v.level7 || f == 9 && v.level9 || f == 10 && v.level10 || f == 13 && v.level13
 }
 
 // learnFeatureLevel notes the levels that e is evidence of. A baseline is too; see loadBaseline.
@@ -31,6 +32,7 @@ func (v *Verifier) learnFeatureLevel(e *Event) {
 	v.leadForms.recordEvent(e)
 	v.level7 = v.level7 || e.shownFeatureLevel() >= 7
 	v.ownersNamed = v.ownersNamed || e.shownFeatureLevel() >= 9
+	v.level13 = v.level13 || e.shownFeatureLevel() >= 13
 	v.level9 = v.level9 || e.Data.FoundedAt >= 9
 	v.level10 = v.level10 || max(e.Data.FoundedAt, e.Data.FeatureLevel) >= 10 || e.reservesForAgent() && e.Data.Routing.QueuedAt != 0
 }

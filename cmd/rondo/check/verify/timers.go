@@ -29,9 +29,18 @@ func (v *Verifier) trackPresenceTimers(e *Event, a *agent) {
 	dueMs := a.untilMs
 	if d.PlannedBy != "" {
 		dueMs = a.plannedMs
+		if dueMs <= v.nowMs {
+			a.plannedMs = 0
+		}
+	}
+	if d.Actor == "system:timer" && dueMs == 0 && d.PlannedBy == "" && d.Status == "available" {
+		v.checkShiftStart(e, a)
 	}
 	if a.untilMs = max(d.Until.UnixMilli(), 0); d.Actor != "system:timer" || dueMs <= 0 || dueMs > v.nowMs {
 		return
+	}
+	if d.PlannedBy == "" || dueMs > v.firedMs { // of several plans, only the newest one's start is known
+		v.checkSharedStart(a, dueMs)
 	}
 	v.lastTimedChange = timedPresenceChange{d.Seq, dueMs}
 	v.returnReassignments = slices.DeleteFunc(v.returnReassignments, func(r reassignmentOnReturn) bool {

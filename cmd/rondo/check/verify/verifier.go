@@ -43,6 +43,7 @@ type Verifier struct {
 	// The feature levels whose guarantees are known to apply. A gap does not discard them. See has.
 	level7  bool
 	level10 bool
+	level13 bool
 
 	leadForms leadForms
 	// An event has shown feature level 9 or higher.
@@ -96,6 +97,7 @@ type clusterState struct {
 	lastTimedChange     timedPresenceChange // the newest
 	returnReassignments []reassignmentOnReturn
 	pause               pendingAutoPause
+	morning             morningState
 }
 
 // New returns a verifier for a history that may start anywhere.
@@ -210,6 +212,7 @@ func (v *Verifier) applyEvent(e *Event) {
 		return
 	}
 	v.trackConfiguration(e)
+	v.trackShiftChange(e)
 	switch e.Type {
 	case "agent.changed", "agent.removed":
 		v.configureAgent(v.agent(d.Agent), d.Configuration)
