@@ -5616,7 +5616,7 @@ paths:
           required: true
         - name: inbox
           in: query
-          description: Uses the ring that serves this inbox.
+          description: Shows the next turns of this inbox only.
           schema:
             type: string
         - $ref: '#/components/parameters/consistency'
@@ -5646,6 +5646,12 @@ paths:
                     agent: mallory
                 credits: []
                 next: []
+                next_by_inbox:
+                  - inbox: sms
+                    next: []
+                    reason: no_one_available
+                    no_access: []
+                next_depends_on: []
                 members:
                   - agent: mallory
                     eligible: false
@@ -5771,6 +5777,13 @@ paths:
                     restriction: null
                     expires_at: "2026-12-22T09:00:00.580Z"
                 next: []
+                next_by_inbox:
+                  - inbox: sms
+                    next: []
+                    reason: no_one_available
+                    no_access: []
+                next_depends_on:
+                  - customer
                 members:
                   - agent: mallory
                     eligible: false
@@ -5950,6 +5963,23 @@ paths:
                   - ana
                   - ben
                   - ana
+                next_by_inbox:
+                  - inbox: web
+                    next:
+                      - ben
+                      - ana
+                      - ben
+                      - ana
+                      - ben
+                      - ana
+                      - ben
+                      - ana
+                      - ben
+                      - ana
+                    reason: null
+                    no_access: []
+                next_depends_on:
+                  - customer
                 members:
                   - agent: ana
                     eligible: true
@@ -6295,6 +6325,13 @@ paths:
                     agent: mallory
                 credits: []
                 next: []
+                next_by_inbox:
+                  - inbox: sms
+                    next: []
+                    reason: no_one_available
+                    no_access: []
+                next_depends_on:
+                  - customer
                 members:
                   - agent: mallory
                     eligible: false
@@ -6473,6 +6510,23 @@ paths:
                   - ana
                   - ben
                   - ana
+                next_by_inbox:
+                  - inbox: web
+                    next:
+                      - ben
+                      - ana
+                      - ben
+                      - ana
+                      - ben
+                      - ana
+                      - ben
+                      - ana
+                      - ben
+                      - ana
+                    reason: null
+                    no_access: []
+                next_depends_on:
+                  - customer
                 members:
                   - agent: ana
                     eligible: true
@@ -29024,6 +29078,13 @@ paths:
                         restriction: null
                         expires_at: "2026-12-22T09:00:00.580Z"
                     next: []
+                    next_by_inbox:
+                      - inbox: sms
+                        next: []
+                        reason: no_one_available
+                        no_access: []
+                    next_depends_on:
+                      - customer
                     members:
                       - agent: mallory
                         eligible: false
@@ -42221,7 +42282,7 @@ components:
           type: array
           items:
             type: string
-            enum: [assignee_absent, owner_absent, owner_no_access, last_assignee_absent, turn_refunded, returned, over_capacity, bot_absent, rule_gave_nobody, skip_in_vain, answered, reopened_it, writer_absent, deputy_instead, shared_ring, ticket_reopened, ownership_lost, became_owner, account_owner_skipped, owner_excluded, turn_credited, fewest_given, not_in_total, claim_uses_quota, not_reopened]
+            enum: [assignee_absent, owner_absent, owner_no_access, last_assignee_absent, turn_refunded, returned, over_capacity, bot_absent, rule_gave_nobody, skip_in_vain, answered, reopened_it, writer_absent, deputy_instead, shared_ring, ticket_reopened, ownership_lost, became_owner, account_owner_skipped, owner_excluded, turn_credited, fewest_given, not_in_total, claim_uses_quota, not_reopened, from_backlog]
           description: Additional facts about the decision.
         explanation:
           type: string
@@ -44551,6 +44612,28 @@ components:
           $ref: '#/components/schemas/WroteSummary'
         rings:
           $ref: '#/components/schemas/RingsSummary'
+    InboxTurns:
+      type: object
+      description: Says who is next in one inbox.
+      required: [inbox, next, reason, no_access]
+      properties:
+        inbox:
+          type: string
+        next:
+          type: array
+          items:
+            type: string
+          description: The agents who get the inbox's next conversations of new customers.
+        reason:
+          type: string
+          nullable: true
+          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended, null]
+          description: Why nobody is next; null if someone is.
+        no_access:
+          type: array
+          items:
+            type: string
+          description: The team's members whom the inbox's lists leave out.
     InboxWaiting:
       type: object
       description: The waiting times for one inbox.
@@ -46145,7 +46228,7 @@ components:
           type: array
           items:
             type: string
-            enum: [assignee_absent, owner_absent, owner_no_access, last_assignee_absent, turn_refunded, returned, over_capacity, bot_absent, rule_gave_nobody, skip_in_vain, answered, reopened_it, writer_absent, deputy_instead, shared_ring, ticket_reopened, ownership_lost, became_owner, account_owner_skipped, owner_excluded, turn_credited, fewest_given, not_in_total, claim_uses_quota, not_reopened]
+            enum: [assignee_absent, owner_absent, owner_no_access, last_assignee_absent, turn_refunded, returned, over_capacity, bot_absent, rule_gave_nobody, skip_in_vain, answered, reopened_it, writer_absent, deputy_instead, shared_ring, ticket_reopened, ownership_lost, became_owner, account_owner_skipped, owner_excluded, turn_credited, fewest_given, not_in_total, claim_uses_quota, not_reopened, from_backlog]
           description: Additional facts about the decision.
         explanation:
           type: string
@@ -46289,6 +46372,13 @@ components:
           items:
             $ref: '#/components/schemas/PresencePlan'
           description: All planned presences, soonest first.
+        indefinite:
+          type: boolean
+          description: Whether the agent stays absent until someone brings them back, whatever their shifts. Omitted if false.
+        ends_with_shift_at:
+          type: string
+          format: date-time
+          description: When a shift ends this absence, which someone set without an end. Omitted if no shift of the next four weeks does.
       x-nullable-of: Presence
       nullable: true
     NullablePresencePlan:
@@ -46324,6 +46414,13 @@ components:
           type: string
           nullable: true
           description: The deputy for that period.
+        indefinite:
+          type: boolean
+          description: Whether the agent stays absent until someone brings them back, whatever their shifts. Omitted if false.
+        ends_with_shift_at:
+          type: string
+          format: date-time
+          description: When a shift ends this absence, which someone set without an end. Omitted if no shift of the next four weeks does.
       x-nullable-of: PresencePlan
       nullable: true
     NullablePreview:
@@ -47533,6 +47630,13 @@ components:
           items:
             $ref: '#/components/schemas/PresencePlan'
           description: All planned presences, soonest first.
+        indefinite:
+          type: boolean
+          description: Whether the agent stays absent until someone brings them back, whatever their shifts. Omitted if false.
+        ends_with_shift_at:
+          type: string
+          format: date-time
+          description: When a shift ends this absence, which someone set without an end. Omitted if no shift of the next four weeks does.
     PresencePlan:
       type: object
       description: A presence that is scheduled to begin later.
@@ -47566,6 +47670,13 @@ components:
           type: string
           nullable: true
           description: The deputy for that period.
+        indefinite:
+          type: boolean
+          description: Whether the agent stays absent until someone brings them back, whatever their shifts. Omitted if false.
+        ends_with_shift_at:
+          type: string
+          format: date-time
+          description: When a shift ends this absence, which someone set without an end. Omitted if no shift of the next four weeks does.
     PresenceSpan:
       type: object
       description: One period in an agent's presence history.
@@ -48675,6 +48786,11 @@ components:
           nullable: true
           x-omitempty: true
           description: Whether a change with `from` is added to the planned changes, of which there can be 20. It then replaces only one with the same `from`.
+        indefinite:
+          type: boolean
+          nullable: true
+          x-omitempty: true
+          description: Whether the absence lasts until further notice. Otherwise the agent's next shift ends an absence that has no `until`. Not allowed with `until` or `available`. An indefinite absence lasts until a request makes the agent available, gives the same status an `until`, or sets this field to false without `from`.
     PutPriority:
       type: object
       description: Sets a conversation's priority. A queued conversation moves to the position that its new priority and its age determine.
@@ -49595,7 +49711,12 @@ components:
           format: date-time
           nullable: true
           x-omitempty: true
-          description: When the agent returns to the previous status, in RFC 3339, at most a year ahead. If omitted, the absence has no end.
+          description: When the agent returns to the previous status, in RFC 3339, at most a year ahead. If omitted, see `indefinite`.
+        indefinite:
+          type: boolean
+          nullable: true
+          x-omitempty: true
+          description: 'Whether the absence lasts until further notice: until a request makes the agent available, or gives the same status an `until`. Otherwise the agent''s next shift ends an absence that has no `until`. Not allowed with `until`.'
     RemoveFromTeam:
       type: object
       description: Removes a conversation from its team. An assignee keeps it. An unassigned conversation waits to be claimed, or to be requeued, after which its inbox routes it.
@@ -50065,7 +50186,7 @@ components:
     Rotation:
       type: object
       description: 'The state of a team''s rotation: who is next, and why other members are skipped.'
-      required: [team, strategy, order, per, order_stale, cursors, credits, next, members, waiting]
+      required: [team, strategy, order, per, order_stale, cursors, credits, next, next_by_inbox, next_depends_on, members, waiting]
       properties:
         team:
           type: string
@@ -50098,7 +50219,17 @@ components:
           type: array
           items:
             type: string
-          description: The agents who get the next turns, if no presence changes. For a team with one ring per inbox, this needs the `inbox` parameter.
+          description: The agents who get the next conversations of new customers, up to 10, if nothing else happens. If the team's inboxes differ, it has only the first turns on which they agree; see `next_by_inbox`.
+        next_by_inbox:
+          type: array
+          items:
+            $ref: '#/components/schemas/InboxTurns'
+          description: The next turns of each inbox that routes to the team, for up to 20 inboxes.
+        next_depends_on:
+          type: array
+          items:
+            type: string
+          description: 'What else decides who is next: `inbox` if the inboxes differ, and `customer` if a rule, an owner or an inbox''s settings route some customers differently.'
         members:
           type: array
           items:

@@ -11,6 +11,8 @@ import (
 // for inbox, assuming that no presence changes and nothing is closed. It returns nil if no
 // member is eligible. If the team uses offers, each member gets one offer. It does not change s,
 // and is safe for concurrent use on a clone.
+//
+// It ignores rules, limits and the lists of inboxes, and remains only for released programs. Use fsm.ForecastArrivals.
 func (s *State) ForecastTurns(team Team, inbox InboxHandle, n int) []AgentHandle {
 	at := CursorKey{Team: team.Handle}
 	if team.Rotation.Per == PerInbox {

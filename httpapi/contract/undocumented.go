@@ -49,6 +49,7 @@ var undocumentedValidations = []undocumentedValidation{
 	{`^(Idempotency-Key|Rondo-Actor)$`, `format`, "a reserved key, or a repeated header"},
 	{`^(wait|max_stale)$`, `out_of_range|unexpected|incomplete`, "durations are strings, and depend on other parameters"},
 	{`^/(from|until)$`, `past|too_far|order|unexpected|format`, "depends on the current time and on other fields"},
+	{`^/indefinite$`, `unexpected|ambiguous`, "depends on other fields"},
 	{`^(since|until)$`, `format`, "times are strings"},
 	{`^/agents$`, `required|too_many`, "a limit on the agents in one request"},
 	{`^If-Match$`, `unsupported`, "there is nothing to match"},

@@ -22,6 +22,7 @@ type PresenceView struct {
 	WrapUpUntil Timestamp `json:"wrap_up_until"`
 	// All planned presences, soonest first.
 	Plans []presencePlanView `json:"plans"`
+	absenceEnd
 
 	agent store.AgentHandle
 }
@@ -63,6 +64,15 @@ type presencePlanView struct {
 	LeaseSeconds *int64    `json:"lease_seconds"` // The maximum time between heartbeats; null if none are required.
 	By           string    `json:"by"`            // The actor who planned the status.
 	Deputy       *string   `json:"deputy"`        // The deputy for that period.
+	absenceEnd
+}
+
+// An absenceEnd says what ends an absence, apart from `until`.
+type absenceEnd struct {
+	// Whether the agent stays absent until someone brings them back, whatever their shifts. Omitted if false.
+	Indefinite bool `json:"indefinite,omitempty"`
+	// When a shift ends this absence, which someone set without an end. Omitted if no shift of the next four weeks does.
+	EndsWithShiftAt Timestamp `json:"ends_with_shift_at,omitempty"`
 }
 
 // ViewPresence renders an agent's current presence.
@@ -73,10 +83,19 @@ func ViewPresence(v *store.State, row store.Agent) PresenceView {
 		LeaseSeconds: LeaseSecondsOrNull(p.Lease.PeriodMs), LeaseExpires: FormatTimestamp(p.LeaseExpiresMs(v)), Deputy: AgentIDOrNull(v, p.Deputy), agent: row.Handle,
 		WrapUpUntil: FormatTimestamp(row.WrapUpMs), Plans: []presencePlanView{},
 	}
+	view.Indefinite = p.IsIndefinite()
+	isRequested := row.LatestPresence != 0 && p.Reason != fsm.ReasonShift && !p.Lease.Awaiting
+	if isRequested && p.UntilMs == 0 && !p.Indefinite && !row.Suspended {
+		view.EndsWithShiftAt = FormatTimestamp(fsm.ShiftEndsAbsenceAt(v, row.Handle, p.Status, v.NowMs))
+	}
 	for _, plan := range row.Plans() {
+		end := absenceEnd{Indefinite: plan.Indefinite}
+		if plan.UntilMs == 0 && !plan.Indefinite && !view.Indefinite { // a shift that starts with the plan ends it at once
+			end.EndsWithShiftAt = FormatTimestamp(fsm.ShiftEndsAbsenceAt(v, row.Handle, plan.Status, plan.FromMs-1))
+		}
 		view.Plans = append(view.Plans, presencePlanView{
 			Status: plan.Status.String(), Reason: OrNull(plan.Reason), From: FormatTimestamp(plan.FromMs), Until: FormatTimestamp(plan.UntilMs),
-			LeaseSeconds: LeaseSecondsOrNull(plan.LeaseMs), By: plan.By, Deputy: AgentIDOrNull(v, plan.Deputy),
+			LeaseSeconds: LeaseSecondsOrNull(plan.LeaseMs), By: plan.By, Deputy: AgentIDOrNull(v, plan.Deputy), absenceEnd: end,
 		})
 	}
 	if len(view.Plans) > 0 {

@@ -9,9 +9,53 @@ import (
 type rotationTurns struct {
 	Cursors []cursorView `json:"cursors"` // The agent who had the last turn in each of the team's rings.
 	Credits []creditView `json:"credits"` // The agents who go first at their next eligible assignment, oldest credit first.
-	// The agents who get the next turns, if no presence changes. For a team with one ring per
-	// inbox, this needs the `inbox` parameter.
+	NextTurns
+}
+
+// NextTurns says who is next in a team.
+type NextTurns struct {
+	// The agents who get the next conversations of new customers, up to 10, if nothing else happens. If the team's inboxes
+	// differ, it has only the first turns on which they agree; see `next_by_inbox`.
 	Next []*string `json:"next"`
+	// The next turns of each inbox that routes to the team, for up to 20 inboxes.
+	NextByInbox []InboxTurns `json:"next_by_inbox"`
+	// What else decides who is next: `inbox` if the inboxes differ, and `customer` if a rule, an owner or an inbox's settings
+	// route some customers differently.
+	NextDependsOn []string `json:"next_depends_on"`
+}
+
+// Values of NextTurns.NextDependsOn.
+const (
+	DependsOnInbox    = "inbox"
+	DependsOnCustomer = "customer"
+)
+
+// InboxTurns says who is next in one inbox.
+type InboxTurns struct {
+	Inbox    store.InboxID   `json:"inbox"`
+	Next     []*string       `json:"next"`      // The agents who get the inbox's next conversations of new customers.
+	Reason   *string         `json:"reason"`    // Why nobody is next; null if someone is.
+	NoAccess []store.AgentID `json:"no_access"` // The team's members whom the inbox's lists leave out.
+}
+
+// ViewForecast renders the agents of a forecast.
+func ViewForecast(v *store.State, forecast fsm.Forecast) []*string {
+	agents := []*string{}
+	for _, agent := range forecast.Agents {
+		agents = append(agents, AgentIDOrNull(v, agent))
+	}
+	return agents
+}
+
+// ViewInboxTurns renders the forecast for one of a team's inboxes.
+func ViewInboxTurns(v *store.State, team store.Team, inbox *store.Inbox, forecast fsm.Forecast) InboxTurns {
+	view := InboxTurns{Inbox: inbox.ID, Next: ViewForecast(v, forecast), Reason: OrNull(forecast.Cause.String()), NoAccess: []store.AgentID{}}
+	for _, m := range v.MembersOf(team.Handle) {
+		if !v.InboxAllowsInTeam(*inbox, team.Handle, m.Agent) {
+			view.NoAccess = append(view.NoAccess, v.Agents.IDOf(m.Agent))
+		}
+	}
+	return view
 }
 
 // A cursorView is the position of the last turn in a ring.
@@ -40,11 +84,8 @@ const (
 	CreditGranted  = "credited"
 )
 
-// upcomingTurns is the number of future turns shown.
-const upcomingTurns = 10
-
-func viewRotationTurns(v *store.State, row store.Team, inbox store.InboxHandle) rotationTurns {
-	view := rotationTurns{Cursors: []cursorView{}, Credits: []creditView{}, Next: []*string{}}
+func viewRotationTurns(v *store.State, row store.Team, next NextTurns) rotationTurns {
+	view := rotationTurns{Cursors: []cursorView{}, Credits: []creditView{}, NextTurns: next}
 	for cursor := range v.Cursors.OfTeam(row.Handle) {
 		view.Cursors = append(view.Cursors, cursorView{InboxIDOrNull(v, cursor.Inbox), OrNull(cursor.Restriction), AgentIDOrNull(v, cursor.Agent)})
 	}
@@ -59,11 +100,6 @@ func viewRotationTurns(v *store.State, row store.Team, inbox store.InboxHandle) 
 			item.Reason = CreditGranted
 		}
 		view.Credits = append(view.Credits, item)
-	}
-	if inbox != 0 || row.Rotation.Per == store.PerTeam {
-		for _, h := range v.ForecastTurns(row, inbox, upcomingTurns) {
-			view.Next = append(view.Next, AgentIDOrNull(v, h))
-		}
 	}
 	return view
 }
@@ -131,12 +167,11 @@ type queueView struct {
 	Alerted     bool      `json:"alerted"`      // Whether the oldest has waited longer than `alert_after_seconds`.
 }
 
-// ViewRotation renders a team's rotation, with the next turns of the ring that serves inbox. A
-// team with one ring per inbox has no next turns if inbox is 0.
-func ViewRotation(v *store.State, row store.Team, inbox store.InboxHandle) RotationView {
+// ViewRotation renders a team's rotation.
+func ViewRotation(v *store.State, row store.Team, next NextTurns) RotationView {
 	view := RotationView{
 		Team: row.ID, Strategy: row.Rotation.Strategy.String(), Order: row.Rotation.Order.String(), Per: row.Rotation.Per.String(),
-		rotationTurns: viewRotationTurns(v, row, inbox), Members: []MemberView{}, Waiting: viewQueue(v, row.Handle),
+		rotationTurns: viewRotationTurns(v, row, next), Members: []MemberView{}, Waiting: viewQueue(v, row.Handle),
 	}
 	var before store.Agent
 	position := fsm.MemberPositions(v, row)

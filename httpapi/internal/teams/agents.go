@@ -38,7 +38,7 @@ var AgentResource = rest.Resource[store.AgentID, store.AgentHandle, store.Agent,
 func (h *Handlers) agentRoutes() []rest.Route {
 	return append([]rest.Route{
 		{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/agents/{id}/presence", Permission: "agents.presence",
-			Action: rest.CommandAction[fsm.PutPresence](AgentResource.RenderChanged), RouteDoc: rest.RouteDoc{
+			Action: withShiftWarning(rest.CommandAction[fsm.PutPresence](AgentResource.RenderChanged)), RouteDoc: rest.RouteDoc{
 				ID: "putPresence", Summary: "Set an agent's presence",
 				Description: "Sets whether the agent takes conversations, in all their teams at once. The agent or someone acting for them " +
 					"can set it; the `Rondo-Actor` header records who did. When an agent becomes available again, no one else's " +
@@ -145,7 +145,7 @@ func (h *Handlers) agentRoutes() []rest.Route {
 				},
 			}},
 		{Kind: rest.KindWrite, Method: "POST", Path: "/v1/agents/{id}/release", Permission: "agents.presence",
-			Action: rest.CommandAction[fsm.ReleaseAgent](AgentResource.RenderChanged), RouteDoc: rest.RouteDoc{
+			Action: withShiftWarning(rest.CommandAction[fsm.ReleaseAgent](AgentResource.RenderChanged)), RouteDoc: rest.RouteDoc{
 				ID: "releaseAgent", Summary: "Release an agent",
 				Description: "Makes the agent unavailable, for example on a sick day, and either requeues their open conversations or " +
 					"leaves them assigned. If there are many, this finishes shortly after the response.",

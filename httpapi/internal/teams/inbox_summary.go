@@ -5,6 +5,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"slices"
 )
 
 // These limits keep a summary fast however much work an agent has. A section that reaches one
@@ -95,7 +96,7 @@ func getAwaySummary(a *rest.API, c *rest.Request) (rest.Response, error) {
 	by := c.Principal.Caller(v)
 	view := summaryView{
 		Agent: row.ID, Since: render.FormatTimestamp(sinceMs), Now: render.FormatTimestamp(v.NowMs),
-		Taken: summarizeReassigned(v, by, row, sinceMs), Rings: summarizeRings(v, by, row),
+		Taken: summarizeReassigned(v, by, row, sinceMs), Rings: summarizeRings(v, newForecaster(a, c), row),
 	}
 	if offer, ok := v.Offers.OpenOfferOfAgent(row.Handle); ok {
 		offerView := render.ViewOffer(v, offer)
@@ -173,7 +174,7 @@ func summarizeReassigned(v *store.State, by fsm.Caller, agent store.Agent, since
 }
 
 // summarizeRings returns the agent's position in each of their teams.
-func summarizeRings(v *store.State, by fsm.Caller, agent store.Agent) ringsSummary {
+func summarizeRings(v *store.State, f *forecaster, agent store.Agent) ringsSummary {
 	rings := ringsSummary{Items: []ringPositionView{}}
 	budget := maxSummarySeats
 	for handle := range v.Members.TeamsOf(agent.Handle) {
@@ -182,7 +183,7 @@ func summarizeRings(v *store.State, by fsm.Caller, agent store.Agent) ringsSumma
 		var positions []store.RingPosition
 		positions, budget = v.RingPositionsOf(team, agent.Handle, budget)
 		for _, p := range positions {
-			if by.HidesTeam(v, handle) || by.HidesInbox(v, p.Inbox) {
+			if f.by.HidesTeam(v, handle) || f.by.HidesInbox(v, p.Inbox) {
 				continue
 			}
 			if len(rings.Items) == maxSummaryItems {
@@ -191,7 +192,7 @@ func summarizeRings(v *store.State, by fsm.Caller, agent store.Agent) ringsSumma
 			}
 			view := ringPositionView{Team: team.ID, Inbox: render.InboxIDOrNull(v, p.Inbox), Eligible: p.Eligible}
 			if member.IsEligible() {
-				view.Ahead = &p.Ahead
+				view.Ahead, view.Reason = countAgentsAhead(f.forecastTeam(team, p.Inbox), agent.ID, p.Ahead)
 			} else {
 				view.Reason = render.OrNull(member.DisplayVerdict().String())
 			}
@@ -203,4 +204,21 @@ func summarizeRings(v *store.State, by fsm.Caller, agent store.Agent) ringsSumma
 		}
 	}
 	return rings
+}
+
+// countAgentsAhead returns how many colleagues get a conversation before an eligible agent, or the reason why the agent gets
+// none. Beyond the forecast, it goes by inRing, the agent's place in the ring.
+func countAgentsAhead(turns render.NextTurns, agent store.AgentID, inRing int) (ahead *int, reason *string) {
+	colleagues := map[string]bool{}
+	for _, next := range turns.Next {
+		if *next == string(agent) {
+			return new(len(colleagues)), nil
+		}
+		colleagues[*next] = true
+	}
+	hasAccess := func(inbox render.InboxTurns) bool { return !slices.Contains(inbox.NoAccess, agent) }
+	if len(turns.NextByInbox) > 0 && !slices.ContainsFunc(turns.NextByInbox, hasAccess) {
+		return nil, new("no_access")
+	}
+	return new(max(inRing, len(colleagues))), nil
 }

@@ -1,7 +1,10 @@
 package teams
 
 import (
+	"encoding/json"
+	"fmt"
 	"iter"
+	"time"
 
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
@@ -19,6 +22,38 @@ func AgentFromPath(a *rest.API, c *rest.Request) (*store.State, store.Agent, err
 		return nil, row, rest.NotFoundError(v, "agent", c.Path["id"])
 	}
 	return v, row, nil
+}
+
+// withShiftWarning makes a command that sets or plans an absence warn if a shift will end it.
+func withShiftWarning(action rest.Action) rest.Action {
+	handle := action.Handler
+	action.Handler = func(a *rest.API, c *rest.Request) (rest.Response, error) {
+		response, err := handle(a, c)
+		if view, rendered := response.Body.(render.AgentView); rendered {
+			view.Warnings = append(view.Warnings, warnOfShift(view.Presence, c.Body)...)
+			response.Body = view
+		}
+		return response, err
+	}
+	return action
+}
+
+func warnOfShift(presence render.PresenceView, body []byte) []render.WarningView {
+	var request struct {
+		From time.Time `json:"from"`
+	}
+	_ = json.Unmarshal(body, &request) // the command was accepted, so from is valid or empty
+	status, end := presence.Status, presence.EndsWithShiftAt
+	for _, plan := range presence.Plans {
+		if *plan.From == *render.FormatTimestamp(request.From.UnixMilli()) {
+			status, end = plan.Status, plan.EndsWithShiftAt
+		}
+	}
+	if end == nil || status == "in_break" { // nobody expects a break to outlast the day
+		return nil
+	}
+	return []render.WarningView{{Code: "shift_ends_absence", Detail: fmt.Sprintf(
+		"the agent's shift ends this absence at %s; to keep the agent out for longer, set until or indefinite (--until, --indefinite)", *end)}}
 }
 
 // A presenceList is a page of presence history. Truncated is true if older entries are no longer

@@ -15,14 +15,17 @@ func getRotation(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
+	f := newForecaster(a, c)
 	var inbox store.Inbox
 	if id, given := c.Query["inbox"]; given {
 		var ok bool
-		if inbox, ok = v.Inboxes.ByID(store.InboxID(id)); !ok || inbox.Team != row.Handle {
+		inbox, ok = v.Inboxes.ByID(store.InboxID(id))
+		isRouted := slices.ContainsFunc(f.findInboxesOf(row), func(other *store.Inbox) bool { return other.Handle == inbox.Handle })
+		if !ok || inbox.Team != row.Handle && !isRouted {
 			return rest.Response{}, rest.UnknownFilterError(v, "inbox", "inbox", id)
 		}
 	}
-	return rest.OKResponse(v, render.ViewRotation(v, row, inbox.Handle))
+	return rest.OKResponse(v, render.ViewRotation(v, row, f.forecastTeam(row, inbox.Handle)))
 }
 
 func getMember(a *rest.API, c *rest.Request) (rest.Response, error) {
@@ -75,12 +78,13 @@ func listRotations(a *rest.API, c *rest.Request) (rest.Response, error) {
 		wanted := store.NewValueSetFilter(strings.Split(ids, ",")...)
 		rows = slices.Values(slices.DeleteFunc(slices.Collect(rows), func(row store.Team) bool { return !wanted.Has(string(row.ID)) }))
 	}
+	f := newForecaster(a, c)
 	return rest.OKResponse(v, rest.BuildPage(l.Limit, rest.PageSource[store.Team]{
 		Rows:  TeamResource.WithoutHidden(c, v, rows),
 		Token: func(row store.Team) rest.PageToken { return l.Token(string(row.ID)) },
 		View: func(row store.Team) (any, int) {
-			view := render.ViewRotation(v, row, 0)
-			return view, len(view.Members)
+			view := render.ViewRotation(v, row, f.forecastTeam(row, 0))
+			return view, len(view.Members) + forecastTurns*len(view.NextByInbox)
 		},
 	}))
 }

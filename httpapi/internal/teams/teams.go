@@ -55,7 +55,7 @@ var teamRoutes = append([]rest.Route{
 		ID: "getRotation", Summary: "Get a team's rotation",
 		Description: "Returns the ring, the agent who had the last turn, the skip reason of each ineligible member, and the next turns.",
 		Parameters: map[string]rest.ParameterDoc{
-			"inbox": {Description: "Uses the ring that serves this inbox.", Schema: ""},
+			"inbox": {Description: "Shows the next turns of this inbox only.", Schema: ""},
 		},
 		ExamplePath: "/v1/teams/sales/rotation",
 	}},
@@ -65,28 +65,32 @@ var teamRoutes = append([]rest.Route{
 			"request sorts by the current names. The agent who was next stays next. Rings that are not ordered by name do not change.",
 		ExamplePath: "/v1/teams/sales/rotation/resort",
 	}},
-	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/teams/{id}/rotation/skip", Permission: "teams.write", Action: rest.CommandAction[fsm.SkipTurn](renderRotation), RouteDoc: rest.RouteDoc{
-		ID: "skipTurn", Summary: "Skip a member's next turns",
-		Description: "The member's next turn, or as many as `turns`, goes to the following agent. Until then, the rotation shows them as `skipping`. A " +
-			"skip stays pending while they are away. If no one else is eligible, they get the conversation anyway.",
-		Rejections:  []store.RejectionReason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
-		ExamplePath: "/v1/teams/sales/rotation/skip", ExampleBody: `{"agent":"mallory","reason":"a long call"}`,
-	}},
-	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/teams/{id}/rotation/skip/{agent}", Permission: "teams.write", Action: rest.CommandAction[fsm.UnskipTurn](renderRotation), RouteDoc: rest.RouteDoc{
-		ID: "unskipTurn", Summary: "Cancel a member's pending skips",
-		Rejections: []store.RejectionReason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
-	}},
-	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/teams/{id}/rotation/credit", Permission: "teams.write", Action: rest.CommandAction[fsm.CreditTurns](renderRotation), RouteDoc: rest.RouteDoc{
-		ID: "creditTurns", Summary: "Credit extra turns to a member",
-		Description: "The member goes first for that many conversations that they are eligible for, within 31 days. Limits and quotas " +
-			"still apply. The turns report lists the credit with its reason.",
-		Rejections:  []store.RejectionReason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
-		ExamplePath: "/v1/teams/sales/rotation/credit", ExampleBody: `{"agent":"mallory","turns":2,"reason":"two no-shows"}`,
-	}},
-	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/teams/{id}/rotation/credit/{agent}", Permission: "teams.write", Action: rest.CommandAction[fsm.CancelCredits](renderRotation), RouteDoc: rest.RouteDoc{
-		ID: "cancelCredits", Summary: "Cancel a member's credited turns",
-		Rejections: []store.RejectionReason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
-	}},
+	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/teams/{id}/rotation/skip", Permission: "teams.write",
+		Action: withForecast(rest.CommandAction[fsm.SkipTurn](renderRotation)), RouteDoc: rest.RouteDoc{
+			ID: "skipTurn", Summary: "Skip a member's next turns",
+			Description: "The member's next turn, or as many as `turns`, goes to the following agent. Until then, the rotation shows them as `skipping`. A " +
+				"skip stays pending while they are away. If no one else is eligible, they get the conversation anyway.",
+			Rejections:  []store.RejectionReason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
+			ExamplePath: "/v1/teams/sales/rotation/skip", ExampleBody: `{"agent":"mallory","reason":"a long call"}`,
+		}},
+	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/teams/{id}/rotation/skip/{agent}", Permission: "teams.write",
+		Action: withForecast(rest.CommandAction[fsm.UnskipTurn](renderRotation)), RouteDoc: rest.RouteDoc{
+			ID: "unskipTurn", Summary: "Cancel a member's pending skips",
+			Rejections: []store.RejectionReason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
+		}},
+	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/teams/{id}/rotation/credit", Permission: "teams.write",
+		Action: withForecast(rest.CommandAction[fsm.CreditTurns](renderRotation)), RouteDoc: rest.RouteDoc{
+			ID: "creditTurns", Summary: "Credit extra turns to a member",
+			Description: "The member goes first for that many conversations that they are eligible for, within 31 days. Limits and quotas " +
+				"still apply. The turns report lists the credit with its reason.",
+			Rejections:  []store.RejectionReason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
+			ExamplePath: "/v1/teams/sales/rotation/credit", ExampleBody: `{"agent":"mallory","turns":2,"reason":"two no-shows"}`,
+		}},
+	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/teams/{id}/rotation/credit/{agent}", Permission: "teams.write",
+		Action: withForecast(rest.CommandAction[fsm.CancelCredits](renderRotation)), RouteDoc: rest.RouteDoc{
+			ID: "cancelCredits", Summary: "Cancel a member's credited turns",
+			Rejections: []store.RejectionReason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
+		}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/teams/{id}/members/{agent}", Permission: "teams.read", Action: rest.ReadAction[render.MemberView](getMember), RouteDoc: rest.RouteDoc{
 		ID: "getMember", Summary: "Get a team member",
 		ExamplePath: "/v1/teams/sales/members/mallory",
@@ -140,13 +144,13 @@ func addUTCOffsets(a *rest.API, put *fsm.PutTeam) error {
 	return nil
 }
 
-// renderRotation renders the rotation of the team that a command changed.
+// renderRotation renders the rotation of the team that a command changed, for withForecast.
 func renderRotation(d rest.Applied) (render.RotationView, error) {
 	row, ok := d.State.Teams.Get(store.TeamHandle(d.Subject.Handle))
 	if !ok {
 		return render.RotationView{}, rest.MissingSubjectError(d.Subject)
 	}
-	return render.ViewRotation(d.State, row, 0), nil
+	return render.ViewRotation(d.State, row, render.NextTurns{}), nil
 }
 
 const removedText = "Returns the deleted resource. Creating one with the same id restores its identity, for both past and future decisions."

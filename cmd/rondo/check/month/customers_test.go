@@ -84,7 +84,12 @@ func (c *company) arrive(a arrival) {
 			Fields: map[string]string{"employees": []string{"20", "80", "1200"}[a.customer%3]},
 		}
 	}
-	c.clock.MustApply("connector:web", request)
+	send := func() { c.clock.MustApply("connector:web", request) }
+	if _, isKnown := c.clock.State.Contacts.BySender(from); isKnown {
+		send()
+	} else {
+		c.checkForecast(send)
+	}
 }
 
 // scheduleWithin plans a step for a random time, up to limit from now.

@@ -1,6 +1,7 @@
 package month
 
 import (
+	"slices"
 	"time"
 
 	"github.com/rondohq/rondo/fsm/store"
@@ -28,15 +29,17 @@ type receipt struct {
 	way          way
 	actor        string
 	refunded     bool
+	hadBefore    bool // the agent had it earlier, and has lost it since the customer last came back
 	passedOn     bool // it left the agent before it was closed
 }
 
 // A ledger is the test's own record of the month. It notes each change of hands, and reads none of Rondo's
 // counters, skip reasons or reports.
 type ledger struct {
-	receipts    []*receipt
-	open        map[store.ConversationID]*receipt // the conversations that are not closed; nil: nobody has it
-	movedByHand store.ConversationID              // during assignByHand
+	receipts      []*receipt
+	open          map[store.ConversationID]*receipt // the conversations that are not closed; nil: nobody has it
+	formerHolders map[store.ConversationID][]store.AgentHandle
+	movedByHand   store.ConversationID // during assignByHand
 }
 
 // observe enters an event in the ledger, and lets people react to it.
@@ -54,6 +57,7 @@ func (c *company) observe(rec *store.Record) {
 	}
 	if row.Status == store.StatusClosed {
 		delete(c.open, row.ID)
+		delete(c.formerHolders, row.ID)
 	}
 }
 
@@ -63,6 +67,9 @@ func (c *company) enterDecision(rec *store.Record, row *store.Conversation) {
 		held.passedOn = d.Assignee != d.PreviousAssignee
 	}
 	c.open[row.ID] = nil
+	if d.PreviousAssignee != d.Assignee {
+		c.formerHolders[row.ID] = append(c.formerHolders[row.ID], d.PreviousAssignee)
+	}
 	if d.Assignee == 0 {
 		if isLeftToClaim(row) {
 			c.clearTeamInbox(row.ID)
@@ -72,6 +79,7 @@ func (c *company) enterDecision(rec *store.Record, row *store.Conversation) {
 	r := &receipt{
 		at: c.now(), conversation: row.ID, decision: rec.ID, team: string(state.Teams.IDOf(rec.Team)), ring: d.Restriction,
 		from: state.Agents.IDOf(d.PreviousAssignee), to: state.Agents.IDOf(d.Assignee), way: c.wayOf(row.ID, d), actor: rec.Actor,
+		hadBefore: slices.Contains(c.formerHolders[row.ID], d.Assignee),
 	}
 	c.receipts = append(c.receipts, r)
 	c.open[row.ID] = r

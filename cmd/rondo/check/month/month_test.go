@@ -58,6 +58,7 @@ type company struct {
 func newCompany(t *testing.T, s setup, seed uint64) *company {
 	c := &company{t: t, setup: s, random: rand.New(rand.NewPCG(seed, 0))}
 	c.open = map[store.ConversationID]*receipt{}
+	c.formerHolders = map[store.ConversationID][]store.AgentHandle{}
 	c.startCluster()
 	c.configure(seed)
 	return c

@@ -79,7 +79,7 @@ func checkShares(c *company) {
 
 // addsToTotal is the manual's definition of what fewest_given counts.
 func (r *receipt) addsToTotal() bool {
-	return r.from != r.to && (r.way != byHand || r.actor == supervisor)
+	return r.from != r.to && !r.hadBefore && (r.way != byHand || r.actor == supervisor)
 }
 
 // checkTurnsOfRing checks the manual's bound. The count starts again only when a colleague takes a turn while the peers

@@ -22,7 +22,7 @@ their presence, and release their conversations when they are absent or leave.`
 	agentExamples = `  rondo agent create mallory --name "Mallory Quinn" --languages en,es --role supervisor
   rondo agent away mallory --reason lunch --until 13:30
   rondo agent available mallory
-  rondo agent release mallory --reason sick      # requeue the agent's conversations
+  rondo agent release mallory --indefinite       # sick leave: requeue the conversations
   rondo agent holdings mallory                   # what the agent owns
   rondo agent delete mallory --to-team sales     # share their contacts among a team
   rondo agent skipped mallory --since 7d
@@ -46,6 +46,8 @@ var (
 	deputyField = catalog.Field{Pointer: "/deputy", Kind: catalog.Text, Flag: "deputy", Help: "agent who receives this agent's direct assignments in the meantime"}
 	leaseField  = catalog.Field{Pointer: "/lease_seconds", Kind: catalog.Number, Flag: "lease",
 		Help: "time until the status expires without a heartbeat"}
+	indefiniteField = catalog.Field{Pointer: "/indefinite", Kind: catalog.Bool, Flag: "indefinite",
+		Help: "keep the agent out until someone brings them back, whatever their shifts"}
 	sinceField = catalog.Field{Pointer: "?since", Kind: catalog.PastTime, Flag: "since",
 		Help: "start of the period, such as 2027-01-05 or 7d"}
 	toField = catalog.Field{Pointer: "/to", Kind: catalog.Choice, Flag: "to", Choices: []string{"requeue", "keep"}, Default: "requeue",
@@ -63,7 +65,7 @@ func presenceAction(use, short, status string) action {
 		Help: "with --from, do not replace the next planned change"}
 	fields := []catalog.Field{reasonField, fromField, untilField, leaseField, keepPlans}
 	if status != "available" {
-		fields = append(fields, deputyField)
+		fields = append(fields, deputyField, indefiniteField)
 	}
 	return action{
 		use: use, short: short, args: []string{"agents"}, route: "PUT /v1/agents/{0}/presence",
@@ -82,6 +84,8 @@ func showPresence(p *cli.Printer, raw []byte) error {
 		message := resourceID(doc) + " is " + strings.ReplaceAll(field("/presence/status"), "_", " ")
 		if until := field("/presence/until"); until != "-" {
 			message += " until " + until
+		} else if field("/presence/indefinite") == "yes" {
+			message += " until further notice"
 		}
 		if reason := field("/presence/reason"); reason != "-" {
 			message += " (" + reason + ")"
@@ -117,7 +121,8 @@ func showHeartbeat(p *cli.Printer, raw []byte) error {
 }
 
 var agentActions = append([]action{
-	{use: "release AGENT", short: "Release an agent's open conversations and set them to unavailable", args: []string{"agents"}, route: "POST /v1/agents/{0}/release", fields: []catalog.Field{toField, reasonField, untilField}, show: showPresence},
+	{use: "release AGENT", short: "Release an agent's open conversations and set them to unavailable", args: []string{"agents"},
+		route: "POST /v1/agents/{0}/release", fields: []catalog.Field{toField, reasonField, untilField, indefiniteField}, show: showPresence},
 	holdingsAction,
 	redistributeAction,
 	presenceAction("available AGENT", "Set an agent to available", "available"),

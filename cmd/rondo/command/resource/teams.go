@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -50,7 +51,7 @@ func rotationCommand(o *cli.Options) *cobra.Command {
 		Use: "rotation TEAM", Aliases: []string{"ring"}, Short: "Show whose turn is next, and who is skipped and why",
 		Args: cobra.ExactArgs(1), ValidArgsFunction: completeArgs(o, "teams"),
 	}
-	cmd.Flags().StringVar(&inbox, "inbox", "", "inbox whose rotation to show, if the team has one per inbox")
+	cmd.Flags().StringVar(&inbox, "inbox", "", "show who is next in this inbox")
 	completeFlag(cmd, o, "inbox")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		path := "/v1/teams/" + url.PathEscape(args[0]) + "/rotation"
@@ -162,6 +163,9 @@ func (r *ringView) rows() [][]cli.Cell {
 		case turn > 1:
 			row[2].Text = fmt.Sprint(turn)
 		}
+		if r.isLeftOutOfAllInboxes(agent) {
+			reason = "no_access"
+		}
 		if reason != nil {
 			row[1].Colour, row[3] = cli.Dim, cli.Cell{Text: cli.FormatValue(reason), Colour: cli.Yellow}
 		}
@@ -211,10 +215,39 @@ func (r *ringView) footer() string {
 			message += fmt.Sprintf("last turn for %s%s: %s\n", cli.FormatValue(restriction), inboxSuffix(inbox), cli.FormatValue(agent))
 		}
 	}
-	if len(r.next) == 0 && r.field("/per") == "inbox" {
-		message += "Each inbox has its own rotation: use --inbox to show it.\n"
+	return cli.SanitizeForTerminal(message + r.describeDependencies())
+}
+
+func (r *ringView) isLeftOutOfAllInboxes(agent any) bool {
+	inboxes := listAt(r.doc, "/next_by_inbox")
+	for _, item := range inboxes {
+		if inbox, _ := item.(cli.Doc); !slices.Contains(listAt(inbox, "/no_access"), agent) {
+			return false
+		}
 	}
-	return cli.SanitizeForTerminal(message)
+	return len(inboxes) > 0
+}
+
+// describeDependencies says what the table cannot: who is next in each inbox, and why nobody is.
+func (r *ringView) describeDependencies() (message string) {
+	dependsOn := listAt(r.doc, "/next_depends_on")
+	isOlderNode := dependsOn == nil
+	differs := slices.Contains(dependsOn, "inbox") || isOlderNode && len(r.next) == 0 && r.field("/per") == "inbox"
+	if differs {
+		message += "Who is next depends on the inbox: use --inbox to show its order.\n"
+	}
+	for _, item := range listAt(r.doc, "/next_by_inbox") {
+		inbox, _ := item.(cli.Doc)
+		if next := listAt(inbox, "/next"); len(next) == 0 {
+			message += fmt.Sprintf("next%s: nobody (%s)\n", inboxSuffix(inbox["inbox"]), cli.FormatValue(inbox["reason"]))
+		} else if differs {
+			message += fmt.Sprintf("next%s: %s\n", inboxSuffix(inbox["inbox"]), cli.FormatValue(next[0]))
+		}
+	}
+	if slices.Contains(dependsOn, "customer") {
+		message += "Rules or owners route some customers differently: try one with rondo inbox test.\n"
+	}
+	return message
 }
 
 func inboxSuffix(inbox any) string {

@@ -4,6 +4,7 @@ import { api, currentAgentId } from "../data/api";
 import { agentName } from "../data/directory";
 import { interpolate, t } from "../texts";
 import { InlineLabel, Switch } from "./formControls";
+import { indefiniteField, withShiftWarning } from "./presence";
 
 type Status = Agent["presence"]["status"];
 
@@ -11,24 +12,31 @@ type Status = Agent["presence"]["status"];
 export async function setPresence(
   agent: Agent,
   status: Status,
-  more: { reason?: string | null; until?: string | null } = {},
+  more: { reason?: string | null; until?: string | null; indefinite?: boolean } = {},
 ): Promise<void> {
   const { presence } = agent;
   const change = (
-    body: { status: Status; reason?: string | null; until?: string | null; deputy?: string | null },
+    body: { status: Status; reason?: string | null; until?: string | null; deputy?: string | null; indefinite?: boolean },
     feedback: { undo?: (changed: Agent) => void; seenRevision?: number },
   ) =>
     runAction(
       "PUT /v1/agents/{id}/presence",
       { path: { id: agent.id }, body: { lease_seconds: presence.lease_seconds, ...body } },
       {
-        successMessage: interpolate(t.setup.became[body.status] ?? "", { agent: agentName(agent.id) }),
+        successMessage: (changed) =>
+          withShiftWarning(interpolate(t.setup.became[body.status] ?? "", { agent: agentName(agent.id) }), changed),
         ...feedback,
       },
     );
   const undo = ({ revision }: Agent) =>
     void change(
-      { status: presence.status, reason: presence.reason, until: presence.until, deputy: presence.deputy },
+      {
+        status: presence.status,
+        reason: presence.reason,
+        until: presence.until,
+        deputy: presence.deputy,
+        ...((presence.indefinite ? !presence.until : more.indefinite) && indefiniteField(presence.indefinite ?? false)),
+      },
       { seenRevision: revision },
     );
   await change({ status, ...more }, { undo });
@@ -59,6 +67,8 @@ export const AwaySwitch = ({ agent }: { agent: Agent }) => (
   <Switch
     name={interpolate(t.setup.awayOf, { agent: agent.name })}
     checked={agent.presence.status === "away"}
-    onChange={async (on) => setPresence(agent, on ? "away" : await statusOnReturn(agent))}
+    onChange={async (on) =>
+      setPresence(agent, on ? "away" : await statusOnReturn(agent), !on && agent.presence.indefinite ? { indefinite: false } : {})
+    }
   />
 );

@@ -28,8 +28,10 @@ const narrowLayout: RingDimensions = { radius: 112, width: 340, height: 318, inw
 export type RingRotation = Rotation & { inbox?: string };
 
 /** Returns the agent who took the last turn in the rotation for conversations without requirements. */
-export const lastTurnAgent = (ring: RingRotation) =>
-  ring.cursors.find((cursor) => !cursor.restriction && (cursor.inbox ?? "") === (ring.inbox ?? ""))?.agent;
+export function lastTurnAgent({ cursors, inbox, per }: RingRotation) {
+  const own = cursors.filter((cursor) => (cursor.inbox ?? "") === (per === "inbox" ? inbox : ""));
+  return (own.find((cursor) => cursor.restriction === `inbox=${inbox}`) ?? own.find((cursor) => !cursor.restriction))?.agent;
+}
 
 export function Ring({ ring, offers }: { ring: RingRotation; offers: Offer[] }) {
   const [box, width] = useWidth<HTMLDivElement>();

@@ -1,9 +1,7 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { Rotation } from "../../client/rondo";
-import { api } from "../data/api";
-import { affectsRotation, inboxes } from "../data/directory";
-import { useLive } from "../data/live";
+import { inboxes } from "../data/directory";
 import { t } from "../texts";
 import { InlineLabel, Select } from "./formControls";
 import type { RingRotation } from "./Ring";
@@ -13,25 +11,35 @@ interface Props {
   children: (ring: RingRotation) => ComponentChildren;
 }
 
-/** Shows a team's rotation. If the team has one rotation per inbox, the user selects the inbox. */
+/** Returns a team's rotation as one of its inboxes sees it. */
+function narrowToInbox(ring: Rotation, { inbox, next, no_access }: Rotation["next_by_inbox"][number]): RingRotation {
+  const members = ring.members.map((member) =>
+    no_access.includes(member.agent) ? { ...member, eligible: false, reason: "no_access" as const } : member,
+  );
+  return { ...ring, inbox, next, members };
+}
+
+/** Shows a team's rotation. If who is next depends on the inbox, the user selects the inbox. */
 export function TeamRing({ ring, children }: Props) {
   const [selected, setSelected] = useState("");
-  const all = ring.per === "inbox" ? [...inboxes.value.values()].filter((inbox) => inbox.assignment.team === ring.team) : [];
-  const inbox = (all.find(({ id }) => id === selected) ?? all[0])?.id;
-  const inboxRing = useLive(
-    `${ring.team} ${inbox}`,
-    async (freshness) =>
-      inbox && (await api.call("GET /v1/teams/{id}/rotation", { path: { id: ring.team }, query: { ...freshness, inbox } })).data,
-    affectsRotation,
-  );
+  const { next_by_inbox: all = [], next_depends_on: dependsOn = [] } = ring; // an older node sends neither
+  const differs = dependsOn.includes("inbox");
+  const shown = all.find(({ inbox }) => inbox === selected) ?? all.find(({ next }) => next.length > 0) ?? all[0];
+  const names = Object.fromEntries(all.map(({ inbox }) => [inbox, inboxes.value.get(inbox)?.name ?? inbox]));
+  const notes = [
+    differs && t.overview.dependsOnInbox,
+    dependsOn.includes("customer") && t.overview.dependsOnCustomer,
+    (shown?.reason === "outside_hours" || shown?.reason === "after_hours") && t.overview.inboxClosed,
+  ].filter(Boolean);
   return (
     <>
-      {inbox && all.length > 1 && (
+      {shown && all.length > 1 && (differs || ring.per === "inbox") && (
         <InlineLabel name={t.overview.ringOf} class="own-ring">
-          <Select value={inbox} options={Object.fromEntries(all.map(({ id, name }) => [id, name]))} onSelect={setSelected} />
+          <Select value={shown.inbox} options={names} onSelect={setSelected} />
         </InlineLabel>
       )}
-      {children(inbox && inboxRing.value ? { ...inboxRing.value, inbox } : ring)}
+      {children(shown ? narrowToInbox(ring, shown) : ring)}
+      {notes.length > 0 && <p class="small dim">{notes.join(" ")}</p>}
     </>
   );
 }

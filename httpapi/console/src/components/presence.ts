@@ -1,4 +1,5 @@
 import type { Agent } from "../../client/rondo";
+import { isUpgradedTo } from "../data/api";
 import { interpolate, t } from "../texts";
 import { formatDayOrTime, isMidnight } from "../texts/times";
 
@@ -9,9 +10,25 @@ export const statusReason = (reason: string | null | undefined): string => t.sta
 export const describeReturn = (until: string) =>
   interpolate(isMidnight(until) ? t.timeOff.backOn : t.agents.back, { time: formatDayOrTime(until) });
 
+/** Says what ends an absence. */
+function describeEnd({ until, indefinite, ends_with_shift_at }: Agent["presence"]): string {
+  if (indefinite) return t.timeOff.indefinite;
+  if (ends_with_shift_at) return interpolate(t.timeOff.endsWithShift, { time: formatDayOrTime(ends_with_shift_at) });
+  return until ? describeReturn(until) : "";
+}
+
 /** Describes a status: its reason and the agent's return time. */
-export const describeStatus = ({ reason, until }: Agent["presence"]): string =>
-  [statusReason(reason), until && describeReturn(until)].filter(Boolean).join(", ");
+export const describeStatus = (presence: Agent["presence"]): string =>
+  [statusReason(presence.reason), describeEnd(presence)].filter(Boolean).join(", ");
+
+/** Adds a warning to the message about a new status if a shift will end it. */
+export function withShiftWarning(message: string, { presence, warnings }: Agent): string {
+  const end = warnings?.some(({ code }) => code === "shift_ends_absence") && presence.ends_with_shift_at;
+  return end ? `${message} ${interpolate(t.timeOff.shiftWarning, { time: formatDayOrTime(end) })}` : message;
+}
+
+/** Returns the field that keeps an agent out until someone brings them back. An unfinished upgrade rejects it. */
+export const indefiniteField = (indefinite: boolean) => (isUpgradedTo(13) ? { indefinite } : {});
 
 /** Returns the planned changes, soonest first. During a rolling upgrade, an older node responds with only one. */
 export const plansOf = ({ plans, planned }: Agent["presence"]) => plans ?? (planned ? [planned] : []);

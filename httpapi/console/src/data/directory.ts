@@ -42,7 +42,7 @@ const agentCache = new RowCache<Agent>({
 
 const rotationCache = new RowCache<Rotation>({
   idOf: (rotation) => rotation.team,
-  volatile: ["members", "next", "waiting", "cursors", "credits"],
+  volatile: ["members", "next", "next_by_inbox", "next_depends_on", "waiting", "cursors", "credits"],
   readAll: async () => (await api.all("GET /v1/rotations", { query: currentFreshness() })).items,
   readSome: async (ids) =>
     (await api.all("GET /v1/rotations", { query: { ...currentFreshness(), ...(isUpgradedTo(12) && { team: ids.join() }) } })).items,
@@ -92,6 +92,7 @@ const changesNoLoad =
 function invalidateCaches(event: Event): void {
   const { type, data } = event;
   const { agent, conversation, decision } = data;
+  if (/^(inbox\.|schedule\.|rules?\.(?!ran|waits))/.test(type)) rotationCache.invalidateVolatile(); // they decide who is next
   if (!decision && (!affectsRotation(event) || changesNoLoad.test(type))) return;
   if (/^(team|group|members)\.|^agent\.removed/.test(type)) reloadCaches();
   if (agent && (!conversation || type.startsWith("agent."))) agentCache.invalidate(agent);

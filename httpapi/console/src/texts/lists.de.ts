@@ -164,7 +164,7 @@ export const lists: Texts["lists"] = {
   },
 
   reassignAll: "Konversationen neu zuweisen",
-  releasing: "{agent} wird auf „Nicht verfügbar“ gesetzt, und die offenen Konversationen gehen zurück in die Rotation.",
+  releasing: "{agent} wird bis auf Weiteres auf „Nicht verfügbar“ gesetzt, und die offenen Konversationen gehen zurück in die Rotation.",
   releaseNow: "Status setzen und neu verteilen",
 };
 

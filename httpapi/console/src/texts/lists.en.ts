@@ -164,7 +164,7 @@ export const lists = {
   },
 
   reassignAll: "Reassign conversations",
-  releasing: "This sets {agent} to Unavailable and returns their open conversations to the rotation.",
+  releasing: "This sets {agent} to Unavailable until further notice, and returns their open conversations to the rotation.",
   releaseNow: "Set unavailable and requeue",
 };
 

@@ -7,6 +7,7 @@ import { EditableTitle } from "../../components/EditableTitle";
 import { FormTabs } from "../../components/FormTabs";
 import { InlineLabel, NumberField, Select, SettingRow, Switch } from "../../components/formControls";
 import { PairList, toMergePatch } from "../../components/PairList";
+import { indefiniteField } from "../../components/presence";
 import { SaveBar } from "../../components/SaveBar";
 import { runAction } from "../../data/actions";
 import { api, currentAgentId, currentUser, hasPermission, liveNode } from "../../data/api";
@@ -136,7 +137,7 @@ function StatusControls({ agent }: { agent: Agent }) {
   const [minutes, setMinutes] = useState("0");
   const become = (status: Agent["presence"]["status"]) => {
     const until = status !== "available" && minutes !== "0" ? new Date(clusterNow() + Number(minutes) * minute).toISOString() : null;
-    void setPresence(agent, status, { until });
+    void setPresence(agent, status, { until, ...(status === "away" && !until && indefiniteField(true)) });
   };
   return (
     <section class="row wrap statuses" aria-label={t.agents.status}>

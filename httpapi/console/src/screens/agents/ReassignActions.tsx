@@ -1,5 +1,6 @@
 import type { Agent } from "../../../client/rondo";
 import { ConfirmButton } from "../../components/ContactActions";
+import { indefiniteField } from "../../components/presence";
 import { runAction } from "../../data/actions";
 import { currentAgentId, hasPermission } from "../../data/api";
 import { conversationsUrl } from "../../data/conversationFilter";
@@ -12,7 +13,7 @@ export function ReassignActions({ agent }: { agent: Agent }) {
   const release = () =>
     runAction(
       "POST /v1/agents/{id}/release",
-      { path: { id: agent.id }, body: { to: "requeue" } },
+      { path: { id: agent.id }, body: { to: "requeue", ...indefiniteField(true) } },
       { successMessage: interpolate(t.agents.released, placeholders) },
     );
   return (

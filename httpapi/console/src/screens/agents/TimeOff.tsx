@@ -3,7 +3,7 @@ import type { Agent, PresencePlan } from "../../../client/rondo";
 import { setPresence } from "../../components/AwaySetting";
 import { FormDialog } from "../../components/FormDialog";
 import { compareNames } from "../../components/ParticipantPicker";
-import { plansOf, statusReason } from "../../components/presence";
+import { indefiniteField, plansOf, statusReason } from "../../components/presence";
 import { useRouteParam } from "../../components/useRouteParam";
 import { runAction } from "../../data/actions";
 import { isUpgradedTo } from "../../data/api";
@@ -52,7 +52,7 @@ export function TimeOff({ agent }: { agent: Agent }) {
   const [editing, setEditing] = useRouteParam("timeOff");
   const { presence } = agent;
   const plans = plansOf(presence);
-  const current = presence.status === "away" ? { ...presence, from: presence.since } : undefined;
+  const current = presence.status === "away" || presence.indefinite ? { ...presence, from: presence.since } : undefined;
   const cancel = ({ from }: Absence) =>
     runAction("DELETE /v1/agents/{id}/presence/plan", planArgs(agent, from), { successMessage: texts.canceled });
   const row = (absence: Absence, key: string, endLabel: string, end: () => unknown) => (
@@ -115,7 +115,7 @@ function TimeOffDialog({ agent, absence, onClose }: { agent: Agent; absence: Abs
     const body = { status: "away" as const, from, until, deputy: form.deputy || null, reason: form.reason.trim() || null, lease_seconds };
     await writeRequest("PUT /v1/agents/{id}/presence", {
       path,
-      body: { ...body, ...(from && isUpgradedTo(11) && { keep_plans: true }) },
+      body: { ...body, ...indefiniteField(!until), ...(from && isUpgradedTo(11) && { keep_plans: true }) },
     }).send();
     const leavesOldPlan = editsPlan && from !== absence.from && (!from || isUpgradedTo(11));
     if (leavesOldPlan) await writeRequest("DELETE /v1/agents/{id}/presence/plan", planArgs(agent, absence.from)).send();

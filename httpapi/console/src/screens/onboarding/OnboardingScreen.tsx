@@ -145,6 +145,8 @@ const buildPreviewRing = (people: NewAgent[]): Rotation => ({
   order_stale: false,
   cursors: [],
   credits: [],
+  next_by_inbox: [],
+  next_depends_on: [],
   next: people.map(loadedAgentId),
   members: people.map((newAgent, position) => ({
     agent: loadedAgentId(newAgent),
