@@ -12,7 +12,7 @@ func TestAccountRoutes(t *testing.T) {
 	req("POST", "/v1/conversations", `{"id":"c","inbox":"web","from":{"address":"lou@mail.München.example"}}`, `"kind":"account_owner"`)
 	req("GET", "/v1/conversations/c/decisions?explain=text", "", "the owner of the contact")
 	req("GET", "/v1/reports/turns", "", `"to_account_owners":1`)
-	req("GET", "/v1/reports/turns", "", `1 more as account owner, without a turn","as_account_owner":1`)
+	req("GET", "/v1/reports/turns", "", `kept 1 outside the rotation","as_account_owner":1`)
 	req("GET", "/v1/reports/turns?to=2000-01-01T00:00:00Z", "", `"to_account_owners":0`)
 	req("GET", "/v1/contacts/kim/account", "", `{"account":"münchen.example","by":"domain","saved":false,"name":null,"owner":"ada","colleague":"kim"}`)
 

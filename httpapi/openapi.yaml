@@ -27943,10 +27943,21 @@ paths:
                   difference: 0
                   taken_over: 0
                   lost: []
-                  text: matches the fair share; 1 turn debited; 2 turns credited
+                  text: kept 1, which matches an even share; 1 turn debited; 2 turns credited
                   as_account_owner: 0
                   gains: []
                   actions: []
+                  work:
+                    by_turn: 2
+                    as_owner: 2
+                    by_hand: 0
+                    by_other_routes: 0
+                    passed_on: 3
+                    kept: 1
+                    share: 1
+                    difference: 0
+                    causes: []
+                    strategy: round_robin
                 rounded:
                   fair_share: 2
                   lost: []
@@ -28310,7 +28321,7 @@ paths:
       operationId: reportTurns
       tags: [reports]
       summary: Get the turn distribution report
-      description: 'Returns each agent''s turns, their fair share based on the members'' weights at each turn, and the reasons for any difference. The report covers only what the caller can see. For CSV, send `format=csv` or `Accept: text/csv`.'
+      description: 'Returns each agent''s turns, their fair share based on the members'' weights at each turn, and the reasons for any difference. `work` does the same for all that the agent received and kept. The report covers only what the caller can see. For CSV, send `format=csv` or `Accept: text/csv`.'
       x-permission: reports.read
       parameters:
         - name: from
@@ -28384,10 +28395,21 @@ paths:
                     difference: 0
                     taken_over: 0
                     lost: []
-                    text: matches the fair share; 1 turn debited (a long call); 2 turns credited (two no-shows)
+                    text: kept 1, which matches an even share; 1 turn debited (a long call); 2 turns credited (two no-shows)
                     as_account_owner: 0
                     gains: []
                     actions: []
+                    work:
+                      by_turn: 2
+                      as_owner: 2
+                      by_hand: 0
+                      by_other_routes: 0
+                      passed_on: 3
+                      kept: 1
+                      share: 1
+                      difference: 0
+                      causes: []
+                      strategy: round_robin
                 to_account_owners: 0
                 adjustments:
                   - at: "2026-11-21T09:00:00.570Z"
@@ -39861,7 +39883,7 @@ components:
     AgentTurns:
       type: object
       description: One agent's share of the turns.
-      required: [agent, name, turns, fair_share, difference, taken_over, lost, text, as_account_owner, gains, actions]
+      required: [agent, name, turns, fair_share, difference, taken_over, lost, text, as_account_owner, gains, actions, work]
       properties:
         agent:
           type: string
@@ -39892,7 +39914,7 @@ components:
           description: The turns lost because this agent was skipped, largest first.
         text:
           type: string
-          description: A plain-language explanation of the difference, followed by the agent's adjustments.
+          description: A plain-language explanation of `work`, followed by the agent's adjustments.
         as_account_owner:
           type: integer
           format: int64
@@ -39907,6 +39929,8 @@ components:
           items:
             $ref: '#/components/schemas/AgentAction'
           description: The agent's own actions that can change their share of the work.
+        work:
+          $ref: '#/components/schemas/AgentWork'
     AgentWaiting:
       type: object
       description: The figures of one agent. A reply counts for the agent who wrote it, from when they got the conversation. A resolution counts for the assignee at the close.
@@ -39936,6 +39960,52 @@ components:
           type: integer
           format: int64
           description: How many of the replies in `first_reply` and `next_reply` were reported by an agent, and not by the channel.
+    AgentWork:
+      type: object
+      description: Counts the conversations and leads that an agent received in the period.
+      required: [by_turn, as_owner, by_hand, by_other_routes, passed_on, kept, share, difference, causes, strategy]
+      properties:
+        by_turn:
+          type: integer
+          format: int64
+          description: Received by a turn, including refunded turns.
+        as_owner:
+          type: integer
+          format: int64
+          description: Received as the owner of the contact or account.
+        by_hand:
+          type: integer
+          format: int64
+          description: Assigned manually, claimed, or restored by an undo.
+        by_other_routes:
+          type: integer
+          format: int64
+          description: Received automatically in another way, such as by name in a rule, or as deputy, fallback or last assignee.
+        passed_on:
+          type: integer
+          format: int64
+          description: Of those received, the ones that were reassigned, requeued or unassigned in the period.
+        kept:
+          type: integer
+          format: int64
+          description: The rest, whether open or closed.
+        share:
+          type: number
+          format: double
+          description: The agent's part of all that was kept in their teams while they were a member. It is even, or by weight under `weighted`.
+        difference:
+          type: integer
+          format: int64
+          description: '`kept` minus `share`, rounded.'
+        causes:
+          type: array
+          items:
+            $ref: '#/components/schemas/WorkCause'
+          description: The causes of `difference`, which they add up to. The first is the largest in its direction.
+        strategy:
+          type: string
+          enum: [round_robin, least_open, weighted, fewest_given]
+          description: The strategy for most of the work. `least_open` evens out open conversations, and does not aim at `share`.
     AnsweredConversation:
       type: object
       description: One of the agent's conversations with new messages.
@@ -43576,8 +43646,8 @@ components:
       properties:
         cause:
           type: string
-          enum: [returned, credited, refunded, others_skipped, withdrawn_offers, made_up, incomplete_round, unexplained]
-          description: The agent went first on return (`returned`), on a credit (`credited`) or on a refund (`refunded`), others were skipped, the round is incomplete, or the cause is unknown.
+          enum: [returned, credited, refunded, others_skipped, withdrawn_offers, made_up, incomplete_round, unexplained, other_inboxes, eligibility]
+          description: The agent went first on return (`returned`), on a credit (`credited`) or on a refund (`refunded`), others were skipped, the round is incomplete, or the cause is unknown. `other_inboxes` means that the rotation also serves inboxes that the report leaves out, and `eligibility` that conversations with different requirements shared one ring.
         turns:
           type: number
           format: double
@@ -45150,7 +45220,7 @@ components:
         times:
           type: integer
           format: int64
-          description: The number of skips.
+          description: The number of skips that the counted decisions list.
         turns:
           type: number
           format: double
@@ -53620,6 +53690,9 @@ components:
           nullable: true
           enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, null]
           description: 'For a skip: the agent''s skip reason.'
+        excluded:
+          type: boolean
+          description: 'For a skip: true if the agent was excluded from the conversation, by a requeue, an escalation or `requires.not`.'
         lost:
           type: number
           format: double
@@ -53697,7 +53770,7 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/AgentTurns'
-          description: The agents who had a turn, were skipped, were members of a team that gave one, or got work as an account's owner.
+          description: The agents who received work, were skipped, or were in a team that had work.
         to_account_owners:
           type: integer
           format: int64
@@ -54512,6 +54585,19 @@ components:
           type: integer
           format: int64
           description: The number that went to this agent.
+    WorkCause:
+      type: object
+      description: One reason why an agent kept more or less than their colleagues.
+      required: [cause, size]
+      properties:
+        cause:
+          type: string
+          enum: [ahead, as_owner, at_capacity, away, busier, by_hand, by_other_routes, credited, declined, drain_allowance, eligibility, excluded, in_break, incomplete_round, no_access, not_onboarded, off_shift, offered, other_inboxes, others_skipped, passed_on, rate_limited, refunded, requirement, returned, settling, skipping, suspended, unavailable, unexplained, withdrawn_offers, wrap_up]
+          description: A field of `work`, a skip reason, or a cause of `gains`.
+        size:
+          type: integer
+          format: int64
+          description: How many more the agent kept for this reason, or fewer if negative.
     WrittenLint:
       type: object
       description: The result of linting an unsaved rule.

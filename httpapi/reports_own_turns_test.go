@@ -104,8 +104,9 @@ func TestMyTurnsSummaryNamesTheTwoLargestCauses(t *testing.T) {
 	d.send(`PUT /v1/agents/a/presence {"status":"available"}`, `PUT /v1/agents/b/presence {"status":"away"}`)
 	d.open("i", 20)
 	got := d.report("a", "")
-	if want := []string{"2 were missed while you were away", "1 was missed while you were on a break"}; !reflect.DeepEqual(got.OtherCauses, want) ||
-		got.Summary != "20 turns; 17 were due; 9 more because others were skipped; 3 were missed because you had no access to the inbox." {
+	want := []string{"1 was missed while you were away", "1 was missed while you were on a break"}
+	if !reflect.DeepEqual(got.OtherCauses, want) ||
+		got.Summary != "20 turns; 17 were due; 9 more because others were skipped; 4 were missed because you had no access to the inbox." {
 		t.Errorf("%q, and %q", got.Summary, got.OtherCauses)
 	}
 }
@@ -176,7 +177,7 @@ func TestMyTurnsInALargeTeam(t *testing.T) {
 		}
 	}
 	if first, last := d.report("m00", "").Summary, d.report("m59", "").Summary; len(rows) != 62 ||
-		first != "0 turns; 3 were due; 3 were missed while you were unavailable." || last != "0 turns; 3 were due; 3 fewer unexplained." {
+		first != "0 turns; 3 were due; 3 were missed while you were unavailable." || last != first {
 		t.Errorf("of %d agents, the first reads %q and the last %q", len(rows), first, last)
 	}
 }

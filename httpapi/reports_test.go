@@ -64,7 +64,8 @@ func TestTurnsAddUp(t *testing.T) {
 	if got.Turns != 30 || fair != 30 || len(got.Agents) != 3 {
 		t.Errorf("got %+v", got)
 	}
-	if c := got.Agents[2]; c.Turns != 0 || c.Text != "10 turns below the fair share: 10 on a break" || c.Lost[0].Reason != "in_break" {
+	if c := got.Agents[2]; c.Turns != 0 || c.Text != "kept 0, 10 below an even share: 10 fewer while on a break" ||
+		c.Lost[0].Reason != "in_break" {
 		t.Errorf("who was on a break: %+v", c)
 	}
 	if a := got.Agents[0]; a.Turns != 15 || a.TakenOver != 5 {

@@ -174,9 +174,17 @@ func (r *teamMutator) compareTurns(fromMs int64, exercised map[string]bool) {
 		Agents []reports.AgentTurns
 	}](r.t, r.h, path)
 	got := map[string]float64{"all/turns": float64(report.Turns)}
+	work := map[string]float64{}
 	for _, a := range report.Agents {
 		got[a.Agent+"/turns"], got[a.Agent+"/fair_share"] = float64(a.Turns), a.FairShare
 		got[a.Agent+"/difference"], got[a.Agent+"/taken_over"] = a.Difference, a.TakenOver
+		for name, n := range map[string]int{
+			"by_turn": a.Work.ByTurn, "as_owner": a.Work.AsOwner, "by_hand": a.Work.ByHand, "by_other_routes": a.Work.ByOtherRoutes,
+			"passed_on": a.Work.PassedOn, "kept": a.Work.Kept,
+		} {
+			work[a.Agent+"/"+name] = float64(n)
+		}
+		work[a.Agent+"/share"] = a.Work.Share
 		for _, lost := range a.Lost {
 			got[a.Agent+"/lost_"+lost.Reason], got[a.Agent+"/times_"+lost.Reason] = lost.Turns, float64(lost.Times)
 			exercised["all /lost_"+lost.Reason] = true
@@ -192,6 +200,7 @@ func (r *teamMutator) compareTurns(fromMs int64, exercised map[string]bool) {
 			r.t.Errorf("%s: %s is %v, want %v", path, name, got[name], want[name])
 		}
 	}
+	maps.Copy(got, work)
 	table, err := csv.NewReader(strings.NewReader(doRequest(r.h, "GET", path, "", "Accept", reports.ContentTypeCSV).body)).ReadAll()
 	if err != nil || len(table) != 1+len(report.Agents) {
 		r.t.Fatal(table, err)

@@ -57,6 +57,9 @@ func (s explainer) skipReason(p store.SkippedMember) string {
 	if lacks := s.describeUnmetRequirements(row); ok && word == "requirement" && lacks != "" {
 		return lacks
 	}
+	if s.isSkippedByEscalation(p) {
+		return escalatedPhrase
+	}
 	if period := s.team.Rate.Period; word == "rate_limited" && period != 0 {
 		return "quota for the " + period.String() + " reached"
 	}
@@ -67,4 +70,11 @@ func (s explainer) skipReason(p store.SkippedMember) string {
 		phrase += " since " + formatRelativeTo(row.Presence.SinceMs, s.rec.TimeMs)
 	}
 	return phrase
+}
+
+const escalatedPhrase = "already had this conversation"
+
+// isSkippedByEscalation tells an earlier assignee from an agent who declined an offer. Both have the same verdict.
+func (s explainer) isSkippedByEscalation(p store.SkippedMember) bool {
+	return p.Verdict.String() == "declined" && s.decision.Kind == store.DecidedEscalation
 }

@@ -227,6 +227,8 @@ func (s explainer) briefReason(p store.SkippedMember) string {
 	switch word := p.Verdict.String(); {
 	case word == "requirement" && slices.Contains(s.recordedRequirements(), requirementPart{"not", string(s.state.Agents.IDOf(p.Agent))}):
 		return "excluded"
+	case s.isSkippedByEscalation(p):
+		return escalatedPhrase
 	case word == "rate_limited" && s.team.Rate.Period != 0:
 		return "quota reached"
 	default:

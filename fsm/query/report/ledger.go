@@ -20,29 +20,14 @@ type EventLedger struct {
 	cases    supportCaseLog
 
 	adjustments  []TurnAdjustment   // in record order
-	direct       []directAssignment // in record order
+	moves        []move             // in record order
 	requirements []requirementEntry // in record order
 	actions      agentActionLog
 
-	wentFirst map[store.AgentHandle]uint8 // the ringVisit.first of each agent's latest offer
-}
+	statuses statusLog
 
-// A ringVisit records that the rotation reached an agent.
-//
-// Invariant: slots are in record order, so their times never decrease.
-type ringVisit struct {
-	ms           int64
-	conversation store.ConversationHandle
-	team         store.TeamHandle
-	inbox        store.InboxHandle
-	store.RingVisit
-	strategy  uint8 // a rule's strategy; see store.PolicyOverride
-	refunded  bool  // the turn was taken and later refunded
-	withdrawn bool  // the agent's offer was withdrawn; the ring did not reach them
-	first     uint8 // see creditGainCause
+	offers map[store.AgentHandle]turnOrigin // of each agent's latest offer
 }
-
-func (v ringVisit) timeMs() int64 { return v.ms }
 
 // Follow reads new records periodically until ctx ends, so that report requests do not have to.
 func (l *EventLedger) Follow(ctx context.Context, view func() *store.State) {
@@ -74,8 +59,9 @@ func (l *EventLedger) catchUp(s *store.State) {
 		return // another goroutine has caught up
 	}
 	if _, exists := s.Records.ByID(l.lastRead); !exists && !l.lastRead.IsZero() && !s.Deleted.HasDeletedAfter(l.lastRead) && l.lastRead != s.Deleted.Last {
-		l.lastRead, l.slots, l.cases, l.adjustments, l.direct, l.requirements = store.RecordID{}, nil, supportCaseLog{}, nil, nil, nil // the cluster was restored from a snapshot
-		l.actions = agentActionLog{}
+		// The cluster was restored from a snapshot.
+		l.lastRead, l.cases, l.actions = store.RecordID{}, supportCaseLog{}, agentActionLog{}
+		l.slots, l.adjustments, l.moves, l.requirements, l.statuses = nil, nil, nil, nil, nil
 	}
 	staff := newAgentDirectory(s)
 	for rec := range s.Records.PartialRecords(l.lastRead) {
@@ -94,37 +80,28 @@ func (l *EventLedger) dropBefore(beforeMs int64) {
 		l.requirements = dropFirst(l.requirements, old)
 	}
 	l.adjustments = slices.DeleteFunc(l.adjustments, func(a TurnAdjustment) bool { return a.Ms < beforeMs })
-	if old := firstIndexFrom(l.direct, beforeMs); 2*old > len(l.direct) {
-		l.direct = dropFirst(l.direct, old)
+	if old := firstIndexFrom(l.moves, beforeMs); 2*old > len(l.moves) {
+		l.moves = dropFirst(l.moves, old)
 	}
 	if n := len(l.actions.list); n > 0 && l.actions.list[n/2].ms < beforeMs {
 		l.actions.list = dropFirst(l.actions.list, n/2+1)
 	}
+	l.statuses.dropBefore(beforeMs)
 	l.cases.dropBefore(beforeMs)
 }
 
 // addRecord adds a record to the ledger.
 func (l *EventLedger) addRecord(s *store.State, rec *store.Record, staff agentDirectory) {
-	first := creditGainCause(rec.Decision)
-	if rec.Event == store.OfferMade { // the turn is taken on acceptance
-		if l.wentFirst == nil {
-			l.wentFirst = map[store.AgentHandle]uint8{}
-		}
-		l.wentFirst[rec.Agent] = first
-	} else if d := rec.Decision; d != nil && d.Kind == store.DecidedOffer {
-		first = l.wentFirst[d.Assignee]
-	}
-	for at := range rec.RingVisits {
-		visit := ringVisit{rec.TimeMs, rec.Conversation, rec.Team, rec.OriginInbox(), at, rec.Routing.Override.Strategy, false, false, first}
-		l.slots = appendOne(l.slots, visit)
-	}
-	l.actions.addRecord(s, rec)
-	if rec.Event == store.OfferWithdrawn {
-		at := store.RingVisit{SkippedMember: store.SkippedMember{Agent: rec.Agent}}
-		l.slots = appendOne(l.slots, ringVisit{ms: rec.TimeMs, team: rec.Team, inbox: rec.OriginInbox(), RingVisit: at, withdrawn: true})
+	if rec.Event == store.PresenceChanged {
+		l.statuses.add(rec)
 		return
 	}
-	l.addDirectAssignment(rec)
+	l.addVisits(s, rec)
+	l.actions.addRecord(s, rec)
+	if rec.Event == store.OfferWithdrawn {
+		return
+	}
+	l.addMove(rec)
 	l.addRequirementEntry(rec)
 	switch rec.Event {
 	case store.RequirementRelaxed:
@@ -146,11 +123,17 @@ func (l *EventLedger) addRecord(s *store.State, rec *store.Record, staff agentDi
 // markRefunded marks a turn as refunded.
 func (l *EventLedger) markRefunded(s *store.State, refund *store.Record) {
 	rec, _ := s.Records.ByID(refund.Refunds)
-	for i := l.firstVisitFrom(rec.TimeMs); i < len(l.slots) && l.slots[i].ms == rec.TimeMs; i++ {
-		if at := &l.slots[i]; at.TookTurn && !at.refunded && at.Agent == refund.Agent && at.team == rec.Team {
-			at.refunded = true
-			return
-		}
+	instant := Period{FromMs: rec.TimeMs, ToMs: rec.TimeMs + 1}
+	visits, moves := sliceInPeriod(l.slots, instant), sliceInPeriod(l.moves, instant)
+	if i := slices.IndexFunc(visits, func(at ringVisit) bool {
+		return at.kind == visitTurn && at.seq == rec.Seq && at.conversation == rec.Conversation && at.agent == refund.Agent
+	}); i >= 0 {
+		visits[i].kind = visitRefunded
+	}
+	if i := slices.IndexFunc(moves, func(m move) bool {
+		return m.route == routeTurn && m.seq == rec.Seq && m.conversation == rec.Conversation && m.agent == refund.Agent
+	}); i >= 0 {
+		moves[i].route = routeRefundedTurn
 	}
 }
 

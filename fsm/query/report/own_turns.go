@@ -55,8 +55,9 @@ type TurnEntry struct {
 	Team         store.TeamHandle
 	Conversation store.ConversationHandle
 
-	Skipped rotation.Verdict // for a skip: its reason
-	Lost    int              // for a skip: hundredths of a turn
+	Skipped  rotation.Verdict // for a skip: its reason
+	Lost     int              // for a skip: hundredths of a turn
+	Excluded bool             // for a skip: the agent was excluded from the conversation, whatever Skipped says
 
 	Kind     store.DecisionKind // for an assignment without a turn
 	Assignee store.AgentHandle  // likewise
@@ -78,8 +79,8 @@ func (l *EventLedger) OwnTurns(s *store.State, q OwnTurnsQuery) OwnTurns {
 		return shown && q.Counts(inbox, team)
 	}
 	count := l.countTurns(s, period, q.Agent)
-	own.addVisits(count, q)
 	all := l.summarizeTurns(count, period)
+	own.addVisits(count, q)
 	if share := all.agentTurns(q.Agent); share != nil {
 		own.Share = *share
 	}
@@ -90,8 +91,8 @@ func (l *EventLedger) OwnTurns(s *store.State, q OwnTurnsQuery) OwnTurns {
 			own.Adjustments = append(own.Adjustments, adjustment)
 		}
 	}
-	own.addDirectAssignments(sliceInPeriod(l.direct, period), q, func(one directAssignment) bool {
-		return period.Counts(one.inbox, one.team) && (one.agent == q.Agent || memberships[one.team].overlaps(one.ms, one.ms+1))
+	own.addDirectAssignments(sliceInPeriod(l.moves, period), q, func(one move) bool {
+		return one.isDirect() && period.Counts(one.inbox, one.team) && (one.agent == q.Agent || memberships[one.team].overlaps(one.ms, one.ms+1))
 	})
 	return own
 }
@@ -100,7 +101,7 @@ func (l *EventLedger) OwnTurns(s *store.State, q OwnTurnsQuery) OwnTurns {
 func (l *EventLedger) selectTeams(s *store.State, q OwnTurnsQuery, own *OwnTurns) map[store.TeamHandle]membership {
 	visited := map[store.TeamHandle]bool{} // a visit proves a membership that is older than the stored revisions
 	for _, at := range sliceInPeriod(l.slots, q.Period) {
-		if at.Agent == q.Agent {
+		if at.agent == q.Agent {
 			visited[at.team] = true
 		}
 	}
@@ -110,7 +111,7 @@ func (l *EventLedger) selectTeams(s *store.State, q OwnTurnsQuery, own *OwnTurns
 			continue
 		}
 		_, isMember := s.Members.Lookup(team.Handle, q.Agent)
-		times := membershipOf(s, team.Handle, q.Agent, isMember)
+		times := membershipOf(s, team.Handle, q, isMember)
 		switch {
 		case !isMember && !visited[team.Handle] && !times.overlaps(q.FromMs, q.ToMs):
 		case team.ShowTurns:
@@ -129,21 +130,21 @@ type membershipSpan struct{ fromMs, toMs int64 } // toMs is exclusive
 
 // membershipOf reads a membership from the team's revisions. As in the turn report, the oldest one also
 // applies to the time before it.
-func membershipOf(s *store.State, team store.TeamHandle, agent store.AgentHandle, isMember bool) (times membership) {
-	revisions := slices.Collect(s.Revisions.OfResource(store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(team)}))
+func membershipOf(s *store.State, team store.TeamHandle, q OwnTurnsQuery, isMember bool) (times membership) {
+	revisions, _ := s.RingRevisionsSince(team, q.FromMs)
 	if len(revisions) == 0 && isMember {
 		return membership{{0, math.MaxInt64}}
 	}
 	open := false
 	for i, revision := range revisions {
-		seated := slices.Contains(revision.Seats, agent)
+		seated := weightIn(revision, q.Agent) > 0
 		switch {
 		case seated && i == 0:
 			times = append(times, membershipSpan{0, math.MaxInt64})
 		case seated && !open:
-			times = append(times, membershipSpan{revision.TimeMs, math.MaxInt64})
+			times = append(times, membershipSpan{revision.SinceMs, math.MaxInt64})
 		case !seated && open:
-			times[len(times)-1].toMs = revision.TimeMs
+			times[len(times)-1].toMs = revision.SinceMs
 		}
 		open = seated
 	}
@@ -154,28 +155,32 @@ func (m membership) overlaps(fromMs, toMs int64) bool {
 	return slices.ContainsFunc(m, func(span membershipSpan) bool { return span.fromMs < toMs && fromMs < span.toMs })
 }
 
-// addVisits lists the agent's skips or turns. Call it before count's accounts are closed.
+// addVisits lists the agent's skips or turns, once count's accounts are closed. What was lost outside a listed skip, such as
+// after the last one, is added to the newest skip with that reason, so that the entries add up.
 func (own *OwnTurns) addVisits(count *turnCounter, q OwnTurnsQuery) {
-	seen := map[store.TeamHandle]bool{}
+	rest := lossesByReason{}
+	for _, ring := range count.rings {
+		rest.add(ring.tallyOf(q.Agent).lost)
+	}
+	for _, visit := range count.visits {
+		rest.of(visit.reason).turns -= visit.credit
+	}
 	for _, visit := range slices.Backward(count.visits) {
-		if team := count.teams[visit.team]; !seen[visit.team] { // finishTally adds the open credit to the last skip
-			member := team.tallyOf(q.Agent)
-			member.accrueFairShare(team.due)
-			visit.credit += member.open
-			seen[visit.team] = true
-		}
+		visit.credit += rest.of(visit.reason).turns
+		rest.of(visit.reason).turns = 0
 		entry := TurnEntry{Ms: visit.ms, Team: visit.team, Conversation: visit.conversation}
 		switch {
-		case visit.TookTurn && q.List == ListReceived:
+		case visit.kind == visitTurn && q.List == ListReceived:
 			own.addEntry(entry, q.Limit)
-		case !visit.TookTurn && q.List == ListMissed:
-			entry.Skipped, entry.Lost = visit.Verdict, toHundredths(visit.credit)
+		case visit.kind == visitSkip && q.List == ListMissed:
+			entry.Skipped, entry.Lost = visit.reason.recorded, toHundredths(visit.credit)
+			entry.Excluded = visit.reason.actual == rotation.Excluded
 			own.addEntry(entry, q.Limit)
 		}
 	}
 }
 
-func (own *OwnTurns) addDirectAssignments(list []directAssignment, q OwnTurnsQuery, counts func(directAssignment) bool) {
+func (own *OwnTurns) addDirectAssignments(list []move, q OwnTurnsQuery, counts func(move) bool) {
 	for _, one := range slices.Backward(list) {
 		if !counts(one) {
 			continue

@@ -20,7 +20,8 @@ func BenchmarkReportOverYear(b *testing.B) {
 		l.cases.list = append(l.cases.list, supportCase{handle: store.ConversationHandle(i + 1), arrivedMs: ms, inbox: from.inbox, current: from, assignee: agent,
 			waited: after(i * 7919 % 3600), replied: replyWait{interval: after(i * 104729 % 86400), by: agent, byFromMs: ms},
 			resolved: after(i * 7919 % 86400)})
-		l.slots = append(l.slots, ringVisit{ms: ms, team: store.TeamHandle(i%5 + 1), inbox: 1, RingVisit: store.RingVisit{SkippedMember: store.SkippedMember{Agent: store.AgentHandle(i%100 + 1)}, TookTurn: true}})
+		l.slots = append(l.slots, ringVisit{ms: ms, inboxTeam: from, agent: agent})
+		l.moves = append(l.moves, move{ms: ms, conversation: store.ConversationHandle(i + 1), inboxTeam: from, agent: agent})
 	}
 	all := Period{ToMs: math.MaxInt64, Counts: func(store.InboxHandle, store.TeamHandle) bool { return true }}
 	b.Run("turns", func(b *testing.B) {

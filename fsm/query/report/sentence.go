@@ -5,35 +5,22 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
-// Sentence explains why an agent had more or fewer turns than their fair share, and lists the agent's
-// own actions. The numbers are rounded to whole turns so that they add up.
+// Sentence says what an agent kept, explains the difference from their share with the largest cause first, and lists the
+// agent's own actions.
 func (s AgentTurns) Sentence() string {
-	whole := s.Rounded()
-	more := s.Turns - whole.Fair/100
-	var skips, actions []string
-	for _, lost := range whole.Lost {
-		skips = append(skips, fmt.Sprintf("%d %s", lost.Turns/100, lost.Phrase))
+	text := s.describeWork()
+	if s.Work.Strategy == store.LeastOpen && s.Work.Difference != 0 {
+		text += "; least_open evens out open conversations, not totals"
 	}
+	var actions []string
 	for action, n := range s.Actions {
 		if n > 0 {
 			actions = append(actions, fmt.Sprintf("%s (%d)", ActionLabels[action].Phrase, n))
 		}
-	}
-	text := "matches the fair share"
-	switch {
-	case more < 0:
-		text = pluralize(-more, "turn") + " below the fair share"
-	case more > 0:
-		text = pluralize(more, "turn") + " above the fair share"
-	case s.Actions[ActionChangedWeight]+s.Actions[ActionRejoined] > 0:
-		text = pluralize(s.Turns, "turn") + ", for a share that the agent changed"
-	case actions != nil:
-		text = pluralize(s.Turns, "turn") + ", as due"
-	}
-	if all := append(skips, whole.gainPhrases()...); all != nil {
-		text += ": " + strings.Join(all, ", ")
 	}
 	if actions != nil {
 		text += "; own actions: " + strings.Join(actions, ", ")
@@ -41,9 +28,36 @@ func (s AgentTurns) Sentence() string {
 	return text
 }
 
+func (s AgentTurns) describeWork() string {
+	work, share := s.Work, "an even share"
+	if s.Actions[ActionChangedWeight]+s.Actions[ActionRejoined] > 0 {
+		share = "a share that the agent changed"
+	} else if work.Strategy == store.Weighted {
+		share = "the share by weight"
+	}
+	switch extraTurns := s.Turns - s.Rounded().Fair/100; {
+	case work.Share == 0 && work.ByTurn == 0 && work.Kept > 0:
+		return fmt.Sprintf("kept %d outside the rotation", work.Kept)
+	case work.Difference == 0 && work.PassedOn > 0 && extraTurns > 0: // the agent had more to choose from
+		return fmt.Sprintf("kept %d, which is %s, but took %s and passed on %d",
+			work.Kept, share, pluralize(extraTurns, "extra turn"), work.PassedOn)
+	case work.Difference == 0:
+		return fmt.Sprintf("kept %d, which matches %s", work.Kept, share)
+	}
+	var causes []string
+	for _, cause := range work.Causes {
+		causes = append(causes, workCausePhrases[cause.Name].describe(cause.Size))
+	}
+	side := "above"
+	if work.Difference < 0 {
+		side = "below"
+	}
+	return fmt.Sprintf("kept %d, %d %s %s: %s", work.Kept, max(work.Difference, -work.Difference), side, share, strings.Join(causes, ", "))
+}
+
 // SentenceForAgent explains the share to the agent, as in "41 turns; 44 were due; 3 were missed while
 // you were away." It names the largest causes, and returns the others, largest first. Its numbers are those
-// of Sentence.
+// of Rounded.
 func (s AgentTurns) SentenceForAgent() (sentence string, otherCauses []string) {
 	type cause struct {
 		size   int
@@ -54,13 +68,16 @@ func (s AgentTurns) SentenceForAgent() (sentence string, otherCauses []string) {
 	for _, lost := range whole.Lost {
 		causes = append(causes, cause{lost.Turns, countWithVerb(lost.Turns/100) + " missed " + cmp.Or(missedPhrases[lost.Reason], "while you were "+lost.Phrase)})
 	}
-	for i, hundredths := range whole.Gains {
-		if hundredths != 0 {
-			causes = append(causes, cause{max(hundredths, -hundredths), gainPhrase(i, hundredths/100)})
+	for i, label := range allGainLabels {
+		if hundredths := *whole.gain(i); hundredths != 0 {
+			causes = append(causes, cause{max(hundredths, -hundredths), causePhrases{label.More, label.Fewer}.describe(hundredths / 100)})
 		}
 	}
 	slices.SortStableFunc(causes, func(a, b cause) int { return cmp.Compare(b.size, a.size) })
 	clauses := []string{pluralize(s.Turns, "turn"), countWithVerb(whole.Fair/100) + " due"}
+	if s.Work.Strategy.PicksLowest() { // no number of turns is due
+		clauses[1] = fmt.Sprintf("plain round robin would give %d", whole.Fair/100)
+	}
 	for i, c := range causes {
 		if i < maxSentenceCauses {
 			clauses = append(clauses, c.clause)
@@ -84,19 +101,22 @@ var missedPhrases = map[string]string{
 }
 
 // Rounded returns s with Fair, Lost and Gains rounded to whole turns that still add up. It omits the
-// losses that round to 0.
+// losses that round to 0, and gives every exclusion from a conversation the reason excluded.
 func (s AgentTurns) Rounded() AgentTurns {
+	if s.actualLosses != nil {
+		s.Lost, s.actualLosses = s.actualLosses, nil
+	}
 	var parts []int // losses first, so that half a turn of an incomplete round shortens a loss
 	for _, lost := range s.Lost {
 		parts = append(parts, -lost.Turns)
 	}
-	parts = append(parts, s.Gains[:]...)
+	parts = slices.Concat(parts, s.Gains[:], s.moreGains[:])
 	whole := s
 	whole.Fair, whole.Gained, whole.Lost = 100*s.Turns, 0, nil
 	for i, n := range roundPreservingSum(parts, 100*s.Turns-s.Fair) {
 		whole.Fair -= 100 * n
 		if cause := i - len(s.Lost); cause >= 0 {
-			whole.Gains[cause] = 100 * n
+			*whole.gain(cause) = 100 * n
 			whole.Gained += 100 * n
 		} else if lost := s.Lost[i]; n != 0 {
 			lost.Turns = -100 * n
@@ -106,21 +126,11 @@ func (s AgentTurns) Rounded() AgentTurns {
 	return whole
 }
 
-// gainPhrases describes the gains of a rounded share.
-func (s AgentTurns) gainPhrases() (phrases []string) {
-	for cause, hundredths := range s.Gains {
-		if hundredths != 0 {
-			phrases = append(phrases, gainPhrase(cause, hundredths/100))
-		}
+func (p causePhrases) describe(size int) string {
+	if size < 0 {
+		return fmt.Sprintf("%d fewer %s", -size, p.fewer)
 	}
-	return phrases
-}
-
-func gainPhrase(cause, turns int) string {
-	if turns < 0 {
-		return fmt.Sprintf("%d fewer %s", -turns, GainLabels[cause].Fewer)
-	}
-	return fmt.Sprintf("%d more %s", turns, GainLabels[cause].More)
+	return fmt.Sprintf("%d more %s", size, p.more)
 }
 
 func countWithVerb(n int) string {

@@ -2,8 +2,10 @@ package report
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
+	"sort"
 
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
@@ -17,8 +19,13 @@ type AgentTurns struct {
 	Turns  int
 	Fair   int         // the agent's weighted share of the turns taken while they were a member
 	Lost   []LostTurns // turns lost by being skipped, largest first
-	Gained int         // the rest of the difference; Gains divides it by cause
+	Gained int         // the rest of the difference; GainsByName divides it by cause
 	Gains  [gainCount]int
+
+	actualLosses []LostTurns // Lost, by skipReason.actual
+	moreGains    [allGainCount - gainCount]int
+
+	Work Work
 
 	Actions [actionCount]int
 
@@ -36,7 +43,7 @@ type LostTurns struct {
 // TurnReport is the turn report of a period.
 type TurnReport struct {
 	Turns  int
-	Agents []AgentTurns // agents who took a turn, were skipped, were members or got work as an account's owner, in handle order
+	Agents []AgentTurns // agents who took a turn, were skipped, were members or received work, in handle order
 
 	ToAccountOwners int // the sum of AsAccountOwner
 
@@ -53,7 +60,8 @@ type TurnReport struct {
 // Every turn credits each member of the ring with an equal fraction or, if the turn was weighted,
 // one proportional to their weight. When the rotation reaches a member, they either take a turn
 // or lose their accumulated credit to the skip reason, and the credit resets. The totals
-// therefore add up under any strategy.
+// therefore add up under any strategy. Conversations that only some members can take have their own
+// ring, so each ring has its own account.
 func (l *EventLedger) TurnReport(s *store.State, period Period) TurnReport {
 	l.catchUp(s)
 	period = period.clipToRetained(s)
@@ -64,16 +72,23 @@ func (l *EventLedger) TurnReport(s *store.State, period Period) TurnReport {
 
 // countTurns replays the period's visits. It lists those of the given agent, who may be 0.
 func (l *EventLedger) countTurns(s *store.State, period Period, listed store.AgentHandle) *turnCounter {
-	count := &turnCounter{state: s, teams: map[store.TeamHandle]*teamTurns{}}
+	count := &turnCounter{state: s, statuses: l.statuses, fromMs: period.FromMs, teams: map[store.TeamHandle]*teamTurns{}}
 	for _, at := range sliceInPeriod(l.slots, period) {
-		switch {
-		case !period.Counts(at.inbox, at.team):
-		case at.withdrawn:
-			count.teamAt(at.team, at.ms).tallyOf(at.Agent).withdrawn++
-		case at.refunded:
-			count.teamAt(at.team, at.ms).tallyOf(at.Agent).first[GainRefunded]--
+		if !period.Counts(at.inbox, at.team) {
+			count.addFilteredVisit(at)
+			continue
+		}
+		ring := count.ringFor(at)
+		switch at.kind {
+		case visitWithdrawn:
+			ring.tallyOf(at.agent).withdrawn++
+		case visitRefunded:
+			ring.addRefundedTurn(at)
+		case visitUnlisted:
+			ring.addUnlistedSkip(at)
 		default:
-			if credit := count.teamAt(at.team, at.ms).addVisit(at); at.Agent == listed {
+			credit := ring.addVisit(at)
+			if at.agent == listed {
 				count.visits = append(count.visits, settledVisit{at, credit})
 			}
 		}
@@ -83,8 +98,16 @@ func (l *EventLedger) countTurns(s *store.State, period Period, listed store.Age
 
 // summarizeTurns closes the accounts of count, and adds the rest of the period's figures.
 func (l *EventLedger) summarizeTurns(count *turnCounter, period Period) TurnReport {
-	shares := count.buildReport()
-	shares.addAccounts(l.direct, period)
+	totals := agentTotals{}
+	count.closeAccounts(totals)
+	count.countWork(sliceInPeriod(l.moves, period), period, totals)
+	shares := TurnReport{MembersSinceMs: count.membersSinceMs}
+	for _, agent := range slices.Sorted(maps.Keys(totals)) {
+		share := totals[agent].toAgentTurns(agent)
+		shares.Agents = append(shares.Agents, share)
+		shares.Turns += share.Turns
+		shares.ToAccountOwners += share.AsAccountOwner
+	}
 	shares.addActions(l.actions.list, period)
 	for _, team := range count.teams {
 		shares.addMembershipChanges(count.state, team.history, period)
@@ -109,7 +132,10 @@ func (s *TurnReport) agentTurns(agent store.AgentHandle) *AgentTurns {
 // A turnCounter counts turns.
 type turnCounter struct {
 	state          *store.State
+	statuses       statusLog
+	fromMs         int64
 	teams          map[store.TeamHandle]*teamTurns
+	rings          []*ringAccount // in order of their first visit, so that sums are repeatable
 	membersSinceMs int64
 	visits         []settledVisit // of one agent, oldest first
 }
@@ -120,208 +146,149 @@ type settledVisit struct {
 	credit float64
 }
 
-// A teamTurns is the running account of one team.
+// A teamTurns holds the accounts of one team.
 type teamTurns struct {
-	rings     []store.RingRevision       // the current membership, followed by later ones
-	history   []store.RingRevision       // every known membership
-	cursors   map[store.InboxHandle]bool // the inboxes whose own ring had a turn
-	members   float64                    // number of current members
-	weight    float64                    // their total weight
-	due       turnsDue
-	turns     int
-	catchesUp bool // a skipped member catches up later
-	at        map[store.AgentHandle]*memberTurnTally
+	history []store.RingRevision // never empty
+	rings   map[ringKey]*ringAccount
 }
 
-// A turnsDue is the turns due so far to one member. A rule can choose the strategy for each
-// conversation, so weighted and unweighted turns can alternate in one team.
-type turnsDue struct {
-	even     float64 // from turns that ignored the weights
-	weighted float64 // from weighted turns, for a member of weight 1
+type ringKey struct {
+	inbox       store.InboxHandle
+	restriction uint32
 }
 
-// A memberTurnTally is the running account of one member.
-type memberTurnTally struct {
-	weight    float64  // 0 if not currently a member
-	seen      turnsDue // lap.due at the last settlement
-	open      float64  // credit accumulated since the rotation last reached the member
-	taken     int
-	fair      float64
-	lost      map[string]*loss
-	last      *loss // the latest skip reason; nil if the member took their last turn
-	withdrawn int   // offers
-	first     outOfOrderCounts
-	gains     [gainCount]float64
-}
+// maxRingAccounts bounds a report's memory. A team's further rings share one account.
+const maxRingAccounts = 512
 
-type loss struct {
-	store.SkippedMember
-	times int
-	turns float64
-}
-
-// teamAt returns a team's lap, with the membership at ms.
-func (t *turnCounter) teamAt(team store.TeamHandle, ms int64) *teamTurns {
-	l := t.teams[team]
-	if l == nil {
-		l = &teamTurns{at: map[store.AgentHandle]*memberTurnTally{}, cursors: map[store.InboxHandle]bool{}}
-		var whole bool
-		if l.rings, whole = t.state.RingRevisions(team); !whole && l.rings[0].SinceMs > ms {
-			t.membersSinceMs = max(t.membersSinceMs, l.rings[0].SinceMs)
-		}
-		if l.history = l.rings; len(l.rings) > 0 {
-			l.setMembers(l.rings[0])
-		}
-		t.teams[team] = l
+// teamAt returns the accounts of a team that had work at ms.
+func (t *turnCounter) teamAt(handle store.TeamHandle, ms int64) *teamTurns {
+	if team := t.teams[handle]; team != nil {
+		return team
 	}
-	for len(l.rings) > 1 && l.rings[1].SinceMs <= ms {
-		l.rings = l.rings[1:]
-		l.setMembers(l.rings[0])
+	history, whole := t.state.RingRevisionsSince(handle, t.fromMs)
+	if len(history) == 0 {
+		history = []store.RingRevision{{}}
 	}
-	return l
+	if !whole && history[0].SinceMs > ms {
+		t.membersSinceMs = max(t.membersSinceMs, history[0].SinceMs)
+	}
+	t.teams[handle] = &teamTurns{history: history, rings: map[ringKey]*ringAccount{}}
+	return t.teams[handle]
 }
 
-// setMembers replaces the team's members.
-func (l *teamTurns) setMembers(ring store.RingRevision) {
-	for _, m := range l.at {
-		m.accrueFairShare(l.due)
-		m.weight = 0
-	}
-	l.members, l.weight = float64(len(ring.Seats)), 0
-	for _, seat := range ring.Seats {
-		l.tallyOf(seat.Agent).weight = float64(seat.Weight)
-		l.weight += float64(seat.Weight)
-	}
+// revisionAt returns the team's members and settings during a command.
+func (t *teamTurns) revisionAt(seq uint64) *store.RingRevision {
+	later := sort.Search(len(t.history), func(i int) bool { return t.history[i].Seq > seq })
+	return &t.history[max(later-1, 0)]
 }
 
-func (l *teamTurns) tallyOf(agent store.AgentHandle) *memberTurnTally {
-	m := l.at[agent]
-	if m == nil {
-		m = &memberTurnTally{seen: l.due, lost: map[string]*loss{}}
-		l.at[agent] = m
+func (t *teamTurns) keyOf(at ringVisit) ringKey {
+	key := ringKey{restriction: at.restriction}
+	if t.revisionAt(at.seq).PerInbox && !at.standalone {
+		key.inbox = at.inbox
 	}
-	return m
+	if len(t.rings) >= maxRingAccounts && key.restriction != 0 && t.rings[key] == nil {
+		return ringKey{restriction: sharedRestriction}
+	}
+	return key
 }
 
-// accrueFairShare credits the member with the share due so far.
-func (m *memberTurnTally) accrueFairShare(now turnsDue) {
-	if m.weight > 0 {
-		m.open += now.even - m.seen.even + (now.weighted-m.seen.weighted)*m.weight
+// ringFor returns the account of a visit, with the members of that time.
+func (t *turnCounter) ringFor(at ringVisit) *ringAccount {
+	team := t.teamAt(at.team, at.ms)
+	key := team.keyOf(at)
+	ring := team.rings[key]
+	if ring == nil {
+		ring = &ringAccount{counter: t, isShared: key.restriction == sharedRestriction, at: map[store.AgentHandle]*memberTurnTally{}}
+		team.rings[key] = ring
+		t.rings = append(t.rings, ring)
 	}
-	m.seen = now
+	ring.setRevision(team.revisionAt(at.seq))
+	return ring
 }
 
-// addVisit accounts for the rotation reaching a member, and returns the credit that they used or lost.
-func (l *teamTurns) addVisit(at ringVisit) (credit float64) {
-	m := l.tallyOf(at.Agent)
-	if m.weight == 0 { // the membership is not recorded, but the slot proves it
-		m.accrueFairShare(l.due)
-		m.weight = 1
-		l.weight++
-		l.members++
-	}
-	l.catchesUp = l.catchesUp || at.Verdict == rotation.Busier || at.Verdict == rotation.Ahead || len(l.rings) > 0 && l.rings[0].ByWait
-	if at.TookTurn {
-		if l.turns++; at.first != 0 {
-			m.first[at.first-1]++
-		}
-		if len(l.rings) > 0 && l.rings[0].PerInbox {
-			l.cursors[at.inbox] = true
-		}
-		if len(l.rings) > 0 && l.rings[0].UsesWeights(at.strategy) {
-			l.due.weighted += 1 / l.weight
-		} else {
-			l.due.even += 1 / l.members
+// addFilteredVisit follows a visit for an inbox that the report leaves out, if it moved a ring that the report counts.
+func (t *turnCounter) addFilteredVisit(at ringVisit) {
+	if team := t.teams[at.team]; team != nil {
+		if ring := team.rings[team.keyOf(at)]; ring != nil {
+			ring.addFilteredVisit(at)
 		}
 	}
-	m.accrueFairShare(l.due)
-	m.fair += m.open
-	if m.last = nil; at.TookTurn {
-		m.taken++
-	} else {
-		m.last = m.lossOf(at.SkippedMember)
-		m.last.times++
-		m.last.turns += m.open
-	}
-	credit, m.open = m.open, 0
-	return credit
 }
 
-func (m *memberTurnTally) lossOf(p store.SkippedMember) *loss {
-	reason := p.Verdict.String()
-	if m.lost[reason] == nil {
-		m.lost[reason] = &loss{SkippedMember: p}
-	}
-	return m.lost[reason]
+// An agentTotal is the sum of one agent's accounts.
+type agentTotal struct {
+	taken    int
+	fair     float64
+	lost     lossesByReason
+	gains    [allGainCount]float64
+	netSkips map[rotation.Verdict]float64 // see addNetSkips
+	work     workTally
 }
 
-// finishTally closes a member's account. If the member was skipped last time, the remaining credit is
-// lost to the same reason.
-func (m *memberTurnTally) finishTally(now turnsDue) {
-	m.accrueFairShare(now)
-	m.fair += m.open
-	if m.last != nil {
-		m.last.turns += m.open
+type agentTotals map[store.AgentHandle]*agentTotal
+
+func (t agentTotals) of(agent store.AgentHandle) *agentTotal {
+	if t[agent] == nil {
+		t[agent] = &agentTotal{lost: lossesByReason{}, netSkips: map[rotation.Verdict]float64{}}
 	}
-	m.open = 0
+	return t[agent]
 }
 
-// buildReport sums each agent's accounts across teams.
-func (t *turnCounter) buildReport() TurnReport {
-	result := TurnReport{MembersSinceMs: t.membersSinceMs}
-	all := map[store.AgentHandle]*memberTurnTally{}
-	for _, l := range t.teams {
-		result.Turns += l.turns
-		for _, m := range l.at {
-			m.finishTally(l.due)
-		}
-		l.attributeTurnDeviations()
-		for agent, m := range l.at {
-			sum := all[agent]
-			if sum == nil {
-				all[agent] = m
+// closeAccounts adds each agent's accounts to totals.
+func (t *turnCounter) closeAccounts(totals agentTotals) {
+	for _, ring := range t.rings {
+		all := ring.finish()
+		for agent, m := range ring.at {
+			if m.taken == 0 && m.fair == 0 && len(m.lost) == 0 {
 				continue
 			}
+			sum := totals.of(agent)
 			sum.taken += m.taken
 			sum.fair += m.fair
-			for cause, turns := range m.gains {
+			sum.lost.add(m.lost)
+			gains := ring.attributeGains(m, all)
+			for cause, turns := range gains {
 				sum.gains[cause] += turns
 			}
-			for _, lost := range m.lost {
-				into := sum.lossOf(lost.SkippedMember)
-				into.times += lost.times
-				into.turns += lost.turns
-			}
+			addNetSkips(sum.netSkips, m.lost, all.lost, gains)
 		}
 	}
-	for agent, m := range all {
-		if m.taken > 0 || m.fair > 0 || len(m.lost) > 0 {
-			result.Agents = append(result.Agents, m.toAgentTurns(agent))
-		}
-	}
-	slices.SortFunc(result.Agents, func(a, b AgentTurns) int { return cmp.Compare(a.Agent, b.Agent) })
-	return result
 }
 
-func (m *memberTurnTally) toAgentTurns(agent store.AgentHandle) AgentTurns {
-	share := AgentTurns{Agent: agent, Turns: m.taken, Fair: toHundredths(m.fair)}
+func (m *agentTotal) toAgentTurns(agent store.AgentHandle) AgentTurns {
+	share := AgentTurns{Agent: agent, Turns: m.taken, Fair: toHundredths(m.fair), Work: m.toWork(), AsAccountOwner: m.work.asAccountOwner}
 	share.Gained = 100*share.Turns - share.Fair
 	for reason, lost := range m.lost {
 		turns := toHundredths(lost.turns)
-		share.Lost = append(share.Lost, LostTurns{reason, lost.Verdict.Phrase(), lost.times, turns})
+		share.Lost = addLoss(share.Lost, reason.recorded, lost.times, turns)
+		share.actualLosses = addLoss(share.actualLosses, reason.actual, lost.times, turns)
 		share.Gained += turns
 	}
 	share.Gains[GainIncompleteRound] = share.Gained // it takes the rounding error
 	for cause, turns := range m.gains {
 		if TurnDeviationCause(cause) != GainIncompleteRound {
-			share.Gains[cause] = toHundredths(turns)
-			share.Gains[GainIncompleteRound] -= share.Gains[cause]
+			*share.gain(cause) = toHundredths(turns)
+			share.Gains[GainIncompleteRound] -= toHundredths(turns)
 		}
 	}
-	slices.SortFunc(share.Lost, func(a, b LostTurns) int {
-		return cmp.Or(cmp.Compare(b.Turns, a.Turns), cmp.Compare(a.Reason, b.Reason))
-	})
 	return share
 }
 
-func toHundredths(turns float64) int { return int(math.Round(100 * turns)) }
+// addLoss adds to the entry for a reason, and keeps the largest first.
+func addLoss(list []LostTurns, reason rotation.Verdict, times, hundredths int) []LostTurns {
+	i := slices.IndexFunc(list, func(lost LostTurns) bool { return lost.Reason == reason.String() })
+	if i < 0 {
+		i = len(list)
+		list = append(list, LostTurns{Reason: reason.String(), Phrase: skipPhrase(reason)})
+	}
+	list[i].Times += times
+	list[i].Turns += hundredths
+	slices.SortFunc(list, func(a, b LostTurns) int {
+		return cmp.Or(cmp.Compare(b.Turns, a.Turns), cmp.Compare(a.Reason, b.Reason))
+	})
+	return list
+}
+
+// toHundredths ignores the last digits, which depend on the order in which maps were summed.
+func toHundredths(turns float64) int { return int(math.Round(math.Round(1e7*turns) / 1e5)) }

@@ -54,7 +54,7 @@ test("a saved account gets its colleagues' conversations", async () => {
   await goTo(`contacts/${conversation.contact}`);
   await page.getByRole("link", { name: "Acme", exact: true }).waitFor();
   await goTo("reports/fairness");
-  await page.getByText("Plus 1 as account owner").waitFor();
+  await page.getByText("Includes 1 as account owner").waitFor();
 });
 
 test("a lead that no rule assigns says so", async () => {

@@ -21,7 +21,7 @@ const openCalculation = (page) => page.locator(".turns-calculation:not([open]) s
 test("an agent reads their share, each skip, and what went to others", async () => {
   const page = await openPage(browser, node.url, { as: "ada" });
   await openFromMenu(page, "My turns");
-  await page.getByText("You got 15 turns fewer than your fair share.").waitFor();
+  await page.getByText("Ada kept 15 fewer than an even share, because they were away.").waitFor();
   await openCalculation(page);
   await page.getByText("1 turn; 16 were due; 15 were missed while you were away.").waitFor();
   await page.getByRole("row", { name: "<b>Kim</b> Share away 1" }).waitFor();
@@ -37,7 +37,7 @@ test("an agent reads their share, each skip, and what went to others", async () 
 
   await page.getByLabel("Period").selectOption("own");
   await page.getByLabel("To", { exact: true }).fill("2020-01-31");
-  await page.getByText("You got your fair share of turns.").waitFor();
+  await page.getByText("kept an even share.").waitFor();
   await openCalculation(page);
   await page.getByText("0 turns; 0 were due.").waitFor();
   assert.deepEqual(page.pageErrors, []);

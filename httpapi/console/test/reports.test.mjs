@@ -23,7 +23,7 @@ async function exportCsv(page, button) {
 test("who was on a break has fewer turns, and the reason stands beside them", async () => {
   const page = await openPage(browser, `${node.url}/#/reports/fairness/today/sales`);
   const row = page.locator(".turns-report tbody tr", { hasText: person.name });
-  await row.getByText(`${person.name} got 4 fewer than a fair share, because they were on a break.`).waitFor();
+  await row.getByText(`${person.name} kept 4 fewer than an even share, because they were on a break.`).waitFor();
   const [bar, mark] = await row.locator(".bar i").evaluateAll((all) => all.map((item) => item.getBoundingClientRect()));
   assert.ok(bar.right < mark.left, "her bar ends before the mark of the fair share");
   await row.getByRole("link", { name: person.name }).click();
@@ -43,9 +43,13 @@ test("the filters apply to the URL and to the CSV export", async () => {
   await waitUntilSettled(page);
   const fairness = await exportCsv(page, link);
   assert.match(fairness.name, /^assignment-fairness_sales_\d{4}-\d\d-\d\d\.csv$/);
-  assert.equal(fairness.head, "\ufeffAgent,Turns taken,Fair share,Difference,Explanation");
+  assert.equal(
+    fairness.head,
+    "\ufeffAgent,Turns taken,Fair share,Difference,Explanation,By turn,As owner,By hand,Other,Passed on,Kept,Share",
+  );
   assert.equal(fairness.rows.length, members.length);
-  assert.equal(fairness.rows[0], `${person.name},0,4,-4,4 fewer turns: on a break (4).`);
+  const explanation = `${person.name} kept 4 fewer than an even share, because they were on a break.`;
+  assert.equal(fairness.rows[0], `${person.name},0,4,-4,"${explanation}",0,0,0,0,0,0,4`);
 
   await callApi(node, "PATCH", "/inboxes/sms", { name: '=1+1, "SMS"' });
   await page.getByRole("link", { name: "Performance" }).click();

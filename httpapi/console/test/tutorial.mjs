@@ -89,9 +89,9 @@ export async function followTutorial(browser, node, { screenshot = async () => {
   await control("link", "Fairness").click();
   assert.equal(await page.getByRole("combobox", { name: "Period" }).inputValue(), "today");
   const row = (agent) => page.locator(".turns-report tbody tr", { hasText: agent });
-  await row("Ben Carter").getByText(requireInTutorial("Ben Carter got 1 fewer than a fair share, because they were away.")).waitFor();
+  await row("Ben Carter").getByText(requireInTutorial("Ben Carter kept 1 fewer than an even share, because they were away.")).waitFor();
   for (const [agent, turns] of Object.entries({ "Ana Ruiz": 3, "Ben Carter": 1, "Chloe Martin": 2 }))
-    assert.match(await row(agent).ariaSnapshot(), new RegExp(`${turns} taken, fair share 2\\b`));
+    assert.match(await row(agent).ariaSnapshot(), new RegExp(`${turns} kept, share 2\\b`));
   await image("report");
 
   // Step 8: the agent returns and gets the next conversation.

@@ -70,6 +70,8 @@ var fieldEnums = map[string][]string{
 	"render.rateView.period":                         {"day", "week", "month"},
 	"render.rotationConfig.period":                   {"day", "week", "month"},
 	"reports.gainedTurns.cause":                      report.GainNames(),
+	"reports.workCause.cause":                        report.WorkCauseNames(),
+	"reports.agentWork.strategy":                     store.StrategyNames,
 	"reports.withoutTurn.kind":                       enumValues(store.DecisionKind.String),
 	"reports.turnEntry.kind":                         enumValues(store.DecisionKind.String),
 	"reports.turnEntry.reason":                       enumValues(rotation.Verdict.String)[1:],

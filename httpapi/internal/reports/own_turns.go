@@ -94,6 +94,8 @@ type turnEntry struct {
 	Team         store.TeamID     `json:"team"`         // The team's id.
 	Conversation *string          `json:"conversation"` // The conversation's id; null if the caller cannot see it.
 	Reason       *string          `json:"reason"`       // For a skip: the agent's skip reason.
+	// For a skip: true if the agent was excluded from the conversation, by a requeue, an escalation or `requires.not`.
+	Excluded bool `json:"excluded,omitempty"`
 	// For a skip: the part of the agent's fair share that it cost. This is usually less than 1, because a
 	// round without the agent is shorter.
 	Lost     *float64 `json:"lost"`
@@ -187,6 +189,7 @@ func (v *OwnTurnsReport) Redact(r *render.Redaction) {
 func viewTurnEntry(v *store.State, caller fsm.Caller, list string, entry report.TurnEntry) turnEntry {
 	view := turnEntry{At: render.FormatTimestamp(entry.Ms), Team: v.Teams.IDOf(entry.Team), Kind: render.OrNull(entry.Kind.String())}
 	if list == report.ListMissed {
+		view.Excluded = entry.Excluded
 		view.Reason, view.Lost = new(entry.Skipped.String()), new(hundredthsToTurns(entry.Lost))
 	}
 	if row, known := v.ConversationIncludingDeleted(entry.Conversation); known && caller.SeesConversation(v, row) {

@@ -25,7 +25,7 @@ func (h *Handlers) reportRoutes() []rest.Route {
 			Action: rest.ReadAction[TurnsReport](h.getTurnsReport).AsReport(), RouteDoc: rest.RouteDoc{
 				ID: "reportTurns", Summary: "Get the turn distribution report",
 				Description: "Returns each agent's turns, their fair share based on the members' weights at each turn, and the reasons for " +
-					"any difference. " + reportText,
+					"any difference. `work` does the same for all that the agent received and kept. " + reportText,
 				Parameters:  reportParameters,
 				ExamplePath: "/v1/reports/turns?team=sales",
 			}},

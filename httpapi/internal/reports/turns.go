@@ -1,8 +1,6 @@
 package reports
 
 import (
-	"fmt"
-
 	"github.com/rondohq/rondo/fsm/query/report"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
@@ -17,7 +15,7 @@ type TurnsReport struct {
 	MembersSince render.Timestamp `json:"members_since"`
 	PerAgent     bool             `json:"per_agent"` // Whether figures per agent are switched on. If not, `agents` is empty.
 	Turns        int              `json:"turns"`     // The total number of turns.
-	Agents       []AgentTurns     `json:"agents"`    // The agents who had a turn, were skipped, were members of a team that gave one, or got work as an account's owner.
+	Agents       []AgentTurns     `json:"agents"`    // The agents who received work, were skipped, or were in a team that had work.
 	// The number of conversations and leads that went to the owner of an account, without a turn.
 	ToAccountOwners int `json:"to_account_owners"`
 	// The turns that supervisors credited or debited, oldest first. Empty if `per_agent` is false or
@@ -59,18 +57,47 @@ type AgentTurns struct {
 	Difference float64     `json:"difference"` // `turns` minus `fair_share`.
 	TakenOver  float64     `json:"taken_over"` // The rest of the difference, usually because other agents were skipped. `gains` divides it by cause.
 	Lost       []lostTurns `json:"lost"`       // The turns lost because this agent was skipped, largest first.
-	Text       string      `json:"text"`       // A plain-language explanation of the difference, followed by the agent's adjustments.
+	Text       string      `json:"text"`       // A plain-language explanation of `work`, followed by the agent's adjustments.
 	// The number of conversations and leads that the agent got as the owner of an account, without a turn.
 	AsAccountOwner int `json:"as_account_owner"`
 
 	Gains   []gainedTurns `json:"gains"`   // The causes of `taken_over`, which they add up to.
 	Actions []agentAction `json:"actions"` // The agent's own actions that can change their share of the work.
+
+	Work agentWork `json:"work"` // What the agent received and kept, with or without a turn.
+}
+
+// An agentWork counts the conversations and leads that an agent received in the period.
+//
+// The four ways of receiving them, minus `passed_on`, add up to `kept`.
+type agentWork struct {
+	ByTurn  int `json:"by_turn"`  // Received by a turn, including refunded turns.
+	AsOwner int `json:"as_owner"` // Received as the owner of the contact or account.
+	ByHand  int `json:"by_hand"`  // Assigned manually, claimed, or restored by an undo.
+	// Received automatically in another way, such as by name in a rule, or as deputy, fallback or last assignee.
+	ByOtherRoutes int `json:"by_other_routes"`
+	PassedOn      int `json:"passed_on"` // Of those received, the ones that were reassigned, requeued or unassigned in the period.
+	Kept          int `json:"kept"`      // The rest, whether open or closed.
+	// The agent's part of all that was kept in their teams while they were a member. It is even, or by weight under `weighted`.
+	Share      float64 `json:"share"`
+	Difference int     `json:"difference"` // `kept` minus `share`, rounded.
+	// The causes of `difference`, which they add up to. The first is the largest in its direction.
+	Causes []workCause `json:"causes"`
+	// The strategy for most of the work. `least_open` evens out open conversations, and does not aim at `share`.
+	Strategy string `json:"strategy"`
+}
+
+// A workCause is one reason why an agent kept more or less than their colleagues.
+type workCause struct {
+	Cause string `json:"cause"` // A field of `work`, a skip reason, or a cause of `gains`.
+	Size  int    `json:"size"`  // How many more the agent kept for this reason, or fewer if negative.
 }
 
 // A gainedTurns is the turns that an agent gained for one cause.
 type gainedTurns struct {
 	// The agent went first on return (`returned`), on a credit (`credited`) or on a refund (`refunded`), others were
-	// skipped, the round is incomplete, or the cause is unknown.
+	// skipped, the round is incomplete, or the cause is unknown. `other_inboxes` means that the rotation also serves inboxes that the
+	// report leaves out, and `eligibility` that conversations with different requirements shared one ring.
 	Cause string  `json:"cause"`
 	Turns float64 `json:"turns"` // The turns gained, or lost if negative, for example because others went first.
 }
@@ -87,7 +114,7 @@ type agentAction struct {
 // A lostTurns is the turns that an agent lost for one skip reason.
 type lostTurns struct {
 	Reason string  `json:"reason"` // The skip reason.
-	Times  int     `json:"times"`  // The number of skips.
+	Times  int     `json:"times"`  // The number of skips that the counted decisions list.
 	Turns  float64 `json:"turns"`  // The part of the agent's fair share that went to others.
 }
 
@@ -132,23 +159,30 @@ func viewAgentTurns(v *store.State, share report.AgentTurns) AgentTurns {
 	view := AgentTurns{
 		Agent: string(agent.ID), Name: agent.Name, Turns: share.Turns, FairShare: hundredthsToTurns(share.Fair), Difference: hundredthsToTurns(100*share.Turns - share.Fair),
 		TakenOver: hundredthsToTurns(share.Gained), Lost: []lostTurns{}, Text: share.Sentence(), AsAccountOwner: share.AsAccountOwner,
-		Gains: []gainedTurns{}, Actions: []agentAction{},
+		Gains: []gainedTurns{}, Actions: []agentAction{}, Work: viewWork(share.Work),
 	}
-	for cause, turns := range share.Gains {
-		if turns != 0 {
-			view.Gains = append(view.Gains, gainedTurns{report.GainLabels[cause].Name, hundredthsToTurns(turns)})
-		}
+	for cause, turns := range share.GainsByName {
+		view.Gains = append(view.Gains, gainedTurns{cause, hundredthsToTurns(turns)})
 	}
 	for action, times := range share.Actions {
 		if times > 0 {
 			view.Actions = append(view.Actions, agentAction{report.ActionLabels[action].Name, times})
 		}
 	}
-	if share.AsAccountOwner > 0 {
-		view.Text += fmt.Sprintf("; %d more as account owner, without a turn", share.AsAccountOwner)
-	}
 	for _, lost := range share.Lost {
 		view.Lost = append(view.Lost, lostTurns{lost.Reason, lost.Times, hundredthsToTurns(lost.Turns)})
+	}
+	return view
+}
+
+func viewWork(work report.Work) agentWork {
+	view := agentWork{
+		ByTurn: work.ByTurn, AsOwner: work.AsOwner, ByHand: work.ByHand, ByOtherRoutes: work.ByOtherRoutes,
+		PassedOn: work.PassedOn, Kept: work.Kept, Share: hundredthsToTurns(work.Share), Difference: work.Difference,
+		Causes: []workCause{}, Strategy: work.Strategy.String(),
+	}
+	for _, cause := range work.Causes {
+		view.Causes = append(view.Causes, workCause{cause.Name, cause.Size})
 	}
 	return view
 }
@@ -163,6 +197,7 @@ func (r TurnsReport) table() report.Table {
 		t.Columns = append(t.Columns, "lost_"+reason)
 	}
 	t.Columns = append(t.Columns, "as_account_owner", "text")
+	t.Columns = append(t.Columns, "by_turn", "as_owner", "by_hand", "by_other_routes", "passed_on", "kept", "share")
 	for _, agent := range r.Agents {
 		row := []any{agent.Agent, agent.Name, agent.Turns, agent.FairShare, agent.Difference, agent.TakenOver}
 		lost := map[string]float64{}
@@ -172,7 +207,9 @@ func (r TurnsReport) table() report.Table {
 		for _, reason := range reasons {
 			row = append(row, lost[reason])
 		}
-		t.Rows = append(t.Rows, append(row, agent.AsAccountOwner, agent.Text))
+		row = append(row, agent.AsAccountOwner, agent.Text)
+		work := agent.Work
+		t.Rows = append(t.Rows, append(row, work.ByTurn, work.AsOwner, work.ByHand, work.ByOtherRoutes, work.PassedOn, work.Kept, work.Share))
 	}
 	return t
 }

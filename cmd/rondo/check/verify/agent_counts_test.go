@@ -62,7 +62,9 @@ func compareWithTurnReport(t *testing.T, s *store.State, ledger *report.EventLed
 		}
 	}
 	got := own.Share
-	got.Actions, got.AsAccountOwner = want.Actions, want.AsAccountOwner // these also count outside the agent's teams
+	checkWorkAddsUp(t, got.Work)
+	checkWorkAddsUp(t, want.Work)
+	got.Actions, got.AsAccountOwner, got.Work = want.Actions, want.AsAccountOwner, want.Work // these also count outside the agent's teams
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("the agent sees\n%+v, and the supervisor\n%+v", got, want)
 	}
@@ -87,6 +89,17 @@ func compareWithTurnReport(t *testing.T, s *store.State, ledger *report.EventLed
 		t.Errorf("%+v does not add up to %+v", rounded, own.Share)
 	}
 	return own
+}
+
+func checkWorkAddsUp(t *testing.T, work report.Work) {
+	t.Helper()
+	sum := 0
+	for _, cause := range work.Causes {
+		sum += cause.Size
+	}
+	if want := float64(work.Kept) - float64(work.Share)/100; math.Abs(float64(sum)-want) > 0.5 {
+		t.Errorf("the causes %v add up to %d, want %.2f", work.Causes, sum, want)
+	}
 }
 
 func ownTurnFigures(own report.OwnTurns) map[string]int {

@@ -23,22 +23,23 @@ func TestTurnsReportNamesTheCause(t *testing.T) {
 		slow     bool
 		want     string
 	}{
-		{name: "nothing", level: 10, want: "matches the fair share"},
+		{name: "nothing", level: 10, want: "kept 8, which matches an even share"},
 		{name: "short breaks", level: 9, rotation: store.RotationSettings{OnReturn: "next"}, tactic: move(takeBreak, comeBack),
-			want: "24 turns above the fair share: 24 more by going first on return"},
+			want: "kept 32, 24 above an even share: 24 more by going first on return"},
 		{name: "own weight", level: 9, rotation: store.RotationSettings{Strategy: "weighted"}, tactic: move(fsm.PutMember{Team: "t", Agent: greedy, Weight: new(uint32(5))}),
-			want: "20 turns, for a share that the agent changed; own actions: changed own weight (1)"},
+			want: "kept 20, which matches a share that the agent changed; own actions: changed own weight (1)"},
 		{name: "credit", level: 10, setup: fsm.CreditTurns{Team: "t", Agent: greedy, Turns: new(uint32(4))},
-			want: "3 turns above the fair share: 3 more on credited turns"},
+			want: "kept 11, 3 above an even share: 3 more on credited turns"},
 		{name: "absent colleague", level: 10, setup: fsm.PutPresence{Agent: "ana", Status: "away"},
-			want: "3 turns above the fair share: 3 more because others were skipped"},
+			want: "kept 11, 3 above an even share: 3 more because others were skipped"},
 		{name: "closing at once", level: 10, rotation: store.RotationSettings{Strategy: "least_open"}, tactic: []greedyMove{{commands: commandsOnNewestLeads(greedyOnly, closeConversation)}},
-			want: "21 turns above the fair share: 21 more because others were skipped; own actions: closed or snoozed within a minute (28)"},
+			want: "kept 29, 21 above an even share: 21 more from having fewer open conversations; " +
+				"least_open evens out open conversations, not totals; own actions: closed or snoozed within a minute (28)"},
 		{name: "withdrawing offers", level: 10, rotation: store.RotationSettings{OfferSeconds: new(uint32(30))}, slow: true,
 			tactic: []greedyMove{{commands: commandsOnNewestLeads(colleagues[:1], closeConversation)}},
-			want:   "2 turns above the fair share: 2 more because others' offers were withdrawn; own actions: reassigned (8)"},
+			want:   "kept 8, 2 above an even share: 2 more because others' offers were withdrawn; own actions: reassigned (8)"},
 		{name: "declining", level: 10, rotation: store.RotationSettings{OfferSeconds: new(uint32(30))}, tactic: []greedyMove{{commands: declineOffer}},
-			want: "8 turns below the fair share: 8 already offered this conversation; own actions: offers not accepted (10)"},
+			want: "kept 0, 8 below an even share: 8 fewer from offers that were not accepted; own actions: offers not accepted (10)"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			g := &greedyScenario{testCluster: newTestCluster(t, test.level), Rand: rand.New(rand.NewPCG(1, 1)), tactic: [][]greedyMove{test.tactic}, slow: test.slow}

@@ -31,8 +31,9 @@ state of the teams. Use -o csv to export a report for a spreadsheet.`
   rondo report waiting --from 2026-12-01 --to 2026-12-31 --zone Europe/Berlin
   rondo report turns -o csv > turns.csv`
 
-	turnsHelp = `Show each agent's turns and fair share. The fair share is the agent's weighted
-share of the turns taken while they were a member. WHY explains the difference.`
+	turnsHelp = `Show what each agent received by turn, as owner, by hand and in other ways, what they
+passed on, and what they kept. WHY compares that with their share of the team's work
+while they were a member, and names the largest cause first.`
 	turnsExamples = `  rondo report turns --from 7d
   rondo report turns --team sales,support --from 2026-12-01 --to 2026-12-31`
 

@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -44,7 +45,10 @@ type myTurnsReport struct {
 	HiddenTeams []string `json:"hidden_teams"`
 	Summary     string
 	OtherCauses []string `json:"other_causes"`
-	Share       struct{ Agent string }
+	Share       struct {
+		Agent, Text string
+		Work        *agentWork
+	}
 	WithoutTurn []struct {
 		Kind     string
 		ToOthers int `json:"to_others"`
@@ -55,6 +59,7 @@ type myTurnsReport struct {
 		At                                         time.Time
 		Team, Conversation, Reason, Kind, Assignee string
 		Lost                                       float64
+		Excluded                                   bool
 	}
 	EntryCount int `json:"entry_count"`
 }
@@ -75,6 +80,12 @@ func showMyTurns(p *cli.Printer, raw []byte) error {
 	}
 	if len(r.HiddenTeams) > 0 {
 		if err := p.Line("Not counted, because show_turns is off: %s.", strings.Join(r.HiddenTeams, ", ")); err != nil {
+			return err
+		}
+	}
+	if work := r.Share.Work; work != nil {
+		row := append(work.cells(), cli.Cell{Text: r.Share.Text})
+		if err := p.Table(slices.Concat(workColumns, []string{"WHY"}), [][]cli.Cell{row}); err != nil {
 			return err
 		}
 	}
@@ -100,7 +111,7 @@ func (r myTurnsReport) showEntries(p *cli.Printer) error {
 		row := []string{r.formatInZone(entry.At), entry.Team, cmp.Or(entry.Conversation, "(hidden)")}
 		switch r.List {
 		case "missed":
-			row = append(row, reasonPhrase(entry.Reason), fmt.Sprintf("%.2f", entry.Lost))
+			row = append(row, reasonPhrase(entry.Reason, entry.Excluded), fmt.Sprintf("%.2f", entry.Lost))
 		case "without_turn":
 			row = append(row, kindPhrase(entry.Kind), cmp.Or(entry.Assignee, "(hidden)"))
 		}
@@ -118,7 +129,10 @@ func (r myTurnsReport) showEntries(p *cli.Printer) error {
 }
 
 // reasonPhrase describes a skip reason. One that only a newer server knows keeps its name.
-func reasonPhrase(name string) string {
+func reasonPhrase(name string, excluded bool) string {
+	if excluded {
+		return "excluded from the conversation"
+	}
 	for verdict := rotation.Eligible; verdict.FeatureLevel() > 0; verdict++ {
 		if verdict.String() == name {
 			return verdict.Phrase()

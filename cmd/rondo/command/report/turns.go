@@ -2,6 +2,8 @@ package report
 
 import (
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
@@ -17,12 +19,33 @@ type turnsReport struct {
 		FairShare  float64 `json:"fair_share"`
 		Difference float64
 		Text       string
+		Work       *agentWork // nil from an older node
 	}
 	Requirements []struct {
 		Requirement            string
 		Turns, Queued, Skipped int
 	}
 	Relaxations, Relaxed int
+
+	MembersSince *time.Time `json:"members_since"`
+}
+
+type agentWork struct {
+	ByTurn        int `json:"by_turn"`
+	AsOwner       int `json:"as_owner"`
+	ByHand        int `json:"by_hand"`
+	ByOtherRoutes int `json:"by_other_routes"`
+	PassedOn      int `json:"passed_on"`
+	Kept          int
+}
+
+var workColumns = []string{"BY TURN", "AS OWNER", "BY HAND", "OTHER", "PASSED ON", "KEPT"}
+
+func (w agentWork) cells() (cells []cli.Cell) {
+	for _, n := range []int{w.ByTurn, w.AsOwner, w.ByHand, w.ByOtherRoutes, w.PassedOn, w.Kept} {
+		cells = append(cells, cli.Cell{Text: fmt.Sprint(n)})
+	}
+	return cells
 }
 
 func showTurnsReport(p *cli.Printer, raw []byte) error {
@@ -61,6 +84,22 @@ func (r turnsReport) showAgents(p *cli.Printer) error {
 	if err := r.printHeading(p, total); err != nil || len(r.Agents) == 0 {
 		return err
 	}
+	if r.MembersSince != nil {
+		if err := p.Line("Team membership before %s is unknown, so earlier shares are estimates.", r.formatInZone(*r.MembersSince)); err != nil {
+			return err
+		}
+	}
+	var rows [][]cli.Cell
+	for _, a := range r.Agents {
+		if a.Work == nil {
+			return r.showTurnsOnly(p)
+		}
+		rows = append(rows, slices.Concat([]cli.Cell{{Text: a.Agent}}, a.Work.cells(), []cli.Cell{{Text: a.Text}}))
+	}
+	return p.Table(slices.Concat([]string{"AGENT"}, workColumns, []string{"WHY"}), rows)
+}
+
+func (r turnsReport) showTurnsOnly(p *cli.Printer) error {
 	var rows [][]cli.Cell
 	for _, a := range r.Agents {
 		rows = append(rows, []cli.Cell{{Text: a.Agent}, {Text: fmt.Sprint(a.Turns)}, {Text: fmt.Sprintf("%.1f", a.FairShare)}, {Text: fmt.Sprintf("%+.1f", a.Difference)}, {Text: a.Text}})

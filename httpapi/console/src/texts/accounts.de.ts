@@ -28,7 +28,7 @@ export const accounts: Texts["accounts"] = {
   by: { "": "Aus", domain: "Nach E-Mail-Domain", field: "Nach Firmenfeld", both: "Nach Domain oder Firmenfeld" },
   except: "Domains, die in diesem Postfach keine Firma bilden",
   toOwners: "Ohne Rotation an Firmenbetreuer zugewiesen: {n}.",
-  asOwner: "Zusätzlich {n} als Firmenbetreuer",
+  asOwner: "Darunter sind {n} als Firmenbetreuer.",
 
   levels: "Skill-Level",
   levelOf: "Level in {skill} (1 bis 10)",

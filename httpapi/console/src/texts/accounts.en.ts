@@ -26,7 +26,7 @@ export const accounts = {
   by: { "": "Off", domain: "By email domain", field: "By company field", both: "By domain or company field" },
   except: "Domains that form no account in this inbox",
   toOwners: "Assigned to account owners without a turn: {n}.",
-  asOwner: "Plus {n} as account owner",
+  asOwner: "Includes {n} as account owner.",
 
   levels: "Skill levels",
   levelOf: "Level in {skill} (1 to 10)",

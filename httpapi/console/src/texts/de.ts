@@ -419,21 +419,6 @@ export const de: Texts = {
 
   reports: {
     fairness: "Fairness",
-    calculation: "Alle Ursachen",
-    gotFairShare: "{agent} hat den Sollanteil erhalten.",
-    gotOtherShare: (n, isOnlyCause) =>
-      `{agent} hat ${Math.abs(n)} ${n < 0 ? "weniger" : "mehr"} als den Sollanteil erhalten, ${isOnlyCause ? "" : "vor allem "}weil {cause}.`,
-    whileSkipped: (_, label) => `die Rotation die Person übersprungen hat (${label})`,
-    gainClause: {
-      returned: "Zurückkehrende Vorrang haben",
-      credited: "Zuweisungen gutgeschrieben wurden",
-      refunded: "Zuweisungen erstattet wurden",
-      others_skipped: "andere übersprungen wurden",
-      withdrawn_offers: "Angebote zurückgezogen wurden",
-      made_up: "Zuweisungen nachgeholt wurden",
-      incomplete_round: "die Runde noch läuft",
-      unexplained: "eine Ursache vorliegt, die der Verlauf nicht zeigt",
-    },
     title: "Berichte",
     period: "Zeitraum",
     periods: { today: "Heute", week: "Letzte 7 Tage", month: "Letzte 28 Tage", year: "Letzte 12 Monate", own: "Benutzerdefiniert" },
@@ -457,22 +442,7 @@ export const de: Texts = {
     fair: "Sollanteil",
     difference: "Abweichung",
     number: new Intl.NumberFormat("de", { maximumFractionDigits: 1 }).format,
-    of: (turns, fair) => `${turns} erhalten, Sollanteil ${fair}`,
-    differs: (n) =>
-      n === 0 ? "Entspricht dem Sollanteil" : `${plural(Math.abs(n), "1 Zuweisung", "{n} Zuweisungen")} ${n < 0 ? "weniger" : "mehr"}`,
     because: "{reason} ({turns})",
-    explained: "{turns}: {reasons}.",
-    asDue: "So viele Zuweisungen wie vorgesehen",
-    gain: {
-      returned: "Vorrang nach der Rückkehr",
-      credited: "gutgeschriebene Zuweisungen",
-      refunded: "erstattete Zuweisungen",
-      others_skipped: "andere wurden übersprungen",
-      withdrawn_offers: "zurückgezogene Angebote",
-      made_up: "nachgeholte Zuweisungen",
-      incomplete_round: "unvollständige Runde",
-      unexplained: "ungeklärt",
-    },
     ownActions: "Eigene Aktionen: {actions}.",
     action: {
       claimed: "übernommen",
@@ -484,8 +454,6 @@ export const de: Texts = {
       rejoined: "Team verlassen oder beigetreten",
       changed_weight: "eigene Gewichtung geändert",
     },
-    even: "{turns}.",
-    reason: { offered: "anderes Angebot offen", skipping: "ausgesetzt" },
 
     came: (n) =>
       n === 0

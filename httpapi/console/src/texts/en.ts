@@ -8,7 +8,6 @@ import type {
   Decision,
   FallbackSettings,
   InboxAssignment,
-  LostTurns,
   Member,
   Notice,
   Presence,
@@ -29,7 +28,7 @@ import { errors } from "./errors.en";
 import { forms } from "./forms.en";
 import { frame } from "./frame.en";
 import { imports } from "./imports.en";
-import type { Labels, SomeLabels } from "./labels";
+import type { Labels } from "./labels";
 import { leads } from "./leads.en";
 import { contacts, details, lists } from "./lists.en";
 import { mailboxes } from "./mailboxes.en";
@@ -399,23 +398,6 @@ export const en = {
 
   reports: {
     fairness: "Fairness",
-    calculation: "All causes",
-    gotFairShare: "{agent} got a fair share.",
-    gotOtherShare: (n: number, isOnlyCause: boolean) =>
-      `{agent} got ${Math.abs(n)} ${n < 0 ? "fewer" : "more"} than a fair share, ${isOnlyCause ? "" : "mainly "}because {cause}.`,
-    /** `whileSkipped` and `gainClause` follow "because". */
-    whileSkipped: (reason: string, label: string) =>
-      reason === "busier" || reason === "ahead" ? `they had a ${label}` : `they were ${(reasons as Labels)[reason] ?? label}`,
-    gainClause: {
-      returned: "returning agents go first",
-      credited: "turns were credited",
-      refunded: "turns were refunded",
-      others_skipped: "colleagues were skipped",
-      withdrawn_offers: "offers were withdrawn",
-      made_up: "skipped turns were made up",
-      incomplete_round: "the round is not finished",
-      unexplained: "of a cause that the history does not show",
-    } satisfies Record<AgentTurns["gains"][number]["cause"], string>,
     title: "Reports",
     period: "Period",
     periods: { today: "Today", week: "Last 7 days", month: "Last 28 days", year: "Last 12 months", own: "Custom range" } as Labels,
@@ -436,23 +418,7 @@ export const en = {
     fair: "Fair share",
     difference: "Difference",
     number: new Intl.NumberFormat("en", { maximumFractionDigits: 1 }).format as (n: number) => string,
-    of: (turns: number, fair: string) => `${turns} taken, fair share ${fair}`,
-    /** The difference between an agent's turns and their fair share. */
-    differs: (n: number) =>
-      n === 0 ? "Matches fair share" : `${Math.abs(n)} ${n < 0 ? "fewer" : "more"} ${plural(Math.abs(n), "turn", "turns")}`,
     because: "{reason} ({turns})",
-    explained: "{turns}: {reasons}.",
-    asDue: "As many turns as due",
-    gain: {
-      returned: "going first on return",
-      credited: "credited turns",
-      refunded: "refunded turns",
-      others_skipped: "others were skipped",
-      withdrawn_offers: "withdrawn offers",
-      made_up: "skipped turns made up",
-      incomplete_round: "incomplete round",
-      unexplained: "unexplained",
-    } satisfies Record<AgentTurns["gains"][number]["cause"], string> as Labels,
     ownActions: "Own actions: {actions}.",
     action: {
       claimed: "claimed",
@@ -464,9 +430,6 @@ export const en = {
       rejoined: "left or joined the team",
       changed_weight: "changed own weight",
     } satisfies Record<AgentTurns["actions"][number]["action"], string> as Labels,
-    even: "{turns}.",
-    /** Skip reasons that need a different wording for past turns. */
-    reason: { offered: "had a pending offer", skipping: "skipped on request" } satisfies SomeLabels<LostTurns["reason"]> as Labels,
 
     came: (n: number) => (n === 0 ? "No new conversations in this period." : plural(n, "1 new conversation.", "{n} new conversations.")),
     until: "Metric",

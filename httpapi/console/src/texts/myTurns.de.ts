@@ -15,7 +15,7 @@ const missedBecause: Record<LostTurns["reason"], string> = {
   declined: "weil Sie ein Angebot nicht angenommen haben",
   off_shift: "während Sie nicht im Dienst waren",
   drain_allowance: "weil Ihr Anteil an der Warteschlange erreicht war",
-  excluded: "weil Sie zuvor zuständig waren",
+  excluded: "weil Sie von Konversationen ausgeschlossen waren",
   settling: "weil Sie gerade erst zurückgekehrt waren",
   requirement: "weil Ihnen eine Sprache, eine Region oder ein Skill fehlte",
   busier: "weil Sie mehr offene Konversationen hatten",
@@ -35,6 +35,8 @@ const gainedBecause: Record<GainedTurns["cause"], [more: string, fewer?: string]
   withdrawn_offers: [", weil Angebote zurückgezogen wurden"],
   made_up: [" als Ausgleich für entfallene Zuweisungen"],
   incomplete_round: [", weil die Runde unvollständig ist"],
+  other_inboxes: [", weil die Rotation auch andere Postfächer bedient"],
+  eligibility: [", weil Sie häufiger infrage kamen", ", weil Sie seltener infrage kamen"],
   unexplained: [" ohne bekannten Grund"],
 };
 
@@ -50,7 +52,10 @@ function explain({ share, rounded }: OwnTurnsReport) {
     text: `${count(turns, "entfiel", "entfielen")}, ${missedBecause[reason]}`,
   }));
   const causes = [...losses, ...gains].sort((a, b) => b.size - a.size).map(({ text }) => text);
-  const due = `${count(rounded.fair_share, "stand", "standen")} Ihnen zu`;
+  const ignoresTurns = ["least_open", "fewest_given"].includes(share.work?.strategy);
+  const due = ignoresTurns
+    ? `reines Round Robin ergäbe ${number(rounded.fair_share)}`
+    : `${count(rounded.fair_share, "stand", "standen")} Ihnen zu`;
   const clauses = [count(share.turns, "Zuweisung", "Zuweisungen"), due, ...causes.slice(0, 2)];
   return { summary: `${clauses.join("; ")}.`, other_causes: causes.slice(2) };
 }
@@ -58,11 +63,6 @@ function explain({ share, rounded }: OwnTurnsReport) {
 export const myTurns: typeof english = {
   number,
   explain,
-  headline: (difference) => {
-    if (difference === 0) return "Sie haben Ihren Sollanteil erhalten.";
-    const turns = Math.abs(difference) === 1 ? "1 Zuweisung" : `${number(Math.abs(difference))} Zuweisungen`;
-    return `Sie haben ${turns} ${difference > 0 ? "mehr" : "weniger"} als Ihren Sollanteil erhalten.`;
-  },
   calculation: "So ergibt sich das",
   otherCauses: "Weitere Gründe",
   notAnAgent: "Nur Agenten erhalten Zuweisungen. Melden Sie sich als Agent an, oder wählen Sie einen Agenten im Benutzermenü.",
@@ -70,8 +70,6 @@ export const myTurns: typeof english = {
     "Ihr Anteil wird nicht angezeigt. Die Teamleitung kann das in den Teameinstellungen einschalten, sofern Kennzahlen pro Agent erlaubt sind.",
   noTeam: "Sie waren in diesem Zeitraum in keinem der gewählten Teams.",
   hiddenTeams: "Nicht enthalten, weil der Anteil dort nicht angezeigt wird: {teams}.",
-  received: "Erhalten",
-  due: "Sollanteil",
   missed: "Entfallen",
   teamTurns: "In Ihren Teams",
   details: "Details",
@@ -93,7 +91,7 @@ export const myTurns: typeof english = {
   newest: "Das sind die neuesten {shown} von {total}.",
   more: "Mehr anzeigen",
   shorten: "Wählen Sie für ältere Einträge einen Zeitraum, der früher endet.",
-  reason: { ...t.reason, declined: "Angebot nicht angenommen" },
+  reason: { ...t.reason, declined: "Angebot nicht angenommen", excluded: "von der Konversation ausgeschlossen" },
   kind: {
     owner: "An den Kundenbetreuer",
     account_owner: "An den Betreuer der Firma",

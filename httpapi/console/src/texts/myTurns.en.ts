@@ -9,19 +9,12 @@ export const myTurns = {
   number,
   /** The server writes the sentence and the other causes in English. */
   explain: (report: OwnTurnsReport): Pick<OwnTurnsReport, "summary" | "other_causes"> => report,
-  headline: (difference: number) => {
-    if (difference === 0) return "You got your fair share of turns.";
-    const turns = Math.abs(difference) === 1 ? "1 turn" : `${number(Math.abs(difference))} turns`;
-    return `You got ${turns} ${difference > 0 ? "more" : "fewer"} than your fair share.`;
-  },
   calculation: "How this adds up",
   otherCauses: "Other causes",
   notAnAgent: "Only agents have turns. Sign in as an agent, or choose one under “View as”.",
   turnedOff: "Your turns are not shown. A supervisor can turn this on in the team's settings, unless figures per agent are off.",
   noTeam: "You were in none of the selected teams in this period.",
   hiddenTeams: "Teams that do not show turns are not included: {teams}.",
-  received: "Turns received",
-  due: "Fair share",
   missed: "Turns missed",
   teamTurns: "Turns in your teams",
   details: "Details",
@@ -43,10 +36,12 @@ export const myTurns = {
   newest: "These are the newest {shown} of {total}.",
   more: "Show more",
   shorten: "For older ones, choose a period that ends earlier.",
-  reason: { ...reasons, no_access: "no access to the inbox", declined: "offer not accepted" } satisfies Record<
-    LostTurns["reason"],
-    string
-  > as Labels,
+  reason: {
+    ...reasons,
+    no_access: "no access to the inbox",
+    declined: "offer not accepted",
+    excluded: "excluded from the conversation",
+  } satisfies Record<LostTurns["reason"], string> as Labels,
   kind: {
     owner: "To the contact's owner",
     account_owner: "To the account's owner",

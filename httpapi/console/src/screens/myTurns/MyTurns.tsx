@@ -7,6 +7,7 @@ import { teamName, teams } from "../../data/directory";
 import { useLive } from "../../data/live";
 import { queryString, routeParams, routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
+import { texts as fairnessTexts, listCauses, summarizeShare, workFigures } from "../reports/fairness";
 import { parseReportRoute, type ReportParams, toReportQuery, toRouteSegments } from "../reports/period";
 import { PeriodFilter, ResourceFilter } from "../reports/ReportFilters";
 import { RetentionWarning } from "../reports/RetentionWarning";
@@ -85,15 +86,15 @@ function Report({ params }: { params: ReportParams }) {
 
 function Share({ report }: { report: OwnTurnsReport }) {
   const { summary, other_causes } = texts.explain(report);
+  const { share } = report;
+  if (!share.work) return <p class="turns-summary">{summary}</p>; // from an older node, during a rolling upgrade
   const figures: [string, number][] = [
-    [texts.received, report.share.turns],
-    [texts.due, report.rounded.fair_share],
-    [texts.missed, report.rounded.lost.reduce((sum, { turns }) => sum + turns, 0)],
-    [texts.teamTurns, report.team_turns],
+    ...workFigures.map((key): [string, number] => [fairnessTexts.figures[key], share.work[key]]),
+    [fairnessTexts.kept, share.work.kept],
   ];
   return (
     <>
-      <p class="turns-summary">{texts.headline(Math.round(report.share.turns - report.rounded.fair_share))}</p>
+      <p class="turns-summary">{summarizeShare(share)}</p>
       <RetentionWarning report={report} />
       {report.hidden_teams.length > 0 && (
         <p class="soft">{interpolate(texts.hiddenTeams, { teams: report.hidden_teams.map(teamName).join(", ") })}</p>
@@ -108,6 +109,10 @@ function Share({ report }: { report: OwnTurnsReport }) {
       </dl>
       <details class="turns-calculation">
         <summary>{texts.calculation}</summary>
+        {share.work.causes.length > 1 && <p>{listCauses(share).join(" ")}</p>}
+        <p>
+          {texts.teamTurns}: {texts.number(report.team_turns)}
+        </p>
         <p>{summary}</p>
         {other_causes.length > 0 && (
           <ul class="turn-causes soft" aria-label={texts.otherCauses}>

@@ -26,7 +26,7 @@ const kindLabel = (kind: string | null) => texts.kind[kind ?? ""] ?? kind ?? "";
 const columns: Record<List, Column[]> = {
   missed: [
     team,
-    { name: texts.columns.reason, value: ({ reason }) => texts.reason[reason ?? ""] ?? reason ?? "" },
+    { name: texts.columns.reason, value: ({ reason, excluded }) => texts.reason[excluded ? "excluded" : (reason ?? "")] ?? reason ?? "" },
     { name: texts.missed, value: ({ lost }) => lost ?? 0, class: "number" },
   ],
   received: [team],

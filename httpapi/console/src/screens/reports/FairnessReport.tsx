@@ -13,12 +13,12 @@ import { routeUrl } from "../../shell/route";
 import { findScreen } from "../../shell/screens";
 import { interpolate, t } from "../../texts";
 import { Adjustments } from "./Adjustments";
-import { explainTurnDifference, listOwnActions, summarizeShare } from "./fairness";
+import { listCauses, listOwnActions, summarizeShare, texts, workFigures } from "./fairness";
 import { exportFileName, type ReportQuery, refreshMs } from "./period";
 import { Requirements } from "./Requirements";
 import { RetentionWarning } from "./RetentionWarning";
 
-/** Compares each agent's turns with their fair share and explains the difference. The largest differences come first. */
+/** Compares what each agent kept with their share and explains the difference. The largest differences come first. */
 export function FairnessReport({ query: { today: _, ...query }, live }: { query: ReportQuery; live: boolean }) {
   const found = useLive(
     `turns ${JSON.stringify(query)}`,
@@ -29,11 +29,15 @@ export function FairnessReport({ query: { today: _, ...query }, live }: { query:
   );
   const report = found.value;
   const { sorted: agents, head } = useSorting(
-    [...(report?.agents ?? [])].sort((a, b) => distanceFromShare(b) - distanceFromShare(a) || compareNames(a.name, b.name)),
+    // During a rolling upgrade, an older node can answer without `work`.
+    (report?.agents ?? [])
+      .filter(({ work }) => work)
+      .sort((a, b) => distanceFromShare(b) - distanceFromShare(a) || compareNames(a.name, b.name)),
     [
       { key: "agent", name: t.reports.agent, value: (agentTurns) => agentTurns.name },
-      { key: "turns", name: t.reports.turnsTaken, value: (agentTurns) => agentTurns.turns, class: "bars" },
-      { key: "difference", name: t.reports.difference, value: (agentTurns) => agentTurns.difference },
+      ...workFigures.map((key) => ({ key, name: texts.figures[key], value: ({ work }: AgentTurns) => work[key], class: "work-figure" })),
+      { key: "kept", name: texts.kept, value: (agentTurns) => agentTurns.work.kept, class: "bars" },
+      { key: "difference", name: t.reports.difference, value: (agentTurns) => agentTurns.work.difference },
     ],
     "fairness",
   );
@@ -43,7 +47,7 @@ export function FairnessReport({ query: { today: _, ...query }, live }: { query:
     50,
   );
   if (!report) return <p class="empty">{formatError(found.error)}</p>;
-  const max = Math.max(1, ...agents.map((agentTurns) => Math.max(agentTurns.turns, agentTurns.fair_share)));
+  const max = Math.max(1, ...agents.map(({ work }) => Math.max(work.kept, work.share)));
   return (
     <section class="part turns-report">
       <div class="row wrap">
@@ -68,9 +72,9 @@ export function FairnessReport({ query: { today: _, ...query }, live }: { query:
       {agents.length > 0 && (
         <p class="row small soft">
           <i class="turns-mark" aria-hidden="true" />
-          {t.reports.turnsTaken}
+          {texts.kept}
           <i class="fair-mark" aria-hidden="true" />
-          {t.reports.fair}
+          {texts.share}
         </p>
       )}
       {agents.length > 0 && (
@@ -90,24 +94,40 @@ export function FairnessReport({ query: { today: _, ...query }, live }: { query:
   );
 }
 
-const distanceFromShare = (agentTurns: AgentTurns) => Math.abs(Math.round(agentTurns.difference));
+const distanceFromShare = (agentTurns: AgentTurns) => Math.abs(agentTurns.work.difference);
 
 const toTable = (agents: AgentTurns[]) => [
-  [t.reports.agent, t.reports.turnsTaken, t.reports.fair, t.reports.difference, t.sla.report.explanation],
-  ...agents.map((row) => [row.name, row.turns, row.fair_share, row.difference, listExplanations(row).join(" ")]),
+  [
+    t.reports.agent,
+    t.reports.turnsTaken,
+    t.reports.fair,
+    t.reports.difference,
+    t.sla.report.explanation,
+    ...workFigures.map((key) => texts.figures[key]),
+    texts.kept,
+    texts.share,
+  ],
+  ...agents.map((row) => [
+    row.name,
+    row.turns,
+    row.fair_share,
+    row.difference,
+    [summarizeShare(row), ...listRemarks(row)].join(" "),
+    ...workFigures.map((key) => row.work[key]),
+    row.work.kept,
+    row.work.share,
+  ]),
 ];
 
-const listExplanations = (agentTurns: AgentTurns) => [
-  explainTurnDifference(agentTurns),
+const listRemarks = (agentTurns: AgentTurns) => [
   ...(agentTurns.actions.length > 0 ? [listOwnActions(agentTurns)] : []),
   ...(agentTurns.as_account_owner > 0 ? [interpolate(t.accounts.asOwner, { n: t.reports.number(agentTurns.as_account_owner) })] : []),
 ];
 
 function FairnessRow({ agentTurns, max }: { agentTurns: AgentTurns; max: number }) {
   const share = (n: number) => `${(100 * n) / max}%`;
-  const [explanation, ...remarks] = listExplanations(agentTurns);
-  const difference = Math.round(agentTurns.difference);
-  const hasSeveralCauses = agentTurns.lost.length + agentTurns.gains.length > 1;
+  const { work } = agentTurns;
+  const { difference } = work;
   const day = findScreen("person") && routeUrl("person", agentTurns.agent);
   return (
     <tr>
@@ -123,13 +143,18 @@ function FairnessRow({ agentTurns, max }: { agentTurns: AgentTurns; max: number 
           )}
         </span>
       </td>
+      {workFigures.map((key) => (
+        <td key={key} class={work[key] ? "work-figure" : "work-figure dim"} data-label={texts.figures[key]}>
+          {t.reports.number(work[key])}
+        </td>
+      ))}
       <td class="bars">
         <a class="took" {...(day && { href: day, tabIndex: -1 })}>
           <span class="bar">
-            <i style={{ inlineSize: share(agentTurns.turns) }} />
-            <i class="fair-mark" style={{ insetInlineStart: share(agentTurns.fair_share) }} />
+            <i style={{ inlineSize: share(work.kept) }} />
+            <i class="fair-mark" style={{ insetInlineStart: share(work.share) }} />
           </span>
-          <span class="small soft">{t.reports.of(agentTurns.turns, t.reports.number(agentTurns.fair_share))}</span>
+          <span class="small soft">{texts.keptOf(work.kept, t.reports.number(work.share))}</span>
         </a>
       </td>
       <td class="why">
@@ -139,15 +164,15 @@ function FairnessRow({ agentTurns, max }: { agentTurns: AgentTurns; max: number 
             data-tint={difference < 0 ? "amber" : difference > 0 ? "blue" : "green"}
           >{`${difference < 0 ? "−" : difference > 0 ? "+" : "±"}${Math.abs(difference)}`}</bdi>
           <div class="grow">
-            {hasSeveralCauses ? (
+            {work.causes.length > 1 ? (
               <details>
-                <summary title={t.reports.calculation}>{summarizeShare(agentTurns)}</summary>
-                <p class="small soft">{explanation}</p>
+                <summary title={texts.allCauses}>{summarizeShare(agentTurns)}</summary>
+                <p class="small soft">{listCauses(agentTurns).join(" ")}</p>
               </details>
             ) : (
               <p>{summarizeShare(agentTurns)}</p>
             )}
-            {remarks.map((remark) => (
+            {listRemarks(agentTurns).map((remark) => (
               <div key={remark} class="small soft">
                 {remark}
               </div>

@@ -1,41 +1,20 @@
 import type { AgentTurns } from "../../../client/rondo";
 import { interpolate, t } from "../../texts";
+import { fairness as de } from "../../texts/fairness.de";
+import { fairness as en } from "../../texts/fairness.en";
 
-/** Rounds numbers so that they add up to their rounded total (largest remainder method). */
-export function roundToTotal(parts: number[], sum: number): number[] {
-  const list = parts.map(Math.floor);
-  const order = parts.map((_, index) => index).sort((a, b) => remainder(parts, b) - remainder(parts, a) || a - b);
-  const left = Math.round(sum) - list.reduce((all, n) => all + n, 0);
-  for (const index of order.slice(0, Math.max(0, left))) list[index] = (list[index] ?? 0) + 1;
-  return list;
-}
+/** These texts load with the report's code, which keeps them out of the initial load. */
+export const texts = t.language === "de" ? de : en;
 
-const remainder = (parts: number[], index: number) => (parts[index] ?? 0) - Math.floor(parts[index] ?? 0);
+/** The figures of an agent's work that add up to what they kept. */
+export const workFigures = ["by_turn", "as_owner", "by_hand", "by_other_routes", "passed_on"] as const;
 
-/** Explains the difference between an agent's turns and their fair share. The rounded numbers add up. */
-export function explainTurnDifference(agentTurns: AgentTurns): string {
-  const causes = [
-    ...agentTurns.lost.map(({ reason, turns }) => ({
-      turns: -turns,
-      label: t.reports.reason[reason] ?? t.reason[reason] ?? reason,
-      signed: false,
-    })),
-    ...agentTurns.gains.map(({ cause, turns }) => ({ turns, label: t.reports.gain[cause] ?? cause, signed: true })),
-  ];
-  const rounded = roundToTotal(
-    causes.map(({ turns }) => turns),
-    agentTurns.difference,
-  );
-  const reasons = causes.flatMap(({ label, signed }, index) => {
-    const n = rounded[index] ?? 0;
-    const sign = signed ? (n < 0 ? "−" : "+") : "";
-    return n === 0 ? [] : [interpolate(t.reports.because, { turns: `${sign}${Math.abs(n)}`, reason: label })];
-  });
-  const difference = Math.round(agentTurns.difference);
-  const turns = difference === 0 && agentTurns.actions.length > 0 ? t.reports.asDue : t.reports.differs(difference);
-  return reasons.length > 0
-    ? interpolate(t.reports.explained, { turns, reasons: reasons.join(", ") })
-    : interpolate(t.reports.even, { turns });
+/** Lists the causes of the difference between what an agent kept and their share. */
+export const listCauses = ({ work }: AgentTurns): string[] => work.causes.map((cause) => texts.sized(cause.size, describeCause(cause)));
+
+function describeCause({ cause, size }: AgentTurns["work"]["causes"][number]): string {
+  const [fewer, more = fewer] = texts.because[cause] ?? [texts.skipped(cause)];
+  return size < 0 ? fewer : more;
 }
 
 /** Lists the agent's own actions that can change their share. */
@@ -46,16 +25,12 @@ export function listOwnActions(agentTurns: AgentTurns): string {
   return interpolate(t.reports.ownActions, { actions: actions.join(", ") });
 }
 
-/** Says in one sentence whether an agent got a fair share and, if not, the main reason. */
-export function summarizeShare({ name: agent, difference, lost, gains }: AgentTurns): string {
-  const rounded = Math.round(difference);
-  if (rounded === 0) return interpolate(t.reports.gotFairShare, { agent });
-  const [main, other] = [
-    ...lost.map(({ reason, turns }) => ({ turns: -turns, clause: t.reports.whileSkipped(reason, t.reason[reason] ?? reason) })),
-    ...gains.map(({ cause, turns }) => ({ turns, clause: t.reports.gainClause[cause] })),
-  ]
-    .filter(({ turns }) => turns * difference > 0)
-    .sort((a, b) => Math.abs(b.turns) - Math.abs(a.turns));
-  const isOnlyCause = Math.round(other?.turns ?? 0) === 0;
-  return interpolate(t.reports.gotOtherShare(rounded, isOnlyCause), { agent, cause: main?.clause ?? t.reports.gainClause.unexplained });
+/** Says in one sentence whether an agent kept their share and, if not, the main reason. */
+export function summarizeShare({ name: agent, work }: AgentTurns): string {
+  const [main] = work.causes;
+  const share = work.strategy === "weighted" ? texts.weightedShare : texts.evenShare;
+  if (work.share === 0 && work.by_turn === 0 && work.kept > 0) return interpolate(texts.outsideRotation, { agent });
+  if (work.difference === 0 || !main) return interpolate(texts.keptShare, { agent, share });
+  const sentence = interpolate(texts.keptOther(work.difference, work.causes.length === 1), { agent, share, cause: describeCause(main) });
+  return work.strategy === "least_open" ? `${sentence} ${texts.leastOpen}` : sentence;
 }

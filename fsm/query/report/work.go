@@ -1,0 +1,203 @@
+package report
+
+import (
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// Work is the conversations and leads that an agent received in a period, with or without a turn.
+//
+// Invariant: Kept = ByTurn + AsOwner + ByHand + ByOtherRoutes - PassedOn, and the Causes add up to Difference.
+type Work struct {
+	ByTurn        int // including refunded turns
+	AsOwner       int // of the contact or the account
+	ByHand        int // assigned by a person, or claimed
+	ByOtherRoutes int // named by a rule or a setting
+	PassedOn      int // of those, the ones that left the agent before the end of the period
+	Kept          int
+
+	Share      int            // hundredths: the agent's part of all that was kept in their teams while they were a member
+	Difference int            // Kept less Share, rounded
+	Causes     []WorkCause    // the largest in the direction of Difference first
+	Strategy   store.Strategy // under which most of that work arrived
+}
+
+// A workRoute is a way in which work reaches or leaves an agent.
+type workRoute uint8
+
+const (
+	routeTurn workRoute = iota
+	routeRefundedTurn
+	routeOwner
+	routeHand
+	routeOther
+	routePassedOn
+	workRouteCount
+)
+
+// A move is a decision that gave a conversation to an agent, or took it from one.
+type move struct {
+	ms           int64
+	seq          uint64
+	conversation store.ConversationHandle
+	inboxTeam
+	agent    store.AgentHandle // 0: nobody, or a bot
+	kind     store.DecisionKind
+	route    workRoute
+	strategy uint8 // a rule's strategy; see store.PolicyOverride
+	stays    bool  // the agent had it already, and it counts only in AsAccountOwner
+}
+
+func (m move) timeMs() int64 { return m.ms }
+
+func (m move) isDirect() bool {
+	return m.agent != 0 && m.route != routeTurn && m.route != routeRefundedTurn
+}
+
+// addMove adds rec to the ledger if it is a move. Unassigning a closed conversation is none, and neither is leaving one to a rule.
+func (l *EventLedger) addMove(rec *store.Record) {
+	d := rec.Decision
+	if d == nil || d.Cause == store.CauseClosed || d.Cause == store.CauseRule {
+		return
+	}
+	one := move{
+		ms: rec.TimeMs, seq: rec.Seq, conversation: rec.Conversation, inboxTeam: sourceOf(rec),
+		agent: d.Assignee, kind: d.Kind, route: routeOf(d), strategy: rec.Routing.Override.Strategy,
+		stays: d.Assignee != 0 && d.Assignee == d.PreviousAssignee && !d.Turn,
+	}
+	if d.Kind == store.DecidedBot {
+		one.agent = 0
+	}
+	opensUnassigned := one.agent == 0 && d.PreviousAssignee == 0 && d.Trigger == store.ConversationOpened
+	if !opensUnassigned && (!one.stays || d.Kind == store.DecidedAccountOwner) {
+		l.moves = appendOne(l.moves, one)
+	}
+}
+
+func routeOf(d *store.Decision) workRoute {
+	switch {
+	case d.Turn:
+		return routeTurn
+	case d.Kind == store.DecidedOwner, d.Kind == store.DecidedAccountOwner:
+		return routeOwner
+	case d.IsAutomatic():
+		return routeOther
+	default:
+		return routeHand
+	}
+}
+
+// A workTally is one agent's work, and their share of the work of their teams.
+type workTally struct {
+	own            [workRouteCount]int
+	share          [workRouteCount]float64
+	strategies     []float64 // the share, by strategy
+	asAccountOwner int
+}
+
+// A workPool identifies the work that is divided among the same members by the same weights.
+type workPool struct {
+	revision *store.RingRevision
+	strategy store.Strategy
+}
+
+// A workCounter follows each conversation from one assignee to the next.
+type workCounter struct {
+	*turnCounter
+	totals    agentTotals
+	pools     map[workPool]*[workRouteCount]int
+	homeTeams map[store.AgentHandle]store.TeamHandle // where each agent took their latest turn
+}
+
+// countWork adds the period's moves to totals. A move in any team or inbox ends the previous one, whether or not it counts.
+func (t *turnCounter) countWork(moves []move, period Period, totals agentTotals) {
+	w := workCounter{t, totals, map[workPool]*[workRouteCount]int{}, map[store.AgentHandle]store.TeamHandle{}}
+	for _, one := range moves {
+		if one.route == routeTurn && period.Counts(one.inbox, one.team) {
+			w.homeTeams[one.agent] = one.team
+		}
+	}
+	held := map[store.ConversationHandle]*move{}
+	for i, one := range moves {
+		counts := one.agent != 0 && period.Counts(one.inbox, one.team)
+		if counts && one.kind == store.DecidedAccountOwner {
+			totals.of(one.agent).work.asAccountOwner++
+		}
+		previous := held[one.conversation]
+		if one.stays || previous != nil && previous.agent == one.agent && one.isDirect() {
+			continue
+		}
+		if previous != nil {
+			w.count(previous, routePassedOn)
+			delete(held, one.conversation)
+		}
+		if counts {
+			w.count(&one, one.route)
+			held[one.conversation] = &moves[i]
+		}
+	}
+	for pool, counts := range w.pools {
+		w.divide(pool, counts)
+	}
+}
+
+// count counts a received conversation for its agent and for their team. One without a team, such as an owner's lead in
+// an inbox that only rules route, is compared within the team in which the agent takes turns.
+func (w workCounter) count(received *move, route workRoute) {
+	w.totals.of(received.agent).work.own[route]++
+	team := received.team
+	if team == 0 {
+		team = w.homeTeams[received.agent]
+	}
+	revision := w.teamAt(team, received.ms).revisionAt(received.seq)
+	pool := workPool{revision, revision.Strategy}
+	if received.strategy != 0 {
+		pool.strategy = store.Strategy(received.strategy - 1)
+	}
+	if w.pools[pool] == nil {
+		w.pools[pool] = new([workRouteCount]int)
+	}
+	w.pools[pool][route]++
+}
+
+// divide gives each member their share of a pool.
+func (w workCounter) divide(pool workPool, counts *[workRouteCount]int) {
+	var weights float64
+	for _, seat := range pool.revision.Seats {
+		weights += float64(seat.Weight)
+	}
+	for _, seat := range pool.revision.Seats {
+		part := 1 / float64(len(pool.revision.Seats))
+		if pool.strategy == store.Weighted {
+			part = float64(seat.Weight) / weights
+		}
+		work := &w.totals.of(seat.Agent).work
+		if work.strategies == nil {
+			work.strategies = make([]float64, len(store.StrategyNames))
+		}
+		for route, n := range counts {
+			work.share[route] += part * float64(n)
+			work.strategies[pool.strategy] += part * float64(n)
+		}
+	}
+}
+
+func (m *agentTotal) toWork() Work {
+	own, share := m.work.own, m.work.share
+	work := Work{
+		ByTurn:        own[routeTurn] + own[routeRefundedTurn],
+		AsOwner:       own[routeOwner],
+		ByHand:        own[routeHand],
+		ByOtherRoutes: own[routeOther],
+		PassedOn:      own[routePassedOn],
+	}
+	received := m.fair + share[routeRefundedTurn] + share[routeOwner] + share[routeHand] + share[routeOther]
+	work.Share = toHundredths(received - share[routePassedOn])
+	work.Kept = work.ByTurn + work.AsOwner + work.ByHand + work.ByOtherRoutes - work.PassedOn
+	work.Difference, work.Causes = roundCauses(m.measureCauses(), 100*work.Kept-work.Share)
+	for strategy, size := range m.work.strategies {
+		if size > m.work.strategies[work.Strategy]+negligible {
+			work.Strategy = store.Strategy(strategy)
+		}
+	}
+	return work
+}
