@@ -101,7 +101,7 @@ func (l *EventLedger) addRecord(s *store.State, rec *store.Record, staff agentDi
 	if rec.Event == store.OfferWithdrawn {
 		return
 	}
-	l.addMove(rec)
+	l.addMove(s, rec)
 	l.addRequirementEntry(rec)
 	switch rec.Event {
 	case store.RequirementRelaxed:

@@ -12,7 +12,7 @@ type Work struct {
 	AsOwner       int // of the contact or the account
 	ByHand        int // assigned by a person, or claimed
 	ByOtherRoutes int // named by a rule or a setting
-	PassedOn      int // of those, the ones that left the agent before the end of the period
+	PassedOn      int // of those, the ones that left the agent unfinished before the end of the period
 	Kept          int
 
 	Share      int            // hundredths: the agent's part of all that was kept in their teams while they were a member
@@ -45,6 +45,7 @@ type move struct {
 	route    workRoute
 	strategy uint8 // a rule's strategy; see store.PolicyOverride
 	stays    bool  // the agent had it already, and it counts only in AsAccountOwner
+	reopens  bool  // it was closed, so its last assignee had finished it
 }
 
 func (m move) timeMs() int64 { return m.ms }
@@ -53,10 +54,11 @@ func (m move) isDirect() bool {
 	return m.agent != 0 && m.route != routeTurn && m.route != routeRefundedTurn
 }
 
-// addMove adds rec to the ledger if it is a move. Unassigning a closed conversation is none, and neither is leaving one to a rule.
-func (l *EventLedger) addMove(rec *store.Record) {
+// addMove adds rec to the ledger if it is a move. Unassigning a closed conversation is none, and neither is leaving an open one
+// to a rule.
+func (l *EventLedger) addMove(s *store.State, rec *store.Record) {
 	d := rec.Decision
-	if d == nil || d.Cause == store.CauseClosed || d.Cause == store.CauseRule {
+	if d == nil || d.Cause == store.CauseClosed {
 		return
 	}
 	one := move{
@@ -67,10 +69,23 @@ func (l *EventLedger) addMove(rec *store.Record) {
 	if d.Kind == store.DecidedBot {
 		one.agent = 0
 	}
+	one.reopens = !one.stays && reopensClosed(s, rec)
+	if d.Cause == store.CauseRule && !one.reopens {
+		return
+	}
 	opensUnassigned := one.agent == 0 && d.PreviousAssignee == 0 && d.Trigger == store.ConversationOpened
 	if !opensUnassigned && (!one.stays || d.Kind == store.DecidedAccountOwner) {
 		l.moves = appendOne(l.moves, one)
 	}
+}
+
+// reopensClosed tells a reopening from the end of a snooze, which a partial record does not.
+func reopensClosed(s *store.State, rec *store.Record) bool {
+	if rec.Event != store.ConversationReopened && rec.Decision.Trigger != store.ConversationReopened {
+		return false
+	}
+	full, _ := s.Records.ByID(rec.ID)
+	return full.Decision != nil && full.Decision.PreviousState != nil && full.Decision.PreviousState.Status == store.StatusClosed
 }
 
 func routeOf(d *store.Decision) workRoute {
@@ -108,6 +123,12 @@ type workCounter struct {
 	homeTeams map[store.AgentHandle]store.TeamHandle // where each agent took their latest turn
 }
 
+// A heldWork is a conversation's latest move that the report counts.
+type heldWork struct {
+	received *move
+	finished bool // its customer has come back, and it has not returned to the agent
+}
+
 // countWork adds the period's moves to totals. A move in any team or inbox ends the previous one, whether or not it counts.
 func (t *turnCounter) countWork(moves []move, period Period, totals agentTotals) {
 	w := workCounter{t, totals, map[workPool]*[workRouteCount]int{}, map[store.AgentHandle]store.TeamHandle{}}
@@ -116,23 +137,28 @@ func (t *turnCounter) countWork(moves []move, period Period, totals agentTotals)
 			w.homeTeams[one.agent] = one.team
 		}
 	}
-	held := map[store.ConversationHandle]*move{}
+	held := map[store.ConversationHandle]heldWork{}
 	for i, one := range moves {
 		counts := one.agent != 0 && period.Counts(one.inbox, one.team)
 		if counts && one.kind == store.DecidedAccountOwner {
 			totals.of(one.agent).work.asAccountOwner++
 		}
-		previous := held[one.conversation]
-		if one.stays || previous != nil && previous.agent == one.agent && one.isDirect() {
+		switch previous, isHeld := held[one.conversation]; {
+		case one.stays:
 			continue
-		}
-		if previous != nil {
-			w.count(previous, routePassedOn)
+		case !isHeld:
+		case previous.received.agent == one.agent && one.isDirect():
+			held[one.conversation] = heldWork{received: previous.received}
+			continue
+		case previous.finished || one.reopens:
+			held[one.conversation] = heldWork{received: previous.received, finished: true}
+		default:
+			w.count(previous.received, routePassedOn)
 			delete(held, one.conversation)
 		}
 		if counts {
 			w.count(&one, one.route)
-			held[one.conversation] = &moves[i]
+			held[one.conversation] = heldWork{received: &moves[i]}
 		}
 	}
 	for pool, counts := range w.pools {

@@ -19,6 +19,7 @@ func init() { fsm.SetInvariantChecks(true) }
 // every idleStep, so that they see what only time changes.
 var stepChecks = []func(*company){
 	checkLedgerMatchesAssignees,
+	checkFairnessReportMidMonth,
 }
 
 // finalChecks run at the end of the month.
@@ -26,6 +27,7 @@ var finalChecks = []func(*company){
 	checkEveryoneWasServed,
 	checkAbsentGotNoTurns,
 	checkShares,
+	checkFairnessReport,
 	checkHistoryVerifies,
 }
 
