@@ -41,6 +41,8 @@ func (s AgentTurns) describeWork() string {
 	case work.Difference == 0 && work.PassedOn > 0 && extraTurns > 0: // the agent had more to choose from
 		return fmt.Sprintf("kept %d, which is %s, but took %s and passed on %d",
 			work.Kept, share, pluralize(extraTurns, "extra turn"), work.PassedOn)
+	case work.Difference == 0 && extraTurns > 0 && !work.Strategy.PicksLowest():
+		return fmt.Sprintf("kept %d, which is %s, but took %s", work.Kept, share, pluralize(extraTurns, "extra turn"))
 	case work.Difference == 0:
 		return fmt.Sprintf("kept %d, which matches %s", work.Kept, share)
 	}
