@@ -73,6 +73,9 @@ func BecomeSuccessor(s *store.State, next Succession) (RestoreSummary, error) {
 	s.Settings.AccessControlOn, s.Settings.MaxKeys = false, 1<<62
 	defer func() { s.Settings.AccessControlOn, s.Settings.MaxKeys = settings.AccessControlOn, settings.MaxKeys }()
 
+	work := s.Work
+	defer func() { s.Work = work }() // no client has sent these commands
+
 	r := restorer{state: s}
 	if next.needsUpgrade(s) {
 		r.applyCommands(RaiseSemantics{To: store.MaxFeatureLevel, Founding: true})
@@ -241,4 +244,5 @@ func (r *restorer) applyCommands(commands ...Command) (accepted int) {
 func ResetAsNewCluster(s *store.State, clusterID string) {
 	s.ClusterID, s.Leader = clusterID, ""
 	s.Nodes, s.JoinTokens = store.NewNodes(), nil
+	s.Concession, s.Work.ImportedMs = store.Concession{}, 0
 }

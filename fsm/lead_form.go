@@ -37,6 +37,8 @@ type SubmitForm struct {
 	Region string `json:"region" cbor:"7,keyasint,omitempty"`
 	// Tags to add to the contact, which can have at most 32.
 	Tags []string `json:"tags" cbor:"8,keyasint,omitempty"`
+	// Set by `rondo recover` on a lost submission, so that resending it has the original effect.
+	Original *OriginalSubmission `json:"original" cbor:"-"`
 
 	MintedContact store.ContactID `json:"-" cbor:"20,keyasint"`
 

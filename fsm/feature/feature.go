@@ -273,3 +273,9 @@ const (
 const (
 	SharedMornings Feature = 13 // Agents who start work together share the backlog, and every backlog goes through the drain limit.
 )
+
+// Level 13: recovery.
+const (
+	CountedWork     Feature = 13 // The state counts the writes of API clients and connectors.
+	ResendableForms Feature = 13 // A submission keeps the details that it gave for its contact.
+)

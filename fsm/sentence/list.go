@@ -501,4 +501,5 @@ var sentences = []CatalogEntry{
 	490: {Text: "the secret header %s needs a value, because the header or the URL is new"},
 	491: {Text: "an indefinite absence has no end; specify only one of indefinite and until"},
 	492: {Text: "only an absence can be indefinite; omit the field"},
+	493: {Text: "the concession is out of date; compare the clusters again"},
 }

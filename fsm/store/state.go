@@ -123,6 +123,9 @@ type Meta struct {
 	Signing HistorySigning `cbor:"210,keyasint,omitzero" since:"10"`
 
 	InactiveSweep InactiveSweep `cbor:"245,keyasint,omitzero" since:"11"`
+
+	Work       Work       `cbor:"250,keyasint,omitzero" since:"13"`
+	Concession Concession `cbor:"251,keyasint,omitzero" since:"13"`
 }
 
 // Settings are cluster-wide settings. They are replicated because they affect outcomes.

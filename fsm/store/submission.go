@@ -43,6 +43,20 @@ type Submission struct {
 
 	Excerpt Excerpt `cbor:"14,keyasint,omitzero" since:"12"`  // the subject and message that rules read
 	Joined  bool    `cbor:"15,keyasint,omitempty" since:"12"` // it joined an inbox lead that was not closed
+
+	Details *SubmittedDetails `cbor:"20,keyasint,omitempty" since:"13"`
+}
+
+// SubmittedDetails are the values that a submission gave for its contact, without those that it could not overwrite.
+type SubmittedDetails struct {
+	Address  string      `cbor:"1,keyasint,omitempty" since:"13"`
+	Name     string      `cbor:"2,keyasint,omitempty" since:"13"`
+	Phone    string      `cbor:"3,keyasint,omitempty" since:"13"`
+	Language string      `cbor:"4,keyasint,omitempty" since:"13"`
+	Region   string      `cbor:"5,keyasint,omitempty" since:"13"`
+	Tags     []string    `cbor:"6,keyasint,omitempty" since:"13"`
+	Fields   []Attribute `cbor:"7,keyasint,omitempty" since:"13"`
+	Public   bool        `cbor:"8,keyasint,omitempty" since:"13"` // see fsm.SubmitForm
 }
 
 // An Answer is one input of a form.

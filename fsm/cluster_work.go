@@ -1,0 +1,92 @@
+package fsm
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// Work is an accepted write of an API client or a connector that has changed something. The command decides
+// that, never its actor. Timers and rules need no exception, because they are no items.
+
+// ImportKeyPrefix starts the idempotency keys of an import, whose writes together count as one.
+const ImportKeyPrefix = "import-"
+
+// importPauseMs is the pause after which a write belongs to another import.
+const importPauseMs = 60_000
+
+func isWorkCommand(kind Kind, command Command) bool {
+	switch c := command.(type) {
+	case RenewPresence, StopImport, RequestPurge: // heartbeats, and what jobs send too
+		return false
+	case FollowTicket:
+		return !c.FromAPI
+	case ReceiveTicketMessage, LinkConversation, ChangeAddresses, SetPassword, ChangePassword: // a node sends them for a caller
+		return true
+	default:
+		return commands[kind].permission.Permission != nodesOnly
+	}
+}
+
+// countWork counts an accepted item if it is work.
+func (tx *Tx) countWork(it *Item, c Command, out *store.Outcome, hasEvent bool) {
+	if !isWorkCommand(it.Kind, c) {
+		return
+	}
+	if !hasEvent {
+		if !out.Created && !hasChangedTarget(tx.State, c, out.Seq) {
+			return
+		}
+		write := store.EventlessWrite{Command: uint16(it.Kind), Index: tx.Index, TimeMs: tx.NowMs}
+		isOutdated := func(earlier store.EventlessWrite) bool { return earlier.Command == write.Command }
+		tx.Work.Eventless = append(slices.DeleteFunc(slices.Clone(tx.Work.Eventless), isOutdated), write)
+	}
+	addWork(&tx.Work, it.Key, tx.NowMs)
+}
+
+// hasChangedTarget reports whether c, which was accepted as item seq, has changed or deleted its row.
+func hasChangedTarget(s *store.State, command Command, seq uint64) bool {
+	switch c := command.(type) {
+	case MakeChanges:
+		for _, change := range c.Changes {
+			if part, err := DecodeItem(change.item()); err == nil && hasChangedTarget(s, part, seq) {
+				return true
+			}
+		}
+		return false
+	case TargetedCommand:
+		target := c.target(s)
+		return target.Revision >= seq || !target.Exists && !target.Creates
+	default:
+		return false
+	}
+}
+
+func addWork(work *store.Work, key []byte, nowMs int64) {
+	if isImportKey(key) {
+		continuesImport := work.ImportedMs != 0 && nowMs-work.ImportedMs < importPauseMs
+		work.ImportedMs = nowMs
+		if continuesImport {
+			return
+		}
+	}
+	work.AddWrite(nowMs)
+}
+
+func isImportKey(key []byte) bool {
+	if len(key) == 0 || store.KeySource(key[0]) != store.KeyClient {
+		return false
+	}
+	text := key[bytes.IndexByte(key, 0)+1:]
+	return bytes.HasPrefix(text, []byte(ImportKeyPrefix))
+}
+
+// AddUnappliedWork counts the items of an entry that would be work if each changed something.
+func AddUnappliedWork(work *store.Work, e Entry) {
+	for _, it := range e.Items {
+		if c, err := DecodeItem(it); err == nil && isWorkCommand(it.Kind, c) {
+			addWork(work, it.Key, e.TimeMs)
+		}
+	}
+}
