@@ -52,7 +52,7 @@ func (c *forwarder) send(ctx context.Context, items []fsm.Item, from batchItemMe
 		}
 		ctx, cancel := context.WithTimeout(ctx, appendTimeout)
 		defer cancel()
-		return c.appendAdmitted(ctx, stamp, items, from)
+		return c.appendAdmitted(ctx, c.replacement.entryTime(stamp, c.replica.machine), items, from)
 	}
 	if why := c.partition.reason(); why != nil {
 		return batchResult{}, why

@@ -249,7 +249,7 @@ func (g *Group) Handler() wire.Handler {
 		case wire.LogEntry:
 			return g.serveLogEntry(f)
 		case wire.Standing:
-			return g.serveStanding(f)
+			return g.serveStanding(ctx, f)
 		case wire.Members:
 			return g.Members.memberClient.serve(ctx, f)
 		case wire.PeerRequest:

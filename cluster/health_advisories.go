@@ -116,6 +116,9 @@ func (o *statusReporter) singleClusterCheck() Check {
 	for _, n := range o.listForeignNodes() {
 		switch {
 		case hasMemberAt(servers, n.id, n.address) && !o.mayHaveLeftCluster(n.id):
+		case n.outranks:
+			return Check{gossipCheck, false, fmt.Sprintf("there are nodes of a cluster that will replace this one when it has a quorum (%s): "+
+				"start its other nodes, or run rondo recover --confirm here to keep this one (/manual/two-sites#which-cluster-continues)", n.id)}
 		case n.isReplaced:
 			replaced = append(replaced, n.id)
 		case hasMemberAt(servers, n.id, n.address), slices.Contains(lineage.RelatedAddresses(), n.address):

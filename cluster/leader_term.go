@@ -141,7 +141,7 @@ func (i *leaderTerm) appendDirect(ctx context.Context, c clusterClock, command f
 	it.NotAfterMs = nowMs + store.GeneratedKeyLifetimeMs
 	ctx, cancel := context.WithTimeout(ctx, appendTimeout)
 	defer cancel()
-	done, err := i.replica.append(ctx, nowMs, []fsm.Item{it})
+	done, err := i.replica.append(ctx, i.replacement.entryTime(nowMs, i.replica.machine), []fsm.Item{it})
 	if err != nil {
 		return 0, err
 	}
@@ -161,7 +161,7 @@ func (i *leaderTerm) proposeTimerTicks(ctx context.Context, term uint64) {
 			return
 		}
 		wait := leadershipCheckInterval
-		if ok {
+		if ok && !i.replacement.isWaiting() {
 			wait = time.Duration(max(due-now, 0)) * time.Millisecond
 		}
 		if wait == 0 {

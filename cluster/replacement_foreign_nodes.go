@@ -17,6 +17,7 @@ import (
 type foreignNode struct {
 	id, address string
 	isReplaced  bool // this cluster has replaced its cluster
+	outranks    bool // its cluster continues instead of this one, if it gets a leader
 }
 
 // A foreignNodeTracker has the nodes of predecessors and rivals that respond to the replacementMonitor. Gossip
@@ -39,7 +40,9 @@ func (t *foreignNodeTracker) recordStanding(address string, own, other recovery.
 	if t.byAddress == nil {
 		t.byAddress = map[string]foreignNode{}
 	}
-	t.byAddress[address] = foreignNode{id: other.NodeID, address: address, isReplaced: isReplaced}
+	_, isOutranked := recovery.MaxOutrankedWork(own, other)
+	outranks := isOutranked && !other.HasConceded && other.FindWaiting() == nil
+	t.byAddress[address] = foreignNode{id: other.NodeID, address: address, isReplaced: isReplaced, outranks: outranks}
 	t.responded = append(t.responded, address)
 }
 
@@ -90,8 +93,11 @@ func (o *statusReporter) failBackNotices() []string {
 			return isMember || state.Nodes.IsRemoved(store.NodeID(id))
 		})
 		if len(absent) > 0 {
-			return []string{fmt.Sprintf("this node leads a new cluster that still lacks %s (/manual/two-sites#fail-back)",
-				strings.Join(absent, ", "))}
+			notice := fmt.Sprintf("this node leads a new cluster that still lacks %s (/manual/two-sites#fail-back)", strings.Join(absent, ", "))
+			if guard.lineage.Load().IsUnconfirmed(r) {
+				notice += ". The failover is not confirmed, so a busy old site could still replace it: run rondo recover --confirm"
+			}
+			return []string{notice}
 		}
 	}
 	return nil

@@ -23,8 +23,8 @@ const replacementCheckTimeout = 2 * time.Second
 
 // A replacementGuard stops a node whose cluster was replaced by a restore or recovery. Nodes of the
 // successor, and nodes that have already stopped, say so in the handshake. No polling is needed: a
-// leader calls every member, and so does a node without a leader. The guard also holds back a successor that must
-// not serve; see replacementMonitor.
+// leader calls every member, and so does a node without a leader. If the clusters count their work, the handshake only
+// makes the replacementMonitor compare them. The guard also holds back a cluster that must not serve meanwhile.
 //
 // Invariant: a copy of production cannot stop production, whatever its data and certificates. A node
 // believes only a member that it has dialled at the address in Raft's configuration, and only about
@@ -40,10 +40,11 @@ type replacementGuard struct {
 	isPaused  atomic.Bool                     // see recovery.Pause and recovery.Concede
 
 	foreignNodes foreignNodeTracker
+	loggedWork   loggedWorkCounter
 
 	mustReopen     chan struct{}
 	requestReopen  func()        // closes mustReopen
-	lineageOffered chan struct{} // a caller says that this cluster has a lineage
+	pollRequested  chan struct{} // another node has hinted at a lineage or a related cluster
 	firstCheckDone chan struct{}
 }
 
@@ -58,7 +59,7 @@ func newReplacementGuard(gate *peerGate, logger hclog.Logger) (*replacementGuard
 	}
 	g := &replacementGuard{
 		disk: gate.disk, gate: gate, logger: logger,
-		mustReopen: make(chan struct{}), lineageOffered: make(chan struct{}, 1), firstCheckDone: make(chan struct{}),
+		mustReopen: make(chan struct{}), pollRequested: make(chan struct{}, 1), firstCheckDone: make(chan struct{}),
 	}
 	g.requestReopen = sync.OnceFunc(func() { close(g.mustReopen) })
 	g.lineage.Store(&lineage)
@@ -75,8 +76,12 @@ func (g *replacementGuard) rejectAllRequests(own *wire.Replacement, stayReason s
 	if stayReason != "" {
 		advice = ". " + stayReason + " For details, see /manual/backup-and-restore#rejoin-the-other-nodes"
 	}
-	no := newMembershipError(CodeNotMember, "this node serves no requests, because its cluster was replaced by cluster %s, created on %s%s",
-		own.Successor, own.Founder, advice)
+	origin := "created on " + own.Founder
+	if g.lineage.Load().DescendsFrom(own.Successor) {
+		origin = "the old cluster, which has done far more work since the failover"
+	}
+	no := newMembershipError(CodeNotMember, "this node serves no requests, because its cluster was replaced by cluster %s, %s%s",
+		own.Successor, origin, advice)
 	first = g.rejection.CompareAndSwap(nil, no)
 	if first {
 		g.logger.Error("this node's cluster was replaced", "detail", no.detail)
@@ -120,8 +125,25 @@ func (g *replacementGuard) checkMayAppend(items []fsm.Item) error {
 	return nil
 }
 
+func (g *replacementGuard) isWaiting() bool { return g.lineage.Load().FindWaiting() != nil }
+
+// entryTime returns the timestamp of a new entry. Time stands still in a waiting successor, so that no timer fires.
+func (g *replacementGuard) entryTime(nowMs int64, machine *stateMachine) int64 {
+	if g.isWaiting() {
+		return machine.Latest().NowMs
+	}
+	return nowMs
+}
+
+func (g *replacementGuard) requestPoll() {
+	select {
+	case g.pollRequested <- struct{}{}:
+	default:
+	}
+}
+
 func (g *replacementGuard) logIfWaiting() {
-	if g.lineage.Load().FindWaiting() != nil {
+	if g.isWaiting() {
 		g.logger.Error("the failover waits for an operator", "detail", g.requestError().detail)
 	}
 }
@@ -149,18 +171,29 @@ func (g *replacementGuard) updateLineage(change func(recovery.Lineage) recovery.
 
 // refreshStanding records the cluster's first client write in the lineage, and returns this node's Standing.
 func (g *replacementGuard) refreshStanding(group *Group) recovery.Standing {
+	hasLeader := hasCommittingLeader(group) // first, so that the state is at least as new
 	state := group.Latest()
 	if g.lineage.Load().LacksWork() {
 		g.updateLineage(func(l recovery.Lineage) recovery.Lineage { return l.WithWorkOf(state) })
 	}
 	lineage := g.lineage.Load()
-	return recovery.Standing{
+	own := recovery.Standing{
 		NodeID:      g.gate.self.NodeID,
 		ClusterID:   g.disk.ClusterID(),
 		Lineage:     *lineage,
 		CanLead:     group.replica.hasLeaderContact() || len(group.replica.servers()) == 1,
 		HasConceded: lineage.HasConceded(state),
+		HasLeader:   hasLeader,
+		IsPaused:    g.isPaused.Load(),
+		Work:        state.Work,
+		ClockMs:     group.replica.machine.nowMs(),
 	}
+	if !hasLeader {
+		own.Work = g.loggedWork.countWork(state, g.disk.Logs())
+		own.ClockMs = group.overview.clocks.wall().UnixMilli()
+	}
+	own.IsOffering = own.ClockMs < state.Concession.OfferedUntilMs
+	return own
 }
 
 // replacementOf implements wire.Options.ReplacementOf. A successor keeps a tentative replacement to itself
@@ -192,10 +225,26 @@ func (g *replacementGuard) stopIfCredible(claim *wire.ReplacedError) {
 	if !g.isCredible(group.replica.servers(), claim) {
 		return
 	}
-	if claim.Tentative && (slices.Contains(g.lineage.Load().Abandoned, claim.Successor) || g.hasContinued(group, claim.Replacement)) {
+	if claim.Tentative && slices.Contains(g.lineage.Load().Abandoned, claim.Successor) {
+		return
+	}
+	if claim.Tentative && !claim.IsCounted && g.hasContinued(group, claim.Replacement) {
+		return
+	}
+	if claim.IsCounted && !g.mayStopWithoutComparing(group, claim.Replacement) {
+		g.requestPoll()
 		return
 	}
 	g.stopForGood(group, claim.Replacement)
+}
+
+// mayStopWithoutComparing reports whether the cluster has conceded, or this node knows too little of it to compare.
+func (g *replacementGuard) mayStopWithoutComparing(group *Group, claim wire.Replacement) bool {
+	lineage := g.lineage.Load()
+	if hasCommittingLeader(group) {
+		return claim.IsConceded && lineage.HasConceded(group.Latest())
+	}
+	return claim.IsConceded || lineage.LacksDescent() || len(group.replica.servers()) == 0
 }
 
 func (g *replacementGuard) isCredible(members []raft.Server, claim *wire.ReplacedError) bool {
@@ -206,10 +255,13 @@ func (g *replacementGuard) isCredible(members []raft.Server, claim *wire.Replace
 	return hasSource && hasMemberAt(members, claim.NodeID, claim.Address)
 }
 
-// hasContinued counts only a leader that has committed an entry, because Raft may elect one during askMembers.
+// hasCommittingLeader counts only a leader that has committed an entry, because Raft may elect one during askMembers.
+func hasCommittingLeader(group *Group) bool {
+	return group.replica.hasLeaderContact() && group.proposer.knowsTime.Load()
+}
+
 func (g *replacementGuard) hasContinued(group *Group, r wire.Replacement) bool {
-	hasLeader := group.replica.hasLeaderContact() && group.proposer.knowsTime.Load()
-	return recovery.HasContinued(r, group.Latest(), g.disk.Logs(), hasLeader)
+	return recovery.HasContinued(r, group.Latest(), g.disk.Logs(), hasCommittingLeader(group))
 }
 
 func (g *replacementGuard) stopForGood(group *Group, r wire.Replacement) {

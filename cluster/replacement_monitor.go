@@ -31,24 +31,50 @@ type replacementMonitor struct {
 	pool  FrameSender // names no cluster in the handshake, so that other clusters respond
 }
 
+// A polledNode is the response of the node at an address, and the verdict on it.
+type polledNode struct {
+	recovery.Standing
+	address string
+	verdict recovery.Verdict
+}
+
 // run loops until ctx ends. memberPool is the node's ordinary pool.
 func (m *replacementMonitor) run(ctx context.Context, memberPool FrameSender) {
 	var asking sync.WaitGroup
 	asking.Go(func() { m.guard.askMembers(ctx, memberPool) })
 	mustConcede := len(m.guard.lineage.Load().Replacements) > 0 && m.pollRelatedNodes(ctx)
 	asking.Wait()
+	if len(m.guard.pollRequested) > 0 && len(m.guard.lineage.Load().Replacements) == 0 {
+		mustConcede = m.pollRelatedNodes(ctx)
+	}
 	close(m.guard.firstCheckDone)
 	for {
-		if !mustConcede || !m.commitConcession(ctx) {
+		if !mustConcede || !m.commitCommand(ctx, recovery.ConcessionOf(m.guard.disk.ClusterID())) {
 			m.awaitNextPoll(ctx)
 		}
 		if ctx.Err() != nil {
 			return
 		}
-		if stored, _ := m.guard.disk.Decision(); recovery.IsPendingDecision(stored) { // otherwise the command times out
-			m.guard.requestReopen()
+		m.applyStoredDecision()
+		if m.hasAbandonedConcession() {
+			m.commitCommand(ctx, fsm.WithdrawConcession{To: m.group.Latest().Concession.To})
 		}
 		mustConcede = m.pollRelatedNodes(ctx)
+	}
+}
+
+// applyStoredDecision confirms a failover without an outage. Any other decision needs the data directory. If the
+// file cannot be read or deleted, the command times out.
+func (m *replacementMonitor) applyStoredDecision() {
+	stored, _ := m.guard.disk.Decision()
+	switch {
+	case !recovery.IsPendingDecision(stored):
+	case stored != string(recovery.Confirm) || m.guard.rejection.Load() != nil:
+		m.guard.requestReopen()
+	case m.guard.updateLineage(func(l recovery.Lineage) recovery.Lineage { return l.WithChoice(time.Now().UnixMilli()) }):
+		_ = m.guard.disk.SetDecision("")
+	default:
+		m.guard.requestReopen()
 	}
 }
 
@@ -57,22 +83,36 @@ func isRecentRecovery(r wire.Replacement) bool {
 }
 
 func (m *replacementMonitor) awaitNextPoll(ctx context.Context) {
+	sleep(ctx, recentRecoveryPollPause)
 	lineage := m.guard.lineage.Load()
 	switch {
-	case len(lineage.Replacements) == 0:
+	case m.guard.requestError() != nil || m.hasAbandonedConcession() || slices.ContainsFunc(lineage.Replacements, isRecentRecovery):
+	case len(lineage.Replacements) == 0 && len(lineage.Abandoned) == 0:
 		select {
-		case <-m.guard.lineageOffered:
+		case <-m.guard.pollRequested:
 		case <-ctx.Done():
 		}
-	case m.guard.requestError() != nil || slices.ContainsFunc(lineage.Replacements, isRecentRecovery):
-		sleep(ctx, recentRecoveryPollPause)
 	default:
-		sleep(ctx, oldRecoveryPollPause)
+		sleepUntilWoken(ctx, oldRecoveryPollPause-recentRecoveryPollPause, m.guard.pollRequested)
 	}
 }
 
-// pollRelatedNodes acts on each response as it arrives, because lost machines take the whole timeout.
+// pollRelatedNodes gives way only after the last response, because any member may know of an operator's choice.
 func (m *replacementMonitor) pollRelatedNodes(ctx context.Context) (mustConcede bool) {
+	polled := m.exchangeStandings(ctx)
+	findVerdict := func(verdicts ...recovery.Verdict) int {
+		return slices.IndexFunc(polled, func(n polledNode) bool { return slices.Contains(verdicts, n.verdict) })
+	}
+	hasConceded := m.guard.refreshStanding(m.group).HasConceded
+	m.guard.isPaused.Store(hasConceded || findVerdict(recovery.Pause, recovery.Concede, recovery.Yield) >= 0)
+	if winner := findVerdict(recovery.Yield); winner >= 0 {
+		m.giveWay(ctx, polled[winner], polled)
+	}
+	return findVerdict(recovery.Concede) >= 0
+}
+
+// exchangeStandings acts on each response as it arrives, because lost machines take the whole timeout.
+func (m *replacementMonitor) exchangeStandings(ctx context.Context) []polledNode {
 	ctx, cancel := context.WithTimeout(ctx, replacementCheckTimeout)
 	defer cancel()
 	own := m.guard.refreshStanding(m.group)
@@ -82,7 +122,7 @@ func (m *replacementMonitor) pollRelatedNodes(ctx context.Context) (mustConcede 
 	}
 	slices.Sort(addresses)
 	addresses = slices.DeleteFunc(slices.Compact(addresses), func(address string) bool { return address == m.guard.gate.self.Address })
-	verdicts := make([]recovery.Verdict, len(addresses))
+	polled := make([]polledNode, len(addresses))
 	var calls sync.WaitGroup
 	for i, address := range addresses {
 		calls.Go(func() {
@@ -93,15 +133,14 @@ func (m *replacementMonitor) pollRelatedNodes(ctx context.Context) (mustConcede 
 			if err != nil {
 				return
 			}
-			verdicts[i] = m.handleStanding(other)
+			polled[i] = polledNode{Standing: other, address: address}
+			polled[i].verdict = m.handleStanding(polled[i])
 			m.guard.foreignNodes.recordStanding(address, own, other)
 		})
 	}
 	calls.Wait()
 	m.guard.foreignNodes.finishPoll()
-	mustConcede = slices.Contains(verdicts, recovery.Concede)
-	m.guard.isPaused.Store(own.HasConceded || mustConcede || slices.Contains(verdicts, recovery.Pause))
-	return mustConcede
+	return polled
 }
 
 // standingOfReplacedPeer returns as much as the handshake shows, which suffices for the status but not for a verdict.
@@ -127,51 +166,58 @@ func (m *replacementMonitor) fetchStanding(ctx context.Context, address string, 
 	return other, err
 }
 
-func (m *replacementMonitor) handleStanding(other recovery.Standing) recovery.Verdict {
-	g := m.guard
+func (m *replacementMonitor) handleStanding(polled polledNode) recovery.Verdict {
+	g, other := m.guard, polled.Standing
 	g.updateLineage(func(l recovery.Lineage) recovery.Lineage { return l.WithNewsFrom(other, g.disk.ClusterID()) })
 	own := g.refreshStanding(m.group)
 	verdict := recovery.DecideMeeting(own, other)
+	if verdict != recovery.Return && !m.isCredible(polled) {
+		return recovery.Continue
+	}
 	switch verdict {
 	case recovery.Continue:
-	case recovery.Pause, recovery.Concede:
+	case recovery.Pause, recovery.Concede, recovery.Yield:
 		g.isPaused.Store(true)
 	case recovery.Wait:
 		g.updateLineage(func(l recovery.Lineage) recovery.Lineage { return l.WithWaitFor(other.ClusterID) })
 	case recovery.Stop:
 		self := recovery.Member{ID: g.gate.self.NodeID, Address: g.gate.self.Address}
 		g.stopForGood(m.group, recovery.NewReplacementByRival(own, other, self))
+	case recovery.Redirect:
+		if g.updateLineage(func(l recovery.Lineage) recovery.Lineage { return l.WithSuccessor(other, own.ClusterID) }) {
+			g.requestReopen()
+		}
 	case recovery.Return:
 		g.requestReturn()
 	}
 	return verdict
 }
 
-// commitConcession reports whether the cluster's rank is now final.
-func (m *replacementMonitor) commitConcession(ctx context.Context) bool {
-	ctx, cancel := context.WithTimeout(WithOperator(ctx), replacementCheckTimeout)
-	defer cancel()
-	item := fsm.NewItem(recovery.ConcessionOf(m.guard.disk.ClusterID()), principalNode, "", newIdempotencyKey())
-	outcome, _, err := m.group.proposer.propose(ctx, item)
-	return err == nil && outcome.Rejection == nil
-}
-
 // serveStanding responds to another node's replacementMonitor.
-func (g *Group) serveStanding(f wire.Frame) wire.Frame {
+func (g *Group) serveStanding(ctx context.Context, f wire.Frame) wire.Frame {
 	var caller recovery.Standing
 	if err := json.Unmarshal(f.Payload, &caller); err != nil {
 		return errorFrame(codeBadFrame, "decode the request: "+err.Error())
 	}
 	guard := g.Members.status.replacement
+	isOffering := false
+	if caller.WantsFence {
+		ctx, cancel := context.WithTimeout(WithOperator(ctx), replacementCheckTimeout)
+		defer cancel()
+		if _, err := g.proposer.fence(ctx); err != nil {
+			return errorFrame(wire.CodeNotReady, err.Error())
+		}
+		state := g.Latest() // only the log's time proves that an offer has ended
+		isOffering = state.NowMs < state.Concession.OfferedUntilMs
+	}
 	own := guard.refreshStanding(g)
-	if claim := caller.ReplacementOf(own.ClusterID); claim != nil && claim.Tentative {
+	own.IsOffering = own.IsOffering || isOffering
+	if claim := caller.ReplacementOf(own.ClusterID); claim != nil && claim.Tentative && !claim.IsCounted {
 		own.HasContinued = guard.hasContinued(g, *claim)
 	}
-	if caller.ClusterID == own.ClusterID && len(caller.Replacements) > 0 {
-		select {
-		case guard.lineageOffered <- struct{}{}:
-		default:
-		}
+	_, isOutranked := recovery.MaxOutrankedWork(own, caller)
+	if isOutranked || caller.ClusterID == own.ClusterID && own.WithNewsFrom(caller, own.ClusterID).Encode() != own.Encode() {
+		guard.requestPoll()
 	}
 	payload, _ := json.Marshal(own) // strings and numbers cannot fail
 	return wire.Frame{Payload: payload}

@@ -16,7 +16,7 @@ import (
 // spreads to all nodes of the successor, so no cluster would serve afterwards.
 func CheckAbandonKeepsService(ctx context.Context, dir string, security *wire.TLS) error {
 	own, err := readStanding(dir)
-	if err != nil {
+	if err != nil || own.hasLostToAncestor() {
 		return err
 	}
 	self, err := storage.NodeIDOf(dir)

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/hashicorp/raft"
@@ -10,8 +11,15 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// isClient tells API clients and connectors from the cluster's own timers and jobs.
-func isClient(actor, via string) bool { return via != "" || !strings.HasPrefix(actor, "system:") }
+// Clusters that parted before feature.CountedWork have no counts to compare, so this file searches their events.
+
+// isClient tells API clients and connectors from the cluster's own rules, timers and jobs.
+func isClient(actor, via string) bool {
+	if strings.HasPrefix(actor, "rule:") {
+		return false
+	}
+	return via != "" || actor == "system:anonymous" || !strings.HasPrefix(actor, "system:")
+}
 
 // ConcessionOf returns the command with which a cluster gives way to a rival: it lists its own id as
 // removed. Every feature level has that command, and the log orders it against the first client write.
@@ -21,10 +29,21 @@ func isConcession(s *store.State, rec store.Record) bool {
 	return rec.Event == store.NodeForgotten && string(rec.Node) == s.ClusterID
 }
 
-// HasConceded reports whether the cluster's concession came before its first client write. l must be
-// the result of WithWorkOf(s).
+// HasConceded reports whether the cluster has a concession in force. That of ConcessionOf must precede the first
+// client write. l must be the result of WithWorkOf(s).
 func (l Lineage) HasConceded(s *store.State) bool {
+	if to := s.Concession.To; to != "" && !slices.Contains(l.Abandoned, to) {
+		return true
+	}
 	return l.LacksWork() && s.Nodes.IsRemoved(store.NodeID(s.ClusterID))
+}
+
+// hasWorkSince reports whether the successor of r has work. Only the events order that against ConcessionOf.
+func hasWorkSince(s *store.State, r wire.Replacement) bool {
+	if r.IsCounted && !s.Nodes.IsRemoved(store.NodeID(s.ClusterID)) {
+		return s.Work.Count > r.StartWork
+	}
+	return hasWorkAfter(s, r.StartIndex)
 }
 
 // hasWorkAfter reports whether a client write follows entry index, and precedes any concession.

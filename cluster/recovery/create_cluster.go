@@ -14,6 +14,7 @@ import (
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/cluster/wire"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -32,6 +33,7 @@ type Successor struct {
 	// recovery that is tentative (see DecideMeeting), but a restore is meant to discard later writes.
 	StopsPredecessor bool
 
+	isChosen       bool // see Lineage.WithChoice; a rollback always is
 	term           uint64
 	followers      []string
 	members        []Member // of the predecessor; nil: those in its state
@@ -60,7 +62,7 @@ func (next Successor) Create(state *store.State) (created CreatedCluster, err er
 		Predecessor: state.ClusterID, Successor: next.ClusterID,
 		Founder: string(next.Founder.ID), FounderAddress: next.Founder.Cluster,
 		SharedIndex: max(state.Index, next.SharedIndex), SharedMs: state.NowMs, Followers: next.followers,
-		Tentative: !next.FromBackup, CreatedMs: next.NowMs,
+		Tentative: !next.FromBackup, CreatedMs: next.NowMs, IsCounted: state.Has(feature.CountedWork),
 		Descent: wire.Descent{Branch: next.ClusterID, IsRollback: next.FromBackup, Members: map[string]string{}},
 	}
 	if next.members == nil {
@@ -76,7 +78,7 @@ func (next Successor) Create(state *store.State) (created CreatedCluster, err er
 	if created.RestoreSummary, err = fsm.BecomeSuccessor(state, next.Succession); err != nil {
 		return created, err
 	}
-	created.StartIndex = state.Index
+	created.StartIndex, created.StartWork = state.Index, state.Work.Count
 	created.Upgraded = state.FeatureLevel != levelBefore
 	for _, row := range next.RemovedNodes {
 		state.Nodes.Put(row)
@@ -114,6 +116,9 @@ func markRolledBack(kept string, r wire.Replacement) bool {
 // newLineage returns the founder's lineage. A rollback also replaces the cluster of the data directory, which
 // is not the backup's if there has been a restore or recovery since.
 func (next Successor) newLineage(r wire.Replacement) Lineage {
+	if next.isChosen {
+		return next.lineage.With(r).WithChoice(next.NowMs)
+	}
 	if !next.FromBackup {
 		return next.lineage.With(r)
 	}
@@ -121,10 +126,12 @@ func (next Successor) newLineage(r wire.Replacement) Lineage {
 	lineage := current.With(r)
 	if current.ClusterID != "" && current.ClusterID != r.Predecessor {
 		r.Predecessor, r.Descent = current.ClusterID, wire.Descent{}
+		r.IsCounted = false // the two may be unrelated, so it stops without a comparison
+		lineage.Rivals = mergeIDs(lineage.Rivals, current.ClusterID)
 		isOutdated := func(known wire.Replacement) bool { return known.Predecessor == r.Predecessor }
 		lineage.Replacements = append(slices.DeleteFunc(lineage.Replacements, isOutdated), r)
 	}
-	return lineage.withAllConfirmed()
+	return lineage.WithChoice(next.NowMs)
 }
 
 func listMembers(state *store.State) (members []Member) {

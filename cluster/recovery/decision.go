@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/rondohq/rondo/cluster/storage"
+	"github.com/rondohq/rondo/cluster/wire"
 )
 
 // A Decision is an operator's word on a failover. It changes the data directory, so a running node gets
@@ -16,7 +18,7 @@ type Decision string
 
 // The decisions.
 const (
-	Confirm Decision = "confirm" // the successor stops its predecessor, whatever that has done since
+	Confirm Decision = "confirm" // the node's cluster continues, whatever the clusters that it knows have done
 	Abandon Decision = "abandon" // the node returns to the predecessor
 	Rejoin  Decision = "rejoin"  // the node follows the successor, although that lacks some of its events
 )
@@ -60,13 +62,17 @@ func CheckDecision(dir string, d Decision) error {
 	}
 	replaced := own.ReplacementOf(own.ClusterID)
 	switch {
+	case d == Confirm && replaced != nil && replaced.IsCounted, d == Confirm && replaced == nil && own.lacksChoice():
+		return nil
+	case d == Abandon && own.hasLostToAncestor():
+		return nil
 	case d == Confirm && replaced != nil:
 		return fmt.Errorf("this node's cluster was replaced by the one created on %s: run rondo cluster status there", replaced.Founder)
 	case d == Rejoin && replaced != nil, d != Rejoin && own.IsTentative():
 		return nil
 	case d == Rejoin && own.FindWaiting() != nil:
 		return errors.New("this node's failover waits for --abandon or --confirm: run rondo cluster status")
-	case d == Rejoin && len(own.Replacements) > 0 && !own.HasReturned,
+	case d == Rejoin && len(own.Replacements) > 0 && (!own.HasReturned || own.hasOutlastedSuccessor()),
 		d == Confirm && len(own.Replacements) > 0, d == Abandon && own.HasReturned && replaced == nil:
 		return ErrAlreadyDecided
 	case d == Rejoin:
@@ -92,16 +98,29 @@ func ApplyDecision(dir, advertisedAddress string, d Decision) error {
 	if err != nil {
 		return err
 	}
-	switch d {
-	case Confirm:
-		return storage.SetLineageOf(dir, own.withAllConfirmed().Encode())
-	case Abandon:
-		return abandonFailover(dir, own)
-	case Rejoin:
+	replaced := own.ReplacementOf(own.ClusterID)
+	switch {
+	case d == Confirm && replaced != nil:
+		return continueStoppedCluster(dir, advertisedAddress, *replaced)
+	case d == Confirm:
+		return storage.SetLineageOf(dir, own.WithChoice(time.Now().UnixMilli()).Encode())
+	case d == Rejoin, d == Abandon && own.hasLostToAncestor():
 		return rejoinSuccessor(dir, advertisedAddress, own)
+	case d == Abandon:
+		return abandonFailover(dir, own)
 	default:
 		return fmt.Errorf("the decision %q is unknown to this release", d)
 	}
+}
+
+func (s Standing) hasLostToAncestor() bool {
+	replaced := s.ReplacementOf(s.ClusterID)
+	return replaced != nil && s.DescendsFrom(replaced.Successor)
+}
+
+// hasOutlastedSuccessor reports whether a cluster that is no ancestor has given way to the node's.
+func (s Standing) hasOutlastedSuccessor() bool {
+	return slices.ContainsFunc(s.Replacements, func(r wire.Replacement) bool { return r.IsCounted && r.Branch == "" })
 }
 
 // readStanding returns the part of a Standing that is stored outside the state.
@@ -154,6 +173,9 @@ func abandonFailover(dir string, own Standing) error {
 		return err
 	}
 	abandoned = slices.Concat(abandoned, skipped, []string{own.ClusterID})
+	if first := earlier.ReplacementOf(earlier.ClusterID); first != nil && first.Tentative {
+		abandoned = append(abandoned, first.Successor) // to which the predecessor may have conceded
+	}
 	if err := storage.SetLineageOf(path, earlier.afterReturn(abandoned).Encode()); err != nil {
 		return err
 	}

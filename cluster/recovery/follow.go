@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"iter"
 	"math"
+	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/rondohq/rondo/cluster/storage"
@@ -52,14 +54,19 @@ func eventsAfter(s *store.State, index uint64, sharedMs int64) iter.Seq[store.Re
 	}
 }
 
-// HasEventsAfter reports whether EventsAfter has any but the events of a restore.
+// EventlessWritesAfter returns the kinds of change after entry index that EventsAfter cannot show.
+func (s *SurvivingNodeData) EventlessWritesAfter(index uint64) []store.EventlessWrite {
+	return slices.DeleteFunc(slices.Clone(s.State.Work.Eventless), func(write store.EventlessWrite) bool { return write.Index <= index })
+}
+
+// HasEventsAfter reports whether EventsAfter has any but the events of a restore, or there are EventlessWritesAfter.
 func (s *SurvivingNodeData) HasEventsAfter(index uint64) bool {
 	for rec := range s.EventsAfter(index) {
 		if rec.Actor != store.RestoreActor {
 			return true
 		}
 	}
-	return s.State.Deleted.Last.Index > index
+	return s.State.Deleted.Last.Index > index || len(s.EventlessWritesAfter(index)) > 0
 }
 
 // FollowSuccessor prepares the data directory of a starting node whose cluster was replaced. If the
@@ -101,6 +108,9 @@ func moveToSuccessor(dir string, own Standing, others []Member, checkUnchanged f
 		return "", err
 	}
 	replaced := own.ReplacementOf(own.ClusterID)
+	if path := findKeptDirectory(dir, replaced.Successor); path != "" && replaced.IsCounted {
+		return returnToKeptData(dir, path, *replaced)
+	}
 	peers := append(own.RelatedAddresses(), replaced.FounderAddress)
 	for _, member := range others {
 		peers = append(peers, member.Address)
@@ -108,20 +118,50 @@ func moveToSuccessor(dir string, own Standing, others []Member, checkUnchanged f
 	slices.Sort(peers)
 	lineage := own.With(*replaced)
 	lineage.Peers = slices.Compact(peers)
+	lineage.Rivals, lineage.Choices = nil, nil // they were those of the replaced cluster
 	seed := storage.ClusterSeed{NodeID: nodeID, ClusterID: replaced.Successor, Lineage: lineage.Encode(), CheckUnchanged: checkUnchanged}
 	return storage.ReplaceDataDirectory(dir, seed)
 }
 
+// returnToKeptData moves a node to a cluster of which it has been a member, and which would reject it with an
+// empty disk. See abandonFailover for why Raft allows that.
+func returnToKeptData(dir, path string, replaced wire.Replacement) (kept string, err error) {
+	earlier, err := readStanding(path)
+	if err != nil {
+		return "", err
+	}
+	isOutdated := func(r wire.Replacement) bool {
+		return r.Predecessor == earlier.ClusterID || r.Predecessor == replaced.Predecessor
+	}
+	earlier.Replacements = append(slices.DeleteFunc(earlier.Replacements, isOutdated), replaced)
+	earlier.StayReason, earlier.HasReturned = "", true
+	err = errors.Join( // the writes in these files are no longer lost
+		os.RemoveAll(filepath.Join(path, LostEventsFile)),
+		os.RemoveAll(filepath.Join(path, LostRequestsFile)),
+		storage.SetLineageOf(path, earlier.Encode()),
+	)
+	if err != nil {
+		return "", err
+	}
+	if err := storage.ReinstateKeptDirectory(dir, path); err != nil {
+		return "", err
+	}
+	return filepath.Base(findKeptDirectory(dir, replaced.Predecessor)), nil
+}
+
 // reasonToStay returns why the node must not follow the successor by itself, or "".
 func (s *SurvivingNodeData) reasonToStay(advertisedAddress string, replaced *wire.Replacement) string {
-	reason := "The new cluster has all its events."
+	reason := "The other cluster has all its events."
 	hasEvents := s.HasEventsAfter(replaced.SharedIndex)
 	if hasEvents {
-		reason = fmt.Sprintf("It has events that the new cluster lacks (--missed %d).", replaced.SharedIndex)
+		reason = fmt.Sprintf("It has events that the other cluster lacks (--missed %d).", replaced.SharedIndex)
 	}
 	switch {
 	case s.mayBeCopy(advertisedAddress):
 		return reason + " It may be a copy of a member, so it needs rondo join --replace."
+	case hasEvents && replaced.IsCounted:
+		return reason + " Run rondo recover --rejoin on it, which saves them to a file. To continue with this data instead, " +
+			"and stop the other cluster, use --confirm."
 	case hasEvents:
 		return reason + " Run rondo recover --rejoin on it, which saves them to a file."
 	case !slices.Contains(replaced.Followers, s.NodeID):

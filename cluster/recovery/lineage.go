@@ -31,6 +31,11 @@ type Lineage struct {
 	// came to its cluster from one of them.
 	Abandoned   []string `json:"abandoned,omitempty"`
 	HasReturned bool     `json:"has_returned,omitempty"`
+
+	// Rivals has the ids of the related clusters that the node has met, or given way to. Choices has the time
+	// at which an operator preferred the node's cluster to another, by the other's id.
+	Rivals  []string         `json:"rivals,omitempty"`
+	Choices map[string]int64 `json:"choices,omitempty"`
 }
 
 // ParseLineage is the inverse of Lineage.Encode.
@@ -75,11 +80,41 @@ func (l Lineage) ReplacementOf(clusterID string) *wire.Replacement {
 	return nil
 }
 
+// descentFrom is ReplacementOf for an ancestor of the node's cluster.
+func (l Lineage) descentFrom(clusterID string) *wire.Replacement {
+	if r := l.ReplacementOf(clusterID); r != nil && r.Branch != "" {
+		return r
+	}
+	return nil
+}
+
+// DescendsFrom reports whether a cluster is an ancestor of the node's.
+func (l Lineage) DescendsFrom(clusterID string) bool { return l.descentFrom(clusterID) != nil }
+
+// LacksDescent reports whether the node has followed a cluster, and has not heard from a member yet.
+func (l Lineage) LacksDescent() bool {
+	return l.HasFollowed() && !slices.ContainsFunc(l.Replacements, func(r wire.Replacement) bool { return r.Branch != "" })
+}
+
+// WithSuccessor returns the lineage of a stopped node of cluster clusterID after the verdict Redirect.
+func (l Lineage) WithSuccessor(successor Standing, clusterID string) Lineage {
+	l.StayReason = ""
+	return l.withEach(func(r *wire.Replacement) {
+		if r.Predecessor == clusterID {
+			*r = *successor.ReplacementOf(clusterID)
+			r.Descent = wire.Descent{}
+		}
+	})
+}
+
 // With returns the lineage after another replacement. Earlier predecessors get the new successor
 // too, because their nodes may still be powered off.
 func (l Lineage) With(next wire.Replacement) Lineage {
 	all := []wire.Replacement{next}
 	for _, earlier := range l.Replacements {
+		if earlier.IsCounted && earlier.Successor != next.Successor {
+			l.Rivals = mergeIDs(l.Rivals, earlier.Successor)
+		}
 		if earlier.Predecessor == next.Predecessor || earlier.Predecessor == next.Successor {
 			continue
 		}
@@ -93,7 +128,7 @@ func (l Lineage) With(next wire.Replacement) Lineage {
 		}
 		all = append(all, earlier)
 	}
-	return Lineage{Replacements: all, Abandoned: l.Abandoned}
+	return Lineage{Replacements: all, Abandoned: l.Abandoned, Rivals: l.Rivals, Choices: l.Choices}
 }
 
 // IsTentative reports whether the node is part of a failover that can still be abandoned.
@@ -158,7 +193,7 @@ func (l Lineage) WithWorkOf(s *store.State) Lineage {
 	hasNewerWork := false
 	return l.withEach(func(r *wire.Replacement) {
 		if lacksWork(*r) {
-			r.HasWork = hasWorkAfter(s, r.StartIndex)
+			r.HasWork = hasWorkSince(s, *r)
 		}
 		hasNewerWork = hasNewerWork || r.HasWork
 		r.Tentative = r.Tentative && !hasNewerWork
@@ -183,10 +218,14 @@ func (l Lineage) WithNewsFrom(other Standing, clusterID string) Lineage {
 			r.Tentative = r.Tentative && (r.Predecessor != clusterID || known.Tentative)
 		})
 	}
+	if _, isCounted := findCountedRelation(Standing{ClusterID: clusterID, Lineage: l}, other); isCounted && other.ClusterID != clusterID {
+		l.Rivals = mergeIDs(l.Rivals, other.ClusterID)
+	}
 	if other.ClusterID != clusterID || l.ReplacementOf(clusterID) != nil {
 		return l
 	}
 	merged := l
+	merged.Choices = mergeChoices(l.Choices, other.Choices)
 	merged.Replacements = slices.Clone(l.Replacements)
 	for _, theirs := range other.Replacements {
 		if l.ReplacementOf(theirs.Predecessor) == nil {
@@ -219,7 +258,7 @@ func (s Standing) afterReturn(abandoned []string) Lineage {
 	l := s.Lineage
 	isUndone := func(r wire.Replacement) bool { return r.Predecessor == s.ClusterID && r.Tentative }
 	l.Replacements = slices.DeleteFunc(slices.Clone(l.Replacements), isUndone)
-	l.Abandoned = slices.Compact(slices.Sorted(slices.Values(slices.Concat(l.Abandoned, abandoned))))
+	l.Abandoned = mergeIDs(l.Abandoned, abandoned...)
 	l.StayReason, l.HasReturned = "", true
 	return l
 }

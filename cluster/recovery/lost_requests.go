@@ -11,6 +11,9 @@ import (
 // LostRequestsFile is the file in a ReplacedDirectory that holds its lost writes as input for rondo batch.
 const LostRequestsFile = "lost.ndjson"
 
+// LostEventsFile is the file beside it that lists the lost events.
+const LostEventsFile = "lost.txt"
+
 // ListLostRequestNotices returns a status notice for each LostRequestsFile that the operator has not deleted yet.
 func ListLostRequestNotices(dir, nodeID string) (notices []string) {
 	kept, _ := storage.KeptDirectories(dir) // the disk check reports an unreadable data directory

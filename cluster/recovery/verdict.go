@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/rondohq/rondo/cluster/wire"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A Standing is what a node tells the nodes of related clusters about its own.
@@ -14,7 +15,16 @@ type Standing struct {
 	Lineage
 
 	CanLead     bool `json:"can_lead"`     // it has a leader, or needs no other node to elect one
-	HasConceded bool `json:"has_conceded"` // see Concede
+	HasConceded bool `json:"has_conceded"` // see Concede and Yield
+	HasLeader   bool `json:"has_leader"`   // one that has committed an entry
+	IsOffering  bool `json:"is_offering"`  // see fsm.OfferConcession
+	IsPaused    bool `json:"-"`
+
+	Work    store.Work `json:"work"`     // without a leader, an upper bound that includes the unapplied log
+	ClockMs int64      `json:"clock_ms"` // cluster time, or without a leader the node's clock
+
+	// WantsFence, in a request, asks for a response that reflects everything committed before the request.
+	WantsFence bool `json:"wants_fence,omitempty"`
 
 	// HasContinued is set in a response to a successor of this cluster; see the function of that name.
 	HasContinued bool `json:"has_continued"`
@@ -26,39 +36,73 @@ type Verdict string
 // The verdicts.
 const (
 	Continue Verdict = "continue"
-	Pause    Verdict = "pause"   // reject requests until the other cluster has given way
-	Wait     Verdict = "wait"    // reject requests until an operator confirms or abandons the failover
-	Concede  Verdict = "concede" // commit ConcessionOf, after which no client write counts as work
-	Stop     Verdict = "stop"    // stop for good, and keep the data
-	Return   Verdict = "return"  // go back to the predecessor, because the failover was abandoned
+	Pause    Verdict = "pause"    // reject requests until the other cluster has given way
+	Wait     Verdict = "wait"     // reject requests until an operator confirms or abandons the failover
+	Concede  Verdict = "concede"  // commit ConcessionOf, after which no client write counts as work
+	Stop     Verdict = "stop"     // stop for good, and keep the data
+	Return   Verdict = "return"   // go back to the predecessor, because the failover was abandoned
+	Yield    Verdict = "yield"    // reject requests, and give way as DecideMeeting describes
+	Redirect Verdict = "redirect" // this stopped node has another successor now; see WithSuccessor
 )
 
 // DecideMeeting returns what a node must do when it meets a node of a related cluster.
 //
-// A successor is tentative until its first client write or an operator's confirmation, and until then
-// waits if its predecessor has continued. Of two successors, the one that has accepted work outranks
-// the one that has not, and the lower cluster id breaks a tie.
+// An operator's choice outranks the clusters that it names. Otherwise work decides; see rank.go. Counts move, and
+// three ranks can form a cycle, so no single comparison stops a cluster. After the verdict Yield, a node
 //
-// Invariant: rivals never all stop. A rank only rises, and a cluster stops only when it is outranked
-// and its own rank is final: it has work, or its log has a concession before any work. The highest rank
-// therefore survives, however outdated the Standings are.
+//  1. commits fsm.OfferConcession,
+//  2. fetches the other's Standing through a fence, and decides again, and
+//  3. if the verdict is still Yield, commits fsm.CommitConcession and stops.
+//
+// A node without a leader skips the commits, and stops only itself.
+//
+// Invariant: related clusters never all stop. In step 2 the other has a leader, no concession and no open
+// offer, so any offer by which it stops is later than this one. The cluster with the latest offer thus gives way to one that continues.
 func DecideMeeting(own, other Standing) Verdict {
 	replaced := own.ReplacementOf(own.ClusterID)
-	predecessor := own.ReplacementOf(other.ClusterID)
 	switch {
 	case own.wasAbandonedBy(other):
 		return Return
+	case replaced != nil && other.hasOverruled(*replaced):
+		return Redirect
 	case replaced != nil || own.ClusterID == other.ClusterID || other.wasAbandonedBy(own):
 		return Continue
-	case predecessor == nil:
-		return decideRivalry(own, other)
-	case predecessor.Tentative && other.HasContinued:
-		return Wait
-	case predecessor.Tentative && other.CanLead:
-		return Pause // it either stops or accepts a write
-	default:
-		return Continue // the predecessor's nodes stop when they call this one
 	}
+	if related, isCounted := findCountedRelation(own, other); isCounted {
+		return decideCounted(own, other, related)
+	}
+	return decideUncounted(own, other)
+}
+
+func decideCounted(own, other Standing, related relation) Verdict {
+	if other.HasConceded || other.FindWaiting() != nil || other.ReplacementOf(other.ClusterID) != nil {
+		return Continue
+	}
+	_, isOutranked := MaxOutrankedWork(own, other)
+	isUnused := related.ours != nil && own.workAfter(*related.ours) == 0 && !related.ours.HasWork
+	switch {
+	case !isOutranked && !own.HasConceded:
+		if isUnused && other.CanLead && own.Choices[other.ClusterID] == 0 {
+			return Pause // the other either gives way or accepts a write
+		}
+		return Continue
+	case isUnused && related.theirs == nil && related.ours.Tentative && !own.HasConceded:
+		return Wait
+	case other.HasLeader && !other.IsOffering:
+		return Yield
+	case other.CanLead:
+		return Pause
+	case other.Choices[own.ClusterID] != 0 && (!own.HasLeader || own.IsPaused):
+		return Pause // a cluster that an operator has replaced does not begin to serve again
+	default:
+		return Continue
+	}
+}
+
+// hasOverruled reports whether an operator has continued the predecessor of r as this cluster, instead of its successor.
+func (s Standing) hasOverruled(r wire.Replacement) bool {
+	isChosen := s.Choices[r.Successor] != 0 && s.HasLeader && !s.HasConceded
+	return isChosen && r.IsCounted && s.descentFrom(r.Predecessor) != nil
 }
 
 // HasReplaced reports whether other is in a predecessor of this cluster, or in a rival that has given way to it.
@@ -80,24 +124,6 @@ func (s Standing) wasAbandonedBy(other Standing) bool {
 	replaced := s.ReplacementOf(s.ClusterID)
 	isListed := slices.Contains(other.Abandoned, s.ClusterID) || replaced != nil && slices.Contains(other.Abandoned, replaced.Successor)
 	return isListed && s.IsTentative()
-}
-
-func decideRivalry(own, other Standing) Verdict {
-	ours, theirs, areRivals := findFork(own, other)
-	if !areRivals || other.HasConceded || other.FindWaiting() != nil {
-		return Continue
-	}
-	known := other.ReplacementOf(own.ClusterID) // after a rollback, or if another node has already stopped
-	switch {
-	case own.HasConceded, known != nil && !known.Tentative, hasHigherRank(theirs, ours) && ours.HasWork:
-		return Stop
-	case hasHigherRank(theirs, ours):
-		return Concede
-	case !ours.HasWork && other.CanLead:
-		return Pause
-	default:
-		return Continue
-	}
 }
 
 // hasHigherRank also orders successors without work by their data. Otherwise a forgotten recovery could undo a
@@ -144,4 +170,26 @@ func NewReplacementByRival(own, rival Standing, witness Member) wire.Replacement
 		SharedMs:    min(ours.SharedMs, theirs.SharedMs),
 		Followers:   slices.Sorted(maps.Keys(ours.Members)),
 	}
+}
+
+// NewReplacementAfterYield returns what the node witness stores when it has given way to winner, at winnerAddress.
+func NewReplacementAfterYield(own, winner Standing, witness Member, winnerAddress string) (r wire.Replacement) {
+	related, _ := findCountedRelation(own, winner)
+	switch {
+	case related.ours == nil:
+		r = *related.theirs
+		r.Descent = wire.Descent{}
+	case related.theirs == nil:
+		r = wire.Replacement{
+			Predecessor: own.ClusterID, Successor: winner.ClusterID,
+			Founder: winner.NodeID, FounderAddress: winnerAddress,
+			Witness: witness.ID, WitnessAddress: witness.Address,
+			SharedIndex: related.ours.SharedIndex, SharedMs: related.ours.SharedMs,
+			Followers: slices.Sorted(maps.Keys(related.ours.Members)),
+		}
+	default:
+		r = NewReplacementByRival(own, winner, witness)
+	}
+	r.IsCounted, r.IsConceded = true, own.HasConceded
+	return r
 }

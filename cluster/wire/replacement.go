@@ -35,6 +35,11 @@ type Replacement struct {
 	Witness        string `json:"witness,omitempty" cbor:"10,keyasint,omitempty"`
 	WitnessAddress string `json:"witness_address,omitempty" cbor:"11,keyasint,omitempty"`
 
+	// IsCounted is set if both clusters count their work. The predecessor then compares the counts before it
+	// stops, unless IsConceded says that it has already committed a concession.
+	IsCounted  bool `json:"is_counted,omitempty" cbor:"12,keyasint,omitempty"`
+	IsConceded bool `json:"is_conceded,omitempty" cbor:"13,keyasint,omitempty"`
+
 	// Waiting is set once a tentative successor has found that the predecessor has continued.
 	Waiting bool `json:"waiting,omitempty" cbor:"-"`
 
@@ -46,6 +51,7 @@ type Replacement struct {
 type Descent struct {
 	Branch     string            `json:"branch,omitempty"`      // the direct successor's id, whereas Successor is the newest
 	StartIndex uint64            `json:"start_index,omitempty"` // the last entry of the direct successor's initial state
+	StartWork  uint64            `json:"start_work,omitempty"`  // the count of work in that state
 	Members    map[string]string `json:"members,omitempty"`     // the predecessor's cluster addresses, by node id
 	Voters     []string          `json:"voters,omitempty"`      // the ids of its voters; unknown after a restore
 	IsRollback bool              `json:"is_rollback,omitempty"` // the direct successor was restored from a backup

@@ -59,14 +59,21 @@ func (o *recoverOptions) runDecision(ctx context.Context, c server.Config, in io
 		awaitNewsOfSuccessor(ctx, c)
 	}
 	err := recovery.CheckDecision(c.DataDir, decision)
+	isReplaced, hasLostToOldCluster := readReplacement(c.DataDir)
 	if err == nil && decision == recovery.Confirm && !o.yes && o.canPrompt() {
-		err = askToStopOldCluster(in, out)
+		err = askToStopOtherCluster(in, out, isReplaced)
 	}
 	if err == nil && decision == recovery.Abandon && !o.force {
 		err = checkAbandonKeepsService(ctx, c)
 	}
 	isRunning := isNodeRunning(ctx, c.DataDir)
 	result := decisionResults[decision]
+	if decision == recovery.Confirm && isReplaced {
+		result = "This node's data continues as a new cluster. The other cluster stops as soon as it reaches this node.\n" +
+			"On each node that stays out, run: rondo recover --rejoin"
+	} else if hasLostToOldCluster {
+		result = "This node is a member of the old cluster again. Repeat the command on each other node that stays out."
+	}
 	address := cmp.Or(c.Cluster.Advertise, c.Cluster.Listen)
 	switch {
 	case errors.Is(err, recovery.ErrAlreadyDecided):
@@ -80,7 +87,7 @@ func (o *recoverOptions) runDecision(ctx context.Context, c server.Config, in io
 		return err
 	}
 	fmt.Fprintln(out, result)
-	if decision == recovery.Rejoin {
+	if decision == recovery.Rejoin || decision == recovery.Abandon && hasLostToOldCluster {
 		if err := SaveLostWrites(c.DataDir, out); err != nil {
 			return fmt.Errorf("%w; the old data is kept, so correct the cause and repeat the command", err)
 		}
@@ -106,8 +113,21 @@ func checkAbandonKeepsService(ctx context.Context, c server.Config) error {
 	return recovery.CheckAbandonKeepsService(ctx, c.DataDir, security)
 }
 
-func askToStopOldCluster(in io.Reader, out io.Writer) error {
-	fmt.Fprint(out, "This stops the old cluster permanently, and the new one lacks its later writes. Continue? [y/N] ")
+// readReplacement reports whether the node's cluster was replaced, and whether by one from which it descends.
+// CheckDecision reports an unreadable directory.
+func readReplacement(dataDir string) (isReplaced, byAncestor bool) {
+	lineage, _ := recovery.ReadLineage(dataDir)
+	clusterID, _ := storage.ClusterIDOf(dataDir)
+	replaced := lineage.ReplacementOf(clusterID)
+	return replaced != nil, replaced != nil && lineage.DescendsFrom(replaced.Successor)
+}
+
+func askToStopOtherCluster(in io.Reader, out io.Writer, isReplaced bool) error {
+	effect := "This stops the old cluster, and the new one lacks its later writes."
+	if isReplaced {
+		effect = "This stops the cluster that is SERVING NOW, and continues with this node's data, which lacks that cluster's writes."
+	}
+	fmt.Fprint(out, effect, " Continue? [y/N] ")
 	response, _ := bufio.NewReader(in).ReadString('\n') // EOF means no
 	response = strings.ToLower(strings.TrimSpace(response))
 	if response != "y" && response != "yes" {

@@ -39,7 +39,8 @@ func writeLostFiles(s *recovery.SurvivingNodeData, replaced recovery.ReplacedDir
 		r.printRow("lost events", "none")
 		return r.err
 	}
-	eventsPath, requestsPath := filepath.Join(replaced.Path, "lost.txt"), filepath.Join(replaced.Path, recovery.LostRequestsFile)
+	eventsPath := filepath.Join(replaced.Path, recovery.LostEventsFile)
+	requestsPath := filepath.Join(replaced.Path, recovery.LostRequestsFile)
 	_, eventsErr := os.Stat(eventsPath)
 	_, requestsErr := os.Stat(requestsPath)
 	if eventsErr == nil && errors.Is(requestsErr, os.ErrNotExist) { // saving them again would ask for a second resend

@@ -10,6 +10,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster/recovery"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -86,7 +87,13 @@ func printMissedEvents(out io.Writer, s *recovery.SurvivingNodeData, after uint6
 	if err := table.Flush(); err != nil {
 		return fmt.Errorf("write the list: %w", err)
 	}
+	eventless := s.EventlessWritesAfter(after)
+	for _, write := range eventless {
+		fmt.Fprintf(out, "Changes of the kind %s have no event. The last was at %s; repeat them by hand.\n",
+			fsm.Kind(write.Command).Name(), formatTimestamp(write.TimeMs))
+	}
 	switch {
+	case missed == 0 && len(eventless) > 0:
 	case missed == 0 && s.Last < after:
 		fmt.Fprintf(out, "Nothing is missing: this node's log ends at entry %d.\n", s.Last)
 	case missed == 0:

@@ -28,15 +28,15 @@ Later entries are copied from the survivors that still run. Writes that only the
 lost nodes had are lost, except for the erasures and revocations listed in backup.to.
 The command fails if a quorum has survived. Use --look to change nothing.
 
-This is not a rehearsal: every old node stops permanently once it reaches the new
+This is not a rehearsal: every old node stops once it reaches the confirmed new
 cluster. The running survivors then join by themselves. In a cluster with a primary
 site, so does every node that lost nothing. Power off the nodes that cannot reach
 this one, because nothing else stops them.
 
-Until the new cluster has accepted a write, it does not stop an old cluster that has
-continued. It then waits for --abandon, which returns its nodes to the old cluster,
-or for --confirm, which stops the old cluster. While only the new cluster can serve,
---abandon requires --force.
+Start the node, and finish with --confirm. Until then, an old cluster that has done
+over ten times as much work since the recovery continues instead. --abandon returns
+to the old cluster, and requires --force while only the new cluster can serve. On a
+node whose cluster was stopped, --confirm makes that node's data continue after all.
 
 On an old node that stays out, --rejoin moves the node to the new cluster, and saves
 the writes that the new cluster lacks to a file for rondo batch. These three flags work
@@ -69,6 +69,7 @@ func RecoverCommand() *cobra.Command {
 		Example: `  rondo recover --look --config /etc/rondo/rondo.toml
   rondo recover --config /etc/rondo/rondo.toml
   rondo recover --config /etc/rondo/rondo.toml --yes --old-nodes-are-off
+  rondo recover --confirm          # once the new cluster runs
   rondo recover --abandon          # undo a recovery that has accepted no write
   rondo recover --rejoin           # on an old node: join the new cluster
   rondo recover --missed 48211     # on an old node: list the events after entry 48211
@@ -84,7 +85,7 @@ func RecoverCommand() *cobra.Command {
 	f.BoolVar(&o.asRequests, "requests", false, "with --missed: print the lost messages, forms and conversations as input for rondo batch")
 	f.BoolVar(&o.abandon, "abandon", false, "give up a recovery that has accepted no write, and return this node to the old cluster")
 	f.BoolVar(&o.force, "force", false, "with --abandon: stop the new cluster even if the old cluster has no quorum")
-	f.BoolVar(&o.confirm, "confirm", false, "let a waiting recovery stop the old cluster, although that has later writes")
+	f.BoolVar(&o.confirm, "confirm", false, "make this node's cluster the one that continues, even if the other has more writes")
 	f.BoolVar(&o.rejoin, "rejoin", false, "move this node of a replaced cluster to the new one, and save its lost writes to a file")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		modes := []bool{o.abandon, o.confirm, o.rejoin, o.inspectOnly || o.missed > 0}
@@ -176,6 +177,7 @@ func (o *recoverOptions) recover(ctx context.Context, c server.Config, in io.Rea
 		r.printf(`  5. If an old node's disk becomes readable, list the events that this node lacks before
      you reuse it:      sudo rondo recover --missed %d
 
+When the new cluster serves, confirm this recovery:    sudo rondo recover --confirm
 If the old cluster returns first, undo this recovery:  sudo rondo recover --abandon
 `, sharedIndex)
 	}
