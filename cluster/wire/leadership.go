@@ -65,7 +65,8 @@ func (t Transport) replicatesTo(id raft.ServerID, term uint64) bool {
 // not wait the transport's full timeout for a successor that has frozen.
 func (t Transport) TimeoutNow(id raft.ServerID, target raft.ServerAddress, request *raft.TimeoutNowRequest, _ *raft.TimeoutNowResponse) error {
 	result := make(chan error, 1)
-	go func() { result <- t.NetworkTransport.TimeoutNow(id, target, request, &raft.TimeoutNowResponse{}) }()
+	send := func() error { return t.NetworkTransport.TimeoutNow(id, target, request, &raft.TimeoutNowResponse{}) }
+	go func() { result <- skipDeadConnections(send) }()
 	limit := timeoutNowLimit + 3*t.links.forNode(id).heartbeats.slowestRTT() // a new connection takes two more
 	select {
 	case err := <-result:

@@ -87,7 +87,7 @@ func (r *raftLayer) Dial(id raft.ServerAddress, timeout time.Duration) (net.Conn
 	defer cancel()
 	conn, theirs, err := r.listener.options.dialNode(ctx, string(id), protoRaft, r.group)
 	if err != nil {
-		return nil, err
+		return nil, dialError{err}
 	}
 	if err := r.listener.options.Gate.Admit(theirs.NodeID, theirs.Blank); err != nil {
 		return nil, errors.Join(fmt.Errorf("dial %s for Raft: %w", id, err), conn.Close())

@@ -103,7 +103,7 @@ func (t Transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, re
 		response.Term, response.Success = sent.Term, true // safety does not depend on heartbeat responses
 		return link.heartbeats.sendHeartbeat(sent.Term, func() error {
 			var response raft.AppendEntriesResponse
-			return t.NetworkTransport.AppendEntries(id, target, &sent, &response)
+			return skipDeadConnections(func() error { return t.NetworkTransport.AppendEntries(id, target, &sent, &response) })
 		})
 	}
 	if err := t.checkTerm(request); err != nil {
@@ -113,7 +113,7 @@ func (t Transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, re
 	request.Entries = entries
 	LimitCommit(request)
 	start := time.Now()
-	err := t.NetworkTransport.AppendEntries(id, target, request, response)
+	err := skipDeadConnections(func() error { return t.NetworkTransport.AppendEntries(id, target, request, response) })
 	link.window.updateEstimate(bytes, time.Since(start), err)
 	if err == nil && response.Success {
 		t.onAppended(id, request)
@@ -159,7 +159,7 @@ func (p checkedPipeline) AppendEntries(request *raft.AppendEntriesRequest, respo
 // the distance to its voters.
 func (t Transport) RequestVote(id raft.ServerID, target raft.ServerAddress, request *raft.RequestVoteRequest, response *raft.RequestVoteResponse) error {
 	return t.links.forNode(id).heartbeats.timeRPC(func() error {
-		return t.NetworkTransport.RequestVote(id, target, request, response)
+		return skipDeadConnections(func() error { return t.NetworkTransport.RequestVote(id, target, request, response) })
 	})
 }
 

@@ -86,15 +86,23 @@ func (b *failoverBenchmark) measureProduct(ctx context.Context, parent, name str
 	trial := failoverTrial{&grayTrial{product: product, began: time.Now()}}
 	return trial.withCluster(ctx, options, func() error {
 		var first, last []time.Duration
-		for range b.rounds {
-			gaps, err := trial.measureRound(ctx)
+		singleTerms := 0
+		for round := range b.rounds {
+			if err := trial.runMaintenance(ctx, round); err != nil {
+				return fmt.Errorf("%s: prepare round %d: %w", name, round+1, err)
+			}
+			gaps, terms, err := trial.measureRound(ctx)
 			if err != nil {
 				return fmt.Errorf("%s: %w", name, err)
+			}
+			if terms == 1 {
+				singleTerms++
 			}
 			first = append(first, slices.Min(gaps))
 			last = append(last, slices.Max(gaps))
 		}
-		fmt.Printf("%-5s  best survivor %s, worst survivor %s\n", name, formatMedianAndRange(first), formatMedianAndRange(last))
+		fmt.Printf("%-5s  best survivor %s, worst survivor %s; %d of %d rounds used one term\n",
+			name, formatMedianAndRange(first), formatMedianAndRange(last), singleTerms, b.rounds)
 		return nil
 	})
 }

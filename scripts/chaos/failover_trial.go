@@ -22,12 +22,14 @@ const (
 // A failoverTrial is a series of failovers on one cluster.
 type failoverTrial struct{ *grayTrial }
 
-// measureRound cuts off the leader, and returns each survivor's longest gap between acknowledged writes.
-func (t failoverTrial) measureRound(ctx context.Context) (gaps []time.Duration, err error) {
+// measureRound cuts off the leader, and returns each survivor's longest gap between acknowledged writes,
+// and the number of terms that the election used.
+func (t failoverTrial) measureRound(ctx context.Context) (gaps []time.Duration, terms uint64, err error) {
 	nodes, err := t.restoreCluster(ctx)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
+	_, termBefore := t.readLeadership(ctx)
 	ctx, cancel := context.WithTimeout(ctx, failoverTimeout)
 	defer cancel()
 	survivors := t.listSurvivors(nodes)
@@ -44,7 +46,8 @@ func (t failoverTrial) measureRound(ctx context.Context) (gaps []time.Duration, 
 	if ctx.Err() != nil {
 		err = fmt.Errorf("wait for writes to resume: %w", ctx.Err())
 	}
-	return gaps, errors.Join(err, heal())
+	_, termAfter, termErr := t.product.readRaftState(ctx, survivors[0])
+	return gaps, termAfter - termBefore, errors.Join(err, termErr, heal())
 }
 
 // restoreCluster waits for all nodes, with the leader in the first region, and returns them with the leader first.
