@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hashicorp/raft"
+
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 )
@@ -39,6 +41,7 @@ type batchResult struct {
 // A batcher sends queued proposals in batches. See batch.go.
 type batcher struct {
 	sender        batchSender
+	logs          raft.LogStore // see clearOwnReplays
 	queue         chan *proposal
 	operatorQueue chan *proposal  // operator queue; see batch.go
 	ctx           context.Context // ends when the group stops
@@ -230,6 +233,7 @@ func (b *batcher) sendOnce(now batch) batchAttempt {
 	done, err := b.sender.send(b.ctx, now.items(), now.senders())
 	switch {
 	case err == nil:
+		now.clearOwnReplays(done.outcomes, b.logs)
 		now.succeed(done.outcomes, done.index)
 		return batchAttempt{}
 	case errors.Is(err, errNotUnderstood):

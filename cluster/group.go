@@ -184,6 +184,7 @@ func OpenGroup(o GroupOptions) (*Group, error) {
 		batcher: newBatcher(tasks, forwarder), machine: r.machine, leaderState: leaderState,
 		notice: func() *commitIndexNotice { return newCommitIndexNotice(r, o.Transport) }, logger: o.Logger,
 	}
+	g.proposer.batcher.logs = o.Disk.Logs()
 	g.snapshotter, g.tailGuard = newSnapshotter(o, r, g.Fence), newLostTailGuard(o, r, peers, g.proposer)
 	arrival := &announcer{self: o.Self.AnnounceNode, proposer: g.proposer, machine: r.machine, leader: leader, logger: o.Logger}
 	clocks := &clockMonitor{

@@ -41,7 +41,7 @@ func (d *proposer) propose(ctx context.Context, it fsm.Item) (store.Outcome, uin
 		return store.Outcome{}, 0, err
 	}
 	for try := 0; ; try++ {
-		it.NotAfterMs = d.machine.nowMs() + store.GeneratedKeyLifetimeMs
+		it.NotAfterMs = newItemDeadline(d.machine.nowMs())
 		r := d.submit(ctx, &it)
 		switch {
 		case r.err != nil:

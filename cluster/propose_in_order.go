@@ -186,7 +186,7 @@ func (d *proposer) proposeSequence(ctx context.Context, items []fsm.Item) (resul
 		return slices.Repeat([]proposalResult{{err: e}}, len(items))
 	}
 	for try := 0; ; try++ {
-		notAfter := d.machine.nowMs() + store.GeneratedKeyLifetimeMs
+		notAfter := newItemDeadline(d.machine.nowMs())
 		for i := range items {
 			items[i].NotAfterMs = notAfter
 			items[i].Follows = i > 0 && feature.ItemSequences.ActiveAt(d.machine.applied.featureLevel.Load())
