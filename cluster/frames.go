@@ -153,6 +153,8 @@ type memberStats struct {
 	CutFromLeader   string   `cbor:"204,keyasint,omitempty"` // the leader that it hears but cannot reach
 	HandedOverFor   faultSet `cbor:"205,keyasint,omitempty"` // why it recently gave up leadership
 	MainLoopBlocked bool     `cbor:"206,keyasint,omitempty"` // it may not count as stuck yet
+
+	VotersWithoutLeader []string `cbor:"220,keyasint,omitempty"` // see reportUnfinishedDemotions
 }
 
 func (s Stats) isSameProcess(other Stats) bool {

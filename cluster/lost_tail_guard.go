@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -34,16 +35,27 @@ func (e logEnd) before(other logEnd) bool {
 }
 
 // logEndOf returns the later of the last log entry and the last snapshot.
-func logEndOf(r *raft.Raft) (end logEnd) {
-	stats := r.Stats() // the only place where Raft shows the term
-	for _, of := range []string{"last_log", "last_snapshot"} {
-		term, _ := strconv.ParseUint(stats[of+"_term"], 10, 64)
-		index, _ := strconv.ParseUint(stats[of+"_index"], 10, 64)
-		if end.before(logEnd{term, index}) {
-			end = logEnd{term, index}
-		}
+func logEndOf(r *raft.Raft) logEnd {
+	log, snapshot, _ := parseRaftStats(r.Stats()) // openReplica has checked the keys, which never vary
+	if log.before(snapshot) {
+		return snapshot
 	}
-	return end
+	return log
+}
+
+// parseRaftStats reads the result of Raft.Stats, the only place where Raft shows the terms. A missing key is an
+// error, because it would pass for an empty log.
+func parseRaftStats(stats map[string]string) (log, snapshot logEnd, err error) {
+	parse := func(key string) uint64 {
+		value, parseErr := strconv.ParseUint(stats[key], 10, 64)
+		if parseErr != nil {
+			err = errors.Join(err, fmt.Errorf("read %s from the Raft library's statistics: %w", key, parseErr))
+		}
+		return value
+	}
+	log = logEnd{Term: parse("last_log_term"), Index: parse("last_log_index")}
+	snapshot = logEnd{Term: parse("last_snapshot_term"), Index: parse("last_snapshot_index")}
+	return log, snapshot, err
 }
 
 // A lostTailGuard withholds the vote of a node that may have lost the end of its log

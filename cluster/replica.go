@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"strconv"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -79,9 +78,11 @@ func openReplica(o GroupOptions, stopping <-chan struct{}, notify chan<- bool) (
 	if err := r.machine.lastRestoreError(); isUnrelatedToDamage(err) {
 		return nil, errors.Join(err, r.close())
 	}
-	if r.restored, err = strconv.ParseUint(r.raft.Stats()["last_snapshot_index"], 10, 64); err != nil {
-		return nil, errors.Join(fmt.Errorf("ask Raft for its snapshot: %w", err), r.close())
+	_, snapshot, err := parseRaftStats(r.raft.Stats())
+	if err != nil {
+		return nil, errors.Join(err, r.close())
 	}
+	r.restored = snapshot.Index
 	return r, nil
 }
 

@@ -123,6 +123,7 @@ func (o *statusReporter) memberStats() memberStats {
 		DiskUsage:   o.space.diskUsage(),
 		ProcessInfo: ProcessInfo{StartedMs: o.replica.startedAt.UnixMilli(), LogEnd: logEndOf(o.replica.raft), OpenGossip: o.self.OpenGossip, DefaultHosts: o.self.DefaultHosts}}
 	more.ReadReplica, more.TransferredTo = o.self.ReadReplica, o.fitness.transfer.last.recentTarget()
+	more.VotersWithoutLeader = o.replica.votersWithoutLeader()
 	more.TimeZoneData = o.self.TimeZoneData
 	syncs := o.space.disk.SyncLatency()
 	more.LogSyncUs, more.SlowSyncs = syncs.Latest.Microseconds(), syncs.IsSlow
@@ -187,6 +188,7 @@ func (o *statusReporter) nodeStatuses(ctx context.Context) []NodeStatus {
 		list[i].Applied, list[i].PID, list[i].Version, list[i].Reachable = stats.Applied, stats.PID, stats.Version, true
 		responses[i] = stats
 	}
+	reportUnfinishedDemotions(responses)
 	newest, replication := summarizeStats(responses)
 	state := o.replica.machine.Latest()
 	for i := range list {
