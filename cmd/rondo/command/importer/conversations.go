@@ -13,6 +13,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/internal/sheet"
+	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/customertext"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/client"
@@ -143,7 +144,7 @@ func (o *conversationImporter) importRow(ctx context.Context, to importTarget, r
 		a, err := plan.predictResult(ctx, to.Client)
 		return a.withNote(plan.note), err
 	}
-	a, err := plan.execute(ctx, to.Client, "import-"+r.computeFingerprint(conversationColumns).String())
+	a, err := plan.execute(ctx, to.Client, fsm.ImportKeyPrefix+r.computeFingerprint(conversationColumns).String())
 	if err == nil && plan.sender.Name != "" {
 		o.ledger.record(addressKey(plan.sender.Addresses[0]), lastImportedRow{line: r.line, name: plan.sender.Name})
 	}

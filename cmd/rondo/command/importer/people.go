@@ -7,6 +7,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/command/manifest"
 	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/fsm"
 )
 
 // putPerson creates or updates an agent or a contact. Like `rondo apply`, it sends only the differences.
@@ -31,6 +32,7 @@ func putPerson(ctx context.Context, to importTarget, resource manifest.Resource,
 		a.Outcome, a.Detail = created, name
 	}
 	if !to.readOnly {
+		plan.KeyPrefix = fsm.ImportKeyPrefix
 		_, err = plan.Apply(ctx, to.Client, "", func(manifest.Step, cli.Doc) {})
 	}
 	return a, err

@@ -2,6 +2,7 @@ package manifest
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"net/http"
@@ -16,7 +17,7 @@ import (
 // lists the steps that were not applied.
 func (p *Plan) Apply(ctx context.Context, c *client.Client, conversations string, onStep func(Step, cli.Doc)) (index uint64, err error) {
 	for i, step := range p.Steps {
-		meta, response, err := step.send(ctx, c, conversations)
+		meta, response, err := step.send(ctx, c, conversations, p.KeyPrefix)
 		if err != nil {
 			return index, p.stepFailedError(i, err)
 		}
@@ -46,13 +47,13 @@ func (p *Plan) Requests() (list []Request) {
 	return list
 }
 
-func (s Step) send(ctx context.Context, c *client.Client, conversations string) (*client.Meta, cli.Doc, error) {
+func (s Step) send(ctx context.Context, c *client.Client, conversations, keyPrefix string) (*client.Meta, cli.Doc, error) {
 	var raw []byte
 	var meta *client.Meta
 	var err error
 	switch path := s.resource.path(); {
 	case s.Operation != Delete:
-		meta, err = c.Do(ctx, http.MethodPut, path, s.body, &raw, client.IfMatch(s.revision))
+		meta, err = c.Do(ctx, http.MethodPut, path, s.body, &raw, client.IfMatch(s.revision), client.Key(keyPrefix+rand.Text()))
 		if err == nil && s.followUpAction != "" {
 			meta, err = s.sendFollowUp(ctx, c, &raw)
 		}

@@ -48,6 +48,8 @@ type Step struct {
 // A Plan lists the differences between the files and the cluster in dependency order, with
 // deletions last.
 type Plan struct {
+	KeyPrefix string `json:"-"` // starts the idempotency key of each PUT
+
 	Steps     []Step   `json:"steps"`
 	Unchanged int      `json:"unchanged"`
 	Notes     []string `json:"notes"` // what was skipped, and why
