@@ -31,6 +31,9 @@ type Write struct {
 	Key     string `json:"key,omitempty"`      // idempotency key; generated if empty; not used for messages and forms
 	IfMatch string `json:"if_match,omitempty"` // the expected revision; "0" means that the resource must not exist
 
+	// UnlessErased names a contact. If it was erased, the write is skipped with the status 204.
+	UnlessErased string `json:"unless_erased,omitempty"`
+
 	Note any `json:"-"` // returned unchanged with the result
 }
 
@@ -276,6 +279,9 @@ func (b *batch) yieldResult(result Result) error {
 // sendUnbatched sends the first held write as a single request.
 func (b *batch) sendUnbatched(ctx context.Context) error {
 	w := b.pending[0].write
+	if w.UnlessErased != "" {
+		return fmt.Errorf("write %d: unless_erased needs a node that accepts batches", b.pending[0].number)
+	}
 	options := []CallOption{Key(w.Key)}
 	if w.IfMatch != "" {
 		revision, err := strconv.ParseUint(w.IfMatch, 10, 64)

@@ -28,6 +28,10 @@ type batchRequest struct {
 	// The idempotency key. If empty, it is derived from the batch's key, or generated if the
 	// batch has none. Messages and forms take no key, because their id deduplicates them.
 	Key string `json:"key"`
+
+	// The id of a contact. If that contact was erased, the line is skipped with the status 204. `rondo recover`
+	// sets it on lost requests.
+	UnlessErased string `json:"unless_erased"`
 }
 
 var batchShape = strictjson.ShapeOf[batchRequest]()
@@ -51,6 +55,7 @@ type batchLine struct {
 	request *rest.Request
 	err     error // if set, the handler does not run
 
+	unlessErased       store.ContactID
 	followsInboxChange bool // it waits for earlier lines, because their settings decide whether its text is kept
 
 	items       chan *fsm.Item      // the item to propose; nil asks to wait for all earlier lines
@@ -80,7 +85,7 @@ func (s *batchStream) newLine(from rawBatchLine) *batchLine {
 	if err == nil {
 		err = l.resolveRoute(requested)
 	}
-	l.err = err
+	l.err, l.unlessErased = err, store.ContactID(requested.UnlessErased)
 	return l
 }
 
@@ -185,7 +190,7 @@ func (l *batchLine) runHandler(ctx context.Context) (got rest.Response) {
 		ctx, cancel := context.WithTimeout(ctx, a.Timeout)
 		defer cancel()
 		c.Ctx = ctx
-		got, err = a.RunAndRedact(c)
+		got, err = l.runUnlessErased(a)
 	}
 	var p *rest.Problem
 	switch {
@@ -196,6 +201,19 @@ func (l *batchLine) runHandler(ctx context.Context) (got rest.Response) {
 		return rest.Response{Status: rest.SuccessStatus(l.lastApplied.outcome), Index: l.lastApplied.index, Outcome: rest.OutcomeCommitted, Replayed: l.lastApplied.outcome.Replayed}
 	}
 	return rest.ProblemResponse(rest.ToProblem(err, c), c.Route)
+}
+
+func (l *batchLine) runUnlessErased(a *rest.API) (rest.Response, error) {
+	if l.unlessErased != "" {
+		v, err := a.ReadState(l.request)
+		if err != nil {
+			return rest.Response{}, err
+		}
+		if fsm.IsContactErased(v, l.unlessErased) {
+			return rest.Response{Status: http.StatusNoContent, Index: v.Index}, nil
+		}
+	}
+	return a.RunAndRedact(l.request)
 }
 
 // AwaitEarlierLines waits until all earlier lines are done. If the client must send one of them

@@ -102,6 +102,18 @@ func cleanForm(f *fsm.SubmitForm, typed typedValues, keepsSubmissions bool) []re
 	return render.ViewTextWarnings(clean.Warnings)
 }
 
+// restoreOriginal replaces what this route has read from a resent form's answers with what was read the first time.
+func restoreOriginal(f *fsm.SubmitForm) {
+	original := f.Original
+	var ruleInputs []customertext.Input
+	for _, field := range store.SortedAttributes(original.RuleFields) {
+		ruleInputs = append(ruleInputs, customertext.Input{Label: field.Name, Value: field.Value})
+	}
+	f.RuleFields = store.SortedAttributes(new(customertext.Cleaner).Fields("original.rule_fields", ruleInputs))
+	f.Public, f.Phone.Address, f.Fields = original.Public, original.Phone, original.ContactFields
+	f.Excerpt = store.Excerpt{Subject: original.Subject, Text: original.Message}
+}
+
 // SubmitForm uses the submission's id as the idempotency key, as for messages. A submission without
 // an id gets a new one.
 func SubmitForm(a *rest.API, c *rest.Request) (rest.Response, error) {
@@ -125,11 +137,17 @@ func SubmitForm(a *rest.API, c *rest.Request) (rest.Response, error) {
 		if keepsExcerpt {
 			f.Excerpt = customertext.FormExcerpt(f.Answers)
 		}
+		if f.Original != nil && keepsSubmissions {
+			restoreOriginal(f)
+		}
 	})
 	if err != nil {
 		return rest.Response{}, err
 	}
 	c.Key = store.IdempotencyKey{Source: store.KeyMessage, Scope: rest.FormScope + string(command.Inbox), Text: command.ID}
+	if command.Public { // Apply expects a connector's key, and does not add the form
+		c.Key.Text = fsm.SubmissionKeyText(command.ID, command.Form)
+	}
 	d, err := a.Propose(c, command)
 	if err != nil {
 		return rest.Response{}, err

@@ -13,6 +13,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"os"
 	"sync/atomic"
 	"time"
@@ -95,7 +96,7 @@ func (f *batchFile) yieldWrites(yield func(client.Write) bool) {
 			return
 		}
 		for _, r := range requests {
-			w := client.Write{Method: r.Method, Path: r.Path, Key: r.Key, IfMatch: r.IfMatch, Note: number}
+			w := client.Write{Method: r.Method, Path: r.Path, Key: r.Key, IfMatch: r.IfMatch, UnlessErased: r.UnlessErased, Note: number}
 			if r.Body != nil {
 				w.Body = r.Body
 			}
@@ -170,6 +171,9 @@ func showResult(out *cli.Printer, result client.Result, rejection error) error {
 			return fmt.Errorf("encode the response to line %d: %w", result.Line, err)
 		}
 		return out.Text(string(text) + "\n") //nolint:wrapcheck // it says where it could not write
+	}
+	if result.Status == http.StatusNoContent && result.Write.UnlessErased != "" {
+		return out.Text(fmt.Sprintf("line %d: skipped, because the contact was erased\n", result.Line))
 	}
 	if rejection == nil {
 		return nil

@@ -16,6 +16,8 @@ type request struct {
 	Body    json.RawMessage `json:"body"`
 	Key     string          `json:"key"`
 	IfMatch string          `json:"if_match"`
+
+	UnlessErased string `json:"unless_erased"`
 }
 
 // splitAnyLineEnding returns a split function for lines that end in LF, CRLF or CR. It returns a line

@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"github.com/rondohq/rondo/cluster/recovery"
+	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -19,6 +20,8 @@ type batchRequest struct {
 	Method string     `json:"method"`
 	Path   string     `json:"path"`
 	Body   intakeBody `json:"body"`
+
+	UnlessErased store.ContactID `json:"unless_erased"`
 }
 
 // An intakeBody is the body of a message, a form or a new conversation. It has the original id, so
@@ -29,11 +32,15 @@ type intakeBody struct {
 	Contact    store.ContactID   `json:"contact,omitempty"`
 	Inbox      store.InboxID     `json:"inbox,omitempty"`
 	Form       string            `json:"form,omitempty"`
-	Fields     map[string]string `json:"fields,omitempty"`
+	Fields     orderedAnswers    `json:"fields,omitempty"`
+	Language   string            `json:"language,omitempty"`
+	Region     string            `json:"region,omitempty"`
 	Attributes map[string]string `json:"attributes,omitempty"`
 	Tags       []string          `json:"tags,omitempty"`
 	Priority   uint8             `json:"priority,omitempty"`
 	Requires   store.Requirement `json:"requires,omitzero"`
+
+	Original *fsm.OriginalSubmission `json:"original,omitempty"`
 }
 
 // printMissedRequests prints what customers sent after an entry. It names each event that cannot be sent again.
@@ -60,6 +67,7 @@ func printMissedRequests(out, warnings io.Writer, s *recovery.SurvivingNodeData,
 		}
 		printed[key] = true
 		contact := customerOf(s.State, r)
+		request.UnlessErased = fsm.ErasureReference(contact)
 		if request.Body.Contact != "" && contact.CreatedMs >= sharedMs && !printedContacts[contact.ID] {
 			printedContacts[contact.ID] = true
 			if err := lines.Encode(newContactRequest(contact)); err != nil {
@@ -76,10 +84,11 @@ func printMissedRequests(out, warnings io.Writer, s *recovery.SurvivingNodeData,
 // newContactRequest returns the line that creates a contact without addresses, unless it exists again.
 func newContactRequest(contact store.Contact) map[string]any {
 	return map[string]any{
-		"method":   http.MethodPut,
-		"path":     "/v1/contacts/" + url.PathEscape(string(contact.ID)),
-		"if_match": "0",
-		"body":     map[string]string{"name": contact.Name},
+		"method":        http.MethodPut,
+		"path":          "/v1/contacts/" + url.PathEscape(string(contact.ID)),
+		"if_match":      "0",
+		"unless_erased": fsm.ErasureReference(contact),
+		"body":          map[string]string{"name": contact.Name},
 	}
 }
 
@@ -110,10 +119,7 @@ func requestOf(s *store.State, r store.Record) (batchRequest, error) {
 	}
 	if r.Event == store.ConversationOpened {
 		body.Tags, body.Requires = r.Tags, conversation.Requires
-		body.Attributes = map[string]string{}
-		for _, attribute := range conversation.Attributes {
-			body.Attributes[attribute.Name] = attribute.Value
-		}
+		body.Attributes = attributesByName(conversation.Attributes)
 	}
 	switch {
 	case customer.ErasedMs != 0:
@@ -123,19 +129,14 @@ func requestOf(s *store.State, r store.Record) (batchRequest, error) {
 		if !found {
 			return batchRequest{}, errors.New("the form's answers were not stored")
 		}
-		body.ID = cmp.Or(submission.ID, "lost-"+r.ID.String())
-		body.Form = submission.Form
-		body.Fields = map[string]string{}
-		for _, answer := range submission.Answers {
-			body.Fields[answer.Label] = answer.Value
-		}
-		return batchRequest{http.MethodPost, inboxPath + "/forms", body}, nil
+		body = newFormBody(s, r, submission)
+		return batchRequest{Method: http.MethodPost, Path: inboxPath + "/forms", Body: body}, nil
 	case r.MessageID != "":
-		return batchRequest{http.MethodPost, inboxPath + "/messages", body}, nil
+		return batchRequest{Method: http.MethodPost, Path: inboxPath + "/messages", Body: body}, nil
 	}
 	body.ID, body.Inbox, body.Priority = string(conversation.ID), inbox.ID, r.Routing.Priority
 	if len(customer.Addresses) == 0 {
 		body.From, body.Contact = nil, customer.ID
 	}
-	return batchRequest{http.MethodPost, "/v1/conversations", body}, nil
+	return batchRequest{Method: http.MethodPost, Path: "/v1/conversations", Body: body}, nil
 }
