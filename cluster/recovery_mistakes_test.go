@@ -2,6 +2,8 @@ package cluster
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -11,7 +13,7 @@ import (
 )
 
 // TestRecoveryWithMistakes loses the primary site, and runs the failover and the rollback with steps that are
-// repeated, skipped, run on two nodes or abandoned, while old nodes return at random.
+// repeated, skipped, run on two nodes or abandoned, while old nodes return at random and a rule's timers fire.
 func TestRecoveryWithMistakes(t *testing.T) {
 	tier.Require(t, tier.CI)
 	for _, seed := range tier.Seeds(tier.Pick(3, 3, 150)) {
@@ -46,13 +48,63 @@ func runRecoveryWithMistakes(w *twoSiteWorld) {
 		w.causeRandomEvents()
 	}
 
+	checkSurvivor := func() {}
+	if !w.isChosen(4, "no cluster becomes production") {
+		checkSurvivor = w.putClusterIntoProduction()
+	}
 	w.net.Heal()
 	for _, i := range w.random.Perm(len(w.machines)) {
 		w.startNodes(w.machines[i])
 		w.passTime(time.Duration(w.random.IntN(1500)) * time.Millisecond)
 	}
 	w.passTime(2 * meetingTime)
-	w.rejoinAndCheckWrites(w.decideAsAdvised())
+	checkSurvivor()
+	w.rejoinAndCheckWrites(w.maybeOverrule(w.decideAsAdvised()))
+}
+
+// putClusterIntoProduction gives one serving cluster over ten times all other writes. check verifies that this
+// cluster has survived, or else the one that an operator has chosen over it.
+func (w *twoSiteWorld) putClusterIntoProduction() (check func()) {
+	w.passTime(2 * meetingTime)
+	serving := w.sendWrites(w.machines...)
+	if len(serving) == 0 {
+		return func() {}
+	}
+	production := slices.Sorted(maps.Keys(serving))[w.random.IntN(len(serving))]
+	w.t.Logf("%s becomes production", production)
+	w.sendManyWrites(serving[production][0], 10*len(w.acknowledged))
+	w.passTime(time.Second)
+	want, clusters := production, map[string]bool{}
+	for _, m := range w.machines {
+		clusters[m.clusterID()] = true
+		if lineage, _ := recovery.ReadLineage(m.dir); lineage.Choices[production] != 0 {
+			want = m.clusterID()
+		}
+	}
+	if want != production && len(clusters) > 2 { // the chosen cluster may meet a rival first
+		return func() {}
+	}
+	if w.isChosen(3, "production restarts") {
+		w.stopNodes(serving[production]...)
+	}
+	return func() {
+		if got := slices.Collect(maps.Keys(w.sendWrites(w.machines...))); !slices.Equal(got, []string{want}) {
+			w.t.Fatalf("the clusters %v serve, want %s", got, want)
+		}
+	}
+}
+
+// maybeOverrule sometimes confirms a stopped cluster. It returns the cluster that must serve afterwards.
+func (w *twoSiteWorld) maybeOverrule(serving string) string {
+	for _, m := range w.machines {
+		status := m.statusText()
+		if strings.Contains(status, serving) && strings.Contains(status, "use --confirm") && w.isChosen(6, "overrule on "+m.name) {
+			w.must(w.decideOn(m, recovery.Confirm))
+			w.passTime(2 * meetingTime)
+			return m.clusterID()
+		}
+	}
+	return serving
 }
 
 func (w *twoSiteWorld) isChosen(oneIn int, what string) bool {
@@ -82,7 +134,9 @@ func (w *twoSiteWorld) planProcedure(backup []byte) []func() {
 		w.startNodes(m)
 	}
 	abandon := func() { w.t.Logf("abandon on %s: %v", m.name, w.decideOn(m, recovery.Abandon)) }
+	confirm := func() { w.t.Logf("confirm on %s: %v", m.name, w.decideOn(m, recovery.Confirm)) }
 	plans := [][]func(){
+		{create, start, confirm},
 		{create, start},
 		{create, start},
 		{create},

@@ -36,6 +36,7 @@ type twoSiteWorld struct {
 	primary  []*siteMachine
 	standby  []*siteMachine
 
+	isAnonymous  bool // clients name no actor
 	sent         int
 	acknowledged []store.ConversationID
 }
@@ -52,7 +53,7 @@ const meetingTime = 8 * time.Second
 func withTwoSites(t *testing.T, seed uint64, f func(w *twoSiteWorld)) {
 	synctest.Test(t, func(t *testing.T) {
 		sleep(t.Context(), time.Until(time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC))) // a successor's ids come from the clock
-		w := &twoSiteWorld{t: t, net: sim.NewNet(), random: rand.New(rand.NewPCG(seed, 2)), log: &logTail{}}
+		w := &twoSiteWorld{t: t, net: sim.NewNet(), random: rand.New(rand.NewPCG(seed, 2)), log: &logTail{}, isAnonymous: seed%2 == 0}
 		for _, name := range []string{"a1", "a2", "a3", "b1", "b2", "b3"} {
 			w.machines = append(w.machines, &siteMachine{name: name, dir: t.TempDir()})
 		}
@@ -91,6 +92,16 @@ func (w *twoSiteWorld) setUpCluster() {
 	setUp.nodes[0].node.Store(first)
 	setUp.setUpTeam(w.t.Context(), 2, nil)
 	setUp.mustPropose(w.t.Context(), fsm.SetPrimarySite{Site: "a"})
+	followUp := store.RuleBody{
+		On: store.Trigger{On: store.OnOpened, Inbox: "inbox"},
+		Steps: []store.Step{
+			{Assign: &store.AssignStep{Team: "team"}},
+			{Wait: &store.WaitStep{Seconds: 15}},
+			{SetPriority: &store.PriorityStep{Priority: 3}},
+		},
+	}
+	setUp.mustPropose(w.t.Context(), fsm.PutRule{ID: "follow-up", Name: "Follow up", RuleBody: followUp})
+	setUp.mustPropose(w.t.Context(), fsm.PublishRule{ID: "follow-up"})
 	w.sendWrites(w.primary...)
 	w.passTime(time.Second)
 }
@@ -178,8 +189,12 @@ func (w *twoSiteWorld) sendWrites(machines ...*siteMachine) map[string][]*siteMa
 		}
 		w.sent++
 		id := conversationID(w.sent)
+		item := fsm.NewItem(openConversation(id), "system:test", "asserted", clientKey(string(id)))
+		if w.isAnonymous {
+			item.Principal, item.Via = "system:anonymous", ""
+		}
 		requests.Go(func() {
-			outcome, _, err := m.node.group.Propose(ctx, fsm.NewItem(openConversation(id), "system:test", "asserted", clientKey(string(id))))
+			outcome, _, err := m.node.group.Propose(ctx, item)
 			if err == nil && outcome.Rejection == nil {
 				mu.Lock()
 				defer mu.Unlock()
@@ -190,6 +205,13 @@ func (w *twoSiteWorld) sendWrites(machines ...*siteMachine) map[string][]*siteMa
 	}
 	requests.Wait()
 	return serving
+}
+
+func (w *twoSiteWorld) sendManyWrites(m *siteMachine, count int) {
+	w.t.Helper()
+	if got := len(w.sendWrites(slices.Repeat([]*siteMachine{m}, count)...)[m.clusterID()]); got != count {
+		w.t.Fatalf("%s has accepted %d writes, want %d", m.name, got, count)
+	}
 }
 
 func (m *siteMachine) clusterID() string {

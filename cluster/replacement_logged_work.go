@@ -28,8 +28,8 @@ func (c *loggedWorkCounter) countWork(state *store.State, logs raft.LogStore) st
 	}
 	last, _ := logs.LastIndex() // a disk error stops the node
 	for index := c.end.Index + 1; index <= last; index++ {
-		if logs.GetLog(index, &stored) != nil { // a snapshot covers it
-			continue
+		if logs.GetLog(index, &stored) != nil { // a snapshot is being installed
+			break
 		}
 		c.end = logEnd{Term: stored.Term, Index: index}
 		if stored.Type != raft.LogCommand {

@@ -75,6 +75,8 @@ func TestLogOrdersWorkAndConcession(t *testing.T) {
 		hasWork, hasConceded bool
 	}{
 		"a job":            {[]write{{change, "system:addresses", ""}}, false, false},
+		"a rule":           {[]write{{change, "rule:later", ""}}, false, false},
+		"no actor":         {[]write{{change, "system:anonymous", ""}}, true, false},
 		"a connector":      {[]write{{change, "connector:mail", ""}}, true, false},
 		"work first":       {[]write{client, concession}, true, false},
 		"concession first": {[]write{concession, client}, false, true},
