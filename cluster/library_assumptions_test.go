@@ -37,6 +37,23 @@ func TestRequestOfTermZeroChangesNothing(t *testing.T) {
 	})
 }
 
+func TestPreVoteStoresNothing(t *testing.T) {
+	withScriptedPeers(t, 38, func(_ context.Context, t *testing.T, _ *testCluster, n *simNode, a, _ scriptedPeer) {
+		term, last := n.group().replica.raft.CurrentTerm(), lastEntry(t, n)
+		request := &raft.RequestPreVoteRequest{RPCHeader: a.header, Term: term + 1, LastLogIndex: last.Index, LastLogTerm: last.Term}
+		var response raft.RequestPreVoteResponse
+		if err := a.RequestPreVote(raft.ServerID(n.name), "", request, &response); err != nil {
+			t.Fatal(err)
+		}
+		if !response.Granted {
+			t.Error("the pre-vote was denied")
+		}
+		if got := n.group().replica.raft.CurrentTerm(); got != term {
+			t.Errorf("term %d, want %d", got, term)
+		}
+	})
+}
+
 func TestRestartedVoterCostsNoElection(t *testing.T) {
 	withCluster(t, 36, func(ctx context.Context, t *testing.T, w *testCluster, _ *simNode) {
 		for _, restarted := range w.nodes[:2] {

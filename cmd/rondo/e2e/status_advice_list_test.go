@@ -21,6 +21,7 @@ var adviceSources = map[string]*regexp.Regexp{
 	"../../../httpapi/clusterhealth": regexp.MustCompile(``),
 	"../../../fsm/query/usage":       regexp.MustCompile(``),
 	"../../../cluster": regexp.MustCompile(`^(healthChecks|\w+Check|stopIfDiverged|evaluateCheckpoint|setHealth|` +
+		`failBackNotices|reportUnfinishedDemotions|` +
 		`nonMemberStatus|wipedNodeError|removedNodeError|rejectAllRequests|holdError|status|describeLag|likelyBottleneck|memoryAdvice)$`),
 }
 
@@ -56,10 +57,18 @@ var followedAdvice = map[string][]struct{ phrase, marker string }{
 	"TestAdviceOnASmallStandbySite": {
 		{"If you began a failover on", "--abandon there first"},
 		{"Starting it continues a failover", "--abandon first"},
+		{"new cluster that still lacks", "#fail-back"},
 		{"To move the votes to site", "run: rondo cluster switchover a"},
 	},
 	"TestWinnerPausesUntilItsRivalGivesWay": {
 		{"a recovery has left two clusters", "#failover-on-two-nodes"},
+	},
+	"TestServingClusterOutlastsOneWithoutQuorum": {
+		{"start its other nodes, or run rondo recover --confirm here", "rondo recover --confirm here"},
+		{"The failover is not confirmed", "The failover is not confirmed"},
+	},
+	"TestUnfinishedDemotionBlocksTheElection": {
+		{"start the unreachable voters", "#unfinished-demotion"},
 	},
 	"TestAdviceOnLinks": {
 		{"check its machine and its cluster port", "failing=response"},

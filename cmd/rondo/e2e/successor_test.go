@@ -80,6 +80,7 @@ func TestFailoverWithLostWrites(t *testing.T) {
 	newer.awaitResponse("/v1/cluster", "cluster_id")
 
 	report := founder.runPageCommands(twoSitesCommands(t, "Failover")[0]...)
+	founder.runPageCommands(twoSitesCommands(t, "Failover")[1]...)
 	for _, want := range []string{"recovered      3 conversations", "1 token revoked", "newer backup", "not a rehearsal"} {
 		wantContains(t, report, want)
 	}
