@@ -70,7 +70,8 @@ func (m *replacementMonitor) isCredible(other polledNode) bool {
 	if claim == nil || claim.Branch == "" {
 		return true
 	}
-	return m.guard.isCredible(m.group.replica.servers(), &wire.ReplacedError{Replacement: *claim, NodeID: other.NodeID, Address: other.address})
+	source := wire.ReplacedError{Replacement: *claim, NodeID: other.NodeID, Address: other.address}
+	return m.guard.isCredible(m.group.replica.servers(), &source)
 }
 
 // hasAbandonedConcession reports whether the cluster has conceded to a failover that an operator then abandoned.

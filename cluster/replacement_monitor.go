@@ -87,13 +87,24 @@ func (m *replacementMonitor) awaitNextPoll(ctx context.Context) {
 	lineage := m.guard.lineage.Load()
 	switch {
 	case m.guard.requestError() != nil || m.hasAbandonedConcession() || slices.ContainsFunc(lineage.Replacements, isRecentRecovery):
-	case len(lineage.Replacements) == 0 && len(lineage.Abandoned) == 0:
-		select {
-		case <-m.guard.pollRequested:
-		case <-ctx.Done():
-		}
+	case len(lineage.Replacements) == 0:
+		m.awaitHintOrConcession(ctx)
 	default:
 		sleepUntilWoken(ctx, oldRecoveryPollPause-recentRecoveryPollPause, m.guard.pollRequested)
+	}
+}
+
+// awaitHintOrConcession also watches the state, because the node that has committed a concession may be lost
+// before it tells this one. Work after a concession could never outrank the winner.
+func (m *replacementMonitor) awaitHintOrConcession(ctx context.Context) {
+	for m.group.Latest().Concession.To == "" {
+		select {
+		case <-time.After(oldRecoveryPollPause):
+		case <-m.guard.pollRequested:
+			return
+		case <-ctx.Done():
+			return
+		}
 	}
 }
 

@@ -57,7 +57,8 @@ const (
 // A node without a leader skips the commits, and stops only itself.
 //
 // Invariant: related clusters never all stop. In step 2 the other has a leader, no concession and no open
-// offer, so any offer by which it stops is later than this one. The cluster with the latest offer thus gives way to one that continues.
+// offer, so any offer by which it stops is later than this one. The cluster with the latest offer thus gives way
+// to one that continues.
 func DecideMeeting(own, other Standing) Verdict {
 	replaced := own.ReplacementOf(own.ClusterID)
 	switch {
