@@ -47204,6 +47204,46 @@ components:
           nullable: true
           x-omitempty: true
           description: The ids of all rules in the order that you expect them to have now. If the order differs, nothing changes. If omitted, any order matches.
+    OriginalSubmission:
+      type: object
+      description: Says how a submission was read when it first arrived.
+      additionalProperties: false
+      properties:
+        public:
+          type: boolean
+          nullable: true
+          x-omitempty: true
+          description: Whether anybody can have sent the form, so that it only fills in what an existing contact lacks.
+        phone:
+          type: string
+          nullable: true
+          x-omitempty: true
+          description: The sender's phone number, if `from` has their email address.
+        contact_fields:
+          type: object
+          additionalProperties:
+            type: string
+          nullable: true
+          x-omitempty: true
+          description: The fields that the contact gets, instead of the answers.
+        rule_fields:
+          type: object
+          additionalProperties:
+            type: string
+          nullable: true
+          x-omitempty: true
+          description: The fields that only rules read.
+        subject:
+          type: string
+          nullable: true
+          x-omitempty: true
+          description: The subject that rules read.
+        message:
+          type: string
+          nullable: true
+          x-omitempty: true
+          description: The message that rules read.
+      nullable: true
     Outgoing:
       type: object
       description: The status of outgoing requests to other systems.
@@ -52567,6 +52607,13 @@ components:
           nullable: true
           x-omitempty: true
           description: Tags to add to the contact, which can have at most 32.
+        original:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/OriginalSubmission'
+          nullable: true
+          x-omitempty: true
+          description: Set by `rondo recover` on a lost submission, so that resending it has the original effect.
     SubmittedForm:
       type: object
       description: The result of a form submission.
@@ -54687,6 +54734,11 @@ components:
           nullable: true
           x-omitempty: true
           description: The idempotency key. If empty, it is derived from the batch's key, or generated if the batch has none. Messages and forms take no key, because their id deduplicates them.
+        unless_erased:
+          type: string
+          nullable: true
+          x-omitempty: true
+          description: The id of a contact. If that contact was erased, the line is skipped with the status 204. `rondo recover` sets it on lost requests.
     httpapi.joinBody:
       type: object
       description: A machine's request to become a node.
