@@ -155,3 +155,20 @@ func TestWaitingSuccessorFiresNoTimer(t *testing.T) {
 		}
 	})
 }
+
+func TestFollowerOfAnAbandonedRecoveryJoinsTheRollback(t *testing.T) {
+	tier.Require(t, tier.CI)
+	withTwoSites(t, 12, func(w *twoSiteWorld) {
+		founder, backup := w.standby[0], w.takeBackup(w.primary[0])
+		w.stopNodes(w.machines...)
+		w.rollBackOn(founder, backup, "rollback")
+		w.failOverTo(founder, "repeated", 0)
+		w.startNodes(w.standby[1])
+		w.passTime(meetingTime)
+		w.must(w.decideOn(w.standby[1], recovery.Rejoin))
+		w.passTime(meetingTime)
+		w.must(w.decideOn(founder, recovery.Abandon))
+		w.startNodes(w.machines...)
+		w.wantSurvivor("rollback", 0)
+	})
+}

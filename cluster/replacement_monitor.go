@@ -194,6 +194,8 @@ func (m *replacementMonitor) handleStanding(polled polledNode) recovery.Verdict 
 	case recovery.Stop:
 		self := recovery.Member{ID: g.gate.self.NodeID, Address: g.gate.self.Address}
 		g.stopForGood(m.group, recovery.NewReplacementByRival(own, other, self))
+	case recovery.Follow:
+		g.stopForGood(m.group, recovery.NewReplacementAfterFollow(own, other, polled.address))
 	case recovery.Redirect:
 		if g.updateLineage(func(l recovery.Lineage) recovery.Lineage { return l.WithSuccessor(other, own.ClusterID) }) {
 			g.requestReopen()

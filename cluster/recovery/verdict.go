@@ -43,6 +43,7 @@ const (
 	Return   Verdict = "return"   // go back to the predecessor, because the failover was abandoned
 	Yield    Verdict = "yield"    // reject requests, and give way as DecideMeeting describes
 	Redirect Verdict = "redirect" // this stopped node has another successor now; see WithSuccessor
+	Follow   Verdict = "follow"   // join the other cluster, because this node has followed one that was abandoned
 )
 
 // DecideMeeting returns what a node must do when it meets a node of a related cluster.
@@ -62,6 +63,8 @@ const (
 func DecideMeeting(own, other Standing) Verdict {
 	replaced := own.ReplacementOf(own.ClusterID)
 	switch {
+	case replaced == nil && own.isStrandedBy(other):
+		return Follow
 	case own.wasAbandonedBy(other):
 		return Return
 	case replaced != nil && other.hasOverruled(*replaced):
@@ -97,6 +100,31 @@ func decideCounted(own, other Standing, related relation) Verdict {
 		return Pause // a cluster that an operator has replaced does not begin to serve again
 	default:
 		return Continue
+	}
+}
+
+// isStrandedBy reports whether the node has followed a repeated recovery that other has abandoned. It cannot return,
+// because it comes from an older cluster, whose replacement is final.
+func (s Standing) isStrandedBy(other Standing) bool {
+	if !s.HasFollowed() || !other.HasLeader || other.ClusterID == s.ClusterID || !slices.Contains(other.Abandoned, s.ClusterID) {
+		return false
+	}
+	if s.LacksDescent() {
+		return !s.IsTentative()
+	}
+	return s.IsTentative() && !slices.ContainsFunc(s.Replacements, func(r wire.Replacement) bool {
+		return r.Tentative && (r.Branch == "" || r.Members[s.NodeID] != "")
+	})
+}
+
+// NewReplacementAfterFollow returns what a node stores after the verdict Follow about the node at address.
+func NewReplacementAfterFollow(own, other Standing, address string) wire.Replacement {
+	newest := own.Replacements[0]
+	return wire.Replacement{
+		Predecessor: own.ClusterID, Successor: other.ClusterID,
+		Founder: other.NodeID, FounderAddress: address,
+		SharedIndex: newest.SharedIndex, SharedMs: newest.SharedMs,
+		Followers: []string{own.NodeID}, IsCounted: true,
 	}
 }
 
