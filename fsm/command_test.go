@@ -74,6 +74,7 @@ func TestPreconditionIsPartOfTheRequest(t *testing.T) {
 func TestEveryCommandIsTargetedOrExempt(t *testing.T) {
 	without := map[string]bool{
 		"term.begin": true, "node.announce": true, "node.forget": true, "checkpoint.begin": true, "checkpoint.report": true,
+		"concession.offer": true, "concession.commit": true, "concession.withdraw": true,
 		"conversation.open": true, "message.receive": true, "presence.renew": true, "decision.refund": true,
 		"decision.undo":        true,
 		"conversation.message": true, "run.answer": true, "form.submit": true, "run.end": true,
