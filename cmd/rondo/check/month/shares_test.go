@@ -71,10 +71,25 @@ func checkShares(c *company) {
 			c.wantEqualShares("totals", peers, c.countReceipts((*receipt).addsToTotal))
 		case c.setup.aim == equalTurns && (isFullTime || !c.setup.refundsJunk): // a refund can outlast an absence, or expire in it
 			for _, turns := range rings {
-				c.checkTurnsOfRing(peers, turns)
+				for _, part := range c.splitAtNewRounds(turns) {
+					c.checkTurnsOfRing(peers, part)
+				}
 			}
 		}
 	}
+}
+
+// splitAtNewRounds splits the turns of a team with different weights where a member joins or leaves. As the manual says,
+// that rearranges the round, which can move a turn.
+func (c *company) splitAtNewRounds(turns []*receipt) (parts [][]*receipt) {
+	if slices.ContainsFunc(c.staff, func(p *person) bool { return p.weight > 1 }) {
+		for _, change := range []time.Duration{absences[newcomer].until, absences[leaver].from} {
+			at := slices.IndexFunc(turns, func(r *receipt) bool { return r.at >= change })
+			parts = append(parts, turns[:at])
+			turns = turns[at:]
+		}
+	}
+	return append(parts, turns)
 }
 
 // addsToTotal is the manual's definition of what fewest_given counts.
@@ -95,7 +110,7 @@ func (c *company) checkTurnsOfRing(peers []*person, turns []*receipt) {
 			counts[r.to]++
 		}
 	}
-	c.wantEqualShares("turns until the end of the month", peers, counts)
+	c.wantEqualShares("turns until "+timestamp(turns[len(turns)-1].at), peers, counts)
 }
 
 // wantEqualShares checks that the peers are at most one round apart, in which each gets as many as their weight.

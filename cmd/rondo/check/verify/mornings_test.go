@@ -78,7 +78,8 @@ func TestUnfairMorningIsAViolationFromItsLevel(t *testing.T) {
 
 // TestOracleWithMornings adds shifts, office hours, indefinite absences and bulk changes to the load.
 func TestOracleWithMornings(t *testing.T) {
-	if percent := runOracleWithExtraCommands(t, (*randomWorkload).morningCommands); percent < 95 {
+	const lateShiftEndsBreak = 9600131
+	if percent := runOracleWithExtraCommands(t, (*randomWorkload).morningCommands, lateShiftEndsBreak); percent < 95 {
 		t.Errorf("only %d%% of the decisions were checkable", percent)
 	}
 }

@@ -33,13 +33,14 @@ func (v *Verifier) trackPresenceTimers(e *Event, a *agent) {
 			a.plannedMs = 0
 		}
 	}
-	if d.Actor == "system:timer" && dueMs == 0 && d.PlannedBy == "" && d.Status == "available" {
+	isByShift := d.Seq == v.morning.shiftSeq // a late shift change also ends the absences that are overdue
+	if d.Actor == "system:timer" && (dueMs == 0 || isByShift) && d.PlannedBy == "" && d.Status == "available" {
 		v.checkShiftStart(e, a)
 	}
 	if a.untilMs = max(d.Until.UnixMilli(), 0); d.Actor != "system:timer" || dueMs <= 0 || dueMs > v.nowMs {
 		return
 	}
-	if d.PlannedBy == "" || dueMs > v.firedMs { // of several plans, only the newest one's start is known
+	if !isByShift && (d.PlannedBy == "" || dueMs > v.firedMs) { // of several plans, only the newest one's start is known
 		v.checkSharedStart(a, dueMs)
 	}
 	v.lastTimedChange = timedPresenceChange{d.Seq, dueMs}
