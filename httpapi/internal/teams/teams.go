@@ -68,8 +68,9 @@ var teamRoutes = append([]rest.Route{
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/teams/{id}/rotation/skip", Permission: "teams.write",
 		Action: withForecast(rest.CommandAction[fsm.SkipTurn](renderRotation)), RouteDoc: rest.RouteDoc{
 			ID: "skipTurn", Summary: "Skip a member's next turns",
-			Description: "The member's next turn, or as many as `turns`, goes to the following agent. Until then, the rotation shows them as `skipping`. A " +
-				"skip stays pending while they are away. If no one else is eligible, they get the conversation anyway.",
+			Description: "The member's next turn, or as many as `turns`, goes to the following agent. " +
+				"Until then, the rotation shows them as `skipping`. A skip stays pending while they are away. " +
+				"If no one else is eligible, they get the conversation anyway.",
 			Rejections:  []store.RejectionReason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
 			ExamplePath: "/v1/teams/sales/rotation/skip", ExampleBody: `{"agent":"mallory","reason":"a long call"}`,
 		}},
