@@ -137,6 +137,7 @@ func (t *turnCounter) countWork(moves []move, period Period, totals agentTotals)
 			w.homeTeams[one.agent] = one.team
 		}
 	}
+	mayRecur := findRecurring(moves)
 	held := map[store.ConversationHandle]heldWork{}
 	for i, one := range moves {
 		counts := one.agent != 0 && period.Counts(one.inbox, one.team)
@@ -158,12 +159,28 @@ func (t *turnCounter) countWork(moves []move, period Period, totals agentTotals)
 		}
 		if counts {
 			w.count(&one, one.route)
+		}
+		if counts && mayRecur[one.conversation] {
 			held[one.conversation] = heldWork{received: &moves[i]}
 		}
 	}
 	for pool, counts := range w.pools {
 		w.divide(pool, counts)
 	}
+}
+
+// findRecurring returns a superset of the conversations with several moves, so that a report need not remember the others.
+// Handles increase, and a handle above all earlier ones cannot have occurred before.
+func findRecurring(moves []move) map[store.ConversationHandle]bool {
+	recurring := map[store.ConversationHandle]bool{}
+	var highest store.ConversationHandle
+	for _, one := range moves {
+		if one.conversation <= highest {
+			recurring[one.conversation] = true
+		}
+		highest = max(highest, one.conversation)
+	}
+	return recurring
 }
 
 // count counts a received conversation for its agent and for their team. One without a team, such as an owner's lead in
