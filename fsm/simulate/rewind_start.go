@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/simulate/timeline"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
@@ -29,6 +30,17 @@ type stateRewinder struct {
 	unclosed  []store.ConversationHandle
 }
 
+// rebuiltLevel returns the feature level of a state that is rebuilt before first, so that a morning before an upgrade
+// is replayed as it was. It goes back no further than the level of feature.Settling.
+func rebuiltLevel(now *store.State, first store.Record) uint32 {
+	for upgrade := range now.Records.OfType(store.ClusterUpgraded, first.ID) {
+		if before := max(upgrade.FeatureLevel, 1) - 1; feature.Settling.ActiveAt(before) {
+			return before
+		}
+	}
+	return now.FeatureLevel
+}
+
 // rewindState returns the state before first. period lists what the replay refers to.
 func rewindState(now *store.State, first store.Record, period *historyReader, translate RevisionTranslator, progress ProgressFunc) (*store.State, error) {
 	s, empty := disableSideEffects(now.Clone()), store.NewState()
@@ -36,6 +48,7 @@ func rewindState(now *store.State, first store.Record, period *historyReader, tr
 	s.Contacts, s.Conversations, s.Tombstones, s.Rules, s.Accounts = empty.Contacts, empty.Conversations, empty.Tombstones, empty.Rules, empty.Accounts
 	s.Timers, s.Jobs, s.Notifications, s.Followers, s.ReplyPaths = empty.Timers, empty.Jobs, empty.Notifications, empty.Followers, empty.ReplyPaths
 	s.NowMs, s.RetentionProgress, s.FormerMembers, s.Settings.Outgoing = first.TimeMs-1, store.RetentionProgress{}, empty.FormerMembers, store.OutgoingState{}
+	s.FeatureLevel = rebuiltLevel(now, first)
 	w := &stateRewinder{Timeline: &timeline.Timeline{State: s, NowMs: s.NowMs}, now: now, first: first, translate: translate, deputies: period.deputies}
 	var teams, rules []store.Revision
 	for _, present := range currentRevisions(now) {
