@@ -87,6 +87,8 @@ func TestExplicitSetOwnerNeverWarnsOfForms(t *testing.T) {
 	wantTexts(t, send("PATCH", `"set_owner":"never"`), "forms_make_owners", "rondo inbox set site --form-owners ignore")
 	wantTexts(t, send("PUT", `"set_owner":"never"`), "forms_make_owners")
 	wantTexts(t, send("PUT", `"set_owner":"never","form_owners":"use"`), "!forms_make_owners")
+	send("PATCH", `"set_owner":"first_assignee"`)
+	wantTexts(t, send("PUT", `"set_owner":"never","form_owners":"use"`), "forms_make_owners")
 	wantTexts(t, send("PATCH", `"form_owners":"never"`), "/assignment/form_owners", "ignore")
 	send("PATCH", `"form_owners":"ignore"`)
 	wantTexts(t, send("PUT", `"set_owner":"never"`), "!forms_make_owners", `"form_owners":"ignore"`)

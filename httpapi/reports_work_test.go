@@ -53,6 +53,13 @@ var workCases = map[string]workCase{
 			"c": "kept 5, which matches an even share",
 		},
 	},
+	"half a round": {
+		play: func(d *turnsDesk) {
+			d.send(`PATCH /v1/teams/t {"members":[{"agent":"a"},{"agent":"b"}]}`)
+			d.open("i", 1)
+		},
+		want: map[string]string{"a": "kept 1, which matches an even share", "b": "kept 0, which is less than 1 below an even share"},
+	},
 	"owners": {
 		play: func(d *turnsDesk) {
 			d.openOwnedBy("a", 9)

@@ -73,7 +73,7 @@ var briefNotes = map[store.DecisionNote]string{
 	store.OwnerNoAccess:       "Owner has no access to the inbox.",
 	store.LastAssigneeAbsent:  "Last assignee not eligible.",
 	store.OwnershipLost:       "The previous assignee no longer owns the contact.",
-	store.BecameOwner:         "Became the contact's owner.",
+	store.BecameOwner:         "The assignee became the contact's owner.",
 	store.WentFirstRefunded:   "Went first after a refunded turn.",
 	store.WentFirstReturned:   "Went first on returning.",
 	store.OverCapacity:        "Assignee over capacity.",

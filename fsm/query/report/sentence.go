@@ -35,7 +35,11 @@ func (s AgentTurns) describeWork() string {
 	} else if work.Strategy == store.Weighted {
 		share = "the share by weight"
 	}
-	switch extraTurns := s.Turns - s.Rounded().Fair/100; {
+	extraTurns := s.Turns - s.Rounded().Fair/100
+	if 100*s.Turns-s.Fair < 100 { // every incomplete round leaves some members a part of a turn ahead
+		extraTurns = 0
+	}
+	switch {
 	case work.Share == 0 && work.ByTurn == 0 && work.Kept > 0:
 		return fmt.Sprintf("kept %d outside the rotation", work.Kept)
 	case work.Difference == 0 && work.PassedOn > 0 && extraTurns > 0: // the agent had more to choose from
@@ -43,6 +47,8 @@ func (s AgentTurns) describeWork() string {
 			work.Kept, share, pluralize(extraTurns, "extra turn"), work.PassedOn)
 	case work.Difference == 0 && extraTurns > 0 && !work.Strategy.PicksLowest():
 		return fmt.Sprintf("kept %d, which is %s, but took %s", work.Kept, share, pluralize(extraTurns, "extra turn"))
+	case work.Difference == 0 && work.Kept == 0 && work.Share > 0:
+		return "kept 0, which is less than 1 below " + share
 	case work.Difference == 0:
 		return fmt.Sprintf("kept %d, which matches %s", work.Kept, share)
 	}

@@ -89,7 +89,8 @@ func warnOfClearedAssignee(d rest.Applied, put fsm.PutInbox) []render.WarningVie
 	return render.WarnOfIneffectiveSettings(slices.DeleteFunc(effect.CheckInbox(d.State, requested), isUnrelated))
 }
 
-// warnOfFormOwners warns a caller who asks for no owners, and says nothing about forms, that forms still make owners.
+// warnOfFormOwners warns a caller who asks for no owners that forms still make owners. A body that has both settings, and
+// leaves set_owner as it was, only repeats what the caller has read.
 func warnOfFormOwners(d rest.Applied, put fsm.PutInbox, body []byte) []render.WarningView {
 	var stated struct {
 		Assignment map[string]any `json:"assignment"`
@@ -97,11 +98,13 @@ func warnOfFormOwners(d rest.Applied, put fsm.PutInbox, body []byte) []render.Wa
 	if err := json.Unmarshal(body, &stated); err != nil {
 		return nil
 	}
-	if stated.Assignment["set_owner"] != store.NeverSetOwner.String() || stated.Assignment["form_owners"] != nil {
+	inbox, _ := d.State.Inboxes.ByID(put.ID)
+	if stated.Assignment["set_owner"] != store.NeverSetOwner.String() || !effect.FormsMakeOwners(d.State, inbox) {
 		return nil
 	}
-	inbox, _ := d.State.Inboxes.ByID(put.ID)
-	if !effect.FormsMakeOwners(d.State, inbox) {
+	resource := store.ResourceRef{Kind: store.ResourceInbox, Handle: uint64(inbox.Handle)}
+	previous := findPreviousRow[store.Inbox](d.State, resource, inbox.Revision)
+	if stated.Assignment["form_owners"] != nil && previous.Rules.SetOwner == store.NeverSetOwner {
 		return nil
 	}
 	return []render.WarningView{{Code: "forms_make_owners", Detail: fmt.Sprintf(

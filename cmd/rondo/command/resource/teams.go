@@ -142,6 +142,8 @@ func (r *ringView) heading(p *cli.Printer) string {
 	rings := "one rotation for all inboxes"
 	if r.field("/per") == "inbox" {
 		rings = "one rotation per inbox"
+	} else if slices.Contains(listAt(r.doc, "/next_depends_on"), "inbox") {
+		rings = "one rotation for the inboxes that allow every member"
 	}
 	message := fmt.Sprintf("%s: strategy %s, order %s, %s.\n", p.Colourize(cli.Bold, r.field("/team")), r.field("/strategy"), r.field("/order"), rings)
 	if r.field("/order_stale") == "yes" {
@@ -245,7 +247,7 @@ func (r *ringView) describeDependencies() (message string) {
 		}
 	}
 	if slices.Contains(dependsOn, "customer") {
-		message += "Rules or owners route some customers differently: try one with rondo inbox test.\n"
+		message += "Rules or owners route some customers differently: try a message with rondo inbox test.\n"
 	}
 	return message
 }

@@ -255,11 +255,22 @@ func (w *writeOperation) updateFields(
 		doc = catalog.Merge(doc, flagValues)
 		catalog.ClearConflictingRateFields(doc, catalog.Merge(flagValues))
 		n.RemoveNulls(doc)
+		omitUnstatedFormOwners(doc, catalog.Merge(flagValues))
 		meta, err := c.Do(ctx, http.MethodPut, path, doc, raw, append(w.o.IdempotencyOptions(), client.IfMatch(match))...)
 		if try < maxUpdateAttempts && errors.As(err, &problem) && problem.Status == http.StatusPreconditionFailed {
 			continue
 		}
 		return meta, err
+	}
+}
+
+// omitUnstatedFormOwners lets the server see that the user has stated set_owner alone, which it warns about. An inbox keeps
+// form_owners if it is omitted.
+func omitUnstatedFormOwners(doc, stated cli.Doc) {
+	given, _ := stated["assignment"].(cli.Doc)
+	_, hasFormOwners := given["form_owners"]
+	if assignment, ok := doc["assignment"].(cli.Doc); ok && given["set_owner"] != nil && !hasFormOwners {
+		delete(assignment, "form_owners")
 	}
 }
 
