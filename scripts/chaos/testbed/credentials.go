@@ -86,7 +86,7 @@ func (b *Testbed) installCredentials(at int) error {
 			return err
 		}
 	}
-	data := filepath.Join(DiskPaths(b.nodes[at].disk.dir).Backing, dataDir)
+	data := b.nodes[at].disk.offlineDataDir()
 	return errors.Join(os.MkdirAll(data, 0o700), os.WriteFile(filepath.Join(data, "secrets.key"), []byte(c.encryptionKey), 0o600))
 }
 

@@ -81,3 +81,11 @@ func (d *disk) cutPower(seed uint64, torn bool) (lossyfs.Counts, error) {
 	counts, err := d.client.CutPower(seed, torn)
 	return counts, errors.Join(err, d.stop(), d.start())
 }
+
+// offlineDataDir returns where the node's data is while the disk is stopped.
+func (d *disk) offlineDataDir() string {
+	if len(d.serve) == 0 {
+		return filepath.Join(DiskPaths(d.dir).Mount, dataDir)
+	}
+	return filepath.Join(DiskPaths(d.dir).Backing, dataDir)
+}

@@ -38,7 +38,7 @@ func (b *Testbed) ModifyDataOffline(at int, change func(data string) error) erro
 	if err := errors.Join(b.Kill(at), d.stop()); err != nil {
 		return err
 	}
-	return errors.Join(change(filepath.Join(DiskPaths(d.dir).Backing, dataDir)), d.start())
+	return errors.Join(change(d.offlineDataDir()), d.start())
 }
 
 // Wipe kills a node, empties its disk and gives the machine a new node id, such as n2-2.

@@ -25,7 +25,7 @@ type Options struct {
 	Stalls    bool           // prepare the network for StallConnections
 	Settings  []string       // extra flags for all servers
 	Links     *links.Options // links between regions; nil for a local network
-	TLS       bool           // encrypt the ports, and give every node the encryption key for webhook secrets; needs ServeDisk
+	TLS       bool           // encrypt the ports, and give every node the encryption key for webhook secrets
 
 	// Command, if set, returns the command line of a server of another product, which runs in place of Binary.
 	Command func(b *Testbed, at int) []string
