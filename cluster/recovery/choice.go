@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -62,8 +63,8 @@ func continueStoppedCluster(dir, advertisedAddress string, replaced wire.Replace
 		return err
 	}
 	if !s.HasEventsAfter(replaced.SharedIndex) {
-		return errors.New("this node has no writes that the continuing cluster lacks, so there is nothing to confirm: " +
-			"run rondo recover --rejoin")
+		return fmt.Errorf("this node has no writes that the continuing cluster lacks, so there is nothing to confirm here. To confirm "+
+			"that cluster, run the command on %s. To move this node to it, run rondo recover --rejoin", replaced.Founder)
 	}
 	if s.mayBeCopy(advertisedAddress) {
 		return errors.New("this node may be a copy of a member, so the other cluster would not stop: run the command on another node")

@@ -30,7 +30,8 @@ const FailedDecisionPrefix = "failed: "
 var ErrAlreadyDecided = errors.New("the decision is already in effect")
 
 var errFailoverFinal = errors.New("the failover cannot be abandoned, because the new cluster was confirmed or has accepted writes. " +
-	"To return to the old site, see /manual/two-sites#fail-back")
+	"If the old cluster stayed in use, let the two meet, and repeat the command once this one has stopped " +
+	"(/manual/two-sites#which-cluster-continues). Otherwise, to return to the old site, see /manual/two-sites#fail-back")
 
 // IsPendingDecision reports whether a stored decision is still to be applied.
 func IsPendingDecision(stored string) bool {

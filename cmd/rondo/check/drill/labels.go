@@ -81,6 +81,9 @@ func awaitDrill(ctx context.Context, log io.Writer, dir string, timeout time.Dur
 
 func addLabel(dir string, l label) error {
 	paths := findLabelsFiles(dir)
+	if len(paths) == 0 && dir != "" {
+		return cli.UsageErrorf("no drill is running in %s: it has ended or did not start; see its output", dir)
+	}
 	if len(paths) != 1 {
 		return cli.UsageErrorf("found %d running drills; pass the directory of one to --out", len(paths))
 	}

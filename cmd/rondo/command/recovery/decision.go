@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -86,6 +87,9 @@ func (o *recoverOptions) runDecision(ctx context.Context, c server.Config, in io
 	if err != nil {
 		return err
 	}
+	if decision != recovery.Abandon && !isReplaced && hasOutlastedFailover(c.DataDir) {
+		result = "This node is in the old cluster, which continues. The cluster that the failover created has stopped, and stays stopped."
+	}
 	fmt.Fprintln(out, result)
 	if decision == recovery.Rejoin || decision == recovery.Abandon && hasLostToOldCluster {
 		if err := SaveLostWrites(c.DataDir, out); err != nil {
@@ -120,6 +124,13 @@ func readReplacement(dataDir string) (isReplaced, byAncestor bool) {
 	clusterID, _ := storage.ClusterIDOf(dataDir)
 	replaced := lineage.ReplacementOf(clusterID)
 	return replaced != nil, replaced != nil && lineage.DescendsFrom(replaced.Successor)
+}
+
+// hasOutlastedFailover reports whether the node's cluster came from no recovery, and a successor has given way to it.
+func hasOutlastedFailover(dataDir string) bool {
+	lineage, _ := recovery.ReadLineage(dataDir)
+	mayBeAncestor := func(r wire.Replacement) bool { return r.Branch != "" || r.CreatedMs != 0 || !r.IsCounted }
+	return len(lineage.Replacements) > 0 && !lineage.HasFollowed() && !slices.ContainsFunc(lineage.Replacements, mayBeAncestor)
 }
 
 func askToStopOtherCluster(in io.Reader, out io.Writer, isReplaced bool) error {

@@ -83,7 +83,7 @@ func RecoverCommand() *cobra.Command {
 	f.BoolVar(&o.othersStopped, "old-nodes-are-off", false, "confirm that the old cluster is given up, and its unreachable nodes are off")
 	f.Uint64Var(&o.missed, "missed", 0, "list this node's events after the given entry, the last entry of the recovered node")
 	f.BoolVar(&o.asRequests, "requests", false, "with --missed: print the lost messages, forms and conversations as input for rondo batch")
-	f.BoolVar(&o.abandon, "abandon", false, "give up a recovery that has accepted no write, and return this node to the old cluster")
+	f.BoolVar(&o.abandon, "abandon", false, "give up a recovery that is unused or has given way, and return this node to the old cluster")
 	f.BoolVar(&o.force, "force", false, "with --abandon: stop the new cluster even if the old cluster has no quorum")
 	f.BoolVar(&o.confirm, "confirm", false, "make this node's cluster the one that continues, even if the other has more writes")
 	f.BoolVar(&o.rejoin, "rejoin", false, "move this node of a replaced cluster to the new one, and save its lost writes to a file")
