@@ -104,7 +104,9 @@ func (f *forecaster) forecastInbox(inbox *store.Inbox) fsm.Forecast {
 
 // usualForm returns the form that the customers of an inbox for forms submit, or "" if they write messages.
 func (f *forecaster) usualForm(inbox *store.Inbox) string {
-	routesItsForms := func(r arrivalRule) bool { return r.On.On == store.OnFormSubmitted && r.On.Inbox == inbox.ID && r.On.Form == "" }
+	routesItsForms := func(r arrivalRule) bool {
+		return r.On.On == store.OnFormSubmitted && r.On.Inbox == inbox.ID && r.On.Form == ""
+	}
 	if inbox.Channel.Kind == "" && slices.ContainsFunc(f.rules, routesItsForms) {
 		return "form"
 	}
