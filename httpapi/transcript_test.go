@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"github.com/rogpeppe/go-internal/diff"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var update = flag.Bool("update", false, "rewrite the generated files; scripts/generate sets this flag")
@@ -29,6 +31,7 @@ var update = flag.Bool("update", false, "rewrite the generated files; scripts/ge
 //	Rondo-Actor: agent:mallory                 a header of the request above
 //	? decision.assignee conversation.id ETag   show only these parts of the response
 //	+60s                                       time passes; the leader ticks
+//	upgrade                                    the cluster leaves the first feature level for the newest
 //	! no_leader unknown 2s                     the next request fails with this error
 //	! lost                                     the next write is applied, its response lost
 //
@@ -111,6 +114,8 @@ func (s *transcriptRunner) replay(text string) string {
 		fmt.Fprintln(&s.out, line)
 		switch {
 		case strings.HasPrefix(line, "#"), line == "":
+		case line == "upgrade":
+			s.cluster.state.FeatureLevel = store.MaxFeatureLevel
 		case strings.HasPrefix(line, "+"):
 			s.advanceTime(line[1:])
 		case strings.HasPrefix(line, "! "):

@@ -93,7 +93,8 @@ func TestDrafts(t *testing.T) {
 	if c.Verdict != "worse" && !losesCustomers || c.Columns.Draft.Wait.P95 < 3*3600 {
 		t.Errorf("no early shift: verdict %s, %+v", c.Verdict, c.Columns.Draft)
 	}
-	c = try("", `{"method":"PUT","path":"/v1/rules/all","body":{"name":"All","place":1,"on":{"on":"conversation_opened"},"steps":[{"webhook":{"url":"https://crm.invalid/",
+	c = try("", `{"method":"PUT","path":"/v1/rules/all","body":{"name":"All","place":1,"on":{"on":"conversation_opened"},
+		"steps":[{"webhook":{"url":"https://crm.invalid/",
 		"otherwise":[{"assign":{"agent":"hal"}}]}}]}}`, `{"method":"POST","path":"/v1/rules/all/publish"}`)
 	if share(c, "hal").Draft < c.Columns.Draft.Conversations/2 || assumptionValue(c, "unknown_webhooks") == 0 {
 		t.Errorf("a rule with a webhook: %+v, %v", share(c, "hal"), c.Assumptions)

@@ -97,7 +97,7 @@ func TestRecoveryPage(t *testing.T) {
 	for _, contact := range []string{"kept", "erased"} {
 		s.requestWithRetry(t, http.MethodPut, "/v1/contacts/"+contact, `{"name":"Zyxwvut"}`).want(t, http.StatusCreated, `{}`)
 	}
-	mustRunRondo(t, "backup", "now", "--server", s.url)
+	s.backUp(t)
 	s.requestWithRetry(t, http.MethodPost, "/v1/contacts/erased/erase", `{}`).want(t, http.StatusOK, `{}`)
 	eventually(t, "the list beside the backups has who was erased", func() error {
 		lists, _ := filepath.Glob(filepath.Join(backups, "rondo-removed*.json"))

@@ -77,7 +77,8 @@ func TestLabels(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for second, l := range []label{{Text: cleanLabelText("cut\nn1")}, {Text: "kill"}, {Text: "slow"}, {Text: "cut n1", End: true}, {End: true}} {
+	labels := []label{{Text: cleanLabelText("cut\nn1")}, {Text: "kill"}, {Text: "slow"}, {Text: "cut n1", End: true}, {End: true}}
+	for second, l := range labels {
 		l.At = began.Add(time.Duration(second) * time.Second)
 		if err := addLabel(dir, l); err != nil {
 			t.Fatal(err)
