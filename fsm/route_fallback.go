@@ -173,6 +173,7 @@ func (tx *Tx) runDueFallbacks(chain store.TeamHandle, trigger store.EventType) {
 			continue
 		}
 		if tx.postponeFallbackForDrain(&c, team, turn) {
+			c.Revision = tx.Seq
 			tx.Conversations.Put(c)
 			continue
 		}
