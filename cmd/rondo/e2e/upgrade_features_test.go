@@ -3,6 +3,7 @@ package e2e
 import (
 	"encoding/json"
 	"fmt"
+	"math"
 	"net/http"
 	"net/url"
 	"testing"
@@ -55,6 +56,7 @@ var gatedFeatures = []gatedFeature{
 	{12, exerciseAddressChange},
 	{11, exerciseLinkApproval},
 	{12, exerciseInboxIsolation},
+	{13, exerciseConcession},
 }
 
 const upgradeUnfinishedProblem = `{"code":"upgrade_unfinished"}`
@@ -495,4 +497,15 @@ func exerciseFormConnector(t *testing.T, servers []*testServer, status int) {
 		return nil
 	})
 	n.requestWithRetry(t, http.MethodDelete, "/v1/connectors/newsforms", "").want(t, status, `{"id":"newsforms"}`)
+}
+
+// exerciseConcession concedes to another cluster and withdraws that in the same batch, so that this cluster keeps serving.
+func exerciseConcession(t *testing.T, servers []*testServer, status int) {
+	t.Helper()
+	if status != http.StatusOK {
+		return
+	}
+	commit := fsm.CommitConcession{To: "abandoned", OfferedUntilMs: math.MaxInt64, MaxWork: math.MaxUint32}
+	proposeAsNode(t, servers, fsm.OfferConcession{}, commit, fsm.WithdrawConcession{To: commit.To})
+	servers[0].requestWithRetry(t, http.MethodPut, "/v1/contacts/after-concession", `{"name":"Kim"}`).want(t, http.StatusCreated, `{}`)
 }
