@@ -83,7 +83,7 @@ func contactAfter(s *store.State, c Command) (row, old store.Contact) {
 		owner, _ := s.Agents.ByID(c.Owner)
 		row = c.appliedTo(row, owner.Handle)
 	case PutContactOwner:
-		load(c.resolve(s).Contact)
+		load(c.withCurrentContact(s).Contact)
 		owner, _ := s.Agents.ByID(c.Agent)
 		row = c.appliedTo(row, owner.Handle)
 	case DeleteContactOwner:

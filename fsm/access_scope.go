@@ -182,7 +182,7 @@ func (r *scopeChecker) checkAffectedConversations(c Command) {
 	case PutContact:
 		seen = mayChangeOwner(s, r.caller, c.ID, c.Owner, c.Conversations)
 	case PutContactOwner:
-		seen = c.keepsOwner() || mayChangeOwner(s, r.caller, c.resolve(s).Contact, c.Agent, c.Conversations)
+		seen = c.keepsOwner() || mayChangeOwner(s, r.caller, c.withCurrentContact(s).Contact, c.Agent, c.Conversations)
 	case AssignContact:
 		contact, _ := s.Contacts.ByID(c.Contact)
 		seen = seesUnclosedConversationsOf(s, r.caller, contact.Handle)

@@ -49,7 +49,7 @@ func (c PutContactOwner) Validate() error {
 }
 
 func (c PutContactOwner) apply(tx *Tx) (store.Result, error) {
-	c = c.resolve(tx.State)
+	c = c.withCurrentContact(tx.State)
 	contact, err := findContact(tx.State, c.Contact)
 	if contact.Handle == 0 && c.Address.Address != "" {
 		return c.createContact(tx)

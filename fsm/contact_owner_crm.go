@@ -35,8 +35,8 @@ func (c PutContactOwner) withoutGenerated() Command {
 	return c
 }
 
-// resolve returns c for the contact who has the address now. A form may have created one since the node looked.
-func (c PutContactOwner) resolve(s *store.State) PutContactOwner {
+// withCurrentContact returns c for the contact who has the address now. A form may have created one since the node looked.
+func (c PutContactOwner) withCurrentContact(s *store.State) PutContactOwner {
 	if c.Address.Address == "" {
 		return c
 	}

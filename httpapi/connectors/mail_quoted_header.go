@@ -10,7 +10,8 @@ import (
 // only with evidence. When in doubt, the text is kept.
 
 var (
-	fromLabel    = regexp.MustCompile(`^\*?(?i:from|von|de|van|da|od|från|fra|lähettäjä|kimden|от|发件人|寄件者|差出人|보낸 사람) ?[:：]`)
+	fromLabel = regexp.MustCompile(`^\*?(?i:from|von|de|van|da|od|från|fra|lähettäjä|kimden|` +
+		`от|发件人|寄件者|差出人|보낸 사람) ?[:：]`)
 	sentLabel    = regexp.MustCompile(`^\*?(?i:sent|gesendet|envoyé|enviad[oa]( e[lm])?|verzonden|inviato|wysłano|skickat|sendt) ?:`)
 	subjectLabel = regexp.MustCompile(`^\*?(?i:subject|betreff|objet|asunto|assunto|onderwerp|oggetto|temat|ämne|emne|主题|件名) ?[:：]`)
 

@@ -57,7 +57,7 @@ func GainNames() (names []string) {
 	return names
 }
 
-func (s *AgentTurns) gain(cause int) *int {
+func (s *AgentTurns) gainFor(cause int) *int {
 	if cause < len(s.Gains) {
 		return &s.Gains[cause]
 	}
@@ -67,7 +67,7 @@ func (s *AgentTurns) gain(cause int) *int {
 // GainsByName yields the API name and the hundredths of a turn of each cause that is part of Gained.
 func (s AgentTurns) GainsByName(yield func(string, int) bool) {
 	for cause, label := range allGainLabels {
-		if turns := *s.gain(cause); turns != 0 && !yield(label.Name, turns) {
+		if turns := *s.gainFor(cause); turns != 0 && !yield(label.Name, turns) {
 			return
 		}
 	}

@@ -163,11 +163,11 @@ func (own *OwnTurns) addVisits(count *turnCounter, q OwnTurnsQuery) {
 		rest.add(ring.tallyOf(q.Agent).lost)
 	}
 	for _, visit := range count.visits {
-		rest.of(visit.reason).turns -= visit.credit
+		rest.lossFor(visit.reason).turns -= visit.credit
 	}
 	for _, visit := range slices.Backward(count.visits) {
-		visit.credit += rest.of(visit.reason).turns
-		rest.of(visit.reason).turns = 0
+		visit.credit += rest.lossFor(visit.reason).turns
+		rest.lossFor(visit.reason).turns = 0
 		entry := TurnEntry{Ms: visit.ms, Team: visit.team, Conversation: visit.conversation}
 		switch {
 		case visit.kind == visitTurn && q.List == ListReceived:

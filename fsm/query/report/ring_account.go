@@ -49,7 +49,7 @@ type loss struct {
 
 type lossesByReason map[skipReason]*loss
 
-func (l lossesByReason) of(reason skipReason) *loss {
+func (l lossesByReason) lossFor(reason skipReason) *loss {
 	if l[reason] == nil {
 		l[reason] = &loss{}
 	}
@@ -58,7 +58,7 @@ func (l lossesByReason) of(reason skipReason) *loss {
 
 func (l lossesByReason) add(more lossesByReason) {
 	for reason, lost := range more {
-		into := l.of(reason)
+		into := l.lossFor(reason)
 		into.times += lost.times
 		into.turns += lost.turns
 	}
@@ -116,7 +116,7 @@ func (m *memberTurnTally) accrueFairShare(now turnsDue) {
 }
 
 func (m *memberTurnTally) loseCredit(reason skipReason) {
-	m.last = m.lost.of(reason)
+	m.last = m.lost.lossFor(reason)
 	m.last.turns += m.open
 	m.open = 0
 }
@@ -179,9 +179,9 @@ func (r *ringAccount) addFilteredVisit(at ringVisit) {
 	}
 }
 
-// finish closes the members' accounts, and returns their sum. If a member was skipped last time, the remaining credit is
+// closeAccounts closes the members' accounts, and returns their sum. If a member was skipped last time, the remaining credit is
 // lost to the same reason.
-func (r *ringAccount) finish() *memberTurnTally {
+func (r *ringAccount) closeAccounts() *memberTurnTally {
 	all := &memberTurnTally{lost: lossesByReason{}}
 	for agent := range r.at {
 		m := r.settledTallyOf(agent)

@@ -77,7 +77,7 @@ func (s AgentTurns) SentenceForAgent() (sentence string, otherCauses []string) {
 		causes = append(causes, cause{lost.Turns, countWithVerb(lost.Turns/100) + " missed " + cmp.Or(missedPhrases[lost.Reason], "while you were "+lost.Phrase)})
 	}
 	for i, label := range allGainLabels {
-		if hundredths := *whole.gain(i); hundredths != 0 {
+		if hundredths := *whole.gainFor(i); hundredths != 0 {
 			causes = append(causes, cause{max(hundredths, -hundredths), causePhrases{label.More, label.Fewer}.describe(hundredths / 100)})
 		}
 	}
@@ -124,7 +124,7 @@ func (s AgentTurns) Rounded() AgentTurns {
 	for i, n := range roundPreservingSum(parts, 100*s.Turns-s.Fair) {
 		whole.Fair -= 100 * n
 		if cause := i - len(s.Lost); cause >= 0 {
-			*whole.gain(cause) = 100 * n
+			*whole.gainFor(cause) = 100 * n
 			whole.Gained += 100 * n
 		} else if lost := s.Lost[i]; n != 0 {
 			lost.Turns = -100 * n

@@ -228,7 +228,7 @@ type agentTotal struct {
 
 type agentTotals map[store.AgentHandle]*agentTotal
 
-func (t agentTotals) of(agent store.AgentHandle) *agentTotal {
+func (t agentTotals) totalFor(agent store.AgentHandle) *agentTotal {
 	if t[agent] == nil {
 		t[agent] = &agentTotal{lost: lossesByReason{}, netSkips: map[rotation.Verdict]float64{}}
 	}
@@ -238,12 +238,12 @@ func (t agentTotals) of(agent store.AgentHandle) *agentTotal {
 // closeAccounts adds each agent's accounts to totals.
 func (t *turnCounter) closeAccounts(totals agentTotals) {
 	for _, ring := range t.rings {
-		all := ring.finish()
+		all := ring.closeAccounts()
 		for agent, m := range ring.at {
 			if m.taken == 0 && m.fair == 0 && len(m.lost) == 0 {
 				continue
 			}
-			sum := totals.of(agent)
+			sum := totals.totalFor(agent)
 			sum.taken += m.taken
 			sum.fair += m.fair
 			sum.lost.add(m.lost)
@@ -268,7 +268,7 @@ func (m *agentTotal) toAgentTurns(agent store.AgentHandle) AgentTurns {
 	share.Gains[GainIncompleteRound] = share.Gained // it takes the rounding error
 	for cause, turns := range m.gains {
 		if TurnDeviationCause(cause) != GainIncompleteRound {
-			*share.gain(cause) = toHundredths(turns)
+			*share.gainFor(cause) = toHundredths(turns)
 			share.Gains[GainIncompleteRound] -= toHundredths(turns)
 		}
 	}

@@ -142,7 +142,7 @@ func (t *turnCounter) countWork(moves []move, period Period, totals agentTotals)
 	for i, one := range moves {
 		counts := one.agent != 0 && period.Counts(one.inbox, one.team)
 		if counts && one.kind == store.DecidedAccountOwner {
-			totals.of(one.agent).work.asAccountOwner++
+			totals.totalFor(one.agent).work.asAccountOwner++
 		}
 		switch previous, isHeld := held[one.conversation]; {
 		case one.stays:
@@ -154,18 +154,18 @@ func (t *turnCounter) countWork(moves []move, period Period, totals agentTotals)
 		case previous.finished || one.reopens:
 			held[one.conversation] = heldWork{received: previous.received, finished: true}
 		default:
-			w.count(previous.received, routePassedOn)
+			w.countReceived(previous.received, routePassedOn)
 			delete(held, one.conversation)
 		}
 		if counts {
-			w.count(&one, one.route)
+			w.countReceived(&one, one.route)
 		}
 		if counts && mayRecur[one.conversation] {
 			held[one.conversation] = heldWork{received: &moves[i]}
 		}
 	}
 	for pool, counts := range w.pools {
-		w.divide(pool, counts)
+		w.dividePool(pool, counts)
 	}
 }
 
@@ -183,10 +183,10 @@ func findRecurring(moves []move) map[store.ConversationHandle]bool {
 	return recurring
 }
 
-// count counts a received conversation for its agent and for their team. One without a team, such as an owner's lead in
+// countReceived counts a received conversation for its agent and for their team. One without a team, such as an owner's lead in
 // an inbox that only rules route, is compared within the team in which the agent takes turns.
-func (w workCounter) count(received *move, route workRoute) {
-	w.totals.of(received.agent).work.own[route]++
+func (w workCounter) countReceived(received *move, route workRoute) {
+	w.totals.totalFor(received.agent).work.own[route]++
 	team := received.team
 	if team == 0 {
 		team = w.homeTeams[received.agent]
@@ -202,8 +202,8 @@ func (w workCounter) count(received *move, route workRoute) {
 	w.pools[pool][route]++
 }
 
-// divide gives each member their share of a pool.
-func (w workCounter) divide(pool workPool, counts *[workRouteCount]int) {
+// dividePool gives each member their share of a pool.
+func (w workCounter) dividePool(pool workPool, counts *[workRouteCount]int) {
 	var weights float64
 	for _, seat := range pool.revision.Seats {
 		weights += float64(seat.Weight)
@@ -213,7 +213,7 @@ func (w workCounter) divide(pool workPool, counts *[workRouteCount]int) {
 		if pool.strategy == store.Weighted {
 			part = float64(seat.Weight) / weights
 		}
-		work := &w.totals.of(seat.Agent).work
+		work := &w.totals.totalFor(seat.Agent).work
 		if work.strategies == nil {
 			work.strategies = make([]float64, len(store.StrategyNames))
 		}

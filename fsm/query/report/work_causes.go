@@ -85,15 +85,16 @@ func (m *agentTotal) measureCauses() map[string]float64 {
 		sizes[name] += turns
 	}
 	// An exchange between colleagues is no cause, and neither is what a strategy has evened out.
-	offset(sizes, causePassedOn, causeHand)
-	offset(sizes, rotation.Ahead.String(), causeOwner, causeHand, causeOther)
-	offset(sizes, rotation.Busier.String(), causeOwner, causeHand, causeOther, causePassedOn)
-	offset(sizes, GainLabels[GainIncompleteRound].Name, store.SkipReasonNames()...) // it only blurs where a run of skips began
+	cancelOpposites(sizes, causePassedOn, causeHand)
+	cancelOpposites(sizes, rotation.Ahead.String(), causeOwner, causeHand, causeOther)
+	cancelOpposites(sizes, rotation.Busier.String(), causeOwner, causeHand, causeOther, causePassedOn)
+	// An incomplete round only blurs where a run of skips began.
+	cancelOpposites(sizes, GainLabels[GainIncompleteRound].Name, store.SkipReasonNames()...)
 	return sizes
 }
 
-// offset cancels a cause against those of the others that have the opposite sign. The sum stays the same.
-func offset(sizes map[string]float64, cause string, others ...string) {
+// cancelOpposites cancels a cause against those of the others that have the opposite sign. The sum stays the same.
+func cancelOpposites(sizes map[string]float64, cause string, others ...string) {
 	for _, other := range others {
 		if a, b := sizes[cause], sizes[other]; a*b < 0 {
 			common := math.Copysign(min(math.Abs(a), math.Abs(b)), a)

@@ -112,14 +112,14 @@ func CountErrors(found []Finding) (n int) {
 }
 
 func (j *linter) addFinding(severity Severity, code Code, pointer, format string, args ...any) {
-	j.record(Finding{Severity: severity, Code: code, Pointer: pointer}, format, args...)
+	j.addUniqueFinding(Finding{Severity: severity, Code: code, Pointer: pointer}, format, args...)
 }
 
 func (j *linter) addReferenceError(code Code, pointer, value, format string, args ...any) {
-	j.record(Finding{Severity: Error, Code: code, Pointer: pointer, Value: value}, format, args...)
+	j.addUniqueFinding(Finding{Severity: Error, Code: code, Pointer: pointer, Value: value}, format, args...)
 }
 
-func (j *linter) record(f Finding, format string, args ...any) {
+func (j *linter) addUniqueFinding(f Finding, format string, args ...any) {
 	f.Rule = j.id
 	f.DetailText = mention.Text(mention.Sprintf(format, args...))
 	f.Detail = f.DetailText.RenderAll()

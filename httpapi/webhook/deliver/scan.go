@@ -52,9 +52,9 @@ func (c *webhookState) admitLiveEvent(read *eventCache, view *store.State, row s
 			continue
 		}
 		for _, earlier := range c.listSkippedBefore(view, row, &rec.Record) {
-			found = c.admit(view, row, &earlier, false) || found
+			found = c.scheduleOrQueue(view, row, &earlier, false) || found
 		}
-		if matches && c.admit(view, row, &rec.Record, false) || found {
+		if matches && c.scheduleOrQueue(view, row, &rec.Record, false) || found {
 			return true, false
 		}
 	}
@@ -91,7 +91,7 @@ func (c *webhookState) admitBulkEvent(view *store.State, row store.Webhook) (fou
 		}
 		c.scanned++
 		c.head = rec.ID
-		if row.SubscribesTo(&rec) && !progress.HasAdmitted(view, &rec) && c.admit(view, row, &rec, true) {
+		if row.SubscribesTo(&rec) && !progress.HasAdmitted(view, &rec) && c.scheduleOrQueue(view, row, &rec, true) {
 			return true
 		}
 	}
@@ -99,8 +99,9 @@ func (c *webhookState) admitBulkEvent(view *store.State, row store.Webhook) (fou
 	return false
 }
 
-// admit schedules an event, or queues it behind the delivery with its key. It reports whether a delivery may have become due.
-func (c *webhookState) admit(view *store.State, row store.Webhook, rec *store.Record, bulk bool) bool {
+// scheduleOrQueue schedules an event, or queues it behind the delivery with its key. It reports whether a delivery may have
+// become due.
+func (c *webhookState) scheduleOrQueue(view *store.State, row store.Webhook, rec *store.Record, bulk bool) bool {
 	event := queuedEvent{rec.ID, rec.Seq, bulk}
 	ahead := c.blocking[rec.OrderKey()]
 	if ahead == nil {

@@ -230,7 +230,7 @@ func (r *ringView) isLeftOutOfAllInboxes(agent any) bool {
 	return len(inboxes) > 0
 }
 
-// describeDependencies says what the table cannot: who is next in each inbox, and why nobody is.
+// describeDependencies returns the notes below the table: who is next in each inbox, or why nobody is.
 func (r *ringView) describeDependencies() (message string) {
 	dependsOn := listAt(r.doc, "/next_depends_on")
 	isOlderNode := dependsOn == nil
