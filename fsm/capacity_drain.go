@@ -126,9 +126,7 @@ func (tx *Tx) serveHeldBackConversation(team store.TeamHandle, c *store.Conversa
 	m, _ := tx.Members.Lookup(other.Handle, agent)
 	drained := isOutOfAllowance(m)
 	if drained {
-		tx.Timers.Delete(m.Timer())
-		m.Allowance, m.AllowanceMs = 1, 0
-		tx.Members.Put(m)
+		tx.grantAllowance(&m)
 	}
 	tx.updateEligibility(other, m, a)
 	if ch := pickNext(tx.State, other, &row); ch.Found {
@@ -301,4 +299,11 @@ func isBlockedOnlyByDrain(s *store.State, m store.Member, c *store.Conversation)
 	team, m.Draining = c.PolicyOverride().ApplyTo(team), false
 	return !team.AutoAssignOff && !team.Rotation.IgnoreCapacity && !c.WasOffered(m.Agent) &&
 		s.MemberVerdictFor(team, c, m) == rotation.Eligible && assigneeCriteriaOf(s, team.Handle, c).allowsWithCapacity(m.Agent)
+}
+
+// grantAllowance lets a member take one conversation without waiting for their timer. The caller updates their eligibility.
+func (tx *Tx) grantAllowance(m *store.Member) {
+	tx.Timers.Delete(m.Timer())
+	m.Allowance, m.AllowanceMs = 1, 0
+	tx.Members.Put(*m)
 }

@@ -58,9 +58,7 @@ func (tx *Tx) extendAllowanceByWeight(team store.Team, c *store.Conversation, ch
 	for _, seat := range ch.Passed {
 		m, _ := tx.Members.Lookup(team.Handle, store.AgentHandle(seat.Agent))
 		if seat.Verdict == rotation.DrainAllowance && m.Weight > pickedWeight {
-			tx.Timers.Delete(m.Timer())
-			m.Allowance, m.AllowanceMs = 1, 0
-			tx.Members.Put(m)
+			tx.grantAllowance(&m)
 			tx.updateEligibility(team, m, *tx.Agents.Find(m.Agent))
 			return true
 		}

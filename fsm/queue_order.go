@@ -183,9 +183,7 @@ func (tx *Tx) serveQueueAfterTimer(own store.Team, handle store.AgentHandle, tri
 			continue
 		}
 		if due(m.AllowanceMs) {
-			tx.Timers.Delete(m.Timer())
-			m.Allowance, m.AllowanceMs = 1, 0
-			tx.Members.Put(m)
+			tx.grantAllowance(&m)
 		}
 		tx.updateEligibility(team, m, agent)
 		teams = append(teams, team)
