@@ -17,6 +17,7 @@ type reviewMarks struct {
 	conversations    []store.ConversationHandle
 	classes          []store.ReservedQueueKey // where the review of each marked class starts
 	reviewedRows     int                      // of those classes, in this entry
+	stoppedBots      []store.AgentHandle
 	heldInboxes      []heldInbox
 	accountsRevision uint64 // of the account settings that were last reviewed
 }
@@ -29,7 +30,8 @@ type heldInbox struct {
 
 func (tx *Tx) hasConversationsToReview() bool {
 	marked := len(tx.Changes().Contacts) + len(tx.Changes().Conversations) + len(tx.review.conversations) + len(tx.review.heldInboxes)
-	return marked > 0 || len(tx.review.classes) > 0 || tx.review.accountsRevision != tx.Settings.Accounts.Revision
+	marked += len(tx.review.classes) + len(tx.review.stoppedBots)
+	return marked > 0 || tx.review.accountsRevision != tx.Settings.Accounts.Revision
 }
 
 func (tx *Tx) reviewConversations() {
@@ -43,6 +45,9 @@ func (tx *Tx) reviewConversations() {
 	tx.clearCommandCause()
 	tx.settleWrittenConversations()
 	tx.reviewMarkedClasses()
+	for _, bot := range takeAll(&tx.review.stoppedBots) {
+		tx.reviewPendingOf(bot)
+	}
 	for _, c := range tx.takeStrandedConversations() {
 		tx.rerouteIfStranded(c.Handle)
 	}
@@ -182,11 +187,28 @@ func (tx *Tx) markPendingOf(agent store.AgentHandle) {
 	if isBotAvailable(tx.State, agent) {
 		return
 	}
+	if tx.settlesNarrowly() {
+		tx.review.stoppedBots = append(tx.review.stoppedBots, agent)
+		return
+	}
 	for key := range tx.Conversations.PendingOrSnoozed.From(store.AssigneeKey{Agent: agent}) {
 		if key.Agent != agent {
 			return
 		}
 		tx.markConversations(key.Handle)
+	}
+}
+
+// reviewPendingOf marks as many of a stopped bot's conversations as the entry can hand off. A timer continues with the others.
+func (tx *Tx) reviewPendingOf(bot store.AgentHandle) {
+	marked := 0
+	for handle := range tx.Conversations.PendingWith(bot) {
+		if marked == tx.steps {
+			tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: bot})
+			return
+		}
+		tx.markConversations(handle)
+		marked++
 	}
 }
 

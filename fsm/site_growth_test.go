@@ -129,14 +129,49 @@ func TestReviewingSpendsSteps(t *testing.T) {
 
 func TestLongReviewKeepsQueueOrder(t *testing.T) {
 	h, inbox := newReservedHarness(t, 3*StepsPerEntry)
-	inOrder := slices.SortedFunc(h.state.Conversations.All(), func(a, b store.Conversation) int { return a.QueueKey().Compare(b.QueueKey()) })
 	inbox.Assignment.WhenOwnerAbsent = "reassign"
-	h.applyToCompletion(h.item(inbox))
+	h.wantAllReassignedInQueueOrder(inbox)
+}
+
+// newPendingHarness returns a cluster in which the bot robo has so many conversations. Every seventh is urgent.
+func newPendingHarness(t *testing.T, pending int) *harness {
+	h := newBotHarness(t, store.MaxFeatureLevel)
+	var commands []Command
+	for i := 1; i < pending; i++ {
+		id := fmt.Sprint("c", i)
+		message := ReceiveMessage{Inbox: "i", ID: id, From: store.Sender{Address: id}}
+		message.MintedContact = store.ContactID(id)
+		message.MintedID = store.ConversationID(id)
+		commands = append(commands, message)
+		if i%7 == 0 {
+			commands = append(commands, PutPriority{Conversation: message.MintedID, Priority: new(uint8(5))})
+		}
+	}
+	h.mustApplyAll(commands)
+	return h
+}
+
+func TestStoppedBotHandsOffInQueueOrder(t *testing.T) {
+	newPendingHarness(t, 3*StepsPerEntry).wantAllReassignedInQueueOrder(PutPresence{Agent: "robo", Status: "away"})
+}
+
+func TestStoppingABotReadsOnlyWhatTheEntryHandsOff(t *testing.T) {
+	wantFlatGrowth(t, 4*StepsPerEntry, 150, func(pending int) uint64 {
+		h := newPendingHarness(t, pending)
+		return lookupsOf(h.state, func() { h.mustApply(PutPresence{Agent: "robo", Status: "away"}) })
+	})
+}
+
+func (h *harness) wantAllReassignedInQueueOrder(change Command) {
+	t := h.t
+	t.Helper()
+	inOrder := slices.SortedFunc(h.state.Conversations.All(), func(a, b store.Conversation) int { return a.QueueKey().Compare(b.QueueKey()) })
+	h.applyToCompletion(h.item(change))
 	var previous store.RecordID
 	for _, before := range inOrder {
 		c := h.conversation(before.ID)
-		if c.Assignment.Assignee == 0 {
-			t.Fatalf("%s is still unassigned", c.ID)
+		if c.Assignment.Assignee == 0 || c.Assignment.Assignee == before.Assignment.Assignee {
+			t.Fatalf("%s has no new assignee", c.ID)
 		}
 		decision := h.state.LastDecision(c)
 		if decision.Compare(previous) < 0 {

@@ -218,6 +218,7 @@ type unqueuedIndexes struct {
 	OutsideHours       Index[OfficeHoursKey, Conversation]   // open and waiting for the inbox's office hours
 
 	byCompany Index[companyKey, Conversation] // reserved, by each trait in Assignment.Company
+	pending   Index[pendingKey, Conversation] // pending, by assignee and in queue order
 }
 
 func newUnqueuedIndexes() unqueuedIndexes {
@@ -233,11 +234,15 @@ func newUnqueuedIndexes() unqueuedIndexes {
 		}),
 		newOfficeHoursIndex(),
 		newMultiKeyIndex[Conversation](companyKeys),
+		newIndex(pendingKeys, pendingKeyOf),
 	}
 }
 
 func (l unqueuedIndexes) clone() unqueuedIndexes {
-	return unqueuedIndexes{cloneIndex(l.PendingOrSnoozed), cloneIndex(l.Reserved), cloneIndex(l.ReservedByPriority), cloneIndex(l.OutsideHours), cloneIndex(l.byCompany)}
+	return unqueuedIndexes{
+		cloneIndex(l.PendingOrSnoozed), cloneIndex(l.Reserved), cloneIndex(l.ReservedByPriority), cloneIndex(l.OutsideHours),
+		cloneIndex(l.byCompany), cloneIndex(l.pending),
+	}
 }
 
 func (l unqueuedIndexes) reindex(old, row *Conversation) {
@@ -245,6 +250,7 @@ func (l unqueuedIndexes) reindex(old, row *Conversation) {
 	l.Reserved.reindex(old, row)
 	l.ReservedByPriority.reindex(old, row)
 	l.OutsideHours.reindex(old, row)
+	l.pending.reindex(old, row)
 	reindexAll(l.byCompany, old.companyKeys(), row.companyKeys())
 }
 
