@@ -166,19 +166,18 @@ func (tx *Tx) findInboxAndAgent(inbox store.InboxID, agent store.AgentID) (store
 // resolveInboxRoster is resolveRoster for a list that can have kept a deleted agent as its last entry. That entry
 // stays until the list has another, because an empty list would allow everyone.
 func resolveInboxRoster(s *store.State, check *store.Validator, pointer string, entries []RosterEntry, stored store.Roster) store.Roster {
-	var kept store.Roster
-	var others []RosterEntry
-	for _, entry := range entries {
+	var kept, others store.Roster
+	for i, entry := range entries {
 		agent, _ := s.Agents.ByIDIncludingRemoved(entry.Agent)
 		resolved := store.RosterEntry{Agent: agent.Handle}
 		if agent.Removed && slices.Contains(stored, resolved) && s.Has(feature.DeletedLastEntry) {
 			kept = append(kept, resolved)
 		} else {
-			others = append(others, entry)
+			others = append(others, resolveRosterEntry(s, check, pointer, i, entry))
 		}
 	}
 	if len(others) == 0 {
 		return kept
 	}
-	return resolveRoster(s, check, pointer, others)
+	return others
 }

@@ -273,3 +273,17 @@ func TestReplyURLIsValidated(t *testing.T) {
 		}
 	}
 }
+
+func TestAccessListErrorCountsADeletedEntry(t *testing.T) {
+	h := newHarness(t)
+	inbox := PutInbox{ID: "i", Name: "I", Access: []RosterEntry{{Agent: "leaver"}}}
+	h.mustApply(PutAgent{ID: "leaver", Name: "Leaver"}, inbox, DeleteAgent{ID: "leaver"})
+	inbox.Access = append(inbox.Access, RosterEntry{Agent: "mistyped"})
+	rejection := h.apply(h.item(inbox))[0].Rejection
+	if rejection == nil {
+		t.Fatal("an unknown agent was accepted")
+	}
+	if got, want := rejection.Fields[0].Pointer, "/access/1/agent"; got != want {
+		t.Errorf("got an error at %s, want %s", got, want)
+	}
+}

@@ -56,15 +56,19 @@ func (e RosterEntry) kindAndID() (resourceKind, id string) {
 func resolveRoster(s *store.State, c *store.Validator, pointer string, entries []RosterEntry) store.Roster {
 	var roster store.Roster
 	for i, e := range entries {
-		agent, ok := s.Agents.ByID(e.Agent)
-		group, known := s.Groups.ByID(e.Group)
-		if !ok && !known {
-			resourceKind, id := e.kindAndID()
-			c.Add(fmt.Sprintf("%s/%d/%s", pointer, i, resourceKind), "unknown_"+resourceKind, "there is no %s %q; create it first", resourceKind, id)
-		}
-		roster = append(roster, store.RosterEntry{Agent: agent.Handle, Group: group.Handle})
+		roster = append(roster, resolveRosterEntry(s, c, pointer, i, e))
 	}
 	return roster
+}
+
+func resolveRosterEntry(s *store.State, c *store.Validator, pointer string, index int, e RosterEntry) store.RosterEntry {
+	agent, ok := s.Agents.ByID(e.Agent)
+	group, known := s.Groups.ByID(e.Group)
+	if !ok && !known {
+		kind, id := e.kindAndID()
+		c.Add(fmt.Sprintf("%s/%d/%s", pointer, index, kind), "unknown_"+kind, "there is no %s %q; create it first", kind, id)
+	}
+	return store.RosterEntry{Agent: agent.Handle, Group: group.Handle}
 }
 
 // A ListedAgent is an entry in a list that accepts agents but not groups.
