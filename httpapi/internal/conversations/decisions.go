@@ -120,9 +120,10 @@ func decisionsPage(c *rest.Request, v *store.State, l rest.ListQuery, f decision
 	if f.conversation != nil {
 		list.Truncated = v.IsHistoryTruncated(*f.conversation)
 	}
+	by := c.Principal.Caller(v)
 	list.ListView = rest.BuildPage(l.Limit, rest.PageSource[store.Record]{
 		Rows:   f.walk(v, at, l.Descending),
-		Filter: func(rec store.Record) bool { return f.matches(rec) && c.CanSeeDecision(v, rec) },
+		Filter: func(rec store.Record) bool { return f.matches(rec) && by.SeesRecord(v, rec) },
 		Token:  func(rec store.Record) rest.PageToken { return l.Token(rec.ID.String()) },
 		View:   func(rec store.Record) (any, int) { return view(rec), 0 },
 	})

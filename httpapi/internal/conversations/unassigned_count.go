@@ -2,8 +2,10 @@ package conversations
 
 import (
 	"reflect"
+	"sync"
 	"sync/atomic"
 
+	"github.com/rondohq/rondo/fsm/input/filter"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
@@ -19,10 +21,16 @@ type unassignedCount struct {
 	where store.ConversationFilter // includes the caller's access
 }
 
+// unassignedList is parsed once, because every console's stream counts it every second.
+var unassignedList = sync.OnceValues(func() (ConversationList, error) {
+	saved, err := filter.Parse(BuiltInViews["unassigned"].filter)
+	return ConversationList{Filters: []filter.Filter{saved}, saved: true}, err
+})
+
 // Count counts the built-in view "unassigned" for a caller, as GET /v1/views/counts does.
 func (u *UnassignedCounter) Count(v *store.State, by rest.Principal) (count int, exact bool, err error) {
 	c := &rest.Request{Principal: by}
-	list, err := viewConversationList(c, v, "unassigned")
+	list, err := unassignedList()
 	if err != nil {
 		return 0, false, err
 	}

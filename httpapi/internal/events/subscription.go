@@ -119,8 +119,9 @@ func (f *EventFeed) unsubscribe(s *subscription) {
 	f.removeStream()
 }
 
-// takeQueued empties a subscription's queue, and returns it with the range of records that it covers.
-func (f *EventFeed) takeQueued(s *subscription, isPulse bool) (batch EventBatch, queued []topicMatch) {
+// takeQueued empties a subscription's queue, and returns it with the range of records that it covers. The queue
+// continues in the memory of spare.
+func (f *EventFeed) takeQueued(s *subscription, isPulse bool, spare []topicMatch) (batch EventBatch, queued []topicMatch) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	batch = EventBatch{view: f.newest.view, after: s.queuedAfter, last: f.newest.last}
@@ -128,7 +129,7 @@ func (f *EventFeed) takeQueued(s *subscription, isPulse bool) (batch EventBatch,
 	if isPulse && len(s.queue) == 0 {
 		s.earlyWakes = earlyWakesPerStream
 	}
-	s.queue, s.queuedAfter = make([]topicMatch, 0, len(queued)), batch.last
+	s.queue, s.queuedAfter = spare[:0], batch.last
 	return batch, queued
 }
 

@@ -59,8 +59,9 @@ func (s *topicStream) run(ctx context.Context) (why string) {
 	pulse := time.NewTicker(min(pulseInterval, heartbeat))
 	defer pulse.Stop()
 	readyAt, isPulse := time.Now(), false
+	var spare []topicMatch
 	for ctx.Err() == nil {
-		batch, queued := feed.takeQueued(subscribed, isPulse)
+		batch, queued := feed.takeQueued(subscribed, isPulse, spare)
 		if batch.last.Compare(s.newestAtOpen) < 0 { // the feed's view may predate an erasure that the client knows of
 			batch.view = s.events.api.Cluster.View(s.newestAtOpen.Index)
 		}
@@ -70,6 +71,8 @@ func (s *topicStream) run(ctx context.Context) (why string) {
 		}
 		s.noteReducedAccess(&audience)
 		caughtUp := s.bufferQueued(&batch, queued, &audience)
+		clear(queued) // the events hold rows that may be erased
+		spare = queued
 		s.bufferChanges(&audience)
 		switch {
 		case !isPulse:

@@ -31,7 +31,7 @@ type forecaster struct {
 	state     *store.State  // a private copy, which is cloned for each forecast
 	request   *rest.Request // nil if the forecasts cannot be shared
 	by        fsm.Caller
-	inboxes   []*store.Inbox
+	inboxes   []*store.Inbox // including hidden ones
 	rules     []arrivalRule
 	forecasts map[store.InboxHandle]fsm.Forecast
 }
@@ -62,11 +62,7 @@ func newForecaster(a *rest.API, c *rest.Request) *forecaster {
 	state := a.Cluster.Copy()
 	f := &forecaster{state: state, forecasts: map[store.InboxHandle]fsm.Forecast{}}
 	f.by = c.Principal.Caller(state)
-	for _, inbox := range rest.ShareForConfiguration(c, state, "inboxes", func() []*store.Inbox { return listInboxRows(state) }) {
-		if !f.by.HidesInbox(state, inbox.Handle) {
-			f.inboxes = append(f.inboxes, inbox)
-		}
-	}
+	f.inboxes = rest.ShareForConfiguration(c, state, "inboxes", func() []*store.Inbox { return listInboxRows(state) })
 	if c.HasReadConfigurationOf(state) {
 		f.request = c
 	}
@@ -96,9 +92,14 @@ func listArrivalRules(state *store.State) (rules []arrivalRule) {
 	return rules
 }
 
-// findInboxesOf returns the inboxes that can route to a team: first by their mode, and then through a rule.
+// findInboxesOf returns the visible inboxes that can route to a team: first by their mode, and then through a rule.
 func (f *forecaster) findInboxesOf(team store.Team) []*store.Inbox {
-	rules := slices.DeleteFunc(slices.Clone(f.rules), func(r arrivalRule) bool { return !slices.Contains(r.teams, team.ID) })
+	var rules []arrivalRule
+	for _, rule := range f.rules {
+		if slices.Contains(rule.teams, team.ID) {
+			rules = append(rules, rule)
+		}
+	}
 	var own, throughRules []*store.Inbox
 	for _, inbox := range f.inboxes {
 		switch {
@@ -108,7 +109,8 @@ func (f *forecaster) findInboxesOf(team store.Team) []*store.Inbox {
 			throughRules = append(throughRules, inbox)
 		}
 	}
-	return append(own, throughRules...)
+	isHidden := func(inbox *store.Inbox) bool { return f.by.HidesInbox(f.state, inbox.Handle) }
+	return slices.DeleteFunc(append(own, throughRules...), isHidden)
 }
 
 // shareForecast returns the same forecast for all callers, so it can name hidden agents.
