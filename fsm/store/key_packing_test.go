@@ -234,6 +234,10 @@ var conversationOrders = []keyOrder{
 	indexKeyOrder(assigneeKeys, func(a, b AssigneeKey) int {
 		return cmp.Or(cmp.Compare(a.Agent, b.Agent), cmp.Compare(a.Handle, b.Handle))
 	}),
+	indexKeyOrder(pendingKeys, func(a, b pendingKey) int {
+		return cmp.Or(cmp.Compare(a.agent, b.agent), cmp.Compare(a.urgency, b.urgency),
+			cmp.Compare(a.seq, b.seq), cmp.Compare(a.handle, b.handle))
+	}),
 	indexKeyOrder(contactInboxKeys, func(a, b ContactInboxKey) int {
 		return cmp.Or(cmp.Compare(a.Contact, b.Contact), cmp.Compare(a.Inbox, b.Inbox), cmp.Compare(a.Handle, b.Handle))
 	}),
