@@ -13,7 +13,6 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
@@ -133,8 +132,8 @@ func TestNoTextIsKept(t *testing.T) {
 func testNoTextIsKept(t *testing.T, level uint32) {
 	p := newConnectorFixture(t)
 	p.state.FeatureLevel = level
-	var entries, log, state bytes.Buffer
-	p.onEntry = func(e fsm.Entry) { entries.Write(fsm.EncodeEntry(e)) }
+	var log, state bytes.Buffer
+	readEntries := p.recordEntries()
 	h, err := New(Options{Cluster: p.fakeCluster, Version: "test", Logger: hclog.New(&hclog.LoggerOptions{Level: hclog.Trace, Output: &log}), Trust: Trust{Keys: newTestKeys(t)}})
 	if err != nil {
 		t.Fatal(err)
@@ -160,7 +159,7 @@ func testNoTextIsKept(t *testing.T, level uint32) {
 		events += fmt.Sprintf("%s\n", render.MarshalView(render.ViewEvent(v, rec)))
 	}
 	for where, held := range map[string]string{
-		"the log of the cluster": entries.String(), "the state and its backups": state.String(), "the log of the node": log.String(),
+		"the log of the cluster": readEntries(), "the state and its backups": state.String(), "the log of the node": log.String(),
 		"events": events, "connectors": doRequest(p, "GET", "/v1/connectors", "").body,
 	} {
 		if at := strings.Index(held, "SECRET"); at >= 0 {

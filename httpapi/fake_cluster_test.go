@@ -88,6 +88,19 @@ func (m *fakeCluster) applyNow(items ...fsm.Item) []store.Outcome {
 	return outcomes
 }
 
+// recordEntries returns a function that reads the entries since this call, encoded. Connectors also write in the background.
+func (m *fakeCluster) recordEntries() (read func() string) {
+	var entries []byte
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.onEntry = func(e fsm.Entry) { entries = append(entries, fsm.EncodeEntry(e)...) }
+	return func() string {
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		return string(entries)
+	}
+}
+
 // advanceTime advances the clock as a leader would, writing an entry whenever a timer is due.
 func (m *fakeCluster) advanceTime(d time.Duration) {
 	m.mu.Lock()

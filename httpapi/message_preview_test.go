@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"net/http"
@@ -11,7 +10,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -68,12 +66,11 @@ func TestPreviewsFromTheAPI(t *testing.T) {
 
 func TestBatchFollowsItsOwnPreviewSetting(t *testing.T) {
 	p := newFixtureWithPreviews(t)
-	var entries bytes.Buffer
-	p.onEntry = func(e fsm.Entry) { entries.Write(fsm.EncodeEntry(e)) }
+	readEntries := p.recordEntries()
 	const put = `{"method":"PUT","path":"/v1/inboxes/support","body":{"name":"S","previews":%t}}`
 	postLines(p, fmt.Sprintf(put, false), messageLine("1", "SECRET"), messageLine("2", "SECRET"),
 		fmt.Sprintf(put, true), messageLine("3", "WANTED"))
-	wantTexts(t, entries.String(), "WANTED", "!SECRET")
+	wantTexts(t, readEntries(), "WANTED", "!SECRET")
 }
 
 // A staleFollower shows an old state until its next linearizable read.
@@ -124,8 +121,7 @@ func TestStaleNodeLogsNoTextAfterPreviewsAreOff(t *testing.T) {
 			withPreviews := p.View(0)
 			p.mustPut(t, "/v1/inboxes/support", `{"name":"Support"}`)
 			follower.old.Store(withPreviews)
-			var entries bytes.Buffer
-			p.onEntry = func(e fsm.Entry) { entries.Write(fsm.EncodeEntry(e)) }
+			readEntries := p.recordEntries()
 			switch route {
 			case "message":
 				doRequest(p, "POST", supportMessages, `{"id":"1","from":{"address":"a@example.com"},"text":"SECRET"}`)
@@ -134,7 +130,7 @@ func TestStaleNodeLogsNoTextAfterPreviewsAreOff(t *testing.T) {
 			default:
 				p.wantDeliveryStatus(t, route, deliverySample(t, samples[route]), http.StatusOK)
 			}
-			wantTexts(t, entries.String(), "!SECRET")
+			wantTexts(t, readEntries(), "!SECRET")
 			wantTexts(t, doRequest(p, "GET", "/v1/conversations/count", "").body, `"count":1`)
 		})
 	}
