@@ -3,6 +3,7 @@ package server
 import (
 	"cmp"
 	"crypto/x509"
+	"encoding/pem"
 	"net/http"
 	"net/url"
 	"os"
@@ -74,7 +75,7 @@ func networkVariableWarnings() (list []Warning) {
 	}
 	if path := os.Getenv("SSL_CERT_FILE"); path != "" {
 		text, err := os.ReadFile(path)
-		if err != nil || !x509.NewCertPool().AppendCertsFromPEM(text) {
+		if err != nil || !hasCertificate(text) {
 			list = append(list, Warning{"SSL_CERT_FILE", "gives no certificate: make " + path + " a PEM file that this user can read"})
 		}
 	}
@@ -87,4 +88,14 @@ func isProxyURL(value string) bool {
 	}
 	u, err := url.Parse(value)
 	return err == nil && u.Hostname() != "" && strings.Contains(value, "@") == (u.User != nil)
+}
+
+// hasCertificate stops at the first one, because a node repeats this check, and a bundle has over a hundred.
+func hasCertificate(pemText []byte) bool {
+	for block, rest := pem.Decode(pemText); block != nil; block, rest = pem.Decode(rest) {
+		if x509.NewCertPool().AppendCertsFromPEM(pem.EncodeToMemory(block)) {
+			return true
+		}
+	}
+	return false
 }

@@ -1,7 +1,9 @@
 package server
 
 import (
+	"encoding/pem"
 	"fmt"
+	"net/http/httptest"
 	"strings"
 	"testing"
 )
@@ -22,5 +24,18 @@ func TestNetworkVariableWarnings(t *testing.T) {
 		if got := fmt.Sprint(networkVariableWarnings()); strings.Contains(got, c.name) != c.warns || strings.Contains(got, "hunter") {
 			t.Errorf("%s=%s: %s", c.name, c.value, got)
 		}
+	}
+}
+
+func TestHasCertificateSkipsDamagedBlocks(t *testing.T) {
+	bundle := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: []byte("damaged")})
+	if hasCertificate(bundle) {
+		t.Error("a damaged block counts as a certificate")
+	}
+	server := httptest.NewTLSServer(nil)
+	defer server.Close()
+	bundle = append(bundle, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})...)
+	if !hasCertificate(bundle) {
+		t.Error("the certificate after a damaged block was not found")
 	}
 }
