@@ -89,7 +89,7 @@ var quickProxyCases = []proxyCase{
 var slowProxyCases = []proxyCase{
 	{name: "answers new conversations with 500", verdict: "fail", says: "rejected new conversations", faults: 700,
 		fault: proxyFault{operation: onEvery(`/conversations$`, respondWithProblem(500, "internal", ""))}},
-	{name: "answers new conversations with 409", verdict: "fail", says: "rejected new conversations", faults: 400,
+	{name: "answers new conversations with 409", verdict: "fail", says: "rejected new conversations", faults: 700,
 		fault: proxyFault{operation: onEvery(`/conversations$`, respondWithProblem(409, "conflict", ""))}},
 	{name: "answers reads with 500", verdict: "fail", says: "rejected reads", faults: 400,
 		fault: proxyFault{operation: onEvery(`^GET`, respondWithProblem(500, "internal", ""))}},
