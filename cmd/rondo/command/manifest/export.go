@@ -102,6 +102,9 @@ func Export(ctx context.Context, c *client.Client, wanted ExportSelection, note 
 	var denied error
 	for _, n := range wanted.Kinds {
 		views, err := listOrGetSingleton(ctx, c, n)
+		if err == nil && n == catalog.Agent {
+			err = sortNamesakesByCreation(ctx, c, views)
+		}
 		if client.CodeOf(err) == "no_route" {
 			note(n.Plural + " omitted: not supported by this node")
 			continue

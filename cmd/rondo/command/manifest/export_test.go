@@ -107,6 +107,14 @@ func TestExportCopiesRandomConfigurations(t *testing.T) {
 	}
 }
 
+func TestExportKeepsTheOrderOfNamesakes(t *testing.T) {
+	source := startNode(t)
+	source.mustSend(`PUT /v1/agents/c {"name":"Kim"}`, `PUT /v1/agents/b {"name":"Ana"}`, `PUT /v1/agents/a {"name":"kim"}`,
+		`PUT /v1/groups/g {"name":"G","members":[{"agent":"a"},{"agent":"b"},{"agent":"c"}]}`,
+		`PUT /v1/teams/t {"name":"T","members":[{"group":"g"}]}`)
+	wantFaithfulCopy(t, source)
+}
+
 func TestExportCopiesCycles(t *testing.T) {
 	source := startNode(t)
 	for _, id := range []string{"a", "b"} {

@@ -339,8 +339,12 @@ func hasAdmin(files Files, existing []cli.Doc) bool {
 // ListAll returns all resources of a kind, in id order. Concurrent writes may or may not be
 // included.
 func ListAll(ctx context.Context, c *client.Client, n *catalog.Resource) ([]cli.Doc, error) {
+	return listAllPages(ctx, c, n, url.Values{})
+}
+
+func listAllPages(ctx context.Context, c *client.Client, n *catalog.Resource, query url.Values) ([]cli.Doc, error) {
 	var all []cli.Doc
-	query := url.Values{"limit": {"200"}}
+	query.Set("limit", "200")
 	for {
 		var page struct {
 			Items         []json.RawMessage `json:"items"`
