@@ -17,7 +17,6 @@ type reviewMarks struct {
 	conversations    []store.ConversationHandle
 	classes          []store.ReservedQueueKey // where the review of each marked class starts
 	reviewedRows     int                      // of those classes, in this entry
-	stoppedBots      []store.AgentHandle
 	heldInboxes      []heldInbox
 	accountsRevision uint64 // of the account settings that were last reviewed
 }
@@ -30,8 +29,7 @@ type heldInbox struct {
 
 func (tx *Tx) hasConversationsToReview() bool {
 	marked := len(tx.Changes().Contacts) + len(tx.Changes().Conversations) + len(tx.review.conversations) + len(tx.review.heldInboxes)
-	marked += len(tx.review.classes) + len(tx.review.stoppedBots)
-	return marked > 0 || tx.review.accountsRevision != tx.Settings.Accounts.Revision
+	return marked > 0 || len(tx.review.classes) > 0 || tx.review.accountsRevision != tx.Settings.Accounts.Revision
 }
 
 func (tx *Tx) reviewConversations() {
@@ -45,9 +43,6 @@ func (tx *Tx) reviewConversations() {
 	tx.clearCommandCause()
 	tx.settleWrittenConversations()
 	tx.reviewMarkedClasses()
-	for _, bot := range takeAll(&tx.review.stoppedBots) {
-		tx.reviewPendingOf(bot)
-	}
 	for _, c := range tx.takeStrandedConversations() {
 		tx.rerouteIfStranded(c.Handle)
 	}
@@ -188,7 +183,7 @@ func (tx *Tx) markPendingOf(agent store.AgentHandle) {
 		return
 	}
 	if tx.settlesNarrowly() {
-		tx.review.stoppedBots = append(tx.review.stoppedBots, agent)
+		tx.markPendingWithinBudget(agent)
 		return
 	}
 	for key := range tx.Conversations.PendingOrSnoozed.From(store.AssigneeKey{Agent: agent}) {
@@ -199,8 +194,8 @@ func (tx *Tx) markPendingOf(agent store.AgentHandle) {
 	}
 }
 
-// reviewPendingOf marks as many of a stopped bot's conversations as the entry can hand off. A timer continues with the others.
-func (tx *Tx) reviewPendingOf(bot store.AgentHandle) {
+// markPendingWithinBudget marks as many of a stopped bot's conversations as the entry can hand off. A timer continues with the others.
+func (tx *Tx) markPendingWithinBudget(bot store.AgentHandle) {
 	marked := 0
 	for handle := range tx.Conversations.PendingWith(bot) {
 		if marked == tx.steps {
