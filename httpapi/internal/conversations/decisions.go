@@ -206,7 +206,7 @@ func getDecision(a *rest.API, c *rest.Request) (rest.Response, error) {
 		p.Index = v.Index
 		return rest.Response{}, p
 	}
-	if !ok || rec.Decision == nil || !c.CanSeeDecision(v, rec) {
+	if !ok || rec.Decision == nil || !c.Principal.Caller(v).SeesRecord(v, rec) {
 		return rest.Response{}, rest.NotFoundError(v, "decision", c.Path["id"])
 	}
 	view, err := decisionRenderer(c, v)

@@ -32,11 +32,6 @@ func (c *Request) ConversationNotFound(v *store.State, id string) error {
 	return p
 }
 
-// CanSeeDecision reports whether the caller may see the decision's conversation.
-func (c *Request) CanSeeDecision(v *store.State, rec store.Record) bool {
-	return c.Principal.Caller(v).SeesRecord(v, rec)
-}
-
 // CanSeeConnector reports whether the caller may see a connector.
 func CanSeeConnector(c *Request, v *store.State, row store.Connector) bool {
 	return c.Principal.Caller(v).SeesConnector(v, row)

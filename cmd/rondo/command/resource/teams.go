@@ -230,7 +230,7 @@ func (r *ringView) isLeftOutOfAllInboxes(agent any) bool {
 	return len(inboxes) > 0
 }
 
-// describeDependencies returns the notes below the table: who is next in each inbox, or why nobody is.
+// describeDependencies returns the notes below the table, which name each inbox's next agent or the reason that it has none.
 func (r *ringView) describeDependencies() (message string) {
 	dependsOn := listAt(r.doc, "/next_depends_on")
 	isOlderNode := dependsOn == nil
