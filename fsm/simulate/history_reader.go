@@ -52,6 +52,7 @@ type historyReader struct {
 	namesRequests    bool   // a record without a command is no request
 	inferring        bool   // the current group's request must be inferred
 	accountsRevision uint64 // of the account settings in force
+	previousEntryMs  int64
 
 	// The implied domains of deleted accounts, since their latest change and at the start.
 	accountDomains, firstAccountDomains map[store.AccountHandle]*[]string
@@ -215,6 +216,8 @@ func (r *historyReader) readEntry(records []store.Record) error {
 	shared := slices.ContainsFunc(records[1:], isRequest)
 	r.readAccountSettings(&records[0])
 	r.readTick(records)
+	r.readLeaseExpiries(records)
+	r.previousEntryMs = records[0].TimeMs
 	for len(records) > 0 {
 		r.order++
 		r.group = records[:lengthUntil(records, func(rec store.Record) bool { return rec.Seq != records[0].Seq })]
@@ -284,8 +287,6 @@ func (r *historyReader) readGroup() {
 			r.inputs = append(r.inputs, globalInput{rec.TimeMs, r.order, func(run *replay) { run.tryApply(system, fsm.ResumeOutgoing{}) }})
 		case rec.PausesAgent():
 			r.pauses[agent] = append(r.pauses[agent], rec.TimeMs)
-		case rec.Event == store.PresenceChanged && rec.Actor == timer && rec.Reason == fsm.ReasonLeaseExpired:
-			r.expiries[agent] = append(r.expiries[agent], rec.TimeMs)
 		}
 	}
 }

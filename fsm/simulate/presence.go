@@ -119,6 +119,25 @@ func (r *replay) setPresence(actor string, put fsm.PutPresence, derived bool) {
 	}
 }
 
+// leaseLeadMs is more than a leader's usual delay in firing a timer.
+const leaseLeadMs = 100
+
+// readLeaseExpiries notes when the leases that expired in an entry were due, which no record says. Leases that preceded the
+// entry's other timers get an earlier time, so that they precede them in the replay too.
+func (r *historyReader) readLeaseExpiries(entry []store.Record) {
+	firedMs := entry[0].TimeMs
+	dueMs := max(firedMs-leaseLeadMs, min(r.previousEntryMs+1, firedMs))
+	for i := range entry {
+		rec := &entry[i]
+		if rec.Event != store.PresenceChanged || rec.Actor != timer || rec.Reason != fsm.ReasonLeaseExpired {
+			dueMs = firedMs
+			continue
+		}
+		agent := r.now.Agents.IDOf(rec.Agent)
+		r.expiries[agent] = append(r.expiries[agent], dueMs)
+	}
+}
+
 // holdLease stands in for heartbeats, which have no record: it extends an agent's lease until it really expired next.
 func (r *replay) holdLease(handle store.AgentHandle) {
 	agent, _ := r.State.Agents.Get(handle)
