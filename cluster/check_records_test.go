@@ -185,7 +185,9 @@ func (t *conversationModel) applyRecord(j *logChecker, rec store.Record, existin
 		t.untilMs = 0
 	case store.ConversationIsClosed:
 		t.untilMs, t.kept = 0, false
-	case store.ConversationUnassigned, store.ConversationRequeued, store.ConversationTransferred, store.DecisionUndone:
+	case store.ConversationUnassigned:
+		t.pending, t.kept = false, false // a conversation that is taken from its bot is open
+	case store.ConversationRequeued, store.ConversationTransferred, store.DecisionUndone:
 		t.kept = false
 	}
 	if d == nil {
