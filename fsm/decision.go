@@ -116,6 +116,8 @@ func (tx *Tx) restoreBeforeDecision(c *store.Conversation, d store.Decision) {
 	switch {
 	case team.Removed, was.Cause == store.CauseRule: // the rule has already run
 		back = store.Assignment{}
+	case was.State == store.StateOutbound && c.IsOwedResponse() && tx.Has(feature.UndoKeepsRequest):
+		back = store.Assignment{} // no list or alert has outbound conversations
 	case was.State == store.StateAssigned && isActiveAgent(tx.State, d.PreviousAssignee):
 		back.Assignee, back.SinceMs = d.PreviousAssignee, tx.NowMs
 	case was.State == store.StateAssigned, was.ReservedFor != 0 && was.ReservedFor == now.Assignee:

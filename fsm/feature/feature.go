@@ -300,6 +300,7 @@ const (
 	MergeKeepsRequest    Feature = 13 // The lead that survives a merge takes over the other's unanswered request.
 	LeavingBotOpens      Feature = 13 // A conversation that is taken from its bot is open.
 	OwnersKeepRuleTeam   Feature = 13 // A lead that goes to its owner instead of a rule's team belongs to that team.
+	UndoKeepsRequest     Feature = 13 // An undo does not make a conversation outbound again while its customer is owed a response.
 )
 
 // Level 13: one server.
