@@ -53,7 +53,7 @@ func TestTurnsReportNamesTheCause(t *testing.T) {
 				g.mustApply(test.setup)
 			}
 			g.play()
-			if got := g.reportedShare().Sentence(); got != test.want {
+			if got := g.reportedShare(greedy).Sentence(); got != test.want {
 				t.Errorf("with turns %v, the report says\n%q, want\n%q", g.turnsByAgent(), got, test.want)
 			}
 		})

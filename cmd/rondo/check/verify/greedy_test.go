@@ -232,18 +232,19 @@ func TestGreedyAgent(t *testing.T) {
 	for seed := *firstGame; seed < *firstGame+*games && failures < 10; seed++ {
 		g := newGreedyScenario(t, seed, presets)
 		made := g.play()
-		turns, share := g.turnsByAgent(), g.reportedShare()
+		turns, share := g.turnsByAgent(), g.reportedShare(greedy)
 		explained := slices.ContainsFunc(made, func(m greedyMove) bool {
 			return m.rewarded != nil && m.rewarded(g) && share.Actions[m.shownAs] > 0
 		})
+		sentence := g.reportedShare(g.agentWithUnevenShare(turns)).Sentence()
 		mismatch := ""
 		switch excess := g.excessTurns(turns); {
 		case g.team.Rate != nil && turns[greedy] > int(cmp.Or(g.team.Rate.Agents[greedy], g.team.Rate.Limit)):
 			mismatch = "the agent exceeds their quota"
 		case excess > greedyBound && !explained:
 			mismatch = "the agent is ahead"
-		case excess > greedyBound && strings.Contains(share.Sentence(), "matches"):
-			mismatch = "the report conceals a gain: " + share.Sentence()
+		case excess > greedyBound && strings.Contains(sentence, "matches"):
+			mismatch = "the report conceals a gain: " + sentence
 		case excess > greedyBound:
 			rewarded++
 		}
@@ -262,10 +263,23 @@ func TestGreedyAgent(t *testing.T) {
 	}
 }
 
-func (g *greedyScenario) reportedShare() report.AgentTurns {
+// agentWithUnevenShare returns the agent whose report must show a gap. Under least_open, the greedy agent can shift turns from one
+// colleague to another and gain none. The gap is then a loss of the colleague who is furthest behind.
+func (g *greedyScenario) agentWithUnevenShare(turns map[store.AgentID]int) store.AgentID {
+	ofColleagues := 0
+	for _, id := range colleagues {
+		ofColleagues += turns[id]
+	}
+	if !usesLeastOpen(g) || turns[greedy]*len(colleagues) > ofColleagues {
+		return greedy
+	}
+	return slices.MinFunc(colleagues, func(a, b store.AgentID) int { return cmp.Compare(turns[a], turns[b]) })
+}
+
+func (g *greedyScenario) reportedShare(agent store.AgentID) report.AgentTurns {
 	all := report.Period{ToMs: math.MaxInt64, Counts: func(store.InboxHandle, store.TeamHandle) bool { return true }}
 	for _, share := range new(report.EventLedger).TurnReport(g.state, all).Agents {
-		if g.state.Agents.IDOf(share.Agent) == greedy {
+		if g.state.Agents.IDOf(share.Agent) == agent {
 			return share
 		}
 	}
