@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 const morningMs = 3_600_000 // from the start of a test
@@ -82,6 +83,9 @@ func TestAgentsWhoStartTogetherShareTheBacklog(t *testing.T) {
 	for name, start := range starts {
 		for _, n := range []int{8, StepsPerEntry + 20} {
 			t.Run(fmt.Sprint(name, "/", n), func(t *testing.T) {
+				if n > StepsPerEntry {
+					tier.Require(t, tier.CI)
+				}
 				h := newHarness(t)
 				h.setUpTeam(n, store.RotationSettings{})
 				h.openBacklog(n)

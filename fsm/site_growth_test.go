@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // lookupsOf returns the number of pages that do searches.
@@ -113,6 +114,7 @@ func TestAccessChangesAreSettled(t *testing.T) {
 }
 
 func TestReviewingSpendsSteps(t *testing.T) {
+	tier.Require(t, tier.CI)
 	withoutInvariantChecks(t)
 	const perEntry = freeReviewsPerEntry + reviewsPerStep*StepsPerEntry
 	h, inbox := newReservedHarness(t, 2*perEntry+1)
@@ -156,6 +158,7 @@ func TestStoppedBotHandsOffInQueueOrder(t *testing.T) {
 }
 
 func TestStoppingABotReadsOnlyWhatTheEntryHandsOff(t *testing.T) {
+	tier.Require(t, tier.CI)
 	wantFlatGrowth(t, 4*StepsPerEntry, 150, func(pending int) uint64 {
 		h := newPendingHarness(t, pending)
 		return lookupsOf(h.state, func() { h.mustApply(PutPresence{Agent: "robo", Status: "away"}) })

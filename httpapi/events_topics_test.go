@@ -219,6 +219,7 @@ var unfollowedFields = regexp.MustCompile(`"(seconds_left|estimated_wait_seconds
 
 // TestEveryChangeTouchesItsTopic checks on a random history that an agent's reads change only with a notice.
 func TestEveryChangeTouchesItsTopic(t *testing.T) {
+	tier.Require(t, tier.CI)
 	c := &accessFixture{t: t}
 	c.securedAPI = newSecuredAPIWith(t, func(m *fakeCluster) http.Handler { return atNewestLevel(t, m) })
 	c.mustSend("admin", topicsSetUp...)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/reports"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 func (d *turnsDesk) addMember(id string) {
@@ -164,6 +165,7 @@ var workCases = map[string]workCase{
 }
 
 func TestFairnessReportNamesTheTrueCause(t *testing.T) {
+	tier.Require(t, tier.CI)
 	for name, c := range workCases {
 		t.Run(name, func(t *testing.T) {
 			d := newTurnsDesk(t, newClusterAtLatestLevel(t))

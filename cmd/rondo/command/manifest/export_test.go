@@ -98,7 +98,8 @@ func wantFaithfulCopy(t *testing.T, source *testNode) *testNode {
 }
 
 func TestExportCopiesRandomConfigurations(t *testing.T) {
-	for _, seed := range tier.Seeds(tier.Pick(1, 8, 100)) {
+	tier.Require(t, tier.CI)
+	for _, seed := range tier.Seeds(tier.Pick(0, 8, 100)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			source := startNode(t)
 			configureRandomly(source, seed)

@@ -104,9 +104,9 @@ func (c *company) judge() {
 }
 
 func TestMonth(t *testing.T) {
-	setups := allSetups(t)
-	for _, s := range setups[:tier.Pick(1, len(setups), len(setups))] {
-		for _, seed := range tier.Seeds(tier.Pick(1, 1, 8)) {
+	tier.Require(t, tier.CI)
+	for _, s := range allSetups(t) {
+		for _, seed := range tier.Seeds(tier.Pick(0, 1, 8)) {
 			t.Run(fmt.Sprint(s.name, "/", seed), func(t *testing.T) {
 				c := newCompany(t, s, seed)
 				c.live(drawArrivals(c.random))
