@@ -113,6 +113,21 @@ func TestAccessChangesAreSettled(t *testing.T) {
 	}
 }
 
+// No member is named before or after the change, so only the change of the inbox itself can serve the queue.
+func TestEmptiedAccessListServesQueue(t *testing.T) {
+	h, open := newReservedHarness(t, 0)
+	restricted := open
+	restricted.Access = []RosterEntry{{Agent: "outsider"}}
+	h.mustApply(PutAgent{ID: "outsider", Name: "Outsider"}, restricted, openCommand("c"))
+	if got := h.conversation("c").Assignment.State; got != store.StateWaiting {
+		t.Fatalf("with the list: got %s, want waiting", got)
+	}
+	h.mustApply(open)
+	if got := h.conversation("c").Assignment.State; got != store.StateAssigned {
+		t.Errorf("without the list: got %s, want assigned", got)
+	}
+}
+
 func TestReviewingSpendsSteps(t *testing.T) {
 	tier.Require(t, tier.CI)
 	withoutInvariantChecks(t)
