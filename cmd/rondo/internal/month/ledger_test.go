@@ -33,10 +33,17 @@ type receipt struct {
 	passedOn     bool // it left the agent before it was closed
 }
 
+// A teamOffer says that a team made an offer, which skips absent members even if nobody accepts it.
+type teamOffer struct {
+	at   time.Duration
+	team string
+}
+
 // A ledger is the test's own record of the month. It notes each change of hands, and reads none of Rondo's
 // counters, skip reasons or reports.
 type ledger struct {
 	receipts      []*receipt
+	offers        []teamOffer
 	open          map[store.ConversationID]*receipt // the conversations that are not closed; nil: nobody has it
 	formerHolders map[store.ConversationID][]store.AgentHandle
 	movedByHand   store.ConversationID // during assignByHand
@@ -51,6 +58,7 @@ func (c *company) observe(rec *store.Record) {
 		return
 	}
 	if rec.Event == store.OfferMade {
+		c.offers = append(c.offers, teamOffer{c.now(), string(state.Teams.IDOf(rec.Team))})
 		c.respondToOffer(state.Agents.IDOf(rec.Agent), rec.Offer)
 	}
 	if rec.Decision != nil {

@@ -117,6 +117,11 @@ func (c *company) recountWork() recounts {
 			passOn(held[r.conversation])
 		}
 	}
+	for _, offer := range c.offers {
+		for p := range c.partsOfTeam(offer.team, offer.at) {
+			counts.of(p.id).missed[p.statusAt(c.setup, offer.at)] = true
+		}
+	}
 	return counts
 }
 
