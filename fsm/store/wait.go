@@ -154,6 +154,7 @@ type WaitTerms struct {
 	AlertAfterMs int64 // 0: never
 	Notifies     bool
 	IsIntended   bool
+	returnedMs   int64 // when the assignee of a blocked escalation became available; 0: not available
 }
 
 // TermsOfWait returns the terms of a class, or false if its assignee is at work or its waits are intended.
@@ -166,6 +167,8 @@ func (s *State) TermsOfWait(class WaitClass) (terms WaitTerms, waits bool) {
 			terms.CountsFromMs = breakStartMs(agent) + BreakAllowanceMs
 		case isAssigned:
 			terms.CountsFromMs = agent.LeftMs
+		case class.Reason == WaitEscalation && agent.Presence.Status == rotation.StatusAvailable:
+			terms.returnedMs = agent.Presence.SinceMs
 		}
 	}
 	inbox, _ := s.Inboxes.Get(class.Inbox)

@@ -110,7 +110,9 @@ func (s *State) WaitDeadline(clock *WaitClock, w Wait, terms WaitTerms) int64 {
 			dueMs = max(dueMs, openedMs+s.alertAfterMs(w.Team, true))
 		}
 	}
-	return dueMs
+	// A break does not count once it is over, either. The limit keeps repeated breaks from postponing the alert for ever.
+	afterReturnMs := min(terms.returnedMs+terms.AlertAfterMs, dueMs+BreakAllowanceMs)
+	return max(dueMs, afterReturnMs)
 }
 
 // IsWorkingTime reports whether customers can expect a response now. The inbox's office hours decide. Without
