@@ -185,9 +185,7 @@ func (t *conversationModel) applyRecord(j *logChecker, rec store.Record, existin
 		t.untilMs = 0
 	case store.ConversationIsClosed:
 		t.untilMs, t.kept = 0, false
-	case store.ConversationUnassigned:
-		t.pending, t.kept = false, false // a conversation that is taken from its bot is open
-	case store.ConversationRequeued, store.ConversationTransferred, store.DecisionUndone:
+	case store.ConversationUnassigned, store.ConversationRequeued, store.ConversationTransferred, store.DecisionUndone:
 		t.kept = false
 	}
 	if d == nil {
@@ -202,6 +200,9 @@ func (t *conversationModel) applyRecord(j *logChecker, rec store.Record, existin
 		j.addViolation("record %s reopens and gives it to agent %d, who is absent", rec.ID, d.Assignee)
 	}
 	if d.Assignee != 0 && d.Kind != store.DecidedBot && d.Kind != store.DecidedTransfer {
+		t.pending = false
+	}
+	if d.Cause == store.CauseUnassigned { // a conversation that is taken from its bot is open, also after an undo
 		t.pending = false
 	}
 	t.newest, t.holder, t.kept = rec, d.Assignee, d.Assignee != 0
