@@ -24,6 +24,7 @@ func (d intakeGenerator) drawSetup(t *rapid.T) []Item {
 	commands := []Command{
 		PutAgent{ID: "bot", Name: "bot", Kind: "bot", SortKey: sortKeyOf("bot")},
 		PutAgent{ID: "sue", Name: "sue", Role: "supervisor", SortKey: sortKeyOf("sue")},
+		PutConnector{ID: "mail", Name: "Mail", Kind: "smtp", Settings: map[string]string{"notify": "work"}},
 	}
 	for i, inbox := range routingInboxes {
 		commands = append(commands, d.putBotInbox(inbox, routingTeams[i]), d.putFormRule(inbox), PublishRule{store.RuleID(inbox)})
@@ -87,7 +88,7 @@ func (d intakeGenerator) intakeCommand(t *rapid.T) Command {
 		return anyOf[Command](g, PutInboxAccess{inbox, d.agent()}, PutInboxAccess{inbox, "sue"},
 			DeleteInboxAccess{Inbox: inbox, Agent: d.agent()}, d.putBotInbox(inbox, d.team()))
 	case roll < 80:
-		return PutPresence{Agent: d.agent(), Status: "away", Deputy: d.agent()}
+		return PutPresence{Agent: d.agent(), Status: "away", Deputy: d.agent(), Indefinite: valueOrZero(g, new(true))}
 	case roll < 86:
 		return anyOf[Command](g, d.putFormRule(inbox), PublishRule{store.RuleID(inbox)}, PauseRule{store.RuleID(inbox)})
 	case roll < 91:
@@ -135,10 +136,18 @@ func (d intakeGenerator) putBotInbox(id store.InboxID, team store.TeamID) Comman
 		c := d.putInbox(id, team).(PutInbox)
 		c.Assignment.Bot = anyOf[store.AgentID](d.routingGenerator, "bot", "")
 		c.Assignment.Forms = anyOf(d.routingGenerator, "assign", "assign", "")
+		c.Assignment.FormOwners = valueOrZero(d.routingGenerator, "ignore")
+		c.Assignment.UnclaimedWaits = d.waitPolicy()
+		c.Assignment.ExcludedWaits = d.waitPolicy()
+		c.Assignment.UnansweredWaits = d.waitPolicy()
 		if c.Validate() == nil {
 			return c
 		}
 	}
+}
+
+func (d intakeGenerator) waitPolicy() string {
+	return anyOf(d.routingGenerator, "", "alert", "list", "ignore")
 }
 
 func (d intakeGenerator) putFormRule(inbox store.InboxID) Command {

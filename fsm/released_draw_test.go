@@ -130,6 +130,7 @@ func (d routingGenerator) command(t *rapid.T, me store.AgentID) Command {
 
 func (d routingGenerator) putAgent(id store.AgentID) Command {
 	return PutAgent{ID: id, Name: string(id), SortKey: sortKeyOf(string(id)), Languages: anyOf(d, nil, []string{"de"}), Skills: []string{"law"},
+		Email:       string(id) + "@desk.example",
 		Suspended:   valueOrZero(d, new(valueOrZero(d, true))),
 		SkillLevels: valueOrZero(d, map[string]uint8{"law": 3}), Limits: anyOf(d, nil, &LimitSettings{Open: d.drawSmallLimit(), BindsPeople: valueOrZero(d, true)})}
 }
