@@ -7,35 +7,6 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// setQueueAlert sets the queue's alert timer to fire when the oldest conversation has waited for the
-// team's alert_after_seconds.
-func (tx *Tx) setQueueAlert(q *store.Queue, team store.Team, oldestMs int64) {
-	tx.Timers.Delete(store.Timer{DueMs: q.AlertMs, Kind: store.TimerAlert, Team: team.Handle})
-	q.AlertMs = 0
-	if team.Rotation.AlertAfterMs > 0 && !q.Alerted && !tx.Has(feature.WaitAlerts) {
-		q.AlertMs = oldestMs + team.Rotation.AlertAfterMs
-		tx.Timers.Put(store.Timer{DueMs: q.AlertMs, Kind: store.TimerAlert, Team: team.Handle})
-	}
-}
-
-// emitQueueAlert emits queue.alert, at most once until the queue empties. If the conversation that
-// the timer was set for has left, it sets the timer for the current oldest instead.
-func (tx *Tx) emitQueueAlert(team store.Team) {
-	q, ok := tx.Queues.Get(team.Handle)
-	oldest, waiting := tx.Conversations.OldestQueued(team.Handle)
-	if !ok || !waiting {
-		return
-	}
-	q.AlertMs = 0
-	if oldest.Assignment.SinceMs+team.Rotation.AlertAfterMs > tx.NowMs {
-		tx.setQueueAlert(&q, team, oldest.Assignment.SinceMs)
-	} else {
-		q.Alerted = true
-		tx.emit(store.Record{Event: store.QueueAlert, Team: team.Handle}, nil)
-	}
-	tx.Queues.Put(q)
-}
-
 // OldestQueuedSince returns when the longest-waiting queued conversation began to wait, or false if
 // all queues are empty. If attended is set, it only considers teams with a member at work,
 // however busy. It costs one search per non-empty queue.
@@ -79,14 +50,5 @@ func (tx *Tx) endUnstaffedEpisode(handle store.TeamHandle) {
 	if team, _ := tx.Teams.Get(handle); team.Unattended {
 		team.Unattended = false
 		tx.Teams.Put(team)
-	}
-}
-
-// resetQueueAlert applies a changed team's settings to the alert of its queue, if it has one.
-func (tx *Tx) resetQueueAlert(team store.Team) {
-	if q, ok := tx.Queues.Get(team.Handle); ok {
-		oldest, _ := tx.Conversations.OldestQueued(team.Handle)
-		tx.setQueueAlert(&q, team, oldest.Assignment.SinceMs)
-		tx.Queues.Put(q)
 	}
 }
