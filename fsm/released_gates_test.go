@@ -14,13 +14,20 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-const exemptGatesPath = "testdata/released/exempt-gates.txt"
+const (
+	exemptGatesPath      = "testdata/released/exempt-gates.txt"
+	unprotectedGatesPath = "testdata/released/unprotected-gates.txt"
+
+	// unprotectedGateCount is the length of that list. Invariant: it never rises.
+	unprotectedGateCount = 110
+)
 
 // A featureGate is one use of a feature, as scripts/gates reports it.
 type featureGate struct {
 	Name     string
 	Position string
 	Level    uint32
+	CodeHash string
 }
 
 // A releasedReplay is a log with the digest that a release computed for it.
@@ -39,26 +46,38 @@ func TestGates(t *testing.T) {
 		t.Fatalf("the list of gates is missing (%v); run go run ./scripts/gates", err)
 	}
 	withoutInvariantChecks(t) // only a difference that a real replica would have counts
-	exempt := readExemptGates(t, gates)
+	exempt := readGateList(t, exemptGatesPath, gates)
+	unprotected := readGateList(t, unprotectedGatesPath, gates)
+	if len(unprotected) != unprotectedGateCount {
+		t.Errorf("fsm/%s lists %d gates, want %d: lower unprotectedGateCount when you remove a line, and never add one",
+			unprotectedGatesPath, len(unprotected), unprotectedGateCount)
+	}
 	directed := directedReplays(t)
 	byLevel := map[uint32][]releasedReplay{}
-	var selected, protected, listed int
+	var selected, protected, exempted, withoutLog int
 	for _, gate := range gates {
-		if byLevel[gate.Level] == nil {
-			byLevel[gate.Level] = slices.Concat(directed, replaysAtLevel(t, gate.Level-1))
-		}
-		replays := byLevel[gate.Level]
 		t.Run(gate.Name, func(t *testing.T) {
 			selected++
+			if byLevel[gate.Level] == nil {
+				byLevel[gate.Level] = slices.Concat(directed, replaysAtLevel(t, gate.Level-1))
+			}
+			replays := byLevel[gate.Level]
 			at := slices.IndexFunc(replays, func(r releasedReplay) bool { return r.reaches[gate.Name] && r.differsWithGateOn(gate.Name) })
 			switch {
-			case at >= 0 && exempt[gate.Name]:
+			case at >= 0 && exempt[gate.Name] != "":
 				t.Errorf("%s: log %q protects the gate: remove it from fsm/%s", gate.Position, replays[at].name, exemptGatesPath)
+			case at >= 0 && unprotected[gate.Name] != "":
+				t.Errorf("%s: log %q protects the gate: remove it from fsm/%s", gate.Position, replays[at].name, unprotectedGatesPath)
 			case at >= 0:
 				protected++
 				t.Logf("%s: protected by log %q", gate.Position, replays[at].name)
-			case exempt[gate.Name]:
-				listed++
+			case exempt[gate.Name] != "":
+				exempted++
+			case unprotected[gate.Name] == gate.CodeHash:
+				withoutLog++
+			case unprotected[gate.Name] != "":
+				t.Errorf(`%s: the gate's code has changed, and no log protects it: add a directed log at level %d; see scripts/README.md`,
+					gate.Position, gate.Level-1)
 			default:
 				t.Errorf(`%s: no log differs when the gate is forced on: add a directed log at level %d; see "Feature levels" in scripts/README.md`,
 					gate.Position, gate.Level-1)
@@ -68,26 +87,26 @@ func TestGates(t *testing.T) {
 	if selected == 0 {
 		t.Fatal("no gate matches the pattern; go run ./scripts/gates -v lists their names")
 	}
-	fmt.Printf("%d gates: %d protected by a log, %d exempt\n", selected, protected, listed)
+	fmt.Printf("%d gates: %d protected by a log, %d exempt, %d still without a log\n", selected, protected, exempted, withoutLog)
 }
 
-// readExemptGates returns the names of the gates whose effect no log can show.
-func readExemptGates(t *testing.T, gates []featureGate) map[string]bool {
-	exempt := map[string]bool{}
-	for line := range strings.Lines(string(store.Must(os.ReadFile(exemptGatesPath)))) {
-		name, reason, _ := strings.Cut(strings.TrimSpace(line), " ")
+// readGateList returns the rest of each line, by the name of the gate with which the line starts.
+func readGateList(t *testing.T, path string, gates []featureGate) map[string]string {
+	list := map[string]string{}
+	for line := range strings.Lines(string(store.Must(os.ReadFile(path)))) {
+		name, rest, _ := strings.Cut(strings.TrimSpace(line), " ")
 		if name == "" || name[0] == '#' {
 			continue
 		}
-		if reason == "" {
-			t.Errorf("fsm/%s: %s has no reason: say why no log can show its effect", exemptGatesPath, name)
+		if rest == "" {
+			t.Errorf("fsm/%s: nothing follows %s: see the comment at the top of the file", path, name)
 		}
 		if !slices.ContainsFunc(gates, func(gate featureGate) bool { return gate.Name == name }) {
-			t.Errorf("fsm/%s: there is no gate %s: correct or remove its line", exemptGatesPath, name)
+			t.Errorf("fsm/%s: there is no gate %s: correct or remove its line", path, name)
 		}
-		exempt[name] = true
+		list[name] = rest
 	}
-	return exempt
+	return list
 }
 
 func directedReplays(t *testing.T) (replays []releasedReplay) {

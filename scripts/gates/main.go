@@ -41,8 +41,9 @@ func run(record, verbose bool, patterns []string) error {
 	if record {
 		tests = "^TestRecordDirectedLogs$|" + tests
 	}
-	// Without a package argument, go test also prints the output of a test that passes.
-	test := exec.Command("go", "test", "-overlay", overlay, "-tags=gates,record", "-vet=off", fmt.Sprint("-v=", verbose), "-run", tests)
+	// Without a package argument, go test also prints the output of a test that passes. It vets the files with the tag
+	// gates, which scripts/lint leaves out.
+	test := exec.Command("go", "test", "-overlay", overlay, "-tags=gates,record", "-vet=all", fmt.Sprint("-v=", verbose), "-run", tests)
 	test.Dir = "fsm"
 	test.Env = append(os.Environ(), "RONDO_TEST_GATES="+string(list))
 	test.Stdout = os.Stdout

@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"go/ast"
 	"go/parser"
+	"go/printer"
 	"go/token"
 	"go/types"
+	"hash/crc32"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,14 +17,12 @@ import (
 	"strings"
 )
 
-// firstCheckedLevel is the lowest feature level whose gates are checked.
-const firstCheckedLevel = 12
-
 // A gate is one use of a feature.
 type gate struct {
 	Name     string // such as fsm.Tx.setAssignment:Settling; it survives edits to other functions
 	Position string // file and line
 	Level    int
+	CodeHash string // of the statement that contains the gate, such as an if with its branches
 }
 
 var featureConstant = regexp.MustCompile(`(?m)^(?:const)?\s+(\w+)\s+Feature = (\d+)`)
@@ -98,9 +98,12 @@ func wrapGates(path, source string, levels map[string]int) (string, []gate, erro
 	copied := 0
 	uses := map[string]int{}
 	for _, declaration := range file.Decls {
+		if general, ok := declaration.(*ast.GenDecl); ok && general.Tok == token.CONST { // a constant cannot call AtGate
+			continue
+		}
 		for node := range ast.Preorder(declaration) {
 			use, ok := node.(*ast.SelectorExpr)
-			if !ok || levels[use.Sel.Name] < firstCheckedLevel || types.ExprString(use.X) != "feature" {
+			if !ok || levels[use.Sel.Name] == 0 || types.ExprString(use.X) != "feature" {
 				continue
 			}
 			name := fmt.Sprintf("%s.%s:%s", file.Name, declarationName(declaration, path), use.Sel)
@@ -109,7 +112,12 @@ func wrapGates(path, source string, levels map[string]int) (string, []gate, erro
 				name += fmt.Sprint(":", uses[name])
 			}
 			start := files.Position(use.Pos())
-			gates = append(gates, gate{name, fmt.Sprint(filepath.Base(path), ":", start.Line), levels[use.Sel.Name]})
+			gates = append(gates, gate{
+				Name:     name,
+				Position: fmt.Sprint(filepath.Base(path), ":", start.Line),
+				Level:    levels[use.Sel.Name],
+				CodeHash: hashCode(innermostStatement(declaration, use)),
+			})
 			wrapped.WriteString(source[copied:start.Offset])
 			fmt.Fprintf(&wrapped, "feature.AtGate(%q, feature.%s)", name, use.Sel)
 			copied = files.Position(use.End()).Offset
@@ -117,6 +125,24 @@ func wrapGates(path, source string, levels map[string]int) (string, []gate, erro
 	}
 	wrapped.WriteString(source[copied:])
 	return wrapped.String(), gates, nil
+}
+
+// innermostStatement returns the smallest statement of declaration that contains use, or else declaration.
+func innermostStatement(declaration ast.Decl, use ast.Node) ast.Node {
+	var innermost ast.Node = declaration
+	for node := range ast.Preorder(declaration) {
+		if _, ok := node.(ast.Stmt); ok && node.Pos() <= use.Pos() && use.End() <= node.End() {
+			innermost = node
+		}
+	}
+	return innermost
+}
+
+// hashCode returns a short hash that ignores comments and line breaks.
+func hashCode(node ast.Node) string {
+	hash := crc32.NewIEEE()
+	_ = printer.Fprint(hash, token.NewFileSet(), node) // a hash accepts every write, and the printer every statement
+	return fmt.Sprintf("%08x", hash.Sum32())
 }
 
 // declarationName returns "Type.method" or "function", or the file's name for another declaration.
