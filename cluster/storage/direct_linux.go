@@ -12,8 +12,7 @@ import (
 const directBytes = WALBytes / 4
 
 // A directFile bypasses the page cache (O_DIRECT). The journal is never read while it is
-// written, and a direct write is faster than flushing a dirty page. It still needs a sync,
-// because the disk has its own cache.
+// written, and a direct write is faster than flushing a dirty page.
 type directFile struct {
 	syncedFile
 	aligned []byte // direct I/O requires page-aligned memory
@@ -41,6 +40,11 @@ func ignoreUnsupported(err error) error {
 		return nil
 	}
 	return err
+}
+
+// Sync is still needed after a direct write, because the disk has its own cache.
+func (f directFile) Sync() error {
+	return f.syncedFile.Sync()
 }
 
 // WriteAt takes whole pages.

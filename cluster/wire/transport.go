@@ -72,9 +72,10 @@ func (Transport) EncodePeer(_ raft.ServerID, address raft.ServerAddress) []byte 
 	return []byte(address)
 }
 
-// SetHeartbeatHandler implements raft.Transport and does nothing. Raft's handler would change term
-// and state concurrently with Raft's main loop, which allows two leaders in one term.
-func (Transport) SetHeartbeatHandler(func(raft.RPC)) {}
+// SetHeartbeatHandler implements raft.Transport and does nothing.
+func (t Transport) SetHeartbeatHandler(handler func(raft.RPC)) {
+	// Raft's handler would change term and state concurrently with Raft's main loop, which allows two leaders in one term.
+}
 
 // OnHeartbeat makes the transport respond to each heartbeat immediately, however busy Raft is, and
 // pass it to receive instead of Consumer. Receive must not block. The response only shows that

@@ -1,12 +1,13 @@
 // Command faults runs mutation tests: it plants faults in the product one at a time, and checks
 // that the expected test catches each.
 //
-//	go run ./scripts/faults             all faults: half an hour on two busy cores
+//	go run ./scripts/faults             all faults
+//	go run ./scripts/faults -third 2    every third fault, starting with the second
 //	go run ./scripts/faults cursor key  faults whose names contain one of the words
 //	go run ./scripts/faults -alone key  the same, without compiling the other faults
 //	go run ./scripts/faults -list       list names and tests
 //
-// A fault is a text replacement passed to go test as an overlay, so no file is changed. All faults
+// A fault is a text replacement inside a function, passed to go test as an overlay, so no file is changed. All faults
 // are compiled together, and an environment variable switches one on. The exit
 // code is 1 if a fault is not caught, does not compile, or no longer matches the source.
 //

@@ -24,7 +24,7 @@ func TestEveryFaultStillApplies(t *testing.T) {
 	if len(faults) < 12 {
 		t.Errorf("%d faults, want at least twelve", len(faults))
 	}
-	sources, rest, err := switchableSources(root, faults)
+	sources, err := switchableSources(root, faults)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -33,11 +33,26 @@ func TestEveryFaultStillApplies(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	for _, f := range rest {
-		t.Logf("fault %q is outside a function, and needs a build of its own", f.name)
-		source, _ := f.originalSource(root)
-		if _, err := parser.ParseFile(token.NewFileSet(), f.file, strings.Replace(source, f.search, f.replace, 1), 0); err != nil {
-			t.Errorf("fault %q: %v", f.name, err)
+}
+
+func TestThirdsSelectEveryFaultOnce(t *testing.T) {
+	all, err := parseFaults(faultsText)
+	if err != nil {
+		t.Fatal(err)
+	}
+	selections := map[string]int{}
+	for third := 1; third <= 3; third++ {
+		selected, err := selectFaults(all, third, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, f := range selected {
+			selections[f.name]++
+		}
+	}
+	for _, f := range all {
+		if selections[f.name] != 1 {
+			t.Errorf("fault %q is in %d thirds, want 1", f.name, selections[f.name])
 		}
 	}
 }
@@ -50,7 +65,7 @@ func TestOnlyTheNamedFaultIsOn(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(root, "main.go"), []byte(program), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	sources, _, err := switchableSources(root, []fault{
+	sources, err := switchableSources(root, []fault{
 		{name: "first", file: "main.go", search: "\tn = a\n", replace: "\tn = -a\n"},
 		{name: "second", file: "main.go", search: "\tn += 2\n", replace: "\tn += 3\n"},
 		{name: "no result", file: "main.go", search: "\tprint(sum(1))\n", replace: "\tprint(sum(7))\n"},

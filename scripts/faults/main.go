@@ -4,9 +4,9 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"maps"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -15,23 +15,22 @@ import (
 func main() {
 	listOnly := flag.Bool("list", false, "print the faults and run nothing")
 	alone := flag.Bool("alone", false, "plant only the selected faults, which compiles less")
+	third := flag.Int("third", 0, "run only this third of the faults: 1, 2 or 3")
 	flag.Parse()
-	if err := run(*listOnly, *alone, flag.Args()); err != nil {
+	if err := run(*listOnly, *alone, *third, flag.Args()); err != nil {
 		fmt.Fprintln(os.Stderr, "faults:", err)
 		os.Exit(1)
 	}
 }
 
-func run(listOnly, alone bool, words []string) error {
+func run(listOnly, alone bool, third int, words []string) error {
 	all, err := parseFaults(faultsText)
 	if err != nil {
 		return err
 	}
-	faults := slices.DeleteFunc(slices.Clone(all), func(f fault) bool {
-		return len(words) > 0 && !slices.ContainsFunc(words, func(w string) bool { return strings.Contains(f.name, w) })
-	})
-	if len(faults) == 0 {
-		return fmt.Errorf("no fault matches %q: see -list", words)
+	faults, err := selectFaults(all, third, words)
+	if err != nil {
+		return err
 	}
 	if listOnly {
 		for _, f := range faults {
@@ -53,13 +52,16 @@ func run(listOnly, alone bool, words []string) error {
 	if alone {
 		planted = faults
 	}
-	overlays, err := plantFaults(dir, planted)
+	overlay, err := plantFaults(dir, planted)
 	if err != nil {
+		return err
+	}
+	if err := linkTests(dir, overlay, faults); err != nil {
 		return err
 	}
 	for _, f := range faults {
 		began := time.Now()
-		verdict, err := f.runTest(dir, overlays[f.name])
+		verdict, err := f.runTest(dir, overlay)
 		took := time.Since(began).Round(time.Second)
 		if err != nil {
 			missed++
@@ -75,44 +77,63 @@ func run(listOnly, alone bool, words []string) error {
 	return nil
 }
 
-// plantFaults writes overlays to dir, and returns the overlay of each fault by name.
-func plantFaults(dir string, faults []fault) (map[string]string, error) {
+// selectFaults returns the faults of a third whose names contain one of the words. Third 0 and no words select all.
+func selectFaults(all []fault, third int, words []string) (selected []fault, err error) {
+	if third < 0 || third > 3 {
+		return nil, fmt.Errorf("-third is %d: use 1, 2 or 3", third)
+	}
+	for i, f := range all {
+		isInThird := third == 0 || i%3 == third-1
+		isNamed := len(words) == 0 || slices.ContainsFunc(words, func(word string) bool { return strings.Contains(f.name, word) })
+		if isInThird && isNamed {
+			selected = append(selected, f)
+		}
+	}
+	if len(selected) == 0 {
+		return nil, fmt.Errorf("no fault matches %q: see -list", words)
+	}
+	return selected, nil
+}
+
+// plantFaults writes the sources with the faults to dir, and returns the file to pass to go test -overlay.
+func plantFaults(dir string, faults []fault) (string, error) {
 	root, err := os.Getwd()
 	if err != nil {
-		return nil, err
+		return "", err
 	}
-	sources, rest, err := switchableSources(root, faults)
+	sources, err := switchableSources(root, faults)
 	if err != nil {
-		return nil, err
+		return "", err
 	}
-	shared, err := writeOverlay(root, dir, sources)
-	if err != nil {
-		return nil, err
-	}
-	overlays := map[string]string{}
-	for _, f := range faults {
-		overlays[f.name] = shared
-	}
-	for _, f := range rest {
-		source, err := f.originalSource(root)
-		if err != nil {
-			return nil, err
-		}
-		own := maps.Clone(sources)
-		own[f.file] = strings.Replace(source, f.search, f.replace, 1)
-		if overlays[f.name], err = writeOverlay(root, dir, own); err != nil {
-			return nil, err
-		}
-	}
-	return overlays, nil
+	return writeOverlay(root, dir, sources)
 }
+
+// linkTests writes the test binary of each fault's package to dir. Running go test instead would link once for each fault.
+func linkTests(dir, overlay string, faults []fault) error {
+	linked := map[string]bool{}
+	for _, f := range faults {
+		binary := f.testBinary(dir)
+		if linked[binary] {
+			continue
+		}
+		linked[binary] = true
+		link := exec.Command("go", "test", "-c", "-overlay", overlay, "-vet=off", "-o", binary, f.test[0])
+		if out, err := link.CombinedOutput(); err != nil {
+			return fmt.Errorf("the tests of %s do not compile with the faults: %w\n%s", f.test[0], err, out)
+		}
+	}
+	return nil
+}
+
+func (f fault) testBinary(dir string) string { return filepath.Join(dir, "tests", f.test[0]+".test") }
 
 // runTest runs the fault's test with the fault switched on, and describes the failure. The test
 // saves its artefacts in dir.
 func (f fault) runTest(dir, overlay string) (verdict string, err error) {
-	args := []string{"test", "-overlay", overlay, "-vet=off", "-count=1", "-cpu=1", "-failfast", "-timeout=10m", "-run", f.test[1]}
-	test := exec.Command("go", append(append(args, f.test[0]), f.test[2:]...)...)
-	test.Env = append(os.Environ(), "TMPDIR="+dir, faultVariable+"="+f.name)
+	args := []string{"-test.cpu=1", "-test.failfast", "-test.timeout=10m", "-test.run", f.test[1]}
+	test := exec.Command(f.testBinary(dir), append(args, f.test[2:]...)...)
+	test.Dir = f.test[0]
+	test.Env = append(test.Environ(), "TMPDIR="+dir, faultVariable+"="+f.name)
 	// A test without arguments then runs as in CI, which shows that CI catches the fault.
 	test.Env = append(test.Env, "RONDO_TEST_TIER=ci", "RONDO_TEST_SEED=")
 	test.Env = append(test.Env, "RONDO_TEST_BINARY=", "RONDO_TEST_OVERLAY="+overlay) // process tests build their own binary
@@ -124,7 +145,7 @@ func (f fault) runTest(dir, overlay string) (verdict string, err error) {
 	return verdict, err
 }
 
-// classifyTestResult distinguishes a real test failure from a pass, a build error or a void run.
+// classifyTestResult distinguishes a real test failure from a pass, a timeout or a void run.
 func classifyTestResult(out string, err error) (verdict string, _ error) {
 	lines := strings.Split(out, "\n")
 	find := func(what string) int {
@@ -133,8 +154,6 @@ func classifyTestResult(out string, err error) (verdict string, _ error) {
 	switch {
 	case err == nil:
 		return "", errors.New("the test passes")
-	case find("[build failed]") >= 0, find("[setup failed]") >= 0:
-		return "", fmt.Errorf("the fault does not compile: %s", strings.Join(lines[:min(3, len(lines))], "; "))
 	case find("panic: test timed out") >= 0:
 		return "", errors.New("the test timed out")
 	case find("--- FAIL: ") >= 0 && find("panic: ") < 0:
@@ -147,7 +166,7 @@ func classifyTestResult(out string, err error) (verdict string, _ error) {
 	case find("fatal error: stack overflow") >= 0:
 		return "stack overflow", nil
 	}
-	return "", fmt.Errorf("go test: %w: %s", err, strings.Join(lines[max(0, len(lines)-3):], "; "))
+	return "", fmt.Errorf("the test did not run: %w: %s", err, strings.Join(lines[max(0, len(lines)-3):], "; "))
 }
 
 // firstFailureMessage returns the test's first failure message, or "" if the run was only void.

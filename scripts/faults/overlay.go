@@ -19,7 +19,7 @@ const faultVariable = "PLANTED_FAULT"
 
 var packageClause = regexp.MustCompile(`(?m)^package \w+`)
 
-// enclosingFunction returns the function of source whose body contains the fault, or nil.
+// enclosingFunction returns the function of source whose body contains the fault.
 func (f fault) enclosingFunction(source string) (*ast.FuncDecl, error) {
 	// A new file set numbers positions from 1.
 	file, err := parser.ParseFile(token.NewFileSet(), f.file, source, parser.SkipObjectResolution)
@@ -33,14 +33,14 @@ func (f fault) enclosingFunction(source string) (*ast.FuncDecl, error) {
 			return function, nil
 		}
 	}
-	return nil, nil
+	return nil, fmt.Errorf("fault %q cannot be switched, because it is outside a function: plant it where the value is used", f.name)
 }
 
 // switchableSources returns the files' sources with the faults planted, each switched off unless
 // faultVariable names it, so that one build serves them all. A function with a fault begins with a
-// mutated copy of its body. A fault outside a function cannot be switched, and is returned in rest.
-func switchableSources(root string, faults []fault) (sources map[string]string, rest []fault, err error) {
-	sources = map[string]string{}
+// mutated copy of its body.
+func switchableSources(root string, faults []fault) (map[string]string, error) {
+	sources := map[string]string{}
 	type insertion struct {
 		offset int
 		text   string
@@ -50,15 +50,11 @@ func switchableSources(root string, faults []fault) (sources map[string]string, 
 	for i, f := range faults {
 		source, err := f.originalSource(root)
 		if err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 		function, err := f.enclosingFunction(source)
 		if err != nil {
-			return nil, nil, err
-		}
-		if function == nil {
-			rest = append(rest, f)
-			continue
+			return nil, err
 		}
 		text := func(node ast.Node) string { return source[node.Pos()-1 : node.End()-1] }
 		body := strings.Replace(text(function.Body), f.search, f.replace, 1)
@@ -77,7 +73,7 @@ func switchableSources(root string, faults []fault) (sources map[string]string, 
 		imports := packageClause.FindStringIndex(source)[1]
 		sources[file] = source[:imports] + `; import faultos "os"` + source[imports:] + declarations[file]
 	}
-	return sources, rest, nil
+	return sources, nil
 }
 
 // writeOverlay writes sources, by path relative to root, to a new directory in parent, and returns
