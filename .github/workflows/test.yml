@@ -27,6 +27,16 @@ jobs:
         with:
           node-version: 20
       - uses: mamba-org/setup-micromamba@v2
+      - uses: actions/cache@v4
+        with:
+          path: |
+            /go/bin
+            /go/pkg/mod
+            ~/.cache/go-build
+            ~/.cache/golangci-lint
+            ~/.cache/rondo/released
+          # The cache is saved once per key, so it holds mainly tools, dependencies and released binaries.
+          key: go-${{ hashFiles('go.sum', 'scripts/env', 'scripts/lint', 'scripts/released/releases.go') }}
       - run: .ci/run ${SUITE:+--all "$SUITE"}
         shell: bash
         env:

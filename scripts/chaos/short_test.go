@@ -66,7 +66,12 @@ func TestShortRunsCoverEveryFault(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	out, verdict, err := runChaos(t, dir, "--short", "--keep", "--gray", "leader-port-closed", "--seed", fmt.Sprint(1+tier.Seed()))
+	kinds := slices.Clone(nemesis.Kinds)
+	if tier.Current() < tier.All { // the clock fault patches package time, and so recompiles almost every package
+		kinds = slices.DeleteFunc(kinds, func(kind string) bool { return kind == nemesis.Clock })
+	}
+	out, verdict, err := runChaos(t, dir, "--short", "--keep", "--nemesis", strings.Join(kinds, ","),
+		"--gray", "leader-port-closed", "--seed", fmt.Sprint(1+tier.Seed()))
 	if err != nil || !strings.HasPrefix(verdict, "verdict: pass") {
 		t.Fatalf("%v\n%s", err, out)
 	}
@@ -88,7 +93,7 @@ func TestShortRunsCoverEveryFault(t *testing.T) {
 			injected[f.Kind] = injected[f.Kind] || !f.Missed
 		}
 	}
-	if left := slices.DeleteFunc(slices.Clone(nemesis.Kinds), func(kind string) bool { return injected[kind] }); len(left) > 0 {
+	if left := slices.DeleteFunc(kinds, func(kind string) bool { return injected[kind] }); len(left) > 0 {
 		t.Fatalf("no run that passed injected %v", left)
 	}
 	if err := os.RemoveAll(dir); err != nil {
