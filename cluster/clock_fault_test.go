@@ -76,7 +76,7 @@ func runWorkloadAndListDecisions(t *testing.T, skewClocks func(w *testCluster, s
 	w := newTestCluster(t, 3, 72)
 	defer w.close()
 	w.setUpTeam(ctx, 4, &store.RotationSettings{DrainBurst: new(uint32)})
-	rng := rand.New(rand.NewPCG(72, 1))
+	rng := rand.New(rand.NewPCG(tier.Seed()+72, 1))
 	for step := range 240 {
 		skewClocks(w, step)
 		if step%40 == 39 {

@@ -4,13 +4,15 @@ import (
 	"math/rand/v2"
 	"testing"
 	"time"
+
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // TestLogSamplerAccuracy checks that the estimate for any entry is within 5%, whatever was written and
 // however long ago, and that the sampler stays small.
 func TestLogSamplerAccuracy(t *testing.T) {
 	const entries = 300_000
-	rng := rand.New(rand.NewPCG(20, 1))
+	rng := rand.New(rand.NewPCG(tier.Seed()+20, 1))
 	var kept logSampler
 	at, bytes := make([]int64, entries+1), make([]uint64, entries+1)
 	now := int64(1_700_000_000_000)

@@ -66,7 +66,7 @@ func (o *recordWatcher) checkConsistent(rec store.Record, node string) {
 // rolled back.
 func TestWatchersSeeConsistentEvents(t *testing.T) {
 	tier.Require(t, tier.CI)
-	for seed := range uint64(3) {
+	for _, seed := range tier.Seeds(3) {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute)
 			defer cancel()

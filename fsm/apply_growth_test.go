@@ -202,7 +202,7 @@ func variedSkills(random *rand.Rand) *store.Requirement {
 // free slot: "expert", who can take anything, has "c-expert", and "novice", who can take nothing in the
 // queue, has "c-novice". The queue ends with "queued". The agent "absent" owns the accounts.
 func newGrowthHarness(t testing.TB, size growthSize) *harness {
-	h, random := newHarness(t), rand.New(rand.NewPCG(1, 2))
+	h, random := newHarness(t), rand.New(rand.NewPCG(1, 2)) //tidy:fixed the tests compare costs on one known state
 	full := PutTeam{ID: "t", Name: "T", Capacity: &CapacitySettings{Open: new(uint32(1))}}
 	idle := PutTeam{ID: "idle", Name: "Idle"}
 	commands := []Command{PutAgent{ID: "absent", Name: "Absent"}, PutAgent{ID: "spare", Name: "Spare"}, PutPresence{Agent: "spare", Status: "available"}}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // itemWithKey is like item, but uses the given idempotency key.
@@ -289,7 +290,7 @@ func (p keyTableFixture) check(t *testing.T) {
 // TestKeysMatchAMap covers what decides where a key is stored: its contents, its expiry, clones
 // that are written to, successors, restores, and slot numbers that wrap around.
 func TestKeysMatchAMap(t *testing.T) {
-	r := rand.New(rand.NewPCG(1, 2))
+	r := rand.New(rand.NewPCG(tier.Seed()+1, 2))
 	p := keyTableFixture{store.NewState(), map[store.KeyHash]store.IdempotencyRow{}}
 	p.state.Keys.Log.Base = math.MaxUint32 - 2*store.ChunkSlots
 	var earlier []keyTableFixture

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 func init() {
@@ -50,7 +51,7 @@ func messageNumbered(n int) ReceiveMessage {
 // a snapshot on the way. Only messages are rejected, every retry within 24 hours gets its first
 // outcome, and messages are accepted again when keys expire.
 func TestPastTheKeyLimit(t *testing.T) {
-	r, h := rand.New(rand.NewPCG(41, 8)), newHarness(t)
+	r, h := rand.New(rand.NewPCG(tier.Seed()+41, 8)), newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{})
 	h.mustApply(setAvailable(0), setAvailable(1), PutLimits{IdempotencyKeys: MinKeyLimit})
 	type sent struct {

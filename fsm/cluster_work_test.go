@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 func init() {
@@ -63,7 +64,7 @@ func TestWhatCountsAsWork(t *testing.T) {
 }
 
 func TestWorkSinceAnyTimeIsWithinAThird(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 1))
+	random := rand.New(rand.NewPCG(tier.Seed()+1, 1))
 	var work store.Work
 	times := make([]int64, 100_000)
 	nowMs := int64(0)

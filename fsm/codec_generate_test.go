@@ -290,7 +290,7 @@ func TestGeneratedCodecMatchesLibrary(t *testing.T) {
 	tier.Require(t, tier.CI)
 	for _, of := range generatedTypes {
 		t.Run(of.Name(), func(t *testing.T) {
-			random := rand.New(rand.NewPCG(1, 2))
+			random := rand.New(rand.NewPCG(tier.Seed()+1, 2))
 			taken := 0
 			for range 20_000 {
 				row := reflect.New(of)

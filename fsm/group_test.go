@@ -9,6 +9,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 func teamID(i int) store.TeamID { return store.TeamID(fmt.Sprint("t", i)) }
@@ -144,7 +145,7 @@ func TestMemberSyncByFeatureLevel(t *testing.T) {
 // TestSeatsFollowOverlappingGroups changes rosters at random, with and without budget left.
 func TestSeatsFollowOverlappingGroups(t *testing.T) {
 	const agents = 12
-	r, h := rand.New(rand.NewPCG(1, 2)), newGroupHarness(t, store.MaxMembers/4, 0)
+	r, h := rand.New(rand.NewPCG(tier.Seed()+1, 2)), newGroupHarness(t, store.MaxMembers/4, 0)
 	groups := []store.GroupID{"x", "y", "z"}
 	for _, id := range groups {
 		h.mustApply(PutGroup{ID: id, Name: "G"})

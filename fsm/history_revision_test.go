@@ -12,6 +12,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // revisionsOf returns the revision numbers of a resource, oldest first.
@@ -233,7 +234,7 @@ func TestArchivedRevisions(t *testing.T) {
 	resource := store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(team.Handle)}
 
 	var want []store.Revision
-	rng := rand.New(rand.NewPCG(1, 1))
+	rng := rand.New(rand.NewPCG(tier.Seed()+1, 1))
 	for range changes / 2 {
 		agent := agentID([]int{0, members - 1, rng.IntN(500)}[rng.IntN(3)])
 		for _, change := range []Command{DeleteGroupMember{Group: "g", Agent: agent}, PutGroupMember{Group: "g", Agent: agent}} {

@@ -30,7 +30,7 @@ func hashChainErrorsByReader(t *testing.T, s *store.State) map[string]error {
 // after old records were deleted.
 func TestAlteredHistoryIsRejected(t *testing.T) {
 	tier.Require(t, tier.CI)
-	random := rand.New(rand.NewPCG(5, 6))
+	random := rand.New(rand.NewPCG(tier.Seed()+5, 6))
 	flip := func(data []byte, from int) []byte {
 		data = bytes.Clone(data)
 		data[from+random.IntN(len(data)-from)] ^= 1 << random.IntN(8)
@@ -147,7 +147,7 @@ func uncompressedClone(s *store.State) *store.State {
 // the front of the history expires and after a restore.
 func TestCompressedHistoryReadsBack(t *testing.T) {
 	tier.Require(t, tier.CI)
-	random := rand.New(rand.NewPCG(4, 1))
+	random := rand.New(rand.NewPCG(tier.Seed()+4, 1))
 	h := newHarness(t)
 	h.setUpTeam(3, store.RotationSettings{})
 	h.mustApply(setAvailable(0), PutHistoryRetention{Days: 7})

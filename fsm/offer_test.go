@@ -285,7 +285,7 @@ func BenchmarkOfferLines(b *testing.B) {
 			h := newHarness(b)
 			h.setUpTeam(500, store.RotationSettings{OfferSeconds: uint32Ptr(60), OfferPauseSeconds: uint32Ptr(3600)})
 			h.mustApplyAll(openCommands("c", n))
-			draw := rand.New(rand.NewPCG(1, 2))
+			draw := rand.New(rand.NewPCG(1, 2)) //tidy:fixed runs of a benchmark must be comparable
 			for _, c := range slices.Collect(h.state.Conversations.All()) {
 				for range 6 {
 					addOfferedAgent(h.state, &c, h.agentHandle(draw.IntN(500)))

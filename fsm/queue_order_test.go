@@ -297,7 +297,7 @@ func TestReservationsKeepQueueOrder(t *testing.T) {
 // A queue has many lines, most of which an agent cannot take. The search must agree with a scan.
 func TestLineSearchAgreesWithScan(t *testing.T) {
 	tier.Require(t, tier.CI)
-	h, random := newGrowthHarness(t, growthSize{300, 8, 0}), rand.New(rand.NewPCG(3, 4))
+	h, random := newGrowthHarness(t, growthSize{300, 8, 0}), rand.New(rand.NewPCG(tier.Seed()+3, 4))
 	team, _ := h.state.Teams.ByID("t")
 	for i := range 200 {
 		id := store.ConversationID(fmt.Sprint("q", random.IntN(300)))

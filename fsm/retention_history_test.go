@@ -224,7 +224,7 @@ func TestPutHistoryRetention(t *testing.T) {
 // and a node that restarts from a snapshot continues like one that does not.
 func TestHistoryExpires(t *testing.T) {
 	tier.Require(t, tier.CI)
-	rng := rand.New(rand.NewPCG(1, 2))
+	rng := rand.New(rand.NewPCG(tier.Seed()+1, 2))
 	h := newTextHarness(t, store.MaxFeatureLevel)
 	h.mustApply(PutHistoryRetention{7})
 	var written []store.Record

@@ -64,7 +64,7 @@ func TestRequirementsDoNotBiasTheRotation(t *testing.T) {
 	tier.Require(t, tier.CI)
 	all := []store.RotationSettings{{}, {Order: "least_recently_assigned"}, {Per: "inbox"}, {Strategy: "least_open"}, {Strategy: "weighted"}}
 	for seed := range uint64(4 * len(all)) {
-		random, settings := rand.New(rand.NewPCG(seed, 0)), all[int(seed)%len(all)]
+		random, settings := rand.New(rand.NewPCG(tier.Seed()+seed, 0)), all[int(seed)%len(all)]
 		h := newRegionHarness(t, random, 6, settings, slices.Repeat([]uint32{1}, 3+int(seed)/len(all)*2)...)
 		h.openInRegions(random, 900, func(turns []int) {
 			if slices.Max(turns)-slices.Min(turns) > store.MaxOwnRings+1 {
@@ -77,7 +77,7 @@ func TestRequirementsDoNotBiasTheRotation(t *testing.T) {
 func TestRequirementsDoNotBiasWeights(t *testing.T) {
 	weights := []uint32{5, 3, 1}
 	for seed := range uint64(4) {
-		random := rand.New(rand.NewPCG(seed, 0))
+		random := rand.New(rand.NewPCG(tier.Seed()+seed, 0))
 		newRegionHarness(t, random, 6, store.RotationSettings{Strategy: "weighted"}, weights...).openInRegions(random, 900, func(turns []int) {
 			for i, w := range weights {
 				if off := 9*turns[i] - int(w)*(turns[0]+turns[1]+turns[2]); max(off, -off) > 9*int(w)*(store.MaxOwnRings+1) {
@@ -89,7 +89,7 @@ func TestRequirementsDoNotBiasWeights(t *testing.T) {
 }
 
 func TestRequirementsBiasLevel5(t *testing.T) {
-	random := rand.New(rand.NewPCG(0, 0))
+	random := rand.New(rand.NewPCG(tier.Seed(), 0))
 	turns := newRegionHarness(t, random, 5, store.RotationSettings{}, 1, 1, 1).openInRegions(random, 900, func([]int) {})
 	if turns[0] < 2*turns[2] {
 		t.Errorf("the turns are %v, but level 5 starts every ring with the first member", turns)
@@ -97,7 +97,7 @@ func TestRequirementsBiasLevel5(t *testing.T) {
 }
 
 func TestSkipInSharedRing(t *testing.T) {
-	random := rand.New(rand.NewPCG(0, 0))
+	random := rand.New(rand.NewPCG(tier.Seed(), 0))
 	h := newRegionHarness(t, random, 6, store.RotationSettings{}, 1, 1, 1)
 	h.openInRegions(random, 20, func([]int) {})
 	turns := map[store.AgentHandle]int{}

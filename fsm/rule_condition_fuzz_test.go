@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // FuzzConditionJSON checks that no JSON makes validation or evaluation hang or panic, and that a valid
@@ -133,7 +134,7 @@ func TestConditionsMatchNaiveEvaluation(t *testing.T) {
 		"conversation.inbox": "sms", "contact.field.plan": "pro", "contact.field.none": ""}
 	names := []string{"contact.tags", "conversation.tags", "contact.language", "contact.region", "conversation.inbox", "contact.field.plan", "contact.field.none"}
 	words := []string{"gold", "vip", "billing", "es", "US", "US-CA", "sms", "pro", "p", "none"}
-	r := rand.New(rand.NewPCG(1, 2))
+	r := rand.New(rand.NewPCG(tier.Seed()+1, 2))
 	var draw func(depth int) store.Condition
 	draw = func(depth int) store.Condition {
 		list := make([]store.Condition, 0, 3)

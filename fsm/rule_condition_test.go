@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 func parseCondition(t testing.TB, text string) *store.Condition {
@@ -317,7 +318,7 @@ func TestNumberAndDateConditions(t *testing.T) {
 
 // TestRandomComparisons checks numbers against math/big, and times in any zone against package time.
 func TestRandomComparisons(t *testing.T) {
-	r := rand.New(rand.NewPCG(3, 4))
+	r := rand.New(rand.NewPCG(tier.Seed()+3, 4))
 	pick := func(values ...string) string { return values[r.IntN(len(values))] }
 	number := func() (string, *big.Rat) {
 		text := pick("", "", "-", "+") + pick("0", "00", "9", "09", "10", "100000000000000000001") + pick("", ".0", ".5", ".50", ".05")

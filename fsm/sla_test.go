@@ -9,6 +9,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 func TestServiceLevelBreachNotifies(t *testing.T) {
@@ -57,7 +58,7 @@ func TestNoResponseStateBeforeLevel7(t *testing.T) {
 }
 
 func TestQueuePositionsAndBacklog(t *testing.T) {
-	h, random := newHarness(t), rand.New(rand.NewPCG(1, 2))
+	h, random := newHarness(t), rand.New(rand.NewPCG(tier.Seed()+1, 2))
 	h.setUpTeam(1, store.RotationSettings{})
 	for i := range 200 {
 		h.state.Seq += random.Uint64N(200) // spread the queue over many blocks

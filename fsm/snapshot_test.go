@@ -55,7 +55,7 @@ func requireSnapshotRejected(t *testing.T, data []byte, what string) {
 func TestCorruptSnapshotsAreRejected(t *testing.T) {
 	tier.Require(t, tier.CI)
 	data := snapshotBytes(t, newFullHarness(t).state)
-	random := rand.New(rand.NewPCG(1, 2))
+	random := rand.New(rand.NewPCG(tier.Seed()+1, 2))
 	for at := range data {
 		if underRace && at%16 > 0 {
 			continue
@@ -277,7 +277,7 @@ func checkRecordsOf(t *testing.T, name string, s *store.State, count int) {
 // TestRestoredStateMatchesOriginal checks that a state restored from a snapshot stays byte-identical to the
 // original over 500 random entries, however often one of them is copied.
 func TestRestoredStateMatchesOriginal(t *testing.T) {
-	random := rand.New(rand.NewPCG(3, 4))
+	random := rand.New(rand.NewPCG(tier.Seed()+3, 4))
 	h := newHarness(t)
 	h.setUpTeam(6, store.RotationSettings{DrainBurst: uint32Ptr(2), DrainIntervalSeconds: uint32Ptr(5), AlertAfterSeconds: uint32Ptr(30)})
 	twin := restoreSnapshot(t, snapshotBytes(t, h.state))

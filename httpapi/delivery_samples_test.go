@@ -47,7 +47,7 @@ func TestSamplesInAnyOrder(t *testing.T) {
 	tier.Require(t, tier.CI)
 	for kind := range samplePrefixes {
 		t.Run(kind, func(t *testing.T) {
-			seed := rand.Uint64()
+			seed := tier.Seed()
 			random := rand.New(rand.NewPCG(seed, 0))
 			for range 5 {
 				p := newConnectorFixture(t)

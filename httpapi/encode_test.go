@@ -15,6 +15,7 @@ import (
 
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // TestListsAreEncodedAsOne checks that a list is encoded as the library would encode it, and that an item
@@ -45,7 +46,7 @@ func TestListsAreEncodedAsOne(t *testing.T) {
 
 // TestViewsAreEncodedAsTheLibraryDoes covers every route's response type.
 func TestViewsAreEncodedAsTheLibraryDoes(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 2))
+	random := rand.New(rand.NewPCG(tier.Seed()+1, 2))
 	for _, rt := range routes {
 		if rt.Action.ResponseType == nil {
 			continue

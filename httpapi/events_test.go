@@ -22,6 +22,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // eventTimeout bounds every wait of these tests.
@@ -280,7 +281,7 @@ func newReplicaSet(t *testing.T, random *rand.Rand) *replicaSet {
 // TestEventFilterOnLaggingNode checks that a node that has not seen a conversation yet catches up before it
 // reports that the conversation does not exist.
 func TestEventFilterOnLaggingNode(t *testing.T) {
-	f := newReplicaSet(t, rand.New(rand.NewPCG(1, 1)))
+	f := newReplicaSet(t, rand.New(rand.NewPCG(tier.Seed()+1, 1)))
 	behind, newest := f.nodes[0], ""
 	for row := range f.source.state.Conversations.All() {
 		newest = string(row.ID)
@@ -301,7 +302,7 @@ func TestEventFilterOnLaggingNode(t *testing.T) {
 // disconnected and whichever node it reconnects to. That also holds with a filter, where the client resumes
 // from the ids of events that it was not sent.
 func TestEventsResume(t *testing.T) {
-	for seed := range uint64(4) {
+	for _, seed := range tier.Seeds(4) {
 		random := rand.New(rand.NewPCG(seed, 3))
 		f := newReplicaSet(t, random)
 		types, want := "", []string(nil)

@@ -35,7 +35,7 @@ func TestReportsAgreeWithTheEvents(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			random := rand.New(rand.NewPCG(seed, 36))
+			random := rand.New(rand.NewPCG(tier.Seed()+seed, 36))
 			workingHours := seed >= 3
 			setUpHelpDesk(t, h, seed, workingHours)
 			roster := newTeamMutator(t, h, m, seed)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/reports"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // A teamMutator changes the teams' members, weights and strategies at random, and refunds turns. It
@@ -37,7 +38,7 @@ type teamSettings struct {
 
 func newTeamMutator(t *testing.T, h http.Handler, m *fakeCluster, seed uint64) *teamMutator {
 	t.Helper()
-	return &teamMutator{t: t, h: h, m: m, random: rand.New(rand.NewPCG(seed, 97)), lineups: map[string][]teamSettings{
+	return &teamMutator{t: t, h: h, m: m, random: rand.New(rand.NewPCG(tier.Seed()+seed, 97)), lineups: map[string][]teamSettings{
 		"t": {{weights: map[string]float64{"a": 1, "b": 1}}}, "u": {{weights: map[string]float64{"b": 1, "c": 1}}}}}
 }
 

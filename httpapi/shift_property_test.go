@@ -239,7 +239,7 @@ func TestPresenceStateAndRoutingAgreeOnShifts(t *testing.T) {
 		{"America/New_York", "2027-03-13T00:10:00Z"}, {"Australia/Lord_Howe", "2027-04-02T00:10:00Z"},
 	} {
 		p := newShiftFixture(t, c.zone, c.start)
-		p.rng = rand.New(rand.NewPCG(uint64(seed), 1))
+		p.rng = rand.New(rand.NewPCG(tier.Seed()+uint64(seed), 1))
 		p.put.Shifts = []fsm.Shift{
 			{Name: "day", Days: store.WeekdayNames[:6], From: "06:00", To: "18:00", Agents: append(rosterOf("a0"), fsm.RosterEntry{Group: "pool"})},
 			{Name: "night", Days: store.WeekdayNames, From: "17:00", To: "02:30", Rotate: "daily", Agents: rosterOf("a1", "a2", "a3")},

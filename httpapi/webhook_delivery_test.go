@@ -154,8 +154,7 @@ func readWholeStream(t *testing.T, m *fakeCluster, query string) (events []deliv
 func TestWebhooksAgreeWithTheStream(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
-	for i := range uint64(2) {
-		seed := tier.Seed() + i
+	for _, seed := range tier.Seeds(2) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { synctest.Test(t, func(t *testing.T) { compareWebhooksWithStream(t, seed) }) })
 	}
 }

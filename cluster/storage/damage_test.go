@@ -18,6 +18,7 @@ import (
 	"go.etcd.io/bbolt"
 
 	"github.com/rondohq/rondo/cluster/storage/memdisk"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 const boltPath = "groups/0/raft.db"
@@ -43,7 +44,7 @@ func wantOpenError(t *testing.T, dir, wantText string) {
 // TestLostRowsAreNoticed checks that a structurally valid raft.db with missing rows is rejected. A damaged
 // page number that points to an earlier version of a page has this effect.
 func TestLostRowsAreNoticed(t *testing.T) {
-	afterKill, afterStop := writeSampleRaftData(t, rand.New(rand.NewPCG(1, 0)))
+	afterKill, afterStop := writeSampleRaftData(t, rand.New(rand.NewPCG(tier.Seed()+1, 0)))
 	dir := filepath.Join(fastTempDir(t), "data")
 	afterStop.write(t, dir)
 	whole, err := readRecoveredState(dir)
@@ -126,7 +127,7 @@ func TestChecksumsDoNotAccumulate(t *testing.T) {
 // reads term and vote, truncates the log, appends, votes and takes a snapshot. None of that is
 // damage.
 func TestDowngradeAndUpgradeKeepDirectoryValid(t *testing.T) {
-	_, afterStop := writeSampleRaftData(t, rand.New(rand.NewPCG(1, 0)))
+	_, afterStop := writeSampleRaftData(t, rand.New(rand.NewPCG(tier.Seed()+1, 0)))
 	dir := filepath.Join(fastTempDir(t), "data")
 	afterStop.write(t, dir)
 	var last uint64
@@ -164,7 +165,7 @@ func TestDowngradeAndUpgradeKeepDirectoryValid(t *testing.T) {
 
 // TestCorruptionWhileOpenStopsNode checks that damage to raft.db after startup stops the node without a panic.
 func TestCorruptionWhileOpenStopsNode(t *testing.T) {
-	_, afterStop := writeSampleRaftData(t, rand.New(rand.NewPCG(1, 0)))
+	_, afterStop := writeSampleRaftData(t, rand.New(rand.NewPCG(tier.Seed()+1, 0)))
 	dir := filepath.Join(fastTempDir(t), "data")
 	for name, damage := range map[string]func(*os.File) error{
 		"zeroed": func(f *os.File) error {
@@ -191,7 +192,7 @@ func TestCorruptionWhileOpenStopsNode(t *testing.T) {
 // TestDamagedSnapshotIsWithdrawn checks that if any file of the newest snapshot is corrupted, the snapshot is
 // reported and no longer listed, and the next snapshot removes it.
 func TestDamagedSnapshotIsWithdrawn(t *testing.T) {
-	_, afterStop := writeSampleRaftData(t, rand.New(rand.NewPCG(1, 0)))
+	_, afterStop := writeSampleRaftData(t, rand.New(rand.NewPCG(tier.Seed()+1, 0)))
 	dir := filepath.Join(fastTempDir(t), "data")
 	for _, path := range slices.Sorted(maps.Keys(afterStop)) {
 		if !strings.Contains(path, "snapshots/3-") {

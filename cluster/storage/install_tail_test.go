@@ -15,6 +15,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rondohq/rondo/cluster/storage/memdisk"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // The snapshot that this file's tests install, and an entry that never reached a quorum.
@@ -228,7 +229,7 @@ func TestInstallSurvivesCrashAtEveryStep(t *testing.T) {
 	seen := map[string]bool{}
 	for _, tail := range []uint64{65, 503} {
 		for after := step / 2; after < 10*step; after += step {
-			for seed := range uint64(8) {
+			for _, seed := range tier.Seeds(8) {
 				synctest.Test(t, func(t *testing.T) {
 					mem := memdisk.New(seed)
 					d := openMem(t, mem)

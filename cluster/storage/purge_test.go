@@ -15,6 +15,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rondohq/rondo/cluster/storage/memdisk"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 const plantedName = "Zyxwvut"
@@ -110,7 +111,7 @@ func TestPurgeWipesEveryFile(t *testing.T) {
 
 // Every write takes a millisecond, and the power fails in the middle of each in turn.
 func TestPurgeSurvivesCrashAtEveryStep(t *testing.T) {
-	for seed := range uint64(8) {
+	for _, seed := range tier.Seeds(8) {
 		for step, finished := 0, false; !finished; step++ {
 			synctest.Test(t, func(t *testing.T) {
 				mem := memdisk.New(seed)

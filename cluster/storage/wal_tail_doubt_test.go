@@ -66,7 +66,7 @@ func TestDamagedWALTailRaisesDoubt(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			for seed := range uint64(15) {
 				synctest.Test(t, func(t *testing.T) {
-					mem, before, from, to, want := crashAfterManyWrites(t, seed)
+					mem, before, from, to, want := crashAfterManyWrites(t, tier.Seed()+seed)
 					if damage != nil {
 						damage(mem.Image.WAL[from:to], before[from:to])
 					}

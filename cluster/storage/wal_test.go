@@ -197,8 +197,8 @@ func TestWALSurvivesCrashAtEveryStep(t *testing.T) {
 	var died, replayed int
 	for seed := range uint64(40) {
 		synctest.Test(t, func(t *testing.T) {
-			rng := rand.New(rand.NewPCG(seed, 0))
-			mem, want, top := memdisk.New(seed), logModel{}, uint64(0)
+			rng := rand.New(rand.NewPCG(tier.Seed()+seed, 0))
+			mem, want, top := memdisk.New(tier.Seed()+seed), logModel{}, uint64(0)
 			mem.SetWriteDelay(time.Duration(rng.Int64N(3)) * time.Millisecond)
 			maybe := want
 			for range 12 {

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 func TestNothingListensIsNotSent(t *testing.T) {
@@ -197,7 +199,7 @@ func TestOutcomeIsExact(t *testing.T) {
 	var calls sync.WaitGroup
 	for w := range uint64(workers) {
 		calls.Go(func() {
-			random := rand.New(rand.NewPCG(1, w))
+			random := rand.New(rand.NewPCG(tier.Seed()+1, w))
 			for i := range uint64(callsEach) {
 				id := w*callsEach + i
 				response, err := p.Call(ctx, l.Addr().String(), Frame{Kind: Propose, Payload: binary.BigEndian.AppendUint64(nil, id)})

@@ -12,7 +12,7 @@ import (
 func TestDeepTree(t *testing.T) {
 	tier.Require(t, tier.CI)
 	const keys = 3 * leafSize * branchSize * branchSize
-	for seed := range uint64(60) {
+	for _, seed := range tier.Seeds(60) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		tree, present := newModelledTree().tree, make([]bool, keys)
 		change := func(key int, in bool) {

@@ -55,7 +55,7 @@ func TestRouterMatchesQueueingTheory(t *testing.T) {
 		agents int
 		queue  ErlangQueue
 	}{{3, ErlangQueue{1.0 / 150, 300, 0}}, {13, ErlangQueue{1.0 / 30, 300, 0}}, {10, ErlangQueue{1.0 / 30, 300, 300}}} {
-		random, atMs := rand.New(rand.NewPCG(1, uint64(c.agents))), int64(deskEpochMs)
+		random, atMs := rand.New(rand.NewPCG(tier.Seed()+1, uint64(c.agents))), int64(deskEpochMs)
 		draw := func(meanSeconds float64) int64 { return int64(math.Ceil(random.ExpFloat64() * meanSeconds * secondMs)) }
 		callers := make([]syntheticArrival, *calls)
 		for i := range callers {

@@ -12,6 +12,7 @@ import (
 	"unsafe"
 
 	"github.com/rondohq/rondo/fsm/btree"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // A keyOrder is the sort order of one key type. It is restated here with comparisons, because existing
@@ -61,7 +62,7 @@ func treeKeyOrder[K comparable](empty func() btree.Tree[K], compare func(a, b K)
 
 func newKeyOrder[K comparable](list func([]K) []K, compare func(a, b K) int) keyOrder {
 	return keyOrder{reflect.TypeFor[K](), func(t *testing.T) {
-		random := rand.New(rand.NewPCG(1, 2))
+		random := rand.New(rand.NewPCG(tier.Seed()+1, 2))
 		for range 200 {
 			keys := make([]K, 40)
 			for i := range keys {

@@ -2,6 +2,7 @@ package tidy
 
 import (
 	"go/ast"
+	"go/types"
 	"slices"
 	"testing"
 )
@@ -26,6 +27,22 @@ func checkPropertySeeds(t *sourceTree) (found []finding) {
 	return found
 }
 
+// checkFixedSeeds reports generators in tests whose seed is a literal, and which a run on new seeds therefore misses.
+func checkFixedSeeds(t *sourceTree) (found []finding) {
+	for _, f := range t.goFiles(func(f *sourceFile) bool { return f.test }) {
+		for node := range ast.Preorder(f.ast) {
+			call, ok := node.(*ast.CallExpr)
+			if !ok || types.ExprString(call.Fun) != "rand.NewPCG" {
+				continue
+			}
+			if _, isLiteral := call.Args[0].(*ast.BasicLit); isLiteral && !t.useDirective(f, call.Pos(), "fixed") {
+				found = append(found, t.findingAt(f, call.Pos(), "this generator never gets a new seed: add tier.Seed() to its first argument"))
+			}
+		}
+	}
+	return found
+}
+
 func hasImport(f *sourceFile, path string) bool {
 	return slices.ContainsFunc(f.ast.Imports, func(spec *ast.ImportSpec) bool { return importOf(spec) == path })
 }
@@ -36,5 +53,14 @@ func TestPropertySeeds(t *testing.T) {
 	wantFindings(t, checkPropertySeeds, []ruleCase{
 		{"unseeded", singleFile("fsm/a_test.go", property), "random seed"},
 		{"seeded in another file", map[string]string{"fsm/a_test.go": property, "fsm/b_test.go": seed}, ""},
+	})
+}
+
+func TestFixedSeeds(t *testing.T) {
+	source := func(call string) map[string]string { return singleFile("fsm/a_test.go", "package fsm\nvar r = "+call) }
+	wantFindings(t, checkFixedSeeds, []ruleCase{
+		{"literal", source("rand.NewPCG(1, 2)"), "never gets a new seed"},
+		{"from the tier", source("rand.NewPCG(tier.Seed()+1, 2)"), ""},
+		{"with a reason", source("rand.NewPCG(1, 2) //tidy:fixed a benchmark"), ""},
 	})
 }

@@ -30,6 +30,7 @@ var rules = []struct {
 	{"module_pins", checkPinnedModules},
 	{"metrics_imports", checkMetricsImports},
 	{"property_seeds", checkPropertySeeds},
+	{"fixed_seeds", checkFixedSeeds},
 	{"top_level", checkTopLevelEntries},
 	{"workplace_paths", checkMachinePaths},
 	{"citations", checkCitations},

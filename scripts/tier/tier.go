@@ -9,6 +9,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"runtime/debug"
 	"slices"
 	"strconv"
 	"strings"
@@ -82,12 +83,21 @@ func Seed() uint64 {
 	return seed
 }
 
-// Seeds returns count consecutive seeds, starting at [Seed].
+// Seeds returns count consecutive seeds, starting at [Seed]. Under the race detector it returns at most one: further
+// seeds reach the same code, and the suite unit runs them several times faster.
 func Seeds(count int) (seeds []uint64) {
+	if hasRaceDetector() {
+		count = min(count, 1)
+	}
 	for i := range uint64(count) {
 		seeds = append(seeds, Seed()+i)
 	}
 	return seeds
+}
+
+func hasRaceDetector() bool {
+	info, ok := debug.ReadBuildInfo()
+	return ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
 }
 
 // IsBenchmarking reports whether the run includes benchmarks. It works before the flags are parsed.

@@ -32,6 +32,9 @@ func TestTierFromSettings(t *testing.T) {
 func TestSeeds(t *testing.T) {
 	for first, want := range map[string][]uint64{"": {0, 1}, "700": {700, 701}} {
 		t.Setenv("RONDO_TEST_SEED", first)
+		if hasRaceDetector() {
+			want = want[:1]
+		}
 		if got := Seeds(2); !slices.Equal(got, want) {
 			t.Errorf("from %q: got %v, want %v", first, got, want)
 		}

@@ -9,6 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/hashicorp/raft"
+
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 func TestKeepsCompletedWrites(t *testing.T) {
@@ -67,7 +69,7 @@ func TestKeepsCompletedWrites(t *testing.T) {
 func TestLosesOrKeepsInFlightWrites(t *testing.T) {
 	outcome := func(seed uint64) (kept bool) {
 		synctest.Test(t, func(t *testing.T) {
-			disk := New(seed)
+			disk := New(tier.Seed() + seed)
 			disk.SetWriteDelay(time.Millisecond)
 			done := make(chan error, 1)
 			go func() { done <- disk.Logs().StoreLogs([]*raft.Log{{Index: 1}, {Index: 2}}) }()

@@ -140,7 +140,7 @@ func writeSyntheticLog(t *testing.T, tickets int) syntheticEventLog {
 		ticket, activity, agent string
 		at                      time.Time
 	}
-	random := rand.New(rand.NewPCG(2, 7))
+	random := rand.New(rand.NewPCG(tier.Seed()+2, 7))
 	first := time.Date(2024, 2, 26, 0, 0, 0, 0, time.UTC) // spans 29 February
 	var events []event
 	for i := range tickets {

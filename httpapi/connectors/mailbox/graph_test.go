@@ -63,7 +63,7 @@ func TestGraphRecordsEachMailOnce(t *testing.T) {
 	}
 	for seed := range seeds {
 		synctest.Test(t, func(t *testing.T) {
-			random := rand.New(rand.NewPCG(seed, 1))
+			random := rand.New(rand.NewPCG(tier.Seed()+seed, 1))
 			f, g := newGraphFixture(t)
 			f.poll()
 			var want []string

@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rondohq/rondo/cluster/storage"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 func must(t *testing.T, err error) {
@@ -50,7 +51,7 @@ func TestCorruptionHitsLiveBytes(t *testing.T) {
 	}
 	for seed := range uint64(20) {
 		must(t, os.WriteFile(path, before, 0o600))
-		file, what, err := CorruptFirstExisting(data, []string{Snapshot, Log}, rand.New(rand.NewPCG(seed, 0)))
+		file, what, err := CorruptFirstExisting(data, []string{Snapshot, Log}, rand.New(rand.NewPCG(tier.Seed()+seed, 0)))
 		must(t, err)
 		after, err := os.ReadFile(path)
 		must(t, err)

@@ -291,7 +291,7 @@ func listDir(t *testing.T, dir string) string {
 // TestBoltSurvivesTornWrites checks that a database survives torn power cuts only if it syncs.
 func TestBoltSurvivesTornWrites(t *testing.T) {
 	for _, program := range []string{"bolt", "bolt-nosync"} {
-		for seed := range uint64(3) {
+		for _, seed := range tier.Seeds(3) {
 			dir := t.TempDir()
 			disk, end := serveDisk(t, dir)
 			runRole(t, program, dir)

@@ -20,7 +20,7 @@ func countsEverything(store.InboxHandle, store.TeamHandle) bool { return true }
 func TestOwnTurnsAgree(t *testing.T) {
 	tier.Require(t, tier.CI)
 	exercised := map[string]int{}
-	for seed := range uint64(8) {
+	for _, seed := range tier.Seeds(8) {
 		l := newRandomWorkload(t, seed)
 		startMs := l.nowMs
 		counts := verifyEvents(l.run(oracleEntries).events()).Agents

@@ -48,7 +48,7 @@ func TestVerifyFromUpgradeBaseline(t *testing.T) {
 // TestVerifyAfterRetention runs loads until retention has deleted their start.
 func TestVerifyAfterRetention(t *testing.T) {
 	tier.Require(t, tier.CI)
-	for seed := range uint64(3) {
+	for _, seed := range tier.Seeds(3) {
 		l := newRandomWorkload(t, seed)
 		l.mustApply(fsm.PutHistoryRetention{Days: fsm.MinHistoryDays})
 		for range 2 * fsm.MinHistoryDays {
@@ -66,7 +66,7 @@ func TestVerifyAfterRetention(t *testing.T) {
 func TestVerifyWithInactiveRetention(t *testing.T) {
 	tier.Require(t, tier.CI)
 	var closed, deleted uint64
-	for seed := range uint64(8) {
+	for _, seed := range tier.Seeds(8) {
 		l := newRandomWorkload(t, seed)
 		l.periodic = false // its leaps in time would delete events before they are exported
 		l.mustApply(fsm.PutHistoryRetention{Days: 7})

@@ -42,7 +42,8 @@ func TestTurnsReportNamesTheCause(t *testing.T) {
 			want: "kept 0, 8 below an even share: 8 fewer from offers that were not accepted; own actions: offers not accepted (10)"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			g := &greedyScenario{testCluster: newTestCluster(t, test.level), Rand: rand.New(rand.NewPCG(1, 1)), tactic: [][]greedyMove{test.tactic}, slow: test.slow}
+			random := rand.New(rand.NewPCG(1, 1)) //tidy:fixed each case expects one sentence
+			g := &greedyScenario{testCluster: newTestCluster(t, test.level), Rand: random, tactic: [][]greedyMove{test.tactic}, slow: test.slow}
 			team := fsm.PutTeam{ID: "t", Name: "T", SelfJoin: true, Rotation: &test.rotation}
 			for _, id := range append([]store.AgentID{greedy}, colleagues...) {
 				g.mustApply(putAgent(id), fsm.PutPresence{Agent: id, Status: "available"})

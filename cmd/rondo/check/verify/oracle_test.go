@@ -99,7 +99,7 @@ func (l *randomWorkload) saveFailingEvents(seed uint64) {
 func TestTruncatedHistoryHasNoFalseViolations(t *testing.T) {
 	tier.Require(t, tier.CI)
 	turns := 0
-	for seed := range *seeds / 4 {
+	for _, seed := range oracleSeeds()[:*seeds/4] {
 		events := newRandomWorkload(t, seed).run(oracleEntries).events()
 		for start := 3; start < len(events); start += 1 + start/3 {
 			r := verifyEvents(events[start:])

@@ -49,7 +49,7 @@ func TestOvertakingByReservedConversationIsFound(t *testing.T) {
 
 // TestOracleAcrossUpgrade checks that an upgrade with waiting conversations raises no false alarm, before or after.
 func TestOracleAcrossUpgrade(t *testing.T) {
-	for seed := range *seeds / 4 {
+	for _, seed := range oracleSeeds()[:*seeds/4] {
 		l := newRandomWorkloadAtLevel(t, seed, 9).run(oracleEntries / 2)
 		l.mustApply(fsm.RaiseSemantics{To: store.MaxFeatureLevel})
 		if r := verifyEvents(l.run(oracleEntries / 2).events()); !r.OK || l.violation != "" {

@@ -181,7 +181,7 @@ func TestNoRandomEditPasses(t *testing.T) {
 	if !passes(lines) {
 		t.Fatal("the unchanged export fails")
 	}
-	random := rand.New(rand.NewPCG(57, 0))
+	random := rand.New(rand.NewPCG(tier.Seed()+57, 0))
 	for edits := 0; edits < 1000; {
 		edited := editExport(random, lines)
 		if slices.Equal(edited, lines) {

@@ -61,15 +61,15 @@ func (r randomInput) file(kind string) string {
 	})
 }
 
-func seedCount(t *testing.T) uint64 {
+func importSeeds(t *testing.T) []uint64 {
 	t.Helper()
 	tier.Require(t, tier.CI)
-	return 10
+	return tier.Seeds(tier.Pick(0, 4, 10))
 }
 
 func TestImportDryRunPredictsTheRealRun(t *testing.T) {
 	all := ""
-	for seed := range seedCount(t) {
+	for _, seed := range importSeeds(t) {
 		n, d := startNode(t), randomInput{rand.New(rand.NewPCG(seed, 1))}
 		n.mustRun("agents: {ana: {name: Ana}}\nteams: {t: {members: [{agent: ana}], rotation: {assign_to: anyone}}}\n"+
 			"inboxes: {in: {assignment: {mode: rotation, team: t}}}\nnumbering: {phone_region: US}", "apply", "-f", "-")
@@ -131,7 +131,7 @@ func (r randomInput) manifest() string {
 
 func TestApplyDryRunPredictsTheRealRun(t *testing.T) {
 	applied, stopped := 0, 0
-	for seed := range seedCount(t) {
+	for _, seed := range importSeeds(t) {
 		n, d := startNode(t), randomInput{rand.New(rand.NewPCG(seed, 2))}
 		for step := range 12 {
 			file, args := d.manifest(), []string{"apply", "-f", "-", d.pick("--prune", "--prune=false", "--prune=false")}

@@ -77,7 +77,7 @@ func (n *testNode) describePeople() string {
 
 func TestConsoleAndCommandImportAlike(t *testing.T) {
 	combined := 0
-	for seed := range seedCount(t) {
+	for _, seed := range importSeeds(t) {
 		command, console := startNode(t), startNode(t)
 		random := randomInput{rand.New(rand.NewPCG(seed, 3))}
 		for _, kind := range []string{"agents", "contacts", "agents", "contacts", "contacts"} {

@@ -92,7 +92,7 @@ func TestEveryStoredSettingIsExported(t *testing.T) {
 	var missing []string
 	for seed := range uint64(maxConfigurations) {
 		source, copied := startNode(t), startNode(t)
-		configureRandomly(source, seed)
+		configureRandomly(source, tier.Seed()+seed)
 		copied.mustRun(source.export(), "apply", "-f", "-")
 		noteValues("", reflect.ValueOf(configurationRowsOf(copied.Copy())), hasValue)
 		missing = slices.DeleteFunc(slices.Sorted(maps.Keys(hasValue)), func(path string) bool { return hasValue[path] })
