@@ -22,7 +22,7 @@ import (
 
 // recordedPorts are the first ports of the clusters in the recorded data directories.
 var recordedPorts = []int{
-	12000, 14430, 15240, 19020, 20460, 21450, 22080, 22350, 22890, 23070, 24150, 25140, 26310, 26490, 29280, 30990, 31080,
+	12000, 12090, 14430, 15240, 19020, 20460, 21450, 22080, 22350, 22890, 23070, 24150, 25140, 26310, 26490, 29280, 30990, 31080,
 }
 
 func init() {
