@@ -186,8 +186,10 @@ func (s *State) IsNoticeCurrent(rec Record, n Notice, channel NotificationChanne
 	c, ok := s.Conversations.Get(rec.Conversation)
 	inbox, _ := s.Inboxes.Get(s.AccessInboxOf(&c))
 	switch {
-	case !ok || c.Status == StatusClosed || s.ContactOf(c).ErasedMs != 0:
+	case !ok || s.ContactOf(c).ErasedMs != 0:
 		return false
+	case c.Status == StatusClosed: // the assignment itself closes some leads, which are news all the same
+		return c.ClosesOnAssignment() && n.Kind == NoticeAssigned && c.Assignment.Assignee == n.Agent && !rec.Bulk
 	case n.Kind == NoticeOffered:
 		offer, ok := s.Offers.Get(rec.Offer)
 		return ok && offer.Status == OfferOpen && offer.WithdrawalReason == NotWithdrawn && offer.DueMs > nowMs

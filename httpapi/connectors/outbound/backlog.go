@@ -72,7 +72,7 @@ func loadBacklog(view *store.State, c store.Connector, stored string, now time.T
 		if rec.ID.Compare(p.Read) > 0 {
 			break
 		}
-		b.add(rec, func(agent store.AgentHandle) bool {
+		b.add(view, rec, func(agent store.AgentHandle) bool {
 			from, behind := p.Behind[agent]
 			return behind && rec.ID.Compare(from) >= 0
 		})
@@ -107,7 +107,7 @@ func (b *notificationBacklog) encodePosition() string {
 }
 
 func isExpired(rec *store.Record, now time.Time) bool {
-	return now.Sub(time.UnixMilli(rec.TimeMs)) > retry.MessageTTL
+	return now.Sub(time.UnixMilli(rec.TimeMs)) > retry.NotificationTTL
 }
 
 // catchUp reads the new records.
@@ -115,13 +115,13 @@ func (b *notificationBacklog) catchUp(view *store.State) {
 	for rec := range view.Records.From(b.read) {
 		if rec.ID != b.read {
 			b.unsaved++
-			b.add(rec, func(store.AgentHandle) bool { return true })
+			b.add(view, rec, func(store.AgentHandle) bool { return true })
 		}
 	}
 	b.read = view.Records.NewestRecordID()
 }
 
-func (b *notificationBacklog) add(rec store.Record, wanted func(store.AgentHandle) bool) {
+func (b *notificationBacklog) add(view *store.State, rec store.Record, wanted func(store.AgentHandle) bool) {
 	for _, n := range rec.Notices {
 		if n.Channels&b.channel == 0 || !wanted(n.Agent) {
 			continue
@@ -134,7 +134,7 @@ func (b *notificationBacklog) add(rec store.Record, wanted func(store.AgentHandl
 		// The newest notification of a kind says all that the earlier ones about the conversation did.
 		r.waiting = slices.DeleteFunc(r.waiting, func(old notification) bool {
 			return old.Kind == n.Kind && old.rec.Conversation == rec.Conversation && old.rec.Team == rec.Team &&
-				(rec.Conversation != 0 || old.rec.Inbox == rec.Inbox)
+				(rec.Conversation != 0 || old.rec.Inbox == rec.Inbox && view.NoticeSubject(old.rec) == view.NoticeSubject(&rec))
 		})
 		r.waiting = append(r.waiting[max(0, len(r.waiting)+1-fsm.MaxNotifications):], notification{n, &rec})
 		b.changed = true

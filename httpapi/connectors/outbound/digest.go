@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -17,14 +18,22 @@ const (
 	LanguageSetting = "language" // a key of translations; default: en
 )
 
-// maxLines limits the notifications that one message lists.
-const maxLines = 10
+// Limits of the notifications that one message lists, and of their details. An email lists all that can wait for an agent.
+const (
+	maxSlackLines       = 10
+	maxSlackDetailBytes = 6000
+	maxMailLines        = fsm.MaxNotifications
+	maxMailDetailBytes  = 500_000
+)
 
-// A digest is one message to an agent. Its texts are plain, single lines.
+// A digest is one message to an agent. Its texts are plain and, except for the details, single lines.
 type digest struct {
 	subject string
 	lines   []digestLine
 	open    string // label of the links
+
+	details map[int]string // by the index of the line that they follow
+	replyTo string         // the address of the only customer; see isPlainEmail
 }
 
 // A digestLine is a sentence with a link to the console. link is "" if the console's URL is not set.
@@ -36,6 +45,8 @@ type translation struct {
 	other               string
 	several, more       string // with a count
 	test, open, unnamed string
+
+	email, phone, company, subject, message string // labels of details
 }
 
 var translations = map[string]translation{
@@ -49,6 +60,7 @@ var translations = map[string]translation{
 		},
 		other: "Notification", several: "%d notifications", more: "And %d more",
 		test: "Test message: Rondo can send you notifications here", open: "Open in Rondo", unnamed: "Conversation",
+		email: "Email", phone: "Phone", company: "Company", subject: "Subject", message: "Message",
 	},
 	"de": {
 		kinds: map[string]string{
@@ -60,6 +72,7 @@ var translations = map[string]translation{
 		},
 		other: "Benachrichtigung", several: "%d Benachrichtigungen", more: "Und %d weitere",
 		test: "Testnachricht: Rondo kann Sie hier benachrichtigen", open: "In Rondo öffnen", unnamed: "Konversation", //nolint:misspell // German
+		email: "E-Mail", phone: "Telefon", company: "Firma", subject: "Betreff", message: "Nachricht",
 	},
 }
 
@@ -86,7 +99,7 @@ func consoleLink(c store.Connector, route ...string) string {
 
 func newTestMessageDigest(c store.Connector) digest {
 	w := translationFor(c)
-	return digest{w.test, []digestLine{{w.test, consoleLink(c, "inbox")}}, w.open}
+	return digest{subject: w.test, lines: []digestLine{{w.test, consoleLink(c, "inbox")}}, open: w.open}
 }
 
 // buildDigest lists offers first, because they expire, and then the newest notifications.
@@ -103,7 +116,15 @@ func buildDigest(view *store.State, c store.Connector, notifications []notificat
 	}
 	slices.SortStableFunc(notifications, func(a, b notification) int { return rank(a) - rank(b) })
 	d := digest{open: w.open}
-	for _, n := range notifications[:min(len(notifications), maxLines)] {
+	maxLines, maxDetailBytes := maxMailLines, maxMailDetailBytes
+	if c.Kind == store.SlackKind {
+		maxLines, maxDetailBytes = maxSlackLines, maxSlackDetailBytes
+	}
+	listed := notifications[:min(len(notifications), maxLines)]
+	if c.Setting(DetailsSetting) == DetailsOn {
+		d.addDetails(view, w, listed, maxDetailBytes)
+	}
+	for _, n := range listed {
 		d.lines = append(d.lines, w.formatLine(view, c, n))
 	}
 	if d.subject = d.lines[0].text; len(notifications) > 1 {
@@ -124,9 +145,11 @@ func (w translation) formatLine(view *store.State, c store.Connector, n notifica
 	team, hasTeam := view.Teams.Get(n.rec.Team)
 	switch {
 	case hasConversation:
-		inbox, _ := view.Inboxes.Get(conversation.Inbox)
 		name := cmp.Or(view.CustomerName(conversation), w.unnamed+" "+string(conversation.ID))
-		l.text += ": " + sanitizeName(name) + " (" + sanitizeName(cmp.Or(inbox.Name, string(inbox.ID))) + ")"
+		l.text += ": " + sanitizeName(name)
+		if inbox, exists := view.Inboxes.Get(conversation.Inbox); exists {
+			l.text += " (" + sanitizeName(cmp.Or(inbox.Name, string(inbox.ID))) + ")"
+		}
 		if n.Kind != store.NoticeOffered { // offers are accepted in the inbox
 			l.link = consoleLink(c, "story", string(conversation.ID))
 		}

@@ -10,10 +10,10 @@
 // an agent goes into one message, and obsolete notifications are dropped just before sending.
 //
 // A message or an agent that fails backs off alone (package retry), until it is sent, dismissed
-// or an hour old.
+// or expired: a message after an hour, and a notification after three days.
 //
 // Errors that are stored or logged never contain a customer's address or a message's text.
 //
 // Read sender.go (the loop), then replies.go and channels.go for customers, and backlog.go,
-// notify.go, digest.go, slack.go and smtp.go for agents. request.go makes the HTTP requests.
+// notify.go, digest.go, details.go, slack.go and smtp.go for agents. request.go makes the HTTP requests.
 package outbound

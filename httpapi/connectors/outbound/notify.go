@@ -35,6 +35,17 @@ func sendDigest(ctx context.Context, via notifier, to store.Agent, d digest) *pr
 	return withAgentName(to, via.send(ctx, to, d))
 }
 
+// sendWithOrWithoutDetails sends a rejected digest again without its details. Otherwise one submission that a spam filter
+// rejects would hold back all of the agent's notifications.
+func sendWithOrWithoutDetails(ctx context.Context, via notifier, to store.Agent, d digest) *provider.Failure {
+	f := sendDigest(ctx, via, to, d)
+	if f == nil || f.Reason != provider.Rejected || len(d.details) == 0 {
+		return f
+	}
+	d.details, d.replyTo = nil, ""
+	return sendDigest(ctx, via, to, d)
+}
+
 // SendTest sends a test message from a notifier to an agent, whatever the agent's preferences.
 func (n Transport) SendTest(ctx context.Context, c store.Connector, to store.Agent) *provider.Failure {
 	return sendDigest(ctx, n.newNotifier(c, time.Now), to, newTestMessageDigest(c))
@@ -85,11 +96,12 @@ func (s *Sender) notifyAgent(ctx context.Context, o *connectorState, handle stor
 		return !wanted || isExpired(n.rec, now)
 	})
 	if expired {
-		detail := "notifications for agent " + string(agent.ID) + " were dropped because they could not be sent within an hour"
+		detail := "notifications for agent " + string(agent.ID) + " were dropped because they could not be sent within three days"
 		o.items.RecordFailure(ctx, retry.Item{ID: item.ID + ":expired"}, &provider.Failure{Reason: provider.Expired, Recovery: provider.Final, Detail: detail}, now)
 	}
 	if tried = len(r.waiting) > 0; tried {
-		if f = sendDigest(ctx, o.notifier, agent, buildDigest(view, o.connector, r.waiting)); f != nil {
+		f = sendWithOrWithoutDetails(ctx, o.notifier, agent, buildDigest(view, o.connector, r.waiting))
+		if f != nil {
 			o.items.RecordFailure(ctx, item, f, now)
 			return true, f
 		}

@@ -66,6 +66,9 @@ func slackBlocks(d digest) string {
 		if l.link != "" {
 			elements = append(elements, map[string]string{"type": "link", "url": l.link, "text": d.open})
 		}
+		if details := d.details[i]; details != "" {
+			elements = append(elements, map[string]string{"type": "text", "text": "\n" + details})
+		}
 	}
 	blocks, _ := json.Marshal([]any{map[string]any{ // strings always encode
 		"type": "rich_text", "elements": []any{map[string]any{"type": "rich_text_section", "elements": elements}},

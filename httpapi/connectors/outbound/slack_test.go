@@ -119,7 +119,8 @@ func TestOneMessageAfterAnOutage(t *testing.T) {
 	f.replaceLeader()
 	got := f.runAfter(0)
 	wantPosts(t, got, "UANA: 37 notifications – Assigned to you: Customer 36 (Support)")
-	if body, _ := url.QueryUnescape(got[len(got)-1].body); strings.Count(body, "/story/") != maxLines || !strings.Contains(body, "And 27 more") || f.storedStatus().Reason != "" {
+	body, _ := url.QueryUnescape(got[len(got)-1].body)
+	if strings.Count(body, "/story/") != maxSlackLines || !strings.Contains(body, "And 27 more") || f.storedStatus().Reason != "" {
 		t.Errorf("the status is %q after the digest %s", f.storedStatus().Reason, body)
 	}
 }
@@ -137,14 +138,14 @@ func TestNotificationArrivesSoonAfterAnOutage(t *testing.T) {
 	f.wantItems()
 }
 
-func TestNotificationsAreRetriedForAnHour(t *testing.T) {
+func TestNotificationsAreRetriedForThreeDays(t *testing.T) {
 	t.Parallel()
 	f := newSlackFixture(t)
 	f.respondWith(http.StatusOK, `{"ok":false,"error":"invalid_auth"}`)
 	f.receiveMessage("c1", "Kim", nil)
 	attempts := len(f.runAfter(0))
 	for range 14 {
-		attempts += len(f.runAfter(retry.MaxBackoff))
+		attempts += len(f.runAfter(6 * time.Hour))
 	}
 	if attempts != 12 || f.storedStatus().Reason != "unauthorized" {
 		t.Errorf("%d attempts; the status is %q", attempts, f.storedStatus().Reason)

@@ -151,10 +151,14 @@ func composeMail(from, to *mail.Address, domain string, d digest) []byte {
 	} {
 		b.WriteString(h[0] + ": " + h[1] + "\r\n")
 	}
+	if d.replyTo != "" {
+		b.WriteString("Reply-To: <" + d.replyTo + ">\r\n")
+	}
 	b.WriteString("\r\n")
 	body := quotedprintable.NewWriter(&b)
-	for _, l := range d.lines {
-		_, _ = body.Write([]byte(strings.TrimSpace(l.text+"\r\n"+l.link) + "\r\n\r\n")) // a buffer accepts everything
+	for i, l := range d.lines {
+		text := strings.TrimSpace(l.text+"\r\n"+l.link) + "\r\n" + d.details[i]
+		_, _ = body.Write([]byte(strings.TrimSpace(text) + "\r\n\r\n")) // a buffer accepts everything
 	}
 	_ = body.Close()
 	return b.Bytes()

@@ -23,6 +23,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
+// spamWord makes a mailServer reject a message.
+const spamWord = "jackpot"
+
 // A mailServer is the back end of a go-smtp server that accepts rondo with the password secret.
 type mailServer struct {
 	mechanism string
@@ -105,6 +108,9 @@ func (s *mailSession) Rcpt(to string, _ *smtp.RcptOptions) error {
 
 func (s *mailSession) Data(r io.Reader) error {
 	raw, _ := io.ReadAll(r) // a truncated message fails the test's comparison
+	if strings.Contains(string(raw), spamWord) {
+		return &smtp.SMTPError{Code: 554, Message: "rejected as spam"}
+	}
 	message, err := mail.ReadMessage(strings.NewReader(string(raw)))
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -31,8 +31,11 @@ const (
 	// MaxRequestedWait limits the wait that a provider can ask for.
 	MaxRequestedWait = 15 * time.Minute
 
-	// MessageTTL is how long a message or a notification remains worth sending.
+	// MessageTTL is how long a message to a customer remains worth sending.
 	MessageTTL = time.Hour
+
+	// NotificationTTL is how long a notification that is still current is retried. It outlasts a weekend.
+	NotificationTTL = 3 * 24 * time.Hour
 )
 
 // Backoff returns the wait after a failure that follows earlier consecutive failures.

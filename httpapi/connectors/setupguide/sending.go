@@ -30,13 +30,18 @@ var (
 		Where:    "what agents get unless they choose otherwise: work (work that needs them, and alerts) or chosen (nothing)",
 		validate: validateOneOf(store.NotifyOfWork, store.NotifyChosen),
 	}
+	details = Value{
+		Name:     outbound.DetailsSetting,
+		Where:    "on to include the customer's addresses, message and form answers, or off (the default)",
+		validate: validateOneOf(outbound.DetailsOn, outbound.DetailsOff),
+	}
 )
 
 var slackGuide = Guide{
 	Kind: store.SlackKind, Provider: "Slack",
 	Values: []Value{
 		{Name: outbound.SlackToken, Secret: true, Requirement: Required, Where: "the Bot User OAuth Token, shown at api.slack.com/apps under your app's OAuth & Permissions"},
-		console, language, notify, apiValues,
+		console, language, notify, details, apiValues,
 	},
 	Steps: []Step{
 		{"Give your app these bot token scopes, and install it in your workspace", "chat:write users:read users:read.email"},
@@ -60,7 +65,7 @@ var smtpGuide = Guide{
 		{Name: "service_account", Where: "the JSON key file of a Google service account with domain-wide delegation", Secret: true, validate: validateServiceAccount},
 		{Name: "refresh_token", Where: "a refresh token that the sending user granted to the OAuth client", Secret: true},
 		{Name: "token_url", Where: "the OAuth token endpoint, if it is not the usual one", validate: validateSite},
-		console, language, notify,
+		console, language, notify, details,
 	},
 	Steps: []Step{{"Allow the account to send mail from the sender's address", ""}},
 }

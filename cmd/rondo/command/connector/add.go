@@ -50,6 +50,7 @@ type addConnectorOperation struct {
 
 	team, publicURL         string
 	allowHost, createsInbox bool
+	hasPrompted             bool
 }
 
 // A connectorSpec is the body of PUT /v1/connectors/{id}.
@@ -166,6 +167,9 @@ func (a *addConnectorOperation) run() error {
 	if a.sendsNotifications() && a.Settings[store.NotifySetting] == "" {
 		a.Settings[store.NotifySetting] = store.NotifyOfWork
 	}
+	if err := a.askAboutDetails(); err != nil {
+		return err
+	}
 	if a.allowHost {
 		if err := a.allowHosts(a.cmd, a.o); err != nil {
 			return err
@@ -278,6 +282,20 @@ func (a *addConnectorOperation) fillMissingValues() error {
 	return nil
 }
 
+// askAboutDetails asks whether a notifier includes customer details. A complete command line gets no question,
+// because a script may run at a terminal.
+func (a *addConnectorOperation) askAboutDetails() error {
+	if !a.sendsNotifications() || !a.hasPrompted || a.Settings[outbound.DetailsSetting] != "" {
+		return nil
+	}
+	answer, err := promptLine(a.cmd, "Include the customer's addresses, message and form answers, so that agents can call or reply at once?\n"+
+		"Rondo cannot erase what it has sent. [y/N]: ")
+	if strings.HasPrefix(strings.ToLower(answer), "y") {
+		a.Settings[outbound.DetailsSetting] = outbound.DetailsOn
+	}
+	return err
+}
+
 // promptUntilValid prompts for a value until it is valid.
 func (a *addConnectorOperation) promptUntilValid(v setupguide.Value) (string, error) {
 	if !canPrompt() {
@@ -286,6 +304,7 @@ func (a *addConnectorOperation) promptUntilValid(v setupguide.Value) (string, er
 		}
 		return "", cli.UsageErrorf("--setting %s=VALUE is required: enter %s", v.Name, v.Where)
 	}
+	a.hasPrompted = true
 	for {
 		text, err := promptForValue(a.cmd, v)
 		if err != nil {
