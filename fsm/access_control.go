@@ -89,12 +89,15 @@ type PutAccessSettings struct {
 	// If `true`, agents, restricted supervisors and scoped tokens see only the contacts, teams, agents and rules of their
 	// own inboxes, and a form's answers are not copied to its contact.
 	IsolateInboxes *bool `json:"isolate_inboxes" cbor:"3,keyasint,omitempty" since:"12"`
+	// If `true`, people can ask for an email with a link that resets their password. It needs an `smtp` connector and
+	// the cluster's public URL.
+	PasswordReset *bool `json:"password_reset" cbor:"4,keyasint,omitempty" since:"14"`
 }
 
 // Validate implements Command.
 func (c PutAccessSettings) Validate() error {
 	var check store.Validator
-	if c.RestrictSupervisors == nil && c.RestrictAgents == nil && c.IsolateInboxes == nil {
+	if c == (PutAccessSettings{}) {
 		check.Add("/restrict_supervisors", "required", "set it to true or false")
 	}
 	return check.Err()
@@ -106,5 +109,6 @@ func (c PutAccessSettings) apply(tx *Tx) (store.Result, error) {
 	tx.Settings.RestrictSupervisors = *cmp.Or(c.RestrictSupervisors, &tx.Settings.RestrictSupervisors)
 	tx.Settings.RestrictAgents = *cmp.Or(c.RestrictAgents, &tx.Settings.RestrictAgents)
 	tx.Settings.IsolateInboxes = *cmp.Or(c.IsolateInboxes, &tx.Settings.IsolateInboxes)
+	tx.Settings.PasswordReset = *cmp.Or(c.PasswordReset, &tx.Settings.PasswordReset)
 	return store.Result{}, nil
 }

@@ -196,6 +196,7 @@ func (c SetPassword) apply(tx *Tx) (store.Result, error) {
 	}
 	row.Password, row.Revision, row.Link, row.LinkUntilMs = c.Password, tx.Seq, store.SecretHash{}, 0
 	row.PasswordSuperseded = false
+	row.Reset = store.PasswordReset{}
 	tx.Credentials.Put(row.WithSignInFrom(c.Address))
 	tx.emit(store.Record{Event: store.PasswordChanged, Agent: agent.Handle}, nil)
 	tx.endSessions(agent.Handle)
@@ -228,11 +229,11 @@ func (c NoteSessions) apply(tx *Tx) (store.Result, error) {
 	return store.Result{}, nil
 }
 
-// CredentialByInvitation returns the credential that an invitation link belongs to, if the link is still valid.
+// CredentialByInvitation returns the credential that an invitation or a reset link belongs to, if the link is still valid.
 func CredentialByInvitation(s *store.State, link store.SecretHash) (row store.Credential, ok bool) {
 	key, found := s.Credentials.Links.Next(store.InvitationKey{Hash: link})
 	if !found || key.Hash != link || link == (store.SecretHash{}) {
-		return row, false
+		return credentialByResetLink(s, link)
 	}
 	row, ok = s.Credentials.Get(key.Agent)
 	return row, ok && row.LinkUntilMs > s.NowMs
@@ -261,6 +262,7 @@ func (c ChangePassword) apply(tx *Tx) (store.Result, error) {
 	}
 	c.recordSuccess(tx)
 	row.Password, row.Revision, row.Link, row.LinkUntilMs = c.Password, tx.Seq, store.SecretHash{}, 0
+	row.Reset = store.PasswordReset{}
 	tx.Credentials.Put(row)
 	tx.emit(store.Record{Event: store.PasswordChanged, Agent: row.Agent}, nil)
 	for _, other := range slices.Collect(tx.Sessions.OfAgent(row.Agent)) {

@@ -71,6 +71,9 @@ func rejectPrivilegeEscalation(s *store.State, by Caller, c Command) *store.Reje
 
 // credentialGrantedBy returns a token with the powers that a command gives to its caller or to somebody else.
 func credentialGrantedBy(s *store.State, c Command) (granted store.Token, grants bool) {
+	if role, redirects := redirectsResetLinks(s, c); redirects {
+		return store.Token{TokenScope: store.TokenScope{Role: role}}, true
+	}
 	admin := store.Token{TokenScope: store.TokenScope{Role: store.RoleAdmin}}
 	signInAs := func(id store.AgentID) (store.Token, bool) {
 		agent, exists := s.Agents.ByID(id)

@@ -466,6 +466,8 @@ func accessGrowthCases() []growthCase {
 		growthCaseOf("join_token.use", join, UseJoinToken{"n2", [32]byte{2}, store.SecretHash{4}}),
 		growthCaseOf("agent.invite", invite),
 		growthCaseOf("password.set", invite, password),
+		growthCaseOf("password.reset_request", PutAgent{ID: "ana", Name: "Ana", Email: "ana@example.com"},
+			PutAccessSettings{PasswordReset: new(true)}, inviteAnaWith(1), resetAnaWith(2)),
 		growthCaseFrom("password.change", func(h *harness) Command {
 			return ChangePassword{Session: store.SecretHash{5}, Verified: h.state.Seq, Password: "$argon2id$y", TryMarks: TryMarks{1, 2}}
 		}, invite, password),

@@ -61,6 +61,7 @@ var commandsNotStressed = map[string]string{
 	"semantics.raise": "of the cluster", "node.announce": "of the cluster", "node.forget": "of the cluster", "presence.renew": "leases are not drawn",
 	"primary_site.set":       "of the cluster",
 	"inactive_retention.put": "once, at the beginning",
+	"password.reset_request": "does not affect routing",
 
 	"regions.prefer": "of the cluster", "retention.put": "once, at the beginning", "history.key_put": "of the cluster", "history.checkpoint_put": "of the cluster",
 	"account.put": skipReasonAccounts, "account.delete": skipReasonAccounts, "account_settings.put": skipReasonAccounts,

@@ -20,6 +20,7 @@ openapi.yaml:
     - '#/paths/~1servez/get/responses'
     - '#/paths/~1v1~1sign-in~1openid/get/responses'
     - '#/paths/~1v1~1sign-in~1openid~1callback/get/responses'
+    - '#/paths/~1reset-password/get/responses'
     - '#/paths/~1set-password/get/responses'
     - '#/paths/~1sign-in/get/responses'
     - '#/paths/~1signed-in/get/responses'

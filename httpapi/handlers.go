@@ -43,7 +43,7 @@ func newHandlers(a *rest.API, o Options) (h handlers, err error) {
 	if err != nil {
 		return handlers{}, err
 	}
-	h.integrations.EnableInvitationEmail(a)
+	h.integrations.EnableEmail(a)
 	h.reports, err = reports.NewHandlers(a, (*reports.OfflineHistory)(o.offline), o.Registry)
 	return h, err
 }

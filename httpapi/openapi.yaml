@@ -17356,6 +17356,7 @@ paths:
                 restrict_supervisors: false
                 restrict_agents: false
                 isolate_inboxes: false
+                password_reset: false
                 strangers:
                   - address: 127.0.0.1
                     actor: system:anonymous
@@ -17415,6 +17416,7 @@ paths:
                 restrict_supervisors: true
                 restrict_agents: false
                 isolate_inboxes: false
+                password_reset: false
                 strangers: []
         "400":
           $ref: '#/components/responses/Invalid'
@@ -17643,6 +17645,7 @@ paths:
                 restrict_supervisors: false
                 restrict_agents: false
                 isolate_inboxes: false
+                password_reset: false
                 strangers: []
         "400":
           $ref: '#/components/responses/Invalid'
@@ -19842,7 +19845,7 @@ paths:
                 version: test
                 upgrade:
                   finished: true
-                  semantics: 13
+                  semantics: 14
                   waits_for: null
                   way_back_closes: null
                 access_controlled: false
@@ -19972,7 +19975,7 @@ paths:
                 $ref: '#/components/schemas/Upgrade'
               example:
                 finished: true
-                semantics: 13
+                semantics: 14
                 waits_for: null
                 way_back_closes: null
         "400":
@@ -28093,6 +28096,71 @@ paths:
                 "current_password": "plum-harbour-violin",
                 "password": "cedar-lantern-orbit"
               }'
+  /v1/password/reset:
+    post:
+      operationId: requestPasswordReset
+      tags: [access]
+      summary: Ask for a password reset link
+      description: Emails the agent a link for `POST /v1/password`, which works once, for one hour. It needs the access setting `password_reset`. The response is the same for every name, whether or not an email is sent.
+      x-permission: sessions.begin
+      parameters:
+        - $ref: '#/components/parameters/Rondo-Actor'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/access.passwordResetBody'
+            example:
+              name: ana@example.com
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/PasswordReset'
+              example:
+                accepted: true
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          description: |-
+            Forbidden.
+
+            * `not_permitted`: Permission denied.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_permitted]
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+      x-codeSamples:
+        - lang: Shell
+          source: |-
+            curl -X POST http://127.0.0.1:4600/v1/password/reset \
+              --json '{
+                "name": "ana@example.com"
+              }'
   /v1/presets:
     get:
       operationId: listPresets
@@ -35171,7 +35239,8 @@ paths:
                   - views.write
                   - webhooks.read
                   - webhooks.write
-                semantics: 13
+                semantics: 14
+                access_version: f122518b0014553a
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -39765,6 +39834,32 @@ paths:
         - lang: Shell
           source: curl http://127.0.0.1:4600/readyz
       x-other-parameters: ignored
+  /reset-password:
+    get:
+      operationId: resetPasswordPage
+      tags: [access]
+      summary: Show the page for a forgotten password
+      x-permission: sessions.begin
+      parameters: []
+      responses:
+        "200":
+          description: Success.
+          content:
+            text/html:
+              schema:
+                type: string
+              example: |-
+                <!doctype html>
+                <html lang="en">
+                <head>
+                <meta charset="utf-8">
+                <meta name="viewport" content="width=device-width, initial-scale=1">
+                <title>Reset your password for Rondo</title>
+                ...
+      x-codeSamples:
+        - lang: Shell
+          source: curl http://127.0.0.1:4600/reset-password
+      x-other-parameters: ignored
   /servez:
     get:
       operationId: getServez
@@ -40126,6 +40221,9 @@ components:
         isolate_inboxes:
           type: boolean
           description: Whether callers see only the contacts and configuration of their own inboxes.
+        password_reset:
+          type: boolean
+          description: Whether people can reset their password by email. Omitted until an upgrade from 0.18.0 or earlier is finished.
         strangers:
           type: array
           items:
@@ -40135,7 +40233,7 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/Warning'
-          description: The inboxes that are not isolated because they have no access list, and the rules whose publisher has no access to their inbox. Omitted if there are none.
+          description: The inboxes that are not isolated because they have no access list, and the rules whose publisher has no access to their inbox, and what `password_reset` lacks. Omitted if there are none.
     Account:
       type: object
       description: 'A saved account: a company whose contacts share an owner.'
@@ -40395,6 +40493,10 @@ components:
           format: int64
           minimum: 0
           description: Increases with every change to this resource.
+        sign_in:
+          type: string
+          enum: [active, invited, invitation_expired, not_invited]
+          description: '`active` once the agent has set a password or used single sign-on, and otherwise the state of their invitation. Omitted for a bot, and while access control is off.'
         warnings:
           type: array
           items:
@@ -46139,7 +46241,7 @@ components:
       properties:
         code:
           type: string
-          enum: [cluster_rejects_work, cluster_unhealthy, anonymous_proxy_requests, outgoing_paused, unstaffed, no_matching_agent, overdue, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered, at_capacity, escalation_blocked, long_wait, no_alert_recipient, no_email_address, below_target, no_agent_available, certificate_not_renewing, backups_lost, backups_failing, backups_overdue, reload_rejected, cluster_unknown, cluster_near_limit, setting_without_effect, closed]
+          enum: [cluster_rejects_work, cluster_unhealthy, anonymous_proxy_requests, outgoing_paused, unstaffed, no_matching_agent, overdue, members_unreachable, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered, at_capacity, escalation_blocked, long_wait, no_alert_recipient, no_email_address, below_target, no_agent_available, certificate_not_renewing, backups_lost, backups_failing, backups_overdue, reload_rejected, cluster_unknown, cluster_near_limit, setting_without_effect, closed]
           description: What is wrong. Later releases add codes, so show `detail` for one that you do not know.
         severity:
           type: string
@@ -46167,6 +46269,11 @@ components:
           allOf:
             - $ref: '#/components/schemas/IneffectiveSetting'
           description: Only for `setting_without_effect`.
+        agents:
+          type: array
+          items:
+            type: string
+          description: The agents' ids. Only for `members_unreachable` and `no_email_address`.
     LiveFigures:
       type: object
       description: The current workload and today's service level.
@@ -48623,6 +48730,14 @@ components:
         agent:
           type: string
           description: The id of the agent whose password was changed.
+    PasswordReset:
+      type: object
+      description: The confirmation of a request for a reset link.
+      required: [accepted]
+      properties:
+        accepted:
+          type: boolean
+          description: Always `true`.
     PlainStep:
       type: object
       description: An action without parameters. Send an empty object.
@@ -49371,6 +49486,11 @@ components:
           nullable: true
           x-omitempty: true
           description: If `true`, agents, restricted supervisors and scoped tokens see only the contacts, teams, agents and rules of their own inboxes, and a form's answers are not copied to its contact.
+        password_reset:
+          type: boolean
+          nullable: true
+          x-omitempty: true
+          description: If `true`, people can ask for an email with a link that resets their password. It needs an `smtp` connector and the cluster's public URL.
     PutAccount:
       type: object
       description: Creates or replaces a saved account. The change applies to later conversations; it moves no assigned conversation and changes no contact's owner.
@@ -52546,7 +52666,7 @@ components:
     Self:
       type: object
       description: The identity and permissions of the caller.
-      required: [actor, controlled, name, token, signed_in, role, rights, semantics]
+      required: [actor, controlled, name, token, signed_in, role, rights, semantics, access_version]
       properties:
         actor:
           type: string
@@ -52581,6 +52701,9 @@ components:
           minimum: 0
           maximum: 4294967295
           description: The active feature level, which determines the requests that the cluster accepts.
+        access_version:
+          type: string
+          description: An opaque value that changes with the caller's role, permissions, and visible inboxes and teams. Reload cached data when it does.
     SendFailure:
       type: object
       description: A connector's latest failure to send a message.
@@ -56071,6 +56194,17 @@ components:
         cut:
           type: boolean
           description: Whether there are more than are listed.
+    access.passwordResetBody:
+      type: object
+      description: A request for a reset link.
+      additionalProperties: false
+      required: [name]
+      properties:
+        name:
+          type: string
+          minLength: 1
+          maxLength: 254
+          description: The agent's id or email address.
     events.signingKeyRequest:
       type: object
       description: A request to replace the signing key.

@@ -27,6 +27,11 @@ var pageRoutes = []rest.Route{
 	{Kind: rest.KindProbe, Method: "GET", Path: rest.ChangePage, Permission: "sessions.begin", Query: rest.AnyParameter, Action: pageAction("change_password.html"), RouteDoc: rest.RouteDoc{
 		ID: "changePasswordPage", Summary: "Show the change password page", Tag: "access",
 	}},
+	{
+		Kind: rest.KindProbe, Method: "GET", Path: rest.ResetPage, Permission: "sessions.begin", Query: rest.AnyParameter,
+		Action:   pageAction("reset_password.html"),
+		RouteDoc: rest.RouteDoc{ID: "resetPasswordPage", Summary: "Show the page for a forgotten password", Tag: "access"},
+	},
 }
 
 // pageAction returns the action of a route that serves a page. Its Content Security Policy allows
@@ -47,6 +52,9 @@ func pageAction(name string) rest.Action {
 		message := text
 		if a.Auth.SSO != nil {
 			message = strings.Replace(text, "<!-- company -->", `<a class="button second" href=".`+access.SSOPath+`">Use your company account</a>`, 1)
+		}
+		if access.OffersPasswordReset(a.Cluster.View(0)) {
+			message = strings.Replace(message, "<main>", `<main class="resets">`, 1)
 		}
 		return rest.Response{Status: http.StatusOK, Body: rest.RawBody{ContentType: "text/html; charset=utf-8", Text: message}, Header: header}, nil
 	})

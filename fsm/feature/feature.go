@@ -309,6 +309,11 @@ const (
 	RecordedBackups Feature = 13 // The leader records its backup destinations.
 )
 
+// Level 14: signing in.
+const (
+	PasswordResets Feature = 14 // People can reset their own password.
+)
+
 // Level 13: large sites.
 const (
 	NarrowSettling Feature = 13 // A rename settles nothing, a membership settles its agent, and reviewing reservations spends steps.

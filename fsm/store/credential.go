@@ -34,12 +34,24 @@ type Credential struct {
 	// PasswordSuperseded means that Password is from before an account was unlinked. Where single
 	// sign-on is enforced, unlinking a leaver's account must not make their password work again.
 	PasswordSuperseded bool `cbor:"11,keyasint,omitempty" since:"11"`
+
+	Reset PasswordReset `cbor:"12,keyasint,omitzero" since:"14"`
+}
+
+// A PasswordReset is the latest link that was requested without an admin; see fsm.RequestPasswordReset.
+type PasswordReset struct {
+	Link        SecretHash `cbor:"1,keyasint,omitzero" since:"14"`
+	Email       string     `cbor:"2,keyasint,omitempty" since:"14"` // where the link was sent
+	RequestedMs int64      `cbor:"3,keyasint,omitempty" since:"14"`
+	Requests    uint32     `cbor:"4,keyasint,omitempty" since:"14"` // in the current period
+	PeriodEndMs int64      `cbor:"5,keyasint,omitempty" since:"14"`
 }
 
 // Credentials is the table of credentials.
 type Credentials struct {
 	Table[AgentHandle, Credential]
-	Links Index[InvitationKey, Credential]
+	Links      Index[InvitationKey, Credential]
+	ResetLinks Index[InvitationKey, Credential]
 }
 
 // An InvitationKey is a key in the index of invitation links by hash.
@@ -54,18 +66,26 @@ func newCredentials() Credentials {
 		newIndex(invitationKeys, func(c *Credential) (InvitationKey, bool) {
 			return InvitationKey{c.Link, c.Agent}, c.Link != SecretHash{}
 		}),
+		newIndex(invitationKeys, func(c *Credential) (InvitationKey, bool) {
+			return InvitationKey{c.Reset.Link, c.Agent}, c.Reset.Link != SecretHash{}
+		}),
 	}
 }
 
 func (t Credentials) clone() Credentials {
-	return Credentials{cloneTable(t.Table), cloneIndex(t.Links)}
+	return Credentials{cloneTable(t.Table), cloneIndex(t.Links), cloneIndex(t.ResetLinks)}
 }
 
 // Put stores row under its agent.
-func (t Credentials) Put(row Credential) { t.Links.reindex(t.set(row.Agent, &row), &row) }
+func (t Credentials) Put(row Credential) { t.reindex(t.set(row.Agent, &row), &row) }
 
 // Delete removes a row and its index entries.
-func (t Credentials) Delete(agent AgentHandle) { t.Links.reindex(t.Remove(agent), nil) }
+func (t Credentials) Delete(agent AgentHandle) { t.reindex(t.Remove(agent), nil) }
+
+func (t Credentials) reindex(old, row *Credential) {
+	t.Links.reindex(old, row)
+	t.ResetLinks.reindex(old, row)
+}
 
 // HasSignedInFrom reports whether the agent has signed in from place before.
 func (c Credential) HasSignedInFrom(origin SignInKey) bool {

@@ -152,6 +152,7 @@ type Settings struct {
 
 	RestrictAgents bool `cbor:"150,keyasint,omitempty" since:"10"` // see fsm.rejectActionAffectingColleagues
 	IsolateInboxes bool `cbor:"151,keyasint,omitempty" since:"12"` // see fsm/access_isolation.go
+	PasswordReset  bool `cbor:"152,keyasint,omitempty" since:"14"` // see fsm/access_password_reset.go
 
 	Retention ConversationRetention `cbor:"32,keyasint,omitzero" since:"5"`
 

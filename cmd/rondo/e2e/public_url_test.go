@@ -109,6 +109,7 @@ func TestPublicURLIsTheDefault(t *testing.T) {
 	j.writeFile("rondo.toml", fmt.Sprintf("[oidc]\nissuer = %q\nclient_id = 'rondo'\nenforce = 'off'\n", issuer.URL))
 	j.runRondo(0, "init", "--url", "https://rondo.test")
 	j.writeFile("people.csv", "name,email,team\nAda Lind,ada@example.com,Key Accounts\nBo Chen,bo@example.com,\n")
+	j.awaitOutput("password reset by email is on", "access", "status")
 	j.awaitOutput("creates team key-accounts", "import", "agents", j.path("people.csv"), "--invite", "--dry-run")
 	j.awaitOutput("bo: https://rondo.test/set-password#", "import", "agents", j.path("people.csv"), "--invite", "--team", "sales")
 	j.awaitOutput("https://rondo.test/v1/connectors/form/", "connector", "create", "form", "--team", "sales")

@@ -108,3 +108,20 @@ func exercisePublicURL(t *testing.T, servers []*testServer, status int) {
 	}
 	servers[0].requestWithRetry(t, http.MethodPut, "/v1/cluster/url", `{}`).want(t, status, want)
 }
+
+// exercisePasswordReset asks for a link in a name that nobody has, so the notifier needs no server.
+func exercisePasswordReset(t *testing.T, servers []*testServer, status int) {
+	t.Helper()
+	const on = `{"password_reset":true}`
+	n := servers[0]
+	if status != http.StatusOK {
+		n.requestWithRetry(t, http.MethodPut, "/v1/access/settings", on).want(t, status, upgradeUnfinishedProblem)
+		return
+	}
+	n.requestWithRetry(t, http.MethodPut, "/v1/access/settings", on).want(t, status, on)
+	n.requestWithRetry(t, http.MethodPut, "/v1/cluster/url", `{"url":"https://rondo.test"}`)
+	n.requestWithRetry(t, http.MethodPut, "/v1/connectors/resets", `{"name":"Mail","kind":"smtp"}`)
+	n.requestWithRetry(t, http.MethodPost, "/v1/password/reset", `{"name":"nobody"}`, "Idempotency-Key: ").want(t, status, `{"accepted":true}`)
+	n.requestWithRetry(t, http.MethodDelete, "/v1/connectors/resets", "")
+	n.requestWithRetry(t, http.MethodPut, "/v1/cluster/url", `{}`).want(t, status, `{"url":null}`)
+}

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
@@ -51,16 +52,22 @@ type accessView struct {
 	RestrictAgents bool `json:"restrict_agents"`
 	// Whether callers see only the contacts and configuration of their own inboxes.
 	IsolateInboxes bool `json:"isolate_inboxes"`
+	// Whether people can reset their password by email. Omitted until an upgrade from 0.18.0 or earlier is finished.
+	PasswordReset *bool `json:"password_reset,omitempty"`
 	// Clients that called this node without a token in the last day, most recent first. Empty
 	// while access control is on.
 	Strangers []rest.AnonymousClientView `json:"strangers"`
 	// The inboxes that are not isolated because they have no access list, and the rules whose publisher has no access
-	// to their inbox. Omitted if there are none.
+	// to their inbox, and what `password_reset` lacks. Omitted if there are none.
 	Warnings []render.WarningView `json:"warnings,omitempty"`
 }
 
 func viewAccess(s *store.State) accessView {
-	var warnings []render.WarningView
+	var passwordReset *bool
+	if s.Has(feature.PasswordResets) {
+		passwordReset = new(s.Settings.PasswordReset)
+	}
+	warnings := warnOfPasswordReset(s)
 	for inbox := range s.Inboxes.AscendByID("") {
 		warnings = append(warnings, render.WarnOfInboxAccess(s, inbox)...)
 	}
@@ -69,6 +76,7 @@ func viewAccess(s *store.State) accessView {
 		RestrictSupervisors: s.Settings.RestrictSupervisors,
 		RestrictAgents:      s.Settings.RestrictAgents,
 		IsolateInboxes:      s.Settings.IsolateInboxes,
+		PasswordReset:       passwordReset,
 		Strangers:           []rest.AnonymousClientView{},
 		Warnings:            warnings,
 	}
@@ -124,6 +132,9 @@ type selfView struct {
 	Role       *string          `json:"role"`       // Null without credentials, or if the token lists its permissions.
 	Rights     []string         `json:"rights"`     // The caller's permissions. Lists all permissions while access control is off.
 	Semantics  uint32           `json:"semantics"`  // The active feature level, which determines the requests that the cluster accepts.
+
+	// An opaque value that changes with the caller's role, permissions, and visible inboxes and teams. Reload cached data when it does.
+	AccessVersion string `json:"access_version"`
 }
 
 func getSelf(a *rest.API, c *rest.Request) (rest.Response, error) {
@@ -150,5 +161,6 @@ func getSelf(a *rest.API, c *rest.Request) (rest.Response, error) {
 			view.Rights = append(view.Rights, string(right.Permission))
 		}
 	}
+	view.AccessVersion = computeAccessVersion(v, c.Principal.Caller(v), view.Rights)
 	return rest.OKResponse(v, view)
 }

@@ -1,11 +1,14 @@
 package access
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/connectors/outbound"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 	"github.com/rondohq/rondo/httpapi/internal/strictjson"
 )
@@ -53,10 +56,15 @@ func deliverInvitation(a *rest.API, c *rest.Request, v *store.State, agent store
 	if public := v.Settings.Public.URL; public != "" {
 		view.URL = public + *view.Path
 	}
-	if c.Query["send"] == "" || a.EmailInvitation == nil {
+	if c.Query["send"] == "" || a.SendEmail == nil {
 		return
 	}
-	switch sent, err := a.EmailInvitation(c.Ctx, v, agent, *view.Path); {
+	ctx, cancel := context.WithTimeout(c.Ctx, a.Timeout*3/4) // the response must still bring the link
+	defer cancel()
+	sent, err := a.SendEmail(v, func(network outbound.Transport, notifier store.Connector) *provider.Failure {
+		return network.SendInvitation(ctx, v, notifier, agent, *view.Path)
+	})
+	switch {
 	case err != nil:
 		view.EmailError = err.Error()
 	case sent:

@@ -39,6 +39,7 @@ var signInRoutes = []rest.Route{
 		Description: "Needs a session, not a token, and the current password. Ends your other sessions and voids an open invitation; this session continues. Wrong passwords count towards the same limits as at sign-in.",
 		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 	}},
+	passwordResetRoute,
 	{Kind: rest.KindSignIn, Method: "POST", Path: "/v1/sign-out", Permission: "sessions.begin", Action: rest.BodyAction[rest.EmptyBody, signedOutView](signOut), RouteDoc: rest.RouteDoc{
 		ID: "signOut", Summary: "Sign out on all devices", Tag: "access",
 		Description: "Ends all your sessions. If you are not signed in, the request still succeeds and `agent` is null.",
@@ -203,11 +204,16 @@ func setPassword(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, rest.RejectionProblem(fsm.InvitationUsedRejection(), store.IdempotencyKey{})
 	}
 	agent, _ := v.Agents.Get(row.Agent)
-	if a.Auth.SSO.IsRequiredFor(v, agent) {
+	isReset := row.Reset.Link == link
+	if a.Auth.SSO.IsRequiredFor(v, agent) || isReset && wouldResetBypassSSO(a, v, agent) {
 		return rest.Response{}, ssoRequiredProblem()
 	}
 	command := fsm.SetPassword{Link: link, Password: hash, Address: fsm.SignInAttemptKeys(v, "", 0, c.Principal.Address).Address, Minted: secret.Hash(made)}
-	return startSession(a, c, command, agent, made, body.Cookie)
+	response, err := startSession(a, c, command, agent, made, body.Cookie)
+	if err == nil && isReset {
+		go sendResetConfirmation(a, v, agent)
+	}
+	return response, err
 }
 
 // startSession proposes a command that starts a session, and returns the session's secret to the

@@ -6,8 +6,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// An accessTracker notices when a stream's caller loses sight of inboxes or teams. Any data that the client shows may
-// then be hidden, and a change of the access settings has no event.
+// An accessTracker notices when a stream's caller gains or loses sight of inboxes or teams. Any data that the client shows may
+// then be wrong, and a change of the access settings has no event.
 type accessTracker struct {
 	isStarted bool
 	inputs    accessInputs
@@ -21,17 +21,19 @@ type accessInputs struct {
 	seesAllInboxes bool
 }
 
-// update records what the viewer sees, and reports whether that is less than at the previous call.
-func (t *accessTracker) update(to *streamViewer) (isReduced bool) {
+// update records what the viewer sees, and reports whether that is less or more than at the previous call.
+func (t *accessTracker) update(to *streamViewer) (isReduced, isExtended bool) {
 	inputs := accessInputs{to.view.ConfigurationVersion(), to.by.IsIsolated(), to.view.SeesAllInboxes(to.by.Agent)}
 	if t.isStarted && inputs == t.inputs {
-		return false
+		return false, false
 	}
 	visible := to.by.RestrictQuery(to.view, store.ConversationFilter{})
 	keepsAll := includesAll(visible.Inbox, t.visible.Inbox) && includesAll(visible.InboxlessTeam, t.visible.InboxlessTeam)
 	isReduced = t.isStarted && (!keepsAll || inputs.isIsolated && !t.inputs.isIsolated)
+	hadAll := includesAll(t.visible.Inbox, visible.Inbox) && includesAll(t.visible.InboxlessTeam, visible.InboxlessTeam)
+	isExtended = t.isStarted && (!hadAll || t.inputs.isIsolated && !inputs.isIsolated)
 	*t = accessTracker{isStarted: true, inputs: inputs, visible: visible}
-	return isReduced
+	return isReduced, isExtended
 }
 
 func includesAll[T cmp.Ordered](filter, other store.ValueSetFilter[T]) bool {

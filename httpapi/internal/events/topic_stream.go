@@ -69,7 +69,7 @@ func (s *topicStream) run(ctx context.Context) (why string) {
 		if err != nil {
 			return s.end(endedRevoked, rest.ToProblem(err, &rest.Request{Route: s.route}).Body.Detail)
 		}
-		s.noteReducedAccess(&audience)
+		s.noteChangedAccess(&audience)
 		caughtUp := s.bufferQueued(&batch, queued, &audience)
 		clear(queued) // the events hold rows that may be erased
 		spare = queued
@@ -101,15 +101,19 @@ func (s *topicStream) run(ctx context.Context) (why string) {
 	return endedByClient
 }
 
-// noteReducedAccess adds the topic access to the changes of any stream that has asked for changes.
-func (s *topicStream) noteReducedAccess(to *streamViewer) {
-	if s.by.Token == nil || !s.access.update(to) {
+// noteChangedAccess adds the topic access to the changes of any stream that has asked for changes.
+func (s *topicStream) noteChangedAccess(to *streamViewer) {
+	if s.by.Token == nil {
+		return
+	}
+	isReduced, isExtended := s.access.update(to)
+	if !isReduced && !isExtended {
 		return
 	}
 	for _, wanted := range s.interests {
 		if wanted.changes {
 			s.changes.Topics[topicAccess] = to.view.Index
-			s.changes.AccessReduced = true
+			s.changes.AccessReduced = isReduced
 			s.changedMs = max(s.changedMs, to.view.NowMs)
 			return
 		}

@@ -66,6 +66,7 @@ var fieldEnums = map[string][]string{
 	"operator.healthView.state":                      clusterhealth.States,
 	"render.teamRules.when_away":                     enumValues(store.AwayPolicy.String),
 	"render.AgentView.kind":                          enumValues(store.AgentKind.String),
+	"render.AgentView.sign_in":                       render.SignInStates,
 	"render.inboxAssignmentView.known_without_owner": enumValues(store.UnownedContactPolicy.String),
 	"render.sameCompanyView.by":                      {store.ByDomain, store.ByField, "both"},
 	"contacts.contactAccountView.by":                 {store.ByDomain, store.ByField},

@@ -19,6 +19,10 @@ type AgentView struct {
 	Open     int             `json:"open"`     // The number of open conversations assigned to the agent.
 	Revision uint64          `json:"revision"` // Increases with every change to this resource.
 
+	// `active` once the agent has set a password or used single sign-on, and otherwise the state of their invitation.
+	// Omitted for a bot, and while access control is off.
+	SignIn string `json:"sign_in,omitempty"`
+
 	Warnings []WarningView `json:"warnings,omitempty"` // Warnings about the change. Omitted if there are none.
 }
 
@@ -65,6 +69,7 @@ func ViewAgent(v *store.State, row store.Agent) AgentView {
 		ID: row.ID, Name: row.Name, Kind: row.Kind.String(), profileView: viewProfile(row), Groups: agentGroupIDs(v, row.Handle),
 		Limits:   viewLimits(row.Limits),
 		Presence: ViewPresence(v, row),
+		SignIn:   viewSignInState(v, row),
 		Teams:    agentTeamIDs(v, row.Handle), Open: v.OpenConversationCount(row.Handle), Revision: row.Revision,
 	}
 }

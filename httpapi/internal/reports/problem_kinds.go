@@ -32,6 +32,7 @@ var problemKinds = []problemKind{
 	{"unstaffed", critical, "agents", "Nobody is available in {name}"},
 	{"no_matching_agent", critical, "agents", "No available agent in {name} has the required skill, language, region, shift or access"},
 	{"overdue", critical, "customers", "Replies are overdue in {name}"},
+	{"members_unreachable", critical, "agents", "Agents in {name} get work, but cannot sign in to see it"},
 	{"connector_failing", critical, "connector", "Requests of the connector {name} fail"},
 	{"connector_rejecting", critical, "connector", "The connector {name} rejects deliveries"},
 	{"connector_failed_items", critical, "connector", "The connector {name} has failed items"},

@@ -32,6 +32,7 @@ func (h *Handlers) findDisruptions(ctx context.Context, a *rest.API, r reportReq
 		p.Since = found.Since
 		problems = append(problems, p)
 	}
+	problems = append(problems, findUnreachableMembers(r.view, a.Auth.SSO, by, r.nowMs)...)
 	return append(problems, findUnreachableAgents(r.view, by)...)
 }
 
@@ -59,12 +60,19 @@ func findUnreachableAgents(v *store.State, by fsm.Caller) (problems []listedProb
 		if notifier.Setting(store.NotifySetting) != store.NotifyOfWork || !by.SeesConnector(v, notifier) {
 			continue
 		}
+		var agents []store.Agent
 		for agent := range v.Agents.AscendByID("") {
-			lacksAddress := agent.Email == "" && !isEmergencyAdmin(v, agent)
+			lacksAddress := agent.Email == "" && !agent.Suspended && !isEmergencyAdmin(v, agent) &&
+				!by.HidesID(v, store.ResourceAgent, string(agent.ID))
 			if lacksAddress && v.DefaultChannelsFor(&agent, store.NoticeAssigned)&store.ChannelOfNotifierKind(notifier.Kind) != 0 {
-				problems = append(problems, newProblem("no_email_address", problemSubject{"connector", string(notifier.ID), notifier.Name}))
-				break
+				agents = append(agents, agent)
 			}
+		}
+		if len(agents) > 0 {
+			p := newProblem("no_email_address", problemSubject{"connector", string(notifier.ID), notifier.Name})
+			p.nameAgents(agents)
+			p.Fix.Command = "rondo agent set " + string(agents[0].ID) + " --email ADDRESS"
+			problems = append(problems, p)
 		}
 	}
 	return problems

@@ -7,6 +7,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/report"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 	"github.com/rondohq/rondo/httpapi/internal/teams"
@@ -48,6 +49,7 @@ type listedProblem struct {
 
 	Customers *affectedCustomers        `json:"customers,omitempty"` // Omitted if the problem is not about particular customers.
 	Setting   *teams.IneffectiveSetting `json:"setting,omitempty"`   // Only for `setting_without_effect`.
+	Agents    []store.AgentID           `json:"agents,omitempty"`    // The agents' ids. Only for `members_unreachable` and `no_email_address`.
 }
 
 // A problemSubject is what has a problem.

@@ -12,6 +12,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 	"github.com/rondohq/rondo/httpapi/auth/openid"
+	"github.com/rondohq/rondo/httpapi/connectors/outbound"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
 	"github.com/rondohq/rondo/httpapi/egress"
 	"github.com/rondohq/rondo/httpapi/limit/ratelimit"
 )
@@ -46,9 +48,12 @@ type API struct {
 	AdminHosts     func(*store.State) bool // whether the hosts that admins allow are called; nil: no
 	Allowlist      func() egress.Allowlist // may be nil
 
-	// EmailInvitation sends an agent the link to a page. It reports false if there is no mail notifier. It is nil in a dry run.
-	EmailInvitation func(ctx context.Context, v *store.State, to store.Agent, path string) (sent bool, err error)
+	// SendEmail calls send with the mail notifier, and reports false if there is none. It is nil in a dry run.
+	SendEmail func(v *store.State, send EmailFunc) (sent bool, err error)
 }
+
+// An EmailFunc sends one email that does not pass through the event history.
+type EmailFunc func(network outbound.Transport, notifier store.Connector) *provider.Failure
 
 // Config configures NewAPI. The fields are documented on httpapi.Options, which also supplies
 // the defaults.

@@ -12,6 +12,7 @@ const (
 	PasswordPage = "/set-password"
 	SignedInPage = "/signed-in"
 	ChangePage   = "/change-password"
+	ResetPage    = "/reset-password"
 )
 
 // An HTMLPage is an HTML response.

@@ -13,7 +13,7 @@ import (
 
 func (c command) setCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "set", Short: "Restrict what supervisors and agents can do", Args: cobra.NoArgs,
+		Use: "set", Short: "Restrict what supervisors and agents can do, or allow password resets", Args: cobra.NoArgs,
 		Example: "  rondo access set --restrict-agents\n  rondo access set --isolate-inboxes\n  rondo access set --restrict-supervisors=false",
 	}
 	flags := map[string]*bool{
@@ -21,6 +21,7 @@ func (c command) setCommand() *cobra.Command {
 		"restrict-agents":      cmd.Flags().Bool("restrict-agents", false, "agents change only their own conversations, and cannot edit contacts or create conversations"),
 		"isolate-inboxes": cmd.Flags().Bool("isolate-inboxes", false,
 			"agents, supervisors and scoped tokens see only the contacts, teams, agents and rules of their own inboxes"),
+		"password-reset": cmd.Flags().Bool("password-reset", false, "people can reset a forgotten password by email"),
 	}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		settings := map[string]bool{}
@@ -31,7 +32,7 @@ func (c command) setCommand() *cobra.Command {
 		}
 		if len(settings) == 0 {
 			return cli.UsageErrorf(
-				"nothing to set: specify --restrict-supervisors, --restrict-agents or --isolate-inboxes, with =false to turn it off")
+				"nothing to set: specify --restrict-supervisors, --restrict-agents, --isolate-inboxes or --password-reset, with =false to turn it off")
 		}
 		p := c.options.Printer(cmd)
 		return c.options.WithClient(cmd.Context(), func(ctx context.Context, api *client.Client) error {
@@ -61,6 +62,15 @@ func showSettings(p *cli.Printer, doc map[string]any) error {
 			line = "inboxes are not isolated: agents see all contacts and the whole configuration"
 		} else if doc["controlled"] != true {
 			line = "inboxes are isolated only once access control is on; run rondo access start"
+		}
+		if err := p.Line("%s", line); err != nil {
+			return err
+		}
+	}
+	if isOn, known := doc["password_reset"].(bool); known {
+		line := "password reset by email is off; to turn it on, run rondo access set --password-reset"
+		if isOn {
+			line = "password reset by email is on"
 		}
 		if err := p.Line("%s", line); err != nil {
 			return err

@@ -224,6 +224,9 @@ func (o *initOptions) configureCluster(ctx context.Context, api *client.Client) 
 	if err != nil || cluster.Controlled {
 		return result, err
 	}
+	if err := enablePasswordReset(ctx, api); err != nil {
+		return result, fmt.Errorf("turn on password reset: %w", err)
+	}
 	link := secret.New()
 	if err := o.inviteAdmin(ctx, api, link); err != nil {
 		return result, fmt.Errorf("invite the first admin: %w", err)
@@ -239,6 +242,16 @@ func (o *initOptions) configureCluster(ctx context.Context, api *client.Client) 
 	}
 	_, err = api.Do(ctx, http.MethodPost, "/v1/access/start", cli.Doc{"token": tokenID, "secret_sha256": secret.HexHash(secret.New())}, nil)
 	return result, err
+}
+
+// enablePasswordReset does nothing in a trial whose upgrade is not finished, which does not have the setting yet.
+func enablePasswordReset(ctx context.Context, api *client.Client) error {
+	var settings cli.Doc
+	if _, err := api.Do(ctx, http.MethodGet, "/v1/access", nil, &settings); err != nil || settings["password_reset"] == nil {
+		return err
+	}
+	_, err := api.Do(ctx, http.MethodPut, "/v1/access/settings", cli.Doc{"password_reset": true}, nil)
+	return err
 }
 
 // inviteAdmin creates the first admin, or gives that role to an agent of the trial.

@@ -99,6 +99,7 @@ var agentColumns = []Column{
 	}},
 	TimestampColumn("SINCE", "/presence/since"),
 	TextColumn("REASON", "/presence/reason"), TextColumn("OPEN", "/open"), TextColumn("MAX OPEN", "/limits/open"), TextColumn("TEAMS", "/teams"),
+	TextColumn("SIGN-IN", "/sign_in"),
 }
 
 var groupColumns = []Column{TextColumn("ID", "/id"), TextColumn("NAME", "/name"), countColumn("SIZE", "/members"), TextColumn("MEMBERS", "/members")}

@@ -177,6 +177,7 @@ var Access = &Resource{
 		{Pointer: "/restrict_supervisors", Kind: Bool, Default: true, KeptIfOmitted: true, Help: "apply access lists to supervisors"},
 		{Pointer: "/restrict_agents", Kind: Bool, Default: false, KeptIfOmitted: true, Help: "limit agents to their own conversations"},
 		{Pointer: "/isolate_inboxes", Kind: Bool, Default: false, KeptIfOmitted: true, Help: "hide other inboxes' contacts and settings"},
+		{Pointer: "/password_reset", Kind: Bool, Default: false, KeptIfOmitted: true, Help: "let people reset their password by email"},
 	},
 }
 
