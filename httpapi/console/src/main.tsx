@@ -1,4 +1,5 @@
 import { render } from "preact";
+import { followAccessChanges } from "./data/accessChanges";
 import { currentAgentId, loadCurrentUser } from "./data/api";
 import { startStream, streamStarted } from "./data/stream";
 import { offersRoot } from "./shell/alerts";
@@ -24,6 +25,7 @@ if (user === undefined && root) render(<ConnectionError />, root);
 if (user && root) {
   if (returnHash && !location.hash) location.hash = returnHash;
   sessionStorage.removeItem("rondo.back");
+  followAccessChanges();
   startStream();
   startShortcuts();
   startNotifications();

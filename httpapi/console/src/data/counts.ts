@@ -20,10 +20,15 @@ function listNarrowestTopics({ assignee, state, team }: ConversationFilter): Top
 export const dependsOnContacts = ({ contact, follower, owner, search, source, waiting }: ConversationFilter) =>
   Boolean(contact || follower || owner || search || source || waiting);
 
+/** Whether the time or an agent's presence can change the filter's matches. */
+export const needsPolling = ({ waiting, sla, older_than, opened_after, returned_after }: ConversationFilter) =>
+  Boolean(waiting || sla || older_than || opened_after || returned_after);
+
 /** Returns the topics that cover the conversations that match a filter. */
 export const listFilterTopics = (filter: ConversationFilter): Topic[] => [
   "access",
   ...listNarrowestTopics(filter),
+  ...(filter.waiting ? (["agent.presence_changed"] as const) : []),
   ...(dependsOnContacts(filter) ? (["contact:*"] as const) : []),
 ];
 
@@ -43,7 +48,7 @@ export function useConversationCount(filter: ConversationFilter | undefined, gro
       query && hasPermission("conversations.read")
         ? (await api.call("GET /v1/conversations/count", { query: { ...query, ...freshness } })).data
         : undefined,
-    filter ? listFilterTopics(filter) : [],
+    filter ? { topics: () => listFilterTopics(filter), isPolled: needsPolling(filter) } : [],
     countThrottleMs,
   ).value;
 }

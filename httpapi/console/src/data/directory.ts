@@ -2,7 +2,7 @@ import { computed, signal } from "@preact/signals";
 import { type Agent, type Inbox, Refusal, type Rotation, type Team } from "../../client/rondo";
 import { route } from "../shell/route";
 import { t } from "../texts";
-import { api, currentAgentId, isUpgradedTo, subscribeToWrites } from "./api";
+import { api, currentAgentId, currentUser, isUpgradedTo, subscribeToWrites } from "./api";
 import { countThrottleMs, listThrottleMs } from "./counts";
 import { createLiveSignal, createRefresher, currentFreshness, isTransient, type LiveData, sharedFreshness } from "./live";
 import type { Throttle } from "./refresher";
@@ -108,6 +108,16 @@ subscribe(() => ({ events: rowEvents, changes: ["team.*", "group.*"] }), {
     if (!allTeams.peek().value) reloadCaches(); // there are no teams to compare with yet
   },
   onGap: reloadCaches,
+});
+
+const signInEvents: Topic[] = ["agent.invited", "agent.password_changed", "agent.signed_in"];
+
+// Only an admin has the list of all agents who have not signed in.
+subscribe(() => ({ events: currentUser.value?.role === "admin" ? signInEvents : [] }), {
+  onEvent: ({ type, data: { agent } }) => {
+    if (!agent || !signInEvents.some((topic) => topic === type)) return;
+    if (agentCache.rows.peek()?.get(agent)?.sign_in !== "active") agentCache.invalidate(agent);
+  },
 });
 
 /** Reloads the rotations of the teams that differ, and the agents who have joined or left them. */

@@ -3,7 +3,7 @@ import { useLayoutEffect, useMemo } from "preact/hooks";
 import { Refusal } from "../../client/rondo";
 import { subscribeToWrites } from "./api";
 import { findRows, type Row, replaceRows } from "./merge";
-import { Refresher, type Throttle } from "./refresher";
+import { pollIntervalMs, Refresher, type Throttle } from "./refresher";
 import { deliveredIndex, lastWrittenIndex, streamStarted, streamState, subscribe } from "./stream";
 import type { Change } from "./subscriptions";
 import type { Topic } from "./topics";
@@ -34,6 +34,8 @@ export interface Triggers<T = never> {
   getCarriedValue?: (change: Change) => T | undefined;
   /** Whether a hidden tab reloads the data too. Otherwise it does so when it becomes visible. */
   whileHidden?: boolean;
+  /** Whether the data also changes without an event of its topics, such as with the time. */
+  isPolled?: boolean;
   /** Returns the log index that the last load reflects, if that can be older than the load. */
   getLoadedIndex?: () => number;
 }
@@ -146,8 +148,10 @@ export function keepUpdated<T>(
     const value = replaceRows(shown.value, rows);
     if (value !== shown.value) target.value = { ...shown, value };
   });
+  const poll = triggers.isPolled ? setInterval(() => refresher.request(), pollIntervalMs) : undefined;
   refresher.request();
   return () => {
+    clearInterval(poll);
     stopped = true;
     stopEvents();
     stopWrites();

@@ -3,11 +3,11 @@ import type { ListedProblem } from "../../client/rondo";
 import { api } from "./api";
 import { type LiveData, useSharedReport } from "./live";
 import { overviewTopics, userTimeZone } from "./overview";
+import { pollIntervalMs } from "./refresher";
 
-/** Some problems begin and end without an event. */
-const pollIntervalMs = 10_000;
 const throttleMs = 2000;
 
+/** Some problems begin and end without an event. */
 function usePollCount(): number {
   const [count, setCount] = useState(0);
   useEffect(() => {

@@ -1,6 +1,9 @@
 /** How long data may lag behind an event before the user is told. */
 export const staleAfterMs = 2000;
 
+/** How often data is reloaded whose changes the stream does not report. */
+export const pollIntervalMs = 10_000;
+
 /** Bounds of the time between the starts of two loads. Within them, loading takes at most a tenth of the time. */
 const minIntervalMs = 200;
 const maxIntervalMs = 1000;

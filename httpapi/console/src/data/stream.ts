@@ -3,6 +3,8 @@ import { isBehind, newKey, type TopicChanges } from "../../client/rondo";
 import { api, currentUser, liveNode, sessionEnded, subscribeToWrites } from "./api";
 import { baseUrl } from "./baseUrl";
 import { syncClock } from "./clock";
+import { ReaderLock } from "./readerLock";
+import { pollIntervalMs } from "./refresher";
 import { handleSessionEnd, resumeSession } from "./session";
 import { watchForStall } from "./stall";
 import { type ReaderMessage, StreamReader } from "./streamReader";
@@ -10,14 +12,14 @@ import { mergeTopics, noTopics, type Subscriber, Subscriptions, type TopicSet } 
 import type { Topic } from "./topics";
 
 // Tabs of the same user share one event stream, because browsers limit connections per host. One tab reads the topics
-// of all tabs, and broadcasts to the others. When it closes, another tab resumes after the last event it received.
+// of all tabs, and broadcasts to the others. When it closes or freezes, another tab resumes after the last event it received.
 
 type StreamMessage =
   | ReaderMessage
   | { kind: "state"; state: StreamState }
   | { kind: "stalled"; node: string }
   | { kind: "wanted"; tab: string; topics: TopicSet }
-  | { kind: "hello" };
+  | { kind: "hello" | "ping" | "pong" };
 
 export interface StreamState {
   /** The node that serves the stream, or "" while disconnected. */
@@ -87,11 +89,26 @@ export function subscribe(listTopics: () => Partial<TopicSet>, subscriber: Subsc
   };
 }
 
+export const reloadAllData = () => subscriptions.deliverGap();
+
+/** A proxy may hold the stream back, or the tab that reads it may be frozen. */
+const maxStartWaitMs = 1500;
+let hasLoadedWithoutStream = false;
+
 let markStarted: () => void = () => {};
-/** Resolves when the stream has started. Data loaded after that misses no updates. */
+/** Resolves when the stream has started, or is overdue. Data loaded after that misses no updates, or is reloaded once it starts. */
 export const streamStarted = new Promise<void>((done) => {
   markStarted = done;
 });
+
+/** Loads the data, and polls it until the stream starts. */
+function loadWithoutStream(): void {
+  if (position) return;
+  if (hasLoadedWithoutStream && !document.hidden) reloadAllData();
+  hasLoadedWithoutStream = true;
+  markStarted();
+  setTimeout(loadWithoutStream, pollIntervalMs);
+}
 
 /** Moves the position forward, and reports whether the id is new. */
 function advanceTo(id: string): boolean {
@@ -102,6 +119,7 @@ function advanceTo(id: string): boolean {
   heardIndex = Math.max(heardIndex, Number.parseInt(id, 10));
   if (previous) subscriptions.noteAdvance();
   else reader?.updateTopics();
+  if (!previous && hasLoadedWithoutStream) reloadAllData();
   markStarted();
   return true;
 }
@@ -174,6 +192,12 @@ function handleMessage(message: StreamMessage): void {
     case "hello":
       greetNewTab();
       return;
+    case "ping":
+      // A frozen tab may still receive messages, but runs no timers.
+      if (reader) setTimeout(() => broadcast({ kind: "pong" }));
+      return;
+    case "pong":
+      return;
     case "signedOut":
       handleSessionEnd();
   }
@@ -182,28 +206,51 @@ function handleMessage(message: StreamMessage): void {
 async function readStream(): Promise<void> {
   if (sessionEnded.value) return;
   announceChangedTopics();
-  reader = new StreamReader(
+  const started = new StreamReader(
     () => mergeTopics([...topicsByTab.values()]),
     () => position,
     broadcast,
   );
-  await reader.run();
-  reader = undefined;
+  reader = started;
+  await started.run();
+  if (reader === started) reader = undefined;
 }
+
+/** Reloads what this tab has missed, and has the reader repeat its state, which this tab may have overwritten as it woke. */
+function rejoinOtherTabs(): void {
+  channel?.postMessage({ kind: "hello" } satisfies StreamMessage);
+  announceTopics();
+  reloadAllData();
+}
+
+function giveUpReading(): void {
+  reader?.stop();
+  reader = undefined;
+  rejoinOtherTabs();
+}
+
+const isFromReader = ({ kind }: StreamMessage) => !["hello", "ping", "stalled", "wanted", "signedOut"].includes(kind);
 
 export function startStream(): void {
   // A tab that still runs a console up to 0.17.0 needs all events, and uses another name.
   const name = `rondo:topics:${baseUrl}:${currentUser.value?.actor}`;
   channel = new BroadcastChannel(name);
+  const lock = new ReaderLock(name, { read: readStream, onLost: giveUpReading, ping: () => broadcast({ kind: "ping" }) });
   channel.onmessage = ({ data }: MessageEvent<StreamMessage>) => {
     if (data.kind === "hello" || data.kind === "open") void resumeSession();
+    if (isFromReader(data)) {
+      if (reader) return; // one of the two tabs has lost the lock, and does not know yet
+      lock.noteSignOfLife();
+    }
     handleMessage(data);
   };
   effect(() => {
-    if (!sessionEnded.value) queueMicrotask(() => void (isShared ? navigator.locks.request(name, readStream) : readStream()));
+    if (!sessionEnded.value) queueMicrotask(() => void (isShared ? lock.request() : readStream()));
   });
   announceTopics();
   channel.postMessage({ kind: "hello" } satisfies StreamMessage);
+  setTimeout(loadWithoutStream, maxStartWaitMs);
+  document.addEventListener("resume", rejoinOtherTabs);
   addEventListener("focus", resumeSession);
   addEventListener("pagehide", () => announceTopics(noTopics));
   addEventListener("pageshow", announceChangedTopics);

@@ -20,6 +20,7 @@ export class StreamReader {
   private requested = noTopics;
   /** Whether the node has rejected the topics, as one up to 0.17.0 does. It then sends all events. */
   private isUnfiltered = false;
+  private isStopped = false;
   private lingerTimer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(
@@ -30,7 +31,7 @@ export class StreamReader {
 
   /** Follows a change of the wanted topics. */
   updateTopics(): void {
-    if (!this.getPosition()) return; // all loads wait for the first position, after which this is called again
+    if (!this.getPosition()) return; // this is called again after the first position
     const wanted = this.listWanted();
     clearTimeout(this.lingerTimer);
     if (this.isUnfiltered) this.report({ kind: "coverage", topics: wanted });
@@ -45,9 +46,14 @@ export class StreamReader {
     this.report({ kind: "lost", node });
   }
 
-  /** Reads until a node rejects the user. */
+  stop(): void {
+    this.isStopped = true;
+    this.connection.abort();
+  }
+
+  /** Reads until it is stopped, or a node rejects the user. */
   async run(): Promise<void> {
-    for (;;) {
+    while (!this.isStopped) {
       try {
         await this.readUntilAborted();
       } catch (error) {

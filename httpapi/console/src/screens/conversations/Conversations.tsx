@@ -11,7 +11,7 @@ import {
   toApiQuery,
   withSearch,
 } from "../../data/conversationFilter";
-import { dependsOnContacts, listFilterTopics, listThrottleMs, useConversationCount } from "../../data/counts";
+import { dependsOnContacts, listFilterTopics, listThrottleMs, needsPolling, useConversationCount } from "../../data/counts";
 import { formatError } from "../../data/draft";
 import { useLive } from "../../data/live";
 import { usePages } from "../../data/pages";
@@ -96,7 +96,11 @@ function MatchingConversations({ filter, openId, onChange }: ListProps) {
       const query = { ...toListQuery(filter), limit: 200, ...freshness, ...(token && { page_token: token }) };
       return (await api.call("GET /v1/conversations", { query })).data;
     },
-    { topics: () => [...listFilterTopics(filter), "contact:*"], isRelevant: onlyContacts(() => shownContacts.current) },
+    {
+      topics: () => [...listFilterTopics(filter), "contact:*"],
+      isRelevant: onlyContacts(() => shownContacts.current),
+      isPolled: needsPolling(filter),
+    },
     filter.status === "closed" ? closedThrottleMs : listThrottleMs,
   );
   const rows = found.value?.rows ?? [];
