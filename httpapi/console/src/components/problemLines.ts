@@ -1,7 +1,7 @@
 import type { ListedProblem } from "../../client/rondo";
 import { hasPermission } from "../data/api";
 import { conversationsUrl } from "../data/conversationFilter";
-import { inboxName, teams } from "../data/directory";
+import { agentName, inboxName, teams } from "../data/directory";
 import { overdueUrl } from "../data/overview";
 import { canAdminister, canSupervise, canSuperviseTeam } from "../data/roles";
 import { routeUrl, routeUrlWithParams } from "../shell/route";
@@ -24,9 +24,11 @@ export interface ProblemLine {
 
 const subjectName = ({ subject }: ListedProblem) => subject.name || subject.id || t.sla.noTeam;
 
-function findFixUrl({ subject, fix: { action, id = "" } }: ListedProblem): string | false {
+function findFixUrl({ code, agents, subject, fix: { action, id = "" } }: ListedProblem): string | false {
   const team = subject.kind === "team" ? teams.value.get(subject.id ?? "") : undefined;
   const supervises = team ? canSuperviseTeam(team) : canSupervise();
+  if (code === "members_unreachable") return supervises && routeUrlWithParams("people", { team: team?.id, invite: "open" });
+  if (code === "no_email_address" && agents?.[0]) return supervises && routeUrl("people", agents[0]);
   switch (action) {
     case "agents":
       return supervises && (team?.seats.length === 0 ? routeUrl("teams", id) : routeUrlWithParams("people", { team: team?.id }));
@@ -51,10 +53,19 @@ function findFixUrl({ subject, fix: { action, id = "" } }: ListedProblem): strin
   }
 }
 
-function describeDetail({ code, customers, setting, since, fix }: ListedProblem): string {
+const maxNamedAgents = 12;
+
+function listAgentNames(ids: string[]): string {
+  const names = ids.slice(0, maxNamedAgents).map(agentName);
+  if (ids.length > maxNamedAgents) names.push(t.decision.skippedMore(ids.length - maxNamedAgents));
+  return t.list(names);
+}
+
+function describeDetail({ code, agents, customers, setting, since, fix }: ListedProblem): string {
   if (setting) return describeIneffectiveSetting(setting);
   if (code === "no_agent_available") return t.problems.nobodyWaiting;
   const parts = [
+    agents && listAgentNames(agents),
     customers && t.problems.waiting(customers.count),
     customers?.reason && customers.reason !== "queued" && t.problems.reasons[customers.reason],
     fix.action === "inbox_capacity" && interpolate(t.problems.inboxCapacity, { inbox: inboxName(fix.id ?? "") }),

@@ -10,6 +10,7 @@ import { errors } from "./errors.de";
 import { forms } from "./forms.de";
 import { frame } from "./frame.de";
 import { imports } from "./imports.de";
+import { invitations } from "./invitations.de";
 import type { SomeLabels } from "./labels";
 import { leads } from "./leads.de";
 import { contacts, details, lists } from "./lists.de";
@@ -806,7 +807,8 @@ export const de: Texts = {
     title: "Erste Schritte",
     team: "Erstes Team",
     who: "Fügen Sie Ihre Agenten hinzu",
-    how: "Geben Sie einen Namen ein und drücken Sie die Eingabetaste. Zum Testen genügen zwei Agenten.",
+    example: "Anna Roth anna@example.com",
+    how: "Geben Sie Name und E-Mail-Adresse ein und drücken Sie die Eingabetaste. Zum Testen genügen zwei Agenten.",
     add: "Hinzufügen",
     share: "Konversationen aus {kind} zuweisen mit der Methode {strategy}",
     sendTest: "Testnachricht senden",
@@ -917,6 +919,7 @@ export const de: Texts = {
   connections,
   forms,
   sending,
+  invitations,
   sources,
   mailboxes,
   ticketSystems,

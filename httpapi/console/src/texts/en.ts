@@ -28,6 +28,7 @@ import { errors } from "./errors.en";
 import { forms } from "./forms.en";
 import { frame } from "./frame.en";
 import { imports } from "./imports.en";
+import { invitations } from "./invitations.en";
 import type { Labels } from "./labels";
 import { leads } from "./leads.en";
 import { contacts, details, lists } from "./lists.en";
@@ -810,7 +811,8 @@ export const en = {
     title: "Get started",
     team: "First team",
     who: "Add your agents",
-    how: "Type a name and press Enter. Two agents are enough to try a rotation.",
+    example: "Ana Ruiz ana@example.com",
+    how: "Type a name and an email address, and press Enter. Two agents are enough to try a rotation.",
     add: "Add",
     share: "Assign conversations from {kind} using {strategy}",
     sendTest: "Send a test message",
@@ -923,6 +925,7 @@ export const en = {
   connections,
   forms,
   sending,
+  invitations,
   sources,
   mailboxes,
   ticketSystems,

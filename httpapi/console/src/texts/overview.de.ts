@@ -53,6 +53,7 @@ export const problems: Texts["problems"] = {
     reload_rejected: "Der Knoten {name} hat seine Konfiguration abgelehnt",
     cluster_unknown: "Der Zustand des Clusters konnte nicht geprüft werden",
     no_email_address: "Agenten ohne E-Mail-Adresse erhalten keine Benachrichtigungen von {name}",
+    members_unreachable: "Agenten in {name} erhalten Arbeit, können sich aber nicht anmelden",
     cluster_rejects_work: "Rondo nimmt keine neuen Konversationen an",
     cluster_unhealthy: "Der Cluster ist beeinträchtigt",
     cluster_near_limit: "Der Cluster nähert sich einem Limit",

@@ -54,6 +54,7 @@ export const problems = {
     reload_rejected: "Node {name} has rejected its configuration",
     cluster_unknown: "The cluster’s health could not be checked",
     no_email_address: "Agents without an email address get no notifications from {name}",
+    members_unreachable: "Agents in {name} get work, but cannot sign in to see it",
     cluster_rejects_work: "Rondo is not accepting new conversations",
     cluster_unhealthy: "The cluster is unhealthy",
     cluster_near_limit: "The cluster is close to a limit",

@@ -20,6 +20,7 @@ export const warnings: typeof english = {
     fallback_absent: "Der Ersatzagent ist nicht verfügbar, erhält aber weiterhin Konversationen.",
     inbox_nobody: "Niemand im Team kann die Konversationen dieses Postfachs übernehmen.",
     inbox_not_isolated: "Ein Postfach hat keine Zugriffsliste und ist deshalb für alle Agenten sichtbar.",
+    password_reset_unavailable: "Das Zurücksetzen von Passwörtern braucht E-Mail-Benachrichtigungen und eine öffentliche URL.",
     inexact_address: "Eine Sperre gilt nur für vollständige Adressen. Ein Muster oder eine Domain sperrt niemanden.",
     named_by_rules: "Veröffentlichte Regeln verweisen noch auf das gelöschte Element.",
     no_country_code: "Diese Nummer kann Ihnen weiterhin schreiben. Geben Sie sie mit + und Ländervorwahl ein.",

@@ -20,6 +20,7 @@ export const warnings = {
     fallback_absent: "The fallback agent is not available, but still gets conversations.",
     inbox_nobody: "No one in the team can take this inbox’s conversations.",
     inbox_not_isolated: "An inbox has no access list, so every agent sees it.",
+    password_reset_unavailable: "Password reset needs email notifications and a public URL.",
     inexact_address: "A block matches only complete addresses, so a pattern or a domain stops nobody.",
     named_by_rules: "Published rules still refer to what you have deleted.",
     no_country_code: "This number can still write to you. Enter it with + and its country code.",

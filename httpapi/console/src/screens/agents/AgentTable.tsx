@@ -13,7 +13,7 @@ import { canSupervise } from "../../data/roles";
 import { matchesSearch } from "../../data/search";
 import { type RouteParams, routeParams, routeUrl, routeUrlWithParams } from "../../shell/route";
 import { interpolate, t } from "../../texts";
-import { languageName, PresenceLabel } from "./agentLabels";
+import { languageName, PresenceLabel, SignInLabel } from "./agentLabels";
 
 /** Above this number of agents, the table is virtualised. */
 const virtualizeThreshold = 60;
@@ -111,7 +111,12 @@ function AgentRow({ agent, at: position }: { agent: Agent; at: number }) {
         </a>
       </td>
       <td>
-        <PresenceLabel agent={agent} />
+        <span class="row">
+          <PresenceLabel agent={agent} />
+          <span class="roomy">
+            <SignInLabel agent={agent} />
+          </span>
+        </span>
       </td>
       <td>
         <a class="row load-link" href={agentLoadUrl(agent.id)} title={t.agents.has(agent.open)}>

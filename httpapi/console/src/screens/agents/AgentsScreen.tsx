@@ -1,3 +1,5 @@
+import { useState } from "preact/hooks";
+import type { Agent } from "../../../client/rondo";
 import { CreateButton } from "../../components/CreateButton";
 import { lazyScreen } from "../../components/lazyScreen";
 import { NotFound } from "../../components/NotFound";
@@ -8,11 +10,13 @@ import { agentName, agents } from "../../data/directory";
 import { groups } from "../../data/groups";
 import { availableAgentsUrl, useOverview } from "../../data/overview";
 import { canAdminister } from "../../data/roles";
-import { routeUrl } from "../../shell/route";
+import { routeParams, routeUrl } from "../../shell/route";
 import { t } from "../../texts";
 import { AgentTable } from "./AgentTable";
+import { awaitsSignIn } from "./agentLabels";
 import { GroupSettings } from "./GroupSettings";
 import { RedistributeHoldings, useHoldings } from "./Holdings";
+import { Invitations } from "./Invitations";
 import { NewAgentForm } from "./NewAgentForm";
 
 const AgentSettings = lazyScreen(
@@ -55,9 +59,25 @@ export function AgentsScreen({ rest: [id, second] }: { rest: string[] }) {
           </div>
         )}
       </header>
+      {canAdminister() && <NotSignedIn pending={all.filter(awaitsSignIn)} />}
       {all.length > 0 ? <AgentTable all={all} /> : <p class="soft">{t.agents.none}</p>}
       <GroupList />
     </>
+  );
+}
+
+/** A problem's link opens the list, for its team. */
+function NotSignedIn({ pending }: { pending: Agent[] }) {
+  const { invite, team } = routeParams.value;
+  const [isOpen, setOpen] = useState(Boolean(invite));
+  const ofTeam = pending.filter((agent) => agent.teams.some((id) => id === team));
+  const shown = ofTeam.length ? ofTeam : pending;
+  if (!shown.length) return null;
+  return (
+    <details class="not-signed-in" open={isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>
+      <summary>{t.invitations.pending(shown.length)}</summary>
+      {isOpen && <Invitations agents={shown} />}
+    </details>
   );
 }
 

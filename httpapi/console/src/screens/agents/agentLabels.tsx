@@ -23,6 +23,14 @@ export function PresenceLabel({ agent }: { agent: Agent }) {
   );
 }
 
+export const awaitsSignIn = ({ sign_in, suspended }: Agent) => sign_in !== undefined && sign_in !== "active" && !suspended;
+
+/** Marks an agent who has never signed in. */
+export function SignInLabel({ agent: { sign_in, suspended } }: { agent: Agent }) {
+  if (!sign_in || sign_in === "active" || suspended) return null;
+  return <span class="tag">{t.invitations.states[sign_in]}</span>;
+}
+
 /** Returns a language's name, or the code if the browser does not know it. */
 export function languageName(code: string): string {
   try {

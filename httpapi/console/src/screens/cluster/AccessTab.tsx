@@ -9,6 +9,7 @@ import { useLive } from "../../data/live";
 import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
 import { createToken, useNewTokenPowers } from "./createToken";
+import { PasswordReset } from "./PasswordReset";
 import { TokenPowers } from "./TokenPowers";
 import { TokenSettings } from "./TokenSettings";
 import { describeLastUse, describeTokenScope } from "./tokenDescriptions";
@@ -27,6 +28,7 @@ export function AccessTab({ id }: { id: string | undefined }) {
   return (
     <div class="access">
       <AccessControlStatus access={access} />
+      {access.controlled && typeof access.password_reset === "boolean" && <PasswordReset isStoredOn={access.password_reset} />}
       <section class="part">
         <h2>{texts.tokens}</h2>
         <p class="soft">{texts.description}</p>

@@ -11,6 +11,7 @@ import { useLive } from "../../data/live";
 import { subscribe } from "../../data/stream";
 import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
+import { InvitationReminder } from "../agents/Invitations";
 import { ConnectorStatus } from "../connections/ConnectorStatus";
 import { useConnectorDraft } from "../connections/form";
 import { useClearSecretOnLeave } from "../connections/newSecret";
@@ -168,6 +169,7 @@ function ArrivedMessage({ id, isReadable }: { id: string; isReadable: boolean | 
           </a>
         </p>
       )}
+      <InvitationReminder />
     </>
   );
 }

@@ -10,9 +10,15 @@ import { t } from "../../texts";
 export function NewNotifier() {
   const texts = t.connections.in;
   const [kind, setKind] = useState<"slack" | "smtp">("slack");
+  const [details, setDetails] = useState<"on" | "off">("off");
   const create = async (name: string) => {
     const publicUrl = (await api.call("GET /v1/cluster/url", {})).data.url;
-    const body = { name, kind, settings: { ...(publicUrl ? {} : { console: liveNode.value }), notify: "work" } };
+    const settings = {
+      ...(publicUrl ? {} : { console: liveNode.value }),
+      notify: "work",
+      ...(details === "on" && { include_details: details }),
+    };
+    const body = { name, kind, settings };
     const { data } = await createWithUniqueId(name, (id) => api.call("PUT /v1/connectors/{id}", { path: { id }, body }, { create: true }));
     location.hash = routeUrl("connections", "in", data.id);
   };
@@ -21,6 +27,10 @@ export function NewNotifier() {
       <InlineLabel name={texts.provider}>
         <Select value={kind} options={{ slack: texts.kinds.slack, smtp: texts.kinds.smtp }} onSelect={setKind} />
       </InlineLabel>
+      <InlineLabel name={t.sending.notifier.details}>
+        <Select value={details} options={t.sending.notifier.detailsOptions} onSelect={setDetails} />
+      </InlineLabel>
+      <p class="small soft">{t.sending.notifier.detailsHint}</p>
     </CreateButton>
   );
 }

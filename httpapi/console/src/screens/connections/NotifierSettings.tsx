@@ -42,6 +42,9 @@ export function NotifierSettings({ connector, draft }: Omit<SetupProps, "reload"
         <SettingRow name={texts.notify} hint={texts.choose}>
           <Select<string> value={settings.notify || "chosen"} options={texts.notifyOptions} onSelect={select("notify")} />
         </SettingRow>
+        <SettingRow name={texts.details} hint={texts.detailsHint}>
+          <Select<string> value={settings.include_details || "off"} options={texts.detailsOptions} onSelect={select("include_details")} />
+        </SettingRow>
         <SettingRow name={texts.language}>
           <Select value={settings.language ?? "en"} options={languages} onSelect={select("language")} />
         </SettingRow>

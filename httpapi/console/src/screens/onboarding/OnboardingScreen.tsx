@@ -5,14 +5,17 @@ import { Icon } from "../../components/Icon";
 import { Interpolate } from "../../components/Interpolate";
 import { compareNames } from "../../components/ParticipantPicker";
 import { Ring } from "../../components/Ring";
-import { isUpgradedTo } from "../../data/api";
+import { currentUser, isUpgradedTo } from "../../data/api";
 import { agentName, agents, rings, teams } from "../../data/directory";
 import { formatError } from "../../data/draft";
 import { storedDraft, useTextDraft } from "../../data/textDraft";
 import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
+import { awaitsSignIn } from "../agents/agentLabels";
+import { Invitations } from "../agents/Invitations";
 import { channelName } from "../inboxes/channelName";
 import { FirstTeam, type NewAgent } from "./firstTeam";
+import { addPeople, parsePeople } from "./parsePeople";
 
 interface OnboardingDraft {
   people: NewAgent[];
@@ -31,7 +34,7 @@ function restoreDraft(draft: OnboardingDraft | undefined): OnboardingDraft {
   return { kind: "sms", strategy: "round_robin", ...draft, people: [...existing, ...unsaved] };
 }
 
-/** The first-run screen: add agents and send a test message. */
+/** The first-run screen: add agents, send a test message, and invite the agents. */
 export function OnboardingScreen() {
   const first = useRef(new FirstTeam()).current;
   const [draft, storeDraft] = storedDraft<OnboardingDraft>("onboarding");
@@ -115,6 +118,7 @@ export function OnboardingScreen() {
         <p role="alert" class="wrong">
           {error}
         </p>
+        {message && <InvitationStep people={people} />}
         {message && (
           <p class="row wrap">
             <button type="button" class="button" aria-disabled={busy} onClick={tidy}>
@@ -130,6 +134,18 @@ export function OnboardingScreen() {
         )}
       </section>
     </div>
+  );
+}
+
+function InvitationStep({ people }: { people: NewAgent[] }) {
+  if (!currentUser.value?.controlled) return <p class="soft">{t.invitations.trial}</p>;
+  const pending = people.flatMap(({ id }) => agents.value.get(id ?? "") ?? []).filter(awaitsSignIn);
+  if (!pending.length) return null;
+  return (
+    <>
+      <h2>{t.invitations.title}</h2>
+      <Invitations agents={pending} />
+    </>
   );
 }
 
@@ -182,9 +198,7 @@ function AgentNamesField({ people, fixed, onChange }: AgentNamesFieldProps) {
   }, []);
   const add = (event: Event) => {
     event.preventDefault();
-    const names = text.split(",").map((name) => name.trim());
-    const fresh = [...new Set(names)].filter((name) => name && !people.some((newAgent) => newAgent.name === name));
-    onChange([...people, ...fresh.map((name) => ({ name }))]);
+    onChange(addPeople(people, parsePeople(text)));
     setText("");
     input.current?.focus();
   };
@@ -196,7 +210,7 @@ function AgentNamesField({ people, fixed, onChange }: AgentNamesFieldProps) {
           type="text"
           class="grow"
           aria-label={t.setup.name}
-          placeholder={t.setup.name}
+          placeholder={t.onboarding.example}
           value={text}
           onInput={(event) => setText(event.currentTarget.value)}
         />
@@ -206,8 +220,9 @@ function AgentNamesField({ people, fixed, onChange }: AgentNamesFieldProps) {
       </form>
       <ul class="chosen">
         {people.map((newAgent) => (
-          <li key={newAgent.name} class="tag">
+          <li key={`${newAgent.name} ${newAgent.email}`} class="tag">
             <bdi>{newAgent.name}</bdi>
+            {newAgent.email && <bdi class="soft">{`<${newAgent.email}>`}</bdi>}
             {!(fixed && newAgent.id) && (
               <button
                 type="button"

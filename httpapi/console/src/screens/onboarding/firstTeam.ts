@@ -6,6 +6,7 @@ type Strategy = NonNullable<NonNullable<Calls["PUT /v1/teams/{id}"]["body"]["rot
 
 export interface NewAgent {
   name: string;
+  email?: string;
   /** Set once the agent has been created. */
   id?: string;
 }
@@ -64,7 +65,8 @@ export class FirstTeam {
       while (taken.has(id)) id += "-2";
       taken.add(id);
       people.set(newAgent, id);
-      changes.push({ method: "PUT", path: `/v1/agents/${id}`, body: { name: newAgent.name }, if_match: "0" });
+      const { name, email } = newAgent;
+      changes.push({ method: "PUT", path: `/v1/agents/${id}`, body: { name, ...(email && { email }) }, if_match: "0" });
       changes.push({ method: "PUT", path: `/v1/agents/${id}/presence`, body: { status: "available" } });
     }
     const members = options.people.map((newAgent) => newAgent.id ?? people.get(newAgent) ?? "");
