@@ -233,6 +233,7 @@ func (c RaiseSemantics) apply(tx *Tx) (store.Result, error) {
 	if c.Founding && tx.Has(feature.FoundingLevelRecorded) && tx.actor != restorePrincipal {
 		tx.FoundedAt = c.To
 	}
+	tx.attendEarlierRequests()
 	rec := store.Record{Event: store.ClusterUpgraded}
 	if activates(feature.WaitAlerts) {
 		rec.Notices = tx.coverWaitsAtUpgrade()

@@ -212,9 +212,7 @@ func (tx *Tx) addOwnershipNotes(d *store.Decision, c *store.Conversation) {
 		return
 	}
 	contact := tx.State.ContactOf(*c)
-	lost := c.MadeOwner && d.PreviousAssignee != 0 && contact.Owner == d.PreviousAssignee &&
-		(tx.ownershipFollowsLead(d, c) || tx.isEscalationDecision(d) && !c.Messages.HasReply() && !hasOwnerWrittenToContact(tx.State, contact))
-	lost = lost && (tx.isHandover(d, c) || !isOwnedThroughAccount(tx.State, c, contact))
+	lost := tx.losesOwnership(d, c, contact)
 	if lost {
 		d.Notes = append(d.Notes, store.OwnershipLost)
 	}
@@ -225,6 +223,14 @@ func (tx *Tx) addOwnershipNotes(d *store.Decision, c *store.Conversation) {
 	if assigned && vacant && (c.IsStandaloneLead() || next.Kind != store.Bot) && contact.ContactEnd == (store.ContactEnd{}) {
 		d.Notes = append(d.Notes, store.BecameOwner)
 	}
+}
+
+// losesOwnership reports whether d takes the contact from c's previous assignee.
+func (tx *Tx) losesOwnership(d *store.Decision, c *store.Conversation, contact store.Contact) bool {
+	lost := c.MadeOwner && d.PreviousAssignee != 0 && contact.Owner == d.PreviousAssignee &&
+		(tx.ownershipFollowsLead(d, c) || tx.isEscalationDecision(d) && !c.Messages.HasReply() && !hasOwnerWrittenToContact(tx.State, contact))
+	lost = lost && (tx.isHandover(d, c) || !isOwnedThroughAccount(tx.State, c, contact))
+	return lost && !tx.keepsOwnerThroughAbsence(d, c)
 }
 
 // transferLostOwnership carries out the note OwnershipLost. If c has no new assignee yet, the

@@ -14,6 +14,8 @@ func CatchAllFormTeam(rule store.Rule, inbox store.InboxID) (store.TeamID, bool)
 	catchAll := store.RuleBody{
 		On:    store.Trigger{On: store.OnFormSubmitted, Inbox: inbox},
 		Steps: []store.Step{{Assign: &store.AssignStep{Team: team, KeepOpen: true}}},
+
+		OfficeHours: rule.Live.OfficeHours,
 	}
 	return team, store.IsSameRow(*rule.Live, catchAll)
 }

@@ -33,6 +33,11 @@ func (tx *Tx) outsideHoursAction(c *store.Conversation, inbox store.Inbox) store
 	if inbox.Mode == store.ModeManual {
 		return store.OutsideAssign
 	}
+	return tx.outsideHoursActionInAnyMode(c, inbox)
+}
+
+// outsideHoursActionInAnyMode is outsideHoursAction for a rule, which also assigns in a manual inbox.
+func (tx *Tx) outsideHoursActionInAnyMode(c *store.Conversation, inbox store.Inbox) store.OutsideHoursPolicy {
 	if rules := inbox.Rules.OfficeHours; rules.Hours != 0 && !tx.State.IsScheduleOpen(rules.Hours) {
 		return rules.Outside
 	}

@@ -14,6 +14,11 @@ func (k *routingChecker) checkWaits() {
 		if isPossible {
 			counts[w.WaitClass]++
 			k.checkWaitIsNoticed(c, w)
+			if w.Reason == store.WaitAssigneeAbsent {
+				k.checkAttendedMark(c)
+			}
+		} else if c.IsAttended() {
+			k.checkAttendedMark(c)
 		} else if c.Status == store.StatusOpen && c.Messages.SinceMs != 0 && !c.WithBot && c.Assignment.Cause != store.CauseBlocked {
 			k.report("unlisted wait: %s is unanswered (%s, %s)", c.ID, c.Assignment.State, c.Assignment.Cause)
 		}
@@ -27,6 +32,15 @@ func (k *routingChecker) checkWaits() {
 		if difference != 0 {
 			k.report("wrong count: the index lacks %d waits of %+v", difference, class)
 		}
+	}
+}
+
+// checkAttendedMark checks the invariant of wait_attended.go.
+func (k *routingChecker) checkAttendedMark(c *store.Conversation) {
+	s := k.tx.State
+	hasJob := s.IsMarkingAttended(c.Assignment.Assignee)
+	if attendedMs := s.AttendedMs(c); c.Status == store.StatusOpen && !hasJob && c.IsAttended() != (attendedMs != 0) {
+		k.report("wrong mark: %s has the mark %d, but was attended at %d", c.ID, c.Assignment.AttendedMinute, attendedMs)
 	}
 }
 

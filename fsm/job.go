@@ -28,6 +28,7 @@ var jobHandlers = [...]func(*Tx, store.Job) (more bool){
 	store.JobBaseline:       (*Tx).stepBaselineJob,
 	store.JobDeletePreviews: (*Tx).stepDeletePreviewsJob,
 	store.JobSettle:         (*Tx).stepSettleJob,
+	store.JobAttend:         (*Tx).stepAttendJob,
 }
 
 // startJob stores the job with the current command's actor. It starts after the entry's commands.
@@ -54,7 +55,7 @@ func (tx *Tx) stepRequeueJob(job store.Job) (more bool) {
 	c, found := nextUnclosedOfAgent(tx.Conversations, job.Agent, job.Resume.Conversation())
 	more = tx.advanceJob(job, store.JobPosition(c.Handle), found)
 	if found && more && c.Assignment.SinceMs <= job.StartedMs && (job.Team == 0 || c.Assignment.Team == job.Team) &&
-		(job.Inbox == 0 || tx.State.AccessInboxOf(&c) == job.Inbox) {
+		(job.Inbox == 0 || tx.State.AccessInboxOf(&c) == job.Inbox) && (job.Trigger != store.AgentReleased || !staysOnRelease(tx.State, &c)) {
 		tx.unassignForJob(job, c)
 	}
 	return more

@@ -22,6 +22,8 @@ func (tx *Tx) recordSubmission(c SubmitForm, contact store.ContactHandle, inbox 
 	row := c.newSubmission(tx.State, contact, inbox)
 	tx.Submissions.Put(row)
 	if lead, open := openLeadForForm(tx.State, contact, inbox.Handle); open {
+		rec.NewRequest = isReturnTo(tx.State, &lead, true)
+		tx.message.isNewRequest = rec.NewRequest
 		tx.storeLeadWithAwaitingSubmissions(lead)
 		rec.Team = lead.Assignment.Team
 		if !tx.State.AgentHasAccess(inbox, lead.CurrentAssignee()) {
@@ -110,6 +112,10 @@ func (tx *Tx) addSubmissions(lead *store.Conversation, rows []store.Submission, 
 	}
 	lead.FormInboxes, lead.Revision = tx.Conversations.InternInboxList(inboxes), tx.Seq
 	updateLeadQueueLine(tx.State, lead)
+	if lead.IsStandaloneLead() { // the form is a new request, but no message
+		lead.SetAttended(0)
+		lead.SetAttended(tx.AttendedMs(lead))
+	}
 	tx.trackWait(lead) // its first form decides in which inbox it waits
 	tx.dropExcessSubmissions(tx.Submissions.OfLead(lead.Handle))
 }

@@ -189,6 +189,10 @@ func (tx *Tx) appendInbound(c *store.Conversation, inbox store.Inbox, tags []str
 	} else {
 		c.Tags = more
 	}
+	if tx.routesLikeReopening(c) {
+		tx.reopenForReturn(c)
+		return
+	}
 	if c.Assignment.State == store.StateOutbound || tx.requeuesOnMessage(*c) {
 		if tx.Has(feature.AwayRequeueMovesOn) {
 			deprioritizeAgent(tx.State, c, c.CurrentAssignee())
@@ -209,7 +213,9 @@ func (tx *Tx) appendWithoutRouting(c *store.Conversation) {
 // recordInboundMessage notes what rules can ask about the current command's message. The caller routes and stores c.
 func (tx *Tx) recordInboundMessage(c *store.Conversation) {
 	tx.isFirstInbound = c.Messages.InboundMs == 0
+	tx.message.isNewRequest = isReturnTo(tx.State, c, tx.message.submission != 0)
 	c.Messages.RecordInbound(tx.NowMs)
+	c.SetAttended(0)
 	c.Channel = cmp.Or(tx.message.channel, c.Channel)
 	tx.addToPreview(c, tx.message.excerpt)
 	tx.markReplyToAutomatic(c)

@@ -134,7 +134,7 @@ func (tx *Tx) requeueNextOfAwayAgent(agent store.Agent, t store.Timer) {
 	t.DueMs = tx.NowMs
 	t.Resume = store.JobPosition(c.Handle) + 1
 	tx.Timers.Put(t)
-	if found {
+	if found && !staysWhenAway(tx.State, &c, &agent) {
 		tx.requeue(&c, store.ConversationReturned)
 	}
 }

@@ -95,15 +95,17 @@ func (tx *Tx) sweepInactive() {
 func (tx *Tx) sweepNextConversation() (cost int, more bool) {
 	sweep, days := &tx.InactiveSweep, tx.Settings.Inactive.ConversationDays
 	next, ok := tx.Conversations.Live.Next(store.ContactInboxKey{Contact: sweep.Contact, Inbox: sweep.Inbox, Handle: sweep.Conversation})
-	if !ok || days == 0 {
+	inboxesClose := sweep.Stage == stageAssigned && tx.Inboxes.ClosesInactive()
+	if !ok || days == 0 && !inboxesClose {
 		return 0, false
 	}
 	sweep.Contact, sweep.Inbox, sweep.Conversation = next.Contact, next.Inbox, next.Handle+1
 	row := tx.Conversations.Find(next.Handle)
-	if sweep.Stage == stageUnassigned && row.Assignment.Assignee != 0 || !hasElapsed(tx.State, row.ActivityMs(), days) {
+	isOld := hasElapsed(tx.State, row.ActivityMs(), days) || hasElapsed(tx.State, row.ActivityMs(), closeInactiveDaysOf(tx.State, row))
+	if sweep.Stage == stageUnassigned && row.Assignment.Assignee != 0 || !isOld {
 		return 1, true
 	}
-	if IsConversationInactive(tx.State, row, days) {
+	if IsConversationInactive(tx.State, row, days) || isClosedByInbox(tx.State, row) {
 		tx.closeInactive(*row)
 	}
 	return sweepInactiveRows, true

@@ -217,9 +217,7 @@ func (tx *Tx) reopen(c *store.Conversation) {
 	tx.subject = c.Handle
 	tx.unsnooze(c)
 	if tx.message.id != "" && c.Status == store.StatusClosed {
-		c.FormerAssignees = nil // the customer has a new enquiry
-		c.MadeOwner = c.MadeOwner && !c.Lead
-		tx.message.reopens = c.Handle
+		tx.beginNewEnquiry(c)
 	}
 	c.Status, c.ClosedMs = store.StatusOpen, 0
 	inbox, _ := tx.Inboxes.Get(c.Inbox)

@@ -37,7 +37,7 @@ func arrivalStateOf(s *store.State, f triggerFiring) arrivalState {
 	}
 	at := c.Assignment
 	switch rec, decided := s.NewestDecision(c); {
-	case at.Assignee == 0 && at.ReservedFor == 0 && !at.IsQueued():
+	case at.Assignee == 0 && at.ReservedFor == 0 && !at.IsQueued() && !isHeldForRuleTeam(&c):
 		return arrivalUnrouted
 	case decided && rec.Seq == s.Seq && rec.Event == store.ConversationReopened && rec.Decision.Kind == store.DecidedLastAssignee &&
 		c.Messages.ReturnedMs == s.NowMs:

@@ -33,6 +33,8 @@ func runAssignStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 		return nil
 	case c.Status == store.StatusClosed, c.Status == store.StatusPending: // must be reopened or handed off first
 		return runOtherwiseOrFail(exec, in, "conversation %q is %s", c.ID, c.Status)
+	case tx.tryHoldForOfficeHours(exec, in, &c):
+		return nil
 	case c.IsInboxLead() && exec.run.Trigger == store.FormSubmitted && overridesOwner(tx.State, exec):
 		c.ReplacesOwner = !a.Nobody
 	case (c.AwaitsRule() || isUntouchedArrival(exec, &c)) && !overridesOwner(tx.State, exec) &&
@@ -58,10 +60,18 @@ func runOtherwiseOrFail(exec *ruleExecution, in store.Instruction, format string
 
 // overridesOwner reports whether the run's assignments take precedence over the contact's owner.
 func overridesOwner(s *store.State, exec *ruleExecution) bool {
+	return bodyOfRun(s, exec).EvenIfOwned
+}
+
+// bodyOfRun returns the version of the rule that a run follows.
+func bodyOfRun(s *store.State, exec *ruleExecution) store.RuleBody {
 	if version, kept := s.RuleVersions.Get(store.RuleVersionKey{Rule: exec.run.Rule, Version: exec.run.Version}); kept {
-		return version.Body.EvenIfOwned
+		return version.Body
 	}
-	return exec.rule.Live != nil && exec.rule.Live.EvenIfOwned
+	if exec.rule.Live == nil {
+		return store.RuleBody{}
+	}
+	return *exec.rule.Live
 }
 
 // tryOwnersBeforeRule routes a conversation that was left to a rule to the owner of the contact or of

@@ -281,6 +281,9 @@ var gatedEnumValues = map[string]uint32{
 	"wait policy list":   13,
 	"wait policy ignore": 13,
 
+	"office hours respect": 14,
+	"office hours ignore":  14,
+
 	"warning contact_full": 11,
 
 	"word of rules conversation.subject":              11,

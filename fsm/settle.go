@@ -109,6 +109,7 @@ func (tx *Tx) settleConfiguration() {
 	plan := *tx.planServing()
 	tx.plannedServing = nil
 	tx.trackWaitsOfConfiguration()
+	tx.attendAfterChanges()
 	listed := tx.narrowChanges()
 	for _, change := range takeAll(&tx.Changes().Agents) {
 		tx.settleAgent(&plan, change)

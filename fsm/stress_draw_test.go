@@ -271,11 +271,12 @@ func (w *stressRun) drawConfiguration(t *rapid.T) Command {
 	case 3, 4:
 		return PutInbox{ID: inbox, Name: "I", Assignment: InboxAssignment{Mode: drawFrom(t, []string{"manual", "rotation", "rotation", "default_assignee"}, "mode"),
 			Team: team, Agent: agent, Bot: drawFrom(t, []store.AgentID{"", "", "bot", "a"}, "bot"), LastAssignee: drawUpTo(t, 1, "last") == 0,
-			FormOwners:      drawFrom(t, []string{"", "use", "ignore"}, "form owners"),
-			UnclaimedWaits:  drawFrom(t, store.WaitPolicyNames, "unclaimed waits"),
-			UnansweredWaits: drawFrom(t, store.WaitPolicyNames, "unanswered waits"),
-			Forms:           drawFrom(t, store.FormRoutingNames, "forms"),
-			SetOwner:        drawFrom(t, store.SetOwnerNames, "set owner"), Reassign: drawFrom(t, store.ReassignNames, "reassign"),
+			FormOwners:        drawFrom(t, []string{"", "use", "ignore"}, "form owners"),
+			UnclaimedWaits:    drawFrom(t, store.WaitPolicyNames, "unclaimed waits"),
+			UnansweredWaits:   drawFrom(t, store.WaitPolicyNames, "unanswered waits"),
+			CloseInactiveDays: drawFrom(t, []uint32{0, 0, 1}, "close inactive"),
+			Forms:             drawFrom(t, store.FormRoutingNames, "forms"),
+			SetOwner:          drawFrom(t, store.SetOwnerNames, "set owner"), Reassign: drawFrom(t, store.ReassignNames, "reassign"),
 			AnsweringTakes: drawFrom(t, []*bool{nil, nil, new(false)}, "answering"), ReplyGoesTo: drawFrom(t, []string{"", "writer"}, "replies"),
 			WhenOwnerAbsent: drawFrom(t, store.OwnerAbsentPolicyNames, "owner absent"), Hours: drawFrom(t, []store.ScheduleID{"", "", "s"}, "hours")}, Capacity: drawCapacity(t), Access: drawFrom(t, [][]RosterEntry{nil, nil, {{Agent: "a"}, {Agent: "c"}}}, "access")}
 	case 5:

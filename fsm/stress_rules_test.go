@@ -295,6 +295,9 @@ func (w *stressRun) drawHorizon(t *rapid.T, shifts int) store.ScheduleHorizon {
 
 func (w *stressRun) drawBody(t *rapid.T) store.RuleBody {
 	body := store.RuleBody{On: drawTrigger(t), EvenIfOwned: drawUpTo(t, 3, "even if owned") == 0, Steps: w.drawSteps(t, 2)}
+	if w.state.FeatureLevel == store.MaxFeatureLevel {
+		body.OfficeHours = drawFrom(t, []string{"", "respect"}, "office hours")
+	}
 	if drawUpTo(t, 2, "conditional") == 0 {
 		body.When = drawCondition(t, 2)
 	}

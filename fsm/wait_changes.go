@@ -40,6 +40,7 @@ func (tx *Tx) trackWait(c *store.Conversation) {
 	if c.Latest != c.Opening || c.OpenedMs != tx.NowMs { // otherwise it is new, and the lookup is wasted
 		earlier, waited = tx.Conversations.PossibleWait(tx.Conversations.Find(c.Handle))
 	}
+	waited = waited && !tx.repeatsAlertedRequest(c, earlier)
 	continues := waited && w.Continues(earlier)
 	sinceMs := w.SinceMs
 	if continues {

@@ -168,8 +168,9 @@ func goldenLines() (lines [][2]string) {
 // enumerations returns the names of each enum in the state, indexed by their stored numbers.
 func enumerations() map[string][]string {
 	return map[string][]string{
-		"form owners": store.FormOwnerPolicyNames,
-		"wait policy": store.WaitPolicyNames[1:],
+		"form owners":  store.FormOwnerPolicyNames,
+		"wait policy":  store.WaitPolicyNames[1:],
+		"office hours": store.RuleOfficeHoursNames,
 
 		"set owner": store.SetOwnerNames,
 		"forms":     store.FormRoutingNames,

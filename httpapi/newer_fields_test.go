@@ -22,6 +22,10 @@ var newerFieldSamples = map[string]string{
 	"/v1/inboxes/{id} assignment.excluded_waits":   `{"name":"X","assignment":{"excluded_waits":"ignore"}}`,
 	"/v1/inboxes/{id} assignment.unanswered_waits": `{"name":"X","assignment":{"unanswered_waits":"ignore"}}`,
 
+	"/v1/inboxes/{id} assignment.close_inactive_days": `{"name":"X","assignment":{"close_inactive_days":7}}`,
+
+	"/v1/rules/{id} office_hours": `{"name":"X","on":{"on":"conversation_opened"},"steps":[{"close":{}}],"office_hours":"respect"}`,
+
 	"/v1/agents/{id}/presence indefinite": "", // the state machine keeps it
 	"/v1/tokens/{id} permissions":         "", // clients use PATCH, and a PUT without it must name a role instead
 

@@ -3354,6 +3354,10 @@ paths:
                   - sales
                 open: 0
                 revision: 19
+                release:
+                  requeued: 1
+                  kept: 0
+                  owners_changed: 0
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -6752,6 +6756,7 @@ paths:
                       unclaimed_waits: alert
                       excluded_waits: alert
                       unanswered_waits: alert
+                      close_inactive_days: 0
                     access: []
                     members: []
                     capacity:
@@ -6888,6 +6893,7 @@ paths:
                   unclaimed_waits: alert
                   excluded_waits: alert
                   unanswered_waits: alert
+                  close_inactive_days: 0
                 access: []
                 members: []
                 capacity:
@@ -7064,6 +7070,7 @@ paths:
                   unclaimed_waits: alert
                   excluded_waits: alert
                   unanswered_waits: alert
+                  close_inactive_days: 0
                 access:
                   - agent: mallory
                     group: null
@@ -7235,6 +7242,7 @@ paths:
                   unclaimed_waits: alert
                   excluded_waits: alert
                   unanswered_waits: alert
+                  close_inactive_days: 0
                 access: []
                 members: []
                 capacity:
@@ -7340,6 +7348,7 @@ paths:
                   unclaimed_waits: alert
                   excluded_waits: alert
                   unanswered_waits: alert
+                  close_inactive_days: 0
                 access:
                   - agent: ana
                     group: null
@@ -7536,6 +7545,7 @@ paths:
                   unclaimed_waits: alert
                   excluded_waits: alert
                   unanswered_waits: alert
+                  close_inactive_days: 0
                 access:
                   - agent: mallory
                     group: null
@@ -7733,6 +7743,7 @@ paths:
                   unclaimed_waits: alert
                   excluded_waits: alert
                   unanswered_waits: alert
+                  close_inactive_days: 0
                 access:
                   - agent: ana
                     group: null
@@ -8099,6 +8110,7 @@ paths:
                   unclaimed_waits: alert
                   excluded_waits: alert
                   unanswered_waits: alert
+                  close_inactive_days: 0
                 access:
                   - agent: mallory
                     group: null
@@ -8282,6 +8294,7 @@ paths:
                   unclaimed_waits: alert
                   excluded_waits: alert
                   unanswered_waits: alert
+                  close_inactive_days: 0
                 access:
                   - agent: ana
                     group: null
@@ -8877,6 +8890,7 @@ paths:
                     answering_takes: true
                     assign_unknown: true
                     bot: null
+                    close_inactive_days: 0
                     excluded_waits: alert
                     form_owners: use
                     forms: rules
@@ -19413,6 +19427,7 @@ paths:
                         unclaimed_waits: alert
                         excluded_waits: alert
                         unanswered_waits: alert
+                        close_inactive_days: 0
                       access: []
                       members: []
                       capacity:
@@ -40497,6 +40512,11 @@ components:
           type: string
           enum: [active, invited, invitation_expired, not_invited]
           description: '`active` once the agent has set a password or used single sign-on, and otherwise the state of their invitation. Omitted for a bot, and while access control is off.'
+        release:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/Release'
+          description: Only in the first response to a release with `requeue`.
         warnings:
           type: array
           items:
@@ -40752,6 +40772,10 @@ components:
           type: integer
           format: int64
           description: How many of the replies in `first_reply` and `next_reply` were reported by an agent, and not by the channel.
+        not_measured:
+          type: integer
+          format: int64
+          description: The number of assigned requests without a reply in inboxes whose replies are not reported. Omitted if 0.
     AgentWork:
       type: object
       description: Counts the conversations and leads that an agent received in the period.
@@ -40768,7 +40792,7 @@ components:
         by_hand:
           type: integer
           format: int64
-          description: Assigned manually, claimed, or restored by an undo.
+          description: Assigned manually or claimed, unless that was undone.
         by_other_routes:
           type: integer
           format: int64
@@ -43031,6 +43055,10 @@ components:
           type: integer
           format: int64
           description: How many of the replies in `first_reply` and `next_reply` were reported by an agent, and not by the channel.
+        not_measured:
+          type: integer
+          format: int64
+          description: The number of assigned requests without a reply in inboxes whose replies are not reported. Omitted if 0.
     Deadline:
       type: object
       description: A conversation's deadline for a reply or, for a lead, for its assignment.
@@ -44863,6 +44891,10 @@ components:
           type: integer
           format: int64
           description: How many of the replies in `first_reply` and `next_reply` were reported by an agent, and not by the channel.
+        not_measured:
+          type: integer
+          format: int64
+          description: The number of assigned requests without a reply in inboxes whose replies are not reported. Omitted if 0.
     Identity:
       type: object
       description: The single sign-on account that an agent is linked to.
@@ -45349,7 +45381,7 @@ components:
     InboxAssignment:
       type: object
       description: An inbox's assignment settings.
-      required: [mode, team, agent, assign_unknown, known_without_owner, when_owner_absent, last_assignee, same_company, set_owner, reassign, bot, hours, outside_hours, answering_takes, reply_goes_to, reopen_within_seconds, forms, form_owners, unclaimed_waits, excluded_waits, unanswered_waits]
+      required: [mode, team, agent, assign_unknown, known_without_owner, when_owner_absent, last_assignee, same_company, set_owner, reassign, bot, hours, outside_hours, answering_takes, reply_goes_to, reopen_within_seconds, forms, form_owners, unclaimed_waits, excluded_waits, unanswered_waits, close_inactive_days]
       properties:
         mode:
           type: string
@@ -45431,7 +45463,12 @@ components:
         unanswered_waits:
           type: string
           enum: [alert, list, ignore]
-          description: Like `unclaimed_waits`, for unanswered customers of an absent assignee or a bot.
+          description: Like `unclaimed_waits`, for unanswered customers of an absent assignee or a bot. `ignore` says that replies are not reported.
+        close_inactive_days:
+          type: integer
+          minimum: 0
+          maximum: 4294967295
+          description: After how many days without activity an assigned conversation closes; 0 means never.
     InboxAssignmentInput:
       type: object
       description: 'Defines how an inbox assigns conversations: manually, to one agent, or by a team''s rotation. Only one mode is active at a time.'
@@ -45563,7 +45600,14 @@ components:
           enum: [alert, list, ignore, null]
           nullable: true
           x-omitempty: true
-          description: Like `unclaimed_waits`, for unanswered customers of an absent assignee or a bot. Use `ignore` if your tool does not report replies.
+          description: Like `unclaimed_waits`, for unanswered customers of an absent assignee or a bot. Use `ignore` if your tool does not report replies. A request is then owed only until its assignee has been at work, and an absence moves no ownership.
+        close_inactive_days:
+          type: integer
+          minimum: 0
+          maximum: 365
+          nullable: true
+          x-omitempty: true
+          description: After how many days without activity an assigned conversation closes, up to 365; 0 (the default) means never. One stays open if it is owed a response, is snoozed, is a help desk's ticket, or if its assignee could not be notified.
       nullable: true
     InboxChannel:
       type: object
@@ -45837,6 +45881,10 @@ components:
           type: integer
           format: int64
           description: How many of the replies in `first_reply` and `next_reply` were reported by an agent, and not by the channel.
+        not_measured:
+          type: integer
+          format: int64
+          description: The number of assigned requests without a reply in inboxes whose replies are not reported. Omitted if 0.
     IneffectiveSetting:
       type: object
       description: A setting that has no effect, and what it needs.
@@ -45854,11 +45902,11 @@ components:
           description: The name of the team or inbox.
         setting:
           type: string
-          enum: [assignment.agent, assignment.assign_unknown, assignment.forms, assignment.hours, assignment.known_without_owner, assignment.last_assignee, assignment.mode, assignment.outside_hours, assignment.same_company.except, assignment.team, capacity.agents, capacity.open, dwell_seconds, escalations, excluded, members, members.weight, rate.agents, rotation.assign_to, rotation.count_manual, rotation.count_owned, rotation.drain_burst, rotation.drain_interval_seconds, rotation.exclude_tags, rotation.fallback, rotation.least_open_by, rotation.max_catch_up, rotation.offer_pause_seconds, rotation.offer_seconds, rotation.on_return, rotation.order, rotation.pause_after_missed, rotation.per, rotation.period, rotation.strategy, service_level.hours, when_away]
+          enum: [assignment.agent, assignment.assign_unknown, assignment.forms, assignment.hours, assignment.known_without_owner, assignment.last_assignee, assignment.mode, assignment.outside_hours, assignment.same_company.except, assignment.team, assignment.unanswered_waits, capacity.agents, capacity.open, dwell_seconds, escalations, excluded, members, members.weight, rate.agents, rotation.assign_to, rotation.count_manual, rotation.count_owned, rotation.drain_burst, rotation.drain_interval_seconds, rotation.exclude_tags, rotation.fallback, rotation.least_open_by, rotation.max_catch_up, rotation.offer_pause_seconds, rotation.offer_seconds, rotation.on_return, rotation.order, rotation.pause_after_missed, rotation.per, rotation.period, rotation.strategy, service_level.hours, when_away]
           description: The setting's field.
         needs:
           type: string
-          enum: [auto_assign, automatic_mode, company_by_domain, default_assignee_mode, drain_burst, fallback_step, fewest_given_strategy, form_routing, inbox_access, least_open_strategy, member_weights, no_assigning_rule, no_form_rule, no_rule_override, offers, office_hours, one_rotation, outside_hours, presence, respect_capacity, rotation_mode, team, team_membership, weighted_strategy]
+          enum: [auto_assign, automatic_mode, company_by_domain, default_assignee_mode, drain_burst, fallback_step, fewest_given_strategy, form_routing, inbox_access, least_open_strategy, member_weights, no_assigning_rule, no_form_rule, no_rule_override, offers, office_hours, one_rotation, outside_hours, presence, reported_replies, respect_capacity, rotation_mode, rule_office_hours, team, team_membership, weighted_strategy]
           description: The condition that is not met.
         code:
           type: string
@@ -46112,6 +46160,10 @@ components:
           format: double
           nullable: true
           description: The current target. If several apply, their mean, weighted by outcomes. Null if there is none.
+        not_measured:
+          type: integer
+          format: int64
+          description: The number of outcomes that are left out, because the replies of their inbox are not reported. Omitted if 0.
     LimitUsage:
       type: object
       description: The usage of each limit.
@@ -46241,7 +46293,7 @@ components:
       properties:
         code:
           type: string
-          enum: [cluster_rejects_work, cluster_unhealthy, anonymous_proxy_requests, outgoing_paused, unstaffed, no_matching_agent, overdue, members_unreachable, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered, at_capacity, escalation_blocked, long_wait, no_alert_recipient, no_email_address, below_target, no_agent_available, certificate_not_renewing, backups_lost, backups_failing, backups_overdue, reload_rejected, cluster_unknown, cluster_near_limit, setting_without_effect, closed]
+          enum: [cluster_rejects_work, cluster_unhealthy, anonymous_proxy_requests, outgoing_paused, unstaffed, no_matching_agent, overdue, members_unreachable, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered, at_capacity, escalation_blocked, long_wait, no_alert_recipient, no_email_address, below_target, no_agent_available, certificate_not_renewing, backups_lost, backups_failing, backups_overdue, reload_rejected, cluster_unknown, cluster_near_limit, replies_not_reported, setting_without_effect, closed]
           description: What is wrong. Later releases add codes, so show `detail` for one that you do not know.
         severity:
           type: string
@@ -49376,7 +49428,7 @@ components:
       properties:
         action:
           type: string
-          enum: [agents, cluster, connector, customers, inbox_capacity, service_level, setting, supervisors, team_capacity, webhook]
+          enum: [agents, cluster, connector, customers, inbox_capacity, service_level, setting, supervisors, team_capacity, webhook, worked_elsewhere]
           description: What to open.
         id:
           type: string
@@ -50280,6 +50332,12 @@ components:
           nullable: true
           x-omitempty: true
           description: Whether the rule's assignment takes precedence over the contact's owner. The default is false.
+        office_hours:
+          type: string
+          enum: [respect, ignore, null]
+          nullable: true
+          x-omitempty: true
+          description: With `respect`, the rule picks the team for a conversation that arrives outside office hours, and the inbox's `outside_hours` applies. With `ignore`, the rule assigns at any time. If omitted, it does so too, and an inbox that holds conversations warns.
     PutSchedule:
       type: object
       description: Creates or replaces a schedule of opening hours and shifts.
@@ -51090,6 +51148,23 @@ components:
           minimum: 0
           maximum: 255
           description: The minimum level from then on; 0 if the skill is no longer required.
+    Release:
+      type: object
+      description: What releasing an agent moves, of the conversations that you can see.
+      required: [requeued, kept, owners_changed]
+      properties:
+        requeued:
+          type: integer
+          format: int64
+          description: The number of conversations that leave the agent.
+        kept:
+          type: integer
+          format: int64
+          description: The number of older ones that stay, in inboxes whose replies are not reported.
+        owners_changed:
+          type: integer
+          format: int64
+          description: The number of contacts whose ownership moves with a recent lead.
     ReleaseAgent:
       type: object
       description: Takes an agent off duty, for example because of illness. The agent becomes unavailable, and their open conversations are requeued or kept, as `to` specifies.
@@ -51980,6 +52055,10 @@ components:
           items:
             $ref: '#/components/schemas/Step'
           description: The steps, in order.
+        office_hours:
+          type: string
+          enum: [respect, ignore]
+          description: Whether the rule applies the office hours of the inbox. Omitted if that was never chosen, which works like `ignore`.
         live:
           type: object
           allOf:
@@ -52051,6 +52130,10 @@ components:
           items:
             $ref: '#/components/schemas/Step'
           description: The steps, in order.
+        office_hours:
+          type: string
+          enum: [respect, ignore]
+          description: Whether the rule applies the office hours of the inbox. Omitted if that was never chosen, which works like `ignore`.
       nullable: true
     RuleField:
       type: object
@@ -52190,6 +52273,12 @@ components:
           nullable: true
           x-omitempty: true
           description: Whether the rule's assignment takes precedence over the contact's owner. The default is false.
+        office_hours:
+          type: string
+          enum: [respect, ignore, null]
+          nullable: true
+          x-omitempty: true
+          description: With `respect`, the rule picks the team for a conversation that arrives outside office hours, and the inbox's `outside_hours` applies. With `ignore`, the rule assigns at any time. If omitted, it does so too, and an inbox that holds conversations warns.
     RulePreview:
       type: object
       description: A rule that would run.
@@ -54502,6 +54591,10 @@ components:
           type: integer
           format: int64
           description: How many of the replies in `first_reply` and `next_reply` were reported by an agent, and not by the channel.
+        not_measured:
+          type: integer
+          format: int64
+          description: The number of assigned requests without a reply in inboxes whose replies are not reported. Omitted if 0.
     Template:
       type: object
       description: A rule template with parameters.
@@ -55579,6 +55672,10 @@ components:
           type: integer
           format: int64
           description: How many of the replies in `first_reply` and `next_reply` were reported by an agent, and not by the channel.
+        not_measured:
+          type: integer
+          format: int64
+          description: The number of assigned requests without a reply in inboxes whose replies are not reported. Omitted if 0.
     WaitingNow:
       type: object
       description: A conversation that is still unassigned.
@@ -55667,6 +55764,10 @@ components:
           type: string
         detail:
           type: string
+        count:
+          type: integer
+          format: int64
+          description: 'For `closes_inactive`: the number of conversations that will close.'
     Webhook:
       type: object
       description: A subscription that sends events to a URL.

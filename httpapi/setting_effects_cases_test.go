@@ -100,6 +100,7 @@ var inboxEffectCases = map[string]effectCase{
 	"assignment.answering_takes":       {"false", stepsManualInbox, "message 1;" + stepsReplyByB},
 	"assignment.reply_goes_to":         {`"writer"`, "", stepsReplyByB + "message 1"},
 	"assignment.reopen_within_seconds": {"10", "", "message 1; close; wait 1m; message 1"},
+	"assignment.close_inactive_days":   {"1", "", "message 1;" + stepsReplyByB + "wait 50h"},
 }
 
 // listEffectCases returns the cases of a team or an inbox, including those of the settings that both have.
@@ -153,6 +154,8 @@ var unmetConditions = map[string]struct{ steps, value, command string }{
 		"steps":[{"assign":{"team":"t","strategy":"round_robin","assign_to":"not_away","ignore_limits":true}}]}; POST rules/r/publish`},
 	"no_assigning_rule": {command: "rondo rule pause", steps: `available c;
 		PUT rules/r {"name":"R","on":{"on":"conversation_opened"},"steps":[{"assign":{"agent":"c"}}]}; POST rules/r/publish`},
+	"rule_office_hours": {command: "rondo rule set r --office-hours respect", steps: `PUT rules/r {"name":"R",
+		"on":{"on":"conversation_opened"},"steps":[{"assign":{"team":"t","only_available":true}}]}; POST rules/r/publish`},
 	"no_form_rule": {command: "rondo rule pause", steps: stepsManualInbox + `inbox assignment.forms "assign";
 		PUT rules/r {"name":"R","on":{"on":"form_submitted","inbox":"i"},"steps":[{"assign":{"team":"t","keep_open":true}}]};
 		POST rules/r/publish`},

@@ -34,7 +34,7 @@ var flagGroups = map[string][]helpGroup{
 		{"Queue and offer flags", "drain- offer- alert-after held-alert when-away escalate sla-"},
 	},
 	"inbox": {
-		{"Common flags", "name team mode forms agent channel address file"},
+		{"Common flags", "name team mode forms worked-elsewhere agent channel address file"},
 		{"Ownership flags", "assign-unknown known-without-owner when-owner-absent set-owner form-owners " +
 			"same-company same-company- last-assignee reply-goes-to answering-takes"},
 		{"Access and capacity flags", "access members reassign max-open agent-max-open"},

@@ -318,3 +318,12 @@ const (
 const (
 	NarrowSettling Feature = 13 // A rename settles nothing, a membership settles its agent, and reviewing reservations spends steps.
 )
+
+// Level 14: teams that work in other tools.
+const (
+	UnseenReplies       Feature = 14 // Where replies are not seen, a request is owed only until its assignee has been at work.
+	AbsencesKeepOwners  Feature = 14 // An absence moves ownership only with a recent lead.
+	ReturningCustomers  Feature = 14 // A customer who returns to an open conversation is new work.
+	CampaignsAfterReply Feature = 14 // An automatic message starts a campaign even if an answered conversation is still open.
+	RulesRespectHours   Feature = 14 // A rule can leave an arrival to its inbox's office hours.
+)

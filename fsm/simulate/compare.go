@@ -127,10 +127,15 @@ type figureCalculator struct {
 	visible  []int // indexes of tracks
 	counted  []int // those that arrived in the period
 	actual   *replayResult
+
+	unmeasured map[store.InboxID]bool // inboxes whose replies are not reported
 }
 
 func (h *History) newCalculator(q CompareOptions, runs ...*replayResult) figureCalculator {
-	m := figureCalculator{history: h, question: q, actual: &replayResult{}}
+	m := figureCalculator{history: h, question: q, actual: &replayResult{}, unmeasured: map[store.InboxID]bool{}}
+	for inbox := range h.Current.Inboxes.All() {
+		m.unmeasured[inbox.ID] = !h.Current.MeasuresReplies(inbox.Handle)
+	}
 	for i, t := range h.tracks {
 		m.actual.outcomes = append(m.actual.outcomes, t.actual)
 		inTeam := q.Team == "" || t.actual.team == q.Team || slices.ContainsFunc(runs, func(r *replayResult) bool { return r != nil && r.outcomes[i].team == q.Team })
@@ -171,9 +176,12 @@ func (m figureCalculator) figures(r *replayResult) Figures {
 	within, levels := 0, map[store.EventType]int{}
 	for _, i := range m.counted {
 		o := &r.outcomes[i]
-		levels[store.ServiceLevelMet] += o.laterMet
-		levels[store.ServiceLevelBreached] += o.laterBreached
-		if levels[o.level]++; o.fellBack {
+		if !m.unmeasured[o.levelInbox] {
+			levels[store.ServiceLevelMet] += o.laterMet
+			levels[store.ServiceLevelBreached] += o.laterBreached
+			levels[o.level]++
+		}
+		if o.fellBack {
 			f.Fallbacks++
 		}
 		wait, assigned := o.waitMs()

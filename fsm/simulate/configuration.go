@@ -200,7 +200,7 @@ func (r *replay) applyRevision(revision store.Revision) *store.Rejection {
 	case revision.Kind == store.ResourceRule:
 		commands = ruleCommands(revision)
 	default:
-		commands = append(commands, r.commandForRevision(revision))
+		commands = append(commands, r.withoutRecordedClosing(r.commandForRevision(revision)))
 	}
 	for _, c := range commands {
 		if put, ok := c.(fsm.PutSchedule); ok {

@@ -37,6 +37,9 @@ func (r *historyReader) readMessage(q request) {
 		step.kind, step.work = stepReply, !automatic
 	}
 	step.command = taggedMessageCommand(direction, automatic, tags)
+	if _, namesInbox := q.command.(fsm.ReceiveMessage); namesInbox && automatic && direction == store.Outbound {
+		step.command = campaignCommand
+	}
 	if rec.Event == store.ConversationReopened {
 		row, _ := r.now.Conversations.Get(rec.Conversation)
 		preview := r.now.PreviewOf(&row)
@@ -78,6 +81,18 @@ func taggedMessageCommand(direction store.Direction, automatic bool, tags []stri
 		}
 		return r.messageToInbox(fsm.OpenConversation{ID: c.ID, Inbox: inbox.ID, Direction: direction.String(), Tags: tags}, customer)
 	}
+}
+
+// campaignCommand repeats an automatic message that named the inbox. One that names the conversation is more often a receipt.
+func campaignCommand(r *replay, c store.Conversation) fsm.Command {
+	inbox, _ := r.State.Inboxes.Get(c.Inbox)
+	customer := r.State.ContactOf(c)
+	if joined, ok := r.conversationForMessage(customer, inbox, store.Outbound); !ok || joined != c.Handle || len(customer.Addresses) == 0 {
+		return messageCommand(store.Outbound, true)(r, c)
+	}
+	message := r.messageToInbox(fsm.OpenConversation{ID: c.ID, Inbox: inbox.ID, Direction: store.Outbound.String()}, customer)
+	message.Automatic = true
+	return message
 }
 
 func messageCommand(direction store.Direction, automatic bool) func(*replay, store.Conversation) fsm.Command {

@@ -11,6 +11,7 @@ type outcome struct {
 	team       store.TeamID // of the first assignment, or else the latest
 	fellBack   bool
 	level      store.EventType // ServiceLevelMet or ServiceLevelBreached, for its first reply
+	levelInbox store.InboxID   // in which that was
 	decisions  []decision
 
 	laterMet, laterBreached int // targets for later replies
@@ -39,6 +40,7 @@ func (o *outcome) applyRecord(s *store.State, rec *store.Record) {
 	case rec.LaterReply:
 		o.laterBreached++
 	case o.level == store.EventNone && (rec.Event == store.ServiceLevelMet || rec.Event == store.ServiceLevelBreached):
+		o.levelInbox = s.Inboxes.IDOf(rec.OriginInbox())
 		o.level = rec.Event
 	}
 	d := rec.Decision

@@ -150,6 +150,8 @@ func (d *randomDesk) putInbox(id store.InboxID, team store.TeamID) fsm.Command {
 		c.Excluded, c.Previews = sometimes(d, []fsm.RosterEntry{{Agent: d.agent()}}), sometimes(d, true)
 		c.Assignment.Forms = anyOf(d, store.FormRoutingNames...)
 		c.Assignment.FormOwners = anyOf(d, "use", "use", "ignore")
+		c.Assignment.UnansweredWaits = anyOf(d, "alert", "ignore")
+		c.Assignment.CloseInactiveDays = anyOf[uint32](d, 0, 1)
 	}
 	for _, i := range d.random.Perm(len(randomAgents))[:sometimes(d, 4)] {
 		c.Access = append(c.Access, fsm.RosterEntry{Agent: randomAgents[i]})
@@ -179,6 +181,9 @@ func (d *randomDesk) putRule(id store.RuleID) fsm.Command {
 	body := strings.NewReplacer("TEAM", string(d.team()), "AGENT", string(d.agent())).Replace(anyOf(d, ruleBodies...))
 	if err := json.Unmarshal([]byte(body), &c.RuleBody); err != nil || c.Validate() != nil {
 		d.t.Fatalf("%s: %v, %+v", body, err, c.Validate())
+	}
+	if d.state.FeatureLevel == store.MaxFeatureLevel {
+		c.OfficeHours = anyOf(d, "", store.RespectOfficeHours)
 	}
 	if c.On.On == store.OnOpened && d.state.FeatureLevel == store.MaxFeatureLevel {
 		c.On.IncludeReopened = sometimes(d, true)

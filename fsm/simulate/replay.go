@@ -48,6 +48,7 @@ type replayResult struct {
 // runReplay replays the history. draft may be nil.
 func (h *History) runReplay(ctx context.Context, model Model, translate RevisionTranslator, draft *Draft, progress ProgressFunc) (*replayResult, error) {
 	s := h.start.Clone()
+	disableInboxClosing(s)
 	r := &replay{Timeline: &timeline.Timeline{State: s, NowMs: s.NowMs, Recording: h.clock}, history: h, model: model, translate: translate, calls: map[webhookCall]int{}}
 	r.Observe = r.observe
 	r.players = r.newPlayerRegistry()

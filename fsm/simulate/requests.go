@@ -106,6 +106,9 @@ func (r *historyReader) trackOfOpening(rec *store.Record) (*trackInProgress, fsm
 // readWork reads a request that changes a conversation's status or priority.
 func (r *historyReader) readWork(q request) {
 	for _, step := range workSteps(q.command, q.records[0].TimeMs) {
+		if step.kind == stepClose && q.actor() == fsm.InactivityPrincipal {
+			step.command = closeInactiveCommand
+		}
 		r.addRequestStep(q, q.subject(), step)
 	}
 }

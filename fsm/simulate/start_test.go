@@ -2,6 +2,7 @@ package simulate_test
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 	"testing"
 
@@ -149,5 +150,28 @@ func TestWaitingLeadKeepsItsAccessList(t *testing.T) {
 	c := runComparison(t, httpapi.Offline{State: w.State}, `{"since":%q}`, formatTime(monday+3*day+hour))
 	if f := c.Fidelity; f.Decisions != 1 || f.Reproduced != 1 {
 		t.Errorf("ben has no access, so ana must get the lead: %+v", f)
+	}
+}
+
+func TestInboxClosingsAreReplayedUnlessTheDraftChangesThem(t *testing.T) {
+	w := newSingleAgentCompany(t, 12)
+	w.applyCommand("agent.presence", `{"agent":"ana","status":"available"}`)
+	desk, _ := w.State.Inboxes.ByID("desk")
+	w.applyCommand("inbox.put", `{"id":"desk","name":"Desk","assignment":{"mode":"rotation","team":%q,
+		"unanswered_waits":"ignore","close_inactive_days":4}}`, w.State.Teams.IDOf(desk.Team))
+	w.runUntil(w.NowMs + day)
+	for i := range 10 { // two fill the agent's slots
+		w.applyCommand("conversation.open", `{"id":"idle%d","inbox":"desk","contact":"customer"}`, i)
+	}
+	w.runUntil(w.NowMs + 40*day)
+	for days, wantSign := range map[int]int{1: -1, 4: 0, 7: 1} {
+		c := runComparison(t, httpapi.Offline{State: w.State}, `{"since":%q,"changes":[{"method":"PATCH","path":"/v1/inboxes/desk",
+			"body":{"name":"Other","assignment":{"close_inactive_days":%d}}}]}`, formatTime(monday+12*hour), days)
+		if f := c.Fidelity; f.Decisions < 10 || f.Reproduced != f.Decisions {
+			t.Errorf("the replay has the fidelity %+v", f)
+		}
+		if got := cmp.Compare(c.Columns.Draft.Wait.Mean, c.Columns.Unchanged.Wait.Mean); got != wantSign {
+			t.Errorf("with %d days, the wait changes in the direction %d, want %d", days, got, wantSign)
+		}
 	}
 }

@@ -14,6 +14,8 @@ type AutomaticMessage struct {
 	Recipient  RecipientHash `cbor:"1,keyasint"`
 	ExpiresMs  int64         `cbor:"2,keyasint"`
 	Attributes []Attribute   `cbor:"3,keyasint,omitempty"` // for the conversation of the reply
+
+	FollowsReply bool `cbor:"4,keyasint,omitempty" since:"14"` // the customer had an answered conversation that was still open
 }
 
 // A RecipientHash identifies an address in an inbox.

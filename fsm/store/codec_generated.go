@@ -254,6 +254,11 @@ func writeRecord(w *CodeWriter, v *Record) {
 		w.Field(155)
 		WriteBool(w, &v.EventDetails.Returned)
 	}
+	if v.NewRequest {
+		fields++
+		w.Field(156)
+		WriteBool(w, &v.NewRequest)
+	}
 	if v.Owner != 0 {
 		fields++
 		w.Field(162)
@@ -432,6 +437,8 @@ func readRecord(r *CodeReader, v *Record) {
 			ReadNumber(r, &v.EventDetails.Turns)
 		case 155:
 			ReadBool(r, &v.EventDetails.Returned)
+		case 156:
+			ReadBool(r, &v.NewRequest)
 		case 162:
 			ReadNumber(r, &v.Owner)
 		case 170:
@@ -1967,6 +1974,11 @@ func writeAssignment(w *CodeWriter, v *Assignment) {
 		w.Field(33)
 		WriteSigned(w, &v.NextLapMs)
 	}
+	if v.AttendedMinute != 0 {
+		fields++
+		w.Field(34)
+		WriteNumber(w, &v.AttendedMinute)
+	}
 	if v.Company != "" {
 		fields++
 		w.Field(140)
@@ -2004,6 +2016,8 @@ func readAssignment(r *CodeReader, v *Assignment) {
 			ReadNumber(r, &v.Offered)
 		case 33:
 			ReadSigned(r, &v.NextLapMs)
+		case 34:
+			ReadNumber(r, &v.AttendedMinute)
 		case 140:
 			ReadText(r, &v.Company)
 		default:
@@ -2198,6 +2212,11 @@ func writeRuleConstraints(w *CodeWriter, v *RuleConstraints) {
 		w.Field(20)
 		WriteBool(w, &v.BacksUpOwner)
 	}
+	if v.PickedOutsideHours {
+		fields++
+		w.Field(21)
+		WriteBool(w, &v.PickedOutsideHours)
+	}
 	w.End(at, fields)
 }
 
@@ -2214,6 +2233,8 @@ func readRuleConstraints(r *CodeReader, v *RuleConstraints) {
 			ReadBool(r, &v.OwnerFirst)
 		case 20:
 			ReadBool(r, &v.BacksUpOwner)
+		case 21:
+			ReadBool(r, &v.PickedOutsideHours)
 		default:
 			r.OK = false
 		}

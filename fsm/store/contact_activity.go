@@ -83,5 +83,5 @@ func (w *InactiveSweep) StartStage(stage uint8, atMs int64) {
 // NextInactiveSweep returns the sweep's deadline for NextDueTime.
 func (s *State) NextInactiveSweep() (ms int64, ok bool) {
 	r := s.Settings.Inactive
-	return s.InactiveSweep.NextMs, r.ConversationDays != 0 || r.ContactDays != 0
+	return s.InactiveSweep.NextMs, r.ConversationDays != 0 || r.ContactDays != 0 || s.Inboxes.ClosesInactive()
 }

@@ -97,15 +97,18 @@ type Assignment struct {
 	// of the contact's owner then leaves it alone.
 	Individual bool `cbor:"23,keyasint,omitempty"`
 
-	State       AssignmentState `cbor:"1,keyasint"`
-	Cause       AssignmentCause `cbor:"2,keyasint,omitempty"`
-	SinceMs     int64           `cbor:"3,keyasint"`
-	Team        TeamHandle      `cbor:"4,keyasint,omitempty"`
-	Assignee    AgentHandle     `cbor:"5,keyasint,omitempty"`
-	QueueSeq    uint64          `cbor:"6,keyasint,omitempty"`  // queue position, while queued, reserved or excluded
-	ReservedFor AgentHandle     `cbor:"17,keyasint,omitempty"` // the owner that it is held for
-	Offered     AgentHandle     `cbor:"32,keyasint,omitempty"` // recipient of the open offer
-	NextLapMs   int64           `cbor:"33,keyasint,omitempty"` // while waiting: when the next lap of offers starts
+	State AssignmentState `cbor:"1,keyasint"`
+	Cause AssignmentCause `cbor:"2,keyasint,omitempty"`
+
+	AttendedMinute uint32 `cbor:"34,keyasint,omitempty" since:"14"` // see State.AttendedMs; here it fills padding
+
+	SinceMs     int64       `cbor:"3,keyasint"`
+	Team        TeamHandle  `cbor:"4,keyasint,omitempty"`
+	Assignee    AgentHandle `cbor:"5,keyasint,omitempty"`
+	QueueSeq    uint64      `cbor:"6,keyasint,omitempty"`  // queue position, while queued, reserved or excluded
+	ReservedFor AgentHandle `cbor:"17,keyasint,omitempty"` // the owner that it is held for
+	Offered     AgentHandle `cbor:"32,keyasint,omitempty"` // recipient of the open offer
+	NextLapMs   int64       `cbor:"33,keyasint,omitempty"` // while waiting: when the next lap of offers starts
 
 	// Company holds the traits of the contact's company while the conversation is reserved for an
 	// agent who may own it, so that a change to an account finds the reservations that it affects.

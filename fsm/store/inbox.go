@@ -73,6 +73,8 @@ type InboxRouting struct {
 
 	FormOwners FormOwnerPolicy `cbor:"251,keyasint,omitempty" since:"13"`
 	Waits      WaitPolicies    `cbor:"252,keyasint,omitzero" since:"13"`
+
+	CloseInactiveDays uint32 `cbor:"253,keyasint,omitempty" since:"14"` // 0: never
 }
 
 // A FormOwnerPolicy determines whether the leads from an inbox's forms have anything to do with owners.
@@ -110,6 +112,7 @@ type Inboxes struct {
 	Limited  Index[InboxHandle, Inbox] // with a capacity
 
 	ByCompany Index[CompanyInboxKey, Inbox]
+	closing   Index[InboxHandle, Inbox] // that close inactive conversations
 
 	changes       *ChangeLog
 	configuration *ConfigurationVersion
@@ -148,6 +151,9 @@ func newInboxes() Inboxes {
 		newInboxScheduleIndex(),
 		newIndex(numberKeys[InboxHandle](), func(i *Inbox) (InboxHandle, bool) { return i.Handle, i.Capacity.HasLimits() }),
 		newCompanyInboxIndex(),
+		newIndex(numberKeys[InboxHandle](), func(i *Inbox) (InboxHandle, bool) {
+			return i.Handle, i.Rules.CloseInactiveDays != 0 && !i.Removed
+		}),
 		nil,
 		nil,
 	}
@@ -161,6 +167,7 @@ func (t Inboxes) clone() Inboxes {
 		cloneIndex(t.Hours),
 		cloneIndex(t.Limited),
 		cloneIndex(t.ByCompany),
+		cloneIndex(t.closing),
 		nil,
 		nil,
 	}
@@ -175,6 +182,7 @@ func (t Inboxes) Put(row Inbox) {
 	t.Hours.reindex(old, &row)
 	t.Limited.reindex(old, &row)
 	t.ByCompany.reindex(old, &row)
+	t.closing.reindex(old, &row)
 	if old != nil && old.Removed == row.Removed && old.People.Equal(row.People) {
 		return
 	}
@@ -187,6 +195,9 @@ func (t Inboxes) Put(row Inbox) {
 		t.listed.Add(key)
 	}
 }
+
+// ClosesInactive reports whether any inbox closes inactive conversations.
+func (t Inboxes) ClosesInactive() bool { return t.closing.Len() > 0 }
 
 // listKeys yields the inbox's index keys. A removed inbox has none.
 func (i *Inbox) listKeys() iter.Seq[InboxListKey] {

@@ -56,6 +56,7 @@ const (
 	JobDeletePreviews JobKind = 80 // delete the previews of inboxes that no longer keep them
 
 	JobSettle JobKind = 90 // settle every agent once, after an upgrade
+	JobAttend JobKind = 91 // mark the requests that an agent has attended
 )
 
 // Jobs is the table of chores. There is at most one per kind, agent, team and contact;

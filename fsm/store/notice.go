@@ -121,7 +121,9 @@ const MaxSupervisorsNotified = 100
 // It never includes the actor, a duplicate, or a follower or supervisor without access to the
 // inbox. It depends only on its arguments.
 func (s *State) NoticesOf(rec *Record, conversation *Conversation) []Notice {
-	n := noticeBuilder{state: s, rec: noticeSource{rec.Event, rec.Actor, rec.Conversation, rec.Agent, rec.Team, rec.Inbox, rec.Decision, rec.Escalation, rec.Outcome}}
+	n := noticeBuilder{state: s, rec: noticeSource{
+		rec.Event, rec.Actor, rec.Conversation, rec.Agent, rec.Team, rec.Inbox, rec.Decision, rec.Escalation, rec.Outcome, rec.NewRequest,
+	}}
 	if s.Has(feature.InboxIsolation) {
 		n.rec.Inbox = rec.OriginInbox()
 	}
@@ -154,6 +156,7 @@ func (s *State) NoticesOf(rec *Record, conversation *Conversation) []Notice {
 	n.notifyOfRestrictedSubmissions(rec)
 	if wrote {
 		n.add(conversation.CurrentAssignee(), NoticeMessage)
+		n.notifyDeputy(conversation)
 		n.notifyFollowers(conversation)
 	}
 	return n.list
@@ -200,6 +203,7 @@ type noticeSource struct {
 	Decision     *Decision
 	Escalation   uint8
 	Outcome      string
+	NewRequest   bool
 }
 
 // notifyAssignees notifies the new and the previous assignee.
@@ -232,7 +236,7 @@ func (n *noticeBuilder) add(agent AgentHandle, kind NoticeKind) {
 	if !exists || row.Removed || row.Suspended || n.isActor(row.ID) {
 		return
 	}
-	if channels := n.state.channelsOfNotice(&row, kind, n.rec.Event); channels != 0 {
+	if channels := n.state.channelsOfNotice(&row, kind, noticeEvent(n.rec.Event, n.rec.NewRequest)); channels != 0 {
 		n.list = append(n.list, Notice{Agent: agent, Kind: kind, Channels: channels})
 	}
 }

@@ -168,10 +168,14 @@ func (s *State) NotifierChannels() (set NotificationChannels) {
 func (s *State) IsNoticeCurrent(rec Record, n Notice, channel NotificationChannels, nowMs int64) bool {
 	agent, _ := s.Agents.Get(n.Agent)
 	listed, _ := s.Notifications.Get(n.Agent, rec.ID)
-	if agent.Removed || agent.Suspended || listed.Read || s.channelsOfNotice(&agent, n.Kind, rec.Event)&channel == 0 {
+	channels := s.channelsOfNotice(&agent, n.Kind, noticeEvent(rec.Event, rec.NewRequest))
+	if agent.Removed || agent.Suspended || listed.Read || channels&channel == 0 {
 		return false
 	}
 	lead, _ := s.Conversations.Get(s.NoticeSubject(&rec))
+	if n.Kind == NoticeMessage && rec.NewRequest && s.deputyToNotify(&lead, rec.Inbox) == n.Agent {
+		return lead.Status != StatusClosed && s.ContactOf(lead).ErasedMs == 0
+	}
 	if n.Kind == NoticeMessage && (lead.Lead && lead.Inbox == 0 || rec.Event == FormSubmitted) {
 		if inbox, _ := s.Inboxes.Get(rec.Inbox); rec.Event == FormSubmitted && lead.CurrentAssignee() == n.Agent {
 			return lead.Status != StatusClosed && s.AgentHasAccess(inbox, n.Agent)

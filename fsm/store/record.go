@@ -59,6 +59,8 @@ type Record struct {
 	OwnerChange       OwnerChange    `cbor:"253,keyasint,omitzero" since:"12"`
 
 	Bulk bool `cbor:"254,keyasint,omitempty" since:"13"` // from an import or a redistribution; see webhook_bulk.go
+
+	NewRequest bool `cbor:"156,keyasint,omitempty" since:"14"` // a customer has returned to an open, assigned conversation
 }
 
 // An OwnerChange holds a contact's owner before and after an event. It is zero if the owner stayed.

@@ -225,6 +225,8 @@ type RuleConstraints struct {
 	OwnerFirst bool `cbor:"4,keyasint,omitempty" since:"13"` // in the team's queue, an owner takes precedence over the rule
 	// BacksUpOwner says that an owner got the conversation instead of the team, and is tried first whenever it is routed.
 	BacksUpOwner bool `cbor:"20,keyasint,omitempty" since:"13"`
+	// PickedOutsideHours says that the rule chose the team, and left the conversation to the inbox's office hours.
+	PickedOutsideHours bool `cbor:"21,keyasint,omitempty" since:"14"`
 }
 
 // ruleConstraints returns the RuleConstraints that currently applies to c.

@@ -21,6 +21,7 @@ const (
 func (b RuleBody) Check(check *Validator, pointer string) {
 	b.On.check(check, pointer+"/on")
 	b.When.Check(check, pointer+"/when")
+	check.CheckOneOf(pointer+"/office_hours", b.OfficeHours, RuleOfficeHoursNames...)
 	walk := stepValidator{check: check, root: pointer + "/steps", labels: map[string]string{}}
 	walk.checkSteps(b.Steps, walk.root, 1)
 	walk.checkJumps()

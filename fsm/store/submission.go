@@ -192,6 +192,7 @@ func (n *noticeBuilder) notifyOfFurtherSubmission(rec *Record) {
 	inbox, _ := n.state.Inboxes.Get(rec.Inbox)
 	if joined && lead.IsStandaloneLead() && n.state.AgentHasAccess(inbox, lead.CurrentAssignee()) {
 		n.add(lead.CurrentAssignee(), NoticeMessage)
+		n.notifyDeputy(&lead)
 	}
 }
 

@@ -131,7 +131,7 @@ func (r *ListIndexes) PossibleWait(c *Conversation) (w Wait, waits bool) {
 			w.Reason = WaitEscalation
 		}
 		w.SinceMs = max(w.SinceMs, c.Messages.SinceMs)
-		waits = c.IsOwedResponse()
+		waits = c.IsOwedResponse() && (!c.IsAttended() || w.Reason == WaitEscalation)
 	default:
 		w.Agent, w.Reason = at.ReservedFor, waitReasonOfCause[at.Cause]
 		if at.ReservedFor != 0 {
@@ -171,8 +171,7 @@ func (s *State) TermsOfWait(class WaitClass) (terms WaitTerms, waits bool) {
 			terms.returnedMs = agent.Presence.SinceMs
 		}
 	}
-	inbox, _ := s.Inboxes.Get(class.Inbox)
-	policy := inbox.WaitPolicyFor(class.Reason)
+	policy := s.waitPolicyOf(class)
 	terms.AlertAfterMs = s.alertAfterMs(class.Team, class.Reason.UsesHeldAlert())
 	terms.Notifies = policy == AlertOfWaits && terms.AlertAfterMs > 0
 	terms.IsIntended = policy == IgnoreWaits

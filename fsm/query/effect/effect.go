@@ -79,7 +79,8 @@ func CheckTeamChange(s *store.State, previous, team store.Team) []Finding {
 	if team.Removed {
 		return nil
 	}
-	return checkSettings(TeamSettings, subject{state: s, team: team, previousTeam: previous})
+	checked := subject{state: s, team: team, previousTeam: previous}
+	return append(checkSettings(TeamSettings, checked), checkRepliesForTeam(checked)...)
 }
 
 // CheckInbox returns an inbox's settings without effect.
@@ -94,7 +95,8 @@ func CheckInboxChange(s *store.State, previous, inbox store.Inbox) []Finding {
 		return nil
 	}
 	team, _ := s.Teams.Get(inbox.Team)
-	return checkSettings(InboxSettings, subject{state: s, team: team, inbox: inbox, previous: previous})
+	checked := subject{state: s, team: team, inbox: inbox, previous: previous}
+	return append(checkSettings(InboxSettings, checked), checkSettings(replySettings, checked)...)
 }
 
 func checkSettings(settings []Setting, s subject) (findings []Finding) {
@@ -132,7 +134,7 @@ func newFinding(path string, condition Condition, missing *unmetCondition) Findi
 
 // ListNames returns the paths of the settings that have conditions, and the names of those conditions, both sorted.
 func ListNames() (paths, conditions []string) {
-	for _, setting := range slices.Concat(TeamSettings, InboxSettings) {
+	for _, setting := range slices.Concat(TeamSettings, InboxSettings, replySettings) {
 		if setting.isSet == nil { // never listed by a read
 			continue
 		}

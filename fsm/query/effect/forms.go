@@ -20,6 +20,9 @@ var noFormRule = Condition{Name: "no_form_rule", code: "form_rule_disagrees", ch
 			continue
 		}
 		ignored := settingsIgnoredByFormRule(s.state, s.inbox, team)
+		if rule.Live.OfficeHours == store.RespectOfficeHours && s.inbox.Rules.Forms == store.FormsByInbox {
+			ignored = slices.DeleteFunc(ignored, func(name string) bool { return name == "office hours" })
+		}
 		if len(ignored) == 0 {
 			return nil
 		}

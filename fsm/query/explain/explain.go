@@ -93,7 +93,7 @@ func ActorName(v *store.State, principal string, begins bool) string {
 	case principal == "system:timer":
 		phrase = "the system"
 	case principal == "system:inactivity":
-		phrase = "the retention policy"
+		phrase = "the inactivity policy"
 	case principal == "":
 		phrase = "someone"
 	}

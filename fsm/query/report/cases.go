@@ -82,6 +82,8 @@ type supportCase struct {
 	lead      bool
 	keptOpen  bool // a lead that its assignee answers by working it, not by getting it
 	returning bool // the case began when the customer wrote after a close
+
+	closedInactive bool // its latest close was for inactivity
 }
 
 // A laterReplyWait is a wait for a reply after the first.
@@ -294,6 +296,7 @@ func (l *supportCaseLog) appendOutcome(c *supportCase, o slaOutcome) {
 // or a rule dismissed the conversation, as they do with spam.
 func (l *supportCaseLog) closeCase(c *supportCase, number int, rec *store.Record, staff agentDirectory) {
 	c.resolved.toMs, c.abandoned = rec.TimeMs, interval{}
+	c.closedInactive = rec.Actor == "system:inactivity"
 	_, byAgent := staff.named[rec.Actor]
 	if !c.waited.hasEnded() && !c.replied.hasEnded() && !c.pending && !c.isStandaloneLead() &&
 		!byAgent && !strings.HasPrefix(rec.Actor, "rule:") {

@@ -89,6 +89,7 @@ func (w *twins) drawTeam(id store.TeamID) fsm.Command {
 	team := fsm.PutTeam{ID: id, Name: "T", Capacity: drawRarely(w, &fsm.CapacitySettings{Open: new(uint32(3))})}
 	team.Rotation = &store.RotationSettings{Strategy: drawOne(w, "round_robin", "least_open")}
 	team.WrapUpSeconds, team.UnassignOnClose = drawRarely[uint32](w, 60), drawRarely(w, true)
+	team.HeldAlertSeconds = new(uint32(0)) // a repeated form alerts again sooner than a message, and the timer would shift Seq
 	for _, entry := range w.drawRoster(3) {
 		team.Members = append(team.Members, fsm.TeamMember{Agent: entry.Agent})
 	}

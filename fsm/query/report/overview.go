@@ -52,13 +52,17 @@ type Overview struct {
 }
 
 // Overview returns the state of the given teams at nowMs, with the service levels of the period.
-// It visits no conversations.
+// It visits no conversations, except for a sample where replies are not seen.
 func (l *EventLedger) Overview(s *store.State, teams store.ValueSetFilter[store.TeamHandle], period Period, nowMs int64) Overview {
 	levels := l.serviceLevels(s, period)
 	o := Overview{All: LiveStats{Level: levels.All}, Inboxes: levels.Inboxes}
 	backlogs := map[store.TeamHandle]LiveStats{}
 	fullInboxes := map[store.TeamHandle][]store.InboxID{}
+	measured := newMeasuredInboxes(s)
 	for b := range s.CustomerBacklogs() {
+		if b.Running+b.Overdue > 0 && !measured.has(b.Inbox) {
+			b.Running, b.Overdue = 0, 0
+		}
 		if period.Counts(b.Inbox, b.Team) {
 			backlogs[b.Team] = backlogs[b.Team].withBacklog(b)
 			o.All = o.All.withBacklog(b)

@@ -10,6 +10,7 @@ import (
 type ServiceLevelStats struct {
 	Met, Breached int
 	Abandoned     int // the customer left before the deadline
+	NotMeasured   int // in an inbox whose replies are not seen; not part of the others
 
 	targeted, targetSum int // the waits whose inbox or team still has a target, and the sum of its percentages
 }
@@ -136,8 +137,10 @@ func (l *EventLedger) serviceLevels(s *store.State, period Period) ServiceLevels
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	levels := ServiceLevels{Teams: map[store.TeamHandle]ServiceLevelStats{}, Inboxes: map[store.InboxHandle]ServiceLevelStats{}}
+	measured := newMeasuredInboxes(s)
 	for row, stats := range l.cases.trackTotals(s, period).stats {
 		if stats != (ServiceLevelStats{}) && period.Counts(row.inbox, row.team) {
+			stats = measured.countedLevel(row.inbox, stats)
 			levels.All = levels.All.plus(stats, 1)
 			levels.Teams[row.team] = levels.Teams[row.team].plus(stats, 1)
 			levels.Inboxes[row.inbox] = levels.Inboxes[row.inbox].plus(stats, 1)

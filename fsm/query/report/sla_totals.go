@@ -77,6 +77,7 @@ func (l ServiceLevelStats) plus(other ServiceLevelStats, sign int) ServiceLevelS
 	l.Met += sign * other.Met
 	l.Breached += sign * other.Breached
 	l.Abandoned += sign * other.Abandoned
+	l.NotMeasured += sign * other.NotMeasured
 	l.targeted += sign * other.targeted
 	l.targetSum += sign * other.targetSum
 	return l

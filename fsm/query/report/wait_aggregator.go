@@ -14,12 +14,13 @@ import (
 // one list.
 type waitAggregator struct {
 	WaitQuery
-	clock   businessClock
-	targets serviceLevelTargetCache
-	groups  []Figures
-	teams   map[store.TeamHandle]uint32
-	inboxes map[store.InboxHandle]uint32
-	agents  map[store.AgentHandle]uint32 // the number of each agent's place
+	clock    businessClock
+	targets  serviceLevelTargetCache
+	measured measuredInboxes
+	groups   []Figures
+	teams    map[store.TeamHandle]uint32
+	inboxes  map[store.InboxHandle]uint32
+	agents   map[store.AgentHandle]uint32 // the number of each agent's place
 	// The day groups, and the last lookup, which consecutive waits usually share.
 	quarter   int64
 	hour, day uint32
@@ -62,7 +63,7 @@ func newWaitAggregator(s *store.State, q WaitQuery) *waitAggregator {
 		WaitQuery: q, clock: businessClock{state: s, handle: q.Clock, nowMs: q.NowMs, hours: map[store.InboxHandle]openings{}}, targets: newServiceLevelTargetCache(s),
 		groups: make([]Figures, firstHourGroup+weekHours),
 		teams:  map[store.TeamHandle]uint32{}, inboxes: map[store.InboxHandle]uint32{}, agents: map[store.AgentHandle]uint32{},
-		quarter: -1, days: map[time.Time]uint32{},
+		quarter: -1, days: map[time.Time]uint32{}, measured: newMeasuredInboxes(s),
 	}
 }
 
@@ -153,7 +154,7 @@ func (m *waitAggregator) addDurationSample(which int, at uint32, ms int64, over 
 func (m *waitAggregator) addReplySample(which int, at uint32, c *supportCase, wait replyWait) {
 	m.addSample(which, at, c.inbox, wait.interval)
 	if wait.selfReported && which != toLead { // a lead is also in replied
-		m.countSelfReported(at, wait.by)
+		m.countForGroupsAndAgent(at, wait.by, func(f *Figures) { f.SelfReported++ })
 	}
 	if !wait.hasEnded() {
 		wait = c.waitCreditedTo(wait.interval, c.assignee)
@@ -163,8 +164,13 @@ func (m *waitAggregator) addReplySample(which int, at uint32, c *supportCase, wa
 	}
 }
 
-func (m *waitAggregator) countSelfReported(at uint32, by store.AgentHandle) {
-	count := func(f *Figures) { f.SelfReported++ }
+func (m *waitAggregator) addLaterReply(c *supportCase, wait laterReplyWait) {
+	if wait.hasEnded() || m.measured.has(wait.inbox) {
+		m.addReplySample(repliedLater, m.groupSetOf(wait.inboxTeam, wait.fromMs), c, wait.replyWait)
+	}
+}
+
+func (m *waitAggregator) countForGroupsAndAgent(at uint32, by store.AgentHandle, count func(*Figures)) {
 	m.eachGroup(at, count)
 	if own, ok := m.groupSetOfAgent(by); ok {
 		m.eachGroup(own, count)
@@ -222,11 +228,20 @@ func (m *waitAggregator) addReplyAndClose(at uint32, c *supportCase) {
 	if own, ok := m.groupSetOfAgent(cmp.Or(c.replied.by, c.assignee)); ok {
 		m.eachGroup(own, func(f *Figures) { f.Arrived++ })
 	}
-	if c.replied.hasEnded() || !c.isClosed() {
+	isUnmeasured := m.measured.lacksReplyOf(c)
+	switch {
+	case isUnmeasured:
+		m.countForGroupsAndAgent(at, c.assignee, func(f *Figures) { f.NotMeasured++ })
+	case c.replied.hasEnded() || !c.isClosed():
 		m.addReplySample(replied, at, c, c.replied)
 		if c.isLead() {
 			m.addReplySample(toLead, at, c, c.replied)
 		}
+	default:
+		m.eachGroup(at, func(f *Figures) { f.Silent++ })
+	}
+	if isUnmeasured && c.closedInactive {
+		return // the time would only repeat the inbox's setting
 	}
 	if c.isAbandoned() {
 		m.addSample(abandoned, at, c.inbox, c.abandoned)
@@ -254,13 +269,13 @@ func (f *Figures) countCase(c *supportCase, setAside bool) {
 	if c.isClosed() && !c.waited.hasEnded() {
 		f.Unassigned++
 	}
-	if c.isClosed() && !c.replied.hasEnded() {
-		f.Silent++
-	}
 }
 
 func (m *waitAggregator) addOutcome(o slaOutcome, c *supportCase) {
-	add := func(f *Figures) { f.Level.add(o, m.targets.percentFor(o.inboxTeam)) }
+	var one ServiceLevelStats
+	one.add(o, m.targets.percentFor(o.inboxTeam))
+	one = m.measured.countedLevel(c.attributedTo(o.ms).inbox, one)
+	add := func(f *Figures) { f.Level = f.Level.plus(one, 1) }
 	m.eachGroup(m.groupSetOf(c.attributedTo(m.NowMs), c.arrivedMs), add)
 	if own, ok := m.groupSetOfAgent(o.agent); ok {
 		m.eachGroup(own, add)

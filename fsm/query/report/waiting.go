@@ -22,7 +22,7 @@ type Volume struct{ Arrived, Leads, Returning int }
 // the case began.
 //
 // Invariant: Arrived = Waited.Count + Waited.Ongoing + Unassigned + Pending = Replied.Count +
-// Replied.Ongoing + Silent + Pending, except for an agent. A transferred case is in the Waited of
+// Replied.Ongoing + Silent + NotMeasured + Pending, except for an agent. A transferred case is in the Waited of
 // every team that it waited in, so the first sum does not hold for those teams.
 type Figures struct {
 	Volume
@@ -32,6 +32,7 @@ type Figures struct {
 	Abandoned    DurationStats // the waits of those of Unassigned whose customer left
 	Replied      DurationStats // time to first reply
 	Silent       int           // closed without a reply
+	NotMeasured  int           // assigned, without a reply, in an inbox whose replies are not seen
 	Pending      int           // with a bot, not handed off yet, or snoozed, and never assigned to a person
 	RepliedLater DurationStats
 	SelfReported int // of Replied.Count and RepliedLater.Count
@@ -119,7 +120,7 @@ func (l *EventLedger) WaitReport(s *store.State, q WaitQuery) WaitReport {
 	for _, wait := range sliceInPeriod(l.cases.laterWaits, q.Period) {
 		// A node that has just started does not know the cases from before keptMs.
 		if c := l.cases.caseByNumber(wait.number); c != nil && c.arrivedMs >= keptMs && !wait.abandoned && q.Counts(wait.inbox, wait.team) {
-			m.addReplySample(repliedLater, m.groupSetOf(wait.inboxTeam, wait.fromMs), c, wait.replyWait)
+			m.addLaterReply(c, wait)
 		}
 	}
 	for o, c := range l.cases.outcomesOf(q.Period, m.targets) {

@@ -139,11 +139,20 @@ func (t *turnCounter) countWork(moves []move, period Period, totals agentTotals)
 	}
 	mayRecur := findRecurring(moves)
 	held := map[store.ConversationHandle]heldWork{}
+	passedOn := map[store.ConversationHandle]*move{} // what the latest move took from an agent
+	undone := map[store.ConversationHandle]bool{}    // the latest move is an undo, so another would repeat a person's choice
 	for i, one := range moves {
 		counts := one.agent != 0 && period.Counts(one.inbox, one.team)
 		if counts && one.kind == store.DecidedAccountOwner {
 			totals.totalFor(one.agent).work.asAccountOwner++
 		}
+		if one.kind == store.DecidedUndo && one.agent != 0 && !one.stays && !undone[one.conversation] {
+			undone[one.conversation] = true
+			w.undoMove(held, one.conversation, passedOn[one.conversation])
+			continue
+		}
+		delete(undone, one.conversation)
+		delete(passedOn, one.conversation)
 		switch previous, isHeld := held[one.conversation]; {
 		case one.stays:
 			continue
@@ -154,11 +163,12 @@ func (t *turnCounter) countWork(moves []move, period Period, totals agentTotals)
 		case previous.finished || one.reopens:
 			held[one.conversation] = heldWork{received: previous.received, finished: true}
 		default:
-			w.countReceived(previous.received, routePassedOn)
+			w.countReceived(previous.received, routePassedOn, 1)
 			delete(held, one.conversation)
+			passedOn[one.conversation] = previous.received
 		}
 		if counts {
-			w.countReceived(&one, one.route)
+			w.countReceived(&one, one.route, 1)
 		}
 		if counts && mayRecur[one.conversation] {
 			held[one.conversation] = heldWork{received: &moves[i]}
@@ -166,6 +176,23 @@ func (t *turnCounter) countWork(moves []move, period Period, totals agentTotals)
 	}
 	for pool, counts := range w.pools {
 		w.dividePool(pool, counts)
+	}
+}
+
+// undoMove takes a conversation's latest move out of the counts. earlier is how its restored assignee had received it, or nil if
+// that does not count. A refunded turn stays, because the turns count it too.
+func (w workCounter) undoMove(held map[store.ConversationHandle]heldWork, conversation store.ConversationHandle, earlier *move) {
+	switch latest := held[conversation]; {
+	case latest.received == nil || latest.finished:
+	case latest.received.isDirect():
+		w.countReceived(latest.received, latest.received.route, -1)
+	default:
+		w.countReceived(latest.received, routePassedOn, 1)
+	}
+	delete(held, conversation)
+	if earlier != nil {
+		w.countReceived(earlier, routePassedOn, -1)
+		held[conversation] = heldWork{received: earlier}
 	}
 }
 
@@ -185,8 +212,8 @@ func findRecurring(moves []move) map[store.ConversationHandle]bool {
 
 // countReceived counts a received conversation for its agent and for their team. One without a team, such as an owner's lead in
 // an inbox that only rules route, is compared within the team in which the agent takes turns.
-func (w workCounter) countReceived(received *move, route workRoute) {
-	w.totals.totalFor(received.agent).work.own[route]++
+func (w workCounter) countReceived(received *move, route workRoute, n int) {
+	w.totals.totalFor(received.agent).work.own[route] += n
 	team := received.team
 	if team == 0 {
 		team = w.homeTeams[received.agent]
@@ -199,7 +226,7 @@ func (w workCounter) countReceived(received *move, route workRoute) {
 	if w.pools[pool] == nil {
 		w.pools[pool] = new([workRouteCount]int)
 	}
-	w.pools[pool][route]++
+	w.pools[pool][route] += n
 }
 
 // dividePool gives each member their share of a pool.

@@ -45,6 +45,7 @@ var fieldEnums = map[string][]string{
 	"render.inboxAssignmentView.unclaimed_waits":  store.WaitPolicyNames[1:],
 	"render.inboxAssignmentView.excluded_waits":   store.WaitPolicyNames[1:],
 	"render.inboxAssignmentView.unanswered_waits": store.WaitPolicyNames[1:],
+	"rules.ruleBodyView.office_hours":             store.RuleOfficeHoursNames,
 
 	"operator.disruptionView.kind": {
 		"cluster_rejects_work", "cluster_unhealthy", "cluster_near_limit", "outgoing_paused", "connector_failing", "connector_rejecting",

@@ -23,7 +23,15 @@ type AgentView struct {
 	// Omitted for a bot, and while access control is off.
 	SignIn string `json:"sign_in,omitempty"`
 
+	Release  *ReleaseView  `json:"release,omitempty"`  // Only in the first response to a release with `requeue`.
 	Warnings []WarningView `json:"warnings,omitempty"` // Warnings about the change. Omitted if there are none.
+}
+
+// A ReleaseView is what releasing an agent moves, of the conversations that you can see.
+type ReleaseView struct {
+	Requeued      int `json:"requeued"`       // The number of conversations that leave the agent.
+	Kept          int `json:"kept"`           // The number of older ones that stay, in inboxes whose replies are not reported.
+	OwnersChanged int `json:"owners_changed"` // The number of contacts whose ownership moves with a recent lead.
 }
 
 // RevisionNumber returns the revision for the ETag.

@@ -104,8 +104,10 @@ type inboxAssignmentView struct {
 	UnclaimedWaits string `json:"unclaimed_waits"`
 	// Like `unclaimed_waits`, for conversations with a tag that their team excludes.
 	ExcludedWaits string `json:"excluded_waits"`
-	// Like `unclaimed_waits`, for unanswered customers of an absent assignee or a bot.
+	// Like `unclaimed_waits`, for unanswered customers of an absent assignee or a bot. `ignore` says that replies are not reported.
 	UnansweredWaits string `json:"unanswered_waits"`
+	// After how many days without activity an assigned conversation closes; 0 means never.
+	CloseInactiveDays uint32 `json:"close_inactive_days"`
 }
 
 // A sameCompanyView is how an inbox recognises colleagues.
@@ -135,6 +137,7 @@ func ViewInbox(v *store.State, row store.Inbox) InboxView {
 			AnsweringTakes: !row.Rules.NoAssignOnReply, ReplyGoesTo: row.Rules.ReplyGoesTo.String(), ReopenWithinSeconds: fsm.ReopenPeriodMs(row) / 1000,
 			Forms: row.Rules.Forms.String(), FormOwners: row.Rules.FormOwners.String(),
 			UnclaimedWaits: waits.Unclaimed.String(), ExcludedWaits: waits.Excluded.String(), UnansweredWaits: waits.Unanswered.String(),
+			CloseInactiveDays: row.Rules.CloseInactiveDays,
 		},
 		Access: ViewRoster(v, row.People.Access), Members: ViewRoster(v, row.People.Members),
 		Excluded: ViewRoster(v, row.People.Excluded), Previews: row.Previews, ReplyURL: OrNull(row.ReplyURL),

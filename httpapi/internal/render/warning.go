@@ -14,6 +14,7 @@ import (
 type WarningView struct {
 	Code   string `json:"code"`
 	Detail string `json:"detail"`
+	Count  *int   `json:"count,omitempty"` // For `closes_inactive`: the number of conversations that will close.
 
 	text mention.Text // set by Warningf
 }

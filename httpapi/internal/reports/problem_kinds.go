@@ -53,6 +53,7 @@ var problemKinds = []problemKind{
 	{"reload_rejected", warning, "cluster", ""},
 	{"cluster_unknown", warning, "cluster", "The cluster's health could not be checked"},
 	{"cluster_near_limit", warning, "cluster", "The cluster is near a limit"},
+	{"replies_not_reported", warning, "worked_elsewhere", "Old conversations pile up in {name}, where no replies are reported"},
 	{"setting_without_effect", warning, "setting", "A setting of {name} has no effect"},
 	{"closed", info, "customers", "{name} is closed"},
 }
@@ -69,6 +70,8 @@ var fixCommands = map[string]string{
 	"setting":        "rondo {kind} show {id}",
 	"team_capacity":  "rondo team show {id}",
 	"inbox_capacity": "rondo inbox set {id} --max-open NUMBER",
+
+	"worked_elsewhere": "rondo inbox set {id} --worked-elsewhere",
 }
 
 // ProblemCodes returns all codes, most serious first.

@@ -89,6 +89,7 @@ func (h *Handlers) listProblems(ctx context.Context, a *rest.API, r reportReques
 	problems := append([]listedProblem{}, ofCustomers...)
 	problems = append(problems, h.findDisruptions(ctx, a, r, by)...)
 	problems = append(problems, h.findSettingProblems(r, by)...)
+	problems = append(problems, findUnreportedReplies(r, by)...)
 	slices.SortStableFunc(problems, func(x, y listedProblem) int {
 		return cmp.Or(cmp.Compare(problemRank(x.Code), problemRank(y.Code)), cmp.Compare(y.customerCount(), x.customerCount()))
 	})

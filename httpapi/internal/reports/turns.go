@@ -73,7 +73,7 @@ type AgentTurns struct {
 type agentWork struct {
 	ByTurn  int `json:"by_turn"`  // Received by a turn, including refunded turns.
 	AsOwner int `json:"as_owner"` // Received as the owner of the contact or account.
-	ByHand  int `json:"by_hand"`  // Assigned manually, claimed, or restored by an undo.
+	ByHand  int `json:"by_hand"`  // Assigned manually or claimed, unless that was undone.
 	// Received automatically in another way, such as by name in a rule, or as deputy, fallback or last assignee.
 	ByOtherRoutes int `json:"by_other_routes"`
 	PassedOn      int `json:"passed_on"` // Of those received, the ones that were reassigned, requeued or unassigned in the period.

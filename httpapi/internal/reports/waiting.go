@@ -45,7 +45,7 @@ type previousWaiting struct {
 // a closed conversation.
 //
 // `came` is the sum of `waited.count`, `waiting`, `unassigned` and `pending`, and also of
-// `first_reply.count`, `unanswered`, `silent` and `pending`. After a transfer, each team has its own
+// `first_reply.count`, `unanswered`, `silent`, `not_measured` and `pending`. After a transfer, each team has its own
 // part of the wait in `waited`, and the current team has the request in `waiting`, so the first sum
 // does not hold for these teams.
 type WaitingFigures struct {
@@ -74,6 +74,8 @@ type replyFigures struct {
 
 	// How many of the replies in `first_reply` and `next_reply` were reported by an agent, and not by the channel.
 	SelfReported int `json:"self_reported"`
+	// The number of assigned requests without a reply in inboxes whose replies are not reported. Omitted if 0.
+	NotMeasured int `json:"not_measured,omitempty"`
 }
 
 // A durationStats is the statistics of waits. The durations include ongoing waits, with their
@@ -97,6 +99,8 @@ type serviceLevelStats struct {
 	Percent   *float64 `json:"percent"`   // The share that was met, rounded down to one decimal; null if all counts are 0.
 	// The current target. If several apply, their mean, weighted by outcomes. Null if there is none.
 	TargetPercent *float64 `json:"target_percent"`
+	// The number of outcomes that are left out, because the replies of their inbox are not reported. Omitted if 0.
+	NotMeasured int `json:"not_measured,omitempty"`
 }
 
 // A teamWaiting is the waiting times for one team.
@@ -252,7 +256,7 @@ func (w waitingRenderer) figures(f report.Figures) WaitingFigures {
 func (w waitingRenderer) replies(f report.Figures) replyFigures {
 	return replyFigures{
 		w.durationStats(f.Replied), w.durationStats(f.RepliedLater), w.durationStats(f.Resolved), w.durationStats(f.ToLead),
-		viewServiceLevelStats(f.Level), f.SelfReported,
+		viewServiceLevelStats(f.Level), f.SelfReported, f.NotMeasured,
 	}
 }
 
@@ -268,7 +272,7 @@ func (w waitingRenderer) durationStats(s report.DurationStats) durationStats {
 }
 
 func viewServiceLevelStats(l report.ServiceLevelStats) serviceLevelStats {
-	view := serviceLevelStats{Met: l.Met, Breached: l.Breached, Abandoned: l.Abandoned}
+	view := serviceLevelStats{Met: l.Met, Breached: l.Breached, Abandoned: l.Abandoned, NotMeasured: l.NotMeasured}
 	if percent, known := l.Percent(); known {
 		view.Percent = &percent
 	}

@@ -15,7 +15,8 @@ var waitingColumns = slices.Concat(
 	[]string{"leads", "returning", "waited_mean_seconds", "first_reply_mean_seconds", "next_reply_mean_seconds", "resolution_mean_seconds",
 		"waited_within", "first_reply_within", "next_reply_within", "resolution_within", "period"},
 	durationColumns("speed_to_lead"), []string{"speed_to_lead_mean_seconds", "speed_to_lead_within"},
-	durationColumns("abandoned"), []string{"abandoned_mean_seconds", "abandoned_within", "service_level_abandoned", "self_reported"})
+	durationColumns("abandoned"), []string{"abandoned_mean_seconds", "abandoned_within", "service_level_abandoned", "self_reported"},
+	[]string{"not_measured"})
 
 var levelColumns = []string{"service_level_met", "service_level_breached", "service_level_percent", "service_level_target_percent"}
 
@@ -35,7 +36,7 @@ func (r waitingReport) table() report.Table {
 func (g waitingGroups) rows(period string, hours []HourWaiting) (rows [][]any) {
 	add := func(by, key string, f WaitingFigures) {
 		rows = append(rows, slices.Concat([]any{by, key}, f.cells(by == "agent"), []any{period}, f.ToLead.cells(), []any{csvCell(f.ToLead.Mean), csvCell(f.ToLead.Within)},
-			f.Abandoned.cells(), []any{csvCell(f.Abandoned.Mean), csvCell(f.Abandoned.Within), f.Level.Abandoned, f.SelfReported}))
+			f.Abandoned.cells(), []any{csvCell(f.Abandoned.Mean), csvCell(f.Abandoned.Within), f.Level.Abandoned, f.SelfReported, f.NotMeasured}))
 	}
 	add("all", "", g.All)
 	for _, f := range g.Teams {

@@ -164,6 +164,9 @@ type ruleBodyView struct {
 	EvenIfOwned bool             `json:"even_if_owned"` // Whether the rule's first assignment takes precedence over the contact's owner.
 	When        *store.Condition `json:"when"`          // The condition; null if the rule always matches.
 	Steps       []store.Step     `json:"steps"`         // The steps, in order.
+
+	// Whether the rule applies the office hours of the inbox. Omitted if that was never chosen, which works like `ignore`.
+	OfficeHours string `json:"office_hours,omitempty"`
 }
 
 func (v ruleView) RevisionNumber() uint64 { return v.Revision }
@@ -179,7 +182,9 @@ func viewRule(_ *store.State, row store.Rule) ruleView {
 }
 
 func viewRuleBody(b store.RuleBody) ruleBodyView {
-	return ruleBodyView{On: b.On, EvenIfOwned: b.EvenIfOwned, When: b.When, Steps: append([]store.Step{}, b.Steps...)}
+	return ruleBodyView{
+		On: b.On, EvenIfOwned: b.EvenIfOwned, When: b.When, Steps: append([]store.Step{}, b.Steps...), OfficeHours: b.OfficeHours,
+	}
 }
 
 func rejectReservedRuleID(c *rest.Request, p *fsm.PutRule) {

@@ -146,7 +146,7 @@ func (h *Handlers) agentRoutes() []rest.Route {
 				},
 			}},
 		{Kind: rest.KindWrite, Method: "POST", Path: "/v1/agents/{id}/release", Permission: "agents.presence",
-			Action: withShiftWarning(rest.CommandAction[fsm.ReleaseAgent](AgentResource.RenderChanged)), RouteDoc: rest.RouteDoc{
+			Action: withShiftWarning(rest.BodyAction[fsm.ReleaseAgent, render.AgentView](releaseAgent)), RouteDoc: rest.RouteDoc{
 				ID: "releaseAgent", Summary: "Release an agent",
 				Description: "Makes the agent unavailable, for example on a sick day, and either requeues their open conversations or " +
 					"leaves them assigned. If there are many, this finishes shortly after the response.",

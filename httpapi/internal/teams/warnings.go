@@ -74,6 +74,7 @@ func warnOfChangedInbox(v *store.State, inbox store.Inbox) []render.WarningView 
 		warnOfEarlierInInbox(v, previous, inbox),
 		render.WarnOfInboxAccess(v, inbox),
 		warnOfRulesReadingPreviews(v, previous, inbox),
+		warnOfClosing(v, previous, inbox),
 	)
 }
 
@@ -130,4 +131,19 @@ func warnOfRulesReadingPreviews(v *store.State, previous, inbox store.Inbox) (wa
 			rule, inbox.ID))
 	}
 	return warnings
+}
+
+// warnOfClosing says how many conversations a change of an existing inbox is about to close.
+func warnOfClosing(v *store.State, previous, inbox store.Inbox) []render.WarningView {
+	days := inbox.Rules.CloseInactiveDays
+	isChanged := days != previous.Rules.CloseInactiveDays || v.SeesRepliesIn(&inbox) != v.SeesRepliesIn(&previous)
+	if days == 0 || !isChanged || previous.Handle == 0 {
+		return nil
+	}
+	count := fsm.CountClosingInactive(v, inbox.Handle)
+	detail := fmt.Sprintf("inactive conversations that will close in ten minutes: %d", count)
+	if count > 0 {
+		detail += fmt.Sprintf("; their owners stay; to keep them open, turn this off (rondo inbox set %s --close-inactive never)", inbox.ID)
+	}
+	return []render.WarningView{{Code: "closes_inactive", Detail: detail, Count: &count}}
 }

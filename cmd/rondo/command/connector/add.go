@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
@@ -51,6 +52,7 @@ type addConnectorOperation struct {
 	team, publicURL         string
 	allowHost, createsInbox bool
 	hasPrompted             bool
+	workedElsewhere         bool
 }
 
 // A connectorSpec is the body of PUT /v1/connectors/{id}.
@@ -86,6 +88,7 @@ func addCommand(o *cli.Options) *cobra.Command {
 	f := cmd.Flags()
 	f.StringVar(&a.Inbox, "inbox", "", "inbox that receives the messages")
 	f.StringVar(&a.team, "team", "", "also create an inbox that assigns to this team by round robin")
+	f.BoolVar(&a.workedElsewhere, catalog.WorkedElsewhereFlag, false, catalog.WorkedElsewhereHelp)
 	f.BoolVar(&a.allowHost, "allow-host", false, allowHostHelp)
 	f.StringVar(&a.id, "id", "", "connector id (default: the kind)")
 	f.StringVar(&a.Name, "name", "", "display name (default: the id)")
@@ -159,6 +162,9 @@ func deliveryURL(address, id string) string {
 
 func (a *addConnectorOperation) run() error {
 	if err := a.checkIDAndInbox(); err != nil {
+		return err
+	}
+	if err := a.checkWorkedElsewhere(); err != nil {
 		return err
 	}
 	if err := a.fillMissingValues(); err != nil {

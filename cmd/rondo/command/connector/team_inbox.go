@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/url"
 
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/httpapi/client"
@@ -39,9 +40,35 @@ func (a *addConnectorOperation) planTeamInbox(ctx context.Context, c *client.Cli
 	return nil
 }
 
+// checkWorkedElsewhere rejects --worked-elsewhere if it would have to change an existing inbox.
+func (a *addConnectorOperation) checkWorkedElsewhere() error {
+	if !a.workedElsewhere || a.createsInbox {
+		return nil
+	}
+	if a.sendsNotifications() {
+		return cli.UsageErrorf("--worked-elsewhere does not apply to %s, which sends notifications and has no inbox", a.Kind)
+	}
+	var inbox struct {
+		Assignment struct {
+			UnansweredWaits string `json:"unanswered_waits"`
+		}
+	}
+	err := a.o.WithClient(a.cmd.Context(), func(ctx context.Context, c *client.Client) error {
+		_, err := c.Do(ctx, http.MethodGet, a.inboxPath(), nil, &inbox)
+		return err
+	})
+	if err != nil || inbox.Assignment.UnansweredWaits == "ignore" {
+		return err
+	}
+	return cli.UsageErrorf("inbox %s exists, and expects replies to be reported: first run: rondo inbox set %[1]s --worked-elsewhere", a.Inbox)
+}
+
 func (a *addConnectorOperation) createTeamInbox(ctx context.Context, c *client.Client) error {
 	assignment := cli.Doc{"mode": "rotation", "team": a.team, "forms": "assign", "reply_goes_to": "writer"}
 	inbox := cli.Doc{"name": a.Inbox, "assignment": assignment}
+	if a.workedElsewhere {
+		inbox = catalog.Merge(inbox, catalog.WorkedElsewhereValues(true))
+	}
 	if _, err := c.Do(ctx, http.MethodPut, a.inboxPath(), inbox, nil, client.IfMatch(0)); err != nil {
 		return fmt.Errorf("create inbox %s: %w", a.Inbox, err)
 	}

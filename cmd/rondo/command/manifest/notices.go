@@ -13,7 +13,7 @@ import (
 )
 
 // provisionalCodes are the warnings that a later step can resolve, such as by publishing a rule.
-var provisionalCodes = []string{"setting_without_effect", "forms_unassigned", "form_rule_disagrees"}
+var provisionalCodes = []string{"setting_without_effect", "forms_unassigned", "form_rule_disagrees", "replies_not_seen"}
 
 // updateIneffectiveSettings replaces the steps' warnings about settings without effect with those of the final state,
 // for changed and unchanged resources. If the node cannot list them, the steps' warnings stay.

@@ -34,6 +34,7 @@ type waitingStats struct {
 	NextReply                     durationStats `json:"next_reply"`
 	Level                         serviceLevel  `json:"service_level"`
 	SelfReported                  int           `json:"self_reported"`
+	NotMeasured                   int           `json:"not_measured"`
 }
 
 type durationStats struct {
@@ -44,14 +45,19 @@ type durationStats struct {
 	Longest        *int `json:"longest_seconds"`
 }
 
+const notMeasuredText = "not measured"
+
 // A serviceLevel is a service level.
 type serviceLevel struct {
-	Percent *float64
-	Target  *float64 `json:"target_percent"`
+	Percent     *float64
+	Target      *float64 `json:"target_percent"`
+	NotMeasured int      `json:"not_measured"`
 }
 
 func (l serviceLevel) String() string {
 	switch {
+	case l.Percent == nil && l.NotMeasured > 0:
+		return notMeasuredText
 	case l.Percent == nil:
 		return "-"
 	case l.Target == nil:
@@ -98,6 +104,9 @@ func (r waitingTimeReport) show(p *cli.Printer, title, by string) error {
 	if err == nil && r.All.SelfReported > 0 {
 		err = p.Line("Self-reported: %d of %d replies.", r.All.SelfReported, r.All.FirstReply.Count+r.All.NextReply.Count)
 	}
+	if err == nil && r.All.NotMeasured > 0 {
+		err = p.Line("Not measured: %d, in inboxes whose replies are not reported.", r.All.NotMeasured)
+	}
 	if err != nil || r.All.Abandoned.Count == 0 {
 		return err
 	}
@@ -120,8 +129,12 @@ func (g waitingGroup) label(grouping string) string {
 
 func (f waitingStats) tableRow(label string) []cli.Cell {
 	reply := f.FirstReply
+	median := formatDuration(reply.Median)
+	if reply.Median == nil && f.NotMeasured > 0 {
+		median = notMeasuredText
+	}
 	row := toCells(label, f.Came, formatDuration(f.Waited.Median), formatDuration(f.Waited.P95), formatDuration(f.Waited.Longest),
-		formatDuration(reply.Median), formatDuration(reply.P95), formatDuration(reply.Longest), f.Waiting, max(f.Unanswered, reply.Ongoing),
+		median, formatDuration(reply.P95), formatDuration(reply.Longest), f.Waiting, max(f.Unanswered, reply.Ongoing),
 		formatDuration(f.NextReply.Median), formatDuration(f.Resolution.Median), f.Level)
 	if reply.Within != nil {
 		row = append(row, cli.Cell{Text: fmt.Sprintf("%d of %d", *reply.Within, reply.Count+reply.Ongoing)})

@@ -104,6 +104,10 @@ func showPresence(p *cli.Printer, raw []byte) error {
 		if doc["suspended"] == true {
 			message += "; suspended, so not assigned anything until you run: rondo agent set " + field("/id") + " --suspended=false"
 		}
+		if doc["release"] != nil {
+			message += fmt.Sprintf("; conversations requeued: %s, kept: %s; contacts that change owner: %s",
+				field("/release/requeued"), field("/release/kept"), field("/release/owners_changed"))
+		}
 		return p.Line("%s", message)
 	})
 }

@@ -41,6 +41,9 @@ func (f *ruleFormatter) writeBody(doc cli.Doc) {
 	if doc["even_if_owned"] == true {
 		f.WriteString("even if the contact has an owner\n")
 	}
+	if choice, isSet := doc["office_hours"].(string); isSet {
+		f.WriteString(choice + " office hours\n")
+	}
 	f.WriteString("do\n")
 	f.writeSteps(doc["steps"], "  ", "", 1)
 }

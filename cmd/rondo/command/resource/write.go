@@ -36,6 +36,8 @@ type writeOperation struct {
 	template string // the name of a ready webhook template
 	console  string // the URL to which the template links
 
+	workedElsewhere bool
+
 	previous cli.Doc // the resource as updateFields read it; nil if it read none
 }
 
@@ -63,6 +65,9 @@ func writeCommand(o *cli.Options, n *catalog.Resource, create bool) *cobra.Comma
 	if s, has := shortcuts[n]; has && (create || s.onSetCommand) {
 		cmd.Flags().BoolVar(&w.shortcut, s.flag, false, s.help)
 		cmd.Flags().Lookup(s.flag).Hidden = s.hidden
+	}
+	if n == catalog.Inbox {
+		cmd.Flags().BoolVar(&w.workedElsewhere, catalog.WorkedElsewhereFlag, false, catalog.WorkedElsewhereHelp)
 	}
 	if n == catalog.Webhook {
 		w.addTemplateFlag(cmd)
@@ -174,6 +179,9 @@ func (w *writeOperation) flagValues(flags *pflag.FlagSet) (map[string]any, error
 	flagValues, err := w.loadTemplate()
 	if err != nil {
 		return nil, err
+	}
+	if flags.Changed(catalog.WorkedElsewhereFlag) {
+		flagValues = catalog.WorkedElsewhereValues(w.workedElsewhere)
 	}
 	for _, f := range w.kind.Fields {
 		if f.Flag == "" || !flags.Changed(f.Flag) {

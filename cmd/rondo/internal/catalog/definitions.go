@@ -286,6 +286,8 @@ var inboxFields = []Field{
 		Help: "what to do about customers who wait too long because of an excluded tag"},
 	{Pointer: "/assignment/unanswered_waits", Kind: Choice, Flag: "unanswered-waits", Choices: waitPolicies, Default: "alert",
 		Help: "what to do about unanswered customers of an absent assignee or a bot"},
+	{Pointer: "/assignment/close_inactive_days", Kind: Number, Flag: "close-inactive", Default: jsonNumber("0"), AcceptsNever: true,
+		Help: "time without activity after which an assigned conversation closes, such as 7d, or never"},
 	{Pointer: "/assignment/assign_unknown", Kind: Bool, Flag: "assign-unknown", Default: true, Help: "if false, conversations from unknown senders go to the team inbox"},
 	{Pointer: "/assignment/known_without_owner", Kind: Choice, Flag: "known-without-owner", Choices: []string{"rotation", "team_inbox"}, Default: "rotation", Help: "where known contacts without an owner go"},
 	{Pointer: "/assignment/when_owner_absent", Kind: Choice, Flag: "when-owner-absent", Choices: []string{"reassign", "keep", "wait"}, Default: "reassign", Help: "what to do if the contact's owner is absent"},

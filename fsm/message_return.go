@@ -1,0 +1,75 @@
+package fsm
+
+import (
+	"github.com/rondohq/rondo/fsm/feature"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
+
+// Many teams never close a conversation. A customer who returns to an open one has a new request all the same, so it
+// notifies as new work does; see store.Record.NewRequest.
+
+// returnQuietMs is how long nobody must have written for the customer's next message to be a return.
+const returnQuietMs = 3600 * 1000
+
+func isQuiet(s *store.State, c *store.Conversation) bool {
+	return max(c.OpenedMs, c.Messages.InboundMs, c.Messages.OutboundMs)+returnQuietMs <= s.NowMs
+}
+
+// isReturnTo reports whether a customer's form or message, which c does not hold yet, is a new request to c's assignee.
+func isReturnTo(s *store.State, c *store.Conversation, isForm bool) bool {
+	return c.Status == store.StatusOpen && c.CurrentAssignee() != 0 && (isForm || isQuiet(s, c)) && s.Has(feature.ReturningCustomers)
+}
+
+// routesLikeReopening reports whether the current message routes the open conversation c as if it had been closed.
+func (tx *Tx) routesLikeReopening(c *store.Conversation) bool {
+	if c.CurrentAssignee() == 0 || c.WithBot {
+		return false
+	}
+	return tx.message.isNewRequest && needsStandIn(tx.State, c) || tx.message.answersCampaign && tx.hasRuleForReturn(c)
+}
+
+// needsStandIn reports whether a new request in c, whose replies are not seen, should not wait for its assignee. While the whole
+// team is off, as at night, nobody would be faster.
+func needsStandIn(s *store.State, c *store.Conversation) bool {
+	if s.SeesReplies(c) {
+		return false
+	}
+	assignee := s.Agents.Find(c.Assignment.Assignee)
+	if s.AttendsRequests(assignee, c.Assignment.Team) || assignee.Presence.Status == rotation.StatusInBreak {
+		return false
+	}
+	return assignee.IsOnTimeOff() || s.HasMemberAtWork(c.Assignment.Team)
+}
+
+// hasRuleForReturn reports whether a rule on opening would run if the current message reopened c.
+func (tx *Tx) hasRuleForReturn(c *store.Conversation) bool {
+	f := tx.newConversationFiring(store.OnOpened, c, store.ConversationReopened)
+	facts := f.ownFacts(tx.State)
+	facts.Conversation, facts.Contact = c, tx.ContactOf(*c)
+	_, _, matches := matchRuleWithFacts(tx.State, f, facts)
+	return matches
+}
+
+// reopenForReturn routes the open conversation c like one that its customer has reopened.
+func (tx *Tx) reopenForReturn(c *store.Conversation) {
+	c.Messages.ReturnedMs = tx.NowMs
+	tx.beginNewEnquiry(c)
+	tx.reopen(c)
+}
+
+// beginNewEnquiry drops what c remembers of the customer's earlier request, and offers it to the rules on opening.
+func (tx *Tx) beginNewEnquiry(c *store.Conversation) {
+	c.FormerAssignees = nil
+	c.MadeOwner = c.MadeOwner && !c.Lead
+	tx.message.reopens = c.Handle
+}
+
+// repeatsAlertedRequest reports whether c has a new request, which must not count as the earlier wait that has had its alert.
+func (tx *Tx) repeatsAlertedRequest(c *store.Conversation, earlier store.Wait) bool {
+	if !tx.message.isNewRequest || earlier.Reason != store.WaitAssigneeAbsent || tx.LatestRequestMs(c) != tx.NowMs {
+		return false
+	}
+	clock := tx.WaitClocks.Find(earlier.TeamInbox)
+	return clock != nil && earlier.SinceMs < clock.LatestAlertFor(earlier.Reason).AtMs
+}

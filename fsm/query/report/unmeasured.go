@@ -1,0 +1,35 @@
+package report
+
+import "github.com/rondohq/rondo/fsm/store"
+
+// measuredInboxes caches State.MeasuresReplies for one report. Elsewhere, every customer would count as unanswered.
+type measuredInboxes struct {
+	state *store.State
+	known map[store.InboxHandle]bool
+}
+
+func newMeasuredInboxes(s *store.State) measuredInboxes {
+	return measuredInboxes{state: s, known: map[store.InboxHandle]bool{}}
+}
+
+func (m measuredInboxes) has(inbox store.InboxHandle) bool {
+	measures, known := m.known[inbox]
+	if !known {
+		measures = m.state.MeasuresReplies(inbox)
+		m.known[inbox] = measures
+	}
+	return measures
+}
+
+// countedLevel returns what the outcomes of an inbox add to a service level.
+func (m measuredInboxes) countedLevel(inbox store.InboxHandle, l ServiceLevelStats) ServiceLevelStats {
+	if m.has(inbox) {
+		return l
+	}
+	return ServiceLevelStats{NotMeasured: l.Met + l.Breached + l.Abandoned}
+}
+
+// lacksReplyOf reports whether the case has a person whose reply, if there was one, went unseen.
+func (m measuredInboxes) lacksReplyOf(c *supportCase) bool {
+	return c.waited.hasEnded() && !c.replied.hasEnded() && !m.has(c.inbox)
+}

@@ -1,0 +1,110 @@
+package fsm
+
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// This file keeps the mark of attended requests up to date; see store/unseen_replies.go.
+//
+// Invariant: the mark of an open conversation agrees with State.AttendedMs, unless its assignee has a JobAttend.
+
+// attendRowsPerStep is how many unchanged conversations one step of a JobAttend reads.
+const attendRowsPerStep = 8
+
+// updateAttended updates c's mark after rec. The caller stores c.
+func (tx *Tx) updateAttended(rec *store.Record, c *store.Conversation) {
+	if d := rec.Decision; d != nil && d.Assignee != d.PreviousAssignee {
+		c.SetAttended(0)
+	}
+	c.SetAttended(tx.AttendedMs(c))
+}
+
+// attendAfterChanges starts the jobs of the agents whom the logged changes have brought to work.
+func (tx *Tx) attendAfterChanges() {
+	log := tx.Changes()
+	for _, change := range log.Agents {
+		tx.attendIfAtWork(tx.Conversations.Waits.OldestOfAgent(change.New.Handle))
+	}
+	if len(log.Groups)+len(log.Schedules) == 0 && !slices.ContainsFunc(log.Teams, changesWaitTerms) {
+		return
+	}
+	for _, at := range tx.Conversations.Waits.TeamInboxes() {
+		if !tx.SeesRepliesIn(tx.Inboxes.Find(at.Inbox)) {
+			tx.attendIfAtWork(tx.Conversations.Waits.OldestIn(at))
+		}
+	}
+}
+
+func (tx *Tx) attendIfAtWork(waits []store.Wait) {
+	for _, w := range waits {
+		if mayBeAttended(tx.State, w) && tx.AttendsRequests(tx.Agents.Find(w.Agent), w.Team) {
+			tx.startJob(store.Job{Kind: store.JobAttend, Agent: w.Agent})
+		}
+	}
+}
+
+// mayBeAttended includes a blocked escalation, which needs its mark when it is no longer blocked.
+func mayBeAttended(s *store.State, w store.Wait) bool {
+	hasAssignee := w.Reason == store.WaitAssigneeAbsent || w.Reason == store.WaitEscalation
+	return hasAssignee && !s.SeesRepliesIn(s.Inboxes.Find(w.Inbox))
+}
+
+// attendEarlierRequests marks the requests from before their replies counted as not seen.
+func (tx *Tx) attendEarlierRequests() {
+	for _, at := range tx.Conversations.Waits.TeamInboxes() {
+		for _, w := range tx.Conversations.Waits.OldestIn(at) {
+			if mayBeAttended(tx.State, w) {
+				tx.startJob(store.Job{Kind: store.JobAttend, Agent: w.Agent})
+			}
+		}
+	}
+}
+
+// followReplySetting updates the marks if a change of an inbox has changed whether its replies are seen.
+func (tx *Tx) followReplySetting(old, row *store.Inbox) {
+	switch sees := tx.SeesRepliesIn(row); {
+	case old.Handle == 0 || sees == tx.SeesRepliesIn(old):
+	case sees:
+		for _, agent := range tx.Conversations.Load.Keys() { // no index has the attended conversations
+			tx.startJob(store.Job{Kind: store.JobAttend, Agent: agent})
+		}
+	default:
+		tx.attendEarlierRequests()
+	}
+}
+
+// stepAttendJob updates the next mark that is out of date among the agent's open conversations.
+func (tx *Tx) stepAttendJob(job store.Job) (more bool) {
+	if !tx.spendBudgetStep() {
+		return false
+	}
+	for range attendRowsPerStep {
+		key, found := tx.Conversations.OpenByAssignee.Next(store.AssigneeKey{Agent: job.Agent, Handle: job.Resume.Conversation()})
+		if !found || key.Agent != job.Agent {
+			tx.endAttendJob(job)
+			return true
+		}
+		job.Resume = store.JobPosition(key.Handle) + 1
+		c, _ := tx.Conversations.Get(key.Handle)
+		if attendedMs := tx.AttendedMs(&c); c.IsAttended() != (attendedMs != 0) {
+			c.SetAttended(attendedMs)
+			tx.trackWait(&c)
+			tx.Conversations.Put(c)
+			break
+		}
+	}
+	tx.Jobs.Put(job)
+	return true
+}
+
+// endAttendJob starts the alert time of the requests that are still owed.
+func (tx *Tx) endAttendJob(job store.Job) {
+	tx.Jobs.Delete(job)
+	for _, w := range tx.Conversations.Waits.OldestOfAgent(job.Agent) {
+		if tx.EndsWhenAttended(w.WaitClass) {
+			tx.waitChanges.waits = append(tx.waitChanges.waits, changedWait{Wait: w, isNew: true})
+		}
+	}
+}
