@@ -137,8 +137,10 @@ test("Tally is connected in German to an inbox that has no rule for forms yet", 
   await page.getByRole("radio").last().check();
   await page.locator(".wizard-form select").first().selectOption("sales");
   await page.getByLabel("Zweck der Formulare").selectOption("Supportanfragen");
+  await page.getByLabel("Wo bearbeiten die Agenten").selectOption("In einem anderen Werkzeug");
   await page.getByRole("button", { name: "Verbinden", exact: true }).click();
   await eventually(async () => (await callApi(node, "GET", "/inboxes/sales")).assignment.form_owners, "ignore");
+  await eventually(async () => (await callApi(node, "GET", "/inboxes/sales")).assignment.close_inactive_days, 7);
   await eventually(async () => (await callApi(node, "GET", "/inboxes/sales")).assignment.forms, "assign");
 
   const url = await copyableText(page, "URL kopieren");

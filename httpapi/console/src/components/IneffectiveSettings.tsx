@@ -34,6 +34,7 @@ function getSettingLabel({ setting }: IneffectiveSetting): string {
     "assignment.assign_unknown": inbox.assign_unknown,
     "assignment.known_without_owner": inbox.known_without_owner,
     "assignment.last_assignee": inbox.last_assignee,
+    "assignment.unanswered_waits": inbox.unanswered_waits,
     "assignment.hours": inbox.hours,
     "assignment.outside_hours": inbox.outside_hours,
   };
@@ -51,7 +52,7 @@ const needsCommand: Array<IneffectiveSetting["needs"]> = ["drain_burst", "respec
 
 /** A part of these settings may still have an effect, which a reset would remove too. */
 function canReset({ kind, setting, needs, code }: IneffectiveSetting): boolean {
-  if (code === "overridden_by_rule") return false;
+  if (code === "overridden_by_rule" || needs === "reported_replies") return false;
   const appliesInOtherTeams = kind === "inbox" && needs === "respect_capacity";
   return !appliesInOtherTeams && !["members", "escalations", "rate.agents", "assignment.mode"].includes(setting);
 }

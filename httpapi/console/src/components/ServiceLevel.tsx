@@ -95,7 +95,7 @@ export const isBelowTarget = ({ percent, target_percent }: LevelFigure) => perce
 
 /** Shows a service level, highlighted if it is below its target. */
 export function ServiceLevelValue({ level }: { level: LevelFigure }) {
-  if (level.percent === null) return <span class="dim">–</span>;
+  if (level.percent === null) return <span class="dim">{level.not_measured ? t.elsewhere.notMeasured : "–"}</span>;
   return (
     <span class={isBelowTarget(level) ? "late" : undefined} title={t.sla.counts(level.met, level.met + level.breached)}>
       {t.sla.percent(level.percent)}

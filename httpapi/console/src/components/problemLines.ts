@@ -36,6 +36,8 @@ function findFixUrl({ code, agents, subject, fix: { action, id = "" } }: ListedP
       return supervises && routeUrl("teams", id, "limits");
     case "inbox_capacity":
       return canAdminister() && routeUrl("inboxes", id, "advanced");
+    case "worked_elsewhere":
+      return canAdminister() && routeUrl("inboxes", id);
     case "supervisors":
       return canAdminister() && routeUrl("people");
     case "service_level":
@@ -64,6 +66,7 @@ function listAgentNames(ids: string[]): string {
 function describeDetail({ code, agents, customers, setting, since, fix }: ListedProblem): string {
   if (setting) return describeIneffectiveSetting(setting);
   if (code === "no_agent_available") return t.problems.nobodyWaiting;
+  if (code === "replies_not_reported") return t.elsewhere.problem;
   const parts = [
     agents && listAgentNames(agents),
     customers && t.problems.waiting(customers.count),

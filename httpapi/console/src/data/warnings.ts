@@ -3,7 +3,7 @@ import type { Agent } from "../../client/rondo";
 
 /** The parts of a response that can have warnings. */
 interface WriteResponse {
-  warnings?: Array<{ code: string; detail: string }>;
+  warnings?: Array<{ code: string; detail: string; count?: number | null }>;
   presence?: Agent["presence"];
   contact?: WriteResponse | null;
   changes?: Array<{ body: WriteResponse | null }>;
@@ -12,6 +12,7 @@ interface WriteResponse {
 export interface WriteWarning {
   code: string;
   detail: string;
+  count?: number | null;
   /** The resource that was written. */
   subject: string;
   /** When a shift ends the absence that the warning is about. */

@@ -5,9 +5,9 @@ import { formatDayOrTime } from "../texts/times";
 
 const durationMs = 30_000;
 
-function describeWarning({ code, detail, shiftAt }: WriteWarning): string {
+function describeWarning({ code, detail, count, shiftAt }: WriteWarning): string {
   const text = t.warnings.codes[code];
-  return text ? interpolate(text, { time: shiftAt ? formatDayOrTime(shiftAt) : "" }) : detail;
+  return text ? interpolate(text, { count: t.sla.number(count ?? 0), time: shiftAt ? formatDayOrTime(shiftAt) : "" }) : detail;
 }
 
 /** The warnings about the latest writes. On request, it adds the server's own texts, which name the details, and stays open. */

@@ -5,6 +5,7 @@ import { clusterLimits } from "./clusterLimits.de";
 import { connect } from "./connect.de";
 import { connections } from "./connections.de";
 import { effects } from "./effects.de";
+import { elsewhere } from "./elsewhere.de";
 import type { Texts } from "./en";
 import { errors } from "./errors.de";
 import { forms } from "./forms.de";
@@ -696,6 +697,7 @@ export const de: Texts = {
       unclaimed_waits: "Kunden, die niemand übernimmt",
       excluded_waits: "Kunden mit ausgeschlossenem Tag",
       unanswered_waits: "Kunden ohne Antwort bei abwesendem Agenten oder Bot",
+      close_inactive_days: "Ruhende Konversationen schließen nach",
       forms: "Formulare",
       reopen_within_seconds: "Frist zum Wiederöffnen",
     },
@@ -826,6 +828,7 @@ export const de: Texts = {
   accounts,
   quotas,
   effects,
+  elsewhere,
   warnings,
   sla,
   clusterLimits,

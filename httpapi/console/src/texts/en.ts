@@ -24,6 +24,7 @@ import { clusterLimits } from "./clusterLimits.en";
 import { connect } from "./connect.en";
 import { connections } from "./connections.en";
 import { effects } from "./effects.en";
+import { elsewhere } from "./elsewhere.en";
 import { errors } from "./errors.en";
 import { forms } from "./forms.en";
 import { frame } from "./frame.en";
@@ -691,6 +692,7 @@ export const en = {
       unclaimed_waits: "Customers whom nobody claims",
       excluded_waits: "Customers with an excluded tag",
       unanswered_waits: "Unanswered customers of an absent agent or a bot",
+      close_inactive_days: "Close quiet conversations after",
       forms: "Form submissions",
       reopen_within_seconds: "Reopen period",
     },
@@ -830,6 +832,7 @@ export const en = {
   accounts,
   quotas,
   effects,
+  elsewhere,
   warnings,
   sla,
   clusterLimits,

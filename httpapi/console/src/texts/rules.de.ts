@@ -37,7 +37,14 @@ export const rules: Texts["rules"] = {
   moved: "{rule} ist jetzt auf Position {place}.",
   more: "Aktionen für {rule}",
 
-  fields: { name: "Name", on: "Auslöser", when: "Bedingungen", steps: "Schritte", even_if_owned: "Vorrang vor Kundenbetreuer" },
+  fields: {
+    name: "Name",
+    on: "Auslöser",
+    when: "Bedingungen",
+    steps: "Schritte",
+    office_hours: "Geschäftszeiten",
+    even_if_owned: "Vorrang vor Kundenbetreuer",
+  },
   required: "Erforderlich: {what}.",
   notInForce: "Dieser Entwurf ist noch nicht veröffentlicht.",
   cannotPublish: "Diese Regel kann nicht veröffentlicht werden:",
@@ -145,6 +152,7 @@ export const rules: Texts["rules"] = {
     assign_to: "Berücksichtigte Agenten",
     include_reopened: "auch beim Wiederöffnen",
     even_if_owned: "Vorrang vor Kundenbetreuer",
+    office_hours: "Geschäftszeiten",
     value: "Wert",
     template: "Nachricht",
     priority: "Priorität",

@@ -42,7 +42,14 @@ export const rules = {
   moved: "{rule} moved to position {place}.",
   more: "Actions for {rule}",
 
-  fields: { name: "Name", on: "Trigger", when: "Conditions", steps: "Steps", even_if_owned: "Override owner" },
+  fields: {
+    name: "Name",
+    on: "Trigger",
+    when: "Conditions",
+    steps: "Steps",
+    office_hours: "Office hours",
+    even_if_owned: "Override owner",
+  },
   required: "Required: {what}.",
   notInForce: "This draft is not published yet.",
   cannotPublish: "This rule cannot be published:",
@@ -151,6 +158,7 @@ export const rules = {
     assign_to: "eligible agents",
     include_reopened: "also on reopening",
     even_if_owned: "override owner",
+    office_hours: "office hours",
     value: "value",
     template: "message",
     priority: "priority",

@@ -7,6 +7,17 @@ import { conversationsUrl } from "../../data/conversationFilter";
 import { canSupervise } from "../../data/roles";
 import { interpolate, t } from "../../texts";
 
+function describeRelease({ name: agent, release }: Agent): string {
+  if (!release) return interpolate(t.agents.released, { agent });
+  const { number } = t.sla;
+  return interpolate(t.elsewhere.released, {
+    agent,
+    requeued: number(release.requeued),
+    kept: number(release.kept),
+    owners_changed: number(release.owners_changed),
+  });
+}
+
 /** The two ways to hand over an absent agent's conversations: release them all, or choose in the list where they go. */
 export function ReassignActions({ agent }: { agent: Agent }) {
   const placeholders = { agent: agent.name };
@@ -16,7 +27,7 @@ export function ReassignActions({ agent }: { agent: Agent }) {
     runAction(
       "POST /v1/agents/{id}/release",
       { path: { id: agent.id }, body: { to: "requeue", ...indefiniteField(true) } },
-      { successMessage: interpolate(t.agents.released, placeholders) },
+      { successMessage: describeRelease },
     );
   return (
     <div class="row wrap hand-over">

@@ -5,6 +5,7 @@ import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
 import { canFormsIgnoreOwners } from "../inboxes/FormRoutingNotice";
 import { PhoneCountryField } from "../inboxes/PhoneCountryField";
+import { WorkedElsewhereField } from "../inboxes/WorkedElsewhereField";
 import type { ChannelForm } from "./createChannel";
 
 interface Props {
@@ -85,6 +86,7 @@ export function AnswerFields({ form, set, isWebForm }: Props) {
               onSelect={(formOwners) => set({ formOwners })}
             />
           </SettingRow>
+          <WorkedElsewhereField value={form.replies ?? existingInbox?.assignment} onSelect={(replies) => set({ replies })} />
         </div>
       )}
       {isWebForm && target !== "inbox" && (

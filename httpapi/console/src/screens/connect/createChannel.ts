@@ -5,6 +5,7 @@ import { createWithUniqueId } from "../../data/createResource";
 import { compactPhoneNumbers } from "../connections/providers";
 import { generateVerifyToken } from "../connections/verifyToken";
 import { assignForms, canAssignForms, isFormRuleOf } from "../inboxes/FormRoutingNotice";
+import type { ReplySettings } from "../inboxes/WorkedElsewhereField";
 import { type ChannelProvider, channels, credentialNames } from "./channels";
 
 /** The wizard's input, without the secrets. */
@@ -20,6 +21,8 @@ export interface ChannelForm {
   country?: string | null;
   /** Unset until the user chooses, so that an existing inbox keeps its setting. */
   formOwners?: InboxAssignment["form_owners"];
+  /** Likewise. */
+  replies?: ReplySettings;
 }
 
 const pickEntered = (values: Record<string, string>, names: string[]) =>
@@ -47,6 +50,8 @@ export async function createChannel(provider: ChannelProvider, entered: ChannelF
     if (provider === "form" && form.target === "inbox") await assignFormsUnlessRouted(inbox).catch(() => undefined); // likewise
     if (form.formOwners && form.target === "inbox")
       await runAction("PATCH /v1/inboxes/{id}", { path: { id: inbox }, body: { assignment: { form_owners: form.formOwners } } });
+    if (form.replies && form.target === "inbox")
+      await runAction("PATCH /v1/inboxes/{id}", { path: { id: inbox }, body: { assignment: form.replies } });
     if (form.previews && form.target === "inbox")
       await runAction("PATCH /v1/inboxes/{id}", { path: { id: inbox }, body: { previews: true } });
     return data;
@@ -78,6 +83,7 @@ function createInbox(provider: ChannelProvider, form: ChannelForm): Promise<stri
       team: target === "team" ? team : id,
       ...(provider === "form" && canAssignForms() && { forms: "assign" }),
       ...(formOwners && { form_owners: formOwners }),
+      ...form.replies,
     };
     const inbox = { name, channel, assignment, ...(previews && { previews }), ...(country && { phone_region: country }) };
     const changes: Calls["POST /v1/changes"]["body"]["changes"] = [

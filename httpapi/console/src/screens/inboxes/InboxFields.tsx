@@ -15,6 +15,7 @@ import type { InboxForm } from "./form";
 import { InboxTeamFields, SharedTeamFields } from "./InboxTeamFields";
 import { PhoneCountryField } from "./PhoneCountryField";
 import type { InboxAndTeamForm } from "./useInboxDraft";
+import { WorkedElsewhereField } from "./WorkedElsewhereField";
 
 // The fields of the inbox form, by tab.
 
@@ -251,6 +252,30 @@ export function AdvancedSettings({ draft }: SectionProps) {
           />
         </SettingRow>
       )}
+    </section>
+  );
+}
+
+/** Where agents work on the inbox's conversations, and when quiet ones close. */
+export function WorkFields({ draft: { form, set, fieldErrors } }: { draft: Draft<InboxAndTeamForm> }) {
+  if (!isUpgradedTo(14)) return null;
+  return (
+    <section class="part">
+      <WorkedElsewhereField value={form} onSelect={set} />
+      <SettingRow
+        name={t.inboxes.fields.close_inactive_days}
+        hint={t.elsewhere.closingHint}
+        error={fieldErrors["/assignment/close_inactive_days"]}
+      >
+        <NumberField
+          value={form.close_inactive_days || null}
+          onChange={(days) => set({ close_inactive_days: days ?? 0 })}
+          min={1}
+          max={365}
+          placeholder={t.elsewhere.never}
+          unit={t.elsewhere.days}
+        />
+      </SettingRow>
     </section>
   );
 }

@@ -14,7 +14,15 @@ import { interpolate, t } from "../../texts";
 import { channelName } from "./channelName";
 import { FormRoutingNotice, leavesFormsToRules } from "./FormRoutingNotice";
 import type { InboxForm } from "./form";
-import { AdvancedSettings, AssignmentModeFields, AssignmentOptions, ChannelFields, formatReopenPeriod, ReplyFields } from "./InboxFields";
+import {
+  AdvancedSettings,
+  AssignmentModeFields,
+  AssignmentOptions,
+  ChannelFields,
+  formatReopenPeriod,
+  ReplyFields,
+  WorkFields,
+} from "./InboxFields";
 import { InboxProviders, useInboxConnectors } from "./InboxProviders";
 import { NextAssignmentPreview } from "./NextAssignmentPreview";
 import { OverridingRulesNotice, useAssigningRules } from "./OverridingRulesNotice";
@@ -60,6 +68,7 @@ export function InboxSettings({ inbox }: { inbox: Inbox }) {
                   <>
                     <ChannelFields draft={draft} />
                     <AssignmentModeFields draft={draft} />
+                    <WorkFields draft={draft} />
                     <ReplyFields draft={draft} />
                   </>
                 ),
@@ -128,6 +137,7 @@ function formatFieldValue(field: keyof InboxAndTeamForm, value: unknown): string
   if (field === "same_company") return t.accounts.by[(value as InboxForm["same_company"])?.by ?? ""];
   if (field === "team") return teamName(value as string) || t.setup.nobody;
   if (field === "kind") return channelName(value as string) || t.setup.nobody;
+  if (field === "close_inactive_days") return value ? `${value} ${t.elsewhere.days}` : t.elsewhere.never;
   if (field === "open") return String(value ?? t.setup.noLimit);
   if (field === "fallback") return fallbackText(value as FallbackSettings);
   if (field === "assign_to") return t.teams.options.assign_to[value as RotationSettings["assign_to"]];

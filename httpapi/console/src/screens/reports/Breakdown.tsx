@@ -9,7 +9,7 @@ import { useRouteParam } from "../../components/useRouteParam";
 import type { ConversationFilter } from "../../data/conversationFilter";
 import { inboxName, teamName } from "../../data/directory";
 import { interpolate, t } from "../../texts";
-import { describeChange, formatMeasure, isDuration, type Measure, type MeasureGroup, measures, measureValue } from "./measures";
+import { describeChange, formatGroupMeasure, isDuration, type Measure, type MeasureGroup, measures, measureValue } from "./measures";
 import { exportFileName, openedInPeriodUrl, type ReportQuery } from "./period";
 
 const groupings = ["teams", "inboxes", "agents"] as const;
@@ -113,7 +113,6 @@ function nameWithUnit(measure: Measure): string {
 }
 
 function MeasureCell({ row, measure, query }: { row: BreakdownRow; measure: Measure; query: ReportQuery }) {
-  const value = measureValue(row.current, measure);
   const change = describeChange(row.current, row.previous, measure);
   return (
     <td class="number">
@@ -122,7 +121,7 @@ function MeasureCell({ row, measure, query }: { row: BreakdownRow; measure: Meas
       ) : measure === "service_level" ? (
         <ServiceLevelValue level={row.current.service_level} />
       ) : (
-        formatMeasure(value, measure)
+        formatGroupMeasure(row.current, measure)
       )}
       {change && <bdi class={`change trend-${change.trend}`}>{change.text}</bdi>}
     </td>

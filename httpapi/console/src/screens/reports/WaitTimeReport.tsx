@@ -13,7 +13,7 @@ import { overdueUrl, waitingStates } from "../../data/overview";
 import { interpolate, t } from "../../texts";
 import { Breakdown } from "./Breakdown";
 import { HeatMap } from "./HeatMap";
-import { describeChange, formatMeasure, isDuration, type Measure, measures, measureValue } from "./measures";
+import { describeChange, formatGroupMeasure, formatMeasure, isDuration, type Measure, measures } from "./measures";
 import { openedInPeriodUrl, type ReportQuery, refreshMs, returnedSinceUrl } from "./period";
 import { RetentionWarning } from "./RetentionWarning";
 import { TrendChart } from "./TrendChart";
@@ -64,12 +64,11 @@ interface MeasureProps {
 }
 
 function MeasureCard({ report, measure, selected, onSelect }: MeasureProps & { selected: boolean; onSelect: () => void }) {
-  const value = measureValue(report.all, measure);
   const change = describeChange(report.all, report.previous?.truncated ? undefined : report.previous?.all, measure);
   return (
     <button type="button" aria-pressed={selected} onClick={onSelect}>
       <span class="small soft">{t.sla.report.measures[measure]}</span>
-      <b>{formatMeasure(value, measure)}</b>
+      <b>{formatGroupMeasure(report.all, measure)}</b>
       <span class="small dim">
         {change && <bdi class={`trend-${change.trend}`}>{change.text} </bdi>}
         {change
@@ -146,6 +145,7 @@ function MeasureDetails({ report: { all }, measure, query }: MeasureProps & { qu
       );
   }
   const countsReplies = measure === "service_level" || measure === "first_reply" || measure === "next_reply";
+  if (countsReplies && all.not_measured) figures.push([t.elsewhere.notMeasured, t.sla.number(all.not_measured)]);
   if (countsReplies && all.self_reported > 0)
     figures.push([
       t.requests.selfReported,

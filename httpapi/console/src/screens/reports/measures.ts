@@ -30,6 +30,12 @@ export function formatMeasure(n: number | null, measure: Measure): string {
   return n >= 60 && n < 600 && n % 60 ? `${formatDuration(n * 1000)} ${formatDuration((n % 60) * 1000)}` : formatDuration(n * 1000);
 }
 
+/** Formats a group's measure, or says that it has none because its replies are not reported. */
+export function formatGroupMeasure(group: MeasureGroup, measure: Measure): string {
+  const value = measureValue(group, measure);
+  return value === null && group.not_measured && measure !== "waited" ? t.elsewhere.notMeasured : formatMeasure(value, measure);
+}
+
 const minConversationsToCompare = 10;
 
 /** Whether a previous period is a meaningful baseline. A few conversations are not, and neither is a period before the team's start. */

@@ -1,4 +1,5 @@
-import { SettingRow, Switch } from "../../components/formControls";
+import { Select, SettingRow, Switch } from "../../components/formControls";
+import { isUpgradedTo } from "../../data/api";
 import { t } from "../../texts";
 import type { Body } from "./body";
 import { toRuleBody } from "./body";
@@ -41,6 +42,15 @@ export function RuleFields({ body, onChange, validation }: Props) {
           <SettingRow name={t.rules.evenIfOwned} hint={t.rules.aboutOwned}>
             <Switch checked={body.even_if_owned} onChange={(even_if_owned) => onChange({ even_if_owned })} />
           </SettingRow>
+          {isUpgradedTo(14) && (
+            <SettingRow name={t.elsewhere.ruleHours} hint={t.elsewhere.ruleHoursHint}>
+              <Select<string>
+                value={body.office_hours ?? ""}
+                options={{ ...(!body.office_hours && { "": t.elsewhere.notChosen }), ...t.elsewhere.ruleHoursOptions }}
+                onSelect={(choice) => onChange({ office_hours: choice === "respect" ? choice : "ignore" })}
+              />
+            </SettingRow>
+          )}
           <p class="soft">{t.rules.asJson}</p>
           <JsonField name={t.rules.asJson} value={toRuleBody(body)} onChange={(next) => onChange(toRuleBody({ ...body, ...next }))} />
         </details>

@@ -3,7 +3,13 @@ import type { PutRule, Rule, RuleBody, Template } from "../../../client/rondo";
 /** The editable content of a rule, without its name and position. */
 export type Body = RuleBody;
 
-export const toRuleBody = ({ on, when, steps, even_if_owned }: Body): Body => ({ on, when, steps, even_if_owned });
+export const toRuleBody = ({ on, when, steps, even_if_owned, office_hours }: Body): Body => ({
+  on,
+  when,
+  steps,
+  even_if_owned,
+  ...(office_hours && { office_hours }),
+});
 
 /** Returns the body of a filled-in template, with defaults for omitted fields. */
 export function templateToRuleBody({ rule }: Template): Body | undefined {
@@ -12,5 +18,8 @@ export function templateToRuleBody({ rule }: Template): Body | undefined {
   return { on: on ?? { on: "conversation_opened" }, when: when ?? null, steps: steps ?? [], even_if_owned: even_if_owned ?? false };
 }
 
-export const toForm = (rule: Rule) => ({ name: rule.name, ...toRuleBody(rule) });
+/** A draft tracks only the fields that its form has, and the API omits this one until it is chosen. */
+const unsetFields: object = { office_hours: undefined };
+
+export const toForm = (rule: Rule) => ({ name: rule.name, ...unsetFields, ...toRuleBody(rule) });
 export type RuleForm = ReturnType<typeof toForm>;

@@ -110,6 +110,7 @@ const withCustomerName = (sentence: string, id: string) =>
 function TimelineEntry({ entry, conversation }: { entry: StoryMoment; conversation: string }) {
   const inbox = inboxName(entry.decision?.inbox);
   const template =
+    (entry.event === "conversation.closed" && entry.actor === "system:inactivity" && t.elsewhere.closed) ||
     (entry.self_reported && t.timeline.selfReportedEntry[entry.event]) ||
     (inbox && t.timeline.entryInInbox[entry.event]) ||
     t.timeline.entry[entry.event];

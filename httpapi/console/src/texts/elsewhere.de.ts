@@ -1,0 +1,20 @@
+// German texts for teams that work in their own tools.
+import type { elsewhere as english } from "./elsewhere.en";
+
+export const elsewhere: typeof english = {
+  question: "Wo bearbeiten die Agenten diese Anfragen?",
+  options: { here: "Rondo sieht ihre Antworten", elsewhere: "In einem anderen Werkzeug" },
+  hint: "Wählen Sie „In einem anderen Werkzeug“, wenn sie per eigener E-Mail, Telefon oder CRM antworten. Rondo erwartet dann keine Antworten und schließt Konversationen nach 7 Tagen ohne Aktivität. Die Kundenbetreuer bleiben.",
+  problem: "Rondo sieht dort keine Antworten. Arbeiten Ihre Agenten in einem anderen Werkzeug?",
+  days: "Tagen",
+  never: "Nie",
+  closingHint: "Geschlossen werden nur zugewiesene Konversationen, deren Kunde nicht mehr wartet. Der Kundenbetreuer bleibt.",
+  closed: "Nach einer Zeit ohne Aktivität automatisch geschlossen.",
+  notMeasured: "Nicht gemessen",
+  released:
+    "{agent} ist abgemeldet. Neu verteilte Konversationen: {requeued}. Behalten: {kept}. Kunden mit neuem Betreuer: {owners_changed}.",
+  ruleHours: "Geschäftszeiten beachten",
+  ruleHoursHint: "Hält der Posteingang Konversationen außerhalb der Geschäftszeiten zurück, wählt die Regel bis zur Öffnung nur das Team.",
+  ruleHoursOptions: { respect: "Ja", ignore: "Nein, jederzeit zuweisen" },
+  notChosen: "Nicht festgelegt",
+};

@@ -1,0 +1,18 @@
+// English texts for teams that work in their own tools.
+
+export const elsewhere = {
+  question: "Where do agents work on these?",
+  options: { here: "Rondo sees their replies", elsewhere: "In another tool" },
+  hint: "Choose “In another tool” if they reply by their own email, phone or CRM. Rondo then expects no replies, and closes conversations after 7 quiet days. Owners stay.",
+  problem: "Rondo sees no replies there. Do your agents work in another tool?",
+  days: "days",
+  never: "Never",
+  closingHint: "Only assigned conversations close, and none whose customer is still waiting. The owner stays.",
+  closed: "Closed automatically after a time without activity.",
+  notMeasured: "Not measured",
+  released: "{agent} was released. Conversations requeued: {requeued}. Kept: {kept}. Customers who change owner: {owners_changed}.",
+  ruleHours: "Respect office hours",
+  ruleHoursHint: "If the inbox holds conversations outside its office hours, the rule only picks the team until it opens.",
+  ruleHoursOptions: { respect: "Yes", ignore: "No, assign at any time" },
+  notChosen: "Not chosen",
+};
