@@ -47,6 +47,11 @@ func (t *team) ringMembers(key ringKey) []*member {
 	return slices.SortedStableFunc(slices.Values(t.ring), compareByCreation)
 }
 
+// lacksCreationOrder reports whether the team's rings depend on when an agent was created, and that event is not in the history.
+func (t *team) lacksCreationOrder() bool {
+	return t.ordersByRecency() && slices.ContainsFunc(t.ring, func(m *member) bool { return m.createdSeq == 0 })
+}
+
 func compareByCreation(a, b *member) int { return cmp.Compare(a.createdSeq, b.createdSeq) }
 
 func (m *member) weight() int { return max(m.team.config.Weights[m.id], 1) }
@@ -120,6 +125,10 @@ func addPosition(list []ringPosition, p ringPosition) []ringPosition {
 // remaining member at or before it. Some changes to a ring in list order rank it again.
 func moveCursorsToNewRing(old, t *team, resorted bool) {
 	ranked := resorted || old.config.Rotation.Order != t.config.Rotation.Order
+	if len(t.cursors) > 0 && (old.lacksCreationOrder() || t.lacksCreationOrder()) { // a position in an unknown order cannot be moved
+		clear(t.cursors)
+		t.ringKnown = false
+	}
 	for key, c := range t.cursors {
 		before, after := old.ringMembers(key), t.ringMembers(key)
 		var positions []ringPosition
