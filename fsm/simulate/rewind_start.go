@@ -34,11 +34,29 @@ type stateRewinder struct {
 // is replayed as it was. It goes back no further than the level of feature.Settling.
 func rebuiltLevel(now *store.State, first store.Record) uint32 {
 	for upgrade := range now.Records.OfType(store.ClusterUpgraded, first.ID) {
-		if before := max(upgrade.FeatureLevel, 1) - 1; feature.Settling.ActiveAt(before) {
-			return before
+		if feature.Settling.ActiveAt(max(upgrade.FeatureLevel, 1) - 1) {
+			return max(levelBeforeUpgrade(now, upgrade), feature.Settling.Level())
 		}
 	}
 	return now.FeatureLevel
+}
+
+// levelBeforeUpgrade returns the highest level that an earlier record names, because an upgrade can skip levels. If
+// retention has deleted those records, it assumes that the upgrade skipped none.
+func levelBeforeUpgrade(now *store.State, upgrade store.Record) uint32 {
+	var levels []uint32
+	for _, event := range []store.EventType{store.ClusterUpgraded, store.RoutingBaseline, store.TeamChanged} {
+		for earlier := range now.Records.OfType(event, store.RecordID{}) {
+			if earlier.ID.Index >= upgrade.ID.Index {
+				break
+			}
+			levels = append(levels, earlier.FeatureLevel)
+		}
+	}
+	if len(levels) == 0 {
+		return upgrade.FeatureLevel - 1
+	}
+	return slices.Max(levels)
 }
 
 // rewindState returns the state before first. period lists what the replay refers to.
