@@ -33,6 +33,10 @@ func TestReleasedValues(t *testing.T) {
 	}
 	eachCommandVariant(t, logs, func(v variant) {
 		if v.command.Validate() != nil {
+			// The release validated the stored command, from which encoding may have omitted the invalid value.
+			if accepted[v.name()] != 0 && store.Must(DecodeItem(v.item())).Validate() == nil {
+				delete(accepted, v.name())
+			}
 			return
 		}
 		level := max(v.level, v.item().RequiredFeatureLevel())
