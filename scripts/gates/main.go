@@ -37,7 +37,7 @@ func run(record, verbose bool, patterns []string) error {
 	if err != nil {
 		return err
 	}
-	tests := "^TestGates$/" + strings.Join(patterns, "")
+	tests := "^TestGates$/(" + strings.Join(patterns, "") + ")" // go test would split the whole pattern at a bare |
 	if record {
 		tests = "^TestRecordDirectedLogs$|" + tests
 	}
