@@ -138,7 +138,7 @@ func TestIdleClusterProposesNothing(t *testing.T) {
 			t.Errorf("%d entries while keys expired", quiet-start)
 		}
 		night := 3 * time.Hour
-		if raceEnabled {
+		if raceEnabled || tier.Current() < tier.All {
 			night = 30 * time.Minute
 		}
 		sleep(ctx, night)

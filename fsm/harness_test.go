@@ -211,7 +211,7 @@ func checkUntilCovered(t *testing.T, missing func() []string, property func(*rap
 	given := seed.String()
 	first := max(1, store.Must(strconv.ParseUint(given, 10, 64)))
 	defer func() { _ = seed.Set(given) }() // it was valid before
-	for round := range 10 {
+	for round := range 10 * shortenRounds(t) {
 		if !*randomSeeds {
 			if err := seed.Set(strconv.FormatUint(first+uint64(round)*1_000_000, 10)); err != nil {
 				t.Fatal(err)
@@ -226,6 +226,21 @@ func checkUntilCovered(t *testing.T, missing func() []string, property func(*rap
 		}
 	}
 	t.Errorf("after %d draws it has never met, or not often enough, and so proves nothing about: %q", draws, left)
+}
+
+// shortenRounds makes rapid draw less often in this test, and returns by which factor. The tier All and -rapid.checks keep
+// their number.
+func shortenRounds(t *testing.T) int {
+	const factor = 4
+	checks := flag.Lookup("rapid.checks")
+	if tier.Current() == tier.All || checks.Value.String() != checks.DefValue {
+		return 1
+	}
+	if err := checks.Value.Set(strconv.Itoa(store.Must(strconv.Atoi(checks.DefValue)) / factor)); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = checks.Value.Set(checks.DefValue) }) // it was valid before
+	return factor
 }
 
 // uncoveredCases returns a function that lists the names that met has not counted.

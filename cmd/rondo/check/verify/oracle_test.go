@@ -19,10 +19,10 @@ var (
 	keepDir   = flag.String("keep", "", "a directory in which TestOracle saves the events of each failing seed, instead of stopping at the first")
 )
 
-// TestMain runs fewer seeds in the short tier, unless a flag gives their number.
+// TestMain runs fewer seeds below the tier All, unless a flag gives their number.
 func TestMain(m *testing.M) {
 	flag.Parse()
-	if tier.Current() == tier.Short {
+	if tier.Current() < tier.All {
 		*seeds, *games = 12, 200
 		flag.Parse()
 	}
