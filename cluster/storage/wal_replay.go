@@ -143,7 +143,8 @@ func (s *walScan) unflushedRecords() ([]walRecord, error) {
 // is all of it or its end, never its header without its body. A framed journal starts with a
 // record of the current generation. A new record begins after the last one, or at the front.
 //
-// A last record whose pages have all reverted to their previous content leaves no trace.
+// A last record whose pages have all reverted to their previous content leaves no trace. Nor does one that is wholly
+// zeroed where its first page held zeros before, because a trailer checksums only the one page that follows it.
 func (s *walScan) lostTailReason(framed bool) string {
 	switch {
 	case s.broken, s.announced > s.lastRecord().number:

@@ -73,6 +73,9 @@ func TestDamagedWALTailRaisesDoubt(t *testing.T) {
 					if bytes.Equal(mem.Image.WAL, before) {
 						return // zeros replaced zeros: no disk can tell that from a record never written
 					}
+					if name == "record zeroed" && from > 0 && bytes.Equal(before[from:][:walPageBytes], make([]byte, walPageBytes)) {
+						return // the format cannot tell either: see lostTailReason
+					}
 					d := openMem(t, mem)
 					last, err := d.Logs().LastIndex()
 					must(t, err)
