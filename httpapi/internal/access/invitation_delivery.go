@@ -19,8 +19,8 @@ var invitationParameters = map[string]rest.ParameterDoc{
 		Schema:      `{"type":"string","enum":["email"]}`,
 	},
 	"unless": {
-		Description: "With `can_sign_in`, respond with 409 `needs_no_invitation` for a bot, and for an agent who has a password " +
-			"or must use single sign-on.",
+		Description: "With `can_sign_in`, respond with 409 `needs_no_invitation` for a bot, and for an agent who is suspended, " +
+			"has a password or must use single sign-on.",
 		Schema: `{"type":"string","enum":["can_sign_in"]}`,
 	},
 }
@@ -44,9 +44,9 @@ func checkInvitationQuery(a *rest.API, c *rest.Request, command fsm.InviteAgent)
 	}
 	agent, exists := v.Agents.ByID(command.ID)
 	credential, _ := v.Credentials.Get(agent.Handle)
-	if exists && (credential.Password != "" || agent.Kind == store.Bot || a.Auth.SSO.IsRequiredFor(v, agent)) {
+	if exists && (credential.Password != "" || agent.Kind == store.Bot || agent.Suspended || a.Auth.SSO.IsRequiredFor(v, agent)) {
 		return rest.NewProblem(http.StatusConflict, "needs_no_invitation", "No invitation needed",
-			"the agent can already sign in, or is a bot; to reset a password, omit the parameter unless")
+			"the agent can already sign in, is suspended, or is a bot; to reset a password, omit the parameter unless")
 	}
 	return nil
 }

@@ -23,6 +23,7 @@ type agentImporter struct {
 
 	ignoresNamesakes bool // only an id or an email address finds a stored agent
 	createsTeams     bool
+	addsOnly         bool // agents from before the import stay as they are
 }
 
 func (*agentImporter) columns() []sheet.Column { return agentColumns }
@@ -44,6 +45,10 @@ func (t *agentImporter) importRow(ctx context.Context, to importTarget, r row) (
 	if err != nil {
 		return rowResult{ID: id}, err
 	}
+	if existing.deleted && t.addsOnly {
+		detail := "the agent with this id was deleted; if the row is another person, give it an id of its own"
+		return rowResult{ID: id, Outcome: skipped, Detail: detail}, nil
+	}
 	if existing.deleted && r.cells["id"] == "" {
 		return rowResult{ID: id}, newInputError("deleted_agent", id,
 			"the row would restore the deleted agent %s: "+
@@ -54,6 +59,9 @@ func (t *agentImporter) importRow(ctx context.Context, to importTarget, r row) (
 			"the row would overwrite agent %s%s, who seems to be another person: "+
 				"give the row an id of its own, or change that agent with rondo agent set",
 			existing, earlier.describeRow())
+	}
+	if t.addsOnly && existing.ID != "" && t.ledger.get(id).line == 0 {
+		return rowResult{ID: id, Outcome: unchanged, Detail: "already exists"}, nil
 	}
 	setCustomFields(doc, r, existing, "")
 	a, err := t.planAgent(ctx, id, doc, r, existing)

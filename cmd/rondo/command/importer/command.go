@@ -35,8 +35,10 @@ and leave none. Separate multiple values in a cell with commas or semicolons.
 --map field.NAME=HEADER sets a custom field.
 
 With --invite or --team, missing teams are created and new agents are available.
---invite invites everyone in the file who cannot sign in yet: by email if the cluster
-has an smtp connector, and otherwise by printing their links.`
+--invite invites everyone in the file who cannot sign in yet, unless they are
+suspended or their row is rejected: by email if the cluster has an smtp connector,
+and otherwise by printing their links. With --add-only, an old list cannot undo
+later changes of roles and teams, or bring back someone who has left.`
 
 const contactsHelp = `Create contacts, or update the fields that the file has columns for.
 
@@ -87,14 +89,15 @@ const keepLanguagesHelp = "store a language such as German as written, instead o
 func agentsCommand(o *cli.Options, s *importSource) *cobra.Command {
 	var options httpapi.ImportOptions
 	var onboarding onboardingImporter
+	var addsOnly bool
 	var cmd *cobra.Command
 	cmd = importSubcommand(o, s, "agents", "Create or update agents", agentsHelp,
 		func(_ context.Context, index *nameIndex) (rowImporter, error) {
 			if !onboarding.invites && onboarding.team == "" {
-				return &agentImporter{index: index, options: options}, nil
+				return &agentImporter{index: index, options: options, addsOnly: addsOnly}, nil
 			}
 			options.Available = options.Available || !cmd.Flags().Changed("available")
-			onboarding.agentImporter = &agentImporter{index: index, options: options, createsTeams: !options.RequireTeams}
+			onboarding.agentImporter = &agentImporter{index: index, options: options, createsTeams: !options.RequireTeams, addsOnly: addsOnly}
 			return &onboarding, nil
 		})
 	importRows := cmd.RunE
@@ -103,12 +106,13 @@ func agentsCommand(o *cli.Options, s *importSource) *cobra.Command {
 		if !onboarding.invites || s.dryRun {
 			return err
 		}
-		if err != nil { // the next run would invalidate the links
+		if err != nil && !errors.Is(err, errRejected) { // the import has not ended, and the next run would invalidate the links
 			return fmt.Errorf("%w; nobody was invited yet", err)
 		}
-		return onboarding.invite(cmd.Context(), o, o.Printer(cmd))
+		return errors.Join(err, onboarding.invite(cmd.Context(), o, o.Printer(cmd)))
 	}
 	cmd.Flags().BoolVar(&onboarding.invites, "invite", false, "also create missing teams, make new agents available, and invite them")
+	cmd.Flags().BoolVar(&addsOnly, "add-only", false, "only add new agents: leave existing and deleted ones as they are")
 	cmd.Flags().StringVar(&onboarding.team, "team", "", "team for the rows that name none")
 	cmd.Flags().BoolVar(&options.Available, "available", false, "make new agents available")
 	cmd.Flags().BoolVar(&options.RequireTeams, "require-teams", false, "reject a row with an unknown team, instead of warning")

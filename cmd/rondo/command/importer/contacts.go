@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 
 	"github.com/google/uuid"
@@ -39,6 +40,8 @@ type contactMatch struct {
 	person                // the zero value if there is none
 	by           string   // the address that led to the contact; "" if the id did
 	newAddresses []string // the row's addresses that no contact has
+
+	warnings []notice
 }
 
 func (t *contactImporter) importRow(ctx context.Context, to importTarget, r row) (rowResult, error) {
@@ -67,7 +70,7 @@ func (t *contactImporter) importRow(ctx context.Context, to importTarget, r row)
 	}
 	warnings := t.setLanguageAndRegion(doc, r)
 	a, err := t.saveContact(ctx, to, r, doc, existing.person)
-	a.Warnings = slices.Concat(t.index.checkPhoneNumbers(r, wanted.Addresses), warnings, a.Warnings)
+	a.Warnings = slices.Concat(t.index.checkPhoneNumbers(r, wanted.Addresses), existing.warnings, warnings, a.Warnings)
 	return a.withNote(note), err
 }
 
@@ -139,13 +142,14 @@ func (t *contactImporter) identifyContact(ctx context.Context, c *client.Client,
 	if err == nil && r.orderToken.claim(ids...) {
 		found, fresh, err = findContacts(ctx, c, wanted)
 	}
+	found, warnings := t.omitSharedNumbers(r, wanted, found, fresh)
 	if err != nil || len(found) == 0 {
-		return contactMatch{newAddresses: fresh}, err
+		return contactMatch{newAddresses: fresh, warnings: warnings}, err
 	}
 	existing, last := found[0], found[len(found)-1]
 	existing.newAddresses = fresh
+	existing.warnings = warnings
 	earlier := t.ledger.get(existing.ID)
-	otherRecord := earlier.record != "" && r.cells["record id"] != "" && earlier.record != r.cells["record id"]
 	switch {
 	case len(found) > 1:
 		return existing, newInputError("two_contacts", existing.Name+", "+last.Name,
@@ -156,7 +160,7 @@ func (t *contactImporter) identifyContact(ctx context.Context, c *client.Client,
 			"the row would overwrite contact %s, who seems to be another person: "+
 				"give the row an id of its own, or change that contact with rondo contact set",
 			t.describe(existing.person))
-	case existing.by != "" && (r.cells["id"] != "" || otherRecord || !isSameContactByAddress(existing.person, wanted, earlier.line > 0)):
+	case existing.by != "" && (r.cells["id"] != "" || t.isOtherPerson(r, wanted, existing.person)):
 		return existing, newInputError("shared_address", existing.Name+", "+existing.by,
 			"%s belongs to contact %s, and the row would overwrite them: "+
 				"remove that address from the row, or put that contact's id in the id column if it is the same person",
@@ -164,6 +168,38 @@ func (t *contactImporter) identifyContact(ctx context.Context, c *client.Client,
 	}
 	return existing, nil
 }
+
+// isOtherPerson reports whether a row is not the contact with which it shares an address.
+func (t *contactImporter) isOtherPerson(r row, wanted, existing person) bool {
+	earlier := t.ledger.get(existing.ID)
+	otherRecord := earlier.record != "" && r.cells["record id"] != "" && earlier.record != r.cells["record id"]
+	return otherRecord || !isSameContactByAddress(existing, wanted, earlier.line > 0)
+}
+
+// omitSharedNumbers removes the other people whom only a phone number connects with the row, such as a company's switchboard.
+// They keep the number. The row needs an address of its own, by which messages and the next import find its contact.
+func (t *contactImporter) omitSharedNumbers(r row, wanted person, found []contactMatch, fresh []string) ([]contactMatch, []notice) {
+	hasOwnContact := slices.ContainsFunc(found, func(m contactMatch) bool { return m.compareEmails(wanted) == same })
+	var kept []contactMatch
+	var warnings []notice
+	for _, m := range found {
+		emails := m.compareEmails(wanted)
+		isOther := t.isOtherPerson(r, wanted, m.person) || hasOwnContact && emails == different
+		if !phoneNumberPattern.MatchString(m.by) || emails == same || !isOther {
+			kept = append(kept, m)
+			continue
+		}
+		warnings = append(warnings, newNotice("shared_number", m.Name+", "+m.by,
+			"%s belongs to contact %s, so the row is imported without it", m.by, t.describe(m.person)))
+	}
+	if len(kept) == 0 && len(fresh) == 0 {
+		return found, nil
+	}
+	return kept, warnings
+}
+
+// phoneNumberPattern tells a number, in any spelling, from an email address or a user name.
+var phoneNumberPattern = regexp.MustCompile(`^((?i)tel:|sms:|whatsapp:)?[^\pL@]{5}[^@]*$`)
 
 // describe names a contact. A contact from this file is named by its line, because its id may be
 // generated and differ between a dry run and the real one.

@@ -28,7 +28,7 @@ func (t *onboardingImporter) importRow(ctx context.Context, to importTarget, r r
 		r.cells["teams"] = t.team
 	}
 	result, err := t.agentImporter.importRow(ctx, to, r)
-	if err != nil {
+	if err != nil || result.Outcome == skipped {
 		return result, err
 	}
 	for _, id := range slices.Sorted(maps.Keys(result.newTeams)) {

@@ -130,7 +130,9 @@ contacts: {john: {name: John Smith, addresses: ["+12025550100", john@example.com
 		options    options
 		want       string
 	}{
-		{"contacts", "Name,Email,Phone\nJohn Smith Jr,jr@example.com,+12025550100", options{}, "rejected shared_address"},
+		{"contacts", "Name,Email,Phone\nJohn Smith Jr,jr@example.com,+12025550100", options{},
+			"created addresses=jr@example.com shared_number"},
+		{"contacts", "Name,Phone\nJohn Smith Jr,+12025550100", options{}, "rejected shared_address"},
 		{"contacts", "id,Firma\njohn,Acme", options{}, "changed fields.company=Acme"},
 		{"contacts", "id,tags\njohn,new", options{}, "changed tags=new"},
 		{"contacts", "id,tags,tags\njohn,new,vip", options{AddTags: true}, "changed tags=new, old, vip"},

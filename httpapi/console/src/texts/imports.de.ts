@@ -96,6 +96,7 @@ export const imports: Texts["imports"] = {
     namesakes: "Es gibt schon einen Agenten mit diesem Namen (ID {value}). Tragen Sie diese oder eine neue ID in eine Spalte „ID“ ein.",
     shared_address:
       "Eine Adresse gehört einem anderen Kontakt ({value}). Entfernen Sie sie, oder ergänzen Sie dessen ID, wenn es dieselbe Person ist.",
+    shared_number: "Eine Telefonnummer gehört zu einem anderen Kontakt ({value}). Die Zeile wird ohne sie importiert.",
     cut_off: "Die Datei endet mitten in der letzten Zeile. Prüfen Sie, ob sie vollständig ist.",
     repeated_agent: "Mehrere Zeilen beschreiben den Agenten {value}, und die letzte gilt. Fassen Sie die Zeilen zusammen.",
     restores_agent: "Der gelöschte Agent {value} wird wiederhergestellt.",

@@ -96,6 +96,7 @@ export const imports = {
     namesakes: "An agent of this name exists (ID {value}). Put that ID, or a new one, in a column named ID.",
     shared_address:
       "An address belongs to another contact ({value}). Remove it from the row, or add that contact’s ID if it is the same person.",
+    shared_number: "A phone number belongs to another contact ({value}), so the row is imported without it.",
     cut_off: "The file ends in the middle of its last row. Check that it is complete.",
     repeated_agent: "Several rows describe the agent {value}, and the last one wins. Combine the rows.",
     restores_agent: "The deleted agent {value} is restored.",
