@@ -26,6 +26,7 @@ func startKeyFetcher(stopping context.Context, peers peerAdapter, keys *keyring.
 		for {
 			if s := peers.group.Latest(); s.Index != index {
 				needed, index = keyring.NeededKeys(s), s.Index
+				keys.PreferKeys(needed)
 			}
 			missing := keyring.MissingKeys(needed, keys.IDs())
 			gauge.Set(float64(len(missing)))

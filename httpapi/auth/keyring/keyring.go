@@ -48,6 +48,8 @@ type Keyring struct {
 
 	mu   sync.RWMutex
 	keys []key // in order
+
+	inUse []NeededKey // see PreferKeys
 }
 
 // Load loads a key file. A missing file gives an empty set. It is an error if other users can

@@ -158,3 +158,17 @@ func TestKeyExchange(t *testing.T) {
 		t.Errorf("unpack: %v, %v; got the keys: %v", added, err, to.Text() == from.Text())
 	}
 }
+
+func TestSealPrefersTheKeyInUse(t *testing.T) {
+	var k Keyring
+	if _, err := k.Add(GenerateKey() + GenerateKey()); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range k.IDs() {
+		k.PreferKeys([]NeededKey{{ID: want}})
+		sealed, err := k.Seal("scope", "text")
+		if got, _ := IDOf(sealed); got != want {
+			t.Errorf("sealed with key %s, want %s (%v)", got, want, err)
+		}
+	}
+}

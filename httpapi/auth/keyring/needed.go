@@ -52,3 +52,23 @@ func NeededKeys(s *store.State) (needed []NeededKey) {
 func MissingKeys(needed []NeededKey, held []ID) []NeededKey {
 	return slices.DeleteFunc(slices.Clone(needed), func(key NeededKey) bool { return slices.Contains(held, key.ID) })
 }
+
+// PreferKeys makes Seal use a key that the stored secrets already need. After a restore, the node also has the key that
+// rondo init has created, of which the operator has no copy.
+func (k *Keyring) PreferKeys(inUse []NeededKey) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.inUse = inUse
+}
+
+// chooseKey returns the first of keys that is in use, or else the first.
+func (k *Keyring) chooseKey(keys []key) key {
+	k.mu.RLock()
+	defer k.mu.RUnlock()
+	for _, one := range keys {
+		if slices.ContainsFunc(k.inUse, func(needed NeededKey) bool { return needed.ID == one.id() }) {
+			return one
+		}
+	}
+	return keys[0]
+}

@@ -32,7 +32,7 @@ func (k *Keyring) Seal(scope, text string) (store.EncryptedSecret, error) {
 	if len(keys) == 0 {
 		return nil, ErrNoKey
 	}
-	key := keys[0]
+	key := k.chooseKey(keys)
 	cipher, err := chacha20poly1305.NewX(key.deriveSubkey("encrypt"))
 	if err != nil {
 		return nil, fmt.Errorf("set up the encryption of secrets: %w", err)

@@ -92,6 +92,8 @@ func InitCommand() *cobra.Command {
 		ctx, cancel := context.WithTimeout(cmd.Context(), o.timeout)
 		defer cancel()
 		if o.isSetUp() {
+			o.warnOfIgnoredFlags(cmd)
+			o.warnOfIgnoredAccessFlags(cmd)
 			o.logf("This machine is already set up as node %s, so its settings stay as they are.\nFor a join command, run: %[2]s join-token create\nFor a sign-in link, run: %[2]s agent invite %s",
 				o.previousConfig.NodeID, o.cliInvocation(), o.admin)
 			_, err := o.start(ctx)
@@ -224,10 +226,21 @@ func (o *initOptions) bootstrapCluster(ctx context.Context) (initResult, error) 
 		return initResult{}, err
 	}
 	defer api.Close()
+	if err := createEncryptionKey(ctx, api); err != nil {
+		return initResult{}, err
+	}
 	if o.public.url != nil {
 		return o.configureCluster(ctx, api)
 	}
 	return o.enableAccessControl(ctx, api)
+}
+
+// createEncryptionKey creates secrets.key unless the cluster has a key, so that it can be saved before the first secret exists.
+func createEncryptionKey(ctx context.Context, api *client.Client) error {
+	if _, err := api.Do(ctx, http.MethodPost, "/v1/cluster/secrets-key", cli.Doc{}, nil); err != nil {
+		return fmt.Errorf("create the encryption key: %w", err)
+	}
+	return nil
 }
 
 // enableAccessControl starts access control, and creates the first admin and the first join token.

@@ -30,11 +30,14 @@ import (
 
 // setUpOneServer runs rondo init --url.
 func (o *initOptions) setUpOneServer(cmd *cobra.Command) error {
+	isSecure := o.isSetUp()
+	if isSecure {
+		o.warnOfIgnoredFlags(cmd)
+	}
 	existing, err := storage.NodeIDOf(o.dataDir)
 	if err != nil {
 		return fmt.Errorf("read %s: %w", o.dataDir, err)
 	}
-	isSecure := o.isSetUp()
 	hasTrialConfig := o.previousConfig.DataDir != "" && o.previousConfig.Cluster.CAKey == ""
 	if isSecure || existing != "" && !o.replace && (hasTrialConfig || !o.hasUnfinishedInit()) {
 		// A trial may have run since an init failed. That init's draft must not mark its data as disposable.
@@ -43,10 +46,10 @@ func (o *initOptions) setUpOneServer(cmd *cobra.Command) error {
 		}
 		o.keepsData = true
 	}
-	o.wantsJoinToken = o.output == "json" || cmd.Flags().Changed("uses")
+	o.wantsJoinToken = o.output == "json" || cmd.Flags().Changed("uses") || cmd.Flags().Changed("ttl")
 	o.choosePorts(cmd.Flags().Changed("port"))
 	if o.keepsData {
-		if cmd.Flags().Changed("node-id") && existing != "" && o.id != existing {
+		if !isSecure && cmd.Flags().Changed("node-id") && existing != "" && o.id != existing {
 			o.logf("The node keeps its permanent id, %s.", existing)
 		}
 		o.id = cmp.Or(existing, o.previousConfig.NodeID)
@@ -68,6 +71,7 @@ func (o *initOptions) setUpOneServer(cmd *cobra.Command) error {
 		return err
 	}
 	o.askForTerms(cmd)
+	o.warnOfIdlePublicFlags(cmd)
 	ctx, cancel := context.WithTimeout(cmd.Context(), o.timeout)
 	defer cancel()
 	var result initResult
@@ -78,6 +82,9 @@ func (o *initOptions) setUpOneServer(cmd *cobra.Command) error {
 	}
 	if err != nil {
 		return err
+	}
+	if result.SignInLink == "" {
+		o.warnOfIgnoredAccessFlags(cmd)
 	}
 	return o.startAndReport(ctx, cmd.OutOrStdout(), result)
 }
@@ -199,6 +206,9 @@ func (o *initOptions) configureRunningNode(ctx context.Context) (initResult, err
 		return initResult{}, err
 	}
 	defer api.Close()
+	if err := createEncryptionKey(ctx, api); err != nil {
+		return initResult{}, err
+	}
 	return o.configureCluster(ctx, api)
 }
 
