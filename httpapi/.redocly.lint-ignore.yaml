@@ -18,6 +18,7 @@ openapi.yaml:
     - '#/paths/~1openapi.yaml/get/responses'
     - '#/paths/~1readyz/get/responses'
     - '#/paths/~1servez/get/responses'
+    - '#/paths/~1uptimez/get/responses'
     - '#/paths/~1v1~1sign-in~1openid/get/responses'
     - '#/paths/~1v1~1sign-in~1openid~1callback/get/responses'
     - '#/paths/~1reset-password/get/responses'

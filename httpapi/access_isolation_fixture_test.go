@@ -102,6 +102,7 @@ func newClientsFixture(t *testing.T, formMode string, isolated bool) *accessFixt
 	t.Helper()
 	c := &accessFixture{t: t, ids: map[string]string{}}
 	c.securedAPI = newSecuredAPIWith(t, func(m *fakeCluster) http.Handler {
+		m.nodes = []NodeStatus{{ID: "n1", Role: "voter", Leader: true, Reachable: true, NodeCondition: NodeCondition{Healthy: true}}}
 		m.state.FeatureLevel = store.MaxFeatureLevel
 		allowAll := func(string) bool { return true }
 		return store.Must(New(Options{

@@ -58,6 +58,8 @@ type Options struct {
 	// Leader tells when this node leads, and so signs checkpoints on a schedule. Nil means never.
 	Leader leaderloop.Node
 
+	AdminNotifications AdminNotificationOptions // they need Leader; default: off
+
 	// Rates returns this node's rate limits per token, or per client without a token. It is
 	// called for each request. Nil means no limit.
 	Rates func() ratelimit.Rate
@@ -151,6 +153,9 @@ func New(o Options) (http.Handler, error) {
 	a.StartServing(handler)
 	if o.Leader != nil {
 		go events.SignCheckpoints(o.Stopping, a, o.Leader)
+	}
+	if o.Leader != nil && o.AdminNotifications.Delay != nil {
+		go h.notifyAdmins(a, o.Leader)
 	}
 	return handler, nil
 }

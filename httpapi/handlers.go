@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"github.com/rondohq/rondo/httpapi/internal/adminnotify"
 	"github.com/rondohq/rondo/httpapi/internal/batch"
 	"github.com/rondohq/rondo/httpapi/internal/events"
 	"github.com/rondohq/rondo/httpapi/internal/integrations"
@@ -13,6 +14,7 @@ import (
 
 // handlers holds one node's handlers of the packages that need more than rest.API.
 type handlers struct {
+	admins       *adminnotify.Notifier
 	batch        *batch.Handlers
 	events       *events.Handlers
 	integrations *integrations.Handlers
@@ -44,6 +46,8 @@ func newHandlers(a *rest.API, o Options) (h handlers, err error) {
 		return handlers{}, err
 	}
 	h.integrations.EnableEmail(a)
-	h.reports, err = reports.NewHandlers(a, (*reports.OfflineHistory)(o.offline), o.Registry)
+	h.admins = adminnotify.New(a, o.AdminNotifications)
+	h.reports, err = reports.NewHandlers(a, h.admins, (*reports.OfflineHistory)(o.offline), o.Registry)
+	h.operator.DescribeSetupProblems = h.reports.DescribeSetupProblems
 	return h, err
 }

@@ -1770,7 +1770,7 @@ paths:
               - email
         - name: unless
           in: query
-          description: With `can_sign_in`, respond with 409 `needs_no_invitation` for a bot, and for an agent who has a password or must use single sign-on.
+          description: With `can_sign_in`, respond with 409 `needs_no_invitation` for a bot, and for an agent who is suspended, has a password or must use single sign-on.
           schema:
             type: string
             enum:
@@ -17500,7 +17500,7 @@ paths:
       operationId: startAccess
       tags: [access]
       summary: Turn on access control
-      description: Turns on access control and creates the first admin token. From then on, requests without credentials are accepted only at `/livez`, `/readyz` and `/servez`. Send this request from a node's own machine, or authenticate with the owner key in the node's data directory. `secret` is returned only once, so store it now. If you lose it, exchange the token's secret. If you send `secret_sha256`, no secret is returned.
+      description: Turns on access control and creates the first admin token. From then on, requests without credentials are accepted only at `/livez`, `/readyz`, `/servez` and `/uptimez`. Send this request from a node's own machine, or authenticate with the owner key in the node's data directory. `secret` is returned only once, so store it now. If you lose it, exchange the token's secret. If you send `secret_sha256`, no secret is returned.
       x-permission: access.write
       parameters:
         - $ref: '#/components/parameters/Idempotency-Key'
@@ -23098,7 +23098,7 @@ paths:
       operationId: putConnector
       tags: [connectors]
       summary: Create or replace a connector
-      description: Routes messages from a provider to an inbox. At the provider, set the webhook URL to `/v1/connectors/{id}/deliveries`. `secrets` are write-only, and omitted secrets are kept.
+      description: Routes messages from a provider to an inbox. At the provider, set the webhook URL to `/v1/connectors/{id}/deliveries`. `secrets` are write-only, and omitted secrets are kept. For the kind `smtp`, Rondo then signs in to the mail server, and warns with `mail_check_failed` if it cannot.
       x-permission: connectors.write
       parameters:
         - name: id
@@ -39989,6 +39989,36 @@ paths:
         - lang: Shell
           source: curl http://127.0.0.1:4600/signed-in
       x-other-parameters: ignored
+  /uptimez:
+    get:
+      operationId: getUptimez
+      tags: [cluster]
+      summary: Check the cluster for an uptime monitor
+      description: Fails while the cluster rejects new work, has no quorum or is paused, and while its notifiers can reach no admin. The body is `pass` or `fail`, and is up to two seconds old. All nodes fail together, so a load balancer must use `/readyz`.
+      x-permission: health.read
+      parameters: []
+      responses:
+        "200":
+          description: Success.
+          content:
+            text/plain:
+              schema:
+                type: string
+              example: |
+                pass
+        "503":
+          description: The check failed.
+          content:
+            text/plain:
+              schema:
+                type: string
+          headers:
+            Retry-After:
+              $ref: '#/components/headers/RetryAfter'
+      x-codeSamples:
+        - lang: Shell
+          source: curl http://127.0.0.1:4600/uptimez
+      x-other-parameters: ignored
 components:
   parameters:
     consistency:
@@ -42226,7 +42256,7 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/Warning'
-          description: Warnings about a deletion. Omitted if there are none.
+          description: Warnings about the change. Omitted if there are none.
     ConnectorMissing:
       type: object
       description: A problem that keeps messages from arriving or from being assigned.

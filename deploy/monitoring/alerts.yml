@@ -191,9 +191,9 @@ groups:
 
       - alert: RondoCallsFail
         expr: >-
-          sum by (job) (rate(rondo_http_requests_total{class="5xx",route!~"/readyz|/servez|/livez|/metrics"}[5m]))
-          / sum by (job) (rate(rondo_http_requests_total{route!~"/readyz|/servez|/livez|/metrics"}[5m])) > 0.05
-          and sum by (job) (rate(rondo_http_requests_total{class="5xx",route!~"/readyz|/servez|/livez|/metrics"}[5m])) > 0.1
+          sum by (job) (rate(rondo_http_requests_total{class="5xx",route!~"/readyz|/servez|/uptimez|/livez|/metrics"}[5m]))
+          / sum by (job) (rate(rondo_http_requests_total{route!~"/readyz|/servez|/uptimez|/livez|/metrics"}[5m])) > 0.05
+          and sum by (job) (rate(rondo_http_requests_total{class="5xx",route!~"/readyz|/servez|/uptimez|/livez|/metrics"}[5m])) > 0.1
         for: 5m
         labels: {severity: page}
         annotations:
@@ -444,6 +444,18 @@ groups:
           description: Expired conversations must be archived before deletion, and a node cannot archive them, or could not as leader. Memory use grows daily on all nodes. `rondo cluster status` shows the cause.
           runbook: /manual/runbook#conversation-retention-blocked
           runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#conversation-retention-blocked'
+
+      # Waits, pauses and rejected deliveries can be normal, so only their own alerts report them. The
+      # duration outlasts a rolling upgrade in which some node is always restarting.
+      - alert: RondoCriticalProblem
+        expr: max by (job, code) (rondo_problems{severity="critical",code!~"unstaffed|no_matching_agent|overdue|outgoing_paused|connector_rejecting"}) > 0
+        for: 20m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.job }} has the critical problem {{ $labels.code }}"
+          description: The list of problems has had this item for 20 minutes. `rondo report problems` shows it, with the next step.
+          runbook: /manual/runbook#critical-problem
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#critical-problem'
 
       - alert: RondoOutgoingPaused
         expr: max by (job) (rondo_outgoing_paused) == 1

@@ -423,6 +423,17 @@ tests:
     promql_expr_test:
       - {expr: 'count by (alertname) (ALERTS{alertname="RondoOldConversationsStay",alertstate="firing"})', eval_time: 45m, exp_samples: []}
       - {expr: 'count by (alertname) (ALERTS{alertname="RondoOldConversationsStay",alertstate="firing"})', eval_time: 130m, exp_samples: [{labels: '{alertname="RondoOldConversationsStay"}', value: 1}]}
+  - name: RondoCriticalProblem
+    interval: 1m
+    input_series:
+      - {series: 'rondo_problems{job="rondo",instance="n1",code="cluster_unhealthy",severity="critical"}', values: '0x10 1x15 0x50'}
+      - {series: 'rondo_problems{job="rondo",instance="n1",code="unstaffed",severity="critical"}', values: '1x70'}
+      - {series: 'rondo_problems{job="rondo",instance="n1",code="long_wait",severity="warning"}', values: '1x70'}
+      - {series: 'rondo_problems{job="rondo",instance="n1",code="admins_unreachable",severity="critical"}', values: '0x30 1x40'}
+      - {series: 'rondo_problems{job="rondo",instance="n2",code="admins_unreachable",severity="critical"}', values: '0x30 1x40'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoCriticalProblem",alertstate="firing"})', eval_time: 26m, exp_samples: []}
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoCriticalProblem",alertstate="firing"})', eval_time: 60m, exp_samples: [{labels: '{alertname="RondoCriticalProblem"}', value: 1}]}
   - name: RondoOutgoingPaused
     interval: 1m
     input_series:

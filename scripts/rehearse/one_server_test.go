@@ -149,6 +149,7 @@ func (r oneServerRehearsal) followSixCommands(m *machine.Machine) {
 	r.awaitResponse(publicSite+"/v1/contacts", "", "^401")
 	r.setPassword(r.awaitMail("to ada@example.com .*" + publicSite + `/set-password#\w+`))
 	r.wantLeadEmailedTo("bo")
+	r.awaitResponse(publicSite+"/uptimez", "", "^200")
 	r.wantOutput(m, "sudo rondo contact list", "early@customer.test")
 	r.wantOutput(m, "sudo rondo contact show regular -o json", `"owner": ?"ada"`)
 	runOn(r.t, m, "sudo rondo connector test telegram")

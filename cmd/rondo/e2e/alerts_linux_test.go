@@ -153,7 +153,11 @@ func TestAlertsFire(t *testing.T) {
 	acquireClusterSlot(t)
 	w := startMonitoredCluster(t)
 	w.awaitAlerts(t, "RondoClockOff", "RondoCertificateExpires", "RondoCertificateExpiresNow", "RondoBackupsNotConfigured")
+	w.awaitAlerts(t, "RondoCriticalProblem") // the wrong clock makes the cluster unhealthy
 	if extra := slices.DeleteFunc(w.prometheus.firingAlerts(t), func(a string) bool {
+		if a == "rondo/RondoCriticalProblem" {
+			return true
+		}
 		return strings.HasPrefix(a, "rondo-") || strings.Contains(a, "Clock") || strings.Contains(a, "Certificate") || strings.Contains(a, "BackupsNotConfigured")
 	}); len(extra) > 0 {
 		t.Errorf("%v fire before there is a fault", extra)

@@ -12,10 +12,10 @@ import (
 	"github.com/rondohq/rondo/cluster/backup"
 	"github.com/rondohq/rondo/cmd/rondo/internal/tlsfiles"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi"
 )
 
-// Each node finds its own problems and puts them in its status. The list of problems, rondo cluster status and the
-// notifications of admins all read them there.
+// Each node finds its own problems and puts them in its status. The list of problems reads them there.
 //
 // Invariant: a problem fails no health check, so it changes neither readiness nor rondo cluster status --check.
 
@@ -120,7 +120,7 @@ func (f *problemFinder) listNotices(v *store.State) (notices []string) {
 		}
 	}
 	wantsNotifications := v.Settings.Public.URL != "" && f.config.current.Load().Problems.NotifyAfterSeconds > 0
-	if wantsNotifications && len(listAdminRecipients(v)) == 0 {
+	if wantsNotifications && !httpapi.HasNotifier(v) {
 		notices = append(notices, "Nobody is notified of the server's problems. That needs an smtp or slack connector, "+
 			"and an admin with an email address (/manual/one-server#problems).")
 	}

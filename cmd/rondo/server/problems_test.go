@@ -2,7 +2,6 @@ package server
 
 import (
 	"reflect"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -10,25 +9,6 @@ import (
 	"github.com/rondohq/rondo/cluster"
 	"github.com/rondohq/rondo/cluster/backup"
 )
-
-func TestAdminsAreNotifiedOfLastingProblems(t *testing.T) {
-	var minute int
-	var attempts []int
-	schedule := problemSchedule{send: func(adminRecipient, []string) bool {
-		attempts = append(attempts, minute)
-		return len(attempts) > 1 // the first attempt fails
-	}}
-	for minute = range 2000 {
-		var problems []surveyedProblem
-		if minute < 9 || minute >= 100 {
-			problems = []surveyedProblem{{node: "n1", code: "backups_failing"}, {node: "n2", code: "backups_failing"}}
-		}
-		schedule.notifyIfDue(problems, []adminRecipient{{"kim", "smtp"}}, 10*time.Minute, time.Unix(int64(minute)*60, 0))
-	}
-	if want := []int{110, 120, 120 + 24*60}; !slices.Equal(attempts, want) {
-		t.Errorf("messages at the minutes %v, want %v", attempts, want)
-	}
-}
 
 func TestBackupProblems(t *testing.T) {
 	destination, err := backup.Open(t.TempDir(), backup.Options{})

@@ -45,7 +45,7 @@ var publicSettings = []setting{
 		func(c *Config) *string { return &c.Public.ACMEEmail }),
 	boolSetting("follow_address", "if the machine no longer has the IP address in cluster.listen, start with its current one",
 		func(c *Config) *bool { return &c.FollowAddress }),
-	intSetting("problems.notify_after_seconds", "notify admins of a node's problem once it has lasted this long; 0 means never",
+	intSetting("problems.notify_after_seconds", "notify admins of a problem once it has lasted this long; 0 means never",
 		func(c *Config) *int { return &c.Problems.NotifyAfterSeconds }),
 }
 

@@ -124,6 +124,8 @@ func runNode(ctx context.Context, c Config, version string, log *logQueue, sup S
 		Importer: importer.Preview,
 		Memory:   &processMemory,
 		Leader:   leaderAdapter{node.Group(), store.NodeID(c.NodeID)},
+
+		AdminNotifications: adminNotificationOptions(reload, outgoing.outbound.Transport),
 	})
 	if err != nil {
 		return errors.Join(fmt.Errorf("build the API: %w", err), port.Close(), node.Close())
@@ -213,7 +215,6 @@ func startBackgroundJobs(stopping context.Context, b *backend, outgoing *integra
 		newArchiveStore(reload.backups.scheduler))
 	go recordSharedSettings(stopping, leader, reload)
 	go recordEnforcementOnce(stopping, leader, reload.initial.OIDC)
-	go notifyAdmins(stopping, leader, reload, outgoing.outbound.Transport)
 	go b.certificates.followPublicURL(stopping, b.group, reload.logger.Named("tls"))
 	outgoing.start(stopping)
 	reload.backups.start(stopping, leader)

@@ -70,10 +70,31 @@ func (n Transport) SendInvitation(ctx context.Context, v *store.State, c store.C
 }
 
 // SendProblems sends an admin the descriptions of the nodes' problems.
+//
+// Deprecated: Use SendMessage.
 func (n Transport) SendProblems(ctx context.Context, c store.Connector, to store.Agent, problems []string) *provider.Failure {
-	d := digest{subject: directTextsFor(c).problems, open: translationFor(c).open}
+	var paragraphs []Paragraph
 	for _, problem := range problems {
-		d.lines = append(d.lines, digestLine{sanitizeName(problem), consoleLink(c, "cluster")})
+		paragraphs = append(paragraphs, Paragraph{Text: problem, Screen: []string{"cluster"}})
+	}
+	return n.SendMessage(ctx, c, to, directTextsFor(c).problems, paragraphs)
+}
+
+// A Paragraph is a line of plain text, and the route of the console's screen that it links to, if any.
+type Paragraph struct {
+	Text   string
+	Screen []string
+}
+
+// SendMessage sends an agent a message, whatever the agent's preferences.
+func (n Transport) SendMessage(ctx context.Context, c store.Connector, to store.Agent, subject string, body []Paragraph) *provider.Failure {
+	d := digest{subject: sanitizeName(subject), open: translationFor(c).open}
+	for _, paragraph := range body {
+		line := digestLine{text: sanitizeName(paragraph.Text)}
+		if paragraph.Screen != nil {
+			line.link = consoleLink(c, paragraph.Screen...)
+		}
+		d.lines = append(d.lines, line)
 	}
 	return sendDigest(ctx, n.newNotifier(c, time.Now), to, d)
 }

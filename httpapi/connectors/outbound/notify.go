@@ -15,6 +15,9 @@ import (
 type notifier interface {
 	send(ctx context.Context, to store.Agent, d digest) *provider.Failure
 
+	// check does as much of send as it can without a message.
+	check(ctx context.Context, address string) *provider.Failure
+
 	// minInterval is the least time between two messages to one agent. Notices that arrive meanwhile
 	// share the next message.
 	minInterval() time.Duration

@@ -43,6 +43,9 @@ type Transport struct {
 	// Vault stores rotated refresh tokens. It may be nil.
 	Vault *oauth.RefreshTokenVault
 
+	// PublicURL returns the cluster's public URL, or "". It may be nil.
+	PublicURL func() string
+
 	// Dial is for tests. If it is set, it replaces the network for SMTP.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
 }

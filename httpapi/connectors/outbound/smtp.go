@@ -13,6 +13,7 @@ import (
 	"net/mail"
 	"net/smtp"
 	"net/textproto"
+	"net/url"
 	"strings"
 	"sync"
 	"time"
@@ -56,29 +57,51 @@ type smtpNotifier struct {
 func (*smtpNotifier) minInterval() time.Duration { return time.Minute }
 
 func (m *smtpNotifier) send(ctx context.Context, to store.Agent, d digest) *provider.Failure {
-	from, err := mail.ParseAddress(m.connector.Setting(FromSetting))
-	if err != nil || m.connector.Setting(ServerSetting) == "" {
-		return provider.MisconfiguredFailure("set the settings server and from")
-	}
 	recipient, err := mail.ParseAddress(to.Email)
 	if err != nil {
 		return &provider.Failure{Reason: provider.Rejected, Scope: provider.ScopeRecipient, Recovery: provider.NeedsOperator, Detail: "the e-mail address is invalid; correct it"}
 	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel() // also closes the connection
-	_, domain, _ := strings.Cut(from.Address, "@")
-	client, f := m.connect(ctx, domain)
+	client, from, f := m.beginMail(ctx)
 	if f != nil {
 		return f
 	}
-	if err := client.Mail(from.Address); err != nil {
-		return smtpFailure(err, provider.SMTPSender)
-	}
+	_, domain, _ := strings.Cut(from.Address, "@")
 	if err := submitMail(client, recipient.Address, composeMail(from, recipient, domain, d)); err != nil {
 		return smtpFailure(err, provider.SMTPMessage)
 	}
 	_ = client.Quit() // the server has accepted the message
 	return nil
+}
+
+// beginMail returns a session in which the server has accepted the sender. It is closed when ctx ends.
+func (m *smtpNotifier) beginMail(ctx context.Context) (*smtp.Client, *mail.Address, *provider.Failure) {
+	from, err := mail.ParseAddress(m.connector.Setting(FromSetting))
+	if err != nil || m.connector.Setting(ServerSetting) == "" {
+		return nil, nil, provider.MisconfiguredFailure("set the settings server and from")
+	}
+	client, f := m.connect(ctx, m.chooseLocalName(from))
+	if f != nil {
+		return nil, nil, f
+	}
+	if err := client.Mail(from.Address); err != nil {
+		return nil, nil, smtpFailure(err, provider.SMTPSender)
+	}
+	return client, from, nil
+}
+
+// chooseLocalName returns the name for EHLO. It prefers the public URL's host, because some servers reject a client that
+// claims their own domain. Others reject a name that is not fully qualified.
+func (m *smtpNotifier) chooseLocalName(from *mail.Address) string {
+	if m.PublicURL != nil {
+		public, err := url.Parse(m.PublicURL())
+		if err == nil && strings.Contains(public.Hostname(), ".") && net.ParseIP(public.Hostname()) == nil {
+			return public.Hostname()
+		}
+	}
+	_, domain, _ := strings.Cut(from.Address, "@")
+	return domain
 }
 
 func submitMail(client *smtp.Client, to string, message []byte) error {
@@ -116,9 +139,10 @@ func (m *smtpNotifier) connect(ctx context.Context, localName string) (*smtp.Cli
 		conn = tls.Client(raw, config)
 	}
 	client, err := smtp.NewClient(conn, config.ServerName)
-	if err == nil {
-		err = client.Hello(localName)
+	if err != nil {
+		return nil, greetingFailure(ctx, err, security)
 	}
+	err = client.Hello(localName)
 	if err == nil && security == StartTLS {
 		if offered, _ := client.Extension("STARTTLS"); !offered {
 			return nil, provider.MisconfiguredFailure("the server does not offer STARTTLS; use its submission port (usually 587), or security=tls with port 465")
@@ -129,6 +153,18 @@ func (m *smtpNotifier) connect(ctx context.Context, localName string) (*smtp.Cli
 		return nil, smtpFailure(err, provider.SMTPGreeting)
 	}
 	return client, m.authenticate(ctx, client)
+}
+
+// greetingFailure describes a missing greeting, whose usual cause is a port that expects another kind of security.
+func greetingFailure(ctx context.Context, err error, security string) *provider.Failure {
+	if errors.As(err, new(tls.RecordHeaderError)) {
+		return provider.MisconfiguredFailure("the server does not begin with TLS on this port; set security=starttls, or use port 465")
+	}
+	f := smtpFailure(err, provider.SMTPGreeting)
+	if ctx.Err() != nil && security != ImplicitTLS {
+		f.Detail = "the server sent no greeting in time; if this port expects TLS, set security=tls"
+	}
+	return f
 }
 
 // smtpFailure describes an error in a step of the session.

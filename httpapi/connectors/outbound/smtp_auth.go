@@ -9,6 +9,7 @@ import (
 
 	"github.com/rondohq/rondo/httpapi/connectors/oauth"
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
+	"github.com/rondohq/rondo/httpapi/connectors/retry"
 )
 
 func (m *smtpNotifier) authenticate(ctx context.Context, client *smtp.Client) *provider.Failure {
@@ -24,7 +25,12 @@ func (m *smtpNotifier) authenticate(ctx context.Context, client *smtp.Client) *p
 		if f != nil {
 			return f
 		}
-		return signIn(client, &passwordAuth{user: user, password: password}, "check username and password, or set auth if the server requires OAuth")
+		const advice = "check username and password, or set auth if the server requires OAuth"
+		f = signIn(client, &passwordAuth{user: user, password: password}, advice)
+		if f != nil && f.Reason == provider.Unauthorized {
+			f.RetryAfter = retry.MaxBackoff // frequent attempts can lock the account; a corrected connector is tried at once
+		}
+		return f
 	}
 	tokens, f := m.sharedTokenSource()
 	if f != nil {

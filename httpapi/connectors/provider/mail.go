@@ -23,11 +23,15 @@ const (
 
 	exchangeReplies = "Exchange's replies, as quoted at https://github.com/gophish/gophish/issues/1600 and /2900"
 
+	postfixHelo = "Postfix's smtpd_helo_restrictions and smtpd_delay_reject"
+
 	smtpClosing = 421
 )
 
 // SMTP classifies a mail server's replies: 5xx is permanent, and 4xx is transient.
 var SMTP = ErrorTable{name: "the mail server", rules: []errorRule{
+	{isHeloRejected, NotConfigured, ScopeConnector, NeedsOperator,
+		"the server rejected Rondo's host name; allow it there, or set another with rondo cluster url", postfixHelo},
 	{matchCode(SMTPGreeting), Connection, ScopeConnector, Retryable, "the server rejected the connection", rfc5321},
 	{matchPermanentAt(SMTPAuth), Unauthorized, ScopeConnector, NeedsOperator, "the server rejected the sign-in", "RFC 4954, section 6"},
 	{matchPermanentAt(SMTPSender), NotConfigured, ScopeConnector, NeedsOperator, "the server rejected the sender; check from and username", rfc5321},
@@ -42,6 +46,11 @@ var SMTP = ErrorTable{name: "the mail server", rules: []errorRule{
 
 func matchPermanentAt(step string) func(errorResponse) bool {
 	return func(r errorResponse) bool { return r.code == step && r.status/100 == 5 }
+}
+
+// isHeloRejected matches Postfix's rejection of the name in EHLO, which comes only after the recipient.
+func isHeloRejected(r errorResponse) bool {
+	return r.status/100 == 5 && strings.Contains(r.message, "Helo command rejected")
 }
 
 // isSendAsDenied matches Exchange's rejection of the sender, which comes only after the message. Its status codes vary by version.

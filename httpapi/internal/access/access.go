@@ -20,7 +20,8 @@ var accessRoutes = []rest.Route{
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/access/start", Permission: "access.write", Action: rest.BodyAction[fsm.StartAccess, accessEnabledView](enableAccess), RouteDoc: rest.RouteDoc{
 		ID: "startAccess", Summary: "Turn on access control", Statuses: rest.OKOrCreated,
 		Description: "Turns on access control and creates the first admin token. From then on, requests without credentials are " +
-			"accepted only at `/livez`, `/readyz` and `/servez`. Send this request from a node's own machine, or authenticate with " +
+			"accepted only at `/livez`, `/readyz`, `/servez` and `/uptimez`. " +
+			"Send this request from a node's own machine, or authenticate with " +
 			"the owner key in the node's data directory. " + secretText,
 		Rejections: []store.RejectionReason{store.AlreadyStarted, store.IDTaken, store.NotPermitted, store.UpgradeUnfinished},
 	}},

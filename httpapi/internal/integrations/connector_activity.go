@@ -25,6 +25,8 @@ type connectorActivity struct {
 	flushedAt time.Time
 	pending   bool                       // a flush is scheduled
 	active    map[store.ConnectorID]bool // connectors that have had an event on this node
+
+	earlyFlushAt time.Time // see flushSoon
 }
 
 // record buffers n and schedules a flush.
@@ -54,6 +56,17 @@ func (h *connectorActivity) record(a *rest.API, n fsm.ConnectorNote) {
 	}
 	h.pending = true
 	go h.flushAfter(a, max(0, ActivityFlushInterval-time.Since(h.flushedAt)))
+}
+
+// flushSoon schedules an early flush when a connector breaks or recovers, because admins are notified after a minute.
+func (h *connectorActivity) flushSoon(a *rest.API) {
+	const wait = 10 * time.Second
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if time.Now().After(h.earlyFlushAt) {
+		h.earlyFlushAt = time.Now().Add(wait)
+		go h.flushAfter(a, wait)
+	}
 }
 
 func (h *connectorActivity) flushAfter(a *rest.API, wait time.Duration) {

@@ -36,9 +36,15 @@ func NewEgressClient(hosts func() egress.Allowlist) egressClient {
 // NewOutboundTransport returns the network for the leader's messages and for test messages. Both must
 // store a rotated refresh token, because the provider may revoke the one that they used.
 func NewOutboundTransport(keys *keyring.Keyring, cluster leaderloop.Proposer, client *http.Client, hosts func() egress.Allowlist) outbound.Transport {
-	return outbound.Transport{Client: client, Hosts: hosts, Vault: NewRefreshTokenVault(keys, cluster), DecryptSecret: func(c store.Connector, name string) (string, error) {
-		return DecryptConnectorSecret(keys, c, name, cluster.Latest().NowMs)
-	}}
+	return outbound.Transport{
+		Client:    client,
+		Hosts:     hosts,
+		Vault:     NewRefreshTokenVault(keys, cluster),
+		PublicURL: func() string { return cluster.Latest().Settings.Public.URL },
+		DecryptSecret: func(c store.Connector, name string) (string, error) {
+			return DecryptConnectorSecret(keys, c, name, cluster.Latest().NowMs)
+		},
+	}
 }
 
 // leaderProposer is a Cluster as a leaderloop.Proposer.
@@ -96,6 +102,14 @@ func (h *Handlers) CheckNotifier(t ConnectorTest, v *store.State, to store.Agent
 	}
 	t.View.Explanation = "No test message was sent."
 	if len(t.View.Missing) > 0 {
+		return nil
+	}
+	if to == "" && t.Connector.Kind == store.SMTPKind {
+		if f := h.checkMailServer(t.Request.Ctx, t.API, t.Connector); f != nil {
+			t.addProblem("not_sent", "", "%s", f.Error())
+			return nil
+		}
+		t.View.Explanation = "The mail server accepts the connection and the sender. Name an agent to send a test message."
 		return nil
 	}
 	if to == "" {

@@ -41,16 +41,17 @@ var connectorResource = rest.Resource[store.ConnectorID, store.ConnectorHandle, 
 func (h *Handlers) connectorRoutes() []rest.Route {
 	return append([]rest.Route{
 		{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/connectors/{id}", Permission: "connectors.write",
-			Action: withWebhookURLs(connectorResource.PutAction()), RouteDoc: rest.RouteDoc{
+			Action: withWebhookURLs(h.withMailCheck(connectorResource.PutAction())), RouteDoc: rest.RouteDoc{
 				ID: "putConnector", Summary: "Create or replace a connector", Statuses: rest.OKOrCreated,
 				Description: "Routes messages from a provider to an inbox. At the provider, set the webhook URL to " +
-					"`/v1/connectors/{id}/deliveries`. `secrets` are write-only, and omitted secrets are kept.",
+					"`/v1/connectors/{id}/deliveries`. `secrets` are write-only, and omitted secrets are kept. " +
+					"For the kind `smtp`, Rondo then signs in to the mail server, and warns with `mail_check_failed` if it cannot.",
 				Rejections: []store.RejectionReason{store.UnknownReference, store.ListFull, store.TooManyConnectors, store.NotPermitted,
 					store.UpgradeUnfinished},
 				ExamplePath: "/v1/connectors/whatsapp", ExampleBody: `{"name":"WhatsApp","kind":"whatsapp","inbox":"sms"}`,
 			}},
 		{Kind: rest.KindWrite, Method: "PATCH", Path: "/v1/connectors/{id}", Permission: "connectors.write",
-			Action: withWebhookURLs(connectorResource.PatchAction()), RouteDoc: rest.RouteDoc{
+			Action: withWebhookURLs(h.withMailCheck(connectorResource.PatchAction())), RouteDoc: rest.RouteDoc{
 				ID: "patchConnector", Summary: "Update a connector",
 				Description: rest.PatchText + " When you change a secret, the old value stays valid for one day so that you can update the " +
 					"provider. An empty string deletes a secret.",
@@ -110,7 +111,7 @@ type connectorView struct {
 
 	Revision uint64 `json:"revision"` // Increases with every change to this resource.
 
-	Warnings []render.WarningView `json:"warnings,omitempty"` // Warnings about a deletion. Omitted if there are none.
+	Warnings []render.WarningView `json:"warnings,omitempty"` // Warnings about the change. Omitted if there are none.
 }
 
 // A setSecretView is a secret that is set, without its value.

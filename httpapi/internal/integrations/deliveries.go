@@ -17,6 +17,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
+	"github.com/rondohq/rondo/httpapi/internal/operator"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
@@ -85,6 +86,9 @@ func (h *Handlers) serveDelivery(a *rest.API, w http.ResponseWriter, r *http.Req
 	if rejection == nil {
 		h.metrics.countDelivery(connector, "taken")
 		h.activity.record(a, fsm.ConnectorNote{ID: connector.ID, Event: true})
+		if isRejectingByFault(connector) {
+			h.activity.flushSoon(a)
+		}
 		return response.send(w), nil
 	}
 	if rejection.reason == rest.CodeNoSecretKey {
@@ -115,7 +119,14 @@ func (h *Handlers) recordRejection(a *rest.API, r *http.Request, connector store
 		h.metrics.countDelivery(connector, rejection.reason)
 		h.activity.record(a, fsm.ConnectorNote{ID: connector.ID, Rejected: 1, Reason: rejection.reason,
 			Detail: store.SanitizeText(rejection.detail, store.MaxAttributeRunes)})
+		if !isRejectingByFault(connector) && operator.IsConnectorFault(connector, rejection.reason, rejection.detail) {
+			h.activity.flushSoon(a)
+		}
 	}
+}
+
+func isRejectingByFault(c store.Connector) bool {
+	return c.Stats.RejectedMs > c.Stats.EventMs && operator.IsConnectorFault(c, c.Stats.Reason, c.Stats.Detail)
 }
 
 func writePlainResponse(w http.ResponseWriter, status int, contentType, text string) int {
@@ -292,7 +303,7 @@ func commitEvents(a *rest.API, r *http.Request, c store.Connector, events []conn
 	case errors.Is(err, ingest.ErrRetryLater):
 		return &deliveryRejection{http.StatusServiceUnavailable, "not_committed", err.Error()}
 	default:
-		return &deliveryRejection{http.StatusServiceUnavailable, "not_committed", "the cluster cannot accept the delivery now; send it again"}
+		return &deliveryRejection{http.StatusServiceUnavailable, "not_committed", operator.ClusterUnavailableDetail}
 	}
 }
 

@@ -23,7 +23,7 @@ func (h *Handlers) clusterRoutes() []rest.Route {
 				ExamplePath: "/v1/cluster/nodes",
 			}},
 		{Kind: rest.KindOperator, Method: "GET", Path: "/v1/cluster/health", Permission: "cluster.read",
-			Action: rest.ReadAction[healthView](getHealth), RouteDoc: rest.RouteDoc{
+			Action: rest.ReadAction[healthView](h.getHealth), RouteDoc: rest.RouteDoc{
 				ID: "getClusterHealth", Summary: "Get cluster health",
 				Description: "Queries every node and reports whether the cluster is healthy, how many failures it can tolerate, and what to " +
 					"do. `rondo cluster status` shows the same information.",

@@ -3,7 +3,7 @@ package operator
 import (
 	"context"
 	"slices"
-	"time"
+	"strings"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
@@ -32,93 +32,76 @@ func listDisruptions(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	_, nodes, err := nodesWithLossImpact(a, c)
+	_, nodes, err := ReadNodeHealth(c.Ctx, a)
 	if err != nil {
 		return rest.Response{}, err
 	}
 	by := c.Principal.Caller(v)
-	return rest.OKResponse(v, disruptionsView{append(FindClusterDisruptions(v, by, nodes), FindIntegrationDisruptions(v, by)...)})
+	view := disruptionsView{Items: []disruptionView{}}
+	for _, d := range append(FindClusterDisruptions(v, by, nodes), FindIntegrationDisruptions(v, by)...) {
+		view.Items = append(view.Items, disruptionView{Kind: d.Kind, ID: d.ID, Name: d.Name, Since: d.Since()})
+	}
+	return rest.OKResponse(v, view)
 }
 
 // A Disruption is a failure of the cluster, a connector or a webhook.
-type Disruption = disruptionView
+//
+// Invariant: only FindClusterDisruptions, classifyConnector and classifyWebhook decide what is one. The list of problems
+// and the cluster's health present their results.
+type Disruption struct {
+	Kind     string // a code of the list of problems
+	ID, Name string
+	Reason   string   // the error code, if there is one
+	Cause    string   // in English; only for admins
+	Nodes    []string // for cluster_unhealthy, the nodes at fault; "" stands for the cluster as a whole
 
-// ReadNodeHealth asks every node for its status.
-func ReadNodeHealth(ctx context.Context, a *rest.API) ([]rest.NodeStatus, []clusterhealth.Node, error) {
-	return nodesWithLossImpact(a, &rest.Request{Ctx: ctx})
+	// IsQuiet means that a stranger, a customer or another problem may be the cause, so that admins are not notified.
+	IsQuiet bool
+
+	sinceMs int64
+	count   int // of failed items or dead letters
 }
 
-// FindIntegrationDisruptions returns the failing connectors and webhooks that the caller may know of.
-func FindIntegrationDisruptions(v *store.State, by fsm.Caller) (items []Disruption) {
-	for row := range v.Connectors.Active() {
-		if kind := classifyConnector(v, row); kind != "" && by.SeesConnector(v, row) {
-			items = append(items, disruptionView{Kind: kind, ID: string(row.ID), Name: row.Name})
-		}
+// Since returns when the failure began, if that is known.
+func (d Disruption) Since() render.Timestamp {
+	if d.Kind == "webhook_undelivered" { // its time is that of a single event
+		return nil
 	}
-	// Webhooks belong to no inbox. Like contacts, they are therefore hidden from scoped tokens and from operators.
-	if by.CheckPermission("contacts.read") == nil && !by.IsIsolated() {
-		for row := range v.Webhooks.AscendByID("") {
-			if kind, sinceMs := classifyWebhook(v, row); kind != "" {
-				items = append(items, disruptionView{kind, string(row.ID), row.Name, render.FormatTimestamp(sinceMs)})
-			}
-		}
+	return render.FormatTimestamp(d.sinceMs)
+}
+
+// ReadNodeHealth asks every node for its status and its encryption keys.
+func ReadNodeHealth(ctx context.Context, a *rest.API) ([]rest.NodeStatus, []clusterhealth.Node, error) {
+	statuses, nodes, err := nodesWithLossImpact(a, &rest.Request{Ctx: ctx})
+	if err == nil {
+		reportMissingKeys(ctx, a, nodes)
 	}
-	return items
+	return statuses, nodes, err
 }
 
 // FindClusterDisruptions returns the problems of the cluster that the caller may know of.
-func FindClusterDisruptions(v *store.State, by fsm.Caller, nodes []clusterhealth.Node) []Disruption {
-	items := []disruptionView{}
+func FindClusterDisruptions(v *store.State, by fsm.Caller, nodes []clusterhealth.Node) (items []Disruption) {
 	health := clusterhealth.AssessClusterHealth(nodes)
+	var causes, atFault []string
+	for _, action := range health.Actions {
+		if action.Kind == clusterhealth.ActionStartNode {
+			causes = append(causes, "Node "+action.Node+" is unreachable.")
+		}
+		causes = append(causes, action.Describe(nodes))
+		atFault = append(atFault, action.Node)
+	}
+	cause := strings.Join(causes, " ")
 	seesCluster := by.CheckPermission("cluster.read") == nil
 	switch {
 	case !health.AcceptsWork:
-		items = append(items, disruptionView{Kind: "cluster_rejects_work"})
-	case seesCluster && health.State != "well":
-		items = append(items, disruptionView{Kind: "cluster_unhealthy"})
+		items = append(items, Disruption{Kind: "cluster_rejects_work", Cause: cause})
+	case seesCluster && health.State != clusterhealth.StateHealthy:
+		items = append(items, Disruption{Kind: "cluster_unhealthy", Cause: cause, Nodes: slices.Compact(atFault)})
 	case seesCluster && len(limitWarnings(v)) > 0:
-		items = append(items, disruptionView{Kind: "cluster_near_limit"})
+		items = append(items, Disruption{Kind: "cluster_near_limit"})
 	}
 	if outgoing := v.Settings.Outgoing; outgoing.IsPaused() {
-		items = append(items, disruptionView{Kind: "outgoing_paused", Since: render.FormatTimestamp(outgoing.PausedMs)})
+		items = append(items, Disruption{Kind: "outgoing_paused", sinceMs: outgoing.PausedMs})
 	}
 	return items
-}
-
-// rejectionWarningMs is how long a rejected delivery is reported if no other delivery follows it.
-const rejectionWarningMs = int64(24 * time.Hour / time.Millisecond)
-
-// harmlessRejections are the reasons for which a connector that works rejects a delivery.
-var harmlessRejections = []string{"spam", "contact_blocked", "empty_form", "wrong_method"}
-
-// classifyConnector returns the most serious disruption of a connector, or "".
-func classifyConnector(v *store.State, row store.Connector) string {
-	stats := row.Stats
-	isLatestRejected := stats.RejectedMs > stats.EventMs && v.NowMs-stats.RejectedMs < rejectionWarningMs
-	switch {
-	case providerFailure(v, row.Handle) != "":
-		return "connector_failing"
-	case isLatestRejected && !slices.Contains(harmlessRejections, stats.Reason):
-		return "connector_rejecting"
-	case v.FailedItems.CountVisible(row.Handle) > 0:
-		return "connector_failed_items"
-	}
-	return ""
-}
-
-// classifyWebhook returns the most serious disruption of a webhook, or "". Unlike the cluster's health, it
-// reports failing deliveries from the first one.
-func classifyWebhook(v *store.State, row store.Webhook) (kind string, sinceMs int64) {
-	failingMs := earliestPendingFailure(v, row)
-	_, hasDeadLetters := store.First(v.Deliveries.DeadLetters(row.Handle))
-	switch {
-	case row.DisabledReason == store.DisabledManually:
-	case row.DisabledReason != store.WebhookEnabled:
-		return "webhook_disabled", row.FailingMs
-	case failingMs != 0:
-		return "webhook_failing", failingMs
-	case hasDeadLetters, row.MissedMs != 0 && v.NowMs-row.MissedMs < missedWarningMs:
-		return "webhook_undelivered", 0
-	}
-	return "", 0
 }

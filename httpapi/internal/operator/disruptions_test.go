@@ -17,7 +17,11 @@ func TestConnectorRejectionIsReportedUntilResolved(t *testing.T) {
 		{RejectedMs: 1, Reason: "wrong_signature"}:                         "",
 		{RejectedMs: nowMs, Reason: "spam"}:                                "",
 	} {
-		if got := classifyConnector(v, store.Connector{Stats: stats}); got != want {
+		got := ""
+		for _, d := range classifyConnector(v, store.Connector{Stats: stats}) {
+			got += d.Kind
+		}
+		if got != want {
 			t.Errorf("%+v: got %q, want %q", stats, got, want)
 		}
 	}

@@ -3,7 +3,9 @@ package operator
 import (
 	"io"
 
+	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 // Config holds the parts of a node that the operator routes use. Each may be nil; see
@@ -20,6 +22,10 @@ type Config struct {
 // Handlers serves this package's routes on one node.
 type Handlers struct {
 	Config
+
+	// DescribeSetupProblems returns the rest of the list of problems, for the cluster's health. It must be set before serving.
+	DescribeSetupProblems func(*rest.API, *store.State, fsm.Caller) []string
+
 	exports *snapshotExporter // nil: no snapshot downloads
 }
 

@@ -3,7 +3,6 @@ package operator
 import (
 	"fmt"
 	"net/http"
-	"slices"
 	"time"
 
 	"github.com/rondohq/rondo/fsm/store"
@@ -53,12 +52,11 @@ type operatorActionView struct {
 	Says string  `json:"says"` // A human-readable description of the action.
 }
 
-func getHealth(a *rest.API, c *rest.Request) (rest.Response, error) {
-	nodes, known, err := nodesWithLossImpact(a, c)
+func (h *Handlers) getHealth(a *rest.API, c *rest.Request) (rest.Response, error) {
+	nodes, known, err := ReadNodeHealth(c.Ctx, a)
 	if err != nil {
 		return rest.Response{}, err
 	}
-	reportMissingKeys(c.Ctx, a, known)
 	o := clusterhealth.AssessClusterHealth(known)
 	v := a.Cluster.View(0)
 	clusterhealth.MarkPrimarySite(known, v.Settings.Regions.PrimarySite)
@@ -66,7 +64,7 @@ func getHealth(a *rest.API, c *rest.Request) (rest.Response, error) {
 		AcceptsWork: o.AcceptsWork, Outgoing: viewOutgoing(v), Webhooks: unhealthyWebhooks(v), Limits: limitWarnings(v)}
 	view.PrimarySite = v.Settings.Regions.PrimarySite
 	view.Connectors = connectorsWithFailedItems(v)
-	view.Notices = healthNotices(v, nodes)
+	view.Notices = append(healthNotices(v, nodes), h.DescribeSetupProblems(a, v, c.Principal.Caller(v))...)
 	for _, d := range o.Actions {
 		view.ToDo = append(view.ToDo, operatorActionView{d.Kind, render.OrNull(d.Node), d.Describe(known)})
 	}
@@ -99,13 +97,8 @@ func nodesWithLossImpact(a *rest.API, c *rest.Request) ([]rest.NodeStatus, []clu
 	return nodes, known, nil
 }
 
-const (
-	// webhookLateAfterMs is how long deliveries must fail before a webhook is reported as late.
-	webhookLateAfterMs = int64(10 * time.Minute / time.Millisecond)
-
-	// missedWarningMs is how long a webhook is reported after it missed events.
-	missedWarningMs = int64(24 * time.Hour / time.Millisecond)
-)
+// webhookLateAfterMs is how long deliveries must fail before a webhook is reported as late.
+const webhookLateAfterMs = int64(10 * time.Minute / time.Millisecond)
 
 // A webhookTroubleView is a webhook that needs attention.
 type webhookTroubleView struct {
@@ -124,34 +117,16 @@ type webhookTroubleView struct {
 func unhealthyWebhooks(v *store.State) []webhookTroubleView {
 	list := []webhookTroubleView{}
 	for row := range v.Webhooks.AscendByID("") {
-		add := func(trouble string, sinceMs int64, givenUp int) {
-			list = append(list, webhookTroubleView{row.ID, trouble, render.FormatTimestamp(sinceMs), givenUp})
-		}
-		switch failingMs := earliestPendingFailure(v, row); {
-		case row.DisabledReason == store.DisabledManually:
-		case row.DisabledReason != store.WebhookEnabled:
-			add(row.DisabledReason.String(), row.FailingMs, 0)
-		case failingMs != 0 && v.NowMs-failingMs >= webhookLateAfterMs:
-			add("late", failingMs, 0)
-		case row.MissedMs != 0 && v.NowMs-row.MissedMs < missedWarningMs:
-			add("missed", row.MissedMs, 0)
-		}
-		if dead := slices.Collect(v.Deliveries.DeadLetters(row.Handle)); len(dead) > 0 {
-			add("given_up", dead[0].FirstMs, len(dead))
+		isListed := false
+		for _, d := range classifyWebhook(v, row) {
+			if d.Reason == "late" && v.NowMs-d.sinceMs < webhookLateAfterMs || d.Reason == "missed" && isListed {
+				continue
+			}
+			list = append(list, webhookTroubleView{row.ID, d.Reason, render.FormatTimestamp(d.sinceMs), d.count})
+			isListed = true
 		}
 	}
 	return list
-}
-
-// earliestPendingFailure returns when the receiver, or an event that is still retried, began to fail, or 0.
-func earliestPendingFailure(v *store.State, row store.Webhook) (ms int64) {
-	ms = row.FailingMs
-	for d := range v.Deliveries.OfWebhook(row.Handle) {
-		if !d.Dead && d.FirstMs != 0 && (ms == 0 || d.FirstMs < ms) {
-			ms = d.FirstMs
-		}
-	}
-	return ms
 }
 
 // A connectorTroubleView is a connector that has failed items.
@@ -163,8 +138,10 @@ type connectorTroubleView struct {
 func connectorsWithFailedItems(v *store.State) []connectorTroubleView {
 	list := []connectorTroubleView{}
 	for c := range v.Connectors.Active() {
-		if n := v.FailedItems.CountVisible(c.Handle); n > 0 {
-			list = append(list, connectorTroubleView{c.ID, n})
+		for _, d := range classifyConnector(v, c) {
+			if d.Kind == "connector_failed_items" {
+				list = append(list, connectorTroubleView{c.ID, d.count})
+			}
 		}
 	}
 	return list

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
@@ -23,26 +24,15 @@ func healthNotices(v *store.State, nodes []rest.NodeStatus) (list []string) {
 			}
 		}
 	}
-	for row := range v.Webhooks.AscendByID("") {
-		if row.DisabledReason == store.WebhookEnabled && earliestPendingFailure(v, row) != 0 {
-			list = append(list, fmt.Sprintf("Deliveries from %s to webhook %s are failing, and are retried.", v.Leader, row.ID))
-		}
-	}
-	for c := range v.Connectors.Active() {
-		if reason := providerFailure(v, c.Handle); reason != "" {
-			list = append(list, fmt.Sprintf("Requests from %s to the provider of connector %s are failing (%s).", v.Leader, c.ID, reason))
+	for _, d := range FindIntegrationDisruptions(v, fsm.Caller{}) {
+		switch d.Kind { // the other kinds have their own fields
+		case "webhook_failing":
+			list = append(list, fmt.Sprintf("Deliveries from %s to webhook %s are failing, and are retried.", v.Leader, d.ID))
+		case "connector_failing":
+			list = append(list, fmt.Sprintf("Requests from %s to the provider of connector %s are failing (%s).", v.Leader, d.ID, d.Reason))
+		case "connector_rejecting":
+			list = append(list, fmt.Sprintf("Connector %s has rejected its latest delivery (%s).", d.ID, d.Reason))
 		}
 	}
 	return list
-}
-
-// providerFailure returns the error code with which a connector's mailbox or help desk fails, or "".
-func providerFailure(v *store.State, connector store.ConnectorHandle) string {
-	for cursor := range v.PollCursors.OfConnector(connector) {
-		if cursor.Reason != "" {
-			return cursor.Reason
-		}
-	}
-	desk, _ := v.HelpDesks.Get(connector)
-	return desk.Reason
 }

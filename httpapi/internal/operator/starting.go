@@ -24,6 +24,9 @@ func Starting(checks func() []rest.Check, metrics http.Handler) http.Handler {
 		switch {
 		case r.URL.Path == "/livez":
 			writePlainResponse(w, http.StatusOK, "text/plain; charset=utf-8", "ok\n")
+		case r.URL.Path == "/uptimez":
+			header.Set("Retry-After", "1")
+			writePlainResponse(w, http.StatusServiceUnavailable, "text/plain; charset=utf-8", "fail\n")
 		case r.URL.Path == "/metrics" && metrics != nil:
 			metrics.ServeHTTP(w, r)
 		case r.URL.Path == "/readyz", r.URL.Path == "/servez":

@@ -9,6 +9,7 @@ import (
 	"github.com/rondohq/rondo/fsm/query/report"
 	"github.com/rondohq/rondo/fsm/simulate"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/adminnotify"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
@@ -17,13 +18,15 @@ type Handlers struct {
 	ledger report.EventLedger // source data for reports
 	jobs   jobRunner          // simulations
 
-	nodes atomic.Pointer[nodeSurvey] // the latest
+	nodes  atomic.Pointer[nodeSurvey] // the latest
+	uptime uptimeCache
+	admins *adminnotify.Notifier
 }
 
 // NewHandlers returns the handlers of a node. It follows the event history until
 // the node stops. offline is nil on a node, and registry may be nil.
-func NewHandlers(a *rest.API, offline *OfflineHistory, registry *prometheus.Registry) (*Handlers, error) {
-	h := &Handlers{}
+func NewHandlers(a *rest.API, admins *adminnotify.Notifier, offline *OfflineHistory, registry *prometheus.Registry) (*Handlers, error) {
+	h := &Handlers{admins: admins}
 	h.jobs.offline = offline
 	if registry != nil {
 		if err := registry.Register(teamMetrics{api: a, handlers: h}); err != nil {

@@ -26,6 +26,8 @@ func (h *Handlers) readRecentNodes(ctx context.Context, a *rest.API, nowMs int64
 		return nil, err
 	}
 	survey := &nodeSurvey{atMs: nowMs, nodes: nodes, statuses: statuses}
-	h.nodes.Store(survey)
+	if ctx.Err() == nil { // otherwise healthy nodes may look unreachable
+		h.nodes.Store(survey)
+	}
 	return survey, nil
 }

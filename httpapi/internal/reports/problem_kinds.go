@@ -27,6 +27,7 @@ type problemKind struct{ code, severity, action, detail string }
 var problemKinds = []problemKind{
 	{"cluster_rejects_work", critical, "cluster", "The cluster rejects new work"},
 	{"cluster_unhealthy", critical, "cluster", "The cluster is unhealthy"},
+	{"admins_unreachable", critical, "connector", "No admin can be notified of problems"},
 	{"anonymous_proxy_requests", critical, "cluster", ""},
 	{"outgoing_paused", critical, "cluster", "Outgoing requests are paused"},
 	{"unstaffed", critical, "agents", "Nobody is available in {name}"},
@@ -80,6 +81,11 @@ func ProblemCodes() (codes []string) {
 		codes = append(codes, kind.code)
 	}
 	return codes
+}
+
+// CriticalProblemCodes returns the codes whose severity is critical.
+func CriticalProblemCodes() []string {
+	return slices.DeleteFunc(ProblemCodes(), func(code string) bool { return problemKinds[problemRank(code)].severity != critical })
 }
 
 // FixActions returns all actions, sorted.

@@ -2,6 +2,7 @@ package reports
 
 import (
 	"context"
+	"slices"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
@@ -14,26 +15,44 @@ func isPlainAgent(by fsm.Caller) bool {
 	return by.Agent.Handle != 0 && by.Agent.Role < store.RoleSupervisor
 }
 
+func seesDisruptions(by fsm.Caller) bool {
+	return !isPlainAgent(by) && by.CheckPermission("connectors.read") == nil
+}
+
 // findDisruptions returns the problems of the cluster, its connectors and its webhooks.
-func (h *Handlers) findDisruptions(ctx context.Context, a *rest.API, r reportRequest, by fsm.Caller) (problems []listedProblem) {
-	if isPlainAgent(by) || by.CheckPermission("connectors.read") != nil {
+func (h *Handlers) findDisruptions(ctx context.Context, a *rest.API, r reportRequest, by fsm.Caller) []listedProblem {
+	if !seesDisruptions(by) {
 		return nil
 	}
-	disruptions := operator.FindIntegrationDisruptions(r.view, by)
-	if survey, err := h.readRecentNodes(ctx, a, r.nowMs); err != nil {
-		problems = append(problems, newProblem("cluster_unknown", problemSubject{Kind: "cluster"}))
-	} else {
-		disruptions = append(disruptions, operator.FindClusterDisruptions(r.view, by, survey.nodes)...)
-		problems = append(problems, findNodeProblems(survey.statuses, by)...)
+	survey, _ := h.readRecentNodes(ctx, a, r.nowMs) // a failure is listed as a problem
+	return h.findSurveyedProblems(a, r.view, survey, by)
+}
+
+// findSurveyedProblems is findDisruptions for a given survey, which is nil if it has failed.
+func (h *Handlers) findSurveyedProblems(a *rest.API, v *store.State, survey *nodeSurvey, by fsm.Caller) []listedProblem {
+	problems := append(describeDisruptions(operator.FindIntegrationDisruptions(v, by)), h.findSetupProblems(a, v, by)...)
+	if survey == nil {
+		return append(problems, newProblem("cluster_unknown", problemSubject{Kind: "cluster"}))
 	}
+	problems = append(problems, describeDisruptions(operator.FindClusterDisruptions(v, by, survey.nodes))...)
+	return append(problems, findNodeProblems(survey.statuses, by)...)
+}
+
+func describeDisruptions(disruptions []operator.Disruption) (problems []listedProblem) {
 	for _, found := range disruptions {
 		subject := problemSubject{Kind: problemKinds[problemRank(found.Kind)].action, ID: found.ID, Name: found.Name}
 		p := newProblem(found.Kind, subject)
-		p.Since = found.Since
+		p.Since = found.Since()
+		p.disruption = found
 		problems = append(problems, p)
 	}
-	problems = append(problems, findUnreachableMembers(r.view, a.Auth.SSO, by, r.nowMs)...)
-	return append(problems, findUnreachableAgents(r.view, by)...)
+	return problems
+}
+
+// findSetupProblems returns the people who cannot be notified.
+func (h *Handlers) findSetupProblems(a *rest.API, v *store.State, by fsm.Caller) []listedProblem {
+	members := findUnreachableMembers(v, a.Auth.SSO, by, rest.ClusterNowMs(a.Cluster, v))
+	return slices.Concat(h.findUnreachableAdmins(v, by), members, findUnreachableAgents(v, by))
 }
 
 // findNodeProblems returns the problems that the nodes report, except those with a later release's code.

@@ -8,12 +8,14 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/report"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/operator"
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 	"github.com/rondohq/rondo/httpapi/internal/teams"
 )
 
-// Invariant: this list is the only judge of what needs attention. The console, rondo top and the metrics only show it.
+// Invariant: this list is the only judge of what needs attention. The console, the status, the metrics, /uptimez and the
+// admins' notifications only present it, or a part of it.
 
 func (h *Handlers) problemsRoute() rest.Route {
 	return rest.Route{
@@ -38,6 +40,8 @@ type problemsReport struct {
 
 // A listedProblem is one thing that needs attention.
 type listedProblem struct {
+	disruption operator.Disruption // the source of the problem, if it is one
+
 	Code string `json:"code"` // What is wrong. Later releases add codes, so show `detail` for one that you do not know.
 	// `critical`: customers or other systems are not being served. `warning`: they are served too slowly, or soon may not be.
 	// `info`: customers wait, as is normal outside working hours.

@@ -11,6 +11,7 @@ type RouteGroups struct {
 	Reports        []rest.Route
 	ReportSettings []rest.Route
 	Simulations    []rest.Route
+	Uptime         []rest.Route
 }
 
 // Routes returns the routes of this package. The caller must not change them.
@@ -19,5 +20,6 @@ func (h *Handlers) Routes() RouteGroups {
 		Reports:        h.reportRoutes(),
 		ReportSettings: reportSettingsRoutes,
 		Simulations:    h.simulationRoutes(),
+		Uptime:         h.uptimeRoutes(),
 	}
 }

@@ -27,10 +27,11 @@ type Neighbours interface {
 
 // The first byte of a request between nodes is its type. These values must never change.
 const (
-	peerListKeys   = 'w' // returns the ids of the node's encryption keys
-	peerExportKeys = 'k' // takes the address of a keyring.ExchangeKey; returns the packed keys
-	peerFetchKeys  = 'f' // takes a node id; fetches that node's keys
-	peerServeHTTP  = 's' // takes an HTTP request; returns the response
+	peerListKeys    = 'w' // returns the ids of the node's encryption keys
+	peerExportKeys  = 'k' // takes the address of a keyring.ExchangeKey; returns the packed keys
+	peerFetchKeys   = 'f' // takes a node id; fetches that node's keys
+	peerServeHTTP   = 's' // takes an HTTP request; returns the response
+	peerAdminLedger = 'n' // takes the leader's record of the admins' notifications, or nothing; returns the node's
 )
 
 // Peers is this node's side of the protocol between APIs.
@@ -39,6 +40,25 @@ type Peers struct {
 	Keys    *keyring.Keyring // decrypt the secrets of external systems
 	Handler http.Handler     // all routes
 	dryRun  bool             // in a dry run, which must not generate a key
+
+	ExchangeAdminLedger func(newer []byte) []byte // see package adminnotify; it may be nil
+}
+
+// IsDryRun reports whether handlers run against a copy of the state, and so must not call other systems.
+func (n *Peers) IsDryRun() bool { return n.dryRun }
+
+// FetchAdminLedger returns another node's record of the admins' notifications.
+func (n *Peers) FetchAdminLedger(ctx context.Context, node store.NodeID) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
+	defer cancel()
+	return n.Ask(ctx, node, []byte{peerAdminLedger})
+}
+
+// SendAdminLedger gives the record of the admins' notifications to all reachable nodes.
+func (n *Peers) SendAdminLedger(ctx context.Context, ledger []byte) {
+	forEachNode(ctx, n.Others(), func(ctx context.Context, _ int, node store.NodeID) {
+		_, _ = n.Ask(ctx, node, append([]byte{peerAdminLedger}, ledger...)) // an unreachable node fetches it later
+	})
 }
 
 // handlePeerRequest handles a request from another node.
@@ -60,6 +80,10 @@ func (n *Peers) handlePeerRequest(ctx context.Context, question []byte) ([]byte,
 		return nil, n.fetchKeys(ctx, store.NodeID(rest))
 	case peerServeHTTP:
 		return n.serveForwarded(ctx, rest)
+	case peerAdminLedger:
+		if n.ExchangeAdminLedger != nil {
+			return n.ExchangeAdminLedger(rest), nil
+		}
 	}
 	return nil, errors.New("this version of Rondo does not support the request type")
 }

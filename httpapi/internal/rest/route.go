@@ -19,7 +19,7 @@ const (
 	KindMessage                       // like writes, with the message id as the key
 	KindOperator                      // operator lane; responds from local state
 	KindOperatorRead                  // like reads, in the operator lane
-	KindProbe                         // contacts no other node and is always admitted
+	KindProbe                         // is always admitted; only /uptimez contacts other nodes
 	KindStream                        // responds until the client disconnects; see package events
 	KindHeartbeat                     // heartbeats, which are buffered on this node
 	KindAdmin                         // operator lane; changes the cluster itself, idempotently

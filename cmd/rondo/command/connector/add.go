@@ -191,11 +191,12 @@ func (a *addConnectorOperation) run() error {
 		return err
 	}
 	p := a.o.Printer(a.cmd)
+	p.PrintWarnings(response)
 	if p.Format != cli.FormatTable {
 		return a.showWithGeneratedSecrets(p, response)
 	}
 	if a.sendsNotifications() {
-		return a.printNotifierSteps(p)
+		return a.printNotifierSteps(p, response)
 	}
 	if mailbox.IsPolled(a.Kind) {
 		return a.printMailboxSteps(p)

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/client"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/oauth"
@@ -74,7 +75,7 @@ func (c connectorSpec) allowHosts(cmd *cobra.Command, o *cli.Options) error {
 			return fmt.Errorf("--allow-host: %w", err)
 		}
 		for _, host := range called {
-			note := "host " + host + " is allowed"
+			note := "host " + host + " is allowed, if its address is public"
 			if slices.Contains(hosts.HiddenByProxy, "https://"+host) {
 				note = cli.HiddenByProxyWarning(host)
 			}
@@ -94,5 +95,20 @@ func allowStoredHosts(cmd *cobra.Command, o *cli.Options, id string, secrets map
 		return err
 	}
 	stored.Secrets = secrets
-	return stored.allowHosts(cmd, o)
+	if err := stored.allowHosts(cmd, o); err != nil || stored.Kind != store.SMTPKind {
+		return err
+	}
+	return o.WithClient(cmd.Context(), func(ctx context.Context, api *client.Client) error {
+		var result testResult
+		if _, err := api.Do(ctx, http.MethodPost, stored.path()+"/test", cli.Doc{}, &result); err != nil {
+			return err
+		}
+		for _, problem := range result.Missing {
+			o.Printer(cmd).Warning(problem.Detail, problem.Code)
+		}
+		if len(result.Missing) == 0 {
+			fmt.Fprintln(cmd.ErrOrStderr(), cli.SanitizeForTerminal(result.Explanation))
+		}
+		return nil
+	})
 }

@@ -157,6 +157,8 @@ func sendAndPrint(cmd *cobra.Command, o *cli.Options, method, id string, body cl
 		return err
 	}
 	p := o.Printer(cmd)
+	response, _ := cli.DecodeDoc(raw)
+	p.PrintWarnings(response)
 	if done, err := p.PrintIfStructured(raw); done || err != nil {
 		return err
 	}
@@ -166,7 +168,7 @@ func sendAndPrint(cmd *cobra.Command, o *cli.Options, method, id string, body cl
 	if err := p.Line("connector %s updated", id); err != nil || body["secrets"] == nil {
 		return err
 	}
-	if response, _ := cli.DecodeDoc(raw); response["polling"] != nil {
+	if response["polling"] != nil {
 		return p.Line("Rondo polls with the new secret now. Check the result with: rondo connector test %s", id)
 	}
 	return p.Line("If you replaced a secret that verifies deliveries, the old value remains valid for a day. Update it at the provider now.")

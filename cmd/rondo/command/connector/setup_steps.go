@@ -49,7 +49,10 @@ func (c connectorSpec) deliveredItem() string {
 }
 
 // printNotifierSteps prints the remaining steps for a connector that sends notifications.
-func (a *addConnectorOperation) printNotifierSteps(p *cli.Printer) error {
+func (a *addConnectorOperation) printNotifierSteps(p *cli.Printer, response cli.Doc) error {
+	if len(cli.ListWarnings(response)) > 0 {
+		return a.printNotifierRepair(p)
+	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "connector %s sends notifications to agents\n\nAt %s:\n", a.id, a.guide.Provider)
 	writeSetupSteps(&b, a.guide.Steps)
@@ -58,7 +61,7 @@ func (a *addConnectorOperation) printNotifierSteps(p *cli.Printer) error {
 		host, channel = a.Settings["server"], "email"
 	}
 	switch {
-	case a.allowHost:
+	case a.allowHost, a.Kind == store.SMTPKind: // the node would have warned of a host that is not allowed
 		b.WriteString("\nTo send a test message, run:\n")
 	case egress.ValidatePublicEntry(host) == nil:
 		fmt.Fprintf(&b, "\nNext: allow %s, unless webhook_hosts lists it, and test:\n  rondo connector set %s --allow-host\n", host, a.id)
@@ -72,6 +75,18 @@ func (a *addConnectorOperation) printNotifierSteps(p *cli.Printer) error {
 		fmt.Fprintf(&b, "  rondo notification preferences AGENT --on offered:%[1]s --on assigned:%[1]s\n", channel)
 	}
 	return p.Text(cli.SanitizeForTerminal(b.String()))
+}
+
+// printNotifierRepair prints the next steps for a mail notifier that has failed its check.
+func (a *addConnectorOperation) printNotifierRepair(p *cli.Printer) error {
+	text := fmt.Sprintf("connector %s is saved, but notifies nobody yet\n\nNext: correct the cause of the warning.\n", a.id)
+	if !a.allowHost && egress.ValidatePublicEntry(a.Settings["server"]) == nil {
+		text += fmt.Sprintf("  To allow a public host:  rondo connector set %s --allow-host\n", a.id)
+	}
+	text += "  To allow a private host: add it to webhook_hosts or, on one server, repeat rondo init --url with --allow-host HOST:PORT\n"
+	text += fmt.Sprintf("  To change a setting:     rondo connector set %s --setting NAME=VALUE\n", a.id)
+	text += fmt.Sprintf("  To check again:          rondo connector test %s\n", a.id)
+	return p.Text(cli.SanitizeForTerminal(text))
 }
 
 func writeSetupSteps(b *strings.Builder, steps []setupguide.Step) {

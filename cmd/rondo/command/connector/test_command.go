@@ -48,7 +48,8 @@ form, the output shows which answer became which detail of the contact.
 
 For a ticket system, the output shows what was read from real tickets.
 
-For a slack or smtp connector, --agent sends a real test message to that agent.`,
+For a slack or smtp connector, --agent sends a real test message to that agent.
+Without it, an smtp connector only connects and signs in.`,
 		Example: `  rondo connector test whatsapp
   rondo connector test shop -f sample.json
   rondo connector test slack --agent ana`,

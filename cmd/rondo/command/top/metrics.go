@@ -48,7 +48,7 @@ func labelValue(labels, name string) string {
 
 // operatorRoutes matches monitoring routes, which are excluded so that the command does not count
 // its own requests.
-var operatorRoutes = regexp.MustCompile(`^(/metrics|/livez|/readyz|/servez|/v1/cluster.*|/v1/node/.*)$`)
+var operatorRoutes = regexp.MustCompile(`^(/metrics|/livez|/readyz|/servez|/uptimez|/v1/cluster.*|/v1/node/.*)$`)
 
 // requestCount returns the total number of client requests.
 func (m metrics) requestCount() (n float64) {

@@ -56,6 +56,7 @@ export const problems: Texts["problems"] = {
     members_unreachable: "Agenten in {name} erhalten Arbeit, können sich aber nicht anmelden",
     cluster_rejects_work: "Rondo nimmt keine neuen Konversationen an",
     cluster_unhealthy: "Der Cluster ist beeinträchtigt",
+    admins_unreachable: "Kein Admin kann über Probleme benachrichtigt werden",
     cluster_near_limit: "Der Cluster nähert sich einem Limit",
     replies_not_reported: "In {name} sammeln sich alte Konversationen",
     outgoing_paused: "Webhooks und ausgehende Nachrichten sind pausiert",

@@ -57,6 +57,7 @@ export const problems = {
     members_unreachable: "Agents in {name} get work, but cannot sign in to see it",
     cluster_rejects_work: "Rondo is not accepting new conversations",
     cluster_unhealthy: "The cluster is unhealthy",
+    admins_unreachable: "No admin can be notified of problems",
     cluster_near_limit: "The cluster is close to a limit",
     replies_not_reported: "Old conversations pile up in {name}",
     outgoing_paused: "Webhooks and outgoing messages are paused",

@@ -23,6 +23,8 @@ export const warnings: typeof english = {
     inbox_not_isolated: "Ein Postfach hat keine Zugriffsliste und ist deshalb für alle Agenten sichtbar.",
     password_reset_unavailable: "Das Zurücksetzen von Passwörtern braucht E-Mail-Benachrichtigungen und eine öffentliche URL.",
     inexact_address: "Eine Sperre gilt nur für vollständige Adressen. Ein Muster oder eine Domain sperrt niemanden.",
+    mail_check_failed: "Die Einstellungen sind gespeichert, aber Rondo kann damit keine E-Mails senden.",
+    mail_not_checked: "Der Mailserver wurde nicht geprüft, weil ausgehende Anfragen pausiert sind.",
     named_by_rules: "Veröffentlichte Regeln verweisen noch auf das gelöschte Element.",
     no_country_code: "Diese Nummer kann Ihnen weiterhin schreiben. Geben Sie sie mit + und Ländervorwahl ein.",
     over_capacity: "Die zugewiesene Person hat jetzt mehr Konversationen, als ihre Kapazität erlaubt.",

@@ -23,6 +23,8 @@ export const warnings = {
     inbox_not_isolated: "An inbox has no access list, so every agent sees it.",
     password_reset_unavailable: "Password reset needs email notifications and a public URL.",
     inexact_address: "A block matches only complete addresses, so a pattern or a domain stops nobody.",
+    mail_check_failed: "The settings are saved, but Rondo cannot send email with them.",
+    mail_not_checked: "The mail server was not checked, because outgoing requests are paused.",
     named_by_rules: "Published rules still refer to what you have deleted.",
     no_country_code: "This number can still write to you. Enter it with + and its country code.",
     over_capacity: "The assignee now has more conversations than their capacity allows.",

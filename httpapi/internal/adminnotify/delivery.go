@@ -1,0 +1,107 @@
+package adminnotify
+
+import (
+	"context"
+	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/connectors/outbound"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
+)
+
+const (
+	// checkInterval is how often an idle notifier signs in, so that a changed password is found before a message depends on it.
+	checkInterval = 15 * time.Minute
+
+	maxRetryInterval = 30 * time.Second
+)
+
+// A delivery is the latest attempt to reach one admin through one notifier.
+type delivery struct {
+	conditions deliveryConditions
+	at         time.Time
+	failure    *provider.Failure
+	isRepeated bool // the attempt before it failed too
+}
+
+// deliveryConditions are the facts whose change makes the result of an attempt outdated.
+type deliveryConditions struct {
+	notifierRevision, hostsRevision uint64
+	address                         string
+	sendingFailure                  string // of the agents' notifications
+}
+
+// isFailing ignores a single failure that time may fix.
+func (d *delivery) isFailing() bool {
+	return d.failure != nil && (d.isRepeated || d.failure.IsPersistent())
+}
+
+func (d *delivery) isDue(hasMessage bool, delay time.Duration) bool {
+	age := time.Since(d.at)
+	switch {
+	case d.failure == nil:
+		return hasMessage || age >= checkInterval
+	case d.failure.IsPersistent() && d.failure.Reason != provider.NotAllowed: // frequent wrong passwords can lock the account
+		return age >= min(delay, checkInterval)
+	}
+	return age >= min(delay, maxRetryInterval)
+}
+
+// notifyThrough sends the due messages through one notifier, and records them in next. Without a message, it checks the
+// admins until one can be reached. It returns a failure if none can.
+func (n *Notifier) notifyThrough(ctx context.Context, v *store.State, notifier store.Connector, next *ledger) (failure *provider.Failure) {
+	isReachable, isDown := false, false
+	for _, admin := range listAdmins(v) {
+		recipient := string(notifier.ID) + "/" + string(admin.ID)
+		reports := n.ledger.Load().Reports[recipient]
+		m, after := n.schedule.plan(reports)
+		isSettled := m.isEmpty()
+		if !isDown && (!isReachable || !m.isEmpty()) {
+			latest := n.attemptIfDue(ctx, v, notifier, admin, m, n.deliveries[recipient])
+			n.deliveries[recipient] = latest
+			failure = latest.failure
+			isSettled = isSettled || failure == nil
+			isReachable = isReachable || !latest.isFailing()
+			isDown = failure.AffectsConnector()
+		}
+		if isSettled {
+			reports = after
+		}
+		if len(reports) > 0 {
+			next.Reports[recipient] = reports
+		}
+	}
+	if isReachable {
+		return nil
+	}
+	return failure
+}
+
+// attemptIfDue sends m or, if it is empty, checks that it could. It returns the latest attempt; previous may be nil.
+func (n *Notifier) attemptIfDue(
+	ctx context.Context, v *store.State, notifier store.Connector, admin store.Agent, m message, previous *delivery,
+) *delivery {
+	conditions := deliveryConditions{
+		notifierRevision: notifier.Revision,
+		hostsRevision:    v.Settings.Egress.Revision,
+		address:          admin.Email,
+		sendingFailure:   v.PollCursors.ByStream(notifier.Handle, outbound.StatusStream).Reason,
+	}
+	if previous != nil && previous.conditions == conditions && !previous.isDue(!m.isEmpty(), n.schedule.delay) {
+		return previous
+	}
+	d := &delivery{conditions: conditions, at: time.Now(), isRepeated: n.ledger.Load().Outage != nil}
+	if previous != nil {
+		d.isRepeated = previous.failure != nil
+	}
+	if m.isEmpty() {
+		d.failure = n.Transport.CheckNotifier(ctx, notifier, admin.Email)
+	} else {
+		subject, paragraphs := m.compose(notifier.Setting(outbound.LanguageSetting))
+		d.failure = n.Transport.SendMessage(ctx, notifier, admin, subject, paragraphs)
+	}
+	if d.failure != nil && (previous == nil || previous.failure == nil) && ctx.Err() == nil {
+		n.api.Log.Warn("cannot notify an admin of problems", "agent", admin.ID, "connector", notifier.ID, "error", d.failure)
+	}
+	return d
+}

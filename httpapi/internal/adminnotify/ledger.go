@@ -1,0 +1,72 @@
+package adminnotify
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// A ledger records what the admins have been told. It is not in the Raft log, which may accept no writes. Instead,
+// followers copy the leader's, and every node saves its own if it can. A restart or a new leader therefore neither repeats
+// a message nor omits the end of a problem. A lost ledger costs no more than that.
+//
+// A ledger is immutable once it is set.
+type ledger struct {
+	Reports map[string][]report `json:"reports,omitempty"` // by notifier and admin
+	Outage  *Outage             `json:"outage,omitempty"`
+}
+
+// decodeLedger returns an empty ledger for missing or damaged data.
+func decodeLedger(data []byte) *ledger {
+	var l ledger
+	if json.Unmarshal(data, &l) != nil {
+		return &ledger{}
+	}
+	return &l
+}
+
+func (l *ledger) encode() []byte {
+	data, _ := json.Marshal(l) // texts and times always encode
+	return data
+}
+
+func (n *Notifier) setLedger(l *ledger) {
+	n.ledger.Store(l)
+	data := l.encode()
+	if n.Save == nil || bytes.Equal(data, decodeLedger(n.Saved).encode()) {
+		return
+	}
+	if err := n.Save(data); err != nil {
+		n.api.Log.Debug("failed to save the record of the admins' notifications; will retry", "error", err)
+		return
+	}
+	n.Saved = data
+}
+
+func (n *Notifier) copyLeadersLedger(ctx context.Context, v *store.State) {
+	if v.Leader == "" || v.Leader == n.api.Self() || !HasNotifier(v) {
+		return
+	}
+	if data, err := n.api.FetchAdminLedger(ctx, v.Leader); err == nil { // an older release has none
+		n.setLedger(decodeLedger(data))
+	}
+}
+
+// publishLedger sets the leader's ledger. It sends a change to the followers at once, because one may be about to take over.
+func (n *Notifier) publishLedger(ctx context.Context, l *ledger) {
+	previous := n.ledger.Swap(l)
+	if data := l.encode(); !bytes.Equal(data, previous.encode()) {
+		n.api.SendAdminLedger(ctx, data)
+	}
+	n.setLedger(l)
+}
+
+// exchangeLedger responds to another node. Run saves a new ledger later.
+func (n *Notifier) exchangeLedger(newer []byte) []byte {
+	if len(newer) > 0 {
+		n.ledger.Store(decodeLedger(newer))
+	}
+	return n.ledger.Load().encode()
+}

@@ -1,0 +1,70 @@
+package adminnotify
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/connectors/outbound"
+)
+
+const (
+	maxParagraphs   = 20
+	maxSubjectRunes = 160
+)
+
+type translation struct{ news, reminder, lasting, ended, more string }
+
+var translations = map[string]translation{
+	"en": {
+		news:     "Your Rondo server needs attention: ",
+		reminder: "Your Rondo server still needs attention: ",
+		lasting:  "Not resolved yet: ",
+		ended:    "Resolved: ",
+		more:     "And %d more.",
+	},
+	"de": {
+		news:     "Ihr Rondo-Server meldet ein Problem: ",
+		reminder: "Ihr Rondo-Server meldet weiterhin ein Problem: ",
+		lasting:  "Noch nicht behoben: ",
+		ended:    "Behoben: ",
+		more:     "Und %d weitere.",
+	},
+}
+
+// compose words a message that is not empty.
+func (m *message) compose(language string) (subject string, paragraphs []outbound.Paragraph) {
+	if _, isKnown := translations[language]; !isKnown {
+		language = "en"
+	}
+	texts := translations[language]
+	add := func(text string, screen []string) {
+		if !slices.ContainsFunc(paragraphs, func(p outbound.Paragraph) bool { return p.Text == text }) { // nodes can share a problem
+			paragraphs = append(paragraphs, outbound.Paragraph{Text: text, Screen: screen})
+		}
+	}
+	for _, p := range m.news {
+		add(p.Text[language], p.Screen)
+	}
+	for _, r := range m.ended {
+		add(texts.ended+r.Title+".", nil)
+	}
+	for _, p := range m.lasting {
+		if !slices.ContainsFunc(m.news, func(other Problem) bool { return other.Text[language] == p.Text[language] }) {
+			add(texts.lasting+p.Text[language], p.Screen)
+		}
+	}
+	if omitted := len(paragraphs) - maxParagraphs; omitted > 0 {
+		paragraphs = paragraphs[:maxParagraphs]
+		add(fmt.Sprintf(texts.more, omitted), []string{"now"})
+	}
+	switch {
+	case len(m.news) > 0:
+		subject = texts.news + m.news[0].Title
+	case len(m.ended) > 0:
+		subject = texts.ended + m.ended[0].Title
+	default:
+		subject = texts.reminder + m.lasting[0].Title
+	}
+	return store.SanitizeText(subject, maxSubjectRunes), paragraphs
+}

@@ -1,0 +1,139 @@
+// Package adminnotify notifies admins of lasting problems, reminds them daily, and says when a problem has ended. It also
+// checks that they can be reached. Package reports decides what is a problem.
+//
+// Invariant: sending needs neither a write nor the cluster time, because both can be the problem.
+//
+// Start with notifier.go. schedule.go decides what is due, and delivery.go sends it.
+package adminnotify
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/connectors/outbound"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+)
+
+const surveyInterval = 10 * time.Second
+
+// Options configure the notifications of admins.
+type Options struct {
+	// Delay returns how long a problem must last. 0 turns the notifications off, and so does a nil function.
+	Delay func() time.Duration
+
+	Transport outbound.Transport
+
+	// Save stores the record of sent messages, which the next process gets as Saved. Both may be nil.
+	Save  func([]byte) error
+	Saved []byte
+}
+
+// A Notifier notifies admins while its node is the leader.
+type Notifier struct {
+	Options
+	api    *rest.API
+	ledger atomic.Pointer[ledger]
+
+	// Only Run uses these.
+	schedule   *schedule // nil unless this node is sending
+	deliveries map[string]*delivery
+}
+
+// New returns a Notifier, which also responds to the other nodes.
+func New(a *rest.API, o Options) *Notifier {
+	n := &Notifier{Options: o, api: a}
+	n.ledger.Store(decodeLedger(o.Saved))
+	a.ExchangeAdminLedger = n.exchangeLedger
+	return n
+}
+
+// Run runs until ctx ends. listProblems reports false if the problems are unknown.
+func (n *Notifier) Run(ctx context.Context, leads func() bool, listProblems func(context.Context, *store.State) ([]Problem, bool)) {
+	for ctx.Err() == nil {
+		v, delay := n.api.Cluster.View(0), n.Delay()
+		switch {
+		case !leads():
+			n.schedule = nil
+			n.copyLeadersLedger(ctx, v)
+		case delay == 0 || !HasNotifier(v):
+			n.schedule = nil
+			n.publishLedger(ctx, &ledger{})
+		case v.Settings.Outgoing.IsPaused():
+			n.schedule = nil
+		default:
+			if problems, areKnown := listProblems(ctx, v); areKnown && ctx.Err() == nil {
+				n.notify(ctx, v, problems, delay)
+			}
+		}
+		wait := surveyInterval
+		if delay > 0 {
+			wait = min(wait, delay)
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(wait):
+		}
+	}
+}
+
+func (n *Notifier) notify(ctx context.Context, v *store.State, problems []Problem, delay time.Duration) {
+	if n.schedule == nil {
+		n.schedule = newSchedule(time.Now())
+		n.deliveries = map[string]*delivery{}
+	}
+	n.schedule.observe(problems, delay, time.Now())
+	next := &ledger{Reports: map[string][]report{}}
+	isReachable := false
+	for _, notifier := range listNotifiers(v) {
+		failure := n.notifyThrough(ctx, v, notifier, next)
+		if failure == nil {
+			isReachable = true
+			continue
+		}
+		next.Outage = &Outage{Notifier: notifier.ID, Cause: failure.Error()}
+	}
+	if isReachable {
+		next.Outage = nil
+	}
+	n.publishLedger(ctx, next)
+}
+
+// An Outage is the reason why no notifier can reach any admin.
+type Outage struct {
+	Notifier store.ConnectorID `json:"notifier"` // "" if there is no admin to reach
+	Cause    string            `json:"cause"`
+}
+
+// FindOutage returns nil if an admin can be reached, or if the cluster is not meant to notify admins. It contacts nobody.
+func (n *Notifier) FindOutage(v *store.State) *Outage {
+	switch {
+	case n.Delay == nil || n.Delay() == 0 || !HasNotifier(v):
+		return nil
+	case v.Settings.AccessControlOn && len(listAdmins(v)) == 0:
+		return &Outage{Cause: "no admin has an email address"}
+	}
+	return n.ledger.Load().Outage
+}
+
+// HasNotifier reports whether the cluster has a connector that sends notifications.
+func HasNotifier(v *store.State) bool { return len(listNotifiers(v)) > 0 }
+
+func listNotifiers(v *store.State) (notifiers []store.Connector) {
+	for c := range v.Connectors.Active() {
+		if store.ChannelOfNotifierKind(c.Kind) != 0 {
+			notifiers = append(notifiers, outbound.WithDefaultConsole(v, c))
+		}
+	}
+	return notifiers
+}
+
+func listAdmins(v *store.State) (admins []store.Agent) {
+	for agent := range v.Agents.AscendByID("") {
+		if agent.Role == store.RoleAdmin && agent.Email != "" && !agent.Suspended {
+			admins = append(admins, agent)
+		}
+	}
+	return admins
+}

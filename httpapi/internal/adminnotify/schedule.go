@@ -1,0 +1,183 @@
+package adminnotify
+
+import (
+	"slices"
+	"time"
+)
+
+const (
+	reminderInterval = 24 * time.Hour
+
+	// maxUrgentDelay leaves time to notice and to send within two minutes, and outlasts an election.
+	maxUrgentDelay = time.Minute
+
+	// minNodeDelay keeps a restart quiet, however short the configured delay is.
+	minNodeDelay = 20 * time.Second
+
+	// maxRecoveryDelay is how long a problem must stay away to have ended. One that comes and goes is thus reported once.
+	maxRecoveryDelay = 5 * time.Minute
+)
+
+// A Key identifies a problem over time.
+type Key struct {
+	// Incident is shared by the stages of one failure, such as a webhook that fails and is then disabled.
+	Incident string `json:"incident"`
+	Code     string `json:"code"`
+	Node     string `json:"node,omitempty"` // each node's time counts separately, so a rolling restart does not add up
+}
+
+// A Problem is an item of the list of problems, worded for admins.
+type Problem struct {
+	Key
+	Title  string
+	Text   map[string]string // by language: the cause, the effect and the next step
+	Screen []string          // the console's route
+
+	// Supersedes lists the less serious codes. They are no news once this one has been reported for the incident.
+	Supersedes []string
+
+	IsUrgent     bool // customers are rejected
+	MayBeRestart bool
+
+	// IsQuiet means that the problem causes no message. If it was reported earlier, it has not ended either.
+	IsQuiet bool
+}
+
+func (p *Problem) delay(configured time.Duration) time.Duration {
+	switch {
+	case p.IsUrgent:
+		return min(configured, maxUrgentDelay)
+	case p.MayBeRestart:
+		return max(configured, minNodeDelay)
+	}
+	return configured
+}
+
+// A report records that a recipient has been notified of a problem.
+type report struct {
+	Key
+	Title      string    `json:"title"`
+	Supersedes []string  `json:"supersedes,omitempty"`
+	SentAt     time.Time `json:"sent_at"`
+}
+
+func (r *report) covers(p Problem) bool {
+	return r.Key == p.Key || r.Incident == p.Incident && slices.Contains(r.Supersedes, p.Code)
+}
+
+// A schedule knows how long each problem has lasted or been away, as far as this leader has seen.
+type schedule struct {
+	now, started time.Time
+	delay        time.Duration
+	problems     []Problem
+	firstSeen    map[Key]time.Time
+	lastSeen     map[Key]time.Time // until the problem has ended
+}
+
+func newSchedule(now time.Time) *schedule {
+	return &schedule{started: now, lastSeen: map[Key]time.Time{}}
+}
+
+// observe records the current problems.
+func (s *schedule) observe(problems []Problem, delay time.Duration, now time.Time) {
+	s.problems, s.delay, s.now = problems, delay, now
+	previous := s.firstSeen
+	s.firstSeen = map[Key]time.Time{}
+	for _, p := range problems {
+		s.lastSeen[p.Key] = now
+		if p.IsQuiet {
+			continue
+		}
+		s.firstSeen[p.Key] = now
+		if since, isKnown := previous[p.Key]; isKnown {
+			s.firstSeen[p.Key] = since
+		}
+	}
+	for key, at := range s.lastSeen {
+		if s.isRecoveredSince(at) {
+			delete(s.lastSeen, key)
+		}
+	}
+}
+
+func (s *schedule) isRecoveredSince(at time.Time) bool {
+	return s.now.Sub(at) >= min(s.delay, maxRecoveryDelay)
+}
+
+// isAway reports whether a problem has been away for long enough. A new leader has to watch for that long itself.
+func (s *schedule) isAway(key Key) bool {
+	for seen := range s.lastSeen {
+		if seen.Incident == key.Incident && seen.Code == key.Code && (seen.Node == key.Node || key.Node == "") {
+			return false
+		}
+	}
+	return s.isRecoveredSince(s.started)
+}
+
+// A message is what one recipient is to be told now.
+type message struct {
+	news    []Problem
+	lasting []Problem // reported before
+	ended   []report
+}
+
+func (m *message) isEmpty() bool { return len(m.news)+len(m.lasting)+len(m.ended) == 0 }
+
+// plan returns the message for a recipient who has got the given reports, and their reports once it is sent. A message
+// about one problem lists all others too, so that they share one daily reminder.
+func (s *schedule) plan(reports []report) (m message, after []report) {
+	after, m.ended = s.separateEnded(reports)
+	isDue := false
+	for _, p := range s.problems {
+		at := slices.IndexFunc(after, func(r report) bool { return r.covers(p) })
+		age := s.now.Sub(s.firstSeen[p.Key])
+		switch {
+		case p.IsQuiet:
+		case at >= 0:
+			m.lasting = append(m.lasting, p)
+			isDue = isDue || s.now.Sub(after[at].SentAt).Abs() >= reminderInterval // another node's clock may have been ahead
+		case age >= p.delay(s.delay)/2: // the effects of one cause are not noticed at the same moment
+			m.news = append(m.news, p)
+			isDue = isDue || age >= p.delay(s.delay)
+		}
+	}
+	if !isDue && len(m.ended) == 0 {
+		return message{}, after
+	}
+	if !isDue {
+		m.news = nil
+	}
+	for _, p := range m.news {
+		after = append(after, report{Key: p.Key, Title: p.Title, Supersedes: p.Supersedes})
+	}
+	for i := range after {
+		after[i].SentAt = s.now
+	}
+	return m, after
+}
+
+// separateEnded returns the reports that still apply, and those of incidents that have ended. The report of a stage that
+// is over passes to the stages that it covers, so that a relapse is news again.
+func (s *schedule) separateEnded(reports []report) (open, ended []report) {
+	for _, r := range reports {
+		if !s.isAway(r.Key) {
+			open = append(open, r)
+			continue
+		}
+		ended = append(ended, r)
+		for _, p := range s.problems {
+			switch {
+			case p.IsQuiet, p.Incident != r.Incident:
+			case slices.ContainsFunc(reports, func(other report) bool { return other.Key == p.Key }):
+			case r.covers(p):
+				open = append(open, report{Key: p.Key, Title: p.Title, Supersedes: p.Supersedes, SentAt: r.SentAt})
+			case !slices.ContainsFunc(open, func(other report) bool { return other.Key == r.Key }):
+				open = append(open, r) // until the next stage is reported
+			}
+		}
+	}
+	ended = slices.DeleteFunc(ended, func(r report) bool {
+		return slices.ContainsFunc(open, func(other report) bool { return other.Incident == r.Incident })
+	})
+	return open, ended
+}

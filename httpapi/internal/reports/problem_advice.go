@@ -1,0 +1,120 @@
+package reports
+
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/connectors/mailbox"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+)
+
+// An advice tells an admin what customers experience, and what to do. {id} stands for the subject's id.
+type advice struct {
+	title  string // only for a node's problem, whose detail is too long for a subject
+	en, de string
+}
+
+func findAdvice(v *store.State, nodes []rest.NodeStatus, p listedProblem) advice {
+	connector, _ := v.Connectors.ByID(store.ConnectorID(p.Subject.ID))
+	switch {
+	case p.Code == "cluster_unhealthy" && slices.ContainsFunc(nodes, reportsWrongTime):
+		return timeAdvice
+	case p.Code != "connector_failing":
+	case mailbox.IsPolled(connector.Kind):
+		return mailboxAdvice
+	case store.ChannelOfNotifierKind(connector.Kind) != 0:
+		return notifierAdvice
+	case connector.SendsReplies():
+		return channelAdvice
+	}
+	return adviceByCode[p.Code]
+}
+
+func reportsWrongTime(n rest.NodeStatus) bool {
+	return slices.ContainsFunc(n.Failing, func(check rest.NodeCheck) bool { return check.Name == "time" })
+}
+
+const (
+	testConnectorEN = " Correct the cause, and check the result with rondo connector test {id}."
+	testConnectorDE = " Beheben Sie die Ursache, und prüfen Sie das Ergebnis mit rondo connector test {id}."
+
+	noBackupEN = "Customers are not affected, but if the server is lost, so is everything since the last backup."
+	noBackupDE = "Kunden sind nicht betroffen, aber mit dem Server ginge alles seit der letzten Sicherung verloren."
+)
+
+var (
+	timeAdvice = advice{
+		en: "Customers may be held although you are open, and no backups are taken while the cluster time is days behind.",
+		de: "Kunden warten womöglich trotz Öffnungszeit, und solange die Clusterzeit Tage zurückliegt, entstehen keine Sicherungen.",
+	}
+	mailboxAdvice = advice{
+		en: "Customers' emails stay in the mailbox, and nobody is assigned to them." + testConnectorEN,
+		de: "E-Mails von Kunden bleiben im Postfach und werden niemandem zugewiesen." + testConnectorDE,
+	}
+	notifierAdvice = advice{
+		en: "Customers are assigned, but their agents may not hear of it." + testConnectorEN,
+		de: "Kunden werden zugewiesen, aber die Agenten erfahren womöglich nichts davon." + testConnectorDE,
+	}
+	channelAdvice = advice{
+		en: "Customers may not be told who takes their conversation." + testConnectorEN,
+		de: "Kunden erfahren womöglich nicht, wer ihre Konversation übernimmt." + testConnectorDE,
+	}
+)
+
+var adviceByCode = map[string]advice{
+	"cluster_rejects_work": {
+		en: "Customers who submit a form get an error, and new messages are not assigned.",
+		de: "Kunden erhalten beim Absenden eines Formulars einen Fehler, und neue Nachrichten werden nicht zugewiesen.",
+	},
+	"cluster_unhealthy": {
+		en: "New customers are still accepted, but they may be served late, and a further failure may stop the cluster.",
+		de: "Neue Kunden werden noch angenommen, aber womöglich verspätet bedient, und ein weiterer Ausfall kann den Cluster anhalten.",
+	},
+	"members_unreachable": {
+		en: "Their customers wait for an agent who cannot see them. Invite these agents, or include the details in their notifications.",
+		de: "Kunden warten auf Agenten, die sie nicht sehen. Laden Sie diese ein, oder senden Sie die Kundendaten in Benachrichtigungen mit.",
+	},
+	"connector_failing": {
+		en: "Customers who write through that system may get no assignee." + testConnectorEN,
+		de: "Kunden, die über dieses System schreiben, werden womöglich niemandem zugewiesen." + testConnectorDE,
+	},
+	"connector_rejecting": {
+		en: "Customers' messages do not reach an agent." + testConnectorEN,
+		de: "Nachrichten von Kunden erreichen keinen Agenten." + testConnectorDE,
+	},
+	"connector_failed_items": {
+		en: "Some customers may be waiting unnoticed. List the items with rondo connector failed {id}, and retry or dismiss them.",
+		de: "Einzelne Kunden warten womöglich unbemerkt. Wiederholen oder verwerfen Sie die Einträge aus rondo connector failed {id}.",
+	},
+	"webhook_disabled": {
+		en: "Customers are assigned, but the receiver no longer hears of it. Fix it, and run rondo webhook set {id} --off=false.",
+		de: "Kunden werden zugewiesen, aber der Empfänger erfährt es nicht mehr. Reparieren Sie ihn, " +
+			"und führen Sie rondo webhook set {id} --off=false aus.",
+	},
+	"webhook_failing": {
+		en: "Customers are assigned, but the receiver does not hear of it. Fix it within three days, and Rondo delivers the backlog.",
+		de: "Kunden werden zugewiesen, aber der Empfänger erfährt es nicht. Reparieren Sie ihn binnen drei Tagen, dann liefert Rondo nach.",
+	},
+	"webhook_undelivered": {
+		en: "The receiver has not heard of some customers. Fix it, and run rondo webhook resend {id}.",
+		de: "Der Empfänger hat von einzelnen Kunden nichts erfahren. Reparieren Sie ihn, und führen Sie rondo webhook resend {id} aus.",
+	},
+	"anonymous_proxy_requests": {
+		title: "Visitors have full access",
+		en:    "Customers' data is open to anyone.",
+		de:    "Die Daten der Kunden sind für jeden zugänglich.",
+	},
+	"certificate_not_renewing": {
+		title: "A certificate is not renewing",
+		en:    "Once it has expired, customers and agents may be unable to connect.",
+		de:    "Nach seinem Ablauf können sich Kunden und Agenten womöglich nicht mehr verbinden.",
+	},
+	"reload_rejected": {
+		title: "A configuration reload was rejected",
+		en:    "Customers are not affected until the node restarts.",
+		de:    "Kunden sind erst betroffen, wenn der Knoten neu startet.",
+	},
+	"backups_lost":    {title: "No backups are taken", en: noBackupEN, de: noBackupDE},
+	"backups_failing": {title: "Backups are failing", en: noBackupEN, de: noBackupDE},
+	"backups_overdue": {title: "A backup is overdue", en: noBackupEN, de: noBackupDE},
+}
