@@ -5,6 +5,8 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
@@ -33,6 +35,18 @@ func createAdminAndNotifier(t *testing.T, s *testServer, mailServer string) {
 	notifier := fmt.Sprintf(`{"name":"Mail","kind":"smtp","settings":{"server":%q,"security":"none","from":"r@example.com"}}`, mailServer)
 	s.requestWithRetry(t, "PUT", "/v1/agents/kim", `{"name":"Kim","role":"admin","email":"kim@example.com"}`).want(t, http.StatusCreated, `{}`)
 	s.requestWithRetry(t, "PUT", "/v1/connectors/smtp", notifier).want(t, http.StatusCreated, `{}`)
+}
+
+// awaitRecordedNotification waits for the mail server's acknowledgement, which follows the printed message.
+func (s *testServer) awaitRecordedNotification(t *testing.T, code string) {
+	t.Helper()
+	eventually(t, s.id+" records the message about "+code, func() error {
+		data, err := os.ReadFile(filepath.Join(s.dataDir(), "admin-notifications.json"))
+		if err == nil && !strings.Contains(string(data), code) {
+			return errorText(data)
+		}
+		return err
+	})
 }
 
 func awaitUptime(t *testing.T, status int, servers ...*testServer) {
@@ -99,6 +113,7 @@ func TestAdminsHearOfOutagesButNotOfAnUpgrade(t *testing.T) {
 	if got := strings.Count(mail.stdout.String(), "Subject:"); got != 1 {
 		t.Errorf("the admin got %d emails, want only the one about n2:\n%s", got, mail.stdout)
 	}
+	servers[0].awaitRecordedNotification(t, "cluster_unhealthy")
 	servers[1].start(t, hosts)
 	transferLeadership(t, servers, 0)
 	mail.stdout.awaitMatch(t, mail, "Subject: Resolved: The cluster is unhealthy")
@@ -107,6 +122,7 @@ func TestAdminsHearOfOutagesButNotOfAnUpgrade(t *testing.T) {
 	create("/v1/connectors/gitea", fmt.Sprintf(`{"name":"Gitea","kind":"ticket_system","inbox":"tickets",
 		"settings":{"provider":"gitea","site":%q,"project":"acme/support"},"secrets":{"api_token":"expired-0123456789abcdef"}}`, tickets.URL))
 	mail.stdout.awaitMatch(t, mail, "Subject: .*Requests of the connector Gitea fail")
+	servers[0].awaitRecordedNotification(t, "connector_failing")
 
 	mail.signal(t, syscall.SIGKILL)
 	servers[0].requestWithRetry(t, "DELETE", "/v1/connectors/gitea", "").want(t, http.StatusOK, `{}`)

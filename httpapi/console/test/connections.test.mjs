@@ -352,3 +352,15 @@ test("an admin allows and removes a public host, but no private one", async () =
   await hosts.getByRole("button", { name: "Remove crm.example.com" }).click();
   await hosts.getByText("crm.example.com").waitFor({ state: "detached" });
 });
+
+test("saving a mail notifier that cannot send warns with the cause", async () => {
+  await callApi(node, "PUT", "/connectors/smtp", { name: "Mail", kind: "smtp", settings: { from: "rondo@example.com" } });
+  const page = await openPage(browser, `${node.url}/#/connections/in/smtp`);
+  await page.getByLabel("SMTP server (host:port)").fill("mail.test:587");
+  await saveChanges(page);
+  await page.getByText("Rondo cannot send email with them.").waitFor();
+  await page.getByRole("button", { name: "Explain" }).click();
+  await page.getByText("cannot send email through mail.test:587: not_allowed").waitFor();
+  await callApi(node, "DELETE", "/connectors/smtp");
+  await page.close();
+});
