@@ -102,14 +102,14 @@ func (r *outageRun) startAccessControl() {
 	request.RemoteAddr = "127.0.0.1:1"
 	response := httptest.NewRecorder()
 	r.handler.ServeHTTP(response, request)
-	var token struct{ Secret string }
-	if err := json.Unmarshal(response.Body.Bytes(), &token); err != nil || token.Secret == "" {
+	var started struct{ Token struct{ Secret string } }
+	if err := json.Unmarshal(response.Body.Bytes(), &started); err != nil || started.Token.Secret == "" {
 		r.t.Fatalf("start access control: %s", response.Body)
 	}
 	next := r.handler
 	r.handler = http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
 		if request.URL.Path != "/uptimez" {
-			request.Header.Set("Authorization", "Bearer "+token.Secret)
+			request.Header.Set("Authorization", "Bearer "+started.Token.Secret)
 		}
 		next.ServeHTTP(w, request)
 	})
