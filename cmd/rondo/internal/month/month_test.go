@@ -46,11 +46,12 @@ func timestamp(at time.Duration) string { return monthStart.Add(at).Format(time.
 
 // A company is one run of a month.
 type company struct {
-	t      *testing.T
-	setup  setup
-	random *rand.Rand
-	clock  *timeline.Timeline
-	api    http.Handler
+	t       *testing.T
+	setup   setup
+	random  *rand.Rand
+	clock   *timeline.Timeline
+	cluster *virtualCluster
+	api     http.Handler
 
 	inbox  store.InboxID
 	staff  []*person
@@ -104,9 +105,9 @@ func (c *company) judge() {
 }
 
 func TestMonth(t *testing.T) {
-	tier.Require(t, tier.CI)
-	for _, s := range allSetups(t) {
-		for _, seed := range tier.Seeds(tier.Pick(0, 1, 8)) {
+	setups := allSetups(t)
+	for _, s := range setups[:tier.Pick(1, len(setups), len(setups))] {
+		for _, seed := range tier.Seeds(tier.Pick(1, 1, 8)) {
 			t.Run(fmt.Sprint(s.name, "/", seed), func(t *testing.T) {
 				c := newCompany(t, s, seed)
 				c.live(drawArrivals(c.random))
