@@ -227,6 +227,9 @@ func (c RaiseSemantics) apply(tx *Tx) (store.Result, error) {
 	if activates(feature.LeadsFollowAccess) {
 		tx.updateQueuedLeadLines()
 	}
+	if activates(feature.LanguageVariants) && tx.Agents.Len() > 0 {
+		tx.settleNewMatches()
+	}
 	if activates(feature.Settling) && tx.Agents.Len() > 0 {
 		tx.startJob(store.Job{Kind: store.JobSettle, Trigger: store.ClusterUpgraded})
 	}
@@ -234,6 +237,9 @@ func (c RaiseSemantics) apply(tx *Tx) (store.Result, error) {
 		tx.FoundedAt = c.To
 	}
 	tx.attendEarlierRequests()
+	if activates(feature.AlertsOnce) {
+		tx.migrateAlertsToClasses()
+	}
 	rec := store.Record{Event: store.ClusterUpgraded}
 	if activates(feature.WaitAlerts) {
 		rec.Notices = tx.coverWaitsAtUpgrade()

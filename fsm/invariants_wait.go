@@ -13,7 +13,7 @@ func (k *routingChecker) checkWaits() {
 		w, isPossible := s.Conversations.PossibleWait(c)
 		if isPossible {
 			counts[w.WaitClass]++
-			k.checkWaitIsNoticed(c, w)
+			k.checkWaitIsNoticed(c, w, counts[w.WaitClass] == 1)
 			if w.Reason == store.WaitAssigneeAbsent {
 				k.checkAttendedMark(c)
 			}
@@ -45,19 +45,19 @@ func (k *routingChecker) checkAttendedMark(c *store.Conversation) {
 }
 
 // checkWaitIsNoticed checks that an alert has followed the start of the wait, or that a timer is set in time for one.
-func (k *routingChecker) checkWaitIsNoticed(c *store.Conversation, w store.Wait) {
+func (k *routingChecker) checkWaitIsNoticed(c *store.Conversation, w store.Wait, isFirstOfClass bool) {
 	s := k.tx.State
 	terms, waits := s.TermsOfWait(w.WaitClass)
 	if !waits {
 		return
 	}
 	clock := s.WaitClocks.Find(w.TeamInbox)
-	if clock == nil || clock.IsRunning() != s.IsWorkingTime(w.TeamInbox) {
+	if clock == nil || isFirstOfClass && clock.IsRunning() != s.IsWorkingTime(w.TeamInbox) {
 		k.report("unnoticed wait: %s (%s) has the clock %+v", c.ID, w.Reason, clock)
 		return
 	}
 	dueMs := s.WaitDeadline(clock, w, terms)
-	isCovered := max(w.SinceMs, terms.CountsFromMs) < clock.LatestAlertFor(w.Reason).AtMs
+	isCovered := max(w.SinceMs, terms.CountsFromMs) < clock.LatestAlertFor(w.Reason).AtMs || w.SinceMs < clock.AlertOf(w.WaitClass).BeforeMs
 	hasTimer := s.Timers.Find(clock.Timer()) != nil && clock.DueMs <= max(dueMs, s.NowMs)
 	if terms.Notifies && dueMs != 0 && !isCovered && !hasTimer {
 		k.report("unnoticed wait: %s (%s) is due at %d, and has the clock %+v", c.ID, w.Reason, dueMs, clock)

@@ -71,5 +71,5 @@ func (tx *Tx) repeatsAlertedRequest(c *store.Conversation, earlier store.Wait) b
 		return false
 	}
 	clock := tx.WaitClocks.Find(earlier.TeamInbox)
-	return clock != nil && earlier.SinceMs < clock.LatestAlertFor(earlier.Reason).AtMs
+	return clock != nil && earlier.SinceMs < clock.AlertOf(earlier.WaitClass).BeforeMs
 }

@@ -135,6 +135,9 @@ func (c PutPresence) apply(tx *Tx) (store.Result, error) {
 	}
 	next := store.Presence{Status: status, Reason: c.Reason, By: tx.actor, UntilMs: untilMs, Lease: tx.newLease(leaseMs), Deputy: deputy}
 	next.Indefinite = c.isIndefinite() || c.Indefinite == nil && staysIndefinite(agent.Presence, next)
+	if next.Indefinite && c.Indefinite == nil && status == rotation.StatusUnavailable && agent.Presence.Status == rotation.StatusAway {
+		next.Status = tx.offDutyStatus(&agent) // signing off must not put a sick agent back into a rotation
+	}
 	next.Before = tx.statusesToRestore(effectivePresence(tx.State, &agent), next, false)
 	if c.Indefinite != nil {
 		next.Before = store.NilIfEmpty(slices.DeleteFunc(next.Before, func(p store.PreviousPresence) bool { return p.Indefinite }))

@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"slices"
+
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -69,4 +71,74 @@ func findReachedLimit(s *store.State, team store.TeamHandle, c *store.Conversati
 	default:
 		return AtAgentLimit
 	}
+}
+
+// A Mismatch says why no member who is at work can take a queued conversation.
+type Mismatch struct {
+	// Needs holds the requirements that none of them meets or, if only the combination is unmet, those that some of them
+	// miss. A need is named language, region, skill or not, or access or members for a list of the inbox in its value, or
+	// shift for a schedule.
+	Needs []store.RequirementPart
+	// Absent holds the members who meet every need, but are not at work.
+	Absent []store.AgentHandle
+}
+
+// FindMismatch explains the first conversation in a team and inbox that has the obstacle NoMatchingMember.
+func FindMismatch(s *store.State, at store.TeamInbox) Mismatch {
+	team, _ := s.Teams.Get(at.Team)
+	for head := range store.QueueLineHeads(s.Conversations.Lines, at.Team) {
+		c := s.Conversations.Find(head.Handle)
+		if w, _ := s.Conversations.PossibleWait(c); w.Inbox == at.Inbox && findObstacle(s, team, c) == NoMatchingMember {
+			return explainMismatch(s, at.Team, listNeeds(s, at.Team, c))
+		}
+	}
+	return Mismatch{}
+}
+
+// listNeeds returns everything that c asks of a member, with one need for each list of its inbox.
+func listNeeds(s *store.State, team store.TeamHandle, c *store.Conversation) (needs []store.RequirementPart) {
+	for _, need := range assigneeCriteriaOf(s, team, c).needs {
+		if need.Verdict != rotation.NoAccess {
+			needs = append(needs, need)
+			continue
+		}
+		inbox, _ := s.Inboxes.ByID(store.InboxID(need.Value))
+		hasAccess := func(agent *store.Agent) bool { return s.AgentHasAccess(inbox, agent.Handle) }
+		isTicked := func(agent *store.Agent) bool { return need.Met(agent) || !hasAccess(agent) }
+		needs = append(needs, store.RequirementPart{Name: "access", Value: need.Value, Met: hasAccess})
+		needs = append(needs, store.RequirementPart{Name: "members", Value: need.Value, Met: isTicked})
+	}
+	if schedule := c.PolicyOverride().Shift; schedule != 0 {
+		isOnShift := func(agent *store.Agent) bool { return s.IsOnShift(schedule, agent.Handle) }
+		needs = append(needs, store.RequirementPart{Name: "shift", Value: string(s.Schedules.IDOf(schedule)), Met: isOnShift})
+	}
+	return needs
+}
+
+func explainMismatch(s *store.State, team store.TeamHandle, needs []store.RequirementPart) (mismatch Mismatch) {
+	var atWork []*store.Agent
+	for _, m := range s.MembersOf(team) {
+		agent := s.Agents.Find(m.Agent)
+		if slices.ContainsFunc(needs, func(need store.RequirementPart) bool { return !need.Met(agent) }) {
+			if !m.Verdict.IsAbsent() {
+				atWork = append(atWork, agent)
+			}
+		} else {
+			mismatch.Absent = append(mismatch.Absent, m.Agent)
+		}
+	}
+	var missedBySome []store.RequirementPart
+	for _, need := range needs {
+		switch missing := slices.DeleteFunc(slices.Clone(atWork), need.Met); len(missing) {
+		case 0:
+		case len(atWork):
+			mismatch.Needs = append(mismatch.Needs, need)
+		default:
+			missedBySome = append(missedBySome, need)
+		}
+	}
+	if mismatch.Needs == nil {
+		mismatch.Needs = missedBySome
+	}
+	return mismatch
 }

@@ -92,7 +92,7 @@ func (f *queueLineFilter) abilitiesFor(s *store.State, kind store.QueueLineKind)
 	sample := kind.SampleConversation(f.team)
 	for agent := range f.agents(s) {
 		if f.canTake(sample, agent) {
-			takers = append(takers, store.AbilitySetOf(s.Agents.Find(agent)))
+			takers = append(takers, s.AbilitiesOf(s.Agents.Find(agent)))
 		}
 	}
 	if f.byKind == nil {

@@ -172,7 +172,7 @@ func assigneeCriteriaOf(s *store.State, team store.TeamHandle, c *store.Conversa
 	if requires.IsZero() && !restricted {
 		return d
 	}
-	needs := requires.Parts()
+	needs := s.PartsOf(requires)
 	if restricted {
 		needs = append(needs, inboxListCriterion(s, serving, team))
 	}

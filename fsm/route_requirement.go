@@ -108,3 +108,11 @@ func recordStepConstraints(s *store.State, c *store.Conversation, step *store.As
 	next := store.RuleConstraints{Team: team.Handle, Requires: step.RequirementFor(s.ContactOf(*c)), Override: override}
 	c.Constraints = &next
 }
+
+// settleNewMatches serves the conversations whose requirements more agents meet after an upgrade.
+func (tx *Tx) settleNewMatches() {
+	tx.scheduleEscalationRetries(0)
+	for queue := range tx.Queues.All() {
+		tx.planServing().addQueue(servingTarget{team: queue.Team, trigger: store.QueueResumed})
+	}
+}

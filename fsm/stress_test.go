@@ -309,7 +309,8 @@ func (r notificationModel) trackRecords(t *rapid.T, s *store.State, index uint64
 		var notified []store.AgentHandle
 		for _, n := range rec.Notices {
 			agent, _ := s.Agents.Get(n.Agent)
-			if slices.Contains(notified, n.Agent) || n.Channels == 0 || rec.Actor == "agent:"+string(agent.ID) {
+			isOwnChoice := rec.Actor == "agent:"+string(agent.ID) && !rec.Decision.ServesFreedAgent()
+			if slices.Contains(notified, n.Agent) || n.Channels == 0 || isOwnChoice {
 				t.Fatalf("%s by %s tells %s: %+v", rec.Event, rec.Actor, agent.ID, rec.Notices)
 			}
 			notified = append(notified, n.Agent)

@@ -1,15 +1,16 @@
 package fsm
 
 import (
-	"math"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
 // An alert is due when a wait that no earlier alert has covered passes its alert time. It covers everyone who then waits
 // in the team with the same alert time. A later customer therefore causes the next alert, an old one never does, and
-// alerts are at least one alert time apart.
+// alerts are at least one alert time apart. A wait stays covered when its assignee returns and leaves again.
+// wait_alert_limit.go limits the notifications of an unstaffed team.
 //
 // Invariant: after each entry, every team and inbox with a waiting customer has a store.WaitClock, whose timer is not
 // later than its next alert. The timer can be early, because nothing moves it when a wait ends.
@@ -17,7 +18,8 @@ import (
 // An uncoveredWait is the oldest wait of a class that its latest alert does not cover.
 type uncoveredWait struct {
 	store.Wait
-	dueMs int64 // 0: the clock is stopped
+	startMs int64 // as in the index, whereas SinceMs is when its time counts from
+	dueMs   int64 // 0: the clock is stopped
 }
 
 func findUncoveredWait(s *store.State, clock *store.WaitClock, class store.WaitClass) (w uncoveredWait, found bool) {
@@ -25,15 +27,42 @@ func findUncoveredWait(s *store.State, clock *store.WaitClock, class store.WaitC
 	if !waits || !terms.Notifies {
 		return w, false
 	}
-	latest := clock.LatestAlertFor(class.Reason)
-	fromMs := latest.AtMs
-	if latest.MissesOlderWait || terms.CountsFromMs >= latest.AtMs {
-		fromMs = math.MinInt64
+	findFrom := func(fromMs int64) (w uncoveredWait, found bool) {
+		w.startMs, found = s.Conversations.Waits.FirstStart(class, fromMs)
+		w.Wait = store.Wait{WaitClass: class, SinceMs: max(w.startMs, terms.CountsFromMs, clock.LatestAlertFor(class.Reason).AtMs)}
+		w.dueMs = s.WaitDeadline(clock, w.Wait, terms)
+		return w, found
 	}
-	sinceMs, found := s.Conversations.Waits.FirstStart(class, fromMs)
-	w.Wait = store.Wait{WaitClass: class, SinceMs: max(sinceMs, terms.CountsFromMs, latest.AtMs)}
-	w.dueMs = s.WaitDeadline(clock, w.Wait, terms)
+	w, found = findFrom(coveredBeforeMs(s, clock, class, terms))
+	heldBackFromMs := clock.AlertOf(class).HeldBackFromMs
+	if heldBackFromMs == 0 || !clock.IsRunning() {
+		return w, found
+	}
+	heldBack, isHeldBack := findFrom(heldBackFromMs)
+	heldBack.dueMs = max(heldBack.dueMs, clock.ReminderMs)
+	if isHeldBack && (!found || heldBack.dueMs < w.dueMs) {
+		return heldBack, true
+	}
 	return w, found
+}
+
+// coveredBeforeMs returns the time before which the waits of a class have alerted. An assignee's customers are covered
+// only by an alert during an absence. Others stay covered when they change their class, as from a queue to its fallback.
+func coveredBeforeMs(s *store.State, clock *store.WaitClock, class store.WaitClass, terms store.WaitTerms) int64 {
+	ownMs := clock.AlertOf(class).BeforeMs
+	if class.Reason == store.WaitAssigneeAbsent && s.Has(feature.AlertsOnce) {
+		return ownMs
+	}
+	return max(ownMs, latestAlertMs(clock, class, terms))
+}
+
+// latestAlertMs returns the time of the latest alert, or 0 if that can have missed waits of the class.
+func latestAlertMs(clock *store.WaitClock, class store.WaitClass, terms store.WaitTerms) int64 {
+	latest := clock.LatestAlertFor(class.Reason)
+	if latest.MissesOlderWait || terms.CountsFromMs >= latest.AtMs {
+		return 0
+	}
+	return latest.AtMs
 }
 
 // listUncoveredWaits leaves out the waits whose time has yet to begin.
@@ -62,8 +91,8 @@ func findWaitsToAlert(s *store.State, at store.TeamInbox) (waits []uncoveredWait
 	return slices.DeleteFunc(waits, func(w uncoveredWait) bool { return !isDue[w.Reason.UsesHeldAlert()] })
 }
 
-// coverWaits records an alert about the waits, and returns its notices.
-func (tx *Tx) coverWaits(waits []uncoveredWait, kind store.NoticeKind) []store.Notice {
+// coverWaits records an alert about the waits, and returns its event without a subject.
+func (tx *Tx) coverWaits(waits []uncoveredWait, kind store.NoticeKind) store.Record {
 	var places []store.TeamInbox
 	for _, w := range waits {
 		clock := tx.WaitClockOf(w.TeamInbox)
@@ -76,19 +105,26 @@ func (tx *Tx) coverWaits(waits []uncoveredWait, kind store.NoticeKind) []store.N
 		places = append(places, w.TeamInbox)
 	}
 	places = slices.Compact(places)
+	alert := store.Record{Event: store.QueueAlert}
+	if tx.Has(feature.AlertsOnce) {
+		tx.fillAlert(&alert, waits, places, kind)
+	} else {
+		alert.Notices = tx.NoticesOfWaits(kind, places)
+	}
 	for _, at := range places {
 		tx.resetWaitTimer(at)
 	}
-	return tx.NoticesOfWaits(kind, places)
+	return alert
 }
 
 // handleWaitTimer handles TimerWaitAlert.
 func (tx *Tx) handleWaitTimer(t store.Timer) {
 	at := store.TeamInbox{Team: t.Team, Inbox: store.InboxHandle(t.Ref)}
 	tx.updateWaitClocks()
+	tx.excuseMorningBacklog(at)
 	if waits := findWaitsToAlert(tx.State, at); len(waits) > 0 {
-		rec := store.Record{Event: store.QueueAlert, Team: at.Team, Inbox: at.AlertGroup().Inbox}
-		rec.Notices = tx.coverWaits(waits, store.NoticeWaiting)
+		rec := tx.coverWaits(waits, store.NoticeWaiting)
+		rec.Team, rec.Inbox = at.Team, at.AlertGroup().Inbox
 		tx.emit(rec, nil)
 	}
 	tx.resetWaitTimer(at)
@@ -103,7 +139,7 @@ func (tx *Tx) coverSingleHold(c *store.Conversation) []store.Notice {
 	if len(waits) != 1 || waits[0].Wait != hold || tx.Conversations.Waits.Count(hold.WaitClass) != 1 {
 		return nil
 	}
-	return tx.coverWaits(waits, store.NoticeHeld)
+	return tx.coverWaits(waits, store.NoticeHeld).Notices
 }
 
 // coverWaitsAtUpgrade returns one notice for each recipient about all customers who were waiting before the alerts began.
@@ -115,7 +151,38 @@ func (tx *Tx) coverWaitsAtUpgrade() []store.Notice {
 			waits = append(waits, listUncoveredWaits(tx.State, clock)...)
 		}
 	}
-	return tx.coverWaits(waits, store.NoticeWaiting)
+	return tx.coverWaits(waits, store.NoticeWaiting).Notices
+}
+
+// migrateAlertsToClasses keeps the waits covered that alerted before AlertsOnce.
+func (tx *Tx) migrateAlertsToClasses() {
+	for _, clock := range slices.Collect(tx.WaitClocks.All()) {
+		for _, w := range tx.Conversations.Waits.OldestIn(clock.TeamInbox) {
+			terms, waits := tx.TermsOfWait(w.WaitClass)
+			if beforeMs := latestAlertMs(&clock, w.WaitClass, terms); waits && beforeMs != 0 {
+				clock.SetAlert(store.ClassAlert{Agent: w.Agent, Reason: w.Reason, BeforeMs: beforeMs})
+			}
+		}
+		tx.WaitClocks.Put(clock)
+		tx.resetWaitTimer(clock.TeamInbox)
+	}
+}
+
+// moveAlertState handles a wait that has entered a class with an earlier start. If it continues a wait in the class from, it
+// takes a held-back alert along. Otherwise it must not count as one of those that have alerted in its new class.
+func (tx *Tx) moveAlertState(w store.Wait, from store.WaitClass, continues bool) {
+	clock, _ := tx.WaitClocks.Get(w.TeamInbox)
+	alert, former := clock.AlertOf(w.WaitClass), clock.AlertOf(from)
+	if !continues || former.BeforeMs <= w.SinceMs {
+		alert.BeforeMs = min(alert.BeforeMs, w.SinceMs)
+	}
+	if continues && former.HeldBackFromMs != 0 && former.HeldBackFromMs <= w.SinceMs {
+		alert.HoldBack(w.SinceMs)
+	}
+	if alert != clock.AlertOf(w.WaitClass) {
+		clock.SetAlert(alert)
+		tx.WaitClocks.Put(clock)
+	}
 }
 
 // StartWaitClocks sets the timers of all waits in a state whose rows were written directly, as for a simulation.
@@ -126,11 +193,12 @@ func StartWaitClocks(s *store.State) {
 	}
 }
 
-// resetWaitTimer sets the timer for the next alert, or deletes the clock if nobody waits.
+// resetWaitTimer sets the timer for the next alert, or deletes the clock if nobody waits and it has nothing to remember.
 func (tx *Tx) resetWaitTimer(at store.TeamInbox) {
 	clock := tx.WaitClockOf(at)
 	tx.Timers.Delete(clock.Timer())
 	clock.DueMs = 0
+	tx.PruneAlerts(&clock)
 	hasWaits := false
 	for _, oldest := range tx.Conversations.Waits.OldestIn(at) {
 		if _, waits := tx.TermsOfWait(oldest.WaitClass); waits {
@@ -138,7 +206,7 @@ func (tx *Tx) resetWaitTimer(at store.TeamInbox) {
 			tx.advanceWaitTimer(&clock, oldest.WaitClass)
 		}
 	}
-	if hasWaits {
+	if hasWaits || len(clock.Alerted)+len(clock.Notified) > 0 {
 		tx.WaitClocks.Put(clock)
 	} else {
 		tx.WaitClocks.Remove(at)

@@ -12,6 +12,7 @@ import (
 // ends within the entry, such as one for a rule, sets no timer.
 type waitChanges struct {
 	waits        []changedWait
+	agents       []store.AgentHandle
 	teams        []store.TeamHandle
 	inboxes      []store.InboxHandle
 	workingTimes bool
@@ -52,6 +53,9 @@ func (tx *Tx) trackWait(c *store.Conversation) {
 		c.SetWaitStart(sinceMs)
 		w.SinceMs = sinceMs
 	}
+	if w.SinceMs < tx.NowMs && w.WaitClass != earlier.WaitClass {
+		tx.moveAlertState(w, earlier.WaitClass, continues)
+	}
 	if (!waited || w != earlier) && (w.Reason != store.WaitAssigneeAbsent || !tx.IsAtWork(assignee, w.Team)) {
 		tx.waitChanges.waits = append(tx.waitChanges.waits, changedWait{w, !continues})
 	}
@@ -61,6 +65,7 @@ func (tx *Tx) trackWait(c *store.Conversation) {
 func (tx *Tx) trackWaitsOfConfiguration() {
 	log, changes := tx.Changes(), &tx.waitChanges
 	for _, change := range log.Agents {
+		changes.agents = append(changes.agents, change.New.Handle)
 		if change.Old.LatestPresence == change.New.LatestPresence || change.Old.Suspended != change.New.Suspended {
 			changes.workingTimes = true
 		}
@@ -99,6 +104,9 @@ func (tx *Tx) updateWaitClocks() {
 	if changes.workingTimes {
 		tx.followWorkingTimes()
 	}
+	if tx.WaitClocks.Len() > 0 {
+		tx.followStaffing(changes)
+	}
 	for _, w := range slices.Compact(changes.waits) {
 		tx.addToWaitClock(w)
 	}
@@ -118,6 +126,9 @@ func (tx *Tx) followWorkingTimes() {
 	for _, clock := range slices.Collect(tx.WaitClocks.All()) {
 		if clock.IsRunning() != tx.IsWorkingTime(clock.TeamInbox) {
 			clock.Toggle(tx.NowMs)
+			if clock.IsRunning() && tx.Has(feature.AlertsOnce) {
+				tx.StartMorning(&clock)
+			}
 			tx.WaitClocks.Put(clock)
 			tx.resetWaitTimer(clock.TeamInbox)
 		}

@@ -43644,6 +43644,47 @@ components:
           nullable: true
           x-omitempty: true
           description: Whether pending deliveries are dropped too, so that the webhook continues with new events only. The default is false.
+    EarlyStart:
+      type: object
+      description: A team in which some members' shifts start before those of their colleagues.
+      required: [team, agents, later, remedies]
+      properties:
+        team:
+          type: string
+          description: The team's id.
+        agents:
+          type: array
+          items:
+            type: string
+          description: The members who start first.
+        later:
+          type: array
+          items:
+            type: string
+          description: The members who start up to three hours later.
+        remedies:
+          type: array
+          items:
+            $ref: '#/components/schemas/EarlyStartRemedy'
+          description: What evens out the turns, best first.
+    EarlyStartRemedy:
+      type: object
+      description: A setting that evens out the turns.
+      required: [action, detail, command]
+      properties:
+        action:
+          type: string
+          enum: [inbox_hours, team_order]
+          description: '`inbox_hours` evens out everyone, and `team_order` the members with equal hours.'
+        id:
+          type: string
+          description: The id of the inbox or team. Omitted if the inbox is unknown.
+        detail:
+          type: string
+          description: What to do, in English.
+        command:
+          type: string
+          description: The CLI command. Words in capitals are placeholders.
     EndRun:
       type: object
       description: Ends a waiting run without executing its remaining steps. A conversation that was waiting for the run to assign it is routed normally.
@@ -43995,6 +44036,14 @@ components:
         self_reported:
           type: boolean
           description: Whether an agent reported the reply, and not the channel. Omitted if false.
+        wait_reasons:
+          type: array
+          items:
+            type: string
+          description: Why the customers of a `queue.alert` wait. Omitted for other events.
+        unstaffed:
+          type: boolean
+          description: Whether nobody was at work for the customers of a `queue.alert`. Omitted if false.
         run:
           type: string
           nullable: true
@@ -46323,7 +46372,7 @@ components:
       properties:
         code:
           type: string
-          enum: [cluster_rejects_work, cluster_unhealthy, admins_unreachable, anonymous_proxy_requests, outgoing_paused, unstaffed, no_matching_agent, overdue, members_unreachable, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered, at_capacity, escalation_blocked, long_wait, no_alert_recipient, no_email_address, below_target, no_agent_available, certificate_not_renewing, backups_lost, backups_failing, backups_overdue, reload_rejected, cluster_unknown, cluster_near_limit, replies_not_reported, setting_without_effect, closed]
+          enum: [cluster_rejects_work, cluster_unhealthy, admins_unreachable, anonymous_proxy_requests, outgoing_paused, unstaffed, no_matching_agent, overdue, members_unreachable, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered, at_capacity, escalation_blocked, long_wait, no_alert_recipient, no_email_address, below_target, no_agent_available, certificate_not_renewing, backups_lost, backups_failing, backups_overdue, reload_rejected, cluster_unknown, cluster_near_limit, replies_not_reported, setting_without_effect, early_starters, closed]
           description: What is wrong. Later releases add codes, so show `detail` for one that you do not know.
         severity:
           type: string
@@ -46356,6 +46405,19 @@ components:
           items:
             type: string
           description: The agents' ids. Only for `members_unreachable` and `no_email_address`.
+        causes:
+          type: array
+          items:
+            $ref: '#/components/schemas/ProblemCause'
+          description: Up to five agents, requirements or lists. Omitted if there are none.
+        more_causes:
+          type: boolean
+          description: Whether there are further causes. Omitted if false.
+        early_start:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/EarlyStart'
+          description: Only for `early_starters`.
     LiveFigures:
       type: object
       description: The current workload and today's service level.
@@ -47160,6 +47222,14 @@ components:
           type: string
           nullable: true
           description: The actor who caused the event; null if the event is no longer retained.
+        wait_reasons:
+          type: array
+          items:
+            type: string
+          description: Why the customers of an alert wait. Omitted for other notifications.
+        unstaffed:
+          type: boolean
+          description: Whether nobody was at work for those customers. Omitted if false.
     NotificationPage:
       type: object
       description: One page of a list.
@@ -47685,6 +47755,9 @@ components:
           items:
             $ref: '#/components/schemas/PresencePlan'
           description: All planned presences, soonest first.
+        zone:
+          type: string
+          description: 'The time zone in which to enter the agent''s time off: that of their calendar, or else of their shifts. Omitted if unknown.'
         indefinite:
           type: boolean
           description: Whether the agent stays absent until someone brings them back, whatever their shifts. Omitted if false.
@@ -47876,7 +47949,7 @@ components:
           pattern: ^[A-Za-z0-9+.:@_-]*$
           nullable: true
           x-omitempty: true
-          description: A language that must be in the agent's `languages`.
+          description: A language that must be in the agent's `languages`. `es` there also covers variants such as `es-MX` and `es_419`.
         region:
           type: string
           maxLength: 64
@@ -49003,6 +49076,9 @@ components:
           items:
             $ref: '#/components/schemas/PresencePlan'
           description: All planned presences, soonest first.
+        zone:
+          type: string
+          description: 'The time zone in which to enter the agent''s time off: that of their calendar, or else of their shifts. Omitted if unknown.'
         indefinite:
           type: boolean
           description: Whether the agent stays absent until someone brings them back, whatever their shifts. Omitted if false.
@@ -49451,6 +49527,21 @@ components:
         request:
           type: string
           description: The request id, as in the `X-Request-Id` header. Use it to find the request's log lines on any node.
+    ProblemCause:
+      type: object
+      description: An agent, a requirement or a list that causes a problem.
+      required: [kind, id, name]
+      properties:
+        kind:
+          type: string
+          enum: [access, agent, early_agent, language, limit, members, not, region, shift, skill]
+          description: '`agent`: customers wait for this agent. `early_agent`: the agent starts first. `language`, `region` and `skill`: the members at work lack it. `not`: the conversation excludes this agent. `access` and `members`: this inbox''s list leaves them out. `shift`: they are not on shift in this schedule. `limit`: the agent has reached their own capacity.'
+        id:
+          type: string
+          description: The id of the agent, inbox or schedule, or the required value.
+        name:
+          type: string
+          description: Its name, or else the id.
     ProblemFix:
       type: object
       description: Where to fix a problem.
@@ -49458,14 +49549,17 @@ components:
       properties:
         action:
           type: string
-          enum: [agents, cluster, connector, customers, inbox_capacity, service_level, setting, supervisors, team_capacity, webhook, worked_elsewhere]
+          enum: [agent, agent_skills, agents, cluster, connector, customers, inbox_access, inbox_capacity, inbox_hours, inbox_members, schedule, service_level, setting, supervisors, team_capacity, webhook, worked_elsewhere]
           description: What to open.
         id:
           type: string
-          description: The id of the team, inbox, connector or webhook to open.
+          description: The id of the resource to open.
         command:
           type: string
           description: A CLI command that fixes the problem or shows its details. Words in capitals are placeholders.
+        kind:
+          type: string
+          description: 'For `setting`: `team`, `inbox` or `rule`, if the fix is in another resource than the subject. Otherwise omitted.'
     ProblemSubject:
       type: object
       description: What has a problem.
@@ -51197,7 +51291,7 @@ components:
           description: The number of contacts whose ownership moves with a recent lead.
     ReleaseAgent:
       type: object
-      description: Takes an agent off duty, for example because of illness. The agent becomes unavailable, and their open conversations are requeued or kept, as `to` specifies.
+      description: Takes an agent off duty, for example because of illness. The agent becomes unavailable, or away if a team or rule skips only agents who are away. Their open conversations are requeued or kept, as `to` specifies.
       additionalProperties: false
       required: [to]
       properties:
@@ -51377,7 +51471,7 @@ components:
           pattern: ^[A-Za-z0-9+.:@_-]*$
           nullable: true
           x-omitempty: true
-          description: A language that must be in the agent's `languages`.
+          description: A language that must be in the agent's `languages`. `es` there also covers variants such as `es-MX` and `es_419`.
         region:
           type: string
           maxLength: 64
@@ -55408,6 +55502,11 @@ components:
           type: integer
           format: int64
           description: The number of conversations and leads that had at least one such step.
+        early_starts:
+          type: array
+          items:
+            $ref: '#/components/schemas/EarlyStart'
+          description: The teams whose current shifts start apart, and whose early starters are above their share. Omitted if there are none.
     UnassignConversation:
       type: object
       description: Removes a conversation's assignee and puts it on hold. Automatic assignment ignores it until it is requeued or claimed.

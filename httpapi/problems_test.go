@@ -127,7 +127,7 @@ func TestStuckCustomerDoesNotMuteLaterOnes(t *testing.T) {
 func TestTransferredWaitAlertsItsNewTeam(t *testing.T) {
 	run := startWaitRun(t, stepsAllAway+`PUT teams/u {"name":"U","rotation":{"alert_after_seconds":0}};
 		message 1 2; PUT conversations/LAST/team {"team":"u"}; wait 1h`)
-	run.wantAfter(`PUT conversations/LAST/team {"team":"t"}; wait 1s`, "unstaffed queued 2", 2)
+	run.wantAfter(`wait 24h; PUT conversations/LAST/team {"team":"t"}; wait 1s`, "unstaffed queued 2", 2)
 }
 
 func TestOnlyWorkingTimeCounts(t *testing.T) {

@@ -327,3 +327,12 @@ const (
 	CampaignsAfterReply Feature = 14 // An automatic message starts a campaign even if an answered conversation is still open.
 	RulesRespectHours   Feature = 14 // A rule can leave an arrival to its inbox's office hours.
 )
+
+// Level 14: alerts and attendance.
+const (
+	AlertsOnce         Feature = 14 // A request alerts once, with its reason, and an unstaffed team notifies people at most daily.
+	AlertsReachOnDuty  Feature = 14 // Alerts go to supervisors who are on duty, then to deputies, then to admins.
+	ServedWorkNotifies Feature = 14 // An agent is notified of the waiting work that they get by signing in or freeing a slot.
+	SharedAttendance   Feature = 14 // Waits judge a status as the team's rotation does, and the rotation skips a released agent.
+	LanguageVariants   Feature = 14 // An agent with a language also has its regional variants.
+)

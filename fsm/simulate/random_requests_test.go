@@ -39,7 +39,7 @@ func (d *randomDesk) drawArrival() fsm.Command {
 		contact = store.ContactID(id)
 	}
 	tags := sometimes(d, anyOf(d, []string{"vip"}, []string{"vip"}, []string{"spam"}, nil))
-	requires := sometimes(d, anyOf(d, &store.Requirement{Language: "de"}, &store.Requirement{Not: []store.AgentID{"a"}},
+	requires := sometimes(d, anyOf(d, &store.Requirement{Language: "de-AT"}, &store.Requirement{Not: []store.AgentID{"a"}},
 		&store.Requirement{Skills: []store.SkillNeed{{Skill: "law", Level: 3, Relax: []store.RelaxStep{{AfterSeconds: 20, Level: 1}}}}}))
 	switch d.random.IntN(12) {
 	case 0, 1, 2, 3:

@@ -299,6 +299,16 @@ func writeRecord(w *CodeWriter, v *Record) {
 		w.Field(240)
 		WriteBool(w, &v.SelfReported)
 	}
+	if v.Unstaffed {
+		fields++
+		w.Field(245)
+		WriteBool(w, &v.Unstaffed)
+	}
+	if v.WaitReasons != 0 {
+		fields++
+		w.Field(246)
+		WriteNumber(w, &v.WaitReasons)
+	}
 	if v.InContactList {
 		fields++
 		w.Field(251)
@@ -458,6 +468,10 @@ func readRecord(r *CodeReader, v *Record) {
 			}
 		case 240:
 			ReadBool(r, &v.SelfReported)
+		case 245:
+			ReadBool(r, &v.Unstaffed)
+		case 246:
+			ReadNumber(r, &v.WaitReasons)
 		case 251:
 			ReadBool(r, &v.InContactList)
 		case 252:

@@ -118,7 +118,7 @@ func MutedBitOffset(kind NoticeKind) int { return ChannelsWidth * (int(kind) - 1
 const MaxSupervisorsNotified = 100
 
 // NoticesOf returns the notices to store with rec. about is the record's conversation, or nil.
-// It never includes the actor, a duplicate, or a follower or supervisor without access to the
+// It never includes an actor who chose the outcome, a duplicate, or a follower or supervisor without access to the
 // inbox. It depends only on its arguments.
 func (s *State) NoticesOf(rec *Record, conversation *Conversation) []Notice {
 	n := noticeBuilder{state: s, rec: noticeSource{
@@ -206,11 +206,20 @@ type noticeSource struct {
 	NewRequest   bool
 }
 
+// ServesFreedAgent reports whether d assigns a waiting conversation because an agent has become free.
+func (d *Decision) ServesFreedAgent() bool {
+	return d != nil && d.Assignee != 0 && d.PreviousAssignee == 0 &&
+		(d.Trigger == PresenceChanged || d.Trigger == ConversationIsClosed || d.Trigger == WrapUpEnded)
+}
+
 // notifyAssignees notifies the new and the previous assignee.
 func (n *noticeBuilder) notifyAssignees(conversation *Conversation, customerWrote bool) {
 	d := n.rec.Decision
 	if d == nil || d.Cause == CauseRule {
 		return // notify once the rule has decided
+	}
+	if d.ServesFreedAgent() && n.state.Has(feature.ServedWorkNotifies) {
+		n.rec.Actor = "" // the agent did not choose this conversation
 	}
 	again := n.rec.Event == ConversationReopened && !customerWrote
 	switch before := n.state.previousAssignee(d, conversation); {
@@ -266,32 +275,6 @@ func (s *State) MayFollowInInbox(inbox Inbox, agent AgentHandle) bool {
 	}
 	row, _ := s.Agents.Get(agent)
 	return row.Role == RoleAdmin
-}
-
-// notifySupervisors notifies the team's supervisors who have access to inbox. If there are none, it
-// notifies all supervisors and admins with access, so that nothing goes unnoticed. A nil inbox
-// stands for the whole team.
-func (n *noticeBuilder) notifySupervisors(handle TeamHandle, kind NoticeKind, inbox *Inbox) {
-	team, _ := n.state.Teams.Get(handle)
-	found := false
-	for _, agent := range team.Supervisors {
-		if row, _ := n.state.Agents.Get(agent); !row.Suspended && (inbox == nil || n.state.MayFollowInInbox(*inbox, agent)) {
-			n.add(agent, kind)
-			found = true
-		}
-	}
-	if found {
-		return
-	}
-	asked := 0
-	for agent := range n.state.Agents.supervisors.From(0) {
-		if asked++; asked > MaxSupervisorsNotified {
-			return
-		}
-		if inbox == nil && n.state.mayHearOfTeam(handle, agent) || inbox != nil && n.state.MayFollowInInbox(*inbox, agent) {
-			n.add(agent, kind)
-		}
-	}
 }
 
 // mayHearOfTeam reports whether a supervisor or admin may be notified about the queue of a team that they do not

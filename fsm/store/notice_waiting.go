@@ -10,7 +10,7 @@ import (
 func (s *State) NoticesOfWaits(kind NoticeKind, places []TeamInbox) []Notice {
 	n := noticeBuilder{state: s}
 	for _, at := range places {
-		for _, agent := range s.AlertRecipients(at) {
+		for _, agent := range s.recipientsOfWaits(at, kind) {
 			n.add(agent, kind)
 		}
 		if s.Conversations.Waits.Count(WaitClass{TeamInbox: at, Reason: WaitQueued}) > 0 && kind == NoticeWaiting {
@@ -20,9 +20,12 @@ func (s *State) NoticesOfWaits(kind NoticeKind, places []TeamInbox) []Notice {
 	return n.list
 }
 
-// AlertRecipients returns the team's supervisors who can see the waiting customers. If there are none, it returns the
-// other supervisors and the admins who can.
+// AlertRecipients returns the people who get the alerts about waiting customers now. All of them can see those customers.
 func (s *State) AlertRecipients(at TeamInbox) (recipients []AgentHandle) {
+	return s.recipientsOfWaits(at, NoticeWaiting)
+}
+
+func (s *State) recipientsOfWaits(at TeamInbox, kind NoticeKind) []AgentHandle {
 	team, _ := s.Teams.Get(at.Team)
 	inbox, _ := s.Inboxes.Get(at.Inbox)
 	canAct := func(handle AgentHandle) bool {
@@ -35,20 +38,10 @@ func (s *State) AlertRecipients(at TeamInbox) (recipients []AgentHandle) {
 		}
 		return s.SeesAllInboxes(*agent) || s.AgentHasAccess(inbox, handle)
 	}
-	for _, agent := range team.Supervisors {
-		if canAct(agent) {
-			recipients = append(recipients, agent)
-		}
+	if !s.Has(feature.AlertsReachOnDuty) {
+		return s.legacyAlertRecipients(team, canAct)
 	}
-	if len(recipients) > 0 {
-		return recipients
-	}
-	for agent := range s.Agents.supervisors.From(0) {
-		if len(recipients) < MaxSupervisorsNotified && canAct(agent) {
-			recipients = append(recipients, agent)
-		}
-	}
-	return recipients
+	return s.chooseRecipients(team, kind, canAct)
 }
 
 // notifyOfQueueOrHold adds the notices of QueueWaiting, QueueAlert and HeldAlert for the levels at which they
@@ -67,8 +60,10 @@ func (n *noticeBuilder) notifyOfQueueOrHold() {
 // NoticesOfFirstQueued returns the notices of QueueWaiting, which c has caused. There are none outside working time.
 func (s *State) NoticesOfFirstQueued(c *Conversation, actor string) []Notice {
 	n := noticeBuilder{state: s, rec: noticeSource{Event: QueueWaiting, Actor: actor}}
-	if s.IsWorkingTime(TeamInbox{c.Assignment.Team, s.AccessInboxOf(c)}) {
+	at := TeamInbox{c.Assignment.Team, s.AccessInboxOf(c)}
+	if s.IsWorkingTime(at) {
 		n.notifySupervisors(c.Assignment.Team, NoticeWaiting, nil)
 	}
-	return n.list
+	allowed, _ := s.ApplyDailyLimit(at, n.list)
+	return allowed
 }

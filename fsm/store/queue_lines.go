@@ -65,6 +65,8 @@ type QueueLineHead struct {
 type LineSummary struct {
 	Kind  QueueLineKind
 	needs [4]abilityHash // the first ones of the requirement; 0: no more
+
+	baseLanguage abilityHash // if the first need is a language
 }
 
 // A QueueLineKind is what lines have in common that differ only in their requirements and offers.
@@ -91,6 +93,9 @@ func hashAbility(name string, level uint8) abilityHash {
 func (c *Conversation) lineSummary() LineSummary {
 	summary, n := LineSummary{Kind: QueueLineKind{c.Inbox, c.RepliesTo.Inbox, c.PolicyOverride()}}, 0
 	for _, need := range c.EffectiveRequirement().Parts() {
+		if need.Name == "language" {
+			summary.baseLanguage = hashBaseLanguage(need.Value)
+		}
 		if need.Name != "not" && n < len(summary.needs) {
 			name, digits, _ := strings.Cut(need.Value, ">=")
 			level, _ := strconv.ParseUint(cmp.Or(digits, "1"), 10, 8)
@@ -122,7 +127,11 @@ func AbilitySetOf(agent *Agent) AbilitySet {
 // MayMeetRequirement reports whether the agent may meet the requirement of a line. Invariant: it is true if
 // they do. It is seldom true otherwise.
 func (a AbilitySet) MayMeetRequirement(head *QueueLineHead) bool {
-	for _, need := range head.needs {
+	needs := head.needs[:]
+	if _, hasLanguage := slices.BinarySearch(a, head.baseLanguage); hasLanguage {
+		needs = needs[1:]
+	}
+	for _, need := range needs {
 		if need == 0 {
 			break
 		}

@@ -61,6 +61,10 @@ type Record struct {
 	Bulk bool `cbor:"254,keyasint,omitempty" since:"13"` // from an import or a redistribution; see webhook_bulk.go
 
 	NewRequest bool `cbor:"156,keyasint,omitempty" since:"14"` // a customer has returned to an open, assigned conversation
+
+	// For queue.alert: whether nobody was at work for its customers, and why they wait.
+	Unstaffed   bool        `cbor:"245,keyasint,omitempty" since:"14"`
+	WaitReasons WaitReasons `cbor:"246,keyasint,omitempty" since:"14"`
 }
 
 // An OwnerChange holds a contact's owner before and after an event. It is zero if the owner stayed.

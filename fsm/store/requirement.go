@@ -22,7 +22,7 @@ const (
 // A Requirement is what an agent must have to be assigned the conversation automatically. Omitted
 // fields are not checked.
 type Requirement struct {
-	// A language that must be in the agent's `languages`.
+	// A language that must be in the agent's `languages`. `es` there also covers variants such as `es-MX` and `es_419`.
 	Language string `json:"language" cbor:"1,keyasint,omitempty"`
 	// A region that must be in the agent's `regions`.
 	Region string `json:"region" cbor:"2,keyasint,omitempty"`
@@ -174,7 +174,7 @@ func (n SkillNeed) String() string {
 	return n.Skill + ">=" + strconv.Itoa(int(n.Level))
 }
 
-// IsMetBy reports whether agent meets every part of the requirement.
+// IsMetBy reports whether agent meets every part of the requirement literally. Routing uses State.MeetsRequirement.
 func (r Requirement) IsMetBy(agent Agent) bool {
 	for _, need := range r.Parts() {
 		if !need.Met(&agent) {

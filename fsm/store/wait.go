@@ -6,7 +6,7 @@ import "github.com/rondohq/rondo/rotation"
 // It has two halves. PossibleWait reads only the conversation, so that the result can be indexed. TermsOfWait adds the
 // agent's presence and the settings, for a whole class of conversations at once.
 
-// A WaitReason says why a customer waits. The numbers are not stored.
+// A WaitReason says why a customer waits. The numbers are stored.
 type WaitReason uint8
 
 // Reasons for a wait.
@@ -198,19 +198,6 @@ func (s *State) alertAfterMs(handle TeamHandle, held bool) int64 {
 	default:
 		return team.Rotation.AlertAfterMs
 	}
-}
-
-// IsAtWork reports whether the agent can be expected to respond. One who has never set a status is at work if
-// they need none: as a bot, or in a team that assigns to unavailable members, unless their shifts say otherwise.
-func (s *State) IsAtWork(agent *Agent, handle TeamHandle) bool {
-	if agent.Removed || agent.Suspended {
-		return false
-	}
-	if agent.LatestPresence != 0 || agent.Presence.Status == rotation.StatusAvailable {
-		return agent.Presence.Status == rotation.StatusAvailable
-	}
-	team := s.Teams.Find(handle)
-	return agent.Kind == Bot || team != nil && team.Rotation.AssignTo != rotation.AssignToAvailable && !s.isOffShift(agent.Handle)
 }
 
 // HasWaitBegun reports whether the time of a class counts, given a row of its agent.

@@ -15,6 +15,16 @@ type WaitClock struct {
 
 	Unassigned LatestAlert `cbor:"5,keyasint,omitzero" since:"13"`
 	Held       LatestAlert `cbor:"6,keyasint,omitzero" since:"13"` // see WaitReason.UsesHeldAlert
+
+	Alerted []ClassAlert `cbor:"7,keyasint,omitempty" since:"14"` // sorted by agent and reason; copy on write
+
+	// Notified holds the people who were told that nobody is at work here; copy on write. See ApplyDailyLimit.
+	Notified   []NotifiedAgent `cbor:"8,keyasint,omitempty" since:"14"`
+	ReminderMs int64           `cbor:"9,keyasint,omitempty" since:"14"` // when to repeat the alerts that the daily limit held back
+
+	// Until MorningEndMs, the team is working off the night's customers. Its queue is not late before DrainingUntilMs.
+	MorningEndMs    int64 `cbor:"10,keyasint,omitempty" since:"14"`
+	DrainingUntilMs int64 `cbor:"11,keyasint,omitempty" since:"14"`
 }
 
 // A LatestAlert is the latest alert about the waits that share an alert time. It covers those that began before it.
@@ -41,6 +51,17 @@ func (t WaitClocks) Put(row WaitClock) { t.set(row.TeamInbox, &row) }
 func (t WaitClocks) OfGroup(at TeamInbox) (clocks []WaitClock) {
 	for clock := range t.From(at.AlertGroup()) {
 		if clock.AlertGroup() != at.AlertGroup() {
+			break
+		}
+		clocks = append(clocks, clock)
+	}
+	return clocks
+}
+
+// OfTeam returns the clocks of a team or, for 0, of all inboxes without one.
+func (t WaitClocks) OfTeam(team TeamHandle) (clocks []WaitClock) {
+	for clock := range t.From(TeamInbox{Team: team}) {
+		if clock.Team != team {
 			break
 		}
 		clocks = append(clocks, clock)
@@ -109,6 +130,9 @@ func (s *State) WaitDeadline(clock *WaitClock, w Wait, terms WaitTerms) int64 {
 		if w.Reason != WaitQueued && w.Reason != WaitBot && i+2 == len(clock.Pauses) {
 			dueMs = max(dueMs, openedMs+s.alertAfterMs(w.Team, true))
 		}
+	}
+	if w.Reason == WaitQueued {
+		dueMs = max(dueMs, clock.DrainingUntilMs)
 	}
 	// A break does not count once it is over, either. The limit keeps repeated breaks from postponing the alert for ever.
 	afterReturnMs := min(terms.returnedMs+terms.AlertAfterMs, dueMs+BreakAllowanceMs)

@@ -9,6 +9,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/rondohq/rondo/fsm/query/mention"
 	"github.com/rondohq/rondo/fsm/store"
@@ -65,6 +66,7 @@ type Finding struct {
 	Command string // supplies it; words in capitals are placeholders
 
 	OverriddenBy store.RuleID // set with OverriddenCode
+	FixedInTeam  store.TeamID // set if an inbox's setting needs a change of its team
 
 	DetailText, CommandText mention.Text // Detail and Command, for a caller who may not see everything
 }
@@ -108,7 +110,11 @@ func checkSettings(settings []Setting, s subject) (findings []Finding) {
 				continue
 			}
 			if missing := condition.check(s); missing != nil {
-				findings = append(findings, newFinding(setting.Path, condition, missing))
+				found := newFinding(setting.Path, condition, missing)
+				if s.inbox.Handle != 0 && strings.HasPrefix(missing.command, "rondo team ") {
+					found.FixedInTeam = s.team.ID
+				}
+				findings = append(findings, found)
 			}
 		}
 	}

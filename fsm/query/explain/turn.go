@@ -90,7 +90,7 @@ func describeRequirements(s explainer) string {
 func (s explainer) describeUnmetRequirements(agent store.Agent) string {
 	var parts []string
 	for _, d := range s.recordedRequirements() {
-		if _, lacks, requires, known := d.texts(s); known && !requires.IsMetBy(agent) {
+		if _, lacks, requires, known := d.texts(s); known && !s.state.MeetsRequirement(agent, requires) {
 			parts = append(parts, lacks)
 		}
 	}

@@ -182,7 +182,7 @@ func (j assigneeChecker) mayTake(at stepLocation, step store.AssignStep, inbox s
 		return false
 	}
 	required := requirementsAtStep(at, step)
-	if !required.IsMetBy(agent) {
+	if !j.state.MeetsRequirement(agent, required) {
 		return false
 	}
 	return (!slices.Contains(step.Match, "language") || required.Language != "" || len(agent.Languages) > 0) &&

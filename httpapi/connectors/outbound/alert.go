@@ -59,6 +59,9 @@ func (w translation) formatAlert(view *store.State, c store.Connector, n notific
 	if len(ids) > 1 && isComplete {
 		line.text += fmt.Sprintf(" (%d)", len(ids))
 	}
+	if reasons := describeAlertReasons(c.Setting(LanguageSetting), n); reasons != "" {
+		line.text += " – " + reasons
+	}
 	if len(ids) == 1 && isComplete {
 		line.link = consoleLink(c, "story", string(ids[0]))
 	} else if list := consoleLink(c, "conversations"); list != "" {

@@ -85,6 +85,21 @@ test("a lead entered by hand is assigned with its note, and entering it again co
   assert.deepEqual(page.pageErrors, []);
 });
 
+test("time off is entered in the time zone of the agent's shifts", async () => {
+  await createDesk(node, "Tokyo", ["Kei"]);
+  const shifts = [{ name: "day", days: ["mon"], from: "09:00", to: "17:00", agents: [{ agent: "kei" }] }];
+  await api("PUT", "/schedules/tokyo", { name: "Tokyo", zone: "Asia/Tokyo", presence: true, shifts });
+  const page = await openPage(browser, `${node.url}/#/people/kei?timeOff=new`, { as: "root", timezoneId: "America/Los_Angeles" });
+  const day = new Date(Date.now() + 10 * 86_400_000).toISOString().slice(0, 10);
+  await page.getByLabel("First day").fill(day);
+  await page.getByLabel("Last day").fill(day);
+  await button(page.getByRole("dialog"), "Save").click();
+  await button(page, "Cancel time off").waitFor();
+  const { planned } = await field("/agents/kei", "presence")();
+  assert.deepEqual([planned.from, planned.until].map(Date.parse), [`${day}T00:00+09:00`, `${day}T24:00+09:00`].map(Date.parse));
+  await page.close();
+});
+
 test("a new agent joins teams at once, and time off has dates and a deputy", async () => {
   await createDesk(node, "Late", ["Lia"]);
   const page = await openPage(browser, `${node.url}/#/people`, { as: "root", timezoneId: "Asia/Tokyo" });

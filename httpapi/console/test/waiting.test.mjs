@@ -14,7 +14,7 @@ const customerOf = (id) => ({ address: `${id}@example.com`, name: `Customer of $
 /** Each case is a team. `before` and `after` run around the customer's arrival, and `request` adds to it. */
 const cases = {
   unstaffed: { text: "Nobody is available in unstaffed", before: leave },
-  language: { text: "meets the requirements", request: { requires: { language: "tlh" } } },
+  language: { text: "Needs the language tlh", request: { requires: { language: "tlh" } } },
   full: { text: "full is full", team: { capacity: { open: 1 } }, before: (id) => sendCustomerMessage(node, "Earlier", id) },
   manual: { text: "Not claimed", before: (id) => setInbox(id, { mode: "manual" }) },
   unknown: { text: "Unknown sender", before: (id) => setInbox(id, { assign_unknown: false }) },

@@ -42,6 +42,9 @@ var fieldEnums = map[string][]string{
 	"reports.problemFix.action":        reports.FixActions(),
 	"reports.affectedCustomers.reason": store.WaitReasonNames,
 
+	"reports.problemCause.kind":     reports.ProblemCauseKinds,
+	"teams.earlyStartRemedy.action": {"inbox_hours", "team_order"},
+
 	"render.inboxAssignmentView.unclaimed_waits":  store.WaitPolicyNames[1:],
 	"render.inboxAssignmentView.excluded_waits":   store.WaitPolicyNames[1:],
 	"render.inboxAssignmentView.unanswered_waits": store.WaitPolicyNames[1:],

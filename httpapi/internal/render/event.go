@@ -80,6 +80,10 @@ type EventDetails struct {
 	LaterReply bool `json:"later_reply,omitempty"`
 	// Whether an agent reported the reply, and not the channel. Omitted if false.
 	SelfReported bool `json:"self_reported,omitempty"`
+	// Why the customers of a `queue.alert` wait. Omitted for other events.
+	WaitReasons []string `json:"wait_reasons,omitempty"`
+	// Whether nobody was at work for the customers of a `queue.alert`. Omitted if false.
+	Unstaffed bool `json:"unstaffed,omitempty"`
 
 	eventRun
 
@@ -91,6 +95,7 @@ type EventDetails struct {
 func viewEventDetails(v *store.State, rec store.Record) EventDetails {
 	reported := EventDetails{Tags: append([]string{}, rec.Tags...), From: FormatTimestamp(rec.FromMs), Until: FormatTimestamp(rec.UntilMs), PlannedBy: OrNull(rec.PlannedBy), Merged: OrNull(v.Contacts.IDOf(rec.MergedContact)), Shift: OrNull(rec.Shift), Turns: rec.Turns, LaterReply: rec.LaterReply, eventRun: viewEventRun(rec)}
 	reported.SelfReported = rec.SelfReported
+	reported.WaitReasons, reported.Unstaffed = rec.WaitReasons.Names(), rec.Unstaffed
 	if rec.Event == store.ConversationPrioritized {
 		reported.Priority = new(rec.Priority)
 	}

@@ -22,6 +22,8 @@ type PresenceView struct {
 	WrapUpUntil Timestamp `json:"wrap_up_until"`
 	// All planned presences, soonest first.
 	Plans []presencePlanView `json:"plans"`
+	// The time zone in which to enter the agent's time off: that of their calendar, or else of their shifts. Omitted if unknown.
+	Zone string `json:"zone,omitempty"`
 	absenceEnd
 
 	agent store.AgentHandle
@@ -83,6 +85,7 @@ func ViewPresence(v *store.State, row store.Agent) PresenceView {
 		LeaseSeconds: LeaseSecondsOrNull(p.Lease.PeriodMs), LeaseExpires: FormatTimestamp(p.LeaseExpiresMs(v)), Deputy: AgentIDOrNull(v, p.Deputy), agent: row.Handle,
 		WrapUpUntil: FormatTimestamp(row.WrapUpMs), Plans: []presencePlanView{},
 	}
+	view.Zone = findAgentZone(v, row)
 	view.Indefinite = p.IsIndefinite()
 	isRequested := row.LatestPresence != 0 && p.Reason != fsm.ReasonShift && !p.Lease.Awaiting
 	if isRequested && p.UntilMs == 0 && !p.Indefinite && !row.Suspended {
@@ -102,6 +105,16 @@ func ViewPresence(v *store.State, row store.Agent) PresenceView {
 		view.Planned = &view.Plans[0]
 	}
 	return view
+}
+
+func findAgentZone(v *store.State, agent store.Agent) string {
+	if agent.Calendar != nil {
+		return agent.Calendar.Zone
+	}
+	if schedule, found := store.First(v.Schedules.ControllingPresenceOf(v, agent.Handle)); found {
+		return v.Schedules.Find(schedule).Zone
+	}
+	return ""
 }
 
 // LeaseSecondsOrNull converts milliseconds to seconds. 0 becomes null.

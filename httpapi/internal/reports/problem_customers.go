@@ -27,9 +27,10 @@ type waitingSummary struct {
 	sinceMs int64
 	inboxes []store.InboxHandle
 
-	code      string // of the most serious problem; "": none
-	obstacle  fsm.QueueObstacle
-	fullInbox store.InboxHandle
+	code       string // of the most serious problem; "": none
+	obstacle   fsm.QueueObstacle
+	obstacleAt store.TeamInbox
+	lateFor    []store.AgentHandle // the agents for whom customers have waited too long
 }
 
 // A waitingSurvey finds the problems of waiting customers for one access scope.
@@ -95,6 +96,9 @@ func (s *waitingSurvey) addWaits(at store.TeamInbox) {
 		if isLate {
 			summary.raiseCode("long_wait")
 		}
+		if w.Agent != 0 && (isLate || w.Reason == store.WaitEscalation) {
+			summary.lateFor = append(summary.lateFor, w.Agent)
+		}
 		s.diagnose(summary, w, isStaffed || terms.CountsFromMs > s.nowMs)
 	}
 	if hasAlert && len(s.view.AlertRecipients(at)) == 0 {
@@ -150,7 +154,7 @@ func (s *waitingSurvey) diagnoseQueue(summary *waitingSummary, at store.TeamInbo
 		summary.raiseCode("at_capacity")
 	}
 	if obstacle > summary.obstacle {
-		summary.obstacle, summary.fullInbox = obstacle, at.Inbox
+		summary.obstacle, summary.obstacleAt = obstacle, at
 	}
 }
 
@@ -176,8 +180,9 @@ func (s *waitingSurvey) describe(group waitingGroup) listedProblem {
 		p.Customers.Reason = group.reason
 		p.Detail += " (" + strings.ReplaceAll(group.reason, "_", " ") + ")"
 	}
+	s.explain(&p, summary)
 	if summary.obstacle == fsm.AtInboxLimit {
-		p.setFix("inbox_capacity", string(s.view.Inboxes.IDOf(summary.fullInbox)))
+		p.setFix("inbox_capacity", string(s.view.Inboxes.IDOf(summary.obstacleAt.Inbox)))
 	} else if summary.obstacle == fsm.AtTeamLimit && group.at.Team != 0 {
 		p.setFix("team_capacity", p.Subject.ID)
 	}

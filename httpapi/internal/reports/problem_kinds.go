@@ -56,6 +56,7 @@ var problemKinds = []problemKind{
 	{"cluster_near_limit", warning, "cluster", "The cluster is near a limit"},
 	{"replies_not_reported", warning, "worked_elsewhere", "Old conversations pile up in {name}, where no replies are reported"},
 	{"setting_without_effect", warning, "setting", "A setting of {name} has no effect"},
+	{"early_starters", warning, "inbox_hours", "Shifts start apart in {name}, so turns are uneven"},
 	{"closed", info, "customers", "{name} is closed"},
 }
 
@@ -73,6 +74,13 @@ var fixCommands = map[string]string{
 	"inbox_capacity": "rondo inbox set {id} --max-open NUMBER",
 
 	"worked_elsewhere": "rondo inbox set {id} --worked-elsewhere",
+
+	"agent":         "rondo agent show {id}",
+	"agent_skills":  "rondo agent set AGENT",
+	"inbox_access":  "rondo inbox access add {id} AGENT",
+	"inbox_members": "rondo inbox show {id}",
+	"inbox_hours":   "rondo inbox set {id} --hours SCHEDULE --outside-hours wait",
+	"schedule":      "rondo schedule show {id}",
 }
 
 // ProblemCodes returns all codes, most serious first.

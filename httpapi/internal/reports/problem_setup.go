@@ -122,6 +122,9 @@ func (h *Handlers) findSettingProblems(r reportRequest, by fsm.Caller) (problems
 		p.Setting = &setting
 		if !by.IsIsolated() { // it can name a hidden resource, which only Setting masks
 			p.Fix.Command = setting.Command
+			if kind, id := setting.FixedIn(); id != "" {
+				p.Fix.Kind, p.Fix.ID = kind, id
+			}
 		}
 		problems = append(problems, p)
 	}

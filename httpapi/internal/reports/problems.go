@@ -54,6 +54,10 @@ type listedProblem struct {
 	Customers *affectedCustomers        `json:"customers,omitempty"` // Omitted if the problem is not about particular customers.
 	Setting   *teams.IneffectiveSetting `json:"setting,omitempty"`   // Only for `setting_without_effect`.
 	Agents    []store.AgentID           `json:"agents,omitempty"`    // The agents' ids. Only for `members_unreachable` and `no_email_address`.
+
+	Causes     []problemCause    `json:"causes,omitempty"`      // Up to five agents, requirements or lists. Omitted if there are none.
+	MoreCauses bool              `json:"more_causes,omitempty"` // Whether there are further causes. Omitted if false.
+	EarlyStart *teams.EarlyStart `json:"early_start,omitempty"` // Only for `early_starters`.
 }
 
 // A problemSubject is what has a problem.
@@ -66,8 +70,11 @@ type problemSubject struct {
 // A problemFix is where to fix a problem.
 type problemFix struct {
 	Action  string `json:"action"`       // What to open.
-	ID      string `json:"id,omitempty"` // The id of the team, inbox, connector or webhook to open.
+	ID      string `json:"id,omitempty"` // The id of the resource to open.
 	Command string `json:"command"`      // A CLI command that fixes the problem or shows its details. Words in capitals are placeholders.
+
+	// For `setting`: `team`, `inbox` or `rule`, if the fix is in another resource than the subject. Otherwise omitted.
+	Kind string `json:"kind,omitempty"`
 }
 
 // An affectedCustomers is the customers who have a problem.
@@ -94,6 +101,7 @@ func (h *Handlers) listProblems(ctx context.Context, a *rest.API, r reportReques
 	problems = append(problems, h.findDisruptions(ctx, a, r, by)...)
 	problems = append(problems, h.findSettingProblems(r, by)...)
 	problems = append(problems, findUnreportedReplies(r, by)...)
+	problems = append(problems, findEarlyStartProblems(r, by)...)
 	slices.SortStableFunc(problems, func(x, y listedProblem) int {
 		return cmp.Or(cmp.Compare(problemRank(x.Code), problemRank(y.Code)), cmp.Compare(y.customerCount(), x.customerCount()))
 	})

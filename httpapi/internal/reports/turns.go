@@ -5,6 +5,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/httpapi/internal/teams"
 )
 
 // A TurnsReport is the distribution of turns among agents.
@@ -25,6 +26,8 @@ type TurnsReport struct {
 	Requirements []requirementTurns `json:"requirements"`
 	Relaxations  int                `json:"relaxations"` // The number of steps in which required skills were relaxed.
 	Relaxed      int                `json:"relaxed"`     // The number of conversations and leads that had at least one such step.
+	// The teams whose current shifts start apart, and whose early starters are above their share. Omitted if there are none.
+	EarlyStarts []teams.EarlyStart `json:"early_starts,omitempty"`
 }
 
 // A requirementTurns counts the decisions that required the same language, region and skills.
@@ -125,7 +128,7 @@ func (h *Handlers) getTurnsReport(a *rest.API, c *rest.Request) (rest.Response, 
 	}
 	shares := h.ledger.TurnReport(r.view, r.period)
 	view := TurnsReport{r.periodView, render.FormatTimestamp(shares.MembersSinceMs), !r.view.Settings.Reports.HideAgents, shares.Turns, []AgentTurns{}, shares.ToAccountOwners, []turnAdjustment{},
-		[]requirementTurns{}, shares.Requirements.Relaxations, shares.Requirements.Relaxed}
+		[]requirementTurns{}, shares.Requirements.Relaxations, shares.Requirements.Relaxed, nil}
 	for _, row := range shares.Requirements.Demands {
 		view.Requirements = append(view.Requirements, requirementTurns(row))
 	}
@@ -142,6 +145,7 @@ func (h *Handlers) getTurnsReport(a *rest.API, c *rest.Request) (rest.Response, 
 		item.Text += phrases[share.Agent]
 		view.Agents = append(view.Agents, item)
 	}
+	view.addEarlyStarts(findEarlyStarts(r, c.Principal.Caller(r.view)))
 	return reportResponse(c, r.view, "turns", view)
 }
 

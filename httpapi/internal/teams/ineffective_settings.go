@@ -41,6 +41,16 @@ type ineffectiveSettingView struct {
 
 	detailText, commandText mention.Text
 	kind                    store.ResourceKind
+	rule                    store.RuleID
+	team                    store.TeamID
+}
+
+// FixedIn returns the rule or team that takes away the setting's effect. id is empty if the setting's own resource does.
+func (v *ineffectiveSettingView) FixedIn() (kind, id string) {
+	if v.rule != "" {
+		return "rule", string(v.rule)
+	}
+	return "team", string(v.team)
 }
 
 // Redact masks the hidden resources that the texts name.
@@ -55,6 +65,7 @@ func (v *ineffectiveSettingsView) addFindings(kind store.ResourceKind, id, name 
 			Kind: kind.String(), ID: id, Name: name,
 			Setting: found.Setting, Needs: found.Needs, Code: found.Code, Detail: found.Detail, Command: found.Command,
 			detailText: found.DetailText, commandText: found.CommandText, kind: kind,
+			rule: found.OverriddenBy, team: found.FixedInTeam,
 		})
 	}
 }

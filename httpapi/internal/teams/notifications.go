@@ -29,6 +29,9 @@ type NotificationView struct {
 	Inbox        *string          `json:"inbox"`
 	Team         *string          `json:"team"`  // The team of the conversation or queue.
 	Actor        *string          `json:"actor"` // The actor who caused the event; null if the event is no longer retained.
+
+	WaitReasons []string `json:"wait_reasons,omitempty"` // Why the customers of an alert wait. Omitted for other notifications.
+	Unstaffed   bool     `json:"unstaffed,omitempty"`    // Whether nobody was at work for those customers. Omitted if false.
 }
 
 // A notificationList is a page of notifications with the agent's total unread count.
@@ -171,6 +174,7 @@ func viewNotification(v *store.State, by fsm.Caller, row store.Notification) Not
 	}
 	if rec, ok := v.Records.ByID(row.Record); ok && (!by.IsIsolated() || by.SeesRecord(v, rec)) {
 		view.Actor = render.OrNull(by.VisibleRecord(v, rec).Actor)
+		view.WaitReasons, view.Unstaffed = rec.WaitReasons.Names(), rec.Unstaffed
 	}
 	if by.HidesTeam(v, row.Team) {
 		view.Team = nil

@@ -31,6 +31,8 @@ var ScheduleResource = rest.Resource[store.ScheduleID, store.ScheduleHandle, sto
 	SetWarnings:  func(view *scheduleView, warnings []render.WarningView) { view.Warnings = warnings },
 	WarnOfRow:    warnOfShiftGaps,
 	Prepare:      AddScheduleHorizon,
+
+	WarnOfRequest: warnOfEarlyStarts,
 }
 
 var scheduleRoutes = append([]rest.Route{

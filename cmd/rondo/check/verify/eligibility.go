@@ -136,7 +136,8 @@ func (v *Verifier) addRequirementReasons(s *eligibility, a *agent, c *conversati
 	if a.config == nil {
 		s.unknown |= skipNotOnboarded | skipSuspended | reasonIf(c.requires.restrictionText() != "", skipRequirement)
 	} else {
-		s.certain |= reasonIf(!a.config.Onboarded, skipNotOnboarded) | reasonIf(a.config.Suspended, skipSuspended) | reasonIf(!c.requires.isMetBy(a), skipRequirement)
+		s.certain |= reasonIf(!a.config.Onboarded, skipNotOnboarded) | reasonIf(a.config.Suspended, skipSuspended)
+		s.certain |= reasonIf(!v.meetsRequirement(a, c.requires), skipRequirement)
 	}
 	in, known := v.servingInbox(c)
 	if s.unknown |= reasonIf(!known, skipNoAccess); in == nil {

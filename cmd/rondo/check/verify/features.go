@@ -19,12 +19,13 @@ const (
 	totalsResetOnChange         feature = 10 // Another strategy, period or time zone clears the totals.
 	leadsFollowAccess           feature = 12 // The access list of a form's inbox applies to a lead without an inbox.
 	sharedMornings              feature = 13 // Simultaneous presence changes precede any turn, and every backlog is queued.
+	languageVariants            feature = 14 // An agent with es also has es-MX and es_419.
 )
 
 // has reports whether the events so far show that f applies. For level 9 they must go back to the
 // cluster's creation, so evidence of a higher level does not stand in for it.
 func (v *Verifier) has(f feature) bool {
-	return f == 7 && v.level7 || f == 9 && v.level9 || f == 10 && v.level10 || f == 13 && v.level13
+	return f == 7 && v.level7 || f == 9 && v.level9 || f == 10 && v.level10 || f == 13 && v.level13 || f == 14 && v.level14
 }
 
 // learnFeatureLevel notes the levels that e is evidence of. A baseline is too; see loadBaseline.
@@ -33,6 +34,7 @@ func (v *Verifier) learnFeatureLevel(e *Event) {
 	v.level7 = v.level7 || e.shownFeatureLevel() >= 7
 	v.ownersNamed = v.ownersNamed || e.shownFeatureLevel() >= 9
 	v.level13 = v.level13 || e.shownFeatureLevel() >= 13
+	v.level14 = v.level14 || e.shownFeatureLevel() >= 14
 	v.level9 = v.level9 || e.Data.FoundedAt >= 9
 	v.level10 = v.level10 || max(e.Data.FoundedAt, e.Data.FeatureLevel) >= 10 || e.reservesForAgent() && e.Data.Routing.QueuedAt != 0
 }

@@ -44,6 +44,7 @@ type Verifier struct {
 	level7  bool
 	level10 bool
 	level13 bool
+	level14 bool
 
 	leadForms leadForms
 	// An event has shown feature level 9 or higher.

@@ -140,7 +140,8 @@ func (l *randomWorkload) randomSubset(values ...string) []string {
 }
 
 func (l *randomWorkload) randomRequirement() *store.Requirement {
-	return l.withSkills(&store.Requirement{Language: oneOf(l, "", "de", "en", "fr"), Region: oneOf(l, "", "n", "s", "e", "w"), Skill: rareValue(l, "tax")})
+	language := oneOf(l, "", "de", "en", "fr_CA")
+	return l.withSkills(&store.Requirement{Language: language, Region: oneOf(l, "", "n", "s", "e", "w"), Skill: rareValue(l, "tax")})
 }
 
 func (l *randomWorkload) putAgent(id store.AgentID) fsm.Command {

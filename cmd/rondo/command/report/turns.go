@@ -3,6 +3,7 @@ package report
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
@@ -28,6 +29,11 @@ type turnsReport struct {
 	Relaxations, Relaxed int
 
 	MembersSince *time.Time `json:"members_since"`
+	EarlyStarts  []struct {
+		Team     string
+		Agents   []string
+		Remedies []struct{ Detail, Command string }
+	} `json:"early_starts"`
 }
 
 type agentWork struct {
@@ -56,7 +62,24 @@ func showTurnsReport(p *cli.Printer, raw []byte) error {
 	if err := r.showAgents(p); err != nil {
 		return err
 	}
+	if err := r.showEarlyStarts(p); err != nil {
+		return err
+	}
 	return r.showRequirements(p)
+}
+
+func (r turnsReport) showEarlyStarts(p *cli.Printer) error {
+	for _, start := range r.EarlyStarts {
+		if err := p.Line("Shifts start apart in %s, which favours %s. You can:", start.Team, strings.Join(start.Agents, ", ")); err != nil {
+			return err
+		}
+		for _, remedy := range start.Remedies {
+			if err := p.Line("  %s: %s", remedy.Detail, remedy.Command); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 func (r turnsReport) showRequirements(p *cli.Printer) error {

@@ -110,7 +110,11 @@ func (a action) command(o *cli.Options) *cobra.Command {
 		}
 		o.AddWriteFlags(cmd, what)
 	}
+	a.addZoneFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if err := a.applyZoneFlag(cmd, o, args, texts); err != nil {
+			return err
+		}
 		body, query, err := a.buildBodyAndQuery(cmd, args, texts, lists)
 		if err != nil {
 			return err

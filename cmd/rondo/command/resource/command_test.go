@@ -54,6 +54,8 @@ func runWithHandler(t *testing.T, serve http.HandlerFunc, args ...string) (out s
 // TestActionRequests checks that each action sends exactly the request in its row.
 func TestActionRequests(t *testing.T) {
 	for _, c := range []struct{ args, line, body string }{
+		{"agent away a --from 2027-08-02 --until 2027-10-04 --zone Australia/Sydney", "PUT /v1/agents/a/presence",
+			`{"from":"2027-08-01T14:00:00Z","status":"away","until":"2027-10-03T13:00:00Z"}`},
 		{"agent away mallory --reason lunch", "PUT /v1/agents/mallory/presence", `{"reason":"lunch","status":"away"}`},
 		{"agent available mallory", "PUT /v1/agents/mallory/presence", `{"status":"available"}`},
 		{"agent release mallory --reason sick", "POST /v1/agents/mallory/release", `{"reason":"sick","to":"requeue"}`},
@@ -171,6 +173,7 @@ func TestUsageErrorsSendNothing(t *testing.T) {
 		"agent set a --role king":          "use agent, supervisor, admin",
 		"agent set a --onboarded=perhaps":  "use true or false",
 		"agent set a --field seat":         "use NAME=VALUE",
+		"agent away a --zone Mars":         "use agent, or a name",
 		"agent away a --until tomorrow":    "a time of day (17:30)",
 		"team set t --fallback nobody":     "use wait, team_inbox, agent:ID or team:ID",
 		"team set t --fallback agent":      "use wait, team_inbox, agent:ID or team:ID",

@@ -185,7 +185,7 @@ func (c *company) partsOfTeam(team string, at time.Duration) map[*person]float64
 
 func (p *person) statusAt(s setup, at time.Duration) string {
 	switch {
-	case absences[p.cohort].contains(at) && (p.cohort == onVacation || s.picksSignedOut): // see reportSick
+	case absences[p.cohort].contains(at) && (p.cohort == onVacation || s.picksSignedOut): // there, a release sets away
 		return "away"
 	case !p.isOnShift(at):
 		return "unavailable"

@@ -191,9 +191,5 @@ func (c *company) planAbsences() {
 }
 
 func (c *company) reportSick(agentPath string) {
-	if c.setup.picksSignedOut {
-		c.send("PUT", agentPath+"/presence", object{"status": "away", "reason": sickReason, "indefinite": true})
-		return
-	}
 	c.send("POST", agentPath+"/release", object{"to": "requeue", "reason": sickReason, "indefinite": true})
 }

@@ -112,6 +112,8 @@ func (c *company) isLate(w *customerWait) bool {
 		due = max(since, opening) + heldAlert
 	case !w.isQueued && c.now()%day >= 12*time.Hour && c.now()%day <= 13*time.Hour+alertAfter:
 		return false // it may be reserved for an agent who is at lunch
+	case w.isQueued && c.isDrainingBacklog(w.team):
+		return false
 	case !w.isQueued:
 		due = max(due, opening+heldAlert)
 	}
@@ -122,7 +124,6 @@ type listedProblem struct {
 	Code      string
 	Subject   struct{ Kind, ID string }
 	Customers *struct{ Count int }
-	Setting   struct{ Setting string }
 }
 
 // checkWaitsAreNoticed checks that each late customer is listed and has been alerted, and that each listed problem is real.
@@ -146,11 +147,31 @@ func checkWaitsAreNoticed(c *company) {
 		if unlisted[w.team] > 0 {
 			c.t.Fatalf("%s: %s (%+v) is not in the list %+v", timestamp(c.now()), id, *w, list.Items)
 		}
-		since, _ := c.waitingSince(w)
-		if !slices.ContainsFunc(c.alerts, func(a alert) bool { return a.team == w.team && a.at >= since && a.recipients > 0 }) {
+		if !c.wasAlerted(w) {
 			c.t.Fatalf("%s: nobody was notified of %s (%+v)", timestamp(c.now()), id, *w)
 		}
 	}
+}
+
+// wasAlerted reports whether someone was notified while the customer waited, in this absence of the assignee or an earlier
+// one. While the whole team is at lunch, and until it has had time to catch up, one notification stands for all customers.
+func (c *company) wasAlerted(w *customerWait) bool {
+	from, p := w.since, c.findPerson(w.assignee)
+	if lunch := c.staff[0].lunch; !c.setup.staggersLunch && (period{lunch.from, lunch.until + heldAlert}).contains(c.now()%day) {
+		from = min(from, c.now().Truncate(day)+lunch.from)
+	}
+	return slices.ContainsFunc(c.alerts, func(a alert) bool {
+		return a.team == w.team && a.at >= from && a.recipients > 0 && (p == nil || !p.isAtWork(a.at))
+	})
+}
+
+// isDrainingBacklog reports whether a team has just started or returned from lunch, and its queue is moving.
+func (c *company) isDrainingBacklog(team store.TeamID) bool {
+	isRecent := func(start time.Duration) bool { return period{start, start + heldAlert}.contains(c.now() % day) }
+	hasJustServed := func(r *receipt) bool {
+		return r.team == string(team) && r.way == byTurn && c.now()-r.at <= alertAfter+time.Minute
+	}
+	return (isRecent(c.workingHours().from) || isRecent(c.staff[0].lunch.until)) && slices.ContainsFunc(c.receipts, hasJustServed)
 }
 
 func (p listedProblem) team() store.TeamID {
@@ -183,9 +204,6 @@ func (c *company) checkProblemIsReal(problem listedProblem) {
 		"escalation_blocked": hasCustomers && isOpen && strings.Contains(c.setup.file, "escalations"),
 		"overdue":            len(c.waits) > 0 && strings.Contains(c.setup.file, "service_level"),
 		"below_target":       strings.Contains(c.setup.file, "service_level"),
-
-		// Some presets prepare the strategy least_open without choosing it.
-		"setting_without_effect": c.setup.preset != "" && problem.Setting.Setting == "rotation.least_open_by",
 	}
 	if !isReal[problem.Code] {
 		c.t.Fatalf("%s: %+v (%+v) is listed, with %d unattended customers", timestamp(c.now()), problem, problem.Customers, unattended)

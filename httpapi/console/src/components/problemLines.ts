@@ -24,12 +24,22 @@ export interface ProblemLine {
 
 const subjectName = ({ subject }: ListedProblem) => subject.name || subject.id || t.sla.noTeam;
 
-function findFixUrl({ code, agents, subject, fix: { action, id = "" } }: ListedProblem): string | false {
+function findFixUrl({ code, agents, subject, fix: { action, id = "", kind } }: ListedProblem): string | false {
   const team = subject.kind === "team" ? teams.value.get(subject.id ?? "") : undefined;
   const supervises = team ? canSuperviseTeam(team) : canSupervise();
   if (code === "members_unreachable") return supervises && routeUrlWithParams("people", { team: team?.id, invite: "open" });
   if (code === "no_email_address" && agents?.[0]) return supervises && routeUrl("people", agents[0]);
   switch (action) {
+    case "agent":
+      return supervises && routeUrl("people", id);
+    case "inbox_access":
+    case "inbox_hours":
+      return canAdminister() && (id ? routeUrl("inboxes", id, "routing") : routeUrl("inboxes"));
+    case "inbox_members":
+      return canAdminister() && routeUrl("inboxes", id);
+    case "schedule":
+      return supervises && routeUrl("schedules", id);
+    case "agent_skills":
     case "agents":
       return supervises && (team?.seats.length === 0 ? routeUrl("teams", id) : routeUrlWithParams("people", { team: team?.id }));
     case "team_capacity":
@@ -43,7 +53,8 @@ function findFixUrl({ code, agents, subject, fix: { action, id = "" } }: ListedP
     case "service_level":
       return id ? routeUrl("now", id) : conversationsUrl({ team: "none", status: "all", sla: "missed" });
     case "setting":
-      return team ? routeUrl("teams", id) : canAdminister() && routeUrl("inboxes", id);
+      if (kind === "rule") return supervises && routeUrl("rules", id);
+      return team || kind === "team" ? routeUrl("teams", id) : canAdminister() && routeUrl("inboxes", id);
     case "connector":
       return hasPermission("connectors.read") && routeUrl("connections", "in", id);
     case "webhook":
@@ -63,7 +74,16 @@ function listAgentNames(ids: string[]): string {
   return t.list(names);
 }
 
-function describeDetail({ code, agents, customers, setting, since, fix }: ListedProblem): string {
+function describeCauses({ causes = [], more_causes }: ListedProblem): string {
+  const phrases = [...new Set(causes.map(({ kind }) => kind))].map((kind) => {
+    const names = causes.filter((cause) => cause.kind === kind).map(({ name }) => name);
+    return interpolate(t.problems.causes[kind] ?? "{names}", { names: names.join(", ") });
+  });
+  return phrases.join(" · ") + (more_causes ? ", …" : "");
+}
+
+function describeDetail(problem: ListedProblem): string {
+  const { code, agents, customers, setting, since, fix, early_start } = problem;
   if (setting) return describeIneffectiveSetting(setting);
   if (code === "no_agent_available") return t.problems.nobodyWaiting;
   if (code === "replies_not_reported") return t.elsewhere.problem;
@@ -71,6 +91,8 @@ function describeDetail({ code, agents, customers, setting, since, fix }: Listed
     agents && listAgentNames(agents),
     customers && t.problems.waiting(customers.count),
     customers?.reason && customers.reason !== "queued" && t.problems.reasons[customers.reason],
+    describeCauses(problem),
+    early_start?.remedies.map(({ action }) => t.problems.remedies[action]).join(" "),
     fix.action === "inbox_capacity" && interpolate(t.problems.inboxCapacity, { inbox: inboxName(fix.id ?? "") }),
     since && interpolate(t.problems.since, { time: formatClockTime(since) }),
   ];

@@ -70,9 +70,17 @@ const conversationOf = ({ data }: Event) => data.conversation ?? data.submission
 export const noticeText = (kind: string, isForm: boolean) =>
   kind === "message_received" && isForm ? t.requests.submittedAgain : (t.notice[kind] ?? kind);
 
+/** Returns the reasons of an alert in brackets, or "" for another notification. */
+export function describeAlertReasons({ wait_reasons = [], unstaffed }: { wait_reasons?: string[]; unstaffed?: boolean }): string {
+  const labels: Record<string, string> = t.problems.reasons;
+  const reasons = wait_reasons.map((reason) => labels[reason] ?? reason);
+  if (unstaffed) reasons.push(t.problems.nobodyAvailable);
+  return reasons.length > 0 ? ` (${reasons.join(" · ")})` : "";
+}
+
 async function describeNotice(kind: string, event: Event): Promise<string> {
   const conversation = conversationOf(event);
-  const text = noticeText(kind, event.type === "form.submitted");
+  const text = noticeText(kind, event.type === "form.submitted") + describeAlertReasons(event.data);
   return conversation ? `${await loadCustomerName(conversation)}: ${text}` : text;
 }
 

@@ -35,6 +35,7 @@ export const timeOff: Texts["timeOff"] = {
   deputyHint: "Übernimmt die eigenen Kunden dieses Agenten. Alle anderen Konversationen teilt sich das Team.",
   reason: "Grund (optional)",
   reasonHint: "Nur für den Agenten, die Teamleitung und Admins sichtbar.",
+  zone: "Zeitzone",
   startsNow: "Der Status wechselt sofort auf „Abwesend“.",
   endsItself: "Nach dem letzten Tag gilt wieder der vorherige Status.",
   noEnd: "Ohne letzten Tag gilt die Abwesenheit, bis jemand sie beendet.",

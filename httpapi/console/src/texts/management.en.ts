@@ -33,6 +33,7 @@ export const timeOff = {
   deputyHint: "Gets this agent’s own customers. The team shares all other conversations.",
   reason: "Reason (optional)",
   reasonHint: "Visible only to the agent, supervisors and admins.",
+  zone: "Time zone",
   startsNow: "The status changes to Away now.",
   endsItself: "The previous status returns after the last day.",
   noEnd: "Without a last day, the absence lasts until someone ends it.",

@@ -18,6 +18,7 @@ export const warnings: typeof english = {
     duplicate_remains: "Ein anderer Kontakt hat offenbar dieselbe Adresse und wurde nicht geändert.",
     earlier_unassigned:
       "Früher eingegangene Konversationen werden nicht automatisch zugewiesen. Sie lassen sich über die Übersicht zuweisen.",
+    early_starters: "Die Schichten beginnen versetzt. Wer früher beginnt, erhält deutlich mehr. Die Übersicht zeigt, was hilft.",
     fallback_absent: "Der Ersatzagent ist nicht verfügbar, erhält aber weiterhin Konversationen.",
     inbox_nobody: "Niemand im Team kann die Konversationen dieses Postfachs übernehmen.",
     inbox_not_isolated: "Ein Postfach hat keine Zugriffsliste und ist deshalb für alle Agenten sichtbar.",

@@ -18,6 +18,7 @@ export const warnings = {
     default_assignee_absent: "The agent is not available, but still gets this inbox’s conversations.",
     duplicate_remains: "Another contact seems to have the same address, and was not changed.",
     earlier_unassigned: "Conversations that arrived earlier are not assigned automatically. Open them from the Overview, and assign them.",
+    early_starters: "Shifts start apart, so the early starters get far more turns. The Overview offers remedies.",
     fallback_absent: "The fallback agent is not available, but still gets conversations.",
     inbox_nobody: "No one in the team can take this inbox’s conversations.",
     inbox_not_isolated: "An inbox has no access list, so every agent sees it.",

@@ -4,44 +4,50 @@ import { setPresence } from "../../components/AwaySetting";
 import { FormDialog } from "../../components/FormDialog";
 import { compareNames } from "../../components/ParticipantPicker";
 import { indefiniteField, plansOf, statusReason } from "../../components/presence";
+import { listTimeZones } from "../../components/timeZones";
 import { useRouteParam } from "../../components/useRouteParam";
 import { runAction } from "../../data/actions";
 import { isUpgradedTo } from "../../data/api";
 import { clusterNow } from "../../data/clock";
 import { agentName, agents } from "../../data/directory";
+import { userTimeZone } from "../../data/overview";
 import { storedDraft } from "../../data/textDraft";
 import { writeRequest } from "../../data/writeRequest";
 import { showToast } from "../../shell/toast";
 import { interpolate, t } from "../../texts";
-import { formatClockTime, formatDayOrTime, formatShortDate, isMidnight } from "../../texts/times";
-import { formatIsoDate } from "../reports/period";
+import { formatClockTime, formatShortDate } from "../../texts/times";
+import { toInstant } from "../schedules/duties";
 
 type Absence = Pick<PresencePlan, "status" | "from" | "until" | "deputy" | "reason">;
 
-/** Returns the local midnight at which a day begins, `offset` days later. */
-function startOfDay(day: string, offset = 0): Date {
-  const date = new Date(`${day}T00:00`);
-  date.setDate(date.getDate() + offset);
-  return date;
+/** Days off are days in the agent's time zone, if Rondo knows it. */
+const zoneOf = ({ presence }: Agent) => presence.zone ?? userTimeZone;
+
+const addDays = (day: string, days: number) => new Date(Date.parse(day) + days * 86_400_000).toISOString().slice(0, 10);
+
+const dayOf = (time: string | number, timeZone: string) => new Date(time).toLocaleDateString("sv-SE", { timeZone });
+
+function startOfDay(day: string, zone: string): string {
+  const midnight = toInstant(day, "00:00", zone);
+  return dayOf(midnight, zone) === day ? midnight : toInstant(day, "01:00", zone); // some zones skip midnight in spring
 }
 
-const dayOf = (time: string | number) => formatIsoDate(new Date(time));
-
 /** The last day of an absence that ends at `until`. */
-const lastDayOf = (until: string) => dayOf(Date.parse(until) - 1);
+const lastDayOf = (until: string, zone: string) => dayOf(Date.parse(until) - 1, zone);
 
-const overlaps = ({ status, from, until }: Absence, days: { first: string; last: string }) =>
-  status !== "available" && (!days.last || dayOf(from) <= days.last) && (!until || lastDayOf(until) >= days.first);
+const overlaps = ({ status, from, until }: Absence, days: { first: string; last: string }, zone: string) =>
+  status !== "available" && (!days.last || dayOf(from, zone) <= days.last) && (!until || lastDayOf(until, zone) >= days.first);
 
 const planArgs = ({ id }: Agent, from: string) => ({ path: { id }, ...(isUpgradedTo(11) && { query: { from } }) });
 
-function describeAbsence({ status, from, until, deputy, reason }: Absence): string {
+function describeAbsence({ status, from, until, deputy, reason }: Absence, zone: string): string {
   const texts = t.timeOff;
-  const isOneDay = until && isMidnight(from) && isMidnight(until) && dayOf(from) === lastDayOf(until);
+  const isMidnight = (time: string) => lastDayOf(time, zone) !== dayOf(time, zone);
+  const isOneDay = until && isMidnight(from) && isMidnight(until) && dayOf(from, zone) === lastDayOf(until, zone);
   const period = interpolate(isOneDay ? texts.oneDay : until ? texts.period : texts.openPeriod, {
     status: t.status[status] ?? status,
-    from: formatDayOrTime(from),
-    until: !until ? "" : isMidnight(until) ? formatShortDate(lastDayOf(until)) : formatClockTime(until),
+    from: isMidnight(from) ? formatShortDate(dayOf(from, zone)) : formatClockTime(from),
+    until: !until ? "" : isMidnight(until) ? formatShortDate(lastDayOf(until, zone)) : formatClockTime(until),
   });
   return [period, statusReason(reason), deputy && interpolate(texts.coveredBy, { agent: agentName(deputy) })].filter(Boolean).join(" · ");
 }
@@ -57,7 +63,7 @@ export function TimeOff({ agent }: { agent: Agent }) {
     runAction("DELETE /v1/agents/{id}/presence/plan", planArgs(agent, from), { successMessage: texts.canceled });
   const row = (absence: Absence, key: string, endLabel: string, end: () => unknown) => (
     <li key={key} class="wrap">
-      <span class="grow">{describeAbsence(absence)}</span>
+      <span class="grow">{describeAbsence(absence, zoneOf(agent))}</span>
       <button type="button" class="button plain" onClick={() => setEditing(key)}>
         {texts.edit}
       </button>
@@ -87,15 +93,18 @@ export function TimeOff({ agent }: { agent: Agent }) {
 
 function TimeOffDialog({ agent, absence, onClose }: { agent: Agent; absence: Absence | undefined; onClose: () => void }) {
   const texts = t.timeOff;
-  const today = dayOf(clusterNow());
   const [initial] = useState({
-    first: absence && dayOf(absence.from) > today ? dayOf(absence.from) : today,
-    last: absence?.until ? lastDayOf(absence.until) : "",
+    first: dayOf(Math.max(absence ? Date.parse(absence.from) : 0, clusterNow()), zoneOf(agent)),
+    last: absence?.until ? lastDayOf(absence.until, zoneOf(agent)) : "",
+    zone: zoneOf(agent),
     deputy: absence?.deputy ?? "",
     reason: absence?.reason ?? "",
   });
   const [draft, setForm] = storedDraft<typeof initial>(`time off ${agent.id} ${absence?.from ?? "new"}`);
-  const form = draft.value ?? initial;
+  const form = { ...initial, ...draft.value };
+  const { zone } = form;
+  const today = dayOf(clusterNow(), zone);
+  const isUnchanged = (day: "first" | "last") => form[day] === initial[day] && zone === initial.zone;
   const close = () => {
     setForm(undefined);
     onClose();
@@ -105,13 +114,13 @@ function TimeOffDialog({ agent, absence, onClose }: { agent: Agent; absence: Abs
   const { lease_seconds } = agent.presence;
   const editsPlan = absence !== undefined && Date.parse(absence.from) > clusterNow();
   // A day that was not edited keeps its time of day, which the API or a calendar may have set.
-  const from = editsPlan && form.first === initial.first ? absence.from : form.first > today ? startOfDay(form.first).toISOString() : null;
+  const from = editsPlan && isUnchanged("first") ? absence.from : form.first > today ? startOfDay(form.first, zone) : null;
   const replaced = from && plansOf(agent.presence).find((plan) => plan.from !== absence?.from && (plan.from === from || !isUpgradedTo(11)));
   const running = from && agent.presence.status === "away" ? [{ ...agent.presence, from: agent.presence.since }] : [];
-  const overlapped = [...running, ...plansOf(agent.presence)].find((other) => other.from !== absence?.from && overlaps(other, form));
+  const overlapped = [...running, ...plansOf(agent.presence)].find((other) => other.from !== absence?.from && overlaps(other, form, zone));
   const submit = async () => {
     const path = { id: agent.id };
-    const until = form.last === initial.last ? (absence?.until ?? null) : form.last ? startOfDay(form.last, 1).toISOString() : null;
+    const until = isUnchanged("last") ? (absence?.until ?? null) : form.last ? startOfDay(addDays(form.last, 1), zone) : null;
     const body = { status: "away" as const, from, until, deputy: form.deputy || null, reason: form.reason.trim() || null, lease_seconds };
     await writeRequest("PUT /v1/agents/{id}/presence", {
       path,
@@ -125,7 +134,7 @@ function TimeOffDialog({ agent, absence, onClose }: { agent: Agent; absence: Abs
   const deputies = [...agents.value.values()]
     .filter((other) => other.id === form.deputy || (other.id !== agent.id && other.kind !== "bot" && !other.suspended))
     .sort((a, b) => compareNames(a.name, b.name));
-  const latest = formatIsoDate(startOfDay(today, 363)); // the API plans at most a year ahead
+  const latest = addDays(today, 363); // the API plans at most a year ahead
   return (
     <FormDialog title={interpolate(texts.titleFor, { agent: agent.name })} submitLabel={t.setup.save} onSubmit={submit} onClose={close}>
       <div class="field-pair">
@@ -138,6 +147,16 @@ function TimeOffDialog({ agent, absence, onClose }: { agent: Agent; absence: Abs
           <input type="date" min={form.first} max={latest} value={form.last} onInput={update("last")} />
         </label>
       </div>
+      <label>
+        {texts.zone}
+        <select value={zone} onChange={update("zone")}>
+          {Object.entries(listTimeZones(zone)).map(([id, name]) => (
+            <option key={id} value={id}>
+              {name}
+            </option>
+          ))}
+        </select>
+      </label>
       <label>
         {texts.deputy}
         <select value={form.deputy} onChange={update("deputy")}>
@@ -157,8 +176,8 @@ function TimeOffDialog({ agent, absence, onClose }: { agent: Agent; absence: Abs
       </label>
       <p class="small soft">{[!from && texts.startsNow, form.last ? texts.endsItself : texts.noEnd].filter(Boolean).join(" ")}</p>
       {agent.open > 0 && <p class="small soft">{texts.keepsOpen}</p>}
-      {replaced && <p class="late">{interpolate(texts.replaces, { absence: describeAbsence(replaced) })}</p>}
-      {!replaced && overlapped && <p class="late">{interpolate(texts.overlaps, { absence: describeAbsence(overlapped) })}</p>}
+      {replaced && <p class="late">{interpolate(texts.replaces, { absence: describeAbsence(replaced, zone) })}</p>}
+      {!replaced && overlapped && <p class="late">{interpolate(texts.overlaps, { absence: describeAbsence(overlapped, zone) })}</p>}
     </FormDialog>
   );
 }

@@ -13,6 +13,7 @@ import { routeUrl } from "../../shell/route";
 import { findScreen } from "../../shell/screens";
 import { interpolate, t } from "../../texts";
 import { Adjustments } from "./Adjustments";
+import { EarlyStarts } from "./EarlyStarts";
 import { listCauses, listOwnActions, summarizeShare, texts, workFigures } from "./fairness";
 import { exportFileName, type ReportQuery, refreshMs } from "./period";
 import { Requirements } from "./Requirements";
@@ -64,6 +65,7 @@ export function FairnessReport({ query: { today: _, ...query }, live }: { query:
         {agents.length > 0 && <CsvExportButton fileName={exportFileName(t.reports.turns, query)} table={() => toTable(agents)} />}
       </div>
       <RetentionWarning report={report} />
+      <EarlyStarts list={report.early_starts ?? []} />
       {report.to_account_owners > 0 && (
         <p class="soft">{interpolate(t.accounts.toOwners, { n: t.reports.number(report.to_account_owners) })}</p>
       )}
