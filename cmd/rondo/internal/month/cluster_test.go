@@ -71,10 +71,10 @@ func (v *virtualCluster) Age() time.Duration                   { return 0 }
 func (v *virtualCluster) Changed() <-chan struct{}             { return nil }
 func (v *virtualCluster) Upgrade() httpapi.Upgrade             { return httpapi.Upgrade{Finished: true} }
 
-func (c *company) startCluster() {
-	c.clock = &timeline.Timeline{State: store.NewState(), NowMs: monthStart.UnixMilli(), Observe: c.observe}
+func (c *company) startCluster(level uint32, observe func(*store.Record)) {
+	c.clock = &timeline.Timeline{State: store.NewState(), NowMs: monthStart.UnixMilli(), Observe: observe}
 	c.clock.MustApply(system, fsm.BeginTerm{Node: "n1", Term: 1, Collation: collation.Version, ClusterID: "month"})
-	c.clock.MustApply(system, fsm.RaiseSemantics{To: store.MaxFeatureLevel, Founding: true})
+	c.clock.MustApply(system, fsm.RaiseSemantics{To: level, Founding: true})
 	c.cluster = &virtualCluster{clock: c.clock}
 	c.cluster.publish()
 	options := httpapi.Options{Cluster: c.cluster, Stopping: c.t.Context(), Timeout: 20 * time.Second}

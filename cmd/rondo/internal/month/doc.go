@@ -3,4 +3,6 @@
 //
 // Start with month_test.go, which lists the checks. setups_test.go has the configurations, staff_test.go the people and
 // their hours, customers_test.go the work, and ledger_test.go the test's own record of who got what.
+//
+// The files careless*_test.go have people who neither reply, close nor start together, and judge alerts and warnings.
 package month

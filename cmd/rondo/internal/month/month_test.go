@@ -66,7 +66,7 @@ func newCompany(t *testing.T, s setup, seed uint64) *company {
 	c.open = map[store.ConversationID]*receipt{}
 	c.formerHolders = map[store.ConversationID][]store.AgentHandle{}
 	c.waits = map[store.ConversationID]*customerWait{}
-	c.startCluster()
+	c.startCluster(store.MaxFeatureLevel, c.observe)
 	c.configure(seed)
 	return c
 }

@@ -1,0 +1,288 @@
+package month
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/scripts/tier"
+)
+
+// What a team that leaves Rondo alone can expect.
+const (
+	maxAlertsPerWeek  = 2
+	maxAlertsPerNight = 1
+	maxWarningPercent = 5
+	maxTurnsApart     = 3
+	noticeWithin      = 2 * time.Hour // of working time
+	establishedAfter  = 3 * day
+)
+
+// The list of problems is read once in each sampleStep of working time.
+const sampleStep = 15 * time.Minute
+
+// An office is one run of a workplace. In its last week, a customer is stranded and an agent falls sick.
+type office struct {
+	*company
+	workplace
+	length time.Duration
+
+	workers     map[store.AgentID]*worker
+	members     []*worker
+	supervisors []*worker
+
+	alertTimes     map[store.AgentID][]time.Duration
+	samples        map[time.Duration][]string        // by week: the first warning of each sample, or ""
+	unnoticed      map[store.ContactID]time.Duration // the working time since the request
+	missedRequests int
+	ownedSince     map[store.ContactHandle]time.Duration
+	movedOwners    int
+	turns          map[store.AgentID]int // before the last week
+}
+
+func TestCarelessMonth(t *testing.T) {
+	tier.Require(t, tier.CI)
+	for _, w := range workplaces {
+		for _, seed := range tier.Seeds(tier.Pick(0, 1, 2)) {
+			t.Run(fmt.Sprint(w.name, "/", seed), func(t *testing.T) {
+				if w.weeks > 5 || w.strandsCustomers {
+					tier.Require(t, tier.All)
+				}
+				o := newOffice(t, w, seed)
+				o.run()
+				o.checkHealthyWeeks()
+				o.checkNights()
+				o.checkCustomers()
+				o.checkEarlyStarter()
+				checkHistoryVerifies(o.company)
+			})
+		}
+	}
+}
+
+func newOffice(t *testing.T, w workplace, seed uint64) *office {
+	o := &office{
+		company:    &company{t: t, random: rand.New(rand.NewPCG(seed, 0))},
+		workplace:  w,
+		length:     time.Duration(cmp.Or(w.weeks, tier.Pick(0, 3, 5))) * week,
+		workers:    map[store.AgentID]*worker{},
+		alertTimes: map[store.AgentID][]time.Duration{},
+		samples:    map[time.Duration][]string{},
+		unnoticed:  map[store.ContactID]time.Duration{},
+		ownedSince: map[store.ContactHandle]time.Duration{},
+		turns:      map[store.AgentID]int{},
+	}
+	level := uint32(store.MaxFeatureLevel)
+	if w.isUpgraded {
+		level = uint32(feature.WaitAlerts)
+	}
+	o.startCluster(level, o.observeOutcomes)
+	o.configureWorkplace()
+	return o
+}
+
+func (o *office) lastWeek() period { return period{o.length - week, o.length} }
+
+func (o *office) run() {
+	o.planCustomers()
+	o.planTimeOff()
+	o.planStatuses()
+	o.planStrandedCustomer()
+	for at := time.Duration(0); at < o.length; at += sampleStep {
+		o.plan(o.drawTime(period{at, at + sampleStep}), o.sample)
+	}
+	for at := week; at < o.length; at += week {
+		o.plan(at, o.extendSchedules)
+	}
+	if o.isUpgraded {
+		o.plan(upgradeTime, o.upgrade)
+	}
+	if err := o.clock.RunUntil(o.t.Context(), monthStart.Add(o.length).UnixMilli()); err != nil {
+		o.t.Fatalf("%s: %v", timestamp(o.now()), err)
+	}
+}
+
+func (o *office) observeOutcomes(rec *store.Record) {
+	state := o.clock.State
+	for _, notice := range rec.Notices {
+		o.observeNotice(rec, notice)
+	}
+	if rec.OwnerChange != (store.OwnerChange{}) {
+		if rec.OwnerChange.From != 0 && o.now()-o.ownedSince[rec.Contact] > establishedAfter {
+			o.movedOwners++
+		}
+		o.ownedSince[rec.Contact] = o.now()
+	}
+	if rec.Decision != nil && rec.Decision.Turn && o.now() < o.lastWeek().from {
+		o.turns[state.Agents.IDOf(rec.Decision.Assignee)]++
+	}
+	if o.isSupport && (rec.Decision != nil || rec.Event == store.MessageReceived) {
+		o.planSupport(state.Conversations.IDOf(rec.Conversation))
+	}
+}
+
+// observeNotice counts only emails, except that support agents watch the console.
+func (o *office) observeNotice(rec *store.Record, notice store.Notice) {
+	id := o.clock.State.Agents.IDOf(notice.Agent)
+	w, isEmail := o.workers[id], notice.Channels&store.ChannelEmail != 0
+	isAlert := notice.Kind == store.NoticeWaiting || notice.Kind == store.NoticeHeld
+	isWork := notice.Kind != store.NoticeReassigned && notice.Kind != store.NoticeUnassigned
+	switch {
+	case isAlert && isEmail:
+		o.alertTimes[id] = append(o.alertTimes[id], o.now())
+		if w != nil && (w.isOnTimeOff(o.now()) || len(o.supervisors) > 1 && !w.isAtWork(o.now())) {
+			o.t.Errorf("%s: an alert went to %s, who is absent", timestamp(o.now()), id)
+		}
+	case isWork && (isEmail || o.isSupport) && w != nil && !w.isOnTimeOff(o.now()):
+		delete(o.unnoticed, o.clock.State.Contacts.IDOf(rec.Contact))
+	}
+}
+
+func (o *office) listWarnings() (codes []string) {
+	var list struct {
+		Items []struct{ Code, Severity string }
+	}
+	o.get("/v1/reports/problems", &list)
+	for _, problem := range list.Items {
+		if problem.Severity != "info" {
+			codes = append(codes, problem.Code)
+		}
+	}
+	return codes
+}
+
+func (o *office) sample() {
+	if !o.isAnyoneAtWork(o.now()) {
+		return
+	}
+	start := o.now().Truncate(week)
+	o.samples[start] = append(o.samples[start], cmp.Or(o.listWarnings()...))
+	for contact := range o.unnoticed {
+		o.unnoticed[contact] += sampleStep
+		if o.unnoticed[contact] > noticeWithin {
+			o.missedRequests++
+			delete(o.unnoticed, contact)
+		}
+	}
+}
+
+// mostAlertsIn returns the highest number of alerts that one person got.
+func (o *office) mostAlertsIn(in period) (most int) {
+	for _, times := range o.alertTimes {
+		first, _ := slices.BinarySearch(times, in.from)
+		end, _ := slices.BinarySearch(times, in.until)
+		most = max(most, end-first)
+	}
+	return most
+}
+
+// planStrandedCustomer lets a customer whom nobody can serve arrive at night, when the daily limit may hold back alerts.
+func (o *office) planStrandedCustomer() {
+	wait := period{o.lastWeek().from + day + 4*time.Hour, o.lastWeek().from + day + 10*time.Hour}
+	o.plan(wait.from, func() {
+		from := object{"address": "+358401234567"}
+		o.send("POST", "/v1/conversations", object{"id": "stranded", "inbox": "web", "from": from, "requires": object{"language": "fi"}})
+	})
+	o.plan(wait.until, func() {
+		if warnings := o.listWarnings(); !slices.Contains(warnings, "no_matching_agent") {
+			o.t.Errorf("the stranded customer is not listed in %v", warnings)
+		}
+		if o.mostAlertsIn(wait) == 0 {
+			o.t.Error("nobody was alerted to the stranded customer")
+		}
+		o.clock.MustApply(supervisor, fsm.CloseConversation{Conversation: "stranded"})
+	})
+}
+
+// checkHealthyWeeks judges the worst of them.
+func (o *office) checkHealthyWeeks() {
+	alerts, worstDay, percent := 0, 0, 0.0
+	codes := map[string]int{}
+	for start := time.Duration(0); start < o.lastWeek().from; start += week {
+		healthy := period{start, start + week}
+		if o.hasShutdown && shutdown.contains(start) || o.isUpgraded && start < upgradeTime {
+			continue
+		}
+		if o.hasShutdown && healthy.contains(shutdown.from) {
+			healthy.until = shutdown.from
+		}
+		alerts = max(alerts, o.mostAlertsIn(healthy))
+		for date := start; date < healthy.until; date += day {
+			worstDay = max(worstDay, o.mostAlertsIn(period{date, date + day}))
+		}
+		warnings := 0
+		for _, code := range o.samples[start] {
+			if code != "" {
+				codes[code]++
+				warnings++
+			}
+		}
+		percent = max(percent, 100*float64(warnings)/float64(len(o.samples[start])))
+	}
+	o.t.Logf("worst healthy week: %d alerts (%d on one day), warnings for %.0f %% of working time %v", alerts, worstDay, percent, codes)
+	if alerts > maxAlertsPerWeek && !o.lacksHours() && !o.strandsCustomers {
+		o.t.Errorf("a supervisor got %d alerts in a healthy week, want at most %d", alerts, maxAlertsPerWeek)
+	}
+	if percent > maxWarningPercent && !o.strandsCustomers && !o.startsApart {
+		o.t.Errorf("a warning was listed for %.1f %% of a healthy week, want at most %d %%", percent, maxWarningPercent)
+	}
+}
+
+// checkNights counts from noon to noon.
+func (o *office) checkNights() {
+	nights := period{0, o.lastWeek().from}
+	if o.hasShutdown {
+		nights = period{shutdown.from - day, shutdown.until - day}
+		o.t.Logf("shutdown: %d alerts", o.mostAlertsIn(shutdown))
+	} else if !o.lacksHours() {
+		return
+	}
+	for noon := nights.from + day/2; noon < nights.until; noon += day {
+		if alerts := o.mostAlertsIn(period{noon, noon + day}); alerts > maxAlertsPerNight {
+			o.t.Errorf("a supervisor got %d alerts in the day after %s, want at most %d", alerts, timestamp(noon), maxAlertsPerNight)
+			return
+		}
+	}
+}
+
+func (o *office) checkCustomers() {
+	if o.missedRequests > 0 {
+		o.t.Errorf("nobody who can act was notified of %d requests", o.missedRequests)
+	}
+	if o.movedOwners > 0 {
+		o.t.Errorf("%d established customers changed their owner", o.movedOwners)
+	}
+	if len(o.ownedSince) == 0 && !o.isSupport {
+		o.t.Error("no customer got an owner")
+	}
+}
+
+func (o *office) checkEarlyStarter() {
+	if isWarned := slices.Contains(o.listWarnings(), "early_starters"); isWarned != o.startsApart {
+		o.t.Errorf("warning of early starters: got %t, want %t", isWarned, o.startsApart)
+	}
+	if o.startsApart && !strings.Contains(string(o.send("GET", "/v1/reports/turns", nil)), "starts before colleagues") {
+		o.t.Error("the fairness report does not name the early start")
+	}
+	var all, even []int
+	for _, w := range o.members {
+		all = append(all, o.turns[w.id])
+		if slices.Contains(o.crews[:o.evenCrews], w.crew) {
+			even = append(even, o.turns[w.id])
+		}
+	}
+	o.t.Logf("turns: %v", all)
+	if len(even) > 0 && o.officeHours != (period{}) && slices.Max(all) > slices.Min(even)+maxTurnsApart {
+		o.t.Errorf("the early starter is ahead in %v, although the night's leads are held", all)
+	}
+	if len(even) > 0 && slices.Max(even)-slices.Min(even) > maxTurnsApart {
+		o.t.Errorf("colleagues got %v turns, want at most %d apart", even, maxTurnsApart)
+	}
+}
