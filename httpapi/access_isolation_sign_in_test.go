@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"time"
 
 	"github.com/rondohq/rondo/fsm/store"
 )
@@ -24,6 +25,7 @@ func (w *isolationWalk) walkSignIn() {
 	b.mustRequest("POST", "/v1/password", fmt.Sprintf(`{"secret":%q,"password":%q}`, b.invite(w.securedAPI, "south-boss"), annsPassword))
 	b, _ = b.signIn("south-boss", annsPassword)
 	b.changePassword(annsPassword, annsNewPassword)
+	w.walkPasswordReset(b)
 
 	sso.wantSignIn("south's agent", claimSet{"email": "agent@south.example", "sid": "a"}, "south-agent")
 	sso.postLogout(sso.logoutToken(nil))
@@ -36,6 +38,25 @@ func (w *isolationWalk) walkSignIn() {
 	}
 	secret, _, _ := strings.Cut(join.Token, ".")
 	node.mustRequest(w.t, "", "POST", overHTTPS+"/v1/cluster/join", fmt.Sprintf(`{"secret":%q,"csr":%q}`, secret, signingRequest(w.t, "n2")))
+}
+
+// walkPasswordReset waits for the link, which is stored after the response.
+func (w *isolationWalk) walkPasswordReset(b *browser) {
+	w.sendAsAdmin(w.t, `PUT access/settings {"password_reset":true}; PUT cluster/url {"url":"https://rondo.example"};
+		PUT connectors/resets {"name":"Mail","kind":"smtp"}; PATCH agents/south-boss {"email":"boss@south.example"}`)
+	b.mustRequest("POST", "/v1/password/reset", `{"name":"south-boss"}`)
+	boss, _ := w.View(0).Agents.ByID("south-boss")
+	deadline := time.After(time.Minute)
+	for {
+		if row, _ := w.View(0).Credentials.Get(boss.Handle); row.Reset.Requests > 0 {
+			return
+		}
+		select {
+		case <-deadline:
+			w.t.Fatal("no reset link was stored")
+		case <-time.After(time.Millisecond):
+		}
+	}
 }
 
 // checkResponsesOf returns a handler that requires each request to succeed without a marker in its headers or body.
