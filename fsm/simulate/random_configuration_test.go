@@ -150,6 +150,8 @@ func (d *randomDesk) putInbox(id store.InboxID, team store.TeamID) fsm.Command {
 		c.Excluded, c.Previews = sometimes(d, []fsm.RosterEntry{{Agent: d.agent()}}), sometimes(d, true)
 		c.Assignment.Forms = anyOf(d, store.FormRoutingNames...)
 		c.Assignment.FormOwners = anyOf(d, "use", "use", "ignore")
+	}
+	if d.worksElsewhere && d.state.FeatureLevel == store.MaxFeatureLevel {
 		c.Assignment.UnansweredWaits = anyOf(d, "alert", "ignore")
 		c.Assignment.CloseInactiveDays = anyOf[uint32](d, 0, 1)
 	}
@@ -182,7 +184,7 @@ func (d *randomDesk) putRule(id store.RuleID) fsm.Command {
 	if err := json.Unmarshal([]byte(body), &c.RuleBody); err != nil || c.Validate() != nil {
 		d.t.Fatalf("%s: %v, %+v", body, err, c.Validate())
 	}
-	if d.state.FeatureLevel == store.MaxFeatureLevel {
+	if d.worksElsewhere && d.state.FeatureLevel == store.MaxFeatureLevel {
 		c.OfficeHours = anyOf(d, "", store.RespectOfficeHours)
 	}
 	if c.On.On == store.OnOpened && d.state.FeatureLevel == store.MaxFeatureLevel {
