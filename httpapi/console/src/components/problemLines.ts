@@ -45,9 +45,8 @@ function findFixUrl({ code, agents, subject, fix: { action, id = "", kind } }: L
     case "team_capacity":
       return supervises && routeUrl("teams", id, "limits");
     case "inbox_capacity":
-      return canAdminister() && routeUrl("inboxes", id, "advanced");
     case "worked_elsewhere":
-      return canAdminister() && routeUrl("inboxes", id);
+      return canAdminister() && routeUrl("inboxes", id, "advanced");
     case "supervisors":
       return canAdminister() && routeUrl("people");
     case "service_level":

@@ -68,7 +68,6 @@ export function InboxSettings({ inbox }: { inbox: Inbox }) {
                   <>
                     <ChannelFields draft={draft} />
                     <AssignmentModeFields draft={draft} />
-                    <WorkFields draft={draft} />
                     <ReplyFields draft={draft} />
                   </>
                 ),
@@ -89,6 +88,7 @@ export function InboxSettings({ inbox }: { inbox: Inbox }) {
                 id: "advanced",
                 content: (
                   <>
+                    <WorkFields draft={draft} />
                     <AdvancedSettings draft={draft} />
                     {canEdit && (
                       <p class="part">

@@ -1,0 +1,56 @@
+// A team that answers its leads in its own tools.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { test } from "node:test";
+import { callApi, eventually, openPage, rondoBinary, startBrowser, startNodes } from "./cluster.mjs";
+import { createDesk, saveChanges } from "./desk.mjs";
+
+const [node] = (await startNodes("--nodes", "1")).nodes;
+const browser = await startBrowser();
+await createDesk(node, "Sales", ["Ana", "Ben"]);
+
+const cli = (line) => execFileSync(rondoBinary, [...line.split(" "), "--server", node.url], { encoding: "utf8", stdio: "pipe" });
+
+async function readChoice(inbox) {
+  const { assignment } = await callApi(node, "GET", `/inboxes/${inbox}`);
+  return [assignment.unanswered_waits, assignment.close_inactive_days];
+}
+
+test("the console's question and the CLI's flag make the same choice", async () => {
+  cli("connector create form --team sales --worked-elsewhere");
+  assert.deepEqual(await readChoice("form"), ["ignore", 7]);
+
+  const page = await openPage(browser, `${node.url}/#/inboxes/sales/advanced`);
+  await page.getByLabel("Where do agents work on these?").selectOption("In another tool");
+  await saveChanges(page);
+  await page.getByText("Quiet conversations that will close in ten minutes: 0.").waitFor();
+  assert.deepEqual(await readChoice("sales"), ["ignore", 7]);
+  await page.close();
+
+  cli("inbox set sales --worked-elsewhere=false");
+  assert.deepEqual(await readChoice("sales"), ["alert", 0]);
+});
+
+test("replies are not measured, and a release moves no owner", async () => {
+  cli("lead create form quote --from kim@example.com");
+  assert.match(cli("report waiting"), /not measured/);
+  const page = await openPage(browser, `${node.url}/#/reports/waiting`);
+  await page.getByRole("button", { name: /First response time\s*Not measured/ }).waitFor();
+
+  await page.goto(`${node.url}/#/people/ana`);
+  await page.getByRole("button", { name: "Requeue all conversations" }).click();
+  await page.getByRole("button", { name: /and requeue$/ }).click();
+  await page.getByText("Conversations requeued: 1. Kept: 0. Customers who change owner: 0.").waitFor();
+  await page.close();
+});
+
+test("a rule is set to respect office hours", async () => {
+  await callApi(node, "PUT", "/rules/quotes", { name: "Quotes", on: { on: "form_submitted" }, steps: [{ assign: { team: "sales" } }] });
+  const page = await openPage(browser, `${node.url}/#/rules/quotes`);
+  await page.locator("summary", { hasText: "Advanced settings" }).last().click();
+  await page.getByLabel("Respect office hours").selectOption("Yes");
+  await page.getByRole("button", { name: "Save", exact: true }).click();
+  await eventually(async () => (await callApi(node, "GET", "/rules/quotes")).office_hours, "respect");
+  assert.deepEqual(page.pageErrors, []);
+  await page.close();
+});
