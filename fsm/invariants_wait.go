@@ -56,7 +56,7 @@ func (k *routingChecker) checkWaitIsNoticed(c *store.Conversation, w store.Wait,
 		k.report("unnoticed wait: %s (%s) has the clock %+v", c.ID, w.Reason, clock)
 		return
 	}
-	dueMs := s.WaitDeadline(clock, w, terms)
+	dueMs := s.AlertDeadline(clock, w, terms)
 	isCovered := max(w.SinceMs, terms.CountsFromMs) < clock.LatestAlertFor(w.Reason).AtMs || w.SinceMs < clock.AlertOf(w.WaitClass).BeforeMs
 	hasTimer := s.Timers.Find(clock.Timer()) != nil && clock.DueMs <= max(dueMs, s.NowMs)
 	if terms.Notifies && dueMs != 0 && !isCovered && !hasTimer {

@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"slices"
+
 	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
@@ -30,7 +32,7 @@ func (tx *Tx) routesLikeReopening(c *store.Conversation) bool {
 }
 
 // needsStandIn reports whether a new request in c, whose replies are not seen, should not wait for its assignee. While the whole
-// team is off, as at night, nobody would be faster.
+// team is off, as at night, only a colleague with an earlier shift would be faster.
 func needsStandIn(s *store.State, c *store.Conversation) bool {
 	if s.SeesReplies(c) {
 		return false
@@ -39,7 +41,33 @@ func needsStandIn(s *store.State, c *store.Conversation) bool {
 	if s.AttendsRequests(assignee, c.Assignment.Team) || assignee.Presence.Status == rotation.StatusInBreak {
 		return false
 	}
-	return assignee.IsOnTimeOff() || s.HasMemberAtWork(c.Assignment.Team)
+	return assignee.IsOnTimeOff() || s.HasMemberAtWork(c.Assignment.Team) || startsAfterColleague(s, assignee.Handle, c.Assignment.Team)
+}
+
+// startsAfterColleague reports whether the agent will miss their next shift, or it begins so long after a colleague's
+// that a wait for them would alert.
+func startsAfterColleague(s *store.State, agent store.AgentHandle, handle store.TeamHandle) bool {
+	team := s.Teams.Find(handle)
+	ownMs, isOff := findNextShift(s, agent)
+	if team == nil || ownMs == 0 {
+		return false
+	}
+	graceMs := max(team.HeldAlertSeconds(), store.DefaultHeldAlertSeconds) * 1000
+	return isOff || slices.ContainsFunc(s.MembersOf(handle), func(m store.Member) bool {
+		startMs, isColleagueOff := findNextShift(s, m.Agent)
+		return startMs != 0 && startMs+graceMs < ownMs && !isColleagueOff
+	})
+}
+
+// findNextShift returns the start of an agent's next shift, or 0, and whether they will be on time off then.
+func findNextShift(s *store.State, handle store.AgentHandle) (startMs int64, isOff bool) {
+	agent := s.Agents.Find(handle)
+	startMs = ShiftEndsAbsenceAt(s, handle, rotation.StatusUnavailable, s.NowMs)
+	coversStart := func(plan store.PlannedPresence) bool {
+		return plan.Status != rotation.StatusInBreak && plan.FromMs <= startMs && (plan.Indefinite || plan.UntilMs > startMs)
+	}
+	staysOff := agent.Suspended || agent.Presence.IsIndefinite() || agent.Presence.UntilMs > startMs
+	return startMs, staysOff || slices.ContainsFunc(agent.Plans(), coversStart)
 }
 
 // hasRuleForReturn reports whether a rule on opening would run if the current message reopened c.

@@ -30,7 +30,7 @@ func findUncoveredWait(s *store.State, clock *store.WaitClock, class store.WaitC
 	findFrom := func(fromMs int64) (w uncoveredWait, found bool) {
 		w.startMs, found = s.Conversations.Waits.FirstStart(class, fromMs)
 		w.Wait = store.Wait{WaitClass: class, SinceMs: max(w.startMs, terms.CountsFromMs, clock.LatestAlertFor(class.Reason).AtMs)}
-		w.dueMs = s.WaitDeadline(clock, w.Wait, terms)
+		w.dueMs = s.AlertDeadline(clock, w.Wait, terms)
 		return w, found
 	}
 	w, found = findFrom(coveredBeforeMs(s, clock, class, terms))

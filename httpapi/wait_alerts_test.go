@@ -74,6 +74,21 @@ func TestDrainingMorningBacklogAlertsOnlyIfItLasts(t *testing.T) {
 	run.wantAfter("wait 2m", "long_wait queued 2", 1)
 }
 
+func TestNightlyReturnWaitsOnlyForAnAssigneeWhoStartsSoon(t *testing.T) {
+	const shifts = `PUT agents/a/presence {"status":"unavailable"}; PUT agents/b/presence {"status":"unavailable"};
+		PUT schedules/s {"name":"S","zone":"UTC","presence":true,"shifts":[
+		{"name":"b","days":["mon"],"from":"09:00","to":"17:00","agents":[{"agent":"b"}]},
+		{"name":"a","days":["mon"],"from":%q,"to":"17:00","agents":[{"agent":"a"}]}]};`
+	for from, want := range map[string]string{"09:00": "a", "09:30": "a", "13:00": "b"} {
+		run := startWaitRun(t, `inbox assignment.unanswered_waits "ignore"; message 1;`+fmt.Sprintf(shifts, from))
+		run.wantAfter("wait 2h; message 1; wait 47h", "", 0)
+		wantTexts(t, run.runSteps("GET conversations/LAST"), `"assignee":"`+want+`"`)
+	}
+	run := startWaitRun(t, `inbox assignment.unanswered_waits "ignore"; message 1;`+fmt.Sprintf(shifts, "09:00")+
+		`PUT agents/a/presence {"status":"away","from":"2026-11-23T00:00:00Z","until":"2026-11-30T00:00:00Z"}`)
+	run.wantAfter("wait 2h; message 1; wait 47h", "", 0)
+}
+
 func TestAlertsGoToThoseOnDuty(t *testing.T) {
 	const people = `PUT agents/x {"name":"X","role":"supervisor"}; PUT agents/y {"name":"Y","role":"supervisor"};
 		team supervisors [{"agent":"x"},{"agent":"y"}];`

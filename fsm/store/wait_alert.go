@@ -92,10 +92,27 @@ func (c *WaitClock) AwaitsMorning() bool { return c.ReminderMs > c.MorningEndMs 
 func (s *State) StartMorning(clock *WaitClock) {
 	awaitsMorning := clock.AwaitsMorning()
 	clock.Notified = nil
-	clock.MorningEndMs = s.NowMs + max(s.alertAfterMs(clock.Team, true), s.alertAfterMs(clock.Team, false))
+	clock.MorningEndMs = s.NowMs + s.morningLengthMs(clock.Team)
 	if awaitsMorning {
 		clock.ReminderMs = clock.MorningEndMs
 	}
+}
+
+func (s *State) morningLengthMs(team TeamHandle) int64 {
+	return max(s.alertAfterMs(team, true), s.alertAfterMs(team, false))
+}
+
+// AlertDeadline is WaitDeadline, except that the first arrival of a morning leaves colleagues time to come for the
+// customers who wrote to them just before.
+func (s *State) AlertDeadline(clock *WaitClock, w Wait, terms WaitTerms) int64 {
+	dueMs := s.WaitDeadline(clock, w, terms)
+	if clock.MorningEndMs == 0 || w.Reason != WaitAssigneeAbsent {
+		return dueMs
+	}
+	if startMs := clock.MorningEndMs - s.morningLengthMs(w.Team); startMs < dueMs {
+		return max(dueMs, startMs+s.alertAfterMs(w.Team, true))
+	}
+	return dueMs
 }
 
 // PruneAlerts deletes the alerts of empty classes, and the limits that have run out.

@@ -64,20 +64,16 @@ var (
 	earlyStarter = []crew{{11, "UTC", nineToFive, 5}, {1, "UTC", period{510 * time.Minute, 990 * time.Minute}, 5}}
 )
 
-var takesOverReturns = object{"when_away": "next_message"}
-
 var workplaces = []workplace{
 	{name: "no-statuses", crews: oneCrew},
 	{name: "vacation", crews: oneCrew, hasVacation: true},
-	{name: "part-timers", crews: partTimers, statuses: setByShifts, team: takesOverReturns},
-	{name: "part-timers-keep", crews: partTimers, statuses: setByShifts, strandsCustomers: true},
+	{name: "part-timers", crews: partTimers, statuses: setByShifts},
 	{name: "signing-off", crews: oneCrew, statuses: setByHand},
 	{name: "signing-off-with-hours", crews: oneCrew, statuses: setByHand, officeHours: nineToFive},
 	{name: "manager-without-shift", crews: oneCrew, statuses: setByShifts, hasManager: true},
 	{name: "two-shifts-keep", crews: twoShifts, statuses: setByShifts, isSupport: true, strandsCustomers: true},
 	{name: "two-shifts", crews: twoShifts, statuses: setByShifts, isSupport: true, team: object{"when_away": "at_once"}},
-	{name: "three-zones", crews: threeZones, statuses: setByShifts, team: takesOverReturns},
-	{name: "three-zones-keep", crews: threeZones, statuses: setByShifts, strandsCustomers: true},
+	{name: "three-zones", crews: threeZones, statuses: setByShifts},
 	{name: "shutdown", crews: oneCrew, hasShutdown: true},
 	{name: "shutdown-with-shifts", crews: oneCrew, statuses: setByShifts, hasShutdown: true},
 	{name: "early-starter", crews: earlyStarter, statuses: setByShifts, startsApart: true},
@@ -86,8 +82,8 @@ var workplaces = []workplace{
 		officeHours: period{nineToFive.from, earlyStarter[1].hours.until}},
 	{name: "early-starter-by-recency", crews: earlyStarter, statuses: setByShifts, evenCrews: 1,
 		team: object{"rotation": object{"order": "least_recently_assigned"}}},
-	{name: "upgraded", crews: partTimers, statuses: setByShifts, team: takesOverReturns, isUpgraded: true, weeks: 5},
-	{name: "quarter", crews: partTimers, statuses: setByShifts, team: takesOverReturns, hasVacation: true, weeks: 13},
+	{name: "upgraded", crews: partTimers, statuses: setByShifts, isUpgraded: true, weeks: 5},
+	{name: "quarter", crews: partTimers, statuses: setByShifts, hasVacation: true, weeks: 13},
 }
 
 // lacksHours reports whether people go home at times of which Rondo knows nothing.
