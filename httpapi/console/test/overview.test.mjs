@@ -124,8 +124,8 @@ test("a team that is full by its agents' own limits leads to the agents", async 
   await callApi(node, "PATCH", "/agents/lim", { limits: { open: 1 } });
   for (const name of ["First", "Second"]) await sendCustomerMessage(node, name, inbox);
   const page = await openPage(browser, `${node.url}/#/now/limited`);
-  const fix = page.locator(".problems li", { hasText: "Limited is full" }).getByRole("link", { name: "Manage agents" });
-  assert.equal(await fix.getAttribute("href"), "#/people?team=limited");
+  const fix = page.locator(".problems li", { hasText: "Limited is full" }).getByRole("link", { name: "View agent" });
+  assert.equal(await fix.getAttribute("href"), "#/people/lim");
 });
 
 test("a full team is among the first of fifty, and its German labels are not cut off", async () => {

@@ -11,14 +11,19 @@ function findRemedyUrl({ action, id }: EarlyStart["remedies"][number]): string {
 /** Names the teams whose shifts start apart, and links to the remedies. */
 export function EarlyStarts({ list }: { list: EarlyStart[] }) {
   return list.map(({ team, agents, remedies }) => (
-    <p key={team} class="row wrap">
-      <span class="late">{interpolate(t.problems.titles.early_starters, { name: teamName(team) })}</span>
-      <span>{interpolate(t.problems.causes.early_agent, { names: t.list(agents.map((id) => agentName(id))) })}</span>
+    <div key={team} class="ineffective-settings">
+      <p class="row wrap">
+        <span class="late">{interpolate(t.problems.titles.early_starters, { name: teamName(team) })}</span>
+        <span>{interpolate(t.problems.causes.early_agent, { names: t.list(agents.map((id) => agentName(id))) })}</span>
+      </p>
       {remedies.map((remedy) => (
-        <a key={remedy.action} href={findRemedyUrl(remedy)}>
-          {t.problems.remedies[remedy.action]}
-        </a>
+        <p key={remedy.action} class="row wrap">
+          <span>{t.problems.remedies[remedy.action]}</span>
+          <a class="button" href={findRemedyUrl(remedy)}>
+            {t.problems.fixes[remedy.action === "inbox_hours" ? "inbox_hours" : "setting"]}
+          </a>
+        </p>
       ))}
-    </p>
+    </div>
   ));
 }
