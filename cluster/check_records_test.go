@@ -25,6 +25,7 @@ type recordChecker struct {
 	listed        map[store.AgentHandle][]store.RecordID // expected notification list of each agent
 
 	alertedMs  map[store.TeamHandle]int64 // the team's latest alert
+	limitedMs  map[store.TeamHandle]int64 // when the daily limit ends at the latest
 	wokenMs    map[store.ConversationHandle]int64
 	owedAlerts map[store.ConversationHandle]owedAlert
 }
@@ -50,6 +51,7 @@ func newRecordChecker(s *store.State) *recordChecker {
 		followers: map[store.ContactHandle]map[store.AgentHandle]bool{}, conversations: map[store.ConversationHandle]*conversationModel{},
 		undone: map[store.RecordID]bool{}, refunded: map[store.RecordID]int{}, listed: map[store.AgentHandle][]store.RecordID{}}
 	b.alertedMs = map[store.TeamHandle]int64{}
+	b.limitedMs = map[store.TeamHandle]int64{}
 	b.wokenMs = map[store.ConversationHandle]int64{}
 	b.owedAlerts = map[store.ConversationHandle]owedAlert{}
 	for _, id := range contactWorkloadInboxes {
@@ -79,7 +81,10 @@ func (b *recordChecker) checkGroupedHolds(j *logChecker, rec store.Record) {
 		b.wokenMs[rec.Conversation] = rec.TimeMs
 	}
 	switch {
-	case rec.Event == store.QueueAlert, rec.Event == store.HeldAlert && len(rec.Notices) > 0:
+	case rec.Event == store.QueueAlert, rec.Event == store.HeldAlert && (len(rec.Notices) > 0 || b.mayBeHeldBack(rec)):
+		if len(rec.Notices) > 0 && (rec.Unstaffed || rec.Event == store.HeldAlert) {
+			b.limitedMs[rec.Team] = rec.TimeMs + store.DayMs
+		}
 		b.alertedMs[rec.Team] = rec.TimeMs
 		maps.DeleteFunc(b.owedAlerts, func(_ store.ConversationHandle, owed owedAlert) bool { return owed.team == rec.Team })
 	case rec.Event == store.HeldAlert && model != nil && b.alertedMs[rec.Team] < model.newest.TimeMs:
@@ -90,6 +95,23 @@ func (b *recordChecker) checkGroupedHolds(j *logChecker, rec store.Record) {
 			delete(b.owedAlerts, rec.Conversation)
 		}
 	}
+}
+
+// mayBeHeldBack reports whether the daily limit of an unstaffed team can explain that rec notifies nobody.
+func (b *recordChecker) mayBeHeldBack(rec store.Record) bool {
+	isAvailable := func(m store.Member) bool { return b.existing[m.Agent] }
+	isStaffed := rec.Event == store.QueueAlert && !rec.Unstaffed ||
+		rec.Event == store.HeldAlert && slices.ContainsFunc(b.state.MembersOf(rec.Team), isAvailable)
+	return len(rec.Notices) == 0 && !isStaffed && rec.TimeMs < b.limitedMs[rec.Team]
+}
+
+// choosingAgent returns the agent who acted, unless they only became free for a waiting conversation.
+func (b *recordChecker) choosingAgent(rec store.Record) store.AgentHandle {
+	freeing := []store.EventType{store.PresenceChanged, store.ConversationIsClosed, store.WrapUpEnded}
+	if d := rec.Decision; d != nil && d.PreviousAssignee == 0 && slices.Contains(freeing, d.Trigger) {
+		return 0
+	}
+	return b.agents[rec.Actor]
 }
 
 func (b *recordChecker) checkRecord(j *logChecker, rec store.Record) {
@@ -212,7 +234,7 @@ func (t *conversationModel) applyRecord(j *logChecker, rec store.Record, existin
 func (b *recordChecker) expectedNotifications(rec store.Record, conversation conversationModel) map[store.AgentHandle]store.NoticeKind {
 	list := map[store.AgentHandle]store.NoticeKind{}
 	add := func(agent store.AgentHandle, kind store.NoticeKind) {
-		if _, already := list[agent]; agent != 0 && !already && b.agents[rec.Actor] != agent {
+		if _, already := list[agent]; agent != 0 && !already && b.choosingAgent(rec) != agent {
 			list[agent] = kind
 		}
 	}
@@ -243,14 +265,14 @@ func (b *recordChecker) expectedNotifications(rec store.Record, conversation con
 			add(boss, store.NoticeHeld)
 		}
 	case store.QueueWaiting, store.QueueAlert:
-		if b.created[boss] {
+		if b.created[boss] && !b.mayBeHeldBack(rec) {
 			add(boss, store.NoticeWaiting)
 		}
 	}
 	return list
 }
 
-// checkNotifications checks that each affected agent is notified of a record once, that the actor never is,
+// checkNotifications checks that each affected agent is notified of a record once, that its choosingAgent never is,
 // and that notification preferences are respected.
 func (b *recordChecker) checkNotifications(j *logChecker, rec store.Record, want map[store.AgentHandle]store.NoticeKind) {
 	muted, unlisted := b.agents[principalOf(contactWorkloadAgentID(3))], b.agents[principalOf(contactWorkloadAgentID(2))]
@@ -263,7 +285,7 @@ func (b *recordChecker) checkNotifications(j *logChecker, rec store.Record, want
 		if _, twice := got[n.Agent]; twice {
 			j.addViolation("record %s is told to agent %d twice", rec.ID, n.Agent)
 		}
-		if n.Agent == b.agents[rec.Actor] {
+		if n.Agent == b.choosingAgent(rec) {
 			j.addViolation("record %s of %s is told to herself", rec.ID, rec.Actor)
 		}
 		got[n.Agent] = n.Kind

@@ -10,6 +10,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
+// unpunctuality is how early or late people sign in and off.
+const unpunctuality = 15 * time.Minute
+
 // plan schedules a step without the checks of the careful month.
 func (o *office) plan(at time.Duration, action func()) {
 	o.clock.ScheduleAt(monthStart.Add(at).UnixMilli(), 0, action)
@@ -110,7 +113,7 @@ func (o *office) planStatuses() {
 		}
 		for date := time.Duration(0); date < o.length; date += day {
 			lunch := date + w.hours.from + time.Duration(3+i%2)*time.Hour
-			switch roughly := (period{-15 * time.Minute, 15 * time.Minute}); {
+			switch roughly := (period{-unpunctuality, unpunctuality}); {
 			case !w.isAtWork(lunch):
 			case o.statuses == setByHand:
 				set(date+w.hours.from+o.drawTime(roughly), "available", "")
@@ -139,7 +142,7 @@ func (o *office) planTimeOff() {
 	}
 	sick, thursday := o.members[0], o.lastWeek().from+3*day
 	sickDay := period{thursday + 7*time.Hour, thursday + day + 9*time.Hour}
-	sick.timeOff = append(sick.timeOff, sickDay)
+	sick.timeOff = append(sick.timeOff, period{sickDay.from, sickDay.until - unpunctuality})
 	o.plan(sickDay.from, func() { o.reportSick("/v1/agents/" + string(sick.id)) })
 	o.plan(sickDay.until, func() { o.clock.MustApply(supervisor, fsm.PutPresence{Agent: sick.id, Status: "available"}) })
 }
