@@ -122,6 +122,7 @@ func (t Template) parseValues(values map[string]string) (placeholderValues, []Fi
 				keys = append(keys, p.key)
 			}
 			g["$keys."+p.Name] = keys
+			g["$speaks."+p.Name] = matchLanguages(pairs)
 		}
 	}
 	for name := range values {
@@ -275,7 +276,7 @@ func (g placeholderValues) expandListItem(item any) (list []any) {
 	}
 	pairs, _ := g["$"+name].([]pair)
 	for _, p := range pairs {
-		with := placeholderValues{"$key": p.key, "$value": p.value}
+		with := placeholderValues{"$key": p.key, "$value": p.value, "$speaks": matchClosestLanguage(p.key, pairs)}
 		for placeholder, value := range g {
 			with[placeholder] = value
 		}

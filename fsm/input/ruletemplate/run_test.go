@@ -93,3 +93,24 @@ func TestLeadTemplatesRun(t *testing.T) {
 		}
 	}
 }
+
+func TestLanguageTeamsCoverVariants(t *testing.T) {
+	filled, _ := fill(t, "language-teams", map[string]string{"languages": "es-AR=argentina,es=spanish", "team": "other"})
+	for language, want := range map[string]store.TeamID{
+		"es": "spanish", "es-MX": "spanish", "es_419": "spanish", "es-AR": "argentina", "est": "other", "": "other",
+	} {
+		s := newState(t)
+		members := []fsm.TeamMember{{Agent: "ana"}}
+		mustApply(t, s, 1, fsm.PutTeam{ID: "argentina", Name: "A", Members: members})
+		mustApply(t, s, 2, fsm.PutTeam{ID: "spanish", Name: "S", Members: members})
+		mustApply(t, s, 3, fsm.PutTeam{ID: "other", Name: "O", Members: members})
+		mustApply(t, s, 4, fsm.PutContact{ID: "p", Name: "P", Language: language})
+		mustApply(t, s, 5, fsm.PutRule{ID: "new", Name: "N", RuleBody: filled.RuleBody})
+		mustApply(t, s, 6, fsm.PublishRule{ID: "new"})
+		mustApply(t, s, 7, fsm.OpenConversation{ID: "c", Inbox: "wa", Contact: "p"})
+		c, _ := s.Conversations.ByID("c")
+		if team, _ := s.Teams.Get(c.Assignment.Team); team.ID != want {
+			t.Errorf("%q went to team %q, want %q", language, team.ID, want)
+		}
+	}
+}

@@ -6,6 +6,8 @@
 //     that holds it.
 //   - A step with "$each": "languages" is repeated for each pair in that parameter, with "$key"
 //     and "$value" set. "$keys.languages" is the list of all keys.
+//   - "$speaks" is the condition that the contact's language is "$key" or a variant of it, and
+//     "$speaks.languages" is the same for any key.
 //   - A step with "$with": "message" is dropped if that parameter is omitted.
 //
 // A rule created from a template is an ordinary rule and keeps no link to the template.

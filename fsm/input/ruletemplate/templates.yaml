@@ -113,11 +113,11 @@ rule:
   steps:
     - $each: languages
       branch:
-        if: {field: contact.language, op: is, value: $key}
+        if: $speaks
         then:
           - assign: {team: $value}
     - branch:
-        if: {not: {field: contact.language, op: in, values: $keys.languages}}
+        if: {not: $speaks.languages}
         then:
           - assign: {team: $team}
 ---

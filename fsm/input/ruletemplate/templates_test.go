@@ -133,11 +133,11 @@ func fill(t *testing.T, name string, values map[string]string) (FilledRule, []Fi
 }
 
 func TestFillSubstitutesTemplateParameters(t *testing.T) {
-	filled, _ := fill(t, "language-teams", map[string]string{"languages": "de=a,fr = b", "team": "c"})
+	filled, _ := fill(t, "by-region", map[string]string{"regions": "de=a,fr = b", "team": "c"})
 	text, _ := json.Marshal(filled.Document["steps"])
-	const want = `[{"branch":{"if":{"field":"contact.language","op":"is","value":"de"},"then":[{"assign":{"team":"a"}}]}},` +
-		`{"branch":{"if":{"field":"contact.language","op":"is","value":"fr"},"then":[{"assign":{"team":"b"}}]}},` +
-		`{"branch":{"if":{"not":{"field":"contact.language","op":"in","values":["de","fr"]}},"then":[{"assign":{"team":"c"}}]}}]`
+	const want = `[{"branch":{"if":{"field":"contact.region","op":"is","value":"de"},"then":[{"assign":{"team":"a"}}]}},` +
+		`{"branch":{"if":{"field":"contact.region","op":"is","value":"fr"},"then":[{"assign":{"team":"b"}}]}},` +
+		`{"branch":{"if":{"not":{"field":"contact.region","op":"in","values":["de","fr"]}},"then":[{"assign":{"team":"c"}}]}}]`
 	if string(text) != want {
 		t.Errorf("filled in %s", text)
 	}
