@@ -125,7 +125,8 @@ func (a action) command(o *cli.Options) *cobra.Command {
 			}
 		}
 		method, path := a.methodAndPath(args, query)
-		return rewriteErrorWithFlags(a.run(cmd, o, method, path, body), a.fields, a.use)
+		err = rewriteErrorWithFlags(a.run(cmd, o, method, path, body), a.fields, a.use)
+		return a.addZoneHint(cmd, err)
 	}
 	return cmd
 }

@@ -2,9 +2,11 @@ package resource
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -49,6 +51,16 @@ func (a action) applyZoneFlag(cmd *cobra.Command, o *cli.Options, args []string,
 		*texts[f.Flag] = at
 	}
 	return nil
+}
+
+// addZoneHint explains why a plan may not be found by its date: the same date starts at another time in another zone.
+func (a action) addZoneHint(cmd *cobra.Command, err error) error {
+	var problem *client.Problem
+	lacksPlan := errors.As(err, &problem) && strings.Contains(problem.Detail, "presence.plans")
+	if !lacksPlan || !a.plansAgentTime() || cmd.Flags().Changed("zone") {
+		return err
+	}
+	return &cli.HintedError{Err: err, Hint: "If it was planned in another time zone, add --zone agent, or a name such as --zone Asia/Tokyo"}
 }
 
 func findAgentZone(ctx context.Context, o *cli.Options, id, name string) (*time.Location, error) {

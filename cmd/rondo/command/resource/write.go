@@ -36,7 +36,8 @@ type writeOperation struct {
 	template string // the name of a ready webhook template
 	console  string // the URL to which the template links
 
-	workedElsewhere bool
+	defaultsClosingTime bool // --worked-elsewhere without --close-inactive
+	workedElsewhere     bool
 
 	previous cli.Doc // the resource as updateFields read it; nil if it read none
 }
@@ -182,6 +183,7 @@ func (w *writeOperation) flagValues(flags *pflag.FlagSet) (map[string]any, error
 	}
 	if flags.Changed(catalog.WorkedElsewhereFlag) {
 		flagValues = catalog.WorkedElsewhereValues(w.workedElsewhere)
+		w.defaultsClosingTime = w.workedElsewhere && !flags.Changed("close-inactive")
 	}
 	for _, f := range w.kind.Fields {
 		if f.Flag == "" || !flags.Changed(f.Flag) {
@@ -211,7 +213,7 @@ func (w *writeOperation) flagValues(flags *pflag.FlagSet) (map[string]any, error
 		}
 		flagValues[f.Pointer] = value
 	}
-	return flagValues, nil
+	return flagValues, w.checkWorkedElsewhere(flags, flagValues)
 }
 
 // readSecretFlag reads the secret whose source a flag names or, for a mapping, each secret by name.
@@ -261,6 +263,7 @@ func (w *writeOperation) updateFields(
 			doc, match = n.WritableFields(view), catalog.RevisionOf(view)
 		}
 		w.previous = view
+		w.keepChosenClosingTime(flagValues, view)
 		doc = catalog.Merge(doc, flagValues)
 		catalog.ClearConflictingRateFields(doc, catalog.Merge(flagValues))
 		n.RemoveNulls(doc)
