@@ -56,7 +56,7 @@ export function describeRejection(problem: Problem): string {
   if (problem.code === "already_assigned" && problem.assignee)
     return interpolate(t.actions.tooLate, { agent: agentName(problem.assignee) });
   if (problem.code === "offer_ended") return t.actions.offerEnded;
-  if (problem.code === "assignee_changed" && problem.assignee)
+  if ((problem.code === "assignee_changed" || problem.code === "superseded") && problem.assignee)
     return interpolate(t.errors.reassigned, { agent: agentName(problem.assignee) });
   return describeProblem(problem);
 }

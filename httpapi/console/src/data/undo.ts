@@ -6,6 +6,11 @@ import { canSupervise, canSuperviseTeam } from "./roles";
 
 /** Restores the previous assignee after a change that used no turn, unless the conversation has been reassigned since. */
 export function restoreAssignee({ id, assignee, assignment }: Conversation, { conversation, decision }: ConversationChange): void {
+  // Reports count a second assignment as manual, but not an undo. An undo could put a queued customer on hold, though.
+  if (assignment.state !== "waiting" && decision && canUndoDecision(conversation?.team ?? null)) {
+    undoDecision(decision);
+    return;
+  }
   const path = { id };
   const body = { if_assignee: conversation?.assignee ?? null, ...(decision && { if_decision: decision.id }) };
   const after = { successMessage: t.actions.undone };
