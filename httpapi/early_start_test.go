@@ -16,7 +16,7 @@ func TestEarlyStartWarnsUntilARemedyIsSet(t *testing.T) {
 		"together":         {"", "08:30", "!early_starters"},
 		"late shift":       {"", "14:00", "!early_starters"},
 		"held":             {fmt.Sprintf(hold, "09:00"), "09:00", "!early_starters"},
-		"held too briefly": {fmt.Sprintf(hold, "08:45"), "09:00", "early_starters"},
+		"held too briefly": {fmt.Sprintf(hold, "08:45"), "09:00", "when everyone has arrived (rondo schedule set o --weekly HOURS)"},
 		"by recency":       {`team rotation.order "least_recently_assigned";`, "09:00", "!early_starters"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -40805,7 +40805,7 @@ components:
         not_measured:
           type: integer
           format: int64
-          description: The number of assigned requests without a reply in inboxes whose replies are not reported. Omitted if 0.
+          description: The number of open or assigned requests without a reply in inboxes whose replies are not reported. Omitted if 0.
     AgentWork:
       type: object
       description: Counts the conversations and leads that an agent received in the period.
@@ -43088,7 +43088,7 @@ components:
         not_measured:
           type: integer
           format: int64
-          description: The number of assigned requests without a reply in inboxes whose replies are not reported. Omitted if 0.
+          description: The number of open or assigned requests without a reply in inboxes whose replies are not reported. Omitted if 0.
     Deadline:
       type: object
       description: A conversation's deadline for a reply or, for a lead, for its assignment.
@@ -43674,11 +43674,11 @@ components:
       properties:
         action:
           type: string
-          enum: [inbox_hours, team_order]
-          description: '`inbox_hours` evens out everyone, and `team_order` the members with equal hours.'
+          enum: [inbox_hours, schedule, team_order]
+          description: '`inbox_hours` and `schedule` even out everyone, and `team_order` the members with equal hours.'
         id:
           type: string
-          description: The id of the inbox or team. Omitted if the inbox is unknown.
+          description: The id of the inbox, schedule or team. Omitted if the inbox is unknown.
         detail:
           type: string
           description: What to do, in English.
@@ -44973,7 +44973,7 @@ components:
         not_measured:
           type: integer
           format: int64
-          description: The number of assigned requests without a reply in inboxes whose replies are not reported. Omitted if 0.
+          description: The number of open or assigned requests without a reply in inboxes whose replies are not reported. Omitted if 0.
     Identity:
       type: object
       description: The single sign-on account that an agent is linked to.
@@ -45963,7 +45963,7 @@ components:
         not_measured:
           type: integer
           format: int64
-          description: The number of assigned requests without a reply in inboxes whose replies are not reported. Omitted if 0.
+          description: The number of open or assigned requests without a reply in inboxes whose replies are not reported. Omitted if 0.
     IneffectiveSetting:
       type: object
       description: A setting that has no effect, and what it needs.
@@ -46372,7 +46372,7 @@ components:
       properties:
         code:
           type: string
-          enum: [cluster_rejects_work, cluster_unhealthy, admins_unreachable, anonymous_proxy_requests, outgoing_paused, unstaffed, no_matching_agent, overdue, members_unreachable, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered, at_capacity, escalation_blocked, long_wait, no_alert_recipient, no_email_address, below_target, no_agent_available, certificate_not_renewing, backups_lost, backups_failing, backups_overdue, reload_rejected, cluster_unknown, cluster_near_limit, replies_not_reported, setting_without_effect, early_starters, closed]
+          enum: [cluster_rejects_work, cluster_unhealthy, admins_unreachable, anonymous_proxy_requests, outgoing_paused, unstaffed, no_matching_agent, overdue, members_unreachable, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered, at_capacity, escalation_blocked, long_wait, no_alert_recipient, no_email_address, below_target, no_agent_available, certificate_not_renewing, backups_lost, backups_failing, backups_overdue, reload_rejected, cluster_unknown, cluster_near_limit, replies_not_reported, replies_not_seen, setting_without_effect, early_starters, closed]
           description: What is wrong. Later releases add codes, so show `detail` for one that you do not know.
         severity:
           type: string
@@ -46399,7 +46399,7 @@ components:
           type: object
           allOf:
             - $ref: '#/components/schemas/IneffectiveSetting'
-          description: Only for `setting_without_effect`.
+          description: Only for `setting_without_effect` and `replies_not_seen`.
         agents:
           type: array
           items:
@@ -54718,7 +54718,7 @@ components:
         not_measured:
           type: integer
           format: int64
-          description: The number of assigned requests without a reply in inboxes whose replies are not reported. Omitted if 0.
+          description: The number of open or assigned requests without a reply in inboxes whose replies are not reported. Omitted if 0.
     Template:
       type: object
       description: A rule template with parameters.
@@ -55804,7 +55804,7 @@ components:
         not_measured:
           type: integer
           format: int64
-          description: The number of assigned requests without a reply in inboxes whose replies are not reported. Omitted if 0.
+          description: The number of open or assigned requests without a reply in inboxes whose replies are not reported. Omitted if 0.
     WaitingNow:
       type: object
       description: A conversation that is still unassigned.

@@ -62,3 +62,32 @@ func TestUndoneTransferIsNoManualAssignment(t *testing.T) {
 		wantTexts(t, run.runSteps("GET reports/turns?team=t&from=1d"), `"by_hand":0`, `"kept":1`, `!"by_hand":1`, `!"passed_on":1`)
 	}
 }
+
+func TestQueuedRequestsHaveNoReplyTimeWhereRepliesAreUnseen(t *testing.T) {
+	run := startEffectRun(t)
+	run.runSteps(stepsWorkedElsewhere + "away a; away b; message 1 2; wait 36s")
+	wantTexts(t, run.runSteps("GET reports/waiting?from=1d"), `"not_measured":2`, `"waiting":2`)
+}
+
+func TestRuleThatIgnoresOfficeHoursForAllArrivalsDoesNotWarn(t *testing.T) {
+	run := startEffectRun(t)
+	run.runSteps(stepsClosedInbox + `inbox assignment.outside_hours "wait";
+		PUT rules/r {"name":"R","on":{"on":"conversation_opened"},"steps":[{"assign":{"team":"t"}}]}`)
+	wantTexts(t, run.runSteps("POST rules/r/publish"), "outside_hours has no effect")
+	wantTexts(t, run.runSteps(`PATCH rules/r {"office_hours":"ignore"}; POST rules/r/publish`), "!outside_hours")
+	wantTexts(t, run.runSteps("GET reports/problems"), "!outside_hours")
+}
+
+func TestProblemOffersToRemoveWhatWaitsForUnseenReplies(t *testing.T) {
+	const escalate = `team escalations [{"when":"no_reply","after_seconds":60,"do":"supervisors"}`
+	for _, c := range []struct{ steps, want string }{
+		{"team service_level.within_seconds 300", `"rondo team set t --sla-within="`},
+		{"inbox service_level.within_seconds 300", `"rondo inbox set i --sla-within="`},
+		{escalate + "]", `"rondo team set t --escalate="`},
+		{escalate + `,{"when":"waiting","after_seconds":90,"do":"supervisors"}]`, "--escalate=STEP_TO_KEEP"},
+	} {
+		run := startEffectRun(t)
+		run.runSteps(stepsWorkedElsewhere + c.steps)
+		wantTexts(t, run.runSteps("GET reports/problems"), c.want, "!has no effect", "!--unanswered-waits")
+	}
+}

@@ -43,6 +43,7 @@ type unmetCondition struct {
 	fix     string
 	command string
 	rule    store.RuleID
+	team    store.TeamID // the team that the command changes; default: the inbox's
 }
 
 // A subject is the team or inbox that is being checked.
@@ -65,7 +66,7 @@ type Finding struct {
 	Detail  string // what is missing, and how to supply it
 	Command string // supplies it; words in capitals are placeholders
 
-	OverriddenBy store.RuleID // set with OverriddenCode
+	OverriddenBy store.RuleID // the rule that causes the finding, if any
 	FixedInTeam  store.TeamID // set if an inbox's setting needs a change of its team
 
 	DetailText, CommandText mention.Text // Detail and Command, for a caller who may not see everything
@@ -112,7 +113,7 @@ func checkSettings(settings []Setting, s subject) (findings []Finding) {
 			if missing := condition.check(s); missing != nil {
 				found := newFinding(setting.Path, condition, missing)
 				if s.inbox.Handle != 0 && strings.HasPrefix(missing.command, "rondo team ") {
-					found.FixedInTeam = s.team.ID
+					found.FixedInTeam = cmp.Or(missing.team, s.team.ID)
 				}
 				findings = append(findings, found)
 			}

@@ -18,16 +18,16 @@ var modeForHours = Condition{Name: automaticMode.Name, check: func(s subject) *u
 	return automaticMode.check(s)
 }}
 
-// noRuleForHours is routingByInbox, unless the rule applies the office hours itself.
+// noRuleForHours is routingByInbox, unless the rule applies the office hours itself, or ignores them on purpose.
 var noRuleForHours = Condition{Name: routingByInbox.Name, code: OverriddenCode, check: func(s subject) *unmetCondition {
 	missing := routingByInbox.check(s)
 	if missing == nil {
 		return nil
 	}
-	if rule, _ := s.state.Rules.ByID(missing.rule); rule.Live.OfficeHours == store.RespectOfficeHours {
+	if rule, _ := s.state.Rules.ByID(missing.rule); rule.Live.OfficeHours != "" {
 		return nil
 	}
-	missing.fix = "set the rule's office_hours to respect or, " + missing.fix
+	missing.fix = "set the rule's office_hours to respect (or to ignore if this is intended) or, " + missing.fix
 	return missing
 }}
 

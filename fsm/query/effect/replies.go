@@ -15,45 +15,72 @@ var replySettings = []Setting{{
 	isSet: func(s subject) bool { return !s.state.SeesRepliesIn(&s.inbox) },
 }}
 
-var reportedReplies = Condition{Name: "reported_replies", code: "replies_not_seen", check: func(s subject) *unmetCondition {
+// UnseenRepliesCode is the warning code for a target, escalation or rule that waits for replies that are not reported.
+const UnseenRepliesCode = "replies_not_seen"
+
+var reportedReplies = Condition{Name: "reported_replies", code: UnseenRepliesCode, check: func(s subject) *unmetCondition {
 	dependents := s.listReplyDependents()
 	if len(dependents) == 0 || s.state.MeasuresReplies(s.inbox.Handle) {
 		return nil
 	}
-	return &unmetCondition{
-		problem: mention.Sprintf("Rondo sees no replies in inbox %q, so every customer counts as unanswered for ", s.inbox.ID) +
-			strings.Join(dependents, " and "),
-		fix:     "remove what depends on replies, or report them and set assignment.unanswered_waits to alert",
-		command: s.formatInboxCommand("--unanswered-waits alert"),
+	var names []string
+	for _, dependent := range dependents {
+		names = append(names, dependent.name)
 	}
+	missing := dependents[0].remedy
+	missing.problem = mention.Sprintf("Rondo sees no replies in inbox %q, so every customer counts as unanswered for ", s.inbox.ID) +
+		strings.Join(names, " and ")
+	return &missing
 }}
 
-// listReplyDependents names the targets, escalations and rules that wait for a reply in the inbox.
-func (s subject) listReplyDependents() (names []string) {
+// A replyDependent is a target, escalation or rule that waits for a reply.
+type replyDependent struct {
+	name   string
+	remedy unmetCondition
+}
+
+func (s subject) listReplyDependents() (dependents []replyDependent) {
+	add := func(name string, remedy unmetCondition) {
+		if !slices.ContainsFunc(dependents, func(d replyDependent) bool { return d.name == name }) {
+			dependents = append(dependents, replyDependent{name, remedy})
+		}
+	}
 	if s.inbox.ServiceLevel.WithinMs != 0 {
-		names = append(names, "its service level target")
+		add("its service level target", unmetCondition{fix: "remove the target", command: s.formatInboxCommand("--sla-within=")})
 	}
 	for _, id := range s.listTeamsOfInbox() {
 		team, _ := s.state.Teams.ByID(id)
 		if team.ServiceLevel.WithinMs != 0 && s.inbox.ServiceLevel.WithinMs == 0 {
-			names = append(names, mention.Sprintf("the service level target of team %q", id))
+			add(mention.Sprintf("the service level target of team %q", id),
+				unmetCondition{fix: "remove the target", command: mention.Sprintf("rondo team set %s --sla-within=", id), team: id})
 		}
 		if escalatesWithoutReply(team) {
-			names = append(names, mention.Sprintf("the escalations of team %q", id))
+			add(mention.Sprintf("the escalations of team %q", id), describeEscalationRemoval(team))
 		}
 		for rule := range s.state.Rules.PublishedIn(store.OnNoReply, store.RuleScope{Inbox: s.inbox.ID, Team: id}) {
-			if name := mention.Sprintf("rule %q", rule.ID); coversInbox(rule.Live.On, s.inbox.ID, id) && !slices.Contains(names, name) {
-				names = append(names, name)
+			if coversInbox(rule.Live.On, s.inbox.ID, id) {
+				add(mention.Sprintf("rule %q", rule.ID),
+					unmetCondition{fix: "pause the rule", command: mention.Sprintf("rondo rule pause %s", rule.ID), rule: rule.ID})
 			}
 		}
 	}
-	return names
+	return dependents
+}
+
+func describeEscalationRemoval(team store.Team) unmetCondition {
+	command := mention.Sprintf("rondo team set %s --escalate=", team.ID)
+	if slices.ContainsFunc(team.Escalations, func(step store.EscalationStep) bool { return !waitsForReply(step) }) {
+		command += "STEP_TO_KEEP" // the flag replaces all steps
+	}
+	return unmetCondition{fix: "remove the steps that wait for a reply", command: command, team: team.ID}
+}
+
+func waitsForReply(step store.EscalationStep) bool {
+	return step.When == store.WhenNoFirstReply || step.When == store.WhenNoReply
 }
 
 func escalatesWithoutReply(team store.Team) bool {
-	return slices.ContainsFunc(team.Escalations, func(step store.EscalationStep) bool {
-		return step.When == store.WhenNoFirstReply || step.When == store.WhenNoReply
-	})
+	return slices.ContainsFunc(team.Escalations, waitsForReply)
 }
 
 // listTeamsOfInbox returns the inbox's team, which may be "", and the teams to which rules send its arrivals.

@@ -29,7 +29,8 @@ func (m measuredInboxes) countedLevel(inbox store.InboxHandle, l ServiceLevelSta
 	return ServiceLevelStats{NotMeasured: l.Met + l.Breached + l.Abandoned}
 }
 
-// lacksReplyOf reports whether the case has a person whose reply, if there was one, went unseen.
+// lacksReplyOf reports whether a reply in the case went unseen, or will. Only a case that closed unassigned surely had none.
 func (m measuredInboxes) lacksReplyOf(c *supportCase) bool {
-	return c.waited.hasEnded() && !c.replied.hasEnded() && !m.has(c.inbox)
+	closedUnassigned := c.isClosed() && !c.waited.hasEnded()
+	return !closedUnassigned && !c.replied.hasEnded() && !m.has(c.inbox)
 }

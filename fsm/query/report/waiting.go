@@ -32,7 +32,7 @@ type Figures struct {
 	Abandoned    DurationStats // the waits of those of Unassigned whose customer left
 	Replied      DurationStats // time to first reply
 	Silent       int           // closed without a reply
-	NotMeasured  int           // assigned, without a reply, in an inbox whose replies are not seen
+	NotMeasured  int           // open or assigned, without a reply, in an inbox whose replies are not seen
 	Pending      int           // with a bot, not handed off yet, or snoozed, and never assigned to a person
 	RepliedLater DurationStats
 	SelfReported int // of Replied.Count and RepliedLater.Count

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { test } from "node:test";
-import { callApi, eventually, openPage, rondoBinary, startBrowser, startNodes } from "./cluster.mjs";
+import { callApi, eventually, openPage, rondoBinary, sendCustomerMessage, startBrowser, startNodes } from "./cluster.mjs";
 import { createDesk, saveChanges } from "./desk.mjs";
 
 const [node] = (await startNodes("--nodes", "1")).nodes;
@@ -52,5 +52,29 @@ test("a rule is set to respect office hours", async () => {
   await page.getByRole("button", { name: "Save", exact: true }).click();
   await eventually(async () => (await callApi(node, "GET", "/rules/quotes")).office_hours, "respect");
   assert.deepEqual(page.pageErrors, []);
+  await page.close();
+});
+
+test("the Overview shows no reply time, and links to a target that waits for replies", async () => {
+  cli("agent away ben");
+  cli("lead create form quote --from lou@example.com");
+  cli("team set sales --sla-within 5m");
+  const page = await openPage(browser, `${node.url}/#/now`);
+  await page.locator("[data-measure=first_reply]").getByText("Not measured").waitFor();
+  await page.getByText("an escalation of Sales waits for replies").waitFor();
+  assert.match(await page.getByRole("link", { name: "Fix setting" }).getAttribute("href"), /teams\/sales\/service-level/);
+  await page.close();
+});
+
+test("an assignment that is undone from its toast does not count as manual", async () => {
+  const { conversation } = await sendCustomerMessage(node, "Uma", await createDesk(node, "Care", ["Cal", "Dee"]));
+  const page = await openPage(browser, `${node.url}/#/story/${conversation.id}`);
+  await page.getByRole("button", { name: "Assigned to" }).click();
+  await page.getByRole("dialog").getByText("Dee").click();
+  await page.locator("#toast").getByRole("button", { name: "Undo" }).click();
+  await eventually(async () => (await callApi(node, "GET", `/conversations/${conversation.id}`)).assignee, "cal");
+  const report = JSON.stringify(await callApi(node, "GET", "/reports/turns?team=care&from=1d"));
+  assert.match(report, /"by_hand":0/);
+  assert.doesNotMatch(report, /"by_hand":1/);
   await page.close();
 });

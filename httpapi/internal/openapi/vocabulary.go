@@ -43,7 +43,7 @@ var fieldEnums = map[string][]string{
 	"reports.affectedCustomers.reason": store.WaitReasonNames,
 
 	"reports.problemCause.kind":     reports.ProblemCauseKinds,
-	"teams.earlyStartRemedy.action": {"inbox_hours", "team_order"},
+	"teams.earlyStartRemedy.action": {"inbox_hours", "schedule", "team_order"},
 
 	"render.inboxAssignmentView.unclaimed_waits":  store.WaitPolicyNames[1:],
 	"render.inboxAssignmentView.excluded_waits":   store.WaitPolicyNames[1:],

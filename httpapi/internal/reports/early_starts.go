@@ -31,7 +31,8 @@ func findEarlyStartProblems(r reportRequest, by fsm.Caller) (problems []listedPr
 		p.setCauses(causes)
 		p.Detail += "; " + start.Advice()
 		p.EarlyStart = &start
-		p.Fix.ID, p.Fix.Command = start.Remedies[0].ID, start.Remedies[0].Command
+		best := start.Remedies[0]
+		p.Fix.Action, p.Fix.ID, p.Fix.Command = best.Action, best.ID, best.Command
 		problems = append(problems, p)
 	}
 	return problems

@@ -55,6 +55,7 @@ var problemKinds = []problemKind{
 	{"cluster_unknown", warning, "cluster", "The cluster's health could not be checked"},
 	{"cluster_near_limit", warning, "cluster", "The cluster is near a limit"},
 	{"replies_not_reported", warning, "worked_elsewhere", "Old conversations pile up in {name}, where no replies are reported"},
+	{"replies_not_seen", warning, "setting", "A target, escalation or rule waits for replies that Rondo does not see in {name}"},
 	{"setting_without_effect", warning, "setting", "A setting of {name} has no effect"},
 	{"early_starters", warning, "inbox_hours", "Shifts start apart in {name}, so turns are uneven"},
 	{"closed", info, "customers", "{name} is closed"},

@@ -3,8 +3,10 @@ package reports
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/query/effect"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/operator"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
@@ -119,6 +121,12 @@ func (h *Handlers) findSettingProblems(r reportRequest, by fsm.Caller) (problems
 		}
 		p := newProblem("setting_without_effect", problemSubject{Kind: setting.Kind, ID: setting.ID, Name: setting.Name})
 		p.Detail += ": " + setting.Setting
+		if setting.Code == effect.UnseenRepliesCode { // the inbox's setting is intended, and what depends on replies is at fault
+			p = newProblem(setting.Code, p.Subject)
+			if !by.IsIsolated() {
+				p.Detail = strings.TrimSuffix(setting.Detail, " ("+setting.Command+")")
+			}
+		}
 		p.Setting = &setting
 		if !by.IsIsolated() { // it can name a hidden resource, which only Setting masks
 			p.Fix.Command = setting.Command

@@ -52,7 +52,7 @@ type listedProblem struct {
 	Fix      problemFix       `json:"fix"`
 
 	Customers *affectedCustomers        `json:"customers,omitempty"` // Omitted if the problem is not about particular customers.
-	Setting   *teams.IneffectiveSetting `json:"setting,omitempty"`   // Only for `setting_without_effect`.
+	Setting   *teams.IneffectiveSetting `json:"setting,omitempty"`   // Only for `setting_without_effect` and `replies_not_seen`.
 	Agents    []store.AgentID           `json:"agents,omitempty"`    // The agents' ids. Only for `members_unreachable` and `no_email_address`.
 
 	Causes     []problemCause    `json:"causes,omitempty"`      // Up to five agents, requirements or lists. Omitted if there are none.

@@ -74,7 +74,7 @@ type replyFigures struct {
 
 	// How many of the replies in `first_reply` and `next_reply` were reported by an agent, and not by the channel.
 	SelfReported int `json:"self_reported"`
-	// The number of assigned requests without a reply in inboxes whose replies are not reported. Omitted if 0.
+	// The number of open or assigned requests without a reply in inboxes whose replies are not reported. Omitted if 0.
 	NotMeasured int `json:"not_measured,omitempty"`
 }
 

@@ -19,15 +19,16 @@ type EarlyStart struct {
 	Later    []store.AgentID    `json:"later"`    // The members who start up to three hours later.
 	Remedies []earlyStartRemedy `json:"remedies"` // What evens out the turns, best first.
 
-	inbox     store.InboxID // "": only rules assign to the team
+	inbox     store.InboxID    // "": only rules assign to the team
+	hours     store.ScheduleID // the office hours outside of which the inbox already holds customers
 	schedules []store.ScheduleHandle
 	isEased   bool
 }
 
 // An earlyStartRemedy is a setting that evens out the turns.
 type earlyStartRemedy struct {
-	Action  string `json:"action"`       // `inbox_hours` evens out everyone, and `team_order` the members with equal hours.
-	ID      string `json:"id,omitempty"` // The id of the inbox or team. Omitted if the inbox is unknown.
+	Action  string `json:"action"`       // `inbox_hours` and `schedule` even out everyone, and `team_order` the members with equal hours.
+	ID      string `json:"id,omitempty"` // The id of the inbox, schedule or team. Omitted if the inbox is unknown.
 	Detail  string `json:"detail"`       // What to do, in English.
 	Command string `json:"command"`      // The CLI command. Words in capitals are placeholders.
 }
@@ -54,9 +55,9 @@ func FindEarlyStarts(c *rest.Request, v *store.State, by fsm.Caller) (visible []
 			continue
 		}
 		if by.HidesID(v, store.ResourceInbox, string(start.inbox)) {
-			start.inbox = ""
+			start.inbox, start.hours = "", ""
 		}
-		start.Remedies = listRemedies(team, start.inbox)
+		start.Remedies = listRemedies(team, start.inbox, start.hours)
 		visible = append(visible, start)
 	}
 	return visible
@@ -88,7 +89,7 @@ func listEarlyStarts(v *store.State) (starts []EarlyStart) {
 		}
 		for _, inbox := range listInboxesAssigningTo(v, team) {
 			if m, found := plan.findEarlyStart(inbox, v.NowMs); found {
-				starts = append(starts, newEarlyStart(plan, team, inbox.ID, m))
+				starts = append(starts, newEarlyStart(plan, team, inbox, m))
 				break
 			}
 		}
@@ -118,8 +119,11 @@ func listInboxesAssigningTo(v *store.State, team store.Team) []store.Inbox {
 	return nil
 }
 
-func newEarlyStart(plan shiftPlan, team store.Team, inbox store.InboxID, m morning) EarlyStart {
-	start := EarlyStart{Team: team.ID, inbox: inbox, isEased: team.Rotation.Order == store.OrderLeastRecent}
+func newEarlyStart(plan shiftPlan, team store.Team, inbox store.Inbox, m morning) EarlyStart {
+	start := EarlyStart{Team: team.ID, inbox: inbox.ID, isEased: team.Rotation.Order == store.OrderLeastRecent}
+	if hold := plan.findHoldSchedule(inbox); hold != nil {
+		start.hours = hold.ID
+	}
 	for _, agent := range m.first {
 		start.Agents = append(start.Agents, plan.view.Agents.IDOf(agent))
 	}
@@ -132,13 +136,21 @@ func newEarlyStart(plan shiftPlan, team store.Team, inbox store.InboxID, m morni
 	return start
 }
 
-func listRemedies(team store.Team, inbox store.InboxID) []earlyStartRemedy {
+func listRemedies(team store.Team, inbox store.InboxID, hours store.ScheduleID) []earlyStartRemedy {
 	remedies := []earlyStartRemedy{{
 		Action:  "inbox_hours",
 		ID:      string(inbox),
 		Detail:  "hold the night's customers until everyone has started",
 		Command: fmt.Sprintf("rondo inbox set %s --hours SCHEDULE --outside-hours wait", cmp.Or(inbox, "INBOX")),
 	}}
+	if hours != "" {
+		remedies[0] = earlyStartRemedy{
+			Action:  "schedule",
+			ID:      string(hours),
+			Detail:  "open the office hours only when everyone has arrived",
+			Command: fmt.Sprintf("rondo schedule set %s --weekly HOURS", hours),
+		}
+	}
 	if team.Rotation.Order == store.OrderLeastRecent || team.Rotation.Strategy == store.Weighted {
 		return remedies
 	}

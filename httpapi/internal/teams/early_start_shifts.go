@@ -93,12 +93,17 @@ func (m *morning) addLater(members []store.AgentHandle) {
 	m.later = slices.Compact(m.later)
 }
 
+// findHoldSchedule returns the schedule outside of which an inbox assigns nothing, or nil.
+func (p shiftPlan) findHoldSchedule(inbox store.Inbox) *store.Schedule {
+	if inbox.Rules.Outside == store.OutsideAssign {
+		return nil
+	}
+	return p.view.Schedules.Find(inbox.Rules.Hours)
+}
+
 // findEarlyStart returns the first morning with an early start for an inbox's customers.
 func (p shiftPlan) findEarlyStart(inbox store.Inbox, nowMs int64) (morning, bool) {
-	var hold *store.Schedule
-	if inbox.Rules.Outside != store.OutsideAssign {
-		hold = p.view.Schedules.Find(inbox.Rules.Hours)
-	}
+	hold := p.findHoldSchedule(inbox)
 	early := slices.DeleteFunc(p.listMornings(hold, nowMs), func(m morning) bool { return 2*len(m.later) < len(m.first) })
 	for _, m := range early {
 		repeats := func(next morning) bool {

@@ -1,7 +1,7 @@
 import type { ListedProblem } from "../../client/rondo";
 import { hasPermission } from "../data/api";
 import { conversationsUrl } from "../data/conversationFilter";
-import { agentName, inboxName, teams } from "../data/directory";
+import { agentName, inboxName, teamName, teams } from "../data/directory";
 import { overdueUrl } from "../data/overview";
 import { canAdminister, canSupervise, canSuperviseTeam } from "../data/roles";
 import { routeUrl, routeUrlWithParams } from "../shell/route";
@@ -53,6 +53,8 @@ function findFixUrl({ code, agents, subject, fix: { action, id = "", kind } }: L
       return id ? routeUrl("now", id) : conversationsUrl({ team: "none", status: "all", sla: "missed" });
     case "setting":
       if (kind === "rule") return supervises && routeUrl("rules", id);
+      if (code === "replies_not_seen" && kind === "team" && teams.value.get(id)?.service_level)
+        return routeUrl("teams", id, "service-level");
       return team || kind === "team" ? routeUrl("teams", id) : canAdminister() && routeUrl("inboxes", id);
     case "connector":
       return hasPermission("connectors.read") && routeUrl("connections", "in", id);
@@ -83,6 +85,7 @@ function describeCauses({ causes = [], more_causes }: ListedProblem): string {
 
 function describeDetail(problem: ListedProblem): string {
   const { code, agents, customers, setting, since, fix, early_start } = problem;
+  if (code === "replies_not_seen" && fix.kind === "team") return interpolate(t.elsewhere.teamWaits, { team: teamName(fix.id ?? "") });
   if (setting) return describeIneffectiveSetting(setting);
   if (code === "no_agent_available") return t.problems.nobodyWaiting;
   if (code === "replies_not_reported") return t.elsewhere.problem;

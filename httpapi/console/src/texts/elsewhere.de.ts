@@ -6,6 +6,8 @@ export const elsewhere: typeof english = {
   options: { here: "Rondo sieht ihre Antworten", elsewhere: "In einem anderen Werkzeug" },
   hint: "Wählen Sie „In einem anderen Werkzeug“, wenn sie per eigener E-Mail, Telefon oder CRM antworten. Rondo erwartet dann keine Antworten und schließt Konversationen nach 7 Tagen ohne Aktivität. Die Kundenbetreuer bleiben.",
   problem: "Rondo sieht dort keine Antworten. Arbeiten Ihre Agenten in einem anderen Werkzeug?",
+  teamWaits:
+    "Das Service-Level-Ziel oder eine Eskalation von {team} wartet auf Antworten, die Rondo nicht sieht. Entfernen Sie diese Einstellung.",
   days: "Tagen",
   never: "Nie",
   closingHint: "Geschlossen werden nur zugewiesene Konversationen, deren Kunde nicht mehr wartet. Der Kundenbetreuer bleibt.",

@@ -5,6 +5,7 @@ export const elsewhere = {
   options: { here: "Rondo sees their replies", elsewhere: "In another tool" },
   hint: "Choose “In another tool” if they reply by their own email, phone or CRM. Rondo then expects no replies, and closes conversations after 7 quiet days. Owners stay.",
   problem: "Rondo sees no replies there. Do your agents work in another tool?",
+  teamWaits: "The service level target or an escalation of {team} waits for replies that Rondo does not see. Remove it.",
   days: "days",
   never: "Never",
   closingHint: "Only assigned conversations close, and none whose customer is still waiting. The owner stays.",

@@ -48,6 +48,7 @@ export const problems: Texts["problems"] = {
   },
   remedies: {
     inbox_hours: "Halten Sie die Anfragen der Nacht zurück, bis alle begonnen haben.",
+    schedule: "Lassen Sie die Geschäftszeiten erst beginnen, wenn alle da sind.",
     team_order: "Oder gleichen Sie Mitglieder mit gleichen Arbeitszeiten über die Reihenfolge „Am längsten ohne Zuweisung“ aus.",
   },
   titles: {
@@ -76,6 +77,7 @@ export const problems: Texts["problems"] = {
     cluster_unhealthy: "Der Cluster ist beeinträchtigt",
     admins_unreachable: "Kein Admin kann über Probleme benachrichtigt werden",
     cluster_near_limit: "Der Cluster nähert sich einem Limit",
+    replies_not_seen: "Jede Anfrage in {name} gilt als unbeantwortet",
     replies_not_reported: "In {name} sammeln sich alte Konversationen",
     outgoing_paused: "Webhooks und ausgehende Nachrichten sind pausiert",
     connector_failing: "Die Verbindung zu {name} ist gestört",

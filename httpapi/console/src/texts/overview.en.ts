@@ -49,6 +49,7 @@ export const problems = {
   } satisfies Record<NonNullable<ListedProblem["causes"]>[number]["kind"], string>,
   remedies: {
     inbox_hours: "Hold the night’s customers until everyone has started.",
+    schedule: "Open the office hours only when everyone has arrived.",
     team_order: "Or even out the members with equal hours, with the team’s order “Least recently assigned”.",
   },
   titles: {
@@ -77,6 +78,7 @@ export const problems = {
     cluster_unhealthy: "The cluster is unhealthy",
     admins_unreachable: "No admin can be notified of problems",
     cluster_near_limit: "The cluster is close to a limit",
+    replies_not_seen: "Every customer in {name} counts as unanswered",
     replies_not_reported: "Old conversations pile up in {name}",
     outgoing_paused: "Webhooks and outgoing messages are paused",
     connector_failing: "The connection to {name} is failing",

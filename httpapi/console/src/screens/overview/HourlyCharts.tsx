@@ -53,6 +53,7 @@ export function HourlyCharts({ overview, team }: { overview: OverviewReport; tea
 function summarizeDay({ all }: WaitingReport, measure: Measure, target: number | null): string {
   const value = measures[measure](all);
   if (measure === "service_level" && target !== null) return formatGoal({ ...all.service_level, target_percent: target });
+  if (measure === "first_reply" && value === null && all.not_measured) return t.elsewhere.notMeasured;
   if (value === null || !all.came) return t.today.noData;
   return interpolate(measure === "came" ? t.today.total : t.today.average, { value: formatMeasure(value, measure) });
 }

@@ -5,6 +5,7 @@ import { interpolate, t } from "../../texts";
 
 function findRemedyUrl({ action, id }: EarlyStart["remedies"][number]): string {
   if (!id) return routeUrl("inboxes");
+  if (action === "schedule") return routeUrl("schedules", id);
   return action === "team_order" ? routeUrl("teams", id) : routeUrl("inboxes", id, "routing");
 }
 
@@ -20,7 +21,7 @@ export function EarlyStarts({ list }: { list: EarlyStart[] }) {
         <p key={remedy.action} class="row wrap">
           <span>{t.problems.remedies[remedy.action]}</span>
           <a class="button" href={findRemedyUrl(remedy)}>
-            {t.problems.fixes[remedy.action === "inbox_hours" ? "inbox_hours" : "setting"]}
+            {t.problems.fixes[remedy.action === "team_order" ? "setting" : remedy.action]}
           </a>
         </p>
       ))}
