@@ -128,7 +128,7 @@ func TestAdminsHearOfOutagesButNotOfAnUpgrade(t *testing.T) {
 	servers[0].requestWithRetry(t, "DELETE", "/v1/connectors/gitea", "").want(t, http.StatusOK, `{}`)
 	awaitUptime(t, http.StatusServiceUnavailable, servers...)
 	mail = startMailServer(t, address)
-	mail.stdout.awaitMatch(t, mail, "Subject: Resolved: Requests of the connector Gitea")
+	mail.stdout.awaitMatch(t, mail, "Subject: Turned off or deleted, not repaired: Requests")
 	awaitUptime(t, http.StatusOK, servers...)
 
 	servers[1].stop(t)

@@ -54,7 +54,7 @@ func (n *Notifier) notifyThrough(ctx context.Context, v *store.State, notifier s
 	for _, admin := range listAdmins(v) {
 		recipient := string(notifier.ID) + "/" + string(admin.ID)
 		reports := n.ledger.Load().Reports[recipient]
-		m, after := n.schedule.plan(reports)
+		m, after := n.planMessage(v, notifier, reports)
 		isSettled := m.isEmpty()
 		if !isDown && (!isReachable || !m.isEmpty()) {
 			latest := n.attemptIfDue(ctx, v, notifier, admin, m, n.deliveries[recipient])
@@ -63,6 +63,9 @@ func (n *Notifier) notifyThrough(ctx context.Context, v *store.State, notifier s
 			isSettled = isSettled || failure == nil
 			isReachable = isReachable || !latest.isFailing()
 			isDown = failure.AffectsConnector()
+			if isDown {
+				n.outageReasons[notifier.ID] = string(failure.Reason)
+			}
 		}
 		if isSettled {
 			reports = after

@@ -13,7 +13,11 @@ const (
 	maxSubjectRunes = 160
 )
 
-type translation struct{ news, reminder, lasting, ended, more string }
+type translation struct {
+	news, reminder, lasting, ended, more string
+	abandoned, abandonedEffect           string
+	recovered, recoveredDetail           string
+}
 
 var translations = map[string]translation{
 	"en": {
@@ -22,6 +26,11 @@ var translations = map[string]translation{
 		lasting:  "Not resolved yet: ",
 		ended:    "Resolved: ",
 		more:     "And %d more.",
+
+		abandoned:       "Turned off or deleted, not repaired: ",
+		abandonedEffect: "Rondo has stopped trying, so anything that was pending has not been delivered.",
+		recovered:       "Notifications work again after an outage",
+		recoveredDetail: "Rondo could not send notifications for a while (%s). It now sends those that are still current.",
 	},
 	"de": {
 		news:     "Ihr Rondo-Server meldet ein Problem: ",
@@ -29,6 +38,11 @@ var translations = map[string]translation{
 		lasting:  "Noch nicht behoben: ",
 		ended:    "Behoben: ",
 		more:     "Und %d weitere.",
+
+		abandoned:       "Ausgeschaltet oder gelöscht, nicht behoben: ",
+		abandonedEffect: "Rondo versucht es nicht mehr. Was noch ausstand, wurde nicht zugestellt.",
+		recovered:       "Benachrichtigungen funktionieren nach einem Ausfall wieder",
+		recoveredDetail: "Rondo konnte zeitweise keine Benachrichtigungen senden (%s). Die noch aktuellen werden jetzt nachgeholt.",
 	},
 }
 
@@ -46,6 +60,12 @@ func (m *message) compose(language string) (subject string, paragraphs []outboun
 	for _, p := range m.news {
 		add(p.Text[language], p.Screen)
 	}
+	for _, r := range m.abandoned {
+		add(texts.abandoned+r.Title+". "+texts.abandonedEffect, nil)
+	}
+	if m.recovered != "" {
+		add(fmt.Sprintf(texts.recoveredDetail, m.recovered), nil)
+	}
 	for _, r := range m.ended {
 		add(texts.ended+r.Title+".", nil)
 	}
@@ -61,6 +81,10 @@ func (m *message) compose(language string) (subject string, paragraphs []outboun
 	switch {
 	case len(m.news) > 0:
 		subject = texts.news + m.news[0].Title
+	case len(m.abandoned) > 0:
+		subject = texts.abandoned + m.abandoned[0].Title
+	case m.recovered != "":
+		subject = texts.recovered
 	case len(m.ended) > 0:
 		subject = texts.ended + m.ended[0].Title
 	default:

@@ -8,6 +8,7 @@ package adminnotify
 
 import (
 	"context"
+	"maps"
 	"sync/atomic"
 	"time"
 
@@ -36,9 +37,12 @@ type Notifier struct {
 	api    *rest.API
 	ledger atomic.Pointer[ledger]
 
+	isCheckRequested atomic.Bool
+
 	// Only Run uses these.
-	schedule   *schedule // nil unless this node is sending
-	deliveries map[string]*delivery
+	schedule      *schedule // nil unless this node is sending
+	deliveries    map[string]*delivery
+	outageReasons map[store.ConnectorID]string // why each notifier was down, while its status still says so
 }
 
 // New returns a Notifier, which also responds to the other nodes.
@@ -46,6 +50,7 @@ func New(a *rest.API, o Options) *Notifier {
 	n := &Notifier{Options: o, api: a}
 	n.ledger.Store(decodeLedger(o.Saved))
 	a.ExchangeAdminLedger = n.exchangeLedger
+	a.ScheduleNotifierCheck = func() { n.isCheckRequested.Store(true) }
 	return n
 }
 
@@ -82,6 +87,10 @@ func (n *Notifier) notify(ctx context.Context, v *store.State, problems []Proble
 	if n.schedule == nil {
 		n.schedule = newSchedule(time.Now())
 		n.deliveries = map[string]*delivery{}
+		n.outageReasons = map[store.ConnectorID]string{}
+	}
+	if n.isCheckRequested.Swap(false) { // failures keep their backoff, because a stranger can ask for a password reset
+		maps.DeleteFunc(n.deliveries, func(_ string, d *delivery) bool { return d.failure == nil })
 	}
 	n.schedule.observe(problems, delay, time.Now())
 	next := &ledger{Reports: map[string][]report{}}

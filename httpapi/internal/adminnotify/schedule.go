@@ -29,9 +29,10 @@ type Key struct {
 // A Problem is an item of the list of problems, worded for admins.
 type Problem struct {
 	Key
-	Title  string
-	Text   map[string]string // by language: the cause, the effect and the next step
-	Screen []string          // the console's route
+	Subject Subject
+	Title   string
+	Text    map[string]string // by language: the cause, the effect and the next step
+	Screen  []string          // the console's route
 
 	// Supersedes lists the less serious codes. They are no news once this one has been reported for the incident.
 	Supersedes []string
@@ -56,9 +57,13 @@ func (p *Problem) delay(configured time.Duration) time.Duration {
 // A report records that a recipient has been notified of a problem.
 type report struct {
 	Key
+	Subject    Subject   `json:"subject,omitzero"`
 	Title      string    `json:"title"`
 	Supersedes []string  `json:"supersedes,omitempty"`
 	SentAt     time.Time `json:"sent_at"`
+
+	// RecoveredFrom is the reason of a notifier's failure that the recipient already knows to be over.
+	RecoveredFrom string `json:"recovered_from,omitempty"`
 }
 
 func (r *report) covers(p Problem) bool {
@@ -119,14 +124,20 @@ type message struct {
 	news    []Problem
 	lasting []Problem // reported before
 	ended   []report
+
+	abandoned []report // ended without a repair
+	recovered string   // the cause of the notifier's own outage, which this message proves to be over
 }
 
-func (m *message) isEmpty() bool { return len(m.news)+len(m.lasting)+len(m.ended) == 0 }
+func (m *message) isEmpty() bool {
+	return len(m.news)+len(m.lasting)+len(m.ended)+len(m.abandoned) == 0 && m.recovered == ""
+}
 
 // plan returns the message for a recipient who has got the given reports, and their reports once it is sent. A message
 // about one problem lists all others too, so that they share one daily reminder.
 func (s *schedule) plan(reports []report) (m message, after []report) {
 	after, m.ended = s.separateEnded(reports)
+	m.ended = slices.DeleteFunc(m.ended, func(r report) bool { return r.RecoveredFrom != "" })
 	isDue := false
 	for _, p := range s.problems {
 		at := slices.IndexFunc(after, func(r report) bool { return r.covers(p) })
@@ -148,10 +159,13 @@ func (s *schedule) plan(reports []report) (m message, after []report) {
 		m.news = nil
 	}
 	for _, p := range m.news {
-		after = append(after, report{Key: p.Key, Title: p.Title, Supersedes: p.Supersedes})
+		after = append(after, report{Key: p.Key, Subject: p.Subject, Title: p.Title, Supersedes: p.Supersedes})
 	}
 	for i := range after {
 		after[i].SentAt = s.now
+		if slices.ContainsFunc(m.lasting, after[i].covers) {
+			after[i].RecoveredFrom = "" // the message calls it unresolved, so its end is news again
+		}
 	}
 	return m, after
 }
@@ -170,7 +184,7 @@ func (s *schedule) separateEnded(reports []report) (open, ended []report) {
 			case p.IsQuiet, p.Incident != r.Incident:
 			case slices.ContainsFunc(reports, func(other report) bool { return other.Key == p.Key }):
 			case r.covers(p):
-				open = append(open, report{Key: p.Key, Title: p.Title, Supersedes: p.Supersedes, SentAt: r.SentAt})
+				open = append(open, report{Key: p.Key, Subject: p.Subject, Title: p.Title, Supersedes: p.Supersedes, SentAt: r.SentAt})
 			case !slices.ContainsFunc(open, func(other report) bool { return other.Key == r.Key }):
 				open = append(open, r) // until the next stage is reported
 			}

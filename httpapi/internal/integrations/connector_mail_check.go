@@ -52,3 +52,19 @@ func (h *Handlers) checkMailServer(ctx context.Context, a *rest.API, notifier st
 	network.TLS = h.Egress.SmtpTLS
 	return network.CheckNotifier(ctx, notifier, "")
 }
+
+// warnOfDeletedNotifier says which messages have stopped with the deletion of a connector of the given kind.
+func warnOfDeletedNotifier(v *store.State, kind string) []render.WarningView {
+	channel, remaining := store.ChannelOfNotifierKind(kind), v.NotifierChannels()
+	if channel == 0 || remaining&channel != 0 {
+		return nil
+	}
+	detail := "notifications are no longer sent to Slack"
+	if kind == store.SMTPKind {
+		detail = "notifications, invitations and password reset links are no longer emailed"
+	}
+	if remaining == 0 {
+		detail += ", and admins are not told of problems"
+	}
+	return []render.WarningView{{Code: "notifications_stop", Detail: detail + "; to restore them, create another " + kind + " connector"}}
+}

@@ -147,13 +147,14 @@ func checkProjectIsKept(v *store.State, c *fsm.PutConnector) error {
 		"the connector has tickets of its current project; create another connector, or if the project was renamed, run rondo pause first"))
 }
 
-// renderDeletedConnector warns that tickets which close no longer free their agents' slots.
+// renderDeletedConnector warns of what stops working without the connector.
 func renderDeletedConnector(d rest.Applied) (connectorView, error) {
 	view, err := connectorResource.RenderChanged(d)
 	if view.Kind == store.TicketSystemKind {
 		view.Warnings = []render.WarningView{{Code: "tickets_stay_open", Detail: "the connector's open conversations no longer close with " +
 			"their tickets, and keep using agents' capacity; close them, or create the connector again with the same id"}}
 	}
+	view.Warnings = append(view.Warnings, warnOfDeletedNotifier(d.State, view.Kind)...)
 	return view, err
 }
 

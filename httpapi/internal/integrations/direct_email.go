@@ -21,6 +21,7 @@ func (h *Handlers) EnableEmail(a *rest.API) {
 				return false, errors.New("outgoing requests are paused")
 			}
 			if failure := send(network, notifier); failure != nil {
+				a.RequestNotifierCheck(a.Stopping, v.Leader)
 				return false, fmt.Errorf("connector %s: %w", notifier.ID, failure)
 			}
 			return true, nil

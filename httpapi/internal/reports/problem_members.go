@@ -16,7 +16,8 @@ import (
 
 // A member is unreachable if they have been given work that nothing lets them act on. Many agents rightly never sign
 // in, because they work in another system, so the judgement rests on their actual assignments and not on their
-// membership. Those are read from the agent's notification list. A way that exists but fails is a problem of its own.
+// membership. Those are read from the agent's notification list. A way that has worked and now fails is a problem of
+// its own, so it still counts. One that is off, or has never worked, does not.
 
 const (
 	maxCheckedNotifications = 20 // per agent, newest first
@@ -94,14 +95,14 @@ func newReachability(v *store.State, sso *openid.Provider, nowMs int64) *reachab
 		nowMs:       nowMs,
 		notified:    v.NotifierChannels(),
 		deskInboxes: map[store.InboxHandle]bool{},
-		webhooks:    v.Webhooks.Active(),
+		webhooks:    slices.DeleteFunc(v.Webhooks.Active(), isOffOrUnproven),
 		usesToken:   map[store.AgentHandle]bool{},
 	}
 	for connector := range v.Connectors.Active() {
 		if connector.Setting(outbound.DetailsSetting) == outbound.DetailsOn {
 			r.detailed |= store.ChannelOfNotifierKind(connector.Kind)
 		}
-		if connector.IsHelpDesk() {
+		if connector.IsHelpDesk() && showsWork(v, connector) {
 			r.deskInboxes[connector.Inbox] = true
 			for _, inbox := range connector.MappedInboxes {
 				r.deskInboxes[inbox] = true
@@ -118,6 +119,16 @@ func newReachability(v *store.State, sso *openid.Provider, nowMs int64) *reachab
 		}
 	}
 	return r
+}
+
+func isOffOrUnproven(w store.Webhook) bool {
+	return w.DisabledReason == store.DisabledManually || w.DeliveredMs == 0
+}
+
+// showsWork reports whether a help desk has ever responded to its sync. One without sync assigns by itself.
+func showsWork(v *store.State, connector store.Connector) bool {
+	desk, _ := v.HelpDesks.Get(connector.Handle)
+	return connector.AssignmentSyncMode() == "" || desk.AgentsFetchedMs != 0
 }
 
 // isApplication reports whether a token is meant for a program that reads assignments. Every cluster has a plain admin

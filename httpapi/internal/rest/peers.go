@@ -32,6 +32,8 @@ const (
 	peerFetchKeys   = 'f' // takes a node id; fetches that node's keys
 	peerServeHTTP   = 's' // takes an HTTP request; returns the response
 	peerAdminLedger = 'n' // takes the leader's record of the admins' notifications, or nothing; returns the node's
+
+	peerCheckNotifiers = 'c' // schedules a check of the notifiers
 )
 
 // Peers is this node's side of the protocol between APIs.
@@ -41,7 +43,8 @@ type Peers struct {
 	Handler http.Handler     // all routes
 	dryRun  bool             // in a dry run, which must not generate a key
 
-	ExchangeAdminLedger func(newer []byte) []byte // see package adminnotify; it may be nil
+	ExchangeAdminLedger   func(newer []byte) []byte // see package adminnotify; it may be nil
+	ScheduleNotifierCheck func()                    // likewise
 }
 
 // IsDryRun reports whether handlers run against a copy of the state, and so must not call other systems.
@@ -59,6 +62,19 @@ func (n *Peers) SendAdminLedger(ctx context.Context, ledger []byte) {
 	forEachNode(ctx, n.Others(), func(ctx context.Context, _ int, node store.NodeID) {
 		_, _ = n.Ask(ctx, node, append([]byte{peerAdminLedger}, ledger...)) // an unreachable node fetches it later
 	})
+}
+
+// RequestNotifierCheck asks the leader to check soon whether the notifiers work.
+func (n *Peers) RequestNotifierCheck(ctx context.Context, leader store.NodeID) {
+	if n.ScheduleNotifierCheck != nil {
+		n.ScheduleNotifierCheck()
+	}
+	if leader == "" || leader == n.Self() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
+	defer cancel()
+	_, _ = n.Ask(ctx, leader, []byte{peerCheckNotifiers}) // a new leader begins with a check anyway
 }
 
 // handlePeerRequest handles a request from another node.
@@ -80,6 +96,11 @@ func (n *Peers) handlePeerRequest(ctx context.Context, question []byte) ([]byte,
 		return nil, n.fetchKeys(ctx, store.NodeID(rest))
 	case peerServeHTTP:
 		return n.serveForwarded(ctx, rest)
+	case peerCheckNotifiers:
+		if n.ScheduleNotifierCheck != nil {
+			n.ScheduleNotifierCheck()
+			return nil, nil
+		}
 	case peerAdminLedger:
 		if n.ExchangeAdminLedger != nil {
 			return n.ExchangeAdminLedger(rest), nil

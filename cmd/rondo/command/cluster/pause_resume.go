@@ -78,9 +78,12 @@ func (o *options) pauseCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "pause",
 		Short: "Pause outgoing requests until rondo resume",
-		Long: `Pause all webhook requests of rules and all webhook events, cluster-wide, until you run
-"rondo resume". Conversations are still assigned, and rules run up to the step that
-would send a request.`,
+		Long: `Pause outgoing requests, cluster-wide, until you run "rondo resume". This stops webhooks,
+messages to customers, invitations, password resets, and all email and Slack notifications,
+including those that tell admins of problems. Help desks, ticket systems, mailboxes and
+calendars are neither read nor updated, and /uptimez fails.
+
+Conversations are still assigned, and rules run up to the step that would send a request.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return o.sendAndPrint(cmd, http.MethodPost, "/v1/cluster/pause", nil, "outgoing requests are paused%s; to send them, run: rondo resume\n")

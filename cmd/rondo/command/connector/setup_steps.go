@@ -51,7 +51,7 @@ func (c connectorSpec) deliveredItem() string {
 // printNotifierSteps prints the remaining steps for a connector that sends notifications.
 func (a *addConnectorOperation) printNotifierSteps(p *cli.Printer, response cli.Doc) error {
 	if len(cli.ListWarnings(response)) > 0 {
-		return a.printNotifierRepair(p)
+		return a.printNotifierRepair(p, response)
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "connector %s sends notifications to agents\n\nAt %s:\n", a.id, a.guide.Provider)
@@ -78,12 +78,15 @@ func (a *addConnectorOperation) printNotifierSteps(p *cli.Printer, response cli.
 }
 
 // printNotifierRepair prints the next steps for a mail notifier that has failed its check.
-func (a *addConnectorOperation) printNotifierRepair(p *cli.Printer) error {
+func (a *addConnectorOperation) printNotifierRepair(p *cli.Printer, response cli.Doc) error {
 	text := fmt.Sprintf("connector %s is saved, but notifies nobody yet\n\nNext: correct the cause of the warning.\n", a.id)
-	if !a.allowHost && egress.ValidatePublicEntry(a.Settings["server"]) == nil {
+	isBlocked := strings.Contains(fmt.Sprint(cli.ListWarnings(response)), "webhook_hosts")
+	if isBlocked && !a.allowHost && egress.ValidatePublicEntry(a.Settings["server"]) == nil {
 		text += fmt.Sprintf("  To allow a public host:  rondo connector set %s --allow-host\n", a.id)
 	}
-	text += "  To allow a private host: add it to webhook_hosts or, on one server, repeat rondo init --url with --allow-host HOST:PORT\n"
+	if isBlocked {
+		text += "  To allow a private host: add it to webhook_hosts or, on one server, repeat rondo init --url with --allow-host HOST:PORT\n"
+	}
 	text += fmt.Sprintf("  To change a setting:     rondo connector set %s --setting NAME=VALUE\n", a.id)
 	text += fmt.Sprintf("  To check again:          rondo connector test %s\n", a.id)
 	return p.Text(cli.SanitizeForTerminal(text))

@@ -75,12 +75,26 @@ func (t *agentImporter) importRow(ctx context.Context, to importTarget, r row) (
 		a.Warnings = append(a.Warnings, newNotice("repeated_agent", id,
 			"line %d describes agent %s too, and this row's values win: combine the rows", earlier.line, id))
 	}
+	if existing.ID == "" && r.cells["id"] == "" && !t.ignoresNamesakes {
+		a.Warnings = append(a.Warnings, t.warnOfNamesakes(id, wanted)...)
+	}
 	t.ledger.record(id, lastImportedRow{line: r.line, row: r.contentKey()})
 	t.index.addEmail(id, wanted.Email)
 	if existing.deleted {
 		a = a.withNote(newNotice("restores_agent", id, "restores a deleted agent"))
 	}
 	return a, nil
+}
+
+// warnOfNamesakes points out that a new agent may be a stored one whose email address has changed.
+func (t *agentImporter) warnOfNamesakes(id string, added person) []notice {
+	namesakes := strings.Join(t.index.agents[looseNameKey(added.Name)], ", ")
+	if namesakes == "" {
+		return nil
+	}
+	return []notice{newNotice("same_name", namesakes,
+		"the new agent %s has the same name as %s, but another email address: "+
+			"if they are one person, delete %[1]s and change the address with rondo agent set", id, namesakes)}
 }
 
 // replacesValue reports whether a change loses a value. Teams are only added.

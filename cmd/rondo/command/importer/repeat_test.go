@@ -57,3 +57,15 @@ func TestSwitchboardNumberCostsNoRow(t *testing.T) {
 		}
 	}
 }
+
+func TestNamesakeWithAnotherAddressIsAddedWithAWarning(t *testing.T) {
+	for row, want := range map[string]bool{",Ada Lind": true, "ada2,Ada Lind": false, ",Ada Berg": false} {
+		n := startNode(t)
+		n.mustRun("agents: {ada: {name: Ada Lind, email: ada@example.com}}", "apply", "-f", "-")
+		n.mustRun("id,name,email,role\n"+row+",ada2@example.com,admin\n", "import", "agents", "-", "--add-only")
+		notes := n.notes.String()
+		if !strings.Contains(notes, "1 created") || strings.Contains(notes, "ada2 has the same name as ada,") != want {
+			t.Errorf("%s: got %q, want a new agent, and a warning: %t", row, notes, want)
+		}
+	}
+}

@@ -99,6 +99,7 @@ export const imports: Texts["imports"] = {
     shared_number: "Eine Telefonnummer gehört zu einem anderen Kontakt ({value}). Die Zeile wird ohne sie importiert.",
     cut_off: "Die Datei endet mitten in der letzten Zeile. Prüfen Sie, ob sie vollständig ist.",
     repeated_agent: "Mehrere Zeilen beschreiben den Agenten {value}, und die letzte gilt. Fassen Sie die Zeilen zusammen.",
+    same_name: "Der Agent {value} heißt ebenso, hat aber eine andere E-Mail-Adresse. Ist es dieselbe Person, ergänzen Sie die ID.",
     restores_agent: "Der gelöschte Agent {value} wird wiederhergestellt.",
     tags_omitted: "Tags ohne lateinische Buchstaben werden ausgelassen: {value}.",
     no_country:

@@ -99,6 +99,7 @@ export const imports = {
     shared_number: "A phone number belongs to another contact ({value}), so the row is imported without it.",
     cut_off: "The file ends in the middle of its last row. Check that it is complete.",
     repeated_agent: "Several rows describe the agent {value}, and the last one wins. Combine the rows.",
+    same_name: "The agent {value} has the same name, but another email address. If it is the same person, add that ID.",
     restores_agent: "The deleted agent {value} is restored.",
     tags_omitted: "Tags without Latin letters are omitted: {value}.",
     no_country:
