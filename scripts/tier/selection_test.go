@@ -59,7 +59,9 @@ func TestChangedIncludesCommittedWork(t *testing.T) {
 
 // reusedSuitesScript saves results of --ci, calls change, and prints the suites that need not run again.
 const reusedSuitesScript = `
-tier=ci resume=true whole_tier=true release=false patterns=() have=1.26 GOFLAGS='' chosen_seed_and_day=''
+tier=ci resume=true whole_tier=true release=false patterns=() have=1.26 GOFLAGS=''
+campaign_seed=1 day=1 chosen_seed='' chosen_day='' work=.git
+fail() { touch "$work/$1.failed"; save_result "$1"; }
 suites=(lint unit simulation process faults)
 . scripts/results
 for suite in "${suites[@]}"; do touch "$(result_file "$suite")"; done
@@ -84,12 +86,27 @@ func TestResultsSurviveOnlyUnrelatedChanges(t *testing.T) {
 		"have=1.27":                      "",
 		"resume=false":                   "",
 		"tier=all resume=false":          "lint",
-		"chosen_seed_and_day=7,":         "lint",
+		"tier=all fail unit":             "lint simulation process faults",
 		"release=true":                   "lint unit simulation process",
 	} {
 		got := runInSampleClone(t, "change() { "+change+"; }"+reusedSuitesScript)
 		if got != want {
 			t.Errorf("after %q: got %q, want %q", change, got, want)
 		}
+	}
+}
+
+func TestContinueKeepsTheSeedAndDay(t *testing.T) {
+	Require(t, CI)
+	got := runInSampleClone(t, `
+tier=all patterns=() chosen_seed='' chosen_day=''
+. scripts/results
+for run in "false 1 10" "true 2 20" "false 3 30"; do
+	read -r resume campaign_seed day <<<"$run"
+	remember_campaign
+	echo "$campaign_seed/$day"
+done`)
+	if want := "1/10 1/10 3/30"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
