@@ -119,6 +119,9 @@ func (h *Handlers) findSettingProblems(r reportRequest, by fsm.Caller) (problems
 		if !isSettingRelevant(r, by, setting) {
 			continue
 		}
+		if setting.Setting == "rotation.least_open_by" {
+			continue // presets set it for a later change of strategy, and until then there is nothing to fix
+		}
 		p := newProblem("setting_without_effect", problemSubject{Kind: setting.Kind, ID: setting.ID, Name: setting.Name})
 		p.Detail += ": " + setting.Setting
 		if setting.Code == effect.UnseenRepliesCode { // the inbox's setting is intended, and what depends on replies is at fault

@@ -93,9 +93,6 @@ func (p Preset) applyParameterDefaults(names Arguments) (Arguments, error) {
 			return names, cli.UsageErrorf("preset %s has no parameter %q; valid parameters: %s", p.Name, name, strings.Join(known, ", "))
 		}
 	}
-	if settled["least_open_by"] != "" && names.Set["least_open_by"] == "" && settled["strategy"] != "least_open" {
-		settled["least_open_by"] = "overall" // any other value would be listed as a setting without effect
-	}
 	names.Set = settled
 	return names, nil
 }

@@ -36,7 +36,7 @@ cases:
   K84: a returning agent is the least recently assigned, and is next
 parameters:
   - {name: strategy, default: round_robin, about: "round_robin, or least_open for \"balanced\" (fewest open conversations in the inbox)"}
-  - {name: least_open_by, default: inbox, about: "what least_open counts; other strategies ignore the default"}
+  - {name: least_open_by, default: inbox, about: "what least_open counts; with round_robin, choose overall to avoid a warning"}
   - {name: max_open, about: "maximum open conversations per agent in the inbox; empty for no limit"}
   - {name: rate_limit, default: "100", about: "fair distribution: maximum assignments per agent within the window"}
   - {name: rate_window, default: "3600", about: "fair distribution: length of the window in seconds"}

@@ -22,7 +22,7 @@ cases:
   K6: away applies in every team, and the event records who set it
 parameters:
   - {name: strategy, default: round_robin, about: "round_robin, or least_open for \"balanced\""}
-  - {name: least_open_by, default: team, about: "what least_open counts; other strategies ignore the default"}
+  - {name: least_open_by, default: team, about: "what least_open counts; with round_robin, choose overall to avoid a warning"}
   - {name: max_open, about: "maximum open conversations per member in the team; empty for no limit"}
 rules:
   - id: TEAM-qualified-leads
