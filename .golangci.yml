@@ -30,7 +30,7 @@ linters:
         - name: exported
           arguments: [disableStutteringCheck, disableChecksOnConstants]
     misspell:
-      ignore-rules: [adress, aplied, levle, nmae] # deliberate typos in tests
+      ignore-rules: [adress, aplied, levle, nmae, formulars, konversation] # deliberate typos in tests, and German words
     nolintlint:
       require-explanation: true
       require-specific: true

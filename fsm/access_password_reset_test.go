@@ -68,7 +68,7 @@ func TestResetNeedsAnInvitationHoweverOld(t *testing.T) {
 	t.Parallel()
 	h := newResetHarness(t)
 	h.mustApply(resetAnaWith(1))
-	h.mustReject(setPasswordWith(1))
+	_ = h.mustReject(setPasswordWith(1)) // the reason does not matter
 	h.mustApply(inviteAnaWith(firstInvitation))
 	h.nowMs += 2 * store.InvitationLifetimeMs
 	h.mustApply(resetAnaWith(2), setPasswordWith(2))
