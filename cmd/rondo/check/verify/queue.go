@@ -104,6 +104,15 @@ type queueOvertake struct {
 	checked   bool // the decision was counted as checked
 }
 
+// causedSkips returns the reasons by which the decision can have kept its agent from the overtaken conversation. An open offer
+// is one only if this decision made it: a later offer is checked by itself.
+func (o queueOvertake) causedSkips() skipReasons {
+	if o.event.Data.Decision.OfferedTo == "" {
+		return skipAtCapacity
+	}
+	return skipAtCapacity | skipOffered
+}
+
 // reservesForAgent reports whether e leaves its conversation unassigned for a reason that can mean waiting
 // for one agent: an owner, or the default assignee.
 func (e *Event) reservesForAgent() bool {
@@ -199,7 +208,7 @@ func (v *Verifier) markTouched(a *agent) {
 func (v *Verifier) endCommand(complete bool) {
 	for _, o := range v.overtakes {
 		switch {
-		case o.overtaken.queue != o.member.team || v.eligibilityOf(o.member, o.overtaken).certain&(skipAtCapacity|skipOffered) == 0:
+		case o.overtaken.queue != o.member.team || v.eligibilityOf(o.member, o.overtaken).certain&o.causedSkips() == 0:
 		case complete:
 			v.addViolation(CheckQueue, o.event, "it overtook %s (priority %d) of team %s, which %s could have taken",
 				o.overtaken.id, o.overtaken.Priority, o.member.team.id, o.member.id)
