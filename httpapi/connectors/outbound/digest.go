@@ -71,7 +71,7 @@ var translations = map[string]translation{
 			"service_level_breached": "Service-Level verfehlt", "paused": "Sie wurden nach verpassten Angeboten pausiert",
 		},
 		other: "Benachrichtigung", several: "%d Benachrichtigungen", more: "Und %d weitere",
-		test: "Testnachricht: Rondo kann Sie hier benachrichtigen", open: "In Rondo öffnen", unnamed: "Konversation", //nolint:misspell // German
+		test: "Testnachricht: Rondo kann Sie hier benachrichtigen", open: "In Rondo öffnen", unnamed: "Konversation",
 		email: "E-Mail", phone: "Telefon", company: "Firma", subject: "Betreff", message: "Nachricht",
 	},
 }
