@@ -23,7 +23,7 @@ var timeWordsPattern = regexp.MustCompile(`(?i)^(since|until|\S+-(at|after|befor
 
 // otherFlags match that pattern, but take something else.
 var otherFlags = []string{
-	"automatic-away", "backup-keep-hourly", "gzip", "time-column", "time-layout", "zone",
+	"automatic-away", "backup-keep-hourly", "gzip", "time-column", "time-layout", "worked-elsewhere", "zone",
 	"goal",               // a percentage and a duration
 	"oidc-relink-before", // a date or a timestamp, but never a duration
 }

@@ -59,6 +59,8 @@ var handwrittenCommands = []consoleCommand{
 	{Call: "POST /v1/conversations/{}/notes", Words: "conversation note", Args: []string{"0"}, Flags: flagsByPointer(noteAction.fields)},
 	{Call: "POST /v1/conversations/{}/messages", Words: "conversation send", Args: []string{"0"}, Flags: flagsByPointer(sendAction.fields)},
 	{Call: "PUT /v1/reports/settings", Words: "report settings", Flags: map[string][2]string{"/per_agent": {"per-agent", "bool"}}},
+	{Call: "PUT /v1/cluster/url", Words: "cluster url", Args: []string{"/url"}},
+	{Call: "PUT /v1/access/settings", Words: "access set", Flags: map[string][2]string{"/password_reset": {"password-reset", "bool"}}},
 	{Call: "POST /v1/cluster/accept-time", Words: "cluster accept-time"},
 	{Call: "POST /v1/cluster/finish-upgrade", Words: "cluster finish-upgrade"},
 	{Call: "POST /v1/cluster/pause", Words: "pause"},
