@@ -10,6 +10,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"github.com/rondohq/rondo/fsm"
+	features "github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -140,7 +141,10 @@ func (l *randomWorkload) randomSubset(values ...string) []string {
 }
 
 func (l *randomWorkload) randomRequirement() *store.Requirement {
-	language := oneOf(l, "", "de", "en", "fr_CA")
+	language := oneOf(l, "", "de", "en", "fr")
+	if language == "fr" && l.state.Has(features.LanguageVariants) { // older levels keep the loads that their pinned seeds need
+		language = "fr_CA"
+	}
 	return l.withSkills(&store.Requirement{Language: language, Region: oneOf(l, "", "n", "s", "e", "w"), Skill: rareValue(l, "tax")})
 }
 
