@@ -156,6 +156,12 @@ func (tx *Tx) wouldOvertake(team store.Team, c store.Conversation, agent store.A
 	return found && earlier.Handle != c.Handle
 }
 
+// hasSlotToFill reports whether the current command has freed a slot of the agent that a queue may have a claim to. Until
+// fillFreedSlots has run, the agent's verdicts do not show that slot.
+func (tx *Tx) hasSlotToFill(agent store.AgentHandle) bool {
+	return tx.Queues.Len() > 0 && slices.ContainsFunc(tx.freedSlots, func(v freedSlot) bool { return v.Agent == agent })
+}
+
 // wouldTakeFreedSlot reports whether the arriving conversation c would take a slot that the current
 // command has freed, before the queues are served. Only a policy override sees such a slot.
 func (tx *Tx) wouldTakeFreedSlot(c *store.Conversation, agent store.AgentHandle) bool {

@@ -309,11 +309,6 @@ const (
 	RecordedBackups Feature = 13 // The leader records its backup destinations.
 )
 
-// Level 14: signing in.
-const (
-	PasswordResets Feature = 14 // People can reset their own password.
-)
-
 // Level 13: large sites.
 const (
 	NarrowSettling Feature = 13 // A rename settles nothing, a membership settles its agent, and reviewing reservations spends steps.
@@ -335,4 +330,14 @@ const (
 	ServedWorkNotifies Feature = 14 // An agent is notified of the waiting work that they get by signing in or freeing a slot.
 	SharedAttendance   Feature = 14 // Waits judge a status as the team's rotation does, and the rotation skips a released agent.
 	LanguageVariants   Feature = 14 // An agent with a language also has its regional variants.
+)
+
+// Level 14: signing in.
+const (
+	PasswordResets Feature = 14 // People can reset their own password.
+)
+
+// Level 14: queue order.
+const (
+	WithdrawalsKeepOrder Feature = 14 // A withdrawn offer does not overtake the queues of an agent whom the same command has freed.
 )
