@@ -25,6 +25,25 @@ var (
 	gameLevel = flag.Uint("game-level", store.MaxFeatureLevel, "the feature level at which TestGreedyAgent plays")
 )
 
+// pinnedGames catch planted bugs that the first 200 games miss.
+var pinnedGames = []uint64{
+	370, 766, // peer withdraws an offer
+	639, 871, // passed conversation counts each time
+}
+
+// gameSeeds returns the range given by -game and -games, plus pinnedGames if it starts at 0.
+func gameSeeds() (list []uint64) {
+	for i := range *games {
+		list = append(list, *firstGame+i)
+	}
+	for _, seed := range pinnedGames {
+		if *firstGame == 0 && seed >= *games {
+			list = append(list, seed)
+		}
+	}
+	return list
+}
+
 const greedy store.AgentID = "ben"
 
 const (
@@ -229,7 +248,10 @@ func (g *greedyScenario) String() string {
 func TestGreedyAgent(t *testing.T) {
 	tier.Require(t, tier.CI)
 	presets, rewarded, failures := store.Must(preset.All()), 0, 0
-	for seed := *firstGame; seed < *firstGame+*games && failures < 10; seed++ {
+	for _, seed := range gameSeeds() {
+		if failures == 10 {
+			break
+		}
 		g := newGreedyScenario(t, seed, presets)
 		made := g.play()
 		turns, share := g.turnsByAgent(), g.reportedShare(greedy)
