@@ -47,9 +47,10 @@ func (t *team) ringMembers(key ringKey) []*member {
 	return slices.SortedStableFunc(slices.Values(t.ring), compareByCreation)
 }
 
-// lacksCreationOrder reports whether the team's rings depend on when an agent was created, and that event is not in the history.
-func (t *team) lacksCreationOrder() bool {
-	return t.ordersByRecency() && slices.ContainsFunc(t.ring, func(m *member) bool { return m.createdSeq == 0 })
+// hasUnknownOrder reports whether the order of the team's rings depends on a planned skip, or on the creation of an agent, that
+// the history does not show.
+func (t *team) hasUnknownOrder() bool {
+	return t.ordersByRecency() && (t.skipsUncertain || slices.ContainsFunc(t.ring, func(m *member) bool { return m.createdSeq == 0 }))
 }
 
 func compareByCreation(a, b *member) int { return cmp.Compare(a.createdSeq, b.createdSeq) }
@@ -125,7 +126,7 @@ func addPosition(list []ringPosition, p ringPosition) []ringPosition {
 // remaining member at or before it. Some changes to a ring in list order rank it again.
 func moveCursorsToNewRing(old, t *team, resorted bool) {
 	ranked := resorted || old.config.Rotation.Order != t.config.Rotation.Order
-	if len(t.cursors) > 0 && (old.lacksCreationOrder() || t.lacksCreationOrder()) { // a position in an unknown order cannot be moved
+	if len(t.cursors) > 0 && (old.hasUnknownOrder() || t.hasUnknownOrder()) { // a position in an unknown order cannot be moved
 		clear(t.cursors)
 		t.ringKnown = false
 	}

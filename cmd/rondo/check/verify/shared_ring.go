@@ -19,7 +19,7 @@ func (x *turnCheck) possibleOrders() (orders [][]ringSlot, known bool) {
 	t, key := x.t, x.key
 	cursorless := key.restriction != "" && t.cursors[key] == nil && x.d.CursorBefore == ""
 	x.shared = cursorless && x.d.advancesRingCursor()
-	if t.ordersByRecency() && t.skipsUncertain || t.lacksCreationOrder() {
+	if t.hasUnknownOrder() {
 		return nil, false
 	}
 	if cursorless {
