@@ -9,7 +9,6 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
-	"github.com/rondohq/rondo/rotation"
 )
 
 // An EarlyStart is a team in which some members' shifts start before those of their colleagues.
@@ -80,7 +79,7 @@ func shareEarlyStarts(c *rest.Request, v *store.State) []EarlyStart {
 
 func listEarlyStarts(v *store.State) (starts []EarlyStart) {
 	for team := range v.Teams.AscendByID("") {
-		if team.AutoAssignOff || team.Rotation.AssignTo != rotation.AssignToAvailable || team.Rotation.Strategy == store.LeastOpen {
+		if team.AutoAssignOff || team.Rotation.AssignTo.String() != "available" || team.Rotation.Strategy == store.LeastOpen {
 			continue
 		}
 		plan := newShiftPlan(v, team.Handle)
