@@ -40,6 +40,9 @@ func (v *Verifier) trackPresenceTimers(e *Event, a *agent) {
 	if a.untilMs = max(d.Until.UnixMilli(), 0); d.Actor != "system:timer" || dueMs <= 0 || dueMs > v.nowMs {
 		return
 	}
+	if d.PlannedBy == "" && a.untilMs == dueMs {
+		return // an earlier timer, such as a missed offer's, has changed the status, and the absence has yet to end
+	}
 	if !isByShift && (d.PlannedBy == "" || dueMs > v.firedMs) { // of several plans, only the newest one's start is known
 		v.checkSharedStart(a, dueMs)
 	}
