@@ -228,6 +228,8 @@ func TestOneServerBehindCaddy(t *testing.T) {
 	r.setPassword(r.wantOutput(m, r.commandsOf("Behind a proxy"), publicSite+`/set-password#\w+`))
 	r.awaitResponse(publicSite+"/v1/contacts", "", "^401")
 	r.awaitResponse("http://"+m.Address+":4600/readyz", "", "https_needed")
+	r.awaitOutput(m, listProblems, "members_unreachable") // Ada has the trial's lead, and now needs a password
+	r.setPassword(r.wantOutput(m, "sudo rondo agent invite ada", publicSite+`/set-password#\w+`))
 	r.awaitOutput(m, listProblems, `"items": ?\[\]`)
 }
 

@@ -23,7 +23,7 @@ type agentImporter struct {
 
 	ignoresNamesakes bool // only an id or an email address finds a stored agent
 	createsTeams     bool
-	addsOnly         bool // agents from before the import stay as they are
+	addsOnly         bool // agents from before the import stay as they are, except that a missing address is added
 }
 
 func (*agentImporter) columns() []sheet.Column { return agentColumns }
@@ -61,7 +61,11 @@ func (t *agentImporter) importRow(ctx context.Context, to importTarget, r row) (
 			existing, earlier.describeRow())
 	}
 	if t.addsOnly && existing.ID != "" && t.ledger.get(id).line == 0 {
-		return rowResult{ID: id, Outcome: unchanged, Detail: "already exists"}, nil
+		if existing.Email != "" || wanted.Email == "" {
+			return rowResult{ID: id, Outcome: unchanged, Detail: "already exists"}, nil
+		}
+		// An agent from a trial has no address yet, and could be neither invited nor notified.
+		return t.addAddress(ctx, to, existing, wanted.Email)
 	}
 	setCustomFields(doc, r, existing, "")
 	a, err := t.planAgent(ctx, id, doc, r, existing)
@@ -84,6 +88,19 @@ func (t *agentImporter) importRow(ctx context.Context, to importTarget, r row) (
 		a = a.withNote(newNotice("restores_agent", id, "restores a deleted agent"))
 	}
 	return a, nil
+}
+
+// addAddress gives a stored agent an email address, and changes nothing else.
+func (t *agentImporter) addAddress(ctx context.Context, to importTarget, existing person, email string) (rowResult, error) {
+	planned, err := t.planAgent(ctx, existing.ID, cli.Doc{"email": email}, row{}, existing)
+	if err != nil {
+		return planned, err
+	}
+	saved, err := savePerson(ctx, to, planned, existing.Name)
+	if err == nil {
+		t.index.addEmail(existing.ID, email)
+	}
+	return saved, err
 }
 
 // warnOfNamesakes points out that a new agent may be a stored one whose email address has changed.

@@ -112,7 +112,7 @@ func agentsCommand(o *cli.Options, s *importSource) *cobra.Command {
 		return errors.Join(err, onboarding.invite(cmd.Context(), o, o.Printer(cmd)))
 	}
 	cmd.Flags().BoolVar(&onboarding.invites, "invite", false, "also create missing teams, make new agents available, and invite them")
-	cmd.Flags().BoolVar(&addsOnly, "add-only", false, "only add new agents: leave existing and deleted ones as they are")
+	cmd.Flags().BoolVar(&addsOnly, "add-only", false, "only add new agents and missing email addresses; change nothing else")
 	cmd.Flags().StringVar(&onboarding.team, "team", "", "team for the rows that name none")
 	cmd.Flags().BoolVar(&options.Available, "available", false, "make new agents available")
 	cmd.Flags().BoolVar(&options.RequireTeams, "require-teams", false, "reject a row with an unknown team, instead of warning")

@@ -69,3 +69,13 @@ func TestNamesakeWithAnotherAddressIsAddedWithAWarning(t *testing.T) {
 		}
 	}
 }
+
+func TestAddOnlyAddsAMissingAddressAndNothingElse(t *testing.T) {
+	n := startNode(t)
+	n.mustRun("id,name\nada,Ada Lind\n", "import", "agents", "-")
+	n.mustRun("name,email,role\nAda Lind,ada@example.com,admin\n", "import", "agents", "-", "--add-only")
+	out := n.mustRun("id,name,email,role\nada,Ada Lind,ada@example.com,agent\n", "import", "agents", "-")
+	if !strings.Contains(out, "ada unchanged") {
+		t.Errorf("got %q, want ada unchanged: she has the address and her old role", out)
+	}
+}
