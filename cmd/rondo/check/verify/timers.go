@@ -46,6 +46,9 @@ func (v *Verifier) trackPresenceTimers(e *Event, a *agent) {
 	if !isByShift && (d.PlannedBy == "" || dueMs > v.firedMs) { // of several plans, only the newest one's start is known
 		v.checkSharedStart(a, dueMs)
 	}
+	if isByShift && v.morning.shiftDueMs != 0 { // the agent came back at the shift's instant, not at the absence's end
+		dueMs = v.morning.shiftDueMs
+	}
 	v.lastTimedChange = timedPresenceChange{d.Seq, dueMs}
 	v.returnReassignments = slices.DeleteFunc(v.returnReassignments, func(r reassignmentOnReturn) bool {
 		t := v.team(r.conversation.team)
