@@ -91,3 +91,12 @@ func TestProblemOffersToRemoveWhatWaitsForUnseenReplies(t *testing.T) {
 		wantTexts(t, run.runSteps("GET reports/problems"), c.want, "!has no effect", "!--unanswered-waits")
 	}
 }
+
+func TestQuicklyReversedTransferIsNoManualAssignment(t *testing.T) {
+	for wait, want := range map[string]string{"59s": `!"by_hand":1`, "61s": `"by_hand":1`} {
+		run := startEffectRun(t)
+		run.runSteps(`message 1; PUT conversations/LAST/assignee {"agent":"b"}; wait ` + wait)
+		run.runSteps(`PUT conversations/LAST/assignee {"agent":"a"}`)
+		wantTexts(t, run.runSteps("GET reports/turns?team=t&from=1d"), `"kept":1`, want)
+	}
+}

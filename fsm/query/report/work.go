@@ -69,6 +69,9 @@ func (l *EventLedger) addMove(s *store.State, rec *store.Record) {
 	if d.Kind == store.DecidedBot {
 		one.agent = 0
 	}
+	if reversesTransfer(s, rec) {
+		one.kind = store.DecidedUndo
+	}
 	one.reopens = !one.stays && reopensClosed(s, rec)
 	if d.Cause == store.CauseRule && !one.reopens {
 		return
@@ -77,6 +80,27 @@ func (l *EventLedger) addMove(s *store.State, rec *store.Record) {
 	if !opensUnassigned && (!one.stays || d.Kind == store.DecidedAccountOwner) {
 		l.moves = appendOne(l.moves, one)
 	}
+}
+
+// reversalWindowMs is how long after a transfer its author can reverse it without either step counting as manual.
+const reversalWindowMs = 60 * 1000
+
+// reversesTransfer reports whether rec gives a conversation straight back to the agent from whom the same person has just
+// taken it. Agents undo a transfer in this way, because only supervisors may undo a decision.
+func reversesTransfer(s *store.State, rec *store.Record) bool {
+	d := rec.Decision
+	if d.Assignee == 0 || routeOf(d) != routeHand {
+		return false
+	}
+	full, _ := s.Records.ByID(rec.ID)
+	earlier, exists := s.Records.At(full.Previous)
+	for exists && rec.TimeMs-earlier.TimeMs <= reversalWindowMs {
+		if earlier.Decision != nil {
+			return earlier.Actor == full.Actor && earlier.Decision.PreviousAssignee == d.Assignee
+		}
+		earlier, exists = s.Records.At(earlier.Previous)
+	}
+	return false
 }
 
 // reopensClosed tells a reopening from the end of a snooze, which a partial record does not.
