@@ -166,6 +166,10 @@ func (c SubmitForm) processSubmission(tx *Tx, contact, old store.Contact, inbox 
 	submission := tx.recordSubmission(c, contact.Handle, inbox)
 	result := c.updateContact(tx, contact, old)
 	c.fireTriggers(tx, contact, inbox, submission)
+	if lead, open := openLeadForForm(tx.State, contact.Handle, inbox.Handle); open && tx.reroutesStandaloneLead(&lead) {
+		tx.rerouteStandaloneLead(&lead)
+		result.Decision = tx.lastDecision
+	}
 	if tx.Has(feature.FormsRouteOnlyLeads) && (tx.Has(feature.LeadForEveryForm) || tx.Rules.HasTrigger(store.OnFormSubmitted)) {
 		tx.rules.forms = append(tx.rules.forms, formSubmission{contact: contact.Handle, form: c.Form, inbox: inbox.Handle, seq: tx.Seq})
 	}

@@ -22,8 +22,8 @@ func (tx *Tx) recordSubmission(c SubmitForm, contact store.ContactHandle, inbox 
 	row := c.newSubmission(tx.State, contact, inbox)
 	tx.Submissions.Put(row)
 	if lead, open := openLeadForForm(tx.State, contact, inbox.Handle); open {
-		rec.NewRequest = isReturnTo(tx.State, &lead, true)
-		tx.message.isNewRequest = rec.NewRequest
+		tx.message.isNewRequest = isReturnTo(tx.State, &lead, true)
+		rec.NewRequest = tx.message.isNewRequest && !tx.reroutesStandaloneLead(&lead) // or else the decision notifies
 		tx.storeLeadWithAwaitingSubmissions(lead)
 		rec.Team = lead.Assignment.Team
 		if !tx.State.AgentHasAccess(inbox, lead.CurrentAssignee()) {

@@ -86,6 +86,27 @@ func (tx *Tx) reopenForReturn(c *store.Conversation) {
 	tx.reopen(c)
 }
 
+// reroutesStandaloneLead reports whether the current form takes a standalone lead from its absent assignee. Without
+// an inbox, only the lead's team can supply a stand-in.
+func (tx *Tx) reroutesStandaloneLead(lead *store.Conversation) bool {
+	if !tx.message.isNewRequest || lead.CurrentAssignee() == 0 {
+		return false
+	}
+	_, hasTeam := tx.Teams.GetUnlessRemoved(lead.Assignment.Team)
+	return hasTeam && needsStandIn(tx.State, lead)
+}
+
+// rerouteStandaloneLead is reopenForReturn for a standalone lead, which stays in the team that a rule or a person chose.
+func (tx *Tx) rerouteStandaloneLead(lead *store.Conversation) {
+	tx.subject = lead.Handle
+	lead.FormerAssignees = nil
+	lead.MadeOwner = false
+	team, _ := tx.Teams.Get(lead.Assignment.Team)
+	if !tx.tryOwnersForLead(lead, team.Handle, tx.Conversations.OriginInboxOf(lead), store.ConversationReopened) {
+		tx.routeToTeam(lead, team, store.ConversationReopened)
+	}
+}
+
 // beginNewEnquiry drops what c remembers of the customer's earlier request, and offers it to the rules on opening.
 func (tx *Tx) beginNewEnquiry(c *store.Conversation) {
 	c.FormerAssignees = nil
@@ -93,7 +114,7 @@ func (tx *Tx) beginNewEnquiry(c *store.Conversation) {
 	tx.message.reopens = c.Handle
 }
 
-// repeatsAlertedRequest reports whether c has a new request, which must not count as the earlier wait that has had its alert.
+// repeatsAlertedRequest reports whether c has a new request, which the alert about its earlier wait must not cover.
 func (tx *Tx) repeatsAlertedRequest(c *store.Conversation, earlier store.Wait) bool {
 	if !tx.message.isNewRequest || earlier.Reason != store.WaitAssigneeAbsent || tx.LatestRequestMs(c) != tx.NowMs {
 		return false

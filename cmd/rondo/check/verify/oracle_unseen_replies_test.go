@@ -7,6 +7,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	features "github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // TestOracleWithUnseenReplies adds inboxes that are worked in another tool, returning customers, campaigns and rules that
@@ -82,4 +83,39 @@ func (l *randomWorkload) unseenReplyCommands() []fsm.Command {
 		message.From = from
 	}
 	return []fsm.Command{message}
+}
+
+// TestOracleWithUnseenRepliesToStandaloneLeads is the same load with the forms left to rules.
+func TestOracleWithUnseenRepliesToStandaloneLeads(t *testing.T) {
+	tier.Require(t, tier.CI)
+	var last *randomWorkload
+	var read store.RecordID
+	returns := 0
+	runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
+		if !l.state.Has(features.UnseenReplies) {
+			return nil
+		}
+		if l != last {
+			last, read = l, store.RecordID{}
+			step := store.AssignStep{Team: l.randomTeam(), KeepOpen: true}
+			body := store.RuleBody{On: store.Trigger{On: store.OnFormSubmitted}, Steps: []store.Step{{Assign: &step}}}
+			return []fsm.Command{fsm.PutRule{ID: "leads", Name: "Leads", RuleBody: body}, fsm.PublishRule{ID: "leads"}}
+		}
+		for rec := range l.state.Records.From(read) {
+			read = rec.ID.Next()
+			if rec.Inbox == 0 && nameUnseenReplyCase(&rec) == "routed return" {
+				returns++
+			}
+		}
+		commands := l.unseenReplyCommands()
+		if inbox, isInbox := commands[0].(fsm.PutInbox); isInbox {
+			inbox.Assignment.Forms = "rules"
+			commands[0] = inbox
+		}
+		return commands
+	})
+	t.Logf("routed returns: %d", returns)
+	if returns == 0 && *seeds >= 40 {
+		t.Error("the load reaches no routed return")
+	}
 }

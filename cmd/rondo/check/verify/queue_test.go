@@ -54,6 +54,7 @@ func TestOracleAcrossUpgrade(t *testing.T) {
 		l.mustApply(fsm.RaiseSemantics{To: store.MaxFeatureLevel})
 		if r := verifyEvents(l.run(oracleEntries / 2).events()); !r.OK || l.violation != "" {
 			t.Errorf("seed %d: %v %s", seed, r.First, l.violation)
+			l.saveFailingEvents(seed)
 		}
 	}
 }
