@@ -68,15 +68,18 @@ func TestReturnFindsAStandInWhereRepliesAreNotSeen(t *testing.T) {
 		"without deputy": {[]Command{putAway(0)}, 1},
 		"with a deputy":  {[]Command{PutPresence{Agent: agentID(0), Status: "away", Deputy: agentID(2)}}, 2},
 	} {
-		t.Run(name, func(t *testing.T) {
-			h := newElsewhereHarness(t, PutTeam{})
-			lead := h.sendForm("web", "kim", "")
-			h.mustApplyAll(test.presence)
-			h.sendForm("web", "kim", "")
-			h.wantEmailed(test.want)
-			h.wantAssignee(lead, agentID(test.want), store.StatusOpen)
-			h.wantOwner("kim", agentID(0))
-		})
+		for _, kind := range leadKinds[:2] {
+			t.Run(name+"/"+kind.name, func(t *testing.T) {
+				h := newElsewhereHarness(t, PutTeam{})
+				h.putFormInbox(inboxWorkedElsewhere("web", "sales"), kind)
+				lead := h.sendForm("web", "kim", "")
+				h.mustApplyAll(test.presence)
+				h.sendForm("web", "kim", "")
+				h.wantEmailed(test.want)
+				h.wantAssignee(lead, agentID(test.want), store.StatusOpen)
+				h.wantOwner("kim", agentID(0))
+			})
+		}
 	}
 }
 
@@ -120,11 +123,15 @@ func TestReturningFormAlertsAgain(t *testing.T) {
 		t.Run(kind.name, func(t *testing.T) {
 			h := newElsewhereHarness(t, PutTeam{})
 			h.putFormInbox(formInbox("web", "sales"), kind)
-			h.sendForm("web", "kim", "")
+			lead := h.sendForm("web", "kim", "")
 			h.mustApply(putAway(0))
 			h.passDays(3)
 			h.wantEventCount(store.QueueAlert, 1)
 			h.sendForm("web", "kim", "")
+			row, _ := h.state.Conversations.ByID(lead)
+			if wait, _ := h.state.Conversations.PossibleWait(&row); wait.SinceMs != row.OpenedMs {
+				t.Errorf("the customer has waited since %d, want since the first form at %d", wait.SinceMs, row.OpenedMs)
+			}
 			h.passDays(3)
 			h.wantEventCount(store.QueueAlert, 2)
 		})

@@ -185,6 +185,12 @@ func (tx *Tx) moveAlertState(w store.Wait, from store.WaitClass, continues bool)
 	}
 }
 
+// repeatAlert makes a wait that has had its alert count as uncovered.
+func (tx *Tx) repeatAlert(w store.Wait) {
+	tx.moveAlertState(w, w.WaitClass, false)
+	tx.waitChanges.waits = append(tx.waitChanges.waits, changedWait{Wait: w})
+}
+
 // StartWaitClocks sets the timers of all waits in a state whose rows were written directly, as for a simulation.
 func StartWaitClocks(s *store.State) {
 	tx := &Tx{State: s}

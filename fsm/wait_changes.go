@@ -41,7 +41,13 @@ func (tx *Tx) trackWait(c *store.Conversation) {
 	if c.Latest != c.Opening || c.OpenedMs != tx.NowMs { // otherwise it is new, and the lookup is wasted
 		earlier, waited = tx.Conversations.PossibleWait(tx.Conversations.Find(c.Handle))
 	}
-	waited = waited && !tx.repeatsAlertedRequest(c, earlier)
+	if waited && tx.repeatsAlertedRequest(c, earlier) {
+		// A stranded customer who writes again keeps their waiting time, or they would leave the list of problems.
+		waited = w.WaitClass == earlier.WaitClass && tx.HasWaitBegun(assignee, w.WaitClass)
+		if waited {
+			tx.repeatAlert(earlier)
+		}
+	}
 	continues := waited && w.Continues(earlier)
 	sinceMs := w.SinceMs
 	if continues {

@@ -154,11 +154,15 @@ func checkWaitsAreNoticed(c *company) {
 }
 
 // wasAlerted reports whether someone was notified while the customer waited, in this absence of the assignee or an earlier
-// one. While the whole team is at lunch, and until it has had time to catch up, one notification stands for all customers.
+// one. While the whole team is at lunch or has yet to arrive, and until it has had time to catch up, one notification
+// stands for all customers.
 func (c *company) wasAlerted(w *customerWait) bool {
 	from, p := w.since, c.findPerson(w.assignee)
 	if lunch := c.staff[0].lunch; !c.setup.staggersLunch && (period{lunch.from, lunch.until + heldAlert}).contains(c.now()%day) {
 		from = min(from, c.now().Truncate(day)+lunch.from)
+	}
+	if opening := c.workingHours().from; (period{opening, fullShift.from}).contains(w.since%day) && c.now()%day < fullShift.from+heldAlert {
+		from = min(from, c.now().Truncate(day)+opening)
 	}
 	return slices.ContainsFunc(c.alerts, func(a alert) bool {
 		return a.team == w.team && a.at >= from && a.recipients > 0 && (p == nil || !p.isAtWork(a.at))
