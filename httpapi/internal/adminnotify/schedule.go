@@ -1,6 +1,7 @@
 package adminnotify
 
 import (
+	"maps"
 	"slices"
 	"time"
 )
@@ -75,32 +76,36 @@ type schedule struct {
 	now, started time.Time
 	delay        time.Duration
 	problems     []Problem
-	firstSeen    map[Key]time.Time
+	ages         map[Key]time.Duration
 	lastSeen     map[Key]time.Time // until the problem has ended
 }
 
 func newSchedule(now time.Time) *schedule {
-	return &schedule{started: now, lastSeen: map[Key]time.Time{}}
+	return &schedule{started: now, ages: map[Key]time.Duration{}, lastSeen: map[Key]time.Time{}}
 }
 
-// observe records the current problems.
+// observe records the current problems. The episodes of a problem that comes and goes add up until it has ended.
 func (s *schedule) observe(problems []Problem, delay time.Duration, now time.Time) {
+	elapsed := now.Sub(s.now)
 	s.problems, s.delay, s.now = problems, delay, now
-	previous := s.firstSeen
-	s.firstSeen = map[Key]time.Time{}
+	previous := maps.Clone(s.ages)
 	for _, p := range problems {
 		s.lastSeen[p.Key] = now
-		if p.IsQuiet {
-			continue
-		}
-		s.firstSeen[p.Key] = now
-		if since, isKnown := previous[p.Key]; isKnown {
-			s.firstSeen[p.Key] = since
+		delete(s.ages, p.Key) // a quiet problem starts again
+	}
+	for _, p := range problems {
+		switch age, isKnown := previous[p.Key]; {
+		case p.IsQuiet:
+		case isKnown:
+			s.ages[p.Key] = age + elapsed
+		default:
+			s.ages[p.Key] = 0
 		}
 	}
 	for key, at := range s.lastSeen {
 		if s.isRecoveredSince(at) {
 			delete(s.lastSeen, key)
+			delete(s.ages, key)
 		}
 	}
 }
@@ -141,7 +146,7 @@ func (s *schedule) plan(reports []report) (m message, after []report) {
 	isDue := false
 	for _, p := range s.problems {
 		at := slices.IndexFunc(after, func(r report) bool { return r.covers(p) })
-		age := s.now.Sub(s.firstSeen[p.Key])
+		age := s.ages[p.Key]
 		switch {
 		case p.IsQuiet:
 		case at >= 0:
