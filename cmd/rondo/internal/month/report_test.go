@@ -92,6 +92,28 @@ func checkFairnessReport(c *company) {
 	}
 }
 
+// withoutReversedTransfers returns the receipts as if no transfer had happened that its author reversed within a minute.
+func withoutReversedTransfers(receipts []*receipt) (kept []*receipt) {
+	histories := map[store.ConversationID][]*receipt{}
+	for _, original := range receipts {
+		r := *original
+		history := histories[r.conversation]
+		if n := len(history); n >= 2 && r.reverses(history[n-1]) {
+			kept = slices.DeleteFunc(kept, func(other *receipt) bool { return other == history[n-1] })
+			history[n-2].passedOn = r.passedOn
+			histories[r.conversation] = []*receipt{history[n-2]}
+			continue
+		}
+		histories[r.conversation] = append(history, &r)
+		kept = append(kept, &r)
+	}
+	return kept
+}
+
+func (r *receipt) reverses(transfer *receipt) bool {
+	return r.way == byHand && r.actor == transfer.actor && r.to == transfer.from && r.at-transfer.at <= time.Minute
+}
+
 // recountWork follows each conversation through the receipts. One that returns to its agent without a turn is not received again.
 func (c *company) recountWork() recounts {
 	counts := recounts{}
@@ -101,7 +123,7 @@ func (c *company) recountWork() recounts {
 		c.countKept(counts, r, "passed_on", -1)
 		delete(held, r.conversation)
 	}
-	for _, r := range c.receipts {
+	for _, r := range withoutReversedTransfers(c.receipts) {
 		previous := held[r.conversation]
 		if r.way == byTurn && r.from == r.to { // it was requeued, and nobody else could take it
 			passOn(previous)
