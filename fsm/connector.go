@@ -192,7 +192,9 @@ func (c DeleteConnector) apply(tx *Tx) (store.Result, error) {
 	row.Removed, row.Secrets, row.Stats, row.Revision = true, nil, store.ConnectorStats{}, tx.Seq
 	tx.Connectors.Put(row)
 	tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerUnlink, Ref: uint64(row.Handle)})
+	desk, _ := tx.HelpDesks.Get(row.Handle)
 	tx.HelpDesks.Delete(row.Handle)
+	tx.settleAccounts(desk.WithoutAccount, nil)
 	tx.deletePollCursors(row.Handle)
 	tx.deleteFailedItems(row.Handle)
 	tx.emit(store.Record{Event: store.ConnectorRemoved, EventDetails: connectorEventDetails(row)}, nil)

@@ -25,6 +25,10 @@ type NoteHelpDesk struct {
 	Reason     string `json:"reason" cbor:"5,keyasint,omitempty"` // error code if the API cannot be called, or ""
 	// The error message.
 	Detail string `json:"detail" cbor:"6,keyasint,omitempty"`
+
+	// These accompany the list of a ticket system; see store.HelpDesk.
+	WithoutAccount []store.AgentHandle `json:"-" cbor:"235,keyasint,omitempty" since:"14"`
+	Replies        store.TicketReplies `json:"-" cbor:"236,keyasint,omitempty" since:"14"`
 }
 
 // Validate implements Command.
@@ -62,12 +66,16 @@ func (c NoteHelpDesk) apply(tx *Tx) (store.Result, error) {
 	}
 	row, _ := tx.HelpDesks.Get(connector.Handle)
 	row.Connector = connector.Handle
+	before := row.WithoutAccount
 	if c.Listed {
+		row.WithoutAccount = slices.Sorted(slices.Values(c.WithoutAccount))
+		row.Replies = c.Replies
 		row.Agents, row.AgentsFetchedMs = c.Agents, tx.NowMs
 	}
 	row.CaughtUpMs = max(row.CaughtUpMs, c.CaughtUpMs)
 	row.Reason, row.Detail, row.FailedMs = c.Reason, c.Detail, failingSince(row.FailedMs, c.Reason, tx.NowMs)
 	tx.HelpDesks.Put(row)
+	tx.settleAccounts(before, row.WithoutAccount)
 	return store.Result{}, nil
 }
 

@@ -97,7 +97,7 @@ func (tx *Tx) scheduleHelpDeskSync(rec *store.Record, conversation *store.Conver
 		switch {
 		case greets:
 			tx.scheduleAssignmentMessage(&row, connector, conversation.Latest)
-		case !known:
+		case !known, row.IsExternal != (conversation.Assignment.State == store.StateExternal):
 			tx.requestHelpDeskSync(&row)
 		}
 		if row != before {
@@ -205,6 +205,7 @@ func (c NoteMirror) apply(tx *Tx) (store.Result, error) {
 	c.applyTo(&row)
 	if c.RemoteKnown {
 		agent, _ := tx.Agents.ByID(c.Agent)
+		row.IsExternal = row.IsExternal && row.RemoteAssignee == c.RemoteAgent
 		row.RemoteKnown, row.RemoteAssignee, row.Agent, row.UnconfirmedAssignee = true, c.RemoteAgent, agent.Handle, ""
 		row.FirstRemoteAssignee = cmp.Or(row.FirstRemoteAssignee, c.RemoteAgent)
 	}

@@ -126,6 +126,7 @@ type ticketTx struct {
 	row              store.Conversation
 	ownsConversation bool // see FindTicket
 	deleted          bool
+	polled           PolledTicket
 }
 
 func (t Ticket) beginTx(tx *Tx) (*ticketTx, error) {
@@ -170,6 +171,7 @@ func (x *ticketTx) prepareConversation() (inbox store.Inbox, ok bool) {
 	x.row = tx.newConversation(id, inbox, contact)
 	x.row.Attributes, _ = MergeAttributes(nil, x.Attributes)
 	x.row.Attributes, _ = MergeAttributes(x.row.Attributes, map[string]string{URLAttribute: x.URL})
+	x.preparePolledConversation()
 	x.Status, tx.subject = cmp.Or(x.Status, store.TicketOpen), x.row.Handle
 	return inbox, true
 }
@@ -198,6 +200,8 @@ func (x *ticketTx) linkConversation() {
 	x.tx.startHelpDeskSync(x.connector, x.Remote, x.row)
 	if x.RemoteAgent != "" {
 		x.markSynced()
+	} else if x.isPolled() {
+		x.markSyncedWith(0)
 	}
 	x.tx.message = message{}
 	x.closeOrSnooze()
@@ -206,6 +210,7 @@ func (x *ticketTx) linkConversation() {
 // storeLink records that the ticket's status has been followed.
 func (x *ticketTx) storeLink() {
 	x.link.Status, x.link.AtMs = x.Status, max(x.link.AtMs, x.AtMs)
+	x.link.RepliedMs = max(x.link.RepliedMs, x.polled.RepliedMs)
 	if x.Status == store.TicketOpen || x.Status == store.TicketSnoozed {
 		x.link.FormerAssignee = 0
 		x.link.FormerRemoteAssignee = ""
@@ -214,13 +219,17 @@ func (x *ticketTx) storeLink() {
 }
 
 // adoptAssignee gives the conversation the ticket's assignee, and opens it. If the ticket is
-// unassigned, or its assignee is no agent here, the conversation is put on hold so that routing
-// leaves it alone.
+// unassigned, or its assignee is no agent here, the conversation is put on hold or becomes external,
+// so that routing leaves it alone.
 func (x *ticketTx) adoptAssignee(event store.EventType, greets bool) {
 	tx, c := x.tx, &x.row
 	team, _ := tx.Teams.Get(c.Assignment.Team)
 	next := store.Assignment{State: store.StateHeld, Cause: store.CauseUnassigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Individual: true}
 	d := store.Decision{Kind: store.DecidedUnassign, Trigger: event, PreviousAssignee: c.Assignment.Assignee, Cause: store.CauseUnassigned}
+	if x.isExternal() {
+		next.State, next.Cause = store.StateExternal, store.CauseExternal
+		d.Cause = next.Cause
+	}
 	if agent, known := tx.Agents.ByID(x.Agent); known {
 		next.State, next.Cause, next.Assignee = store.StateAssigned, store.CauseNone, agent.Handle
 		d.Kind, d.Cause = store.DecidedManual, store.CauseNone
@@ -257,11 +266,21 @@ func (x *ticketTx) closeOrSnooze() {
 }
 
 // markSynced records that the conversation's assignee reflects the ticket's.
-func (x *ticketTx) markSynced() {
-	if m, ok := x.tx.DeskSyncs.Get(store.DeskSyncKey{Conversation: x.row.Handle, Connector: x.connector.Handle}); ok && x.connector.AssignmentSyncMode() == store.AssignmentsWrite {
-		m.RemoteKnown, m.RemoteAssignee, m.Agent, m.UnconfirmedAssignee, m.FirstRemoteAssignee = true, x.RemoteAgent, x.row.CurrentAssignee(), "", cmp.Or(m.FirstRemoteAssignee, x.RemoteAgent)
-		x.tx.DeskSyncs.Put(m)
+func (x *ticketTx) markSynced() { x.markSyncedWith(x.row.CurrentAssignee()) }
+
+// markSyncedWith records which agent, if any, the ticket's assignee stands for.
+func (x *ticketTx) markSyncedWith(agent store.AgentHandle) {
+	m, found := x.tx.DeskSyncs.Get(store.DeskSyncKey{Conversation: x.row.Handle, Connector: x.connector.Handle})
+	if !found || x.connector.AssignmentSyncMode() != store.AssignmentsWrite {
+		return
 	}
+	m.RemoteKnown = true
+	m.RemoteAssignee = cmp.Or(x.RemoteAgent, x.polled.TeamGroup)
+	m.Agent = agent
+	m.UnconfirmedAssignee = ""
+	m.FirstRemoteAssignee = cmp.Or(m.FirstRemoteAssignee, x.RemoteAgent)
+	m.IsExternal = x.isExternal()
+	x.tx.DeskSyncs.Put(m)
 }
 
 // requestVerification asks the leader to read the ticket, because a webhook may be out of date.

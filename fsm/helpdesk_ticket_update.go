@@ -18,6 +18,8 @@ type FollowTicket struct {
 
 	// Excerpt is the ticket's title and text. It is set by the proposing node if the inbox keeps previews.
 	Excerpt store.Excerpt `json:"-" cbor:"240,keyasint,omitzero" since:"13"`
+
+	Polled PolledTicket `json:"-" cbor:"235,keyasint,omitzero" since:"14"`
 }
 
 // Validate implements Command.
@@ -25,6 +27,7 @@ func (c FollowTicket) Validate() error {
 	var check store.Validator
 	c.check(&check)
 	c.Excerpt.Check(&check)
+	check.CheckText("/there", c.Polled.TeamGroup, maxDeskIDRunes)
 	return check.Err()
 }
 
@@ -37,6 +40,7 @@ func (c FollowTicket) apply(tx *Tx) (store.Result, error) {
 	if err != nil {
 		return store.Result{}, err
 	}
+	x.polled = c.Polled
 	current := x.Status != "" && (c.FromAPI || !x.isOutdated())
 	if !x.ownsConversation {
 		if current && x.openConversationForTicket(c.Excerpt) {
@@ -44,7 +48,11 @@ func (c FollowTicket) apply(tx *Tx) (store.Result, error) {
 		}
 		return store.Result{}, nil
 	}
-	if current {
+	if x.isPolled() {
+		if x.followPolledTicket(c.Assigns) {
+			return tx.conversationResult(true), nil
+		}
+	} else if current {
 		if x.updateAttributesAndInbox() {
 			return tx.conversationResult(true), nil
 		}
@@ -165,6 +173,10 @@ func (x *ticketTx) assignTicket() {
 		x.adoptAssignee(store.ConversationReopened, x.Status == store.TicketOpen)
 	case known && !isAlreadyAssignedTo(x.row, agent):
 		x.adoptAssignee(store.ConversationAssigned, x.Status == store.TicketOpen)
+	case x.isExternal():
+		if x.row.Assignment.State != store.StateExternal || x.row.Status != store.StatusOpen {
+			x.adoptAssignee(store.ConversationUnassigned, false)
+		}
 	case !known && (x.row.Assignment.State != store.StateHeld || x.row.Status != store.StatusOpen):
 		x.adoptAssignee(store.ConversationUnassigned, false)
 	}

@@ -19,6 +19,8 @@ func (k *routingChecker) checkWaits() {
 			}
 		} else if c.IsAttended() {
 			k.checkAttendedMark(c)
+		} else if c.Assignment.State == store.StateExternal {
+			continue
 		} else if c.Status == store.StatusOpen && c.Messages.SinceMs != 0 && !c.WithBot && c.Assignment.Cause != store.CauseBlocked {
 			k.report("unlisted wait: %s is unanswered (%s, %s)", c.ID, c.Assignment.State, c.Assignment.Cause)
 		}

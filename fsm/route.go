@@ -89,6 +89,8 @@ func (tx *Tx) routeToDefaultAssignee(c *store.Conversation, inbox store.Inbox, e
 	case direct.failedChecks(tx.State)&checkNotExcluded != 0:
 		tx.leaveUnassigned(c, inbox.Team, store.CauseAgentExcluded, event)
 	case tx.tryAssignToDeputy(c, inbox, agent, event):
+	case !tx.CanHaveTicket(c, agent):
+		tx.leaveUnassigned(c, inbox.Team, store.CauseNoAccount, event)
 	case direct.failedChecks(tx.State)&checkNotSuspended != 0:
 		tx.leaveForSuspendedAssignee(c, inbox, event)
 	case tx.yieldAndCheck(direct) != 0:
@@ -254,6 +256,7 @@ func (tx *Tx) reopenWithoutRouting(c *store.Conversation) bool {
 		tx.routeToTeamAt(c, store.Assignment{SinceMs: at.SinceMs, Team: at.Team, QueueSeq: at.QueueSeq,
 			FallbackProgress: store.FallbackProgress{Chain: at.Team, StepMs: tx.NowMs}}, store.ConversationReopened)
 		return true
+	case at.State == store.StateExternal:
 	case at.State != store.StateHeld && at.State != store.StateManual && at.State != store.StateOutbound:
 		return false
 	}

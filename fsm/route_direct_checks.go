@@ -26,7 +26,7 @@ const (
 	checkCapacity
 	checkQuota // the team's rate limit or quota
 	checkWrapUp
-	checkNotSuspended // every route checks it
+	checkNotSuspended // here or, for a ticket, in its system; every route checks it
 
 	checkAccessList = checkAccess | checkAdminAccess
 	checkPresence   = checkOnboarded | checkAvailable
@@ -123,6 +123,8 @@ func (a directAssignment) failedStaticChecks(s *store.State, required agentCheck
 			failed = checkAdminAccess
 		}
 	}
+	keepsOwn := a.agent == a.conversation.Assignment.Assignee
+	failed |= failIf(!keepsOwn && !s.CanHaveTicket(a.conversation, a.agent), checkNotSuspended)
 	_, member := s.Members.Lookup(a.team, a.agent)
 	return failed | failIf(!s.InboxAllowsInTeam(serving, a.team, a.agent), checkInboxMember) |
 		failIf(a.team != 0 && !member, checkTeamMember) |

@@ -98,6 +98,8 @@ func (tx *Tx) endFallbackChain(c *store.Conversation, step store.NumberedFallbac
 	c.Assignment.FallbackProgress = store.FallbackProgress{StepMs: tx.NowMs}
 	switch failed := failedFallbackChecks(tx.State, c, step); {
 	case failed&checkNotExcluded != 0:
+	case failed != 0 && !tx.CanHaveTicket(c, step.Agent):
+		turn.Passed, turn.Counts = addSkipped(*turn, step.Agent, rotation.NoAccount)
 	case failed&checkNotSuspended != 0:
 		turn.Passed, turn.Counts = addSkipped(*turn, step.Agent, rotation.Suspended)
 	case failed&checkAccess != 0:

@@ -19,7 +19,7 @@ func (tx *Tx) assignToReplier(c *store.Conversation) store.Warnings {
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
 	by, known := actingAgent(tx.State, tx.actor)
 	free := c.Assignment.State != store.StateAssigned && c.Assignment.State != store.StateOutbound &&
-		c.Status != store.StatusClosed && !c.IsStandaloneLead()
+		c.Assignment.State != store.StateExternal && c.Status != store.StatusClosed && !c.IsStandaloneLead()
 	if !tx.Has(feature.AssignToReplier) {
 		return 0
 	}

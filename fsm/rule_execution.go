@@ -293,7 +293,7 @@ func (exec *ruleExecution) isOverruled(tx *Tx) bool {
 			return true
 		}
 	}
-	return c.ManualSeq > exec.run.StartedSeq
+	return c.ManualSeq > exec.run.StartedSeq || c.Assignment.State == store.StateExternal
 }
 
 // updateResultAfterRules updates a command's result after rules have run. It reports the newest

@@ -36,7 +36,7 @@ func noReplyTimer(c *store.Conversation) store.Timer {
 // c's current wait.
 func nextReplyDeadline(s *store.State, c *store.Conversation) (end store.ReplyDeadline, ok bool) {
 	on, sinceMs := c.CurrentWait()
-	if s.Rules.Live.Len() == 0 || sinceMs == 0 {
+	if s.Rules.Live.Len() == 0 || sinceMs == 0 || c.IsExemptFromReplyTimes() {
 		return end, false
 	}
 	p := &c.Messages.ReplyWait

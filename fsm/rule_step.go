@@ -296,6 +296,7 @@ func (tx *Tx) moveToInbox(c *store.Conversation, inbox store.Inbox) {
 		tx.setFormInbox(c, inbox.Handle)
 	}
 	stays := c.Status != store.StatusOpen || slices.Contains([]store.AssignmentState{store.StateOutbound, store.StateHeld}, was.State) || c.AwaitsRule()
+	stays = stays || was.State == store.StateExternal
 	if was.Assignee != 0 {
 		stays = tx.yieldAndCheckAssignee(routeMoved, *c, inbox.Team)
 	}

@@ -284,6 +284,10 @@ var gatedEnumValues = map[string]uint32{
 	"office hours respect": 14,
 	"office hours ignore":  14,
 
+	"state external":          14,
+	"cause external_assignee": 14,
+	"cause no_account":        14,
+
 	"warning contact_full": 11,
 
 	"word of rules conversation.subject":              11,

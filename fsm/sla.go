@@ -51,7 +51,7 @@ func (tx *Tx) updateResponseWait(rec *store.Record, c *store.Conversation) {
 		return
 	}
 	reprioritized := tx.Has(feature.PriorityDeadlines) && rec.Event == store.ConversationPrioritized
-	if r.StartPending && c.Status != store.StatusPending && c.Status != store.StatusClosed {
+	if r.StartPending && !isResponseClockPaused(c) {
 		*r = store.ResponseWait{SinceMs: tx.NowMs, IsLaterReply: r.IsLaterReply}
 		tx.setDeadline(c)
 	} else if rec.Decision != nil || rec.Event == store.ConversationReopened || reprioritized {
@@ -59,9 +59,13 @@ func (tx *Tx) updateResponseWait(rec *store.Record, c *store.Conversation) {
 	}
 	if by, replied := respondingAgent(tx.State, rec, c); replied {
 		tx.recordResponse(c, by)
-	} else if r.IsWaiting() && (c.Status == store.StatusClosed || c.Status == store.StatusPending) {
+	} else if r.IsWaiting() && isResponseClockPaused(c) {
 		tx.pauseResponseClock(c)
 	}
+}
+
+func isResponseClockPaused(c *store.Conversation) bool {
+	return c.Status == store.StatusPending || c.Status == store.StatusClosed || c.IsExemptFromReplyTimes()
 }
 
 // awaitLaterReply starts a wait if c has an unanswered message that no wait has covered, and a target
@@ -69,7 +73,7 @@ func (tx *Tx) updateResponseWait(rec *store.Record, c *store.Conversation) {
 func (tx *Tx) awaitLaterReply(c *store.Conversation, resumed bool) {
 	r, sinceMs := &c.Response, c.Messages.SinceMs
 	if sinceMs == 0 || !c.Messages.HasPersonWritten() || c.Messages.InboundMs < r.EndedMs || r.StartPending || r.IsWaiting() ||
-		c.Status == store.StatusPending || c.Status == store.StatusClosed {
+		isResponseClockPaused(c) {
 		return
 	}
 	if tx.State.ServiceLevelOf(c.Inbox, c.Assignment.Team).TargetFor(c.Priority).NextWithinMs == 0 {

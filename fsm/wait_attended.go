@@ -31,7 +31,7 @@ func (tx *Tx) attendAfterChanges() {
 		return
 	}
 	for _, at := range tx.Conversations.Waits.TeamInboxes() {
-		if !tx.SeesRepliesIn(tx.Inboxes.Find(at.Inbox)) {
+		if tx.Connectors.Len() > 0 || !tx.SeesRepliesIn(tx.Inboxes.Find(at.Inbox)) { // a ticket can be in any inbox
 			tx.attendIfAtWork(tx.Conversations.Waits.OldestIn(at))
 		}
 	}
@@ -48,7 +48,7 @@ func (tx *Tx) attendIfAtWork(waits []store.Wait) {
 // mayBeAttended includes a blocked escalation, which needs its mark when it is no longer blocked.
 func mayBeAttended(s *store.State, w store.Wait) bool {
 	hasAssignee := w.Reason == store.WaitAssigneeAbsent || w.Reason == store.WaitEscalation
-	return hasAssignee && !s.SeesRepliesIn(s.Inboxes.Find(w.Inbox))
+	return hasAssignee && !s.SeesRepliesOf(w.WaitClass)
 }
 
 // attendEarlierRequests marks the requests from before their replies counted as not seen.

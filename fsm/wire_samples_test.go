@@ -85,6 +85,12 @@ func init() {
 	excerpt := store.Excerpt{Subject: "Printer", Text: "It is offline."}
 	laterSamples["later entry of conversation.import, excerpt"] = ImportConversation{Connector: "desk", Remote: "51", Excerpt: excerpt}
 	laterSamples["later entry of ticket.follow, excerpt"] = FollowTicket{Excerpt: excerpt}
+	laterSamples["later entry of ticket.follow, polled"] = FollowTicket{Polled: PolledTicket{
+		Replies: store.RepliesReported, RepliedMs: 5, TeamGroup: "20", Requeues: true, IsMissing: true, IsPrivate: true, IsImported: true,
+	}}
+	laterSamples["later entry of help_desk.note, accounts"] = NoteHelpDesk{
+		Agents: []store.DeskAgent{{ID: "7", Agent: "ana"}}, WithoutAccount: []store.AgentHandle{3},
+	}
 	laterSamples["later entry of a delivery report, live position"] = ReportDeliveries{Webhooks: []DeliveryReport{{
 		LivePosition: store.RecordID{Index: 9, N: 1},
 	}}}

@@ -25,6 +25,7 @@ const (
 	WrapUp         // is in wrap-up time after closing a conversation
 	Ahead          // has a higher total in the period than the picked member
 	Suspended      // the account is suspended
+	NoAccount      // has no usable account in the ticket system
 	verdictCount
 )
 
@@ -86,6 +87,7 @@ var verdicts = [verdictCount]verdictProperties{
 	WrapUp:         {"wrap_up", 8, present, keepsOwn, endsByEvent, "in wrap-up"},
 	Ahead:          {"ahead", 8, notCounted, takesNothing, endsByEvent, "with a higher total in this period"},
 	Suspended:      {"suspended", 10, absent, takesNothing, endsByEvent, "suspended"},
+	NoAccount:      {"no_account", 14, notCounted, takesNothing, endsByTimer, "without an account in the ticket system"},
 }
 
 // properties returns v's row. A newer version may have written a number that has none.

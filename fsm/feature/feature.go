@@ -332,6 +332,11 @@ const (
 	LanguageVariants   Feature = 14 // An agent with a language also has its regional variants.
 )
 
+// Level 14: ticket systems.
+const (
+	TicketHolders Feature = 14 // The leader reports who has a polled ticket, whether it is still listed, and how its replies are seen.
+)
+
 // Level 14: signing in.
 const (
 	PasswordResets Feature = 14 // People can reset their own password.

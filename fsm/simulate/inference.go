@@ -34,6 +34,7 @@ func openingInput(now *store.State, rec store.Record, row store.Conversation, id
 	}
 	contact, seq, actor, written, lead, team := rec.Contact, rec.Seq, rec.Actor, rec.MessageID != "", rec.Routing.Lead, now.Teams.IDOf(rec.Team)
 	keepOpen, channel := row.KeepOpen, row.Channel
+	ticket := rec.Routing.Ticket
 	return func(r *replay) {
 		customer := r.ensureContact(contact, seq-1)
 		open := open
@@ -46,6 +47,18 @@ func openingInput(now *store.State, rec store.Record, row store.Conversation, id
 		default:
 			r.apply(actor, open)
 		}
+		if ticket != 0 {
+			r.markAsTicket(id, ticket)
+		}
+	}
+}
+
+// markAsTicket keeps escalations from taking a ticket whose replies are not seen.
+func (r *replay) markAsTicket(id store.ConversationID, replies store.TicketReplies) {
+	if c, found := r.State.Conversations.ByID(id); found {
+		fsm.SetTicketReplies(r.State, &c, replies)
+		c.SetAttended(r.State.AttendedMs(&c))
+		r.State.Conversations.Put(c)
 	}
 }
 

@@ -42,6 +42,9 @@ const (
 	CauseOwnerWrapUp        // held until the wrap-up time of the contact's or account's owner ends
 
 	CauseAgentSuspended // the inbox's default assignee is suspended
+
+	CauseExternal  // a person who is no agent has the ticket
+	CauseNoAccount // the default assignee has no account in the ticket system
 	causeCount
 )
 
@@ -77,6 +80,9 @@ var CauseLabels = [causeCount]EnumLabel{
 	CauseNoRule:             {"no_rule", "Unassigned: no rule assigned the form's lead."},
 	CauseOwnerWrapUp:        {"owner_wrap_up", "The owner was in wrap-up: it waits for {owner} until the wrap-up time ends."},
 	CauseAgentSuspended:     {"agent_suspended", "Waiting to be claimed: the default assignee of {inbox} is suspended."},
+
+	CauseExternal:  {"external_assignee", "Someone who is not an agent has the ticket. It is routed when they give it up."},
+	CauseNoAccount: {"no_account", "Waiting to be claimed: the default assignee of {inbox} has no account in the ticket system."},
 }
 
 func (c AssignmentCause) String() string { return labelName(CauseLabels[:], int(c)) }

@@ -234,7 +234,7 @@ func writeRecord(w *CodeWriter, v *Record) {
 		w.Field(48)
 		WriteNumber(w, &v.Number)
 	}
-	if v.Routing.Status != 0 || v.Routing.State != 0 || v.Routing.Priority != 0 || v.Routing.QueueSeq != 0 || !v.Routing.Requires.IsZero() || v.Routing.Override.AssignTo != 0 || v.Routing.Override.Strategy != 0 || v.Routing.Override.FewerThan != 0 || v.Routing.Override.AnyLoad || v.Routing.Override.Shift != 0 || v.Routing.ReplyInbox != 0 || v.Routing.Lead || v.Routing.Refunded != "" || v.Routing.Paused != nil || v.Routing.ChargedMs != 0 || v.Routing.KeepOpen || v.Routing.FormInbox != 0 {
+	if v.Routing.Status != 0 || v.Routing.State != 0 || v.Routing.Priority != 0 || v.Routing.Ticket != 0 || v.Routing.QueueSeq != 0 || !v.Routing.Requires.IsZero() || v.Routing.Override.AssignTo != 0 || v.Routing.Override.Strategy != 0 || v.Routing.Override.FewerThan != 0 || v.Routing.Override.AnyLoad || v.Routing.Override.Shift != 0 || v.Routing.ReplyInbox != 0 || v.Routing.Lead || v.Routing.Refunded != "" || v.Routing.Paused != nil || v.Routing.ChargedMs != 0 || v.Routing.KeepOpen || v.Routing.FormInbox != 0 {
 		fields++
 		w.Field(49)
 		writeRoutingInputs(w, &v.Routing)
@@ -1053,6 +1053,11 @@ func writeRoutingInputs(w *CodeWriter, v *RoutingInputs) {
 		w.Field(90)
 		WriteBool(w, &v.KeepOpen)
 	}
+	if v.Ticket != 0 {
+		fields++
+		w.Field(235)
+		WriteNumber(w, &v.Ticket)
+	}
 	if v.FormInbox != 0 {
 		fields++
 		w.Field(250)
@@ -1091,6 +1096,8 @@ func readRoutingInputs(r *CodeReader, v *RoutingInputs) {
 			ReadSigned(r, &v.ChargedMs)
 		case 90:
 			ReadBool(r, &v.KeepOpen)
+		case 235:
+			ReadNumber(r, &v.Ticket)
 		case 250:
 			ReadNumber(r, &v.FormInbox)
 		default:
@@ -1626,7 +1633,7 @@ func writeConversation(w *CodeWriter, v *Conversation) {
 		w.Field(17)
 		writeReplyDestination(w, &v.RepliesTo)
 	}
-	if v.Messages.Unread != 0 || v.Messages.OnlyBotWrote || v.Messages.Unseen || v.Messages.InboundMs != 0 || v.Messages.OutboundMs != 0 || v.Messages.FirstReplyMs != 0 || v.Messages.ReplyWait.SinceMs != 0 || v.Messages.ReplyWait.TriggeredSeconds != 0 || v.Messages.ReplyWait.DueMs != 0 || v.Messages.ReplyWait.TriggeredByClock != nil || v.Messages.ReturnedMs != 0 {
+	if v.Messages.Unread != 0 || v.Messages.OnlyBotWrote || v.Messages.Unseen || v.Messages.TicketReplies != 0 || v.Messages.IsTicketMissing || v.Messages.InboundMs != 0 || v.Messages.OutboundMs != 0 || v.Messages.FirstReplyMs != 0 || v.Messages.ReplyWait.SinceMs != 0 || v.Messages.ReplyWait.TriggeredSeconds != 0 || v.Messages.ReplyWait.DueMs != 0 || v.Messages.ReplyWait.TriggeredByClock != nil || v.Messages.ReturnedMs != 0 {
 		fields++
 		w.Field(18)
 		writeMessageStats(w, &v.Messages)
@@ -2140,6 +2147,16 @@ func writeMessageStats(w *CodeWriter, v *MessageStats) {
 		w.Field(155)
 		WriteSigned(w, &v.ReturnedMs)
 	}
+	if v.TicketReplies != 0 {
+		fields++
+		w.Field(235)
+		WriteNumber(w, &v.TicketReplies)
+	}
+	if v.IsTicketMissing {
+		fields++
+		w.Field(236)
+		WriteBool(w, &v.IsTicketMissing)
+	}
 	if v.OnlyBotWrote {
 		fields++
 		w.Field(250)
@@ -2177,6 +2194,10 @@ func readMessageStats(r *CodeReader, v *MessageStats) {
 			}
 		case 155:
 			ReadSigned(r, &v.ReturnedMs)
+		case 235:
+			ReadNumber(r, &v.TicketReplies)
+		case 236:
+			ReadBool(r, &v.IsTicketMissing)
 		case 250:
 			ReadBool(r, &v.OnlyBotWrote)
 		case 251:

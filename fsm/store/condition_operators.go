@@ -90,7 +90,7 @@ func (c *Condition) MatchesValue(field *ConditionField, found *FieldValue, nowMs
 		found = &FieldValue{Text: casefold.Text(found.Text), set: foldAll(found.set)}
 	}
 	switch {
-	case field.IsMultiValued() && len(found.set) > 0:
+	case (field.IsMultiValued() || field.Number == conversationAttribute) && len(found.set) > 0:
 		if c.Op == OpIsNot || c.Op == OpNotIn {
 			return !slices.ContainsFunc(found.set, func(text string) bool { return !c.matchesText(text, nowMs) })
 		}

@@ -105,7 +105,11 @@ func (f *ConditionContext) attributeField(name string) FieldValue {
 	if value == "" && f.Conversation != nil {
 		value = AttributeValue(f.Conversation.Attributes, name)
 	}
-	return FieldValue{exists: value != "" || f.Conversation != nil, Text: value}
+	found := FieldValue{exists: value != "" || f.Conversation != nil, Text: value}
+	if f.Conversation != nil && f.Conversation.IsPolledTicket() && strings.Contains(value, TicketValueSeparator) {
+		found.set = append(strings.Split(value, TicketValueSeparator), value) // a single value can contain the separator
+	}
+	return found
 }
 
 // previewSeparator keeps a phrase from spanning two messages. No condition's value can contain it.

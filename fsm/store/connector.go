@@ -163,6 +163,8 @@ type ConversationLink struct {
 	// While the help desk's bot has a ticket that was closed before: who had it then, here and at the help desk.
 	FormerAssignee       AgentHandle `cbor:"250,keyasint,omitempty" since:"12"`
 	FormerRemoteAssignee string      `cbor:"251,keyasint,omitempty" since:"12"`
+
+	RepliedMs int64 `cbor:"235,keyasint,omitempty" since:"14"` // the ticket system's time of the reply that was last followed
 }
 
 // ConversationLinks is the table of links, indexed in both directions.

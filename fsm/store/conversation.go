@@ -76,9 +76,14 @@ type MessageStats struct {
 	Unread       uint32 `cbor:"1,keyasint,omitempty"`              // customer messages since the last read or reply
 	OnlyBotWrote bool   `cbor:"250,keyasint,omitempty" since:"12"` // no person has written to the customer; here it fills padding
 	Unseen       bool   `cbor:"251,keyasint,omitempty" since:"12"` // see Conversation.IsUnseen; here it fills padding
-	InboundMs    int64  `cbor:"2,keyasint,omitempty"`              // last message from the customer
-	OutboundMs   int64  `cbor:"3,keyasint,omitempty"`              // last message to the customer
-	FirstReplyMs int64  `cbor:"4,keyasint,omitempty"`              // first reply to a customer message
+
+	// These describe a polled ticket; here they fill padding.
+	TicketReplies   TicketReplies `cbor:"235,keyasint,omitempty" since:"14"`
+	IsTicketMissing bool          `cbor:"236,keyasint,omitempty" since:"14"` // from its connector's list of open tickets
+
+	InboundMs    int64 `cbor:"2,keyasint,omitempty"` // last message from the customer
+	OutboundMs   int64 `cbor:"3,keyasint,omitempty"` // last message to the customer
+	FirstReplyMs int64 `cbor:"4,keyasint,omitempty"` // first reply to a customer message
 
 	ReplyWait // 5 to 7; see rule_no_reply.go
 

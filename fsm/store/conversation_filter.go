@@ -217,7 +217,7 @@ func (w *ConversationFilter) acceptsClosed() bool { return w.Status.Has(StatusCl
 // match. Such a conversation has an assignee only in StateAssigned.
 func (w *ConversationFilter) acceptsUnclosed(assigned bool) bool {
 	for _, status := range []ConversationStatus{StatusOpen, StatusPending, StatusSnoozed} {
-		for state := range StateOffered + 1 {
+		for state := range StateExternal + 1 {
 			c := Conversation{Status: status, Assignment: Assignment{State: state, Assignee: AgentHandle(BoolToBit(assigned))}}
 			if (!assigned || state == StateAssigned) && w.acceptsPhase(c.phase()) {
 				return true

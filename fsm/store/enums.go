@@ -256,6 +256,7 @@ const (
 	StateManual                          // waiting to be claimed
 	StateOutbound                        // the customer has not replied yet
 	StateOffered                         // offered and not yet accepted
+	StateExternal                        // in its ticket system, a person who is no agent has it
 )
 
 // AssignmentStates holds the API names of the values, indexed by their stored numbers.
@@ -267,6 +268,7 @@ var AssignmentStates = []string{
 	StateManual:   "manual",
 	StateOutbound: "outbound",
 	StateOffered:  "offered",
+	StateExternal: "external",
 }
 
 func (s AssignmentState) String() string { return enumName(AssignmentStates, int(s)) }

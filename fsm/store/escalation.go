@@ -139,6 +139,7 @@ func (t Teams) HasEscalations(team TeamHandle) bool {
 func (f EscalationStep) ConditionSince(c *Conversation) (sinceMs int64, counts bool) {
 	e, at := c.Escalation, &c.Assignment
 	assigned := at.State == StateAssigned && !c.ClosesOnAssignment() && !(f.OnlyFirst && e.AssignmentCount > 1)
+	assigned = assigned && !c.IsExemptFromReplyTimes()
 	sinceMs = max(at.SinceMs, e.SinceMs)
 	switch f.When {
 	case WhenWaiting:

@@ -22,6 +22,10 @@ type HelpDesk struct {
 	Import *DeskImport `cbor:"8,keyasint,omitempty"` // nil: never started; copy on write
 
 	Availabilities []DeskAvailability `cbor:"9,keyasint,omitempty"` // sorted by agent; copy on write
+
+	// Only for a ticket system: the agents whom routing skips (sorted; copy on write), and what applies to new tickets.
+	WithoutAccount []AgentHandle `cbor:"235,keyasint,omitempty" since:"14"`
+	Replies        TicketReplies `cbor:"236,keyasint,omitempty" since:"14"`
 }
 
 // A DeskAgent is an agent account at a help desk. It is matched to an Agent by e-mail address.
@@ -32,6 +36,9 @@ type DeskAgent struct {
 	Name string `json:"name" cbor:"2,keyasint,omitempty"`
 	// The agent's e-mail address at the help desk.
 	Email string `json:"email" cbor:"3,keyasint,omitempty"`
+
+	// Agent is set if a custom field of that agent names the account. It takes precedence over Email.
+	Agent AgentID `json:"-" cbor:"235,keyasint,omitempty" since:"14"`
 }
 
 // HelpDesks is the table of help desks, by connector.
@@ -64,7 +71,12 @@ func (d HelpDesk) AgentByID(id string) (DeskAgent, bool) {
 // AccountOfAgent returns the help desk account of an agent.
 func (d HelpDesk) AccountOfAgent(agent Agent) (DeskAgent, bool) {
 	for _, a := range d.Agents {
-		if a.Email != "" && IsSameEmail(a.Email, agent.Email) {
+		if a.Agent != "" && a.Agent == agent.ID {
+			return a, true
+		}
+	}
+	for _, a := range d.Agents {
+		if a.Agent == "" && a.Email != "" && IsSameEmail(a.Email, agent.Email) {
 			return a, true
 		}
 	}
@@ -164,6 +176,9 @@ type DeskSync struct {
 	FirstAssignee       AgentHandle    `cbor:"17,keyasint,omitempty"` // first assignee or offer recipient in the cluster
 	FirstDecision       RecordPosition `cbor:"18,keyasint,omitempty"` // record of that decision
 	FirstRemoteAssignee string         `cbor:"19,keyasint,omitempty"` // help desk id of the first assignee there
+
+	// IsExternal says that the conversation became StateExternal for RemoteAssignee. Only a person ends that state.
+	IsExternal bool `cbor:"235,keyasint,omitempty" since:"14"`
 }
 
 // Connector settings for syncing assignments with a help desk. Without AssignmentsSetting,

@@ -246,7 +246,7 @@ var unassignedAgeKeys = newNumberPacking(
 // AwaitsAgent reports whether c is waiting: it is open and needs an assignee, so it is queued,
 // offered, held or left to be claimed. The overview and the reports all count by this definition.
 func (c *Conversation) AwaitsAgent() bool {
-	return c.Status == StatusOpen && c.Assignment.Assignee == 0 && c.Assignment.State != StateOutbound
+	return c.Status == StatusOpen && c.Assignment.Assignee == 0 && c.Assignment.State != StateOutbound && c.Assignment.State != StateExternal
 }
 
 func newBacklogIndexes() backlogIndexes {

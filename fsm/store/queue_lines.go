@@ -23,6 +23,9 @@ func (c *Conversation) QueueLine() QueueLine {
 	if c.QueuesByFormInbox {
 		requires += ";forms=" + strconv.FormatUint(uint64(c.FormInboxes), 10)
 	}
+	if c.IsPolledTicket() {
+		requires += c.ticketLine()
+	}
 	return QueueLine{c.Inbox, c.RepliesTo.Inbox, requires}
 }
 

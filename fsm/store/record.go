@@ -165,8 +165,9 @@ type RoutingInputs struct {
 	Status     ConversationStatus `cbor:"1,keyasint,omitempty" since:"6"`
 	State      AssignmentState    `cbor:"2,keyasint,omitempty" since:"6"`
 	Priority   uint8              `cbor:"3,keyasint,omitempty" since:"6"`
-	QueueSeq   uint64             `cbor:"4,keyasint,omitempty" since:"6"` // as in Assignment
-	Requires   Requirement        `cbor:"5,keyasint,omitzero" since:"6"`  // including a rule's requirements
+	Ticket     TicketReplies      `cbor:"235,keyasint,omitempty" since:"14"` // not 0 for a polled ticket; here it fills padding
+	QueueSeq   uint64             `cbor:"4,keyasint,omitempty" since:"6"`    // as in Assignment
+	Requires   Requirement        `cbor:"5,keyasint,omitzero" since:"6"`     // including a rule's requirements
 	Override   PolicyOverride     `cbor:"6,keyasint,omitzero" since:"6"`
 	ReplyInbox InboxHandle        `cbor:"7,keyasint,omitempty" since:"6"` // the inbox named for replies
 	Lead       bool               `cbor:"8,keyasint,omitempty" since:"6"`
@@ -197,6 +198,7 @@ func (c *Conversation) RoutingInputs() RoutingInputs {
 	return RoutingInputs{
 		Status: c.Status, State: c.Assignment.State, Priority: c.Priority, QueueSeq: c.Assignment.QueueSeq,
 		Requires: c.EffectiveRequirement(), Override: c.PolicyOverride(), ReplyInbox: c.RepliesTo.Inbox, Lead: c.Lead, KeepOpen: c.KeepOpen,
+		Ticket: c.Messages.TicketReplies,
 	}
 }
 
@@ -207,7 +209,7 @@ func (s *State) PausedMembersFor(team Team, c *Conversation, everyone bool) []Ag
 	if everyone {
 		for seat := range s.Members.Ring(team.Handle).After(rotation.Key{}) {
 			agent := AgentHandle(seat.Agent)
-			if c.WasOffered(agent) || (!stored || seat.Verdict != rotation.Eligible) &&
+			if c.WasOffered(agent) || !s.CanHaveTicket(c, agent) || (!stored || seat.Verdict != rotation.Eligible) &&
 				rotation.Judge(s.Agents.Find(agent).Presence.Status, team.Rotation.AssignTo) == rotation.Eligible {
 				members = append(members, agent) // the others are not worth reading
 			}
@@ -217,6 +219,9 @@ func (s *State) PausedMembersFor(team Team, c *Conversation, everyone bool) []Ag
 	}
 	return NilIfEmpty(slices.DeleteFunc(members, func(agent AgentHandle) bool {
 		m, _ := s.Members.Lookup(team.Handle, agent)
+		if !s.CanHaveTicket(c, agent) {
+			return false
+		}
 		if c.WasOffered(agent) || stored && m.Verdict == rotation.Eligible {
 			return !c.WasOffered(agent)
 		}

@@ -19,7 +19,7 @@ const (
 
 // MeasuresReplies reports whether figures, targets and escalations that depend on replies mean anything in an inbox.
 func (s *State) MeasuresReplies(inbox InboxHandle) bool {
-	return s.SeesRepliesIn(s.Inboxes.Find(inbox)) || s.hasReportedReplies(inbox)
+	return s.SeesRepliesIn(s.Inboxes.Find(inbox)) && !s.GetsUnseenTickets(inbox) || s.hasReportedReplies(inbox)
 }
 
 // PilesUpUnanswered reports whether an inbox has many old conversations open, and its replies are not reported.
@@ -65,7 +65,7 @@ func (s *State) sampleAssigned(inbox InboxHandle, newest bool, visit func(*Conve
 				if !newest && c.OpenedMs+oldUnansweredMs >= s.NowMs {
 					break
 				}
-				if c.couldBeAnswered() && s.Conversations.OriginInboxOf(c) == inbox {
+				if c.couldBeAnswered() && !c.HasUnseenTicketReplies() && s.Conversations.OriginInboxOf(c) == inbox {
 					visit(c)
 				}
 			}

@@ -7,7 +7,7 @@ import (
 
 // Where agents reply in a tool that reports nothing, a missing reply says nothing either. A request there is owed only until it
 // is attended, which means that its assignee has been at work since it arrived. That is no reply: it meets no target, and stops no
-// escalation.
+// escalation. A ticket goes further, because an escalation would overwrite its assignee; see Conversation.IsExemptFromReplyTimes.
 
 const minuteMs = 60 * 1000
 
@@ -19,7 +19,7 @@ func (s *State) SeesRepliesIn(inbox *Inbox) bool {
 // SeesReplies reports whether a reply in c is expected to be reported. Everything that treats a conversation differently
 // because its replies are not seen asks this function.
 func (s *State) SeesReplies(c *Conversation) bool {
-	return s.SeesRepliesIn(s.Inboxes.Find(s.Conversations.OriginInboxOf(c)))
+	return !c.HasUnseenTicketReplies() && s.SeesRepliesIn(s.Inboxes.Find(s.Conversations.OriginInboxOf(c)))
 }
 
 // IsAttended reports whether c is marked as attended. An index needs the mark; other code asks AttendedMs.
@@ -88,17 +88,22 @@ func (s *State) LatestRequestMs(c *Conversation) int64 {
 	return max(c.OpenedMs, c.Messages.InboundMs)
 }
 
-// EndsWhenAttended reports whether the waits of a class end once their assignee has been at work.
+// SeesRepliesOf reports whether SeesReplies holds for every conversation in a class of waits.
+func (s *State) SeesRepliesOf(class WaitClass) bool {
+	return s.SeesRepliesIn(s.Inboxes.Find(class.Inbox)) && !s.Conversations.Waits.hasUnseenTickets(class)
+}
+
+// EndsWhenAttended reports whether some waits of a class end once their assignee has been at work.
 func (s *State) EndsWhenAttended(class WaitClass) bool {
-	return class.Reason == WaitAssigneeAbsent && !s.SeesRepliesIn(s.Inboxes.Find(class.Inbox))
+	return class.Reason == WaitAssigneeAbsent && !s.SeesRepliesOf(class)
 }
 
 // waitPolicyOf returns the policy for a class. Requests that nobody has attended are real waits, but until the assignee's
 // JobAttend has ended, the class also holds attended ones.
 func (s *State) waitPolicyOf(class WaitClass) WaitPolicy {
-	if s.EndsWhenAttended(class) && !s.IsMarkingAttended(class.Agent) {
+	inbox, _ := s.Inboxes.Get(class.Inbox)
+	if !s.SeesRepliesIn(&inbox) && s.EndsWhenAttended(class) && !s.IsMarkingAttended(class.Agent) {
 		return AlertOfWaits
 	}
-	inbox, _ := s.Inboxes.Get(class.Inbox)
 	return inbox.WaitPolicyFor(class.Reason)
 }

@@ -116,7 +116,7 @@ func (r *ListIndexes) PossibleWait(c *Conversation) (w Wait, waits bool) {
 	}
 	w.SinceMs = at.SinceMs
 	switch {
-	case at.State == StateOutbound, at.Cause == CauseBlocked:
+	case at.State == StateOutbound, at.State == StateExternal, at.Cause == CauseBlocked:
 	case at.State == StateHeld:
 		w.Reason, waits = WaitOnHold, true
 	case at.IsQueued():

@@ -9,7 +9,7 @@ import (
 // A WaitIndex counts the possible waits, so that no reader visits their conversations.
 type WaitIndex struct {
 	starts  keyCounts // by team, inbox, agent, reason and start
-	classes keyCounts // by agent, reason, team and inbox
+	classes keyCounts // by agent, reason, team and inbox; see also unseenTicketsKey
 }
 
 // keyCounts is a btree.Map. It is an interface for the same reason as Index.
@@ -40,6 +40,18 @@ func (c WaitClass) classKey() NumberKey {
 	return NumberKey{a: packPair(uint32(c.Agent), uint32(c.Reason)), b: c.pack()}
 }
 
+// unseenTicketsKey counts the tickets of a class whose replies are not seen. It directly follows classKey.
+func (c WaitClass) unseenTicketsKey() NumberKey {
+	key := c.classKey()
+	key.c = 1
+	return key
+}
+
+func (x *WaitIndex) hasUnseenTickets(class WaitClass) bool {
+	_, found := x.classes.Get(class.unseenTicketsKey())
+	return found
+}
+
 func (c WaitClass) startKey(sinceMs int64) NumberKey {
 	return NumberKey{a: c.pack(), b: packPair(uint32(c.Agent), uint32(c.Reason)), c: packMs(sinceMs)}
 }
@@ -55,6 +67,12 @@ func unpackWaitClass(teamAndInbox, agentAndReason uint64) WaitClass {
 func (x *WaitIndex) reindex(lists *ListIndexes, old, row *Conversation) {
 	before, had := lists.PossibleWait(old)
 	after, has := lists.PossibleWait(row)
+	if had && old.HasUnseenTicketReplies() {
+		decrementCount(x.classes, before.unseenTicketsKey())
+	}
+	if has && row.HasUnseenTicketReplies() {
+		incrementCount(x.classes, after.unseenTicketsKey())
+	}
 	if had && has && before == after {
 		return
 	}
@@ -122,7 +140,7 @@ func (x *WaitIndex) OldestOfAgent(agent AgentHandle) (waits []Wait) {
 		class := unpackWaitClass(key.b, key.a)
 		sinceMs, _ := x.FirstStart(class, math.MinInt64)
 		waits = append(waits, Wait{class, sinceMs})
-		key, _, found = x.classes.Next(NumberKey{a: key.a, b: key.b, c: 1})
+		key, _, found = x.classes.Next(NumberKey{a: key.a, b: key.b, c: math.MaxUint64})
 	}
 	return waits
 }

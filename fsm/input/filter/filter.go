@@ -59,7 +59,7 @@ const (
 // enumerations lists the allowed values of enum fields.
 var enumerations = map[string][]string{
 	Status:    {"open", "pending", "snoozed", "closed"},
-	State:     {"assigned", "waiting", "held", "manual", "outbound", "offered"},
+	State:     {"assigned", "waiting", "held", "manual", "outbound", "offered", "external"},
 	Direction: {"inbound", "outbound"},
 	Kind:      {"conversation", "lead"},
 	SLA:       {"due", "breached", "missed", "met"},

@@ -12,7 +12,7 @@ import (
 // every customer.
 var replySettings = []Setting{{
 	Path: "assignment.unanswered_waits", Needs: []Condition{reportedReplies},
-	isSet: func(s subject) bool { return !s.state.SeesRepliesIn(&s.inbox) },
+	isSet: func(s subject) bool { return s.hasUnseenReplies() },
 }}
 
 // UnseenRepliesCode is the warning code for a target, escalation or rule that waits for replies that are not reported.
@@ -28,10 +28,19 @@ var reportedReplies = Condition{Name: "reported_replies", code: UnseenRepliesCod
 		names = append(names, dependent.name)
 	}
 	missing := dependents[0].remedy
+	if s.state.GetsUnseenTickets(s.inbox.Handle) {
+		missing.problem = mention.Sprintf("Rondo sees no replies to the tickets in inbox %q, so they are exempt from ", s.inbox.ID) +
+			strings.Join(names, " and ")
+		return &missing
+	}
 	missing.problem = mention.Sprintf("Rondo sees no replies in inbox %q, so every customer counts as unanswered for ", s.inbox.ID) +
 		strings.Join(names, " and ")
 	return &missing
 }}
+
+func (s subject) hasUnseenReplies() bool {
+	return !s.state.SeesRepliesIn(&s.inbox) || s.state.GetsUnseenTickets(s.inbox.Handle)
+}
 
 // A replyDependent is a target, escalation or rule that waits for a reply.
 type replyDependent struct {
@@ -83,7 +92,12 @@ func escalatesWithoutReply(team store.Team) bool {
 	return slices.ContainsFunc(team.Escalations, waitsForReply)
 }
 
-// listTeamsOfInbox returns the inbox's team, which may be "", and the teams to which rules send its arrivals.
+// ListTeamsOfInbox returns the inbox's team, which may be "", and the teams to which rules send its arrivals.
+func ListTeamsOfInbox(state *store.State, inbox store.Inbox) []store.TeamID {
+	team, _ := state.Teams.Get(inbox.Team)
+	return subject{state: state, team: team, inbox: inbox}.listTeamsOfInbox()
+}
+
 func (s subject) listTeamsOfInbox() []store.TeamID {
 	teams := []store.TeamID{s.team.ID}
 	for rule := range s.rulesRoutingArrivals() {
@@ -104,7 +118,7 @@ func checkRepliesForTeam(written subject) (findings []Finding) {
 	for inbox := range written.state.Inboxes.AscendByID("") {
 		team, _ := written.state.Teams.Get(inbox.Team)
 		s := subject{state: written.state, team: team, inbox: inbox}
-		if !s.state.SeesRepliesIn(&inbox) && slices.Contains(s.listTeamsOfInbox(), written.team.ID) {
+		if s.hasUnseenReplies() && slices.Contains(s.listTeamsOfInbox(), written.team.ID) {
 			findings = append(findings, checkSettings(replySettings, s)...)
 		}
 	}

@@ -64,6 +64,8 @@ var briefCauses = map[store.AssignmentCause]string{
 	store.CauseAccountOwnerAbsent: "Waiting for the account's owner, who cannot take it now",
 	store.CauseNoRule:             "Unassigned: no rule assigned the lead",
 	store.CauseAgentSuspended:     "Unassigned: the default assignee is suspended",
+	store.CauseExternal:           "With someone else in the ticket system",
+	store.CauseNoAccount:          "Unassigned: the default assignee has no account in the ticket system",
 }
 
 // briefNotes holds the timeline text of each note on a decision.

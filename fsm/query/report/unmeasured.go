@@ -32,5 +32,13 @@ func (m measuredInboxes) countedLevel(inbox store.InboxHandle, l ServiceLevelSta
 // lacksReplyOf reports whether a reply in the case went unseen, or will. Only a case that closed unassigned surely had none.
 func (m measuredInboxes) lacksReplyOf(c *supportCase) bool {
 	closedUnassigned := c.isClosed() && !c.waited.hasEnded()
-	return !closedUnassigned && !c.replied.hasEnded() && !m.has(c.inbox)
+	return !closedUnassigned && !c.replied.hasEnded() && (!m.has(c.inbox) || m.isExemptTicket(c))
+}
+
+func (m measuredInboxes) isExemptTicket(c *supportCase) bool {
+	if m.state.DeskSyncs.Len() == 0 {
+		return false // saves reading the row
+	}
+	row := m.state.Conversations.Find(c.handle)
+	return row != nil && row.IsExemptFromReplyTimes()
 }

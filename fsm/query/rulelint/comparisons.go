@@ -34,7 +34,8 @@ func textField(c *store.Condition) (store.ConditionField, bool) {
 
 func isMultiValued(c *store.Condition) bool {
 	field, _ := textField(c)
-	return field.IsMultiValued()
+	holdsTicketLabels := c.Field == "conversation.attribute.labels" || c.Field == "conversation.attribute.provider_group"
+	return field.IsMultiValued() || holdsTicketLabels
 }
 
 // A bound is the side from which an ordering operator limits a number or a date.

@@ -97,7 +97,7 @@ func (e *LeafEncoder) addRouting(v *store.State, rec *store.Record) {
 	shown := viewRouting(v, rec.Routing)
 	addView(e, shown.Requires)
 	r := shown.Routing
-	if r.QueuedAt != 0 || r.Lead || r.KeepOpen || r.ReplyInbox != nil || r.FormInbox != nil ||
+	if r.QueuedAt != 0 || r.Lead || r.KeepOpen || r.Ticket || r.ReplyInbox != nil || r.FormInbox != nil ||
 		r.Override != nil || r.Refunded != "" || len(r.Paused) > 0 || r.ChargedMs != 0 {
 		addView(e, r)
 		return

@@ -36,6 +36,8 @@ type routingView struct {
 	ChargedMs int64 `json:"charged_at_ms,omitempty"`
 	// For a lead without an inbox, the inbox of its first form, whose access list applies.
 	FormInbox *string `json:"form_inbox,omitempty"`
+	// Whether it is a ticket of a ticket system, for which members can be skipped as `no_account`.
+	Ticket bool `json:"ticket,omitempty"`
 }
 
 // An overrideView is the options of a rule's `assign` step that replace a team's settings.
@@ -58,7 +60,7 @@ func viewRouting(v *store.State, r store.RoutingInputs) (view eventRouting) {
 	view.Routing = &routingView{
 		Status: r.Status.String(), State: r.State.String(), Priority: r.Priority, QueuedAt: r.QueueSeq,
 		Lead: r.Lead, KeepOpen: r.KeepOpen, ReplyInbox: InboxIDOrNull(v, r.ReplyInbox), Refunded: r.Refunded, Paused: agentIDs(v, r.Paused), ChargedMs: r.ChargedMs,
-		FormInbox: InboxIDOrNull(v, r.FormInbox),
+		FormInbox: InboxIDOrNull(v, r.FormInbox), Ticket: r.Ticket != 0,
 	}
 	if !r.Requires.IsZero() {
 		view.Requires = new(r.Requires)

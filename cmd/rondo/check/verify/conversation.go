@@ -202,6 +202,9 @@ func (v *Verifier) recordPreviousAssignees(e *Event, c, previous *conversation) 
 		if !slices.Contains(c.tried, holder) {
 			c.tried = append(c.tried, holder)
 		}
+	case c.State == "external":
+		c.avoid = holder
+		c.avoidUncertain = false
 	case c.State != "held" && slices.Contains([]string{"conversation.reopened", "conversation.moved", "conversation.handed_off", "decision.undone"}, cause):
 	case d.Trigger == "conversation.unassigned" && d.Reason == "pending": // the help desk's bot has its ticket
 	case d.Kind == "transfer" && !escalated: // it stays with the assignee, or must be claimed

@@ -28,11 +28,12 @@ const (
 	skipWrapUp
 	skipAhead
 	skipSuspended
+	skipNoAccount
 )
 
 var reasonNames = []string{"requirement", "no_access", "not_onboarded", "away", "in_break", "unavailable", "off_shift",
 	"settling", "offered", "at_capacity", "rate_limited", "drain_allowance", "declined", "excluded", "skipping", "busier",
-	"wrap_up", "ahead", "suspended"}
+	"wrap_up", "ahead", "suspended", "no_account"}
 
 func parseSkipReason(name string) skipReasons {
 	if i := slices.Index(reasonNames, name); i >= 0 {
@@ -122,6 +123,7 @@ func (v *Verifier) eligibilityOf(m *member, c *conversation) (s eligibility) {
 	v.addPresenceReasons(&s, m, c)
 	v.addLimitReasons(&s, m, c)
 	v.addOfferReasons(&s, m, c)
+	s.possible |= reasonIf(c.Ticket, skipNoAccount) // no event reports the users of a ticket system
 	s.certain |= reasonIf(m.wrappingUp, skipWrapUp)
 	s.unknown |= reasonIf(!m.fullHistory, skipPlanned) | reasonIf(m.createdSeq == 0, skipWrapUp)
 	r := m.team.config.Rotation

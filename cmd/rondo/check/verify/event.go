@@ -76,6 +76,7 @@ type Routing struct {
 	Paused     []string `json:"paused"`
 	ChargedMs  int64    `json:"charged_at_ms"`
 	FormInbox  string   `json:"form_inbox"`
+	Ticket     bool     `json:"ticket"`
 }
 
 // closesOnAssignment reports whether the conversation is a lead that needs no slot.

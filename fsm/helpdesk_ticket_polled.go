@@ -1,0 +1,154 @@
+package fsm
+
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
+
+// A PolledTicket is what the leader has concluded about a ticket of a ticket system; see desksync/holder.go. A report
+// without one is followed like any help desk's.
+type PolledTicket struct {
+	Replies   store.TicketReplies `cbor:"1,keyasint,omitempty" since:"14"` // never 0
+	RepliedMs int64               `cbor:"2,keyasint,omitempty" since:"14"` // the last reply, by the system's clock
+	TeamGroup string              `cbor:"3,keyasint,omitempty" since:"14"` // the assignee, if that is the team's group
+
+	Requeues   bool `cbor:"4,keyasint,omitempty" since:"14"` // the ticket needs an agent again
+	IsMissing  bool `cbor:"5,keyasint,omitempty" since:"14"` // the connector's list of open tickets lacks it
+	IsPrivate  bool `cbor:"6,keyasint,omitempty" since:"14"`
+	IsImported bool `cbor:"7,keyasint,omitempty" since:"14"`
+}
+
+func (x *ticketTx) isPolled() bool { return x.polled.Replies != 0 }
+
+// isExternal reports whether a person who is no agent has the polled ticket.
+func (x *ticketTx) isExternal() bool { return x.isPolled() && x.RemoteAgent != "" && x.Agent == "" }
+
+// preparePolledConversation completes a new conversation before it is routed.
+func (x *ticketTx) preparePolledConversation() {
+	messages := &x.row.Messages
+	messages.TicketReplies = x.polled.Replies
+	switch {
+	case x.polled.RepliedMs != 0, x.polled.IsImported && x.RemoteAgent != "":
+		messages.OutboundMs = x.tx.NowMs // so that no escalation takes it from an agent who replied long ago
+		x.row.Response = store.ResponseWait{}
+	case x.polled.Replies == store.RepliesReported:
+		messages.RecordInbound(x.tx.NowMs)
+	}
+}
+
+// followPolledTicket applies a report to the ticket's conversation. moved is true if it continues as a new one.
+func (x *ticketTx) followPolledTicket(assigns bool) (moved bool) {
+	tx := x.tx
+	if x.polled.IsPrivate {
+		tx.deletePreview(x.row.Handle)
+	}
+	x.updateReplySource()
+	x.updateMissing()
+	if x.Status == "" {
+		return false
+	}
+	x.followReply()
+	if x.updateAttributesAndInbox() {
+		return true
+	}
+	if x.polled.Requeues && x.Status != store.TicketClosed && x.mayReopenTicket() {
+		x.requeueTicket()
+	} else {
+		x.applyStatusChange(assigns)
+	}
+	return false
+}
+
+// updateReplySource starts or stops everything that waits for a reply.
+func (x *ticketTx) updateReplySource() {
+	tx, c := x.tx, &x.row
+	if c.Messages.TicketReplies == x.polled.Replies {
+		return
+	}
+	SetTicketReplies(tx.State, c, x.polled.Replies)
+	c.Revision = tx.Seq
+	if c.Escalation != nil {
+		tx.setEscalationTimer(c)
+	}
+	tx.updateNoReplyTimer(c)
+	tx.Conversations.Put(*c)
+	if agent := c.CurrentAssignee(); agent != 0 {
+		tx.startJob(store.Job{Kind: store.JobAttend, Agent: agent})
+	}
+	x.settleIfUnassigned()
+}
+
+// SetTicketReplies sets how the replies in c are seen, and drops a deadline that no reply could meet. The caller stores c.
+// Outside Apply, it is only for a simulation's copy of the state.
+func SetTicketReplies(s *store.State, c *store.Conversation, replies store.TicketReplies) {
+	c.Messages.TicketReplies = replies
+	if c.HasUnseenTicketReplies() && c.Response.IsWaiting() {
+		s.Timers.Delete(deadlineTimer(c))
+		c.Response = newResponseWait(s)
+	}
+}
+
+func (x *ticketTx) updateMissing() {
+	if x.row.Messages.IsTicketMissing != x.polled.IsMissing {
+		x.row.Messages.IsTicketMissing = x.polled.IsMissing
+		x.tx.Conversations.Put(x.row)
+		x.settleIfUnassigned()
+	}
+}
+
+// settleIfUnassigned follows a change in who can have the ticket.
+func (x *ticketTx) settleIfUnassigned() {
+	if x.row.AwaitsAgent() {
+		x.tx.settleInboxes(x.tx.planServing(), []store.InboxHandle{x.row.Inbox})
+	}
+}
+
+func (x *ticketTx) followReply() {
+	if x.polled.RepliedMs > x.link.RepliedMs && x.row.Status != store.StatusClosed {
+		x.tx.storeOutbound(&x.row)
+	}
+}
+
+// requeueTicket routes the conversation again. A snoozed one is routed when it wakes.
+func (x *ticketTx) requeueTicket() {
+	switch {
+	case x.row.Status == store.StatusClosed:
+		x.adoptAssignee(store.ConversationReopened, false)
+	case x.row.Status == store.StatusPending && x.Status == store.TicketSnoozed:
+		x.adoptAssignee(store.ConversationUnassigned, false)
+	}
+	x.storeLink()
+	x.closeOrSnooze()
+	if x.Status == store.TicketOpen {
+		x.tx.unsnooze(&x.row)
+	}
+	x.markSyncedWith(0)
+	if !x.row.Assignment.IsQueued() {
+		x.tx.unassignFromRemovedAgent(&x.row)
+	}
+}
+
+// accountCriterion returns the need that the assignee can have the ticket of c.
+func accountCriterion(s *store.State, c *store.Conversation) store.RequirementPart {
+	ticket := store.Conversation{Attributes: c.Attributes, Messages: c.Messages} // c must not escape to the heap
+	return store.RequirementPart{
+		Name:    "account",
+		Value:   store.AttributeValue(c.Attributes, store.ConnectorAttribute),
+		Verdict: rotation.NoAccount,
+		Met:     func(agent *store.Agent) bool { return s.CanHaveTicket(&ticket, agent.Handle) },
+	}
+}
+
+// settleAccounts assigns the tickets that waited for an agent with an account. Rules can move them to any inbox.
+func (tx *Tx) settleAccounts(before, after []store.AgentHandle) {
+	if slices.Equal(before, after) {
+		return
+	}
+	var inboxes []store.InboxHandle
+	for inbox := range tx.Inboxes.AscendByID("") {
+		inboxes = append(inboxes, inbox.Handle)
+	}
+	tx.settleInboxes(tx.planServing(), inboxes)
+}
