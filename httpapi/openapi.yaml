@@ -11827,7 +11827,7 @@ paths:
             minItems: 1
             items:
               type: string
-              enum: [assigned, waiting, held, manual, outbound, offered]
+              enum: [assigned, waiting, held, manual, outbound, offered, external]
           style: form
           explode: false
         - name: direction
@@ -12133,7 +12133,7 @@ paths:
             minItems: 1
             items:
               type: string
-              enum: [assigned, waiting, held, manual, outbound, offered]
+              enum: [assigned, waiting, held, manual, outbound, offered, external]
           style: form
           explode: false
         - name: direction
@@ -36752,7 +36752,7 @@ paths:
             minItems: 1
             items:
               type: string
-              enum: [assigned, waiting, held, manual, outbound, offered]
+              enum: [assigned, waiting, held, manual, outbound, offered, external]
           style: form
           explode: false
         - name: direction
@@ -37502,7 +37502,7 @@ paths:
             minItems: 1
             items:
               type: string
-              enum: [assigned, waiting, held, manual, outbound, offered]
+              enum: [assigned, waiting, held, manual, outbound, offered, external]
           style: form
           explode: false
         - name: direction
@@ -37773,7 +37773,7 @@ paths:
             minItems: 1
             items:
               type: string
-              enum: [assigned, waiting, held, manual, outbound, offered]
+              enum: [assigned, waiting, held, manual, outbound, offered, external]
           style: form
           explode: false
         - name: direction
@@ -42794,12 +42794,12 @@ components:
         state:
           type: string
           nullable: true
-          enum: [assigned, waiting, held, manual, outbound, offered, null]
+          enum: [assigned, waiting, held, manual, outbound, offered, external, null]
           description: 'The state. `manual`: an agent must claim the conversation. `held`: a person unassigned it. `outbound`: the customer has not replied yet. Null if it was closed without an assignee.'
         reason:
           type: string
           nullable: true
-          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended, null]
+          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended, external_assignee, no_account, null]
           description: Why the conversation is not assigned.
         since:
           type: string
@@ -43146,7 +43146,7 @@ components:
         reason:
           type: string
           nullable: true
-          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended, null]
+          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended, external_assignee, no_account, null]
           description: Why the conversation was not assigned.
         said:
           type: string
@@ -45895,7 +45895,7 @@ components:
         reason:
           type: string
           nullable: true
-          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended, null]
+          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended, external_assignee, no_account, null]
           description: Why nobody is next; null if someone is.
         no_access:
           type: array
@@ -46372,7 +46372,7 @@ components:
       properties:
         code:
           type: string
-          enum: [cluster_rejects_work, cluster_unhealthy, admins_unreachable, anonymous_proxy_requests, outgoing_paused, unstaffed, no_matching_agent, overdue, members_unreachable, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered, at_capacity, escalation_blocked, long_wait, no_alert_recipient, no_email_address, below_target, no_agent_available, certificate_not_renewing, backups_lost, backups_failing, backups_overdue, reload_rejected, cluster_unknown, cluster_near_limit, replies_not_reported, replies_not_seen, setting_without_effect, early_starters, closed]
+          enum: [cluster_rejects_work, cluster_unhealthy, admins_unreachable, anonymous_proxy_requests, outgoing_paused, unstaffed, no_matching_agent, overdue, members_unreachable, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered, at_capacity, escalation_blocked, long_wait, no_alert_recipient, no_email_address, no_ticket_account, below_target, no_agent_available, certificate_not_renewing, backups_lost, backups_failing, backups_overdue, reload_rejected, cluster_unknown, cluster_near_limit, replies_not_reported, replies_not_seen, setting_without_effect, early_starters, closed]
           description: What is wrong. Later releases add codes, so show `detail` for one that you do not know.
         severity:
           type: string
@@ -46404,7 +46404,7 @@ components:
           type: array
           items:
             type: string
-          description: The agents' ids. Only for `members_unreachable` and `no_email_address`.
+          description: The agents' ids. Only for a problem that names agents.
         causes:
           type: array
           items:
@@ -46483,7 +46483,7 @@ components:
       properties:
         reason:
           type: string
-          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended]
+          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account]
           description: The skip reason.
         times:
           type: integer
@@ -46548,7 +46548,7 @@ components:
           description: The account's id in the help desk.
         email:
           type: string
-          description: The email address that both share.
+          description: The email address of the account.
     Member:
       type: object
       description: A member's state in the rotation.
@@ -46562,7 +46562,7 @@ components:
         reason:
           type: string
           nullable: true
-          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, null]
+          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account, null]
           description: The skip reason, if the member is not eligible.
         position:
           type: integer
@@ -47527,7 +47527,7 @@ components:
         reason:
           type: string
           nullable: true
-          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended, null]
+          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended, external_assignee, no_account, null]
           description: Why the conversation was not assigned.
         said:
           type: string
@@ -48789,7 +48789,7 @@ components:
           type: string
         reason:
           type: string
-          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended]
+          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account]
           description: The skip reason.
     PassedOverDecision:
       type: object
@@ -48805,7 +48805,7 @@ components:
           description: When the decision was made.
         reason:
           type: string
-          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended]
+          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account]
           description: The skip reason.
         conversation:
           type: string
@@ -49534,8 +49534,8 @@ components:
       properties:
         kind:
           type: string
-          enum: [access, agent, early_agent, language, limit, members, not, region, shift, skill]
-          description: '`agent`: customers wait for this agent. `early_agent`: the agent starts first. `language`, `region` and `skill`: the members at work lack it. `not`: the conversation excludes this agent. `access` and `members`: this inbox''s list leaves them out. `shift`: they are not on shift in this schedule. `limit`: the agent has reached their own capacity.'
+          enum: [access, account, agent, early_agent, language, limit, members, not, region, shift, skill]
+          description: '`agent`: customers wait for this agent. `early_agent`: the agent starts first. `language`, `region` and `skill`: the members at work lack it. `not`: the conversation excludes this agent. `access` and `members`: this inbox''s list leaves them out. `shift`: they are not on shift in this schedule. `limit`: the agent has reached their own capacity. `account`: they have no account in this connector''s ticket system, or the ticket is missing there.'
         id:
           type: string
           description: The id of the agent, inbox or schedule, or the required value.
@@ -51750,7 +51750,7 @@ components:
         reason:
           type: string
           nullable: true
-          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, null]
+          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account, null]
           description: The skip reason, if the agent is not eligible.
         ahead:
           type: integer
@@ -52095,7 +52095,7 @@ components:
           description: The conversation's status.
         state:
           type: string
-          enum: [assigned, waiting, held, manual, outbound, offered]
+          enum: [assigned, waiting, held, manual, outbound, offered, external]
           description: The conversation's assignment state.
         priority:
           type: integer
@@ -52136,6 +52136,9 @@ components:
         form_inbox:
           type: string
           description: For a lead without an inbox, the inbox of its first form, whose access list applies.
+        ticket:
+          type: boolean
+          description: Whether it is a ticket of a ticket system, for which members can be skipped as `no_account`.
     Rule:
       type: object
       description: A rule, with its draft and its published version.
@@ -54818,7 +54821,7 @@ components:
           description: The customer's email address, name or id.
         group:
           type: string
-          description: The value that `only_inboxes` maps.
+          description: The values that `only_inboxes` maps.
         created_at:
           type: string
           format: date-time
@@ -54829,6 +54832,11 @@ components:
           format: date-time
           nullable: true
           description: When the ticket last changed, by the same clock.
+        attributes:
+          type: object
+          additionalProperties:
+            type: string
+          description: The description's named attributes, which rules can read.
     TicketReading:
       type: object
       description: What a test read from a ticket system.
@@ -54847,7 +54855,7 @@ components:
         matched_agents:
           type: integer
           format: int64
-          description: The number of the system's users who have an agent's email address.
+          description: The number of the system's users who match an agent.
     Token:
       type: object
       description: An API token.
@@ -55397,7 +55405,7 @@ components:
         reason:
           type: string
           nullable: true
-          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, null]
+          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account, null]
           description: 'For a skip: the agent''s skip reason.'
         excluded:
           type: boolean
@@ -56368,7 +56376,7 @@ components:
       properties:
         cause:
           type: string
-          enum: [ahead, as_owner, at_capacity, away, busier, by_hand, by_other_routes, credited, declined, drain_allowance, eligibility, excluded, in_break, incomplete_round, no_access, not_onboarded, off_shift, offered, other_inboxes, others_skipped, passed_on, rate_limited, refunded, requirement, returned, settling, skipping, suspended, unavailable, unexplained, withdrawn_offers, wrap_up]
+          enum: [ahead, as_owner, at_capacity, away, busier, by_hand, by_other_routes, credited, declined, drain_allowance, eligibility, excluded, in_break, incomplete_round, no_access, no_account, not_onboarded, off_shift, offered, other_inboxes, others_skipped, passed_on, rate_limited, refunded, requirement, returned, settling, skipping, suspended, unavailable, unexplained, withdrawn_offers, wrap_up]
           description: A field of `work`, a skip reason, or a cause of `gains`.
         size:
           type: integer

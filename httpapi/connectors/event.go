@@ -83,7 +83,8 @@ type Location struct {
 	Inbox        string // the receiving number, address or inbox within the account
 	Conversation Conversation
 
-	Group, Brand, Team string // ids at a help desk
+	Group, Brand, Team string   // ids at a help desk
+	Groups             []string // all of a ticket's groups, such as its labels
 
 	// Parties lists the external addresses of an email. Branch is set if the thread belongs to
 	// another customer, and then distinguishes this customer's part of it; see RemoteID.

@@ -136,7 +136,9 @@ func parseInboxMapEntry(connectorKind, written string) (InboxMapEntry, error) {
 func (m InboxMap) Inbox(e Event) (inbox store.InboxID, ok bool) {
 	for _, entry := range m {
 		id := e.sourceID(entry.Kind)
-		if entry.ID == AnySource || strings.EqualFold(entry.ID, id) || entry.ID == NoSource && id == "" && e.Ticket.Status != "" {
+		isNamed := func(source string) bool { return strings.EqualFold(entry.ID, source) }
+		hasSource := isNamed(id) || slices.ContainsFunc(e.Groups, isNamed)
+		if entry.ID == AnySource || hasSource || entry.ID == NoSource && id == "" && e.Ticket.Status != "" {
 			return entry.Inbox, true
 		}
 	}

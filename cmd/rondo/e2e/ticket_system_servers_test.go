@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"net/http"
@@ -17,7 +18,7 @@ import (
 	"github.com/rondohq/rondo/scripts/ports"
 )
 
-// A realTicketSystem is a server with one project and the users ana, ben and cho. Its functions act as
+// A realTicketSystem is a server with one project and the users ana, ben, cho and dev. Its functions act as
 // a person would, and share nothing with Rondo's descriptions. Tickets are numbered from 1.
 type realTicketSystem struct {
 	t           *testing.T
@@ -34,7 +35,8 @@ type realTicketSystem struct {
 	assign        func(ticket int, login string)
 	close, delete func(ticket int)
 	assigneeOf    func(ticket int) (login string)
-	revokeCho     func() // makes the system reject cho as an assignee
+	revokeCho     func()                     // makes the system reject cho as an assignee
+	runPerl       func(script string) string // only in Request Tracker
 }
 
 func newRealTicketSystem(t *testing.T, program string) *realTicketSystem {
@@ -169,7 +171,7 @@ func startGitea(t *testing.T) *realTicketSystem {
 
 	const repository = "/api/v1/repos/boss/support"
 	s.request("POST", "/api/v1/user/repos", `{"name":"support","private":true}`)
-	for _, login := range []string{"ana", "ben", "cho", "rondo"} {
+	for _, login := range []string{"ana", "ben", "cho", "dev", "rondo"} {
 		const newUser = `{"username":%q,"email":"%[1]s@example.com","password":"test-password","must_change_password":false}`
 		s.request("POST", "/api/v1/admin/users", fmt.Sprintf(newUser, login))
 		s.request("PUT", repository+"/collaborators/"+login, `{"permission":"write"}`)
@@ -178,7 +180,9 @@ func startGitea(t *testing.T) *realTicketSystem {
 
 	path := func(ticket int) string { return fmt.Sprint(repository, "/issues/", ticket) }
 	s.create = func() { s.request("POST", repository+"/issues", `{"title":"Printer on fire"}`) }
-	s.assign = func(ticket int, login string) { s.request("PATCH", path(ticket), `{"assignees":["`+login+`"]}`) }
+	s.assign = func(ticket int, login string) {
+		s.request("PATCH", path(ticket), fmt.Sprintf(`{"assignees":%q}`, strings.Fields(login)))
+	}
 	s.close = func(ticket int) { s.request("PATCH", path(ticket), `{"state":"closed"}`) }
 	s.delete = func(ticket int) { s.request("DELETE", path(ticket), "") }
 	s.assigneeOf = func(ticket int) string { return s.textAt(path(ticket), "assignee.login") }
@@ -190,6 +194,7 @@ func startGitea(t *testing.T) *realTicketSystem {
 const redmineServer = `$:.concat Dir["/usr/share/rubygems-integration/all/gems/webrick-*/lib"]
 require "webrick"
 Setting.rest_api_enabled = "1"
+Setting.issue_group_assignment = "1"
 Setting.notified_events = []
 ActionMailer::Base.perform_deliveries = false
 admin = User.find_by_login("admin")
@@ -212,19 +217,21 @@ func startRedmine(t *testing.T) *realTicketSystem {
 
 	s.request("POST", "/projects.json", `{"project":{"name":"Support","identifier":"support"}}`)
 	users, memberships := map[string]string{}, map[string]string{}
-	for _, login := range []string{"ana", "ben", "cho"} {
+	for _, login := range []string{"ana", "ben", "cho", "dev"} {
 		const newUser = `{"user":{"login":%q,"firstname":%[1]q,"lastname":"Agent","mail":"%[1]s@example.com","password":"test-password"}}`
 		users[login] = fmt.Sprint(s.request("POST", "/users.json", fmt.Sprintf(newUser, login)).valueAt(t, "user.id"))
 		developer := `{"membership":{"user_id":` + users[login] + `,"role_ids":[4]}}`
 		memberships[login] = fmt.Sprint(s.request("POST", "/projects/support/memberships.json", developer).valueAt(t, "membership.id"))
 	}
+	users["helpdesk"] = fmt.Sprint(s.request("POST", "/groups.json", `{"group":{"name":"helpdesk"}}`).valueAt(t, "group.id"))
+	s.request("POST", "/projects/support/memberships.json", `{"membership":{"user_id":`+users["helpdesk"]+`,"role_ids":[4]}}`)
 
 	path := func(ticket int) string { return fmt.Sprint("/issues/", ticket, ".json") }
 	s.create = func() {
 		s.request("POST", "/issues.json", `{"issue":{"project_id":"support","subject":"Printer on fire"}}`)
 	}
 	s.assign = func(ticket int, login string) {
-		s.request("PUT", path(ticket), `{"issue":{"assigned_to_id":`+users[login]+`}}`)
+		s.request("PUT", path(ticket), `{"issue":{"assigned_to_id":"`+users[login]+`"}}`)
 	}
 	s.close = func(ticket int) { s.request("PUT", path(ticket), `{"issue":{"status_id":5}}`) }
 	s.delete = func(ticket int) { s.request("DELETE", path(ticket), "") }
@@ -242,11 +249,12 @@ Set($MailCommand, sub { 1 }); Set($LogToSyslog, undef); Set($BcryptCost, 4);
 1;
 `
 
-// requestTrackerSetup prints the tokens of root and of rondo. Cho never gets the right to own tickets.
+// requestTrackerSetup prints the tokens of root and of rondo. Cho lacks the right to own tickets.
 const requestTrackerSetup = `
 my $queue = RT::Queue->new(RT->SystemUser);
 $queue->Create(Name => "Help desk");
-my %rights = (ana => ["OwnTicket"], ben => ["OwnTicket"], cho => [], rondo => [qw(SeeQueue ShowTicket ModifyTicket ReassignTicket)]);
+my %rights = (ana => ["OwnTicket"], ben => ["OwnTicket"], cho => [], dev => [],
+	rondo => [qw(SeeQueue ShowTicket ModifyTicket ReassignTicket)]);
 for my $name (sort keys %rights) {
 	my $user = RT::User->new(RT->SystemUser);
 	$user->Create(Name => $name, EmailAddress => ucfirst($name) . '@example.com', Privileged => 1, Timezone => "UTC");
@@ -268,7 +276,10 @@ func startRequestTracker(t *testing.T) *realTicketSystem {
 	env := []string{"RT_SITE_CONFIG=" + config, "RT_SITE_CONFIG_DIR=" + t.TempDir()}
 	password := s.writeFile("password", "test-password\n")
 	s.run(env, "/usr/sbin/rt-setup-database-5", "--action", "init", "--dba-password", "", "--root-password-file", password)
-	tokens := strings.Fields(s.run(env, "perl", "-I/usr/share/request-tracker5/lib", "-MRT=-init", "-e", requestTrackerSetup))
+	s.runPerl = func(script string) string {
+		return s.run(env, "perl", "-I/usr/share/request-tracker5/lib", "-MRT=-init", "-e", script)
+	}
+	tokens := strings.Fields(s.runPerl(requestTrackerSetup))
 	s.adminHeader.Set("Authorization", "token "+tokens[0])
 	s.token = tokens[1]
 	s.serve(env, server, "--server", "Starlet", "--max-workers", "1", "--host", "127.0.0.1", "--port", fmt.Sprint(s.port))
@@ -277,7 +288,9 @@ func startRequestTracker(t *testing.T) *realTicketSystem {
 	s.create = func() {
 		s.request("POST", "/REST/2.0/ticket", `{"Queue":"Help desk","Subject":"Printer on fire","Requestor":"kim@customer.example"}`)
 	}
-	s.assign = func(ticket int, login string) { s.request("PUT", path(ticket), `{"Owner":"`+login+`"}`) }
+	s.assign = func(ticket int, login string) {
+		s.request("PUT", path(ticket), `{"Owner":"`+cmp.Or(login, "Nobody")+`"}`)
+	}
 	s.close = func(ticket int) { s.request("PUT", path(ticket), `{"Status":"resolved"}`) }
 	s.delete = func(ticket int) { s.request("DELETE", path(ticket), "") }
 	s.assigneeOf = func(ticket int) string { return strings.TrimPrefix(s.textAt(path(ticket), "Owner.id"), "Nobody") }

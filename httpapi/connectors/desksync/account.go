@@ -75,7 +75,7 @@ func (s *Syncer) accountFor(connector store.Connector) *account {
 		a.missedMessages = from.Archive(s.client)
 	}
 	if system, isPolled := a.desk.(*helpdesk.TicketSystem); isPolled {
-		system.AgentEmails = func() []string { return helpdesk.AgentEmails(s.Cluster.Latest()) }
+		system.UseAgentsOf(s.Cluster.Latest, connector)
 		a.poller = newPoller(s.Cluster.Latest(), connector, system)
 	}
 	s.accounts[connector.Handle] = a

@@ -23,22 +23,36 @@ func (s *Syncer) listAgents(ctx context.Context, a *account) {
 	}
 	listed, err := a.desk.Agents(ctx)
 	var f *provider.Failure
-	if errors.As(err, &f) && f.Scope != provider.ScopeMethod {
+	if errors.As(err, &f) && f.Scope != provider.ScopeMethod && !a.canUsePreviousUsers(ctx, s.Cluster.Latest(), f) {
 		s.recordDeskFailure(ctx, a, string(f.Reason), f.Error(), f.RetryAfter)
 		return
 	}
 	list := make([]store.DeskAgent, 0, len(listed))
 	for _, t := range listed[:min(len(listed), fsm.MaxDeskAgents)] {
-		list = append(list, store.DeskAgent{ID: t.ID, Name: store.SanitizeText(t.Name, store.MaxNameRunes), Email: store.SanitizeText(t.Email, store.MaxAddressBytes/4)})
+		list = append(list, store.DeskAgent{
+			ID:    t.ID,
+			Name:  store.SanitizeText(t.Name, store.MaxNameRunes),
+			Email: store.SanitizeText(t.Email, store.MaxAddressBytes/4),
+			Agent: t.Agent,
+		})
 	}
 	slices.SortFunc(list, func(a, b store.DeskAgent) int { return strings.Compare(a.ID, b.ID) })
 	known, _ := s.Cluster.Latest().HelpDesks.Get(a.connector.Handle)
-	if known.AgentsFetchedMs == 0 || known.Reason != "" || !slices.Equal(known.Agents, list) {
-		if _, done := s.propose(ctx, fsm.NoteHelpDesk{Connector: a.connector.ID, Listed: true, Agents: list}, principal); !done {
+	note := fsm.NoteHelpDesk{Connector: a.connector.ID, Listed: true, Agents: list}
+	if a.poller != nil {
+		a.completeUserList(s.Cluster.Latest(), &note)
+	}
+	changesRouting := known.Replies != note.Replies || !slices.Equal(known.WithoutAccount, note.WithoutAccount)
+	if known.AgentsFetchedMs == 0 || known.Reason != "" || !slices.Equal(known.Agents, note.Agents) || changesRouting {
+		if _, done := s.propose(ctx, note, principal); !done {
 			return // retried on the next pass
 		}
 	}
-	a.recordRequestResult(ctx, statusesItem, f)
+	if a.poller != nil {
+		a.followUserList(ctx, changesRouting, len(list) < len(note.Agents), f)
+	} else {
+		a.recordRequestResult(ctx, statusesItem, f)
+	}
 	s.syncAvailabilities(ctx, a, listed)
 	a.resetBackoff()
 	a.learnZendeskAccountID(s.Cluster.Latest())
@@ -81,7 +95,7 @@ func hasUnexplainedMismatch(view *store.State, c store.Connector, m store.DeskSy
 	}
 	desk, _ := view.HelpDesks.Get(c.Handle)
 	if row.Assignment.State != store.StateAssigned {
-		return m.RemoteAssignee != "" && row.Assignment.State != store.StateHeld
+		return m.RemoteAssignee != "" && !m.IsExternal && row.Assignment.State != store.StateHeld
 	}
 	agent, _ := view.Agents.Get(row.Assignment.Assignee)
 	wanted, hasAccount := desk.AccountOfAgent(agent)

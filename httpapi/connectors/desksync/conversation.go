@@ -113,6 +113,9 @@ func (v conversationSync) agentFor(deskAssignee string) (store.Agent, bool) {
 
 // syncAssignee reads the ticket and updates one side if they differ. It stores the result in note.
 func (v *conversationSync) syncAssignee(ctx context.Context, note *fsm.NoteMirror) error {
+	if v.followsHolders(v.view) {
+		return v.syncPolledTicket(ctx, note)
+	}
 	read, tickets := v.desk.Conversation, v.view.Has(feature.HelpDeskTickets)
 	if tickets {
 		read = v.fetchTicket

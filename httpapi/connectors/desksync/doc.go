@@ -14,7 +14,7 @@
 //
 // The ticket's status is followed in the same read, and never written. Every five minutes the
 // leader reconciles recently changed tickets, in case their webhooks were lost. A ticket system is
-// polled instead (poll.go).
+// polled instead (poll.go), and holder.go says whose work its tickets are.
 //
 // An unreachable help desk is retried with increasing backoff, and the state records the reason
 // (store.HelpDesk). A failing conversation backs off on its own, and is retried until it succeeds or

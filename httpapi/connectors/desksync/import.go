@@ -9,7 +9,6 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
-	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
@@ -41,7 +40,7 @@ func (s *Syncer) importPage(ctx context.Context, a *account) {
 	page := pageImport{Syncer: s, connector: a.connector, desk: team, countByAssignee: map[string]uint32{},
 		note: fsm.NoteImport{Connector: a.connector.ID, Run: team.Import.Run, Page: team.Import.Page, Next: next}}
 	for _, deskTicket := range list {
-		if !page.importConversation(ctx, deskTicket, a.eventFor(deskTicket)) {
+		if !page.importConversation(ctx, a, deskTicket) {
 			return
 		}
 	}
@@ -71,8 +70,11 @@ type pageImport struct {
 }
 
 // importConversation imports one conversation. done is false if the outcome is unknown.
-func (p *pageImport) importConversation(ctx context.Context, deskTicket helpdesk.Conversation, e connectors.Event) (done bool) {
-	view := p.Cluster.Latest()
+func (p *pageImport) importConversation(ctx context.Context, a *account, deskTicket helpdesk.Conversation) (done bool) {
+	view, e := p.Cluster.Latest(), a.eventFor(deskTicket)
+	if a.followsHolders(view) {
+		return p.importPolledTicket(ctx, a, deskTicket)
+	}
 	if ingest.IsExcludedByMapping(view, p.connector, e) {
 		return true
 	}

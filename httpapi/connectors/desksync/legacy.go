@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 )
 
 // How assignees are synced until the cluster has feature.HelpDeskTickets.
@@ -32,4 +34,18 @@ func (v conversationSync) legacyApplyDeskAssignee(ctx context.Context, note *fsm
 	}
 	note.RemoteKnown, note.Agent = true, agent.ID
 	return nil
+}
+
+// legacyReadUnlistedTickets follows an unlisted ticket until it reads as closed. It applies below feature.TicketHolders.
+func (s *Syncer) legacyReadUnlistedTickets(ctx context.Context, a *account, view *store.State, open []helpdesk.Conversation) {
+	for _, remote := range listUnlisted(view, a, open) {
+		if ticket, err := a.fetchTicket(ctx, remote); err == nil {
+			s.applyListedTickets(ctx, a, []helpdesk.Conversation{ticket}, pollPosition{}, changedList)
+		} else {
+			s.recordTicketFailure(ctx, a, remote, err)
+		}
+		if ctx.Err() != nil || a.isBackingOff() || !s.Cluster.Leads() {
+			return
+		}
+	}
 }

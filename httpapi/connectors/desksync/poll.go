@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
@@ -17,7 +18,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
-// A ticket system sends no events. Two tasks find its changes, and give each ticket to reconcileTicket:
+// A ticket system sends no events. Two tasks find its changes, and give each ticket to followListedTicket:
 //
 //   - A poll lists the tickets that changed since a position (poll_position.go). It makes assignment fast.
 //   - A sweep compares all open tickets with the state (sweep.go). It does not depend on that position, so it finds
@@ -40,17 +41,26 @@ const (
 
 // A poller holds the state of a ticket system's polls and sweeps.
 type poller struct {
-	system   *helpdesk.TicketSystem
-	interval time.Duration
+	system        *helpdesk.TicketSystem
+	interval      time.Duration
+	ticketAddress string
+
+	awaitsTicket     atomic.Bool // another connector has a ticket that this one lists
+	suspectsAccounts atomic.Bool
 
 	// account.mu guards these.
 	polledAt  time.Time
-	restUntil time.Time // see restAfterListing
-	webhookMs int64     // the connector's Stats.EventMs at the last poll
+	restUntil time.Time                   // see restAfterListing
+	webhookMs int64                       // the connector's Stats.EventMs at the last poll
+	sightings map[string]sighting         // by ticket
+	projects  map[string]helpdesk.Project // by id and by name
+
+	sweepRequestedAt time.Time // zero: none is requested
+	sweepRestUntil   time.Time // no requested sweep starts earlier
 
 	// Only polls use these, and one runs at a time.
-	window      changeWindow
-	agentEmails []string
+	window changeWindow
+	agents string // see describeAgents
 
 	// applying keeps a sweep's tickets from taking turns in between a poll's. It also guards account.declined.
 	applying sync.Mutex
@@ -59,7 +69,14 @@ type poller struct {
 func newPoller(view *store.State, c store.Connector, system *helpdesk.TicketSystem) *poller {
 	seconds, _ := strconv.Atoi(c.Setting("poll_seconds")) // 0 if it is not set
 	interval := time.Duration(cmp.Or(seconds, DefaultPollSeconds)) * time.Second
-	return &poller{system: system, interval: interval, agentEmails: helpdesk.AgentEmails(view)}
+	return &poller{
+		system:        system,
+		interval:      interval,
+		ticketAddress: system.TicketAddress(),
+		sightings:     map[string]sighting{},
+		projects:      map[string]helpdesk.Project{},
+		agents:        describeAgents(view, c),
+	}
 }
 
 // LastPoll returns the stored result of a ticket system's latest poll. Its Position is "" until a poll has succeeded.
@@ -78,21 +95,23 @@ func (s *Syncer) startPollAndSweep(ctx context.Context, a *account, view *store.
 	if !isResting && (idle >= a.poller.interval || isRequested && idle >= minPollGap) {
 		s.startTask(taskKey{connector: connector.Handle, polled: true}, func() { s.poll(ctx, a, connector.Stats.EventMs) })
 	}
-	if last := LastPoll(view, connector.Handle); last.Position != "" && last.Reason == "" && a.isReconcileDue() {
+	if last := LastPoll(view, connector.Handle); last.Position != "" && last.Reason == "" && a.isSweepDue(view) {
 		s.startTask(taskKey{connector: connector.Handle, reconciled: true}, func() { s.sweep(ctx, a) })
 	}
 }
 
 func (s *Syncer) poll(ctx context.Context, a *account, webhookMs int64) {
-	emails := helpdesk.AgentEmails(s.Cluster.Latest())
+	agents := describeAgents(s.Cluster.Latest(), a.connector)
 	a.mu.Lock()
 	a.poller.polledAt = time.Now()
 	a.poller.webhookMs = webhookMs
-	if !slices.Equal(emails, a.poller.agentEmails) {
+	if agents != a.poller.agents {
 		a.agentsListedAt = time.Time{} // a new agent's first ticket must not wait for the next listing
+	} else if a.poller.suspectsAccounts.Swap(false) && !a.agentsListedAt.IsZero() {
+		a.agentsListedAt = a.agentsListedAt.Add(-agentListInterval) // the zero time would also retry every failed ticket
 	}
 	a.mu.Unlock()
-	a.poller.agentEmails = emails
+	a.poller.agents = agents
 
 	// If a result cannot be stored, the next poll starts from the earlier position.
 	stored := leaderloop.OpenCursor(s.Cluster, a.connector, pollStream)
@@ -127,7 +146,7 @@ func (s *Syncer) followChanges(ctx context.Context, a *account, stored string) (
 		*window = changeWindow{since: position.since}
 		return position, nil
 	}
-	if !s.applyListedTickets(ctx, a, changed, position) {
+	if !s.applyListedTickets(ctx, a, changed, position, changedList) {
 		return position, nil
 	}
 	listedSince := window.since
@@ -145,7 +164,10 @@ func (a *account) restAfterListing(took time.Duration) {
 }
 
 // applyListedTickets reconciles tickets in the order of their creation. complete is false if some must be listed again.
-func (s *Syncer) applyListedTickets(ctx context.Context, a *account, list []helpdesk.Conversation, position pollPosition) (complete bool) {
+func (s *Syncer) applyListedTickets(
+	ctx context.Context, a *account, list []helpdesk.Conversation, position pollPosition, from listKind,
+) (complete bool) {
+	a.rememberListed(list)
 	slices.SortStableFunc(list, func(a, b helpdesk.Conversation) int {
 		return cmp.Or(a.At.Compare(b.At), cmp.Compare(len(a.ID), len(b.ID)), cmp.Compare(a.ID, b.ID))
 	})
@@ -160,8 +182,10 @@ func (s *Syncer) applyListedTickets(ctx context.Context, a *account, list []help
 		if !hadLink {
 			s.restoreLink(ctx, a, ticket)
 		}
-		if !s.reconcileTicket(ctx, a, ticket, position.isNew(ticket), a.declined) {
-			complete = false
+		if a.followsHolders(s.Cluster.Latest()) {
+			complete = s.followListedTicket(ctx, a, ticket, from, position.isNew(ticket)) && complete
+		} else {
+			complete = s.reconcileTicket(ctx, a, ticket, position.isNew(ticket), a.declined) && complete
 		}
 		if !hadLink && s.isLinked(a, ticket) {
 			s.recordArrival(ctx, a)

@@ -52,7 +52,7 @@ func ticketNumber(ticket helpdesk.Conversation) int64 {
 // findFirstPosition returns the position at which the connector got its token, so that the tickets which
 // arrive while its host is not yet allowed are assigned too.
 func (s *Syncer) findFirstPosition(ctx context.Context, a *account) (position pollPosition, err error) {
-	open, err := s.listOpenTickets(ctx, a)
+	open, err := s.listOpenTickets(ctx, a.poller.system.ReadOpenPage)
 	if err != nil {
 		return position, err
 	}

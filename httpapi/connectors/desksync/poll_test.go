@@ -69,14 +69,18 @@ func (f *polledFixture) connect(connector fsm.PutConnector) {
 
 func (f *polledFixture) replaceLeader() {
 	f.stop()
+	f.stop = startSyncer(f.Cluster, f)
+}
+
+func startSyncer(cluster *onenode.Cluster, transport http.RoundTripper) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	decrypt := func(store.Connector, string) (string, error) { return deskmock.Token, nil }
 	go func() {
 		defer close(done)
-		New(Options{Cluster: killableNode{f.Cluster}, Transport: f, DecryptSecret: decrypt}).Run(ctx)
+		New(Options{Cluster: killableNode{cluster}, Transport: transport, DecryptSecret: decrypt}).Run(ctx)
 	}()
-	f.stop = func() {
+	return func() {
 		cancel()
 		<-done
 	}
@@ -401,12 +405,15 @@ func TestSlowSystemIsPolledLessOften(t *testing.T) {
 	})
 }
 
-func TestUnlistedAgentIsAFailedItem(t *testing.T) {
+func TestUnlistedAgentIsSkippedAndFailsIfChosen(t *testing.T) {
 	runPolled(t, func(f *polledFixture) {
 		everyone := f.desk.Agents
 		f.desk.Agents = everyone[1:]
 		f.connect(polledConnector())
 		ticket := f.createOne()
+		advanceTime(assignmentDeadline)
+		f.wantAssignee(ticket, "8")
+		f.mustApply(fsm.AssignConversation{Conversation: f.conversationOf(ticket).ID, Agent: "chris"})
 		advanceTime(assignmentDeadline)
 		if got := f.Latest().FailedItems.Len(); got != 1 {
 			f.t.Errorf("got %d failed items, want 1", got)

@@ -62,6 +62,9 @@ func needsRetry(view *store.State, m store.DeskSync) bool {
 	}
 	desk, _ := view.HelpDesks.Get(m.Connector)
 	agent, _ := view.Agents.Get(m.Agent)
+	if row.IsPolledTicket() {
+		agent, _ = view.Agents.Get(row.CurrentAssignee())
+	}
 	_, hasAccount := desk.AccountOfAgent(agent)
 	return hasAccount
 }
@@ -102,11 +105,11 @@ func (a *account) queueRequestedRetries(view *store.State) {
 		switch kind, remote := id.Split(); {
 		case kind == store.ItemTicket:
 			a.retries = append(a.retries, remote)
-		case id == statusesItem:
+		case id == statusesItem, id == usersItem:
 			a.agentsListedAt = time.Time{}
 		case strings.HasPrefix(string(id), string(missedItem)):
 			a.nextFetch = time.Time{}
-		case id == changesItem:
+		case id == changesItem, id == missingItem:
 			a.nextReconcile = time.Time{}
 		}
 	}
@@ -165,12 +168,19 @@ func (s *Syncer) retryTicket(ctx context.Context, a *account, remote string) {
 func (s *Syncer) openConversationForTicket(ctx context.Context, a *account, remote string) (done bool) {
 	deskTicket, err := a.fetchTicket(ctx, remote)
 	if f, failed := errors.AsType[*provider.Failure](err); failed {
+		if a.followsHolders(s.Cluster.Latest()) && a.sightingOf(remote).updated.IsZero() {
+			return true // no list has it; one that does records the failure again
+		}
 		if !s.shouldStopAfter(ctx, a, err) {
 			a.items.RecordFailure(ctx, retry.Item{ID: ticketItem(remote)}, asRetryable(f), time.Now())
 		}
 		return false
 	}
 	view := s.Cluster.Latest()
+	if a.followsHolders(view) {
+		a.requestSweep(0) // only a list shows that the ticket is still the connector's
+		return true
+	}
 	ticket := ingest.TicketFromListing(view, s.Normalize, a.connector, a.eventFor(deskTicket))
 	if a.connector.Links || !lacksConversation(view, ticket, a.connector, true) {
 		return true

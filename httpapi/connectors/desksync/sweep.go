@@ -1,15 +1,14 @@
 package desksync
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"time"
 
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
-	"github.com/rondohq/rondo/httpapi/connectors/retry"
 )
 
 // sweepRestFactor keeps sweeps to about a tenth of a large system's time.
@@ -17,16 +16,24 @@ const sweepRestFactor = 10
 
 // sweep compares all open tickets of a ticket system with the state. See poll.go.
 func (s *Syncer) sweep(ctx context.Context, a *account) {
+	a.mu.Lock()
+	a.poller.sweepRequestedAt = time.Time{}
+	a.mu.Unlock()
 	before := s.Cluster.Latest()
 	startedAt := time.Now()
-	open, err := s.listOpenTickets(ctx, a)
+	open, err := s.listOpenTickets(ctx, a.poller.system.ReadOpenPage)
 	rest := min(sweepRestFactor*time.Since(startedAt), time.Hour)
-	defer a.scheduleReconcile(max(reconcileInterval, rest))
+	defer a.restAfterSweep(rest)
 	if err == nil {
 		err = a.poller.system.CheckChangeFilter(ctx, open)
 		position, _ := parsePollPosition(LastPoll(before, a.connector.Handle).Position)
-		s.applyListedTickets(ctx, a, open, position)
-		s.readUnlistedTickets(ctx, a, before, open)
+		a.forgetUnlisted(collectIDs(open))
+		if a.followsHolders(before) {
+			err = cmp.Or(s.followUnlistedTickets(ctx, a, before, open), err)
+		} else {
+			s.legacyReadUnlistedTickets(ctx, a, before, open)
+		}
+		s.applyListedTickets(ctx, a, open, position, openList)
 	}
 	if !s.shouldStopAfter(ctx, a, err) {
 		f, _ := errors.AsType[*provider.Failure](err)
@@ -34,9 +41,34 @@ func (s *Syncer) sweep(ctx context.Context, a *account) {
 	}
 }
 
-func (s *Syncer) listOpenTickets(ctx context.Context, a *account) (all []helpdesk.Conversation, err error) {
+func (a *account) restAfterSweep(rest time.Duration) {
+	a.scheduleReconcile(max(reconcileInterval, rest))
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.poller.sweepRestUntil = time.Now().Add(max(minSweepGap, rest))
+}
+
+// requestSweep asks for a sweep ahead of the regular one.
+func (a *account) requestSweep(delay time.Duration) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.poller.sweepRequestedAt = time.Now().Add(delay)
+}
+
+func (a *account) isSweepDue(view *store.State) bool {
+	vanished, _ := view.FailedItems.ByID(a.connector.Handle, missingItem)
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	now := time.Now()
+	isRequested := vanished.Dismissed || !a.poller.sweepRequestedAt.IsZero() && !now.Before(a.poller.sweepRequestedAt)
+	return now.After(a.nextReconcile) || isRequested && now.After(a.poller.sweepRestUntil)
+}
+
+type pageReader func(ctx context.Context, page string) (list []helpdesk.Conversation, next string, err error)
+
+func (s *Syncer) listOpenTickets(ctx context.Context, readPage pageReader) (all []helpdesk.Conversation, err error) {
 	for page := ""; s.Cluster.Leads(); {
-		list, next, err := a.poller.system.ReadOpenPage(ctx, page)
+		list, next, err := readPage(ctx, page)
 		all = append(all, list...)
 		if next == "" {
 			return all, err
@@ -46,35 +78,24 @@ func (s *Syncer) listOpenTickets(ctx context.Context, a *account) (all []helpdes
 	return nil, context.Canceled
 }
 
-// readUnlistedTickets reads the tickets that were unresolved in view but are not among the open ones.
-//
-// Invariant: absence from a list closes nothing, because pages shift while they are read.
-func (s *Syncer) readUnlistedTickets(ctx context.Context, a *account, view *store.State, open []helpdesk.Conversation) {
-	listed := make(map[string]bool, len(open))
-	for _, ticket := range open {
-		listed[ticket.ID] = true
+func collectIDs(tickets []helpdesk.Conversation) map[string]bool {
+	ids := make(map[string]bool, len(tickets))
+	for _, ticket := range tickets {
+		ids[ticket.ID] = true
 	}
-	a.poller.applying.Lock()
-	maps.DeleteFunc(a.declined, func(id string, _ time.Time) bool { return !listed[id] })
-	a.poller.applying.Unlock()
+	return ids
+}
 
+// listUnlisted returns the tickets that are unresolved in view, but are not among the open ones.
+func listUnlisted(view *store.State, a *account, open []helpdesk.Conversation) (remotes []string) {
+	listed := collectIDs(open)
 	for link := range view.Links.OfConnector(a.connector.Handle) {
 		if listed[link.Remote] || link.Status == store.TicketClosed {
 			continue
 		}
-		row, _ := view.Conversations.Get(link.Conversation)
-		if row.Status == store.StatusClosed {
-			continue
+		if row, _ := view.Conversations.Get(link.Conversation); row.Status != store.StatusClosed {
+			remotes = append(remotes, link.Remote)
 		}
-		ticket, err := a.fetchTicket(ctx, link.Remote)
-		if s.shouldStopAfter(ctx, a, err) || !s.Cluster.Leads() {
-			return
-		}
-		if f, failed := errors.AsType[*provider.Failure](err); failed {
-			item := retry.Item{ID: ticketItem(link.Remote), Conversation: row.ID, Periodic: true}
-			a.items.RecordFailure(ctx, item, asRetryable(f), time.Now())
-			continue
-		}
-		s.applyListedTickets(ctx, a, []helpdesk.Conversation{ticket}, pollPosition{})
 	}
+	return remotes
 }

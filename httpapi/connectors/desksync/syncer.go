@@ -56,6 +56,7 @@ type Syncer struct {
 
 	tasks     sync.WaitGroup
 	taskEnded chan struct{} // signals that a task has finished
+	opening   chan struct{} // a lock; see openUnlessTaken
 
 	mu       sync.Mutex
 	accounts map[store.ConnectorHandle]*account
@@ -84,6 +85,7 @@ func New(o Options) *Syncer {
 	}
 	s := &Syncer{
 		Options:   o,
+		opening:   make(chan struct{}, 1),
 		taskEnded: make(chan struct{}, 1), accounts: map[store.ConnectorHandle]*account{}, inFlight: map[taskKey]bool{},
 	}
 	s.SetHosts(o.Hosts)

@@ -57,7 +57,7 @@ func (c Chatwoot) Agents(ctx context.Context) ([]Agent, error) {
 	}
 	list := make([]Agent, 0, len(listed))
 	for _, a := range listed {
-		list = append(list, Agent{string(a.ID), a.Name, a.Email, chatwootAvailability[a.Availability]})
+		list = append(list, Agent{ID: string(a.ID), Name: a.Name, Email: a.Email, Availability: chatwootAvailability[a.Availability]})
 	}
 	return list, nil
 }

@@ -35,7 +35,7 @@ func TestChatwootClient(t *testing.T) {
 	mock.Agents[0].Away = true
 	desk := Chatwoot{API: newTestAPI(t, provider.Chatwoot, mock), Account: "3", Token: deskmock.Token}
 	agents, err := desk.Agents(t.Context())
-	if want := []Agent{{"7", "Chris", "chris@example.com", Away}}; err != nil || !slices.Equal(agents, want) {
+	if want := []Agent{{"7", "Chris", "chris@example.com", Away, ""}}; err != nil || !slices.Equal(agents, want) {
 		t.Errorf("agents are %v, %v; want %v", agents, err, want)
 	}
 	seen := listAllOpen(t, desk)

@@ -21,7 +21,21 @@ const (
 	ProviderSetting    = "provider"    // the name of a ready description
 	DescriptionSetting = "description" // the user's own description, which takes precedence
 	ProjectSetting     = "project"     // the value of {{project}}
+
+	TeamGroupSetting  = "team_group"       // the assignees that stand for the team, separated by commas
+	AgentFieldSetting = "agent_field"      // the agents' custom field that holds their user.id
+	SnoozedSetting    = "snoozed_statuses" // replaces the description's snoozed
+	RepliesSetting    = "replies"
 )
+
+// The values of RepliesSetting. Without one, Rondo goes by the description and by what the agents do.
+const (
+	RepliesMarked = "marked"
+	RepliesUnseen = "unseen"
+)
+
+// maxAttributes leaves room for the attributes that Rondo adds.
+const maxAttributes = 16
 
 //go:embed ready/*.json
 var readyFiles embed.FS
@@ -47,7 +61,10 @@ type description struct {
 
 	Open, Changed, Read, Assign, Unassign, Users requestTemplate
 
+	Project struct{ Path, ID, Parent string } // a GET request, and pointers into its response
+
 	Ticket, User map[string]string // JSON pointers, by field
+	Attributes   map[string]string // likewise, by the name of a conversation's attribute
 	Link         string            // the path of a ticket's page, if tickets do not contain their URL
 
 	Closed, Snoozed []string // values of ticket.status
@@ -56,9 +73,13 @@ type description struct {
 
 var (
 	requiredTicketFields = []string{"id", "status", "assignee", "created", "updated"}
-	optionalTicketFields = []string{"title", "text", "link", "group", "customer_id", "customer_name", "customer_email"}
+	optionalTicketFields = []string{
+		"title", "text", "link", "group", "customer_id", "customer_name", "customer_email",
+		"status_name", "assignee_name", "replied", "private", "project", "ignore",
+	}
 
-	headerName = regexp.MustCompile(`^[A-Za-z0-9_-]+$`)
+	attributeName = regexp.MustCompile(`^[a-z][a-z0-9_]{0,39}$`)
+	headerName    = regexp.MustCompile(`^[A-Za-z0-9_-]+$`)
 )
 
 // ValidateDescription returns an error that names the first invalid field of a description, or nil.
@@ -97,19 +118,53 @@ func (d description) validate() error {
 	case d.Assign.Method == "" || d.Unassign.Method == "":
 		return errors.New("assign.method and unassign.method are required, such as PUT")
 	}
-	page := pageValues(1, 0)
+	page := pageValues(pagePosition{})
 	ticket := ticketValues("1")
 	return cmp.Or(
 		d.Open.validate("open", page),
 		d.Changed.validate("changed", page.with(sinceValues(time.Time{})), "since"),
 		d.Read.validate("read", ticket, "ticket.id"),
-		d.Assign.validate("assign", ticket.with(assigneeValues("1")), "ticket.id", "assignee"),
-		d.Unassign.validate("unassign", ticket, "ticket.id"),
-		d.Users.validate("users", page.with(emailValues(nil))),
+		d.Assign.validate("assign", ticket.with(assigneeValues("1", nil)), "ticket.id", "assignee"),
+		d.Unassign.validate("unassign", ticket.with(placeholderValues{"assignees": []string{}}), "ticket.id"),
+		d.validateUsers(page),
+		d.validateProject(),
 		requestTemplate{Path: cmp.Or(d.Link, "/")}.validate("link", ticket),
 		validatePointers("ticket", d.Ticket, requiredTicketFields, optionalTicketFields),
-		validatePointers("user", d.User, []string{"id", "email"}, []string{"name"}),
+		d.validateAttributes(),
 	)
+}
+
+func (d description) validateUsers(page placeholderValues) error {
+	if d.Users.Path == "" && len(d.User) == 0 {
+		return nil
+	}
+	return cmp.Or(
+		d.Users.validate("users", page.with(emailValues(nil))),
+		validatePointers("user", d.User, []string{"id"}, []string{"email", "name", "locked", "active"}),
+	)
+}
+
+func (d description) validateProject() error {
+	if d.Project.Path+d.Project.ID+d.Project.Parent == "" {
+		return nil
+	}
+	return cmp.Or(
+		requestTemplate{Path: d.Project.Path}.validate("project", nil, ProjectSetting),
+		validatePointers("project", map[string]string{"id": d.Project.ID, "parent": d.Project.Parent}, []string{"id"}, []string{"parent"}),
+	)
+}
+
+func (d description) validateAttributes() error {
+	names := slices.Sorted(maps.Keys(d.Attributes))
+	if len(names) > maxAttributes {
+		return fmt.Errorf("attributes: there are %d, but at most %d are allowed", len(names), maxAttributes)
+	}
+	for _, name := range names {
+		if !attributeName.MatchString(name) || name == "url" || strings.HasPrefix(name, "provider_") {
+			return fmt.Errorf("attributes.%s: use up to 40 lower-case letters, digits and underscores; url and provider_* are reserved", name)
+		}
+	}
+	return validatePointers("attributes", d.Attributes, names, nil)
 }
 
 // validate checks a request by filling it with samples of the values that it may use.
@@ -128,6 +183,9 @@ func (r requestTemplate) validate(name string, samples placeholderValues, requir
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
+	}
+	if r.uses("next") && r.Next == "" {
+		return fmt.Errorf("%s.next: enter a JSON pointer to the value of {{next}}", name)
 	}
 	for _, placeholder := range required {
 		if !r.uses(placeholder) {

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -18,7 +19,7 @@ type requestTemplate struct {
 	Path   string
 	Body   json.RawMessage
 	Result string // points to the list, the ticket, or the message about an assignment
-	Next   string // points to the URL of the next page
+	Next   string // points to the URL or the token of the next page
 }
 
 // placeholderValues holds the values of placeholders by name. A value that is not a string keeps its
@@ -31,14 +32,24 @@ func (v placeholderValues) with(more placeholderValues) placeholderValues {
 	return all
 }
 
-func pageValues(page, offset int) placeholderValues {
-	return placeholderValues{"page": page, "offset": offset}
+func pageValues(at pagePosition) placeholderValues {
+	return placeholderValues{"page": at.Pages + 1, "offset": at.Items, "next": at.Token}
+}
+
+var tokenParameter = regexp.MustCompile(`[^?&=]+=\{\{next\}\}&|[?&][^?&=]+=\{\{next\}\}$`)
+
+// withoutToken returns the request for the first page, because a system may reject an empty token.
+func (r requestTemplate) withoutToken() requestTemplate {
+	r.Path = tokenParameter.ReplaceAllString(r.Path, "")
+	r.Body = json.RawMessage(strings.ReplaceAll(string(r.Body), `"{{next}}"`, "null"))
+	return r
 }
 
 func ticketValues(id string) placeholderValues { return placeholderValues{"ticket.id": id} }
 
-func assigneeValues(id string) placeholderValues {
-	return placeholderValues{"assignee": id, "assignee.number": json.Number(id)}
+func assigneeValues(id string, coAssignees []string) placeholderValues {
+	all := slices.DeleteFunc(append([]string{id}, coAssignees...), func(one string) bool { return one == "" })
+	return placeholderValues{"assignee": id, "assignee.number": json.Number(id), "assignees": all}
 }
 
 func sinceValues(since time.Time) placeholderValues {

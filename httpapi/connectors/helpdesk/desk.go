@@ -70,6 +70,9 @@ type Agent struct {
 
 	// Availability is available, away or unavailable, or "" if the help desk does not report it.
 	Availability string
+
+	// Agent is set if a custom field of that agent names the account.
+	Agent store.AgentID
 }
 
 // The values of Agent.Availability.
@@ -95,6 +98,7 @@ type Conversation struct {
 	// Only a TicketSystem sets these.
 	URL     string
 	Excerpt store.Excerpt // the title and the start of the text
+	details *TicketDetails
 
 	version string // the version for a conditional update
 }

@@ -73,7 +73,7 @@ func (c Intercom) Agents(ctx context.Context) ([]Agent, error) {
 		if a.Type == "team" {
 			continue
 		}
-		one := Agent{string(a.ID), a.Name, a.Email, Available}
+		one := Agent{ID: string(a.ID), Name: a.Name, Email: a.Email, Availability: Available}
 		if a.Away {
 			one.Availability = Away
 		}

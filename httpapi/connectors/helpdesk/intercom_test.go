@@ -23,7 +23,8 @@ func TestIntercomClient(t *testing.T) {
 	desk := Intercom{API: newTestAPI(t, provider.Intercom, mock), Token: deskmock.Token}
 
 	agents, err := desk.Agents(t.Context())
-	if want := []Agent{{"7", "Chris", "chris@example.com", Away}, {"8", "Dana", "DANA@example.com", Available}}; err != nil || !slices.Equal(agents, want) {
+	want := []Agent{{"7", "Chris", "chris@example.com", Away, ""}, {"8", "Dana", "DANA@example.com", Available, ""}}
+	if err != nil || !slices.Equal(agents, want) {
 		t.Errorf("agents are %v, %v; want %v", agents, err, want)
 	}
 	open := listAllOpen(t, desk)

@@ -22,9 +22,15 @@ type TicketSystem struct {
 	description description
 	project     string
 	token       string
+	teamGroups  []string
+
+	namedAccounts func() map[string]store.AgentID // see UseAgentsOf
 
 	// AgentEmails returns the addresses of Rondo's agents, sorted and in lower case. It may be nil.
 	AgentEmails func() []string
+
+	// IsAgent reports whether a user is one of Rondo's agents. It may be nil.
+	IsAgent func(user string) bool
 }
 
 // TicketSystem returns the client of a ticket system. Its error says which value to correct.
@@ -32,7 +38,7 @@ func (a Account) TicketSystem(client *http.Client) (*TicketSystem, error) {
 	if missing := a.MissingRequirements(); len(missing) > 0 {
 		return nil, fmt.Errorf("set %s to %s", missing[0].Name, missing[0].Where)
 	}
-	text := cmp.Or(a.Setting(DescriptionSetting), ReadyDescription(a.Setting(ProviderSetting)))
+	text := cmp.Or(withCorrections(a.Setting(DescriptionSetting)), ReadyDescription(a.Setting(ProviderSetting)))
 	if text == "" {
 		return nil, fmt.Errorf("set provider to one of %s, or set description", strings.Join(ReadyDescriptions(), ", "))
 	}
@@ -43,7 +49,14 @@ func (a Account) TicketSystem(client *http.Client) (*TicketSystem, error) {
 	if err != nil {
 		return nil, err
 	}
+	if parsed.User["email"] == "" && a.Setting(AgentFieldSetting) == "" {
+		return nil, errors.New("set agent_field to the agents' custom field that holds their user id, or add user.email to the description")
+	}
+	if statuses := a.Setting(SnoozedSetting); statuses != "" {
+		parsed.Snoozed = splitSetting(statuses)
+	}
 	s := &TicketSystem{
+		teamGroups:  splitSetting(a.Setting(TeamGroupSetting)),
 		api:         NewAPI(client, a.Setting("site"), provider.TicketSystem),
 		description: parsed,
 		project:     a.Setting(ProjectSetting),
@@ -78,8 +91,11 @@ func (s *TicketSystem) LastResponseTime() (at time.Time, ok bool) {
 // Ping implements Desk. It also reads a listed ticket, because a wrong path would make every ticket look deleted.
 func (s *TicketSystem) Ping(ctx context.Context) error {
 	list, _, err := s.ListOpen(ctx, "")
-	if err != nil || len(list) == 0 {
+	if err != nil {
 		return err
+	}
+	if len(list) == 0 {
+		return s.CheckCredential(ctx)
 	}
 	_, err = s.Conversation(ctx, list[0].ID)
 	if f, failed := errors.AsType[*provider.Failure](err); failed && f.Reason == provider.NotFound {
@@ -115,29 +131,35 @@ func (s *TicketSystem) parseTicket(item connectors.JSONValue) Conversation {
 	d := s.description
 	text := func(field string) string { return item.TextAt(d.Ticket[field]) }
 	ticket := Conversation{
-		ID:        text("id"),
-		URL:       s.linkTo(text("id"), text("link")),
-		Excerpt:   customertext.Excerpt(text("title"), text("text")),
-		Customer:  Person{ID: text("customer_id"), Name: text("customer_name"), Email: text("customer_email")},
-		Placement: Placement{Group: text("group")},
-		At:        item.TimeAt(d.Ticket["created"]),
-		Updated:   item.TimeAt(d.Ticket["updated"]),
+		ID:       text("id"),
+		URL:      s.linkTo(text("id"), text("link")),
+		Excerpt:  customertext.Excerpt(text("title"), text("text")),
+		Customer: Person{ID: text("customer_id"), Name: text("customer_name"), Email: text("customer_email")},
+		At:       item.TimeAt(d.Ticket["created"]),
+		Updated:  item.TimeAt(d.Ticket["updated"]),
 	}
-	if !slices.Contains(d.Nobody, text("assignee")) {
-		ticket.Assignee = text("assignee")
+	assignee, coAssignees := s.parseAssignee(item)
+	ticket.Assignee = assignee
+	ticket.details = s.parseDetails(item, assignee)
+	ticket.details.coAssignees = coAssignees
+	ticket.Group = cmp.Or(ticket.details.Groups...)
+	if ticket.details.IsPrivate {
+		ticket.Excerpt = store.Excerpt{}
 	}
 	if !strings.Contains(ticket.Customer.Email, "@") {
 		ticket.Customer.Email = ""
 	}
 	if ticket.Customer.ID == "" && ticket.Customer.Email == "" { // a conversation needs a contact
 		ticket.Customer.ID = "ticket-" + ticket.ID
+		ticket.details.HasNoCustomer = d.Ticket["customer_id"]+d.Ticket["customer_email"] != ""
 	}
-	switch status := text("status"); {
-	case slices.Contains(d.Closed, status):
+	isStatus := func(value string) bool { return value == text("status") || value != "" && value == text("status_name") }
+	switch {
+	case slices.ContainsFunc(d.Closed, isStatus), item.IsTrueAt(d.Ticket["ignore"]):
 		ticket.Status = store.TicketClosed
-	case slices.Contains(d.Snoozed, status):
+	case slices.ContainsFunc(d.Snoozed, isStatus):
 		ticket.Status = store.TicketSnoozed
-	case status != "":
+	case text("status") != "":
 		ticket.Status = store.TicketOpen
 	}
 	return ticket
@@ -184,7 +206,7 @@ func (s *TicketSystem) checkTicket(requestName string, ticket Conversation) erro
 // Invariant: it succeeds only if reading the ticket again shows the agent. Some systems reject an assignee with status 200.
 func (s *TicketSystem) Assign(ctx context.Context, seen Conversation, agent string) error {
 	const advice = "check that the agent may have this ticket"
-	message, writeErr := s.writeAssignee(ctx, seen.ID, agent)
+	message, writeErr := s.writeAssignee(ctx, seen, agent)
 	if f, failed := errors.AsType[*provider.Failure](writeErr); f.AffectsConnector() {
 		return f
 	} else if failed {
@@ -195,12 +217,15 @@ func (s *TicketSystem) Assign(ctx context.Context, seen Conversation, agent stri
 		f.Uncertain = true
 		return cmp.Or(writeErr, err)
 	}
+	if slices.Contains(seen.Details().coAssignees, current.Assignee) {
+		current.Assignee = ""
+	}
 	switch {
 	case current.Assignee == agent:
 		return nil
 	case writeErr != nil && current.Assignee == "" && seen.Assignee != "":
 		// Gitea removes the old assignee before it rejects the new one, which would read as a person's choice.
-		_, _ = s.writeAssignee(ctx, seen.ID, seen.Assignee)
+		_, _ = s.writeAssignee(ctx, seen, seen.Assignee)
 		return writeErr
 	case writeErr != nil:
 		return writeErr
@@ -212,13 +237,13 @@ func (s *TicketSystem) Assign(ctx context.Context, seen Conversation, agent stri
 }
 
 // writeAssignee returns the system's message about the change, if the description points to one.
-func (s *TicketSystem) writeAssignee(ctx context.Context, id, agent string) (message string, err error) {
+func (s *TicketSystem) writeAssignee(ctx context.Context, seen Conversation, agent string) (message string, err error) {
 	template := s.description.Assign
 	if agent == "" {
 		template = s.description.Unassign
 	}
 	var response connectors.JSONValue
-	r, err := s.newRequest(template, ticketValues(id).with(assigneeValues(agent)), &response)
+	r, err := s.newRequest(template, ticketValues(seen.ID).with(assigneeValues(agent, seen.Details().coAssignees)), &response)
 	if err == nil {
 		err = s.api.send(ctx, r)
 	}

@@ -1,6 +1,7 @@
 package helpdesk
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -19,7 +20,7 @@ type Inspection struct {
 
 // Inspect makes each of the description's read-only requests. After a failure, it returns what it has read so far.
 func (s *TicketSystem) Inspect(ctx context.Context) (found Inspection, err error) {
-	items, _, err := s.readPage(ctx, s.openTickets(), "")
+	items, next, err := s.readPage(ctx, s.openTickets(), "")
 	if err != nil {
 		return found, err
 	}
@@ -27,29 +28,62 @@ func (s *TicketSystem) Inspect(ctx context.Context) (found Inspection, err error
 		found.Tickets = append(found.Tickets, s.parseTicket(item))
 	}
 	if len(items) > 0 {
-		found.EmptyPointers = s.findEmptyPointers(items)
+		found.EmptyPointers = slices.Concat(
+			findEmptyPointers("ticket", s.description.Ticket, items),
+			findEmptyPointers("attributes", s.description.Attributes, items),
+		)
 		if err := s.compareWithRead(ctx, found.Tickets[0]); err != nil {
 			return found, err
 		}
 	}
+	if err := s.checkLaterPages(ctx, s.openTickets(), next, len(items)); err != nil {
+		return found, err
+	}
 	if err := s.CheckChangeFilter(ctx, found.Tickets); err != nil {
 		return found, err
 	}
+	if err := s.checkPagesOfChanges(ctx, found.Tickets); err != nil {
+		return found, err
+	}
 	found.Users, err = s.Agents(ctx)
-	if len(found.Users) > 0 && !slices.ContainsFunc(found.Users, func(user Agent) bool { return user.Email != "" }) {
-		err = descriptionFailure("user.email (%s) finds nothing in the list of users, so no agent can be matched", s.description.User["email"])
+	if len(found.Users) > 0 && !slices.ContainsFunc(found.Users, func(user Agent) bool { return user.Email != "" || user.Agent != "" }) {
+		err = descriptionFailure("user.email (%s) finds nothing in the list of users, and agent_field matches no user",
+			s.description.User["email"])
 	}
 	return found, err
 }
 
-func (s *TicketSystem) findEmptyPointers(items []connectors.JSONValue) (empty []string) {
-	for _, field := range slices.Sorted(maps.Keys(s.description.Ticket)) {
-		pointer := s.description.Ticket[field]
-		if pointer != "" && !slices.ContainsFunc(items, func(item connectors.JSONValue) bool { return item.TextAt(pointer) != "" }) {
-			empty = append(empty, fmt.Sprintf("ticket.%s (%s)", field, pointer))
+// checkLaterPages reads the second page of a list. Very short pages may repeat by chance, so it reads on after those.
+func (s *TicketSystem) checkLaterPages(ctx context.Context, l listing, page string, firstCount int) (err error) {
+	pages := 1
+	if firstCount <= 1 {
+		pages += maxRepeats
+	}
+	for ; page != "" && pages > 0; pages-- {
+		_, page, err = s.listTickets(ctx, l, page)
+	}
+	return err
+}
+
+func findEmptyPointers(name string, pointers map[string]string, items []connectors.JSONValue) (empty []string) {
+	for _, field := range slices.Sorted(maps.Keys(pointers)) {
+		pointer := pointers[field]
+		hasValue := func(item connectors.JSONValue) bool { return len(item.TextsAt(pointer)) > 0 || item.IsTrueAt(pointer) }
+		if pointer != "" && !slices.ContainsFunc(items, hasValue) {
+			empty = append(empty, fmt.Sprintf("%s.%s (%s)", name, field, pointer))
 		}
 	}
 	return empty
+}
+
+func (s *TicketSystem) checkPagesOfChanges(ctx context.Context, tickets []Conversation) error {
+	if len(tickets) == 0 {
+		return nil
+	}
+	oldest := slices.MinFunc(tickets, func(a, b Conversation) int { return a.At.Compare(b.At) })
+	changes := s.changedTickets(oldest.At.Add(-24 * time.Hour))
+	first, next, err := s.listTickets(ctx, changes, "")
+	return cmp.Or(err, s.checkLaterPages(ctx, changes, next, len(first)))
 }
 
 // compareWithRead checks that a listed ticket can also be read on its own.

@@ -18,6 +18,10 @@ import (
 // maxListPages ends a list that would otherwise never end.
 const maxListPages = 10_000
 
+// maxRepeats is how often a page may equal an earlier one. A single ticket repeats if a new one precedes it, and a system that
+// hides tickets after paging can return empty pages.
+const maxRepeats = 3
+
 // maxLastIDs is enough that one of these tickets is usually still open when the next page is read.
 const maxLastIDs = 10
 
@@ -34,6 +38,10 @@ type pagePosition struct {
 	Pages, Items int    // how many have been read
 	URL          string // of the next page, if the system names it
 	Digest       uint64 // of the ids on the previous page
+
+	Token    string `json:",omitempty"` // the value of {{next}}
+	Repeats  int    `json:",omitempty"` // in a row
+	Landmark uint64 `json:",omitempty"` // the digest of page 1, 2, 4, 8 and so on, which reveals a cycle of pages
 
 	LastIDs []string `json:",omitempty"` // the end of the previous page; see ListOpen
 }
@@ -56,12 +64,15 @@ func (s *TicketSystem) changedTickets(since time.Time) listing {
 	return listing{"changed", s.description.Changed, sinceValues(since), s.description.Ticket["id"]}
 }
 
-// readPage returns one page of a list, and the token of the next page or "". A numbered list ends with an
-// empty page and not with a short one, because a server may use a smaller page size than it is asked for.
+// readPage returns one page of a list, and the token of the next page or "".
 func (s *TicketSystem) readPage(ctx context.Context, l listing, token string) (items []connectors.JSONValue, next string, err error) {
 	at := parsePagePosition(token)
 	var response connectors.JSONValue
-	r, err := s.newRequest(l.template, l.values.with(pageValues(at.Pages+1, at.Items)), &response)
+	template := l.template
+	if at.Token == "" {
+		template = template.withoutToken()
+	}
+	r, err := s.newRequest(template, l.values.with(pageValues(at)), &response)
 	if err == nil {
 		r.path = cmp.Or(at.URL, r.path) // the API rejects a URL outside the site
 		err = s.api.read(ctx, r)
@@ -76,23 +87,49 @@ func (s *TicketSystem) readPage(ctx context.Context, l listing, token string) (i
 	if !isArray {
 		return nil, "", descriptionFailure("%s.result (%s) finds no array in the response", l.name, cmp.Or(l.template.Result, "not set"))
 	}
-	following := pagePosition{
-		Pages:  at.Pages + 1,
-		Items:  at.Items + len(items),
-		URL:    response.TextAt(l.template.Next),
-		Digest: digestIDs(items, l.idPointer),
-	}
-	for _, item := range items[max(0, len(items)-maxLastIDs):] {
-		following.LastIDs = append(following.LastIDs, item.TextAt(l.idPointer))
-	}
-	isNumbered := l.template.uses("page") || l.template.uses("offset")
+	following := at.after(items, l.idPointer)
 	switch {
-	case following.URL == "" && (!isNumbered || len(items) == 0):
+	case !following.locateNextPage(l.template, response, len(items)):
 		return items, "", nil
-	case len(items) > 1 && following.Digest == at.Digest, following.Pages > maxListPages: // one item repeats if a new one precedes it
-		return nil, "", descriptionFailure("%s: the pages repeat or do not end; check the request's paging parameters", l.name)
+	case following.Repeats > 0 && len(items) > 1, following.Repeats > maxRepeats, following.Pages > maxListPages:
+		return nil, "", descriptionFailure("%s: the pages repeat or do not end; check the request's paging parameters, or set %[1]s.next", l.name)
 	}
 	return items, following.token(), nil
+}
+
+// after returns the position that follows a page.
+func (at pagePosition) after(items []connectors.JSONValue, idPointer string) pagePosition {
+	following := pagePosition{Pages: at.Pages + 1, Items: at.Items + len(items), Digest: digestIDs(items, idPointer), Landmark: at.Landmark}
+	switch following.Digest {
+	case at.Digest:
+		following.Repeats = at.Repeats + 1
+	case at.Landmark:
+		following.Repeats = maxRepeats + 1
+	}
+	if isPowerOfTwo := following.Pages&at.Pages == 0; isPowerOfTwo && len(items) > 0 {
+		following.Landmark = following.Digest
+	}
+	for _, item := range items[max(0, len(items)-maxLastIDs):] {
+		following.LastIDs = append(following.LastIDs, item.TextAt(idPointer))
+	}
+	return following
+}
+
+// locateNextPage stores the next page's token or URL in at, and reports whether there is such a page. Without next, a numbered
+// list ends with an empty page and not with a short one, because a server may use a smaller page size than it is asked for.
+func (at *pagePosition) locateNextPage(template requestTemplate, response connectors.JSONValue, count int) bool {
+	isNumbered := template.uses("page") || template.uses("offset")
+	switch next := response.TextAt(template.Next); {
+	case template.Next == "":
+		return isNumbered && count > 0
+	case next == "" || next == "false":
+		return false
+	case template.uses("next"):
+		at.Token = next
+	case !isNumbered: // otherwise the number is safer, because a system behind a proxy may not know its own URL
+		at.URL = next
+	}
+	return true
 }
 
 func digestIDs(items []connectors.JSONValue, pointer string) uint64 {
@@ -126,23 +163,23 @@ func (s *TicketSystem) listTickets(ctx context.Context, l listing, page string) 
 // ListOpen implements Desk. When a ticket closes, later ones move to numbered pages that were already read. So it also
 // reads backwards, until it meets the end of the previous page.
 func (s *TicketSystem) ListOpen(ctx context.Context, page string) ([]Conversation, string, error) {
-	list, next, err := s.ReadOpenPage(ctx, page)
+	list, next, err := s.listTickets(ctx, s.openTickets(), page)
 	at := parsePagePosition(page)
-	if err != nil || at.URL != "" {
-		return list, next, err
+	if err != nil || at.URL != "" || at.Token != "" {
+		return withoutClosed(list), next, err
 	}
 	lastIDs := at.LastIDs
 	isAlreadyListed := func(ticket Conversation) bool { return slices.Contains(lastIDs, ticket.ID) }
 	for at.Pages > 0 && !slices.ContainsFunc(list, isAlreadyListed) {
 		at = pagePosition{Pages: at.Pages - 1, Items: at.Items - at.Items/at.Pages}
-		earlier, _, err := s.ReadOpenPage(ctx, at.token())
+		earlier, _, err := s.listTickets(ctx, s.openTickets(), at.token())
 		if err != nil {
 			return nil, "", err
 		}
 		list = prependMissing(earlier, list)
 	}
 	list = list[slices.IndexFunc(list, isAlreadyListed)+1:]
-	return slices.DeleteFunc(list, isAlreadyListed), next, nil
+	return withoutClosed(slices.DeleteFunc(list, isAlreadyListed)), next, nil
 }
 
 // prependMissing joins two pages that may overlap.
@@ -156,7 +193,11 @@ func prependMissing(earlier, later []Conversation) []Conversation {
 // ReadOpenPage is ListOpen in one request, for a caller that can tolerate a skipped ticket.
 func (s *TicketSystem) ReadOpenPage(ctx context.Context, page string) ([]Conversation, string, error) {
 	list, next, err := s.listTickets(ctx, s.openTickets(), page)
-	return slices.DeleteFunc(list, func(ticket Conversation) bool { return ticket.Status == store.TicketClosed }), next, err
+	return withoutClosed(list), next, err
+}
+
+func withoutClosed(list []Conversation) []Conversation {
+	return slices.DeleteFunc(list, func(ticket Conversation) bool { return ticket.Status == store.TicketClosed })
 }
 
 // ListChanged implements Desk. It includes the tickets that changed exactly at since.
@@ -171,34 +212,10 @@ func (s *TicketSystem) ListChanged(ctx context.Context, since time.Time) (all []
 	}
 }
 
-// Agents implements Desk.
-func (s *TicketSystem) Agents(ctx context.Context) (agents []Agent, err error) {
-	var emails []string
-	if s.AgentEmails != nil {
-		emails = s.AgentEmails()
-	}
-	pointers := s.description.User
-	users := listing{"users", s.description.Users, emailValues(emails), pointers["id"]}
-	var others []Agent // they come last, because the caller may keep only the start of the list
-	for page := ""; ; {
-		items, next, err := s.readPage(ctx, users, page)
-		for _, item := range items {
-			user := Agent{ID: item.TextAt(pointers["id"]), Email: item.TextAt(pointers["email"])}
-			user.Name = cmp.Or(item.TextAt(pointers["name"]), user.ID)
-			if user.ID == "" || store.SanitizeText(user.ID, store.MaxNameRunes) != user.ID {
-				return nil, descriptionFailure("user.id (%s) finds no usable value in the list of users", pointers["id"])
-			}
-			if _, isAgent := slices.BinarySearch(emails, strings.ToLower(user.Email)); isAgent {
-				agents = append(agents, user)
-			} else {
-				others = append(others, user)
-			}
-		}
-		if next == "" {
-			return append(agents, others...), err
-		}
-		page = next
-	}
+// ListsAsChanged reports whether the first page of changes has the latest change of a ticket.
+func (s *TicketSystem) ListsAsChanged(ctx context.Context, ticket Conversation) (bool, error) {
+	list, _, err := s.listTickets(ctx, s.changedTickets(ticket.Updated.Add(-time.Second)), "")
+	return slices.ContainsFunc(list, func(listed Conversation) bool { return listed.ID == ticket.ID }), err
 }
 
 // AgentEmails returns the value for TicketSystem.AgentEmails.
@@ -216,9 +233,10 @@ func AgentEmails(v *store.State) (emails []string) {
 func (s *TicketSystem) Sources(ctx context.Context) (sources []Source, err error) {
 	list, _, err := s.ListOpen(ctx, "")
 	for _, ticket := range list {
-		source := Source{"group", ticket.Group, ticket.Group}
-		if ticket.Group != "" && !slices.Contains(sources, source) {
-			sources = append(sources, source)
+		for _, group := range ticket.Details().Groups {
+			if source := (Source{"group", group, group}); !slices.Contains(sources, source) {
+				sources = append(sources, source)
+			}
 		}
 	}
 	return sources, err

@@ -97,6 +97,9 @@ func TestInvalidDescriptionNamesTheField(t *testing.T) {
 		{`"snoozed"`, `"paused"`, `unknown field "paused"`},
 		{`["waiting"]`, `[true]`, "snoozed: a JSON bool is not allowed"},
 		{`"Authorization"`, `""`, "auth.header"},
+		{"{{page}}", "{{next}}", "open.next: enter a JSON pointer"},
+		{`"link"`, `"attributes": {"url": "/a"}, "link"`, "attributes.url: "},
+		{`"link"`, `"attributes": {"` + strings.Join(strings.Split("abcdefghijklmnopq", ""), `": "/a", "`) + `": "/a"}, "link"`, "at most 16"},
 	} {
 		wantTextIn(t, ValidateDescription(manualDescription(t, c.old, c.new)), c.want)
 	}
@@ -112,6 +115,7 @@ func TestDescriptionReadsATicket(t *testing.T) {
 	want.Customer = Person{ID: "3", Email: "kim@customer.example"}
 	want.Group = "Billing"
 	want.Excerpt.Subject = "Help"
+	want.details = found.Tickets[0].details
 	if got := found.Tickets[0]; got != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}

@@ -83,7 +83,7 @@ func (z Zendesk) Agents(ctx context.Context) (list []Agent, err error) {
 		}
 		for _, u := range response.Users {
 			if !u.Suspended {
-				list = append(list, Agent{string(u.ID), u.Name, u.Email, states[u.ID]})
+				list = append(list, Agent{ID: string(u.ID), Name: u.Name, Email: u.Email, Availability: states[u.ID]})
 			}
 		}
 		page = response.nextCursor()

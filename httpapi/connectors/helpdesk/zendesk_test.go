@@ -20,7 +20,7 @@ func TestZendeskClient(t *testing.T) {
 	mock.CreateTicket(deskmock.Ticket{Customer: 71, Status: "solved"})
 	desk := Zendesk{API: newTestAPI(t, provider.Zendesk, mock), Email: "it@example.com", Token: deskmock.Token}
 	agents, err := desk.Agents(t.Context())
-	want := []Agent{{"9007199254740993", "Chris", "chris@example.com", Available}, {"9", "Eve", "eve@example.com", Away}}
+	want := []Agent{{"9007199254740993", "Chris", "chris@example.com", Available, ""}, {"9", "Eve", "eve@example.com", Away, ""}}
 	if err != nil || !slices.Equal(agents, want) {
 		t.Errorf("agents are %v, %v; want %v", agents, err, want)
 	}
@@ -31,7 +31,8 @@ func TestZendeskClient(t *testing.T) {
 	wantSent(t, desk, mock, 1)
 
 	mock.WithLock(func() { mock.Faults = []deskmock.Fault{{Status: http.StatusForbidden}} })
-	if agents, err := desk.Agents(t.Context()); failureOf(t, err).Scope != provider.ScopeMethod || len(agents) != 2 || agents[1] != (Agent{"9", "Eve", "eve@example.com", ""}) {
+	eve := Agent{ID: "9", Name: "Eve", Email: "eve@example.com"}
+	if agents, err := desk.Agents(t.Context()); failureOf(t, err).Scope != provider.ScopeMethod || len(agents) != 2 || agents[1] != eve {
 		t.Errorf("without access to statuses, agents are %v, %v", agents, err)
 	}
 }

@@ -19,6 +19,7 @@ func EventFromListing(c store.Connector, listed helpdesk.Conversation) connector
 		Conversation: connectors.Conversation{ID: listed.ID, URL: listed.URL},
 	}, connectors.Person(listed.Customer), listed.Status, listed.Assignee)
 	e.At = listed.Updated
+	e.Groups = listed.Details().Groups
 	return e
 }
 

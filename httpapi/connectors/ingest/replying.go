@@ -6,6 +6,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
+	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 )
 
 // Where agents can read the whole of a connector's messages. A preview does not count.
@@ -63,6 +64,9 @@ func canShowMessages(template string, c store.Connector) bool {
 func ReportsReplies(c store.Connector) bool {
 	if c.Kind == fsm.IMAPKind || c.Kind == fsm.Microsoft365Kind {
 		return c.Setting("sent_folder") != SentFolderOff
+	}
+	if c.PollsTickets() {
+		return helpdesk.ReportsReplies(c.Setting)
 	}
 	return c.HasTicketMessages() || len(mappingOf(c).Types.Replies) > 0
 }

@@ -36,7 +36,7 @@ type TicketReadingView struct {
 	Tickets []TestedTicketView `json:"tickets"` // Up to five open tickets.
 	// The description's pointers that found nothing in the first page of open tickets, such as `ticket.title (/subject)`.
 	EmptyPointers []string `json:"empty_pointers"`
-	MatchedAgents int      `json:"matched_agents"` // The number of the system's users who have an agent's email address.
+	MatchedAgents int      `json:"matched_agents"` // The number of the system's users who match an agent.
 }
 
 // A TestedTicketView is a real ticket as its description reads it. A text that was not found is empty.
@@ -47,9 +47,11 @@ type TestedTicketView struct {
 	Status    string           `json:"status"`     // `open`, `snoozed` or `closed`.
 	Assignee  string           `json:"assignee"`   // The assignee's id in the ticket system.
 	Customer  string           `json:"customer"`   // The customer's email address, name or id.
-	Group     string           `json:"group"`      // The value that `only_inboxes` maps.
+	Group     string           `json:"group"`      // The values that `only_inboxes` maps.
 	CreatedAt render.Timestamp `json:"created_at"` // When the ticket was created, by the ticket system's clock.
 	UpdatedAt render.Timestamp `json:"updated_at"` // When the ticket last changed, by the same clock.
+
+	Attributes map[string]string `json:"attributes,omitempty"` // The description's named attributes, which rules can read.
 }
 
 func viewTicketPolling(v *store.State, c store.Connector) *pollingView {
@@ -97,7 +99,7 @@ func (h *Handlers) testTicketSystem(t ConnectorTest, v *store.State) error {
 		t.addProblem(string(connectors.NotConfigured), "", "%v", err)
 		return nil
 	}
-	system.AgentEmails = func() []string { return helpdesk.AgentEmails(v) }
+	system.UseAgentsOf(func() *store.State { return v }, t.Connector)
 	ctx, cancel := context.WithTimeout(t.Request.Ctx, inspectionTimeout)
 	defer cancel()
 	found, err := system.Inspect(ctx)
@@ -168,7 +170,7 @@ func (t ConnectorTest) checkProjectHasOneConnector(v *store.State) {
 	for other := range v.Connectors.Active() {
 		if other.ID != t.Connector.ID && sourceOf(other) == sourceOf(t.Connector) && rest.CanSeeConnector(t.Request, v, other) {
 			t.addProblem(string(connectors.NotConfigured), helpdesk.ProjectSetting,
-				"connector %s takes the same tickets, so each would be routed twice; delete one, or divide them with only_inboxes", other.ID)
+				"connector %s takes the same tickets, so either may route them; delete one, or divide them with only_inboxes", other.ID)
 		}
 	}
 }
@@ -180,36 +182,39 @@ func (t ConnectorTest) checkMembersHaveAccounts(v *store.State, users []helpdesk
 	var unmatched []string
 	for _, member := range v.MembersOf(inbox.Team) {
 		agent, _ := v.Agents.Get(member.Agent)
-		isSamePerson := func(user helpdesk.Agent) bool { return user.Email != "" && store.IsSameEmail(user.Email, agent.Email) }
-		if !slices.ContainsFunc(users, isSamePerson) && !caller.Hides(v, store.ResourceAgent, uint64(agent.Handle)) {
+		isSamePerson := func(user helpdesk.Agent) bool {
+			return user.Agent == agent.ID || user.Agent == "" && user.Email != "" && store.IsSameEmail(user.Email, agent.Email)
+		}
+		if !agent.Suspended && !slices.ContainsFunc(users, isSamePerson) && !caller.Hides(v, store.ResourceAgent, uint64(agent.Handle)) {
 			unmatched = append(unmatched, string(agent.ID))
 		}
 	}
 	if len(unmatched) > 0 {
-		t.addProblem(desksync.NoDeskAccount, "", "the ticket system lists no user for these agents, so their tickets would stay unassigned "+
-			"there: %s; give each the same email address in both systems, and access to the project", strings.Join(unmatched, ", "))
+		t.addProblem(desksync.NoDeskAccount, "", "the ticket system lists no user for these agents, so routing skips them: %s; "+
+			"give each access to the project, and the same email address in both systems or an agent_field", strings.Join(unmatched, ", "))
 	}
 }
 
 func viewTicketReading(v *store.State, found helpdesk.Inspection) *TicketReadingView {
 	view := &TicketReadingView{Tickets: []TestedTicketView{}, EmptyPointers: append([]string{}, found.EmptyPointers...)}
 	for _, user := range found.Users {
-		if _, matches := v.Agents.ByEmail(user.Email); matches {
+		if _, matches := v.AgentOfAccount(store.DeskAgent{Email: user.Email, Agent: user.Agent}); matches {
 			view.MatchedAgents++
 		}
 	}
 	clean := func(text string) string { return store.SanitizeText(text, store.MaxNameRunes) }
 	for _, ticket := range found.Tickets[:min(len(found.Tickets), maxTestedTickets)] {
 		view.Tickets = append(view.Tickets, TestedTicketView{
-			ID:        clean(ticket.ID),
-			Title:     ticket.Excerpt.Subject,
-			URL:       ticket.URL,
-			Status:    ticket.Status,
-			Assignee:  clean(ticket.Assignee),
-			Customer:  clean(cmp.Or(ticket.Customer.Email, ticket.Customer.Name, ticket.Customer.ID)),
-			Group:     clean(ticket.Group),
-			CreatedAt: render.FormatTimestamp(max(ticket.At.UnixMilli(), 0)),
-			UpdatedAt: render.FormatTimestamp(max(ticket.Updated.UnixMilli(), 0)),
+			ID:         clean(ticket.ID),
+			Title:      ticket.Excerpt.Subject,
+			URL:        ticket.URL,
+			Status:     ticket.Status,
+			Assignee:   clean(ticket.Assignee),
+			Customer:   clean(cmp.Or(ticket.Customer.Email, ticket.Customer.Name, ticket.Customer.ID)),
+			Group:      clean(helpdesk.JoinValues(ticket.Details().Groups)),
+			Attributes: ticket.Details().Attributes,
+			CreatedAt:  render.FormatTimestamp(max(ticket.At.UnixMilli(), 0)),
+			UpdatedAt:  render.FormatTimestamp(max(ticket.Updated.UnixMilli(), 0)),
 		})
 	}
 	return view

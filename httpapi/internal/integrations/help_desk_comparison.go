@@ -62,6 +62,9 @@ type assigneePair struct {
 }
 
 func (s assigneePair) isSame() bool {
+	if s.deskAgent.Agent != "" {
+		return s.deskAgent.Agent == s.rondoAgent.ID
+	}
 	return s.rondoAgent.Email != "" && store.IsSameEmail(s.rondoAgent.Email, s.deskAgent.Email) || s.rondoAgent.Handle == 0 && s.deskAgent.ID == ""
 }
 
@@ -82,12 +85,13 @@ func getAssigneeComparison(a *rest.API, c *rest.Request) (rest.Response, error) 
 		}
 		s := found(m)
 		failed := m.Reason != "" && view.AssignmentMode == store.AssignmentsWrite // its first sync may be the one that failed
-		if !m.RemoteKnown && !failed || s.rondoAgent.Handle == 0 && s.deskAgent.ID == "" {
+		isWithOthers := connector.PollsTickets() && view.AssignmentMode == store.AssignmentsWrite && m.Agent == 0 && s.rondoAgent.Handle == 0
+		if (!m.RemoteKnown || isWithOthers) && !failed || s.rondoAgent.Handle == 0 && s.deskAgent.ID == "" {
 			view.Unknown++
 			continue
 		}
 		view.Compared++
-		s.count(turns)
+		s.count(v, turns)
 		if s.isSame() && m.Reason == "" {
 			view.Same++
 		} else if len(view.Items) < maxDifferences {
@@ -122,7 +126,7 @@ func assigneePairLookup(v *store.State, connector store.Connector) func(store.De
 }
 
 // count credits a conversation to each of its two assignees, who may be the same person.
-func (s assigneePair) count(turns map[string]*comparedTurnsView) {
+func (s assigneePair) count(v *store.State, turns map[string]*comparedTurnsView) {
 	of := func(email, id string) *comparedTurnsView {
 		name := cmp.Or(strings.ToLower(email), id)
 		if turns[name] == nil {
@@ -136,7 +140,11 @@ func (s assigneePair) count(turns map[string]*comparedTurnsView) {
 		row.Here++
 	}
 	if s.deskAgent.ID != "" {
-		row := of(s.deskAgent.Email, "account "+s.deskAgent.ID)
+		email, id := s.deskAgent.Email, "account "+s.deskAgent.ID
+		if named, isNamed := v.Agents.ByID(s.deskAgent.Agent); isNamed {
+			email, id = named.Email, "agent "+string(named.ID)
+		}
+		row := of(email, id)
 		row.Account = render.OrNull(s.account())
 		row.There++
 	}

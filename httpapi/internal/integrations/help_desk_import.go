@@ -100,7 +100,9 @@ func viewImport(v *store.State, connector store.Connector) importView {
 	for _, s := range i.Shares {
 		deskAgent, _ := desk.AgentByID(s.Agent)
 		share := importShare{ID: render.OrNull(s.Agent), Name: render.OrNull(deskAgent.Name), Email: render.OrNull(deskAgent.Email), Conversations: s.Conversations}
-		if agent, known := agentsByEmail[strings.ToLower(deskAgent.Email)]; known {
+		if deskAgent.Agent != "" {
+			share.Agent = &deskAgent.Agent
+		} else if agent, known := agentsByEmail[strings.ToLower(deskAgent.Email)]; known {
 			share.Agent = &agent
 		}
 		view.Found += uint64(s.Conversations)

@@ -59,7 +59,7 @@ type helpDeskView struct {
 type matchedAgentView struct {
 	Agent store.AgentID `json:"agent"` // The agent's id in Rondo.
 	ID    string        `json:"id"`    // The account's id in the help desk.
-	Email string        `json:"email"` // The email address that both share.
+	Email string        `json:"email"` // The email address of the account.
 }
 
 // A deskAgentView is an account at a help desk.
@@ -98,8 +98,13 @@ func getHelpDesk(a *rest.API, c *rest.Request) (rest.Response, error) {
 		view.AssignmentMode = mode
 	}
 	deskAgents := map[string]store.DeskAgent{}
+	named := map[store.AgentID]store.DeskAgent{}
 	for _, one := range desk.Agents {
-		deskAgents[strings.ToLower(one.Email)] = one
+		if one.Agent != "" {
+			named[one.Agent] = one
+		} else {
+			deskAgents[strings.ToLower(one.Email)] = one
+		}
 	}
 	delete(deskAgents, "")
 	matchedEmails := map[string]bool{}
@@ -109,7 +114,9 @@ func getHelpDesk(a *rest.API, c *rest.Request) (rest.Response, error) {
 			continue
 		}
 		email := strings.ToLower(agent.Email)
-		if one, both := deskAgents[email]; both {
+		if one, isNamed := named[agent.ID]; isNamed {
+			view.Matched = append(view.Matched, matchedAgentView{agent.ID, one.ID, one.Email})
+		} else if one, both := deskAgents[email]; both {
 			matchedEmails[email] = true
 			view.Matched = append(view.Matched, matchedAgentView{agent.ID, one.ID, one.Email})
 		} else {
@@ -117,7 +124,7 @@ func getHelpDesk(a *rest.API, c *rest.Request) (rest.Response, error) {
 		}
 	}
 	for _, one := range desk.Agents {
-		if !matchedEmails[strings.ToLower(one.Email)] {
+		if one.Agent == "" && !matchedEmails[strings.ToLower(one.Email)] {
 			view.OnlyThere = append(view.OnlyThere, deskAgentView{one.ID, render.OrNull(one.Name), render.OrNull(one.Email)})
 		}
 	}

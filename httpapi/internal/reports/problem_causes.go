@@ -15,6 +15,7 @@ type problemCause struct {
 	// `agent`: customers wait for this agent. `early_agent`: the agent starts first. `language`, `region` and `skill`: the
 	// members at work lack it. `not`: the conversation excludes this agent. `access` and `members`: this inbox's list leaves
 	// them out. `shift`: they are not on shift in this schedule. `limit`: the agent has reached their own capacity.
+	// `account`: they have no account in this connector's ticket system, or the ticket is missing there.
 	Kind string `json:"kind"`
 	ID   string `json:"id"`   // The id of the agent, inbox or schedule, or the required value.
 	Name string `json:"name"` // Its name, or else the id.
@@ -34,6 +35,7 @@ var causeKinds = map[string]struct{ phrase, action string }{
 	"not":         {"excludes", ""},
 	"access":      {"not on the access list of", "inbox_access"},
 	"members":     {"not among the members of", "inbox_members"},
+	"account":     {"cannot be assigned in", "connector"},
 	"shift":       {"not on shift in", "schedule"},
 }
 
@@ -110,6 +112,10 @@ func (s *waitingSurvey) describeNeeds(needs []store.RequirementPart, team store.
 				continue
 			}
 			name = inbox.Name
+		case "account":
+			if s.teams != nil { // the connector may be hidden
+				continue
+			}
 		case "not":
 			agent, _ := s.view.Agents.ByID(store.AgentID(need.Value))
 			name = agent.Name

@@ -53,7 +53,7 @@ type listedProblem struct {
 
 	Customers *affectedCustomers        `json:"customers,omitempty"` // Omitted if the problem is not about particular customers.
 	Setting   *teams.IneffectiveSetting `json:"setting,omitempty"`   // Only for `setting_without_effect` and `replies_not_seen`.
-	Agents    []store.AgentID           `json:"agents,omitempty"`    // The agents' ids. Only for `members_unreachable` and `no_email_address`.
+	Agents    []store.AgentID           `json:"agents,omitempty"`    // The agents' ids. Only for a problem that names agents.
 
 	Causes     []problemCause    `json:"causes,omitempty"`      // Up to five agents, requirements or lists. Omitted if there are none.
 	MoreCauses bool              `json:"more_causes,omitempty"` // Whether there are further causes. Omitted if false.
@@ -101,6 +101,7 @@ func (h *Handlers) listProblems(ctx context.Context, a *rest.API, r reportReques
 	problems = append(problems, h.findDisruptions(ctx, a, r, by)...)
 	problems = append(problems, h.findSettingProblems(r, by)...)
 	problems = append(problems, findUnreportedReplies(r, by)...)
+	problems = append(problems, findAgentsWithoutAccount(r.view, by)...)
 	problems = append(problems, findEarlyStartProblems(r, by)...)
 	slices.SortStableFunc(problems, func(x, y listedProblem) int {
 		return cmp.Or(cmp.Compare(problemRank(x.Code), problemRank(y.Code)), cmp.Compare(y.customerCount(), x.customerCount()))

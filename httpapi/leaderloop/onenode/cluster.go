@@ -49,6 +49,13 @@ func (c *Cluster) Latest() *store.State {
 	return c.state.Clone()
 }
 
+// Restore replaces the state with an earlier result of Latest.
+func (c *Cluster) Restore(state *store.State) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.state = state.Clone()
+}
+
 // Propose applies an item.
 func (c *Cluster) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	c.mu.Lock()

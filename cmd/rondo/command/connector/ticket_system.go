@@ -18,7 +18,8 @@ type ticketReading struct {
 	Tickets []struct {
 		ID, Title, URL, Status, Assignee, Customer, Group string
 
-		UpdatedAt string `json:"updated_at"`
+		Attributes map[string]string
+		UpdatedAt  string `json:"updated_at"`
 	}
 	EmptyPointers []string `json:"empty_pointers"`
 	MatchedAgents int      `json:"matched_agents"`
@@ -45,11 +46,16 @@ func (r *ticketReading) describe() string {
 		fmt.Fprintln(table, strings.Join(cells, "\t"))
 	}
 	_ = table.Flush() // a strings.Builder never fails
+	if len(r.Tickets) > 0 {
+		for _, attribute := range store.SortedAttributes(r.Tickets[0].Attributes) {
+			fmt.Fprintf(&b, "Attribute %s of ticket %s: %s\n", attribute.Name, r.Tickets[0].ID, cmp.Or(attribute.Value, "-"))
+		}
+	}
 	if len(r.EmptyPointers) > 0 {
 		fmt.Fprintf(&b, "Found nothing at %s. That is correct only if no ticket has such a value.\n", strings.Join(r.EmptyPointers, ", "))
 	}
 	if r.MatchedAgents > 0 {
-		fmt.Fprintf(&b, "Agents matched by email address: %d\n", r.MatchedAgents)
+		fmt.Fprintf(&b, "Agents with an account there: %d\n", r.MatchedAgents)
 	}
 	return cli.SanitizeForTerminal(b.String() + "\n")
 }

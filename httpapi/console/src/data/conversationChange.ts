@@ -14,7 +14,7 @@ export function describeAssignment(row: Conversation): string {
   const { where } = t.lists;
   if (row.status === "closed") return where.closed;
   if (row.assignee) return interpolate(where.assigned, { agent: agentName(row.assignee) });
-  if (!row.team) return where.unassigned;
+  if (!row.team || row.assignment.state === "external") return where.unassigned;
   return interpolate(row.assignment.state === "offered" ? where.offered : where.waiting, { team: teamName(row.team) });
 }
 

@@ -139,6 +139,7 @@ export const de: Texts = {
     wrap_up: "in Nachbearbeitung",
     ahead: "mehr Zuweisungen",
     suspended: "gesperrt",
+    no_account: "ohne Konto im Ticketsystem",
   },
 
   statusReason: {
@@ -179,6 +180,8 @@ export const de: Texts = {
     agent_excluded: "die Konversation schließt alle infrage kommenden Agenten aus",
     no_skill: "kein Agent in {team} hat den erforderlichen Skill",
     agent_suspended: "Standardbearbeiter ist gesperrt, wartet auf Übernahme",
+    external_assignee: "im Ticketsystem bei einer anderen Person",
+    no_account: "Standardbearbeiter hat kein Konto im Ticketsystem, wartet auf Übernahme",
   },
 
   decision: {

@@ -187,6 +187,8 @@ export const en = {
     agent_excluded: "the conversation excludes every agent who could take it",
     no_skill: "no agent in {team} has the required skill",
     agent_suspended: "default assignee is suspended, waiting to be claimed",
+    external_assignee: "with someone else in the ticket system",
+    no_account: "default assignee has no account in the ticket system, waiting to be claimed",
   } satisfies Record<NonNullable<Decision["reason"]>, string> as Labels,
 
   decision: {

@@ -48,6 +48,7 @@ export const lists: Texts["lists"] = {
     waiting: "In Warteschlange",
     offered: "Angeboten",
     held: "Angehalten",
+    external: "Bei einer anderen Person",
     manual: "Zu übernehmen",
     outbound: "Antwort ausstehend",
   },

@@ -52,6 +52,7 @@ export const lists = {
     waiting: "Queued",
     offered: "Offered",
     held: "On hold",
+    external: "With someone else",
     manual: "To be claimed",
     outbound: "Awaiting reply",
   } satisfies Record<NonNullable<ConversationAssignment["state"]>, string>,

@@ -297,6 +297,7 @@ export const rules: Texts["rules"] = {
     assigned: "zugewiesen",
     waiting: "in der Warteschlange",
     held: "zurückgehalten",
+    external: "bei einer anderen Person",
     manual: "zur Übernahme bereit",
     offered: "angeboten",
   },

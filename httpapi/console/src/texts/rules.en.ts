@@ -309,6 +309,7 @@ export const rules = {
     assigned: "assigned",
     waiting: "queued",
     held: "on hold",
+    external: "with someone else",
     manual: "waiting to be claimed",
     offered: "offered",
   } satisfies Record<Conversation["direction"] | NonNullable<ConversationAssignment["state"]>, string> as Labels,

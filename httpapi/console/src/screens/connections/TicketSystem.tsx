@@ -34,13 +34,15 @@ export function TicketSystemChoice({ draft: { form, set } }: Pick<ComponentProps
   );
 }
 
+const optionalSettings = ["poll_seconds", "team_group", "snoozed_statuses", "agent_field"];
+
 /** The setup steps on the connector's page. */
 export function TicketSystemSteps({ connector, draft }: SetupProps) {
   return (
     <>
       <li>
         <TicketSystemChoice draft={draft} />
-        <SettingFields kind={connector.kind} names={[...ticketSystemSettings(draft.form.settings), "poll_seconds"]} draft={draft} />
+        <SettingFields kind={connector.kind} names={[...ticketSystemSettings(draft.form.settings), ...optionalSettings]} draft={draft} />
         <SecretField connector={connector} name="api_token" draft={draft} />
       </li>
       <li>

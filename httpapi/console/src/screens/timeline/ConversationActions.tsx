@@ -19,7 +19,9 @@ export function ConversationActions({ row }: { row: Conversation }) {
   const open = row.status !== "closed";
   return (
     <div class="row wrap end conversation-actions">
-      {currentAgentId() && open && !row.assignee && hasPermission("conversations.claim") && <ClaimButton row={row} />}
+      {currentAgentId() && open && !row.assignee && row.assignment.state !== "external" && hasPermission("conversations.claim") && (
+        <ClaimButton row={row} />
+      )}
       {row.kind === "lead" && open && <QualifyButton row={row} />}
       {row.kind === "lead" && <JunkButton row={row} />}
       {currentAgentId() && open && canTakeOver(row) && <TakeOverButton row={row} />}

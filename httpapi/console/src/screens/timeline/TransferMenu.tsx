@@ -29,7 +29,7 @@ export function buildTransferRequest(
 ): [Transfer, Given<Transfer>] {
   const path = { id: row.id };
   const reassign = (currentUser.value?.semantics ?? 0) >= 7;
-  const requeues = row.team === team && (row.assignee ? !reassign : row.assignment.state === "held");
+  const requeues = row.team === team && (row.assignee ? !reassign : row.assignment.state === "held" || row.assignment.state === "external");
   if (requeues) return ["POST /v1/conversations/{id}/requeue", { path, body: expected }];
   return ["PUT /v1/conversations/{id}/team", { path, body: { team, ...expected, ...(reassign && { reassign }) } }];
 }

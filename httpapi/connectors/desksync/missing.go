@@ -1,0 +1,201 @@
+package desksync
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
+	"github.com/rondohq/rondo/httpapi/leaderloop"
+)
+
+// The list of open tickets defines what belongs to a connector. A ticket that a complete listing lacks is marked as missing,
+// which stops its routing and its writes. Pages shift while they are read, so only a second miss closes its conversation.
+// The mark outlasts the closing, and only that list can bring the ticket back.
+
+const (
+	// Tickets vanish together if they are manyVanished and a tenth of all, or allVanished and none is left.
+	manyVanished = 10
+	allVanished  = 5
+
+	// indexLag is how long the list of open tickets may lack a new ticket that a poll has shown.
+	indexLag = 2 * time.Minute
+
+	// minSweepGap limits the sweeps that tickets request.
+	minSweepGap = 5 * time.Second
+
+	missingItem store.ItemID = store.ItemRequest + ":missing_tickets"
+)
+
+// A sighting is the version of a ticket that is known to belong to the connector.
+type sighting struct {
+	updated   time.Time
+	contested time.Time // the version for which another connector was asked to give it up
+}
+
+func (a *account) rememberListed(tickets []helpdesk.Conversation) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for _, ticket := range tickets {
+		seen := a.poller.sightings[ticket.ID]
+		if ticket.Updated.After(seen.updated) {
+			seen.updated = ticket.Updated
+		}
+		a.poller.sightings[ticket.ID] = seen
+	}
+}
+
+func (a *account) sightingOf(remote string) sighting {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.poller.sightings[remote]
+}
+
+// forgetUnlisted keeps the poller's memory in proportion to the open tickets.
+func (a *account) forgetUnlisted(listed map[string]bool) {
+	a.poller.applying.Lock()
+	maps.DeleteFunc(a.declined, func(id string, _ time.Time) bool { return !listed[id] })
+	a.poller.applying.Unlock()
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	maps.DeleteFunc(a.poller.sightings, func(id string, _ sighting) bool { return !listed[id] })
+	clear(a.poller.projects)
+}
+
+// confirmOwnTicket reports whether a ticket that was just read still belongs to the connector. A read would also find it in
+// another project, so a list must have shown its latest change.
+func (s *Syncer) confirmOwnTicket(ctx context.Context, a *account, ticket helpdesk.Conversation) (isOwn bool, err error) {
+	taker, err := s.findOtherTaker(ctx, a, ticket)
+	isOwn = err == nil && taker == nil
+	if isOwn && a.sightingOf(ticket.ID).updated.Unix() < ticket.Updated.Unix() {
+		isOwn, err = a.poller.system.ListsAsChanged(ctx, ticket)
+	}
+	if !isOwn && err == nil {
+		a.requestSweep(0)
+	}
+	return isOwn, err
+}
+
+// suspectRemoval requests a sweep if a ticket has become unreadable, as one does in a queue that the token may not see.
+func (v *conversationSync) suspectRemoval(err error) {
+	if f, failed := errors.AsType[*provider.Failure](err); failed && f.Reason == provider.Forbidden && v.Reason == "" {
+		v.requestSweep(0)
+	}
+}
+
+// A listingResult is what listings have shown about a ticket that has a conversation.
+type listingResult uint8
+
+const (
+	ticketFound listingResult = iota
+	ticketMissing
+	ticketLeft
+)
+
+func (s *Syncer) reportListing(ctx context.Context, a *account, remote string, result listingResult) (done bool) {
+	plan := s.planTicket(s.Cluster.Latest(), a, helpdesk.Conversation{ID: remote, Status: store.TicketDeleted})
+	command := plan.command
+	command.Polled.IsMissing = result != ticketFound
+	if result != ticketLeft {
+		command.Status = ""
+		if command.Polled.IsMissing == plan.row.Messages.IsTicketMissing {
+			return true
+		}
+	}
+	_, done = s.propose(ctx, command, a.actor())
+	if done && result == ticketLeft {
+		a.items.RecordSuccess(ctx, ticketItem(remote))
+	}
+	if done && result != ticketFound {
+		s.wakeWaitingConnectors(a)
+	}
+	return done
+}
+
+// followUnlistedTickets decides about the tickets that were unresolved in view, but are not among the open ones.
+func (s *Syncer) followUnlistedTickets(ctx context.Context, a *account, view *store.State, open []helpdesk.Conversation) error {
+	missing, closed, err := s.markMissingTickets(ctx, a, listUnlisted(view, a, open), len(open) > 0)
+	if err != nil {
+		return err
+	}
+	s.applyListedTickets(ctx, a, closed, pollPosition{}, changedList) // only now, because they free slots
+	if len(missing) > 0 {
+		open, err = s.listOpenTickets(ctx, a.poller.system.ListOpen)
+		if err != nil {
+			return err
+		}
+	}
+	listed, wasMissing := collectIDs(open), map[string]bool{}
+	for _, remote := range missing {
+		wasMissing[remote] = true
+	}
+	found := slices.DeleteFunc(slices.Clone(open), func(ticket helpdesk.Conversation) bool { return !wasMissing[ticket.ID] })
+	s.applyListedTickets(ctx, a, found, pollPosition{}, openList)
+	return s.closeVanishedTickets(ctx, a, slices.DeleteFunc(missing, func(remote string) bool { return listed[remote] }), len(listed))
+}
+
+// markMissingTickets reads the unlisted tickets, and marks those that are not simply closed. A system that hides every
+// ticket also makes each look deleted.
+func (s *Syncer) markMissingTickets(
+	ctx context.Context, a *account, unlisted []string, trustsDeletions bool,
+) (missing []string, closed []helpdesk.Conversation, err error) {
+	for _, remote := range unlisted {
+		ticket, err := a.fetchTicket(ctx, remote)
+		f, _ := errors.AsType[*provider.Failure](err)
+		switch {
+		case f.AffectsConnector():
+			return nil, nil, err
+		case ticket.Status == store.TicketClosed, ticket.Status == store.TicketDeleted && trustsDeletions:
+			closed = append(closed, ticket)
+		case !ticket.Updated.IsZero() && s.isNewAndPolled(ctx, a, ticket):
+		case s.Cluster.Leads() && s.reportListing(ctx, a, remote, ticketMissing):
+			missing = append(missing, remote)
+		default:
+			return nil, nil, context.Canceled
+		}
+	}
+	return missing, closed, nil
+}
+
+// isNewAndPolled reports whether a ticket has just arrived, and a poll still shows it.
+func (s *Syncer) isNewAndPolled(ctx context.Context, a *account, ticket helpdesk.Conversation) bool {
+	_, row, _ := fsm.FindTicket(s.Cluster.Latest(), a.connector.Handle, ticket.ID)
+	if leaderloop.Now(s.Cluster).Sub(time.UnixMilli(row.OpenedMs)) > indexLag {
+		return false
+	}
+	isListed, err := a.poller.system.ListsAsChanged(ctx, ticket)
+	return isListed && err == nil
+}
+
+// closeVanishedTickets closes the conversations of tickets that two listings have lacked, unless the listings are in doubt.
+func (s *Syncer) closeVanishedTickets(ctx context.Context, a *account, vanished []string, stillListed int) error {
+	if len(vanished) > 0 {
+		if err := a.poller.system.CheckCredential(ctx); err != nil {
+			return err
+		}
+	}
+	view := s.Cluster.Latest()
+	taken := slices.DeleteFunc(slices.Clone(vanished), func(remote string) bool { return !s.isTakenByOther(view, a, remote) })
+	count := len(vanished) - len(taken)
+	areMany := count >= manyVanished && 10*count >= count+stillListed || count >= allVanished && stillListed == 0
+	var problem *provider.Failure
+	if item, _ := view.FailedItems.ByID(a.connector.Handle, missingItem); areMany && !item.Dismissed {
+		vanished = taken
+		problem = &provider.Failure{Reason: provider.NotFound, Recovery: provider.NeedsOperator, Detail: fmt.Sprintf(
+			"%d open tickets have vanished from the list together, and are not routed; check the token's access to the project, "+
+				"or dismiss this item to close their conversations", count)}
+	}
+	for _, remote := range vanished {
+		if !s.Cluster.Leads() || !s.reportListing(ctx, a, remote, ticketLeft) {
+			return context.Canceled
+		}
+	}
+	a.recordRequestResult(ctx, missingItem, problem)
+	return nil
+}

@@ -1,0 +1,161 @@
+package desksync
+
+import (
+	"fmt"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
+	"github.com/rondohq/rondo/scripts/tier"
+)
+
+func TestWeekInATicketSystem(t *testing.T) {
+	for i := range uint64(tier.Pick(1, 4, 40)) {
+		seed := tier.Seed() + i
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			runRedmine(t, func(f *redmineFixture) {
+				cluster := &weekCluster{redmineFixture: f, showsReplies: seed%4 == 3}
+				if cluster.showsReplies {
+					f.putTeam(deskmock.WeekCapacity)
+					f.connect("support", withReplyPointer())
+				} else {
+					f.putTeam(deskmock.WeekCapacity, escalateUnanswered)
+					f.connect("support", nil)
+				}
+				week := deskmock.Week{System: cluster.actions(), Cluster: cluster, Logf: f.t.Logf}
+				week.Live(seed, 2+int(seed%3))
+			})
+		})
+	}
+}
+
+type weekCluster struct {
+	*redmineFixture
+	showsReplies bool
+	backup       *store.State
+}
+
+func (c *weekCluster) actions() deskmock.TicketActions {
+	switchStatus := func(status string) func(int, bool) {
+		return func(ticket int, on bool) { c.setStatus(ticket, map[bool]string{true: status, false: "New"}[on]) }
+	}
+	return deskmock.TicketActions{
+		Create: func() {
+			c.create(1, redmineIssue{})
+			advanceTime(3 * time.Second) // so that the day's event meets work in progress
+		},
+		Assign:     c.assign,
+		Reply:      c.reply,
+		Label:      func(ticket int) { c.edit(ticket, func(issue *redmineIssue) { issue.priority = "High" }) },
+		Delete:     func(ticket int) { c.edit(ticket, func(issue *redmineIssue) { issue.isDeleted = true }) },
+		SetClosed:  switchStatus("Closed"),
+		SetSnoozed: switchStatus("Feedback"),
+		SetMoved: func(ticket int, away bool) {
+			c.move(ticket, map[bool]string{true: []string{"engineering", "secret"}[ticket%2], false: "support"}[away])
+		},
+		LockCho:      func() { c.withLock(func() { c.locked = []string{"cho"} }) },
+		AssigneeOf:   c.assigneeOf,
+		HasGroup:     true,
+		ShowsReplies: c.showsReplies,
+	}
+}
+
+// Requeue lets the write finish, which must not race with the next person's action.
+func (c *weekCluster) Requeue(ticket int) {
+	c.redmineFixture.Requeue(ticket)
+	advanceTime(time.Second)
+}
+
+func (c *weekCluster) BackUp() { c.backup = c.Latest() }
+
+func (c *weekCluster) Restore() {
+	c.stop()
+	c.Cluster.Restore(c.backup)
+	c.LoseLeader()
+}
+
+// EndDay also checks that a quiet system costs no log entry, which is why the night needs no polls.
+func (c *weekCluster) EndDay(check func() error) {
+	for range 7 { // timers, such as that of the drain limit, fire only with an entry
+		c.wait(time.Minute)
+	}
+	index := c.Latest().Index
+	advanceTime(reconcileInterval + time.Minute)
+	if err := check(); err != nil {
+		c.t.Fatal(err)
+	}
+	if got := c.Latest().Index - index; got != 0 {
+		c.t.Fatalf("got %d log entries while nothing changed, want none", got)
+	}
+	c.stop()
+	c.setPresence("away")
+	c.wait(23 * time.Hour)
+	if err := check(); err != nil && !c.showsReplies { // otherwise unanswered tickets rightly wait for their absent agents
+		c.t.Fatal("at night: ", err)
+	}
+	c.setPresence("available")
+	c.LoseLeader()
+	c.wait(time.Minute)
+}
+
+func (c *weekCluster) setPresence(status string) {
+	for agent := range c.Latest().Agents.AscendByID("") {
+		if !agent.Suspended {
+			c.mustApply(fsm.PutPresence{Agent: agent.ID, Status: status})
+		}
+	}
+}
+
+func (c *weekCluster) Observe() (map[int]deskmock.TicketInRondo, map[string]int, error) {
+	view := c.Latest()
+	tickets, slots := map[int]deskmock.TicketInRondo{}, map[string]int{}
+	for link := range view.Links.All() {
+		row := view.Conversations.Find(link.Conversation)
+		if row.Status == store.StatusClosed {
+			continue
+		}
+		wait, mayWait := view.Conversations.PossibleWait(row)
+		_, counts := view.TermsOfWait(wait.WaitClass)
+		number, _ := strconv.Atoi(link.Remote)
+		tickets[number] = deskmock.TicketInRondo{
+			Assignee:   string(view.Agents.IDOf(row.Assignment.Assignee)),
+			State:      row.Assignment.State.String(),
+			IsSnoozed:  row.Status == store.StatusSnoozed,
+			Waits:      mayWait && counts,
+			IsLabelled: store.AttributeValue(row.Attributes, "priority") == "High",
+			IsReplied:  row.Messages.HasReply(),
+		}
+	}
+	for agent := range view.Agents.AscendByID("") {
+		slots[string(agent.ID)] = int(view.Conversations.Load.Count(agent.Handle))
+	}
+	if item, failed := store.First(view.FailedItems.All()); failed {
+		return nil, nil, fmt.Errorf("failed item %+v", item)
+	}
+	if view.Conversations.Len() != view.Links.Len() {
+		return nil, nil, fmt.Errorf("got %d conversations for %d tickets", view.Conversations.Len(), view.Links.Len())
+	}
+	return tickets, slots, c.findFalseAlert(view)
+}
+
+// findFalseAlert replays the events, and wants a ticket without a person behind each alert.
+func (c *weekCluster) findFalseAlert(view *store.State) error {
+	unassigned := map[store.ConversationHandle]bool{}
+	for rec := range view.Records.From(store.RecordID{}) {
+		needsAgent := rec.Routing.State == store.StateWaiting || rec.Routing.State == store.StateHeld
+		if needsAgent && rec.Routing.Status == store.StatusOpen {
+			unassigned[rec.Conversation] = true
+		} else if rec.HasRouting() {
+			delete(unassigned, rec.Conversation)
+		}
+		lacksReply := rec.Event == store.ConversationEscalated || rec.Event == store.ServiceLevelBreached ||
+			rec.Event == store.QueueAlert && len(unassigned) == 0
+		if lacksReply && !c.showsReplies || rec.Event == store.HeldAlert && !unassigned[rec.Conversation] {
+			return fmt.Errorf("false alert %s at %s", rec.Event, rec.ID)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,252 @@
+package deskmock
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+)
+
+// The people of a Week, besides the agents ana, ben and cho, and the agents' capacity.
+const (
+	Developer    = "dev"
+	TeamGroup    = "helpdesk"
+	WeekCapacity = 4
+)
+
+// TicketActions is what people do in a ticket system, real or not. Tickets are numbered from 1.
+type TicketActions struct {
+	Create       func()
+	Assign       func(ticket int, login string) // "": nobody
+	Reply, Label func(ticket int)
+	Delete       func(ticket int)
+	SetClosed    func(ticket int, closed bool)
+	SetMoved     func(ticket int, away bool)
+	SetSnoozed   func(ticket int, snoozed bool) // nil if no status waits for the customer
+	LockCho      func()
+	AssigneeOf   func(ticket int) (login string)
+
+	HasGroup, ShowsReplies bool
+}
+
+// A TicketInRondo is the unclosed conversation of a ticket.
+type TicketInRondo struct {
+	Assignee, State                         string
+	IsSnoozed, Waits, IsLabelled, IsReplied bool
+}
+
+// A WeekCluster is the Rondo of a Week. Its team escalates every ticket that it takes to be unanswered, unless replies show.
+type WeekCluster interface {
+	Requeue(ticket int)
+	SuspendCho()
+	LoseLeader()
+	BackUp()
+	Restore()
+
+	// EndDay lets Rondo catch up, and fails the test unless check then passes.
+	EndDay(check func() error)
+
+	// Observe fails for a ticket with two conversations, a failed item or a false alert.
+	Observe() (tickets map[int]TicketInRondo, slots map[string]int, err error)
+}
+
+// A Week is a seeded story of a team that works in a ticket system. It knows nothing of how Rondo syncs.
+type Week struct {
+	System  TicketActions
+	Cluster WeekCluster
+	Logf    func(format string, args ...any)
+
+	agents  []string // those with an account
+	leaver  string
+	tickets []*storyTicket
+}
+
+type storyTicket struct {
+	number int
+	person string // who must have it; "": routing may choose
+
+	closed, moved, deleted, snoozed, labelled, replied, mayBeHeld bool
+}
+
+func (t *storyTicket) isOpen() bool { return !t.closed && !t.moved && !t.deleted }
+
+// Live plays seven days, with newPerDay new tickets on each.
+func (w *Week) Live(seed uint64, newPerDay int) {
+	random := rand.New(rand.NewPCG(seed, 7))
+	w.agents = []string{"ana", "ben", "cho"}
+	var deck []int // every action is dealt before any is repeated
+	for day, event := range []func(){nil, w.Cluster.LoseLeader, w.Cluster.BackUp, nil, w.restore, w.lockCho, w.suspendCho} {
+		w.Logf("day %d", day+1)
+		for _, ticket := range w.tickets {
+			actions := w.listActions(ticket, random)
+			if len(deck) == 0 {
+				deck = random.Perm(len(actions))
+			}
+			if action := actions[deck[0]]; !w.revisit(ticket, random) && action.isPossible {
+				w.Logf("ticket %d of %q: %s", ticket.number, ticket.person, action.name)
+				action.do()
+				deck = deck[1:]
+			} else if ticket.isOpen() && random.IntN(2) == 0 {
+				deck = deck[1:]
+			}
+		}
+		for range newPerDay {
+			w.System.Create()
+			w.tickets = append(w.tickets, &storyTicket{number: len(w.tickets) + 1})
+		}
+		if event != nil {
+			event()
+		}
+		w.Cluster.EndDay(w.check)
+	}
+}
+
+func (w *Week) lockCho() {
+	w.System.LockCho()
+	w.agents = w.agents[:2]
+}
+
+func (w *Week) suspendCho() {
+	w.Cluster.EndDay(w.check)
+	w.Cluster.SuspendCho()
+	w.leaver = "cho"
+	for _, ticket := range w.tickets {
+		if ticket.person == w.leaver {
+			ticket.person = ""
+		}
+	}
+}
+
+// revisit may bring back a ticket that has left the team. It reports whether the ticket had left.
+func (w *Week) revisit(t *storyTicket, random *rand.Rand) bool {
+	if t.isOpen() && !t.snoozed && (t.person != Developer || random.IntN(2) == 0) {
+		return false
+	}
+	if t.deleted || t.person == "cho" && !slices.Contains(w.agents, "cho") || random.IntN(3) == 0 {
+		return true
+	}
+	w.Logf("ticket %d of %q: returns", t.number, t.person)
+	switch {
+	case t.closed:
+		w.System.SetClosed(t.number, false)
+	case t.moved:
+		w.System.SetMoved(t.number, false)
+	case t.snoozed:
+		w.System.SetSnoozed(t.number, false)
+	default:
+		w.System.Assign(t.number, "")
+		t.person = ""
+	}
+	t.closed, t.moved, t.snoozed = false, false, false
+	return true
+}
+
+type storyAction struct {
+	name       string
+	isPossible bool
+	do         func()
+}
+
+// listActions lets people reassign only a ticket that somebody has. No client can protect a choice that is made between its
+// read and its write.
+func (w *Week) listActions(t *storyTicket, random *rand.Rand) []storyAction {
+	system, hasPerson := w.System, t.person != ""
+	set := func(flag *bool, act func(int, bool)) func() {
+		return func() {
+			*flag = true
+			act(t.number, true)
+		}
+	}
+	assign := func(login, person string) func() {
+		return func() {
+			t.mayBeHeld = t.mayBeHeld || login == ""
+			t.person = person
+			system.Assign(t.number, login)
+		}
+	}
+	colleague := w.agents[random.IntN(len(w.agents))]
+	return []storyAction{
+		{"reply", hasPerson, set(&t.replied, func(number int, _ bool) { system.Reply(number) })},
+		{"label", true, set(&t.labelled, func(number int, _ bool) { system.Label(number) })},
+		{"delete", true, set(&t.deleted, func(number int, _ bool) { system.Delete(number) })},
+		{"close", true, set(&t.closed, system.SetClosed)},
+		{"move", true, set(&t.moved, system.SetMoved)},
+		{"wait for the customer", hasPerson && system.SetSnoozed != nil, set(&t.snoozed, system.SetSnoozed)},
+		{"pass to " + colleague, hasPerson, assign(colleague, colleague)},
+		{"pass to the developer", hasPerson, assign(Developer, Developer)},
+		{"pass to the group", hasPerson && system.HasGroup, assign(TeamGroup, "")},
+		{"unassign", hasPerson, assign("", "")},
+		{"requeue", hasPerson, func() {
+			w.Cluster.Requeue(t.number)
+			t.person = ""
+		}},
+	}
+}
+
+// restore loses two days, after which Rondo cannot tell who has removed an agent from a ticket.
+func (w *Week) restore() {
+	w.Cluster.Restore()
+	for _, ticket := range w.tickets {
+		ticket.mayBeHeld = ticket.mayBeHeld || ticket.person == ""
+	}
+}
+
+// check compares both systems. Once it passes, everyone must keep their tickets until a person decides otherwise.
+func (w *Week) check() error {
+	inRondo, slots, err := w.Cluster.Observe()
+	if err != nil {
+		return err
+	}
+	people, wantSlots := map[*storyTicket]string{}, map[string]int{}
+	hasFreeSlot := slices.ContainsFunc(w.agents, func(agent string) bool { return slots[agent] < WeekCapacity })
+	for _, ticket := range w.tickets {
+		got, exists := inRondo[ticket.number]
+		if exists != ticket.isOpen() {
+			return fmt.Errorf("%+v has a conversation: %t", *ticket, exists)
+		}
+		if !exists {
+			continue
+		}
+		if person := w.System.AssigneeOf(ticket.number); person != TeamGroup {
+			people[ticket] = person
+		}
+		if err := w.checkTicket(ticket, people[ticket], got, hasFreeSlot); err != nil {
+			return fmt.Errorf("%w: %+v is with %q, and has the conversation %+v", err, *ticket, people[ticket], got)
+		}
+		if got.Assignee != "" && !ticket.snoozed {
+			wantSlots[got.Assignee]++
+		}
+	}
+	maps.DeleteFunc(slots, func(_ string, count int) bool { return count == 0 })
+	if !maps.Equal(slots, wantSlots) {
+		return fmt.Errorf("got the slots %v, want %v", slots, wantSlots)
+	}
+	for ticket, person := range people {
+		ticket.person = person
+		ticket.mayBeHeld = ticket.mayBeHeld && person == ""
+	}
+	return nil
+}
+
+func (w *Week) checkTicket(t *storyTicket, person string, got TicketInRondo, hasFreeSlot bool) error {
+	if got.State == "external" {
+		got.Assignee = Developer
+	}
+	switch {
+	case t.person != "" && person != t.person:
+		return errors.New("it was taken from its person")
+	case got.Assignee != person:
+		return errors.New("the assignees differ")
+	case person != "" && person == w.leaver:
+		return errors.New("it was not handed over")
+	case got.IsSnoozed != t.snoozed, got.IsLabelled != t.labelled, w.System.ShowsReplies && got.IsReplied != t.replied:
+		return errors.New("a change was not followed")
+	case got.Waits != (person == "" && !t.snoozed):
+		return errors.New("the list of waiting customers is wrong")
+	case got.Waits && (got.State != "waiting" || hasFreeSlot) && (got.State != "held" || !t.mayBeHeld):
+		return errors.New("it is not routed")
+	default:
+		return nil
+	}
+}

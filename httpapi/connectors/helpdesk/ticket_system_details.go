@@ -1,0 +1,134 @@
+package helpdesk
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/connectors"
+)
+
+// TicketDetails is what only a description reads from a ticket.
+type TicketDetails struct {
+	Groups        []string          // all values of ticket.group
+	Attributes    map[string]string // "" if the ticket has no such value
+	Project       string
+	Replied       time.Time // zero if unknown
+	IsPrivate     bool
+	HasNoCustomer bool // although the description has customers, so nobody can be replied to
+	IsWithTeam    bool // the assignee is the team's group
+
+	coAssignees []string // those who stay when Rondo replaces the assignee
+}
+
+// Details returns the zero value unless c was read from a TicketSystem.
+func (c Conversation) Details() TicketDetails {
+	if c.details == nil {
+		return TicketDetails{}
+	}
+	return *c.details
+}
+
+// parseAssignee returns the first assignee who is an agent, or else the first.
+func (s *TicketSystem) parseAssignee(item connectors.JSONValue) (assignee string, coAssignees []string) {
+	all := item.TextsAt(s.description.Ticket["assignee"])
+	all = slices.DeleteFunc(all, func(id string) bool { return slices.Contains(s.description.Nobody, id) })
+	if len(all) == 0 {
+		return "", nil
+	}
+	at := 0
+	if len(all) > 1 && s.IsAgent != nil {
+		at = max(0, slices.IndexFunc(all, s.IsAgent))
+	}
+	assignee = all[at]
+	others := slices.Delete(all, at, at+1)
+	return assignee, slices.DeleteFunc(others, func(id string) bool { return s.IsAgent == nil || s.IsAgent(id) || s.isTeamGroup(id) })
+}
+
+func (s *TicketSystem) isTeamGroup(assignee string) bool {
+	return slices.ContainsFunc(s.teamGroups, func(group string) bool { return strings.EqualFold(group, assignee) })
+}
+
+func (s *TicketSystem) parseDetails(item connectors.JSONValue, assignee string) *TicketDetails {
+	pointers := s.description.Ticket
+	details := &TicketDetails{
+		Groups:     item.TextsAt(pointers["group"]),
+		Attributes: map[string]string{},
+		Project:    item.TextAt(pointers["project"]),
+		Replied:    item.LatestTimeAt(pointers["replied"]),
+		IsPrivate:  item.IsTrueAt(pointers["private"]),
+		IsWithTeam: assignee != "" && (s.isTeamGroup(assignee) || s.isTeamGroup(item.TextAt(pointers["assignee_name"]))),
+	}
+	for name, pointer := range s.description.Attributes {
+		details.Attributes[name] = JoinValues(item.TextsAt(pointer))
+	}
+	return details
+}
+
+// JoinValues returns the attribute that holds as many of the values as fit.
+func JoinValues(values []string) (joined string) {
+	for _, value := range values {
+		longer := store.SanitizeText(value, store.MaxAttributeRunes)
+		if joined != "" {
+			longer = joined + store.TicketValueSeparator + longer
+		}
+		if utf8.RuneCountInString(longer) <= store.MaxAttributeRunes {
+			joined = longer
+		}
+	}
+	return joined
+}
+
+func splitSetting(setting string) (values []string) {
+	for value := range strings.SplitSeq(setting, ",") {
+		if trimmed := strings.TrimSpace(value); trimmed != "" {
+			values = append(values, trimmed)
+		}
+	}
+	return values
+}
+
+// ReportsReplies reports whether tickets have the time of their last reply.
+func (s *TicketSystem) ReportsReplies() bool { return s.description.Ticket["replied"] != "" }
+
+// ReportsReplies is TicketSystem.ReportsReplies for a connector's settings. It parses nothing, because lists ask for every row.
+func ReportsReplies(setting func(name string) string) bool {
+	text := cmp.Or(setting(DescriptionSetting), ReadyDescription(setting(ProviderSetting)))
+	return setting(RepliesSetting) == "" && repliedPointer.MatchString(text)
+}
+
+var repliedPointer = regexp.MustCompile(`"replied"\s*:\s*"/`)
+
+// TicketAddress is equal for two systems if an id means the same ticket in both.
+func (s *TicketSystem) TicketAddress() string {
+	const sample = "ticket-id"
+	read, _ := s.newRequest(s.description.Read, ticketValues(sample), nil) // the description is valid
+	address, _, _ := strings.Cut(read.path, "?")
+	if !strings.Contains(address, sample) || s.description.Read.uses(ProjectSetting) {
+		address = fmt.Sprintf("%s %s", read.path, read.body)
+	}
+	return strings.ToLower(s.api.base + address)
+}
+
+// A Project is a project's id, as in ticket.project, and that of its parent or "".
+type Project struct{ ID, Parent string }
+
+// ReadProject reads the project with an id or a name. It returns the zero value if the description has no projects.
+func (s *TicketSystem) ReadProject(ctx context.Context, name string) (Project, error) {
+	d := s.description.Project
+	if d.Path == "" || name == "" {
+		return Project{}, nil
+	}
+	var response connectors.JSONValue
+	r, err := s.newRequest(requestTemplate{Path: d.Path}, placeholderValues{ProjectSetting: name}, &response)
+	if err == nil {
+		err = s.api.read(ctx, r)
+	}
+	return Project{ID: response.TextAt(d.ID), Parent: response.TextAt(d.Parent)}, err
+}

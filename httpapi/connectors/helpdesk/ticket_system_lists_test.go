@@ -1,0 +1,99 @@
+package helpdesk
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+)
+
+// A scriptedServer answers with its bodies in turn, and then starts again.
+type scriptedServer struct{ bodies, requests []string }
+
+// RoundTrip implements http.RoundTripper.
+func (s *scriptedServer) RoundTrip(r *http.Request) (*http.Response, error) {
+	w := httptest.NewRecorder()
+	fmt.Fprint(w, s.bodies[len(s.requests)%len(s.bodies)])
+	request := []byte(r.URL.RawQuery)
+	if r.Body != nil {
+		request, _ = io.ReadAll(r.Body)
+	}
+	s.requests = append(s.requests, string(request))
+	return w.Result(), nil
+}
+
+func (s *scriptedServer) open(t *testing.T, replacements ...string) *TicketSystem {
+	t.Helper()
+	system := new(describedServer).open(t, replacements...)
+	system.api.client = &http.Client{Transport: s}
+	return system
+}
+
+func pageWithTicket(id, next string) string {
+	return fmt.Sprintf(`{"tickets":[%s],"next":%q}`, strings.Replace(describedTicket, "12", id, 1), next)
+}
+
+func TestNextDecidesWhereAListEnds(t *testing.T) {
+	for paging, want := range map[string]string{
+		`?s={{since.unix}}&page={{page}}"`:                           "[s=5&page=1 s=5&page=2]",
+		`?s={{since.unix}}&t={{next}}"`:                              "[s=5 s=5&t=a%26b]",
+		`?t={{next}}&s={{since.unix}}"`:                              "[s=5 t=a%26b&s=5]",
+		`?s={{since}}", "method": "POST", "body": {"t": "{{next}}"}`: `[{"t":null} {"t":"a`,
+	} {
+		server := &scriptedServer{bodies: []string{pageWithTicket("1", "a&b"), pageWithTicket("2", "")}}
+		system := server.open(t, `?updated_since={{since}}&page={{page}}"`, paging+`, "next": "/next"`)
+		list, err := system.ListChanged(t.Context(), time.Unix(5, 0))
+		wantTextIn(t, fmt.Sprint(len(list), err, server.requests), "2 <nil> "+want)
+	}
+}
+
+func TestRepeatedPagesEndSoon(t *testing.T) {
+	for _, bodies := range [][]string{
+		{pageWithTicket("1", "more")},
+		{pageWithTicket("1", "more"), pageWithTicket("2", "more"), pageWithTicket("3", "more")},
+		{`{"tickets":[],"next":"more"}`},
+	} {
+		server := &scriptedServer{bodies: bodies}
+		_, err := server.open(t, `{{page}}"`, `{{next}}", "next": "/next"`).ListChanged(t.Context(), time.Time{})
+		wantTextIn(t, err, "the pages repeat")
+		if got := len(server.requests); got > 8 {
+			t.Errorf("got %d requests, want at most 8", got)
+		}
+	}
+}
+
+func TestInspectionReadsASecondPage(t *testing.T) {
+	for list, parameter := range map[string]string{"open": "open&page", "changed": "{{since}}&page"} {
+		_, err := new(describedServer).open(t, parameter, parameter+"_number").Inspect(t.Context())
+		wantTextIn(t, err, list+": the pages repeat")
+	}
+}
+
+func TestReassignmentKeepsAssigneesWhoAreNoAgents(t *testing.T) {
+	withOwners := func(owners string) string {
+		return `{"ticket":` + strings.Replace(describedTicket, `{"id":7}`, owners, 1) + "}"
+	}
+	server := &scriptedServer{bodies: []string{withOwners(`["dev","ana"]`), "{}", withOwners(`["dev","ben"]`)}}
+	system := server.open(t, "/owner/id", "/owner/*", "assignee.number", "assignees")
+	system.IsAgent = func(user string) bool { return user != "dev" }
+	ticket, _ := system.Conversation(t.Context(), "12")
+	wantTextIn(t, ticket.Assignee, "ana")
+	wantTextIn(t, system.Assign(t.Context(), ticket, "ben"), "<nil>")
+	wantTextIn(t, server.requests[1], `["ben","dev"]`)
+}
+
+func TestCopiesOfReleasedDescriptionsGetCorrections(t *testing.T) {
+	edit := strings.NewReplacer(`"closed": [`, `"closed": ["done", `, `"title": "`, `"title": "/own`).Replace
+	for _, name := range ReadyDescriptions() {
+		released, _ := releasedFiles.ReadFile("released/" + name + ".json")
+		wantTextIn(t, ValidateDescription(string(released)), "<nil>")
+		got, want := decodeObject(withCorrections(edit(string(released)))), decodeObject(edit(ReadyDescription(name)))
+		if !reflect.DeepEqual(got, want) {
+			t.Errorf("%s: got %v, want %v", name, got, want)
+		}
+	}
+}

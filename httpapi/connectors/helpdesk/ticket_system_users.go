@@ -1,0 +1,120 @@
+package helpdesk
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/connectors"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
+)
+
+// UseAgentsOf tells the system about Rondo's agents.
+func (s *TicketSystem) UseAgentsOf(latest func() *store.State, connector store.Connector) {
+	s.AgentEmails = func() []string { return AgentEmails(latest()) }
+	s.namedAccounts = func() map[string]store.AgentID { return NamedAccounts(latest(), connector) }
+	s.IsAgent = func(user string) bool {
+		view := latest()
+		desk, _ := view.HelpDesks.Get(connector.Handle)
+		account, _ := desk.AgentByID(user)
+		_, isAgent := view.AgentOfAccount(account)
+		return isAgent
+	}
+}
+
+// NamedAccounts returns the agents by the value of the connector's agent_field. A value that two agents have names neither.
+func NamedAccounts(v *store.State, connector store.Connector) map[string]store.AgentID {
+	field := connector.Setting(AgentFieldSetting)
+	if field == "" {
+		return nil
+	}
+	named := map[string]store.AgentID{}
+	for agent := range v.Agents.AscendByID("") {
+		account := store.SanitizeText(store.AttributeValue(agent.Fields, field), store.MaxNameRunes)
+		if _, isTaken := named[account]; isTaken {
+			named[account] = ""
+		} else {
+			named[account] = agent.ID
+		}
+	}
+	maps.DeleteFunc(named, func(account string, agent store.AgentID) bool { return account == "" || agent == "" })
+	return named
+}
+
+// Agents implements Desk. It leaves out locked users. Where no list can confirm the accounts that agents name, they count as usable.
+func (s *TicketSystem) Agents(ctx context.Context) ([]Agent, error) {
+	var emails []string
+	if s.AgentEmails != nil {
+		emails = s.AgentEmails()
+	}
+	var named map[string]store.AgentID
+	if s.namedAccounts != nil {
+		named = s.namedAccounts()
+	}
+	users, err := s.listUsers(ctx, emails)
+	f, failed := errors.AsType[*provider.Failure](err)
+	if failed && (named == nil || f.Reason != provider.Forbidden) {
+		return nil, err
+	}
+	isComplete := !failed && s.description.Users.Path != "" && !s.description.Users.uses("agent_emails")
+	for _, account := range slices.Sorted(maps.Keys(named)) {
+		if at := slices.IndexFunc(users, func(user Agent) bool { return strings.EqualFold(user.ID, account) }); at >= 0 {
+			users[at].Agent = named[account]
+		} else if !isComplete {
+			users = append(users, Agent{ID: account, Name: account, Agent: named[account]})
+		}
+	}
+	var agents, others []Agent // the others come last, because the caller may keep only the start of the list
+	for _, user := range users {
+		if _, hasEmail := slices.BinarySearch(emails, strings.ToLower(user.Email)); hasEmail || user.Agent != "" {
+			agents = append(agents, user)
+		} else {
+			others = append(others, user)
+		}
+	}
+	return append(agents, others...), nil
+}
+
+func (s *TicketSystem) listUsers(ctx context.Context, emails []string) (users []Agent, err error) {
+	if s.description.Users.Path == "" {
+		return nil, nil
+	}
+	pointers := s.description.User
+	for page := ""; ; {
+		items, next, err := s.readPage(ctx, listing{"users", s.description.Users, emailValues(emails), pointers["id"]}, page)
+		if err != nil {
+			return nil, err
+		}
+		for _, item := range slices.DeleteFunc(items, s.isLocked) {
+			user := Agent{ID: item.TextAt(pointers["id"]), Email: item.TextAt(pointers["email"])}
+			user.Name = cmp.Or(item.TextAt(pointers["name"]), user.ID)
+			if user.ID == "" || store.SanitizeText(user.ID, store.MaxNameRunes) != user.ID {
+				return nil, descriptionFailure("user.id (%s) finds no usable value in the list of users", pointers["id"])
+			}
+			users = append(users, user)
+		}
+		if next == "" {
+			return users, nil
+		}
+		page = next
+	}
+}
+
+func (s *TicketSystem) isLocked(user connectors.JSONValue) bool {
+	pointers := s.description.User
+	return user.IsTrueAt(pointers["locked"]) || user.TextAt(pointers["active"]) != "" && !user.IsTrueAt(pointers["active"])
+}
+
+// CheckCredential fails unless the system still lists users. Some systems answer an expired token with empty lists, and
+// others with what is public.
+func (s *TicketSystem) CheckCredential(ctx context.Context) error {
+	users, err := s.Agents(ctx)
+	if err == nil && len(users) == 0 {
+		return descriptionFailure("users: the list is empty; check that api_token is valid, and that agents have accounts")
+	}
+	return err
+}
