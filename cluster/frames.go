@@ -94,6 +94,8 @@ type ProcessInfo struct {
 
 	Problems []NodeProblem `cbor:"290,keyasint,omitempty"`
 
+	ServesURL *bool `cbor:"291,keyasint,omitempty"` // see SetServesURL
+
 	Memory MemoryUsage `cbor:"210,keyasint,omitempty"`
 
 	Stop stopIntent `cbor:"211,keyasint,omitempty"`

@@ -90,6 +90,7 @@ type statusCallbacks struct {
 	shared      atomic.Pointer[map[string]string]
 	notices     atomic.Pointer[[]string]
 	problems    atomic.Pointer[[]NodeProblem]
+	servesURL   atomic.Pointer[bool]
 	stop        atomic.Pointer[stopIntent]
 	replication func() []ReplicationReport
 	tailGuard   *lostTailGuard
@@ -122,6 +123,9 @@ type NodeProblem struct {
 
 // SetProblems sets the problems in this node's status. The slice must not be modified afterwards.
 func (g *Group) SetProblems(problems []NodeProblem) { g.overview.sources.problems.Store(&problems) }
+
+// SetServesURL sets whether this node reports that it can serve the public URL. nil means that it cannot tell.
+func (g *Group) SetServesURL(serves *bool) { g.overview.sources.servesURL.Store(serves) }
 
 // stats describes this node.
 func (o *statusReporter) stats() Stats {
@@ -167,6 +171,7 @@ func (o *statusReporter) memberStats() memberStats {
 	if problems := o.sources.problems.Load(); problems != nil {
 		more.Problems = *problems
 	}
+	more.ServesURL = o.sources.servesURL.Load()
 	if intent := o.sources.stop.Load(); intent != nil {
 		more.Stop = *intent
 		more.Notices = append(more.Notices, intent.notices()...)

@@ -1,6 +1,9 @@
 package fsm
 
-import "github.com/rondohq/rondo/fsm/store"
+import (
+	"github.com/rondohq/rondo/fsm/feature"
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 const maxPublicURLRunes = 500
 
@@ -29,6 +32,11 @@ func (c PutPublicURL) apply(tx *Tx) (store.Result, error) {
 	old := tx.Settings.Public
 	if old.URL == c.URL && old.AfterResume == "" {
 		return store.Result{}, nil
+	}
+	if tx.Has(feature.PublicSite) {
+		if err := tx.keepPreviousName(c.URL); err != nil {
+			return store.Result{}, err
+		}
 	}
 	tx.Settings.Public = store.PublicURL{URL: c.URL, Revision: tx.Seq}
 	return store.Result{Created: old.Revision == 0}, nil

@@ -337,6 +337,11 @@ const (
 	TicketHolders Feature = 14 // The leader reports who has a polled ticket, whether it is still listed, and how its replies are seen.
 )
 
+// Level 14: the public URL on every node.
+const (
+	PublicSite Feature = 14 // The nodes share their public certificates, and a renamed cluster keeps its previous names.
+)
+
 // Level 14: signing in.
 const (
 	PasswordResets Feature = 14 // People can reset their own password.

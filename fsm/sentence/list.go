@@ -509,4 +509,6 @@ var sentences = []CatalogEntry{
 	498: {Text: "this request would grant the permission %s, which token %q does not have; ask an admin"},
 	499: {Text: "the contact already has %d custom fields; remove one first"},
 	500: {Text: "a live position requires an index"},
+	501: {Text: "another node has locked or changed the public certificates"},
+	502: {Text: "the limit of %d previous names has been reached; run rondo cluster url --retire NAME first"},
 }

@@ -38,7 +38,7 @@ var requestReaders = indexByCommand([]commandGroup{
 	{nil, `schedule.extend team.zone_refresh account_settings.put outgoing.resume changes.make`},
 	// These do not affect routing.
 	{nil, `term.begin node.announce node.forget node_settings.note checkpoint.begin checkpoint.report regions.prefer limits.put hosts.put cluster.purge
-		public_url.put
+		public_url.put previous_name.retire previous_name.note acme_storage.put
 		primary_site.set inactive_retention.put concession.offer concession.commit concession.withdraw
 		retention.put retention.forget history_retention.put report_settings.put numbering.put addresses.read history.key_put history.checkpoint_put
 		contact.follow contact.unfollow conversation.follow conversation.unfollow conversation.note notifications.read agent.preferences_put

@@ -125,6 +125,8 @@ type Meta struct {
 
 	Signing HistorySigning `cbor:"210,keyasint,omitzero" since:"10"`
 
+	Site *PublicSite `cbor:"291,keyasint,omitempty" since:"14"` // see State.PublicSite
+
 	InactiveSweep InactiveSweep `cbor:"245,keyasint,omitzero" since:"11"`
 
 	Work       Work       `cbor:"250,keyasint,omitzero" since:"13"`
@@ -150,6 +152,8 @@ type Settings struct {
 
 	Regions PreferredRegions `cbor:"31,keyasint,omitzero" since:"5"`
 
+	RestrictSupervisors bool `cbor:"33,keyasint,omitempty" since:"6"` // inbox access lists apply to supervisors
+
 	RestrictAgents bool `cbor:"150,keyasint,omitempty" since:"10"` // see fsm.rejectActionAffectingColleagues
 	IsolateInboxes bool `cbor:"151,keyasint,omitempty" since:"12"` // see fsm/access_isolation.go
 	PasswordReset  bool `cbor:"152,keyasint,omitempty" since:"14"` // see fsm/access_password_reset.go
@@ -158,8 +162,7 @@ type Settings struct {
 
 	Reports ReportSettings `cbor:"55,keyasint,omitzero" since:"7"`
 
-	RestrictSupervisors bool             `cbor:"33,keyasint,omitempty" since:"6"` // inbox access lists apply to supervisors
-	History             HistoryRetention `cbor:"35,keyasint,omitzero" since:"6"`
+	History HistoryRetention `cbor:"35,keyasint,omitzero" since:"6"`
 
 	Egress Egress `cbor:"190,keyasint,omitzero" since:"10"`
 

@@ -53,7 +53,11 @@ func (j joinMachine) runRondo(code int, args ...string) (stdout, stderr string) 
 	if args[0] == "init" || args[0] == "join" {
 		args = append([]string{args[0], "--address", "127.0.0.1", "--port", strconv.Itoa(j.port), "--node-id", j.id}, args[1:]...)
 	}
-	p := startProcess(j.t, "rondo "+args[0], []string{"RONDO_NODE_CONFIG=" + j.path("rondo.toml")}, rondoBinary, args...)
+	env := []string{"RONDO_NODE_CONFIG=" + j.path("rondo.toml")}
+	if args[0] == "cluster" && args[1] == "url" {
+		env = append(env, "HTTPS_PROXY=http://"+j.api) // so that the probe of a new URL stays on this machine
+	}
+	p := startProcess(j.t, "rondo "+args[0], env, rondoBinary, args...)
 	if got := p.wait(j.t, timeout); got != code {
 		j.t.Fatalf("rondo %s on %s exits with %d, want %d:\n%s%s", strings.Join(args, " "), j.id, got, code, p.stdout, p.stderr)
 	}

@@ -117,7 +117,7 @@ func (b *backend) Changed() <-chan struct{} { return b.group.Changed() }
 // Nodes implements httpapi.Cluster.
 func (b *backend) Nodes(ctx context.Context) ([]httpapi.NodeStatus, error) {
 	var list []httpapi.NodeStatus
-	for _, n := range b.group.Nodes(ctx) {
+	for _, n := range addSoleServerProblem(b.group.Nodes(ctx)) {
 		role := "nonvoter"
 		if n.Voter {
 			role = "voter"

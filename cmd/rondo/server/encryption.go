@@ -19,7 +19,7 @@ import (
 type portCertificates struct {
 	config        Config
 	http, cluster *tlsfiles.Source
-	public        publicCertificate
+	public        *publicCertificate
 }
 
 // loadPortCertificates loads the configured TLS files. The node id must already be resolved.
@@ -78,7 +78,7 @@ func (e portCertificates) reloadChangedFiles() {
 	for _, source := range e.sourcesByPort() {
 		source.Reload()
 	}
-	if e.public.acme != nil {
+	if e.public != nil && e.public.acme != nil {
 		e.public.acme.RetryNow()
 	}
 }

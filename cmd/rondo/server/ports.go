@@ -59,6 +59,7 @@ func (c *Config) addresses() []addressSetting {
 		{"cluster.listen", c.Cluster.Listen, true},
 		{"gossip.listen", c.Gossip.Listen, true},
 		{"public.listen", c.Public.Listen, true},
+		{"public.redirect_listen", c.Public.RedirectListen, true},
 		{"http.advertise", c.HTTP.Advertise, false},
 		{"cluster.advertise", c.Cluster.Advertise, false},
 		{"gossip.advertise", c.Gossip.Advertise, false},

@@ -65,7 +65,7 @@ func (f *problemFinder) describeAnonymousRequests(v *store.State, now time.Time)
 
 func (f *problemFinder) describeCertificates(v *store.State, now time.Time) string {
 	certificates := f.config.certificates
-	faults := certificates.public.listFaults(hostOfURL(v.Settings.Public.URL), now)
+	faults := certificates.public.listFaults(v, now)
 	faults = append(faults, certificates.expiryWarnings(tlsfiles.WarningPeriod, now)...)
 	if len(faults) == 0 {
 		return ""
@@ -124,5 +124,5 @@ func (f *problemFinder) listNotices(v *store.State) (notices []string) {
 		notices = append(notices, "Nobody is notified of the server's problems. That needs an smtp or slack connector, "+
 			"and an admin with an email address (/manual/one-server#problems).")
 	}
-	return notices
+	return append(notices, f.config.certificates.public.listNotices()...)
 }

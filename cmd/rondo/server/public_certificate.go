@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"fmt"
 	"net"
+	"net/http"
 	"slices"
+	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -15,6 +17,8 @@ import (
 	"github.com/rondohq/rondo/cluster"
 	"github.com/rondohq/rondo/cmd/rondo/internal/acmecert"
 	"github.com/rondohq/rondo/cmd/rondo/internal/tlsfiles"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/auth/keyring"
 )
 
 // Invariant: nothing that happens to the public certificate stops the node or its CLI. Without a public certificate,
@@ -22,83 +26,156 @@ import (
 
 const publicURLCheckInterval = time.Second
 
-// A publicCertificate is the certificate for the cluster's public URL.
+// A publicCertificate serves the certificates for the cluster's public URL and its previous names.
 type publicCertificate struct {
-	source *tlsfiles.Source  // nil if none is configured
-	acme   *acmecert.Manager // nil unless it writes the source's file
+	config Config
+	files  *tlsfiles.Source  // nil without public.tls_cert
+	acme   *acmecert.Manager // nil if neither files nor ACME are configured
 	port   int
+
+	redirects     *http.Server // nil unless public.redirect_listen is open
+	redirectError error
+
+	group        atomic.Pointer[cluster.Group] // nil until the node has opened
+	storageError atomic.Pointer[error]
 }
 
 func (c *Config) publicFiles() tlsfiles.Files {
-	certificate := tlsfiles.File{Setting: "public.tls_cert", Path: c.Public.Cert}
-	if c.Public.AcceptTerms {
-		certificate = tlsfiles.File{Setting: "public.acme_directory", Path: acmecert.CertificatePath(c.DataDir, c.Public.directory())}
+	return tlsfiles.Files{
+		Certificate: tlsfiles.File{Setting: "public.tls_cert", Path: c.Public.Cert},
+		Key:         tlsfiles.File{Setting: "public.tls_key", Path: cmp.Or(c.Public.Key, c.Public.Cert)},
 	}
-	key := tlsfiles.File{Setting: "public.tls_key", Path: cmp.Or(c.Public.Key, certificate.Path)}
-	return tlsfiles.Files{Certificate: certificate, Key: key}
 }
 
-// HasPublicCertificate reports whether the node has a valid public certificate for host.
+// HasPublicCertificate reports whether the node has a valid public certificate for host. With ACME, only the CA's counts.
 func (c *Config) HasPublicCertificate(host string) bool {
-	loaded, err := c.publicFiles().Read(time.Now())
+	files := c.publicFiles()
+	if c.Public.AcceptTerms {
+		files.Certificate.Path = acmecert.CertificatePath(c.DataDir, c.Public.directory())
+		files.Key.Path = files.Certificate.Path
+	}
+	loaded, err := files.Read(time.Now())
 	return err == nil && loaded.Certificate != nil && loaded.Certificate.Leaf.VerifyHostname(host) == nil
 }
 
-func openPublicCertificate(c Config, logger hclog.Logger) (p publicCertificate, err error) {
-	files := c.publicFiles()
-	if files.Certificate.Path == "" {
-		return p, nil
-	}
+func openPublicCertificate(c Config, logger hclog.Logger) (*publicCertificate, error) {
+	p := &publicCertificate{config: c}
 	address, err := net.ResolveTCPAddr("tcp", cmp.Or(c.Public.Listen, c.HTTP.Listen))
 	if err != nil {
-		return p, fmt.Errorf("public.listen: %w", err)
+		return nil, fmt.Errorf("listen for the API: %w", err)
 	}
 	p.port = address.Port
-	files.AllowExpired = true
-	p.source, err = tlsfiles.Open(files, nil, logger)
-	if !c.Public.AcceptTerms {
+	options := acmecert.Options{
+		AcceptTerms: c.Public.AcceptTerms, Directory: c.Public.directory(), Email: c.Public.ACMEEmail, DataDir: c.DataDir, Listen: address,
+	}
+	if c.Public.AcceptTerms {
+		roots, err := c.Public.readDirectoryRoots()
 		if err != nil {
-			p.source.Reload() // records the error, and keeps trying
+			return nil, err
 		}
-		return p, nil
+		options.Roots = roots.CAPool
 	}
-	roots, err := c.Public.readDirectoryRoots()
-	if err != nil {
-		return p, err
+	if c.Public.Cert != "" {
+		files := c.publicFiles()
+		files.AllowExpired = true
+		if p.files, err = tlsfiles.Open(files, nil, logger); err != nil && !c.Public.AcceptTerms {
+			p.files.Reload() // records the error, and keeps trying
+		}
 	}
-	p.acme = acmecert.New(acmecert.Options{
-		Directory: c.Public.directory(), Roots: roots.CAPool, Email: c.Public.ACMEEmail, DataDir: c.DataDir, Listen: address,
-	})
+	var plain net.Listener
+	if c.Public.RedirectListen != "" {
+		plain, p.redirectError = net.Listen("tcp", c.Public.RedirectListen)
+	}
+	if plain != nil {
+		options.HTTPPort = plain.Addr().(*net.TCPAddr).Port
+		defer p.serveRedirects(plain, logger) // once p is complete
+	}
+	if c.Public.AcceptTerms || p.files != nil {
+		p.acme = acmecert.New(options)
+	}
 	return p, nil
 }
 
-func (p publicCertificate) close() {
-	if p.acme != nil {
-		p.acme.Close()
+func (p *publicCertificate) close() {
+	if p.redirects != nil {
+		_ = p.redirects.Close() // a redirect changes nothing
 	}
 }
 
 // selectCertificate implements listener.Options.SelectCertificate.
 func (e portCertificates) selectCertificate(hello *tls.ClientHelloInfo) *tls.Certificate {
 	local, _ := hello.Conn.LocalAddr().(*net.TCPAddr)
+	hasPublic := e.public != nil && e.public.acme != nil
 	switch {
-	case acmecert.IsChallenge(hello) && e.public.acme != nil:
-		return e.public.acme.AnswerChallenge(hello)
+	case acmecert.IsChallenge(hello) && hasPublic:
+		return e.public.acme.AnswerTLSChallenge(hello, e.public.readSite().ACME.Challenge)
 	case acmecert.IsChallenge(hello):
 		return nil
 	case slices.Contains(hello.SupportedProtos, tlsfiles.NodeCertificateProtocol) && e.config.Cluster.CAKey != "":
 		return e.cluster.Current().Certificate
-	case e.public.source == nil || local == nil || local.Port != e.public.port:
+	case !hasPublic || local == nil || local.Port != e.public.port:
 		return nil
 	}
-	loaded := e.public.source.Current()
-	if loaded == nil || loaded.Certificate.Leaf.VerifyHostname(cmp.Or(hello.ServerName, local.IP.String())) != nil {
-		return nil
-	}
-	return loaded.Certificate
+	return e.public.findCertificate(cmp.Or(strings.ToLower(hello.ServerName), local.IP.String()), time.Now())
 }
 
-// followPublicURL keeps PublicURLFile and both certificates in step with the cluster's public URL, until ctx ends.
+func (p *publicCertificate) readSite() store.PublicSite {
+	if group := p.group.Load(); group != nil {
+		return group.Latest().PublicSite()
+	}
+	return store.PublicSite{}
+}
+
+// readFiles returns the operator's certificate, or nil.
+func (p *publicCertificate) readFiles() *tlsfiles.Credentials {
+	if p.files == nil {
+		return nil
+	}
+	return p.files.Current()
+}
+
+// findCertificate returns the certificate for host, or nil. After a switch between files and ACME, the former source
+// serves each name for which the chosen one has no valid certificate.
+func (p *publicCertificate) findCertificate(host string, now time.Time) *tls.Certificate {
+	var fromFiles *tls.Certificate
+	if files := p.readFiles(); files != nil && files.Certificate.Leaf.VerifyHostname(host) == nil {
+		fromFiles = files.Certificate
+	}
+	chosen, former := fromFiles, p.acme.Certificate(host)
+	if p.config.Public.AcceptTerms {
+		chosen, former = former, chosen
+	}
+	if !isValidAt(chosen, now) && isValidAt(former, now) {
+		return former
+	}
+	return chosen
+}
+
+func isValidAt(certificate *tls.Certificate, now time.Time) bool {
+	return certificate != nil && now.Before(certificate.Leaf.NotAfter)
+}
+
+// maintain keeps the ACME certificates current until ctx ends.
+func (p *publicCertificate) maintain(ctx context.Context, node peerAdapter, keys *keyring.Keyring) {
+	p.group.Store(node.group)
+	if p.acme == nil {
+		return
+	}
+	storage := &acmeStorage{peers: node, keys: keys}
+	for {
+		if node.group.CaughtUp() {
+			p.storageError.Store(new(storage.maintain(ctx, p.acme, node.group.Latest())))
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(acmecert.CheckInterval):
+		}
+	}
+}
+
+// followPublicURL keeps PublicURLFile, the node's own certificate and its status in step with the cluster's public URL,
+// until ctx ends.
 func (e portCertificates) followPublicURL(ctx context.Context, group *cluster.Group, logger hclog.Logger) {
 	ticker := time.NewTicker(publicURLCheckInterval)
 	defer ticker.Stop()
@@ -118,48 +195,6 @@ func (e portCertificates) followPublicURL(ctx context.Context, group *cluster.Gr
 				logger.Warn("failed to add the public URL to the node's certificate", "error", err)
 			}
 		}
-		if err := e.public.renewIfDue(ctx, hostOfURL(known)); err != nil && ctx.Err() == nil {
-			logger.Warn("failed to obtain the public certificate; retrying later", "error", err)
-		}
+		group.SetServesURL(e.public.canServe(hostOfURL(known), time.Now()))
 	}
-}
-
-func (p publicCertificate) renewIfDue(ctx context.Context, host string) error {
-	if p.acme == nil || host == "" {
-		return nil
-	}
-	var current *x509.Certificate
-	if loaded := p.source.Current(); loaded != nil {
-		current = loaded.Certificate.Leaf
-	}
-	return p.acme.RenewIfDue(ctx, host, current)
-}
-
-// listFaults returns why the certificate is not, or soon will not be, valid for host.
-func (p publicCertificate) listFaults(host string, now time.Time) (faults []string) {
-	if p.source == nil {
-		return nil
-	}
-	if p.acme != nil {
-		if host == "" {
-			return []string{"no public certificate can be obtained until you set the public URL with rondo cluster url"}
-		}
-		if err := p.acme.LastError(); err != nil {
-			faults = append(faults, fmt.Sprintf("the CA has issued no new certificate for %s (%v)", host, err))
-		}
-	}
-	loaded := p.source.Current()
-	if err := p.source.ReloadError(); err != nil {
-		faults = append(faults, err.Error())
-	}
-	if loaded == nil {
-		return faults
-	}
-	if p.acme == nil && host != "" && loaded.Certificate.Leaf.VerifyHostname(host) != nil {
-		faults = append(faults, "public.tls_cert is not valid for "+host)
-	}
-	if expiring := loaded.FirstExpiring(tlsfiles.WarningPeriod, now); expiring != nil {
-		faults = append(faults, expiryWarning("the public certificate", expiring.NotAfter, now))
-	}
-	return faults
 }

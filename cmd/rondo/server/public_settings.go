@@ -20,6 +20,8 @@ type PublicConfig struct {
 	Key        string `toml:"tls_key"`
 	LocalProxy bool   `toml:"local_proxy"`
 
+	RedirectListen string `toml:"redirect_listen"`
+
 	AcceptTerms   bool   `toml:"acme_accept_terms"` // invariant: without it, no CA is contacted
 	ACMEDirectory string `toml:"acme_directory"`
 	ACMECA        string `toml:"acme_ca"`
@@ -29,7 +31,9 @@ type PublicConfig struct {
 var publicSettings = []setting{
 	stringSetting("public.listen", "second listen address of the API, such as :443, which serves the public certificate",
 		func(c *Config) *string { return &c.Public.Listen }),
-	stringSetting("public.tls_cert", "certificate for the public URL (PEM file), instead of ACME; reloaded when the file changes",
+	stringSetting("public.redirect_listen", "listen address, such as :80, that redirects HTTP to the public URL and answers the ACME CA",
+		func(c *Config) *string { return &c.Public.RedirectListen }),
+	stringSetting("public.tls_cert", "certificate for the public URL (PEM file), unless ACME has obtained one; reloaded when it changes",
 		func(c *Config) *string { return &c.Public.Cert }),
 	stringSetting("public.tls_key", "private key of public.tls_cert; default: the same file",
 		func(c *Config) *string { return &c.Public.Key }),
@@ -60,9 +64,6 @@ func (c *Config) checkPublic() (errs []error) {
 	p := c.Public
 	if c.HTTP.Cert == "" && (p.Listen != "" || p.Cert != "" || p.AcceptTerms) {
 		errs = append(errs, errors.New("http.tls_cert is required with [public]; rondo init --url sets up both"))
-	}
-	if p.Cert != "" && p.AcceptTerms {
-		errs = append(errs, errors.New("public.tls_cert and public.acme_accept_terms are both set: use one"))
 	}
 	if p.Key != "" && p.Cert == "" {
 		errs = append(errs, errors.New("public.tls_key requires public.tls_cert, the certificate file"))
@@ -95,7 +96,7 @@ func (c *Config) useCurrentAddress() {
 	for i := range c.Gossip.Join {
 		addresses = append(addresses, &c.Gossip.Join[i])
 	}
-	for _, address := range append(addresses, &c.HTTP.Listen, &c.Public.Listen) {
+	for _, address := range append(addresses, &c.HTTP.Listen, &c.Public.Listen, &c.Public.RedirectListen) {
 		if host, port, _ := net.SplitHostPort(*address); host == configured {
 			*address = net.JoinHostPort(current, port)
 		}

@@ -57,6 +57,7 @@ func AdaptRestoredState(c Config, s *store.State) (notes []string) {
 		public.AfterResume = restored
 		notes = append(notes, "the public URL "+restored+" applies after rondo resume; to set another one, use rondo cluster url")
 	}
+	notes = append(notes, adaptRestoredSite(c, s, hostOfURL(restored))...)
 	if c.Backup.To == nil {
 		note := "backup.to is not set here, so NO backups are taken until you add it to [backup]"
 		if former := s.Settings.Egress.Leader.BackupTo; len(former) > 0 {
@@ -64,5 +65,20 @@ func AdaptRestoredState(c Config, s *store.State) (notes []string) {
 		}
 		notes = append(notes, note)
 	}
+	return notes
+}
+
+// adaptRestoredSite leaves the backup's certificates and previous names only to a cluster that continues under its host.
+func adaptRestoredSite(c Config, s *store.State, restoredHost string) (notes []string) {
+	host := hostOfURL(cmp.Or(s.Settings.Public.URL, s.Settings.Public.AfterResume))
+	if host == restoredHost && !c.IsStagingCopy() {
+		return nil
+	}
+	for _, previous := range s.PublicSite().PreviousNames {
+		if previous.Name != host {
+			notes = append(notes, "the backup's previous name "+previous.Name+" is not served here")
+		}
+	}
+	s.Site = nil
 	return notes
 }

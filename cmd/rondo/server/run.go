@@ -130,10 +130,12 @@ func runNode(ctx context.Context, c Config, version string, log *logQueue, sup S
 	if err != nil {
 		return errors.Join(fmt.Errorf("build the API: %w", err), port.Close(), node.Close())
 	}
-	startKeyFetcher(stopping, peerAdapter{node.Group(), store.NodeID(c.NodeID)}, trusted.Keys, registry)
+	peers := peerAdapter{node.Group(), store.NodeID(c.NodeID)}
+	startKeyFetcher(stopping, peers, trusted.Keys, registry)
+	go certificates.public.maintain(stopping, peers, trusted.Keys)
 	startBackgroundJobs(stopping, b, outgoing, reload, sup)
 	go reportNotices(stopping, node.Group(), reload, log, problems)
-	startup.switchTo(handler)
+	startup.switchTo(watchPublicNames(stopping, peers, handler))
 	announceReady(c, b, version, logger, sup.Ready)
 
 	stop := ctx.Done()

@@ -27,9 +27,19 @@ var publicURLRoutes = []rest.Route{
 		Action: rest.BodyAction[fsm.PutPublicURL, publicURLView](putPublicURL),
 		RouteDoc: rest.RouteDoc{
 			ID: "putPublicUrl", Summary: "Set the public URL", Tag: "cluster", Statuses: rest.OKOrCreated,
-			Description: "The URL is the default for invitations, forms, connectors' webhook URLs, notifications and single sign-on.",
-			Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
+			Description: "The URL is the default for invitations, forms, connectors' webhook URLs, notifications and single sign-on. " +
+				"The host of the former URL becomes one of at most 10 previous names.",
+			Rejections:  []store.RejectionReason{store.LimitReached, store.NotPermitted, store.UpgradeUnfinished},
 			ExamplePath: "/v1/cluster/url", ExampleBody: `{"url":"https://rondo.example.com"}`,
+		},
+	},
+	{
+		Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/cluster/url/previous-names/{id}", Permission: "access.write",
+		Action: rest.BodyAction[fsm.RetirePreviousName, publicURLView](retirePreviousName),
+		RouteDoc: rest.RouteDoc{
+			ID: "retirePreviousName", Summary: "Retire a previous name", Tag: "cluster",
+			Description: "The nodes delete the name's ACME certificate, so forms and links that still use the name stop working.",
+			Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		},
 	},
 }
@@ -38,12 +48,26 @@ var publicURLRoutes = []rest.Route{
 type publicURLView struct {
 	URL      *string `json:"url"`      // The URL, without a trailing slash; null if it is not set.
 	Revision uint64  `json:"revision"` // Increases with every change to this resource.
+
+	// The hosts of earlier URLs, which the nodes serve until you retire them. Omitted if there are none.
+	PreviousNames []previousNameView `json:"previous_names,omitempty"`
+}
+
+// A previousNameView is the host of an earlier public URL.
+type previousNameView struct {
+	Name string `json:"name"` // The host name.
+	// When a form or another delivery last arrived under the name, to within an hour; null if none has since the rename.
+	LastDeliveryAt render.Timestamp `json:"last_delivery_at"`
 }
 
 func (v publicURLView) RevisionNumber() uint64 { return v.Revision }
 
 func viewPublicURL(v *store.State) publicURLView {
-	return publicURLView{render.OrNull(v.Settings.Public.URL), v.Settings.Public.Revision}
+	view := publicURLView{URL: render.OrNull(v.Settings.Public.URL), Revision: v.Settings.Public.Revision}
+	for _, previous := range v.PublicSite().PreviousNames {
+		view.PreviousNames = append(view.PreviousNames, previousNameView{previous.Name, render.FormatTimestamp(previous.DeliveredMs)})
+	}
+	return view
 }
 
 func getPublicURL(a *rest.API, c *rest.Request) (rest.Response, error) {
@@ -69,6 +93,16 @@ func putPublicURL(a *rest.API, c *rest.Request) (rest.Response, error) {
 		command.URL = parsed.String()
 	}
 	c.AuditDetail = command.URL
+	return rest.ProposeAndRender(a, c, command, func(d rest.Applied) (publicURLView, error) { return viewPublicURL(d.State), nil })
+}
+
+var retirePreviousNameInput = rest.NewCommandInput[fsm.RetirePreviousName]()
+
+func retirePreviousName(a *rest.API, c *rest.Request) (rest.Response, error) {
+	command, err := retirePreviousNameInput.Decode(c)
+	if err != nil {
+		return rest.Response{}, err
+	}
 	return rest.ProposeAndRender(a, c, command, func(d rest.Applied) (publicURLView, error) { return viewPublicURL(d.State), nil })
 }
 

@@ -104,6 +104,11 @@ var adviceByCode = map[string]advice{
 		en:    "Customers' data is open to anyone.",
 		de:    "Die Daten der Kunden sind für jeden zugänglich.",
 	},
+	"url_on_one_node": {
+		title: "The public URL depends on one node",
+		en:    "If that node fails, customers cannot send forms, and agents cannot open the console.",
+		de:    "Fällt dieser Knoten aus, können Kunden keine Formulare senden und Agenten die Konsole nicht öffnen.",
+	},
 	"certificate_not_renewing": {
 		title: "A certificate is not renewing",
 		en:    "Once it has expired, customers and agents may be unable to connect.",

@@ -2,6 +2,8 @@ package cli
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"net/http"
 
@@ -10,6 +12,18 @@ import (
 
 // PublicURLPath is the route of the cluster's public URL.
 const PublicURLPath = "/v1/cluster/url"
+
+// A response to FingerprintPath, which needs no sign-in, has the cluster's fingerprint in FingerprintHeader.
+const (
+	FingerprintPath   = "/livez"
+	FingerprintHeader = "Rondo-Cluster-Fingerprint"
+)
+
+// FingerprintCluster returns a value that tells clusters apart without revealing their ids.
+func FingerprintCluster(id string) string {
+	sum := sha256.Sum256([]byte(id))
+	return hex.EncodeToString(sum[:8])
+}
 
 // FetchPublicURL returns the cluster's public URL. It returns "" if there is none, if the release is older, or if the
 // token may not read it.

@@ -66,6 +66,7 @@ export const problems: Texts["problems"] = {
     early_starters: "Die Schichten in {name} beginnen versetzt, daher ist die Verteilung ungleich",
     closed: "{name} ist geschlossen",
     anonymous_proxy_requests: "Besucher erreichen Rondo über einen Proxy ohne Anmeldung",
+    url_on_one_node: "Die öffentliche URL ist nur über den Knoten {name} erreichbar",
     certificate_not_renewing: "Ein Zertifikat des Knotens {name} wird nicht erneuert",
     backups_lost: "Es werden keine Backups mehr erstellt",
     backups_failing: "Backups auf dem Knoten {name} schlagen fehl",

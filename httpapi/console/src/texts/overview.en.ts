@@ -67,6 +67,7 @@ export const problems = {
     early_starters: "Shifts start apart in {name}, so turns are uneven",
     closed: "{name} is closed",
     anonymous_proxy_requests: "Visitors reach Rondo through a proxy without signing in",
+    url_on_one_node: "Only node {name} can serve the public URL",
     certificate_not_renewing: "A certificate of node {name} is not renewing",
     backups_lost: "Backups are no longer being taken",
     backups_failing: "Backups are failing on node {name}",
