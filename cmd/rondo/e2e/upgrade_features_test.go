@@ -57,6 +57,7 @@ var gatedFeatures = []gatedFeature{
 	{11, exerciseLinkApproval},
 	{12, exerciseInboxIsolation},
 	{13, exercisePublicURL},
+	{14, exercisePreviousNames},
 	{14, exercisePasswordReset},
 	{13, exerciseConcession},
 }
