@@ -37,6 +37,9 @@ func (c PutACMEStorage) Validate() error {
 	return check.Err()
 }
 
+// Agents need the console to finish existing work.
+func (PutACMEStorage) allowedOnLowDisk() {}
+
 func (c PutACMEStorage) apply(tx *Tx) (store.Result, error) {
 	site := tx.PublicSite()
 	if site.ACME.Version != c.Version || site.ACME.IsLockedAgainst(c.Node, tx.NowMs) {

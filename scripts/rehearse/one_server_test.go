@@ -100,6 +100,7 @@ func TestOneServer(t *testing.T) {
 	r.moveToNewServer(first, second)
 	runOn(t, second, r.commandsOf("Change the domain name or IP address"))
 	r.awaitResponse("https://leads.example.com/v1/sign-in", adaSignIn, "^200")
+	r.awaitResponse(publicSite+"/v1/sign-in", adaSignIn, "^200")
 }
 
 func (r oneServerRehearsal) restartAt(m *machine.Machine, address string) {

@@ -238,6 +238,29 @@ func TestChangesKeepTheWorkingCertificate(t *testing.T) {
 	}
 }
 
+func TestPreviousNameOutlivesTheOperatorsFiles(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	j := newJoinMachines(t, 1)[0]
+	roots := j.writeSiteCertificate(time.Now())
+	j.runRondo(0, "init", "--url", "https://"+publicName, "--tls-cert", j.path("site.crt"))
+	awaitCopy := func(want error) {
+		eventually(t, "the copy of the certificate", func() error {
+			if _, err := os.Stat(j.path("data/public-certificates/rondo.test.pem")); !errors.Is(err, want) {
+				return errors.Join(errors.New("it is unchanged"), err)
+			}
+			return nil
+		})
+	}
+	awaitCopy(nil)
+	j.kill()
+	j.writeCertificateFor("leads.test", time.Now())
+	j.runRondo(0, "init", "--url", "https://leads.test", "--tls-cert", j.path("site.crt"))
+	j.fetchByPublicName(roots, "/readyz")
+	j.runRondo(0, "cluster", "url", "--retire", "https://"+publicName)
+	awaitCopy(fs.ErrNotExist)
+}
+
 func TestRestoreOfThePublicCertificate(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
@@ -257,7 +280,7 @@ func TestRestoreOfThePublicCertificate(t *testing.T) {
 		m.runRondo(0, initArguments...)
 		m.runRondo(0, "restore", old.path("backups"), "--replace")
 		m.restart()
-		m.runRondo(0, "cluster", "status", "--wait", "1m")
+		m.runRondo(0, "agent", "create", "cy", "--name", "Cy", "--wait")
 	}
 
 	staging.writeFile("rondo.toml", "admin_hosts = 'off'\nwebhook_hosts = []\n")
@@ -309,7 +332,7 @@ func TestPublicCertificateAcrossUpgradeAndRollback(t *testing.T) {
 		}
 		if step == 2 {
 			m.runRondo(0, "cluster", "status", "--check", "--wait", "1m")
-			m.runRondo(0, "cluster", "finish-upgrade", "--yes")
+			m.runRondo(0, "cluster", "finish-upgrade")
 		}
 		current = m.awaitCertificate(publicName, current)
 	}

@@ -31,12 +31,16 @@ func (j joinMachine) awaitOutput(want string, args ...string) {
 
 // writeSiteCertificate writes site.crt and site.key for rondo.test, from a new CA.
 func (j joinMachine) writeSiteCertificate(issuedAt time.Time) *x509.CertPool {
+	return j.writeCertificateFor("rondo.test", issuedAt)
+}
+
+func (j joinMachine) writeCertificateFor(name string, issuedAt time.Time) *x509.CertPool {
 	j.t.Helper()
 	ca, err := pki.NewCA(issuedAt)
 	if err != nil {
 		j.t.Fatal(err)
 	}
-	names := &x509.Certificate{DNSNames: []string{"rondo.test"}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}}
+	names := &x509.Certificate{DNSNames: []string{name}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}}
 	leaf, err := ca.Sign(names, ca.Key.Public(), issuedAt, issuedAt.AddDate(0, 3, 0))
 	if err != nil {
 		j.t.Fatal(err)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -17,6 +18,7 @@ import (
 	"github.com/rondohq/rondo/cluster"
 	"github.com/rondohq/rondo/cmd/rondo/internal/acmecert"
 	"github.com/rondohq/rondo/cmd/rondo/internal/tlsfiles"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 )
@@ -31,6 +33,7 @@ type publicCertificate struct {
 	config Config
 	files  *tlsfiles.Source  // nil without public.tls_cert
 	acme   *acmecert.Manager // nil if neither files nor ACME are configured
+	kept   *keptCertificates
 	port   int
 
 	redirects     *http.Server // nil unless public.redirect_listen is open
@@ -59,7 +62,7 @@ func (c *Config) HasPublicCertificate(host string) bool {
 }
 
 func openPublicCertificate(c Config, logger hclog.Logger) (*publicCertificate, error) {
-	p := &publicCertificate{config: c}
+	p := &publicCertificate{config: c, kept: loadKeptCertificates(c.DataDir)}
 	address, err := net.ResolveTCPAddr("tcp", cmp.Or(c.Public.Listen, c.HTTP.Listen))
 	if err != nil {
 		return nil, fmt.Errorf("listen for the API: %w", err)
@@ -137,7 +140,7 @@ func (p *publicCertificate) readFiles() *tlsfiles.Credentials {
 // findCertificate returns the certificate for host, or nil. After a switch between files and ACME, the former source
 // serves each name for which the chosen one has no valid certificate.
 func (p *publicCertificate) findCertificate(host string, now time.Time) *tls.Certificate {
-	var fromFiles *tls.Certificate
+	fromFiles := p.kept.find(host)
 	if files := p.readFiles(); files != nil && files.Certificate.Leaf.VerifyHostname(host) == nil {
 		fromFiles = files.Certificate
 	}
@@ -155,7 +158,7 @@ func isValidAt(certificate *tls.Certificate, now time.Time) bool {
 	return certificate != nil && now.Before(certificate.Leaf.NotAfter)
 }
 
-// maintain keeps the ACME certificates current until ctx ends.
+// maintain keeps the certificates current until ctx ends.
 func (p *publicCertificate) maintain(ctx context.Context, node peerAdapter, keys *keyring.Keyring) {
 	p.group.Store(node.group)
 	if p.acme == nil {
@@ -164,7 +167,9 @@ func (p *publicCertificate) maintain(ctx context.Context, node peerAdapter, keys
 	storage := &acmeStorage{peers: node, keys: keys}
 	for {
 		if node.group.CaughtUp() {
-			p.storageError.Store(new(storage.maintain(ctx, p.acme, node.group.Latest())))
+			v := node.group.Latest()
+			err := errors.Join(p.updateKeptCertificates(v), storage.maintain(ctx, p.acme, v))
+			p.storageError.Store(&err)
 		}
 		select {
 		case <-ctx.Done():
@@ -172,6 +177,17 @@ func (p *publicCertificate) maintain(ctx context.Context, node peerAdapter, keys
 		case <-time.After(acmecert.CheckInterval):
 		}
 	}
+}
+
+func (p *publicCertificate) updateKeptCertificates(v *store.State) (err error) {
+	names := listPublicNames(v, time.Now())
+	if files := p.readFiles(); files != nil {
+		err = p.kept.keep(files.Certificate, names)
+	}
+	if !v.Has(feature.PublicSite) { // the names lack the previous ones
+		return err
+	}
+	return errors.Join(err, p.kept.deleteRetired(names))
 }
 
 // followPublicURL keeps PublicURLFile, the node's own certificate and its status in step with the cluster's public URL,

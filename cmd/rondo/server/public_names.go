@@ -17,9 +17,8 @@ import (
 )
 
 const (
-	// previousNameUsePeriod is how long a previous name counts as in use after a delivery. It is as long as the warning
-	// before a certificate expires.
-	previousNameUsePeriod = ExpiryWarningPeriod
+	// previousNameUsePeriod is how long a previous name counts as in use after a delivery.
+	previousNameUsePeriod = 7 * 24 * time.Hour
 
 	previousNameNoteInterval = time.Hour
 )

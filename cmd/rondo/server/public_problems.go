@@ -2,6 +2,7 @@ package server
 
 import (
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -27,7 +28,7 @@ func (p *publicCertificate) listFaults(v *store.State, now time.Time) (faults []
 	} else if host == "" {
 		faults = append(faults, "no public certificate can be obtained until you set the public URL with rondo cluster url")
 	}
-	if err := p.storageError.Load(); err != nil && *err != nil {
+	if err := p.storageError.Load(); err != nil && *err != nil && !errors.Is(*err, errNotCommitted) { // that has its own problem
 		faults = append(faults, fmt.Sprintf("the public certificates cannot be stored (%v)", *err))
 	}
 	if host != "" || !p.config.Public.AcceptTerms {

@@ -29,6 +29,8 @@ const (
 	challengeSpreadPeriod = 2 * time.Second // the longest wait for a node that lags
 )
 
+var errNotCommitted = errors.New("the cluster accepts no writes")
+
 // An acmeStorage keeps the ACME account and the certificates in the replicated state, encrypted. Unlike a connector's secret,
 // they can be replaced, so their key is not among keyring.NeededKeys, and its loss is no problem.
 type acmeStorage struct {
@@ -96,7 +98,7 @@ func (s *acmeStorage) Write(ctx context.Context, update acmecert.Update) (err er
 	}
 	switch rejection, err := commitAsNode(ctx, s.peers, command); {
 	case err != nil:
-		return err
+		return fmt.Errorf("%w: %w", errNotCommitted, err)
 	case rejection != nil && rejection.Reason == store.Outdated:
 		return acmecert.ErrLocked
 	case rejection != nil:

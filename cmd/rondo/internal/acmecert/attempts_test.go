@@ -26,7 +26,8 @@ func TestBackOff(t *testing.T) {
 func TestParseRetryAfter(t *testing.T) {
 	now := time.Unix(1_800_000_000, 0).UTC()
 	date := now.Add(time.Hour).Format(http.TimeFormat)
-	for value, want := range map[string]time.Duration{"": 0, "soon": 0, "-5": 0, "60": time.Minute, date: time.Hour, "99999999": maxRetryAfter} {
+	cases := map[string]time.Duration{"": 0, "soon": 0, "-5": 0, "60": time.Minute, date: time.Hour, "99999999": maxRetryAfter}
+	for value, want := range cases {
 		if got := parseRetryAfter(value, now); got != want {
 			t.Errorf("%q: got %s, want %s", value, got, want)
 		}

@@ -67,7 +67,8 @@ func Start(t *testing.T, lifetime time.Duration) *CA {
 		"certificate": %q, "privateKey": %q, "certificateValidityPeriod": %.0f}}`,
 		api, management, forwardPort(t, &ca.HTTPTarget), forwardPort(t, &ca.TLSTarget), ca.DirectoryCA, keyFile, lifetime.Seconds())
 	dnsManagement := ports.ReserveAddress()
-	startProgram(t, "pebble-challtestsrv", "-dns01="+dns, "-management="+dnsManagement, "-defaultIPv6=", "-http01=", "-https01=", "-tlsalpn01=")
+	startProgram(t, "pebble-challtestsrv", "-dns01="+dns, "-management="+dnsManagement,
+		"-defaultIPv6=", "-http01=", "-https01=", "-tlsalpn01=")
 	startProgram(t, "pebble", "-config", writeFile(t, config), "-dnsserver", dns)
 	awaitResponse(t, front.Client(), "http://"+dnsManagement)
 	awaitResponse(t, front.Client(), "https://"+api+"/dir")
