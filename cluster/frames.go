@@ -94,7 +94,7 @@ type ProcessInfo struct {
 
 	Problems []NodeProblem `cbor:"290,keyasint,omitempty"`
 
-	ServesURL *bool `cbor:"291,keyasint,omitempty"` // see SetServesURL
+	URLService URLService `cbor:"291,keyasint,omitempty"`
 
 	Memory MemoryUsage `cbor:"210,keyasint,omitempty"`
 

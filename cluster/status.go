@@ -90,7 +90,7 @@ type statusCallbacks struct {
 	shared      atomic.Pointer[map[string]string]
 	notices     atomic.Pointer[[]string]
 	problems    atomic.Pointer[[]NodeProblem]
-	servesURL   atomic.Pointer[bool]
+	urlService  atomic.Uint32
 	stop        atomic.Pointer[stopIntent]
 	replication func() []ReplicationReport
 	tailGuard   *lostTailGuard
@@ -124,8 +124,21 @@ type NodeProblem struct {
 // SetProblems sets the problems in this node's status. The slice must not be modified afterwards.
 func (g *Group) SetProblems(problems []NodeProblem) { g.overview.sources.problems.Store(&problems) }
 
-// SetServesURL sets whether this node reports that it can serve the public URL. nil means that it cannot tell.
-func (g *Group) SetServesURL(serves *bool) { g.overview.sources.servesURL.Store(serves) }
+// A URLService says how well a node can serve the public URL. A greater value is better.
+type URLService uint32
+
+// The values of URLService, which nodes exchange.
+const (
+	URLServiceUnknown URLService = iota // it is up to a proxy, or the release is older
+	URLServiceNone
+	URLServicePrivate // with the node's own certificate
+	URLServicePublic
+)
+
+// SetURLService sets the URLService in this node's status.
+func (g *Group) SetURLService(service URLService) {
+	g.overview.sources.urlService.Store(uint32(service))
+}
 
 // stats describes this node.
 func (o *statusReporter) stats() Stats {
@@ -171,7 +184,7 @@ func (o *statusReporter) memberStats() memberStats {
 	if problems := o.sources.problems.Load(); problems != nil {
 		more.Problems = *problems
 	}
-	more.ServesURL = o.sources.servesURL.Load()
+	more.URLService = URLService(o.sources.urlService.Load())
 	if intent := o.sources.stop.Load(); intent != nil {
 		more.Stop = *intent
 		more.Notices = append(more.Notices, intent.notices()...)

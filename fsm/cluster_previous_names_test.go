@@ -12,10 +12,10 @@ func init() {
 	sealed := store.EncryptedSecret("sealed")
 	samples = append(samples, RetirePreviousName{"a.example"}, NotePreviousNameUse{"a.example"},
 		PutACMEStorage{Node: "n1", Version: 2, Sealed: sealed, Challenge: "{}", Lock: true})
-	laterRows["public site"] = store.Meta{Site: &store.PublicSite{
+	laterRows["public site"] = store.PublicSite{
 		PreviousNames: []store.PreviousName{{Name: "a.example", DeliveredMs: 5}},
 		ACME:          store.ACMEStorage{Version: 2, Sealed: sealed, Challenge: "{}", LockedBy: "n1", LockedUntilMs: 7},
-	}}
+	}
 }
 
 func TestRenameKeepsPreviousNames(t *testing.T) {

@@ -22884,7 +22884,7 @@ paths:
       operationId: putPublicUrl
       tags: [cluster]
       summary: Set the public URL
-      description: The URL is the default for invitations, forms, connectors' webhook URLs, notifications and single sign-on.
+      description: The URL is the default for invitations, forms, connectors' webhook URLs, notifications and single sign-on. The host of the former URL becomes one of at most 10 previous names.
       x-permission: access.write
       parameters:
         - $ref: '#/components/parameters/Idempotency-Key'
@@ -22994,6 +22994,137 @@ paths:
 
             * `idempotency_key_reused`: Idempotency key reused.
             * `key_expired`: Idempotency key expired.
+            * `limit_reached`: Limit reached.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [idempotency_key_reused, key_expired, limit_reached]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+      x-codeSamples:
+        - lang: Shell
+          source: |-
+            curl -X PUT http://127.0.0.1:4600/v1/cluster/url \
+              --json '{
+                "url": "https://rondo.example.com"
+              }'
+  /v1/cluster/url/previous-names/{id}:
+    delete:
+      operationId: retirePreviousName
+      tags: [cluster]
+      summary: Retire a previous name
+      description: The nodes delete the name's ACME certificate, so forms and links that still use the name stop working.
+      x-permission: access.write
+      parameters:
+        - name: id
+          in: path
+          description: The host name.
+          schema:
+            type: string
+          required: true
+        - $ref: '#/components/parameters/Idempotency-Key'
+        - $ref: '#/components/parameters/If-Match'
+        - $ref: '#/components/parameters/If-None-Match'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+            Idempotency-Replayed:
+              $ref: '#/components/headers/IdempotencyReplayed'
+            Rondo-Events:
+              $ref: '#/components/headers/RondoEvents'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/PublicURL'
+              example:
+                url: https://rondo.example.com
+                revision: 42
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          description: |-
+            Forbidden.
+
+            * `not_permitted`: Permission denied.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_permitted]
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `upgrade_unfinished`: Upgrade not finished.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [upgrade_unfinished]
+        "412":
+          description: |-
+            Precondition Failed.
+
+            * `revision_mismatch`: Revision mismatch.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [revision_mismatch]
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `idempotency_key_reused`: Idempotency key reused.
+            * `key_expired`: Idempotency key expired.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -23010,11 +23141,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: |-
-            curl -X PUT http://127.0.0.1:4600/v1/cluster/url \
-              --json '{
-                "url": "https://rondo.example.com"
-              }'
+          source: curl -X DELETE http://127.0.0.1:4600/v1/cluster/url/previous-names/old.example.com
   /v1/connectors:
     get:
       operationId: listConnectors
@@ -46372,7 +46499,7 @@ components:
       properties:
         code:
           type: string
-          enum: [cluster_rejects_work, cluster_unhealthy, admins_unreachable, anonymous_proxy_requests, outgoing_paused, unstaffed, no_matching_agent, overdue, members_unreachable, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered, at_capacity, escalation_blocked, long_wait, no_alert_recipient, no_email_address, no_ticket_account, below_target, no_agent_available, certificate_not_renewing, backups_lost, backups_failing, backups_overdue, reload_rejected, cluster_unknown, cluster_near_limit, replies_not_reported, replies_not_seen, setting_without_effect, early_starters, closed]
+          enum: [cluster_rejects_work, cluster_unhealthy, admins_unreachable, anonymous_proxy_requests, outgoing_paused, unstaffed, no_matching_agent, overdue, members_unreachable, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered, at_capacity, escalation_blocked, long_wait, no_alert_recipient, no_email_address, no_ticket_account, below_target, no_agent_available, url_on_one_node, certificate_not_renewing, backups_lost, backups_failing, backups_overdue, reload_rejected, cluster_unknown, cluster_near_limit, replies_not_reported, replies_not_seen, setting_without_effect, early_starters, closed]
           description: What is wrong. Later releases add codes, so show `detail` for one that you do not know.
         severity:
           type: string
@@ -49343,6 +49470,19 @@ components:
           description: The subject of the customer's message, as a string of plain text. If the inbox has `previews` on, its beginning is kept. Otherwise it is ignored, with a warning.
         text:
           description: The text of the customer's message, as a string of plain text. If the inbox has `previews` on, its beginning is kept. Otherwise it is ignored, with a warning.
+    PreviousName:
+      type: object
+      description: The host of an earlier public URL.
+      required: [name, last_delivery_at]
+      properties:
+        name:
+          type: string
+          description: The host name.
+        last_delivery_at:
+          type: string
+          format: date-time
+          nullable: true
+          description: When a form or another delivery last arrived under the name, to within an hour; null if none has since the rename.
     PreviousWaiting:
       type: object
       description: The figures of the period before the requested one. If the requested period has not ended, this one is shortened to the same length.
@@ -49627,6 +49767,11 @@ components:
           format: int64
           minimum: 0
           description: Increases with every change to this resource.
+        previous_names:
+          type: array
+          items:
+            $ref: '#/components/schemas/PreviousName'
+          description: The hosts of earlier URLs, which the nodes serve until you retire them. Omitted if there are none.
     PurgeNote:
       type: object
       description: 'The point in the Raft log that a purge covers: it removes from a disk everything that had been erased, or had expired, by then.'

@@ -154,12 +154,16 @@ func TestNodesShareThePublicCertificate(t *testing.T) {
 	first.awaitVoters(3)
 	first.awaitOutput("Only n1 can serve the public URL", "cluster", "status")
 	second.awaitOutput("url_on_one_node", "report", "problems", "-o", "json")
+	ca.TLSTarget.Store(&third.api) // it answers the CA even without ACME settings
+	first.runRondo(0, "cluster", "url", "https://leads.test")
+	first.awaitCertificate("leads.test", nil)
+	first.runRondo(0, "cluster", "url", "https://"+publicName)
 	for _, m := range machines[1:] {
 		m.restart()
 		m.awaitCertificate(publicName, nil)
 	}
 	first.awaitNoProblem("url_on_one_node")
-	first.wantOrders(1)
+	first.wantOrders(2)
 	second.wantKeyOnlyInItsDirectory()
 
 	first.kill()
@@ -168,7 +172,7 @@ func TestNodesShareThePublicCertificate(t *testing.T) {
 	ca.TLSTarget.Store(&second.api)
 	third.restart() // so it learns of the revocation and orders, while the CA reaches another node
 	second.awaitCertificate(publicName, original)
-	first.wantOrders(2)
+	first.wantOrders(3)
 	if got := ca.Accounts.Load(); got != 1 {
 		t.Errorf("got %d accounts, want 1", got)
 	}

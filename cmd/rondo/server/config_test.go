@@ -83,6 +83,7 @@ var samples = map[string][3]string{
 	"audit.archive_dir":               {"/a", "/b", "/c"},
 	"insecure_listen":                 {"true", "false", "true"},
 	"public.listen":                   {":1", ":2", ":3"},
+	"public.redirect_listen":          {":1", ":2", ":3"},
 	"public.tls_cert":                 {"a", "b", "c"},
 	"public.tls_key":                  {"a", "b", "c"},
 	"public.acme_directory":           {"a", "b", "c"},

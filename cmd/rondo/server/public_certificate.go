@@ -110,8 +110,8 @@ func (e portCertificates) selectCertificate(hello *tls.ClientHelloInfo) *tls.Cer
 	local, _ := hello.Conn.LocalAddr().(*net.TCPAddr)
 	hasPublic := e.public != nil && e.public.acme != nil
 	switch {
-	case acmecert.IsChallenge(hello) && hasPublic:
-		return e.public.acme.AnswerTLSChallenge(hello, e.public.readSite().ACME.Challenge)
+	case acmecert.IsChallenge(hello) && e.public != nil:
+		return acmecert.AnswerTLSChallenge(hello, e.public.findChallenge())
 	case acmecert.IsChallenge(hello):
 		return nil
 	case slices.Contains(hello.SupportedProtos, tlsfiles.NodeCertificateProtocol) && e.config.Cluster.CAKey != "":
@@ -120,6 +120,15 @@ func (e portCertificates) selectCertificate(hello *tls.ClientHelloInfo) *tls.Cer
 		return nil
 	}
 	return e.public.findCertificate(cmp.Or(strings.ToLower(hello.ServerName), local.IP.String()), time.Now())
+}
+
+// findChallenge returns the cluster's pending challenge. Even a node without ACME answers it, because it may hold the URL's address.
+func (p *publicCertificate) findChallenge() string {
+	shared := p.readSite().ACME.Challenge
+	if p.acme == nil {
+		return shared
+	}
+	return cmp.Or(p.acme.Challenge(), shared)
 }
 
 func (p *publicCertificate) readSite() store.PublicSite {
@@ -211,6 +220,6 @@ func (e portCertificates) followPublicURL(ctx context.Context, group *cluster.Gr
 				logger.Warn("failed to add the public URL to the node's certificate", "error", err)
 			}
 		}
-		group.SetServesURL(e.public.canServe(hostOfURL(known), time.Now()))
+		group.SetURLService(e.public.rateService(hostOfURL(known), time.Now()))
 	}
 }

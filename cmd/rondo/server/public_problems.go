@@ -88,17 +88,33 @@ func (p *publicCertificate) canServe(host string, now time.Time) *bool {
 	return new(isValidAt(p.findCertificate(host, now), now))
 }
 
+func (p *publicCertificate) rateService(host string, now time.Time) cluster.URLService {
+	switch serves := p.canServe(host, now); {
+	case serves == nil:
+		return cluster.URLServiceUnknown
+	case !*serves:
+		return cluster.URLServiceNone
+	case p.acme == nil:
+		return cluster.URLServicePrivate
+	}
+	return cluster.URLServicePublic
+}
+
 // addSoleServerProblem gives a problem to the only node that can serve the public URL. A node that is down does not cause
 // it, because the cluster's health reports that.
 func addSoleServerProblem(nodes []cluster.NodeStatus) []cluster.NodeStatus {
+	required := cluster.URLServicePrivate // enough unless visitors are used to a public certificate
+	for _, node := range nodes {
+		required = max(required, node.URLService)
+	}
 	var serving []*cluster.NodeStatus
 	var others []string
 	var sinceMs int64
 	for i, node := range nodes {
 		switch {
-		case !node.Reachable || node.ServesURL == nil:
+		case !node.Reachable || node.URLService == cluster.URLServiceUnknown:
 			continue
-		case *node.ServesURL:
+		case node.URLService == required:
 			serving = append(serving, &nodes[i])
 		default:
 			others = append(others, node.ID)

@@ -7,17 +7,16 @@ import (
 )
 
 func TestSoleServerProblem(t *testing.T) {
-	// A node serves the URL (y), does not (n), is behind a proxy or older (?), or is down (d).
+	// A node serves the URL (y), with its private certificate (p), does not (n), is behind a proxy or older (?), or is down (d).
+	services := map[rune]cluster.URLService{'y': cluster.URLServicePublic, 'p': cluster.URLServicePrivate, 'n': cluster.URLServiceNone}
 	for states, want := range map[string]bool{
-		"ynn": true, "ynd": true,
+		"ynn": true, "ynd": true, "ypp": true, "pnn": true, "ppp": false,
 		"y": false, "yyn": false, "yyy": false, "nnn": false, "y??": false, "ydd": false, "?nn": false,
 	} {
 		nodes := make([]cluster.NodeStatus, len(states))
 		for i, state := range states {
 			nodes[i].Reachable = state != 'd'
-			if state != '?' {
-				nodes[i].ServesURL = new(state == 'y')
-			}
+			nodes[i].URLService = services[state]
 		}
 		if got := len(addSoleServerProblem(nodes)[0].Problems) > 0; got != want {
 			t.Errorf("%s: got a problem: %t, want %t", states, got, want)

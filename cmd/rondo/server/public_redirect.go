@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"golang.org/x/net/netutil"
 
+	"github.com/rondohq/rondo/cmd/rondo/internal/acmecert"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -34,8 +35,7 @@ func (p *publicCertificate) serveRedirects(l net.Listener, logger hclog.Logger) 
 }
 
 func (p *publicCertificate) redirect(w http.ResponseWriter, r *http.Request) {
-	site := p.readSite()
-	if p.acme != nil && p.acme.AnswerHTTPChallenge(w, r, site.ACME.Challenge) {
+	if acmecert.AnswerHTTPChallenge(w, r, p.findChallenge()) {
 		return
 	}
 	target, err := url.Parse(p.config.readPublicURL())
@@ -47,7 +47,7 @@ func (p *publicCertificate) redirect(w http.ResponseWriter, r *http.Request) {
 	status := http.StatusPermanentRedirect
 	switch {
 	case host == target.Hostname():
-	case slices.ContainsFunc(site.PreviousNames, func(previous store.PreviousName) bool { return previous.Name == host }):
+	case slices.ContainsFunc(p.readSite().PreviousNames, func(previous store.PreviousName) bool { return previous.Name == host }):
 		target.Host = replaceHostname(target, host) // the new name may not work yet
 	default:
 		status = http.StatusTemporaryRedirect // browsers must not remember it beyond a rename

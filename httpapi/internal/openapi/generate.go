@@ -154,6 +154,7 @@ func (g *generator) operation(rt *rest.Route) *yaml.Node {
 func idSchema(path, name string, schema *yaml.Node) {
 	switch {
 	case name != "id" && name != "agent":
+	case strings.HasPrefix(path, "/v1/cluster/url"): // a host name
 	case strings.HasPrefix(path, "/v1/decisions"):
 		setKey(schema, "pattern", `^[0-9]+\.[0-9]+$`)
 	case strings.HasPrefix(path, "/v1/conversations"):

@@ -39,6 +39,7 @@ var publicURLRoutes = []rest.Route{
 		RouteDoc: rest.RouteDoc{
 			ID: "retirePreviousName", Summary: "Retire a previous name", Tag: "cluster",
 			Description: "The nodes delete the name's ACME certificate, so forms and links that still use the name stop working.",
+			Parameters:  map[string]rest.ParameterDoc{"path id": {Description: "The host name."}},
 			Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		},
 	},

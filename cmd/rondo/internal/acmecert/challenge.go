@@ -1,7 +1,6 @@
 package acmecert
 
 import (
-	"cmp"
 	"crypto/tls"
 	"encoding/json"
 	"net/http"
@@ -19,16 +18,17 @@ func IsChallenge(hello *tls.ClientHelloInfo) bool {
 	return slices.Equal(hello.SupportedProtos, []string{acmez.ACMETLS1Protocol})
 }
 
-// findChallenge returns the challenge of this node's order, or else the shared one of another node's.
-func (m *Manager) findChallenge(shared string) (challenge acme.Challenge, isPending bool) {
-	err := json.Unmarshal([]byte(cmp.Or(*m.challenge.Load(), shared)), &challenge)
+// Challenge returns the pending challenge of this node's order, or "".
+func (m *Manager) Challenge() string { return *m.challenge.Load() }
+
+func decodeChallenge(pending string) (challenge acme.Challenge, isPending bool) {
+	err := json.Unmarshal([]byte(pending), &challenge)
 	return challenge, err == nil
 }
 
-// AnswerTLSChallenge returns the certificate that proves control of a name, or nil if no challenge is pending. shared is
-// the cluster's Update.Challenge.
-func (m *Manager) AnswerTLSChallenge(hello *tls.ClientHelloInfo, shared string) *tls.Certificate {
-	challenge, isPending := m.findChallenge(shared)
+// AnswerTLSChallenge returns the certificate that proves control of a name, or nil if no challenge is pending.
+func AnswerTLSChallenge(hello *tls.ClientHelloInfo, pending string) *tls.Certificate {
+	challenge, isPending := decodeChallenge(pending)
 	if !isPending || challenge.Identifier.Type == "dns" && !strings.EqualFold(challenge.Identifier.Value, hello.ServerName) {
 		return nil
 	}
@@ -37,7 +37,7 @@ func (m *Manager) AnswerTLSChallenge(hello *tls.ClientHelloInfo, shared string) 
 }
 
 // AnswerHTTPChallenge responds to a request if it belongs to a pending challenge, and reports whether it did.
-func (m *Manager) AnswerHTTPChallenge(w http.ResponseWriter, r *http.Request, shared string) bool {
-	challenge, isPending := m.findChallenge(shared)
+func AnswerHTTPChallenge(w http.ResponseWriter, r *http.Request, pending string) bool {
+	challenge, isPending := decodeChallenge(pending)
 	return isPending && certmagic.SolveHTTPChallenge(zap.NewNop(), w, r, challenge)
 }

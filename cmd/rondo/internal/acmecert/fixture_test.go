@@ -61,12 +61,12 @@ func newTestCluster(t *testing.T) (c *testCluster, first, second *testNode) {
 func (c *testCluster) addNode() *testNode {
 	n := &testNode{testCluster: c}
 	plain := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		n.manager.Load().AnswerHTTPChallenge(w, r, c.readChallenge())
+		AnswerHTTPChallenge(w, r, c.readChallenge())
 	}))
 	secure := httptest.NewUnstartedServer(nil)
 	secure.Config.ErrorLog = log.New(io.Discard, "", 0)
 	secure.TLS = &tls.Config{NextProtos: []string{"acme-tls/1"}, GetCertificate: func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
-		return n.manager.Load().AnswerTLSChallenge(hello, c.readChallenge()), nil
+		return AnswerTLSChallenge(hello, cmp.Or(n.manager.Load().Challenge(), c.readChallenge())), nil
 	}}
 	secure.StartTLS()
 	c.t.Cleanup(plain.Close)

@@ -79,7 +79,7 @@ func (s *session) write(encoded string) error {
 	if s.shared == nil || s.ctx.Err() != nil {
 		return context.Cause(s.ctx)
 	}
-	if err := s.shared.Write(s.ctx, Update{Contents: encoded, Challenge: *s.manager.challenge.Load(), Lock: true}); err != nil {
+	if err := s.shared.Write(s.ctx, Update{Contents: encoded, Challenge: s.manager.Challenge(), Lock: true}); err != nil {
 		s.cancel(err)
 		return err
 	}
