@@ -86,7 +86,8 @@ func (n *Node) votersToBootstrap() (voters []Voter, reason string) {
 	case b.Expect > 0 && n.discovery.enabled():
 		return n.discovery.bootstrapVoters(b.Expect)
 	default:
-		return nil, "bootstrap is not configured: waiting to be added to a cluster; to create one, set cluster.bootstrap_expect on each of its voters"
+		return nil, "the data directory is empty: waiting to be added to a cluster. If this node has run before, mount its data volume, " +
+			"and restart it. Only for a new cluster, set cluster.bootstrap_expect on each of its voters"
 	}
 }
 

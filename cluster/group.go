@@ -204,6 +204,7 @@ func OpenGroup(o GroupOptions) (*Group, error) {
 		self: o.Self, clusterID: o.Disk.ClusterID, replica: r, leaderState: leaderState, peers: peers, fitness: fitness, writePath: writePath,
 		announcer: arrival, clocks: clocks, space: space, sources: statusCallbacks{checks: []func() Check{replay.healthCheck, points.healthCheck}, tailGuard: g.tailGuard},
 	}
+	g.overview.reverts = o.history.reverts
 	g.overview.sources.checks = append(g.overview.sources.checks, o.Checks...)
 	g.Members = openMembers(o, g, peers, leaderState, leader)
 	g.overview.membership, g.overview.sources.replication = g.Members.status, g.Members.autopilot.members.health.replicationReports
@@ -251,6 +252,10 @@ func (g *Group) Handler() wire.Handler {
 			return g.serveLogEntry(f)
 		case wire.Standing:
 			return g.serveStanding(ctx, f)
+		case wire.LacksEntry:
+			return g.serveLacksEntry(f)
+		case wire.NewerCopies:
+			return g.overview.reverts.serve(f)
 		case wire.Members:
 			return g.Members.memberClient.serve(ctx, f)
 		case wire.PeerRequest:

@@ -21,6 +21,7 @@ const (
 	gossipCheck   = "gossip"
 	timeCheck     = "time"
 	identityCheck = "identity"
+	historyCheck  = "history"
 
 	// TLSCheck comes from the host, which has the certificates.
 	TLSCheck = "tls"
@@ -30,7 +31,9 @@ const (
 // Such a check fails on all nodes at once, or on a node that works, so failing readiness would
 // only take working nodes out of the load balancer.
 func (c Check) IsAdvisory() bool {
-	advisory := []string{diskCheck, memoryCheck, intakeCheck, keysCheck, votersCheck, gossipCheck, timeCheck, identityCheck, TLSCheck}
+	advisory := []string{
+		diskCheck, memoryCheck, intakeCheck, keysCheck, votersCheck, gossipCheck, timeCheck, identityCheck, historyCheck, TLSCheck,
+	}
 	return slices.Contains(advisory, c.Name)
 }
 
@@ -122,6 +125,9 @@ func (o *statusReporter) singleClusterCheck() Check {
 	if guard.requestError() != nil {
 		return Check{gossipCheck, true, "not checked, because this node serves no requests"}
 	}
+	if check, found := o.stoppedNodesCheck(); found {
+		return check
+	}
 	var others, replaced, members []string
 	lineage, servers := guard.lineage.Load(), o.replica.servers()
 	for _, n := range o.listForeignNodes() {
@@ -129,7 +135,7 @@ func (o *statusReporter) singleClusterCheck() Check {
 		case hasMemberAt(servers, n.id, n.address) && !o.mayHaveLeftCluster(n.id):
 		case n.outranks:
 			return Check{gossipCheck, false, fmt.Sprintf("there are nodes of a cluster that will replace this one when it has a quorum (%s): "+
-				"start its other nodes, or run rondo recover --confirm here to keep this one (/manual/two-sites#which-cluster-continues)", n.id)}
+				"start its other nodes. If they are lost, see /manual/two-sites#which-cluster-continues", n.id)}
 		case n.isReplaced:
 			replaced = append(replaced, n.id)
 		case hasMemberAt(servers, n.id, n.address), slices.Contains(lineage.RelatedAddresses(), n.address):

@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
+	"github.com/rondohq/rondo/cluster/recovery"
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/cluster/wire"
 	"github.com/rondohq/rondo/fsm/store"
@@ -29,6 +30,9 @@ type NodeOptions struct {
 	Members     MembershipPolicy
 	Logger      hclog.Logger
 	Host        Environment
+
+	// FindBackup returns a cluster's backup with the highest index, or zero. It may be nil.
+	FindBackup func(clusterID string) recovery.NewerCopy
 }
 
 // Environment lets the simulation replace or observe a node's environment. Nil fields use the real
@@ -94,6 +98,13 @@ func (n *Node) open() (err error) {
 	if n.replacement, err = newReplacementGuard(gate, o.Logger); err != nil {
 		return fmt.Errorf("open data directory: %w", err)
 	}
+	reverts, err := newRevertMonitor(gate, o.Logger)
+	if err == nil && n.replacement.rejection.Load() == nil {
+		err = reverts.skipIDsIfReverted(o.FindBackup)
+	}
+	if err != nil {
+		return fmt.Errorf("open data directory: %w", err)
+	}
 	where := newNodeAddresses(Voter{string(o.Self.ID), o.Self.Cluster}, o.Bootstrap.InitialVoters)
 	options := wire.Options{
 		NodeID: string(o.Self.ID), ClusterID: n.disk.ClusterID, Adopt: n.disk.AdoptClusterID,
@@ -118,7 +129,7 @@ func (n *Node) open() (err error) {
 	transport := newRaftRPCFilter(network, gate.mayVoteFor, n.disk.Progress().ExpectSnapshot, where.recordReported, n.ctx.Done())
 	transport.rollbacks, transport.resignation.transport = rollbacks, network
 	transport.peers = gate.peers
-	transport.history = &logDivergenceGuard{n.disk.Logs(), gate.raft, logThenFatal(o.Logger, n.quarantine)}
+	transport.history = newLogDivergenceGuard(reverts, logThenFatal(o.Logger, n.quarantine))
 	transport.OnHeartbeat(transport.heartbeats.receive)
 	n.running.Go(transport.run)
 	n.running.Go(transport.deliverHeartbeats)
@@ -140,6 +151,8 @@ func (n *Node) open() (err error) {
 	n.listener.Handle(n.group.Handler()) // first, so that of two rivals that start together, at least one sees the other
 	monitor := &replacementMonitor{guard: n.replacement, group: n.group, pool: n.monitorPool}
 	n.group.tasks.running.Go(func() { monitor.run(n.group.tasks.ctx, n.pool) })
+	n.group.tasks.running.Go(func() { reverts.run(n.group.tasks.ctx) })
+	n.group.tasks.running.Go(func() { n.group.storeCommitMarks(n.group.tasks.ctx, n.disk) })
 	n.discovery, err = startDiscovery(n)
 	return err
 }

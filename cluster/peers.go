@@ -115,6 +115,12 @@ func (p *peerClient) unreachableNodes() (ids []string) {
 	return ids
 }
 
+// hasRespondedSince reports whether a node has responded as a member of this cluster since a time.
+func (p *peerClient) hasRespondedSince(id string, since time.Time) bool {
+	poll, ok := p.polls.Load(id)
+	return ok && poll.(pollResult).responded && poll.(pollResult).receivedAt.After(since)
+}
+
 // countVotersCutFrom counts the voters that last reported that they cannot reach this leader.
 func (p *peerClient) countVotersCutFrom(leader raft.ServerID) (count int) {
 	others, _ := p.replica.peers()

@@ -14,6 +14,7 @@ import (
 
 // TestRecoveryWithMistakes loses the primary site, and runs the failover and the rollback with steps that are
 // repeated, skipped, run on two nodes or abandoned, while old nodes return at random and a rule's timers fire.
+// Afterwards the operator either follows all printed advice, or may overrule the result.
 func TestRecoveryWithMistakes(t *testing.T) {
 	tier.Require(t, tier.CI)
 	for _, seed := range tier.Seeds(tier.Pick(3, 3, 150)) {
@@ -59,6 +60,9 @@ func runRecoveryWithMistakes(w *twoSiteWorld) {
 	}
 	w.passTime(2 * meetingTime)
 	checkSurvivor()
+	if w.isChosen(2, "the operator follows all advice") {
+		w.followAllAdvice()
+	}
 	w.rejoinAndCheckWrites(w.maybeOverrule(w.decideAsAdvised()))
 }
 
@@ -98,7 +102,9 @@ func (w *twoSiteWorld) putClusterIntoProduction() (check func()) {
 func (w *twoSiteWorld) maybeOverrule(serving string) string {
 	for _, m := range w.machines {
 		status := m.statusText()
-		if strings.Contains(status, serving) && strings.Contains(status, "use --confirm") && w.isChosen(6, "overrule on "+m.name) {
+		lineage, _ := recovery.ReadLineage(m.dir)
+		canOverrule := strings.Contains(status, "It has events") && lineage.ReplacementOf(m.clusterID()).IsCounted
+		if strings.Contains(status, serving) && canOverrule && w.isChosen(6, "overrule on "+m.name) {
 			w.must(w.decideOn(m, recovery.Confirm))
 			w.passTime(2 * meetingTime)
 			return m.clusterID()
@@ -135,7 +141,10 @@ func (w *twoSiteWorld) planProcedure(backup []byte) []func() {
 	}
 	abandon := func() { w.t.Logf("abandon on %s: %v", m.name, w.decideOn(m, recovery.Abandon)) }
 	confirm := func() { w.t.Logf("confirm on %s: %v", m.name, w.decideOn(m, recovery.Confirm)) }
+	finish := func() { w.t.Logf("confirm on %s, if serving: %v", m.name, w.decideOn(m, recovery.ConfirmIfServing)) }
 	plans := [][]func(){
+		{create, start, finish},
+		{create, start, finish, abandon},
 		{create, start, confirm},
 		{create, start},
 		{create, start},
@@ -176,7 +185,7 @@ func (w *twoSiteWorld) decideAsAdvised() (clusterID string) {
 		serving := w.sendWrites(w.machines...)
 		decision := []recovery.Decision{recovery.Abandon, recovery.Confirm}[w.random.IntN(2)]
 		w.passTime(2 * time.Second)
-		waiting := w.findAdvised(decision)
+		waiting := w.findAdvised(recovery.Abandon)
 		switch {
 		case len(serving) > 1 || len(serving) == 0 && len(waiting) == 0:
 			w.t.Fatalf("%d clusters serve, and %d nodes name a command", len(serving), len(waiting))
@@ -186,7 +195,7 @@ func (w *twoSiteWorld) decideAsAdvised() (clusterID string) {
 			}
 		}
 		m := waiting[w.random.IntN(len(waiting))]
-		w.t.Logf("%s on %s, as its status says", decision, m.name)
+		w.t.Logf("%s on %s, which waits", decision, m.name)
 		if decided[m.clusterID()] {
 			w.t.Fatalf("cluster %s needs a second command", m.clusterID())
 		}
@@ -221,7 +230,7 @@ func TestForgottenFailoverWaitsUntilConfirmed(t *testing.T) {
 		w.stopNodes(w.machines...)
 		w.startNodes(founder)
 		w.passTime(meetingTime)
-		if len(w.sendWrites(founder)) > 0 || !strings.Contains(founder.statusText(), "rondo recover --confirm") {
+		if len(w.sendWrites(founder)) > 0 || !strings.Contains(founder.statusText(), "rondo recover --abandon") {
 			w.t.Fatal("after a restart without the old cluster, the successor no longer waits")
 		}
 		w.startNodes(w.machines...)
@@ -312,7 +321,7 @@ func TestWinnerNamesTheRivalThatMustRejoin(t *testing.T) {
 		w.net.BlockConnections(loser.name, winner.name)
 		wantCheck("(b2), as after a recovery or restore there: keep their data")
 		w.net.Heal()
-		wantCheck("(b2): run rondo recover --rejoin")
+		wantCheck("run rondo recover --rejoin on b2")
 		w.stopNodes(loser)
 		wantCheck("no other cluster")
 		w.must(w.decideOn(loser, recovery.Rejoin))

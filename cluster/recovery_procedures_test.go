@@ -289,7 +289,7 @@ func (w *twoSiteWorld) decideOn(m *siteMachine, d recovery.Decision) error {
 	}
 	w.must(storage.SetDecisionOf(m.dir, string(d)))
 	stored := string(d)
-	for tries := 0; tries < 100 && recovery.IsPendingDecision(stored); tries++ {
+	for tries := 0; tries < 300 && recovery.IsPendingDecision(stored); tries++ {
 		w.passTime(100 * time.Millisecond)
 		stored, _ = storage.DecisionOf(m.dir)
 	}

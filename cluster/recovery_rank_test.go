@@ -122,8 +122,10 @@ func TestServingClusterOutlastsOneWithoutQuorum(t *testing.T) {
 		w.stopNodes(w.machines...)
 		w.startNodes(w.primary[0], founder)
 		w.passTime(meetingTime)
-		wantDetail(t, founder.node.group.overview.singleClusterCheck().Detail, "rondo recover --confirm here")
-		wantDetail(t, founder.node.group.overview.failBackNotices()[0], "The failover is not confirmed")
+		wantDetail(t, founder.node.group.overview.singleClusterCheck().Detail, "start its other nodes")
+		if w.decideOn(founder, recovery.ConfirmIfServing) == nil {
+			t.Error("the procedure's last line has overruled production")
+		}
 		w.wantOnlyServing(founder.clusterID(), 1)
 		w.must(w.decideOn(founder, recovery.Confirm))
 		w.startNodes(w.machines...)

@@ -94,8 +94,9 @@ func (o *statusReporter) failBackNotices() []string {
 		})
 		if len(absent) > 0 {
 			notice := fmt.Sprintf("this node leads a new cluster that still lacks %s (/manual/two-sites#fail-back)", strings.Join(absent, ", "))
-			if guard.lineage.Load().IsUnconfirmed(r) {
-				notice += ". The failover is not confirmed, so a busy old site could still replace it: run rondo recover --confirm"
+			if guard.lineage.Load().IsUnconfirmed(r) && len(guard.meetings.listRecent()) == 0 {
+				notice += ". The failover is not confirmed. If the old site still serves, see /manual/two-sites#abandon-or-confirm-a-failover. " +
+					"Only if it is powered off, run rondo recover --confirm --if-serving"
 			}
 			return []string{notice}
 		}

@@ -40,6 +40,7 @@ type replacementGuard struct {
 	isPaused  atomic.Bool                     // see recovery.Pause and recovery.Concede
 
 	foreignNodes foreignNodeTracker
+	meetings     meetingTracker
 	loggedWork   loggedWorkCounter
 
 	mustReopen     chan struct{}
@@ -110,8 +111,8 @@ func (g *replacementGuard) requestError() *MembershipError {
 func (g *replacementGuard) holdError() *MembershipError {
 	if waiting := g.lineage.Load().FindWaiting(); waiting != nil {
 		return newRecoveryError(reasonRecoveryNeedsOperator, "the old cluster has continued since the failover "+
-			"on %s, and has later writes. To keep the old cluster, which loses nothing, run rondo recover --abandon on this node. To stop the "+
-			"old cluster instead, run rondo recover --confirm (/manual/two-sites#abandon-or-confirm-a-failover)", waiting.Founder)
+			"on %s, and has later writes. To keep the old cluster, which loses nothing, run rondo recover --abandon on this node "+
+			"(/manual/two-sites#abandon-or-confirm-a-failover)", waiting.Founder)
 	}
 	if g.isPaused.Load() {
 		return newRecoveryError(reasonRecoveryInProgress, "a recovery has left two clusters. "+
@@ -217,6 +218,7 @@ func (g *replacementGuard) replacementOf(clusterID string) *wire.Replacement {
 	}
 	if group := g.gate.group.Load(); group != nil && !g.refreshStanding(group).IsTentative() {
 		found.Tentative = false
+		found.IsConfirmedUnused = g.lineage.Load().CanBeAbandoned()
 	}
 	if found.Tentative && (!g.isFirstCheckDone() || lineage.FindWaiting() != nil) {
 		return nil
@@ -233,7 +235,7 @@ func (g *replacementGuard) stopIfCredible(claim *wire.ReplacedError) {
 	if !g.isCredible(group.replica.servers(), claim) {
 		return
 	}
-	if claim.Tentative && slices.Contains(g.lineage.Load().Abandoned, claim.Successor) {
+	if claim.CanBeAbandoned() && slices.Contains(g.lineage.Load().Abandoned, claim.Successor) {
 		return
 	}
 	if claim.Tentative && !claim.IsCounted && g.hasContinued(group, claim.Replacement) {

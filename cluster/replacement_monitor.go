@@ -55,7 +55,7 @@ func (m *replacementMonitor) run(ctx context.Context, memberPool FrameSender) {
 		if ctx.Err() != nil {
 			return
 		}
-		m.applyStoredDecision()
+		m.applyStoredDecision(ctx)
 		if m.hasAbandonedConcession() {
 			m.commitCommand(ctx, fsm.WithdrawConcession{To: m.group.Latest().Concession.To})
 		}
@@ -63,16 +63,16 @@ func (m *replacementMonitor) run(ctx context.Context, memberPool FrameSender) {
 	}
 }
 
-// applyStoredDecision confirms a failover without an outage. Any other decision needs the data directory. If the
-// file cannot be read or deleted, the command times out.
-func (m *replacementMonitor) applyStoredDecision() {
+// applyStoredDecision confirms a failover, and reopens the node for a decision that needs the data directory. If the
+// file cannot be read, the command times out.
+func (m *replacementMonitor) applyStoredDecision(ctx context.Context) {
 	stored, _ := m.guard.disk.Decision()
-	switch {
-	case !recovery.IsPendingDecision(stored):
-	case stored != string(recovery.Confirm) || m.guard.rejection.Load() != nil:
-		m.guard.requestReopen()
-	case m.guard.updateLineage(func(l recovery.Lineage) recovery.Lineage { return l.WithChoice(time.Now().UnixMilli()) }):
-		_ = m.guard.disk.SetDecision("")
+	switch decision := recovery.Decision(stored); {
+	case !recovery.IsPendingDecision(stored), decision == recovery.AcceptLoss: // see revertMonitor
+	case decision == recovery.ConfirmIfServing:
+		m.confirmIfServing(ctx)
+	case decision == recovery.Confirm && m.guard.rejection.Load() == nil:
+		m.confirm()
 	default:
 		m.guard.requestReopen()
 	}
@@ -147,6 +147,7 @@ func (m *replacementMonitor) exchangeStandings(ctx context.Context) []polledNode
 			polled[i] = polledNode{Standing: other, address: address}
 			polled[i].verdict = m.handleStanding(polled[i])
 			m.guard.foreignNodes.recordStanding(address, own, other)
+			m.guard.meetings.record(own, other)
 		})
 	}
 	calls.Wait()
@@ -224,6 +225,7 @@ func (g *Group) serveStanding(ctx context.Context, f wire.Frame) wire.Frame {
 		isOffering = state.NowMs < state.Concession.OfferedUntilMs
 	}
 	own := guard.refreshStanding(g)
+	guard.meetings.record(own, caller)
 	own.IsOffering = own.IsOffering || isOffering
 	if claim := caller.ReplacementOf(own.ClusterID); claim != nil && claim.Tentative && !claim.IsCounted {
 		own.HasContinued = guard.hasContinued(g, *claim)

@@ -100,12 +100,16 @@ func (f *raftRPCFilter) injectRPC(ctx context.Context, request any) (response an
 // interceptUnsafeRPC corrects or intercepts a request with which Raft would damage this node's history,
 // and reports whether it has responded.
 func (f *raftRPCFilter) interceptUnsafeRPC(rpc raft.RPC) bool {
+	if err := f.history.checkRequest(rpc.Command); err != nil {
+		if request, ok := rpc.Command.(*raft.AppendEntriesRequest); ok {
+			rpc.Respond(&raft.AppendEntriesResponse{Term: request.Term, LastLog: f.history.raft().LastIndex()}, nil)
+		} else {
+			go respondAfterReading(rpc, nil, err)
+		}
+		return true
+	}
 	switch request := rpc.Command.(type) {
 	case *raft.AppendEntriesRequest:
-		if err := f.history.checkLeader(request.ID, request.Term); err != nil {
-			rpc.Respond(nil, err)
-			return true
-		}
 		wire.LimitCommit(request) // a leader of an earlier release has not done it
 		if first, err := f.history.FirstIndex(); err == nil {
 			dropCompactedEntries(request, first)
@@ -156,11 +160,16 @@ func (f *raftRPCFilter) maybeSkipSnapshot(rpc raft.RPC, request *raft.InstallSna
 		// A failure would make the leader send the same snapshot for ever.
 		result = raft.InstallSnapshotResponse{RPCHeader: probe.RPCHeader, Term: probe.Term, Success: probe.Term == request.Term}
 	}
-	go func() {
-		_, _ = io.Copy(io.Discard, rpc.Reader) // the leader reads the response only after it has sent everything
-		rpc.Respond(&result, err)
-	}()
+	go respondAfterReading(rpc, &result, err)
 	return true
+}
+
+// respondAfterReading discards a snapshot, because the leader reads the response only after it has sent everything.
+func respondAfterReading(rpc raft.RPC, response any, err error) {
+	if rpc.Reader != nil {
+		_, _ = io.Copy(io.Discard, rpc.Reader)
+	}
+	rpc.Respond(response, err)
 }
 
 // dropCompactedEntries removes from a request the entries before first, the first index of this node's log.

@@ -78,6 +78,7 @@ type statusReporter struct {
 	space       *spaceMonitor
 	fitness     *fitnessMonitor
 	writePath   *writePathMonitor
+	reverts     *revertMonitor
 
 	membership *membershipStatus
 	sources    statusCallbacks
@@ -206,6 +207,9 @@ func (o *statusReporter) memberStats() memberStats {
 	if no, isRemoved := errors.AsType[*MembershipError](o.membership.removalError()); isRemoved {
 		more.RemovalReason, more.ReasonCode = no.Error(), no.reasonCode
 	}
+	if more.ReasonCode == reasonRecoveryNeedsOperator {
+		more.RemovalReason += o.membership.replacement.meetings.describeWorkOfWinner()
+	}
 	more.PromotionDue = len(o.sources.duePromotions()) > 0
 	more.IsClone, more.Clones = o.membership.clones.cloneStatus()
 	return more
@@ -224,6 +228,7 @@ func (o *statusReporter) nodeStatuses(ctx context.Context) []NodeStatus {
 		stats := survey.statsOf(i)
 		if stats == nil {
 			survey.explainSilence(i, &list[i])
+			o.reverts.explainStoppedPeer(&list[i])
 			continue
 		}
 		stats.Member.Failing = append(stats.Member.Failing, survey.failedLinksFrom(i)...)
@@ -340,7 +345,7 @@ func (o *statusReporter) healthChecks() []Check {
 	for _, check := range o.sources.checks {
 		list = append(list, check())
 	}
-	return append(list, o.sources.tailGuard.healthChecks()...)
+	return slices.Concat(list, o.sources.tailGuard.healthChecks(), o.reverts.healthChecks())
 }
 
 func (o *statusReporter) checkLeaderKnown() Check {

@@ -147,12 +147,13 @@ func (s *survey) failedLinksFrom(from int) (failed []Check) {
 // explainSilence records why a server has responded to no node.
 func (s *survey) explainSilence(server int, n *NodeStatus) {
 	probe := s.direct[server]
+	_, isReplaced := errors.AsType[*wire.PeerReplacedError](probe.err)
 	isHeard := n.Leader && s.leaderIsHeard
 	switch {
 	case errors.Is(probe.err, wire.ErrOtherNode):
 		n.Reason = "another node responds at its address"
 		n.ReasonCode = reasonOtherCluster
-	case errors.Is(probe.err, wire.ErrOtherCluster):
+	case errors.Is(probe.err, wire.ErrOtherCluster), isReplaced:
 		n.Reason = "a node of another cluster responds at its address"
 		n.ReasonCode = reasonOtherCluster
 	case probe.Certificate != "":

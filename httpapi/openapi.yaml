@@ -40121,7 +40121,7 @@ paths:
       operationId: getUptimez
       tags: [cluster]
       summary: Check the cluster for an uptime monitor
-      description: Fails while the cluster rejects new work, has no quorum or is paused, and while its notifiers can reach no admin. The body is `pass` or `fail`, and is up to two seconds old. All nodes fail together, so a load balancer must use `/readyz`.
+      description: Fails while the cluster rejects new work, has no quorum, is paused or was reverted, and while its notifiers can reach no admin. The body is `pass` or `fail`, and is up to two seconds old. All nodes fail together, so a load balancer must use `/readyz`.
       x-permission: health.read
       parameters: []
       responses:

@@ -117,6 +117,7 @@ func parseBackupNames(files []objectInfo) []Entry {
 	for _, f := range files {
 		if e, ok := parseBackupName(f); ok {
 			e.Verified = summed[f.name+checksumSuffix]
+			e.Diverged = summed[f.name+divergedSuffix]
 			list = append(list, e)
 		}
 	}

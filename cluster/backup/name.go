@@ -21,6 +21,9 @@ type Entry struct {
 	// Verified is set if the checksum file exists, which is written after the backup was read
 	// back.
 	Verified bool
+
+	// Diverged is set if a node has marked the backup as having entries that its cluster lost.
+	Diverged bool
 }
 
 // compare orders by time, then by content for backups of the same second.

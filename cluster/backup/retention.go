@@ -95,11 +95,24 @@ const abandonedAfter = 2 * day
 
 // Prune deletes the backups that rule does not keep, and the remains of interrupted backups.
 func (p *Destination) Prune(ctx context.Context, s *store.State, rule RetentionPolicy) ([]Entry, error) {
+	return p.pruneExcept(ctx, s, rule, func([]Entry) ([]Entry, error) { return nil, nil })
+}
+
+// pruneExcept is Prune without the backups that findProtected selects.
+func (p *Destination) pruneExcept(
+	ctx context.Context, s *store.State, rule RetentionPolicy, findProtected func([]Entry) ([]Entry, error),
+) ([]Entry, error) {
 	files, err := p.files.list(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("list %s: %w", p, err)
 	}
-	dropped := rule.SelectExpired(parseBackupNames(files), s.ClusterID)
+	list := parseBackupNames(files)
+	protected, err := findProtected(list)
+	if err != nil {
+		return nil, fmt.Errorf("compare the backups in %s with the cluster: %w", p, err)
+	}
+	list = slices.DeleteFunc(list, func(e Entry) bool { return slices.Contains(protected, e) })
+	dropped := rule.SelectExpired(list, s.ClusterID)
 	var names []string
 	for _, e := range dropped {
 		names = append(names, e.Name, e.Name+checksumSuffix) // backup first: without its checksum file it would be listed as unverified
@@ -127,6 +140,6 @@ func isOrphanedFile(name string, files []objectInfo) bool {
 	if !strings.HasPrefix(name, "rondo-") {
 		return false
 	}
-	of, isSum := strings.CutSuffix(name, checksumSuffix)
-	return strings.HasSuffix(name, partialSuffix) || isSum && !slices.ContainsFunc(files, func(f objectInfo) bool { return f.name == of })
+	of := strings.TrimSuffix(strings.TrimSuffix(name, checksumSuffix), divergedSuffix)
+	return strings.HasSuffix(name, partialSuffix) || of != name && !slices.ContainsFunc(files, func(f objectInfo) bool { return f.name == of })
 }

@@ -35,6 +35,9 @@ func (k *Scheduler) prepareBackup(ctx context.Context, plan *Plan) (PendingBacku
 	if err != nil {
 		return PendingBackup{}, err
 	}
+	if _, hasClock := k.cluster.(Clock); hasClock && s.NowMs > at.UnixMilli() { // hasDivergedFrom needs a backup without later entries
+		at = time.UnixMilli(s.NowMs).UTC().Truncate(time.Second)
+	}
 	return PendingBackup{State: s, At: at, Recipients: plan.Recipients}, k.pausedError()
 }
 
@@ -109,7 +112,8 @@ func (k *Scheduler) backUpAndPrune(ctx context.Context, p *Destination, d Pendin
 	if sharesDataDisk {
 		k.log.Warn("the backup is on the same disk as the data and would be lost with it; mount other storage there", "place", p)
 	}
-	dropped, err := p.Prune(ctx, d.State, k.plan.Load().Keep)
+	findProtected := func(list []Entry) ([]Entry, error) { return k.reportDiverged(ctx, p, list) }
+	dropped, err := p.pruneExcept(ctx, d.State, k.plan.Load().Keep, findProtected)
 	if err != nil {
 		k.log.Warn("failed to delete old backups", "place", p, "error", err)
 	}

@@ -3,6 +3,7 @@ package recovery
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -28,14 +29,12 @@ func CheckAbandonKeepsService(ctx context.Context, dir string, security *wire.TL
 		return err
 	}
 	defer pool.Close()
-	successor, addresses := own.ClusterID, own.RelatedAddresses()
+	successor := own.ClusterID
 	if replaced := own.ReplacementOf(own.ClusterID); replaced != nil {
 		successor = replaced.Successor
 	}
-	for _, r := range own.Replacements {
-		addresses = append(addresses, r.FounderAddress)
-	}
-	for _, other := range fetchStandings(ctx, pool, addresses) {
+	standings := fetchStandings(ctx, pool, own.listKnownAddresses())
+	for _, other := range standings {
 		if other.ClusterID != successor || !other.canServe() {
 			continue
 		}
@@ -43,9 +42,21 @@ func CheckAbandonKeepsService(ctx context.Context, dir string, security *wire.TL
 		if failover == nil {
 			return errFailoverFinal
 		}
-		return checkOldQuorumIsReachable(ctx, *failover, self)
+		if err := checkOldQuorumIsReachable(ctx, *failover, self); err != nil || failover.Tentative {
+			return err
+		}
+		return checkOldClusterHasNotStopped(*failover, standings)
 	}
 	return nil
+}
+
+// checkOldClusterHasNotStopped is for a confirmed failover, to which nodes of older releases give way for good.
+func checkOldClusterHasNotStopped(failover wire.Replacement, standings []Standing) error {
+	if slices.ContainsFunc(standings, func(s Standing) bool { return s.ClusterID == failover.Predecessor && !s.HasConceded }) {
+		return nil
+	}
+	return errors.New("the failover cannot be abandoned, because it is confirmed, and the old cluster has already stopped. " +
+		"Nothing was changed. To return to the old site, see /manual/two-sites#fail-back")
 }
 
 func (s Standing) canServe() bool {
@@ -90,7 +101,11 @@ func checkOldQuorumIsReachable(ctx context.Context, failover wire.Replacement, s
 	if 2*len(missing) < len(failover.Voters) {
 		return nil
 	}
-	return fmt.Errorf("abandoning the failover would stop the only working cluster, because the old cluster has no quorum (unreachable: %s). "+
-		"Start those nodes and repeat the command, or add --force to accept an outage until they run. Nothing was changed",
-		strings.Join(missing, ", "))
+	advice := "If the old cluster serves and only the link is down, add --force. Otherwise start those nodes, and repeat the command"
+	if !failover.Tentative {
+		advice = "The failover is confirmed, so those nodes stop when they reach this one. To keep the old cluster, " +
+			"add --force BEFORE you start them or restore the link"
+	}
+	return fmt.Errorf("abandoning the failover could stop the only working cluster, because no quorum of the old cluster responds "+
+		"(unreachable: %s). %s. Nothing was changed", strings.Join(missing, ", "), advice)
 }

@@ -15,6 +15,9 @@ import (
 // A successor that it has never met is not among them, so a forgotten choice cannot stop a later failover.
 func (l Lineage) WithChoice(nowMs int64) Lineage {
 	l = l.withAllConfirmed()
+	if slices.ContainsFunc(l.Rivals, func(id string) bool { return !l.DescendsFrom(id) }) {
+		l = l.withFinalConfirmations() // a rival that gives way has no way back
+	}
 	choices := map[string]int64{}
 	for _, id := range l.listKnownClusters() {
 		choices[id] = max(nowMs, 1)

@@ -117,7 +117,7 @@ func markRolledBack(kept string, r wire.Replacement) bool {
 // is not the backup's if there has been a restore or recovery since.
 func (next Successor) newLineage(r wire.Replacement) Lineage {
 	if next.isChosen {
-		return next.lineage.With(r).WithChoice(next.NowMs)
+		return next.lineage.With(r).WithChoice(next.NowMs).withFinalConfirmations()
 	}
 	if !next.FromBackup {
 		return next.lineage.With(r)
@@ -131,7 +131,7 @@ func (next Successor) newLineage(r wire.Replacement) Lineage {
 		isOutdated := func(known wire.Replacement) bool { return known.Predecessor == r.Predecessor }
 		lineage.Replacements = append(slices.DeleteFunc(lineage.Replacements, isOutdated), r)
 	}
-	return lineage.WithChoice(next.NowMs)
+	return lineage.WithChoice(next.NowMs).withFinalConfirmations()
 }
 
 func listMembers(state *store.State) (members []Member) {

@@ -21,6 +21,9 @@ const (
 	Confirm Decision = "confirm" // the node's cluster continues, whatever the clusters that it knows have done
 	Abandon Decision = "abandon" // the node returns to the predecessor
 	Rejoin  Decision = "rejoin"  // the node follows the successor, although that lacks some of its events
+
+	ConfirmIfServing Decision = "confirm-if-serving" // Confirm, unless the node's cluster has lost; only a running node can tell
+	AcceptLoss       Decision = "accept-loss"        // the cluster continues without the changes in its NewerCopies
 )
 
 // FailedDecisionPrefix starts the text that replaces a stored Decision which could not be applied.
@@ -29,9 +32,13 @@ const FailedDecisionPrefix = "failed: "
 // ErrAlreadyDecided means that a Decision would change nothing, because it is in effect.
 var ErrAlreadyDecided = errors.New("the decision is already in effect")
 
-var errFailoverFinal = errors.New("the failover cannot be abandoned, because the new cluster was confirmed or has accepted writes. " +
-	"If the old cluster stayed in use, let the two meet, and repeat the command once this one has stopped " +
-	"(/manual/two-sites#which-cluster-continues). Otherwise, to return to the old site, see /manual/two-sites#fail-back")
+// ErrHasLost is why ConfirmIfServing fails.
+var ErrHasLost = errors.New("the failover was not confirmed, because another cluster continues instead of the new one. " +
+	"Nothing was changed; for the next step, run rondo cluster status")
+
+var errFailoverFinal = errors.New("the failover cannot be abandoned, because the new cluster has accepted writes or is final. " +
+	"If the old cluster is still in use, keep the two apart, and see /manual/two-sites#if-both-sites-are-in-use. " +
+	"Otherwise, to return to the old site, see /manual/two-sites#fail-back")
 
 // IsPendingDecision reports whether a stored decision is still to be applied.
 func IsPendingDecision(stored string) bool {
@@ -44,7 +51,7 @@ func PrepareDirectory(dir, advertisedAddress string) (kept string, err error) {
 	if err != nil {
 		return "", err
 	}
-	if IsPendingDecision(stored) {
+	if IsPendingDecision(stored) && Decision(stored) != ConfirmIfServing {
 		outcome := ""
 		if err = ApplyDecision(dir, advertisedAddress, Decision(stored)); err != nil && !errors.Is(err, ErrAlreadyDecided) {
 			outcome = FailedDecisionPrefix + err.Error()
@@ -63,16 +70,22 @@ func CheckDecision(dir string, d Decision) error {
 	}
 	replaced := own.ReplacementOf(own.ClusterID)
 	switch {
+	case d == ConfirmIfServing && own.HasLost():
+		return ErrHasLost
+	case d == ConfirmIfServing:
+		return CheckDecision(dir, Confirm)
+	case d == AcceptLoss, d == Abandon && own.CanBeAbandoned():
+		return nil
 	case d == Confirm && replaced != nil && replaced.IsCounted, d == Confirm && replaced == nil && own.lacksChoice():
 		return nil
 	case d == Abandon && own.hasLostToAncestor():
 		return nil
 	case d == Confirm && replaced != nil:
 		return fmt.Errorf("this node's cluster was replaced by the one created on %s: run rondo cluster status there", replaced.Founder)
-	case d == Rejoin && replaced != nil, d != Rejoin && own.IsTentative():
+	case d == Rejoin && replaced != nil, d == Confirm && own.IsTentative():
 		return nil
 	case d == Rejoin && own.FindWaiting() != nil:
-		return errors.New("this node's failover waits for --abandon or --confirm: run rondo cluster status")
+		return errors.New("the old cluster has continued since this node's failover: run rondo recover --abandon instead")
 	case d == Rejoin && len(own.Replacements) > 0 && (!own.HasReturned || own.hasOutlastedSuccessor()),
 		d == Confirm && len(own.Replacements) > 0, d == Abandon && own.HasReturned && replaced == nil:
 		return ErrAlreadyDecided
@@ -101,6 +114,10 @@ func ApplyDecision(dir, advertisedAddress string, d Decision) error {
 	}
 	replaced := own.ReplacementOf(own.ClusterID)
 	switch {
+	case d == AcceptLoss:
+		return acceptLoss(dir)
+	case d == ConfirmIfServing:
+		return errors.New("the node is not running, so nothing was confirmed: start it, and repeat the command")
 	case d == Confirm && replaced != nil:
 		return continueStoppedCluster(dir, advertisedAddress, *replaced)
 	case d == Confirm:
@@ -112,6 +129,12 @@ func ApplyDecision(dir, advertisedAddress string, d Decision) error {
 	default:
 		return fmt.Errorf("the decision %q is unknown to this release", d)
 	}
+}
+
+// HasLost reports whether the node's side of a failover has stopped, waits, or has gone back to the old cluster.
+func (s Standing) HasLost() bool {
+	hasGoneBack := s.HasReturned && !s.IsTentative() && !slices.ContainsFunc(s.Replacements, s.IsUnconfirmed)
+	return hasGoneBack || s.HasConceded || s.FindWaiting() != nil || s.ReplacementOf(s.ClusterID) != nil
 }
 
 func (s Standing) hasLostToAncestor() bool {
@@ -152,7 +175,7 @@ func abandonFailover(dir string, own Standing) error {
 	abandoned := own.Abandoned
 	if replaced := own.ReplacementOf(own.ClusterID); replaced != nil {
 		abandoned = append(abandoned, replaced.Successor)
-		if replaced.Tentative { // the node never left
+		if replaced.CanBeAbandoned() { // the node never left
 			return storage.SetLineageOf(dir, own.afterReturn(abandoned).Encode())
 		}
 	}
@@ -162,7 +185,7 @@ func abandonFailover(dir string, own Standing) error {
 	} else if !errors.Is(err, ErrNoState) {
 		return err
 	}
-	if !own.IsTentative() {
+	if !own.CanBeAbandoned() {
 		return errFailoverFinal
 	}
 	path, skipped := findDataToReturnTo(dir, own.Lineage)
@@ -174,7 +197,7 @@ func abandonFailover(dir string, own Standing) error {
 		return err
 	}
 	abandoned = slices.Concat(abandoned, skipped, []string{own.ClusterID})
-	if first := earlier.ReplacementOf(earlier.ClusterID); first != nil && first.Tentative {
+	if first := earlier.ReplacementOf(earlier.ClusterID); first != nil && first.CanBeAbandoned() {
 		abandoned = append(abandoned, first.Successor) // to which the predecessor may have conceded
 	}
 	if err := storage.SetLineageOf(path, earlier.afterReturn(abandoned).Encode()); err != nil {
@@ -188,7 +211,7 @@ func abandonFailover(dir string, own Standing) error {
 func findDataToReturnTo(dir string, l Lineage) (path string, skipped []string) {
 	var newer []string
 	for _, r := range l.Replacements {
-		if kept := findKeptDirectory(dir, r.Predecessor); r.Tentative && kept != "" {
+		if kept := findKeptDirectory(dir, r.Predecessor); r.CanBeAbandoned() && kept != "" {
 			path, skipped = kept, newer
 			if r.Waiting || l.FindWaiting() == nil && len(r.Members) != 1 {
 				break

@@ -14,10 +14,6 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// maxUncommittedEntries is more than a leader has in flight. Only such entries can differ between two
-// logs at the same index.
-const maxUncommittedEntries = 1000
-
 // EventsAfter yields the node's events after entry index. If its cluster was replaced at that entry,
 // these include the events with which a later leader overwrote entries that the successor has.
 // It omits the events that a cluster writes about itself, because they are no loss.
@@ -46,8 +42,15 @@ func isClusterEvent(s *store.State, rec store.Record) bool {
 
 func eventsAfter(s *store.State, index uint64, sharedMs int64) iter.Seq[store.Record] {
 	return func(yield func(store.Record) bool) {
-		for rec := range s.Records.From(store.RecordID{Index: index - min(index, maxUncommittedEntries)}) {
-			if (rec.ID.Index > index || rec.TimeMs > sharedMs) && !yield(rec) {
+		first := store.RecordID{Index: index + 1}
+		for rec := range s.Records.Before(first) { // a later leader, or a reverted cluster, has used these indexes again
+			if rec.TimeMs <= sharedMs {
+				break
+			}
+			first = rec.ID
+		}
+		for rec := range s.Records.From(first) {
+			if !yield(rec) {
 				return
 			}
 		}
@@ -96,6 +99,7 @@ func FollowSuccessor(dir, advertisedAddress string) (kept string, err error) {
 	}
 	lineage.StayReason = s.reasonToStay(advertisedAddress, replaced)
 	if lineage.StayReason != "" {
+		lineage.StoppedWork = s.State.Work.Count
 		return "", storage.SetLineageOf(dir, lineage.Encode())
 	}
 	return moveToSuccessor(dir, own, s.Others, s.checkUnchanged)
@@ -159,9 +163,6 @@ func (s *SurvivingNodeData) reasonToStay(advertisedAddress string, replaced *wir
 	switch {
 	case s.mayBeCopy(advertisedAddress):
 		return reason + " It may be a copy of a member, so it needs rondo join --replace."
-	case hasEvents && replaced.IsCounted:
-		return reason + " Run rondo recover --rejoin on it, which saves them to a file. To continue with this data instead, " +
-			"and stop the other cluster, use --confirm."
 	case hasEvents:
 		return reason + " Run rondo recover --rejoin on it, which saves them to a file."
 	case !slices.Contains(replaced.Followers, s.NodeID):

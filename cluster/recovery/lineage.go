@@ -27,6 +27,9 @@ type Lineage struct {
 	// StayReason says why a node of a replaced cluster does not follow; "" until that is decided.
 	StayReason string `json:"stay_reason,omitempty"`
 
+	// StoppedWork is the exact count of work of a node with a StayReason, which no longer applies its log.
+	StoppedWork uint64 `json:"stopped_work,omitempty"`
+
 	// Abandoned has the ids of the successors that an operator has given up. HasReturned is set if the node
 	// came to its cluster from one of them.
 	Abandoned   []string `json:"abandoned,omitempty"`
@@ -119,6 +122,7 @@ func (l Lineage) With(next wire.Replacement) Lineage {
 			continue
 		}
 		earlier.Successor = next.Successor
+		earlier.IsConfirmedUnused = earlier.IsConfirmedUnused && next.IsConfirmedUnused
 		earlier.HasWork = false // the new cluster's own state decides that
 		if next.SharedIndex != 0 && next.SharedIndex < earlier.SharedIndex {
 			earlier.SharedIndex, earlier.SharedMs = next.SharedIndex, next.SharedMs
@@ -131,16 +135,21 @@ func (l Lineage) With(next wire.Replacement) Lineage {
 	return Lineage{Replacements: all, Abandoned: l.Abandoned, Rivals: l.Rivals, Choices: l.Choices}
 }
 
-// IsTentative reports whether the node is part of a failover that can still be abandoned.
+// IsTentative reports whether the node is part of a failover that is neither confirmed nor in use.
 func (l Lineage) IsTentative() bool {
 	return slices.ContainsFunc(l.Replacements, func(r wire.Replacement) bool { return r.Tentative })
+}
+
+// CanBeAbandoned reports whether the node is part of a failover that has done no work.
+func (l Lineage) CanBeAbandoned() bool {
+	return slices.ContainsFunc(l.Replacements, wire.Replacement.CanBeAbandoned)
 }
 
 // FindTentative returns the failover that can still be abandoned, or nil. It skips the single-node clusters
 // that repeating a recovery leaves behind.
 func (l Lineage) FindTentative() (found *wire.Replacement) {
 	for _, r := range l.Replacements {
-		if r.Tentative && (found == nil || len(found.Members) == 1) {
+		if r.CanBeAbandoned() && (found == nil || len(found.Members) == 1) {
 			found = &r
 		}
 	}
@@ -175,13 +184,14 @@ func (l Lineage) RelatedAddresses() []string {
 }
 
 // withEach returns a copy in which change has been applied to every replacement. It keeps the invariant that
-// only a successor without work is tentative, and only a tentative one waits.
+// only a successor without work can be abandoned, and only a tentative one waits.
 func (l Lineage) withEach(change func(*wire.Replacement)) Lineage {
 	l.Replacements = slices.Clone(l.Replacements)
 	for i := range l.Replacements {
 		r := &l.Replacements[i]
 		change(r)
 		r.Tentative = r.Tentative && !r.HasWork
+		r.IsConfirmedUnused = r.IsConfirmedUnused && !r.HasWork
 		r.Waiting = r.Waiting && r.Tentative
 	}
 	return l
@@ -197,6 +207,7 @@ func (l Lineage) WithWorkOf(s *store.State) Lineage {
 		}
 		hasNewerWork = hasNewerWork || r.HasWork
 		r.Tentative = r.Tentative && !hasNewerWork
+		r.IsConfirmedUnused = r.IsConfirmedUnused && !hasNewerWork
 	})
 }
 
@@ -206,7 +217,15 @@ func (l Lineage) WithWaitFor(predecessor string) Lineage {
 }
 
 func (l Lineage) withAllConfirmed() Lineage {
-	return l.withEach(func(r *wire.Replacement) { r.Tentative = false })
+	return l.withEach(func(r *wire.Replacement) {
+		r.IsConfirmedUnused = r.CanBeAbandoned()
+		r.Tentative = false
+	})
+}
+
+// withFinalConfirmations returns a lineage in which no confirmed failover can be abandoned.
+func (l Lineage) withFinalConfirmations() Lineage {
+	return l.withEach(func(r *wire.Replacement) { r.IsConfirmedUnused = false })
 }
 
 // WithNewsFrom returns the lineage of a node of cluster clusterID after it has heard from another node.
@@ -215,7 +234,9 @@ func (l Lineage) withAllConfirmed() Lineage {
 func (l Lineage) WithNewsFrom(other Standing, clusterID string) Lineage {
 	if known := other.ReplacementOf(clusterID); known != nil {
 		return l.withEach(func(r *wire.Replacement) {
-			r.Tentative = r.Tentative && (r.Predecessor != clusterID || known.Tentative)
+			if r.Predecessor == clusterID {
+				r.Tentative, r.IsConfirmedUnused = mergeFinality(*r, *known)
+			}
 		})
 	}
 	if _, isCounted := findCountedRelation(Standing{ClusterID: clusterID, Lineage: l}, other); isCounted && other.ClusterID != clusterID {
@@ -247,18 +268,24 @@ func mergeReplacements(ours, theirs wire.Replacement) wire.Replacement {
 	if ours.Branch == "" && theirs.Branch != "" {
 		merged = theirs
 	}
-	merged.Tentative = ours.Tentative && theirs.Tentative
+	merged.Tentative, merged.IsConfirmedUnused = mergeFinality(ours, theirs)
 	merged.Waiting = ours.Waiting || theirs.Waiting
 	merged.HasWork = ours.HasWork || theirs.HasWork
 	return merged
 }
 
+// mergeFinality returns the later stage of two records: a failover is tentative, then confirmed and unused, then final.
+func mergeFinality(a, b wire.Replacement) (isTentative, isConfirmedUnused bool) {
+	isTentative = a.Tentative && b.Tentative
+	return isTentative, !isTentative && a.CanBeAbandoned() && b.CanBeAbandoned()
+}
+
 // afterReturn returns the lineage with which a node goes back to the cluster of s.
 func (s Standing) afterReturn(abandoned []string) Lineage {
 	l := s.Lineage
-	isUndone := func(r wire.Replacement) bool { return r.Predecessor == s.ClusterID && r.Tentative }
+	isUndone := func(r wire.Replacement) bool { return r.Predecessor == s.ClusterID && r.CanBeAbandoned() }
 	l.Replacements = slices.DeleteFunc(slices.Clone(l.Replacements), isUndone)
 	l.Abandoned = mergeIDs(l.Abandoned, abandoned...)
 	l.StayReason, l.HasReturned = "", true
-	return l
+	return l.withFinalConfirmations() // or repeating the command would abandon this cluster too
 }

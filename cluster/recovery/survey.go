@@ -67,6 +67,10 @@ func (s *SurvivingNodeData) CatchUpWithSurvivors(ctx context.Context, security *
 	var running []runningMember
 	for _, member := range probeMembers(ctx, options, s.Others) {
 		report, err := FetchLogReport(ctx, pool, member.Address, s.Last)
+		if err == nil && s.Quarantine != nil { // the other log may be of another history, whatever its terms
+			return nil, fmt.Errorf("%s still runs, and may lack changes that this quarantined node has. To continue with this node's data, "+
+				"stop all other nodes first (/manual/runbook#reverted-machine)", member)
+		}
 		if err := checkSurvivor(member, report, err); err != nil {
 			return nil, err
 		}

@@ -110,10 +110,10 @@ func (s Standing) isStrandedBy(other Standing) bool {
 		return false
 	}
 	if s.LacksDescent() {
-		return !s.IsTentative()
+		return !s.CanBeAbandoned()
 	}
-	return s.IsTentative() && !slices.ContainsFunc(s.Replacements, func(r wire.Replacement) bool {
-		return r.Tentative && (r.Branch == "" || r.Members[s.NodeID] != "")
+	return s.CanBeAbandoned() && !slices.ContainsFunc(s.Replacements, func(r wire.Replacement) bool {
+		return r.CanBeAbandoned() && (r.Branch == "" || r.Members[s.NodeID] != "")
 	})
 }
 
@@ -152,7 +152,7 @@ func (s Standing) IsRivalOf(other Standing) bool {
 func (s Standing) wasAbandonedBy(other Standing) bool {
 	replaced := s.ReplacementOf(s.ClusterID)
 	isListed := slices.Contains(other.Abandoned, s.ClusterID) || replaced != nil && slices.Contains(other.Abandoned, replaced.Successor)
-	return isListed && s.IsTentative()
+	return isListed && s.CanBeAbandoned()
 }
 
 // hasHigherRank also orders successors without work by their data. Otherwise a forgotten recovery could undo a

@@ -101,6 +101,8 @@ type Disk struct {
 //	groups/0/journal     write-ahead log; exists while open (WAL)
 //	groups/0/doubt       whether the log may have lost its end (Disk.Doubt)
 //	groups/0/lineage     which clusters this one replaced, or was replaced by
+//	groups/0/committed   an entry that is known to be committed (CommitMark)
+//	groups/0/newer-copies  the proof that the cluster was reverted
 //	groups/0/purged      how far deleted data has been purged (PurgeWatermark)
 //	groups/0/snapshots/  the last three snapshots
 //

@@ -41,6 +41,12 @@ const (
 	// Standing asks a node of any cluster what it knows about recoveries.
 	Standing Kind = 11
 
+	// LacksEntry asks the leader whether it has lost a committed entry.
+	LacksEntry Kind = 12
+
+	// NewerCopies exchanges the proof that the cluster was reverted.
+	NewerCopies Kind = 13
+
 	// Ping asks the leader for its progress.
 	Ping Kind = 20
 

@@ -40,11 +40,18 @@ type Replacement struct {
 	IsCounted  bool `json:"is_counted,omitempty" cbor:"12,keyasint,omitempty"`
 	IsConceded bool `json:"is_conceded,omitempty" cbor:"13,keyasint,omitempty"`
 
+	// IsConfirmedUnused takes the place of Tentative from an operator's confirmation until the first client write.
+	// It has no part in the ranking.
+	IsConfirmedUnused bool `json:"is_confirmed_unused,omitempty" cbor:"14,keyasint,omitempty"`
+
 	// Waiting is set once a tentative successor has found that the predecessor has continued.
 	Waiting bool `json:"waiting,omitempty" cbor:"-"`
 
 	Descent `cbor:"-"`
 }
+
+// CanBeAbandoned reports whether the successor is a failover that has done no work, as far as this record knows.
+func (r Replacement) CanBeAbandoned() bool { return r.Tentative || r.IsConfirmedUnused }
 
 // A Descent is what a cluster knows about its descent from a predecessor, and compares with its rivals. It is
 // no part of the handshake, and is zero for a cluster that was replaced without being an ancestor.

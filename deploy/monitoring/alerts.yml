@@ -79,6 +79,16 @@ groups:
           runbook: /manual/runbook#node-lost-acknowledged-entries
           runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#node-lost-acknowledged-entries'
 
+      - alert: RondoClusterReverted
+        expr: min by (job) (rondo_check_ok{check="history"}) == 0
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: '{{ $labels.job }} was reverted to an earlier state'
+          description: A backup or a node has committed changes that the cluster lacks. `rondo cluster status` names it. Restore from it, or accept the loss.
+          runbook: /manual/runbook#reverted-machine
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#reverted-machine'
+
       - alert: RondoNodeCannotWrite
         expr: rondo_check_ok{check="commit"} == 0
         for: 10m

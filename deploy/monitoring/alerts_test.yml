@@ -154,6 +154,13 @@ tests:
     promql_expr_test:
       - {expr: 'count by (alertname) (ALERTS{alertname="RondoDuplicateNode",alertstate="firing"})', eval_time: 10m, exp_samples: []}
       - {expr: 'count by (alertname) (ALERTS{alertname="RondoDuplicateNode",alertstate="firing"})', eval_time: 13m, exp_samples: [{labels: '{alertname="RondoDuplicateNode"}', value: 1}]}
+  - name: RondoClusterReverted
+    interval: 1m
+    input_series:
+      - {series: 'rondo_check_ok{job="rondo",instance="n1",check="history"}', values: '1x10 0x10'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoClusterReverted",alertstate="firing"})', eval_time: 10m, exp_samples: []}
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoClusterReverted",alertstate="firing"})', eval_time: 13m, exp_samples: [{labels: '{alertname="RondoClusterReverted"}', value: 1}]}
   - name: RondoClusterReplaced
     interval: 1m
     input_series:

@@ -63,7 +63,7 @@ func (n *CheckResults) RecordFailedCheck(check, detail string) {
 		n.MayBeRunning, n.HasCertificateProblem = true, check == "certificate"
 	case "membership":
 		n.CannotVote = true
-	case "keys", "memory", "intake", "voters", "gossip", "time", "identity", "tls":
+	case "keys", "memory", "intake", "voters", "gossip", "time", "identity", "history", "tls":
 		n.Problems = append(n.Problems, detail)
 		n.RejectsWork = n.RejectsWork || check == "keys" || check == "intake"
 		n.SeesOtherCluster = n.SeesOtherCluster || check == "gossip"
@@ -198,7 +198,7 @@ func AssessClusterHealth(nodes []Node) Health {
 func recommendActions(nodes []Node) (list []Action) {
 	for _, n := range nodes {
 		switch {
-		case n.HasCertificateProblem:
+		case n.HasCertificateProblem, !n.Reachable && n.IsHeldByRecovery():
 			list = append(list, Action{Kind: ActionRepairNode, Node: n.ID})
 		case !n.Reachable && hearsUnreachableLeader(nodes): // the fault is probably the reporting node's
 		case !n.Healthy && !n.Reachable:
@@ -368,7 +368,7 @@ func (d Action) Describe(nodes []Node) string {
 	switch d.Kind {
 	case ActionStartNode:
 		if slices.ContainsFunc(nodes, func(n Node) bool { return n.ID == d.Node && isInOtherCluster(n) }) {
-			return describeOtherCluster(d.Node, hasLeader(nodes))
+			return describeOtherCluster(d.Node, nodes)
 		}
 		if hasLeader(nodes) && slices.ContainsFunc(nodes, func(n Node) bool { return n.ID == d.Node && n.MayBeRunning }) {
 			return "The other nodes cannot reach " + d.Node + ": check its machine and its cluster port. " +

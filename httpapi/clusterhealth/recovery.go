@@ -13,12 +13,15 @@ func (n Node) IsHeldByRecovery() bool {
 }
 
 // describeOtherCluster defers to the other node, because only that one knows whether its recovery is final.
-func describeOtherCluster(node string, hasLeader bool) string {
-	text := "A node of another cluster responds at the address of " + node + ". "
-	if hasLeader {
-		return text + "If a failover was begun there, run rondo recover --abandon on " + node + "."
+func describeOtherCluster(node string, nodes []Node) string {
+	text := "A node of another cluster responds at the address of " + node + "."
+	if slices.ContainsFunc(nodes, func(n Node) bool { return n.IsLeader && n.SeesOtherCluster }) { // that problem has the next step
+		return text
 	}
-	return text + "If the cluster was recovered or restored there, keep that cluster, and rejoin this node to it " +
+	if hasLeader(nodes) {
+		return text + " If a failover was begun there, run rondo recover --abandon on " + node + "."
+	}
+	return text + " If the cluster was recovered or restored there, keep that cluster, and rejoin this node to it " +
 		"(/manual/backup-and-restore#rejoin-the-other-nodes), unless the status of " + node + " says that the old cluster has continued."
 }
 

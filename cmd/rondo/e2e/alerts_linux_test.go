@@ -44,6 +44,7 @@ var simulatedAlerts = []struct{ alert, why, series string }{
 	{"RondoEncryptionKeyMissing", "all nodes must lose the key; TestMissingEncryptionKey causes it", `rondo_encryption_keys_missing 1`},
 	{"RondoWebhookBehind", "an event has to wait for an hour", `rondo_webhook_oldest_event_seconds 7200`},
 	{"RondoClusterTimeOff", "it would disturb the other faults; TestAdviceOnTime causes it", `rondo_cluster_time_offset_seconds 7200`},
+	{"RondoClusterReverted", "it needs an image of the machine; TestRevertedServer causes it", `rondo_check_ok{check="history"} 0`},
 	{"RondoDuplicateNode", "it needs a fourth machine; TestAdviceOnNodes causes it", `rondo_check_ok{check="identity"} 0`},
 	{"RondoClusterReplaced", "it ends the cluster; TestFailoverWithLostWrites causes it", `rondo_cluster_replaced 1`},
 	{"RondoSecondCluster", "it needs a fourth machine; TestAdviceOnNodes causes it", `rondo_check_ok{check="gossip"} 0`},

@@ -100,9 +100,10 @@ func TestStoppedSuccessorKeepsItsWrites(t *testing.T) {
 			primary.powerOn()
 			c.sendCustomers(primary, 0, 25)
 			standby.powerOn()
-			standby.awaitResponse("/readyz", "use --confirm")
-			standby.runRondo(0, "recover", decision)
+			standby.awaitResponse("/readyz", "rondo recover --rejoin")
+			output := standby.runPageCommands("rondo recover " + decision)
 			if decision == "--confirm" {
+				wantContains(t, output, "You give up its 25 writes")
 				primary.awaitFollowsOrStays(standby)
 				primary.recoverLostConversations(standby)
 				wantContains(t, primary.describeContacts("c1@example.com"), "c1@example.com")

@@ -62,6 +62,7 @@ func TestRolledBackDisks(t *testing.T) {
 	if replaced == nil {
 		t.Fatalf("the old leader does not say why it stopped:\n%s", lastLines([]byte(old.allLogs()), 20))
 	}
+	wantContains(t, restored[0].get(t, "/v1/cluster/health").textAt(t, "says"), "rondo recover on "+old.id)
 	wantCommandRejected(t, "is quarantined", "server", "--config", old.configPath())
 	first, err := strconv.Atoi(replaced[1])
 	if err != nil {

@@ -47,12 +47,24 @@ var followedAdvice = map[string][]struct{ phrase, marker string }{
 	},
 	"TestFailoverWithLostWrites": {
 		{"For details, see", "#rejoin-the-other-nodes"},
-		{"nodes of a cluster that this one replaced", "that this one replaced"},
+		{"nodes of a cluster that this one replaced", "run rondo recover --rejoin on "},
 	},
 	"TestFailoverDecisions": {
-		{"run rondo recover --abandon on this node", "rondo recover --confirm"},
+		{"run rondo recover --abandon on this node", "rondo recover --abandon"},
 		{"If a failover was begun there", "run rondo recover --abandon on "},
-		{"another cluster on this cluster's machines", "#duplicate-node-or-second-cluster"},
+	},
+	"TestWinnerNamesTheRivalThatMustRejoin": {
+		{"another cluster on this cluster's machines", "keep their data"},
+	},
+	"TestBothSidesPrintTheSameStep": {
+		{"the other one has stopped: run rondo recover", "the other one has stopped"},
+	},
+	"TestRevertedServer": {
+		{"To accept the loss instead", "#reverted-machine"},
+		{"rondo restore %s --backup %s", "--old-nodes-are-off"},
+	},
+	"TestStandbyKeepsWhatARevertedSiteLacks": {
+		{"rondo recover on %s", "rondo recover on b1"},
 	},
 	"TestAdviceOnASmallStandbySite": {
 		{"If you began a failover on", "--abandon there first"},
@@ -64,7 +76,9 @@ var followedAdvice = map[string][]struct{ phrase, marker string }{
 		{"a recovery has left two clusters", "#failover-on-two-nodes"},
 	},
 	"TestServingClusterOutlastsOneWithoutQuorum": {
-		{"start its other nodes, or run rondo recover --confirm here", "rondo recover --confirm here"},
+		{"start its other nodes. If they are lost", "start its other nodes"},
+	},
+	"TestAbandonConfirmedFailover": {
 		{"The failover is not confirmed", "The failover is not confirmed"},
 	},
 	"TestUnfinishedDemotionBlocksTheElection": {

@@ -95,7 +95,7 @@ func TestFailoverWithLostWrites(t *testing.T) {
 		t.Fatal("a node with lost writes has followed")
 	}
 	primary.awaitResponse("/readyz", "#rejoin-the-other-nodes")
-	founder.awaitResponse("/readyz?verbose", "that this one replaced")
+	founder.awaitResponse("/readyz?verbose", "run rondo recover --rejoin on ")
 	primary.awaitResponse("/metrics", "rondo_cluster_replaced 1")
 	listed := primary.recoverLostConversations(founder)
 	if !regexp.MustCompile(`(ana|ben) +sms +\+15550000003`).MatchString(listed) || strings.Contains(listed, "+15550000002") {

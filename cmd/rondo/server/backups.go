@@ -82,6 +82,7 @@ func (b *backupAdapter) start(stopping context.Context, leader leaderloop.Node) 
 	b.stopping = stopping
 	go leaderloop.Run(b.stopping, leader, leaderloop.Job{RunPass: b.scheduler.TakeDueBackups, Wake: b.scheduler.Changed()})
 	go b.scheduler.Watch(b.stopping)
+	go b.scheduler.WatchDivergence(b.stopping)
 }
 
 // applyConfig applies new settings.

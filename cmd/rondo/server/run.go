@@ -307,6 +307,7 @@ func nodeOptions(c Config, version string, logger hclog.Logger) cluster.NodeOpti
 		Maintenance: cluster.MaintenanceOptions{DowngradeWindow: c.Cluster.downgradeWindow(), Snapshots: c.Raft.snapshotPolicy(), Space: c.Disk.spacePolicy(), MaxLeap: time.Duration(c.Cluster.MaxLeapDays) * 24 * time.Hour},
 	}
 	o.Maintenance.Memory = &processMemory
+	o.FindBackup = newBackupFinder(c)
 	for _, v := range c.Cluster.InitialVoters {
 		o.Bootstrap.InitialVoters = append(o.Bootstrap.InitialVoters, cluster.Voter{ID: v.ID, Address: v.Address})
 	}

@@ -17,6 +17,8 @@ type advice struct {
 func findAdvice(v *store.State, nodes []rest.NodeStatus, p listedProblem) advice {
 	connector, _ := v.Connectors.ByID(store.ConnectorID(p.Subject.ID))
 	switch {
+	case p.Code == "cluster_unhealthy" && slices.ContainsFunc(nodes, reportsRevert):
+		return revertAdvice
 	case p.Code == "cluster_unhealthy" && slices.ContainsFunc(nodes, reportsWrongTime):
 		return timeAdvice
 	case p.Code != "connector_failing":
@@ -34,6 +36,10 @@ func reportsWrongTime(n rest.NodeStatus) bool {
 	return slices.ContainsFunc(n.Failing, func(check rest.NodeCheck) bool { return check.Name == "time" })
 }
 
+func reportsRevert(n rest.NodeStatus) bool {
+	return slices.ContainsFunc(n.Failing, func(check rest.NodeCheck) bool { return check.Name == "history" })
+}
+
 const (
 	testConnectorEN = " Correct the cause, and check the result with rondo connector test {id}."
 	testConnectorDE = " Beheben Sie die Ursache, und prüfen Sie das Ergebnis mit rondo connector test {id}."
@@ -43,6 +49,10 @@ const (
 )
 
 var (
+	revertAdvice = advice{
+		en: "New customers are still accepted, but earlier conversations and changes are missing until you restore them.",
+		de: "Neue Kunden werden noch angenommen, aber frühere Konversationen und Änderungen fehlen, bis Sie sie wiederherstellen.",
+	}
 	timeAdvice = advice{
 		en: "Customers may be held although you are open, and no backups are taken while the cluster time is days behind.",
 		de: "Kunden warten womöglich trotz Öffnungszeit, und solange die Clusterzeit Tage zurückliegt, entstehen keine Sicherungen.",

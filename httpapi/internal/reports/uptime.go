@@ -34,7 +34,8 @@ func (h *Handlers) uptimeRoutes() []rest.Route {
 		Action: rest.ReadAction[string](h.getUptimez),
 		RouteDoc: rest.RouteDoc{
 			ID: "getUptimez", Summary: "Check the cluster for an uptime monitor", Statuses: []int{200, 503},
-			Description: "Fails while the cluster rejects new work, has no quorum or is paused, and while its notifiers can reach no admin. " +
+			Description: "Fails while the cluster rejects new work, has no quorum, is paused or was reverted, " +
+				"and while its notifiers can reach no admin. " +
 				"The body is `pass` or `fail`, and is up to two seconds old. All nodes fail together, so a load balancer must use `/readyz`.",
 		},
 	}}
@@ -57,12 +58,12 @@ func (h *Handlers) getUptimez(a *rest.API, _ *rest.Request) (rest.Response, erro
 func (h *Handlers) checkUptime(a *rest.API) bool {
 	ctx, cancel := context.WithTimeout(context.Background(), a.Timeout)
 	defer cancel()
-	_, nodes, err := operator.ReadNodeHealth(ctx, a)
+	statuses, nodes, err := operator.ReadNodeHealth(ctx, a)
 	if err == nil && !clusterhealth.AssessClusterHealth(nodes).AcceptsWork && !slices.ContainsFunc(nodes, isLastingObstacle) {
 		<-time.After(electionWait) // writes wait for an election too
-		_, nodes, err = operator.ReadNodeHealth(ctx, a)
+		statuses, nodes, err = operator.ReadNodeHealth(ctx, a)
 	}
-	if err != nil {
+	if err != nil || slices.ContainsFunc(statuses, reportsRevert) {
 		return false
 	}
 	v := a.Cluster.View(0)

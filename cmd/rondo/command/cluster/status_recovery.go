@@ -3,11 +3,13 @@ package cluster
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"slices"
 	"strings"
 	"syscall"
 
 	"github.com/rondohq/rondo/cluster/recovery"
+	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/cmd/rondo/internal/credentials"
 )
 
@@ -28,7 +30,9 @@ func addStoppedNodeHint(err error, servers []string) error {
 		return err
 	}
 	hint := "The node on this machine is not running."
-	if lineage, _ := recovery.ReadLineage(local.DataDir()); lineage.IsTentative() { // an unreadable directory gets no advice
+	if quarantine := storage.CheckQuarantine(local.DataDir()); quarantine != nil && !errors.Is(quarantine, fs.ErrPermission) {
+		hint += " " + quarantine.Error()
+	} else if lineage, _ := recovery.ReadLineage(local.DataDir()); lineage.CanBeAbandoned() { // an unreadable directory gets no advice
 		hint += " Starting it continues a failover, which can stop the old cluster. " +
 			"To keep the old cluster, run rondo recover --abandon first (/manual/two-sites#abandon-or-confirm-a-failover)."
 	}

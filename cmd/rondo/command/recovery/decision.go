@@ -1,7 +1,6 @@
 package recovery
 
 import (
-	"bufio"
 	"cmp"
 	"context"
 	"errors"
@@ -34,7 +33,7 @@ var decisionResults = map[recovery.Decision]string{
 }
 
 var repeatedDecisionResults = map[recovery.Decision]string{
-	recovery.Confirm: "The failover is already final.",
+	recovery.Confirm: "The failover is already confirmed.",
 	recovery.Abandon: "This node has already returned to the old cluster.",
 	recovery.Rejoin:  "This node is already in the new cluster, and knows of no later one.",
 }
@@ -59,10 +58,20 @@ func (o *recoverOptions) runDecision(ctx context.Context, c server.Config, in io
 	if decision == recovery.Rejoin {
 		awaitNewsOfSuccessor(ctx, c)
 	}
-	err := recovery.CheckDecision(c.DataDir, decision)
+	request := decision
+	if o.ifServing {
+		request = recovery.ConfirmIfServing
+	}
+	if request == recovery.Confirm {
+		if isDone, err := o.acceptLossIfReverted(ctx, c, in, out); isDone || err != nil {
+			return err
+		}
+	}
+	err := recovery.CheckDecision(c.DataDir, request)
 	isReplaced, hasLostToOldCluster := readReplacement(c.DataDir)
-	if err == nil && decision == recovery.Confirm && !o.yes && o.canPrompt() {
-		err = askToStopOtherCluster(in, out, isReplaced)
+	if err == nil && request == recovery.Confirm && !o.yes {
+		fmt.Fprintln(out, describeConfirmation(ctx, c, isReplaced))
+		err = o.askToContinue(in, out)
 	}
 	if err == nil && decision == recovery.Abandon && !o.force {
 		err = checkAbandonKeepsService(ctx, c)
@@ -80,9 +89,9 @@ func (o *recoverOptions) runDecision(ctx context.Context, c server.Config, in io
 	case errors.Is(err, recovery.ErrAlreadyDecided):
 		result, err = repeatedDecisionResults[decision], nil
 	case err == nil && isRunning:
-		err = sendDecisionToNode(ctx, c.DataDir, decision)
+		err = sendDecisionToNode(ctx, c.DataDir, request)
 	case err == nil:
-		err = errors.Join(storage.SetDecisionOf(c.DataDir, ""), recovery.ApplyDecision(c.DataDir, address, decision))
+		err = errors.Join(storage.SetDecisionOf(c.DataDir, ""), recovery.ApplyDecision(c.DataDir, address, request))
 	}
 	if err != nil {
 		return err
@@ -131,20 +140,6 @@ func hasOutlastedFailover(dataDir string) bool {
 	lineage, _ := recovery.ReadLineage(dataDir)
 	mayBeAncestor := func(r wire.Replacement) bool { return r.Branch != "" || r.CreatedMs != 0 || !r.IsCounted }
 	return len(lineage.Replacements) > 0 && !lineage.HasFollowed() && !slices.ContainsFunc(lineage.Replacements, mayBeAncestor)
-}
-
-func askToStopOtherCluster(in io.Reader, out io.Writer, isReplaced bool) error {
-	effect := "This stops the old cluster, and the new one lacks its later writes."
-	if isReplaced {
-		effect = "This stops the cluster that is SERVING NOW, and continues with this node's data, which lacks that cluster's writes."
-	}
-	fmt.Fprint(out, effect, " Continue? [y/N] ")
-	response, _ := bufio.NewReader(in).ReadString('\n') // EOF means no
-	response = strings.ToLower(strings.TrimSpace(response))
-	if response != "y" && response != "yes" {
-		return errors.New("nothing was changed")
-	}
-	return nil
 }
 
 func isNodeRunning(ctx context.Context, dataDir string) bool {

@@ -33,10 +33,13 @@ cluster. The running survivors then join by themselves. In a cluster with a prim
 site, so does every node that lost nothing. Power off the nodes that cannot reach
 this one, because nothing else stops them.
 
-Start the node, and finish with --confirm. Until then, an old cluster that has done
-over ten times as much work since the recovery continues instead. --abandon returns
-to the old cluster, and requires --force while only the new cluster can serve. On a
-node whose cluster was stopped, --confirm makes that node's data continue after all.
+Start the node, and finish with --confirm --if-serving. Until then, an old cluster
+that has done over ten times as much work since the recovery continues instead, and
+that command then fails. Plain --confirm makes this node's data continue even so, and
+stops the serving cluster. On a reverted machine, it accepts the loss.
+
+--abandon returns to the old cluster, unless the new one has accepted a write. It
+requires --force while the new cluster serves and the old one is unreachable.
 
 On an old node that stays out, --rejoin moves the node to the new cluster, and saves
 the writes that the new cluster lacks to a file for rondo batch. These three flags work
@@ -53,6 +56,7 @@ type recoverOptions struct {
 	missed        uint64
 	asRequests    bool
 	confirm       bool
+	ifServing     bool
 	abandon       bool
 	rejoin        bool
 	force         bool
@@ -69,7 +73,7 @@ func RecoverCommand() *cobra.Command {
 		Example: `  rondo recover --look --config /etc/rondo/rondo.toml
   rondo recover --config /etc/rondo/rondo.toml
   rondo recover --config /etc/rondo/rondo.toml --yes --old-nodes-are-off
-  rondo recover --confirm          # once the new cluster runs
+  rondo recover --confirm --if-serving   # once the new cluster runs
   rondo recover --abandon          # undo a recovery that has accepted no write
   rondo recover --rejoin           # on an old node: join the new cluster
   rondo recover --missed 48211     # on an old node: list the events after entry 48211
@@ -84,8 +88,9 @@ func RecoverCommand() *cobra.Command {
 	f.Uint64Var(&o.missed, "missed", 0, "list this node's events after the given entry, the last entry of the recovered node")
 	f.BoolVar(&o.asRequests, "requests", false, "with --missed: print the lost messages, forms and conversations as input for rondo batch")
 	f.BoolVar(&o.abandon, "abandon", false, "give up a recovery that is unused or has given way, and return this node to the old cluster")
-	f.BoolVar(&o.force, "force", false, "with --abandon: stop the new cluster even if the old cluster has no quorum")
+	f.BoolVar(&o.force, "force", false, "with --abandon: stop the new cluster even if no quorum of the old cluster responds")
 	f.BoolVar(&o.confirm, "confirm", false, "make this node's cluster the one that continues, even if the other has more writes")
+	f.BoolVar(&o.ifServing, "if-serving", false, "with --confirm: fail if another cluster already continues instead of this one")
 	f.BoolVar(&o.rejoin, "rejoin", false, "move this node of a replaced cluster to the new one, and save its lost writes to a file")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		modes := []bool{o.abandon, o.confirm, o.rejoin, o.inspectOnly || o.missed > 0}
@@ -95,6 +100,9 @@ func RecoverCommand() *cobra.Command {
 		}
 		if o.force && !o.abandon {
 			return cli.UsageErrorf("--force requires --abandon")
+		}
+		if o.ifServing && !o.confirm {
+			return cli.UsageErrorf("--if-serving requires --confirm")
 		}
 		if o.asRequests && o.missed == 0 {
 			return cli.UsageErrorf("--requests requires --missed ENTRY")
@@ -177,9 +185,11 @@ func (o *recoverOptions) recover(ctx context.Context, c server.Config, in io.Rea
 		r.printf(`  5. If an old node's disk becomes readable, list the events that this node lacks before
      you reuse it:      sudo rondo recover --missed %d
 
-When the new cluster serves, confirm this recovery:    sudo rondo recover --confirm
-If the old cluster returns first, undo this recovery:  sudo rondo recover --abandon
+When the new cluster serves, confirm this recovery:    sudo rondo recover --confirm --if-serving
 `, sharedIndex)
+	}
+	if hasOldNodes && s.Quarantine == nil { // otherwise the old cluster is the one that was reverted
+		r.printf("If the old cluster returns first, undo this recovery:  sudo rondo recover --abandon\n")
 	}
 	return r.err
 }

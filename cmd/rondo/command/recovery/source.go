@@ -129,6 +129,9 @@ func (s *backupSource) read(ctx context.Context, progress io.Writer) (loadedBack
 	if err == nil {
 		list, err = s.selectClusterBackups(list, progress)
 	}
+	if err == nil {
+		list, err = s.selectHistory(list, progress)
+	}
 	if err != nil {
 		return loadedBackup{}, err
 	}
@@ -195,6 +198,11 @@ func (s *backupSource) printBackups(ctx context.Context, out io.Writer) error {
 	fmt.Fprintln(w, "TAKEN\tAGE\tBYTES\tCLUSTER\tBACKUP")
 	for _, e := range list {
 		fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%s\n", formatTimestamp(e.Time.UnixMilli()), formatAge(e.Time.UnixMilli()), e.Bytes, e.Cluster, e.Name)
+	}
+	for _, e := range list {
+		if e.Diverged {
+			fmt.Fprintf(w, "%s has diverged: it has changes that its cluster lost when a machine was reverted.\n", e.Name)
+		}
 	}
 	return w.Flush()
 }
