@@ -150,6 +150,7 @@ type (
 	OperatorRejection    = operator.OperatorRejection
 	NodeSetting          = operator.NodeSetting
 	Operator             = operator.Operator
+	PublicSetup          = operator.PublicSetup
 	SharedSettings       = operator.SharedSettings
 )
 

@@ -6,6 +6,8 @@ if [ -d /run/systemd/system ]; then
 fi
 if [ "$1" = purge ]; then
 	rm -f /etc/rondo/rondo.toml /etc/rondo/rondo.toml.old /etc/rondo/rondo.toml.new
+	rm -f /etc/rondo/keepalived.conf /etc/systemd/system/rondo-keepalived.service \
+		/etc/systemd/system/rondo.service.wants/rondo-keepalived.service /etc/systemd/system/rondo.service.d/floating-address.conf
 	rmdir --ignore-fail-on-non-empty /etc/rondo 2>/dev/null || true # keep the operator's keys and certificates
 fi
 if [ "$1" = purge ] && [ -d /etc/rondo/tls ]; then

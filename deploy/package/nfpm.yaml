@@ -7,6 +7,7 @@ maintainer: Rondo <packages@rondo.invalid>
 description: |
   Assigns customer conversations to agents in one strict order, and explains why.
   A cluster of three or five nodes needs no database, no queue and no cache.
+suggests: [keepalived] # for a floating address
 contents:
   - src: ${BUILD}/rondo
     expand: true

@@ -184,10 +184,15 @@ func (a joinAuthority) Admit(request *x509.CertificateRequest) (httpapi.JoinCred
 	if err != nil {
 		return httpapi.JoinCredentials{}, err
 	}
+	public, err := a.findPublicSetup()
+	if err != nil {
+		return httpapi.JoinCredentials{}, err
+	}
 	return httpapi.JoinCredentials{
 		Certificate: string(ca.EncodeChain(made)), CA: string(bundle), CAKey: string(key),
 		Hosts:    append([]string{}, now.HTTP.AllowedHosts...),
 		Settings: now.settingsForJoin(),
+		Public:   public,
 		Gossip: httpapi.JoinGossip{
 			Join: a.node.GossipAddresses(), Label: started.Gossip.Label,
 			SecretKey: now.Gossip.SecretKey, AcceptKeys: append([]string{}, now.Gossip.AcceptKeys...),

@@ -317,6 +317,7 @@ func (c *Config) Validate() error {
 	errs = append(errs, c.Gossip.checkKeys()...)
 	errs = append(errs, c.checkTLS()...)
 	errs = append(errs, c.checkPublic()...)
+	errs = append(errs, c.checkFloatingAddress()...)
 	return errors.Join(errs...)
 }
 

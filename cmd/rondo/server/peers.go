@@ -34,6 +34,7 @@ func (t secretsKeyring) withPeers(node *cluster.Node, config *reloader, hosts fu
 	if t.OpenID != nil {
 		t.OpenID.PublicURL = func() string { return node.Group().Latest().Settings.Public.URL }
 	}
+	t.Neighbours = publicSetupPeers{t.Neighbours, node.Group(), config}
 	return t.Trust
 }
 

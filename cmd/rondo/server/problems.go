@@ -23,8 +23,9 @@ const anonymousRequestRetention = 24 * time.Hour
 
 // A problemFinder finds the problems of this node. Only one goroutine may call report.
 type problemFinder struct {
-	group  *cluster.Group
-	config *reloader
+	group    *cluster.Group
+	config   *reloader
+	floating *floatingAddress
 
 	anonymousRequestMs atomic.Int64 // time of the latest anonymous request through a proxy
 	reported           []cluster.NodeProblem
@@ -40,6 +41,7 @@ func (f *problemFinder) report(now time.Time) {
 		{Code: "certificate_not_renewing", Detail: f.describeCertificates(v, now)},
 		{Code: "reload_rejected", Detail: f.describeRejectedReload()},
 		f.findBackupProblem(v),
+		{Code: "floating_address_failing", Detail: f.floating.describeProblem()},
 	}, func(p cluster.NodeProblem) bool { return p.Detail == "" })
 	for i := range problems {
 		p := &problems[i]
@@ -124,5 +126,5 @@ func (f *problemFinder) listNotices(v *store.State) (notices []string) {
 		notices = append(notices, "Nobody is notified of the server's problems. That needs an smtp or slack connector, "+
 			"and an admin with an email address (/manual/one-server#problems).")
 	}
-	return append(notices, f.config.certificates.public.listNotices()...)
+	return slices.Concat(notices, f.config.certificates.public.listNotices(), f.floating.listNotices())
 }

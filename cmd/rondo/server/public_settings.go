@@ -26,6 +26,9 @@ type PublicConfig struct {
 	ACMEDirectory string `toml:"acme_directory"`
 	ACMECA        string `toml:"acme_ca"`
 	ACMEEmail     string `toml:"acme_email"`
+
+	FloatingAddress string `toml:"floating_address"`
+	KeepalivedDir   string `toml:"keepalived_dir"`
 }
 
 var publicSettings = []setting{
@@ -86,7 +89,7 @@ func (c *Config) useCurrentAddress() {
 	if !c.FollowAddress || !net.ParseIP(configured).IsGlobalUnicast() {
 		return
 	}
-	all, err := net.InterfaceAddrs()
+	all, err := hostaddress.ListOwn(c.Public.FloatingAddress)
 	if err != nil {
 		return // the configured address may still work
 	}

@@ -115,7 +115,8 @@ func runNode(ctx context.Context, c Config, version string, log *logQueue, sup S
 	defer stopWaiting()
 	access := openAccessControlMarker(c.DataDir, node.Group(), logger)
 	go access.updateLoop(stopping)
-	problems := &problemFinder{group: node.Group(), config: reload}
+	floating := &floatingAddress{config: &reload.initial, backend: b, logger: logger}
+	problems := &problemFinder{group: node.Group(), config: reload, floating: floating}
 	handler, err := httpapi.New(httpapi.Options{
 		Cluster: b, Stopping: stopping, Logger: logger.Named("http"), Registry: registry, MetricsHandler: metricsHandler, Version: version, Operator: members,
 		Copies: httpapi.Copies{WriteSnapshot: archive.Write, Backups: reload.backups}, Access: accessOptions(c, access, problems, logger),
@@ -136,6 +137,8 @@ func runNode(ctx context.Context, c Config, version string, log *logQueue, sup S
 	startBackgroundJobs(stopping, b, outgoing, reload, sup)
 	go reportNotices(stopping, node.Group(), reload, log, problems)
 	startup.switchTo(watchPublicNames(stopping, peers, handler))
+	stopFloating := floating.start()
+	defer stopFloating()
 	announceReady(c, b, version, logger, sup.Ready)
 
 	stop := ctx.Done()
@@ -151,6 +154,7 @@ func runNode(ctx context.Context, c Config, version string, log *logQueue, sup S
 		return err
 	}
 	b.draining.Store(true)
+	floating.awaitRelease()
 	if len(c.HTTP.TrustedProxies) > 0 { // public.local_proxy has no other node to turn to
 		port.AwaitProxies()
 	}

@@ -160,7 +160,7 @@ var settings = slices.Concat([]setting{
 	boolSetting("insecure_listen", "allow listening beyond loopback; see rondo tls and rondo access", func(c *Config) *bool { return &c.InsecureListen }),
 	stringSetting("time_zone_dir", "time zone directory with a tzdata.zi, such as /usr/share/zoneinfo; used if newer than the binary's",
 		func(c *Config) *string { return &c.TimeZoneDir }),
-}, proxySettings, backupSettings, publicSettings)
+}, proxySettings, backupSettings, publicSettings, floatingSettings)
 
 func setVoters(c *Config, v string) error {
 	c.Cluster.InitialVoters = nil

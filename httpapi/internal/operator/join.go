@@ -79,6 +79,27 @@ type JoinCredentials struct {
 	Gossip      JoinGossip     `json:"gossip"`      // How the node discovers the others.
 	Settings    SharedSettings `json:"settings"`    // The settings that must be equal on all nodes.
 	ClusterID   string         `json:"cluster_id"`  // The only cluster that the node may enter.
+
+	Public *PublicSetup `json:"public,omitempty"` // Present if the nodes serve the public URL themselves, without a proxy.
+}
+
+// A PublicSetup is what `rondo init --url` has set up, for another node to follow.
+type PublicSetup struct {
+	URL             string `json:"url"`              // The cluster's public URL.
+	Port            string `json:"port"`             // The port that serves the public URL.
+	UsesAPIPort     bool   `json:"uses_api_port"`    // Whether that is the port of `http.listen`.
+	RedirectPort    string `json:"redirect_port"`    // The port that redirects to HTTPS, if any.
+	PathPrefix      string `json:"path_prefix"`      // The setting `http.path_prefix`.
+	FloatingAddress string `json:"floating_address"` // The setting `public.floating_address`.
+
+	OwnCertificate bool   `json:"own_certificate"`   // Whether each node needs the operator's certificate files.
+	AcceptTerms    bool   `json:"acme_accept_terms"` // The setting `public.acme_accept_terms`.
+	ACMEDirectory  string `json:"acme_directory"`    // The setting `public.acme_directory`.
+	ACMECA         string `json:"acme_ca"`           // The content of the file `public.acme_ca`.
+	ACMEEmail      string `json:"acme_email"`        // The setting `public.acme_email`.
+
+	Backup           string `json:"backup"`             // The settings of the section `[backup]`, in TOML.
+	DefaultBackupDir bool   `json:"default_backup_dir"` // Whether the node's default directory is a further destination.
 }
 
 // SharedSettings are the settings that must be equal on all nodes, because the leader acts on its

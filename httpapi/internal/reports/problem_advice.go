@@ -129,6 +129,11 @@ var adviceByCode = map[string]advice{
 		en:    "Customers are not affected until the node restarts.",
 		de:    "Kunden sind erst betroffen, wenn der Knoten neu startet.",
 	},
+	"floating_address_failing": {
+		title: "The floating address may not fail over",
+		en:    "Customers may be unable to reach the form, at the latest when a server fails.",
+		de:    "Spätestens wenn ein Server ausfällt, erreichen Kunden das Formular womöglich nicht mehr.",
+	},
 	"backups_lost":    {title: "No backups are taken", en: noBackupEN, de: noBackupDE},
 	"backups_failing": {title: "Backups are failing", en: noBackupEN, de: noBackupDE},
 	"backups_overdue": {title: "A backup is overdue", en: noBackupEN, de: noBackupDE},

@@ -54,6 +54,7 @@ var problemKinds = []problemKind{
 	{"backups_failing", warning, "cluster", ""},
 	{"backups_overdue", warning, "cluster", ""},
 	{"reload_rejected", warning, "cluster", ""},
+	{"floating_address_failing", warning, "cluster", ""},
 	{"cluster_unknown", warning, "cluster", "The cluster's health could not be checked"},
 	{"cluster_near_limit", warning, "cluster", "The cluster is near a limit"},
 	{"replies_not_reported", warning, "worked_elsewhere", "Old conversations pile up in {name}, where no replies are reported"},

@@ -39,6 +39,12 @@ func TestBadInputChangesNothing(t *testing.T) {
 		"join 127.0.0.1 " + token[:len(token)-1]: "--token is missing or incomplete",
 		"join http://127.0.0.1:4600 " + token:    "the HTTPS address of a node",
 		"join " + token[len("--token="):]:        "pass the join token with --token",
+
+		"init --floating-address 10.0.0.9":                                     "requires --url",
+		"init --url https://a.test --floating-address 10.0.0.9/24":             "without a prefix length",
+		"init --url https://a.test --floating-address 10.0.0.9 --behind-proxy": "behind a proxy",
+		"join 127.0.0.1 --serve-url":                                           "--token is missing",
+		"join 127.0.0.1 --public-key k " + token:                               "requires --public-cert",
 	} {
 		dir, words, cmd := t.TempDir(), strings.Fields(line), InitCommand()
 		if words[0] == "join" {

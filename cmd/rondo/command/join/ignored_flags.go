@@ -10,36 +10,47 @@ import (
 	"github.com/rondohq/rondo/cluster/storage"
 )
 
-// Provisioning scripts repeat rondo init with the same flags, so a flag that cannot be applied causes a warning, not an error.
+// Provisioning scripts repeat init and join with the same flags, so a flag that cannot be applied causes a warning, not an error.
 
-func (o *initOptions) warnIfGiven(cmd *cobra.Command, reason string, flags ...string) {
+func (m *localMachine) warnIfGiven(cmd *cobra.Command, reason string, flags ...string) {
 	for _, name := range flags {
 		if cmd.Flags().Changed(name) {
-			o.logf("warning: --%s is ignored, because %s.", name, reason)
+			m.logf("warning: --%s is ignored, because %s.", name, reason)
 		}
 	}
 }
 
-// warnOfIgnoredFlags names each flag that a node which is already set up does not follow, and resets --data-dir.
-func (o *initOptions) warnOfIgnoredFlags(cmd *cobra.Command) {
-	before := o.previousConfig
+// warnOfIgnoredNodeFlags names each flag that a node which is already set up does not follow, and resets --data-dir.
+func (m *localMachine) warnOfIgnoredNodeFlags(cmd *cobra.Command, isAPIPort bool) {
+	before := m.previousConfig
 	const move = "To change that, edit the listen and advertise settings in "
-	if host, _ := o.previousListenAddress(1); host != o.address {
-		o.warnIfGiven(cmd, "the node already has the address "+host+". "+move+o.config+", and restart the node", "address")
+	if host, _ := m.previousListenAddress(1); host != m.address {
+		m.warnIfGiven(cmd, "the node already has the address "+host+". "+move+m.config+", and restart the node", "address")
 	}
-	if _, port := o.previousListenAddress(0); port != strconv.Itoa(o.port) && (o.public.url == nil || o.isBehindProxy()) {
-		o.warnIfGiven(cmd, "the node already has the port "+port+". "+move+o.config+", and restart the node", "port")
+	if _, port := m.previousListenAddress(0); port != strconv.Itoa(m.port) && isAPIPort {
+		m.warnIfGiven(cmd, "the node already has the port "+port+". "+move+m.config+", and restart the node", "port")
 	}
-	if o.id != before.NodeID {
-		o.warnIfGiven(cmd, "the node keeps its permanent id, "+before.NodeID, "node-id")
+	if m.id != before.NodeID {
+		m.warnIfGiven(cmd, "the node keeps its permanent id, "+before.NodeID, "node-id")
 	}
-	if dir, err := filepath.Abs(before.DataDir); err == nil && dir != o.dataDir {
-		o.warnIfGiven(cmd, "the node has its data in "+dir, "data-dir")
-		o.dataDir = dir
+	if dir, err := filepath.Abs(before.DataDir); err == nil && dir != m.dataDir {
+		m.warnIfGiven(cmd, "the node has its data in "+dir, "data-dir")
+		m.dataDir = dir
 	}
-	if slices.ContainsFunc(o.hosts, func(host string) bool { return !slices.Contains(before.HTTP.AllowedHosts, host) }) {
-		o.warnIfGiven(cmd, "the node is already set up. Add the name to http.allowed_hosts in "+o.config+", and restart the node", "host")
+	if slices.ContainsFunc(m.hosts, func(host string) bool { return !slices.Contains(before.HTTP.AllowedHosts, host) }) {
+		m.warnIfGiven(cmd, "the node is already set up. Add the name to http.allowed_hosts in "+m.config+", and restart the node", "host")
 	}
+}
+
+func (o *joinOptions) warnOfIgnoredFlags(cmd *cobra.Command) {
+	o.warnOfIgnoredNodeFlags(cmd, true)
+	if !o.servesURL {
+		o.warnIfGiven(cmd, "the node is already set up. To apply it, add --serve-url", "public-cert", "public-key")
+	}
+}
+
+func (o *initOptions) warnOfIgnoredFlags(cmd *cobra.Command) {
+	o.warnOfIgnoredNodeFlags(cmd, o.public.url == nil || o.isBehindProxy())
 	if lock, _ := storage.LockHolder(o.dataDir); lock != "" && o.noStart && o.public.url == nil {
 		o.warnIfGiven(cmd, "the node is already running", "no-start")
 	}

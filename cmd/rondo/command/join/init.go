@@ -9,7 +9,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -20,6 +19,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster/wire"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/hostaddress"
 	"github.com/rondohq/rondo/cmd/rondo/internal/pki"
 	"github.com/rondohq/rondo/cmd/rondo/server"
 	"github.com/rondohq/rondo/httpapi"
@@ -37,7 +37,8 @@ which the first admin sets a password.
 With --url, it sets up one production server. It keeps the data of a trial, stores
 the public URL, serves port 443 unless you pass --port, and turns backups on. For a
 certificate that browsers trust, add --accept-terms, --tls-cert or --behind-proxy.
-Repeat the command to change any of these. See /manual/one-server.
+Before you add machines for failover, add --floating-address. Repeat the command
+to change any of these. See /manual/one-server.
 
 ` + machineHelp
 
@@ -124,7 +125,7 @@ func (o *initOptions) validate() error {
 // createCluster sets up the node and its cluster, and leaves the node stopped.
 func (o *initOptions) createCluster(ctx context.Context) (initResult, error) {
 	if o.address == "" {
-		all, err := net.InterfaceAddrs()
+		all, err := hostaddress.ListOwn(o.previousConfig.Public.FloatingAddress)
 		if err == nil {
 			o.address, err = soleReachableAddress(all)
 		}

@@ -8,6 +8,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"os"
@@ -40,6 +41,11 @@ and never leaves this machine. The node enters only the cluster that issued the
 token. Your own API certificate and http.tls_client_ca are kept. With --replace, so
 are the node's address, ports and advertise settings, unless you give new ones.
 
+If the cluster was set up with rondo init --url and has no proxy, the node also
+serves that URL, shares the floating address and takes backups. On a node that has
+already joined, --serve-url copies those settings from ADDRESS and restarts the
+node. That needs no token.
+
 ` + machineHelp
 
 const (
@@ -55,6 +61,10 @@ type joinOptions struct {
 
 	server, secret, pin string
 	hasNodeID           bool // --node-id was given
+
+	servesURL bool
+	public    publicOptions   // only the URL and the certificate's files
+	inherited *inheritedSetup // nil if there is nothing to inherit
 }
 
 // JoinCommand returns `rondo join`.
@@ -62,7 +72,9 @@ func JoinCommand() *cobra.Command {
 	o := joinOptions{https: tlsfiles.Files{CA: tlsfiles.File{Setting: "--tls-ca"}, Certificate: tlsfiles.File{Setting: "--tls-cert"}, Key: tlsfiles.File{Setting: "--tls-key"}}}
 	cmd := &cobra.Command{
 		Use: "join ADDRESS", Short: "Add this machine to a cluster", Long: joinHelp, Args: cobra.ExactArgs(1),
-		Example: "  sudo rondo join 10.0.0.1:4600 --token TOKEN\n  sudo rondo join 10.0.0.1:4600 --token-file token.txt --node-id n4",
+		Example: `  sudo rondo join 10.0.0.1:4600 --token TOKEN
+  sudo rondo join 10.0.0.1:4600 --token-file token.txt --node-id n4
+  sudo rondo join 10.0.0.1:4600 --serve-url`,
 	}
 	o.addFlags(cmd, "the one that reaches ADDRESS")
 	f := cmd.Flags()
@@ -71,10 +83,16 @@ func JoinCommand() *cobra.Command {
 	f.StringVar(&o.https.CA.Path, "tls-ca", "", "PEM file of the CA of the API's certificate, if that is not the cluster's CA")
 	f.StringVar(&o.https.Certificate.Path, "tls-cert", "", "client certificate, if the API requires mTLS")
 	f.StringVar(&o.https.Key.Path, "tls-key", "", "private key for --tls-cert")
+	f.BoolVar(&o.servesURL, "serve-url", false, "on a node that has joined: copy the settings for the public URL and backups from ADDRESS")
+	f.StringVar(&o.public.certFile, "public-cert", "", "your own certificate for the public URL (PEM file), if the cluster uses one")
+	f.StringVar(&o.public.keyFile, "public-key", "", "private key of --public-cert (default: in the same file, or NAME.key or privkey.pem)")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		o.hasNodeID = o.id != ""
-		if err := errors.Join(o.readServer(args[0]), o.readToken(), o.resolveFlags(cmd)); err != nil {
+		if err := errors.Join(o.readServer(args[0]), o.resolveFlags(cmd), o.readToken()); err != nil {
 			return err
+		}
+		if o.public.keyFile != "" && o.public.certFile == "" {
+			return cli.UsageErrorf("--public-key requires --public-cert")
 		}
 		ctx, cancel := context.WithTimeout(cmd.Context(), o.timeout)
 		defer cancel()
@@ -89,22 +107,41 @@ func JoinCommand() *cobra.Command {
 		outcome := "has joined the cluster"
 		if o.isSetUp() {
 			outcome = "was already a member of the cluster,"
+			o.warnOfIgnoredFlags(cmd)
+			if o.servesURL {
+				return o.serveURL(ctx, cmd.OutOrStdout())
+			}
 		}
 		if err := o.setUp(ctx); err != nil {
 			return err
 		}
-		api, err := o.start(ctx)
-		if api == nil {
-			return err
-		}
-		defer api.Close()
-		if err := fetchSecretsKey(ctx, api, o.id); err != nil {
-			return fmt.Errorf("the node has joined, but lacks the encryption key for connector secrets: %w; run rondo connector key", err)
-		}
-		_, err = fmt.Fprintf(cmd.OutOrStdout(), "Node %s %s and is ready at %s.\nTo see the nodes and their votes, run: %s cluster status\n", o.id, outcome, api.Servers()[0], o.cliInvocation())
-		return err
+		return o.startAndReport(ctx, cmd.OutOrStdout(), outcome)
 	}
 	return cmd
+}
+
+func (o *joinOptions) startAndReport(ctx context.Context, out io.Writer, outcome string) error {
+	api, err := o.start(ctx)
+	if err != nil {
+		return err
+	}
+	if api == nil {
+		return o.describeInheritance(ctx, out)
+	}
+	defer api.Close()
+	if err := fetchSecretsKey(ctx, api, o.id); err != nil {
+		return fmt.Errorf("the node has joined, but lacks the encryption key for connector secrets: %w; run rondo connector key", err)
+	}
+	address := api.Servers()[0]
+	if o.inherited != nil { // the client uses loopback
+		address = "https://" + o.addressAtPortOffset(0)
+	}
+	fmt.Fprintf(out, "Node %s %s and is ready at %s.\n", o.id, outcome, address)
+	if err := o.describeInheritance(ctx, out); err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(out, "To see the nodes and their votes, run: %s cluster status\n", o.cliInvocation())
+	return err
 }
 
 func (o *joinOptions) readServer(address string) error {
@@ -119,6 +156,9 @@ func (o *joinOptions) readServer(address string) error {
 }
 
 func (o *joinOptions) readToken() (err error) {
+	if o.servesURL && o.isSetUp() {
+		return nil
+	}
 	if o.tokenFile != "" {
 		if o.token, err = cli.ReadSecret(o.tokenFile); err != nil {
 			return cli.UsageErrorf("--token-file: %w", err)
@@ -161,6 +201,9 @@ func (o *joinOptions) setUp(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := o.planInheritance(ctx, credentials.Public, o.addressAtPortOffset(0)); err != nil {
+		return err
+	}
 	wasReplaced := recovery.CheckDecision(o.dataDir, recovery.Rejoin) == nil
 	if err := o.clearPreviousNode(ctx); err != nil {
 		return err
@@ -172,6 +215,11 @@ func (o *joinOptions) setUp(ctx context.Context) error {
 	}
 	if err := o.writeNodeFiles(key, credentials); err != nil {
 		return err
+	}
+	if o.inherited != nil {
+		if err := o.writeInheritedDraft(o.draftConfigPath()); err != nil {
+			return err
+		}
 	}
 	if err := o.bindToCluster(credentials.ClusterID); err != nil {
 		return err
@@ -207,23 +255,31 @@ func (o *joinOptions) isInOtherCluster(ctx context.Context) bool {
 
 // callAsPreviousNode calls the server's cluster port with the ids and certificate of this machine's node.
 func (o *joinOptions) callAsPreviousNode(ctx context.Context) error {
-	c := o.previousConfig.Cluster
-	id, _ := storage.ClusterIDOf(o.previousConfig.DataDir) // the node reports an unreadable directory
-	own, err := tlsfiles.Files{Certificate: tlsfiles.File{Path: c.Cert}, Key: tlsfiles.File{Path: c.Key}, CA: tlsfiles.File{Path: c.CA}}.Read(time.Now())
-	if id == "" || err != nil {
-		return cmp.Or(err, recovery.ErrNoState)
-	}
-	pool, err := wire.NewPool(wire.Options{NodeID: o.previousConfig.NodeID, ClusterID: func() string { return id }, TLS: &wire.TLS{
-		Required: true, Credentials: func() (*tls.Certificate, *x509.CertPool) { return own.Certificate, own.CAPool },
-	}})
+	pool, err := o.openPoolAsPreviousNode()
 	if err != nil {
 		return err
 	}
 	defer pool.Close()
+	_, err = recovery.FetchLogReport(ctx, pool, o.serverClusterAddress(), 0)
+	return err
+}
+
+func (o *joinOptions) openPoolAsPreviousNode() (*wire.Pool, error) {
+	c := o.previousConfig.Cluster
+	id, _ := storage.ClusterIDOf(o.previousConfig.DataDir) // the node reports an unreadable directory
+	own, err := tlsfiles.Files{Certificate: tlsfiles.File{Path: c.Cert}, Key: tlsfiles.File{Path: c.Key}, CA: tlsfiles.File{Path: c.CA}}.Read(time.Now())
+	if id == "" || err != nil {
+		return nil, cmp.Or(err, recovery.ErrNoState)
+	}
+	return wire.NewPool(wire.Options{NodeID: o.previousConfig.NodeID, ClusterID: func() string { return id }, TLS: &wire.TLS{
+		Required: true, Credentials: func() (*tls.Certificate, *x509.CertPool) { return own.Certificate, own.CAPool },
+	}})
+}
+
+func (o *joinOptions) serverClusterAddress() string {
 	host, port, _ := net.SplitHostPort(o.server) // readServer has checked it
 	api, _ := strconv.Atoi(port)                 // otherwise the call fails
-	_, err = recovery.FetchLogReport(ctx, pool, net.JoinHostPort(host, strconv.Itoa(api+1)), 0)
-	return err
+	return net.JoinHostPort(host, strconv.Itoa(api+1))
 }
 
 // notMemberWithSameCAError is the error for a machine whose node trusts the cluster's CA but is not its member.

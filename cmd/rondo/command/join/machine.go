@@ -8,7 +8,7 @@
 // again, and one that fails later has left a complete node that only needs to be started.
 //
 // Start with init.go and join.go, then machine.go (flags and checks), files.go and start.go.
-// rondo init --url is in one_server.go.
+// rondo init --url is in one_server.go, and what joining nodes copy from it in inherited_setup.go.
 package join
 
 import (
@@ -145,7 +145,7 @@ func (m *localMachine) checkFlags() error {
 			return cli.UsageErrorf("--host is %q: use a name such as rondo.example.com or an IP address, without a scheme, port or wildcard", host)
 		}
 	}
-	return nil
+	return m.checkOwnAddress(m.previousConfig.Public.FloatingAddress)
 }
 
 func (l *fileLayout) isPackageInstall() bool { return l.config == credentials.PackagedConfig }

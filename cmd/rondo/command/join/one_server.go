@@ -6,7 +6,6 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -55,7 +54,7 @@ func (o *initOptions) setUpOneServer(cmd *cobra.Command) error {
 		o.id = cmp.Or(existing, o.previousConfig.NodeID)
 	}
 	if o.address == "" {
-		all, err := net.InterfaceAddrs()
+		all, err := hostaddress.ListOwn(o.previousConfig.Public.FloatingAddress)
 		if err != nil {
 			return fmt.Errorf("list this machine's addresses: %w", err)
 		}
@@ -68,6 +67,9 @@ func (o *initOptions) setUpOneServer(cmd *cobra.Command) error {
 		return err
 	}
 	if err := o.checkPublicPort(api); err != nil {
+		return err
+	}
+	if err := o.checkFloatingAddress(cmd.Context(), api); err != nil {
 		return err
 	}
 	o.askForTerms(cmd)
@@ -135,16 +137,24 @@ func (o *initOptions) changeNodeOrUndo(ctx context.Context, isSecure bool) (init
 	if err == nil {
 		return result, nil
 	}
-	undo := o.writeConfig(o.config, before)
-	if hasUnit && isRunning {
-		undo = cmp.Or(undo, systemctl(context.WithoutCancel(ctx), "restart", serviceName))
-	} else if hasUnit {
-		undo = cmp.Or(undo, systemctl(context.WithoutCancel(ctx), "stop", serviceName))
+	return initResult{}, o.undoChange(ctx, before, isRunning, err)
+}
+
+// undoChange puts the previous configuration back after cause, and returns the error for the operator.
+func (r *nodeRunner) undoChange(ctx context.Context, before []byte, wasRunning bool, cause error) error {
+	ctx = context.WithoutCancel(ctx)
+	undo := r.writeConfig(r.config, before)
+	if r.hasSystemdUnit(ctx) {
+		action := "stop"
+		if wasRunning {
+			action = "restart"
+		}
+		undo = cmp.Or(undo, r.prepareServices(ctx), systemctl(ctx, action, serviceName))
 	}
 	if undo != nil {
-		return initResult{}, fmt.Errorf("%w\nThe node has its data, but could not return to its previous settings: %w", err, undo)
+		return fmt.Errorf("%w\nThe node has its data, but could not return to its previous settings: %w", cause, undo)
 	}
-	return initResult{}, fmt.Errorf("%w\nThe node has its data and its previous settings. Correct the cause, and repeat this command", err)
+	return fmt.Errorf("%w\nThe node has its data and its previous settings. Correct the cause, and repeat this command", cause)
 }
 
 // writeSecuredTrial writes the TLS files and the draft, neither of which the trial reads.
@@ -183,7 +193,7 @@ func (o *initOptions) switchToDraft(ctx context.Context, hasUnit bool) (initResu
 	if err := o.commitConfig(); err != nil {
 		return initResult{}, err
 	}
-	if err := o.adaptSandbox(ctx); err != nil {
+	if err := o.prepareServices(ctx); err != nil {
 		return initResult{}, err
 	}
 	if err := systemctl(ctx, "start", serviceName); err != nil {
@@ -221,7 +231,7 @@ func (o *initOptions) configureCluster(ctx context.Context, api *client.Client) 
 	if _, err := api.Do(ctx, http.MethodGet, "/v1/cluster", nil, &cluster); err != nil {
 		return result, err
 	}
-	address, err := fetchNodeAddress(ctx, api)
+	address, err := fetchNodeAddress(ctx, api, o.id)
 	if err != nil {
 		return result, err
 	}

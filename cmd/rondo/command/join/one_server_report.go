@@ -16,6 +16,7 @@ import (
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/server"
+	"github.com/rondohq/rondo/fsm/shellword"
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
@@ -37,6 +38,14 @@ func (o *initOptions) startAndReport(ctx context.Context, out io.Writer, result 
 	if o.keepsData {
 		paragraphs[0] += " The node has kept all its data."
 	}
+	if floating := c.Public.FloatingAddress; floating != "" {
+		paragraphs = append(paragraphs, "Point "+o.public.url.Hostname()+", or your router's port forwarding, to the floating address "+
+			floating+".\nMachines that join need the package keepalived.")
+	}
+	if api != nil && hasOtherNodes(ctx, api) && !c.IsBehindProxy() {
+		paragraphs = append(paragraphs, "To give the other nodes these settings, run this on one after another:",
+			"  sudo rondo join "+shellword.Quote(strings.TrimPrefix(result.Server, "https://"))+" --serve-url")
+	}
 	paragraphs = append(paragraphs, o.describeBackups(c))
 	if result.SignInLink == "" {
 		paragraphs = append(paragraphs, "For a sign-in link, run: "+o.cliInvocation()+" agent invite AGENT")
@@ -49,6 +58,12 @@ func (o *initOptions) startAndReport(ctx context.Context, out io.Writer, result 
 	}
 	_, errPrint := fmt.Fprintf(out, "\n%s\n\nFor the next steps, see %s/manual/one-server\n", strings.Join(paragraphs, "\n\n"), result.URL)
 	return errors.Join(err, errPrint)
+}
+
+func hasOtherNodes(ctx context.Context, api *client.Client) bool {
+	var nodes struct{ Items []struct{} }
+	_, err := api.Do(ctx, http.MethodGet, "/v1/cluster/nodes", nil, &nodes)
+	return err == nil && len(nodes.Items) > 1
 }
 
 func (o *initOptions) lacksACMECertificate(c server.Config) bool {
@@ -109,15 +124,20 @@ func (o *initOptions) describeCertificate(c server.Config) (text string) {
 	return text
 }
 
+func describeBackupDisk(c server.Config) string {
+	sharesDataDisk := func(place string) bool { return isSameDevice(place, c.DataDir) }
+	if slices.ContainsFunc(c.Backup.To, sharesDataDisk) {
+		return " That is the same disk as the data, so copy them to another machine."
+	}
+	return ""
+}
+
 func (o *initOptions) describeBackups(c server.Config) string {
 	if len(c.Backup.To) == 0 {
 		return "Backups are off, because backup.to is empty."
 	}
 	text := "Backups are set to go to " + strings.Join(c.Backup.To, " and ") + "."
-	sharesDataDisk := func(place string) bool { return isSameDevice(place, c.DataDir) }
-	if slices.ContainsFunc(c.Backup.To, sharesDataDisk) {
-		text += " That is the same disk as the data, so copy them to another machine."
-	}
+	text += describeBackupDisk(c)
 	text += "\nTo test them, run: " + o.cliInvocation() + " backup create"
 	return text + "\nA restore also needs " + filepath.Join(c.DataDir, "secrets.key") + ", which decrypts the connectors' secrets, and\n" +
 		"any settings that you add to " + o.config + ". Backups contain neither."

@@ -17,17 +17,41 @@ func (o *initOptions) isBehindProxy() bool {
 // choosePublicListen returns the value of public.listen for a node whose API listens on api.
 func (o *initOptions) choosePublicListen(api string) string {
 	before := o.previousConfig
-	host, apiPort, _ := net.SplitHostPort(api) // the node validates it
+	_, apiPort, _ := net.SplitHostPort(api) // the node validates it
 	hasChosenPort := before.Public.Listen != "" || before.FollowAddress && !before.Public.LocalProxy
 	switch {
 	case o.isBehindProxy(), o.public.port == apiPort:
 		return ""
 	case o.public.port == "" && hasChosenPort:
 		return before.Public.Listen
-	case !net.ParseIP(host).IsLoopback():
+	}
+	return formatPublicAddress(api, cmp.Or(o.public.port, "443"))
+}
+
+// formatPublicAddress returns a listen address on all interfaces, unless the API listens only on loopback.
+func formatPublicAddress(api, port string) string {
+	host, _, _ := net.SplitHostPort(api) // the node validates it
+	if !net.ParseIP(host).IsLoopback() {
 		host = ""
 	}
-	return net.JoinHostPort(host, cmp.Or(o.public.port, "443"))
+	return net.JoinHostPort(host, port)
+}
+
+// chooseRedirectListen returns the value of public.redirect_listen, which is "" if another program has the port.
+func (m *localMachine) chooseRedirectListen(api, port string) string {
+	address := formatPublicAddress(api, port)
+	if address != m.previousConfig.Public.RedirectListen && checkListen(address) != nil {
+		return ""
+	}
+	return address
+}
+
+func checkListen(address string) error {
+	l, err := net.Listen("tcp", address)
+	if err != nil {
+		return err
+	}
+	return l.Close()
 }
 
 // checkPublicPort fails if the node could not open a public port that it does not have yet.
@@ -36,18 +60,17 @@ func (o *initOptions) checkPublicPort(api string) error {
 	if address == "" || address == o.previousConfig.Public.Listen {
 		return nil
 	}
-	l, err := net.Listen("tcp", address)
-	if err != nil {
+	if err := checkListen(address); err != nil {
 		return fmt.Errorf("%w. If a proxy on this machine serves the URL, add --behind-proxy; otherwise free the port, "+
 			"or choose another --port. Nothing was changed", err)
 	}
-	return l.Close()
+	return nil
 }
 
 // writePublicDraft writes the draft: the configuration in source, with the settings for --url.
 func (o *initOptions) writePublicDraft(source string) error {
 	c := server.Defaults()
-	if err := cmp.Or(c.LoadFile(source), o.installPublicFiles()); err != nil {
+	if err := cmp.Or(c.LoadFile(source), o.installPublicFiles(&o.public)); err != nil {
 		return err
 	}
 	file, err := readConfigTable(source)
@@ -82,14 +105,23 @@ func (o *initOptions) writePublicDraft(source string) error {
 func (o *initOptions) setPublicSection(section tomlTable, api string) {
 	p := o.public
 	delete(section, "listen")
-	if p.choosesCertificate() {
-		for _, key := range []string{"acme_accept_terms", "local_proxy", "tls_cert", "tls_key"} {
+	o.setFloatingAddress(section, o.floatingAddress())
+	switch {
+	case p.acceptTerms: // certificate files stay, and are served until the CA has issued their successor
+		delete(section, "local_proxy")
+	case p.choosesCertificate():
+		for _, key := range []string{"acme_accept_terms", "local_proxy", "tls_cert", "tls_key", "redirect_listen"} {
 			delete(section, key)
 		}
+	}
+	var redirect string
+	if p.acceptTerms && !o.previousConfig.Public.AcceptTerms {
+		redirect = o.chooseRedirectListen(api, "80")
 	}
 	for key, value := range (tomlTable{
 		"listen": o.choosePublicListen(api), "tls_cert": p.certFile, "tls_key": p.keyFile, "local_proxy": p.behindProxy,
 		"acme_accept_terms": p.acceptTerms, "acme_directory": p.acmeDirectory, "acme_ca": p.acmeCA, "acme_email": p.acmeEmail,
+		"redirect_listen": redirect,
 	}) {
 		if value != "" && value != any(false) {
 			section[key] = value

@@ -15,24 +15,23 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/internal/pki"
 	"github.com/rondohq/rondo/cmd/rondo/internal/tlsfiles"
+	"github.com/rondohq/rondo/cmd/rondo/server"
 )
 
 const (
-	packageBackupDir = "/var/backups/rondo"
-
 	// Copies, in the directory tls, of files that the service cannot read.
 	publicCertificateFile = "public.pem"
 	acmeCAFile            = "acme-ca.crt"
 )
 
 // checkFiles validates the files that the flags name, and makes their paths absolute.
-func (p *publicOptions) checkFiles() error {
+func (p *publicOptions) checkFiles(certFlag, keyFlag string) error {
 	if p.certFile != "" && p.keyFile == "" {
 		p.keyFile = findKeyFile(p.certFile)
 	}
 	loaded, err := tlsfiles.Files{
-		Certificate: tlsfiles.File{Setting: "--tls-cert", Path: p.certFile},
-		Key:         tlsfiles.File{Setting: "--tls-key", Path: p.keyFile},
+		Certificate: tlsfiles.File{Setting: certFlag, Path: p.certFile},
+		Key:         tlsfiles.File{Setting: keyFlag, Path: p.keyFile},
 		CA:          tlsfiles.File{Setting: "--acme-ca", Path: p.acmeCA},
 	}.Read(time.Now())
 	if err != nil {
@@ -40,7 +39,7 @@ func (p *publicOptions) checkFiles() error {
 	}
 	if loaded.Certificate != nil {
 		if err := loaded.Certificate.Leaf.VerifyHostname(p.url.Hostname()); err != nil {
-			return cli.UsageErrorf("--tls-cert does not match --url: %w", err)
+			return cli.UsageErrorf("%s does not match the URL: %w", certFlag, err)
 		}
 	}
 	for _, path := range []*string{&p.certFile, &p.keyFile, &p.acmeCA} {
@@ -87,18 +86,17 @@ func (l *fileLayout) copyForService(name string, sources ...string) (string, err
 }
 
 // installPublicFiles copies the files that the service cannot read, and points the options at the copies.
-func (o *initOptions) installPublicFiles() (err error) {
-	p := &o.public
-	if p.acmeCA != "" && !o.isReadableByService(p.acmeCA) {
-		if p.acmeCA, err = o.copyForService(acmeCAFile, p.acmeCA); err != nil {
+func (l *fileLayout) installPublicFiles(p *publicOptions) (err error) {
+	if p.acmeCA != "" && !l.isReadableByService(p.acmeCA) {
+		if p.acmeCA, err = l.copyForService(acmeCAFile, p.acmeCA); err != nil {
 			return err
 		}
 	}
-	if p.certFile == "" || o.isReadableByService(p.certFile) && o.isReadableByService(p.keyFile) {
+	if p.certFile == "" || l.isReadableByService(p.certFile) && l.isReadableByService(p.keyFile) {
 		return nil
 	}
-	o.logf("The service cannot read %s or its key, so it uses a copy. Repeat this command after each renewal.", p.certFile)
-	p.certFile, err = o.copyForService(publicCertificateFile, p.certFile, p.keyFile)
+	l.logf("The service cannot read %s or its key, so it uses a copy. Repeat this command after each renewal.", p.certFile)
+	p.certFile, err = l.copyForService(publicCertificateFile, p.certFile, p.keyFile)
 	p.keyFile = ""
 	return err
 }
@@ -107,17 +105,21 @@ func (o *initOptions) installPublicFiles() (err error) {
 func (l *fileLayout) makeBackupDir() (string, error) {
 	dir := filepath.Join(filepath.Dir(l.config), "backups")
 	if l.isPackageInstall() {
-		dir = packageBackupDir
+		dir = server.PackageBackupDir
 	}
 	if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) {
 		return dir, nil
 	}
-	err := os.MkdirAll(dir, 0o700)
-	if err == nil && l.owner != nil {
-		err = os.Chown(dir, l.owner.uid, l.owner.gid)
-	}
-	if err != nil {
+	if err := l.makeNodeDir(dir); err != nil {
 		return "", fmt.Errorf("create the directory for backups: %w", err)
 	}
 	return dir, nil
+}
+
+// makeNodeDir creates a directory that belongs to the node's user.
+func (l *fileLayout) makeNodeDir(dir string) error {
+	if err := os.MkdirAll(dir, 0o700); err != nil || l.owner == nil {
+		return err
+	}
+	return os.Chown(dir, l.owner.uid, l.owner.gid)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/keepalived"
 	"github.com/rondohq/rondo/httpapi"
 	"github.com/rondohq/rondo/httpapi/egress"
 )
@@ -24,6 +25,7 @@ type publicOptions struct {
 	acceptTerms, behindProxy         bool
 	acmeDirectory, acmeCA, acmeEmail string
 	certFile, keyFile                string
+	floating                         string
 	allowHosts                       []string
 
 	url  *url.URL
@@ -40,6 +42,7 @@ func (p *publicOptions) addFlags(cmd *cobra.Command) {
 	f.StringVar(&p.certFile, "tls-cert", "", "your own certificate for --url (PEM file)")
 	f.StringVar(&p.keyFile, "tls-key", "", "private key of --tls-cert (default: in the same file, or NAME.key or privkey.pem next to it)")
 	f.BoolVar(&p.behindProxy, "behind-proxy", false, "a reverse proxy on this machine serves --url, and forwards plain HTTP")
+	f.StringVar(&p.floating, "floating-address", "", "spare IP address for --url, which keepalived moves to a ready node; none removes it")
 	f.StringArrayVar(&p.allowHosts, "allow-host", nil, "private HOST:PORT that Rondo may call, such as your own mail server (repeatable)")
 }
 
@@ -51,7 +54,8 @@ func (p *publicOptions) choosesCertificate() bool {
 // resolve validates the flags. It changes nothing.
 func (p *publicOptions) resolve(cmd *cobra.Command) (err error) {
 	if !cmd.Flags().Changed("url") {
-		for name := range strings.FieldsSeq("accept-terms acme-directory acme-ca acme-email tls-cert tls-key behind-proxy allow-host") {
+		const flags = "accept-terms acme-directory acme-ca acme-email tls-cert tls-key behind-proxy allow-host floating-address"
+		for name := range strings.FieldsSeq(flags) {
 			if cmd.Flags().Changed(name) {
 				return cli.UsageErrorf("--%s requires --url", name)
 			}
@@ -80,7 +84,14 @@ func (p *publicOptions) resolve(cmd *cobra.Command) (err error) {
 	case cmd.Flags().Changed("acme-directory") && !strings.HasPrefix(p.acmeDirectory, "https://"):
 		return cli.UsageErrorf("--acme-directory is %q: use an https URL", p.acmeDirectory)
 	}
-	return p.checkFiles()
+	if cmd.Flags().Changed("floating-address") && p.floating != noFloatingAddress {
+		address, err := keepalived.ParseAddress(p.floating)
+		if err != nil {
+			return cli.UsageErrorf("--floating-address is %q: %w", p.floating, err)
+		}
+		p.floating = address.String()
+	}
+	return p.checkFiles("--tls-cert", "--tls-key")
 }
 
 // choosePorts sets the public port. An unprivileged --port is also the API's; otherwise the API keeps its port.

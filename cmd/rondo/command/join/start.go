@@ -80,9 +80,9 @@ func (r *nodeRunner) start(ctx context.Context) (*client.Client, error) {
 	command := "rondo server --config " + shellword.Quote(r.config)
 	if unit {
 		command = "sudo systemctl enable --now " + serviceName
-		if err := r.adaptSandbox(ctx); err != nil {
-			return nil, err
-		}
+	}
+	if err := r.prepareServices(ctx); err != nil {
+		return nil, err
 	}
 	if r.noStart {
 		r.logf("To start the node, run: %s", command)
@@ -98,7 +98,7 @@ func (r *nodeRunner) start(ctx context.Context) (*client.Client, error) {
 	case unit:
 		failed, err = unitStoppedCheck(ctx), systemctl(ctx, "enable", "--now", serviceName)
 	case !isListening(c.HTTP.Listen):
-		failed, err = r.startInBackground(command, c.Public.Listen != "")
+		failed, err = r.startInBackground(command, hasPublicPort(c))
 	}
 	if err != nil {
 		return nil, err
@@ -118,7 +118,21 @@ func (r *nodeRunner) start(ctx context.Context) (*client.Client, error) {
 	return api, nil
 }
 
-// adaptSandbox lets the service write to a data directory other than the package's, and open its public port.
+// prepareServices adapts the node's service and keepalived to the configuration.
+func (r *nodeRunner) prepareServices(ctx context.Context) error {
+	if r.hasSystemdUnit(ctx) {
+		if err := r.adaptSandbox(ctx); err != nil {
+			return err
+		}
+	}
+	return r.setUpKeepalived(ctx)
+}
+
+func formatWritablePath(path string) string {
+	return "ReadWritePaths=" + strconv.Quote(strings.ReplaceAll(path, "%", "%%"))
+}
+
+// adaptSandbox lets the service write to directories other than the package's, and open its public ports.
 func (r *nodeRunner) adaptSandbox(ctx context.Context) error {
 	var c server.Config
 	if err := c.LoadFile(r.config); err != nil {
@@ -126,9 +140,17 @@ func (r *nodeRunner) adaptSandbox(ctx context.Context) error {
 	}
 	dropIns := map[string]string{}
 	if r.dataDir != packageDataDir {
-		dropIns["data-dir.conf"] = "ReadWritePaths=" + strconv.Quote(strings.ReplaceAll(r.dataDir, "%", "%%"))
+		dropIns["data-dir.conf"] = formatWritablePath(r.dataDir)
 	}
-	if c.Public.Listen != "" {
+	for _, destination := range c.Backup.To {
+		if filepath.IsAbs(destination) && destination != server.PackageBackupDir {
+			dropIns["backup-dirs.conf"] += formatWritablePath("-"+destination) + "\n" // the dash allows it to be missing
+		}
+	}
+	if c.Public.FloatingAddress != "" {
+		dropIns[floatingDropInName] = floatingDropIn
+	}
+	if hasPublicPort(c) {
 		dropIns["public-port.conf"] = "CapabilityBoundingSet=CAP_NET_BIND_SERVICE\nAmbientCapabilities=CAP_NET_BIND_SERVICE"
 	}
 	if len(dropIns) == 0 {
@@ -143,6 +165,10 @@ func (r *nodeRunner) adaptSandbox(ctx context.Context) error {
 		}
 	}
 	return systemctl(ctx, "daemon-reload")
+}
+
+func hasPublicPort(c server.Config) bool {
+	return c.Public.Listen != "" || c.Public.RedirectListen != ""
 }
 
 // unitStoppedCheck returns a check that fails once the service has stopped.

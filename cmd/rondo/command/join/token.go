@@ -98,7 +98,7 @@ func createTokenCommand(o *cli.Options) *cobra.Command {
 		}
 		id := append(args, strings.ToLower(rand.Text()[:8]))[0]
 		return o.WithClient(cmd.Context(), func(ctx context.Context, api *client.Client) error {
-			address, err := fetchNodeAddress(ctx, api)
+			address, err := fetchNodeAddress(ctx, api, "")
 			if err != nil {
 				return err
 			}
@@ -120,16 +120,16 @@ func createTokenCommand(o *cli.Options) *cobra.Command {
 
 // fetchNodeAddress returns the API address of a running node. The CLI's own server may be a load
 // balancer, whose certificate a joining machine would reject.
-func fetchNodeAddress(ctx context.Context, api *client.Client) (address string, err error) {
+func fetchNodeAddress(ctx context.Context, api *client.Client, preferredID string) (address string, err error) {
 	var nodes struct {
 		Items []struct {
-			HTTP      string
+			ID, HTTP  string
 			Reachable bool
 		}
 	}
 	meta, err := api.Do(ctx, http.MethodGet, "/v1/cluster/nodes", nil, &nodes)
 	for _, n := range nodes.Items {
-		if n.Reachable && (address == "" || meta.Server == "https://"+n.HTTP) {
+		if n.Reachable && (address == "" || n.ID == preferredID || meta.Server == "https://"+n.HTTP) {
 			address = n.HTTP
 		}
 	}

@@ -29,3 +29,25 @@ func Choose(all []net.Addr, previous net.IP) net.IP {
 	}
 	return net.IPv4(127, 0, 0, 1)
 }
+
+// ListOwn returns the machine's addresses, except the floating ones, which it may hold only for now.
+func ListOwn(floating ...string) ([]net.Addr, error) {
+	all, err := net.InterfaceAddrs()
+	for _, ip := range floating {
+		all = slices.DeleteFunc(all, matchIP(ip))
+	}
+	return all, err
+}
+
+// IsLocal reports whether the machine has an IP address now.
+func IsLocal(ip string) bool {
+	all, _ := net.InterfaceAddrs() // none if they cannot be listed
+	return slices.ContainsFunc(all, matchIP(ip))
+}
+
+func matchIP(ip string) func(net.Addr) bool {
+	return func(address net.Addr) bool {
+		network, ok := address.(*net.IPNet)
+		return ok && network.IP.Equal(net.ParseIP(ip))
+	}
+}
