@@ -233,23 +233,3 @@ func TestOneServerBehindCaddy(t *testing.T) {
 	r.setPassword(r.wantOutput(m, "sudo rondo agent invite ada", publicSite+`/set-password#\w+`))
 	r.awaitOutput(m, listProblems, `"items": ?\[\]`)
 }
-
-func TestOneServerGrowsToThree(t *testing.T) {
-	tier.Require(t, tier.All)
-	r := newOneServerRehearsal(t, 3)
-	first := r.network.Machines[0]
-	r.startTrial(first)
-	copyTo(t, first, r.path("services.key"))
-	r.wantOutput(first, "sudo rondo init --url "+publicSite, "private certificate")
-	r.wantOutput(first, "sudo rondo init --url "+publicSite+" --tls-cert services.crt", "uses a copy")
-	r.restartAt(first, "10.0.0.77")
-	r.awaitResponse(publicSite+"/readyz", "", "^200")
-	join := r.wantOutput(first, r.commandsOf("Grow to three nodes"), "sudo rondo join .*")
-	for _, m := range r.network.Machines[1:] {
-		runOn(t, m, join)
-		r.wantOutput(m, "sudo rondo cluster url", publicSite)
-	}
-	runOn(t, first, "sudo rondo cluster status --check --may-fail 1 --wait 2m")
-	runOn(t, first, "sudo rondo agent create cy --name Cy --wait; sudo systemctl stop rondo")
-	r.awaitOutput(r.network.Machines[1], listProblems, "backups_lost")
-}

@@ -14,8 +14,12 @@ const (
 	manualDir = "../../httpapi/manual"
 )
 
-// packages builds the release artifacts once for all tests and returns their directory.
+// packages builds the release artifacts once for all tests and returns their directory. RONDO_TEST_PACKAGES may name
+// an earlier output of scripts/package instead.
 var packages = sync.OnceValues(func() (string, error) {
+	if dir := os.Getenv("RONDO_TEST_PACKAGES"); dir != "" {
+		return dir, nil
+	}
 	return buildPackages(filepath.Join(scratch, "packages"))
 })
 

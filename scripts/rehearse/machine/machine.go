@@ -82,6 +82,12 @@ func (m *Machine) PowerOff() error {
 	return runCommand("unshare", "--mount", "--propagation", "private", "sh", "-ec", removeCgroup, "sh", filepath.Join(m.disk, "root"), m.network+m.Name)
 }
 
+// Unplug disconnects the machine until its next start. Before PowerOff, it keeps the shared kernel from closing
+// the machine's connections, which a machine without power cannot do.
+func (m *Machine) Unplug() error {
+	return runCommand("ip", "-n", m.network, "link", "set", m.Name, "nomaster")
+}
+
 // removeCgroup removes the empty control groups that a machine leaves behind.
 const removeCgroup = `mount -t cgroup2 cgroup2 "$1"; if [ -d "$1/$2" ]; then find "$1/$2" -depth -type d -exec rmdir {} \;; fi`
 

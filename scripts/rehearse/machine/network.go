@@ -125,7 +125,7 @@ func (r *Network) RunInside(f func()) error {
 func (r *Network) connect() error {
 	for _, args := range [][]string{
 		{"netns", "add", r.namespace},
-		{"-n", r.namespace, "link", "add", "switch", "type", "bridge"},
+		{"-n", r.namespace, "link", "add", "switch", "address", "02:00:00:00:00:fe", "type", "bridge"}, // or it borrows a port's
 		{"-n", r.namespace, "addr", "add", SwitchAddress + "/24", "dev", "switch"},
 		{"-n", r.namespace, "addr", "add", PublicAddress, "dev", "switch"},
 		{"-n", r.namespace, "link", "set", "switch", "up"},

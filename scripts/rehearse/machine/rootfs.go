@@ -10,10 +10,10 @@ import (
 )
 
 // baseRecipe names the cache directory. Change it to force a rebuild of the base system.
-const baseRecipe = "debian-stable-2"
+const baseRecipe = "debian-stable-3"
 
 // basePackages are installed on top of a minimal Debian.
-const basePackages = "systemd,systemd-sysv,dbus,sudo,ca-certificates"
+const basePackages = "systemd,systemd-sysv,dbus,sudo,ca-certificates,keepalived"
 
 // baseRootFS returns the path of a Debian root file system that all machines share read-only. It
 // is built once from the host's apt mirror and kept in the user's cache directory.
