@@ -67,24 +67,25 @@ func (f *floatingAddress) publicHost() string {
 
 func (f *floatingAddress) runReports(ctx context.Context) {
 	reporter := keepalived.Reporter{Dir: cmp.Or(f.config.Public.KeepalivedDir, DefaultKeepalivedDir)}
-	reports, certificateChecks := time.Tick(fitnessReportInterval), time.Tick(time.Second)
-	hasCertificate := f.config.HasPublicCertificate(f.publicHost())
-	for {
+	for reports := time.Tick(fitnessReportInterval); ; {
 		select {
 		case <-ctx.Done():
 			_ = reporter.Report(keepalived.Stopped, time.Now()) // otherwise the missing heartbeat tells
 			return
-		case <-certificateChecks:
-			hasCertificate = f.config.HasPublicCertificate(f.publicHost())
 		case <-reports:
-			isReady := !slices.ContainsFunc(f.backend.Health(), httpapi.Check.FailsReadiness)
 			fault := ""
-			if err := reporter.Report(keepalived.RateNode(isReady, hasCertificate), time.Now()); err != nil {
+			if err := reporter.Report(f.rateNode(), time.Now()); err != nil {
 				fault = fmt.Sprintf("the floating address cannot move to this node (%v). Run there: sudo systemctl restart rondo-keepalived", err)
 			}
 			f.reportFault.Store(fault)
 		}
 	}
+}
+
+func (f *floatingAddress) rateNode() keepalived.Fitness {
+	isReady := !slices.ContainsFunc(f.backend.Health(), httpapi.Check.FailsReadiness)
+	canServe := f.backend.certificates.public.canServe(f.publicHost(), time.Now())
+	return keepalived.RateNode(isReady, canServe != nil && *canServe)
 }
 
 // runSurveys has the holder look for the mistakes that would otherwise show only in a failover.

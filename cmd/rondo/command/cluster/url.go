@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/urlprobe"
 	"github.com/rondohq/rondo/fsm/shellword"
 	"github.com/rondohq/rondo/httpapi/client"
 )
@@ -73,7 +74,7 @@ serving the previous name until you retire it.`,
 			return fmt.Errorf("read the response: %w", err)
 		}
 		if len(args) > 0 {
-			warnIfUnreachable(cmd.Context(), cmd.ErrOrStderr(), public.URL, cluster.ID)
+			urlprobe.WarnIfUnreachable(cmd.Context(), cmd.ErrOrStderr(), public.URL, cluster.ID)
 		}
 		if o.format != formatText {
 			return o.printResponse(cmd.OutOrStdout(), raw)

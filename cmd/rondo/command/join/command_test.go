@@ -82,6 +82,9 @@ func TestSettingsAreMerged(t *testing.T) {
 	m := localMachine{id: "n2", address: "fd00::2", port: 4600}
 	m.config = filepath.Join(t.TempDir(), "rondo.toml")
 	old := "insecure_listen = true\nzone = 'a'\n[http]\ntls = 'optional'\nadvertise = 'x:1'\n[cluster]\nbootstrap_expect = 1\nmax_voters = 3\n[backup]\nto = ['/b']\n"
+	old += "[public]\nfloating_address = 'fd00::9'\n"
+	m.previousConfig.Public.FloatingAddress = "fd00::9"
+	m.progress = io.Discard
 	if err := os.WriteFile(m.config, []byte(old), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -93,6 +96,9 @@ func TestSettingsAreMerged(t *testing.T) {
 	c := server.Defaults()
 	if err != nil || c.LoadFile(m.config) != nil {
 		t.Fatalf("%v:\n%s", err, text)
+	}
+	if c.Public.FloatingAddress != "" {
+		t.Errorf("the node keeps its former cluster's floating address, %s", c.Public.FloatingAddress)
 	}
 	kept := c.Zone == "a" && c.Cluster.MaxVoters == 3 && len(c.Backup.To) == 1
 	dropped := !c.InsecureListen && c.HTTP.TLS == "required" && c.HTTP.Advertise == "" && c.Cluster.BootstrapExpect == 0

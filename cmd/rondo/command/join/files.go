@@ -179,6 +179,7 @@ func (m *localMachine) mergedConfig(c httpapi.JoinCredentials) ([]byte, error) {
 		})
 	}
 	m.dropOutdatedAdvertise(file)
+	m.dropFloatingAddress(file)
 	file["node_id"], file["data_dir"] = m.id, m.dataDir
 	delete(file, "insecure_listen")
 	if len(c.Settings.WebhookHosts) > 0 {

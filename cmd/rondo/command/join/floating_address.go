@@ -63,6 +63,9 @@ func (o *initOptions) floatingAddress() string {
 	if o.public.floating == noFloatingAddress {
 		return ""
 	}
+	if !o.keepsData { // see dropFloatingAddress
+		return o.public.floating
+	}
 	return cmp.Or(o.public.floating, o.previousConfig.Public.FloatingAddress)
 }
 
@@ -137,6 +140,14 @@ func (l *fileLayout) setFloatingAddress(section tomlTable, floating string) {
 	section["floating_address"] = floating
 	if !l.isPackageInstall() {
 		section["keepalived_dir"] = l.keepalivedDir()
+	}
+}
+
+// dropFloatingAddress keeps a replaced node from competing for the address of its former cluster.
+func (m *localMachine) dropFloatingAddress(file tomlTable) {
+	if floating := m.previousConfig.Public.FloatingAddress; floating != "" {
+		m.setFloatingAddress(ensureSection(file, "public"), "")
+		m.logf("The new node has the floating address %s only if --floating-address or its cluster says so.", floating)
 	}
 }
 

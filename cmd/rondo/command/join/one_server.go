@@ -17,6 +17,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/internal/hostaddress"
 	"github.com/rondohq/rondo/cmd/rondo/internal/pki"
+	"github.com/rondohq/rondo/cmd/rondo/internal/urlprobe"
 	"github.com/rondohq/rondo/cmd/rondo/server"
 	"github.com/rondohq/rondo/httpapi/auth/secret"
 	"github.com/rondohq/rondo/httpapi/client"
@@ -76,6 +77,7 @@ func (o *initOptions) setUpOneServer(cmd *cobra.Command) error {
 	o.warnOfIdlePublicFlags(cmd)
 	ctx, cancel := context.WithTimeout(cmd.Context(), o.timeout)
 	defer cancel()
+	previousURL, _ := os.ReadFile(filepath.Join(o.dataDir, server.PublicURLFile)) // missing in a new setup
 	var result initResult
 	if o.keepsData {
 		result, err = o.changeNodeOrUndo(ctx, isSecure)
@@ -88,7 +90,12 @@ func (o *initOptions) setUpOneServer(cmd *cobra.Command) error {
 	if result.SignInLink == "" {
 		o.warnOfIgnoredAccessFlags(cmd)
 	}
-	return o.startAndReport(ctx, cmd.OutOrStdout(), result)
+	err = o.startAndReport(ctx, cmd.OutOrStdout(), result)
+	if before := strings.TrimSpace(string(previousURL)); isSecure && before != "" && before != result.URL && !o.noStart {
+		clusterID, _ := storage.ClusterIDOf(o.dataDir) // without it, any cluster counts
+		urlprobe.WarnIfUnreachable(cmd.Context(), o.progress, result.URL, clusterID)
+	}
+	return err
 }
 
 // checkTrial fails unless an existing node can be secured in place. The trial's API certificate becomes the public one.

@@ -1,4 +1,7 @@
-package cluster
+// Package urlprobe checks whether a new public URL leads to the cluster.
+//
+// It sends no credentials and does not verify the certificate. Start with WarnIfUnreachable.
+package urlprobe
 
 import (
 	"context"
@@ -14,8 +17,8 @@ import (
 
 const urlProbeTimeout = 3 * time.Second
 
-// warnIfUnreachable only warns, because the DNS record may follow, and some routers do not forward from the inside.
-func warnIfUnreachable(ctx context.Context, out io.Writer, publicURL, clusterID string) {
+// WarnIfUnreachable only warns, because the DNS record may follow, and some routers do not forward from the inside.
+func WarnIfUnreachable(ctx context.Context, out io.Writer, publicURL, clusterID string) {
 	if err := probeURL(ctx, publicURL, clusterID); err != nil {
 		warning := fmt.Sprintf("Warning: from this machine, %s does not reach the cluster (%v). New emails already link to it. "+
 			"Check the spelling and the DNS record, or set the former URL again.", publicURL, err)
