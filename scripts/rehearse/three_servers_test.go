@@ -208,6 +208,7 @@ func TestFloatingAddressWithOwnCertificate(t *testing.T) {
 	r.wantOutput(first, "! "+initURL+" --floating-address 10.0.0.2", "another machine already has")
 	r.wantOutput(first, "! "+initURL+" --floating-address 10.0.1.100", "any subnet of this machine")
 	runOn(t, first, "echo 10.0.0.77 rondo.example.com | sudo tee -a /etc/hosts")
+	r.awaitOutput(first, "sudo rondo cluster status", "Point the name to a floating address")
 	serve := r.wantOutput(first, initURL+" --floating-address "+floatingAddress, "sudo rondo join .* --serve-url")
 	r.awaitOutput(first, listProblems, "no other node to move to")
 	r.awaitOutput(first, "sudo rondo cluster status", "Point the name to "+floatingAddress)
@@ -224,8 +225,12 @@ func TestFloatingAddressWithOwnCertificate(t *testing.T) {
 	r.renumberHolder()
 
 	holder := r.awaitHolder("n.")
+	runOn(t, holder, "echo "+floatingAddress+" rondo.example.com | sudo tee -a /etc/hosts")
+	r.wantOutput(holder, "! "+initURL+" --floating-address none", "still resolves to the floating address")
+	runOn(t, holder, "sudo sed -i /rondo.example.com/d /etc/hosts")
 	runOn(t, holder, initURL+" --floating-address none; ! systemctl cat rondo-keepalived")
 	r.awaitAddressLeaves(holder)
+	r.wantOutput(holder, "sudo rondo init --url https://smtp.example.com", "does not reach the cluster")
 }
 
 func (r oneServerRehearsal) awaitAddressLeaves(m *machine.Machine) {

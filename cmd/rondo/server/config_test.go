@@ -91,6 +91,8 @@ var samples = map[string][3]string{
 	"public.acme_email":               {"a", "b", "c"},
 	"public.local_proxy":              {"true", "false", "true"},
 	"public.acme_accept_terms":        {"true", "false", "true"},
+	"public.floating_address":         {"a", "b", "c"},
+	"public.keepalived_dir":           {"a", "b", "c"},
 	"follow_address":                  {"true", "false", "true"},
 	"problems.notify_after_seconds":   {"1", "2", "3"},
 	"backup.to":                       {"/backups/a", "/backups/b", "/backups/c"},

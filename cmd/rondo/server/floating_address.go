@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -33,7 +32,7 @@ type floatingAddress struct {
 	backend *backend
 	logger  hclog.Logger
 
-	reportFault, peerFault, dnsNotice atomic.Value // strings
+	reportFault, peerFault atomic.Value // strings
 }
 
 // A floatingState is what a node tells its peers about the floating address.
@@ -61,12 +60,12 @@ func (f *floatingAddress) start() (stop func()) {
 	}
 }
 
-func (f *floatingAddress) publicHost() string {
-	return hostOfURL(f.backend.group.Latest().Settings.Public.URL)
-}
-
 func (f *floatingAddress) runReports(ctx context.Context) {
 	reporter := keepalived.Reporter{Dir: cmp.Or(f.config.Public.KeepalivedDir, DefaultKeepalivedDir)}
+	advice := "Run there: sudo systemctl restart rondo-keepalived"
+	if reporter.Dir != DefaultKeepalivedDir {
+		advice = "Start keepalived there, with the keepalived.conf next to the node's configuration."
+	}
 	for reports := time.Tick(fitnessReportInterval); ; {
 		select {
 		case <-ctx.Done():
@@ -75,7 +74,7 @@ func (f *floatingAddress) runReports(ctx context.Context) {
 		case <-reports:
 			fault := ""
 			if err := reporter.Report(f.rateNode(), time.Now()); err != nil {
-				fault = fmt.Sprintf("the floating address cannot move to this node (%v). Run there: sudo systemctl restart rondo-keepalived", err)
+				fault = fmt.Sprintf("the floating address cannot move to this node (%v). If no node has it, the public URL is down. %s", err, advice)
 			}
 			f.reportFault.Store(fault)
 		}
@@ -84,14 +83,14 @@ func (f *floatingAddress) runReports(ctx context.Context) {
 
 func (f *floatingAddress) rateNode() keepalived.Fitness {
 	isReady := !slices.ContainsFunc(f.backend.Health(), httpapi.Check.FailsReadiness)
-	canServe := f.backend.certificates.public.canServe(f.publicHost(), time.Now())
+	host := hostOfURL(f.backend.group.Latest().Settings.Public.URL)
+	canServe := f.backend.certificates.public.canServe(host, time.Now())
 	return keepalived.RateNode(isReady, canServe != nil && *canServe)
 }
 
 // runSurveys has the holder look for the mistakes that would otherwise show only in a failover.
 func (f *floatingAddress) runSurveys(ctx context.Context) {
 	var previousFault string
-	var lastLookup time.Time
 	for surveys := time.Tick(floatingSurveyInterval); ; {
 		select {
 		case <-ctx.Done():
@@ -106,10 +105,6 @@ func (f *floatingAddress) runSurveys(ctx context.Context) {
 			f.peerFault.Store(fault)
 		}
 		previousFault = fault
-		if time.Since(lastLookup) > time.Minute || len(f.listNotices()) > 0 {
-			lastLookup = time.Now()
-			f.dnsNotice.Store(f.describeDNS(ctx))
-		}
 	}
 }
 
@@ -145,31 +140,10 @@ func describeFloatingPeers(holder floatingState, peers []*floatingState, api str
 		holder.Address, api)
 }
 
-// describeDNS returns a notice, not a problem, because customers may resolve the name differently.
-func (f *floatingAddress) describeDNS(ctx context.Context) string {
-	ctx, cancel := context.WithTimeout(ctx, floatingSurveyInterval)
-	defer cancel()
-	host := f.publicHost()
-	own, _, _ := net.SplitHostPort(cmp.Or(f.config.Cluster.Advertise, f.config.Cluster.Listen))
-	resolved, _ := net.DefaultResolver.LookupHost(ctx, host) // the machine need not know the name
-	if !slices.Contains(resolved, own) {
-		return ""
-	}
-	return fmt.Sprintf("On %s, %s resolves to the node's own address, so the public URL would fail with it. Point the name to %s.",
-		f.config.NodeID, host, f.config.Public.FloatingAddress)
-}
-
 func (f *floatingAddress) describeProblem() string {
 	report, _ := f.reportFault.Load().(string)
 	peers, _ := f.peerFault.Load().(string)
 	return cmp.Or(report, peers)
-}
-
-func (f *floatingAddress) listNotices() []string {
-	if notice, _ := f.dnsNotice.Load().(string); notice != "" {
-		return []string{notice}
-	}
-	return nil
 }
 
 // awaitRelease keeps a stopping node serving until the address has moved. Call it once readiness fails.

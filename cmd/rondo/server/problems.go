@@ -26,6 +26,7 @@ type problemFinder struct {
 	group    *cluster.Group
 	config   *reloader
 	floating *floatingAddress
+	dns      dnsWatcher
 
 	anonymousRequestMs atomic.Int64 // time of the latest anonymous request through a proxy
 	reported           []cluster.NodeProblem
@@ -126,5 +127,5 @@ func (f *problemFinder) listNotices(v *store.State) (notices []string) {
 		notices = append(notices, "Nobody is notified of the server's problems. That needs an smtp or slack connector, "+
 			"and an admin with an email address (/manual/one-server#problems).")
 	}
-	return slices.Concat(notices, f.config.certificates.public.listNotices(), f.floating.listNotices())
+	return slices.Concat(notices, f.config.certificates.public.listNotices(), f.dns.listNotices())
 }

@@ -135,6 +135,7 @@ func runNode(ctx context.Context, c Config, version string, log *logQueue, sup S
 	startKeyFetcher(stopping, peers, trusted.Keys, registry)
 	go certificates.public.maintain(stopping, peers, trusted.Keys)
 	startBackgroundJobs(stopping, b, outgoing, reload, sup)
+	go problems.dns.run(stopping, &reload.initial, node.Group())
 	go reportNotices(stopping, node.Group(), reload, log, problems)
 	startup.switchTo(watchPublicNames(stopping, peers, handler))
 	stopFloating := floating.start()

@@ -10,6 +10,8 @@ import (
 	"os/exec"
 	"os/user"
 	"path/filepath"
+	"slices"
+	"strings"
 	"syscall"
 	"time"
 
@@ -74,6 +76,8 @@ func (o *initOptions) checkFloatingAddress(ctx context.Context, api string) erro
 	floating := o.floatingAddress()
 	isNew := floating != o.previousConfig.Public.FloatingAddress
 	switch {
+	case floating == "" && isNew && o.keepsData:
+		return o.checkFloatingAddressUnused(ctx)
 	case floating == "":
 		return nil
 	case o.isBehindProxy():
@@ -91,6 +95,16 @@ func (o *initOptions) checkFloatingAddress(ctx context.Context, api string) erro
 			"If that machine is a node of this cluster, run rondo join NODE-ADDRESS --serve-url instead", floating)
 	}
 	return o.checkKeepalivedInstalled(ctx)
+}
+
+// checkFloatingAddressUnused fails if removing the address would take the URL down.
+func (o *initOptions) checkFloatingAddressUnused(ctx context.Context) error {
+	host, floating := o.public.url.Hostname(), o.previousConfig.Public.FloatingAddress
+	resolved, _ := net.DefaultResolver.LookupHost(ctx, host) // the machine need not know the name
+	if slices.Contains(resolved, floating) {
+		return cli.UsageErrorf("%s still resolves to the floating address %s: first point it to the machines' own addresses", host, floating)
+	}
+	return nil
 }
 
 func isLoopbackAddress(address string) bool {
@@ -188,7 +202,7 @@ func (r *nodeRunner) setUpKeepalived(ctx context.Context) error {
 		return err
 	}
 	if !r.hasSystemdUnit(ctx) {
-		r.logf("For the floating address, have your supervisor run as root: keepalived --dont-fork --vrrp --use-file %s", shellword.Quote(path))
+		r.logf("For the floating address, start or restart this as root: keepalived --dont-fork --vrrp --use-file %s", shellword.Quote(path))
 		return r.makeNodeDir(r.keepalivedDir())
 	}
 	if err := pki.WriteFile(keepalivedUnitPath, []byte(keepalivedUnit), pki.PublicFileMode); err != nil {
@@ -206,9 +220,12 @@ func (r *nodeRunner) setUpKeepalived(ctx context.Context) error {
 }
 
 func (r *nodeRunner) removeKeepalived(ctx context.Context, config string) error {
-	_, err := os.Stat(keepalivedUnitPath)
-	if isInstalled := err == nil && r.hasSystemdUnit(ctx); !isInstalled {
+	if text, _ := os.ReadFile(config); !strings.HasPrefix(string(text), keepalived.ConfigHeader) { // missing, or the operator's own
 		return nil
+	}
+	if _, err := os.Stat(keepalivedUnitPath); err != nil || !r.hasSystemdUnit(ctx) {
+		r.logf("Stop the keepalived that uses %s, because the node no longer has a floating address.", config)
+		return os.Remove(config)
 	}
 	if err := systemctl(ctx, "disable", "--now", keepalivedService); err != nil {
 		return err

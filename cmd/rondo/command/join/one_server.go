@@ -17,7 +17,6 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/internal/hostaddress"
 	"github.com/rondohq/rondo/cmd/rondo/internal/pki"
-	"github.com/rondohq/rondo/cmd/rondo/internal/urlprobe"
 	"github.com/rondohq/rondo/cmd/rondo/server"
 	"github.com/rondohq/rondo/httpapi/auth/secret"
 	"github.com/rondohq/rondo/httpapi/client"
@@ -91,9 +90,8 @@ func (o *initOptions) setUpOneServer(cmd *cobra.Command) error {
 		o.warnOfIgnoredAccessFlags(cmd)
 	}
 	err = o.startAndReport(ctx, cmd.OutOrStdout(), result)
-	if before := strings.TrimSpace(string(previousURL)); isSecure && before != "" && before != result.URL && !o.noStart {
-		clusterID, _ := storage.ClusterIDOf(o.dataDir) // without it, any cluster counts
-		urlprobe.WarnIfUnreachable(cmd.Context(), o.progress, result.URL, clusterID)
+	if before := strings.TrimSpace(string(previousURL)); isSecure && before != "" && before != result.URL {
+		o.reportRename(cmd.Context(), before)
 	}
 	return err
 }

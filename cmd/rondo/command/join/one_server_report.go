@@ -14,7 +14,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/urlprobe"
 	"github.com/rondohq/rondo/cmd/rondo/server"
 	"github.com/rondohq/rondo/fsm/shellword"
 	"github.com/rondohq/rondo/httpapi/client"
@@ -38,13 +40,13 @@ func (o *initOptions) startAndReport(ctx context.Context, out io.Writer, result 
 	if o.keepsData {
 		paragraphs[0] += " The node has kept all its data."
 	}
-	if floating := c.Public.FloatingAddress; floating != "" {
-		paragraphs = append(paragraphs, "Point "+o.public.url.Hostname()+", or your router's port forwarding, to the floating address "+
-			floating+".\nMachines that join need the package keepalived.")
-	}
+	paragraphs = append(paragraphs, o.describeAddresses(c)...)
 	if api != nil && hasOtherNodes(ctx, api) && !c.IsBehindProxy() {
-		paragraphs = append(paragraphs, "To give the other nodes these settings, run this on one after another:",
-			"  sudo rondo join "+shellword.Quote(strings.TrimPrefix(result.Server, "https://"))+" --serve-url")
+		command := "  sudo rondo join " + shellword.Quote(strings.TrimPrefix(result.Server, "https://")) + " --serve-url"
+		if o.public.certFile != "" {
+			command += " --public-cert fullchain.pem"
+		}
+		paragraphs = append(paragraphs, "To give the other nodes these settings, run this on one after another:", command)
 	}
 	paragraphs = append(paragraphs, o.describeBackups(c))
 	if result.SignInLink == "" {
@@ -58,6 +60,31 @@ func (o *initOptions) startAndReport(ctx context.Context, out io.Writer, result 
 	}
 	_, errPrint := fmt.Fprintf(out, "\n%s\n\nFor the next steps, see %s/manual/one-server\n", strings.Join(paragraphs, "\n\n"), result.URL)
 	return errors.Join(err, errPrint)
+}
+
+// describeAddresses says where the name must point, and what the node has stopped serving.
+func (o *initOptions) describeAddresses(c server.Config) (paragraphs []string) {
+	before, floating := o.previousConfig.Public, c.Public.FloatingAddress
+	if before.RedirectListen != "" && c.Public.RedirectListen == "" {
+		paragraphs = append(paragraphs, "The node no longer redirects HTTP, so that your proxy or ACME client can use port 80.")
+	}
+	if before.FloatingAddress != "" && before.FloatingAddress != floating {
+		paragraphs = append(paragraphs, "WARNING: this node has given up the floating address "+before.FloatingAddress+
+			". Once all nodes have, a DNS record or port forwarding that points there leads nowhere.")
+	}
+	if floating != "" {
+		paragraphs = append(paragraphs, "Point "+o.public.url.Hostname()+", or your router's port forwarding, to the floating address "+
+			floating+".\nMachines that join need the package keepalived.")
+	}
+	return paragraphs
+}
+
+func (o *initOptions) reportRename(ctx context.Context, previousURL string) {
+	o.logf("The cluster's public URL has changed from %s to %s.", previousURL, o.public.url)
+	if !o.noStart {
+		clusterID, _ := storage.ClusterIDOf(o.dataDir) // without it, any cluster counts
+		urlprobe.WarnIfUnreachable(ctx, o.progress, o.public.url.String(), clusterID)
+	}
 }
 
 func hasOtherNodes(ctx context.Context, api *client.Client) bool {
@@ -77,8 +104,9 @@ func (o *initOptions) awaitCertificate(ctx context.Context, api *client.Client, 
 	}
 	for ; o.lacksACMECertificate(c); cli.Sleep(ctx, time.Second) {
 		if err := o.fetchOrderError(ctx, api); err != nil {
-			return fmt.Errorf("the server is set up, but has no public certificate yet. %w\nCheck that %s points to this machine, "+
-				"and that the CA can reach port 443. The node keeps trying", err, o.public.url.Hostname())
+			target := cmp.Or(c.Public.FloatingAddress, "this machine")
+			return fmt.Errorf("the server is set up, but has no public certificate yet. %w\nCheck that %s points to %s, "+
+				"and that the CA can reach port 443. The node keeps trying", err, o.public.url.Hostname(), target)
 		}
 	}
 	return nil

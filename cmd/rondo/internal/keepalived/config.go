@@ -22,9 +22,12 @@ import (
 	"slices"
 )
 
+// ConfigHeader is the first line of a configuration from FormatConfig.
+const ConfigHeader = "# Written by rondo init or rondo join, which replace any changes."
+
 // The multicast groups are those for private use, not VRRP's own. A router that happens to have the same
 // virtual router id would otherwise give up its address to a node.
-const configFormat = `# Written by rondo init or rondo join, which replace any changes.
+const configFormat = ConfigHeader + `
 global_defs {
     vrrp_version 3
     vrrp_mcast_group4 224.0.0.254
