@@ -46199,6 +46199,11 @@ components:
         cluster_id:
           type: string
           description: The only cluster that the node may enter.
+        public:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/PublicSetup'
+          description: Present if the nodes serve the public URL themselves, without a proxy.
     JoinGossip:
       type: object
       description: The gossip settings of a new node.
@@ -46499,7 +46504,7 @@ components:
       properties:
         code:
           type: string
-          enum: [cluster_rejects_work, cluster_unhealthy, admins_unreachable, anonymous_proxy_requests, outgoing_paused, unstaffed, no_matching_agent, overdue, members_unreachable, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered, at_capacity, escalation_blocked, long_wait, no_alert_recipient, no_email_address, no_ticket_account, below_target, no_agent_available, url_on_one_node, certificate_not_renewing, backups_lost, backups_failing, backups_overdue, reload_rejected, cluster_unknown, cluster_near_limit, replies_not_reported, replies_not_seen, setting_without_effect, early_starters, closed]
+          enum: [cluster_rejects_work, cluster_unhealthy, admins_unreachable, anonymous_proxy_requests, outgoing_paused, unstaffed, no_matching_agent, overdue, members_unreachable, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered, at_capacity, escalation_blocked, long_wait, no_alert_recipient, no_email_address, no_ticket_account, below_target, no_agent_available, url_on_one_node, certificate_not_renewing, backups_lost, backups_failing, backups_overdue, reload_rejected, floating_address_failing, cluster_unknown, cluster_near_limit, replies_not_reported, replies_not_seen, setting_without_effect, early_starters, closed]
           description: What is wrong. Later releases add codes, so show `detail` for one that you do not know.
         severity:
           type: string
@@ -49753,6 +49758,50 @@ components:
           items:
             type: string
           description: The allowed origins that the responding node does not call, because its proxy hides their addresses; see `proxy_blocks_private`.
+    PublicSetup:
+      type: object
+      description: What `rondo init --url` has set up, for another node to follow.
+      required: [url, port, uses_api_port, redirect_port, path_prefix, floating_address, own_certificate, acme_accept_terms, acme_directory, acme_ca, acme_email, backup, default_backup_dir]
+      properties:
+        url:
+          type: string
+          description: The cluster's public URL.
+        port:
+          type: string
+          description: The port that serves the public URL.
+        uses_api_port:
+          type: boolean
+          description: Whether that is the port of `http.listen`.
+        redirect_port:
+          type: string
+          description: The port that redirects to HTTPS, if any.
+        path_prefix:
+          type: string
+          description: The setting `http.path_prefix`.
+        floating_address:
+          type: string
+          description: The setting `public.floating_address`.
+        own_certificate:
+          type: boolean
+          description: Whether each node needs the operator's certificate files.
+        acme_accept_terms:
+          type: boolean
+          description: The setting `public.acme_accept_terms`.
+        acme_directory:
+          type: string
+          description: The setting `public.acme_directory`.
+        acme_ca:
+          type: string
+          description: The content of the file `public.acme_ca`.
+        acme_email:
+          type: string
+          description: The setting `public.acme_email`.
+        backup:
+          type: string
+          description: The settings of the section `[backup]`, in TOML.
+        default_backup_dir:
+          type: boolean
+          description: Whether the node's default directory is a further destination.
     PublicURL:
       type: object
       description: The URL at which people and providers reach the cluster.
