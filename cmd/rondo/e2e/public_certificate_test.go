@@ -33,7 +33,7 @@ type acmeMachine struct {
 // newACMEMachines returns machines of which the CA reaches the first.
 func newACMEMachines(t *testing.T, count int, lifetime time.Duration) (ca *acmetest.CA, all []acmeMachine) {
 	machines := newJoinMachines(t, count)
-	ca = acmetest.Start(t, lifetime)
+	ca = acmetest.Start(t, lifetime, ports.ReserveAddress)
 	ca.TLSTarget.Store(&machines[0].api)
 	for _, j := range machines {
 		all = append(all, acmeMachine{j, ca})

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/acmecert/acmetest"
+	"github.com/rondohq/rondo/scripts/ports"
 	"github.com/rondohq/rondo/scripts/tier"
 )
 
@@ -52,7 +53,7 @@ type testNode struct {
 func newTestCluster(t *testing.T) (c *testCluster, first, second *testNode) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
-	c = &testCluster{t: t, ca: acmetest.Start(t, testLifetime), names: []Name{{Host: testHost}}}
+	c = &testCluster{t: t, ca: acmetest.Start(t, testLifetime, ports.ReserveAddress), names: []Name{{Host: testHost}}}
 	first, second = c.addNode(), c.addNode()
 	c.ca.TLSTarget.Store(&second.tlsAddress)
 	return c, first, second

@@ -1,4 +1,6 @@
 // Package acmetest runs Pebble, the test CA of Let's Encrypt, on loopback.
+//
+// It is for tests only, and contacts no other machine. ca.go starts the programs, and front.go is a proxy in front of them.
 package acmetest
 
 import (
@@ -19,8 +21,6 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
-
-	"github.com/rondohq/rondo/scripts/ports"
 )
 
 // A CA is Pebble behind a proxy; see front.go.
@@ -44,11 +44,11 @@ type CA struct {
 }
 
 // Start runs a CA until the test ends.
-func Start(t *testing.T, lifetime time.Duration) *CA {
+func Start(t *testing.T, lifetime time.Duration, reserveAddress func() string) *CA {
 	if _, err := exec.LookPath("pebble"); err != nil && os.Getenv("RONDO_TEST_STRICT") != "1" {
 		t.Skip("install pebble")
 	}
-	api, management, dns := ports.ReserveAddress(), ports.ReserveAddress(), ports.ReserveAddress()
+	api, management, dns := reserveAddress(), reserveAddress(), reserveAddress()
 	ca := &CA{DirectoryRoots: x509.NewCertPool(), Roots: x509.NewCertPool()}
 	ca.PollSeconds.Store(6 * 3600)
 	front := httptest.NewTLSServer(http.HandlerFunc(ca.serve))
@@ -66,7 +66,7 @@ func Start(t *testing.T, lifetime time.Duration) *CA {
 	config := fmt.Appendf(nil, `{"pebble": {"listenAddress": %q, "managementListenAddress": %q, "httpPort": %d, "tlsPort": %d,
 		"certificate": %q, "privateKey": %q, "certificateValidityPeriod": %.0f}}`,
 		api, management, forwardPort(t, &ca.HTTPTarget), forwardPort(t, &ca.TLSTarget), ca.DirectoryCA, keyFile, lifetime.Seconds())
-	dnsManagement := ports.ReserveAddress()
+	dnsManagement := reserveAddress()
 	startProgram(t, "pebble-challtestsrv", "-dns01="+dns, "-management="+dnsManagement,
 		"-defaultIPv6=", "-http01=", "-https01=", "-tlsalpn01=")
 	startProgram(t, "pebble", "-config", writeFile(t, config), "-dnsserver", dns)
