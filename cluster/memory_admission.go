@@ -49,6 +49,8 @@ func stageThatRejects(s *store.State, it fsm.Item, inBatch bool) memoryStage {
 		if c.Direction != "outbound" {
 			return memoryRejectsUnretried
 		}
+	case fsm.ResendRequest:
+		return stageThatRejects(s, fsm.Item{Kind: c.Request.Kind, Body: c.Request.Body}, inBatch)
 	case fsm.MakeChanges:
 		first := memoryStageCount
 		for _, change := range c.Changes {

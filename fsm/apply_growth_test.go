@@ -323,6 +323,7 @@ func conversationGrowthCases() []growthCase {
 		growthCaseOf("conversation.message", AddMessage{Conversation: "queued", ID: "m", Direction: "inbound", MintedID: "c"}),
 		growthCaseOf("conversation.follow", FollowConversation{"queued", "spare"}),
 		growthCaseOf("conversation.unfollow", FollowConversation{"queued", "spare"}, UnfollowConversation{"queued", "spare"}),
+		growthCaseOf("request.resend", resendOf(OpenConversation{ID: "c", Inbox: "idle", Contact: "p"}, "novice")),
 		growthCaseOf("message.receive", ReceiveMessage{Inbox: "idle", ID: "m", From: store.Sender{Address: "+15550111"}, MintedContact: "new", MintedID: "c"}),
 		growthCaseOf("form.submit", SubmitForm{Inbox: "idle", ID: "f", Form: "demo", From: store.Sender{Address: "+15550111"}, MintedContact: "new"}),
 		growthCaseFrom("offer.accept", func(h *harness) Command { return AcceptOffer{Offer: offer(h)} }, offering, open),

@@ -10,23 +10,11 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// Removed lists the contacts erased and the secrets revoked after a backup was taken.
-type Removed struct {
-	Contacts []store.ContactID
-	Tokens   []RevokedSecrets
-}
-
-// RevokedSecrets identifies a token's secrets that were created before MadeBeforeMs.
-type RevokedSecrets struct {
-	Token        store.TokenID
-	MadeBeforeMs int64
-	FromMs       int64 // when they stop being valid; may be in the future
-}
-
 // A RestoreSummary summarises what BecomeSuccessor did.
 type RestoreSummary struct {
 	Contacts     int // erased again
 	Tokens       int // revoked again
+	Agents       int // suspended again
 	HeldRequests int // outgoing requests that are on hold
 }
 
@@ -55,7 +43,7 @@ func Restore(s *store.State, clusterID string, removed Removed, nowMs int64) (Re
 }
 
 // BecomeSuccessor turns s into the initial state of a new cluster, like ResetAsNewCluster. It also advances the
-// counters, records the break in the history, and reapplies later erasures and revocations.
+// counters, records the break in the history, and reapplies later removals.
 //
 // It runs offline, never from Apply, and applies entries as a leader would. The caller must
 // have exclusive access to s, and must discard s after an error.
@@ -91,8 +79,12 @@ func BecomeSuccessor(s *store.State, next Succession) (RestoreSummary, error) {
 	for batch := range slices.Chunk(eraseCommands(s, next.Removed.Contacts), restoreBatch) {
 		done.Contacts += r.applyCommands(batch...)
 	}
-	for batch := range slices.Chunk(revokeSecrets(s, next.Removed.Tokens, next.NowMs), restoreBatch) {
+	setSecretExpiries(s, next.Removed.Tokens)
+	for batch := range slices.Chunk(revokeCommands(s, next.Removed.Tokens, next.NowMs), restoreBatch) {
 		done.Tokens += r.applyCommands(batch...)
+	}
+	for batch := range slices.Chunk(suspendCommands(s, next.Removed.Agents), restoreBatch) {
+		done.Agents += r.applyCommands(batch...)
 	}
 	for r.err == nil && s.Jobs.Len() > 0 {
 		r.applyCommands()
@@ -116,13 +108,16 @@ func movePrimarySite(s *store.State, founder store.Node) {
 	s.Settings.Regions.PrimarySite = site
 }
 
-// needsUpgrade reports whether the feature level of s is too old to pause, or to erase completely.
+// needsUpgrade reports whether the feature level of s is too old to pause, to suspend, or to erase completely.
 func (next Succession) needsUpgrade(s *store.State) bool {
+	if len(next.Removed.Agents) > 0 && !s.Has(feature.AgentSuspension) {
+		return true
+	}
 	if !s.Has(feature.ErasableText) {
 		return next.FromBackup || len(next.Removed.Contacts) > 0
 	}
 	return !s.Has(feature.ErasureReplacesIDs) && slices.ContainsFunc(next.Removed.Contacts, func(id store.ContactID) bool {
-		row, found := contactBeforeErasure(s, id)
+		row, found := FindErasedContact(s, id)
 		return found && row.ID != id
 	})
 }
@@ -168,39 +163,23 @@ func signOutCommands(s *store.State) (list []Command) {
 	return list
 }
 
-// eraseCommands returns an EraseContact for each listed contact that is not erased yet.
-func eraseCommands(s *store.State, ids []store.ContactID) (list []Command) {
-	for _, id := range ids {
-		if row, ok := contactBeforeErasure(s, id); ok && (row.ErasedMs == 0 || row.ID != id) {
-			list = append(list, EraseContact{row.ID})
-		}
-	}
-	return list
-}
-
-// revokeSecrets expires the revoked secrets, and returns a DeleteToken for each token left without
-// a valid one.
-func revokeSecrets(s *store.State, revoked []RevokedSecrets, nowMs int64) (list []Command) {
+// setSecretExpiries also covers the secrets whose grace period is still running, because the new cluster
+// may never read the removal lists again.
+func setSecretExpiries(s *store.State, revoked []RevokedSecrets) {
 	for _, r := range revoked {
 		token, ok := s.Tokens.ByID(r.Token)
 		if !ok {
 			continue
 		}
-		open := false
 		token.Secrets = slices.Clone(token.Secrets)
 		for i, secret := range token.Secrets {
 			if secret.SinceMs < r.MadeBeforeMs && (secret.UntilMs == 0 || secret.UntilMs > r.FromMs) {
 				token.Secrets[i].UntilMs = max(r.FromMs, 1)
 			}
-			open = open || token.Secrets[i].UntilMs == 0 || token.Secrets[i].UntilMs > nowMs
 		}
 		s.Tokens.Put(token)
 		(&Tx{State: s}).setSecretTimers(token)
-		if gone := Command(DeleteToken{r.Token}); !open && !slices.Contains(list, gone) {
-			list = append(list, gone)
-		}
 	}
-	return list
 }
 
 // A restorer applies commands offline, without a leader.

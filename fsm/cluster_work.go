@@ -4,11 +4,12 @@ import (
 	"bytes"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Work is an accepted write of an API client or a connector that has changed something. The command decides
-// that, never its actor. Timers and rules need no exception, because they are no items.
+// that, not its actor, unless a node repeats a lost removal. Timers and rules need no exception, because they are no items.
 
 // ImportKeyPrefix starts the idempotency keys of an import, whose writes together count as one.
 const ImportKeyPrefix = "import-"
@@ -31,7 +32,7 @@ func isWorkCommand(kind Kind, command Command) bool {
 
 // countWork counts an accepted item if it is work.
 func (tx *Tx) countWork(it *Item, c Command, out *store.Outcome, hasEvent bool) {
-	if !isWorkCommand(it.Kind, c) {
+	if !isWorkCommand(it.Kind, c) || isRemovalItem(it) && tx.Has(feature.RemovalsAreNoWork) {
 		return
 	}
 	hasChanged := hasEvent || out.Created || hasChangedTarget(tx.State, c, out.Seq)
@@ -104,7 +105,7 @@ func isImportKey(key []byte) bool {
 // AddUnappliedWork counts the items of an entry that would be work if each changed something.
 func AddUnappliedWork(work *store.Work, e Entry) {
 	for _, it := range e.Items {
-		if c, err := DecodeItem(it); err == nil && isWorkCommand(it.Kind, c) {
+		if c, err := DecodeItem(it); err == nil && isWorkCommand(it.Kind, c) && !isRemovalItem(&it) {
 			addWork(work, it.Key, e.TimeMs)
 		}
 	}

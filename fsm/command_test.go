@@ -77,7 +77,7 @@ func TestEveryCommandIsTargetedOrExempt(t *testing.T) {
 		"concession.offer": true, "concession.commit": true, "concession.withdraw": true,
 		"conversation.open": true, "message.receive": true, "presence.renew": true, "decision.refund": true,
 		"decision.undo":        true,
-		"conversation.message": true, "run.answer": true, "form.submit": true, "run.end": true,
+		"conversation.message": true, "run.answer": true, "form.submit": true, "run.end": true, "request.resend": true,
 		"rules.order": true, "offer.accept": true, "offer.decline": true, "semantics.raise": true,
 		"addresses.read": true, "changes.make": true, "access.start": true, "access.stop": true, "token.note": true,
 		"session.try": true, "session.begin": true, "session.note": true, "password.set": true, "password.change": true, "agent.invite": true, "agent.sign_out": true, "agent.identity_unlink": true, "access.settings_put": true,

@@ -121,6 +121,7 @@ var commands = [...]registration{
 	250: registerCommandSince(3, PutNumbering{}, "numbering.put", "inboxes.write"),
 	251: registerCommandSince(3, ReadAddresses{}, "addresses.read", nodesOnly),
 	252: registerCommandSince(4, MakeChanges{}, "changes.make", "changes.make"),
+	580: registerCommandSince(14, ResendRequest{}, "request.resend", "access.write"),
 	260: registerCommandSince(4, PauseOutgoing{}, "outgoing.pause", "cluster.write"),
 	261: registerCommandSince(4, ResumeOutgoing{}, "outgoing.resume", "cluster.write"),
 	262: registerCommandSince(5, PreferRegions{}, "regions.prefer", "cluster.write"),

@@ -126,9 +126,9 @@ func (tx *Tx) eraseMergedContacts(erased store.Contact) {
 	}
 }
 
-// contactBeforeErasure returns the contact that has an id, or that a later erasure gave that id.
-func contactBeforeErasure(s *store.State, id store.ContactID) (store.Contact, bool) {
-	if row, ok := s.Contacts.ByID(id); ok {
+// FindErasedContact returns the contact that has an id, or that a later erasure gave that id. It may have been merged.
+func FindErasedContact(s *store.State, id store.ContactID) (store.Contact, bool) {
+	if row, found := s.Contacts.ByIDIncludingRemoved(id); found {
 		return row, true
 	}
 	var handle store.ContactHandle
@@ -136,8 +136,8 @@ func contactBeforeErasure(s *store.State, id store.ContactID) (store.Contact, bo
 	if _, err := fmt.Sscanf(string(id), erasedIDFormat, &handle, &createdMs); err != nil {
 		return store.Contact{}, false
 	}
-	row, ok := s.Contacts.GetUnlessRemoved(handle)
-	return row, ok && row.CreatedMs == createdMs
+	row, found := s.Contacts.Get(handle)
+	return row, found && row.CreatedMs == createdMs
 }
 
 // textsErasedPerStep is how many texts one step deletes, or how many contacts it examines.

@@ -12,7 +12,7 @@ const recentLeadMs = 3 * store.DayMs
 
 // keepsOwnerThroughAbsence reports whether d takes c from its assignee only because they are absent, and must leave them the contact.
 func (tx *Tx) keepsOwnerThroughAbsence(d *store.Decision, c *store.Conversation) bool {
-	return tx.isCausedByAbsence(d, c) && isEstablishedCustomer(tx.State, c)
+	return tx.isCausedByAbsence(d, c) && isEstablishedCustomer(tx.State, c, d.PreviousAssignee)
 }
 
 func (tx *Tx) isCausedByAbsence(d *store.Decision, c *store.Conversation) bool {
@@ -26,8 +26,10 @@ func (tx *Tx) isCausedByAbsence(d *store.Decision, c *store.Conversation) bool {
 }
 
 // isEstablishedCustomer reports whether the owner who came with c may have been in touch, although no reply is recorded.
-func isEstablishedCustomer(s *store.State, c *store.Conversation) bool {
-	return !s.SeesReplies(c) || c.OpenedMs+recentLeadMs < s.NowMs && s.Has(feature.AbsencesKeepOwners)
+// If a restore has suspended the owner, the reply may be in the lost history.
+func isEstablishedCustomer(s *store.State, c *store.Conversation, owner store.AgentHandle) bool {
+	mayHaveReplied := c.OpenedMs+recentLeadMs < s.NowMs || isSuspendedByRestore(s, owner)
+	return !s.SeesReplies(c) || mayHaveReplied && s.Has(feature.AbsencesKeepOwners)
 }
 
 // isAtRest reports whether c has been attended, and its customer has been quiet for some time. Requeueing it would

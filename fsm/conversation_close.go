@@ -28,7 +28,8 @@ func (c CloseConversation) apply(tx *Tx) (store.Result, error) {
 	tx.removeFromQueue(&row, team)
 	tx.unsnooze(&row)
 	unassign := team.UnassignOnClose && row.Status == store.StatusOpen && row.Assignment.State == store.StateAssigned
-	if team.WrapUpMs > 0 && row.Status == store.StatusOpen && row.Assignment.State == store.StateAssigned && !tx.isClosingInactive() {
+	endsWork := row.Status == store.StatusOpen && row.Assignment.State == store.StateAssigned && tx.resend == nil
+	if team.WrapUpMs > 0 && endsWork && !tx.isClosingInactive() {
 		defer tx.startWrapUp(team, row.Assignment.Assignee) // its event follows that of the close
 	}
 	row.Status, row.ClosedMs, row.Revision, row.TakenFrom = store.StatusClosed, tx.NowMs, tx.Seq, 0

@@ -47,6 +47,6 @@ func ErasureReference(contact store.Contact) store.ContactID {
 
 // IsContactErased reports whether the contact with an id or an ErasureReference was erased, also after a merge.
 func IsContactErased(s *store.State, id store.ContactID) bool {
-	contact, found := contactBeforeErasure(s, id)
+	contact, found := FindErasedContact(s, id)
 	return found && s.SurvivingContact(contact).ErasedMs != 0
 }

@@ -28,7 +28,7 @@ func (it Item) RequiredFeatureLevel() uint32 {
 		return store.MaxFeatureLevel + 1
 	}
 	r := registrations[at]
-	if !r.hasGatedFields && r.typ != reflect.TypeFor[MakeChanges]() {
+	if !r.hasGatedFields && r.typ != reflect.TypeFor[MakeChanges]() && r.typ != reflect.TypeFor[ResendRequest]() {
 		return r.since
 	}
 	command, err := r.decode(it.Body)
@@ -38,6 +38,9 @@ func (it Item) RequiredFeatureLevel() uint32 {
 	need := max(r.since, levelRequiredBy(reflect.ValueOf(command)))
 	if several, ok := command.(MakeChanges); ok {
 		need = max(need, several.requiredLevel())
+	}
+	if resent, ok := command.(ResendRequest); ok {
+		need = max(need, resent.Request.item().RequiredFeatureLevel())
 	}
 	return need
 }

@@ -59,6 +59,7 @@ func missingStressCoverage(met map[string]int) (list []string) {
 var commandsNotStressed = map[string]string{
 	"term.begin": "once, at the beginning", "agent.presence_plan_delete": "plans are not drawn", "checkpoint.begin": "of the cluster", "checkpoint.report": "of the cluster",
 	"semantics.raise": "of the cluster", "node.announce": "of the cluster", "node.forget": "of the cluster", "presence.renew": "leases are not drawn",
+	"request.resend":         "only after a recovery",
 	"primary_site.set":       "of the cluster",
 	"inactive_retention.put": "once, at the beginning",
 	"password.reset_request": "does not affect routing",

@@ -164,6 +164,14 @@ func (s *transcriptRunner) parseItem(line string) Item {
 		}
 		body = "{}"
 	}
+	if _, ok := pointer.(*ResendRequest); ok { // the outcome, and then the request
+		outcome, request, _ := strings.Cut(body, "; ")
+		lost := LostOutcome{Since: time.UnixMilli(s.nowMs).Add(-time.Hour).UTC().Format(time.RFC3339)}
+		if err := json.Unmarshal([]byte(outcome), &lost); err != nil {
+			s.t.Fatalf("%s: %v", line, err)
+		}
+		return NewResentItem(s.parseItem(request), lost)
+	}
 	d := json.NewDecoder(strings.NewReader(body))
 	d.DisallowUnknownFields()
 	into := pointer

@@ -46608,6 +46608,37 @@ components:
           type: string
           minLength: 1
           description: The logout token, signed by the issuer.
+    LostOutcome:
+      type: object
+      description: What had become of a request's conversation when a failover or rollback lost it.
+      additionalProperties: false
+      properties:
+        since:
+          type: string
+          nullable: true
+          x-omitempty: true
+          description: When the lost history began, in RFC 3339. Changes that this cluster has made since then take precedence. Required.
+        assignee:
+          type: string
+          nullable: true
+          x-omitempty: true
+          description: The id of the assignee. The conversation is routed normally if that agent is unknown, suspended or not allowed in the inbox.
+        team:
+          type: string
+          nullable: true
+          x-omitempty: true
+          description: The id of the team in which the assignee had the conversation.
+        owner:
+          type: string
+          nullable: true
+          x-omitempty: true
+          description: The id of the contact's owner.
+        closed:
+          type: boolean
+          nullable: true
+          x-omitempty: true
+          description: Whether the conversation was closed after this request.
+      nullable: true
     LostTurns:
       type: object
       description: The turns that an agent lost for one skip reason.
@@ -56680,7 +56711,14 @@ components:
           type: string
           nullable: true
           x-omitempty: true
-          description: The id of a contact. If that contact was erased, the line is skipped with the status 204. `rondo recover` sets it on lost requests.
+          description: The id of a contact. If that contact was erased, the line is skipped with the status 204. `rondo recover` sets it on lost requests. Such a line is also skipped, as a replay without a body, if its message or form has already arrived.
+        outcome:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/LostOutcome'
+          nullable: true
+          x-omitempty: true
+          description: What had become of a lost message, form or new conversation. `rondo recover` sets it. It requires `access.write`.
     httpapi.joinBody:
       type: object
       description: A machine's request to become a node.

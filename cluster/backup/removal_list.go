@@ -2,7 +2,6 @@ package backup
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -13,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Each node writes its own removal list, so nodes never overwrite each other's entries. The
@@ -21,24 +22,27 @@ const (
 	removalsPrefix = "rondo-removed-"
 	removalsSuffix = ".json"
 
-	removalsFormat = 1 // newer formats are rejected
+	removalsFormat = 1 // newer formats are rejected, but unknown fields are ignored
 )
 
-// ErasureAndRevocationList lists the erasures and revocations since a destination's oldest backup. A restore
-// applies them again, which is idempotent and ignores unknown ids. It contains only ids and
-// times.
+// ErasureAndRevocationList lists the erasures and revocations since a destination's oldest backup, and the removed
+// agents. Applying it is idempotent, and ignores unknown ids. It contains only ids and times.
 type ErasureAndRevocationList struct {
 	Format   int              `json:"format"`
 	UpToDate time.Time        `json:"up_to_date"` // time of the last write
 	Contacts []ErasedContact  `json:"contacts"`
 	Tokens   []RevokedSecrets `json:"tokens"`
+	Agents   []AgentAccess    `json:"agents,omitempty"`
+	Writers  []ListWriter     `json:"writers,omitempty"`
 }
 
 // An ErasedContact was erased, or merged into a contact that was. After a restore, its id can be
 // used and erased again.
 type ErasedContact struct {
-	ID   string    `json:"id"`
-	Time time.Time `json:"time"`
+	ID      string    `json:"id"`
+	Time    time.Time `json:"time"`
+	Created time.Time `json:"created,omitzero"` // tells apart the contacts that have had the id
+	Origin
 }
 
 // RevokedSecrets identifies a token's secrets that were created before a given time. They are
@@ -49,13 +53,30 @@ type RevokedSecrets struct {
 	MadeBefore time.Time `json:"made_before"`
 	Time       time.Time `json:"time"`
 	Revision   uint64    `json:"revision,omitempty"` // of a token that was revoked
+
+	Expired bool          `json:"expired,omitempty"` // the token was not revoked, but has reached its expiry
+	History *TokenHistory `json:"history,omitempty"`
+	Origin
+}
+
+// A TokenHistory says when a token can have got a secret. A secret of another time is from another history, in
+// which the token was rotated or its id reused.
+type TokenHistory struct {
+	UnknownUntilMs int64   `json:"unknown_until_ms"` // the time of the oldest retained event
+	ChangedMs      []int64 `json:"changed_ms"`
+}
+
+// Covers reports whether t revokes a secret of its token.
+func (t RevokedSecrets) Covers(secret store.TokenSecret) bool {
+	isKnown := t.History == nil || secret.SinceMs <= t.History.UnknownUntilMs || slices.Contains(t.History.ChangedMs, secret.SinceMs)
+	return isKnown && secret.SinceMs < t.MadeBefore.UnixMilli()
 }
 
 // ReadRemovals returns the union of all nodes' removal lists. If there are none, the result is
 // empty and UpToDate is zero.
 func (p *Destination) ReadRemovals(ctx context.Context) (ErasureAndRevocationList, error) {
 	lists, err := p.readRemovalLists(ctx)
-	return mergeRemovals(slices.Collect(maps.Values(lists))...), err
+	return MergeRemovals(slices.Collect(maps.Values(lists))...), err
 }
 
 // readRemovalLists returns the lists by the names of their files.
@@ -110,55 +131,13 @@ func (p *Destination) writeRemovalList(ctx context.Context, name string, list Er
 
 // Since returns the removals at or after at, which a backup of that time may still contain.
 func (r ErasureAndRevocationList) Since(at time.Time) ErasureAndRevocationList {
-	since := ErasureAndRevocationList{Format: r.Format, UpToDate: r.UpToDate}
-	for _, c := range r.Contacts {
-		if !c.Time.Before(at) {
-			since.Contacts = append(since.Contacts, c)
-		}
-	}
-	for _, t := range r.Tokens {
-		if !t.Time.Before(at) {
-			since.Tokens = append(since.Tokens, t)
-		}
-	}
-	return since
+	return r.Filter(func(_ Origin, removed time.Time) bool { return !removed.Before(at) })
 }
 
-// mergeRemovals merges lists into a deterministic order. For a contact the latest erasure wins, because
-// every earlier backup may contain the contact. For a token the earliest time wins, because its
-// secrets are invalid from then on.
-func mergeRemovals(lists ...ErasureAndRevocationList) ErasureAndRevocationList {
-	all := ErasureAndRevocationList{Format: removalsFormat, Contacts: []ErasedContact{}, Tokens: []RevokedSecrets{}}
-	contacts, tokens := map[string]ErasedContact{}, map[RevokedSecrets]RevokedSecrets{}
-	for _, r := range lists {
-		if r.UpToDate.After(all.UpToDate) {
-			all.UpToDate = r.UpToDate
-		}
-		for _, c := range r.Contacts {
-			if had, ok := contacts[c.ID]; !ok || c.Time.After(had.Time) {
-				contacts[c.ID] = c
-			}
-		}
-		for _, t := range r.Tokens {
-			if had, ok := tokens[t.key()]; !ok || t.Time.Before(had.Time) {
-				tokens[t.key()] = t
-			}
-		}
-	}
-	all.Contacts = slices.AppendSeq(all.Contacts, maps.Values(contacts))
-	all.Tokens = slices.AppendSeq(all.Tokens, maps.Values(tokens))
-	slices.SortFunc(all.Contacts, func(a, b ErasedContact) int { return cmp.Or(a.Time.Compare(b.Time), cmp.Compare(a.ID, b.ID)) })
-	slices.SortFunc(all.Tokens, func(a, b RevokedSecrets) int {
-		return cmp.Or(a.Time.Compare(b.Time), cmp.Compare(a.Token, b.Token), a.MadeBefore.Compare(b.MadeBefore))
-	})
-	return all
-}
-
-// key tells entries apart. Nodes find a revoked token at slightly different times, but
-// under one revision.
-func (t RevokedSecrets) key() RevokedSecrets {
-	if t.Revision != 0 {
-		return RevokedSecrets{Token: t.Token, Revision: t.Revision}
-	}
-	return RevokedSecrets{Token: t.Token, MadeBefore: t.MadeBefore.UTC()}
+// Filter returns the entries for which keep returns true.
+func (r ErasureAndRevocationList) Filter(keep func(origin Origin, at time.Time) bool) ErasureAndRevocationList {
+	r.Contacts = slices.DeleteFunc(slices.Clone(r.Contacts), func(c ErasedContact) bool { return !keep(c.Origin, c.Time) })
+	r.Tokens = slices.DeleteFunc(slices.Clone(r.Tokens), func(t RevokedSecrets) bool { return !keep(t.Origin, t.Time) })
+	r.Agents = slices.DeleteFunc(slices.Clone(r.Agents), func(a AgentAccess) bool { return !keep(a.Origin, a.Time) })
+	return r
 }

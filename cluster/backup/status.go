@@ -94,7 +94,7 @@ func (k *Scheduler) refreshDestination(ctx context.Context, p *Destination) {
 	}
 	requestCtx, cancel := context.WithTimeout(ctx, putTimeout)
 	defer cancel()
-	list, err := p.UpdateRemovals(requestCtx, s, k.node)
+	list, err := p.UpdateRemovalsAs(requestCtx, s, k.node, k.listWriter())
 	if ctx.Err() != nil {
 		return
 	}

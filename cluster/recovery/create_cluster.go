@@ -33,6 +33,8 @@ type Successor struct {
 	// recovery that is tentative (see DecideMeeting), but a restore is meant to discard later writes.
 	StopsPredecessor bool
 
+	SkipsRemovals bool // see wire.Replacement
+
 	isChosen       bool // see Lineage.WithChoice; a rollback always is
 	term           uint64
 	followers      []string
@@ -65,6 +67,7 @@ func (next Successor) Create(state *store.State) (created CreatedCluster, err er
 		Tentative: !next.FromBackup, CreatedMs: next.NowMs, IsCounted: state.Has(feature.CountedWork),
 		Descent: wire.Descent{Branch: next.ClusterID, IsRollback: next.FromBackup, Members: map[string]string{}},
 	}
+	created.SkipsRemovals = next.SkipsRemovals
 	if next.members == nil {
 		next.members = listMembers(state)
 	}

@@ -44,6 +44,9 @@ type Replacement struct {
 	// It has no part in the ranking.
 	IsConfirmedUnused bool `json:"is_confirmed_unused,omitempty" cbor:"14,keyasint,omitempty"`
 
+	// SkipsRemovals is set if the operator chose not to repeat the removals from before CreatedMs.
+	SkipsRemovals bool `json:"skips_removals,omitempty" cbor:"40,keyasint,omitempty"`
+
 	// Waiting is set once a tentative successor has found that the predecessor has continued.
 	Waiting bool `json:"waiting,omitempty" cbor:"-"`
 

@@ -342,6 +342,12 @@ const (
 	PublicSite Feature = 14 // The nodes share their public certificates, and a renamed cluster keeps its previous names.
 )
 
+// Level 14: recovery.
+const (
+	RemovalsAreNoWork Feature = 14 // Repeating a lost removal does not count when related clusters are ranked.
+	ResentOutcomes    Feature = 14 // A lost request can be resent with its assignee, owner and closed state.
+)
+
 // Level 14: signing in.
 const (
 	PasswordResets Feature = 14 // People can reset their own password.

@@ -511,4 +511,5 @@ var sentences = []CatalogEntry{
 	500: {Text: "a live position requires an index"},
 	501: {Text: "another node has locked or changed the public certificates"},
 	502: {Text: "the limit of %d previous names has been reached; run rondo cluster url --retire NAME first"},
+	503: {Text: "only a message to an inbox, a form or a new conversation can have an outcome; omit it"},
 }

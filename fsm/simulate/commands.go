@@ -35,7 +35,7 @@ var requestReaders = indexByCommand([]commandGroup{
 	// Responses follow the simulated offer or call; see respondToOffer and respondToWebhook.
 	{nil, `offer.accept offer.decline run.answer`},
 	// These have no event of their own; see extendSchedules, readAccountSettings and readGroup. Each change of a batch is a request.
-	{nil, `schedule.extend team.zone_refresh account_settings.put outgoing.resume changes.make`},
+	{nil, `schedule.extend team.zone_refresh account_settings.put outgoing.resume changes.make request.resend`},
 	// These do not affect routing.
 	{nil, `term.begin node.announce node.forget node_settings.note checkpoint.begin checkpoint.report regions.prefer limits.put hosts.put cluster.purge
 		public_url.put previous_name.retire previous_name.note acme_storage.put

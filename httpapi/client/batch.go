@@ -34,6 +34,9 @@ type Write struct {
 	// UnlessErased names a contact. If it was erased, the write is skipped with the status 204.
 	UnlessErased string `json:"unless_erased,omitempty"`
 
+	// Outcome is what had become of a lost request, as rondo recover has saved it.
+	Outcome any `json:"outcome,omitempty"`
+
 	Note any `json:"-"` // returned unchanged with the result
 }
 
@@ -279,8 +282,8 @@ func (b *batch) yieldResult(result Result) error {
 // sendUnbatched sends the first held write as a single request.
 func (b *batch) sendUnbatched(ctx context.Context) error {
 	w := b.pending[0].write
-	if w.UnlessErased != "" {
-		return fmt.Errorf("write %d: unless_erased needs a node that accepts batches", b.pending[0].number)
+	if w.UnlessErased != "" || w.Outcome != nil {
+		return fmt.Errorf("write %d: unless_erased and outcome need a node that accepts batches", b.pending[0].number)
 	}
 	options := []CallOption{Key(w.Key)}
 	if w.IfMatch != "" {

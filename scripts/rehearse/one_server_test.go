@@ -200,7 +200,11 @@ func (r oneServerRehearsal) moveToNewServer(old, replacement *machine.Machine) {
 	r.pointNamesAt(replacement)
 	copyTo(r.t, replacement, r.writeFile("saved", saved))
 	runOn(r.t, replacement, "base64 --decode saved | tar --extract")
-	r.wantOutput(replacement, r.commandsOf("Move to a new server"), "are resumed")
+	steps := r.commandsOf("Move to a new server")
+	for _, heading := range []string{"Restore the data", "Install the encryption key", "Resume webhooks and backups"} {
+		steps += "\n" + sectionCommands(r.t, readPage(r.t, "backup-and-restore.md"), heading)
+	}
+	r.wantOutput(replacement, strings.ReplaceAll(steps, "/var/backups/rondo", "saved-backups"), "are resumed")
 	r.awaitResponse(publicSite+"/v1/sign-in", adaSignIn, "^200")
 	r.wantLeadEmailedTo("person2")
 	r.awaitOutput(replacement, "sudo rondo cluster status", "The last verified backup")

@@ -107,6 +107,8 @@ func TestStoppedSuccessorKeepsItsWrites(t *testing.T) {
 				primary.awaitFollowsOrStays(standby)
 				primary.recoverLostConversations(standby)
 				wantContains(t, primary.describeContacts("c1@example.com"), "c1@example.com")
+				report, _ := standby.runRondo(0, "recover", "--rejoin")
+				wantContains(t, report, "lost events    none")
 			} else {
 				listed, _ := os.ReadFile(standby.findLostFile(recovery.LostEventsFile)) // an error shows as an empty list
 				wantContains(t, string(listed), "c29@example.com")

@@ -229,7 +229,7 @@ func (j joinMachine) runPageCommands(lines ...string) (output string) {
 		switch line {
 		case "sudo systemctl stop rondo":
 			j.stopGracefully()
-		case "sudo systemctl start rondo":
+		case "sudo systemctl start rondo", "sudo systemctl enable --now rondo":
 			j.powerOn()
 		default:
 			env := []string{"RONDO_NODE_CONFIG=" + j.path("rondo.toml"), "MACHINE=" + j.dir, "BINARY=" + rondoBinary}

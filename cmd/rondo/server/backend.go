@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/cluster"
+	"github.com/rondohq/rondo/cmd/rondo/internal/removal"
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi"
@@ -19,6 +20,7 @@ type backend struct {
 	certificates portCertificates
 	hostWarnings *machineWarnings // nil: the host was not checked
 	draining     atomic.Bool
+	removals     *removal.Enforcer
 }
 
 var (
@@ -182,6 +184,7 @@ func (b *backend) Health() []httpapi.Check {
 	}
 	security := httpapi.Check{Name: "security", OK: true, Detail: b.certificates.securitySummary(time.Now(), b.group.Latest().Settings.AccessControlOn)}
 	list = append(list, draining, security)
+	list = append(list, b.checkRemovals()...)
 	if message := b.hostWarnings.summary(); message != "" {
 		list = append(list, httpapi.Check{Name: "machine", OK: true, Detail: message})
 	}

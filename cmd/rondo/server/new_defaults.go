@@ -8,6 +8,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster"
 	"github.com/rondohq/rondo/cluster/recovery"
+	"github.com/rondohq/rondo/cmd/rondo/internal/removal"
 	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
@@ -65,7 +66,9 @@ func settingWarnings(c *Config, v *store.State) (warnings []string) {
 
 // reportNotices keeps the problems, and the warnings about settings, lost requests and the log output in the node's status,
 // and logs each new one about a setting.
-func reportNotices(ctx context.Context, group *cluster.Group, config *reloader, log *logQueue, problems *problemFinder) {
+func reportNotices(
+	ctx context.Context, group *cluster.Group, config *reloader, log *logQueue, problems *problemFinder, removals *removal.Enforcer,
+) {
 	ticker := time.NewTicker(settingWarningInterval)
 	defer ticker.Stop()
 	var reported []string
@@ -88,6 +91,7 @@ func reportNotices(ctx context.Context, group *cluster.Group, config *reloader, 
 			}
 		}
 		lost := recovery.ListLostRequestNotices(config.initial.DataDir, effective.NodeID)
+		lost = append(lost, removals.ListNotices(effective.NodeID)...)
 		group.SetNotices(slices.Concat(warnings, lost, log.listNotices(effective.NodeID), problems.listNotices(group.Latest())))
 		problems.report(time.Now())
 		reported = warnings

@@ -30,8 +30,11 @@ type batchRequest struct {
 	Key string `json:"key"`
 
 	// The id of a contact. If that contact was erased, the line is skipped with the status 204. `rondo recover`
-	// sets it on lost requests.
+	// sets it on lost requests. Such a line is also skipped, as a replay without a body, if its message or form has already arrived.
 	UnlessErased string `json:"unless_erased"`
+
+	// What had become of a lost message, form or new conversation. `rondo recover` sets it. It requires `access.write`.
+	Outcome *fsm.LostOutcome `json:"outcome"`
 }
 
 var batchShape = strictjson.ShapeOf[batchRequest]()
@@ -56,6 +59,7 @@ type batchLine struct {
 	err     error // if set, the handler does not run
 
 	unlessErased       store.ContactID
+	outcome            *fsm.LostOutcome
 	followsInboxChange bool // it waits for earlier lines, because their settings decide whether its text is kept
 
 	items       chan *fsm.Item      // the item to propose; nil asks to wait for all earlier lines
@@ -84,6 +88,10 @@ func (s *batchStream) newLine(from rawBatchLine) *batchLine {
 	requested, err := rest.DecodeBody[batchRequest](l.request, batchShape)
 	if err == nil {
 		err = l.resolveRoute(requested)
+	}
+	l.outcome = requested.Outcome
+	if err == nil {
+		err = l.checkOutcome()
 	}
 	l.err, l.unlessErased = err, store.ContactID(requested.UnlessErased)
 	return l
@@ -212,6 +220,7 @@ func (l *batchLine) runUnlessErased(a *rest.API) (rest.Response, error) {
 		if fsm.IsContactErased(v, l.unlessErased) {
 			return rest.Response{Status: http.StatusNoContent, Index: v.Index}, nil
 		}
+		return l.runLostRequest(a)
 	}
 	return a.RunAndRedact(l.request)
 }
@@ -236,6 +245,9 @@ func (l *batchLine) MarkStateConfirmed()    { l.stream.stateConfirmed.Store(true
 
 // Propose proposes an item, preserving the order of the lines.
 func (l *batchLine) Propose(ctx context.Context, item fsm.Item) (store.Outcome, uint64, error) {
+	if l.outcome != nil {
+		item = fsm.NewResentItem(item, *l.outcome)
+	}
 	var p proposalResult
 	if l.exclusive {
 		l.stream.api.Cluster.ProposeInOrder(ctx, []fsm.Item{item}, func(out store.Outcome, index uint64, err error) { p = proposalResult{out, index, err} })

@@ -101,6 +101,9 @@ func (f *batchFile) yieldWrites(yield func(client.Write) bool) {
 			if r.Body != nil {
 				w.Body = r.Body
 			}
+			if r.Outcome != nil {
+				w.Outcome = r.Outcome
+			}
 			f.pending.Add(1)
 			if !yield(w) {
 				return

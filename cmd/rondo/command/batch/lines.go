@@ -17,7 +17,8 @@ type request struct {
 	Key     string          `json:"key"`
 	IfMatch string          `json:"if_match"`
 
-	UnlessErased string `json:"unless_erased"`
+	UnlessErased string          `json:"unless_erased"`
+	Outcome      json.RawMessage `json:"outcome"`
 }
 
 // splitAnyLineEnding returns a split function for lines that end in LF, CRLF or CR. It returns a line

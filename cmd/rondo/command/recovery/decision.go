@@ -104,6 +104,7 @@ func (o *recoverOptions) runDecision(ctx context.Context, c server.Config, in io
 		if err := SaveLostWrites(c.DataDir, out); err != nil {
 			return fmt.Errorf("%w; the old data is kept, so correct the cause and repeat the command", err)
 		}
+		fmt.Fprintln(out, "The node repeats any lost erasures, revocations and suspensions, and reports them in rondo cluster status.")
 	}
 	if !isRunning {
 		if lineage, _ := recovery.ReadLineage(c.DataDir); decision == recovery.Rejoin && lineage.IsTentative() {

@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/cluster/backup"
+	"github.com/rondohq/rondo/cluster/recovery"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/removal"
 	"github.com/rondohq/rondo/cmd/rondo/server"
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/shellword"
@@ -20,7 +22,9 @@ const destinationTimeout = 10 * time.Second
 // laterChanges is what backup destinations know about the time after a state.
 type laterChanges struct {
 	removals      fsm.Removed
+	description   []string  // names the tokens and agents
 	removalsUntil time.Time // the removals are complete up to this time; zero if there is no list
+	lacksAgents   bool
 	newerBackup   backup.LocatedEntry
 	warnings      []string
 }
@@ -71,37 +75,66 @@ func (d destinationContent) hasBackupOf(clusterID string) bool {
 }
 
 func findLaterChanges(s *store.State, contents []destinationContent) (later laterChanges) {
+	var lists []removal.List
+	var backups []backup.Entry
 	for _, content := range contents {
 		if content.err != nil {
-			later.warnings = append(later.warnings, fmt.Sprintf("%v; a newer backup, erasure or revocation may be missed", content.err))
+			later.warnings = append(later.warnings, fmt.Sprintf("%v; a newer backup or removal may be missed", content.err))
 		}
 		for _, e := range content.backups {
 			if e.IsOfCluster(s.ClusterID) && e.Index > max(s.Index, later.newerBackup.Index) {
 				later.newerBackup = backup.LocatedEntry{Entry: e, Destination: content.destination}
 			}
 		}
-		later.addRemovals(content.removals.Since(time.UnixMilli(s.NowMs)))
+		lists = append(lists, content.removals)
+		backups = append(backups, content.backups...)
 	}
+	later.setRemovals(s, backup.MergeRemovals(lists...), backups)
 	return later
 }
 
-func (l *laterChanges) addRemovals(list backup.ErasureAndRevocationList) {
-	if list.UpToDate.After(l.removalsUntil) {
-		l.removalsUntil = list.UpToDate
+func (l *laterChanges) setRemovals(s *store.State, all removal.List, backups []backup.Entry) {
+	copies := all.FindCopies(s.ClusterID, backups)
+	later := all.Filter(func(origin backup.Origin, at time.Time) bool {
+		return origin.Cluster == s.ClusterID || at.UnixMilli() >= s.NowMs // a reverted machine can lack earlier ones too
+	})
+	l.removalsUntil, l.lacksAgents = all.UpToDate, len(all.Writers) == 0
+	own := later.Filter(func(origin backup.Origin, _ time.Time) bool { return !slices.Contains(copies, origin) })
+	l.removals = removal.FindMissing(s, own)
+	nowMs := time.Now().UnixMilli()
+	commands := fsm.RemovalCommands(s, l.removals, nowMs)
+	l.description = removal.Describe(fsm.RemovalCommands(s, fsm.Removed{Tokens: l.removals.Tokens, Agents: l.removals.Agents}, nowMs))
+	if ignored := len(fsm.RemovalCommands(s, removal.FindMissing(s, later), nowMs)) - len(commands); ignored > 0 {
+		l.warnings = append(l.warnings, fmt.Sprintf("ignored %s made in a copy of this cluster (/manual/backup-and-restore#what-stays-removed)",
+			cli.FormatCount(ignored, "removal")))
 	}
-	known := map[store.ContactID]bool{}
-	for _, id := range l.removals.Contacts {
-		known[id] = true
+}
+
+// A replacedData is what a restore needs from the data that it replaces, which can be ahead of the removal lists.
+type replacedData struct {
+	removals removal.List
+	writer   backup.ListWriter
+}
+
+// readReplacedData returns the zero value for an empty or damaged directory, on which a restore must work too.
+func readReplacedData(dataDir string) replacedData {
+	s, err := recovery.Read(dataDir)
+	if err != nil {
+		return replacedData{}
 	}
-	for _, c := range list.Contacts {
-		if id := store.ContactID(c.ID); !known[id] {
-			l.removals.Contacts = append(l.removals.Contacts, id)
-		}
+	lastEntry := time.UnixMilli(s.State.NowMs)
+	writer := backup.ListWriter{Related: s.Lineage.RelatedClusters(), FirstSeen: lastEntry, LastSeen: lastEntry}
+	writer.Cluster = s.State.ClusterID
+	return replacedData{backup.ListRemovals(s.State), writer}
+}
+
+// contentFor returns nothing unless the data is of a cluster or its relatives, because it may be left from a rehearsal.
+func (d replacedData) contentFor(clusterID string) destinationContent {
+	if d.writer.Cluster != clusterID && !slices.Contains(d.writer.Related, clusterID) {
+		return destinationContent{}
 	}
-	for _, t := range list.Tokens {
-		revoked := fsm.RevokedSecrets{Token: store.TokenID(t.Token), MadeBeforeMs: t.MadeBefore.UnixMilli(), FromMs: t.Time.UnixMilli()}
-		l.removals.Tokens = append(l.removals.Tokens, revoked)
-	}
+	d.removals.Writers = []backup.ListWriter{d.writer}
+	return destinationContent{removals: d.removals}
 }
 
 // printLaterChanges names a newer backup, and the destinations that could not be read.
@@ -118,9 +151,16 @@ func (r *reportWriter) printLaterChanges(later laterChanges) {
 // printRemovals prints what was removed again. source names where the state came from.
 func (r *reportWriter) printRemovals(later laterChanges, changed fsm.RestoreSummary, source string) {
 	if later.removalsUntil.IsZero() {
-		r.printRow("removed", "nothing: there is no list of later erasures and revocations. Reapply them manually before you allow access")
+		r.printRow("removed", "nothing: there is no list of later erasures, revocations and suspensions. Repeat them before you allow access")
 		return
 	}
-	r.printRow("removed", "%s erased and %s revoked after %s, up to %s", cli.FormatCount(changed.Contacts, "contact"),
-		cli.FormatCount(changed.Tokens, "token"), source, formatTimestamp(later.removalsUntil.UnixMilli()))
+	r.printRow("removed", "%s erased and %s revoked after %s, and %s suspended, up to %s", cli.FormatCount(changed.Contacts, "contact"),
+		cli.FormatCount(changed.Tokens, "token"), source, cli.FormatCount(changed.Agents, "agent"),
+		formatTimestamp(later.removalsUntil.UnixMilli()))
+	for _, sentence := range later.description {
+		r.printRow("", "%s", sentence)
+	}
+	if later.lacksAgents {
+		r.printRow("warning", "the removal lists are from an older release, and name no agents: suspend those who have left since")
+	}
 }

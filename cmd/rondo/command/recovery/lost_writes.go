@@ -12,18 +12,22 @@ import (
 	"github.com/rondohq/rondo/cluster/recovery"
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/removal"
 	"github.com/rondohq/rondo/fsm/shellword"
 )
 
 // SaveLostWrites writes the output of --missed for the data that a node has most recently moved aside for a
 // successor. The files are stored with that data, because they name customers and must be deleted with it.
 func SaveLostWrites(dataDir string, out io.Writer) error {
+	lineage, _ := recovery.ReadLineage(dataDir) // without it, more events are listed
 	for _, replaced := range recovery.ListReplacedDirectories(dataDir) {
 		s, err := recovery.Read(replaced.Path)
 		if errors.Is(err, recovery.ErrNoState) {
 			continue
 		}
 		if err == nil {
+			// After a reversal, the node's cluster continues the data that was once replaced.
+			replaced.SharedIndex = max(replaced.SharedIndex, lineage.LastEntryFrom(s.State.ClusterID))
 			err = writeLostFiles(s, replaced, out)
 		}
 		if err != nil {
@@ -39,6 +43,9 @@ func writeLostFiles(s *recovery.SurvivingNodeData, replaced recovery.ReplacedDir
 	if !s.HasEventsAfter(replaced.SharedIndex) {
 		r.printRow("lost events", "none")
 		return r.err
+	}
+	if err := errors.Join(removal.SaveList(replaced.Path, s.State), storage.ChownToDirectoryOwner(replaced.Path)); err != nil {
+		return err
 	}
 	eventsPath := filepath.Join(replaced.Path, recovery.LostEventsFile)
 	requestsPath := filepath.Join(replaced.Path, recovery.LostRequestsFile)

@@ -62,6 +62,42 @@ func customerOf(s *store.State, r store.Record) store.Contact {
 	return contact
 }
 
+// describeAccessChange names the token or the agent whose access an event has changed, or returns "".
+func describeAccessChange(s *store.State, r store.Record) string {
+	if token, found := s.Tokens.Get(r.Token); found {
+		return "token " + string(token.ID)
+	}
+	resource, _ := r.ChangedResource()
+	if resource.Kind != store.ResourceAgent {
+		return ""
+	}
+	before, after := agentAt(s, resource, r.Seq-1), agentAt(s, resource, r.Seq)
+	var changes []string
+	switch {
+	case after.Removed:
+		changes = append(changes, "deleted")
+	case after.Suspended && !before.Suspended:
+		changes = append(changes, "suspended")
+	case before.Suspended && !after.Suspended:
+		changes = append(changes, "reinstated")
+	}
+	if after.Role != before.Role {
+		changes = append(changes, "given the role "+after.Role.String())
+	}
+	if len(changes) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("agent %s %s", after.ID, strings.Join(changes, " and "))
+}
+
+// agentAt returns the zero value if the agent did not exist, or the revision is no longer kept.
+func agentAt(s *store.State, agent store.ResourceRef, seq uint64) (row store.Agent) {
+	if revision, found := s.Revisions.CurrentAt(agent, seq); found {
+		row, _ = store.DecodeRevisionRow[store.Agent](revision)
+	}
+	return row
+}
+
 // printMissedEvents prints an old node's events after a log index. If after is the last entry of the
 // recovered node, these are the events that the new cluster lacks.
 func printMissedEvents(out io.Writer, s *recovery.SurvivingNodeData, after uint64) error {
@@ -69,7 +105,7 @@ func printMissedEvents(out io.Writer, s *recovery.SurvivingNodeData, after uint6
 	missed := 0
 	for r := range s.EventsAfter(after) {
 		if missed == 0 {
-			fmt.Fprintln(table, "TIME\tEVENT\tCONVERSATION\tCONTACT\tAGENT\tINBOX\tCUSTOMER")
+			fmt.Fprintln(table, "TIME\tEVENT\tCONVERSATION\tCONTACT\tAGENT\tINBOX\tCUSTOMER\tDETAIL")
 		}
 		missed++
 		conversation, _ := s.State.ConversationIncludingDeleted(r.Conversation)
@@ -81,8 +117,8 @@ func printMissedEvents(out io.Writer, s *recovery.SurvivingNodeData, after uint6
 		agent, _ := s.State.Agents.Get(of)
 		inbox, _ := s.State.Inboxes.Get(cmp.Or(r.Inbox, conversation.Inbox))
 		customer := strings.TrimSpace(strings.Join(contact.Addresses, " ") + " " + contact.Name)
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n",
-			formatTimestamp(r.TimeMs), r.Event, conversation.ID, contact.ID, agent.ID, inbox.ID, customer)
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n",
+			formatTimestamp(r.TimeMs), r.Event, conversation.ID, contact.ID, agent.ID, inbox.ID, customer, describeAccessChange(s.State, r))
 	}
 	if err := table.Flush(); err != nil {
 		return fmt.Errorf("write the list: %w", err)

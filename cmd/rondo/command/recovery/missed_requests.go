@@ -21,7 +21,8 @@ type batchRequest struct {
 	Path   string     `json:"path"`
 	Body   intakeBody `json:"body"`
 
-	UnlessErased store.ContactID `json:"unless_erased"`
+	UnlessErased store.ContactID  `json:"unless_erased"`
+	Outcome      *fsm.LostOutcome `json:"outcome,omitempty"`
 }
 
 // An intakeBody is the body of a message, a form or a new conversation. It has the original id, so
@@ -52,6 +53,7 @@ func printMissedRequests(out, warnings io.Writer, s *recovery.SurvivingNodeData,
 	if replaced := s.Lineage.ReplacementOf(s.State.ClusterID); replaced != nil {
 		sharedMs = replaced.SharedMs
 	}
+	outcomes := newOutcomeFinder(s, after, sharedMs)
 	for r := range s.EventsAfter(after) {
 		if !isCustomerRequest(s.State, r) {
 			continue
@@ -68,6 +70,7 @@ func printMissedRequests(out, warnings io.Writer, s *recovery.SurvivingNodeData,
 		printed[key] = true
 		contact := customerOf(s.State, r)
 		request.UnlessErased = fsm.ErasureReference(contact)
+		request.Outcome = outcomes.findOutcome(r)
 		if request.Body.Contact != "" && contact.CreatedMs >= sharedMs && !printedContacts[contact.ID] {
 			printedContacts[contact.ID] = true
 			if err := lines.Encode(newContactRequest(contact)); err != nil {

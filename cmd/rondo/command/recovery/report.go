@@ -91,7 +91,7 @@ func (r *reportWriter) printEffectOnOldCluster(c server.Config, recordedAddress 
 func formatStartCommand(c server.Config, configFile string) string {
 	switch configFile {
 	case credentials.PackagedConfig:
-		return "sudo systemctl start rondo"
+		return "sudo systemctl enable --now rondo" // on a new machine, start alone would not survive a reboot
 	case "":
 		return "rondo server --node-id " + c.NodeID + " --data-dir " + shellword.Quote(c.DataDir) + " ..."
 	default:
@@ -119,6 +119,9 @@ func (r *reportWriter) printNextSteps(c server.Config, configFile string, create
 		stopped = "Keep the old nodes off until they can reach this one."
 		others = "start each, and run on it:  sudo rondo recover --rejoin\n     For replacement machines: " + others
 	}
+	if resume && len(created.Members) == 1 {
+		add, others = "Add the other nodes", "none, because the backup is of a single server."
+	}
 	if len(followers) > 0 {
 		add = "These nodes join by themselves if they lost nothing: " + strings.Join(followers, ", ") + ".\n     Add those that stay out"
 	}
@@ -130,11 +133,15 @@ Next:
   1. %s
   2. Start this node:   %s
   3. Check it:          %s cluster status%s
-  4. %s: %s
-`, stopped, start, rondo, at, add, others)
-	if resume {
-		r.printf("  5. Resume outgoing requests and backups, unless this is a rehearsal:  %s resume%s\n", rondo, at)
+`, stopped, start, rondo, at)
+	if !resume {
+		r.printf("  4. %s: %s\n", add, others)
+		return
 	}
+	r.printf(`  4. On a new machine, install the encryption key:  %[1]s connector key --from secrets.key%[2]s
+  5. %[3]s: %[4]s
+  6. Resume outgoing requests and backups, unless this is a rehearsal:  %[1]s resume%[2]s
+`, rondo, at, add, others)
 }
 
 // apiURL returns the node's API URL.

@@ -27,8 +27,8 @@ FROM is a snapshot file or a backup location: a directory or s3://bucket/prefix.
 For a location, the newest readable backup is used. If the location has backups of
 several clusters, the command asks which one you mean; see --cluster.
 
-Contacts erased and tokens revoked since the backup are removed again, using the
-list stored with the backups. Outgoing requests are paused until "rondo resume",
+Contacts erased and tokens revoked since the backup are removed again, and agents
+who were deleted or suspended return suspended. Outgoing requests are paused until "rondo resume",
 because the old cluster may already have sent them. Backups are on hold until then
 too, so that a rehearsal writes nothing to the backup location.
 
@@ -65,7 +65,7 @@ func RestoreCommand() *cobra.Command {
 	f.StringVar(&o.cluster, "cluster", "", "id of the cluster to restore, if the location has backups of several; see --list")
 	f.BoolVar(&o.list, "list", false, "list the available backups and exit")
 	f.StringVar(&o.identity, "identity", "", "age identity file for encrypted backups")
-	f.BoolVar(&o.withoutRemovals, "without-removals", false, "do not reapply erasures and revocations made since the backup; use this if their list is unreadable")
+	f.BoolVar(&o.withoutRemovals, "without-removals", false, "do not repeat the removals made since the backup; for an unreadable list")
 	f.BoolVar(&o.replace, "replace", false, "replace the existing state in the data directory, keeping a copy of it")
 	f.BoolVar(&o.othersStopped, "old-nodes-are-off", false, "confirm that the old cluster is given up; never use this in a rehearsal")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -97,6 +97,7 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 	if err := o.checkDataDirReplaceable(c.DataDir); err != nil {
 		return err
 	}
+	replaced := readReplacedData(c.DataDir) // first, so that only one state is in memory
 	loaded, err := o.read(ctx, progress)
 	if err != nil {
 		return err
@@ -108,7 +109,7 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 			return fmt.Errorf("%w. Nothing was changed", err)
 		}
 	}
-	later, err := o.readLaterChanges(ctx, c, s)
+	later, err := o.readLaterChanges(ctx, c, s, replaced)
 	if err != nil {
 		return err
 	}
@@ -116,6 +117,7 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 	notes := server.AdaptRestoredState(c, s)
 	next := server.NewSuccessor(c, s)
 	next.Removed = later.removals
+	next.SkipsRemovals = o.withoutRemovals
 	next.FromBackup = true
 	next.StopsPredecessor = o.othersStopped
 	oldNodes := s.Nodes // Create replaces the table
@@ -134,7 +136,7 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 		r.printRow("settings", "%s", line)
 	}
 	if len(keyring.NeededKeys(s)) > 0 {
-		r.printRow("secrets", "backups lack the encryption key; on a new machine, start the node and run: rondo connector key --from FILE")
+		r.printRow("secrets", "backups lack the encryption key; a new machine needs your saved secrets.key (step 4)")
 	}
 	r.printNewCluster(c, created)
 	if created.HasRolledBack && !created.WasMadeOnMember() {
@@ -157,7 +159,7 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 
 // readLaterChanges reads the backup's own location, whose list of removals is required, and those
 // configured destinations that belong to the same cluster.
-func (o *restoreOptions) readLaterChanges(ctx context.Context, c server.Config, s *store.State) (laterChanges, error) {
+func (o *restoreOptions) readLaterChanges(ctx context.Context, c server.Config, s *store.State, data replacedData) (laterChanges, error) {
 	contents := slices.DeleteFunc(readConfiguredDestinations(ctx, c), func(d destinationContent) bool {
 		return d.err == nil && !d.hasBackupOf(s.ClusterID)
 	})
@@ -173,7 +175,7 @@ func (o *restoreOptions) readLaterChanges(ctx context.Context, c server.Config, 
 		}
 		contents = append(contents, own)
 	}
-	later := findLaterChanges(s, contents)
+	later := findLaterChanges(s, append(contents, data.contentFor(s.ClusterID)))
 	if o.withoutRemovals {
 		return laterChanges{newerBackup: later.newerBackup}, nil
 	}

@@ -57,6 +57,7 @@ func restore(path string, c server.Config, configFile string, out io.Writer) err
 new cluster    %s (was %s)
 data           %s of node %s, its only voter, at %s
 backups        %s
+warning        contacts, tokens and agents removed since the snapshot are back; rondo restore keeps them out
 
 Next:
   1. Permanently stop every node of the old cluster: it has the same conversations.

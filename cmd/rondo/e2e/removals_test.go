@@ -1,0 +1,113 @@
+package e2e
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/rondohq/rondo/cluster/recovery"
+	"github.com/rondohq/rondo/scripts/tier"
+)
+
+// sendBatch sends lines of the form METHOD PATH BODY.
+func (j joinMachine) sendBatch(requests ...string) {
+	j.t.Helper()
+	var lines strings.Builder
+	for _, request := range requests {
+		parts := strings.SplitN(request, " ", 3)
+		fmt.Fprintf(&lines, `{"method":%q,"path":%q,"body":%s}`+"\n", parts[0], parts[1], parts[2])
+	}
+	j.writeFile("requests.ndjson", lines.String())
+	j.runRondo(0, "batch", j.path("requests.ndjson"))
+}
+
+// describeOutcomes returns the assignee, owner and status of each conversation, by the customer's address.
+func (j joinMachine) describeOutcomes() map[string]string {
+	j.t.Helper()
+	read := func(path string, into any) {
+		if _, body := j.getAsOwner(path); json.Unmarshal([]byte(body), into) != nil {
+			j.t.Fatalf("read %s: %s", path, body)
+		}
+	}
+	var list struct {
+		Items []struct{ Contact, Assignee, Status string }
+	}
+	read("/v1/conversations", &list)
+	outcomes := map[string]string{}
+	for _, c := range list.Items {
+		var contact struct {
+			Addresses []string
+			Owner     string
+		}
+		read("/v1/contacts/"+c.Contact, &contact)
+		outcomes[contact.Addresses[0]] += fmt.Sprintf("%s with %q, owned by %q", c.Status, c.Assignee, contact.Owner)
+	}
+	return outcomes
+}
+
+func TestRollbackKeepsRemovalsAndOutcomes(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	c := startSiteCluster(t, "a")
+	node := c.machines[0]
+	node.runRondo(0, "inbox", "create", "web", "--team", "sales", "--mode", "rotation", "--forms", "assign")
+	node.runRondo(0, "agent", "create", "leaver")
+	node.takeBackup()
+	const repeated = `POST /v1/inboxes/sms/messages {"id":"m1","direction":"inbound","from":{"address":"one@one.example"}}`
+	node.sendBatch(repeated,
+		`POST /v1/inboxes/web/forms {"id":"f1","form":"quote","from":{"address":"two@two.example"}}`,
+		`POST /v1/conversations {"id":"c3","inbox":"sms","from":{"address":"three@three.example"}}`,
+		`POST /v1/inboxes/sms/messages {"id":"m3","from":{"address":"three@three.example"}}`,
+		`PUT /v1/contacts/three@three.example/owner {"agent":"ben","conversations":"none"}`,
+		`POST /v1/conversations/c3/close {}`,
+		`DELETE /v1/agents/leaver {}`)
+	want := node.describeOutcomes()
+	node.stopGracefully()
+
+	report, _ := node.runRondo(0, "restore", c.backups, "--replace", "--old-nodes-are-off")
+	wantContains(t, report, "Agents suspended: leaver.")
+	wantContains(t, readFile(t, node.findLostFile(recovery.LostEventsFile)), "agent leaver deleted")
+	node.powerOn()
+	node.awaitResponse("/v1/agents/leaver", `"suspended":true`)
+	node.runPageCommands(strings.Replace(regexp.MustCompile(`sudo rondo agent set .*`).FindString(report), "ID", "leaver", 1))
+	node.sendBatch(repeated, `POST /v1/inboxes/sms/messages {"id":"m4","from":{"address":"new@new.example"}}`)
+	want["new@new.example"] = node.describeOutcomes()["new@new.example"]
+	for range 2 {
+		node.runRondo(0, "batch", node.findLostFile(recovery.LostRequestsFile))
+		if got := node.describeOutcomes(); !maps.Equal(got, want) {
+			t.Errorf("got %v, want %v", got, want)
+		}
+	}
+	node.awaitResponse("/v1/agents/leaver", `"suspended":false`)
+	node.runRondo(0, "verify")
+}
+
+func TestRejoinRepeatsRemovalsWithoutBackups(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	c := startSiteCluster(t, "a", "b")
+	primary, standby := c.machines[0], c.machines[1]
+	primary.sendBatch(`PUT /v1/tokens/leaked {"name":"Leaked","role":"admin"}`, `PUT /v1/contacts/kim {"name":"Kim"}`)
+	standby.awaitResponse("/v1/contacts/kim", "Kim")
+	standby.kill()
+	primary.sendBatch(`DELETE /v1/tokens/leaked {}`, `POST /v1/contacts/kim/erase {}`, `PATCH /v1/agents/ben {"suspended":true}`)
+	primary.kill()
+	if err := os.RemoveAll(c.backups); err != nil {
+		t.Fatal(err)
+	}
+	standby.runRondo(0, "recover", "--yes", "--old-nodes-are-off")
+	standby.powerOn()
+	standby.awaitResponse("/v1/agents/ben", `"suspended":false`)
+	standby.runRondo(0, "recover", "--confirm")
+	primary.powerOn()
+	primary.awaitFollowsOrStays(standby)
+	listed := primary.recoverLostConversations(standby)
+	wantContains(t, listed, "token leaked")
+	wantContains(t, listed, "agent ben suspended")
+	standby.awaitResponse("/v1/agents/ben", `"suspended":true`)
+	standby.awaitResponse("/v1/cluster/health", "Contacts erased: 1. Tokens revoked: leaked. Agents suspended: ben.")
+}
