@@ -99,7 +99,7 @@ func (p *Destination) readRemovalLists(ctx context.Context) (map[string]ErasureA
 		}
 		var list ErasureAndRevocationList
 		if err := json.Unmarshal(text, &list); err != nil {
-			return nil, fmt.Errorf("read %s in %s: %w; delete the file, and its node writes it again", f.name, p, err)
+			return nil, fmt.Errorf("read %s in %s: %w; move the damaged file away, and a running node writes it again", f.name, p, err)
 		}
 		if list.Format > removalsFormat {
 			return nil, fmt.Errorf("%s in %s has format %d, and this binary supports %d: upgrade this binary", f.name, p, list.Format, removalsFormat)

@@ -84,6 +84,15 @@ func TestRollbackKeepsRemovalsAndOutcomes(t *testing.T) {
 	}
 	node.awaitResponse("/v1/agents/leaver", `"suspended":false`)
 	node.runRondo(0, "verify")
+
+	for range 2 { // the reinstatement is in no destination, because the cluster was never resumed
+		node.stopGracefully()
+		node.runRondo(0, "restore", c.backups, "--replace", "--old-nodes-are-off")
+		node.powerOn()
+		node.awaitFollowsOrStays(node)
+		_, leaver := node.getAsOwner("/v1/agents/leaver")
+		wantContains(t, leaver, `"suspended":false`)
+	}
 }
 
 func TestRejoinRepeatsRemovalsWithoutBackups(t *testing.T) {

@@ -104,6 +104,7 @@ func (l *laterChanges) setRemovals(s *store.State, all removal.List, backups []b
 	nowMs := time.Now().UnixMilli()
 	commands := fsm.RemovalCommands(s, l.removals, nowMs)
 	l.description = removal.Describe(fsm.RemovalCommands(s, fsm.Removed{Tokens: l.removals.Tokens, Agents: l.removals.Agents}, nowMs))
+	l.description = append(l.description, removal.DescribeLostGrants(s, own, nowMs)...)
 	if ignored := len(fsm.RemovalCommands(s, removal.FindMissing(s, later), nowMs)) - len(commands); ignored > 0 {
 		l.warnings = append(l.warnings, fmt.Sprintf("ignored %s made in a copy of this cluster (/manual/backup-and-restore#what-stays-removed)",
 			cli.FormatCount(ignored, "removal")))
@@ -125,7 +126,9 @@ func readReplacedData(dataDir string) replacedData {
 	lastEntry := time.UnixMilli(s.State.NowMs)
 	writer := backup.ListWriter{Related: s.Lineage.RelatedClusters(), FirstSeen: lastEntry, LastSeen: lastEntry}
 	writer.Cluster = s.State.ClusterID
-	return replacedData{backup.ListRemovals(s.State), writer}
+	list := backup.ListRemovals(s.State)
+	list.Agents = append(list.Agents, removal.ReadSavedReinstatements(dataDir)...)
+	return replacedData{list, writer}
 }
 
 // contentFor returns nothing unless the data is of a cluster or its relatives, because it may be left from a rehearsal.

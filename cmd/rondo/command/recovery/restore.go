@@ -170,8 +170,8 @@ func (o *restoreOptions) readLaterChanges(ctx context.Context, c server.Config, 
 			err = fmt.Errorf("%s has no list of erased contacts and revoked tokens", o.location)
 		}
 		if err != nil && !o.withoutRemovals {
-			return laterChanges{}, fmt.Errorf("%w. Nothing was restored, because contacts erased and tokens revoked since the backup would "+
-				"come back. To continue anyway, add --without-removals, then erase and revoke them manually before you allow access", err)
+			return laterChanges{}, fmt.Errorf("%w. Nothing was restored, because contacts, tokens and agents removed since the backup would "+
+				"come back. To continue anyway, add --without-removals, then erase, revoke and suspend them before you allow access", err)
 		}
 		contents = append(contents, own)
 	}

@@ -161,6 +161,11 @@ func (e *Enforcer) listApplicable(clusterID string) List {
 	related, skippedUntilMs, isStaging := e.lineage.RelatedClusters(), e.lineage.SkipsRemovalsUntilMs(), e.IsStagingCopy()
 	all := backup.MergeRemovals(lists...)
 	all.Tokens = slices.DeleteFunc(all.Tokens, func(t backup.RevokedSecrets) bool { return t.Expired }) // it may have been extended here
+	// Only the restore knew whether the cluster that it overwrote had reinstated an agent.
+	decidedMs := e.lineage.LastOverwriteMs()
+	all.Agents = slices.DeleteFunc(all.Agents, func(a backup.AgentAccess) bool {
+		return a.Cluster != clusterID && a.Time.UnixMilli() <= decidedMs
+	})
 	return all.Filter(func(origin backup.Origin, at time.Time) bool {
 		if origin.Cluster == "" || origin.Staging && !isStaging { // a cloned machine has this cluster's id
 			return false

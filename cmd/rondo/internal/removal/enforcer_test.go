@@ -254,6 +254,26 @@ func TestMistakenDeletionCanBeUndone(t *testing.T) {
 	})
 }
 
+func TestLostGrantsAreNamed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		lost, _ := newProduction(t)
+		lost.apply(suspend, rotate("s2", 3600))
+		saved := lost.Latest()
+		describe := func() string {
+			return strings.Join(DescribeLostGrants(saved, backup.ListRemovals(lost.state), time.Now().UnixMilli()), " ")
+		}
+		if got := describe(); got != "" {
+			t.Errorf("nothing is lost, but got %q", got)
+		}
+		lost.apply(reinstate, rotate("s3", 3600))
+		for _, want := range []string{"reinstatement is lost: ana.", "new secret is lost: crm."} {
+			if got := describe(); !strings.Contains(got, want) {
+				t.Errorf("got %q, want %q", got, want)
+			}
+		}
+	})
+}
+
 func TestRemovalsOfCopiesAreIgnored(t *testing.T) {
 	staging := backup.ListWriter{Origin: backup.Origin{Staging: true}}
 	for name, c := range map[string]struct {

@@ -15,10 +15,12 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/rondohq/rondo/cluster/atomicfile"
 	"github.com/rondohq/rondo/cluster/backup"
+	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 )
@@ -71,11 +73,46 @@ func Describe(commands []fsm.Command) (sentences []string) {
 		sentences = append(sentences, "Tokens revoked: "+joinNames(tokens)+".")
 	}
 	if len(agents) > 0 {
-		sentences = append(sentences, "Agents suspended: "+joinNames(agents)+".",
-			"To reinstate an agent, run: sudo rondo agent set ID --suspended=false")
+		sentences = append(sentences, "Agents suspended: "+joinNames(agents)+".", howToReinstate)
 	}
 	return sentences
 }
+
+// DescribeLostGrants says what the operator must repeat. Going back only takes access away, so it loses a
+// reinstatement and a token's new secret.
+func DescribeLostGrants(s *store.State, list List, nowMs int64) (sentences []string) {
+	latest := map[string]backup.AgentAccess{}
+	for _, a := range list.Agents {
+		if a.Time.After(latest[a.ID].Time) {
+			latest[a.ID] = a
+		}
+	}
+	var agents, tokens []string
+	for agent := range s.Agents.AscendByID("") {
+		if a := latest[string(agent.ID)]; agent.Suspended && !a.Removed && a.Time.UnixMilli() > s.NowMs {
+			agents = append(agents, a.ID)
+		}
+	}
+	for token := range s.Tokens.Active() {
+		ends := slices.DeleteFunc(slices.Clone(list.Tokens), func(t backup.RevokedSecrets) bool {
+			return t.Token != string(token.ID) || len(token.Secrets) == 0 || !t.Covers(token.Secrets[len(token.Secrets)-1])
+		})
+		hasEnded := slices.ContainsFunc(ends, func(t backup.RevokedSecrets) bool { return t.Time.UnixMilli() <= nowMs })
+		if len(ends) > 0 && !hasEnded {
+			tokens = append(tokens, string(token.ID))
+		}
+	}
+	if len(agents) > 0 {
+		sentences = append(sentences, "Agents whose reinstatement is lost: "+joinNames(agents)+". "+howToReinstate)
+	}
+	if len(tokens) > 0 {
+		sentences = append(sentences, "Tokens whose new secret is lost: "+joinNames(tokens)+
+			". Before the old secret's grace period ends, run: sudo rondo token rotate ID")
+	}
+	return sentences
+}
+
+const howToReinstate = "To reinstate an agent, run: sudo rondo agent set ID --suspended=false"
 
 // maxNames keeps a node's status small.
 const maxNames = 50
@@ -97,6 +134,17 @@ func SaveList(dir string, s *store.State) error {
 		return fmt.Errorf("encode %s: %w", savedListFile, err)
 	}
 	return atomicfile.WriteFile(filepath.Join(dir, savedListFile), text, 0o600)
+}
+
+// ReadSavedReinstatements returns the reinstatements in the data that earlier rollbacks have moved aside. It skips
+// an unreadable list, whose agents then return suspended.
+func ReadSavedReinstatements(dataDir string) (agents []backup.AgentAccess) {
+	kept, _ := storage.KeptDirectories(dataDir)
+	for _, dir := range kept {
+		list, _, _ := readSavedList(dir)
+		agents = append(agents, slices.DeleteFunc(list.Agents, func(a backup.AgentAccess) bool { return a.Removed })...)
+	}
+	return agents
 }
 
 func readSavedList(dir string) (list List, found bool, err error) {
