@@ -196,6 +196,7 @@ func (x *ticketTx) linkConversation() {
 		x.tx.deleteLink(x.link)
 	}
 	x.link = store.ConversationLink{Connector: x.connector.Handle, Remote: x.Remote, Conversation: x.row.Handle, Seq: x.tx.Seq}
+	x.link.RepliedMs = x.polled.RepliedMs
 	x.storeLink()
 	x.tx.startHelpDeskSync(x.connector, x.Remote, x.row)
 	if x.RemoteAgent != "" {
@@ -210,7 +211,6 @@ func (x *ticketTx) linkConversation() {
 // storeLink records that the ticket's status has been followed.
 func (x *ticketTx) storeLink() {
 	x.link.Status, x.link.AtMs = x.Status, max(x.link.AtMs, x.AtMs)
-	x.link.RepliedMs = max(x.link.RepliedMs, x.polled.RepliedMs)
 	if x.Status == store.TicketOpen || x.Status == store.TicketSnoozed {
 		x.link.FormerAssignee = 0
 		x.link.FormerRemoteAssignee = ""

@@ -58,6 +58,8 @@ func (x *ticketTx) followPolledTicket(assigns bool) (moved bool) {
 	} else {
 		x.applyStatusChange(assigns)
 	}
+	x.reload()
+	x.followReply() // one that was sent while the conversation was closed
 	return false
 }
 
@@ -108,6 +110,8 @@ func (x *ticketTx) settleIfUnassigned() {
 func (x *ticketTx) followReply() {
 	if x.polled.RepliedMs > x.link.RepliedMs && x.row.Status != store.StatusClosed {
 		x.tx.storeOutbound(&x.row)
+		x.link.RepliedMs = x.polled.RepliedMs
+		x.tx.Links.Put(x.link)
 	}
 }
 

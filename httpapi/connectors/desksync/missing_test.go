@@ -31,6 +31,22 @@ func TestMovedTicketIsNotWrittenAndKeepsItsAssignee(t *testing.T) {
 	})
 }
 
+func TestReplyWhileATicketWasAwayCounts(t *testing.T) {
+	runRedmine(t, func(f *redmineFixture) {
+		f.putTeam(1, escalateUnanswered)
+		f.connect("support", withReplyPointer())
+		f.create(1, redmineIssue{})
+		f.wait(time.Minute)
+		f.move(1, "secret")
+		f.wait(reconcileInterval)
+		f.want("ana/closed")
+		f.reply(1)
+		f.move(1, "support")
+		f.wait(15 * time.Minute)
+		f.want("ana")
+	})
+}
+
 func TestOneMissClosesNothing(t *testing.T) {
 	runRedmine(t, func(f *redmineFixture) {
 		f.fillTeam(4)

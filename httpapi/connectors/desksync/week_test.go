@@ -17,7 +17,7 @@ func TestWeekInATicketSystem(t *testing.T) {
 		seed := tier.Seed() + i
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			runRedmine(t, func(f *redmineFixture) {
-				cluster := &weekCluster{redmineFixture: f, showsReplies: seed%4 == 3}
+				cluster := &weekCluster{redmineFixture: f, showsReplies: seed%2 == 1}
 				if cluster.showsReplies {
 					f.putTeam(deskmock.WeekCapacity)
 					f.connect("support", withReplyPointer())
