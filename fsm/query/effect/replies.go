@@ -30,7 +30,7 @@ var reportedReplies = Condition{Name: "reported_replies", code: UnseenRepliesCod
 	missing := dependents[0].remedy
 	if s.state.GetsUnseenTickets(s.inbox.Handle) {
 		missing.problem = mention.Sprintf("Rondo sees no replies to the tickets in inbox %q, so they are exempt from ", s.inbox.ID) +
-			strings.Join(names, " and ")
+			strings.Join(names, " and ") + " (if agents click Mark as replied, set replies=marked on the connector)"
 		return &missing
 	}
 	missing.problem = mention.Sprintf("Rondo sees no replies in inbox %q, so every customer counts as unanswered for ", s.inbox.ID) +

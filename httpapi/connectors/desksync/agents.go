@@ -27,16 +27,7 @@ func (s *Syncer) listAgents(ctx context.Context, a *account) {
 		s.recordDeskFailure(ctx, a, string(f.Reason), f.Error(), f.RetryAfter)
 		return
 	}
-	list := make([]store.DeskAgent, 0, len(listed))
-	for _, t := range listed[:min(len(listed), fsm.MaxDeskAgents)] {
-		list = append(list, store.DeskAgent{
-			ID:    t.ID,
-			Name:  store.SanitizeText(t.Name, store.MaxNameRunes),
-			Email: store.SanitizeText(t.Email, store.MaxAddressBytes/4),
-			Agent: t.Agent,
-		})
-	}
-	slices.SortFunc(list, func(a, b store.DeskAgent) int { return strings.Compare(a.ID, b.ID) })
+	list := toDeskAgents(listed)
 	known, _ := s.Cluster.Latest().HelpDesks.Get(a.connector.Handle)
 	note := fsm.NoteHelpDesk{Connector: a.connector.ID, Listed: true, Agents: list}
 	if a.poller != nil {
@@ -64,6 +55,20 @@ func (s *Syncer) listAgents(ctx context.Context, a *account) {
 	if !adopted {
 		s.queueUnsyncedConversations(ctx, a)
 	}
+}
+
+func toDeskAgents(listed []helpdesk.Agent) []store.DeskAgent {
+	list := make([]store.DeskAgent, 0, len(listed))
+	for _, t := range listed[:min(len(listed), fsm.MaxDeskAgents)] {
+		list = append(list, store.DeskAgent{
+			ID:    t.ID,
+			Name:  store.SanitizeText(t.Name, store.MaxNameRunes),
+			Email: store.SanitizeText(t.Email, store.MaxAddressBytes/4),
+			Agent: t.Agent,
+		})
+	}
+	slices.SortFunc(list, func(a, b store.DeskAgent) int { return strings.Compare(a.ID, b.ID) })
+	return list
 }
 
 // queueUnsyncedConversations queues the open conversations that were linked before the connector had API access, or

@@ -69,7 +69,7 @@ func (s *Syncer) planTicket(view *store.State, a *account, ticket helpdesk.Conve
 		IsPrivate: details.IsPrivate,
 	}
 	if p.row.Handle == 0 {
-		p.command.Excerpt = s.excerptToKeep(a.connector, p.command.Inbox, ticket)
+		p.command.Excerpt = excerptToKeep(view, a.connector, p.command.Inbox, ticket)
 	}
 	if ticket.Status == store.TicketDeleted || ingest.IsExcludedByMapping(view, a.connector, event) {
 		p.command.Attributes = nil

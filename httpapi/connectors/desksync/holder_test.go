@@ -176,7 +176,7 @@ func TestTicketThatIsGivenUpReopensItsConversation(t *testing.T) {
 func TestCustomFieldNeedsNoListOfUsers(t *testing.T) {
 	runRedmine(t, func(f *redmineFixture) {
 		f.usersStatus = http.StatusForbidden
-		f.mustApply(fsm.PutAgent{ID: "ben", Name: "ben"})
+		f.mustApply(fsm.PutAgent{ID: "ben", Name: "ben", Fields: map[string]string{"redmine": "no number"}})
 		f.connect("support", map[string]string{"agent_field": "redmine"})
 		f.create(3, redmineIssue{})
 		f.wait(time.Minute)

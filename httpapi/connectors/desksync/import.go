@@ -84,7 +84,7 @@ func (p *pageImport) importConversation(ctx context.Context, a *account, deskTic
 		p.countRejection("the help desk does not identify the customer of conversation " + deskTicket.ID)
 		return true
 	}
-	command.Excerpt = p.excerptToKeep(p.connector, command.Inbox, deskTicket)
+	command.Excerpt = excerptToKeep(view, p.connector, command.Inbox, deskTicket)
 	colleague, _ := p.desk.AgentByID(deskTicket.Assignee)
 	agent, _ := view.Agents.ByEmail(colleague.Email)
 	command.Agent, command.Distribute = agent.ID, p.desk.Import.Distribute && e.Ticket.Status != store.TicketPending && e.Ticket.Status != store.TicketSnoozed

@@ -39,6 +39,8 @@ func (s *Syncer) followListedTicket(ctx context.Context, a *account, ticket help
 	switch isMissing := plan.row.Messages.IsTicketMissing; {
 	case plan.row.Handle == 0:
 		return s.openListedTicket(ctx, a, ticket, plan, isNew || s.isKnownToOthers(a, ticket.ID))
+	case ticket.Status == store.TicketDeleted: // only a read says so, and another would add nothing
+		return s.reportListing(ctx, a, ticket.ID, ticketLeft)
 	case isMissing && from == changedList && !isClosed: // that list may be wider than the list of open tickets
 		a.requestSweep(0)
 		return true
@@ -203,6 +205,8 @@ func (v *conversationSync) writePolledTicket(ctx context.Context, note *fsm.Note
 		note.RemoteKnown, note.RemoteAgent, note.Agent = true, wanted.ID, v.agent.ID
 	case f.Uncertain:
 		note.UnconfirmedAssignee = cmp.Or(wanted.ID, triedUnassign)
+	case f.Reason == provider.Rejected && v.agent.Handle != 0:
+		f.Detail += fmt.Sprintf("; give agent %s access to the project, or requeue the conversation", v.agent.ID)
 	}
 	if failed && v.Reason == "" || !failed && v.Reason != "" {
 		v.suspectAccounts()

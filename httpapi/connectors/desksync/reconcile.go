@@ -161,7 +161,7 @@ func (s *Syncer) reconcileTicket(
 		return !s.shouldStopAfter(ctx, a, err) && a.items.RecordFailure(ctx, retry.Item{ID: ticketItem(deskTicket.ID)}, asRetryable(f), time.Now())
 	}
 	ticket = ingest.TicketFromListing(view, s.Normalize, a.connector, a.eventFor(current))
-	command := fsm.FollowTicket{Ticket: ticket, FromAPI: true, Excerpt: s.excerptToKeep(a.connector, ticket.Inbox, current)}
+	command := fsm.FollowTicket{Ticket: ticket, FromAPI: true, Excerpt: excerptToKeep(view, a.connector, ticket.Inbox, current)}
 	rejection, done := s.propose(ctx, command, a.actor())
 	if done && current.Status == deskTicket.Status {
 		declined[deskTicket.ID] = deskTicket.Updated

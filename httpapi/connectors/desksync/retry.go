@@ -185,7 +185,7 @@ func (s *Syncer) openConversationForTicket(ctx context.Context, a *account, remo
 	if a.connector.Links || !lacksConversation(view, ticket, a.connector, true) {
 		return true
 	}
-	command := fsm.FollowTicket{Ticket: ticket, FromAPI: true, Excerpt: s.excerptToKeep(a.connector, ticket.Inbox, deskTicket)}
+	command := fsm.FollowTicket{Ticket: ticket, FromAPI: true, Excerpt: excerptToKeep(view, a.connector, ticket.Inbox, deskTicket)}
 	rejection, done := s.propose(ctx, command, a.actor())
 	return done || rejection != nil
 }

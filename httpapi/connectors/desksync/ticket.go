@@ -26,8 +26,7 @@ func (a *account) eventFor(deskTicket helpdesk.Conversation) connectors.Event {
 
 // excerptToKeep returns a ticket's title and text if its inbox keeps previews. Otherwise they must stay out of
 // the log. An empty mapped means the connector's own inbox.
-func (s *Syncer) excerptToKeep(c store.Connector, mapped store.InboxID, deskTicket helpdesk.Conversation) store.Excerpt {
-	view := s.Cluster.Latest()
+func excerptToKeep(view *store.State, c store.Connector, mapped store.InboxID, deskTicket helpdesk.Conversation) store.Excerpt {
 	inbox, _ := view.Inboxes.ByID(mapped)
 	if !view.KeepsPreviews(cmp.Or(inbox.Handle, c.Inbox)) {
 		return store.Excerpt{}

@@ -32,6 +32,10 @@ func (s *TicketSystem) Inspect(ctx context.Context) (found Inspection, err error
 			findEmptyPointers("ticket", s.description.Ticket, items),
 			findEmptyPointers("attributes", s.description.Attributes, items),
 		)
+		isWithTeam := func(ticket Conversation) bool { return ticket.Details().IsWithTeam }
+		if len(s.teamGroups) > 0 && !slices.ContainsFunc(found.Tickets, isWithTeam) {
+			found.EmptyPointers = append(found.EmptyPointers, fmt.Sprintf("%s (%s)", TeamGroupSetting, JoinValues(s.teamGroups)))
+		}
 		if err := s.compareWithRead(ctx, found.Tickets[0]); err != nil {
 			return found, err
 		}

@@ -20,6 +20,7 @@ type TicketDetails struct {
 	Attributes    map[string]string // "" if the ticket has no such value
 	Project       string
 	Replied       time.Time // zero if unknown
+	AssigneeName  string
 	IsPrivate     bool
 	HasNoCustomer bool // although the description has customers, so nobody can be replied to
 	IsWithTeam    bool // the assignee is the team's group
@@ -33,6 +34,13 @@ func (c Conversation) Details() TicketDetails {
 		return TicketDetails{}
 	}
 	return *c.details
+}
+
+// AsNew returns a ticket like c that has just arrived, from a new customer.
+func (c Conversation) AsNew(id string) Conversation {
+	details := &TicketDetails{Groups: c.Details().Groups, Attributes: c.Details().Attributes}
+	customer := Person{ID: "sample"}
+	return Conversation{ID: id, Status: store.TicketOpen, Customer: customer, Placement: c.Placement, Excerpt: c.Excerpt, details: details}
 }
 
 // parseAssignee returns the first assignee who is an agent, or else the first.
@@ -58,12 +66,13 @@ func (s *TicketSystem) isTeamGroup(assignee string) bool {
 func (s *TicketSystem) parseDetails(item connectors.JSONValue, assignee string) *TicketDetails {
 	pointers := s.description.Ticket
 	details := &TicketDetails{
-		Groups:     item.TextsAt(pointers["group"]),
-		Attributes: map[string]string{},
-		Project:    item.TextAt(pointers["project"]),
-		Replied:    item.LatestTimeAt(pointers["replied"]),
-		IsPrivate:  item.IsTrueAt(pointers["private"]),
-		IsWithTeam: assignee != "" && (s.isTeamGroup(assignee) || s.isTeamGroup(item.TextAt(pointers["assignee_name"]))),
+		Groups:       item.TextsAt(pointers["group"]),
+		Attributes:   map[string]string{},
+		Project:      item.TextAt(pointers["project"]),
+		Replied:      item.LatestTimeAt(pointers["replied"]),
+		AssigneeName: item.TextAt(pointers["assignee_name"]),
+		IsPrivate:    item.IsTrueAt(pointers["private"]),
+		IsWithTeam:   assignee != "" && (s.isTeamGroup(assignee) || s.isTeamGroup(item.TextAt(pointers["assignee_name"]))),
 	}
 	for name, pointer := range s.description.Attributes {
 		details.Attributes[name] = JoinValues(item.TextsAt(pointer))

@@ -64,7 +64,7 @@ func (s *TicketSystem) Agents(ctx context.Context) ([]Agent, error) {
 	for _, account := range slices.Sorted(maps.Keys(named)) {
 		if at := slices.IndexFunc(users, func(user Agent) bool { return strings.EqualFold(user.ID, account) }); at >= 0 {
 			users[at].Agent = named[account]
-		} else if !isComplete {
+		} else if !isComplete && s.isValidUserID(account) {
 			users = append(users, Agent{ID: account, Name: account, Agent: named[account]})
 		}
 	}
@@ -77,6 +77,12 @@ func (s *TicketSystem) Agents(ctx context.Context) ([]Agent, error) {
 		}
 	}
 	return append(agents, others...), nil
+}
+
+// isValidUserID is false for a login where the system expects a number.
+func (s *TicketSystem) isValidUserID(id string) bool {
+	_, err := s.newRequest(s.description.Assign, ticketValues("1").with(assigneeValues(id, nil)), nil)
+	return err == nil
 }
 
 func (s *TicketSystem) listUsers(ctx context.Context, emails []string) (users []Agent, err error) {

@@ -51,7 +51,8 @@ type TestedTicketView struct {
 	CreatedAt render.Timestamp `json:"created_at"` // When the ticket was created, by the ticket system's clock.
 	UpdatedAt render.Timestamp `json:"updated_at"` // When the ticket last changed, by the same clock.
 
-	Attributes map[string]string `json:"attributes,omitempty"` // The description's named attributes, which rules can read.
+	Attributes   map[string]string `json:"attributes,omitempty"`    // The description's named attributes, which rules can read.
+	AssigneeName string            `json:"assignee_name,omitempty"` // The assignee's name, which `team_group` also matches.
 }
 
 func viewTicketPolling(v *store.State, c store.Connector) *pollingView {
@@ -115,23 +116,37 @@ func (h *Handlers) testTicketSystem(t ConnectorTest, v *store.State) error {
 		t.addProblem(string(f.Reason), "", "%s", cmp.Or(f.Detail, f.Error()))
 		return nil
 	}
-	t.checkMembersHaveAccounts(v, found.Users)
+	dryRun := desksync.DryRun{Connector: t.Connector, System: system, Normalize: rest.WithNormalizedAddresses}
+	users := dryRun.NoteUsers(v, found.Users)
+	t.checkMembersHaveAccounts(v, found.Users, users.WithoutAccount)
 	t.checkProjectHasOneConnector(v)
 
-	sample := helpdesk.Conversation{ID: uuid.NewString(), Status: store.TicketOpen, Customer: helpdesk.Person{ID: "sample"}}
-	if len(found.Tickets) > 0 {
-		sample.Excerpt = found.Tickets[0].Excerpt
-		sample.Placement = found.Tickets[0].Placement
+	sample := cmp.Or(found.Tickets...).AsNew(uuid.NewString())
+	if ingest.IsExcludedByMapping(v, t.Connector, ingest.EventFromListing(t.Connector, sample)) {
+		dryRun.Connector = withoutInboxMapping(v, t.Connector)
 	}
-	event := ingest.EventFromListing(t.Connector, sample)
-	event.Kind = connectors.Message
-	event.ID = sample.ID
-	event.Content = connectors.TextContent(sample.Excerpt.Subject, sample.Excerpt.Text)
-	if ingest.IsExcludedByMapping(v, t.Connector, event) {
-		t.Connector = withoutInboxMapping(v, t.Connector)
+	return t.routeSampleTicket(dryRun, users, sample)
+}
+
+func (t ConnectorTest) routeSampleTicket(dryRun desksync.DryRun, users fsm.NoteHelpDesk, sample helpdesk.Conversation) error {
+	scratch, leave, err := t.API.CopyStateForDryRun()
+	if err != nil {
+		return err
+	}
+	defer leave()
+	cluster := &connectorTestCluster{test: t, scratch: scratch, before: t.Cluster.View(0)}
+	apply := func(command fsm.Command) error {
+		key := store.IdempotencyKey{Source: store.KeyGenerated, Text: uuid.NewString()}
+		_, _, err := cluster.Propose(t.Request.Ctx, fsm.NewItem(command, "connector:"+string(t.Connector.ID), "", key))
+		return err
 	}
 	t.View.Explanation = ""
-	return t.applyEvents([]connectors.Event{event})
+	if err := apply(users); err != nil {
+		return err
+	}
+	err = apply(dryRun.OpenTicket(scratch, sample))
+	t.View.Explanation = cmp.Or(t.View.Explanation, "No conversation would be opened. Check the connector's inbox.")
+	return err
 }
 
 // checkProjectIsKept rejects another project once there are tickets, because their ids could then name that project's tickets.
@@ -175,8 +190,8 @@ func (t ConnectorTest) checkProjectHasOneConnector(v *store.State) {
 	}
 }
 
-// checkMembersHaveAccounts reports the members of the inbox's team whom the ticket system does not list.
-func (t ConnectorTest) checkMembersHaveAccounts(v *store.State, users []helpdesk.Agent) {
+// checkMembersHaveAccounts reports the members of the inbox's team whom the ticket system does not list, or whom routing skips.
+func (t ConnectorTest) checkMembersHaveAccounts(v *store.State, users []helpdesk.Agent, skipped []store.AgentHandle) {
 	inbox, _ := v.Inboxes.Get(t.Connector.Inbox)
 	caller := t.Request.Principal.Caller(v)
 	var unmatched []string
@@ -185,13 +200,15 @@ func (t ConnectorTest) checkMembersHaveAccounts(v *store.State, users []helpdesk
 		isSamePerson := func(user helpdesk.Agent) bool {
 			return user.Agent == agent.ID || user.Agent == "" && user.Email != "" && store.IsSameEmail(user.Email, agent.Email)
 		}
-		if !agent.Suspended && !slices.ContainsFunc(users, isSamePerson) && !caller.Hides(v, store.ResourceAgent, uint64(agent.Handle)) {
+		lacksAccount := !slices.ContainsFunc(users, isSamePerson) || slices.Contains(skipped, agent.Handle)
+		if lacksAccount && !agent.Suspended && !caller.Hides(v, store.ResourceAgent, uint64(agent.Handle)) {
 			unmatched = append(unmatched, string(agent.ID))
 		}
 	}
 	if len(unmatched) > 0 {
-		t.addProblem(desksync.NoDeskAccount, "", "the ticket system lists no user for these agents, so routing skips them: %s; "+
-			"give each access to the project, and the same email address in both systems or an agent_field", strings.Join(unmatched, ", "))
+		t.addProblem(desksync.NoDeskAccount, "", "these agents have no usable account in the ticket system, so routing skips them: %s; "+
+			"each needs an unlocked user with access to the project, and that user's email address, or its id (in Redmine, a number) "+
+			"in agent_field; suspend those who have left", strings.Join(unmatched, ", "))
 	}
 }
 
@@ -205,16 +222,17 @@ func viewTicketReading(v *store.State, found helpdesk.Inspection) *TicketReading
 	clean := func(text string) string { return store.SanitizeText(text, store.MaxNameRunes) }
 	for _, ticket := range found.Tickets[:min(len(found.Tickets), maxTestedTickets)] {
 		view.Tickets = append(view.Tickets, TestedTicketView{
-			ID:         clean(ticket.ID),
-			Title:      ticket.Excerpt.Subject,
-			URL:        ticket.URL,
-			Status:     ticket.Status,
-			Assignee:   clean(ticket.Assignee),
-			Customer:   clean(cmp.Or(ticket.Customer.Email, ticket.Customer.Name, ticket.Customer.ID)),
-			Group:      clean(helpdesk.JoinValues(ticket.Details().Groups)),
-			Attributes: ticket.Details().Attributes,
-			CreatedAt:  render.FormatTimestamp(max(ticket.At.UnixMilli(), 0)),
-			UpdatedAt:  render.FormatTimestamp(max(ticket.Updated.UnixMilli(), 0)),
+			ID:           clean(ticket.ID),
+			Title:        ticket.Excerpt.Subject,
+			URL:          ticket.URL,
+			Status:       ticket.Status,
+			Assignee:     clean(ticket.Assignee),
+			AssigneeName: clean(ticket.Details().AssigneeName),
+			Customer:     clean(cmp.Or(ticket.Customer.Email, ticket.Customer.Name, ticket.Customer.ID)),
+			Group:        clean(helpdesk.JoinValues(ticket.Details().Groups)),
+			Attributes:   ticket.Details().Attributes,
+			CreatedAt:    render.FormatTimestamp(max(ticket.At.UnixMilli(), 0)),
+			UpdatedAt:    render.FormatTimestamp(max(ticket.Updated.UnixMilli(), 0)),
 		})
 	}
 	return view

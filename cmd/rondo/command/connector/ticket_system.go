@@ -18,8 +18,9 @@ type ticketReading struct {
 	Tickets []struct {
 		ID, Title, URL, Status, Assignee, Customer, Group string
 
-		Attributes map[string]string
-		UpdatedAt  string `json:"updated_at"`
+		Attributes   map[string]string
+		UpdatedAt    string `json:"updated_at"`
+		AssigneeName string `json:"assignee_name"`
 	}
 	EmptyPointers []string `json:"empty_pointers"`
 	MatchedAgents int      `json:"matched_agents"`
@@ -39,6 +40,9 @@ func (r *ticketReading) describe() string {
 	}
 	for _, t := range r.Tickets {
 		const titleRunes = 40
+		if t.AssigneeName != "" {
+			t.Assignee += " (" + t.AssigneeName + ")"
+		}
 		cells := []string{t.ID, store.SanitizeText(t.Title, titleRunes), t.Status, t.Assignee, t.Customer, t.Group, t.UpdatedAt, t.URL}
 		for i := range cells {
 			cells[i] = cmp.Or(cells[i], "-")

@@ -113,7 +113,8 @@ func importSummary(s helpDeskImportStatus, unmatched int) string {
 	}
 	if unmatched > 0 {
 		text += fmt.Sprintf("help desk users with conversations but no agent with the same email address: %d; their conversations are not "+
-			"assigned to them; use --create-agents to create them\n", unmatched)
+			"assigned to them; use --create-agents to create them if they belong to the team; for a ticket system's group, "+
+			"set team_group\n", unmatched)
 	}
 	if s.Counts.Left > 0 {
 		text += "use --share-out to route unassigned conversations now\n"

@@ -201,10 +201,12 @@ func (w *Week) check() error {
 	people, wantSlots := map[*storyTicket]string{}, map[string]int{}
 	hasFreeSlot := slices.ContainsFunc(w.agents, func(agent string) bool { return slots[agent] < WeekCapacity })
 	for _, ticket := range w.tickets {
-		got, exists := inRondo[ticket.number]
-		if exists != ticket.isOpen() {
+		if _, exists := inRondo[ticket.number]; exists != ticket.isOpen() { // first, because this costs the system no request
 			return fmt.Errorf("%+v has a conversation: %t", *ticket, exists)
 		}
+	}
+	for _, ticket := range w.tickets {
+		got, exists := inRondo[ticket.number]
 		if !exists {
 			continue
 		}
