@@ -55062,6 +55062,9 @@ components:
           additionalProperties:
             type: string
           description: The description's named attributes, which rules can read.
+        assignee_name:
+          type: string
+          description: The assignee's name, which `team_group` also matches.
     TicketReading:
       type: object
       description: What a test read from a ticket system.

@@ -165,11 +165,12 @@ func (w *Week) listActions(t *storyTicket, random *rand.Rand) []storyAction {
 			system.Assign(t.number, login)
 		}
 	}
+	isNewest := t.number == len(w.tickets) // Redmine on SQLite would give its number to the next ticket
 	colleague := w.agents[random.IntN(len(w.agents))]
 	return []storyAction{
 		{"reply", hasPerson, set(&t.replied, func(number int, _ bool) { system.Reply(number) })},
 		{"label", true, set(&t.labelled, func(number int, _ bool) { system.Label(number) })},
-		{"delete", true, set(&t.deleted, func(number int, _ bool) { system.Delete(number) })},
+		{"delete", !isNewest, set(&t.deleted, func(number int, _ bool) { system.Delete(number) })},
 		{"close", true, set(&t.closed, system.SetClosed)},
 		{"move", true, set(&t.moved, system.SetMoved)},
 		{"wait for the customer", hasPerson && system.SetSnoozed != nil, set(&t.snoozed, system.SetSnoozed)},
