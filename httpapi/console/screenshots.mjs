@@ -1,4 +1,5 @@
 // Regenerates the screenshots of the main README and of the manual: npm run screenshots.
+import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { callApi, openPage, startBrowser, startNodes, waitUntilSettled } from "./test/cluster.mjs";
@@ -11,11 +12,27 @@ const viewportSize = { width: 1280, height: 800 };
 const hour = new Date().getUTCHours();
 const hoursAhead = ((17 - hour + 36) % 24) - 12;
 const timezoneId = `Etc/GMT${hoursAhead > 0 ? "-" : "+"}${Math.abs(hoursAhead)}`;
+process.env.TZ = timezoneId; // the generated company's shifts follow the time zone of its process
+
+const settings = { timezoneId, viewport: viewportSize, reducedMotion: "reduce", countsRequests: true };
+
+test("overview on a good day", async () => {
+  const [node] = (await startNodes("--demo", "--agents", "100", "--nodes", "1")).nodes;
+  const page = await openPage(await startBrowser(), `${node.url}/#/now`, { ...settings, colorScheme: "light" });
+  await page.locator(".team-table tbody tr").first().waitFor();
+  await page.locator(".hour-bars i").first().waitFor();
+  await waitUntilSettled(page);
+  const cards = await page.locator(".rotation-cards").boundingBox();
+  await page.setViewportSize({ ...viewportSize, height: Math.ceil(cards.y + cards.height) + 10 });
+  const png = await captureScreenshot(page);
+  const { items } = await callApi(node, "GET", "/reports/problems");
+  assert.ok(items.length <= 1, `the README shows at most one problem, but the demo has ${items.map((item) => item.code)}`);
+  await saveScreenshots(page, [["overview", png]]);
+});
 
 test("daily screens", async () => {
-  const [node] = (await startNodes("--demo", "--agents", "100", "--nodes", "1")).nodes;
+  const [node] = (await startNodes("--demo", "--agents", "100", "--open-per-agent", "10", "--nodes", "1")).nodes;
   const browser = await startBrowser();
-  const settings = { timezoneId, viewport: viewportSize, reducedMotion: "reduce", countsRequests: true };
   const screenshots = [];
   const screenshot = async (name, page) => {
     await page.mouse.move(0, 0);
@@ -24,14 +41,7 @@ test("daily screens", async () => {
     screenshots.push([name, await captureScreenshot(page)]);
   };
 
-  const page = await openPage(browser, `${node.url}/#/now`, settings);
-  await page.locator(".team-table tbody tr").first().waitFor();
-  await page.locator(".hour-bars i").first().waitFor();
-  await page.setViewportSize({ ...viewportSize, height: 878 }); // two rows of teams
-  await screenshot("overview", page);
-  await page.setViewportSize(viewportSize);
-
-  await page.goto(`${node.url}/#/conversations?assignee=none&state=waiting,held,manual&sort=-priority`);
+  const page = await openPage(browser, `${node.url}/#/conversations?assignee=none&state=waiting,held,manual&sort=-priority`, settings);
   for (const row of [0, 1]) await page.locator(".conversations tbody input").nth(row).check();
   await screenshot("conversations", page);
 

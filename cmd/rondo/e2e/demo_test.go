@@ -86,8 +86,8 @@ func TestDemoInterrupted(t *testing.T) {
 	eventually(t, "all ports are free", func() error { return ports.CheckRangeFree(base) })
 }
 
-// The demo uses invented names, the agent who can sign in starts with conversations, and those
-// conversations leave the README's example a plain rotation.
+// The demo uses invented names, the agent who can sign in starts with conversations, the first conversation
+// is a turn with a skip, and the user's own messages start a new round.
 func TestDemoData(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
@@ -98,9 +98,12 @@ func TestDemoData(t *testing.T) {
 	}
 	var inbox struct{ Items []json.RawMessage }
 	got := n.get(t, "/v1/conversations?assignee=mallory&status=open&unread=true")
-	if err := json.Unmarshal(got.raw, &inbox); err != nil || len(inbox.Items) != 4 {
-		t.Errorf("want 3 unread conversations and a lead for mallory (%v): %s", err, got.raw)
+	if err := json.Unmarshal(got.raw, &inbox); err != nil || len(inbox.Items) != 3 {
+		t.Errorf("want 2 unread conversations and a lead for mallory (%v): %s", err, got.raw)
 	}
+	n.get(t, "/v1/conversations?status=open&sort=deadline&limit=1").want(t, http.StatusOK, `{"items":[{"id":"demo-1"}]}`)
+	n.get(t, "/v1/conversations/demo-1/decisions").want(t, http.StatusOK,
+		`{"items":[{"kind":"rotation","assignee":"mallory","passed_over":[{"agent":"chris","reason":"in_break"}]}]}`)
 	for i, agent := range []string{"chris", "mallory", "uk", "chris"} {
 		message := fmt.Sprintf(`{"id":"SM%d","direction":"inbound","from":{"address":"+1555011%[1]d"}}`, i+1)
 		n.requestWithRetry(t, "POST", "/v1/inboxes/sms/messages", message).want(t, http.StatusCreated,

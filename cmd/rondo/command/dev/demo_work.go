@@ -16,8 +16,7 @@ type demoRequest struct {
 }
 
 // fillDemoInbox adds what the simulated customers use, and gives demoAgent a few unread conversations and a lead.
-// None uses a turn in the sales rotation, which still starts at its first member. What an earlier run created is
-// left unchanged.
+// What an earlier run created is left unchanged.
 func fillDemoInbox(ctx context.Context, c *client.Client) error {
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
@@ -29,24 +28,30 @@ func fillDemoInbox(ctx context.Context, c *client.Client) error {
 	if err := createUnlessPresent(ctx, c, "/v1/inboxes/website", slices.Concat(demoChannels(), demoRules(), demoLeads())); err != nil {
 		return err
 	}
-	for i, m := range []struct{ inbox, name, address, subject, text string }{
-		{"sms", "Marta Okonjo", "+12025550190", "", "Hi, is the oak standing desk in stock? I could pick it up on Friday."},
-		{"email", "Tomas Reinholt", "tomas.reinholt@example.com", "Quote for 12 chairs",
-			"Hello,\n\nWe move into a new office in March and need 12 task chairs. Could you send a quote, with delivery?\n\nTomas"},
-		{"whatsapp", "Priya Lindqvist", "+12025550192", "", "I saw your ad for the desk lamp. Does it come in black?"},
-	} {
-		id := fmt.Sprintf("demo-%d", i+1)
-		path := "/v1/conversations/" + id
-		from := fields{"address": m.address, "name": m.name}
-		if err := createUnlessPresent(ctx, c, path, []demoRequest{
-			{"POST", "/v1/conversations", fields{"id": id, "inbox": m.inbox, "from": from, "status": "pending"}},
-			{"PUT", path + "/assignee", fields{"agent": demoAgent, "team": "sales"}},
-			{"POST", path + "/messages", fields{"id": id, "subject": m.subject, "text": m.text}},
-		}); err != nil {
-			return err
-		}
+	return createUnlessPresent(ctx, c, "/v1/conversations/demo-1", demoConversations())
+}
+
+// demoConversations takes the sales rotation through two whole rounds, so that the user's first message goes to its first
+// member. That member misses the first turn, so the conversation at the top of the console's list shows a skip and its reason.
+func demoConversations() []demoRequest {
+	return slices.Concat(
+		[]demoRequest{{"PUT", "/v1/agents/chris/presence", fields{"status": "in_break", "reason": "coffee"}}},
+		demoSMS(1, "Marta Okonjo", "Hi, is the oak standing desk in stock? I could pick it up on Friday."),
+		[]demoRequest{{"PUT", "/v1/agents/chris/presence", fields{"status": "available"}}},
+		demoSMS(2, "Gwen Pritchard", "Can I try the task chair in your London showroom?"),
+		demoSMS(3, "Tomas Reinholt", "We need 12 chairs for our new office. Could you send a quote, with delivery?"),
+		demoSMS(4, "Priya Lindqvist", "I saw your ad for the desk lamp. Does it come in black?"),
+		demoSMS(5, "Callum Reid", "Do you have a meeting table for ten people?"),
+	)
+}
+
+func demoSMS(number int, name, text string) []demoRequest {
+	id := fmt.Sprintf("demo-%d", number)
+	from := fields{"address": fmt.Sprintf("+1202555019%d", number), "name": name}
+	return []demoRequest{
+		{"POST", "/v1/conversations", fields{"id": id, "inbox": "sms", "from": from}},
+		{"POST", "/v1/conversations/" + id + "/messages", fields{"id": id, "text": text}},
 	}
-	return nil
 }
 
 func createUnlessPresent(ctx context.Context, c *client.Client, path string, requests []demoRequest) error {

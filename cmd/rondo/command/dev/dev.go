@@ -69,7 +69,8 @@ func Command() *cobra.Command {
 	f.BoolVar(&o.Demo, "demo", false, "create demo teams and simulate customer messages")
 	f.IntVar(&o.Traffic, "traffic", 20, "with --demo, simulated messages per minute; 0 creates no conversations")
 	f.IntVar(&o.Agents, "agents", 0, "with --demo, also create a company of this many agents, with four weeks of history")
-	f.IntVar(&o.Open, "open-per-agent", defaultOpenPerAgent, "with --agents, the approximate number of open conversations per agent")
+	f.IntVar(&o.Open, "open-per-agent", defaultOpenPerAgent,
+		fmt.Sprintf("with --agents, the approximate number of open conversations per agent; %d or more adds incidents", company.BacklogPerAgent))
 	f.BoolVar(&o.Access, "access", false, "enable access control and print credentials for an agent, a supervisor and an admin")
 	f.DurationVar(&o.RestartAfter, "restart-after", 5*time.Second, "delay before restarting a node that has exited; 0 disables restarts")
 	f.IntVar(&o.PortBase, "port-base", defaultPortBase, "first port to listen on")

@@ -29,12 +29,17 @@ const (
 	MaxAgents = 500
 	// OpenPerAgent is the largest number of open conversations per agent at the end.
 	OpenPerAgent = 100
+	// BacklogPerAgent is the number of open conversations per agent from which the company has a bad day.
+	BacklogPerAgent = 10
 
 	historyLength = 28 * 24 * time.Hour
 	nightStaff    = 3 // members of each team who work at night
 	dayStart      = 7 // local hour at which the day shift starts
 	dayEnd        = 19
 	minCapacity   = 30
+
+	replyTargetSeconds       = 900
+	strictReplyTargetSeconds = 300 // which the slower teams miss
 )
 
 // Invariant: departments × regions has at least MaxAgents / TeamSize combinations, and
@@ -79,6 +84,7 @@ func Build(ctx context.Context, agents int, now time.Time) (*store.State, error)
 }
 
 // BuildWithLoad is Build with about open conversations per agent at the end, from 1 to OpenPerAgent.
+// A company with a light load has a good day. One with a backlog also has incidents, and misses its service level.
 func BuildWithLoad(ctx context.Context, agents, open int, now time.Time) (*store.State, error) {
 	c := &company{random: rand.New(rand.NewPCG(1, 2)), end: now, open: open}
 	c.State, c.NowMs = store.NewState(), now.Add(-historyLength).UnixMilli()
@@ -89,12 +95,16 @@ func BuildWithLoad(ctx context.Context, agents, open int, now time.Time) (*store
 	}
 	c.changeShift()
 	c.scheduleArrivals(agents * OpenPerAgent)
-	c.scheduleIncidents()
+	if c.hasBacklog() {
+		c.scheduleIncidents()
+	}
 	if err := c.RunUntil(ctx, now.UnixMilli()-1); err != nil {
 		return nil, fmt.Errorf("generate the demo company: %w", err)
 	}
 	return c.State, nil
 }
+
+func (c *company) hasBacklog() bool { return c.open >= BacklogPerAgent }
 
 func (c *company) addTeam(k int) {
 	name := departments[k%len(departments)] + " " + regions[k/len(departments)]
@@ -103,7 +113,10 @@ func (c *company) addTeam(k int) {
 		put:       fsm.PutTeam{ID: store.TeamID(idFromName(name)), Name: name, SelfJoin: k%3 == 2, Capacity: &fsm.CapacitySettings{Open: new(uint32(capacity))}},
 		replyTime: time.Duration(60+c.random.IntN(100)) * time.Second,
 	}
-	t.put.ServiceLevel = &fsm.ServiceLevelSettings{WithinSeconds: 300}
+	t.put.ServiceLevel = &fsm.ServiceLevelSettings{WithinSeconds: replyTargetSeconds}
+	if c.hasBacklog() {
+		t.put.ServiceLevel.WithinSeconds = strictReplyTargetSeconds
+	}
 	for i := range TeamSize {
 		person := personName(k*TeamSize + i)
 		id := store.AgentID(idFromName(person))

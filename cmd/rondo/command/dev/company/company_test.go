@@ -66,6 +66,11 @@ func TestBuildWithLoad(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	for c := range s.Conversations.All() {
+		if c.Assignment.Assignee == 0 {
+			t.Errorf("%s is waiting, want no queue with a light load", c.ID)
+		}
+	}
 	for agent := range s.Agents.All() {
 		open := slices.Collect(s.OpenConversationsOf(agent.Handle))
 		if len(open) == 0 || len(open) > 20 || s.PreviewOf(&open[0]).First == "" {
