@@ -29,10 +29,10 @@ func TestCLITour(t *testing.T) {
 rondo() { "$RONDO_PROGRAM" "$@"; }
 ` + before + `
 ID=$(rondo conversation list --filter assignee=ida -o name)
-CONTACT=$(rondo contact list -o name)
+CONTACT=$(rondo contact list --address +15550112 -o name)
 rondo explain $ID` + strings.NewReplacer(" ID", " $ID", " CONTACT", " $CONTACT").Replace(after)
 
-	c := startDevCluster(t, "--demo", "--nodes", "1")
+	c := startDevCluster(t, "--demo", "--nodes", "1", "--traffic", "1")
 	p := startProcess(t, "the tour", []string{"RONDO_PROGRAM=" + rondoBinary, "RONDO_SERVERS=" + c.nodeAt(0).url}, "sh", "-c", script)
 	if code := p.wait(t, timeout); code != 0 {
 		t.Errorf("the tour ends with %d\n%s%s", code, p.stdout, p.stderr)
