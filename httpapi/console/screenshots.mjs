@@ -66,7 +66,7 @@ test("what-if", async () => {
     viewport: viewportSize,
     reducedMotion: "reduce",
   });
-  await page.getByLabel(/^Capacity/).fill("7");
+  await page.getByLabel(/^Capacity/).fill("4");
   await page.getByRole("button", { name: "Try on last week" }).click();
   await page.locator(".verdict").waitFor({ timeout: 120_000 });
   await page.evaluate(() => document.activeElement.blur());
