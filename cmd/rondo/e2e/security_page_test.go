@@ -42,7 +42,7 @@ func TestSecurityPagePorts(t *testing.T) {
 	tier.Require(t, tier.CI)
 	rows, defaults := securityTable(t, "| Port |"), server.Defaults()
 	for _, v := range (server.ConfigSource{Flags: pflag.NewFlagSet("", pflag.ContinueOnError)}).Values(&defaults) {
-		if !strings.HasSuffix(v.Key, ".listen") {
+		if !strings.HasSuffix(v.Key, ".listen") && v.Key != "public.redirect_listen" {
 			continue
 		}
 		if want := " " + v.Text; rows[v.Key] == nil || !strings.HasPrefix(rows[v.Key][0], want) {
