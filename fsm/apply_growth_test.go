@@ -314,7 +314,7 @@ func conversationGrowthCases() []growthCase {
 		growthCaseOf("conversation.transfer", TransferConversation{Conversation: "c-novice", Team: "small"}),
 		growthCaseOf("conversation.leave_team", RemoveFromTeam{Conversation: "queued"}),
 		growthCaseOf("conversation.priority", PutPriority{Conversation: "queued", Priority: new(uint8(7))}),
-		growthCaseOf("conversation.handoff", OpenConversation{ID: "c", Inbox: "small", Contact: "p", Status: "pending"}, HandOffConversation{"c"}),
+		growthCaseOf("conversation.handoff", OpenConversation{ID: "c", Inbox: "small", Contact: "p", Status: "pending"}, HandOffConversation{Conversation: "c"}),
 		growthCaseFrom("conversation.snooze", func(h *harness) Command { return SnoozeConversation{Conversation: "queued", Until: h.inAnHour()} }),
 		growthCaseOf("conversation.tag_put", PutTag{"queued", "vip"}),
 		growthCaseOf("conversation.tag_delete", PutTag{"queued", "vip"}, DeleteTag{"queued", "vip"}),

@@ -111,11 +111,11 @@ func (UseJoinToken) allowedOnLowDisk()    {}
 func (AcceptOffer) allowedOnLowDisk()  {}
 func (DeclineOffer) allowedOnLowDisk() {}
 
-// HasIdempotencyKey reports whether s knows the item's idempotency key. Applying such an item
+// HasIdempotencyKey reports whether s has the final outcome of the item's key. Applying such an item
 // changes nothing and only returns an outcome.
 func HasIdempotencyKey(s *store.State, it Item) bool {
-	row, ok := s.Keys.Get(store.HashOf(it.Key))
-	return ok && row.ExpiresMs >= s.NowMs
+	_, ok := findFinalOutcome(s, &it, store.HashOf(it.Key))
+	return ok
 }
 
 // IsAllowedOnLowDisk reports whether an item is applied even while disks are nearly full.

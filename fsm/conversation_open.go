@@ -213,13 +213,13 @@ func (c OpenConversation) applyDuplicate(tx *Tx, old store.Conversation, replyTo
 	if direction, _ := store.EnumValue(store.DirectionNames, c.Direction); store.Direction(direction) != old.Direction {
 		differs = append(differs, "direction")
 	}
-	if !slices.Equal(store.SortedAttributes(c.Attributes), old.Attributes) {
+	if !slices.Equal(store.SortedAttributes(c.Attributes), old.Attributes) && !wasUpdated(tx.State, &old) {
 		differs = append(differs, "attributes")
 	}
 	if replyTo != old.RepliesTo {
 		differs = append(differs, "replies_to")
 	}
-	if !store.IsSameRow(c.Requires.OrZero(), old.Requires) { // tags are not compared: they can change later
+	if !store.IsSameRow(c.Requires.OrZero(), old.Requires) && !wasUpdated(tx.State, &old) { // tags are not compared: they can change later
 		differs = append(differs, "requires")
 	}
 	if c.Status != "" && (c.Status == store.StatusPending.String()) != wasOpenedPending(opening) && known {

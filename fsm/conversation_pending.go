@@ -153,10 +153,22 @@ func (tx *Tx) unassignFromRemovedAgent(c *store.Conversation) {
 type HandOffConversation struct {
 	// The id of the conversation.
 	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
+	// Replaces the conversation's whole requirement before it is routed. `{}` removes the requirement. If omitted, it is unchanged.
+	Requires *store.Requirement `json:"requires" cbor:"40,keyasint,omitempty" since:"14"`
+	// Custom attributes to set before the conversation is routed. An empty value removes an attribute, and those
+	// that you omit are kept. A conversation has at most 32.
+	Attributes *map[string]string `json:"attributes" cbor:"41,keyasint,omitempty" since:"14"`
+	// RequiresNothing stands for an empty Requires, which the log omits. NewItem sets it.
+	RequiresNothing bool `json:"-" cbor:"42,keyasint,omitempty" since:"14"`
 }
 
 // Validate implements Command.
-func (c HandOffConversation) Validate() error { return checkConversation(c.Conversation) }
+func (c HandOffConversation) Validate() error {
+	var check store.Validator
+	check.CheckIDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
+	c.update().check(&check)
+	return check.Err()
+}
 
 func (c HandOffConversation) target(s *store.State) Target {
 	return conversationTarget(s, c.Conversation)
@@ -170,6 +182,14 @@ func (c HandOffConversation) apply(tx *Tx) (store.Result, error) {
 	case row.Status != store.StatusPending && !isOpenWithBot(tx.State, &row):
 		return store.Result{}, store.Reject(store.NotPending, "conversation %q is %s, not pending, so it cannot be handed off; requeue or assign it instead", row.ID, row.Status)
 	}
+	if err := tx.rejectUpdate(&row, c.update()); err != nil {
+		return store.Result{}, err
+	}
+	c.update().applyTo(tx.State, &row)
 	tx.handOffFromBot(&row, store.ConversationHandedOff)
-	return tx.conversationResult(false), nil
+	result := tx.conversationResult(false)
+	if c.Requires != nil {
+		result.Warnings = tx.noEligibleMemberWarnings(row.Handle)
+	}
+	return result, nil
 }

@@ -25,7 +25,7 @@ func (h *harness) wantMoveAMinuteAfterHandoff() {
 	h.t.Helper()
 	h.mustApplyByAgent("robo", replyCommand("c", "greeting"))
 	h.passSeconds(600)
-	h.mustApply(HandOffConversation{"c"})
+	h.mustApply(HandOffConversation{Conversation: "c"})
 	h.passSeconds(59)
 	h.mustApplyByAgent("robo", replyCommand("c", "farewell"))
 	h.wantAssignee("c", "ana", store.StatusOpen)
@@ -89,9 +89,9 @@ func TestStoppedBotHandsOffInBatches(t *testing.T) {
 
 func TestConversationReturnsToBot(t *testing.T) {
 	h := newBotHarness(t, store.MaxFeatureLevel)
-	h.mustApply(HandOffConversation{"c"}, AssignConversation{Conversation: "c", Agent: "robo"})
+	h.mustApply(HandOffConversation{Conversation: "c"}, AssignConversation{Conversation: "c", Agent: "robo"})
 	h.wantAssignee("c", "robo", store.StatusPending)
-	h.mustApply(HandOffConversation{"c"})
+	h.mustApply(HandOffConversation{Conversation: "c"})
 	h.wantAssignee("c", "ben", store.StatusOpen)
 	h.mustApply(PutPresence{Agent: "robo", Status: "away"}, AssignConversation{Conversation: "c", Agent: "robo"})
 	h.wantAssignee("c", "ana", store.StatusOpen)
@@ -101,7 +101,7 @@ func TestNewOwnerGetsConversationAtHandoff(t *testing.T) {
 	h := newBotHarness(t, store.MaxFeatureLevel)
 	h.mustApply(PutContactOwner{Contact: "p", Agent: "ben"})
 	h.wantAssignee("c", "robo", store.StatusPending)
-	h.mustApply(HandOffConversation{"c"})
+	h.mustApply(HandOffConversation{Conversation: "c"})
 	h.wantAssignee("c", "ben", store.StatusOpen)
 }
 
@@ -115,7 +115,7 @@ func TestUpgradeOpensConversationPendingWithPerson(t *testing.T) {
 
 func TestUndoOfReturnToBot(t *testing.T) {
 	h := newBotHarness(t, store.MaxFeatureLevel)
-	returned := h.mustApply(HandOffConversation{"c"}, AssignConversation{Conversation: "c", Agent: "robo"})[1]
+	returned := h.mustApply(HandOffConversation{Conversation: "c"}, AssignConversation{Conversation: "c", Agent: "robo"})[1]
 	if returned.Warnings != 0 {
 		t.Errorf("giving it back to a working bot warns: %v", returned.Warnings)
 	}

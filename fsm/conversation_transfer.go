@@ -10,7 +10,7 @@ import (
 )
 
 // TransferConversation transfers a conversation to a team. An assignee who is a member of that
-// team and has capacity there keeps it, unless `reassign` is set. Otherwise the team's rotation
+// team and has capacity there keeps it, unless `reassign` is set or they do not meet a new `requires`. Otherwise the team's rotation
 // assigns it, using a turn, or it waits to be claimed if the team has no automatic assignment.
 // Later requeues return it to this team.
 type TransferConversation struct {
@@ -34,6 +34,13 @@ type TransferConversation struct {
 	// already in that team. The rotation returns it to them only if no other member is eligible.
 	// A bot keeps a pending conversation.
 	Reassign bool `json:"reassign" cbor:"7,keyasint,omitempty" since:"7"`
+	// Replaces the conversation's whole requirement before it is routed. `{}` removes the requirement. If omitted, it is unchanged.
+	Requires *store.Requirement `json:"requires" cbor:"40,keyasint,omitempty" since:"14"`
+	// Custom attributes to set before the conversation is routed. An empty value removes an attribute, and those
+	// that you omit are kept. A conversation has at most 32.
+	Attributes *map[string]string `json:"attributes" cbor:"41,keyasint,omitempty" since:"14"`
+	// RequiresNothing stands for an empty Requires, which the log omits. NewItem sets it.
+	RequiresNothing bool `json:"-" cbor:"42,keyasint,omitempty" since:"14"`
 }
 
 // An ExpectedTeam is the team that a client expects; "" means no team. The zero value expects
@@ -63,6 +70,7 @@ func (c TransferConversation) Validate() error {
 	var check store.Validator
 	check.CheckIDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
 	check.CheckID("/team", string(c.Team))
+	c.update().check(&check)
 	checkExpectations(&check, c.IfTeam, c.IfAssignee, c.IfDecision)
 	checkDecisionReason(&check, "/reason", c.Reason)
 	return check.Err()
@@ -90,18 +98,26 @@ func (c TransferConversation) apply(tx *Tx) (store.Result, error) {
 	if err := c.IfTeam.rejectMismatch(tx, row); err != nil {
 		return store.Result{}, err
 	}
-	reassigns := c.Reassign && responsibleAgent(&row) != 0 && !isWithBot(tx.State, &row)
-	idle := row.Assignment.Team == team.Handle && !reassigns
+	if err := tx.rejectUpdate(&row, c.update()); err != nil {
+		return store.Result{}, err
+	}
+	leavesAssignee := c.Reassign || c.update().disqualifiesAssignee(tx.State, row, team.Handle)
+	reassigns := leavesAssignee && responsibleAgent(&row) != 0 && !isWithBot(tx.State, &row)
+	idle := row.Assignment.Team == team.Handle && !reassigns && !c.update().changesRequirement(&row)
 	if err := tx.rejectReassignment(row, reassignment{ifAssignee: c.IfAssignee, ifDecision: c.IfDecision, idle: idle}); err != nil {
 		return store.Result{}, err
 	}
 	tx.subject = row.Handle
 	if idle {
+		if c.update().mergeAttributes(tx.State, &row) {
+			row.Revision = tx.Seq
+			tx.Conversations.Put(row)
+		}
 		tx.lastDecision = tx.LastDecision(row)
 		return tx.conversationResult(false), nil
 	}
 	tx.callerReason = string(c.Reason)
-	tx.transferToTeam(&row, team, reassigns)
+	tx.transferToTeam(&row, team, reassigns, c.update())
 	result := tx.conversationResult(false)
 	result.Warnings = tx.noEligibleMemberWarnings(row.Handle)
 	return result, nil
@@ -130,10 +146,11 @@ func isWithBot(s *store.State, c *store.Conversation) bool {
 
 // transferToTeam moves c to a team. A queued conversation keeps its age. With reassign, an assignee
 // who is a member does not keep c.
-func (tx *Tx) transferToTeam(c *store.Conversation, team store.Team, reassign bool) {
+func (tx *Tx) transferToTeam(c *store.Conversation, team store.Team, reassign bool, update conversationUpdate) {
 	was := c.Assignment
 	from, _ := tx.Teams.Get(was.Team)
 	tx.removeFromQueue(c, from)
+	update.applyTo(tx.State, c)
 	c.HomeTeam = team.Handle
 	switch {
 	case was.State == store.StateOutbound, was.State == store.StateAssigned &&
@@ -234,12 +251,20 @@ type RequeueConversation struct {
 	// The reason, shown in the event history. At most 200 characters. Do not include personal data
 	// about the customer.
 	Reason DecisionReason `json:"reason" cbor:"22,keyasint,omitempty"`
+	// Replaces the conversation's whole requirement before it is routed. `{}` removes the requirement. If omitted, it is unchanged.
+	Requires *store.Requirement `json:"requires" cbor:"40,keyasint,omitempty" since:"14"`
+	// Custom attributes to set before the conversation is routed. An empty value removes an attribute, and those
+	// that you omit are kept. A conversation has at most 32.
+	Attributes *map[string]string `json:"attributes" cbor:"41,keyasint,omitempty" since:"14"`
+	// RequiresNothing stands for an empty Requires, which the log omits. NewItem sets it.
+	RequiresNothing bool `json:"-" cbor:"42,keyasint,omitempty" since:"14"`
 }
 
 // Validate implements Command.
 func (c RequeueConversation) Validate() error {
 	var check store.Validator
 	check.CheckIDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
+	c.update().check(&check)
 	checkExpectations(&check, ExpectedTeam{}, c.IfAssignee.expectation(), c.IfDecision)
 	checkDecisionReason(&check, "/reason", c.Reason)
 	return check.Err()
@@ -266,9 +291,13 @@ func (c RequeueConversation) apply(tx *Tx) (store.Result, error) {
 	if err := tx.rejectReassignment(row, reassignment{ifAssignee: c.IfAssignee.expectation(), ifDecision: c.IfDecision}); err != nil {
 		return store.Result{}, err
 	}
+	if err := tx.rejectUpdate(&row, c.update()); err != nil {
+		return store.Result{}, err
+	}
 	tx.unsnooze(&row)
 	deprioritizeAgent(tx.State, &row, row.Assignment.Offered)
 	tx.removeFromQueue(&row, store.Team{}) // withdraws any open offer
+	c.update().applyTo(tx.State, &row)
 	tx.callerReason = string(c.Reason)
 	tx.reassigned = row.Handle
 	tx.requeue(&row, store.ConversationRequeued)

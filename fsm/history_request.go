@@ -67,7 +67,10 @@ func conversationOptionsOf(command Command) (subject store.ConversationID, optio
 	case ClaimConversation:
 		return c.Conversation, ClaimConversation{Agent: c.Agent}
 	case TransferConversation:
-		return c.Conversation, TransferConversation{Team: c.Team, Reassign: c.Reassign}
+		return c.Conversation, TransferConversation{
+			Team: c.Team, Reassign: c.Reassign,
+			Requires: c.Requires, RequiresNothing: c.RequiresNothing, Attributes: recordedAttributes(c.Attributes),
+		}
 	case SnoozeConversation:
 		return c.Conversation, SnoozeConversation{Until: c.Until, WakeOnMessage: c.WakeOnMessage}
 	case PutPriority:
@@ -79,11 +82,17 @@ func conversationOptionsOf(command Command) (subject store.ConversationID, optio
 	case UnassignConversation:
 		return c.Conversation, nil
 	case RequeueConversation:
-		return c.Conversation, nil
+		if !c.update().isEmpty() {
+			options = RequeueConversation{Requires: c.Requires, RequiresNothing: c.RequiresNothing, Attributes: recordedAttributes(c.Attributes)}
+		}
+		return c.Conversation, options
 	case RemoveFromTeam:
 		return c.Conversation, nil
 	case HandOffConversation:
-		return c.Conversation, nil
+		if !c.update().isEmpty() {
+			options = HandOffConversation{Requires: c.Requires, RequiresNothing: c.RequiresNothing, Attributes: recordedAttributes(c.Attributes)}
+		}
+		return c.Conversation, options
 	case WorkLead:
 		return c.Conversation, nil
 	default:

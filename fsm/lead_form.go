@@ -377,18 +377,6 @@ func (tx *Tx) tryDiscardSubmission(exec *ruleExecution) bool {
 	return true
 }
 
-// LeadOfForm returns the lead that a form has opened or joined, given the outcome of its submission to an inbox.
-func LeadOfForm(s *store.State, out store.Outcome, inbox store.InboxHandle) (store.Conversation, bool) {
-	contact := store.ContactHandle(out.Subject.Handle)
-	if rec, kept := s.Records.ByID(out.Decision); kept && rec.Routing.Lead && rec.Inbox != 0 && rec.Contact == contact {
-		return s.Conversations.Get(rec.Conversation) // a rule may have moved it
-	}
-	if lead, had := s.Conversations.LatestInboxLead(contact, inbox); had && lead.Revision >= out.Seq {
-		return lead, true
-	}
-	return formSubmission{inbox: inbox, seq: out.Seq}.findLead(s, contact)
-}
-
 // LeadChangedSince returns the contact's open lead, or else their newest one if the command seq or a later
 // one changed it.
 func LeadChangedSince(s *store.State, contact store.ContactHandle, seq uint64) (store.Conversation, bool) {

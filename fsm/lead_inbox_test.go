@@ -175,7 +175,7 @@ func TestBotGetsALeadButNotItsContact(t *testing.T) {
 		lead := h.sendForm("web", word, word)
 		h.wantAssignee(lead, "bot", store.StatusPending)
 		h.wantOwner(store.ContactID(word), "")
-		h.mustApply(HandOffConversation{lead})
+		h.mustApply(HandOffConversation{Conversation: lead})
 		h.wantOwner(store.ContactID(word), agentID(i))
 	}
 }

@@ -19,7 +19,9 @@ import (
 type ReceiveMessage struct {
 	// The id of the inbox.
 	Inbox store.InboxID `json:"inbox" cbor:"1,keyasint"`
-	// The channel's id of the message, at most 128 bytes. It serves as the idempotency key: a
+	// The channel's id of the message, in any format. An id with other characters than letters, digits and `. _ : @ + -`,
+	// or with more than 128 bytes, is stored in a shorter spelling that ends in a digest.
+	// It serves as the idempotency key: a
 	// redelivered message changes nothing and gets the original decision.
 	ID string `json:"id" cbor:"2,keyasint"`
 	// `inbound` (the default) for a message from the customer, or `outbound` for a message to the
@@ -44,10 +46,11 @@ type ReceiveMessage struct {
 	// Reply is set by a connector that sends assignment messages to the sender.
 	Reply *store.ReplyAddress `json:"-" cbor:"85,keyasint,omitempty" since:"7"`
 
-	// Tags to add to the conversation, at most 32, in the same format as ids.
+	// Tags to add to the conversation, which can have at most 32. They are stored in the format of an id:
+	// `Key account` becomes `Key-account`.
 	Tags []string `json:"tags" cbor:"15,keyasint,omitempty"`
 	// The language, region and skill that the assignee must have, if this message opens a
-	// conversation. An existing conversation keeps its own requirements.
+	// conversation. An existing conversation keeps its own requirements, and the response has a warning.
 	Requires *store.Requirement `json:"requires" cbor:"16,keyasint,omitempty"`
 	// Custom attributes for a conversation that this message opens, such as `source`, `ad`, `landing_page` or `url`.
 	// A message that reopens a conversation replaces only those that describe its source.

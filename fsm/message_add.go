@@ -12,7 +12,9 @@ import "github.com/rondohq/rondo/fsm/store"
 type AddMessage struct {
 	// The id of the conversation.
 	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
-	// The channel's id of the message, at most 128 bytes. It serves as the idempotency key.
+	// The channel's id of the message, in any format. An id with other characters than letters, digits and `. _ : @ + -`,
+	// or with more than 128 bytes, is stored in a shorter spelling that ends in a digest.
+	// It serves as the idempotency key.
 	ID string `json:"id" cbor:"2,keyasint"`
 	// `inbound` (the default) for a message from the customer, or `outbound` for a message to the
 	// customer.

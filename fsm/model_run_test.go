@@ -425,10 +425,16 @@ func (w *modelRun) apply(t *rapid.T, stepMs int64, entry []modelRequest) {
 	w.checker.checkAfterEntry(t, w.state, index, e, w.model)
 }
 
+// isJudgedAgain reports whether an outcome is that of a message that lacked a permission or a resource.
+func isJudgedAgain(key string, first store.Outcome) bool {
+	correctable := []string{"not_signed_in", "not_permitted", "no_access", "not_found", "inbox_removed"}
+	return store.KeySource(key[0]) == store.KeyMessage && slices.Contains(correctable, outcomeName(first))
+}
+
 // checkOutcome compares the outcome of one item with the model.
 func (w *modelRun) checkOutcome(t *rapid.T, s modelRequest, got store.Outcome) {
 	key := string(s.item.Key)
-	if k, known := w.keys[key]; known && k.expiresMs >= w.model.nowMs {
+	if k, known := w.keys[key]; known && k.expiresMs >= w.model.nowMs && !isJudgedAgain(key, k.outcome) {
 		want := k.outcome
 		want.Replayed = true
 		w.coverage["replayed"]++

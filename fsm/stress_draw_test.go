@@ -170,7 +170,7 @@ func (w *stressRun) drawStatusChange(t *rapid.T) Command {
 		return SnoozeConversation{Conversation: id, Until: formatRFC3339(w.nowMs + drawFrom(t, []int64{1, 60_000, 40 * 60_000, MaxSnoozeMs, MaxSnoozeMs + 1000}, "until")),
 			WakeOnMessage: drawFrom(t, []*bool{nil, nil, new(false)}, "wake")}
 	case 5:
-		return HandOffConversation{id}
+		return HandOffConversation{Conversation: id}
 	case 6:
 		return PutPriority{id, new(uint8(drawUpTo(t, 10, "priority")))}
 	case 7:

@@ -340,7 +340,7 @@ type WebhookOptions struct {
 	// `application/json`. With `body`, it is always `application/json`.
 	ContentType string `json:"content_type" cbor:"8,keyasint,omitempty" since:"10"`
 	// Whether `assignment.changed`, `owner.changed` and placeholders have the names and addresses of the agents and the
-	// contact. Setting it needs the permission `contacts.read`. The default is false.
+	// contact, and the conversation's attributes. Setting it needs the permission `contacts.read`. The default is false.
 	IncludeDetails bool `json:"include_details" cbor:"9,keyasint,omitempty" since:"10"`
 	// The name of a header that every request carries, such as `X-Api-Key`, for a receiver that
 	// cannot verify signatures. At most 64 letters, digits and hyphens. If omitted, there is none.

@@ -147,7 +147,7 @@ func checkDecodes(t *testing.T, name, value string, want Command) {
 // Samples of the commands that act on a conversation between its opening and closing.
 func init() {
 	samples = append(samples,
-		HandOffConversation{"c1"},
+		HandOffConversation{Conversation: "c1"},
 		SnoozeConversation{Conversation: "c1", Until: "2026-11-22T09:00:00Z"},
 		PutPriority{"c1", new(uint8(9))},
 		ReadConversation{"c1"},
@@ -155,6 +155,16 @@ func init() {
 	)
 	maps.Copy(laterSamples, map[string]Command{
 		"entry with conversation.open, pending": OpenConversation{ID: "c1", Inbox: "sms", Contact: "p1", Status: "pending", Priority: 9},
+		"entry with conversation.handoff, values": HandOffConversation{
+			Conversation: "c1", Requires: &store.Requirement{Language: "es"}, Attributes: &map[string]string{"order": "77"},
+		},
+		"entry with conversation.transfer, values": TransferConversation{
+			Conversation: "c1", Team: "sales", Requires: &store.Requirement{Skill: "tax"}, Attributes: &map[string]string{"order": "77"},
+		},
+		"entry with conversation.requeue, requirement": RequeueConversation{Conversation: "c1", Requires: &store.Requirement{Region: "eu"}},
+		"entry with conversation.requeue, values": RequeueConversation{
+			Conversation: "c1", RequiresNothing: true, Attributes: &map[string]string{"order": ""},
+		},
 		"entry with message.receive, outbound": ReceiveMessage{Inbox: "sms", ID: "SM1", Direction: "outbound", To: &store.Sender{Address: "+15550111", Name: "Ann"},
 			MintedContact: "p9", MintedID: "c9"},
 		"entry with inbox.put, its bot":            PutInbox{ID: "wa", Name: "WhatsApp", Assignment: InboxAssignment{Mode: "manual", Bot: "helper"}},

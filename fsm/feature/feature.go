@@ -348,6 +348,11 @@ const (
 	ResentOutcomes    Feature = 14 // A lost request can be resent with its assignee, owner and closed state.
 )
 
+// Level 14: intake.
+const (
+	CorrectableRejections Feature = 14 // A message or form that lacked a permission or a resource is judged again when it is retried.
+)
+
 // Level 14: signing in.
 const (
 	PasswordResets Feature = 14 // People can reset their own password.

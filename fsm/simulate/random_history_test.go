@@ -64,7 +64,7 @@ type randomDesk struct {
 	ids      int
 	inPeriod bool
 
-	worksElsewhere bool           // it draws unseen replies, closing and office hours in rules; the seeds that once failed do not
+	worksElsewhere bool           // it draws unseen replies, closing, rules' office hours and new requirements; failed seeds do not
 	accepted       map[string]int // commands in periods
 }
 

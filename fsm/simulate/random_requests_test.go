@@ -96,7 +96,20 @@ func (d *randomDesk) drawWork(me store.AgentID) fsm.Command {
 }
 
 func (d *randomDesk) drawIntervention(me store.AgentID) fsm.Command {
-	return d.drawChangeOf(d.conversation(), me)
+	c := d.conversation()
+	// The history does not keep the relaxation steps of the skills that a conversation was opened with.
+	if d.worksElsewhere && len(c.Requires.Skills) == 0 && d.random.IntN(4) == 0 {
+		return d.drawNewRequirement(c.ID)
+	}
+	return d.drawChangeOf(c, me)
+}
+
+func (d *randomDesk) drawNewRequirement(id store.ConversationID) fsm.Command {
+	requires := anyOf(d, &store.Requirement{}, &store.Requirement{Language: "de"}, &store.Requirement{Not: []store.AgentID{"a"}})
+	return anyOf[fsm.Command](d,
+		fsm.HandOffConversation{Conversation: id, Requires: requires},
+		fsm.RequeueConversation{Conversation: id, Requires: requires},
+		fsm.TransferConversation{Conversation: id, Team: d.team(), Requires: requires})
 }
 
 func (d *randomDesk) drawChangeOf(c store.Conversation, me store.AgentID) fsm.Command {

@@ -87,20 +87,29 @@ func (t *conversationTrack) completeOpening(open fsm.OpenConversation) fsm.OpenC
 // are common to all ways of opening one.
 func (r *historyReader) trackOfOpening(rec *store.Record) (*trackInProgress, fsm.OpenConversation) {
 	c := r.trackOf(rec)
-	row, kept := r.now.Conversations.Get(rec.Conversation)
+	row, _ := r.now.Conversations.Get(rec.Conversation)
 	open := fsm.OpenConversation{ID: c.id, Inbox: r.now.Inboxes.IDOf(rec.Inbox), Tags: rec.Tags, Attributes: fieldMap(row.Attributes)}
 	open.Excerpt = r.now.PreviewOf(&row).Opening()
-	if !kept {
-		row.Requires = rec.Routing.Requires
-	}
-	if !row.Requires.IsZero() {
-		open.Requires = new(row.Requires)
-	}
+	open.Requires = openingRequirement(rec, row.Requires)
 	if rec.Routing.State == store.StateOutbound {
 		open.Direction = store.Outbound.String()
 	}
 	c.leadOf = ""
 	return c, open
+}
+
+// openingRequirement returns what a conversation required when it was opened, or nil. Records omit the steps
+// of relaxation, so those come from today's requirement, unless a later request has replaced the skills.
+func openingRequirement(opening *store.Record, today store.Requirement) *store.Requirement {
+	requires := opening.Routing.Requires
+	if requires.IsZero() {
+		return nil
+	}
+	unrelaxed := (&store.Conversation{Requires: today}).EffectiveRequirement()
+	if store.IsSameRow(store.Requirement{Skills: unrelaxed.Skills}, store.Requirement{Skills: requires.Skills}) {
+		requires.Skills = today.Skills
+	}
+	return &requires
 }
 
 // readWork reads a request that changes a conversation's status or priority.
@@ -123,7 +132,9 @@ func workSteps(command fsm.Command, atMs int64) []trackStep {
 	case fsm.ReopenConversation:
 		step = stepIfStatus(func(_ *replay, id store.ConversationID) fsm.Command { return fsm.ReopenConversation{Conversation: id} }, store.StatusClosed, store.StatusSnoozed, store.StatusPending)
 	case fsm.HandOffConversation:
-		step = stepIfStatus(func(_ *replay, id store.ConversationID) fsm.Command { return fsm.HandOffConversation{Conversation: id} }, store.StatusPending)
+		step = stepIfStatus(func(_ *replay, id store.ConversationID) fsm.Command {
+			return fsm.HandOffConversation{Conversation: id, Requires: c.Requires, RequiresNothing: c.RequiresNothing}
+		}, store.StatusPending)
 	case fsm.WorkLead:
 		step = stepIfStatus(func(_ *replay, id store.ConversationID) fsm.Command { return fsm.WorkLead{Conversation: id} }, unclosed...)
 	case fsm.PutPriority:
@@ -190,7 +201,7 @@ func addressReassignment(command fsm.Command, id store.ConversationID, decision 
 	case fsm.UnassignConversation:
 		return fsm.UnassignConversation{Conversation: id, IfDecision: decision}, false
 	case fsm.RequeueConversation:
-		return fsm.RequeueConversation{Conversation: id, IfDecision: decision}, false
+		return fsm.RequeueConversation{Conversation: id, IfDecision: decision, Requires: c.Requires, RequiresNothing: c.RequiresNothing}, false
 	case fsm.TransferConversation:
 		c.Conversation, c.IfDecision = id, decision
 		return c, true

@@ -177,16 +177,38 @@ func (r *Records) From(id RecordID) iter.Seq[Record] {
 
 // HasItem reports whether item seq of the entry at index has a retained record. It decodes none.
 func (r *Records) HasItem(index, seq uint64) bool {
-	const seqKey = 2
 	var found uint64
 	r.eachFrame(RecordID{Index: index}, func(frame []byte) bool {
-		peek.EachField(stripLengthPrefix(frame), func(key uint64, value []byte) bool {
-			found, _, _ = peek.ReadUint(value)
-			return key < seqKey
-		})
+		found = peekSeq(frame)
 		return found < seq
 	})
 	return found == seq && seq != 0
+}
+
+// OfItem yields the retained records of item seq of the entry at index. It decodes no others.
+func (r *Records) OfItem(index, seq uint64) iter.Seq[Record] {
+	return func(yield func(Record) bool) {
+		r.eachFrame(RecordID{Index: index}, func(frame []byte) bool {
+			if found := peekSeq(frame); found != seq {
+				return found < seq
+			}
+			rec, _, err := UnpackRecord(frame)
+			if err != nil {
+				return false
+			}
+			r.CompleteRecord(&rec)
+			return yield(rec)
+		})
+	}
+}
+
+func peekSeq(frame []byte) (seq uint64) {
+	const seqKey = 2
+	peek.EachField(stripLengthPrefix(frame), func(key uint64, value []byte) bool {
+		seq, _, _ = peek.ReadUint(value)
+		return key < seqKey
+	})
+	return seq
 }
 
 // eachFrame calls do with each retained record from id on, until do returns false. A frame is an

@@ -131,6 +131,20 @@ func (t Submissions) OfEvent(number uint64) (Submission, bool) {
 	return t.Get(key)
 }
 
+// OriginalOfEvent is like OfEvent, but never returns the copy that a merge has given to another lead.
+func (t Submissions) OriginalOfEvent(number uint64) (Submission, bool) {
+	var first submissionKey
+	for key := range t.byEvent.From(submissionKey{event: number}) {
+		if key.event != number {
+			break
+		}
+		if first.owner == 0 || key.since < first.since {
+			first = key
+		}
+	}
+	return t.Get(first)
+}
+
 // RuleFieldsOf returns the RuleFields of OfEvent's submission. number may be 0.
 func (t Submissions) RuleFieldsOf(number uint64) []Attribute {
 	if number == 0 {

@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/rondohq/rondo/fsm/fold"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A Layout says whether a text keeps its line breaks.
@@ -48,7 +49,9 @@ func Clean(text string, layout Layout, maxRunes int) (cleaned string, shortened 
 var notInID = regexp.MustCompile(`[^A-Za-z0-9._:@+-]+`)
 
 // HasOnlyIDCharacters reports whether every character of text is allowed in an id.
-func HasOnlyIDCharacters(text string) bool { return !notInID.MatchString(text) }
+func HasOnlyIDCharacters(text string) bool {
+	return !strings.ContainsFunc(text, func(r rune) bool { return !store.IsIDRune(r) })
+}
 
 // ToIDCharacters spells text with the characters of an id: "Key Café" becomes "Key-Cafe".
 func ToIDCharacters(text string) string {

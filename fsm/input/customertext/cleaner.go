@@ -53,7 +53,7 @@ func (c *Cleaner) ID(field, text string) string {
 	switch id {
 	case text:
 	case "":
-		c.warn(Omitted, field, "%q is not set on the contact, because it has no Latin letter or digit", store.TruncateText(text))
+		c.warn(Omitted, field, "%q is not stored, because it has no Latin letter or digit", store.TruncateText(text))
 	default:
 		c.warn(Respelled, field, "%q is stored as %q", store.TruncateText(text), id)
 	}
@@ -83,6 +83,11 @@ func (c *Cleaner) DistinctID(field, text string, maxBytes int) string {
 	id := spellAsID(text, maxBytes-len(digest)) + digest
 	c.warn(Respelled, field, "%q is stored as %q", store.TruncateText(text), id)
 	return id
+}
+
+// ChannelID returns the id under which a message or submission is stored, deduplicated and looked up.
+func (c *Cleaner) ChannelID(text string) string {
+	return c.DistinctID("id", text, store.MaxLongIDBytes)
 }
 
 // Tags returns labels as distinct tags.

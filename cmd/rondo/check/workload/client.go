@@ -352,6 +352,7 @@ func (c *client) resolveByIdempotencyKey(ctx context.Context, op *history.Op, at
 	defer resp.Body.Close()
 	var became struct {
 		Outcome string `json:"outcome"`
+		Problem struct{ Code string }
 	}
 	if json.NewDecoder(io.LimitReader(resp.Body, responseMaxBytes)).Decode(&became) != nil || resp.StatusCode != http.StatusOK {
 		return
@@ -360,6 +361,17 @@ func (c *client) resolveByIdempotencyKey(ctx context.Context, op *history.Op, at
 	case "committed":
 		op.Attempts.Resolved = http.StatusOK
 	case "rejected":
-		op.Attempts.Resolved = http.StatusConflict
+		if !r.keyless || !isJudgedAgain(became.Problem.Code) {
+			op.Attempts.Resolved = http.StatusConflict
+		}
 	}
+}
+
+// isJudgedAgain reports whether a message with this error can still succeed when it is retried.
+func isJudgedAgain(code string) bool {
+	switch code {
+	case "not_signed_in", "not_permitted", "no_access", "not_found", "inbox_removed":
+		return true
+	}
+	return false
 }

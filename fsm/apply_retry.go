@@ -1,0 +1,43 @@
+package fsm
+
+import (
+	"github.com/rondohq/rondo/fsm/feature"
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// The idempotency key of a message or form is the channel's own id, so its sender cannot choose a new key after
+// a rejection. A rejection that an admin can correct is therefore stored only for lookups, and a retry replaces it.
+//
+// Invariant: an accepted outcome is never replaced, and a rejected command changes nothing, so each message
+// still takes effect at most once.
+
+// findFinalOutcome returns the row under hash, unless it has expired or the item is to be judged again.
+func findFinalOutcome(s *store.State, it *Item, hash store.KeyHash) (store.IdempotencyRow, bool) {
+	row, found := s.Keys.Get(hash)
+	if !found || row.ExpiresMs < s.NowMs {
+		return row, false
+	}
+	isJudgedAgain := isCorrectable(row.Rejection) && hasChannelKey(it) && s.Has(feature.CorrectableRejections)
+	return row, !isJudgedAgain
+}
+
+// isCorrectable reports whether r, which may be nil, is about a missing permission or resource.
+func isCorrectable(r *store.Rejection) bool {
+	if r == nil {
+		return false
+	}
+	switch r.Reason {
+	case store.NotSignedIn, store.NotPermitted, store.NoAccess, store.NotFound, store.InboxRemoved:
+		return true
+	default:
+		return false
+	}
+}
+
+// hasChannelKey reports whether the item is a message or form whose key is the channel's id.
+func hasChannelKey(it *Item) bool {
+	if len(it.Key) == 0 || store.KeySource(it.Key[0]) != store.KeyMessage {
+		return false
+	}
+	return it.Kind == kindOf(ReceiveMessage{}) || it.Kind == kindOf(AddMessage{}) || it.Kind == kindOf(SubmitForm{})
+}
