@@ -144,6 +144,7 @@ func TestIsolatedInboxes(t *testing.T) {
 	for _, formMode := range formModes {
 		t.Run(formMode, func(t *testing.T) {
 			w := newIsolationWalk(t, formMode)
+			w.contract = newResponseChecker(t)
 			w.walkSignIn()
 			for _, rt := range routes {
 				switch rt.Path {

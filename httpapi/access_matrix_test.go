@@ -32,6 +32,8 @@ type accessFixture struct {
 	t    *testing.T
 	base *store.State
 	ids  map[string]string // by resource and side, for rows with generated ids
+
+	contract *responseChecker // if set, it checks every response
 }
 
 // A matrixCaller is a token, with the markers that it must never be shown.
@@ -126,6 +128,7 @@ func (c *accessFixture) send(by, request string, headers ...string) testResponse
 	}
 	for {
 		r := c.request(by, method, path, body, headers...)
+		c.contract.check(method, path, r)
 		if !strings.Contains(r.body, `"done":false,"progress"`) { // an unfinished simulation would block the next caller
 			return r
 		}
@@ -281,6 +284,7 @@ func markersIn(request string, r testResponse, markers []string) (found []string
 func TestAccessMatrix(t *testing.T) {
 	tier.Require(t, tier.CI)
 	c := newAccessFixture(t)
+	c.contract = newResponseChecker(t)
 	before := map[bool]string{false: c.rowsOfB(false), true: c.rowsOfB(true)}
 	cells, showing, changing := 0, 0, 0
 	for _, rt := range routes {

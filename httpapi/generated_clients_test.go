@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/getkin/kin-openapi/openapi3"
@@ -9,8 +10,8 @@ import (
 	"github.com/rondohq/rondo/scripts/tier"
 )
 
-// TestDocumentSuitsGeneratedClients checks every route against two defaults of generated clients:
-// openapi-fetch repeats an array parameter, and oapi-codegen sends null for an unset nullable field.
+// TestDocumentSuitsGeneratedClients checks every route against three defaults of generated clients: ogen rejects an
+// unknown enum value, openapi-fetch repeats an array parameter, and oapi-codegen sends null for an unset nullable field.
 func TestDocumentSuitsGeneratedClients(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
@@ -19,6 +20,7 @@ func TestDocumentSuitsGeneratedClients(t *testing.T) {
 		t.Fatal(err)
 	}
 	arrays, visited := 0, map[*openapi3.Schema]bool{}
+	inResponses := map[*openapi3.Schema]bool{}
 	for _, rt := range routes {
 		path := document.Paths.Value(rt.Path)
 		if path == nil || path.GetOperation(rt.Method) == nil {
@@ -31,6 +33,11 @@ func TestDocumentSuitsGeneratedClients(t *testing.T) {
 				if q, err := rest.ParseQuery(name+"=a&"+name+"=b,c", &rt); err != nil || q[name] != "a,b,c" {
 					t.Errorf("%s with %s twice: %v, %v", rt.Path, name, q, err)
 				}
+			}
+		}
+		for _, response := range operation.Responses.Map() {
+			if content := response.Value.Content["application/json"]; content != nil {
+				wantOpenEnums(t, rt.Path, content.Schema, inResponses)
 			}
 		}
 		if operation.RequestBody != nil {
@@ -57,5 +64,22 @@ func wantUnsetFieldsOmitted(t *testing.T, where string, ref *openapi3.SchemaRef,
 	}
 	for _, inner := range append(openapi3.SchemaRefs{ref.Value.Items, ref.Value.AdditionalProperties.Schema}, ref.Value.AllOf...) {
 		wantUnsetFieldsOmitted(t, where, inner, visited)
+	}
+}
+
+func wantOpenEnums(t *testing.T, where string, ref *openapi3.SchemaRef, visited map[*openapi3.Schema]bool) {
+	if ref == nil || visited[ref.Value] {
+		return
+	}
+	schema := ref.Value
+	visited[schema] = true
+	if isWeekday := slices.Contains(schema.Enum, any("mon")); schema.Enum != nil && !isWeekday {
+		t.Errorf("%s is a closed enum in a response", where)
+	}
+	for name, field := range schema.Properties {
+		wantOpenEnums(t, where+" "+name, field, visited)
+	}
+	for _, inner := range append(openapi3.SchemaRefs{schema.Items, schema.AdditionalProperties.Schema}, schema.AllOf...) {
+		wantOpenEnums(t, where, inner, visited)
 	}
 }

@@ -31,7 +31,10 @@ func (a *stubAuthority) Clock() (time.Time, bool) { return a.now, a.behind }
 func (*stubAuthority) Pin() (string, error) { return "pin", nil }
 
 func (*stubAuthority) Admit(r *x509.CertificateRequest) (JoinCredentials, error) {
-	return JoinCredentials{Certificate: r.Subject.CommonName, CAKey: "the CA's key"}, nil
+	return JoinCredentials{
+		Certificate: r.Subject.CommonName, CAKey: "the CA's key", Hosts: []string{},
+		Gossip: JoinGossip{Join: []string{}, AcceptKeys: []string{}}, Settings: SharedSettings{WebhookHosts: []string{}},
+	}, nil
 }
 
 // A joinCounter counts the proposals that would spend a join token.

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"net/http"
 	"net/http/httptest"
 	"os"
 	"os/exec"
@@ -18,12 +19,19 @@ func TestManualRequests(t *testing.T) {
 	if _, err := exec.LookPath("curl"); err != nil {
 		t.Skip("curl is not installed")
 	}
-	m := newFakeCluster(t)
-	m.state.FeatureLevel = store.MaxFeatureLevel
-	node := httptest.NewServer(newHandler(t, m))
+	c := newIntakeFixture(t)
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Header.Get("Authorization") == "" { // only the application's requests have a token
+			r.Header.Set("Authorization", "Bearer "+c.secrets["admin"])
+		}
+		c.handler.ServeHTTP(w, r)
+	}))
 	defer node.Close()
 	tasks, _, _ := strings.Cut(string(store.Must(os.ReadFile("manual/api.md"))), "## Authentication")
+	permissions := regexp.MustCompile(`token create app --permissions (\S+)`).FindStringSubmatch(tasks)[1]
+	c.createToken("admin", "app", `"permissions":["`+strings.ReplaceAll(permissions, ",", `","`)+`"]`)
 	var script strings.Builder
+	script.WriteString("TOKEN=" + c.secrets["app"] + "\n")
 	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(tasks, -1) {
 		script.WriteString(strings.ReplaceAll(block[1], "http://127.0.0.1:4600", node.URL))
 	}

@@ -29,6 +29,9 @@ var newerFieldSamples = map[string]string{
 	"/v1/agents/{id}/presence indefinite": "", // the state machine keeps it
 	"/v1/tokens/{id} permissions":         "", // clients use PATCH, and a PUT without it must name a role instead
 
+	"/v1/conversations/{id}/team requires":   "", // the state machine keeps it
+	"/v1/conversations/{id}/team attributes": "", // likewise
+
 	"/v1/access/settings password_reset": `{"restrict_agents":false,"password_reset":true}`,
 
 	"/v1/contacts/{id}/owner if_unknown":  "", // an option of one request

@@ -10,6 +10,8 @@ info:
 
     **Idempotency.** Every write has an idempotency key: your `Idempotency-Key` header, the id of a message, or a key that the node generates. A request that is repeated with the same key within 24 hours gets the original status and decision, the resource in its current state, and `Idempotency-Replayed: true`.
 
+    A message or form that was rejected for a missing permission or resource is judged again when you repeat it.
+
     **Unknown outcomes.** A 503 response has `"outcome": "rejected"` if the write was not applied, or `"unknown"` if it may have been. Retry with the `key` from the response, or look up the outcome with `GET /v1/operations/{key}`.
 
     **Conditional requests.** A resource with revisions returns the current one as its `ETag`. Send it as `If-Match` with a write, which then fails with 412 if the resource has changed in the meantime. `If-None-Match: *` creates a resource but never replaces one.
@@ -20,7 +22,7 @@ info:
 
     **Pagination.** To get the next page of a list, send `next_page_token` as `page_token`. It is null on the last page.
 
-    **Compatibility.** Later releases may add response fields and enum values. Ignore those that you do not recognise.
+    **Compatibility.** Later releases may add response fields and enum values. Ignore those that you do not recognise. An enum that can grow lists its known values in `x-extensible-enum`.
 servers:
   - url: http://127.0.0.1:4600
     description: The first node of `rondo dev`. Any node accepts any request.
@@ -281,10 +283,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -292,7 +296,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -459,18 +463,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -747,18 +740,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -892,18 +874,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -1099,18 +1070,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -1229,18 +1189,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -1455,18 +1404,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -1577,18 +1515,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -1810,18 +1737,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -1841,6 +1757,7 @@ paths:
           description: |-
             Conflict.
 
+            * `needs_no_invitation`: No invitation needed.
             * `upgrade_unfinished`: Upgrade not finished.
           headers:
             Rondo-Index:
@@ -1849,7 +1766,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [upgrade_unfinished]
+          x-codes: [needs_no_invitation, upgrade_unfinished]
         "413":
           $ref: '#/components/responses/TooLarge'
         "415":
@@ -1978,18 +1895,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -2078,18 +1984,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -2400,18 +2295,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -2571,18 +2455,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -2747,18 +2620,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -3018,18 +2880,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -3185,18 +3036,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -3363,18 +3203,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -3773,18 +3602,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -3920,18 +3738,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -4243,10 +4050,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -4254,7 +4063,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -4441,18 +4250,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -4738,18 +4536,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -5033,18 +4820,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -5239,18 +5015,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -5827,18 +5592,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -6036,18 +5790,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -6375,18 +6118,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -6583,18 +6315,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -6910,10 +6631,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -6921,7 +6644,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -7094,18 +6817,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -7369,18 +7081,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -7569,18 +7270,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -7764,18 +7454,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -8136,18 +7815,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -8317,18 +7985,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -9280,6 +8937,7 @@ paths:
             Not Found.
 
             * `merged`: Contact was merged.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -9287,7 +8945,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [merged]
+          x-codes: [merged, not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -9444,6 +9102,7 @@ paths:
           description: |-
             Not Found.
 
+            * `merged`: Contact was merged.
             * `not_found`: Not found.
           headers:
             Rondo-Index:
@@ -9452,7 +9111,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_found]
+          x-codes: [merged, not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -9943,18 +9602,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -10074,6 +9722,7 @@ paths:
           description: |-
             Not Found.
 
+            * `merged`: Contact was merged.
             * `not_found`: Not found.
           headers:
             Rondo-Index:
@@ -10082,7 +9731,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_found]
+          x-codes: [merged, not_found]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -10464,18 +10113,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -10559,7 +10197,7 @@ paths:
       operationId: putContactOwner
       tags: [contacts]
       summary: Set a contact's owner
-      description: The contact's future conversations go to the owner without using a turn. Unless `conversations` is `none`, so do its open, pending and snoozed conversations, except those that a person assigned or unassigned individually. If there are many, this finishes shortly after the response. The contact and the agent can also be given by their email addresses. For a token that can neither read nor edit contacts, the response has only `id`, `owner` and any `warnings`.
+      description: The contact's future conversations go to the owner without using a turn. Unless `conversations` is `none`, so do its open, pending and snoozed conversations, except those that a person assigned or unassigned individually. If there are many, this finishes shortly after the response. The contact and the agent can also be given by their email addresses. For a token that cannot read contacts, all fields but `id`, `owner` and `warnings` are empty.
       x-permission: owners.write
       parameters:
         - name: id
@@ -10658,6 +10296,7 @@ paths:
             Not Found.
 
             * `merged`: Contact was merged.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -10665,7 +10304,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [merged]
+          x-codes: [merged, not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -10733,7 +10372,7 @@ paths:
       operationId: deleteContactOwner
       tags: [contacts]
       summary: Remove a contact's owner
-      description: Unless `conversations` is `none`, requeues the contact's conversations that the owner holds, except those assigned to the owner individually. The contact can also be given by an email address. For a token that can neither read nor edit contacts, the response has only `id`, `owner` and any `warnings`.
+      description: Unless `conversations` is `none`, requeues the contact's conversations that the owner holds, except those assigned to the owner individually. The contact can also be given by an email address. For a token that cannot read contacts, all fields but `id`, `owner` and `warnings` are empty.
       x-permission: owners.write
       parameters:
         - name: id
@@ -11061,6 +10700,7 @@ paths:
           description: |-
             Not Found.
 
+            * `merged`: Contact was merged.
             * `not_found`: Not found.
           headers:
             Rondo-Index:
@@ -11069,7 +10709,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_found]
+          x-codes: [merged, not_found]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -11149,6 +10789,7 @@ paths:
           description: |-
             Not Found.
 
+            * `merged`: Contact was merged.
             * `not_found`: Not found.
           headers:
             Rondo-Index:
@@ -11157,7 +10798,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_found]
+          x-codes: [merged, not_found]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -11236,6 +10877,7 @@ paths:
           description: |-
             Not Found.
 
+            * `merged`: Contact was merged.
             * `not_found`: Not found.
           headers:
             Rondo-Index:
@@ -11244,7 +10886,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_found]
+          x-codes: [merged, not_found]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -11697,6 +11339,7 @@ paths:
             Not Found.
 
             * `merged`: Contact was merged.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -11704,7 +11347,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [merged]
+          x-codes: [merged, not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -11827,7 +11470,7 @@ paths:
             minItems: 1
             items:
               type: string
-              enum: [assigned, waiting, held, manual, outbound, offered, external]
+              enum: [assigned, waiting, held, manual, outbound, offered]
           style: form
           explode: false
         - name: direction
@@ -12133,7 +11776,7 @@ paths:
             minItems: 1
             items:
               type: string
-              enum: [assigned, waiting, held, manual, outbound, offered, external]
+              enum: [assigned, waiting, held, manual, outbound, offered]
           style: form
           explode: false
         - name: direction
@@ -12296,6 +11939,19 @@ paths:
           $ref: '#/components/responses/NotSignedIn'
         "403":
           $ref: '#/components/responses/NotPermitted'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `unknown_reference`: Referenced resource not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [unknown_reference]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -12535,19 +12191,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `no_access`: No access to the inbox.
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [no_access, not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -12759,19 +12403,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `no_access`: No access to the inbox.
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [no_access, not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -12968,19 +12600,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `no_access`: No access to the inbox.
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [no_access, not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -13765,6 +13385,15 @@ paths:
         - $ref: '#/components/parameters/If-Match'
         - $ref: '#/components/parameters/If-None-Match'
         - $ref: '#/components/parameters/Rondo-Actor'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/HandOffConversation'
+            example:
+              attributes:
+                order: "77"
       responses:
         "200":
           description: Success.
@@ -13797,7 +13426,8 @@ paths:
                   closed_at: null
                   replies_to: null
                   escalated: null
-                  attributes: {}
+                  attributes:
+                    order: "77"
                   priority: 0
                   tags: []
                   requires:
@@ -13916,6 +13546,7 @@ paths:
 
             * `idempotency_key_reused`: Idempotency key reused.
             * `key_expired`: Idempotency key expired.
+            * `unknown_reference`: Referenced resource not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -13923,7 +13554,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [idempotency_key_reused, key_expired]
+          x-codes: [idempotency_key_reused, key_expired, unknown_reference]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -13932,7 +13563,13 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: curl -X POST http://127.0.0.1:4600/v1/conversations/c3/handoff
+          source: |-
+            curl -X POST http://127.0.0.1:4600/v1/conversations/c3/handoff \
+              --json '{
+                "attributes": {
+                  "order": "77"
+                }
+              }'
   /v1/conversations/{id}/messages:
     post:
       operationId: addMessage
@@ -15006,19 +14643,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `no_access`: No access to the inbox.
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [no_access, not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -15079,6 +14704,7 @@ paths:
 
             * `idempotency_key_reused`: Idempotency key reused.
             * `key_expired`: Idempotency key expired.
+            * `unknown_reference`: Referenced resource not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -15086,7 +14712,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [idempotency_key_reused, key_expired]
+          x-codes: [idempotency_key_reused, key_expired, unknown_reference]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -16150,7 +15776,7 @@ paths:
       operationId: transferConversation
       tags: [conversations]
       summary: Transfer a conversation to a team
-      description: The assignee keeps the conversation if they are a member of that team, unless `reassign` is set. Otherwise the team's rotation assigns or queues it; without `auto_assign`, it waits for manual assignment. Later requeues go to this team. To override a person's decision, automation (a system, connector or bot) must send `if_decision`, a non-null `if_assignee`, or `If-Match`. Otherwise the request fails with `decided_by_person`.
+      description: The assignee keeps the conversation if they are a member of that team, unless `reassign` is set or they do not meet a new `requires`. Otherwise the team's rotation assigns or queues it; without `auto_assign`, it waits for manual assignment. Later requeues go to this team. To override a person's decision, automation (a system, connector or bot) must send `if_decision`, a non-null `if_assignee`, or `If-Match`. Otherwise the request fails with `decided_by_person`.
       x-permission: conversations.assign
       parameters:
         - name: id
@@ -16269,19 +15895,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `no_access`: No access to the inbox.
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [no_access, not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -16494,19 +16108,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `no_access`: No access to the inbox.
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [no_access, not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -17266,18 +16868,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -17437,10 +17028,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -17448,7 +17041,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -17568,10 +17161,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -17579,7 +17174,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -17666,10 +17261,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -17677,7 +17274,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -17833,10 +17430,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -17844,7 +17443,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -18067,10 +17666,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -18078,7 +17679,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -18213,18 +17814,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -18422,18 +18012,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -18899,6 +18478,7 @@ paths:
           description: |-
             Conflict.
 
+            * `backup_busy`: Backup in progress.
             * `place_failed`: Backup destination unreadable.
           headers:
             Rondo-Index:
@@ -18907,7 +18487,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [place_failed]
+          x-codes: [backup_busy, place_failed]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -19448,6 +19028,19 @@ paths:
           $ref: '#/components/responses/NotSignedIn'
         "403":
           $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -19463,6 +19056,21 @@ paths:
               schema:
                 $ref: '#/components/schemas/Problem'
           x-codes: [upgrade_unfinished]
+        "412":
+          description: |-
+            Precondition Failed.
+
+            * `revision_mismatch`: Revision mismatch.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [revision_mismatch]
         "413":
           $ref: '#/components/responses/TooLarge'
         "415":
@@ -19473,6 +19081,8 @@ paths:
 
             * `idempotency_key_reused`: Idempotency key reused.
             * `key_expired`: Idempotency key expired.
+            * `lint`: Rule has lint errors.
+            * `unknown_reference`: Referenced resource not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -19480,7 +19090,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [idempotency_key_reused, key_expired]
+          x-codes: [idempotency_key_reused, key_expired, lint, unknown_reference]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -20260,10 +19870,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -20271,7 +19883,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -20441,10 +20053,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -20452,7 +20066,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -20627,10 +20241,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -20638,7 +20254,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -20812,18 +20428,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -20831,7 +20436,9 @@ paths:
             Conflict.
 
             * `id_taken`: Id already in use.
+            * `no_authority`: Node cannot sign certificates.
             * `node_removed`: Node was removed.
+            * `time_behind`: Cluster time is behind.
             * `upgrade_unfinished`: Upgrade not finished.
           headers:
             Rondo-Index:
@@ -20840,7 +20447,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [id_taken, node_removed, upgrade_unfinished]
+          x-codes: [id_taken, no_authority, node_removed, time_behind, upgrade_unfinished]
         "413":
           $ref: '#/components/responses/TooLarge'
         "415":
@@ -20907,10 +20514,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -20918,7 +20527,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -20926,6 +20535,8 @@ paths:
             Conflict.
 
             * `id_taken`: Id already in use.
+            * `no_authority`: Node cannot sign certificates.
+            * `time_behind`: Cluster time is behind.
             * `upgrade_unfinished`: Upgrade not finished.
           headers:
             Rondo-Index:
@@ -20934,7 +20545,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [id_taken, upgrade_unfinished]
+          x-codes: [id_taken, no_authority, time_behind, upgrade_unfinished]
         "413":
           $ref: '#/components/responses/TooLarge'
         "415":
@@ -21051,18 +20662,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -21320,10 +20920,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -21331,7 +20933,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -21717,10 +21319,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -21728,7 +21332,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -21846,10 +21450,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -21857,7 +21463,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -22013,10 +21619,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -22024,7 +21632,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -22136,10 +21744,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -22147,7 +21757,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -22306,23 +21916,13 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
 
             * `no_backups`: Backups not configured.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -22330,7 +21930,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [no_backups]
+          x-codes: [no_backups, not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -22666,10 +22266,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -22677,7 +22279,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -22884,7 +22486,7 @@ paths:
       operationId: putPublicUrl
       tags: [cluster]
       summary: Set the public URL
-      description: The URL is the default for invitations, forms, connectors' webhook URLs, notifications and single sign-on. The host of the former URL becomes one of at most 10 previous names.
+      description: The URL is the default for invitations, forms, connectors' webhook URLs, notifications and single sign-on.
       x-permission: access.write
       parameters:
         - $ref: '#/components/parameters/Idempotency-Key'
@@ -22942,136 +22544,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
-        "408":
-          $ref: '#/components/responses/BodyIncomplete'
-        "409":
-          description: |-
-            Conflict.
-
-            * `upgrade_unfinished`: Upgrade not finished.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [upgrade_unfinished]
-        "412":
-          description: |-
-            Precondition Failed.
-
-            * `revision_mismatch`: Revision mismatch.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-            ETag:
-              $ref: '#/components/headers/ETag'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [revision_mismatch]
-        "413":
-          $ref: '#/components/responses/TooLarge'
-        "415":
-          $ref: '#/components/responses/NotJSON'
-        "422":
-          description: |-
-            Unprocessable Entity.
-
-            * `idempotency_key_reused`: Idempotency key reused.
-            * `key_expired`: Idempotency key expired.
-            * `limit_reached`: Limit reached.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [idempotency_key_reused, key_expired, limit_reached]
-        "429":
-          $ref: '#/components/responses/TooBusy'
-        "500":
-          $ref: '#/components/responses/Failed'
-        "503":
-          $ref: '#/components/responses/Unavailable'
-      x-codeSamples:
-        - lang: Shell
-          source: |-
-            curl -X PUT http://127.0.0.1:4600/v1/cluster/url \
-              --json '{
-                "url": "https://rondo.example.com"
-              }'
-  /v1/cluster/url/previous-names/{id}:
-    delete:
-      operationId: retirePreviousName
-      tags: [cluster]
-      summary: Retire a previous name
-      description: The nodes delete the name's ACME certificate, so forms and links that still use the name stop working.
-      x-permission: access.write
-      parameters:
-        - name: id
-          in: path
-          description: The host name.
-          schema:
-            type: string
-          required: true
-        - $ref: '#/components/parameters/Idempotency-Key'
-        - $ref: '#/components/parameters/If-Match'
-        - $ref: '#/components/parameters/If-None-Match'
-        - $ref: '#/components/parameters/Rondo-Actor'
-      responses:
-        "200":
-          description: Success.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-            Rondo-Outcome:
-              $ref: '#/components/headers/RondoOutcome'
-            Idempotency-Replayed:
-              $ref: '#/components/headers/IdempotencyReplayed'
-            Rondo-Events:
-              $ref: '#/components/headers/RondoEvents'
-            ETag:
-              $ref: '#/components/headers/ETag'
-          content:
-            application/json:
-              schema:
-                $ref: '#/components/schemas/PublicURL'
-              example:
-                url: https://rondo.example.com
-                revision: 42
-        "400":
-          $ref: '#/components/responses/Invalid'
-        "401":
-          $ref: '#/components/responses/NotSignedIn'
-        "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -23141,7 +22614,11 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: curl -X DELETE http://127.0.0.1:4600/v1/cluster/url/previous-names/old.example.com
+          source: |-
+            curl -X PUT http://127.0.0.1:4600/v1/cluster/url \
+              --json '{
+                "url": "https://rondo.example.com"
+              }'
   /v1/connectors:
     get:
       operationId: listConnectors
@@ -23311,10 +22788,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -23322,7 +22801,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -23465,18 +22944,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -23699,18 +23167,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -23970,18 +23427,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -24166,18 +23612,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -24372,18 +23807,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -24488,18 +23912,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -25019,6 +24432,19 @@ paths:
           $ref: '#/components/responses/TooLarge'
         "415":
           $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `unknown_reference`: Referenced resource not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [unknown_reference]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -25143,10 +24569,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -25154,7 +24582,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -25491,18 +24919,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "409":
           description: |-
             Conflict.
@@ -25656,18 +25073,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -25816,10 +25222,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -25827,7 +25235,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -25962,18 +25370,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -26197,18 +25594,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -26342,18 +25728,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -26707,10 +26082,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -26718,7 +26095,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "413":
@@ -26794,12 +26171,38 @@ paths:
           $ref: '#/components/responses/NotSignedIn'
         "403":
           $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "413":
           $ref: '#/components/responses/TooLarge'
         "415":
           $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `unknown_reference`: Referenced resource not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [unknown_reference]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -26867,12 +26270,38 @@ paths:
           $ref: '#/components/responses/NotSignedIn'
         "403":
           $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "413":
           $ref: '#/components/responses/TooLarge'
         "415":
           $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `unknown_reference`: Referenced resource not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [unknown_reference]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -26927,6 +26356,19 @@ paths:
           $ref: '#/components/responses/NotSignedIn'
         "403":
           $ref: '#/components/responses/NotPermitted'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `unknown_reference`: Referenced resource not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [unknown_reference]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -26961,6 +26403,19 @@ paths:
           $ref: '#/components/responses/NotSignedIn'
         "403":
           $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `no_insight`: This node was started without diagnostics.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [no_insight]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -27067,6 +26522,19 @@ paths:
           $ref: '#/components/responses/NotSignedIn'
         "403":
           $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `no_insight`: This node was started without diagnostics.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [no_insight]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -27180,10 +26648,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -27191,7 +26661,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -27546,18 +27016,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -27753,18 +27212,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -27830,17 +27278,15 @@ paths:
       operationId: getOperation
       tags: [operations]
       summary: Get the outcome of a request
-      description: Use this after a lost response, or a 503 with an unknown outcome. Any node can look up a request by its `Idempotency-Key`, by the key given in the response or, with `inbox`, by message id. Keys are scoped to the actor, so send the same `Rondo-Actor` header. The lookup changes nothing. A 404 does not mean that the request failed, because it may still arrive. Resending the request with the same key also resolves the outcome.
+      description: Use this after a lost response, or a 503 with an unknown outcome. Any node can look up a request by its `Idempotency-Key`, by the key given in the response or, with `inbox`, by message id. Keys are scoped to the actor, so send the same `Rondo-Actor` header. The lookup changes nothing. A 404 does not mean that the request failed, because it may still arrive. Resending the request with the same key also resolves the outcome. For a message or form that was retried after a rejection, the lookup returns the latest outcome.
       x-permission: operations.read
       parameters:
         - name: key
           in: path
-          description: The request's `Idempotency-Key`, or the message id.
+          description: The request's `Idempotency-Key`, or a message's or form's id.
           schema:
             type: string
             minLength: 1
-            maxLength: 128
-            pattern: ^[!-~]+$
           required: true
         - name: inbox
           in: query
@@ -27921,6 +27367,19 @@ paths:
               schema:
                 $ref: '#/components/schemas/Problem'
           x-codes: [operation_unknown]
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `unknown_reference`: Referenced resource not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [unknown_reference]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -27935,7 +27394,7 @@ paths:
       operationId: setOwner
       tags: [contacts]
       summary: Set an owner from a CRM
-      description: Works like `PUT /v1/contacts/{id}/owner`, for a workflow that can only post to a fixed URL. `contact` and `agent` are ids or email addresses. For a token that can neither read nor edit contacts, the response has only `id`, `owner` and any `warnings`.
+      description: Works like `PUT /v1/contacts/{id}/owner`, for a workflow that can only post to a fixed URL. `contact` and `agent` are ids or email addresses. For a token that cannot read contacts, all fields but `id`, `owner` and `warnings` are empty.
       x-permission: owners.write
       parameters:
         - $ref: '#/components/parameters/Idempotency-Key'
@@ -28111,18 +27570,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -28195,7 +27643,12 @@ paths:
           description: |-
             Forbidden.
 
+            * `cross_origin`: Cross-site request.
+            * `host_not_allowed`: Host name not allowed.
+            * `https_needed`: HTTPS required.
+            * `no_access`: No access to the inbox.
             * `not_permitted`: Permission denied.
+            * `wrong_password`: Incorrect credentials.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -28203,7 +27656,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [cross_origin, host_not_allowed, https_needed, no_access, not_permitted, wrong_password]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -28272,18 +27725,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "413":
@@ -28458,6 +27900,19 @@ paths:
               schema:
                 $ref: '#/components/schemas/Problem'
           x-codes: [not_found]
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `unknown_reference`: Referenced resource not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [unknown_reference]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -28609,18 +28064,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "422":
           description: |-
             Unprocessable Entity.
@@ -28968,10 +28412,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -28979,7 +28425,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -30813,10 +30259,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -30824,7 +30272,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -31650,6 +31098,19 @@ paths:
               schema:
                 $ref: '#/components/schemas/Problem'
           x-codes: [not_found]
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `unknown_reference`: Referenced resource not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [unknown_reference]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -31756,10 +31217,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -31767,7 +31230,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -31845,6 +31308,47 @@ paths:
                   }
                 ]
               }'
+      callbacks:
+        step:
+          '{$request.body#/steps/0/webhook/url}':
+            post:
+              operationId: deliverRuleStep
+              summary: Receive a rule's request
+              description: Each `webhook` step of a published rule sends this request to its `url`. See /manual/events#webhook-steps.
+              security:
+                - {}
+              parameters:
+                - name: webhook-id
+                  in: header
+                  required: true
+                  description: The id of the delivery. It is the same in every attempt, so use it to ignore duplicates.
+                  schema:
+                    type: string
+                - name: webhook-timestamp
+                  in: header
+                  required: true
+                  description: The time of the attempt, in Unix seconds.
+                  schema:
+                    type: string
+                - name: webhook-signature
+                  in: header
+                  required: false
+                  description: For each secret, `v1,` and the HMAC-SHA256 of `ID.TIMESTAMP.BODY` in base64, separated by spaces.
+                  schema:
+                    type: string
+              requestBody:
+                required: true
+                content:
+                  application/json:
+                    schema:
+                      $ref: '#/components/schemas/RuleStepRequest'
+              responses:
+                2XX:
+                  description: The request was received.
+                4XX:
+                  description: The receiver rejected the request.
+                5XX:
+                  description: The receiver failed.
     patch:
       operationId: patchRule
       tags: [rules]
@@ -31920,18 +31424,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -32167,18 +31660,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -32473,6 +31955,19 @@ paths:
           $ref: '#/components/responses/TooLarge'
         "415":
           $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `unknown_reference`: Referenced resource not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [unknown_reference]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -32569,18 +32064,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -32730,18 +32214,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -32887,18 +32360,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -33320,18 +32782,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -33570,6 +33021,19 @@ paths:
           $ref: '#/components/responses/TooLarge'
         "415":
           $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `unknown_reference`: Referenced resource not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [unknown_reference]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -33676,6 +33140,19 @@ paths:
           $ref: '#/components/responses/TooLarge'
         "415":
           $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `unknown_reference`: Referenced resource not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [unknown_reference]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -33822,18 +33299,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -34139,10 +33605,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -34150,7 +33618,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -34361,18 +33829,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -34504,18 +33961,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -34813,18 +34259,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -35438,7 +34873,12 @@ paths:
           description: |-
             Forbidden.
 
+            * `cross_origin`: Cross-site request.
+            * `host_not_allowed`: Host name not allowed.
+            * `https_needed`: HTTPS required.
+            * `no_access`: No access to the inbox.
             * `not_permitted`: Permission denied.
+            * `wrong_password`: Incorrect credentials.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -35446,7 +34886,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [cross_origin, host_not_allowed, https_needed, no_access, not_permitted, wrong_password]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -35847,12 +35287,51 @@ paths:
           $ref: '#/components/responses/NotSignedIn'
         "403":
           $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `cancelled`: Simulation cancelled.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [cancelled]
         "413":
           $ref: '#/components/responses/TooLarge'
         "415":
           $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `unknown_reference`: Referenced resource not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [unknown_reference]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -35944,12 +35423,51 @@ paths:
           $ref: '#/components/responses/NotSignedIn'
         "403":
           $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `cancelled`: Simulation cancelled.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [cancelled]
         "413":
           $ref: '#/components/responses/TooLarge'
         "415":
           $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `unknown_reference`: Referenced resource not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [unknown_reference]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -36129,10 +35647,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -36140,7 +35660,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -36279,18 +35799,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -36502,18 +36011,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -36656,18 +36154,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -36879,7 +36366,7 @@ paths:
             minItems: 1
             items:
               type: string
-              enum: [assigned, waiting, held, manual, outbound, offered, external]
+              enum: [assigned, waiting, held, manual, outbound, offered]
           style: form
           explode: false
         - name: direction
@@ -37029,6 +36516,19 @@ paths:
           $ref: '#/components/responses/NotSignedIn'
         "403":
           $ref: '#/components/responses/NotPermitted'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `unknown_reference`: Referenced resource not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [unknown_reference]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -37118,10 +36618,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -37129,7 +36631,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -37260,18 +36762,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -37469,18 +36960,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -37629,7 +37109,7 @@ paths:
             minItems: 1
             items:
               type: string
-              enum: [assigned, waiting, held, manual, outbound, offered, external]
+              enum: [assigned, waiting, held, manual, outbound, offered]
           style: form
           explode: false
         - name: direction
@@ -37900,7 +37380,7 @@ paths:
             minItems: 1
             items:
               type: string
-              enum: [assigned, waiting, held, manual, outbound, offered, external]
+              enum: [assigned, waiting, held, manual, outbound, offered]
           style: form
           explode: false
         - name: direction
@@ -38052,6 +37532,19 @@ paths:
               schema:
                 $ref: '#/components/schemas/Problem'
           x-codes: [not_found]
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `unknown_reference`: Referenced resource not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [unknown_reference]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -38506,10 +37999,12 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
           description: |-
-            Forbidden.
+            Not Found.
 
-            * `not_permitted`: Permission denied.
+            * `not_found`: Not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -38517,7 +38012,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          x-codes: [not_found]
         "408":
           $ref: '#/components/responses/BodyIncomplete'
         "409":
@@ -38588,6 +38083,50 @@ paths:
                 "inbox": "sms",
                 "secret": "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
               }'
+      callbacks:
+        event:
+          '{$request.body#/url}':
+            post:
+              operationId: deliverEvent
+              summary: Receive an event
+              description: Rondo sends each selected event at least once. A test has the type `webhook.test`. A webhook with its own `method` or `body` sends those instead. See /manual/events#delivery-and-retries.
+              security:
+                - {}
+              parameters:
+                - name: webhook-id
+                  in: header
+                  required: true
+                  description: The id of the delivery. It is the same in every attempt, so use it to ignore duplicates.
+                  schema:
+                    type: string
+                - name: webhook-timestamp
+                  in: header
+                  required: true
+                  description: The time of the attempt, in Unix seconds.
+                  schema:
+                    type: string
+                - name: webhook-signature
+                  in: header
+                  required: false
+                  description: For each secret, `v1,` and the HMAC-SHA256 of `ID.TIMESTAMP.BODY` in base64, separated by spaces.
+                  schema:
+                    type: string
+              requestBody:
+                required: true
+                content:
+                  application/cloudevents+json:
+                    schema:
+                      $ref: '#/components/schemas/Event'
+                  application/json:
+                    schema:
+                      $ref: '#/components/schemas/Event'
+              responses:
+                2XX:
+                  description: The request was received.
+                4XX:
+                  description: The receiver rejected the request.
+                5XX:
+                  description: The receiver failed.
     patch:
       operationId: patchWebhook
       tags: [webhooks]
@@ -38682,18 +38221,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -38946,18 +38474,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -39208,18 +38725,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -39372,18 +38878,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -39532,6 +39027,19 @@ paths:
           $ref: '#/components/responses/TooLarge'
         "415":
           $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `unknown_reference`: Referenced resource not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [unknown_reference]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -39635,18 +39143,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -39755,18 +39252,7 @@ paths:
         "401":
           $ref: '#/components/responses/NotSignedIn'
         "403":
-          description: |-
-            Forbidden.
-
-            * `not_permitted`: Permission denied.
-          headers:
-            Rondo-Index:
-              $ref: '#/components/headers/RondoIndex'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-          x-codes: [not_permitted]
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -39897,6 +39383,10 @@ paths:
                 # TYPE go_goroutines gauge
                 go_goroutines 62
                 ...
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
         "404":
           description: |-
             Not Found.
@@ -40121,7 +39611,7 @@ paths:
       operationId: getUptimez
       tags: [cluster]
       summary: Check the cluster for an uptime monitor
-      description: Fails while the cluster rejects new work, has no quorum, is paused or was reverted, and while its notifiers can reach no admin. The body is `pass` or `fail`, and is up to two seconds old. All nodes fail together, so a load balancer must use `/readyz`.
+      description: Fails while the cluster rejects new work, has no quorum or is paused, and while its notifiers can reach no admin. The body is `pass` or `fail`, and is up to two seconds old. All nodes fail together, so a load balancer must use `/readyz`.
       x-permission: health.read
       parameters: []
       responses:
@@ -40290,7 +39780,7 @@ components:
             $ref: '#/components/schemas/Problem'
       x-codes: [not_signed_in]
     NotPermitted:
-      description: The token, or the agent that it acts for, lacks a permission. `detail` names the permission and the roles that have it.
+      description: The token, or the agent that it acts for, lacks a permission. `detail` names the permission and how to grant it. A request can also be forbidden for its origin, host or scheme.
       headers:
         Rondo-Index:
           $ref: '#/components/headers/RondoIndex'
@@ -40298,7 +39788,7 @@ components:
         application/problem+json:
           schema:
             $ref: '#/components/schemas/Problem'
-      x-codes: [not_permitted]
+      x-codes: [not_permitted, no_access, cross_origin, host_not_allowed, https_needed]
     BodyIncomplete:
       description: The request body did not arrive in time. Retry the request.
       headers:
@@ -40528,9 +40018,7 @@ components:
         id:
           type: string
           minLength: 1
-          maxLength: 128
-          pattern: ^[A-Za-z0-9+.:@_-]*$
-          description: The channel's id of the message, at most 128 bytes. It serves as the idempotency key.
+          description: 'The channel''s id of the message, in any format. An id with other characters than letters, digits and `. _ : @ + -`, or with more than 128 bytes, is stored in a shorter spelling that ends in a digest. It serves as the idempotency key.'
         direction:
           type: string
           enum: [inbound, outbound, null]
@@ -40583,7 +40071,7 @@ components:
           description: The number of conversations.
         reason:
           type: string
-          enum: [unrouted, queued, manual, unknown_sender, known_without_owner, fallback, after_hours, excluded_tag, outside_hours, reserved, rule, bot, on_hold, assignee_absent, escalation]
+          x-extensible-enum: [unrouted, queued, manual, unknown_sender, known_without_owner, fallback, after_hours, excluded_tag, outside_hours, reserved, rule, bot, on_hold, assignee_absent, escalation]
           description: Why they wait. Omitted if there can be several reasons.
         filter:
           type: string
@@ -40599,7 +40087,7 @@ components:
           type: string
         kind:
           type: string
-          enum: [person, shared, bot]
+          x-extensible-enum: [person, shared, bot]
           description: Whether the agent is a person, a shared account or a bot.
         email:
           type: string
@@ -40607,7 +40095,7 @@ components:
           description: The agent's email address.
         role:
           type: string
-          enum: [agent, supervisor, admin, operator, auditor, connector, integration]
+          x-extensible-enum: [agent, supervisor, admin, operator, auditor, connector, integration]
           description: The role, which determines the agent's permissions.
         onboarded:
           type: boolean
@@ -40667,7 +40155,7 @@ components:
           description: Increases with every change to this resource.
         sign_in:
           type: string
-          enum: [active, invited, invitation_expired, not_invited]
+          x-extensible-enum: [active, invited, invitation_expired, not_invited]
           description: '`active` once the agent has set a password or used single sign-on, and otherwise the state of their invitation. Omitted for a bot, and while access control is off.'
         release:
           type: object
@@ -40686,7 +40174,7 @@ components:
       properties:
         action:
           type: string
-          enum: [claimed, created, reassigned, reopened, declined, closed_at_once, rejoined, changed_weight]
+          x-extensible-enum: [claimed, created, reassigned, reopened, declined, closed_at_once, rejoined, changed_weight]
           description: The agent took a conversation (`claimed`), created an inbound one or a lead, gave one to a colleague or to the rotation (`reassigned`), reopened one for a colleague, did not accept an offer (`declined`), closed or snoozed one within a minute of getting it, left or joined the team (`rejoined`), or changed their own weight.
         times:
           type: integer
@@ -40977,7 +40465,7 @@ components:
           description: The causes of `difference`, which they add up to. The first is the largest in its direction.
         strategy:
           type: string
-          enum: [round_robin, least_open, weighted, fewest_given]
+          x-extensible-enum: [round_robin, least_open, weighted, fewest_given]
           description: The strategy for most of the work. `least_open` evens out open conversations, and does not aim at `share`.
     AnsweredConversation:
       type: object
@@ -41192,7 +40680,7 @@ components:
           description: The node that received the request.
         outcome:
           type: string
-          enum: [done, refused, failed]
+          x-extensible-enum: [done, refused, failed]
           description: '`refused`: nothing changed. `failed`: the outcome is unknown; check it with the idempotency key.'
         status:
           type: integer
@@ -42113,7 +41601,7 @@ components:
       properties:
         state:
           type: string
-          enum: [well, impaired, leaderless, stopped]
+          x-extensible-enum: [well, impaired, leaderless, stopped]
           description: '`well`: there is a leader and all nodes are healthy. `impaired`: there is a leader, but the cluster has a problem; see `to_do`. `leaderless`: there is no leader; an election takes less than a second. `stopped`: too few nodes are healthy for a quorum, so writes fail.'
         says:
           type: string
@@ -42197,7 +41685,7 @@ components:
       properties:
         by:
           type: string
-          enum: [domain, field, both]
+          x-extensible-enum: [domain, field, both]
           description: By email `domain`, by the contact's company `field`, or by `both`.
         except:
           type: array
@@ -42320,7 +41808,7 @@ components:
           type: string
         kind:
           type: string
-          enum: [whatsapp, twilio, chatwoot, intercom, zendesk, email, imap, microsoft365, telegram, slack, smtp, generic, form, ticket_system]
+          x-extensible-enum: [whatsapp, twilio, chatwoot, intercom, zendesk, email, imap, microsoft365, telegram, slack, smtp, generic, form, ticket_system]
           description: The provider. `whatsapp` also covers Messenger and Instagram.
         inbox:
           type: string
@@ -42361,7 +41849,7 @@ components:
           description: The webhook URL to enter at the provider. If it starts with a slash, prefix it with a node's base URL. It is empty for a mailbox that Rondo polls.
         address_from:
           type: string
-          enum: [setting, cluster, sign_in, node]
+          x-extensible-enum: [setting, cluster, sign_in, node]
           description: 'The source of the URL: `setting` (the connector''s settings), `cluster` (the public URL), `sign_in` (the single sign-on redirect URL) or `node` (the responding node''s own address, which the provider may not be able to reach).'
         legacy_defaults:
           type: object
@@ -42542,7 +42030,7 @@ components:
           description: For a form, the labels of the answers in its inbox's recent submissions that you may read. Omitted if there are none.
         read_in:
           type: string
-          enum: [provider, rondo, help_desk, relay, reply_url, nowhere]
+          x-extensible-enum: [provider, rondo, help_desk, relay, reply_url, nowhere]
           description: Where agents can read a customer's whole message. For `nowhere`, set the secret `relay_url` or the inbox's `reply_url`, or connect a help desk, unless agents use the provider's own app. Omitted for `slack` and `smtp`.
         reports_replies:
           type: boolean
@@ -42642,7 +42130,7 @@ components:
         by:
           type: string
           nullable: true
-          enum: [domain, field, null]
+          x-extensible-enum: [domain, field]
           description: Whether the contact belongs to it by `domain` or by `field`.
         saved:
           type: boolean
@@ -42770,10 +42258,10 @@ components:
           description: The contact's id.
         direction:
           type: string
-          enum: [inbound, outbound]
+          x-extensible-enum: [inbound, outbound]
         status:
           type: string
-          enum: [open, closed, pending, snoozed]
+          x-extensible-enum: [open, closed, pending, snoozed]
         team:
           type: string
           nullable: true
@@ -42825,7 +42313,7 @@ components:
           description: The ids of the agents who follow the contact.
         kind:
           type: string
-          enum: [conversation, lead]
+          x-extensible-enum: [conversation, lead]
           description: '`conversation` or `lead`. A lead has no messages and exists to find an owner for its contact.'
         keep_open:
           type: boolean
@@ -42921,12 +42409,12 @@ components:
         state:
           type: string
           nullable: true
-          enum: [assigned, waiting, held, manual, outbound, offered, external, null]
+          x-extensible-enum: [assigned, waiting, held, manual, outbound, offered]
           description: 'The state. `manual`: an agent must claim the conversation. `held`: a person unassigned it. `outbound`: the customer has not replied yet. Null if it was closed without an assignee.'
         reason:
           type: string
           nullable: true
-          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended, external_assignee, no_account, null]
+          x-extensible-enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended]
           description: Why the conversation is not assigned.
         since:
           type: string
@@ -43037,7 +42525,7 @@ components:
           type: string
         reason:
           type: string
-          enum: [refund, returned, credited]
+          x-extensible-enum: [refund, returned, credited]
           description: '`refund`, `returned`, or `credited` by a supervisor.'
         turns:
           type: integer
@@ -43260,20 +42748,20 @@ components:
           nullable: true
         event:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, checkpoint.key_changed, checkpoint.signed]
+          x-extensible-enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, checkpoint.key_changed, checkpoint.signed]
           description: The type of event.
         trigger:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, checkpoint.key_changed, checkpoint.signed]
+          x-extensible-enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, checkpoint.key_changed, checkpoint.signed]
           description: What triggered the decision.
         kind:
           type: string
-          enum: [rotation, least_open, owner, last_assignee, default_assignee, rule, fallback, offer, claim, manual, transfer, requeue, escalation, unassign, waiting, undo, bot, writer, deputy, account_owner]
+          x-extensible-enum: [rotation, least_open, owner, last_assignee, default_assignee, rule, fallback, offer, claim, manual, transfer, requeue, escalation, unassign, waiting, undo, bot, writer, deputy, account_owner]
           description: How the decision was made.
         reason:
           type: string
           nullable: true
-          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended, external_assignee, no_account, null]
+          x-extensible-enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended]
           description: Why the conversation was not assigned.
         said:
           type: string
@@ -43357,7 +42845,7 @@ components:
           type: array
           items:
             type: string
-            enum: [assignee_absent, owner_absent, owner_no_access, last_assignee_absent, turn_refunded, returned, over_capacity, bot_absent, rule_gave_nobody, skip_in_vain, answered, reopened_it, writer_absent, deputy_instead, shared_ring, ticket_reopened, ownership_lost, became_owner, account_owner_skipped, owner_excluded, turn_credited, fewest_given, not_in_total, claim_uses_quota, not_reopened, from_backlog]
+            x-extensible-enum: [assignee_absent, owner_absent, owner_no_access, last_assignee_absent, turn_refunded, returned, over_capacity, bot_absent, rule_gave_nobody, skip_in_vain, answered, reopened_it, writer_absent, deputy_instead, shared_ring, ticket_reopened, ownership_lost, became_owner, account_owner_skipped, owner_excluded, turn_credited, fewest_given, not_in_total, claim_uses_quota, not_reopened, from_backlog]
           description: Additional facts about the decision.
         explanation:
           type: string
@@ -43669,7 +43157,7 @@ components:
       properties:
         kind:
           type: string
-          enum: [cluster_rejects_work, cluster_unhealthy, cluster_near_limit, outgoing_paused, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered]
+          x-extensible-enum: [cluster_rejects_work, cluster_unhealthy, cluster_near_limit, outgoing_paused, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered]
           description: 'What is wrong. `connector_failing`: requests to the provider fail. `connector_rejecting`: the latest delivery, within the last day, was rejected. `webhook_undelivered`: events were given up or missed.'
         id:
           type: string
@@ -43708,11 +43196,11 @@ components:
           description: The step's position in the team's list at the time, starting at 1.
         when:
           type: string
-          enum: [waiting, no_acceptance, no_first_reply, no_reply]
+          x-extensible-enum: [waiting, no_acceptance, no_first_reply, no_reply]
           description: The condition that triggered the step.
         do:
           type: string
-          enum: [next, team, supervisors, priority, agent]
+          x-extensible-enum: [next, team, supervisors, priority, agent]
           description: The step's action.
         at:
           type: string
@@ -43720,7 +43208,7 @@ components:
           description: When the step ran.
         outcome:
           type: string
-          enum: [done, nobody_else, at_capacity, unnecessary, no_members, no_access, no_language, no_region, no_skill, agent_excluded, agent_suspended]
+          x-extensible-enum: [done, nobody_else, at_capacity, unnecessary, no_members, no_access, no_language, no_region, no_skill, agent_excluded, agent_suspended]
           description: 'The result: `done`, `nobody_else` (no other agent was eligible), `at_capacity` (the target agent was full) or `unnecessary`. With `no_members`, `no_access`, `no_language`, `no_region`, `no_skill` or `agent_excluded`, no one at the target could ever take the conversation, so it did not move.'
     Double:
       type: object
@@ -43801,7 +43289,7 @@ components:
       properties:
         action:
           type: string
-          enum: [inbox_hours, schedule, team_order]
+          x-extensible-enum: [inbox_hours, schedule, team_order]
           description: '`inbox_hours` and `schedule` even out everyone, and `team_order` the members with equal hours.'
         id:
           type: string
@@ -43847,7 +43335,7 @@ components:
       properties:
         when:
           type: string
-          enum: [waiting, no_acceptance, no_first_reply, no_reply]
+          x-extensible-enum: [waiting, no_acceptance, no_first_reply, no_reply]
           description: 'The condition. `waiting`: the conversation is queued. `no_acceptance`: no one accepts its offer, or the assignee neither reads nor replies. `no_first_reply`: it is assigned and the customer has never had a reply. `no_reply`: it is assigned and the customer is waiting for a reply.'
         after_seconds:
           type: integer
@@ -43855,7 +43343,7 @@ components:
           description: How long the condition must hold, at least 5 seconds. Time counts only from when the team or the assignee got the conversation, or from a person's latest decision.
         do:
           type: string
-          enum: [next, team, supervisors, priority, agent]
+          x-extensible-enum: [next, team, supervisors, priority, agent]
           description: 'The action. `next`: reassign to the next agent in the rotation who has not yet left it unanswered in this round, if there is one. `team`: move to another team''s queue, keeping its age. `supervisors`: notify the supervisors. `priority`: raise the priority. `agent`: assign to a specific agent, unless they are at capacity.'
         team:
           type: string
@@ -43948,7 +43436,7 @@ components:
           description: The cluster that emitted the event.
         type:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, checkpoint.key_changed, checkpoint.signed, assignment.changed, owner.changed]
+          x-extensible-enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, checkpoint.key_changed, checkpoint.signed, assignment.changed, owner.changed]
           description: The event type, such as `conversation.opened`.
         time:
           type: string
@@ -43992,7 +43480,7 @@ components:
           description: Why the assignee changed, in one sentence.
         event:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, checkpoint.key_changed, checkpoint.signed]
+          x-extensible-enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, checkpoint.key_changed, checkpoint.signed]
           description: The type under which other subscriptions receive this event.
         owner:
           type: string
@@ -44025,6 +43513,11 @@ components:
         owner_email:
           type: string
           description: The owner's email address. Only with `include_details`.
+        attributes:
+          type: object
+          additionalProperties:
+            type: string
+          description: The conversation's custom attributes. Omitted without `include_details`, or if there are none.
     EventConfiguration:
       type: object
       description: The part of a resource's configuration that routing depends on. It has no names or other personal data; the revision numbered `seq` has the rest.
@@ -44086,7 +43579,7 @@ components:
         status:
           type: string
           nullable: true
-          enum: [unavailable, available, away, in_break, null]
+          x-extensible-enum: [unavailable, available, away, in_break]
           description: The agent's presence status, in presence events.
         node:
           type: string
@@ -44297,7 +43790,7 @@ components:
           description: The step's position in the team's list, starting at 1.
         outcome:
           type: string
-          enum: [done, nobody_else, at_capacity, unnecessary, no_members, no_access, no_language, no_region, no_skill, agent_excluded, agent_suspended]
+          x-extensible-enum: [done, nobody_else, at_capacity, unnecessary, no_members, no_access, no_language, no_region, no_skill, agent_excluded, agent_suspended]
           description: 'The result: `done`, `nobody_else` (no other agent was eligible), `at_capacity` (the target agent was full) or `unnecessary`. With `no_members`, `no_access`, `no_language`, `no_region`, `no_skill` or `agent_excluded`, no one at the target could ever take the conversation, so it did not move.'
       nullable: true
     EventMessage:
@@ -44423,7 +43916,7 @@ components:
           description: The item's id, such as `ticket:1042`.
         kind:
           type: string
-          enum: [ticket, message, notification, email, request, delivery]
+          x-extensible-enum: [ticket, message, notification, email, request, delivery]
           description: The kind of work. A `request` is a periodic request that assignments do not depend on.
         conversation:
           type: string
@@ -44474,7 +43967,7 @@ components:
       properties:
         to:
           type: string
-          enum: [wait, team_inbox, agent, team]
+          x-extensible-enum: [wait, team_inbox, agent, team]
           description: 'What happens to the conversation: it waits in the queue, appears in the team inbox, or goes to a specific agent or another team.'
         agent:
           type: string
@@ -44614,6 +44107,8 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/PlannedChange'
+          nullable: true
+          x-released-not-null: true
           description: The changes to send to `POST /v1/changes`; null if no team was given.
     Finding:
       type: object
@@ -44622,7 +44117,7 @@ components:
       properties:
         severity:
           type: string
-          enum: [error, warning]
+          x-extensible-enum: [error, warning]
           description: The severity. An error prevents publishing.
         code:
           type: string
@@ -44724,7 +44219,7 @@ components:
       properties:
         cause:
           type: string
-          enum: [returned, credited, refunded, others_skipped, withdrawn_offers, made_up, incomplete_round, unexplained, other_inboxes, eligibility]
+          x-extensible-enum: [returned, credited, refunded, others_skipped, withdrawn_offers, made_up, incomplete_round, unexplained, other_inboxes, eligibility]
           description: The agent went first on return (`returned`), on a credit (`credited`) or on a refund (`refunded`), others were skipped, the round is incomplete, or the cause is unknown. `other_inboxes` means that the rotation also serves inboxes that the report leaves out, and `eligibility` that conversations with different requirements shared one ring.
         turns:
           type: number
@@ -44820,6 +44315,31 @@ components:
           items:
             type: string
           description: The ids of the group's agents.
+    HandOffConversation:
+      type: object
+      description: Hands a pending conversation, which is with a bot or unassigned, to the inbox's normal routing. A turn is used only at this point.
+      additionalProperties: false
+      properties:
+        conversation:
+          type: string
+          description: Taken from the path. Omit this field.
+          nullable: true
+          x-omitempty: true
+        requires:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/NullableRequirement'
+          nullable: true
+          x-omitempty: true
+          description: Replaces the conversation's whole requirement before it is routed. `{}` removes the requirement. If omitted, it is unchanged.
+        attributes:
+          type: object
+          maxProperties: 32
+          additionalProperties:
+            type: string
+          nullable: true
+          x-omitempty: true
+          description: Custom attributes to set before the conversation is routed. An empty value removes an attribute, and those that you omit are kept. A conversation has at most 32.
     Heartbeat:
       type: object
       description: An agent's presence after a heartbeat.
@@ -45368,7 +44888,7 @@ components:
           description: The person's name, or else an address or id.
         outcome:
           type: string
-          enum: [created, changed, unchanged, skipped, rejected]
+          x-extensible-enum: [created, changed, unchanged, skipped, rejected]
           description: What would happen to the row.
         changes:
           type: array
@@ -45591,7 +45111,7 @@ components:
       properties:
         mode:
           type: string
-          enum: [manual, rotation, default_assignee]
+          x-extensible-enum: [manual, rotation, default_assignee]
           description: '`manual`: agents claim conversations. `rotation`: the team''s rotation assigns them. `default_assignee`: all go to one agent.'
         team:
           type: string
@@ -45606,11 +45126,11 @@ components:
           description: Whether the rotation assigns conversations from contacts that are not `known` (the default). If false, an agent must claim them.
         known_without_owner:
           type: string
-          enum: [rotation, team_inbox]
+          x-extensible-enum: [rotation, team_inbox]
           description: 'Where conversations go if the contact is known but has no owner: `rotation` (the default), or `team_inbox`, where an agent claims them.'
         when_owner_absent:
           type: string
-          enum: [reassign, keep, wait]
+          x-extensible-enum: [reassign, keep, wait]
           description: 'What happens if the contact''s owner is absent. `reassign` (the default): another agent gets the conversation. `keep`: the owner gets it anyway. `wait`: the owner gets it on returning, unless someone claims it first. Ownership does not change.'
         last_assignee:
           type: boolean
@@ -45626,7 +45146,7 @@ components:
           description: 'Whether the assignee becomes the owner of a contact that has none: `never` (the default) or `first_assignee`.'
         reassign:
           type: string
-          enum: [anyone, supervisors]
+          x-extensible-enum: [anyone, supervisors]
           description: 'Who can reassign an assigned conversation and choose its assignee: `anyone` or `supervisors`. Agents can always claim unassigned conversations and requeue their own. A bot''s conversation moves only by a supervisor or a handoff.'
         bot:
           type: string
@@ -45638,7 +45158,7 @@ components:
           description: The schedule that defines the inbox's office hours; null if it assigns at any time.
         outside_hours:
           type: string
-          enum: [assign, team_inbox, wait]
+          x-extensible-enum: [assign, team_inbox, wait]
           description: 'What happens to conversations that arrive outside office hours. `assign`: they are assigned as usual. `team_inbox`: an agent must claim them. `wait`: unless claimed, they wait and are assigned in arrival order when the schedule opens. A manual inbox never assigns automatically.'
         answering_takes:
           type: boolean
@@ -45652,23 +45172,23 @@ components:
           description: How long after a conversation is closed a customer's message reopens it. 0 means never.
         forms:
           type: string
-          enum: [rules, assign]
+          x-extensible-enum: [rules, assign]
           description: 'What routes form submissions. `assign`: a submission opens a lead in this inbox, which is routed like a message. `rules` (the default): the lead has no inbox, and only rules assign it.'
         form_owners:
           type: string
-          enum: [use, ignore]
+          x-extensible-enum: [use, ignore]
           description: '`use` (the default): a form''s lead goes to the owner of its contact or account, and otherwise makes its assignee the owner. `ignore`: it does neither.'
         unclaimed_waits:
           type: string
-          enum: [alert, list, ignore]
+          x-extensible-enum: [alert, list, ignore]
           description: 'What happens if customers wait too long to be claimed. `alert`: they are listed as a problem, and supervisors are notified. `list`: they are only listed. `ignore`: such waits are intended.'
         excluded_waits:
           type: string
-          enum: [alert, list, ignore]
+          x-extensible-enum: [alert, list, ignore]
           description: Like `unclaimed_waits`, for conversations with a tag that their team excludes.
         unanswered_waits:
           type: string
-          enum: [alert, list, ignore]
+          x-extensible-enum: [alert, list, ignore]
           description: Like `unclaimed_waits`, for unanswered customers of an absent assignee or a bot. `ignore` says that replies are not reported.
         close_inactive_days:
           type: integer
@@ -45954,7 +45474,7 @@ components:
       properties:
         mode:
           type: string
-          enum: [manual, rotation, default_assignee]
+          x-extensible-enum: [manual, rotation, default_assignee]
           description: How conversations are assigned.
         team:
           type: string
@@ -46022,7 +45542,7 @@ components:
         reason:
           type: string
           nullable: true
-          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended, external_assignee, no_account, null]
+          x-extensible-enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended]
           description: Why nobody is next; null if someone is.
         no_access:
           type: array
@@ -46098,7 +45618,7 @@ components:
       properties:
         kind:
           type: string
-          enum: [team, inbox]
+          x-extensible-enum: [team, inbox]
           description: Whether a team or an inbox has the setting.
         id:
           type: string
@@ -46108,11 +45628,11 @@ components:
           description: The name of the team or inbox.
         setting:
           type: string
-          enum: [assignment.agent, assignment.assign_unknown, assignment.forms, assignment.hours, assignment.known_without_owner, assignment.last_assignee, assignment.mode, assignment.outside_hours, assignment.same_company.except, assignment.team, assignment.unanswered_waits, capacity.agents, capacity.open, dwell_seconds, escalations, excluded, members, members.weight, rate.agents, rotation.assign_to, rotation.count_manual, rotation.count_owned, rotation.drain_burst, rotation.drain_interval_seconds, rotation.exclude_tags, rotation.fallback, rotation.least_open_by, rotation.max_catch_up, rotation.offer_pause_seconds, rotation.offer_seconds, rotation.on_return, rotation.order, rotation.pause_after_missed, rotation.per, rotation.period, rotation.strategy, service_level.hours, when_away]
+          x-extensible-enum: [assignment.agent, assignment.assign_unknown, assignment.forms, assignment.hours, assignment.known_without_owner, assignment.last_assignee, assignment.mode, assignment.outside_hours, assignment.same_company.except, assignment.team, assignment.unanswered_waits, capacity.agents, capacity.open, dwell_seconds, escalations, excluded, members, members.weight, rate.agents, rotation.assign_to, rotation.count_manual, rotation.count_owned, rotation.drain_burst, rotation.drain_interval_seconds, rotation.exclude_tags, rotation.fallback, rotation.least_open_by, rotation.max_catch_up, rotation.offer_pause_seconds, rotation.offer_seconds, rotation.on_return, rotation.order, rotation.pause_after_missed, rotation.per, rotation.period, rotation.strategy, service_level.hours, when_away, rotation.alert_after_seconds]
           description: The setting's field.
         needs:
           type: string
-          enum: [auto_assign, automatic_mode, company_by_domain, default_assignee_mode, drain_burst, fallback_step, fewest_given_strategy, form_routing, inbox_access, least_open_strategy, member_weights, no_assigning_rule, no_form_rule, no_rule_override, offers, office_hours, one_rotation, outside_hours, presence, reported_replies, respect_capacity, rotation_mode, rule_office_hours, team, team_membership, weighted_strategy]
+          x-extensible-enum: [auto_assign, automatic_mode, company_by_domain, default_assignee_mode, drain_burst, fallback_step, fewest_given_strategy, form_routing, inbox_access, least_open_strategy, member_weights, no_assigning_rule, no_form_rule, no_rule_override, offers, office_hours, one_rotation, outside_hours, presence, reported_replies, respect_capacity, rotation_mode, rule_office_hours, team, team_membership, weighted_strategy]
           description: The condition that is not met.
         code:
           type: string
@@ -46158,6 +45678,11 @@ components:
         email_error:
           type: string
           description: Why the mail notifier did not send the link. The link is valid nevertheless.
+        warnings:
+          type: array
+          items:
+            $ref: '#/components/schemas/Warning'
+          description: Warnings about the request. Omitted if there are none.
     InviteAgent:
       type: object
       description: Creates a link that lets an agent set a password. The link works once, expires after three days and invalidates any earlier link. An existing password stays valid until the link is used.
@@ -46199,11 +45724,6 @@ components:
         cluster_id:
           type: string
           description: The only cluster that the node may enter.
-        public:
-          type: object
-          allOf:
-            - $ref: '#/components/schemas/PublicSetup'
-          description: Present if the nodes serve the public URL themselves, without a proxy.
     JoinGossip:
       type: object
       description: The gossip settings of a new node.
@@ -46397,7 +45917,7 @@ components:
       properties:
         limit:
           type: string
-          enum: [idempotency_keys, history_mib]
+          x-extensible-enum: [idempotency_keys, history_mib]
           description: The name of the limit.
         used:
           type: integer
@@ -46463,7 +45983,7 @@ components:
           description: The rule's id.
         of:
           type: string
-          enum: [draft, live]
+          x-extensible-enum: [draft, live]
           description: 'The version that was linted: `draft` or `live`.'
         revision:
           type: integer
@@ -46504,11 +46024,11 @@ components:
       properties:
         code:
           type: string
-          enum: [cluster_rejects_work, cluster_unhealthy, admins_unreachable, anonymous_proxy_requests, outgoing_paused, unstaffed, no_matching_agent, overdue, members_unreachable, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered, at_capacity, escalation_blocked, long_wait, no_alert_recipient, no_email_address, no_ticket_account, below_target, no_agent_available, url_on_one_node, certificate_not_renewing, backups_lost, backups_failing, backups_overdue, reload_rejected, floating_address_failing, cluster_unknown, cluster_near_limit, replies_not_reported, replies_not_seen, setting_without_effect, early_starters, closed]
+          x-extensible-enum: [cluster_rejects_work, cluster_unhealthy, admins_unreachable, anonymous_proxy_requests, outgoing_paused, unstaffed, no_matching_agent, overdue, members_unreachable, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered, at_capacity, escalation_blocked, long_wait, no_alert_recipient, no_email_address, below_target, no_agent_available, certificate_not_renewing, backups_lost, backups_failing, backups_overdue, reload_rejected, cluster_unknown, cluster_near_limit, replies_not_reported, replies_not_seen, setting_without_effect, early_starters, closed]
           description: What is wrong. Later releases add codes, so show `detail` for one that you do not know.
         severity:
           type: string
-          enum: [critical, warning, info]
+          x-extensible-enum: [critical, warning, info]
           description: '`critical`: customers or other systems are not being served. `warning`: they are served too slowly, or soon may not be. `info`: customers wait, as is normal outside working hours.'
         subject:
           $ref: '#/components/schemas/ProblemSubject'
@@ -46536,7 +46056,7 @@ components:
           type: array
           items:
             type: string
-          description: The agents' ids. Only for a problem that names agents.
+          description: The agents' ids. Only for `members_unreachable` and `no_email_address`.
         causes:
           type: array
           items:
@@ -46608,37 +46128,6 @@ components:
           type: string
           minLength: 1
           description: The logout token, signed by the issuer.
-    LostOutcome:
-      type: object
-      description: What had become of a request's conversation when a failover or rollback lost it.
-      additionalProperties: false
-      properties:
-        since:
-          type: string
-          nullable: true
-          x-omitempty: true
-          description: When the lost history began, in RFC 3339. Changes that this cluster has made since then take precedence. Required.
-        assignee:
-          type: string
-          nullable: true
-          x-omitempty: true
-          description: The id of the assignee. The conversation is routed normally if that agent is unknown, suspended or not allowed in the inbox.
-        team:
-          type: string
-          nullable: true
-          x-omitempty: true
-          description: The id of the team in which the assignee had the conversation.
-        owner:
-          type: string
-          nullable: true
-          x-omitempty: true
-          description: The id of the contact's owner.
-        closed:
-          type: boolean
-          nullable: true
-          x-omitempty: true
-          description: Whether the conversation was closed after this request.
-      nullable: true
     LostTurns:
       type: object
       description: The turns that an agent lost for one skip reason.
@@ -46646,7 +46135,7 @@ components:
       properties:
         reason:
           type: string
-          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account]
+          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended]
           description: The skip reason.
         times:
           type: integer
@@ -46711,7 +46200,7 @@ components:
           description: The account's id in the help desk.
         email:
           type: string
-          description: The email address of the account.
+          description: The email address that both share.
     Member:
       type: object
       description: A member's state in the rotation.
@@ -46725,7 +46214,7 @@ components:
         reason:
           type: string
           nullable: true
-          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account, null]
+          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended]
           description: The skip reason, if the member is not eligible.
         position:
           type: integer
@@ -46881,6 +46370,11 @@ components:
         ca_pin:
           type: string
           description: The SHA-256 of the CA's public key, by which a new machine recognises the cluster.
+        warnings:
+          type: array
+          items:
+            $ref: '#/components/schemas/Warning'
+          description: Warnings about the request. Omitted if there are none.
     NextEscalation:
       type: object
       description: The next escalation step that is due.
@@ -46893,11 +46387,11 @@ components:
           description: The step's position in the team's list, starting at 1.
         when:
           type: string
-          enum: [waiting, no_acceptance, no_first_reply, no_reply]
+          x-extensible-enum: [waiting, no_acceptance, no_first_reply, no_reply]
           description: The condition that triggers the step.
         do:
           type: string
-          enum: [next, team, supervisors, priority, agent]
+          x-extensible-enum: [next, team, supervisors, priority, agent]
           description: The step's action.
         at:
           type: string
@@ -46919,7 +46413,7 @@ components:
           description: The cluster address, as `host:port`.
         role:
           type: string
-          enum: [voter, nonvoter]
+          x-extensible-enum: [voter, nonvoter]
           description: '`voter` or `nonvoter`.'
         leader:
           type: boolean
@@ -46979,7 +46473,7 @@ components:
         pace:
           type: string
           nullable: true
-          enum: [keeps_up, catches_up, stuck, null]
+          x-extensible-enum: [keeps_up, catches_up, stuck]
           description: '`keeps_up`: the replication lag is at most 5 seconds. `catches_up`: the node is behind and gaining. `stuck`: it is behind and has not gained for 30 seconds; see `reason`. Null if the node does not respond or no leader reports on it.'
         lag_bytes:
           type: integer
@@ -47075,11 +46569,11 @@ components:
           description: The node's memory use. Omitted if its limit is unknown or not reported.
         if_lost:
           type: string
-          enum: [nothing, goes_on, new_leader, standstill]
+          x-extensible-enum: [nothing, goes_on, new_leader, standstill]
           description: 'The impact if the node failed now. `nothing`: it is not a voter. `goes_on`: the cluster continues. `new_leader`: the cluster continues after an election. `standstill`: quorum is lost until a node returns.'
         if_removed:
           type: string
-          enum: [nothing, spare, no_spare, refused]
+          x-extensible-enum: [nothing, spare, no_spare, refused]
           description: 'The impact of removing the node permanently. `nothing`: it is not a voter. `spare`: the cluster could still tolerate a failure. `no_spare`: it could not. `refused`: too few voters would remain.'
     NodeChange:
       type: object
@@ -47214,7 +46708,7 @@ components:
           type: string
         kind:
           type: string
-          enum: [assigned, reassigned, unassigned, message_received, followed_message, waiting, held, offered, escalated, rule, new_work, service_level_breached, paused]
+          x-extensible-enum: [assigned, reassigned, unassigned, message_received, followed_message, waiting, held, offered, escalated, rule, new_work, service_level_breached, paused]
           description: The kind of notification.
         channels:
           type: array
@@ -47358,7 +46852,7 @@ components:
           type: string
         kind:
           type: string
-          enum: [assigned, reassigned, unassigned, message_received, followed_message, waiting, held, offered, escalated, rule, new_work, service_level_breached, paused]
+          x-extensible-enum: [assigned, reassigned, unassigned, message_received, followed_message, waiting, held, offered, escalated, rule, new_work, service_level_breached, paused]
           description: The kind of notification.
         at:
           type: string
@@ -47509,10 +47003,10 @@ components:
           description: The contact's id.
         direction:
           type: string
-          enum: [inbound, outbound]
+          x-extensible-enum: [inbound, outbound]
         status:
           type: string
-          enum: [open, closed, pending, snoozed]
+          x-extensible-enum: [open, closed, pending, snoozed]
         team:
           type: string
           nullable: true
@@ -47564,7 +47058,7 @@ components:
           description: The ids of the agents who follow the contact.
         kind:
           type: string
-          enum: [conversation, lead]
+          x-extensible-enum: [conversation, lead]
           description: '`conversation` or `lead`. A lead has no messages and exists to find an owner for its contact.'
         keep_open:
           type: boolean
@@ -47677,20 +47171,20 @@ components:
           nullable: true
         event:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, checkpoint.key_changed, checkpoint.signed]
+          x-extensible-enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, checkpoint.key_changed, checkpoint.signed]
           description: The type of event.
         trigger:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, checkpoint.key_changed, checkpoint.signed]
+          x-extensible-enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, checkpoint.key_changed, checkpoint.signed]
           description: What triggered the decision.
         kind:
           type: string
-          enum: [rotation, least_open, owner, last_assignee, default_assignee, rule, fallback, offer, claim, manual, transfer, requeue, escalation, unassign, waiting, undo, bot, writer, deputy, account_owner]
+          x-extensible-enum: [rotation, least_open, owner, last_assignee, default_assignee, rule, fallback, offer, claim, manual, transfer, requeue, escalation, unassign, waiting, undo, bot, writer, deputy, account_owner]
           description: How the decision was made.
         reason:
           type: string
           nullable: true
-          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended, external_assignee, no_account, null]
+          x-extensible-enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended]
           description: Why the conversation was not assigned.
         said:
           type: string
@@ -47774,7 +47268,7 @@ components:
           type: array
           items:
             type: string
-            enum: [assignee_absent, owner_absent, owner_no_access, last_assignee_absent, turn_refunded, returned, over_capacity, bot_absent, rule_gave_nobody, skip_in_vain, answered, reopened_it, writer_absent, deputy_instead, shared_ring, ticket_reopened, ownership_lost, became_owner, account_owner_skipped, owner_excluded, turn_credited, fewest_given, not_in_total, claim_uses_quota, not_reopened, from_backlog]
+            x-extensible-enum: [assignee_absent, owner_absent, owner_no_access, last_assignee_absent, turn_refunded, returned, over_capacity, bot_absent, rule_gave_nobody, skip_in_vain, answered, reopened_it, writer_absent, deputy_instead, shared_ring, ticket_reopened, ownership_lost, became_owner, account_owner_skipped, owner_excluded, turn_credited, fewest_given, not_in_total, claim_uses_quota, not_reopened, from_backlog]
           description: Additional facts about the decision.
         explanation:
           type: string
@@ -47788,7 +47282,7 @@ components:
       properties:
         to:
           type: string
-          enum: [wait, team_inbox, agent, team]
+          x-extensible-enum: [wait, team_inbox, agent, team]
           description: 'What happens to the conversation: it waits in the queue, appears in the team inbox, or goes to a specific agent or another team.'
         agent:
           type: string
@@ -47847,7 +47341,7 @@ components:
           description: The id of the decision that made the offer, which shows whose turn it was and who was skipped.
         state:
           type: string
-          enum: [open, accepted, declined, timed_out, withdrawn]
+          x-extensible-enum: [open, accepted, declined, timed_out, withdrawn]
           description: The offer's state.
         ended_at:
           type: string
@@ -47871,7 +47365,7 @@ components:
       properties:
         status:
           type: string
-          enum: [unavailable, available, away, in_break]
+          x-extensible-enum: [unavailable, available, away, in_break]
         reason:
           type: string
           nullable: true
@@ -47937,7 +47431,7 @@ components:
       properties:
         status:
           type: string
-          enum: [unavailable, available, away, in_break]
+          x-extensible-enum: [unavailable, available, away, in_break]
         reason:
           type: string
           nullable: true
@@ -48056,7 +47550,7 @@ components:
           description: With `merged`, the id of the surviving contact.
         outcome:
           type: string
-          enum: [committed, rejected, unknown]
+          x-extensible-enum: [committed, rejected, unknown]
           description: '`rejected`: the request was not and will not be applied. `unknown`: it may have been applied, or still may be.'
         key:
           type: string
@@ -48239,7 +47733,7 @@ components:
       properties:
         "on":
           type: string
-          enum: [conversation_opened, first_inbound_message, reply_to_outbound, conversation_closed, conversation_reopened, tag_applied, tag_removed, field_changed, contact_qualified, form_submitted, no_reply, customer_silent, rule, presence_changed, schedule_opened, schedule_closed, shift_ended]
+          x-extensible-enum: [conversation_opened, first_inbound_message, reply_to_outbound, conversation_closed, conversation_reopened, tag_applied, tag_removed, field_changed, contact_qualified, form_submitted, no_reply, customer_silent, rule, presence_changed, schedule_opened, schedule_closed, shift_ended]
           description: The event that starts the rule, such as `conversation_opened`.
         inbox:
           type: string
@@ -48353,7 +47847,7 @@ components:
           description: The id of the decision that made the offer, which shows whose turn it was and who was skipped.
         state:
           type: string
-          enum: [open, accepted, declined, timed_out, withdrawn]
+          x-extensible-enum: [open, accepted, declined, timed_out, withdrawn]
           description: The offer's state.
         ended_at:
           type: string
@@ -48526,12 +48020,8 @@ components:
           description: For an outbound conversation, the team or inbox whose rotation receives the reply, even if the contact has an owner. If omitted, the conversation's inbox routes the reply.
         tags:
           type: array
-          maxItems: 32
           items:
             type: string
-            minLength: 1
-            maxLength: 64
-            pattern: ^[A-Za-z0-9+.:@_-]*$
           nullable: true
           x-omitempty: true
           description: The conversation's tags, at most 32, in the same format as ids.
@@ -48591,7 +48081,7 @@ components:
           description: The inbox, if the key is a message id.
         outcome:
           type: string
-          enum: [committed, rejected, pending]
+          x-extensible-enum: [committed, rejected, pending]
           description: The outcome. `pending` means that the responding node is still processing the request.
         status:
           type: integer
@@ -48637,7 +48127,7 @@ components:
       properties:
         noun:
           type: string
-          enum: [account, agent, connector, contact, conversation, group, inbox, rule, run, schedule, team, view]
+          x-extensible-enum: [account, agent, connector, contact, conversation, group, inbox, rule, run, schedule, team, view]
           description: The type of resource.
         id:
           type: string
@@ -48652,7 +48142,7 @@ components:
       properties:
         do:
           type: string
-          enum: [start_node, mend_node, make_room, add_nodes, resolve]
+          x-extensible-enum: [start_node, mend_node, make_room, add_nodes, resolve]
           description: '`start_node`: the node does not respond. `mend_node`: the node needs repair; see its `reason`. `make_room`: the node''s disk is nearly full. `add_nodes`: all nodes are healthy, but the cluster cannot tolerate a failure. `resolve`: the cluster has another problem, such as a pending promotion, a cloned node or a wrong time; see `says`.'
         node:
           type: string
@@ -48869,7 +48359,7 @@ components:
           description: The assignments that used no turn, by kind. Those to others count while the agent was a member of the team.
         list:
           type: string
-          enum: [missed, received, without_turn]
+          x-extensible-enum: [missed, received, without_turn]
           description: Which entries are listed.
         entries:
           type: array
@@ -48950,9 +48440,12 @@ components:
       properties:
         agent:
           type: string
+          nullable: true
+          x-released-not-null: true
+          description: The agent's id; null if `isolate_inboxes` hides the agent from you.
         reason:
           type: string
-          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account]
+          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended]
           description: The skip reason.
     PassedOverDecision:
       type: object
@@ -48968,7 +48461,7 @@ components:
           description: When the decision was made.
         reason:
           type: string
-          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account]
+          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended]
           description: The skip reason.
         conversation:
           type: string
@@ -49069,7 +48562,7 @@ components:
       properties:
         method:
           type: string
-          enum: [PUT, PATCH, POST, DELETE]
+          x-extensible-enum: [PUT, PATCH, POST, DELETE]
           description: The HTTP method.
         path:
           type: string
@@ -49095,7 +48588,7 @@ components:
       properties:
         state:
           type: string
-          enum: [starting, ok, failing, paused]
+          x-extensible-enum: [starting, ok, failing, paused]
           description: The result of the latest poll. `starting` means that there was none since the connector was last changed, and `paused` that outgoing requests are paused.
         reason:
           type: string
@@ -49192,7 +48685,7 @@ components:
       properties:
         status:
           type: string
-          enum: [unavailable, available, away, in_break]
+          x-extensible-enum: [unavailable, available, away, in_break]
         reason:
           type: string
           nullable: true
@@ -49256,7 +48749,7 @@ components:
       properties:
         status:
           type: string
-          enum: [unavailable, available, away, in_break]
+          x-extensible-enum: [unavailable, available, away, in_break]
         reason:
           type: string
           nullable: true
@@ -49299,7 +48792,7 @@ components:
           description: The id of the event that began the period.
         status:
           type: string
-          enum: [unavailable, available, away, in_break]
+          x-extensible-enum: [unavailable, available, away, in_break]
         reason:
           type: string
           nullable: true
@@ -49486,12 +48979,8 @@ components:
           description: For an outbound conversation, the team or inbox whose rotation receives the reply, even if the contact has an owner. If omitted, the conversation's inbox routes the reply.
         tags:
           type: array
-          maxItems: 32
           items:
             type: string
-            minLength: 1
-            maxLength: 64
-            pattern: ^[A-Za-z0-9+.:@_-]*$
           nullable: true
           x-omitempty: true
           description: The conversation's tags, at most 32, in the same format as ids.
@@ -49506,19 +48995,6 @@ components:
           description: The subject of the customer's message, as a string of plain text. If the inbox has `previews` on, its beginning is kept. Otherwise it is ignored, with a warning.
         text:
           description: The text of the customer's message, as a string of plain text. If the inbox has `previews` on, its beginning is kept. Otherwise it is ignored, with a warning.
-    PreviousName:
-      type: object
-      description: The host of an earlier public URL.
-      required: [name, last_delivery_at]
-      properties:
-        name:
-          type: string
-          description: The host name.
-        last_delivery_at:
-          type: string
-          format: date-time
-          nullable: true
-          description: When a form or another delivery last arrived under the name, to within an hour; null if none has since the rename.
     PreviousWaiting:
       type: object
       description: The figures of the period before the requested one. If the requested period has not ended, this one is shortened to the same length.
@@ -49677,7 +49153,7 @@ components:
           description: With `merged`, the id of the surviving contact.
         outcome:
           type: string
-          enum: [committed, rejected, unknown]
+          x-extensible-enum: [committed, rejected, unknown]
           description: '`rejected`: the request was not and will not be applied. `unknown`: it may have been applied, or still may be.'
         key:
           type: string
@@ -49710,8 +49186,8 @@ components:
       properties:
         kind:
           type: string
-          enum: [access, account, agent, early_agent, language, limit, members, not, region, shift, skill]
-          description: '`agent`: customers wait for this agent. `early_agent`: the agent starts first. `language`, `region` and `skill`: the members at work lack it. `not`: the conversation excludes this agent. `access` and `members`: this inbox''s list leaves them out. `shift`: they are not on shift in this schedule. `limit`: the agent has reached their own capacity. `account`: they have no account in this connector''s ticket system, or the ticket is missing there.'
+          x-extensible-enum: [access, agent, early_agent, language, limit, members, not, region, shift, skill]
+          description: '`agent`: customers wait for this agent. `early_agent`: the agent starts first. `language`, `region` and `skill`: the members at work lack it. `not`: the conversation excludes this agent. `access` and `members`: this inbox''s list leaves them out. `shift`: they are not on shift in this schedule. `limit`: the agent has reached their own capacity.'
         id:
           type: string
           description: The id of the agent, inbox or schedule, or the required value.
@@ -49725,7 +49201,7 @@ components:
       properties:
         action:
           type: string
-          enum: [agent, agent_skills, agents, cluster, connector, customers, inbox_access, inbox_capacity, inbox_hours, inbox_members, schedule, service_level, setting, supervisors, team_capacity, webhook, worked_elsewhere]
+          x-extensible-enum: [agent, agent_skills, agents, cluster, connector, customers, inbox_access, inbox_capacity, inbox_hours, inbox_members, schedule, service_level, setting, supervisors, team_capacity, webhook, worked_elsewhere]
           description: What to open.
         id:
           type: string
@@ -49743,7 +49219,7 @@ components:
       properties:
         kind:
           type: string
-          enum: [team, inbox, connector, webhook, cluster, node]
+          x-extensible-enum: [team, inbox, connector, webhook, cluster, node]
           description: The kind of resource.
         id:
           type: string
@@ -49789,50 +49265,6 @@ components:
           items:
             type: string
           description: The allowed origins that the responding node does not call, because its proxy hides their addresses; see `proxy_blocks_private`.
-    PublicSetup:
-      type: object
-      description: What `rondo init --url` has set up, for another node to follow.
-      required: [url, port, uses_api_port, redirect_port, path_prefix, floating_address, own_certificate, acme_accept_terms, acme_directory, acme_ca, acme_email, backup, default_backup_dir]
-      properties:
-        url:
-          type: string
-          description: The cluster's public URL.
-        port:
-          type: string
-          description: The port that serves the public URL.
-        uses_api_port:
-          type: boolean
-          description: Whether that is the port of `http.listen`.
-        redirect_port:
-          type: string
-          description: The port that redirects to HTTPS, if any.
-        path_prefix:
-          type: string
-          description: The setting `http.path_prefix`.
-        floating_address:
-          type: string
-          description: The setting `public.floating_address`.
-        own_certificate:
-          type: boolean
-          description: Whether each node needs the operator's certificate files.
-        acme_accept_terms:
-          type: boolean
-          description: The setting `public.acme_accept_terms`.
-        acme_directory:
-          type: string
-          description: The setting `public.acme_directory`.
-        acme_ca:
-          type: string
-          description: The content of the file `public.acme_ca`.
-        acme_email:
-          type: string
-          description: The setting `public.acme_email`.
-        backup:
-          type: string
-          description: The settings of the section `[backup]`, in TOML.
-        default_backup_dir:
-          type: boolean
-          description: Whether the node's default directory is a further destination.
     PublicURL:
       type: object
       description: The URL at which people and providers reach the cluster.
@@ -49847,11 +49279,6 @@ components:
           format: int64
           minimum: 0
           description: Increases with every change to this resource.
-        previous_names:
-          type: array
-          items:
-            $ref: '#/components/schemas/PreviousName'
-          description: The hosts of earlier URLs, which the nodes serve until you retire them. Omitted if there are none.
     PurgeNote:
       type: object
       description: 'The point in the Raft log that a purge covers: it removes from a disk everything that had been erased, or had expired, by then.'
@@ -51055,7 +50482,7 @@ components:
           type: boolean
           nullable: true
           x-omitempty: true
-          description: Whether `assignment.changed`, `owner.changed` and placeholders have the names and addresses of the agents and the contact. Setting it needs the permission `contacts.read`. The default is false.
+          description: Whether `assignment.changed`, `owner.changed` and placeholders have the names and addresses of the agents and the contact, and the conversation's attributes. Setting it needs the permission `contacts.read`. The default is false.
         header_name:
           type: string
           nullable: true
@@ -51137,7 +50564,7 @@ components:
           description: The length of the sliding window, up to 31 days; 0 for a quota.
         period:
           type: string
-          enum: [day, week, month]
+          x-extensible-enum: [day, week, month]
           description: The calendar period of a quota. Omitted for a sliding window.
         agents:
           type: object
@@ -51279,9 +50706,7 @@ components:
         id:
           type: string
           minLength: 1
-          maxLength: 128
-          pattern: ^[A-Za-z0-9+.:@_-]*$
-          description: 'The channel''s id of the message, at most 128 bytes. It serves as the idempotency key: a redelivered message changes nothing and gets the original decision.'
+          description: 'The channel''s id of the message, in any format. An id with other characters than letters, digits and `. _ : @ + -`, or with more than 128 bytes, is stored in a shorter spelling that ends in a digest. It serves as the idempotency key: a redelivered message changes nothing and gets the original decision.'
         direction:
           type: string
           enum: [inbound, outbound, null]
@@ -51315,22 +50740,18 @@ components:
           description: Whether the message was machine-generated, such as an out-of-office reply, a receipt or a bounce. An automatic message is recorded, but never opens, wakes or reopens a conversation, does not count as a reply, and needs none.
         tags:
           type: array
-          maxItems: 32
           items:
             type: string
-            minLength: 1
-            maxLength: 64
-            pattern: ^[A-Za-z0-9+.:@_-]*$
           nullable: true
           x-omitempty: true
-          description: Tags to add to the conversation, at most 32, in the same format as ids.
+          description: 'Tags to add to the conversation, which can have at most 32. They are stored in the format of an id: `Key account` becomes `Key-account`.'
         requires:
           type: object
           allOf:
             - $ref: '#/components/schemas/NullableRequirement'
           nullable: true
           x-omitempty: true
-          description: The language, region and skill that the assignee must have, if this message opens a conversation. An existing conversation keeps its own requirements.
+          description: The language, region and skill that the assignee must have, if this message opens a conversation. An existing conversation keeps its own requirements, and the response has a warning.
         attributes:
           type: object
           maxProperties: 32
@@ -51415,7 +50836,7 @@ components:
       properties:
         kind:
           type: string
-          enum: [rule, team_fallback, team_escalation, team_supervisor, inbox_default_assignee, inbox_bot, agent_deputy, token, created_token, created_webhook]
+          x-extensible-enum: [rule, team_fallback, team_escalation, team_supervisor, inbox_default_assignee, inbox_bot, agent_deputy, token, created_token, created_webhook]
           description: The setting. It determines the kind of resource that `id` names.
         id:
           type: string
@@ -51620,7 +51041,7 @@ components:
         via:
           type: string
           nullable: true
-          enum: [provider, template, email, sms, phone, whatsapp, null]
+          x-extensible-enum: [provider, template, email, sms, phone, whatsapp]
           description: The kind of link.
         reported:
           type: boolean
@@ -51667,6 +51088,21 @@ components:
           nullable: true
           x-omitempty: true
           description: The reason, shown in the event history. At most 200 characters. Do not include personal data about the customer.
+        requires:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/NullableRequirement'
+          nullable: true
+          x-omitempty: true
+          description: Replaces the conversation's whole requirement before it is routed. `{}` removes the requirement. If omitted, it is unchanged.
+        attributes:
+          type: object
+          maxProperties: 32
+          additionalProperties:
+            type: string
+          nullable: true
+          x-omitempty: true
+          description: Custom attributes to set before the conversation is routed. An empty value removes an attribute, and those that you omit are kept. A conversation has at most 32.
     RequiredSkill:
       type: object
       description: A required skill.
@@ -51803,7 +51239,7 @@ components:
       properties:
         reason:
           type: string
-          enum: [too_old, unknown]
+          x-extensible-enum: [too_old, unknown]
           description: '`too_old`: the events are no longer retained. `unknown`: the cluster has never reached the requested position, or has lost it in a restore or recovery.'
         after:
           type: string
@@ -51975,7 +51411,7 @@ components:
         reason:
           type: string
           nullable: true
-          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account, null]
+          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended]
           description: The skip reason, if the agent is not eligible.
         ahead:
           type: integer
@@ -52022,15 +51458,15 @@ components:
           type: string
         strategy:
           type: string
-          enum: [round_robin, least_open, weighted, fewest_given]
+          x-extensible-enum: [round_robin, least_open, weighted, fewest_given]
           description: How the next agent is chosen.
         order:
           type: string
-          enum: [name, list, least_recently_assigned]
+          x-extensible-enum: [name, list, least_recently_assigned]
           description: How the ring is ordered.
         per:
           type: string
-          enum: [team, inbox]
+          x-extensible-enum: [team, inbox]
           description: Whether there is one ring per team or per inbox.
         order_stale:
           type: boolean
@@ -52087,19 +51523,19 @@ components:
       properties:
         strategy:
           type: string
-          enum: [round_robin, least_open, weighted, fewest_given]
+          x-extensible-enum: [round_robin, least_open, weighted, fewest_given]
           description: How the next agent is chosen.
         order:
           type: string
-          enum: [name, list, least_recently_assigned]
+          x-extensible-enum: [name, list, least_recently_assigned]
           description: Whether the ring is ordered by name or by the member list.
         on_return:
           type: string
-          enum: [wait_turn, next]
+          x-extensible-enum: [wait_turn, next]
           description: 'What a returning member gets. `wait_turn`: their normal turn. `next`: the next conversation they are eligible for, once.'
         least_open_by:
           type: string
-          enum: [overall, team, inbox]
+          x-extensible-enum: [overall, team, inbox]
           description: 'Which open conversations count for `least_open`: all the agent''s (`overall`), those in this `team`, or those in the conversation''s `inbox`.'
         respect_capacity:
           type: boolean
@@ -52111,11 +51547,11 @@ components:
           description: Conversations with any of these tags are left for manual assignment.
         assign_to:
           type: string
-          enum: [available, not_away, anyone]
+          x-extensible-enum: [available, not_away, anyone]
           description: Which presence statuses are eligible for a turn.
         per:
           type: string
-          enum: [team, inbox]
+          x-extensible-enum: [team, inbox]
           description: Whether there is one ring per team or per inbox.
         fallback:
           $ref: '#/components/schemas/FallbackSettings'
@@ -52147,7 +51583,7 @@ components:
           description: After how many expired offers in a row an agent is set to away. 0 means never, and events omit it.
         period:
           type: string
-          enum: [day, week, month]
+          x-extensible-enum: [day, week, month]
           description: The calendar period over which `fewest_given` evens out totals.
         count_manual:
           type: boolean
@@ -52316,11 +51752,11 @@ components:
       properties:
         status:
           type: string
-          enum: [open, closed, pending, snoozed]
+          x-extensible-enum: [open, closed, pending, snoozed]
           description: The conversation's status.
         state:
           type: string
-          enum: [assigned, waiting, held, manual, outbound, offered, external]
+          x-extensible-enum: [assigned, waiting, held, manual, outbound, offered]
           description: The conversation's assignment state.
         priority:
           type: integer
@@ -52361,9 +51797,6 @@ components:
         form_inbox:
           type: string
           description: For a lead without an inbox, the inbox of its first form, whose access list applies.
-        ticket:
-          type: boolean
-          description: Whether it is a ticket of a ticket system, for which members can be skipped as `no_account`.
     Rule:
       type: object
       description: A rule, with its draft and its published version.
@@ -52380,7 +51813,7 @@ components:
           description: The position in the evaluation order. Lower places are evaluated first.
         state:
           type: string
-          enum: [draft, published, paused]
+          x-extensible-enum: [draft, published, paused]
           description: '`draft`, `published` or `paused`.'
         edition:
           type: integer
@@ -52409,7 +51842,7 @@ components:
           description: The steps, in order.
         office_hours:
           type: string
-          enum: [respect, ignore]
+          x-extensible-enum: [respect, ignore]
           description: Whether the rule applies the office hours of the inbox. Omitted if that was never chosen, which works like `ignore`.
         live:
           type: object
@@ -52484,7 +51917,7 @@ components:
           description: The steps, in order.
         office_hours:
           type: string
-          enum: [respect, ignore]
+          x-extensible-enum: [respect, ignore]
           description: Whether the rule applies the office hours of the inbox. Omitted if that was never chosen, which works like `ignore`.
       nullable: true
     RuleField:
@@ -52496,7 +51929,7 @@ components:
           type: string
         type:
           type: string
-          enum: [text, set, number, yes_no]
+          x-extensible-enum: [text, set, number, yes_no]
           description: The type of its values. `set` is a list of strings, and `yes_no` is a boolean.
         of:
           type: string
@@ -52679,6 +52112,33 @@ components:
           pattern: ^[A-Za-z0-9+.:@_-]*$
           description: The id of the rule to start. It must be published, and its trigger must be `rule`.
       nullable: true
+    RuleStepRequest:
+      type: object
+      description: The body that a rule's webhook step sends. It contains ids and no personal data.
+      required: [rule, run, conversation, contact, try, at]
+      properties:
+        rule:
+          type: string
+          description: The id of the rule.
+        run:
+          type: string
+          description: The id of the run.
+        conversation:
+          type: string
+          nullable: true
+          description: The id of the run's conversation, if it has one.
+        contact:
+          type: string
+          nullable: true
+          description: The id of the run's contact, if it has one.
+        try:
+          type: integer
+          minimum: 0
+          maximum: 255
+          description: The number of the attempt.
+        at:
+          type: string
+          description: The start of the attempt, in cluster time.
     RuleTrial:
       type: object
       description: The input of a rule test.
@@ -52714,7 +52174,7 @@ components:
           description: The rule's id.
         state:
           type: string
-          enum: [draft, published, paused]
+          x-extensible-enum: [draft, published, paused]
           description: The rule's state.
         index:
           type: integer
@@ -52772,7 +52232,7 @@ components:
         because:
           type: string
           nullable: true
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, checkpoint.key_changed, checkpoint.signed, null]
+          x-extensible-enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, checkpoint.key_changed, checkpoint.signed]
           description: The id of the event that triggered the run.
         actor:
           type: string
@@ -52780,7 +52240,7 @@ components:
           description: The actor who triggered the run.
         waits_for:
           type: string
-          enum: [time, schedule_opened, schedule_closed, assignment, webhook]
+          x-extensible-enum: [time, schedule_opened, schedule_closed, assignment, webhook]
           description: What ends the wait.
         until:
           type: string
@@ -52819,7 +52279,7 @@ components:
           description: The run's id.
         outcome:
           type: string
-          enum: [ended]
+          x-extensible-enum: [ended]
           description: Always `ended`.
     RunPage:
       type: object
@@ -53642,7 +53102,7 @@ components:
           description: The end of the period, in RFC 3339.
         start:
           type: string
-          enum: [history, backup, log]
+          x-extensible-enum: [history, backup, log]
           description: Where the state at the start of the period came from.
         within_seconds:
           type: integer
@@ -53652,7 +53112,7 @@ components:
           $ref: '#/components/schemas/SimulationFidelity'
         verdict:
           type: string
-          enum: [none, better, worse, same, mixed, depends]
+          x-extensible-enum: [none, better, worse, same, mixed, depends]
           description: Whether customers wait less with the draft than in the unchanged simulation.
         columns:
           $ref: '#/components/schemas/SimulationColumns'
@@ -54208,7 +53668,7 @@ components:
           description: When the event happened, in cluster time.
         event:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, checkpoint.key_changed, checkpoint.signed]
+          x-extensible-enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, checkpoint.key_changed, checkpoint.signed]
           description: The event type, as in `/v1/events`.
         actor:
           type: string
@@ -54395,14 +53855,14 @@ components:
           allOf:
             - $ref: '#/components/schemas/NullableDecision'
           nullable: true
-          description: The decision that was made immediately; null if there is none.
+          description: The immediate decision about the lead; null if there is none.
         blocked:
           type: boolean
           description: Whether the contact is blocked, in which case nothing changed and no one was notified.
         lead:
           type: string
           nullable: true
-          description: The id of the contact's lead. Null if the contact is blocked, a rule is still waiting, or you cannot see the lead.
+          description: The id of the submission's lead. Null if the contact is blocked, a rule is still waiting, or you cannot see the lead.
     TagStep:
       type: object
       description: Adds or removes a tag.
@@ -54417,7 +53877,7 @@ components:
           description: The tag.
         of:
           type: string
-          enum: [conversation, contact, null]
+          x-extensible-enum: [conversation, contact]
           nullable: true
           x-omitempty: true
           description: Whether the step applies to the `conversation` or the `contact`. The default is the conversation, or the contact if the run has no conversation.
@@ -54438,7 +53898,7 @@ components:
           description: The actor who took it.
         event:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, checkpoint.key_changed, checkpoint.signed]
+          x-extensible-enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, checkpoint.key_changed, checkpoint.signed]
           description: The event type.
         assignee:
           type: string
@@ -54499,7 +53959,7 @@ components:
           description: Increases with every change to this resource.
         when_away:
           type: string
-          enum: [keep, next_message, at_once]
+          x-extensible-enum: [keep, next_message, at_once]
           description: What happens to the open conversations of a member who goes away.
         dwell_seconds:
           type: integer
@@ -54653,7 +54113,7 @@ components:
           type: array
           items:
             type: string
-            enum: [unstaffed, overdue, long_wait, below_target]
+            x-extensible-enum: [unstaffed, overdue, long_wait, below_target]
           description: 'Why the team needs attention, most serious first. `unstaffed`: customers are waiting and no member is available. `overdue`: a customer is unanswered after the deadline. `long_wait`: a customer has waited for longer than `alert_after_seconds`. `below_target`: today''s service level is below the target. `GET /v1/reports/problems` covers more, and respects working hours.'
         full_inboxes:
           type: array
@@ -54829,7 +54289,7 @@ components:
           $ref: '#/components/schemas/RotationSettings'
         when_away:
           type: string
-          enum: [keep, next_message, at_once]
+          x-extensible-enum: [keep, next_message, at_once]
           description: What happens to the open conversations of a member who goes away.
         dwell_seconds:
           type: integer
@@ -55046,7 +54506,7 @@ components:
           description: The customer's email address, name or id.
         group:
           type: string
-          description: The values that `only_inboxes` maps.
+          description: The value that `only_inboxes` maps.
         created_at:
           type: string
           format: date-time
@@ -55057,14 +54517,6 @@ components:
           format: date-time
           nullable: true
           description: When the ticket last changed, by the same clock.
-        attributes:
-          type: object
-          additionalProperties:
-            type: string
-          description: The description's named attributes, which rules can read.
-        assignee_name:
-          type: string
-          description: The assignee's name, which `team_group` also matches.
     TicketReading:
       type: object
       description: What a test read from a ticket system.
@@ -55083,7 +54535,7 @@ components:
         matched_agents:
           type: integer
           format: int64
-          description: The number of the system's users who match an agent.
+          description: The number of the system's users who have an agent's email address.
     Token:
       type: object
       description: An API token.
@@ -55147,6 +54599,11 @@ components:
           type: string
           nullable: true
           description: The actor who created the token; null if an earlier release did not record it.
+        warnings:
+          type: array
+          items:
+            $ref: '#/components/schemas/Warning'
+          description: Warnings about the request. Omitted if there are none.
     TokenPage:
       type: object
       description: One page of a list.
@@ -55260,7 +54717,7 @@ components:
       properties:
         kind:
           type: string
-          enum: [message, answer, assignment, status, availability, unknown, submission, address]
+          x-extensible-enum: [message, answer, assignment, status, availability, unknown, submission, address]
           description: The kind of event. `answer` is an agent's reply; `assignment`, `status` and `availability` are help desk updates.
         type:
           type: string
@@ -55344,7 +54801,7 @@ components:
           description: Whether the caller has lost access to inboxes or teams while the stream was open. Reload all data.
     TransferConversation:
       type: object
-      description: Transfers a conversation to a team. An assignee who is a member of that team and has capacity there keeps it, unless `reassign` is set. Otherwise the team's rotation assigns it, using a turn, or it waits to be claimed if the team has no automatic assignment. Later requeues return it to this team.
+      description: Transfers a conversation to a team. An assignee who is a member of that team and has capacity there keeps it, unless `reassign` is set or they do not meet a new `requires`. Otherwise the team's rotation assigns it, using a turn, or it waits to be claimed if the team has no automatic assignment. Later requeues return it to this team.
       additionalProperties: false
       required: [team]
       properties:
@@ -55390,6 +54847,21 @@ components:
           nullable: true
           x-omitempty: true
           description: Take the conversation from its assignee even if they are a member of the team, or if it is already in that team. The rotation returns it to them only if no other member is eligible. A bot keeps a pending conversation.
+        requires:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/NullableRequirement'
+          nullable: true
+          x-omitempty: true
+          description: Replaces the conversation's whole requirement before it is routed. `{}` removes the requirement. If omitted, it is unchanged.
+        attributes:
+          type: object
+          maxProperties: 32
+          additionalProperties:
+            type: string
+          nullable: true
+          x-omitempty: true
+          description: Custom attributes to set before the conversation is routed. An empty value removes an attribute, and those that you omit are kept. A conversation has at most 32.
     TransferLeadership:
       type: object
       description: The target of a leadership transfer.
@@ -55458,7 +54930,7 @@ components:
       properties:
         "on":
           type: string
-          enum: [conversation_opened, first_inbound_message, reply_to_outbound, conversation_closed, conversation_reopened, tag_applied, tag_removed, field_changed, contact_qualified, form_submitted, no_reply, customer_silent, rule, presence_changed, schedule_opened, schedule_closed, shift_ended]
+          x-extensible-enum: [conversation_opened, first_inbound_message, reply_to_outbound, conversation_closed, conversation_reopened, tag_applied, tag_removed, field_changed, contact_qualified, form_submitted, no_reply, customer_silent, rule, presence_changed, schedule_opened, schedule_closed, shift_ended]
           description: The event that starts the rule, such as `conversation_opened`.
         inbox:
           type: string
@@ -55601,7 +55073,7 @@ components:
           description: The agent's id.
         kind:
           type: string
-          enum: [credit, skip, credit_cancelled, skip_cancelled]
+          x-extensible-enum: [credit, skip, credit_cancelled, skip_cancelled]
           description: Whether turns were credited or skipped, or pending ones were cancelled.
         turns:
           type: integer
@@ -55633,7 +55105,7 @@ components:
         reason:
           type: string
           nullable: true
-          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account, null]
+          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended]
           description: 'For a skip: the agent''s skip reason.'
         excluded:
           type: boolean
@@ -55646,7 +55118,7 @@ components:
         kind:
           type: string
           nullable: true
-          enum: [rotation, least_open, owner, last_assignee, default_assignee, rule, fallback, offer, claim, manual, transfer, requeue, escalation, unassign, waiting, undo, bot, writer, deputy, account_owner, null]
+          x-extensible-enum: [rotation, least_open, owner, last_assignee, default_assignee, rule, fallback, offer, claim, manual, transfer, requeue, escalation, unassign, waiting, undo, bot, writer, deputy, account_owner]
           description: 'For an assignment without a turn: how the decision was made.'
         assignee:
           type: string
@@ -56160,7 +55632,7 @@ components:
           description: Only events of this team are sent; null for no team filter.
         content_type:
           type: string
-          enum: [application/cloudevents+json, application/json]
+          x-extensible-enum: [application/cloudevents+json, application/json]
           description: The content type of the requests.
         include_details:
           type: boolean
@@ -56349,7 +55821,7 @@ components:
           type: boolean
           nullable: true
           x-omitempty: true
-          description: Whether `assignment.changed`, `owner.changed` and placeholders have the names and addresses of the agents and the contact. Setting it needs the permission `contacts.read`. The default is false.
+          description: Whether `assignment.changed`, `owner.changed` and placeholders have the names and addresses of the agents and the contact, and the conversation's attributes. Setting it needs the permission `contacts.read`. The default is false.
         header_name:
           type: string
           nullable: true
@@ -56549,7 +56021,7 @@ components:
           description: The webhook's id.
         trouble:
           type: string
-          enum: [gone, failing, late, missed, given_up]
+          x-extensible-enum: [gone, failing, late, missed, given_up]
           description: '`gone`: disabled because its server responded with 410. `failing`: disabled because deliveries failed for three days. `late`: deliveries have failed for more than ten minutes. `missed`: within the last day, events expired before they could be delivered. `given_up`: the webhook has dead letters; it can also be listed with another trouble.'
         since:
           type: string
@@ -56587,7 +56059,7 @@ components:
       properties:
         kind:
           type: string
-          enum: [rotation, least_open, owner, last_assignee, default_assignee, rule, fallback, offer, claim, manual, transfer, requeue, escalation, unassign, waiting, undo, bot, writer, deputy, account_owner]
+          x-extensible-enum: [rotation, least_open, owner, last_assignee, default_assignee, rule, fallback, offer, claim, manual, transfer, requeue, escalation, unassign, waiting, undo, bot, writer, deputy, account_owner]
           description: How the decisions were made.
         to_others:
           type: integer
@@ -56604,7 +56076,7 @@ components:
       properties:
         cause:
           type: string
-          enum: [ahead, as_owner, at_capacity, away, busier, by_hand, by_other_routes, credited, declined, drain_allowance, eligibility, excluded, in_break, incomplete_round, no_access, no_account, not_onboarded, off_shift, offered, other_inboxes, others_skipped, passed_on, rate_limited, refunded, requirement, returned, settling, skipping, suspended, unavailable, unexplained, withdrawn_offers, wrap_up]
+          x-extensible-enum: [ahead, as_owner, at_capacity, away, busier, by_hand, by_other_routes, credited, declined, drain_allowance, eligibility, excluded, in_break, incomplete_round, no_access, not_onboarded, off_shift, offered, other_inboxes, others_skipped, passed_on, rate_limited, refunded, requirement, returned, settling, skipping, suspended, unavailable, unexplained, withdrawn_offers, wrap_up]
           description: A field of `work`, a skip reason, or a cause of `gains`.
         size:
           type: integer
@@ -56714,14 +56186,7 @@ components:
           type: string
           nullable: true
           x-omitempty: true
-          description: The id of a contact. If that contact was erased, the line is skipped with the status 204. `rondo recover` sets it on lost requests. Such a line is also skipped, as a replay without a body, if its message or form has already arrived.
-        outcome:
-          type: object
-          allOf:
-            - $ref: '#/components/schemas/LostOutcome'
-          nullable: true
-          x-omitempty: true
-          description: What had become of a lost message, form or new conversation. `rondo recover` sets it. It requires `access.write`.
+          description: The id of a contact. If that contact was erased, the line is skipped with the status 204. `rondo recover` sets it on lost requests.
     httpapi.joinBody:
       type: object
       description: A machine's request to become a node.

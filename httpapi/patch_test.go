@@ -4,10 +4,11 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"math"
 	"net/http"
-	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
@@ -71,12 +72,13 @@ func parseAgent(t *testing.T, body string) render.AgentView {
 // TestPatchRetriesAfterConflict checks that both the concurrent change and the patch take effect.
 func TestPatchRetriesAfterConflict(t *testing.T) {
 	r, h := newConcurrentWriter(t)
-	r.times = rest.MaxAttempts - 1
+	const conflicts = 20
+	r.times = conflicts
 	got := doRequest(h, "PATCH", "/v1/agents/a", `{"name":"Anna"}`, "Idempotency-Key", "k")
 	if got.status != http.StatusOK {
 		t.Fatal(got.status, got.body)
 	}
-	if a := parseAgent(t, got.body); a.Name != "Anna" || a.Email == nil || *a.Email != fmt.Sprint("a@", rest.MaxAttempts-1) {
+	if a := parseAgent(t, got.body); a.Name != "Anna" || a.Email == nil || *a.Email != fmt.Sprint("a@", conflicts) {
 		t.Errorf("%+v", a)
 	}
 	if r.times != 0 {
@@ -87,12 +89,14 @@ func TestPatchRetriesAfterConflict(t *testing.T) {
 	}
 }
 
-// TestPatchGivesUp checks that after too many conflicts the client gets an error, nothing has changed, and
+// TestPatchGivesUp checks that after conflicts until the deadline the client gets an error, nothing has changed, and
 // the idempotency key is still usable.
 func TestPatchGivesUp(t *testing.T) {
 	r, h := newConcurrentWriter(t)
-	r.times = rest.MaxAttempts
-	got := doRequest(h, "PATCH", "/v1/agents/a", `{"name":"Anna"}`, "Idempotency-Key", "k")
+	r.times = math.MaxInt
+	impatient := store.Must(New(Options{Cluster: r, Timeout: 100 * time.Millisecond}))
+	got := doRequest(impatient, "PATCH", "/v1/agents/a", `{"name":"Anna"}`, "Idempotency-Key", "k")
+	r.times = 0
 	var p struct{ Code string }
 	if err := json.Unmarshal([]byte(got.body), &p); err != nil || got.status != http.StatusServiceUnavailable || p.Code != string(store.Outdated) ||
 		got.header.Get("Retry-After") == "" || got.header.Get("Rondo-Outcome") != rest.OutcomeRejected {
@@ -108,26 +112,23 @@ func TestPatchGivesUp(t *testing.T) {
 
 // TestConcurrentPatches checks that no update is lost when many clients each change a different field.
 func TestConcurrentPatches(t *testing.T) {
-	_, h := newConcurrentWriter(t)
-	const people, changes = 4, 8
+	r, h := newConcurrentWriter(t)
+	before := r.Copy().Seq
+	const people, changes = 24, 4
 	var all sync.WaitGroup
 	for i := range people {
 		all.Go(func() {
 			for n := range changes {
-				for {
-					got := doRequest(h, "PATCH", "/v1/agents/a", fmt.Sprintf(`{"fields":{"f%d":"%d"}}`, i, n), "Idempotency-Key", fmt.Sprint("k", i, "-", n))
-					if got.status == http.StatusOK {
-						break
-					}
-					if got.status != http.StatusServiceUnavailable || !strings.Contains(got.body, string(store.Outdated)) {
-						t.Errorf("%d %s", got.status, got.body)
-						return
-					}
+				if got := doRequest(h, "PATCH", "/v1/agents/a", fmt.Sprintf(`{"fields":{"f%d":"%d"}}`, i, n)); got.status != http.StatusOK {
+					t.Errorf("%d %s", got.status, got.body)
 				}
 			}
 		})
 	}
 	all.Wait()
+	if got := r.Copy().Seq - before; got != people*changes {
+		t.Errorf("got %d proposals, want one for each of the %d patches", got, people*changes)
+	}
 	if a := parseAgent(t, doRequest(h, "GET", "/v1/agents/a", "").body); len(a.Fields) != people || a.Fields["f0"] != fmt.Sprint(changes-1) {
 		t.Errorf("%+v", a.Fields)
 	}

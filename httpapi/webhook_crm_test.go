@@ -86,7 +86,7 @@ func TestCRMCreatesAContactWhoseOwnerAFormKeeps(t *testing.T) {
 	c.expect("crm", report+`"agent":81}`, http.StatusNotFound)
 	c.expect("crm", report+`"agent":"north-boss","if_unknown":"create"}`, http.StatusUnprocessableEntity, "custom field crm")
 	c.expect("crm", report+`"agent":"","if_unknown":"create"}`, http.StatusBadRequest, "/agent")
-	c.expect("crm", report+`"agent":81,"if_unknown":"create"}`, http.StatusCreated, `"owner":"north-boss"`, "!addresses", "!known")
+	c.expect("crm", report+`"agent":81,"if_unknown":"create"}`, http.StatusCreated, `"owner":"north-boss"`, `"addresses":[]`, "!@")
 	c.expect("crm", report+`"crm_id":3051,"if_no_agent":"keep","if_unknown":"create"}`, http.StatusOK, `"owner":"north-boss"`)
 	c.mustSend("admin", `POST /v1/inboxes/north-inbox/forms {"form":"demo","from":{"address":"new@example.org"}}`)
 	c.expect("admin", "GET /v1/contacts?address=new@example.org", http.StatusOK, `"owner":"north-boss"`, `"crm_id":"3051"`)

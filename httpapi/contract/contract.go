@@ -41,6 +41,9 @@ func New(document string) (*Checker, error) {
 	}
 	doc.Servers = nil // tests use other ports
 	forbidUnknownFields(doc)
+	for _, schema := range doc.Components.Schemas {
+		closeEnums(schema)
+	}
 	router, err := gorillamux.NewRouter(doc)
 	if err != nil {
 		return nil, fmt.Errorf("build a router from the OpenAPI document: %w", err)
@@ -56,6 +59,22 @@ func forbidUnknownFields(doc *openapi3.T) {
 			no := false
 			s.Value.AdditionalProperties.Has = &no
 		}
+	}
+}
+
+// closeEnums does the same for the values of open enums.
+func closeEnums(ref *openapi3.SchemaRef) {
+	if ref == nil || ref.Ref != "" {
+		return
+	}
+	schema := ref.Value
+	if values, open := schema.Extensions["x-extensible-enum"].([]any); open {
+		schema.Enum = values
+	}
+	closeEnums(schema.Items)
+	closeEnums(schema.AdditionalProperties.Schema)
+	for _, property := range schema.Properties {
+		closeEnums(property)
 	}
 }
 
@@ -85,13 +104,22 @@ func (v *Violation) Unwrap() error { return v.Err }
 
 // Check returns a *Violation, or nil.
 func (c *Checker) Check(exchange Exchange) error {
-	if err := c.check(exchange); err != nil {
+	return newViolation(exchange, c.check(exchange, true))
+}
+
+// CheckResponse is like Check, but accepts any request.
+func (c *Checker) CheckResponse(exchange Exchange) error {
+	return newViolation(exchange, c.check(exchange, false))
+}
+
+func newViolation(exchange Exchange, err error) error {
+	if err != nil {
 		return &Violation{fmt.Sprintf("%s %s -> %d", exchange.Request.Method, exchange.Request.URL.RequestURI(), exchange.Status), err}
 	}
 	return nil
 }
 
-func (c *Checker) check(exchange Exchange) error {
+func (c *Checker) check(exchange Exchange, withRequest bool) error {
 	request := exchange.Request.Clone(context.Background())
 	if request.Method == http.MethodHead {
 		request.Method = http.MethodGet
@@ -107,6 +135,9 @@ func (c *Checker) check(exchange Exchange) error {
 	input.Options.WithCustomSchemaErrorFunc(formatSchemaError)
 	if err := c.checkResponse(input, exchange); err != nil {
 		return fmt.Errorf("response: %w; the body was %s", err, exchange.ResponseBody)
+	}
+	if !withRequest {
+		return nil
 	}
 	return c.checkRequest(input, exchange)
 }

@@ -56,6 +56,7 @@ type schema struct {
 	Nullable                  bool
 	Default                   string
 	Enum, Required            []string
+	OpenEnum                  []string `yaml:"x-extensible-enum"`
 	Items                     *schema
 	Properties                orderedMap[*schema]
 	AllOf                     []*schema `yaml:"allOf"`

@@ -44,7 +44,7 @@ func (l fieldLister) describeField(name string, s *schema, enclosing []*schema) 
 		Description: cmp.Or(s.Description, element.Description),
 		Default:     s.Default,
 		Nullable:    s.Nullable && !l.isRequest, // every optional field of a request accepts null
-		Values:      element.Enum,
+		Values:      slices.Concat(element.Enum, element.OpenEnum),
 		IsRecursive: slices.Contains(enclosing, element),
 	}
 	if !f.IsRecursive {

@@ -20,14 +20,14 @@ const (
 	userAgent = "rondo-webhook/1"
 )
 
-// A requestPayload is the request payload. It contains ids and no personal data.
-type requestPayload struct {
-	Rule         store.RuleID          `json:"rule"`
-	Run          string                `json:"run"`
-	Conversation *store.ConversationID `json:"conversation"`
-	Contact      *store.ContactID      `json:"contact"`
-	Try          uint8                 `json:"try"`
-	At           string                `json:"at"` // start of the attempt, by the cluster's clock
+// A RuleStepRequest is the body that a rule's webhook step sends. It contains ids and no personal data.
+type RuleStepRequest struct {
+	Rule         store.RuleID          `json:"rule"`         // The id of the rule.
+	Run          string                `json:"run"`          // The id of the run.
+	Conversation *store.ConversationID `json:"conversation"` // The id of the run's conversation, if it has one.
+	Contact      *store.ContactID      `json:"contact"`      // The id of the run's contact, if it has one.
+	Try          uint8                 `json:"try"`          // The number of the attempt.
+	At           string                `json:"at"`           // The start of the attempt, in cluster time.
 }
 
 // attempt makes one attempt and returns the command that records its result. The error never
@@ -62,7 +62,8 @@ func (c *Dispatcher) post(ctx context.Context, due store.DueWebhook) (status uin
 }
 
 func (c *Dispatcher) newRequest(ctx context.Context, due store.DueWebhook) (*http.Request, error) {
-	b := requestPayload{Rule: due.Rule, Run: strconv.FormatUint(uint64(due.Run), 10), Try: due.Try, At: time.UnixMilli(due.StartedMs).UTC().Format("2006-01-02T15:04:05.000Z")}
+	b := RuleStepRequest{Rule: due.Rule, Run: strconv.FormatUint(uint64(due.Run), 10), Try: due.Try}
+	b.At = time.UnixMilli(due.StartedMs).UTC().Format("2006-01-02T15:04:05.000Z")
 	if due.Conversation != "" {
 		b.Conversation = &due.Conversation
 	}

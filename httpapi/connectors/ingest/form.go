@@ -33,7 +33,7 @@ func (t Ingester) submitForm(ctx context.Context, c store.Connector, e connector
 	person := form.Details.Person()
 	command := fsm.SubmitForm{
 		Inbox:         inbox.ID,
-		ID:            clean.DistinctID("id", e.ID, store.MaxLongIDBytes),
+		ID:            clean.ChannelID(e.ID),
 		Form:          form.Name,
 		Answers:       form.Answers,
 		Shortened:     form.Shortened,

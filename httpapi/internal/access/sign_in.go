@@ -99,6 +99,8 @@ type invitationView struct {
 	URL        string `json:"url,omitempty"`         // The whole link. Omitted without `path`, or if the cluster has no public URL.
 	EmailedTo  string `json:"emailed_to,omitempty"`  // The address to which the link was sent, if it was.
 	EmailError string `json:"email_error,omitempty"` // Why the mail notifier did not send the link. The link is valid nevertheless.
+
+	Warnings []render.WarningView `json:"warnings,omitempty"` // Warnings about the request. Omitted if there are none.
 }
 
 var (
@@ -272,6 +274,7 @@ func inviteAgent(a *rest.API, c *rest.Request) (rest.Response, error) {
 		}
 		row, _ := d.State.Credentials.Get(agent.Handle)
 		view := invitationView{Agent: agent.ID, ExpiresAt: render.FormatTimestamp(row.LinkUntilMs)}
+		view.Warnings = d.WarnOfMissingSecret(made, "invite the agent again with a new key")
 		if made != "" && !d.Replayed {
 			view.Path = render.OrNull(rest.PasswordPage + "#" + made)
 			deliverInvitation(a, c, d.State, agent, &view)

@@ -74,6 +74,8 @@ type tokenView struct {
 
 	Permissions []string `json:"permissions"` // The permissions that the token has instead of a role. Empty if it has a role.
 	CreatedBy   *string  `json:"created_by"`  // The actor who created the token; null if an earlier release did not record it.
+
+	Warnings []render.WarningView `json:"warnings,omitempty"` // Warnings about the request. Omitted if there are none.
 }
 
 func (v tokenView) RevisionNumber() uint64 { return v.Revision }
@@ -134,6 +136,9 @@ func renderTokenWithSecret(d rest.Applied, made string, given bool) (tokenView, 
 	view, err := tokenResource.RenderChanged(d)
 	if given && !d.Replayed {
 		view.Secret = render.OrNull(made)
+	} else if given {
+		remedy := "get a new one with POST /v1/tokens/" + string(view.ID) + "/exchange"
+		view.Warnings = append(view.Warnings, d.WarnOfMissingSecret(made, remedy)...)
 	}
 	return view, err
 }

@@ -126,7 +126,7 @@ func applyChangeSet(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, fmt.Errorf("canonicalise change set: %w", err)
 	}
 	c.Amendment = fsm.PatchMarkerOf("", canonical, 0)
-	return rest.RetryOnConflict(func() (rest.Response, error) { return set.attempt(a, c) })
+	return c.RetryOnConflict(func() (rest.Response, error) { return set.attempt(a, c) })
 }
 
 // fieldErrors validates the change set before any route is resolved.

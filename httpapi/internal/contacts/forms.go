@@ -5,14 +5,13 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/input/customertext"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/conversations"
+	"github.com/rondohq/rondo/httpapi/internal/intake"
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
@@ -23,9 +22,9 @@ var formInput = rest.NewCommandInput[fsm.SubmitForm]()
 type FormSubmissionView struct {
 	render.ReasonView
 	Contact  render.ContactView   `json:"contact"`  // The contact who submitted the form. Contains only the id unless you have the `contacts.read` permission.
-	Decision *render.DecisionView `json:"decision"` // The decision that was made immediately; null if there is none.
+	Decision *render.DecisionView `json:"decision"` // The immediate decision about the lead; null if there is none.
 	Blocked  bool                 `json:"blocked"`  // Whether the contact is blocked, in which case nothing changed and no one was notified.
-	// The id of the contact's lead. Null if the contact is blocked, a rule is still waiting, or you cannot see the lead.
+	// The id of the submission's lead. Null if the contact is blocked, a rule is still waiting, or you cannot see the lead.
 	Lead *store.ConversationID `json:"lead"`
 }
 
@@ -50,36 +49,19 @@ func cutTypedValues(body []byte) (remainder []byte, typed typedValues) {
 		inner, isObject := customertext.JSONMembers(member.Value)
 		switch {
 		case member.Name == "id":
-			members[i].Value = quoteScalar(member.Value)
+			members[i].Value = intake.QuoteScalar(member.Value)
 		case member.Name == "fields" && isObject:
 			typed.inputs = customertext.JSONInputs(inner)
 			members[i].Value = json.RawMessage("null")
 		case member.Name == "from" && isObject:
 			for k, part := range inner {
-				inner[k].Value = quoteScalar(part.Value)
+				inner[k].Value = intake.QuoteScalar(part.Value)
 				typed.hasAddress = typed.hasAddress || part.Name == "address"
 			}
-			members[i].Value = encodeMembers(inner)
+			members[i].Value = intake.EncodeMembers(inner)
 		}
 	}
-	return encodeMembers(members), typed
-}
-
-// quoteScalar turns a JSON number or boolean into a string.
-func quoteScalar(value json.RawMessage) json.RawMessage {
-	if strings.Contains(`"{[n`, string(value[:1])) {
-		return value
-	}
-	return json.RawMessage(`"` + string(value) + `"`)
-}
-
-func encodeMembers(members []customertext.Member) []byte {
-	parts := make([][]byte, 0, len(members))
-	for _, member := range members {
-		name, _ := json.Marshal(member.Name) // a string always encodes
-		parts = append(parts, slices.Concat(name, []byte(":"), member.Value))
-	}
-	return slices.Concat([]byte("{"), bytes.Join(parts, []byte(",")), []byte("}"))
+	return intake.EncodeMembers(members), typed
 }
 
 // cleanForm completes f with the typed values, and cleans everything that can come from the customer.
@@ -92,7 +74,7 @@ func cleanForm(f *fsm.SubmitForm, typed typedValues, keepsSubmissions bool) []re
 		address, identifies := clean.Address("from.address", f.From.Address)
 		f.From.Address, f.Anonymous = address, !identifies
 	}
-	f.ID = clean.DistinctID("id", f.ID, store.MaxLongIDBytes)
+	f.ID = clean.ChannelID(f.ID)
 	f.Form = clean.FormName("form", f.Form)
 	f.From.Name = clean.Line("from.name", f.From.Name, store.MaxNameRunes)
 	f.Language = clean.ID("language", f.Language)
@@ -166,6 +148,7 @@ func SubmitForm(a *rest.API, c *rest.Request) (rest.Response, error) {
 					"to assign future leads, run: rondo inbox set %s --forms assign", inbox.ID)})
 		}
 	}
+	d.Decision = fsm.DecisionOfForm(d.State, d.Outcome)
 	if rec, kept := d.State.Records.ByID(d.Decision); kept && rec.Decision != nil {
 		decision := render.ViewDecision(d.State, rec)
 		view.Decision = &decision

@@ -32,7 +32,7 @@ func setOwner(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err := cmp.Or(lookupErr, err); err != nil {
 		return rest.Response{}, err
 	}
-	return proposeOwnerChange(a, c, command)
+	return rest.ProposeAndRender(a, c, command, ContactResource.RenderChanged)
 }
 
 func deleteOwner(a *rest.API, c *rest.Request) (rest.Response, error) {
@@ -43,28 +43,10 @@ func deleteOwner(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err := cmp.Or(lookupErr, err); err != nil {
 		return rest.Response{}, err
 	}
-	return proposeOwnerChange(a, c, command)
+	return rest.ProposeAndRender(a, c, command, ContactResource.RenderChanged)
 }
 
-// An ownerView is all that a caller sees who may only set owners.
-type ownerView struct {
-	ID       store.ContactID      `json:"id"`
-	Owner    *string              `json:"owner"`
-	Warnings []render.WarningView `json:"warnings,omitempty"`
-}
-
-const ownerOnlyText = " For a token that can neither read nor edit contacts, the response has only `id`, `owner` and any `warnings`."
-
-func proposeOwnerChange(a *rest.API, c *rest.Request, command fsm.Command) (rest.Response, error) {
-	return rest.ProposeAndRender(a, c, command, func(d rest.Applied) (any, error) {
-		view, err := ContactResource.RenderChanged(d)
-		by := c.Principal.Caller(d.State)
-		if by.CheckPermission("contacts.read") != nil && by.CheckPermission("contacts.write") != nil {
-			return ownerView{view.ID, view.Owner, view.Warnings}, err
-		}
-		return view, err
-	})
-}
+const ownerOnlyText = " For a token that cannot read contacts, all fields but `id`, `owner` and `warnings` are empty."
 
 // resolveContactEmail replaces an email address with its contact's id. An id can look like an address, and then wins.
 // An unknown customer's address is rejected here, so that it never reaches the log, where no erasure would find it.

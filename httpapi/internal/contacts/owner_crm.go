@@ -9,6 +9,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/customertext"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/intake"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
@@ -20,14 +21,14 @@ func quoteNumericIDs(body []byte) []byte {
 	changed := false
 	for i, member := range members {
 		if (member.Name == "agent" || member.Name == "crm_id") && strings.Trim(string(member.Value), "0123456789") == "" {
-			members[i].Value = quoteScalar(member.Value)
+			members[i].Value = intake.QuoteScalar(member.Value)
 			changed = true
 		}
 	}
 	if !changed {
 		return body
 	}
-	return encodeMembers(members)
+	return intake.EncodeMembers(members)
 }
 
 // resolveAgent sets put.Agent to an agent's id. A CRM's id is never tried as Rondo's, because both can be numbers.

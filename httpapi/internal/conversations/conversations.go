@@ -2,6 +2,7 @@ package conversations
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/google/uuid"
@@ -9,6 +10,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/customertext"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/intake"
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 	"github.com/rondohq/rondo/httpapi/internal/strictjson"
@@ -62,25 +64,31 @@ var conversationRoutes = []rest.Route{
 		Rejections:  []store.RejectionReason{store.AssigneeChanged, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted, store.NoAccess, store.ConversationClosed},
 		ExamplePath: "/v1/conversations/c1/assignee",
 	}},
-	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/conversations/{id}/team", Permission: "conversations.assign", Action: rest.CommandAction[fsm.TransferConversation](renderConversation), RouteDoc: rest.RouteDoc{
-		ID: "transferConversation", Summary: "Transfer a conversation to a team",
-		Description: "The assignee keeps the conversation if they are a member of that team, unless `reassign` is set. Otherwise the team's rotation assigns " +
-			"or queues it; without `auto_assign`, it waits for manual assignment. Later requeues go to this team. " + preconditionText,
-		Rejections:  []store.RejectionReason{store.AssigneeChanged, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted, store.NoAccess, store.ConversationClosed, store.InAnotherTeam, store.UnknownReference},
-		ExamplePath: "/v1/conversations/c1/team", ExampleBody: `{"team":"sales","reason":"billing"}`,
-	}},
+	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/conversations/{id}/team", Permission: "conversations.assign",
+		Action: transferAction, RouteDoc: rest.RouteDoc{
+			ID: "transferConversation", Summary: "Transfer a conversation to a team",
+			Description: "The assignee keeps the conversation if they are a member of that team, unless `reassign` is set " +
+				"or they do not meet a new `requires`. Otherwise the team's rotation assigns " +
+				"or queues it; without `auto_assign`, it waits for manual assignment. Later requeues go to this team. " + preconditionText,
+			Rejections: []store.RejectionReason{store.AssigneeChanged, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted,
+				store.NoAccess, store.ConversationClosed, store.InAnotherTeam, store.UnknownReference},
+			ExamplePath: "/v1/conversations/c1/team", ExampleBody: `{"team":"sales","reason":"billing"}`,
+		}},
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/conversations/{id}/team", Permission: "conversations.assign", Query: []string{"if_team", "if_decision"}, Action: rest.CommandAction[fsm.RemoveFromTeam](renderConversation), RouteDoc: rest.RouteDoc{
 		ID: "removeConversationFromTeam", Summary: "Remove a conversation from its team",
 		Description: "An assigned conversation keeps its assignee. A queued one is left for manual assignment until it is requeued, when its inbox routes it again. " + preconditionText,
 		Rejections:  []store.RejectionReason{store.AssigneeChanged, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted, store.NoAccess, store.ConversationClosed, store.InAnotherTeam},
 		ExamplePath: "/v1/conversations/c1/team",
 	}},
-	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/conversations/{id}/requeue", Permission: "conversations.assign", Action: rest.CommandAction[fsm.RequeueConversation](renderConversation), RouteDoc: rest.RouteDoc{
-		ID: "requeueConversation", Summary: "Requeue a conversation",
-		Description: "Returns the conversation to the rotation of the team it was transferred to, or else routes it by its inbox's settings. " + preconditionText,
-		Rejections:  []store.RejectionReason{store.AssigneeChanged, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted, store.NoAccess, store.ConversationClosed, store.AlreadyWaiting, store.NoRotation, store.ConversationPending},
-		ExamplePath: "/v1/conversations/c1/requeue",
-	}},
+	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/conversations/{id}/requeue", Permission: "conversations.assign",
+		Action: requeueAction, RouteDoc: rest.RouteDoc{
+			ID: "requeueConversation", Summary: "Requeue a conversation",
+			Description: "Returns the conversation to the rotation of the team it was transferred to, " +
+				"or else routes it by its inbox's settings. " + preconditionText,
+			Rejections: []store.RejectionReason{store.AssigneeChanged, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted,
+				store.NoAccess, store.ConversationClosed, store.AlreadyWaiting, store.NoRotation, store.ConversationPending, store.UnknownReference},
+			ExamplePath: "/v1/conversations/c1/requeue",
+		}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/conversations/{id}/worked", Permission: "conversations.close", Action: rest.CommandAction[fsm.WorkLead](renderConversation), RouteDoc: rest.RouteDoc{
 		ID: "workLead", Summary: "Mark a lead as worked",
 		Description: "Records the first response to an assigned lead that was opened with `keep_open`, and closes the lead. To discard a " +
@@ -103,11 +111,13 @@ var conversationRoutes = []rest.Route{
 		Description: "If this was the last tag that excluded the conversation from the rotation, it joins the queue at its original age.",
 		ExamplePath: "/v1/conversations/c1/tags/vip",
 	}},
-	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/conversations/{id}/handoff", Permission: "conversations.assign", Action: rest.CommandAction[fsm.HandOffConversation](renderConversation), RouteDoc: rest.RouteDoc{
-		ID: "handOffConversation", Summary: "Hand off a conversation from a bot",
-		Description: "Sent by or for the bot that holds a pending conversation. The conversation is routed as a new one would be without the bot, and uses a turn now.",
-		Rejections:  []store.RejectionReason{store.NotPending, store.ConversationClosed},
-	}},
+	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/conversations/{id}/handoff", Permission: "conversations.assign",
+		Action: handOffAction, RouteDoc: rest.RouteDoc{
+			ID: "handOffConversation", Summary: "Hand off a conversation from a bot",
+			Description: "Sent by or for the bot that holds a pending conversation. " +
+				"The conversation is routed as a new one would be without the bot, and uses a turn now.",
+			Rejections: []store.RejectionReason{store.NotPending, store.ConversationClosed, store.UnknownReference},
+		}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/conversations/{id}/snooze", Permission: "conversations.close", Action: rest.CommandAction[fsm.SnoozeConversation](renderConversation), RouteDoc: rest.RouteDoc{
 		ID: "snoozeConversation", Summary: "Snooze a conversation",
 		Description: "The conversation reopens at `until`, or earlier if the customer writes, unless `wake_on_message` is false. " +
@@ -246,8 +256,11 @@ func ReceiveMessage(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, err
 	}
 	var clean customertext.Cleaner
+	c.Body = intake.QuoteNumericID(c.Body)
 	command, err := MessageInput.Decode(c, func(m *fsm.ReceiveMessage) {
 		m.MintedID, m.MintedContact = conversation, contact
+		m.ID = cleanMessageID(c, &clean, m.ID)
+		m.Tags = clean.Tags("tags", m.Tags)
 		cleanSender(&clean, "from", &m.From)
 		cleanSender(&clean, "to", m.To)
 		cleanAttributes(&clean, m.Attributes)
@@ -262,28 +275,8 @@ func ReceiveMessage(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, err
 	}
 	return proposeMessage(a, c, command, func(d rest.Applied) []render.WarningView {
-		return append(warnOfDuplicateMessage(d, command), render.ViewTextWarnings(clean.Warnings)...)
+		return slices.Concat(warnOfDuplicateMessage(d, command), warnOfIgnoredValues(a, d, command), render.ViewTextWarnings(clean.Warnings))
 	})
-}
-
-// cleanOpening cleans the sender's name and the attributes' values, such as a subject.
-func cleanOpening(clean *customertext.Cleaner, o *fsm.OpenConversation) {
-	cleanSender(clean, "from", o.From)
-	cleanAttributes(clean, o.Attributes)
-}
-
-func cleanAttributes(clean *customertext.Cleaner, attributes map[string]string) {
-	for _, attribute := range store.SortedAttributes(attributes) {
-		attributes[attribute.Name] = clean.Line("attributes."+attribute.Name, attribute.Value, store.MaxAttributeRunes)
-	}
-}
-
-// cleanSender cleans the name that a customer has chosen. Their address comes from the channel, and is
-// validated. sender may be nil.
-func cleanSender(clean *customertext.Cleaner, field string, sender *store.Sender) {
-	if sender != nil && sender.Name != "" {
-		sender.Name = clean.Line(field+".name", sender.Name, store.MaxNameRunes)
-	}
 }
 
 // defaultClaimingAgent defaults the claiming agent to the request's actor.
@@ -306,13 +299,17 @@ func addMessage(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	command, err := AddMessageInput.Decode(c, func(m *fsm.AddMessage) { m.MintedID = conversation })
+	var clean customertext.Cleaner
+	c.Body = intake.QuoteNumericID(c.Body)
+	command, err := AddMessageInput.Decode(c, func(m *fsm.AddMessage) {
+		m.MintedID = conversation
+		m.ID = cleanMessageID(c, &clean, m.ID)
+	})
 	if err != nil {
 		return rest.Response{}, err
 	}
 	// Inbox ids contain no slash, so this scope cannot collide with an inbox's.
 	c.Key = store.IdempotencyKey{Source: store.KeyMessage, Scope: rest.ConversationScope + string(command.Conversation), Text: command.ID}
-	var clean customertext.Cleaner
 	target := excerptTarget{conversation: command.Conversation, unwanted: command.Automatic || isOutbound(command.Direction)}
 	command.Excerpt, err = excerptToKeep(a, c, &clean, target)
 	if err != nil {

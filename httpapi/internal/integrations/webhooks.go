@@ -299,6 +299,9 @@ func renderWebhookWithSecret(d rest.Applied, made string, given bool) (webhookVi
 	view, err := webhookResource.RenderChanged(d)
 	if given && !d.Replayed {
 		view.Secret = render.OrNull(made)
+	} else if given {
+		remedy := "get a new one with POST /v1/webhooks/" + string(view.ID) + "/exchange"
+		view.Warnings = append(view.Warnings, d.WarnOfMissingSecret(made, remedy)...)
 	}
 	return view, err
 }

@@ -83,6 +83,7 @@ func Generate(routes []rest.Route, startAPI func(tempDir string) (http.Handler, 
 		setKey(paths, path, item)
 	}
 	responses := g.sharedResponses()
+	g.openResponseEnums(paths, responses)
 	g.allowNullInReferencedSchemas(paths, responses, g.schemas)
 	token := yamlMap("type", "http", "scheme", "bearer",
 		"description", "An API token created by an admin. Required when access control is on.")
@@ -104,6 +105,7 @@ const infoText = "Rondo assigns conversations to agents. A cluster of nodes make
 	"**Authentication.** With access control on, send an API token with every request: `Authorization: Bearer rondo_...`.\n\n" +
 	"**Idempotency.** Every write has an idempotency key: your `Idempotency-Key` header, the id of a message, or a key that the node generates. " +
 	"A request that is repeated with the same key within 24 hours gets the original status and decision, the resource in its current state, and `Idempotency-Replayed: true`.\n\n" +
+	"A message or form that was rejected for a missing permission or resource is judged again when you repeat it.\n\n" +
 	"**Unknown outcomes.** A 503 response has `\"outcome\": \"rejected\"` if the write was not applied, or `\"unknown\"` if it may have been. " +
 	"Retry with the `key` from the response, or look up the outcome with `GET /v1/operations/{key}`.\n\n" +
 	"**Conditional requests.** A resource with revisions returns the current one as its `ETag`. Send it as `If-Match` with a write, " +
@@ -113,7 +115,8 @@ const infoText = "Rondo assigns conversations to agents. A cluster of nodes make
 	"**Request ids.** Every response has an `X-Request-Id` header, which identifies the request in the logs of all nodes. " +
 	"To set it yourself, send up to 128 letters, digits and `-_.:=/`. The W3C `traceparent` header is also propagated.\n\n" +
 	"**Pagination.** To get the next page of a list, send `next_page_token` as `page_token`. It is null on the last page.\n\n" +
-	"**Compatibility.** Later releases may add response fields and enum values. Ignore those that you do not recognise."
+	"**Compatibility.** Later releases may add response fields and enum values. Ignore those that you do not recognise. " +
+	"An enum that can grow lists its known values in `x-extensible-enum`."
 
 // documentedPaths returns the paths in document order: the main resources first.
 func documentedPaths(routes []rest.Route) []string {
@@ -144,6 +147,7 @@ func (g *generator) operation(rt *rest.Route) *yaml.Node {
 	} else {
 		g.errorf("%s %s has no example; set its ExamplePath, or add it to httpapi/internal/openapi/examples.txt", rt.Method, rt.Path)
 	}
+	setKey(op, "callbacks", g.callbacks(rt))
 	if slices.Equal(rt.Query, rest.AnyParameter) {
 		setKey(op, "x-other-parameters", "ignored")
 	}

@@ -192,7 +192,7 @@ var sharedParameterDocs = map[string]rest.ParameterDoc{
 	"page_token":    {Description: "The `next_page_token` of the previous page. Keep the filters and sort order the same.", Schema: ""},
 	"path agent":    {Description: "The agent's id.", Schema: `{"type":"string","minLength":1}`},
 	"path id":       {Description: "The resource's id.", Schema: `{"type":"string","minLength":1}`},
-	"path key":      {Description: "The request's `Idempotency-Key`, or the message id.", Schema: `{"type":"string","minLength":1,"maxLength":128,"pattern":"^[!-~]+$"}`},
+	"path key":      {Description: "The request's `Idempotency-Key`, or a message's or form's id.", Schema: `{"type":"string","minLength":1}`},
 	"path name":     {Description: "The name of the template or preset.", Schema: ""},
 	"path profile":  {Description: "The type of profile.", Schema: `{"type":"string","enum":["cpu","heap","goroutine"]}`},
 	"path revision": {Description: "The revision number, from the revision list or an `ETag`.", Schema: `{"type":"string","pattern":"^[0-9]+$"}`},

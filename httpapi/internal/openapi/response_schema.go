@@ -50,7 +50,7 @@ func (s typeComments) of(typ string) (string, map[string]fieldComment) {
 func readTypeComments() (typeComments, error) {
 	s := typeComments{}
 	internal, _ := filepath.Glob("httpapi/internal/*") // the pattern is well-formed
-	for _, dir := range append(internal, "fsm", "fsm/store", "httpapi/auth/audit", "fsm/simulate") {
+	for _, dir := range append(internal, "fsm", "fsm/store", "httpapi/auth/audit", "httpapi/webhook", "fsm/simulate") {
 		pkg := filepath.Base(dir)
 		paths, err := filepath.Glob(filepath.Join(dir, "*.go"))
 		if err != nil || len(paths) == 0 {
@@ -207,6 +207,10 @@ func (g *generator) fields(t reflect.Type, properties *yaml.Node, required []str
 		schema := g.responseSchema(f.Type)
 		if neverNull[fieldPath] {
 			schema = notNull(schema)
+		}
+		if releasedAsNotNull[fieldPath] {
+			schema = nullable(schema)
+			setKey(schema, "x-released-not-null", true)
 		}
 		if words := fieldEnums[fieldPath]; words != nil {
 			inner := schema

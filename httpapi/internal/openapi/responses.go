@@ -84,6 +84,8 @@ func (g *generator) responses(rt *rest.Route, s exampleExchange) *yaml.Node {
 		return all // probes reject no request
 	}
 	setKey(all, "429", componentRef("responses", "TooBusy"))
+	setKey(all, "401", componentRef("responses", "NotSignedIn"))
+	setKey(all, "403", componentRef("responses", "NotPermitted"))
 	if rt.Path == "/metrics" {
 		setKey(all, "404", g.errorResponse(http.StatusNotFound, []string{"no_metrics"}))
 		sortStatuses(all)
@@ -96,9 +98,10 @@ func (g *generator) responses(rt *rest.Route, s exampleExchange) *yaml.Node {
 		setKey(all, "413", componentRef("responses", "TooLarge"))
 		setKey(all, "415", componentRef("responses", "NotJSON"))
 	}
-	setKey(all, "401", componentRef("responses", "NotSignedIn"))
-	if by[http.StatusForbidden] == nil {
-		setKey(all, "403", componentRef("responses", "NotPermitted"))
+	if slices.ContainsFunc(by[http.StatusForbidden], func(code string) bool { return !slices.Contains(forbiddenCodes, code) }) {
+		by[http.StatusForbidden] = append(by[http.StatusForbidden], forbiddenCodes...)
+	} else {
+		delete(by, http.StatusForbidden)
 	}
 	for _, status := range slices.Sorted(maps.Keys(by)) {
 		slices.Sort(by[status])
@@ -110,15 +113,18 @@ func (g *generator) responses(rt *rest.Route, s exampleExchange) *yaml.Node {
 	return all
 }
 
+// forbiddenCodes are the codes of a 403 that any route can return.
+var forbiddenCodes = []string{string(store.NotPermitted), string(store.NoAccess), rest.CodeCrossOrigin, "host_not_allowed", "https_needed"}
+
 // errorCodes returns a route's error codes by status, except those that all routes share.
 func (g *generator) errorCodes(rt *rest.Route) map[int][]string {
 	by := errorCodesByStatus(rt, rt.Rejections)
 	add := func(status int, codes ...string) { by[status] = append(by[status], codes...) }
-	creates := rt.Method == http.MethodPut && slices.Contains(rt.Statuses, http.StatusCreated) && strings.Count(rt.Path, "{") == 1
+	mayNameHidden := rt.Kind == rest.KindWrite || rt.Kind == rest.KindPreview || rt.Kind == rest.KindHeartbeat // under isolation
 	switch {
 	case rt.Kind == rest.KindOperatorRead:
 		add(http.StatusNotFound, operator.CodeOperationUnknown)
-	case strings.Contains(rt.Path, "{") && !creates:
+	case strings.Contains(rt.Path, "{"), mayNameHidden:
 		add(http.StatusNotFound, string(store.NotFound))
 	}
 	if late := string(store.UpgradeUnfinished); rt.Kind == rest.KindWrite && !slices.Contains(by[http.StatusConflict], late) {
@@ -134,12 +140,27 @@ func (g *generator) errorCodes(rt *rest.Route) map[int][]string {
 			add(http.StatusNotFound, "no_backups")
 		}
 		if rt.IsList {
-			add(http.StatusConflict, "place_failed")
+			add(http.StatusConflict, "place_failed", "backup_busy")
 		}
 	case "/v1/cluster/retention":
 		if rt.Kind == rest.KindWrite {
 			add(http.StatusNotFound, "no_backups")
 		}
+	case "/v1/node/settings", "/v1/node/log", "/v1/node/profiles/{profile}":
+		add(http.StatusNotFound, "no_insight")
+	case "/v1/sign-in", "/v1/password/change":
+		add(http.StatusForbidden, "wrong_password")
+	case "/v1/agents/{id}/invite":
+		add(http.StatusConflict, "needs_no_invitation")
+	case "/v1/cluster/join", "/v1/cluster/join-tokens":
+		if rt.Method == http.MethodPost {
+			add(http.StatusConflict, "no_authority", "time_behind")
+		}
+	case "/v1/simulations", "/v1/staffing":
+		add(http.StatusConflict, "cancelled")
+	case "/v1/changes":
+		add(http.StatusPreconditionFailed, string(store.RevisionMismatch))
+		add(http.StatusUnprocessableEntity, rules.CodeLint, string(store.UnknownReference))
 	case "/v1/audit":
 		add(http.StatusNotFound, "no_audit")
 	case "/v1/rules/{id}/publish", "/v1/rules/{id}/resume", "/v1/rules/{id}/rollback":
@@ -147,7 +168,10 @@ func (g *generator) errorCodes(rt *rest.Route) map[int][]string {
 	case "/v1/teams/{id}/rotation":
 		add(http.StatusUnprocessableEntity, string(store.UnknownReference))
 	}
-	if (rt.IsList || supportsCSV(rt)) && rt.Kind == rest.KindRead && slices.ContainsFunc(rt.Query, refersToResource) {
+	if strings.HasPrefix(rt.Path, "/v1/contacts/{id}") {
+		add(http.StatusNotFound, string(store.MergedAway))
+	}
+	if rt.Kind == rest.KindPreview || slices.ContainsFunc(rt.Query, refersToResource) {
 		add(http.StatusUnprocessableEntity, string(store.UnknownReference))
 	}
 	if supportsPreconditions(rt) {
@@ -174,7 +198,7 @@ const codeKeyExpired = "key_expired"
 
 // refersToResource reports whether a filter parameter refers to a resource that must exist.
 func refersToResource(parameter string) bool {
-	return slices.Contains([]string{"assignee", "agent", "contact", "team", "inbox", "conversation"}, parameter)
+	return slices.Contains([]string{"assignee", "agent", "as", "contact", "team", "inbox", "conversation"}, parameter)
 }
 
 func sortStatuses(all *yaml.Node) {
@@ -276,6 +300,14 @@ var otherTitles = map[string]string{
 	codeKeyExpired:                "Idempotency key expired",
 	rules.CodeLint:                "Rule has lint errors",
 	operator.CodeOperationUnknown: "Operation not found",
+	rest.CodeCrossOrigin:          "Cross-site request",
+	"host_not_allowed":            "Host name not allowed",
+	"https_needed":                "HTTPS required",
+	"wrong_password":              "Incorrect credentials",
+	"needs_no_invitation":         "No invitation needed",
+	"no_authority":                "Node cannot sign certificates",
+	"time_behind":                 "Cluster time is behind",
+	"cancelled":                   "Simulation cancelled",
 	"forgotten":                   "No longer retained",
 	"no_snapshots":                "This node was started without snapshots",
 	"no_audit":                    "This node was started without an audit log",
@@ -320,7 +352,9 @@ func (g *generator) sharedResponses() *yaml.Node {
 	all := yamlMap(
 		"Invalid", problemNode("The request is invalid. `errors` lists every validation error.", []string{string(store.Invalid)}, "Rondo-Index"),
 		"NotSignedIn", problemNode("Access control is on, and the request has no valid token.", []string{string(store.NotSignedIn)}, "Rondo-Index"),
-		"NotPermitted", problemNode("The token, or the agent that it acts for, lacks a permission. `detail` names the permission and the roles that have it.", []string{string(store.NotPermitted)}, "Rondo-Index"),
+		"NotPermitted", problemNode("The token, or the agent that it acts for, lacks a permission. "+
+			"`detail` names the permission and how to grant it. A request can also be forbidden for its origin, host or scheme.",
+			forbiddenCodes, "Rondo-Index"),
 		"BodyIncomplete", problemNode("The request body did not arrive in time. Retry the request.", []string{"body_incomplete"}, "Rondo-Index"),
 		"TooLarge", problemNode("The request body exceeds 131072 bytes, or the command does not fit into one Raft log entry.", []string{"body_too_large", rest.CodeTooLarge}, "Rondo-Index"),
 		"NotJSON", problemNode("Unsupported content type. Send UTF-8 JSON with `Content-Type: application/json`.", []string{"content_type"}, "Rondo-Index"),

@@ -191,7 +191,6 @@ var neverNull = map[string]bool{
 	"reports.overviewReport.today":        true,
 	"teams.skipDecisionView.at":           true,
 	"teams.skipDecisionView.conversation": true,
-	"render.skippedAgentView.agent":       true,
 	"render.presencePlanView.from":        true,
 	"render.PresenceSpan.from":            true,
 	"render.PresenceView.since":           true,
@@ -209,6 +208,13 @@ var neverNull = map[string]bool{
 	"reports.waitingNowView.since":        true,
 	"teams.newMessagesView.at":            true,
 	"teams.newMessagesView.contact":       true,
+}
+
+// releasedAsNotNull lists the fields that can be null, although a released document says otherwise. The TypeScript
+// client keeps their released types, so that programs still compile.
+var releasedAsNotNull = map[string]bool{
+	"render.skippedAgentView.agent":   true,
+	"batch.presetChangesView.changes": true,
 }
 
 // componentNames lists the schema names that do not follow from the Go type name.

@@ -60,7 +60,8 @@ func (h *Handlers) getHealth(a *rest.API, c *rest.Request) (rest.Response, error
 	o := clusterhealth.AssessClusterHealth(known)
 	v := a.Cluster.View(0)
 	clusterhealth.MarkPrimarySite(known, v.Settings.Regions.PrimarySite)
-	view := healthView{State: o.State, Says: o.Summary(known), Voters: o.Voters, Healthy: o.Healthy, MayFail: o.FailureTolerance, ToDo: []operatorActionView{}, Nodes: nodes,
+	view := healthView{State: o.State, Says: o.Summary(known), Voters: o.Voters, Healthy: o.Healthy, MayFail: o.FailureTolerance,
+		ToDo: []operatorActionView{}, Nodes: render.OrEmpty(nodes),
 		AcceptsWork: o.AcceptsWork, Outgoing: viewOutgoing(v), Webhooks: unhealthyWebhooks(v), Limits: limitWarnings(v)}
 	view.PrimarySite = v.Settings.Regions.PrimarySite
 	view.Connectors = connectorsWithFailedItems(v)

@@ -134,6 +134,8 @@ type newJoinTokenView struct {
 	joinTokenView
 	Token *string `json:"token"`  // The value for `rondo join --token`: the secret, a dot and `ca_pin`. Null on a replay, or if you supplied the secret's hash.
 	CAPin string  `json:"ca_pin"` // The SHA-256 of the CA's public key, by which a new machine recognises the cluster.
+
+	Warnings []render.WarningView `json:"warnings,omitempty"` // Warnings about the request. Omitted if there are none.
 }
 
 // A revokedJoinTokenView is a join token that was revoked.
@@ -186,6 +188,7 @@ func (h *Handlers) createJoinToken(a *rest.API, c *rest.Request) (rest.Response,
 		row, _ := d.State.JoinTokens.ByID(command.ID) // a replay may come after the revocation
 		row.ID = command.ID
 		view := newJoinTokenView{joinTokenView: viewJoinToken(row), CAPin: pin}
+		view.Warnings = d.WarnOfMissingSecret(made, "create another join token with a new key")
 		if made != "" && !d.Replayed {
 			view.Token = render.OrNull(made + "." + pin)
 		}

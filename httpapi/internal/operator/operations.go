@@ -25,7 +25,8 @@ var operationRoutes = []rest.Route{
 			Description: "Use this after a lost response, or a 503 with an unknown outcome. Any node can look up a request by its " +
 				"`Idempotency-Key`, by the key given in the response or, with `inbox`, by message id. Keys are scoped to the " +
 				"actor, so send the same `Rondo-Actor` header. The lookup changes nothing. A 404 does not mean that the " +
-				"request failed, because it may still arrive. Resending the request with the same key also resolves the outcome.",
+				"request failed, because it may still arrive. Resending the request with the same key also resolves the outcome. " +
+				"For a message or form that was retried after a rejection, the lookup returns the latest outcome.",
 			Parameters: map[string]rest.ParameterDoc{
 				"form_inbox": {Description: "Treats the key as the id of a form submitted to this inbox.",
 					Schema: `{"type":"string","minLength":1,"maxLength":64,"pattern":"^[A-Za-z0-9+.:@_-]+$"}`},
@@ -80,7 +81,7 @@ func getOperation(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	view := operationView{Key: key.Text}
+	view := operationView{Key: c.Path["key"]}
 	if resourceKind, id := rest.MessageKeyScope(key); key.Source == store.KeyMessage && resourceKind != "conversation" {
 		view.Inbox = &id
 	}
@@ -88,7 +89,8 @@ func getOperation(a *rest.API, c *rest.Request) (rest.Response, error) {
 	switch by := c.Principal.Caller(v); {
 	case !canSeeKey(v, by, key):
 		return rest.Response{}, unknownOperationProblem(v, key)
-	case known:
+	case known && !(underWay && mayBeJudgedAgain(key, op)):
+		op.Decision = fsm.DecisionOfForm(v, op.Outcome)
 		if !canSeeSubject(v, by, op.Subject) {
 			op.Subject = store.ResourceRef{}
 		}
@@ -103,6 +105,11 @@ func getOperation(a *rest.API, c *rest.Request) (rest.Response, error) {
 	default:
 		return rest.Response{}, unknownOperationProblem(v, key)
 	}
+}
+
+// mayBeJudgedAgain reports whether a retry that is in progress could replace a stored outcome.
+func mayBeJudgedAgain(key store.IdempotencyKey, op store.StoredOutcome) bool {
+	return key.Source == store.KeyMessage && op.Rejection != nil
 }
 
 // canSeeKey reports whether the caller may look up a key. A message id belongs to an inbox or a
@@ -139,6 +146,9 @@ func parseOperationKey(c *rest.Request) (store.IdempotencyKey, error) {
 	inbox, isMessage := c.Query["inbox"]
 	conversation, isIn := c.Query["conversation"]
 	formInbox, isForm := c.Query["form_inbox"]
+	if isMessage || isIn || isForm {
+		text = new(customertext.Cleaner).ChannelID(text)
+	}
 	switch {
 	case !isForm && c.Query["form"] != "":
 		return store.IdempotencyKey{}, rest.ValidationProblem(strictjson.QueryError("form", "unexpected", "also set form_inbox, or omit form"))
@@ -168,16 +178,16 @@ func parseOperationKey(c *rest.Request) (store.IdempotencyKey, error) {
 	}
 }
 
-// complete fills in the stored outcome.
 // keyWithinForm returns the key of a submission to one form, or key itself if no form is named.
 func keyWithinForm(v *store.State, key store.IdempotencyKey, form string) store.IdempotencyKey {
 	if form != "" && v.Has(feature.SubmissionIDsPerForm) {
 		var clean customertext.Cleaner
-		key.Text = fsm.SubmissionKeyText(clean.DistinctID("id", key.Text, store.MaxLongIDBytes), clean.FormName("form", form))
+		key.Text = fsm.SubmissionKeyText(key.Text, clean.FormName("form", form))
 	}
 	return key
 }
 
+// complete fills in the stored outcome.
 func (o *operationView) complete(v *store.State, op store.StoredOutcome, key store.IdempotencyKey) {
 	o.At, o.ExpiresAt, o.Index = render.FormatTimestamp(op.AtMs), render.FormatTimestamp(op.ExpiresMs), &op.Index
 	o.Decision = render.OrNull(op.Decision.String())

@@ -60,7 +60,7 @@ func viewUnmatchedRules(v *store.State, missed []store.UnmatchedRule) []unmatche
 
 // A skippedAgentView is an agent who was skipped.
 type skippedAgentView struct {
-	Agent  *string `json:"agent"`
+	Agent  *string `json:"agent"`  // The agent's id; null if `isolate_inboxes` hides the agent from you.
 	Reason string  `json:"reason"` // The skip reason.
 }
 

@@ -28,6 +28,9 @@ type AssignmentDetails struct {
 	ContactName    *string `json:"contact_name"`    // The contact's name. Null without `include_details`, or after an erasure.
 	ContactAddress *string `json:"contact_address"` // The contact's first address. Null without `include_details`, or after an erasure.
 	OwnerDetails
+
+	// The conversation's custom attributes. Omitted without `include_details`, or if there are none.
+	Attributes map[string]string `json:"attributes,omitempty"`
 }
 
 // addAssignment adds the change of assignee to the event of a record with a decision.
@@ -47,4 +50,21 @@ func viewAssignmentDetails(v *store.State, rec store.Record, contact store.Conta
 		details.ContactAddress = OrNull(contact.Addresses[0])
 	}
 	return details
+}
+
+// findVisibleAttributes returns a conversation's attributes. An erasure hides them at once, however long deleting them takes.
+func (s Subscriber) findVisibleAttributes(v *store.State, handle store.ConversationHandle) []store.Attribute {
+	row, _ := v.Conversations.Get(handle)
+	if store.IsErased(&v.Contacts, row.Contact) || s.By.CheckPermission("conversations.read") != nil || !s.By.SeesConversation(v, row) {
+		return nil
+	}
+	return row.Attributes
+}
+
+func (s Subscriber) viewAttributes(v *store.State, handle store.ConversationHandle) map[string]string {
+	attributes := map[string]string{}
+	for _, attribute := range s.findVisibleAttributes(v, handle) {
+		attributes[attribute.Name] = attribute.Value
+	}
+	return attributes
 }

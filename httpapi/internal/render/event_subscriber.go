@@ -34,6 +34,7 @@ func (s Subscriber) CompleteEvent(e *EventView, v, latest *store.State, rec stor
 		e.Data.Assignment.Owner = owner.ID
 		if s.Details {
 			e.Data.Assignment.AssignmentDetails = viewAssignmentDetails(latest, rec, contact, owner)
+			e.Data.Assignment.Attributes = s.viewAttributes(latest, rec.Conversation)
 		}
 	}
 	if s.Filter.SelectsAsOwnerChange(&rec) {
@@ -110,6 +111,7 @@ func CollectTemplateValues(v *store.State, rec store.Record, row store.Webhook) 
 	values.Team, _ = v.Teams.Get(rec.Team)
 	values.Inbox, _ = v.Inboxes.Get(rec.Inbox)
 	values.Conversation, _ = v.ConversationIncludingDeleted(rec.Conversation)
+	values.Conversation.Attributes = s.findVisibleAttributes(v, rec.Conversation)
 	assignee := findAssigneeAt(v, rec)
 	values.Assignee, _ = v.Agents.Get(assignee)
 	values.Agent, _ = v.Agents.Get(cmp.Or(rec.Agent, assignee))
@@ -145,6 +147,9 @@ func SeesDelivery(v *store.State, rec store.Record, row store.Webhook, by fsm.Ca
 	webhook := newWebhookSubscriber(row)
 	caller := webhook
 	caller.By = by
+	if row.Format.Details && len(caller.findVisibleAttributes(v, rec.Conversation)) < len(values.Conversation.Attributes) {
+		return false
+	}
 	return !by.HidesTeam(v, rec.Team) && reflect.DeepEqual(webhook.viewSubmissions(v, rec), caller.viewSubmissions(v, rec))
 }
 

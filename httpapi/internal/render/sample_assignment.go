@@ -27,6 +27,7 @@ func (e *EventView) AddSampleAssignment(v *store.State, row store.Webhook) {
 			ContactName:    new("Sample Customer"),
 			ContactAddress: new("customer@example.com"),
 			OwnerDetails:   sampleOwnerDetails,
+			Attributes:     map[string]string{store.SourceAttribute: "sample-source"},
 		}
 	}
 }

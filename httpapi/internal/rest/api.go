@@ -34,6 +34,7 @@ type API struct {
 	previews       chan struct{} // semaphore for running previews
 	uploads        chan struct{} // semaphore; see admitUpload
 	InFlightKeys   inFlightKeys
+	patchLocks     resourceLocks
 	Auditor        *Auditor // nil: no audit log
 	Metrics        *metrics
 	MetricsHandler http.Handler

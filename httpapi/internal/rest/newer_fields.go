@@ -45,7 +45,7 @@ func (k fieldKeeper) handlePut(a *API, c *Request) (Response, error) {
 		return k.put(a, c) // merging would hide errors, such as a duplicate field
 	}
 	c.patch = c.Body
-	return RetryOnConflict(func() (Response, error) { return k.putWithStoredValues(a, c, stated, omitted) })
+	return c.RetryOnConflict(func() (Response, error) { return k.putWithStoredValues(a, c, stated, omitted) })
 }
 
 // mayHaveValues spares the creation of a resource a linearizable read. It trusts this node's state only if the request has no

@@ -2,7 +2,6 @@ package rest
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"mime"
 	"net/http"
@@ -19,9 +18,6 @@ import (
 
 // ContentTypeMergePatch is the media type of RFC 7396. Plain JSON is accepted too.
 const ContentTypeMergePatch = "application/merge-patch+json"
-
-// MaxAttempts limits the attempts of a PATCH that conflicts with concurrent writes.
-const MaxAttempts = 5
 
 // A Patchable is a kind of resource that supports PATCH.
 type Patchable struct {
@@ -44,7 +40,14 @@ func (n Patchable) patch(a *API, c *Request) (Response, error) {
 		return Response{}, fmt.Errorf("canonicalise patch: %w", err)
 	}
 	c.patch = canonical
-	return RetryOnConflict(func() (Response, error) { return n.attempt(a, c, requested, canonical) })
+	if c.Sandbox == nil && c.Sequencer == nil { // a line of a batch waits for other lines, so it must hold no lock
+		unlock, err := a.patchLocks.lock(c.Ctx, resourceName{n.Kind, c.Path["id"]})
+		if err != nil {
+			return Response{}, err
+		}
+		defer unlock()
+	}
+	return c.RetryOnConflict(func() (Response, error) { return n.attempt(a, c, requested, canonical) })
 }
 
 // StatedValue returns the value of a field in the body that the caller has sent with a PUT or a PATCH, or nil.
@@ -55,17 +58,6 @@ func (c *Request) StatedValue(path ...string) any {
 	}
 	stated, _ := strictjson.DecodeObject(body) // an invalid body states nothing
 	return valueAt(stated, path)
-}
-
-// RetryOnConflict retries attempt after a concurrent write, up to MaxAttempts times in all.
-func RetryOnConflict(attempt func() (Response, error)) (Response, error) {
-	for n := 1; ; n++ {
-		got, err := attempt()
-		var p *Problem
-		if n == MaxAttempts || !errors.As(err, &p) || p.Body.Code != string(store.Outdated) {
-			return got, err
-		}
-	}
 }
 
 // read parses the patch. Null is allowed anywhere, and removes the value or resets it to its

@@ -183,7 +183,7 @@ func ToProblem(err error, c *Request) (p *Problem) {
 	var u Unavailable
 	switch {
 	case errors.As(err, &p):
-		return p
+		return p.withGrantAdvice(c.Principal)
 	case errors.As(err, &u):
 		return unavailableProblem(u, c)
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):

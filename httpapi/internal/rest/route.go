@@ -48,9 +48,9 @@ func (rt *Route) RequiredPermission() fsm.PermissionInfo {
 	return fsm.PermissionInfoOf(fsm.Permission(rt.Permission))
 }
 
-// RouterPattern returns the router pattern for a path. A key may contain any visible character,
+// RouterPattern returns the router pattern for a path. A key may contain any character,
 // including a slash.
-func RouterPattern(path string) string { return strings.Replace(path, "{key}", "{key:.+}", 1) }
+func RouterPattern(path string) string { return strings.Replace(path, "{key}", "{key:(?s:.+)}", 1) }
 
 // A handler serves a request. Its error is a *Problem, or an internal error that is logged and
 // becomes a 500.

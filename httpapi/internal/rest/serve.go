@@ -272,12 +272,13 @@ func (a *API) WriteResponse(w http.ResponseWriter, got Response) int {
 	}
 	text, plain := body.(string)
 	if doc, ok := body.(RawBody); ok {
-		contentType, text = doc.ContentType, doc.Text
-		buffer.WriteString(text)
+		contentType, text, plain = doc.ContentType, doc.Text, true
 	} else if plain {
 		contentType = "text/plain; charset=utf-8"
+	}
+	if plain {
 		buffer.WriteString(text)
-		if got.Index > 0 { // a plain-text view of the state
+		if got.Index > 0 { // a view of the state, as text or CSV
 			header.Set("Rondo-Index", strconv.FormatUint(got.Index, 10))
 		}
 	} else {

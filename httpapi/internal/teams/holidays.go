@@ -3,7 +3,6 @@ package teams
 import (
 	"crypto/sha256"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -73,13 +72,7 @@ func importHolidays(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err := json.Unmarshal(sent, &body); err != nil {
 		return rest.Response{}, rest.ValidationProblem(strictjson.BodyError("", "malformed", strictjson.TruncateInput(err.Error())))
 	}
-	for attempt := 1; ; attempt++ {
-		got, err := applyHolidays(a, c, body)
-		var p *rest.Problem
-		if attempt == rest.MaxAttempts || !errors.As(err, &p) || p.Body.Code != string(store.Outdated) {
-			return got, err
-		}
-	}
+	return c.RetryOnConflict(func() (rest.Response, error) { return applyHolidays(a, c, body) })
 }
 
 func applyHolidays(a *rest.API, c *rest.Request, body holidaysBody) (rest.Response, error) {

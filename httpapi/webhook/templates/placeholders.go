@@ -50,6 +50,7 @@ var definitions = slices.Concat([]placeholderDefinition{
 	{"answer.", needsAnswers, func(v *Values, key string) string { return findAnswer(v.Answers, key) }},
 	{"form.name", needsAnswers, func(v *Values, _ string) string { return v.Form }},
 	{"conversation.id", "", func(v *Values, _ string) string { return string(v.Conversation.ID) }},
+	{"conversation.attribute.", needsDetails, func(v *Values, key string) string { return findField(v.Conversation.Attributes, key) }},
 	{"inbox.id", "", func(v *Values, _ string) string { return string(v.Inbox.ID) }},
 	{"inbox.name", "", func(v *Values, _ string) string { return v.Inbox.Name }},
 	{"team.id", "", func(v *Values, _ string) string { return string(v.Team.ID) }},

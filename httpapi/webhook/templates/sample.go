@@ -39,6 +39,7 @@ func SampleValuesAmong(agents iter.Seq[store.Agent], row store.Webhook, id strin
 			agent.Fields = append(agent.Fields, store.Attribute{Name: key, Value: findFieldOfAnyAgent(agents, key)})
 		}
 	}
+	v.Conversation.Attributes = v.Contact.Fields
 	v.Answers["email"] = v.Email
 	v.Agent, v.Assignee, v.Owner = agent, agent, agent
 	return v

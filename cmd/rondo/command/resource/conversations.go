@@ -64,6 +64,9 @@ var (
 	}
 )
 
+// updateFields change a conversation before it is routed again.
+var updateFields = []catalog.Field{requires, requiredSkills, excludedAgents, attributeField}
+
 var inboxActions = []action{
 	{use: "delete INBOX", short: "Delete an inbox that has no open conversations", args: []string{"inboxes"}, route: "DELETE /v1/inboxes/{0}", show: showDeleted},
 	{use: "test INBOX", formerName: "preview", short: "Show who would get the next conversation and why (dry run)",
@@ -98,9 +101,11 @@ var conversationActions = []action{
 		reasonField, ifAssignee, ifDecision}, show: showManualAssignment, repeatsDecision: true},
 	{use: "transfer CONVERSATION TEAM", short: "Transfer a conversation to a team; an assignee who is a member keeps it", args: []string{"conversations", "teams"}, route: "PUT /v1/conversations/{0}/team",
 		fields: []catalog.Field{argField(1, "/team"), {Pointer: "/if_team", Kind: catalog.Text, Flag: "if-team", Help: "fail unless the conversation is in this team", CompletesFrom: "teams"},
-			{Pointer: "/reassign", Kind: catalog.Bool, Flag: "reassign", Help: "assign it to another member, even if its assignee is in the team"}, reasonField, ifAssignee, ifDecision}, show: showAction, supportsWait: true},
+			{Pointer: "/reassign", Kind: catalog.Bool, Flag: "reassign", Help: "assign it to another member, even if its assignee is in the team"},
+			reasonField, ifAssignee, ifDecision, requires, requiredSkills, excludedAgents, attributeField}, show: showAction, supportsWait: true},
 	{parent: "team", use: "clear CONVERSATION", short: "Remove a conversation from its team", args: []string{"conversations"}, route: "DELETE /v1/conversations/{0}/team", show: showAction},
-	{use: "handoff CONVERSATION", short: "Hand off a pending conversation to human agents", args: []string{"conversations"}, route: "POST /v1/conversations/{0}/handoff", show: showAction, supportsWait: true},
+	{use: "handoff CONVERSATION", short: "Hand off a pending conversation to human agents", args: []string{"conversations"},
+		route: "POST /v1/conversations/{0}/handoff", fields: updateFields, show: showAction, supportsWait: true},
 	{use: "snooze CONVERSATION", short: "Snooze a conversation until a given time or the next message", args: []string{"conversations"}, route: "POST /v1/conversations/{0}/snooze", fields: []catalog.Field{
 		{Pointer: "/until", Kind: catalog.Time, Flag: "until", Help: "end of the snooze: a date, a timestamp, 17:30 or 2h"},
 		{Pointer: "/wake_on_message", Kind: catalog.Bool, Flag: "wake-on-message",
@@ -119,7 +124,8 @@ var conversationActions = []action{
 		show: showContactFollowers, repeatsDecision: true},
 	sendAction,
 	{use: "unassign CONVERSATION", short: "Unassign a conversation and put it on hold", args: []string{"conversations"}, route: "DELETE /v1/conversations/{0}/assignee", show: showAction},
-	{use: "requeue CONVERSATION", short: "Return a conversation to its team's queue", args: []string{"conversations"}, route: "POST /v1/conversations/{0}/requeue", show: showAction, supportsWait: true},
+	{use: "requeue CONVERSATION", short: "Return a conversation to its team's queue", args: []string{"conversations"},
+		route: "POST /v1/conversations/{0}/requeue", fields: updateFields, show: showAction, supportsWait: true},
 	hideAction(leadWorkedAction),
 	{use: "close CONVERSATION", short: "Close a conversation", args: []string{"conversations"}, route: "POST /v1/conversations/{0}/close", show: showAction},
 	{use: "reopen CONVERSATION", short: "Reopen a conversation", args: []string{"conversations"}, route: "POST /v1/conversations/{0}/reopen", show: showAction, supportsWait: true},
