@@ -436,3 +436,26 @@ func TestReplacedTokenIsRetriedOnce(t *testing.T) {
 		c.Close()
 	}
 }
+
+func TestLongPollOutlastsTheTimeout(t *testing.T) {
+	var remaining time.Duration
+	c, err := New(Options{Servers: []string{"127.0.0.1:1"}, Transport: deadlineRecorder{&remaining}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := c.Do(t.Context(), "GET", "/v1/agents?min_index=7&wait=1m", nil, nil); err != nil {
+		t.Fatal(err)
+	}
+	if remaining <= time.Minute {
+		t.Errorf("the attempt has %s, want more than the wait", remaining)
+	}
+}
+
+// A deadlineRecorder is a transport that notes how much time a request has.
+type deadlineRecorder struct{ remaining *time.Duration }
+
+func (d deadlineRecorder) RoundTrip(r *http.Request) (*http.Response, error) {
+	deadline, _ := r.Context().Deadline()
+	*d.remaining = time.Until(deadline)
+	return &http.Response{StatusCode: http.StatusOK, Body: http.NoBody}, nil
+}

@@ -140,6 +140,17 @@ func (c *Client) TransferConversation(ctx context.Context, id, team string, opti
 	return c.doForOutcome(ctx, http.MethodPut, conversationPath(id)+"/team", map[string]string{"team": team}, options)
 }
 
+// A Handoff is what a bot has learned about a conversation. Both fields are optional.
+type Handoff struct {
+	Requires   *Requirement      `json:"requires,omitempty"`   // replaces the conversation's requirement
+	Attributes map[string]string `json:"attributes,omitempty"` // added to the conversation's; an empty value removes one
+}
+
+// HandOffConversation hands a pending conversation from its bot to the inbox's routing.
+func (c *Client) HandOffConversation(ctx context.Context, id string, h Handoff, options ...CallOption) (*Outcome, error) {
+	return c.doForOutcome(ctx, http.MethodPost, conversationPath(id)+"/handoff", h, options)
+}
+
 // CloseConversation closes a conversation.
 func (c *Client) CloseConversation(ctx context.Context, id string, options ...CallOption) (*Outcome, error) {
 	return c.doForOutcome(ctx, http.MethodPost, conversationPath(id)+"/close", nil, options)

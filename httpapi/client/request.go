@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptrace"
+	"net/url"
 	"regexp"
 	"slices"
 	"strconv"
@@ -53,6 +54,17 @@ func (c *request) acceptsIdempotencyKey() bool {
 	path, _, _ := strings.Cut(c.path, "?")
 	inboxOrConversation := strings.HasPrefix(path, "/v1/inboxes/") || strings.HasPrefix(path, "/v1/conversations/")
 	return !inboxOrConversation || !strings.HasSuffix(path, "/messages") && !strings.HasSuffix(path, "/forms")
+}
+
+// longPollWait returns how long the request asks the node to wait for a change.
+func (c *request) longPollWait() time.Duration {
+	_, rawQuery, hasQuery := strings.Cut(c.path, "?")
+	if !hasQuery {
+		return 0
+	}
+	query, _ := url.ParseQuery(rawQuery) // the node rejects an invalid query or duration
+	wait, _ := time.ParseDuration(query.Get("wait"))
+	return max(wait, 0)
 }
 
 // isSafeToInterrupt reports whether a second node may get the request while the first is still working on it.
@@ -234,7 +246,7 @@ func (c *Client) sendWatched(ctx context.Context, at int, req *request, meta *Me
 // sendOnce sends the request once to one node and fills in meta. An error means that no complete
 // response arrived, so the outcome is unknown.
 func (c *Client) sendOnce(ctx context.Context, at int, req *request, meta *Meta) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, c.timeout)
+	ctx, cancel := context.WithTimeout(ctx, c.timeout+req.longPollWait())
 	defer cancel()
 	server := c.servers[at]
 	*meta = Meta{Key: req.key, Server: server, Attempts: meta.Attempts + 1}

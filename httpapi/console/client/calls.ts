@@ -5,11 +5,11 @@ export type CallName = keyof Calls;
 
 type Needed<Name extends string, T> = Nothing extends T ? { [K in Name]?: T } : { [K in Name]: T };
 
-/** A DELETE needs no body, so a call keeps compiling when its operation gains one. */
+/** These operations need no body, so a call keeps compiling although its operation has gained one. */
 type BodyOf<N extends CallName> = undefined extends Calls[N]["body"]
   ? { body?: undefined }
-  : N extends `DELETE ${string}`
-    ? { body?: Calls[N]["body"] }
+  : N extends `DELETE ${string}` | "POST /v1/conversations/{id}/handoff"
+    ? { body?: Calls[N]["body"] | undefined }
     : { body: Calls[N]["body"] };
 
 /** The arguments of an operation: path parameters, query and body. */
@@ -37,7 +37,11 @@ export type ListName = {
   [N in CallName]: Calls[N]["answer"] extends Page ? N : never;
 }[CallName];
 
-export type Listed<N extends ListName> = {
+/** Operations that return a list, whether or not it has pages. */
+export type AnyListName =
+  ListName | { [N in CallName & `GET ${string}`]: Calls[N]["answer"] extends { items: unknown[] } ? N : never }[CallName & `GET ${string}`];
+
+export type Listed<N extends AnyListName> = {
   items: Calls[N]["answer"] extends { items: infer I } ? I : never;
   index: number;
 };

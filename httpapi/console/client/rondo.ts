@@ -2,13 +2,13 @@
 // idempotency key with every write, so a retry never applies a write twice.
 
 import { type Batching, sendBatch, type Write, type Written } from "./batch.js";
-import { type Answer, addressOf, type CallName, type Given, type Listed, type ListName, type Page } from "./calls.js";
+import { type Answer, type AnyListName, addressOf, type CallName, type Given, type Listed, type Page } from "./calls.js";
 import { NoAnswer, parseErrorResponse, Refusal, TlsFailureCounter } from "./errors.js";
 import { type Following, type Missing, readEventStream } from "./events.js";
 import { lacksFormId } from "./forms.js";
 import { checkIntervalMs, NodeList, type NodeWatch } from "./nodes.js";
-import { type Event, keyless, type Problem, type Reset } from "./schema.js";
-import { retryAfterMs, retryDelayMs, sleep } from "./wait.js";
+import { type Event, keyless, largestPages, type Problem, type Reset } from "./schema.js";
+import { longPollWaitMs, retryAfterMs, retryDelayMs, sleep } from "./wait.js";
 
 export type { Batching, Write, Written } from "./batch.js";
 export * from "./calls.js";
@@ -47,7 +47,10 @@ export interface Wishes {
   match?: string;
   /** Create only. The write is rejected if the resource already exists. */
   create?: boolean;
-  /** How long to keep retrying, in milliseconds. The default is 10 s for reads and 30 s for writes. For a deadline, use `signal`. */
+  /**
+   * How long to keep retrying, in milliseconds. The default is 30 s for writes, and 10 s plus any `wait` for reads.
+   * For a deadline, use `signal`.
+   */
   timeout?: number;
   /** @deprecated An alias of `timeout`. */
   patience?: number;
@@ -60,7 +63,7 @@ const connectorTestTimeoutMs = 10_000; // the node waits for the provider
 
 function attemptTimeoutFor(address: string): number {
   if (address.startsWith("/v1/imports/")) return uploadTimeoutMs;
-  return /^\/v1\/connectors\/[^/]+\/test\b/.test(address) ? connectorTestTimeoutMs : attemptTimeoutMs;
+  return /^\/v1\/connectors\/[^/]+\/test\b/.test(address) ? connectorTestTimeoutMs : attemptTimeoutMs + longPollWaitMs(address);
 }
 
 const retryableStatuses = new Set([408, 429, 500, 502, 503, 504]);
@@ -135,7 +138,8 @@ export class Rondo {
     const key = changes && takesKey(name) ? (options.key ?? newKey()) : undefined;
     const formId = lacksFormId(path, args.body) ? (options.key ?? newKey()) : undefined;
     if (formId) args = { ...args, body: { ...(args.body as object), id: formId } };
-    const timeout = options.timeout ?? options.patience ?? (changes ? 30_000 : 10_000);
+    const address = addressOf(path, args.path ?? {}, args.query ?? {});
+    const timeout = options.timeout ?? options.patience ?? (changes ? 30_000 : 10_000 + longPollWaitMs(address));
     const retryUntil = Date.now() + timeout;
     const request = {
       method,
@@ -150,7 +154,6 @@ export class Rondo {
       ),
       ...(args.body !== undefined && { body: JSON.stringify(args.body) }),
     };
-    const address = addressOf(path, args.path ?? {}, args.query ?? {});
     let unsure = false; // whether an earlier attempt may have been applied
     const handshakes = this.handshakes();
     for (let attempts = 0; ; attempts++) {
@@ -241,12 +244,12 @@ export class Rondo {
   }
 
   /** Fetches all pages of a list. */
-  async all<N extends ListName>(name: N, args: Given<N>, options?: Wishes): Promise<Listed<N>> {
+  async all<N extends AnyListName>(name: N, args: Given<N>, options?: Wishes): Promise<Listed<N>> {
     const items: unknown[] = [];
     let index = 0;
     let token: string | null | undefined;
     do {
-      const query = { limit: 200, ...args.query, ...(token && { page_token: token }) };
+      const query = { limit: largestPages[name], ...args.query, ...(token && { page_token: token }) };
       const page = await this.call(name, { ...args, query } as Given<N>, options);
       const data = page.data as Page;
       items.push(...data.items);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, request } from "node:http";
 import { createServer as createTLSServer } from "node:https";
 import { tmpdir } from "node:os";
@@ -70,6 +70,58 @@ test("the manual's examples have the right types, run, and handle a blocked send
     assert.equal(runProgram("node", "blocked.js"), "The sender is blocked.\n");
   }
   await rondo.call("DELETE /v1/webhooks/{id}", { path: { id: "demos" } });
+});
+
+test("a CommonJS program with the released types compiles and runs", () => {
+  const program = `import { type Decision, Rondo } from "@rondohq/client";
+    const rondo = new Rondo({ nodes: ["${node.url}"] });
+    export const handOff = () => rondo.call("POST /v1/conversations/{id}/handoff", { path: { id: "c1" } });
+    export const listSkipped = (decision: Decision): string[] => decision.passed_over.map(({ agent }) => agent);
+    rondo.all("GET /v1/rules/fields", {}).then(({ items }) => console.log(items.length > 0));`;
+  writeFileSync(join(folder, "program.cts"), program);
+  runProgram(
+    join(consoleDir, "node_modules/.bin/tsc"),
+    "--strict",
+    "--target",
+    "es2022",
+    "--module",
+    "node16",
+    "--types",
+    "",
+    "program.cts",
+  );
+  assert.equal(runProgram("node", "program.cjs"), "true\n");
+});
+
+test("the version changes with the contents, and only then", () => {
+  cpSync(join(consoleDir, "client"), join(folder, "source"), { recursive: true });
+  const raiseVersion = () => {
+    runProgram("node", "source/raise_version.mjs");
+    return JSON.parse(readFileSync(join(folder, "source/package.json"), "utf8")).version;
+  };
+  const first = raiseVersion();
+  assert.equal(raiseVersion(), first);
+  appendFileSync(join(folder, "source/schema.ts"), "export type Added = string;");
+  assert.notEqual(raiseVersion(), first);
+});
+
+test("all() sends no parameter that a list rejects", async () => {
+  const rondo = new Rondo({ nodes: origins });
+  const schema = readFileSync(join(consoleDir, "client/schema.ts"), "utf8");
+  const lists = [...schema.matchAll(/^ {2}"(GET [^"]+)": \{.*?^ {4}answer: (.*?);/gms)].filter(([, , answer]) => answer.endsWith("Page"));
+  assert.ok(lists.length >= 40, `only ${lists.length} lists`);
+  for (const [, name] of lists) {
+    const query = name === "GET /v1/customers" ? { conversations: "none" } : {};
+    await rondo.all(name, { path: { id: "none" }, query }).catch((error) => assert.equal(error.problem?.status, 404, `${name}: ${error}`));
+  }
+});
+
+test("a long poll outlasts the timeout of an attempt", async () => {
+  const rondo = new Rondo({ nodes: origins, onTrouble: (trouble) => assert.fail(trouble?.code) });
+  const path = { id: "quiet" };
+  const { index } = await rondo.call("PUT /v1/agents/{id}", { path, body: { name: "Quiet" } });
+  const { data } = await rondo.call("GET /v1/agents/{id}", { path, query: { min_index: index, wait: "5s500ms" } });
+  assert.equal(data.name, "Quiet");
 });
 
 test("a no has its code, and its fields", async () => {

@@ -23,6 +23,7 @@ function getSettingLabel({ setting }: IneffectiveSetting): string {
     "rotation.on_return": team.on_return,
     "rotation.offer_seconds": team.offer_seconds,
     "rotation.pause_after_missed": team.pause_after_missed,
+    "rotation.alert_after_seconds": team.alert_after_seconds,
     "rotation.least_open_by": team.least_open_by,
     "rotation.period": t.quotas.fields.period,
     "rotation.count_manual": t.quotas.fields.count_manual,
