@@ -125,7 +125,8 @@ func (d intakeGenerator) botCommand(id store.ConversationID) Command {
 			id = c.ID
 		}
 	}
-	return anyOf[Command](g, HandOffConversation{Conversation: id}, HandOffConversation{id}, HandOffConversation{id}, giveBack,
+	handOff := HandOffConversation{Conversation: id}
+	return anyOf[Command](g, handOff, handOff, handOff, giveBack,
 		AddMessage{Conversation: id, ID: d.newID(), Direction: "outbound", MintedID: store.ConversationID(d.newID())},
 		PutContactOwner{Contact: d.contactOf(id), Agent: d.agent()},
 		PutPresence{Agent: "bot", Status: anyOf(g, "available", "available", "unavailable")}, ReleaseAgent{Agent: "bot", To: "requeue"})

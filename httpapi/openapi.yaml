@@ -26470,6 +26470,7 @@ paths:
           description: |-
             Not Found.
 
+            * `no_insight`: This node was started without diagnostics.
             * `not_found`: Not found.
           headers:
             Rondo-Index:
@@ -26478,7 +26479,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [not_found]
+          x-codes: [no_insight, not_found]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":

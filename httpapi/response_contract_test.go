@@ -91,8 +91,9 @@ func TestNullFieldsMatchTheDocument(t *testing.T) {
 
 func TestWebhookBodiesMatchTheDocument(t *testing.T) {
 	tier.Require(t, tier.CI)
-	callback := loadOpenAPI(t).Paths.Value("/v1/webhooks/{id}").Put.Callbacks["event"].Value.Value("{$request.body#/url}")
-	schema := callback.Post.RequestBody.Value.Content[store.CloudEventsJSON].Schema.Value
+	doc := loadOpenAPI(t)
+	wantTexts(t, string(store.Must(json.Marshal(doc.Extensions["x-webhooks"]))), `schemas/Event"`, `schemas/RuleStepRequest"`)
+	schema := doc.Components.Schemas["Event"].Value
 	state := newIsolationWalk(t, "assign").Copy()
 	row := store.Webhook{ID: "crm", Format: store.WebhookFormat{Details: true, Answers: true}}
 	row.Assignments, row.Owners = true, true

@@ -82,9 +82,9 @@ func (c *Client) openDryRun(ctx context.Context, server string, opening *request
 		defer response.Close()
 		t.err = dispatchResults(results, waiting)
 	}()
-	dry := new(*c)
+	dry := *c
 	dry.batcher = t
-	return dry, func() {
+	return &dry, func() {
 		cancel(nil)
 		<-t.done
 	}, nil

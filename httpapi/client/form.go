@@ -28,6 +28,8 @@ type FormOutcome struct {
 		Owner    string    `json:"owner"`
 		Warnings []Warning `json:"warnings"` // about the submission
 	} `json:"contact"`
+
+	Warnings []Warning `json:"warnings"` // the same as Contact.Warnings
 }
 
 // SubmitForm submits a form to an inbox, which creates a lead and routes it.

@@ -47,9 +47,9 @@ func Together(ctx context.Context, c *Client) (batched *Client, end func()) {
 			result.Write.Note.(chan Result) <- result
 		}
 	}()
-	batched = new(*c)
-	batched.batcher = t
-	return batched, func() {
+	clone := *c
+	clone.batcher = t
+	return &clone, func() {
 		cancel()
 		<-t.done
 	}

@@ -26,6 +26,8 @@ type FormSubmissionView struct {
 	Blocked  bool                 `json:"blocked"`  // Whether the contact is blocked, in which case nothing changed and no one was notified.
 	// The id of the submission's lead. Null if the contact is blocked, a rule is still waiting, or you cannot see the lead.
 	Lead *store.ConversationID `json:"lead"`
+	// Warnings about the submission, which `contact` repeats. Omitted if there are none.
+	Warnings []render.WarningView `json:"warnings,omitempty"`
 }
 
 // Redact keeps the reason from showing more than the decision.
@@ -156,7 +158,8 @@ func SubmitForm(a *rest.API, c *rest.Request) (rest.Response, error) {
 	} else if !d.Decision.IsZero() {
 		more = append(more, render.WarningView{Code: "decision_forgotten", Detail: fmt.Sprintf("decision %s was made but is no longer retained", d.Decision)})
 	}
-	view.Contact.Warnings = render.ViewWarnings(d.Warnings, more...)
+	view.Warnings = render.ViewWarnings(d.Warnings, more...)
+	view.Contact.Warnings = view.Warnings
 	return d.Response(view), nil
 }
 

@@ -83,8 +83,9 @@ func Generate(routes []rest.Route, startAPI func(tempDir string) (http.Handler, 
 		setKey(paths, path, item)
 	}
 	responses := g.sharedResponses()
-	g.openResponseEnums(paths, responses)
-	g.allowNullInReferencedSchemas(paths, responses, g.schemas)
+	webhooks := g.webhooks()
+	g.openResponseEnums(paths, responses, webhooks)
+	g.allowNullInReferencedSchemas(paths, responses, webhooks, g.schemas)
 	token := yamlMap("type", "http", "scheme", "bearer",
 		"description", "An API token created by an admin. Required when access control is on.")
 	doc := yamlMap(
@@ -95,6 +96,7 @@ func Generate(routes []rest.Route, startAPI func(tempDir string) (http.Handler, 
 		"tags", tagNodes(),
 		"x-most-used", mostUsedOperations,
 		"paths", paths,
+		"x-webhooks", webhooks,
 		"components", yamlMap("parameters", sharedParameters(), "headers", headerNodes(), "responses", responses,
 			"schemas", sortedByKey(g.schemas), "securitySchemes", yamlMap("token", token)),
 	)
@@ -147,7 +149,6 @@ func (g *generator) operation(rt *rest.Route) *yaml.Node {
 	} else {
 		g.errorf("%s %s has no example; set its ExamplePath, or add it to httpapi/internal/openapi/examples.txt", rt.Method, rt.Path)
 	}
-	setKey(op, "callbacks", g.callbacks(rt))
 	if slices.Equal(rt.Query, rest.AnyParameter) {
 		setKey(op, "x-other-parameters", "ignored")
 	}

@@ -17,10 +17,11 @@ var closedEnums = map[string]bool{"HourWaiting.day": true, "StreamNote.type": tr
 // retiredValues are no longer sent. They stay listed, because programs that name them must still compile.
 var retiredValues = map[string][]string{"IneffectiveSetting.setting": {"rotation.alert_after_seconds"}}
 
-// openResponseEnums opens the enums of all schemas that responses use.
-func (g *generator) openResponseEnums(paths, sharedResponses *yaml.Node) {
+// openResponseEnums opens the enums of all schemas that responses and webhooks use.
+func (g *generator) openResponseEnums(paths, sharedResponses, webhooks *yaml.Node) {
 	used := map[string]bool{}
 	g.collectSchemas(sharedResponses, used)
+	g.collectSchemas(webhooks, used)
 	for _, path := range mapKeys(paths) {
 		for _, method := range mapKeys(lookupKey(paths, path)) {
 			g.collectSchemas(lookupKey(paths, path, method, "responses"), used)

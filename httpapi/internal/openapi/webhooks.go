@@ -11,16 +11,10 @@ import (
 	"github.com/rondohq/rondo/httpapi/webhook"
 )
 
-// callbacks declares the webhook that a route sets up, or returns nil. OpenAPI 3.0 has no other place for webhooks.
-func (g *generator) callbacks(rt *rest.Route) *yaml.Node {
-	switch rt.ID {
-	case "putWebhook":
-		return yamlMap("event", yamlMap("{$request.body#/url}", yamlMap("post", g.eventDelivery())))
-	case "putRule":
-		return yamlMap("step", yamlMap("{$request.body#/steps/0/webhook/url}", yamlMap("post", g.ruleStepDelivery())))
-	default:
-		return nil
-	}
+// webhooks declares the requests that Rondo sends, as x-webhooks, the usual form of OpenAPI 3.1's webhooks in a 3.0 document.
+// Callbacks are no alternative, because Redocly rejects them under a path with a parameter.
+func (g *generator) webhooks() *yaml.Node {
+	return yamlMap("event", yamlMap("post", g.eventDelivery()), "ruleStep", yamlMap("post", g.ruleStepDelivery()))
 }
 
 func (g *generator) eventDelivery() *yaml.Node {

@@ -148,7 +148,8 @@ func (p *Principal) resolveName(v *store.State) error {
 	}
 	if p.claimedActor != "" && p.claimedActor != p.Name {
 		if !token.ActsFor {
-			return ForbiddenProblem(fmt.Sprintf("%s can act only as %s; omit the %s header, or ask an admin for a token that can act for others", p.Via, p.Name, ActorHeader))
+			return ForbiddenProblem(fmt.Sprintf("%s can act only as %s; omit the %s header, "+
+				"or ask an admin for a token that can act for others (rondo token set TOKEN --acts-for-others)", p.Via, p.Name, ActorHeader))
 		}
 		p.Name = p.claimedActor
 	}

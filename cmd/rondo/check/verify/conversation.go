@@ -187,6 +187,8 @@ func (v *Verifier) recordPreviousAssignees(e *Event, c, previous *conversation) 
 		c.offeredInLap, c.lapEndsMs = nil, 0
 	case !afterOffer && previous.State == "offered", d.FallbackStep != nil, d.Rule != "", cause == "conversation.moved", cause == "decision.undone":
 		c.markLapUncertain() // it may have arrived again, or left the queue and returned
+	case cause == "conversation.transferred": // to its own team, with a new requirement
+		v.cancelLapPause(c)
 	}
 
 	holder, escalated := d.PreviousAssignee, d.Trigger == "conversation.escalated"
