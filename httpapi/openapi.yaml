@@ -11470,7 +11470,7 @@ paths:
             minItems: 1
             items:
               type: string
-              enum: [assigned, waiting, held, manual, outbound, offered]
+              enum: [assigned, waiting, held, manual, outbound, offered, external]
           style: form
           explode: false
         - name: direction
@@ -11776,7 +11776,7 @@ paths:
             minItems: 1
             items:
               type: string
-              enum: [assigned, waiting, held, manual, outbound, offered]
+              enum: [assigned, waiting, held, manual, outbound, offered, external]
           style: form
           explode: false
         - name: direction
@@ -22486,7 +22486,7 @@ paths:
       operationId: putPublicUrl
       tags: [cluster]
       summary: Set the public URL
-      description: The URL is the default for invitations, forms, connectors' webhook URLs, notifications and single sign-on.
+      description: The URL is the default for invitations, forms, connectors' webhook URLs, notifications and single sign-on. The host of the former URL becomes one of at most 10 previous names.
       x-permission: access.write
       parameters:
         - $ref: '#/components/parameters/Idempotency-Key'
@@ -22598,6 +22598,126 @@ paths:
 
             * `idempotency_key_reused`: Idempotency key reused.
             * `key_expired`: Idempotency key expired.
+            * `limit_reached`: Limit reached.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [idempotency_key_reused, key_expired, limit_reached]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+      x-codeSamples:
+        - lang: Shell
+          source: |-
+            curl -X PUT http://127.0.0.1:4600/v1/cluster/url \
+              --json '{
+                "url": "https://rondo.example.com"
+              }'
+  /v1/cluster/url/previous-names/{id}:
+    delete:
+      operationId: retirePreviousName
+      tags: [cluster]
+      summary: Retire a previous name
+      description: The nodes delete the name's ACME certificate, so forms and links that still use the name stop working.
+      x-permission: access.write
+      parameters:
+        - name: id
+          in: path
+          description: The host name.
+          schema:
+            type: string
+          required: true
+        - $ref: '#/components/parameters/Idempotency-Key'
+        - $ref: '#/components/parameters/If-Match'
+        - $ref: '#/components/parameters/If-None-Match'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+            Idempotency-Replayed:
+              $ref: '#/components/headers/IdempotencyReplayed'
+            Rondo-Events:
+              $ref: '#/components/headers/RondoEvents'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/PublicURL'
+              example:
+                url: https://rondo.example.com
+                revision: 42
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `upgrade_unfinished`: Upgrade not finished.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [upgrade_unfinished]
+        "412":
+          description: |-
+            Precondition Failed.
+
+            * `revision_mismatch`: Revision mismatch.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [revision_mismatch]
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `idempotency_key_reused`: Idempotency key reused.
+            * `key_expired`: Idempotency key expired.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -22614,11 +22734,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: |-
-            curl -X PUT http://127.0.0.1:4600/v1/cluster/url \
-              --json '{
-                "url": "https://rondo.example.com"
-              }'
+          source: curl -X DELETE http://127.0.0.1:4600/v1/cluster/url/previous-names/old.example.com
   /v1/connectors:
     get:
       operationId: listConnectors
@@ -31309,47 +31425,6 @@ paths:
                   }
                 ]
               }'
-      callbacks:
-        step:
-          '{$request.body#/steps/0/webhook/url}':
-            post:
-              operationId: deliverRuleStep
-              summary: Receive a rule's request
-              description: Each `webhook` step of a published rule sends this request to its `url`. See /manual/events#webhook-steps.
-              security:
-                - {}
-              parameters:
-                - name: webhook-id
-                  in: header
-                  required: true
-                  description: The id of the delivery. It is the same in every attempt, so use it to ignore duplicates.
-                  schema:
-                    type: string
-                - name: webhook-timestamp
-                  in: header
-                  required: true
-                  description: The time of the attempt, in Unix seconds.
-                  schema:
-                    type: string
-                - name: webhook-signature
-                  in: header
-                  required: false
-                  description: For each secret, `v1,` and the HMAC-SHA256 of `ID.TIMESTAMP.BODY` in base64, separated by spaces.
-                  schema:
-                    type: string
-              requestBody:
-                required: true
-                content:
-                  application/json:
-                    schema:
-                      $ref: '#/components/schemas/RuleStepRequest'
-              responses:
-                2XX:
-                  description: The request was received.
-                4XX:
-                  description: The receiver rejected the request.
-                5XX:
-                  description: The receiver failed.
     patch:
       operationId: patchRule
       tags: [rules]
@@ -36367,7 +36442,7 @@ paths:
             minItems: 1
             items:
               type: string
-              enum: [assigned, waiting, held, manual, outbound, offered]
+              enum: [assigned, waiting, held, manual, outbound, offered, external]
           style: form
           explode: false
         - name: direction
@@ -37110,7 +37185,7 @@ paths:
             minItems: 1
             items:
               type: string
-              enum: [assigned, waiting, held, manual, outbound, offered]
+              enum: [assigned, waiting, held, manual, outbound, offered, external]
           style: form
           explode: false
         - name: direction
@@ -37381,7 +37456,7 @@ paths:
             minItems: 1
             items:
               type: string
-              enum: [assigned, waiting, held, manual, outbound, offered]
+              enum: [assigned, waiting, held, manual, outbound, offered, external]
           style: form
           explode: false
         - name: direction
@@ -38084,50 +38159,6 @@ paths:
                 "inbox": "sms",
                 "secret": "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
               }'
-      callbacks:
-        event:
-          '{$request.body#/url}':
-            post:
-              operationId: deliverEvent
-              summary: Receive an event
-              description: Rondo sends each selected event at least once. A test has the type `webhook.test`. A webhook with its own `method` or `body` sends those instead. See /manual/events#delivery-and-retries.
-              security:
-                - {}
-              parameters:
-                - name: webhook-id
-                  in: header
-                  required: true
-                  description: The id of the delivery. It is the same in every attempt, so use it to ignore duplicates.
-                  schema:
-                    type: string
-                - name: webhook-timestamp
-                  in: header
-                  required: true
-                  description: The time of the attempt, in Unix seconds.
-                  schema:
-                    type: string
-                - name: webhook-signature
-                  in: header
-                  required: false
-                  description: For each secret, `v1,` and the HMAC-SHA256 of `ID.TIMESTAMP.BODY` in base64, separated by spaces.
-                  schema:
-                    type: string
-              requestBody:
-                required: true
-                content:
-                  application/cloudevents+json:
-                    schema:
-                      $ref: '#/components/schemas/Event'
-                  application/json:
-                    schema:
-                      $ref: '#/components/schemas/Event'
-              responses:
-                2XX:
-                  description: The request was received.
-                4XX:
-                  description: The receiver rejected the request.
-                5XX:
-                  description: The receiver failed.
     patch:
       operationId: patchWebhook
       tags: [webhooks]
@@ -39612,7 +39643,7 @@ paths:
       operationId: getUptimez
       tags: [cluster]
       summary: Check the cluster for an uptime monitor
-      description: Fails while the cluster rejects new work, has no quorum or is paused, and while its notifiers can reach no admin. The body is `pass` or `fail`, and is up to two seconds old. All nodes fail together, so a load balancer must use `/readyz`.
+      description: Fails while the cluster rejects new work, has no quorum, is paused or was reverted, and while its notifiers can reach no admin. The body is `pass` or `fail`, and is up to two seconds old. All nodes fail together, so a load balancer must use `/readyz`.
       x-permission: health.read
       parameters: []
       responses:
@@ -39637,6 +39668,88 @@ paths:
         - lang: Shell
           source: curl http://127.0.0.1:4600/uptimez
       x-other-parameters: ignored
+x-webhooks:
+  event:
+    post:
+      operationId: deliverEvent
+      summary: Receive an event
+      description: Rondo sends each selected event at least once. A test has the type `webhook.test`. A webhook with its own `method` or `body` sends those instead. See /manual/events#delivery-and-retries.
+      security:
+        - {}
+      parameters:
+        - name: webhook-id
+          in: header
+          required: true
+          description: The id of the delivery. It is the same in every attempt, so use it to ignore duplicates.
+          schema:
+            type: string
+        - name: webhook-timestamp
+          in: header
+          required: true
+          description: The time of the attempt, in Unix seconds.
+          schema:
+            type: string
+        - name: webhook-signature
+          in: header
+          required: false
+          description: For each secret, `v1,` and the HMAC-SHA256 of `ID.TIMESTAMP.BODY` in base64, separated by spaces.
+          schema:
+            type: string
+      requestBody:
+        required: true
+        content:
+          application/cloudevents+json:
+            schema:
+              $ref: '#/components/schemas/Event'
+          application/json:
+            schema:
+              $ref: '#/components/schemas/Event'
+      responses:
+        2XX:
+          description: The request was received.
+        4XX:
+          description: The receiver rejected the request.
+        5XX:
+          description: The receiver failed.
+  ruleStep:
+    post:
+      operationId: deliverRuleStep
+      summary: Receive a rule's request
+      description: Each `webhook` step of a published rule sends this request to its `url`. See /manual/events#webhook-steps.
+      security:
+        - {}
+      parameters:
+        - name: webhook-id
+          in: header
+          required: true
+          description: The id of the delivery. It is the same in every attempt, so use it to ignore duplicates.
+          schema:
+            type: string
+        - name: webhook-timestamp
+          in: header
+          required: true
+          description: The time of the attempt, in Unix seconds.
+          schema:
+            type: string
+        - name: webhook-signature
+          in: header
+          required: false
+          description: For each secret, `v1,` and the HMAC-SHA256 of `ID.TIMESTAMP.BODY` in base64, separated by spaces.
+          schema:
+            type: string
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/RuleStepRequest'
+      responses:
+        2XX:
+          description: The request was received.
+        4XX:
+          description: The receiver rejected the request.
+        5XX:
+          description: The receiver failed.
 components:
   parameters:
     consistency:
@@ -42410,12 +42523,12 @@ components:
         state:
           type: string
           nullable: true
-          x-extensible-enum: [assigned, waiting, held, manual, outbound, offered]
+          x-extensible-enum: [assigned, waiting, held, manual, outbound, offered, external]
           description: 'The state. `manual`: an agent must claim the conversation. `held`: a person unassigned it. `outbound`: the customer has not replied yet. Null if it was closed without an assignee.'
         reason:
           type: string
           nullable: true
-          x-extensible-enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended]
+          x-extensible-enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended, external_assignee, no_account]
           description: Why the conversation is not assigned.
         since:
           type: string
@@ -42762,7 +42875,7 @@ components:
         reason:
           type: string
           nullable: true
-          x-extensible-enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended]
+          x-extensible-enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended, external_assignee, no_account]
           description: Why the conversation was not assigned.
         said:
           type: string
@@ -45543,7 +45656,7 @@ components:
         reason:
           type: string
           nullable: true
-          x-extensible-enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended]
+          x-extensible-enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended, external_assignee, no_account]
           description: Why nobody is next; null if someone is.
         no_access:
           type: array
@@ -46025,7 +46138,7 @@ components:
       properties:
         code:
           type: string
-          x-extensible-enum: [cluster_rejects_work, cluster_unhealthy, admins_unreachable, anonymous_proxy_requests, outgoing_paused, unstaffed, no_matching_agent, overdue, members_unreachable, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered, at_capacity, escalation_blocked, long_wait, no_alert_recipient, no_email_address, below_target, no_agent_available, certificate_not_renewing, backups_lost, backups_failing, backups_overdue, reload_rejected, cluster_unknown, cluster_near_limit, replies_not_reported, replies_not_seen, setting_without_effect, early_starters, closed]
+          x-extensible-enum: [cluster_rejects_work, cluster_unhealthy, admins_unreachable, anonymous_proxy_requests, outgoing_paused, unstaffed, no_matching_agent, overdue, members_unreachable, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered, at_capacity, escalation_blocked, long_wait, no_alert_recipient, no_email_address, no_ticket_account, below_target, no_agent_available, url_on_one_node, certificate_not_renewing, backups_lost, backups_failing, backups_overdue, reload_rejected, cluster_unknown, cluster_near_limit, replies_not_reported, replies_not_seen, setting_without_effect, early_starters, closed]
           description: What is wrong. Later releases add codes, so show `detail` for one that you do not know.
         severity:
           type: string
@@ -46057,7 +46170,7 @@ components:
           type: array
           items:
             type: string
-          description: The agents' ids. Only for `members_unreachable` and `no_email_address`.
+          description: The agents' ids. Only for a problem that names agents.
         causes:
           type: array
           items:
@@ -46136,7 +46249,7 @@ components:
       properties:
         reason:
           type: string
-          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended]
+          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account]
           description: The skip reason.
         times:
           type: integer
@@ -46201,7 +46314,7 @@ components:
           description: The account's id in the help desk.
         email:
           type: string
-          description: The email address that both share.
+          description: The email address of the account.
     Member:
       type: object
       description: A member's state in the rotation.
@@ -46215,7 +46328,7 @@ components:
         reason:
           type: string
           nullable: true
-          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended]
+          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account]
           description: The skip reason, if the member is not eligible.
         position:
           type: integer
@@ -47185,7 +47298,7 @@ components:
         reason:
           type: string
           nullable: true
-          x-extensible-enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended]
+          x-extensible-enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended, external_assignee, no_account]
           description: Why the conversation was not assigned.
         said:
           type: string
@@ -48446,7 +48559,7 @@ components:
           description: The agent's id; null if `isolate_inboxes` hides the agent from you.
         reason:
           type: string
-          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended]
+          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account]
           description: The skip reason.
     PassedOverDecision:
       type: object
@@ -48462,7 +48575,7 @@ components:
           description: When the decision was made.
         reason:
           type: string
-          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended]
+          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account]
           description: The skip reason.
         conversation:
           type: string
@@ -48996,6 +49109,19 @@ components:
           description: The subject of the customer's message, as a string of plain text. If the inbox has `previews` on, its beginning is kept. Otherwise it is ignored, with a warning.
         text:
           description: The text of the customer's message, as a string of plain text. If the inbox has `previews` on, its beginning is kept. Otherwise it is ignored, with a warning.
+    PreviousName:
+      type: object
+      description: The host of an earlier public URL.
+      required: [name, last_delivery_at]
+      properties:
+        name:
+          type: string
+          description: The host name.
+        last_delivery_at:
+          type: string
+          format: date-time
+          nullable: true
+          description: When a form or another delivery last arrived under the name, to within an hour; null if none has since the rename.
     PreviousWaiting:
       type: object
       description: The figures of the period before the requested one. If the requested period has not ended, this one is shortened to the same length.
@@ -49187,8 +49313,8 @@ components:
       properties:
         kind:
           type: string
-          x-extensible-enum: [access, agent, early_agent, language, limit, members, not, region, shift, skill]
-          description: '`agent`: customers wait for this agent. `early_agent`: the agent starts first. `language`, `region` and `skill`: the members at work lack it. `not`: the conversation excludes this agent. `access` and `members`: this inbox''s list leaves them out. `shift`: they are not on shift in this schedule. `limit`: the agent has reached their own capacity.'
+          x-extensible-enum: [access, account, agent, early_agent, language, limit, members, not, region, shift, skill]
+          description: '`agent`: customers wait for this agent. `early_agent`: the agent starts first. `language`, `region` and `skill`: the members at work lack it. `not`: the conversation excludes this agent. `access` and `members`: this inbox''s list leaves them out. `shift`: they are not on shift in this schedule. `limit`: the agent has reached their own capacity. `account`: they have no account in this connector''s ticket system, or the ticket is missing there.'
         id:
           type: string
           description: The id of the agent, inbox or schedule, or the required value.
@@ -49280,6 +49406,11 @@ components:
           format: int64
           minimum: 0
           description: Increases with every change to this resource.
+        previous_names:
+          type: array
+          items:
+            $ref: '#/components/schemas/PreviousName'
+          description: The hosts of earlier URLs, which the nodes serve until you retire them. Omitted if there are none.
     PurgeNote:
       type: object
       description: 'The point in the Raft log that a purge covers: it removes from a disk everything that had been erased, or had expired, by then.'
@@ -51412,7 +51543,7 @@ components:
         reason:
           type: string
           nullable: true
-          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended]
+          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account]
           description: The skip reason, if the agent is not eligible.
         ahead:
           type: integer
@@ -51757,7 +51888,7 @@ components:
           description: The conversation's status.
         state:
           type: string
-          x-extensible-enum: [assigned, waiting, held, manual, outbound, offered]
+          x-extensible-enum: [assigned, waiting, held, manual, outbound, offered, external]
           description: The conversation's assignment state.
         priority:
           type: integer
@@ -51798,6 +51929,9 @@ components:
         form_inbox:
           type: string
           description: For a lead without an inbox, the inbox of its first form, whose access list applies.
+        ticket:
+          type: boolean
+          description: Whether it is a ticket of a ticket system, for which members can be skipped as `no_account`.
     Rule:
       type: object
       description: A rule, with its draft and its published version.
@@ -53864,6 +53998,11 @@ components:
           type: string
           nullable: true
           description: The id of the submission's lead. Null if the contact is blocked, a rule is still waiting, or you cannot see the lead.
+        warnings:
+          type: array
+          items:
+            $ref: '#/components/schemas/Warning'
+          description: Warnings about the submission, which `contact` repeats. Omitted if there are none.
     TagStep:
       type: object
       description: Adds or removes a tag.
@@ -54507,7 +54646,7 @@ components:
           description: The customer's email address, name or id.
         group:
           type: string
-          description: The value that `only_inboxes` maps.
+          description: The values that `only_inboxes` maps.
         created_at:
           type: string
           format: date-time
@@ -54518,6 +54657,11 @@ components:
           format: date-time
           nullable: true
           description: When the ticket last changed, by the same clock.
+        attributes:
+          type: object
+          additionalProperties:
+            type: string
+          description: The description's named attributes, which rules can read.
     TicketReading:
       type: object
       description: What a test read from a ticket system.
@@ -54536,7 +54680,7 @@ components:
         matched_agents:
           type: integer
           format: int64
-          description: The number of the system's users who have an agent's email address.
+          description: The number of the system's users who match an agent.
     Token:
       type: object
       description: An API token.
@@ -55106,7 +55250,7 @@ components:
         reason:
           type: string
           nullable: true
-          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended]
+          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account]
           description: 'For a skip: the agent''s skip reason.'
         excluded:
           type: boolean
@@ -56077,7 +56221,7 @@ components:
       properties:
         cause:
           type: string
-          x-extensible-enum: [ahead, as_owner, at_capacity, away, busier, by_hand, by_other_routes, credited, declined, drain_allowance, eligibility, excluded, in_break, incomplete_round, no_access, not_onboarded, off_shift, offered, other_inboxes, others_skipped, passed_on, rate_limited, refunded, requirement, returned, settling, skipping, suspended, unavailable, unexplained, withdrawn_offers, wrap_up]
+          x-extensible-enum: [ahead, as_owner, at_capacity, away, busier, by_hand, by_other_routes, credited, declined, drain_allowance, eligibility, excluded, in_break, incomplete_round, no_access, no_account, not_onboarded, off_shift, offered, other_inboxes, others_skipped, passed_on, rate_limited, refunded, requirement, returned, settling, skipping, suspended, unavailable, unexplained, withdrawn_offers, wrap_up]
           description: A field of `work`, a skip reason, or a cause of `gains`.
         size:
           type: integer

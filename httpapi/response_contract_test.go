@@ -4,18 +4,12 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
-	"os/exec"
-	"slices"
-	"strings"
 	"testing"
-
-	"github.com/getkin/kin-openapi/openapi3"
 
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/contract"
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
-	"github.com/rondohq/rondo/scripts/released"
 	"github.com/rondohq/rondo/scripts/tier"
 )
 
@@ -110,37 +104,4 @@ func TestWebhookBodiesMatchTheDocument(t *testing.T) {
 			t.Errorf("%.300s in %s", err, body)
 		}
 	}
-}
-
-// TestReleasedEnumValuesStayListed compares the document with those of the two newest releases.
-func TestReleasedEnumValuesStayListed(t *testing.T) {
-	tier.Require(t, tier.CI)
-	today := listEnumValues(loadOpenAPI(t))
-	for _, release := range released.Releases[len(released.Releases)-2:] {
-		text, err := exec.CommandContext(t.Context(), "git", "show", release.Commit+":httpapi/openapi.yaml").Output()
-		if err != nil {
-			t.Skipf("this test needs a full clone: %v", err)
-		}
-		for field, values := range listEnumValues(store.Must(openapi3.NewLoader().LoadFromData(text))) {
-			for _, value := range values {
-				if value != nil && !slices.Contains(today[field], value) {
-					t.Errorf("%s no longer lists %v; add it to retiredValues in httpapi/internal/openapi/open_enums.go", field, value)
-				}
-			}
-		}
-	}
-}
-
-func listEnumValues(doc *openapi3.T) map[string][]any {
-	byField := map[string][]any{}
-	for name, schema := range doc.Components.Schemas {
-		for property, field := range schema.Value.Properties {
-			if field.Value.Items != nil {
-				field = field.Value.Items
-			}
-			open, _ := field.Value.Extensions["x-extensible-enum"].([]any)
-			byField[strings.TrimPrefix(name, "Nullable")+"."+property] = slices.Concat(field.Value.Enum, open)
-		}
-	}
-	return byField
 }

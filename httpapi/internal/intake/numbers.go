@@ -1,5 +1,7 @@
 // Package intake rewrites the request bodies of programs that pass on another system's values with their JSON types.
-// Package customertext then cleans those values.
+// It validates and cleans nothing: packages strictjson and customertext do that afterwards.
+//
+// Start with QuoteNumericID.
 package intake
 
 import (
