@@ -39,5 +39,10 @@ func hasChannelKey(it *Item) bool {
 	if len(it.Key) == 0 || store.KeySource(it.Key[0]) != store.KeyMessage {
 		return false
 	}
-	return it.Kind == kindOf(ReceiveMessage{}) || it.Kind == kindOf(AddMessage{}) || it.Kind == kindOf(SubmitForm{})
+	switch it.Kind {
+	case kindOf(ReceiveMessage{}), kindOf(AddMessage{}), kindOf(SubmitForm{}), kindOf(ResendRequest{}):
+		return true
+	default:
+		return false
+	}
 }
