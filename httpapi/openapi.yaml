@@ -45838,6 +45838,11 @@ components:
         cluster_id:
           type: string
           description: The only cluster that the node may enter.
+        public:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/PublicSetup'
+          description: Present if the nodes serve the public URL themselves, without a proxy.
     JoinGossip:
       type: object
       description: The gossip settings of a new node.
@@ -46138,7 +46143,7 @@ components:
       properties:
         code:
           type: string
-          x-extensible-enum: [cluster_rejects_work, cluster_unhealthy, admins_unreachable, anonymous_proxy_requests, outgoing_paused, unstaffed, no_matching_agent, overdue, members_unreachable, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered, at_capacity, escalation_blocked, long_wait, no_alert_recipient, no_email_address, no_ticket_account, below_target, no_agent_available, url_on_one_node, certificate_not_renewing, backups_lost, backups_failing, backups_overdue, reload_rejected, cluster_unknown, cluster_near_limit, replies_not_reported, replies_not_seen, setting_without_effect, early_starters, closed]
+          x-extensible-enum: [cluster_rejects_work, cluster_unhealthy, admins_unreachable, anonymous_proxy_requests, outgoing_paused, unstaffed, no_matching_agent, overdue, members_unreachable, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered, at_capacity, escalation_blocked, long_wait, no_alert_recipient, no_email_address, no_ticket_account, below_target, no_agent_available, url_on_one_node, certificate_not_renewing, backups_lost, backups_failing, backups_overdue, reload_rejected, floating_address_failing, cluster_unknown, cluster_near_limit, replies_not_reported, replies_not_seen, setting_without_effect, early_starters, closed]
           description: What is wrong. Later releases add codes, so show `detail` for one that you do not know.
         severity:
           type: string
@@ -46242,6 +46247,37 @@ components:
           type: string
           minLength: 1
           description: The logout token, signed by the issuer.
+    LostOutcome:
+      type: object
+      description: What had become of a request's conversation when a failover or rollback lost it.
+      additionalProperties: false
+      properties:
+        since:
+          type: string
+          nullable: true
+          x-omitempty: true
+          description: When the lost history began, in RFC 3339. Changes that this cluster has made since then take precedence. Required.
+        assignee:
+          type: string
+          nullable: true
+          x-omitempty: true
+          description: The id of the assignee. The conversation is routed normally if that agent is unknown, suspended or not allowed in the inbox.
+        team:
+          type: string
+          nullable: true
+          x-omitempty: true
+          description: The id of the team in which the assignee had the conversation.
+        owner:
+          type: string
+          nullable: true
+          x-omitempty: true
+          description: The id of the contact's owner.
+        closed:
+          type: boolean
+          nullable: true
+          x-omitempty: true
+          description: Whether the conversation was closed after this request.
+      nullable: true
     LostTurns:
       type: object
       description: The turns that an agent lost for one skip reason.
@@ -49392,6 +49428,50 @@ components:
           items:
             type: string
           description: The allowed origins that the responding node does not call, because its proxy hides their addresses; see `proxy_blocks_private`.
+    PublicSetup:
+      type: object
+      description: What `rondo init --url` has set up, for another node to follow.
+      required: [url, port, uses_api_port, redirect_port, path_prefix, floating_address, own_certificate, acme_accept_terms, acme_directory, acme_ca, acme_email, backup, default_backup_dir]
+      properties:
+        url:
+          type: string
+          description: The cluster's public URL.
+        port:
+          type: string
+          description: The port that serves the public URL.
+        uses_api_port:
+          type: boolean
+          description: Whether that is the port of `http.listen`.
+        redirect_port:
+          type: string
+          description: The port that redirects to HTTPS, if any.
+        path_prefix:
+          type: string
+          description: The setting `http.path_prefix`.
+        floating_address:
+          type: string
+          description: The setting `public.floating_address`.
+        own_certificate:
+          type: boolean
+          description: Whether each node needs the operator's certificate files.
+        acme_accept_terms:
+          type: boolean
+          description: The setting `public.acme_accept_terms`.
+        acme_directory:
+          type: string
+          description: The setting `public.acme_directory`.
+        acme_ca:
+          type: string
+          description: The content of the file `public.acme_ca`.
+        acme_email:
+          type: string
+          description: The setting `public.acme_email`.
+        backup:
+          type: string
+          description: The settings of the section `[backup]`, in TOML.
+        default_backup_dir:
+          type: boolean
+          description: Whether the node's default directory is a further destination.
     PublicURL:
       type: object
       description: The URL at which people and providers reach the cluster.
@@ -54662,6 +54742,9 @@ components:
           additionalProperties:
             type: string
           description: The description's named attributes, which rules can read.
+        assignee_name:
+          type: string
+          description: The assignee's name, which `team_group` also matches.
     TicketReading:
       type: object
       description: What a test read from a ticket system.
@@ -56331,7 +56414,14 @@ components:
           type: string
           nullable: true
           x-omitempty: true
-          description: The id of a contact. If that contact was erased, the line is skipped with the status 204. `rondo recover` sets it on lost requests.
+          description: The id of a contact. If that contact was erased, the line is skipped with the status 204. `rondo recover` sets it on lost requests. Such a line is also skipped, as a replay without a body, if its message or form has already arrived.
+        outcome:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/LostOutcome'
+          nullable: true
+          x-omitempty: true
+          description: What had become of a lost message, form or new conversation. `rondo recover` sets it. It requires `access.write`.
     httpapi.joinBody:
       type: object
       description: A machine's request to become a node.
