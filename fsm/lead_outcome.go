@@ -24,6 +24,9 @@ func DecisionOfForm(s *store.State, out store.Outcome) (decision store.RecordID)
 	if !kept || out.Decision.IsZero() {
 		return out.Decision
 	}
+	if rec, _ := s.Records.ByID(out.Decision); rec.Conversation == submission.Lead {
+		return out.Decision // for a resent form, it can come from a later item that restores the outcome
+	}
 	for rec := range s.Records.OfItem(out.Index, out.Seq) {
 		if rec.Decision != nil && rec.Conversation == submission.Lead {
 			decision = rec.ID
