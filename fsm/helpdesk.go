@@ -75,6 +75,9 @@ func (c NoteHelpDesk) apply(tx *Tx) (store.Result, error) {
 	row.CaughtUpMs = max(row.CaughtUpMs, c.CaughtUpMs)
 	row.Reason, row.Detail, row.FailedMs = c.Reason, c.Detail, failingSince(row.FailedMs, c.Reason, tx.NowMs)
 	tx.HelpDesks.Put(row)
+	if !slices.Equal(before, row.WithoutAccount) {
+		tx.emitTicketEligibility(connector, "accounts_changed")
+	}
 	tx.settleAccounts(before, row.WithoutAccount)
 	return store.Result{}, nil
 }

@@ -96,6 +96,9 @@ func (x *ticketTx) updateMissing() {
 	if x.row.Messages.IsTicketMissing != x.polled.IsMissing {
 		x.row.Messages.IsTicketMissing = x.polled.IsMissing
 		x.tx.Conversations.Put(x.row)
+		if x.row.AwaitsAgent() {
+			x.tx.emitTicketEligibility(x.connector, "listing_changed")
+		}
 		x.settleIfUnassigned()
 	}
 }
@@ -155,4 +158,22 @@ func (tx *Tx) settleAccounts(before, after []store.AgentHandle) {
 		inboxes = append(inboxes, inbox.Handle)
 	}
 	tx.settleInboxes(tx.planServing(), inboxes)
+}
+
+// withMembersWithoutAccount returns paused and the team's members who cannot have the ticket of c.
+func withMembersWithoutAccount(s *store.State, paused []store.AgentHandle, team store.TeamHandle, c *store.Conversation) []store.AgentHandle {
+	all := slices.Clip(paused)
+	for seat := range s.Members.Ring(team).After(rotation.Key{}) {
+		if agent := store.AgentHandle(seat.Agent); !s.CanHaveTicket(c, agent) && !slices.Contains(paused, agent) {
+			all = append(all, agent)
+		}
+	}
+	return all
+}
+
+// emitTicketEligibility reports that earlier events may no longer say who can have the connector's waiting tickets.
+func (tx *Tx) emitTicketEligibility(connector store.Connector, outcome string) {
+	details := connectorEventDetails(connector)
+	details.Outcome = outcome
+	tx.emit(store.Record{Event: store.ConnectorChanged, EventDetails: details}, nil)
 }

@@ -166,7 +166,7 @@ func (rec Record) ChangedResource() (ResourceRef, bool) {
 	case RuleChanged, RuleRemoved, RuleIsPublished, RuleIsPaused:
 		return ResourceRef{ResourceRule, uint64(rec.Rule)}, true
 	case ConnectorChanged, ConnectorRemoved:
-		return ResourceRef{ResourceConnector, uint64(rec.Connector)}, true
+		return ResourceRef{ResourceConnector, uint64(rec.Connector)}, rec.Outcome == "" // an outcome is news from its ticket system
 	case ContactChanged, ContactMerged, ContactQualified:
 		return ResourceRef{ResourceContact, uint64(rec.Contact)}, true
 	case ScheduleChanged, ScheduleRemoved:

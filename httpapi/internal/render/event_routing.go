@@ -36,7 +36,7 @@ type routingView struct {
 	ChargedMs int64 `json:"charged_at_ms,omitempty"`
 	// For a lead without an inbox, the inbox of its first form, whose access list applies.
 	FormInbox *string `json:"form_inbox,omitempty"`
-	// Whether it is a ticket of a ticket system, for which members can be skipped as `no_account`.
+	// Whether it is a ticket of a ticket system. If so, `paused` includes every member to whom `no_account` applies.
 	Ticket bool `json:"ticket,omitempty"`
 }
 

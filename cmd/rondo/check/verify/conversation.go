@@ -111,6 +111,7 @@ func (v *Verifier) applyDecision(e *Event, c, previous *conversation) {
 	v.checkDecisionContinuity(e, c)
 	v.recordPreviousAssignees(e, c, previous)
 	v.trackMorningDecision(e, c)
+	v.countUncheckedTicketWait(previous)
 	if d.advancesRingCursor() || d.Kind == "fallback" || c.State == "waiting" && d.Reason != "queue_ahead" {
 		v.checkTurn(e, c)
 	}

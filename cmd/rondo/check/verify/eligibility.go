@@ -78,7 +78,8 @@ type TeamConfig struct {
 type member struct {
 	*agent
 	team        *team
-	skips       int // pending
+	joinedAt    uint64 // the number of the event that first showed the member
+	skips       int    // pending
 	total       periodTotal
 	fullHistory bool         // everything since the member joined is known
 	rateCharges []rateCharge // automatic assignments that count towards the rate limit, oldest first
@@ -123,7 +124,6 @@ func (v *Verifier) eligibilityOf(m *member, c *conversation) (s eligibility) {
 	v.addPresenceReasons(&s, m, c)
 	v.addLimitReasons(&s, m, c)
 	v.addOfferReasons(&s, m, c)
-	s.possible |= reasonIf(c.Ticket, skipNoAccount) // no event reports the users of a ticket system
 	s.certain |= reasonIf(m.wrappingUp, skipWrapUp)
 	s.unknown |= reasonIf(!m.fullHistory, skipPlanned) | reasonIf(m.createdSeq == 0, skipWrapUp)
 	r := m.team.config.Rotation
@@ -131,6 +131,7 @@ func (v *Verifier) eligibilityOf(m *member, c *conversation) (s eligibility) {
 		s.possible |= reasonIf(m.drained >= m.team.burst && m.refillMs > v.firedMs, skipDrainAllowance)
 		s.unknown |= reasonIf(!m.fullHistory || m.createdSeq == 0 || !m.team.queueKnown, skipDrainAllowance)
 	}
+	v.addTicketReason(&s, m, c)
 	return s
 }
 

@@ -38,6 +38,7 @@ func (v *Verifier) leaveTeam(m *member, config *TeamConfig) {
 // false if the history only now reveals a member who has been there.
 func (v *Verifier) joinTeam(t *team, id string, joined bool) *member {
 	m := &member{agent: v.agent(id), team: t, fullHistory: joined && (!v.has(formerMembersKeepCounts) || t.ringKnown || v.nowMs > t.seenMs+formerMemberRetentionMs)}
+	m.joinedAt = v.last.Data.Number
 	m.teams = append(m.teams, m)
 	if previous, found := t.former[id]; found && v.nowMs < previous.leftMs+formerMemberRetentionMs {
 		m.fullHistory, m.skips, m.total, m.drainState = previous.fullHistory, previous.skips, previous.total, previous.drainState

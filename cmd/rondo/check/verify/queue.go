@@ -11,6 +11,7 @@ type subqueueKey struct {
 	inbox, replyInbox string
 	formInbox         string
 	requires          string
+	ticket            string // see ticketLine
 	override          Override
 	only              *conversation // one that some agents have declined has a line of its own
 }
@@ -42,7 +43,8 @@ func (c *conversation) compare(other *conversation) int {
 }
 
 func (v *Verifier) enqueue(c *conversation) {
-	c.queue, c.subqueueKey = v.team(c.team), subqueueKey{c.inbox, c.ReplyInbox, c.FormInbox, c.requires.restrictionText(), c.Override, nil}
+	c.queue = v.team(c.team)
+	c.subqueueKey = subqueueKey{c.inbox, c.ReplyInbox, c.FormInbox, c.requires.restrictionText(), c.ticketLine(), c.Override, nil}
 	if len(c.offeredInLap) > 0 {
 		c.subqueueKey.only = c
 	}
@@ -162,6 +164,8 @@ func (v *Verifier) checkQueueOvertaking(e *Event, c *conversation, a *agent) {
 			v.addViolation(CheckQueue, e, "it overtook %s (priority %d), which %s could have taken", w.id, w.Priority, a.id)
 		case w != nil && (other == nil || w.compare(other.overtaken) < 0):
 			other = &queueOvertake{event: e, member: m, overtaken: w}
+		case !known && v.hasQueuedTicketInDoubt(m):
+			why = cmp.Or(why, ticketAccounts)
 		case !known:
 			why = missingStart
 		}

@@ -35,6 +35,7 @@ const (
 	dwellCredit     uncheckableReason = "return_after_dwell"
 	accountOwner    uncheckableReason = "account_owner"
 	hiddenContact   uncheckableReason = "contact_hidden"
+	ticketAccounts  uncheckableReason = "ticket_accounts"
 )
 
 var uncheckableDetails = map[uncheckableReason]string{
@@ -48,6 +49,7 @@ var uncheckableDetails = map[uncheckableReason]string{
 	dwellCredit:     "the team combines on_return next with dwell_seconds",
 	accountOwner:    "they went to an account's owner before feature level 9",
 	hiddenContact:   "they depend on a contact who may be blocked or was erased, whose owner events do not show",
+	ticketAccounts:  "the agents who can have a ticket may have changed while it waited",
 }
 
 // A Report is the result of verifying a history. Its JSON names are stable.

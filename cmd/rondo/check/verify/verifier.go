@@ -58,6 +58,8 @@ type Verifier struct {
 
 // A clusterState is the state of the cluster as far as the events reveal it. A gap discards it.
 type clusterState struct {
+	ticketAccountsChangedAt uint64 // the number of the event; see ticket.go
+
 	hasState bool   // an event has been applied
 	complete bool   // the events go back to the creation of the cluster, or to a baseline
 	level9   bool   // they go back to its creation, at feature level 9 or higher
@@ -228,6 +230,8 @@ func (v *Verifier) applyEvent(e *Event) {
 	case "team.changed", "team.removed", "rotation.resorted":
 		v.team(d.Team).removed = e.Type == "team.removed"
 		v.configureTeam(v.team(d.Team), d.Configuration, e.Type == "rotation.resorted")
+	case "connector.changed", "connector.removed":
+		v.trackTicketAccounts(e)
 	case "inbox.changed":
 		v.configureInbox(d.Inbox, d.Configuration)
 	case "group.changed", "group.removed":
