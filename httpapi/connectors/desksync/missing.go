@@ -12,6 +12,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
+	"github.com/rondohq/rondo/httpapi/connectors/retry"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
@@ -32,6 +33,11 @@ const (
 
 	missingItem store.ItemID = store.ItemRequest + ":missing_tickets"
 )
+
+// forbiddenItem outlasts the ticket's conversation, unlike its ticketItem.
+func forbiddenItem(remote string) store.ItemID {
+	return store.NewItemID(store.ItemRequest, "forbidden_ticket:"+remote)
+}
 
 // A sighting is the version of a ticket that is known to belong to the connector.
 type sighting struct {
@@ -102,6 +108,9 @@ func (s *Syncer) reportListing(ctx context.Context, a *account, remote string, r
 	plan := s.planTicket(s.Cluster.Latest(), a, helpdesk.Conversation{ID: remote, Status: store.TicketDeleted})
 	command := plan.command
 	command.Polled.IsMissing = result != ticketFound
+	if result == ticketFound {
+		a.items.RecordSuccess(ctx, forbiddenItem(remote))
+	}
 	if result != ticketLeft {
 		command.Status = ""
 		if command.Polled.IsMissing == plan.row.Messages.IsTicketMissing {
@@ -192,10 +201,37 @@ func (s *Syncer) closeVanishedTickets(ctx context.Context, a *account, vanished 
 				"or dismiss this item to close their conversations", count)}
 	}
 	for _, remote := range vanished {
+		if !areMany && !slices.Contains(taken, remote) {
+			if mayClose, err := s.reportIfForbidden(ctx, a, remote); err != nil {
+				return err
+			} else if !mayClose {
+				continue
+			}
+		}
 		if !s.Cluster.Leads() || !s.reportListing(ctx, a, remote, ticketLeft) {
 			return context.Canceled
 		}
 	}
 	a.recordRequestResult(ctx, missingItem, problem)
 	return nil
+}
+
+// reportIfForbidden stores a failed item for a vanished ticket that the token may not read, because it may still need an agent.
+func (s *Syncer) reportIfForbidden(ctx context.Context, a *account, remote string) (mayClose bool, err error) {
+	if !a.poller.system.HasPrivateTickets() { // then only a move forbids a single ticket
+		return true, nil
+	}
+	_, err = a.fetchTicket(ctx, remote)
+	f, failed := errors.AsType[*provider.Failure](err)
+	if f.AffectsConnector() {
+		return false, err
+	}
+	if !failed || f.Reason != provider.Forbidden {
+		return true, nil
+	}
+	_, row, _ := fsm.FindTicket(s.Cluster.Latest(), a.connector.Handle, remote)
+	problem := &provider.Failure{Reason: provider.Forbidden, Recovery: provider.Final, Detail: fmt.Sprintf(
+		"the token may no longer read ticket %s, so its conversation was closed; let the token's user see all tickets of the project, "+
+			"including private ones, or dismiss this item if the ticket has moved", remote)}
+	return a.items.RecordFailure(ctx, retry.Item{ID: forbiddenItem(remote), Conversation: row.ID}, problem, time.Now()), nil
 }

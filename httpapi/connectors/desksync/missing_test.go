@@ -160,3 +160,59 @@ func TestTwoConnectorsOfOneProjectRouteEachTicketOnce(t *testing.T) {
 		}
 	})
 }
+
+func TestParentTakesOverFromADeletedConnector(t *testing.T) {
+	runRedmine(t, func(f *redmineFixture) {
+		wantOpen := func(want int) {
+			f.t.Helper()
+			isClosed := func(c store.Conversation) bool { return c.Status == store.StatusClosed }
+			if got := len(slices.DeleteFunc(slices.Collect(f.Latest().Conversations.All()), isClosed)); got != want {
+				f.t.Fatalf("got %d open conversations, want %d", got, want)
+			}
+		}
+		f.connect("support", nil)
+		f.connect("sales", nil)
+		f.create(1, redmineIssue{project: "billing"}) // the parent has it first
+		f.wait(time.Minute)
+		f.connect("billing", nil)
+		for _, project := range []string{"billing", "sales"} {
+			f.create(1, redmineIssue{project: project})
+			f.wait(reconcileInterval)
+		}
+		f.mustApply(fsm.DeleteConnector{ID: "billing"}, fsm.DeleteConnector{ID: "sales"})
+		f.wait(reconcileInterval)
+		f.want("ana", "ben", "cho/none")
+		wantOpen(3) // nobody has taken over the ticket of sales
+
+		f.connect("billing", nil)
+		f.wait(2 * reconcileInterval)
+		f.wantConnectors("billing", "billing", "")
+		wantOpen(3)
+	})
+}
+
+func TestForbiddenTicketIsAFailedItem(t *testing.T) {
+	for _, isDismissed := range []bool{false, true} {
+		runRedmine(t, func(f *redmineFixture) {
+			f.fillTeam(4)
+			f.withLock(func() { f.hidesPrivate = true })
+			f.edit(1, func(issue *redmineIssue) { issue.isPrivate = true })
+			f.edit(2, func(issue *redmineIssue) { issue.isDeleted = true })
+			f.move(3, "engineering")
+			f.wait(reconcileInterval)
+			f.LoseLeader()
+			f.wait(2 * reconcileInterval)
+			f.wantFailedItems(forbiddenItem("1"))
+			want := "ana"
+			if isDismissed {
+				f.mustApply(fsm.DismissFailedItems{Connector: "support"})
+				want = "ana/closed"
+			} else {
+				f.withLock(func() { f.hidesPrivate = false })
+			}
+			f.wait(reconcileInterval)
+			f.want(want, "ben/closed", "cho/closed", "ben")
+			f.wantFailedItems()
+		})
+	}
+}

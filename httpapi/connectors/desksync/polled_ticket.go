@@ -36,9 +36,11 @@ func (s *Syncer) followListedTicket(ctx context.Context, a *account, ticket help
 			return s.leaveTicketTo(ctx, taker, a, plan)
 		}
 	}
+	defer s.closeOrphans(ctx, a, ticket)
 	switch isMissing := plan.row.Messages.IsTicketMissing; {
 	case plan.row.Handle == 0:
-		return s.openListedTicket(ctx, a, ticket, plan, isNew || s.isKnownToOthers(a, ticket.ID))
+		skipsImport := isNew || s.isKnownToOthers(a, ticket.ID) || len(s.listOrphans(plan.view, a, ticket)) > 0
+		return s.openListedTicket(ctx, a, ticket, plan, skipsImport)
 	case ticket.Status == store.TicketDeleted: // only a read says so, and another would add nothing
 		return s.reportListing(ctx, a, ticket.ID, ticketLeft)
 	case isMissing && from == changedList && !isClosed: // that list may be wider than the list of open tickets
@@ -176,6 +178,7 @@ func (v *conversationSync) followReadTicket(ctx context.Context, note *fsm.NoteM
 	if done && plan.command.Attributes == nil { // it has left only_inboxes
 		v.wakeWaitingConnectors(v.account)
 	}
+	v.closeOrphans(ctx, v.account, ticket)
 	if done && v.load() {
 		return v.planTicket(v.view, v.account, ticket)
 	}

@@ -41,12 +41,13 @@ type redmineFixture struct {
 	*testCluster
 	stop func()
 
-	mu          sync.Mutex
-	issues      []*redmineIssue
-	locked      []string
-	nonMember   string
-	usersStatus int
-	hiddenLists int // how many more requests for open tickets get an empty list
+	mu           sync.Mutex
+	issues       []*redmineIssue
+	locked       []string
+	nonMember    string
+	usersStatus  int
+	hidesPrivate bool
+	hiddenLists  int // how many more requests for open tickets get an empty list
 }
 
 func runRedmine(t *testing.T, test func(*redmineFixture)) {
@@ -237,7 +238,8 @@ func (f *redmineFixture) listIssues(project, filter string) (list []object) {
 	for i, issue := range slices.Backward(f.issues) {
 		parent := redmineParents[issue.project]
 		isInside := slices.Contains([]string{issue.project, parent, redmineParents[parent]}, project)
-		if isInside && !issue.isDeleted && !issue.updated.Before(since) && (filter != "" || issue.status != "Closed") {
+		isHidden := issue.isDeleted || issue.isPrivate && f.hidesPrivate
+		if isInside && !isHidden && !issue.updated.Before(since) && (filter != "" || issue.status != "Closed") {
 			list = append(list, issue.view(i+1))
 		}
 	}
@@ -249,7 +251,7 @@ func (f *redmineFixture) respondAboutIssue(r *http.Request, number int) (int, ob
 	switch {
 	case issue.isDeleted:
 		return http.StatusNotFound, nil
-	case issue.project == "secret":
+	case issue.project == "secret", issue.isPrivate && f.hidesPrivate:
 		return http.StatusForbidden, nil
 	case r.Method == http.MethodGet:
 		return http.StatusOK, object{"issue": issue.view(number)}

@@ -132,13 +132,25 @@ func (c *weekCluster) Observe() (map[int]deskmock.TicketInRondo, map[string]int,
 	for agent := range view.Agents.AscendByID("") {
 		slots[string(agent.ID)] = int(view.Conversations.Load.Count(agent.Handle))
 	}
-	if item, failed := store.First(view.FailedItems.All()); failed {
-		return nil, nil, fmt.Errorf("failed item %+v", item)
+	for item := range view.FailedItems.All() {
+		if !c.isAboutForbiddenTicket(item.ID) {
+			return nil, nil, fmt.Errorf("failed item %+v", item)
+		}
 	}
 	if view.Conversations.Len() != view.Links.Len() {
 		return nil, nil, fmt.Errorf("got %d conversations for %d tickets", view.Conversations.Len(), view.Links.Len())
 	}
 	return tickets, slots, c.findFalseAlert(view)
+}
+
+// isAboutForbiddenTicket is true for a ticket in a project that the token cannot read. Redmine responds as for a private one.
+func (c *weekCluster) isAboutForbiddenTicket(id store.ItemID) bool {
+	for i, issue := range c.issues {
+		if issue.project == "secret" && id == forbiddenItem(strconv.Itoa(i+1)) {
+			return true
+		}
+	}
+	return false
 }
 
 // findFalseAlert replays the events, and wants a ticket without a person behind each alert.

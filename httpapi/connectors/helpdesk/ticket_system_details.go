@@ -141,3 +141,6 @@ func (s *TicketSystem) ReadProject(ctx context.Context, name string) (Project, e
 	}
 	return Project{ID: response.TextAt(d.ID), Parent: response.TextAt(d.Parent)}, err
 }
+
+// HasPrivateTickets reports whether the system can hide a ticket that stays in its project.
+func (s *TicketSystem) HasPrivateTickets() bool { return s.description.Ticket["private"] != "" }

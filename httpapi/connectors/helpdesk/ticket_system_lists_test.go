@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A scriptedServer answers with its bodies in turn, and then starts again.
@@ -96,4 +98,29 @@ func TestCopiesOfReleasedDescriptionsGetCorrections(t *testing.T) {
 			t.Errorf("%s: got %v, want %v", name, got, want)
 		}
 	}
+}
+
+func TestIgnoredTicketCountsAsClosed(t *testing.T) {
+	for field, want := range map[string]string{
+		`"spam":true,`: store.TicketClosed, `"spam":{"score":9},`: store.TicketClosed,
+		`"spam":false,`: store.TicketOpen, `"spam":null,`: store.TicketOpen, ``: store.TicketOpen,
+	} {
+		server := &scriptedServer{bodies: []string{`{"ticket":{` + field + describedTicket[1:] + "}"}}
+		ticket, err := server.open(t, `"created":`, `"ignore": "/spam", "created":`).Conversation(t.Context(), "12")
+		if err != nil || ticket.Status != want {
+			t.Errorf("with %s: got %q and %v, want %q", field, ticket.Status, err, want)
+		}
+	}
+}
+
+func TestInactiveUsersAreLeftOut(t *testing.T) {
+	server := &scriptedServer{bodies: []string{
+		`{"users":[{"id":1,"on":true},{"id":2,"on":false},{"id":3,"on":1},{"id":4,"on":0},{"id":5}]}`, `{"users":[]}`,
+	}}
+	users, err := server.open(t, `"user": {`, `"user": {"active": "/on", `).Agents(t.Context())
+	var ids []string
+	for _, user := range users {
+		ids = append(ids, user.ID)
+	}
+	wantTextIn(t, fmt.Sprint(ids, err), "[1 3 5] <nil>")
 }
