@@ -161,7 +161,9 @@ func (tx *Tx) settleAccounts(before, after []store.AgentHandle) {
 }
 
 // withMembersWithoutAccount returns paused and the team's members who cannot have the ticket of c.
-func withMembersWithoutAccount(s *store.State, paused []store.AgentHandle, team store.TeamHandle, c *store.Conversation) []store.AgentHandle {
+func withMembersWithoutAccount(
+	s *store.State, paused []store.AgentHandle, team store.TeamHandle, c *store.Conversation,
+) []store.AgentHandle {
 	all := slices.Clip(paused)
 	for seat := range s.Members.Ring(team).After(rotation.Key{}) {
 		if agent := store.AgentHandle(seat.Agent); !s.CanHaveTicket(c, agent) && !slices.Contains(paused, agent) {
