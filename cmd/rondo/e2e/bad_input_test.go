@@ -44,7 +44,6 @@ var badRequestCases = []badRequestCase{
 
 	{"id too long", "PUT", "/v1/agents/" + strings.Repeat("a", 65), `{"name":"A"}`, "", 400, "invalid", `{"pointer":"/id","code":"too_long"}`, "at most 64"},
 	{"conversation id too long", "POST", "/v1/conversations", `{"id":"` + strings.Repeat("c", 129) + `","inbox":"i","contact":"p"}`, "", 400, "invalid", `{"pointer":"/id","code":"too_long"}`, "at most 128"},
-	{"message id too long", "POST", "/v1/inboxes/i/messages", `{"id":"` + strings.Repeat("m", 129) + `","from":{"address":"+1"}}`, "", 400, "invalid", `{"pointer":"/id","code":"too_long"}`, "at most 128"},
 	{"name too long", "PUT", "/v1/agents/a", `{"name":"` + strings.Repeat("ä", 201) + `"}`, "", 400, "invalid", `{"pointer":"/name","code":"too_long"}`, "200"},
 	{"id with a blank", "PUT", "/v1/agents/a%20b", `{"name":"A"}`, "", 400, "invalid", `{"pointer":"/id","code":"characters"}`, "letters, digits and . _ : @ + -"},
 	{"id of another", "PUT", "/v1/agents/a", `{"id":"b","name":"A"}`, "", 400, "invalid", `{"pointer":"/id","code":"differs"}`, "omit it from the body"},

@@ -17,6 +17,7 @@ import (
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/acmecert"
 	"github.com/rondohq/rondo/cmd/rondo/internal/acmecert/acmetest"
+	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/scripts/ports"
 	"github.com/rondohq/rondo/scripts/released"
 	"github.com/rondohq/rondo/scripts/tier"
@@ -354,6 +355,7 @@ func exercisePreviousNames(t *testing.T, servers []*testServer, status int) {
 		want = `{"url":null}`
 		n.requestWithRetry(t, http.MethodPut, "/v1/cluster/url", `{"url":"https://previous.test"}`)
 		n.requestWithRetry(t, http.MethodPut, "/v1/cluster/url", `{}`)
+		proposeAsNode(t, servers, fsm.NotePreviousNameUse{Name: "previous.test"}, fsm.PutACMEStorage{Node: "n1"})
 	}
 	n.requestWithRetry(t, http.MethodDelete, "/v1/cluster/url/previous-names/previous.test", "").want(t, status, want)
 }
