@@ -36,6 +36,27 @@ type ErasureAndRevocationList struct {
 	Writers  []ListWriter     `json:"writers,omitempty"`
 }
 
+// A removalFile is the stored form of a list. Releases up to 0.18.0 know no origins, and would take a staging copy's
+// entries for production's. Those entries are therefore in a field that these releases ignore.
+type removalFile struct {
+	ErasureAndRevocationList
+	OfStagingCopies ErasureAndRevocationList `json:"of_staging_copies,omitzero"`
+}
+
+// newRemovalFile sets entries apart only in a shared destination, because production can have the settings of a staging copy too.
+func newRemovalFile(list ErasureAndRevocationList, backups []Entry) removalFile {
+	isOfCopy := func(origin Origin, _ time.Time) bool {
+		return origin.Staging && slices.ContainsFunc(backups, func(e Entry) bool { return !e.IsOfCluster(origin.Cluster) })
+	}
+	copies := list.Filter(isOfCopy)
+	if len(copies.Contacts)+len(copies.Tokens) == 0 {
+		return removalFile{ErasureAndRevocationList: list}
+	}
+	copies.Writers = nil
+	others := list.Filter(func(origin Origin, at time.Time) bool { return !isOfCopy(origin, at) })
+	return removalFile{ErasureAndRevocationList: others, OfStagingCopies: copies}
+}
+
 // An ErasedContact was erased, or merged into a contact that was. After a restore, its id can be
 // used and erased again.
 type ErasedContact struct {
@@ -97,20 +118,20 @@ func (p *Destination) readRemovalLists(ctx context.Context) (map[string]ErasureA
 		if err != nil {
 			return nil, err
 		}
-		var list ErasureAndRevocationList
+		var list removalFile
 		if err := json.Unmarshal(text, &list); err != nil {
 			return nil, fmt.Errorf("read %s in %s: %w; move the damaged file away, and a running node writes it again", f.name, p, err)
 		}
 		if list.Format > removalsFormat {
 			return nil, fmt.Errorf("%s in %s has format %d, and this binary supports %d: upgrade this binary", f.name, p, list.Format, removalsFormat)
 		}
-		lists[f.name] = list
+		lists[f.name] = MergeRemovals(list.ErasureAndRevocationList, list.OfStagingCopies)
 	}
 	return lists, nil
 }
 
 // writeRemovalList replaces the list of one node.
-func (p *Destination) writeRemovalList(ctx context.Context, name string, list ErasureAndRevocationList) error {
+func (p *Destination) writeRemovalList(ctx context.Context, name string, list removalFile) error {
 	text, err := json.MarshalIndent(list, "", " ")
 	if err != nil {
 		return fmt.Errorf("write %s: %w", name, err)

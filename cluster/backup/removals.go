@@ -51,7 +51,7 @@ func (p *Destination) UpdateRemovalsAs(ctx context.Context, s *store.State, node
 	}
 	if before, written := lists[own]; !written && len(backups) > 0 || written && !equalRemovals(before, all) {
 		all.UpToDate = time.Now().UTC().Truncate(time.Second)
-		if err := p.writeRemovalList(ctx, own, all); err != nil {
+		if err := p.writeRemovalList(ctx, own, newRemovalFile(all, backups)); err != nil {
 			return backups, err
 		}
 	}

@@ -351,3 +351,31 @@ func TestListsOfThePreviousRelease(t *testing.T) {
 		saved.wantRemaining("after a restore", "ana")
 	})
 }
+
+// Release 0.18.0 applies every contact and token at the top level of a file.
+func TestPreviousReleaseReadsNoRemovalsOfAStagingCopy(t *testing.T) {
+	for clusterID, want := range map[string]string{"other": "ana s1 kim", production: "ana"} {
+		synctest.Test(t, func(t *testing.T) {
+			original, destination := newProduction(t)
+			restricted := original.fork(clusterID)
+			restricted.apply(revoke, erase)
+			restricted.writeList(destination, backup.ListWriter{Origin: backup.Origin{Staging: true}})
+			list := original.writeList(destination, backup.ListWriter{})
+			if len(list.Contacts) != 1 {
+				t.Errorf("this release reads the erasures %v, want one", list.Contacts)
+			}
+			text, err := os.ReadFile(filepath.Join(destination.String(), "rondo-removed-n1.json"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			var topLevel List
+			if err := json.Unmarshal(text, &topLevel); err != nil {
+				t.Fatal(err)
+			}
+			if _, err := fsm.Restore(original.state, "restored", FindMissing(original.state, topLevel), time.Now().UnixMilli()); err != nil {
+				t.Fatal(err)
+			}
+			original.wantRemaining("after the removals of cluster "+clusterID, want)
+		})
+	}
+}
