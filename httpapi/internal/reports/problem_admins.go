@@ -28,7 +28,7 @@ func (h *Handlers) ListAdminProblems(ctx context.Context, a *rest.API, v *store.
 	if err != nil {
 		return nil, false
 	}
-	problems := h.findSurveyedProblems(a, v, &nodeSurvey{nodes: nodes, statuses: statuses}, fsm.Caller{})
+	problems := h.findSurveyedProblems(nil, a, v, &nodeSurvey{nodes: nodes, statuses: statuses}, fsm.Caller{})
 	slices.SortStableFunc(problems, func(x, y listedProblem) int { return cmp.Compare(problemRank(x.Code), problemRank(y.Code)) })
 	for _, p := range problems {
 		if p.Code == "admins_unreachable" || p.Severity != critical && p.Subject.Kind != "node" {
@@ -149,7 +149,7 @@ func (h *Handlers) findUnreachableAdmins(v *store.State, by fsm.Caller) []listed
 func (h *Handlers) DescribeSetupProblems(a *rest.API, v *store.State, by fsm.Caller) (sentences []string) {
 	problems := h.findUnreachableAdmins(v, by)
 	if seesDisruptions(by) {
-		problems = h.findSetupProblems(a, v, by)
+		problems = h.findSetupProblems(nil, a, v, by)
 	}
 	for _, p := range problems {
 		if p.Severity == critical {

@@ -6,12 +6,14 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/openid"
 	"github.com/rondohq/rondo/httpapi/connectors/outbound"
 	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 // A member is unreachable if they have been given work that nothing lets them act on. Many agents rightly never sign
@@ -25,6 +27,9 @@ const (
 
 	// recentMs is how long an unused token still counts as an application, and a lead that closed on assignment as work.
 	recentMs = 7 * 24 * 3600 * 1000
+
+	// maxUnannouncedWorkAge is how long open consoles share a search, which reads the recent conversations of every agent.
+	maxUnannouncedWorkAge = 10 * time.Second
 )
 
 // A reachability holds the ways in which a cluster's agents can learn of their work.
@@ -40,22 +45,30 @@ type reachability struct {
 	usesToken    map[store.AgentHandle]bool
 }
 
-// findUnreachableMembers returns a problem for each team with such members.
-func findUnreachableMembers(v *store.State, sso *openid.Provider, by fsm.Caller, nowMs int64) (problems []listedProblem) {
+// findUnreachableMembers returns a problem for each team with such members. c may be nil.
+func findUnreachableMembers(c *rest.Request, a *rest.API, v *store.State, by fsm.Caller) (problems []listedProblem) {
 	if !v.Settings.AccessControlOn {
 		return nil
 	}
-	ways := newReachability(v, sso, nowMs)
+	workByAgent := rest.ShareResult(c, "unannounced work", maxUnannouncedWorkAge, func() [][]store.Notification {
+		return newReachability(v, a.Auth.SSO, rest.ClusterNowMs(a.Cluster, v)).listUnannouncedWorkByAgent()
+	})
+	isVisible := func(row store.Notification) bool {
+		conversation, exists := v.Conversations.Get(row.Conversation)
+		return exists && by.SeesConversation(v, conversation) && !by.HidesTeam(v, row.Team)
+	}
 	members := map[store.TeamHandle][]store.Agent{}
 	sinceMs := map[store.TeamHandle]int64{}
-	for agent := range v.Agents.AscendByID("") {
-		if agent.Kind == store.Bot || agent.Suspended || ways.reachesInPerson(agent) || by.Hides(v, store.ResourceAgent, uint64(agent.Handle)) {
+	for _, rows := range workByAgent {
+		agent, _ := v.Agents.Get(rows[0].Agent)
+		if by.Hides(v, store.ResourceAgent, uint64(agent.Handle)) {
 			continue
 		}
-		work, found := ways.findUnannouncedWork(agent.Handle, by)
-		if !found {
+		oldest := slices.IndexFunc(rows, isVisible)
+		if oldest < 0 {
 			continue
 		}
+		work := rows[oldest]
 		members[work.Team] = append(members[work.Team], agent)
 		if sinceMs[work.Team] == 0 || work.TimeMs < sinceMs[work.Team] {
 			sinceMs[work.Team] = work.TimeMs
@@ -164,9 +177,22 @@ type workSource struct {
 	isLead bool
 }
 
-// findUnannouncedWork returns the oldest of an agent's recent assignments that no other system has taken. It finds
+// listUnannouncedWorkByAgent returns a list for each unreachable agent, in the order of their ids.
+func (r *reachability) listUnannouncedWorkByAgent() (lists [][]store.Notification) {
+	for agent := range r.view.Agents.AscendByID("") {
+		if agent.Kind == store.Bot || agent.Suspended || r.reachesInPerson(agent) {
+			continue
+		}
+		if work := r.listUnannouncedWork(agent.Handle); len(work) > 0 {
+			lists = append(lists, work)
+		}
+	}
+	return lists
+}
+
+// listUnannouncedWork returns an agent's recent assignments that no other system has taken, oldest first. It returns
 // nothing if the agent evidently gets their work in a way that Rondo does not know of.
-func (r *reachability) findUnannouncedWork(agent store.AgentHandle, by fsm.Caller) (oldest store.Notification, found bool) {
+func (r *reachability) listUnannouncedWork(agent store.AgentHandle) (work []store.Notification) {
 	checked := 0
 	isElsewhere := map[workSource]bool{} // reading a record is slow, so the newest of each source stands for the others
 	for row := range r.view.Notifications.Descend(agent, store.RecordID{Index: math.MaxUint64}) {
@@ -189,13 +215,14 @@ func (r *reachability) findUnannouncedWork(agent store.AgentHandle, by fsm.Calle
 			continue
 		}
 		if r.wasWorked(&c, row) {
-			return store.Notification{}, false
+			return nil
 		}
-		if r.isOutstanding(&c, row) && by.SeesConversation(r.view, c) && !by.HidesTeam(r.view, row.Team) {
-			oldest, found = row, true
+		if r.isOutstanding(&c, row) {
+			work = append(work, row)
 		}
 	}
-	return oldest, found
+	slices.Reverse(work)
+	return work
 }
 
 // wasWorked reports whether a conversation was answered, or closed by a program, while it was the agent's.

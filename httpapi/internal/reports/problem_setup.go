@@ -27,12 +27,12 @@ func (h *Handlers) findDisruptions(ctx context.Context, a *rest.API, r reportReq
 		return nil
 	}
 	survey, _ := h.readRecentNodes(ctx, a, r.nowMs) // a failure is listed as a problem
-	return h.findSurveyedProblems(a, r.view, survey, by)
+	return h.findSurveyedProblems(r.request, a, r.view, survey, by)
 }
 
 // findSurveyedProblems is findDisruptions for a given survey, which is nil if it has failed.
-func (h *Handlers) findSurveyedProblems(a *rest.API, v *store.State, survey *nodeSurvey, by fsm.Caller) []listedProblem {
-	problems := append(describeDisruptions(operator.FindIntegrationDisruptions(v, by)), h.findSetupProblems(a, v, by)...)
+func (h *Handlers) findSurveyedProblems(c *rest.Request, a *rest.API, v *store.State, survey *nodeSurvey, by fsm.Caller) []listedProblem {
+	problems := append(describeDisruptions(operator.FindIntegrationDisruptions(v, by)), h.findSetupProblems(c, a, v, by)...)
 	if survey == nil {
 		return append(problems, newProblem("cluster_unknown", problemSubject{Kind: "cluster"}))
 	}
@@ -52,8 +52,8 @@ func describeDisruptions(disruptions []operator.Disruption) (problems []listedPr
 }
 
 // findSetupProblems returns the people who cannot be notified.
-func (h *Handlers) findSetupProblems(a *rest.API, v *store.State, by fsm.Caller) []listedProblem {
-	members := findUnreachableMembers(v, a.Auth.SSO, by, rest.ClusterNowMs(a.Cluster, v))
+func (h *Handlers) findSetupProblems(c *rest.Request, a *rest.API, v *store.State, by fsm.Caller) []listedProblem {
+	members := findUnreachableMembers(c, a, v, by)
 	return slices.Concat(h.findUnreachableAdmins(v, by), members, findUnreachableAgents(v, by))
 }
 
