@@ -14,6 +14,9 @@ const (
 
 	// firstClosingDelayMs leaves time to correct the setting after reading how many conversations it closes.
 	firstClosingDelayMs = 10 * 60 * 1000
+
+	// inboxClosingsPerEntry is small, because assignments wait for the entry, and the option is turned on during working hours.
+	inboxClosingsPerEntry = 16
 )
 
 func (a InboxAssignment) checkCloseInactiveDays(check *store.Validator) {

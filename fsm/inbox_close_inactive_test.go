@@ -97,7 +97,8 @@ func testClosingBacklog(t *testing.T, backlog int) {
 		due, _ := h.state.NextDueTime()
 		h.nowMs = max(h.nowMs, due)
 		h.apply()
-		if unmarked, unclosed := countWork(); wereUnmarked-unmarked > StepsPerEntry || wereUnclosed-unclosed > retentionBatchSize {
+		unmarked, unclosed := countWork()
+		if wereUnmarked-unmarked > 2*attendStepsPerEntry || wereUnclosed-unclosed > inboxClosingsPerEntry { // two agents
 			t.Fatalf("one entry marked %d and closed %d", wereUnmarked-unmarked, wereUnclosed-unclosed)
 		}
 	}

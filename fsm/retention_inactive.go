@@ -105,8 +105,12 @@ func (tx *Tx) sweepNextConversation() (cost int, more bool) {
 	if sweep.Stage == stageUnassigned && row.Assignment.Assignee != 0 || !isOld {
 		return 1, true
 	}
-	if IsConversationInactive(tx.State, row, days) || isClosedByInbox(tx.State, row) {
+	switch {
+	case IsConversationInactive(tx.State, row, days):
 		tx.closeInactive(*row)
+	case isClosedByInbox(tx.State, row):
+		tx.closeInactive(*row)
+		return sweepRowsPerEntry / inboxClosingsPerEntry, true
 	}
 	return sweepInactiveRows, true
 }

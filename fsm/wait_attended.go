@@ -10,8 +10,13 @@ import (
 //
 // Invariant: the mark of an open conversation agrees with State.AttendedMs, unless its assignee has a JobAttend.
 
-// attendRowsPerStep is how many unchanged conversations one step of a JobAttend reads.
-const attendRowsPerStep = 8
+const (
+	// attendRowsPerStep is how many unchanged conversations one step of a JobAttend reads.
+	attendRowsPerStep = 8
+
+	// attendStepsPerEntry keeps the entries short while an agent's years of leads are marked, because assignments wait for them.
+	attendStepsPerEntry = 16
+)
 
 // updateAttended updates c's mark after rec. The caller stores c.
 func (tx *Tx) updateAttended(rec *store.Record, c *store.Conversation) {
@@ -75,15 +80,23 @@ func (tx *Tx) followReplySetting(old, row *store.Inbox) {
 	}
 }
 
-// stepAttendJob updates the next mark that is out of date among the agent's open conversations.
+// stepAttendJob leaves the rest of a long job to the next entry. That delays no other kind of job, because this kind runs last.
 func (tx *Tx) stepAttendJob(job store.Job) (more bool) {
-	if !tx.spendBudgetStep() {
-		return false
+	for steps := 0; steps < attendStepsPerEntry && tx.spendBudgetStep(); steps++ {
+		if isDone := tx.updateNextAttendedMark(&job); isDone {
+			tx.endAttendJob(job)
+			return true
+		}
 	}
+	tx.Jobs.Put(job)
+	return false
+}
+
+// updateNextAttendedMark advances job to the next mark that is out of date among the agent's open conversations, and updates it.
+func (tx *Tx) updateNextAttendedMark(job *store.Job) (isDone bool) {
 	for range attendRowsPerStep {
 		key, found := tx.Conversations.OpenByAssignee.Next(store.AssigneeKey{Agent: job.Agent, Handle: job.Resume.Conversation()})
 		if !found || key.Agent != job.Agent {
-			tx.endAttendJob(job)
 			return true
 		}
 		job.Resume = store.JobPosition(key.Handle) + 1
@@ -95,8 +108,7 @@ func (tx *Tx) stepAttendJob(job store.Job) (more bool) {
 			break
 		}
 	}
-	tx.Jobs.Put(job)
-	return true
+	return false
 }
 
 // endAttendJob starts the alert time of the requests that are still owed.
