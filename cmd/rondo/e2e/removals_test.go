@@ -95,15 +95,31 @@ func TestRollbackKeepsRemovalsAndOutcomes(t *testing.T) {
 	}
 }
 
+func (j joinMachine) createTokenAndContact() {
+	j.t.Helper()
+	j.sendBatch(`PUT /v1/tokens/leaked {"name":"Leaked","role":"admin"}`, `PUT /v1/contacts/kim {"name":"Kim"}`)
+}
+
+func (j joinMachine) removeTokenContactAndAgent() {
+	j.t.Helper()
+	j.sendBatch(`DELETE /v1/tokens/leaked {}`, `POST /v1/contacts/kim/erase {}`, `PATCH /v1/agents/ben {"suspended":true}`)
+}
+
+func (j joinMachine) awaitRepeatedRemovals() {
+	j.t.Helper()
+	j.awaitResponse("/v1/agents/ben", `"suspended":true`)
+	j.awaitResponse("/v1/cluster/health", "Contacts erased: 1. Tokens revoked: leaked. Agents suspended: ben.")
+}
+
 func TestRejoinRepeatsRemovalsWithoutBackups(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
 	c := startSiteCluster(t, "a", "b")
 	primary, standby := c.machines[0], c.machines[1]
-	primary.sendBatch(`PUT /v1/tokens/leaked {"name":"Leaked","role":"admin"}`, `PUT /v1/contacts/kim {"name":"Kim"}`)
+	primary.createTokenAndContact()
 	standby.awaitResponse("/v1/contacts/kim", "Kim")
 	standby.kill()
-	primary.sendBatch(`DELETE /v1/tokens/leaked {}`, `POST /v1/contacts/kim/erase {}`, `PATCH /v1/agents/ben {"suspended":true}`)
+	primary.removeTokenContactAndAgent()
 	primary.kill()
 	if err := os.RemoveAll(c.backups); err != nil {
 		t.Fatal(err)
@@ -117,6 +133,42 @@ func TestRejoinRepeatsRemovalsWithoutBackups(t *testing.T) {
 	listed := primary.recoverLostConversations(standby)
 	wantContains(t, listed, "token leaked")
 	wantContains(t, listed, "agent ben suspended")
-	standby.awaitResponse("/v1/agents/ben", `"suspended":true`)
-	standby.awaitResponse("/v1/cluster/health", "Contacts erased: 1. Tokens revoked: leaked. Agents suspended: ben.")
+	standby.awaitRepeatedRemovals()
+}
+
+func TestReversalRepeatsRemovals(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	c := startSiteCluster(t, "a", "b")
+	primary, standby := c.machines[0], c.machines[1]
+	primary.createTokenAndContact()
+	standby.awaitResponse("/v1/contacts/kim", "Kim")
+	primary.kill()
+	standby.runPageCommands(twoSitesCommands(t, "Failover")[0]...)
+	standby.awaitFollowsOrStays(standby)
+	standby.removeTokenContactAndAgent()
+	standby.kill()
+	primary.powerOn()
+	c.sendCustomers(primary, 0, 1) // so that the node keeps its data
+	standby.powerOn()
+	primary.awaitResponse("/readyz", "rondo recover --rejoin")
+	primary.runRondo(0, "recover", "--confirm")
+	standby.awaitResponse("/readyz", "rondo recover --rejoin")
+	standby.runRondo(0, "recover", "--rejoin")
+	primary.awaitRepeatedRemovals()
+}
+
+func TestRevertedServerRepeatsRemovals(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	server := startSiteCluster(t, "a").machines[0]
+	const stop, start = "sudo systemctl stop rondo", "sudo systemctl start rondo"
+	server.createTokenAndContact()
+	server.takeBackup()
+	server.runPageCommands(stop, "cp -a data image", start)
+	server.awaitFollowsOrStays(server)
+	server.removeTokenContactAndAgent()
+	server.takeBackup()
+	server.runPageCommands(stop, "rm -r data; mv image data", start)
+	server.awaitRepeatedRemovals()
 }
