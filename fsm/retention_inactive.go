@@ -124,6 +124,9 @@ func IsConversationInactive(s *store.State, c *store.Conversation, days uint32) 
 	if c.Status == store.StatusClosed || c.Status == store.StatusSnoozed || !hasElapsed(s, c.ActivityMs(), days) || hasRun(s, c.Handle) {
 		return false
 	}
+	if latestMs, ok := s.Records.TimeUpperBound(c.Latest); ok && hasElapsed(s, latestMs, days) {
+		return true
+	}
 	if newest, retained := s.Records.At(c.Latest); retained {
 		return hasElapsed(s, newest.TimeMs, days)
 	}

@@ -147,6 +147,17 @@ func (r *Records) At(p RecordPosition) (Record, bool) {
 	return rec, err == nil && rec.ID.Compare(r.Deleted.Last) > 0
 }
 
+// TimeUpperBound returns a time that the record at p does not exceed, without decompressing the record. It returns
+// false for the newest segment, and if retention may have deleted the record.
+func (r *Records) TimeUpperBound(p RecordPosition) (ms int64, ok bool) {
+	if p < r.Deleted.FirstRetained() {
+		return 0, false
+	}
+	i := p.segment() - r.Deleted.Segments - 1
+	own, next := r.RetainedSegment(i), r.RetainedSegment(i+1)
+	return next.FirstMs, next.blockCount() > 0 && own.First.Compare(r.Deleted.Last) > 0
+}
+
 // ByID returns the record with the given id.
 func (r *Records) ByID(id RecordID) (rec Record, ok bool) {
 	r.eachFrame(id, func(frame []byte) bool {
