@@ -16,8 +16,8 @@ const (
 	maxRetryInterval = 30 * time.Second
 )
 
-// A delivery is the latest attempt to reach one admin through one notifier.
-type delivery struct {
+// A deliveryAttempt is the latest attempt to reach one admin through one notifier.
+type deliveryAttempt struct {
 	conditions deliveryConditions
 	at         time.Time
 	failure    *provider.Failure
@@ -32,11 +32,11 @@ type deliveryConditions struct {
 }
 
 // isFailing ignores a single failure that time may fix.
-func (d *delivery) isFailing() bool {
+func (d *deliveryAttempt) isFailing() bool {
 	return d.failure != nil && (d.isRepeated || d.failure.IsPersistent())
 }
 
-func (d *delivery) isDue(hasMessage bool, delay time.Duration) bool {
+func (d *deliveryAttempt) isDue(hasMessage bool, delay time.Duration) bool {
 	age := time.Since(d.at)
 	switch {
 	case d.failure == nil:
@@ -82,8 +82,8 @@ func (n *Notifier) notifyThrough(ctx context.Context, v *store.State, notifier s
 
 // attemptIfDue sends m or, if it is empty, checks that it could. It returns the latest attempt; previous may be nil.
 func (n *Notifier) attemptIfDue(
-	ctx context.Context, v *store.State, notifier store.Connector, admin store.Agent, m message, previous *delivery,
-) *delivery {
+	ctx context.Context, v *store.State, notifier store.Connector, admin store.Agent, m message, previous *deliveryAttempt,
+) *deliveryAttempt {
 	conditions := deliveryConditions{
 		notifierRevision: notifier.Revision,
 		hostsRevision:    v.Settings.Egress.Revision,
@@ -93,7 +93,7 @@ func (n *Notifier) attemptIfDue(
 	if previous != nil && previous.conditions == conditions && !previous.isDue(!m.isEmpty(), n.schedule.delay) {
 		return previous
 	}
-	d := &delivery{conditions: conditions, at: time.Now(), isRepeated: n.ledger.Load().Outage != nil}
+	d := &deliveryAttempt{conditions: conditions, at: time.Now(), isRepeated: n.ledger.Load().Outage != nil}
 	if previous != nil {
 		d.isRepeated = previous.failure != nil
 	}

@@ -30,9 +30,9 @@ func (s Subject) isOffOrDeleted(v *store.State) bool {
 }
 
 // planMessage is schedule.plan for one notifier, with the true ending of each problem.
-func (n *Notifier) planMessage(v *store.State, notifier store.Connector, reports []report) (m message, after []report) {
+func (n *Notifier) planMessage(v *store.State, notifier store.Connector, reports []notifiedProblem) (m message, after []notifiedProblem) {
 	status := v.PollCursors.ByStream(notifier.Handle, outbound.StatusStream)
-	hasNewCause := func(r report) bool {
+	hasNewCause := func(r notifiedProblem) bool {
 		return r.RecoveredFrom != "" && status.Reason != "" && status.Reason != r.RecoveredFrom
 	}
 	m, after = n.schedule.plan(slices.DeleteFunc(slices.Clone(reports), hasNewCause))
@@ -58,7 +58,7 @@ func (n *Notifier) planMessage(v *store.State, notifier store.Connector, reports
 }
 
 func (m *message) separateAbandoned(v *store.State) {
-	var repaired []report
+	var repaired []notifiedProblem
 	for _, r := range m.ended {
 		if r.Subject.isOffOrDeleted(v) {
 			m.abandoned = append(m.abandoned, r)

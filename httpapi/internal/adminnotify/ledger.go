@@ -14,8 +14,8 @@ import (
 //
 // A ledger is immutable once it is set.
 type ledger struct {
-	Reports map[string][]report `json:"reports,omitempty"` // by notifier and admin
-	Outage  *Outage             `json:"outage,omitempty"`
+	Reports map[string][]notifiedProblem `json:"reports,omitempty"` // by notifier and admin
+	Outage  *Outage                      `json:"outage,omitempty"`
 }
 
 // decodeLedger returns an empty ledger for missing or damaged data.

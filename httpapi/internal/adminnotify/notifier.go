@@ -41,7 +41,7 @@ type Notifier struct {
 
 	// Only Run uses these.
 	schedule      *schedule // nil unless this node is sending
-	deliveries    map[string]*delivery
+	deliveries    map[string]*deliveryAttempt
 	outageReasons map[store.ConnectorID]string // why each notifier was down, while its status still says so
 }
 
@@ -86,14 +86,14 @@ func (n *Notifier) Run(ctx context.Context, leads func() bool, listProblems func
 func (n *Notifier) notify(ctx context.Context, v *store.State, problems []Problem, delay time.Duration) {
 	if n.schedule == nil {
 		n.schedule = newSchedule(time.Now())
-		n.deliveries = map[string]*delivery{}
+		n.deliveries = map[string]*deliveryAttempt{}
 		n.outageReasons = map[store.ConnectorID]string{}
 	}
 	if n.isCheckRequested.Swap(false) { // failures keep their backoff, because a stranger can ask for a password reset
-		maps.DeleteFunc(n.deliveries, func(_ string, d *delivery) bool { return d.failure == nil })
+		maps.DeleteFunc(n.deliveries, func(_ string, d *deliveryAttempt) bool { return d.failure == nil })
 	}
 	n.schedule.observe(problems, delay, time.Now())
-	next := &ledger{Reports: map[string][]report{}}
+	next := &ledger{Reports: map[string][]notifiedProblem{}}
 	isReachable := false
 	for _, notifier := range listNotifiers(v) {
 		failure := n.notifyThrough(ctx, v, notifier, next)

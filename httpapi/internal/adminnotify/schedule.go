@@ -55,8 +55,8 @@ func (p *Problem) delay(configured time.Duration) time.Duration {
 	return configured
 }
 
-// A report records that a recipient has been notified of a problem.
-type report struct {
+// A notifiedProblem records that a recipient has been notified of a problem.
+type notifiedProblem struct {
 	Key
 	Subject    Subject   `json:"subject,omitzero"`
 	Title      string    `json:"title"`
@@ -67,7 +67,7 @@ type report struct {
 	RecoveredFrom string `json:"recovered_from,omitempty"`
 }
 
-func (r *report) covers(p Problem) bool {
+func (r *notifiedProblem) covers(p Problem) bool {
 	return r.Key == p.Key || r.Incident == p.Incident && slices.Contains(r.Supersedes, p.Code)
 }
 
@@ -128,10 +128,10 @@ func (s *schedule) isAway(key Key) bool {
 type message struct {
 	news    []Problem
 	lasting []Problem // reported before
-	ended   []report
+	ended   []notifiedProblem
 
-	abandoned []report // ended without a repair
-	recovered string   // the cause of the notifier's own outage, which this message proves to be over
+	abandoned []notifiedProblem // ended without a repair
+	recovered string            // the cause of the notifier's own outage, which this message proves to be over
 }
 
 func (m *message) isEmpty() bool {
@@ -140,12 +140,12 @@ func (m *message) isEmpty() bool {
 
 // plan returns the message for a recipient who has got the given reports, and their reports once it is sent. A message
 // about one problem lists all others too, so that they share one daily reminder.
-func (s *schedule) plan(reports []report) (m message, after []report) {
+func (s *schedule) plan(reports []notifiedProblem) (m message, after []notifiedProblem) {
 	after, m.ended = s.separateEnded(reports)
-	m.ended = slices.DeleteFunc(m.ended, func(r report) bool { return r.RecoveredFrom != "" })
+	m.ended = slices.DeleteFunc(m.ended, func(r notifiedProblem) bool { return r.RecoveredFrom != "" })
 	isDue := false
 	for _, p := range s.problems {
-		at := slices.IndexFunc(after, func(r report) bool { return r.covers(p) })
+		at := slices.IndexFunc(after, func(r notifiedProblem) bool { return r.covers(p) })
 		age := s.ages[p.Key]
 		switch {
 		case p.IsQuiet:
@@ -164,7 +164,7 @@ func (s *schedule) plan(reports []report) (m message, after []report) {
 		m.news = nil
 	}
 	for _, p := range m.news {
-		after = append(after, report{Key: p.Key, Subject: p.Subject, Title: p.Title, Supersedes: p.Supersedes})
+		after = append(after, notifiedProblem{Key: p.Key, Subject: p.Subject, Title: p.Title, Supersedes: p.Supersedes})
 	}
 	for i := range after {
 		after[i].SentAt = s.now
@@ -177,7 +177,7 @@ func (s *schedule) plan(reports []report) (m message, after []report) {
 
 // separateEnded returns the reports that still apply, and those of incidents that have ended. The report of a stage that
 // is over passes to the stages that it covers, so that a relapse is news again.
-func (s *schedule) separateEnded(reports []report) (open, ended []report) {
+func (s *schedule) separateEnded(reports []notifiedProblem) (open, ended []notifiedProblem) {
 	for _, r := range reports {
 		if !s.isAway(r.Key) {
 			open = append(open, r)
@@ -187,16 +187,17 @@ func (s *schedule) separateEnded(reports []report) (open, ended []report) {
 		for _, p := range s.problems {
 			switch {
 			case p.IsQuiet, p.Incident != r.Incident:
-			case slices.ContainsFunc(reports, func(other report) bool { return other.Key == p.Key }):
+			case slices.ContainsFunc(reports, func(other notifiedProblem) bool { return other.Key == p.Key }):
 			case r.covers(p):
-				open = append(open, report{Key: p.Key, Subject: p.Subject, Title: p.Title, Supersedes: p.Supersedes, SentAt: r.SentAt})
-			case !slices.ContainsFunc(open, func(other report) bool { return other.Key == r.Key }):
+				continued := notifiedProblem{Key: p.Key, Subject: p.Subject, Title: p.Title, Supersedes: p.Supersedes, SentAt: r.SentAt}
+				open = append(open, continued)
+			case !slices.ContainsFunc(open, func(other notifiedProblem) bool { return other.Key == r.Key }):
 				open = append(open, r) // until the next stage is reported
 			}
 		}
 	}
-	ended = slices.DeleteFunc(ended, func(r report) bool {
-		return slices.ContainsFunc(open, func(other report) bool { return other.Incident == r.Incident })
+	ended = slices.DeleteFunc(ended, func(r notifiedProblem) bool {
+		return slices.ContainsFunc(open, func(other notifiedProblem) bool { return other.Incident == r.Incident })
 	})
 	return open, ended
 }

@@ -15,7 +15,7 @@ func TestEpisodesOfAProblemAddUp(t *testing.T) {
 	} {
 		start := time.Unix(1_800_000_000, 0)
 		s := newSchedule(start)
-		var reports []report
+		var reports []notifiedProblem
 		messages := 0
 		for at := time.Duration(0); at < 3*time.Hour; at += surveyInterval {
 			var problems []Problem

@@ -20,8 +20,8 @@ const (
 	maxOutageDelay    = time.Hour // an order that does not reach the CA counts against no limit
 )
 
-// attempts is the back-off of a site. It is part of the contents, so it holds for all nodes and across restarts.
-type attempts struct {
+// orderAttempts is the back-off of a site. It is part of the contents, so it holds for all nodes and across restarts.
+type orderAttempts struct {
 	UpdatedMs      int64   `json:"updated_ms"`         // invariant: it increases with every change
 	Failures       int     `json:"failures,omitempty"` // since the last success
 	Error          string  `json:"error,omitempty"`
@@ -31,15 +31,15 @@ type attempts struct {
 	PrefersHTTP    bool    `json:"prefers_http,omitempty"`     // the last success used HTTP-01
 }
 
-// A failure is the outcome of a failed order.
-type failure struct {
+// An orderFailure is the outcome of a failed order.
+type orderFailure struct {
 	reason       string
 	isRejection  bool // it counts against the CA's limits
 	retryAfterMs int64
 }
 
-func describeFailure(err error, retryAfterMs int64) failure {
-	f := failure{reason: err.Error(), isRejection: errors.Is(err, errAlreadyDue), retryAfterMs: retryAfterMs}
+func describeFailure(err error, retryAfterMs int64) orderFailure {
+	f := orderFailure{reason: err.Error(), isRejection: errors.Is(err, errAlreadyDue), retryAfterMs: retryAfterMs}
 	if problem, ok := errors.AsType[acme.Problem](err); ok {
 		f.reason = problem.Type + ": " + problem.Detail
 		f.isRejection = problem.Status < http.StatusInternalServerError
@@ -49,7 +49,7 @@ func describeFailure(err error, retryAfterMs int64) failure {
 }
 
 // failed returns the attempts after a failure. lifetime is that of the site's certificate, or 0.
-func (a attempts) failed(f failure, lifetime time.Duration, now time.Time) attempts {
+func (a orderAttempts) failed(f orderFailure, lifetime time.Duration, now time.Time) orderAttempts {
 	longestDelay, window := maxOutageDelay, rejectionWindow
 	if f.isRejection {
 		longestDelay = maxRejectionDelay
@@ -74,11 +74,11 @@ func (a attempts) failed(f failure, lifetime time.Duration, now time.Time) attem
 	return a
 }
 
-func (a attempts) succeeded(now time.Time) attempts {
-	return attempts{UpdatedMs: max(now.UnixMilli(), a.UpdatedMs+1)}
+func (a orderAttempts) succeeded(now time.Time) orderAttempts {
+	return orderAttempts{UpdatedMs: max(now.UnixMilli(), a.UpdatedMs+1)}
 }
 
-func (a attempts) listRecentRejections(now time.Time) (recent []int64) {
+func (a orderAttempts) listRecentRejections(now time.Time) (recent []int64) {
 	for _, untilMs := range a.CountedUntilMs {
 		if untilMs > now.UnixMilli() {
 			recent = append(recent, untilMs)
@@ -89,13 +89,13 @@ func (a attempts) listRecentRejections(now time.Time) (recent []int64) {
 
 // allowsEarlyRetry reports whether a restart or reload at requestedMs ends the wait. It leaves one attempt of the hour to
 // the back-off, which then finds a repair that came after the operator's last try.
-func (a attempts) allowsEarlyRetry(requestedMs int64, now time.Time) bool {
+func (a orderAttempts) allowsEarlyRetry(requestedMs int64, now time.Time) bool {
 	isRequested := a.Failures > 0 && requestedMs > a.UpdatedMs
 	return isRequested && now.UnixMilli() >= a.RetryAfterMs && len(a.listRecentRejections(now)) < maxRejections-1
 }
 
 // choosesHTTP alternates between the two challenges. An early retry follows a repair, so it uses the usual one.
-func (a attempts) choosesHTTP(isEarly bool) bool {
+func (a orderAttempts) choosesHTTP(isEarly bool) bool {
 	if isEarly || a.Failures%2 == 0 {
 		return a.PrefersHTTP
 	}

@@ -8,10 +8,10 @@ import (
 
 func TestBackOff(t *testing.T) {
 	for isRejection, wantLongest := range map[bool]time.Duration{true: 24 * time.Hour, false: time.Hour} {
-		var a attempts
+		var a orderAttempts
 		times := []time.Time{time.UnixMilli(1_800_000_000_000)}
 		for i := range 100 {
-			a = a.failed(failure{isRejection: isRejection}, testLifetime, times[i])
+			a = a.failed(orderFailure{isRejection: isRejection}, testLifetime, times[i])
 			times = append(times, time.UnixMilli(a.NextMs))
 			if i >= maxRejections && times[i].Sub(times[i-maxRejections]) < time.Hour {
 				t.Fatalf("attempt %d is the sixth within an hour", i+1)

@@ -55,7 +55,7 @@ type Manager struct {
 
 // served is an immutable version of the contents, with the parsed certificates by site.
 type served struct {
-	contents
+	sharedContents
 	certificates map[string]*tls.Certificate
 }
 
@@ -63,16 +63,16 @@ type served struct {
 func New(o Options) *Manager {
 	m := &Manager{options: o, client: newClient(o)}
 	m.challenge.Store(new(""))
-	m.serve(m.readDisk())
+	m.setServedContents(m.readDisk())
 	m.RetryNow() // a restart often follows a repair
 	return m
 }
 
-func (m *Manager) serve(c contents) {
-	if old := m.current.Load(); old != nil && reflect.DeepEqual(old.contents, c) {
+func (m *Manager) setServedContents(c sharedContents) {
+	if old := m.current.Load(); old != nil && reflect.DeepEqual(old.sharedContents, c) {
 		return
 	}
-	next := &served{contents: c.clone(), certificates: map[string]*tls.Certificate{}}
+	next := &served{sharedContents: c.clone(), certificates: map[string]*tls.Certificate{}}
 	for key, site := range c.Sites {
 		next.certificates[key] = site.Certificate.parse()
 	}
@@ -112,18 +112,18 @@ func (m *Manager) RetryNow() { m.retryRequestedMs.Store(time.Now().UnixMilli()) 
 
 // Import adds the certificates of an earlier version of the shared contents, unless this node has newer ones.
 func (m *Manager) Import(encoded string) {
-	m.serve(m.current.Load().mergedWith(decodeContents(encoded)))
+	m.setServedContents(m.current.Load().mergedWith(decodeContents(encoded)))
 }
 
 // Maintain exchanges certificates with the cluster, and has CertMagic obtain or renew those that are due. The first name is the
 // public URL's. shared is nil until the cluster's upgrade is finished. A failed order is no error; see LastFailure.
 func (m *Manager) Maintain(ctx context.Context, names []Name, shared Shared) error {
 	s := m.beginSession(ctx, names, shared)
-	s.save()
+	s.serveAndSave()
 	for _, name := range names {
 		if m.options.AcceptTerms && s.ctx.Err() == nil {
-			m.client.manage(s, name, m.retryRequestedMs.Load())
-			s.save()
+			m.client.obtainOrRenew(s, name, m.retryRequestedMs.Load())
+			s.serveAndSave()
 		}
 	}
 	err := s.end()

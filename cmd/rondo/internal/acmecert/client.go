@@ -77,8 +77,8 @@ func (c *client) siteKey(host string) string {
 	return certmagic.StorageKeys.CertsSitePrefix(c.issuer.IssuerKey(), host)
 }
 
-// A check is one look at one site, which leads to an order if CertMagic finds one due.
-type check struct {
+// A renewalCheck is one look at one site, which leads to an order if CertMagic finds one due.
+type renewalCheck struct {
 	*client
 	storage          *siteStorage
 	name             Name
@@ -88,10 +88,10 @@ type check struct {
 	hasOrdered       bool
 }
 
-// manage lets CertMagic obtain or renew the certificate of a name, and puts the outcome in the session's working contents.
-func (c *client) manage(s *session, name Name, retryRequestedMs int64) {
+// obtainOrRenew lets CertMagic obtain or renew the certificate of a name, and puts the outcome in the session's working contents.
+func (c *client) obtainOrRenew(s *session, name Name, retryRequestedMs int64) {
 	key := c.siteKey(name.Host)
-	k := &check{client: c, name: name, site: s.working.Sites[key], retryRequestedMs: retryRequestedMs}
+	k := &renewalCheck{client: c, name: name, site: s.working.Sites[key], retryRequestedMs: retryRequestedMs}
 	k.site.Host = name.Host
 	k.storage = &siteStorage{session: s, key: key, beginOrder: k.beginOrder, mayFetchRenewalInfo: k.mayFetchRenewalInfo}
 	c.config.Storage = k.storage
@@ -111,7 +111,7 @@ func (c *client) manage(s *session, name Name, retryRequestedMs int64) {
 	}
 }
 
-func (k *check) runCertMagic(ctx context.Context) error {
+func (k *renewalCheck) runCertMagic(ctx context.Context) error {
 	// CertMagic's third attempt does not name the certificate that it replaces, which a CA rejects from another account.
 	ctx = context.WithValue(ctx, certmagic.AttemptsCtxKey, new(k.site.Attempts.Failures%3))
 	ctx, cancel := context.WithTimeout(ctx, orderTimeout)
@@ -129,7 +129,7 @@ func (k *check) runCertMagic(ctx context.Context) error {
 }
 
 // beginOrder takes the lock, and records the attempt in advance, so that it also counts if this node fails.
-func (k *check) beginOrder() error {
+func (k *renewalCheck) beginOrder() error {
 	if k.hasOrdered {
 		return nil
 	}
@@ -151,17 +151,17 @@ func (k *check) beginOrder() error {
 	k.issuer.DisableTLSALPNChallenge = usesHTTP
 
 	pending := k.site
-	pending.Attempts = before.failed(failure{isRejection: true, reason: before.Error}, k.lifetime, now)
+	pending.Attempts = before.failed(orderFailure{isRejection: true, reason: before.Error}, k.lifetime, now)
 	if isEarly {
 		pending.Attempts.Error = "" // the operator waits for the outcome of this attempt
 	}
 	k.site.Attempts.UpdatedMs = pending.Attempts.UpdatedMs
 	s.working.Sites[k.storage.key] = pending
-	s.save()
+	s.serveAndSave()
 	return context.Cause(s.ctx)
 }
 
-func (k *check) recordOutcome(err error, now time.Time) {
+func (k *renewalCheck) recordOutcome(err error, now time.Time) {
 	draft := k.storage.certificate
 	if parsed := draft.parse(); parsed != nil {
 		if draft.Chain != k.site.Certificate.Chain {
@@ -182,7 +182,7 @@ func (k *check) recordOutcome(err error, now time.Time) {
 }
 
 // mayFetchRenewalInfo limits CertMagic's requests, which it would repeat at every check while they fail.
-func (k *check) mayFetchRenewalInfo() bool {
+func (k *renewalCheck) mayFetchRenewalInfo() bool {
 	askedAt := k.askedAt[k.name.Host]
 	info := decodeMetadata(k.storage.certificate.Metadata).RenewalInfo
 	isAnswered := info != nil && info.RetryAfter != nil && info.RetryAfter.After(askedAt)
@@ -195,7 +195,7 @@ func (k *check) mayFetchRenewalInfo() bool {
 
 // refreshRenewalInfo covers the cases in which CertMagic does not ask: a certificate that has no renewal information yet, and
 // a reload, after which a revoked certificate is replaced at once.
-func (k *check) refreshRenewalInfo(ctx context.Context, current *tls.Certificate) {
+func (k *renewalCheck) refreshRenewalInfo(ctx context.Context, current *tls.Certificate) {
 	issued, askedAt := decodeMetadata(k.storage.certificate.Metadata), k.askedAt[k.name.Host]
 	isKnown := issued.RenewalInfo != nil && issued.RenewalInfo.HasWindow()
 	isDue := askedAt.UnixMilli() < k.retryRequestedMs || !isKnown && time.Since(askedAt) > renewalInfoInterval

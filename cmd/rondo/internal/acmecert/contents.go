@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// contents is everything that the nodes share. Its JSON is stored, so fields keep their names.
-type contents struct {
+// sharedContents is everything that the nodes share. Its JSON is stored, so fields keep their names.
+type sharedContents struct {
 	Accounts map[string]string `json:"accounts"` // CertMagic's files, by storage key
 	Sites    map[string]site   `json:"sites"`    // by CertMagic's directory, which names the CA and the host
 }
@@ -19,7 +19,7 @@ type contents struct {
 type site struct {
 	Host        string            `json:"host"`
 	Certificate storedCertificate `json:"certificate,omitzero"`
-	Attempts    attempts          `json:"attempts,omitzero"`
+	Attempts    orderAttempts     `json:"attempts,omitzero"`
 
 	// IsUnlisted marks a host that was renamed before the cluster could list previous names. It is served until it expires.
 	IsUnlisted bool `json:"unlisted,omitempty"`
@@ -44,10 +44,10 @@ func (c storedCertificate) parse() *tls.Certificate {
 }
 
 // decodeContents treats damaged text as empty, because the other nodes or the CA replace what it held.
-func decodeContents(text string) contents {
-	var c contents
+func decodeContents(text string) sharedContents {
+	var c sharedContents
 	if json.Unmarshal([]byte(text), &c) != nil {
-		c = contents{}
+		c = sharedContents{}
 	}
 	return c.clone()
 }
@@ -57,8 +57,8 @@ func encodeJSON(value any) string {
 	return string(text)
 }
 
-func (c contents) clone() contents {
-	copied := contents{Accounts: map[string]string{}, Sites: map[string]site{}}
+func (c sharedContents) clone() sharedContents {
+	copied := sharedContents{Accounts: map[string]string{}, Sites: map[string]site{}}
 	maps.Copy(copied.Accounts, c.Accounts)
 	maps.Copy(copied.Sites, c.Sites)
 	return copied
@@ -66,7 +66,7 @@ func (c contents) clone() contents {
 
 // mergedWith returns c with whatever is newer in other. A node's copy is newer than the cluster's after an upgrade, after a
 // restore, and if the quorum was lost during an order.
-func (c contents) mergedWith(other contents) contents {
+func (c sharedContents) mergedWith(other sharedContents) sharedContents {
 	merged := other.clone()
 	maps.Copy(merged.Accounts, c.Accounts)
 	for key, kept := range c.Sites {
@@ -85,7 +85,7 @@ func (c contents) mergedWith(other contents) contents {
 const abandonedSiteRetention = 90 * 24 * time.Hour
 
 // prune deletes the sites of retired names. isComplete says whether names includes the previous ones.
-func (c contents) prune(names []Name, isComplete bool, now time.Time) {
+func (c sharedContents) prune(names []Name, isComplete bool, now time.Time) {
 	for key, site := range c.Sites {
 		isListed := slices.ContainsFunc(names, func(name Name) bool { return name.Host == site.Host })
 		site.IsUnlisted = !isListed && (site.IsUnlisted || !isComplete)

@@ -38,7 +38,7 @@ func readFile(path string) string {
 	return string(text)
 }
 
-func (m *Manager) readDisk() contents {
+func (m *Manager) readDisk() sharedContents {
 	c := decodeContents(readFile(m.path(contentsFile)))
 	for key, site := range c.Sites {
 		if site.Certificate.parse() == nil {
@@ -61,7 +61,7 @@ func isAccountFile(text string) bool {
 	return key != nil || json.Valid([]byte(text))
 }
 
-func (m *Manager) importCertificateFile(c contents) {
+func (m *Manager) importCertificateFile(c sharedContents) {
 	key, chain := pem.Decode([]byte(readFile(CertificatePath(m.options.DataDir, m.options.Directory))))
 	if key == nil {
 		return
@@ -99,7 +99,7 @@ func decodeMetadata(text string) acme.Certificate {
 
 // writeDisk saves the served contents, unless they are saved already. host is the public URL's.
 func (m *Manager) writeDisk(host string) error {
-	c := m.current.Load().contents
+	c := m.current.Load().sharedContents
 	if m.savedHost != nil && *m.savedHost == host || len(c.Accounts)+len(c.Sites) == 0 {
 		return nil
 	}

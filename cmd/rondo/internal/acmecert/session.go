@@ -35,8 +35,8 @@ type session struct {
 	manager   *Manager
 	shared    Shared
 	host      string // of the public URL
-	working   contents
-	written   contents // what the cluster has
+	working   sharedContents
+	written   sharedContents // what the cluster has
 	diskError error
 
 	ctx     context.Context // a failed write cancels it, and so ends the order of a node that has lost the lock
@@ -56,14 +56,14 @@ func (m *Manager) beginSession(ctx context.Context, names []Name, shared Shared)
 	if shared != nil {
 		s.written = decodeContents(shared.Contents())
 	}
-	s.working = s.written.mergedWith(m.current.Load().contents)
+	s.working = s.written.mergedWith(m.current.Load().sharedContents)
 	s.working.prune(names, shared != nil, time.Now())
 	return s
 }
 
-// save serves and stores the working contents. The disk comes first, so that a lost quorum loses no certificate.
-func (s *session) save() {
-	s.manager.serve(s.working)
+// serveAndSave serves and stores the working contents. The disk comes first, so that a lost quorum loses no certificate.
+func (s *session) serveAndSave() {
+	s.manager.setServedContents(s.working)
 	s.diskError = s.manager.writeDisk(s.host)
 	if !reflect.DeepEqual(s.working, s.written) && s.write(encodeJSON(s.working)) == nil {
 		s.written = s.working.clone()
