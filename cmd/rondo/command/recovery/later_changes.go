@@ -21,12 +21,13 @@ const destinationTimeout = 10 * time.Second
 
 // laterChanges is what backup destinations know about the time after a state.
 type laterChanges struct {
-	removals      fsm.Removed
-	description   []string  // names the tokens and agents
-	removalsUntil time.Time // the removals are complete up to this time; zero if there is no list
-	lacksAgents   bool
-	newerBackup   backup.LocatedEntry
-	warnings      []string
+	removals       fsm.Removed
+	description    []string  // names the tokens and agents
+	removalsUntil  time.Time // the removals are complete up to this time; zero if there is no list
+	isUntilUnknown bool
+	lacksAgents    bool
+	newerBackup    backup.LocatedEntry
+	warnings       []string
 }
 
 // A destinationContent is what was read from one destination.
@@ -98,7 +99,9 @@ func (l *laterChanges) setRemovals(s *store.State, all removal.List, backups []b
 	later := all.Filter(func(origin backup.Origin, at time.Time) bool {
 		return origin.Cluster == s.ClusterID || at.UnixMilli() >= s.NowMs // a reverted machine can lack earlier ones too
 	})
-	l.removalsUntil, l.lacksAgents = all.UpToDate, len(all.Writers) == 0
+	l.lacksAgents = len(all.Writers) == len(copies)
+	l.removalsUntil = all.UpToDate
+	l.isUntilUnknown = len(copies) > 0 // a copy may have written last
 	own := later.Filter(func(origin backup.Origin, _ time.Time) bool { return !slices.Contains(copies, origin) })
 	l.removals = removal.FindMissing(s, own)
 	nowMs := time.Now().UnixMilli()
@@ -157,9 +160,12 @@ func (r *reportWriter) printRemovals(later laterChanges, changed fsm.RestoreSumm
 		r.printRow("removed", "nothing: there is no list of later erasures, revocations and suspensions. Repeat them before you allow access")
 		return
 	}
+	until := formatTimestamp(later.removalsUntil.UnixMilli())
+	if later.isUntilUnknown {
+		until = "an unknown time, because a copy of this cluster has written to the same destination"
+	}
 	r.printRow("removed", "%s erased and %s revoked after %s, and %s suspended, up to %s", cli.FormatCount(changed.Contacts, "contact"),
-		cli.FormatCount(changed.Tokens, "token"), source, cli.FormatCount(changed.Agents, "agent"),
-		formatTimestamp(later.removalsUntil.UnixMilli()))
+		cli.FormatCount(changed.Tokens, "token"), source, cli.FormatCount(changed.Agents, "agent"), until)
 	for _, sentence := range later.description {
 		r.printRow("", "%s", sentence)
 	}
