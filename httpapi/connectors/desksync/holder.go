@@ -119,6 +119,9 @@ func (p *ticketPlan) hasChangedInbox(groups []string) bool {
 func (p *ticketPlan) findHolder(details helpdesk.TicketDetails) {
 	account, isListed := p.desk.AgentByID(p.assignee)
 	matched, isMatched := p.view.AgentOfAccount(account)
+	if !isListed && p.assignee != "" && !details.IsWithTeam && p.assignee != p.sync.RemoteAssignee {
+		matched, isMatched = p.findAgentOfFormerAccount()
+	}
 	synced, _ := p.view.Agents.Get(p.sync.Agent)
 	switch {
 	case p.assignee == "":
@@ -132,6 +135,18 @@ func (p *ticketPlan) findHolder(details helpdesk.TicketDetails) {
 	default:
 		p.holder = withOutsider
 	}
+}
+
+// findAgentOfFormerAccount recognises an agent who got the ticket and lost their account between two polls. Only their
+// other tickets still show whose account that was.
+func (p *ticketPlan) findAgentOfFormerAccount() (agent store.Agent, found bool) {
+	sampleTickets(p.view, p.connector.Handle, func(sync store.DeskSync, row *store.Conversation) {
+		isInSync := sync.Reason == "" && !sync.IsExternal && row.IsPolledTicket()
+		if !found && isInSync && sync.RemoteAssignee == p.assignee && slices.Contains(p.desk.WithoutAccount, sync.Agent) {
+			agent, found = p.view.Agents.GetUnlessRemoved(sync.Agent)
+		}
+	})
+	return agent, found
 }
 
 // isStillWith reports whether the agent of the last sync has the ticket. They may have left either system since.

@@ -130,6 +130,23 @@ func TestLockedAgentIsSkippedAndHandsOverOnDeletion(t *testing.T) {
 	})
 }
 
+func TestTicketPassedOnJustBeforeALockIsHandedOver(t *testing.T) {
+	runRedmine(t, func(f *redmineFixture) {
+		f.connect("support", nil)
+		f.create(3, redmineIssue{})
+		f.wait(time.Minute)
+		f.assign(1, "cho")
+		f.withLock(func() { f.locked = []string{"cho"} })
+		f.LoseLeader() // the next leader lists the users before it polls
+		f.wait(time.Minute)
+		f.want("cho", "ben", "cho")
+		f.SuspendCho()
+		f.wait(time.Minute)
+		f.want("ana", "ben", "ben")
+		f.wantFailedItems()
+	})
+}
+
 func TestRejectedAgentIsSkippedUntilARetrySucceeds(t *testing.T) {
 	runRedmine(t, func(f *redmineFixture) {
 		f.nonMember = "ana"
