@@ -31,6 +31,7 @@ func (v *Verifier) has(f feature) bool {
 // learnFeatureLevel notes the levels that e is evidence of. A baseline is too; see loadBaseline.
 func (v *Verifier) learnFeatureLevel(e *Event) {
 	v.leadForms.recordEvent(e)
+	v.isLevelShown = v.isLevelShown || max(e.Data.FoundedAt, e.Data.FeatureLevel) != 0
 	v.level7 = v.level7 || e.shownFeatureLevel() >= 7
 	v.ownersNamed = v.ownersNamed || e.shownFeatureLevel() >= 9
 	v.level13 = v.level13 || e.shownFeatureLevel() >= 13

@@ -43,13 +43,22 @@ func (r Requirement) restrictionText() string {
 
 // meetsRequirement reports whether an agent, whose configuration must be known, meets the requirement.
 func (v *Verifier) meetsRequirement(a *agent, r Requirement) bool {
+	return a.meetsRequirement(r, v.has(languageVariants))
+}
+
+// mayMeetRequirement also allows for a part of the history that has not shown its feature level yet.
+func (v *Verifier) mayMeetRequirement(a *agent, r Requirement) bool {
+	return a.meetsRequirement(r, v.has(languageVariants) || !v.complete && !v.isLevelShown)
+}
+
+func (a *agent) meetsRequirement(r Requirement, hasLanguageVariants bool) bool {
 	has := func(list []string, value string) bool { return value == "" || slices.Contains(list, value) }
 	lacks := func(need SkillNeed) bool {
 		return !has(a.config.Skills, need.Skill) || max(a.config.SkillLevels[need.Skill], 1) < need.Level
 	}
 	subtags := func(tag string) string { return strings.ToLower(strings.ReplaceAll(tag, "_", "-")) + "-" }
 	covers := func(spoken string) bool { return strings.HasPrefix(subtags(r.Language), subtags(spoken)) }
-	speaks := has(a.config.Languages, r.Language) || v.has(languageVariants) && slices.ContainsFunc(a.config.Languages, covers)
+	speaks := has(a.config.Languages, r.Language) || hasLanguageVariants && slices.ContainsFunc(a.config.Languages, covers)
 	return speaks && has(a.config.Regions, r.Region) && has(a.config.Skills, r.Skill) &&
 		!slices.ContainsFunc(r.Skills, lacks) && !slices.Contains(r.Not, a.id)
 }
@@ -65,7 +74,7 @@ func (v *Verifier) checkDirectRequirements(e *Event, c *conversation, a *agent) 
 	switch {
 	case a.config != nil && a.config.Suspended && !d.advancesRingCursor(): // checkTurn covers the rotation
 		v.addViolation(CheckTurns, e, "it went to %s, who is suspended", a.id)
-	case d.Kind == "account_owner" && a.config != nil && !v.meetsRequirement(a, c.requires):
+	case d.Kind == "account_owner" && a.config != nil && !v.mayMeetRequirement(a, c.requires):
 		v.addViolation(CheckTurns, e, "%s got it as the account's owner, but does not meet %q", a.id, c.requires.restrictionText())
 	case !slices.Contains(c.requires.Not, a.id), d.Kind == "last_assignee" && d.PreviousAssignee == a.id, d.Kind == "owner" && c.Lead:
 	case (d.Kind == "rule" || slices.Contains(directKinds, d.Kind)) && !v.isChosenByPerson(e):

@@ -46,6 +46,8 @@ type Verifier struct {
 	level13 bool
 	level14 bool
 
+	isLevelShown bool // an event has stated the cluster's feature level
+
 	leadForms leadForms
 	// An event has shown feature level 9 or higher.
 	ownersNamed bool
