@@ -164,7 +164,7 @@ func TestMemoryFull(t *testing.T) {
 	s.awaitFindings(t, 1, "state=impaired accepts_work=false failing=memory", "rondo cluster retention")
 	wantContains(t, string(s.get(t, "/metrics").raw), "rondo_memory_limit_bytes 1.2")
 	eventually(t, "a simulation is cancelled", func() error {
-		got := s.requestWithRetry(t, "POST", "/v1/simulations", `{}`)
+		got := s.requestWithRetry(t, "POST", "/v1/simulations", `{}`, "Idempotency-Key: ")
 		if !strings.Contains(string(got.raw), "more memory than this node can spare") {
 			return fmt.Errorf("%d: %s", got.status, got.raw)
 		}
