@@ -62,6 +62,7 @@ var undocumentedValidations = []undocumentedValidation{
 	{`^/skill_levels/`, `unknown_value`, "a level needs its skill"},
 	{`/relax/\d+/(level|after_seconds)$`, `out_of_range`, "each step depends on the one before"},
 	{`^/turns$`, `too_many`, "depends on the turns that are pending"},
+	{`^/since$`, `too_much_history`, "depends on the size of the history, and on free memory"},
 	{`^/rotation/order$`, `ambiguous`, "the weighted strategy cannot be combined with an order by time"},
 }
 
