@@ -99,6 +99,7 @@ func (tx *Tx) reroutesStandaloneLead(lead *store.Conversation) bool {
 // rerouteStandaloneLead is reopenForReturn for a standalone lead, which stays in the team that a rule or a person chose.
 func (tx *Tx) rerouteStandaloneLead(lead *store.Conversation) {
 	tx.subject = lead.Handle
+	lead.Messages.ReturnedMs = tx.NowMs
 	lead.FormerAssignees = nil
 	lead.MadeOwner = false
 	team, _ := tx.Teams.Get(lead.Assignment.Team)

@@ -78,6 +78,10 @@ func TestReturnFindsAStandInWhereRepliesAreNotSeen(t *testing.T) {
 				h.wantEmailed(test.want)
 				h.wantAssignee(lead, agentID(test.want), store.StatusOpen)
 				h.wantOwner("kim", agentID(0))
+				row, _ := h.state.Conversations.ByID(lead)
+				if got, want := row.Messages.ReturnedMs != 0, test.want != 0; got != want {
+					t.Errorf("the lead has a return time: got %t, want %t", got, want)
+				}
 			})
 		}
 	}
