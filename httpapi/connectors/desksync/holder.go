@@ -140,6 +140,9 @@ func (p *ticketPlan) findHolder(details helpdesk.TicketDetails) {
 // findAgentOfFormerAccount recognises an agent who got the ticket and lost their account between two polls. Only their
 // other tickets still show whose account that was.
 func (p *ticketPlan) findAgentOfFormerAccount() (agent store.Agent, found bool) {
+	if len(p.desk.WithoutAccount) == 0 {
+		return store.Agent{}, false
+	}
 	sampleTickets(p.view, p.connector.Handle, func(sync store.DeskSync, row *store.Conversation) {
 		isInSync := sync.Reason == "" && !sync.IsExternal && row.IsPolledTicket()
 		if !found && isInSync && sync.RemoteAssignee == p.assignee && slices.Contains(p.desk.WithoutAccount, sync.Agent) {
