@@ -68,7 +68,8 @@ var prometheusClient = &http.Client{Timeout: 10 * time.Second}
 func startPrometheus(t *testing.T, jobs map[string][]string) *prometheusServer {
 	t.Helper()
 	dir, at := t.TempDir(), portAt(allocatePortRange(t), 0, 0)
-	config := "global: {scrape_interval: 1s, scrape_timeout: 1s, evaluation_interval: 1s}\nrule_files: [alerts.yml]\nscrape_configs:\n"
+	// A node waits a second for a frozen peer before it serves its metrics, and the timeout cannot exceed the interval.
+	config := "global: {scrape_interval: 2s, scrape_timeout: 2s, evaluation_interval: 1s}\nrule_files: [alerts.yml]\nscrape_configs:\n"
 	for job, addresses := range jobs {
 		config += fmt.Sprintf("  - {job_name: %q, static_configs: [{targets: [%q]}]}\n", job, strings.Join(addresses, `", "`))
 		config = strings.ReplaceAll(config, `\"`, `"`)
