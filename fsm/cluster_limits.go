@@ -89,8 +89,8 @@ func (tx *Tx) rejectAtKeyLimit(c Command) *store.Rejection {
 }
 
 // lowDiskAllowedCommand marks the commands that are accepted while disks are nearly full: those that the
-// cluster needs to operate, presence changes, and those that finish existing work. All others are
-// rejected until there is space.
+// cluster needs to operate, presence changes, and those that finish existing work or end someone's access.
+// All others are rejected until there is space.
 type lowDiskAllowedCommand interface{ allowedOnLowDisk() }
 
 func (BeginTerm) allowedOnLowDisk()         {}
@@ -111,6 +111,12 @@ func (UseJoinToken) allowedOnLowDisk()    {}
 func (AcceptOffer) allowedOnLowDisk()  {}
 func (DeclineOffer) allowedOnLowDisk() {}
 
+// A leaver or a leaked token must not keep access until someone has freed up space.
+
+func (DeleteToken) allowedOnLowDisk()   {}
+func (ExchangeToken) allowedOnLowDisk() {}
+func (SignOut) allowedOnLowDisk()       {}
+
 // HasIdempotencyKey reports whether s has the final outcome of the item's key. Applying such an item
 // changes nothing and only returns an outcome.
 func HasIdempotencyKey(s *store.State, it Item) bool {
@@ -123,6 +129,9 @@ func IsAllowedOnLowDisk(it Item) bool {
 	c, err := DecodeItem(it)
 	if err != nil {
 		return true // let Apply report the error
+	}
+	if agent, ok := c.(PutAgent); ok {
+		return agent.Suspended != nil && *agent.Suspended
 	}
 	_, ok := c.(lowDiskAllowedCommand)
 	return ok

@@ -88,6 +88,8 @@ func TestDiskFull(t *testing.T) {
 	w := startLoadWriter(t, []nodeClient{s.nodeClient}, "w.", writerPause)
 	w.awaitMoreAcks(t, 20)
 	acks := w.finish(t)
+	s.requestWithRetry(t, "PUT", "/v1/agents/leaver", `{"name":"Leaver"}`).want(t, http.StatusCreated, `{}`)
+	mustRunRondo(t, "token", "create", "leaked", "--role", "admin", "--server", s.url)
 
 	fillerFile := fillVolume(t, volume, 8<<20)
 	open := func(id string) (apiResponse, error) {
@@ -110,6 +112,8 @@ func TestDiskFull(t *testing.T) {
 	s.requestWithRetry(t, "PUT", "/v1/agents/w.a/presence", `{"status":"available"}`).want(t, http.StatusOK, `{}`)
 	s.requestWithRetry(t, "POST", "/v1/conversations/"+acks[0].conversation+"/close", "").want(t, http.StatusOK, `{}`)
 	s.get(t, "/v1/conversations/"+acks[1].conversation)
+	mustRunRondo(t, "agent", "set", "leaver", "--suspended", "--server", s.url)
+	mustRunRondo(t, "token", "revoke", "leaked", "--server", s.url)
 	if got, err := s.getOnce("/readyz?verbose"); err != nil || got.status != http.StatusOK || !strings.Contains(string(got.raw), "[!]disk") {
 		t.Errorf("readyz says %s (%v)", got.raw, err)
 	}
