@@ -183,11 +183,11 @@ func (m *stateMachine) nowMs() int64 {
 	return t.nowMs + (time.Since(processStart) - t.at).Milliseconds()
 }
 
-// nextTimerDue returns when the state's next timer is due; see store.State.NextDueTime.
+// nextTimerDue returns when the state's next timer is due; see store.State.NextTickTime.
 func (m *stateMachine) nextTimerDue() (ms int64, ok bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.state.NextDueTime()
+	return m.state.NextTickTime()
 }
 
 // appliedIndex tracks the applied index and lets callers wait for it.

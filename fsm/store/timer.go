@@ -119,12 +119,38 @@ func (t Timers) OfFallback(team TeamHandle) (Timer, bool) {
 	return Timer{DueMs: at.dueMs, Kind: TimerFallback, Team: team}, ok && at.team == team
 }
 
-// NextDueTime returns when the state next has work that no command triggers. The leader then
-// proposes an empty entry. 0 means immediately.
+// attendPauseMs separates the entries of a long JobAttend, which would otherwise compete with assignments for the log and the CPU.
+const attendPauseMs = 10
+
+// NextTickTime returns when the leader proposes an empty entry. That is NextDueTime, except that a JobAttend is not urgent.
+func (s *State) NextTickTime() (ms int64, ok bool) {
+	if s.Jobs.Len() == 0 || s.hasUnservedWork() {
+		return s.NextDueTime()
+	}
+	if first, _ := First(s.Jobs.All()); first.Kind != JobAttend { // that kind sorts last
+		return s.NextDueTime()
+	}
+	ms = s.NowMs + attendPauseMs
+	if due, found := s.nextScheduledTime(); found {
+		ms = min(ms, due)
+	}
+	return ms, true
+}
+
+// NextDueTime returns when the state next has work that no command triggers. 0 means immediately.
 func (s *State) NextDueTime() (ms int64, ok bool) {
-	if s.Queues.Unserved.Len() > 0 || s.Jobs.Len() > 0 || s.Offers.Stale.Len() > 0 {
+	if s.Jobs.Len() > 0 || s.hasUnservedWork() {
 		return 0, true
 	}
+	return s.nextScheduledTime()
+}
+
+func (s *State) hasUnservedWork() bool {
+	return s.Queues.Unserved.Len() > 0 || s.Offers.Stale.Len() > 0
+}
+
+// nextScheduledTime returns when the next timer or cleanup is due.
+func (s *State) nextScheduledTime() (ms int64, ok bool) {
 	if t, found := s.Timers.Earliest(); found {
 		ms, ok = t.DueMs, true
 	}
