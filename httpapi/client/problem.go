@@ -152,7 +152,7 @@ func (e *UnansweredError) Error() string {
 	if problem := new(Problem); errors.As(e.Last, &problem) { // an earlier attempt may still have been applied
 		ending = "got an error response"
 	}
-	if code := CodeOf(e.Last); code == "too_many_keys" || code == "memory_full" { // an applied write would have been replayed instead
+	if e.IsRejected() {
 		ending, outcome = "was rejected", ""
 	}
 	message := fmt.Sprintf("%s %s (tried %s): %v", e.Call, ending, tries, e.Last)
@@ -160,6 +160,13 @@ func (e *UnansweredError) Error() string {
 		message += fmt.Sprintf("; it %sis safe to retry with Idempotency-Key %s", outcome, e.Key)
 	}
 	return message
+}
+
+// IsRejected reports whether the cluster had no room for the write. No attempt was applied then, because the last one would
+// have been replayed.
+func (e *UnansweredError) IsRejected() bool {
+	code := CodeOf(e.Last)
+	return code == "too_many_keys" || code == "memory_full" || code == "disk_full"
 }
 
 // connectionCause strips the parts of a connection error that the message already states.

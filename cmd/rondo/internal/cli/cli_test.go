@@ -142,6 +142,9 @@ func TestErrorsIncludeHints(t *testing.T) {
 		error(&client.UnansweredError{Call: "X", Key: "k1", Last: io.EOF, Attempts: 1}):      "safe to retry with Idempotency-Key k1",
 
 		&commandError{&client.Problem{Code: "unknown_reference", Errors: []client.FieldError{{Code: "suspended"}}}}: "--suspended=false",
+
+		&commandError{&client.UnansweredError{Last: &client.Problem{Code: "disk_full"}}}:            "Free up disk space",
+		&commandError{&client.UnansweredError{Key: "k1", Last: &client.Problem{Code: "disk_full"}}}: "was rejected",
 	} {
 		if message := ErrorWithHint(err); !strings.Contains(message, want) {
 			t.Errorf("%v: %q, want %q", err, message, want)

@@ -151,7 +151,7 @@ func ErrorWithHint(err error) string {
 	case !errors.As(err, &commandErr):
 	case errors.As(err, &hinted):
 		message += "\n" + hinted.Hint
-	case client.CodeOf(err) == "too_many_keys", client.CodeOf(err) == "memory_full": // also after retries that timed out
+	case errors.As(err, &silent) && silent.IsRejected():
 		message += "\n" + hints[client.CodeOf(err)]
 	case errors.As(err, &silent) && silent.Key != "" && len(silent.Nobody) == 0:
 		message += fmt.Sprintf("\nTo find out whether it was applied, run the command again with --key %s.", shellword.Quote(silent.Key))
