@@ -261,6 +261,9 @@ func (h *harness) writeFreeText(id store.ConversationID, contact store.ContactID
 	h.mustApply(RefundDecision{opened.Decision.String(), name + " is no spam"},
 		AssignConversation{Conversation: id, Agent: agentID(1), Reason: DecisionReason(name + " asked")},
 		PutTag{id, name + "-put"}, PutTag{id, name + "-taken"}, DeleteTag{id, name + "-taken"}, NoteConversation{Conversation: id, Note: name + "-note"})
+	for h.state.Jobs.Find(store.JobKey{Kind: store.JobBaseline}) != nil { // it would write records in the entry of the rejection
+		h.apply()
+	}
 	_ = h.mustReject(DeleteTag{id, name + "-missing"})
 }
 
