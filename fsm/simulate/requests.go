@@ -132,9 +132,7 @@ func workSteps(command fsm.Command, atMs int64) []trackStep {
 	case fsm.ReopenConversation:
 		step = stepIfStatus(func(_ *replay, id store.ConversationID) fsm.Command { return fsm.ReopenConversation{Conversation: id} }, store.StatusClosed, store.StatusSnoozed, store.StatusPending)
 	case fsm.HandOffConversation:
-		step = stepIfStatus(func(_ *replay, id store.ConversationID) fsm.Command {
-			return fsm.HandOffConversation{Conversation: id, Requires: c.Requires, RequiresNothing: c.RequiresNothing}
-		}, store.StatusPending)
+		step = handOffStep(c)
 	case fsm.WorkLead:
 		step = stepIfStatus(func(_ *replay, id store.ConversationID) fsm.Command { return fsm.WorkLead{Conversation: id} }, unclosed...)
 	case fsm.PutPriority:
@@ -150,6 +148,18 @@ func workSteps(command fsm.Command, atMs int64) []trackStep {
 		return nil
 	}
 	return []trackStep{step}
+}
+
+// handOffStep repeats a handoff if the conversation is pending, or open with a bot, as after a fallback.
+func handOffStep(recorded fsm.HandOffConversation) trackStep {
+	return trackStep{work: true, command: func(r *replay, c store.Conversation) fsm.Command {
+		assignee, _ := r.State.Agents.Get(c.CurrentAssignee())
+		isOpenWithBot := c.Status == store.StatusOpen && assignee.Kind == store.Bot
+		if c.Status != store.StatusPending && !isOpenWithBot {
+			return nil
+		}
+		return fsm.HandOffConversation{Conversation: c.ID, Requires: recorded.Requires, RequiresNothing: recorded.RequiresNothing}
+	}}
 }
 
 // readStepOfEvent reads a request that its event describes completely.
