@@ -82,6 +82,7 @@ func compareCachedReads(t *testing.T) {
 		switch {
 		case step%15 == 14:
 			c.restoreBase(step%2 == 0)
+			<-time.After(101 * time.Millisecond) // a node authenticates with a view that is up to 100 ms old
 		case step%5 == 2:
 			c.tryAndRollBack(drawAccessChange(one))
 		case step%5 != 0:
