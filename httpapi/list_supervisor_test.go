@@ -73,6 +73,20 @@ func TestGroupedCounts(t *testing.T) {
 	}
 }
 
+func TestAgeFiltersFollowTheClockOfAnIdleCluster(t *testing.T) {
+	m := newFakeCluster(t)
+	h := newHandler(t, m)
+	setUpTeamAndInbox(t, h)
+	doRequest(h, "POST", "/v1/conversations", `{"id":"c","inbox":"i","contact":"p"}`)
+	m.advanceTime(10 * time.Second)
+	for filter, want := range map[string]string{"opened_before=5s": "c", "opened_after=5s": "", "opened_after=15s": "c"} {
+		pages := collectPages(t, h, "/v1/conversations?consistency=stale&"+filter)
+		if got := strings.Join(slices.Concat(pages...), " "); got != want {
+			t.Errorf("%s: got %q, want %q", filter, got, want)
+		}
+	}
+}
+
 func TestListsByDeadline(t *testing.T) {
 	m := newFakeCluster(t)
 	m.state.FeatureLevel = store.MaxFeatureLevel

@@ -41,6 +41,7 @@ func ResolveConversationFilters(c *rest.Request, v *store.State, list Conversati
 // A filterResolver converts the ids in a filter to handles.
 type filterResolver struct {
 	v       *store.State
+	nowMs   int64       // the end of relative ages
 	me      store.Agent // the agent that `me` refers to; zero: none
 	lenient bool        // an unknown id matches nothing instead of failing
 
@@ -53,7 +54,7 @@ func (r *filterResolver) mayName(id string, deleted bool) bool {
 }
 
 func newFilterResolver(c *rest.Request, v *store.State) (*filterResolver, error) {
-	r := &filterResolver{v: v, me: actingAgent(c, v)}
+	r := &filterResolver{v: v, nowMs: c.NowMs(v), me: actingAgent(c, v)}
 	if id, given := c.Query["as"]; given {
 		row, ok := v.Agents.ByID(store.AgentID(id))
 		if r.me = row; !ok {
@@ -220,9 +221,9 @@ func (r *filterResolver) restrictToFollowedContacts(w *store.ConversationFilter,
 	return nil
 }
 
-// addAgeBound adds a bound on a time. Relative ages use the state's clock.
+// addAgeBound adds a bound on a time.
 func (r *filterResolver) addAgeBound(w *store.ConversationFilter, field, value string) error {
-	at, err := filter.ParseTime(value, time.UnixMilli(r.v.NowMs))
+	at, err := filter.ParseTime(value, time.UnixMilli(r.nowMs))
 	if err != nil {
 		return rest.ValidationProblem(strictjson.QueryError(field, "format", err.Error()))
 	}

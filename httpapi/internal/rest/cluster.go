@@ -141,3 +141,11 @@ func ClusterNowMs(cluster Cluster, v *store.State) int64 {
 	}
 	return max(v.NowMs, now().UnixMilli())
 }
+
+// NowMs is ClusterNowMs for the node that serves the request. Within a batch, a change set or a dry run, it is v's time.
+func (c *Request) NowMs(v *store.State) int64 {
+	if c.servedBy == nil {
+		return v.NowMs
+	}
+	return ClusterNowMs(c.servedBy.Cluster, v)
+}
