@@ -20,9 +20,10 @@ func TestManualRequests(t *testing.T) {
 		t.Skip("curl is not installed")
 	}
 	c := newIntakeFixture(t)
+	adminSecret := c.secrets["admin"]
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("Authorization") == "" { // only the application's requests have a token
-			r.Header.Set("Authorization", "Bearer "+c.secrets["admin"])
+			r.Header.Set("Authorization", "Bearer "+adminSecret)
 		}
 		c.handler.ServeHTTP(w, r)
 	}))
