@@ -238,7 +238,7 @@ func (w *spaceMonitor) admitsAllItems() bool {
 
 // rejectIfNoSpace returns nil if there is disk space and memory for an item.
 func (w *spaceMonitor) rejectIfNoSpace(s *store.State, it fsm.Item, inBatch bool) *store.Rejection {
-	if w.quorumLacksSpace.Load() && !fsm.IsAllowedOnLowDisk(it) {
+	if w.quorumLacksSpace.Load() && (!fsm.IsAllowedOnLowDisk(it) || createsAgent(s, it)) {
 		return &store.Rejection{Reason: reasonNoSpace, Detail: diskFullText}
 	}
 	stage, first := w.enforcedMemoryStage(), stageThatRejects(s, it, inBatch)
@@ -251,6 +251,17 @@ func (w *spaceMonitor) rejectIfNoSpace(s *store.State, it fsm.Item, inBatch bool
 		Detail: stage.describeRejection() + "; " + memoryAdvice(),
 		Fields: []store.FieldError{memoryFullCause},
 	}
+}
+
+// createsAgent reports whether an item puts an agent who does not exist. A suspension with a mistyped id does that.
+func createsAgent(s *store.State, it fsm.Item) bool {
+	command, err := fsm.DecodeItem(it)
+	put, isPut := command.(fsm.PutAgent)
+	if err != nil || !isPut {
+		return false
+	}
+	_, exists := s.Agents.ByID(put.ID)
+	return !exists
 }
 
 // mergeRejections interleaves the outcomes of admitted items with rejections for the others.

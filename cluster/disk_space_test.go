@@ -115,6 +115,20 @@ func TestWritesAreRejectedWhenQuorumDisksAreFull(t *testing.T) {
 	})
 }
 
+func TestFullDiskSuspendsOnlyExistingAgents(t *testing.T) {
+	s := store.NewState()
+	s.Agents.Put(store.Agent{Handle: 1, ID: "ana"})
+	var monitor spaceMonitor
+	monitor.quorumLacksSpace.Store(true)
+	for id, wantAdmitted := range map[store.AgentID]bool{"ana": true, "mistyped": false} {
+		suspension := fsm.PutAgent{ID: id, Name: "Ana", Suspended: new(true)}
+		item := fsm.NewItem(suspension, "system:test", "", clientKey(string(id)))
+		if admitted := monitor.rejectIfNoSpace(s, item, false) == nil; admitted != wantAdmitted {
+			t.Errorf("suspending %s: admitted is %t, want %t", id, admitted, wantAdmitted)
+		}
+	}
+}
+
 // TestFullDiskKeepsTheOrder checks that after an item is rejected for space, a vital item of the same
 // sequence is rejected too, so that a retry applies both in order. Other sequences are not affected.
 func TestFullDiskKeepsTheOrder(t *testing.T) {

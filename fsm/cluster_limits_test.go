@@ -11,6 +11,7 @@ func TestLowDiskAllowsEndingAccessButNotGrantingIt(t *testing.T) {
 		"suspend an agent":   {PutAgent{ID: "a", Name: "A", Suspended: new(true)}, true},
 		"sign an agent out":  {SignOut{ID: "a"}, true},
 		"revoke a token":     {DeleteToken{ID: "t"}, true},
+		"rotate a token":     {ExchangeToken{ID: "t"}, true},
 		"reinstate an agent": {PutAgent{ID: "a", Name: "A", Suspended: new(false)}, false},
 		"edit an agent":      {PutAgent{ID: "a", Name: "A"}, false},
 	} {
