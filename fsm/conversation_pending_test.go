@@ -97,6 +97,39 @@ func TestConversationReturnsToBot(t *testing.T) {
 	h.wantAssignee("c", "ana", store.StatusOpen)
 }
 
+// preferLastAssigneeWithoutBot removes robo from the inbox, and keeps it available, as for another inbox.
+func (h *harness) preferLastAssigneeWithoutBot() {
+	h.t.Helper()
+	h.mustApply(PutPresence{Agent: "robo", Status: "available"},
+		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", LastAssignee: true}})
+}
+
+func TestFormerBotIsNotTheLastAssignee(t *testing.T) {
+	for name, days := range map[string]int64{"conversations kept": 1, "conversations deleted": 8} {
+		t.Run(name, func(t *testing.T) {
+			h := newBotHarness(t, store.MaxFeatureLevel)
+			h.setRetentionDays(7)
+			h.mustApply(AssignConversation{Conversation: "c", Agent: "ben"}, CloseConversation{"c"})
+			h.mustApply(openCommand("solved-by-bot"), CloseConversation{"solved-by-bot"})
+			h.preferLastAssigneeWithoutBot()
+			h.nowMs += days * store.DayMs
+			h.runRetentionRound()
+			h.mustApply(openCommand("next"))
+			h.wantAssignee("next", "ben", store.StatusOpen)
+		})
+	}
+}
+
+func TestMemberBotIsTheLastAssigneeUntilItHandsOff(t *testing.T) {
+	h := newBotHarness(t, store.MaxFeatureLevel)
+	h.mustApply(CloseConversation{"c"}, PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: "ana"}, {Agent: "robo"}}})
+	h.preferLastAssigneeWithoutBot()
+	h.mustApply(openCommand("next"))
+	h.wantAssignee("next", "robo", store.StatusOpen)
+	h.mustApply(HandOffConversation{Conversation: "next"})
+	h.wantAssignee("next", "ana", store.StatusOpen)
+}
+
 func TestNewOwnerGetsConversationAtHandoff(t *testing.T) {
 	h := newBotHarness(t, store.MaxFeatureLevel)
 	h.mustApply(PutContactOwner{Contact: "p", Agent: "ben"})

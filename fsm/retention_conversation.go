@@ -254,10 +254,10 @@ func ConversationNotFound(s *store.State, id store.ConversationID) *store.Reject
 }
 
 // saveLastAssignee records the assignee of a conversation that is being deleted, unless that is
-// the inbox's bot.
+// a bot that does not count.
 func (tx *Tx) saveLastAssignee(c store.Conversation) {
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
-	if had := c.Assignment.Assignee; c.Inbox != 0 && had != 0 && had != inbox.Rules.Bot {
+	if had := c.Assignment.Assignee; c.Inbox != 0 && countsAsLastAssignee(tx.State, inbox, had, 0) {
 		tx.LastAssignees.Put(store.LastAssignee{Contact: c.Contact, Inbox: c.Inbox, Agent: had})
 	}
 }

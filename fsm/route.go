@@ -190,17 +190,32 @@ func (tx *Tx) lastAssignee(c store.Conversation) (store.AgentHandle, bool) {
 	const enough = 16
 	looked := 0
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
-	bot := inbox.Rules.Bot // the bot hands conversations off and does not count
 	for key := range tx.Conversations.ByContact.Descend(store.ContactInboxKey{Contact: c.Contact, Inbox: c.Inbox, Handle: c.Handle}) {
 		if looked++; key.Contact != c.Contact || key.Inbox != c.Inbox || looked > enough {
 			break
 		}
-		if before, ok := tx.Conversations.Get(key.Handle); ok && before.Assignment.Assignee != 0 && before.Assignment.Assignee != bot && key.Handle != c.Handle {
+		before, ok := tx.Conversations.Get(key.Handle)
+		if ok && key.Handle != c.Handle && countsAsLastAssignee(tx.State, inbox, before.Assignment.Assignee, c.Assignment.Assignee) {
 			return before.Assignment.Assignee, true
 		}
 	}
 	last, ok := tx.LastAssignees.Lookup(c.Contact, c.Inbox) // from conversations deleted by retention
-	return last.Agent, ok && last.Agent != bot
+	return last.Agent, ok && countsAsLastAssignee(tx.State, inbox, last.Agent, c.Assignment.Assignee)
+}
+
+// countsAsLastAssignee reports whether a returning customer may go back to candidate. The conversation is leaving
+// current, which may be 0. The inbox's bot never counts. Another bot counts only as a member of the inbox's team,
+// and not at its own handoff, because the customer would then never reach a person.
+func countsAsLastAssignee(s *store.State, inbox store.Inbox, candidate, current store.AgentHandle) bool {
+	if candidate == 0 || candidate == inbox.Rules.Bot {
+		return false
+	}
+	agent, _ := s.Agents.Get(candidate)
+	if agent.Kind != store.Bot || !s.Has(feature.LastAssigneeSkipsBots) {
+		return true
+	}
+	_, isMember := s.Members.Lookup(inbox.Team, candidate)
+	return isMember && candidate != current
 }
 
 // holdUntilReply leaves an outbound conversation unassigned until the contact replies.

@@ -362,3 +362,8 @@ const (
 const (
 	WithdrawalsKeepOrder Feature = 14 // A withdrawn offer does not overtake the queues of an agent whom the same command has freed.
 )
+
+// Level 14: bots.
+const (
+	LastAssigneeSkipsBots Feature = 14 // A bot is a last assignee only as a team member, and never at its own handoff.
+)
