@@ -106,8 +106,11 @@ func isInboxBot(s *store.State, c *store.Conversation, agent store.Agent) bool {
 	return s.Has(feature.PendingFollowsBot) && agent.Kind == store.Bot && inbox != nil && inbox.Rules.Bot == agent.Handle
 }
 
-// isOpenWithBot reports whether a bot has c although it is not pending, for example through a fallback.
-func isOpenWithBot(s *store.State, c *store.Conversation) bool {
+// CanHandOff reports whether c is pending, or open with a bot, for example through a fallback.
+func CanHandOff(s *store.State, c *store.Conversation) bool {
+	if c.Status == store.StatusPending {
+		return true
+	}
 	assignee, _ := s.Agents.Get(c.CurrentAssignee())
 	return s.Has(feature.PendingFollowsBot) && c.Status == store.StatusOpen && assignee.Kind == store.Bot && c.Inbox != 0
 }
@@ -179,7 +182,7 @@ func (c HandOffConversation) apply(tx *Tx) (store.Result, error) {
 	switch {
 	case err != nil:
 		return store.Result{}, err
-	case row.Status != store.StatusPending && !isOpenWithBot(tx.State, &row):
+	case !CanHandOff(tx.State, &row):
 		return store.Result{}, store.Reject(store.NotPending, "conversation %q is %s, not pending, so it cannot be handed off; requeue or assign it instead", row.ID, row.Status)
 	}
 	if err := tx.rejectUpdate(&row, c.update()); err != nil {

@@ -150,12 +150,10 @@ func workSteps(command fsm.Command, atMs int64) []trackStep {
 	return []trackStep{step}
 }
 
-// handOffStep repeats a handoff if the conversation is pending, or open with a bot, as after a fallback.
+// handOffStep repeats a handoff if the conversation still allows one.
 func handOffStep(recorded fsm.HandOffConversation) trackStep {
 	return trackStep{work: true, command: func(r *replay, c store.Conversation) fsm.Command {
-		assignee, _ := r.State.Agents.Get(c.CurrentAssignee())
-		isOpenWithBot := c.Status == store.StatusOpen && assignee.Kind == store.Bot
-		if c.Status != store.StatusPending && !isOpenWithBot {
+		if !fsm.CanHandOff(r.State, &c) {
 			return nil
 		}
 		return fsm.HandOffConversation{Conversation: c.ID, Requires: recorded.Requires, RequiresNothing: recorded.RequiresNothing}
