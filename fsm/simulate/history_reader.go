@@ -54,8 +54,8 @@ type historyReader struct {
 	accountsRevision uint64 // of the account settings in force
 	previousEntryMs  int64
 
-	// The implied domains of deleted accounts, since their latest change and at the start.
-	accountDomains, firstAccountDomains map[store.AccountHandle]*[]string
+	accountStandIns  map[store.AccountHandle]*accountStandIn
+	accountDecisions map[string][]accountDecision // by the contact's domain
 
 	// Only for inference.
 	absences  map[store.AgentHandle]int64             // when the agent's presence ends
@@ -72,7 +72,7 @@ func newHistoryReader(src HistorySource) *historyReader {
 		clock:           timeline.Recording{Elections: map[int64]bool{}, Batches: map[int]timeline.Batch{}, Deferring: map[int]bool{}}}
 	return &historyReader{History: h, now: s, open: map[store.ConversationHandle]*trackInProgress{}, contacts: map[store.ContactHandle]bool{},
 		asked: map[store.RunHandle]*webhookResponse{}, absences: map[store.AgentHandle]int64{}, accountsRevision: s.Settings.Accounts.Revision,
-		accountDomains: map[store.AccountHandle]*[]string{}, firstAccountDomains: map[store.AccountHandle]*[]string{},
+		accountStandIns: map[store.AccountHandle]*accountStandIn{}, accountDecisions: map[string][]accountDecision{},
 		presences: map[store.AgentHandle]*fsm.PutPresence{}, deputies: map[store.AgentHandle]store.AgentHandle{}, effects: map[store.RecordID]bool{}}
 }
 
@@ -88,7 +88,11 @@ func ReadHistory(src HistorySource, progress ProgressFunc) (*History, error) {
 		return nil, tooFewConversationsError(0)
 	}
 	r.FromMs = max(r.FromMs, first.TimeMs)
-	if err := r.read(first, src.MaxRecords, progress.Subrange(0.3, 0.8)); err != nil {
+	r.addDeletedAccounts(first.TimeMs)
+	if err := r.readEarlierAccountDomains(first.ID, progress.Subrange(0.3, 0.35)); err != nil {
+		return nil, err
+	}
+	if err := r.read(first, src.MaxRecords, progress.Subrange(0.35, 0.8)); err != nil {
 		return nil, err
 	}
 	if err := r.checkEnoughConversations(); err != nil {
@@ -191,19 +195,9 @@ func (r *historyReader) read(first store.Record, limit int, progress ProgressFun
 			c.offerResponses = append(c.offerResponses, offerResponse{delayMs: r.ToMs - c.offerMs})
 		}
 	}
-	r.countDeletedData(first.TimeMs)
+	r.deleted += len(r.contactStandIns)
+	r.completeAccountStandIns()
 	return err
-}
-
-// countDeletedData counts the period's erased contacts, and the accounts that were deleted since fromMs.
-func (r *historyReader) countDeletedData(fromMs int64) {
-	r.deleted = len(r.contactStandIns)
-	for account := range r.now.Accounts.All() {
-		oldest, _ := store.First(r.now.Revisions.OfResource(store.ResourceRef{Kind: store.ResourceAccount, Handle: uint64(account.Handle)}))
-		if oldest.TimeMs >= fromMs && decodeConfigurationRow(oldest).removed {
-			r.deleted++
-		}
-	}
 }
 
 // readEntry reads the records of one entry. Nothing may keep them, because the slice is reused.

@@ -55,6 +55,7 @@ func (r *historyReader) readStandIns(rec *store.Record) {
 	if d != nil && (d.Account != 0 || d.Colleague != 0) {
 		r.readAccountDecision(rec)
 	}
+	r.readAccountEvidence(rec)
 	contact := r.standInOf(rec.Contact)
 	if contact == nil {
 		return
@@ -155,9 +156,9 @@ func (r *historyReader) readAccountDecision(rec *store.Record) {
 		if handle == 0 || store.IsErased(&r.now.Contacts, handle) {
 			continue
 		}
-		_, domain, _ := strings.Cut(senderOf(contactAt(r.now, handle, rec.Seq)).Normalized, "@")
+		domain := domainAt(r.now, handle, rec.Seq)
 		if shared = cmp.Or(shared, domain); d.Account != 0 && !known && domain != "" {
-			r.addAccountDomain(d.Account, domain)
+			r.ensureAccountStandIn(d.Account).addDomain(domain)
 		}
 	}
 	for _, handle := range []store.ContactHandle{rec.Contact, d.Colleague} {
@@ -167,26 +168,10 @@ func (r *historyReader) readAccountDecision(rec *store.Record) {
 	}
 }
 
-func (r *historyReader) addAccountDomain(account store.AccountHandle, domain string) {
-	domains := r.accountDomains[account]
-	if domains == nil {
-		domains = new([]string)
-		r.accountDomains[account], r.firstAccountDomains[account] = domains, domains
-	}
-	*domains = store.SortedTags(append(*domains, domain))
-}
-
-// readDeletedAccount reads a change to an account whose revisions were deleted later.
-func (r *historyReader) readDeletedAccount(q request, rec *store.Record) {
-	id, owner, domains := r.now.Accounts.IDOf(rec.Account), r.now.Agents.IDOf(rec.Owner), new([]string)
-	r.accountDomains[rec.Account] = domains
-	r.addInput(q, func(run *replay) { run.tryApply(system, fsm.PutAccount{ID: id, Domains: *domains, Owner: owner}) })
-}
-
 // putStandIns completes the start, which is the state after the entry at index. The latest events about
 // contacts and accounts name their owners.
 func (r *historyReader) putStandIns(index uint64, progress ProgressFunc) error {
-	if len(r.contactStandIns)+len(r.firstAccountDomains) == 0 {
+	if len(r.contactStandIns)+len(r.accountStandIns) == 0 {
 		return nil
 	}
 	s, n := r.start, 0
@@ -204,13 +189,13 @@ func (r *historyReader) putStandIns(index uint64, progress ProgressFunc) error {
 			}
 		}
 		resource, _ := rec.ChangedResource()
-		switch domains := r.firstAccountDomains[rec.Account]; {
+		switch domains := r.accountDomainsAtStart(rec.Account); {
 		case rec.Event == store.ContactChanged && r.contactStandIns[rec.Contact] != nil:
 			if row, ok := s.Contacts.Get(rec.Contact); ok && row.ErasedMs == 0 {
 				s.Contacts.Put(withEarlierChange(row, &rec, !seen[resource]))
 			}
 		case rec.Event == store.AccountChanged && !seen[resource] && domains != nil && s.Accounts.Find(rec.Account) == nil:
-			s.Accounts.Put(store.Account{Handle: rec.Account, ID: r.now.Accounts.IDOf(rec.Account), Domains: *domains, Owner: rec.Owner})
+			s.Accounts.Put(store.Account{Handle: rec.Account, ID: r.now.Accounts.IDOf(rec.Account), Domains: domains, Owner: rec.Owner})
 		}
 		seen[resource] = seen[resource] || rec.Event != store.ContactQualified
 	}
