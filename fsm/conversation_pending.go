@@ -64,6 +64,9 @@ func (tx *Tx) handOffFromBot(c *store.Conversation, event store.EventType) {
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
 	tx.subject = c.Handle
 	c.Status = store.StatusOpen
+	if event == store.ConversationHandedOff && tx.Has(feature.HandoffsAvoidBot) {
+		deprioritizeAgent(tx.State, c, c.Assignment.Assignee) // the bot may be a member of the team
+	}
 	if had := c.Assignment.Assignee; had != 0 && inbox.Mode == store.ModeDefaultAssignee && inbox.Rules.DefaultAssignee == had {
 		tx.leaveUnassigned(c, inbox.Team, store.CauseMode, event) // routing would give it straight back to the bot
 		return

@@ -130,6 +130,25 @@ func TestMemberBotIsTheLastAssigneeUntilItHandsOff(t *testing.T) {
 	h.wantAssignee("next", "ana", store.StatusOpen)
 }
 
+func TestFormerBotDoesNotKeepReopenedConversation(t *testing.T) {
+	h := newBotHarness(t, store.MaxFeatureLevel)
+	inbox := PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "default_assignee", Agent: "ben", Bot: "robo"}}
+	h.mustApply(PutPresence{Agent: "robo", Status: "available"}, inbox, openCommand("teamless"), CloseConversation{"teamless"})
+	inbox.Assignment.Bot = ""
+	h.mustApply(inbox, ReopenConversation{"teamless"})
+	h.wantAssignee("teamless", "ben", store.StatusOpen)
+}
+
+func TestHandoffSkipsTheTurnOfAMemberBot(t *testing.T) {
+	h := newBotHarness(t, store.MaxFeatureLevel)
+	h.mustApply(PutPresence{Agent: "robo", Status: "available"}, openCommand("next"),
+		PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: "ana"}, {Agent: "robo"}}})
+	for _, id := range []store.ConversationID{"c", "next"} {
+		h.mustApply(HandOffConversation{Conversation: id})
+		h.wantAssignee(id, "ana", store.StatusOpen)
+	}
+}
+
 func TestNewOwnerGetsConversationAtHandoff(t *testing.T) {
 	h := newBotHarness(t, store.MaxFeatureLevel)
 	h.mustApply(PutContactOwner{Contact: "p", Agent: "ben"})

@@ -195,27 +195,33 @@ func (tx *Tx) lastAssignee(c store.Conversation) (store.AgentHandle, bool) {
 			break
 		}
 		before, ok := tx.Conversations.Get(key.Handle)
-		if ok && key.Handle != c.Handle && countsAsLastAssignee(tx.State, inbox, before.Assignment.Assignee, c.Assignment.Assignee) {
+		if ok && key.Handle != c.Handle && countsAsLastAssignee(tx.State, inbox, before.Assignment.Assignee, c.TakenFrom) {
 			return before.Assignment.Assignee, true
 		}
 	}
 	last, ok := tx.LastAssignees.Lookup(c.Contact, c.Inbox) // from conversations deleted by retention
-	return last.Agent, ok && countsAsLastAssignee(tx.State, inbox, last.Agent, c.Assignment.Assignee)
+	return last.Agent, ok && countsAsLastAssignee(tx.State, inbox, last.Agent, c.TakenFrom)
 }
 
-// countsAsLastAssignee reports whether a returning customer may go back to candidate. The conversation is leaving
-// current, which may be 0. The inbox's bot never counts. Another bot counts only as a member of the inbox's team,
-// and not at its own handoff, because the customer would then never reach a person.
-func countsAsLastAssignee(s *store.State, inbox store.Inbox, candidate, current store.AgentHandle) bool {
+// countsAsLastAssignee reports whether a returning customer may go back to candidate. The inbox's bot never counts.
+// Another bot counts only as a member of the inbox's team, and not if it is takenFrom, which has just given the
+// conversation up.
+func countsAsLastAssignee(s *store.State, inbox store.Inbox, candidate, takenFrom store.AgentHandle) bool {
 	if candidate == 0 || candidate == inbox.Rules.Bot {
 		return false
 	}
-	agent, _ := s.Agents.Get(candidate)
-	if agent.Kind != store.Bot || !s.Has(feature.LastAssigneeSkipsBots) {
+	if !needsTeamAsLastAssignee(s, candidate) {
 		return true
 	}
 	_, isMember := s.Members.Lookup(inbox.Team, candidate)
-	return isMember && candidate != current
+	return isMember && candidate != takenFrom
+}
+
+// needsTeamAsLastAssignee reports whether the agent is a bot, which would otherwise keep getting the customers of an
+// inbox that it no longer serves.
+func needsTeamAsLastAssignee(s *store.State, handle store.AgentHandle) bool {
+	agent := s.Agents.Find(handle)
+	return agent != nil && agent.Kind == store.Bot && s.Has(feature.LastAssigneeSkipsBots)
 }
 
 // holdUntilReply leaves an outbound conversation unassigned until the contact replies.
@@ -284,6 +290,9 @@ func (tx *Tx) reopenWithoutRouting(c *store.Conversation) bool {
 // canKeepOnReopen reports whether the previous assignee can keep c when it is reopened.
 func (tx *Tx) canKeepOnReopen(c store.Conversation) bool {
 	direct := directAssignment{route: routeReopened, conversation: &c, team: c.Assignment.Team, agent: c.Assignment.Assignee}
+	if direct.team == 0 && c.Inbox != 0 && needsTeamAsLastAssignee(tx.State, direct.agent) {
+		return false
+	}
 	return direct.agent != 0 && direct.failedChecks(tx.State) == 0
 }
 

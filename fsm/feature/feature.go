@@ -365,5 +365,6 @@ const (
 
 // Level 14: bots.
 const (
-	LastAssigneeSkipsBots Feature = 14 // A bot is a last assignee only as a team member, and never at its own handoff.
+	LastAssigneeSkipsBots Feature = 14 // A bot is a last assignee only as a team member, also at a reopening.
+	HandoffsAvoidBot      Feature = 14 // After a handoff, the rotation prefers anyone else to the bot.
 )

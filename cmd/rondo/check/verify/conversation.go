@@ -29,7 +29,7 @@ type conversation struct {
 	avoid        string          // the agent from whom it was requeued or transferred
 
 	keptByTicket   bool // the latest decision kept the assignee of a reopened ticket
-	avoidUncertain bool // it may have been reopened instead of requeued, in which case avoid does not apply
+	avoidUncertain bool // avoid may not apply: it may have been reopened instead of requeued, or handed off at a lower level
 
 	awaitsOfficeHours bool
 
@@ -208,6 +208,9 @@ func (v *Verifier) recordPreviousAssignees(e *Event, c, previous *conversation) 
 	case c.State == "external":
 		c.avoid = holder
 		c.avoidUncertain = false
+	case c.State != "held" && cause == "conversation.handed_off" && v.mayHave(handoffsAvoidBot):
+		c.avoid = holder
+		c.avoidUncertain = !v.has(handoffsAvoidBot)
 	case c.State != "held" && slices.Contains([]string{"conversation.reopened", "conversation.moved", "conversation.handed_off", "decision.undone"}, cause):
 	case d.Trigger == "conversation.unassigned" && d.Reason == "pending": // the help desk's bot has its ticket
 	case d.Kind == "transfer" && !escalated: // it stays with the assignee, or must be claimed

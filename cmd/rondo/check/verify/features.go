@@ -20,12 +20,18 @@ const (
 	leadsFollowAccess           feature = 12 // The access list of a form's inbox applies to a lead without an inbox.
 	sharedMornings              feature = 13 // Simultaneous presence changes precede any turn, and every backlog is queued.
 	languageVariants            feature = 14 // An agent with es also has es-MX and es_419.
+	handoffsAvoidBot            feature = 14 // After a handoff, the bot gets the turn only if no one else can.
 )
 
 // has reports whether the events so far show that f applies. For level 9 they must go back to the
 // cluster's creation, so evidence of a higher level does not stand in for it.
 func (v *Verifier) has(f feature) bool {
 	return f == 7 && v.level7 || f == 9 && v.level9 || f == 10 && v.level10 || f == 13 && v.level13 || f == 14 && v.level14
+}
+
+// mayHave reports whether f applies, or the events that would show the level are missing.
+func (v *Verifier) mayHave(f feature) bool {
+	return v.has(f) || !v.complete && !v.isLevelShown
 }
 
 // learnFeatureLevel notes the levels that e is evidence of. A baseline is too; see loadBaseline.

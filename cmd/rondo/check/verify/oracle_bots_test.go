@@ -35,6 +35,28 @@ func TestOracleWithBotsAndOwners(t *testing.T) {
 	}
 }
 
+// TestOracleWithMemberBots lets a bot take turns, so that a handoff often meets the bot's own turn.
+func TestOracleWithMemberBots(t *testing.T) {
+	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
+		commands := l.botCommands()
+		if l.IntN(2) == 0 {
+			return commands
+		}
+		id := l.newConversationID()
+		return append(commands,
+			fsm.CloseConversation{Conversation: l.randomConversation()},
+			fsm.PutPresence{Agent: l.randomAgent(), Status: "available"},
+			fsm.PutPresence{Agent: "robo", Status: "available"},
+			fsm.OpenConversation{ID: id, Inbox: l.randomInbox(), Contact: l.randomContact(), Status: "pending"},
+			fsm.PutMember{Team: l.randomTeam(), Agent: "robo"},
+			fsm.AssignConversation{Conversation: id, Agent: "robo"},
+			fsm.HandOffConversation{Conversation: id})
+	})
+	if percent < 95 {
+		t.Errorf("only %d%% of the decisions were checkable", percent)
+	}
+}
+
 func (l *randomWorkload) botCommands() []fsm.Command {
 	bot := putAgent("robo")
 	bot.Kind = "bot"

@@ -48,7 +48,7 @@ func (v *Verifier) meetsRequirement(a *agent, r Requirement) bool {
 
 // mayMeetRequirement also allows for a part of the history that has not shown its feature level yet.
 func (v *Verifier) mayMeetRequirement(a *agent, r Requirement) bool {
-	return a.meetsRequirement(r, v.has(languageVariants) || !v.complete && !v.isLevelShown)
+	return a.meetsRequirement(r, v.mayHave(languageVariants))
 }
 
 func (a *agent) meetsRequirement(r Requirement, hasLanguageVariants bool) bool {
