@@ -153,6 +153,5 @@ func (tx *Tx) endOfferLap(team store.Team, handle store.ConversationHandle, trig
 		tx.recordQueued(&c, team, ch.Turn, o) // it stays in the queue
 		return
 	}
-	tx.removeFromQueue(&c, team)
-	tx.runFallback(&c, ch.Turn, o)
+	tx.runFallbackOfQueued(&c, team, ch.Turn, o)
 }

@@ -179,15 +179,25 @@ func (tx *Tx) runDueFallbacks(chain store.TeamHandle, trigger store.EventType) {
 			tx.Conversations.Put(c)
 			continue
 		}
-		if step, _, _ := tx.NextFallbackStep(c.Assignment.FallbackProgress); failedFallbackChecks(tx.State, &c, step) != 0 {
-			o.step = &step.Number
-			tx.endFallbackChain(&c, step, &turn)
-			tx.recordQueued(&c, team, turn, o) // stay in the queue: emptying it would end members' draining
-			continue
-		}
-		tx.removeFromQueue(&c, team)
-		tx.runFallback(&c, turn, o)
+		tx.runFallbackOfQueued(&c, team, turn, o)
 	}
+}
+
+// runFallbackOfQueued is runFallback for a queued conversation. If the next step's agent may not take c, it does not
+// leave the queue. Leaving could end a member's draining, and c would return to wait beside an eligible member.
+func (tx *Tx) runFallbackOfQueued(c *store.Conversation, team store.Team, turn rotation.Turn, o decisionContext) {
+	step, _, _ := tx.NextFallbackStep(c.Assignment.FallbackProgress)
+	if failedFallbackChecks(tx.State, c, step) == 0 || o.allDeclined && !tx.Has(feature.DeclinedStayQueued) {
+		tx.removeFromQueue(c, team)
+		tx.runFallback(c, turn, o)
+		return
+	}
+	o.step = &step.Number
+	if o.allDeclined {
+		o.cause = store.CauseDeclined
+	}
+	tx.endFallbackChain(c, step, &turn)
+	tx.recordQueued(c, team, turn, o)
 }
 
 // nextDueFallback returns the conversation in a team's chain that is due first.

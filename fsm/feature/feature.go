@@ -361,6 +361,7 @@ const (
 // Level 14: queue order.
 const (
 	WithdrawalsKeepOrder Feature = 14 // A withdrawn offer does not overtake the queues of an agent whom the same command has freed.
+	DeclinedStayQueued   Feature = 14 // A conversation that everyone declined stays queued if its fallback agent may not take it.
 )
 
 // Level 14: bots.

@@ -37,6 +37,9 @@ func TestOracleWithBotsAndOwners(t *testing.T) {
 
 // TestOracleWithMemberBots lets a bot take turns, so that a handoff often meets the bot's own turn.
 func TestOracleWithMemberBots(t *testing.T) {
+	regressions := []uint64{
+		77120053, // a lap of offers ends at a member's drain limit, and the fallback agent is at capacity
+	}
 	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
 		commands := l.botCommands()
 		if l.IntN(2) == 0 {
@@ -51,7 +54,7 @@ func TestOracleWithMemberBots(t *testing.T) {
 			fsm.PutMember{Team: l.randomTeam(), Agent: "robo"},
 			fsm.AssignConversation{Conversation: id, Agent: "robo"},
 			fsm.HandOffConversation{Conversation: id})
-	})
+	}, regressions...)
 	if percent < 95 {
 		t.Errorf("only %d%% of the decisions were checkable", percent)
 	}
