@@ -226,14 +226,10 @@ func describeCrashedLog(t *testing.T, mem *memdisk.Disk) string {
 // completes it, or the snapshot is absent and nothing is lost.
 func TestInstallSurvivesCrashAtEveryStep(t *testing.T) {
 	const step = time.Millisecond
-	// A seed decides which unsynced writes survive. The fixed ones leave every log that is counted below.
-	seeds := append([]uint64{0, 1, 2, 3, 4, 5, 6, 7}, tier.Seeds(8)...)
-	slices.Sort(seeds)
-	seeds = slices.Compact(seeds)
 	seen := map[string]bool{}
 	for _, tail := range []uint64{65, 503} {
 		for after := step / 2; after < 10*step; after += step {
-			for _, seed := range seeds {
+			for _, seed := range tier.CoveringSeeds(8) {
 				synctest.Test(t, func(t *testing.T) {
 					mem := memdisk.New(seed)
 					d := openMem(t, mem)

@@ -95,6 +95,17 @@ func Seeds(count int) (seeds []uint64) {
 	return seeds
 }
 
+// CoveringSeeds is [Seeds] plus the first count seeds, which CI uses. It is for a test that asserts which cases its
+// seeds reach, because new seeds or a single one can miss a case by chance.
+func CoveringSeeds(count int) []uint64 {
+	seeds := Seeds(count)
+	for seed := range uint64(count) {
+		seeds = append(seeds, seed)
+	}
+	slices.Sort(seeds)
+	return slices.Compact(seeds)
+}
+
 func hasRaceDetector() bool {
 	info, ok := debug.ReadBuildInfo()
 	return ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})

@@ -64,7 +64,7 @@ func (r randomInput) file(kind string) string {
 func importSeeds(t *testing.T) []uint64 {
 	t.Helper()
 	tier.Require(t, tier.CI)
-	return tier.Seeds(tier.Pick(0, 4, 10))
+	return tier.CoveringSeeds(tier.Pick(0, 4, 10))
 }
 
 func TestImportDryRunPredictsTheRealRun(t *testing.T) {
