@@ -219,10 +219,13 @@ func (ch *turnPick) pickByLongestWait(s *store.State, team store.Team, inbox sto
 		if at, found := store.FindBalance(shared.Balances, c.agent); found {
 			c.stored, c.balance = uint16(at), shared.Balances[at].Amount
 		}
-		if c.verdict == rotation.Eligible {
+		// A skipping member has paid for a whole turn already, and so still earns their part of this one.
+		if c.verdict == rotation.Eligible || c.verdict == rotation.Skipping && s.Has(feature.SkipCostsOneTurn) {
 			if c.weight, c.score = 1, score(seat.Agent); weighted {
 				c.weight = max(s.Members.LookupRef(team.Handle, c.agent).Weight, 1)
 			}
+		}
+		if c.verdict == rotation.Eligible {
 			if next.agent == 0 || c.score < next.score || c.score == next.score && order.compare(c, next) < 0 {
 				next, nextKey = c, seat.Key
 			}

@@ -98,18 +98,25 @@ func TestRequirementsBiasLevel5(t *testing.T) {
 
 func TestSkipInSharedRing(t *testing.T) {
 	random := rand.New(rand.NewPCG(tier.Seed(), 0))
-	h := newRegionHarness(t, random, 6, store.RotationSettings{}, 1, 1, 1)
+	h := newRegionHarness(t, random, store.MaxFeatureLevel, store.RotationSettings{}, 1, 1, 1)
 	h.openInRegions(random, 20, func([]int) {})
 	turns := map[store.AgentHandle]int{}
-	h.mustApply(SkipTurn{Team: "t", Agent: agentID(1)})
-	for n := range 299 {
+	const skips, share = 27, 99
+	for n := range 3*share - skips {
+		if n%10 == 0 {
+			h.mustApply(SkipTurn{Team: "t", Agent: agentID(1)})
+		}
 		id := store.ConversationID(fmt.Sprint("s", n))
 		h.mustApply(OpenConversation{ID: id, Inbox: "i", Contact: "p", Requires: &store.Requirement{Language: "l0"}})
 		turns[h.conversation(id).Assignment.Assignee]++
 	}
 	skipper, _ := h.state.Agents.ByID(agentID(1))
-	if team, _ := h.state.Teams.ByID("t"); len(slices.Collect(h.state.Cursors.OfTeam(team.Handle))) != store.MaxOwnRings || turns[skipper.Handle] != 99 {
-		t.Errorf("the turns are %v, want 99 for agent %d", turns, skipper.Handle)
+	if team, _ := h.state.Teams.ByID("t"); len(slices.Collect(h.state.Cursors.OfTeam(team.Handle))) != store.MaxOwnRings {
+		t.Fatal("the team has room for another ring, so the turns were not taken in the shared one")
+	}
+	// The count can begin and end in the middle of a lap.
+	if lost := share - turns[skipper.Handle]; lost < skips-1 || lost > skips+1 {
+		t.Errorf("%d skips cost agent %d %d turns: %v", skips, skipper.Handle, lost, turns)
 	}
 }
 

@@ -364,6 +364,11 @@ const (
 	DeclinedStayQueued   Feature = 14 // A conversation that everyone declined stays queued if its fallback agent may not take it.
 )
 
+// Level 14: fairness.
+const (
+	SkipCostsOneTurn Feature = 14 // In the shared ring, a skipping member earns their part of the turn that a colleague takes instead.
+)
+
 // Level 14: bots.
 const (
 	LastAssigneeSkipsBots Feature = 14 // A bot is a last assignee only as a team member, also at a reopening.

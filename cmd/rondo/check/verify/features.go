@@ -21,6 +21,7 @@ const (
 	sharedMornings              feature = 13 // Simultaneous presence changes precede any turn, and every backlog is queued.
 	languageVariants            feature = 14 // An agent with es also has es-MX and es_419.
 	handoffsAvoidBot            feature = 14 // After a handoff, the bot gets the turn only if no one else can.
+	skipCostsOneTurn            feature = 14 // In the shared ring, a skipping member earns a part of the turn that passes on.
 )
 
 // has reports whether the events so far show that f applies. For level 9 they must go back to the

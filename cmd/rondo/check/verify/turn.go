@@ -156,6 +156,14 @@ func (x *turnCheck) pickByStrategy(slots []ringSlot) (p pickResult) {
 			break
 		}
 	}
+	if !x.shared || !x.has(skipCostsOneTurn) {
+		return p
+	}
+	for _, s := range slots {
+		if x.out[s.member] == skipPlanned && x.compareLoad(s.member, p.member, totals) <= 0 {
+			p.candidates = append(p.candidates, s.member)
+		}
+	}
 	return p
 }
 
