@@ -132,7 +132,7 @@ func (v *Verifier) applyDecision(e *Event, c, previous *conversation) {
 
 	if previous.State == "waiting" && slices.Contains([]string{"owner", "account_owner", "deputy"}, d.Kind) {
 		if m := v.team(c.team).members[d.Assignee]; m != nil {
-			v.spendOtherDrainAllowances(m, c)
+			v.spendOwnersDrainAllowances(m, c)
 		}
 	}
 	c.restoredAt = previous.QueuedAt

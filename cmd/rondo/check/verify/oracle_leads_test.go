@@ -75,8 +75,9 @@ func (l *randomWorkload) leadCommands() []fsm.Command {
 // TestOracleWithInboxLeads switches inboxes between the two ways of routing forms, and handles their leads like conversations.
 func TestOracleWithInboxLeads(t *testing.T) {
 	regressions := []uint64{
-		5043,    // a lead is reopened while its owner is absent
-		4200371, // a colleague's timer gives a deputy's last slot to an earlier reservation
+		5043,      // a lead is reopened while its owner is absent
+		4200371,   // a colleague's timer gives a deputy's last slot to an earlier reservation
+		784219286, // an owner at the drain limit gets a held-back lead, which restarts the drain interval
 	}
 	handled := 0
 	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {

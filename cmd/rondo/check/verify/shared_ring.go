@@ -234,6 +234,15 @@ func (x *turnCheck) spendDrainAllowances(m *member) {
 	m.spendDrainAllowance(x.nowMs)
 }
 
+// spendOwnersDrainAllowances follows an assignment of the queued conversation c to m without a turn. That is free, unless
+// it is beyond m's drain limit and takes their last slot. It may then have been served early, to keep a later one from the slot.
+func (v *Verifier) spendOwnersDrainAllowances(m *member, c *conversation) {
+	v.spendOtherDrainAllowances(m, c)
+	if takesLastSlot(c, m.agent) && v.eligibilityOf(m, c).possibleReasons()&skipDrainAllowance != 0 {
+		m.spendDrainAllowance(v.nowMs)
+	}
+}
+
 // spendOtherDrainAllowances follows an assignment of the queued conversation c to m. If it is beyond m's
 // drain limit, it may have replaced one that another team would have given the agent's slot to, and
 // then counts in that team.
