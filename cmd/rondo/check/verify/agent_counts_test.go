@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/rondohq/rondo/fsm/query/report"
 	"github.com/rondohq/rondo/fsm/store"
@@ -20,10 +21,10 @@ func countsEverything(store.InboxHandle, store.TeamHandle) bool { return true }
 func TestOwnTurnsAgree(t *testing.T) {
 	tier.Require(t, tier.CI)
 	exercised := map[string]int{}
-	for _, seed := range tier.Seeds(8) {
+	for _, seed := range tier.CoveringSeeds(8) {
 		l := newRandomWorkload(t, seed)
 		startMs := l.nowMs
-		counts := verifyEvents(l.run(oracleEntries).events()).Agents
+		counts := countWithReversalsAsUndo(l.state, l.run(oracleEntries).events())
 		var ledger report.EventLedger
 		whole := report.Period{ToMs: math.MaxInt64, Counts: countsEverything}
 		middle := report.Period{FromMs: startMs + (l.nowMs-startMs)/3, ToMs: l.nowMs - (l.nowMs-startMs)/3, Counts: countsEverything}
@@ -48,6 +49,28 @@ func TestOwnTurnsAgree(t *testing.T) {
 			t.Errorf("no seed produced %s: %v", name, exercised)
 		}
 	}
+}
+
+// countWithReversalsAsUndo returns the verifier's counts in the terms of the reports. Those call it an undo if a person
+// gives a conversation back within a minute of taking it, whereas the event keeps its own kind.
+func countWithReversalsAsUndo(s *store.State, events []*Event) []*AgentCounts {
+	isManual := map[string]bool{}
+	for rec := range s.Records.From(store.RecordID{}) {
+		isManual[rec.ID.String()] = rec.Decision != nil && !rec.Decision.IsAutomatic()
+	}
+	latestDecision := map[string]*Event{}
+	for _, e := range events {
+		if d := e.Data.Decision; d != nil {
+			earlier := latestDecision[e.Data.Conversation]
+			isSameMinute := earlier != nil && e.Time.Sub(earlier.Time) <= time.Minute
+			isGivenBack := isSameMinute && earlier.Data.Actor == e.Data.Actor && earlier.Data.Decision.PreviousAssignee == d.Assignee
+			if isGivenBack && isManual[e.ID] && d.Kind != "owner" && d.Kind != "account_owner" {
+				d.Kind = "undo"
+			}
+			latestDecision[e.Data.Conversation] = e
+		}
+	}
+	return verifyEvents(events).Agents
 }
 
 func compareWithTurnReport(t *testing.T, s *store.State, ledger *report.EventLedger, agent store.AgentHandle, period report.Period) report.OwnTurns {

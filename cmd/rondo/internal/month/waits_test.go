@@ -175,7 +175,8 @@ func (c *company) isDrainingBacklog(team store.TeamID) bool {
 	hasJustServed := func(r *receipt) bool {
 		return r.team == string(team) && r.way == byTurn && c.now()-r.at <= alertAfter+time.Minute
 	}
-	return (isRecent(c.workingHours().from) || isRecent(c.staff[0].lunch.until)) && slices.ContainsFunc(c.receipts, hasJustServed)
+	start := max(c.workingHours().from, fullShift.from) // in summer, the office opens before anyone arrives
+	return (isRecent(start) || isRecent(c.staff[0].lunch.until)) && slices.ContainsFunc(c.receipts, hasJustServed)
 }
 
 func (p listedProblem) team() store.TeamID {
