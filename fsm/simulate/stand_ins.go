@@ -175,6 +175,8 @@ func (r *historyReader) putStandIns(index uint64, progress ProgressFunc) error {
 		return nil
 	}
 	s, n := r.start, 0
+	// A stand-in may lack the account for whose owner its conversation is reserved.
+	s.Jobs.Put(store.Job{Kind: store.JobSettle, Trigger: store.QueueResumed, StartedMs: s.NowMs})
 	for handle, track := range r.open {
 		if c, ok := s.Conversations.Get(handle); ok && track.erased {
 			c.Tags, c.Attributes = track.standIn.tags, store.SortedAttributes(track.standIn.attributes)
