@@ -96,6 +96,9 @@ func compareWithTurnReport(t *testing.T, s *store.State, ledger *report.EventLed
 		lost[entry.Skipped.String()] += entry.Lost
 	}
 	for _, loss := range own.Share.Lost {
+		if loss.Times == 0 { // no decision lists a skip for this reason, as in the shared ring, so there is no entry to add up
+			continue
+		}
 		if skips += loss.Times; 2*max(lost[loss.Reason]-loss.Turns, loss.Turns-lost[loss.Reason]) > loss.Times+1 { // each figure is rounded
 			t.Errorf("the entries for %s add up to %d, want %+v", loss.Reason, lost[loss.Reason], loss)
 		}
