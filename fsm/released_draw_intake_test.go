@@ -141,6 +141,7 @@ func (d intakeGenerator) putBotInbox(id store.InboxID, team store.TeamID) Comman
 		c.Assignment.UnclaimedWaits = d.waitPolicy()
 		c.Assignment.ExcludedWaits = d.waitPolicy()
 		c.Assignment.UnansweredWaits = d.waitPolicy()
+		c.Assignment.CloseInactiveDays = valueOrZero(d.routingGenerator, uint32(1))
 		if c.Validate() == nil {
 			return c
 		}
@@ -156,6 +157,7 @@ func (d intakeGenerator) putFormRule(inbox store.InboxID) Command {
 	steps := valueOrZero(g, []store.Step{{Wait: &store.WaitStep{Seconds: 60}}})
 	steps = append(steps, store.Step{Assign: &store.AssignStep{Team: d.team(), KeepOpen: anyOf(g, true, true, true, false)}})
 	body := store.RuleBody{On: store.Trigger{On: store.OnFormSubmitted, Inbox: inbox}, Steps: steps}
+	body.OfficeHours = anyOf(g, "", "respect", "ignore")
 	if d.random.IntN(3) == 0 {
 		body.On = anyOf(g, store.Trigger{On: store.OnOpened, Inbox: inbox, IncludeReopened: true}, store.Trigger{On: store.OnContactQualified})
 	}
