@@ -59,6 +59,7 @@ var gatedFeatures = []gatedFeature{
 	{13, exercisePublicURL},
 	{14, exercisePreviousNames},
 	{14, exercisePasswordReset},
+	{14, exerciseResentRequest},
 	{13, exerciseConcession},
 }
 
@@ -500,6 +501,23 @@ func exerciseFormConnector(t *testing.T, servers []*testServer, status int) {
 		return nil
 	})
 	n.requestWithRetry(t, http.MethodDelete, "/v1/connectors/newsforms", "").want(t, status, `{"id":"newsforms"}`)
+}
+
+// exerciseResentRequest sends a lost message again, as rondo batch does after a failover.
+func exerciseResentRequest(t *testing.T, servers []*testServer, status int) {
+	t.Helper()
+	if status != http.StatusOK {
+		return
+	}
+	servers[0].requestWithRetry(t, http.MethodPut, "/v1/inboxes/newslost", `{"name":"News"}`)
+	message := fsm.ReceiveMessage{
+		Inbox: "newslost", ID: "lost", Direction: "inbound", From: store.Sender{Address: "lost@news.example"},
+		MintedContact: "newslost", MintedID: "newslost",
+	}
+	it := fsm.NewItem(message, "", "", store.IdempotencyKey{})
+	outcome := fsm.LostOutcome{Since: "2026-01-01T00:00:00Z", Closed: true}
+	proposeAsNode(t, servers, fsm.ResendRequest{Request: fsm.Change{Kind: it.Kind, Body: it.Body}, Outcome: outcome})
+	servers[0].requestWithRetry(t, http.MethodGet, "/v1/conversations/newslost", "").want(t, status, `{"status":"closed"}`)
 }
 
 // exerciseConcession concedes to another cluster and withdraws that in the same batch, so that this cluster keeps serving.
