@@ -23,9 +23,9 @@ const (
 	acceptedLossPause   = time.Minute
 )
 
-// A revertMonitor keeps the proof that the cluster was reverted to an earlier state, and shares it with the other
-// members. The proof comes from the backups, or from a peer's logDivergenceGuard. It fails an advisory check
-// until an operator restores, or accepts the loss. The monitor is idle in a cluster that was never reverted.
+// A revertMonitor keeps the proof that the cluster was reverted or cloned, and shares it with the other members.
+// The proof comes from a backup destination, or from a peer's logDivergenceGuard. It fails an advisory check
+// until an operator restores, or accepts the loss. The monitor is idle in any other cluster.
 //
 // Invariant: it never stops the cluster, because anyone who can write to the backups could then do so.
 type revertMonitor struct {
@@ -84,7 +84,7 @@ func (m *revertMonitor) record(found ...recovery.NewerCopy) {
 	}
 	m.copies.Store(&after)
 	for _, check := range m.healthChecks() {
-		m.logger.Error("the cluster has lost committed changes", "detail", check.Detail)
+		m.logger.Error("the cluster lacks changes that have its id", "detail", check.Detail)
 	}
 	select {
 	case m.changed <- struct{}{}:
@@ -148,16 +148,28 @@ func (m *revertMonitor) listReportedCopies() recovery.NewerCopies {
 
 // healthChecks returns a failing check while a loss waits for an operator, and none otherwise.
 func (m *revertMonitor) healthChecks() []Check {
-	newer := m.listReportedCopies().FindUnaccepted()
-	if newer == nil {
+	copies := m.listReportedCopies()
+	unaccepted := slices.DeleteFunc(slices.Clone(copies), func(c recovery.NewerCopy) bool { return c.IsAccepted })
+	if len(unaccepted) == 0 {
 		return nil
 	}
+	detail := copies.DescribeUnaccepted() + ". "
+	if !slices.ContainsFunc(unaccepted, func(c recovery.NewerCopy) bool { return c.Peer != "" }) {
+		detail += "If it is a copy, stop it, run rondo recover --confirm here, and do not repeat its removals. "
+	}
+	newest := slices.IndexFunc(unaccepted, func(c recovery.NewerCopy) bool { return c.Removals == "" })
+	if newest < 0 {
+		detail += "If it was reverted, run rondo recover --confirm, and repeat the removals (/manual/runbook#reverted-machine)"
+		return []Check{{historyCheck, false, detail}}
+	}
+	newer := unaccepted[newest]
 	command := "rondo recover on " + newer.Peer
 	if newer.Peer == "" {
 		command = fmt.Sprintf("rondo restore %s --backup %s --replace --old-nodes-are-off", shellword.Quote(newer.Location), newer.Backup)
 	}
-	return []Check{{historyCheck, false, fmt.Sprintf("the cluster was reverted to an earlier state: %s. To get them back, follow "+
-		"/manual/runbook#reverted-machine with %s. To accept the loss instead, run rondo recover --confirm", newer.Describe(), command)}}
+	detail += fmt.Sprintf("If it was reverted, follow /manual/runbook#reverted-machine with %s. "+
+		"To accept the loss instead, run rondo recover --confirm, and repeat any removals", command)
+	return []Check{{historyCheck, false, detail}}
 }
 
 // explainStoppedPeer replaces the reason of an unreachable node that has stopped to keep its data.
@@ -174,8 +186,8 @@ func (m *revertMonitor) explainStoppedPeer(n *NodeStatus) {
 	}
 }
 
-// ReportNewerBackup records a backup with entries that the cluster lacks, and reports whether an operator
-// has accepted that loss.
+// ReportNewerBackup records a backup or removal list with changes that the cluster lacks, and reports whether an
+// operator has accepted that loss.
 func (g *Group) ReportNewerBackup(ctx context.Context, backup recovery.NewerCopy) (isAccepted bool) {
 	m := g.overview.reverts
 	m.share(ctx, m.copies.Load().With(backup))

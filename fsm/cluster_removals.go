@@ -16,7 +16,33 @@ import (
 type Removed struct {
 	Contacts []store.ContactID
 	Tokens   []RevokedSecrets
-	Agents   []store.AgentID // deleted or suspended; both return suspended, so that a mistaken deletion can be undone
+	Agents   []store.AgentID // deleted or suspended; both return suspended
+	Kept     []KeptAgent     // only for BecomeSuccessor
+}
+
+// A KeptAgent keeps their access, although another history has removed them. They get an unchanged revision by
+// store.RestoreActor, which counts as a new grant, so that no later comparison with that history suspends them.
+type KeptAgent struct {
+	ID        store.AgentID
+	GrantedMs int64 // after the removal
+}
+
+func recordKeptAgents(s *store.State, kept []KeptAgent) {
+	for _, k := range kept {
+		agent, found := s.Agents.ByID(k.ID)
+		if !found {
+			continue
+		}
+		resource := store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(agent.Handle)}
+		previous, _ := s.Revisions.CurrentAt(resource, s.Seq)
+		s.Seq++
+		agent.Revision = s.Seq
+		s.Agents.Put(agent)
+		revision, _ := s.CurrentRevision(resource)
+		revision.TimeMs, revision.Actor = k.GrantedMs, restorePrincipal
+		revision.Event = previous.Event // without one, the oldest revision would be dropped instead of archived
+		s.Revisions.Put(revision)
+	}
 }
 
 // RevokedSecrets identifies a token's secrets that were created before MadeBeforeMs.

@@ -54,6 +54,7 @@ func BecomeSuccessor(s *store.State, next Succession) (RestoreSummary, error) {
 	}
 	movePrimarySite(s, next.Founder)
 	ResetAsNewCluster(s, next.ClusterID)
+	recordKeptAgents(s, next.Removed.Kept)
 
 	// Neither the idempotency key limit nor the protection of the last admin token may block an
 	// erasure or a revocation.

@@ -113,11 +113,13 @@ func parseBackupNames(files []objectInfo) []Entry {
 	for _, f := range files {
 		summed[f.name] = true
 	}
+	lastEvents := parseLastEvents(files)
 	var list []Entry
 	for _, f := range files {
 		if e, ok := parseBackupName(f); ok {
 			e.Verified = summed[f.name+checksumSuffix]
 			e.Diverged = summed[f.name+divergedSuffix]
+			e.lastEvent = lastEvents[f.name]
 			list = append(list, e)
 		}
 	}

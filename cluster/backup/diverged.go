@@ -2,7 +2,6 @@ package backup
 
 import (
 	"context"
-	"io"
 	"slices"
 	"sync"
 	"time"
@@ -10,12 +9,17 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// After its machines were reverted, a cluster continues without the last entries of its newest backups. Those
-// backups have diverged. Each gets a marker file, because a restore has no state to compare them with.
+// A backup has diverged if it has entries that its cluster lacks, because the cluster's machines were reverted or
+// a clone has taken it. Each gets a marker file, because a restore has no state to compare them with.
+//
+// Invariant: a diverged backup never counts as the cluster's own, neither for the schedule nor for retention.
 
 const (
 	divergedSuffix = ".diverged"
-	divergedText   = "The cluster was reverted to an earlier state, so its later backups lack changes that this backup has.\n"
+	divergedText   = "A node with this backup's cluster id lacks some of its changes: a machine was reverted or cloned.\n"
+
+	// clockSkewMargin allows for clock skew: the leader timestamps changes, but another node may have named the backup.
+	clockSkewMargin = time.Minute
 
 	// readRetryPause is short, because a starting node looks healthy until it has compared the backups.
 	readRetryPause = 100 * time.Millisecond
@@ -34,7 +38,8 @@ func (e Entry) hasDivergedFrom(s *store.State) bool {
 		return false
 	}
 	skipped, hasSkipped := s.Records.BreakAfter(e.Index)
-	if e.Index > s.Index || hasSkipped && e.Index > skipped.SharedIndex {
+	lacksIndex := e.Index > s.Index || hasSkipped && e.Index > skipped.SharedIndex
+	if lacksIndex || e.lastEvent.isMissingFrom(s) {
 		return true
 	}
 	// The cluster may have used the backup's indexes again, but only after the backup was taken. Older releases
@@ -51,51 +56,63 @@ func (e Entry) hasDivergedFrom(s *store.State) bool {
 	return false
 }
 
-// reportDiverged marks and reports the diverged backups in list, and returns those that must not be pruned.
-// It fails only if the cluster cannot be read.
-func (k *Scheduler) reportDiverged(ctx context.Context, p *Destination, list []Entry) (protected []Entry, err error) {
-	reporter, ok := k.cluster.(DivergenceReporter)
-	if !ok {
+// findDiverged fails if the cluster cannot be read. It has then compared the backups with a state that may be behind.
+func (k *Scheduler) findDiverged(ctx context.Context, list []Entry) (diverged []Entry, err error) {
+	if _, ok := k.cluster.(DivergenceReporter); !ok {
 		return nil, nil
 	}
 	s := k.cluster.Latest()
 	if slices.ContainsFunc(list, func(e Entry) bool { return s.ClusterID == "" || e.IsOfCluster(s.ClusterID) && e.Index > s.Index }) {
-		if s, err = k.cluster.Read(ctx); err != nil { // this node may only be lagging
-			return nil, err
+		var current *store.State
+		if current, err = k.cluster.Read(ctx); err == nil { // this node may only be lagging
+			s = current
 		}
 	}
-	diverged := slices.DeleteFunc(slices.Clone(list), func(e Entry) bool { return !e.hasDivergedFrom(s) && !e.isMarkedAndExpiredIn(s) })
-	if len(diverged) == 0 {
-		return nil, nil
+	return slices.DeleteFunc(slices.Clone(list), func(e Entry) bool { return !e.hasDivergedFrom(s) && !e.isMarkedAndExpiredIn(s) }), err
+}
+
+func (k *Scheduler) withoutDiverged(ctx context.Context, list []Entry) []Entry {
+	diverged, _ := k.findDiverged(ctx, list) // in doubt, a backup does not count
+	return slices.DeleteFunc(slices.Clone(list), func(e Entry) bool { return slices.Contains(diverged, e) })
+}
+
+// reportDiverged marks, reports and returns the diverged backups in list. It fails only if the cluster cannot be read.
+func (k *Scheduler) reportDiverged(ctx context.Context, p *Destination, list []Entry) (diverged []Entry, isAccepted bool, err error) {
+	diverged, err = k.findDiverged(ctx, list)
+	reporter, ok := k.cluster.(DivergenceReporter)
+	if err != nil || len(diverged) == 0 || !ok {
+		return nil, false, err
 	}
-	isAccepted := reporter.ReportDiverged(ctx, LocatedEntry{diverged[len(diverged)-1], p})
+	isAccepted = reporter.ReportDiverged(ctx, LocatedEntry{diverged[len(diverged)-1], p})
 	for _, e := range diverged {
-		if err := p.markDiverged(ctx, e); err != nil {
+		if e.Diverged {
+			continue
+		}
+		if err := p.writeMarker(ctx, e.Name+divergedSuffix, divergedText); err != nil {
 			k.log.Warn("failed to mark a diverged backup; will retry", "place", p, "name", e.Name, "error", err)
 		}
 	}
-	if isAccepted {
-		return nil, nil
+	return diverged, isAccepted, nil
+}
+
+// selectPrunable hides the diverged backups from retention. Once their loss is accepted, they expire like another cluster's.
+func (k *Scheduler) selectPrunable(ctx context.Context, p *Destination, list []Entry) (prunable []Entry, err error) {
+	diverged, isAccepted, err := k.reportDiverged(ctx, p, list)
+	for _, e := range list {
+		if !slices.Contains(diverged, e) {
+			prunable = append(prunable, e)
+		} else if isAccepted {
+			e.Cluster = ""
+			prunable = append(prunable, e)
+		}
 	}
-	return diverged, nil
+	return prunable, err
 }
 
 // isMarkedAndExpiredIn believes a marker only once s has no events left to compare, because a copy of the cluster
 // may have written it.
 func (e Entry) isMarkedAndExpiredIn(s *store.State) bool {
 	return e.Diverged && e.IsOfCluster(s.ClusterID) && s.Deleted.HasAny() && s.Records.OldestRecordID().Index > e.Index
-}
-
-func (p *Destination) markDiverged(ctx context.Context, e Entry) error {
-	if e.Diverged {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, putTimeout)
-	defer cancel()
-	return p.files.create(ctx, e.Name+divergedSuffix, func(w io.Writer) error {
-		_, err := io.WriteString(w, divergedText)
-		return err
-	})
 }
 
 // WatchDivergence compares each destination with the cluster until ctx ends, also while backups are on hold.
@@ -123,10 +140,15 @@ func (k *Scheduler) watchDivergenceIn(ctx context.Context, p *Destination) {
 			retryPause = min(2*retryPause, statusRetryInterval)
 			continue
 		}
-		for ; ctx.Err() == nil; sleep(ctx, readRetryPause) {
-			if _, err := k.reportDiverged(ctx, p, list); err == nil {
-				break
-			}
+		readCtx, cancel := context.WithTimeout(ctx, putTimeout)
+		removals, err := p.ReadRemovals(readCtx) // Watch reports an unreadable list
+		cancel()
+		for ctx.Err() == nil && k.compareDestination(ctx, p, list, removals) != nil {
+			sleep(ctx, readRetryPause)
+		}
+		if err != nil {
+			sleep(ctx, statusRetryInterval)
+			continue
 		}
 		sleep(ctx, statusRefreshInterval)
 	}

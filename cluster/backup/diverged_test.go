@@ -88,14 +88,47 @@ func TestDivergedBackupIsKeptUntilAccepted(t *testing.T) {
 			if got := slices.Compact(cluster.reported); len(got) > 0 != c.want || c.want && !slices.Equal(got, []string{newer.Name}) {
 				t.Errorf("reported %v; want %s reported: %t", got, newer.Name, c.want)
 			}
+			list = slices.DeleteFunc(list, func(e Entry) bool { return !e.IsOfCluster(cluster.ClusterID) })
 			if current, diverged := SplitDiverged(list); len(current) != 2 || len(diverged) == 1 != c.want {
 				t.Errorf("the current backups are %v, and the diverged ones %v", current, diverged)
 			}
 			cluster.isAccepted = true
+			cluster.NowMs += stoppedAfter.Milliseconds()
 			cluster.beginTerms(1)
 			if list := cluster.backUp(k); len(list) != 2 {
 				t.Errorf("%d backups remain once the loss is accepted, want 2", len(list))
 			}
 		})
+	}
+}
+
+// The clone has had less to do, so only its last event shows that its backups are not the original's.
+func TestBackupsOfAQuietClone(t *testing.T) {
+	original := &reportingCluster{stateFixture: newStateFixture(t, time.Now().Truncate(day))}
+	k := newTestScheduler(t, original, t.TempDir())
+	p := k.Destinations()[0]
+	original.beginTerms(1)
+	clone := &reportingCluster{stateFixture: &stateFixture{State: original.Latest(), t: t}}
+	original.beginTerms(10)
+	clone.NowMs = original.NowMs
+	for range 3 {
+		clone.beginTerms(1)
+		if _, err := p.Write(t.Context(), PendingBackup{State: clone.Latest(), At: clone.now().Add(time.Minute)}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	k.refreshDestination(t.Context(), p)
+	if statuses, _ := k.Statuses(); statuses[0].Newest.Name != "" {
+		t.Errorf("the status counts %s", statuses[0].Newest.Name)
+	}
+	k.TakeDueBackups(t.Context())
+	if len(original.reported) == 0 {
+		t.Fatal("no backup is reported")
+	}
+	original.isAccepted = true
+	original.beginTerms(1)
+	own := slices.DeleteFunc(original.backUp(k), func(e Entry) bool { return e.Diverged })
+	if len(own) != 2 {
+		t.Errorf("the original's backups are %v, want the scheduled one and the last", own)
 	}
 }

@@ -22,8 +22,10 @@ type Entry struct {
 	// back.
 	Verified bool
 
-	// Diverged is set if a node has marked the backup as having entries that its cluster lost.
+	// Diverged is set if a node has marked the backup as having entries that its cluster lacks.
 	Diverged bool
+
+	lastEvent lastEvent
 }
 
 // compare orders by time, then by content for backups of the same second.

@@ -7,7 +7,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// An AgentAccess is the latest decision about whether an agent has access.
+// An AgentAccess is a decision about whether an agent has access.
 type AgentAccess struct {
 	ID      string    `json:"id"`
 	Created time.Time `json:"created"` // tells apart the people who have had the id
@@ -15,10 +15,6 @@ type AgentAccess struct {
 	Removed bool      `json:"removed"` // deleted or suspended; otherwise the entry supersedes earlier removals
 	Time    time.Time `json:"time"`
 	Origin
-}
-
-func (a AgentAccess) supersedes(other AgentAccess) bool {
-	return a.Time.After(other.Time) || a.Time.Equal(other.Time) && a.Removed
 }
 
 // readAgentAccess reads an agent's revisions. It returns an entry for each time that the id was created, oldest first.
@@ -41,8 +37,12 @@ func readAgentAccess(s *store.State, agent store.Agent) []AgentAccess {
 		}
 		wasDeleted = row.Removed
 		isRemoved := row.Removed || row.Suspended
-		if isRemoved == current.Removed {
+		wasKept := revision.Actor == store.RestoreActor && !isRemoved // see fsm.KeptAgent
+		if isRemoved == current.Removed && !wasKept {
 			continue
+		}
+		if !at.After(current.Time) { // times order the decisions, and a kept agent's is from another cluster's clock
+			at = current.Time.Add(time.Millisecond)
 		}
 		current.Removed, current.Time = isRemoved, at
 		if !isRemoved || isGrantUnknown {
@@ -66,27 +66,41 @@ func listAgentAccess(s *store.State, origin Origin) (list []AgentAccess) {
 }
 
 // AgentsToSuspend returns the agents who have an access in s that the list has ended.
-func (r ErasureAndRevocationList) AgentsToSuspend(s *store.State) (ids []store.AgentID) {
+func (r ErasureAndRevocationList) AgentsToSuspend(s *store.State) []store.AgentID {
+	return r.selectAgents(s, func(own, listed AgentAccess) bool {
+		return listed.Removed && !own.Removed && !own.Granted.After(listed.Granted)
+	})
+}
+
+// AgentsToReinstate returns the agents who are removed in s, and whom the list has reinstated since.
+func (r ErasureAndRevocationList) AgentsToReinstate(s *store.State) []store.AgentID {
+	return r.selectAgents(s, func(own, listed AgentAccess) bool {
+		return !listed.Removed && own.Removed && listed.Time.After(own.Time)
+	})
+}
+
+// selectAgents compares each agent's latest decision in s with the listed ones that no later entry reverses.
+func (r ErasureAndRevocationList) selectAgents(s *store.State, matches func(own, listed AgentAccess) bool) (ids []store.AgentID) {
 	decisions := map[string][]AgentAccess{}
 	for _, a := range r.Agents {
 		decisions[a.ID] = append(decisions[a.ID], a)
 	}
-	for id, listed := range decisions {
-		agent, found := s.Agents.ByID(store.AgentID(id))
-		if !found || agent.Suspended {
+	for agent := range s.Agents.All() {
+		listed := decisions[string(agent.ID)]
+		if len(listed) == 0 {
 			continue
 		}
 		history := readAgentAccess(s, agent)
 		own := history[len(history)-1]
-		var latest AgentAccess
-		for _, a := range listed {
-			// Once the revision that reused an id is dropped, only the row's first creation is known.
-			isSamePerson := a.Created.Equal(own.Created) || a.Created.Equal(timeOf(agent.CreatedMs))
-			if isSamePerson && a.supersedes(latest) {
-				latest = a
-			}
-		}
-		if latest.Removed && !own.Granted.After(latest.Granted) {
+		// Once the revision that reused an id is dropped, only the row's first creation is known.
+		listed = slices.DeleteFunc(listed, func(a AgentAccess) bool {
+			return !a.Created.Equal(own.Created) && !a.Created.Equal(timeOf(agent.CreatedMs))
+		})
+		isSelected := slices.ContainsFunc(listed, func(a AgentAccess) bool {
+			reverses := func(later AgentAccess) bool { return later.Removed != a.Removed && later.Time.After(a.Time) }
+			return matches(own, a) && !slices.ContainsFunc(listed, reverses)
+		})
+		if isSelected {
 			ids = append(ids, agent.ID)
 		}
 	}

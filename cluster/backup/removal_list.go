@@ -16,8 +16,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// Each node writes its own removal list, so nodes never overwrite each other's entries. The
-// effective list is their union.
+// Each node of each cluster writes its own removal list, so neither another node nor a later cluster on a machine of
+// the same name overwrites its entries. The effective list is their union.
 const (
 	removalsPrefix = "rondo-removed-"
 	removalsSuffix = ".json"
@@ -25,8 +25,8 @@ const (
 	removalsFormat = 1 // newer formats are rejected, but unknown fields are ignored
 )
 
-// ErasureAndRevocationList lists the erasures and revocations since a destination's oldest backup, and the removed
-// agents. Applying it is idempotent, and ignores unknown ids. It contains only ids and times.
+// ErasureAndRevocationList lists erased contacts, revoked tokens and removed agents. No entry expires, because
+// a backup can outlive its destination. Applying it is idempotent, and ignores unknown ids. It contains only ids and times.
 type ErasureAndRevocationList struct {
 	Format   int              `json:"format"`
 	UpToDate time.Time        `json:"up_to_date"` // time of the last write
@@ -34,27 +34,14 @@ type ErasureAndRevocationList struct {
 	Tokens   []RevokedSecrets `json:"tokens"`
 	Agents   []AgentAccess    `json:"agents,omitempty"`
 	Writers  []ListWriter     `json:"writers,omitempty"`
+
+	secondHistories []string // see HasSecondHistory
 }
 
-// A removalFile is the stored form of a list. Releases up to 0.18.0 know no origins, and would take a staging copy's
-// entries for production's. Those entries are therefore in a field that these releases ignore.
+// A removalFile is the stored form of a list. Only 0.19.0 writes the second field.
 type removalFile struct {
 	ErasureAndRevocationList
 	OfStagingCopies ErasureAndRevocationList `json:"of_staging_copies,omitzero"`
-}
-
-// newRemovalFile sets entries apart only in a shared destination, because production can have the settings of a staging copy too.
-func newRemovalFile(list ErasureAndRevocationList, backups []Entry) removalFile {
-	isOfCopy := func(origin Origin, _ time.Time) bool {
-		return origin.Staging && slices.ContainsFunc(backups, func(e Entry) bool { return !e.IsOfCluster(origin.Cluster) })
-	}
-	copies := list.Filter(isOfCopy)
-	if len(copies.Contacts)+len(copies.Tokens) == 0 {
-		return removalFile{ErasureAndRevocationList: list}
-	}
-	copies.Writers = nil
-	others := list.Filter(func(origin Origin, at time.Time) bool { return !isOfCopy(origin, at) })
-	return removalFile{ErasureAndRevocationList: others, OfStagingCopies: copies}
 }
 
 // An ErasedContact was erased, or merged into a contact that was. After a restore, its id can be
@@ -96,16 +83,18 @@ func (t RevokedSecrets) Covers(secret store.TokenSecret) bool {
 // ReadRemovals returns the union of all nodes' removal lists. If there are none, the result is
 // empty and UpToDate is zero.
 func (p *Destination) ReadRemovals(ctx context.Context) (ErasureAndRevocationList, error) {
-	lists, err := p.readRemovalLists(ctx)
-	return MergeRemovals(slices.Collect(maps.Values(lists))...), err
+	files, err := p.files.list(ctx)
+	if err != nil {
+		return MergeRemovals(), fmt.Errorf("list %s: %w", p, err)
+	}
+	lists, err := p.readRemovalLists(ctx, files)
+	all := MergeRemovals(slices.Collect(maps.Values(lists))...)
+	all.secondHistories = parseSecondHistories(files)
+	return all, err
 }
 
 // readRemovalLists returns the lists by the names of their files.
-func (p *Destination) readRemovalLists(ctx context.Context) (map[string]ErasureAndRevocationList, error) {
-	files, err := p.files.list(ctx)
-	if err != nil {
-		return nil, fmt.Errorf("list %s: %w", p, err)
-	}
+func (p *Destination) readRemovalLists(ctx context.Context, files []objectInfo) (map[string]ErasureAndRevocationList, error) {
 	lists := map[string]ErasureAndRevocationList{}
 	for _, f := range files {
 		if !strings.HasPrefix(f.name, removalsPrefix) || !strings.HasSuffix(f.name, removalsSuffix) {
@@ -131,7 +120,7 @@ func (p *Destination) readRemovalLists(ctx context.Context) (map[string]ErasureA
 }
 
 // writeRemovalList replaces the list of one node.
-func (p *Destination) writeRemovalList(ctx context.Context, name string, list removalFile) error {
+func (p *Destination) writeRemovalList(ctx context.Context, name string, list ErasureAndRevocationList) error {
 	text, err := json.MarshalIndent(list, "", " ")
 	if err != nil {
 		return fmt.Errorf("write %s: %w", name, err)

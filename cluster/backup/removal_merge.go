@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strconv"
 )
 
 // MergeRemovals merges lists into a deterministic order. Entries of different origins stay apart. A node of 0.18.0
@@ -18,6 +19,7 @@ func MergeRemovals(lists ...ErasureAndRevocationList) ErasureAndRevocationList {
 		all.Tokens = append(all.Tokens, r.Tokens...)
 		all.Agents = append(all.Agents, r.Agents...)
 		all.Writers = append(all.Writers, r.Writers...)
+		all.secondHistories = append(all.secondHistories, r.secondHistories...)
 	}
 	all.Contacts = mergeContacts(all.Contacts)
 	all.Tokens = mergeTokens(all.Tokens)
@@ -78,15 +80,20 @@ func (t RevokedSecrets) key() RevokedSecrets {
 	return RevokedSecrets{Token: t.Token, MadeBefore: t.MadeBefore.UTC(), Origin: t.Origin}
 }
 
+// mergeAgents keeps the grant and the removal of each access. The later one cannot replace the earlier, because
+// they may be from two histories.
 func mergeAgents(entries []AgentAccess) []AgentAccess {
 	merged := map[AgentAccess]AgentAccess{}
 	for _, a := range entries {
-		key := AgentAccess{ID: a.ID, Created: a.Created.UTC(), Origin: a.Origin}
-		if a.supersedes(merged[key]) {
+		key := AgentAccess{ID: a.ID, Created: a.Created.UTC(), Granted: a.Granted.UTC(), Removed: a.Removed, Origin: a.Origin}
+		if had, ok := merged[key]; !ok || a.Time.After(had.Time) {
 			merged[key] = a
 		}
 	}
 	return slices.SortedFunc(maps.Values(merged), func(a, b AgentAccess) int {
-		return cmp.Or(cmp.Compare(a.ID, b.ID), a.Created.Compare(b.Created), a.compare(b.Origin))
+		return cmp.Or(cmp.Compare(a.ID, b.ID), a.Created.Compare(b.Created), a.Granted.Compare(b.Granted),
+			a.Time.Compare(b.Time), compareFlags(a.Removed, b.Removed), a.compare(b.Origin))
 	})
 }
+
+func compareFlags(a, b bool) int { return cmp.Compare(strconv.FormatBool(a), strconv.FormatBool(b)) }

@@ -3,6 +3,7 @@ package backup
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"reflect"
 	"slices"
@@ -18,10 +19,6 @@ var removalEvents = []store.EventType{
 	store.ContactErased, store.TokenRevoked, store.TokenChanged, store.SecretExpired, store.AgentChanged, store.AgentRemoved,
 }
 
-// clockSkewMargin is the allowance for clock skew: the leader timestamps changes, but another node
-// may have named the backup.
-const clockSkewMargin = time.Minute
-
 // UpdateRemovals updates node's removal list from s and returns the backups. It depends only on the
 // state, so it also covers changes made while the destination was unavailable.
 func (p *Destination) UpdateRemovals(ctx context.Context, s *store.State, node string) ([]Entry, error) {
@@ -30,34 +27,34 @@ func (p *Destination) UpdateRemovals(ctx context.Context, s *store.State, node s
 
 // UpdateRemovalsAs is UpdateRemovals for a node that describes its cluster. It fills in the writer's id and times.
 func (p *Destination) UpdateRemovalsAs(ctx context.Context, s *store.State, node string, writer ListWriter) ([]Entry, error) {
-	writer.Cluster = s.ClusterID
-	backups, err := p.List(ctx)
+	files, err := p.files.list(ctx)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("list %s: %w", p, err)
 	}
-	lists, err := p.readRemovalLists(ctx)
-	if err != nil {
+	backups := parseBackupNames(files)
+	lists, err := p.readRemovalLists(ctx, files)
+	if err != nil || len(backups) == 0 {
 		return backups, err
 	}
-	own := removalsPrefix + node + removalsSuffix
-	all := MergeRemovals(slices.Collect(maps.Values(lists))...)
-	if len(backups) > 0 {
-		since := backups[0].Time.Add(-clockSkewMargin)
-		current := listRemovalsSince(s, writer.Origin, since, all)
-		current.Writers = []ListWriter{writer.seenAt(timeOf(time.Now().UnixMilli()), all.Writers)}
-		all = MergeRemovals(all, current).withoutObsoleteEntries(since)
-	} else {
-		all = MergeRemovals()
-	}
-	if before, written := lists[own]; !written && len(backups) > 0 || written && !equalRemovals(before, all) {
-		all.UpToDate = time.Now().UTC().Truncate(time.Second)
-		if err := p.writeRemovalList(ctx, own, newRemovalFile(all, backups)); err != nil {
+	suffix := "-" + shortClusterID(s.ClusterID) + removalsSuffix
+	ownName := removalsPrefix + node + suffix
+	writer.Origin = Origin{Cluster: s.ClusterID}
+	known := MergeRemovals(slices.Collect(maps.Values(lists))...).ofCluster(s.ClusterID)
+	current := listRemovals(s, known)
+	now := time.Now().UTC().Truncate(time.Second)
+	writer.FirstSeen, writer.LastSeen = now, now
+	current.Writers = []ListWriter{writer}
+	own := MergeRemovals(known, current)
+	own.UpToDate = now
+	if !equalRemovals(lists[ownName], own) {
+		if err := p.writeRemovalList(ctx, ownName, own); err != nil {
 			return backups, err
 		}
 	}
 	for name := range lists {
-		id := strings.TrimSuffix(strings.TrimPrefix(name, removalsPrefix), removalsSuffix)
-		if _, member := s.Nodes.Announced(store.NodeID(id)); member || name == own {
+		id, isOfCluster := strings.CutSuffix(strings.TrimPrefix(name, removalsPrefix), suffix)
+		_, isMember := s.Nodes.Announced(store.NodeID(id))
+		if !isOfCluster || isMember || name == ownName {
 			continue
 		}
 		if err := p.files.remove(ctx, name); err != nil { // its content is now in this node's list
@@ -67,51 +64,54 @@ func (p *Destination) UpdateRemovalsAs(ctx context.Context, s *store.State, node
 	return backups, nil
 }
 
+// ofCluster returns the entries and the writer of one cluster.
+func (r ErasureAndRevocationList) ofCluster(clusterID string) ErasureAndRevocationList {
+	r.Writers = slices.DeleteFunc(slices.Clone(r.Writers), func(w ListWriter) bool { return w.Origin != Origin{Cluster: clusterID} })
+	return r.Filter(func(origin Origin, _ time.Time) bool { return origin.Cluster == clusterID })
+}
+
+// equalRemovals ignores when the lists were written.
 func equalRemovals(a, b ErasureAndRevocationList) bool {
 	a.UpToDate = b.UpToDate
+	if len(a.Writers) == 1 {
+		a.Writers = slices.Clone(a.Writers)
+		a.Writers[0].LastSeen = b.Writers[0].LastSeen
+	}
 	return reflect.DeepEqual(a, b)
 }
 
 // ListRemovals returns all removals that a state records.
 func ListRemovals(s *store.State) ErasureAndRevocationList {
-	return listRemovalsSince(s, Origin{Cluster: s.ClusterID}, time.Time{}, ErasureAndRevocationList{})
+	return listRemovals(s, ErasureAndRevocationList{})
 }
 
-func listRemovalsSince(s *store.State, origin Origin, since time.Time, known ErasureAndRevocationList) ErasureAndRevocationList {
+func listRemovals(s *store.State, known ErasureAndRevocationList) ErasureAndRevocationList {
+	origin := Origin{Cluster: s.ClusterID}
 	return ErasureAndRevocationList{
 		Format:   removalsFormat,
 		UpToDate: timeOf(s.NowMs),
-		Contacts: erasedContactsSince(s, origin, since),
-		Tokens:   revokedSecretsSince(s, origin, since, known),
+		Contacts: listErasedContacts(s, origin),
+		Tokens:   listUnknownRevocations(s, origin, known),
 		Agents:   listAgentAccess(s, origin),
 	}
 }
 
-// withoutObsoleteEntries drops the entries that no backup can still contain. Revoked tokens stay, because the
-// state has no revocation time. So do agents, who are few.
-func (r ErasureAndRevocationList) withoutObsoleteEntries(since time.Time) ErasureAndRevocationList {
-	r.Contacts = slices.DeleteFunc(r.Contacts, func(c ErasedContact) bool { return c.Time.Before(since) })
-	r.Tokens = slices.DeleteFunc(r.Tokens, func(t RevokedSecrets) bool { return t.Revision == 0 && t.Time.Before(since) })
-	return r
-}
-
-// erasedContactsSince lists the contacts erased since the given time, including contacts merged into them,
-// which older backups still contain.
-func erasedContactsSince(s *store.State, origin Origin, since time.Time) (list []ErasedContact) {
+// listErasedContacts includes the contacts that were merged into an erased one, which older backups still contain.
+func listErasedContacts(s *store.State, origin Origin) (list []ErasedContact) {
 	for row := range s.Contacts.MergedOrErased() {
 		end := row
 		for end.MergedInto != 0 {
 			end, _ = s.Contacts.Get(end.MergedInto)
 		}
-		if end.ErasedMs >= since.UnixMilli() && end.ErasedMs != 0 {
+		if end.ErasedMs != 0 {
 			list = append(list, ErasedContact{ID: string(row.ID), Time: timeOf(end.ErasedMs), Created: timeOf(row.CreatedMs), Origin: origin})
 		}
 	}
 	return list
 }
 
-// revokedSecretsSince lists the token secrets that are invalid or about to expire, except those in known.
-func revokedSecretsSince(s *store.State, origin Origin, since time.Time, known ErasureAndRevocationList) (list []RevokedSecrets) {
+// listUnknownRevocations lists the token secrets that are invalid or about to expire, except those in known.
+func listUnknownRevocations(s *store.State, origin Origin, known ErasureAndRevocationList) (list []RevokedSecrets) {
 	noted := map[RevokedSecrets]time.Time{}
 	for _, t := range known.Tokens {
 		noted[t.key()] = t.Time
@@ -122,7 +122,7 @@ func revokedSecretsSince(s *store.State, origin Origin, since time.Time, known E
 		for _, t := range listRevokedSecrets(row, s.NowMs) {
 			t.Origin = origin
 			at, isNoted := noted[t.key()]
-			if isNoted && (t.Revision != 0 || !t.Time.Before(at)) || t.Revision == 0 && t.MadeBefore.Before(since) {
+			if isNoted && (t.Revision != 0 || !t.Time.Before(at)) {
 				continue
 			}
 			t.History = &TokenHistory{UnknownUntilMs: cmp.Or(oldest.TimeMs, s.NowMs), ChangedMs: changes()[row.Handle]}

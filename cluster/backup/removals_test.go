@@ -50,8 +50,8 @@ func (r ErasureAndRevocationList) text() string {
 	return strings.Join(lines, " ")
 }
 
-// TestUpdateRemovals checks that the list keeps each removal, whichever node writes it, while an older backup
-// may still hold the data. For a token, it records which secrets are still valid.
+// TestUpdateRemovals checks that the list keeps each removal, whichever node writes it. For a token, it records
+// which secrets are still valid.
 func TestUpdateRemovals(t *testing.T) {
 	p, err := Open(t.TempDir(), Options{})
 	if err != nil {
@@ -75,7 +75,7 @@ func TestUpdateRemovals(t *testing.T) {
 		return r
 	}
 	h.apply(fsm.EraseContact{Contact: "bob"})
-	note("n1", "") // no backup can contain this contact
+	note("n1", "") // there is no backup yet
 
 	backup := func(at int64) Entry {
 		t.Helper()
@@ -87,12 +87,13 @@ func TestUpdateRemovals(t *testing.T) {
 	}
 	first := backup(h.NowMs + 2*time.Minute.Milliseconds())
 	h.NowMs += 10 * time.Minute.Milliseconds()
-	note("n1", "")
+	const earlier = "crm<09:00:05 old<09:00:06 "
+	note("n1", "bob crm<09:00:05 old<09:00:06")
 	h.apply(fsm.MergeContacts{Contact: "ann", From: "ann2"}, fsm.EraseContact{Contact: "ann"})
-	note("n2", "ann ann2")
+	note("n2", "bob ann ann2 crm<09:00:05 old<09:00:06")
 	h.apply(fsm.DeleteToken{ID: "old"}, fsm.ExchangeToken{ID: "crm", KeepSeconds: &keep, NewSecret: secret("c")})
-	r := note("n1", "ann ann2 old<09:10:11 crm<09:10:11")
-	if crm := r.Tokens[1]; crm.Time.Sub(crm.MadeBefore) != time.Hour {
+	r := note("n1", "bob ann ann2 "+earlier+"old<09:10:11 crm<09:10:11")
+	if crm := r.Tokens[3]; crm.Time.Sub(crm.MadeBefore) != time.Hour {
 		t.Errorf("the secret before is good for an hour still, and the list says %+v", crm)
 	}
 	if got := r.Since(h.now().Add(time.Minute)).text(); got != "crm<09:10:11" {
@@ -100,10 +101,10 @@ func TestUpdateRemovals(t *testing.T) {
 	}
 	written := listFileNames(t, p)
 	note("n1", r.text())
-	if !slices.Equal(written, listFileNames(t, p)) || !slices.Contains(written, "rondo-removed-n1.json") {
+	if !slices.Equal(written, listFileNames(t, p)) || !slices.Contains(written, "rondo-removed-n1-0b5c9d1e.json") {
 		t.Errorf("the files are %v, and were %v", listFileNames(t, p), written)
 	}
-	if slices.Contains(written, "rondo-removed-n2.json") {
+	if slices.Contains(written, "rondo-removed-n2-0b5c9d1e.json") {
 		t.Error("n2 is no member, and its list is still there")
 	}
 
@@ -112,7 +113,7 @@ func TestUpdateRemovals(t *testing.T) {
 	if err := p.files.remove(t.Context(), first.Name); err != nil {
 		t.Fatal(err)
 	}
-	note("n1", "old<09:10:11 crm<09:10:11")
+	note("n1", r.text()) // a copy of the first backup may be elsewhere
 }
 
 func (h *stateFixture) now() time.Time { return time.UnixMilli(h.NowMs).UTC() }

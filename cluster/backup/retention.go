@@ -18,11 +18,14 @@ type RetentionPolicy struct{ Last, Hourly, Daily, Weekly int }
 
 // SelectExpired returns the backups to delete from list, which is sorted oldest first. Backups of another
 // cluster, such as those from before a restore, are deleted only once this cluster's backups
-// satisfy the whole rule, and only if they are older than all of those.
+// satisfy the whole rule, and only if they are older than all of those. They also stay while that
+// cluster takes backups, because this one may be its copy.
 func (r RetentionPolicy) SelectExpired(list []Entry, cluster string) (drop []Entry) {
 	cluster = shortClusterID(cluster)
 	var own []Entry
+	newest := map[string]time.Time{}
 	for _, e := range list {
+		newest[e.Cluster] = e.Time
 		if e.Cluster == cluster {
 			own = append(own, e)
 		}
@@ -32,10 +35,11 @@ func (r RetentionPolicy) SelectExpired(list []Entry, cluster string) (drop []Ent
 	good, full := r.selectRetained(slices.DeleteFunc(slices.Clone(own), func(e Entry) bool { return !e.Verified }))
 	maps.Copy(keep, good)
 	for _, e := range list {
+		hasStopped := newest[cluster].Sub(newest[e.Cluster]) > stoppedAfter
 		switch {
 		case e.Cluster == cluster && !keep[e.Name]:
 			drop = append(drop, e)
-		case e.Cluster != cluster && full && e.Time.Before(oldestRetained(own, keep)):
+		case hasStopped && full && e.Time.Before(oldestRetained(own, keep)):
 			drop = append(drop, e)
 		}
 	}
@@ -79,6 +83,8 @@ func (r RetentionPolicy) selectRetained(own []Entry) (keep map[string]bool, full
 const (
 	day  = 24 * time.Hour
 	week = 7 * day
+
+	stoppedAfter = 2 * day // twice the longest interval between backups
 )
 
 func oldestRetained(list []Entry, keep map[string]bool) time.Time {
@@ -95,27 +101,28 @@ const abandonedAfter = 2 * day
 
 // Prune deletes the backups that rule does not keep, and the remains of interrupted backups.
 func (p *Destination) Prune(ctx context.Context, s *store.State, rule RetentionPolicy) ([]Entry, error) {
-	return p.pruneExcept(ctx, s, rule, func([]Entry) ([]Entry, error) { return nil, nil })
+	return p.pruneSelected(ctx, s, rule, func(list []Entry) ([]Entry, error) { return list, nil })
 }
 
-// pruneExcept is Prune without the backups that findProtected selects.
-func (p *Destination) pruneExcept(
-	ctx context.Context, s *store.State, rule RetentionPolicy, findProtected func([]Entry) ([]Entry, error),
+// pruneSelected is Prune for the backups that selectPrunable returns.
+func (p *Destination) pruneSelected(
+	ctx context.Context, s *store.State, rule RetentionPolicy, selectPrunable func([]Entry) ([]Entry, error),
 ) ([]Entry, error) {
 	files, err := p.files.list(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("list %s: %w", p, err)
 	}
-	list := parseBackupNames(files)
-	protected, err := findProtected(list)
+	list, err := selectPrunable(parseBackupNames(files))
 	if err != nil {
 		return nil, fmt.Errorf("compare the backups in %s with the cluster: %w", p, err)
 	}
-	list = slices.DeleteFunc(list, func(e Entry) bool { return slices.Contains(protected, e) })
 	dropped := rule.SelectExpired(list, s.ClusterID)
 	var names []string
 	for _, e := range dropped {
 		names = append(names, e.Name, e.Name+checksumSuffix) // backup first: without its checksum file it would be listed as unverified
+		if e.lastEvent.index != 0 {
+			names = append(names, e.lastEvent.fileName(e.Name))
+		}
 	}
 	for _, f := range files {
 		if time.Since(f.changed) > abandonedAfter && isOrphanedFile(f.name, files) {
@@ -141,5 +148,6 @@ func isOrphanedFile(name string, files []objectInfo) bool {
 		return false
 	}
 	of := strings.TrimSuffix(strings.TrimSuffix(name, checksumSuffix), divergedSuffix)
+	of, _, _ = strings.Cut(of, lastEventInfix)
 	return strings.HasSuffix(name, partialSuffix) || of != name && !slices.ContainsFunc(files, func(f objectInfo) bool { return f.name == of })
 }

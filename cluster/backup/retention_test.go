@@ -39,7 +39,9 @@ func TestRetentionPolicy(t *testing.T) {
 		{"none", RetentionPolicy{Last: 1}, nil, nil},
 		{"another cluster's, while this one's are few", RetentionPolicy{Last: 2}, slices.Concat(entriesAt("b", "12-01 00", "12-02 00"), entriesAt("a", "12-03 00")), nil},
 		{"another cluster's older ones, once this one's are enough", RetentionPolicy{Last: 2},
-			slices.Concat(entriesAt("b", "12-01 00"), entriesAt("a", "12-03 00", "12-04 00"), entriesAt("b", "12-05 00")), []string{"a 12-03 00", "a 12-04 00", "b 12-05 00"}},
+			slices.Concat(entriesAt("b", "12-01 00"), entriesAt("a", "12-03 00", "12-04 00")), []string{"a 12-03 00", "a 12-04 00"}},
+		{"another cluster's, while it takes backups", RetentionPolicy{Last: 1},
+			slices.Concat(entriesAt("b", "12-01 00", "12-03 00"), entriesAt("a", "12-04 00")), nil},
 	} {
 		dropped := map[string]bool{}
 		for _, e := range c.rule.SelectExpired(c.list, "a") {

@@ -112,8 +112,8 @@ func (k *Scheduler) backUpAndPrune(ctx context.Context, p *Destination, d Pendin
 	if sharesDataDisk {
 		k.log.Warn("the backup is on the same disk as the data and would be lost with it; mount other storage there", "place", p)
 	}
-	findProtected := func(list []Entry) ([]Entry, error) { return k.reportDiverged(ctx, p, list) }
-	dropped, err := p.pruneExcept(ctx, d.State, k.plan.Load().Keep, findProtected)
+	selectPrunable := func(list []Entry) ([]Entry, error) { return k.selectPrunable(ctx, p, list) }
+	dropped, err := p.pruneSelected(ctx, d.State, k.plan.Load().Keep, selectPrunable)
 	if err != nil {
 		k.log.Warn("failed to delete old backups", "place", p, "error", err)
 	}

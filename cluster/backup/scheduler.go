@@ -123,6 +123,7 @@ func (k *Scheduler) takeBackupIfDue(ctx context.Context, plan *Plan, p *Destinat
 		return time.Now().Add(retryAfter)
 	}
 	now, cluster := time.Now(), k.cluster.Latest().ClusterID
+	list = k.withoutDiverged(ctx, list)
 	k.statuses.recordListing(p, list, cluster, now)
 	clusterNow := k.clusterTime()
 	wait, due := plan.nextBackupDue(list, cluster, clusterNow)

@@ -99,7 +99,7 @@ func (k *Scheduler) refreshDestination(ctx context.Context, p *Destination) {
 		return
 	}
 	if err == nil || len(list) > 0 {
-		k.statuses.recordListing(p, list, s.ClusterID, began)
+		k.statuses.recordListing(p, k.withoutDiverged(requestCtx, list), s.ClusterID, began)
 	}
 	k.statuses.Lock()
 	defer k.statuses.Unlock()

@@ -51,6 +51,10 @@ func (d PendingBackup) Name() string {
 func (p *Destination) Write(ctx context.Context, d PendingBackup) (Entry, error) {
 	f := newFileWriter(p, d.Name(), d.OnProgress)
 	err := f.write(ctx, len(d.Recipients) == 0, func(w io.Writer) error { return writeArchive(w, d) })
+	last := findEventFrom(d.State, d.State.Records.NewestRecordID().Index)
+	if err == nil && last.index != 0 {
+		err = p.writeMarker(ctx, last.fileName(f.name), lastEventText)
+	}
 	switch {
 	case errors.Is(err, errExists): // the same state, backed up in the same second
 		err = p.Verify(ctx, f.name, "", func(step BackupPhase, bytes int64) {
@@ -66,7 +70,7 @@ func (p *Destination) Write(ctx context.Context, d PendingBackup) (Entry, error)
 		return Entry{}, fmt.Errorf("back up to %s: %w", p, err)
 	}
 	e, _ := parseBackupName(objectInfo{name: f.name, bytes: f.bytes})
-	e.Verified = true
+	e.Verified, e.lastEvent = true, last
 	return e, nil
 }
 

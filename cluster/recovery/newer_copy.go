@@ -5,17 +5,19 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/rondohq/rondo/cluster/storage"
 )
 
-// A NewerCopy is a backup or a peer with committed entries that its cluster lacks. It proves that the
-// cluster's machines were reverted to an earlier state.
+// A NewerCopy is a peer, a backup or a removal list with committed changes that its cluster lacks. A peer proves that
+// the cluster's machines were reverted to an earlier state. The other two can also come from a clone.
 type NewerCopy struct {
-	Peer     string `json:"peer,omitempty"` // a node id; "" for a backup
+	Peer     string `json:"peer,omitempty"` // a node id; "" for a backup or a list
 	Backup   string `json:"backup,omitempty"`
-	Location string `json:"location,omitempty"` // of the backup
+	Removals string `json:"removals,omitempty"` // names what a list has removed
+	Location string `json:"location,omitempty"` // of the backup or the list
 
 	Index  uint64 `json:"index"`
 	TimeMs int64  `json:"time_ms"`
@@ -27,8 +29,22 @@ func (c NewerCopy) compare(other NewerCopy) int {
 	return cmp.Or(cmp.Compare(c.TimeMs, other.TimeMs), cmp.Compare(c.Index, other.Index))
 }
 
-// Describe says what the cluster has lost.
+// supersedes prefers the longer description among equals, because a node may have read only some of the lists.
+func (c NewerCopy) supersedes(known NewerCopy) bool {
+	if order := c.compare(known); order != 0 {
+		return order > 0
+	}
+	if c.IsAccepted != known.IsAccepted {
+		return c.IsAccepted
+	}
+	return cmp.Or(cmp.Compare(len(c.Removals), len(known.Removals)), cmp.Compare(c.Removals, known.Removals)) > 0
+}
+
+// Describe says what the cluster lacks.
 func (c NewerCopy) Describe() string {
+	if c.Removals != "" {
+		return fmt.Sprintf("%s lists removals that this cluster lacks (%s)", c.Location, c.Removals)
+	}
 	source := "node " + c.Peer
 	if c.Peer == "" {
 		source = "the newer backup " + c.Backup
@@ -36,7 +52,7 @@ func (c NewerCopy) Describe() string {
 	return fmt.Sprintf("%s has changes up to %s UTC that this cluster lacks", source, time.UnixMilli(c.TimeMs).UTC().Format(time.DateTime))
 }
 
-// NewerCopies has the newest NewerCopy of each peer, and the newest among the backups. It is copy on write.
+// NewerCopies has the newest NewerCopy of each peer, among the backups, and among the lists. It is copy on write.
 //
 // Invariant: With is monotonic, so members that exchange their lists in any order agree, and an accepted
 // loss is never reported again. Like the Lineage, the list is in no backup, so a restore ends it.
@@ -72,11 +88,12 @@ func (l NewerCopies) Encode() string {
 func (l NewerCopies) With(found ...NewerCopy) NewerCopies {
 	l = slices.Clone(l)
 	for _, c := range found {
-		at := slices.IndexFunc(l, func(known NewerCopy) bool { return known.Peer == c.Peer })
+		at := slices.IndexFunc(l, func(known NewerCopy) bool { return known.Peer == c.Peer && (known.Backup == "") == (c.Backup == "") })
 		switch {
+		case c.Peer+c.Backup+c.Removals == "": // a list, as a node of 0.19.0 passes it on
 		case at < 0:
 			l = append(l, c)
-		case c.compare(l[at]) > 0, c.compare(l[at]) == 0 && c.IsAccepted && !l[at].IsAccepted:
+		case c.supersedes(l[at]):
 			l[at] = c
 		}
 	}
@@ -101,6 +118,22 @@ func (l NewerCopies) FindUnaccepted() *NewerCopy {
 		}
 	}
 	return nil
+}
+
+// DescribeUnaccepted says what has happened, and what the cluster lacks.
+func (l NewerCopies) DescribeUnaccepted() string {
+	cause := "this machine was reverted, or a copy writes here: "
+	var findings []string
+	for _, c := range l {
+		if c.IsAccepted {
+			continue
+		}
+		if c.Peer != "" {
+			cause = "the cluster was reverted to an earlier state: "
+		}
+		findings = append(findings, c.Describe())
+	}
+	return cause + strings.Join(findings, ", and ")
 }
 
 func acceptLoss(dir string) error {

@@ -84,8 +84,8 @@ groups:
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: '{{ $labels.job }} was reverted to an earlier state'
-          description: A backup or a node has committed changes that the cluster lacks. `rondo cluster status` names it. Restore from it, or accept the loss.
+          summary: '{{ $labels.job }} was reverted, or a copy writes to its backup destination'
+          description: A backup, a removal list or a node has changes that the cluster lacks. `rondo cluster status` names them, and gives the step for each case.
           runbook: /manual/runbook#reverted-machine
           runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#reverted-machine'
 

@@ -158,17 +158,96 @@ func TestReversalRepeatsRemovals(t *testing.T) {
 	primary.awaitRepeatedRemovals()
 }
 
-func TestRevertedServerRepeatsRemovals(t *testing.T) {
+// runOnTerminal runs the CLI, and types one line for each response.
+func (j joinMachine) runOnTerminal(args string, responses ...string) (output string) {
+	j.t.Helper()
+	return j.runPageCommands(fmt.Sprintf(`printf '%s\n' | script -qec "$BINARY %s" /dev/null`, strings.Join(responses, `\n`), args))
+}
+
+// A cluster cannot tell this revert from a clone that has written to its destination.
+func TestRevertedServerRepeatsRemovalsOnlyOnRequest(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
-	server := startSiteCluster(t, "a").machines[0]
+	c := startSiteCluster(t, "a")
+	server := c.machines[0]
 	const stop, start = "sudo systemctl stop rondo", "sudo systemctl start rondo"
+	const lacking = "(agents: ben; tokens: leaked; contacts: 1)"
 	server.createTokenAndContact()
-	server.takeBackup()
+	saved := server.takeBackup()
 	server.runPageCommands(stop, "cp -a data image", start)
 	server.awaitFollowsOrStays(server)
 	server.removeTokenContactAndAgent()
-	server.takeBackup()
+	awaitErasureInRemovalList(t, c.backups, "ben")
 	server.runPageCommands(stop, "rm -r data; mv image data", start)
+	server.awaitResponse("/v1/reports/problems", lacking)
+	server.wantCommandFails("If it is a copy, stop it", "cluster", "status", "--check")
+
+	printed := server.runPageCommands("rondo recover --confirm", "rondo cluster status --check")
+	wantContains(t, printed, "sudo rondo contact erase kim --yes")
+	wantContains(t, server.runOnTerminal("recover --confirm --yes", "y"), "None was repeated")
+	wantContains(t, server.runOnTerminal("recover --confirm", ""), "None was repeated")
+	server.awaitResponse("/v1/agents/ben", `"suspended":false`)
+
+	server.runPageCommands(stop, "cp -a data image")
+	restore := "restore --replace --old-nodes-are-off --backup " + saved
+	wantContains(t, server.runOnTerminal(restore, "3"), "NOT repeated, because they may come from a copy of this cluster "+lacking)
+	server.runPageCommands("rm -r data; cp -a image data")
+	report := server.runPageCommands("rondo "+restore, start)
+	server.awaitResponse("/v1/agents/ben", `"suspended":true`)
+	server.awaitResponse("/v1/contacts/kim", "Kim")
+	server.runPageCommands(regexp.MustCompile(`sudo rondo contact erase .*`).FindString(report))
+	server.awaitResponse("/v1/contacts/kim", `"erased_at":"`)
+
+	server.runPageCommands(stop, "rm -r data; mv image data", start)
+	server.awaitFollowsOrStays(server)
+	wantContains(t, server.runOnTerminal("recover --confirm", "y"), "The removals are repeated")
 	server.awaitRepeatedRemovals()
+}
+
+// The second node rejoins with data that has the deletion.
+func TestRollbackUndoesAMistakenDeletion(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	c := startSiteCluster(t, "a", "b")
+	first, second := c.machines[0], c.machines[1]
+	first.runRondo(0, "agent", "create", "leaver")
+	c.sendCustomers(first, 0, 6)
+	want := first.describeOutcomes()
+	saved := first.takeBackup()
+	first.sendBatch(`DELETE /v1/agents/ben?conversations=keep {}`, `PATCH /v1/agents/leaver {"suspended":true}`)
+	second.awaitResponse("/v1/agents/leaver", `"suspended":true`)
+	second.stopGracefully()
+	first.stopGracefully()
+
+	report := first.runOnTerminal("restore --replace --old-nodes-are-off --backup "+saved, "ben")
+	wantContains(t, report, "requeues their conversations: ben, leaver")
+	first.powerOn()
+	second.powerOn()
+	second.awaitFollowsOrStays(first)
+	second.runRondo(0, "recover", "--rejoin")
+	second.awaitResponse("/v1/agents/leaver", `"suspended":true`)
+	second.awaitResponse("/v1/agents/ben", `"status":"available"`)
+	if got := second.describeOutcomes(); !maps.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+	first.runRondo(0, "verify")
+}
+
+func TestRemovalsOfASiteThatNeverRejoins(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	c := startSiteCluster(t, "a", "b")
+	primary, standby := c.machines[0], c.machines[1]
+	primary.createTokenAndContact()
+	primary.takeBackup()
+	standby.awaitResponse("/v1/contacts/kim", "Kim")
+	standby.kill()
+	primary.removeTokenContactAndAgent()
+	awaitErasureInRemovalList(t, c.backups, "ben")
+	primary.kill()
+	standby.runPageCommands("mv "+c.backups+" away", "rondo recover --yes --old-nodes-are-off", "mv -T away "+c.backups)
+	standby.powerOn()
+	standby.awaitResponse("/v1/cluster/health", "made removals that this cluster lacks (agents: ben; tokens: leaked; contacts: 1)")
+	standby.runOnTerminal("recover --confirm --if-serving", "y")
+	standby.awaitRepeatedRemovals()
 }

@@ -63,6 +63,10 @@ var followedAdvice = map[string][]struct{ phrase, marker string }{
 		{"To accept the loss instead", "#reverted-machine"},
 		{"rondo restore %s --backup %s", "--old-nodes-are-off"},
 	},
+	"TestRevertedServerRepeatsRemovalsOnlyOnRequest": {
+		{"If it is a copy, stop it", "If it is a copy, stop it"},
+		{"If it was reverted, run rondo recover --confirm", "recover --confirm"},
+	},
 	"TestStandbyKeepsWhatARevertedSiteLacks": {
 		{"rondo recover on %s", "rondo recover on b1"},
 	},

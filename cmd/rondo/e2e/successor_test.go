@@ -70,7 +70,7 @@ func TestFailoverWithLostWrites(t *testing.T) {
 `)
 	primary.runPageCommands("rondo batch more.ndjson", "rondo token revoke leaked", "rondo backup now", "rondo events copy --to export --once")
 	eventually(t, "the revocation is listed", func() error {
-		if list, _ := os.ReadFile(filepath.Join(c.backups, "rondo-removed-n1.json")); !strings.Contains(string(list), "leaked") {
+		if list := readBackupRemovalLists(t, c.backups); !regexp.MustCompile(`"leaked",[^}]*revision`).MatchString(list) {
 			return errorText(list)
 		}
 		return nil

@@ -21,6 +21,8 @@ type backend struct {
 	hostWarnings *machineWarnings // nil: the host was not checked
 	draining     atomic.Bool
 	removals     *removal.Enforcer
+
+	removalMonitor *removal.Monitor
 }
 
 var (

@@ -60,14 +60,14 @@ func (s backupCluster) Held() string {
 	return ""
 }
 
-// setUpBackups sets r.backups and b.removals.
+// setUpBackups sets r.backups, and calls setUpRemovals.
 func setUpBackups(r *reloader, b *backend, registry *prometheus.Registry, logger hclog.Logger) error {
 	plan, err := r.initial.Backup.plan(r.initial.DataDir)
 	if err != nil {
 		return err
 	}
 	scheduler := backup.NewScheduler(r.initial.NodeID, backupCluster{b}, plan, logger)
-	b.removals = newRemovalEnforcer(r, b.group, scheduler, logger)
+	setUpRemovals(b, r.initial.DataDir, logger)
 	if err := registry.Register(&backupCollector{scheduler}); err != nil {
 		return fmt.Errorf("register backup metrics: %w", err)
 	}

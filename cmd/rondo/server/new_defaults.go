@@ -8,7 +8,6 @@ import (
 
 	"github.com/rondohq/rondo/cluster"
 	"github.com/rondohq/rondo/cluster/recovery"
-	"github.com/rondohq/rondo/cmd/rondo/internal/removal"
 	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
@@ -67,7 +66,7 @@ func settingWarnings(c *Config, v *store.State) (warnings []string) {
 // reportNotices keeps the problems, and the warnings about settings, lost requests and the log output in the node's status,
 // and logs each new one about a setting.
 func reportNotices(
-	ctx context.Context, group *cluster.Group, config *reloader, log *logQueue, problems *problemFinder, removals *removal.Enforcer,
+	ctx context.Context, group *cluster.Group, config *reloader, log *logQueue, problems *problemFinder, b *backend,
 ) {
 	ticker := time.NewTicker(settingWarningInterval)
 	defer ticker.Stop()
@@ -91,7 +90,7 @@ func reportNotices(
 			}
 		}
 		lost := recovery.ListLostRequestNotices(config.initial.DataDir, effective.NodeID)
-		lost = append(lost, removals.ListNotices(effective.NodeID)...)
+		lost = append(lost, b.refreshRemovalNotices(effective.NodeID)...)
 		group.SetNotices(slices.Concat(warnings, lost, log.listNotices(effective.NodeID), problems.listNotices(group.Latest())))
 		problems.report(time.Now())
 		reported = warnings

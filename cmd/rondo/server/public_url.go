@@ -5,6 +5,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/pki"
@@ -37,6 +38,14 @@ func hostOfURL(text string) string {
 // IsStagingCopy reports whether both lists of hosts are overridden, as the manual prescribes for a staging copy.
 func (c *Config) IsStagingCopy() bool { return c.AdminHosts == "off" && c.WebhookHosts != nil }
 
+// IsStagingCopyOf tells a staging copy from a hardened production, whose two settings equal those that its backup
+// has recorded. A backup cannot show that webhook_hosts was empty instead of unset, so an empty list means a staging copy.
+func (c *Config) IsStagingCopyOf(recorded store.NodeSettings) bool {
+	own := c.canonicalSettings()
+	isUnchanged := own.AdminHosts == recorded.AdminHosts && slices.Equal(own.WebhookHosts, recorded.WebhookHosts)
+	return c.IsStagingCopy() && (!isUnchanged || len(own.WebhookHosts) == 0)
+}
+
 // AdaptRestoredState chooses the public URL of a state that is restored on this node, and returns what the operator
 // must know about that URL and about backups.
 func AdaptRestoredState(c Config, s *store.State) (notes []string) {
@@ -51,7 +60,7 @@ func AdaptRestoredState(c Config, s *store.State) (notes []string) {
 		notes = append(notes, "the backup is too old to hold a public URL; after the start, run rondo cluster finish-upgrade and "+
 			"rondo cluster url "+shellword.Quote(own))
 	case restored == "":
-	case c.IsStagingCopy():
+	case c.IsStagingCopyOf(s.Settings.Egress.Leader):
 		notes = append(notes, "a staging copy does not inherit the public URL "+restored+"; to set one, use rondo cluster url")
 	default:
 		public.AfterResume = restored
@@ -71,7 +80,7 @@ func AdaptRestoredState(c Config, s *store.State) (notes []string) {
 // adaptRestoredSite leaves the backup's certificates and previous names only to a cluster that continues under its host.
 func adaptRestoredSite(c Config, s *store.State, restoredHost string) (notes []string) {
 	host := hostOfURL(cmp.Or(s.Settings.Public.URL, s.Settings.Public.AfterResume))
-	if host == restoredHost && !c.IsStagingCopy() {
+	if host == restoredHost && !c.IsStagingCopyOf(s.Settings.Egress.Leader) {
 		return nil
 	}
 	for _, previous := range s.PublicSite().PreviousNames {

@@ -1,31 +1,56 @@
 package server
 
 import (
+	"context"
+	"time"
+
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/rondohq/rondo/cluster"
 	"github.com/rondohq/rondo/cluster/backup"
 	"github.com/rondohq/rondo/cluster/recovery"
 	"github.com/rondohq/rondo/cmd/rondo/internal/removal"
 	"github.com/rondohq/rondo/httpapi"
 )
 
-func newRemovalEnforcer(r *reloader, group *cluster.Group, scheduler *backup.Scheduler, logger hclog.Logger) *removal.Enforcer {
-	return &removal.Enforcer{
-		Node:          group,
-		DataDir:       r.initial.DataDir,
-		Destinations:  scheduler.Destinations,
-		IsStagingCopy: func() bool { return r.current.Load().IsStagingCopy() },
-		Logger:        logger,
+// setUpRemovals sets b.removals and b.removalMonitor.
+func setUpRemovals(b *backend, dataDir string, logger hclog.Logger) {
+	b.removals = &removal.Enforcer{Node: b.group, DataDir: dataDir, Logger: logger}
+	b.removalMonitor = &removal.Monitor{
+		Node:    b.group,
+		DataDir: dataDir,
+		Read:    backupCluster{b}.Read,
+		Report:  func(ctx context.Context, list recovery.NewerCopy) { b.group.ReportNewerBackup(ctx, list) },
+		Logger:  logger,
 	}
 }
 
-var _ backup.WriterSource = backupCluster{}
+var (
+	_ backup.WriterSource    = backupCluster{}
+	_ backup.RemovalComparer = backupCluster{}
+)
 
 // ListWriter implements backup.WriterSource.
 func (s backupCluster) ListWriter() backup.ListWriter {
-	lineage, _ := recovery.ReadLineage(s.removals.DataDir) // the enforcer reports an unreadable one
-	return backup.ListWriter{Origin: backup.Origin{Staging: s.removals.IsStagingCopy()}, Related: lineage.RelatedClusters()}
+	lineage, _ := recovery.ReadLineage(s.removals.DataDir)    // the enforcer reports an unreadable one
+	copies, _ := recovery.ReadNewerCopies(s.removals.DataDir) // the node does not start with an unreadable one
+	writer := removal.DescribeWriter(s.Latest().ClusterID, lineage)
+	for _, c := range copies {
+		if c.Removals != "" && c.IsAccepted {
+			writer.ReviewedUntil = time.UnixMilli(c.TimeMs).UTC()
+		}
+	}
+	return writer
+}
+
+// CompareRemovals implements backup.RemovalComparer.
+func (s backupCluster) CompareRemovals(ctx context.Context, p *backup.Destination, list removal.List) (bool, error) {
+	return s.removalMonitor.CompareRemovals(ctx, p, list)
+}
+
+// refreshRemovalNotices returns what the status says about removals that were repeated, or are lacking.
+func (b *backend) refreshRemovalNotices(nodeID string) []string {
+	b.removalMonitor.Refresh()
+	return append(b.removals.ListNotices(nodeID), b.removalMonitor.ListNotices(nodeID)...)
 }
 
 // checkRemovals keeps clients away from a starting node whose data may have access that was removed.

@@ -136,7 +136,7 @@ func runNode(ctx context.Context, c Config, version string, log *logQueue, sup S
 	go certificates.public.maintain(stopping, peers, trusted.Keys)
 	startBackgroundJobs(stopping, b, outgoing, reload, sup)
 	go problems.dns.run(stopping, &reload.initial, node.Group())
-	go reportNotices(stopping, node.Group(), reload, log, problems, b.removals)
+	go reportNotices(stopping, node.Group(), reload, log, problems, b)
 	startup.switchTo(watchPublicNames(stopping, peers, handler))
 	stopFloating := floating.start()
 	defer stopFloating()

@@ -50,8 +50,8 @@ const (
 
 var (
 	revertAdvice = advice{
-		en: "New customers are still accepted, but earlier conversations and changes are missing until you restore them.",
-		de: "Neue Kunden werden noch angenommen, aber frühere Konversationen und Änderungen fehlen, bis Sie sie wiederherstellen.",
+		en: "New customers are still accepted. If the machine was reverted, conversations are missing, and removed access works again.",
+		de: "Neue Kunden werden noch angenommen. Wurde der Server zurückgesetzt, fehlen Konversationen, und entzogene Zugänge gelten wieder.",
 	}
 	timeAdvice = advice{
 		en: "Customers may be held although you are open, and no backups are taken while the cluster time is days behind.",

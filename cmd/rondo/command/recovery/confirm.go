@@ -1,12 +1,10 @@
 package recovery
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/rondohq/rondo/cluster/recovery"
 	"github.com/rondohq/rondo/cluster/storage"
@@ -25,12 +23,11 @@ func (o *recoverOptions) acceptLossIfReverted(ctx context.Context, c server.Conf
 			"run the command on a node that serves. To get them back, see /manual/runbook#reverted-machine")
 	}
 	isDone = recovery.CheckDecision(c.DataDir, recovery.Confirm) != nil
-	newer := copies.FindUnaccepted()
-	if newer == nil {
-		fmt.Fprintln(out, "The loss from the revert is already accepted.")
+	if copies.FindUnaccepted() == nil {
+		fmt.Fprintln(out, "The loss is already accepted.")
 		return isDone, nil
 	}
-	fmt.Fprintf(out, "The cluster was reverted: %s. This gives them up.\n", newer.Describe())
+	fmt.Fprintf(out, "The problem: %s.\nThis cluster continues with its own data, and gives up those changes.\n", copies.DescribeUnaccepted())
 	if err := o.askToContinue(in, out); err != nil {
 		return false, err
 	}
@@ -42,7 +39,7 @@ func (o *recoverOptions) acceptLossIfReverted(ctx context.Context, c server.Conf
 	if err != nil {
 		return false, err
 	}
-	fmt.Fprintln(out, "The loss is accepted. Backups from before the revert now expire like any other.")
+	fmt.Fprintln(out, "The loss is accepted. The backups of the other history will expire.")
 	for _, kept := range copies {
 		if kept.Peer != "" && !kept.IsAccepted {
 			fmt.Fprintf(out, "Node %s stays stopped, and keeps its data. Replace it: /manual/operate#replace-a-node\n", kept.Peer)
@@ -72,9 +69,7 @@ func (o *recoverOptions) askToContinue(in io.Reader, out io.Writer) error {
 		return nil
 	}
 	fmt.Fprint(out, "Continue? [y/N] ")
-	response, _ := bufio.NewReader(in).ReadString('\n') // EOF means no
-	response = strings.ToLower(strings.TrimSpace(response))
-	if response != "y" && response != "yes" {
+	if !isYes(readResponse(in)) {
 		return errors.New("nothing was changed")
 	}
 	return nil

@@ -21,13 +21,10 @@ const destinationTimeout = 10 * time.Second
 
 // laterChanges is what backup destinations know about the time after a state.
 type laterChanges struct {
-	removals       fsm.Removed
-	description    []string  // names the tokens and agents
-	removalsUntil  time.Time // the removals are complete up to this time; zero if there is no list
-	isUntilUnknown bool
-	lacksAgents    bool
-	newerBackup    backup.LocatedEntry
-	warnings       []string
+	decision    removal.Decision
+	plan        removal.Plan // follows from the decision and the operator's answers
+	newerBackup backup.LocatedEntry
+	warnings    []string
 }
 
 // A destinationContent is what was read from one destination.
@@ -75,72 +72,33 @@ func (d destinationContent) hasBackupOf(clusterID string) bool {
 	return slices.ContainsFunc(d.backups, func(e backup.Entry) bool { return e.IsOfCluster(clusterID) })
 }
 
-func findLaterChanges(s *store.State, contents []destinationContent) (later laterChanges) {
-	var lists []removal.List
-	var backups []backup.Entry
+// findLaterChanges adds the contents of the destinations to what else is known about removals.
+func findLaterChanges(s *store.State, contents []destinationContent, evidence removal.Evidence) (later laterChanges) {
 	for _, content := range contents {
 		if content.err != nil {
 			later.warnings = append(later.warnings, fmt.Sprintf("%v; a newer backup or removal may be missed", content.err))
 		}
 		for _, e := range content.backups {
-			if e.IsOfCluster(s.ClusterID) && e.Index > max(s.Index, later.newerBackup.Index) {
+			if e.IsOfCluster(s.ClusterID) && !e.Diverged && e.Index > max(s.Index, later.newerBackup.Index) {
 				later.newerBackup = backup.LocatedEntry{Entry: e, Destination: content.destination}
 			}
 		}
-		lists = append(lists, content.removals)
-		backups = append(backups, content.backups...)
+		evidence.Listed = backup.MergeRemovals(evidence.Listed, content.removals)
+		evidence.Backups = append(evidence.Backups, content.backups...)
 	}
-	later.setRemovals(s, backup.MergeRemovals(lists...), backups)
+	later.decision = removal.Decide(s, evidence, time.Now().UnixMilli())
 	return later
 }
 
-func (l *laterChanges) setRemovals(s *store.State, all removal.List, backups []backup.Entry) {
-	copies := all.FindCopies(s.ClusterID, backups)
-	later := all.Filter(func(origin backup.Origin, at time.Time) bool {
-		return origin.Cluster == s.ClusterID || at.UnixMilli() >= s.NowMs // a reverted machine can lack earlier ones too
-	})
-	l.lacksAgents = len(all.Writers) == len(copies)
-	l.removalsUntil = all.UpToDate
-	l.isUntilUnknown = len(copies) > 0 // a copy may have written last
-	own := later.Filter(func(origin backup.Origin, _ time.Time) bool { return !slices.Contains(copies, origin) })
-	l.removals = removal.FindMissing(s, own)
-	nowMs := time.Now().UnixMilli()
-	commands := fsm.RemovalCommands(s, l.removals, nowMs)
-	l.description = removal.Describe(fsm.RemovalCommands(s, fsm.Removed{Tokens: l.removals.Tokens, Agents: l.removals.Agents}, nowMs))
-	l.description = append(l.description, removal.DescribeLostGrants(s, own, nowMs)...)
-	if ignored := len(fsm.RemovalCommands(s, removal.FindMissing(s, later), nowMs)) - len(commands); ignored > 0 {
-		l.warnings = append(l.warnings, fmt.Sprintf("ignored %s made in a copy of this cluster (/manual/backup-and-restore#what-stays-removed)",
-			cli.FormatCount(ignored, "removal")))
-	}
-}
-
-// A replacedData is what a restore needs from the data that it replaces, which can be ahead of the removal lists.
-type replacedData struct {
-	removals removal.List
-	writer   backup.ListWriter
-}
-
-// readReplacedData returns the zero value for an empty or damaged directory, on which a restore must work too.
-func readReplacedData(dataDir string) replacedData {
+// readReplacedRemovals returns an empty list for an empty or damaged directory, on which a restore must work too.
+func readReplacedRemovals(dataDir string) removal.List {
 	s, err := recovery.Read(dataDir)
 	if err != nil {
-		return replacedData{}
+		return removal.List{}
 	}
-	lastEntry := time.UnixMilli(s.State.NowMs)
-	writer := backup.ListWriter{Related: s.Lineage.RelatedClusters(), FirstSeen: lastEntry, LastSeen: lastEntry}
-	writer.Cluster = s.State.ClusterID
 	list := backup.ListRemovals(s.State)
-	list.Agents = append(list.Agents, removal.ReadSavedReinstatements(dataDir)...)
-	return replacedData{list, writer}
-}
-
-// contentFor returns nothing unless the data is of a cluster or its relatives, because it may be left from a rehearsal.
-func (d replacedData) contentFor(clusterID string) destinationContent {
-	if d.writer.Cluster != clusterID && !slices.Contains(d.writer.Related, clusterID) {
-		return destinationContent{}
-	}
-	d.removals.Writers = []backup.ListWriter{d.writer}
-	return destinationContent{removals: d.removals}
+	list.Writers = []backup.ListWriter{removal.DescribeWriter(s.State.ClusterID, s.Lineage)}
+	return list
 }
 
 // printLaterChanges names a newer backup, and the destinations that could not be read.
@@ -156,20 +114,32 @@ func (r *reportWriter) printLaterChanges(later laterChanges) {
 
 // printRemovals prints what was removed again. source names where the state came from.
 func (r *reportWriter) printRemovals(later laterChanges, changed fsm.RestoreSummary, source string) {
-	if later.removalsUntil.IsZero() {
+	decision, plan := later.decision, later.plan
+	until := "an unknown time"
+	if !decision.ListedUntil.IsZero() {
+		until = formatTimestamp(decision.ListedUntil.UnixMilli())
+	}
+	if decision.ListedUntil.IsZero() && len(plan.Description) == 0 {
 		r.printRow("removed", "nothing: there is no list of later erasures, revocations and suspensions. Repeat them before you allow access")
-		return
+	} else {
+		r.printRow("removed", "%s erased and %s revoked after %s, and %s suspended, up to %s", cli.FormatCount(changed.Contacts, "contact"),
+			cli.FormatCount(changed.Tokens, "token"), source, cli.FormatCount(changed.Agents, "agent"),
+			until)
 	}
-	until := formatTimestamp(later.removalsUntil.UnixMilli())
-	if later.isUntilUnknown {
-		until = "an unknown time, because a copy of this cluster has written to the same destination"
-	}
-	r.printRow("removed", "%s erased and %s revoked after %s, and %s suspended, up to %s", cli.FormatCount(changed.Contacts, "contact"),
-		cli.FormatCount(changed.Tokens, "token"), source, cli.FormatCount(changed.Agents, "agent"), until)
-	for _, sentence := range later.description {
+	for _, sentence := range plan.Description {
 		r.printRow("", "%s", sentence)
 	}
-	if later.lacksAgents {
+	if decision.LacksAgents && !decision.ListedUntil.IsZero() {
 		r.printRow("warning", "the removal lists are from an older release, and name no agents: suspend those who have left since")
+	}
+	if plan.Doubtful != "" {
+		r.printRow("warning", "these removals were repeated, but may come from a copy of this cluster (%s)", plan.Doubtful)
+	}
+	if plan.Skipped != "" {
+		r.printRow("warning", "these removals were NOT repeated, because they may come from a copy of this cluster (%s)", plan.Skipped)
+		r.printRow("", "If they are production's, run these commands once the node serves:")
+	}
+	for _, command := range plan.Commands {
+		r.printRow("", "  %s", command)
 	}
 }

@@ -13,9 +13,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rondohq/rondo/cluster/backup"
 	"github.com/rondohq/rondo/cluster/recovery"
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/removal"
 	"github.com/rondohq/rondo/cmd/rondo/server"
 )
 
@@ -36,7 +38,8 @@ this one, because nothing else stops them.
 Start the node, and finish with --confirm --if-serving. Until then, an old cluster
 that has done over ten times as much work since the recovery continues instead, and
 that command then fails. Plain --confirm makes this node's data continue even so, and
-stops the serving cluster. On a reverted machine, it accepts the loss.
+stops the serving cluster. If a machine was reverted or a copy has written to the
+backup destination, it ends that problem, and asks whether to repeat the removals.
 
 --abandon returns to the old cluster, unless the new one has accepted a write. It
 requires --force while the new cluster serves and the old one is unreachable.
@@ -115,13 +118,17 @@ func RecoverCommand() *cobra.Command {
 		if err != nil {
 			return cli.UsageErrorf("configuration:\n%w", err)
 		}
+		in := bufio.NewReader(cmd.InOrStdin())
 		if o.chosenDecision() != "" {
-			return o.runDecision(cmd.Context(), config, cmd.InOrStdin(), cmd.OutOrStdout())
+			if err := o.runDecision(cmd.Context(), config, in, cmd.OutOrStdout()); err != nil || !o.confirm {
+				return err
+			}
+			return o.offerLackingRemovals(cmd.Context(), config.DataDir, in, cmd.OutOrStdout())
 		}
 		if o.missed > 0 {
 			return explainRunningNode(o.printMissed(config.DataDir, cmd.OutOrStdout(), cmd.ErrOrStderr()), config.DataDir)
 		}
-		return explainRunningNode(o.recover(cmd.Context(), config, cmd.InOrStdin(), cmd.OutOrStdout()), config.DataDir)
+		return explainRunningNode(o.recover(cmd.Context(), config, in, cmd.OutOrStdout()), config.DataDir)
 	}
 	return cmd
 }
@@ -149,7 +156,8 @@ func (o *recoverOptions) recover(ctx context.Context, c server.Config, in io.Rea
 			return err
 		}
 	}
-	later := findLaterChanges(s.State, readConfiguredDestinations(ctx, c))
+	relatives := removal.List{Writers: []backup.ListWriter{removal.DescribeWriter(s.State.ClusterID, s.Lineage)}}
+	later := findLaterChanges(s.State, readConfiguredDestinations(ctx, c), removal.Evidence{Replaced: relatives})
 	r.printLaterChanges(later)
 	if r.err != nil || o.inspectOnly {
 		return r.err
@@ -158,6 +166,11 @@ func (o *recoverOptions) recover(ctx context.Context, c server.Config, in io.Rea
 	if err := o.confirmOldNodesOff(in, out, s); err != nil {
 		return err
 	}
+	answer := removal.EndAccessOnly
+	if !o.yes && o.canPrompt() {
+		answer = askAboutDoubtfulRemovals(later.decision, in, out)
+	}
+	later.plan = later.decision.Plan(answer, nil)
 	if !o.yes { // the old cluster may have returned during the prompt
 		if err := catchUpWithSurvivors(ctx, c, s, &r); err != nil {
 			return err
@@ -165,7 +178,7 @@ func (o *recoverOptions) recover(ctx context.Context, c server.Config, in io.Rea
 	}
 	earlier := s.Lineage.WithWorkOf(s.State).FindTentative()
 	next := server.NewSuccessor(c, s.State)
-	next.Removed = later.removals
+	next.Removed = later.plan.Removed
 	next.StopsPredecessor = true
 	created, err := s.CreateSuccessor(next)
 	if err != nil {

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"github.com/rondohq/rondo/cluster/recovery"
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/removal"
 	"github.com/rondohq/rondo/cmd/rondo/server"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
@@ -28,9 +30,14 @@ For a location, the newest readable backup is used. If the location has backups 
 several clusters, the command asks which one you mean; see --cluster.
 
 Contacts erased and tokens revoked since the backup are removed again, and agents
-who were deleted or suspended return suspended. Outgoing requests are paused until "rondo resume",
-because the old cluster may already have sent them. Backups are on hold until then
-too, so that a rehearsal writes nothing to the backup location.
+who were deleted or suspended return suspended. To undo a mistaken deletion, keep the
+agent when the command asks, or with --keep-agents. The command also asks about
+removals that a copy of the cluster may have made. Without a terminal, it ends their
+access, keeps their contacts, and prints the commands that erase them.
+
+Outgoing requests are paused until "rondo resume", because the old cluster may
+already have sent them. Backups are on hold until then too, so that a rehearsal
+writes nothing to the backup location.
 
 The new cluster has a new id, rejects nodes of the old cluster, and repeats no
 event id. It never affects the old cluster, unless you restore on one of its members
@@ -43,6 +50,7 @@ type restoreOptions struct {
 	config          string
 	list            bool
 	withoutRemovals bool
+	keepAgents      []string // nil: ask
 	replace         bool
 	othersStopped   bool
 }
@@ -66,6 +74,7 @@ func RestoreCommand() *cobra.Command {
 	f.BoolVar(&o.list, "list", false, "list the available backups and exit")
 	f.StringVar(&o.identity, "identity", "", "age identity file for encrypted backups")
 	f.BoolVar(&o.withoutRemovals, "without-removals", false, "do not repeat the removals made since the backup; for an unreadable list")
+	f.StringSliceVar(&o.keepAgents, "keep-agents", nil, "ids of deleted or suspended agents who stay as they are in the backup")
 	f.BoolVar(&o.replace, "replace", false, "replace the existing state in the data directory, keeping a copy of it")
 	f.BoolVar(&o.othersStopped, "old-nodes-are-off", false, "confirm that the old cluster is given up; never use this in a rehearsal")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -78,7 +87,7 @@ func RestoreCommand() *cobra.Command {
 			o.from = args[0]
 		}
 		if cli.IsInteractive() {
-			o.input = cmd.InOrStdin()
+			o.input = bufio.NewReader(cmd.InOrStdin())
 		}
 		if err := o.open(config); err != nil {
 			return err
@@ -97,7 +106,7 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 	if err := o.checkDataDirReplaceable(c.DataDir); err != nil {
 		return err
 	}
-	replaced := readReplacedData(c.DataDir) // first, so that only one state is in memory
+	replaced := readReplacedRemovals(c.DataDir) // first, so that only one state is in memory
 	loaded, err := o.read(ctx, progress)
 	if err != nil {
 		return err
@@ -113,10 +122,18 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 	if err != nil {
 		return err
 	}
+	if !o.withoutRemovals {
+		answer := askAboutDoubtfulRemovals(later.decision, o.input, progress)
+		keep, err := o.chooseKeptAgents(s, later.decision.Plan(answer, nil).Removed.Agents, progress)
+		if err != nil {
+			return err
+		}
+		later.plan = later.decision.Plan(answer, keep)
+	}
 	from, conversations := s.NowMs, s.Conversations.Len()
 	notes := server.AdaptRestoredState(c, s)
 	next := server.NewSuccessor(c, s)
-	next.Removed = later.removals
+	next.Removed = later.plan.Removed
 	next.SkipsRemovals = o.withoutRemovals
 	next.FromBackup = true
 	next.StopsPredecessor = o.othersStopped
@@ -159,7 +176,7 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 
 // readLaterChanges reads the backup's own location, whose list of removals is required, and those
 // configured destinations that belong to the same cluster.
-func (o *restoreOptions) readLaterChanges(ctx context.Context, c server.Config, s *store.State, data replacedData) (laterChanges, error) {
+func (o *restoreOptions) readLaterChanges(ctx context.Context, c server.Config, s *store.State, replaced removal.List) (laterChanges, error) {
 	contents := slices.DeleteFunc(readConfiguredDestinations(ctx, c), func(d destinationContent) bool {
 		return d.err == nil && !d.hasBackupOf(s.ClusterID)
 	})
@@ -175,7 +192,10 @@ func (o *restoreOptions) readLaterChanges(ctx context.Context, c server.Config, 
 		}
 		contents = append(contents, own)
 	}
-	later := findLaterChanges(s, append(contents, data.contentFor(s.ClusterID)))
+	later := findLaterChanges(s, contents, removal.Evidence{Replaced: replaced, IsRollback: o.othersStopped})
+	if slices.Contains(o.unreadable, later.newerBackup.Name) {
+		later.newerBackup.Name = ""
+	}
 	if o.withoutRemovals {
 		return laterChanges{newerBackup: later.newerBackup}, nil
 	}

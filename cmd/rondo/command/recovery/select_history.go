@@ -1,36 +1,65 @@
 package recovery
 
 import (
-	"bufio"
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/rondohq/rondo/cluster/backup"
 )
 
-// selectHistory returns the backups of the history that the operator means. After a machine was reverted, the
-// newest backup lacks changes that an earlier one has. list is of one cluster, and sorted oldest first.
+// maxDivergedChoices limits the question. A cluster and its clone mark each other's backups, so either may have the last one.
+const maxDivergedChoices = 6
+
+// selectHistory returns the backups of the history that the operator means. After a machine was reverted or
+// cloned, the newest backup lacks changes that an earlier one has. list is of one cluster, and sorted oldest first.
 func (s *backupSource) selectHistory(list []backup.Entry, prompt io.Writer) ([]backup.Entry, error) {
-	current, diverged := backup.SplitDiverged(list)
-	if len(diverged) == 0 {
+	choices := listHistoryChoices(list)
+	if len(choices) < 2 {
 		return list, nil
 	}
-	before, after := diverged[len(diverged)-1], current[len(current)-1]
-	overview := fmt.Sprintf("%s has backups that diverged when a machine was reverted. Each has changes that the other lacks:\n"+
-		"  1  before the revert  %s  %s\n"+
-		"  2  after the revert   %s  %s\n",
-		s.location, formatTimestamp(before.Time.UnixMilli()), before.Name, formatTimestamp(after.Time.UnixMilli()), after.Name)
+	var overview strings.Builder
+	fmt.Fprintf(&overview, "%s has backups of two histories, because a machine was reverted or a copy wrote there:\n", s.location)
+	for i, e := range choices {
+		note := ""
+		if e.Diverged {
+			note = "  (a running node lacked some of its changes)"
+		}
+		fmt.Fprintf(&overview, "  %d  %s  %s%s\n", i+1, formatTimestamp(e.Time.UnixMilli()), e.Name, note)
+	}
+	response := ""
 	if s.input != nil {
-		fmt.Fprint(prompt, overview, "Which do you want to restore? [1/2] ")
-		line, _ := bufio.NewReader(s.input).ReadString('\n') // EOF chooses none
-		switch strings.TrimSpace(line) {
-		case "1", before.Name:
-			return list[:slices.Index(list, before)+1], nil
-		case "2", after.Name:
-			return current, nil
+		fmt.Fprintf(prompt, "%sWhich do you want to restore? [1-%d] ", &overview, len(choices))
+		response = readResponse(s.input)
+	}
+	for i, e := range choices {
+		if response == strconv.Itoa(i+1) || response == e.Name {
+			return listFallbacks(list, e), nil
 		}
 	}
-	return nil, fmt.Errorf("%sChoose one with --backup NAME. Nothing was changed", overview)
+	return nil, fmt.Errorf("%sChoose one with --backup NAME. Nothing was changed", &overview)
+}
+
+// listHistoryChoices returns the newest backup of each history, oldest first.
+func listHistoryChoices(list []backup.Entry) []backup.Entry {
+	lastUnmarked := len(list) - 1
+	for lastUnmarked >= 0 && list[lastUnmarked].Diverged {
+		lastUnmarked--
+	}
+	if marked := list[lastUnmarked+1:]; len(marked) > 0 {
+		return slices.Concat(list[max(lastUnmarked, 0):lastUnmarked+1], marked[max(0, len(marked)-maxDivergedChoices):])
+	}
+	current, diverged := backup.SplitDiverged(list)
+	if len(diverged) == 0 {
+		return nil
+	}
+	return []backup.Entry{diverged[len(diverged)-1], current[len(current)-1]}
+}
+
+// listFallbacks returns the chosen backup, after the earlier ones that are not known to be of another history.
+func listFallbacks(list []backup.Entry, chosen backup.Entry) []backup.Entry {
+	earlier, _ := backup.SplitDiverged(list[:slices.Index(list, chosen)+1])
+	return slices.DeleteFunc(earlier, func(e backup.Entry) bool { return e.Diverged && e != chosen })
 }

@@ -30,3 +30,18 @@ func TestChoosingBetweenDivergedBackups(t *testing.T) {
 		}
 	}
 }
+
+func TestNewestBackupOfACloneIsNoDefault(t *testing.T) {
+	list := []backup.Entry{
+		{Name: "own", Index: 10, Time: time.Unix(100, 0)},
+		{Name: "clone", Index: 90, Time: time.Unix(200, 0), Diverged: true},
+	}
+	source := backupSource{location: new(backup.Destination)}
+	if _, err := source.selectHistory(list, io.Discard); err == nil || !strings.Contains(err.Error(), "--backup NAME") {
+		t.Errorf("without a terminal, got %v, want advice to choose", err)
+	}
+	source.input = strings.NewReader("1\n")
+	if got, err := source.selectHistory(list, io.Discard); err != nil || len(got) != 1 || got[0].Name != "own" {
+		t.Errorf("got %v and %v, want the first backup", got, err)
+	}
+}

@@ -29,6 +29,8 @@ type backupSource struct {
 	input io.Reader // the operator's input; nil without a terminal
 
 	location *backup.Destination // nil if from is a file outside a backup location
+
+	unreadable []string // the backups that read has skipped
 }
 
 // A loadedBackup is a backup that was read.
@@ -149,6 +151,7 @@ func (s *backupSource) read(ctx context.Context, progress io.Writer) (loadedBack
 		}
 		fmt.Fprintf(progress, "%v; trying the previous backup\n", err)
 		failures = append(failures, err)
+		s.unreadable = append(s.unreadable, e.Name)
 	}
 	if len(failures) == 0 {
 		return loadedBackup{}, noBackupsError(s.location)
@@ -201,7 +204,7 @@ func (s *backupSource) printBackups(ctx context.Context, out io.Writer) error {
 	}
 	for _, e := range list {
 		if e.Diverged {
-			fmt.Fprintf(w, "%s has diverged: it has changes that its cluster lost when a machine was reverted.\n", e.Name)
+			fmt.Fprintf(w, "%s has diverged: a machine was reverted or cloned, and a node lacks some of its changes.\n", e.Name)
 		}
 	}
 	return w.Flush()

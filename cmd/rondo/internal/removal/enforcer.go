@@ -4,6 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"math"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -23,9 +26,6 @@ import (
 const (
 	pollInterval      = time.Second
 	startPollInterval = 20 * time.Millisecond
-	startTimeout      = 2 * time.Second  // how long a silent destination delays readiness
-	readInterval      = 5 * time.Minute  // between reads of a destination
-	readTimeout       = 2 * time.Minute  // for one of them
 	retryInterval     = 30 * time.Second // after a failure, and for secrets whose grace period ends
 	noticeLifetime    = 24 * time.Hour
 )
@@ -37,17 +37,17 @@ type Node interface {
 	CaughtUp() bool
 }
 
-// An Enforcer proposes the removals that a running cluster lacks. Every node runs one, because a list may be local to it.
+// An Enforcer proposes the removals of the lists in the data directory: those of the data that the node has moved aside,
+// and those that an operator has approved.
 type Enforcer struct {
-	Node          Node
-	DataDir       string
-	Destinations  func() []*backup.Destination
-	IsStagingCopy func() bool
-	Logger        hclog.Logger
+	Node    Node
+	DataDir string
+	Logger  hclog.Logger
 
 	// Only Run uses these.
 	lineage   recovery.Lineage
-	sources   map[string]*source // by destination or directory
+	saved     map[string]List // by directory
+	approved  *Lacking
 	nextCheck time.Time
 
 	mu         sync.Mutex
@@ -57,29 +57,25 @@ type Enforcer struct {
 	failure    error
 }
 
-// A source is a place that may have a removal list.
-type source struct {
-	list     List
-	nextRead time.Time
-	reading  chan *List // nil unless a read is in progress; yields nil if it fails
-}
-
 // Run returns when ctx ends.
 func (e *Enforcer) Run(ctx context.Context) {
-	e.sources = map[string]*source{}
+	e.saved = map[string]List{}
 	began := time.Now()
 	for ctx.Err() == nil {
 		readErr := e.readDataDirectory()
-		isReading := e.readDestinations(ctx)
 		isCaughtUp := e.Node.CaughtUp()
 		if isCaughtUp && !time.Now().Before(e.nextCheck) {
 			e.nextCheck = time.Now().Add(retryInterval)
 			applied, err := e.applyMissing(ctx)
+			isComplete := err == nil && !e.nextCheck.IsZero()
+			if isComplete && e.approved != nil {
+				e.approved = nil
+				err = removeFile(filepath.Join(e.DataDir, approvedFile))
+			}
 			e.recordResult(applied, errors.Join(readErr, err))
 		}
-		hasRead := !isReading || time.Since(began) > startTimeout
 		e.mu.Lock()
-		e.hasStarted = e.hasStarted || hasRead && (isCaughtUp || len(e.sources) == 0)
+		e.hasStarted = e.hasStarted || isCaughtUp || len(e.saved) == 0 && e.approved == nil
 		e.mu.Unlock()
 		pause := pollInterval
 		if e.IsStarting() && time.Since(began) < retryInterval {
@@ -99,79 +95,44 @@ func (e *Enforcer) readDataDirectory() error {
 		return err
 	}
 	if !slices.Equal(lineage.RelatedClusters(), e.lineage.RelatedClusters()) {
-		e.sources = map[string]*source{} // the cluster that this one has met may have written to a destination
+		e.nextCheck = time.Time{}
 	}
 	e.lineage = lineage
 	kept, failures := storage.KeptDirectories(e.DataDir)
 	for _, dir := range kept {
-		if e.sources[dir] != nil {
+		if _, isRead := e.saved[dir]; isRead {
 			continue
 		}
-		list, found, err := readSavedList(dir)
+		var list List
+		found, err := readJSON(filepath.Join(dir, savedListFile), &list)
 		failures = errors.Join(failures, err)
 		if found {
-			e.sources[dir], e.nextCheck = &source{list: list}, time.Time{}
+			e.saved[dir], e.nextCheck = list, time.Time{}
 		}
 	}
-	return failures
-}
-
-// readDestinations reads in the background, because a network file system can hang.
-func (e *Enforcer) readDestinations(ctx context.Context) (isReading bool) {
-	for _, destination := range e.Destinations() {
-		from := e.sources[destination.String()]
-		if from == nil {
-			from = &source{}
-			e.sources[destination.String()] = from
-		}
-		select {
-		case list := <-from.reading:
-			from.reading, from.nextRead = nil, time.Now().Add(retryInterval)
-			if list != nil {
-				from.list, from.nextRead = *list, time.Now().Add(readInterval)
-				e.nextCheck = time.Time{}
-			}
-		default:
-		}
-		if from.reading == nil && !time.Now().Before(from.nextRead) {
-			from.reading = make(chan *List, 1)
-			go readDestination(ctx, destination, from.reading)
-		}
-		isReading = isReading || from.reading != nil
+	var approved Lacking
+	found, err := readJSON(filepath.Join(e.DataDir, approvedFile), &approved)
+	if found && (e.approved == nil || !slices.Equal(e.approved.Commands, approved.Commands)) {
+		e.approved, e.nextCheck = &approved, time.Time{}
 	}
-	return isReading
+	return errors.Join(failures, err)
 }
 
-func readDestination(ctx context.Context, destination *backup.Destination, result chan<- *List) {
-	defer close(result)
-	ctx, cancel := context.WithTimeout(ctx, readTimeout)
-	defer cancel()
-	if list, err := destination.ReadRemovals(ctx); err == nil { // the backup scheduler reports an unreadable list
-		result <- &list
-	}
-}
-
-// listApplicable returns the entries of this cluster and its relatives. Nobody watches, and an erasure is final, so an
-// entry of unknown origin is left to a restore.
+// listApplicable leaves out the data of a cluster that is no relative, because the machine may have been a copy before it joined.
 func (e *Enforcer) listApplicable(clusterID string) List {
-	var lists []List
-	for _, from := range e.sources {
-		lists = append(lists, from.list)
-	}
-	related, skippedUntilMs, isStaging := e.lineage.RelatedClusters(), e.lineage.SkipsRemovalsUntilMs(), e.IsStagingCopy()
-	all := backup.MergeRemovals(lists...)
-	all.Tokens = slices.DeleteFunc(all.Tokens, func(t backup.RevokedSecrets) bool { return t.Expired }) // it may have been extended here
-	// Only the restore knew whether the cluster that it overwrote had reinstated an agent.
+	related, skippedUntilMs := e.lineage.RelatedClusters(), e.lineage.SkipsRemovalsUntilMs()
+	all := withoutExpiries(backup.MergeRemovals(slices.Collect(maps.Values(e.saved))...), math.MaxInt64)
+	// Only the restore knew whether the cluster that it overwrote had reinstated an agent, and 0.19.0 did not record that.
 	decidedMs := e.lineage.LastOverwriteMs()
-	all.Agents = slices.DeleteFunc(all.Agents, func(a backup.AgentAccess) bool {
-		return a.Cluster != clusterID && a.Time.UnixMilli() <= decidedMs
+	all.Agents = slices.DeleteFunc(all.Agents, func(a backup.AgentAccess) bool { return a.Time.UnixMilli() <= decidedMs })
+	all = all.Filter(func(origin backup.Origin, at time.Time) bool {
+		isRelative := origin.Cluster != clusterID && slices.Contains(related, origin.Cluster)
+		return isRelative && at.UnixMilli() > skippedUntilMs
 	})
-	return all.Filter(func(origin backup.Origin, at time.Time) bool {
-		if origin.Cluster == "" || origin.Staging && !isStaging { // a cloned machine has this cluster's id
-			return false
-		}
-		return origin.Cluster == clusterID || slices.Contains(related, origin.Cluster) && at.UnixMilli() > skippedUntilMs
-	})
+	if e.approved != nil && e.approved.Cluster == clusterID {
+		return backup.MergeRemovals(all, e.approved.List)
+	}
+	return all
 }
 
 func (e *Enforcer) applyMissing(ctx context.Context) (applied []fsm.Command, failure error) {
@@ -179,8 +140,7 @@ func (e *Enforcer) applyMissing(ctx context.Context) (applied []fsm.Command, fai
 	if e.lineage.ReplacementOf(s.ClusterID) != nil { // a replaced cluster accepts no writes
 		return nil, nil
 	}
-	missing := FindMissing(s, e.listApplicable(s.ClusterID))
-	for _, command := range fsm.RemovalCommands(s, missing, e.Node.ClusterTime().UnixMilli()) {
+	for _, command := range listCommands(s, e.listApplicable(s.ClusterID), e.Node.ClusterTime().UnixMilli()) {
 		key := store.IdempotencyKey{Source: store.KeyGenerated, Text: uuid.NewString()}
 		rejection, err := leaderloop.Commit(ctx, e.Node, fsm.NewRemovalItem(s, command, key))
 		if err != nil {
@@ -211,7 +171,7 @@ func (e *Enforcer) recordResult(applied []fsm.Command, failure error) {
 	if len(applied) == 0 {
 		return
 	}
-	e.Logger.Warn("repeated the removals that this cluster had lost", "detail", strings.Join(Describe(applied), " "))
+	e.Logger.Warn("repeated the removals that this cluster had lost", "detail", strings.Join(describeApplied(applied), " "))
 	for _, command := range applied {
 		if _, isErasure := command.(fsm.EraseContact); isErasure {
 			command = fsm.EraseContact{} // its id can be an address
@@ -233,7 +193,7 @@ func (e *Enforcer) ListNotices(nodeID string) (notices []string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if len(e.applied) > 0 {
-		detail := strings.Join(Describe(e.applied), " ")
+		detail := strings.Join(describeApplied(e.applied), " ")
 		notices = append(notices, fmt.Sprintf("Node %s has repeated removals that this cluster had lost. %s", nodeID, detail))
 	}
 	if e.failure != nil {

@@ -1,8 +1,11 @@
 // Package removal keeps what was removed from returning when a cluster goes back in time.
 //
 // Erasures, revocations and suspensions are recorded in removal lists, which are stored with the backups and with the
-// data that a node has moved aside. FindMissing compares such a list with a state. A restore or recovery applies the
-// result before the node starts. After a rejoin, a reversal or the revert of a machine, an Enforcer does.
+// data that a node has moved aside. FindMissing compares such a list with a state. A restore or recovery applies what
+// Decide selects, before the node starts. After a rejoin or a reversal, an Enforcer applies the list that was moved aside.
+//
+// Invariant: a running cluster applies nothing from a backup destination unless an operator approves it, because it cannot
+// tell its own lost history from a clone's. A Monitor only reports what the cluster lacks.
 //
 // Invariant: an entry removes only the contact, secret or grant of access that its own history knew. Applying a list
 // again, at any later time, therefore undoes no later decision.
@@ -16,11 +19,10 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/rondohq/rondo/cluster/atomicfile"
 	"github.com/rondohq/rondo/cluster/backup"
-	"github.com/rondohq/rondo/cluster/storage"
+	"github.com/rondohq/rondo/cluster/recovery"
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 )
@@ -33,7 +35,8 @@ func FindMissing(s *store.State, list List) fsm.Removed {
 	removed := fsm.Removed{Agents: list.AgentsToSuspend(s)}
 	for _, c := range list.Contacts {
 		row, found := fsm.FindErasedContact(s, store.ContactID(c.ID))
-		if found && (c.Created.IsZero() || c.Created.UnixMilli() == row.CreatedMs) {
+		mayBeSame := c.Created.IsZero() && row.CreatedMs <= c.Time.UnixMilli() // 0.18.0 lists no creation time
+		if found && (mayBeSame || c.Created.UnixMilli() == row.CreatedMs) {
 			removed.Contacts = append(removed.Contacts, store.ContactID(c.ID))
 		}
 	}
@@ -49,79 +52,31 @@ func FindMissing(s *store.State, list List) fsm.Removed {
 	return removed
 }
 
-// Describe returns a sentence for each kind of command among fsm.RemovalCommands. It names no contact, because an id
-// can be an address.
-func Describe(commands []fsm.Command) (sentences []string) {
-	var agents, tokens []string
-	contacts := 0
-	for _, command := range commands {
-		switch c := command.(type) {
-		case fsm.PutAgent:
-			agents = append(agents, string(c.ID))
-		case fsm.DeleteToken:
-			tokens = append(tokens, string(c.ID))
-		case fsm.ExchangeToken:
-			tokens = append(tokens, "a secret of "+string(c.ID))
-		case fsm.EraseContact:
-			contacts++
-		}
-	}
-	if contacts > 0 {
-		sentences = append(sentences, fmt.Sprintf("Contacts erased: %d.", contacts))
-	}
-	if len(tokens) > 0 {
-		sentences = append(sentences, "Tokens revoked: "+joinNames(tokens)+".")
-	}
-	if len(agents) > 0 {
-		sentences = append(sentences, "Agents suspended: "+joinNames(agents)+".", howToReinstate)
-	}
-	return sentences
+func listCommands(s *store.State, list List, nowMs int64) []fsm.Command {
+	return fsm.RemovalCommands(s, FindMissing(s, list), nowMs)
 }
 
-// DescribeLostGrants says what the operator must repeat. Going back only takes access away, so it loses a
-// reinstatement and a token's new secret.
-func DescribeLostGrants(s *store.State, list List, nowMs int64) (sentences []string) {
-	latest := map[string]backup.AgentAccess{}
-	for _, a := range list.Agents {
-		if a.Time.After(latest[a.ID].Time) {
-			latest[a.ID] = a
-		}
-	}
-	var agents, tokens []string
-	for agent := range s.Agents.AscendByID("") {
-		if a := latest[string(agent.ID)]; agent.Suspended && !a.Removed && a.Time.UnixMilli() > s.NowMs {
-			agents = append(agents, a.ID)
-		}
-	}
-	for token := range s.Tokens.Active() {
-		ends := slices.DeleteFunc(slices.Clone(list.Tokens), func(t backup.RevokedSecrets) bool {
-			return t.Token != string(token.ID) || len(token.Secrets) == 0 || !t.Covers(token.Secrets[len(token.Secrets)-1])
-		})
-		hasEnded := slices.ContainsFunc(ends, func(t backup.RevokedSecrets) bool { return t.Time.UnixMilli() <= nowMs })
-		if len(ends) > 0 && !hasEnded {
-			tokens = append(tokens, string(token.ID))
-		}
-	}
-	if len(agents) > 0 {
-		sentences = append(sentences, "Agents whose reinstatement is lost: "+joinNames(agents)+". "+howToReinstate)
-	}
-	if len(tokens) > 0 {
-		sentences = append(sentences, "Tokens whose new secret is lost: "+joinNames(tokens)+
-			". Before the old secret's grace period ends, run: sudo rondo token rotate ID")
-	}
-	return sentences
+func withoutReinstatements(list List) List {
+	list.Agents = slices.DeleteFunc(slices.Clone(list.Agents), func(a backup.AgentAccess) bool { return !a.Removed })
+	return list
 }
 
-const howToReinstate = "To reinstate an agent, run: sudo rondo agent set ID --suspended=false"
+// withoutExpiries drops the tokens that expired before a time. A history that still has such a token has extended it.
+func withoutExpiries(list List, beforeMs int64) List {
+	list.Tokens = slices.DeleteFunc(slices.Clone(list.Tokens), func(t backup.RevokedSecrets) bool {
+		return t.Expired && t.Time.UnixMilli() < beforeMs
+	})
+	return list
+}
 
-// maxNames keeps a node's status small.
-const maxNames = 50
-
-func joinNames(names []string) string {
-	if len(names) <= maxNames {
-		return strings.Join(names, ", ")
+// DescribeWriter returns how a cluster describes itself in a list. A rollback without removals names no
+// relatives, so that no later restore repeats their removals unasked.
+func DescribeWriter(clusterID string, lineage recovery.Lineage) backup.ListWriter {
+	writer := backup.ListWriter{Origin: backup.Origin{Cluster: clusterID}}
+	if lineage.SkipsRemovalsUntilMs() == 0 {
+		writer.Related = lineage.RelatedClusters()
 	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:maxNames], ", "), len(names)-maxNames)
+	return writer
 }
 
 // savedListFile is the removal list of a state that was moved aside. The sites may share no backup destination.
@@ -129,35 +84,35 @@ const savedListFile = "removed.json"
 
 // SaveList stores the removals of s in the directory to which s was moved.
 func SaveList(dir string, s *store.State) error {
-	text, err := json.Marshal(backup.ListRemovals(s))
-	if err != nil {
-		return fmt.Errorf("encode %s: %w", savedListFile, err)
-	}
-	return atomicfile.WriteFile(filepath.Join(dir, savedListFile), text, 0o600)
+	return writeJSON(filepath.Join(dir, savedListFile), backup.ListRemovals(s), 0o600)
 }
 
-// ReadSavedReinstatements returns the reinstatements in the data that earlier rollbacks have moved aside. It skips
-// an unreadable list, whose agents then return suspended.
-func ReadSavedReinstatements(dataDir string) (agents []backup.AgentAccess) {
-	kept, _ := storage.KeptDirectories(dataDir)
-	for _, dir := range kept {
-		list, _, _ := readSavedList(dir)
-		agents = append(agents, slices.DeleteFunc(list.Agents, func(a backup.AgentAccess) bool { return a.Removed })...)
-	}
-	return agents
-}
-
-func readSavedList(dir string) (list List, found bool, err error) {
-	path := filepath.Join(dir, savedListFile)
+// readJSON leaves into as it is if there is no file.
+func readJSON(path string, into any) (found bool, err error) {
 	text, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return list, false, nil
+		return false, nil
 	}
 	if err == nil {
-		err = json.Unmarshal(text, &list)
+		err = json.Unmarshal(text, into)
 	}
 	if err != nil {
-		return list, false, fmt.Errorf("read %s: %w", path, err)
+		return false, fmt.Errorf("read %s: %w", path, err)
 	}
-	return list, true, nil
+	return true, nil
+}
+
+func writeJSON(path string, value any, mode fs.FileMode) error {
+	text, err := json.Marshal(value)
+	if err != nil {
+		return fmt.Errorf("encode %s: %w", path, err)
+	}
+	return atomicfile.WriteFile(path, text, mode)
+}
+
+func removeFile(path string) error {
+	if err := os.Remove(path); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
 }

@@ -1,0 +1,129 @@
+package recovery
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/removal"
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// readResponse returns "" at the end of the input. Several questions lose no input if in is a *bufio.Reader.
+func readResponse(in io.Reader) string {
+	line, _ := bufio.NewReader(in).ReadString('\n')
+	return strings.TrimSpace(line)
+}
+
+func isYes(response string) bool {
+	return strings.EqualFold(response, "y") || strings.EqualFold(response, "yes")
+}
+
+// askAboutDoubtfulRemovals returns the default if in is nil.
+func askAboutDoubtfulRemovals(decision removal.Decision, in io.Reader, prompt io.Writer) removal.Answer {
+	summary := decision.SummarizeDoubtful()
+	if summary == "" || in == nil {
+		return removal.EndAccessOnly
+	}
+	fmt.Fprintf(prompt, `
+These removals may be production's, or may come from a copy of it (%s).
+  1  Suspend the agents and revoke the tokens, but keep the contacts
+  2  They are production's: repeat them all, and erase the contacts
+  3  They are a copy's: repeat none
+`, summary)
+	answers := map[string]removal.Answer{"": removal.EndAccessOnly, "1": removal.EndAccessOnly, "2": removal.RepeatAll, "3": removal.RepeatNone}
+	for {
+		fmt.Fprint(prompt, "Choose 1, 2 or 3 [1]: ")
+		if answer, isValid := answers[readResponse(in)]; isValid {
+			return answer
+		}
+	}
+}
+
+// chooseKeptAgents names the agents whom the restore would suspend, and returns those to keep.
+func (o *restoreOptions) chooseKeptAgents(s *store.State, suspended []store.AgentID, prompt io.Writer) ([]store.AgentID, error) {
+	keep := parseAgentIDs(strings.Join(o.keepAgents, ","))
+	for _, id := range keep {
+		if agent, found := s.Agents.ByID(id); !found || agent.Suspended {
+			return nil, cli.UsageErrorf("--keep-agents: the backup has no agent %q with access. The agents to suspend are: %s. Nothing was changed",
+				id, joinAgentIDs(suspended))
+		}
+	}
+	suspended = slices.DeleteFunc(slices.Clone(suspended), func(id store.AgentID) bool { return slices.Contains(keep, id) })
+	if len(suspended) == 0 {
+		return keep, nil
+	}
+	fmt.Fprintf(prompt, "\nThese agents were deleted or suspended, so the restore suspends them and requeues their conversations: %s\n",
+		joinAgentIDs(suspended))
+	if o.input == nil || o.keepAgents != nil {
+		fmt.Fprint(prompt, "If a removal was a mistake, repeat this command with --replace --keep-agents ID before you start the node.\n\n")
+		return keep, nil
+	}
+	for {
+		fmt.Fprint(prompt, "If a removal was a mistake, type the ids of the agents to keep. To keep none, press Enter: ")
+		keep = parseAgentIDs(readResponse(o.input))
+		unknown := slices.IndexFunc(keep, func(id store.AgentID) bool { return !slices.Contains(suspended, id) })
+		if unknown < 0 {
+			return keep, nil
+		}
+		fmt.Fprintf(prompt, "%q is not among these agents.\n", keep[unknown])
+	}
+}
+
+func parseAgentIDs(text string) (ids []store.AgentID) {
+	for _, id := range strings.FieldsFunc(text, func(r rune) bool { return r == ',' || unicode.IsSpace(r) }) {
+		ids = append(ids, store.AgentID(id))
+	}
+	return ids
+}
+
+func joinAgentIDs(ids []store.AgentID) string {
+	if len(ids) == 0 {
+		return "none"
+	}
+	names := make([]string, len(ids))
+	for i, id := range ids {
+		names[i] = string(id)
+	}
+	return strings.Join(names, ", ")
+}
+
+// offerLackingRemovals is the last step of --confirm. Only a person at a terminal can approve the removals, because they
+// may be a clone's.
+func (o *recoverOptions) offerLackingRemovals(ctx context.Context, dataDir string, in io.Reader, out io.Writer) error {
+	lacking, err := removal.ReadLacking(dataDir)
+	if err != nil || len(lacking.Commands) == 0 {
+		return err
+	}
+	fmt.Fprintf(out, "\nThe backup destination lists removals that this cluster lacks (%s).\n", lacking.Summary)
+	isApproved := false
+	if !o.yes && o.canPrompt() {
+		fmt.Fprint(out, "Answer no if a copy may have made them, because an erasure cannot be undone. Repeat them here? [y/N] ")
+		isApproved = isYes(readResponse(in))
+	}
+	if !isApproved {
+		fmt.Fprintf(out, "None was repeated. If they are production's, run:\n  %s\n", strings.Join(lacking.Commands, "\n  "))
+		return nil
+	}
+	if err := lacking.Approve(dataDir); err != nil {
+		return fmt.Errorf("pass the removals to the node: %w", err)
+	}
+	if !isNodeRunning(ctx, dataDir) {
+		fmt.Fprintln(out, "The node repeats them when it starts.")
+		return nil
+	}
+	for end := time.Now().Add(decisionTimeout); removal.IsApprovalPending(dataDir); cli.Sleep(ctx, decisionPollPause) {
+		if ctx.Err() != nil || time.Now().After(end) {
+			return errors.New("the node has not repeated the removals yet, but keeps trying: run rondo cluster status to see why")
+		}
+	}
+	fmt.Fprintln(out, "The removals are repeated.")
+	return nil
+}

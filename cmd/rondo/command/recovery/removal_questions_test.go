@@ -1,0 +1,46 @@
+package recovery
+
+import (
+	"bufio"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+func TestChoosingKeptAgents(t *testing.T) {
+	s := store.NewState()
+	for i, id := range []store.AgentID{"ana", "ben", "cy"} {
+		s.Agents.Put(store.Agent{Handle: store.AgentHandle(i + 1), ID: id})
+	}
+	for name, c := range map[string]struct {
+		flag        []string
+		typed       *string // nil: no terminal
+		want        []store.AgentID
+		wantsOutput string
+	}{
+		"no terminal":   {wantsOutput: "ana, ben\nIf a removal was a mistake, repeat this command with --replace --keep-agents"},
+		"flag":          {flag: []string{"ana"}, typed: new("ben\n"), want: []store.AgentID{"ana"}, wantsOutput: "conversations: ben\n"},
+		"mistyped flag": {flag: []string{"anna"}, wantsOutput: `no agent "anna" with access. The agents to suspend are: ana, ben`},
+		"enter":         {typed: new("\n")},
+		"end of input":  {typed: new("")},
+		"both":          {typed: new(" ana, ben\n"), want: []store.AgentID{"ana", "ben"}},
+		"mistyped":      {typed: new("y\nben\n"), want: []store.AgentID{"ben"}, wantsOutput: `"y" is not among these agents`},
+	} {
+		o := restoreOptions{keepAgents: c.flag}
+		if c.typed != nil {
+			o.input = bufio.NewReader(strings.NewReader(*c.typed))
+		}
+		var output strings.Builder
+		got, err := o.chooseKeptAgents(s, []store.AgentID{"ana", "ben"}, &output)
+		fmt.Fprint(&output, err)
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+		if !strings.Contains(output.String(), c.wantsOutput) {
+			t.Errorf("%s: the output is %q, want %q", name, &output, c.wantsOutput)
+		}
+	}
+}

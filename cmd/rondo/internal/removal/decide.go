@@ -1,0 +1,187 @@
+package removal
+
+import (
+	"slices"
+	"time"
+
+	"github.com/rondohq/rondo/cluster/backup"
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// Evidence is all that a restore or recovery knows about removals. Invariant: it has no node setting.
+type Evidence struct {
+	Listed  List           // in the backup destinations
+	Backups []backup.Entry // in the same destinations
+
+	Replaced   List // in the data that a restore replaces; its only writer is the data directory's cluster
+	IsRollback bool // the operator has said that the replaced data is production's
+}
+
+// A Decision sorts the entries of some Evidence by how sure it is that production has made them.
+type Decision struct {
+	state *store.State
+	nowMs int64
+
+	certain  List
+	doubtful List // a copy may have made them, so the operator is asked
+	declined List // doubtful too, but the state's cluster has gone on without them, so they are only named
+
+	// ListedUntil is the time up to which the lists are complete. It is zero if there are none.
+	ListedUntil time.Time
+	// LacksAgents is set if only releases up to 0.18.0 have listed the cluster's removals.
+	LacksAgents bool
+}
+
+// Decide is the only rule for what a restore or recovery of s removes. An entry is certain if the replaced data has
+// it, or if it is from the cluster of s or a relative, and that cluster has marked no second history.
+func Decide(s *store.State, e Evidence, nowMs int64) Decision {
+	writers := List{Writers: slices.Concat(e.Listed.Writers, e.Replaced.Writers)}
+	relatives := writers.FindRelatives(s.ClusterID)
+	isRelative := func(w backup.ListWriter) bool { return slices.Contains(relatives, w.Cluster) }
+
+	// Data that nothing connects with the backups may be left from a rehearsal.
+	listed, replaced := e.Listed, e.Replaced
+	isConnected := slices.ContainsFunc(e.Replaced.Writers, func(w backup.ListWriter) bool {
+		return isRelative(w) || slices.ContainsFunc(e.Listed.Writers, func(other backup.ListWriter) bool { return other.Cluster == w.Cluster })
+	})
+	if !isConnected && !e.IsRollback {
+		listed, replaced = backup.MergeRemovals(listed, replaced), List{}
+	}
+	listed, replaced = adaptToState(listed, s), adaptToState(replaced, s)
+
+	// Entries of 0.18.0 name no cluster. Every cluster that writes a list also takes backups.
+	isShared := slices.ContainsFunc(e.Backups, func(b backup.Entry) bool { return !slices.ContainsFunc(relatives, b.IsOfCluster) })
+	isCertain := func(origin backup.Origin, _ time.Time) bool {
+		if origin.Cluster == "" && !isShared {
+			origin.Cluster = s.ClusterID
+		}
+		return slices.Contains(relatives, origin.Cluster) && !e.Listed.HasSecondHistory(origin.Cluster)
+	}
+	isDeclined := func(origin backup.Origin, at time.Time) bool {
+		wasReviewed := slices.ContainsFunc(e.Listed.Writers, func(w backup.ListWriter) bool {
+			return w.Cluster == origin.Cluster && !at.After(w.ReviewedUntil)
+		})
+		return at.UnixMilli() < s.NowMs && (wasReviewed || !slices.Contains(relatives, origin.Cluster))
+	}
+	others := withoutReinstatements(listed.Filter(func(origin backup.Origin, at time.Time) bool { return !isCertain(origin, at) }))
+	return Decision{
+		state:       s,
+		nowMs:       nowMs,
+		certain:     backup.MergeRemovals(replaced, listed.Filter(isCertain)),
+		doubtful:    others.Filter(func(origin backup.Origin, at time.Time) bool { return !isDeclined(origin, at) }),
+		declined:    others.Filter(isDeclined),
+		ListedUntil: findListedUntil(e.Listed, replaced, isRelative),
+		LacksAgents: replaced.UpToDate.IsZero() && !slices.ContainsFunc(e.Listed.Writers, isRelative),
+	}
+}
+
+// adaptToState lets a removal from after s end any access in s, also one that the removal's own history did not know.
+func adaptToState(list List, s *store.State) List {
+	list.Agents = slices.Clone(list.Agents)
+	for i, a := range list.Agents {
+		if a.Removed && a.Time.UnixMilli() > s.NowMs {
+			list.Agents[i].Granted = a.Time
+		}
+	}
+	return withoutExpiries(list, s.NowMs)
+}
+
+// findListedUntil does not count the writes of a copy, which may have outlived production's.
+func findListedUntil(listed, replaced List, isRelative func(backup.ListWriter) bool) time.Time {
+	times := []time.Time{replaced.UpToDate}
+	own := slices.DeleteFunc(slices.Clone(listed.Writers), func(w backup.ListWriter) bool { return !isRelative(w) })
+	for _, w := range own {
+		times = append(times, w.LastSeen)
+	}
+	if len(own) == len(listed.Writers) || len(own) == 0 {
+		times = append(times, listed.UpToDate)
+	}
+	return slices.MaxFunc(times, time.Time.Compare)
+}
+
+// An Answer says which of the doubtful removals to repeat.
+type Answer int
+
+// The answers. The default can be undone, and lets nobody in.
+const (
+	EndAccessOnly Answer = iota
+	RepeatAll
+	RepeatNone
+)
+
+// SummarizeDoubtful names the doubtful removals that would change the state, or returns "".
+func (d Decision) SummarizeDoubtful() string {
+	return summarize(d.listCommandsBeyond(d.certain, d.doubtful), nil)
+}
+
+// listCommandsBeyond returns the commands that more adds to those of applied.
+func (d Decision) listCommandsBeyond(applied, more List) []fsm.Command {
+	isApplied := map[string]bool{}
+	for _, command := range listCommands(d.state, applied, d.nowMs) {
+		isApplied[formatCommand(command)] = true
+	}
+	all := listCommands(d.state, backup.MergeRemovals(applied, more), d.nowMs)
+	return slices.DeleteFunc(all, func(command fsm.Command) bool { return isApplied[formatCommand(command)] })
+}
+
+// A Plan is what a restore or recovery removes, and what it tells the operator.
+type Plan struct {
+	Removed     fsm.Removed
+	Description []string // sentences that name the tokens and agents
+	Doubtful    string   // names the doubtful removals among Removed, or is ""
+	Skipped     string   // names the removals that are not repeated, or is ""
+	Commands    []string // repeat those
+}
+
+// Plan applies the operator's answer, and does not suspend the agents in keep.
+func (d Decision) Plan(answer Answer, keep []store.AgentID) Plan {
+	chosen := d.doubtful
+	switch answer {
+	case EndAccessOnly:
+		chosen.Contacts = nil
+	case RepeatNone:
+		chosen = List{}
+	case RepeatAll:
+	}
+	applied := backup.MergeRemovals(d.certain, chosen)
+	removed := FindMissing(d.state, applied)
+	removed.Agents = slices.DeleteFunc(removed.Agents, func(id store.AgentID) bool { return slices.Contains(keep, id) })
+	removed.Kept = d.listKeptAgents(removed.Agents)
+
+	description := describeApplied(fsm.RemovalCommands(d.state, fsm.Removed{Tokens: removed.Tokens, Agents: removed.Agents}, d.nowMs))
+	var kept []store.AgentID
+	for _, agent := range removed.Kept {
+		kept = append(kept, agent.ID)
+	}
+	if len(kept) > 0 {
+		description = append(description, "Agents who were removed, but were reinstated or kept: "+joinNames(kept)+".")
+	}
+	isKept := func(command fsm.Command) bool {
+		suspension, isSuspension := command.(fsm.PutAgent)
+		return isSuspension && slices.Contains(keep, suspension.ID)
+	}
+	skipped := slices.DeleteFunc(d.listCommandsBeyond(applied, backup.MergeRemovals(d.doubtful, d.declined)), isKept)
+	return Plan{
+		Removed:     removed,
+		Description: append(description, describeLostGrants(d.state, applied, d.nowMs)...),
+		Doubtful:    summarize(slices.DeleteFunc(d.listCommandsBeyond(d.certain, chosen), isKept), nil),
+		Skipped:     summarize(skipped, nil),
+		Commands:    formatCommands(skipped),
+	}
+}
+
+// listKeptAgents returns the agents who have a removal, and are not among those to suspend.
+func (d Decision) listKeptAgents(suspended []store.AgentID) (kept []fsm.KeptAgent) {
+	removals := withoutReinstatements(List{Agents: slices.Concat(d.certain.Agents, d.doubtful.Agents)})
+	latestMs := map[store.AgentID]int64{}
+	for _, a := range removals.Agents {
+		latestMs[store.AgentID(a.ID)] = max(latestMs[store.AgentID(a.ID)], a.Time.UnixMilli())
+	}
+	for _, id := range removals.AgentsToSuspend(d.state) {
+		if !slices.Contains(suspended, id) {
+			kept = append(kept, fsm.KeptAgent{ID: id, GrantedMs: latestMs[id] + 1})
+		}
+	}
+	return kept
+}

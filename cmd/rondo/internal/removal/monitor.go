@@ -1,0 +1,149 @@
+package removal
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/rondohq/rondo/cluster/backup"
+	"github.com/rondohq/rondo/cluster/recovery"
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// A Monitor reports the removals that backup destinations list, and that a running cluster lacks. It changes no state.
+type Monitor struct {
+	Node    Node
+	DataDir string
+	Read    func(context.Context) (*store.State, error) // linearizable
+	Report  func(context.Context, recovery.NewerCopy)
+	Logger  hclog.Logger
+
+	mu      sync.Mutex
+	lacking map[string]List // by destination
+	saved   *Lacking        // nil until the file has been written or removed
+	notice  string          // names what the cluster lacks of its relatives
+}
+
+var errNotCaughtUp = errors.New("the node has not caught up")
+
+// CompareRemovals implements backup.RemovalComparer.
+func (m *Monitor) CompareRemovals(ctx context.Context, p *backup.Destination, list List) (isSecondHistory bool, err error) {
+	if !m.Node.CaughtUp() {
+		return false, errNotCaughtUp
+	}
+	s, nowMs := m.Node.Latest(), m.Node.ClusterTime().UnixMilli()
+	lineage, _ := recovery.ReadLineage(m.DataDir) // the Enforcer reports an unreadable one
+	relatives := DescribeWriter(s.ClusterID, lineage).Related
+	relevant := withoutExpiries(list, math.MaxInt64).Filter(func(origin backup.Origin, _ time.Time) bool {
+		return origin.Cluster == s.ClusterID || slices.Contains(relatives, origin.Cluster) && !list.HasSecondHistory(origin.Cluster)
+	})
+	lacking := selectLacking(s, relevant, nowMs)
+	if !findLatestTime(lacking).IsZero() {
+		if s, err = m.Read(ctx); err != nil { // this node may only be lagging
+			return false, err
+		}
+		lacking = selectLacking(s, lacking, nowMs)
+	}
+	m.mu.Lock()
+	if m.lacking == nil {
+		m.lacking = map[string]List{}
+	}
+	m.lacking[p.String()] = lacking
+	m.mu.Unlock()
+	m.Refresh()
+
+	own := lacking.Filter(func(origin backup.Origin, _ time.Time) bool { return origin.Cluster == s.ClusterID })
+	summary := summarize(listCommands(s, own, nowMs), listReinstated(s, own))
+	if summary != "" {
+		m.Report(ctx, recovery.NewerCopy{Removals: summary, Location: p.String(), TimeMs: findLatestTime(own).UnixMilli()})
+	}
+	return summary != "", nil
+}
+
+// listReinstated returns the agents whose reinstatement s lacks. A clone's could otherwise cancel a removal unnoticed.
+func listReinstated(s *store.State, list List) []store.AgentID {
+	stillRemoved := list.AgentsToSuspend(s)
+	removedOnce := withoutReinstatements(list).AgentsToSuspend(s)
+	reinstated := slices.DeleteFunc(removedOnce, func(id store.AgentID) bool { return slices.Contains(stillRemoved, id) })
+	return append(reinstated, list.AgentsToReinstate(s)...)
+}
+
+// selectLacking returns the entries that s lacks, and all entries about an agent for whom it lacks any.
+func selectLacking(s *store.State, list List, nowMs int64) (lacking List) {
+	agents := slices.Concat(list.AgentsToSuspend(s), listReinstated(s, list))
+	lacking.Agents = slices.DeleteFunc(slices.Clone(list.Agents), func(a backup.AgentAccess) bool {
+		return !slices.Contains(agents, store.AgentID(a.ID))
+	})
+	if len(listCommands(s, list, nowMs)) == 0 { // the usual case, which need not look at each entry
+		return lacking
+	}
+	lacking.Contacts = slices.DeleteFunc(slices.Clone(list.Contacts), func(c backup.ErasedContact) bool {
+		return len(listCommands(s, List{Contacts: []backup.ErasedContact{c}}, nowMs)) == 0
+	})
+	lacking.Tokens = slices.DeleteFunc(slices.Clone(list.Tokens), func(t backup.RevokedSecrets) bool {
+		return len(listCommands(s, List{Tokens: []backup.RevokedSecrets{t}}, nowMs)) == 0
+	})
+	return lacking
+}
+
+func findLatestTime(list List) (latest time.Time) {
+	list.Filter(func(_ backup.Origin, at time.Time) bool {
+		if at.After(latest) {
+			latest = at
+		}
+		return true
+	})
+	return latest
+}
+
+// Refresh updates the notice and the saved Lacking, because removals may have been repeated since the last comparison.
+func (m *Monitor) Refresh() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.lacking == nil {
+		return
+	}
+	s, nowMs := m.Node.Latest(), m.Node.ClusterTime().UnixMilli()
+	list := backup.MergeRemovals(slices.Collect(maps.Values(m.lacking))...)
+	ofRelatives := list.Filter(func(origin backup.Origin, _ time.Time) bool { return origin.Cluster != s.ClusterID })
+	m.notice = summarize(listCommands(s, ofRelatives, nowMs), nil)
+	if err := m.save(s, list, listCommands(s, list, nowMs)); err != nil {
+		m.Logger.Warn("failed to save the removals that this cluster lacks; will retry", "error", err)
+	}
+}
+
+func (m *Monitor) save(s *store.State, list List, commands []fsm.Command) (err error) {
+	lacking := Lacking{Cluster: s.ClusterID, List: list, Summary: summarize(commands, nil), Commands: formatCommands(commands)}
+	path := filepath.Join(m.DataDir, lackingFile)
+	switch {
+	case m.saved != nil && slices.Equal(m.saved.Commands, lacking.Commands):
+	case len(commands) == 0:
+		err = removeFile(path)
+	default:
+		err = writeJSON(path, lacking, 0o600)
+	}
+	if err == nil {
+		m.saved = &lacking
+	}
+	return err
+}
+
+// ListNotices returns what the cluster's status says about the removals of a related cluster, whose nodes may never rejoin.
+func (m *Monitor) ListNotices(nodeID string) []string {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.notice == "" {
+		return nil
+	}
+	return []string{fmt.Sprintf("The other side of a failover or rollback made removals that this cluster lacks (%s). "+
+		"To repeat them, rejoin one of its nodes, or run on %s: rondo recover --confirm --if-serving", m.notice, nodeID)}
+}
