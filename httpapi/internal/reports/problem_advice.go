@@ -10,7 +10,7 @@ import (
 
 // An advice tells an admin what customers experience, and what to do. {id} stands for the subject's id.
 type advice struct {
-	title  string // only for a node's problem, whose detail is too long for a subject
+	title  string // only for a problem whose detail is too long for a subject
 	en, de string
 }
 
@@ -50,8 +50,9 @@ const (
 
 var (
 	revertAdvice = advice{
-		en: "New customers are still accepted. If the machine was reverted, conversations are missing, and removed access works again.",
-		de: "Neue Kunden werden noch angenommen. Wurde der Server zurückgesetzt, fehlen Konversationen, und entzogene Zugänge gelten wieder.",
+		title: "A machine was reverted, or a copy writes to the backups",
+		en:    "New customers are still accepted. After a revert, conversations are missing, and removed access works again.",
+		de:    "Neue Kunden werden noch angenommen. Nach dem Zurücksetzen fehlen Konversationen, und entzogene Zugänge gelten wieder.",
 	}
 	timeAdvice = advice{
 		en: "Customers may be held although you are open, and no backups are taken while the cluster time is days behind.",

@@ -36,7 +36,13 @@ func (h *Handlers) findSurveyedProblems(c *rest.Request, a *rest.API, v *store.S
 	if survey == nil {
 		return append(problems, newProblem("cluster_unknown", problemSubject{Kind: "cluster"}))
 	}
-	problems = append(problems, describeDisruptions(operator.FindClusterDisruptions(v, by, survey.nodes))...)
+	for _, p := range describeDisruptions(operator.FindClusterDisruptions(v, by, survey.nodes)) {
+		if p.Code == "cluster_unhealthy" && slices.ContainsFunc(survey.statuses, reportsRevert) { // only a person can end it
+			p.Detail = p.describeWithCause()
+			p.disruption.Cause = ""
+		}
+		problems = append(problems, p)
+	}
 	return append(problems, findNodeProblems(survey.statuses, by)...)
 }
 
