@@ -70,7 +70,7 @@ type RevokedSecrets struct {
 // A TokenHistory says when a token can have got a secret. A secret of another time is from another history, in
 // which the token was rotated or its id reused.
 type TokenHistory struct {
-	UnknownUntilMs int64   `json:"unknown_until_ms"` // the time of the oldest retained event
+	UnknownUntilMs int64   `json:"unknown_until_ms"` // the time of the oldest retained event; 0 if none was deleted
 	ChangedMs      []int64 `json:"changed_ms"`
 }
 

@@ -116,7 +116,11 @@ func listUnknownRevocations(s *store.State, origin Origin, known ErasureAndRevoc
 	for _, t := range known.Tokens {
 		noted[t.key()] = t.Time
 	}
-	oldest, _ := store.First(s.Records.From(store.RecordID{}))
+	var unknownUntilMs int64 // with its whole history, a cluster knows no secret from before its founding
+	if s.Deleted.HasAny() {
+		oldest, _ := store.First(s.Records.From(store.RecordID{}))
+		unknownUntilMs = cmp.Or(oldest.TimeMs, s.NowMs)
+	}
 	changes := sync.OnceValue(func() map[store.TokenHandle][]int64 { return listTokenChanges(s) })
 	for row := range s.Tokens.All() {
 		for _, t := range listRevokedSecrets(row, s.NowMs) {
@@ -125,7 +129,7 @@ func listUnknownRevocations(s *store.State, origin Origin, known ErasureAndRevoc
 			if isNoted && (t.Revision != 0 || !t.Time.Before(at)) {
 				continue
 			}
-			t.History = &TokenHistory{UnknownUntilMs: cmp.Or(oldest.TimeMs, s.NowMs), ChangedMs: changes()[row.Handle]}
+			t.History = &TokenHistory{UnknownUntilMs: unknownUntilMs, ChangedMs: changes()[row.Handle]}
 			list = append(list, t)
 		}
 	}

@@ -48,6 +48,9 @@ func Decide(s *store.State, e Evidence, nowMs int64) Decision {
 	if !isConnected && !e.IsRollback {
 		listed, replaced = backup.MergeRemovals(listed, replaced), List{}
 	}
+	if !isConnected {
+		replaced.UpToDate = time.Time{} // it may be a new machine's, and then says nothing about production
+	}
 	listed, replaced = adaptToState(listed, s), adaptToState(replaced, s)
 
 	// Entries of 0.18.0 name no cluster. Every cluster that writes a list also takes backups.

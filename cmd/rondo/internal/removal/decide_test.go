@@ -81,6 +81,23 @@ func TestWhichRemovalsARestoreRepeats(t *testing.T) {
 	}
 }
 
+// rondo init gives every new machine a token with the same id.
+func TestDataOfANewMachineRemovesNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		saved, _ := newProduction(t)
+		fresh := history{t, store.NewState()}
+		fresh.state.ClusterID, fresh.state.FeatureLevel = "fresh", store.MaxFeatureLevel
+		fresh.apply(create, putToken("s2"))
+		for _, isRollback := range []bool{false, true} {
+			decision := saved.decide(Evidence{Replaced: fresh.listAsReplaced(), IsRollback: isRollback})
+			saved.restore("new", decision.Plan(RepeatAll, nil)).wantRemaining("on a new machine", "ana s1 kim")
+			if !decision.ListedUntil.IsZero() {
+				t.Errorf("the removals count as complete up to %s", decision.ListedUntil)
+			}
+		}
+	})
+}
+
 func TestReinstatementInACloneCancelsNoRemoval(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		original, destination := newProduction(t)
