@@ -22,8 +22,8 @@ func (o Origin) compare(other Origin) int {
 type ListWriter struct {
 	Origin
 	Related   []string  `json:"related,omitempty"` // the ids of the clusters on the other side of its failovers and rollbacks
-	FirstSeen time.Time `json:"first_seen"`        // only 0.19.0 reads it
-	LastSeen  time.Time `json:"last_seen"`         // the time of its latest write
+	FirstSeen time.Time `json:"first_seen"`
+	LastSeen  time.Time `json:"last_seen"` // the time of its latest write
 
 	// ReviewedUntil is the time of the latest removal that the cluster lacked, and on which an operator has decided.
 	ReviewedUntil time.Time `json:"reviewed_until,omitzero"`

@@ -39,7 +39,7 @@ func (o *recoverOptions) acceptLossIfReverted(ctx context.Context, c server.Conf
 	if err != nil {
 		return false, err
 	}
-	fmt.Fprintln(out, "The loss is accepted. The backups of the other history will expire.")
+	fmt.Fprintln(out, "The loss is accepted. If the other history has backups, they will expire.")
 	for _, kept := range copies {
 		if kept.Peer != "" && !kept.IsAccepted {
 			fmt.Fprintf(out, "Node %s stays stopped, and keeps its data. Replace it: /manual/operate#replace-a-node\n", kept.Peer)
@@ -69,7 +69,7 @@ func (o *recoverOptions) askToContinue(in io.Reader, out io.Writer) error {
 		return nil
 	}
 	fmt.Fprint(out, "Continue? [y/N] ")
-	if !isYes(readResponse(in)) {
+	if !readsYes(in) {
 		return errors.New("nothing was changed")
 	}
 	return nil

@@ -2,12 +2,14 @@ package recovery
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/rondohq/rondo/cluster/backup"
 	"github.com/rondohq/rondo/cluster/recovery"
+	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/internal/removal"
 	"github.com/rondohq/rondo/cmd/rondo/server"
@@ -91,14 +93,14 @@ func findLaterChanges(s *store.State, contents []destinationContent, evidence re
 }
 
 // readReplacedRemovals returns an empty list for an empty or damaged directory, on which a restore must work too.
-func readReplacedRemovals(dataDir string) removal.List {
+func readReplacedRemovals(dataDir string) (list removal.List, isInUse bool) {
 	s, err := recovery.Read(dataDir)
 	if err != nil {
-		return removal.List{}
+		return list, errors.Is(err, storage.ErrLocked)
 	}
-	list := backup.ListRemovals(s.State)
+	list = backup.ListRemovals(s.State)
 	list.Writers = []backup.ListWriter{removal.DescribeWriter(s.State.ClusterID, s.Lineage)}
-	return list
+	return list, false
 }
 
 // printLaterChanges names a newer backup, and the destinations that could not be read.
@@ -135,11 +137,17 @@ func (r *reportWriter) printRemovals(later laterChanges, changed fsm.RestoreSumm
 	if plan.Doubtful != "" {
 		r.printRow("warning", "these removals were repeated, but may come from a copy of this cluster (%s)", plan.Doubtful)
 	}
-	if plan.Skipped != "" {
-		r.printRow("warning", "these removals were NOT repeated, because they may come from a copy of this cluster (%s)", plan.Skipped)
-		r.printRow("", "If they are production's, run these commands once the node serves:")
+	r.printUnapplied(plan.Skipped, "they may come from a copy of this cluster")
+	r.printUnapplied(plan.Declined, "this cluster had gone on without them, so they are probably a copy's")
+}
+
+func (r *reportWriter) printUnapplied(removals removal.Unapplied, reason string) {
+	if len(removals.Commands) == 0 {
+		return
 	}
-	for _, command := range plan.Commands {
+	r.printRow("warning", "these removals were NOT repeated, because %s (%s)", reason, removals.Summary)
+	r.printRow("", "Once the node serves, run the commands for those that are production's:")
+	for _, command := range removals.Commands {
 		r.printRow("", "  %s", command)
 	}
 }

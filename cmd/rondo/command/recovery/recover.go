@@ -118,7 +118,7 @@ func RecoverCommand() *cobra.Command {
 		if err != nil {
 			return cli.UsageErrorf("configuration:\n%w", err)
 		}
-		in := bufio.NewReader(cmd.InOrStdin())
+		in := newTerminalInput(cmd.Context(), cmd.InOrStdin())
 		if o.chosenDecision() != "" {
 			if err := o.runDecision(cmd.Context(), config, in, cmd.OutOrStdout()); err != nil || !o.confirm {
 				return err
@@ -168,7 +168,9 @@ func (o *recoverOptions) recover(ctx context.Context, c server.Config, in io.Rea
 	}
 	answer := removal.EndAccessOnly
 	if !o.yes && o.canPrompt() {
-		answer = askAboutDoubtfulRemovals(later.decision, in, out)
+		if answer, err = askAboutDoubtfulRemovals(later.decision, in, out); err != nil {
+			return err
+		}
 	}
 	later.plan = later.decision.Plan(answer, nil)
 	if !o.yes { // the old cluster may have returned during the prompt

@@ -1,7 +1,6 @@
 package recovery
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -16,21 +15,11 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// readResponse returns "" at the end of the input. Several questions lose no input if in is a *bufio.Reader.
-func readResponse(in io.Reader) string {
-	line, _ := bufio.NewReader(in).ReadString('\n')
-	return strings.TrimSpace(line)
-}
-
-func isYes(response string) bool {
-	return strings.EqualFold(response, "y") || strings.EqualFold(response, "yes")
-}
-
 // askAboutDoubtfulRemovals returns the default if in is nil.
-func askAboutDoubtfulRemovals(decision removal.Decision, in io.Reader, prompt io.Writer) removal.Answer {
+func askAboutDoubtfulRemovals(decision removal.Decision, in io.Reader, prompt io.Writer) (removal.Answer, error) {
 	summary := decision.SummarizeDoubtful()
 	if summary == "" || in == nil {
-		return removal.EndAccessOnly
+		return removal.EndAccessOnly, nil
 	}
 	fmt.Fprintf(prompt, `
 These removals may be production's, or may come from a copy of it (%s).
@@ -38,13 +27,27 @@ These removals may be production's, or may come from a copy of it (%s).
   2  They are production's: repeat them all, and erase the contacts
   3  They are a copy's: repeat none
 `, summary)
-	answers := map[string]removal.Answer{"": removal.EndAccessOnly, "1": removal.EndAccessOnly, "2": removal.RepeatAll, "3": removal.RepeatNone}
 	for {
-		fmt.Fprint(prompt, "Choose 1, 2 or 3 [1]: ")
-		if answer, isValid := answers[readResponse(in)]; isValid {
-			return answer
+		fmt.Fprint(prompt, "Choose 1, 2 or 3, or cancel with Ctrl-C [1]: ")
+		switch response, err := readResponse(in); response {
+		case "", "1":
+			return removal.EndAccessOnly, err
+		case "2":
+			return removal.RepeatAll, nil
+		case "3":
+			return removal.RepeatNone, nil
 		}
 	}
+}
+
+// planRemovals asks the questions of a restore.
+func (o *restoreOptions) planRemovals(s *store.State, decision removal.Decision, prompt io.Writer) (removal.Plan, error) {
+	answer, err := askAboutDoubtfulRemovals(decision, o.input, prompt)
+	if err != nil {
+		return removal.Plan{}, err
+	}
+	keep, err := o.chooseKeptAgents(s, decision.Plan(answer, nil).Removed.Agents, prompt)
+	return decision.Plan(answer, keep), err
 }
 
 // chooseKeptAgents names the agents whom the restore would suspend, and returns those to keep.
@@ -68,7 +71,11 @@ func (o *restoreOptions) chooseKeptAgents(s *store.State, suspended []store.Agen
 	}
 	for {
 		fmt.Fprint(prompt, "If a removal was a mistake, type the ids of the agents to keep. To keep none, press Enter: ")
-		keep = parseAgentIDs(readResponse(o.input))
+		response, err := readResponse(o.input)
+		if err != nil {
+			return nil, err
+		}
+		keep = parseAgentIDs(response)
 		unknown := slices.IndexFunc(keep, func(id store.AgentID) bool { return !slices.Contains(suspended, id) })
 		if unknown < 0 {
 			return keep, nil
@@ -106,7 +113,7 @@ func (o *recoverOptions) offerLackingRemovals(ctx context.Context, dataDir strin
 	isApproved := false
 	if !o.yes && o.canPrompt() {
 		fmt.Fprint(out, "Answer no if a copy may have made them, because an erasure cannot be undone. Repeat them here? [y/N] ")
-		isApproved = isYes(readResponse(in))
+		isApproved = readsYes(in)
 	}
 	if !isApproved {
 		fmt.Fprintf(out, "None was repeated. If they are production's, run:\n  %s\n", strings.Join(lacking.Commands, "\n  "))

@@ -2,7 +2,10 @@ package recovery
 
 import (
 	"bufio"
+	"context"
+	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -25,7 +28,7 @@ func TestChoosingKeptAgents(t *testing.T) {
 		"flag":          {flag: []string{"ana"}, typed: new("ben\n"), want: []store.AgentID{"ana"}, wantsOutput: "conversations: ben\n"},
 		"mistyped flag": {flag: []string{"anna"}, wantsOutput: `no agent "anna" with access. The agents to suspend are: ana, ben`},
 		"enter":         {typed: new("\n")},
-		"end of input":  {typed: new("")},
+		"end of input":  {typed: new(""), wantsOutput: "cancelled; nothing was changed"},
 		"both":          {typed: new(" ana, ben\n"), want: []store.AgentID{"ana", "ben"}},
 		"mistyped":      {typed: new("y\nben\n"), want: []store.AgentID{"ben"}, wantsOutput: `"y" is not among these agents`},
 	} {
@@ -42,5 +45,15 @@ func TestChoosingKeptAgents(t *testing.T) {
 		if !strings.Contains(output.String(), c.wantsOutput) {
 			t.Errorf("%s: the output is %q, want %q", name, &output, c.wantsOutput)
 		}
+	}
+}
+
+func TestInterruptCancelsAQuestion(t *testing.T) {
+	silent, keyboard := io.Pipe()
+	defer keyboard.Close()
+	ctx, interrupt := context.WithCancel(t.Context())
+	interrupt()
+	if _, err := readResponse(newTerminalInput(ctx, silent)); !errors.Is(err, errCancelled) {
+		t.Errorf("got %v, want %v", err, errCancelled)
 	}
 }

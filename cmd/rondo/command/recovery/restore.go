@@ -1,7 +1,6 @@
 package recovery
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -87,7 +86,7 @@ func RestoreCommand() *cobra.Command {
 			o.from = args[0]
 		}
 		if cli.IsInteractive() {
-			o.input = bufio.NewReader(cmd.InOrStdin())
+			o.input = newTerminalInput(cmd.Context(), cmd.InOrStdin())
 		}
 		if err := o.open(config); err != nil {
 			return err
@@ -106,7 +105,7 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 	if err := o.checkDataDirReplaceable(c.DataDir); err != nil {
 		return err
 	}
-	replaced := readReplacedRemovals(c.DataDir) // first, so that only one state is in memory
+	replaced, isInUse := readReplacedRemovals(c.DataDir) // first, so that only one state is in memory
 	loaded, err := o.read(ctx, progress)
 	if err != nil {
 		return err
@@ -122,13 +121,13 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 	if err != nil {
 		return err
 	}
+	if isInUse {
+		return explainRunningNode(storage.ErrLocked, c.DataDir)
+	}
 	if !o.withoutRemovals {
-		answer := askAboutDoubtfulRemovals(later.decision, o.input, progress)
-		keep, err := o.chooseKeptAgents(s, later.decision.Plan(answer, nil).Removed.Agents, progress)
-		if err != nil {
+		if later.plan, err = o.planRemovals(s, later.decision, progress); err != nil {
 			return err
 		}
-		later.plan = later.decision.Plan(answer, keep)
 	}
 	from, conversations := s.NowMs, s.Conversations.Len()
 	notes := server.AdaptRestoredState(c, s)
@@ -176,7 +175,9 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 
 // readLaterChanges reads the backup's own location, whose list of removals is required, and those
 // configured destinations that belong to the same cluster.
-func (o *restoreOptions) readLaterChanges(ctx context.Context, c server.Config, s *store.State, replaced removal.List) (laterChanges, error) {
+func (o *restoreOptions) readLaterChanges(
+	ctx context.Context, c server.Config, s *store.State, replaced removal.List,
+) (laterChanges, error) {
 	contents := slices.DeleteFunc(readConfiguredDestinations(ctx, c), func(d destinationContent) bool {
 		return d.err == nil && !d.hasBackupOf(s.ClusterID)
 	})

@@ -32,7 +32,7 @@ func (s *backupSource) selectHistory(list []backup.Entry, prompt io.Writer) ([]b
 	response := ""
 	if s.input != nil {
 		fmt.Fprintf(prompt, "%sWhich do you want to restore? [1-%d] ", &overview, len(choices))
-		response = readResponse(s.input)
+		response, _ = readResponse(s.input) // cancelling chooses none
 	}
 	for i, e := range choices {
 		if response == strconv.Itoa(i+1) || response == e.Name {

@@ -134,8 +134,12 @@ func (c *company) step() {
 	case roll < 85:
 		saved, _ := c.chooseBackup(c.production.destination)
 		plan := saved.decide(readEvidence(c.t, c.production.destination)).Plan(EndAccessOnly, nil)
-		c.copies = append(c.copies, saved.restore(c.newName("s"), plan).newNode(c.production.destination))
-		c.backUp(c.copies[len(c.copies)-1])
+		staging := saved.restore(c.newName("s"), plan).newNode(c.production.destination)
+		if n != c.production { // it is a clone that was rolled back
+			staging.writer.Related = []string{saved.state.ClusterID}
+		}
+		c.copies = append(c.copies, staging)
+		c.backUp(staging)
 	case roll < 88:
 		c.image = c.production.Latest()
 		c.logf("an image is taken")
@@ -343,14 +347,15 @@ func (c *company) restoreProduction() {
 	c.production = saved.restore(c.newName("r"), plan).newNode(destination)
 	c.production.writer = writer
 	c.logf("%s is restored as %s; rollback: %t, answer: %d", name, c.production.state.ClusterID, evidence.IsRollback, answer)
-	if evidence.IsRollback {
+	isRelated := old.state.ClusterID == saved.state.ClusterID || slices.Contains(old.writer.Related, saved.state.ClusterID)
+	if evidence.IsRollback && isRelated {
 		for x, isRemoved := range c.removed {
 			if isRemoved && x.kind == "contact" && x.isIn(c.production.state) && hasErased(old.state, x) {
 				c.fatalf("%v is back, although the replaced data has its erasure", x)
 			}
 		}
 	}
-	c.wantRemovedOrNamed(strings.Join(slices.Concat(plan.Description, plan.Commands), "\n"))
+	c.wantRemovedOrNamed(strings.Join(slices.Concat(plan.Description, plan.Skipped.Commands, plan.Declined.Commands), "\n"))
 	c.backUp(c.production)
 }
 

@@ -36,22 +36,24 @@ type Decision struct {
 // Decide is the only rule for what a restore or recovery of s removes. An entry is certain if the replaced data has
 // it, or if it is from the cluster of s or a relative, and that cluster has marked no second history.
 func Decide(s *store.State, e Evidence, nowMs int64) Decision {
-	writers := List{Writers: slices.Concat(e.Listed.Writers, e.Replaced.Writers)}
-	relatives := writers.FindRelatives(s.ClusterID)
+	lastActive := findLastActivity(s, e)
+	relatives := findCredibleRelatives(s.ClusterID, e, lastActive)
 	isRelative := func(w backup.ListWriter) bool { return slices.Contains(relatives, w.Cluster) }
 
-	// Data that nothing connects with the backups may be left from a rehearsal.
-	listed, replaced := e.Listed, e.Replaced
+	// Another cluster's data may be left from a rehearsal or a staging copy.
 	isConnected := slices.ContainsFunc(e.Replaced.Writers, func(w backup.ListWriter) bool {
 		return isRelative(w) || slices.ContainsFunc(e.Listed.Writers, func(other backup.ListWriter) bool { return other.Cluster == w.Cluster })
 	})
-	if !isConnected && !e.IsRollback {
-		listed, replaced = backup.MergeRemovals(listed, replaced), List{}
+	isOfProduction := func(origin backup.Origin, at time.Time) bool {
+		hasTakenOver := (isConnected || e.IsRollback) && !at.Before(lastActive(s.ClusterID))
+		return hasTakenOver || slices.Contains(relatives, origin.Cluster)
 	}
+	replaced := adaptToState(e.Replaced.Filter(isOfProduction), s)
 	if !isConnected {
 		replaced.UpToDate = time.Time{} // it may be a new machine's, and then says nothing about production
 	}
-	listed, replaced = adaptToState(listed, s), adaptToState(replaced, s)
+	ofOtherData := e.Replaced.Filter(func(origin backup.Origin, at time.Time) bool { return !isOfProduction(origin, at) })
+	listed := adaptToState(backup.MergeRemovals(e.Listed, ofOtherData), s)
 
 	// Entries of 0.18.0 name no cluster. Every cluster that writes a list also takes backups.
 	isShared := slices.ContainsFunc(e.Backups, func(b backup.Entry) bool { return !slices.ContainsFunc(relatives, b.IsOfCluster) })
@@ -77,6 +79,35 @@ func Decide(s *store.State, e Evidence, nowMs int64) Decision {
 		ListedUntil: findListedUntil(e.Listed, replaced, isRelative),
 		LacksAgents: replaced.UpToDate.IsZero() && !slices.ContainsFunc(e.Listed.Writers, isRelative),
 	}
+}
+
+// findLastActivity returns a function for the latest second in which a cluster is known to have run.
+func findLastActivity(s *store.State, e Evidence) func(clusterID string) time.Time {
+	return func(clusterID string) time.Time {
+		times := []time.Time{{}}
+		if clusterID == s.ClusterID {
+			times = append(times, time.UnixMilli(s.NowMs))
+		}
+		if len(e.Replaced.Writers) > 0 && e.Replaced.Writers[0].Cluster == clusterID {
+			times = append(times, e.Replaced.UpToDate)
+		}
+		for _, b := range e.Backups {
+			if b.IsOfCluster(clusterID) {
+				times = append(times, b.Time)
+			}
+		}
+		return slices.MaxFunc(times, time.Time.Compare).Truncate(time.Second)
+	}
+}
+
+// findCredibleRelatives does not believe another cluster that names a predecessor which has kept running, because a
+// clone that was rolled back does so too. A wrong doubt costs only a question.
+func findCredibleRelatives(clusterID string, e Evidence, lastActive func(string) time.Time) []string {
+	credible := slices.DeleteFunc(slices.Clone(e.Listed.Writers), func(w backup.ListWriter) bool {
+		ranAlongside := func(id string) bool { return id != w.Cluster && lastActive(id).After(w.FirstSeen) }
+		return w.Cluster != clusterID && slices.ContainsFunc(w.Related, ranAlongside)
+	})
+	return List{Writers: slices.Concat(credible, e.Replaced.Writers)}.FindRelatives(clusterID)
 }
 
 // adaptToState lets a removal from after s end any access in s, also one that the removal's own history did not know.
@@ -133,8 +164,23 @@ type Plan struct {
 	Removed     fsm.Removed
 	Description []string // sentences that name the tokens and agents
 	Doubtful    string   // names the doubtful removals among Removed, or is ""
-	Skipped     string   // names the removals that are not repeated, or is ""
-	Commands    []string // repeat those
+
+	Skipped  Unapplied // doubtful removals that are not repeated
+	Declined Unapplied // those that the restored cluster had gone on without
+}
+
+// Unapplied describes removals for an operator. It is zero if there are none.
+type Unapplied struct {
+	Summary  string   `json:"summary"`
+	Commands []string `json:"commands"` // repeat the removals in a shell
+}
+
+func describeUnapplied(commands []fsm.Command) Unapplied {
+	unapplied := Unapplied{Summary: summarize(commands, nil)}
+	for _, command := range commands {
+		unapplied.Commands = append(unapplied.Commands, formatCommand(command))
+	}
+	return unapplied
 }
 
 // Plan applies the operator's answer, and does not suspend the agents in keep.
@@ -164,13 +210,14 @@ func (d Decision) Plan(answer Answer, keep []store.AgentID) Plan {
 		suspension, isSuspension := command.(fsm.PutAgent)
 		return isSuspension && slices.Contains(keep, suspension.ID)
 	}
-	skipped := slices.DeleteFunc(d.listCommandsBeyond(applied, backup.MergeRemovals(d.doubtful, d.declined)), isKept)
+	skipped := slices.DeleteFunc(d.listCommandsBeyond(applied, d.doubtful), isKept)
+	declined := slices.DeleteFunc(d.listCommandsBeyond(backup.MergeRemovals(applied, d.doubtful), d.declined), isKept)
 	return Plan{
 		Removed:     removed,
 		Description: append(description, describeLostGrants(d.state, applied, d.nowMs)...),
 		Doubtful:    summarize(slices.DeleteFunc(d.listCommandsBeyond(d.certain, chosen), isKept), nil),
-		Skipped:     summarize(skipped, nil),
-		Commands:    formatCommands(skipped),
+		Skipped:     describeUnapplied(skipped),
+		Declined:    describeUnapplied(declined),
 	}
 }
 

@@ -23,12 +23,14 @@ func TestWhichRemovalsARestoreRepeats(t *testing.T) {
 		related                          []string
 		isListed, isReplaced, isRollback bool
 		isMarked, isReviewed             bool
-		hasLaterBackup                   bool
+		hasLaterBackup, isKnown          bool   // isKnown: production names the other as its relative
 		want                             string // without a terminal
 	}{
 		"own cluster":                {clusterID: production, isListed: true, want: none},
 		"relative":                   {clusterID: "b", related: []string{production}, isListed: true, want: none},
-		"relative, before backup":    {clusterID: "b", related: []string{production}, isListed: true, hasLaterBackup: true, want: none},
+		"rolled-back clone":          {clusterID: "b", related: []string{production}, isListed: true, hasLaterBackup: true, want: all},
+		"staging machine takes over": {clusterID: "b", isReplaced: true, isRollback: true, hasLaterBackup: true, want: all},
+		"old site, before backup":    {clusterID: "b", isKnown: true, isListed: true, hasLaterBackup: true, want: none},
 		"new server or staging":      {clusterID: "b", isListed: true, want: onlyContact},
 		"staging, before backup":     {clusterID: "b", isListed: true, hasLaterBackup: true, want: all},
 		"clone or revert":            {clusterID: production, isListed: true, isMarked: true, want: onlyContact},
@@ -55,6 +57,9 @@ func TestWhichRemovalsARestoreRepeats(t *testing.T) {
 					n.confirm(false)
 					saved.writeList(destination, n.writer)
 				}
+				if c.isKnown {
+					saved.writeList(destination, backup.ListWriter{Related: []string{c.clusterID}})
+				}
 				if c.hasLaterBackup {
 					saved.apply(fsm.NoteTokens{})
 				}
@@ -66,8 +71,9 @@ func TestWhichRemovalsARestoreRepeats(t *testing.T) {
 				decision := saved.decide(evidence)
 				plan := decision.Plan(EndAccessOnly, nil)
 				saved.restore("new", plan).wantRemaining("without a terminal", c.want)
-				if got, want := len(plan.Commands), len(strings.Fields(c.want)); got != want {
-					t.Errorf("the commands are %q, want %d", plan.Commands, want)
+				commands := slices.Concat(plan.Skipped.Commands, plan.Declined.Commands)
+				if want := len(strings.Fields(c.want)); len(commands) != want {
+					t.Errorf("the commands are %q, want %d", commands, want)
 				}
 				if got := decision.SummarizeDoubtful(); got != "" != (c.want == onlyContact) {
 					t.Fatalf("the question is about %q", got)
@@ -140,8 +146,11 @@ func TestKeptAgentStaysAsInTheBackup(t *testing.T) {
 
 		kept := saved.restore("b", decision.Plan(EndAccessOnly, []store.AgentID{"ana"}))
 		after, _ := kept.state.Agents.ByID("ana")
-		if lead, _ := store.First(kept.state.Conversations.All()); lead.Assignment.Assignee != after.Handle || after.Presence.Status != before.Presence.Status {
-			t.Errorf("the lead is with %d, and the status is %+v; want %d and %+v", lead.Assignment.Assignee, after.Presence, after.Handle, before.Presence)
+		if lead, _ := store.First(kept.state.Conversations.All()); lead.Assignment.Assignee != after.Handle {
+			t.Errorf("the lead is with %d, want %d", lead.Assignment.Assignee, after.Handle)
+		}
+		if after.Presence.Status != before.Presence.Status {
+			t.Errorf("the status is %v, want %v", after.Presence.Status, before.Presence.Status)
 		}
 		if got, want := kept.state.Revisions.Len(), saved.state.Revisions.Len()+1; got != want {
 			t.Errorf("there are %d revisions, want %d", got, want)

@@ -83,13 +83,6 @@ func formatCommand(command fsm.Command) string {
 	}
 }
 
-func formatCommands(commands []fsm.Command) (lines []string) {
-	for _, command := range commands {
-		lines = append(lines, formatCommand(command))
-	}
-	return lines
-}
-
 // describeLostGrants says what the operator must repeat. Going back only takes access away, so it loses a
 // reinstatement and a token's new secret.
 func describeLostGrants(s *store.State, list List, nowMs int64) (sentences []string) {

@@ -15,10 +15,9 @@ const (
 
 // Lacking has the removals that backup destinations list, and that a running cluster lacks.
 type Lacking struct {
-	Cluster  string   `json:"cluster"`
-	List     List     `json:"list"`
-	Summary  string   `json:"summary"`
-	Commands []string `json:"commands"` // for an operator's shell
+	Cluster string `json:"cluster"`
+	List    List   `json:"list"`
+	Unapplied
 }
 
 // ReadLacking returns what the node of a data directory has last found. It has no Commands if nothing is lacking.

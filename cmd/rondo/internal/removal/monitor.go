@@ -122,7 +122,7 @@ func (m *Monitor) Refresh() {
 }
 
 func (m *Monitor) save(s *store.State, list List, commands []fsm.Command) (err error) {
-	lacking := Lacking{Cluster: s.ClusterID, List: list, Summary: summarize(commands, nil), Commands: formatCommands(commands)}
+	lacking := Lacking{Cluster: s.ClusterID, List: list, Unapplied: describeUnapplied(commands)}
 	path := filepath.Join(m.DataDir, lackingFile)
 	switch {
 	case m.saved != nil && slices.Equal(m.saved.Commands, lacking.Commands):
