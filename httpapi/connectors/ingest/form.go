@@ -62,14 +62,22 @@ func (t Ingester) submitForm(ctx context.Context, c store.Connector, e connector
 	}
 	e.ID += " " + e.Form.Digest() // a tool repeats the id when a response is completed or edited
 	key.Text = e.DeduplicationKey(string(c.ID))
-	out, _, err := t.proposeAs(ctx, connectorActor(c), key, command)
+	out, after, err := t.proposeAs(ctx, connectorActor(c), key, command)
 	if err == nil && out.Warnings&store.WarnContactBlocked != 0 {
 		return ErrContactBlocked
 	}
-	if r := out.Rejection; err == nil && r != nil && r.Reason != store.KeyReused {
-		return fmt.Errorf("%w: %s", ErrRetryLater, r.Detail)
+	if err != nil || out.Rejection == nil {
+		return err
 	}
-	return err
+	rejection := out.Rejection
+	if rejection.Reason == store.KeyReused { // a duplicate has arrived only if its first attempt has
+		first, _ := after.Keys.Get(key.Hash())
+		rejection = first.Rejection
+	}
+	if rejection != nil {
+		return fmt.Errorf("%w: %s", ErrRetryLater, rejection.Detail)
+	}
+	return nil
 }
 
 // ruleInputs returns the answers that rules can test: the company, and the short answers whose label is not that of a name,
