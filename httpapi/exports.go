@@ -173,6 +173,12 @@ func Starting(checks func() []Check, metrics http.Handler) http.Handler {
 	return operator.Starting(checks, metrics)
 }
 
+// IsDelivery reports whether r posts a form or a provider's event to a connector.
+func IsDelivery(r *http.Request) bool { return rest.IsDelivery(r) }
+
+// NotifyJudged lets other connections be read while the request of ctx waits.
+func NotifyJudged(ctx context.Context) { rest.NotifyJudged(ctx) }
+
 // These types are declared and documented in internal/batch.
 type (
 	ImportChange  = batch.ImportChange

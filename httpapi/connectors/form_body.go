@@ -38,6 +38,13 @@ func (list formInputs) valueOf(label string) string {
 	return ""
 }
 
+// ReadFormAnswers returns all inputs of a body, and those of them that are answers.
+func ReadFormAnswers(header http.Header, body []byte) (inputs, answers []customertext.Input, err error) {
+	inputs, err = readFormInputs(Delivery{Header: header, Body: body})
+	answers = slices.DeleteFunc(slices.Clone(inputs), func(input customertext.Input) bool { return isTechnicalName(input.Label) })
+	return inputs, answers, err
+}
+
 // readFormInputs reads a multipart, JSON, plain-text or URL-encoded body. It goes by the body where it can, because
 // scripts often send JSON as text/plain.
 func readFormInputs(d Delivery) (inputs formInputs, err error) {

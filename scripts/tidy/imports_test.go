@@ -92,7 +92,7 @@ var importTable = map[string]importRow{
 
 // apiLayers lists the packages of httpapi/internal, lowest first. Each may import only those before it.
 var apiLayers = []string{
-	"strictjson", "intake", "render", "rest",
+	"strictjson", "intake", "render", "rest", "visitor",
 	"conversations", "contacts", "teams", "events", "operator", "access", "batch", "integrations", "rules",
 	"adminnotify", "reports", "openapi",
 }

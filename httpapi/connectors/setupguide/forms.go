@@ -17,9 +17,22 @@ import (
 //go:embed form.html
 var formTemplate string
 
+// What the form's script shows during its attempts, and after the last one.
+const (
+	SendingText = "Sending your form. Please keep this page open."
+	FailedText  = "Your form could not be sent. Your answers are still here, so please try again later."
+)
+
+// RetryScript returns the form's last script, which sends it.
+func RetryScript() string {
+	_, script, _ := strings.Cut(formTemplate[strings.LastIndex(formTemplate, "<script"):], ">")
+	script, _, _ = strings.Cut(script, "</script>")
+	return script
+}
+
 var formHTML = strings.NewReplacer(
 	"{name}", "Name", "{email}", "Email", "{company}", "Company", "{demo}", "Demo", "{pricing}", "Pricing",
-	"{message}", "Message", "{send}", "Send",
+	"{message}", "Message", "{send}", "Send", "{sending}", SendingText, "{failed}", FailedText,
 ).Replace(strings.TrimSpace(formTemplate))
 
 var formGuide = Guide{
@@ -33,7 +46,7 @@ var formGuide = Guide{
 		{Name: ingest.FormSetting, Where: "the form's name for rules, in place of the name that the form sends", validate: validateFormName},
 		signingSecret(connectors.Form{}, connectors.FormSecretName, Optional),
 	}, listAnswerSettings()...),
-	Steps: []Step{{"Paste this HTML into a page, or copy its first line and its hidden input _gotcha into your own form", formHTML}},
+	Steps: []Step{{"Paste this HTML into a page, or copy its first line, the input _gotcha and the scripts into your own form", formHTML}},
 }
 
 func validateFormProvider(text string) string {

@@ -19,6 +19,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 	"github.com/rondohq/rondo/httpapi/internal/operator"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/httpapi/internal/visitor"
 )
 
 // Messaging providers call /v1/connectors/{id}/deliveries without a token. Each delivery is
@@ -98,6 +99,11 @@ func (h *Handlers) serveDelivery(a *rest.API, w http.ResponseWriter, r *http.Req
 	}
 	if connector.ID != "" {
 		h.recordRejection(a, r, connector, rejection)
+	}
+	mayBeHTMLForm := connector.ID == "" || isHTMLForm(connector) // a node that is busy or starting has not looked it up
+	if mayBeHTMLForm && visitor.WantsRetryPage(r, rejection.status) {
+		visitor.ServeRetryPage(w, r, rejection.status, body)
+		return rejection.status, rejection
 	}
 	if response != nil {
 		return response.send(w), rejection

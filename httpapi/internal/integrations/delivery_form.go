@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"strings"
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
@@ -13,6 +12,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/httpapi/internal/visitor"
 	"github.com/rondohq/rondo/httpapi/limit/ratelimit"
 )
 
@@ -23,8 +23,8 @@ import (
 
 // Limits of form connectors, on each node.
 const (
-	MaxFormTextBytes   = 256 << 10 // a body without its files
-	MaxFormUploadBytes = 25 << 20  // a multipart body with its files
+	MaxFormTextBytes   = visitor.MaxTextBytes
+	MaxFormUploadBytes = visitor.MaxUploadBytes
 
 	maxFormUploads    = 64 // at a time
 	formUploadTimeout = 30 * time.Second
@@ -61,8 +61,8 @@ func (l formLimits) countOrRejectRequest(r *http.Request, c store.Connector) *de
 	if !isHTMLForm(c) || len(c.Secrets) > 0 || r.Method != http.MethodPost {
 		return nil
 	}
-	visitor := string(c.ID) + " " + rest.ClientIDOf(r.Context())
-	if l.visitors.Reserve(visitor, formVisitorRate) == 0 && l.connectors.Reserve(string(c.ID), formConnectorRate) == 0 {
+	sender := string(c.ID) + " " + rest.ClientIDOf(r.Context())
+	if l.visitors.Reserve(sender, formVisitorRate) == 0 && l.connectors.Reserve(string(c.ID), formConnectorRate) == 0 {
 		return nil
 	}
 	return &deliveryRejection{http.StatusTooManyRequests, codeFormRateLimited,
@@ -99,7 +99,7 @@ func (l formLimits) readUpload(w http.ResponseWriter, r *http.Request, boundary 
 // formPreflightResponse answers any method but POST. Crawlers follow a form's URL, so this is not recorded
 // as a rejection.
 func formPreflightResponse(r *http.Request) *providerResponse {
-	response := visitorResponse(r, http.StatusMethodNotAllowed)
+	response := visitorResponse(r, http.StatusMethodNotAllowed, "")
 	if r.Method == http.MethodOptions {
 		response.status, response.body = http.StatusNoContent, ""
 		response.header.Set("Access-Control-Allow-Headers", "Content-Type, X-Requested-With")
@@ -113,75 +113,12 @@ func formPreflightResponse(r *http.Request) *providerResponse {
 // the operator, who finds it on the connector.
 func htmlFormResponse(r *http.Request, c store.Connector, rejection *deliveryRejection) *providerResponse {
 	if rejection != nil && rejection.reason != string(connectors.Spam) && rejection.reason != string(connectors.ContactBlocked) {
-		return visitorResponse(r, rejection.status)
+		return visitorResponse(r, rejection.status, "")
 	}
-	response := visitorResponse(r, http.StatusOK)
-	if page := c.Setting(ingest.RedirectSetting); page != "" && isNavigation(r) {
-		response.status = http.StatusSeeOther
-		response.header.Set("Location", page)
-	}
-	return response
+	return visitorResponse(r, http.StatusOK, c.Setting(ingest.RedirectSetting))
 }
 
-// isNavigation reports whether a browser will show the response as a page. A script that follows a redirect fails on a page
-// without CORS headers, although its form has arrived. Browsers send Sec-Fetch-Mode only to secure origins.
-func isNavigation(r *http.Request) bool {
-	if mode := r.Header.Get("Sec-Fetch-Mode"); mode != "" {
-		return mode == "navigate"
-	}
-	return strings.Contains(r.Header.Get("Accept"), "text/html") && !wantsJSON(r) && r.Header.Get("X-Requested-With") != "XMLHttpRequest"
-}
-
-func wantsJSON(r *http.Request) bool {
-	return strings.Contains(r.Header.Get("Accept"), "json") || strings.Contains(r.Header.Get("Content-Type"), "/json")
-}
-
-type visitorText struct{ english, german string }
-
-// visitorTexts holds what a visitor reads, by status. Other statuses use the text of 503.
-var visitorTexts = map[int]visitorText{
-	http.StatusOK: {"Thank you. Your form has been sent.", "Vielen Dank. Ihr Formular wurde gesendet."},
-	http.StatusBadRequest: {
-		"Your form was not sent, because it is empty or could not be read. Please go back and try again.",
-		"Ihr Formular wurde nicht gesendet, weil es leer oder nicht lesbar ist. Bitte gehen Sie zurück und versuchen Sie es erneut.",
-	},
-	http.StatusUnauthorized: {
-		"Your form was not sent, because its token or signature is missing or wrong. Please tell the owner of the website.",
-		"Ihr Formular wurde nicht gesendet, weil Token oder Signatur fehlen oder falsch sind. Bitte informieren Sie den Betreiber.",
-	},
-	http.StatusMethodNotAllowed: {
-		"This address only receives forms that are sent with the method POST.",
-		"Diese Adresse nimmt nur Formulare an, die mit der Methode POST gesendet werden.",
-	},
-	http.StatusRequestEntityTooLarge: {
-		"Your form was not sent, because it is too large. Please go back, and remove files or shorten the text.",
-		"Ihr Formular wurde nicht gesendet, weil es zu groß ist. Bitte gehen Sie zurück und entfernen Sie Dateien oder kürzen Sie den Text.",
-	},
-	http.StatusServiceUnavailable: {
-		"Your form could not be sent just now. Please wait a moment, then reload this page to send it again.",
-		"Ihr Formular konnte gerade nicht gesendet werden. Bitte warten Sie kurz und laden Sie diese Seite neu, um es erneut zu senden.",
-	},
-}
-
-const visitorPage = `<!doctype html><html lang="%s"><meta name="viewport" content="width=device-width"><title>%s</title>
-<main style="font:1.25rem/1.5 system-ui;max-width:32rem;margin:20vh auto;padding:1rem;text-align:center">%[2]s</main></html>
-`
-
-// visitorResponse returns a page, or JSON for a script.
-func visitorResponse(r *http.Request, status int) *providerResponse {
-	header := http.Header{"Access-Control-Allow-Origin": {"*"}, "Content-Type": {"application/json"}}
-	text, known := visitorTexts[status]
-	if !known || status == http.StatusServiceUnavailable {
-		text = visitorTexts[http.StatusServiceUnavailable]
-		header.Set("Retry-After", "5")
-	}
-	language, message := "en", text.english
-	if strings.HasPrefix(r.Header.Get("Accept-Language"), "de") {
-		language, message = "de", text.german
-	}
-	if wantsJSON(r) {
-		return &providerResponse{status, header, fmt.Sprintf(`{"ok":%t,"message":%q}`, status == http.StatusOK, message)}
-	}
-	header.Set("Content-Type", "text/html; charset=utf-8")
-	return &providerResponse{status, header, fmt.Sprintf(visitorPage, language, message)}
+func visitorResponse(r *http.Request, status int, redirect string) *providerResponse {
+	response := visitor.NewResponse(r, status, redirect)
+	return &providerResponse{response.Status, response.Header, response.Body}
 }

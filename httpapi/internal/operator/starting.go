@@ -6,11 +6,12 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/httpapi/internal/visitor"
 )
 
 // Starting returns a handler to use instead of New's while a node loads its data, which takes
 // minutes for a large state. /livez succeeds, /readyz and /servez fail with the result of checks,
-// and /metrics is served if metrics is not nil. All other requests get 503 not_ready. The
+// and /metrics is served if metrics is not nil. A visitor's form gets a page, and all other requests get 503 not_ready. The
 // handler is safe for concurrent use. If access control was on, pass nil for both arguments,
 // because the handler cannot authenticate callers.
 func Starting(checks func() []rest.Check, metrics http.Handler) http.Handler {
@@ -40,6 +41,8 @@ func Starting(checks func() []rest.Check, metrics http.Handler) http.Handler {
 			}
 			header.Set("Retry-After", "1")
 			writePlainResponse(w, http.StatusServiceUnavailable, "text/plain; charset=utf-8", lines.String()+verdict)
+		case rest.IsDelivery(r) && visitor.WantsRetryPage(r, http.StatusServiceUnavailable):
+			visitor.ServeRetryPage(w, r, http.StatusServiceUnavailable, nil)
 		default:
 			var details []string
 			for _, c := range checks() {

@@ -234,3 +234,8 @@ func (w *forwardedResponse) Write(b []byte) (int, error) {
 func isDeliveryPath(path string) bool {
 	return strings.HasPrefix(path, "/v1/connectors/") && strings.HasSuffix(path, "/deliveries")
 }
+
+// IsDelivery reports whether r posts a form or a provider's event to a connector.
+func IsDelivery(r *http.Request) bool {
+	return r.Method == http.MethodPost && isDeliveryPath(r.URL.Path)
+}

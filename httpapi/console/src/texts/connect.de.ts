@@ -115,13 +115,23 @@ export const connect: Texts["connect"] = {
       google_ads: "Google Ads",
     },
     where: {
-      html: "Fügen Sie dieses HTML in Ihre Seite ein. Übernehmen Sie für ein eigenes Formular die erste Zeile und das Feld „_gotcha“. Legen Sie in Webflow, Formbricks, Elementor oder Gravity Forms einen Webhook mit der URL an.",
+      html: "Fügen Sie dieses HTML in Ihre Seite ein. Übernehmen Sie für ein eigenes Formular die erste Zeile, das Feld „_gotcha“ und die Skripte. Legen Sie in Webflow, Formbricks, Elementor oder Gravity Forms einen Webhook mit der URL an.",
       typeform: "Legen Sie in Typeform unter Connect > Webhooks einen Webhook mit dieser URL und diesem Secret an und aktivieren Sie ihn:",
       tally: "Tragen Sie in Tally unter Integrations > Webhooks diese URL und dieses Signing Secret ein:",
       jotform: "Tragen Sie in Jotform unter Einstellungen > Integrationen > Webhooks diese URL ein:",
       google_ads: "Tragen Sie in Google Ads in der Webhook-Integration des Lead-Formulars diese URL und das Secret als Schlüssel ein:",
     },
-    sample: { name: "Name", email: "E-Mail", company: "Firma", demo: "Demo", pricing: "Preise", message: "Nachricht", send: "Senden" },
+    sample: {
+      name: "Name",
+      email: "E-Mail",
+      company: "Firma",
+      demo: "Demo",
+      pricing: "Preise",
+      message: "Nachricht",
+      send: "Senden",
+      sending: "Ihr Formular wird gesendet. Bitte lassen Sie diese Seite geöffnet.",
+      failed: "Ihr Formular konnte nicht gesendet werden. Ihre Angaben sind noch da. Bitte versuchen Sie es später erneut.",
+    },
     reading: {
       title: "Kontaktdaten",
       about:

@@ -107,13 +107,23 @@ export const connect = {
     builtWith: "Built with",
     providers: { html: "HTML or a site builder", typeform: "Typeform", tally: "Tally", jotform: "Jotform", google_ads: "Google Ads" },
     where: {
-      html: "Paste this HTML into your page. For your own form, copy its first line and the input “_gotcha”. In Webflow, Formbricks, Elementor or Gravity Forms, add a webhook with the URL.",
+      html: "Paste this HTML into your page. For your own form, copy its first line, the input “_gotcha” and the scripts. In Webflow, Formbricks, Elementor or Gravity Forms, add a webhook with the URL.",
       typeform: "In Typeform, go to Connect > Webhooks. Add a webhook with this URL, enter the secret, and turn it on:",
       tally: "In Tally, go to Integrations > Webhooks, and enter this endpoint URL and signing secret:",
       jotform: "In Jotform, go to Settings > Integrations > Webhooks, and enter this URL:",
       google_ads: "In Google Ads, open the lead form’s webhook integration. Enter this URL, and the secret as the key:",
     },
-    sample: { name: "Name", email: "Email", company: "Company", demo: "Demo", pricing: "Pricing", message: "Message", send: "Send" },
+    sample: {
+      name: "Name",
+      email: "Email",
+      company: "Company",
+      demo: "Demo",
+      pricing: "Pricing",
+      message: "Message",
+      send: "Send",
+      sending: "Sending your form. Please keep this page open.",
+      failed: "Your form could not be sent. Your answers are still here, so please try again later.",
+    },
     reading: {
       title: "Contact details",
       about:

@@ -11,7 +11,7 @@ export const formProvider = (settings: Connector["settings"]) => (settings.provi
 export const isHtmlForm = ({ kind, settings }: Pick<Connector, "kind" | "settings">) =>
   kind === "form" && formProvider(settings) === "html";
 
-/** Returns a form to paste into a page. Its script only adds the page's UTM parameters, so the form also works without it. */
+/** Returns a form to paste into a page. Its scripts add the page's UTM parameters and retry, but the form also works without them. */
 export function formHtml(url: string): string {
   const values: Record<string, string> = { ...t.connect.form.sample, address: url.replaceAll('"', "%22") };
   return formTemplate.trim().replace(/\{(\w+)\}/g, (placeholder, name: string) => values[name] ?? placeholder);
