@@ -238,7 +238,7 @@ func (w *spaceMonitor) admitsAllItems() bool {
 
 // rejectIfNoSpace returns nil if there is disk space and memory for an item.
 func (w *spaceMonitor) rejectIfNoSpace(s *store.State, it fsm.Item, inBatch bool) *store.Rejection {
-	if w.quorumLacksSpace.Load() && (!fsm.IsAllowedOnLowDisk(it) || createsAgent(s, it)) {
+	if w.quorumLacksSpace.Load() && !isAllowedOnFullDisk(s, it) {
 		return &store.Rejection{Reason: reasonNoSpace, Detail: diskFullText}
 	}
 	stage, first := w.enforcedMemoryStage(), stageThatRejects(s, it, inBatch)
@@ -251,6 +251,21 @@ func (w *spaceMonitor) rejectIfNoSpace(s *store.State, it fsm.Item, inBatch bool
 		Detail: stage.describeRejection() + "; " + memoryAdvice(),
 		Fields: []store.FieldError{memoryFullCause},
 	}
+}
+
+func isAllowedOnFullDisk(s *store.State, it fsm.Item) bool {
+	return fsm.IsAllowedOnLowDisk(it) && !createsAgent(s, it) || isSignIn(it)
+}
+
+// isSignIn reports whether an item is a step of signing in, which the commands that a full disk allows depend on. It does not
+// ask for the agent's role, because a different error for admins would reveal their names.
+func isSignIn(it fsm.Item) bool {
+	command, _ := fsm.DecodeItem(it) // nil after an error
+	switch command.(type) {
+	case fsm.TrySignIn, fsm.SignIn:
+		return true
+	}
+	return false
 }
 
 // createsAgent reports whether an item puts an agent who does not exist. A suspension with a mistyped id does that.

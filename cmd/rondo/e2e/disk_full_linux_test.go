@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/rondohq/rondo/httpapi/auth/secret"
 	"github.com/rondohq/rondo/scripts/tier"
 )
 
@@ -90,6 +91,11 @@ func TestDiskFull(t *testing.T) {
 	acks := w.finish(t)
 	s.requestWithRetry(t, "PUT", "/v1/agents/leaver", `{"name":"Leaver"}`).want(t, http.StatusCreated, `{}`)
 	mustRunRondo(t, "token", "create", "leaked", "--role", "admin", "--server", s.url)
+	const withoutKey, password = "Idempotency-Key: ", `"password":"seven green herons wade"`
+	link := secret.New()
+	s.requestWithRetry(t, "PUT", "/v1/agents/kim", `{"name":"Kim","role":"admin"}`).want(t, http.StatusCreated, `{}`)
+	s.requestWithRetry(t, "POST", "/v1/agents/kim/invite", fmt.Sprintf(`{"secret_sha256":%q}`, secret.HexHash(link)))
+	s.requestWithRetry(t, "POST", "/v1/password", fmt.Sprintf(`{"secret":%q,%s}`, link, password), withoutKey).want(t, http.StatusOK, `{}`)
 
 	fillerFile := fillVolume(t, volume, 8<<20)
 	open := func(id string) (apiResponse, error) {
@@ -112,6 +118,7 @@ func TestDiskFull(t *testing.T) {
 	s.requestWithRetry(t, "PUT", "/v1/agents/w.a/presence", `{"status":"available"}`).want(t, http.StatusOK, `{}`)
 	s.requestWithRetry(t, "POST", "/v1/conversations/"+acks[0].conversation+"/close", "").want(t, http.StatusOK, `{}`)
 	s.get(t, "/v1/conversations/"+acks[1].conversation)
+	s.requestWithRetry(t, "POST", "/v1/sign-in", `{"name":"kim",`+password+`}`, withoutKey).want(t, http.StatusOK, `{"agent":"kim"}`)
 	mustRunRondo(t, "agent", "set", "leaver", "--suspended", "--server", s.url)
 	mustRunRondo(t, "token", "revoke", "leaked", "--server", s.url)
 	if got, err := s.getOnce("/readyz?verbose"); err != nil || got.status != http.StatusOK || !strings.Contains(string(got.raw), "[!]disk") {
