@@ -129,6 +129,7 @@ func (o *joinOptions) startAndReport(ctx context.Context, out io.Writer, outcome
 		return o.describeInheritance(ctx, out)
 	}
 	defer api.Close()
+	warnOfUnfinishedUpgrade(ctx, api, o.progress)
 	if err := fetchSecretsKey(ctx, api, o.id); err != nil {
 		return fmt.Errorf("the node has joined, but lacks the encryption key for connector secrets: %w; run rondo connector key", err)
 	}

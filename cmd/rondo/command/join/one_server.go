@@ -236,6 +236,9 @@ func (o *initOptions) configureCluster(ctx context.Context, api *client.Client) 
 	if _, err := api.Do(ctx, http.MethodGet, "/v1/cluster", nil, &cluster); err != nil {
 		return result, err
 	}
+	if o.floatingAddress() != "" {
+		warnOfUnfinishedUpgrade(ctx, api, o.progress)
+	}
 	address, err := fetchNodeAddress(ctx, api, o.id)
 	if err != nil {
 		return result, err

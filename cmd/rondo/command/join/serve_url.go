@@ -115,6 +115,7 @@ func (o *joinOptions) startAndDescribe(ctx context.Context, out io.Writer) error
 		return cmp.Or(errors.Unwrap(err), err) // without the advice for a new node
 	}
 	if api != nil {
+		warnOfUnfinishedUpgrade(ctx, api, o.progress)
 		api.Close()
 	}
 	return o.describeInheritance(ctx, out)

@@ -62,6 +62,9 @@ func (m *localMachine) clearPreviousNode(ctx context.Context) error {
 		if err := systemctl(ctx, "stop", serviceName); err != nil {
 			return err
 		}
+		if m.checkPorts(true) != nil {
+			cli.Sleep(ctx, time.Second) // systemd closes a stored socket in the background
+		}
 	}
 	// Check first, so that a failure leaves the previous node with its data and keys.
 	if err := m.checkPorts(true); err != nil {

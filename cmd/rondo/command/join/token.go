@@ -111,6 +111,7 @@ func createTokenCommand(o *cli.Options) *cobra.Command {
 			if done, err := p.PrintIfStructured(raw); done {
 				return err
 			}
+			warnOfUnfinishedUpgrade(ctx, api, p.Err)
 			fmt.Fprintf(p.Err, "Join token %s works for %s, until %s. Run this on each:\n", id, cli.FormatCount(t.uses, "machine"), token.ExpiresAt)
 			return p.Text(token.JoinCommand + "\n")
 		})
