@@ -38,6 +38,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/command/tls"
 	"github.com/rondohq/rondo/cmd/rondo/command/top"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/fdstore"
 	"github.com/rondohq/rondo/cmd/rondo/server"
 	"github.com/rondohq/rondo/fsm/input/hours"
 )
@@ -180,6 +181,7 @@ A node listens beyond loopback only if all its ports are encrypted, or with
 		if err := server.HideSecrets(cmd.Flags()); err != nil {
 			return err
 		}
+		sockets := fdstore.Open()
 		signal.Ignore(syscall.SIGPIPE) // or the node would die with the reader of its log
 		hangup := make(chan os.Signal, 1)
 		signal.Notify(hangup, syscall.SIGHUP) // register first, so that an early SIGHUP cannot terminate the process
@@ -191,7 +193,7 @@ A node listens beyond loopback only if all its ports are encrypted, or with
 			}
 			return nodeError{error: cli.UsageErrorf("configuration:\n%w", err)}
 		}
-		sup := server.SupervisorLink{Reload: hangup, LoadConfig: load, WallClock: wallClock}
+		sup := server.SupervisorLink{Reload: hangup, LoadConfig: load, WallClock: wallClock, Sockets: sockets}
 		if supervised {
 			sup.Ready, sup.Alive = os.NewFile(3, "ready"), os.NewFile(4, "alive")
 		}

@@ -130,6 +130,9 @@ type Health struct {
 	FailureTolerance int  // further failures tolerated before the quorum is lost
 	AcceptsWork      bool // whether new work is accepted
 	Actions          []Action
+
+	// URLShortfall is how many of the tolerated failures the public URL may not survive. AssessClusterHealth leaves it 0.
+	URLShortfall int
 }
 
 func quorum(voters int) int { return voters/2 + 1 }
@@ -293,8 +296,8 @@ func EffectOfNodeRemoval(nodes []Node, id string) string {
 // Summary summarises the health and the recommended actions in a few sentences.
 func (o Health) Summary(nodes []Node) string {
 	text := map[string]string{
-		StateHealthy:  healthyText(len(nodes)) + " " + toleranceText(o.FailureTolerance),
-		StateImpaired: "The cluster is degraded but accepts writes. " + toleranceText(o.FailureTolerance),
+		StateHealthy:  healthyText(len(nodes)) + " " + o.describeTolerance(),
+		StateImpaired: "The cluster is degraded but accepts writes. " + o.describeTolerance(),
 		StateLeaderless: "There is no leader. An election takes less than a second unless the disks are slow; check again. " +
 			"If this lasts, see /manual/runbook#no-leader-or-quorum-lost.",
 		StateStopped: fmt.Sprintf("The cluster has no quorum: %d of %d voters are available, and %d are needed. "+
@@ -310,7 +313,7 @@ func (o Health) Summary(nodes []Node) string {
 	case o.Voters == 0:
 		text = "This node is waiting for a cluster (/manual/runbook#waiting-for-a-cluster)."
 	case o.State == StateImpaired && !o.AcceptsWork:
-		text = "The cluster rejects new work. " + toleranceText(o.FailureTolerance)
+		text = "The cluster rejects new work. " + o.describeTolerance()
 	}
 	for _, d := range o.Actions {
 		text += " " + d.Describe(nodes)
@@ -350,6 +353,13 @@ func spellNumber(n int) string {
 		return words[n]
 	}
 	return ""
+}
+
+func (o Health) describeTolerance() string {
+	if o.URLShortfall > 0 && o.URLShortfall == o.FailureTolerance {
+		return "The public URL may not survive a node failure, although the quorum would."
+	}
+	return toleranceText(o.FailureTolerance - o.URLShortfall)
 }
 
 func toleranceText(n int) string {

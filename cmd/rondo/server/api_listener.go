@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,17 +9,19 @@ import (
 )
 
 // listenForAPI opens http.listen and public.listen as one listener, so that they share the connection limit.
-func listenForAPI(c Config) (net.Listener, error) {
+func listenForAPI(c Config, socket *publicSocket) (net.Listener, error) {
+	public, err := socket.listen(cmp.Or(c.Public.Listen, c.HTTP.Listen))
+	switch {
+	case err != nil && c.Public.Listen == "":
+		return nil, fmt.Errorf("listen for the API: %w", err)
+	case err != nil:
+		return nil, fmt.Errorf("listen on public.listen: %w", err)
+	case c.Public.Listen == "":
+		return public, nil
+	}
 	api, err := net.Listen("tcp", c.HTTP.Listen)
 	if err != nil {
-		return nil, fmt.Errorf("listen for the API: %w", err)
-	}
-	if c.Public.Listen == "" {
-		return api, nil
-	}
-	public, err := net.Listen("tcp", c.Public.Listen)
-	if err != nil {
-		return nil, errors.Join(fmt.Errorf("listen on public.listen: %w", err), api.Close())
+		return nil, errors.Join(fmt.Errorf("listen for the API: %w", err), public.Close())
 	}
 	open, cancel := context.WithCancel(context.Background())
 	pair := &listenerPair{Listener: api, second: public, accepted: make(chan acceptResult), closed: open.Done(), cancel: cancel}

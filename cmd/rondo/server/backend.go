@@ -3,12 +3,14 @@ package server
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync/atomic"
 	"time"
 
 	"github.com/rondohq/rondo/cluster"
 	"github.com/rondohq/rondo/cmd/rondo/internal/removal"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi"
 )
@@ -21,6 +23,7 @@ type backend struct {
 	hostWarnings *machineWarnings // nil: the host was not checked
 	draining     atomic.Bool
 	removals     *removal.Enforcer
+	floating     *floatingAddress
 
 	removalMonitor *removal.Monitor
 }
@@ -121,7 +124,7 @@ func (b *backend) Changed() <-chan struct{} { return b.group.Changed() }
 // Nodes implements httpapi.Cluster.
 func (b *backend) Nodes(ctx context.Context) ([]httpapi.NodeStatus, error) {
 	var list []httpapi.NodeStatus
-	for _, n := range addSoleServerProblem(b.group.Nodes(ctx)) {
+	for _, n := range addSoleServerProblem(b.group.Nodes(ctx), b.group.Latest().Has(feature.PublicSite)) {
 		role := "nonvoter"
 		if n.Voter {
 			role = "voter"
@@ -191,6 +194,15 @@ func (b *backend) Health() []httpapi.Check {
 		list = append(list, httpapi.Check{Name: "machine", OK: true, Detail: message})
 	}
 	return list
+}
+
+func (b *backend) isReady() bool {
+	return !slices.ContainsFunc(b.Health(), httpapi.Check.FailsReadiness)
+}
+
+// URLTolerance returns how many node failures the public URL survives, if this node has the floating address.
+func (b *backend) URLTolerance() (failures int, isKnown bool) {
+	return b.floating.countToleratedFailures()
 }
 
 // CheckPromotion is the check that only /servez runs.

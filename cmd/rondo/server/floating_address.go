@@ -3,9 +3,10 @@ package server
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
-	"slices"
+	"net/netip"
+	"os"
+	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -14,13 +15,10 @@ import (
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/hostaddress"
 	"github.com/rondohq/rondo/cmd/rondo/internal/keepalived"
-	"github.com/rondohq/rondo/fsm/store"
-	"github.com/rondohq/rondo/httpapi"
 )
 
 const (
-	fitnessReportInterval  = 100 * time.Millisecond
-	floatingSurveyInterval = 5 * time.Second
+	fitnessReportInterval = 100 * time.Millisecond
 
 	// releaseTimeout is how long a stopping node waits for another one to take the address.
 	releaseTimeout = 3 * time.Second
@@ -32,18 +30,10 @@ type floatingAddress struct {
 	backend *backend
 	logger  hclog.Logger
 
-	reportFault, peerFault atomic.Value // strings
-}
-
-// A floatingState is what a node tells its peers about the floating address.
-type floatingState struct {
-	Node    store.NodeID `json:"node"`
-	Address string       `json:"address"`
-	IsHeld  bool         `json:"is_held"`
-}
-
-func (c *Config) readFloatingState() floatingState {
-	return floatingState{store.NodeID(c.NodeID), c.Public.FloatingAddress, hostaddress.IsLocal(c.Public.FloatingAddress)}
+	reportFault atomic.Value // a string
+	canHold     atomic.Bool  // the node is fit, and keepalived knows it
+	survey      atomic.Pointer[floatingSurvey]
+	deliveries  deliveryLog
 }
 
 // start runs until stop is called, which reports the node as stopped.
@@ -60,8 +50,12 @@ func (f *floatingAddress) start() (stop func()) {
 	}
 }
 
+func (f *floatingAddress) keepalivedDir() string {
+	return cmp.Or(f.config.Public.KeepalivedDir, DefaultKeepalivedDir)
+}
+
 func (f *floatingAddress) runReports(ctx context.Context) {
-	reporter := keepalived.Reporter{Dir: cmp.Or(f.config.Public.KeepalivedDir, DefaultKeepalivedDir)}
+	reporter := keepalived.Reporter{Dir: f.keepalivedDir()}
 	advice := "Run there: sudo systemctl restart rondo-keepalived"
 	if reporter.Dir != DefaultKeepalivedDir {
 		advice = "Start keepalived there, with the keepalived.conf next to the node's configuration."
@@ -72,78 +66,60 @@ func (f *floatingAddress) runReports(ctx context.Context) {
 			_ = reporter.Report(keepalived.Stopped, time.Now()) // otherwise the missing heartbeat tells
 			return
 		case <-reports:
-			fault := ""
-			if err := reporter.Report(f.rateNode(), time.Now()); err != nil {
-				fault = fmt.Sprintf("the floating address cannot move to this node (%v). If no node has it, the public URL is down. %s", err, advice)
-			}
-			f.reportFault.Store(fault)
 		}
+		fitness, fault, now := f.rateNode(), "", time.Now()
+		if err := reporter.Report(f.lastSurvey().limitFitness(fitness, f.deliveries.lastStored(), now), now); err != nil {
+			fault = describeUnusableKeepalived(err, advice)
+		}
+		f.reportFault.Store(fault)
+		f.canHold.Store(fitness == keepalived.Fit && fault == "" && reporter.HasSeenKeepalived())
 	}
+}
+
+func describeUnusableKeepalived(cause error, advice string) string {
+	return fmt.Sprintf("the floating address cannot move to this node (%v). If no node has it, the public URL is down. %s", cause, advice)
 }
 
 func (f *floatingAddress) rateNode() keepalived.Fitness {
-	isReady := !slices.ContainsFunc(f.backend.Health(), httpapi.Check.FailsReadiness)
 	host := hostOfURL(f.backend.group.Latest().Settings.Public.URL)
 	canServe := f.backend.certificates.public.canServe(host, time.Now())
-	return keepalived.RateNode(isReady, canServe != nil && *canServe)
+	return keepalived.RateNode(f.backend.isReady(), canServe != nil && *canServe)
 }
 
-// runSurveys has the holder look for the mistakes that would otherwise show only in a failover.
-func (f *floatingAddress) runSurveys(ctx context.Context) {
-	var previousFault string
-	for surveys := time.Tick(floatingSurveyInterval); ; {
-		select {
-		case <-ctx.Done():
-			return
-		case <-surveys:
-		}
-		own, fault := f.config.readFloatingState(), ""
-		if own.IsHeld {
-			fault = describeFloatingPeers(own, f.fetchPeerStates(ctx), cmp.Or(f.config.HTTP.Advertise, f.config.HTTP.Listen))
-		}
-		if fault == previousFault || fault == "" { // two nodes hold the address for a moment while it moves
-			f.peerFault.Store(fault)
-		}
-		previousFault = fault
+// readKeepalivedConfig returns the file where rondo init and rondo join write it, or "".
+func (f *floatingAddress) readKeepalivedConfig() string {
+	dir := "/etc/rondo"
+	if f.keepalivedDir() != DefaultKeepalivedDir {
+		dir = filepath.Dir(f.keepalivedDir())
 	}
+	text, _ := os.ReadFile(filepath.Join(dir, "keepalived.conf")) // an operator's own file may be anywhere
+	return string(text)
 }
 
-// fetchPeerStates returns one entry for each other node, which is nil if the node does not respond.
-func (f *floatingAddress) fetchPeerStates(ctx context.Context) (states []*floatingState) {
-	for _, response := range askAllPeers(ctx, f.backend.group, floatingStateRequest) {
-		var state *floatingState
-		_ = json.Unmarshal(response, &state) // it stays nil
-		states = append(states, state)
+func (f *floatingAddress) describeInterfaceFault() string {
+	address, _ := netip.ParseAddr(f.config.Public.FloatingAddress) // the configuration is valid
+	if err := keepalived.CheckInterface(f.readKeepalivedConfig(), address); err != nil {
+		return describeUnusableKeepalived(err, "To configure keepalived again, run there: sudo rondo init")
 	}
-	return states
-}
-
-// describeFloatingPeers returns why the address would not fail over from its holder, whose API is at api, or "".
-func describeFloatingPeers(holder floatingState, peers []*floatingState, api string) string {
-	isAlone := len(peers) > 0
-	for _, peer := range peers {
-		switch {
-		case peer == nil: // a node that is down is a problem of its own
-			isAlone = false
-		case peer.Address != holder.Address:
-		case peer.IsHeld:
-			return fmt.Sprintf("the floating address %s is also held by %s. Allow VRRP (IP protocol 112, multicast) between the machines.",
-				holder.Address, peer.Node)
-		default:
-			isAlone = false
-		}
-	}
-	if !isAlone {
-		return ""
-	}
-	return fmt.Sprintf("the floating address %s has no other node to move to. On each other node, run: sudo rondo join %s --serve-url",
-		holder.Address, api)
+	return ""
 }
 
 func (f *floatingAddress) describeProblem() string {
 	report, _ := f.reportFault.Load().(string)
-	peers, _ := f.peerFault.Load().(string)
-	return cmp.Or(report, peers)
+	return cmp.Or(report, f.lastSurvey().fault)
+}
+
+func (f *floatingAddress) listNotices() []string {
+	if f.config.Public.FloatingAddress == "" || !keepalived.RepeatsAnnouncements(f.readKeepalivedConfig()) {
+		return nil
+	}
+	return []string{"On " + f.config.NodeID + ", keepalived has the configuration of an earlier version, with which a machine " +
+		"that is cut off keeps drawing customers. Run there: sudo rondo init"}
+}
+
+// countToleratedFailures returns how many node failures the public URL survives, if this node has the floating address.
+func (f *floatingAddress) countToleratedFailures() (failures int, isKnown bool) {
+	return f.lastSurvey().tolerance, f.config.Public.FloatingAddress != ""
 }
 
 // awaitRelease keeps a stopping node serving until the address has moved. Call it once readiness fails.

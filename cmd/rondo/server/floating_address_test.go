@@ -26,7 +26,8 @@ func TestFloatingAddressIsNeverTheNodesOwn(t *testing.T) {
 }
 
 func TestDescribeFloatingPeers(t *testing.T) {
-	holder, standby, outsider := &floatingState{"n1", "10.0.0.9", true}, &floatingState{"n2", "10.0.0.9", false}, &floatingState{Node: "n3"}
+	holder := &floatingState{Node: "n1", Address: "10.0.0.9", IsHeld: true}
+	standby, outsider := &floatingState{Node: "n2", Address: "10.0.0.9"}, &floatingState{Node: "n3"}
 	for name, test := range map[string]struct {
 		peers []*floatingState
 		want  string
@@ -35,7 +36,7 @@ func TestDescribeFloatingPeers(t *testing.T) {
 		"a node at another site": {[]*floatingState{standby, outsider}, ""},
 		"the standby is down":    {[]*floatingState{nil, outsider}, ""},
 		"no standby":             {[]*floatingState{outsider}, "rondo join 10.0.0.1:4600 --serve-url"},
-		"two holders":            {[]*floatingState{standby, {"n3", "10.0.0.9", true}}, "also held by n3"},
+		"two holders":            {[]*floatingState{standby, {Node: "n3", Address: "10.0.0.9", IsHeld: true}}, "also held by n3"},
 	} {
 		got := describeFloatingPeers(*holder, test.peers, "10.0.0.1:4600")
 		if !strings.Contains(got, test.want) || test.want == "" && got != "" {

@@ -27,14 +27,16 @@ func loadSecretsKeyring(c Config) (t secretsKeyring, err error) {
 }
 
 // withPeers adds the other nodes as peers.
-func (t secretsKeyring) withPeers(node *cluster.Node, config *reloader, hosts func() egress.Allowlist) httpapi.Trust {
+func (t secretsKeyring) withPeers(
+	node *cluster.Node, config *reloader, floating *floatingAddress, hosts func() egress.Allowlist,
+) httpapi.Trust {
 	t.Hosts, t.Authority = hosts, newJoinAuthority(config, node)
 	t.AdminHosts = func(v *store.State) bool { return config.current.Load().allowsAdminHosts(v.FoundedAt) }
 	t.Neighbours = peerAdapter{node.Group(), store.NodeID(config.initial.NodeID)}
 	if t.OpenID != nil {
 		t.OpenID.PublicURL = func() string { return node.Group().Latest().Settings.Public.URL }
 	}
-	t.Neighbours = publicSetupPeers{t.Neighbours, node.Group(), config}
+	t.Neighbours = publicSetupPeers{t.Neighbours, node.Group(), config, floating}
 	return t.Trust
 }
 

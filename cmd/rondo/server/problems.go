@@ -27,6 +27,7 @@ type problemFinder struct {
 	config   *reloader
 	floating *floatingAddress
 	dns      dnsWatcher
+	disk     diskWatcher
 
 	anonymousRequestMs atomic.Int64 // time of the latest anonymous request through a proxy
 	reported           []cluster.NodeProblem
@@ -43,6 +44,7 @@ func (f *problemFinder) report(now time.Time) {
 		{Code: "reload_rejected", Detail: f.describeRejectedReload()},
 		f.findBackupProblem(v),
 		{Code: "floating_address_failing", Detail: f.floating.describeProblem()},
+		{Code: "disk_filling", Detail: f.describeDisk(now)},
 	}, func(p cluster.NodeProblem) bool { return p.Detail == "" })
 	for i := range problems {
 		p := &problems[i]
@@ -127,5 +129,5 @@ func (f *problemFinder) listNotices(v *store.State) (notices []string) {
 		notices = append(notices, "Nobody is notified of the server's problems. That needs an smtp or slack connector, "+
 			"and an admin with an email address (/manual/one-server#problems).")
 	}
-	return slices.Concat(notices, f.config.certificates.public.listNotices(), f.dns.listNotices())
+	return slices.Concat(notices, f.config.certificates.public.listNotices(), f.dns.listNotices(), f.floating.listNotices())
 }

@@ -102,7 +102,7 @@ func (p *publicCertificate) rateService(host string, now time.Time) cluster.URLS
 
 // addSoleServerProblem gives a problem to the only node that can serve the public URL. A node that is down does not cause
 // it, because the cluster's health reports that.
-func addSoleServerProblem(nodes []cluster.NodeStatus) []cluster.NodeStatus {
+func addSoleServerProblem(nodes []cluster.NodeStatus, sharesCertificates bool) []cluster.NodeStatus {
 	required := cluster.URLServicePrivate // enough unless visitors are used to a public certificate
 	for _, node := range nodes {
 		required = max(required, node.URLService)
@@ -125,9 +125,13 @@ func addSoleServerProblem(nodes []cluster.NodeStatus) []cluster.NodeStatus {
 		return nodes
 	}
 	sole := serving[0]
-	detail := fmt.Sprintf("Only %s can serve the public URL, so the forms and the console fail with that node. "+
-		"On %s, run sudo rondo join %s --serve-url (/manual/one-server#grow-to-three-nodes).",
-		sole.ID, strings.Join(others, " and "), shellword.Quote(sole.HTTP))
+	detail := "Only " + sole.ID + " can serve the public URL, so the forms and the console fail with that node. "
+	if !sharesCertificates {
+		detail += "Nodes share an ACME certificate only after the upgrade, so first run sudo rondo cluster finish-upgrade. " +
+			"The next step is needed only if this warning stays. "
+	}
+	detail += fmt.Sprintf("On %s, run sudo rondo join %s --serve-url (/manual/one-server#grow-to-three-nodes).",
+		strings.Join(others, " and "), shellword.Quote(sole.HTTP))
 	sole.Problems = append(slices.Clip(sole.Problems), cluster.NodeProblem{Code: "url_on_one_node", Detail: detail, SinceMs: sinceMs})
 	return nodes
 }

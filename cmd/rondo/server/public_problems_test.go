@@ -1,6 +1,7 @@
 package server
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/rondohq/rondo/cluster"
@@ -18,8 +19,20 @@ func TestSoleServerProblem(t *testing.T) {
 			nodes[i].Reachable = state != 'd'
 			nodes[i].URLService = services[state]
 		}
-		if got := len(addSoleServerProblem(nodes)[0].Problems) > 0; got != want {
+		if got := len(addSoleServerProblem(nodes, true)[0].Problems) > 0; got != want {
 			t.Errorf("%s: got a problem: %t, want %t", states, got, want)
+		}
+	}
+}
+
+func TestSoleServerProblemNamesFinishUpgrade(t *testing.T) {
+	for _, sharesCertificates := range []bool{true, false} {
+		nodes := []cluster.NodeStatus{{Reachable: true}, {Reachable: true}}
+		nodes[0].URLService = cluster.URLServicePublic
+		nodes[1].URLService = cluster.URLServiceNone
+		detail := addSoleServerProblem(nodes, sharesCertificates)[0].Problems[0].Detail
+		if strings.Contains(detail, "finish-upgrade") == sharesCertificates {
+			t.Errorf("with shared certificates %t, got %q", sharesCertificates, detail)
 		}
 	}
 }

@@ -130,8 +130,9 @@ func askAllPeers(ctx context.Context, group *cluster.Group, request byte) [][]by
 // publicSetupPeers answers this file's requests, and passes the others on.
 type publicSetupPeers struct {
 	httpapi.Neighbours
-	group  *cluster.Group
-	config *reloader
+	group    *cluster.Group
+	config   *reloader
+	floating *floatingAddress
 }
 
 // Answer implements httpapi.Neighbours.
@@ -145,7 +146,7 @@ func (p publicSetupPeers) Answer(next func(ctx context.Context, request []byte) 
 			}
 			return json.Marshal(setup)
 		case string(floatingStateRequest):
-			return json.Marshal(p.config.initial.readFloatingState())
+			return json.Marshal(p.floating.readState())
 		}
 		return next(ctx, request)
 	})

@@ -18,6 +18,7 @@ import (
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/cmd/rondo/command/importer"
 	"github.com/rondohq/rondo/cmd/rondo/command/preset"
+	"github.com/rondohq/rondo/cmd/rondo/internal/fdstore"
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
 	"github.com/rondohq/rondo/fsm/input/hours"
@@ -45,6 +46,8 @@ type SupervisorLink struct {
 	LoadConfig func() (Config, error) // loads the configuration; required with Reload
 
 	WallClock func() time.Time // the wall clock
+
+	Sockets *fdstore.Store // where a single server keeps its public socket during a restart
 }
 
 // Run runs a node until ctx ends, its supervisor exits, or a fatal error occurs. It returns nil
@@ -91,8 +94,12 @@ func runNode(ctx context.Context, c Config, version string, log *logQueue, sup S
 	}
 	defer certificates.public.close()
 	progress := storage.NewProgress(logger.Named("storage"))
+	socket := &publicSocket{store: sup.Sockets, logger: logger.Named("http")}
 	startup := newStartupHandler(c.DataDir, progress, metricsHandler)
-	port, served, err := serveHTTPPort(c, certificates, startup, logger.Named("http"))
+	if sup.Sockets.HasInherited() {
+		startup.holdDeliveries()
+	}
+	port, served, err := serveHTTPPort(c, socket, certificates, startup, logger.Named("http"))
 	if err != nil {
 		return err
 	}
@@ -116,11 +123,12 @@ func runNode(ctx context.Context, c Config, version string, log *logQueue, sup S
 	access := openAccessControlMarker(c.DataDir, node.Group(), logger)
 	go access.updateLoop(stopping)
 	floating := &floatingAddress{config: &reload.initial, backend: b, logger: logger}
+	b.floating = floating
 	problems := &problemFinder{group: node.Group(), config: reload, floating: floating}
 	handler, err := httpapi.New(httpapi.Options{
 		Cluster: b, Stopping: stopping, Logger: logger.Named("http"), Registry: registry, MetricsHandler: metricsHandler, Version: version, Operator: members,
 		Copies: httpapi.Copies{WriteSnapshot: archive.Write, Backups: reload.backups}, Access: accessOptions(c, access, problems, logger),
-		Trust: trusted.withPeers(node, reload, outgoing.dispatcher.Hosts), Audit: auditLog,
+		Trust: trusted.withPeers(node, reload, floating, outgoing.dispatcher.Hosts), Audit: auditLog,
 		Events: reload.eventOptions(stopping), Rates: reload.rateLimit, WebhookAllowed: outgoing.dispatcher.Allows, Presets: preset.Source{}, Diagnostics: diagnostics{reload, lines},
 		Importer: importer.Preview,
 		Memory:   &processMemory,
@@ -137,7 +145,8 @@ func runNode(ctx context.Context, c Config, version string, log *logQueue, sup S
 	startBackgroundJobs(stopping, b, outgoing, reload, sup)
 	go problems.dns.run(stopping, &reload.initial, node.Group())
 	go reportNotices(stopping, node.Group(), reload, log, problems, b)
-	startup.switchTo(watchPublicNames(stopping, peers, handler))
+	startup.switchTo(floating.watchDeliveries(watchPublicNames(stopping, peers, handler)))
+	go socket.storeWhileAlone(stopping, b, startup.releaseDeliveries)
 	stopFloating := floating.start()
 	defer stopFloating()
 	announceReady(c, b, version, logger, sup.Ready)
@@ -149,11 +158,13 @@ func runNode(ctx context.Context, c Config, version string, log *logQueue, sup S
 	err = waitForStop(stop, supervisor, members.left, served, node, logger)
 	if errors.Is(err, errClusterReplaced) { // requests in flight cannot succeed, and no node can take over
 		outgoing.stopAndWait(stopWaiting)
+		defer socket.free()
 		return cmp.Or(port.Close(), node.Close(), err)
 	}
 	if err != nil {
 		return err
 	}
+	socket.stopAccepting()
 	b.draining.Store(true)
 	floating.awaitRelease()
 	if len(c.HTTP.TrustedProxies) > 0 { // public.local_proxy has no other node to turn to
@@ -196,8 +207,10 @@ func waitForStop(stop, supervisor, left <-chan struct{}, served <-chan error, no
 }
 
 // serveHTTPPort starts serving the HTTP port. The channel receives the error that ends serving.
-func serveHTTPPort(c Config, certificates portCertificates, handler http.Handler, logger hclog.Logger) (*listener.Server, <-chan error, error) {
-	l, err := listenForAPI(c)
+func serveHTTPPort(
+	c Config, socket *publicSocket, certificates portCertificates, handler http.Handler, logger hclog.Logger,
+) (*listener.Server, <-chan error, error) {
+	l, err := listenForAPI(c, socket)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"sync/atomic"
+	"time"
 
 	"github.com/rondohq/rondo/cluster"
 	"github.com/rondohq/rondo/cluster/storage"
@@ -15,7 +16,11 @@ import (
 type startupHandler struct {
 	starting http.Handler
 	api      atomic.Pointer[http.Handler] // nil while the node starts
+	released chan struct{}                // closed once deliveries no longer wait; nil if they never do
 }
+
+// maxDeliveryHold is how long a form or a provider's event waits for a single server to start.
+const maxDeliveryHold = 20 * time.Second
 
 func newStartupHandler(dataDir string, progress *storage.Progress, metrics http.Handler) *startupHandler {
 	if hadAccessControl(dataDir) {
@@ -33,11 +38,42 @@ func newStartupHandler(dataDir string, progress *storage.Progress, metrics http.
 
 // ServeHTTP implements http.Handler.
 func (d *startupHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if h := d.api.Load(); h != nil {
+	mayPass := !httpapi.IsDelivery(r) || d.awaitRelease(r.Context())
+	if h := d.api.Load(); h != nil && mayPass {
 		(*h).ServeHTTP(w, r)
 		return
 	}
 	d.starting.ServeHTTP(w, r)
+}
+
+// holdDeliveries makes deliveries wait for releaseDeliveries. Call it before the first request.
+func (d *startupHandler) holdDeliveries() { d.released = make(chan struct{}) }
+
+// releaseDeliveries may be called only once.
+func (d *startupHandler) releaseDeliveries() {
+	if d.released != nil {
+		close(d.released)
+	}
+}
+
+// awaitRelease reports whether a delivery was released in time.
+func (d *startupHandler) awaitRelease(ctx context.Context) bool {
+	if d.released == nil {
+		return true
+	}
+	select {
+	case <-d.released:
+		return true
+	default:
+		httpapi.NotifyJudged(ctx)
+	}
+	select {
+	case <-d.released:
+		return true
+	case <-time.After(maxDeliveryHold):
+	case <-ctx.Done():
+	}
+	return false
 }
 
 // switchTo routes all further requests to inside.

@@ -3,6 +3,7 @@ package operator
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/rondohq/rondo/fsm/store"
@@ -27,6 +28,10 @@ type healthView struct {
 	// Whether new conversations are accepted. False without a leader, and while full disks, full memory or
 	// the idempotency key limit reject them.
 	AcceptsWork bool `json:"accepts_work"`
+
+	// How many more nodes can fail without losing quorum or the public URL, as checked by the nodes' requests to each other's
+	// public port. Omitted without a floating address.
+	URLMayFail *int `json:"url_may_fail,omitempty"`
 
 	PrimarySite string `json:"primary_site,omitempty"` // The site that should hold all voters. Omitted if there is none.
 
@@ -60,9 +65,15 @@ func (h *Handlers) getHealth(a *rest.API, c *rest.Request) (rest.Response, error
 	o := clusterhealth.AssessClusterHealth(known)
 	v := a.Cluster.View(0)
 	clusterhealth.MarkPrimarySite(known, v.Settings.Regions.PrimarySite)
+	urlMayFail := findURLTolerance(a, nodes)
+	if urlMayFail != nil {
+		*urlMayFail = min(*urlMayFail, o.FailureTolerance)
+		o.URLShortfall = o.FailureTolerance - *urlMayFail
+	}
 	view := healthView{State: o.State, Says: o.Summary(known), Voters: o.Voters, Healthy: o.Healthy, MayFail: o.FailureTolerance,
 		ToDo: []operatorActionView{}, Nodes: render.OrEmpty(nodes),
 		AcceptsWork: o.AcceptsWork, Outgoing: viewOutgoing(v), Webhooks: unhealthyWebhooks(v), Limits: limitWarnings(v)}
+	view.URLMayFail = urlMayFail
 	view.PrimarySite = v.Settings.Regions.PrimarySite
 	view.Connectors = connectorsWithFailedItems(v)
 	view.Notices = append(healthNotices(v, nodes), h.DescribeSetupProblems(a, v, c.Principal.Caller(v))...)
@@ -70,6 +81,27 @@ func (h *Handlers) getHealth(a *rest.API, c *rest.Request) (rest.Response, error
 		view.ToDo = append(view.ToDo, operatorActionView{d.Kind, render.OrNull(d.Node), d.Describe(known)})
 	}
 	return rest.Response{Status: http.StatusOK, Body: view}, nil
+}
+
+// A urlJudge is a cluster whose nodes may have a floating address.
+type urlJudge interface {
+	// URLTolerance returns how many node failures the public URL survives, if this node has the floating address.
+	URLTolerance() (failures int, isKnown bool)
+}
+
+// findURLTolerance returns nil if nothing is known about a floating address.
+func findURLTolerance(a *rest.API, nodes []rest.NodeStatus) *int {
+	if judge, ok := a.Cluster.(urlJudge); ok {
+		if failures, isKnown := judge.URLTolerance(); isKnown {
+			return &failures
+		}
+	}
+	for _, n := range nodes { // this node is in another subnet
+		if slices.ContainsFunc(n.Problems, func(p rest.NodeProblem) bool { return p.Code == "floating_address_failing" }) {
+			return new(0)
+		}
+	}
+	return nil
 }
 
 // nodesWithLossImpact returns the status of each node and the impact of losing or removing it.

@@ -49,7 +49,8 @@ func (h *Handlers) ListAdminProblems(ctx context.Context, a *rest.API, v *store.
 
 // isEffectOf reports whether the most serious problem explains p. A full disk also stops backups and connectors.
 func isEffectOf(worst, p listedProblem) bool {
-	isAffected := p.Code == "backups_failing" || p.Code == "backups_overdue" || p.disruption.Reason == "not_committed"
+	isAffected := slices.Contains([]string{"backups_failing", "backups_overdue", "disk_filling"}, p.Code) ||
+		p.disruption.Reason == "not_committed"
 	return isAffected && worst.Code == "cluster_rejects_work"
 }
 

@@ -51,8 +51,8 @@ const (
 var (
 	revertAdvice = advice{
 		title: "A machine was reverted, or a copy writes to the backups",
-		en:    "New customers are still accepted. After a revert, conversations are missing, and removed access works again.",
-		de:    "Neue Kunden werden noch angenommen. Nach dem Zurücksetzen fehlen Konversationen, und entzogene Zugänge gelten wieder.",
+		en:    "After a revert, conversations are missing, and removed access works again.",
+		de:    "Nach dem Zurücksetzen fehlen Konversationen, und entzogene Zugänge gelten wieder.",
 	}
 	timeAdvice = advice{
 		en: "Customers may be held although you are open, and no backups are taken while the cluster time is days behind.",
@@ -78,8 +78,8 @@ var adviceByCode = map[string]advice{
 		de: "Kunden erhalten beim Absenden eines Formulars einen Fehler, und neue Nachrichten werden nicht zugewiesen.",
 	},
 	"cluster_unhealthy": {
-		en: "New customers are still accepted, but they may be served late, and a further failure may stop the cluster.",
-		de: "Neue Kunden werden noch angenommen, aber womöglich verspätet bedient, und ein weiterer Ausfall kann den Cluster anhalten.",
+		en: "Customers may be served late or be unable to send a form, and a further failure may stop the cluster.",
+		de: "Kunden werden womöglich verspätet bedient oder können kein Formular senden. Ein weiterer Ausfall kann den Cluster anhalten.",
 	},
 	"members_unreachable": {
 		en: "Their customers wait for an agent who cannot see them. Invite these agents, or include the details in their notifications.",
@@ -114,6 +114,11 @@ var adviceByCode = map[string]advice{
 		title: "Visitors have full access",
 		en:    "Customers' data is open to anyone.",
 		de:    "Die Daten der Kunden sind für jeden zugänglich.",
+	},
+	"disk_filling": {
+		title: "A disk is filling up",
+		en:    "Once it is full, customers may get an error when they submit a form.",
+		de:    "Sobald der Datenträger voll ist, erhalten Kunden beim Absenden eines Formulars womöglich einen Fehler.",
 	},
 	"url_on_one_node": {
 		title: "The public URL depends on one node",

@@ -48,6 +48,7 @@ var problemKinds = []problemKind{
 	{"no_ticket_account", warning, "connector", "Agents get no tickets from {name}, because they have no usable account there"},
 	{"below_target", warning, "service_level", "Today's service level of {name} is below its target"},
 	{"no_agent_available", warning, "agents", "Nobody is available for the next customer in {name}"},
+	{"disk_filling", warning, "cluster", ""},
 	{"url_on_one_node", warning, "cluster", ""},
 	{"certificate_not_renewing", warning, "cluster", ""},
 	{"backups_lost", warning, "cluster", ""},

@@ -18,6 +18,7 @@ import (
 type clusterHealth struct {
 	State, Says string
 	MayFail     uint            `json:"may_fail"`
+	URLMayFail  *uint           `json:"url_may_fail"` // nil without a floating address
 	PrimarySite string          `json:"primary_site"`
 	Nodes       json.RawMessage // the node list that State is based on
 	Outgoing    outgoingRequestsStatus
@@ -96,4 +97,24 @@ func (h *clusterHealth) checkHealthy(nodes []nodeStatus, mayFail uint) error {
 		problems = append(problems, h.Says)
 	}
 	return fmt.Errorf("%w: %s", ErrUnhealthy, strings.Join(problems, "; "))
+}
+
+// checkPublicURL returns an ErrUnhealthy if the public URL has a problem, or may not survive mayFail node failures.
+func (h *clusterHealth) checkPublicURL(nodes []nodeStatus, mayFail uint) error {
+	var problems []string
+	for _, n := range nodes {
+		for _, p := range n.Problems {
+			if p.Code == "floating_address_failing" || p.Code == "url_on_one_node" && mayFail > 0 {
+				problems = append(problems, p.Detail)
+			}
+		}
+	}
+	if h.URLMayFail != nil && *h.URLMayFail < mayFail {
+		survived := cli.FormatCount(int(*h.URLMayFail), "node failure")
+		problems = append(problems, fmt.Sprintf("The public URL is known to survive %s, and --may-fail requires %d", survived, mayFail))
+	}
+	if len(problems) == 0 {
+		return nil
+	}
+	return fmt.Errorf("%w: %s", ErrUnhealthy, strings.Join(problems, " "))
 }

@@ -53,10 +53,11 @@ type nodeStatus struct {
 	Backups        *backupStatus
 	SharedSettings map[string]string `json:"shared_settings"`
 	Failing        []struct{ Name, Detail string }
+	Problems       []struct{ Code, Detail string }
 }
 
 func (o *options) statusCommand() *cobra.Command {
-	var check bool
+	var check, checksURL bool
 	var mayFail uint
 	var wait time.Duration
 	cmd := &cobra.Command{
@@ -68,6 +69,8 @@ func (o *options) statusCommand() *cobra.Command {
 	cmd.Flags().BoolVar(&check, "check", false, "fail unless the cluster accepts new work, all nodes are healthy and no problem or promotion is pending")
 	cmd.Flags().UintVar(&mayFail, "may-fail", 0,
 		"with --check: also fail unless the cluster tolerates this many node failures, and the primary site has its votes")
+	cmd.Flags().BoolVar(&checksURL, "public-url", false,
+		"with --check: also fail if the floating address has a problem, or the public URL may not survive the failures of --may-fail")
 	cmd.Flags().DurationVar(&wait, "wait", 0, "with --check: how long to wait for the cluster to become healthy")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if wait != 0 && !check {
@@ -75,6 +78,9 @@ func (o *options) statusCommand() *cobra.Command {
 		}
 		if cmd.Flags().Changed("may-fail") && !check {
 			return cli.UsageErrorf("--may-fail requires --check")
+		}
+		if checksURL && !check {
+			return cli.UsageErrorf("--public-url requires --check")
 		}
 		ctx, cancel := context.WithTimeout(cmd.Context(), wait)
 		defer cancel()
@@ -85,6 +91,9 @@ func (o *options) statusCommand() *cobra.Command {
 			}
 			if check && err == nil {
 				err = report.health.checkHealthy(report.nodes, mayFail)
+			}
+			if checksURL && err == nil {
+				err = report.health.checkPublicURL(report.nodes, mayFail)
 			}
 			if usage := new(cli.UsageError); err == nil || ctx.Err() != nil || errors.As(err, &usage) {
 				if report != nil {

@@ -224,3 +224,23 @@ func TestStatusGivesRecoveryInstructionsOnce(t *testing.T) {
 		t.Errorf("%s%v", out, err)
 	}
 }
+
+func TestOnlyPublicURLFlagChecksTheURL(t *testing.T) {
+	node := `{"id":"n1","role":"voter","leader":true,"reachable":true,"healthy":true,"problems":[%s]}`
+	for _, c := range []struct{ tolerance, problem, want string }{
+		{`"url_may_fail":1,`, "", ""},
+		{"", "", ""},
+		{`"url_may_fail":0,`, "", "known to survive 0 node failures"},
+		{`"url_may_fail":1,`, `{"code":"floating_address_failing","detail":"Open the port."}`, "Open the port."},
+		{"", `{"code":"url_on_one_node","detail":"Only n1."}`, "Only n1."},
+	} {
+		health := `{"state":"well","may_fail":1,` + c.tolerance + `"nodes":[` + strings.Replace(node, "%s", c.problem, 1) + `]}`
+		if _, _, err := runCommand(t, 200, health, "status", "--check", "--may-fail", "1"); err != nil {
+			t.Errorf("%s: without the flag, got %v", health, err)
+		}
+		_, _, err := runCommand(t, 200, health, "status", "--check", "--may-fail", "1", "--public-url")
+		if (err != nil) != (c.want != "") || err != nil && !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s: got %v, want %q", health, err, c.want)
+		}
+	}
+}

@@ -20,6 +20,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 )
 
 // ConfigHeader is the first line of a configuration from FormatConfig.
@@ -27,6 +28,9 @@ const ConfigHeader = "# Written by rondo init or rondo join, which replace any c
 
 // The multicast groups are those for private use, not VRRP's own. A router that happens to have the same
 // virtual router id would otherwise give up its address to a node.
+//
+// A holder announces the address only when it takes it. A machine that is cut off from the others holds it too, and would
+// draw customers back with each repetition.
 const configFormat = ConfigHeader + `
 global_defs {
     vrrp_version 3
@@ -36,7 +40,7 @@ global_defs {
     max_auto_priority -1
 }
 
-# The node writes 0 (stopped) to 4 (ready, with a certificate).
+# The node writes 0 (stopped) to 4 (ready, reachable and with a certificate).
 track_file rondo_fitness {
     file "%[1]s"
     weight 20
@@ -61,7 +65,6 @@ vrrp_instance rondo {
     advert_int 0.2
     higher_prio_send_advert true
     garp_master_delay 1
-    garp_master_refresh 10
     virtual_ipaddress {
         %[6]s
     }
@@ -118,12 +121,36 @@ func FindInterface(address netip.Addr) (string, error) {
 		return "", fmt.Errorf("list the network interfaces: %w", err)
 	}
 	for _, candidate := range interfaces {
-		all, _ := candidate.Addrs() // it may have just been removed
-		if slices.ContainsFunc(all, func(own net.Addr) bool { return isNeighbour(own, address) }) {
+		if canHold(&candidate, address) {
 			return candidate.Name, nil
 		}
 	}
 	return "", fmt.Errorf("%s is not a host address in any subnet of this machine", address)
+}
+
+func canHold(candidate *net.Interface, address netip.Addr) bool {
+	all, _ := candidate.Addrs() // it may have just been removed
+	return slices.ContainsFunc(all, func(own net.Addr) bool { return isNeighbour(own, address) })
+}
+
+var interfaceLine = regexp.MustCompile(`(?m)^ +interface (\S+)$`)
+
+// CheckInterface fails if a configuration from FormatConfig names an interface that has left the address's subnet. keepalived
+// then never takes the address, but still deletes the heartbeat file.
+func CheckInterface(config string, address netip.Addr) error {
+	match := interfaceLine.FindStringSubmatch(config)
+	if match == nil || !strings.HasPrefix(config, ConfigHeader) {
+		return nil
+	}
+	if configured, err := net.InterfaceByName(match[1]); err != nil || !canHold(configured, address) {
+		return fmt.Errorf("keepalived uses the interface %s, which has no address in that subnet", match[1])
+	}
+	return nil
+}
+
+// RepeatsAnnouncements reports whether config is from a release whose holders keep announcing the address.
+func RepeatsAnnouncements(config string) bool {
+	return strings.HasPrefix(config, ConfigHeader) && strings.Contains(config, "garp_master_refresh")
 }
 
 // isNeighbour reports whether address is another host in the subnet of own, and so not its network or broadcast address.

@@ -59,3 +59,22 @@ func TestConfigRejectsPathThatWouldSplit(t *testing.T) {
 		t.Errorf("got no error, and:\n%s", text)
 	}
 }
+
+func TestCheckInterface(t *testing.T) {
+	for _, test := range []struct {
+		name, address string
+		wantsError    bool
+	}{{"lo", "127.0.0.9", false}, {"lo", "10.0.0.9", true}, {"gone0", "127.0.0.9", true}} {
+		address := netip.MustParseAddr(test.address)
+		config, err := FormatConfig(Options{Address: address, Interface: test.name, User: "rondo", Dir: "/run/rondo"})
+		if err != nil || RepeatsAnnouncements(config) {
+			t.Fatalf("got %v, and:\n%s", err, config)
+		}
+		if err := CheckInterface(config, address); (err != nil) != test.wantsError {
+			t.Errorf("%+v: got %v", test, err)
+		}
+		if err := CheckInterface(config[1:], address); err != nil {
+			t.Errorf("%+v, in an operator's own file: got %v", test, err)
+		}
+	}
+}

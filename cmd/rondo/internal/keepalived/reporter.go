@@ -22,8 +22,12 @@ var ErrNotRunning = errors.New("keepalived is not running")
 // A Fitness ranks the nodes as holders of the address.
 type Fitness int
 
-// Stopped is the lowest fitness.
-const Stopped Fitness = 0
+// The fitnesses that have a meaning besides their rank.
+const (
+	Stopped     Fitness = 0 // the lowest
+	SecondClass Fitness = 3 // ready, so better than any node that is not, but any node without a defect is preferred
+	Fit         Fitness = 4 // the highest
+)
 
 // RateNode returns the fitness of a running node. Readiness counts most, because a ready holder can obtain a certificate.
 func RateNode(isReady, hasCertificate bool) Fitness {
@@ -45,6 +49,7 @@ type Reporter struct {
 	Dir string
 
 	lastHeartbeat time.Time
+	heartbeats    int
 }
 
 // Report must be called several times a second.
@@ -59,6 +64,7 @@ func (r *Reporter) Report(fitness Fitness, now time.Time) error {
 	switch {
 	case err == nil:
 		r.lastHeartbeat = now
+		r.heartbeats++
 		return f.Close()
 	case !errors.Is(err, fs.ErrExist):
 		return err
@@ -67,6 +73,9 @@ func (r *Reporter) Report(fitness Fitness, now time.Time) error {
 	}
 	return nil
 }
+
+// HasSeenKeepalived reports whether keepalived has deleted a heartbeat of this Reporter.
+func (r *Reporter) HasSeenKeepalived() bool { return r.heartbeats > 1 }
 
 // writeFitness replaces the file if it differs. It does not sync, because a slow disk must not delay a failover.
 func (r *Reporter) writeFitness(fitness Fitness) error {

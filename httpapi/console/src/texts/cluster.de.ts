@@ -20,9 +20,9 @@ export const cluster: Texts["cluster"] = {
   noVote: "ohne Stimmrecht",
   unreachable: "nicht erreichbar",
   state: {
-    well: ({ nodes, may_fail }) => `${allHealthy(nodes.length)} ${tolerance(may_fail)}`,
-    impaired: ({ may_fail, accepts_work }) =>
-      `${accepts_work === false ? "Neue Konversationen werden abgelehnt." : "Der Betrieb ist beeinträchtigt, Konversationen werden aber weiter zugewiesen."} ${tolerance(may_fail)}`,
+    well: ({ nodes, may_fail, url_may_fail }) => `${allHealthy(nodes.length)} ${tolerance(url_may_fail ?? may_fail)}`,
+    impaired: ({ may_fail, url_may_fail, accepts_work }) =>
+      `${accepts_work === false ? "Neue Konversationen werden abgelehnt." : "Der Betrieb ist beeinträchtigt, Konversationen werden aber weiter zugewiesen."} ${tolerance(url_may_fail ?? may_fail)}`,
     leaderless: () => "Ein neuer Leader wird gewählt. Das dauert in der Regel weniger als eine Sekunde.",
     stopped: ({ healthy, voters }) =>
       `Ohne Quorum sind keine Zuweisungen möglich. Fehlerfreie stimmberechtigte Knoten: ${healthy} von ${voters}, erforderlich: ${Math.floor(voters / 2) + 1}.`,

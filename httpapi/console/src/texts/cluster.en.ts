@@ -7,7 +7,7 @@ import type { Labels } from "./labels";
 const plural = (n: number, singular: string, pluralForm: string) => (n === 1 ? singular : pluralForm.replace("{n}", String(n)));
 
 /** The fields of the cluster's health that the status line uses. */
-type Health = Pick<ClusterHealth, "nodes" | "voters" | "healthy" | "may_fail" | "accepts_work">;
+type Health = Pick<ClusterHealth, "nodes" | "voters" | "healthy" | "may_fail" | "url_may_fail" | "accepts_work">;
 
 const allHealthy = (nodes: number) =>
   nodes === 1 ? "The node is healthy." : nodes === 2 ? "Both nodes are healthy." : `All ${nodes} nodes are healthy.`;
@@ -27,9 +27,9 @@ export const cluster = {
   unreachable: "unreachable",
   /** The status line, by cluster state. `unknown` is shown when no node responds. */
   state: {
-    well: ({ nodes, may_fail }: Health) => `${allHealthy(nodes.length)} ${tolerance(may_fail)}`,
-    impaired: ({ may_fail, accepts_work }: Health) =>
-      `${accepts_work === false ? "New conversations are being rejected." : "Degraded, but still assigning conversations."} ${tolerance(may_fail)}`,
+    well: ({ nodes, may_fail, url_may_fail }: Health) => `${allHealthy(nodes.length)} ${tolerance(url_may_fail ?? may_fail)}`,
+    impaired: ({ may_fail, url_may_fail, accepts_work }: Health) =>
+      `${accepts_work === false ? "New conversations are being rejected." : "Degraded, but still assigning conversations."} ${tolerance(url_may_fail ?? may_fail)}`,
     leaderless: () => "Leader election in progress. This usually takes less than a second.",
     stopped: ({ healthy, voters }: Health) =>
       `Quorum lost, so assignments have stopped. Healthy voters: ${healthy} of ${voters}, ${Math.floor(voters / 2) + 1} required.`,

@@ -73,6 +73,7 @@ export const problems: Texts["problems"] = {
     backups_overdue: "Ein Backup ist überfällig",
     reload_rejected: "Der Knoten {name} hat seine Konfiguration abgelehnt",
     floating_address_failing: "Die Floating-IP-Adresse ist auf dem Knoten {name} gestört",
+    disk_filling: "Auf dem Knoten {name} wird der Speicherplatz knapp",
     cluster_unknown: "Der Zustand des Clusters konnte nicht geprüft werden",
     no_email_address: "Agenten ohne E-Mail-Adresse erhalten keine Benachrichtigungen von {name}",
     no_ticket_account: "Agenten ohne nutzbares Konto in {name} erhalten keine Tickets",

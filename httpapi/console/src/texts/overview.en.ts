@@ -74,6 +74,7 @@ export const problems = {
     backups_overdue: "A backup is overdue",
     reload_rejected: "Node {name} has rejected its configuration",
     floating_address_failing: "Node {name} has a problem with the floating address",
+    disk_filling: "The disk of node {name} is filling up",
     cluster_unknown: "The cluster’s health could not be checked",
     no_email_address: "Agents without an email address get no notifications from {name}",
     no_ticket_account: "Agents without a usable account in {name} get no tickets",
