@@ -77,8 +77,8 @@ func (r oneServerRehearsal) growToThree() {
 	r.awaitResponse(publicSite+"/readyz", "", "^200")
 }
 
-// signInWithChromium leaves Kim's console open. The browser accepts only certificates from Pebble.
-func (r oneServerRehearsal) signInWithChromium() {
+// pinCAForChromium returns the pin with which the browser accepts only certificates from Pebble.
+func (r oneServerRehearsal) pinCAForChromium() string {
 	for _, path := range []string{"/usr/bin/chromium-headless-shell", "../../httpapi/console/node_modules/playwright-core"} {
 		if _, err := os.Stat(path); err != nil {
 			skipUnlessStrict(r.t, "this test needs chromium-headless-shell, and npm ci in httpapi/console")
@@ -90,9 +90,14 @@ func (r oneServerRehearsal) signInWithChromium() {
 		r.t.Fatal(err)
 	}
 	pin := sha256.Sum256(issuer.RawSubjectPublicKeyInfo)
+	return base64.StdEncoding.EncodeToString(pin[:])
+}
+
+// signInWithChromium leaves Kim's console open.
+func (r oneServerRehearsal) signInWithChromium() {
+	pin := r.pinCAForChromium()
 	r.setPassword(r.awaitMail("to kim@example.com .*" + publicSite + `/set-password#\w+`))
-	r.start("browser.log", "node", "testdata/console_user.mjs", publicSite, floatingAddress,
-		base64.StdEncoding.EncodeToString(pin[:]), "kim@example.com", "a long enough password")
+	r.start("browser.log", "node", "testdata/console_user.mjs", publicSite, floatingAddress, pin, "kim@example.com", "a long enough password")
 	r.awaitBrowser("signed in")
 }
 
@@ -220,6 +225,7 @@ func TestFloatingAddressWithOwnCertificate(t *testing.T) {
 		r.wantOutput(m, serve+" --public-cert services.crt", "This node serves")
 	}
 	r.pointNamesAt(&machine.Machine{Address: floatingAddress})
+	r.closePublicPorts()
 	r.breakHolders()
 	r.breakKeepalived()
 	r.renumberHolder()
@@ -237,6 +243,22 @@ func (r oneServerRehearsal) awaitAddressLeaves(m *machine.Machine) {
 	r.t.Helper()
 	r.awaitHolder("n[^" + m.Name[1:] + "]")
 	r.awaitResponse(publicSite+"/readyz", "", "^200")
+}
+
+// closePublicPorts closes port 443 on the holder, and then on one more machine.
+func (r oneServerRehearsal) closePublicPorts() {
+	const publicTraffic = "sudo ip rule %s ipproto 6 sport 443 blackhole"
+	first := r.awaitHolder("n.")
+	runOn(r.t, first, awaitTolerance+" --public-url; "+fmt.Sprintf(publicTraffic, "add"))
+	r.awaitAddressLeaves(first)
+	r.awaitOutput(first, "sudo rondo cluster status", "(?s)One node failure can be tolerated.*gives the other nodes no HTTPS response")
+	second := r.awaitHolder("n.")
+	runOn(r.t, second, fmt.Sprintf(publicTraffic, "add"))
+	r.awaitAddressLeaves(second)
+	r.awaitOutput(first, "sudo rondo cluster status", "The public URL may not survive a node failure")
+	runOn(r.t, first, awaitTolerance+"; ! sudo rondo cluster status --check --public-url")
+	r.runOnEach([]*machine.Machine{first, second}, fmt.Sprintf(publicTraffic, "delete"))
+	runOn(r.t, first, awaitTolerance+" --public-url")
 }
 
 // breakHolders makes the holder's node hang, stop and lose its peers, while its keepalived runs on.
