@@ -19470,7 +19470,7 @@ paths:
                 version: test
                 upgrade:
                   finished: true
-                  semantics: 14
+                  semantics: 15
                   waits_for: null
                   way_back_closes: null
                 access_controlled: false
@@ -19600,7 +19600,7 @@ paths:
                 $ref: '#/components/schemas/Upgrade'
               example:
                 finished: true
-                semantics: 14
+                semantics: 15
                 waits_for: null
                 way_back_closes: null
         "400":
@@ -34892,7 +34892,7 @@ paths:
                   - views.write
                   - webhooks.read
                   - webhooks.write
-                semantics: 14
+                semantics: 15
                 access_version: f122518b0014553a
         "400":
           $ref: '#/components/responses/Invalid'
@@ -41745,6 +41745,10 @@ components:
         accepts_work:
           type: boolean
           description: Whether new conversations are accepted. False without a leader, and while full disks, full memory or the idempotency key limit reject them.
+        url_may_fail:
+          type: integer
+          format: int64
+          description: How many more nodes can fail without losing quorum or the public URL, as checked by the nodes' requests to each other's public port. Omitted without a floating address.
         primary_site:
           type: string
           description: The site that should hold all voters. Omitted if there is none.
@@ -46143,7 +46147,7 @@ components:
       properties:
         code:
           type: string
-          x-extensible-enum: [cluster_rejects_work, cluster_unhealthy, admins_unreachable, anonymous_proxy_requests, outgoing_paused, unstaffed, no_matching_agent, overdue, members_unreachable, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered, at_capacity, escalation_blocked, long_wait, no_alert_recipient, no_email_address, no_ticket_account, below_target, no_agent_available, url_on_one_node, certificate_not_renewing, backups_lost, backups_failing, backups_overdue, reload_rejected, floating_address_failing, cluster_unknown, cluster_near_limit, replies_not_reported, replies_not_seen, setting_without_effect, early_starters, closed]
+          x-extensible-enum: [cluster_rejects_work, cluster_unhealthy, admins_unreachable, anonymous_proxy_requests, outgoing_paused, unstaffed, no_matching_agent, overdue, members_unreachable, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered, at_capacity, escalation_blocked, long_wait, no_alert_recipient, no_email_address, no_ticket_account, below_target, no_agent_available, disk_filling, url_on_one_node, certificate_not_renewing, backups_lost, backups_failing, backups_overdue, reload_rejected, floating_address_failing, cluster_unknown, cluster_near_limit, replies_not_reported, replies_not_seen, setting_without_effect, early_starters, closed]
           description: What is wrong. Later releases add codes, so show `detail` for one that you do not know.
         severity:
           type: string
