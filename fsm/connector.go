@@ -133,6 +133,7 @@ func (c PutConnector) apply(tx *Tx) (store.Result, error) {
 	if !known || !store.IsSameRow(row, old) {
 		row.Revision = tx.Seq
 		tx.Connectors.Put(row)
+		tx.stopCheckingAccounts(row)
 		for _, s := range row.Secrets {
 			if s.UntilMs != 0 {
 				tx.Timers.Put(store.Timer{DueMs: s.UntilMs, Kind: store.TimerConnector, Ref: uint64(row.Handle)})
@@ -194,7 +195,7 @@ func (c DeleteConnector) apply(tx *Tx) (store.Result, error) {
 	tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerUnlink, Ref: uint64(row.Handle)})
 	desk, _ := tx.HelpDesks.Get(row.Handle)
 	tx.HelpDesks.Delete(row.Handle)
-	tx.settleAccounts(desk.WithoutAccount, nil)
+	tx.settleAccounts(desk, store.HelpDesk{})
 	tx.deletePollCursors(row.Handle)
 	tx.deleteFailedItems(row.Handle)
 	tx.emit(store.Record{Event: store.ConnectorRemoved, EventDetails: connectorEventDetails(row)}, nil)

@@ -26,9 +26,11 @@ type NoteHelpDesk struct {
 	// The error message.
 	Detail string `json:"detail" cbor:"6,keyasint,omitempty"`
 
-	// These accompany the list of a ticket system; see store.HelpDesk.
+	// These accompany the list; see store.HelpDesk.
 	WithoutAccount []store.AgentHandle `json:"-" cbor:"235,keyasint,omitempty" since:"14"`
 	Replies        store.TicketReplies `json:"-" cbor:"236,keyasint,omitempty" since:"14"`
+	ChecksAccounts bool                `json:"-" cbor:"124,keyasint,omitempty" since:"15"`
+	Rosters        []store.DeskRoster  `json:"-" cbor:"125,keyasint,omitempty" since:"15"`
 }
 
 // Validate implements Command.
@@ -37,6 +39,9 @@ func (c NoteHelpDesk) Validate() error {
 	check.CheckID("/connector", string(c.Connector))
 	check.CheckText("/reason", c.Reason, store.MaxIDBytes)
 	check.CheckText("/detail", c.Detail, store.MaxAttributeRunes)
+	if len(c.Rosters) > MaxDeskRosters {
+		check.Add("/rosters", "too_many", "%d items, but at most %d are allowed", len(c.Rosters), MaxDeskRosters)
+	}
 	if len(c.Agents) > MaxDeskAgents {
 		check.Add("/agents", "too_many", "%d items, but at most %d are allowed", len(c.Agents), MaxDeskAgents)
 		return check.Err()
@@ -66,19 +71,22 @@ func (c NoteHelpDesk) apply(tx *Tx) (store.Result, error) {
 	}
 	row, _ := tx.HelpDesks.Get(connector.Handle)
 	row.Connector = connector.Handle
-	before := row.WithoutAccount
 	if c.Listed {
+		row.ChecksAccounts = c.ChecksAccounts && connector.AssignmentSyncMode() == store.AssignmentsWrite
+		if c.ChecksAccounts && !row.ChecksAccounts { // the mode has changed since the leader listed the users
+			c.WithoutAccount, c.Rosters = nil, nil
+		}
+		if row.ChecksAccounts {
+			row.FormerAccounts = listFormerAccounts(tx.State, row, c.Agents)
+		}
+		row.Rosters = c.Rosters
 		row.WithoutAccount = slices.Sorted(slices.Values(c.WithoutAccount))
 		row.Replies = c.Replies
 		row.Agents, row.AgentsFetchedMs = c.Agents, tx.NowMs
 	}
 	row.CaughtUpMs = max(row.CaughtUpMs, c.CaughtUpMs)
 	row.Reason, row.Detail, row.FailedMs = c.Reason, c.Detail, failingSince(row.FailedMs, c.Reason, tx.NowMs)
-	tx.HelpDesks.Put(row)
-	if !slices.Equal(before, row.WithoutAccount) {
-		tx.emitTicketEligibility(connector, "accounts_changed")
-	}
-	tx.settleAccounts(before, row.WithoutAccount)
+	tx.putHelpDesk(connector, row)
 	return store.Result{}, nil
 }
 

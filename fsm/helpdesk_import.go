@@ -304,7 +304,7 @@ func (c ImportConversation) apply(tx *Tx) (store.Result, error) {
 	case store.ImportSkips, store.ImportRejects:
 		return store.Result{}, nil
 	case store.ImportOpens:
-		row = c.createPending(tx, inbox)
+		row = c.createPending(tx, connector, inbox)
 	case store.ImportAssigns, store.ImportKeeps:
 	}
 	link := LinkConversation{c.Connector, c.Remote, c.URL, row.ID}
@@ -325,9 +325,10 @@ func (c ImportConversation) apply(tx *Tx) (store.Result, error) {
 
 // createPending creates the conversation as pending, so that routing does not assign it. One that is
 // unassigned at the help desk, which implies Distribute, is routed normally.
-func (c ImportConversation) createPending(tx *Tx, inbox store.Inbox) store.Conversation {
+func (c ImportConversation) createPending(tx *Tx, connector store.Connector, inbox store.Inbox) store.Conversation {
 	row := tx.newConversation(c.MintedID, inbox, tx.findOrCreateContactByAny(c.From, c.OtherAddresses, c.MintedContact))
 	row.Attributes, _ = MergeAttributes(nil, c.Attributes)
+	row.DeskConnector = deskConnectorOf(tx.State, connector)
 	tx.addToPreview(&row, c.Excerpt)
 	if c.RemoteAgent == "" {
 		tx.routeNewConversation(&row, inbox, store.StatusOpen.String())

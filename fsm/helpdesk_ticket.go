@@ -171,6 +171,7 @@ func (x *ticketTx) prepareConversation() (inbox store.Inbox, ok bool) {
 	x.row = tx.newConversation(id, inbox, contact)
 	x.row.Attributes, _ = MergeAttributes(nil, x.Attributes)
 	x.row.Attributes, _ = MergeAttributes(x.row.Attributes, map[string]string{URLAttribute: x.URL})
+	x.row.DeskConnector = deskConnectorOf(tx.State, x.connector)
 	x.preparePolledConversation()
 	x.Status, tx.subject = cmp.Or(x.Status, store.TicketOpen), x.row.Handle
 	return inbox, true
@@ -214,6 +215,9 @@ func (x *ticketTx) storeLink() {
 	if x.Status == store.TicketOpen || x.Status == store.TicketSnoozed {
 		x.link.FormerAssignee = 0
 		x.link.FormerRemoteAssignee = ""
+	}
+	if x.Status != store.TicketOpen {
+		x.link.HandedBackMs = 0 // a ticket system shows a customer's return only by the status
 	}
 	x.tx.Links.Put(x.link)
 }

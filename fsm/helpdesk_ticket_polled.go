@@ -7,7 +7,7 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// A PolledTicket is what the leader has concluded about a ticket of a ticket system; see desksync/holder.go. A report
+// A PolledTicket is what the leader has concluded about a ticket of a ticket system; see desksync/plan.go. A report
 // without one is followed like any help desk's.
 type PolledTicket struct {
 	Replies   store.TicketReplies `cbor:"1,keyasint,omitempty" since:"14"` // never 0
@@ -39,7 +39,7 @@ func (x *ticketTx) preparePolledConversation() {
 }
 
 // followPolledTicket applies a report to the ticket's conversation. moved is true if it continues as a new one.
-func (x *ticketTx) followPolledTicket(assigns bool) (moved bool) {
+func (x *ticketTx) followPolledTicket(report FollowTicket) (moved bool) {
 	tx := x.tx
 	if x.polled.IsPrivate {
 		tx.deletePreview(x.row.Handle)
@@ -53,11 +53,7 @@ func (x *ticketTx) followPolledTicket(assigns bool) (moved bool) {
 	if x.updateAttributesAndInbox() {
 		return true
 	}
-	if x.polled.Requeues && x.Status != store.TicketClosed && x.mayReopenTicket() {
-		x.requeueTicket()
-	} else {
-		x.applyStatusChange(assigns)
-	}
+	x.applyDecision(report)
 	x.reload()
 	x.followReply() // one that was sent while the conversation was closed
 	return false
@@ -139,25 +135,13 @@ func (x *ticketTx) requeueTicket() {
 
 // accountCriterion returns the need that the assignee can have the ticket of c.
 func accountCriterion(s *store.State, c *store.Conversation) store.RequirementPart {
-	ticket := store.Conversation{Attributes: c.Attributes, Messages: c.Messages} // c must not escape to the heap
+	ticket := store.Conversation{Attributes: c.Attributes, Messages: c.Messages, DeskConnector: c.DeskConnector} // keeps c off the heap
 	return store.RequirementPart{
 		Name:    "account",
 		Value:   store.AttributeValue(c.Attributes, store.ConnectorAttribute),
 		Verdict: rotation.NoAccount,
 		Met:     func(agent *store.Agent) bool { return s.CanHaveTicket(&ticket, agent.Handle) },
 	}
-}
-
-// settleAccounts assigns the tickets that waited for an agent with an account. Rules can move them to any inbox.
-func (tx *Tx) settleAccounts(before, after []store.AgentHandle) {
-	if slices.Equal(before, after) {
-		return
-	}
-	var inboxes []store.InboxHandle
-	for inbox := range tx.Inboxes.AscendByID("") {
-		inboxes = append(inboxes, inbox.Handle)
-	}
-	tx.settleInboxes(tx.planServing(), inboxes)
 }
 
 // withMembersWithoutAccount returns paused and the team's members who cannot have the ticket of c.

@@ -20,6 +20,10 @@ type FollowTicket struct {
 	Excerpt store.Excerpt `json:"-" cbor:"240,keyasint,omitzero" since:"13"`
 
 	Polled PolledTicket `json:"-" cbor:"235,keyasint,omitzero" since:"14"`
+
+	// At most one of these and Assigns is set.
+	Requeues     bool `json:"-" cbor:"124,keyasint,omitempty" since:"15"` // the ticket needs another agent
+	IsHandedBack bool `json:"-" cbor:"125,keyasint,omitempty" since:"15"` // see handBackTicket
 }
 
 // Validate implements Command.
@@ -48,20 +52,38 @@ func (c FollowTicket) apply(tx *Tx) (store.Result, error) {
 		}
 		return store.Result{}, nil
 	}
+	x.markAsDeskTicket()
 	if x.isPolled() {
-		if x.followPolledTicket(c.Assigns) {
+		if x.followPolledTicket(c) {
 			return tx.conversationResult(true), nil
 		}
 	} else if current {
 		if x.updateAttributesAndInbox() {
 			return tx.conversationResult(true), nil
 		}
-		x.applyStatusChange(c.Assigns)
+		if !c.FromAPI && x.Status == store.TicketOpen {
+			x.releaseBeforeReopening()
+		}
+		x.applyDecision(c)
 	}
 	if !c.FromAPI {
 		x.requestVerification()
 	}
 	return tx.conversationResult(false), nil
+}
+
+// applyDecision follows the ticket's status, and does what the leader has decided about its assignee.
+func (x *ticketTx) applyDecision(report FollowTicket) {
+	switch {
+	case report.IsHandedBack:
+		x.handBackTicket()
+	case report.Requeues:
+		x.requeueIfPossible()
+	case x.isPolled() && x.polled.Requeues && x.Status != store.TicketClosed && x.mayReopenTicket():
+		x.requeueTicket()
+	default:
+		x.applyStatusChange(report.Assigns)
+	}
 }
 
 // openConversationForTicket opens a conversation for an unresolved ticket that has none of its own. A ticket that
@@ -116,6 +138,7 @@ func (x *ticketTx) updateAttributesAndInbox() (moved bool) {
 	}
 	x.row.Attributes, x.row.Revision = merged, x.tx.Seq
 	x.tx.Conversations.Put(x.row)
+	x.settleMovedTicket(&old)
 	return false
 }
 
@@ -269,6 +292,10 @@ func (c ReceiveTicketMessage) apply(tx *Tx) (store.Result, error) {
 	case c.Outbound:
 		x.addTicketReply(sent)
 	default:
+		x.markAsDeskTicket()
+		if x.Status != "" && x.Status != store.TicketPending {
+			x.releaseBeforeReopening()
+		}
 		x.addTicketInbound(inbox, sent)
 	}
 	return tx.conversationResult(false), nil

@@ -79,7 +79,7 @@ func (tx *Tx) fillRecordRouting(rec *store.Record, c *store.Conversation) {
 	if d := rec.Decision; d != nil && (rec.Event == store.OfferMade || d.Turn && d.Kind != store.DecidedOffer) {
 		rec.Routing.Paused = tx.paused
 	}
-	if c.IsPolledTicket() && c.Status == store.StatusOpen {
+	if c.NeedsAccount() && c.Status == store.StatusOpen {
 		rec.Routing.Paused = withMembersWithoutAccount(tx.State, rec.Routing.Paused, rec.Team, c)
 	}
 	switch rec.Event {

@@ -169,7 +169,7 @@ func assigneeCriteriaOf(s *store.State, team store.TeamHandle, c *store.Conversa
 		serving = formAccessOf(s, c)
 	}
 	restricted := serving.RestrictsAgents() || serving.HasExclusionsFor(team)
-	if requires.IsZero() && !restricted && !c.IsPolledTicket() {
+	if requires.IsZero() && !restricted && !c.NeedsAccount() {
 		return d
 	}
 	needs := s.PartsOf(requires)
@@ -178,7 +178,7 @@ func assigneeCriteriaOf(s *store.State, team store.TeamHandle, c *store.Conversa
 	}
 	store.SortRequirementParts(needs)
 	d.text, d.needs = store.FormatRequirementParts(needs), needs
-	if c.IsPolledTicket() { // not in the text, so that tickets share the cursor of other conversations
+	if c.NeedsAccount() { // not in the text, so that tickets share the cursor of other conversations
 		d.needs = append(needs, accountCriterion(s, c))
 	}
 	return d

@@ -91,6 +91,10 @@ func init() {
 	laterSamples["later entry of help_desk.note, accounts"] = NoteHelpDesk{
 		Agents: []store.DeskAgent{{ID: "7", Agent: "ana"}}, WithoutAccount: []store.AgentHandle{3},
 	}
+	laterSamples["later entry of ticket.follow, handed back"] = FollowTicket{Requeues: true, IsHandedBack: true}
+	laterSamples["later entry of help_desk.note, rosters"] = NoteHelpDesk{
+		ChecksAccounts: true, Rosters: []store.DeskRoster{{ID: "2", IsTeam: true, Agents: []store.AgentHandle{3}}},
+	}
 	laterSamples["later entry of a delivery report, live position"] = ReportDeliveries{Webhooks: []DeliveryReport{{
 		LivePosition: store.RecordID{Index: 9, N: 1},
 	}}}

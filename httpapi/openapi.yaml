@@ -52015,7 +52015,7 @@ components:
           description: For a lead without an inbox, the inbox of its first form, whose access list applies.
         ticket:
           type: boolean
-          description: Whether it is a ticket of a ticket system. If so, `paused` includes every member to whom `no_account` applies.
+          description: Whether it is a ticket whose assignee needs an account. If so, `paused` includes every member to whom `no_account` applies.
     Rule:
       type: object
       description: A rule, with its draft and its published version.

@@ -374,3 +374,8 @@ const (
 	LastAssigneeSkipsBots Feature = 14 // A bot is a last assignee only as a team member, also at a reopening.
 	HandoffsAvoidBot      Feature = 14 // After a handoff, the rotation prefers anyone else to the bot.
 )
+
+// Level 15: tickets.
+const (
+	TicketAccounts Feature = 15 // The leader reports who can have a ticket at any help desk, and which tickets were handed back.
+)

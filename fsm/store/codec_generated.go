@@ -234,7 +234,7 @@ func writeRecord(w *CodeWriter, v *Record) {
 		w.Field(48)
 		WriteNumber(w, &v.Number)
 	}
-	if v.Routing.Status != 0 || v.Routing.State != 0 || v.Routing.Priority != 0 || v.Routing.Ticket != 0 || v.Routing.QueueSeq != 0 || !v.Routing.Requires.IsZero() || v.Routing.Override.AssignTo != 0 || v.Routing.Override.Strategy != 0 || v.Routing.Override.FewerThan != 0 || v.Routing.Override.AnyLoad || v.Routing.Override.Shift != 0 || v.Routing.ReplyInbox != 0 || v.Routing.Lead || v.Routing.Refunded != "" || v.Routing.Paused != nil || v.Routing.ChargedMs != 0 || v.Routing.KeepOpen || v.Routing.FormInbox != 0 {
+	if v.Routing.Status != 0 || v.Routing.State != 0 || v.Routing.Priority != 0 || v.Routing.Ticket != 0 || v.Routing.DeskTicket || v.Routing.QueueSeq != 0 || !v.Routing.Requires.IsZero() || v.Routing.Override.AssignTo != 0 || v.Routing.Override.Strategy != 0 || v.Routing.Override.FewerThan != 0 || v.Routing.Override.AnyLoad || v.Routing.Override.Shift != 0 || v.Routing.ReplyInbox != 0 || v.Routing.Lead || v.Routing.Refunded != "" || v.Routing.Paused != nil || v.Routing.ChargedMs != 0 || v.Routing.KeepOpen || v.Routing.FormInbox != 0 {
 		fields++
 		w.Field(49)
 		writeRoutingInputs(w, &v.Routing)
@@ -1053,6 +1053,11 @@ func writeRoutingInputs(w *CodeWriter, v *RoutingInputs) {
 		w.Field(90)
 		WriteBool(w, &v.KeepOpen)
 	}
+	if v.DeskTicket {
+		fields++
+		w.Field(124)
+		WriteBool(w, &v.DeskTicket)
+	}
 	if v.Ticket != 0 {
 		fields++
 		w.Field(235)
@@ -1096,6 +1101,8 @@ func readRoutingInputs(r *CodeReader, v *RoutingInputs) {
 			ReadSigned(r, &v.ChargedMs)
 		case 90:
 			ReadBool(r, &v.KeepOpen)
+		case 124:
+			ReadBool(r, &v.DeskTicket)
 		case 235:
 			ReadNumber(r, &v.Ticket)
 		case 250:
@@ -1759,6 +1766,11 @@ func writeConversation(w *CodeWriter, v *Conversation) {
 		w.Field(101)
 		WriteNumber(w, &v.AwaitsAccount)
 	}
+	if v.DeskConnector != 0 {
+		fields++
+		w.Field(124)
+		WriteNumber(w, &v.DeskConnector)
+	}
 	if v.FormerAssignees != nil {
 		fields++
 		w.Field(170)
@@ -1907,6 +1919,8 @@ func readConversation(r *CodeReader, v *Conversation) {
 			}
 		case 101:
 			ReadNumber(r, &v.AwaitsAccount)
+		case 124:
+			ReadNumber(r, &v.DeskConnector)
 		case 170:
 			if ReadPointer(r, &v.FormerAssignees) {
 				ReadLength(r, &(*v.FormerAssignees))

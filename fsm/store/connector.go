@@ -165,6 +165,8 @@ type ConversationLink struct {
 	FormerRemoteAssignee string      `cbor:"251,keyasint,omitempty" since:"12"`
 
 	RepliedMs int64 `cbor:"235,keyasint,omitempty" since:"14"` // the ticket system's time of the reply that was last followed
+
+	HandedBackMs int64 `cbor:"124,keyasint,omitempty" since:"15"` // when it was last handed back, if it has been open since
 }
 
 // ConversationLinks is the table of links, indexed in both directions.

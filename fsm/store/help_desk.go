@@ -23,9 +23,14 @@ type HelpDesk struct {
 
 	Availabilities []DeskAvailability `cbor:"9,keyasint,omitempty"` // sorted by agent; copy on write
 
-	// Only for a ticket system: the agents whom routing skips (sorted; copy on write), and what applies to new tickets.
+	// The agents whom routing skips (sorted; copy on write), and what applies to a ticket system's new tickets.
 	WithoutAccount []AgentHandle `cbor:"235,keyasint,omitempty" since:"14"`
 	Replies        TicketReplies `cbor:"236,keyasint,omitempty" since:"14"`
+
+	// ChecksAccounts is set once a connector that writes assignees has listed its users at feature.TicketAccounts.
+	ChecksAccounts bool            `cbor:"124,keyasint,omitempty" since:"15"`
+	Rosters        []DeskRoster    `cbor:"125,keyasint,omitempty" since:"15"` // copy on write
+	FormerAccounts []FormerAccount `cbor:"126,keyasint,omitempty" since:"15"` // copy on write
 }
 
 // A DeskAgent is an agent account at a help desk. It is matched to an Agent by e-mail address.

@@ -33,26 +33,6 @@ func (c *Conversation) IsExemptFromReplyTimes() bool {
 	return c.HasUnseenTicketReplies() || c.Assignment.State == StateExternal
 }
 
-// ticketLine returns the part of a QueueLine that CanHaveTicket depends on.
-func (c *Conversation) ticketLine() string {
-	if c.Messages.IsTicketMissing {
-		return ";missing"
-	}
-	return ";connector=" + AttributeValue(c.Attributes, ConnectorAttribute)
-}
-
-// CanHaveTicket is false if c is a ticket that its system could not give to the agent. Nobody can have a missing
-// ticket, which therefore keeps its place in the queue until it is found.
-func (s *State) CanHaveTicket(c *Conversation, agent AgentHandle) bool {
-	if !c.IsPolledTicket() {
-		return true
-	}
-	connector, _ := s.Connectors.ByID(ConnectorID(AttributeValue(c.Attributes, ConnectorAttribute)))
-	desk, _ := s.HelpDesks.Get(connector.Handle)
-	_, lacksAccount := slices.BinarySearch(desk.WithoutAccount, agent)
-	return !lacksAccount && !c.Messages.IsTicketMissing
-}
-
 // GetsUnseenTickets reports whether a ticket system whose replies are not seen sends tickets to an inbox.
 func (s *State) GetsUnseenTickets(inbox InboxHandle) bool {
 	for desk := range s.HelpDesks.All() {

@@ -23,7 +23,7 @@ func (c *Conversation) QueueLine() QueueLine {
 	if c.QueuesByFormInbox {
 		requires += ";forms=" + strconv.FormatUint(uint64(c.FormInboxes), 10)
 	}
-	if c.IsPolledTicket() {
+	if c.NeedsAccount() {
 		requires += c.ticketLine()
 	}
 	return QueueLine{c.Inbox, c.RepliesTo.Inbox, requires}

@@ -36,7 +36,7 @@ type routingView struct {
 	ChargedMs int64 `json:"charged_at_ms,omitempty"`
 	// For a lead without an inbox, the inbox of its first form, whose access list applies.
 	FormInbox *string `json:"form_inbox,omitempty"`
-	// Whether it is a ticket of a ticket system. If so, `paused` includes every member to whom `no_account` applies.
+	// Whether it is a ticket whose assignee needs an account. If so, `paused` includes every member to whom `no_account` applies.
 	Ticket bool `json:"ticket,omitempty"`
 }
 
@@ -60,7 +60,7 @@ func viewRouting(v *store.State, r store.RoutingInputs) (view eventRouting) {
 	view.Routing = &routingView{
 		Status: r.Status.String(), State: r.State.String(), Priority: r.Priority, QueuedAt: r.QueueSeq,
 		Lead: r.Lead, KeepOpen: r.KeepOpen, ReplyInbox: InboxIDOrNull(v, r.ReplyInbox), Refunded: r.Refunded, Paused: agentIDs(v, r.Paused), ChargedMs: r.ChargedMs,
-		FormInbox: InboxIDOrNull(v, r.FormInbox), Ticket: r.Ticket != 0,
+		FormInbox: InboxIDOrNull(v, r.FormInbox), Ticket: r.Ticket != 0 || r.DeskTicket,
 	}
 	if !r.Requires.IsZero() {
 		view.Requires = new(r.Requires)

@@ -97,3 +97,35 @@ func TestNewMemberWithoutAnAccountIsNotIdle(t *testing.T) {
 		t.Error(r)
 	}
 }
+
+func TestHandedBackTicketsOfAHelpDeskVerify(t *testing.T) {
+	c := newTestCluster(t, store.MaxFeatureLevel)
+	c.createStaffedTeam(fsm.PutTeam{ID: "help", Capacity: &fsm.CapacitySettings{Open: new(uint32(2))}}, "ana", "ben", "cho")
+	writes := map[string]string{store.AssignmentsSetting: store.AssignmentsWrite}
+	c.mustApply(fsm.PutConnector{ID: "desk", Name: "Desk", Kind: "zendesk", Inbox: "help", Settings: writes})
+	note := c.noteWithoutAccount("ben")
+	note.Replies, note.ChecksAccounts = 0, true
+	c.mustApply(note)
+	follow := func(id, status string, isHandedBack bool) {
+		report := ticketReport(id, false)
+		report.Polled, report.Attributes, report.Status, report.IsHandedBack = fsm.PolledTicket{}, nil, status, isHandedBack
+		c.mustApply(report)
+	}
+	for _, id := range []string{"t1", "t2", "t3", "t4", "t5"} {
+		follow(id, store.TicketOpen, false)
+	}
+	follow("t1", store.TicketClosed, true)
+	follow("t2", store.TicketSnoozed, true)
+	follow("t3", store.TicketOpen, true)
+	follow("t1", store.TicketOpen, false)
+	follow("t2", store.TicketOpen, false)
+	c.outlastIdleSlots()
+	h := history(c.events())
+	if r := verifyEvents(h); !r.OK || r.NotCheckable != 1 { // the verifier does not remember who had a closed conversation
+		t.Fatal(r)
+	}
+	h.openedEvent("t2").Data.Routing.Paused = nil
+	if r := verifyEvents(h); r.OK || !strings.Contains(r.First.Detail, "it was the turn of ben") {
+		t.Errorf("got %+v, want a skip without a reason", r.First)
+	}
+}

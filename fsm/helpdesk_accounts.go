@@ -1,0 +1,92 @@
+package fsm
+
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// MaxDeskRosters limits the inboxes and teams whose members are stored per help desk.
+const MaxDeskRosters = 500
+
+// listFormerAccounts returns the accounts of agents that the help desk has listed before, but not in listed. The oldest come first.
+func listFormerAccounts(s *store.State, desk store.HelpDesk, listed []store.DeskAgent) []store.FormerAccount {
+	isListed := make(map[string]bool, len(listed))
+	for _, account := range listed {
+		isListed[account.ID] = true
+	}
+	former := slices.DeleteFunc(slices.Clone(desk.FormerAccounts), func(account store.FormerAccount) bool { return isListed[account.ID] })
+	for _, account := range desk.Agents {
+		if isListed[account.ID] {
+			continue
+		}
+		if agent, isAgent := s.AgentOfAccount(account); isAgent {
+			former = append(former, store.FormerAccount{ID: account.ID, Agent: agent.Handle})
+		}
+	}
+	return store.NilIfEmpty(former[max(0, len(former)-MaxDeskAgents):])
+}
+
+// putHelpDesk stores row, and follows a change in who can have the connector's tickets.
+func (tx *Tx) putHelpDesk(connector store.Connector, row store.HelpDesk) {
+	before, _ := tx.HelpDesks.Get(connector.Handle)
+	tx.HelpDesks.Put(row)
+	if !hasSameAccounts(before, row) {
+		tx.emitTicketEligibility(connector, "accounts_changed")
+	}
+	tx.settleAccounts(before, row)
+}
+
+func hasSameAccounts(a, b store.HelpDesk) bool {
+	return slices.Equal(a.WithoutAccount, b.WithoutAccount) && slices.EqualFunc(a.Rosters, b.Rosters, store.DeskRoster.Equal)
+}
+
+// settleAccounts assigns the tickets that waited for an agent with an account. Rules can move them to any inbox.
+func (tx *Tx) settleAccounts(before, after store.HelpDesk) {
+	if hasSameAccounts(before, after) {
+		return
+	}
+	var inboxes []store.InboxHandle
+	for inbox := range tx.Inboxes.AscendByID("") {
+		inboxes = append(inboxes, inbox.Handle)
+	}
+	tx.settleInboxes(tx.planServing(), inboxes)
+}
+
+// stopCheckingAccounts lets anyone have the tickets of a connector that no longer writes assignees. Its list of users may never
+// be read again.
+func (tx *Tx) stopCheckingAccounts(connector store.Connector) {
+	desk, _ := tx.HelpDesks.Get(connector.Handle)
+	if desk.ChecksAccounts && connector.AssignmentSyncMode() != store.AssignmentsWrite {
+		desk.ChecksAccounts, desk.WithoutAccount, desk.Rosters = false, nil, nil
+		tx.putHelpDesk(connector, desk)
+	}
+}
+
+// deskConnectorOf returns store.Conversation.DeskConnector for a ticket of the connector.
+func deskConnectorOf(s *store.State, connector store.Connector) store.ConnectorHandle {
+	if desk, _ := s.HelpDesks.Get(connector.Handle); desk.ChecksAccounts && !connector.PollsTickets() {
+		return connector.Handle
+	}
+	return 0
+}
+
+// markAsDeskTicket covers a conversation that another connector opened, or that predates the check of accounts. One that awaits an
+// agent is marked later, because its events have said that anyone can have it.
+func (x *ticketTx) markAsDeskTicket() {
+	if x.row.DeskConnector != 0 || x.row.AwaitsAgent() {
+		return
+	}
+	x.row.DeskConnector = deskConnectorOf(x.tx.State, x.connector)
+	if x.row.DeskConnector != 0 {
+		x.tx.Conversations.Put(x.row)
+	}
+}
+
+// settleMovedTicket follows a move of a waiting ticket to another inbox or team at its help desk. before is its earlier row.
+func (x *ticketTx) settleMovedTicket(before *store.Conversation) {
+	if x.row.DeskConnector != 0 && x.row.AwaitsAgent() && x.row.QueueLine() != before.QueueLine() {
+		x.tx.emitTicketEligibility(x.connector, "accounts_changed")
+		x.settleIfUnassigned()
+	}
+}
