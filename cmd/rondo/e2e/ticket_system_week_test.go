@@ -52,13 +52,25 @@ func runRealWeek(t *testing.T, name string, start func(*testing.T) *realTicketSy
 		_, _, warnings := runRondo(t, "team", "set", "help", "--escalate", "no_first_reply 10s next", "--server", w.nodes[0].url)
 		wantContains(t, warnings, "replies_not_seen")
 	}
-	week := deskmock.Week{System: w.actions, Cluster: w, Logf: t.Logf}
+	week := deskmock.Week{System: w.actions, Cluster: w, Logf: t.Logf, HandBack: w.handBack}
 	week.Live(tier.Seed(), 3)
 	t.Log(w.rondo("verify"))
 }
 
 func (w *realWeek) Requeue(ticket int) {
 	w.rondo("conversation", "requeue", w.conversationField(ticket, "id"))
+}
+
+func (w *realWeek) handBack(ticket int, agent string) {
+	w.rondo("agent", "away", agent)
+	w.assign(ticket, "")
+	w.await("another agent has the ticket", func() error {
+		if got := w.assigneeOf(ticket); got == "" || got == agent {
+			return fmt.Errorf("it is with %q", got)
+		}
+		return nil
+	})
+	w.rondo("agent", "available", agent)
 }
 
 func (w *realWeek) SuspendCho() {
@@ -169,6 +181,9 @@ func prepareGiteaWeek(w *realWeek) {
 	w.actions.Reply = w.send("POST", issue+"/comments", `{"body":"Please restart it."}`)
 	w.actions.Label = w.send("POST", issue+"/labels", `{"labels":[2]}`)
 	w.actions.SetClosed = w.toggle("PATCH", issue, `{"state":"closed"}`, `{"state":"open"}`)
+	w.actions.AddAssignee = func(ticket int, login string) {
+		w.send("PATCH", issue, fmt.Sprintf(`{"assignees":[%q,%q]}`, w.assigneeOf(ticket), login))(ticket)
+	}
 	w.actions.SetMoved = func(ticket int, away bool) {
 		if away {
 			w.send("DELETE", issue+"/labels/1", "")(ticket)

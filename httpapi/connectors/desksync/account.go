@@ -1,8 +1,10 @@
 package desksync
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"time"
 
@@ -17,6 +19,7 @@ const (
 	initialBackoff    = 5 * time.Second // initial backoff after a help desk fails
 	maxBackoff        = 5 * time.Minute
 	agentListInterval = 5 * time.Minute // interval between listings of its agents
+	accountCheckDelay = 5 * time.Second // before a listing that a change or a failure causes, so that one serves many
 )
 
 // An account is the API client for a connector's current configuration.
@@ -35,18 +38,23 @@ type account struct {
 	zendeskAccountID string    // the id of a Zendesk account, if known; see learnZendeskAccountID
 
 	// The state of the periodic tasks.
-	agentsListedAt time.Time // last listing of agents
-	nextFetch      time.Time // next fetch of missed messages
-	nextReconcile  time.Time // next reconciliation
-	warnedAt       time.Time // last warning about a single conversation
-	adopted        bool      // adopt has queued the conversations that need a sync
-	retries        []string  // the failed tickets that are to be retried now
-	lastRetried    string    // the last ticket that queueFailedTickets chose
+	agentsListedAt   time.Time // last listing of agents
+	usersSeq         uint64    // the state's Seq when that listing began
+	neededUsersSeq   uint64    // see requireUsersSince
+	suspectedAt      time.Time // see suspectAccounts
+	agents           string    // see followAgentChanges
+	agentsComparedAt time.Time
+	nextFetch        time.Time // next fetch of missed messages
+	nextReconcile    time.Time // next reconciliation
+	warnedAt         time.Time // last warning about a single conversation
+	adopted          bool      // adopt has queued the conversations that need a sync
+	retries          []string  // the failed tickets that are to be retried now
+	lastRetried      string    // the last ticket that queueFailedTickets chose
 
 	// Only reconciliation uses these, and one runs at a time.
 	lastAudited string               // the last ticket of the previous audit
 	openPage    string               // see reopenUnresolvedTickets
-	declined    map[string]time.Time // see reconcileTicket
+	declined    map[string]time.Time // the version of each ticket that was given no conversation
 }
 
 // accountFor returns a connector's account. A changed connector is retried immediately. One whose
@@ -76,7 +84,7 @@ func (s *Syncer) accountFor(connector store.Connector) *account {
 	}
 	if system, isPolled := a.desk.(*helpdesk.TicketSystem); isPolled {
 		system.UseAgentsOf(s.Cluster.Latest, connector)
-		a.poller = newPoller(s.Cluster.Latest(), connector, system)
+		a.poller = newPoller(connector, system)
 	}
 	s.accounts[connector.Handle] = a
 	return a
@@ -88,10 +96,43 @@ func (a *account) isBackingOff() bool {
 	return time.Now().Before(a.backoffUntil)
 }
 
-func (a *account) isAgentListDue() bool {
+// isAgentListDue reports whether the agents must be listed, and whether syncs must wait for that.
+func (a *account) isAgentListDue() (isDue, isUrgent bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.agentsListedAt.IsZero() || time.Since(a.agentsListedAt) > agentListInterval
+	isSuspected := !a.suspectedAt.IsZero() && time.Since(a.suspectedAt) >= accountCheckDelay
+	isUrgent = a.agentsListedAt.IsZero() || a.neededUsersSeq > a.usersSeq
+	isDue = isUrgent || isSuspected || time.Since(a.agentsListedAt) > agentListInterval
+	return isDue, isUrgent || isDue && a.poller != nil
+}
+
+// requireUsersSince reports whether the users were listed after the command seq, and otherwise has them listed.
+func (a *account) requireUsersSince(seq uint64) (isFresh bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.neededUsersSeq = max(a.neededUsersSeq, seq)
+	return a.usersSeq >= seq
+}
+
+// suspectAccounts has the users listed again soon.
+func (a *account) suspectAccounts() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.suspectedAt = cmp.Or(a.suspectedAt, time.Now())
+}
+
+// followAgentChanges keeps a new agent's first ticket from waiting for the regular listing.
+func (a *account) followAgentChanges(view *store.State) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if time.Since(a.agentsComparedAt) < accountCheckDelay {
+		return
+	}
+	agents := fmt.Sprint(view.FeatureLevel, view.Agents.Len(), helpdesk.AgentEmails(view), helpdesk.NamedAccounts(view, a.connector))
+	if agents != a.agents {
+		a.agentsListedAt, a.neededUsersSeq = time.Time{}, view.Seq // a listing in flight may have missed the change
+	}
+	a.agents, a.agentsComparedAt = agents, time.Now()
 }
 
 // backOff suspends requests to the help desk, with a longer backoff after each failure.

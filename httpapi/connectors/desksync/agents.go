@@ -1,6 +1,7 @@
 package desksync
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -16,45 +17,54 @@ import (
 
 // listAgents refreshes the list of a help desk's agents. As the first request, it also tests
 // connectivity.
-func (s *Syncer) listAgents(ctx context.Context, a *account) {
+func (s *Syncer) listAgents(ctx context.Context, a *account) (done bool) {
 	if a.err != nil {
 		s.recordDeskFailure(ctx, a, "set_up", a.err.Error(), 0)
-		return
+		return false
 	}
+	beganSeq, beganAt := s.Cluster.Latest().Seq, time.Now()
 	listed, err := a.desk.Agents(ctx)
-	var f *provider.Failure
-	if errors.As(err, &f) && f.Scope != provider.ScopeMethod && !a.canUsePreviousUsers(ctx, s.Cluster.Latest(), f) {
+	f, failed := errors.AsType[*provider.Failure](err)
+	if failed && f.Scope != provider.ScopeMethod && !a.canUsePreviousUsers(ctx, s.Cluster.Latest(), f) {
 		s.recordDeskFailure(ctx, a, string(f.Reason), f.Error(), f.RetryAfter)
-		return
+		return false
 	}
-	list := toDeskAgents(listed)
 	known, _ := s.Cluster.Latest().HelpDesks.Get(a.connector.Handle)
-	note := fsm.NoteHelpDesk{Connector: a.connector.ID, Listed: true, Agents: list}
-	if a.poller != nil {
-		a.completeUserList(s.Cluster.Latest(), &note)
-	}
-	changesRouting := known.Replies != note.Replies || !slices.Equal(known.WithoutAccount, note.WithoutAccount)
+	note := a.noteUsers(s.Cluster.Latest(), listed)
+	problem := a.addRosters(ctx, s.Cluster.Latest(), &note)
+	changesRouting := known.Replies != note.Replies || known.ChecksAccounts != note.ChecksAccounts ||
+		!slices.Equal(known.WithoutAccount, note.WithoutAccount) || !slices.EqualFunc(known.Rosters, note.Rosters, store.DeskRoster.Equal)
 	if known.AgentsFetchedMs == 0 || known.Reason != "" || !slices.Equal(known.Agents, note.Agents) || changesRouting {
 		if _, done := s.propose(ctx, note, principal); !done {
-			return // retried on the next pass
+			return false // retried on the next pass
 		}
 	}
-	if a.poller != nil {
-		a.followUserList(ctx, changesRouting, len(list) < len(note.Agents), f)
-	} else {
-		a.recordRequestResult(ctx, statusesItem, f)
+	if len(listed) == 0 && len(note.Agents) > 0 {
+		const detail = "the list of users has become empty, so the previous one still applies; check that api_token is valid"
+		problem = &provider.Failure{Reason: provider.Unreadable, Recovery: provider.NeedsOperator, Detail: detail}
 	}
+	if a.poller == nil {
+		a.recordRequestResult(ctx, statusesItem, f)
+		f = nil
+	} else if changesRouting {
+		a.requestSweep(0)
+	}
+	a.recordRequestResult(ctx, usersItem, cmp.Or(f, problem))
 	s.syncAvailabilities(ctx, a, listed)
 	a.resetBackoff()
 	a.learnZendeskAccountID(s.Cluster.Latest())
 	a.mu.Lock()
 	adopted, recovered := a.adopted, a.agentsListedAt.IsZero()
-	a.agentsListedAt, a.adopted = time.Now(), true
+	a.agentsListedAt, a.usersSeq, a.adopted = time.Now(), max(a.usersSeq, beganSeq), true
+	if !a.suspectedAt.After(beganAt) {
+		a.suspectedAt = time.Time{}
+	}
 	a.mu.Unlock()
-	a.queueFailedTickets(s.Cluster.Latest(), recovered)
+	a.queueFailedTickets(s.Cluster.Latest(), recovered, slices.DeleteFunc(slices.Clone(note.WithoutAccount), known.SkipsAgent)...)
 	if !adopted {
 		s.queueUnsyncedConversations(ctx, a)
 	}
+	return true
 }
 
 func toDeskAgents(listed []helpdesk.Agent) []store.DeskAgent {

@@ -1,6 +1,7 @@
 package desksync
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -30,6 +31,8 @@ type simulation struct {
 	stop   func()
 	trace  []string
 	round  map[int]*roundChoices // by ticket
+
+	connector store.ConnectorID // that receives the webhooks; "": desk
 }
 
 // roundChoices records what people chose for a ticket in one round.
@@ -140,7 +143,7 @@ func (s *simulation) deliverRandomWebhook() {
 }
 
 func (s *simulation) receiveWebhook(body []byte) {
-	connector, _ := s.Latest().Connectors.ByID("desk")
+	connector, _ := s.Latest().Connectors.ByID(cmp.Or(s.connector, "desk"))
 	channel, _ := ingest.ChannelOf(connector)
 	events, err := connectors.ParseFetchedDelivery(channel, body, time.Now())
 	if err == nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
 	"github.com/rondohq/rondo/httpapi/connectors/retry"
 )
@@ -22,6 +23,9 @@ const (
 	MessageUnsure   = string(provider.MessageUnsure)
 	Dismissed       = "dismissed" // an operator has ended the retries
 )
+
+// errStaleUsers postpones a sync until the users have been listed again.
+var errStaleUsers = errors.New("the list of users predates the change")
 
 // A conversationSync syncs one conversation.
 type conversationSync struct {
@@ -49,11 +53,11 @@ func (s *Syncer) syncConversation(ctx context.Context, a *account, m store.DeskS
 	item.Conversation = v.conversation.ID
 	note := fsm.NoteMirror{Connector: a.connector.ID, Conversation: v.conversation.ID, RequestSeq: v.RequestSeq}
 	err := v.syncAssignee(ctx, &note)
-	if err == nil && note.RemoteKnown || v.isMessageExpired() {
+	if err == nil && note.RemoteKnown || v.isMessageExpired() && !errors.Is(err, errStaleUsers) {
 		err = cmp.Or(err, v.sendAssignmentMessage(ctx, &note))
 	}
-	if ctx.Err() != nil {
-		return // this node is stopping; the next leader retries
+	if ctx.Err() != nil || errors.Is(err, errStaleUsers) {
+		return // remains due, also for the next leader
 	}
 	f, failed := errors.AsType[*provider.Failure](err)
 	if f.AffectsConnector() {
@@ -65,8 +69,7 @@ func (s *Syncer) syncConversation(ctx context.Context, a *account, m store.DeskS
 	if failed {
 		note.Reason, note.Detail, note.Retryable = string(f.Reason), f.Error(), v.DueMs != 0 && v.Attempts < maxQuickRetries
 		a.items.RecordFailure(ctx, item, asRetryable(f), time.Now())
-	} else if note.Reason == NoDeskAccount && a.connector.PollsTickets() { // such a list may omit users who lack access
-		note.Detail += ", or no access to the project"
+	} else if note.Reason == NoDeskAccount && v.agent.Kind != store.Bot {
 		unlisted := &provider.Failure{Reason: provider.NotFound, Recovery: provider.NeedsOperator, Detail: note.Detail}
 		a.items.RecordFailure(ctx, item, unlisted, time.Now())
 	} else {
@@ -105,71 +108,114 @@ func (v conversationSync) assigneeDeskAccount() (wanted store.DeskAgent, hasAcco
 	return v.team.AccountOfAgent(v.agent)
 }
 
-// agentFor returns the agent who has the help desk account there.
-func (v conversationSync) agentFor(deskAssignee string) (store.Agent, bool) {
-	colleague, _ := v.team.AgentByID(deskAssignee)
-	return v.view.Agents.ByEmail(colleague.Email)
-}
-
 // syncAssignee reads the ticket and updates one side if they differ. It stores the result in note.
 func (v *conversationSync) syncAssignee(ctx context.Context, note *fsm.NoteMirror) error {
-	if v.followsHolders(v.view) {
-		return v.syncPolledTicket(ctx, note)
+	if !v.view.Has(feature.HelpDeskTickets) {
+		return v.legacySyncAssignee(ctx, note)
 	}
-	read, tickets := v.desk.Conversation, v.view.Has(feature.HelpDeskTickets)
-	if tickets {
-		read = v.fetchTicket
+	if v.conversation.Messages.IsTicketMissing {
+		return nil // it is synced when it is found
 	}
-	seen, err := read(ctx, v.Remote)
-	if err != nil || tickets && !v.applyTicketChanges(ctx, note, seen) {
-		return err //nolint:wrapcheck // a Failure says all
+	ticket, err := v.fetchTicket(ctx, v.Remote)
+	if err != nil {
+		v.suspectRemoval(err)
+		return err
 	}
-	seen.ID = v.Remote
-	deskAssignee := seen.Assignee
-	wanted, hasAccount := v.assigneeDeskAccount()
-	_, known := v.agentFor(deskAssignee)
-	equal := func() { note.RemoteKnown, note.RemoteAgent, note.Agent = true, deskAssignee, v.agent.ID }
-	switch {
-	case v.connector.AssignmentSyncMode() == store.AssignmentsCompare, hasAccount && deskAssignee == wanted.ID:
-		equal()
-		return nil
-	case tickets && v.deskAssigneeWins(deskAssignee, false):
-		note.Retryable = v.conversation.Status != store.StatusClosed // this node's view lacks the command that followed it
-		return nil
-	case tickets && deskAssignee != "" && !known && v.agent.Handle == 0 && v.Agent == 0:
-		equal()
-		note.Reason, note.Detail = NoMatchingAgent, v.describeUnknownAssignee(deskAssignee)
-		return nil
-	case !tickets && v.wasChangedAtDesk(deskAssignee):
-		return v.legacyApplyDeskAssignee(ctx, note, deskAssignee)
-	case !hasAccount:
-		equal()
-		note.Reason, note.Detail = NoDeskAccount, fmt.Sprintf("agent %s has no help desk account with the email address %s", v.agent.ID, cmp.Or(v.agent.Email, "(none)"))
+	if !v.load() || v.conversation.Messages.IsTicketMissing { // the read took time
 		return nil
 	}
-	if err := v.desk.Assign(ctx, seen, wanted.ID); err != nil {
-		var f *provider.Failure
-		if errors.As(err, &f) && f.Uncertain {
-			note.UnconfirmedAssignee = cmp.Or(wanted.ID, triedUnassign)
+	plan := v.planTicket(v.view, v.account, ticket)
+	if plan.dependsOnUsers() && !v.requireUsersSince(note.RequestSeq) {
+		return errStaleUsers
+	}
+	if plan.changesConversation() {
+		if !v.followTicket(ctx, note, ticket, plan.command) {
+			return nil
 		}
-		return err //nolint:wrapcheck // a Failure says all
+		plan = v.planTicket(v.view, v.account, ticket)
 	}
-	deskAssignee = wanted.ID
-	equal()
-	return nil
+	switch plan.rule.action {
+	case leave:
+	case adopt, hold, requeue, handBack: // this node's view lacks the command that followed it
+		note.Retryable = !plan.facts.has(closedHere)
+	case confirm:
+		v.noteInSync(note, ticket.Assignee)
+		if plan.facts.has(withOutsider) && !plan.facts.has(isCompared) && !plan.isPolled {
+			note.Reason, note.Detail = NoMatchingAgent, v.describeUnknownAssignee(ticket.Assignee)
+		}
+	case passToColleague:
+		if err = v.assignIfOwn(ctx, note, ticket, ticket.Details().Colleague); err == nil && !note.Retryable {
+			return v.syncAssignee(ctx, note) // which follows the colleague
+		}
+	case write:
+		err = v.writeAssignee(ctx, note, ticket)
+		if note.Reason == NoDeskAccount && plan.isPolled {
+			note.Agent = plan.agent.ID
+			note.Detail = fmt.Sprintf("agent %s has no usable account in the ticket system, or no access to the project", v.agent.ID)
+		}
+	}
+	return err
+}
+
+// followTicket applies what has changed at the help desk. If it returns false, note is complete.
+func (v *conversationSync) followTicket(ctx context.Context, note *fsm.NoteMirror, ticket helpdesk.Conversation, c fsm.FollowTicket) bool {
+	rejection, done := v.propose(ctx, c, v.actor())
+	if done && c.Attributes == nil { // it has left only_inboxes
+		v.wakeWaitingConnectors(v.account)
+	}
+	v.closeOrphans(ctx, v.account, ticket)
+	if done && v.load() {
+		return true
+	}
+	note.Retryable = true
+	if rejection != nil {
+		note.Reason, note.Detail = ChangeRejected, rejection.Detail
+	}
+	return false
+}
+
+func (v *conversationSync) noteInSync(note *fsm.NoteMirror, deskAssignee string) {
+	note.RemoteKnown, note.RemoteAgent, note.Agent = true, deskAssignee, v.agent.ID
+}
+
+// writeAssignee gives the ticket to the conversation's assignee.
+func (v *conversationSync) writeAssignee(ctx context.Context, note *fsm.NoteMirror, ticket helpdesk.Conversation) error {
+	wanted, hasAccount := v.assigneeDeskAccount()
+	if !hasAccount {
+		v.noteInSync(note, ticket.Assignee)
+		note.Reason = NoDeskAccount
+		note.Detail = fmt.Sprintf("agent %s has no help desk account with the email address %s", v.agent.ID, cmp.Or(v.agent.Email, "(none)"))
+		return nil
+	}
+	err := v.assignIfOwn(ctx, note, ticket, wanted.ID)
+	f, failed := errors.AsType[*provider.Failure](err)
+	switch {
+	case !failed && !note.Retryable:
+		v.noteInSync(note, wanted.ID)
+	case !failed:
+	case f.Uncertain:
+		note.UnconfirmedAssignee = cmp.Or(wanted.ID, triedUnassign)
+	case f.Reason == provider.Rejected && v.agent.Handle != 0 && v.poller != nil:
+		f.Detail += fmt.Sprintf("; give agent %s access to the project, or requeue the conversation", v.agent.ID)
+	}
+	mayConcernAccount := v.poller != nil || failed && (f.Reason == provider.Rejected || f.Reason == provider.NotFound)
+	if mayConcernAccount && failed == (v.Reason == "") { // the first failure, or the first success after one
+		v.suspectAccounts()
+	}
+	return err
+}
+
+// assignIfOwn asks for a retry instead if the ticket may have left the connector.
+func (v *conversationSync) assignIfOwn(ctx context.Context, note *fsm.NoteMirror, ticket helpdesk.Conversation, account string) error {
+	if isOwn, err := v.confirmOwnTicket(ctx, v.account, ticket); !isOwn {
+		note.Retryable = true
+		return err
+	}
+	return v.desk.Assign(ctx, ticket, account)
 }
 
 // triedUnassign is store.DeskSync.Tried after an attempt to unassign. No help desk has an agent 0.
 const triedUnassign = "0"
-
-// wasChangedAtDesk reports whether a person changed the assignee at the help desk. On the first sync
-// this is unknown, and below feature.HelpDeskTickets Rondo wins if it has an assignee.
-func (v conversationSync) wasChangedAtDesk(deskAssignee string) bool {
-	if !v.RemoteKnown {
-		return v.agent.Handle == 0 && deskAssignee != ""
-	}
-	return deskAssignee != v.RemoteAssignee && cmp.Or(deskAssignee, triedUnassign) != v.UnconfirmedAssignee
-}
 
 func (v conversationSync) describeUnknownAssignee(deskAssignee string) string {
 	colleague, _ := v.team.AgentByID(deskAssignee)

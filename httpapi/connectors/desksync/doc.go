@@ -14,13 +14,13 @@
 //
 // The ticket's status is followed in the same read, and never written. Every five minutes the
 // leader reconciles recently changed tickets, in case their webhooks were lost. A ticket system is
-// polled instead (poll.go), and holder.go says whose work its tickets are.
+// polled instead (poll.go). For every help desk, the table in decision.go says who gets a ticket.
 //
 // An unreachable help desk is retried with increasing backoff, and the state records the reason
 // (store.HelpDesk). A failing conversation backs off on its own, and is retried until it succeeds or
 // an operator dismisses it (retry.go). MaxRequests, MaxRequestsPerDesk and package helpdesk limit the
 // requests.
 //
-// Read syncer.go (scheduling), account.go (backoff), conversation.go and ticket.go (one conversation),
+// Read syncer.go (scheduling), account.go (backoff), conversation.go and plan.go (one conversation),
 // assignment_message.go, agents.go, missed_messages.go and reconcile.go.
 package desksync

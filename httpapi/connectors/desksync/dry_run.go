@@ -19,17 +19,11 @@ func (d DryRun) account() *account {
 
 // NoteUsers returns the command that stores a list of users.
 func (d DryRun) NoteUsers(view *store.State, users []helpdesk.Agent) fsm.NoteHelpDesk {
-	note := fsm.NoteHelpDesk{Connector: d.Connector.ID, Listed: true, Agents: toDeskAgents(users)}
-	d.account().completeUserList(view, &note)
-	return note
+	return d.account().noteUsers(view, users)
 }
 
 // OpenTicket returns the command that opens a ticket's conversation.
 func (d DryRun) OpenTicket(view *store.State, ticket helpdesk.Conversation) fsm.FollowTicket {
 	syncer := &Syncer{Options: Options{Normalize: d.Normalize}}
-	command := syncer.planTicket(view, d.account(), ticket).command
-	if command.Polled.Replies == 0 { // the upgrade is not finished
-		command.Polled = fsm.PolledTicket{}
-	}
-	return command
+	return syncer.planTicket(view, d.account(), ticket).command
 }

@@ -147,6 +147,19 @@ func TestTicketPassedOnJustBeforeALockIsHandedOver(t *testing.T) {
 	})
 }
 
+func TestFormerAccountNeedsNoOtherTicket(t *testing.T) {
+	runRedmine(t, func(f *redmineFixture) {
+		f.connect("support", nil)
+		f.create(1, redmineIssue{})
+		f.wait(time.Minute)
+		f.assign(1, "cho")
+		f.withLock(func() { f.locked = []string{"cho"} })
+		f.LoseLeader()
+		f.wait(time.Minute)
+		f.want("cho")
+	})
+}
+
 func TestRejectedAgentIsSkippedUntilARetrySucceeds(t *testing.T) {
 	runRedmine(t, func(f *redmineFixture) {
 		f.nonMember = "ana"

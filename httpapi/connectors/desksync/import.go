@@ -21,10 +21,8 @@ const importActor = "system:import"
 // run. An unfinished page is read again by the current leader, and conversations already
 // imported are left unchanged.
 func (s *Syncer) importPage(ctx context.Context, a *account) {
-	if a.isAgentListDue() {
-		if s.listAgents(ctx, a); a.isAgentListDue() { // agents must be matched first
-			return
-		}
+	if isDue, _ := a.isAgentListDue(); isDue && !s.listAgents(ctx, a) { // agents must be matched first
+		return
 	}
 	view := s.Cluster.Latest()
 	team, _ := view.HelpDesks.Get(a.connector.Handle)
@@ -72,11 +70,12 @@ type pageImport struct {
 // importConversation imports one conversation. done is false if the outcome is unknown.
 func (p *pageImport) importConversation(ctx context.Context, a *account, deskTicket helpdesk.Conversation) (done bool) {
 	view, e := p.Cluster.Latest(), a.eventFor(deskTicket)
-	if a.followsHolders(view) {
-		return p.importPolledTicket(ctx, a, deskTicket)
-	}
-	if ingest.IsExcludedByMapping(view, p.connector, e) {
+	plan := p.planTicket(view, a, deskTicket)
+	if plan.facts.has(isExcluded) {
 		return true
+	}
+	if plan.isPolled {
+		return p.importPolledTicket(ctx, a, deskTicket, plan)
 	}
 	p.countByAssignee[deskTicket.Assignee]++
 	command, known := ingest.ImportCommand(view, p.Normalize, p.connector, e)
@@ -84,10 +83,9 @@ func (p *pageImport) importConversation(ctx context.Context, a *account, deskTic
 		p.countRejection("the help desk does not identify the customer of conversation " + deskTicket.ID)
 		return true
 	}
-	command.Excerpt = excerptToKeep(view, p.connector, command.Inbox, deskTicket)
-	colleague, _ := p.desk.AgentByID(deskTicket.Assignee)
-	agent, _ := view.Agents.ByEmail(colleague.Email)
-	command.Agent, command.Distribute = agent.ID, p.desk.Import.Distribute && e.Ticket.Status != store.TicketPending && e.Ticket.Status != store.TicketSnoozed
+	command.Excerpt = plan.command.Excerpt
+	command.Agent = plan.agent.ID
+	command.Distribute = p.desk.Import.Distribute && e.Ticket.Status != store.TicketPending && e.Ticket.Status != store.TicketSnoozed
 	outcome, _ := command.PlannedOutcome(view)
 	if slices.Contains(p.desk.Import.NewAgents, deskTicket.Assignee) {
 		outcome = command.PlannedOutcomeWithNewAgent(view)

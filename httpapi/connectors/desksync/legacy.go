@@ -1,6 +1,7 @@
 package desksync
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/rondohq/rondo/fsm"
@@ -10,9 +11,26 @@ import (
 
 // How assignees are synced until the cluster has feature.HelpDeskTickets.
 
+func (v *conversationSync) legacySyncAssignee(ctx context.Context, note *fsm.NoteMirror) error {
+	seen, err := v.desk.Conversation(ctx, v.Remote)
+	seen.ID = v.Remote
+	wanted, hasAccount := v.assigneeDeskAccount()
+	wasReassigned := seen.Assignee != v.RemoteAssignee && cmp.Or(seen.Assignee, triedUnassign) != v.UnconfirmedAssignee
+	switch {
+	case err != nil:
+	case v.connector.AssignmentSyncMode() == store.AssignmentsCompare, hasAccount && seen.Assignee == wanted.ID:
+		v.noteInSync(note, seen.Assignee)
+	case wasReassigned && (v.RemoteKnown || v.agent.Handle == 0): // on the first sync, Rondo wins if it has an assignee
+		return v.legacyApplyDeskAssignee(ctx, note, seen.Assignee)
+	default:
+		return v.writeAssignee(ctx, note, seen)
+	}
+	return err
+}
+
 // legacyApplyDeskAssignee applies the help desk's assignee in Rondo.
 func (v conversationSync) legacyApplyDeskAssignee(ctx context.Context, note *fsm.NoteMirror, deskAssignee string) error {
-	agent, known := v.agentFor(deskAssignee)
+	agent, known := v.view.AgentOfAccountID(v.team, deskAssignee)
 	note.RemoteAgent, note.Agent = deskAssignee, v.agent.ID
 	if deskAssignee != "" && !known {
 		note.RemoteKnown = true

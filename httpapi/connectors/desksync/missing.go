@@ -77,6 +77,9 @@ func (a *account) forgetUnlisted(listed map[string]bool) {
 // confirmOwnTicket reports whether a ticket that was just read still belongs to the connector. A read would also find it in
 // another project, so a list must have shown its latest change.
 func (s *Syncer) confirmOwnTicket(ctx context.Context, a *account, ticket helpdesk.Conversation) (isOwn bool, err error) {
+	if !a.followsHolders(s.Cluster.Latest()) {
+		return true, nil
+	}
 	taker, err := s.findOtherTaker(ctx, a, ticket)
 	isOwn = err == nil && taker == nil
 	if isOwn && a.sightingOf(ticket.ID).updated.Unix() < ticket.Updated.Unix() {
@@ -90,7 +93,7 @@ func (s *Syncer) confirmOwnTicket(ctx context.Context, a *account, ticket helpde
 
 // suspectRemoval requests a sweep if a ticket has become unreadable, as one does in a queue that the token may not see.
 func (v *conversationSync) suspectRemoval(err error) {
-	if f, failed := errors.AsType[*provider.Failure](err); failed && f.Reason == provider.Forbidden && v.Reason == "" {
+	if f, failed := errors.AsType[*provider.Failure](err); failed && f.Reason == provider.Forbidden && v.Reason == "" && v.poller != nil {
 		v.requestSweep(0)
 	}
 }
@@ -140,20 +143,18 @@ func (s *Syncer) followUnlistedTickets(ctx context.Context, a *account, view *st
 			return err
 		}
 	}
-	listed, wasMissing := collectIDs(open), map[string]bool{}
-	for _, remote := range missing {
-		wasMissing[remote] = true
-	}
+	listed, wasMissing := collectIDs(open), collectIDs(missing)
 	found := slices.DeleteFunc(slices.Clone(open), func(ticket helpdesk.Conversation) bool { return !wasMissing[ticket.ID] })
 	s.applyListedTickets(ctx, a, found, pollPosition{}, openList)
-	return s.closeVanishedTickets(ctx, a, slices.DeleteFunc(missing, func(remote string) bool { return listed[remote] }), len(listed))
+	vanished := slices.DeleteFunc(missing, func(ticket helpdesk.Conversation) bool { return listed[ticket.ID] })
+	return s.closeVanishedTickets(ctx, a, vanished, len(listed))
 }
 
 // markMissingTickets reads the unlisted tickets, and marks those that are not simply closed. A system that hides every
 // ticket also makes each look deleted.
 func (s *Syncer) markMissingTickets(
 	ctx context.Context, a *account, unlisted []string, trustsDeletions bool,
-) (missing []string, closed []helpdesk.Conversation, err error) {
+) (missing, closed []helpdesk.Conversation, err error) {
 	for _, remote := range unlisted {
 		ticket, err := a.fetchTicket(ctx, remote)
 		f, _ := errors.AsType[*provider.Failure](err)
@@ -164,7 +165,8 @@ func (s *Syncer) markMissingTickets(
 			closed = append(closed, ticket)
 		case !ticket.Updated.IsZero() && s.isNewAndPolled(ctx, a, ticket):
 		case s.Cluster.Leads() && s.reportListing(ctx, a, remote, ticketMissing):
-			missing = append(missing, remote)
+			ticket.ID = remote // also if it cannot be read
+			missing = append(missing, ticket)
 		default:
 			return nil, nil, context.Canceled
 		}
@@ -183,37 +185,51 @@ func (s *Syncer) isNewAndPolled(ctx context.Context, a *account, ticket helpdesk
 }
 
 // closeVanishedTickets closes the conversations of tickets that two listings have lacked, unless the listings are in doubt.
-func (s *Syncer) closeVanishedTickets(ctx context.Context, a *account, vanished []string, stillListed int) error {
+func (s *Syncer) closeVanishedTickets(ctx context.Context, a *account, vanished []helpdesk.Conversation, stillListed int) error {
 	if len(vanished) > 0 {
 		if err := a.poller.system.CheckCredential(ctx); err != nil {
 			return err
 		}
 	}
 	view := s.Cluster.Latest()
-	taken := slices.DeleteFunc(slices.Clone(vanished), func(remote string) bool { return !s.isTakenByOther(view, a, remote) })
-	count := len(vanished) - len(taken)
+	isTaken := func(ticket helpdesk.Conversation) bool { return s.isTakenByOther(view, a, ticket.ID) }
+	count := len(slices.DeleteFunc(slices.Clone(vanished), isTaken))
 	areMany := count >= manyVanished && 10*count >= count+stillListed || count >= allVanished && stillListed == 0
-	var problem *provider.Failure
-	if item, _ := view.FailedItems.ByID(a.connector.Handle, missingItem); areMany && !item.Dismissed {
-		vanished = taken
-		problem = &provider.Failure{Reason: provider.NotFound, Recovery: provider.NeedsOperator, Detail: fmt.Sprintf(
-			"%d open tickets have vanished from the list together, and are not routed; check the token's access to the project, "+
-				"or dismiss this item to close their conversations", count)}
-	}
-	for _, remote := range vanished {
-		if !areMany && !slices.Contains(taken, remote) {
-			if mayClose, err := s.reportIfForbidden(ctx, a, remote); err != nil {
+	item, _ := view.FailedItems.ByID(a.connector.Handle, missingItem)
+	inDoubt := 0
+	for _, ticket := range vanished {
+		switch {
+		case isTaken(ticket), item.Dismissed && areMany:
+		case !item.Dismissed && (areMany || stillListed == 0 && s.isUnchanged(view, a, ticket)):
+			inDoubt++
+			continue
+		default:
+			if mayClose, err := s.reportIfForbidden(ctx, a, ticket.ID); err != nil {
 				return err
 			} else if !mayClose {
 				continue
 			}
 		}
-		if !s.Cluster.Leads() || !s.reportListing(ctx, a, remote, ticketLeft) {
+		if !s.Cluster.Leads() || !s.reportListing(ctx, a, ticket.ID, ticketLeft) {
 			return context.Canceled
 		}
 	}
+	var problem *provider.Failure
+	if inDoubt > 0 {
+		problem = &provider.Failure{Reason: provider.NotFound, Recovery: provider.NeedsOperator, Detail: fmt.Sprintf(
+			"open tickets (%d) have vanished from the list, and are not routed; check the token's access to the project, "+
+				"or dismiss this item to close their conversations", inDoubt)}
+	}
 	a.recordRequestResult(ctx, missingItem, problem)
 	return nil
+}
+
+// isUnchanged reports whether a ticket could be read, and shows no change that polls have not listed, such as a move.
+func (s *Syncer) isUnchanged(view *store.State, a *account, ticket helpdesk.Conversation) bool {
+	plan := s.planTicket(view, a, ticket)
+	position, _ := parsePollPosition(LastPoll(view, a.connector.Handle).Position)
+	wasListed := !ticket.Updated.IsZero() && ticket.Updated.Unix() <= max(position.newest, position.since, plan.link.AtMs/1000)
+	return wasListed && !plan.facts.has(isClosed) && slices.Equal(plan.attributes, plan.row.Attributes)
 }
 
 // reportIfForbidden stores a failed item for a vanished ticket that the token may not read, because it may still need an agent.

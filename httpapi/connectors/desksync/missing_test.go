@@ -87,6 +87,22 @@ func TestEmptyListsOfAnExpiredTokenRemoveNothing(t *testing.T) {
 	})
 }
 
+func TestEmptyListClosesOnlyTicketsThatHaveChanged(t *testing.T) {
+	runRedmine(t, func(f *redmineFixture) {
+		f.fillTeam(2)
+		f.withLock(func() { f.hiddenLists = math.MaxInt })
+		f.move(2, "engineering")
+		f.LoseLeader()
+		f.wait(2 * reconcileInterval)
+		f.want("ana", "ben/closed")
+		f.wantFailedItems(missingItem)
+		f.withLock(func() { f.hiddenLists = 0 })
+		f.wait(reconcileInterval)
+		f.want("ana", "ben/closed")
+		f.wantFailedItems()
+	})
+}
+
 func TestTicketsThatVanishTogetherAreAProblem(t *testing.T) {
 	for _, isDismissed := range []bool{false, true} {
 		runRedmine(t, func(f *redmineFixture) {

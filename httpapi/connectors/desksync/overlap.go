@@ -23,6 +23,9 @@ const maxProjectDepth = 16
 // listOverlapping returns the other connectors for which a ticket's id means the same ticket. One that only compares never
 // takes a ticket from one that writes.
 func (s *Syncer) listOverlapping(view *store.State, a *account) (others []*account) {
+	if !a.followsHolders(view) {
+		return nil
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for handle, other := range s.accounts {
@@ -40,8 +43,8 @@ func (s *Syncer) listOverlapping(view *store.State, a *account) (others []*accou
 
 // followedConversation returns the conversation of a ticket that the connector currently follows, or 0.
 func (a *account) followedConversation(view *store.State, remote string) store.ConversationHandle {
-	link, row, _ := fsm.FindTicket(view, a.connector.Handle, remote)
-	if link.Status == store.TicketClosed || row.Status == store.StatusClosed || row.Messages.IsTicketMissing {
+	link, row, own := fsm.FindTicket(view, a.connector.Handle, remote)
+	if !own || link.Status == store.TicketClosed || row.Status == store.StatusClosed || row.Messages.IsTicketMissing {
 		return 0
 	}
 	return row.Handle

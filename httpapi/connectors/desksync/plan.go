@@ -13,23 +13,6 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 )
 
-// A ticket of a ticket system is Rondo's work while its connector lists it as open (missing.go, overlap.go), and while it is
-// with nobody, an agent or the team's group. This file judges the second half. Polls, sweeps, syncs and the import all
-// turn a ticket into a command with planTicket.
-//
-// Invariant: Rondo writes over a person only if it has seen that they have the ticket, and has made a decision since. Unless
-// they are an agent, only a person can make that decision.
-
-// A holder is who has a ticket in its system.
-type holder uint8
-
-const (
-	withNobody holder = iota
-	withTeam
-	withAgent
-	withOutsider
-)
-
 const groupAttribute = "provider_group"
 
 // followsHolders reports whether the connector is a ticket system whose users have been listed at feature.TicketHolders.
@@ -38,54 +21,87 @@ func (a *account) followsHolders(view *store.State) bool {
 	return a.poller != nil && desk.Replies != 0
 }
 
-// A ticketPlan compares a ticket with its conversation, and holds the command that makes the conversation follow.
+// A ticketPlan compares a ticket with its conversation. Webhooks, polls, sweeps and the import all act on one.
 type ticketPlan struct {
-	command fsm.FollowTicket
+	command fsm.FollowTicket // makes the conversation follow
+	facts   facts
+	rule    rule
 
 	view      *store.State
 	connector store.Connector
 	desk      store.HelpDesk
+	isPolled  bool // see followsHolders
 	link      store.ConversationLink
-	row       store.Conversation // zero if the ticket has no conversation
+	row       store.Conversation // zero if the ticket has no conversation of its own
 	sync      store.DeskSync
 
-	assignee string // in the ticket system
-	holder   holder
-	agent    store.Agent // if the holder is withAgent
+	status     string
+	attributes []store.Attribute // the conversation's, once it has followed
+	assignee   string            // at the help desk
+	agent      store.Agent       // who has that account
 }
 
 func (s *Syncer) planTicket(view *store.State, a *account, ticket helpdesk.Conversation) *ticketPlan {
-	p := &ticketPlan{view: view, connector: a.connector, assignee: ticket.Assignee}
+	p := &ticketPlan{view: view, connector: a.connector, assignee: ticket.Assignee, isPolled: a.followsHolders(view)}
 	p.desk, _ = view.HelpDesks.Get(a.connector.Handle)
-	p.link, p.row, _ = fsm.FindTicket(view, a.connector.Handle, ticket.ID)
-	p.sync, _ = view.DeskSyncByRemoteID(a.connector.Handle, ticket.ID)
-
-	details, event := ticket.Details(), a.eventFor(ticket)
+	if link, row, own := fsm.FindTicket(view, a.connector.Handle, ticket.ID); own {
+		p.link, p.row = link, row
+		p.sync, _ = view.DeskSyncByRemoteID(a.connector.Handle, ticket.ID)
+	}
+	event := a.eventFor(ticket)
 	p.command = fsm.FollowTicket{Ticket: ingest.TicketFromListing(view, s.Normalize, a.connector, event), FromAPI: true}
 	p.command.RemoteAgent, p.command.Agent = "", ""
-	p.command.Polled = fsm.PolledTicket{
-		Replies:   repliesOf(p.desk, &p.row, details),
-		RepliedMs: max(details.Replied.UnixMilli(), 0),
-		IsPrivate: details.IsPrivate,
+	p.command.Status = cmp.Or(p.command.Status, p.link.Status) // a status that this version does not know changes nothing
+	p.facts.addIf(ticket.Status == store.TicketDeleted, isDeleted)
+	p.facts.addIf(p.row.Handle == 0, isNew)
+	p.facts.addIf(a.connector.AssignmentSyncMode() != store.AssignmentsWrite, isCompared)
+	p.facts.addIf(ingest.IsExcludedByMapping(view, a.connector, event), isExcluded)
+	inbox, _ := view.Inboxes.ByID(p.command.Inbox)
+	if p.facts.has(isNew) && view.KeepsPreviews(cmp.Or(inbox.Handle, a.connector.Inbox)) { // otherwise it must stay out of the log
+		p.command.Excerpt = ticket.Excerpt
 	}
-	if p.row.Handle == 0 {
-		p.command.Excerpt = excerptToKeep(view, a.connector, p.command.Inbox, ticket)
+	var details helpdesk.TicketDetails
+	if p.isPolled {
+		details = ticket.Details()
+		p.command.Polled = fsm.PolledTicket{
+			Replies:   repliesOf(p.desk, &p.row, details),
+			RepliedMs: max(details.Replied.UnixMilli(), 0),
+			IsPrivate: details.IsPrivate,
+		}
+		p.setAttributes(details)
 	}
-	if ticket.Status == store.TicketDeleted || ingest.IsExcludedByMapping(view, a.connector, event) {
+	if p.facts.has(isDeleted | isExcluded) {
 		p.command.Attributes = nil
-		return p
+	} else {
+		p.findHolder(details)
 	}
-	p.setAttributes(details)
-	p.findHolder(details)
-	if p.writes() {
-		p.setAssignee()
-	}
+	p.status = p.command.StatusAfter(p.link)
+	p.attributes, _ = fsm.MergeAttributes(p.row.Attributes, p.command.Attributes)
+	p.decide()
 	return p
 }
 
-func (p *ticketPlan) writes() bool { return p.connector.AssignmentSyncMode() == store.AssignmentsWrite }
+func (p *ticketPlan) decide() {
+	p.addTicketFacts()
+	p.addSyncFacts()
+	p.addConversationFacts()
+	p.rule = findRule(p.facts)
+	switch p.rule.action {
+	case adopt, hold:
+		p.command.Assigns = true
+	case requeue:
+		p.command.Requeues = p.desk.ChecksAccounts
+		p.command.Polled.Requeues = !p.desk.ChecksAccounts
+	case handBack:
+		p.command.IsHandedBack = true
+	case leave, confirm, write, passToColleague:
+	}
+}
 
-func (p *ticketPlan) isWithPerson() bool { return p.holder == withAgent || p.holder == withOutsider }
+// dependsOnUsers reports whether a newer list of users could turn a hold into a hand-back.
+func (p *ticketPlan) dependsOnUsers() bool {
+	return p.rule.action == hold && p.facts.has(assignedHere) && findRule(p.facts|agentIsGone).action != hold
+}
 
 func (p *ticketPlan) setAttributes(details helpdesk.TicketDetails) {
 	attributes := p.command.Attributes
@@ -117,39 +133,31 @@ func (p *ticketPlan) hasChangedInbox(groups []string) bool {
 }
 
 func (p *ticketPlan) findHolder(details helpdesk.TicketDetails) {
-	account, isListed := p.desk.AgentByID(p.assignee)
-	matched, isMatched := p.view.AgentOfAccount(account)
-	if !isListed && p.assignee != "" && !details.IsWithTeam && p.assignee != p.sync.RemoteAssignee {
-		matched, isMatched = p.findAgentOfFormerAccount()
-	}
+	_, isListed := p.desk.AgentByID(p.assignee)
+	matched, isMatched := p.view.AgentOfAccountID(p.desk, p.assignee)
 	synced, _ := p.view.Agents.Get(p.sync.Agent)
 	switch {
 	case p.assignee == "":
-		p.holder = withNobody
 	case details.IsWithTeam:
-		p.holder = withTeam
+		p.facts |= withTeam
 	case isMatched && !matched.Suspended:
-		p.holder, p.agent = withAgent, matched
+		p.agent = matched
 	case p.isStillWith(synced, isListed):
-		p.holder, p.agent = withAgent, synced
+		p.agent = synced
 	default:
-		p.holder = withOutsider
+		p.facts |= withOutsider
 	}
-}
-
-// findAgentOfFormerAccount recognises an agent who got the ticket and lost their account between two polls. Only their
-// other tickets still show whose account that was.
-func (p *ticketPlan) findAgentOfFormerAccount() (agent store.Agent, found bool) {
-	if len(p.desk.WithoutAccount) == 0 {
-		return store.Agent{}, false
+	p.facts.addIf(p.agent.Handle != 0, withAgent)
+	p.facts.addIf(p.facts.has(withAgent|withOutsider), withPerson)
+	p.facts.addIf(p.agent.Suspended || p.agent.Removed, withLeaver)
+	p.facts.addIf(details.Colleague != "", hasColleague)
+	switch {
+	case p.facts.has(isCompared):
+	case p.facts.has(withPerson):
+		p.command.RemoteAgent, p.command.Agent = p.assignee, p.agent.ID
+	default:
+		p.command.Polled.TeamGroup = p.assignee
 	}
-	sampleTickets(p.view, p.connector.Handle, func(sync store.DeskSync, row *store.Conversation) {
-		isInSync := sync.Reason == "" && !sync.IsExternal && row.IsPolledTicket()
-		if !found && isInSync && sync.RemoteAssignee == p.assignee && slices.Contains(p.desk.WithoutAccount, sync.Agent) {
-			agent, found = p.view.Agents.GetUnlessRemoved(sync.Agent)
-		}
-	})
-	return agent, found
 }
 
 // isStillWith reports whether the agent of the last sync has the ticket. They may have left either system since.
@@ -164,119 +172,31 @@ func (p *ticketPlan) isStillWith(agent store.Agent, isAssigneeListed bool) bool 
 	return !wasNeverWritten || !isAssigneeListed
 }
 
-func (p *ticketPlan) setAssignee() {
-	command := &p.command
-	if p.isWithPerson() {
-		command.RemoteAgent, command.Agent = p.assignee, p.agent.ID
-	} else {
-		command.Polled.TeamGroup = p.assignee
-	}
-	isClosed := p.row.Status == store.StatusClosed
-	switch {
-	case p.row.Handle == 0:
-	case command.Status == store.TicketClosed:
-		command.Assigns = !isClosed && p.holder == withAgent && p.wasReassigned() // they get the credit
-	case isClosed && command.Status == p.link.Status && !p.wasReassigned(): // it was closed in Rondo
-	case p.holder == withAgent:
-		command.Assigns = p.goesToAgent()
-	case p.holder == withOutsider:
-		command.Assigns = isClosed || p.wasReassigned() || !p.sync.IsExternal && !p.hasUnwrittenChoice()
-	case p.needsRouting():
-		command.Polled.Requeues = true
-	default: // as in Rondo, unassigning an agent puts the conversation on hold
-		command.Assigns = p.wasReassigned() && p.sync.Agent != 0 && p.sync.Agent == p.row.CurrentAssignee()
-	}
-}
-
-// wasReassigned reports whether a person has changed the ticket's assignee since the last sync.
-func (p *ticketPlan) wasReassigned() bool {
-	return p.assignee != p.sync.RemoteAssignee && cmp.Or(p.assignee, triedUnassign) != p.sync.UnconfirmedAssignee
-}
-
-// hasUnwrittenChoice reports whether a person has chosen an agent in Rondo since the last sync.
-func (p *ticketPlan) hasUnwrittenChoice() bool {
-	chosen := p.row.CurrentAssignee()
-	return chosen != 0 && chosen != p.sync.Agent && p.row.Assignment.Individual
-}
-
-// goesToAgent reports whether the agent who has the ticket must replace the conversation's assignee.
-func (p *ticketPlan) goesToAgent() bool {
-	switch {
-	case p.agent.Handle == p.row.CurrentAssignee(), p.agent.Suspended, p.agent.Removed:
-		return false
-	case p.wasReassigned(), p.row.Status == store.StatusClosed, p.row.Assignment.State == store.StateExternal:
-		return true
-	case p.hasUnwrittenChoice(), p.assignee == p.sync.UnconfirmedAssignee:
-		return false
-	case p.agent.Handle != p.sync.Agent: // they differed in compare mode, or the assignee has become an agent
-		return true
-	}
-	wasEscalated := p.row.Escalation != nil && len(p.row.Escalation.Completed) > 0
-	return wasEscalated && p.hasNewReply() // as after an outage or a restore, Rondo had not seen the reply
-}
-
 func (p *ticketPlan) hasNewReply() bool { return p.command.Polled.RepliedMs > p.link.RepliedMs }
 
-// needsRouting reports whether a ticket that no person has must be routed again.
-func (p *ticketPlan) needsRouting() bool {
-	at := p.row.Assignment
-	switch {
-	case at.State == store.StateExternal, p.row.Status == store.StatusPending && at.Assignee == 0:
-		return true
-	case p.sync.IsExternal && p.row.Status == store.StatusClosed:
-		return true
-	case at.State == store.StateHeld:
-		wasHeldForOthers := p.sync.Reason == NoMatchingAgent // as earlier releases did
-		return wasHeldForOthers || p.holder == withTeam && p.wasReassigned()
-	case at.Assignee == 0 || p.row.Status == store.StatusPending:
-		return false
-	case p.wasReassigned() && p.sync.Agent == at.Assignee:
-		return p.holder == withTeam
-	}
-	_, hasAccount := p.desk.AccountOfAgent(*p.view.Agents.Find(at.Assignee))
-	return !hasAccount && !at.Individual && slices.Contains(p.desk.WithoutAccount, at.Assignee) // routing did not know yet
-}
-
-// opensConversation is false while a ticket that nobody has waits for its customer.
+// opensConversation is false while a polled ticket that nobody has waits for its customer.
 func (p *ticketPlan) opensConversation() bool {
-	return p.command.Status != store.TicketSnoozed || p.command.RemoteAgent != ""
+	return !p.isPolled || p.status != store.TicketSnoozed || p.command.RemoteAgent != ""
 }
 
 // changesConversation reports whether the command is worth a log entry.
 func (p *ticketPlan) changesConversation() bool {
-	command := p.command
 	_, hasPreview := p.view.Previews.Get(p.row.Handle)
-	_, changesAttributes := fsm.MergeAttributes(p.row.Attributes, command.Attributes)
 	switch {
-	case command.Status != p.link.Status, command.Assigns, command.Polled.Requeues, command.Polled.IsPrivate && hasPreview:
+	case p.status != p.link.Status, p.rule.action >= adopt, p.command.Polled.IsPrivate && hasPreview:
 		return true
-	case p.row.Status == store.StatusClosed || command.Status == store.TicketClosed:
+	case p.facts.has(isClosed), p.isPolled && p.facts.has(closedHere):
 		return false
-	default:
-		return changesAttributes || p.hasNewReply() || command.Polled.Replies != p.row.Messages.TicketReplies
 	}
+	changesReplies := p.isPolled && p.command.Polled.Replies != p.row.Messages.TicketReplies
+	return !slices.Equal(p.attributes, p.row.Attributes) || p.hasNewReply() || changesReplies
 }
 
 // needsSync reports whether a listed ticket must be read.
 func (p *ticketPlan) needsSync() bool {
-	switch {
-	case p.command.Status == "":
-		return false
-	case p.changesConversation():
-		return true
-	default:
-		return p.row.Status != store.StatusClosed && p.command.Status != store.TicketClosed && p.assignee != p.sync.RemoteAssignee
+	differs := p.assignee != p.sync.RemoteAssignee
+	if !p.isPolled && p.sync.DueMs != 0 && p.status == p.link.Status {
+		return differs && p.sync.Reason != "" // a person's choice must not wait for the backoff of a failed sync
 	}
-}
-
-// isInSync reports whether the ticket already is with whom the conversation is.
-func (p *ticketPlan) isInSync() bool {
-	switch p.holder {
-	case withAgent:
-		return p.agent.Handle == p.row.CurrentAssignee()
-	case withOutsider:
-		return p.row.Assignment.State == store.StateExternal
-	default:
-		return p.row.CurrentAssignee() == 0
-	}
+	return p.changesConversation() || differs && !p.facts.has(closedHere|isClosed|isLeftToBot)
 }

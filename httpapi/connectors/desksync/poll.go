@@ -45,8 +45,7 @@ type poller struct {
 	interval      time.Duration
 	ticketAddress string
 
-	awaitsTicket     atomic.Bool // another connector has a ticket that this one lists
-	suspectsAccounts atomic.Bool
+	awaitsTicket atomic.Bool // another connector has a ticket that this one lists
 
 	// account.mu guards these.
 	polledAt  time.Time
@@ -58,15 +57,13 @@ type poller struct {
 	sweepRequestedAt time.Time // zero: none is requested
 	sweepRestUntil   time.Time // no requested sweep starts earlier
 
-	// Only polls use these, and one runs at a time.
-	window changeWindow
-	agents string // see describeAgents
+	window changeWindow // only polls use it, and one runs at a time
 
 	// applying keeps a sweep's tickets from taking turns in between a poll's. It also guards account.declined.
 	applying sync.Mutex
 }
 
-func newPoller(view *store.State, c store.Connector, system *helpdesk.TicketSystem) *poller {
+func newPoller(c store.Connector, system *helpdesk.TicketSystem) *poller {
 	seconds, _ := strconv.Atoi(c.Setting("poll_seconds")) // 0 if it is not set
 	interval := time.Duration(cmp.Or(seconds, DefaultPollSeconds)) * time.Second
 	return &poller{
@@ -75,7 +72,6 @@ func newPoller(view *store.State, c store.Connector, system *helpdesk.TicketSyst
 		ticketAddress: system.TicketAddress(),
 		sightings:     map[string]sighting{},
 		projects:      map[string]helpdesk.Project{},
-		agents:        describeAgents(view, c),
 	}
 }
 
@@ -101,17 +97,10 @@ func (s *Syncer) startPollAndSweep(ctx context.Context, a *account, view *store.
 }
 
 func (s *Syncer) poll(ctx context.Context, a *account, webhookMs int64) {
-	agents := describeAgents(s.Cluster.Latest(), a.connector)
 	a.mu.Lock()
 	a.poller.polledAt = time.Now()
 	a.poller.webhookMs = webhookMs
-	if agents != a.poller.agents {
-		a.agentsListedAt = time.Time{} // a new agent's first ticket must not wait for the next listing
-	} else if a.poller.suspectsAccounts.Swap(false) && !a.agentsListedAt.IsZero() {
-		a.agentsListedAt = a.agentsListedAt.Add(-agentListInterval) // the zero time would also retry every failed ticket
-	}
 	a.mu.Unlock()
-	a.poller.agents = agents
 
 	// If a result cannot be stored, the next poll starts from the earlier position.
 	stored := leaderloop.OpenCursor(s.Cluster, a.connector, pollStream)
@@ -152,6 +141,7 @@ func (s *Syncer) followChanges(ctx context.Context, a *account, stored string) (
 	listedSince := window.since
 	if window.advance(changed, startedAt, systemTime) {
 		position.since = listedSince
+		position.newest = max(position.newest, window.newest)
 	}
 	return position, nil
 }
@@ -182,11 +172,7 @@ func (s *Syncer) applyListedTickets(
 		if !hadLink {
 			s.restoreLink(ctx, a, ticket)
 		}
-		if a.followsHolders(s.Cluster.Latest()) {
-			complete = s.followListedTicket(ctx, a, ticket, from, position.isNew(ticket)) && complete
-		} else {
-			complete = s.reconcileTicket(ctx, a, ticket, position.isNew(ticket), a.declined) && complete
-		}
+		complete = s.followListedTicket(ctx, a, ticket, from, position.isNew(ticket)) && complete
 		if !hadLink && s.isLinked(a, ticket) {
 			s.recordArrival(ctx, a)
 		}

@@ -17,18 +17,19 @@ const settleTime = 4 * time.Second
 //
 // Invariant: its times are Unix seconds by the ticket system's clock, and are never compared with Rondo's.
 type pollPosition struct {
-	since int64 // where a new leader starts to list changes
+	since  int64 // where a new leader starts to list changes
+	newest int64 // the latest change that a poll has listed
 
 	// These separate new tickets from those that predate the connector, which are left to the import until they change.
 	began     int64
 	highestID int64 // among the older open tickets, if ids are numbers. It holds even if the clock is set back.
 }
 
-func (p pollPosition) String() string { return fmt.Sprintf("%d %d %d", p.since, p.began, p.highestID) }
+func (p pollPosition) String() string { return fmt.Sprint(p.since, p.began, p.highestID, p.newest) }
 
 func parsePollPosition(text string) (p pollPosition, ok bool) {
-	_, err := fmt.Sscan(text, &p.since, &p.began, &p.highestID)
-	return p, err == nil
+	parsed, _ := fmt.Sscan(text, &p.since, &p.began, &p.highestID, &p.newest) // earlier releases stored no newest
+	return p, parsed >= 3
 }
 
 func (p pollPosition) isNew(ticket helpdesk.Conversation) bool {
@@ -37,7 +38,7 @@ func (p pollPosition) isNew(ticket helpdesk.Conversation) bool {
 
 // rewind follows a clock that was set back.
 func (p *pollPosition) rewind(to time.Time) {
-	p.since = to.Unix()
+	p.since, p.newest = to.Unix(), 0
 	if p.highestID == 0 {
 		p.began = min(p.began, p.since)
 	}

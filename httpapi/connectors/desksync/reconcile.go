@@ -4,15 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
-	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
-	"github.com/rondohq/rondo/httpapi/connectors/retry"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
@@ -60,15 +59,16 @@ func (s *Syncer) reconcile(ctx context.Context, a *account) {
 	f, _ := errors.AsType[*provider.Failure](err)
 	a.recordRequestResult(ctx, changesItem, f)
 	slices.SortStableFunc(changed, func(a, b helpdesk.Conversation) int { return a.At.Compare(b.At) }) // missed tickets take turns in order
-	declined, complete := map[string]time.Time{}, true
+	complete := true
 	for _, deskTicket := range changed {
-		complete = s.reconcileTicket(ctx, a, deskTicket, deskTicket.At.Unix() >= cursor.firstReconciled, declined) && complete
+		complete = s.followListedTicket(ctx, a, deskTicket, changedList, deskTicket.At.Unix() >= cursor.firstReconciled) && complete
 		if ctx.Err() != nil || a.isBackingOff() || !s.Cluster.Leads() {
 			return
 		}
 		cursor.newest = max(cursor.newest, min(deskTicket.Updated.Unix(), leaderloop.PollTime(s.Cluster).Unix()))
 	}
-	a.declined = declined
+	listed := collectIDs(changed)
+	maps.DeleteFunc(a.declined, func(id string, _ time.Time) bool { return !listed[id] })
 	if !complete || stored.Advance(ctx, cursor.String()) == nil {
 		s.auditOpenTickets(ctx, a)
 		s.reopenUnresolvedTickets(ctx, a)
@@ -86,7 +86,7 @@ func (s *Syncer) reopenUnresolvedTickets(ctx context.Context, a *account) {
 		view := s.Cluster.Latest()
 		for _, deskTicket := range list {
 			if link, _, own := fsm.FindTicket(view, a.connector.Handle, deskTicket.ID); own && link.Status == store.TicketClosed {
-				s.reconcileTicket(ctx, a, deskTicket, true, map[string]time.Time{})
+				s.followListedTicket(ctx, a, deskTicket, openList, true)
 			}
 		}
 		if next == "" {
@@ -124,71 +124,12 @@ func (s *Syncer) auditOpenTickets(ctx context.Context, a *account) {
 			return
 		}
 		deskTicket, err := a.fetchTicket(ctx, link.Remote)
-		if s.shouldStopAfter(ctx, a, err) || err == nil && !s.reconcileTicket(ctx, a, deskTicket, true, map[string]time.Time{}) {
+		if s.shouldStopAfter(ctx, a, err) || err == nil && !s.followListedTicket(ctx, a, deskTicket, openList, true) {
 			return
 		}
 		a.lastAudited = link.Remote
 	}
 	a.lastAudited = ""
-}
-
-// reconcileTicket repairs one ticket if the state disagrees with it. declined collects the tickets that
-// were given no conversation, such as a blocked customer's, so that each version of them is
-// proposed once. A ticket that is not new is left to the import. done is false if the ticket must be listed again.
-func (s *Syncer) reconcileTicket(
-	ctx context.Context, a *account, deskTicket helpdesk.Conversation, isNew bool, declined map[string]time.Time,
-) (done bool) {
-	view := s.Cluster.Latest()
-	ticket := ingest.TicketFromListing(view, s.Normalize, a.connector, a.eventFor(deskTicket))
-	link, row, own := fsm.FindTicket(view, a.connector.Handle, ticket.Remote)
-	if own {
-		if !isTicketOutOfSync(view, link, row, ticket, deskTicket.Assignee) {
-			return true
-		}
-		ticket.Status, ticket.Attributes, ticket.Customer = "", nil, nil // a list may lag, so this only asks for a sync
-		rejection, done := s.propose(ctx, fsm.FollowTicket{Ticket: ticket}, a.actor())
-		return done || rejection != nil
-	}
-	if a.connector.Links || !lacksConversation(view, ticket, a.connector, isNew) {
-		return true
-	}
-	if before, known := a.declined[deskTicket.ID]; known && before.Equal(deskTicket.Updated) {
-		declined[deskTicket.ID] = before
-		return true
-	}
-	current, err := a.fetchTicket(ctx, deskTicket.ID)
-	if f, failed := errors.AsType[*provider.Failure](err); failed {
-		return !s.shouldStopAfter(ctx, a, err) && a.items.RecordFailure(ctx, retry.Item{ID: ticketItem(deskTicket.ID)}, asRetryable(f), time.Now())
-	}
-	ticket = ingest.TicketFromListing(view, s.Normalize, a.connector, a.eventFor(current))
-	command := fsm.FollowTicket{Ticket: ticket, FromAPI: true, Excerpt: excerptToKeep(view, a.connector, ticket.Inbox, current)}
-	rejection, done := s.propose(ctx, command, a.actor())
-	if done && current.Status == deskTicket.Status {
-		declined[deskTicket.ID] = deskTicket.Updated
-	}
-	return done || rejection != nil
-}
-
-// isTicketOutOfSync reports whether a ticket has changed since its conversation followed it, or whether
-// its unknown assignee has become an agent since.
-func isTicketOutOfSync(view *store.State, link store.ConversationLink, row store.Conversation, ticket fsm.Ticket, assignee string) bool {
-	m, _ := view.DeskSyncByRemoteID(link.Connector, link.Remote)
-	connector, _ := view.Connectors.Get(link.Connector)
-	_, moved := fsm.MergeAttributes(row.Attributes, ticket.Attributes)
-	switch {
-	case ticket.Status == "":
-		return false // a status that this version does not know
-	case ticket.StatusAfter(link) != link.Status:
-		return true
-	case connector.PollsTickets() && m.DueMs != 0 && m.Reason != "":
-		return m.RemoteAssignee != assignee // a person's choice must not wait for the backoff of a failed sync
-	case ticket.Status == store.TicketClosed || m.DueMs != 0:
-		return false
-	case link.FormerRemoteAssignee != "": // the bot has it, whomever the help desk shows
-		return moved
-	default:
-		return moved || m.RemoteAssignee != assignee || ticket.Agent != "" && m.Agent == 0 && row.Status != store.StatusClosed
-	}
 }
 
 // lacksConversation reports whether a ticket without a conversation of its own needs a command:

@@ -40,6 +40,7 @@ type redmineIssue struct {
 type redmineFixture struct {
 	*testCluster
 	stop func()
+	desk http.RoundTripper // the fixture itself, unless a test replaces Redmine
 
 	mu           sync.Mutex
 	issues       []*redmineIssue
@@ -53,6 +54,7 @@ type redmineFixture struct {
 func runRedmine(t *testing.T, test func(*redmineFixture)) {
 	synctest.Test(t, func(t *testing.T) {
 		f := &redmineFixture{testCluster: &testCluster{onenode.New(), t}, stop: func() {}}
+		f.desk = f
 		f.mustApply(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"})
 		for _, id := range []store.AgentID{"ana", "ben", "cho"} {
 			f.mustApply(redmineAgent(id), fsm.PutPresence{Agent: id, Status: "available"})
@@ -98,7 +100,7 @@ func (f *redmineFixture) connect(project string, settings map[string]string) {
 
 func (f *redmineFixture) LoseLeader() {
 	f.stop()
-	f.stop = startSyncer(f.Cluster, f)
+	f.stop = startSyncer(f.Cluster, f.desk)
 }
 
 // wait lets time pass, and then fires the timers that are due.
@@ -166,17 +168,12 @@ func (f *redmineFixture) SuspendCho() {
 	f.mustApply(cho)
 }
 
-// want compares all tickets with texts such as "ana", if she has it in both systems, or else "dev/external" and "/closed".
+// want compares all tickets with the texts of describeTicket.
 func (f *redmineFixture) want(want ...string) {
 	f.t.Helper()
 	var got []string
 	for i := range f.issues {
-		row, there := f.conversationIn("support", i+1), f.assigneeOf(i+1)
-		here := cmp.Or(string(f.Latest().Agents.IDOf(row.Assignment.Assignee)), row.Assignment.State.String(), "none")
-		if row.Handle != 0 && row.Status != store.StatusOpen {
-			here = row.Status.String()
-		}
-		got = append(got, strings.TrimSuffix(there+"/"+here, "/"+there))
+		got = append(got, describeTicket(f.Latest(), f.conversationIn("support", i+1), f.assigneeOf(i+1)))
 	}
 	if !slices.Equal(got, want) {
 		f.t.Fatalf("got %q, want %q", got, want)

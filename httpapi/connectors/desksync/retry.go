@@ -2,14 +2,12 @@ package desksync
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
-	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
 	"github.com/rondohq/rondo/httpapi/connectors/retry"
 )
@@ -61,20 +59,19 @@ func needsRetry(view *store.State, m store.DeskSync) bool {
 		return row.Status != store.StatusClosed
 	}
 	desk, _ := view.HelpDesks.Get(m.Connector)
-	agent, _ := view.Agents.Get(m.Agent)
-	if row.IsPolledTicket() {
-		agent, _ = view.Agents.Get(row.CurrentAssignee())
-	}
+	agent, _ := view.Agents.Get(row.CurrentAssignee())
 	_, hasAccount := desk.AccountOfAgent(agent)
-	return hasAccount
+	return hasAccount || desk.SkipsAgent(agent.Handle) && !row.Assignment.Individual
 }
 
 // queueFailedTickets queues the next MaxRetried failed tickets, or all of them if the leader or the
-// connector has changed or the help desk has recovered.
-func (a *account) queueFailedTickets(view *store.State, all bool) {
+// connector has changed or the help desk has recovered. It adds the tickets of agents who have just lost
+// their accounts, which Chatwoot unassigns without an event.
+func (a *account) queueFailedTickets(view *store.State, all bool, leavers ...store.AgentHandle) {
 	var remotes []string
 	for m := range view.DeskSyncs.NewestOfConnector(a.connector.Handle) {
-		if needsRetry(view, m) {
+		isLeavers := a.poller == nil && slices.Contains(leavers, m.Agent) && a.followedConversation(view, m.Remote) != 0
+		if isLeavers || needsRetry(view, m) {
 			remotes = append(remotes, m.Remote)
 		}
 	}
@@ -167,13 +164,11 @@ func (s *Syncer) retryTicket(ctx context.Context, a *account, remote string) {
 // openConversationForTicket opens a conversation for a ticket that reconciliation could not read.
 func (s *Syncer) openConversationForTicket(ctx context.Context, a *account, remote string) (done bool) {
 	deskTicket, err := a.fetchTicket(ctx, remote)
-	if f, failed := errors.AsType[*provider.Failure](err); failed {
+	if err != nil {
 		if a.followsHolders(s.Cluster.Latest()) && a.sightingOf(remote).updated.IsZero() {
 			return true // no list has it; one that does records the failure again
 		}
-		if !s.shouldStopAfter(ctx, a, err) {
-			a.items.RecordFailure(ctx, retry.Item{ID: ticketItem(remote)}, asRetryable(f), time.Now())
-		}
+		s.recordTicketFailure(ctx, a, remote, err)
 		return false
 	}
 	view := s.Cluster.Latest()
@@ -181,11 +176,10 @@ func (s *Syncer) openConversationForTicket(ctx context.Context, a *account, remo
 		a.requestSweep(0) // only a list shows that the ticket is still the connector's
 		return true
 	}
-	ticket := ingest.TicketFromListing(view, s.Normalize, a.connector, a.eventFor(deskTicket))
-	if a.connector.Links || !lacksConversation(view, ticket, a.connector, true) {
+	command := s.planTicket(view, a, deskTicket).command
+	if a.connector.Links || !lacksConversation(view, command.Ticket, a.connector, true) {
 		return true
 	}
-	command := fsm.FollowTicket{Ticket: ticket, FromAPI: true, Excerpt: excerptToKeep(view, a.connector, ticket.Inbox, deskTicket)}
 	rejection, done := s.propose(ctx, command, a.actor())
 	return done || rejection != nil
 }

@@ -19,6 +19,8 @@ type simulatedDesk struct {
 	random       *rand.Rand
 	flaky        bool
 	statusesFail int      // the status of Zendesk's Agent Availability API, if set
+	membersFail  int      // likewise, for the members of Chatwoot's inboxes
+	hidesAgents  bool     // Chatwoot's list of agents is empty
 	webhooks     [][]byte // not delivered yet
 }
 
@@ -37,7 +39,7 @@ func (d *simulatedDesk) create(customer, source int, assignee string) *deskmock.
 func (d *simulatedDesk) RoundTrip(r *http.Request) (*http.Response, error) {
 	var latency time.Duration
 	var status int
-	var lost bool
+	var lost, isEmpty bool
 	d.WithLock(func() {
 		latency = time.Duration(d.random.IntN(400)) * time.Millisecond
 		fault := d.random.IntN(20)
@@ -45,7 +47,10 @@ func (d *simulatedDesk) RoundTrip(r *http.Request) (*http.Response, error) {
 			status = http.StatusBadGateway
 		} else if strings.HasSuffix(r.URL.Path, "agent_availabilities") {
 			status = d.statusesFail
+		} else if strings.HasSuffix(r.URL.Path, "/assignable_agents") {
+			status = d.membersFail
 		}
+		isEmpty = d.hidesAgents && strings.HasSuffix(r.URL.Path, "/agents")
 	})
 	if d.Kind == "zendesk" || r.Method == http.MethodGet {
 		time.Sleep(latency) //nolint:forbidigo // virtual time
@@ -53,6 +58,10 @@ func (d *simulatedDesk) RoundTrip(r *http.Request) (*http.Response, error) {
 	w := httptest.NewRecorder()
 	if err := r.Context().Err(); err != nil {
 		return nil, err
+	}
+	if isEmpty {
+		_, _ = w.WriteString("[]")
+		return w.Result(), nil
 	}
 	if status != 0 {
 		w.WriteHeader(status)

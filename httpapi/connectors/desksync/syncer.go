@@ -128,9 +128,12 @@ func (s *Syncer) startDueTasks(ctx context.Context) (delay time.Duration) {
 		if connector.AssignmentSyncMode() == "" {
 			continue
 		}
-		if a.isAgentListDue() {
+		a.followAgentChanges(view)
+		if isDue, isUrgent := a.isAgentListDue(); isDue {
 			s.startTask(taskKey{connector: connector.Handle}, func() { s.listAgents(ctx, a) })
-			continue // agents must be matched first
+			if isUrgent {
+				continue
+			}
 		}
 		if a.poller != nil {
 			s.startPollAndSweep(ctx, a, view)

@@ -2,7 +2,7 @@ package desksync
 
 import (
 	"context"
-	"fmt"
+	"errors"
 	"slices"
 
 	"github.com/rondohq/rondo/fsm"
@@ -27,9 +27,10 @@ const (
 	usersItem store.ItemID = store.ItemRequest + ":users"
 )
 
-// completeUserList adds to a ticket system's list of users what routing needs to know. An empty list removes nobody.
-func (a *account) completeUserList(view *store.State, note *fsm.NoteHelpDesk) {
-	if len(note.Agents) == 0 {
+// noteUsers returns a list of users with what routing needs to know. An empty list removes nobody.
+func (a *account) noteUsers(view *store.State, listed []helpdesk.Agent) fsm.NoteHelpDesk {
+	note := fsm.NoteHelpDesk{Connector: a.connector.ID, Listed: true, Agents: toDeskAgents(listed)}
+	if len(listed) == 0 {
 		known, _ := view.HelpDesks.Get(a.connector.Handle)
 		note.Agents = known.Agents
 	}
@@ -40,19 +41,43 @@ func (a *account) completeUserList(view *store.State, note *fsm.NoteHelpDesk) {
 				note.Agents[i].Agent, note.Agents[i].Email = "", agent.Email
 			}
 		}
-		return
+		return note
 	}
-	note.Replies = a.judgeReplies(view)
-	if len(note.Agents) == 0 || a.connector.AssignmentSyncMode() != store.AssignmentsWrite {
-		return
+	writes := a.connector.AssignmentSyncMode() == store.AssignmentsWrite
+	note.ChecksAccounts = writes && view.Has(feature.TicketAccounts)
+	var rejected map[store.AgentHandle]int
+	if a.poller != nil { // elsewhere, a rejection may concern only one group
+		note.Replies, rejected = a.judgeReplies(view), countRejections(view, a.connector.Handle)
 	}
-	desk, rejected := store.HelpDesk{Agents: note.Agents}, countRejections(view, a.connector.Handle)
+	if len(note.Agents) == 0 || !writes || a.poller == nil && !note.ChecksAccounts {
+		return note
+	}
+	desk := store.HelpDesk{Agents: note.Agents}
 	for agent := range view.Agents.AscendByID("") {
-		if _, hasAccount := desk.AccountOfAgent(agent); !hasAccount || rejected[agent.Handle] >= maxRejections {
+		_, hasAccount := desk.AccountOfAgent(agent)
+		answersElsewhere := agent.Kind == store.Bot && a.poller == nil
+		if !hasAccount && !answersElsewhere || rejected[agent.Handle] >= maxRejections {
 			note.WithoutAccount = append(note.WithoutAccount, agent.Handle)
 		}
 	}
 	slices.Sort(note.WithoutAccount)
+	return note
+}
+
+// addRosters adds who can see each of Chatwoot's inboxes and teams. If that cannot be read, the previous rosters still apply.
+func (a *account) addRosters(ctx context.Context, view *store.State, note *fsm.NoteHelpDesk) *provider.Failure {
+	chatwoot, hasRosters := a.desk.(helpdesk.Chatwoot)
+	if !hasRosters || !note.ChecksAccounts {
+		return nil
+	}
+	rosters, err := chatwoot.Rosters(ctx, view, a.connector, note.Agents, fsm.MaxDeskRosters)
+	f, failed := errors.AsType[*provider.Failure](err)
+	if failed {
+		known, _ := view.HelpDesks.Get(a.connector.Handle)
+		rosters = known.Rosters
+	}
+	note.Rosters = rosters
+	return f
 }
 
 // canUsePreviousUsers reports whether only a ticket system's list of users keeps failing, which need not stop assignments.
@@ -65,18 +90,6 @@ func (a *account) canUsePreviousUsers(ctx context.Context, view *store.State, f 
 	}
 	_, _, err := a.poller.system.ReadOpenPage(ctx, "")
 	return err == nil
-}
-
-// followUserList acts on a list of users that has been stored.
-func (a *account) followUserList(ctx context.Context, changesRouting, hasBecomeEmpty bool, problem *provider.Failure) {
-	if changesRouting {
-		a.requestSweep(0)
-	}
-	if hasBecomeEmpty && problem == nil {
-		const detail = "the list of users has become empty, so the previous one still applies; check that api_token is valid"
-		problem = &provider.Failure{Reason: provider.Unreadable, Recovery: provider.NeedsOperator, Detail: detail}
-	}
-	a.recordRequestResult(ctx, usersItem, problem)
 }
 
 // sampleTickets visits those of a connector's newest tickets that have or had an agent, newest first.
@@ -152,11 +165,3 @@ func repliesOf(desk store.HelpDesk, row *store.Conversation, details helpdesk.Ti
 	}
 	return desk.Replies
 }
-
-// describeAgents returns a text that changes whenever the users must be matched again.
-func describeAgents(view *store.State, c store.Connector) string {
-	return fmt.Sprint(view.FeatureLevel, view.Agents.Len(), helpdesk.AgentEmails(view), helpdesk.NamedAccounts(view, c))
-}
-
-// suspectAccounts has the next poll list the users again.
-func (a *account) suspectAccounts() { a.poller.suspectsAccounts.Store(true) }

@@ -26,9 +26,58 @@ func TestWeekInATicketSystem(t *testing.T) {
 					f.connect("support", nil)
 				}
 				week := deskmock.Week{System: cluster.actions(), Cluster: cluster, Logf: f.t.Logf}
+				week.HandBack = cluster.handBackBy(week.System)
 				week.Live(seed, 2+int(seed%3))
 			})
 		})
+	}
+}
+
+// TestWeekInAHelpDesk has a fourth member, Eva, who cannot take tickets there.
+func TestWeekInAHelpDesk(t *testing.T) {
+	for _, kind := range hostedKinds {
+		for i := range uint64(tier.Pick(1, 3, 40)) {
+			seed := tier.Seed() + i
+			t.Run(fmt.Sprint(kind, seed), func(t *testing.T) {
+				runHosted(t, kind, func(f *hostedFixture) {
+					f.addEvaWithoutAccess(deskmock.WeekCapacity)
+					f.connect()
+					cluster := &weekCluster{redmineFixture: f.redmineFixture, showsReplies: true}
+					week := deskmock.Week{System: f.actions(), Cluster: cluster, Logf: f.t.Logf}
+					week.HandBack = cluster.handBackBy(week.System)
+					week.Live(seed, 2+int(seed%3))
+				})
+			})
+		}
+	}
+}
+
+func (f *hostedFixture) actions() deskmock.TicketActions {
+	switchStatus := func(status string) func(int, bool) {
+		return func(ticket int, on bool) {
+			if on {
+				f.setStatus(ticket, status)
+			} else if f.assigneeOf(ticket) == "" {
+				f.edit(ticket, f.desk.AddCustomerMessage)
+			} else {
+				f.setStatus(ticket, store.TicketOpen) // a message would not keep an assignee who is at capacity
+			}
+		}
+	}
+	return deskmock.TicketActions{
+		Create:     func() { f.create(1) },
+		Assign:     f.assign,
+		Reply:      func(ticket int) { f.edit(ticket, f.desk.AddReply) },
+		Delete:     func(ticket int) { f.setStatus(ticket, store.TicketDeleted) },
+		SetClosed:  switchStatus(store.TicketClosed),
+		SetSnoozed: switchStatus(store.TicketSnoozed),
+		SetMoved: func(ticket int, away bool) {
+			f.edit(ticket, func(t *deskmock.Ticket) { f.desk.Move(t, map[bool]int{true: unmappedTeam, false: ownTeam}[away]) })
+		},
+		LockCho:        func() { f.revokeAccess("cho") },
+		AssigneeOf:     f.assigneeOf,
+		LockUnassigns:  f.desk.Kind == "chatwoot",
+		HoldsOutsiders: true,
 	}
 }
 
@@ -63,6 +112,15 @@ func (c *weekCluster) actions() deskmock.TicketActions {
 	}
 }
 
+func (c *weekCluster) handBackBy(system deskmock.TicketActions) func(int, string) {
+	return func(ticket int, agent string) {
+		c.mustApply(fsm.PutPresence{Agent: store.AgentID(agent), Status: "away"})
+		system.Assign(ticket, "")
+		c.wait(time.Minute)
+		c.mustApply(fsm.PutPresence{Agent: store.AgentID(agent), Status: "available"})
+	}
+}
+
 // Requeue lets the write finish, which must not race with the next person's action.
 func (c *weekCluster) Requeue(ticket int) {
 	c.redmineFixture.Requeue(ticket)
@@ -81,6 +139,9 @@ func (c *weekCluster) Restore() {
 func (c *weekCluster) EndDay(check func() error) {
 	for range 7 { // timers, such as that of the drain limit, fire only with an entry
 		c.wait(time.Minute)
+	}
+	if _, isHosted := c.desk.(*simulatedDesk); isHosted {
+		c.wait(reconcileInterval) // one reconciliation finds a deletion, and the next lists the write that this has caused
 	}
 	index := c.Latest().Index
 	advanceTime(reconcileInterval + time.Minute)

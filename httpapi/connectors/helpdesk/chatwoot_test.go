@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
@@ -148,5 +149,16 @@ func TestChatwootActivityWhilePaging(t *testing.T) {
 	list, err := desk.ListChanged(t.Context(), time.Unix(chatwootNow-59, 0))
 	if err != nil || len(list) != 60 || !slices.ContainsFunc(list, func(c Conversation) bool { return c.ID == "20" }) {
 		t.Errorf("%d conversations, %v; want 60, including 20", len(list), err)
+	}
+}
+
+func TestRostersPreferTeamsAndMappedInboxes(t *testing.T) {
+	sources := []Source{{Kind: "inbox", ID: "5"}, {Kind: "inbox", ID: "6"}, {Kind: "inbox", ID: "7"}, {Kind: "team", ID: "2"}}
+	for mapping, want := range map[string][]int{"": {3, 0, 1}, "7": {3, 2}, "team:2": {3, 0, 1}} {
+		connector := store.Connector{Kind: "chatwoot", Settings: []store.Attribute{{Name: "only_inboxes", Value: mapping}}}
+		got := selectRosterSources(connector, sources, 3)
+		if !slices.EqualFunc(got, want, func(source Source, at int) bool { return source == sources[at] }) {
+			t.Errorf("with %q: got %v, want the sources at %v", mapping, got, want)
+		}
 	}
 }

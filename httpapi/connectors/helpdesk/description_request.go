@@ -48,7 +48,8 @@ func (r requestTemplate) withoutToken() requestTemplate {
 func ticketValues(id string) placeholderValues { return placeholderValues{"ticket.id": id} }
 
 func assigneeValues(id string, coAssignees []string) placeholderValues {
-	all := slices.DeleteFunc(append([]string{id}, coAssignees...), func(one string) bool { return one == "" })
+	others := slices.DeleteFunc(slices.Clone(coAssignees), func(one string) bool { return one == id })
+	all := slices.DeleteFunc(append([]string{id}, others...), func(one string) bool { return one == "" })
 	return placeholderValues{"assignee": id, "assignee.number": json.Number(id), "assignees": all}
 }
 

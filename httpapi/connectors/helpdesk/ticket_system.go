@@ -24,12 +24,13 @@ type TicketSystem struct {
 	token       string
 	teamGroups  []string
 
-	namedAccounts func() map[string]store.AgentID // see UseAgentsOf
+	namedAccounts    func() map[string]store.AgentID // see UseAgentsOf
+	followedAccounts func(ticket string) []string    // likewise
 
 	// AgentEmails returns the addresses of Rondo's agents, sorted and in lower case. It may be nil.
 	AgentEmails func() []string
 
-	// IsAgent reports whether a user is one of Rondo's agents. It may be nil.
+	// IsAgent reports whether a user is one of Rondo's agents, and not suspended. It may be nil.
 	IsAgent func(user string) bool
 }
 
@@ -138,10 +139,11 @@ func (s *TicketSystem) parseTicket(item connectors.JSONValue) Conversation {
 		At:       item.TimeAt(d.Ticket["created"]),
 		Updated:  item.TimeAt(d.Ticket["updated"]),
 	}
-	assignee, coAssignees := s.parseAssignee(item)
+	assignee, coAssignees := s.parseAssignee(item, ticket.ID)
 	ticket.Assignee = assignee
 	ticket.details = s.parseDetails(item, assignee)
 	ticket.details.coAssignees = coAssignees
+	ticket.details.Colleague = s.findAgent(coAssignees)
 	ticket.Group = cmp.Or(ticket.details.Groups...)
 	if ticket.details.IsPrivate {
 		ticket.Excerpt = store.Excerpt{}
@@ -217,9 +219,7 @@ func (s *TicketSystem) Assign(ctx context.Context, seen Conversation, agent stri
 		f.Uncertain = true
 		return cmp.Or(writeErr, err)
 	}
-	if slices.Contains(seen.Details().coAssignees, current.Assignee) {
-		current.Assignee = ""
-	}
+	current.Assignee = findReplacement(seen, current, agent)
 	switch {
 	case current.Assignee == agent:
 		return nil
@@ -234,6 +234,17 @@ func (s *TicketSystem) Assign(ctx context.Context, seen Conversation, agent stri
 	}
 	detail := "the request succeeded, but the assignee did not change: " + cmp.Or(message, advice)
 	return &provider.Failure{Reason: provider.Rejected, Recovery: provider.NeedsOperator, Detail: detail}
+}
+
+// findReplacement returns who has the place of seen's assignee in current, where several people can have a ticket.
+func findReplacement(seen, current Conversation, agent string) string {
+	all := append([]string{current.Assignee}, current.Details().coAssignees...)
+	others := seen.Details().coAssignees
+	wasThereBefore := slices.Contains(others, agent) && slices.Contains(all, seen.Assignee)
+	if slices.Contains(all, agent) && !wasThereBefore {
+		return agent
+	}
+	return cmp.Or(slices.DeleteFunc(all, func(id string) bool { return slices.Contains(others, id) })...)
 }
 
 // writeAssignee returns the system's message about the change, if the description points to one.

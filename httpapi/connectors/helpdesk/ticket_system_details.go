@@ -21,6 +21,7 @@ type TicketDetails struct {
 	Project       string
 	Replied       time.Time // zero if unknown
 	AssigneeName  string
+	Colleague     string // the first of the other assignees who is an agent
 	IsPrivate     bool
 	HasNoCustomer bool // although the description has customers, so nobody can be replied to
 	IsWithTeam    bool // the assignee is the team's group
@@ -43,20 +44,29 @@ func (c Conversation) AsNew(id string) Conversation {
 	return Conversation{ID: id, Status: store.TicketOpen, Customer: customer, Placement: c.Placement, Excerpt: c.Excerpt, details: details}
 }
 
-// parseAssignee returns the first assignee who is an agent, or else the first.
-func (s *TicketSystem) parseAssignee(item connectors.JSONValue) (assignee string, coAssignees []string) {
+// parseAssignee returns the assignee whom Rondo follows, or else the first who is an agent, or else the first.
+func (s *TicketSystem) parseAssignee(item connectors.JSONValue, ticket string) (assignee string, coAssignees []string) {
 	all := item.TextsAt(s.description.Ticket["assignee"])
 	all = slices.DeleteFunc(all, func(id string) bool { return slices.Contains(s.description.Nobody, id) })
-	if len(all) == 0 {
-		return "", nil
+	if len(all) <= 1 {
+		return cmp.Or(all...), nil
 	}
-	at := 0
-	if len(all) > 1 && s.IsAgent != nil {
-		at = max(0, slices.IndexFunc(all, s.IsAgent))
+	var candidates []string
+	if s.followedAccounts != nil {
+		candidates = slices.DeleteFunc(s.followedAccounts(ticket), func(id string) bool { return !slices.Contains(all, id) })
 	}
-	assignee = all[at]
-	others := slices.Delete(all, at, at+1)
-	return assignee, slices.DeleteFunc(others, func(id string) bool { return s.IsAgent == nil || s.IsAgent(id) || s.isTeamGroup(id) })
+	assignee = cmp.Or(cmp.Or(candidates...), s.findAgent(all), all[0])
+	return assignee, slices.DeleteFunc(all, func(id string) bool { return id == assignee || s.isTeamGroup(id) })
+}
+
+// findAgent returns the first of the users who is an agent, or "".
+func (s *TicketSystem) findAgent(users []string) string {
+	if s.IsAgent != nil {
+		if at := slices.IndexFunc(users, s.IsAgent); at >= 0 {
+			return users[at]
+		}
+	}
+	return ""
 }
 
 func (s *TicketSystem) isTeamGroup(assignee string) bool {

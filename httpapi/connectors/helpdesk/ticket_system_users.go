@@ -21,9 +21,24 @@ func (s *TicketSystem) UseAgentsOf(latest func() *store.State, connector store.C
 		view := latest()
 		desk, _ := view.HelpDesks.Get(connector.Handle)
 		account, _ := desk.AgentByID(user)
-		_, isAgent := view.AgentOfAccount(account)
-		return isAgent
+		agent, isAgent := view.AgentOfAccount(account)
+		return isAgent && !agent.Suspended
 	}
+	s.followedAccounts = func(ticket string) []string { return listFollowedAccounts(latest(), connector.Handle, ticket) }
+}
+
+// listFollowedAccounts returns the account of the agent who had a ticket at its last sync, and then the one that Rondo may
+// have written since.
+func listFollowedAccounts(v *store.State, connector store.ConnectorHandle, ticket string) (accounts []string) {
+	sync, _ := v.DeskSyncByRemoteID(connector, ticket)
+	if sync.Agent != 0 {
+		accounts = append(accounts, sync.RemoteAssignee)
+	}
+	desk, _ := v.HelpDesks.Get(connector)
+	row, _ := v.Conversations.Get(sync.Conversation)
+	assignee, _ := v.Agents.Get(row.CurrentAssignee())
+	account, _ := desk.AccountOfAgent(assignee)
+	return append(accounts, sync.UnconfirmedAssignee, account.ID)
 }
 
 // NamedAccounts returns the agents by the value of the connector's agent_field. A value that two agents have names neither.

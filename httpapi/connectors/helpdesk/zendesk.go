@@ -44,6 +44,13 @@ type zendeskUser struct {
 	Email     string  `json:"email"`
 	Phone     string  `json:"phone"`
 	Suspended bool    `json:"suspended"`
+	RoleType  int     `json:"role_type"`
+}
+
+// canHaveTickets is false for light agents and contributors, who can only add private comments.
+func (u zendeskUser) canHaveTickets() bool {
+	const lightAgent, contributor = 1, 3
+	return !u.Suspended && u.RoleType != lightAgent && u.RoleType != contributor
 }
 
 // A zendeskPage holds a list's pagination cursor.
@@ -82,7 +89,7 @@ func (z Zendesk) Agents(ctx context.Context) (list []Agent, err error) {
 			return nil, err
 		}
 		for _, u := range response.Users {
-			if !u.Suspended {
+			if u.canHaveTickets() {
 				list = append(list, Agent{ID: string(u.ID), Name: u.Name, Email: u.Email, Availability: states[u.ID]})
 			}
 		}

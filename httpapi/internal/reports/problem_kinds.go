@@ -45,7 +45,7 @@ var problemKinds = []problemKind{
 	{"long_wait", warning, "customers", "Customers have waited too long in {name}"},
 	{"no_alert_recipient", warning, "supervisors", "No supervisor or admin can be notified about {name}"},
 	{"no_email_address", warning, "agents", "Agents without an email address get no notifications from {name}"},
-	{"no_ticket_account", warning, "connector", "Agents get no tickets from {name}, because they have no usable account there"},
+	{"no_ticket_account", warning, "connector", "Agents miss tickets from {name}, because they have no usable account there"},
 	{"below_target", warning, "service_level", "Today's service level of {name} is below its target"},
 	{"no_agent_available", warning, "agents", "Nobody is available for the next customer in {name}"},
 	{"disk_filling", warning, "cluster", ""},

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -31,6 +32,9 @@ func (chatwoot) errorBody(status int) any {
 }
 
 func (c chatwoot) respond(r *http.Request) (int, any) {
+	if _, team, found := strings.Cut(strings.TrimSuffix(r.URL.Path, "/team_members"), "/teams/"); found {
+		return http.StatusOK, c.listAgents(c.TeamMembers[atoiOrZero(team)])
+	}
 	pattern, t, status := c.Desk.matchRoute(r, fmt.Sprint("/api/v1/accounts/", chatwootAccount))
 	var body struct {
 		Assignee   json.Number `json:"assignee_id"`
@@ -46,6 +50,11 @@ func (c chatwoot) respond(r *http.Request) (int, any) {
 	switch pattern {
 	case "GET /agents":
 		return http.StatusOK, toJSONArray(c.Agents, chatwootAgent)
+	case "GET /assignable_agents":
+		if members, isRestricted := c.InboxMembers[atoiOrZero(r.FormValue("inbox_ids[]"))]; isRestricted {
+			return http.StatusOK, object{"payload": c.listAgents(members)}
+		}
+		return http.StatusOK, object{"payload": toJSONArray(c.Agents, chatwootAgent)}
 	case "GET /inboxes":
 		return http.StatusOK, object{"payload": []object{{"id": 5, "name": "Website"}}}
 	case "GET /teams":
@@ -72,6 +81,10 @@ func (c chatwoot) respond(r *http.Request) (int, any) {
 	return http.StatusNotFound, nil
 }
 
+func (c chatwoot) listAgents(ids []string) []object {
+	return toJSONArray(slices.DeleteFunc(slices.Clone(c.Agents), func(a Agent) bool { return !slices.Contains(ids, a.ID) }), chatwootAgent)
+}
+
 func chatwootAgent(a Agent) object {
 	availability := "online"
 	if a.Away {
@@ -87,6 +100,9 @@ func chatwootContact(id int) object {
 // conversation returns a ticket as the API shows it, which omits a missing assignee.
 func (c chatwoot) conversation(t *Ticket) object {
 	meta := object{"sender": chatwootContact(t.Customer)}
+	if t.Team != 0 {
+		meta["team"] = object{"id": t.Team}
+	}
 	switch {
 	case t.isWithBot():
 		meta["assignee"], meta["assignee_type"] = object{"id": 7, "name": "Bot"}, "AgentBot" // bots are numbered separately
@@ -126,6 +142,9 @@ func (c chatwoot) webhookPayload(t *Ticket, change changeKind) object {
 		changed := object{"status": object{"current_value": t.Status}}
 		if change == assigned {
 			changed = object{"assignee_id": object{"current_value": numberOrNull(t.Assignee)}}
+		}
+		if change == moved {
+			changed = object{"team_id": object{"current_value": numberOrNull(t.Team)}}
 		}
 		conversation["event"], conversation["changed_attributes"] = "conversation_updated", []object{changed}
 		return conversation

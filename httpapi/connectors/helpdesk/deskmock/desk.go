@@ -31,6 +31,9 @@ type Desk struct {
 	Tickets []*Ticket
 	Faults  []Fault
 
+	// Chatwoot's members by inbox, and by team. An inbox without an entry has every agent.
+	InboxMembers, TeamMembers map[int][]string
+
 	ClockSkew time.Duration // added to the times of tickets
 
 	// The use of the API so far.
@@ -48,15 +51,18 @@ type Desk struct {
 
 // An Agent is a user of the help desk.
 type Agent struct {
-	ID, Name, Email string
-	Away            bool
-	Suspended       bool // Zendesk only
+	ID, Name, Email  string
+	Away             bool
+	Suspended        bool // Zendesk only
+	IsLight          bool // Zendesk only
+	ReassignsReplies bool // Intercom only: while they are away, a customer's message unassigns the ticket
 }
 
 // A Ticket is a conversation at the help desk.
 type Ticket struct {
 	ID, Customer     int
 	Source           int    // the Chatwoot inbox, Intercom team or Zendesk group; 0: none
+	Team             int    // the Chatwoot team; 0: none
 	Assignee         string // "": unassigned
 	Status           string // in the provider's terms, or Deleted
 	Created, Updated time.Time
@@ -129,6 +135,24 @@ func (d *Desk) AddCustomerMessage(t *Ticket) {
 		d.SetStatus(t, "open")
 	}
 	d.addMessage(t, Message{Text: "Hello again"}, replied)
+	if agent := d.agentByID(t.Assignee); agent.Away && agent.ReassignsReplies {
+		d.Assign(t, "")
+	}
+}
+
+// AddReply adds a message from the ticket's assignee.
+func (d *Desk) AddReply(t *Ticket) {
+	d.addMessage(t, Message{Agent: t.Assignee, Text: "Please restart it."}, replied)
+}
+
+// RemoveAgent deletes a user. Chatwoot also unassigns their tickets, without a webhook or an activity.
+func (d *Desk) RemoveAgent(id string) {
+	d.Agents = slices.DeleteFunc(d.Agents, func(a Agent) bool { return a.ID == id })
+	for _, t := range d.Tickets {
+		if d.Kind == "chatwoot" && t.Assignee == id {
+			t.Assignee = ""
+		}
+	}
 }
 
 // Assign changes a ticket's assignee. In Chatwoot, that takes the ticket from its bot.
@@ -146,9 +170,13 @@ func (d *Desk) SetStatus(t *Ticket, status string) {
 	d.recordChange(t, statusChanged)
 }
 
-// Move changes a ticket's Intercom team or Zendesk group.
+// Move changes a ticket's team or Zendesk group.
 func (d *Desk) Move(t *Ticket, source int) {
-	t.Source = source
+	if d.Kind == "chatwoot" {
+		t.Team = source
+	} else {
+		t.Source = source
+	}
 	d.recordChange(t, moved)
 }
 

@@ -98,7 +98,7 @@ func (c intercom) search(body intercomRequest) (int, any) {
 func intercomAdmin(a Agent) object {
 	return object{
 		"type": "admin", "id": a.ID, "name": a.Name, "email": a.Email, "job_title": "Agent",
-		"away_mode_enabled": a.Away, "away_mode_reassign": false, "has_inbox_seat": true, "team_ids": []int{},
+		"away_mode_enabled": a.Away, "away_mode_reassign": a.ReassignsReplies, "has_inbox_seat": true, "team_ids": []int{},
 	}
 }
 

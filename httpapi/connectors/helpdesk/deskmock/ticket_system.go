@@ -9,7 +9,8 @@ import (
 	"time"
 )
 
-// gitea serves the repository acme/support for the ready description gitea. Logins are the agents' ids.
+// gitea serves the repository acme/support for the ready description gitea. Logins are the agents' ids, and commas
+// separate a ticket's assignees.
 type gitea struct{ *Desk }
 
 func (g gitea) isAuthorized(r *http.Request) bool {
@@ -69,7 +70,7 @@ func viewIssue(t *Ticket) object {
 		"updated_at": t.Updated.Format(time.RFC3339),
 	}
 	if t.Assignee != "" {
-		issue["assignees"] = []object{{"login": t.Assignee}}
+		issue["assignees"] = toJSONArray(strings.Split(t.Assignee, ","), func(login string) object { return object{"login": login} })
 	}
 	if t.Source != 0 {
 		issue["labels"] = []object{{"name": fmt.Sprint("Area ", t.Source)}}

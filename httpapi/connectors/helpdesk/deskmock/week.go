@@ -15,11 +15,11 @@ const (
 	WeekCapacity = 4
 )
 
-// TicketActions is what people do in a ticket system, real or not. Tickets are numbered from 1.
+// TicketActions is what people do in a help desk or ticket system, real or not. Tickets are numbered from 1.
 type TicketActions struct {
 	Create       func()
 	Assign       func(ticket int, login string) // "": nobody
-	Reply, Label func(ticket int)
+	Reply, Label func(ticket int)               // Label may be nil
 	Delete       func(ticket int)
 	SetClosed    func(ticket int, closed bool)
 	SetMoved     func(ticket int, away bool)
@@ -27,7 +27,12 @@ type TicketActions struct {
 	LockCho      func()
 	AssigneeOf   func(ticket int) (login string)
 
+	// AddAssignee adds a second assignee. It is nil if a ticket has only one.
+	AddAssignee func(ticket int, login string)
+
 	HasGroup, ShowsReplies bool
+	LockUnassigns          bool // LockCho also takes her off her tickets
+	HoldsOutsiders         bool // the developer's tickets are on hold in Rondo, and not external
 }
 
 // A TicketInRondo is the unclosed conversation of a ticket.
@@ -57,6 +62,9 @@ type Week struct {
 	Cluster WeekCluster
 	Logf    func(format string, args ...any)
 
+	// HandBack takes a ticket from an agent who is away until Rondo has seen that. It may be nil.
+	HandBack func(ticket int, agent string)
+
 	agents  []string // those with an account
 	leaver  string
 	tickets []*storyTicket
@@ -67,16 +75,21 @@ type storyTicket struct {
 	person string // who must have it; "": routing may choose
 
 	closed, moved, deleted, snoozed, labelled, replied, mayBeHeld bool
+
+	wasHandedBack bool // so another loss puts it on hold
 }
 
 func (t *storyTicket) isOpen() bool { return !t.closed && !t.moved && !t.deleted }
+
+// mayBeUnknown is true if a restored Rondo may first have seen the ticket while it had nobody and waited for its customer.
+func (t *storyTicket) mayBeUnknown() bool { return t.snoozed && t.person == "" && t.mayBeHeld }
 
 // Live plays seven days, with newPerDay new tickets on each.
 func (w *Week) Live(seed uint64, newPerDay int) {
 	random := rand.New(rand.NewPCG(seed, 7))
 	w.agents = []string{"ana", "ben", "cho"}
 	var deck []int // every action is dealt before any is repeated
-	for day, event := range []func(){nil, w.Cluster.LoseLeader, w.Cluster.BackUp, nil, w.restore, w.lockCho, w.suspendCho} {
+	for day, event := range []func(){w.handBack, w.Cluster.LoseLeader, w.Cluster.BackUp, nil, w.restore, w.lockCho, w.suspendCho} {
 		w.Logf("day %d", day+1)
 		for _, ticket := range w.tickets {
 			actions := w.listActions(ticket, random)
@@ -102,13 +115,45 @@ func (w *Week) Live(seed uint64, newPerDay int) {
 	}
 }
 
+func (w *Week) handBack() {
+	if w.HandBack == nil {
+		return
+	}
+	w.Cluster.EndDay(w.check)
+	ticket := w.tickets[0]
+	w.HandBack(ticket.number, ticket.person)
+	ticket.person, ticket.wasHandedBack = "", true
+}
+
 func (w *Week) lockCho() {
+	if w.System.LockUnassigns {
+		w.Cluster.EndDay(w.check)
+		for _, ticket := range w.tickets {
+			if ticket.person == "cho" {
+				ticket.person, ticket.mayBeHeld = "", ticket.wasHandedBack
+			}
+		}
+	}
 	w.System.LockCho()
 	w.agents = w.agents[:2]
 }
 
+// addColleague gives one of Cho's tickets a second agent, who must take it over when she leaves.
+func (w *Week) addColleague() (shared *storyTicket) {
+	at := slices.IndexFunc(w.tickets, func(t *storyTicket) bool { return t.isOpen() && t.person == "cho" })
+	if at < 0 || w.System.AddAssignee == nil {
+		return nil
+	}
+	w.Logf("ticket %d of cho: add ben", at+1)
+	w.System.AddAssignee(at+1, "ben")
+	return w.tickets[at]
+}
+
 func (w *Week) suspendCho() {
 	w.Cluster.EndDay(w.check)
+	if shared := w.addColleague(); shared != nil {
+		shared.person = "ben"
+	}
 	w.Cluster.SuspendCho()
 	w.leaver = "cho"
 	for _, ticket := range w.tickets {
@@ -136,7 +181,7 @@ func (w *Week) revisit(t *storyTicket, random *rand.Rand) bool {
 		w.System.SetSnoozed(t.number, false)
 	default:
 		w.System.Assign(t.number, "")
-		t.person = ""
+		t.person, t.mayBeHeld = "", w.System.HoldsOutsiders
 	}
 	t.closed, t.moved, t.snoozed = false, false, false
 	return true
@@ -165,20 +210,29 @@ func (w *Week) listActions(t *storyTicket, random *rand.Rand) []storyAction {
 			system.Assign(t.number, login)
 		}
 	}
+	unassignAfter := func(rest func()) func() {
+		return func() {
+			rest()
+			t.person = ""
+			system.Assign(t.number, "")
+		}
+	}
 	isNewest := t.number == len(w.tickets) // Redmine on SQLite would give its number to the next ticket
 	colleague := w.agents[random.IntN(len(w.agents))]
 	return []storyAction{
 		{"reply", hasPerson, set(&t.replied, func(number int, _ bool) { system.Reply(number) })},
-		{"label", true, set(&t.labelled, func(number int, _ bool) { system.Label(number) })},
+		{"label", system.Label != nil, set(&t.labelled, func(number int, _ bool) { system.Label(number) })},
 		{"delete", !isNewest, set(&t.deleted, func(number int, _ bool) { system.Delete(number) })},
 		{"close", true, set(&t.closed, system.SetClosed)},
 		{"move", true, set(&t.moved, system.SetMoved)},
 		{"wait for the customer", hasPerson && system.SetSnoozed != nil, set(&t.snoozed, system.SetSnoozed)},
+		{"close and unassign", hasPerson, unassignAfter(set(&t.closed, system.SetClosed))},
+		{"wait and unassign", hasPerson && system.SetSnoozed != nil, unassignAfter(set(&t.snoozed, system.SetSnoozed))},
 		{"pass to " + colleague, hasPerson, assign(colleague, colleague)},
 		{"pass to the developer", hasPerson, assign(Developer, Developer)},
 		{"pass to the group", hasPerson && system.HasGroup, assign(TeamGroup, "")},
 		{"unassign", hasPerson, assign("", "")},
-		{"requeue", hasPerson, func() {
+		{"requeue", hasPerson && (t.person != Developer || !system.HoldsOutsiders), func() {
 			w.Cluster.Requeue(t.number)
 			t.person = ""
 		}},
@@ -202,13 +256,14 @@ func (w *Week) check() error {
 	people, wantSlots := map[*storyTicket]string{}, map[string]int{}
 	hasFreeSlot := slices.ContainsFunc(w.agents, func(agent string) bool { return slots[agent] < WeekCapacity })
 	for _, ticket := range w.tickets {
-		if _, exists := inRondo[ticket.number]; exists != ticket.isOpen() { // first, because this costs the system no request
+		_, exists := inRondo[ticket.number]
+		if exists != ticket.isOpen() && !ticket.mayBeUnknown() { // first, because this costs the system no request
 			return fmt.Errorf("%+v has a conversation: %t", *ticket, exists)
 		}
 	}
 	for _, ticket := range w.tickets {
 		got, exists := inRondo[ticket.number]
-		if !exists {
+		if !exists || ticket.mayBeUnknown() && got.State == "manual" { // a help desk's is pending instead
 			continue
 		}
 		if person := w.System.AssigneeOf(ticket.number); person != TeamGroup {
@@ -235,12 +290,16 @@ func (w *Week) check() error {
 func (w *Week) checkTicket(t *storyTicket, person string, got TicketInRondo, hasFreeSlot bool) error {
 	if got.State == "external" {
 		got.Assignee = Developer
+	} else if w.System.HoldsOutsiders && got.State == "held" && person == Developer {
+		got.Assignee, got.Waits = Developer, false
 	}
 	switch {
 	case t.person != "" && person != t.person:
 		return errors.New("it was taken from its person")
 	case got.Assignee != person:
 		return errors.New("the assignees differ")
+	case person != t.person && person != "" && !slices.Contains([]string{"ana", "ben", "cho"}, person):
+		return errors.New("it was routed to someone who cannot have it")
 	case person != "" && person == w.leaver:
 		return errors.New("it was not handed over")
 	case got.IsSnoozed != t.snoozed, got.IsLabelled != t.labelled, w.System.ShowsReplies && got.IsReplied != t.replied:

@@ -31,7 +31,11 @@ func (z zendesk) respond(r *http.Request) (int, any) {
 	switch pattern {
 	case "GET /users":
 		return zendeskList(r, "users", toJSONArray(z.Agents, func(a Agent) object {
-			return object{"id": numberOrNull(a.ID), "name": a.Name, "email": a.Email, "role": "agent", "suspended": a.Suspended}
+			user := object{"id": numberOrNull(a.ID), "name": a.Name, "email": a.Email, "role": "agent", "suspended": a.Suspended}
+			if a.IsLight {
+				user["role_type"] = 1
+			}
+			return user
 		}))
 	case "GET /users/show_many":
 		return http.StatusOK, object{"users": toJSONArray(strings.Split(r.FormValue("ids"), ","), func(id string) object {
@@ -98,6 +102,8 @@ func (z zendesk) updateTicket(t *Ticket, r *http.Request) (int, any) {
 		return http.StatusBadRequest, nil
 	case update.Safe && update.Stamp != zendeskUpdatedAt(t):
 		return http.StatusConflict, nil
+	case z.agentByID(string(update.Assignee)).IsLight:
+		return http.StatusUnprocessableEntity, nil
 	case update.Comment != nil:
 		events = append(events, object{"id": z.Desk.sendByAPI(t, update.Comment.Body, false).ID, "type": "Comment"})
 	default:

@@ -77,7 +77,7 @@ export const problems = {
     disk_filling: "The disk of node {name} is filling up",
     cluster_unknown: "The cluster’s health could not be checked",
     no_email_address: "Agents without an email address get no notifications from {name}",
-    no_ticket_account: "Agents without a usable account in {name} get no tickets",
+    no_ticket_account: "Agents without a usable account or inbox access in {name} miss tickets",
     members_unreachable: "Agents in {name} get work, but cannot sign in to see it",
     cluster_rejects_work: "Rondo is not accepting new conversations",
     cluster_unhealthy: "The cluster is unhealthy",
