@@ -125,7 +125,7 @@ func TestHandedBackTicketsOfAHelpDeskVerify(t *testing.T) {
 		t.Fatal(r)
 	}
 	h.openedEvent("t2").Data.Routing.Paused = nil
-	if r := verifyEvents(h); r.OK || !strings.Contains(r.First.Detail, "it was the turn of ben") {
-		t.Errorf("got %+v, want a skip without a reason", r.First)
+	if r := verifyEvents(h); r.OK || !strings.Contains(r.First.Detail, "although ben could take it") {
+		t.Errorf("got %+v, want an idle slot", r.First)
 	}
 }
