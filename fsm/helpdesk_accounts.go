@@ -63,7 +63,7 @@ func (tx *Tx) stopCheckingAccounts(connector store.Connector) {
 	}
 }
 
-// deskConnectorOf returns store.Conversation.DeskConnector for a ticket of the connector.
+// deskConnectorOf returns the DeskConnector for a ticket of the connector.
 func deskConnectorOf(s *store.State, connector store.Connector) store.ConnectorHandle {
 	if desk, _ := s.HelpDesks.Get(connector.Handle); desk.ChecksAccounts && !connector.PollsTickets() {
 		return connector.Handle
@@ -74,18 +74,18 @@ func deskConnectorOf(s *store.State, connector store.Connector) store.ConnectorH
 // markAsDeskTicket covers a conversation that another connector opened, or that predates the check of accounts. One that awaits an
 // agent is marked later, because its events have said that anyone can have it.
 func (x *ticketTx) markAsDeskTicket() {
-	if x.row.DeskConnector != 0 || x.row.AwaitsAgent() {
+	if x.row.Messages.DeskConnector != 0 || x.row.AwaitsAgent() {
 		return
 	}
-	x.row.DeskConnector = deskConnectorOf(x.tx.State, x.connector)
-	if x.row.DeskConnector != 0 {
+	x.row.Messages.DeskConnector = deskConnectorOf(x.tx.State, x.connector)
+	if x.row.Messages.DeskConnector != 0 {
 		x.tx.Conversations.Put(x.row)
 	}
 }
 
 // settleMovedTicket follows a move of a waiting ticket to another inbox or team at its help desk. before is its earlier row.
 func (x *ticketTx) settleMovedTicket(before *store.Conversation) {
-	if x.row.DeskConnector != 0 && x.row.AwaitsAgent() && x.row.QueueLine() != before.QueueLine() {
+	if x.row.Messages.DeskConnector != 0 && x.row.AwaitsAgent() && x.row.QueueLine() != before.QueueLine() {
 		x.tx.emitTicketEligibility(x.connector, "accounts_changed")
 		x.settleIfUnassigned()
 	}

@@ -328,7 +328,7 @@ func (c ImportConversation) apply(tx *Tx) (store.Result, error) {
 func (c ImportConversation) createPending(tx *Tx, connector store.Connector, inbox store.Inbox) store.Conversation {
 	row := tx.newConversation(c.MintedID, inbox, tx.findOrCreateContactByAny(c.From, c.OtherAddresses, c.MintedContact))
 	row.Attributes, _ = MergeAttributes(nil, c.Attributes)
-	row.DeskConnector = deskConnectorOf(tx.State, connector)
+	row.Messages.DeskConnector = deskConnectorOf(tx.State, connector)
 	tx.addToPreview(&row, c.Excerpt)
 	if c.RemoteAgent == "" {
 		tx.routeNewConversation(&row, inbox, store.StatusOpen.String())

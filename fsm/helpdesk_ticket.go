@@ -171,7 +171,7 @@ func (x *ticketTx) prepareConversation() (inbox store.Inbox, ok bool) {
 	x.row = tx.newConversation(id, inbox, contact)
 	x.row.Attributes, _ = MergeAttributes(nil, x.Attributes)
 	x.row.Attributes, _ = MergeAttributes(x.row.Attributes, map[string]string{URLAttribute: x.URL})
-	x.row.DeskConnector = deskConnectorOf(tx.State, x.connector)
+	x.row.Messages.DeskConnector = deskConnectorOf(tx.State, x.connector)
 	x.preparePolledConversation()
 	x.Status, tx.subject = cmp.Or(x.Status, store.TicketOpen), x.row.Handle
 	return inbox, true

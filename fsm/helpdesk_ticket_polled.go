@@ -135,7 +135,7 @@ func (x *ticketTx) requeueTicket() {
 
 // accountCriterion returns the need that the assignee can have the ticket of c.
 func accountCriterion(s *store.State, c *store.Conversation) store.RequirementPart {
-	ticket := store.Conversation{Attributes: c.Attributes, Messages: c.Messages, DeskConnector: c.DeskConnector} // keeps c off the heap
+	ticket := store.Conversation{Attributes: c.Attributes, Messages: c.Messages} // c must not escape to the heap
 	return store.RequirementPart{
 		Name:    "account",
 		Value:   store.AttributeValue(c.Attributes, store.ConnectorAttribute),

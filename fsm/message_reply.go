@@ -44,6 +44,6 @@ func (tx *Tx) restartReplyWaitAtHandoff(rec *store.Record, c *store.Conversation
 		return
 	}
 	if rec.Decision.PreviousState.Status == store.StatusPending && c.Status == store.StatusOpen && c.Messages.SinceMs != 0 {
-		c.Messages.ReplyWait = store.ReplyWait{SinceMs: tx.NowMs, DueMs: c.Messages.DueMs}
+		c.Messages.ReplyWait = store.ReplyWait{SinceMs: tx.NowMs, DueMs: c.Messages.DueMs, DeskConnector: c.Messages.DeskConnector}
 	}
 }

@@ -1640,7 +1640,7 @@ func writeConversation(w *CodeWriter, v *Conversation) {
 		w.Field(17)
 		writeReplyDestination(w, &v.RepliesTo)
 	}
-	if v.Messages.Unread != 0 || v.Messages.OnlyBotWrote || v.Messages.Unseen || v.Messages.TicketReplies != 0 || v.Messages.IsTicketMissing || v.Messages.InboundMs != 0 || v.Messages.OutboundMs != 0 || v.Messages.FirstReplyMs != 0 || v.Messages.ReplyWait.SinceMs != 0 || v.Messages.ReplyWait.TriggeredSeconds != 0 || v.Messages.ReplyWait.DueMs != 0 || v.Messages.ReplyWait.TriggeredByClock != nil || v.Messages.ReturnedMs != 0 {
+	if v.Messages.Unread != 0 || v.Messages.OnlyBotWrote || v.Messages.Unseen || v.Messages.TicketReplies != 0 || v.Messages.IsTicketMissing || v.Messages.InboundMs != 0 || v.Messages.OutboundMs != 0 || v.Messages.FirstReplyMs != 0 || v.Messages.ReplyWait.SinceMs != 0 || v.Messages.ReplyWait.TriggeredSeconds != 0 || v.Messages.ReplyWait.DeskConnector != 0 || v.Messages.ReplyWait.DueMs != 0 || v.Messages.ReplyWait.TriggeredByClock != nil || v.Messages.ReturnedMs != 0 {
 		fields++
 		w.Field(18)
 		writeMessageStats(w, &v.Messages)
@@ -1765,11 +1765,6 @@ func writeConversation(w *CodeWriter, v *Conversation) {
 		fields++
 		w.Field(101)
 		WriteNumber(w, &v.AwaitsAccount)
-	}
-	if v.DeskConnector != 0 {
-		fields++
-		w.Field(124)
-		WriteNumber(w, &v.DeskConnector)
 	}
 	if v.FormerAssignees != nil {
 		fields++
@@ -1919,8 +1914,6 @@ func readConversation(r *CodeReader, v *Conversation) {
 			}
 		case 101:
 			ReadNumber(r, &v.AwaitsAccount)
-		case 124:
-			ReadNumber(r, &v.DeskConnector)
 		case 170:
 			if ReadPointer(r, &v.FormerAssignees) {
 				ReadLength(r, &(*v.FormerAssignees))
@@ -2156,6 +2149,11 @@ func writeMessageStats(w *CodeWriter, v *MessageStats) {
 			writeTriggeredWait(w, &v.ReplyWait.TriggeredByClock[i])
 		}
 	}
+	if v.ReplyWait.DeskConnector != 0 {
+		fields++
+		w.Field(124)
+		WriteNumber(w, &v.ReplyWait.DeskConnector)
+	}
 	if v.ReturnedMs != 0 {
 		fields++
 		w.Field(155)
@@ -2206,6 +2204,8 @@ func readMessageStats(r *CodeReader, v *MessageStats) {
 			for i := range v.ReplyWait.TriggeredByClock {
 				readTriggeredWait(r, &v.ReplyWait.TriggeredByClock[i])
 			}
+		case 124:
+			ReadNumber(r, &v.ReplyWait.DeskConnector)
 		case 155:
 			ReadSigned(r, &v.ReturnedMs)
 		case 235:

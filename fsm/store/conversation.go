@@ -68,9 +68,6 @@ type Conversation struct {
 	// only Inbox. Here it fills padding.
 	FormInboxes InboxListHandle `cbor:"230,keyasint,omitempty" since:"11"`
 
-	// DeskConnector is the help desk whose accounts decide who can have it. A polled ticket has ConnectorAttribute instead.
-	DeskConnector ConnectorHandle `cbor:"124,keyasint,omitempty" since:"15"`
-
 	FormerAssignees *[]AgentHandle `cbor:"170,keyasint,omitempty" since:"10"` // under fewest_given: earlier assignees, sorted; copy on write; a pointer, to keep the row small
 }
 

@@ -166,7 +166,7 @@ type RoutingInputs struct {
 	State      AssignmentState    `cbor:"2,keyasint,omitempty" since:"6"`
 	Priority   uint8              `cbor:"3,keyasint,omitempty" since:"6"`
 	Ticket     TicketReplies      `cbor:"235,keyasint,omitempty" since:"14"` // not 0 for a polled ticket; here it fills padding
-	DeskTicket bool               `cbor:"124,keyasint,omitempty" since:"15"` // Conversation.DeskConnector is set; here it fills padding
+	DeskTicket bool               `cbor:"124,keyasint,omitempty" since:"15"` // it has a DeskConnector; here it fills padding
 	QueueSeq   uint64             `cbor:"4,keyasint,omitempty" since:"6"`    // as in Assignment
 	Requires   Requirement        `cbor:"5,keyasint,omitzero" since:"6"`     // including a rule's requirements
 	Override   PolicyOverride     `cbor:"6,keyasint,omitzero" since:"6"`
@@ -199,7 +199,7 @@ func (c *Conversation) RoutingInputs() RoutingInputs {
 	return RoutingInputs{
 		Status: c.Status, State: c.Assignment.State, Priority: c.Priority, QueueSeq: c.Assignment.QueueSeq,
 		Requires: c.EffectiveRequirement(), Override: c.PolicyOverride(), ReplyInbox: c.RepliesTo.Inbox, Lead: c.Lead, KeepOpen: c.KeepOpen,
-		Ticket: c.Messages.TicketReplies, DeskTicket: c.DeskConnector != 0,
+		Ticket: c.Messages.TicketReplies, DeskTicket: c.Messages.DeskConnector != 0,
 	}
 }
 

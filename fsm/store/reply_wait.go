@@ -110,7 +110,12 @@ func (t Conversations) NewestUnclosed(contact ContactHandle, inbox InboxHandle) 
 type ReplyWait struct {
 	SinceMs          int64  `cbor:"5,keyasint,omitempty"` // 0: no unanswered message
 	TriggeredSeconds uint32 `cbor:"6,keyasint,omitempty"` // longest wait, in seconds, that rules have been triggered for
-	DueMs            int64  `cbor:"7,keyasint,omitempty"` // of the timer; 0: none is set
+
+	// DeskConnector is the help desk whose accounts decide who can have the conversation; a polled ticket has ConnectorAttribute
+	// instead. It is no part of the wait, and here it fills padding.
+	DeskConnector ConnectorHandle `cbor:"124,keyasint,omitempty" since:"15"`
+
+	DueMs int64 `cbor:"7,keyasint,omitempty"` // of the timer; 0: none is set
 
 	TriggeredByClock []TriggeredWait `cbor:"8,keyasint,omitempty" since:"3"` // like TriggeredSeconds, for rules that count by a schedule; copy on write
 }

@@ -71,7 +71,7 @@ func (d HelpDesk) ShowsTicketTo(agent AgentHandle, attributes []Attribute) bool 
 }
 
 // NeedsAccount reports whether c is a ticket that only some agents may be able to have. See CanHaveTicket.
-func (c *Conversation) NeedsAccount() bool { return c.DeskConnector != 0 || c.IsPolledTicket() }
+func (c *Conversation) NeedsAccount() bool { return c.Messages.DeskConnector != 0 || c.IsPolledTicket() }
 
 // ticketLine returns the part of a QueueLine that CanHaveTicket depends on.
 func (c *Conversation) ticketLine() string {
@@ -81,7 +81,7 @@ func (c *Conversation) ticketLine() string {
 	case c.IsPolledTicket():
 		return ";connector=" + AttributeValue(c.Attributes, ConnectorAttribute)
 	}
-	line := ";desk=" + strconv.FormatUint(uint64(c.DeskConnector), 10)
+	line := ";desk=" + strconv.FormatUint(uint64(c.Messages.DeskConnector), 10)
 	if inbox := AttributeValue(c.Attributes, DeskInboxAttribute); inbox != "" {
 		line += "/" + inbox + "/" + AttributeValue(c.Attributes, DeskTeamAttribute)
 	}
@@ -94,7 +94,7 @@ func (s *State) CanHaveTicket(c *Conversation, agent AgentHandle) bool {
 	if !c.NeedsAccount() {
 		return true
 	}
-	handle := c.DeskConnector
+	handle := c.Messages.DeskConnector
 	if c.IsPolledTicket() {
 		connector, _ := s.Connectors.ByID(ConnectorID(AttributeValue(c.Attributes, ConnectorAttribute)))
 		handle = connector.Handle

@@ -166,7 +166,8 @@ func (p *ticketPlan) addConversationFacts() {
 	account, hasAccount := p.desk.AccountOfAgent(assignee)
 	isShown := p.desk.ShowsTicketTo(here, p.attributes)
 	isUnwritable := !p.isPolled && p.sync.Reason == NoDeskAccount && here == p.sync.Agent
-	isJudgedHere := p.row.Status != store.StatusPending && cmp.Or(p.row.DeskConnector, p.connector.Handle) == p.connector.Handle
+	judge := cmp.Or(p.row.Messages.DeskConnector, p.connector.Handle)
+	isJudgedHere := p.row.Status != store.StatusPending && judge == p.connector.Handle
 	isAway := !p.view.AttendsRequests(&assignee, at.Team) || p.desk.LastKnownStatus(account.ID) == helpdesk.Away
 	*f |= assignedHere
 	f.addIf(here != p.sync.Agent && at.Individual || isUnwritable, chosenHere)
