@@ -492,6 +492,7 @@ func connectorGrowthCases() []growthCase {
 	link, customer := LinkConversation{"cw", "51", "", "queued"}, store.Sender{Address: "+15550111"}
 	ticket := Ticket{Connector: "cw", Remote: "52", Inbox: "idle", Customer: []store.Sender{customer}, Status: store.TicketOpen, AtMs: 5, FirstID: "t52", MintedContact: "new", MintedID: "c"}
 	failed := NoteFailedItem{Connector: "cw", Item: "ticket:51", Reason: "forbidden"}
+	aside := NoteSetAside{Connector: "cw", Items: []store.SetAsideItem{{ID: "m", Reason: store.AsideBot, Customer: []store.Sender{customer}}}}
 	calendar := PutCalendar{Agent: "novice", Zone: "UTC", Host: "calendar.example", Address: store.EncryptedSecret{1, 2}}
 	return []growthCase{
 		growthCaseOf("connector.put", desk),
@@ -503,6 +504,16 @@ func connectorGrowthCases() []growthCase {
 		growthCaseOf("connector.item_note", desk, failed),
 		growthCaseOf("connector.items_retry", desk, failed, RetryFailedItems{Connector: "cw"}),
 		growthCaseOf("connector.items_dismiss", desk, failed, DismissFailedItems{Connector: "cw"}),
+		growthCaseOf("set_aside.note", desk, aside),
+		growthCaseFrom("set_aside.recover", func(h *harness) Command {
+			inbox, _ := h.state.Inboxes.ByID("idle")
+			aside.Items[0].Inbox = inbox.Handle
+			h.mustApply(aside)
+			return RecoverSetAside{"cw", "m", "new", "c"}
+		}, desk),
+		growthCaseOf("set_aside.sender_decide", desk, DecideOnSender{Connector: "cw", Address: customer.Address}),
+		growthCaseOf("set_aside.review", desk, aside, ReviewSetAside{Connector: "cw"}),
+		growthCaseOf("set_aside.erase", desk, aside, EraseSetAside{Address: customer.Address}),
 		growthCaseOf("connector.secret_rotate", mailboxWithToken(1, "idle"), RotateConnectorSecret{"mail", "refresh_token", store.EncryptedSecret{1}, store.EncryptedSecret{2}}),
 		growthCaseOf("contact.addresses_change", ChangeAddresses{[]AddressChange{{customer, store.Sender{Address: "DE.2"}}}}),
 		growthCaseOf("conversation.link", desk, link),

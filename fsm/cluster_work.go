@@ -53,7 +53,7 @@ func changesWithoutRevision(command Command) bool {
 	case MakeChanges:
 		return slices.ContainsFunc(decodeChanges(c), changesWithoutRevision)
 	case PutAccessSettings, ApproveIdentityLink, CreateJoinToken, RevokeJoinToken, ImportDesk, ResumeOutgoing, EndRun,
-		ResendDeliveries, DropDeliveries, RetryFailedItems, DismissFailedItems:
+		ResendDeliveries, DropDeliveries, RetryFailedItems, DismissFailedItems, DecideOnSender, EraseSetAside:
 		return true
 	default:
 		return false

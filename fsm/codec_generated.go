@@ -639,6 +639,16 @@ func writeReceiveMessage(w *store.CodeWriter, v *ReceiveMessage) {
 		w.Field(252)
 		store.WriteNumber(w, &v.Channel)
 	}
+	if v.Traits != 0 {
+		fields++
+		w.Field(300)
+		store.WriteNumber(w, &v.Traits)
+	}
+	if v.Username != "" {
+		fields++
+		w.Field(301)
+		store.WriteText(w, &v.Username)
+	}
 	w.End(at, fields)
 }
 
@@ -689,6 +699,10 @@ func readReceiveMessage(r *store.CodeReader, v *ReceiveMessage) {
 			readExcerpt(r, &v.Excerpt)
 		case 252:
 			store.ReadNumber(r, &v.Channel)
+		case 300:
+			store.ReadNumber(r, &v.Traits)
+		case 301:
+			store.ReadText(r, &v.Username)
 		default:
 			r.OK = false
 		}

@@ -93,6 +93,8 @@ func TestEveryCommandIsTargetedOrExempt(t *testing.T) {
 		"reply.claim": true, "node_settings.note": true, "history.key_put": true, "history.checkpoint_put": true,
 		"contact.addresses_change": true,
 
+		"set_aside.note": true, "set_aside.recover": true, "set_aside.sender_decide": true, "set_aside.review": true, "set_aside.erase": true,
+
 		"connector.item_note": true, "connector.items_retry": true, "connector.items_dismiss": true, "connector.secret_rotate": true,
 	}
 	for _, c := range samples {

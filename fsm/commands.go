@@ -173,6 +173,11 @@ var commands = [...]registration{
 	367: registerCommandSince(10, RetryFailedItems{}, "connector.items_retry", "connectors.write"),
 	368: registerCommandSince(10, DismissFailedItems{}, "connector.items_dismiss", "connectors.write"),
 	369: registerCommandSince(10, RotateConnectorSecret{}, "connector.secret_rotate", nodesOnly),
+	590: registerCommandSince(15, NoteSetAside{}, "set_aside.note", nodesOnly),
+	591: registerCommandSince(15, RecoverSetAside{}, "set_aside.recover", "rules.write"),
+	592: registerCommandSince(15, DecideOnSender{}, "set_aside.sender_decide", "rules.write"),
+	593: registerCommandSince(15, ReviewSetAside{}, "set_aside.review", "rules.write"),
+	594: registerCommandSince(15, EraseSetAside{}, "set_aside.erase", "contacts.erase"),
 	340: registerCommandSince(7, PutReportSettings{}, "report_settings.put", "cluster.write"),
 	370: registerCommandSince(7, ClaimReply{}, "reply.claim", nodesOnly),
 }

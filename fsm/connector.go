@@ -198,6 +198,7 @@ func (c DeleteConnector) apply(tx *Tx) (store.Result, error) {
 	tx.settleAccounts(desk, store.HelpDesk{})
 	tx.deletePollCursors(row.Handle)
 	tx.deleteFailedItems(row.Handle)
+	tx.putSetAsideList(store.SetAsideList{Connector: row.Handle})
 	tx.emit(store.Record{Event: store.ConnectorRemoved, EventDetails: connectorEventDetails(row)}, nil)
 	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceConnector, Handle: uint64(row.Handle)}}, nil
 }

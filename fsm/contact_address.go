@@ -34,6 +34,12 @@ func WithNormalizedAddresses(c Command, read AddressNormalizer) Command {
 		c.Phone.Normalized = read.normalize(c.Inbox, c.Phone)
 		c.From.Normalized = read.normalize(c.Inbox, c.From)
 		return c
+	case DecideOnSender:
+		c.Normalized = read.normalize("", store.Sender{Address: c.Address})
+		return c
+	case EraseSetAside:
+		c.Normalized = read.normalize("", store.Sender{Address: c.Address})
+		return c
 	case PutContact:
 		c.NormalizedAddresses = nil
 		for _, address := range c.Addresses {

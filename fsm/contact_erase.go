@@ -37,6 +37,7 @@ func (c EraseContact) apply(tx *Tx) (store.Result, error) {
 	tx.eraseMergedContacts(old)
 	tx.popAwaitedLinks(old)
 	tx.eraseAutomaticMessages(old)
+	tx.eraseSetAsideOfContact(old)
 	tx.removeAllFollowers(row.Handle)
 	tx.LastAssignees.RemoveOfContact(row.Handle)
 	tx.Submissions.Delete(tx.Submissions.AwaitingLead(row.Handle)...)

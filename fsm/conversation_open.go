@@ -10,7 +10,8 @@ import (
 // OpenConversation opens a conversation and, if it is inbound, routes it. Specify either
 // `contact` or `from`. If `id` is omitted, one is generated.
 type OpenConversation struct {
-	// Your own id for the conversation, at most 128 bytes. If it already exists, an identical
+	// Your own id for the conversation, in any format. An id with other characters than letters, digits and `. _ : @ + -`,
+	// or with more than 128 bytes, is stored in a shorter spelling that ends in a digest. If it already exists, an identical
 	// request returns the existing conversation and a different request is rejected. If omitted,
 	// an id is generated.
 	ID store.ConversationID `json:"id" cbor:"1,keyasint,omitempty"`

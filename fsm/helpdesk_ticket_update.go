@@ -261,6 +261,8 @@ type ReceiveTicketMessage struct {
 
 	// Excerpt is set by the proposing node if the inbox keeps previews.
 	Excerpt store.Excerpt `json:"-" cbor:"240,keyasint,omitzero" since:"11"`
+	// Traits is set by a connector; see message_order.go.
+	Traits store.MessageTraits `json:"-" cbor:"300,keyasint,omitempty" since:"15"`
 }
 
 // Validate implements Command.
@@ -279,7 +281,7 @@ func (c ReceiveTicketMessage) apply(tx *Tx) (store.Result, error) {
 	if err != nil {
 		return store.Result{}, err
 	}
-	sent := message{id: c.ID, sentMs: c.AtMs, excerpt: c.Excerpt}
+	sent := message{id: c.ID, sentMs: c.AtMs, excerpt: c.Excerpt, traits: c.Traits}
 	inbox, _ := tx.Inboxes.Get(x.row.Inbox)
 	switch contact := tx.State.ContactOf(x.row); {
 	case !x.ownsConversation || inbox.Removed:
@@ -291,7 +293,7 @@ func (c ReceiveTicketMessage) apply(tx *Tx) (store.Result, error) {
 		tx.addAutomaticMessage(&x.row, !c.Outbound)
 	case c.Outbound:
 		x.addTicketReply(sent)
-	default:
+	case !x.tryAddAnsweredRequest(inbox, sent):
 		x.markAsDeskTicket()
 		if x.Status != "" && x.Status != store.TicketPending {
 			x.releaseBeforeReopening()

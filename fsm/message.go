@@ -64,6 +64,10 @@ type ReceiveMessage struct {
 	Excerpt store.Excerpt `json:"-" cbor:"240,keyasint,omitzero" since:"11"`
 	// Channel is set by a connector that knows the message's medium.
 	Channel store.ChannelKind `json:"-" cbor:"252,keyasint,omitempty" since:"12"`
+	// Traits is set by a connector; see message_order.go.
+	Traits store.MessageTraits `json:"-" cbor:"300,keyasint,omitempty" since:"15"`
+	// Username is the sender's WhatsApp username.
+	Username string `json:"-" cbor:"301,keyasint,omitempty" since:"15"`
 }
 
 // Validate implements Command.
@@ -81,6 +85,7 @@ func (c ReceiveMessage) Validate() error {
 	checkSentAt(&check, c.SentAt)
 	c.Reply.Check(&check)
 	c.Excerpt.Check(&check)
+	check.CheckText("/from/name", c.Username, store.MaxNameRunes)
 	for _, other := range c.OtherAddresses {
 		check.CheckAddress("/from/address", other.Address)
 	}
@@ -127,6 +132,7 @@ func parseTime(s string) (ms int64, err error) {
 func (c ReceiveMessage) withoutGenerated() Command {
 	c.MintedContact, c.MintedID, c.SentAt, c.From.Name, c.From.Normalized, c.OtherAddresses = "", "", "", "", "", nil
 	c.Reply, c.Excerpt, c.Channel = nil, store.Excerpt{}, 0
+	c.Traits, c.Username = 0, ""
 	if c.To != nil {
 		c.To = &store.Sender{Address: c.To.Address}
 	}
@@ -145,6 +151,7 @@ func (c ReceiveMessage) apply(tx *Tx) (store.Result, error) {
 	}
 	sentMs, _ := parseTime(c.SentAt)
 	tx.message, tx.replyTo = message{id: c.ID, sentMs: sentMs, hasTags: len(c.Tags) > 0, excerpt: c.Excerpt, channel: c.Channel}, c.Reply
+	tx.message.traits, tx.message.username = c.Traits, c.Username
 	if c.Automatic {
 		return c.applyAutomatic(tx, inbox), nil
 	}
@@ -155,7 +162,7 @@ func (c ReceiveMessage) apply(tx *Tx) (store.Result, error) {
 	attributes := store.SortedAttributes(c.Attributes)
 	latest, found := tx.Conversations.LatestInInbox(contact.Handle, inbox.Handle)
 	tx.replaceSourceOnReturn(&latest, attributes)
-	if found && tx.addInbound(&latest, inbox, c.Tags) {
+	if found && !c.Traits.Has(store.TraitOwnThread) && tx.addInbound(&latest, inbox, c.Tags) {
 		tx.linkAwaitedConversations(contact)
 		return tx.conversationResult(false), nil
 	}
@@ -217,6 +224,7 @@ func (tx *Tx) appendWithoutRouting(c *store.Conversation) {
 func (tx *Tx) recordInboundMessage(c *store.Conversation) {
 	tx.isFirstInbound = c.Messages.InboundMs == 0
 	tx.message.isNewRequest = isReturnTo(tx.State, c, tx.message.submission != 0)
+	tx.noteRequestTraits(c)
 	c.Messages.RecordInbound(tx.NowMs)
 	c.SetAttended(0)
 	c.Channel = cmp.Or(tx.message.channel, c.Channel)
@@ -227,6 +235,9 @@ func (tx *Tx) recordInboundMessage(c *store.Conversation) {
 // addInbound adds a customer's message to c. If the inbox's reopen period has passed, it leaves c
 // alone and returns false: the message needs a new conversation.
 func (tx *Tx) addInbound(c *store.Conversation, inbox store.Inbox, tags []string) bool {
+	if tx.tryAddAnsweredRequest(c, inbox) {
+		return true
+	}
 	if !ConversationAcceptsMessage(inbox, c, tx.NowMs) {
 		tx.noteNotReopenedIfRecentlyClosed(c)
 		return false

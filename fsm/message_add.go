@@ -35,6 +35,10 @@ type AddMessage struct {
 	Excerpt store.Excerpt `json:"-" cbor:"240,keyasint,omitzero" since:"11"`
 	// Channel is set by a connector that knows the message's medium.
 	Channel store.ChannelKind `json:"-" cbor:"252,keyasint,omitempty" since:"12"`
+	// Traits is set by a connector; see message_order.go.
+	Traits store.MessageTraits `json:"-" cbor:"300,keyasint,omitempty" since:"15"`
+	// Username is the sender's WhatsApp username.
+	Username string `json:"-" cbor:"301,keyasint,omitempty" since:"15"`
 
 	// Whether the agent reports this outbound message, because the channel does not. It counts as any reply does,
 	// and reports also count it separately.
@@ -51,6 +55,7 @@ func (c AddMessage) Validate() error {
 	checkSentAt(&check, c.SentAt)
 	c.Reply.Check(&check)
 	c.Excerpt.Check(&check)
+	check.CheckText("/id", c.Username, store.MaxNameRunes)
 	if c.SelfReported && (c.Automatic || c.Direction != store.Outbound.String()) {
 		check.Add("/self_reported", "unexpected", `only an agent's reply can be self-reported; set "direction":"outbound", and omit "automatic"`)
 	}
@@ -60,6 +65,7 @@ func (c AddMessage) Validate() error {
 func (c AddMessage) withoutGenerated() Command {
 	c.MintedID, c.SentAt, c.Reply = "", "", nil
 	c.Excerpt, c.Channel = store.Excerpt{}, 0
+	c.Traits, c.Username = 0, ""
 	return c
 }
 
@@ -88,6 +94,7 @@ func (c AddMessage) apply(tx *Tx) (store.Result, error) {
 	}
 	sentMs, _ := parseTime(c.SentAt)
 	tx.message, tx.replyTo = message{id: c.ID, sentMs: sentMs, excerpt: c.Excerpt, selfReported: c.SelfReported, channel: c.Channel}, c.Reply
+	tx.message.traits, tx.message.username = c.Traits, c.Username
 	if c.Automatic {
 		if !inbound {
 			tx.rememberAutomaticMessageIn(&row)
@@ -101,7 +108,7 @@ func (c AddMessage) apply(tx *Tx) (store.Result, error) {
 		result.Warnings = warnings
 		return result, nil
 	}
-	if row.Status == store.StatusClosed {
+	if row.Status == store.StatusClosed && !c.Traits.Has(store.TraitOwnThread) {
 		if latest, found := tx.Conversations.LatestInInbox(row.Contact, row.Inbox); found && latest.Status != store.StatusClosed {
 			row = latest
 		}

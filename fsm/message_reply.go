@@ -25,8 +25,12 @@ func countsAsReply(s *store.State, actor string, c *store.Conversation) bool {
 
 // storeOutbound stores c with an outgoing message, and reports whether that is a reply.
 func (tx *Tx) storeOutbound(c *store.Conversation) (isReply bool) {
+	if tx.tryAddNonReply(c) {
+		return false
+	}
 	isReply = countsAsReply(tx.State, tx.actor, c)
 	if isReply {
+		tx.noteReplyTraits(c)
 		c.Messages.RecordOutbound(tx.NowMs)
 	} else {
 		c.Messages.RecordBotOutbound(tx.NowMs)

@@ -77,6 +77,9 @@ var commandsNotStressed = map[string]string{
 	"mirror.look": skipReasonConnectors, "mirror.note": skipReasonConnectors, "help_desk.note": skipReasonConnectors, "connector.cursor_put": skipReasonConnectors,
 	"contact.addresses_change": skipReasonConnectors,
 
+	"set_aside.note": skipReasonConnectors, "set_aside.recover": skipReasonConnectors, "set_aside.sender_decide": skipReasonConnectors,
+	"set_aside.review": skipReasonConnectors, "set_aside.erase": skipReasonConnectors,
+
 	"connector.item_note": skipReasonConnectors, "connector.items_retry": skipReasonConnectors, "connector.items_dismiss": skipReasonConnectors, "connector.secret_rotate": skipReasonConnectors,
 	"help_desk.import": skipReasonConnectors, "help_desk.import_stop": skipReasonConnectors, "help_desk.import_note": skipReasonConnectors, "conversation.import": skipReasonConnectors, "presence.follow": skipReasonConnectors,
 	"reply.claim":   skipReasonConnectors,

@@ -379,3 +379,9 @@ const (
 const (
 	TicketAccounts Feature = 15 // The leader reports who can have a ticket at any help desk, and which tickets were handed back.
 )
+
+// Level 15: what connectors take in.
+const (
+	SetAsideItems   Feature = 15 // Connectors record what they set aside, and report the traits of messages.
+	NumberSpellings Feature = 15 // The leader renormalises the numbers that have two spellings.
+)

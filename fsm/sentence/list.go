@@ -512,4 +512,7 @@ var sentences = []CatalogEntry{
 	501: {Text: "another node has locked or changed the public certificates"},
 	502: {Text: "the limit of %d previous names has been reached; run rondo cluster url --retire NAME first"},
 	503: {Text: "only a message to an inbox, a form or a new conversation can have an outcome; omit it"},
+	504: {Text: "a connector can have decisions on at most %d senders; erase one of them first"},
+	505: {Text: "the item's sender is blocked; unblock the contact first"},
+	506: {Text: "this request concerns an inbox that you do not have access to; ask an admin"},
 }

@@ -31,6 +31,7 @@ var requestReaders = indexByCommand([]commandGroup{
 
 	// What a help desk reports is replayed as the requests that have the same events; see inference.go.
 	{(*historyReader).readByInference, `ticket.follow ticket.message conversation.import mirror.look mirror.note conversation.link conversation.await`},
+	{(*historyReader).readByInference, `set_aside.recover`},
 
 	// Responses follow the simulated offer or call; see respondToOffer and respondToWebhook.
 	{nil, `offer.accept offer.decline run.answer`},
@@ -46,7 +47,7 @@ var requestReaders = indexByCommand([]commandGroup{
 		access.start access.stop access.settings_put token.put token.exchange token.delete token.note join_token.create join_token.revoke join_token.use
 		session.try session.begin session.note password.set password.change agent.invite agent.identity_unlink
 		agent.identity_request agent.identity_approve password.reset_request
-		contact.addresses_change
+		contact.addresses_change set_aside.note set_aside.sender_decide set_aside.review set_aside.erase
 		connector.put connector.delete connector.note connector.cursor_put connector.secret_rotate connector.item_note connector.items_retry connector.items_dismiss
 		help_desk.note help_desk.import help_desk.import_stop help_desk.import_note
 		webhook.put webhook.exchange webhook.delete webhook.resend webhook.drop webhook.test webhook.report`},

@@ -27,7 +27,7 @@ type Record struct {
 	Previous     RecordPosition     `cbor:"14,keyasint,omitempty"` // previous record of the conversation, or of the agent's presence
 	Node         NodeID             `cbor:"15,keyasint,omitempty"`
 	MessageID    string             `cbor:"16,keyasint,omitempty"`
-	SentMs       int64              `cbor:"17,keyasint,omitempty"` // as reported by the channel; never used in decisions
+	SentMs       int64              `cbor:"17,keyasint,omitempty"` // as reported by the channel
 	Group        GroupHandle        `cbor:"18,keyasint,omitempty"`
 	Refunds      RecordID           `cbor:"19,keyasint,omitzero"` // for turn.refunded: the decision that used the turn
 	EventDetails
@@ -52,6 +52,7 @@ type Record struct {
 	FormInboxes []InboxHandle `cbor:"230,keyasint,omitempty" since:"11"` // as in the Conversation
 
 	SelfReported bool `cbor:"240,keyasint,omitempty" since:"11"` // for a reply: an agent reported it, not the channel
+	Late         bool `cbor:"300,keyasint,omitempty" since:"15"` // for a message that is Automatic only because a later one overtook it
 
 	// The records about a contact that belong to no conversation form a list, like those of a conversation.
 	InContactList     bool           `cbor:"251,keyasint,omitempty" since:"12"`

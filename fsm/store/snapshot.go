@@ -154,6 +154,9 @@ func writeTablesAddedLater(out *snapshotWriter, s *State) {
 	if s.FailedItems.Len() > 0 {
 		WriteRows(out, "failed_items", s.FailedItems.Len(), s.FailedItems.All())
 	}
+	if s.SetAside.Len() > 0 {
+		WriteRows(out, "set_aside", s.SetAside.Len(), s.SetAside.All())
+	}
 	if s.Submissions.Len() > 0 {
 		WriteRows(out, "submissions", s.Submissions.Len(), s.Submissions.All())
 	}
@@ -298,6 +301,7 @@ func (in *snapshotReader) readTablesAddedLater(s *State) {
 	readRows(in, "accounts", s.Accounts.Put)
 	readRows(in, "former_members", s.FormerMembers.Put)
 	readRows(in, "failed_items", s.FailedItems.Put)
+	readRows(in, "set_aside", s.SetAside.Put)
 	readRows(in, "submissions", s.Submissions.Put)
 	readRows(in, "previews", s.Previews.Put)
 	readRows(in, "automatic_messages", s.AutomaticSent.Put)

@@ -63,6 +63,7 @@ type State struct {
 	HelpDesks      HelpDesks         `bound:"per: Connectors"`
 	PollCursors    PollCursors       `bound:"per: Connectors"`
 	FailedItems    FailedItems       `bound:"per: Connectors"`
+	SetAside       SetAsideLists     `bound:"per: Connectors"`
 	Tombstones     Tombstones        `bound:"per: Records"`
 	ReplyPaths     ReplyPaths        `bound:"per: Conversations"`
 	LastAssignees  LastAssignees     `bound:"per: Contacts"`
@@ -214,6 +215,7 @@ func NewState() *State {
 		HelpDesks:      newHelpDesks(),
 		PollCursors:    newPollCursors(),
 		FailedItems:    newFailedItems(),
+		SetAside:       newSetAsideLists(),
 		Tombstones:     newTombstones(),
 		ReplyPaths:     newReplyPaths(),
 		LastAssignees:  newLastAssignees(),
@@ -298,6 +300,7 @@ func copyState(s, last *State, share bool) *State {
 		HelpDesks:      cloneOrShare(share, s.HelpDesks, last.HelpDesks, HelpDesks.clone),
 		PollCursors:    cloneOrShare(share, s.PollCursors, last.PollCursors, PollCursors.clone),
 		FailedItems:    cloneOrShare(share, s.FailedItems, last.FailedItems, FailedItems.clone),
+		SetAside:       cloneOrShare(share, s.SetAside, last.SetAside, SetAsideLists.clone),
 		Tombstones:     cloneOrShare(share, s.Tombstones, last.Tombstones, Tombstones.clone),
 		ReplyPaths:     cloneOrShare(share, s.ReplyPaths, last.ReplyPaths, ReplyPaths.clone),
 		LastAssignees:  s.LastAssignees.clone(),

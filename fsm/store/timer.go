@@ -53,6 +53,7 @@ const (
 
 	TimerPreview          TimerKind = 160 // the preview of a closed conversation expires
 	TimerAutomaticMessage TimerKind = 161 // an automatic message no longer awaits a reply
+	TimerSetAside         TimerKind = 180 // the oldest item that a connector has set aside expires
 
 	TimerEscalationRetry TimerKind = 170 // a colleague may be free for the blocked escalations of Team
 	TimerWaitAlert       TimerKind = 171 // a customer of Team and the inbox Ref may have waited too long

@@ -20,7 +20,7 @@ import (
 
 // Version identifies the normalisation rules. Increase it whenever the expected forms in the
 // tests change, including through a library upgrade. The leader then renormalises all contacts.
-const Version = 1
+const Version = 2
 
 // maxBytes is the maximum length of a normal form. An address with a longer one is left as
 // written.
@@ -60,7 +60,7 @@ func (r Normalizer) Normalize(written string) string {
 		return written
 	}
 	text := stripInvisible(written)
-	form := r.normalizeAddress(norm.NFKC.String(text))
+	form := foldSpelling(r.normalizeAddress(norm.NFKC.String(text)))
 	if form == "" {
 		form = norm.NFC.String(text)
 	}

@@ -73,6 +73,10 @@ func (s explainer) briefEvent(event store.EventType) (string, bool) {
 		return "Alert: the conversation is still unassigned.", true
 	case event == store.MessageSent && s.rec.SelfReported:
 		return "Marked as replied" + s.byActorSuffix() + ".", true
+	case event == store.MessageSent && s.rec.Late:
+		return "Message sent" + s.byActorSuffix() + " before the customer's latest message, and reported late.", true
+	case event == store.MessageReceived && s.rec.Late:
+		return "Message received late. It was already answered.", true
 	case event == store.MessageSent && s.rec.Automatic:
 		return "Automatic message sent" + s.byActorSuffix() + ".", true
 	case event == store.MessageReceived && s.rec.Automatic:

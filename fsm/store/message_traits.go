@@ -1,0 +1,33 @@
+package store
+
+// MessageTraits is the set of facts that a connector knows about a message, beyond its author and direction.
+type MessageTraits uint8
+
+// The traits. Their numbers are stored.
+const (
+	TraitStamped   MessageTraits = 1 << iota // the provider's server set its time
+	TraitEcho                                // an outgoing message without an author, which the provider's app may have written
+	TraitGenerated                           // a request that a program sent, which gets no automatic message
+	TraitOwnThread                           // it never joins the conversation of another thread
+)
+
+// Has reports whether the set includes a trait.
+func (t MessageTraits) Has(trait MessageTraits) bool { return t&trait != 0 }
+
+// MessageHints holds what a conversation remembers of its messages' traits. Times are the provider's, in Unix seconds, or 0.
+type MessageHints struct {
+	WaitBegan int64 `cbor:"1,keyasint,omitempty" since:"15"` // the customer's message that began the latest wait
+	Asked     int64 `cbor:"2,keyasint,omitempty" since:"15"` // the customer's latest message
+	Replied   int64 `cbor:"3,keyasint,omitempty" since:"15"` // the latest reply
+
+	IsReplyEcho        bool `cbor:"4,keyasint,omitempty" since:"15"` // that reply had TraitEcho
+	IsRequestGenerated bool `cbor:"5,keyasint,omitempty" since:"15"` // the customer's latest message had TraitGenerated
+}
+
+// OrZero returns a copy of the hints. h may be nil.
+func (h *MessageHints) OrZero() MessageHints {
+	if h == nil {
+		return MessageHints{}
+	}
+	return *h
+}
