@@ -20,7 +20,7 @@ type Channel interface {
 	Verify(Delivery, Secrets) error
 
 	// ParseEvents returns the events of a verified delivery, in order. Receipts, edits and reactions
-	// are dropped. It returns a *Rejection if the body cannot be parsed.
+	// are Ignored events. It returns a *Rejection if the body cannot be parsed.
 	ParseEvents(Delivery) ([]Event, error)
 
 	// Acknowledgement returns the response that the provider expects once the events are committed.

@@ -42,8 +42,11 @@ var samples = map[string][]string{
 	"whatsapp-batch.json": {
 		"message whatsapp 800000000000001/+4930555010 wamid.AAA= at 12:00:00 from DE.90071992547409931 'Ann Example' +4915550000111",
 		"message whatsapp 800000000000001/+4930555010 wamid.BBB= at 12:00:01 from DE.90071992547409932 'bo_the_baker'",
+		"ignored reaction from DE.90071992547409931 'Ann Example' +4915550000111",
+		"ignored receipt",
 		"address whatsapp 800000000000002/+4930555020 wamid.DDD= at 12:00:04 from +4915550000222",
 		"answer whatsapp 800000000000002/+4930555020 wamid.EEE= at 12:00:05 from DE.4 'Cy' +4915550000444",
+		"ignored notice",
 		"unknown account_update",
 	},
 	"whatsapp-odd.json": {
@@ -58,8 +61,13 @@ var samples = map[string][]string{
 		"message messenger 300 m_1 at 12:00:00 from 9007199254740993",
 		"answer messenger 300 m_2 at 12:00:01 from 9007199254740993",
 		"answer messenger 300 m_3 at 12:00:02 from 9007199254740993",
+		"ignored receipt",
+		"ignored receipt",
 		"message messenger 300 m_4 at 12:00:04 from 11",
+		"ignored notice",
+		"ignored edit from 11",
 		"unknown optin",
+		"ignored other_app from 11",
 	},
 	"instagram.json": {"message instagram 17841400000000001 aWdfZAG1faXRlbTox at 12:00:00 from 55"},
 
@@ -69,7 +77,7 @@ var samples = map[string][]string{
 	"twilio-whatsapp.form":    {"message whatsapp AC1/+4930555010 SM2 from 'Ann' +4915550000111"},
 	"twilio-whatsapp-id.form": {"message whatsapp AC1/+4930555010 SM3 from DE.5"},
 	"twilio-word.form":        {"message sms AC1/+4930555010 SM4 from DHL"},
-	"twilio-receipt.form":     nil,
+	"twilio-receipt.form":     {"ignored receipt"},
 
 	"chatwoot-incoming.json": {
 		"message chatwoot 3/7 9007199254740993 at 12:00:00 from 41 'Ann' ann@example.com +4915550000111 in 512 https://chat.example.com/app/accounts/3/conversations/512",
@@ -79,7 +87,7 @@ var samples = map[string][]string{
 		"answer chatwoot 3/7 13 at 12:01:00 from 41 'Ann' by 5 'Chris' chris@example.com in 512 https://chat.example.com/app/accounts/3/conversations/512",
 	},
 	"chatwoot-bot.json":  {"answer automatic chatwoot 3/7 14 from 41 by 1 'Helper' in 512 https://chat.example.com/app/accounts/3/conversations/512"},
-	"chatwoot-note.json": nil,
+	"chatwoot-note.json": {"ignored internal"},
 	"chatwoot-assigned.json": {
 		"assignment chatwoot 3/7 DIGEST at 12:00:00 from 41 'Ann' to 5 'Chris' in 512 https://chat.example.com/app/accounts/3/conversations/512",
 		"status open chatwoot 3/7 DIGEST at 12:00:00 from 41 'Ann' in 512 https://chat.example.com/app/accounts/3/conversations/512",
@@ -110,13 +118,13 @@ var samples = map[string][]string{
 		"status closed intercom app1 notif_7 at 12:01:40 from 66bb by 900 in 2130 https://app.intercom.example/a/apps/app1/conversations/2130",
 	},
 	"intercom-away.json": {"availability away intercom app1 notif_8 at 12:01:40 by 900 'Chris' chris@example.com"},
-	"intercom-ping.json": nil,
+	"intercom-ping.json": {"ignored notice"},
 
 	"zendesk-created.json":          {"message zendesk 12000001 01NEWS1 at 12:00:00 from 77 in 5158 https://acme.zendesk.example/agent/tickets/5158"},
 	"zendesk-created-by-agent.json": {"answer zendesk 12000001 01NEWS2 at 12:00:00 from 77 by 10011 in 5159 https://acme.zendesk.example/agent/tickets/5159"},
 	"zendesk-comment.json":          {"message zendesk 12000001 30064117810589 at 12:01:00 from 77 'Ann' in 5158 https://acme.zendesk.example/agent/tickets/5158"},
 	"zendesk-answer.json":           {"answer zendesk 12000001 30064117810590 at 12:02:00 from 77 by 10011 'Chris' in 5158 https://acme.zendesk.example/agent/tickets/5158"},
-	"zendesk-note.json":             nil,
+	"zendesk-note.json":             {"ignored internal"},
 	"zendesk-chat.json":             {"message zendesk 12000001 67ac at 12:03:00 from 67aa 'Ann' in 141 https://acme.zendesk.example/agent/tickets/141"},
 	"zendesk-chat-bot.json":         {"answer automatic zendesk 12000001 67ad at 12:03:01 by zd:answerBot 'Acme' in 141 https://acme.zendesk.example/agent/tickets/141"},
 	"zendesk-assigned.json":         {"assignment zendesk 12000001 01NEWS8 at 12:04:00 from 77 by 10011 to 10012 in 5158 https://acme.zendesk.example/agent/tickets/5158"},
@@ -127,16 +135,17 @@ var samples = map[string][]string{
 
 	"telegram-message.json":  {"message telegram 12 at 12:00:00 from 9007199254740993 'Ann Example' in 9007199254740993"},
 	"telegram-group.json":    {"message telegram 12 at 12:00:00 from 41 'Ann' in -1001000000000001"},
-	"telegram-moved.json":    nil,
+	"telegram-moved.json":    {"ignored notice"},
 	"telegram-business.json": {"answer telegram bc1 14 at 12:00:00 from 41 'Ann' by 7 'Chris' in 41"},
 	"telegram-away.json":     {"answer automatic telegram bc1 15 at 12:00:00 from 41 'Ann' by 7 'Chris' in 41"},
-	"telegram-post.json":     nil,
-	"telegram-edited.json":   nil,
+	"telegram-post.json":     {"ignored notice"},
+	"telegram-edited.json":   {"ignored edit"},
 	"telegram-unknown.json":  {"unknown purchased_paid_media"},
 
 	"generic-list.json": {
 		"message generic acme 9007199254740993 at 12:00:00 from u/1 'Ann' +4915550000111 in 5 https://desk.example.com/5",
 		"answer generic acme b at 11:00:00 from u/1 in 5",
+		"ignored notice",
 		"unknown dance",
 		"unknown message without an id",
 	},
@@ -196,22 +205,23 @@ func TestPayloadVariantsParse(t *testing.T) {
 		channel, body string
 		want          []string
 	}{
-		{"whatsapp", whatsApp(`{"id": "1", "from": "49155", "type": "request_welcome"}, {"id": "2", "from": "49155", "type": "edit"}`), nil},
+		{"whatsapp", whatsApp(`{"id": "1", "from": "49155", "type": "request_welcome"}, {"id": "2", "from": "49155", "type": "edit"}`),
+			[]string{"ignored notice from +49155", "ignored edit from +49155"}},
 		{"whatsapp", `{"object": "user", "entry": [{"id": 1}]}`, []string{"unknown user"}},
-		{"chatwoot", `{"event": "message_created", "id": 1, "message_type": "activity"}`, nil},
-		{"chatwoot", `{"event": "message_created", "id": 1, "message_type": 3}`, nil},
+		{"chatwoot", `{"event": "message_created", "id": 1, "message_type": "activity"}`, []string{"ignored notice"}},
+		{"chatwoot", `{"event": "message_created", "id": 1, "message_type": 3}`, []string{"ignored notice"}},
 		{"chatwoot", `{"event": "message_created", "id": 1, "message_type": 9}`, []string{"unknown message_type 9"}},
 		{"chatwoot", `{"event": "message_created", "id": 1, "message_type": 1, "content_attributes": {"automation_rule_id": 4}, "conversation": {"id": 5}}`,
 			[]string{"answer automatic chatwoot 1 in 5"}},
 		{"chatwoot", `{"event": "conversation_status_changed", "id": 5, "status": "parked"}`, []string{"unknown status parked"}},
-		{"chatwoot", `{"event": "contact_updated"}`, nil},
+		{"chatwoot", `{"event": "contact_updated"}`, []string{"ignored notice"}},
 		{"chatwoot", `{"event": "call_started"}`, []string{"unknown call_started"}},
 		{"intercom", `{"topic": "admin.logged_out", "id": "n", "data": {"item": {"id": 9}}}`, []string{"availability unavailable intercom n by 9"}},
 		{"intercom", `{"topic": "admin.logged_in", "id": "n", "data": {"item": {"id": 9}}}`, []string{"availability available intercom n by 9"}},
 		{"intercom", `{"topic": "admin.logged_in", "id": "n", "data": {"item": {"id": 9, "away_mode_enabled": true}}}`, []string{"availability away intercom n by 9"}},
 		{"intercom", `{"topic": "conversation.admin.single.created", "data": {"item": {"source": {"id": "3", "author": {"type": "admin", "id": "9"}}, "contacts": {"contacts": [{"type": "contact", "id": "66"}]}}}}`,
 			[]string{"answer intercom 3 from 66 by 9"}},
-		{"intercom", `{"topic": "conversation.admin.noted"}`, nil},
+		{"intercom", `{"topic": "conversation.admin.noted"}`, []string{"ignored notice"}},
 		{"intercom", `{"topic": "company.created"}`, []string{"unknown company.created"}},
 		{"zendesk", `{"type": "zen:event-type:ticket.comment_added", "event": {"comment": {"id": 1}}}`, []string{"unknown ticket.comment_added without is_public"}},
 		{"zendesk", `{"type": "zen:event-type:ticket.comment_added", "event": {"comment": {"id": 1, "is_public": true}}}`,
@@ -298,6 +308,9 @@ func formatEvent(e Event) string {
 	}
 	if len(id) == 32 && strings.Trim(id, "0123456789abcdef") == "" {
 		id = "DIGEST"
+	}
+	if e.Kind == Ignored {
+		return strings.Join(withoutEmpty([]string{"ignored", string(e.Reason), formatPerson("from", e.Customer)}), " ")
 	}
 	if e.Kind == Unknown {
 		return strings.Join(withoutEmpty(parts), " ")

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Email is the channel for raw emails (message/rfc822) posted by a mail server.
@@ -38,6 +40,10 @@ func (c Email) toEvent(head mailHeader, id string, sent bool) Event {
 	// Delivered-To cannot name the customer: it is the address that receives Rondo's copy.
 	from, to := head.people("From"), append(head.people("To"), head.people("Cc")...)
 	e := Event{ID: id, At: parseMailTime(head.first("Date")), Location: Location{Channel: "email", Conversation: Conversation{ID: head.threadID()}}}
+	if head.first(OwnMailHeader) != "" {
+		return e.SetAside(store.AsideOwnMail)
+	}
+	e.Mail = c.envelopeOf(head)
 	for _, p := range slices.Concat(from, head.people("Reply-To"), to) {
 		if !c.isOwnAddress(p) && isValidAddress(p.Email) && len(e.Parties) < maxParties {
 			e.Parties = append(e.Parties, p.Email)
@@ -46,6 +52,9 @@ func (c Email) toEvent(head mailHeader, id string, sent bool) Event {
 	if writer, found := c.externalAuthor(head); found && !sent {
 		e.Kind, e.Customer, e.Inbox = Message, writer, c.recipient(head)
 		e.Automatic = head.isAutoResponse() || (head.isGenerated(c.OwnAddresses) || head.isNewsletter(c.OwnAddresses)) && !c.isContactForm(head)
+		if e.Automatic {
+			e.Reason = e.Mail.Automation
+		}
 		return e
 	}
 	e.Kind, e.Automatic = AgentReply, head.isAutoResponse() || head.isGenerated(c.OwnAddresses)
@@ -71,24 +80,32 @@ func (c Email) isContactForm(head mailHeader) bool {
 	return slices.ContainsFunc(head.people("From"), c.isOwnAddress) && head.first("List-Id") == "" && head.first("X-Original-Sender") == ""
 }
 
-// externalAuthor returns the author, unless it is the company itself. Mailing lists and web forms name
-// the real author in Reply-To, or in X-Original-Sender for Google Groups.
+// externalAuthor returns the author, unless it is the company itself.
 func (c Email) externalAuthor(head mailHeader) (Person, bool) {
+	authors := c.externalAuthors(head)
+	if len(authors) == 0 {
+		return Person{}, false
+	}
+	return authors[0], true
+}
+
+// externalAuthors returns the possible authors, apart from the company itself. Mailing lists and web forms name
+// the real author in Reply-To, or in X-Original-Sender for Google Groups.
+func (c Email) externalAuthors(head mailHeader) []Person {
 	var writers []Person
 	for _, name := range []string{"Reply-To", "From", "X-Original-Sender"} {
 		writers = append(writers, head.people(name)...)
 	}
-	at := slices.IndexFunc(writers, func(p Person) bool { return !c.isOwnAddress(p) })
-	if at < 0 {
-		return Person{}, false
-	}
-	writer := writers[at]
-	for _, same := range writers {
-		if writer.Name == "" && same.Email == writer.Email {
-			writer.Name = same.Name
+	writers = slices.DeleteFunc(writers, c.isOwnAddress)
+	writers = writers[:min(len(writers), maxParties)]
+	for i := range writers {
+		for _, same := range writers {
+			if writers[i].Name == "" && same.Email == writers[i].Email {
+				writers[i].Name = same.Name
+			}
 		}
 	}
-	return writer, true
+	return writers
 }
 
 // isOutgoing reports whether the company sent the email to external recipients only. It ignores

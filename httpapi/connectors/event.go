@@ -20,6 +20,7 @@ const (
 	AvailabilityChanged Kind = "availability" // the Status of Agent changed
 	Submission          Kind = "submission"   // a customer submitted a Form
 	AddressChanged      Kind = "address"      // the Customer has a NewAddress
+	Ignored             Kind = "ignored"      // recognised, and set aside for a Reason
 	Unknown             Kind = "unknown"      // not recognised; count it by Type
 )
 
@@ -47,8 +48,16 @@ type Event struct {
 	// Automatic marks a message that no person wrote, such as an auto-reply or a bot's reply.
 	Automatic bool
 
+	// Reason says why an Ignored event, or an Automatic message from a customer, is set aside.
+	Reason store.SetAsideReason `json:",omitempty"`
+	Traits store.MessageTraits  `json:",omitempty"`
+
 	Customer Person
 	Agent    Person // the agent who replied, assigned or changed a status
+
+	Username string    `json:",omitempty"` // the sender's, on WhatsApp and Telegram
+	Quoted   Person    `json:",omitzero"`  // in a group: the author of the message that this one answers
+	Mail     *Envelope `json:"-"`          // for an email
 
 	Change
 	Ticket Ticket
@@ -56,7 +65,26 @@ type Event struct {
 
 	Content *Content // nil if the provider sends none
 	Source  Source
+
+	parsedKind Kind // see As
 }
+
+// As returns e as another kind of event. It keeps its DeduplicationKey, because a duplicate may be interpreted differently.
+func (e Event) As(kind Kind) Event {
+	e.parsedKind = cmp.Or(e.parsedKind, e.Kind)
+	e.Kind = kind
+	return e
+}
+
+// SetAside returns e as an Ignored event.
+func (e Event) SetAside(reason store.SetAsideReason) Event {
+	e = e.As(Ignored)
+	e.Reason, e.Content = reason, nil
+	return e
+}
+
+// ignoredEvent returns the event for an item that no customer wrote.
+func ignoredEvent(reason store.SetAsideReason) Event { return Event{Kind: Ignored, Reason: reason} }
 
 // A Change is the new value that an event reports.
 type Change struct {
@@ -90,6 +118,8 @@ type Location struct {
 	// another customer, and then distinguishes this customer's part of it; see RemoteID.
 	Parties []string
 	Branch  string
+
+	IsGroup bool `json:",omitempty"` // the conversation is a group chat, in which each customer has a Branch
 }
 
 // A Person is a customer or an agent as the provider identifies them.
@@ -119,8 +149,12 @@ type Conversation struct {
 // Unknown events.
 func sanitizeEvents(events []Event) []Event {
 	for i, e := range events {
-		for _, person := range []*Person{&e.Customer, &e.Agent, &e.Assignee, &e.NewAddress} {
+		for _, person := range []*Person{&e.Customer, &e.Agent, &e.Assignee, &e.NewAddress, &e.Quoted} {
 			person.sanitize()
+		}
+		e.Username, _ = customertext.Clean(e.Username, customertext.SingleLine, store.MaxNameRunes)
+		if e.IsGroup {
+			e.Branch = cmp.Or(e.Customer.ID, e.Customer.Phone)
 		}
 		if !strings.HasPrefix(e.Conversation.URL, "https://") && !strings.HasPrefix(e.Conversation.URL, "http://") {
 			e.Conversation.URL = "" // users click on this link
@@ -140,7 +174,7 @@ const maxTypeRunes = 80
 func (e Event) missingField() string {
 	nobody := e.Customer.ID == "" && e.Customer.Email == "" && e.Customer.Phone == ""
 	switch {
-	case e.Kind == Unknown, e.Kind == Submission:
+	case e.Kind == Unknown, e.Kind == Ignored, e.Kind == Submission:
 		return ""
 	case e.Kind == AvailabilityChanged:
 		if e.Agent.ID == "" && e.Agent.Email == "" {

@@ -1,6 +1,7 @@
 package connectors
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"strings"
@@ -13,7 +14,7 @@ import (
 // DeduplicationKey returns the event's deduplication key, which is a valid message id (fsm.ReceiveMessage).
 // It includes the connector's id, because two servers may use the same account number.
 func (e Event) DeduplicationKey(connector string) string {
-	return connector + ":" + hashParts(string(e.Kind), e.Channel, e.Account, e.Conversation.ID, e.ID)
+	return connector + ":" + hashParts(string(cmp.Or(e.parsedKind, e.Kind)), e.Channel, e.Account, e.Conversation.ID, e.ID)
 }
 
 // hashParts hashes parts to 128 bits of hex. Provider ids are too long for the cluster, and use
@@ -84,6 +85,9 @@ func isValidAddress(address string) bool {
 // connector. It returns "" if the provider sends none.
 func (e Event) RemoteID() string {
 	id := e.Conversation.ID
+	if e.IsGroup {
+		return e.GroupPrefix() + hashParts(e.Branch)
+	}
 	if e.Branch != "" {
 		return hashParts(id, e.Branch)
 	}
@@ -92,3 +96,6 @@ func (e Event) RemoteID() string {
 	}
 	return id
 }
+
+// GroupPrefix returns what the RemoteIDs of all customers in the event's group chat begin with.
+func (e Event) GroupPrefix() string { return hashParts(e.Conversation.ID) + "/" }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm/input/customertext"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // The providers of a form connector.
@@ -126,15 +127,18 @@ func (f Form) ParseEvents(d Delivery) ([]Event, error) {
 		id, form = parseGoogleAds(d.Body)
 	default:
 		envelope := unwrapFormEnvelope(flattenForm(d.Body, inputs))
-		if slices.ContainsFunc(envelope.fields, isFilledHoneypot) {
-			return nil, reject(Spam, "the form's hidden honeypot field was filled in, so the submission was discarded as spam")
-		}
+		isSpam := slices.ContainsFunc(envelope.fields, isFilledHoneypot)
 		if envelope.id != "" {
 			id, provider = envelope.id, envelope.builder
 		}
 		form.Name, form.Title = cmp.Or(inputs.valueOf("_form"), inputs.valueOf("form-name")), envelope.title
 		form.Inputs = slices.DeleteFunc(inputs, func(input customertext.Input) bool { return isTechnicalName(input.Label) })
 		form.Fields = slices.DeleteFunc(envelope.fields, func(f customertext.Field) bool { return slices.ContainsFunc(f.Path, isTechnicalName) })
+		if isSpam {
+			rejection := reject(Spam, "the form's hidden honeypot field was filled in, so the submission was set aside as spam")
+			rejection.Item = new(Event{ID: cmp.Or(id, form.Digest()), Location: Location{Channel: provider}, Form: &form}.SetAside(store.AsideSpam))
+			return nil, rejection
+		}
 	}
 	switch {
 	case form.hasAnswer():

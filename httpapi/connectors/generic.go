@@ -9,6 +9,8 @@ import (
 	"hash"
 	"slices"
 	"strings"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Generic is the channel for any provider that posts JSON. Its fields are the connector's
@@ -174,11 +176,13 @@ func (g Generic) parseItem(item, body any) []Event {
 	case slices.Contains(g.Types.Replies, eventType):
 		e.Kind = AgentReply
 	case slices.Contains(g.Types.Ignored, eventType):
-		return nil
+		return []Event{ignoredEvent(store.AsideNotice)}
 	case strings.Contains(eventType, " "): // the pointer may lead to message text, which must not be stored
 		return []Event{malformedEvent("a type of several words")}
 	default:
-		return []Event{unknownEvent(eventType)}
+		unknown := unknownEvent(eventType)
+		unknown.ID, unknown.Customer, unknown.Location = e.ID, e.Customer, e.Location // it may be a new type of message
+		return []Event{unknown}
 	}
 	return []Event{e}
 }

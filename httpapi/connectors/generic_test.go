@@ -45,9 +45,9 @@ func TestGenericParsesOtherProviders(t *testing.T) {
 	}{
 		{line, `{"destination": "U0", "events": []}`, nil},
 		{line, `{"destination": "U0", "events": [{"type": "follow"}, {"type": "message", "message": {"id": "44"}, "source": {"userId": "U1"}, "timestamp": 1795348800123}]}`,
-			[]string{"message generic U0 44 at 12:00:00 from U1"}},
+			[]string{"ignored notice", "message generic U0 44 at 12:00:00 from U1"}},
 		{line, `{"destination": "U0"}`, []string{"unknown without a type"}},
-		{viber, `{"event": "webhook", "message_token": 1}`, nil},
+		{viber, `{"event": "webhook", "message_token": 1}`, []string{"ignored notice"}},
 		{viber, `{"event": "message", "message_token": 4912661846655238145, "sender": {"id": "01+x==", "name": "Ann"}}`,
 			[]string{"message generic 4912661846655238145 from 01+x== 'Ann'"}},
 		{viber, `{"event": "SECRET TEXT"}`, []string{"unknown a type of several words"}},

@@ -5,6 +5,8 @@ import (
 	"crypto/sha1" // Intercom signs with it
 	"net/http"
 	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Intercom is the channel for the webhook of an Intercom app.
@@ -78,6 +80,10 @@ type intercomPart struct {
 	DeliveredAs looseString `json:"delivered_as"` // of the first part: how the conversation began
 }
 
+func (p intercomPart) isCampaign() bool {
+	return !p.Author.isCustomer() && (p.DeliveredAs == "automated" || p.DeliveredAs == "campaigns_initiated")
+}
+
 type intercomParty struct {
 	ID    looseString `json:"id"`
 	Type  looseString `json:"type"` // user, lead or contact; admin, team or bot
@@ -107,8 +113,11 @@ var intercomStatuses = map[string]string{
 func (c Intercom) ParseEvents(d Delivery) ([]Event, error) {
 	var body intercomBody
 	unknownEvents, err := decodeLoose(d.Body, &body)
-	if err != nil || slices.Contains(intercomIgnoredTopics, string(body.Topic)) {
-		return unknownEvents, err
+	if err != nil {
+		return nil, err
+	}
+	if slices.Contains(intercomIgnoredTopics, string(body.Topic)) {
+		return append(unknownEvents, ignoredEvent(store.AsideNotice)), nil
 	}
 	return append(unknownEvents, c.parseBody(body)...), nil
 }
@@ -151,7 +160,7 @@ func (c Intercom) parseBody(body intercomBody) []Event {
 func (item intercomItem) messageEvents(e Event, parts ...intercomPart) (events []Event) {
 	for _, part := range parts {
 		e := e
-		e.Kind, e.ID, e.Automatic = AgentReply, string(part.ID), part.Author.Type == "bot"
+		e.Kind, e.ID, e.Automatic = AgentReply, string(part.ID), part.Author.Type == "bot" || part.isCampaign()
 		if at := parseTimestamp(part.Time); !at.IsZero() {
 			e.At = at
 		}
@@ -159,7 +168,7 @@ func (item intercomItem) messageEvents(e Event, parts ...intercomPart) (events [
 			e.Kind, e.Customer = Message, part.Author.person().filledFrom(e.Customer)
 			first := item.firstPart()
 			e.Content = HTMLContent(htmlText(string(first.Subject)), string(part.Body))
-			e.Source.Automatic = first.DeliveredAs == "automated" || first.DeliveredAs == "campaigns_initiated"
+			e.Source.Automatic = first.isCampaign()
 		} else {
 			e.Agent = part.Author.person()
 		}

@@ -115,10 +115,14 @@ var mailSystem = regexp.MustCompile(`(?i)(^|<)\s*(mailer[-_]?daemon|post_?master
 
 // isAutoResponse reports whether the email is an auto-reply, a bounce or a receipt.
 func (h mailHeader) isAutoResponse() bool {
+	return h.declaresResponse() || mailSystem.MatchString(h.first("Return-Path")) || mailSystem.MatchString(h.first("From"))
+}
+
+// declaresResponse is isAutoResponse without the guess from the sender, who may be a person at postmaster@.
+func (h mailHeader) declaresResponse() bool {
 	return h.keyword("Auto-Submitted") == "auto-replied" || h.keyword("Precedence") == "auto_reply" ||
 		h.keyword("X-Autoreply") == "yes" || h.first("X-Autorespond") != "" ||
-		h.first("X-Failed-Recipients") != "" || h.keyword("Content-Type") == "multipart/report" ||
-		mailSystem.MatchString(h.first("Return-Path")) || mailSystem.MatchString(h.first("From"))
+		h.first("X-Failed-Recipients") != "" || h.keyword("Content-Type") == "multipart/report"
 }
 
 // isGenerated reports whether a program wrote the email or sent it in bulk.

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Mailbox is the channel for a mailbox that Rondo polls. It accepts no deliveries.
@@ -36,7 +38,7 @@ type Mail struct {
 // emails apart.
 var MailFields = strings.Fields(`From Sender Reply-To To Cc Date Subject Message-ID In-Reply-To References Received
 	Delivered-To X-Original-To X-Original-Sender Return-Path Auto-Submitted Precedence Content-Type
-	X-Autoreply X-Autorespond X-Failed-Recipients List-Id List-Post List-Unsubscribe`)
+	X-Autoreply X-Autorespond X-Failed-Recipients List-Id List-Post List-Unsubscribe ` + OwnMailHeader)
 
 // Event converts an email.
 //
@@ -44,12 +46,16 @@ var MailFields = strings.Fields(`From Sender Reply-To To Cc Date Subject Message
 // so it survives a move and a migration.
 func (c Mailbox) Event(m Mail) Event {
 	head, _ := parseMailHeader(m.Header)
-	if m.Sent && c.isSelfAddressed(head) {
-		return unknownEvent("sent copy of an incoming email")
-	}
 	id := head.idAt(m.Received)
 	if c.StableIDs && head.first("Message-Id") == "" {
 		id = cmp.Or(head.stableID(), id)
+	}
+	sentCopyID := id + " sent" // the inbox has a copy too, which can be a request
+	switch {
+	case m.Sent && c.isSelfAddressed(head):
+		return Event{ID: sentCopyID}.SetAside(store.AsideInternal)
+	case m.Sent && c.isOnlyToMailbox(head):
+		id = sentCopyID
 	}
 	if m.Sent {
 		c.OwnAddresses = append(addressesIn(head.people("From")), c.OwnAddresses...)
@@ -57,6 +63,9 @@ func (c Mailbox) Event(m Mail) Event {
 	e := c.toEvent(head, id, m.Sent || c.isOutgoing(head))
 	if onBehalf := head.people("Sender"); m.Sent && len(onBehalf) > 0 {
 		e.Agent = onBehalf[0]
+	}
+	if e.Mail != nil {
+		e.Mail.IsInSentFolder = m.Sent
 	}
 	e.Conversation.URL = m.URL
 	e.Content = MailContent(m.Header)
@@ -108,6 +117,11 @@ func (c Mailbox) isSelfAddressed(head mailHeader) bool {
 	writer, found := c.externalAuthor(head)
 	to := append(head.people("To"), head.people("Cc")...)
 	return found && slices.ContainsFunc(to, c.isOwnAddress) && !slices.ContainsFunc(to, func(p Person) bool { return !c.isOwnAddress(p) && p.Email != writer.Email })
+}
+
+func (c Mailbox) isOnlyToMailbox(head mailHeader) bool {
+	envelope := c.envelopeOf(head)
+	return envelope.IsToMailbox() && len(envelope.Others) == 0
 }
 
 func addressesIn(people []Person) (list []string) {

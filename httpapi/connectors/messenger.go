@@ -1,9 +1,12 @@
 package connectors
 
 import (
+	"cmp"
 	"encoding/json"
 	"maps"
 	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A messengerItem is one event in a Messenger or Instagram chat.
@@ -31,8 +34,10 @@ type messengerParty struct {
 	ID looseString `json:"id"`
 }
 
-// messengerIgnoredEvents lists the events to ignore.
-var messengerIgnoredEvents = []string{"delivery", "read", "reaction", "message_edit"}
+// messengerIgnoredEvents holds the reason for each event that is set aside.
+var messengerIgnoredEvents = map[string]store.SetAsideReason{
+	"delivery": store.AsideReceipt, "read": store.AsideReceipt, "reaction": store.AsideReaction, "message_edit": store.AsideEdit,
+}
 
 // UnmarshalJSON implements json.Unmarshaler.
 func (item *messengerItem) UnmarshalJSON(raw []byte) error {
@@ -52,48 +57,67 @@ func (item *messengerItem) UnmarshalJSON(raw []byte) error {
 }
 
 func (entry metaEntry) messengerEvents(channel string) (events []Event) {
+	at := Location{Channel: channel, Account: string(entry.ID)}
 	for _, item := range entry.Messaging {
-		e := Event{Kind: Message, Location: Location{Channel: channel, Account: string(entry.ID)}, At: parseTimestamp(item.Time)}
-		switch {
-		case item.Message != nil && item.Message.Deleted:
+		events = append(events, item.toEvent(at))
+	}
+	for _, item := range entry.Standby {
+		if e := item.toEvent(at); e.Kind == Message {
+			events = append(events, e.SetAside(store.AsideOtherApp))
+		} else {
+			events = append(events, ignoredEvent(store.AsideOtherApp))
+		}
+	}
+	for _, change := range entry.Changes {
+		author := Person{ID: change.Value.From.text("id"), Name: cmp.Or(change.Value.From.text("name"), change.Value.From.text("username"))}
+		id := cmp.Or(change.Value.CommentID, change.Value.ID)
+		if author.ID == "" || author.ID == at.Account || id == "" {
+			events = append(events, ignoredEvent(store.AsideNotice))
 			continue
-		case item.Message != nil:
-			e.ID = string(item.Message.ID)
-			e.Content, e.Source = TextContent("", string(item.Message.Text)), messengerSource(item.Message.Referral)
-		case item.Postback != nil && item.Postback.ID == "":
-			continue // older pages repeat the button press without an id
-		case item.Postback != nil:
-			e.ID = string(item.Postback.ID)
-			e.Content, e.Source = TextContent("", string(item.Postback.Title)), messengerSource(item.Postback.Referral)
-		default:
-			events = append(events, item.unknownEvents()...)
-			continue
 		}
-		// The page is either the sender or the recipient; in an echo it can be either.
-		customer := item.Sender.ID
-		if customer == entry.ID {
-			customer = item.Recipient.ID
-		}
-		if item.Sender.ID == entry.ID || item.Message != nil && item.Message.Echo {
-			e.Kind = AgentReply
-		}
-		e.Customer.ID = string(customer)
-		events = append(events, e)
+		events = append(events, Event{ID: string(id), Customer: author, Location: at}.SetAside(store.AsideComment))
 	}
 	return events
 }
 
-// unknownEvents returns an Unknown event, or nothing for an ignored event.
-func (item messengerItem) unknownEvents() []Event {
-	for _, name := range item.others {
-		if slices.Contains(messengerIgnoredEvents, name) {
-			return nil
+func (item messengerItem) toEvent(at Location) Event {
+	e := Event{Kind: Message, Location: at, At: parseTimestamp(item.Time), Customer: Person{ID: string(item.Sender.ID)}}
+	// The page is either the sender or the recipient; in an echo it can be either.
+	if e.Customer.ID == at.Account {
+		e.Kind, e.Customer.ID = AgentReply, string(item.Recipient.ID)
+	}
+	if item.Message != nil && item.Message.Echo {
+		e.Kind = AgentReply
+	}
+	switch {
+	case item.Message != nil && item.Message.Deleted:
+		return item.ignoredEvent(e, store.AsideEdit)
+	case item.Message != nil:
+		e.ID = string(item.Message.ID)
+		e.Content, e.Source = TextContent("", string(item.Message.Text)), messengerSource(item.Message.Referral)
+	case item.Postback != nil && item.Postback.ID == "":
+		return ignoredEvent(store.AsideNotice) // older pages repeat the button press without an id
+	case item.Postback != nil:
+		e.ID = string(item.Postback.ID)
+		e.Content, e.Source = TextContent("", string(item.Postback.Title)), messengerSource(item.Postback.Referral)
+	default:
+		for _, name := range item.others {
+			if reason := messengerIgnoredEvents[name]; reason != "" {
+				return item.ignoredEvent(e, reason)
+			}
 		}
+		return unknownEvent(append(item.others, "")[0])
 	}
-	if len(item.others) == 0 {
-		return []Event{unknownEvent("")}
+	return e
+}
+
+// ignoredEvent sets e aside. Such an item has no id of its own, so its sender and time identify it.
+func (item messengerItem) ignoredEvent(e Event, reason store.SetAsideReason) Event {
+	if e.Kind != Message || !reason.IsListed() {
+		return ignoredEvent(reason)
 	}
-	return []Event{unknownEvent(item.others[0])}
+	e.ID = e.Customer.ID + " " + string(item.Time)
+	return e.SetAside(reason)
 }
 
 // messengerSource names an ad as WhatsApp does, so that one rule covers both. A link's source is its ref parameter.

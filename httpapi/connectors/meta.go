@@ -86,5 +86,5 @@ type metaEntry struct {
 	ID        looseString      `json:"id"`
 	Changes   []whatsAppChange `json:"changes"`
 	Messaging []messengerItem  `json:"messaging"`
-	// "standby" is ignored. It replaces messaging while another app controls the chat.
+	Standby   []messengerItem  `json:"standby"` // replaces messaging while another app controls the chat
 }

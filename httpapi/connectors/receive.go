@@ -2,13 +2,13 @@ package connectors
 
 import (
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// ReceiveResult is the result of a delivery. A handshake has no events, and other deliveries may have
-// none.
+// ReceiveResult is the result of a delivery. A handshake has no events, and neither has a ticket system's delivery.
 type ReceiveResult struct {
 	Response Response // send with status 200 once the events are committed
 	Events   []Event
@@ -30,6 +30,9 @@ func Receive(channel Channel, d Delivery, secrets Secrets) (ReceiveResult, error
 	if err != nil {
 		return ReceiveResult{}, err
 	}
+	if _, asksForPoll := channel.(TicketSystem); len(events) == 0 && !asksForPoll {
+		events = []Event{ignoredEvent(store.AsideNotice)} // such as a changed label, or a field that the provider has added
+	}
 	return ReceiveResult{channel.Acknowledgement(), sanitizeEvents(events)}, nil
 }
 
@@ -40,7 +43,8 @@ func ParseFetchedDelivery(channel Channel, body []byte, at time.Time) ([]Event, 
 	if err != nil {
 		return nil, err //nolint:wrapcheck // a Rejection says all
 	}
-	return sanitizeEvents(events), nil
+	isCountedOnly := func(e Event) bool { return e.Kind == Ignored && !e.Reason.IsListed() } // its webhook may have been counted
+	return slices.DeleteFunc(sanitizeEvents(events), isCountedOnly), nil
 }
 
 // EventFromListing converts a conversation from a help desk's API to the event that its webhook would

@@ -64,7 +64,7 @@ func TestRedeliveryHasTheSameKeys(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, e := range received.Events {
-			if e.Kind != Unknown {
+			if e.Kind != Unknown && e.Kind != Ignored {
 				keys[e.DeduplicationKey("meta")]++
 			}
 		}

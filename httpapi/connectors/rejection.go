@@ -23,10 +23,12 @@ const (
 type Rejection struct {
 	Reason RejectionReason
 	Detail string
+
+	Item *Event // what to set aside, or nil
 }
 
 func (r *Rejection) Error() string { return r.Detail }
 
 func reject(reason RejectionReason, format string, args ...any) *Rejection {
-	return &Rejection{reason, fmt.Sprintf(format, args...)}
+	return &Rejection{Reason: reason, Detail: fmt.Sprintf(format, args...)}
 }

@@ -12,6 +12,8 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Twilio is the channel for Twilio Messaging, including SMS and WhatsApp. Twilio does not retry,
@@ -136,7 +138,10 @@ func (Twilio) ParseEvents(d Delivery) ([]Event, error) {
 		return nil, reject(Unreadable, "the body is not a form")
 	}
 	if status := cmp.Or(form.Get("MessageStatus"), form.Get("SmsStatus"), "received"); status != "received" && status != "receiving" {
-		return nil, nil // a delivery receipt
+		if status == "failed" || status == "undelivered" {
+			return []Event{ignoredEvent(store.AsideUndelivered)}, nil
+		}
+		return []Event{ignoredEvent(store.AsideReceipt)}, nil
 	}
 	if !form.Has("MessageSid") {
 		return []Event{malformedEvent("a call without MessageSid")}, nil

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // whatsApp is the channel kind of WhatsApp, whose addresses are normalised differently.
@@ -19,14 +21,20 @@ type whatsAppChange struct {
 		Contacts []whatsAppContact `json:"contacts"`
 		Messages []whatsAppMessage `json:"messages"`
 		Echoes   []whatsAppMessage `json:"message_echoes"`
-		// "statuses" are receipts.
+		whatsAppNotices
+
+		// The change of a page or an Instagram account, such as a comment, has these instead.
+		From      looseObject `json:"from"`
+		ID        looseString `json:"id"`
+		CommentID looseString `json:"comment_id"`
 	} `json:"value"`
 }
 
 // A whatsAppContact has a phone number, a business-scoped user id, or both.
 type whatsAppContact struct {
 	Profile struct {
-		Name looseString `json:"name"`
+		Name     looseString `json:"name"`
+		Username looseString `json:"username"`
 	} `json:"profile"`
 	Phone  looseString `json:"wa_id"`
 	UserID looseString `json:"user_id"`
@@ -44,7 +52,7 @@ type whatsAppMessage struct {
 
 	Text, Image, Video, Document, Button, Interactive looseObject
 	Referral                                          looseObject // the ad or post that the customer clicked
-	System, Unsupported                               looseObject
+	System, Unsupported, Context                      looseObject
 }
 
 // content returns the text, the caption, or the label of what the customer chose.
@@ -57,14 +65,16 @@ func (m whatsAppMessage) source() Source {
 	return Source{Kind: m.Referral.text("source_type"), Ad: m.Referral.text("source_id"), LandingPage: m.Referral.text("source_url")}
 }
 
-// whatsAppIgnoredTypes lists the message types to ignore: system messages, edits, deletions,
-// reactions, and opening a chat.
-var whatsAppIgnoredTypes = []looseString{"system", "edit", "revoke", "reaction", "request_welcome"}
+// whatsAppIgnoredTypes holds the reason for each type of message that is set aside. request_welcome means that a chat was opened.
+var whatsAppIgnoredTypes = map[looseString]store.SetAsideReason{
+	"system": store.AsideNotice, "request_welcome": store.AsideNotice,
+	"edit": store.AsideEdit, "revoke": store.AsideEdit, "reaction": store.AsideReaction,
+}
 
-// isIgnored also reads the type of an unsupported message. Unless the number is also used in the phone app,
+// reasonToIgnore also reads the type of an unsupported message. Unless the number is also used in the phone app,
 // edits and deletions arrive in that form.
-func (m whatsAppMessage) isIgnored() bool {
-	return slices.Contains(whatsAppIgnoredTypes, cmp.Or(looseString(m.Unsupported.text("type")), m.Type))
+func (m whatsAppMessage) reasonToIgnore() store.SetAsideReason {
+	return whatsAppIgnoredTypes[cmp.Or(looseString(m.Unsupported.text("type")), m.Type)]
 }
 
 // addressChange returns the event for a system message that announces the customer's new number or id.
@@ -83,38 +93,62 @@ func (entry metaEntry) whatsAppEvents() (events []Event) {
 			events = append(events, change.messageEvents(Message, change.Value.Messages)...)
 		case "smb_message_echoes": // an agent replied from the phone app
 			events = append(events, change.messageEvents(AgentReply, change.Value.Echoes)...)
+		case "calls", "user_id_update":
 		default:
 			events = append(events, unknownEvent(string(change.Field)))
+			continue
 		}
+		events = append(events, change.noticeEvents()...)
 	}
 	return events
 }
 
+func (change whatsAppChange) location() Location {
+	return Location{Channel: whatsApp, Account: string(change.Value.Metadata.NumberID), Inbox: withPlusPrefix(change.Value.Metadata.Number)}
+}
+
 func (change whatsAppChange) messageEvents(kind Kind, messages []whatsAppMessage) (events []Event) {
 	for _, m := range messages {
-		at := Location{
-			Channel: whatsApp, Account: string(change.Value.Metadata.NumberID), Inbox: withPlusPrefix(change.Value.Metadata.Number),
-			Conversation: Conversation{ID: string(m.GroupID)},
-		}
+		at := change.location()
+		at.Conversation.ID, at.IsGroup = string(m.GroupID), m.GroupID != ""
 		if e, announced := m.addressChange(at); announced && kind == Message {
 			events = append(events, e)
-		}
-		if m.isIgnored() {
-			continue
+			if m.Type == "system" {
+				continue
+			}
 		}
 		phone, id := m.From, m.FromUserID
 		if kind == AgentReply {
 			phone, id = m.To, m.ToUserID
 		}
-		events = append(events, Event{
+		e := Event{
 			Kind: kind, ID: string(m.ID), At: parseTimestamp(m.Time), Customer: change.person(phone, id, len(messages) == 1),
 			Content: m.content(), Source: m.source(), Location: at,
-		})
-		if kind == Message && IsOptOut(m.Text.text("body")) {
-			events[len(events)-1].Type = OptOut
 		}
+		e.Username = change.usernameOf(e.Customer)
+		if at.IsGroup {
+			e.Quoted = Person{ID: m.Context.text("from_user_id"), Phone: withPlusPrefix(looseString(m.Context.text("from")))}
+		}
+		switch reason := m.reasonToIgnore(); {
+		case reason != "" && kind == AgentReply:
+			e = ignoredEvent(store.AsideNotice)
+		case reason != "":
+			e = e.SetAside(reason)
+		case kind == Message && IsOptOut(m.Text.text("body")):
+			e.Type = OptOut
+		}
+		events = append(events, e)
 	}
 	return events
+}
+
+func (change whatsAppChange) usernameOf(p Person) string {
+	for _, c := range change.Value.Contacts {
+		if p.ID != "" && p.ID == string(c.UserID) || p.Phone != "" && p.Phone == withPlusPrefix(c.Phone) {
+			return strings.TrimPrefix(string(c.Profile.Username), "@")
+		}
+	}
+	return ""
 }
 
 // person returns the contact with the given phone number or id. alone means that the change has

@@ -4,6 +4,8 @@ import (
 	"crypto/sha256"
 	"slices"
 	"strings"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Zendesk is the channel for a Zendesk webhook that either subscribes to ticket, messaging and
@@ -95,7 +97,7 @@ func (z Zendesk) ParseEvents(d Delivery) ([]Event, error) {
 		return append(unknownEvents, typed...), err
 	}
 	if slices.Contains(zendeskIgnoredEvents, event) {
-		return unknownEvents, nil
+		return append(unknownEvents, ignoredEvent(store.AsideNotice)), nil
 	}
 	return append(unknownEvents, z.parseEvent(event, body)...), nil
 }
@@ -158,7 +160,7 @@ func (body zendeskBody) commentEvents(e Event) []Event {
 	case comment.Public == nil:
 		return []Event{malformedEvent("ticket.comment_added without is_public")}
 	case !*comment.Public:
-		return nil
+		return []Event{ignoredEvent(store.AsideInternal)}
 	case comment.Author.Staff != nil && *comment.Author.Staff:
 		e.Kind, e.Agent = AgentReply, writer
 	case comment.Author.Staff != nil || writer.ID != "" && writer.ID == e.Customer.ID:

@@ -38,7 +38,8 @@ func groupByCustomer(events []connectors.Event) (list [][]connectors.Event) {
 	places := map[string]int{}
 	for _, e := range events {
 		who := cmp.Or(e.Customer.ID, e.Customer.Phone, e.Customer.Email)
-		if e.Kind != connectors.Message && e.Kind != connectors.AgentReply && e.Kind != connectors.Unknown || who == "" && e.Kind != connectors.Unknown {
+		isMessage := (e.Kind == connectors.Message || e.Kind == connectors.AgentReply) && who != "" && !e.IsGroup
+		if !isMessage && reasonToSetAside(e) == "" {
 			return [][]connectors.Event{events}
 		}
 		at, known := places[who]

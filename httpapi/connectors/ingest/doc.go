@@ -15,5 +15,5 @@
 // connector's mapping selects the inbox, or excludes the event (mapping.go).
 //
 // Package connectors verifies deliveries. Read ingester.go, then message.go, agent_reply.go,
-// link.go and desk_changes.go.
+// link.go and desk_changes.go. mail.go decides what an email is, and set_aside.go records every event that is not applied.
 package ingest

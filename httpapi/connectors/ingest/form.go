@@ -19,7 +19,7 @@ import (
 )
 
 // ErrContactBlocked means that a submission became no lead. Its sender must get the usual response.
-var ErrContactBlocked = errors.New("the submission was discarded, because its contact is blocked")
+var ErrContactBlocked = errors.New("the submission was set aside, because its contact is blocked")
 
 // submitForm turns a submission into a lead.
 func (t Ingester) submitForm(ctx context.Context, c store.Connector, e connectors.Event) error {
@@ -64,7 +64,7 @@ func (t Ingester) submitForm(ctx context.Context, c store.Connector, e connector
 	key.Text = e.DeduplicationKey(string(c.ID))
 	out, after, err := t.proposeAs(ctx, connectorActor(c), key, command)
 	if err == nil && out.Warnings&store.WarnContactBlocked != 0 {
-		return ErrContactBlocked
+		return cmp.Or(t.setAside(ctx, c, e, store.AsideContactBlocked), ErrContactBlocked)
 	}
 	if err != nil || out.Rejection == nil {
 		return err

@@ -31,6 +31,10 @@ type Ingester struct {
 
 	// Normalize adds the normal forms of a command's addresses.
 	Normalize func(*store.State, fsm.Command) fsm.Command
+
+	// SetAside holds the counts of the events that are set aside, until FlushSetAside. If it is nil, as for
+	// deliveries that are fetched again, only listed items are counted.
+	SetAside *SetAsideBuffer
 }
 
 // ErrRetryLater means that the cluster cannot accept an event now and the provider should retry.
@@ -43,7 +47,7 @@ func (t Ingester) Ingest(ctx context.Context, c store.Connector, events []connec
 		return err
 	}
 	for _, e := range events {
-		if err := t.ingestEvent(ctx, c, t.withThreadBranch(c, e)); err != nil {
+		if err := t.ingestEvent(ctx, c, t.Interpret(c, e)); err != nil {
 			return err
 		}
 	}
@@ -51,14 +55,29 @@ func (t Ingester) Ingest(ctx context.Context, c store.Connector, events []connec
 }
 
 func (t Ingester) ingestEvent(ctx context.Context, c store.Connector, e connectors.Event) error {
-	if v := t.View(0); e.Kind != connectors.Unknown && e.Kind != connectors.AvailabilityChanged {
+	if reason := reasonToSetAside(e); reason != "" {
+		mapped, included := withMappedInbox(t.View(0), c, e)
+		if !included { // the source's messages are listed, which is enough to find it
+			t.countSetAside(c, reason)
+			return nil
+		}
+		return t.setAside(ctx, mapped, e, reason)
+	}
+	if v := t.View(0); e.Kind != connectors.AvailabilityChanged {
 		if isTicket(v, c, e) {
 			return t.ingestTicketEvent(ctx, c, e)
 		}
 		var included bool
 		if c, included = withMappedInbox(v, c, e); !included {
-			return nil
+			if e.Kind != connectors.Message || e.Automatic {
+				t.countSetAside(c, store.AsideExcludedSource)
+				return nil
+			}
+			return t.setAside(ctx, c, e, store.AsideExcludedSource)
 		}
+	}
+	if isGroupReply(c, e) {
+		return t.recordGroupReply(ctx, c, e)
 	}
 	switch e.Kind {
 	case connectors.Message:
@@ -79,8 +98,22 @@ func (t Ingester) ingestEvent(ctx context.Context, c store.Connector, e connecto
 		return t.applyStatus(ctx, c, e)
 	case connectors.AvailabilityChanged:
 		return t.applyAvailability(ctx, c, e)
-	default: // Unknown events are counted by the receiver
-		return nil
+	default:
+		return t.setAside(ctx, c, e, store.AsideUnknownType)
+	}
+}
+
+// reasonToSetAside returns why the parser has set e aside, or "".
+func reasonToSetAside(e connectors.Event) store.SetAsideReason {
+	switch {
+	case e.Malformed:
+		return store.AsideMalformed
+	case e.Kind == connectors.Unknown:
+		return store.AsideUnknownType
+	case e.Kind == connectors.Ignored:
+		return e.Reason
+	default:
+		return ""
 	}
 }
 
@@ -89,7 +122,7 @@ func (t Ingester) ingestEvent(ctx context.Context, c store.Connector, e connecto
 func (t Ingester) propose(ctx context.Context, c store.Connector, e connectors.Event, actor string, command fsm.Command) (store.Outcome, *store.State, error) {
 	key := store.IdempotencyKey{Source: store.KeyMessage, Scope: "connector/" + string(c.ID), Text: e.DeduplicationKey(string(c.ID))}
 	v := t.View(0)
-	return t.proposeAs(ctx, actor, key, withReplyAddress(v, c, e, withChannel(v, e, command)))
+	return t.proposeAs(ctx, actor, key, withReplyAddress(v, c, e, withChannel(v, e, withTraits(v, c, e, command))))
 }
 
 func (t Ingester) proposeAs(ctx context.Context, actor string, key store.IdempotencyKey, command fsm.Command) (store.Outcome, *store.State, error) {

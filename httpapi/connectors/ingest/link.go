@@ -24,7 +24,7 @@ func linkedConversation(v *store.State, c store.Connector, e connectors.Event) (
 // missing, an open conversation of the customer, preferably in the connector's inbox.
 func (t Ingester) findConversation(v *store.State, c store.Connector, e connectors.Event) (store.Conversation, bool) {
 	row, linked := linkedConversation(v, c, e)
-	if linked && row.Status != store.StatusClosed {
+	if linked && (row.Status != store.StatusClosed || e.Traits.Has(store.TraitOwnThread)) {
 		return row, true
 	}
 	contact, known := t.findContact(v, c, e)
@@ -78,6 +78,7 @@ func (t Ingester) linkConversation(ctx context.Context, v *store.State, c store.
 // channel's message has not arrived yet, to the one it will open.
 func (t Ingester) linkOpenOrNext(ctx context.Context, c store.Connector, e connectors.Event) error {
 	if e.Conversation == (connectors.Conversation{}) {
+		t.countSetAside(c, store.AsideNoConversation)
 		return nil
 	}
 	v := t.View(0)

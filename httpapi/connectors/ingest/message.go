@@ -1,8 +1,10 @@
 package ingest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/google/uuid"
 
@@ -18,6 +20,15 @@ func (t Ingester) recordCustomerMessage(ctx context.Context, c store.Connector, 
 	inbox, err := receivingInbox(v, c)
 	if err != nil {
 		return err
+	}
+	_, isLinked := linkedConversation(v, c, e)
+	switch contact, isKnown := t.findContact(v, c, e); {
+	case contact.Blocked && !e.Automatic && v.Has(feature.SetAsideItems):
+		return t.setAside(ctx, c, e, store.AsideContactBlocked)
+	case e.Automatic:
+		if err := t.setAside(ctx, c, e, cmp.Or(e.Reason, store.AsideAutoResponse)); err != nil || !isKnown && !isLinked {
+			return err
+		}
 	}
 	from := senderAddresses(c, e)
 	excerpt, err := t.excerptToKeep(ctx, v, inbox.Handle, e)
@@ -44,8 +55,11 @@ func (t Ingester) recordCustomerMessage(ctx context.Context, c store.Connector, 
 		}
 		return fmt.Errorf("%w: %s", ErrRetryLater, r.Detail)
 	}
+	if out.Warnings&store.WarnContactBlocked != 0 && !e.Automatic {
+		return t.setAside(ctx, c, e, store.AsideContactBlocked)
+	}
 	if out.Subject.Kind != store.ResourceConversation {
-		return nil // the sender is blocked
+		return nil // an automatic message, whose sender has no conversation in the inbox
 	}
 	row, _ := after.Conversations.Get(store.ConversationHandle(out.Subject.Handle))
 	return t.linkConversation(ctx, after, c, e, row)
@@ -114,6 +128,40 @@ func withChannel(v *store.State, e connectors.Event, command fsm.Command) fsm.Co
 		return m
 	case fsm.AddMessage:
 		m.Channel = store.ParseChannelKind(e.Channel)
+		return m
+	default:
+		return command
+	}
+}
+
+// stampingChannels lists the channels whose server sets the time of each message. An email's Date is its author's, and the
+// time in a generic delivery can be anyone's.
+var stampingChannels = []string{"whatsapp", "messenger", "instagram", "telegram", "chatwoot", "intercom", "zendesk"}
+
+// withTraits adds what the connector knows about a message.
+func withTraits(v *store.State, c store.Connector, e connectors.Event, command fsm.Command) fsm.Command {
+	if !v.Has(feature.SetAsideItems) {
+		return command
+	}
+	traits, username := e.Traits, ""
+	if !e.At.IsZero() && !c.Links && slices.Contains(stampingChannels, e.Channel) { // a linked help desk has another clock than the channel
+		traits |= store.TraitStamped
+	}
+	if c.Kind == "whatsapp" && e.Kind == connectors.AgentReply && !e.IsGroup {
+		traits |= store.TraitEcho
+	}
+	if e.Channel == "whatsapp" {
+		username = e.Username
+	}
+	switch m := command.(type) {
+	case fsm.ReceiveMessage:
+		m.Traits, m.Username = traits, username
+		return m
+	case fsm.AddMessage:
+		m.Traits, m.Username = traits, username
+		return m
+	case fsm.ReceiveTicketMessage:
+		m.Traits = traits
 		return m
 	default:
 		return command

@@ -107,12 +107,16 @@ func (t Ingester) ingestTicketEvent(ctx context.Context, c store.Connector, e co
 	link, _, own := fsm.FindTicket(v, c.Handle, ticket.Remote)
 	switch {
 	case !included && (!own || link.Status == store.TicketClosed):
+		t.countSetAside(c, store.AsideExcludedSource) // the help desk still has the ticket
 		return nil
 	case !included && c.AssignmentSyncMode() != "":
 		ticket.Status = "" // only the API can say that the ticket has left for good
 	case included && (e.Kind == connectors.Message || e.Kind == connectors.AgentReply):
 		return t.ingestTicketMessage(ctx, c, e, ticket)
 	case included && !changesState(v, c, e, ticket):
+		if link.Conversation == 0 {
+			t.countSetAside(c, store.AsideNoConversation)
+		}
 		return t.applyReportedAssignee(ctx, c, e)
 	}
 	if own && c.AssignmentSyncMode() != "" {
@@ -158,7 +162,7 @@ func (t Ingester) ingestTicketMessage(ctx context.Context, c store.Connector, e 
 		actor, e.Automatic = actorFor(v, c, e.Agent), e.Automatic || t.isOwnMessage(ctx, c, e)
 	}
 	if link.Conversation == 0 && (e.Automatic || len(ticket.Customer) == 0) {
-		return nil
+		return t.setAside(ctx, c, e, store.AsideNoConversation)
 	}
 	ticket.Attributes = e.Source.AddTo(ticket.Attributes)
 	inbox, _ := v.Inboxes.ByID(ticket.Inbox)
@@ -176,7 +180,17 @@ func (t Ingester) ingestTicketMessage(ctx context.Context, c store.Connector, e 
 	if r := out.Rejection; err == nil && r != nil && r.Reason != store.KeyReused {
 		return fmt.Errorf("%w: %s", ErrRetryLater, r.Detail)
 	}
-	return err
+	switch {
+	case err != nil || out.Rejection != nil:
+		return err
+	case !outbound && out.Warnings&store.WarnContactBlocked != 0:
+		c.Inbox = inbox.Handle
+		return t.setAside(ctx, c, e, store.AsideContactBlocked)
+	case out.Warnings&store.WarnContactBlocked != 0, out.Subject.Kind != store.ResourceConversation:
+		return t.setAside(ctx, c, e, store.AsideNoConversation)
+	default:
+		return nil
+	}
 }
 
 // agentOf returns the agent that a person at the provider is. Zendesk's events carry only ids,

@@ -16,7 +16,7 @@ import (
 
 // Limits of a mailbox's settings.
 const (
-	MaxFolders         = 8 // besides the sent folder
+	MaxFolders         = 8 // and as many sent folders
 	MinPollSeconds     = 5
 	DefaultPollSeconds = 30
 	MaxPollSeconds     = 3600
@@ -67,10 +67,15 @@ type mailSource interface {
 type folder struct {
 	name string
 	sent bool
+
+	isExtra bool // a sent folder besides the first
 }
 
 // key identifies the folder in a position. The sent folder keeps its key if it is renamed.
 func (f folder) key() string {
+	if f.isExtra {
+		return extraSentPrefix + shortHash(f.name)
+	}
 	if f.sent {
 		return "sent"
 	}
@@ -94,6 +99,7 @@ type mailItem struct {
 	folder folderBookmark // in which uid is valid
 
 	arrived time.Time // Received, or the Date field if a migration has reset Received
+	scanned bool      // a scan found it, so it may have been read before
 }
 
 // FolderNames splits the setting folders.

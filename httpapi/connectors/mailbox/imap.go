@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/emersion/go-imap/v2"
@@ -20,50 +19,30 @@ const (
 	maxHeaderBytes = 64 << 10
 )
 
-// sentNames lists the usual names of the sent folder, for servers without SPECIAL-USE.
-var sentNames = []string{"sent", "sent items", "sent messages", "sent mail", "gesendet", "gesendete elemente", "gesendete objekte"}
+// listNewMail implements mailSource.
+func (s *imapSource) listNewMail(ctx context.Context, f folder, from folderBookmark, since time.Time) (found folderListing, err error) {
+	err = s.withConnection(ctx, func() (err error) {
+		found, err = s.listFolder(ctx, cmp.Or(f.name, "INBOX"), from, since)
+		return err
+	})
+	return found, err
+}
 
-// listNewMail implements mailSource. The connection stays open between polls, and is reopened once
-// if the server has closed it.
-func (s *imapSource) listNewMail(ctx context.Context, f folder, from folderBookmark, since time.Time) (folderListing, error) {
+// withConnection runs commands. The connection stays open between polls, and is reopened once if the server has closed it.
+func (s *imapSource) withConnection(ctx context.Context, run func() error) error {
 	for retry := s.client != nil; ; retry = false {
 		if err := s.connect(ctx); err != nil {
-			return folderListing{}, err
+			return err
 		}
-		name, found, err := cmp.Or(f.name, "INBOX"), folderListing{}, error(nil)
-		if f.sent && f.name == "" {
-			name, err = s.findSentFolder(ctx)
-		}
-		if err == nil && name != "" {
-			found, err = s.listFolder(ctx, name, from, since)
-		}
+		err := run()
 		if err == nil {
-			return found, nil
+			return nil
 		}
 		s.close()
 		if f := s.classifyError(err); !retry || f.reason != reasonConnection || ctx.Err() != nil {
-			return folderListing{}, f
+			return f
 		}
 	}
-}
-
-// findSentFolder returns the name of the sent folder, or "" if there is none. Many servers create it
-// only with the first reply.
-func (s *imapSource) findSentFolder(ctx context.Context) (string, error) {
-	if s.sent != "" {
-		return s.sent, nil
-	}
-	folders, err := runCommand(ctx, s, func() ([]*imap.ListData, error) { return s.client.List("", "*", nil).Collect() })
-	for _, f := range folders {
-		if slices.Contains(f.Attrs, imap.MailboxAttrSent) {
-			s.sent = f.Mailbox
-			break
-		}
-		if s.sent == "" && slices.Contains(sentNames, strings.ToLower(strings.TrimPrefix(f.Mailbox, "INBOX"+string(f.Delim)))) {
-			s.sent = f.Mailbox
-		}
-	}
-	return s.sent, err
 }
 
 func (s *imapSource) listFolder(ctx context.Context, name string, from folderBookmark, since time.Time) (folderListing, error) {

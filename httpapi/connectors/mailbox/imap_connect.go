@@ -29,7 +29,6 @@ type imapSource struct {
 
 	conn   net.Conn
 	client *imapclient.Client // nil: not connected
-	sent   string             // the sent folder, once found on this connection
 }
 
 func newIMAPSource(sup *Supervisor, c store.Connector, secrets map[string]string) (mailSource, error) {
@@ -144,7 +143,7 @@ func (s *imapSource) close() {
 	if s.client != nil {
 		_ = s.client.Close() // waits for the library's reader
 	}
-	s.conn, s.client, s.sent = nil, nil, ""
+	s.conn, s.client = nil, nil
 }
 
 // xoauth2 is the SASL mechanism with which Gmail and Dovecot accept access tokens.

@@ -15,6 +15,8 @@ import (
 	"github.com/emersion/go-imap/v2/imapclient"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/oauth"
 	"github.com/rondohq/rondo/httpapi/egress"
 )
@@ -26,7 +28,7 @@ func TestDovecot(t *testing.T) {
 		"scan after a migration": testIMAPScanAfterMigration, "gradual migration": testIMAPGradualMigration,
 		"migration of recent mail": testIMAPMigrationOfRecentMail, "renamed folder": testIMAPRenamedFolder, "new alias": testIMAPScanAfterNewAlias,
 		"no Message-ID": testIMAPWithoutMessageID, "former ids": testIMAPFormerIDs, "new user name": testIMAPNewUsername,
-		"previews": testIMAPPreviews,
+		"previews": testIMAPPreviews, "two sent folders": testIMAPReadsEverySentFolder, "generated mail": testIMAPGeneratedMail,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, d) })
 	}
@@ -81,6 +83,40 @@ func testIMAPReadsNewMail(t *testing.T, d *dovecot) {
 	}
 	if box, err := client.Status("INBOX", &imap.StatusOptions{NumUnseen: true}).Wait(); err != nil || *box.NumUnseen != 5 {
 		t.Errorf("mail was marked as read: %+v, %v", box, err)
+	}
+}
+
+func testIMAPReadsEverySentFolder(t *testing.T, d *dovecot) {
+	client, f := d.signIn(t, "folders"), newIMAPFixture(t, d, "folders")
+	now := time.Now()
+	var want []string
+	for _, step := range [][2]string{{"kim", "Sent Messages"}, {"lou", "Sent"}, {"max", "Gesendet"}} {
+		name, folder := step[0], step[1]
+		must(t, client.Create(folder, nil).Wait())
+		appendMail(t, client, "INBOX", mailFrom(name, now), now)
+		appendMail(t, client, folder, "From: "+support+"\r\nTo: "+name+"@example.com\r\n\r\nHello\r\n", now.Add(time.Second))
+		f.poll()
+		want = append(want, name, "to "+name)
+	}
+	f.wantMessages(want...)
+	f.wantIdle()
+	if s := StatusOf(f.Latest(), f.connector()); !slices.Equal(s.Folders, []string{"INBOX", "Sent Messages", "Gesendet", "Sent"}) {
+		t.Errorf("folders = %q", s.Folders)
+	}
+}
+
+func testIMAPGeneratedMail(t *testing.T, d *dovecot) {
+	client, f := d.signIn(t, "generated"), newIMAPFixture(t, d, "generated")
+	now := time.Now()
+	appendMail(t, client, "INBOX", "Precedence: bulk\r\n"+mailFrom("news", now), now)
+	appendMail(t, client, "INBOX", connectors.OwnMailHeader+": yes\r\n"+mailFrom("rondo", now), now)
+	f.poll()
+	f.wantMessages()
+	f.wantIdle()
+	list := f.Latest().SetAside.OfConnector(f.connector().Handle)
+	want := []store.SetAsideCount{{Reason: store.AsideGeneratedMail, Count: 1}, {Reason: store.AsideOwnMail, Count: 1}}
+	if len(list.Items) != 1 || !slices.Equal(list.Counts, want) {
+		t.Errorf("the list is %+v, want one item and the counts %v", list, want)
 	}
 }
 

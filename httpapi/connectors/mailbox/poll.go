@@ -25,6 +25,7 @@ const commitTimeout = 15 * time.Second
 // A poller polls one revision of a connector.
 type poller struct {
 	*Supervisor
+	Ingester   ingest.Ingester // the supervisor's, with a buffer that each poll flushes before it advances
 	connector  store.Connector
 	configured time.Time // when the revision was made
 	channel    connectors.Mailbox
@@ -40,7 +41,12 @@ type poller struct {
 
 func (sup *Supervisor) newPoller(v *store.State, c store.Connector) *poller {
 	revision, _ := v.Revisions.CurrentAt(store.ResourceRef{Kind: store.ResourceConnector, Handle: uint64(c.Handle)}, c.Revision)
-	return &poller{Supervisor: sup, connector: c, configured: time.UnixMilli(revision.TimeMs), channel: ingest.MailboxOf(c.Setting), items: retry.NewTracker(sup.Cluster, c)}
+	p := &poller{
+		Supervisor: sup, Ingester: sup.Ingester, connector: c, configured: time.UnixMilli(revision.TimeMs),
+		channel: ingest.MailboxOf(c.Setting), items: retry.NewTracker(sup.Cluster, c),
+	}
+	p.Ingester.SetAside = new(ingest.SetAsideBuffer)
+	return p
 }
 
 // run polls until ctx ends or the node loses leadership.
@@ -143,6 +149,7 @@ func (p *poller) ingestNewMail(ctx context.Context, cursor *leaderloop.Cursor) (
 // backlog.
 func (p *poller) folderAddedAt(at mailboxPosition, reason string) time.Time {
 	removed := maps.Clone(at.Folders)
+	maps.DeleteFunc(removed, func(key string, _ folderBookmark) bool { return strings.HasPrefix(key, extraSentPrefix) })
 	for _, f := range foldersOf(p.connector) {
 		delete(removed, f.key())
 	}
@@ -164,7 +171,11 @@ type newMail struct {
 // listNewMail returns the new mail of all folders.
 func (p *poller) listNewMail(ctx context.Context, at mailboxPosition, added time.Time) (all newMail, err error) {
 	all.folders = map[string]folderBookmark{}
-	for _, f := range foldersOf(p.connector) {
+	folders, err := p.foldersToRead(ctx, at)
+	if err != nil {
+		return all, err
+	}
+	for _, f := range folders {
 		start, from := at.folderStart(f, added), at.Folders[f.key()]
 		since := at.scanStart(f, start)
 		found, err := p.source.listNewMail(ctx, f, from, since)
@@ -184,7 +195,8 @@ func (p *poller) listNewMail(ctx context.Context, at mailboxPosition, added time
 		}
 		all.unreadable = slices.Concat(all.unreadable, waiting, failed)
 		for _, it := range correctArrivalTimes(p.channel, at, from, &found, leaderloop.PollTime(p.Cluster)) {
-			if it.Sent = f.sent; !it.arrived.Before(since) && (!found.scanned || !isTooOldToDeduplicate(p.channel, at, it)) {
+			it.Sent, it.scanned = f.sent, found.scanned
+			if !it.arrived.Before(since) && (!found.scanned || !isTooOldToDeduplicate(p.channel, at, it)) {
 				all.items = append(all.items, it)
 			}
 		}
@@ -220,10 +232,14 @@ func (p *poller) commitItems(ctx context.Context, at mailboxPosition, items []ma
 			return nil, nil, err
 		}
 		e = p.channel.Event(it.Mail)
-		if it.arrived.Unix() < at.Floor && (e.Automatic || e.Kind == connectors.Unknown) {
+		leavesNoEvent := e.Automatic || e.Kind == connectors.Unknown || e.Kind == connectors.Ignored
+		isMovedIn := !it.scanned && e.Reason.IsListed() // such as a form's email that a person took out of spam
+		if it.arrived.Unix() < at.Floor && leavesNoEvent && !isMovedIn {
 			continue // it left no record if it was read before
 		}
-		p.addContent(ctx, &e, it)
+		interpreted := p.Ingester.Interpret(p.connector, e)
+		p.addContent(ctx, &interpreted, it)
+		e.Content = interpreted.Content
 		if err := p.ingestEvent(ctx, e); err != nil {
 			return nil, nil, err
 		}
@@ -233,6 +249,11 @@ func (p *poller) commitItems(ctx context.Context, at mailboxPosition, items []ma
 	}
 	if taken {
 		p.recordActivity(ctx)
+	}
+	ctx, cancel := context.WithTimeout(ctx, commitTimeout)
+	defer cancel()
+	if err := p.Ingester.FlushSetAside(ctx); err != nil {
+		return nil, nil, err //nolint:wrapcheck // poll words it
 	}
 	return read, dropped, nil
 }

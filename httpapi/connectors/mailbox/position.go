@@ -228,6 +228,7 @@ func StatusOf(v *store.State, c store.Connector) Status {
 			s.Folders = append(s.Folders, mark.Name)
 		}
 	}
+	s.Folders = append(s.Folders, p.extraSentFolders()...)
 	switch {
 	case v.Settings.Outgoing.IsPaused():
 		s.State = Paused

@@ -22,6 +22,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/oauth"
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
@@ -177,13 +178,14 @@ func smtpFailure(err error, step string) *provider.Failure {
 }
 
 // composeMail renders a digest as plain text. Auto-Submitted keeps out-of-office replies away,
-// and keeps an email connector from opening a conversation for it.
+// and connectors.OwnMailHeader keeps an email connector from opening a conversation for it.
 func composeMail(from, to *mail.Address, domain string, d digest) []byte {
 	var b bytes.Buffer
 	for _, h := range [][2]string{
 		{"From", from.String()}, {"To", to.String()}, {"Subject", encodeSubject(d.subject)}, {"Date", time.Now().Format(time.RFC1123Z)},
 		{"Message-ID", "<" + uuid.NewString() + "@" + domain + ">"}, {"Auto-Submitted", "auto-generated"}, {"X-Auto-Response-Suppress", "All"},
 		{"MIME-Version", "1.0"}, {"Content-Type", "text/plain; charset=utf-8"}, {"Content-Transfer-Encoding", "quoted-printable"},
+		{connectors.OwnMailHeader, "yes"},
 	} {
 		b.WriteString(h[0] + ": " + h[1] + "\r\n")
 	}

@@ -17,15 +17,16 @@ var guides = []Guide{
 			signingSecret(connectors.Meta{}, "app_secret", Required),
 			signingSecret(connectors.Meta{}, "verify_token", Generated),
 			signingSecret(connectors.Meta{}, "instagram_secret", Optional),
-			relay, replies, whatsAppToken, apiValues,
+			relay, replies, whatsAppToken, apiValues, groupAgents,
 		},
 		Steps: []Step{
 			{"If another system receives this app's messages, first set the secret relay_url to its URL, or use a second app; otherwise it stops receiving them", ""},
 			{"Open your app at developers.facebook.com and go to WhatsApp > Configuration", ""},
 			{"Set Callback URL to", "{address}"},
 			{"Set Verify token to", "{verify_token}"},
-			{"Select Verify and save, then subscribe to the webhook field messages", ""},
+			{"Select Verify and save, then subscribe to the webhook fields messages and smb_message_echoes (replies from the phone app)", ""},
 			{"Subscribe the app to your WhatsApp Business Account, with WABA set to its id and TOKEN to an access token", `curl -X POST -H "Authorization: Bearer $TOKEN" "https://graph.facebook.com/v23.0/$WABA/subscribed_apps"`},
+			workedElsewhereStep("If agents do not reply in Meta's own apps, Rondo sees no replies"),
 		},
 	},
 	{
@@ -38,6 +39,7 @@ var guides = []Guide{
 			{singleWebhookWarning, ""},
 			{"Open your number in the Twilio Console and go to Messaging Configuration", ""},
 			{`Under "A message comes in", select Webhook and HTTP POST, and enter`, "{address}"},
+			workedElsewhereStep("Twilio does not report agents' replies"),
 		},
 	},
 	{
@@ -89,15 +91,17 @@ var guides = []Guide{
 		Steps: []Step{
 			{"Configure your mail server to POST each raw email to", "{address}"},
 			{"Send this header with each request", "Authorization: Bearer {token}"},
+			workedElsewhereStep("Also post a copy of each email that your addresses send. Without those, Rondo sees no replies"),
 		},
 	},
 	imapGuide, microsoft365Guide,
 	{
 		Kind: "telegram", Provider: "Telegram",
-		Values: []Value{signingSecret(connectors.Telegram{}, "secret_token", Generated), relay, replies, telegramToken, apiValues},
+		Values: []Value{signingSecret(connectors.Telegram{}, "secret_token", Generated), relay, replies, telegramToken, apiValues, groupAgents},
 		Steps: []Step{
 			{singleWebhookWarning, ""},
 			{"Register the webhook with Telegram, with TOKEN set to the bot token from BotFather", `curl "https://api.telegram.org/bot$TOKEN/setWebhook" -d url={address} -d secret_token={secret_token}`},
+			workedElsewhereStep("Telegram reports replies only for a business account, and in groups for the setting group_agents"),
 		},
 	},
 	{
@@ -108,9 +112,22 @@ var guides = []Guide{
 			signingSecret(connectors.Generic{}, tokenName, Optional),
 			relay,
 		},
-		Steps: []Step{{"Configure the provider to POST its JSON to", "{address}"}},
+		Steps: []Step{
+			{"Configure the provider to POST its JSON to", "{address}"},
+			workedElsewhereStep("Rondo sees agents' replies only if the mapping lists their types in types.answers"),
+		},
 	},
 	ticketSystemGuide, formGuide, slackGuide, smtpGuide,
+}
+
+// workedElsewhereStep is the last step of a channel that may not report replies. limit says when it does not.
+func workedElsewhereStep(limit string) Step {
+	return Step{limit + ". Unless replies are reported, keep answered customers from waiting with", "rondo inbox set INBOX --worked-elsewhere"}
+}
+
+var groupAgents = Value{
+	Name:  ingest.GroupAgentsSetting,
+	Where: "the members of group chats who are agents, separated by commas, such as 123456789, @ana or +4915123456789",
 }
 
 // singleWebhookWarning warns of providers that have a single webhook URL.

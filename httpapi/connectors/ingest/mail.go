@@ -1,0 +1,209 @@
+package ingest
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/rondohq/rondo/fsm/domains"
+	"github.com/rondohq/rondo/fsm/feature"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/connectors"
+)
+
+// The company is the connector's own addresses and those of the agents. Everyone else is an outsider.
+//
+// The company's email is a reply if To names an outsider or the thread's customer, and otherwise a request.
+//
+// Invariant: From can be forged, so outside the sent folders an agent's email claims no conversation and opens
+// no outbound one, unless the address is in the setting own.
+// Invariant: a conversation's customer never answers it.
+
+// Interpret returns e as what it is, given the cluster's agents, contacts, threads and accepted senders.
+// Ingest does this itself, so pass it the original event.
+func (t Ingester) Interpret(c store.Connector, e connectors.Event) connectors.Event {
+	v := t.View(0)
+	if e.Mail != nil && e.Kind != connectors.Ignored && v.Has(feature.SetAsideItems) {
+		return t.newMailReader(v, c, e).interpret()
+	}
+	e = t.withThreadBranch(c, e)
+	if e.Reason == store.AsideBot {
+		sender := append(t.normalizedAddresses(v, c, e), store.Sender{})[0]
+		if decision, _ := v.SetAside.OfConnector(c.Handle).DecisionOn(sender); decision.Accepted {
+			return admitGenerated(e)
+		}
+	}
+	return e
+}
+
+func admitGenerated(e connectors.Event) connectors.Event {
+	e.Automatic, e.Reason = false, ""
+	e.Traits |= store.TraitGenerated
+	return e
+}
+
+// A mailReader interprets one email.
+type mailReader struct {
+	ingester  Ingester
+	state     *store.State
+	connector store.Connector
+	event     connectors.Event
+	envelope  *connectors.Envelope
+
+	own, agents map[string]bool    // lower-case addresses
+	thread      store.Conversation // the zero value if the thread has none
+}
+
+func (t Ingester) newMailReader(v *store.State, c store.Connector, e connectors.Event) mailReader {
+	r := mailReader{ingester: t, state: v, connector: c, event: e, envelope: e.Mail, own: map[string]bool{}, agents: map[string]bool{}}
+	for _, address := range MailboxOf(c.Setting).OwnAddresses {
+		r.own[strings.ToLower(address)] = true
+	}
+	for agent := range v.Agents.AscendByID("") {
+		if agent.Email != "" {
+			r.agents[strings.ToLower(agent.Email)] = true
+		}
+	}
+	r.thread, _ = linkedConversation(v, c, e)
+	return r
+}
+
+func (r mailReader) isOutsider(p connectors.Person) bool {
+	return p.Email != "" && !r.own[p.Email] && !r.agents[p.Email]
+}
+
+func (r mailReader) contactOf(p connectors.Person) store.ContactHandle {
+	contact, _ := r.ingester.findContact(r.state, r.connector, connectors.Event{Customer: connectors.Person{Email: p.Email}})
+	return contact.Handle
+}
+
+func (r mailReader) isThreadCustomer(p connectors.Person) bool {
+	return r.thread.Handle != 0 && r.contactOf(p) == r.thread.Contact
+}
+
+// isCompanyThread reports whether the thread's customer belongs to the company, as after a colleague's forward.
+func (r mailReader) isCompanyThread() bool {
+	contact, _ := r.state.Contacts.Get(r.thread.Contact)
+	return slices.ContainsFunc(contact.Addresses, func(address string) bool {
+		return !r.isOutsider(connectors.Person{Email: strings.ToLower(address)})
+	})
+}
+
+func findPerson(people []connectors.Person, matches func(connectors.Person) bool) (connectors.Person, bool) {
+	if at := slices.IndexFunc(people, matches); at >= 0 {
+		return people[at], true
+	}
+	return connectors.Person{}, false
+}
+
+func (r mailReader) interpret() connectors.Event {
+	e, envelope := r.event, r.envelope
+	outsider, hasOutsideAuthor := findPerson(envelope.Authors, r.isOutsider)
+	isAgentWritingOut := r.agents[envelope.From.Email] && !envelope.IsToMailbox() && slices.ContainsFunc(envelope.Others, r.isOutsider)
+	switch {
+	case e.Kind == connectors.AgentReply && envelope.From.Email == "": // a bounce
+		return r.ingester.withThreadBranch(r.connector, e)
+	case e.Kind == connectors.AgentReply:
+		return r.interpretCompanyMail(envelope.From, true)
+	case isAgentWritingOut: // whatever its Reply-To says
+		return r.interpretCompanyMail(envelope.From, r.own[envelope.From.Email])
+	case !hasOutsideAuthor:
+		return r.interpretCompanyMail(e.Customer, false)
+	}
+	e.Customer = outsider
+	if envelope.Automation != "" && (!e.Automatic || r.isGeneratedRequest(outsider)) {
+		e = admitGenerated(e)
+	}
+	if r.isCompanyThread() && !e.Automatic {
+		e.Branch = outsider.Email // otherwise all answers to a colleague's mailing would share one conversation
+		return e
+	}
+	return r.ingester.withThreadBranch(r.connector, e)
+}
+
+// isGeneratedRequest reports whether a program sent the email on behalf of a customer.
+func (r mailReader) isGeneratedRequest(customer connectors.Person) bool {
+	envelope := r.envelope
+	if envelope.Automation != store.AsideGeneratedMail || envelope.IsFollowUp {
+		return false
+	}
+	list := r.state.SetAside.OfConnector(r.connector.Handle)
+	for _, p := range []connectors.Person{envelope.Origin, customer} {
+		if decision, found := list.DecisionOn(r.ingester.senderOf(r.state, r.connector, p)); found {
+			return decision.Accepted
+		}
+	}
+	isOutsideContact := func(p connectors.Person) bool { return r.isOutsider(p) && r.contactOf(p) != 0 }
+	isDiscussionList := slices.ContainsFunc(envelope.To, func(p connectors.Person) bool { return p.Email == envelope.ReplyTo.Email })
+	namesOtherDomain := r.isOutsider(envelope.ReplyTo) && !isDiscussionList && r.domainOf(envelope.ReplyTo) != r.domainOf(envelope.Origin)
+	return isOutsideContact(envelope.Origin) || isOutsideContact(customer) || namesOtherDomain
+}
+
+// domainOf returns the registered domain of an address, so that news.shop.example and help.shop.example are one sender.
+func (r mailReader) domainOf(p connectors.Person) string {
+	domain := p.Email[strings.LastIndexByte(p.Email, '@')+1:]
+	return cmp.Or(domains.CompanyDomain(domain, r.state.FeatureLevel), domain)
+}
+
+// interpretCompanyMail interprets an email by author, who belongs to the company. isTrusted means that
+// it is in a sent folder or from an address in own.
+func (r mailReader) interpretCompanyMail(author connectors.Person, isTrusted bool) connectors.Event {
+	envelope := r.envelope
+	namesMailbox := envelope.IsToMailbox() || envelope.IsCopiedToMailbox
+	isSentCopy := envelope.IsInSentFolder || r.own[author.Email] && !namesMailbox && len(envelope.To) > 0
+	reply, isAddressed := r.asReply(author, isSentCopy)
+	if !isTrusted {
+		reply.Agent = connectors.Person{}
+	}
+	row, isKnown := r.ingester.findAnsweredConversation(r.state, r.connector, reply)
+	isOwnRequest := isKnown && row.Contact == r.contactOf(author) && !r.isMailboxAnswering(author, isSentCopy)
+	mayStartOutbound := isTrusted && (isSentCopy || !envelope.IsToMailbox())
+	switch {
+	case isAddressed && !isOwnRequest && (isKnown || mayStartOutbound):
+		return reply
+	case isSentCopy:
+		return r.event.SetAside(store.AsideInternal)
+	}
+
+	request := r.event.As(connectors.Message)
+	request.Customer, request.Agent, request.Inbox = author, connectors.Person{}, envelope.Mailbox
+	request.Traits |= store.TraitOwnThread
+	request.Automatic, request.Reason = envelope.Automation != "", envelope.Automation
+	switch {
+	case isAddressed && !envelope.IsToMailbox() && !r.isThreadCustomer(author):
+		return request.SetAside(store.AsideAgentMail)
+	case request.Automatic && r.isGeneratedRequest(author):
+		return admitGenerated(request)
+	case r.own[author.Email] && r.thread.Handle == 0:
+		request.Traits |= store.TraitGenerated // an automatic message would come back as a request
+	}
+	return request
+}
+
+// isMailboxAnswering reports whether agents write as the shared address. That address is also the customer of what a website sends from it.
+func (r mailReader) isMailboxAnswering(author connectors.Person, isSentCopy bool) bool {
+	return isSentCopy && !r.agents[author.Email]
+}
+
+// asReply returns the email as a reply, and whether it is addressed to someone who can be a customer.
+func (r mailReader) asReply(author connectors.Person, isSentCopy bool) (reply connectors.Event, isAddressed bool) {
+	reply = r.event.As(connectors.AgentReply)
+	reply.Reason = ""
+	customer, isToThreadCustomer := findPerson(r.envelope.To, func(p connectors.Person) bool {
+		return p.Email != author.Email && r.isThreadCustomer(p)
+	})
+	outsider, isToOutsider := findPerson(r.envelope.Others, r.isOutsider)
+	if !isToOutsider && isSentCopy && !r.envelope.IsToMailbox() && r.isOutsider(r.event.Customer) {
+		outsider, isToOutsider = r.event.Customer, true // in Cc
+	}
+	reply.Customer = cmp.Or(customer, outsider)
+	if !r.isCompanyThread() {
+		return r.ingester.withThreadBranch(r.connector, reply), isToThreadCustomer || isToOutsider
+	}
+	if _, hasOwn := r.state.Conversations.NewestUnclosed(r.contactOf(outsider), r.connector.Inbox); isToOutsider && hasOwn {
+		reply.Customer, reply.Branch = outsider, outsider.Email
+		return reply, true
+	}
+	reply.Traits |= store.TraitOwnThread // an answer to the customer whom a colleague has forwarded answers that request
+	return reply, isToThreadCustomer || isToOutsider
+}

@@ -1,0 +1,146 @@
+package ingest
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/connectors"
+)
+
+func newMailCompany(t *testing.T) *company {
+	return newCompany(t, fsm.IMAPKind, map[string]string{"username": "help@acme.example", OwnSetting: "web@acme.example"})
+}
+
+// mail delivers an email twice. Its fields are separated by semicolons, and an @ at the end of an address stands for the
+// company's domain. The field Sent puts it in the sent folder. Emails are numbered from 1, and Re names the one that it answers.
+func (c *company) mail(fields string) {
+	c.t.Helper()
+	c.sent++
+	header := fmt.Sprintf("Message-ID: <%d>\n", c.sent)
+	for field := range strings.SplitSeq(fields, "; ") {
+		if thread, isReply := strings.CutPrefix(field, "Re: "); isReply {
+			field = "In-Reply-To: <" + thread + ">"
+		}
+		header += field + "\n"
+	}
+	header = strings.NewReplacer("@\n", "@acme.example\n", "@,", "@acme.example,").Replace(header)
+	e := MailboxOf(c.connector().Setting).Event(connectors.Mail{Header: []byte(header), Sent: strings.Contains(fields, "Sent:")})
+	c.ingest(e, e)
+}
+
+const (
+	kimAsks   = "From: kim@kim.example; To: help@"
+	adaAsks   = "From: ada@; To: help@"
+	generated = "; Auto-Submitted: auto-generated"
+)
+
+func TestMailIsInterpreted(t *testing.T) {
+	type list = []string
+	for name, c := range map[string]struct{ mails, conversations, listed list }{
+		"an agent answers with the mailbox in Cc, and claims nothing": {
+			list{kimAsks, "From: bo@; To: kim@kim.example; Cc: help@; Re: 1"}, list{"kim@kim.example answered"}, nil},
+		"an answer in the sent folder claims": {
+			list{kimAsks, "From: bo@; To: kim@kim.example; Re: 1; Sent: 1"}, list{"kim@kim.example answered by bo"}, nil},
+		"an agent's email to a stranger opens nothing": {
+			list{"From: bo@; To: lou@lou.example; Cc: help@"}, nil, list{"agent_mail bo@acme.example"}},
+		"the mailbox's email to a stranger opens an outbound conversation": {
+			list{"From: help@; To: lou@lou.example; Sent: 1"}, list{"lou@lou.example answered"}, nil},
+		"a note in the customer's thread is no reply": {
+			list{kimAsks, "From: web@; To: help@; Cc: kim@kim.example; Re: 1"}, list{"kim@kim.example waits"}, nil},
+		"each forward has its conversation": {
+			list{adaAsks, adaAsks, "From: ada@; To: help@; Re: 1"}, list{"ada@acme.example waits", "ada@acme.example waits"}, nil},
+		"an answer to the forwarded customer answers the forward, and they return on their own": {
+			list{adaAsks, "From: help@; To: lou@lou.example; Re: 1; Sent: 1", "From: lou@lou.example; To: help@; Cc: ada@; Re: 1"},
+			list{"ada@acme.example answered", "lou@lou.example waits"}, nil},
+		"a callback form and its sent copy": {
+			list{"From: help@; To: help@; Sent: 1", "From: help@; To: help@"}, list{"help@acme.example waits"}, nil},
+		"a callback form that also writes to the visitor": {
+			list{"From: web@; To: help@, lou@lou.example"}, list{"web@acme.example waits"}, nil},
+		"an internal help desk answers one of two requests": {
+			list{adaAsks, adaAsks, "From: bo@; To: ada@; Cc: help@; Re: 1"}, list{"ada@acme.example answered", "ada@acme.example waits"}, nil},
+		"an internal customer writes back": {
+			list{adaAsks, "From: help@; To: ada@; Re: 1; Sent: 1", "From: ada@; To: bo@; Cc: help@; Re: 1"}, list{"ada@acme.example waits"}, nil},
+		"an internal customer does not answer by writing to a supplier": {
+			list{adaAsks, "From: ada@; To: lou@lou.example; Cc: help@; Re: 1", "From: ada@; To: lou@lou.example; Re: 1; Sent: 1"},
+			list{"ada@acme.example waits"}, nil},
+		"an agent's auto-reply": {list{adaAsks + "; Auto-Submitted: auto-replied"}, nil, nil},
+		"Rondo's own mail":      {list{"From: help@; Reply-To: kim@kim.example; To: help@; " + connectors.OwnMailHeader + ": yes"}, nil, nil},
+
+		"a lead portal": {
+			list{"From: leads@portal.example; Reply-To: kim@kim.example; To: help@; Precedence: bulk"}, list{"kim@kim.example waits"}, nil},
+		"a Reply-To at the sender's own company": {
+			list{"From: a@news.shop.example; Reply-To: b@help.shop.example; To: help@" + generated},
+			nil, list{"generated_mail a@news.shop.example"}},
+		"a discussion list that the mailbox has joined": {
+			list{"From: kim@kim.example; Reply-To: users@lists.example; To: users@lists.example; Precedence: list"},
+			nil, list{"generated_mail kim@kim.example"}},
+		"a stranger's ticket system": {list{kimAsks + generated}, nil, list{"generated_mail kim@kim.example"}},
+		"a contact's ticket system": {
+			list{kimAsks, "From: help@; To: kim@kim.example; Sent: 1", kimAsks + generated}, list{"kim@kim.example waits"}, nil},
+		"its acknowledgement": {
+			list{kimAsks, "From: help@; To: kim@kim.example; Sent: 1", kimAsks + "; Re: 2" + generated},
+			list{"kim@kim.example answered"}, list{"generated_mail kim@kim.example"}},
+		"a person at postmaster": {list{"From: postmaster@kim.example; To: help@"}, nil, list{"mail_system postmaster@kim.example"}},
+		"the company's monitoring": {
+			list{"From: web@; To: help@", "From: web@; To: help@" + generated},
+			list{"web@acme.example waits"}, list{"generated_mail web@acme.example"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			company := newMailCompany(t)
+			for _, fields := range c.mails {
+				company.mail(fields)
+			}
+			company.wantConversations(c.conversations...)
+			company.wantListed(c.listed...)
+		})
+	}
+}
+
+func TestAcceptedSender(t *testing.T) {
+	c := newMailCompany(t)
+	relayed := func(buyer string) string {
+		return "From: noreply@market.example; Reply-To: " + buyer + "@market.example; To: help@; Precedence: bulk"
+	}
+	c.apply(fsm.PutContact{ID: "blocked", Name: "Blocked", Addresses: []string{"spammer@market.example"}, Blocked: true})
+	c.mail(relayed("one"))
+	c.apply(fsm.RecoverSetAside{Connector: "in", Item: c.list().Items[0].ID, MintedContact: "one", MintedID: "one"})
+	c.mail(relayed("two"))
+	c.mail(relayed("away") + "; Auto-Submitted: auto-replied")
+	c.mail(relayed("own") + "; " + connectors.OwnMailHeader + ": yes")
+	c.mail(relayed("spammer"))
+	c.wantConversations("one@market.example waits", "two@market.example waits")
+	c.wantListed("contact_blocked noreply@market.example")
+
+	c.closeAll()
+	c.apply(fsm.DecideOnSender{Connector: "in", Address: "NoReply@market.example"})
+	c.mail(relayed("one"))
+	c.wantListed("contact_blocked noreply@market.example", "generated_mail noreply@market.example")
+	if row, _ := c.cluster.Latest().Conversations.ByID("one"); row.Status != store.StatusClosed {
+		t.Error("after the acceptance was undone, the sender reopened a conversation")
+	}
+}
+
+func TestGeneratedRequestGetsNoAssignmentMessage(t *testing.T) {
+	c := newMailCompany(t)
+	c.apply(
+		fsm.PutTeam{ID: "team", Name: "Team", Members: []fsm.TeamMember{{Agent: "ada"}}, Greeting: "Hello"},
+		fsm.PutInbox{ID: "support", Name: "Support", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "team"}},
+		fsm.PutPresence{Agent: "ada", Status: "available"},
+	)
+	c.mail("From: leads@portal.example; Reply-To: lou@lou.example; To: help@" + generated)
+	c.mail(kimAsks)
+	c.wantConversations("lou@lou.example waits by ada", "kim@kim.example waits by ada")
+	v := c.cluster.Latest()
+	var greeted []string
+	for rec := range v.Records.From(store.RecordID{}) {
+		if contact, _ := v.Contacts.Get(rec.Contact); rec.Event == store.AssignmentMessageDue {
+			greeted = append(greeted, contact.Addresses...)
+		}
+	}
+	if got := strings.Join(greeted, " "); got != "kim@kim.example" {
+		t.Errorf("assignment messages are due for %q, want only kim", got)
+	}
+}

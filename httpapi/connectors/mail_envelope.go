@@ -1,0 +1,79 @@
+package connectors
+
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// OwnMailHeader marks the email that Rondo sends, which can come back through a connected mailbox.
+const OwnMailHeader = "X-Rondo-Notification"
+
+// An Envelope is what an email's header says about its parties. A parser knows only the connector's own addresses.
+// Package ingest also knows the agents, the contacts and the thread, and decides from the envelope what the email is.
+type Envelope struct {
+	From    Person
+	Origin  Person   // From, unless a mailing list has rewritten it
+	ReplyTo Person   // the first address in that field
+	Authors []Person // the possible authors who are not in own, the likeliest first
+	To      []Person
+	Others  []Person // those in To who are not the mailbox
+	Mailbox string   // the address that received the email
+
+	IsCopiedToMailbox bool // Cc names the mailbox
+	IsInSentFolder    bool
+	IsFollowUp        bool // it has In-Reply-To
+
+	Automation store.SetAsideReason // why no person seems to have written it, or ""
+}
+
+// IsToMailbox reports whether To names the mailbox.
+func (e Envelope) IsToMailbox() bool { return len(e.Others) < len(e.To) }
+
+func (c Email) envelopeOf(head mailHeader) *Envelope {
+	first := func(lists ...[]Person) Person { return append(slices.Concat(lists...), Person{})[0] }
+	deliveredTo := addressesIn(append(head.people("Delivered-To"), head.people("X-Original-To")...))
+	isMailbox := func(p Person) bool {
+		return c.isOwnAddress(p) || c.isOwnAddress(Person{Email: subaddress.ReplaceAllString(p.Email, "@")})
+	}
+	from, to := head.people("From"), head.people("To")
+	to = to[:min(len(to), maxParties)]
+	e := &Envelope{
+		From: first(from), Origin: first(from), ReplyTo: first(head.people("Reply-To")), To: to, Mailbox: c.recipient(head),
+		IsCopiedToMailbox: slices.ContainsFunc(head.people("Cc"), isMailbox),
+		IsFollowUp:        head.first("In-Reply-To") != "",
+		Automation:        head.automation(c.OwnAddresses),
+	}
+	if c.isOwnAddress(e.From) {
+		e.Origin = first(head.people("X-Original-Sender"), from)
+	}
+	e.Others = slices.DeleteFunc(slices.Clone(to), func(p Person) bool { return isMailbox(p) || slices.Contains(deliveredTo, p.Email) })
+	e.Authors = c.externalAuthors(head)
+	for _, person := range []*Person{&e.From, &e.Origin, &e.ReplyTo} {
+		person.sanitize()
+	}
+	e.To, e.Others, e.Authors = sanitizePeople(e.To), sanitizePeople(e.Others), sanitizePeople(e.Authors)
+	return e
+}
+
+// sanitizePeople returns the people who have a valid address. It modifies list.
+func sanitizePeople(list []Person) []Person {
+	for i := range list {
+		list[i].sanitize()
+	}
+	return slices.DeleteFunc(list, func(p Person) bool { return p.Email == "" })
+}
+
+// automation returns why no person seems to have written the email, or "".
+func (h mailHeader) automation(own []string) store.SetAsideReason {
+	switch {
+	case h.declaresResponse():
+		return store.AsideAutoResponse
+	case h.isAutoResponse():
+		return store.AsideMailSystem
+	case h.isGenerated(own) || h.isNewsletter(own):
+		return store.AsideGeneratedMail
+	default:
+		return ""
+	}
+}
