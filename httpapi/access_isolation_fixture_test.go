@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -122,6 +123,12 @@ func newClientsFixture(t *testing.T, formMode string, isolated bool) *accessFixt
 	}
 	for _, client := range []string{"south", "north"} {
 		c.mustSendFor(client, client+"-boss", clientWork...)
+		inbox, _ := c.state.Inboxes.ByID(store.InboxID(client + "-inbox"))
+		note := fsm.NoteSetAside{Connector: store.ConnectorID(client + "-connector"), Items: []store.SetAsideItem{{
+			ID: client + "-item", Reason: store.AsideGeneratedMail, Inbox: inbox.Handle,
+			Customer: []store.Sender{{Address: client + "-stranger@firm.example"}},
+		}}}
+		c.apply(fsm.NewItem(note, "system:node", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: client}))
 		c.ids["lead"+client] = c.submitForm(client, client+"@forms.example")
 		lead, _ := c.state.Conversations.ByID(store.ConversationID(c.ids["lead"+client]))
 		c.ids["sender"+client] = string(c.state.ContactOf(lead).ID)

@@ -61,6 +61,9 @@ var walkRequests = map[string][]string{
 	"GET /v1/teams/{id}/rotation": {"", "?inbox=$-pool"},
 	"GET /v1/views/counts":        {"?ids=all,south-view"},
 
+	"POST /v1/connectors/{id}/set-aside/recover": {` {"item":"$-item"}`},
+	"POST /v1/set-aside/erase":                   {` {"address":"$-stranger@firm.example"}`},
+
 	"POST /v1/agents/{id}/release":         {` {"to":"requeue"}`},
 	"PUT /v1/agents/{id}/calendar":         {calendarBody},
 	"PUT /v1/accounts/{id}":                {` {"name":"X"}`, ` {"name":"X","domains":["north.example"]}`},

@@ -13,7 +13,7 @@ func TestConnectorValidation(t *testing.T) {
 	p := newConnectorFixture(t)
 	for name, test := range map[string]struct{ more, pointer, fix string }{
 		"a kind nobody knows":   {`"kind":"whatsap"`, "/kind", "telegram"},
-		"a setting of another":  {`"kind":"whatsapp","settings":{"own":"a@example.com"}`, "/settings/own", "its settings are assignment_message, api, address"},
+		"a setting of another":  {`"kind":"whatsapp","settings":{"own":"a@example.com"}`, "/settings/own", "api, group_agents, address"},
 		"a secret of another":   {`"kind":"whatsapp","secrets":{"auth_token":"x"}`, "/secrets/auth_token", "its secrets are app_secret, verify_token"},
 		"no address":            {`"kind":"zendesk","settings":{"site":"acme"}`, "/settings/site", "such as https://"},
 		"the host alone":        {`"kind":"twilio","settings":{"address":"https://rondo.example.com"}`, "/settings/address", "the full webhook URL"},

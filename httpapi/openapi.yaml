@@ -863,7 +863,7 @@ paths:
                 agent: mallory
                 host: calendar.example.com
                 zone: Europe/Berlin
-                set_at: "2026-11-21T09:00:00.880Z"
+                set_at: "2026-11-21T09:00:00.910Z"
                 out_since: null
                 out_until: null
                 reason: null
@@ -985,7 +985,7 @@ paths:
                 agent: mallory
                 host: calendar.example.com
                 zone: Europe/Berlin
-                set_at: "2026-11-21T09:00:00.880Z"
+                set_at: "2026-11-21T09:00:00.910Z"
                 out_since: null
                 out_until: null
                 reason: null
@@ -1731,7 +1731,7 @@ paths:
               example:
                 agent: mallory
                 path: null
-                expires_at: "2026-11-24T09:00:00.900Z"
+                expires_at: "2026-11-24T09:00:00.930Z"
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -5193,8 +5193,8 @@ paths:
               schema:
                 $ref: '#/components/schemas/RevisionDetail'
               example:
-                revision: 100
-                at: "2026-11-21T09:00:00.930Z"
+                revision: 103
+                at: "2026-11-21T09:00:00.960Z"
                 actor: system:anonymous
                 asserted: false
                 configuration:
@@ -5276,7 +5276,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: curl http://127.0.0.1:4600/v1/teams/sales/revisions/100
+          source: curl http://127.0.0.1:4600/v1/teams/sales/revisions/103
   /v1/teams/{id}/revisions/{revision}/diff:
     get:
       operationId: diffTeamRevisions
@@ -5330,7 +5330,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/Diff'
               example:
-                revision: 100
+                revision: 103
                 against: 42
                 changes:
                   - pointer: /members/0
@@ -5381,7 +5381,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: curl http://127.0.0.1:4600/v1/teams/sales/revisions/100/diff
+          source: curl http://127.0.0.1:4600/v1/teams/sales/revisions/103/diff
   /v1/teams/{id}/rotation:
     get:
       operationId: getRotation
@@ -8536,8 +8536,8 @@ paths:
               schema:
                 $ref: '#/components/schemas/RevisionDetail'
               example:
-                revision: 101
-                at: "2026-11-21T09:00:00.930Z"
+                revision: 104
+                at: "2026-11-21T09:00:00.960Z"
                 actor: system:anonymous
                 asserted: false
                 configuration:
@@ -8606,7 +8606,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: curl http://127.0.0.1:4600/v1/inboxes/sms/revisions/101
+          source: curl http://127.0.0.1:4600/v1/inboxes/sms/revisions/104
   /v1/inboxes/{id}/revisions/{revision}/diff:
     get:
       operationId: diffInboxRevisions
@@ -8660,7 +8660,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/Diff'
               example:
-                revision: 101
+                revision: 104
                 against: 43
                 changes:
                   - pointer: /access/0
@@ -8709,7 +8709,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: curl http://127.0.0.1:4600/v1/inboxes/sms/revisions/101/diff
+          source: curl http://127.0.0.1:4600/v1/inboxes/sms/revisions/104/diff
   /v1/contacts:
     get:
       operationId: listContacts
@@ -11202,7 +11202,7 @@ paths:
       operationId: openConversation
       tags: [conversations]
       summary: Open a conversation
-      description: Opens a conversation and immediately assigns it to the agent whose turn it is. The decision in the response explains why. If no agent is eligible, the conversation is queued or goes to the team's fallback. The id `count` is reserved.
+      description: Opens a conversation and immediately assigns it to the agent whose turn it is. The decision in the response explains why. If no agent is eligible, the conversation is queued or goes to the team's fallback. The id `count` is reserved. If the id is that of a closed conversation, nothing is routed, and the response has the warning `conversation_closed`.
       x-permission: conversations.open
       parameters:
         - $ref: '#/components/parameters/Idempotency-Key'
@@ -18910,7 +18910,7 @@ paths:
                       presence:
                         status: unavailable
                         reason: null
-                        since: "2026-11-21T09:00:00.930Z"
+                        since: "2026-11-21T09:00:00.960Z"
                         by: system:anonymous
                         until: null
                         lease_seconds: null
@@ -18923,7 +18923,7 @@ paths:
                       teams:
                         - sales
                       open: 0
-                      revision: 99
+                      revision: 102
                   - status: 200
                     body:
                       id: sales
@@ -18962,7 +18962,7 @@ paths:
                         count_manual: true
                         count_owned: true
                         max_catch_up: 5
-                      revision: 100
+                      revision: 103
                       when_away: keep
                       dwell_seconds: 0
                       unassign_on_close: false
@@ -19018,7 +19018,7 @@ paths:
                       excluded: []
                       previews: false
                       reply_url: null
-                      revision: 101
+                      revision: 104
                       warnings:
                         - code: team_unavailable
                           detail: no one in the team is available; new conversations are queued or go to the fallback until a member is set to available (rondo agent available AGENT)
@@ -24320,6 +24320,415 @@ paths:
       x-codeSamples:
         - lang: Shell
           source: curl http://127.0.0.1:4600/v1/connectors/whatsapp/revisions/90/diff
+  /v1/connectors/{id}/set-aside:
+    get:
+      operationId: listSetAside
+      tags: [connectors]
+      summary: List a connector's set-aside items
+      description: Returns what a person may have written, but the connector did not take as a message or a reply. Items have no text. They are kept for 30 days, and at most 500 per connector. Only supervisors and admins see items, and only those of the inboxes that they can access.
+      x-permission: connectors.read
+      parameters:
+        - name: id
+          in: path
+          description: The connector's id.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]+$
+          required: true
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/min_index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/SetAside'
+              example:
+                connector: whatsapp
+                items: []
+                senders: []
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+      x-codeSamples:
+        - lang: Shell
+          source: curl http://127.0.0.1:4600/v1/connectors/whatsapp/set-aside
+  /v1/connectors/{id}/set-aside/recover:
+    post:
+      operationId: recoverSetAside
+      tags: [connectors]
+      summary: Recover a set-aside item
+      description: Routes the item as a customer's message, and removes it from the list. If its reason is `generated_mail` or `bot`, its sender is accepted from now on. Only supervisors and admins see items, and only those of the inboxes that they can access.
+      x-permission: rules.write
+      parameters:
+        - name: id
+          in: path
+          description: The connector's id.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]+$
+          required: true
+        - $ref: '#/components/parameters/Idempotency-Key'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/RecoverSetAside'
+            example:
+              item: email:5f0c9a1e7b3d4c2a8e6f0b1d3c5a7e9f
+      responses:
+        "200":
+          description: The resource already existed, or this is the stored response to an earlier request with the same idempotency key.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+            Idempotency-Replayed:
+              $ref: '#/components/headers/IdempotencyReplayed'
+            Rondo-Events:
+              $ref: '#/components/headers/RondoEvents'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/RecoveredItem'
+        "201":
+          description: Created.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+            Idempotency-Replayed:
+              $ref: '#/components/headers/IdempotencyReplayed'
+            Rondo-Events:
+              $ref: '#/components/headers/RondoEvents'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/RecoveredItem'
+              example:
+                conversation: 019d0000-0000-7000-8000-000000000001
+                opened: true
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `contact_blocked`: Contact is blocked.
+            * `upgrade_unfinished`: Upgrade not finished.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [contact_blocked, upgrade_unfinished]
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `idempotency_key_reused`: Idempotency key reused.
+            * `key_expired`: Idempotency key expired.
+            * `list_full`: List is full.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [idempotency_key_reused, key_expired, list_full]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+      x-codeSamples:
+        - lang: Shell
+          source: |-
+            curl -X POST http://127.0.0.1:4600/v1/connectors/email/set-aside/recover \
+              --json '{
+                "item": "email:5f0c9a1e7b3d4c2a8e6f0b1d3c5a7e9f"
+              }'
+  /v1/connectors/{id}/set-aside/review:
+    post:
+      operationId: reviewSetAside
+      tags: [connectors]
+      summary: Mark set-aside items as reviewed
+      description: The items stay listed, but no longer count as new. Only supervisors and admins see items, and only those of the inboxes that they can access.
+      x-permission: rules.write
+      parameters:
+        - name: id
+          in: path
+          description: The connector's id.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]+$
+          required: true
+        - $ref: '#/components/parameters/Idempotency-Key'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/ReviewSetAside'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+            Idempotency-Replayed:
+              $ref: '#/components/headers/IdempotencyReplayed'
+            Rondo-Events:
+              $ref: '#/components/headers/RondoEvents'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/SetAsideChange'
+              example:
+                connector: whatsapp
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `upgrade_unfinished`: Upgrade not finished.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [upgrade_unfinished]
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `idempotency_key_reused`: Idempotency key reused.
+            * `key_expired`: Idempotency key expired.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [idempotency_key_reused, key_expired]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+      x-codeSamples:
+        - lang: Shell
+          source: curl -X POST http://127.0.0.1:4600/v1/connectors/whatsapp/set-aside/review
+  /v1/connectors/{id}/set-aside/senders:
+    post:
+      operationId: decideOnSender
+      tags: [connectors]
+      summary: Accept a sender, or undo that
+      description: Sets whether the sender's generated mail opens conversations. Auto-replies, bounces, blocked contacts and Rondo's own mail are never admitted.
+      x-permission: rules.write
+      parameters:
+        - name: id
+          in: path
+          description: The connector's id.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]+$
+          required: true
+        - $ref: '#/components/parameters/Idempotency-Key'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/DecideOnSender'
+            example:
+              address: leads@portal.example
+              accepted: true
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+            Idempotency-Replayed:
+              $ref: '#/components/headers/IdempotencyReplayed'
+            Rondo-Events:
+              $ref: '#/components/headers/RondoEvents'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/SetAsideChange'
+              example:
+                connector: whatsapp
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `upgrade_unfinished`: Upgrade not finished.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [upgrade_unfinished]
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `idempotency_key_reused`: Idempotency key reused.
+            * `key_expired`: Idempotency key expired.
+            * `list_full`: List is full.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [idempotency_key_reused, key_expired, list_full]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+      x-codeSamples:
+        - lang: Shell
+          source: |-
+            curl -X POST http://127.0.0.1:4600/v1/connectors/whatsapp/set-aside/senders \
+              --json '{
+                "address": "leads@portal.example",
+                "accepted": true
+              }'
   /v1/connectors/{id}/sources:
     get:
       operationId: listConnectorSources
@@ -28255,7 +28664,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/OverviewReport'
               example:
-                now: "2026-11-21T09:00:00.910Z"
+                now: "2026-11-21T09:00:00.940Z"
                 today: "2026-11-21T00:00:00.000Z"
                 zone: UTC
                 all:
@@ -28376,7 +28785,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/ProblemsReport'
               example:
-                now: "2026-11-21T09:00:00.910Z"
+                now: "2026-11-21T09:00:00.940Z"
                 items:
                   - code: unstaffed
                     severity: critical
@@ -28839,7 +29248,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/WaitingReport'
               example:
-                from: "2026-11-14T09:00:00.910Z"
+                from: "2026-11-14T09:00:00.940Z"
                 to: null
                 zone: UTC
                 kept_since: null
@@ -29217,8 +29626,8 @@ paths:
                   - conversation: 019d0000-0000-7000-8000-000000000001
                     since: "2026-11-21T09:00:00.200Z"
                 previous:
-                  from: "2026-11-07T09:00:00.909Z"
-                  to: "2026-11-14T09:00:00.910Z"
+                  from: "2026-11-07T09:00:00.939Z"
+                  to: "2026-11-14T09:00:00.940Z"
                   zone: UTC
                   kept_since: null
                   truncated: false
@@ -34909,6 +35318,147 @@ paths:
       x-codeSamples:
         - lang: Shell
           source: curl http://127.0.0.1:4600/v1/self
+  /v1/set-aside:
+    get:
+      operationId: countNewSetAside
+      tags: [connectors]
+      summary: Count new set-aside items
+      description: Returns the connectors that have items which nobody has reviewed. Only supervisors and admins see items, and only those of the inboxes that they can access.
+      x-permission: connectors.read
+      parameters:
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/min_index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/NewSetAside'
+              example:
+                connectors: []
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+      x-codeSamples:
+        - lang: Shell
+          source: curl http://127.0.0.1:4600/v1/set-aside
+  /v1/set-aside/erase:
+    post:
+      operationId: eraseSetAside
+      tags: [connectors]
+      summary: Erase an address from set-aside items
+      description: Deletes the items and sender decisions that hold the address, on all connectors. Use it for a person who is not a contact. Erasing a contact includes it.
+      x-permission: contacts.erase
+      parameters:
+        - $ref: '#/components/parameters/Idempotency-Key'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/EraseSetAside'
+            example:
+              address: leads@portal.example
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+            Idempotency-Replayed:
+              $ref: '#/components/headers/IdempotencyReplayed'
+            Rondo-Events:
+              $ref: '#/components/headers/RondoEvents'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ErasedAddress'
+              example:
+                erased: true
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `upgrade_unfinished`: Upgrade not finished.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [upgrade_unfinished]
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `idempotency_key_reused`: Idempotency key reused.
+            * `key_expired`: Idempotency key expired.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [idempotency_key_reused, key_expired]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+      x-codeSamples:
+        - lang: Shell
+          source: |-
+            curl -X POST http://127.0.0.1:4600/v1/set-aside/erase \
+              --json '{
+                "address": "leads@portal.example"
+              }'
   /v1/sign-in:
     post:
       operationId: signIn
@@ -41962,6 +42512,11 @@ components:
           type: integer
           format: int64
           description: The number of failed items; see `GET /v1/connectors/{id}/failed-items`.
+        set_aside:
+          type: array
+          items:
+            $ref: '#/components/schemas/SetAsideCount'
+          description: How many items became neither a message nor a reply, by reason; see `GET /v1/connectors/{id}/set-aside`. Omitted if there are none.
         address:
           type: string
           description: The webhook URL to enter at the provider. If it starts with a slash, prefix it with a node's base URL. It is empty for a mailbox that Rondo polls.
@@ -42843,6 +43398,28 @@ components:
           type: boolean
           description: Whether the deadline is for a reply after the first. Omitted if false.
       nullable: true
+    DecideOnSender:
+      type: object
+      description: Sets whether a sender's generated mail, or a bot's messages, open conversations. Auto-replies, bounces, blocked contacts and Rondo's own mail are never admitted.
+      additionalProperties: false
+      required: [address]
+      properties:
+        connector:
+          type: string
+          description: Taken from the path. Omit this field.
+          nullable: true
+          x-omitempty: true
+        address:
+          type: string
+          minLength: 1
+          maxLength: 200
+          pattern: ^[^\x00-\x1F\x7F-\x9F]*$
+          description: The sender's address.
+        accepted:
+          type: boolean
+          nullable: true
+          x-omitempty: true
+          description: Whether to accept the sender. If false, their generated mail is set aside even if they are a contact.
     Decision:
       type: object
       description: 'An assignment decision: who got a conversation, if anyone, and why.'
@@ -43429,6 +44006,26 @@ components:
           nullable: true
           x-omitempty: true
           description: The number of the run.
+    EraseSetAside:
+      type: object
+      description: Permanently deletes an address from what connectors have set aside, and from their decisions on senders. It needs no contact. Erasing a contact does the same for each of their addresses.
+      additionalProperties: false
+      required: [address]
+      properties:
+        address:
+          type: string
+          minLength: 1
+          maxLength: 200
+          pattern: ^[^\x00-\x1F\x7F-\x9F]*$
+          description: The email address, phone number or channel id, in any format.
+    ErasedAddress:
+      type: object
+      description: The result of erasing an address.
+      required: [erased]
+      properties:
+        erased:
+          type: boolean
+          description: 'Always true: no set-aside item or sender decision holds the address.'
     Escalated:
       type: object
       description: A conversation's progress through its team's escalations.
@@ -43926,6 +44523,9 @@ components:
         automatic:
           type: boolean
           description: Whether the message was generated automatically.
+        late:
+          type: boolean
+          description: Whether a later message had overtaken it, so that it started or ended no wait.
       nullable: true
     EventOwnership:
       type: object
@@ -46529,6 +47129,31 @@ components:
           items:
             $ref: '#/components/schemas/Warning'
           description: Warnings about the request. Omitted if there are none.
+    NewSetAside:
+      type: object
+      description: The number of new set-aside items on each connector.
+      required: [connectors]
+      properties:
+        connectors:
+          type: array
+          items:
+            $ref: '#/components/schemas/NewSetAsideCount'
+          description: The connectors that have new items, sorted by id.
+    NewSetAsideCount:
+      type: object
+      description: The number of a connector's items that nobody has reviewed.
+      required: [id, name, new]
+      properties:
+        id:
+          type: string
+          description: The connector's id.
+        name:
+          type: string
+          description: The connector's name.
+        new:
+          type: integer
+          format: int64
+          description: The number of new items.
     NextEscalation:
       type: object
       description: The next escalation step that is due.
@@ -48112,11 +48737,9 @@ components:
       properties:
         id:
           type: string
-          maxLength: 128
-          pattern: ^[A-Za-z0-9+.:@_-]*$
           nullable: true
           x-omitempty: true
-          description: Your own id for the conversation, at most 128 bytes. If it already exists, an identical request returns the existing conversation and a different request is rejected. If omitted, an id is generated.
+          description: 'Your own id for the conversation, in any format. An id with other characters than letters, digits and `. _ : @ + -`, or with more than 128 bytes, is stored in a shorter spelling that ends in a digest. If it already exists, an identical request returns the existing conversation and a different request is rejected. If omitted, an id is generated.'
         inbox:
           type: string
           minLength: 1
@@ -51014,6 +51637,34 @@ components:
           items:
             $ref: '#/components/schemas/Warning'
           description: Warnings about the change. Omitted if there are none.
+    RecoverSetAside:
+      type: object
+      description: Turns an item that was set aside into a customer's message. For generated mail and bots, it also accepts the sender.
+      additionalProperties: false
+      required: [item]
+      properties:
+        connector:
+          type: string
+          description: Taken from the path. Omit this field.
+          nullable: true
+          x-omitempty: true
+        item:
+          type: string
+          minLength: 1
+          maxLength: 128
+          pattern: ^[A-Za-z0-9+.:@_-]*$
+          description: The id of the item.
+    RecoveredItem:
+      type: object
+      description: The result of recovering an item.
+      required: [conversation, opened]
+      properties:
+        conversation:
+          type: string
+          description: The id of the conversation that has the message.
+        opened:
+          type: boolean
+          description: Whether the conversation is new.
     RedistributeAgent:
       type: object
       description: Gives an agent's accounts and contacts to a colleague, or shares them evenly among a team, without using turns. Each of the agent's conversations then goes to its contact's owner if the owner is available and within their limits, and is requeued otherwise. The agent may already have been deleted. Set exactly one of `to_agent` and `to_team`.
@@ -51535,6 +52186,23 @@ components:
           nullable: true
           x-omitempty: true
           description: The id of one item. If omitted, all items that are not final are retried.
+    ReviewSetAside:
+      type: object
+      description: Marks the items that the caller sees as reviewed, so that they no longer count as new. They stay listed.
+      additionalProperties: false
+      properties:
+        connector:
+          type: string
+          description: Taken from the path. Omit this field.
+          nullable: true
+          x-omitempty: true
+        up_to:
+          type: string
+          maxLength: 128
+          pattern: ^[^\x00-\x1F\x7F-\x9F]*$
+          nullable: true
+          x-omitempty: true
+          description: The id of the newest item that you have seen. Later items stay new. If omitted, all items are marked.
     Revision:
       type: object
       description: One revision of a resource. `at` and `actor` are null if the resource predates revision tracking or was created by a message.
@@ -52859,6 +53527,21 @@ components:
           x-omitempty: true
           description: The customer's name. It is used only if a new contact is created.
       nullable: true
+    SenderDecision:
+      type: object
+      description: A decision on whether a sender's generated messages open conversations.
+      required: [address, accepted, at]
+      properties:
+        address:
+          type: string
+          description: The sender's address.
+        accepted:
+          type: boolean
+          description: If false, the sender's generated mail is set aside even if they are a contact.
+        at:
+          type: string
+          format: date-time
+          description: When the decision was made.
     ServiceLevel:
       type: object
       description: A target for replies, such as "80% within 120 seconds".
@@ -52940,6 +53623,79 @@ components:
           type: string
           nullable: true
           description: The session's secret, returned only once; null if it is in the cookie.
+    SetAside:
+      type: object
+      description: What a connector has set aside, and its decisions on senders.
+      required: [connector, items, senders]
+      properties:
+        connector:
+          type: string
+          description: The connector's id.
+        items:
+          type: array
+          items:
+            $ref: '#/components/schemas/SetAsideItem'
+          description: The items, newest first.
+        senders:
+          type: array
+          items:
+            $ref: '#/components/schemas/SenderDecision'
+          description: The senders that are or were accepted, newest first.
+    SetAsideChange:
+      type: object
+      description: The result of a change to what a connector has set aside.
+      required: [connector]
+      properties:
+        connector:
+          type: string
+          description: The connector's id.
+    SetAsideCount:
+      type: object
+      description: The number of items that a connector has set aside for one reason.
+      required: [reason, count]
+      properties:
+        reason:
+          type: string
+          x-extensible-enum: [generated_mail, mail_system, agent_mail, bot, contact_blocked, spam, excluded_source, edit, reaction, call, comment, other_app, unknown_type, auto_response, own_mail, internal, receipt, undelivered, notice, no_conversation, malformed]
+          description: Why the items were set aside.
+        count:
+          type: integer
+          format: int64
+          minimum: 0
+          description: The number of items since the connector was created.
+    SetAsideItem:
+      type: object
+      description: An item that a person may have written.
+      required: [id, at, reason, inbox, sender, customer, name, new]
+      properties:
+        id:
+          type: string
+          description: The item's id.
+        at:
+          type: string
+          format: date-time
+          description: When the item was listed.
+        reason:
+          type: string
+          x-extensible-enum: [generated_mail, mail_system, agent_mail, bot, contact_blocked, spam, excluded_source, edit, reaction, call, comment, other_app, unknown_type, auto_response, own_mail, internal, receipt, undelivered, notice, no_conversation, malformed]
+          description: Why the item was set aside.
+        inbox:
+          type: string
+          nullable: true
+          description: The id of the inbox that would receive it.
+        sender:
+          type: string
+          description: The address that it came from.
+        customer:
+          type: string
+          description: The address of the customer that it would get. For an email, `Reply-To` can name another.
+        name:
+          type: string
+          nullable: true
+          description: The customer's name; null if it is unknown.
+        new:
+          type: boolean
+          description: Whether nobody has reviewed it.
     SetOwner:
       type: object
       description: Makes an agent the owner of a contact, and names both in the body.
@@ -54949,7 +55705,7 @@ components:
       properties:
         kind:
           type: string
-          x-extensible-enum: [message, answer, assignment, status, availability, unknown, submission, address]
+          x-extensible-enum: [message, answer, assignment, status, availability, unknown, submission, address, ignored]
           description: The kind of event. `answer` is an agent's reply; `assignment`, `status` and `availability` are help desk updates.
         type:
           type: string

@@ -82,11 +82,15 @@ func (r *addressNormalizer) RunOnce(ctx context.Context) (remainder time.Duratio
 func currentAddressPass(v *store.State) (pass store.AddressNormalization, due bool) {
 	pass = v.AddressNormalization
 	region := v.Settings.Numbering.Region
+	rules := uint32(address.Version)
+	if !v.Has(feature.NumberSpellings) {
+		rules = 1 // older nodes still store those forms, so the pass for the new rules waits for them
+	}
 	switch {
 	case !v.Has(feature.NormalizedAddresses) || pass.Rules > address.Version:
 		return pass, false
-	case pass.Rules == 0 || pass.Done && (pass.Rules < address.Version || pass.Region != region):
-		return store.AddressNormalization{Rules: address.Version, Region: region, Before: pass.Region}, true
+	case pass.Rules == 0 || pass.Done && (pass.Rules < rules || pass.Region != region):
+		return store.AddressNormalization{Rules: rules, Region: region, Before: pass.Region}, true
 	default:
 		return pass, !pass.Done
 	}

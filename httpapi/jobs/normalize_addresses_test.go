@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/input/address"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/contacts"
@@ -19,6 +20,23 @@ func TestNormalizerStopsAtItsDeadline(t *testing.T) {
 	}
 	if command := normalizeBatch(s, store.AddressNormalization{Rules: 1}, time.Time{}); command.Done || command.Next == 0 || command.Next > 100 {
 		t.Errorf("with no time it came to %d, done: %t", command.Next, command.Done)
+	}
+}
+
+func TestSecondSpellingsBecomeDuplicatesAfterTheUpgrade(t *testing.T) {
+	s := store.NewState()
+	s.AddressNormalization = store.AddressNormalization{Rules: 1, Done: true}
+	s.Contacts.Put(store.Contact{Handle: 1, ID: "sms", Addresses: []string{"+5511987654321"}})
+	s.Contacts.Put(store.Contact{Handle: 2, ID: "whatsapp", Addresses: []string{"+551187654321"}})
+	s.FeatureLevel = uint32(feature.NumberSpellings) - 1
+	if _, due := currentAddressPass(s); due {
+		t.Error("a pass is due while older nodes may run")
+	}
+	s.FeatureLevel = store.MaxFeatureLevel
+	pass, due := currentAddressPass(s)
+	read := normalizeBatch(s, pass, time.Now().Add(time.Hour)).Contacts
+	if !due || len(read) != 1 || read[0].Addresses[0] != "+5511987654321" {
+		t.Errorf("the pass is due: %t; it changes %+v", due, read)
 	}
 }
 

@@ -38,6 +38,27 @@ func exerciseFailedItems(t *testing.T, servers []*testServer, status int) {
 	n.requestWithRetry(t, http.MethodDelete, "/v1/connectors/newsmail", "").want(t, status, `{"id":"newsmail"}`)
 }
 
+// exerciseSetAside sets an email aside, and sends each command about it.
+func exerciseSetAside(t *testing.T, servers []*testServer, status int) {
+	t.Helper()
+	n := servers[0]
+	const path, address = "/v1/connectors/newsaside", `{"address":"leads@portal.example"}`
+	if status != http.StatusOK {
+		n.requestWithRetry(t, http.MethodPost, "/v1/set-aside/erase", address).want(t, status, upgradeUnfinishedProblem)
+		return
+	}
+	n.requestWithRetry(t, http.MethodPut, "/v1/inboxes/news", `{"name":"News"}`)
+	n.requestWithRetry(t, http.MethodPut, path, `{"name":"News","kind":"email","inbox":"news"}`)
+	item := store.SetAsideItem{ID: "m", Reason: store.AsideGeneratedMail, Customer: []store.Sender{{Address: "leads@portal.example"}}}
+	proposeAsNode(t, servers, fsm.NoteSetAside{Connector: "newsaside", Items: []store.SetAsideItem{item}})
+	n.requestWithRetry(t, http.MethodPost, path+"/set-aside/review", `{}`).want(t, status, `{"connector":"newsaside"}`)
+	n.requestWithRetry(t, http.MethodPost, path+"/set-aside/senders", address).want(t, status, `{"connector":"newsaside"}`)
+	// The item has no inbox, so this is rejected inside Apply, and opens no conversation that the upgrade's checks would count.
+	n.requestWithRetry(t, http.MethodPost, path+"/set-aside/recover", `{"item":"m"}`).want(t, http.StatusNotFound, `{}`)
+	n.requestWithRetry(t, http.MethodPost, "/v1/set-aside/erase", address).want(t, status, `{"erased":true}`)
+	n.requestWithRetry(t, http.MethodDelete, path, "").want(t, status, `{"id":"newsaside"}`)
+}
+
 // exerciseAddressChange gives a contact the new id that a provider has announced.
 func exerciseAddressChange(t *testing.T, servers []*testServer, status int) {
 	t.Helper()

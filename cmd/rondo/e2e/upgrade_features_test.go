@@ -50,6 +50,7 @@ var gatedFeatures = []gatedFeature{
 	{8, exerciseTurnCreditsAndWrapUp},
 	{10, exercisePublicHosts},
 	{10, exerciseFailedItems},
+	{15, exerciseSetAside},
 	{11, exerciseSwitchover},
 	{11, exerciseInactiveRetention},
 	{11, exerciseFormConnector},

@@ -364,3 +364,22 @@ test("saving a mail notifier that cannot send warns with the cause", async () =>
   await callApi(node, "DELETE", "/connectors/smtp");
   await page.close();
 });
+
+test("a set-aside email is found from the Overview, and becomes a conversation", async () => {
+  const settings = { own: "help@acme.example" };
+  await callApi(node, "PUT", "/connectors/post", { name: "Post", kind: "email", inbox: "sms", settings, secrets: { token: "hush-hush" } });
+  for (const sender of ["buyer@firm.example", "news@shop.example"]) {
+    const body = `From: ${sender}\r\nTo: help@acme.example\r\nMessage-ID: <${sender}>\r\nPrecedence: bulk\r\n\r\nHello`;
+    await fetch(`${node.url}/v1/connectors/post/deliveries`, { method: "POST", headers: { Authorization: "Bearer hush-hush" }, body });
+  }
+  const page = await openPage(browser, `${node.url}/#/now`);
+  await page.getByRole("link", { name: "Post (2)" }).click();
+  const section = page.getByRole("region", { name: "Set aside" });
+  await section.locator("li", { hasText: "buyer@firm.example" }).getByRole("button", { name: "Open and accept sender" }).click();
+  await section.getByRole("button", { name: "Stop accepting" }).click();
+  await section.getByText("Not accepted").waitFor();
+  await section.getByRole("button", { name: "Mark all as reviewed" }).click();
+  await section.getByText("New", { exact: true }).waitFor({ state: "detached" });
+  assert.equal(await section.getByRole("button", { name: "Open and accept sender" }).count(), 1);
+  await page.close();
+});

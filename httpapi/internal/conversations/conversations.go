@@ -21,7 +21,8 @@ var conversationRoutes = []rest.Route{
 		ID: "openConversation", Summary: "Open a conversation", Statuses: rest.OKOrCreated,
 		Description: "Opens a conversation and immediately assigns it to the agent whose turn it is. The decision in the response " +
 			"explains why. If no agent is eligible, the conversation is queued or goes to the team's fallback. The id " +
-			"`count` is reserved.",
+			"`count` is reserved. If the id is that of a closed conversation, " +
+			"nothing is routed, and the response has the warning `conversation_closed`.",
 		Rejections:  []store.RejectionReason{store.UnknownReference, store.IDTaken, store.MergedAway, store.ErasedContact},
 		ExamplePath: "/v1/conversations", ExampleBody: `{"id":"c1","inbox":"sms","contact":"ben","attributes":{"campaign":"autumn"}}`,
 	}},
@@ -222,7 +223,9 @@ func openConversation(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, err
 	}
 	var clean customertext.Cleaner
+	c.Body = intake.QuoteNumericID(c.Body)
 	command, err := OpenInput.Decode(c, func(o *fsm.OpenConversation) {
+		o.ID = store.ConversationID(cleanMessageID(c, &clean, string(o.ID)))
 		cleanOpening(&clean, o)
 		switch o.ID {
 		case "":
@@ -243,9 +246,21 @@ func openConversation(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	return rest.ProposeAndRender(a, c, command, func(d rest.Applied) (openedView, error) {
 		what, err := renderConversation(d)
-		what.Warnings = append(what.Warnings, render.ViewTextWarnings(clean.Warnings)...)
+		what.Warnings = slices.Concat(what.Warnings, warnOfClosedConversation(d), render.ViewTextWarnings(clean.Warnings))
 		return openedView{Opened: d.Created, Blocked: IsContactBlocked(d), ConversationChangeView: what}, err
 	})
+}
+
+// warnOfClosedConversation warns if a request to open a conversation has found a closed one with its id. The
+// response then has the old decision, although nobody is working on the customer's new request.
+func warnOfClosedConversation(d rest.Applied) []render.WarningView {
+	row, _ := d.State.Conversations.Get(store.ConversationHandle(d.Subject.Handle))
+	if d.Created || d.Subject.Kind != store.ResourceConversation || row.Status != store.StatusClosed {
+		return nil
+	}
+	return []render.WarningView{render.Warningf("conversation_closed",
+		"conversation %q already exists and is closed, so nothing was routed; for a returning customer, add a message to it or choose a new id",
+		strictjson.TruncateInput(string(row.ID)))}
 }
 
 // ReceiveMessage uses the message id as the idempotency key, so a redelivery to any node gets

@@ -10,6 +10,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
@@ -27,6 +28,8 @@ type connectorActivity struct {
 	active    map[store.ConnectorID]bool // connectors that have had an event on this node
 
 	earlyFlushAt time.Time // see flushSoon
+
+	setAside ingest.SetAsideBuffer // it has its own lock
 }
 
 // record buffers n and schedules a flush.
@@ -48,7 +51,7 @@ func (h *connectorActivity) record(a *rest.API, n fsm.ConnectorNote) {
 		}
 		h.active[n.ID], h.flushedAt = true, time.Now()
 		delete(h.notes, n.ID)
-		go proposeConnectorNotes(a, []fsm.ConnectorNote{known})
+		go h.proposeNotes(a, []fsm.ConnectorNote{known})
 		return
 	}
 	if h.pending {
@@ -80,14 +83,24 @@ func (h *connectorActivity) flushAfter(a *rest.API, wait time.Duration) {
 	h.mu.Unlock()
 	list := slices.SortedFunc(maps.Values(notes), func(a, b fsm.ConnectorNote) int { return strings.Compare(string(a.ID), string(b.ID)) })
 	if len(list) > 0 {
-		proposeConnectorNotes(a, list)
+		h.proposeNotes(a, list)
 	}
 }
 
-func proposeConnectorNotes(a *rest.API, list []fsm.ConnectorNote) {
+func (h *connectorActivity) proposeNotes(a *rest.API, list []fsm.ConnectorNote) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(a.Stopping), a.Timeout)
 	defer cancel()
 	if _, _, err := a.Cluster.Propose(ctx, rest.NewNodeOriginatedItem(fsm.NoteConnectors{Notes: list}, rest.NodePrincipal)); err != nil {
 		a.Log.Debug("failed to record connector activity", "error", err)
 	}
+	if err := h.newIngester(a).FlushSetAside(ctx); err != nil {
+		a.Log.Warn("failed to record the items that connectors have set aside; will retry with the next delivery", "error", err)
+	}
+}
+
+// newIngester returns an ingester whose set-aside items are flushed with the activity.
+func (h *connectorActivity) newIngester(a *rest.API) ingest.Ingester {
+	ingester := newIngester(a)
+	ingester.SetAside = &h.setAside
+	return ingester
 }

@@ -285,6 +285,8 @@ func (t ConnectorTest) applyEvents(events []connectors.Event) error {
 
 func (t ConnectorTest) explainNothingOpened(v *store.State, events []connectors.Event) string {
 	switch {
+	case len(events) > 0 && events[0].Reason != "":
+		return "The delivery contains nothing that needs a reply. It would be set aside as " + string(events[0].Reason) + "."
 	case len(events) > 0 && events[0].Kind != connectors.Unknown && ingest.IsExcludedByMapping(v, t.Connector, events[0]):
 		return "The delivery would be ignored, because the connector's setting only_inboxes does not include its source."
 	case t.Connector.Links:

@@ -33,9 +33,11 @@ var connectorResource = rest.Resource[store.ConnectorID, store.ConnectorHandle, 
 	View: viewConnector,
 
 	CommandInput: rest.NewCommandInput(validateConnectorValues),
-	Computed:     []string{"secrets_set", "last_event_at", "refusals", "send_failure", "failed_items", "address", "address_from", "polling"},
-	Prepare:      prepareConnector,
-	Visible:      rest.CanSeeConnector,
+	Computed: []string{
+		"secrets_set", "last_event_at", "refusals", "send_failure", "failed_items", "set_aside", "address", "address_from", "polling",
+	},
+	Prepare: prepareConnector,
+	Visible: rest.CanSeeConnector,
 }
 
 func (h *Handlers) connectorRoutes() []rest.Route {
@@ -77,7 +79,7 @@ func (h *Handlers) connectorRoutes() []rest.Route {
 				Description: "Further deliveries from the provider are rejected. Existing conversations are kept. Returns the deleted connector.",
 				Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 			}},
-	}, slices.Concat(h.connectorTestRoutes(), failedItemRoutes, connectorResource.Revisable().Routes("whatsapp"))...)
+	}, slices.Concat(h.connectorTestRoutes(), failedItemRoutes, setAsideRoutes, connectorResource.Revisable().Routes("whatsapp"))...)
 }
 
 // A connectorView is an account at a messaging provider.
@@ -95,6 +97,8 @@ type connectorView struct {
 	SendFailure *sendFailureView `json:"send_failure"`
 	// The number of failed items; see `GET /v1/connectors/{id}/failed-items`.
 	FailedItems int `json:"failed_items"`
+	// How many items became neither a message nor a reply, by reason; see `GET /v1/connectors/{id}/set-aside`. Omitted if there are none.
+	SetAside []setAsideCountView `json:"set_aside,omitempty"`
 	// The webhook URL to enter at the provider. If it starts with a slash, prefix it with a
 	// node's base URL. It is empty for a mailbox that Rondo polls.
 	Address string `json:"address"`
@@ -136,7 +140,7 @@ func viewConnector(v *store.State, row store.Connector) connectorView {
 		ID: row.ID, Name: row.Name, Kind: row.Kind, Inbox: render.InboxIDOrNull(v, row.Inbox), Opens: !row.Links, Settings: map[string]string{}, Set: []setSecretView{},
 		LastAt: render.FormatTimestamp(row.Stats.EventMs), Refusals: connectorRejectionsView{row.Stats.Rejected, render.FormatTimestamp(row.Stats.RejectedMs), render.OrNull(row.Stats.Reason), render.OrNull(row.Stats.Detail)}, SendFailure: viewSendFailure(v, row), FailedItems: v.FailedItems.CountVisible(row.Handle),
 		Address: connectorWebhookPath(row.ID), AddressFrom: AddressFromNode,
-		Revision: row.Revision,
+		Revision: row.Revision, SetAside: viewSetAsideCounts(v, row.Handle),
 	}
 	view.Polling = cmp.Or(viewMailboxPolling(v, row), viewTicketPolling(v, row))
 	if row.Kind == fsm.FormKind && !row.LabelsAnswers {

@@ -267,6 +267,9 @@ func (h *Handlers) processDelivery(a *rest.API, r *http.Request, c store.Connect
 	received, err := connectors.Receive(channel, d, secrets)
 	var no *connectors.Rejection
 	if errors.As(err, &no) {
+		if no.Item != nil {
+			_ = h.commitEvents(a, r, c, []connectors.Event{*no.Item}) // the rejection is counted in any case
+		}
 		return relayed, &deliveryRejection{rejectionStatus(no.Reason), string(no.Reason), no.Detail}
 	}
 	if err != nil {
@@ -275,7 +278,7 @@ func (h *Handlers) processDelivery(a *rest.API, r *http.Request, c store.Connect
 	for _, e := range received.Events {
 		h.metrics.countProviderEvent(c, e)
 	}
-	switch rejection := commitEvents(a, r, c, received.Events); {
+	switch rejection := h.commitEvents(a, r, c, received.Events); {
 	case rejection == nil:
 		if c.PollsTickets() {
 			requestPoll(a, r, c)
@@ -292,14 +295,14 @@ func (h *Handlers) processDelivery(a *rest.API, r *http.Request, c store.Connect
 
 // commitEvents returns nil once all events are committed, or a rejection that makes the provider
 // retry, unless it is for a blocked contact.
-func commitEvents(a *rest.API, r *http.Request, c store.Connector, events []connectors.Event) *deliveryRejection {
+func (h *Handlers) commitEvents(a *rest.API, r *http.Request, c store.Connector, events []connectors.Event) *deliveryRejection {
 	// The events must be applied even if the provider disconnects first.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), a.Timeout)
 	defer cancel()
 	leave, err := a.Lanes.Enter(ctx, deliveryRoute)
 	if err == nil {
 		defer leave()
-		err = ingest.IngestConcurrently(ctx, newIngester(a), c, events)
+		err = ingest.IngestConcurrently(ctx, h.activity.newIngester(a), c, events)
 	}
 	switch {
 	case err == nil:

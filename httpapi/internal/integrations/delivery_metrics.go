@@ -100,7 +100,7 @@ func (m *deliveryMetrics) countDelivery(c store.Connector, result string) {
 
 // countProviderEvent counts an event of a delivery.
 func (m *deliveryMetrics) countProviderEvent(c store.Connector, e connectors.Event) {
-	if m == nil {
+	if m == nil || e.Kind == connectors.Ignored { // the connector counts those by reason
 		return
 	}
 	m.receivedEvents.WithLabelValues(c.Kind, string(e.Kind)).Inc()

@@ -159,6 +159,8 @@ var fieldEnums = map[string][]string{
 	"rules.runView.waits_for":                        enumValues(store.RunWaitKind.String),
 	"render.MemberView.reason":                       enumValues(rotation.Verdict.String)[1:],
 	"integrations.failedItemView.kind":               store.ItemKinds(),
+	"integrations.setAsideItemView.reason":           store.SetAsideReasons(),
+	"integrations.setAsideCountView.reason":          store.SetAsideReasons(),
 	"integrations.pollingView.state":                 {"starting", "ok", "failing", "paused"},
 	"integrations.connectorView.kind":                fsm.ConnectorKinds(),
 	"integrations.connectorView.address_from":        integrations.AddressSources,
@@ -171,6 +173,8 @@ var fieldEnums = map[string][]string{
 
 // neverNull lists the response fields that are never null, although their Go type allows it.
 var neverNull = map[string]bool{
+	"integrations.setAsideItemView.at":    true,
+	"integrations.senderDecisionView.at":  true,
 	"render.assignmentView.since":         true,
 	"operator.clusterView.now":            true,
 	"render.ConversationView.opened_at":   true,
@@ -384,4 +388,6 @@ var definedTypeBases = map[string]string{"conversations.PreviewBody": "fsm.OpenC
 // those of its base.
 var fieldDescriptionOverrides = map[string]string{"conversations.PreviewBody.id": "Ignored. A preview opens nothing, so the id may already be in use."}
 
-var providerEventKinds = []string{"message", "answer", "assignment", "status", "availability", "unknown", "submission", "address"}
+var providerEventKinds = []string{
+	"message", "answer", "assignment", "status", "availability", "unknown", "submission", "address", "ignored",
+}

@@ -115,6 +115,7 @@ type messageView struct {
 	SentAt Timestamp `json:"sent_at"` // When the message was sent, according to the channel.
 
 	Automatic bool `json:"automatic,omitempty"` // Whether the message was generated automatically.
+	Late      bool `json:"late,omitempty"`      // Whether a later message had overtaken it, so that it started or ended no wait.
 }
 
 // EventSource returns the CloudEvents source of this cluster.
@@ -151,7 +152,7 @@ func ViewBriefEvent(v *store.State, rec store.Record) EventView {
 		view.Data.AssignmentMessage = &text
 	}
 	if rec.MessageID != "" {
-		view.Data.Message = &messageView{rec.MessageID, FormatTimestamp(rec.SentMs), rec.Automatic}
+		view.Data.Message = &messageView{rec.MessageID, FormatTimestamp(rec.SentMs), rec.Automatic && !rec.Late, rec.Late}
 	}
 	if rec.Decision != nil {
 		decision := ViewDecision(v, rec)

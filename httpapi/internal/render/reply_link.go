@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	phone "github.com/rondohq/rondo/fsm/input/address"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -40,7 +41,7 @@ var phoneSeparators = strings.NewReplacer(" ", "", "(", "", ")", "", "-", "", ".
 func replyAddressesOf(contact store.Contact) replyAddresses {
 	found := replyAddresses{contact: string(contact.ID), name: contact.Name}
 	for i := range contact.Addresses {
-		address := contact.NormalizedAddress(i)
+		address := phone.AsDialed(contact.Addresses[i], contact.NormalizedAddress(i))
 		found.first = cmp.Or(found.first, address)
 		number := phoneSeparators.Replace(address) // a number without a country keeps its spelling
 		switch digits := strings.TrimPrefix(number, "+"); {

@@ -53,7 +53,7 @@ func WithNormalizedAddresses(v *store.State, command fsm.Command) fsm.Command {
 // NormalizeCommandAddresses applies WithNormalizedAddresses to a command before it is proposed.
 func (a *API) NormalizeCommandAddresses(command fsm.Command) fsm.Command {
 	switch command.(type) {
-	case fsm.ReceiveMessage, fsm.OpenConversation, fsm.SubmitForm, fsm.PutContact:
+	case fsm.ReceiveMessage, fsm.OpenConversation, fsm.SubmitForm, fsm.PutContact, fsm.DecideOnSender, fsm.EraseSetAside:
 		v, release := a.Cluster.Borrow(0)
 		defer release()
 		return WithNormalizedAddresses(v, command)

@@ -29,7 +29,11 @@ func (a *addConnectorOperation) printSetupSteps(p *cli.Printer, response cli.Doc
 	address := cli.FormatValue(response["address"])
 	var b strings.Builder
 	fmt.Fprintf(&b, "connector %s delivers %ss to inbox %s\n\nAt %s:\n", a.id, a.deliveredItem(), a.Inbox, a.guide.Provider)
-	writeSetupSteps(&b, a.guide.StepsWith(address, a.generated))
+	steps := a.guide.StepsWith(address, a.generated)
+	for i := range steps {
+		steps[i].Enter = strings.ReplaceAll(steps[i].Enter, "inbox set INBOX ", "inbox set "+a.Inbox+" ")
+	}
+	writeSetupSteps(&b, steps)
 	if len(a.generated) > 0 {
 		b.WriteString("Generated secrets will not be shown again.\n")
 	}

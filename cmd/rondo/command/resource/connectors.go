@@ -23,6 +23,10 @@ provider. "list" shows whether messages are arriving and why any were rejected.`
   rondo connector list
   rondo connector set whatsapp --secret app_secret
   rondo connector failed whatsapp       # list what could not be sent or synced
+  rondo connector set-aside email       # list what opened no conversation
+  rondo connector recover email --item email:5f0c9a
+  rondo connector sender email --address leads@portal.example --accepted=false
+  rondo connector erase-sender --address kim@example.com
   rondo connector match chatwoot        # show how agents are matched
   rondo connector import chatwoot --dry-run`
 )
@@ -46,7 +50,7 @@ func connectorCommand(defaults []string, more []ConnectorSubcommands) *cobra.Com
 		cmd.AddCommand(subcommands(o, completeArgs(o, "connectors"))...)
 	}
 	cmd.AddCommand(dismissItemsCommand(o))
-	for _, a := range slices.Concat([]action{removeConnector}, failedItemActions, helpDeskActions) {
+	for _, a := range slices.Concat([]action{removeConnector}, failedItemActions, setAsideActions, helpDeskActions) {
 		addAction(cmd, o, a)
 	}
 	enableIDSuggestions(cmd, o)

@@ -145,6 +145,11 @@ func commandsForConsole() []consoleCommand {
 			list = append(list, c)
 		}
 	}
+	for _, a := range setAsideActions {
+		if c, ok := a.toConsoleCommand("connector"); ok {
+			list = append(list, c)
+		}
+	}
 	for _, g := range groups {
 		for _, a := range g.actions {
 			if c, ok := a.toConsoleCommand(g.kind.Name); ok {

@@ -104,7 +104,7 @@ export const connections: Texts["connections"] = {
     },
     afterwards: {
       whatsapp:
-        "Klicken Sie auf „Bestätigen und speichern“ und abonnieren Sie das Feld „messages“. Abonnieren Sie mit der App außerdem Ihr WhatsApp Business-Konto. Geben Sie für Messenger und Instagram dieselben Werte beim jeweiligen Produkt ein.",
+        "Klicken Sie auf „Bestätigen und speichern“ und abonnieren Sie die Felder „messages“ und „smb_message_echoes“. Abonnieren Sie mit der App außerdem Ihr WhatsApp Business-Konto. Geben Sie für Messenger und Instagram dieselben Werte beim jeweiligen Produkt ein.",
       twilio: "",
       chatwoot: "Wählen Sie die Ereignisse „Nachricht erstellt“, „Konversation aktualisiert“ und „Konversationsstatus geändert“ aus.",
       intercom:

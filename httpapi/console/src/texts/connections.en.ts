@@ -110,7 +110,7 @@ export const connections = {
     /** The step that follows `where`, if any. */
     afterwards: {
       whatsapp:
-        "Click “Verify and save”, then subscribe to the “messages” field, and subscribe the app to your WhatsApp Business Account. For Messenger and Instagram, enter the same values under those products.",
+        "Click “Verify and save”, then subscribe to the fields “messages” and “smb_message_echoes”, and subscribe the app to your WhatsApp Business Account. For Messenger and Instagram, enter the same values under those products.",
       twilio: "",
       chatwoot: "Select the events “Message created”, “Conversation updated” and “Conversation status changed”.",
       intercom:

@@ -22,6 +22,7 @@ import { quotas } from "./quotas.de";
 import { requests } from "./requests.de";
 import { rules } from "./rules.de";
 import { sending } from "./sending.de";
+import { setAside } from "./setAside.de";
 import { sla } from "./sla.de";
 import { sources } from "./sources.de";
 import { ticketSystems } from "./ticketSystems.de";
@@ -925,6 +926,7 @@ export const de: Texts = {
   connections,
   forms,
   sending,
+  setAside,
   invitations,
   sources,
   mailboxes,

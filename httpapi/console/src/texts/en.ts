@@ -40,6 +40,7 @@ import { quotas } from "./quotas.en";
 import { requests } from "./requests.en";
 import { rules } from "./rules.en";
 import { sending } from "./sending.en";
+import { setAside } from "./setAside.en";
 import { sla } from "./sla.en";
 import { sources } from "./sources.en";
 import { ticketSystems } from "./ticketSystems.en";
@@ -930,6 +931,7 @@ export const en = {
   connections,
   forms,
   sending,
+  setAside,
   invitations,
   sources,
   mailboxes,

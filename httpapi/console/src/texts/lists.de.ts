@@ -226,6 +226,7 @@ export const details: Texts["details"] = {
     source: "Quelle",
     ad: "Anzeige",
     landing_page: "Landingpage",
+    whatsapp_username: "WhatsApp-Benutzername",
     provider_account: "Konto beim Anbieter",
     provider_address: "Empfangsadresse",
     provider_brand: "Helpdesk-Marke",

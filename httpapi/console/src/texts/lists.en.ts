@@ -224,6 +224,7 @@ export const details = {
     source: "Source",
     ad: "Ad",
     landing_page: "Landing page",
+    whatsapp_username: "WhatsApp username",
     provider_account: "Provider account",
     provider_address: "Received at",
     provider_brand: "Help desk brand",

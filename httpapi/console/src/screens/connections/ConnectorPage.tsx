@@ -18,6 +18,7 @@ import { NotifierSettings } from "./NotifierSettings";
 import { useClearSecretOnLeave } from "./newSecret";
 import { isNotifier } from "./providers";
 import { AssignmentMessageSettings, RelaySettings, SendFailure } from "./Sending";
+import { SetAside } from "./SetAside";
 import { SetupSteps } from "./SetupSteps";
 import { SourceMapping } from "./SourceMapping";
 import { TestConnector } from "./TestConnector";
@@ -52,6 +53,7 @@ function ConnectorDetails({ connector, reload }: { connector: Connector; reload:
         <SendFailure connector={connector} />
       </div>
       {connector.failed_items > 0 && <FailedItems connector={connector} reload={reload} />}
+      {receives && <SetAside key={connector.id} connector={connector} />}
       {allowed && connector.kind === "form" && <FormRoutingNotice id={connector.inbox} />}
       {allowed && receives && <TestConnector connector={connector} draft={draft} />}
       {allowed && connector.kind === "form" && <FormDetailSettings connector={connector} draft={draft} />}

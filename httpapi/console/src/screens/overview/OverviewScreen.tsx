@@ -14,12 +14,13 @@ import { addTeamMember } from "../../data/membership";
 import { useOffers } from "../../data/offers";
 import { useOverview } from "../../data/overview";
 import { useProblems } from "../../data/problems";
-import { canSuperviseTeam } from "../../data/roles";
+import { canSupervise, canSuperviseTeam } from "../../data/roles";
 import { Loading } from "../../shell/Frame";
 import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
 import { DecisionFeed, useDecisions } from "./DecisionFeed";
 import { HourlyCharts } from "./HourlyCharts";
+import { NewSetAside } from "./NewSetAside";
 import { type Queue, QueueList, useQueue } from "./QueueList";
 import { RotationCards } from "./RotationCards";
 import { RotationList } from "./RotationList";
@@ -41,6 +42,7 @@ export function OverviewScreen({ rest: [team = ""] }: { rest: string[] }) {
   if (!directoryStatus.value.ready || !(report || error)) return <Loading title={t.overview.title} />;
   const ring = selected ?? only;
   const fullInboxes = report?.teams.find((row) => row.team === ring?.team)?.full_inboxes ?? [];
+  const showsSetAside = canSupervise() && hasPermission("connectors.read");
   const figures = selected ? report?.teams.find((row) => row.team === team) : report?.all;
   return (
     <>
@@ -57,11 +59,13 @@ export function OverviewScreen({ rest: [team = ""] }: { rest: string[] }) {
       {rings.value.size === 0 ? (
         <>
           {Boolean(problems.value?.length) && <ProblemList problems={problems} maxRows={maxProblems} />}
+          {showsSetAside && <NewSetAside />}
           <NoTeams />
         </>
       ) : (
         <div class="overview">
           <ProblemList problems={problems} maxRows={maxProblems} />
+          {!selected && showsSetAside && <NewSetAside />}
           {report && figures && (
             <section class="card today" aria-label={t.today.title}>
               <TeamMetrics metrics={figures} team={selected?.team} />

@@ -1,0 +1,80 @@
+package resource
+
+import (
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+var senderAddressFlag = catalog.Field{Pointer: "/address", Kind: catalog.Text, Flag: "address", Help: "the sender's address"}
+
+var setAsideActions = []action{
+	{
+		use: "set-aside CONNECTOR", short: "List what a person may have written, but opened no conversation", args: []string{"connectors"},
+		route: "GET /v1/connectors/{0}/set-aside", show: showSetAside,
+	},
+	{
+		use: "recover CONNECTOR", short: "Turn a set-aside item into a conversation, and accept its sender", args: []string{"connectors"},
+		route: "POST /v1/connectors/{0}/set-aside/recover", show: showRecoveredItem,
+		fields: []catalog.Field{{Pointer: "/item", Kind: catalog.Text, Flag: "item", Help: "the id of the item"}},
+	},
+	{
+		use: "review CONNECTOR", short: "Mark the set-aside items as reviewed", args: []string{"connectors"},
+		route: "POST /v1/connectors/{0}/set-aside/review", show: showConfirmation("the items are marked as reviewed"),
+		fields: []catalog.Field{{Pointer: "/up_to", Kind: catalog.Text, Flag: "up-to", Help: "only this item and older ones (default: all)"}},
+	},
+	{
+		use: "sender CONNECTOR", short: "Accept a sender's generated mail, or undo that", args: []string{"connectors"},
+		route: "POST /v1/connectors/{0}/set-aside/senders", show: showConfirmation("the decision on the sender is saved"),
+		fields: []catalog.Field{
+			senderAddressFlag,
+			{Pointer: "/accepted", Kind: catalog.Bool, Flag: "accepted", Help: "whether the sender's generated mail opens conversations"},
+		},
+	},
+	{
+		use: "erase-sender", short: "Erase an address from the set-aside items of all connectors",
+		route: "POST /v1/set-aside/erase", fields: []catalog.Field{senderAddressFlag},
+		show: showConfirmation("no set-aside item holds the address any more"),
+	},
+}
+
+func showConfirmation(text string) func(*cli.Printer, []byte) error {
+	return func(p *cli.Printer, raw []byte) error {
+		if _, done, err := decodeOrPrintDoc(p, raw); done {
+			return err
+		}
+		return p.Line("%s", text)
+	}
+}
+
+func showRecoveredItem(p *cli.Printer, raw []byte) error {
+	doc, done, err := decodeOrPrintDoc(p, raw)
+	if done {
+		return err
+	}
+	return p.Line("the item is now a message in conversation %s", cli.FormatValue(doc["conversation"]))
+}
+
+func showSetAside(p *cli.Printer, raw []byte) error {
+	doc, done, err := decodeOrPrintDoc(p, raw)
+	if done {
+		return err
+	}
+	if items := itemsAt(doc, "/items"); len(items) == 0 {
+		err = p.Line("no set-aside items")
+	} else {
+		err = printTable(p, []catalog.Column{
+			catalog.TextColumn("ITEM", "/id"), catalog.AgeColumn("AGE", "/at"), catalog.TextColumn("SENDER", "/sender"),
+			catalog.TextColumn("CUSTOMER", "/customer"), catalog.TextColumn("REASON", "/reason"), catalog.TextColumn("NEW", "/new"),
+		}, items)
+	}
+	senders := itemsAt(doc, "/senders")
+	if err != nil || len(senders) == 0 {
+		return err
+	}
+	if err := p.Line(""); err != nil {
+		return err
+	}
+	return printTable(p, []catalog.Column{
+		catalog.TextColumn("SENDER", "/address"), catalog.TextColumn("ACCEPTED", "/accepted"), catalog.AgeColumn("SINCE", "/at"),
+	}, senders)
+}

@@ -1,0 +1,118 @@
+import type { Calls, Connector } from "../../../client/rondo";
+import { Timestamp } from "../../components/time";
+import { useFirstRows } from "../../components/useFirstRows";
+import { runAction } from "../../data/actions";
+import { api, hasPermission } from "../../data/api";
+import { usePolled } from "../../data/poll";
+import { canSupervise } from "../../data/roles";
+import { interpolate, t } from "../../texts";
+
+type SetAsideList = Calls["GET /v1/connectors/{id}/set-aside"]["answer"];
+
+interface ListProps {
+  list: SetAsideList;
+  reload: () => void;
+}
+
+/** What a connector took neither as a message nor as a reply, with actions to correct that. */
+export function SetAside({ connector: { id, set_aside: counts = [] } }: { connector: Connector }) {
+  const texts = t.setAside;
+  const read = async () => (await api.call("GET /v1/connectors/{id}/set-aside", { path: { id } })).data;
+  const { value: list, reload } = usePolled(read, 5_000);
+  if (!counts.length && !list?.senders.length) return null;
+  return (
+    <section class="part" aria-label={texts.title}>
+      <h2>{texts.title}</h2>
+      {list && canSupervise() && <SetAsideItems list={list} reload={reload} />}
+      {list && list.senders.length > 0 && <SenderDecisions list={list} reload={reload} />}
+      <details class="deeds" hidden={!counts.length}>
+        <summary>{texts.counts}</summary>
+        <ul class="rows">
+          {counts.map(({ reason, count }) => (
+            <li key={reason}>
+              <span class="grow">{texts.reasons[reason] ?? reason}</span>
+              {count}
+            </li>
+          ))}
+        </ul>
+      </details>
+    </section>
+  );
+}
+
+function SetAsideItems({ list: { connector, items }, reload }: ListProps) {
+  const texts = t.setAside;
+  const path = { id: connector };
+  const { first, more } = useFirstRows(items);
+  const newest = items.find((item) => item.new);
+  const allowed = hasPermission("rules.write");
+  const recover = async (item: string) => {
+    await runAction("POST /v1/connectors/{id}/set-aside/recover", { path, body: { item } }, { successMessage: texts.recovered });
+    reload();
+  };
+  const review = async (upTo: string) => {
+    await runAction("POST /v1/connectors/{id}/set-aside/review", { path, body: { up_to: upTo } }, { successMessage: texts.reviewed });
+    reload();
+  };
+  if (!items.length) return <p class="soft">{texts.none}</p>;
+  return (
+    <>
+      <p class="soft">{texts.description}</p>
+      <ul class="rows">
+        {first.map((item) => (
+          <li key={item.id} class="wrap">
+            <span class="grow">
+              {item.new && <b>{texts.isNew} </b>}
+              {item.name && <bdi>{item.name}</bdi>} <bdi>{item.customer}</bdi>{" "}
+              {item.sender !== item.customer && <span class="soft">{interpolate(texts.from, { sender: item.sender })}</span>}{" "}
+              <Timestamp time={item.at} class="small dim" />
+            </span>
+            <span class="soft">{texts.reasons[item.reason] ?? item.reason}</span>
+            {allowed && (
+              <button type="button" class="button" onClick={() => recover(item.id)}>
+                {item.reason === "generated_mail" || item.reason === "bot" ? texts.recoverAndAccept : texts.recover}
+              </button>
+            )}
+          </li>
+        ))}
+      </ul>
+      <div class="row wrap deeds">
+        {more}
+        {allowed && newest && (
+          <button type="button" class="button" onClick={() => review(newest.id)}>
+            {texts.review}
+          </button>
+        )}
+      </div>
+    </>
+  );
+}
+
+function SenderDecisions({ list: { connector, senders }, reload }: ListProps) {
+  const texts = t.setAside;
+  const { first, more } = useFirstRows(senders);
+  const decide = async (address: string, accepted: boolean) => {
+    const request = { path: { id: connector }, body: { address, accepted } };
+    await runAction("POST /v1/connectors/{id}/set-aside/senders", request, { successMessage: texts.decided });
+    reload();
+  };
+  return (
+    <>
+      <h3>{texts.senders}</h3>
+      <ul class="rows">
+        {first.map(({ address, accepted }) => (
+          <li key={address} class="wrap">
+            <bdi class="grow">{address}</bdi>
+            <span class="soft">{accepted ? texts.accepted : texts.notAccepted}</span>
+            {hasPermission("rules.write") && (
+              <button type="button" class="button plain" onClick={() => decide(address, !accepted)}>
+                {accepted ? texts.stopAccepting : texts.accept}
+              </button>
+            )}
+          </li>
+        ))}
+      </ul>
+      {more}
+    </>
+  );
+}

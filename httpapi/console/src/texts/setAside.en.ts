@@ -1,0 +1,48 @@
+// English texts of the items that connectors set aside.
+import type { Connector } from "../../client/rondo";
+
+type Reason = NonNullable<Connector["set_aside"]>[number]["reason"];
+
+export const setAside = {
+  title: "Set aside",
+  description: "These items opened no conversation, but a person may have written them. Rondo lists them for 30 days, without their text.",
+  none: "Nothing needs a review.",
+  isNew: "New",
+  from: "sent by {sender}",
+  recover: "Open conversation",
+  recoverAndAccept: "Open and accept sender",
+  recovered: "The item is now a conversation.",
+  review: "Mark all as reviewed",
+  reviewed: "The items are marked as reviewed.",
+  counts: "Counts by reason",
+  senders: "Senders",
+  accepted: "Accepted",
+  notAccepted: "Not accepted",
+  accept: "Accept",
+  stopAccepting: "Stop accepting",
+  decided: "The decision on the sender is saved.",
+  newItems: "New set-aside items:",
+  reasons: {
+    generated_mail: "Generated or bulk email",
+    mail_system: "From a mail system’s address",
+    agent_mail: "An agent’s email that answers no conversation",
+    bot: "From a bot",
+    contact_blocked: "From a blocked contact",
+    spam: "Form taken for spam",
+    excluded_source: "Source outside the inbox mapping",
+    edit: "Edit or deletion",
+    reaction: "Reaction or button press",
+    call: "Call",
+    comment: "Comment",
+    other_app: "Chat handled by another app",
+    unknown_type: "Unknown type",
+    auto_response: "Auto-reply or bounce",
+    own_mail: "Rondo’s own email",
+    internal: "Internal note or email",
+    receipt: "Receipt",
+    undelivered: "Delivery failure",
+    notice: "Notice from the provider",
+    no_conversation: "No matching conversation",
+    malformed: "Malformed",
+  } satisfies Record<Reason, string>,
+};

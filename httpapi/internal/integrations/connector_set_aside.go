@@ -1,0 +1,197 @@
+package integrations
+
+import (
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+)
+
+const setAsideAccessText = "Only supervisors and admins see items, and only those of the inboxes that they can access."
+
+var setAsideRoutes = []rest.Route{
+	{Kind: rest.KindRead, Method: "GET", Path: "/v1/connectors/{id}/set-aside", Permission: "connectors.read",
+		Action: rest.ReadAction[setAsideView](getSetAside), RouteDoc: rest.RouteDoc{
+			ID: "listSetAside", Summary: "List a connector's set-aside items", Tag: "connectors",
+			Description: "Returns what a person may have written, but the connector did not take as a message or a reply. Items have no text. " +
+				"They are kept for 30 days, and at most 500 per connector. " + setAsideAccessText,
+			ExamplePath: "/v1/connectors/whatsapp/set-aside",
+		}},
+	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/connectors/{id}/set-aside/recover", Permission: "rules.write",
+		Action: rest.CommandAction[fsm.RecoverSetAside](renderRecoveredItem, mintRecoveryIDs), RouteDoc: rest.RouteDoc{
+			ID: "recoverSetAside", Summary: "Recover a set-aside item", Tag: "connectors", Statuses: rest.OKOrCreated,
+			Description: "Routes the item as a customer's message, and removes it from the list. If its reason is `generated_mail` or `bot`, " +
+				"its sender is accepted from now on. " + setAsideAccessText,
+			Rejections: []store.RejectionReason{store.BlockedContact, store.ListFull, store.NotPermitted, store.UpgradeUnfinished},
+		}},
+	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/connectors/{id}/set-aside/senders", Permission: "rules.write",
+		Action: rest.CommandAction[fsm.DecideOnSender](renderSetAsideChange), RouteDoc: rest.RouteDoc{
+			ID: "decideOnSender", Summary: "Accept a sender, or undo that", Tag: "connectors",
+			Description: "Sets whether the sender's generated mail opens conversations. Auto-replies, bounces, blocked contacts and " +
+				"Rondo's own mail are never admitted.",
+			Rejections:  []store.RejectionReason{store.ListFull, store.NoAccess, store.NotPermitted, store.UpgradeUnfinished},
+			ExamplePath: "/v1/connectors/whatsapp/set-aside/senders", ExampleBody: `{"address":"leads@portal.example","accepted":true}`,
+		}},
+	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/connectors/{id}/set-aside/review", Permission: "rules.write",
+		Action: rest.CommandAction[fsm.ReviewSetAside](renderSetAsideChange), RouteDoc: rest.RouteDoc{
+			ID: "reviewSetAside", Summary: "Mark set-aside items as reviewed", Tag: "connectors",
+			Description: "The items stay listed, but no longer count as new. " + setAsideAccessText,
+			Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
+			ExamplePath: "/v1/connectors/whatsapp/set-aside/review",
+		}},
+	{Kind: rest.KindRead, Method: "GET", Path: "/v1/set-aside", Permission: "connectors.read",
+		Action: rest.ReadAction[newSetAsideView](countNewSetAside), RouteDoc: rest.RouteDoc{
+			ID: "countNewSetAside", Summary: "Count new set-aside items", Tag: "connectors",
+			Description: "Returns the connectors that have items which nobody has reviewed. " + setAsideAccessText,
+			ExamplePath: "/v1/set-aside",
+		}},
+	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/set-aside/erase", Permission: "contacts.erase",
+		Action: rest.CommandAction[fsm.EraseSetAside](renderErasedAddress), RouteDoc: rest.RouteDoc{
+			ID: "eraseSetAside", Summary: "Erase an address from set-aside items", Tag: "connectors",
+			Description: "Deletes the items and sender decisions that hold the address, on all connectors. Use it for a person who is " +
+				"not a contact. Erasing a contact includes it.",
+			Rejections:  []store.RejectionReason{store.NoAccess, store.NotPermitted, store.UpgradeUnfinished},
+			ExamplePath: "/v1/set-aside/erase", ExampleBody: `{"address":"leads@portal.example"}`,
+		}},
+}
+
+// A setAsideView is what a connector has set aside, and its decisions on senders.
+type setAsideView struct {
+	Connector store.ConnectorID    `json:"connector"` // The connector's id.
+	Items     []setAsideItemView   `json:"items"`     // The items, newest first.
+	Senders   []senderDecisionView `json:"senders"`   // The senders that are or were accepted, newest first.
+}
+
+// A setAsideItemView is an item that a person may have written.
+type setAsideItemView struct {
+	ID       string           `json:"id"`       // The item's id.
+	At       render.Timestamp `json:"at"`       // When the item was listed.
+	Reason   string           `json:"reason"`   // Why the item was set aside.
+	Inbox    *string          `json:"inbox"`    // The id of the inbox that would receive it.
+	Sender   string           `json:"sender"`   // The address that it came from.
+	Customer string           `json:"customer"` // The address of the customer that it would get. For an email, `Reply-To` can name another.
+	Name     *string          `json:"name"`     // The customer's name; null if it is unknown.
+	New      bool             `json:"new"`      // Whether nobody has reviewed it.
+}
+
+// A senderDecisionView is a decision on whether a sender's generated messages open conversations.
+type senderDecisionView struct {
+	Address  string           `json:"address"`  // The sender's address.
+	Accepted bool             `json:"accepted"` // If false, the sender's generated mail is set aside even if they are a contact.
+	At       render.Timestamp `json:"at"`       // When the decision was made.
+}
+
+// A setAsideCountView is the number of items that a connector has set aside for one reason.
+type setAsideCountView struct {
+	Reason string `json:"reason"` // Why the items were set aside.
+	Count  uint64 `json:"count"`  // The number of items since the connector was created.
+}
+
+// A newSetAsideView is the number of new set-aside items on each connector.
+type newSetAsideView struct {
+	Connectors []newSetAsideCountView `json:"connectors"` // The connectors that have new items, sorted by id.
+}
+
+// A newSetAsideCountView is the number of a connector's items that nobody has reviewed.
+type newSetAsideCountView struct {
+	ID   store.ConnectorID `json:"id"`   // The connector's id.
+	Name string            `json:"name"` // The connector's name.
+	New  int               `json:"new"`  // The number of new items.
+}
+
+// A recoveredItemView is the result of recovering an item.
+type recoveredItemView struct {
+	Conversation store.ConversationID `json:"conversation"` // The id of the conversation that has the message.
+	Opened       bool                 `json:"opened"`       // Whether the conversation is new.
+}
+
+// A setAsideChangeView is the result of a change to what a connector has set aside.
+type setAsideChangeView struct {
+	Connector store.ConnectorID `json:"connector"` // The connector's id.
+}
+
+// An erasedAddressView is the result of erasing an address.
+type erasedAddressView struct {
+	Erased bool `json:"erased"` // Always true: no set-aside item or sender decision holds the address.
+}
+
+func viewSetAsideCounts(v *store.State, connector store.ConnectorHandle) (views []setAsideCountView) {
+	for _, count := range v.SetAside.OfConnector(connector).Counts {
+		views = append(views, setAsideCountView{string(count.Reason), count.Count})
+	}
+	return views
+}
+
+// visibleSetAsideItems returns the items of a list that the caller sees, newest first.
+func visibleSetAsideItems(v *store.State, by fsm.Caller, list store.SetAsideList) (items []store.SetAsideItem) {
+	seesInbox := map[store.InboxHandle]bool{}
+	for _, item := range slices.Backward(list.Items) {
+		if _, known := seesInbox[item.Inbox]; !known {
+			seesInbox[item.Inbox] = by.SeesSetAside(v, item.Inbox)
+		}
+		if seesInbox[item.Inbox] {
+			items = append(items, item)
+		}
+	}
+	return items
+}
+
+func getSetAside(a *rest.API, c *rest.Request) (rest.Response, error) {
+	v, connector, err := connectorFromPath(a, c)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	by, list := c.Principal.Caller(v), v.SetAside.OfConnector(connector.Handle)
+	view := setAsideView{Connector: connector.ID, Items: []setAsideItemView{}, Senders: []senderDecisionView{}}
+	for _, item := range visibleSetAsideItems(v, by, list) {
+		view.Items = append(view.Items, setAsideItemView{
+			ID: item.ID, At: render.FormatTimestamp(item.AtMs), Reason: string(item.Reason), Inbox: render.InboxIDOrNull(v, item.Inbox),
+			Sender: item.Sender().Address, Customer: item.Customer[0].Address, Name: render.OrNull(item.Customer[0].Name), New: !item.Reviewed,
+		})
+	}
+	if by.SeesSenderDecisions(v, connector.Handle) {
+		for _, decision := range slices.Backward(list.Senders) {
+			at := render.FormatTimestamp(decision.AtMs)
+			view.Senders = append(view.Senders, senderDecisionView{decision.Sender.Address, decision.Accepted, at})
+		}
+	}
+	return rest.OKResponse(v, view)
+}
+
+func countNewSetAside(a *rest.API, c *rest.Request) (rest.Response, error) {
+	v, err := a.ReadState(c)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	by, view := c.Principal.Caller(v), newSetAsideView{Connectors: []newSetAsideCountView{}}
+	for connector := range v.Connectors.Active() {
+		items := visibleSetAsideItems(v, by, v.SetAside.OfConnector(connector.Handle))
+		items = slices.DeleteFunc(items, func(item store.SetAsideItem) bool { return item.Reviewed })
+		if len(items) > 0 && by.SeesConnector(v, connector) {
+			view.Connectors = append(view.Connectors, newSetAsideCountView{connector.ID, connector.Name, len(items)})
+		}
+	}
+	return rest.OKResponse(v, view)
+}
+
+func mintRecoveryIDs(_ *rest.Request, c *fsm.RecoverSetAside) {
+	c.MintedContact, c.MintedID = store.ContactID(uuid.NewString()), store.ConversationID(uuid.NewString())
+}
+
+func renderRecoveredItem(d rest.Applied) (recoveredItemView, error) {
+	row, _ := d.State.ConversationIncludingDeleted(store.ConversationHandle(d.Subject.Handle))
+	return recoveredItemView{row.ID, d.Created}, nil
+}
+
+func renderSetAsideChange(d rest.Applied) (setAsideChangeView, error) {
+	connector, _ := d.State.Connectors.Get(store.ConnectorHandle(d.Subject.Handle))
+	return setAsideChangeView{connector.ID}, nil
+}
+
+func renderErasedAddress(rest.Applied) (erasedAddressView, error) {
+	return erasedAddressView{true}, nil
+}
