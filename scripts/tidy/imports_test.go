@@ -56,17 +56,15 @@ var importTable = map[string]importRow{
 	"cluster/sim":             {tests: []string{"cluster/...", "fsm/...", "rotation"}},
 
 	// Tests of httpapi may use a local state machine, but never package cluster.
-	"httpapi": {code: []string{"fsm", "fsm/store", "fsm/collation", "fsm/fold", "fsm/input/...", "fsm/query/...", "fsm/simulate", "httpapi/..."}, tests: []string{"fsm/...", "rotation"}},
-	"httpapi/connectors": {code: []string{
-		"fsm", "fsm/store", "fsm/collation", "fsm/domains", "fsm/input/...", "httpapi/connectors/...", "httpapi/egress", "httpapi/leaderloop",
-	}, tests: []string{"httpapi/..."}},
-	"fsm/simulate":      {code: []string{"fsm", "fsm/store", "fsm/collation", "fsm/input/...", "rotation", "fsm/simulate/..."}, tests: []string{"httpapi/..."}},
-	"httpapi/listener":  {code: []string{"httpapi", "httpapi/limit/fairqueue"}},
-	"httpapi/egress":    {tests: []string{"scripts/squid"}},
-	"httpapi/console":   {},
-	"httpapi/manual":    {},
-	"httpapi/reference": {},
-	"httpapi/proof":     {},
+	"httpapi":            {code: []string{"fsm", "fsm/store", "fsm/collation", "fsm/fold", "fsm/input/...", "fsm/query/...", "fsm/simulate", "httpapi/..."}, tests: []string{"fsm/...", "rotation"}},
+	"httpapi/connectors": {code: []string{"fsm", "fsm/store", "fsm/collation", "fsm/domains", "fsm/input/...", "httpapi/connectors/...", "httpapi/egress", "httpapi/leaderloop"}, tests: []string{"httpapi/..."}}, //nolint:lll // one row per package
+	"fsm/simulate":       {code: []string{"fsm", "fsm/store", "fsm/collation", "fsm/input/...", "rotation", "fsm/simulate/..."}, tests: []string{"httpapi/..."}},
+	"httpapi/listener":   {code: []string{"httpapi", "httpapi/limit/fairqueue"}},
+	"httpapi/egress":     {tests: []string{"scripts/squid"}},
+	"httpapi/console":    {},
+	"httpapi/manual":     {},
+	"httpapi/reference":  {},
+	"httpapi/proof":      {},
 	"httpapi/connectors/helpdesk": {
 		code:  []string{"fsm", "fsm/store", "fsm/input/...", "httpapi/connectors/...", "httpapi/egress", "httpapi/webhook/templates"},
 		tests: []string{"httpapi/..."},
