@@ -11678,6 +11678,7 @@ paths:
                       url: sms:+15550121
                       via: sms
                       reported: false
+                    unanswered: true
                 next_page_token: MmlreGU1cjZuMGprMyAy
         "400":
           $ref: '#/components/responses/Invalid'
@@ -12040,6 +12041,7 @@ paths:
                   url: sms:+15550112
                   via: sms
                   reported: false
+                unanswered: true
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -43074,6 +43076,9 @@ components:
           allOf:
             - $ref: '#/components/schemas/ReplyLink'
           description: Where to reply.
+        unanswered:
+          type: boolean
+          description: Whether the customer waits for a reply, with or without a service level. It is never set where replies are not reported. Like `channel`, it is returned only when you get or list conversations. Omitted if false.
     ConversationAssignment:
       type: object
       description: A conversation's assignment state and the reason for it.
@@ -47925,6 +47930,9 @@ components:
           allOf:
             - $ref: '#/components/schemas/ReplyLink'
           description: Where to reply.
+        unanswered:
+          type: boolean
+          description: Whether the customer waits for a reply, with or without a service level. It is never set where replies are not reported. Like `channel`, it is returned only when you get or list conversations. Omitted if false.
       x-nullable-of: Conversation
       nullable: true
     NullableDecision:

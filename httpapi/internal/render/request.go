@@ -21,6 +21,9 @@ type conversationRequest struct {
 	Summary string              `json:"summary,omitempty"`
 	Preview *messagePreviewView `json:"preview,omitempty"` // Omitted unless the inbox keeps previews.
 	Reply   *replyLinkView      `json:"reply,omitempty"`   // Where to reply.
+	// Whether the customer waits for a reply, with or without a service level. It is never set where replies are not reported.
+	// Like `channel`, it is returned only when you get or list conversations. Omitted if false.
+	Unanswered bool `json:"unanswered,omitempty"`
 }
 
 // A messagePreviewView is the beginning of what the customer wrote, as plain text. Shortened text ends in `…`.
@@ -43,9 +46,16 @@ func NewRequestViewer(v *store.State, by fsm.Caller) *RequestViewer {
 	return &RequestViewer{v, by, by.CheckPermission("contacts.read") == nil, map[store.InboxHandle]*inboxChannel{}}
 }
 
+// isUnanswered reports whether a reply in c is owed and would be seen. In a pending conversation, it is the customer's turn.
+func isUnanswered(v *store.State, c *store.Conversation) bool {
+	isActive := c.Status == store.StatusOpen || c.Status == store.StatusSnoozed
+	return isActive && c.IsOwedResponse() && v.SeesReplies(c)
+}
+
 // View renders a conversation that the caller may see.
 func (r *RequestViewer) View(row store.Conversation) ConversationView {
 	view := ViewConversation(r.state, row)
+	view.Unanswered = isUnanswered(r.state, &row)
 	inbox := row.Inbox
 	if p := r.state.PreviewOf(&row); p.Conversation != 0 {
 		view.Preview = &messagePreviewView{p.Subject, p.First, p.Latest}
