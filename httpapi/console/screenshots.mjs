@@ -61,7 +61,7 @@ test("daily screens", async () => {
 
 test("what-if", async () => {
   const [node] = (await startNodes("--demo", "--agents", "20", "--nodes", "1")).nodes;
-  const page = await openPage(await startBrowser(), `${node.url}/#/teams/orders-europe/limits`, {
+  const page = await openPage(await startBrowser(), `${node.url}/#/teams/orders-europe/workload`, {
     timezoneId,
     viewport: viewportSize,
     reducedMotion: "reduce",

@@ -23,6 +23,8 @@ import "./screens/contacts/contacts.css";
 import "./screens/conversations/conversations.css";
 import "./screens/import/import.css";
 import "./components/formDialog.css";
+import "./components/entry/entry.css";
+import "./components/settingsPage/settingsPage.css";
 import "./screens/reports/reports.css";
 import "./screens/myTurns/myTurns.css";
 import "uplot/dist/uPlot.min.css";

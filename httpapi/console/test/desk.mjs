@@ -43,14 +43,16 @@ export async function saveSecret(page, label, secret) {
 export const openFromMenu = (page, name) =>
   page.getByRole("navigation", { name: "Console" }).getByRole("link", { name, exact: true }).click();
 
-/** Opens a tab of a settings form. */
-export const openTab = (page, name) => page.getByRole("navigation", { name: "Settings sections" }).getByRole("link", { name }).click();
+/** Opens a section of a team or an inbox, with all its settings. */
+export async function openSection(page, name) {
+  const section = page.locator(".sections > details", { has: page.getByRole("heading", { name, exact: true }) });
+  if ((await section.getAttribute("open")) === null) await section.locator("> summary").click();
+  const showAll = section.getByRole("button", { name: /^Show all/ });
+  if (await showAll.count()) await showAll.click();
+}
 
 /** Enters a duration. `unit` is seconds, minutes, hours or days. */
-export async function fillDuration(page, name, amount, unit) {
-  await page.getByRole("combobox", { name: `Unit for ${name}`, exact: true }).selectOption(unit);
-  await page.getByRole("spinbutton", { name, exact: true }).fill(String(amount));
-}
+export const fillDuration = (page, name, amount, unit) => page.getByRole("textbox", { name, exact: true }).fill(`${amount} ${unit}`);
 
 /** Creates a resource from its name, in the dialog that the button `opener` opens. */
 export async function createByName(page, opener, name) {

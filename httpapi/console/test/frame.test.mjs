@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { callApi, eventually, openPage, sendCustomerMessage, startBrowser, startNode } from "./cluster.mjs";
-import { assignNewCustomers, createDesk, openFromMenu, openTab, saveChanges } from "./desk.mjs";
+import { assignNewCustomers, createDesk, openFromMenu, openSection, saveChanges } from "./desk.mjs";
 import { assertAccessible } from "./lists.mjs";
 
 const [node] = (await startNode()).nodes;
@@ -83,7 +83,7 @@ test("choosing whose inbox to see keeps the user's permissions", async () => {
   await page.getByRole("link", { name: "New rule" }).waitFor();
   await openFromMenu(page, "Channels");
   await page.getByRole("link", { name: "Web chat" }).click();
-  await openTab(page, "Routing");
+  await openSection(page, "Who answers");
   await page.getByLabel("Assign unknown chat").click();
   await saveChanges(page);
   assert.equal((await callApi(node, "GET", "/inboxes/chat")).assignment.assign_unknown, false);

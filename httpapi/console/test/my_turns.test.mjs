@@ -37,6 +37,7 @@ test("an agent reads their share, each skip, and what went to others", async () 
 
   await page.getByLabel("Period").selectOption("own");
   await page.getByLabel("To", { exact: true }).fill("2020-01-31");
+  await page.keyboard.press("Enter");
   await page.getByText("kept an even share.").waitFor();
   await openCalculation(page);
   await page.getByText("0 turns; 0 were due.").waitFor();

@@ -111,8 +111,8 @@ test("old conversations are forgotten when somebody has read what that means", a
   const days = part.getByLabel("Keep closed conversations");
   const save = part.getByRole("button", { name: "Save" });
   await days.fill("3");
-  await save.click();
-  await part.getByText("Enter a value between 7 and 36,500 days.").waitFor();
+  await part.locator(".save").getByText("Enter a whole number from 7 to 36,500.").waitFor();
+  assert.equal(await save.isEnabled(), false);
   await days.fill("90");
   await part.getByText(/no activity since .* will be deleted.* This cannot be undone\. Each conversation will be archived/).waitFor();
   await part.getByText("Backups are not configured.").waitFor();
@@ -139,8 +139,8 @@ test("the periods of inactive data show their effect before they are saved", asy
   const save = part.getByRole("button", { name: "Save" });
   const contacts = part.getByLabel("Delete contacts after");
   await contacts.fill("3");
-  await save.click();
-  await part.getByText("Enter a value between 7 and 36,500 days.").waitFor();
+  await part.locator(".save").getByText("Enter a whole number from 7 to 36,500.").waitFor();
+  assert.equal(await save.isEnabled(), false);
   await contacts.fill("730");
   await part.getByText("Contacts to delete now: 0 (with an owner: 0).").waitFor();
   await part.getByLabel("Close conversations after").fill("90");

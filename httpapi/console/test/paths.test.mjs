@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { callApi, eventually, openPage, sendCustomerMessage, startBrowser, startNode } from "./cluster.mjs";
-import { assignNewCustomers, createByName, createDesk, openFromMenu, openTab, saveChanges } from "./desk.mjs";
+import { assignNewCustomers, createByName, createDesk, openFromMenu, openSection, saveChanges } from "./desk.mjs";
 
 const cluster = await startNode();
 const browser = await startBrowser();
@@ -209,7 +209,7 @@ test("S1.3 S1.7 a new team takes turns alphabetically, and then starts again", a
 test("S1.10 choosing another team clears the selected members, and an inbox that serves nobody says so", async () => {
   const id = await createDesk(node, "Old", ["Olga", "Otto"]);
   await createDesk(node, "New", ["Nina"]);
-  const page = await openScreenAs(`inboxes/${id}`);
+  const page = await openScreenAs(`inboxes/${id}/answers`);
   await page.getByRole("checkbox", { name: "Otto" }).uncheck();
   await saveChanges(page);
   await page.getByText("1 of 2 take turns").waitFor();
@@ -246,7 +246,7 @@ test("S2.7 an agent joins and leaves a team that allows it", async () => {
   const id = await createDesk(node, "Open", ["Jay", "Joy"]);
   await createDesk(node, "Closed", ["Jan"]);
   const admin = await openScreenAs(`teams/${id}`);
-  await openTab(admin, "Advanced");
+  await openSection(admin, "Members");
   await admin.getByLabel("Let agents join and leave this team").click();
   await saveChanges(admin);
   assert.deepEqual(await assignNewCustomers(node, id, 1), ["jay"]);
@@ -311,7 +311,7 @@ test("S5.2 S5.7 S5.8 access is given to agents and groups, and Manage members li
   await page.getByRole("button", { name: /^Inbox access/ }).click();
   for (const name of ["Ada", "Seniors Group"]) await page.getByRole("dialog").getByRole("button", { name, exact: true }).click();
   await page.keyboard.press("Escape");
-  await openTab(page, "General");
+  await openSection(page, "Who answers");
   assert.deepEqual(await page.locator(".ticks li bdi").allTextContents(), ["Ada", "Amy"]);
   await page.getByText("1 member without inbox access is not listed.").waitFor();
   await saveChanges(page);
@@ -324,8 +324,9 @@ test("S5.9 S5.13 only available agents take turns, and the admin gets the rest",
   const page = await openScreenAs("now");
   await openFromMenu(page, "Channels");
   await page.getByRole("link", { name: "Cases line" }).click();
-  await openTab(page, "Routing");
-  await page.getByLabel("Assign to available agents only").click();
+  await openSection(page, "Who answers");
+  await page.getByRole("link", { name: "Team settings" }).click();
+  await page.getByLabel("Eligible agents").selectOption("available");
   await page.getByLabel("If no agent is available").selectOption({ label: "Assign to Boss" });
   assert.equal((await callApi(node, "GET", `/teams/${id}`)).rotation.assign_to, "anyone", "nothing applies before Save");
   await saveChanges(page);

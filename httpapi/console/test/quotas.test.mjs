@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { callApi, openPage, startBrowser, startNode } from "./cluster.mjs";
-import { assignNewCustomers, createDesk, fillDuration, openTab, saveChanges } from "./desk.mjs";
+import { assignNewCustomers, createDesk, fillDuration, openSection, saveChanges } from "./desk.mjs";
 
 const [node] = (await startNode()).nodes;
 const browser = await startBrowser();
@@ -16,7 +16,7 @@ test("a supervisor sets quotas, even totals and wrap-up time", async () => {
   await page.getByLabel("Quota for Ben").fill("1");
   await page.getByLabel("Time zone").selectOption("Europe/Berlin");
   await fillDuration(page, "Wrap-up time", 45, "seconds");
-  await openTab(page, "General");
+  await openSection(page, "Assignment");
   await page.locator("select", { hasText: "Even totals" }).selectOption("fewest_given");
   await page.getByLabel("Catch-up limit").fill("3");
   await saveChanges(page);
@@ -24,9 +24,9 @@ test("a supervisor sets quotas, even totals and wrap-up time", async () => {
   assert.deepEqual(rate, { limit: 2, window_seconds: 0, period: "week", agents: { ben: 1 } });
   assert.deepEqual([time_zone, wrap_up_seconds, rotation.strategy, rotation.max_catch_up], ["Europe/Berlin", 45, "fewest_given", 3]);
   assert.deepEqual(await assignNewCustomers(node, id, 4), ["ana", "ben", "ana", null]);
+  await openSection(page, "Members");
   await page.getByText("quota reached, 1 of 1 used, 1 this period").waitFor();
 
-  await openTab(page, "Limits");
   await page.getByLabel("Quota period").selectOption("window");
   await saveChanges(page);
   assert.deepEqual((await callApi(node, "GET", `/teams/${id}`)).rate, { limit: 2, window_seconds: 3600, agents: { ben: 1 } });
@@ -42,7 +42,8 @@ test("a supervisor sets quotas, even totals and wrap-up time", async () => {
 test("credits and debits apply at once, and the report gives their reasons", async () => {
   const id = await createDesk(node, "Credit", ["Cy", "Dee"]);
   const page = await openPage(browser, `${node.url}/#/teams/${id}`);
-  await openTab(page, "Turns");
+  await page.getByRole("button", { name: "Actions for Cy" }).click();
+  await page.getByRole("link", { name: "Credit or debit turns" }).click();
   await page.getByLabel("Number of turns").fill("2");
   await page.getByRole("button", { name: "Debit turns" }).click();
   await page.getByRole("button", { name: "Cancel for Cy: skips 2 turns" }).click();

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { callApi, eventually, openPage, startBrowser, startNodes } from "./cluster.mjs";
-import { assignNewCustomers, createDesk, openTab, saveChanges } from "./desk.mjs";
+import { assignNewCustomers, createDesk, saveChanges } from "./desk.mjs";
 import { assertAccessible } from "./lists.mjs";
 
 const [node] = (await startNodes("--nodes", "1")).nodes;
@@ -61,7 +61,7 @@ test("the request and Reply are in view for an SMS, an email and a lead, whateve
 test("previews and a reply link are set for an inbox, and a keyword rule uses the text", async () => {
   await createDesk(node, "Front", ["Fay"]);
   await createDesk(node, "Refunds", ["Rex"]);
-  const page = await open("inboxes/front");
+  const page = await open("inboxes/front/reply_url");
   await page.getByLabel("Show message previews").check();
   await page.getByLabel("Reply link").fill("javascript:alert(1)");
   await button(page, "Save").click();
@@ -88,7 +88,7 @@ test("unticking a member leaves the fallback team alone, and the history says wh
   const fallback = { to: "team", team: await createDesk(node, "Backup", ["Bea"]) };
   const inbox = await createDesk(node, "Shop", ["Sid", "Tim"], { team: { rotation: { fallback } } });
   await api("PUT", "/agents/sid/presence", { status: "away" });
-  const page = await open("inboxes/shop");
+  const page = await open("inboxes/shop/answers");
   await page.getByRole("checkbox", { name: "Tim" }).uncheck();
   await saveChanges(page);
   assert.deepEqual(await assignNewCustomers(node, inbox, 1), ["bea"]);
@@ -97,7 +97,7 @@ test("unticking a member leaves the fallback team alone, and the history says wh
   await button(page, "Allow other teams").click();
   await saveChanges(page);
   assert.deepEqual(await assignNewCustomers(node, inbox, 1), ["bea"]);
-  await openTab(page, "History");
+  await page.getByRole("link", { name: "History" }).click();
   await page.getByText("Members: Everyone → only Sid").waitFor();
   await page.locator(".change-history > li").nth(2).getByText("Members: removed Tim").waitFor();
 });

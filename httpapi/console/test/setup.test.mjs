@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { callApi, openPage, startBrowser, startNodes } from "./cluster.mjs";
-import { createByName, fillDuration, openTab } from "./desk.mjs";
+import { createByName, fillDuration, openSection } from "./desk.mjs";
 
 const cluster = await startNodes();
 const browser = await startBrowser();
@@ -41,6 +41,7 @@ test("two people who change a team at once lose nothing, and see each other's ch
     openPage(browser, `${url}/#/teams/first-team`),
     openPage(browser, `${cluster.others[0].url}/#/teams/first-team`),
   ]);
+  for (const page of [item, two]) await openSection(page, "Assignment");
   await item.getByRole("button", { name: "Move Chloé up" }).press("Enter");
   await item.getByRole("button", { name: "Move Chloé up" }).press("Enter"); // the focus goes with her
   await two.getByRole("button", { name: "Remove Ben" }).click();
@@ -60,15 +61,14 @@ test("two people who change a team at once lose nothing, and see each other's ch
   assert.deepEqual([...item.pageErrors, ...two.pageErrors], []);
 });
 
-test("a save that is refused opens the tab of its field, says why there, and changes nothing", async () => {
+test("a save that is refused opens the section of its field, says why there, and changes nothing", async () => {
   const page = await openPage(browser, `${url}/#/teams/first-team`);
-  await openTab(page, "Advanced");
+  await openSection(page, "Assignment");
   await fillDuration(page, "Accept timeout", 2, "seconds");
-  await openTab(page, "General");
   await page.getByLabel("Assignment method").selectOption("least_open");
+  await page.getByRole("heading", { name: "Assignment" }).click();
   await page.getByRole("button", { name: "Save" }).click();
   await page.locator(".setting", { hasText: "Enter a duration from 5" }).waitFor();
-  await page.getByRole("link", { name: "Advanced Error" }).waitFor();
   const { rotation } = await callApi(cluster.leader, "GET", "/teams/first-team");
   assert.deepEqual([rotation.offer_seconds, rotation.strategy], [0, "round_robin"]);
 });
@@ -108,7 +108,8 @@ test("a week is painted, and typed", async () => {
 
 test("a team is set up like another product, with its inbox and rules, in one change", async () => {
   const page = await openPage(browser, `${url}/#/teams/first-team`);
-  await openTab(page, "Presets");
+  await page.getByRole("button", { name: "More actions" }).click();
+  await page.getByRole("link", { name: "Apply a preset" }).click();
   await page.getByLabel("Apply a preset").selectOption({ label: "SalesHiker" });
   await page.getByLabel("Fallback agent").selectOption("ana");
   await page.getByRole("button", { name: "Apply preset" }).click();

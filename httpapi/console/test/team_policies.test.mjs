@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { callApi, eventually, openPage, sendCustomerMessage, startBrowser, startNode } from "./cluster.mjs";
-import { createDesk, fillDuration, openTab, saveChanges } from "./desk.mjs";
+import { createDesk, fillDuration, openSection, saveChanges } from "./desk.mjs";
 
 const [node] = (await startNode()).nodes;
 const browser = await startBrowser();
@@ -22,9 +22,8 @@ test("an agent who misses an offer is paused, and resumes with one click", async
 test("the forms save a reopen period, a suspension and further targets", async () => {
   const id = await createDesk(node, "Mail", ["Sam"], { inbox: { service_level: { within_seconds: 3600 } } });
   const page = await openPage(browser, `${node.url}/#/inboxes/${id}`);
-  await openTab(page, "Advanced");
-  await page.getByLabel("Reopen period").selectOption({ label: "Never reopen" });
-  await openTab(page, "Service level");
+  await openSection(page, "Replies and closing");
+  await page.getByLabel("Reopen period").fill("");
   await fillDuration(page, "Later replies within", 2, "hours");
   await page.getByRole("button", { name: "Add priority" }).click();
   assert.equal(await page.getByLabel("From priority").inputValue(), "7", "the proposal covers every urgent level");
@@ -70,6 +69,7 @@ test("a form says that a rule overrides the saved change", async () => {
   await callApi(node, "PUT", `/rules/${id}`, { name: "Ruled", on: { on: "conversation_opened", inbox: id }, steps });
   await callApi(node, "POST", `/rules/${id}/publish`, {});
   const page = await openPage(browser, `${node.url}/#/teams/${id}`);
+  await openSection(page, "Assignment");
   await page.getByLabel("Assignment method").selectOption("least_open");
   await page.getByRole("button", { name: "Save", exact: true }).click();
   await page.getByText("a published rule overrides it").waitFor();

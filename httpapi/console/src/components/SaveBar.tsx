@@ -1,5 +1,5 @@
 import type { ComponentChildren } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { actorName } from "../data/directory";
 import type { Draft } from "../data/draft";
 import { isSecret } from "../data/edits";
@@ -7,6 +7,8 @@ import { summarizeFieldErrors } from "../data/errors";
 import { hideToast, showToast } from "../shell/toast";
 import { interpolate, t } from "../texts";
 import { CopyAsCommandMenu } from "./CopyAsCommandMenu";
+import { describeChange, describePlainChange, formatPlainValue } from "./changeLines";
+import { type Blocker, findBlockers, focusBlocker, hasBlockers, resetBlockers } from "./entry/blockers";
 
 interface Props<F> {
   draft: Draft<F>;
@@ -14,8 +16,12 @@ interface Props<F> {
   names: Record<keyof F & string, string>;
   /** The message for missing required input, if any. */
   missingInput?: string;
-  /** Formats a field's value. By default, the value is shown unchanged. */
-  formatValue?: (field: keyof F & string, value: unknown) => string;
+  /** Formats a field's value. Without a result, the value is shown unchanged. */
+  formatValue?: (field: keyof F & string, value: unknown) => string | undefined;
+  /** Describes a change for which "old → new" is not clear enough, such as that of a long list. */
+  describeChanges?: (field: keyof F & string, from: F, to: F) => string[] | undefined;
+  /** Whether Enter in a one-line field saves. Leave it off if the user must read a notice first. */
+  savesOnEnter?: boolean;
   /** The toast shown after saving. */
   successMessage?: string;
   /** Additional information to show before saving. */
@@ -38,12 +44,32 @@ function RuleOverrideNotice() {
   );
 }
 
-/** Shows unsaved changes and other users' concurrent changes, with Save and Discard buttons. */
+function describeBlocker({ field, message }: Blocker): string {
+  const label = field.ariaLabel ?? (field.closest(".setting")?.querySelector(".grow") ?? field.labels?.[0])?.firstChild?.textContent;
+  return label ? `${label}: ${message}` : message;
+}
+
+/** Leaving a field can change its height, which would move the button away between press and release. */
+function keepFocus(event: MouseEvent): void {
+  if ((event.target as Element).closest(".save > button")) event.preventDefault();
+}
+
+function isEnterInField(event: KeyboardEvent): boolean {
+  const isInField = (event.target as Element).matches(":is(input[type=text], input[type=email]):not(dialog *, form *)");
+  return event.key === "Enter" && isInField && !event.defaultPrevented && !event.isComposing;
+}
+
+/**
+ * Shows unsaved changes with their old and new values, other users' concurrent changes, and Save and Discard buttons.
+ * The bar belongs to the fields in its parent element: while one of them is unreadable, only Discard works.
+ */
 export function SaveBar<F extends object>({
   draft,
   names,
   missingInput = "",
   formatValue,
+  describeChanges,
+  savesOnEnter,
   successMessage = t.setup.saved,
   notice,
   simulateButton,
@@ -55,22 +81,53 @@ export function SaveBar<F extends object>({
   const editorName = /^agent:/.test(draft.changedBy) ? actorName(draft.changedBy) : t.setup.somebody;
   // Move the focus before the bar is removed, or it is lost.
   const leave = () => document.querySelector("main")?.focus({ preventScroll: true });
+  const anchor = useRef<HTMLElement>(null);
+  const [scope, setScope] = useState<HTMLElement | null>(null);
+  useLayoutEffect(() => setScope(anchor.current?.parentElement ?? null));
+  const blockers = findBlockers(scope);
   const save = async () => {
+    if (focusBlocker(scope)) return;
     setRequested(missingInput);
     if (missingInput || draft.saving || !(await draft.save())) return;
     leave();
     showToast(successMessage);
   };
   const discard = () => {
-    draft.discard();
     leave();
+    resetBlockers(scope);
+    draft.discard();
+  };
+  useLayoutEffect(() => {
+    if (!savesOnEnter || !changed.length) return;
+    const onKeyDown = (event: KeyboardEvent) => void (isEnterInField(event) && save());
+    scope?.addEventListener("keydown", onKeyDown);
+    return () => scope?.removeEventListener("keydown", onKeyDown);
+  });
+  const describeField = (field: keyof F & string): string[] => {
+    const own = describeChanges?.(field, draft.saved, draft.form);
+    if (own) return own;
+    const [from, to] = [draft.saved[field], draft.form[field]];
+    const [fromText, toText] = [from, to].map((value) => formatValue?.(field, value));
+    const isWorded = fromText !== undefined && toText !== undefined && !isSecret(field);
+    return isWorded ? [describeChange(names[field], fromText, toText)] : describePlainChange(field, names[field], from, to);
   };
   const touched = Object.keys(conflicts) as Array<keyof F & string>;
-  if (!changed.length && !errorMessage) return draft.isOverriddenByRule ? <RuleOverrideNotice /> : null;
+  if (!changed.length && !errorMessage && !blockers.length) {
+    if (hasBlockers()) return <section ref={anchor} hidden />; // finds the scope, and with it whose blockers they are
+    return draft.isOverriddenByRule ? <RuleOverrideNotice /> : null;
+  }
+  const lines = [...new Set((changed as Array<keyof F & string>).flatMap(describeField))];
+  const isBlocked = blockers.length > 0;
+  const rejection = summarizeFieldErrors(draft.fieldErrors, names) || errorMessage || (requested === missingInput && requested);
   return (
-    <section class="save" aria-label={t.setup.unsaved}>
+    <section ref={anchor} class="save" aria-label={t.setup.unsaved} onMouseDown={keepFocus}>
       <div class="grow">
-        <p>{interpolate(t.setup.changed, { fields: fields(changed) })}</p>
+        <b>{t.setup.unsaved}</b>
+        <ul class="change-lines" tabIndex={lines.length > 4 ? 0 : undefined}>
+          {lines.map((line) => (
+            <li key={line}>{line}</li>
+          ))}
+        </ul>
         <div role="status">
           {changedByOthers.length > 0 && (
             <p>{interpolate(t.setup.changedByOthers, { who: editorName, fields: fields(changedByOthers) })}</p>
@@ -80,7 +137,7 @@ export function SaveBar<F extends object>({
               {interpolate(t.setup.conflict, {
                 who: editorName,
                 field: names[key],
-                value: formatValue?.(key, conflicts[key]) ?? String(conflicts[key] ?? "–"),
+                value: formatValue?.(key, conflicts[key]) ?? formatPlainValue(conflicts[key]),
               })}{" "}
               <button type="button" class="link" onClick={() => draft.discardField(key)}>
                 {t.setup.useTheirs}
@@ -88,18 +145,18 @@ export function SaveBar<F extends object>({
             </p>
           ))}
         </div>
-        {notice}
-        <p role="alert">{summarizeFieldErrors(draft.fieldErrors, names) || errorMessage || (requested === missingInput && requested)}</p>
+        {isBlocked ? <p class="blocked">{blockers.map(describeBlocker).join(" ")}</p> : notice}
+        <p role="alert">{rejection}</p>
       </div>
-      {changed.length > 0 && !changed.map(String).some(isSecret) && <CopyAsCommandMenu request={draft.change()} />}
+      {changed.length > 0 && !isBlocked && !changed.map(String).some(isSecret) && <CopyAsCommandMenu request={draft.change()} />}
       <button type="button" class="button plain" onClick={discard}>
         {t.setup.discard}
       </button>
-      {changed.length > 0 && simulateButton}
-      <button type="button" class="button" onClick={save} aria-disabled={draft.saving}>
+      {changed.length > 0 && !isBlocked && simulateButton}
+      <button type="button" class="button" onClick={save} aria-disabled={draft.saving || isBlocked}>
         {t.setup.save}
       </button>
-      {children}
+      {!isBlocked && children}
     </section>
   );
 }

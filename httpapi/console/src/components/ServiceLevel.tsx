@@ -2,9 +2,13 @@ import type { LevelFigure, ServiceLevel } from "../../client/rondo";
 import { useSchedules } from "../data/schedules";
 import { priorityLabel } from "../screens/timeline/priority";
 import { interpolate, t } from "../texts";
+import { formatExactDuration } from "../texts/times";
+import { describeChange } from "./changeLines";
 import { DurationField } from "./DurationField";
 import { NumberField, Select, SettingRow, Switch } from "./formControls";
 import { PriorityTargets } from "./PriorityTargets";
+
+export { formatExactDuration };
 
 /** A service level as a form edits it. Null removes the target for later replies in a merge patch. */
 export type ServiceLevelForm = Omit<ServiceLevel, "next_within_seconds"> & { next_within_seconds?: number | null };
@@ -66,17 +70,6 @@ export function useClockOptions(selected = "always"): Record<string, string> {
   return clocks;
 }
 
-/** Formats a duration without rounding it. */
-export function formatExactDuration(seconds: number): string {
-  const [s, min, h] = t.reports.units;
-  const parts = [
-    [Math.floor(seconds / 3600), h],
-    [Math.floor(seconds / 60) % 60, min],
-    [seconds % 60, s],
-  ];
-  return parts.flatMap(([n, unit]) => (n ? `${n}\u00a0${unit}` : [])).join(" ");
-}
-
 /** Describes a target, such as "80% within 2 min". */
 export function formatTarget(target: ServiceLevelForm | null): string {
   if (!target) return t.sla.none;
@@ -89,6 +82,15 @@ export function formatTarget(target: ServiceLevelForm | null): string {
       later(entry),
   );
   return [first + later(target), ...others].join("; ");
+}
+
+/** Describes how a target changed, including the clock that it is measured with. */
+export function describeTargetChanges(from: ServiceLevelForm | null, to: ServiceLevelForm | null): string[] {
+  const clocks: Record<string, string> = t.sla.clocks;
+  const [oldClock = "", newClock = ""] = [from, to].map((target) => target?.hours ?? "always").map((hours) => clocks[hours] ?? hours);
+  const clock = to && oldClock !== newClock ? [describeChange(t.sla.hours, oldClock, newClock)] : [];
+  const [was, is] = [formatTarget(from), formatTarget(to)];
+  return was === is && clock.length ? clock : [describeChange(t.sla.target, was, is), ...clock];
 }
 
 export const isBelowTarget = ({ percent, target_percent }: LevelFigure) => percent !== null && percent < (target_percent ?? 0);

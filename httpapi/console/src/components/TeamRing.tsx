@@ -8,6 +8,8 @@ import type { RingRotation } from "./Ring";
 
 interface Props {
   ring: Rotation;
+  /** Leaves out the note about rules and owners, for a list of teams that shows it once. */
+  isInList?: boolean;
   children: (ring: RingRotation) => ComponentChildren;
 }
 
@@ -20,7 +22,7 @@ function narrowToInbox(ring: Rotation, { inbox, next, no_access }: Rotation["nex
 }
 
 /** Shows a team's rotation. If who is next depends on the inbox, the user selects the inbox. */
-export function TeamRing({ ring, children }: Props) {
+export function TeamRing({ ring, isInList, children }: Props) {
   const [selected, setSelected] = useState("");
   const { next_by_inbox: all = [], next_depends_on: dependsOn = [] } = ring; // an older node sends neither
   const differs = dependsOn.includes("inbox");
@@ -28,7 +30,7 @@ export function TeamRing({ ring, children }: Props) {
   const names = Object.fromEntries(all.map(({ inbox }) => [inbox, inboxes.value.get(inbox)?.name ?? inbox]));
   const notes = [
     differs && t.overview.dependsOnInbox,
-    dependsOn.includes("customer") && t.overview.dependsOnCustomer,
+    !isInList && dependsOn.includes("customer") && t.overview.dependsOnCustomer,
     (shown?.reason === "outside_hours" || shown?.reason === "after_hours") && t.overview.inboxClosed,
   ].filter(Boolean);
   return (

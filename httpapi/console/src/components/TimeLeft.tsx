@@ -6,9 +6,11 @@ import { formatDuration, formatFullTime } from "../texts/times";
 /** A deadline that is nearer than this is highlighted. */
 const soonMs = 60_000;
 
-/** Shows the time left for a reply, or the breach. Shows nothing if no target applies or the reply was in time. */
-export function TimeLeft({ conversation }: { conversation: Pick<Conversation, "service_level"> }) {
+/** Shows the time left for a reply, or the breach. Without a deadline, it shows that the customer is unanswered. */
+export function TimeLeft({ conversation }: { conversation: Pick<Conversation, "service_level" | "unanswered"> }) {
   const level = conversation.service_level;
+  const hasDeadline = level && !level.ended_at;
+  if (conversation.unanswered && !hasDeadline) return <span class="timeleft unanswered">{t.lists.unanswered}</span>;
   if (!level || (level.ended_at && !level.breached)) return null;
   const title = interpolate(t.sla.deadline, { time: formatFullTime(level.deadline) });
   if (level.ended_at)

@@ -1,5 +1,7 @@
 import type { ComponentChildren } from "preact";
 
+export { NumberField } from "./entry/NumberField";
+
 interface SettingProps {
   name: ComponentChildren;
   /** Help text. */
@@ -93,38 +95,5 @@ export function Select<V extends string>({ value, options, onSelect, name }: Sel
         </option>
       ))}
     </select>
-  );
-}
-
-interface NumberProps {
-  value: number | null;
-  /** null if the field is empty. */
-  onChange: (value: number | null) => void;
-  min?: number;
-  max?: number;
-  placeholder?: string;
-  name?: string;
-  unit?: string;
-}
-
-export function NumberField({ value, onChange, min = 0, max, placeholder, name, unit }: NumberProps) {
-  return (
-    <span class="row">
-      <input
-        type="number"
-        class="amount"
-        aria-label={name}
-        min={min}
-        max={max}
-        placeholder={placeholder}
-        value={value ?? ""}
-        onInput={(event) => {
-          const { value: text, valueAsNumber: n } = event.currentTarget;
-          if (text === "" && placeholder !== undefined) onChange(null);
-          else if (Number.isInteger(n)) onChange(n);
-        }}
-      />
-      {unit}
-    </span>
   );
 }

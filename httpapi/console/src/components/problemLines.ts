@@ -34,27 +34,27 @@ function findFixUrl({ code, agents, subject, fix: { action, id = "", kind } }: L
       return supervises && routeUrl("people", id);
     case "inbox_access":
     case "inbox_hours":
-      return canAdminister() && (id ? routeUrl("inboxes", id, "routing") : routeUrl("inboxes"));
+      return canAdminister() && (id ? routeUrl("inboxes", id, action === "inbox_hours" ? "hours" : "access") : routeUrl("inboxes"));
     case "inbox_members":
-      return canAdminister() && routeUrl("inboxes", id);
+      return canAdminister() && routeUrl("inboxes", id, "answers");
     case "schedule":
       return supervises && routeUrl("schedules", id);
     case "agent_skills":
     case "agents":
       return supervises && (team?.seats.length === 0 ? routeUrl("teams", id) : routeUrlWithParams("people", { team: team?.id }));
     case "team_capacity":
-      return supervises && routeUrl("teams", id, "limits");
+      return supervises && routeUrl("teams", id, "workload");
     case "inbox_capacity":
+      return canAdminister() && routeUrl("inboxes", id, "open");
     case "worked_elsewhere":
-      return canAdminister() && routeUrl("inboxes", id, "advanced");
+      return canAdminister() && routeUrl("inboxes", id, "worked_elsewhere");
     case "supervisors":
       return canAdminister() && routeUrl("people");
     case "service_level":
       return id ? routeUrl("now", id) : conversationsUrl({ team: "none", status: "all", sla: "missed" });
     case "setting":
       if (kind === "rule") return supervises && routeUrl("rules", id);
-      if (code === "replies_not_seen" && kind === "team" && teams.value.get(id)?.service_level)
-        return routeUrl("teams", id, "service-level");
+      if (code === "replies_not_seen" && kind === "team" && teams.value.get(id)?.service_level) return routeUrl("teams", id, "target");
       return team || kind === "team" ? routeUrl("teams", id) : canAdminister() && routeUrl("inboxes", id);
     case "connector":
       return hasPermission("connectors.read") && routeUrl("connections", "in", id);

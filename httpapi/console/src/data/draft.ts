@@ -31,6 +31,8 @@ export interface DraftSource<R, F> {
 export interface Draft<F> {
   /** The values to display, including unsaved edits. */
   form: F;
+  /** The values without the unsaved edits. */
+  saved: F;
   set: (change: Partial<F>) => void;
   /** The fields that a save would change. */
   changed: Array<keyof F>;
@@ -147,6 +149,7 @@ export function useDraft<R extends { revision: number }, F extends object>(sourc
   const error = rejection?.subject === subject ? rejection.error : undefined;
   return {
     form,
+    saved: current,
     set,
     changed,
     changedByOthers,

@@ -37,7 +37,7 @@ export function findRows(response: unknown): Row[] {
 }
 
 /** Responses to writes lack these fields of a conversation, so the loaded values stay until the next load. */
-const fieldsOfReads = ["channel", "summary", "preview", "reply", "submissions"];
+const fieldsOfReads = ["channel", "summary", "preview", "reply", "submissions", "unanswered"];
 
 const keepFieldsOfReads = (shown: Row, row: Row): Row => ({
   ...Object.fromEntries(Object.entries(shown).filter(([key]) => fieldsOfReads.includes(key))),
@@ -66,4 +66,10 @@ export function replaceRows<T>(data: T, rows: Row[]): T {
     return Array.isArray(value) ? after : Object.fromEntries(Object.keys(value).map((key, index) => [key, after[index]]));
   };
   return rows.length ? (replace(data, 3) as T) : data;
+}
+
+/** Returns the merge patch that turns one value into another. A merge patch keeps what it omits, so removed parts are set to null. */
+export function toReplacingPatch(saved: unknown, next: unknown): unknown {
+  if (!isObject(saved) || !isObject(next)) return next ?? null;
+  return Object.fromEntries(Object.keys({ ...saved, ...next }).map((key) => [key, toReplacingPatch(saved[key], next[key])]));
 }

@@ -1,9 +1,12 @@
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { type WriteWarning, writeWarnings } from "../data/warnings";
 import { interpolate, t } from "../texts";
 import { formatDayOrTime } from "../texts/times";
+import { route } from "./route";
 
 const durationMs = 30_000;
+/** A write can itself lead to another screen, where its warning must still be read. */
+const redirectMs = 2000;
 
 function describeWarning({ code, detail, count, shiftAt }: WriteWarning): string {
   const text = t.warnings.codes[code];
@@ -23,6 +26,13 @@ export function WriteWarnings() {
     const timer = window.setTimeout(dismiss, durationMs);
     return () => clearTimeout(timer);
   }, [warnings, explains]);
+  const shownAt = useRef(0);
+  useEffect(() => {
+    shownAt.current = performance.now();
+  }, [warnings]);
+  useEffect(() => {
+    if (warnings.length && performance.now() - shownAt.current > redirectMs) dismiss();
+  }, [route.value[0]]);
   const texts = new Set(warnings.flatMap((warning) => [describeWarning(warning), ...(explains ? [warning.detail] : [])]));
   return (
     <div id="write-warnings" aria-live="polite">

@@ -132,7 +132,6 @@ export const cluster: Texts["cluster"] = {
     unit: "Tage",
     copyHint: "Mit „rondo backup find-conversation“ lesen Sie eine archivierte Konversation.",
     noBackups: "Es sind keine Backups konfiguriert. Setzen Sie backup.to auf jedem Knoten oder deaktivieren Sie die Archivierung.",
-    range: "Geben Sie einen Wert zwischen {least} und {most} Tagen ein.",
     will: "Alle geschlossenen Konversationen ohne Aktivität seit dem {since} werden gelöscht, weitere bei Ablauf ihrer Frist. Das lässt sich nicht rückgängig machen.",
     willCopy: "Jede Konversation wird zuvor im Backup-Speicher archiviert.",
     willCopyTo: "Jede Konversation wird zuvor in {places} archiviert.",
@@ -216,6 +215,7 @@ export const cluster: Texts["cluster"] = {
   },
 
   audit: {
+    owner: "mit dem Inhaberzugang",
     title: "Audit-Log",
     description: "Hier sehen Sie die Anfragen an den Cluster, die neuesten zuerst.",
     who: "Akteur",

@@ -134,7 +134,6 @@ export const cluster = {
     unit: "days",
     copyHint: "Use “rondo backup find-conversation” to read an archived conversation.",
     noBackups: "Backups are not configured. Set backup.to on every node, or turn off archiving.",
-    range: "Enter a value between {least} and {most} days.",
     will: "All closed conversations with no activity since {since} will be deleted, and others as they reach that age. This cannot be undone.",
     willCopy: "Each conversation will be archived to backup storage first.",
     willCopyTo: "Each conversation will be archived to {places} first.",
@@ -217,6 +216,7 @@ export const cluster = {
   },
 
   audit: {
+    owner: "with the owner credential",
     title: "Audit log",
     description: "Requests made to the cluster, newest first.",
     who: "Actor",

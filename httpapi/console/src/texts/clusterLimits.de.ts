@@ -12,7 +12,6 @@ export const clusterLimits: Texts["clusterLimits"] = {
     idempotency_keys: "Jede Nachricht belegt 24 Stunden lang einen Schlüssel. Er braucht auf jedem Knoten etwa 90 Byte Arbeitsspeicher.",
     history_mib: "Jeder Knoten hält den Verlauf im Arbeitsspeicher. Über dem Limit werden die ältesten Ereignisse gelöscht.",
   },
-  range: "{name} muss zwischen {least} und {most} liegen.",
   deletes: "Die ältesten Ereignisse werden gelöscht. Das lässt sich nicht rückgängig machen.",
   reached: {
     idempotency_keys: "Das Limit für Idempotenzschlüssel ist erreicht. Neue Nachrichten werden abgelehnt.",

@@ -10,7 +10,6 @@ export const clusterLimits = {
     idempotency_keys: "Each message uses one key for 24 hours, which takes about 90 bytes of memory on every node.",
     history_mib: "Every node holds the history in memory. Above the limit, the oldest events are deleted.",
   },
-  range: "{name} must be from {least} to {most}.",
   deletes: "The oldest events will be deleted. This cannot be undone.",
   reached: {
     idempotency_keys: "The idempotency key limit is reached, so new messages are rejected.",

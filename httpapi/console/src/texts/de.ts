@@ -7,6 +7,7 @@ import { connections } from "./connections.de";
 import { effects } from "./effects.de";
 import { elsewhere } from "./elsewhere.de";
 import type { Texts } from "./en";
+import { entry } from "./entry.de";
 import { errors } from "./errors.de";
 import { forms } from "./forms.de";
 import { frame } from "./frame.de";
@@ -23,6 +24,7 @@ import { requests } from "./requests.de";
 import { rules } from "./rules.de";
 import { sending } from "./sending.de";
 import { setAside } from "./setAside.de";
+import { settingsPage } from "./settingsPage.de";
 import { sla } from "./sla.de";
 import { sources } from "./sources.de";
 import { ticketSystems } from "./ticketSystems.de";
@@ -500,7 +502,6 @@ export const de: Texts = {
     discard: "Verwerfen",
     saved: "Die Änderungen wurden gespeichert und gelten ab der nächsten Konversation.",
     unsaved: "Nicht gespeicherte Änderungen",
-    changed: "Nicht gespeicherte Änderungen: {fields}.",
     changedByOthers: "{who} hat inzwischen Folgendes geändert: {fields}. Das Formular enthält diese Änderungen bereits.",
     conflict: "{who} hat {field} ebenfalls geändert, und zwar in „{value}“.",
     late: "Ihre Änderungen wurden nicht gespeichert, weil jemand anderes zuvor gespeichert hat. Prüfen Sie die Änderungen und speichern Sie erneut.",
@@ -544,7 +545,6 @@ export const de: Texts = {
     turnsUnit: "pro Runde",
     withSave: "wird beim Speichern hinzugefügt",
     isNext: "als Nächstes",
-    turns: "Zuweisung",
     ring: "Aktuelle Rotation",
     joining: "Neue und zurückkehrende Mitglieder warten, bis sie an der Reihe sind. Niemand wird deshalb übersprungen.",
     notYet: "Speichern Sie Ihre Änderungen, um die Vorschau zu aktualisieren.",
@@ -656,9 +656,6 @@ export const de: Texts = {
     atLeastOne: "Round Robin erfordert mindestens ein Mitglied. Wählen Sie „Manuelle Zuweisung“, um es zu deaktivieren.",
     toTeam: "Teameinstellungen",
     noTeam: "Round Robin erfordert ein Team. Erstellen Sie zuerst ein Team.",
-    onlyAvailable: "Nur verfügbaren Agenten zuweisen",
-    ifNobody: "Wenn kein Agent verfügbar ist",
-    ofTeam: "Diese Einstellung gilt für alle Postfächer von {team}.",
     assignmentPreview: "Zuweisungsvorschau",
     untilClaimed: "Wartet auf Übernahme",
     wouldWait: "Würde warten",
@@ -867,8 +864,6 @@ export const de: Texts = {
     addShift: "Schicht hinzufügen",
     newShift: "Schicht {n}",
     removeShift: "Schicht löschen",
-    from: "Von",
-    to: "Bis",
     days: "Tage",
     who: "Agenten in {shift}",
     chooseWho: "Agenten auswählen",
@@ -895,8 +890,6 @@ export const de: Texts = {
     paintShift:
       "Ziehen Sie, um die Schichtzeiten festzulegen. Sie gelten an allen Tagen der Schicht. Klicken Sie auf einen Tag, um ihn hinzuzufügen oder zu entfernen.",
     hoursOn: "Geschäftszeiten am {day}",
-    hoursExample: "Beispiel: 9-12, 13:30-16",
-    unreadable: "Geben Sie die Zeiten im Format 9-12, 13:30-16 ein.",
     exceptions: "Feiertage und Ausnahmen",
     regularHours: "Reguläre Zeiten",
     noOther: "Es stehen keine Feiertage oder Ausnahmen an.",
@@ -925,6 +918,8 @@ export const de: Texts = {
   connect,
   connections,
   forms,
+  entry,
+  settingsPage,
   sending,
   setAside,
   invitations,

@@ -25,6 +25,7 @@ import { connect } from "./connect.en";
 import { connections } from "./connections.en";
 import { effects } from "./effects.en";
 import { elsewhere } from "./elsewhere.en";
+import { entry } from "./entry.en";
 import { errors } from "./errors.en";
 import { forms } from "./forms.en";
 import { frame } from "./frame.en";
@@ -41,6 +42,7 @@ import { requests } from "./requests.en";
 import { rules } from "./rules.en";
 import { sending } from "./sending.en";
 import { setAside } from "./setAside.en";
+import { settingsPage } from "./settingsPage.en";
 import { sla } from "./sla.en";
 import { sources } from "./sources.en";
 import { ticketSystems } from "./ticketSystems.en";
@@ -473,7 +475,6 @@ export const en = {
     discard: "Discard",
     saved: "Changes saved. They apply from the next conversation.",
     unsaved: "Unsaved changes",
-    changed: "Unsaved changes: {fields}.",
     changedByOthers: "{who} changed {fields} while you were editing. The form includes their changes.",
     conflict: "{who} also changed {field}, to “{value}”.",
     late: "Your changes were not saved because someone else saved first. Review their changes and save again.",
@@ -518,7 +519,6 @@ export const en = {
     turnsUnit: "turns",
     withSave: "added when you save",
     isNext: "next",
-    turns: "Assignment",
     ring: "Current rotation",
     joining: "New and returning members wait for their turn. Other members do not lose a turn.",
     notYet: "Save your changes to update this preview.",
@@ -649,9 +649,6 @@ export const en = {
     atLeastOne: "Round robin needs at least one member. To turn it off, select Manual assignment.",
     toTeam: "Team settings",
     noTeam: "Round robin requires a team. Create a team first.",
-    onlyAvailable: "Assign to available agents only",
-    ifNobody: "If no agent is available",
-    ofTeam: "Applies to all inboxes of {team}.",
     assignmentPreview: "Assignment preview",
     untilClaimed: "Unassigned until claimed",
     wouldWait: "Would wait",
@@ -870,8 +867,6 @@ export const en = {
     addShift: "Add shift",
     newShift: "Shift {n}",
     removeShift: "Delete shift",
-    from: "From",
-    to: "To",
     days: "Days",
     who: "Agents on {shift}",
     chooseWho: "Select agents",
@@ -900,8 +895,6 @@ export const en = {
     paintOpen: "Drag to add office hours, or drag over existing hours to remove them. You can also type them, for example 9-12, 13:30-16.",
     paintShift: "Drag to set the hours of the shift, which are the same on all its days. Click a day to add or remove it.",
     hoursOn: "Office hours on {day}",
-    hoursExample: "For example: 9-12, 13:30-16",
-    unreadable: "Enter hours in the format 9-12, 13:30-16.",
     exceptions: "Holidays and exceptions",
     regularHours: "Regular hours",
     noOther: "No upcoming holidays or exceptions.",
@@ -930,6 +923,8 @@ export const en = {
   connect,
   connections,
   forms,
+  entry,
+  settingsPage,
   sending,
   setAside,
   invitations,

@@ -5,15 +5,8 @@ export const forms: Texts["forms"] = {
   hasError: "Fehler",
   tabs: {
     "": "Allgemein",
-    routing: "Routing",
-    limits: "Limits",
-    "service-level": "Service-Level",
-    advanced: "Erweitert",
-    turns: "Korrekturen",
-    presets: "Voreinstellungen",
     ownership: "Zuständigkeiten",
     notifications: "Benachrichtigungen",
-    history: "Verlauf",
   },
   history: {
     changed: "{field}: {from} → {to}",
@@ -21,7 +14,6 @@ export const forms: Texts["forms"] = {
     added: "{field}: {names} hinzugefügt",
     removed: "{field}: {names} entfernt",
     only: "nur {names}",
-    reordered: "{field}: Reihenfolge oder Gewichtung geändert",
     noSettings: "Keine Einstellung wurde geändert.",
     anonymous: "Anonymer Benutzer",
     older: "Ältere Änderungen anzeigen",

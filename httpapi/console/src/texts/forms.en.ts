@@ -7,15 +7,8 @@ export const forms = {
   hasError: "Error",
   tabs: {
     "": "General",
-    routing: "Routing",
-    limits: "Limits",
-    "service-level": "Service level",
-    advanced: "Advanced",
-    turns: "Turns",
-    presets: "Presets",
     ownership: "Ownership",
     notifications: "Notifications",
-    history: "History",
   },
   history: {
     changed: "{field}: {from} → {to}",
@@ -23,7 +16,6 @@ export const forms = {
     added: "{field}: added {names}",
     removed: "{field}: removed {names}",
     only: "only {names}",
-    reordered: "{field}: order or weights changed",
     noSettings: "No setting changed.",
     anonymous: "Anonymous user",
     older: "Show older changes",

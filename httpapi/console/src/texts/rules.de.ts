@@ -113,8 +113,6 @@ export const rules: Texts["rules"] = {
   },
   evenIfOwned: "Vorrang vor dem Kundenbetreuer",
   aboutOwned: "Wenn diese Option deaktiviert ist, werden Kunden mit Betreuer unabhängig von dieser Regel ihrem Betreuer zugewiesen.",
-  unitOf: "Einheit für {name}",
-  units: { seconds: "s", minutes: "Min.", hours: "Std.", days: "Tage" },
   pairKey: "{name}, Zeile {n}",
   pairTeam: "{name}, Zeile {n}: Team",
   teamOfOthers: "Standardteam",

@@ -118,8 +118,6 @@ export const rules = {
   },
   evenIfOwned: "Override the customer’s owner",
   aboutOwned: "When this is off, a customer who has an owner is assigned to that owner, regardless of this rule.",
-  unitOf: "Unit for {name}",
-  units: { seconds: "s", minutes: "min", hours: "h", days: "days" },
   pairKey: "{name}, row {n}",
   pairTeam: "{name}, row {n}: team",
   teamOfOthers: "Default team",

@@ -11,6 +11,18 @@ export function formatDuration(ms: number): string {
   return t.span.days(Math.floor(hours / 24));
 }
 
+/** Formats a duration without rounding it. Two days or more are counted in days, if they are whole ones. */
+export function formatExactDuration(seconds: number): string {
+  if (seconds >= 2 * 86_400 && seconds % 86_400 === 0) return t.span.days(seconds / 86_400);
+  const [s, min, h] = t.reports.units;
+  const parts = [
+    [Math.floor(seconds / 3600), h],
+    [Math.floor(seconds / 60) % 60, min],
+    [seconds % 60, s],
+  ];
+  return parts.flatMap(([n, unit]) => (n ? `${n}\u00a0${unit}` : [])).join(" ");
+}
+
 /** The browser's regional variant of the console's language, such as en-GB. */
 const locale = () => navigator.languages.find((language) => language.startsWith(t.language)) ?? t.language;
 
@@ -48,3 +60,8 @@ export const formatLongDate = createFormatter({ dateStyle: "long" });
 
 /** Formats a date such as 2026-12-24 as day and month. */
 export const formatShortDate = (day: string) => dayAndMonth(new Date(`${day}T12:00:00Z`));
+
+const dayMonthAndYear = createFormatter({ day: "numeric", month: "short", year: "numeric", timeZone: "UTC" });
+
+/** Formats a date such as 2026-12-24 for a field. The month is a word, so that day and month cannot be confused. */
+export const formatTypedDate = (day: string) => (day ? dayMonthAndYear(new Date(`${day}T12:00:00Z`)) : "");

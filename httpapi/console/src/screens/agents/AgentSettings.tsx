@@ -88,7 +88,12 @@ export function AgentSettings({ agent }: { agent: Agent }) {
           {canManage(agent) && !agent.suspended && <StatusControls agent={agent} />}
           {canManage(agent) && !agent.suspended && <TimeOff agent={agent} />}
           <AgentTabs agent={agent} draft={draft} />
-          <SaveBar draft={draft} names={{ ...t.agents.fields, skill_levels: t.accounts.levels }} formatValue={formatFieldValue} />
+          <SaveBar
+            draft={draft}
+            names={{ ...t.agents.fields, skill_levels: t.accounts.levels }}
+            formatValue={formatFieldValue}
+            savesOnEnter
+          />
         </div>
         <AgentSummary agent={agent} />
       </div>
@@ -120,14 +125,9 @@ function AgentTabs({ agent, draft }: { agent: Agent; draft: Draft<AgentForm> }) 
   );
 }
 
-function formatFieldValue(field: keyof AgentForm, value: unknown): string {
-  if (field === "role") return t.agents.roles[String(value)] ?? String(value);
-  if (field === "skill_levels")
-    return Object.entries(value as object)
-      .map((pair) => pair.join(" "))
-      .join(", ");
-  if (typeof value === "boolean") return value ? t.setup.on : t.setup.off;
-  return Array.isArray(value) ? value.join(", ") : String(value ?? "–");
+function formatFieldValue(field: keyof AgentForm, value: unknown): string | undefined {
+  if (field === "open") return String(value ?? t.setup.noLimit);
+  return field === "role" ? t.agents.roles[String(value)] : undefined;
 }
 
 const minute = 60_000;
@@ -195,7 +195,7 @@ function AgentFields({ form, onChange, fieldErrors }: FieldsProps) {
           hint={(key === "languages" && form.languages.map(languageName).join(", ")) || hints[key]}
           error={findListError(fieldErrors, `/${key}`)}
         >
-          <CommaListField values={form[key]} onChange={(words) => onChange({ [key]: words })} />
+          <CommaListField name={fields[key]} values={form[key]} onChange={(words) => onChange({ [key]: words })} />
         </SettingRow>
       ))}
       {form.skills.map((skill) => (

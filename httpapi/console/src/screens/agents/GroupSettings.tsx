@@ -1,6 +1,7 @@
 import type { Group, Participant } from "../../../client/rondo";
 import { AgentLink } from "../../components/AgentLink";
 import { Avatar } from "../../components/Avatar";
+import { describeParticipantChanges } from "../../components/changeLines";
 import { DeleteButton } from "../../components/DeleteButton";
 import { EditableTitle } from "../../components/EditableTitle";
 import { Icon } from "../../components/Icon";
@@ -84,7 +85,13 @@ export function GroupSettings({ group }: { group: Group }) {
             />
           </p>
         )}
-        <SaveBar draft={draft} names={t.agents.groupFields} />
+        <SaveBar
+          draft={draft}
+          names={t.agents.groupFields}
+          describeChanges={(field, from, to) =>
+            field === "members" ? describeParticipantChanges(t.agents.groupFields.members, from.members, to.members) : undefined
+          }
+        />
       </fieldset>
     </>
   );

@@ -1,7 +1,9 @@
 import { useState } from "preact/hooks";
 import type { Agent, PresencePlan } from "../../../client/rondo";
 import { setPresence } from "../../components/AwaySetting";
+import { DateField } from "../../components/entry/DateField";
 import { FormDialog } from "../../components/FormDialog";
+import { InlineLabel } from "../../components/formControls";
 import { compareNames } from "../../components/ParticipantPicker";
 import { indefiniteField, plansOf, statusReason } from "../../components/presence";
 import { listTimeZones } from "../../components/timeZones";
@@ -138,14 +140,12 @@ function TimeOffDialog({ agent, absence, onClose }: { agent: Agent; absence: Abs
   return (
     <FormDialog title={interpolate(texts.titleFor, { agent: agent.name })} submitLabel={t.setup.save} onSubmit={submit} onClose={close}>
       <div class="field-pair">
-        <label>
-          {texts.first}
-          <input type="date" required min={today} max={latest} value={form.first} onInput={update("first")} />
-        </label>
-        <label>
-          {texts.last}
-          <input type="date" min={form.first} max={latest} value={form.last} onInput={update("last")} />
-        </label>
+        <InlineLabel class="stacked" name={texts.first}>
+          <DateField required min={today} max={latest} value={form.first} onChange={(first) => setForm({ ...form, first })} />
+        </InlineLabel>
+        <InlineLabel class="stacked" name={texts.last}>
+          <DateField min={form.first} max={latest} value={form.last} onChange={(last) => setForm({ ...form, last })} />
+        </InlineLabel>
       </div>
       <label>
         {texts.zone}

@@ -80,7 +80,11 @@ function AuditRow({ line }: { line: AuditEntry }) {
           </span>
         )}
       </span>
-      <span class="small dim">{[via !== "asserted" && via, interpolate(texts.from, { address, node })].filter(Boolean).join(", ")}</span>
+      <span class="small dim">
+        {[via !== "asserted" && (via === "owner" ? texts.owner : via), interpolate(texts.from, { address, node })]
+          .filter(Boolean)
+          .join(", ")}
+      </span>
     </li>
   );
 }

@@ -29,7 +29,7 @@ export function HistoryRetention() {
 
 function HistoryRetentionForm({ retention, onSaved }: { retention: Kept; onSaved: () => void }) {
   const texts = t.cluster.history;
-  const { always, unit, range } = t.cluster.retention;
+  const { always, unit } = t.cluster.retention;
   const draft = useDraft({
     subject: "history-retention",
     row: retention,
@@ -41,7 +41,6 @@ function HistoryRetentionForm({ retention, onSaved }: { retention: Kept; onSaved
     },
   });
   const { days } = draft.form;
-  const fits = days === null || (days >= minDays && days <= maxDays);
   return (
     <>
       <SettingRow name={texts.fields.days} hint={texts.hint} error={draft.fieldErrors["/days"]}>
@@ -50,11 +49,8 @@ function HistoryRetentionForm({ retention, onSaved }: { retention: Kept; onSaved
       <SaveBar
         draft={draft}
         names={texts.fields}
-        missingInput={fits ? "" : interpolate(range, { least: String(minDays), most: t.reports.number(maxDays) })}
-        formatValue={(_, value) => (value === null ? always : String(value))}
-        notice={
-          fits && days !== null && <p>{interpolate(texts.will, { since: formatLongDate(new Date(Date.now() - days * 24 * 3_600_000)) })}</p>
-        }
+        formatValue={(_, value) => (value === null ? always : `${t.reports.number(Number(value))} ${unit}`)}
+        notice={days !== null && <p>{interpolate(texts.will, { since: formatLongDate(new Date(Date.now() - days * 24 * 3_600_000)) })}</p>}
       />
     </>
   );

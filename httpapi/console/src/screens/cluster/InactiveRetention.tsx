@@ -39,7 +39,7 @@ export function InactiveRetention() {
 
 function InactiveRetentionForm({ retention, onSaved }: { retention: Saved; onSaved: () => void }) {
   const texts = t.cluster.inactiveRetention;
-  const { unit, range } = t.cluster.retention;
+  const { unit } = t.cluster.retention;
   const draft = useDraft({
     subject: "inactive-retention",
     row: retention,
@@ -51,7 +51,6 @@ function InactiveRetentionForm({ retention, onSaved }: { retention: Saved; onSav
     },
   });
   const periods = fields.map((field) => draft.form[field]);
-  const fits = periods.every((days) => days === null || (days >= minDays && days <= maxDays));
   return (
     <>
       {fields.map((field) => (
@@ -69,9 +68,8 @@ function InactiveRetentionForm({ retention, onSaved }: { retention: Saved; onSav
       <SaveBar
         draft={draft}
         names={texts.fields}
-        missingInput={fits ? "" : interpolate(range, { least: String(minDays), most: t.reports.number(maxDays) })}
-        formatValue={(_, value) => (value === null ? texts.never : String(value))}
-        notice={fits && periods.some(Boolean) && <Preview key={periods.join()} {...draft.form} />}
+        formatValue={(_, value) => (value === null ? texts.never : `${t.reports.number(Number(value))} ${unit}`)}
+        notice={periods.some(Boolean) && <Preview key={periods.join()} {...draft.form} />}
       />
     </>
   );

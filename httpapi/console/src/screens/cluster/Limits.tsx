@@ -42,13 +42,6 @@ function LimitsForm({ limits, onSaved }: { limits: ClusterLimits; onSaved: () =>
     },
   });
   const { form } = draft;
-  const error = names.find((name) => form[name] < ranges[name][0] || form[name] > ranges[name][1]);
-  const range = (name: (typeof names)[number]) =>
-    interpolate(texts.range, {
-      name: texts.fields[name],
-      least: t.reports.number(ranges[name][0]),
-      most: t.reports.number(ranges[name][1]),
-    });
   return (
     <>
       {names.map((name) => (
@@ -65,7 +58,6 @@ function LimitsForm({ limits, onSaved }: { limits: ClusterLimits; onSaved: () =>
       <SaveBar
         draft={draft}
         names={texts.fields}
-        missingInput={error ? range(error) : ""}
         notice={form.history_mib < limits.history_mib && form.history_mib <= limits.used.history_mib && <p>{texts.deletes}</p>}
       />
     </>

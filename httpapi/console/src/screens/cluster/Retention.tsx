@@ -72,7 +72,6 @@ function RetentionForm({ retention, onSaved, backedUp }: FieldsProps) {
   const { form, set, fieldErrors } = draft;
   const { closed_days: days, copy } = form;
   const copyHint = copy ? (backedUp ? texts.copyHint : texts.noBackups) : texts.noCopy;
-  const fits = days === null || (days >= minDays && days <= maxDays);
   return (
     <>
       <SettingRow name={texts.fields.closed_days} hint={texts.hint} error={fieldErrors["/closed_days"]}>
@@ -93,9 +92,8 @@ function RetentionForm({ retention, onSaved, backedUp }: FieldsProps) {
       <SaveBar
         draft={draft}
         names={texts.fields}
-        missingInput={fits ? "" : interpolate(texts.range, { least: String(minDays), most: t.reports.number(maxDays) })}
-        formatValue={(_, value) => (value === null ? texts.always : String(value))}
-        notice={fits && <p>{describeRetentionEffect(days, copy, places)}</p>}
+        formatValue={(_, value) => (value === null ? texts.always : `${t.reports.number(Number(value))} ${texts.unit}`)}
+        notice={<p>{describeRetentionEffect(days, copy, places)}</p>}
       />
     </>
   );

@@ -3,6 +3,7 @@ import type { Token, TokenPatch } from "../../../client/rondo";
 import { CopyableText } from "../../components/CopyableText";
 import { DeleteButton } from "../../components/DeleteButton";
 import { EditableTitle } from "../../components/EditableTitle";
+import { DateField } from "../../components/entry/DateField";
 import { SettingButtonRow, SettingRow, Switch } from "../../components/formControls";
 import { MultiSelect } from "../../components/MultiSelect";
 import { SaveBar } from "../../components/SaveBar";
@@ -13,6 +14,7 @@ import { writeRequest } from "../../data/writeRequest";
 import { routeUrl } from "../../shell/route";
 import { showToast } from "../../shell/toast";
 import { interpolate, t } from "../../texts";
+import { formatTypedDate } from "../../texts/times";
 import { TokenPowers } from "./TokenPowers";
 import { describeLastUse } from "./tokenDescriptions";
 import { clearSecret, newSecret, storeSecret } from "./tokens";
@@ -80,10 +82,14 @@ export function TokenSettings({ token }: { token: Token }) {
           <MultiSelect name={texts.fields.teams} options={teams.value} selected={form.teams} onSelect={(ids) => set({ teams: ids })} />
         </SettingButtonRow>
         <SettingRow name={texts.fields.expires} hint={!form.expires && texts.forever} error={draft.fieldErrors["/expires_at"]}>
-          <input type="date" value={form.expires} onInput={(event) => set({ expires: event.currentTarget.value })} />
+          <DateField value={form.expires} onChange={(expires) => set({ expires })} />
         </SettingRow>
         {allowed && <TokenActions token={token} />}
-        <SaveBar draft={draft} names={texts.fields} />
+        <SaveBar
+          draft={draft}
+          names={texts.fields}
+          formatValue={(field, value) => (field === "expires" ? formatTypedDate(String(value)) || t.entry.none : undefined)}
+        />
       </fieldset>
     </div>
   );

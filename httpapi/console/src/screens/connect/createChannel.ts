@@ -2,6 +2,7 @@ import { type Calls, type Connector, type InboxAssignment, NoAnswer, Refusal } f
 import { runAction } from "../../data/actions";
 import { api } from "../../data/api";
 import { createWithUniqueId } from "../../data/createResource";
+import { inboxes } from "../../data/directory";
 import { compactPhoneNumbers } from "../connections/providers";
 import { generateVerifyToken } from "../connections/verifyToken";
 import { assignForms, canAssignForms, isFormRuleOf } from "../inboxes/FormRoutingNotice";
@@ -68,7 +69,8 @@ export async function createChannel(provider: ChannelProvider, entered: ChannelF
 /** Lets an existing inbox assign its forms. If rules already route them, the next step leaves that choice to the user. */
 async function assignFormsUnlessRouted(inbox: string): Promise<void> {
   const { items } = await api.all("GET /v1/rules", {});
-  if (canAssignForms() && !items.some((rule) => isFormRuleOf(inbox, rule))) await assignForms(inbox);
+  const assignsForms = inboxes.value.get(inbox)?.assignment.forms === "assign";
+  if (canAssignForms() && !assignsForms && !items.some((rule) => isFormRuleOf(inbox, rule))) await assignForms(inbox);
 }
 
 /** Creates the inbox and returns its id, which a new team shares. */

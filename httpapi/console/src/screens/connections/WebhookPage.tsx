@@ -60,7 +60,6 @@ function WebhookDetails({ webhook, reload }: { webhook: Webhook; reload: () => v
           </TestWebhook>
         </>
       )}
-      <FailedDeliveries webhook={webhook} reload={reload} />
       <fieldset class="part" disabled={!allowed}>
         <WebhookFields draft={draft} preview={preview} />
         {allowed && (
@@ -78,6 +77,7 @@ function WebhookDetails({ webhook, reload }: { webhook: Webhook; reload: () => v
         )}
         <SaveBar draft={draft} names={texts.fields} successMessage={t.connections.in.saved} />
       </fieldset>
+      <FailedDeliveries webhook={webhook} reload={reload} />
     </div>
   );
 }

@@ -58,13 +58,13 @@ function AccountForm({ account }: { account: Account }) {
       <div class="form">
         <fieldset disabled={!edits}>
           <SettingRow name={texts.fields.domains} hint={texts.domainsHint} error={findListError(fieldErrors, "/domains")}>
-            <CommaListField values={form.domains} onChange={(domains) => set({ domains })} />
+            <CommaListField name={texts.fields.domains} values={form.domains} onChange={(domains) => set({ domains })} />
           </SettingRow>
           <SettingRow name={texts.fields.owner} error={fieldErrors["/owner"]}>
             <Select value={form.owner ?? ""} options={owners} onSelect={(owner) => set({ owner: owner || null })} />
           </SettingRow>
           <SettingRow name={texts.fields.tags} error={findListError(fieldErrors, "/tags")}>
-            <CommaListField values={form.tags} onChange={(tags) => set({ tags })} />
+            <CommaListField name={texts.fields.tags} values={form.tags} onChange={(tags) => set({ tags })} />
           </SettingRow>
           {edits && (
             <p class="part">
@@ -79,7 +79,11 @@ function AccountForm({ account }: { account: Account }) {
               />
             </p>
           )}
-          <SaveBar draft={draft} names={texts.fields} />
+          <SaveBar
+            draft={draft}
+            names={texts.fields}
+            formatValue={(field, value) => (field === "owner" ? agentName(value as string) || t.setup.nobody : undefined)}
+          />
         </fieldset>
       </div>
     </>

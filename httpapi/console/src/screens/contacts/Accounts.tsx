@@ -135,14 +135,22 @@ function AccountSettingsForm({ settings }: { settings: AccountSettings }) {
           <input type="text" value={form.field} onInput={(event) => set({ field: event.currentTarget.value })} />
         </SettingRow>
         <SettingRow name={texts.settingFields.free_domains} hint={texts.freeHint} error={findListError(fieldErrors, "/free_domains")}>
-          <CommaListField values={form.free_domains} onChange={(free_domains) => set({ free_domains })} />
+          <CommaListField
+            name={texts.settingFields.free_domains}
+            values={form.free_domains}
+            onChange={(free_domains) => set({ free_domains })}
+          />
         </SettingRow>
         <SettingRow
           name={texts.settingFields.business_domains}
           hint={texts.businessHint}
           error={findListError(fieldErrors, "/business_domains")}
         >
-          <CommaListField values={form.business_domains} onChange={(business_domains) => set({ business_domains })} />
+          <CommaListField
+            name={texts.settingFields.business_domains}
+            values={form.business_domains}
+            onChange={(business_domains) => set({ business_domains })}
+          />
         </SettingRow>
         <SaveBar draft={draft} names={texts.settingFields} />
       </fieldset>

@@ -4,6 +4,7 @@ import { ContactActions } from "../../components/ContactActions";
 import { ContactDetails } from "../../components/ContactDetails";
 import { EditableTitle } from "../../components/EditableTitle";
 import { NotFound } from "../../components/NotFound";
+import { TimeLeft } from "../../components/TimeLeft";
 import { Timestamp } from "../../components/time";
 import { api } from "../../data/api";
 import { contactName, findDuplicates, useContact } from "../../data/contacts";
@@ -79,6 +80,7 @@ function ContactConversations({ id }: { id: string }) {
               <bdi>{row.kind === "lead" ? `${t.lists.kinds.lead} · ${teamName(row.team)}` : inboxName(row.inbox)}</bdi>
             </a>
             <bdi class="soft cut">{agentName(row.assignee)}</bdi>
+            {row.unanswered && <TimeLeft conversation={row} />}
             <span class="tag">{describeState(row)}</span>
             {row.opened_at && <Timestamp class="small dim number" time={row.opened_at} />}
           </li>

@@ -57,10 +57,10 @@ const facets: Record<Exclude<FilterName, "contact">, FacetConfig> = {
 };
 
 /** Filters that come from links and saved views. They are shown only while they are set, unless the selected tab implies them. */
-const hiddenFilters: FilterName[] = ["state", "owner", "source", "kind", "unread", "opened_after", "replied", "returned_after"];
+const hiddenFilters: FilterName[] = ["state", "owner", "source", "kind", "unread", "opened_after", "returned_after"];
 
 /** Filters that are shown while they are set, or after a click on More filters, so that the others fit in one row. */
-const secondaryFilters: FilterName[] = ["follower", "direction", "tag", "older_than", "sla", "waiting", "unseen"];
+const secondaryFilters: FilterName[] = ["follower", "direction", "tag", "older_than", "sla", "waiting", "unseen", "replied"];
 
 interface Props {
   filter: ConversationFilter;

@@ -4,7 +4,7 @@ import { scrollToSelectedTab } from "../../components/scrollToSelectedTab";
 import { api, currentAgentId, currentUser } from "../../data/api";
 import { type ConversationFilter, claimable, conversationsUrl, isSameFilter, parseFilter } from "../../data/conversationFilter";
 import { countThrottleMs } from "../../data/counts";
-import { agents, teamName } from "../../data/directory";
+import { agents, teams as allTeams, inboxes, teamName } from "../../data/directory";
 import { type ReadFreshness, useLive } from "../../data/live";
 import { t } from "../../texts";
 
@@ -14,6 +14,7 @@ const filters = {
   open: {},
   waiting: { state: "waiting,offered" },
   urgent: { sla: "breached,due", sort: "deadline" },
+  unreplied: { direction: "inbound", replied: "false" },
   following: { follower: "me" },
   outbound: { direction: "outbound" },
   snoozed: { status: "snoozed" },
@@ -31,6 +32,9 @@ interface ListLink {
 const builtInList = (key: keyof typeof filters): ListLink => ({ key, name: t.lists.shortcuts[key], target: filters[key] });
 const teamList = (team: string): ListLink => ({ key: `team ${team}`, name: teamName(team), target: { ...claimable, team } });
 
+/** Without a service level target, no reply is ever due. */
+const hasTargets = () => [...allTeams.value.values(), ...inboxes.value.values()].some((row) => row.service_level);
+
 /** An agent with more teams uses the Team filter. */
 const maxTeamTabs = 5;
 
@@ -47,8 +51,9 @@ export function Tabs({ filter }: { filter: ConversationFilter | undefined }) {
   );
   const others = [
     ...(teams.length <= maxTeamTabs ? teams.map(teamList) : []),
-    ...(["waiting", "urgent", "following", "outbound", "snoozed", "closed"] as const)
+    ...(["waiting", "urgent", "unreplied", "following", "outbound", "snoozed", "closed"] as const)
       .filter((key) => agent || key !== "following")
+      .filter((key) => key !== "urgent" || hasTargets())
       .map(builtInList),
   ];
   const current = others.find(isCurrent);

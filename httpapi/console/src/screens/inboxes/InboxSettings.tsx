@@ -1,123 +1,118 @@
-import type { FallbackSettings, Inbox, RotationSettings } from "../../../client/rondo";
-import { ChangeHistory } from "../../components/ChangeHistory";
+import type { Inbox } from "../../../client/rondo";
 import { DeleteButton } from "../../components/DeleteButton";
 import { EditableTitle } from "../../components/EditableTitle";
-import { fallbackText } from "../../components/FallbackSelect";
-import { FormTabs } from "../../components/FormTabs";
 import { IneffectiveSettings } from "../../components/IneffectiveSettings";
 import { SaveBar } from "../../components/SaveBar";
-import { formatTarget, ServiceLevelFields } from "../../components/ServiceLevel";
-import { agentName, teamName } from "../../data/directory";
+import { ChangeHistory } from "../../components/settingsPage/ChangeHistory";
+import { PageActions, Subpage } from "../../components/settingsPage/PageParts";
+import { Sections } from "../../components/settingsPage/Sections";
+import { api } from "../../data/api";
+import { useDraft } from "../../data/draft";
 import { canAdminister } from "../../data/roles";
-import { routeUrl } from "../../shell/route";
+import { inboxLabels, inboxLayout } from "../../data/settingsLayout";
+import { writeRequest } from "../../data/writeRequest";
+import { route, routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
-import { channelName } from "./channelName";
 import { FormRoutingNotice, leavesFormsToRules } from "./FormRoutingNotice";
-import type { InboxForm } from "./form";
-import {
-  AdvancedSettings,
-  AssignmentModeFields,
-  AssignmentOptions,
-  ChannelFields,
-  formatReopenPeriod,
-  ReplyFields,
-  WorkFields,
-} from "./InboxFields";
+import { fieldMergers, type InboxForm, toForm, toPatch } from "./form";
+import { describeInboxChanges, formatFieldValue, inboxHistory, scheduleName } from "./history";
 import { InboxProviders, useInboxConnectors } from "./InboxProviders";
+import { inboxControls } from "./inboxControls";
 import { NextAssignmentPreview } from "./NextAssignmentPreview";
 import { OverridingRulesNotice, useAssigningRules } from "./OverridingRulesNotice";
-import { type InboxAndTeamForm, useInboxDraft } from "./useInboxDraft";
+import { describeNewCustomer, describeNight, describeReturningCustomer, summarizeInbox } from "./summaries";
 
 /** The settings of an inbox. */
 export function InboxSettings({ inbox }: { inbox: Inbox }) {
   const path = { id: inbox.id };
-  const draft = useInboxDraft(inbox);
-  const names = {
-    ...t.inboxes.fields,
-    ...t.requests.fields,
-    excluded: t.inboxes.fields.members,
-    same_company: t.accounts.sameCompany,
-    assign_to: t.teams.fields.assign_to,
-    fallback: t.inboxes.ifNobody,
-  };
+  const draft = useDraft({
+    subject: `inboxes/${inbox.id}`,
+    row: inbox,
+    toForm,
+    fieldMergers,
+    read: async () => (await api.call("GET /v1/inboxes/{id}", { path })).data,
+    change: (form, changed) => writeRequest("PATCH /v1/inboxes/{id}", { path, body: toPatch(form, changed, inbox) }),
+  });
+  const { form } = draft;
+  const texts = t.settingsPage.inbox;
+  const labels = inboxLabels();
   const canEdit = canAdminister();
   const rules = useAssigningRules();
   const connectors = useInboxConnectors().connectorsOf(inbox);
   const formsByRules = leavesFormsToRules(inbox, rules, connectors);
+  const isRoutedOnlyByRules = formsByRules && inbox.channel.kind === "form";
+  const schedule = scheduleName(form.hours);
+  const renderActions = () => (
+    <DeleteButton
+      name={t.inboxes.remove}
+      question={interpolate(t.inboxes.confirmDelete, { inbox: inbox.name })}
+      operation="DELETE /v1/inboxes/{id}"
+      args={{ path }}
+      successMessage={interpolate(t.setup.removed, { name: inbox.name })}
+      subject={`inboxes/${inbox.id}`}
+      redirectTo={routeUrl("inboxes")}
+    />
+  );
   return (
     <>
       <header class="head">
         <EditableTitle
           backLink={["inboxes", t.inboxes.title]}
-          name={draft.form.name}
+          name={form.name}
           onChange={canEdit ? (name) => draft.set({ name }) : undefined}
         />
         {!canEdit && <p class="soft">{t.inboxes.readOnly}</p>}
+        <PageActions historyUrl={routeUrl("inboxes", inbox.id, "history")}>{canEdit && renderActions}</PageActions>
       </header>
       {(formsByRules || inbox.assignment.forms === "assign") && <FormRoutingNotice id={inbox.id} />}
       <IneffectiveSettings kind="inbox" row={inbox} canEdit={canEdit} />
       <div class="form">
         <div>
-          <FormTabs
-            disabled={!canEdit}
-            fieldErrors={draft.fieldErrors}
-            tabs={[
-              {
-                id: "",
-                content: (
-                  <>
-                    <ChannelFields draft={draft} />
-                    <AssignmentModeFields draft={draft} />
-                    <ReplyFields draft={draft} />
-                  </>
-                ),
-              },
-              { id: "routing", content: <AssignmentOptions draft={draft} /> },
-              {
-                id: "service-level",
-                content: (
-                  <ServiceLevelFields
-                    value={draft.form.service_level}
-                    onChange={(service_level) => draft.set({ service_level })}
-                    fieldErrors={draft.fieldErrors}
-                    hint={t.sla.ofInbox}
-                  />
-                ),
-              },
-              {
-                id: "advanced",
-                content: (
-                  <>
-                    <WorkFields draft={draft} />
-                    <AdvancedSettings draft={draft} />
-                    {canEdit && (
-                      <p class="part">
-                        <DeleteButton
-                          name={t.inboxes.remove}
-                          question={interpolate(t.inboxes.confirmDelete, { inbox: inbox.name })}
-                          operation="DELETE /v1/inboxes/{id}"
-                          args={{ path }}
-                          successMessage={interpolate(t.setup.removed, { name: inbox.name })}
-                          subject={`inboxes/${inbox.id}`}
-                          redirectTo={routeUrl("inboxes")}
-                        />
-                      </p>
-                    )}
-                  </>
-                ),
-              },
-              {
-                id: "history",
-                standalone: true,
-                content: <ChangeHistory collection="inboxes" id={inbox.id} names={names} formatValue={formatFieldValue} />,
-              },
-            ]}
+          {route.value[2] === "history" ? (
+            <Subpage backUrl={routeUrl("inboxes", inbox.id)}>
+              <ChangeHistory model={inboxHistory} id={inbox.id} draft={draft} canEdit={canEdit} />
+            </Subpage>
+          ) : (
+            <>
+              {!isRoutedOnlyByRules && (
+                <dl class="journeys">
+                  <dt>{texts.journeys.new}</dt>
+                  <dd>
+                    {describeNewCustomer(form)} <OverridingRulesNotice inbox={inbox} rules={rules} />
+                  </dd>
+                  <dt>{texts.journeys.returning}</dt>
+                  <dd>{describeReturningCustomer(form)}</dd>
+                  <dt>{texts.journeys.night}</dt>
+                  <dd>{describeNight(form, schedule)}</dd>
+                </dl>
+              )}
+              <Sections
+                layout={inboxLayout}
+                titles={texts.sections}
+                summaries={summarizeInbox(form, schedule)}
+                controls={inboxControls(draft)}
+                labels={labels}
+                values={[form, draft.saved]}
+                disabled={!canEdit}
+                fieldErrors={draft.fieldErrors}
+              />
+            </>
+          )}
+          <SaveBar
+            draft={draft}
+            names={labels}
+            missingInput={describeMissingInput(form)}
+            formatValue={formatFieldValue}
+            describeChanges={describeInboxChanges}
+            savesOnEnter
           />
-          <SaveBar draft={draft} names={names} missingInput={describeMissingInput(draft.form)} formatValue={formatFieldValue} />
         </div>
         <aside class="side">
-          {!(formsByRules && inbox.channel.kind === "form") && <NextAssignmentPreview inbox={inbox} unsaved={draft.changed.length > 0} />}
-          <OverridingRulesNotice inbox={inbox} rules={rules} />
+          {isRoutedOnlyByRules ? (
+            <OverridingRulesNotice inbox={inbox} rules={rules} />
+          ) : (
+            <NextAssignmentPreview inbox={inbox} unsaved={draft.changed.length > 0} />
+          )}
           <InboxProviders connectors={connectors} />
         </aside>
       </div>
@@ -128,23 +123,4 @@ export function InboxSettings({ inbox }: { inbox: Inbox }) {
 function describeMissingInput({ mode, team, agent }: InboxForm): string {
   if (mode === "rotation" && !team) return t.inboxes.noTeam;
   return mode === "default_assignee" && !agent ? t.inboxes.choose : "";
-}
-
-function formatFieldValue(field: keyof InboxAndTeamForm, value: unknown): string {
-  if (typeof value === "boolean") return value ? t.setup.on : t.setup.off;
-  if (field === "service_level") return formatTarget(value as InboxForm["service_level"]);
-  if (field === "reopen_within_seconds") return formatReopenPeriod(value as number);
-  if (field === "same_company") return t.accounts.by[(value as InboxForm["same_company"])?.by ?? ""];
-  if (field === "team") return teamName(value as string) || t.setup.nobody;
-  if (field === "kind") return channelName(value as string) || t.setup.nobody;
-  if (field === "close_inactive_days") return value ? `${value} ${t.elsewhere.days}` : t.elsewhere.never;
-  if (field === "open") return String(value ?? t.setup.noLimit);
-  if (field === "fallback") return fallbackText(value as FallbackSettings);
-  if (field === "assign_to") return t.teams.options.assign_to[value as RotationSettings["assign_to"]];
-  if (field === "reply_goes_to" || field === "set_owner")
-    return value === "writer" || value === "first_assignee" ? t.setup.on : t.setup.off;
-  if (field === "agent" || field === "bot") return agentName(value as string) || t.setup.nobody;
-  if (field === "mode") return t.inboxes.modes[value as InboxForm["mode"]].name;
-  const options = (t.inboxes.options as Record<string, Record<string, string>>)[field];
-  return options?.[String(value)] ?? String(value ?? "–");
 }

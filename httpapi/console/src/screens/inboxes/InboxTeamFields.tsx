@@ -1,17 +1,16 @@
 import type { Participant, Team } from "../../../client/rondo";
 import { Avatar } from "../../components/Avatar";
-import { FallbackSelect } from "../../components/FallbackSelect";
-import { Select, SettingRow, Switch } from "../../components/formControls";
+import { Select, SettingRow } from "../../components/formControls";
 import { compareNames, participantKey, participantName, toggleParticipant } from "../../components/ParticipantPicker";
-import { teamName, teams } from "../../data/directory";
+import { teams } from "../../data/directory";
 import type { Draft } from "../../data/draft";
 import { groups } from "../../data/groups";
 import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
-import type { InboxAndTeamForm } from "./useInboxDraft";
+import type { InboxForm } from "./form";
 
 /** An inbox's team, and the members who take turns in it. */
-export function InboxTeamFields({ draft }: { draft: Draft<InboxAndTeamForm> }) {
+export function InboxTeamFields({ draft }: { draft: Draft<InboxForm> }) {
   const { form, set, fieldErrors } = draft;
   const team = teams.value.get(form.team ?? "");
   const all = [...teams.value.values()].sort((a, b) => compareNames(a.name, b.name));
@@ -33,6 +32,14 @@ export function InboxTeamFields({ draft }: { draft: Draft<InboxAndTeamForm> }) {
         />
       </SettingRow>
       {team && <MemberCheckboxes team={team} draft={draft} />}
+      {team && (
+        <p class="small soft team-wide">
+          {interpolate(t.settingsPage.inbox.teamWide, { team: team.name })}{" "}
+          <a class="link" href={routeUrl("teams", team.id, "assignment")}>
+            {t.inboxes.toTeam}
+          </a>
+        </p>
+      )}
     </>
   );
 }
@@ -50,7 +57,7 @@ const isIncludedByGroup = (list: Participant[], participant: Participant) =>
  * Selects the members who take turns in this inbox. Unticking excludes an agent from this team's turns only. An inbox can also
  * have an allow list, `members`, which restricts every team and stays until the user converts it.
  */
-function MemberCheckboxes({ team, draft: { form, set } }: { team: Team; draft: Draft<InboxAndTeamForm> }) {
+function MemberCheckboxes({ team, draft: { form, set } }: { team: Team; draft: Draft<InboxForm> }) {
   const { access, members, excluded } = form;
   const seats: Participant[] = team.seats.map((agent) => ({ agent, group: null }));
   const admitted = seats
@@ -98,11 +105,6 @@ function MemberCheckboxes({ team, draft: { form, set } }: { team: Team; draft: D
         </p>
       )}
       {last && <p class="small dim">{t.inboxes.atLeastOne}</p>}
-      <p class="row wrap">
-        <a class="link small" href={routeUrl("teams", team.id)}>
-          {t.inboxes.toTeam}
-        </a>
-      </p>
     </details>
   );
 }
@@ -112,21 +114,4 @@ function SelectionSummary({ team, serving }: { team: Team; serving: number }) {
   if (serving === team.seats.length) return <span class="small dim">{interpolate(t.inboxes.allOf, { team: team.name })}</span>;
   if (!serving) return <span class="small late">{interpolate(t.inboxes.noneOf, { team: team.name })}</span>;
   return <span class="small dim">{t.inboxes.someOf(serving, team.seats.length)}</span>;
-}
-
-/** Two settings of the inbox's team, which apply to all its inboxes. */
-export function SharedTeamFields({ draft: { form, set, fieldErrors } }: { draft: Draft<InboxAndTeamForm> }) {
-  if (form.mode !== "rotation" || !form.team || !form.fallback) return null;
-  const hint = interpolate(t.inboxes.ofTeam, { team: teamName(form.team) });
-  const otherwise = teams.value.get(form.team)?.rotation.assign_to === "anyone" ? "anyone" : "not_away";
-  return (
-    <>
-      <SettingRow name={t.inboxes.onlyAvailable} hint={hint}>
-        <Switch checked={form.assign_to === "available"} onChange={(on) => set({ assign_to: on ? "available" : otherwise })} />
-      </SettingRow>
-      <SettingRow name={t.inboxes.ifNobody} hint={hint} error={fieldErrors["/rotation/fallback"]}>
-        <FallbackSelect team={form.team} value={form.fallback} onSelect={(fallback) => set({ fallback })} />
-      </SettingRow>
-    </>
-  );
 }

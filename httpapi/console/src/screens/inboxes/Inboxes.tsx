@@ -49,7 +49,8 @@ function InboxList() {
             <ChannelIcon row={{ channel: inbox.channel.kind ?? "", kind: "conversation" }} />
             <div class="grow">
               <a href={routeUrl("inboxes", inbox.id)}>
-                <b>{inbox.name}</b> <Channel inbox={inbox} />
+                <b>{inbox.name}</b>{" "}
+                <Channel inbox={inbox} providers={connectorsOf(inbox)?.map(({ kind }) => t.connections.in.kinds[kind])} />
               </a>
               {connectorsOf(inbox)?.map((connector) => (
                 <ChannelConnection key={connector.id} connector={connector} />
@@ -80,9 +81,14 @@ function InboxList() {
   );
 }
 
-export function Channel({ inbox }: { inbox: Inbox }) {
+/** The kind and address of a channel. The kind is left out if the name of the inbox or of one of its providers says it. */
+export function Channel({ inbox, providers = [] }: { inbox: Inbox; providers?: Array<string | undefined> | undefined }) {
   const { kind, address } = inbox.channel;
-  return <bdi class="small dim">{[channelName(kind) !== inbox.name && channelName(kind), address].filter(Boolean).join(" ")}</bdi>;
+  return (
+    <bdi class="small dim">
+      {[![inbox.name, ...providers].includes(channelName(kind)) && channelName(kind), address].filter(Boolean).join(" ")}
+    </bdi>
+  );
 }
 
 function describeAssignmentTarget({ assignment: { mode, team, agent } }: Inbox): string {

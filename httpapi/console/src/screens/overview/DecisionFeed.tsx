@@ -13,7 +13,7 @@ const max = 60;
 /** Lists the latest decisions. */
 export function DecisionFeed({ decisions, fresh }: ReturnType<typeof useDecisions>) {
   const [held, setHeld] = useState<Decision[]>();
-  const shown = held ?? decisions ?? [];
+  const shown = withoutFinishedRuleWaits(held ?? decisions ?? []);
   const behind = held ? (decisions ?? []).findIndex((decision) => decision.id === held[0]?.id) : 0;
   return (
     <aside class="card side" aria-label={t.overview.decisions}>
@@ -85,4 +85,10 @@ function compareIds(first: string, second: string): number {
   const [a = 0, b = 0] = first.split(".").map(Number);
   const [c = 0, d = 0] = second.split(".").map(Number);
   return a - c || b - d;
+}
+
+/** A conversation waits for an instant before a rule assigns it. Once the rule has decided, that wait is no news. */
+function withoutFinishedRuleWaits(newestFirst: Decision[]): Decision[] {
+  const isNewest = (decision: Decision) => newestFirst.find(({ conversation }) => conversation === decision.conversation) === decision;
+  return newestFirst.filter((decision) => decision.cause !== "rule" || isNewest(decision));
 }

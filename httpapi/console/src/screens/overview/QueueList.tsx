@@ -105,7 +105,7 @@ function QueueRow({ row, isFull }: { row: Conversation; isFull: boolean }) {
       <td class="number roomy soft">
         {estimate === null ? "–" : interpolate(t.sla.queue.approximately, { time: formatDuration(estimate * 1000) })}
       </td>
-      <td class="number">{row.service_level ? <TimeLeft conversation={row} /> : <span class="dim">–</span>}</td>
+      <td class="number">{row.service_level || row.unanswered ? <TimeLeft conversation={row} /> : <span class="dim">–</span>}</td>
     </tr>
   );
 }

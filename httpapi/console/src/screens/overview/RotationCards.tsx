@@ -22,6 +22,7 @@ export function RotationCards({ rows, problems }: { rows: TeamOverview[]; proble
     .filter((row) => row.team && (!search || listNames(row).some((name) => matchesSearch(name, search))))
     .sort((a, b) => rankTeam(problems, a.team) - rankTeam(problems, b.team) || compareNames(a.name, b.name));
   const { first, more } = useFirstRows(found, maxCards, 0);
+  const dependsOnCustomer = first.some((row) => rings.value.get(row.team ?? "")?.next_depends_on?.includes("customer"));
   return (
     <section class="rotations" aria-label={t.overview.whoIsNext}>
       <div class="row wrap">
@@ -42,6 +43,7 @@ export function RotationCards({ rows, problems }: { rows: TeamOverview[]; proble
           <RotationCard key={row.team} row={row} isClosed={listTeamProblems(problems, row.team)[0]?.code === "closed"} />
         ))}
       </ul>
+      {dependsOnCustomer && <p class="small dim">{t.overview.dependsOnCustomer}</p>}
       {!found.length && <p class="empty">{t.search.count(0)}</p>}
     </section>
   );
@@ -65,7 +67,9 @@ function RotationCard({ row, isClosed }: { row: TeamOverview; isClosed: boolean 
         )}
       </div>
       {ring.members.length ? (
-        <TeamRing ring={ring}>{(own) => <UpcomingTurns ring={own} isClosed={isClosed} />}</TeamRing>
+        <TeamRing ring={ring} isInList>
+          {(own) => <UpcomingTurns ring={own} isClosed={isClosed} />}
+        </TeamRing>
       ) : (
         <p class="empty">{t.overview.empty}</p>
       )}

@@ -6,7 +6,7 @@ import { interpolate, t } from "../../texts";
 function findRemedyUrl({ action, id }: EarlyStart["remedies"][number]): string {
   if (!id) return routeUrl("inboxes");
   if (action === "schedule") return routeUrl("schedules", id);
-  return action === "team_order" ? routeUrl("teams", id) : routeUrl("inboxes", id, "routing");
+  return action === "team_order" ? routeUrl("teams", id) : routeUrl("inboxes", id, "hours");
 }
 
 /** Names the teams whose shifts start apart, and links to the remedies. */

@@ -1,4 +1,5 @@
-import { Select } from "../../components/formControls";
+import { DateField } from "../../components/entry/DateField";
+import { InlineLabel, Select } from "../../components/formControls";
 import { compareNames } from "../../components/ParticipantPicker";
 import { useClockOptions } from "../../components/ServiceLevel";
 import { clusterNow } from "../../data/clock";
@@ -49,7 +50,6 @@ export function PeriodFilter({ period, onChange }: { period: Period; onChange: (
   const isCustomPeriod = typeof period !== "string";
   const select = (value: string) => onChange(value === "own" ? days : (value as PresetPeriod));
   const day = (end: "from" | "to", value: string) => {
-    if (!value) return;
     const next = { ...days, [end]: value };
     onChange(next.from <= next.to ? next : { from: value, to: value });
   };
@@ -68,14 +68,12 @@ export function PeriodFilter({ period, onChange }: { period: Period; onChange: (
       </label>
       {isCustomPeriod && (
         <>
-          <label>
-            <span class="small dim">{t.reports.from}</span>
-            <input type="date" value={days.from} onChange={(event) => day("from", event.currentTarget.value)} />
-          </label>
-          <label>
-            <span class="small dim">{t.reports.to}</span>
-            <input type="date" value={days.to} onChange={(event) => day("to", event.currentTarget.value)} />
-          </label>
+          <InlineLabel class="stacked" name={<span class="small dim">{t.reports.from}</span>}>
+            <DateField required appliesOnLeave value={days.from} onChange={(date) => day("from", date)} />
+          </InlineLabel>
+          <InlineLabel class="stacked" name={<span class="small dim">{t.reports.to}</span>}>
+            <DateField required appliesOnLeave value={days.to} onChange={(date) => day("to", date)} />
+          </InlineLabel>
         </>
       )}
     </>

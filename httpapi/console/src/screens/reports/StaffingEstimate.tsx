@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import type { Calls, StaffingHour, StaffingResult } from "../../../client/rondo";
 import { DurationField } from "../../components/DurationField";
-import { InlineLabel, Select } from "../../components/formControls";
+import { InlineLabel, NumberField, Select } from "../../components/formControls";
 import { compareNames } from "../../components/ParticipantPicker";
 import { JobStatus, jobErrorCode } from "../../components/whatif/JobStatus";
 import { formatWait } from "../../components/whatif/SimulationComparison";
@@ -40,24 +40,23 @@ export function StaffingEstimate({ team: requested }: { team: string | undefined
 
 function TeamEstimate({ team }: { team: string }) {
   const texts = t.whatIf.staffing;
+  const [percent, setPercent] = useState(80);
   const [within, setWithin] = useState(120);
   const [work, setWork] = useState(0);
   const [request, setRequest] = useState<StaffingRequest>();
   const job = useJob(request && ((signal) => api.call("POST /v1/staffing", { body: request }, { signal })), [request]);
   const estimate = (event: SubmitEvent) => {
     event.preventDefault();
-    const form = new FormData(event.currentTarget as HTMLFormElement);
     const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
-    setRequest({ team, zone, percent: Number(form.get("percent")), within_seconds: within, work_seconds: work });
+    setRequest({ team, zone, percent, within_seconds: within, work_seconds: work });
   };
   return (
     <section class="staffing">
       <p class="soft">{texts.description}</p>
       <form class="add" onSubmit={estimate}>
-        <label>
-          {texts.percent}
-          <input type="number" name="percent" min={1} max={99} defaultValue="80" required />
-        </label>
+        <InlineLabel name={texts.percent}>
+          <NumberField value={percent} onChange={(n) => setPercent(n ?? percent)} min={1} max={99} />
+        </InlineLabel>
         <InlineLabel name={texts.within}>
           <DurationField name={texts.within} seconds={within} onChange={setWithin} />
         </InlineLabel>

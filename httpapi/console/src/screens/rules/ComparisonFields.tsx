@@ -1,6 +1,7 @@
 import { createContext } from "preact";
 import { useContext } from "preact/hooks";
 import type { Condition, RuleField, Trigger } from "../../../client/rondo";
+import { ListField } from "../../components/entry/ListField";
 import { InlineLabel, NumberField, Select } from "../../components/formControls";
 import { Icon } from "../../components/Icon";
 import { PrioritySelect } from "../../components/PrioritySelect";
@@ -124,6 +125,8 @@ function OperandFields({ field, node, onChange }: Props & { field: RuleField }) 
     return <ValueInput field={field} value={node.value ?? ""} onChange={(value) => onChange({ ...node, value })} />;
   const values = node.values ?? [];
   const update = (next: string[]) => onChange({ ...node, values: next });
+  if (takesFreeText(field))
+    return <ListField kind="phrases" class="rule-word" name={t.rules.valueIs} values={values.filter(Boolean)} onChange={update} />;
   return (
     <>
       {values.map((value, index) => (
@@ -160,6 +163,9 @@ const resourceKindByField: Record<string, ResourceKind> = {
   "contact.owner": "agent",
   "contact.account_owner": "agent",
 };
+
+const takesFreeText = ({ name, type, values }: RuleField) =>
+  type !== "yes_no" && type !== "number" && !values.length && !resourceKindByField[name] && !isChannelField(name);
 
 /** The value input. It is a select if the field has a fixed set of values. */
 function ValueInput({ field, value, onChange }: { field: RuleField; value: string; onChange: (value: string) => void }) {

@@ -1,4 +1,5 @@
-import { useState } from "preact/hooks";
+import { useEntry } from "../../components/entry/useEntry";
+import { type Reading, unreadable } from "../../data/typed/reading";
 import { t } from "../../texts";
 
 interface Props<T> {
@@ -7,35 +8,37 @@ interface Props<T> {
   onChange: (value: T) => void;
 }
 
-/** A JSON editor. Input that does not parse is not applied. */
+/** Reads any object. The server validates its shape. */
+function readObject<T>(text: string): Reading<T> {
+  try {
+    const value: unknown = JSON.parse(text);
+    return typeof value === "object" && value !== null && !Array.isArray(value) ? { value: value as T } : unreadable;
+  } catch {
+    return unreadable;
+  }
+}
+
+/** Returns the browser's message about a syntax error, which has the position of the mistake but is in English. */
+function findSyntaxError(text: string): string {
+  try {
+    JSON.parse(text);
+    return "";
+  } catch (error) {
+    return t.language === "en" ? (error as SyntaxError).message : "";
+  }
+}
+
+/** A JSON editor. */
 export function JsonField<T extends object>({ name, value, onChange }: Props<T>) {
-  const now = JSON.stringify(value, null, 2);
-  const [input, setInput] = useState<{ text: string; of: string }>();
-  const text = input?.of === now ? input.text : now;
-  const [error, setError] = useState("");
-  const change = (next: string) => {
-    try {
-      const read: unknown = JSON.parse(next);
-      if (typeof read !== "object" || read === null || Array.isArray(read)) throw new Error(t.rules.notAnObject);
-      setError("");
-      setInput({ text: next, of: JSON.stringify(read, null, 2) });
-      onChange(read as T); // the server validates the shape
-    } catch (error) {
-      // The browser's message has the position of the mistake, but is in English.
-      setError(error instanceof SyntaxError && t.language === "en" ? error.message : t.rules.notAnObject);
-      setInput({ text: next, of: now });
-    }
-  };
+  const format = (object: T) => JSON.stringify(object, null, 2);
+  const options = { value, onChange, format, read: readObject<T>, help: t.rules.notAnObject };
+  const { attributes, message } = useEntry<T, HTMLTextAreaElement>(options);
+  const rows = Math.min(24, attributes.value.split("\n").length + 1);
+  // Enter starts a new line here, and must not reformat the text.
   return (
     <span class="rule-json">
-      <textarea
-        aria-label={name}
-        spellcheck={false}
-        rows={Math.min(24, text.split("\n").length + 1)}
-        value={text}
-        onInput={(event) => change(event.currentTarget.value)}
-      />
-      {error && <span class="rule-finding late">{error}</span>}
+      <textarea aria-label={name} spellcheck={false} rows={rows} {...attributes} onKeyDown={undefined} />
+      {message && <span class="rule-finding late">{findSyntaxError(attributes.value) || t.rules.notAnObject}</span>}
     </span>
   );
 }

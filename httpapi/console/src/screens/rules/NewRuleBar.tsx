@@ -1,4 +1,5 @@
 import { useContext, useEffect, useState } from "preact/hooks";
+import { focusBlocker } from "../../components/entry/blockers";
 import { publishRuleChanges, SimulateButton } from "../../components/whatif/SimulateButton";
 import { api } from "../../data/api";
 import { createWithUniqueId } from "../../data/createResource";
@@ -29,7 +30,7 @@ export function NewRuleBar({ name, body, missingInput, validation, onSaved }: Pr
   const [error, setError] = useState("");
   const errors = validation?.findings.filter((finding) => finding.severity === "error") ?? [];
   const save = async (publish: boolean) => {
-    if (busy) return;
+    if (busy || focusBlocker(document.querySelector("main"))) return;
     setError(missingInput ? interpolate(t.rules.required, { what: missingInput }) : "");
     setWaiting(missingInput || body ? undefined : { publish });
     if (missingInput || !body || (publish && errors.length)) return;

@@ -1,5 +1,6 @@
 import type { Parameter, Template } from "../../../client/rondo";
 import { DurationField } from "../../components/DurationField";
+import { ListField } from "../../components/entry/ListField";
 import { NumberField, Select } from "../../components/formControls";
 import { PrioritySelect } from "../../components/PrioritySelect";
 import { t } from "../../texts";
@@ -38,6 +39,8 @@ export function ParameterField({ name, parameter, values, onChange }: Props) {
   if (kind === "shift") return <Select name={name} value={value} options={shiftOptions(values.schedule, value)} onSelect={onChange} />;
   if (kind === "seconds") return <DurationField name={name} seconds={Number(value)} onChange={(seconds) => onChange(String(seconds))} />;
   if (kind === "teams") return <TeamPairs name={name} example={t.rules.example[parameter.name] ?? ""} value={value} onChange={onChange} />;
+  if (kind === "words")
+    return <ListField kind="words" name={name} values={value.split(",").filter(Boolean)} onChange={(words) => onChange(words.join())} />;
   if (kind === "priority")
     return <PrioritySelect name={name} value={value ? Number(value) : null} onChange={(priority) => onChange(String(priority))} />;
   if (kind === "number")

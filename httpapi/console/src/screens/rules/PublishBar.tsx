@@ -1,5 +1,6 @@
 import { useContext } from "preact/hooks";
 import type { Condition, Rule, Step, Trigger } from "../../../client/rondo";
+import { focusBlocker, hasBlockers } from "../../components/entry/blockers";
 import { SaveBar } from "../../components/SaveBar";
 import { publishRuleChanges, SimulateButton } from "../../components/whatif/SimulateButton";
 import { runAction } from "../../data/actions";
@@ -26,6 +27,7 @@ export function PublishBar({ rule, draft, validation, saveAndPublish }: Props) {
   const criteria = useContext(CriteriaContext);
   const unsaved = draft.changed.length > 0;
   const publish = async () => {
+    if (focusBlocker(document.querySelector("main"))) return;
     if (errors.length || draft.saving || !(await saveCriteria(criteria))) return;
     const successMessage = interpolate(t.rules.published, { rule: draft.form.name });
     if (unsaved) {
@@ -36,7 +38,8 @@ export function PublishBar({ rule, draft, validation, saveAndPublish }: Props) {
     await runAction("POST /v1/rules/{id}/publish", { path: { id: rule.id } }, { successMessage, seenRevision: rule.revision });
   };
   const waits = unsaved || rule.changed;
-  if (!waits && !draft.errorMessage) return criteria ? <CriteriaBar draft={criteria} /> : null;
+  const showsSaveBar = unsaved || draft.errorMessage || hasBlockers();
+  if (!waits && !showsSaveBar) return criteria ? <CriteriaBar draft={criteria} /> : null;
   const withCriteria = {
     ...draft,
     save: async () => (await saveCriteria(criteria)) && draft.save(),
@@ -59,11 +62,12 @@ export function PublishBar({ rule, draft, validation, saveAndPublish }: Props) {
   );
   return (
     <>
-      {unsaved || draft.errorMessage ? (
+      {showsSaveBar ? (
         <SaveBar
           draft={withCriteria}
           names={t.rules.fields}
           formatValue={formatFieldValue}
+          describeChanges={(field) => (rule.live && field !== "name" ? [] : undefined)} // PendingChanges names each step
           successMessage={t.rules.saved}
           notice={against}
           simulateButton={trial}

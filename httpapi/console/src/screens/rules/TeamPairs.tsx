@@ -1,6 +1,8 @@
 import { useState } from "preact/hooks";
+import { useEntry } from "../../components/entry/useEntry";
 import { Select } from "../../components/formControls";
 import { Icon } from "../../components/Icon";
+import { type Reading, unreadable } from "../../data/typed/reading";
 import { interpolate, t } from "../../texts";
 import { resourceOptions } from "./resourceOptions";
 
@@ -41,12 +43,11 @@ export function TeamPairs({ name, example, value, onChange }: Props) {
     <span class="rule-pairs">
       {pairs.map(([key, team], index) => (
         <span key={index} class="row">
-          <input
-            type="text"
-            aria-label={interpolate(t.rules.pairKey, { name, n: String(index + 1) })}
-            placeholder={example}
+          <PairKeyField
+            name={interpolate(t.rules.pairKey, { name, n: String(index + 1) })}
+            example={example}
             value={key}
-            onInput={(event) => update(index, [event.currentTarget.value.replace(/[=,\s]/g, ""), team])}
+            onChange={(next) => update(index, [next, team])}
           />
           <Select
             name={interpolate(t.rules.pairTeam, { name, n: String(index + 1) })}
@@ -60,6 +61,22 @@ export function TeamPairs({ name, example, value, onChange }: Props) {
         <Icon name="plus" />
         {t.rules.addPair}
       </button>
+    </span>
+  );
+}
+
+function readKey(text: string): Reading<string> {
+  const key = text.trim();
+  if (/[=,]/.test(key)) return unreadable;
+  return /\s/.test(key) ? { candidates: [key.replace(/\s+/g, "-")] } : { value: key };
+}
+
+function PairKeyField({ name, example, value, onChange }: Props) {
+  const { attributes, message } = useEntry({ value, onChange, format: String, read: readKey, help: t.entry.pairKey });
+  return (
+    <span class="entry-field">
+      <input type="text" aria-label={name} placeholder={example} {...attributes} />
+      {message}
     </span>
   );
 }

@@ -1,6 +1,8 @@
-import { useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import type { Participant, Schedule, ScheduleException } from "../../../client/rondo";
-import { Select } from "../../components/formControls";
+import { focusBlocker, useBlocker } from "../../components/entry/blockers";
+import { DateField } from "../../components/entry/DateField";
+import { InlineLabel, Select } from "../../components/formControls";
 import { Icon } from "../../components/Icon";
 import { ParticipantPicker, participantName, toggleParticipant } from "../../components/ParticipantPicker";
 import { api } from "../../data/api";
@@ -10,7 +12,8 @@ import { interpolate, t } from "../../texts";
 import { formatDate } from "./dayName";
 import { exceptionsNotReplacedBy } from "./duties";
 import type { ScheduleForm } from "./form";
-import { formatMinutes, parseRanges } from "./week";
+import { HoursField } from "./HoursField";
+import { formatMinutes, type TimeRange } from "./week";
 
 /** A schedule's holidays and exceptions. */
 export function ScheduleExceptions({ draft: { form, set, fieldErrors }, schedule }: { draft: Draft<ScheduleForm>; schedule: Schedule }) {
@@ -73,12 +76,21 @@ function describeCover({ agents, shift }: ScheduleException) {
 function AddException({ shifts, add }: { shifts: string[]; add: (days: ScheduleException[]) => void }) {
   const [date, setDate] = useState("");
   const [name, setName] = useState("");
-  const [hours, setHours] = useState("");
+  const [spans, setSpans] = useState<TimeRange[]>([]);
   const [instead, setInstead] = useState<Participant[]>([]);
   const [shift, setShift] = useState("");
-  const spans = parseRanges(hours);
+  const nameField = useRef<HTMLInputElement>(null);
+  const clear = () => {
+    setInstead([]);
+    setShift("");
+    setDate("");
+    setName("");
+    setSpans([]);
+  };
+  useBlocker(nameField, date && interpolate(t.entry.dayNotAdded, { button: t.schedules.addDay }), clear);
   const submit = () => {
-    if (!date || !spans) return;
+    const fields = [...(nameField.current?.closest(".add")?.querySelectorAll(".entry-field") ?? [])];
+    if (fields.some(focusBlocker) || !date) return;
     const covered = instead.length > 0 && { agents: instead, ...(shift && { shift }) };
     const more = { date, ...(name.trim() && { name: name.trim() }), ...covered };
     add(
@@ -86,35 +98,22 @@ function AddException({ shifts, add }: { shifts: string[]; add: (days: ScheduleE
         ? spans.map(([from, to]) => ({ ...more, closed: false, from: formatMinutes(from), to: formatMinutes(to) }))
         : [{ ...more, closed: !covered }],
     );
-    setInstead([]);
-    setShift("");
-    setDate("");
-    setName("");
-    setHours("");
+    clear();
   };
-  const enter = (event: KeyboardEvent) => event.key === "Enter" && submit();
+  const enter = (event: KeyboardEvent) => event.key === "Enter" && (event.target as Element).matches("input:not(dialog *)") && submit();
   return (
-    <div class="add">
-      <label>
-        {t.schedules.date}
-        <input type="date" value={date} onInput={(event) => setDate(event.currentTarget.value)} onKeyDown={enter} />
-      </label>
+    // biome-ignore lint/a11y/noStaticElementInteractions: it handles Enter for its fields
+    <div class="add" onKeyDown={enter}>
+      <InlineLabel name={t.schedules.date}>
+        <DateField value={date} onChange={setDate} />
+      </InlineLabel>
       <label>
         {t.schedules.why}
-        <input type="text" maxLength={60} value={name} onInput={(event) => setName(event.currentTarget.value)} onKeyDown={enter} />
+        <input ref={nameField} type="text" maxLength={60} value={name} onInput={(event) => setName(event.currentTarget.value)} />
       </label>
-      <label>
-        {t.schedules.hoursThen}
-        <input
-          type="text"
-          dir="ltr"
-          placeholder={instead.length ? t.schedules.regularHours : t.schedules.closed}
-          aria-invalid={!spans}
-          value={hours}
-          onInput={(event) => setHours(event.currentTarget.value)}
-          onKeyDown={enter}
-        />
-      </label>
+      <InlineLabel name={t.schedules.hoursThen}>
+        <HoursField placeholder={instead.length ? t.schedules.regularHours : t.schedules.closed} ranges={spans} onChange={setSpans} />
+      </InlineLabel>
       {shifts.length > 0 && (
         <ParticipantPicker
           name={t.schedules.coveredBy}
@@ -131,11 +130,10 @@ function AddException({ shifts, add }: { shifts: string[]; add: (days: ScheduleE
           onSelect={setShift}
         />
       )}
-      <button type="button" class="button" disabled={!date || !spans} onClick={submit}>
+      <button type="button" class="button" disabled={!date} onClick={submit}>
         <Icon name="plus" />
         {t.schedules.addDay}
       </button>
-      {!spans && <p class="wrong">{t.schedules.unreadable}</p>}
     </div>
   );
 }

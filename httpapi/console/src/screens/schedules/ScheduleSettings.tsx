@@ -13,6 +13,7 @@ import { canSupervise } from "../../data/roles";
 import { writeRequest } from "../../data/writeRequest";
 import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
+import { describeScheduleChanges } from "./changes";
 import { fieldMergers, findCoverageGaps, type ScheduleForm, toForm, toPatch } from "./form";
 import { Roster } from "./Roster";
 import { ScheduleExceptions } from "./ScheduleExceptions";
@@ -36,8 +37,6 @@ export function ScheduleSettings({ schedule }: { schedule: Schedule }) {
   const canEdit = canSupervise();
   const [brush, setBrush] = useState<number>();
   const selected = brush === undefined ? undefined : form.shifts[brush];
-  const formatValue = (field: keyof ScheduleForm, value: unknown) =>
-    field === "presence" ? (value ? t.setup.on : t.setup.off) : String(value);
   return (
     <>
       <header class="head">
@@ -94,7 +93,7 @@ export function ScheduleSettings({ schedule }: { schedule: Schedule }) {
         <SaveBar
           draft={draft}
           names={t.schedules.fields}
-          formatValue={formatValue}
+          describeChanges={describeScheduleChanges}
           simulateButton={<SimulateButton changes={() => toSimulatedChanges(draft.change())} />}
         />
       </fieldset>

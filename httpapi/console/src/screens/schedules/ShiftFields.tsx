@@ -1,9 +1,10 @@
-import { Select } from "../../components/formControls";
+import { InlineLabel, Select } from "../../components/formControls";
 import { Icon } from "../../components/Icon";
 import { ParticipantPicker, toggleParticipant } from "../../components/ParticipantPicker";
 import { interpolate, t } from "../../texts";
 import { dayName } from "./dayName";
 import type { ShiftRow } from "./form";
+import { HoursField } from "./HoursField";
 import { days, formatMinutes, toTimeRange } from "./week";
 
 interface Props {
@@ -24,22 +25,14 @@ export function ShiftFields({ shift, at, fieldErrors, onChange, remove }: Props)
         {t.setup.name}
         <input type="text" maxLength={60} value={shift.name} onInput={(event) => onChange({ name: event.currentTarget.value })} />
       </label>
-      <label>
-        {t.schedules.from}
-        <input
-          type="time"
-          value={shift.from}
-          onInput={(event) => event.currentTarget.value && onChange({ from: event.currentTarget.value })}
+      <InlineLabel name={t.entry.shiftHours}>
+        <HoursField
+          single
+          name={t.entry.shiftHours}
+          ranges={[toTimeRange(shift)]}
+          onChange={([range]) => range && onChange({ from: formatMinutes(range[0]), to: formatMinutes(range[1]) })}
         />
-      </label>
-      <label>
-        {t.schedules.to}
-        <input
-          type="time"
-          value={formatMinutes(toTimeRange(shift)[1] % 1440)}
-          onInput={(event) => event.currentTarget.value && onChange({ to: event.currentTarget.value })}
-        />
-      </label>
+      </InlineLabel>
       <fieldset class="row">
         <legend class="unseen">{t.schedules.days}</legend>
         {days.map((day, index) => (

@@ -1,5 +1,7 @@
 import { useState } from "preact/hooks";
 import type { Schedule, ScheduleException } from "../../../client/rondo";
+import { focusBlocker } from "../../components/entry/blockers";
+import { DateField } from "../../components/entry/DateField";
 import { Select } from "../../components/formControls";
 import { compareNames } from "../../components/ParticipantPicker";
 import { api } from "../../data/api";
@@ -52,7 +54,12 @@ export function ShiftSwap({ draft: { form, set }, schedule }: { draft: Draft<Sch
         )}
         <DutyFields duty={duty} onChange={setFirst} />
         <DutyFields duty={other} onChange={setSecond} />
-        <button type="button" class="button" aria-disabled={!ready} onClick={() => void swap()}>
+        <button
+          type="button"
+          class="button"
+          aria-disabled={!ready}
+          onClick={(event) => void (focusBlocker(event.currentTarget.parentElement) || swap())}
+        >
           {t.schedules.swapThem}
         </button>
         <p class="wrong" role="alert">
@@ -86,12 +93,7 @@ function DutyFields({ duty, onChange }: { duty: Duty; onChange: (duty: Duty) => 
         options={{ "": t.schedules.whose, ...Object.fromEntries(people) }}
         onSelect={(agent) => onChange({ ...duty, agent })}
       />
-      <input
-        type="date"
-        aria-label={t.schedules.date}
-        value={duty.date}
-        onInput={(event) => onChange({ ...duty, date: event.currentTarget.value })}
-      />
+      <DateField name={t.schedules.date} value={duty.date} onChange={(date) => onChange({ ...duty, date })} />
     </span>
   );
 }

@@ -5,14 +5,13 @@ import type { Draft } from "../../data/draft";
 import { interpolate, t } from "../../texts";
 import { dayName } from "./dayName";
 import { assignLanes, findCoverageGaps, type ScheduleForm, type ShiftRow } from "./form";
+import { HoursField } from "./HoursField";
 import {
   containsMinute,
   dayMinutes,
   days,
   formatMinutes,
-  formatRanges,
   mergeRanges,
-  parseRanges,
   rangesOnDay,
   subtractRange,
   type TimeRange,
@@ -250,33 +249,17 @@ interface DayHoursProps {
 
 /** The text field for a day's hours, such as 9-12, 13:30-16. */
 function DayHours({ day, spans, onChange }: DayHoursProps) {
-  const [input, setInput] = useState<string>();
-  const error = input !== undefined && parseRanges(input) === undefined;
   return (
     <div class="day-hours">
       <span class="narrow-only" aria-hidden="true">
         {dayName(day)}
       </span>
-      <input
-        type="text"
-        dir="ltr"
-        aria-label={interpolate(t.schedules.hoursOn, { day: dayName(day, "long") })}
-        aria-invalid={error}
+      <HoursField
+        name={interpolate(t.schedules.hoursOn, { day: dayName(day, "long") })}
         placeholder={t.schedules.closed}
-        value={input ?? formatRanges(spans)}
-        onInput={(event) => {
-          const text = event.currentTarget.value;
-          setInput(text);
-          const read = parseRanges(text);
-          if (read) onChange(read);
-        }}
-        onBlur={() => !error && setInput(undefined)}
+        ranges={spans}
+        onChange={onChange}
       />
-      {error && (
-        <span class="small wrong" role="alert">
-          {t.schedules.hoursExample}
-        </span>
-      )}
     </div>
   );
 }

@@ -1,7 +1,7 @@
 import type { ScheduleHours, WeeklyHours } from "../../../client/rondo";
+import type { TimeRange } from "../../data/typed/hours";
 
-/** A time range in minutes from midnight of its first day. Values above 1440 fall on the next day. */
-export type TimeRange = [from: number, to: number];
+export type { TimeRange };
 
 /** The ranges that start on each day, Monday first. */
 export type Week = TimeRange[][];
@@ -73,19 +73,6 @@ export function rangesOnDay(week: Week, day: number): TimeRange[] {
     ...before.filter(([, to]) => to > 0),
     ...(week[day] ?? []).map(([from, to]): TimeRange => [from, Math.min(to, dayMinutes)]),
   ]);
-}
-
-/** Parses hours such as 9-12, 13:30-16. Returns undefined if the text is invalid. */
-export function parseRanges(text: string): TimeRange[] | undefined {
-  const spans: TimeRange[] = [];
-  for (const part of text.split(/[,;]/).filter((item) => item.trim())) {
-    const found = /^\s*(\d{1,2})(?:[:.h](\d{2}))?\s*[-–—]\s*(\d{1,2})(?:[:.h](\d{2}))?\s*$/.exec(part);
-    if (!found) return undefined;
-    const [begin, end] = [Number(found[1]) * 60 + Number(found[2] ?? 0), Number(found[3]) * 60 + Number(found[4] ?? 0)];
-    if (begin >= dayMinutes || end > dayMinutes || Number(found[2] ?? 0) > 59 || Number(found[4] ?? 0) > 59) return undefined;
-    spans.push([begin, end > begin ? end : end + dayMinutes]);
-  }
-  return mergeRanges(spans);
 }
 
 export const formatRanges = (spans: TimeRange[]) => spans.map(([from, to]) => `${formatMinutes(from)}–${formatMinutes(to)}`).join(", ");

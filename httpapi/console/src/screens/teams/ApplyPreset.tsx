@@ -1,6 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
 import type { Preset, PresetParameter, Team } from "../../../client/rondo";
 import { DurationField } from "../../components/DurationField";
+import { focusBlocker } from "../../components/entry/blockers";
 import { Select, SettingRow, Switch } from "../../components/formControls";
 import { compareNames } from "../../components/ParticipantPicker";
 import { runAction } from "../../data/actions";
@@ -54,6 +55,7 @@ function PresetForm({ preset, team, onClose }: PresetFormProps) {
   const people = Object.fromEntries(selectableAgents().map((agent) => [agent.id, agent.name]));
   const pick = (id: string, on: boolean) => setSelected(new Set(on ? [...selected, id] : [...selected].filter((item) => item !== id)));
   const save = async () => {
+    if (focusBlocker(document.querySelector("main"))) return;
     const set = Object.entries(values).map(([parameter, value]) => `${parameter}=${value}`);
     const query = { team: team.id, inboxes: [...selected].join(","), set: set.join(","), ...(admin && { admin }) };
     setError("");

@@ -7,12 +7,14 @@ import { InlineLabel, NumberField, Select } from "../../components/formControls"
 import { Icon } from "../../components/Icon";
 import { compareNames, ParticipantPicker, participantKey, participantName, toggleParticipant } from "../../components/ParticipantPicker";
 import { moveItem, useReorder } from "../../components/useReorder";
-import { agents, rings } from "../../data/directory";
+import { agentName, agents, rings } from "../../data/directory";
 import type { Draft } from "../../data/draft";
 import { groups } from "../../data/groups";
 import { canSupervise } from "../../data/roles";
+import { commonestWeight, maxWeight } from "../../data/shares";
 import { interpolate, t } from "../../texts";
-import type { TeamForm } from "./form";
+import { sharesOf, type TeamForm } from "./form";
+import { MemberMenu } from "./MemberMenu";
 import { describeQuotaUsage } from "./Quota";
 
 /** A team's members in rotation order. Moving a member switches the team to custom order. */
@@ -32,19 +34,10 @@ export function Members({ team, draft }: { team: Team; draft: Draft<TeamForm> })
       interpolate(t.teams.moved, { agent: participantName(teamMember), place: String(to + 1), of: String(latest.current.length) }),
     );
   });
+  const shares = sharesOf(form);
+  const newWeight = form.strategy === "weighted" ? commonestWeight(form.members) : 1;
   return (
-    <section>
-      <div class="row wrap">
-        <h2>{t.teams.members}</h2>
-        <InlineLabel class="end" name={t.teams.fields.order}>
-          <Select
-            value={form.order}
-            options={t.teams.options.order}
-            onSelect={(by) => set(by === "list" ? { order: by, members: rows } : { order: by })}
-          />
-        </InlineLabel>
-      </div>
-      {!rows.length && <p class="soft">{t.teams.empty}</p>}
+    <>
       <ol class="rows members" ref={order.list}>
         {rows.map((row, index) => (
           <li key={participantKey(row)} class={order.dragged === index ? "dragged" : ""}>
@@ -63,7 +56,7 @@ export function Members({ team, draft }: { team: Team; draft: Draft<TeamForm> })
               disabled={index === rows.length - 1}
               onMove={() => order.step(index, 1)}
             />
-            <MemberEntry row={row} team={team} />
+            <MemberEntry row={row} team={team} shares={shares} />
             {form.strategy === "weighted" && (
               <NumberField
                 name={interpolate(t.teams.weight, { agent: participantName(row) })}
@@ -74,10 +67,12 @@ export function Members({ team, draft }: { team: Team; draft: Draft<TeamForm> })
                   })
                 }
                 min={1}
-                max={100}
+                max={maxWeight}
                 unit={t.teams.turnsUnit}
+                advice={t.settingsPage.shares.advice}
               />
             )}
+            <MemberMenu team={team.id} member={row} draft={draft} />
             <button
               type="button"
               class="button plain icon-only"
@@ -92,17 +87,26 @@ export function Members({ team, draft }: { team: Team; draft: Draft<TeamForm> })
       <p class="unseen" role="status">
         {message}
       </p>
-      <p class="add">
+      <div class="row wrap members-footer">
         <ParticipantPicker
           name={t.teams.add}
           button={t.teams.add}
           selected={form.members}
           onSelect={(participant, on) =>
-            set({ members: toggleParticipant<TeamMember>(form.members, { ...participant, group: participant.group, weight: 1 }, on) })
+            set({
+              members: toggleParticipant<TeamMember>(form.members, { ...participant, group: participant.group, weight: newWeight }, on),
+            })
           }
         />
-      </p>
-    </section>
+        <InlineLabel class="end" name={t.teams.fields.order}>
+          <Select
+            value={form.order}
+            options={t.teams.options.order}
+            onSelect={(by) => set(by === "list" ? { order: by, members: rows } : { order: by })}
+          />
+        </InlineLabel>
+      </div>
+    </>
   );
 }
 
@@ -122,8 +126,8 @@ function MoveButton({ name, by, disabled, onMove }: { name: string; by: 1 | -1; 
 }
 
 /** A member: an agent, or a group with its agents. */
-function MemberEntry({ row, team }: { row: TeamMember; team: Team }) {
-  if (row.agent) return <MemberAgent id={row.agent} team={team} />;
+function MemberEntry({ row, team, shares }: { row: TeamMember; team: Team; shares: Map<string, number> | undefined }) {
+  if (row.agent) return <MemberAgent id={row.agent} team={team} share={shares?.get(row.agent)} />;
   const group = groups.value.get(row.group ?? "");
   return (
     <div class="grow">
@@ -135,7 +139,7 @@ function MemberEntry({ row, team }: { row: TeamMember; team: Team }) {
       <ul>
         {group?.members.map(({ agent }) => (
           <li key={agent} class="row">
-            <MemberAgent id={agent} team={team} />
+            <MemberAgent id={agent} team={team} share={shares?.get(agent)} />
           </li>
         ))}
       </ul>
@@ -143,7 +147,7 @@ function MemberEntry({ row, team }: { row: TeamMember; team: Team }) {
   );
 }
 
-function MemberAgent({ id, team }: { id: string; team: Team }) {
+function MemberAgent({ id, team, share }: { id: string; team: Team; share: number | undefined }) {
   const ring = rings.value.get(team.id);
   const member = ring?.members.find((member) => member.agent === id);
   const agent = agents.value.get(id);
@@ -154,6 +158,11 @@ function MemberAgent({ id, team }: { id: string; team: Team }) {
         <AgentLink id={id} /> <span class="small dim">{describeMemberState(member, ring?.next[0] === id)}</span>
       </span>
       {agent && canSupervise() && <AwaySetting agent={agent} />}
+      {share !== undefined && (
+        <b class="number share" title={interpolate(t.settingsPage.shares.of, { agent: agentName(id) })}>
+          {t.sla.percent(share)}
+        </b>
+      )}
     </>
   );
 }

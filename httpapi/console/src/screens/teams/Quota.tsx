@@ -3,7 +3,6 @@ import { DurationField } from "../../components/DurationField";
 import { NumberField, Select, SettingRow, Switch } from "../../components/formControls";
 import { compareNames } from "../../components/ParticipantPicker";
 import { formatExactDuration } from "../../components/ServiceLevel";
-import { listTimeZones } from "../../components/timeZones";
 import { agentName } from "../../data/directory";
 import type { Draft } from "../../data/draft";
 import { interpolate, t } from "../../texts";
@@ -11,31 +10,9 @@ import type { TeamForm } from "./form";
 
 const defaultQuota: Rate = { limit: 10, window_seconds: 0, period: "day" };
 
-/** The settings of the strategy that evens out totals. */
-export function TotalsFields({ draft: { form, set, fieldErrors } }: { draft: Draft<TeamForm> }) {
-  const { fields, hints, periods } = t.quotas;
-  return (
-    <>
-      <SettingRow name={fields.period}>
-        <Select value={form.period} options={periods} onSelect={(period) => set({ period })} />
-      </SettingRow>
-      <SettingRow name={fields.count_manual}>
-        <Switch checked={form.count_manual} onChange={(count_manual) => set({ count_manual })} />
-      </SettingRow>
-      <SettingRow name={fields.count_owned}>
-        <Switch checked={form.count_owned} onChange={(count_owned) => set({ count_owned })} />
-      </SettingRow>
-      <SettingRow name={fields.max_catch_up} hint={hints.max_catch_up} error={fieldErrors["/rotation/max_catch_up"]}>
-        <NumberField value={form.max_catch_up} onChange={(n) => set({ max_catch_up: n ?? 0 })} min={1} max={1000} />
-      </SettingRow>
-    </>
-  );
-}
-
-/** A team's quota or rate limit, and the time zone if any setting needs one. */
+/** A team's quota or rate limit. */
 export function QuotaFields({ draft: { form, set, fieldErrors }, team }: { draft: Draft<TeamForm>; team: Team }) {
   const { fields, hints } = t.quotas;
-  const zone = form.time_zone ?? "UTC";
   const ownZone = form.time_zone ?? Intl.DateTimeFormat().resolvedOptions().timeZone;
   return (
     <>
@@ -46,11 +23,6 @@ export function QuotaFields({ draft: { form, set, fieldErrors }, team }: { draft
         />
       </SettingRow>
       {form.rate && <RateFields rate={form.rate} onChange={(rate) => set({ rate })} fieldErrors={fieldErrors} seats={team.seats} />}
-      {(form.rate?.period || form.strategy === "fewest_given") && (
-        <SettingRow name={fields.time_zone} hint={hints.time_zone} error={fieldErrors["/time_zone"]}>
-          <Select value={zone} options={listTimeZones(zone)} onSelect={(time_zone) => set({ time_zone })} />
-        </SettingRow>
-      )}
     </>
   );
 }

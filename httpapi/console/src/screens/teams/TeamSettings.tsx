@@ -1,14 +1,12 @@
 import type { Team } from "../../../client/rondo";
-import { ChangeHistory } from "../../components/ChangeHistory";
 import { DeleteButton } from "../../components/DeleteButton";
 import { EditableTitle } from "../../components/EditableTitle";
-import { fallbackText } from "../../components/FallbackSelect";
-import { FormTabs } from "../../components/FormTabs";
 import { IneffectiveSettings } from "../../components/IneffectiveSettings";
-import { plainSettingNames } from "../../components/PlainSettings";
 import { Ring } from "../../components/Ring";
 import { SaveBar } from "../../components/SaveBar";
-import { formatExactDuration, formatTarget } from "../../components/ServiceLevel";
+import { ChangeHistory } from "../../components/settingsPage/ChangeHistory";
+import { PageActions, Subpage } from "../../components/settingsPage/PageParts";
+import { Sections } from "../../components/settingsPage/Sections";
 import { TeamRing } from "../../components/TeamRing";
 import { SimulateButton, toSimulatedChanges } from "../../components/whatif/SimulateButton";
 import { api } from "../../data/api";
@@ -16,15 +14,16 @@ import { agentName, rings } from "../../data/directory";
 import { useDraft } from "../../data/draft";
 import { useOffers } from "../../data/offers";
 import { canAdminister, canSuperviseTeam } from "../../data/roles";
+import { teamLabels, teamLayout } from "../../data/settingsLayout";
 import { writeRequest } from "../../data/writeRequest";
-import { routeUrl } from "../../shell/route";
+import { route, routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
 import { ApplyPreset } from "./ApplyPreset";
 import { fieldMergers, type TeamForm, toForm, toPatch } from "./form";
-import { Members } from "./Members";
-import { describeQuota } from "./Quota";
-import { AdvancedFields, LimitFields, MethodFields, TargetFields } from "./TeamFields";
+import { describeTeamChanges, formatFieldValue, teamHistory } from "./history";
+import { summarizeTeam } from "./summaries";
 import { TurnAdjustments } from "./TurnAdjustments";
+import { teamControls } from "./teamControls";
 
 /** The settings of a team: members and assignment. */
 export function TeamSettings({ team }: { team: Team }) {
@@ -38,7 +37,12 @@ export function TeamSettings({ team }: { team: Team }) {
     change: (form, changed) => writeRequest("PATCH /v1/teams/{id}", { path, body: toPatch(form, changed, team) }),
   });
   const canEdit = canSuperviseTeam(team);
-  const names = { ...t.teams.fields, ...t.quotas.fields, ...plainSettingNames() };
+  const labels = teamLabels() as Record<keyof TeamForm, string>; // the plain settings have no static type
+  const [, , requested, member] = route.value;
+  const subpage =
+    (requested === "history" && <ChangeHistory model={teamHistory} id={team.id} draft={draft} canEdit={canEdit} />) ||
+    (requested === "turns" && canEdit && <TurnAdjustments key={member} team={team} member={member} />) ||
+    (requested === "presets" && canAdminister() && <ApplyPreset team={team} />);
   return (
     <>
       <header class="head">
@@ -48,60 +52,35 @@ export function TeamSettings({ team }: { team: Team }) {
           onChange={canEdit ? (name) => draft.set({ name }) : undefined}
         />
         {!canEdit && <p class="soft">{t.teams.readOnly}</p>}
+        <PageActions historyUrl={routeUrl("teams", team.id, "history")}>
+          {canEdit && ((close) => <TeamActions team={team} close={close} />)}
+        </PageActions>
       </header>
       <IneffectiveSettings kind="team" row={team} canEdit={canEdit} />
       <div class="form">
         <div>
-          <FormTabs
-            disabled={!canEdit}
-            fieldErrors={draft.fieldErrors}
-            tabs={[
-              {
-                id: "",
-                content: (
-                  <>
-                    <Members team={team} draft={draft} />
-                    <MethodFields draft={draft} team={team} />
-                  </>
-                ),
-              },
-              { id: "limits", content: <LimitFields draft={draft} team={team} /> },
-              { id: "service-level", content: <TargetFields draft={draft} /> },
-              {
-                id: "advanced",
-                content: (
-                  <>
-                    <AdvancedFields draft={draft} />
-                    {canAdminister() && (
-                      <p class="part">
-                        <DeleteButton
-                          name={t.teams.remove}
-                          question={interpolate(t.teams.confirmDelete, { team: team.name })}
-                          operation="DELETE /v1/teams/{id}"
-                          args={{ path }}
-                          successMessage={interpolate(t.setup.removed, { name: team.name })}
-                          subject={`teams/${team.id}`}
-                          redirectTo={routeUrl("teams")}
-                        />
-                      </p>
-                    )}
-                  </>
-                ),
-              },
-              canEdit && { id: "turns", standalone: true, content: <TurnAdjustments team={team} /> },
-              canAdminister() && { id: "presets", standalone: true, content: <ApplyPreset team={team} /> },
-              {
-                id: "history",
-                standalone: true,
-                content: <ChangeHistory collection="teams" id={team.id} names={names} formatValue={formatFieldValue} />,
-              },
-            ]}
-          />
+          {subpage ? (
+            <Subpage backUrl={routeUrl("teams", team.id)}>{subpage}</Subpage>
+          ) : (
+            <Sections
+              layout={teamLayout}
+              titles={t.settingsPage.team.sections}
+              summaries={summarizeTeam(draft.form)}
+              controls={teamControls(draft, team)}
+              labels={labels}
+              values={[draft.form, draft.saved]}
+              opens="members"
+              disabled={!canEdit}
+              fieldErrors={draft.fieldErrors}
+            />
+          )}
           <SaveBar
             draft={draft}
-            names={names}
+            names={labels}
             formatValue={formatFieldValue}
+            describeChanges={describeTeamChanges}
             simulateButton={<SimulateButton changes={() => toSimulatedChanges(draft.change())} team={team.id} />}
+            savesOnEnter={!subpage}
           />
         </div>
         <RotationPreview team={team} unsaved={draft.changed.length > 0} />
@@ -110,17 +89,29 @@ export function TeamSettings({ team }: { team: Team }) {
   );
 }
 
-function formatFieldValue(field: keyof TeamForm, value: unknown): string {
-  const options = (t.teams.options as Record<string, Record<string, string>>)[field];
-  if (field === "service_level") return formatTarget(value as TeamForm["service_level"]);
-  if (field === "rate") return describeQuota(value as TeamForm["rate"]);
-  if (field === "period") return t.quotas.periods[value as TeamForm["period"]];
-  if (field === "time_zone") return String(value ?? "UTC");
-  if (field === "fallback") return fallbackText(value as TeamForm["fallback"]);
-  if (field === "assignment_message") return String(value ?? t.teams.noMessage);
-  if (field.endsWith("_seconds")) return formatExactDuration(Number(value)) || t.setup.off;
-  if (typeof value === "boolean") return value ? t.setup.on : t.setup.off;
-  return options?.[String(value)] ?? String(value ?? t.setup.noLimit);
+function TeamActions({ team, close }: { team: Team; close: () => void }) {
+  const link = (subpage: string, name: string) => (
+    <a href={routeUrl("teams", team.id, subpage)} onClick={close}>
+      {name}
+    </a>
+  );
+  return (
+    <>
+      {link("turns", t.quotas.adjust.title)}
+      {canAdminister() && link("presets", t.teams.applyPreset)}
+      {canAdminister() && (
+        <DeleteButton
+          name={t.teams.remove}
+          question={interpolate(t.teams.confirmDelete, { team: team.name })}
+          operation="DELETE /v1/teams/{id}"
+          args={{ path: { id: team.id } }}
+          successMessage={interpolate(t.setup.removed, { name: team.name })}
+          subject={`teams/${team.id}`}
+          redirectTo={routeUrl("teams")}
+        />
+      )}
+    </>
+  );
 }
 
 function RotationPreview({ team, unsaved }: { team: Team; unsaved: boolean }) {

@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import type { Team } from "../../../client/rondo";
+import { focusBlocker } from "../../components/entry/blockers";
 import { NumberField, Select, SettingRow } from "../../components/formControls";
 import { runAction } from "../../data/actions";
 import { agentName, rings } from "../../data/directory";
@@ -7,8 +8,8 @@ import { useTextDraft } from "../../data/textDraft";
 import { interpolate, t } from "../../texts";
 
 /** Credits or debits turns, and lists the pending corrections. Changes apply immediately, without saving. */
-export function TurnAdjustments({ team }: { team: Team }) {
-  const [selected, setSelected] = useState("");
+export function TurnAdjustments({ team, member = "" }: { team: Team; member: string | undefined }) {
+  const [selected, setSelected] = useState(member);
   const [turns, setTurns] = useState(1);
   const [reason, setReason] = useTextDraft(`turns reason ${team.id}`);
   const members = rings.value.get(team.id)?.members ?? [];
@@ -16,6 +17,7 @@ export function TurnAdjustments({ team }: { team: Team }) {
   if (!agent) return <p class="soft">{t.teams.empty}</p>;
   const texts = t.quotas.adjust;
   const send = async (what: "credit" | "skip", done: string) => {
+    if (focusBlocker(document.querySelector("main"))) return;
     const args = { path: { id: team.id }, body: { agent, turns, reason: reason.trim() } };
     if (await runAction(`POST /v1/teams/{id}/rotation/${what}`, args, { successMessage: interpolate(done, { agent: agentName(agent) }) }))
       setReason("");

@@ -1,8 +1,10 @@
 import type { Calls, ListedAgent, Rate, Team, TeamMember } from "../../../client/rondo";
 import { participantKey } from "../../components/ParticipantPicker";
 import type { ServiceLevelForm } from "../../components/ServiceLevel";
-import { mergeLists } from "../../data/merge";
+import { groups } from "../../data/groups";
+import { mergeLists, toReplacingPatch } from "../../data/merge";
 import { plainSettingsOf } from "../../data/plainSettings";
+import { sharesByAgent } from "../../data/shares";
 
 /** The editable fields of a team, flattened. */
 export function toForm(team: Team) {
@@ -11,6 +13,10 @@ export function toForm(team: Team) {
   const { period, count_manual, count_owned, max_catch_up } = team.rotation;
   const { pause_after_missed = 0 } = team.rotation;
   const totals = { period, count_manual, count_owned, max_catch_up };
+  const { offer_pause_seconds, exclude_tags, respect_capacity, drain_burst, drain_interval_seconds } = team.rotation;
+  const queue = { offer_pause_seconds, exclude_tags, respect_capacity, drain_burst, drain_interval_seconds };
+  // The page has no controls for these two, but History shows and restores them.
+  const restorable = { escalations: team.escalations, individual_capacities: team.capacity.agents };
   const { name, members, supervisors, self_join, auto_assign, when_away, unassign_on_close, assignment_message, capacity } = team;
   const others = { open: capacity.open, service_level: team.service_level as ServiceLevelForm | null };
   const limits = { rate: team.rate, time_zone: team.time_zone, wrap_up_seconds: team.wrap_up_seconds };
@@ -30,10 +36,20 @@ export function toForm(team: Team) {
     ...rotation,
     pause_after_missed,
     ...totals,
+    ...queue,
+    dwell_seconds: team.dwell_seconds,
+    held_alert_seconds: team.held_alert_seconds,
+    ...restorable,
   };
 }
 
 export type TeamForm = ReturnType<typeof toForm>;
+
+/** Returns each agent's percentage while everyone is available. It is undefined if the method follows the load instead. */
+export function sharesOf({ members, strategy }: TeamForm): Map<string, number> | undefined {
+  const agentsOf = (group: string) => groups.value.get(group)?.members.map(({ agent }) => agent) ?? [];
+  return strategy === "least_open" ? undefined : sharesByAgent(members, agentsOf, strategy === "weighted");
+}
 
 export const fieldMergers = { members: mergeLists<TeamMember>(participantKey), supervisors: mergeLists<ListedAgent>(participantKey) };
 
@@ -52,6 +68,11 @@ const rotationFields: Array<keyof TeamForm> = [
   "count_manual",
   "count_owned",
   "max_catch_up",
+  "offer_pause_seconds",
+  "exclude_tags",
+  "respect_capacity",
+  "drain_burst",
+  "drain_interval_seconds",
 ];
 
 /** A merge patch keeps what it omits, so the unused parts and the removed individual quotas are set to null. */
@@ -63,13 +84,16 @@ function ratePatch(rate: Rate, saved: Rate | null) {
 
 /** Builds the patch that saves the given fields. */
 export function toPatch(form: TeamForm, changed: Array<keyof TeamForm>, saved: Team): Calls["PATCH /v1/teams/{id}"]["body"] {
-  const pick = (keys: Array<keyof TeamForm>) => Object.fromEntries(keys.map((key) => [key, form[key]]));
-  const plainFields = changed.filter((key) => key !== "open" && !rotationFields.includes(key));
+  const before = toForm(saved);
+  const patchOf = (key: keyof TeamForm) => toReplacingPatch(before[key], form[key]);
+  const pick = (keys: Array<keyof TeamForm>) => Object.fromEntries(keys.map((key) => [key, patchOf(key)]));
+  const capacity = changed.filter((key) => key === "open" || key === "individual_capacities");
+  const plainFields = changed.filter((key) => ![...capacity, ...rotationFields].includes(key));
   const rotation = changed.filter((key) => rotationFields.includes(key));
   return {
     ...pick(plainFields),
     ...(rotation.length && { rotation: pick(rotation) }),
-    ...(changed.includes("open") && { capacity: { open: form.open } }),
+    ...(capacity.length && { capacity: Object.fromEntries(capacity.map((key) => [key === "open" ? key : "agents", patchOf(key)])) }),
     ...(changed.includes("rate") && form.rate && { rate: ratePatch(form.rate, saved.rate) }),
   };
 }

@@ -15,7 +15,9 @@ export function Submissions({ row }: { row: Conversation }) {
       {row.submissions?.toReversed().map(({ id, form, inbox, at, answers, labels, shortened, omitted_after: omitted }) => (
         <section key={`${form} ${id} ${at}`} class="submission">
           <header class="row wrap">
-            <h2 class="grow small soft">{interpolate(texts.title, { form, inbox: inboxName(inbox) })}</h2>
+            <h2 class="grow small soft" title={form}>
+              {interpolate(texts.title, { inbox: inboxName(inbox) })}
+            </h2>
             {at && <Timestamp class="small dim" time={at} />}
           </header>
           <dl>

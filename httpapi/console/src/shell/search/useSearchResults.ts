@@ -3,6 +3,7 @@ import { searchActions } from "./actions";
 import { searchCustomers } from "./customers";
 import { loadResources, searchResources, searchScreens } from "./resources";
 import type { ResultGroup, SearchResult } from "./results";
+import { searchSettings } from "./settings";
 
 /** The debounce delay for server searches. */
 const debounceMs = 120;
@@ -27,7 +28,7 @@ export function useSearchResults() {
   }, [input]);
 
   const busy = requested.text !== input;
-  const local = [...searchResources(input), searchActions(input), searchScreens(input)];
+  const local = [...searchResources(input), searchActions(input), searchScreens(input), searchSettings(input)];
   const groups = [...local, ...(busy ? [] : requested.groups)].filter((group) => group.results.length > 0);
   const all: SearchResult[] = groups.flatMap((group) => group.results);
   const at = Math.max(

@@ -1,0 +1,76 @@
+import type { Team, TeamMember } from "../../../client/rondo";
+import { describeChange, describeParticipantChanges, formatPlainValue, includesParticipant } from "../../components/changeLines";
+import { fallbackText } from "../../components/FallbackSelect";
+import { participantKey, participantName } from "../../components/ParticipantPicker";
+import { describeTargetChanges, formatTarget } from "../../components/ServiceLevel";
+import type { HistoryModel } from "../../components/settingsPage/ChangeHistory";
+import { stillExists, withoutDeletedAgents } from "../../components/settingsPage/existing";
+import { describeAgentLimits, describeFallback } from "../../components/settingsPage/sentences";
+import { teamLabels } from "../../data/settingsLayout";
+import { withEarlierShares } from "../../data/shares";
+import { t } from "../../texts";
+import { formatExactDuration } from "../../texts/times";
+import { type TeamForm, toForm } from "./form";
+import { describeQuota } from "./Quota";
+
+export function formatFieldValue(field: keyof TeamForm, value: unknown): string {
+  const options = (t.teams.options as Record<string, Record<string, string>>)[field];
+  if (field === "service_level") return formatTarget(value as TeamForm["service_level"]);
+  if (field === "rate") return describeQuota(value as TeamForm["rate"]);
+  if (field === "period") return t.quotas.periods[value as TeamForm["period"]];
+  if (field === "time_zone") return String(value ?? "UTC");
+  if (field === "fallback") {
+    const step = value as TeamForm["fallback"];
+    return step.then || step.after_seconds ? describeFallback(step) : fallbackText(step) || describeFallback(step);
+  }
+  if (field === "assignment_message") return String(value ?? t.teams.noMessage);
+  if (field === "open" || field === "drain_burst") return String(value || t.setup.noLimit);
+  if (field.endsWith("_seconds")) return formatExactDuration(Number(value)) || t.setup.off;
+  return options?.[String(value)] ?? formatPlainValue(value);
+}
+
+function describeMemberChanges(from: TeamMember[], to: TeamMember[]): string[] {
+  const before = new Map(from.map((member) => [participantKey(member), member.weight]));
+  const weights = to.flatMap((member) => {
+    const was = before.get(participantKey(member));
+    if (member.weight === (was ?? 1)) return [];
+    return `${participantName(member)} ${was === undefined ? "" : `${was} → `}${member.weight}`;
+  });
+  const orderOf = (list: TeamMember[], other: TeamMember[]) =>
+    list.flatMap((member) => (includesParticipant(other, member) ? participantName(member) : [])).join(", ");
+  const [oldOrder, newOrder] = [orderOf(from, to), orderOf(to, from)];
+  return [
+    ...describeParticipantChanges(t.teams.fields.members, from, to),
+    ...(weights.length ? [`${t.effects.settings["members.weight"]}: ${weights.join(", ")}`] : []),
+    ...(oldOrder === newOrder ? [] : [describeChange(t.teams.fields.order, oldOrder, newOrder)]),
+  ];
+}
+
+/** Describes how a setting changed, for the save bar and for History. */
+export function describeTeamChanges(field: keyof TeamForm, from: TeamForm, to: TeamForm): string[] {
+  const labels: Record<string, string> = teamLabels();
+  const label = labels[field] ?? field;
+  if (field === "members") return describeMemberChanges(from.members, to.members);
+  if (field === "supervisors") return describeParticipantChanges(label, from.supervisors, to.supervisors);
+  if (field === "individual_capacities") return describeAgentLimits(label, from[field], to[field]);
+  if (field === "service_level") return describeTargetChanges(from[field], to[field]);
+  const [was, is] = [formatFieldValue(field, from[field]), formatFieldValue(field, to[field])];
+  const quotas = field === "rate" ? describeAgentLimits(t.quotas.individual, from.rate?.agents, to.rate?.agents) : [];
+  return was === is && quotas.length ? quotas : [describeChange(label, was, is), ...quotas];
+}
+
+export const teamHistory: HistoryModel<Team, TeamForm> = {
+  collection: "teams",
+  toForm,
+  describeChanges: describeTeamChanges,
+  guarded: ["members", "supervisors", "self_join"],
+  restore: (today, earlier, kept) => ({
+    ...today,
+    ...earlier,
+    members: kept.includes("members") ? withEarlierShares(today.members, earlier.members) : earlier.members.filter(stillExists),
+    supervisors: kept.includes("supervisors") ? today.supervisors : earlier.supervisors.filter(stillExists),
+    self_join: kept.includes("self_join") ? today.self_join : earlier.self_join,
+    individual_capacities: withoutDeletedAgents(earlier.individual_capacities),
+    rate: earlier.rate?.agents ? { ...earlier.rate, agents: withoutDeletedAgents(earlier.rate.agents) } : earlier.rate,
+  }),
+};
