@@ -165,17 +165,20 @@ test("S5.1 S5.2 S5.9 S5.13 an inbox gets an access list, available agents only a
   await page.locator(".rows").getByText("WhatsApp", { exact: true }).first().click();
   steps.taken++;
   await steps.click("UK Team");
-  await steps.click("Routing");
-  await steps.click("Assign to available agents only");
-  await page.getByLabel("If no agent is available").selectOption({ label: "Assign to Mallory Quinn" });
-  steps.taken++;
   await steps.click("Assign unknown chat");
+  await steps.click("Access");
   await steps.press(/^Inbox access/);
   for (const name of ["Chris Alder", "Mallory Quinn"]) await steps.click(name, page.getByRole("dialog"));
   await page.keyboard.press("Escape");
   await steps.click("Save");
   await waitUntilSaved(page);
-  assert.ok(steps.taken <= 11, `${steps.taken} clicks`);
+  await steps.click("Team settings");
+  await page.getByLabel("Eligible agents").selectOption("available");
+  await page.getByLabel("If no agent is available").selectOption({ label: "Assign to Mallory Quinn" });
+  steps.taken += 2;
+  await steps.click("Save");
+  await waitUntilSaved(page);
+  assert.ok(steps.taken <= 13, `${steps.taken} clicks`);
 
   const settings = await callApi(node, "GET", "/inboxes/whatsapp");
   assert.deepEqual(settings.access.map((item) => item.agent).sort(), ["chris", "mallory"]);
@@ -209,7 +212,7 @@ test("S1.3 S1.7 a new team takes turns alphabetically, and then starts again", a
 test("S1.10 choosing another team clears the selected members, and an inbox that serves nobody says so", async () => {
   const id = await createDesk(node, "Old", ["Olga", "Otto"]);
   await createDesk(node, "New", ["Nina"]);
-  const page = await openScreenAs(`inboxes/${id}/answers`);
+  const page = await openScreenAs(`inboxes/${id}`);
   await page.getByRole("checkbox", { name: "Otto" }).uncheck();
   await saveChanges(page);
   await page.getByText("1 of 2 take turns").waitFor();

@@ -88,7 +88,7 @@ test("unticking a member leaves the fallback team alone, and the history says wh
   const fallback = { to: "team", team: await createDesk(node, "Backup", ["Bea"]) };
   const inbox = await createDesk(node, "Shop", ["Sid", "Tim"], { team: { rotation: { fallback } } });
   await api("PUT", "/agents/sid/presence", { status: "away" });
-  const page = await open("inboxes/shop/answers");
+  const page = await open("inboxes/shop");
   await page.getByRole("checkbox", { name: "Tim" }).uncheck();
   await saveChanges(page);
   assert.deepEqual(await assignNewCustomers(node, inbox, 1), ["bea"]);

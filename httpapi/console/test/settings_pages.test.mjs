@@ -75,6 +75,19 @@ test("the links of the former tabs and the search lead to a setting", async () =
   assert.deepEqual(page.pageErrors, []);
 });
 
+test("other screens mention unsaved edits, and Enter saves them", async () => {
+  await api("PUT", "/agents/lou", { name: "Lou" });
+  const page = await open("people/lou");
+  await page.getByLabel("Email").fill("lou@example.com");
+  await page.getByRole("link", { name: "Teams", exact: true }).click();
+  await page.getByText("Your changes to Lou are not saved yet.").getByRole("link").click();
+  await page.getByLabel("Email").press("Enter");
+  await eventually(async () => (await api("GET", "/agents/lou")).email, "lou@example.com");
+  await page.getByRole("link", { name: "Teams", exact: true }).click();
+  await page.getByRole("heading", { name: "Teams" }).waitFor();
+  assert.equal(await page.locator(".left-draft").count(), 0);
+});
+
 test("half as many takes one step, and a new member gets the commonest weight", async () => {
   const id = await createDesk(node, "Shares", ["Ana", "Ben", "Cho"]);
   for (const name of ["Dev", "Eve"]) await api("PUT", `/agents/${name.toLowerCase()}`, { name });

@@ -41,6 +41,7 @@ test("a duration needs its unit", () => {
       ...ninetyMinutes.map((text) => [text, 5400]),
       ["1.1h", 3960],
       ["2 Tage", 172_800],
+      ["7 Tg.", 604_800],
       ["1 Woche", 604_800],
       ["1:30 min", 90],
       ["0", 0],

@@ -1,3 +1,4 @@
+import { signal } from "@preact/signals";
 import { useEffect, useState } from "preact/hooks";
 import { Refusal } from "../../client/rondo";
 import { t } from "../texts";
@@ -73,6 +74,24 @@ function hasWarning(row: { revision: number; warnings?: Array<{ code: string }> 
   return row.warnings?.some((warning) => warning.code === code) ?? false;
 }
 
+/** The named forms that the user has left, by subject. */
+const leftForms = signal<Record<string, { name: string; url: string } | undefined>>({});
+
+/** Lists the forms that the user has left with unsaved edits. */
+export const listLeftDrafts = () =>
+  Object.entries(leftForms.value).flatMap(([subject, form]) => (form && getEdits(subject)[0].value ? form : []));
+
+function useLeftDraftNotice(subject: string, name: unknown): void {
+  useEffect(() => {
+    if (typeof name !== "string") return;
+    const form = { name, url: location.hash };
+    leftForms.value = { ...leftForms.peek(), [subject]: undefined };
+    return () => {
+      leftForms.value = { ...leftForms.peek(), [subject]: form };
+    };
+  }, [subject, name]);
+}
+
 /** Discards the draft of a deleted resource. */
 export const discardDraft = (subject: string) => getEdits(subject)[1](undefined);
 
@@ -107,6 +126,8 @@ export function useDraft<R extends { revision: number }, F extends object>(sourc
   const current = toForm(row);
   const { form, conflicts, changedByOthers } = applyEdits(current, changes.value, fieldMergers);
   const changed = formKeys(current).filter((key) => !isEqual(form[key], current[key]));
+
+  useLeftDraftNotice(subject, Reflect.get(current, "name"));
 
   // Another user made the same change, so there is nothing left to save.
   const done = changes.value !== undefined && !changed.length;

@@ -5,6 +5,7 @@ import { myOffers, unreadConversations, unreadNotifications } from "../data/atte
 import { directoryStatus } from "../data/directory";
 import { canAdminister } from "../data/roles";
 import { interpolate, t } from "../texts";
+import { LeftDrafts } from "./LeftDrafts";
 import { Navigation } from "./Navigation";
 import { route } from "./route";
 import { ShortcutSheet } from "./ShortcutSheet";
@@ -37,6 +38,7 @@ export function Frame() {
       <Navigation current={screen} skip={() => main.current?.focus()} />
       <main ref={main} tabIndex={-1}>
         <WrapUpBar />
+        <LeftDrafts />
         <ErrorBoundary>
           <ActiveScreen screen={screen} rest={rest} />
         </ErrorBoundary>

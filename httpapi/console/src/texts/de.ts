@@ -542,7 +542,6 @@ export const de: Texts = {
     down: "{agent} nach unten verschieben",
     moved: "{agent} ist jetzt auf Position {place} von {of}.",
     weight: "Zuweisungen pro Runde für {agent}",
-    turnsUnit: "pro Runde",
     withSave: "wird beim Speichern hinzugefügt",
     isNext: "als Nächstes",
     ring: "Aktuelle Rotation",

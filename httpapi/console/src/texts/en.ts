@@ -516,7 +516,6 @@ export const en = {
     down: "Move {agent} down",
     moved: "{agent} moved to position {place} of {of}.",
     weight: "Turns per round for {agent}",
-    turnsUnit: "turns",
     withSave: "added when you save",
     isNext: "next",
     ring: "Current rotation",

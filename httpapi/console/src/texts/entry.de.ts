@@ -1,7 +1,7 @@
 import type { Texts } from "./en";
 
 export const entry: Texts["entry"] = {
-  ambiguous: "Diese Eingabe ist mehrdeutig. Wählen Sie unter dem Feld, was Sie meinen.",
+  ambiguous: "Diese Eingabe ist mehrdeutig. Wählen Sie am Feld, was Sie meinen.",
   didYouMean: "Meinten Sie:",
   numberFrom: "Geben Sie eine ganze Zahl ab {min} ein.",
   numberBetween: "Geben Sie eine ganze Zahl von {min} bis {max} ein.",
@@ -17,5 +17,7 @@ export const entry: Texts["entry"] = {
   add: "Hinzufügen …",
   shiftHours: "Schichtzeit",
   dayNotAdded: "Dieser Tag steht noch nicht im Zeitplan. Klicken Sie auf „{button}“, oder leeren Sie das Datum.",
+  unsavedElsewhere: "Ihre Änderungen an {name} sind noch nicht gespeichert.",
+  review: "Änderungen prüfen",
   none: "Keine Angabe",
 };

@@ -1,7 +1,7 @@
 // English texts of the fields for numbers, durations, hours, dates and lists, and of the values in the save bar.
 
 export const entry = {
-  ambiguous: "This can mean several things. Choose one below the field.",
+  ambiguous: "This can mean several things. Choose one at the field.",
   didYouMean: "Did you mean:",
   numberFrom: "Enter a whole number of at least {min}.",
   numberBetween: "Enter a whole number from {min} to {max}.",
@@ -17,5 +17,7 @@ export const entry = {
   add: "Add…",
   shiftHours: "Shift hours",
   dayNotAdded: "This day is not in the schedule yet. Click “{button}”, or clear the date.",
+  unsavedElsewhere: "Your changes to {name} are not saved yet.",
+  review: "Review them",
   none: "None",
 };

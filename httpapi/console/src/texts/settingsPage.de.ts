@@ -4,6 +4,7 @@ export const settingsPage: Texts["settingsPage"] = {
   settings: "Einstellungen",
   showAll: (n) => `Alle anzeigen (${n} weitere)`,
   hidden: "„{setting}“ ist ausgeblendet, weil es mit den übrigen Einstellungen keine Wirkung hat.",
+  noTarget: "Kein Ziel",
   actions: "Weitere Aktionen",
   history: "Verlauf",
   back: "Zurück zu den Einstellungen",

@@ -4,6 +4,7 @@ export const settingsPage = {
   settings: "Settings",
   showAll: (n: number) => `Show all (${n} more)`,
   hidden: "“{setting}” is hidden, because it has no effect with the other settings.",
+  noTarget: "No target",
   actions: "More actions",
   history: "History",
   back: "Back to the settings",

@@ -5,7 +5,9 @@ import { interpolate, t } from "../../texts";
 import { formatExactDuration } from "../../texts/times";
 import { describeChange } from "../changeLines";
 
-export const joinSentences = (...sentences: Array<string | false | 0 | null | undefined>) => sentences.filter(Boolean).join(" ");
+/** Joins the sentences that apply. One that ends in an abbreviation gets no second full stop. */
+export const joinSentences = (...sentences: Array<string | false | 0 | null | undefined>) =>
+  sentences.flatMap((sentence) => (sentence ? sentence.replace(/\.\.$/, ".") : [])).join(" ");
 
 /** Describes a fallback with all its steps, such as "wait, then after 5 min, transfer to Sales". */
 export function describeFallback({ to, agent, team, after_seconds, then }: FallbackSettings): string {

@@ -7,7 +7,7 @@ const unitNames: Array<[RegExp, number]> = [
   [/^(s|secs?|seconds?|sek|sekunden?)$/, unitSeconds.seconds],
   [/^(m|mins?|minutes?|minuten)$/, unitSeconds.minutes],
   [/^(h|hrs?|hours?|std|stunden?)$/, unitSeconds.hours],
-  [/^(d|days?|t|tag|tagen?)$/, unitSeconds.days],
+  [/^(d|days?|t|tg|tag|tagen?)$/, unitSeconds.days],
   [/^(w|wks?|weeks?|wochen?)$/, unitSeconds.weeks],
 ];
 

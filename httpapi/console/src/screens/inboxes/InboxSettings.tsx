@@ -93,6 +93,7 @@ export function InboxSettings({ inbox }: { inbox: Inbox }) {
                 controls={inboxControls(draft)}
                 labels={labels}
                 values={[form, draft.saved]}
+                opens="answers"
                 disabled={!canEdit}
                 fieldErrors={draft.fieldErrors}
               />

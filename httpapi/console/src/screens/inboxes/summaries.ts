@@ -54,7 +54,8 @@ function describeReplies(form: InboxForm): string {
   const texts = t.settingsPage.inbox;
   const team = teams.value.get(form.team ?? "");
   const usesTeamTarget = !form.service_level && team?.service_level;
-  const target = usesTeamTarget ? interpolate(texts.targetOfTeam, { team: team.name }) : `${formatTarget(form.service_level)}.`;
+  const ownTarget = form.service_level ? formatTarget(form.service_level) : t.settingsPage.noTarget;
+  const target = usesTeamTarget ? interpolate(texts.targetOfTeam, { team: team.name }) : `${ownTarget}.`;
   return joinSentences(
     form.unanswered_waits === "ignore" ? texts.elsewhere : target,
     form.reopen_within_seconds ? interpolate(texts.reopens, { time: formatExactDuration(form.reopen_within_seconds) }) : texts.neverReopens,

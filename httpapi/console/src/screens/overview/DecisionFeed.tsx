@@ -90,5 +90,5 @@ function compareIds(first: string, second: string): number {
 /** A conversation waits for an instant before a rule assigns it. Once the rule has decided, that wait is no news. */
 function withoutFinishedRuleWaits(newestFirst: Decision[]): Decision[] {
   const isNewest = (decision: Decision) => newestFirst.find(({ conversation }) => conversation === decision.conversation) === decision;
-  return newestFirst.filter((decision) => decision.cause !== "rule" || isNewest(decision));
+  return newestFirst.filter((decision) => decision.reason !== "rule" || isNewest(decision));
 }

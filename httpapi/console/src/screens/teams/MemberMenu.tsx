@@ -1,4 +1,5 @@
 import type { TeamMember } from "../../../client/rondo";
+import { resetBlockers } from "../../components/entry/blockers";
 import { Menu } from "../../components/Menu";
 import { participantName } from "../../components/ParticipantPicker";
 import { IconLabel } from "../../components/settingsPage/PageParts";
@@ -38,6 +39,7 @@ export function MemberMenu({ team, member, draft: { form, set } }: { team: strin
       set(
         areEqual ? { strategy: "round_robin", members: members.map((row) => ({ ...row, weight: 1 })) } : { strategy: "weighted", members },
       );
+      resetBlockers(document.querySelector(".members")); // such as a typed weight of 0.5
       close();
     };
     return (

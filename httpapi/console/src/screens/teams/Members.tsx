@@ -68,7 +68,7 @@ export function Members({ team, draft }: { team: Team; draft: Draft<TeamForm> })
                 }
                 min={1}
                 max={maxWeight}
-                unit={t.teams.turnsUnit}
+                unit="×"
                 advice={t.settingsPage.shares.advice}
               />
             )}
@@ -159,9 +159,9 @@ function MemberAgent({ id, team, share }: { id: string; team: Team; share: numbe
       </span>
       {agent && canSupervise() && <AwaySetting agent={agent} />}
       {share !== undefined && (
-        <b class="number share" title={interpolate(t.settingsPage.shares.of, { agent: agentName(id) })}>
+        <span class="number share" title={interpolate(t.settingsPage.shares.of, { agent: agentName(id) })}>
           {t.sla.percent(share)}
-        </b>
+        </span>
       )}
     </>
   );

@@ -50,8 +50,8 @@ function describeWorkload(form: TeamForm): string {
 /** Returns the sentences that state the values of each section. */
 export function summarizeTeam(form: TeamForm) {
   const texts = t.settingsPage.team;
-  const { supervisors, alert_after_seconds: alertSeconds, escalations } = form;
-  const target = { target: formatTarget(form.service_level), time: formatExactDuration(alertSeconds) };
+  const { supervisors, service_level: level, alert_after_seconds: alertSeconds, escalations } = form;
+  const target = { target: level ? formatTarget(level) : t.settingsPage.noTarget, time: formatExactDuration(alertSeconds) };
   return {
     members: joinSentences(
       describeMembers(form),
