@@ -160,7 +160,7 @@ test("what is written as JSON is kept, and what cannot be read changes nothing",
   const written = await text.inputValue();
   await text.fill(written.slice(1));
   await page.locator(".rule-json .late").waitFor();
-  assert.equal(await page.getByRole("button", { name: "Save", exact: true }).count(), 0);
+  assert.equal(await page.getByRole("button", { name: "Save", exact: true }).isEnabled(), false);
   await text.fill(written.replace('"even_if_owned": false', '"even_if_owned": true'));
   await page.getByRole("button", { name: "Save", exact: true }).click();
   await page.getByText("Draft saved").waitFor();

@@ -85,6 +85,8 @@ export function SaveBar<F extends object>({
   const [scope, setScope] = useState<HTMLElement | null>(null);
   useLayoutEffect(() => setScope(anchor.current?.parentElement ?? null));
   const blockers = findBlockers(scope);
+  // The bar appears while the user types, and must not cover the field.
+  useLayoutEffect(() => scope?.querySelector("input[type=text]:focus")?.scrollIntoView({ block: "nearest" }), [scope]);
   const save = async () => {
     if (focusBlocker(scope)) return;
     setRequested(missingInput);

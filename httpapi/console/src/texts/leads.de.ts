@@ -7,7 +7,7 @@ export const leads: typeof english = {
   worked: "Der Lead von {customer} wurde bearbeitet und geschlossen.",
   open: "Kontaktieren Sie den Kunden und markieren Sie den Lead dann als bearbeitet. Bis dahin zählt er zu Ihrer Auslastung und kann eskaliert werden.",
   submission: {
-    title: "Antworten über {inbox}",
+    title: "Angaben im Formular ({inbox})",
     shortened: "Einige Antworten haben ein Limit überschritten und wurden gekürzt.",
     omitted: "Spätere Einsendungen, die nicht mehr gespeichert sind: {n}",
   },

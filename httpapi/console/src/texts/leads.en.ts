@@ -7,7 +7,7 @@ export const leads = {
   worked: "The lead of {customer} was worked and is closed.",
   open: "Contact the customer, then mark the lead as worked. Until then it counts toward your capacity and can be escalated.",
   submission: {
-    title: "Answers in {inbox}",
+    title: "Form answers ({inbox})",
     shortened: "Some answers exceeded a limit and were shortened.",
     omitted: "Later submissions that are no longer kept: {n}",
   },

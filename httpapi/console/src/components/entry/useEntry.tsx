@@ -77,6 +77,9 @@ export function useEntry<T, E extends HTMLInputElement | HTMLTextAreaElement = H
     ref.current?.focus();
   };
   const showsMessage = isInvalid && hasPaused;
+  useLayoutEffect(() => {
+    if (showsMessage && document.activeElement === ref.current) document.getElementById(messageId)?.scrollIntoView({ block: "nearest" });
+  }, [showsMessage]);
   const attributes = {
     ref,
     value: edit?.text ?? format(value),

@@ -27,6 +27,7 @@ export function RotationCards({ rows, problems }: { rows: TeamOverview[]; proble
     <section class="rotations" aria-label={t.overview.whoIsNext}>
       <div class="row wrap">
         <h2 class="grow">{t.overview.whoIsNext}</h2>
+        {dependsOnCustomer && <p class="small dim">{t.overview.dependsOnCustomer}</p>}
         {more}
         {(more || search) && (
           <input
@@ -43,7 +44,6 @@ export function RotationCards({ rows, problems }: { rows: TeamOverview[]; proble
           <RotationCard key={row.team} row={row} isClosed={listTeamProblems(problems, row.team)[0]?.code === "closed"} />
         ))}
       </ul>
-      {dependsOnCustomer && <p class="small dim">{t.overview.dependsOnCustomer}</p>}
       {!found.length && <p class="empty">{t.search.count(0)}</p>}
     </section>
   );
