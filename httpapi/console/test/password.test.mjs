@@ -69,6 +69,7 @@ test("a session that ends during an edit says so, and the draft is there after s
   };
   await signIn();
   await page.locator("main a[href='#/teams/sales']").first().click();
+  await page.getByRole("heading", { name: "Assignment" }).click();
   const method = page.getByLabel("Assignment method");
   await method.selectOption("least_open");
   await callApi(node, "DELETE", "/agents/sam/sessions", undefined, admin);
