@@ -1,6 +1,11 @@
+import { lazyScreen } from "../../components/lazyScreen";
 import type { Screen } from "../../shell/screens";
 import { t } from "../../texts";
-import { AgentActivity } from "./AgentActivity";
+
+const AgentActivity = lazyScreen(
+  () => t.agentActivity.title,
+  async () => (await import("../adminScreens")).AgentActivity,
+);
 
 export const screen: Screen = {
   route: "person",

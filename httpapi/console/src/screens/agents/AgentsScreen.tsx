@@ -14,10 +14,14 @@ import { routeParams, routeUrl } from "../../shell/route";
 import { t } from "../../texts";
 import { AgentTable } from "./AgentTable";
 import { awaitsSignIn } from "./agentLabels";
-import { GroupSettings } from "./GroupSettings";
 import { RedistributeHoldings, useHoldings } from "./Holdings";
 import { Invitations } from "./Invitations";
 import { NewAgentForm } from "./NewAgentForm";
+
+const GroupSettings = lazyScreen(
+  () => t.agents.title,
+  async () => (await import("../adminScreens")).GroupSettings,
+);
 
 const AgentSettings = lazyScreen(
   () => t.agents.title,
