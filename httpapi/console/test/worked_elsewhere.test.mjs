@@ -62,7 +62,7 @@ test("the Overview shows no reply time, and links to a target that waits for rep
   const page = await openPage(browser, `${node.url}/#/now`);
   await page.locator("[data-measure=first_reply]").getByText("Not measured").waitFor();
   await page.getByText("an escalation of Sales waits for replies").waitFor();
-  assert.match(await page.getByRole("link", { name: "Fix setting" }).getAttribute("href"), /teams\/sales\/service-level/);
+  assert.match(await page.getByRole("link", { name: "Fix setting" }).getAttribute("href"), /teams\/sales\/target/);
   await page.close();
 });
 
