@@ -40,6 +40,9 @@ func (tx *Tx) linkIdentity(agent store.Agent, c SignIn) error {
 	row.Agent, row.Identity, row.LinkedMs = agent.Handle, c.Identity, tx.NowMs
 	row.Pending, row.PendingMs = store.Identity{}, 0
 	tx.Credentials.Put(row)
+	if !c.Unverified { // the node has found the agent by the address that the issuer vouches for
+		tx.proveAddress(agent.Handle)
+	}
 	return nil
 }
 

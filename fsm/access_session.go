@@ -194,10 +194,14 @@ func (c SetPassword) apply(tx *Tx) (store.Result, error) {
 	if agent.Suspended {
 		return store.Result{}, suspendedRejection(store.NotSignedIn, agent)
 	}
+	wasEmailed := row.IsLinkEmailed || row.Reset.Link == c.Link
 	row.Password, row.Revision, row.Link, row.LinkUntilMs = c.Password, tx.Seq, store.SecretHash{}, 0
 	row.PasswordSuperseded = false
 	row.Reset = store.PasswordReset{}
 	tx.Credentials.Put(row.WithSignInFrom(c.Address))
+	if wasEmailed {
+		tx.proveAddress(agent.Handle)
+	}
 	tx.emit(store.Record{Event: store.PasswordChanged, Agent: agent.Handle}, nil)
 	tx.endSessions(agent.Handle)
 	tx.startSession(agent.Handle, c.Minted, store.SignOn{})

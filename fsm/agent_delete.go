@@ -193,6 +193,7 @@ func inboxesUsingTeam(s *store.State, team store.TeamHandle) (list store.Message
 func (tx *Tx) clearPresence(agent store.Agent) {
 	tx.cancelPresenceTimers(agent)
 	tx.setPlans(&agent, nil)
+	tx.cancelSummary(&agent)
 	agent.Presence, agent.MissedOffers = store.Presence{SinceMs: tx.NowMs, By: tx.actor}, 0
 	tx.Agents.Put(agent)
 	tx.legacyUpdateRemovedAgentVerdicts(agent)

@@ -452,7 +452,7 @@ func ruleGrowthCases() []growthCase {
 func accessGrowthCases() []growthCase {
 	secret := func(n byte) NewSecret { return NewSecret{Minted: store.SecretHash{n}} }
 	start, token := StartAccess{NewSecret: secret(1)}, PutToken{ID: "k", Name: "K", Role: "admin", NewSecret: secret(2)}
-	invite, join := InviteAgent{"spare", secret(3)}, CreateJoinToken{"first", 2, 60, secret(4)}
+	invite, join := InviteAgent{ID: "spare", NewSecret: secret(3)}, CreateJoinToken{"first", 2, 60, secret(4)}
 	password := SetPassword{Link: store.SecretHash{3}, Password: "$argon2id$x", Address: 1, Minted: store.SecretHash{5}}
 	signIn := SignIn{ID: "spare", Identity: store.Identity{Issuer: "https://id.example", Subject: "7"}, Minted: store.SecretHash{6}}
 	return []growthCase{
@@ -470,6 +470,10 @@ func accessGrowthCases() []growthCase {
 		growthCaseOf("password.set", invite, password),
 		growthCaseOf("password.reset_request", PutAgent{ID: "ana", Name: "Ana", Email: "ana@example.com"},
 			PutAccessSettings{PasswordReset: new(true)}, inviteAnaWith(1), resetAnaWith(2)),
+		growthCaseFrom("agent.address_prove", func(h *harness) Command {
+			ana, _ := h.state.Agents.ByID("ana")
+			return ProveAddress{Proof: h.state.AddressProofOf(&ana)}
+		}, PutAgent{ID: "ana", Name: "Ana", Email: "ana@example.com"}),
 		growthCaseFrom("password.change", func(h *harness) Command {
 			return ChangePassword{Session: store.SecretHash{5}, Verified: h.state.Seq, Password: "$argon2id$y", TryMarks: TryMarks{1, 2}}
 		}, invite, password),

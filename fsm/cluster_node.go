@@ -240,6 +240,9 @@ func (c RaiseSemantics) apply(tx *Tx) (store.Result, error) {
 	if activates(feature.AlertsOnce) {
 		tx.migrateAlertsToClasses()
 	}
+	if activates(feature.SilentBotsAlert) {
+		tx.resetAllWaitTimers()
+	}
 	rec := store.Record{Event: store.ClusterUpgraded}
 	if activates(feature.WaitAlerts) {
 		rec.Notices = tx.coverWaitsAtUpgrade()

@@ -118,6 +118,7 @@ var commands = [...]registration{
 	217: registerCommandSince(11, RequestIdentityLink{}, "agent.identity_request", nodesOnly),
 	218: registerCommandSince(11, ApproveIdentityLink{}, "agent.identity_approve", "agents.write"),
 	219: registerCommandSince(14, RequestPasswordReset{}, "password.reset_request", nodesOnly),
+	600: registerCommandSince(15, ProveAddress{}, "agent.address_prove", nodesOnly),
 	250: registerCommandSince(3, PutNumbering{}, "numbering.put", "inboxes.write"),
 	251: registerCommandSince(3, ReadAddresses{}, "addresses.read", nodesOnly),
 	252: registerCommandSince(4, MakeChanges{}, "changes.make", "changes.make"),

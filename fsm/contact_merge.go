@@ -113,20 +113,38 @@ func (tx *Tx) moveToSurvivingContact(c store.Job, row store.Conversation) {
 // moveRequestToOpenLead delivers the unanswered request of a closed duplicate to the lead that remains, as if the customer's
 // address had been known. duplicate is the row from before it was closed.
 func (tx *Tx) moveRequestToOpenLead(duplicate store.Conversation) {
+	isNewRequest := duplicate.Status != store.StatusSnoozed && duplicate.IsOwedResponse() && tx.Has(feature.RequestsOwedAfresh)
+	if isNewRequest && duplicate.IsStandaloneLead() {
+		tx.moveRequestToStandaloneLead(duplicate)
+		return
+	}
 	lead, exists := tx.Conversations.UnclosedInboxLead(duplicate.Contact, duplicate.Inbox)
 	if !exists || duplicate.Status == store.StatusSnoozed || !duplicate.IsOwedResponse() || !tx.Has(feature.MergeKeepsRequest) {
 		return
 	}
 	tx.subject = lead.Handle
 	lead.NoWakeOnMessage = false
-	if lead.Status == store.StatusSnoozed || lead.Messages.Unread == 0 {
-		tx.message = message{id: tx.Submissions.NewestOfLead(duplicate.Handle).ID}
+	if isNewRequest || lead.Status == store.StatusSnoozed || lead.Messages.Unread == 0 {
+		tx.message = message{id: tx.Submissions.NewestOfLead(duplicate.Handle).ID, isMergedForm: isNewRequest}
 		tx.deliverInbound(&lead, *tx.Inboxes.Find(lead.Inbox), nil)
 		tx.message = message{}
 	}
 	if lead.Status == store.StatusPending && duplicate.Status == store.StatusOpen {
 		tx.handOffFromBot(&lead, store.ConversationHandedOff)
 	}
+}
+
+// moveRequestToStandaloneLead is moveRequestToOpenLead for a lead that takes no messages, so a reminder notifies its assignee.
+func (tx *Tx) moveRequestToStandaloneLead(duplicate store.Conversation) {
+	lead, exists := duplicateLeadOf(tx.State, duplicate.Contact, &duplicate)
+	if !exists || lead.CurrentAssignee() == 0 {
+		return
+	}
+	tx.noteRequest(&lead, true)
+	if !tx.tryRouteNewRequest(&lead, store.ConversationReopened) {
+		tx.emitReminder(&lead, lead.Assignment.Assignee)
+	}
+	tx.message = message{}
 }
 
 // lessAdvancedLead returns which of two open leads is further from being assigned. A contact needs

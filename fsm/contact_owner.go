@@ -360,6 +360,9 @@ func (tx *Tx) moveToOwnerForJob(c store.Job, row store.Conversation) (served boo
 	case row.KeepOpen && c.Kind == store.JobLeads: // it will not replace the owner
 	case row.Status == store.StatusPending && tx.Has(feature.PendingFollowsBot): // the handoff finds the owner
 	case at.Individual, at.State == store.StateHeld, at.State == store.StateOutbound, at.SinceMs > c.StartedMs:
+	case c.WithinLimits && staysForAbsentOwner(tx.State, row, owner):
+		row.Assignment.ReturnsToOwner = true
+		tx.Conversations.Put(row)
 	case failed&checkNotExcluded != 0:
 		tx.legacyRerouteIfObsolete(&row)
 	case c.WithinLimits && servedSinceChange(tx.State, &row, contact):

@@ -20,7 +20,7 @@ func (tx *Tx) isCausedByAbsence(d *store.Decision, c *store.Conversation) bool {
 	case store.AgentReleased, store.ConversationReturned, store.PresenceChanged, store.ShiftEnded, store.ScheduleClosed:
 		return true
 	default:
-		isAutomatic := tx.isEscalationDecision(d) || tx.rules.current != nil && !tx.isHandover(d, c)
+		isAutomatic := tx.message.isMergedForm || tx.isEscalationDecision(d) || tx.rules.current != nil && !tx.isHandover(d, c)
 		return isAutomatic && !tx.AttendsRequests(tx.Agents.Find(d.PreviousAssignee), c.Assignment.Team)
 	}
 }
@@ -48,7 +48,14 @@ func staysWhenAway(s *store.State, c *store.Conversation, assignee *store.Agent)
 	if assignee.IsOnTimeOff() {
 		return staysOnRelease(s, c)
 	}
-	return isAtRest(s, c, returnQuietMs)
+	return isAtRest(s, c, returnQuietMs) || isOwedOnlyByHours(s, c, assignee) && s.LatestRequestMs(c)+returnQuietMs < s.NowMs
+}
+
+// isOwedOnlyByHours reports whether c would have been attended if the office had been open. Office hours decide what is owed, and
+// never who is assigned.
+func isOwedOnlyByHours(s *store.State, c *store.Conversation, assignee *store.Agent) bool {
+	wasAtWork := assignee.LeftMs > max(c.Assignment.SinceMs, s.LatestRequestMs(c))
+	return wasAtWork && isUnseenRequest(s, c) && attendanceHoursOf(s, c).AreKnown()
 }
 
 // ReleaseCounts say what releasing an agent with `requeue` does.

@@ -236,6 +236,7 @@ func (x *ticketTx) resumeTicket() {
 	}
 	eligible := tx.canKeepOnReopen(*c)
 	tx.unsnooze(c)
+	tx.oweResumedTicket(c, &agent)
 	next := c.Assignment
 	c.Status, c.ClosedMs, next.SinceMs = store.StatusOpen, 0, tx.NowMs
 	tx.setAssignment(c, next, store.Decision{Kind: store.DecidedLastAssignee, Trigger: store.ConversationReopened, PreviousAssignee: next.Assignee, Notes: []store.DecisionNote{store.ReopenedAtDesk}}, store.ConversationReopened)

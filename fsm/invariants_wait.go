@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -47,6 +48,7 @@ func (k *routingChecker) checkAttendedMark(c *store.Conversation) {
 }
 
 // checkWaitIsNoticed checks that an alert has followed the start of the wait, or that a timer is set in time for one.
+// A team's alert does not cover an absent assignee's customer, and an alert that notified nobody needs its reminder.
 func (k *routingChecker) checkWaitIsNoticed(c *store.Conversation, w store.Wait, isFirstOfClass bool) {
 	s := k.tx.State
 	terms, waits := s.TermsOfWait(w.WaitClass)
@@ -59,9 +61,24 @@ func (k *routingChecker) checkWaitIsNoticed(c *store.Conversation, w store.Wait,
 		return
 	}
 	dueMs := s.AlertDeadline(clock, w, terms)
-	isCovered := max(w.SinceMs, terms.CountsFromMs) < clock.LatestAlertFor(w.Reason).AtMs || w.SinceMs < clock.AlertOf(w.WaitClass).BeforeMs
-	hasTimer := s.Timers.Find(clock.Timer()) != nil && clock.DueMs <= max(dueMs, s.NowMs)
-	if terms.Notifies && dueMs != 0 && !isCovered && !hasTimer {
+	if !terms.Notifies || dueMs == 0 {
+		return
+	}
+	alert := clock.AlertOf(w.WaitClass)
+	needsOwnAlert := w.Reason == store.WaitAssigneeAbsent && s.Has(feature.AlertsOnce)
+	isCoveredByTeam := !needsOwnAlert && max(w.SinceMs, terms.CountsFromMs) < clock.LatestAlertFor(w.Reason).AtMs
+	isHeldBack := alert.HeldBackFromMs != 0 && alert.HeldBackFromMs <= w.SinceMs
+	if (isCoveredByTeam || w.SinceMs < alert.BeforeMs) && !isHeldBack {
+		return
+	}
+	if needsOwnAlert || isHeldBack { // alerts are one alert time apart
+		w.SinceMs = max(w.SinceMs, clock.LatestAlertFor(w.Reason).AtMs)
+		dueMs = s.AlertDeadline(clock, w, terms)
+	}
+	if isHeldBack {
+		dueMs = max(dueMs, clock.ReminderMs)
+	}
+	if s.Timers.Find(clock.Timer()) == nil || clock.DueMs > max(dueMs, s.NowMs) {
 		k.report("unnoticed wait: %s (%s) is due at %d, and has the clock %+v", c.ID, w.Reason, dueMs, clock)
 	}
 }

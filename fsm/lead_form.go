@@ -166,8 +166,8 @@ func (c SubmitForm) processSubmission(tx *Tx, contact, old store.Contact, inbox 
 	submission := tx.recordSubmission(c, contact.Handle, inbox)
 	result := c.updateContact(tx, contact, old)
 	c.fireTriggers(tx, contact, inbox, submission)
-	if lead, open := openLeadForForm(tx.State, contact.Handle, inbox.Handle); open && tx.reroutesStandaloneLead(&lead) {
-		tx.rerouteStandaloneLead(&lead)
+	lead, open := openLeadForForm(tx.State, contact.Handle, inbox.Handle)
+	if open && tx.tryRouteNewRequest(&lead, store.ConversationReopened) {
 		result.Decision = tx.lastDecision
 	}
 	if tx.Has(feature.FormsRouteOnlyLeads) && (tx.Has(feature.LeadForEveryForm) || tx.Rules.HasTrigger(store.OnFormSubmitted)) {

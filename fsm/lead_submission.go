@@ -22,7 +22,7 @@ func (tx *Tx) recordSubmission(c SubmitForm, contact store.ContactHandle, inbox 
 	row := c.newSubmission(tx.State, contact, inbox)
 	tx.Submissions.Put(row)
 	if lead, open := openLeadForForm(tx.State, contact, inbox.Handle); open {
-		tx.message.isNewRequest = isReturnTo(tx.State, &lead, true)
+		tx.noteRequest(&lead, true)
 		rec.NewRequest = tx.message.isNewRequest && !tx.reroutesStandaloneLead(&lead) // or else the decision notifies
 		tx.storeLeadWithAwaitingSubmissions(lead)
 		rec.Team = lead.Assignment.Team

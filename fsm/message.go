@@ -199,8 +199,7 @@ func (tx *Tx) appendInbound(c *store.Conversation, inbox store.Inbox, tags []str
 	} else {
 		c.Tags = more
 	}
-	if tx.routesLikeReopening(c) {
-		tx.reopenForReturn(c)
+	if tx.tryRouteNewRequest(c, store.MessageReceived) {
 		return
 	}
 	if c.Assignment.State == store.StateOutbound || tx.requeuesOnMessage(*c) {
@@ -223,7 +222,7 @@ func (tx *Tx) appendWithoutRouting(c *store.Conversation) {
 // recordInboundMessage notes what rules can ask about the current command's message. The caller routes and stores c.
 func (tx *Tx) recordInboundMessage(c *store.Conversation) {
 	tx.isFirstInbound = c.Messages.InboundMs == 0
-	tx.message.isNewRequest = isReturnTo(tx.State, c, tx.message.submission != 0)
+	tx.noteRequest(c, tx.message.submission != 0 || tx.message.isMergedForm)
 	tx.noteRequestTraits(c)
 	c.Messages.RecordInbound(tx.NowMs)
 	c.SetAttended(0)

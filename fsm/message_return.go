@@ -18,9 +18,27 @@ func isQuiet(s *store.State, c *store.Conversation) bool {
 	return max(c.OpenedMs, c.Messages.InboundMs, c.Messages.OutboundMs)+returnQuietMs <= s.NowMs
 }
 
-// isReturnTo reports whether a customer's form or message, which c does not hold yet, is a new request to c's assignee.
-func isReturnTo(s *store.State, c *store.Conversation, isForm bool) bool {
-	return c.Status == store.StatusOpen && c.CurrentAssignee() != 0 && (isForm || isQuiet(s, c)) && s.Has(feature.ReturningCustomers)
+// noteRequest notes whether the current form or message, which c does not hold yet, is a new request.
+func (tx *Tx) noteRequest(c *store.Conversation, isForm bool) {
+	tx.message.beginsRequest = isForm || c.Status == store.StatusClosed || isQuiet(tx.State, c)
+	isWithAgent := c.Status == store.StatusOpen && c.CurrentAssignee() != 0
+	tx.message.isNewRequest = tx.message.beginsRequest && isWithAgent && tx.Has(feature.ReturningCustomers)
+}
+
+// tryRouteNewRequest takes c from its assignee if the current request belongs with someone else: with the owner for whom they
+// stood in, or with a stand-in. Every new request to an assignee passes here, whether c was open, closed, snoozed or merged.
+// If it returns false, the assignee keeps c, or reopen goes on to check them.
+func (tx *Tx) tryRouteNewRequest(c *store.Conversation, event store.EventType) bool {
+	switch {
+	case tx.tryReturnToOwner(c, event):
+	case c.IsStandaloneLead() && tx.reroutesStandaloneLead(c):
+		tx.rerouteStandaloneLead(c)
+	case event == store.MessageReceived && tx.routesLikeReopening(c):
+		tx.reopenForReturn(c)
+	default:
+		return false
+	}
+	return true
 }
 
 // routesLikeReopening reports whether the current message routes the open conversation c as if it had been closed.

@@ -233,7 +233,7 @@ func (tx *Tx) holdUntilReply(c *store.Conversation) {
 }
 
 // reopen opens a closed or snoozed conversation. The assignee keeps it, without using a turn, if
-// they are eligible. Otherwise it goes to the person who reopened it or is routed like a new
+// they are eligible and no stand-in. Otherwise it goes to the person who reopened it or is routed like a new
 // one, so it never stays with an absent agent. A conversation that the inbox's bot had goes back
 // to the bot.
 func (tx *Tx) reopen(c *store.Conversation) {
@@ -250,6 +250,7 @@ func (tx *Tx) reopen(c *store.Conversation) {
 		c.Status = store.StatusPending
 		tx.setPending(c, inbox, bot, store.ConversationReopened)
 	case tx.reopenWithoutRouting(c):
+	case tx.message.beginsRequest && tx.tryRouteNewRequest(c, store.ConversationReopened):
 	case tx.canKeepOnReopen(*c) && (!tx.yieldToHeldBackIfEnabled(c.Assignment.Team, c, c.Assignment.Assignee) || tx.canKeepOnReopen(*c)):
 		next := c.Assignment
 		next.State, next.SinceMs = store.StateAssigned, tx.NowMs

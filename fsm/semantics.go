@@ -287,6 +287,8 @@ var gatedEnumValues = map[string]uint32{
 	"office hours respect": 14,
 	"office hours ignore":  14,
 
+	"event conversation.reminded": 15,
+
 	"state external":          14,
 	"cause external_assignee": 14,
 	"cause no_account":        14,

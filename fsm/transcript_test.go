@@ -181,6 +181,12 @@ func (s *transcriptRunner) parseItem(line string) Item {
 			Ahead *transcriptHorizon `json:"ahead"`
 		}{extend, (*transcriptHorizon)(&extend.Ahead)}
 	}
+	if follow, ok := pointer.(*FollowTicket); ok {
+		into = &struct {
+			*FollowTicket
+			Replies *store.TicketReplies `json:"polled_replies"`
+		}{follow, &follow.Polled.Replies}
+	}
 	if err := d.Decode(into); err != nil {
 		s.t.Fatalf("%s: %v", line, err)
 	}

@@ -194,7 +194,11 @@ func (tx *Tx) repeatAlert(w store.Wait) {
 // StartWaitClocks sets the timers of all waits in a state whose rows were written directly, as for a simulation.
 func StartWaitClocks(s *store.State) {
 	tx := &Tx{State: s}
-	for _, at := range s.Conversations.Waits.TeamInboxes() {
+	tx.resetAllWaitTimers()
+}
+
+func (tx *Tx) resetAllWaitTimers() {
+	for _, at := range tx.Conversations.Waits.TeamInboxes() {
 		tx.resetWaitTimer(at)
 	}
 }

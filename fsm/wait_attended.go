@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -23,7 +24,19 @@ func (tx *Tx) updateAttended(rec *store.Record, c *store.Conversation) {
 	if d := rec.Decision; d != nil && d.Assignee != d.PreviousAssignee {
 		c.SetAttended(0)
 	}
+	if rec.Event == store.ConversationReopened && c.IsAttended() && tx.Has(feature.RequestsOwedAfresh) {
+		c.SetAttended(0)
+	}
 	c.SetAttended(tx.AttendedMs(c))
+}
+
+// oweResumedTicket makes an answered ticket that reopens or wakes wait for its absent assignee, because a ticket system does not
+// report what the customer wrote. An assignee who is at work may have reopened it themselves. The caller stores c.
+func (tx *Tx) oweResumedTicket(c *store.Conversation, assignee *store.Agent) {
+	isPolled := c.Messages.TicketReplies != 0
+	if isPolled && !c.IsOwedResponse() && !tx.AttendsRequests(assignee, c.Assignment.Team) && tx.Has(feature.RequestsOwedAfresh) {
+		c.Messages.SinceMs, c.Messages.TriggeredSeconds, c.Messages.TriggeredByClock = tx.NowMs, 0, nil
+	}
 }
 
 // attendAfterChanges starts the jobs of the agents whom the logged changes have brought to work.
@@ -44,7 +57,8 @@ func (tx *Tx) attendAfterChanges() {
 
 func (tx *Tx) attendIfAtWork(waits []store.Wait) {
 	for _, w := range waits {
-		if mayBeAttended(tx.State, w) && tx.AttendsRequests(tx.Agents.Find(w.Agent), w.Team) {
+		isAtWork := mayBeAttended(tx.State, w) && tx.AttendsRequests(tx.Agents.Find(w.Agent), w.Team)
+		if isAtWork && tx.AttendanceHoursOf(tx.Inboxes.Find(w.Inbox)).IsOpen() {
 			tx.startJob(store.Job{Kind: store.JobAttend, Agent: w.Agent})
 		}
 	}
@@ -67,9 +81,11 @@ func (tx *Tx) attendEarlierRequests() {
 	}
 }
 
-// followReplySetting updates the marks if a change of an inbox has changed whether its replies are seen.
+// followReplySetting updates the marks if a change of an inbox has changed whether its replies are seen, or has opened it.
 func (tx *Tx) followReplySetting(old, row *store.Inbox) {
 	switch sees := tx.SeesRepliesIn(row); {
+	case sees == tx.SeesRepliesIn(old) && !tx.AttendanceHoursOf(old).IsOpen() && tx.AttendanceHoursOf(row).IsOpen():
+		tx.attendEarlierRequests()
 	case old.Handle == 0 || sees == tx.SeesRepliesIn(old):
 	case sees:
 		for _, agent := range tx.Conversations.Load.Keys() { // no index has the attended conversations

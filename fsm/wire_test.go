@@ -105,7 +105,7 @@ var samples = []Command{
 	SetPassword{store.SecretHash{1}, "$argon2id$v=19$m=19456,t=2,p=1$c2FsdA$aGFzaA", 2, store.SecretHash{2}},
 	ChangePassword{store.SecretHash{1}, 7, "$argon2id$v=19$m=19456,t=2,p=1$c2FsdA$aGFzaA", TryMarks{1, 2}},
 	NoteSessions{[]store.SessionID{1}},
-	InviteAgent{"chris", NewSecret{Minted: store.SecretHash{1}}},
+	InviteAgent{ID: "chris", NewSecret: NewSecret{Minted: store.SecretHash{1}}},
 	SignOut{"chris"},
 }
 

@@ -96,7 +96,7 @@ func TestAlertsGoToThoseOnDuty(t *testing.T) {
 	offShift := strings.NewReplacer(`"a"`, `"x"`, `"b"`, `"y"`).Replace(stepsMondayShift)
 	for name, c := range map[string]struct{ steps, want string }{
 		"without a status":      {"", "x y"},
-		"one on time off":       {deputy, "y"},
+		"one on time off":       {deputy, "b y"},
 		"deputy":                {deputy + "away y;", "b"},
 		"deputy's deputy":       {deputy + `away y; PUT agents/b/presence {"status":"away","deputy":"a"};`, "a"},
 		"deputy without access": {deputy + `away y; inbox access [{"agent":"a"},{"agent":"x"}];`, "boss"},

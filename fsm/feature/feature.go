@@ -385,3 +385,15 @@ const (
 	SetAsideItems   Feature = 15 // Connectors record what they set aside, and report the traits of messages.
 	NumberSpellings Feature = 15 // The leader renormalises the numbers that have two spellings.
 )
+
+// Level 15: every customer reaches a person who can act.
+const (
+	RequestsOwedAfresh    Feature = 15 // A request that a merge moves, and a ticket that reopens or wakes, are new requests.
+	StandInsReturn        Feature = 15 // A new request takes a conversation from a stand-in back to the owner.
+	ClosedOfficesOwe      Feature = 15 // Nobody attends to a request while the office is closed.
+	TimeOffHandsOver      Feature = 15 // Time off passes on the requests that the agent cannot have seen, or lists them for a colleague.
+	AlertsReachReaders    Feature = 15 // The search for an alert's recipients ends only at someone whom a notifier reaches.
+	ProvedAddresses       Feature = 15 // An agent's address is proved by its use, and correcting it repeats their requests.
+	SilentBotsAlert       Feature = 15 // An inbox's bot causes an alert after some hours, even where replies are not seen.
+	RepeatedOffersAreMute Feature = 15 // A further lap of offers is sent by email or Slack only every few hours.
+)

@@ -55,6 +55,9 @@ type Agent struct {
 	LaterPlans []PlannedPresence `cbor:"240,keyasint,omitempty" since:"11"` // those after Plan, soonest first; copy on write
 
 	OptedOut uint64 `cbor:"250,keyasint,omitempty" since:"13"` // like OptedIn; see DeclinedChannels
+
+	TimeOffSinceMs int64 `cbor:"251,keyasint,omitempty" since:"15"` // start of the current time off, if it has set a TimerSummary
+	SummaryMs      int64 `cbor:"252,keyasint,omitempty" since:"15"` // when the agent last got the summary of a colleague's requests
 }
 
 // Agents is the table of agents.

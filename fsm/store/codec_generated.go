@@ -2014,6 +2014,11 @@ func writeAssignment(w *CodeWriter, v *Assignment) {
 		w.Field(34)
 		WriteNumber(w, &v.AttendedMinute)
 	}
+	if v.ReturnsToOwner {
+		fields++
+		w.Field(35)
+		WriteBool(w, &v.ReturnsToOwner)
+	}
 	if v.Company != "" {
 		fields++
 		w.Field(140)
@@ -2053,6 +2058,8 @@ func readAssignment(r *CodeReader, v *Assignment) {
 			ReadSigned(r, &v.NextLapMs)
 		case 34:
 			ReadNumber(r, &v.AttendedMinute)
+		case 35:
+			ReadBool(r, &v.ReturnsToOwner)
 		case 140:
 			ReadText(r, &v.Company)
 		default:

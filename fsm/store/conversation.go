@@ -107,6 +107,9 @@ type Assignment struct {
 	State AssignmentState `cbor:"1,keyasint"`
 	Cause AssignmentCause `cbor:"2,keyasint,omitempty"`
 
+	// ReturnsToOwner is set while the conversation is not with its customer's owner only because of an absence.
+	ReturnsToOwner bool `cbor:"35,keyasint,omitempty" since:"15"`
+
 	AttendedMinute uint32 `cbor:"34,keyasint,omitempty" since:"14"` // see State.AttendedMs; here it fills padding
 
 	SinceMs     int64       `cbor:"3,keyasint"`

@@ -36,6 +36,9 @@ type Credential struct {
 	PasswordSuperseded bool `cbor:"11,keyasint,omitempty" since:"11"`
 
 	Reset PasswordReset `cbor:"12,keyasint,omitzero" since:"14"`
+
+	IsAddressProved bool `cbor:"13,keyasint,omitempty" since:"15"` // the agent has used their current email address
+	IsLinkEmailed   bool `cbor:"14,keyasint,omitempty" since:"15"` // Link was sent to that address
 }
 
 // A PasswordReset is the latest link that was requested without an admin; see fsm.RequestPasswordReset.

@@ -133,6 +133,7 @@ const (
 	WrapUpEnded
 	SigningKeyChanged // the key that signs the event history was created or replaced
 	CheckpointSigned
+	ConversationReminded // someone was notified again of its unanswered request
 	EventCount
 )
 
@@ -179,6 +180,7 @@ var EventLabels = [EventCount]EnumLabel{
 	ConversationTransferred: {"conversation.transferred", "{Actor} transferred {conversation} in {inbox} to {team}."},
 	ConversationRead:        {"conversation.read", "{Actor} read {conversation}."},
 	MessageSent:             {"message.sent", "{Actor} wrote to the customer in {conversation}."},
+	ConversationReminded:    {"conversation.reminded", "A reminder was sent, because {conversation} may be unanswered."},
 	HeldAlert:               {"conversation.held_alert", "{Conversation} was on hold for too long."},
 	DecisionUndone:          {"decision.undone", "{Actor} undid decision {undone}."},
 	ContactFollowed:         {"contact.followed", "An agent followed the contact."},

@@ -1,6 +1,10 @@
 package store
 
-import "github.com/rondohq/rondo/rotation"
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/rotation"
+)
 
 // legacyIsAtWork is IsAtWork before SharedAttendance, when only an agent who had never had a status needed none.
 func (s *State) legacyIsAtWork(agent *Agent, handle TeamHandle) bool {
@@ -54,4 +58,50 @@ func (n *noticeBuilder) legacyNotifySupervisors(handle TeamHandle, kind NoticeKi
 			n.add(agent, kind)
 		}
 	}
+}
+
+// legacyChooseRecipients is findReaders for level 14, at which anyone on duty ends the search.
+func (s *State) legacyChooseRecipients(own []AgentHandle, kind NoticeKind, canAct func(*Agent) bool) []AgentHandle {
+	isOnDuty := func(agent *Agent) bool { return s.isOnDuty(agent) && canAct(agent) }
+	isReachable := func(agent *Agent) bool { return isOnDuty(agent) && agent.ChannelsFor(kind) != 0 }
+	if found := s.findSupervisorsOrDeputies(own, isReachable); len(found) > 0 {
+		return found
+	}
+	if len(own) > 0 && len(s.filterAgents(own, isOnDuty)) == len(own) {
+		return own // they have all muted the kind, which is no reason to trouble others
+	}
+	all := s.filterAgents(slices.Collect(s.Agents.supervisors.From(0)), canAct)
+	admins := s.filterAgents(all, func(agent *Agent) bool { return agent.Role == RoleAdmin })
+	others := s.filterAgents(all, func(agent *Agent) bool { return agent.Role != RoleAdmin })
+	found := s.findSupervisorsOrDeputies(admins, isReachable)
+	if len(own) == 0 || len(found) == 0 {
+		found = append(found, s.findSupervisorsOrDeputies(others, isReachable)...)
+	}
+	isBackSoon := func(agent *Agent) bool { return !agent.IsOnTimeOff() && agent.ChannelsFor(kind) != 0 }
+	for _, list := range [][]AgentHandle{found, s.filterAgents(own, isBackSoon), s.filterAgents(all, isBackSoon), slices.Concat(own, all)} {
+		if len(list) > 0 {
+			slices.Sort(list)
+			list = slices.Compact(list)
+			return list[:min(len(list), MaxSupervisorsNotified)]
+		}
+	}
+	return nil
+}
+
+// findSupervisorsOrDeputies returns the reachable supervisors or, if there are none, their nearest reachable deputies.
+func (s *State) findSupervisorsOrDeputies(supervisors []AgentHandle, isReachable func(*Agent) bool) []AgentHandle {
+	candidates := supervisors
+	for range 1 + maxAlertDeputies {
+		if found := s.filterAgents(candidates, isReachable); len(found) > 0 {
+			return found
+		}
+		var deputies []AgentHandle
+		for _, handle := range candidates {
+			if deputy := s.Agents.Find(handle).Presence.Deputy; deputy != 0 {
+				deputies = append(deputies, deputy)
+			}
+		}
+		candidates = deputies
+	}
+	return nil
 }

@@ -140,7 +140,9 @@ func (s *State) NoticesOf(rec *Record, conversation *Conversation) []Notice {
 		n.notifyOfFurtherSubmission(rec)
 		n.notifyOfRestrictedSubmissions(rec)
 	case OfferMade:
-		n.add(rec.Agent, NoticeOffered)
+		n.notifyOfOffer(conversation)
+	case ConversationReminded:
+		n.notifyOfReminder(conversation)
 	case PresenceChanged:
 		if s.Has(feature.PausedNotices) && rec.PausesAgent() {
 			n.add(rec.Agent, NoticePaused)

@@ -29,8 +29,8 @@ func (n *noticeBuilder) notifySupervisors(handle TeamHandle, kind NoticeKind, in
 	}
 }
 
-// chooseRecipients returns the team's supervisors who are on duty, or else their deputies, or else the admins, or else
-// other supervisors. A team without a supervisor of its own has all supervisors, and always the admins.
+// chooseRecipients returns the team's supervisors who are on duty, and the deputies of the others; or else the admins; or else
+// other supervisors. A team without a supervisor of its own has all supervisors and admins.
 //
 // Invariant: absences never leave an alert without a recipient.
 func (s *State) chooseRecipients(team Team, kind NoticeKind, hasAccess func(AgentHandle) bool) []AgentHandle {
@@ -38,48 +38,109 @@ func (s *State) chooseRecipients(team Team, kind NoticeKind, hasAccess func(Agen
 		return !agent.Removed && !agent.Suspended && agent.Kind != Bot && hasAccess(agent.Handle)
 	}
 	own := s.filterAgents(team.Supervisors, canAct)
-	isOnDuty := func(agent *Agent) bool { return s.isOnDuty(agent) && canAct(agent) }
-	isReachable := func(agent *Agent) bool { return isOnDuty(agent) && agent.ChannelsFor(kind) != 0 }
-	if found := s.findSupervisorsOrDeputies(own, isReachable); len(found) > 0 {
-		return found
+	if s.Has(feature.AlertsReachReaders) {
+		return s.findReaders(own, kind, canAct)
 	}
-	if len(own) > 0 && len(s.filterAgents(own, isOnDuty)) == len(own) {
-		return own // they have all muted the kind, which is no reason to trouble others
+	return s.legacyChooseRecipients(own, kind, canAct)
+}
+
+// findReaders searches until it finds someone whom a notifier reaches. If there is no such person, the console has to do.
+func (s *State) findReaders(own []AgentHandle, kind NoticeKind, canAct func(*Agent) bool) []AgentHandle {
+	hasMuted := func(agent *Agent) bool { return s.isOnDuty(agent) && agent.ChannelsFor(kind) == 0 }
+	if len(own) > 0 && len(s.filterAgents(own, hasMuted)) == len(own) {
+		return own // that is no reason to trouble others
 	}
 	all := s.filterAgents(slices.Collect(s.Agents.supervisors.From(0)), canAct)
 	admins := s.filterAgents(all, func(agent *Agent) bool { return agent.Role == RoleAdmin })
-	others := s.filterAgents(all, func(agent *Agent) bool { return agent.Role != RoleAdmin })
-	found := s.findSupervisorsOrDeputies(admins, isReachable)
-	if len(own) == 0 || len(found) == 0 {
-		found = append(found, s.findSupervisorsOrDeputies(others, isReachable)...)
+	ranks := [][]AgentHandle{own, admins, all}
+	if len(own) == 0 {
+		ranks = [][]AgentHandle{all}
 	}
-	isBackSoon := func(agent *Agent) bool { return !agent.IsOnTimeOff() && agent.ChannelsFor(kind) != 0 }
-	for _, list := range [][]AgentHandle{found, s.filterAgents(own, isBackSoon), s.filterAgents(all, isBackSoon), slices.Concat(own, all)} {
-		if len(list) > 0 {
-			slices.Sort(list)
-			list = slices.Compact(list)
-			return list[:min(len(list), MaxSupervisorsNotified)]
+	reach := s.newNotifierReach(kind)
+	usesConsole := func(agent *Agent) bool { return agent.ChannelsFor(kind) != 0 }
+	if len(reach.notifiers) > 0 {
+		if found := s.searchRanks(ranks, canAct, reach.includes); len(found) > 0 {
+			return found
 		}
+	}
+	return s.searchRanks(ranks, canAct, usesConsole)
+}
+
+// searchRanks returns the first readers that it finds, and everyone on duty whom it has passed on the way. It returns nil if
+// nobody reads.
+func (s *State) searchRanks(ranks [][]AgentHandle, canAct, reads func(*Agent) bool) []AgentHandle {
+	var passed []AgentHandle
+	var candidates [][]AgentHandle
+	for _, rank := range ranks {
+		withDeputies := s.filterAgents(s.addDeputiesOfAbsent(rank, canAct, reads), canAct)
+		candidates = append(candidates, withDeputies)
+		passed = append(passed, s.filterAgents(withDeputies, s.isOnDuty)...)
+		if readers := s.filterAgents(passed, reads); len(readers) > 0 {
+			return joinRecipients(readers, passed)
+		}
+	}
+	readsSoon := func(agent *Agent) bool { return !agent.IsOnTimeOff() && reads(agent) }
+	for _, rank := range candidates {
+		if readers := s.filterAgents(rank, readsSoon); len(readers) > 0 {
+			return joinRecipients(readers, passed)
+		}
+	}
+	if readers := s.filterAgents(slices.Concat(candidates...), reads); len(readers) > 0 {
+		return joinRecipients(readers, passed)
 	}
 	return nil
 }
 
-// findSupervisorsOrDeputies returns the reachable supervisors or, if there are none, their nearest reachable deputies.
-func (s *State) findSupervisorsOrDeputies(supervisors []AgentHandle, isReachable func(*Agent) bool) []AgentHandle {
-	candidates := supervisors
-	for range 1 + maxAlertDeputies {
-		if found := s.filterAgents(candidates, isReachable); len(found) > 0 {
-			return found
-		}
-		var deputies []AgentHandle
-		for _, handle := range candidates {
-			if deputy := s.Agents.Find(handle).Presence.Deputy; deputy != 0 {
-				deputies = append(deputies, deputy)
+// addDeputiesOfAbsent returns the agents, each with their chain of deputies up to the first reader who is on duty.
+func (s *State) addDeputiesOfAbsent(agents []AgentHandle, canAct, reads func(*Agent) bool) (list []AgentHandle) {
+	for _, handle := range agents {
+		agent := s.Agents.Find(handle)
+		for i := 0; agent != nil && i <= maxAlertDeputies; i++ {
+			list = append(list, agent.Handle)
+			if s.isOnDuty(agent) && canAct(agent) && reads(agent) {
+				break
 			}
+			agent = s.Agents.Find(agent.Presence.Deputy)
 		}
-		candidates = deputies
 	}
-	return nil
+	return list
+}
+
+// joinRecipients returns a sorted list within the limit, in which readers take precedence.
+func joinRecipients(readers, others []AgentHandle) (list []AgentHandle) {
+	for _, agent := range slices.Concat(readers, others) {
+		if len(list) < MaxSupervisorsNotified && !slices.Contains(list, agent) {
+			list = append(list, agent)
+		}
+	}
+	slices.Sort(list)
+	return list
+}
+
+// A notifierReach says to whom the cluster's notifiers deliver a kind of notice.
+type notifierReach struct {
+	state     *State
+	kind      NoticeKind
+	notifiers []Connector
+}
+
+func (s *State) newNotifierReach(kind NoticeKind) notifierReach {
+	reach := notifierReach{state: s, kind: kind}
+	for c := range s.Connectors.Active() {
+		if ChannelOfNotifierKind(c.Kind) != 0 {
+			reach.notifiers = append(reach.notifiers, c)
+		}
+	}
+	return reach
+}
+
+// includes reports whether a notifier sends the kind to the agent, and is not failing to do so.
+func (r notifierReach) includes(agent *Agent) bool {
+	channels := agent.ChannelsFor(r.kind) | r.state.DefaultChannelsFor(agent, r.kind)
+	return agent.Email != "" && slices.ContainsFunc(r.notifiers, func(c Connector) bool {
+		failure, _ := r.state.FailedItems.ByID(c.Handle, NewItemID(ItemNotification, string(agent.ID)))
+		return ChannelOfNotifierKind(c.Kind)&channels != 0 && !failure.IsVisible()
+	})
 }
 
 func (s *State) filterAgents(agents []AgentHandle, keep func(*Agent) bool) (kept []AgentHandle) {

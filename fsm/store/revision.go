@@ -192,6 +192,7 @@ func (s *State) CurrentRevisionWithSeats(resource ResourceRef, listing []AgentHa
 		row.LaterPlans = nil
 		row.LatestPresence, row.LatestLoss, row.Muted, row.OptedIn, row.MissedOffers = 0, 0, 0, 0, 0
 		row.OptedOut = 0
+		row.TimeOffSinceMs, row.SummaryMs = 0, 0
 		return kept.withRow(row, row.Revision), ok
 	case ResourceGroup:
 		row, ok := s.Groups.Get(GroupHandle(resource.Handle))

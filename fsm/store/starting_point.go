@@ -128,7 +128,7 @@ func (s *State) unclosedConversations() iter.Seq[Conversation] {
 // affectsRouting reports whether a timer belongs in a starting point.
 func (k TimerKind) affectsRouting() bool {
 	return !slices.Contains([]TimerKind{TimerNotices, TimerUnfollow, TimerToken, TimerSession, TimerSignInFailures, TimerConnector, TimerUnlink, TimerAwaited,
-		TimerWebhookSecret, TimerWebhookMissed, TimerErasureSent, TimerPreview, TimerAutomaticMessage}, k)
+		TimerWebhookSecret, TimerWebhookMissed, TimerErasureSent, TimerPreview, TimerAutomaticMessage, TimerSummary, TimerRemind}, k)
 }
 
 // StateAt returns a state with the rows of p, and with the event history and the counters of s, so that

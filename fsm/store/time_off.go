@@ -8,3 +8,28 @@ func (a *Agent) IsOnTimeOff() bool {
 	isPlanned := p.UntilMs != 0 || p.Indefinite || p.Deputy != 0
 	return a.Suspended || p.Status == rotation.StatusAway || p.Status == rotation.StatusUnavailable && isPlanned
 }
+
+func (p PlannedPresence) isTimeOff() bool {
+	then := Agent{Presence: Presence{Status: p.Status, UntilMs: p.UntilMs, Indefinite: p.Indefinite, Deputy: p.Deputy}}
+	return then.IsOnTimeOff()
+}
+
+// TimeOffEndMs returns the planned end of the agent's time off, including the absences that follow without a gap. It returns 0 if
+// the current absence has no end.
+func (a *Agent) TimeOffEndMs() int64 {
+	endMs := a.Presence.UntilMs
+	if endMs == 0 {
+		return 0
+	}
+	for _, before := range a.Presence.Before {
+		if before.Status != rotation.StatusInBreak {
+			endMs = max(endMs, before.UntilMs)
+		}
+	}
+	for _, plan := range a.Plans() {
+		if plan.isTimeOff() && plan.FromMs <= endMs {
+			endMs = max(endMs, plan.UntilMs)
+		}
+	}
+	return endMs
+}

@@ -58,6 +58,10 @@ const (
 	TimerEscalationRetry TimerKind = 170 // a colleague may be free for the blocked escalations of Team
 	TimerWaitAlert       TimerKind = 171 // a customer of Team and the inbox Ref may have waited too long
 	TimerReview          TimerKind = 172 // continue reviewing the reservations of Agent; see ReviewTimer
+
+	TimerHandOver TimerKind = 173 // pass on the next request that Agent, who is on time off, cannot have seen
+	TimerSummary  TimerKind = 174 // remind a colleague of the next request from before Agent's time off, which began at Ref
+	TimerRemind   TimerKind = 175 // remind Agent, whose address has changed, of their next unanswered request
 )
 
 // A Timer schedules work at a time on the cluster's clock.
@@ -67,7 +71,7 @@ type Timer struct {
 	Team  TeamHandle  `cbor:"3,keyasint"`
 	Agent AgentHandle `cbor:"4,keyasint,omitempty"`
 
-	// Resume is where TimerRequeue and TimerUnfollow continue, and the ShiftChange of TimerShift.
+	// Resume is where a timer that visits many rows continues, and the ShiftChange of TimerShift.
 	// It is not part of the timer's key.
 	Resume JobPosition `cbor:"5,keyasint,omitempty"`
 

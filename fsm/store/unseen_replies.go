@@ -6,8 +6,9 @@ import (
 )
 
 // Where agents reply in a tool that reports nothing, a missing reply says nothing either. A request there is owed only until it
-// is attended, which means that its assignee has been at work since it arrived. That is no reply: it meets no target, and stops no
-// escalation. A ticket goes further, because an escalation would overwrite its assignee; see Conversation.IsExemptFromReplyTimes.
+// is attended, which means that its assignee has been at work, with the office open, since it arrived. That is no reply: it meets
+// no target, and stops no escalation. A ticket goes further, because an escalation would overwrite its assignee; see
+// Conversation.IsExemptFromReplyTimes.
 
 const minuteMs = 60 * 1000
 
@@ -42,13 +43,18 @@ func (s *State) AttendedMs(c *Conversation) int64 {
 	}
 	agent := s.Agents.Find(at.Assignee)
 	arrivedMs := max(at.SinceMs, s.LatestRequestMs(c))
-	switch {
-	case agent == nil || agent.Kind == Bot:
+	if agent == nil || agent.Kind == Bot {
 		return 0
-	case s.IsMarkingAttended(at.Assignee) && s.lastLeftWorkMs(agent, at.Team) > arrivedMs:
-		return arrivedMs
-	case s.AttendsRequests(agent, at.Team):
-		return max(arrivedMs, agent.Presence.SinceMs)
+	}
+	hours := s.AttendanceHoursOf(s.Inboxes.Find(s.Conversations.OriginInboxOf(c)))
+	openMs, wasOpen := hours.firstOpenMs(arrivedMs)
+	switch {
+	case !wasOpen:
+		return 0
+	case s.IsMarkingAttended(at.Assignee) && s.lastLeftWorkMs(agent, at.Team) > openMs:
+		return openMs
+	case s.AttendsRequests(agent, at.Team) && hours.IsOpen():
+		return max(arrivedMs, agent.Presence.SinceMs, hours.lastOpeningMs())
 	default:
 		return 0
 	}

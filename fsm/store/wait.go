@@ -1,6 +1,9 @@
 package store
 
-import "github.com/rondohq/rondo/rotation"
+import (
+	"github.com/rondohq/rondo/fsm/feature"
+	"github.com/rondohq/rondo/rotation"
+)
 
 // A customer waits if they are owed a response, and nobody who is at work has them. This file is the only definition.
 // It has two halves. PossibleWait reads only the conversation, so that the result can be indexed. TermsOfWait adds the
@@ -173,9 +176,25 @@ func (s *State) TermsOfWait(class WaitClass) (terms WaitTerms, waits bool) {
 	}
 	policy := s.waitPolicyOf(class)
 	terms.AlertAfterMs = s.alertAfterMs(class.Team, class.Reason.UsesHeldAlert())
+	if policy == IgnoreWaits && s.awaitsInboxBot(class) {
+		policy = AlertOfWaits
+		if terms.AlertAfterMs > 0 {
+			terms.AlertAfterMs = max(terms.AlertAfterMs, SilentBotMs)
+		}
+	}
 	terms.Notifies = policy == AlertOfWaits && terms.AlertAfterMs > 0
 	terms.IsIntended = policy == IgnoreWaits
 	return terms, !terms.IsIntended
+}
+
+// SilentBotMs is the least alert time of an inbox's bot where replies are not seen. A bot that reports no replies still closes
+// or hands off its conversations, so only a much longer silence says that it is down.
+const SilentBotMs = 4 * 3600 * 1000
+
+// awaitsInboxBot leaves out a help desk's bot, and a program that takes turns in a team, because those may never finish.
+func (s *State) awaitsInboxBot(class WaitClass) bool {
+	inbox := s.Inboxes.Find(class.Inbox)
+	return class.Reason == WaitBot && inbox != nil && inbox.Rules.Bot != 0 && s.Has(feature.SilentBotsAlert)
 }
 
 // breakStartMs does not move when one break follows another.

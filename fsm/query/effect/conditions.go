@@ -182,7 +182,8 @@ var officeHours = Condition{Name: "office_hours", check: func(s subject) *unmetC
 }}
 
 var outsideHoursAction = Condition{Name: "outside_hours", code: "assigns_outside_hours", check: func(s subject) *unmetCondition {
-	if s.inbox.Rules.Outside != store.OutsideAssign || s.inbox.Mode == store.ModeManual {
+	decideWhatIsOwed := !s.state.SeesRepliesIn(&s.inbox) && s.state.AttendanceHoursOf(&s.inbox).AreKnown()
+	if s.inbox.Rules.Outside != store.OutsideAssign || s.inbox.Mode == store.ModeManual || decideWhatIsOwed {
 		return nil
 	}
 	return &unmetCondition{

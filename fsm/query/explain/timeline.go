@@ -69,6 +69,8 @@ func (s explainer) briefEvent(event store.EventType) (string, bool) {
 		return "Assignee no longer available.", true
 	case event == store.ConversationTransferred && s.rec.Team != 0:
 		return "Transferred to " + teamName(s) + s.byActorSuffix() + ".", true
+	case event == store.ConversationReminded:
+		return "Reminder sent to " + s.labelAgent(s.rec.Agent) + ".", true
 	case event == store.HeldAlert:
 		return "Alert: the conversation is still unassigned.", true
 	case event == store.MessageSent && s.rec.SelfReported:

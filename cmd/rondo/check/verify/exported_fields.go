@@ -61,6 +61,7 @@ var typeFields = splitLists(map[string]string{
 		"conversation.transferred conversation.unassigned conversation.untagged decision.undone assignment.message_due " +
 		"message.received message.sent lead.worked": "conversation contact",
 	"conversation.opened conversation.priority_changed":                        "conversation contact priority",
+	"conversation.reminded":                                                    "conversation contact agent",
 	"conversation.escalated":                                                   "conversation contact escalation",
 	"offer.made offer.accepted offer.declined offer.timed_out offer.withdrawn": "conversation contact agent offer",
 
@@ -87,7 +88,7 @@ var typeLevels = map[string]int{
 	"conversation.service_level_met": 7, "conversation.service_level_breached": 7, "routing.baseline": 7,
 	"lead.worked": 8, "agent.redistributed": 8, "conversation.requirement_relaxed": 8, "account.changed": 8, "account.removed": 8,
 	"turn.credited": 8, "turn.credit_cancelled": 8, "agent.wrap_up_started": 8, "agent.wrap_up_ended": 8,
-	"checkpoint.key_changed": 10, "checkpoint.signed": 10,
+	"checkpoint.key_changed": 10, "checkpoint.signed": 10, "conversation.reminded": 15,
 }
 
 // splitLists gives each word of a key the words of its value.

@@ -1,0 +1,170 @@
+package fsm
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+const testHourMs = 3600 * 1000
+
+func init() {
+	laterRows["agents, time off"] = store.Agent{Handle: 1, ID: "a", TimeOffSinceMs: 5, SummaryMs: 6}
+}
+
+func (h *harness) timeIn(ms int64) string {
+	return time.UnixMilli(h.nowMs + ms).UTC().Format(time.RFC3339)
+}
+
+// closeOffice gives the inbox web an office that opens after ms, for eight hours.
+func (h *harness) closeOffice(ms int64) {
+	opening, closing := store.ScheduleTransition{AtMs: h.nowMs + ms, On: 1}, store.ScheduleTransition{AtMs: h.nowMs + ms + 8*testHourMs}
+	inbox := inboxWorkedElsewhere("web", "sales")
+	inbox.Assignment.Hours = "office"
+	h.mustApply(officeSchedule(newHorizon(h.nowMs, 0, opening, closing)), inbox)
+}
+
+// takeTimeOff starts an absence of some hours, or one without an end for 0. deputy may be empty.
+func (h *harness) takeTimeOff(agent int, hours int64, deputy store.AgentID) {
+	absence := PutPresence{Agent: agentID(agent), Status: "away", Deputy: deputy}
+	if hours != 0 {
+		absence.Until = h.timeIn(hours * testHourMs)
+	}
+	h.mustApply(absence)
+	h.runClock(1000)
+}
+
+// wantReminders checks all reminders so far, each as "recipient contact".
+func (h *harness) wantReminders(want ...string) {
+	h.t.Helper()
+	var got []string
+	for rec := range h.state.Records.From(store.RecordID{}) {
+		for _, n := range rec.Notices {
+			if rec.Event == store.ConversationReminded && n.Channels&store.ChannelEmail != 0 {
+				got = append(got, fmt.Sprint(h.state.Agents.IDOf(n.Agent), " ", h.state.Contacts.IDOf(rec.Contact)))
+			}
+		}
+	}
+	if !slices.Equal(got, want) {
+		h.t.Errorf("the reminders are %q, want %q", got, want)
+	}
+}
+
+func TestTimeOffPassesOnWhatTheAgentCannotHaveSeen(t *testing.T) {
+	for name, test := range map[string]struct {
+		leave func(*harness)
+		want  int
+	}{
+		"to the rotation":         {func(h *harness) { h.takeTimeOff(0, 240, "") }, 1},
+		"to the deputy":           {func(h *harness) { h.takeTimeOff(0, 240, agentID(2)) }, 2},
+		"back before the opening": {func(h *harness) { h.takeTimeOff(0, 2, "") }, 0},
+		"only gone home":          {func(h *harness) { h.mustApply(putSignedOff(0)) }, 0},
+		"released with keep":      {func(h *harness) { h.mustApply(ReleaseAgent{Agent: agentID(0), To: toKeep, Indefinite: true}) }, 0},
+		"shutdown":                {func(h *harness) { h.mustApply(putAway(0), putAway(1)) }, 0},
+		"after a working day": {func(h *harness) {
+			h.runClock(20 * testHourMs)
+			h.takeTimeOff(0, 240, "")
+		}, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := newElsewhereHarness(t, PutTeam{})
+			h.mustApply(putOwnedContact("lou", 0))
+			seen := h.sendForm("web", "lou", "")
+			h.closeOffice(10 * testHourMs)
+			lead := h.sendForm("web", "kim", "")
+			h.wantAssignee(lead, agentID(0), store.StatusOpen)
+			test.leave(h)
+			h.runClock(1000)
+			h.wantAssignee(lead, agentID(test.want), store.StatusOpen)
+			h.wantAssignee(seen, agentID(0), store.StatusOpen)
+			h.wantOwner("kim", agentID(0))
+			h.wantReminders()
+		})
+	}
+}
+
+func TestLateNoticeListsTheNightsRequests(t *testing.T) {
+	h := newElsewhereHarness(t, PutTeam{})
+	h.closeOffice(10 * testHourMs)
+	lead := h.sendForm("web", "kim", "")
+	h.runClock(11 * testHourMs)
+	h.takeTimeOff(0, 72, agentID(2))
+	h.wantAssignee(lead, agentID(0), store.StatusOpen)
+	h.wantReminders("a0002 kim")
+}
+
+func TestClosedOfficeMovesNothingAtTheEndOfTheDay(t *testing.T) {
+	h := newElsewhereHarness(t, PutTeam{WhenAway: "at_once"})
+	h.closeOffice(10 * testHourMs)
+	lead := h.sendForm("web", "kim", "")
+	h.runClock(2 * testHourMs)
+	h.mustApply(putSignedOff(0))
+	h.runClock(1000)
+	h.wantAssignee(lead, agentID(0), store.StatusOpen)
+	h.wantCustomersWaiting(lead)
+}
+
+func TestSummaryFollowsAnAbsenceOfOverADay(t *testing.T) {
+	for name, test := range map[string]struct {
+		hours         int64
+		atOnce, later []string
+	}{
+		"planned":   {48, []string{"a0002 kim"}, []string{"a0002 kim"}},
+		"open end":  {0, nil, []string{"a0002 kim"}},
+		"for a day": {24, nil, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := newElsewhereHarness(t, PutTeam{})
+			inbox := inboxWorkedElsewhere("web", "sales")
+			inbox.Assignment.CloseInactiveDays = 0
+			h.mustApply(inbox, putOwnedContact("old", 0), putOwnedContact("kim", 0), putOwnedContact("answered", 0))
+			h.sendForm("web", "old", "")
+			h.runClock(testHourMs)
+			lead := h.sendForm("web", "kim", "")
+			h.mustApply(AddMessage{Conversation: h.sendForm("web", "answered", ""), ID: "m", Direction: "outbound", MintedID: "m"})
+			h.passDays(7)
+			h.takeTimeOff(0, test.hours, agentID(2))
+			h.wantReminders(test.atOnce...)
+			h.passDays(5)
+			h.wantReminders(test.later...)
+			h.wantAssignee(lead, agentID(0), store.StatusOpen)
+		})
+	}
+}
+
+func TestSummaryGoesToTheFirstWhoIsNotOnTimeOff(t *testing.T) {
+	boss := PutAgent{ID: "boss", Name: "Boss", Role: "admin", Email: "boss@example.com"}
+	for want, commands := range map[string][]Command{
+		"a0002": {boss},
+		"boss":  {boss, putAway(2)},
+		"a0001": {putAway(2)}, // no notifier reaches the boss
+	} {
+		h := newElsewhereHarness(t, PutTeam{})
+		h.sendForm("web", "kim", "")
+		h.mustApplyAll(commands)
+		h.takeTimeOff(0, 48, agentID(2))
+		h.wantReminders(want + " kim")
+	}
+
+	h := newElsewhereHarness(t, PutTeam{})
+	h.sendForm("web", "kim", "")
+	h.mustApply(boss, PutPresence{Agent: agentID(2), Status: "away", From: h.timeIn(store.DayMs)})
+	h.takeTimeOff(0, 48, agentID(2))
+	h.wantReminders("boss kim")
+}
+
+func TestSummariesComeOnceADay(t *testing.T) {
+	h := newElsewhereHarness(t, PutTeam{})
+	h.sendForm("web", "kim", "")
+	h.sendForm("web", "lou", "")
+	h.takeTimeOff(0, 240, agentID(2))
+	h.runClock(testHourMs)
+	h.takeTimeOff(1, 240, agentID(2))
+	h.runClock(22 * testHourMs)
+	h.wantReminders("a0002 kim")
+	h.runClock(testHourMs)
+	h.wantReminders("a0002 kim", "a0002 lou")
+}

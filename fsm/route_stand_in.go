@@ -1,0 +1,103 @@
+package fsm
+
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/feature"
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// A stand-in has a conversation only because the owner of its contact or account was absent. Assignment.ReturnsToOwner remembers
+// that, through queues and further stand-ins, until a new request finds the owner back.
+//
+// Invariant: a conversation that a person or a rule has deliberately placed does not return.
+
+// updateReturnToOwner carries the mark over the decision of rec, or sets it. The caller stores c.
+func (tx *Tx) updateReturnToOwner(rec *store.Record, c *store.Conversation) {
+	d := rec.Decision
+	if d == nil {
+		return
+	}
+	wasMarked := d.PreviousState != nil && tx.Conversations.Find(c.Handle).Assignment.ReturnsToOwner
+	isMoved := d.PreviousAssignee != 0 && d.PreviousAssignee != d.Assignee
+	c.Assignment.ReturnsToOwner = false
+	if !wasMarked && !isMoved && !skipsOwner(d) || tx.isPlacedDeliberately(d, c) {
+		return
+	}
+	owner := returnRouteOf(tx.State, c).agent
+	if owner == 0 || owner == d.Assignee || slices.Contains(d.Notes, store.OwnershipLost) {
+		return
+	}
+	isAbsent := !tx.IsAtWork(tx.Agents.Find(owner), c.Assignment.Team)
+	leavesOwner := isAbsent && (d.PreviousAssignee == owner || skipsOwner(d))
+	c.Assignment.ReturnsToOwner = wasMarked || leavesOwner && tx.Has(feature.StandInsReturn)
+}
+
+// skipsOwner reports whether d says that it would have gone to someone else, if they had been able to take it.
+func skipsOwner(d *store.Decision) bool {
+	isSkip := func(note store.DecisionNote) bool {
+		return note == store.OwnerAbsent || note == store.AccountOwnerSkipped || note == store.DeputyInstead && d.Kind == store.DecidedOwner
+	}
+	return d.Kind == store.DecidedDeputy || slices.ContainsFunc(d.Notes, isSkip)
+}
+
+// isPlacedDeliberately reports whether a person has made d, or a rule that is about neither an absence nor a missing reply.
+func (tx *Tx) isPlacedDeliberately(d *store.Decision, c *store.Conversation) bool {
+	if c.Assignment.Individual || tx.isHandover(d, c) {
+		return true
+	}
+	if tx.rules.current == nil || skipsOwner(d) || tx.isEscalationDecision(d) {
+		return false
+	}
+	return !slices.Contains([]store.EventType{store.PresenceChanged, store.ShiftEnded, store.ScheduleClosed}, d.Trigger)
+}
+
+// returnRouteOf returns the route to the owner of c's contact or else of its account. Its agent is 0 if there is neither.
+func returnRouteOf(s *store.State, c *store.Conversation) directAssignment {
+	direct := directAssignment{route: routeOwner, conversation: c, team: c.Assignment.Team, agent: ownerFor(s, c)}
+	if team, isNamed := explicitTeam(s, *c); isNamed {
+		direct.team = team.Handle
+	} else if !c.IsStandaloneLead() {
+		direct.team = servingInbox(s, *c).Team // the stand-in may be in a fallback team
+	}
+	if direct.agent == 0 && s.Inboxes.ByCompany.Len() > 0 {
+		account, _ := accountOwnerOf(s, c, accountSettingsOf(s, c))
+		direct.route, direct.agent = routeAccountOwner, account.agent
+	}
+	return direct
+}
+
+// tryReturnToOwner gives c back to its owner, if the current message begins a request that the owner can take. A ticket stays,
+// because people at the help desk rely on its assignee.
+func (tx *Tx) tryReturnToOwner(c *store.Conversation, event store.EventType) bool {
+	if !tx.message.beginsRequest || !c.Assignment.ReturnsToOwner || c.CurrentAssignee() == 0 || isTicket(tx.State, c) {
+		return false
+	}
+	direct := returnRouteOf(tx.State, c)
+	if direct.agent == 0 || direct.agent == c.Assignment.Assignee || !tx.IsAtWork(tx.Agents.Find(direct.agent), direct.team) {
+		return false
+	}
+	tx.subject = c.Handle
+	if tx.yieldAndCheck(direct) != 0 || returnRouteOf(tx.State, c).agent != direct.agent { // serving a queue can change an owner
+		return false
+	}
+	if direct.route == routeOwner {
+		tx.assignRoutedToOwner(c, direct.team, direct.agent, event)
+		return true
+	}
+	account, _ := accountOwnerOf(tx.State, c, accountSettingsOf(tx.State, c))
+	next := store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: direct.team, Assignee: direct.agent}
+	tx.setAssignment(c, next, account.decision(tx.State, event, c.Assignment.Assignee), event)
+	return true
+}
+
+// staysForAbsentOwner reports whether c, whose contact has got an owner through a merge or a lead, stays where it is. That is so if
+// a new request would not wait for that owner either.
+func staysForAbsentOwner(s *store.State, c store.Conversation, owner store.AgentHandle) bool {
+	if owner == 0 || owner == c.Assignment.Assignee || c.Assignment.ReservedFor != 0 {
+		return false
+	}
+	c.Assignment.Assignee = owner
+	hasStandIn := c.Assignment.ReturnsToOwner && !s.IsAtWork(s.Agents.Find(owner), c.Assignment.Team)
+	return hasStandIn || needsStandIn(s, &c) && s.Has(feature.StandInsReturn)
+}

@@ -1,0 +1,120 @@
+package fsm
+
+import (
+	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+func init() {
+	laterRows["conversations, returns to owner"] = store.Conversation{Assignment: store.Assignment{ReturnsToOwner: true}}
+}
+
+func TestNewRequestReturnsFromStandIn(t *testing.T) {
+	away, back := putAway(0), setAvailable(0)
+	for name, test := range map[string]struct {
+		absence Command
+		then    func(h *harness, lead store.ConversationID) []Command
+		want    int
+	}{
+		"open":         {away, nil, 0},
+		"from deputy":  {PutPresence{Agent: agentID(0), Status: "away", Deputy: agentID(2)}, nil, 0},
+		"still absent": {away, func(*harness, store.ConversationID) []Command { return []Command{away} }, 1},
+		"closed": {away, func(_ *harness, lead store.ConversationID) []Command {
+			return []Command{CloseConversation{lead}}
+		}, 0},
+		"snoozed": {away, func(h *harness, lead store.ConversationID) []Command {
+			return []Command{SnoozeConversation{Conversation: lead, Until: h.timeIn(store.DayMs)}}
+		}, 0},
+		"chosen by a person": {away, func(_ *harness, lead store.ConversationID) []Command {
+			return []Command{AssignConversation{Conversation: lead, Agent: agentID(2)}}
+		}, 2},
+		"transferred": {away, func(_ *harness, lead store.ConversationID) []Command {
+			return []Command{TransferConversation{Conversation: lead, Team: "t", Reassign: true}}
+		}, 2},
+	} {
+		for _, kind := range leadKinds[:2] {
+			if name == "snoozed" && kind.forms == "rules" { // a standalone lead cannot be snoozed
+				continue
+			}
+			t.Run(name+"/"+kind.name, func(t *testing.T) {
+				h := newElsewhereHarness(t, PutTeam{})
+				h.putFormInbox(inboxWorkedElsewhere("web", "sales"), kind)
+				lead := h.sendForm("web", "kim", "")
+				h.mustApply(test.absence)
+				h.sendForm("web", "kim", "")
+				h.mustApply(back)
+				if test.then != nil {
+					h.mustApplyAll(test.then(h, lead))
+				}
+				h.wantAssignee(h.sendForm("web", "kim", ""), agentID(test.want), store.StatusOpen)
+				h.wantEmailed(test.want)
+				h.wantOwner("kim", agentID(0))
+			})
+		}
+	}
+}
+
+func TestStandInFromTheQueueKeepsAnExchangeThatIsUnderWay(t *testing.T) {
+	h := newElsewhereHarness(t, PutTeam{})
+	h.mustApply(putOwnedContact("kim", 0), putAway(0), putAway(1))
+	c := h.sendText("web", "kim", "", nil)
+	h.mustApply(setAvailable(1))
+	h.mustApply(setAvailable(0))
+	h.wantAssignee(h.sendText("web", "kim", "", nil), agentID(1), store.StatusOpen)
+	h.runClock(returnQuietMs)
+	h.sendText("web", "kim", "", nil)
+	h.wantAssignee(c, agentID(0), store.StatusOpen)
+}
+
+func TestMergedRequestIsANewRequest(t *testing.T) {
+	for name, test := range map[string]struct {
+		presence Command
+		want     int
+	}{"owner at work": {setAvailable(0), 0}, "owner away": {putAway(0), 1}} {
+		for _, kind := range leadKinds[:2] {
+			t.Run(name+"/"+kind.name, func(t *testing.T) {
+				h := newElsewhereHarness(t, PutTeam{})
+				h.putFormInbox(inboxWorkedElsewhere("web", "sales"), kind)
+				lead := h.sendForm("web", "kim", "")
+				h.sendForm("web", "kim2", "")
+				h.mustApply(test.presence)
+				h.mustApply(MergeContacts{Contact: "kim", From: "kim2"})
+				h.wantEmailed(test.want)
+				h.wantAssignee(lead, agentID(test.want), store.StatusOpen)
+				h.wantOwner("kim", agentID(0))
+			})
+		}
+	}
+}
+
+func TestResumedTicketWaitsForItsAbsentAssignee(t *testing.T) {
+	for name, test := range map[string]struct {
+		polled PolledTicket
+		status string
+	}{
+		"reopened":           {PolledTicket{Replies: store.RepliesUnseen}, store.TicketClosed},
+		"woken":              {PolledTicket{Replies: store.RepliesUnseen}, store.TicketSnoozed},
+		"answered, reopened": {PolledTicket{Replies: store.RepliesReported, RepliedMs: 1}, store.TicketClosed},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := newSalesHarness(t, PutTeam{})
+			h.mustApply(PutConnector{ID: "git", Name: "Git", Kind: store.TicketSystemKind, Inbox: "i"})
+			follow := func(status string) {
+				ticket := Ticket{Connector: "git", Remote: "5", Inbox: "i", Status: status, RemoteAgent: "7", Agent: agentID(2),
+					Customer: []store.Sender{{Address: "kim@example.com"}}, FirstID: "c", MintedID: "c", MintedContact: "kim"}
+				h.passSeconds(120)
+				h.applyAsSystem(FollowTicket{Ticket: ticket, FromAPI: true, Polled: test.polled})
+			}
+			for _, status := range []string{store.TicketOpen, test.status, store.TicketOpen} {
+				follow(status)
+			}
+			h.mustApply(putAway(2))
+			h.wantCustomersWaiting() // the assignee was at work when it resumed
+			follow(test.status)
+			follow(store.TicketOpen)
+			h.wantAssignee("c", agentID(2), store.StatusOpen)
+			h.wantCustomersWaiting("c")
+		})
+	}
+}
