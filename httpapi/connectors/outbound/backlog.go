@@ -37,12 +37,29 @@ type recipientQueue struct {
 	waiting     []notification // oldest first
 	sentAt      time.Time
 	minInterval time.Duration // least time from sentAt to the next message
+	gathersFrom time.Time     // when the first reminder of the next message was seen
 }
 
 // A notification is one notification of one agent.
 type notification struct {
 	store.Notice
 	rec *store.Record
+}
+
+// isInSummary reports whether n is about the request of a colleague who is on time off.
+func (n notification) isInSummary() bool {
+	return n.rec.Event == store.ConversationReminded && n.Kind == store.NoticeWaiting
+}
+
+// isGatheringSummary reports whether the queue holds only a summary, of which more may follow. It starts that wait if need be.
+func (r *recipientQueue) isGatheringSummary(now time.Time) bool {
+	if len(r.waiting) == 0 || slices.ContainsFunc(r.waiting, func(n notification) bool { return !n.isInSummary() }) {
+		return false
+	}
+	if r.gathersFrom.IsZero() {
+		r.gathersFrom = now
+	}
+	return now.Sub(r.gathersFrom) <= store.SummaryGatherMs*time.Millisecond
 }
 
 // A backlogPosition is the stored form of a backlog. Every notification up to Read is done, except
@@ -154,7 +171,8 @@ func (o *connectorState) dueAgents(view *store.State, now time.Time) (due []stor
 		if slices.ContainsFunc(r.waiting, func(n notification) bool { return n.Kind == store.NoticeOffered }) {
 			gap = time.Second // an offer can expire within seconds
 		}
-		if len(r.waiting) > 0 && now.Sub(r.sentAt) >= gap && o.isReady(view, notificationItem(view, agent), now) {
+		isDue := len(r.waiting) > 0 && !r.isGatheringSummary(now) && now.Sub(r.sentAt) >= gap
+		if isDue && o.isReady(view, notificationItem(view, agent), now) {
 			due = append(due, agent)
 		}
 	}

@@ -45,6 +45,7 @@ type translation struct {
 	other               string
 	several, more       string // with a count
 	test, open, unnamed string
+	summary             string // with the name of the absent assignee
 
 	email, phone, company, subject, message string // labels of details
 }
@@ -60,7 +61,8 @@ var translations = map[string]translation{
 		},
 		other: "Notification", several: "%d notifications", more: "And %d more",
 		test: "Test message: Rondo can send you notifications here", open: "Open in Rondo", unnamed: "Conversation",
-		email: "Email", phone: "Phone", company: "Company", subject: "Subject", message: "Message",
+		summary: "%s is on time off, and may not have answered",
+		email:   "Email", phone: "Phone", company: "Company", subject: "Subject", message: "Message",
 	},
 	"de": {
 		kinds: map[string]string{
@@ -72,7 +74,8 @@ var translations = map[string]translation{
 		},
 		other: "Benachrichtigung", several: "%d Benachrichtigungen", more: "Und %d weitere",
 		test: "Testnachricht: Rondo kann Sie hier benachrichtigen", open: "In Rondo öffnen", unnamed: "Konversation",
-		email: "E-Mail", phone: "Telefon", company: "Firma", subject: "Betreff", message: "Nachricht",
+		summary: "%s ist abwesend und hat womöglich nicht geantwortet",
+		email:   "E-Mail", phone: "Telefon", company: "Firma", subject: "Betreff", message: "Nachricht",
 	},
 }
 
@@ -95,6 +98,13 @@ func consoleLink(c store.Connector, route ...string) string {
 		parts[i] = url.PathEscape(part)
 	}
 	return strings.TrimRight(base.String(), "/") + "/#/" + strings.Join(parts, "/")
+}
+
+// addAddressProof lets every link to the console prove the recipient's address.
+func (d *digest) addAddressProof(proof string) {
+	for i, line := range d.lines {
+		d.lines[i].link = strings.Replace(line.link, "/#/", "/?"+store.AddressProofParameter+"="+proof+"#/", 1)
+	}
 }
 
 func newTestMessageDigest(c store.Connector) digest {
@@ -142,6 +152,9 @@ func (w translation) formatLine(view *store.State, c store.Connector, n notifica
 	}
 	l := digestLine{cmp.Or(w.kinds[n.Kind.String()], w.other), consoleLink(c, "inbox")}
 	conversation, hasConversation := view.Conversations.Get(view.NoticeSubject(n.rec))
+	if assignee := view.Agents.Find(conversation.CurrentAssignee()); assignee != nil && n.isInSummary() {
+		l.text = fmt.Sprintf(w.summary, sanitizeName(assignee.Name))
+	}
 	team, hasTeam := view.Teams.Get(n.rec.Team)
 	switch {
 	case hasConversation:

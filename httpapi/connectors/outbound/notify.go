@@ -103,7 +103,11 @@ func (s *Sender) notifyAgent(ctx context.Context, o *connectorState, handle stor
 		o.items.RecordFailure(ctx, retry.Item{ID: item.ID + ":expired"}, &provider.Failure{Reason: provider.Expired, Recovery: provider.Final, Detail: detail}, now)
 	}
 	if tried = len(r.waiting) > 0; tried {
-		f = sendWithOrWithoutDetails(ctx, o.notifier, agent, buildDigest(view, o.connector, r.waiting))
+		d := buildDigest(view, o.connector, r.waiting)
+		if o.connector.Kind == store.SMTPKind && view.HasUnprovedAddress(&agent) {
+			d.addAddressProof(view.AddressProofOf(&agent))
+		}
+		f = sendWithOrWithoutDetails(ctx, o.notifier, agent, d)
 		if f != nil {
 			o.items.RecordFailure(ctx, item, f, now)
 			return true, f

@@ -149,6 +149,7 @@ func newMailFixture(t *testing.T, security, mechanism string, settings map[strin
 	}
 	maps.Copy(all, settings)
 	f.mustApply(fsm.PutConnector{ID: "out", Name: "Mail", Kind: store.SMTPKind, Settings: all}, optInCommand("ana", fsm.ChannelPreferences{Email: true}), optInCommand("ben", fsm.ChannelPreferences{Email: true}))
+	f.mustApply(fsm.ProveAddress{Proof: f.addressProofOf("ana")})
 	return f, backend
 }
 

@@ -266,6 +266,7 @@ func inviteAgent(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err := checkInvitable(a, c, command.ID); err != nil {
 		return rest.Response{}, err
 	}
+	command.IsEmailed = emailsInvitation(a, c)
 	made := rest.GenerateSecret(&command.NewSecret)
 	return rest.ProposeAndRender(a, c, command, func(d rest.Applied) (invitationView, error) {
 		agent, ok := d.State.Agents.Get(store.AgentHandle(d.Subject.Handle))

@@ -47,16 +47,16 @@ func (d *deliveryAttempt) isDue(hasMessage bool, delay time.Duration) bool {
 	return age >= min(delay, maxRetryInterval)
 }
 
-// notifyThrough sends the due messages through one notifier, and records them in next. Without a message, it checks the
-// admins until one can be reached. It returns a failure if none can.
+// notifyThrough sends the due messages through one notifier, and records them in next. Without a message, it checks
+// each admin. It returns a failure if none can be reached.
 func (n *Notifier) notifyThrough(ctx context.Context, v *store.State, notifier store.Connector, next *ledger) (failure *provider.Failure) {
 	isReachable, isDown := false, false
 	for _, admin := range listAdmins(v) {
-		recipient := string(notifier.ID) + "/" + string(admin.ID)
+		recipient := recipientKey(notifier, admin)
 		reports := n.ledger.Load().Reports[recipient]
 		m, after := n.planMessage(v, notifier, reports)
 		isSettled := m.isEmpty()
-		if !isDown && (!isReachable || !m.isEmpty()) {
+		if !isDown {
 			latest := n.attemptIfDue(ctx, v, notifier, admin, m, n.deliveries[recipient])
 			n.deliveries[recipient] = latest
 			failure = latest.failure
@@ -107,4 +107,28 @@ func (n *Notifier) attemptIfDue(
 		n.api.Log.Warn("cannot notify an admin of problems", "agent", admin.ID, "connector", notifier.ID, "error", d.failure)
 	}
 	return d
+}
+
+// listUnreachedAdmins returns the admins for whom the latest attempt through every notifier has failed.
+func (n *Notifier) listUnreachedAdmins(v *store.State) map[store.AgentID]Outage {
+	unreached := map[store.AgentID]Outage{}
+	notifiers := listNotifiers(v)
+	for _, admin := range listAdmins(v) {
+		for _, notifier := range notifiers {
+			latest := n.deliveries[recipientKey(notifier, admin)]
+			if latest == nil { // the notifier is down
+				continue
+			}
+			if !latest.isFailing() {
+				delete(unreached, admin.ID)
+				break
+			}
+			unreached[admin.ID] = Outage{Notifier: notifier.ID, Cause: latest.failure.Error()}
+		}
+	}
+	return unreached
+}
+
+func recipientKey(notifier store.Connector, admin store.Agent) string {
+	return string(notifier.ID) + "/" + string(admin.ID)
 }

@@ -16,6 +16,9 @@ import (
 type ledger struct {
 	Reports map[string][]notifiedProblem `json:"reports,omitempty"` // by notifier and admin
 	Outage  *Outage                      `json:"outage,omitempty"`
+
+	// Unreached holds the admins whom no notifier reaches, although others are reached.
+	Unreached map[store.AgentID]Outage `json:"unreached,omitempty"`
 }
 
 // decodeLedger returns an empty ledger for missing or damaged data.

@@ -3,6 +3,7 @@ package adminnotify
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/outbound"
@@ -11,6 +12,7 @@ import (
 const (
 	maxParagraphs   = 20
 	maxSubjectRunes = 160
+	maxHintItems    = 40
 )
 
 type translation struct {
@@ -52,6 +54,9 @@ func (m *message) compose(language string) (subject string, paragraphs []outboun
 		language = "en"
 	}
 	texts := translations[language]
+	if len(m.hints) > 0 {
+		return m.hints[0].Title, []outbound.Paragraph{m.composeHints(language)}
+	}
 	add := func(text string, screen []string) {
 		if !slices.ContainsFunc(paragraphs, func(p outbound.Paragraph) bool { return p.Text == text }) { // nodes can share a problem
 			paragraphs = append(paragraphs, outbound.Paragraph{Text: text, Screen: screen})
@@ -91,4 +96,16 @@ func (m *message) compose(language string) (subject string, paragraphs []outboun
 		subject = texts.reminder + m.lasting[0].Title
 	}
 	return store.SanitizeText(subject, maxSubjectRunes), paragraphs
+}
+
+func (m *message) composeHints(language string) outbound.Paragraph {
+	var items []string
+	for _, p := range m.hints[:min(len(m.hints), maxHintItems)] {
+		items = append(items, p.HintItem)
+	}
+	text := strings.Replace(m.hints[0].Text[language], "{items}", strings.Join(items, ", "), 1)
+	if omitted := len(m.hints) - len(items); omitted > 0 {
+		text += " " + fmt.Sprintf(translations[language].more, omitted)
+	}
+	return outbound.Paragraph{Text: text, Screen: m.hints[0].Screen}
 }

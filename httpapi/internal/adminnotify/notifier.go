@@ -104,7 +104,7 @@ func (n *Notifier) notify(ctx context.Context, v *store.State, problems []Proble
 		next.Outage = &Outage{Notifier: notifier.ID, Cause: failure.Error()}
 	}
 	if isReachable {
-		next.Outage = nil
+		next.Outage, next.Unreached = nil, n.listUnreachedAdmins(v)
 	}
 	n.publishLedger(ctx, next)
 }
@@ -124,6 +124,26 @@ func (n *Notifier) FindOutage(v *store.State) *Outage {
 		return &Outage{Cause: "no admin has an email address"}
 	}
 	return n.ledger.Load().Outage
+}
+
+// An UnreachedAdmin is an admin whom no notifier reaches, although another admin is reached.
+type UnreachedAdmin struct {
+	Outage
+	Admin store.Agent
+}
+
+// ListUnreachedAdmins returns those admins in the order of their ids. It contacts nobody.
+func (n *Notifier) ListUnreachedAdmins(v *store.State) (list []UnreachedAdmin) {
+	unreached := n.ledger.Load().Unreached
+	if len(unreached) == 0 || !HasNotifier(v) {
+		return nil
+	}
+	for _, admin := range listAdmins(v) {
+		if outage, isUnreached := unreached[admin.ID]; isUnreached {
+			list = append(list, UnreachedAdmin{outage, admin})
+		}
+	}
+	return list
 }
 
 // HasNotifier reports whether the cluster has a connector that sends notifications.

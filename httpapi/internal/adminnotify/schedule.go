@@ -17,6 +17,9 @@ const (
 
 	// maxRecoveryDelay is how long a problem must stay away to have ended. One that comes and goes is thus reported once.
 	maxRecoveryDelay = 5 * time.Minute
+
+	// hintDelayFactor gives people an hour, by default, to end a hint themselves, and lets hints share a message.
+	hintDelayFactor = 6
 )
 
 // A Key identifies a problem over time.
@@ -43,12 +46,20 @@ type Problem struct {
 
 	// IsQuiet means that the problem causes no message. If it was reported earlier, it has not ended either.
 	IsQuiet bool
+
+	// HintItem makes the problem a hint, which may be no fault at all. A hint is sent once, with no reminder and no message at
+	// its end. The hints of one message share their Text, in which {items} stands for their items.
+	HintItem string
 }
+
+func (p *Problem) isHint() bool { return p.HintItem != "" }
 
 func (p *Problem) delay(configured time.Duration) time.Duration {
 	switch {
 	case p.IsUrgent:
 		return min(configured, maxUrgentDelay)
+	case p.isHint():
+		return hintDelayFactor * configured
 	case p.MayBeRestart:
 		return max(configured, minNodeDelay)
 	}
@@ -62,6 +73,7 @@ type notifiedProblem struct {
 	Title      string    `json:"title"`
 	Supersedes []string  `json:"supersedes,omitempty"`
 	SentAt     time.Time `json:"sent_at"`
+	IsHint     bool      `json:"hint,omitempty"`
 
 	// RecoveredFrom is the reason of a notifier's failure that the recipient already knows to be over.
 	RecoveredFrom string `json:"recovered_from,omitempty"`
@@ -129,26 +141,27 @@ type message struct {
 	news    []Problem
 	lasting []Problem // reported before
 	ended   []notifiedProblem
+	hints   []Problem // they get a message of their own
 
 	abandoned []notifiedProblem // ended without a repair
 	recovered string            // the cause of the notifier's own outage, which this message proves to be over
 }
 
 func (m *message) isEmpty() bool {
-	return len(m.news)+len(m.lasting)+len(m.ended)+len(m.abandoned) == 0 && m.recovered == ""
+	return len(m.news)+len(m.lasting)+len(m.ended)+len(m.abandoned)+len(m.hints) == 0 && m.recovered == ""
 }
 
 // plan returns the message for a recipient who has got the given reports, and their reports once it is sent. A message
 // about one problem lists all others too, so that they share one daily reminder.
 func (s *schedule) plan(reports []notifiedProblem) (m message, after []notifiedProblem) {
 	after, m.ended = s.separateEnded(reports)
-	m.ended = slices.DeleteFunc(m.ended, func(r notifiedProblem) bool { return r.RecoveredFrom != "" })
+	m.ended = slices.DeleteFunc(m.ended, func(r notifiedProblem) bool { return r.RecoveredFrom != "" || r.IsHint })
 	isDue := false
 	for _, p := range s.problems {
 		at := slices.IndexFunc(after, func(r notifiedProblem) bool { return r.covers(p) })
 		age := s.ages[p.Key]
 		switch {
-		case p.IsQuiet:
+		case p.IsQuiet, p.isHint():
 		case at >= 0:
 			m.lasting = append(m.lasting, p)
 			isDue = isDue || s.now.Sub(after[at].SentAt).Abs() >= reminderInterval // another node's clock may have been ahead
@@ -157,8 +170,12 @@ func (s *schedule) plan(reports []notifiedProblem) (m message, after []notifiedP
 			isDue = isDue || age >= p.delay(s.delay)
 		}
 	}
+	hints := s.listDueHints(after)
 	if !isDue && len(m.ended) == 0 {
-		return message{}, after
+		for _, p := range hints {
+			after = append(after, notifiedProblem{Key: p.Key, SentAt: s.now, IsHint: true})
+		}
+		return message{hints: hints}, after
 	}
 	if !isDue {
 		m.news = nil
@@ -173,6 +190,25 @@ func (s *schedule) plan(reports []notifiedProblem) (m message, after []notifiedP
 		}
 	}
 	return m, after
+}
+
+// listDueHints returns all hints that are not among the reports, once the oldest of them is due.
+func (s *schedule) listDueHints(reports []notifiedProblem) (hints []Problem) {
+	isReported := map[Key]bool{}
+	for _, r := range reports {
+		isReported[r.Key] = true
+	}
+	isDue := false
+	for _, p := range s.problems {
+		if p.isHint() && !isReported[p.Key] {
+			hints = append(hints, p)
+			isDue = isDue || s.ages[p.Key] >= p.delay(s.delay)
+		}
+	}
+	if !isDue {
+		return nil
+	}
+	return hints
 }
 
 // separateEnded returns the reports that still apply, and those of incidents that have ended. The report of a stage that

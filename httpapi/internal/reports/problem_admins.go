@@ -21,8 +21,8 @@ var incidentStages = [][]string{
 	{"backups_lost", "backups_failing", "backups_overdue"},
 }
 
-// ListAdminProblems returns the problems that admins are notified of: the critical ones, and the nodes' own. It leaves out
-// waiting customers, who have their own alerts.
+// ListAdminProblems returns the problems that admins are notified of: the critical ones, the nodes' own, and unproved
+// addresses. It leaves out waiting customers, who have their own alerts.
 func (h *Handlers) ListAdminProblems(ctx context.Context, a *rest.API, v *store.State) (list []adminnotify.Problem, isKnown bool) {
 	statuses, nodes, err := operator.ReadNodeHealth(ctx, a)
 	if err != nil {
@@ -44,7 +44,7 @@ func (h *Handlers) ListAdminProblems(ctx context.Context, a *rest.API, v *store.
 			list = append(list, worded)
 		}
 	}
-	return slices.Concat(list, listUnknownNodeProblems(statuses), listUnprovenConnectors(v)), true
+	return slices.Concat(list, listUnknownNodeProblems(statuses), listUnprovenConnectors(v), listAddressHints(v)), true
 }
 
 // isEffectOf reports whether the most serious problem explains p. A full disk also stops backups and connectors.
@@ -144,6 +144,22 @@ func (h *Handlers) findUnreachableAdmins(v *store.State, by fsm.Caller) []listed
 		p.Fix.Command = "rondo connector test " + p.Fix.ID + " --agent AGENT"
 	}
 	return []listedProblem{p}
+}
+
+// findUnreachedAdmins returns a problem for each admin who misses the notifications that another admin gets.
+func (h *Handlers) findUnreachedAdmins(v *store.State, by fsm.Caller) (problems []listedProblem) {
+	if by.CheckPermission("cluster.read") != nil {
+		return nil
+	}
+	for _, unreached := range h.admins.ListUnreachedAdmins(v) {
+		notifier, _ := v.Connectors.ByID(unreached.Notifier)
+		p := newProblem("admin_not_notified", problemSubject{Kind: "connector", ID: string(notifier.ID), Name: notifier.Name})
+		p.nameAgents([]store.Agent{unreached.Admin})
+		p.Detail += ": " + unreached.Cause
+		p.Fix.Command = "rondo connector test " + p.Fix.ID + " --agent " + string(unreached.Admin.ID)
+		problems = append(problems, p)
+	}
+	return problems
 }
 
 // DescribeSetupProblems returns a sentence for each critical problem that package operator does not find itself.

@@ -44,6 +44,7 @@ var problemKinds = []problemKind{
 	{"escalation_blocked", warning, "customers", "An escalation in {name} has found no colleague"},
 	{"long_wait", warning, "customers", "Customers have waited too long in {name}"},
 	{"no_alert_recipient", warning, "supervisors", "No supervisor or admin can be notified about {name}"},
+	{"admin_not_notified", warning, "connector", "An admin cannot be notified of problems through {name}"},
 	{"no_email_address", warning, "agents", "Agents without an email address get no notifications from {name}"},
 	{"no_ticket_account", warning, "connector", "Agents miss tickets from {name}, because they have no usable account there"},
 	{"below_target", warning, "service_level", "Today's service level of {name} is below its target"},
@@ -62,6 +63,7 @@ var problemKinds = []problemKind{
 	{"replies_not_seen", warning, "setting", "A target, escalation or rule waits for replies that Rondo does not see in {name}"},
 	{"setting_without_effect", warning, "setting", "A setting of {name} has no effect"},
 	{"early_starters", warning, "inbox_hours", "Shifts start apart in {name}, so turns are uneven"},
+	{"address_unproved", info, "agents", "Agents get work from {name} at email addresses that they have never used"},
 	{"closed", info, "customers", "{name} is closed"},
 }
 

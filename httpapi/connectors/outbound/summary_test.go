@@ -1,0 +1,50 @@
+package outbound
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+func (f *fixture) addressProofOf(id store.AgentID) string {
+	agent, _ := f.Latest().Agents.ByID(id)
+	return f.Latest().AddressProofOf(&agent)
+}
+
+func TestSummaryIsOneEmailWhoseLinksProveTheAddress(t *testing.T) {
+	t.Parallel()
+	f, server := newDetailsFixture(t, DetailsOn)
+	assignment := fsm.InboxAssignment{Mode: "rotation", Team: "help", UnansweredWaits: "ignore"}
+	f.mustApply(fsm.PutInbox{ID: "support", Name: "Support", Assignment: assignment})
+	f.mustApply(fsm.PutPreferences{Agent: "ben", Notifications: fsm.NoticePreferences{Waiting: &fsm.ChannelPreferences{Email: true}}})
+	f.receiveMessage("c1", "Kim", nil)
+	f.receiveMessage("c2", "Lou", nil)
+	f.runAfter(0)
+	if _, body := server.takeOnlyMessage(t); strings.Contains(body, store.AddressProofParameter) {
+		t.Errorf("the links to a proved address carry a proof: %q", body)
+	}
+
+	until := time.Now().Add(72 * time.Hour).Format(time.RFC3339)
+	f.mustApply(fsm.PutPresence{Agent: "ana", Status: "away", Until: until, Deputy: "ben"})
+	f.mustApply(fsm.PutContact{ID: "tick", Name: "The next entry fires the timers"})
+	f.runAfter(0)
+	if early := server.takeMessages(); len(early) > 0 {
+		t.Fatalf("%d emails were sent before the summary was complete", len(early))
+	}
+	f.runAfter(store.SummaryGatherMs*time.Millisecond + time.Second)
+	header, body := server.takeOnlyMessage(t)
+	if got := header.Get("To"); got != "<ben@example.com>" {
+		t.Errorf("the summary went to %s, want the deputy", got)
+	}
+	for _, want := range []string{
+		"Ana is on time off, and may not have answered: Kim", "answered: Lou", "> Email: c1@customer.example",
+		"https://rondo.example.com/?address_proof=" + f.addressProofOf("ben") + "#/story/c1",
+	} {
+		if !strings.Contains(body, want) {
+			t.Errorf("the summary lacks %q: %q", want, body)
+		}
+	}
+}
