@@ -17,6 +17,9 @@ const (
 	publicSite   = "https://rondo.example.com"
 	adaSignIn    = `{"name":"ada@example.com","password":"a long enough password"}`
 	listProblems = "sudo rondo report problems -o json"
+
+	// noWarnings allows for agents who have not opened a link, which is listed after every warning.
+	noWarnings = `"items": ?\[(\]|\s*\{[^{}]*"address_unproved")`
 )
 
 // A oneServerRehearsal follows the page "Run Rondo on one server".
@@ -73,7 +76,7 @@ func (r oneServerRehearsal) wantLeadEmailedTo(agent string) {
 	r.t.Helper()
 	form := fmt.Sprintf(`{"name":"Visitor","email":"visitor@%s.test"}`, agent)
 	r.awaitResponse(publicSite+"/v1/connectors/form/deliveries", form, "^20")
-	r.awaitMail("to " + agent + "@example.com Assigned to you: Visitor.* " + publicSite + "/#/")
+	r.awaitMail("to " + agent + "@example.com Assigned to you: Visitor.* " + publicSite + `/(\?address_proof=\S+)?#/`)
 }
 
 func (r oneServerRehearsal) setPassword(link string) {
@@ -188,7 +191,7 @@ func (r oneServerRehearsal) breakReloadAndBackups(m *machine.Machine) {
 	r.awaitOutput(m, listProblems, "(?s)backups_failing.*reload_rejected")
 	runOn(r.t, m, "sudo sed -i '$d' /etc/rondo/rondo.toml; sudo systemctl reload rondo")
 	runOn(r.t, m, "sudo chmod 700 /var/backups/rondo; sudo rondo backup create")
-	r.awaitOutput(m, listProblems, `"items": ?\[\]`)
+	r.awaitOutput(m, listProblems, noWarnings)
 }
 
 func (r oneServerRehearsal) moveToNewServer(old, replacement *machine.Machine) {

@@ -52,7 +52,7 @@ func TestOneServerGrowsToThree(t *testing.T) {
 	}
 	customers.stop()
 	r.wantAssignedOnceAndEmailed(customers)
-	r.awaitOutput(first, listProblems, `"items": ?\[\]`)
+	r.awaitOutput(first, listProblems, noWarnings)
 }
 
 // growToThree follows the page's section, on a server that is in production.

@@ -53,6 +53,7 @@ type addConnectorOperation struct {
 	allowHost, createsInbox bool
 	hasPrompted             bool
 	workedElsewhere         bool
+	officeHours             officeHoursFlags
 }
 
 // A connectorSpec is the body of PUT /v1/connectors/{id}.
@@ -89,6 +90,7 @@ func addCommand(o *cli.Options) *cobra.Command {
 	f.StringVar(&a.Inbox, "inbox", "", "inbox that receives the messages")
 	f.StringVar(&a.team, "team", "", "also create an inbox that assigns to this team by round robin")
 	f.BoolVar(&a.workedElsewhere, catalog.WorkedElsewhereFlag, false, catalog.WorkedElsewhereHelp)
+	a.officeHours.addTo(cmd)
 	f.BoolVar(&a.allowHost, "allow-host", false, allowHostHelp)
 	f.StringVar(&a.id, "id", "", "connector id (default: the kind)")
 	f.StringVar(&a.Name, "name", "", "display name (default: the id)")
@@ -165,6 +167,9 @@ func (a *addConnectorOperation) run() error {
 		return err
 	}
 	if err := a.checkWorkedElsewhere(); err != nil {
+		return err
+	}
+	if err := a.officeHours.parse(a.createsInbox); err != nil {
 		return err
 	}
 	if err := a.fillMissingValues(); err != nil {

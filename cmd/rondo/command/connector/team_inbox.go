@@ -65,6 +65,13 @@ func (a *addConnectorOperation) checkWorkedElsewhere() error {
 
 func (a *addConnectorOperation) createTeamInbox(ctx context.Context, c *client.Client) error {
 	assignment := cli.Doc{"mode": "rotation", "team": a.team, "forms": "assign", "reply_goes_to": "writer"}
+	if a.officeHours.weekly != nil {
+		schedule, err := a.officeHours.createSchedule(ctx, c, a.Inbox)
+		if err != nil {
+			return err
+		}
+		assignment["hours"] = schedule
+	}
 	inbox := cli.Doc{"name": a.Inbox, "assignment": assignment}
 	if a.workedElsewhere {
 		inbox = catalog.Merge(inbox, catalog.WorkedElsewhereValues(true))

@@ -28,7 +28,7 @@ function findFixUrl({ code, agents, subject, fix: { action, id = "", kind } }: L
   const team = subject.kind === "team" ? teams.value.get(subject.id ?? "") : undefined;
   const supervises = team ? canSuperviseTeam(team) : canSupervise();
   if (code === "members_unreachable") return supervises && routeUrlWithParams("people", { team: team?.id, invite: "open" });
-  if (code === "no_email_address" && agents?.[0]) return supervises && routeUrl("people", agents[0]);
+  if ((code === "no_email_address" || code === "address_unproved") && agents?.[0]) return supervises && routeUrl("people", agents[0]);
   switch (action) {
     case "agent":
       return supervises && routeUrl("people", id);

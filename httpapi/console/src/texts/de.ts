@@ -342,6 +342,7 @@ export const de: Texts = {
       "conversation.noted": "{by} hat eine Notiz hinzugefügt.",
       "conversation.moved": "Die Konversation wurde in ein anderes Postfach verschoben.",
       "conversation.escalated": "Die Konversation wurde eskaliert.",
+      "conversation.reminded": "Eine Erinnerung an die womöglich unbeantwortete Anfrage wurde gesendet.",
       "conversation.held_alert": "Die Konversation ist seit längerer Zeit nicht zugewiesen.",
       "conversation.service_level_met": "Die Konversation wurde innerhalb des Service-Level-Ziels beantwortet.",
       "conversation.service_level_breached": "Die Konversation wurde nicht innerhalb des Service-Level-Ziels beantwortet.",

@@ -76,6 +76,8 @@ export const problems: Texts["problems"] = {
     disk_filling: "Auf dem Knoten {name} wird der Speicherplatz knapp",
     cluster_unknown: "Der Zustand des Clusters konnte nicht geprüft werden",
     no_email_address: "Agenten ohne E-Mail-Adresse erhalten keine Benachrichtigungen von {name}",
+    address_unproved: "Agenten haben noch keinen Link aus einer E-Mail geöffnet. Prüfen Sie ihre Adressen.",
+    admin_not_notified: "Ein Admin kann nicht über {name} benachrichtigt werden",
     no_ticket_account: "Agenten ohne nutzbares Konto oder Zugriff auf das Postfach in {name} werden übersprungen",
     members_unreachable: "Agenten in {name} erhalten Arbeit, können sich aber nicht anmelden",
     cluster_rejects_work: "Rondo nimmt keine neuen Konversationen an",

@@ -77,6 +77,8 @@ export const problems = {
     disk_filling: "The disk of node {name} is filling up",
     cluster_unknown: "The cluster’s health could not be checked",
     no_email_address: "Agents without an email address get no notifications from {name}",
+    address_unproved: "Agents have not opened any email link yet. Check their addresses.",
+    admin_not_notified: "An admin cannot be notified through {name}",
     no_ticket_account: "Agents without a usable account or inbox access in {name} miss tickets",
     members_unreachable: "Agents in {name} get work, but cannot sign in to see it",
     cluster_rejects_work: "Rondo is not accepting new conversations",

@@ -6,7 +6,8 @@ import { t } from "../../texts";
 import { canFormsIgnoreOwners } from "../inboxes/FormRoutingNotice";
 import { PhoneCountryField } from "../inboxes/PhoneCountryField";
 import { WorkedElsewhereField } from "../inboxes/WorkedElsewhereField";
-import type { ChannelForm } from "./createChannel";
+import { asksForHours, type ChannelForm } from "./createChannel";
+import { WorkingHoursFields } from "./WorkingHoursFields";
 
 interface Props {
   form: ChannelForm;
@@ -87,6 +88,7 @@ export function AnswerFields({ form, set, isWebForm }: Props) {
             />
           </SettingRow>
           <WorkedElsewhereField value={form.replies ?? existingInbox?.assignment} onSelect={(replies) => set({ replies })} />
+          {asksForHours(form) && <WorkingHoursFields value={form.hours} onChange={(hours) => set({ hours })} />}
         </div>
       )}
       {isWebForm && target !== "inbox" && (

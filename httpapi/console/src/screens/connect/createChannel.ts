@@ -8,6 +8,7 @@ import { generateVerifyToken } from "../connections/verifyToken";
 import { assignForms, canAssignForms, isFormRuleOf } from "../inboxes/FormRoutingNotice";
 import type { ReplySettings } from "../inboxes/WorkedElsewhereField";
 import { type ChannelProvider, channels, credentialNames } from "./channels";
+import { type WorkingHours, workingDays } from "./WorkingHoursFields";
 
 /** The wizard's input, without the secrets. */
 export interface ChannelForm {
@@ -24,7 +25,13 @@ export interface ChannelForm {
   formOwners?: InboxAssignment["form_owners"];
   /** Likewise. */
   replies?: ReplySettings;
+  hours?: WorkingHours | undefined;
 }
+
+/** A new inbox that is worked in another tool can get office hours. */
+export const asksForHours = (form: ChannelForm) => form.target !== "inbox" && form.replies?.unanswered_waits === "ignore";
+
+const scheduleIdOf = (inbox: string) => `${inbox}-hours`;
 
 const pickEntered = (values: Record<string, string>, names: string[]) =>
   Object.fromEntries(names.flatMap((name) => (values[name]?.trim() ? [[name, values[name].trim()]] : [])));
@@ -60,6 +67,7 @@ export async function createChannel(provider: ChannelProvider, entered: ChannelF
     const rejected = error instanceof Refusal || (error instanceof NoAnswer && error.outcome === "rejected");
     if (rejected && form.target !== "inbox") {
       await api.call("DELETE /v1/inboxes/{id}", { path: { id: inbox } });
+      if (form.hours && asksForHours(form)) await api.call("DELETE /v1/schedules/{id}", { path: { id: scheduleIdOf(inbox) } });
       if (form.target === "agents") await api.call("DELETE /v1/teams/{id}", { path: { id: inbox } });
     }
     throw error;
@@ -79,6 +87,7 @@ function createInbox(provider: ChannelProvider, form: ChannelForm): Promise<stri
   const { kind, address: setting = "" } = channels[provider];
   const address = settings[setting]?.split(",")[0]?.trim() || null;
   const channel = { kind: address?.startsWith("whatsapp:") ? "whatsapp" : kind, address: address?.replace(/^whatsapp:/, "") ?? null };
+  const hours = asksForHours(form) ? form.hours : undefined;
   return createWithUniqueId(name, async (id) => {
     const assignment = {
       mode: "rotation",
@@ -86,11 +95,19 @@ function createInbox(provider: ChannelProvider, form: ChannelForm): Promise<stri
       ...(provider === "form" && canAssignForms() && { forms: "assign" }),
       ...(formOwners && { form_owners: formOwners }),
       ...form.replies,
+      ...(hours && { hours: scheduleIdOf(id) }),
     };
     const inbox = { name, channel, assignment, ...(previews && { previews }), ...(country && { phone_region: country }) };
     const changes: Calls["POST /v1/changes"]["body"]["changes"] = [
       { method: "PUT", path: `/v1/inboxes/${id}`, body: inbox, if_match: "0" },
     ];
+    if (hours)
+      changes.unshift({
+        method: "PUT",
+        path: `/v1/schedules/${scheduleIdOf(id)}`,
+        body: { name, zone: hours.zone, weekly: [{ days: workingDays[hours.days], from: hours.from, to: hours.to }] },
+        if_match: "0",
+      });
     if (target === "agents")
       changes.unshift({
         method: "PUT",
