@@ -8,6 +8,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/horizon"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
 )
 
 // unpunctuality is how early or late people sign in and off.
@@ -27,7 +28,8 @@ func (o *office) isAnyoneAtWork(at time.Duration) bool {
 }
 
 // planCustomers draws 40 leads or 95 chats for each weekday, most of them in working hours. A fifth of the customers have
-// been there on an earlier day. Call it before planTimeOff, because customers know nothing of absences.
+// been there on an earlier day, and some of those use a new address.
+// Call it before planTimeOff, because customers know nothing of absences.
 func (o *office) planCustomers() {
 	perDay, customers := 40, 0
 	if o.isSupport {
@@ -44,29 +46,47 @@ func (o *office) planCustomers() {
 			for keepsHours && !o.isAnyoneAtWork(at) {
 				at = o.drawTime(period{date, date + day})
 			}
-			customer := customers
+			customer, isDuplicate := customers, false
 			if known > 0 && o.random.IntN(5) == 0 {
-				customer = o.random.IntN(known)
+				customer, isDuplicate = o.random.IntN(known), !o.isSupport && o.random.IntN(10) == 0
 			} else {
 				customers++
 			}
-			o.plan(at, func() { o.request(customer) })
+			o.plan(at, func() { o.request(customer, isDuplicate) })
 		}
 	}
 }
 
-func (o *office) request(customer int) {
+func (o *office) request(customer int, isDuplicate bool) {
 	address := fmt.Sprintf("+1202555%04d", customer)
-	from := store.Sender{Address: address, Normalized: address}
 	id, contact := o.newID(), store.ContactID(fmt.Sprint("customer-", customer))
-	if _, isPending := o.unnoticed[contact]; !isPending {
-		o.unnoticed[contact] = 0
+	if isDuplicate {
+		o.planMerge(contact, store.ContactID(id))
+		address, contact = id+"@example.org", store.ContactID(id)
 	}
+	from := store.Sender{Address: address, Normalized: address}
+	if _, isPending := o.unnoticed[customer]; !isPending {
+		o.unnoticed[customer] = 0
+	}
+	o.customerOf[contact] = customer
+	o.requests[customer] = append(o.requests[customer], &customerRequest{at: o.now()})
 	var request fsm.Command = fsm.SubmitForm{Inbox: "web", ID: id, Form: "demo", From: from, MintedContact: contact}
 	if o.isSupport {
 		request = fsm.ReceiveMessage{Inbox: "web", ID: id, From: from, MintedContact: contact, MintedID: store.ConversationID(id)}
 	}
 	o.clock.MustApply("connector:web", request)
+	o.checkOwnerGetsRequest(contact)
+}
+
+func (o *office) checkOwnerGetsRequest(id store.ContactID) {
+	state := o.clock.State
+	contact, _ := state.Contacts.ByID(id)
+	inbox, _ := state.Inboxes.ByID("web")
+	lead, _ := state.Conversations.LatestInInbox(contact.Handle, inbox.Handle)
+	owner, _ := state.Agents.Get(contact.Owner)
+	if assignee := lead.CurrentAssignee(); owner.Presence.Status == rotation.StatusAvailable && assignee != 0 && assignee != owner.Handle {
+		o.misdirectedReturns++
+	}
 }
 
 // planWork lets the assignee of an open conversation act, once they are at work.
@@ -129,11 +149,17 @@ func (o *office) planTimeOff() {
 	enter := func(w *worker, absence period, deputy store.AgentID) {
 		w.timeOff = append(w.timeOff, absence)
 		plan := fsm.PutPresence{Agent: w.id, Status: "away", From: timestamp(absence.from), Until: timestamp(absence.until), Deputy: deputy}
+		plan.KeepPlans = true
 		o.clock.MustApply(supervisor, plan)
 	}
-	if o.hasVacation {
+	if o.hasVacation && !o.hasStaffVacations {
 		enter(o.members[1], vacation, o.members[2].id)
+	}
+	if o.hasVacation || o.hasStaffVacations {
 		enter(o.supervisors[0], o.lastWeek(), o.members[3].id)
+	}
+	if o.hasStaffVacations {
+		o.planVacations(enter)
 	}
 	if o.hasShutdown {
 		for _, w := range o.members {
@@ -145,6 +171,26 @@ func (o *office) planTimeOff() {
 	sick.timeOff = append(sick.timeOff, period{sickDay.from, sickDay.until - unpunctuality})
 	o.plan(sickDay.from, func() { o.reportSick("/v1/agents/" + string(sick.id)) })
 	o.plan(sickDay.until, func() { o.clock.MustApply(supervisor, fsm.PutPresence{Agent: sick.id, Status: "available"}) })
+}
+
+// planVacations lets a member leave for up to two weeks on each Monday, every second one with a deputy. In a long run, the
+// manager takes another week. The last week stays as it is.
+func (o *office) planVacations(enter func(w *worker, absence period, deputy store.AgentID)) {
+	first := week
+	if o.hasShutdown || o.isUpgraded {
+		first = 3 * week
+	}
+	order := o.random.Perm(len(o.members))
+	for i, start := 0, first; start < o.lastWeek().from; i, start = i+1, start+week {
+		var deputy store.AgentID
+		if i%2 == 1 {
+			deputy = o.members[order[(i+3)%len(order)]].id
+		}
+		enter(o.members[order[i]], period{start, min(start+2*week, o.lastWeek().from)}, deputy)
+	}
+	if o.length > 8*week {
+		enter(o.supervisors[0], period{5 * week, 6 * week}, o.members[order[len(order)-1]].id)
+	}
 }
 
 // extendSchedules does the leader's job.
@@ -159,5 +205,6 @@ func (o *office) upgrade() {
 	o.clock.MustApply(system, fsm.RaiseSemantics{To: store.MaxFeatureLevel})
 	o.putInbox(true)
 	clear(o.unnoticed)
-	o.missedRequests = 0
+	clear(o.requests)
+	o.missedRequests, o.misdirectedReturns = 0, 0
 }

@@ -12,18 +12,21 @@ import (
 // A workplace is a team of twelve careless people, set up as the manual says. Salespeople work in another tool, so
 // they never reply or close. Support agents reply late, and leave some conversations open.
 type workplace struct {
-	name        string
-	crews       []crew
-	statuses    statusSource
-	team        object // further settings
-	officeHours period // outside of which the inbox holds customers; zero: none
-	isSupport   bool
+	name           string
+	crews          []crew
+	statuses       statusSource
+	team           object // further settings
+	officeHours    period // outside of which the inbox holds customers; zero: none
+	assignsAtNight bool   // it does not hold them
+	isSupport      bool
 
-	weeks       int // 0: a month
-	hasVacation bool
-	hasShutdown bool
-	hasManager  bool // the supervisor is a member without a shift
-	isUpgraded  bool // it runs at the level of 0.18.0 until upgradeTime
+	weeks             int // 0: a month
+	hasVacation       bool
+	hasStaffVacations bool // for one member after the other
+	isOneServer       bool // the manager is the only admin with an address, and the team has no supervisor of its own
+	hasShutdown       bool
+	hasManager        bool // the supervisor is a member without a shift
+	isUpgraded        bool // it runs at the level of 0.18.0 until upgradeTime
 
 	strandsCustomers bool // they stay with agents who have gone home, so alerts and warnings are right
 	startsApart      bool // and no remedy is set, so the warning is right
@@ -82,8 +85,13 @@ var workplaces = []workplace{
 		officeHours: period{nineToFive.from, earlyStarter[1].hours.until}},
 	{name: "early-starter-by-recency", crews: earlyStarter, statuses: setByShifts, evenCrews: 1,
 		team: object{"rotation": object{"order": "least_recently_assigned"}}},
+	{name: "one-server", crews: oneCrew, isOneServer: true, hasStaffVacations: true},
+	{name: "one-server-with-hours", crews: oneCrew, isOneServer: true, hasStaffVacations: true, officeHours: nineToFive},
+	{name: "one-server-with-hours-assigning", crews: oneCrew, isOneServer: true, hasStaffVacations: true, officeHours: nineToFive,
+		assignsAtNight: true},
+	{name: "one-server-with-shifts", crews: oneCrew, isOneServer: true, hasStaffVacations: true, statuses: setByShifts},
 	{name: "upgraded", crews: partTimers, statuses: setByShifts, isUpgraded: true, weeks: 5},
-	{name: "quarter", crews: partTimers, statuses: setByShifts, hasVacation: true, weeks: 13},
+	{name: "quarter", crews: partTimers, statuses: setByShifts, hasStaffVacations: true, weeks: 13},
 }
 
 // lacksHours reports whether people go home at times of which Rondo knows nothing.
@@ -95,9 +103,12 @@ func (w workplace) lacksHours() bool {
 type worker struct {
 	id store.AgentID
 	crew
-	location *time.Location
-	timeOff  []period
+	location   *time.Location
+	timeOff    []period
+	opensLinks bool
 }
+
+func (w *worker) address() string { return string(w.id) + "@example.com" }
 
 func (w *worker) isOnTimeOff(at time.Duration) bool {
 	for _, absence := range w.timeOff {
@@ -131,11 +142,23 @@ func rosterOf(workers []*worker) (roster []object) {
 }
 
 func (o *office) configureWorkplace() {
-	o.put("agents", "boss", object{"role": "admin", "email": "boss@example.com"})
+	o.put("agents", "boss", object{"role": "admin"})
 	for i, of := range o.crews {
 		o.hireCrew(i, of)
 	}
-	team := object{"members": rosterOf(o.members), "supervisors": rosterOf(o.supervisors)}
+	team := object{"members": rosterOf(o.members)}
+	if o.isOneServer {
+		o.admin = o.supervisors[0]
+		o.send("PATCH", "/v1/agents/"+string(o.admin.id), object{"role": "admin"})
+	} else {
+		o.admin = &worker{id: "boss", crew: o.crews[0], location: o.members[0].location}
+		o.workers[o.admin.id] = o.admin
+		o.send("PATCH", "/v1/agents/boss", object{"email": o.admin.address()})
+		team["supervisors"] = rosterOf(o.supervisors)
+	}
+	if !o.isSupport && !o.isUpgraded && !*hasNoTypo {
+		o.send("PATCH", "/v1/agents/"+string(o.members[4].id), object{"email": "typo@example.com"})
+	}
 	if o.hasManager {
 		team["members"] = append(rosterOf(o.members), rosterOf(o.supervisors)...)
 	}
@@ -150,6 +173,7 @@ func (o *office) hireCrew(number int, of crew) {
 		id := o.newID()
 		o.put("agents", id, object{"name": fmt.Sprint("Agent ", o.random.Uint32()), "role": role, "email": id + "@example.com"})
 		w := &worker{id: store.AgentID(id), crew: of, location: store.Must(time.LoadLocation(of.zone))}
+		w.opensLinks = len(o.workers)%2 == 0
 		o.workers[w.id] = w
 		return w
 	}
@@ -176,6 +200,9 @@ func (o *office) putInbox(worksInAnotherTool bool) {
 	if o.officeHours != (period{}) {
 		o.put("schedules", "office", object{"zone": "UTC", "weekly": []object{weeklyHours(o.officeHours, 5)}})
 		maps.Copy(assignment, object{"hours": "office", "outside_hours": "wait"})
+	}
+	if o.assignsAtNight {
+		assignment["outside_hours"] = "assign"
 	}
 	if worksInAnotherTool {
 		maps.Copy(assignment, object{"unanswered_waits": "ignore", "close_inactive_days": 7})

@@ -2,6 +2,7 @@ package month
 
 import (
 	"cmp"
+	"flag"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -28,23 +29,32 @@ const (
 // The list of problems is read once in each sampleStep of working time.
 const sampleStep = 15 * time.Minute
 
+var (
+	runsQuarters = flag.Bool("quarter", false, "run every careless workplace for 13 weeks, with a vacation for everyone")
+	hasNoTypo    = flag.Bool("no-typo", false, "let no address of the careless workplaces bounce")
+	featureLevel = flag.Uint("level", uint(store.MaxFeatureLevel), "run the careless workplaces at this feature level")
+)
+
 // An office is one run of a workplace. In its last week, a customer is stranded and an agent falls sick.
 type office struct {
 	*company
 	workplace
+	postOffice
 	length time.Duration
 
 	workers     map[store.AgentID]*worker
 	members     []*worker
 	supervisors []*worker
+	admin       *worker
 
-	alertTimes     map[store.AgentID][]time.Duration
-	samples        map[time.Duration][]string        // by week: the first warning of each sample, or ""
-	unnoticed      map[store.ContactID]time.Duration // the working time since the request
-	missedRequests int
-	ownedSince     map[store.ContactHandle]time.Duration
-	movedOwners    int
-	turns          map[store.AgentID]int // before the last week
+	alertTimes         map[store.AgentID][]time.Duration
+	samples            map[time.Duration][]string // by week: the first warning of each sample, or ""
+	unnoticed          map[int]time.Duration      // by customer: the working time since the request
+	misdirectedReturns int                        // they went to a colleague, although the owner was available
+	missedRequests     int
+	ownedSince         map[store.ContactHandle]time.Duration
+	movedOwners        int
+	turns              map[store.AgentID]int // before the last week
 }
 
 func TestCarelessMonth(t *testing.T) {
@@ -55,11 +65,15 @@ func TestCarelessMonth(t *testing.T) {
 				if w.weeks > 5 || w.strandsCustomers {
 					tier.Require(t, tier.All)
 				}
+				if *runsQuarters {
+					w.weeks, w.hasStaffVacations = 13, true
+				}
 				o := newOffice(t, w, seed)
 				o.run()
 				o.checkHealthyWeeks()
 				o.checkNights()
 				o.checkCustomers()
+				o.checkNobodyIsBuried()
 				o.checkEarlyStarter()
 				checkHistoryVerifies(o.company)
 			})
@@ -71,15 +85,16 @@ func newOffice(t *testing.T, w workplace, seed uint64) *office {
 	o := &office{
 		company:    &company{t: t, random: rand.New(rand.NewPCG(seed, 0))},
 		workplace:  w,
+		postOffice: newPostOffice(),
 		length:     time.Duration(cmp.Or(w.weeks, tier.Pick(0, 3, 5))) * week,
 		workers:    map[store.AgentID]*worker{},
 		alertTimes: map[store.AgentID][]time.Duration{},
 		samples:    map[time.Duration][]string{},
-		unnoticed:  map[store.ContactID]time.Duration{},
+		unnoticed:  map[int]time.Duration{},
 		ownedSince: map[store.ContactHandle]time.Duration{},
 		turns:      map[store.AgentID]int{},
 	}
-	level := uint32(store.MaxFeatureLevel)
+	level := uint32(*featureLevel)
 	if w.isUpgraded {
 		level = uint32(feature.WaitAlerts)
 	}
@@ -111,10 +126,14 @@ func (o *office) run() {
 
 func (o *office) observeOutcomes(rec *store.Record) {
 	state := o.clock.State
+	if c := state.Conversations.Find(rec.Conversation); c != nil {
+		o.noteAssignee(c)
+	}
 	for _, notice := range rec.Notices {
 		o.observeNotice(rec, notice)
+		o.deliver(rec, notice)
 	}
-	if rec.OwnerChange != (store.OwnerChange{}) {
+	if rec.OwnerChange != (store.OwnerChange{}) && rec.Event != store.ContactMerged { // which reports the duplicate's owner; see planMerge
 		if rec.OwnerChange.From != 0 && o.now()-o.ownedSince[rec.Contact] > establishedAfter {
 			o.movedOwners++
 		}
@@ -131,26 +150,39 @@ func (o *office) observeOutcomes(rec *store.Record) {
 // observeNotice counts only emails, except that support agents watch the console.
 func (o *office) observeNotice(rec *store.Record, notice store.Notice) {
 	id := o.clock.State.Agents.IDOf(notice.Agent)
-	w, isEmail := o.workers[id], notice.Channels&store.ChannelEmail != 0
+	w := o.workers[id]
+	isEmail := notice.Channels&store.ChannelEmail != 0 && w != nil
 	isAlert := notice.Kind == store.NoticeWaiting || notice.Kind == store.NoticeHeld
 	isWork := notice.Kind != store.NoticeReassigned && notice.Kind != store.NoticeUnassigned
 	switch {
+	case isAlert && isEmail && rec.Event == store.ConversationReminded:
+		o.noteSummary(id)
 	case isAlert && isEmail:
 		o.alertTimes[id] = append(o.alertTimes[id], o.now())
-		if w != nil && (w.isOnTimeOff(o.now()) || len(o.supervisors) > 1 && !w.isAtWork(o.now())) {
+		isOfSite := len(o.supervisors) > 1 && slices.Contains(o.supervisors, w)
+		if w.isOnTimeOff(o.now()) || isOfSite && !w.isAtWork(o.now()) {
 			o.t.Errorf("%s: an alert went to %s, who is absent", timestamp(o.now()), id)
 		}
 	case isWork && (isEmail || o.isSupport) && w != nil && !w.isOnTimeOff(o.now()):
-		delete(o.unnoticed, o.clock.State.Contacts.IDOf(rec.Contact))
+		if customer, isKnown := o.customerOf[o.clock.State.Contacts.IDOf(rec.Contact)]; isKnown {
+			delete(o.unnoticed, customer)
+		}
 	}
 }
 
+// listWarnings reads the list of problems, from which the admins' emails come too.
 func (o *office) listWarnings() (codes []string) {
 	var list struct {
-		Items []struct{ Code, Severity string }
+		Items []struct {
+			Code, Severity string
+			Agents         []store.AgentID
+		}
 	}
 	o.get("/v1/reports/problems", &list)
 	for _, problem := range list.Items {
+		if problem.Code == "address_unproved" {
+			o.emailAdmin(problem.Agents)
+		}
 		if problem.Severity != "info" {
 			codes = append(codes, problem.Code)
 		}
@@ -164,11 +196,11 @@ func (o *office) sample() {
 	}
 	start := o.now().Truncate(week)
 	o.samples[start] = append(o.samples[start], cmp.Or(o.listWarnings()...))
-	for contact := range o.unnoticed {
-		o.unnoticed[contact] += sampleStep
-		if o.unnoticed[contact] > noticeWithin {
+	for customer := range o.unnoticed {
+		o.unnoticed[customer] += sampleStep
+		if o.unnoticed[customer] > noticeWithin {
 			o.missedRequests++
-			delete(o.unnoticed, contact)
+			delete(o.unnoticed, customer)
 		}
 	}
 }
@@ -176,11 +208,23 @@ func (o *office) sample() {
 // mostAlertsIn returns the highest number of alerts that one person got.
 func (o *office) mostAlertsIn(in period) (most int) {
 	for _, times := range o.alertTimes {
-		first, _ := slices.BinarySearch(times, in.from)
-		end, _ := slices.BinarySearch(times, in.until)
-		most = max(most, end-first)
+		most = max(most, in.count(times))
 	}
 	return most
+}
+
+// mostMessagesIn is mostAlertsIn, with the summaries about colleagues' time off.
+func (o *office) mostMessagesIn(in period) (most int) {
+	for id := range o.workers {
+		most = max(most, in.count(o.alertTimes[id])+in.count(o.summaries[id]))
+	}
+	return most
+}
+
+func (p period) count(sorted []time.Duration) int {
+	first, _ := slices.BinarySearch(sorted, p.from)
+	end, _ := slices.BinarySearch(sorted, p.until)
+	return end - first
 }
 
 // planStrandedCustomer lets a customer whom nobody can serve arrive at night, when the daily limit may hold back alerts.
@@ -213,7 +257,7 @@ func (o *office) checkHealthyWeeks() {
 		if o.hasShutdown && healthy.contains(shutdown.from) {
 			healthy.until = shutdown.from
 		}
-		alerts = max(alerts, o.mostAlertsIn(healthy))
+		alerts = max(alerts, o.mostMessagesIn(healthy))
 		for date := start; date < healthy.until; date += day {
 			worstDay = max(worstDay, o.mostAlertsIn(period{date, date + day}))
 		}
@@ -256,6 +300,9 @@ func (o *office) checkCustomers() {
 	if o.missedRequests > 0 {
 		o.t.Errorf("nobody who can act was notified of %d requests", o.missedRequests)
 	}
+	if o.misdirectedReturns > 0 {
+		o.t.Errorf("%d returning customers went to a colleague of their available owner", o.misdirectedReturns)
+	}
 	if o.movedOwners > 0 {
 		o.t.Errorf("%d established customers changed their owner", o.movedOwners)
 	}
@@ -274,7 +321,7 @@ func (o *office) checkEarlyStarter() {
 	var all, even []int
 	for _, w := range o.members {
 		all = append(all, o.turns[w.id])
-		if slices.Contains(o.crews[:o.evenCrews], w.crew) {
+		if slices.Contains(o.crews[:o.evenCrews], w.crew) && !o.hasStaffVacations {
 			even = append(even, o.turns[w.id])
 		}
 	}
