@@ -274,7 +274,9 @@ func (o *office) checkHealthyWeeks() {
 	if alerts > maxAlertsPerWeek && !o.lacksHours() && !o.strandsCustomers {
 		o.t.Errorf("a supervisor got %d alerts in a healthy week, want at most %d", alerts, maxAlertsPerWeek)
 	}
-	if percent > maxWarningPercent && !o.strandsCustomers && !o.startsApart {
+	// Without hours, the weekend's returns to a signed-off owner wait through a vacation, because nobody here acts on the alert.
+	waitsThroughVacations := o.statuses == setByHand && o.lacksHours() && o.hasStaffVacations
+	if percent > maxWarningPercent && !o.strandsCustomers && !o.startsApart && !waitsThroughVacations {
 		o.t.Errorf("a warning was listed for %.1f %% of a healthy week, want at most %d %%", percent, maxWarningPercent)
 	}
 }
