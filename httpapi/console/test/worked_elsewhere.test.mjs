@@ -31,29 +31,6 @@ test("the console's question and the CLI's flag make the same choice", async () 
   assert.deepEqual(await readChoice("sales"), ["alert", 0]);
 });
 
-test("the wizard and the CLI ask for the same working hours", async () => {
-  const readHours = async (inbox) => {
-    const { assignment } = await callApi(node, "GET", `/inboxes/${inbox}`);
-    const { zone, weekly } = await callApi(node, "GET", `/schedules/${assignment.hours}`);
-    return [zone, weekly];
-  };
-  const want = ["Europe/Berlin", [{ days: ["mon", "tue", "wed", "thu", "fri"], from: "08:30", to: "17:00" }]];
-  cli("connector create form --id quotes --team sales --worked-elsewhere --weekly mon-fri,08:30-17:00 --zone Europe/Berlin");
-  assert.deepEqual(await readHours("quotes"), want);
-
-  const page = await openPage(browser, `${node.url}/#/connect/form`);
-  await page.getByRole("button", { name: "Next" }).click();
-  await page.locator(".wizard-form select").first().selectOption("sales");
-  await page.getByLabel("Where do agents work on these?").selectOption("In another tool");
-  await page.getByLabel("When do they work?").selectOption("Monday to Friday");
-  await page.getByLabel("Work starts at").fill("08:30");
-  await page.getByLabel("Time zone").selectOption("Europe/Berlin");
-  await page.getByRole("button", { name: "Connect", exact: true }).click();
-  await page.getByRole("button", { name: "Copy HTML" }).waitFor();
-  assert.deepEqual(await readHours("web-form"), want);
-  await page.close();
-});
-
 test("replies are not measured, and a release moves no owner", async () => {
   cli("lead create form quote --from kim@example.com");
   assert.match(cli("report waiting"), /not measured/);
@@ -99,5 +76,28 @@ test("an assignment that is undone from its toast does not count as manual", asy
   const report = JSON.stringify(await callApi(node, "GET", "/reports/turns?team=care&from=1d"));
   assert.match(report, /"by_hand":0/);
   assert.doesNotMatch(report, /"by_hand":1/);
+  await page.close();
+});
+
+test("the wizard and the CLI ask for the same working hours", async () => {
+  const readHours = async (inbox) => {
+    const { assignment } = await callApi(node, "GET", `/inboxes/${inbox}`);
+    const { zone, weekly } = await callApi(node, "GET", `/schedules/${assignment.hours}`);
+    return [zone, weekly];
+  };
+  const want = ["Europe/Berlin", [{ days: ["mon", "tue", "wed", "thu", "fri"], from: "08:30", to: "17:00" }]];
+  cli("connector create form --id quotes --team sales --worked-elsewhere --weekly mon-fri,08:30-17:00 --zone Europe/Berlin");
+  assert.deepEqual(await readHours("quotes"), want);
+
+  const page = await openPage(browser, `${node.url}/#/connect/form`);
+  await page.getByRole("button", { name: "Continue" }).click();
+  await page.locator(".wizard-form select").first().selectOption("sales");
+  await page.getByLabel("Where do agents work on these?").selectOption("In another tool");
+  await page.getByLabel("When do they work?").selectOption("Monday to Friday");
+  await page.getByLabel("Work starts at").fill("08:30");
+  await page.getByLabel("Time zone").selectOption("Europe/Berlin");
+  await page.getByRole("button", { name: "Connect", exact: true }).click();
+  await page.getByRole("button", { name: "Copy HTML" }).waitFor();
+  assert.deepEqual(await readHours("web-form"), want);
   await page.close();
 });
