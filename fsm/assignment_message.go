@@ -54,7 +54,7 @@ func (tx *Tx) emitAssignmentMessage(rec *store.Record, conversation *store.Conve
 		return
 	}
 	team, _ := tx.Teams.Get(conversation.Assignment.Team)
-	if team.Greeting == "" || hasGeneratedRequest(conversation) {
+	if team.Greeting == "" || tx.hasGeneratedRequest(conversation) {
 		return
 	}
 	if contact := tx.State.ContactOf(*conversation); contact.Blocked || contact.ErasedMs != 0 {
@@ -90,7 +90,7 @@ func (tx *Tx) emitDeferredMessage(c *store.Conversation) {
 	}
 	ruling, ok := c.Deferred.RuleStep(tx.State)
 	c.Deferred = nil
-	if contact := tx.State.ContactOf(*c); !ok || contact.Blocked || contact.ErasedMs != 0 || hasGeneratedRequest(c) {
+	if contact := tx.State.ContactOf(*c); !ok || contact.Blocked || contact.ErasedMs != 0 || tx.hasGeneratedRequest(c) {
 		return
 	}
 	c.Greeted = c.CurrentAssignee()

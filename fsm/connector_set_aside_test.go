@@ -23,14 +23,14 @@ func init() {
 		"later entry of conversation.message, traits": AddMessage{Traits: 1, Username: "u"},
 		"later entry of ticket.message, traits":       ReceiveTicketMessage{Traits: 1},
 	})
-	hints := &store.MessageHints{WaitBegan: 1, Asked: 2, Replied: 3, IsReplyEcho: true, IsRequestGenerated: true}
+	hints := store.MessageHints{Conversation: 6, WaitBegan: 1, Asked: 2, Replied: 3, IsReplyEcho: true, IsRequestGenerated: true}
 	maps.Copy(laterRows, map[string]any{
 		"set_aside": store.SetAsideList{
 			Connector: 1, Counts: counts, Items: []store.SetAsideItem{item},
 			Senders: []store.SenderDecision{{Sender: item.Via, Accepted: true, AtMs: 4}},
 		},
-		"records, late":        store.Record{Late: true},
-		"conversations, hints": store.Conversation{Messages: store.MessageStats{Hints: hints}},
+		"records, late": store.Record{Late: true},
+		"message_hints": hints,
 	})
 }
 

@@ -35,19 +35,12 @@ func isGreetingDelay(asked, echoed int64) bool {
 	return asked != 0 && echoed >= asked && echoed-asked <= greetingSeconds
 }
 
-func setHints(c *store.Conversation, hints store.MessageHints) {
-	c.Messages.Hints = nil
-	if hints != (store.MessageHints{}) {
-		c.Messages.Hints = new(hints)
-	}
-}
-
 // noteRequestTraits notes the traits of a customer's message, before c counts the message.
 func (tx *Tx) noteRequestTraits(c *store.Conversation) {
 	if tx.message.username != "" {
 		c.Attributes, _ = MergeAttributes(c.Attributes, map[string]string{usernameAttribute: tx.message.username})
 	}
-	hints, stamp := c.Messages.Hints.OrZero(), tx.messageStamp()
+	hints, stamp := tx.MessageHints.OfConversation(c.Handle), tx.messageStamp()
 	isAfterPause := stamp-hints.Asked >= returnQuietMs/1000 // the app sends its away message again
 	switch {
 	case c.Messages.SinceMs == 0, c.Status == store.StatusClosed, isAfterPause:
@@ -57,22 +50,22 @@ func (tx *Tx) noteRequestTraits(c *store.Conversation) {
 	}
 	hints.Asked = max(hints.Asked, stamp)
 	hints.IsRequestGenerated = tx.message.traits.Has(store.TraitGenerated)
-	setHints(c, hints)
+	tx.MessageHints.Put(hints)
 }
 
 // noteReplyTraits notes the traits of a reply.
 func (tx *Tx) noteReplyTraits(c *store.Conversation) {
-	hints, stamp := c.Messages.Hints.OrZero(), tx.comparableStamp(c)
+	hints, stamp := tx.MessageHints.OfConversation(c.Handle), tx.comparableStamp(c)
 	if stamp > hints.Replied {
 		hints.Replied = stamp
 		hints.IsReplyEcho = tx.message.traits.Has(store.TraitEcho)
-		setHints(c, hints)
+		tx.MessageHints.Put(hints)
 	}
 }
 
 // tryAddNonReply records the current outgoing message if its time shows that it does not end the wait of c's customer.
 func (tx *Tx) tryAddNonReply(c *store.Conversation) (added bool) {
-	hints, stamp := c.Messages.Hints.OrZero(), tx.comparableStamp(c)
+	hints, stamp := tx.MessageHints.OfConversation(c.Handle), tx.comparableStamp(c)
 	switch {
 	case stamp == 0 || c.Messages.SinceMs == 0:
 		return false
@@ -88,7 +81,7 @@ func (tx *Tx) tryAddNonReply(c *store.Conversation) (added bool) {
 
 // tryAddAnsweredRequest records the customer's current message if a reply in c was written after it.
 func (tx *Tx) tryAddAnsweredRequest(c *store.Conversation, inbox store.Inbox) (added bool) {
-	hints, stamp := c.Messages.Hints.OrZero(), tx.comparableStamp(c)
+	hints, stamp := tx.MessageHints.OfConversation(c.Handle), tx.comparableStamp(c)
 	wasOnlyGreeted := hints.IsReplyEcho && isGreetingDelay(stamp, hints.Replied)
 	if stamp == 0 || stamp >= hints.Replied || wasOnlyGreeted {
 		return false
@@ -122,6 +115,6 @@ func (tx *Tx) addLateMessage(c *store.Conversation, event store.EventType) {
 }
 
 // hasGeneratedRequest reports whether a program sent c's latest request. An automatic message to it could start a mail loop.
-func hasGeneratedRequest(c *store.Conversation) bool {
-	return c.Messages.Hints != nil && c.Messages.Hints.IsRequestGenerated
+func (tx *Tx) hasGeneratedRequest(c *store.Conversation) bool {
+	return tx.MessageHints.OfConversation(c.Handle).IsRequestGenerated
 }

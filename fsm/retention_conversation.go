@@ -155,6 +155,7 @@ func (tx *Tx) deleteConversation(c store.Conversation) {
 	tx.unlinkConversation(c.Handle)
 	tx.Submissions.Delete(tx.Submissions.OfLead(c.Handle)...)
 	tx.deletePreview(c.Handle)
+	tx.MessageHints.Put(store.MessageHints{Conversation: c.Handle})
 	tx.saveLastAssignee(c)
 	tx.saveConversationActivity(c)
 	tx.storeTombstone(c)

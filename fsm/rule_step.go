@@ -372,7 +372,7 @@ func runSendMessageStep(tx *Tx, exec *ruleExecution, in store.Instruction) error
 		return store.Reject(store.BlockedContact, "the contact is blocked or no longer exists")
 	case s.Template == "" && team.Greeting == "":
 		return store.Reject(store.NotFound, "neither the step nor team %q has an assignment message template", team.ID)
-	case hasGeneratedRequest(&c):
+	case tx.hasGeneratedRequest(&c):
 		return nil
 	case waits:
 		tx.deferStepMessage(s, exec, c)

@@ -28,7 +28,7 @@ var laterTables = map[string]uint32{
 	"accounts": 8, "formermembers": 10, "tokens": 2, "sessions": 2, "credentials": 2, "tries": 2, "connectors": 5, "links": 5,
 	"awaited": 5, "webhooks": 5, "deliveries": 5, "mirrors": 5, "helpdesks": 5, "pollcursors": 7, "traces": 5,
 	"lastassignees": 5, "texts": 6, "replypaths": 7, "faileditems": 10, "submissions": 11, "previews": 11, "automaticsent": 11,
-	"setaside": 15,
+	"setaside": 15, "messagehints": 15,
 }
 
 // taggedWord matches a row of gatedEnumValues that a field refers to with its enum tag. A release

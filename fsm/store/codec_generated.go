@@ -1647,7 +1647,7 @@ func writeConversation(w *CodeWriter, v *Conversation) {
 		w.Field(17)
 		writeReplyDestination(w, &v.RepliesTo)
 	}
-	if v.Messages.Unread != 0 || v.Messages.OnlyBotWrote || v.Messages.Unseen || v.Messages.TicketReplies != 0 || v.Messages.IsTicketMissing || v.Messages.InboundMs != 0 || v.Messages.OutboundMs != 0 || v.Messages.FirstReplyMs != 0 || v.Messages.ReplyWait.SinceMs != 0 || v.Messages.ReplyWait.TriggeredSeconds != 0 || v.Messages.ReplyWait.DeskConnector != 0 || v.Messages.ReplyWait.DueMs != 0 || v.Messages.ReplyWait.TriggeredByClock != nil || v.Messages.ReturnedMs != 0 || v.Messages.Hints != nil {
+	if v.Messages.Unread != 0 || v.Messages.OnlyBotWrote || v.Messages.Unseen || v.Messages.TicketReplies != 0 || v.Messages.IsTicketMissing || v.Messages.InboundMs != 0 || v.Messages.OutboundMs != 0 || v.Messages.FirstReplyMs != 0 || v.Messages.ReplyWait.SinceMs != 0 || v.Messages.ReplyWait.TriggeredSeconds != 0 || v.Messages.ReplyWait.DeskConnector != 0 || v.Messages.ReplyWait.DueMs != 0 || v.Messages.ReplyWait.TriggeredByClock != nil || v.Messages.ReturnedMs != 0 {
 		fields++
 		w.Field(18)
 		writeMessageStats(w, &v.Messages)
@@ -2193,13 +2193,6 @@ func writeMessageStats(w *CodeWriter, v *MessageStats) {
 		w.Field(251)
 		WriteBool(w, &v.Unseen)
 	}
-	if v.Hints != nil {
-		fields++
-		w.Field(300)
-		if WriteNull(w, v.Hints == nil) {
-			writeMessageHints(w, &(*v.Hints))
-		}
-	}
 	w.End(at, fields)
 }
 
@@ -2237,10 +2230,6 @@ func readMessageStats(r *CodeReader, v *MessageStats) {
 			ReadBool(r, &v.OnlyBotWrote)
 		case 251:
 			ReadBool(r, &v.Unseen)
-		case 300:
-			if ReadPointer(r, &v.Hints) {
-				readMessageHints(r, &(*v.Hints))
-			}
 		default:
 			r.OK = false
 		}
@@ -2257,55 +2246,6 @@ func readTriggeredWait(r *CodeReader, v *TriggeredWait) {
 	r.Array(2)
 	ReadNumber(r, &v.Clock)
 	ReadNumber(r, &v.Seconds)
-}
-
-func writeMessageHints(w *CodeWriter, v *MessageHints) {
-	at, fields := w.Begin(), 0
-	if v.WaitBegan != 0 {
-		fields++
-		w.Field(1)
-		WriteSigned(w, &v.WaitBegan)
-	}
-	if v.Asked != 0 {
-		fields++
-		w.Field(2)
-		WriteSigned(w, &v.Asked)
-	}
-	if v.Replied != 0 {
-		fields++
-		w.Field(3)
-		WriteSigned(w, &v.Replied)
-	}
-	if v.IsReplyEcho {
-		fields++
-		w.Field(4)
-		WriteBool(w, &v.IsReplyEcho)
-	}
-	if v.IsRequestGenerated {
-		fields++
-		w.Field(5)
-		WriteBool(w, &v.IsRequestGenerated)
-	}
-	w.End(at, fields)
-}
-
-func readMessageHints(r *CodeReader, v *MessageHints) {
-	for f := r.Fields(); r.Next(&f); {
-		switch f.Number {
-		case 1:
-			ReadSigned(r, &v.WaitBegan)
-		case 2:
-			ReadSigned(r, &v.Asked)
-		case 3:
-			ReadSigned(r, &v.Replied)
-		case 4:
-			ReadBool(r, &v.IsReplyEcho)
-		case 5:
-			ReadBool(r, &v.IsRequestGenerated)
-		default:
-			r.OK = false
-		}
-	}
 }
 
 func writeRuleConstraints(w *CodeWriter, v *RuleConstraints) {

@@ -88,8 +88,6 @@ type MessageStats struct {
 	ReplyWait // 5 to 7; see rule_no_reply.go
 
 	ReturnedMs int64 `cbor:"155,keyasint,omitempty" since:"8"` // last message from the customer that reopened it
-
-	Hints *MessageHints `cbor:"300,keyasint,omitempty" since:"15"` // copy on write; a pointer, to keep the row small
 }
 
 // IsUnseen reports whether the assignee has yet to read c since it was assigned or the customer last wrote.

@@ -16,6 +16,8 @@ func (t MessageTraits) Has(trait MessageTraits) bool { return t&trait != 0 }
 
 // MessageHints holds what a conversation remembers of its messages' traits. Times are the provider's, in Unix seconds, or 0.
 type MessageHints struct {
+	Conversation ConversationHandle `cbor:"6,keyasint" since:"15"`
+
 	WaitBegan int64 `cbor:"1,keyasint,omitempty" since:"15"` // the customer's message that began the latest wait
 	Asked     int64 `cbor:"2,keyasint,omitempty" since:"15"` // the customer's latest message
 	Replied   int64 `cbor:"3,keyasint,omitempty" since:"15"` // the latest reply
@@ -24,10 +26,29 @@ type MessageHints struct {
 	IsRequestGenerated bool `cbor:"5,keyasint,omitempty" since:"15"` // the customer's latest message had TraitGenerated
 }
 
-// OrZero returns a copy of the hints. h may be nil.
-func (h *MessageHints) OrZero() MessageHints {
-	if h == nil {
-		return MessageHints{}
+// MessageHintTable has a row for each conversation with hints. They are no field of Conversation, which has no bytes to spare.
+type MessageHintTable struct {
+	Table[ConversationHandle, MessageHints]
+}
+
+func newMessageHintTable() MessageHintTable {
+	return MessageHintTable{newTable[MessageHints](numberKeys[ConversationHandle]().keyPacking)}
+}
+
+func (t MessageHintTable) clone() MessageHintTable { return MessageHintTable{cloneTable(t.Table)} }
+
+// Put stores row under its conversation. A row without hints deletes the stored one.
+func (t MessageHintTable) Put(row MessageHints) {
+	if row != (MessageHints{Conversation: row.Conversation}) {
+		t.set(row.Conversation, &row)
+	} else if _, found := t.Get(row.Conversation); found {
+		t.Remove(row.Conversation)
 	}
-	return *h
+}
+
+// OfConversation returns a conversation's hints, which may be empty.
+func (t MessageHintTable) OfConversation(conversation ConversationHandle) MessageHints {
+	row, _ := t.Get(conversation)
+	row.Conversation = conversation
+	return row
 }

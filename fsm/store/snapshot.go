@@ -157,6 +157,9 @@ func writeTablesAddedLater(out *snapshotWriter, s *State) {
 	if s.SetAside.Len() > 0 {
 		WriteRows(out, "set_aside", s.SetAside.Len(), s.SetAside.All())
 	}
+	if s.MessageHints.Len() > 0 {
+		WriteRows(out, "message_hints", s.MessageHints.Len(), s.MessageHints.All())
+	}
 	if s.Submissions.Len() > 0 {
 		WriteRows(out, "submissions", s.Submissions.Len(), s.Submissions.All())
 	}
@@ -302,6 +305,7 @@ func (in *snapshotReader) readTablesAddedLater(s *State) {
 	readRows(in, "former_members", s.FormerMembers.Put)
 	readRows(in, "failed_items", s.FailedItems.Put)
 	readRows(in, "set_aside", s.SetAside.Put)
+	readRows(in, "message_hints", s.MessageHints.Put)
 	readRows(in, "submissions", s.Submissions.Put)
 	readRows(in, "previews", s.Previews.Put)
 	readRows(in, "automatic_messages", s.AutomaticSent.Put)

@@ -65,6 +65,7 @@ type State struct {
 	FailedItems    FailedItems       `bound:"per: Connectors"`
 	SetAside       SetAsideLists     `bound:"per: Connectors"`
 	Tombstones     Tombstones        `bound:"per: Records"`
+	MessageHints   MessageHintTable  `bound:"per: Conversations"`
 	ReplyPaths     ReplyPaths        `bound:"per: Conversations"`
 	LastAssignees  LastAssignees     `bound:"per: Contacts"`
 	Texts          RecordTexts       `bound:"per: Records"`
@@ -218,6 +219,7 @@ func NewState() *State {
 		SetAside:       newSetAsideLists(),
 		Tombstones:     newTombstones(),
 		ReplyPaths:     newReplyPaths(),
+		MessageHints:   newMessageHintTable(),
 		LastAssignees:  newLastAssignees(),
 		Texts:          newRecordTexts(),
 		Submissions:    newSubmissions(),
@@ -303,6 +305,7 @@ func copyState(s, last *State, share bool) *State {
 		SetAside:       cloneOrShare(share, s.SetAside, last.SetAside, SetAsideLists.clone),
 		Tombstones:     cloneOrShare(share, s.Tombstones, last.Tombstones, Tombstones.clone),
 		ReplyPaths:     cloneOrShare(share, s.ReplyPaths, last.ReplyPaths, ReplyPaths.clone),
+		MessageHints:   cloneOrShare(share, s.MessageHints, last.MessageHints, MessageHintTable.clone),
 		LastAssignees:  s.LastAssignees.clone(),
 		Texts:          cloneOrShare(share, s.Texts, last.Texts, RecordTexts.clone),
 		Submissions:    cloneOrShare(share, s.Submissions, last.Submissions, Submissions.clone),

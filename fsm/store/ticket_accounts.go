@@ -71,7 +71,9 @@ func (d HelpDesk) ShowsTicketTo(agent AgentHandle, attributes []Attribute) bool 
 }
 
 // NeedsAccount reports whether c is a ticket that only some agents may be able to have. See CanHaveTicket.
-func (c *Conversation) NeedsAccount() bool { return c.Messages.DeskConnector != 0 || c.IsPolledTicket() }
+func (c *Conversation) NeedsAccount() bool {
+	return c.Messages.DeskConnector != 0 || c.IsPolledTicket()
+}
 
 // ticketLine returns the part of a QueueLine that CanHaveTicket depends on.
 func (c *Conversation) ticketLine() string {
