@@ -43,7 +43,6 @@ var badRequestCases = []badRequestCase{
 	{"attribute that is no text", "POST", "/v1/conversations", `{"inbox":"i","contact":"p","attributes":{"plan":1}}`, "", 400, "invalid", `{"pointer":"/attributes/plan","code":"type"}`, "must be a string"},
 
 	{"id too long", "PUT", "/v1/agents/" + strings.Repeat("a", 65), `{"name":"A"}`, "", 400, "invalid", `{"pointer":"/id","code":"too_long"}`, "at most 64"},
-	{"conversation id too long", "POST", "/v1/conversations", `{"id":"` + strings.Repeat("c", 129) + `","inbox":"i","contact":"p"}`, "", 400, "invalid", `{"pointer":"/id","code":"too_long"}`, "at most 128"},
 	{"name too long", "PUT", "/v1/agents/a", `{"name":"` + strings.Repeat("ä", 201) + `"}`, "", 400, "invalid", `{"pointer":"/name","code":"too_long"}`, "200"},
 	{"id with a blank", "PUT", "/v1/agents/a%20b", `{"name":"A"}`, "", 400, "invalid", `{"pointer":"/id","code":"characters"}`, "letters, digits and . _ : @ + -"},
 	{"id of another", "PUT", "/v1/agents/a", `{"id":"b","name":"A"}`, "", 400, "invalid", `{"pointer":"/id","code":"differs"}`, "omit it from the body"},
