@@ -53,11 +53,16 @@ func (p DiskSpacePolicy) isFull(s storage.Space, was bool) bool {
 	if !s.Known {
 		return false
 	}
-	soft := p.requiredFreeBytes(s.Total)
 	if was {
-		return s.Free < soft+soft/10+p.ReserveBytes
+		return s.Free < p.recoveryFreeBytes(s.Total)
 	}
-	return s.Free < soft
+	return s.Free < p.requiredFreeBytes(s.Total)
+}
+
+// recoveryFreeBytes returns the free space at which a full volume accepts work again.
+func (p DiskSpacePolicy) recoveryFreeBytes(total uint64) uint64 {
+	soft := p.requiredFreeBytes(total)
+	return soft + soft/10 + p.ReserveBytes
 }
 
 // A spaceMonitor rejects work before a disk is completely full, because a failed write stops the

@@ -31,6 +31,8 @@ type EarlyWarningMetrics struct {
 	Disk       DiskUsage
 	DiskNeeded uint64 // bytes; with less free space the disk counts as full
 
+	DiskNeededToRecover uint64 // bytes; a full disk stays full with less free space
+
 	Memory           MemoryUsage
 	MemoryRejections map[string]uint64 // what this node rejected as the leader, by kind of work
 
@@ -98,6 +100,7 @@ func (g *Group) EarlyWarningMetrics() EarlyWarningMetrics {
 	p.LostEntries = g.overview.peers.rollbacks.lostEntries()
 	p.Memory, p.MemoryRejections = space.memory.usage(), space.memoryRejectionCounts()
 	p.DiskNeeded = space.policy.Load().requiredFreeBytes(p.Disk.DiskTotal)
+	p.DiskNeededToRecover = space.policy.Load().recoveryFreeBytes(p.Disk.DiskTotal)
 	if members := g.Members.autopilot.members; members.isLeader() {
 		for _, s := range members.health.lastPoll() {
 			p.Members = append(p.Members, MemberMetrics{

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/rondohq/rondo/cluster"
 )
 
 // A disk is filling up if little is left, or if it is mostly used and shrinks steadily enough to be full soon.
@@ -32,8 +34,18 @@ type diskSample struct {
 }
 
 func (f *problemFinder) describeDisk(now time.Time) string {
-	m := f.group.EarlyWarningMetrics()
-	return f.disk.describe(m.Disk.DiskFree, m.Disk.DiskTotal, m.DiskNeeded, now)
+	return f.disk.describeMetrics(f.group.EarlyWarningMetrics(), now)
+}
+
+// describeMetrics does not give the free space of a full disk, because that includes the released reserve.
+func (w *diskWatcher) describeMetrics(m cluster.EarlyWarningMetrics, now time.Time) string {
+	warning := w.describe(m.Disk.DiskFree, m.Disk.DiskTotal, m.DiskNeeded, now)
+	if !m.Disk.DiskFull {
+		return warning
+	}
+	missing := m.DiskNeededToRecover - min(m.DiskNeededToRecover, m.Disk.DiskFree)
+	return fmt.Sprintf("the disk is full, so the node has no space for new work. Free up at least %d MiB or enlarge the volume "+
+		"(/manual/runbook#disk-full-or-slow).", missing>>20+1)
 }
 
 // describe records a reading, and returns the warning or "". Below needed, new work is rejected. total is 0 if it is unknown.

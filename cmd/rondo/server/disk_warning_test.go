@@ -1,8 +1,11 @@
 package server
 
 import (
+	"strings"
 	"testing"
 	"time"
+
+	"github.com/rondohq/rondo/cluster"
 )
 
 func TestDiskWarning(t *testing.T) {
@@ -46,5 +49,14 @@ func TestDiskWarningEndsWithFreedSpace(t *testing.T) {
 	before, after := w.describe(1<<30, 40<<30, 512<<20, time.Unix(0, 0)), w.describe(9<<30, 40<<30, 512<<20, time.Unix(2, 0))
 	if before == "" || after != "" {
 		t.Errorf("got %q and then %q, want only the first", before, after)
+	}
+}
+
+func TestFullDiskDoesNotCountTheReleasedReserveAsFree(t *testing.T) {
+	var w diskWatcher
+	m := cluster.EarlyWarningMetrics{DiskNeeded: 51 << 20, DiskNeededToRecover: 120 << 20}
+	m.Disk = cluster.DiskUsage{DiskFull: true, DiskFree: 94 << 20, DiskTotal: 1 << 30}
+	if got, want := w.describeMetrics(m, time.Unix(0, 0)), "no space for new work. Free up at least 27 MiB"; !strings.Contains(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
