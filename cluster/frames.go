@@ -96,6 +96,8 @@ type ProcessInfo struct {
 
 	URLService URLService `cbor:"291,keyasint,omitempty"`
 
+	IsOnlyURLTarget bool `cbor:"292,keyasint,omitempty"` // see SetOnlyURLTarget
+
 	Memory MemoryUsage `cbor:"210,keyasint,omitempty"`
 
 	Stop stopIntent `cbor:"211,keyasint,omitempty"`

@@ -92,6 +92,7 @@ type statusCallbacks struct {
 	notices     atomic.Pointer[[]string]
 	problems    atomic.Pointer[[]NodeProblem]
 	urlService  atomic.Uint32
+	isURLTarget atomic.Bool
 	stop        atomic.Pointer[stopIntent]
 	replication func() []ReplicationReport
 	tailGuard   *lostTailGuard
@@ -135,6 +136,9 @@ const (
 	URLServicePrivate // with the node's own certificate
 	URLServicePublic
 )
+
+// SetOnlyURLTarget sets in this node's status whether the public URL's host name resolves to this machine alone.
+func (g *Group) SetOnlyURLTarget(isOnly bool) { g.overview.sources.isURLTarget.Store(isOnly) }
 
 // SetURLService sets the URLService in this node's status.
 func (g *Group) SetURLService(service URLService) {
@@ -186,6 +190,7 @@ func (o *statusReporter) memberStats() memberStats {
 		more.Problems = *problems
 	}
 	more.URLService = URLService(o.sources.urlService.Load())
+	more.IsOnlyURLTarget = o.sources.isURLTarget.Load()
 	if intent := o.sources.stop.Load(); intent != nil {
 		more.Stop = *intent
 		more.Notices = append(more.Notices, intent.notices()...)

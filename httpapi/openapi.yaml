@@ -42300,7 +42300,7 @@ components:
         url_may_fail:
           type: integer
           format: int64
-          description: How many more nodes can fail without losing quorum or the public URL, as checked by the nodes' requests to each other's public port. Omitted without a floating address.
+          description: How many more nodes can fail without losing quorum or the public URL, as checked by the nodes' requests to each other's public port. It is 0 if the URL leads to one node only, and is otherwise omitted without a floating address.
         primary_site:
           type: string
           description: The site that should hold all voters. Omitted if there is none.

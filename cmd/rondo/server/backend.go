@@ -147,6 +147,7 @@ func (b *backend) Nodes(ctx context.Context) ([]httpapi.NodeStatus, error) {
 		})
 		list[len(list)-1].OpenGossip, list[len(list)-1].SharedSettings = n.OpenGossip, n.SharedSettings
 		list[len(list)-1].Notices = n.Notices
+		list[len(list)-1].IsOnlyURLTarget = n.IsOnlyURLTarget
 		for _, problem := range n.Problems {
 			list[len(list)-1].AddProblem(problem.Code, problem.Detail, problem.SinceMs)
 		}

@@ -110,11 +110,12 @@ func (f *floatingAddress) describeProblem() string {
 }
 
 func (f *floatingAddress) listNotices() []string {
-	if f.config.Public.FloatingAddress == "" || !keepalived.RepeatsAnnouncements(f.readKeepalivedConfig()) {
-		return nil
+	var notices []string
+	if f.config.Public.FloatingAddress != "" && keepalived.RepeatsAnnouncements(f.readKeepalivedConfig()) {
+		notices = append(notices, "On "+f.config.NodeID+", keepalived has the configuration of an earlier version, with which a machine "+
+			"that is cut off keeps drawing customers. Run there: sudo rondo init")
 	}
-	return []string{"On " + f.config.NodeID + ", keepalived has the configuration of an earlier version, with which a machine " +
-		"that is cut off keeps drawing customers. Run there: sudo rondo init"}
+	return append(notices, f.lastSurvey().notices...)
 }
 
 // countToleratedFailures returns how many node failures the public URL survives, if this node has the floating address.

@@ -55,6 +55,7 @@ type floatingSurvey struct {
 	yieldSince       time.Time // see floatingSurveyor.watchForCutOff
 
 	fault     string
+	notices   []string
 	tolerance int // node failures that the public URL survives
 }
 
@@ -216,6 +217,7 @@ func (s *floatingSurveyor) judge(seen floatingObservation) *floatingSurvey {
 		s.survey.fault = fault
 	}
 	s.survey.tolerance = countSpareHolders(seen.own, all)
+	s.survey.notices = describeOlderPartners(partners)
 	s.previous = seen
 	s.previousFault = fault
 	return new(s.survey)
@@ -303,8 +305,22 @@ func (s *floatingSurveyor) describeUnreachable(own floatingState, partners []*fl
 	if s.survey.unreachableSince.IsZero() || len(partners) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("the public port %s gives the other nodes no HTTPS response, so the floating address avoids this node. "+
-		"Open that port in the firewall, for customers and for the other nodes.", own.Endpoint)
+	effect := "so the floating address avoids this node"
+	if own.IsHeld {
+		effect = "although this node holds the floating address"
+	}
+	return fmt.Sprintf("the public port %s gives the other nodes no HTTPS response, %s. "+
+		"Open that port in the firewall, for customers and for the other nodes.", own.Endpoint, effect)
+}
+
+// describeOlderPartners names the nodes that take no part in the surveys, and are therefore not known to be able to hold the address.
+func describeOlderPartners(partners []*floatingState) (notices []string) {
+	for _, partner := range partners {
+		if partner.Endpoint == "" {
+			notices = append(notices, fmt.Sprintf("The public URL's failover to %s cannot be checked until you upgrade that node.", partner.Node))
+		}
+	}
+	return notices
 }
 
 func describeBypass(seen floatingObservation) string {

@@ -185,3 +185,23 @@ func TestProbeNeedsThisClustersHTTPSResponse(t *testing.T) {
 		test.server.Close()
 	}
 }
+
+func TestUnreachableHolderIsNotSaidToBeAvoided(t *testing.T) {
+	m := &modelSubnet{now: time.Unix(1e9, 0), closed: []int{0, 1, 2}}
+	m.run(time.Minute)
+	if got, want := m.surveyors[m.holder].survey.fault, "although this node holds the floating address"; !strings.Contains(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestSurveyNamesPeersOfAnEarlierRelease(t *testing.T) {
+	var surveyor floatingSurveyor
+	survey := surveyor.judge(floatingObservation{
+		own:   floatingState{Node: "n1", Address: "floating", Endpoint: "n1:443", IsHeld: true},
+		peers: []*floatingState{{Node: "n2", Address: "floating"}, {Node: "n3", Address: "floating", Endpoint: "n3:443"}},
+	})
+	want := []string{"The public URL's failover to n2 cannot be checked until you upgrade that node."}
+	if !slices.Equal(survey.notices, want) {
+		t.Errorf("got %q, want %q", survey.notices, want)
+	}
+}

@@ -129,5 +129,6 @@ func (f *problemFinder) listNotices(v *store.State) (notices []string) {
 		notices = append(notices, "Nobody is notified of the server's problems. That needs an smtp or slack connector, "+
 			"and an admin with an email address (/manual/one-server#problems).")
 	}
-	return slices.Concat(notices, f.config.certificates.public.listNotices(), f.dns.listNotices(), f.floating.listNotices())
+	dns := f.dns.listNotices(len(f.group.OtherNodes()) > 0)
+	return slices.Concat(notices, f.config.certificates.public.listNotices(), dns, f.floating.listNotices())
 }

@@ -17,6 +17,7 @@ const dnsCheckInterval = 15 * time.Second
 
 // A dnsWatcher notices when the public name leads to this machine alone, although others could serve it. That is
 // a notice and not a problem, because customers may resolve the name differently.
+// The URL does not count as surviving a node failure, however.
 type dnsWatcher struct {
 	notice atomic.Value // a string
 }
@@ -27,16 +28,17 @@ func (w *dnsWatcher) run(ctx context.Context, c *Config, group *cluster.Group) {
 		return
 	}
 	for checks := time.Tick(dnsCheckInterval); ; {
+		publicURL, notice := group.Latest().Settings.Public.URL, ""
+		if c.isSetUpToServe(publicURL) {
+			notice = c.describeDNS(ctx, hostOfURL(publicURL))
+		}
+		group.SetOnlyURLTarget(notice != "") // also on a single server, so that it is known as soon as other nodes join
+		w.notice.Store(notice)
 		select {
 		case <-ctx.Done():
 			return
 		case <-checks:
 		}
-		publicURL, notice := group.Latest().Settings.Public.URL, ""
-		if c.isSetUpToServe(publicURL) && len(group.OtherNodes()) > 0 {
-			notice = c.describeDNS(ctx, hostOfURL(publicURL))
-		}
-		w.notice.Store(notice)
 	}
 }
 
@@ -53,8 +55,8 @@ func (c *Config) describeDNS(ctx context.Context, host string) string {
 		"(/manual/one-server#grow-to-three-nodes).", host, c.NodeID, target)
 }
 
-func (w *dnsWatcher) listNotices() []string {
-	if notice, _ := w.notice.Load().(string); notice != "" {
+func (w *dnsWatcher) listNotices(hasPeers bool) []string {
+	if notice, _ := w.notice.Load().(string); notice != "" && hasPeers {
 		return []string{notice}
 	}
 	return nil

@@ -30,7 +30,7 @@ type healthView struct {
 	AcceptsWork bool `json:"accepts_work"`
 
 	// How many more nodes can fail without losing quorum or the public URL, as checked by the nodes' requests to each other's
-	// public port. Omitted without a floating address.
+	// public port. It is 0 if the URL leads to one node only, and is otherwise omitted without a floating address.
 	URLMayFail *int `json:"url_may_fail,omitempty"`
 
 	PrimarySite string `json:"primary_site,omitempty"` // The site that should hold all voters. Omitted if there is none.
@@ -89,8 +89,11 @@ type urlJudge interface {
 	URLTolerance() (failures int, isKnown bool)
 }
 
-// findURLTolerance returns nil if nothing is known about a floating address.
+// findURLTolerance returns nil if nothing is known about the public URL's failover.
 func findURLTolerance(a *rest.API, nodes []rest.NodeStatus) *int {
+	if len(nodes) > 1 && slices.ContainsFunc(nodes, isNeededForURL) {
+		return new(0)
+	}
 	if judge, ok := a.Cluster.(urlJudge); ok {
 		if failures, isKnown := judge.URLTolerance(); isKnown {
 			return &failures
@@ -102,6 +105,10 @@ func findURLTolerance(a *rest.API, nodes []rest.NodeStatus) *int {
 		}
 	}
 	return nil
+}
+
+func isNeededForURL(n rest.NodeStatus) bool {
+	return n.IsOnlyURLTarget || slices.ContainsFunc(n.Problems, func(p rest.NodeProblem) bool { return p.Code == "url_on_one_node" })
 }
 
 // nodesWithLossImpact returns the status of each node and the impact of losing or removing it.

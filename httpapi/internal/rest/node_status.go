@@ -130,6 +130,8 @@ type NodeProcess struct {
 	// What the node reports without failing a check, such as why it gave up leadership. Omitted if there is nothing.
 	Notices []string `json:"notices,omitempty"`
 
+	IsOnlyURLTarget bool `json:"-"` // the public host name resolves to this node alone
+
 	Problems []NodeProblem `json:"problems,omitempty"` // What an admin must fix on the node. Omitted if there is nothing.
 
 	Memory *NodeMemory `json:"memory,omitempty"` // The node's memory use. Omitted if its limit is unknown or not reported.

@@ -18,7 +18,7 @@ import (
 type clusterHealth struct {
 	State, Says string
 	MayFail     uint            `json:"may_fail"`
-	URLMayFail  *uint           `json:"url_may_fail"` // nil without a floating address
+	URLMayFail  *uint           `json:"url_may_fail"` // nil if unknown
 	PrimarySite string          `json:"primary_site"`
 	Nodes       json.RawMessage // the node list that State is based on
 	Outgoing    outgoingRequestsStatus
