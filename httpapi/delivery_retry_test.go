@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
@@ -122,5 +123,58 @@ func TestFailureIsToleratedOnlyIfTheURLSurvives(t *testing.T) {
 			t.Fatal(err)
 		}
 		wantTexts(t, doRequest(h, "GET", "/v1/cluster/health", "").body, append(want, `"may_fail":1`)...)
+	}
+}
+
+func TestURLThatLeadsToOneNodeToleratesNoFailure(t *testing.T) {
+	for _, tie := range []func(*NodeStatus){
+		func(n *NodeStatus) { n.IsOnlyURLTarget = true },
+		func(n *NodeStatus) { n.AddProblem("url_on_one_node", "Only n3.", 1) },
+	} {
+		plain := newFakeCluster(t)
+		for i := range 3 {
+			node := NodeStatus{ID: fmt.Sprint("n", i+1), Role: "voter", Leader: i == 0, Reachable: true}
+			node.Healthy = true
+			plain.nodes = append(plain.nodes, node)
+		}
+		tie(&plain.nodes[2])
+		for _, cluster := range []Cluster{plain, floatingCluster{plain, 2}} {
+			h, err := New(Options{Cluster: cluster})
+			if err != nil {
+				t.Fatal(err)
+			}
+			wantTexts(t, doRequest(h, "GET", "/v1/cluster/health", "").body, `"url_may_fail":0`, `"may_fail":1`, "!can be tolerated")
+		}
+	}
+}
+
+func TestLateRetryIsNoSecondSubmission(t *testing.T) {
+	for body, want := range map[string]int{
+		"name=Kim&_retry=7200":  1,
+		"name=Kim&_retry=86400": 1,
+		"name=Kim":              2, // a new submission
+		"name=Kim&_retry=600":   2, // the retry of a new submission
+		"name=Kim&_retry=-1":    2,
+		"name=Lou&_retry=7200":  2,
+	} {
+		p := newFormFixture(t, "")
+		p.sendForm("POST", "name=Kim")
+		p.advanceTime(2 * time.Hour)
+		w := p.sendForm("POST", body)
+		if got := p.View(0).Submissions.Len(); w.Code != http.StatusOK || got != want {
+			t.Errorf("%s: got %d and %d submissions, want 200 and %d", body, w.Code, got, want)
+		}
+	}
+}
+
+func TestRetryPageSendsButDoesNotShowHiddenInputs(t *testing.T) {
+	const body = "email=kim%40example.com&needs=Forty+chairs&password=open+sesame&pin=4711&campaign=c17&utm_term=cheap+chairs"
+	p := newFormFixture(t, "")
+	p.fail = errors.New("no quorum")
+	page := p.sendForm("POST", body).Body.String()
+	wantTexts(t, page, ">kim@example.com<", ">Forty chairs<", "!>open sesame<", "!>4711<", "!>c17<", "!>cheap chairs<")
+	wantTexts(t, page, `<button name="_retry"`)
+	if got := readRetryBody(page); got != body {
+		t.Errorf("the page sends %q, want %q", got, body)
 	}
 }

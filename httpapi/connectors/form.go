@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/rondohq/rondo/fsm/input/customertext"
 	"github.com/rondohq/rondo/fsm/store"
@@ -39,7 +41,12 @@ type FilledForm struct {
 
 	Title  string               // the name in a site builder's envelope, or ""
 	Fields []customertext.Field // flattened, and labelled with their questions
+
+	RetryAge time.Duration // how long ago the browser first tried to send the form, or 0
 }
+
+// RetryInput names the input in which a browser gives a form's RetryAge in seconds.
+const RetryInput = "_retry"
 
 // FormSecretName names the secret with which a form tool signs its requests, or which it sends with them.
 const FormSecretName = "signing_secret"
@@ -132,6 +139,9 @@ func (f Form) ParseEvents(d Delivery) ([]Event, error) {
 			id, provider = envelope.id, envelope.builder
 		}
 		form.Name, form.Title = cmp.Or(inputs.valueOf("_form"), inputs.valueOf("form-name")), envelope.title
+		if seconds, err := strconv.ParseUint(inputs.valueOf(RetryInput), 10, 32); err == nil {
+			form.RetryAge = time.Duration(seconds) * time.Second
+		}
 		form.Inputs = slices.DeleteFunc(inputs, func(input customertext.Input) bool { return isTechnicalName(input.Label) })
 		form.Fields = slices.DeleteFunc(envelope.fields, func(f customertext.Field) bool { return slices.ContainsFunc(f.Path, isTechnicalName) })
 		if isSpam {

@@ -13,52 +13,72 @@ import{$ as e,An as t,At as n,Bt as r,Cn as i,Ct as a,D as o,Dn as s,Dt as c,En 
         document.currentScript.before(Object.assign(document.createElement("input"), { type: "hidden", name, value }));
   <\/script>
   <script data-sending="{sending}" data-failed="{failed}">
-    // Sends the form, and retries for five minutes. Rondo discards a duplicate for ten.
+    // Sends the form, and retries for five minutes. Rondo discards duplicates.
     (script => {
+      if (!AbortSignal.timeout) return;
       const form = script.closest("form"), { sending, failed, resume } = script.dataset;
-      const url = new URL(form.getAttribute("action") ?? location.href, document.baseURI);
-      if (!AbortSignal.timeout || (location.protocol === "https:" && url.protocol !== "https:")) return;
+      const readUrl = () => new URL(form.getAttribute("action") ?? location.href, document.baseURI);
       const status = form.appendChild(document.createElement("p"));
       status.setAttribute("role", "status");
-      let isBlocked = false, isOrdinary = false;
+      let isBlocked = false, firstStart;
       addEventListener("securitypolicyviolation", event => {
-        isBlocked ||= event.disposition === "enforce" && event.blockedURI.startsWith(url.origin);
+        const isEnforced = event.disposition === "enforce" && event.effectiveDirective === "connect-src";
+        isBlocked ||= isEnforced && event.blockedURI.startsWith(readUrl().origin);
       });
 
       async function post(body, start) {
         for (let pause = 500; !isBlocked && Math.abs(Date.now() - start) < 300000; pause = Math.min(2 * pause, 15000)) {
+          const seconds = Math.round(Math.abs(Date.now() - firstStart) / 1000);
+          if (seconds > 60) body.set("_retry", seconds);
           try {
             const signal = AbortSignal.timeout(8000 + pause);
-            const response = await fetch(url, { method: "POST", body, headers: { Accept: "application/json" }, signal });
+            const response = await fetch(readUrl(), { method: "POST", body, headers: { Accept: "application/json" }, signal });
             const result = await response.json();
-            if (response.ok ? result.ok === true : [400, 401, 413].includes(response.status) && result.message) return result;
+            if (response.ok ? result.ok === true : [400, 401, 404, 413].includes(response.status) && result.ok === false) return result;
           } catch { /* no usable response */ }
           await new Promise(wake => setTimeout(wake, pause * (1 + Math.random())));
         }
       }
 
+      // The site's handlers have run, so this skips them.
+      function navigate(submitter) {
+        const { name, value } = submitter ?? { name: "" };
+        if (name) form.append(Object.assign(document.createElement("input"), { type: "hidden", name, value }));
+        HTMLFormElement.prototype.submit.call(form);
+      }
+
       async function send(start, submitter) {
+        firstStart ??= start;
         const body = new URLSearchParams();
         for (const [name, value] of new FormData(form, submitter))
           if (typeof value === "string") body.append(name, resume ? value : value.replace(/\\r?\\n/g, "\\r\\n"));
-        const controls = form.querySelectorAll(":enabled");
+        const controls = [...form.querySelectorAll(":enabled"), submitter].filter(Boolean);
         for (const control of controls) control.disabled = true;
         status.textContent = sending;
         const result = await post(body, start);
         for (const control of controls) control.disabled = false;
         status.textContent = result?.message ?? (isBlocked ? "" : failed);
-        isOrdinary = !result; // the browser may be blocking scripts' requests
-        if (isOrdinary && isBlocked) form.requestSubmit(submitter);
+        if (!result && isBlocked) navigate(submitter);
         if (!result?.ok) return;
         form.replaceChildren(status);
         if (/^https?:/i.test(result.redirect)) location[resume ? "replace" : "assign"](result.redirect);
       }
 
-      form.addEventListener("submit", event => {
-        if (isOrdinary || event.defaultPrevented) return;
+      function takeOver(event) {
+        const isLastHandler = event.currentTarget === window || event.cancelBubble;
+        if (event.target !== form || !event.isTrusted || !isLastHandler || event.defaultPrevented) return;
+        if (isBlocked || (location.protocol === "https:" && readUrl().protocol !== "https:")) return;
         event.preventDefault();
         send(Date.now(), event.submitter);
-      });
+      }
+
+      // The site's own submit handlers come first: as each event sets out, takeOver moves behind them.
+      addEventListener("submit", event => {
+        for (const target of event.composedPath()) {
+          target.removeEventListener("submit", takeOver);
+          target.addEventListener("submit", takeOver);
+        }
+      }, true);
       if (resume) send(Date.now() - performance.now());
     })(document.currentScript);
   <\/script>

@@ -95,9 +95,52 @@ test("retries stop after five minutes by the clock, and the button sends no seco
   assert.equal(attempts, 2);
   assert.equal(await page.getByLabel("Message").inputValue(), message);
   await page.unroute(deliveries);
-  await send(page);
+  const bodies = [];
+  await page.route(deliveries, (route) => (bodies.push(route.request().postData()) === 1 ? route.abort() : route.continue()));
+  await send(page); // the server is still down
   await thanks(page).waitFor();
+  assert.ok(page.url().startsWith(siteUrl));
+  assert.ok(new URLSearchParams(bodies[1]).get("_retry") >= 320);
   await assertStoredOnce("lou");
+});
+
+for (const target of ["form", "body", "window"]) {
+  test(`the site's submit handlers on the ${target} run first`, async () => {
+    const handlers = {
+      validates: `if (!window.isValid) event.preventDefault();`,
+      fills: `form.message.value = ${JSON.stringify(message)}; event.stopPropagation();`,
+      submits: `event.preventDefault(); form.submit();`,
+      posts: `event.preventDefault();
+        fetch(form.action, { method: "POST", body: new URLSearchParams(new FormData(form)) })
+          .then((response) => response.ok && form.after("Thank you. Your form has been sent."));`,
+    };
+    for (const [kind, code] of Object.entries(handlers)) {
+      const name = `${kind}-${target}`;
+      const page = await fillIn(name);
+      await page.addScriptTag({
+        content: `const form = document.forms[0], body = document.body; ${target}.addEventListener("submit", (event) => { ${code} });`,
+      });
+      if (kind === "fills" || kind === "validates") await page.getByLabel("Message").fill("wrong");
+      if (kind === "validates") {
+        await send(page);
+        assert.equal(await page.getByRole("status").textContent(), "");
+        await page.getByLabel("Message").fill(message);
+        await page.evaluate("window.isValid = true");
+      }
+      await send(page);
+      await thanks(page).waitFor();
+      assert.equal(page.url().startsWith(siteUrl), kind !== "submits");
+      await assertStoredOnce(name);
+      await page.close();
+    }
+  });
+}
+
+test("a mistyped connector id fails at once", async () => {
+  const page = await fillIn("typo");
+  await page.locator("form").evaluate((form) => form.setAttribute("action", form.action.replace("/web/", "/wbe/")));
+  await send(page);
+  await page.getByText("because its address is wrong").waitFor();
 });
 
 test("a strict content security policy leads to an ordinary submission", async () => {
@@ -114,7 +157,7 @@ test("a rejected form keeps its answers, and is not retried", async () => {
   const page = await fillIn("big");
   await page.getByLabel("Company").fill("x".repeat(300_000));
   await send(page);
-  await page.getByText("because it is too large").waitFor();
+  await page.getByText("because it is too large. Please remove").waitFor();
   assert.ok(await page.getByLabel("Company").isEditable());
 });
 

@@ -105,6 +105,10 @@ func (h *Handlers) serveDelivery(a *rest.API, w http.ResponseWriter, r *http.Req
 		visitor.ServeRetryPage(w, r, rejection.status, body)
 		return rejection.status, rejection
 	}
+	isWrongURL := rejection.status == http.StatusNotFound || rejection.reason == rest.CodeCrossOrigin
+	if isWrongURL && visitor.IsFormScript(r) { // the script would take a response without CORS headers for an outage
+		response = visitorResponse(r, http.StatusNotFound, "")
+	}
 	if response != nil {
 		return response.send(w), rejection
 	}

@@ -28,6 +28,12 @@ func IsNavigation(r *http.Request) bool {
 	return strings.Contains(r.Header.Get("Accept"), "text/html") && !wantsJSON(r) && r.Header.Get("X-Requested-With") != "XMLHttpRequest"
 }
 
+// IsFormScript reports whether a request looks like that of the printed form's script.
+func IsFormScript(r *http.Request) bool {
+	isForm := strings.HasPrefix(r.Header.Get("Content-Type"), "application/x-www-form-urlencoded")
+	return isForm && r.Header.Get("Origin") != "" && r.Header.Get("Accept") == "application/json"
+}
+
 func wantsJSON(r *http.Request) bool {
 	return strings.Contains(r.Header.Get("Accept"), "json") || strings.Contains(r.Header.Get("Content-Type"), "/json")
 }
@@ -38,20 +44,24 @@ type visitorText struct{ english, german string }
 var visitorTexts = map[int]visitorText{
 	http.StatusOK: {"Thank you. Your form has been sent.", "Vielen Dank. Ihr Formular wurde gesendet."},
 	http.StatusBadRequest: {
-		"Your form was not sent, because it is empty or could not be read. Please go back and try again.",
-		"Ihr Formular wurde nicht gesendet, weil es leer oder nicht lesbar ist. Bitte gehen Sie zurück und versuchen Sie es erneut.",
+		"Your form was not sent, because it is empty or could not be read. Please check it and try again.",
+		"Ihr Formular wurde nicht gesendet, weil es leer oder nicht lesbar ist. Bitte prüfen Sie es und versuchen Sie es erneut.",
 	},
 	http.StatusUnauthorized: {
 		"Your form was not sent, because its token or signature is missing or wrong. Please tell the owner of the website.",
 		"Ihr Formular wurde nicht gesendet, weil Token oder Signatur fehlen oder falsch sind. Bitte informieren Sie den Betreiber.",
+	},
+	http.StatusNotFound: {
+		"Your form was not sent, because its address is wrong. Please tell the owner of the website.",
+		"Ihr Formular wurde nicht gesendet, weil seine Adresse falsch ist. Bitte informieren Sie den Betreiber.",
 	},
 	http.StatusMethodNotAllowed: {
 		"This address only receives forms that are sent with the method POST.",
 		"Diese Adresse nimmt nur Formulare an, die mit der Methode POST gesendet werden.",
 	},
 	http.StatusRequestEntityTooLarge: {
-		"Your form was not sent, because it is too large. Please go back, and remove files or shorten the text.",
-		"Ihr Formular wurde nicht gesendet, weil es zu groß ist. Bitte gehen Sie zurück und entfernen Sie Dateien oder kürzen Sie den Text.",
+		"Your form was not sent, because it is too large. Please remove files or shorten the text.",
+		"Ihr Formular wurde nicht gesendet, weil es zu groß ist. Bitte entfernen Sie Dateien oder kürzen Sie den Text.",
 	},
 	http.StatusServiceUnavailable: {
 		"Your form could not be sent just now. Please wait a moment, then reload this page to send it again.",

@@ -7,6 +7,7 @@ import (
 	"html"
 	"io"
 	"net/http"
+	"regexp"
 	"strings"
 	"time"
 
@@ -39,6 +40,7 @@ var (
 	headingText = visitorText{"Your form has not arrived yet", "Ihr Formular ist noch nicht angekommen"}
 )
 
+// Without JavaScript the time of the first attempt is unknown, so the button gives a day.
 const retryPage = `<!doctype html><html lang="%s"><meta name="viewport" content="width=device-width"><title>%s</title>
 <style>
 main { font: 1.125rem/1.5 system-ui; max-width: 32rem; margin: 10vh auto; padding: 1rem; overflow-wrap: anywhere }
@@ -48,7 +50,7 @@ dt { font-weight: bold } dd { margin: 0 0 1rem; white-space: pre-wrap }
 button { font: inherit; padding: .5rem 1rem; order: -1 } button:disabled { display: none }
 </style>
 <main><form method="post" accept-charset="utf-8"><h1>%s</h1>
-%s<button>%s</button>
+%s<button name="` + connectors.RetryInput + `" value="86400">%s</button>
 <script data-resume="true" data-sending="%s" data-failed="%s">%s</script></form></main></html>
 `
 
@@ -115,11 +117,22 @@ func formatInputs(inputs, answers []customertext.Input) string {
 	}
 	b.WriteString("<dl>")
 	for _, answer := range answers {
-		if strings.TrimSpace(answer.Value) != "" {
+		if isSafeToShow(answer) {
 			fmt.Fprintf(&b, "<dt>%s</dt><dd dir=\"auto\">%s</dd>\n", html.EscapeString(answer.Label), html.EscapeString(answer.Value))
 		}
 	}
 	return b.String() + "</dl>"
+}
+
+var secretLabel = regexp.MustCompile(`(?i)pass(w|phrase|code|\b)|pwd|\bpw\b|kennwort|secret|token`)
+
+// isSafeToShow reports whether the visitor has seen an answer on the form. A request does not say which inputs were hidden or
+// masked, so only contact details and texts of several words count. The page sends the other answers without showing them.
+func isSafeToShow(answer customertext.Input) bool {
+	words := len(strings.Fields(answer.Value))
+	isTechnical := strings.HasPrefix(answer.Label, "utm_") || secretLabel.MatchString(answer.Label)
+	isKnown := customertext.MeaningOfLabel(answer.Label) != ""
+	return !isTechnical && (words > 1 || words == 1 && isKnown)
 }
 
 // escapeAttribute also protects carriage returns, which an HTML parser would drop.
