@@ -9,7 +9,8 @@ import (
 )
 
 // Where replies are not seen, time off could bury a request in the agent's mailbox. If Rondo knows the working hours, it knows
-// which requests the agent cannot have seen, and passes those on. Otherwise it reminds a colleague of the recent ones.
+// which requests the agent cannot have seen, and passes those on. Unless it knows the agent's own shifts, it also reminds a
+// colleague of the recent ones, because an open office does not say that a part-timer was in it.
 //
 // Invariant: a request that the agent may have answered does not move.
 
@@ -172,8 +173,9 @@ func (tx *Tx) summarizeNextRequest(t store.Timer) {
 	tx.emitReminder(&c, recipient.Handle)
 }
 
-// belongsInSummary reports whether c may be unread in the mailbox of an assignee whose time off began at sinceMs. If the hours are
-// known, that is only a request from the night before a late notice, because the opening has marked it as attended.
+// belongsInSummary reports whether c may be unread in the mailbox of an assignee whose time off began at sinceMs. If their shifts
+// are known, that is only a request from the night before a late notice, because the opening has marked it as attended. If any hours
+// are known, a request without the mark is left to the hand-over.
 func belongsInSummary(s *store.State, c *store.Conversation, sinceMs int64) bool {
 	if !isUnseenRequest(s, c) {
 		return false
@@ -184,5 +186,8 @@ func belongsInSummary(s *store.State, c *store.Conversation, sinceMs int64) bool
 	}
 	const markPrecisionMs = 60_000
 	attendedMs := s.AttendedMs(c)
-	return !knowsWorkingHours(s, c) || attendedMs > max(arrivedMs+markPrecisionMs, sinceMs-lateNoticeMs)
+	if s.FollowsShifts(c.Assignment.Assignee) {
+		return attendedMs > max(arrivedMs+markPrecisionMs, sinceMs-lateNoticeMs)
+	}
+	return attendedMs != 0 || !knowsWorkingHours(s, c)
 }

@@ -55,19 +55,20 @@ func (h *harness) wantReminders(want ...string) {
 
 func TestTimeOffPassesOnWhatTheAgentCannotHaveSeen(t *testing.T) {
 	for name, test := range map[string]struct {
-		leave func(*harness)
-		want  int
+		leave    func(*harness)
+		want     int
+		reminded []string // the agent may be a part-timer, who was not in while the office was open
 	}{
-		"to the rotation":         {func(h *harness) { h.takeTimeOff(0, 240, "") }, 1},
-		"to the deputy":           {func(h *harness) { h.takeTimeOff(0, 240, agentID(2)) }, 2},
-		"back before the opening": {func(h *harness) { h.takeTimeOff(0, 2, "") }, 0},
-		"only gone home":          {func(h *harness) { h.mustApply(putSignedOff(0)) }, 0},
-		"released with keep":      {func(h *harness) { h.mustApply(ReleaseAgent{Agent: agentID(0), To: toKeep, Indefinite: true}) }, 0},
-		"shutdown":                {func(h *harness) { h.mustApply(putAway(0), putAway(1)) }, 0},
+		"to the rotation":         {func(h *harness) { h.takeTimeOff(0, 240, "") }, 1, []string{"a0001 lou"}},
+		"to the deputy":           {func(h *harness) { h.takeTimeOff(0, 240, agentID(2)) }, 2, []string{"a0002 lou"}},
+		"back before the opening": {func(h *harness) { h.takeTimeOff(0, 2, "") }, 0, nil},
+		"only gone home":          {func(h *harness) { h.mustApply(putSignedOff(0)) }, 0, nil},
+		"released with keep":      {func(h *harness) { h.mustApply(ReleaseAgent{Agent: agentID(0), To: toKeep, Indefinite: true}) }, 0, nil},
+		"shutdown":                {func(h *harness) { h.mustApply(putAway(0), putAway(1)) }, 0, nil},
 		"after a working day": {func(h *harness) {
 			h.runClock(20 * testHourMs)
 			h.takeTimeOff(0, 240, "")
-		}, 0},
+		}, 0, []string{"a0001 lou", "a0001 kim"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := newElsewhereHarness(t, PutTeam{})
@@ -81,19 +82,25 @@ func TestTimeOffPassesOnWhatTheAgentCannotHaveSeen(t *testing.T) {
 			h.wantAssignee(lead, agentID(test.want), store.StatusOpen)
 			h.wantAssignee(seen, agentID(0), store.StatusOpen)
 			h.wantOwner("kim", agentID(0))
-			h.wantReminders()
+			h.wantReminders(test.reminded...)
 		})
 	}
 }
 
-func TestLateNoticeListsTheNightsRequests(t *testing.T) {
-	h := newElsewhereHarness(t, PutTeam{})
-	h.closeOffice(10 * testHourMs)
-	lead := h.sendForm("web", "kim", "")
-	h.runClock(11 * testHourMs)
-	h.takeTimeOff(0, 72, agentID(2))
-	h.wantAssignee(lead, agentID(0), store.StatusOpen)
-	h.wantReminders("a0002 kim")
+func TestOnlyALateNoticeListsRequestsOfAnAgentWithShifts(t *testing.T) {
+	for hoursIntoShift, want := range map[int64][]string{1: {"a0002 kim"}, 5: nil} {
+		h := newElsewhereHarness(t, PutTeam{})
+		h.mustApply(putOwnedContact("lou", 0))
+		h.sendForm("web", "lou", "")
+		h.closeOffice(10 * testHourMs)
+		h.putShift(0, 10*testHourMs)
+		h.mustApply(setAvailable(0))
+		lead := h.sendForm("web", "kim", "")
+		h.runClock((10 + hoursIntoShift) * testHourMs)
+		h.takeTimeOff(0, 72, agentID(2))
+		h.wantAssignee(lead, agentID(0), store.StatusOpen)
+		h.wantReminders(want...)
+	}
 }
 
 func TestClosedOfficeMovesNothingAtTheEndOfTheDay(t *testing.T) {

@@ -122,6 +122,7 @@ func (tx *Tx) handleWaitTimer(t store.Timer) {
 	at := store.TeamInbox{Team: t.Team, Inbox: store.InboxHandle(t.Ref)}
 	tx.updateWaitClocks()
 	tx.excuseMorningBacklog(at)
+	tx.excuseLateOpening(at)
 	if waits := findWaitsToAlert(tx.State, at); len(waits) > 0 {
 		rec := tx.coverWaits(waits, store.NoticeWaiting)
 		rec.Team, rec.Inbox = at.Team, at.AlertGroup().Inbox

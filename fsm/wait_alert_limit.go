@@ -1,8 +1,10 @@
 package fsm
 
 import (
+	"cmp"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -96,4 +98,42 @@ func (tx *Tx) excuseMorningBacklog(at store.TeamInbox) {
 			tx.WaitClocks.Put(clock)
 		}
 	}
+}
+
+// excuseLateOpening postpones the alert of a queue while everyone on shift is on time off, if a colleague starts within the longer
+// alert time. Otherwise an early starter's vacation would alert every morning. A longer gap still alerts, because it needs cover.
+func (tx *Tx) excuseLateOpening(at store.TeamInbox) {
+	startMs, isUncovered := findEndOfUncoveredShift(tx.State, at.Team)
+	if !isUncovered || startMs > tx.NowMs+tx.Teams.Find(at.Team).HeldAlertSeconds()*1000 || !tx.Has(feature.LateOpeningsWait) {
+		return
+	}
+	for _, clock := range tx.WaitClocks.OfGroup(at) {
+		tx.DelayMorning(&clock, startMs)
+		tx.WaitClocks.Put(clock)
+		tx.resetWaitTimer(clock.TeamInbox)
+	}
+}
+
+// findEndOfUncoveredShift returns when the next member starts work, if some are on shift and all of those are on time off.
+func findEndOfUncoveredShift(s *store.State, team store.TeamHandle) (startMs int64, found bool) {
+	members := s.MembersOf(team)
+	hasAbsentee := false
+	for _, m := range members {
+		agent := s.Agents.Find(m.Agent)
+		followsShifts, isOnShift := shiftStatus(s, m.Agent)
+		isExpected := (isOnShift || !followsShifts) && !agent.IsOnTimeOff()
+		if agent.Kind != store.Bot && (isExpected || s.IsAtWork(agent, team)) {
+			return 0, false
+		}
+		hasAbsentee = hasAbsentee || isOnShift && agent.IsOnTimeOff()
+	}
+	if !hasAbsentee {
+		return 0, false
+	}
+	for _, m := range members {
+		if nextMs, isOff := findNextShift(s, m.Agent); nextMs != 0 && !isOff {
+			startMs = min(cmp.Or(startMs, nextMs), nextMs)
+		}
+	}
+	return startMs, startMs != 0
 }

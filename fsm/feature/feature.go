@@ -396,4 +396,5 @@ const (
 	ProvedAddresses       Feature = 15 // An agent's address is proved by its use, and correcting it repeats their requests.
 	SilentBotsAlert       Feature = 15 // An inbox's bot causes an alert after some hours, even where replies are not seen.
 	RepeatedOffersAreMute Feature = 15 // A further lap of offers is sent by email or Slack only every few hours.
+	LateOpeningsWait      Feature = 15 // A queue does not alert shortly before a shift, if those on the current one are on time off.
 )

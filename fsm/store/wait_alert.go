@@ -98,6 +98,12 @@ func (s *State) StartMorning(clock *WaitClock) {
 	}
 }
 
+// DelayMorning gives the shift that begins at startMs as long for the queue as if working time began with it.
+func (s *State) DelayMorning(clock *WaitClock, startMs int64) {
+	clock.MorningEndMs = startMs + s.morningLengthMs(clock.Team)
+	clock.DrainingUntilMs = startMs + s.alertAfterMs(clock.Team, false)
+}
+
 func (s *State) morningLengthMs(team TeamHandle) int64 {
 	return max(s.alertAfterMs(team, true), s.alertAfterMs(team, false))
 }
