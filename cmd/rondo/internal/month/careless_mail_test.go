@@ -94,11 +94,18 @@ func (o *office) listRequestsOf(rec *store.Record) (listed []*customerRequest) {
 	if c := state.Conversations.Find(rec.Conversation); c != nil {
 		return o.requestsIn(c)
 	}
-	rows := state.SelectConversations(store.FilterOfWaiting(), 0, false, 1_000_000)
-	for c, found := rows.Next(); found; c, found = rows.Next() {
+	for _, c := range o.listWaiting() {
 		listed = append(listed, o.requestsIn(&c)...)
 	}
 	return listed
+}
+
+func (o *office) listWaiting() (list []store.Conversation) {
+	rows := o.clock.State.SelectConversations(store.FilterOfWaiting(), 0, false, 1_000_000)
+	for c, found := rows.Next(); found; c, found = rows.Next() {
+		list = append(list, c)
+	}
+	return list
 }
 
 func (o *office) openLink(w *worker) {

@@ -3,6 +3,7 @@ package month
 import (
 	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
@@ -62,6 +63,7 @@ var (
 
 	oneCrew      = []crew{{12, "UTC", nineToFive, 5}}
 	partTimers   = []crew{{9, "UTC", nineToFive, 5}, {2, "UTC", period{9 * time.Hour, 13 * time.Hour}, 5}, {1, "UTC", nineToFive, 3}}
+	shortWeeks   = []crew{{4, "UTC", nineToFive, 5}, {4, "UTC", period{9 * time.Hour, 13 * time.Hour}, 5}, {4, "UTC", nineToFive, 3}}
 	twoShifts    = []crew{{6, "UTC", period{6 * time.Hour, 14 * time.Hour}, 5}, {6, "UTC", period{14 * time.Hour, 22 * time.Hour}, 5}}
 	threeZones   = []crew{{4, "Europe/Berlin", nineToFive, 5}, {4, "America/Los_Angeles", nineToFive, 5}, {4, "Asia/Tokyo", nineToFive, 5}}
 	earlyStarter = []crew{{11, "UTC", nineToFive, 5}, {1, "UTC", period{510 * time.Minute, 990 * time.Minute}, 5}}
@@ -89,6 +91,7 @@ var workplaces = []workplace{
 	{name: "one-server-with-hours", crews: oneCrew, isOneServer: true, hasStaffVacations: true, officeHours: nineToFive},
 	{name: "one-server-with-hours-assigning", crews: oneCrew, isOneServer: true, hasStaffVacations: true, officeHours: nineToFive,
 		assignsAtNight: true},
+	{name: "one-server-with-hours-and-part-timers", crews: shortWeeks, isOneServer: true, hasStaffVacations: true, officeHours: nineToFive},
 	{name: "one-server-with-shifts", crews: oneCrew, isOneServer: true, hasStaffVacations: true, statuses: setByShifts},
 	{name: "upgraded", crews: partTimers, statuses: setByShifts, isUpgraded: true, weeks: 5},
 	{name: "quarter", crews: partTimers, statuses: setByShifts, hasStaffVacations: true, weeks: 13},
@@ -117,6 +120,20 @@ func (w *worker) isOnTimeOff(at time.Duration) bool {
 		}
 	}
 	return false
+}
+
+// missesThroughTimeOff reports whether a request came between the worker's last working day and the time off that they are on now.
+func (w *worker) missesThroughTimeOff(request, now time.Duration) bool {
+	i := slices.IndexFunc(w.timeOff, func(absence period) bool { return absence.contains(now) })
+	if i < 0 || request >= w.timeOff[i].from {
+		return false
+	}
+	for at := request + unpunctuality; at < w.timeOff[i].from; at += time.Hour {
+		if w.isAtWork(at) {
+			return false
+		}
+	}
+	return true
 }
 
 // isAtWork goes by the worker's own calendar.

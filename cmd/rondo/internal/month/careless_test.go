@@ -48,6 +48,7 @@ type office struct {
 	admin       *worker
 
 	alertTimes         map[store.AgentID][]time.Duration
+	strandedAlerts     []time.Duration            // in working time, and only about areLateWaitsLeftByTimeOff
 	samples            map[time.Duration][]string // by week: the first warning of each sample, or ""
 	unnoticed          map[int]time.Duration      // by customer: the working time since the request
 	misdirectedReturns int                        // they went to a colleague, although the owner was available
@@ -60,12 +61,13 @@ type office struct {
 func TestCarelessMonth(t *testing.T) {
 	tier.Require(t, tier.CI)
 	for _, w := range workplaces {
-		for _, seed := range tier.Seeds(tier.Pick(0, 1, 2)) {
+		for i, seed := range tier.Seeds(tier.Pick(0, 1, 2)) {
 			t.Run(fmt.Sprint(w.name, "/", seed), func(t *testing.T) {
 				if w.weeks > 5 || w.strandsCustomers {
 					tier.Require(t, tier.All)
 				}
-				if *runsQuarters {
+				w := w
+				if *runsQuarters || i > 0 { // so the full tier runs a month and a quarter
 					w.weeks, w.hasStaffVacations = 13, true
 				}
 				o := newOffice(t, w, seed)
@@ -133,6 +135,9 @@ func (o *office) observeOutcomes(rec *store.Record) {
 		o.observeNotice(rec, notice)
 		o.deliver(rec, notice)
 	}
+	if rec.Event == store.MessageSent { // as by an agent who was notified on the last day of their vacation
+		o.noticeCustomer(rec.Contact)
+	}
 	if rec.OwnerChange != (store.OwnerChange{}) && rec.Event != store.ContactMerged { // which reports the duplicate's owner; see planMerge
 		if rec.OwnerChange.From != 0 && o.now()-o.ownedSince[rec.Contact] > establishedAfter {
 			o.movedOwners++
@@ -159,14 +164,33 @@ func (o *office) observeNotice(rec *store.Record, notice store.Notice) {
 		o.noteSummary(id)
 	case isAlert && isEmail:
 		o.alertTimes[id] = append(o.alertTimes[id], o.now())
+		o.noticeAlertedCustomers()
+		if o.lacksHours() && o.isAnyoneAtWork(o.now()) && o.areLateWaitsLeftByTimeOff() {
+			o.strandedAlerts = append(o.strandedAlerts, o.now())
+		}
 		isOfSite := len(o.supervisors) > 1 && slices.Contains(o.supervisors, w)
 		if w.isOnTimeOff(o.now()) || isOfSite && !w.isAtWork(o.now()) {
 			o.t.Errorf("%s: an alert went to %s, who is absent", timestamp(o.now()), id)
 		}
 	case isWork && (isEmail || o.isSupport) && w != nil && !w.isOnTimeOff(o.now()):
-		if customer, isKnown := o.customerOf[o.clock.State.Contacts.IDOf(rec.Contact)]; isKnown {
-			delete(o.unnoticed, customer)
-		}
+		o.noticeCustomer(rec.Contact)
+	}
+}
+
+func (o *office) noticeCustomer(contact store.ContactHandle) {
+	if customer, isKnown := o.customerOf[o.clock.State.Contacts.IDOf(contact)]; isKnown {
+		delete(o.unnoticed, customer)
+	}
+}
+
+// noticeAlertedCustomers follows an alert. A team that keeps conversations with agents on time off has chosen that a supervisor
+// is the one who can act for those. Everywhere else, an agent must be notified.
+func (o *office) noticeAlertedCustomers() {
+	if !o.strandsCustomers {
+		return
+	}
+	for _, c := range o.listWaiting() {
+		o.noticeCustomer(c.Contact)
 	}
 }
 
@@ -195,7 +219,11 @@ func (o *office) sample() {
 		return
 	}
 	start := o.now().Truncate(week)
-	o.samples[start] = append(o.samples[start], cmp.Or(o.listWarnings()...))
+	warnings := o.listWarnings()
+	if o.lacksHours() && o.areLateWaitsLeftByTimeOff() {
+		warnings = slices.DeleteFunc(warnings, func(code string) bool { return code == "long_wait" })
+	}
+	o.samples[start] = append(o.samples[start], cmp.Or(warnings...))
 	for customer := range o.unnoticed {
 		o.unnoticed[customer] += sampleStep
 		if o.unnoticed[customer] > noticeWithin {
@@ -203,6 +231,26 @@ func (o *office) sample() {
 			delete(o.unnoticed, customer)
 		}
 	}
+}
+
+// areLateWaitsLeftByTimeOff reports whether some waits are late, and each is for a request that came after its assignee had signed off
+// for the last time before their time off. Without hours nothing moves, and nobody here reassigns, so that warning is right.
+func (o *office) areLateWaitsLeftByTimeOff() (found bool) {
+	state := o.clock.State
+	for _, c := range o.listWaiting() {
+		wait, _ := state.Conversations.PossibleWait(&c)
+		terms, _ := state.TermsOfWait(wait.WaitClass)
+		clock := state.WaitClockOf(wait.TeamInbox)
+		if dueMs := state.WaitDeadline(&clock, wait, terms); dueMs == 0 || dueMs > o.clock.NowMs {
+			continue
+		}
+		w := o.workers[state.Agents.IDOf(c.CurrentAssignee())]
+		if w == nil || !w.missesThroughTimeOff(time.UnixMilli(state.LatestRequestMs(&c)).Sub(monthStart), o.now()) {
+			return false
+		}
+		found = true
+	}
+	return found
 }
 
 // mostAlertsIn returns the highest number of alerts that one person got.
@@ -274,14 +322,13 @@ func (o *office) checkHealthyWeeks() {
 	if alerts > maxAlertsPerWeek && !o.lacksHours() && !o.strandsCustomers {
 		o.t.Errorf("a supervisor got %d alerts in a healthy week, want at most %d", alerts, maxAlertsPerWeek)
 	}
-	// Without hours, the weekend's returns to a signed-off owner wait through a vacation, because nobody here acts on the alert.
-	waitsThroughVacations := o.statuses == setByHand && o.lacksHours() && o.hasStaffVacations
-	if percent > maxWarningPercent && !o.strandsCustomers && !o.startsApart && !waitsThroughVacations {
+	if percent > maxWarningPercent && !o.strandsCustomers && !o.startsApart {
 		o.t.Errorf("a warning was listed for %.1f %% of a healthy week, want at most %d %%", percent, maxWarningPercent)
 	}
 }
 
-// checkNights counts from noon to noon.
+// checkNights counts from noon to noon. On the first morning of a vacation, one alert about the customers whom it has stranded is
+// not the night's.
 func (o *office) checkNights() {
 	nights := period{0, o.lastWeek().from}
 	if o.hasShutdown {
@@ -291,11 +338,20 @@ func (o *office) checkNights() {
 		return
 	}
 	for noon := nights.from + day/2; noon < nights.until; noon += day {
-		if alerts := o.mostAlertsIn(period{noon, noon + day}); alerts > maxAlertsPerNight {
+		night := period{noon, noon + day}
+		alerts := o.mostAlertsIn(night)
+		if night.count(o.strandedAlerts) > 0 && o.beginsTimeOffIn(night) {
+			alerts--
+		}
+		if alerts > maxAlertsPerNight {
 			o.t.Errorf("a supervisor got %d alerts in the day after %s, want at most %d", alerts, timestamp(noon), maxAlertsPerNight)
 			return
 		}
 	}
+}
+
+func (o *office) beginsTimeOffIn(in period) bool {
+	return slices.ContainsFunc(o.members, func(w *worker) bool { return !w.isOnTimeOff(in.from) && w.isOnTimeOff(in.until) })
 }
 
 func (o *office) checkCustomers() {
