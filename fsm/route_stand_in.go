@@ -12,6 +12,9 @@ import (
 //
 // Invariant: a conversation that a person or a rule has deliberately placed does not return.
 
+// maxDuplicateLeads is how many older conversations reopensDuplicateLead reads.
+const maxDuplicateLeads = 8
+
 // updateReturnToOwner carries the mark over the decision of rec, or sets it. The caller stores c.
 func (tx *Tx) updateReturnToOwner(rec *store.Record, c *store.Conversation) {
 	d := rec.Decision
@@ -70,7 +73,10 @@ func returnRouteOf(s *store.State, c *store.Conversation) directAssignment {
 // tryReturnToOwner gives c back to its owner, if the current message begins a request that the owner can take. A ticket stays,
 // because people at the help desk rely on its assignee.
 func (tx *Tx) tryReturnToOwner(c *store.Conversation, event store.EventType) bool {
-	if !tx.message.beginsRequest || !c.Assignment.ReturnsToOwner || c.CurrentAssignee() == 0 || isTicket(tx.State, c) {
+	if !tx.message.beginsRequest || c.CurrentAssignee() == 0 || isTicket(tx.State, c) {
+		return false
+	}
+	if !c.Assignment.ReturnsToOwner && !reopensDuplicateLead(tx.State, c, event) {
 		return false
 	}
 	direct := returnRouteOf(tx.State, c)
@@ -89,6 +95,26 @@ func (tx *Tx) tryReturnToOwner(c *store.Conversation, event store.EventType) boo
 	next := store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: direct.team, Assignee: direct.agent}
 	tx.setAssignment(c, next, account.decision(tx.State, event, c.Assignment.Assignee), event)
 	return true
+}
+
+// reopensDuplicateLead reports whether c is a lead that was closed while an older one of its contact stayed open, as by a merge. A new
+// request reopens the newest lead, but its assignee had the customer only by mistake.
+func reopensDuplicateLead(s *store.State, c *store.Conversation, event store.EventType) bool {
+	if event != store.ConversationReopened || !c.Lead || c.Assignment.Individual {
+		return false
+	}
+	closedMs := s.Conversations.Find(c.Handle).ClosedMs
+	left := maxDuplicateLeads
+	for key := range s.Conversations.ByContact.Descend(store.ContactInboxKey{Contact: c.Contact, Inbox: c.Inbox, Handle: c.Handle - 1}) {
+		if closedMs == 0 || key.Contact != c.Contact || key.Inbox != c.Inbox || left == 0 {
+			break
+		}
+		if older := s.Conversations.Find(key.Handle); older.Lead && older.ClosedMs > closedMs {
+			return s.Has(feature.StandInsReturn)
+		}
+		left--
+	}
+	return false
 }
 
 // staysForAbsentOwner reports whether c, whose contact has got an owner through a merge or a lead, stays where it is. That is so if

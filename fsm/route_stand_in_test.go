@@ -88,6 +88,22 @@ func TestMergedRequestIsANewRequest(t *testing.T) {
 	}
 }
 
+func TestReopenedDuplicateLeadGoesToTheOwner(t *testing.T) {
+	for isChosen, want := range map[bool]int{false: 0, true: 1} {
+		h := newElsewhereHarness(t, PutTeam{})
+		lead := h.sendForm("web", "kim", "")
+		duplicate := h.sendForm("web", "kim2", "")
+		if isChosen {
+			h.mustApply(AssignConversation{Conversation: duplicate, Agent: agentID(2)})
+			h.mustApply(AssignConversation{Conversation: duplicate, Agent: agentID(1)})
+		}
+		h.mustApply(MergeContacts{Contact: "kim", From: "kim2"})
+		h.runClock(testHourMs)
+		h.mustApply(CloseConversation{lead})
+		h.wantAssignee(h.sendForm("web", "kim", ""), agentID(want), store.StatusOpen)
+	}
+}
+
 func TestResumedTicketWaitsForItsAbsentAssignee(t *testing.T) {
 	for name, test := range map[string]struct {
 		polled PolledTicket
