@@ -20,7 +20,8 @@ import (
 var histories = flag.Int("histories", 200, "number of random histories that the unchanged simulation must reproduce")
 
 // commandsNotDrawn are replayed, but need a help desk or an upgrade.
-var commandsNotDrawn = strings.Fields("ticket.follow ticket.message conversation.import mirror.look mirror.note conversation.link conversation.await semantics.raise")
+var commandsNotDrawn = strings.Fields(`ticket.follow ticket.message conversation.import mirror.look mirror.note conversation.link
+	conversation.await set_aside.recover semantics.raise`)
 
 func TestUnchangedSimulationReproducesRandomHistories(t *testing.T) {
 	tier.Require(t, tier.All)
