@@ -20,7 +20,7 @@ const (
 //
 // Invariant: every status change goes through setPresence.
 func (tx *Tx) setPresence(agent store.Agent, next store.Presence, planned string) {
-	was, wasOnTimeOff := agent.Presence, agent.IsOnTimeOff()
+	was, wasOnTimeOff, wasDeclared := agent.Presence, agent.IsOnTimeOff(), hasDeclaredTimeOff(&agent)
 	next = tx.withAutomaticLease(agent, next)
 	next.SinceMs = tx.NowMs
 	if tx.sharedInstantMs != 0 && next.Status == rotation.StatusAvailable {
@@ -45,7 +45,7 @@ func (tx *Tx) setPresence(agent store.Agent, next store.Presence, planned string
 		agent.LeftMs = tx.NowMs
 	}
 	agent.Presence, agent.Revision = next, tx.Seq
-	tx.followTimeOff(&agent, wasOnTimeOff)
+	tx.followTimeOff(&agent, wasOnTimeOff, wasDeclared)
 	agent.LatestPresence = tx.emit(store.Record{
 		Event: store.PresenceChanged, Agent: agent.Handle, Status: next.Status, Previous: agent.LatestPresence,
 		EventDetails: store.EventDetails{Reason: next.Reason, UntilMs: next.UntilMs, PlannedBy: planned},

@@ -23,17 +23,19 @@ const (
 )
 
 // followTimeOff sets the timers of an agent whose presence has just changed. The caller stores the agent.
-func (tx *Tx) followTimeOff(agent *store.Agent, wasOnTimeOff bool) {
+func (tx *Tx) followTimeOff(agent *store.Agent, wasOnTimeOff, wasDeclared bool) {
 	switch {
 	case !agent.IsOnTimeOff():
 		tx.cancelSummary(agent)
 	case !wasOnTimeOff && mayHaveUnseenRequests(tx.State, agent) && tx.Has(feature.TimeOffHandsOver):
 		agent.TimeOffSinceMs = tx.NowMs
 		tx.Timers.Put(summaryTimer(agent))
-		tx.scheduleHandOver(agent.Handle)
 	}
 	if agent.TimeOffSinceMs == 0 {
 		return
+	}
+	if !wasDeclared && hasDeclaredTimeOff(agent) {
+		tx.scheduleHandOver(agent.Handle)
 	}
 	t := summaryTimer(agent)
 	if tx.Timers.Find(t) != nil && agent.TimeOffEndMs() >= t.DueMs {
@@ -41,6 +43,13 @@ func (tx *Tx) followTimeOff(agent *store.Agent, wasOnTimeOff bool) {
 		t.DueMs = tx.NowMs
 		tx.Timers.Put(t)
 	}
+}
+
+// hasDeclaredTimeOff is false for a plain Away, which may be over in minutes, and therefore moves nothing.
+func hasDeclaredTimeOff(agent *store.Agent) bool {
+	p := &agent.Presence
+	hasTerms := p.UntilMs != 0 || p.Indefinite || p.Deputy != 0
+	return agent.Suspended || agent.IsOnTimeOff() && hasTerms
 }
 
 // summaryTimer returns the timer that is due once the agent's time off has lasted over a day.
@@ -105,7 +114,7 @@ func knowsWorkingHours(s *store.State, c *store.Conversation) bool {
 // handOverNextRequest handles TimerHandOver.
 func (tx *Tx) handOverNextRequest(t store.Timer) {
 	agent := tx.Agents.Find(t.Agent)
-	if !agent.IsOnTimeOff() {
+	if !hasDeclaredTimeOff(agent) {
 		return
 	}
 	c, found := tx.takeNextOpen(t, func(c *store.Conversation) bool { return needsHandOver(tx.State, c, agent) })
@@ -131,7 +140,7 @@ func needsHandOver(s *store.State, c *store.Conversation, agent *store.Agent) bo
 	nextShiftMs := ShiftEndsAbsenceAt(s, agent.Handle, rotation.StatusUnavailable, s.NowMs)
 	endMs := agent.TimeOffEndMs()
 	isBackInTime := endMs != 0 && endMs <= max(attendanceHoursOf(s, c).NextOpeningMs(), nextShiftMs) && !isWorkingTimeFor(s, c)
-	return !isChosenTicket && !hasRead && !isBackInTime
+	return !isChosenTicket && !hasRead && !isBackInTime && !mayHaveActedOn(s, c)
 }
 
 // isWorkingTimeFor reports whether the assignee of c would be at work now, but for their time off.
@@ -173,9 +182,9 @@ func (tx *Tx) summarizeNextRequest(t store.Timer) {
 	tx.emitReminder(&c, recipient.Handle)
 }
 
-// belongsInSummary reports whether c may be unread in the mailbox of an assignee whose time off began at sinceMs. If their shifts
-// are known, that is only a request from the night before a late notice, because the opening has marked it as attended. If any hours
-// are known, a request without the mark is left to the hand-over.
+// belongsInSummary reports whether c may be unread in the mailbox of an assignee whose time off began at sinceMs. If any hours
+// are known, a request that was not attended is left to the hand-over, unless that holds back for lack of proof. If the shifts are
+// known, an attended request is listed only if no shift followed it, or if it is from the night before a late notice.
 func belongsInSummary(s *store.State, c *store.Conversation, sinceMs int64) bool {
 	if !isUnseenRequest(s, c) {
 		return false
@@ -186,8 +195,13 @@ func belongsInSummary(s *store.State, c *store.Conversation, sinceMs int64) bool
 	}
 	const markPrecisionMs = 60_000
 	attendedMs := s.AttendedMs(c)
-	if s.FollowsShifts(c.Assignment.Assignee) {
-		return attendedMs > max(arrivedMs+markPrecisionMs, sinceMs-lateNoticeMs)
+	agent := s.Agents.Find(c.Assignment.Assignee)
+	if attendedMs == 0 && (!hasDeclaredTimeOff(agent) || mayHaveActedOn(s, c)) {
+		return true
+	}
+	if attendedMs != 0 && s.FollowsShifts(agent.Handle) {
+		isLateNotice := attendedMs > max(arrivedMs+markPrecisionMs, sinceMs-lateNoticeMs)
+		return isLateNotice || !isLateInShift(s, agent) && !hasWorkedShiftSince(s, agent, arrivedMs, attendedMs)
 	}
 	return attendedMs != 0 || !knowsWorkingHours(s, c)
 }

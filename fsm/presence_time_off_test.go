@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -64,7 +65,19 @@ func TestTimeOffPassesOnWhatTheAgentCannotHaveSeen(t *testing.T) {
 		"back before the opening": {func(h *harness) { h.takeTimeOff(0, 2, "") }, 0, nil},
 		"only gone home":          {func(h *harness) { h.mustApply(putSignedOff(0)) }, 0, nil},
 		"released with keep":      {func(h *harness) { h.mustApply(ReleaseAgent{Agent: agentID(0), To: toKeep, Indefinite: true}) }, 0, nil},
-		"shutdown":                {func(h *harness) { h.mustApply(putAway(0), putAway(1)) }, 0, nil},
+		"only away":               {func(h *harness) { h.mustApply(putAway(0)) }, 0, nil},
+		"shutdown": {func(h *harness) {
+			h.takeTimeOff(1, 20, "")
+			h.takeTimeOff(0, 20, "")
+		}, 0, nil},
+		"away, and then with an end": {func(h *harness) {
+			h.takeTimeOff(0, 0, "")
+			h.takeTimeOff(0, 240, "")
+		}, 1, []string{"a0001 lou"}},
+		"away for over a day": {func(h *harness) {
+			h.takeTimeOff(0, 0, "")
+			h.runClock(25 * testHourMs)
+		}, 0, []string{"a0001 lou", "a0001 kim"}},
 		"after a working day": {func(h *harness) {
 			h.runClock(20 * testHourMs)
 			h.takeTimeOff(0, 240, "")
@@ -88,7 +101,7 @@ func TestTimeOffPassesOnWhatTheAgentCannotHaveSeen(t *testing.T) {
 }
 
 func TestOnlyALateNoticeListsRequestsOfAnAgentWithShifts(t *testing.T) {
-	for hoursIntoShift, want := range map[int64][]string{1: {"a0002 kim"}, 5: nil} {
+	for hoursIntoShift, want := range map[int64][]string{1: {"a0002 lou", "a0002 kim"}, 5: nil} {
 		h := newElsewhereHarness(t, PutTeam{})
 		h.mustApply(putOwnedContact("lou", 0))
 		h.sendForm("web", "lou", "")
@@ -164,14 +177,98 @@ func TestSummaryGoesToTheFirstWhoIsNotOnTimeOff(t *testing.T) {
 }
 
 func TestSummariesComeOnceADay(t *testing.T) {
-	h := newElsewhereHarness(t, PutTeam{})
-	h.sendForm("web", "kim", "")
-	h.sendForm("web", "lou", "")
-	h.takeTimeOff(0, 240, agentID(2))
-	h.runClock(testHourMs)
-	h.takeTimeOff(1, 240, agentID(2))
-	h.runClock(22 * testHourMs)
-	h.wantReminders("a0002 kim")
-	h.runClock(testHourMs)
-	h.wantReminders("a0002 kim", "a0002 lou")
+	for _, gapMs := range []int64{40_000, testHourMs} {
+		h := newElsewhereHarness(t, PutTeam{})
+		h.sendForm("web", "kim", "")
+		h.sendForm("web", "lou", "")
+		h.takeTimeOff(0, 240, agentID(2))
+		h.runClock(gapMs)
+		h.takeTimeOff(1, 240, agentID(2))
+		h.runClock(store.DayMs - gapMs - 5000)
+		h.wantReminders("a0002 kim")
+		h.runClock(5000)
+		h.wantReminders("a0002 kim", "a0002 lou")
+	}
+}
+
+func TestTimeOffKeepsARequestThatTheAssigneeActedOn(t *testing.T) {
+	for name, test := range map[string]struct {
+		author, want int
+		writesAgain  bool
+		reminded     []string
+	}{
+		"the assignee's note":         {reminded: []string{"a0002 kim"}},
+		"a colleague's note":          {author: 1, want: 2},
+		"a note before a new request": {writesAgain: true, want: 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := newElsewhereHarness(t, PutTeam{})
+			h.closeOffice(10 * testHourMs)
+			lead := h.sendForm("web", "kim", "")
+			h.mustApplyByAgent(agentID(test.author), NoteConversation{Conversation: lead, Note: "n", Text: "called her"})
+			h.runClock(2 * testHourMs)
+			if test.writesAgain {
+				h.sendForm("web", "kim", "")
+			}
+			h.takeTimeOff(0, 240, agentID(2))
+			h.wantAssignee(lead, agentID(test.want), store.StatusOpen)
+			h.wantReminders(test.reminded...)
+		})
+	}
+}
+
+func TestSummaryListsALeadFromBeforeTheHoursCounted(t *testing.T) {
+	for _, isUpgraded := range []bool{false, true} {
+		h := newHarnessAt(t, feature.TimeOffHandsOver.Level()-1)
+		upgrade := RaiseSemantics{To: feature.TimeOffHandsOver.Level()}
+		h.setUpTeam(2, store.RotationSettings{})
+		mail := PutConnector{ID: "mail", Name: "Mail", Kind: store.SMTPKind, Settings: map[string]string{store.NotifySetting: store.NotifyOfWork}}
+		h.mustApply(mail, PutAgent{ID: agentID(1), Name: "Deputy", Email: "deputy@example.com"}, setAvailable(0), setAvailable(1))
+		h.mustApply(PutTeam{ID: "sales", Name: "Sales", Members: []TeamMember{{Agent: agentID(0)}}}, inboxWorkedElsewhere("web", "sales"))
+		if isUpgraded {
+			h.closeOffice(10 * testHourMs)
+		} else {
+			h.applyAsSystem(upgrade)
+		}
+		lead := h.sendForm("web", "kim", "")
+		from, until := h.timeIn(2*testHourMs), h.timeIn(240*testHourMs)
+		h.mustApply(PutPresence{Agent: agentID(0), Status: "away", From: from, Until: until, Deputy: agentID(1)})
+		h.runClock(testHourMs)
+		if isUpgraded {
+			h.applyAsSystem(upgrade)
+		} else {
+			h.closeOffice(10 * testHourMs)
+		}
+		h.runClock(2 * testHourMs)
+		h.wantAssignee(lead, agentID(0), store.StatusOpen)
+		h.wantReminders("a0001 kim")
+	}
+}
+
+func TestSummaryListsALeadThatNoShiftFollowed(t *testing.T) {
+	for name, test := range map[string]struct {
+		isAvailableOffShift bool
+		arrives, leaves     int64 // in hours; the shift lasts from 10 to 18
+		want                []string
+	}{
+		"available before the shift": {true, 0, 1, []string{"a0002 kim"}},
+		"the shift followed":         {true, 0, 20, nil},
+		"during the shift":           {false, 11, 12, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := newElsewhereHarness(t, PutTeam{})
+			h.putShift(0, 10*testHourMs)
+			if test.isAvailableOffShift {
+				h.mustApply(setAvailable(0))
+			} else {
+				h.mustApply(putSignedOff(0))
+			}
+			h.runClock(test.arrives * testHourMs)
+			lead := h.sendForm("web", "kim", "")
+			h.runClock((test.leaves - test.arrives) * testHourMs)
+			h.takeTimeOff(0, 240, agentID(2))
+			h.wantAssignee(lead, agentID(0), store.StatusOpen)
+			h.wantReminders(test.want...)
+		})
+	}
 }
