@@ -51,6 +51,22 @@ func (n notification) isInSummary() bool {
 	return n.rec.Event == store.ConversationReminded && n.Kind == store.NoticeWaiting
 }
 
+// isReassignedSinceSummary reports whether n is in a summary, and its conversation has since left the absent colleague.
+func (n notification) isReassignedSinceSummary(view *store.State) bool {
+	c, exists := view.Conversations.Get(n.rec.Conversation)
+	if !exists || !n.isInSummary() {
+		return false
+	}
+	rec, retained := view.Records.At(c.Latest)
+	for retained && rec.ID.Compare(n.rec.ID) > 0 {
+		if d := rec.Decision; d != nil && d.Assignee != d.PreviousAssignee {
+			return true
+		}
+		rec, retained = view.Records.At(rec.Previous)
+	}
+	return false
+}
+
 // isGatheringSummary reports whether the queue holds only a summary, of which more may follow. It starts that wait if need be.
 func (r *recipientQueue) isGatheringSummary(now time.Time) bool {
 	if len(r.waiting) == 0 || slices.ContainsFunc(r.waiting, func(n notification) bool { return !n.isInSummary() }) {

@@ -94,7 +94,7 @@ func (s *Sender) notifyAgent(ctx context.Context, o *connectorState, handle stor
 		wanted := !dismissed && view.IsNoticeCurrent(*n.rec, n.Notice, o.backlog.channel, now.UnixMilli())
 		// A default that cannot reach someone is no failure of the connector; the list of problems reports it.
 		isUnreachableByDefault := agent.Email == "" && agent.ChannelsFor(n.Kind)&o.backlog.channel == 0
-		wanted = wanted && !isUnreachableByDefault && !n.isResolvedAlert(view)
+		wanted = wanted && !isUnreachableByDefault && !n.isResolvedAlert(view) && !n.isReassignedSinceSummary(view)
 		expired = expired || wanted && isExpired(n.rec, now)
 		return !wanted || isExpired(n.rec, now)
 	})

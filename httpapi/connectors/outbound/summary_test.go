@@ -22,6 +22,7 @@ func TestSummaryIsOneEmailWhoseLinksProveTheAddress(t *testing.T) {
 	f.mustApply(fsm.PutPreferences{Agent: "ben", Notifications: fsm.NoticePreferences{Waiting: &fsm.ChannelPreferences{Email: true}}})
 	f.receiveMessage("c1", "Kim", nil)
 	f.receiveMessage("c2", "Lou", nil)
+	f.receiveMessage("c3", "Moe", nil)
 	f.runAfter(0)
 	if _, body := server.takeOnlyMessage(t); strings.Contains(body, store.AddressProofParameter) {
 		t.Errorf("the links to a proved address carry a proof: %q", body)
@@ -34,10 +35,14 @@ func TestSummaryIsOneEmailWhoseLinksProveTheAddress(t *testing.T) {
 	if early := server.takeMessages(); len(early) > 0 {
 		t.Fatalf("%d emails were sent before the summary was complete", len(early))
 	}
+	f.mustApply(fsm.PutAgent{ID: "cho", Name: "Cho"}, fsm.AssignConversation{Conversation: "c3", Agent: "cho"})
 	f.runAfter(store.SummaryGatherMs*time.Millisecond + time.Second)
 	header, body := server.takeOnlyMessage(t)
 	if got := header.Get("To"); got != "<ben@example.com>" {
 		t.Errorf("the summary went to %s, want the deputy", got)
+	}
+	if strings.Contains(body, "Moe") {
+		t.Errorf("the summary lists a request that has been reassigned: %q", body)
 	}
 	for _, want := range []string{
 		"Ana is on time off, and may not have answered: Kim", "answered: Lou", "> Email: c1@customer.example",
