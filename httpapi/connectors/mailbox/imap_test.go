@@ -19,6 +19,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/oauth"
 	"github.com/rondohq/rondo/httpapi/egress"
+	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
 func TestDovecot(t *testing.T) {
@@ -29,6 +30,7 @@ func TestDovecot(t *testing.T) {
 		"migration of recent mail": testIMAPMigrationOfRecentMail, "renamed folder": testIMAPRenamedFolder, "new alias": testIMAPScanAfterNewAlias,
 		"no Message-ID": testIMAPWithoutMessageID, "former ids": testIMAPFormerIDs, "new user name": testIMAPNewUsername,
 		"previews": testIMAPPreviews, "two sent folders": testIMAPReadsEverySentFolder, "generated mail": testIMAPGeneratedMail,
+		"sent folder after an upgrade": testIMAPSkipsBacklogOfUnreadSentFolder,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, d) })
 	}
@@ -88,10 +90,9 @@ func testIMAPReadsNewMail(t *testing.T, d *dovecot) {
 
 func testIMAPReadsEverySentFolder(t *testing.T, d *dovecot) {
 	client, f := d.signIn(t, "folders"), newIMAPFixture(t, d, "folders")
-	now := time.Now()
 	var want []string
 	for _, step := range [][2]string{{"kim", "Sent Messages"}, {"lou", "Sent"}, {"max", "Gesendet"}} {
-		name, folder := step[0], step[1]
+		name, folder, now := step[0], step[1], time.Now()
 		must(t, client.Create(folder, nil).Wait())
 		appendMail(t, client, "INBOX", mailFrom(name, now), now)
 		appendMail(t, client, folder, "From: "+support+"\r\nTo: "+name+"@example.com\r\n\r\nHello\r\n", now.Add(time.Second))
@@ -103,6 +104,36 @@ func testIMAPReadsEverySentFolder(t *testing.T, d *dovecot) {
 	if s := StatusOf(f.Latest(), f.connector()); !slices.Equal(s.Folders, []string{"INBOX", "Sent Messages", "Gesendet", "Sent"}) {
 		t.Errorf("folders = %q", s.Folders)
 	}
+}
+
+func testIMAPSkipsBacklogOfUnreadSentFolder(t *testing.T, d *dovecot) {
+	client, f := d.signIn(t, "backlog"), newIMAPFixture(t, d, "backlog")
+	reply := func(folder, name string, at time.Time) {
+		appendMail(t, client, folder, "From: "+support+"\r\nTo: "+name+"@example.com\r\n\r\nHello\r\n", at)
+	}
+	old := time.Now()
+	must(t, client.Create("Sent Messages", nil).Wait())
+	appendMail(t, client, "INBOX", mailFrom("kim", old), old)
+	f.poll()
+
+	cursor := leaderloop.OpenCursor(f, f.connector(), cursorStream)
+	released := parsePosition(cursor.Position)
+	released.Polled = 0
+	must(t, cursor.Advance(t.Context(), released.String()))
+	must(t, client.Create("Sent", nil).Wait())
+	reply("Sent", "kim", old)
+	reply("Sent", "supplier", old)
+	time.Sleep(time.Until(old.Add(time.Second))) // IMAP's times are whole seconds
+	f.failOver()
+	f.poll()
+	f.wantMessages("kim")
+	f.wantIdle()
+
+	must(t, client.Create("Gesendet", nil).Wait())
+	reply("Gesendet", "imported", old)
+	reply("Sent", "kim", time.Now())
+	f.poll()
+	f.wantMessages("kim", "to kim")
 }
 
 func testIMAPGeneratedMail(t *testing.T, d *dovecot) {

@@ -118,6 +118,7 @@ func (p *poller) ingestNewMail(ctx context.Context, cursor *leaderloop.Cursor) (
 	if p.channel.StableIDs = p.Cluster.Latest().Has(feature.StableMailIDs); p.channel.StableIDs {
 		at.Stable = cmp.Or(at.Stable, began.Unix())
 	}
+	at.Polled = cmp.Or(at.Polled, began.Unix())
 	if p.uncommitted != nil && p.version == cursor.Version {
 		at.Folders = p.uncommitted
 	}
@@ -134,7 +135,8 @@ func (p *poller) ingestNewMail(ctx context.Context, cursor *leaderloop.Cursor) (
 	if err != nil {
 		return err
 	}
-	if found.scanned || len(found.items)+found.skipped > 0 || stored.Revision != at.Revision || cursor.Reason != "" {
+	isOutdated := stored.Revision != at.Revision || stored.Polled == 0 || cursor.Reason != ""
+	if found.scanned || len(found.items)+found.skipped > 0 || isOutdated {
 		if err := cursor.Advance(ctx, at.afterPoll(found.folders, read, began).withDropped(dropped).String()); err != nil {
 			return err //nolint:wrapcheck // poll words it
 		}

@@ -48,6 +48,7 @@ type mailboxPosition struct {
 	Forgotten int64            `json:"forgotten,omitempty"`
 
 	Stable int64 `json:"stable,omitempty"` // mail that was read earlier may have its connectors.LegacyIDFunc
+	Polled int64 `json:"polled,omitempty"` // when the last committed poll began; 0 after a release that read one sent folder
 }
 
 // A folderBookmark is the position in one folder.
@@ -120,6 +121,9 @@ func (p mailboxPosition) folderStart(f folder, added time.Time) int64 {
 	switch {
 	case len(p.Folders) == 0:
 		return p.Start
+	case !known && f.isExtra:
+		// A client may have created the folder for a reply since the last poll. Anything older would answer newer questions.
+		return max(p.Floor, added.Unix(), p.Polled)
 	case !known:
 		return max(p.Floor, added.Unix())
 	case mark.Start == 0: // written by a release that did not store it
@@ -182,7 +186,7 @@ func (p mailboxPosition) withDropped(dropped map[string]int64) mailboxPosition {
 
 // afterPoll returns the position once a poll that started at began has committed read.
 func (p mailboxPosition) afterPoll(folders map[string]folderBookmark, read map[string]int64, began time.Time) mailboxPosition {
-	p.Folders = folders
+	p.Folders, p.Polled = folders, began.Unix()
 	seen := map[string]int64{}
 	maps.Copy(seen, p.Seen)
 	for id, received := range read {
