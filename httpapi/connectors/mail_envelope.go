@@ -20,9 +20,12 @@ type Envelope struct {
 	Others  []Person // those in To who are not the mailbox
 	Mailbox string   // the address that received the email
 
-	IsCopiedToMailbox bool // Cc names the mailbox
-	IsInSentFolder    bool
-	IsFollowUp        bool // it has In-Reply-To
+	MessageID string
+
+	IsCopiedToMailbox  bool // Cc names the mailbox
+	IsInSentFolder     bool
+	IsFollowUp         bool // it has In-Reply-To
+	ResemblesAutoReply bool // a guess, which counts only for generated email
 
 	Automation store.SetAsideReason // why no person seems to have written it, or ""
 }
@@ -40,9 +43,11 @@ func (c Email) envelopeOf(head mailHeader) *Envelope {
 	to = to[:min(len(to), maxParties)]
 	e := &Envelope{
 		From: first(from), Origin: first(from), ReplyTo: first(head.people("Reply-To")), To: to, Mailbox: c.recipient(head),
-		IsCopiedToMailbox: slices.ContainsFunc(head.people("Cc"), isMailbox),
-		IsFollowUp:        head.first("In-Reply-To") != "",
-		Automation:        head.automation(c.OwnAddresses),
+		IsCopiedToMailbox:  slices.ContainsFunc(head.people("Cc"), isMailbox),
+		IsFollowUp:         head.first("In-Reply-To") != "",
+		ResemblesAutoReply: head.resemblesAutoReply(),
+		MessageID:          firstMailID(head.first("Message-Id")),
+		Automation:         head.automation(c.OwnAddresses),
 	}
 	if c.isOwnAddress(e.From) {
 		e.Origin = first(head.people("X-Original-Sender"), from)

@@ -13,6 +13,9 @@ import (
 
 	"golang.org/x/text/encoding/htmlindex"
 	"golang.org/x/text/encoding/ianaindex"
+
+	"github.com/rondohq/rondo/fsm/domains"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A mailHeader holds an email's header fields by canonical name.
@@ -125,6 +128,20 @@ func (h mailHeader) declaresResponse() bool {
 		h.first("X-Failed-Recipients") != "" || h.keyword("Content-Type") == "multipart/report"
 }
 
+// autoReplySubject matches what mail programs put before the subject of an auto-reply, and the usual words of an absence notice.
+var autoReplySubject = regexp.MustCompile(`(?i)^\W*(auto(matic|mated)?[- ]?(reply|response)|auto:|autosvar|automatische antwort|` +
+	`automatisch antwoord|réponse automatique|respuesta automática|resposta automática|risposta automatica)|` +
+	`out[- ]of[- ](the[- ])?office|abwesenheitsnotiz|^\W*abwesen(d|heit)\b`)
+
+// resemblesAutoReply guesses whether generated email is an auto-reply that does not declare itself. Neither of Exchange's fields
+// suffices alone: portals also suppress responses, and a rule that forwards a customer's email also guards against loops.
+func (h mailHeader) resemblesAutoReply() bool {
+	rulesOwner := h.keyword("X-Ms-Exchange-Inbox-Rules-Loop")
+	isFromOwnRule := rulesOwner != "" && slices.Contains(addressesIn(h.people("From")), rulesOwner)
+	subject := displayName(cmp.Or(h.first("Subject"), h.first("Thread-Topic")))
+	return isFromOwnRule && h.keyword("X-Auto-Response-Suppress") == "all" || autoReplySubject.MatchString(subject)
+}
+
 // isGenerated reports whether a program wrote the email or sent it in bulk.
 func (h mailHeader) isGenerated(own []string) bool {
 	if submitted := h.keyword("Auto-Submitted"); submitted != "" && submitted != "no" {
@@ -135,11 +152,11 @@ func (h mailHeader) isGenerated(own []string) bool {
 
 // isNewsletter recognises mailings that have no Precedence field. Some services add
 // List-Unsubscribe to everything they send, so replies, and forms that name a person at another
-// domain in Reply-To, do not count.
+// registered domain in Reply-To, do not count.
 func (h mailHeader) isNewsletter(own []string) bool {
 	domain := func(name string) string {
 		_, after, _ := strings.Cut(firstEmail(h.people(name), func(Person) bool { return true }), "@")
-		return after
+		return cmp.Or(domains.CompanyDomain(after, store.MaxFeatureLevel), after)
 	}
 	return h.first("List-Unsubscribe") != "" && h.first("In-Reply-To") == "" && !h.isFromMailingList(own) &&
 		(domain("Reply-To") == "" || strings.HasSuffix("."+domain("From"), "."+domain("Reply-To")))

@@ -38,7 +38,8 @@ type Mail struct {
 // emails apart.
 var MailFields = strings.Fields(`From Sender Reply-To To Cc Date Subject Message-ID In-Reply-To References Received
 	Delivered-To X-Original-To X-Original-Sender Return-Path Auto-Submitted Precedence Content-Type
-	X-Autoreply X-Autorespond X-Failed-Recipients List-Id List-Post List-Unsubscribe ` + OwnMailHeader)
+	X-Autoreply X-Autorespond X-Failed-Recipients List-Id List-Post List-Unsubscribe
+	X-Auto-Response-Suppress X-MS-Exchange-Inbox-Rules-Loop ` + OwnMailHeader)
 
 // Event converts an email.
 //

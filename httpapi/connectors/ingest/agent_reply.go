@@ -21,7 +21,7 @@ func (t Ingester) recordAgentReply(ctx context.Context, c store.Connector, e con
 		if err != nil {
 			return err
 		}
-		return t.linkConversation(ctx, after, c, e, row)
+		return t.linkThread(ctx, after, c, e, row)
 	}
 	to := senderAddresses(c, e)
 	if c.Links || e.Automatic || len(to) == 0 {

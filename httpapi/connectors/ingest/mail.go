@@ -13,11 +13,12 @@ import (
 
 // The company is the connector's own addresses and those of the agents. Everyone else is an outsider.
 //
-// The company's email is a reply if To names an outsider or the thread's customer, and otherwise a request.
+// The company's email is a reply if To names an outsider or the thread's customer, and otherwise a request,
+// unless it is a note in another customer's thread.
 //
 // Invariant: From can be forged, so outside the sent folders an agent's email claims no conversation and opens
 // no outbound one, unless the address is in the setting own.
-// Invariant: a conversation's customer never answers it.
+// Invariant: a conversation's customer never answers it, and the company's email never counts as another customer's message.
 
 // Interpret returns e as what it is, given the cluster's agents, contacts, threads and accepted senders.
 // Ingest does this itself, so pass it the original event.
@@ -124,7 +125,7 @@ func (r mailReader) interpret() connectors.Event {
 // isGeneratedRequest reports whether a program sent the email on behalf of a customer.
 func (r mailReader) isGeneratedRequest(customer connectors.Person) bool {
 	envelope := r.envelope
-	if envelope.Automation != store.AsideGeneratedMail || envelope.IsFollowUp {
+	if envelope.Automation != store.AsideGeneratedMail || envelope.IsFollowUp || envelope.ResemblesAutoReply {
 		return false
 	}
 	list := r.state.SetAside.OfConnector(r.connector.Handle)
@@ -169,10 +170,13 @@ func (r mailReader) interpretCompanyMail(author connectors.Person, isTrusted boo
 	request.Customer, request.Agent, request.Inbox = author, connectors.Person{}, envelope.Mailbox
 	request.Traits |= store.TraitOwnThread
 	request.Automatic, request.Reason = envelope.Automation != "", envelope.Automation
+	isInOthersThread := r.thread.Handle != 0 && !r.isThreadCustomer(author)
 	switch {
 	case isAddressed && !envelope.IsToMailbox() && !r.isThreadCustomer(author):
 		return request.SetAside(store.AsideAgentMail)
-	case request.Automatic && r.isGeneratedRequest(author):
+	case isInOthersThread && !request.Automatic:
+		return request.SetAside(store.AsideAgentMail)
+	case request.Automatic && !isInOthersThread && r.isGeneratedRequest(author):
 		return admitGenerated(request)
 	case r.own[author.Email] && r.thread.Handle == 0:
 		request.Traits |= store.TraitGenerated // an automatic message would come back as a request

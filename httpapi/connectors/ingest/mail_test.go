@@ -2,6 +2,7 @@ package ingest
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -35,6 +36,8 @@ const (
 	kimAsks   = "From: kim@kim.example; To: help@"
 	adaAsks   = "From: ada@; To: help@"
 	generated = "; Auto-Submitted: auto-generated"
+
+	kimIsAnswered = "From: help@; To: kim@kim.example; Re: 1; Sent: 1"
 )
 
 func TestMailIsInterpreted(t *testing.T) {
@@ -49,7 +52,23 @@ func TestMailIsInterpreted(t *testing.T) {
 		"the mailbox's email to a stranger opens an outbound conversation": {
 			list{"From: help@; To: lou@lou.example; Sent: 1"}, list{"lou@lou.example answered"}, nil},
 		"a note in the customer's thread is no reply": {
-			list{kimAsks, "From: web@; To: help@; Cc: kim@kim.example; Re: 1"}, list{"kim@kim.example waits"}, nil},
+			list{kimAsks, "From: web@; To: help@; Cc: kim@kim.example; Re: 1"},
+			list{"kim@kim.example waits"}, list{"agent_mail web@acme.example"}},
+		"agents' notes are not the customer's messages": {
+			list{kimAsks, kimIsAnswered, "From: ada@; To: bo@; Cc: help@; Re: 1", adaAsks + "; Re: 1", adaAsks + "; Cc: kim@kim.example; Re: 1"},
+			list{"kim@kim.example answered"}, slices.Repeat(list{"agent_mail ada@acme.example"}, 3)},
+		"a colleague's note is not an internal customer's message": {
+			list{adaAsks, "From: help@; To: ada@; Re: 1; Sent: 1", "From: bo@; To: help@; Re: 1"},
+			list{"ada@acme.example answered"}, list{"agent_mail bo@acme.example"}},
+		"an agent in From answers without a thread, and claims nothing": {
+			list{kimAsks, "From: bo@; To: kim@kim.example"}, list{"kim@kim.example answered"}, nil},
+		"an internal customer refers only to the answer": {
+			list{adaAsks, "From: bo@; To: ada@; Cc: help@; Re: 1", "From: ada@; To: bo@; Cc: help@; Re: 2"}, list{"ada@acme.example waits"}, nil},
+		"and so does the next answer": {
+			list{adaAsks, "From: help@; To: ada@; Re: 1; Sent: 1", adaAsks + "; Re: 2", "From: help@; To: ada@; Re: 3; Sent: 1"},
+			list{"ada@acme.example answered"}, nil},
+		"a forward that refers to an unknown email is a new request": {
+			list{adaAsks, adaAsks + "; Re: elsewhere"}, list{"ada@acme.example waits", "ada@acme.example waits"}, nil},
 		"each forward has its conversation": {
 			list{adaAsks, adaAsks, "From: ada@; To: help@; Re: 1"}, list{"ada@acme.example waits", "ada@acme.example waits"}, nil},
 		"an answer to the forwarded customer answers the forward, and they return on their own": {
@@ -74,6 +93,12 @@ func TestMailIsInterpreted(t *testing.T) {
 		"a Reply-To at the sender's own company": {
 			list{"From: a@news.shop.example; Reply-To: b@help.shop.example; To: help@" + generated},
 			nil, list{"generated_mail a@news.shop.example"}},
+		"a newsletter with a subdomain in Reply-To": {
+			list{"From: news@shop.example; Reply-To: hello@mail.shop.example; To: help@; List-Unsubscribe: <mailto:u@shop.example>"},
+			nil, list{"generated_mail news@shop.example"}},
+		"a form service that adds List-Unsubscribe": {
+			list{"From: forms@shop.co.uk; Reply-To: kim@kim.co.uk; To: help@; List-Unsubscribe: <mailto:u@shop.co.uk>"},
+			list{"kim@kim.co.uk waits"}, nil},
 		"a discussion list that the mailbox has joined": {
 			list{"From: kim@kim.example; Reply-To: users@lists.example; To: users@lists.example; Precedence: list"},
 			nil, list{"generated_mail kim@kim.example"}},
@@ -97,6 +122,49 @@ func TestMailIsInterpreted(t *testing.T) {
 			company.wantListed(c.listed...)
 		})
 	}
+}
+
+func TestUndeclaredAutoReplyReopensNothing(t *testing.T) {
+	const suppresses, rulesLoop = "; X-Auto-Response-Suppress: All", "; X-MS-Exchange-Inbox-Rules-Loop: Kim@kim.example"
+	for fields, isAutoReply := range map[string]bool{
+		"; Subject: Automatic reply: Quote" + generated:                        true,
+		"; Subject: Vastaus: Quote" + generated + suppresses + rulesLoop:       true,
+		"; Subject: Out of office; Precedence: bulk":                           true,
+		"; Subject: =?utf-8?q?R=C3=A9ponse_automatique=3A_Devis?=" + generated: true,
+		"; Thread-Topic: Abwesenheitsnotiz" + generated:                        true,
+		"; Subject: Out of office, so call my mobile":                          false,
+		"; Subject: Your automatic reply is broken" + generated:                false,
+		"; Subject: New ticket" + generated + suppresses:                       false,
+		"; Subject: FW: Order" + generated + rulesLoop:                         false,
+	} {
+		t.Run(fields, func(t *testing.T) {
+			c := newMailCompany(t)
+			c.mail(kimAsks)
+			c.mail(kimIsAnswered)
+			c.closeAll()
+			c.mail(kimAsks + fields)
+			if !isAutoReply {
+				c.wantConversations("kim@kim.example waits")
+				c.wantListed()
+				return
+			}
+			c.wantListed("generated_mail kim@kim.example")
+			for row := range c.cluster.Latest().Conversations.All() {
+				if row.Status != store.StatusClosed {
+					t.Error("the auto-reply has opened or reopened a conversation")
+				}
+			}
+		})
+	}
+}
+
+func TestLongInternalThreadKeepsItsConversation(t *testing.T) {
+	c := newMailCompany(t)
+	c.mail(adaAsks)
+	for range fsm.MaxLinksOfConversation + 2 {
+		c.mail(adaAsks + "; Re: 1")
+	}
+	c.wantConversations("ada@acme.example waits")
 }
 
 func TestAcceptedSender(t *testing.T) {

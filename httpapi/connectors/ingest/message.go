@@ -62,7 +62,7 @@ func (t Ingester) recordCustomerMessage(ctx context.Context, c store.Connector, 
 		return nil // an automatic message, whose sender has no conversation in the inbox
 	}
 	row, _ := after.Conversations.Get(store.ConversationHandle(out.Subject.Handle))
-	return t.linkConversation(ctx, after, c, e, row)
+	return t.linkThread(ctx, after, c, e, row)
 }
 
 // KeepsContent reports whether an inbox keeps a preview of an event.

@@ -1,11 +1,30 @@
 package ingest
 
 import (
+	"context"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
+
+// linkThread is linkConversation for a message or a reply. In a colleague's thread, it also links a follow-up's own id, because some
+// mail programs refer only to the email that they answer. An outsider's email needs no link to join their open conversation.
+func (t Ingester) linkThread(ctx context.Context, v *store.State, c store.Connector, e connectors.Event, row store.Conversation) error {
+	isColleaguesFollowUp := e.Mail != nil && e.Mail.IsFollowUp && e.Mail.MessageID != "" && e.Traits.Has(store.TraitOwnThread)
+	if err := t.linkConversation(ctx, v, c, e, row); err != nil || !isColleaguesFollowUp {
+		return err
+	}
+	e.Conversation.ID = e.Mail.MessageID
+	if _, isTaken := linkedConversation(v, c, e); isTaken {
+		return nil // some senders reuse an id
+	}
+	if len(slices.Collect(v.Links.OfConversation(row.Handle)))+1 >= fsm.MaxLinksOfConversation {
+		return nil // it would displace the link of the thread's first email, to which most programs refer
+	}
+	return t.linkConversation(ctx, v, c, e, row)
+}
 
 // withThreadBranch gives an email its own branch of the thread, unless the thread's customer is one of
 // its senders or recipients. Otherwise all replies to one mailing would join the conversation of

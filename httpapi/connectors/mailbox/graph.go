@@ -154,7 +154,9 @@ func writeHeaderField(header *bytes.Buffer, name, value string) {
 }
 
 // automaticMailHeaders lists the fields that have no property in Graph. They identify automatic mail.
-var automaticMailHeaders = strings.Fields("return-path auto-submitted precedence content-type x-autoreply x-autorespond x-failed-recipients list-id list-post list-unsubscribe in-reply-to")
+var automaticMailHeaders = strings.Fields(`return-path auto-submitted precedence content-type x-autoreply x-autorespond
+	x-failed-recipients list-id list-post list-unsubscribe in-reply-to x-auto-response-suppress x-ms-exchange-inbox-rules-loop ` +
+	strings.ToLower(connectors.OwnMailHeader))
 
 // completeHeader implements mailSource. An email whose header is unavailable, for example because
 // it has been deleted, counts as written by a person.
@@ -176,6 +178,9 @@ func (g *graphSource) completeHeader(ctx context.Context, it *mailItem) error {
 	for _, field := range message.Headers {
 		if slices.Contains(automaticMailHeaders, strings.ToLower(field.Name)) {
 			writeHeaderField(header, field.Name, field.Value)
+		}
+		if strings.EqualFold(field.Name, "Subject") {
+			writeHeaderField(header, "Thread-Topic", field.Value) // as Subject, it would change the email's id
 		}
 	}
 	it.Header = header.Bytes()

@@ -33,10 +33,13 @@ func TestGraphReadsNewMailAndReplies(t *testing.T) {
 		g.addMail("sentitems", "kim", advanceClock(time.Minute))
 		g.addMail("inbox", "kim", advanceClock(time.Minute), object{"name": "Auto-Submitted", "value": "auto-replied"})
 		g.addMail("inbox", "news", advanceClock(time.Minute), object{"name": "precedence", "value": "bulk"})
+		g.addMail("inbox", "kim", advanceClock(time.Minute),
+			object{"name": "Precedence", "value": "bulk"}, object{"name": "Subject", "value": "Out of office"})
+		g.addMail("inbox", "rondo", advanceClock(time.Minute), object{"name": "X-Rondo-Notification", "value": "yes"})
 		g.addMail("inbox", "lou", advanceClock(time.Minute))
 		g.token = "revoked"
 		f.poll()
-		f.wantMessages("kim", "to kim", "(kim)", "lou")
+		f.wantMessages("kim", "to kim", "(kim)", "(kim)", "lou")
 		f.wantIdle()
 
 		v := f.Latest()
@@ -50,7 +53,7 @@ func TestGraphReadsNewMailAndReplies(t *testing.T) {
 		f.changeSettings("folders", "Inbox, inbox/billing")
 		g.addMail("AQMkBilling", "max", advanceClock(time.Second))
 		f.poll()
-		f.wantMessages("kim", "to kim", "(kim)", "lou", "max")
+		f.wantMessages("kim", "to kim", "(kim)", "(kim)", "lou", "max")
 	})
 }
 
