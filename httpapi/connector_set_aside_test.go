@@ -31,6 +31,10 @@ func TestSetAsideItemIsListedAndRecovered(t *testing.T) {
 		{"GET", list, "", 200, `"address":"buyer@firm.example","accepted":true`},
 		{"POST", list + "/senders", `{"address":"Buyer@Firm.example","accepted":false}`, 200, `"connector":"email"`},
 		{"GET", list, "", 200, `"senders":[{"address":"Buyer@Firm.example","accepted":false`},
+		{"POST", list + "/senders", `{"address":"portal.example","accepted":true}`, 400, "whole domains cannot be accepted"},
+		{"POST", list + "/senders", `{"address":"@portal.example","accepted":true}`, 400, `"pointer":"/address"`},
+		{"POST", list + "/senders", `{"address":"*@portal.example","accepted":true}`, 400, `"pointer":"/address"`},
+		{"POST", list + "/senders", `{"address":"telegram:12345","accepted":true}`, 200, `"connector":"email"`},
 		{"POST", list + "/review", `{}`, 200, `"connector":"email"`},
 		{"GET", "/v1/set-aside", "", 200, `"connectors":[]`},
 		{"POST", "/v1/set-aside/erase", `{"address":"NEWS@shop.example"}`, 200, `"erased":true`},
@@ -54,6 +58,10 @@ func TestSetAsideItemsNeedASupervisorOfTheInbox(t *testing.T) {
 				t.Errorf("%s sees the item in %s: %t, want %t", by, path, got, want)
 			}
 		}
+	}
+	for _, by := range []string{"south-auditor", "on-call"} {
+		c.wantStatus(by, "GET /v1/connectors/south-connector/set-aside", http.StatusForbidden)
+		c.wantStatus(by, "GET /v1/set-aside", http.StatusForbidden)
 	}
 	c.wantStatus("north-boss", `POST /v1/connectors/south-connector/set-aside/recover {"item":"south-item"}`, http.StatusNotFound)
 	c.wantStatus("north-boss", `POST /v1/connectors/south-connector/set-aside/senders {"address":"a@b.example"}`, http.StatusForbidden)

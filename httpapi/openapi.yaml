@@ -24623,7 +24623,7 @@ paths:
       operationId: decideOnSender
       tags: [connectors]
       summary: Accept a sender, or undo that
-      description: Sets whether the sender's generated mail opens conversations. Auto-replies, bounces, blocked contacts and Rondo's own mail are never admitted.
+      description: Sets whether the sender's generated mail opens conversations. Email with `In-Reply-To`, auto-replies, bounces, blocked contacts and Rondo's own mail are never admitted.
       x-permission: rules.write
       parameters:
         - name: id
@@ -43416,9 +43416,6 @@ components:
           x-omitempty: true
         address:
           type: string
-          minLength: 1
-          maxLength: 200
-          pattern: ^[^\x00-\x1F\x7F-\x9F]*$
           description: The sender's address.
         accepted:
           type: boolean

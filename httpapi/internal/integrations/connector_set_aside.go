@@ -1,6 +1,7 @@
 package integrations
 
 import (
+	"regexp"
 	"slices"
 
 	"github.com/google/uuid"
@@ -9,6 +10,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/httpapi/internal/strictjson"
 )
 
 const setAsideAccessText = "Only supervisors and admins see items, and only those of the inboxes that they can access."
@@ -29,10 +31,10 @@ var setAsideRoutes = []rest.Route{
 			Rejections: []store.RejectionReason{store.BlockedContact, store.ListFull, store.NotPermitted, store.UpgradeUnfinished},
 		}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/connectors/{id}/set-aside/senders", Permission: "rules.write",
-		Action: rest.CommandAction[fsm.DecideOnSender](renderSetAsideChange), RouteDoc: rest.RouteDoc{
+		Action: rest.BodyAction[fsm.DecideOnSender, setAsideChangeView](decideOnSender), RouteDoc: rest.RouteDoc{
 			ID: "decideOnSender", Summary: "Accept a sender, or undo that", Tag: "connectors",
-			Description: "Sets whether the sender's generated mail opens conversations. Auto-replies, bounces, blocked contacts and " +
-				"Rondo's own mail are never admitted.",
+			Description: "Sets whether the sender's generated mail opens conversations. Email with `In-Reply-To`, auto-replies, bounces, " +
+				"blocked contacts and Rondo's own mail are never admitted.",
 			Rejections:  []store.RejectionReason{store.ListFull, store.NoAccess, store.NotPermitted, store.UpgradeUnfinished},
 			ExamplePath: "/v1/connectors/whatsapp/set-aside/senders", ExampleBody: `{"address":"leads@portal.example","accepted":true}`,
 		}},
@@ -140,9 +142,23 @@ func visibleSetAsideItems(v *store.State, by fsm.Caller, list store.SetAsideList
 	return items
 }
 
+// checkSetAsideRole rejects a caller whose role sees no items, because an empty list would say that nothing was set aside.
+func checkSetAsideRole(v *store.State, p rest.Principal) error {
+	if p.Token == nil || !v.Settings.AccessControlOn {
+		return nil
+	}
+	if role := v.EffectiveRole(*p.Token); role != store.RoleSupervisor && role != store.RoleAdmin {
+		return rest.ForbiddenProblem("only supervisors and admins can read set-aside items; use a login or token with one of these roles")
+	}
+	return nil
+}
+
 func getSetAside(a *rest.API, c *rest.Request) (rest.Response, error) {
 	v, connector, err := connectorFromPath(a, c)
 	if err != nil {
+		return rest.Response{}, err
+	}
+	if err := checkSetAsideRole(v, c.Principal); err != nil {
 		return rest.Response{}, err
 	}
 	by, list := c.Principal.Caller(v), v.SetAside.OfConnector(connector.Handle)
@@ -167,6 +183,9 @@ func countNewSetAside(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
+	if err := checkSetAsideRole(v, c.Principal); err != nil {
+		return rest.Response{}, err
+	}
 	by, view := c.Principal.Caller(v), newSetAsideView{Connectors: []newSetAsideCountView{}}
 	for connector := range v.Connectors.Active() {
 		items := visibleSetAsideItems(v, by, v.SetAside.OfConnector(connector.Handle))
@@ -176,6 +195,24 @@ func countNewSetAside(a *rest.API, c *rest.Request) (rest.Response, error) {
 		}
 	}
 	return rest.OKResponse(v, view)
+}
+
+var senderDecisionInput = rest.NewCommandInput[fsm.DecideOnSender]()
+
+// senderAddress matches one email address, or a channel id such as a bot's. No other sender's messages depend on a decision.
+var senderAddress = regexp.MustCompile(`^([^@<>]*[^@<>*\s]@[^@<>*,\s]+|[^@:\s]+:[^@/\s]+)$`)
+
+func decideOnSender(a *rest.API, c *rest.Request) (rest.Response, error) {
+	command, err := senderDecisionInput.Decode(c)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	if !senderAddress.MatchString(command.Address) {
+		const detail = "this is not a sender's address, and whole domains cannot be accepted; " +
+			"give one address, such as leads@portal.example or telegram:12345"
+		return rest.Response{}, rest.ValidationProblem(strictjson.BodyError("/address", "format", detail))
+	}
+	return rest.ProposeAndRender(a, c, command, renderSetAsideChange)
 }
 
 func mintRecoveryIDs(_ *rest.Request, c *fsm.RecoverSetAside) {

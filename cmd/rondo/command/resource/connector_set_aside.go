@@ -1,11 +1,17 @@
 package resource
 
 import (
+	"strings"
+
 	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
 var senderAddressFlag = catalog.Field{Pointer: "/address", Kind: catalog.Text, Flag: "address", Help: "the sender's address"}
+
+// acceptanceLimit follows each confirmation that may have accepted a sender.
+const acceptanceLimit = "Accepting a sender never admits responses: " +
+	"generated email with In-Reply-To, auto-replies and bounces are still set aside."
 
 var setAsideActions = []action{
 	{
@@ -24,7 +30,7 @@ var setAsideActions = []action{
 	},
 	{
 		use: "sender CONNECTOR", short: "Accept a sender's generated mail, or undo that", args: []string{"connectors"},
-		route: "POST /v1/connectors/{0}/set-aside/senders", show: showConfirmation("the decision on the sender is saved"),
+		route: "POST /v1/connectors/{0}/set-aside/senders", show: showConfirmation("the decision on the sender is saved", acceptanceLimit),
 		fields: []catalog.Field{
 			senderAddressFlag,
 			{Pointer: "/accepted", Kind: catalog.Bool, Flag: "accepted", Help: "whether the sender's generated mail opens conversations"},
@@ -37,12 +43,12 @@ var setAsideActions = []action{
 	},
 }
 
-func showConfirmation(text string) func(*cli.Printer, []byte) error {
+func showConfirmation(lines ...string) func(*cli.Printer, []byte) error {
 	return func(p *cli.Printer, raw []byte) error {
 		if _, done, err := decodeOrPrintDoc(p, raw); done {
 			return err
 		}
-		return p.Line("%s", text)
+		return p.Text(strings.Join(lines, "\n") + "\n")
 	}
 }
 
@@ -51,7 +57,10 @@ func showRecoveredItem(p *cli.Printer, raw []byte) error {
 	if done {
 		return err
 	}
-	return p.Line("the item is now a message in conversation %s", cli.FormatValue(doc["conversation"]))
+	if err := p.Line("the item is now a message in conversation %s", cli.FormatValue(doc["conversation"])); err != nil {
+		return err
+	}
+	return p.Line("%s", acceptanceLimit)
 }
 
 func showSetAside(p *cli.Printer, raw []byte) error {

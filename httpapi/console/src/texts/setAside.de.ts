@@ -14,6 +14,8 @@ export const setAside: Texts["setAside"] = {
   reviewed: "Die Eingänge sind als geprüft markiert.",
   counts: "Anzahl nach Grund",
   senders: "Absender",
+  acceptanceLimit:
+    "Die Zulassung gilt nie für Antworten. Automatisch erzeugte E-Mails, die sich auf eine frühere E-Mail beziehen, Abwesenheitsnotizen und Unzustellbarkeitsnachrichten werden weiterhin aussortiert.",
   accepted: "Zugelassen",
   notAccepted: "Nicht zugelassen",
   accept: "Zulassen",

@@ -16,6 +16,8 @@ export const setAside = {
   reviewed: "The items are marked as reviewed.",
   counts: "Counts by reason",
   senders: "Senders",
+  acceptanceLimit:
+    "Accepting a sender never admits responses. Generated email that refers to an earlier email, auto-replies and bounces are still set aside.",
   accepted: "Accepted",
   notAccepted: "Not accepted",
   accept: "Accept",

@@ -17,13 +17,13 @@ interface ListProps {
 /** What a connector took neither as a message nor as a reply, with actions to correct that. */
 export function SetAside({ connector: { id, set_aside: counts = [] } }: { connector: Connector }) {
   const texts = t.setAside;
-  const read = async () => (await api.call("GET /v1/connectors/{id}/set-aside", { path: { id } })).data;
+  const read = async () => (canSupervise() ? (await api.call("GET /v1/connectors/{id}/set-aside", { path: { id } })).data : undefined);
   const { value: list, reload } = usePolled(read, 5_000);
   if (!counts.length && !list?.senders.length) return null;
   return (
     <section class="part" aria-label={texts.title}>
       <h2>{texts.title}</h2>
-      {list && canSupervise() && <SetAsideItems list={list} reload={reload} />}
+      {list && <SetAsideItems list={list} reload={reload} />}
       {list && list.senders.length > 0 && <SenderDecisions list={list} reload={reload} />}
       <details class="deeds" hidden={!counts.length}>
         <summary>{texts.counts}</summary>
@@ -99,6 +99,7 @@ function SenderDecisions({ list: { connector, senders }, reload }: ListProps) {
   return (
     <>
       <h3>{texts.senders}</h3>
+      <p class="soft">{texts.acceptanceLimit}</p>
       <ul class="rows">
         {first.map(({ address, accepted }) => (
           <li key={address} class="wrap">
