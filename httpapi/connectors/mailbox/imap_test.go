@@ -123,7 +123,7 @@ func testIMAPSkipsBacklogOfUnreadSentFolder(t *testing.T, d *dovecot) {
 	must(t, client.Create("Sent", nil).Wait())
 	reply("Sent", "kim", old)
 	reply("Sent", "supplier", old)
-	time.Sleep(time.Until(old.Add(time.Second))) // IMAP's times are whole seconds
+	time.Sleep(time.Until(old.Add(time.Second))) //nolint:forbidigo // a poll's time is the real clock's, in whole seconds
 	f.failOver()
 	f.poll()
 	f.wantMessages("kim")
