@@ -170,7 +170,11 @@ test("a transfer goes to the name that is typed, and a snooze takes any time and
   await eventually(() => read(second, "unread"), 0);
   await keyboard.press("s");
   const day = new Date(Date.now() + 10 * 86_400_000).toISOString().slice(0, 10);
-  await page.getByLabel("Another time").fill(`${day}T15:30`);
+  await page.getByRole("textbox", { name: "Another time" }).fill("00:00");
+  await keyboard.press("Enter");
+  await page.getByText("This time has passed.").waitFor();
+  await page.getByRole("textbox", { name: "Another time" }).fill("3:30pm");
+  await page.getByRole("textbox", { name: "Date", exact: true }).fill(day);
   await assertAccessible(page);
   await keyboard.press("Enter");
   await openCustomer(page, "Third");

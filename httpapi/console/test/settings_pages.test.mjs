@@ -72,6 +72,15 @@ test("the links of the former tabs and the search lead to a setting", async () =
   await eventually(() => page.evaluate(() => document.activeElement.closest("[data-name]")?.dataset.name), "per");
   await search("catch-up", /^Catch-up limit.*Found/);
   await page.getByText("“Catch-up limit” is hidden, because it has no effect").waitFor();
+  for (const [text, name, path] of [
+    ["Apply a preset", /^Apply a preset.*Found/, "teams/found/presets"],
+    ["half as many", /^Half as many.*Found/, "teams/found/members"],
+    ["Assign to available agents only", /^Assign to available.*Found/, "teams/found/assign_to"],
+    ["sticky", /^Sticky assignment.*Found/, "inboxes/found/returning"],
+  ]) {
+    await search(text, name);
+    await page.waitForURL(`**/#/${path}`);
+  }
   assert.deepEqual(page.pageErrors, []);
 });
 
@@ -147,6 +156,19 @@ test("Restore brings back every setting of a team, and its former members only i
   await saveChanges(page);
   assert.deepEqual(await readSettings(path), good);
   assert.deepEqual(page.pageErrors, []);
+});
+
+test("Restore and the quota switch announce only real changes", async () => {
+  const id = await createDesk(node, "Exact", ["Eli"], { team: { service_level: { within_seconds: 60 } } });
+  await api("PATCH", `/teams/${id}`, { wrap_up_seconds: 30 });
+  const page = await open(`teams/${id}/history`, { timezoneId: "UTC" });
+  const listChanged = async () => (await page.locator(".change-lines li").allInnerTexts()).map((line) => line.split(":")[0]);
+  await button(page, "Restore").first().click();
+  await eventually(listChanged, ["Wrap-up time"]);
+  await button(page, "Discard").click();
+  await openSection(page, "Workload");
+  await page.getByLabel(/^Quota per agent/).check();
+  await eventually(listChanged, ["Quota per agent"]);
 });
 
 test("Restore does not open an inbox to everyone, delete its previews or close its conversations unless asked", async () => {

@@ -4,9 +4,8 @@ import { test } from "node:test";
 import { runnerImport } from "vite";
 
 const load = async (name) => (await runnerImport(`./src/data/${name}.ts`, { logLevel: "error", configFile: false })).module;
-const [{ readNumber }, { readDuration }, { readHours }, { readDate }, { readList, readIdentifiers }, shares] = await Promise.all(
-  ["typed/number", "typed/duration", "typed/hours", "typed/date", "typed/list", "shares"].map(load),
-);
+const [{ readNumber }, { readDuration }, { readHours, readTimeOfDay }, { readDate, restrictDate }, { readList, readIdentifiers }, shares] =
+  await Promise.all(["typed/number", "typed/duration", "typed/hours", "typed/date", "typed/list", "shares"].map(load));
 
 const either = (...candidates) => ({ candidates });
 const unreadable = either();
@@ -46,6 +45,10 @@ test("a duration needs its unit", () => {
       ["1:30 min", 90],
       ["0", 0],
       ["1:30", either(5400, 90)],
+      ["1.30 h", either(5400, 4680)],
+      ["1,30 Std.", either(5400, 4680)],
+      ["1.75 h", 6300],
+      ["1.00 h", 3600],
       ["2", either(2, 120, 7200, 172_800)],
       ["1.500 s", either(1500)],
       ...["h", "1 month", "0.5s", "-5m", "5m 1h", "1h 1h", "1:75", "5 m x", "500ms"].map((text) => [text, unreadable]),
@@ -113,6 +116,40 @@ test("a list is split at commas, except inside quotation marks", () => {
   assertReadings(readIdentifiers, [
     ["de, en", ["de", "en"]],
     ["North America, EU", either(["North-America", "EU"], ["North", "America", "EU"])],
+  ]);
+});
+
+test("a comma inside an amount separates nothing, and one between other digits is ambiguous", () => {
+  assertReadings(readList, [
+    ["19,99 Euro, Rückerstattung", ["19,99 Euro", "Rückerstattung"]],
+    ["1,000 euro,$1,299.50;1.299,00 €, 20,- Euro", ["1,000 euro", "$1,299.50", "1.299,00 €", "20,- Euro"]],
+    ["error 404, 500,refund", ["error 404", "500", "refund"]],
+    ["19,99", either(["19,99"], ["19", "99"])],
+    ["zip 10115,10117, 5,50 €", either(["zip 10115,10117", "5,50 €"], ["zip 10115", "10117", "5,50 €"])],
+  ]);
+  assertReadings(readIdentifiers, [["tier1,2nd,10,20", ["tier1", "2nd", "10", "20"]]]);
+});
+
+test("a date without a year is certain if only one year is allowed, but an unclear month never is", () => {
+  assertReadings(
+    (text) => restrictDate(readDate(text, 2026), (date) => date >= "2026-04-01" && date <= "2027-03-01"),
+    [
+      ["Aug 2", "2026-08-02"],
+      ["2.2.", "2027-02-02"],
+      ["3/4/2026", either("2026-04-03")],
+      ["Mar 15", unreadable],
+    ],
+  );
+});
+
+test("a time of day is ambiguous unless it states the half of the day", () => {
+  assertReadings(readTimeOfDay, [
+    ...["15:30", "3:30pm", "15.30 Uhr"].map((text) => [text, 930]),
+    ["10:00", 600],
+    ["9 Uhr", 540],
+    ["12", 720],
+    ["3", either(180, 900)],
+    ...["", "24:00", "9-5"].map((text) => [text, unreadable]),
   ]);
 });
 

@@ -89,6 +89,10 @@ test("a duration is stored with its typed unit, and an untouched one is stored u
     await saveChanges(page);
     assert.equal((await stored()).within_seconds, seconds, text);
   }
+  await within.fill("");
+  await assertBlocked(page, "First reply within: Enter a duration above zero");
+  await type(within, "0");
+  await assertBlocked(page, "First reply within: Enter a duration above zero");
   await type(within, "1:30");
   await assertBlocked(page, "First reply within: This can mean several things");
   await button(page, "1 h 30 min").click();
@@ -137,11 +141,15 @@ test("keywords become one value each, and a region with a space is not split", a
   const when = { field: "conversation.text", op: "has_any", values: ["Hello, I am a robot"] };
   await api("PUT", "/rules/money", { name: "Money", on: { on: "conversation_opened" }, when, steps: [{ assign: { team: id } }] });
   const page = await open("rules/money");
-  await page.getByRole("textbox", { name: "Value" }).pressSequentially('refund, money back, "well, no", cancel');
+  await page.getByRole("textbox", { name: "Value" }).pressSequentially('refund, money back, "well, no", 19,99 Euro, 1,000 euro, cancel');
   await button(page, "Remove refund").click();
+  await page
+    .locator(".change-lines")
+    .getByText(/I am a robot.* → .*19,99 Euro.*cancel/)
+    .waitFor();
   await button(page, "Save and publish").click();
   const published = async () => (await api("GET", "/rules/money")).live?.when.values;
-  await eventually(published, ["Hello, I am a robot", "money back", "well, no", "cancel"]);
+  await eventually(published, ["Hello, I am a robot", "money back", "well, no", "19,99 Euro", "1,000 euro", "cancel"]);
 
   await page.goto(`${node.url}/#/people/lea`);
   await page.getByRole("textbox", { name: "Regions" }).pressSequentially("EU, North America, South America");
@@ -152,4 +160,32 @@ test("keywords become one value each, and a region with a space is not split", a
   const { regions, languages } = await api("GET", "/agents/lea");
   assert.deepEqual([...regions, ...languages], ["EU", "North-America", "South-America", "de", "en"]);
   assert.deepEqual(page.pageErrors, []);
+});
+
+test("a rule's timeout is a duration with a limit, and the save bar shows its values", async () => {
+  const steps = [{ webhook: { url: "https://crm.example.com/hook", timeout_seconds: 5 } }];
+  await api("PUT", "/rules/hook", { name: "Hook", on: { on: "conversation_closed" }, steps });
+  await api("POST", "/rules/hook/publish");
+  const page = await open("rules/hook");
+  await page.locator("details", { hasText: "Timeout per attempt" }).last().locator("> summary").click();
+  const timeout = page.getByRole("textbox", { name: "Timeout per attempt" });
+  await type(timeout, "2 min");
+  await assertBlocked(page, "Enter a duration of at most 1 min");
+  await type(timeout, "0.5 min");
+  await page
+    .locator(".change-lines")
+    .getByText(/5 → 30/)
+    .waitFor();
+  await button(page, "Save").click();
+  await eventually(async () => (await api("GET", "/rules/hook")).steps[0].webhook.timeout_seconds, 30);
+});
+
+test("a connector's addresses are a list", async () => {
+  await createDesk(node, "Mail", ["Mia"]);
+  await api("PUT", "/connectors/mail", { name: "Mail", kind: "email", inbox: "mail", settings: { own: "a@example.com" } });
+  const page = await open("connections/in/mail");
+  await page.getByRole("textbox", { name: "Your email addresses" }).pressSequentially("b@example.com; c@example.com");
+  await button(page, "Remove a@example.com").click();
+  await saveChanges(page);
+  assert.equal((await api("GET", "/connectors/mail")).settings.own, "b@example.com, c@example.com");
 });

@@ -94,7 +94,9 @@ test("the wizard and the CLI ask for the same working hours", async () => {
   await page.locator(".wizard-form select").first().selectOption("sales");
   await page.getByLabel("Where do agents work on these?").selectOption("In another tool");
   await page.getByLabel("When do they work?").selectOption("Monday to Friday");
-  await page.getByLabel("Work starts at").fill("08:30");
+  await page.getByRole("textbox", { name: "Working hours", exact: true }).fill("8:30-5");
+  await page.getByRole("button", { name: "Connect", exact: true }).click(); // the ambiguous hours block it
+  await page.getByRole("button", { name: "08:30–17:00", exact: true }).click();
   await page.getByLabel("Time zone").selectOption("Europe/Berlin");
   await page.getByRole("button", { name: "Connect", exact: true }).click();
   await page.getByRole("button", { name: "Copy HTML" }).waitFor();

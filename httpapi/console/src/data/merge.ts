@@ -1,5 +1,8 @@
-/** Reports whether two form values are equal. */
-export const isEqual = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
+const sortKeys = (_: string, value: unknown) =>
+  isObject(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))) : value;
+
+/** Reports whether two form values are equal. The order of keys is ignored, because a revision has another one than its resource. */
+export const isEqual = (a: unknown, b: unknown) => a === b || JSON.stringify(a, sortKeys) === JSON.stringify(b, sortKeys);
 
 /**
  * Merges two edits of a list, keeping the additions and removals of both and the order of the side that

@@ -1,5 +1,6 @@
 import { t } from "../texts";
 import { plainSettings } from "./plainSettings";
+import { canAdminister } from "./roles";
 
 // Where each setting of a team and an inbox is shown. The pages and the search both read these tables.
 // The address #/teams/ID/NAME opens the section or the setting with that name.
@@ -115,18 +116,21 @@ export const inboxLabels = () => ({
 
 /** Lists every label on a page, with the name that leads to it. A label inside another setting's control leads to that setting. */
 export function listSettingLabels(screen: "teams" | "inboxes"): Array<[label: string, name: string]> {
-  const { team, inbox } = t.settingsPage;
+  const { team, inbox, shares, aliases } = t.settingsPage;
   const targets = [t.sla.share, t.sla.within, t.sla.next, t.sla.hours, t.sla.byPriority];
   const parts: Record<string, string[]> =
     screen === "teams"
       ? {
-          members: [t.teams.fields.order, t.effects.settings["members.weight"], t.settingsPage.shares.title],
+          members: [t.teams.fields.order, t.effects.settings["members.weight"], shares.title, shares.half, shares.double],
+          assign_to: [aliases.assign_to],
           rate: [t.quotas.limit, t.quotas.per, t.quotas.windowLength, t.quotas.individual],
           service_level: targets,
           turns: [t.quotas.adjust.title],
+          presets: canAdminister() ? [t.teams.applyPreset] : [],
         }
       : {
           mode: [t.inboxes.fields.team, t.inboxes.fields.agent, t.inboxes.fields.members],
+          returning: [aliases.returning],
           same_company: [t.accounts.except],
           service_level: targets,
         };

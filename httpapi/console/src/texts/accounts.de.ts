@@ -38,7 +38,7 @@ export const accounts: Texts["accounts"] = {
   addSkill: "Skill hinzufügen",
   level: "Mindestlevel",
   relax: "Nach Wartezeit senken",
-  after: "Nach Wartezeit (Sekunden)",
+  after: "Nach Wartezeit",
   lowerTo: "Senken auf Level",
   dropped: "Nicht erforderlich",
   removeStep: "Stufe entfernen",

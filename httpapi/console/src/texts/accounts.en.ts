@@ -36,7 +36,7 @@ export const accounts = {
   addSkill: "Add skill",
   level: "Minimum level",
   relax: "Lower after waiting",
-  after: "After waiting (seconds)",
+  after: "After waiting",
   lowerTo: "Lower to level",
   dropped: "Not required",
   removeStep: "Remove step",

@@ -49,7 +49,7 @@ export const mailboxFields: typeof english = {
     "microsoft365.mailbox": "Adresse des E-Mail-Kontos",
     "microsoft365.tenant": "Verzeichnis-ID (Mandant)",
     "microsoft365.client_id": "Anwendungs-ID (Client)",
-    folders: "Abzurufende Ordner (durch Kommas getrennt; Standard: Posteingang)",
+    folders: "Abzurufende Ordner (Standard: Posteingang)",
     sent_folder: "Ordner für gesendete E-Mails (wird automatisch erkannt; „off“ ignoriert ihn)",
     poll_seconds: "Abrufintervall in Sekunden (Standard: 30)",
   },

@@ -50,7 +50,7 @@ export const mailboxFields = {
     "microsoft365.mailbox": "Mailbox address",
     "microsoft365.tenant": "Directory (tenant) ID",
     "microsoft365.client_id": "Application (client) ID",
-    folders: "Folders to read (comma-separated; default: the inbox)",
+    folders: "Folders to read (default: the inbox)",
     sent_folder: "Sent folder (found automatically; “off” to ignore it)",
     poll_seconds: "Polling interval in seconds (default: 30)",
   },

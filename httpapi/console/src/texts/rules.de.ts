@@ -91,7 +91,7 @@ export const rules: Texts["rules"] = {
   assignTimeoutIs: "Fallback-Bedingung",
   assignTimeout: { at_once: "Falls kein Agent verfügbar ist", within: "Falls nicht zugewiesen nach" },
   ifFails: "Falls die Anfrage fehlschlägt",
-  timeout: "Zeitlimit pro Versuch (Sekunden)",
+  timeout: "Zeitlimit pro Versuch",
   retries: "Wiederholungen",
   savedFields: "Werte der Antwort in Kundenfeldern speichern",
   forTime: "für",

@@ -96,7 +96,7 @@ export const rules = {
   assignTimeoutIs: "Fallback condition",
   assignTimeout: { at_once: "If no agent is available", within: "If not assigned within" },
   ifFails: "If the request fails",
-  timeout: "Timeout per attempt (seconds)",
+  timeout: "Timeout per attempt",
   retries: "Retries",
   savedFields: "Save response values to customer fields",
   forTime: "for",

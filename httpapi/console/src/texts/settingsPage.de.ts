@@ -8,6 +8,7 @@ export const settingsPage: Texts["settingsPage"] = {
   actions: "Weitere Aktionen",
   history: "Verlauf",
   back: "Zurück zu den Einstellungen",
+  aliases: { assign_to: "Nur verfügbaren Agenten zuweisen", returning: "Sticky-Zuweisung (gleicher Agent)" },
   restore: {
     button: "Wiederherstellen",
     title: "Das Formular mit dem Stand nach dieser Änderung füllen ({time})",

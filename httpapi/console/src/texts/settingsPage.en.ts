@@ -8,6 +8,8 @@ export const settingsPage = {
   actions: "More actions",
   history: "History",
   back: "Back to the settings",
+  /** Other names that the search finds a setting by. */
+  aliases: { assign_to: "Assign to available agents only", returning: "Sticky assignment (same agent)" },
   restore: {
     button: "Restore",
     title: "Fill the form with the settings as they were after this change ({time})",

@@ -15,7 +15,12 @@ export const workspace: typeof english = {
   moreFilters: "Weitere Filter",
   fewerFilters: "Weniger Filter",
   findTarget: "Teams und Agenten suchen",
-  snooze: { monday: "Nächsten Montag um 9:00 Uhr", other: "Anderer Zeitpunkt" },
+  snooze: {
+    monday: "Nächsten Montag um 9:00 Uhr",
+    other: "Andere Uhrzeit",
+    date: "Datum",
+    past: "Dieser Zeitpunkt ist vorbei. Geben Sie einen späteren ein.",
+  },
 
   moreViews: "Weitere Ansichten",
   showing: "{customer} wird angezeigt",

@@ -15,7 +15,7 @@ export const workspace = {
   moreFilters: "More filters",
   fewerFilters: "Fewer filters",
   findTarget: "Search teams and agents",
-  snooze: { monday: "Next Monday at 9:00", other: "Another time" },
+  snooze: { monday: "Next Monday at 9:00", other: "Another time", date: "Date", past: "This time has passed. Enter a later time or date." },
 
   moreViews: "More views",
   showing: "Showing {customer}",

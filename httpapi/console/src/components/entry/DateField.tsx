@@ -1,10 +1,10 @@
 import { clusterNow } from "../../data/clock";
-import { readDate } from "../../data/typed/date";
+import { readDate, restrictDate } from "../../data/typed/date";
 import type { Reading } from "../../data/typed/reading";
 import { interpolate, t } from "../../texts";
 import { formatTypedDate } from "../../texts/times";
 import { Icon } from "../Icon";
-import { restrictReading, useEntry } from "./useEntry";
+import { useEntry } from "./useEntry";
 
 interface Props {
   /** A date such as 2026-12-31, or "" for none. */
@@ -21,8 +21,7 @@ interface Props {
 export function DateField({ value, onChange, name, min, max, required, appliesOnLeave }: Props) {
   const year = new Date(clusterNow()).getFullYear();
   const isAllowed = (date: string) => date >= (min || date) && date <= (max || date);
-  const read = (text: string): Reading<string> =>
-    text.trim() || required ? restrictReading(readDate(text, year), isAllowed) : { value: "" };
+  const read = (text: string): Reading<string> => (text.trim() || required ? restrictDate(readDate(text, year), isAllowed) : { value: "" });
   const help =
     min && max
       ? interpolate(t.entry.dateBetween, { min: formatTypedDate(min), max: formatTypedDate(max) })

@@ -12,10 +12,16 @@ interface Props {
   /** `phrases` can contain anything, `words` no commas, and `ids` no spaces. */
   kind: "phrases" | "words" | "ids";
   class?: string;
+  /** Shown while the list is empty. */
+  example?: string | undefined;
+  /** Requires at least one value before a <form> is submitted. */
+  required?: boolean;
 }
 
+const quoteIfNeeded = (value: string) => (/[,;]/.test(value) ? `"${value}"` : value);
+
 /** A field for a list. It shows each value as a chip. Text that is still in the input counts too, so that saving loses nothing. */
-export function ListField({ values, onChange, name, kind, class: className }: Props) {
+export function ListField({ values, onChange, name, kind, class: className, example, required }: Props) {
   const chips = useRef(values);
   const addToChips = (typed: string[]) => [...new Set([...chips.current, ...typed])];
   const read = (text: string): Reading<string[]> => {
@@ -23,13 +29,19 @@ export function ListField({ values, onChange, name, kind, class: className }: Pr
     const reading = restrictReading(typed, (list) => kind === "phrases" || !list.join("").includes(","));
     return "value" in reading ? { value: addToChips(reading.value) } : { candidates: reading.candidates.map(addToChips) };
   };
-  const format = (list: string[]) => list.filter((value) => !chips.current.includes(value)).join(", ");
+  const format = (list: string[]) =>
+    list
+      .filter((value) => !chips.current.includes(value))
+      .map(quoteIfNeeded)
+      .join(", ");
   const help = kind === "phrases" ? t.entry.phrases : t.entry.list;
   const { attributes, message, enter, edit } = useEntry({ value: values, onChange, format, read, help });
   chips.current = edit?.before ?? values;
   const onKeyDown = (event: KeyboardEvent) => {
     const input = event.currentTarget as HTMLInputElement;
-    const endsValue = event.key === "Enter" || (event.key === "," && input.selectionStart === input.value.length);
+    const isFinalComma = event.key === "," && input.selectionStart === input.value.length;
+    const mayBeInNumber = kind !== "ids" && /\d$/.test(input.value); // the next key decides, as in 19,99
+    const endsValue = event.key === "Enter" || (isFinalComma && !mayBeInNumber);
     if (!endsValue || event.isComposing || !edit || !("value" in edit.reading)) return;
     event.preventDefault();
     enter(edit.reading.value);
@@ -51,7 +63,8 @@ export function ListField({ values, onChange, name, kind, class: className }: Pr
           type="text"
           class={className}
           aria-label={name}
-          placeholder={t.entry.add}
+          placeholder={(!values.length && example) || t.entry.add}
+          required={required && !values.length}
           {...attributes}
           value={edit?.text ?? ""}
           onKeyDown={onKeyDown}

@@ -1,4 +1,4 @@
-import { chooseAmong, normalizeTyped, type Reading, unreadable } from "./reading";
+import { candidatesOf, chooseAmong, normalizeTyped, type Reading, unreadable } from "./reading";
 
 const monthNames = [
   "january januar jänner",
@@ -37,6 +37,14 @@ export function readDate(typed: string, currentYear: number): Reading<string> {
     years.flatMap((candidate) => toIsoDate(candidate, month, day)),
   );
   return year ? chooseAmong(dates) : { candidates: [...new Set(dates)] };
+}
+
+/** Rejects the dates that are not allowed. A date that lacks only its year is certain if one year is left. */
+export function restrictDate(reading: Reading<string>, isAllowed: (date: string) => boolean): Reading<string> {
+  const dates = candidatesOf(reading);
+  const differsOnlyInYear = new Set(dates.map((date) => date.slice(5))).size === 1;
+  const allowed = dates.filter(isAllowed);
+  return differsOnlyInYear ? chooseAmong(allowed) : { candidates: allowed };
 }
 
 function listMonthsAndDays(first: string, second: string, isDayFirst: boolean): Array<[month: number, day: number]> {

@@ -14,10 +14,11 @@ const unitNames: Array<[RegExp, number]> = [
 /** Returns the length of a unit such as "Std.", in seconds. */
 export const findUnit = (name: string) => unitNames.find(([pattern]) => pattern.test(normalizeTyped(name).replace(/\.$/, "")))?.[1];
 
-/** Reads a duration such as 90m, 1,5 Std. or 1h30, in seconds. A number without a unit is ambiguous, and so is 1:30. */
+/** Reads a duration such as 90m, 1,5 Std. or 1h30, in seconds. A number without a unit is ambiguous, and so are 1:30 and 1.30 h. */
 export function readDuration(typed: string, language: string): Reading<number> {
   const text = normalizeTyped(typed);
-  const candidates = text.includes(":") ? readClockNotation(text) : readAmounts(text, language);
+  const asClock = text.replace(/^(\d+)[.,](?=\d\d\s*[a-z])/, "$1:"); // 1.30 h is also written for 1:30 h
+  const candidates = [...readClockNotation(asClock), ...readAmounts(text, language)];
   // Rounding removes the error of binary fractions, as in 1.1 h. A real fraction of a second cannot be stored.
   const whole = candidates.map((seconds) => Number(seconds.toFixed(6))).filter(Number.isSafeInteger);
   const reading = chooseAmong(whole);

@@ -29,6 +29,15 @@ function readClockTime(text: string): ClockTime | undefined {
   return { minutes: (hour % 12) * 60 + minute + (meridiem === "p" ? noon : 0), isExact: true, hasMeridiem: true };
 }
 
+/** Reads a time of day, in minutes from midnight. 3 and 3:30 are ambiguous, whereas 03:30, 10:30 and 3 Uhr are on the 24-hour clock. */
+export function readTimeOfDay(typed: string): Reading<number> {
+  const text = normalizeTyped(typed);
+  const time = readClockTime(text);
+  if (!time || time.minutes >= day) return unreadable;
+  const isExact = time.isExact || time.minutes >= noon || /^\d\d:\d\d$|uhr$/.test(text);
+  return isExact ? { value: time.minutes } : { candidates: [time.minutes, time.minutes + noon] };
+}
+
 /** Returns the range from a time until the clock next shows `end`. The clock repeats after `period` minutes. */
 const rangeUntil = (from: number, end: number, period: number): TimeRange => [from, from + ((end - from + 2 * day) % period || period)];
 

@@ -3,6 +3,8 @@ import { listTimeZones } from "../../components/timeZones";
 import { isUpgradedTo } from "../../data/api";
 import { userTimeZone } from "../../data/overview";
 import { t } from "../../texts";
+import { HoursField } from "../schedules/HoursField";
+import { formatMinutes, toTimeRange } from "../schedules/week";
 
 const weekdays = ["mon", "tue", "wed", "thu", "fri"];
 
@@ -37,16 +39,14 @@ export function WorkingHoursFields({ value, onChange }: Props) {
       </SettingRow>
       {value && (
         <>
-          {(["from", "to"] as const).map((edge) => (
-            <SettingRow key={edge} name={texts[edge]}>
-              <input
-                type="time"
-                required
-                value={value[edge]}
-                onInput={(event) => onChange({ ...value, [edge]: event.currentTarget.value })}
-              />
-            </SettingRow>
-          ))}
+          <SettingRow name={texts.range}>
+            <HoursField
+              single
+              name={texts.range}
+              ranges={[toTimeRange(value)]}
+              onChange={([range]) => range && onChange({ ...value, from: formatMinutes(range[0]), to: formatMinutes(range[1]) })}
+            />
+          </SettingRow>
           <SettingRow name={texts.zone}>
             <Select value={value.zone} options={listTimeZones(value.zone)} onSelect={(zone) => onChange({ ...value, zone })} />
           </SettingRow>

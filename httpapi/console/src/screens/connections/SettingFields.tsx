@@ -1,3 +1,4 @@
+import { ListField } from "../../components/entry/ListField";
 import { t } from "../../texts";
 import type { Provider } from "./providers";
 
@@ -11,28 +12,41 @@ interface Props {
   draft: { form: Settings; set: (change: Settings) => void; fieldErrors: Record<string, string> };
 }
 
+/** The settings that the API stores as values separated by commas. */
+const listSettings = ["own", "numbers", "folders", "snoozed_statuses", "team_group"];
+
+const splitSetting = (text: string) => text.split(",").flatMap((value) => value.trim() || []);
+
 /** A connector's text settings, with validation errors. */
 export function SettingFields({ kind, names, required = false, draft: { form, set, fieldErrors } }: Props) {
   const texts = t.connections.in.settings;
   return (
     <>
       {names.map((name) => {
+        const store = (text: string) => set({ settings: { ...form.settings, [name]: text } });
         const field = {
           value: form.settings[name] ?? "",
           placeholder: examples[`${kind}.${name}`] ?? examples[name] ?? "",
           spellcheck: false,
           required: required && name !== "token_url" && name !== "redirect",
-          onInput: (event: { currentTarget: { value: string } }) =>
-            set({ settings: { ...form.settings, [name]: event.currentTarget.value } }),
+          onInput: (event: { currentTarget: { value: string } }) => store(event.currentTarget.value),
         };
+        const isJson = name === "mapping" || name === "description";
+        const textControl = isJson ? <textarea rows={7} {...field} /> : <input type="text" autocomplete="off" {...field} />;
         return (
           // biome-ignore lint/a11y/noLabelWithoutControl: the control is below
           <label key={name}>
             {texts[`${kind}.${name}`] ?? texts[name]}
-            {name === "mapping" || name === "description" ? (
-              <textarea rows={7} {...field} />
+            {listSettings.includes(name) ? (
+              <ListField
+                kind="words"
+                values={splitSetting(field.value)}
+                onChange={(values) => store(values.join(", "))}
+                example={field.placeholder}
+                required={field.required}
+              />
             ) : (
-              <input type="text" autocomplete="off" {...field} />
+              textControl
             )}
             {fieldErrors[`/settings/${name}`] && <span class="small late">{fieldErrors[`/settings/${name}`]}</span>}
           </label>

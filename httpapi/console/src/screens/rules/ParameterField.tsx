@@ -37,7 +37,15 @@ export function ParameterField({ name, parameter, values, onChange }: Props) {
     return <Select name={name} value={value} options={choices} onSelect={onChange} />;
   }
   if (kind === "shift") return <Select name={name} value={value} options={shiftOptions(values.schedule, value)} onSelect={onChange} />;
-  if (kind === "seconds") return <DurationField name={name} seconds={Number(value)} onChange={(seconds) => onChange(String(seconds))} />;
+  if (kind === "seconds")
+    return (
+      <DurationField
+        name={name}
+        seconds={Number(value)}
+        onChange={(seconds) => onChange(String(seconds))}
+        {...(!required && { placeholder: t.entry.durationExample })}
+      />
+    );
   if (kind === "teams") return <TeamPairs name={name} example={t.rules.example[parameter.name] ?? ""} value={value} onChange={onChange} />;
   if (kind === "words")
     return <ListField kind="words" name={name} values={value.split(",").filter(Boolean)} onChange={(words) => onChange(words.join())} />;

@@ -1,4 +1,5 @@
 import type { Change, Condition, Step } from "../../../client/rondo";
+import { describeChange } from "../../components/changeLines";
 import { agentName, inboxName, teamName } from "../../data/directory";
 import { t } from "../../texts";
 import { priorityLabel } from "../timeline/priority";
@@ -31,6 +32,12 @@ export function ChangeList({ changes }: { changes: Change[] }) {
       ))}
     </ul>
   );
+}
+
+/** Describes a change in one line, with its old and new value. */
+export function describeRuleChange({ pointer, before, after }: Change): string {
+  const format = (value: unknown) => (value === null ? t.entry.none : formatChangedValue(pointer, value));
+  return describeChange(describeLocation(pointer), format(before), format(after));
 }
 
 /** Names the part and field of the rule that a pointer refers to. */

@@ -1,5 +1,6 @@
 import { useContext } from "preact/hooks";
 import type { Condition, Rule, Step, Trigger } from "../../../client/rondo";
+import { formatPlainValue } from "../../components/changeLines";
 import { focusBlocker, hasBlockers } from "../../components/entry/blockers";
 import { SaveBar } from "../../components/SaveBar";
 import { publishRuleChanges, SimulateButton } from "../../components/whatif/SimulateButton";
@@ -9,7 +10,7 @@ import { showToast } from "../../shell/toast";
 import { interpolate, t } from "../../texts";
 import type { RuleForm } from "./body";
 import { describeFinding, type RuleValidation } from "./findings";
-import { PendingChanges } from "./PendingChanges";
+import { describeRuleChange, PendingChanges } from "./PendingChanges";
 import { CriteriaBar, CriteriaContext, saveCriteria } from "./QualificationCriteria";
 import { describeCondition, describeSteps, describeTrigger } from "./sentence";
 
@@ -53,6 +54,12 @@ export function PublishBar({ rule, draft, validation, saveAndPublish }: Props) {
       {unsaved || criteria?.changed.length ? t.rules.publish : t.rules.publishOnly}
     </button>
   );
+  // The sentence of the steps omits their options. The validation has them, but compares with the published version.
+  const describeStepOptions = (field: keyof RuleForm, from: RuleForm, to: RuleForm) => {
+    const isHiddenBySentence = field === "steps" && describeSteps(from.steps) === describeSteps(to.steps);
+    if (!isHiddenBySentence || !rule.live || rule.changed) return undefined;
+    return validation?.changes.filter(({ pointer }) => pointer.startsWith("/steps")).map(describeRuleChange);
+  };
   const trial = errors.length === 0 && <SimulateButton changes={() => publishRuleChanges(rule.id, draft.form)} />;
   const against = (
     <>
@@ -67,7 +74,7 @@ export function PublishBar({ rule, draft, validation, saveAndPublish }: Props) {
           draft={withCriteria}
           names={t.rules.fields}
           formatValue={formatFieldValue}
-          describeChanges={(field) => (rule.live && field !== "name" ? [] : undefined)} // PendingChanges names each step
+          describeChanges={describeStepOptions}
           successMessage={t.rules.saved}
           notice={against}
           simulateButton={trial}
@@ -102,5 +109,6 @@ function formatFieldValue(field: keyof RuleForm, value: unknown): string {
   if (field === "on") return describeTrigger(value as Trigger);
   if (field === "when") return value ? describeCondition(value as Condition) : t.rules.always;
   if (field === "steps") return describeSteps(value as Step[]) || t.rules.nothing;
-  return typeof value === "boolean" ? (value ? t.setup.on : t.setup.off) : String(value);
+  if (field === "office_hours") return value ? t.elsewhere.ruleHoursOptions[value as "respect" | "ignore"] : t.elsewhere.notChosen;
+  return formatPlainValue(value);
 }

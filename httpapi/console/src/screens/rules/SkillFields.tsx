@@ -1,4 +1,5 @@
 import type { SkillNeed } from "../../../client/rondo";
+import { DurationField } from "../../components/DurationField";
 import { InlineLabel, NumberField, Select, SettingButtonRow } from "../../components/formControls";
 import { Icon } from "../../components/Icon";
 import { interpolate, t } from "../../texts";
@@ -58,10 +59,10 @@ function SkillRow({ need, onChange }: { need: SkillNeed; onChange: (...next: Ski
       {steps.map((relaxStep, index) => (
         <div key={index} class="row wrap">
           <InlineLabel name={texts.after}>
-            <NumberField
-              value={relaxStep.after_seconds ?? 0}
-              min={1}
-              onChange={(n) => onChange({ ...need, relax: replaceAt(steps, index, { ...relaxStep, after_seconds: n ?? 1 }) })}
+            <DurationField
+              name={texts.after}
+              seconds={relaxStep.after_seconds ?? 0}
+              onChange={(after_seconds) => onChange({ ...need, relax: replaceAt(steps, index, { ...relaxStep, after_seconds }) })}
             />
           </InlineLabel>
           <InlineLabel name={texts.lowerTo}>

@@ -1,7 +1,9 @@
 import type { WebhookStep } from "../../../client/rondo";
+import { DurationField } from "../../components/DurationField";
 import { InlineLabel, NumberField } from "../../components/formControls";
 import { Interpolate } from "../../components/Interpolate";
 import { t } from "../../texts";
+import { formatExactDuration } from "../../texts/times";
 import { InlineInput } from "./fields";
 import { JsonField } from "./JsonField";
 import type { StepListComponent } from "./nestedSteps";
@@ -28,11 +30,12 @@ export function WebhookFields({ webhook, onChange, at, StepList }: Props) {
         <summary>{t.setup.advanced}</summary>
         <div class="rule-node">
           <InlineLabel name={t.rules.timeout}>
-            <NumberField
-              value={timeout_seconds || null}
-              onChange={(n) => onChange({ ...webhook, timeout_seconds: n ?? 0 })}
-              max={60}
-              placeholder="10"
+            <DurationField
+              name={t.rules.timeout}
+              seconds={timeout_seconds ?? 0}
+              onChange={(seconds) => onChange({ ...webhook, timeout_seconds: seconds })}
+              maxSeconds={60}
+              placeholder={formatExactDuration(10)}
             />
           </InlineLabel>
           <InlineLabel name={t.rules.retries}>

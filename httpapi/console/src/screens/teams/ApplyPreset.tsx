@@ -134,7 +134,12 @@ function PresetParameterField({ parameter, value = parameter.default, onChange }
       {options ? (
         <Select value={value} options={options} onSelect={onChange} />
       ) : /_(seconds|window)$/.test(parameter.name) ? (
-        <DurationField name={name} seconds={Number(value)} onChange={(seconds) => onChange(seconds ? String(seconds) : "")} />
+        <DurationField
+          name={name}
+          placeholder={t.entry.durationExample}
+          seconds={Number(value)}
+          onChange={(seconds) => onChange(seconds ? String(seconds) : "")}
+        />
       ) : yes ? (
         <Switch checked={value === "true"} onChange={(on) => onChange(String(on))} />
       ) : (

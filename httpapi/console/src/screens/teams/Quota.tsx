@@ -13,13 +13,17 @@ const defaultQuota: Rate = { limit: 10, window_seconds: 0, period: "day" };
 /** A team's quota or rate limit. */
 export function QuotaFields({ draft: { form, set, fieldErrors }, team }: { draft: Draft<TeamForm>; team: Team }) {
   const { fields, hints } = t.quotas;
-  const ownZone = form.time_zone ?? Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const browserZone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const proposedZone = form.time_zone ?? (browserZone === "UTC" ? null : browserZone); // a team without a zone already uses UTC
+  const zoneWithoutQuota = form.strategy === "fewest_given" ? form.time_zone : team.time_zone;
   return (
     <>
       <SettingRow name={fields.rate} hint={hints.rate}>
         <Switch
           checked={form.rate !== null}
-          onChange={(on) => set(on ? { rate: team.rate ?? defaultQuota, time_zone: ownZone } : { rate: null })}
+          onChange={(on) =>
+            set(on ? { rate: team.rate ?? defaultQuota, time_zone: proposedZone } : { rate: null, time_zone: zoneWithoutQuota })
+          }
         />
       </SettingRow>
       {form.rate && <RateFields rate={form.rate} onChange={(rate) => set({ rate })} fieldErrors={fieldErrors} seats={team.seats} />}

@@ -8,10 +8,9 @@ import { customerName } from "../../data/customers";
 import { interpolate, t } from "../../texts";
 import { formatClockTime } from "../../texts/times";
 import { OnHandledContext, undoByReopening } from "./handled";
+import { SnoozeForm } from "./SnoozeForm";
 
 const minute = 60_000;
-/** The API snoozes for at most 366 days. */
-const maxDays = 365;
 
 /** Returns 9:00 in the browser's time zone, a number of days from today. */
 function morningIn(days: number): number {
@@ -55,9 +54,6 @@ export function SnoozeMenu({ row }: { row: Conversation }) {
   );
 }
 
-/** Formats a time as the value of a datetime-local field. */
-const toFieldValue = (time: number) => new Date(time - new Date(time).getTimezoneOffset() * minute).toISOString().slice(0, 16);
-
 function SnoozeTimes({ onSelect }: { onSelect: (time: number) => void }) {
   const choices: Array<[string, () => number]> = [
     [t.span.minutes(30), () => clusterNow() + 30 * minute],
@@ -65,10 +61,6 @@ function SnoozeTimes({ onSelect }: { onSelect: (time: number) => void }) {
     [t.actions.tomorrow, () => morningIn(1)],
     [t.workspace.snooze.monday, () => morningIn((8 - new Date().getDay()) % 7 || 7)],
   ];
-  const submit = (event: Event) => {
-    event.preventDefault();
-    onSelect(new Date(String(new FormData(event.currentTarget as HTMLFormElement).get("until"))).getTime());
-  };
   return (
     <>
       {choices.map(([name, time]) => (
@@ -77,21 +69,7 @@ function SnoozeTimes({ onSelect }: { onSelect: (time: number) => void }) {
         </button>
       ))}
       <hr />
-      <form class="menu-form" onSubmit={submit}>
-        <label>
-          {t.workspace.snooze.other}
-          <input
-            type="datetime-local"
-            name="until"
-            required
-            min={toFieldValue(clusterNow() + minute)}
-            max={toFieldValue(morningIn(maxDays))}
-          />
-        </label>
-        <button type="submit" class="button">
-          {t.actions.snooze}
-        </button>
-      </form>
+      <SnoozeForm onSelect={onSelect} />
     </>
   );
 }
