@@ -189,3 +189,19 @@ test("a connector's addresses are a list", async () => {
   await saveChanges(page);
   assert.equal((await api("GET", "/connectors/mail")).settings.own, "b@example.com, c@example.com");
 });
+
+test("the wait before a skill is relaxed is a duration", async () => {
+  const team = await createDesk(node, "Skilled", ["Sam"]);
+  const skills = [{ skill: "billing", level: 3, relax: [{ after_seconds: 60, level: 1 }] }];
+  await api("PUT", "/rules/skills", {
+    name: "Skills",
+    on: { on: "conversation_opened" },
+    steps: [{ assign: { team, requires: { skills } } }],
+  });
+  const page = await open("rules/skills");
+  const wait = page.getByRole("textbox", { name: "After waiting", includeHidden: true });
+  await wait.evaluate((field) => field.closest("details")?.setAttribute("open", ""));
+  await type(wait, "1,5 Min.");
+  await button(page, "Save").click();
+  await eventually(async () => (await api("GET", "/rules/skills")).steps[0].assign.requires.skills[0].relax[0].after_seconds, 90);
+});
