@@ -199,7 +199,7 @@ export const connections: Texts["connections"] = {
       "ticket_system.site": "URL des Ticketsystems",
       "ticket_system.project": "Repository, Projekt oder Queue",
       "ticket_system.description": "Beschreibung der API (JSON)",
-      "ticket_system.poll_seconds": "Sekunden zwischen den Abrufen (Standard: 10)",
+      "ticket_system.poll_seconds": "Zeit zwischen den Abrufen (Standard: 10 s)",
       "ticket_system.team_group": "Gruppe des Teams, deren Tickets Rondo verteilt (optional)",
       "ticket_system.snoozed_statuses": "Status, die auf den Kunden warten (optional)",
       "ticket_system.agent_field": "Benutzerdefiniertes Feld mit der Benutzerkennung des Agenten (optional)",

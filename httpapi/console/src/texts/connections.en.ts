@@ -198,7 +198,7 @@ export const connections = {
       "ticket_system.site": "Ticket system URL",
       "ticket_system.project": "Repository, project or queue",
       "ticket_system.description": "Description of the API (JSON)",
-      "ticket_system.poll_seconds": "Seconds between polls (default: 10)",
+      "ticket_system.poll_seconds": "Time between polls (default: 10 s)",
       "ticket_system.team_group": "The team’s group, whose tickets Rondo routes (optional)",
       "ticket_system.snoozed_statuses": "Statuses that wait for the customer (optional)",
       "ticket_system.agent_field": "Custom field with each agent’s user id (optional)",

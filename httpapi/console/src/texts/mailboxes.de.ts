@@ -51,7 +51,7 @@ export const mailboxFields: typeof english = {
     "microsoft365.client_id": "Anwendungs-ID (Client)",
     folders: "Abzurufende Ordner (Standard: Posteingang)",
     sent_folder: "Ordner für gesendete E-Mails (wird automatisch erkannt; „off“ ignoriert ihn)",
-    poll_seconds: "Abrufintervall in Sekunden (Standard: 30)",
+    poll_seconds: "Abrufintervall (Standard: 30 s)",
   },
   secrets: { password: "Passwort", service_account: "Dienstkontoschlüssel", refresh_token: "Aktualisierungstoken" },
   stands: {

@@ -52,7 +52,7 @@ export const mailboxFields = {
     "microsoft365.client_id": "Application (client) ID",
     folders: "Folders to read (default: the inbox)",
     sent_folder: "Sent folder (found automatically; “off” to ignore it)",
-    poll_seconds: "Polling interval in seconds (default: 30)",
+    poll_seconds: "Polling interval (default: 30 s)",
   },
   secrets: { password: "Password", service_account: "Service account key", refresh_token: "Refresh token" },
   stands: {

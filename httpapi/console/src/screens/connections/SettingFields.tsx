@@ -1,3 +1,4 @@
+import { DurationField } from "../../components/DurationField";
 import { ListField } from "../../components/entry/ListField";
 import { t } from "../../texts";
 import type { Provider } from "./providers";
@@ -14,6 +15,8 @@ interface Props {
 
 /** The settings that the API stores as values separated by commas. */
 const listSettings = ["own", "numbers", "folders", "snoozed_statuses", "team_group"];
+
+const maxPollSeconds = 3600;
 
 const splitSetting = (text: string) => text.split(",").flatMap((value) => value.trim() || []);
 
@@ -33,10 +36,23 @@ export function SettingFields({ kind, names, required = false, draft: { form, se
         };
         const isJson = name === "mapping" || name === "description";
         const textControl = isJson ? <textarea rows={7} {...field} /> : <input type="text" autocomplete="off" {...field} />;
+        const label = texts[`${kind}.${name}`] ?? texts[name] ?? name;
+        const singleControl =
+          name === "poll_seconds" ? (
+            <DurationField
+              name={label}
+              seconds={Number(field.value)}
+              onChange={(seconds) => store(seconds ? String(seconds) : "")}
+              placeholder=""
+              maxSeconds={maxPollSeconds}
+            />
+          ) : (
+            textControl
+          );
         return (
           // biome-ignore lint/a11y/noLabelWithoutControl: the control is below
           <label key={name}>
-            {texts[`${kind}.${name}`] ?? texts[name]}
+            {label}
             {listSettings.includes(name) ? (
               <ListField
                 kind="words"
@@ -46,7 +62,7 @@ export function SettingFields({ kind, names, required = false, draft: { form, se
                 required={field.required}
               />
             ) : (
-              textControl
+              singleControl
             )}
             {fieldErrors[`/settings/${name}`] && <span class="small late">{fieldErrors[`/settings/${name}`]}</span>}
           </label>
