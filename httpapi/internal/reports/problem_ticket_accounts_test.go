@@ -41,7 +41,30 @@ func TestOnlyMembersWhoServeADeskInboxAreAProblem(t *testing.T) {
 	desk := store.HelpDesk{WithoutAccount: handles("dan", "eva"), Rosters: []store.DeskRoster{
 		{ID: "5", IsTeam: true}, {ID: "5", Agents: handles("ana")}, {ID: "6", Agents: handles("cho")}, {ID: "7"},
 	}}
-	if got, want := listSkippedCandidates(view, connector, desk), handles("ben", "eva"); !slices.Equal(got, want) {
-		t.Errorf("got the agents %v, want %v", got, want)
+	const advice = ". Add them in Chatwoot under Settings > Inboxes > Collaborators, or change only_inboxes"
+	wantProblem := func(detail, command string) {
+		t.Helper()
+		p, isProblem := describeSkippedAgents(view, fsm.Caller{}, connector, desk)
+		if !isProblem {
+			p = listedProblem{}
+		}
+		if p.Detail != detail || p.Fix.Command != command {
+			t.Errorf("got %q with the fix %q, want %q with %q", p.Detail, p.Fix.Command, detail, command)
+		}
 	}
+	wantProblem("Agents miss tickets from Desk, because they have no usable account there: eva. "+
+		"Other agents are not collaborators of Chatwoot inbox 5: ben"+advice, "rondo connector match desk")
+
+	connector.Settings, connector.MappedInboxes = nil, nil
+	desk = store.HelpDesk{Rosters: []store.DeskRoster{{ID: "7", Agents: handles("ana")}}}
+	const outside = "Agents miss tickets from Desk, because they are not collaborators of Chatwoot inbox "
+	wantProblem(outside+"7: ben"+advice, "rondo connector sources desk")
+
+	desk.Rosters = []store.DeskRoster{{ID: "7", Agents: handles("ana", "ben")}, {ID: "8", Agents: handles("eva")}}
+	wantProblem("", "") // inbox 8 is another team's
+
+	ticket := store.Conversation{Handle: 1, ID: "c", Attributes: []store.Attribute{{Name: store.DeskInboxAttribute, Value: "8"}}}
+	view.Conversations.Put(ticket)
+	view.DeskSyncs.Put(store.DeskSync{Conversation: ticket.Handle, Connector: connector.Handle})
+	wantProblem(outside+"8: ana, ben"+advice, "rondo connector sources desk")
 }
