@@ -9,22 +9,42 @@ import (
 // MaxDeskRosters limits the inboxes and teams whose members are stored per help desk.
 const MaxDeskRosters = 500
 
-// listFormerAccounts returns the accounts of agents that the help desk has listed before, but not in listed. The oldest come first.
+// listFormerAccounts returns the accounts that agents had at the help desk, and that no agent has in listed. The oldest come first.
 func listFormerAccounts(s *store.State, desk store.HelpDesk, listed []store.DeskAgent) []store.FormerAccount {
-	isListed := make(map[string]bool, len(listed))
+	isInUse := make(map[string]bool, len(listed))
 	for _, account := range listed {
-		isListed[account.ID] = true
+		_, isInUse[account.ID] = s.AgentOfAccount(account)
 	}
-	former := slices.DeleteFunc(slices.Clone(desk.FormerAccounts), func(account store.FormerAccount) bool { return isListed[account.ID] })
+	former := slices.DeleteFunc(slices.Clone(desk.FormerAccounts), func(account store.FormerAccount) bool { return isInUse[account.ID] })
 	for _, account := range desk.Agents {
-		if isListed[account.ID] {
-			continue
-		}
-		if agent, isAgent := s.AgentOfAccount(account); isAgent {
-			former = append(former, store.FormerAccount{ID: account.ID, Agent: agent.Handle})
+		if agent, isAgent := s.AgentOfAccount(account); isAgent && !isInUse[account.ID] {
+			former = addFormerAccount(former, store.FormerAccount{ID: account.ID, Agent: agent.Handle})
 		}
 	}
-	return store.NilIfEmpty(former[max(0, len(former)-MaxDeskAgents):])
+	return store.NilIfEmpty(former)
+}
+
+// addFormerAccount changes list, which the caller must own.
+func addFormerAccount(list []store.FormerAccount, account store.FormerAccount) []store.FormerAccount {
+	list = slices.DeleteFunc(list, func(other store.FormerAccount) bool { return other.ID == account.ID })
+	list = append(list, account)
+	return list[max(0, len(list)-MaxDeskAgents):]
+}
+
+// keepFormerAccounts stores the accounts that an agent loses with a change of email address. No later list of users can show whose
+// they were.
+func (tx *Tx) keepFormerAccounts(before, after store.Agent) {
+	if before.Email == after.Email {
+		return
+	}
+	for connector := range tx.Connectors.Active() {
+		desk, _ := tx.HelpDesks.Get(connector.Handle)
+		lost, hadAccount := desk.AccountOfAgent(before)
+		if current, _ := desk.AccountOfAgent(after); desk.ChecksAccounts && hadAccount && current.ID != lost.ID {
+			desk.FormerAccounts = addFormerAccount(slices.Clone(desk.FormerAccounts), store.FormerAccount{ID: lost.ID, Agent: after.Handle})
+			tx.HelpDesks.Put(desk)
+		}
+	}
 }
 
 // putHelpDesk stores row, and follows a change in who can have the connector's tickets.

@@ -25,9 +25,17 @@ func (x *ticketTx) requeueIfPossible() {
 		x.applyStatusChange(false)
 		return
 	}
+	key := store.DeskSyncKey{Conversation: x.row.Handle, Connector: x.connector.Handle}
+	before, _ := x.tx.DeskSyncs.Get(key)
 	x.requeueTicket()
-	if agent, known := x.tx.Agents.ByID(x.Agent); known { // the ticket is theirs until the new decision is written
+
+	// The ticket is its assignee's until the new decision is written. Only the last sync names one who is suspended or deleted.
+	if agent, known := x.tx.Agents.ByID(x.Agent); known {
 		x.markSyncedWith(agent.Handle)
+	} else if x.RemoteAgent != "" && x.RemoteAgent == before.RemoteAssignee {
+		sync, _ := x.tx.DeskSyncs.Get(key)
+		sync.Agent, sync.IsExternal = before.Agent, before.IsExternal
+		x.tx.DeskSyncs.Put(sync)
 	}
 }
 

@@ -136,9 +136,14 @@ func (x *ticketTx) requeueTicket() {
 // accountCriterion returns the need that the assignee can have the ticket of c.
 func accountCriterion(s *store.State, c *store.Conversation) store.RequirementPart {
 	ticket := store.Conversation{Attributes: c.Attributes, Messages: c.Messages} // c must not escape to the heap
+	connector := store.AttributeValue(c.Attributes, store.ConnectorAttribute)
+	if c.Messages.DeskConnector != 0 && !c.IsPolledTicket() {
+		desk, _ := s.Connectors.Get(c.Messages.DeskConnector)
+		connector = string(desk.ID)
+	}
 	return store.RequirementPart{
 		Name:    "account",
-		Value:   store.AttributeValue(c.Attributes, store.ConnectorAttribute),
+		Value:   connector,
 		Verdict: rotation.NoAccount,
 		Met:     func(agent *store.Agent) bool { return s.CanHaveTicket(&ticket, agent.Handle) },
 	}

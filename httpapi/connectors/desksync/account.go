@@ -30,7 +30,8 @@ type account struct {
 	decryptFailed  bool                          // a secret could not be decrypted
 	missedMessages helpdesk.MissedMessageFetcher // nil if the provider retries its webhooks
 	items          *retry.Tracker
-	poller         *poller // nil unless the help desk is a ticket system
+	poller         *poller  // nil unless the help desk is a ticket system
+	newInboxSeqs   sync.Map // see requireMembersOf
 
 	mu               sync.Mutex
 	failures         int
@@ -112,6 +113,13 @@ func (a *account) requireUsersSince(seq uint64) (isFresh bool) {
 	defer a.mu.Unlock()
 	a.neededUsersSeq = max(a.neededUsersSeq, seq)
 	return a.usersSeq >= seq
+}
+
+// requireMembersOf is requireUsersSince for the first ticket of a new inbox. One listing suffices, whatever it finds.
+func (a *account) requireMembersOf(inbox string, seq uint64) (isFresh bool) {
+	firstSeq, _ := a.newInboxSeqs.LoadOrStore(inbox, seq)
+	seq, _ = firstSeq.(uint64)
+	return a.requireUsersSince(seq)
 }
 
 // suspectAccounts has the users listed again soon.

@@ -61,10 +61,28 @@ func (s *Syncer) listAgents(ctx context.Context, a *account) (done bool) {
 	}
 	a.mu.Unlock()
 	a.queueFailedTickets(s.Cluster.Latest(), recovered, slices.DeleteFunc(slices.Clone(note.WithoutAccount), known.SkipsAgent)...)
+	if note.ChecksAccounts && a.poller == nil && (!adopted || !known.ChecksAccounts) {
+		s.markOlderTickets(ctx, a)
+	}
 	if !adopted {
 		s.queueUnsyncedConversations(ctx, a)
 	}
 	return true
+}
+
+// markOlderTickets makes routing check accounts for the assigned tickets that predate that check. Any report of a ticket does so.
+func (s *Syncer) markOlderTickets(ctx context.Context, a *account) {
+	view := s.Cluster.Latest()
+	for link := range view.Links.OfConnector(a.connector.Handle) {
+		_, row, own := fsm.FindTicket(view, link.Connector, link.Remote)
+		if !own || row.NeedsAccount() || row.Status == store.StatusClosed || row.CurrentAssignee() == 0 {
+			continue
+		}
+		report := s.planTicket(view, a, helpdesk.Conversation{ID: link.Remote}).identifyTicket()
+		if rejection, done := s.propose(ctx, fsm.FollowTicket{Ticket: report, FromAPI: true}, a.actor()); !done && rejection == nil {
+			return // the next leader continues
+		}
+	}
 }
 
 func toDeskAgents(listed []helpdesk.Agent) []store.DeskAgent {

@@ -134,6 +134,9 @@ func (v *conversationSync) syncAssignee(ctx context.Context, note *fsm.NoteMirro
 		}
 		plan = v.planTicket(v.view, v.account, ticket)
 	}
+	if inbox := plan.findUnlistedInbox(); inbox != "" && !v.requireMembersOf(inbox, note.RequestSeq) {
+		return errStaleUsers
+	}
 	switch plan.rule.action {
 	case leave:
 	case adopt, hold, requeue, handBack: // this node's view lacks the command that followed it

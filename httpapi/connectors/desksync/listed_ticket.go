@@ -51,8 +51,7 @@ func (s *Syncer) followListedTicket(ctx context.Context, a *account, ticket help
 	case !plan.needsSync():
 		return true
 	}
-	request := plan.command.Ticket
-	request.Status, request.Attributes, request.Customer = "", nil, nil // a list may lag, so this only asks for a sync
+	request := plan.identifyTicket() // a list may lag, so this only asks for a sync
 	rejection, done := s.propose(ctx, fsm.FollowTicket{Ticket: request}, a.actor())
 	return done || rejection != nil
 }

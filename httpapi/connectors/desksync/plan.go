@@ -103,6 +103,16 @@ func (p *ticketPlan) dependsOnUsers() bool {
 	return p.rule.action == hold && p.facts.has(assignedHere) && findRule(p.facts|agentIsGone).action != hold
 }
 
+// findUnlistedInbox returns the Chatwoot inbox of a ticket that is about to be written, if its members are unknown.
+func (p *ticketPlan) findUnlistedInbox() string {
+	inbox := store.AttributeValue(p.attributes, store.DeskInboxAttribute)
+	isListed := slices.ContainsFunc(p.desk.Rosters, func(roster store.DeskRoster) bool { return !roster.IsTeam && roster.ID == inbox })
+	if p.rule.action != write || len(p.desk.Rosters) == 0 || isListed {
+		return ""
+	}
+	return inbox
+}
+
 func (p *ticketPlan) setAttributes(details helpdesk.TicketDetails) {
 	attributes := p.command.Attributes
 	if attributes == nil {
@@ -166,10 +176,17 @@ func (p *ticketPlan) isStillWith(agent store.Agent, isAssigneeListed bool) bool 
 		return false
 	}
 	if account, hasAccount := p.desk.AccountOfAgent(agent); hasAccount {
-		return account.ID == p.assignee
+		return account.ID == p.assignee || slices.Contains(p.desk.FormerAccounts, store.FormerAccount{ID: p.assignee, Agent: agent.Handle})
 	}
 	wasNeverWritten := p.sync.Reason == NoDeskAccount && !p.row.IsPolledTicket() // earlier releases noted such an agent too
 	return !wasNeverWritten || !isAssigneeListed
+}
+
+// identifyTicket returns a report that changes neither the ticket's status nor its attributes.
+func (p *ticketPlan) identifyTicket() fsm.Ticket {
+	report := p.command.Ticket
+	report.Status, report.Attributes, report.Customer = "", nil, nil
+	return report
 }
 
 func (p *ticketPlan) hasNewReply() bool { return p.command.Polled.RepliedMs > p.link.RepliedMs }

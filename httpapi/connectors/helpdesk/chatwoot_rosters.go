@@ -12,8 +12,8 @@ import (
 // Rosters returns the agents in each team, and in each inbox that the connector can take. Chatwoot lets anyone be assigned, but
 // shows a conversation only to administrators and to the members of its inbox or team.
 //
-// Invariant: what is unknown restricts nobody. The limit cuts off inboxes before teams, and an empty list is left out, because
-// every inbox has an administrator.
+// Invariant: what is unknown restricts nobody. The limit cuts off inboxes before teams, and an inbox's empty list changes
+// nothing, because every inbox has an administrator.
 func (c Chatwoot) Rosters(
 	ctx context.Context, view *store.State, connector store.Connector, accounts []store.DeskAgent, limit int,
 ) ([]store.DeskRoster, error) {
@@ -22,15 +22,20 @@ func (c Chatwoot) Rosters(
 		return nil, err
 	}
 	var rosters []store.DeskRoster
+	known, _ := view.HelpDesks.Get(connector.Handle)
 	match := newMemberMatcher(view, accounts)
 	for _, source := range selectRosterSources(connector, sources, limit) {
 		members, err := c.listMembers(ctx, source)
 		if err != nil {
 			return nil, err
 		}
-		if len(members) > 0 {
-			id := store.SanitizeText(source.ID, store.MaxNameRunes)
-			rosters = append(rosters, store.DeskRoster{ID: id, IsTeam: source.Kind == "team", Agents: match(members)})
+		id, isTeam := store.SanitizeText(source.ID, store.MaxNameRunes), source.Kind == "team"
+		previous := slices.IndexFunc(known.Rosters, func(roster store.DeskRoster) bool { return !roster.IsTeam && roster.ID == id })
+		switch {
+		case len(members) > 0:
+			rosters = append(rosters, store.DeskRoster{ID: id, IsTeam: isTeam, Agents: match(members)})
+		case !isTeam && previous >= 0:
+			rosters = append(rosters, known.Rosters[previous])
 		}
 	}
 	return rosters, nil

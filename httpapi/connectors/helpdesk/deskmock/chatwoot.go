@@ -56,7 +56,11 @@ func (c chatwoot) respond(r *http.Request) (int, any) {
 		}
 		return http.StatusOK, object{"payload": toJSONArray(c.Agents, chatwootAgent)}
 	case "GET /inboxes":
-		return http.StatusOK, object{"payload": []object{{"id": 5, "name": "Website"}}}
+		inboxes := []object{{"id": 5, "name": "Website"}}
+		if _, exists := c.InboxMembers[6]; exists {
+			inboxes = append(inboxes, object{"id": 6, "name": "Shop"})
+		}
+		return http.StatusOK, object{"payload": inboxes}
 	case "GET /teams":
 		return http.StatusOK, []object{{"id": 2, "name": "VIP"}}
 	case "GET /conversations":
