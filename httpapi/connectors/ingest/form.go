@@ -58,7 +58,7 @@ func (t Ingester) submitForm(ctx context.Context, c store.Connector, e connector
 
 	key := store.IdempotencyKey{Source: store.KeyMessage, Scope: "connector/" + string(c.ID)}
 	if e.Channel == connectors.HTMLForm { // it has no id, and the same content can be a new submission later
-		if isStoredRetry(v, inbox.Handle, form, e.Form.RetryAge) {
+		if t.isStoredRetry(v, inbox.Handle, form, e.Form.RetryAge) {
 			return nil
 		}
 		key.Source, command.ID = store.KeyContent, uuid.NewString()

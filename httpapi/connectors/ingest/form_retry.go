@@ -12,11 +12,15 @@ const maxRetryLookback = 50_000
 
 // isStoredRetry reports whether an earlier attempt has stored a form whose first attempt was age ago. The idempotency key of
 // that attempt expires after minutes, but the visitor may click the button much later.
-func isStoredRetry(v *store.State, inbox store.InboxHandle, form FormReading, age time.Duration) bool {
+func (t Ingester) isStoredRetry(v *store.State, inbox store.InboxHandle, form FormReading, age time.Duration) bool {
 	if age == 0 {
 		return false
 	}
-	sinceMs := v.NowMs - age.Milliseconds() - store.ContentKeyLifetimeMs // the first attempt may have been a duplicate itself
+	nowMs := v.NowMs
+	if t.NowMs != nil {
+		nowMs = t.NowMs(v)
+	}
+	sinceMs := nowMs - age.Milliseconds() - store.ContentKeyLifetimeMs // the first attempt may have been a duplicate itself
 	for back := range min(v.Events, maxRetryLookback) {
 		row, found := v.Submissions.OfEvent(v.Events - back)
 		switch {

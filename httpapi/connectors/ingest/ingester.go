@@ -35,6 +35,9 @@ type Ingester struct {
 	// SetAside holds the counts of the events that are set aside, until FlushSetAside. If it is nil, as for
 	// deliveries that are fetched again, only listed items are counted.
 	SetAside *SetAsideBuffer
+
+	// NowMs returns the present. If it is nil, the state's clock counts, which stands still between entries.
+	NowMs func(*store.State) int64
 }
 
 // ErrRetryLater means that the cluster cannot accept an event now and the provider should retry.

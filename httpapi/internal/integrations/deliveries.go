@@ -321,7 +321,8 @@ func (h *Handlers) commitEvents(a *rest.API, r *http.Request, c store.Connector,
 }
 
 func newIngester(a *rest.API) ingest.Ingester {
-	return ingest.Ingester{Cluster: a.Cluster, Normalize: rest.WithNormalizedAddresses}
+	nowMs := func(v *store.State) int64 { return rest.ClusterNowMs(a.Cluster, v) }
+	return ingest.Ingester{Cluster: a.Cluster, Normalize: rest.WithNormalizedAddresses, NowMs: nowMs}
 }
 
 // decryptSecrets decrypts the currently valid secret values.
