@@ -51,6 +51,7 @@ var gatedFeatures = []gatedFeature{
 	{10, exercisePublicHosts},
 	{10, exerciseFailedItems},
 	{15, exerciseSetAside},
+	{15, exerciseAddressProof},
 	{11, exerciseSwitchover},
 	{11, exerciseInactiveRetention},
 	{11, exerciseFormConnector},
@@ -502,6 +503,14 @@ func exerciseFormConnector(t *testing.T, servers []*testServer, status int) {
 		return nil
 	})
 	n.requestWithRetry(t, http.MethodDelete, "/v1/connectors/newsforms", "").want(t, status, `{"id":"newsforms"}`)
+}
+
+// exerciseAddressProof opens the link of an email to an address that has changed since.
+func exerciseAddressProof(t *testing.T, servers []*testServer, status int) {
+	t.Helper()
+	if status == http.StatusOK {
+		proposeAsNode(t, servers, fsm.ProveAddress{Proof: "outdated"})
+	}
 }
 
 // exerciseResentRequest sends a lost message again, as rondo batch does after a failover.
