@@ -123,12 +123,15 @@ func newClientsFixture(t *testing.T, formMode string, isolated bool) *accessFixt
 	}
 	for _, client := range []string{"south", "north"} {
 		c.mustSendFor(client, client+"-boss", clientWork...)
-		inbox, _ := c.state.Inboxes.ByID(store.InboxID(client + "-inbox"))
+		inbox, _ := c.View(0).Inboxes.ByID(store.InboxID(client + "-inbox"))
 		note := fsm.NoteSetAside{Connector: store.ConnectorID(client + "-connector"), Items: []store.SetAsideItem{{
 			ID: client + "-item", Reason: store.AsideGeneratedMail, Inbox: inbox.Handle,
 			Customer: []store.Sender{{Address: client + "-stranger@firm.example"}},
 		}}}
-		c.apply(fsm.NewItem(note, "system:node", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: client}))
+		key := store.IdempotencyKey{Source: store.KeyGenerated, Text: client}
+		if _, _, err := c.Propose(t.Context(), fsm.NewItem(note, "system:node", "", key)); err != nil { // tokens' uses are written meanwhile
+			t.Fatal(err)
+		}
 		c.ids["lead"+client] = c.submitForm(client, client+"@forms.example")
 		lead, _ := c.state.Conversations.ByID(store.ConversationID(c.ids["lead"+client]))
 		c.ids["sender"+client] = string(c.state.ContactOf(lead).ID)

@@ -67,8 +67,8 @@ func TestSetAsideItemsNeedASupervisorOfTheInbox(t *testing.T) {
 	c.wantStatus("north-boss", `POST /v1/connectors/south-connector/set-aside/senders {"address":"a@b.example"}`, http.StatusForbidden)
 	c.wantStatus("north-boss", `POST /v1/set-aside/erase {"address":"south-stranger@firm.example"}`, http.StatusForbidden)
 	c.mustSend("north-boss", `POST /v1/connectors/south-connector/set-aside/review {}`)
-	connector, _ := c.state.Connectors.ByID("south-connector")
-	if item := c.state.SetAside.OfConnector(connector.Handle).Items[0]; item.Reviewed || item.Reason != store.AsideGeneratedMail {
+	connector, _ := c.View(0).Connectors.ByID("south-connector")
+	if item := c.View(0).SetAside.OfConnector(connector.Handle).Items[0]; item.Reviewed || item.Reason != store.AsideGeneratedMail {
 		t.Errorf("another inbox's supervisor has changed the item: %+v", item)
 	}
 }

@@ -80,6 +80,7 @@ func TestScriptGetsTheRedirectOnlyWithASuccess(t *testing.T) {
 	if spam := send("name=Bot&_gotcha=x"); spam != accepted {
 		t.Errorf("spam got %s, want %s", spam, accepted)
 	}
+	p = newFormFixture(t, `"redirect":"https://www.example.com/thanks"`) // so that no background write takes the failure
 	p.fail = errors.New("no quorum")
 	wantTexts(t, send("name=Lou"), `"ok":false`, "!redirect")
 }
