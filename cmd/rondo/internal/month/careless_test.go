@@ -245,7 +245,8 @@ func (o *office) areLateWaitsLeftByTimeOff() (found bool) {
 			continue
 		}
 		w := o.workers[state.Agents.IDOf(c.CurrentAssignee())]
-		if w == nil || !w.missesThroughTimeOff(time.UnixMilli(state.LatestRequestMs(&c)).Sub(monthStart), o.now()) {
+		arrivedMs := max(state.LatestRequestMs(&c), c.Assignment.SinceMs) // a merge can move a request to its owner later
+		if w == nil || !w.missesThroughTimeOff(time.UnixMilli(arrivedMs).Sub(monthStart), o.now()) {
 			return false
 		}
 		found = true
