@@ -42,6 +42,10 @@ func run(listOnly, alone bool, third int, words []string) error {
 	if err != nil {
 		return err
 	}
+	// Dovecot runs as another user, and its tests would otherwise fail with or without a fault.
+	if err := os.Chmod(dir, 0o711); err != nil {
+		return err
+	}
 	missed := 0
 	defer func() {
 		if missed == 0 { // a miss may not repeat, so its logs are the only evidence
