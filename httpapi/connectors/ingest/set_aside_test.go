@@ -58,7 +58,7 @@ func itemTemplates(kind string) (bodies []string) {
 		each(`{"id":"ID","from":"+WHO","kind":"VARIANT"}`, "in", "out", "seen", "invented", "two words")
 	case fsm.FormKind:
 		each(`{"phone":"+WHO","message":"ID"VARIANT}`, "", `,"_gotcha":"x"`)
-	case "email", fsm.IMAPKind:
+	case "email", fsm.IMAPKind, fsm.Microsoft365Kind:
 		for _, from := range []string{"WHO@example.com", "ada@acme.example", "help@acme.example", "postmaster@example.com"} {
 			for _, to := range []string{"help@acme.example", "WHO@example.com\nCc: help@acme.example", "bo@acme.example"} {
 				each("Message-ID: <ID>\nFrom: "+from+"\nTo: "+to+"\nVARIANT\n\n", "Subject: x", "In-Reply-To: <1>", "Precedence: bulk",
@@ -101,7 +101,7 @@ func (c *company) traces() (n uint64) {
 // customer and an inbox mapping. Each new item must leave a message in a conversation, or a count.
 func TestNothingVanishes(t *testing.T) {
 	excluded := map[string]string{"whatsapp": "+1999", "twilio": "+1999", "chatwoot": "99", "email": "other@acme.example", "zendesk": "99"}
-	withoutItems := []string{store.SlackKind, store.SMTPKind, store.TicketSystemKind, fsm.Microsoft365Kind} // the last is read like imap
+	withoutItems := []string{store.SlackKind, store.SMTPKind, store.TicketSystemKind} // the last lists tickets, and delivers no messages
 	for _, kind := range fsm.ConnectorKinds() {
 		templates := itemTemplates(kind)
 		if (len(templates) == 0) != slices.Contains(withoutItems, kind) {
