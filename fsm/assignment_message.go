@@ -90,7 +90,9 @@ func (tx *Tx) emitDeferredMessage(c *store.Conversation) {
 	}
 	ruling, ok := c.Deferred.RuleStep(tx.State)
 	c.Deferred = nil
-	if contact := tx.State.ContactOf(*c); !ok || contact.Blocked || contact.ErasedMs != 0 || tx.hasGeneratedRequest(c) {
+	contact := tx.State.ContactOf(*c)
+	mayBeMessaged := !contact.Blocked && contact.ErasedMs == 0 && !tx.hasGeneratedRequest(c)
+	if !ok || !mayBeMessaged {
 		return
 	}
 	c.Greeted = c.CurrentAssignee()

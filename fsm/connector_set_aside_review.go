@@ -9,7 +9,9 @@ import (
 // SeesSetAside reports whether the caller may read what was set aside for an inbox.
 func (by Caller) SeesSetAside(s *store.State, handle store.InboxHandle) bool {
 	supervises := func(role store.Role) bool { return role == store.RoleSupervisor || role == store.RoleAdmin }
-	if by.accessControlOn && !supervises(by.role) || by.Agent.Handle != 0 && !supervises(by.Agent.Role) {
+	hasLowerRole := by.accessControlOn && !supervises(by.role)
+	actsAsLowerRole := by.Agent.Handle != 0 && !supervises(by.Agent.Role)
+	if hasLowerRole || actsAsLowerRole {
 		return false
 	}
 	inbox, _ := s.Inboxes.Get(handle)

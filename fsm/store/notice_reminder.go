@@ -14,14 +14,14 @@ const (
 
 func (n *noticeBuilder) notifyOfReminder(c *Conversation) {
 	if n.rec.Agent == c.CurrentAssignee() {
-		n.rec.Actor = "" // whoever caused the reminder did not choose its request
+		n.rec.Actor = "" // the actor of the reminder did not choose its request
 		n.add(n.rec.Agent, NoticeAssigned)
 	} else {
 		n.add(n.rec.Agent, NoticeWaiting)
 	}
 }
 
-// SummaryRecipient returns the colleague who is told of c while its assignee is on time off, or 0. That is the first who is not
+// SummaryRecipient returns the colleague to notify of c while its assignee is on time off, or 0. That is the first who is not
 // on time off among the assignee's deputies, the team's supervisors and its members. If a notifier reaches none of those, it is
 // one who has the console, or in the end a supervisor who is on time off too.
 func (s *State) SummaryRecipient(c *Conversation) AgentHandle {

@@ -11,7 +11,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// An unproved address may bounce, but its owner may also just never open a link. It is therefore no warning, and admins are told once.
+// An unproved address may bounce, but its owner may also just never open a link. It is therefore no warning, and admins get one email.
 
 // findUnprovedAddresses returns a problem if agents get work at unproved addresses. c may be nil.
 func findUnprovedAddresses(c *rest.Request, v *store.State, by fsm.Caller) []listedProblem {

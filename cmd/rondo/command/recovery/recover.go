@@ -1,7 +1,6 @@
 package recovery
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -259,8 +258,8 @@ No quorum responds, but this machine may only be partitioned from the others. If
 still running, you will have two clusters assigning the same customers (split brain).
 
 Type %q to confirm that the old cluster is given up, and its unreachable nodes are off: `, confirmationWord)
-	response, _ := bufio.NewReader(in).ReadString('\n') // EOF means no
-	if strings.ToLower(strings.Trim(strings.TrimSpace(response), `"`)) != confirmationWord {
+	response, _ := readResponse(in) // cancelling means no
+	if strings.ToLower(strings.Trim(response, `"`)) != confirmationWord {
 		return errors.New("nothing was changed")
 	}
 	return nil

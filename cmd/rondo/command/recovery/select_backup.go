@@ -1,7 +1,6 @@
 package recovery
 
 import (
-	"bufio"
 	"fmt"
 	"io"
 	"slices"
@@ -33,8 +32,7 @@ func (s *backupSource) selectClusterBackups(list []backup.Entry, prompt io.Write
 	chosen := s.cluster
 	if chosen == "" && s.input != nil {
 		fmt.Fprintf(prompt, "%s has backups of several clusters:\n%sWhich cluster do you want to restore? ", s.location, overview)
-		line, _ := bufio.NewReader(s.input).ReadString('\n') // EOF chooses none
-		chosen = strings.TrimSpace(line)
+		chosen, _ = readResponse(s.input) // cancelling chooses none
 	}
 	if chosen == "" {
 		return nil, fmt.Errorf("%s has backups of several clusters:\n%sChoose one with --cluster ID or --backup NAME. Nothing was changed", s.location, overview)

@@ -350,7 +350,8 @@ func (c *company) restoreProduction() {
 	isRelated := old.state.ClusterID == saved.state.ClusterID || slices.Contains(old.writer.Related, saved.state.ClusterID)
 	if evidence.IsRollback && isRelated {
 		for x, isRemoved := range c.removed {
-			if isRemoved && x.kind == "contact" && x.isIn(c.production.state) && hasErased(old.state, x) {
+			wasErased := isRemoved && x.kind == "contact" && hasErased(old.state, x)
+			if wasErased && x.isIn(c.production.state) {
 				c.fatalf("%v is back, although the replaced data has its erasure", x)
 			}
 		}

@@ -34,7 +34,7 @@ type Decision struct {
 }
 
 // Decide is the only rule for what a restore or recovery of s removes. An entry is certain if the replaced data has
-// it, or if it is from the cluster of s or a relative, and that cluster has marked no second history.
+// it and is no staging copy's, or if it is from the cluster of s or a relative that has marked no second history.
 func Decide(s *store.State, e Evidence, nowMs int64) Decision {
 	lastActive := findLastActivity(s, e)
 	relatives := findCredibleRelatives(s.ClusterID, e, lastActive)
@@ -137,7 +137,7 @@ func findListedUntil(listed, replaced List, isRelative func(backup.ListWriter) b
 // An Answer says which of the doubtful removals to repeat.
 type Answer int
 
-// The answers. The default can be undone, and lets nobody in.
+// The answers. The default erases nothing, and lets nobody in. A token that it revokes needs a new secret.
 const (
 	EndAccessOnly Answer = iota
 	RepeatAll
@@ -146,7 +146,7 @@ const (
 
 // SummarizeDoubtful names the doubtful removals that would change the state, or returns "".
 func (d Decision) SummarizeDoubtful() string {
-	return summarize(d.listCommandsBeyond(d.certain, d.doubtful), nil)
+	return summarizeRemovals(d.listCommandsBeyond(d.certain, d.doubtful), nil)
 }
 
 // listCommandsBeyond returns the commands that more adds to those of applied.
@@ -176,7 +176,7 @@ type Unapplied struct {
 }
 
 func describeUnapplied(commands []fsm.Command) Unapplied {
-	unapplied := Unapplied{Summary: summarize(commands, nil)}
+	unapplied := Unapplied{Summary: summarizeRemovals(commands, nil)}
 	for _, command := range commands {
 		unapplied.Commands = append(unapplied.Commands, formatCommand(command))
 	}
@@ -215,7 +215,7 @@ func (d Decision) Plan(answer Answer, keep []store.AgentID) Plan {
 	return Plan{
 		Removed:     removed,
 		Description: append(description, describeLostGrants(d.state, applied, d.nowMs)...),
-		Doubtful:    summarize(slices.DeleteFunc(d.listCommandsBeyond(d.certain, chosen), isKept), nil),
+		Doubtful:    summarizeRemovals(slices.DeleteFunc(d.listCommandsBeyond(d.certain, chosen), isKept), nil),
 		Skipped:     describeUnapplied(skipped),
 		Declined:    describeUnapplied(declined),
 	}

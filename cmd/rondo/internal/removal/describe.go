@@ -48,8 +48,8 @@ func describeApplied(commands []fsm.Command) (sentences []string) {
 	return sentences
 }
 
-// summarize names what the commands would remove, and the agents who were reinstated.
-func summarize(commands []fsm.Command, reinstated []store.AgentID) string {
+// summarizeRemovals names what the commands would remove, and the agents who were reinstated.
+func summarizeRemovals(commands []fsm.Command, reinstated []store.AgentID) string {
 	s := listSubjects(commands)
 	var parts []string
 	if len(s.agents) > 0 {

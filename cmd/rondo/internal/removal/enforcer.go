@@ -74,8 +74,9 @@ func (e *Enforcer) Run(ctx context.Context) {
 			}
 			e.recordResult(applied, errors.Join(readErr, err))
 		}
+		hasNoList := len(e.saved) == 0 && e.approved == nil
 		e.mu.Lock()
-		e.hasStarted = e.hasStarted || isCaughtUp || len(e.saved) == 0 && e.approved == nil
+		e.hasStarted = e.hasStarted || isCaughtUp || hasNoList
 		e.mu.Unlock()
 		pause := pollInterval
 		if e.IsStarting() && time.Since(began) < retryInterval {

@@ -62,7 +62,7 @@ func (m *Monitor) CompareRemovals(ctx context.Context, p *backup.Destination, li
 	m.Refresh()
 
 	own := lacking.Filter(func(origin backup.Origin, _ time.Time) bool { return origin.Cluster == s.ClusterID })
-	summary := summarize(listCommands(s, own, nowMs), listReinstated(s, own))
+	summary := summarizeRemovals(listCommands(s, own, nowMs), listReinstated(s, own))
 	if summary != "" {
 		m.Report(ctx, recovery.NewerCopy{Removals: summary, Location: p.String(), TimeMs: findLatestTime(own).UnixMilli()})
 	}
@@ -95,14 +95,18 @@ func selectLacking(s *store.State, list List, nowMs int64) (lacking List) {
 	return lacking
 }
 
-func findLatestTime(list List) (latest time.Time) {
-	list.Filter(func(_ backup.Origin, at time.Time) bool {
-		if at.After(latest) {
-			latest = at
-		}
-		return true
-	})
-	return latest
+func findLatestTime(list List) time.Time {
+	times := []time.Time{{}}
+	for _, c := range list.Contacts {
+		times = append(times, c.Time)
+	}
+	for _, t := range list.Tokens {
+		times = append(times, t.Time)
+	}
+	for _, a := range list.Agents {
+		times = append(times, a.Time)
+	}
+	return slices.MaxFunc(times, time.Time.Compare)
 }
 
 // Refresh updates the notice and the saved Lacking, because removals may have been repeated since the last comparison.
@@ -115,13 +119,13 @@ func (m *Monitor) Refresh() {
 	s, nowMs := m.Node.Latest(), m.Node.ClusterTime().UnixMilli()
 	list := backup.MergeRemovals(slices.Collect(maps.Values(m.lacking))...)
 	ofRelatives := list.Filter(func(origin backup.Origin, _ time.Time) bool { return origin.Cluster != s.ClusterID })
-	m.notice = summarize(listCommands(s, ofRelatives, nowMs), nil)
-	if err := m.save(s, list, listCommands(s, list, nowMs)); err != nil {
+	m.notice = summarizeRemovals(listCommands(s, ofRelatives, nowMs), nil)
+	if err := m.saveLacking(s, list, listCommands(s, list, nowMs)); err != nil {
 		m.Logger.Warn("failed to save the removals that this cluster lacks; will retry", "error", err)
 	}
 }
 
-func (m *Monitor) save(s *store.State, list List, commands []fsm.Command) (err error) {
+func (m *Monitor) saveLacking(s *store.State, list List, commands []fsm.Command) (err error) {
 	lacking := Lacking{Cluster: s.ClusterID, List: list, Unapplied: describeUnapplied(commands)}
 	path := filepath.Join(m.DataDir, lackingFile)
 	switch {
