@@ -204,11 +204,24 @@ func (x *turnCheck) firstCredit() (credit, bool) {
 		if x.uncheckable == dwellCredit && c.member.id == x.d.recipient() && c.isForReturn() != slices.Contains(x.d.Notes, "returned") {
 			continue // the order of the member's credits is unknown, so the note says which was used
 		}
-		if c.expiresMs > x.nowMs && (c.ring == nil || *c.ring == x.key) && x.canPick(c.member) && (!x.has(refundCreditNeedsRival) || c.isForReturn() || x.hasOtherEligibleMember(c.member)) {
+		isForRing := c.ring == nil || *c.ring == x.key
+		if !isForRing || x.hasExpired(c) || !x.canPick(c.member) {
+			continue
+		}
+		if !x.has(refundCreditNeedsRival) || c.isForReturn() || x.hasOtherEligibleMember(c.member) {
 			return c, true
 		}
 	}
 	return credit{}, false
+}
+
+// hasExpired reports whether a credit has run out. In its last millisecond, it lasts until its timer has fired, which
+// leaves no event. The decision's notes then settle it.
+func (x *turnCheck) hasExpired(c credit) bool {
+	if c.expiresMs != x.nowMs {
+		return c.expiresMs < x.nowMs
+	}
+	return c.member.id != x.d.recipient() || !x.usedCredit()
 }
 
 func (x *turnCheck) memberEligibility(m *member) eligibility {
