@@ -101,6 +101,57 @@ func handsOverQualifiedLead(s *store.State, exec *ruleExecution, step *store.Ass
 	return !staysWithOwner && !staysInTeam && s.Has(feature.LeadHandovers)
 }
 
+// leavesBotOnQualifying reports whether an assign step takes c from its bot, whose questions have served their purpose.
+func leavesBotOnQualifying(s *store.State, exec *ruleExecution, step *store.AssignStep, c *store.Conversation) bool {
+	isHandover := exec.run.Trigger == store.ContactQualified && !step.Nobody
+	return isHandover && c.Status == store.StatusPending && s.Has(feature.QualifyingEndsBotChats)
+}
+
+// staysOnQualifying reports whether c is about something else than the qualification: it is no lead, and a person or a queue
+// has it in a team that the assign step does not assign to.
+func staysOnQualifying(s *store.State, exec *ruleExecution, step *store.AssignStep, c *store.Conversation) bool {
+	if exec.run.Trigger != store.ContactQualified || step.Nobody || c.Lead {
+		return false
+	}
+	if c.Status == store.StatusClosed || c.Status == store.StatusPending {
+		return false
+	}
+	at := c.Assignment
+	agent, _ := s.Agents.Get(cmp.Or(c.CurrentAssignee(), at.Offered, at.ReservedFor))
+	isWithPerson := agent.Handle != 0 && agent.Kind != store.Bot
+	isAwaitingTeam := at.IsQueued() || at.Cause == store.CauseOutsideHours
+	if !isWithPerson && !isAwaitingTeam {
+		return false
+	}
+	return !assignsWithinTeam(s, exec, step, c, agent.Handle) && s.Has(feature.QualifyingSparesTeams)
+}
+
+// assignsWithinTeam reports whether an assign step leaves c in its team or, if it has none, in a team of its agent.
+func assignsWithinTeam(s *store.State, exec *ruleExecution, step *store.AssignStep, c *store.Conversation, agent store.AgentHandle) bool {
+	if step.Team == "" {
+		target, _ := step.Target(s, *c, s.Submissions.RuleFieldsOf(exec.run.Submission)...)
+		_, isMember := s.Members.Lookup(c.Assignment.Team, target.Handle)
+		return isMember || target.Handle == agent
+	}
+	team, _ := s.Teams.ByID(step.Team)
+	if c.Assignment.Team != 0 {
+		return c.Assignment.Team == team.Handle
+	}
+	_, isMember := s.Members.Lookup(team.Handle, agent)
+	return isMember
+}
+
+// openLeadBesideConversation runs an assign step for the contact of c, which stays where it is. The run continues with the lead.
+// The lead stays open, because one that closes on assignment would make c follow the new owner.
+func (tx *Tx) openLeadBesideConversation(step *store.AssignStep, exec *ruleExecution, in store.Instruction, c *store.Conversation) error {
+	exec.run.Conversation, exec.run.Contact = 0, tx.State.ContactOf(*c).Handle
+	exec.sparesConversation = true
+	tx.subject = 0
+	forLead := *step
+	forLead.KeepOpen = true
+	return tx.runAssignStepForContact(&forLead, exec, in)
+}
+
 // PutCriteria sets the condition under which a contact is qualified automatically. Contacts that
 // already meet it are qualified at their next change.
 type PutCriteria struct {

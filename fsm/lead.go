@@ -94,7 +94,7 @@ func (tx *Tx) runAssignStepForContact(a *store.AssignStep, exec *ruleExecution, 
 // has fired does so only if the owner has no access to the form's inbox.
 func (tx *Tx) opensLeadDespiteOwner(exec *ruleExecution, owner store.AgentHandle) bool {
 	if !exec.run.FromForm {
-		return false
+		return exec.sparesConversation
 	}
 	return exec.run.Trigger == store.FormSubmitted ||
 		tx.Has(feature.LeadsFollowAccess) && !mayOwnFormLead(tx.State, tx.formInboxOf(exec), owner)

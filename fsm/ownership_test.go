@@ -242,6 +242,72 @@ func TestQualifyingLeavesALeadInTheRightTeam(t *testing.T) {
 	h.wantAssignee(ticket, agentID(2), store.StatusOpen)
 }
 
+// The conversations arrive in the inbox i, whose team t has only agent 2. The rule assigns to sales, which has agents 0 and 1.
+func TestQualifyingLeavesAnotherTeamsConversation(t *testing.T) {
+	toSales := store.AssignStep{Team: "sales"}
+	for name, c := range map[string]struct {
+		before       []Command
+		step         store.AssignStep
+		conversation store.AgentID
+		lead         store.AgentID
+	}{
+		"assigned":      {nil, toSales, agentID(2), agentID(0)},
+		"queued":        {[]Command{putAway(2)}, toSales, "", agentID(0)},
+		"with an owner": {[]Command{putOwnedContact("kim", 2)}, toSales, agentID(2), agentID(2)},
+		"a named agent": {nil, store.AssignStep{Agent: agentID(1)}, agentID(2), agentID(1)},
+		"an agent of both teams": {
+			[]Command{PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(1)}}}}, toSales, agentID(1), agentID(0),
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := newSalesHarness(t, PutTeam{})
+			h.publishAssignRule(onQualified, c.step, false)
+			h.mustApply(append(c.before, setAvailable(0))...)
+			invoice := h.sendText("i", "kim", "", nil)
+			h.mustApply(QualifyContact{Contact: "kim"})
+			h.wantAssignee(invoice, c.conversation, store.StatusOpen)
+			leads := openStandaloneLeads(h.state, h.conversation(invoice).Contact)
+			if len(leads) != 1 {
+				t.Fatalf("got %d leads, want 1", len(leads))
+			}
+			h.wantAssignee(h.state.Conversations.Find(leads[0]).ID, c.lead, store.StatusOpen)
+			h.wantOwner("kim", c.lead)
+		})
+	}
+}
+
+func TestQualifyingHandsOverWhatNoOtherTeamHas(t *testing.T) {
+	for name, assignment := range map[string]InboxAssignment{
+		"a bot's chat":      {Mode: "rotation", Team: "t", Bot: "bot"},
+		"assigned to a bot": {Mode: "default_assignee", Team: "t", Agent: "bot"},
+		"in a manual inbox": {Mode: "manual", Team: "t"},
+		"in the same team":  {Mode: "default_assignee", Team: "sales", Agent: agentID(1)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := newSalesHarness(t, PutTeam{})
+			h.mustApply(PutAgent{ID: "bot", Name: "Bot", Kind: "bot", SortKey: "bot"}, PutInbox{ID: "chat", Name: "Chat", Assignment: assignment})
+			h.publishAssignRule(onQualified, store.AssignStep{Team: "sales", KeepOpen: true}, false)
+			chat := h.sendText("chat", "kim", "", nil)
+			h.mustApply(QualifyContact{Contact: "kim"})
+			h.wantAssignee(chat, agentID(0), store.StatusOpen)
+			h.wantTurnsTaken(1)
+		})
+	}
+}
+
+func TestQualifyingTakesALeadFromItsBot(t *testing.T) {
+	h := newSalesHarness(t, PutTeam{})
+	inbox := formInbox("web", "t")
+	inbox.Assignment.Bot = "bot"
+	h.mustApply(PutAgent{ID: "bot", Name: "Bot", Kind: "bot", SortKey: "bot"}, inbox)
+	h.publishAssignRule(onQualified, store.AssignStep{Team: "sales", KeepOpen: true}, false)
+	lead := h.sendForm("web", "kim", "")
+	h.wantAssignee(lead, "bot", store.StatusPending)
+	h.mustApply(QualifyContact{Contact: "kim"})
+	h.wantAssignee(lead, agentID(0), store.StatusOpen)
+	h.wantOwner("kim", agentID(0))
+}
+
 func TestOwnershipFollowsAnAnsweredLead(t *testing.T) {
 	start := newInboxLeadHarness(t)
 	lead := start.sendForm("web", "kim", "")

@@ -33,6 +33,8 @@ type ruleExecution struct {
 	program   store.RuleProgram
 	arrival   arrivalState // notAnArrival after a wait
 
+	sparesConversation bool // an assign step has left the run's conversation alone, and owes the contact a lead instead
+
 	nextStep      int            // the next step
 	currentStep   int            // the current step
 	steps         int            // steps executed so far

@@ -24,6 +24,11 @@ func runAssignStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	switch {
 	case exec.trigger.explicitlyRouted && !a.Nobody: // an explicit team or inbox takes precedence over rules
 		return nil
+	case staysOnQualifying(tx.State, exec, a, &c):
+		return tx.openLeadBesideConversation(a, exec, in, &c)
+	case leavesBotOnQualifying(tx.State, exec, a, &c):
+		c.Status = store.StatusOpen
+		c.ReplacesOwner = c.Lead && overridesOwner(tx.State, exec)
 	case handsOverQualifiedLead(tx.State, exec, a, &c):
 		c.ReplacesOwner = overridesOwner(tx.State, exec)
 	case (isRepeatedFormLead(exec, &c) || keepsArrival(tx.State, exec, a, &c)) && !a.Nobody:

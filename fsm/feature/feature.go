@@ -375,6 +375,12 @@ const (
 	HandoffsAvoidBot      Feature = 14 // After a handoff, the rotation prefers anyone else to the bot.
 )
 
+// Level 15: qualifying a contact.
+const (
+	QualifyingSparesTeams  Feature = 15 // A conversation of another team stays there, and the contact gets a lead instead.
+	QualifyingEndsBotChats Feature = 15 // An assign step takes a pending conversation from its bot.
+)
+
 // Level 15: tickets.
 const (
 	TicketAccounts Feature = 15 // The leader reports who can have a ticket at any help desk, and which tickets were handed back.
