@@ -22,7 +22,7 @@ var requestReaders = indexByCommand([]commandGroup{
 	{(*historyReader).readReassignment, `conversation.assign conversation.unassign conversation.claim conversation.requeue
 		conversation.transfer conversation.leave_team`},
 	{(*historyReader).readCorrection, `decision.undo decision.refund`},
-	{(*historyReader).readStepOfEvent, `conversation.read conversation.tag_put conversation.tag_delete`},
+	{(*historyReader).readStepOfEvent, `conversation.read conversation.note conversation.tag_put conversation.tag_delete`},
 	{(*historyReader).readContactRequest, `contact.put contact.owner_put contact.owner_delete contact.tag_put contact.tag_delete contact.assign
 		contact.merge contact.erase contact.qualify form.submit`},
 	{(*historyReader).readPresenceRequest, `agent.presence presence.renew presence.follow agent.calendar_put agent.calendar_delete agent.calendar_note`},
@@ -42,7 +42,7 @@ var requestReaders = indexByCommand([]commandGroup{
 		public_url.put previous_name.retire previous_name.note acme_storage.put
 		primary_site.set inactive_retention.put concession.offer concession.commit concession.withdraw
 		retention.put retention.forget history_retention.put report_settings.put numbering.put addresses.read history.key_put history.checkpoint_put
-		contact.follow contact.unfollow conversation.follow conversation.unfollow conversation.note notifications.read agent.preferences_put
+		contact.follow contact.unfollow conversation.follow conversation.unfollow notifications.read agent.preferences_put
 		view.put view.delete reply.claim
 		access.start access.stop access.settings_put token.put token.exchange token.delete token.note join_token.create join_token.revoke join_token.use
 		session.try session.begin session.note password.set password.change agent.invite agent.identity_unlink

@@ -108,6 +108,10 @@ func (r *historyReader) stepsOf(rec *store.Record) []trackStep {
 		return workSteps(fsm.WorkLead{}, rec.TimeMs)
 	case event == store.ConversationRead:
 		return []trackStep{commandStep(true, func(id store.ConversationID) fsm.Command { return fsm.ReadConversation{Conversation: id} })}
+	case event == store.ConversationNoted: // an assignee's note shows that they have seen the request before their time off
+		return []trackStep{commandStep(false, func(id store.ConversationID) fsm.Command {
+			return fsm.NoteConversation{Conversation: id, Note: "note"}
+		})}
 	case event == store.ConversationPrioritized:
 		return workSteps(fsm.PutPriority{Priority: new(rec.Priority)}, rec.TimeMs)
 	case event == store.ConversationTagged, event == store.ConversationUntagged:

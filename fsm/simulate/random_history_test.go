@@ -17,40 +17,74 @@ import (
 	"github.com/rondohq/rondo/scripts/tier"
 )
 
-var histories = flag.Int("histories", 200, "number of random histories that the unchanged simulation must reproduce")
+const fixedHistories = 200
+
+var histories = flag.Int("histories", fixedHistories, "number of random histories that the unchanged simulation must reproduce")
 
 // commandsNotDrawn are replayed, but need a help desk or an upgrade.
 var commandsNotDrawn = strings.Fields(`ticket.follow ticket.message conversation.import mirror.look mirror.note conversation.link
 	conversation.await set_aside.recover semantics.raise`)
 
+// An erasure or a deleted account takes facts that routing has read, such as a contact's domain, so only the other histories must be
+// exact. How close the rest come depends on the draw, which is why their shares are asserted only for the fixed seeds.
 func TestUnchangedSimulationReproducesRandomHistories(t *testing.T) {
 	tier.Require(t, tier.All)
-	var all simulate.Fidelity
-	trusted, accepted := 0, map[string]int{}
-	for seed := *firstSeed; seed < *firstSeed+uint64(*histories); seed++ {
-		d := newRandomDesk(t, seed, accepted)
-		c := runComparison(t, httpapi.Offline{State: d.state}, `{"since":%q}`, formatTime(d.run()))
-		f := c.Fidelity
-		if all.Decisions, all.Reproduced = all.Decisions+f.Decisions, all.Reproduced+f.Reproduced; f.Trusted {
-			trusted++
-		}
-		if f.Reproduced != f.Decisions || assumptionValue(c, "rejected") != 0 {
-			t.Logf("seed %d: %d of %d decisions, %d rejected requests, %d erased contacts and deleted accounts",
-				seed, f.Reproduced, f.Decisions, assumptionValue(c, "rejected"), assumptionValue(c, "deleted_data"))
-			if assumptionValue(c, "deleted_data") == 0 {
-				t.Errorf("seed %d: no deleted data explains the difference", seed)
-			}
-		}
+	if *histories < fixedHistories {
+		replayRandomHistories(t, *firstSeed, *histories)
+		return
 	}
-	t.Logf("%d of %d decisions; %d of %d histories are trusted", all.Reproduced, all.Decisions, trusted, *histories)
-	if 100*all.Reproduced < 99*all.Decisions || 100*trusted < 95**histories {
-		t.Error("want at least 99% of decisions and 95% of histories")
+	if *firstSeed != 0 || *histories != fixedHistories {
+		replayRandomHistories(t, *firstSeed, *histories)
+	}
+	got := replayRandomHistories(t, 0, fixedHistories)
+	if 100*got.reproduced < 99*got.decisions {
+		t.Errorf("the fixed seeds reproduce %d of %d decisions, want 99%%", got.reproduced, got.decisions)
+	}
+	if 100*got.trusted < 95*fixedHistories {
+		t.Errorf("%d of %d fixed seeds are trusted, want 95%%", got.trusted, fixedHistories)
 	}
 	for _, name := range simulate.ReplayedCommands() {
-		if accepted[name] == 0 && !slices.Contains(commandsNotDrawn, name) && *histories >= 100 {
+		if got.accepted[name] == 0 && !slices.Contains(commandsNotDrawn, name) {
 			t.Errorf("no period has the command %s: draw it in fsm/simulate/random_requests_test.go", name)
 		}
 	}
+}
+
+// replayTotals sums up the unchanged simulations of several histories.
+type replayTotals struct {
+	decisions, reproduced int
+	trusted               int            // histories
+	accepted              map[string]int // commands in periods
+}
+
+// replayRandomHistories fails the test for each history that has no deleted data and is not reproduced exactly.
+func replayRandomHistories(t *testing.T, first uint64, count int) replayTotals {
+	t.Helper()
+	totals := replayTotals{accepted: map[string]int{}}
+	withoutDeletions := 0
+	for seed := first; seed < first+uint64(count); seed++ {
+		d := newRandomDesk(t, seed, totals.accepted)
+		c := runComparison(t, httpapi.Offline{State: d.state}, `{"since":%q}`, formatTime(d.run()))
+		f := c.Fidelity
+		totals.decisions += f.Decisions
+		totals.reproduced += f.Reproduced
+		if f.Trusted {
+			totals.trusted++
+		}
+		rejected, deleted := assumptionValue(c, "rejected"), assumptionValue(c, "deleted_data")
+		report := t.Logf
+		if deleted == 0 {
+			withoutDeletions++
+			report = t.Errorf
+		}
+		if f.Reproduced != f.Decisions || rejected != 0 {
+			report("seed %d: %d of %d decisions, %d rejected requests, %d erased contacts and deleted accounts",
+				seed, f.Reproduced, f.Decisions, rejected, deleted)
+		}
+	}
+	t.Logf("seeds from %d: %d of %d decisions; of %d histories, %d are trusted and %d have no deleted data",
+		first, totals.reproduced, totals.decisions, count, totals.trusted, withoutDeletions)
+	return totals
 }
 
 func formatTime(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.RFC3339Nano) }

@@ -162,12 +162,13 @@ func handOffStep(recorded fsm.HandOffConversation) trackStep {
 
 // readStepOfEvent reads a request that its event describes completely.
 func (r *historyReader) readStepOfEvent(q request) {
-	rec := q.findEvent(store.ConversationRead, store.ConversationTagged, store.ConversationUntagged)
+	rec := q.findEvent(store.ConversationRead, store.ConversationNoted, store.ConversationTagged, store.ConversationUntagged)
 	if rec == nil {
 		return
 	}
 	steps := r.stepsOf(rec)
-	if track := r.trackOf(rec); track.erased && rec.Event != store.ConversationRead {
+	changesTags := rec.Event == store.ConversationTagged || rec.Event == store.ConversationUntagged
+	if track := r.trackOf(rec); track.erased && changesTags {
 		steps = []trackStep{track.standIn.tagStep(rec.Event == store.ConversationTagged)}
 	}
 	for _, step := range steps {
