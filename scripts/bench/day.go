@@ -20,9 +20,6 @@ import (
 // The benchmark of a busy day. day_site.go describes the sites, day_work.go their writes, and day_screen.go and
 // day_console.go the open consoles. day_rows.go and day_growth.go have the measurements.
 
-// baselineCommit is release 0.17.0, whose console day_consoles.json describes.
-const baselineCommit = "0349a91"
-
 type dayOptions struct {
 	sites, rows, versions []string
 	binary, older, keep   string
@@ -48,7 +45,7 @@ func parseDayOptions(arguments []string) (o dayOptions, err error) {
 	addList(&o.rows, "rows", "agent", "overview", "backlog", "everyone", "rules", "isolation", "failover")
 	addList(&o.versions, "versions", baselineVersion, currentVersion)
 	flags.StringVar(&o.binary, "binary", "", "the current binary; by default, the working tree is built")
-	flags.StringVar(&o.older, "older", "", "the binary of 0.17.0; by default, it is built from the history")
+	flags.StringVar(&o.older, "older", "", "the binary of the newest release; by default, it is built from the history")
 	flags.StringVar(&o.keep, "keep", "", "a directory that keeps the sites for further runs on the same day, and the profiles")
 	flags.BoolVar(&o.profile, "profile", false, "save a CPU profile of each round; needs --keep")
 	flags.DurationVar(&o.round, "round", 10*time.Second, "duration of each round")
@@ -98,8 +95,7 @@ func benchDay(ctx context.Context, arguments []string) error {
 
 func (o *dayOptions) buildMissingBinaries(ctx context.Context, dir string) (err error) {
 	if o.older == "" {
-		at := slices.IndexFunc(released.Releases, func(r released.Release) bool { return r.Name() == baselineCommit })
-		if o.older, err = released.Build(".", released.Releases[at]); err != nil {
+		if o.older, err = released.Build(".", released.Newest()); err != nil {
 			return err
 		}
 	}

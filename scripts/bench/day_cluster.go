@@ -13,10 +13,10 @@ import (
 	"time"
 )
 
-// A dayVersion is a binary, and the name of its console in day_consoles.json.
+// A dayVersion is a binary and its name in the results.
 type dayVersion struct{ name, binary string }
 
-const currentVersion, baselineVersion = "current", "0.17.0"
+const currentVersion, baselineVersion = "current", "release"
 
 // A dayCluster is the nodes of one measurement.
 type dayCluster struct {

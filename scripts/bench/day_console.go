@@ -15,7 +15,7 @@ import (
 
 const (
 	browserConnections = 6
-	reconnectSpread    = 800 * time.Millisecond // as in the console's streamReader.ts; 0.17.0 reconnects at once
+	reconnectSpread    = 800 * time.Millisecond // as in the console's streamReader.ts
 	consoleStaleAfter  = 2 * time.Second        // from then on, the console says that updates are delayed
 )
 
@@ -74,14 +74,10 @@ func (c *dayConsole) start(ctx context.Context, running *sync.WaitGroup, phase f
 			running.Go(func() { c.poll(ctx, read, phase) })
 		}
 	}
-	spread := reconnectSpread
-	if c.model.Events == "" {
-		spread = 0
-	}
 	running.Go(func() {
 		defer c.client.http.CloseIdleConnections()
 		sleepIfActive(ctx, rand.N(time.Second))
-		c.fail(c.client.follow(ctx, c.model.streamPath(), spread, c.receive))
+		c.fail(c.client.follow(ctx, c.model.streamPath(), reconnectSpread, c.receive))
 	})
 }
 
@@ -96,13 +92,7 @@ func (c *dayConsole) receive(m streamMessage) {
 	case "changes":
 		c.fail(json.Unmarshal(m.data, &changes))
 	default:
-		event := c.parseEvent(m)
-		c.requestCustomer(event)
-		if c.model.Events == "" {
-			for _, topic := range event.topics {
-				c.noteChange(topic, index)
-			}
-		}
+		c.requestCustomer(c.parseEvent(m))
 	}
 	c.heardIndex = max(c.heardIndex, index)
 	for topic, changedAt := range changes.Topics {
@@ -124,7 +114,6 @@ func (c *dayConsole) parseEvent(m streamMessage) *dayEvent {
 	}
 	event := &dayEvent{}
 	c.fail(json.Unmarshal(m.data, event))
-	event.topics = event.listReleasedTopics()
 	c.events.Store(m.position, event)
 	return event
 }

@@ -7,13 +7,6 @@ import (
 	"time"
 )
 
-// The consoles of the large site would saturate 0.17.0, whose cost per console is therefore measured with these samples.
-const (
-	sampledAgents            = 200
-	sampledAgentsWithBacklog = 50
-	sampledOverviews         = 10
-)
-
 // measureSite measures the consoles of a site on one node.
 func (o dayOptions) measureSite(ctx context.Context, v dayVersion, site daySite) error {
 	snapshot, err := o.ensureMorning(ctx, site)
@@ -49,13 +42,6 @@ func (r *dayRun) addToSummary(label, format string, values ...any) {
 	r.options.summary.add(r.site.name+": "+label, r.version, fmt.Sprintf(format, values...))
 }
 
-func (r *dayRun) countOrSample(count, sample int) int {
-	if r.version == baselineVersion {
-		return sample
-	}
-	return count
-}
-
 func (r *dayRun) measureRows(ctx context.Context) error {
 	var writes, agent, overview float64 // cores
 	if r.wants("agent") || r.wants("overview") || r.wants("backlog") {
@@ -63,10 +49,10 @@ func (r *dayRun) measureRows(ctx context.Context) error {
 		writes = r.measureRound(ctx, dayLoad{}).cpu
 	}
 	if r.wants("agent") {
-		r.measureEach(ctx, "an agent's console", dayLoad{agents: r.countOrSample(r.site.agents(), sampledAgents)}, writes)
+		r.measureEach(ctx, "an agent's console", dayLoad{agents: r.site.agents()}, writes)
 	}
 	if r.wants("overview") {
-		overview = r.measureEach(ctx, "an Overview", dayLoad{overviews: r.countOrSample(r.site.supervisors(), sampledOverviews)}, writes)
+		overview = r.measureEach(ctx, "an Overview", dayLoad{overviews: r.site.supervisors()}, writes)
 	}
 	if !r.wants("backlog") && !r.wants("everyone") {
 		return nil
@@ -78,7 +64,7 @@ func (r *dayRun) measureRows(ctx context.Context) error {
 	if r.wants("backlog") {
 		// The node may hash its state after so many writes. A baseline that included this would flatter the consoles.
 		writes = min(writes, r.measureRound(ctx, dayLoad{}).cpu)
-		load := dayLoad{agents: r.countOrSample(r.site.agents(), sampledAgentsWithBacklog)}
+		load := dayLoad{agents: r.site.agents()}
 		agent = r.measureEach(ctx, "an agent's console with a backlog", load, writes)
 	}
 	if r.wants("backlog") && r.wants("overview") {

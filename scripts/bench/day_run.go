@@ -86,7 +86,7 @@ func (r *dayRun) underLoad(ctx context.Context, load dayLoad, measure func([]*da
 		if i >= load.agents {
 			screen, role, agent, phase = "overview", "supervisor", daySupervisorID(team), (float64(i-load.agents)+0.5)/float64(load.overviews)
 		}
-		model, err := loadScreenModel(r.version, screen, agent, team, r.site)
+		model, err := loadScreenModel(screen, agent, team, r.site)
 		if err != nil {
 			return err
 		}

@@ -10,15 +10,15 @@ import (
 	"time"
 )
 
-// screenModels describes what the console requests, by version and screen. The browser test
-// httpapi/console/test/benchmark_model.test.mjs compares the current version's with the real console.
+// screenModels describes what the console requests, by screen. Both binaries get the same requests. The browser test
+// httpapi/console/test/benchmark_model.test.mjs compares them with the real console.
 //
 //go:embed day_consoles.json
 var screenModels string
 
 // A screenModel is the traffic of one open screen. Lists of topics are comma-separated.
 type screenModel struct {
-	Events       string      `json:"events"`        // the topics whose events it receives; "": all events, as in 0.17.0
+	Events       string      `json:"events"`        // the topics whose events it receives
 	OtherChanges string      `json:"other_changes"` // subscribed topics that cause no read during the benchmark
 	Reads        []readModel `json:"reads"`
 }
@@ -39,8 +39,8 @@ var customersRead = readModel{Path: "/customers?conversations={ids}", PauseMs: 2
 // overviewCards is the number of rotations on the Overview.
 const overviewCards = 6
 
-// loadScreenModel returns a screen of a version's console, for an agent of a team.
-func loadScreenModel(version, screen, agent string, team int, at daySite) (screenModel, error) {
+// loadScreenModel returns a screen for an agent of a team.
+func loadScreenModel(screen, agent string, team int, at daySite) (screenModel, error) {
 	var cardTeams []string
 	for i := range min(overviewCards, at.teams) {
 		cardTeams = append(cardTeams, dayTeamID(i))
@@ -49,19 +49,15 @@ func loadScreenModel(version, screen, agent string, team int, at daySite) (scree
 		"{me}", agent,
 		"{team}", dayTeamID(team),
 		"{today}", time.Now().UTC().Format(time.DateOnly)+"T00:00:00Z",
-		"{cards}", "rotation:"+strings.Join(cardTeams, ",rotation:"),
-		"{card_teams}", strings.Join(cardTeams, ","))
-	var models map[string]map[string]screenModel
+		"{cards}", "rotation:"+strings.Join(cardTeams, ",rotation:"))
+	var models map[string]screenModel
 	if err := json.Unmarshal([]byte(placeholders.Replace(screenModels)), &models); err != nil {
 		return screenModel{}, fmt.Errorf("parse day_consoles.json: %w", err)
 	}
-	return models[version][screen], nil
+	return models[screen], nil
 }
 
 func (m screenModel) streamPath() string {
-	if m.Events == "" {
-		return "/events"
-	}
 	changes := strings.Split(m.OtherChanges, ",")
 	for _, read := range m.Reads {
 		changes = append(changes, strings.Split(read.On, ",")...)
@@ -75,24 +71,6 @@ type dayEvent struct {
 	Type string
 	Data struct {
 		Conversation, Team, Agent, Offer string
-		Notices                          []struct{ Agent string }
 		Decision                         *struct{ Assignee string }
 	}
-	topics []string // see listReleasedTopics
-}
-
-// listReleasedTopics names the tests that the console of 0.17.0 applies to each event, as far as the event passes them.
-func (e *dayEvent) listReleasedTopics() []string {
-	family, _, _ := strings.Cut(e.Type, ".")
-	topics := []string{e.Type, family + ".*"}
-	switch {
-	case e.Data.Decision != nil:
-		topics = append(topics, "conversations", "assignee:"+e.Data.Decision.Assignee, "rotation:"+e.Data.Team)
-	case e.Data.Conversation != "" || family == "contact":
-		topics = append(topics, "conversations", "no_decision")
-	}
-	for _, notice := range e.Data.Notices {
-		topics = append(topics, "notices:"+notice.Agent)
-	}
-	return topics
 }

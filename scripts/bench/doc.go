@@ -11,7 +11,7 @@
 //
 // The subcommands measure:
 //
-//   - day: contact centres with all their consoles open, compared with release 0.17.0.
+//   - day: contact centres with all their consoles open, compared with the newest release.
 //   - closing: the latency of assignments while an inbox closes 200,000 old leads.
 //   - followers: latency through a follower, compared with the leader.
 //   - signing: a cluster that signs its history, compared with one that does not.

@@ -17,7 +17,7 @@ const cards = teams.slice(0, 6);
 function loadModel(screen, me) {
   const values = { me, team: teams[0], cards: cards.map((team) => `rotation:${team}`).join() };
   const text = readFileSync("../../scripts/bench/day_consoles.json", "utf8");
-  return JSON.parse(text.replace(/\{(me|team|cards)\}/g, (_, name) => values[name])).current[screen];
+  return JSON.parse(text.replace(/\{(me|team|cards)\}/g, (_, name) => values[name]))[screen];
 }
 
 /** Runs in the page. Replaces the stream with one that the test writes, and records the other requests. */
