@@ -32,6 +32,7 @@ func run(args []string, in io.Reader, out io.Writer) (ok bool, err error) {
 	strict := flags.Bool("strict", false, "a skipped test is a failure")
 	slowest := flags.Int("slowest", 0, "list the `n` slowest tests")
 	complete := flags.Bool("complete", false, "every test below the current directory must be reported")
+	note := flags.String("note", "", "a line to print before the final one")
 	if err := flags.Parse(args); err != nil {
 		return false, err
 	}
@@ -49,5 +50,5 @@ func run(args []string, in io.Reader, out io.Writer) (ok bool, err error) {
 		}
 	}
 	r.printSlowest(out, *slowest)
-	return r.printSummary(out, *strict), nil
+	return r.printSummary(out, *strict, *note), nil
 }

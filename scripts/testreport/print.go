@@ -43,9 +43,9 @@ func printLines(out io.Writer, lines []string) {
 	}
 }
 
-// printSummary prints unfinished packages, the skipped tests and the final line. It reports
+// printSummary prints unfinished packages, the skipped tests, the note and the final line. It reports
 // whether the run succeeded.
-func (r *report) printSummary(out io.Writer, strict bool) bool {
+func (r *report) printSummary(out io.Writer, strict bool, note string) bool {
 	for _, p := range r.packages {
 		p.result = resultFailed
 		p.output = append(p.output, "go test ended before the package did\n")
@@ -62,6 +62,9 @@ func (r *report) printSummary(out io.Writer, strict bool) bool {
 		fmt.Fprintln(out, "\nstrict: a skipped test is a failure here; provide what it needs and run again")
 	}
 	r.printLeftOut(out)
+	if note != "" {
+		fmt.Fprintf(out, "\n%s", note)
+	}
 	fmt.Fprintf(out, "\n%s\n", countsLine(r.counts))
 	return ok
 }

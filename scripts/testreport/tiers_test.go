@@ -27,8 +27,8 @@ func TestOnlyTestsThatNoSuiteRanAreLeftOut(t *testing.T) {
 	addSuite(r, "TestA", "TestB", "TestC")
 	addSuite(r, "TestB", "TestA", "TestC")
 	var out strings.Builder
-	ok := r.printSummary(&out, true)
-	if want := "\nTests left out: 1 for later.\n2 passed, 0 failed, 0 skipped\n"; !ok || out.String() != want {
+	ok := r.printSummary(&out, true, "A note.")
+	if want := "\nTests left out: 1 for later.\nA note.\n2 passed, 0 failed, 0 skipped\n"; !ok || out.String() != want {
 		t.Errorf("got %v and %q, want a pass and %q", ok, out.String(), want)
 	}
 }
