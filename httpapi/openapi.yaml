@@ -29273,6 +29273,7 @@ paths:
                   unanswered: 1
                   silent: 0
                   pending: 0
+                  closed_before_handoff: 0
                   abandoned:
                     count: 0
                     ongoing: 0
@@ -29338,6 +29339,7 @@ paths:
                     unanswered: 1
                     silent: 0
                     pending: 0
+                    closed_before_handoff: 0
                     abandoned:
                       count: 0
                       ongoing: 0
@@ -29403,6 +29405,7 @@ paths:
                     unanswered: 1
                     silent: 0
                     pending: 0
+                    closed_before_handoff: 0
                     abandoned:
                       count: 0
                       ongoing: 0
@@ -29511,6 +29514,7 @@ paths:
                     unanswered: 1
                     silent: 0
                     pending: 0
+                    closed_before_handoff: 0
                     abandoned:
                       count: 0
                       ongoing: 0
@@ -29577,6 +29581,7 @@ paths:
                     unanswered: 1
                     silent: 0
                     pending: 0
+                    closed_before_handoff: 0
                     abandoned:
                       count: 0
                       ongoing: 0
@@ -29650,6 +29655,7 @@ paths:
                     unanswered: 0
                     silent: 0
                     pending: 0
+                    closed_before_handoff: 0
                     abandoned:
                       count: 0
                       ongoing: 0
@@ -41095,7 +41101,7 @@ components:
         by_turn:
           type: integer
           format: int64
-          description: Received by a turn, including refunded turns.
+          description: Received by a turn that was not refunded.
         as_owner:
           type: integer
           format: int64
@@ -43323,7 +43329,7 @@ components:
     DayWaiting:
       type: object
       description: The waiting times for one day.
-      required: [date, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, abandoned, first_reply, next_reply, resolution, speed_to_lead, service_level, self_reported]
+      required: [date, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, closed_before_handoff, abandoned, first_reply, next_reply, resolution, speed_to_lead, service_level, self_reported]
       properties:
         date:
           type: string
@@ -43362,6 +43368,10 @@ components:
           type: integer
           format: int64
           description: The number that no person has had, and that are with a bot, awaiting a handoff or snoozed.
+        closed_before_handoff:
+          type: integer
+          format: int64
+          description: The number that no person has had, and that were closed while with a bot or awaiting a handoff.
         abandoned:
           $ref: '#/components/schemas/TookFigure'
         first_reply:
@@ -45277,7 +45287,7 @@ components:
     HourWaiting:
       type: object
       description: The waiting times for one hour of the week.
-      required: [day, hour, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, abandoned, first_reply, next_reply, resolution, speed_to_lead, service_level, self_reported]
+      required: [day, hour, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, closed_before_handoff, abandoned, first_reply, next_reply, resolution, speed_to_lead, service_level, self_reported]
       properties:
         day:
           type: string
@@ -45321,6 +45331,10 @@ components:
           type: integer
           format: int64
           description: The number that no person has had, and that are with a bot, awaiting a handoff or snoozed.
+        closed_before_handoff:
+          type: integer
+          format: int64
+          description: The number that no person has had, and that were closed while with a bot or awaiting a handoff.
         abandoned:
           $ref: '#/components/schemas/TookFigure'
         first_reply:
@@ -46272,7 +46286,7 @@ components:
     InboxWaiting:
       type: object
       description: The waiting times for one inbox.
-      required: [inbox, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, abandoned, first_reply, next_reply, resolution, speed_to_lead, service_level, self_reported]
+      required: [inbox, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, closed_before_handoff, abandoned, first_reply, next_reply, resolution, speed_to_lead, service_level, self_reported]
       properties:
         inbox:
           type: string
@@ -46311,6 +46325,10 @@ components:
           type: integer
           format: int64
           description: The number that no person has had, and that are with a bot, awaiting a handoff or snoozed.
+        closed_before_handoff:
+          type: integer
+          format: int64
+          description: The number that no person has had, and that were closed while with a bot or awaiting a handoff.
         abandoned:
           $ref: '#/components/schemas/TookFigure'
         first_reply:
@@ -55332,7 +55350,7 @@ components:
     TeamWaiting:
       type: object
       description: The waiting times for one team.
-      required: [team, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, abandoned, first_reply, next_reply, resolution, speed_to_lead, service_level, self_reported]
+      required: [team, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, closed_before_handoff, abandoned, first_reply, next_reply, resolution, speed_to_lead, service_level, self_reported]
       properties:
         team:
           type: string
@@ -55372,6 +55390,10 @@ components:
           type: integer
           format: int64
           description: The number that no person has had, and that are with a bot, awaiting a handoff or snoozed.
+        closed_before_handoff:
+          type: integer
+          format: int64
+          description: The number that no person has had, and that were closed while with a bot or awaiting a handoff.
         abandoned:
           $ref: '#/components/schemas/TookFigure'
         first_reply:
@@ -56450,7 +56472,7 @@ components:
     WaitingFigures:
       type: object
       description: The counts and waiting times of customers' requests. A request is an inbound conversation, a lead, the reply to an outbound conversation, or a message that reopens a closed conversation.
-      required: [came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, abandoned, first_reply, next_reply, resolution, speed_to_lead, service_level, self_reported]
+      required: [came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, closed_before_handoff, abandoned, first_reply, next_reply, resolution, speed_to_lead, service_level, self_reported]
       properties:
         came:
           type: integer
@@ -56486,6 +56508,10 @@ components:
           type: integer
           format: int64
           description: The number that no person has had, and that are with a bot, awaiting a handoff or snoozed.
+        closed_before_handoff:
+          type: integer
+          format: int64
+          description: The number that no person has had, and that were closed while with a bot or awaiting a handoff.
         abandoned:
           $ref: '#/components/schemas/TookFigure'
         first_reply:

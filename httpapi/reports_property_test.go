@@ -58,7 +58,7 @@ func TestReportsAgreeWithTheEvents(t *testing.T) {
 	}
 	for figure := range strings.FieldsSeq("leads returning waiting unassigned unanswered silent pending waited/count first_reply/count " +
 		"speed_to_lead/count speed_to_lead/ongoing next_reply/count next_reply/ongoing resolution/count service_level/met service_level/breached " +
-		"abandoned/count service_level/abandoned " +
+		"abandoned/count service_level/abandoned closed_before_handoff " +
 		"turns/weighted turns/weighted_by_rule turns/even turns/refunded lost_away lost_at_capacity lost_declined") {
 		if !exercised["all /"+figure] {
 			t.Errorf("no seed produced %s", figure)
@@ -95,6 +95,8 @@ func setUpHelpDesk(t *testing.T, h http.Handler, seed uint64, workingHours bool)
 		{"PUT", "/v1/inboxes/ruled", `{"name":"Ruled",` + target + `}`},
 		{"PUT", "/v1/rules/w", `{"name":"W","on":{"on":"conversation_opened","inbox":"ruled"},"steps":[{"assign":{"team":"u","strategy":"weighted"}}]}`},
 		{"POST", "/v1/rules/w/publish", `{}`},
+		{"PUT", "/v1/rules/free", `{"name":"Free","on":{"on":"conversation_closed","inbox":"chat"},"steps":[{"assign":{"nobody":true}}]}`},
+		{"POST", "/v1/rules/free/publish", `{}`},
 	} {
 		if r := doRequest(h, step[0], step[1], step[2]); r.status > http.StatusCreated {
 			t.Fatalf("%v: %s", step, r.body)

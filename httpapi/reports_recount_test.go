@@ -206,7 +206,8 @@ func (r *reportRecount) request(steps []recordWithStateAfter) {
 		(replyIndex < 0 || steps[replyIndex].Seq > closed.Seq)
 	groups := r.groups(first.TimeMs, first.Inbox, r.teamOf(steps, replyIndex, closed))
 	r.serviceLevel(steps, groups, abandoned)
-	for figure, is := range map[string]bool{"came": true, "leads": first.Inbox == 0, "pending": excluded,
+	for figure, is := range map[string]bool{"came": true, "leads": first.Inbox == 0,
+		"pending": excluded && !last.closed, "closed_before_handoff": excluded && last.closed,
 		"returning": first.Event == store.ConversationReopened && r.wasClosed(first.Record)} {
 		if is {
 			r.count(groups, figure)

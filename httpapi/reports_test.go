@@ -83,6 +83,11 @@ func TestTurnsAddUp(t *testing.T) {
 	if c := got.Agents[2]; got.Turns != 39 || c.FairShare != 10 {
 		t.Errorf("later: %+v", got)
 	}
+	for _, agent := range got.Agents {
+		if agent.Work.ByTurn != agent.Turns || agent.Work.Kept != agent.Turns {
+			t.Errorf("%s received %d by turn and kept %d, want %d each", agent.Agent, agent.Work.ByTurn, agent.Work.Kept, agent.Turns)
+		}
+	}
 }
 
 // TestWeightedFairShare checks that fair shares follow the weights of the agents who were there.
@@ -175,7 +180,9 @@ func TestWaitingMeansTheSameEverywhere(t *testing.T) {
 					t.Errorf("%s has %d waiting, want %d", source, got, c.waiting)
 				}
 			}
-			if all := report.All; all.Came != all.Waited.Count+all.Waiting+all.Unassigned+all.Pending || all.Came != all.FirstReply.Count+all.Unanswered+all.Silent+all.Pending {
+			all := report.All
+			forPeople := all.Came - all.Pending - all.ClosedBeforeHandoff
+			if forPeople != all.Waited.Count+all.Waiting+all.Unassigned || forPeople != all.FirstReply.Count+all.Unanswered+all.Silent {
 				t.Errorf("the figures do not add up: %+v", all)
 			}
 		})

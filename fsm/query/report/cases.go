@@ -172,14 +172,14 @@ func (l *supportCaseLog) addRecord(rec *store.Record, staff agentDirectory) {
 	switch {
 	case rec.Event == store.ConversationIsClosed:
 		l.closeCase(c, number, rec, staff)
-		return // an unassignment on closing does not change who resolved it
+		return
 	case rec.Event == store.ConversationReopened && c.isClosed():
 		c.closedMs, c.resolved.toMs, c.assignee, c.assigneeMs = c.resolved.toMs, 0, 0, rec.TimeMs
 		c.restartWaits(rec.TimeMs)
 	case rec.Event == store.MessageSent && !rec.Automatic, rec.Event == store.LeadWorked:
 		l.addReply(c, rec, staff)
 	}
-	if rec.Decision != nil {
+	if rec.Decision != nil && !c.isClosed() { // a resolution belongs to the assignee at closing
 		c.applyDecision(rec, staff)
 	}
 	if isCustomerMessage(rec) && c.replied.hasEnded() && c.laterWait == 0 {

@@ -262,11 +262,12 @@ func (f *Figures) countCase(c *supportCase, setAside bool) {
 	if c.returning {
 		f.Returning++
 	}
-	if setAside {
+	switch {
+	case setAside && c.isClosed():
+		f.ClosedBeforeHandoff++
+	case setAside:
 		f.Pending++
-		return
-	}
-	if c.isClosed() && !c.waited.hasEnded() {
+	case c.isClosed() && !c.waited.hasEnded():
 		f.Unassigned++
 	}
 }

@@ -21,8 +21,8 @@ type Volume struct{ Arrived, Leads, Returning int }
 // Figures summarises cases. Later replies count when the customer wrote, and everything else when
 // the case began.
 //
-// Invariant: Arrived = Waited.Count + Waited.Ongoing + Unassigned + Pending = Replied.Count +
-// Replied.Ongoing + Silent + NotMeasured + Pending, except for an agent. A transferred case is in the Waited of
+// Invariant: Arrived - Pending - ClosedBeforeHandoff = Waited.Count + Waited.Ongoing + Unassigned = Replied.Count +
+// Replied.Ongoing + Silent + NotMeasured, except for an agent. A transferred case is in the Waited of
 // every team that it waited in, so the first sum does not hold for those teams.
 type Figures struct {
 	Volume
@@ -39,6 +39,8 @@ type Figures struct {
 	Resolved     DurationStats
 	ToLead       DurationStats // Replied, for leads only
 	Level        ServiceLevelStats
+
+	ClosedBeforeHandoff int // closed while pending, and never assigned to a person
 }
 
 // WaitReport is the waiting-time report of a period.

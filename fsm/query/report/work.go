@@ -8,7 +8,7 @@ import (
 //
 // Invariant: Kept = ByTurn + AsOwner + ByHand + ByOtherRoutes - PassedOn, and the Causes add up to Difference.
 type Work struct {
-	ByTurn        int // including refunded turns
+	ByTurn        int // without refunded turns
 	AsOwner       int // of the contact or the account
 	ByHand        int // assigned by a person, or claimed
 	ByOtherRoutes int // named by a rule or a setting
@@ -204,7 +204,7 @@ func (t *turnCounter) countWork(moves []move, period Period, totals agentTotals)
 }
 
 // undoMove takes a conversation's latest move out of the counts. earlier is how its restored assignee had received it, or nil if
-// that does not count. A refunded turn stays, because the turns count it too.
+// that does not count. A turn stays and is passed on, because the turns count it too.
 func (w workCounter) undoMove(held map[store.ConversationHandle]heldWork, conversation store.ConversationHandle, earlier *move) {
 	switch latest := held[conversation]; {
 	case latest.received == nil || latest.finished:
@@ -236,7 +236,11 @@ func findRecurring(moves []move) map[store.ConversationHandle]bool {
 
 // countReceived counts a received conversation for its agent and for their team. One without a team, such as an owner's lead in
 // an inbox that only rules route, is compared within the team in which the agent takes turns.
+// A refund says that the conversation was no work, so it counts neither as received nor as passed on.
 func (w workCounter) countReceived(received *move, route workRoute, n int) {
+	if received.route == routeRefundedTurn {
+		return
+	}
 	w.totals.totalFor(received.agent).work.own[route] += n
 	team := received.team
 	if team == 0 {
@@ -278,13 +282,13 @@ func (w workCounter) dividePool(pool workPool, counts *[workRouteCount]int) {
 func (m *agentTotal) toWork() Work {
 	own, share := m.work.own, m.work.share
 	work := Work{
-		ByTurn:        own[routeTurn] + own[routeRefundedTurn],
+		ByTurn:        own[routeTurn],
 		AsOwner:       own[routeOwner],
 		ByHand:        own[routeHand],
 		ByOtherRoutes: own[routeOther],
 		PassedOn:      own[routePassedOn],
 	}
-	received := m.fair + share[routeRefundedTurn] + share[routeOwner] + share[routeHand] + share[routeOther]
+	received := m.fair + share[routeOwner] + share[routeHand] + share[routeOther]
 	work.Share = toHundredths(received - share[routePassedOn])
 	work.Kept = work.ByTurn + work.AsOwner + work.ByHand + work.ByOtherRoutes - work.PassedOn
 	work.Difference, work.Causes = roundCauses(m.measureCauses(), 100*work.Kept-work.Share)

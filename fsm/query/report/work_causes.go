@@ -66,11 +66,10 @@ func (m *agentTotal) measureCauses() map[string]float64 {
 	excess := func(route workRoute) float64 { return float64(m.work.own[route]) - m.work.share[route] }
 	movedWithinTeam := min(m.work.share[routeHand], m.work.share[routePassedOn]) // it changes nobody's share
 	sizes := map[string]float64{
-		causeOwner:                    excess(routeOwner),
-		causeHand:                     excess(routeHand) + movedWithinTeam,
-		causeOther:                    excess(routeOther),
-		causePassedOn:                 -excess(routePassedOn) - movedWithinTeam,
-		GainLabels[GainRefunded].Name: excess(routeRefundedTurn),
+		causeOwner:    excess(routeOwner),
+		causeHand:     excess(routeHand) + movedWithinTeam,
+		causeOther:    excess(routeOther),
+		causePassedOn: -excess(routePassedOn) - movedWithinTeam,
 	}
 	for cause, turns := range m.gains {
 		if TurnDeviationCause(cause) != GainOthersSkipped && TurnDeviationCause(cause) != GainMadeUp { // these are in netSkips

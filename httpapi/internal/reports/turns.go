@@ -74,7 +74,7 @@ type AgentTurns struct {
 //
 // The four ways of receiving them, minus `passed_on`, add up to `kept`.
 type agentWork struct {
-	ByTurn  int `json:"by_turn"`  // Received by a turn, including refunded turns.
+	ByTurn  int `json:"by_turn"`  // Received by a turn that was not refunded.
 	AsOwner int `json:"as_owner"` // Received as the owner of the contact or account.
 	ByHand  int `json:"by_hand"`  // Assigned manually or claimed, unless that was undone.
 	// Received automatically in another way, such as by name in a rule, or as deputy, fallback or last assignee.

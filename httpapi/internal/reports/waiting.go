@@ -44,8 +44,8 @@ type previousWaiting struct {
 // inbound conversation, a lead, the reply to an outbound conversation, or a message that reopens
 // a closed conversation.
 //
-// `came` is the sum of `waited.count`, `waiting`, `unassigned` and `pending`, and also of
-// `first_reply.count`, `unanswered`, `silent`, `not_measured` and `pending`. After a transfer, each team has its own
+// Without `pending` and `closed_before_handoff`, `came` is the sum of `waited.count`, `waiting` and `unassigned`, and also of
+// `first_reply.count`, `unanswered`, `silent` and `not_measured`. After a transfer, each team has its own
 // part of the wait in `waited`, and the current team has the request in `waiting`, so the first sum
 // does not hold for these teams.
 type WaitingFigures struct {
@@ -58,6 +58,8 @@ type WaitingFigures struct {
 	Unanswered int           `json:"unanswered"` // The number without a reply yet.
 	Silent     int           `json:"silent"`     // The number closed without a reply.
 	Pending    int           `json:"pending"`    // The number that no person has had, and that are with a bot, awaiting a handoff or snoozed.
+	// The number that no person has had, and that were closed while with a bot or awaiting a handoff.
+	ClosedBeforeHandoff int `json:"closed_before_handoff"`
 	// The waits of customers who left: their conversation was closed unassigned and unanswered, and
 	// not by an agent or a rule.
 	Abandoned durationStats `json:"abandoned"`
@@ -250,7 +252,13 @@ func (w waitingRenderer) groups(times report.WaitReport) waitingGroups {
 func weekdayName(day time.Weekday) string { return strings.ToLower(day.String()[:3]) }
 
 func (w waitingRenderer) figures(f report.Figures) WaitingFigures {
-	return WaitingFigures{f.Arrived, f.Leads, f.Returning, w.durationStats(f.Waited), f.Waited.Ongoing, f.Unassigned, f.Replied.Ongoing, f.Silent, f.Pending, w.durationStats(f.Abandoned), w.replies(f)}
+	return WaitingFigures{
+		Came: f.Arrived, Leads: f.Leads, Returning: f.Returning,
+		Waited: w.durationStats(f.Waited), Waiting: f.Waited.Ongoing, Unassigned: f.Unassigned,
+		Unanswered: f.Replied.Ongoing, Silent: f.Silent,
+		Pending: f.Pending, ClosedBeforeHandoff: f.ClosedBeforeHandoff,
+		Abandoned: w.durationStats(f.Abandoned), replyFigures: w.replies(f),
+	}
 }
 
 func (w waitingRenderer) replies(f report.Figures) replyFigures {

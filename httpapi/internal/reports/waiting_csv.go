@@ -16,7 +16,7 @@ var waitingColumns = slices.Concat(
 		"waited_within", "first_reply_within", "next_reply_within", "resolution_within", "period"},
 	durationColumns("speed_to_lead"), []string{"speed_to_lead_mean_seconds", "speed_to_lead_within"},
 	durationColumns("abandoned"), []string{"abandoned_mean_seconds", "abandoned_within", "service_level_abandoned", "self_reported"},
-	[]string{"not_measured"})
+	[]string{"not_measured", "closed_before_handoff"})
 
 var levelColumns = []string{"service_level_met", "service_level_breached", "service_level_percent", "service_level_target_percent"}
 
@@ -36,7 +36,8 @@ func (r waitingReport) table() report.Table {
 func (g waitingGroups) rows(period string, hours []HourWaiting) (rows [][]any) {
 	add := func(by, key string, f WaitingFigures) {
 		rows = append(rows, slices.Concat([]any{by, key}, f.cells(by == "agent"), []any{period}, f.ToLead.cells(), []any{csvCell(f.ToLead.Mean), csvCell(f.ToLead.Within)},
-			f.Abandoned.cells(), []any{csvCell(f.Abandoned.Mean), csvCell(f.Abandoned.Within), f.Level.Abandoned, f.SelfReported, f.NotMeasured}))
+			f.Abandoned.cells(), []any{csvCell(f.Abandoned.Mean), csvCell(f.Abandoned.Within), f.Level.Abandoned, f.SelfReported, f.NotMeasured},
+			[]any{f.ClosedBeforeHandoff}))
 	}
 	add("all", "", g.All)
 	for _, f := range g.Teams {

@@ -119,8 +119,10 @@ func (c *company) recountWork() recounts {
 	counts := recounts{}
 	held := map[store.ConversationID]*receipt{}
 	passOn := func(r *receipt) {
-		counts.of(r.to).PassedOn++
-		c.countKept(counts, r, "passed_on", -1)
+		if !r.refunded {
+			counts.of(r.to).PassedOn++
+			c.countKept(counts, r, "passed_on", -1)
+		}
 		delete(held, r.conversation)
 	}
 	for _, r := range withoutReversedTransfers(c.receipts) {
@@ -130,6 +132,8 @@ func (c *company) recountWork() recounts {
 		}
 		if previous == nil || previous.to != r.to || r.way == byTurn {
 			held[r.conversation] = r
+		}
+		if held[r.conversation] == r && !r.refunded {
 			c.countKept(counts, r, counts.of(r.to).receive(r), 1)
 		}
 		if r.isTurn() {

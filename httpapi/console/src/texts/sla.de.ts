@@ -99,6 +99,7 @@ export const sla: Texts["sla"] = {
     returning: "Wiederkehrende Kunden",
     leads: "Leads",
     pending: "Wartet auf Übergabe vom Bot",
+    closedBeforeHandoff: "Ohne Übergabe vom Bot geschlossen",
     met: "Rechtzeitig beantwortet",
     breached: "Frist verletzt",
     leftEarly: "Vor Fristablauf abgebrochen",

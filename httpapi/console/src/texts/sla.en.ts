@@ -101,6 +101,7 @@ export const sla = {
     returning: "Returning customers",
     leads: "Leads",
     pending: "Waiting for bot handoff",
+    closedBeforeHandoff: "Closed without bot handoff",
     met: "Answered in time",
     breached: "Breached",
     leftEarly: "Left before the deadline",

@@ -102,6 +102,7 @@ function MeasureDetails({ report: { all }, measure, query }: MeasureProps & { qu
     [t.reports.open, count(all.waiting, stillWaitingUrl(query))],
     [texts.pending, count(all.pending, openedInPeriodUrl(query, { status: "pending" }))],
   ] as [string, ComponentChildren][];
+  if (all.closed_before_handoff > 0) figures.push([texts.closedBeforeHandoff, t.sla.number(all.closed_before_handoff)]);
   if (measure === "service_level")
     figures = [
       [t.sla.target, formatGoal(all.service_level)],
