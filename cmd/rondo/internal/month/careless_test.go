@@ -70,7 +70,8 @@ func TestCarelessMonth(t *testing.T) {
 				if *runsQuarters || i > 0 { // so the full tier runs a month and a quarter
 					w.weeks, w.hasStaffVacations = 13, true
 				}
-				o := newOffice(t, w, seed)
+				o := newOffice(t, w, seed, uint32(*featureLevel))
+				o.planStrandedCustomer()
 				o.run()
 				o.checkHealthyWeeks()
 				o.checkNights()
@@ -83,7 +84,7 @@ func TestCarelessMonth(t *testing.T) {
 	}
 }
 
-func newOffice(t *testing.T, w workplace, seed uint64) *office {
+func newOffice(t *testing.T, w workplace, seed uint64, level uint32) *office {
 	o := &office{
 		company:    &company{t: t, random: rand.New(rand.NewPCG(seed, 0))},
 		workplace:  w,
@@ -96,7 +97,6 @@ func newOffice(t *testing.T, w workplace, seed uint64) *office {
 		ownedSince: map[store.ContactHandle]time.Duration{},
 		turns:      map[store.AgentID]int{},
 	}
-	level := uint32(*featureLevel)
 	if w.isUpgraded {
 		level = uint32(feature.WaitAlerts)
 	}
@@ -111,7 +111,6 @@ func (o *office) run() {
 	o.planCustomers()
 	o.planTimeOff()
 	o.planStatuses()
-	o.planStrandedCustomer()
 	for at := time.Duration(0); at < o.length; at += sampleStep {
 		o.plan(o.drawTime(period{at, at + sampleStep}), o.sample)
 	}
@@ -147,8 +146,12 @@ func (o *office) observeOutcomes(rec *store.Record) {
 	if rec.Decision != nil && rec.Decision.Turn && o.now() < o.lastWeek().from {
 		o.turns[state.Agents.IDOf(rec.Decision.Assignee)]++
 	}
+	o.planSupportAfter(rec)
+}
+
+func (o *office) planSupportAfter(rec *store.Record) {
 	if o.isSupport && (rec.Decision != nil || rec.Event == store.MessageReceived) {
-		o.planSupport(state.Conversations.IDOf(rec.Conversation))
+		o.planSupport(o.clock.State.Conversations.IDOf(rec.Conversation))
 	}
 }
 
