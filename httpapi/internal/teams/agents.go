@@ -33,7 +33,7 @@ var AgentResource = rest.Resource[store.AgentID, store.AgentHandle, store.Agent,
 	WarnOfPut:    warnOfAgentSettings,
 	Prepare:      dropSuspendedFalse,
 
-	WarnOfRequest: warnOfAddressAsID,
+	WarnOfRequest: warnOfNewAgentID,
 }
 
 func (h *Handlers) agentRoutes() []rest.Route {

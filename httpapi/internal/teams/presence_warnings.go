@@ -1,6 +1,7 @@
 package teams
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -26,28 +27,47 @@ func putPresence(a *rest.API, c *rest.Request) (rest.Response, error) {
 	return rest.ProposeAndRender(a, c, command, func(d rest.Applied) (render.AgentView, error) {
 		view, err := AgentResource.RenderChanged(d)
 		after, _ := d.State.Agents.ByID(command.Agent)
-		if command.From == "" {
-			view.Warnings = append(view.Warnings, warnOfReplacedAbsence(d.State, before.Presence, after.Presence)...)
-		} else if !command.KeepPlans {
-			view.Warnings = append(view.Warnings, warnOfReplacedPlan(d.State, c.Principal.Caller(d.State), before.Plan, after)...)
+		by := c.Principal.Caller(d.State)
+		switch {
+		case command.From == "" && before.Presence.Status == after.Presence.Status:
+			view.Warnings = append(view.Warnings, warnOfReplacedAbsence(d.State, by, before.Presence, after)...)
+		case command.From != "" && !command.KeepPlans:
+			view.Warnings = append(view.Warnings, warnOfReplacedPlan(d.State, by, before.Plan, after)...)
 		}
 		return view, err
 	})
 }
 
-// warnOfReplacedAbsence warns if the same status, set again, has lost its end or its deputy.
-func warnOfReplacedAbsence(v *store.State, before, after store.Presence) []render.WarningView {
-	flags := ""
-	if before.UntilMs > v.NowMs && after.UntilMs == 0 && !after.Indefinite {
-		flags += " --until " + *render.FormatTimestamp(before.UntilMs)
-	}
-	if before.Deputy != 0 && after.Deputy == 0 {
-		flags += " --deputy " + string(v.Agents.IDOf(before.Deputy))
-	}
-	if flags == "" || before.Status != after.Status {
+// warnOfReplacedAbsence warns if an absence has lost its end or its deputy. The caller checks that the agent is still absent.
+func warnOfReplacedAbsence(v *store.State, by fsm.Caller, before store.Presence, agent store.Agent) []render.WarningView {
+	after := agent.Presence
+	isOpenEnded := after.UntilMs == 0 && !after.Indefinite
+	hasLostEnd := before.UntilMs > v.NowMs && isOpenEnded
+	hasLostDeputy := before.Deputy != 0 && after.Deputy == 0
+	if !hasLostEnd && !hasLostDeputy {
 		return nil
 	}
-	detail := "this replaced the whole absence; to keep its other details, repeat the command with" + flags
+	restored := store.PlannedPresence{
+		Status:     after.Status,
+		Reason:     cmp.Or(after.Reason, before.Reason),
+		UntilMs:    after.UntilMs,
+		LeaseMs:    after.Lease.PeriodMs,
+		Deputy:     cmp.Or(after.Deputy, before.Deputy),
+		Indefinite: after.Indefinite,
+	}
+	if after.Lease.Automatic {
+		restored.LeaseMs = 0
+	}
+	if hasLostEnd {
+		restored.UntilMs = before.UntilMs
+	}
+	command := formatPresenceCommand(v, by, agent, restored)
+	if hasLostEnd && len(before.Before) == 0 {
+		// The agent was to come back as available. When a timed absence ends, the open-ended status that it interrupted
+		// returns, unless that status was indefinite.
+		command = formatPresenceCommand(v, by, agent, store.PlannedPresence{Status: after.Status, Indefinite: true}) + " && " + command
+	}
+	detail := "this replaced the whole absence, and removed its end or its deputy; to keep them, set them again (" + command + ")"
 	return []render.WarningView{{Code: "absence_replaced", Detail: detail}}
 }
 
@@ -57,8 +77,17 @@ func warnOfReplacedPlan(v *store.State, by fsm.Caller, plan store.PlannedPresenc
 	if plan.FromMs <= v.NowMs || slices.ContainsFunc(agent.Plans(), hasSameStart) {
 		return nil
 	}
-	verb := strings.TrimPrefix(plan.Status.String(), "in_")
-	command := fmt.Sprintf("rondo agent %s %s --keep-plans --from %s", verb, agent.ID, *render.FormatTimestamp(plan.FromMs))
+	command := formatPresenceCommand(v, by, agent, plan)
+	detail := "this cancelled the status that was planned next; to have both, plan it again (" + command + ")"
+	return []render.WarningView{{Code: "plan_replaced", Detail: detail}}
+}
+
+// formatPresenceCommand returns the CLI command that plans a presence or, if the plan has no start, sets it now.
+func formatPresenceCommand(v *store.State, by fsm.Caller, agent store.Agent, plan store.PlannedPresence) string {
+	command := fmt.Sprintf("rondo agent %s %s", strings.TrimPrefix(plan.Status.String(), "in_"), agent.ID)
+	if plan.FromMs != 0 {
+		command += " --keep-plans --from " + *render.FormatTimestamp(plan.FromMs)
+	}
 	if plan.UntilMs != 0 {
 		command += " --until " + *render.FormatTimestamp(plan.UntilMs)
 	}
@@ -74,6 +103,5 @@ func warnOfReplacedPlan(v *store.State, by fsm.Caller, plan store.PlannedPresenc
 	if plan.Reason != "" && by.SeesAbsenceReason(v, agent.Handle) {
 		command += " --reason " + shellword.Quote(plan.Reason)
 	}
-	detail := "this cancelled the status that was planned next; to have both, plan it again (" + command + ")"
-	return []render.WarningView{{Code: "plan_replaced", Detail: detail}}
+	return command
 }

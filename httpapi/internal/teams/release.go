@@ -18,12 +18,17 @@ func releaseAgent(a *rest.API, c *rest.Request) (rest.Response, error) {
 	var counts *render.ReleaseView
 	v := a.Cluster.View(0) // a count is not worth a linearizable read
 	_, isRetry := v.Keys.StoredOutcome(c.Key, v.NowMs)
-	if agent, exists := v.Agents.ByID(command.Agent); exists && command.To == "requeue" && !isRetry {
-		counts = new(viewRelease(v, c.Principal.Caller(v), agent.Handle))
+	before, exists := v.Agents.ByID(command.Agent)
+	if exists && command.To == "requeue" && !isRetry {
+		counts = new(viewRelease(v, c.Principal.Caller(v), before.Handle))
 	}
 	return rest.ProposeAndRender(a, c, command, func(d rest.Applied) (render.AgentView, error) {
 		view, err := AgentResource.RenderChanged(d)
 		view.Release = counts
+		if before.IsOnTimeOff() && !d.Replayed {
+			after, _ := d.State.Agents.ByID(command.Agent)
+			view.Warnings = append(view.Warnings, warnOfReplacedAbsence(d.State, c.Principal.Caller(d.State), before.Presence, after)...)
+		}
 		return view, err
 	})
 }

@@ -29,6 +29,7 @@ var ScheduleResource = rest.Resource[store.ScheduleID, store.ScheduleHandle, sto
 	CommandInput: rest.NewCommandInput[fsm.PutSchedule](),
 	Computed:     []string{"open", "on_shift", "known_until", "zones"},
 	SetWarnings:  func(view *scheduleView, warnings []render.WarningView) { view.Warnings = warnings },
+	WarnOfPut:    warnOfAvailableOffShift,
 	WarnOfRow:    warnOfShiftGaps,
 	Prepare:      AddScheduleHorizon,
 

@@ -23,6 +23,20 @@ func warnOfAbsentTeam(d rest.Applied, put fsm.PutTeam) []render.WarningView {
 	if team.Members == 0 {
 		return []render.WarningView{{Code: "team_empty", Detail: fmt.Sprintf("the team has no members, so it assigns nothing; add some (rondo team set %s --members AGENT)", put.ID)}}
 	}
+	return warnIfNobodyIsEligible(v, team)
+}
+
+// warnOfAbsentFirstMembers is warnOfAbsentTeam for a team that was empty before its latest change.
+func warnOfAbsentFirstMembers(v *store.State, team store.Team) []render.WarningView {
+	earlier, found := v.Revisions.CurrentAt(store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(team.Handle)}, team.Revision-1)
+	hasFirstMembers := found && len(earlier.Seats) == 0 && team.Members > 0
+	if !hasFirstMembers || team.AutoAssignOff {
+		return nil
+	}
+	return warnIfNobodyIsEligible(v, team)
+}
+
+func warnIfNobodyIsEligible(v *store.State, team store.Team) []render.WarningView {
 	now, _ := v.CurrentRevision(store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(team.Handle)})
 	for _, agent := range now.Seats {
 		if member, _ := v.Members.Lookup(team.Handle, agent); member.Verdict == 0 { // eligible
@@ -38,12 +52,39 @@ func warnOfTeamSettings(v *store.State, team store.Team) []render.WarningView {
 
 func warnOfChangedTeam(v *store.State, team store.Team) []render.WarningView {
 	previous := findPreviousRow[store.Team](v, store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(team.Handle)}, team.Revision)
-	return render.WarnOfIneffectiveSettings(effect.CheckTeamChange(v, previous, team))
+	warnings := render.WarnOfIneffectiveSettings(effect.CheckTeamChange(v, previous, team))
+	if previous.Removed { // the team counts as new, so warnOfAbsentTeam has checked it
+		return warnings
+	}
+	return append(warnings, warnOfAbsentFirstMembers(v, team)...)
 }
 
 func warnOfAgentSettings(d rest.Applied, put fsm.PutAgent) []render.WarningView {
 	agent, _ := d.State.Agents.ByID(put.ID)
 	return render.WarnOfIneffectiveSettings(effect.CheckAgent(d.State, agent))
+}
+
+func warnOfNewAgentID(c *rest.Request, d rest.Applied, put fsm.PutAgent) []render.WarningView {
+	return append(warnOfAddressAsID(c, d, put), warnOfRestoredAgent(d, put)...)
+}
+
+// warnOfRestoredAgent warns if a new agent has the id of a deleted one, unless the name and address show that they are one person.
+func warnOfRestoredAgent(d rest.Applied, put fsm.PutAgent) []render.WarningView {
+	if !d.Created {
+		return nil
+	}
+	deleted := findPreviousRow[store.Agent](d.State, d.Subject, d.Seq)
+	if !deleted.Removed {
+		return nil
+	}
+	former := findPreviousRow[store.Agent](d.State, d.Subject, deleted.Revision) // deleting removes the address
+	hasSameAddress := put.Email != "" && store.IsSameEmail(former.Email, put.Email)
+	if hasSameAddress && former.Name == put.Name {
+		return nil
+	}
+	return []render.WarningView{{Code: "agent_restored", Detail: fmt.Sprintf(
+		"this restored a deleted agent, with their status history, absence reasons, and any contacts and inbox access that they still had; "+
+			"if this is another person, delete the agent (rondo agent delete %s) and choose a new id", put.ID)}}
 }
 
 // warnOfAddressAsID warns if a new agent's id is the email address of another agent, whom the caller may have meant.
@@ -75,7 +116,21 @@ func warnOfChangedInbox(v *store.State, inbox store.Inbox) []render.WarningView 
 		render.WarnOfInboxAccess(v, inbox),
 		warnOfRulesReadingPreviews(v, previous, inbox),
 		warnOfClosing(v, previous, inbox),
+		warnOfBotWithoutStatus(v, previous, inbox),
 	)
+}
+
+// warnOfBotWithoutStatus warns if an inbox's new bot is listed as unavailable, although it is about to get conversations.
+func warnOfBotWithoutStatus(v *store.State, previous, inbox store.Inbox) []render.WarningView {
+	bot, exists := v.Agents.GetUnlessRemoved(inbox.Rules.Bot)
+	isNew := exists && bot.Handle != previous.Rules.Bot
+	isBlocked := bot.Suspended || bot.NotOnboarded
+	if !isNew || isBlocked || bot.LatestPresence != 0 {
+		return nil
+	}
+	return []render.WarningView{render.Warningf("bot_without_status",
+		"bot %s is listed as unavailable, but gets the inbox's conversations until you first set its status; "+
+			"confirm that it works (rondo agent available %[1]s), or switch it off (rondo agent away %[1]s)", bot.ID)}
 }
 
 // findPreviousRow returns a resource as it was before a revision, or the zero value if it was new.
