@@ -54700,6 +54700,9 @@ components:
         self_reported:
           type: boolean
           description: Whether an agent reported the reply, and not the channel. Omitted if false.
+        assignee_outside_team:
+          type: boolean
+          description: Whether a reopened conversation left its assignee, who was not a member of its team. Omitted if false.
     Stranger:
       type: object
       description: A client that calls without a token.

@@ -78,13 +78,7 @@ func (s explainer) fullExplanation() string {
 	}
 	text = append(text, template.text)
 	text = append(text, s.leadOutcome())
-	for _, note := range s.decision.Notes {
-		phrase, known := note.Sentence()
-		if !known {
-			phrase = "Note: " + humanizeValue(note.String()) + "."
-		}
-		text = append(text, phrase)
-	}
+	text = append(text, s.describeNotes(store.DecisionNote.Sentence)...)
 	phrase := slices.ContainsFunc(text, func(t string) bool { return strings.Contains(t, "{before}") })
 	if before := s.decision.PreviousAssignee; before != 0 && before != s.decision.Assignee && !phrase {
 		text = append(text, "The previous assignee was {before}.")

@@ -17,12 +17,12 @@ const maxListed = 3
 // such as the queue position.
 func (s explainer) decisionEntry() string {
 	text := []string{s.briefTrigger(), s.briefOutcome() + ".", s.briefSkipped()}
-	for _, note := range s.decision.Notes {
+	findText := func(note store.DecisionNote) (string, bool) {
 		phrase, known := briefNotes[note]
-		if !known {
-			phrase = "Note: " + humanizeValue(note.String()) + "."
-		}
-		text = append(text, phrase)
+		return phrase, known
+	}
+	for _, template := range s.describeNotes(findText) {
+		text = append(text, s.expandTemplate(template))
 	}
 	return strings.Join(append(text, s.briefUnmatchedRules(), s.actorReasonSentence()), " ")
 }

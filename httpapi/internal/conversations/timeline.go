@@ -51,6 +51,8 @@ type timelineEntryView struct {
 
 	// Whether an agent reported the reply, and not the channel. Omitted if false.
 	SelfReported bool `json:"self_reported,omitempty"`
+	// Whether a reopened conversation left its assignee, who was not a member of its team. Omitted if false.
+	AssigneeOutsideTeam bool `json:"assignee_outside_team,omitempty"`
 }
 
 func getTimeline(a *rest.API, c *rest.Request) (rest.Response, error) {
@@ -109,6 +111,7 @@ func viewTimelineEntry(v *store.State, rec store.Record) timelineEntryView {
 	if rec.Decision != nil {
 		decision := render.ViewDecision(v, rec)
 		m.Decision = &decision
+		m.AssigneeOutsideTeam = explain.IsAssigneeOutsideTeam(v, rec)
 	}
 	return m
 }
