@@ -24,6 +24,7 @@ type agentImporter struct {
 	ignoresNamesakes bool // only an id or an email address finds a stored agent
 	createsTeams     bool
 	addsOnly         bool // agents from before the import stay as they are, except that a missing address is added
+	warnsOfStatus    bool // new agents are unavailable, and the user has not asked for that
 }
 
 func (*agentImporter) columns() []sheet.Column { return agentColumns }
@@ -161,6 +162,11 @@ func (t *agentImporter) planAgent(ctx context.Context, id string, doc cli.Doc, r
 	result.Warnings = warnings
 	if err := t.planTeams(ctx, &result, r.cells["teams"], existing.Teams); err != nil {
 		return result, err
+	}
+	joinsTeam := slices.ContainsFunc(result.changes, func(change httpapi.ImportChange) bool { return change.Field == "teams" })
+	if existing.ID == "" && joinsTeam && t.warnsOfStatus {
+		result.Warnings = append(result.Warnings, newNotice("agent_unavailable", id,
+			"the new agent is unavailable, and gets no conversations: import with --available, or afterwards run rondo agent available %s", id))
 	}
 	if existing.ID == "" && t.options.Available {
 		path := "/v1/agents/" + url.PathEscape(id) + "/presence"

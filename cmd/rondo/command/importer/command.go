@@ -93,10 +93,11 @@ func agentsCommand(o *cli.Options, s *importSource) *cobra.Command {
 	var cmd *cobra.Command
 	cmd = importSubcommand(o, s, "agents", "Create or update agents", agentsHelp,
 		func(_ context.Context, index *nameIndex) (rowImporter, error) {
+			usesDefaultStatus := !cmd.Flags().Changed("available")
 			if !onboarding.invites && onboarding.team == "" {
-				return &agentImporter{index: index, options: options, addsOnly: addsOnly}, nil
+				return &agentImporter{index: index, options: options, addsOnly: addsOnly, warnsOfStatus: usesDefaultStatus}, nil
 			}
-			options.Available = options.Available || !cmd.Flags().Changed("available")
+			options.Available = options.Available || usesDefaultStatus
 			onboarding.agentImporter = &agentImporter{index: index, options: options, createsTeams: !options.RequireTeams, addsOnly: addsOnly}
 			return &onboarding, nil
 		})
@@ -122,9 +123,11 @@ func agentsCommand(o *cli.Options, s *importSource) *cobra.Command {
 
 func contactsCommand(o *cli.Options, s *importSource) *cobra.Command {
 	var options httpapi.ImportOptions
-	cmd := importSubcommand(o, s, "contacts", "Create or update contacts", contactsHelp,
+	var cmd *cobra.Command
+	cmd = importSubcommand(o, s, "contacts", "Create or update contacts", contactsHelp,
 		func(_ context.Context, index *nameIndex) (rowImporter, error) {
-			return &contactImporter{index: index, options: options, dryRun: s.dryRun}, nil
+			warnsOfTags := !cmd.Flags().Changed("add-tags")
+			return &contactImporter{index: index, options: options, dryRun: s.dryRun, warnsOfTags: warnsOfTags}, nil
 		})
 	cmd.Flags().BoolVar(&options.AddTags, "add-tags", false, "add to a contact's tags, instead of replacing them")
 	cmd.Flags().BoolVar(&options.KeepLanguages, "keep-languages", false, keepLanguagesHelp)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/google/uuid"
 
@@ -26,6 +27,8 @@ type contactImporter struct {
 	ledger  importedRecordTracker
 	options httpapi.ImportOptions
 	dryRun  bool
+
+	warnsOfTags bool // a row replaces a contact's tags, and the user has not asked for that
 }
 
 func (*contactImporter) columns() []sheet.Column { return contactColumns }
@@ -70,8 +73,24 @@ func (t *contactImporter) importRow(ctx context.Context, to importTarget, r row)
 	}
 	warnings := t.setLanguageAndRegion(doc, r)
 	a, err := t.saveContact(ctx, to, r, doc, existing.person)
+	if err == nil && t.warnsOfTags {
+		warnings = append(warnings, warnOfRemovedTags(existing.person, wanted.Tags)...)
+	}
 	a.Warnings = slices.Concat(t.index.checkPhoneNumbers(r, wanted.Addresses), existing.warnings, warnings, a.Warnings)
 	return a.withNote(note), err
+}
+
+// warnOfRemovedTags names the tags that a contact loses to those of a row. An empty cell replaces nothing.
+func warnOfRemovedTags(contact person, rowTags []string) []notice {
+	removed := slices.DeleteFunc(slices.Clone(contact.Tags), func(tag string) bool { return slices.Contains(rowTags, tag) })
+	if len(rowTags) == 0 || len(removed) == 0 {
+		return nil
+	}
+	names := strings.Join(removed, ", ")
+	allTags := strings.Join(sortedSet(slices.Concat(contact.Tags, rowTags)), ",")
+	return []notice{newNotice("tags_removed", names,
+		"the row replaces the contact's tags, and removes %s: import with --add-tags, or afterwards run rondo contact set %s --tags %s",
+		names, contact.ID, allTags)}
 }
 
 func (t *contactImporter) saveContact(ctx context.Context, to importTarget, r row, doc cli.Doc, existing person) (rowResult, error) {

@@ -118,8 +118,14 @@ func sendWrite(ctx context.Context, c *client.Client, write httpapi.ImportWrite)
 	for _, change := range response.Changes {
 		response.Warnings = append(response.Warnings, change.Body.Warnings...)
 	}
-	// Most owners are absent while a company moves in, and that says nothing about the file.
-	return slices.DeleteFunc(response.Warnings, func(warning notice) bool { return warning.Code == "owner_absent" }), err
+	return slices.DeleteFunc(response.Warnings, func(warning notice) bool { return slices.Contains(omittedWarnings, warning.Code) }), err
+}
+
+// omittedWarnings are the API's warnings that an import does not pass on.
+var omittedWarnings = []string{
+	"owner_absent",     // most owners are absent while a company moves in, and that says nothing about the file
+	"agent_restored",   // the row has the note restores_agent
+	"team_unavailable", // the row has the warning agent_unavailable, unless the user has chosen the status
 }
 
 func isUnsupported(err error) bool {

@@ -111,7 +111,11 @@ func filterHelp(name string) string {
 		return `agent that "me" refers to`
 	case "source":
 		return "filter by channel type, such as sms"
-	case "unread", "unseen", "known", "blocked", "replied":
+	case "unread":
+		return "only those with messages that nobody has read or answered (the column UNREAD); use =false for the opposite"
+	case "unseen":
+		return "only those that their assignee has yet to read (unread in the console); use =false for the opposite"
+	case "known", "blocked", "replied":
 		return "only items that are " + name + "; use =false for the opposite"
 	case "waiting":
 		return "why the customer waits: " + strings.Join(filterEnumValues(name), ", ")

@@ -285,7 +285,7 @@ var inboxFields = []Field{
 	{Pointer: "/assignment/excluded_waits", Kind: Choice, Flag: "excluded-waits", Choices: waitPolicies, Default: "alert",
 		Help: "what to do about customers who wait too long because of an excluded tag"},
 	{Pointer: "/assignment/unanswered_waits", Kind: Choice, Flag: "unanswered-waits", Choices: waitPolicies, Default: "alert",
-		Help: "what to do about unanswered customers of an absent assignee or a bot"},
+		Help: "what to do about unanswered customers of an absent assignee or a bot (if no replies are reported, use --worked-elsewhere)"},
 	{Pointer: "/assignment/close_inactive_days", Kind: Number, Flag: "close-inactive", Default: jsonNumber("0"), AcceptsNever: true,
 		Help: "time without activity after which an assigned conversation closes, such as 7d, or never"},
 	{Pointer: "/assignment/assign_unknown", Kind: Bool, Flag: "assign-unknown", Default: true, Help: "if false, conversations from unknown senders go to the team inbox"},
