@@ -27,6 +27,17 @@ test("a validation error is German, at its field, and the save bar names the fie
   assert.match(await page.locator(".save [role=alert]").textContent(), /^E-Mail.*: Geben Sie eine E-Mail-Adresse ein/);
 });
 
+test("a German timeline says why a reopened conversation left its assignee", async () => {
+  const [node] = cluster.nodes;
+  const { id } = (await sendCustomerMessage(node, "Eli Fox")).conversation;
+  await callApi(node, "PUT", "/agents/gast", { name: "Gast" });
+  await callApi(node, "PUT", `/conversations/${id}/assignee`, { agent: "gast" });
+  for (const action of ["close", "reopen"]) await callApi(node, "POST", `/conversations/${id}/${action}`, {});
+  const page = await openPage(browser, `${node.url}/#/story/${id}`, { locale: "de-AT" });
+  await page.getByText("Gast gehört nicht zum Team der Konversation").waitFor();
+  await page.getByText("Zuweisung aufheben", { exact: true }).waitFor();
+});
+
 test("a timeline shows local times only", async () => {
   const [node] = cluster.nodes;
   const { id } = (await sendCustomerMessage(node, "Bob Ray")).conversation;

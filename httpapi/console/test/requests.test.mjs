@@ -162,7 +162,7 @@ test("after a reply on a phone, Next leads to the next waiting customer, and not
   const toast = await page.locator("#toast > div", { hasText: "Two" }).boundingBox();
   const reply = await page.getByRole("link", { name: /^Reply/ }).boundingBox();
   assert.ok(reply.y + reply.height <= toast.y, "the toast is below Reply");
-  const unassign = await page.locator(".facts .icon-only").boundingBox();
+  const unassign = await page.getByText("Unassign", { exact: true }).boundingBox();
   assert.ok(unassign.x + unassign.width <= 360, "Unassign is on the screen");
 
   const { items } = await api("GET", "/conversations?inbox=order");

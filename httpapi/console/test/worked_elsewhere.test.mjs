@@ -21,6 +21,7 @@ test("the console's question and the CLI's flag make the same choice", async () 
   assert.deepEqual(await readChoice("form"), ["ignore", 7]);
 
   const page = await openPage(browser, `${node.url}/#/inboxes/sales/advanced`);
+  await page.getByText("choose “In another tool” above").waitFor({ state: "attached" }); // the only remedy that the page names
   await page.getByLabel("Where do agents work on these?").selectOption("In another tool");
   await saveChanges(page);
   await page.getByText("Quiet conversations that will close in ten minutes: 0.").waitFor();

@@ -16,12 +16,18 @@ export function slugify(name: string): string {
   return plain || `n${Math.floor(Math.random() * 1e9)}`;
 }
 
-/** Creates a resource under an unused id derived from its name. */
-export async function createWithUniqueId<T>(name: string, put: (id: string) => Promise<T>): Promise<T> {
-  const id = slugify(name);
+/** Creates a resource under an unused id derived from its name. `isReserved` excludes ids that the API would accept. */
+export async function createWithUniqueId<T>(
+  name: string,
+  put: (id: string) => Promise<T>,
+  isReserved?: (id: string) => Promise<boolean>,
+): Promise<T> {
+  const slug = slugify(name);
   for (let n = 1; ; n++) {
+    const id = n === 1 ? slug : `${slug}-${n}`;
+    if (await isReserved?.(id)) continue;
     try {
-      return await put(n === 1 ? id : `${id}-${n}`);
+      return await put(id);
     } catch (error) {
       if (!(error instanceof Refusal && error.problem.status === 412 && n < 100)) throw error;
     }

@@ -5,5 +5,6 @@ export { Cluster } from "./cluster/Cluster";
 export { ConnectChannel } from "./connect/ConnectChannel";
 export { Connections } from "./connections/Connections";
 export { Inboxes } from "./inboxes/Inboxes";
+export { OnboardingScreen } from "./onboarding/OnboardingScreen";
 export { Schedules } from "./schedules/Schedules";
 export { TeamSettings } from "./teams/TeamSettings";

@@ -297,7 +297,8 @@ export const de: Texts = {
     toAgent: "An einen Agenten (außer der Reihe)",
     assigned: "{customer} wurde {agent} zugewiesen.",
     transferred: "Die Konversation wurde an {team} weitergeleitet.",
-    unassign: "Zuweisung an {agent} aufheben",
+    unassign: "Zuweisung aufheben",
+    unassignAgent: "Zuweisung aufheben: {agent}",
     unassigned: "{customer} ist nicht mehr zugewiesen.",
     follow: "Folgen",
     follows: "Sie folgen",
@@ -366,6 +367,7 @@ export const de: Texts = {
     } satisfies SomeLabels<Event["type"]>,
     outcome: { assigned: "Zugewiesen an {agent}.", offered: "Angeboten an {agent}.", unassigned: "Nicht zugewiesen." },
     why: "Grund: {why}.",
+    outsideTeam: "{agent} gehört nicht zum Team der Konversation und konnte sie deshalb nicht behalten.",
   },
 
   notice: {
@@ -706,7 +708,7 @@ export const de: Texts = {
       access: "Diese Agenten können Konversationen in diesem Postfach sehen und übernehmen.",
       assign_unknown: "Konversationen unbekannter Absender werden automatisch zugewiesen. Andernfalls müssen Agenten sie übernehmen.",
       form_owners: "Ein Lead geht an den Kundenbetreuer oder macht seinen Bearbeiter dazu. Für Supportanfragen gilt beides nicht.",
-      unanswered_waits: "Wählen Sie „Beabsichtigt“, wenn Ihr Werkzeug keine Antworten an Rondo meldet.",
+      unanswered_waits: "Wenn Rondo keine Antworten sieht, wählen Sie oben „In einem anderen Werkzeug“. Das ändert auch diese Einstellung.",
       forms: "Regeln für Formulare laufen immer zuerst.",
       reopen_within_seconds: "Eine Nachricht innerhalb dieser Zeit öffnet die geschlossene Konversation wieder. Danach entsteht eine neue.",
     },

@@ -306,7 +306,8 @@ export const en = {
     toAgent: "To an agent (does not use a turn)",
     assigned: "{customer} assigned to {agent}.",
     transferred: "Transferred to {team}.",
-    unassign: "Unassign {agent}",
+    unassign: "Unassign",
+    unassignAgent: "Unassign {agent}",
     unassigned: "{customer} is now unassigned.",
     follow: "Follow",
     follows: "Following",
@@ -339,6 +340,7 @@ export const en = {
     /** `outcome` and `why` follow an entry of `entry` that has a decision. */
     outcome: { assigned: "Assigned to {agent}.", offered: "Offered to {agent}.", unassigned: "Not assigned." },
     why: "Reason: {why}.",
+    outsideTeam: "{agent} could not keep it: not a member of its team.",
   },
 
   /** Notifications by kind. Each follows the name of a customer or a team. */
@@ -699,7 +701,7 @@ export const en = {
       access: "These agents can view and claim conversations in this inbox.",
       assign_unknown: "Assign conversations from unknown senders automatically. When this is off, agents must claim them.",
       form_owners: "A sales lead goes to the customer’s owner, or makes its assignee the owner. A support request does neither.",
-      unanswered_waits: "Choose “Intended” if your tool does not report replies to Rondo.",
+      unanswered_waits: "If Rondo sees no replies, choose “In another tool” above, which also changes this setting.",
       forms: "Rules on forms always run first.",
       reopen_within_seconds: "A message within this time after closing reopens the conversation. A later one opens a new conversation.",
     },

@@ -5,11 +5,15 @@ export const warnings: typeof english = {
   dismiss: "Verstanden",
   codes: {
     absence_replaced: "Die gesamte Abwesenheit wurde ersetzt. Ihr Ende oder die Vertretung ist dadurch entfallen.",
+    agent_restored: "Ein gelöschter Agent wurde wiederhergestellt, samt Verlauf sowie verbliebenen Kontakten und Zugriffsrechten.",
     assignee_absent: "Die zugewiesene Person ist nicht verfügbar.",
     assignee_no_access: "Die zugewiesene Person hat keinen Zugriff auf das Postfach.",
     assignee_not_member: "Die zugewiesene Person gehört nicht zum Team der Konversation.",
     assigns_outside_hours: "Das Postfach weist auch außerhalb der Geschäftszeiten zu.",
+    available_off_shift:
+      "Agenten, die jetzt verfügbar sind, erhalten bis zum Ende ihrer nächsten Schicht Konversationen. Setzen Sie sie auf „Nicht verfügbar“.",
     block_lifted: "Durch das Löschen ist die Sperre aufgehoben. Die Person kann wieder schreiben.",
+    bot_without_status: "Der Bot wird als nicht verfügbar angezeigt, erhält aber Konversationen, bis Sie seinen Status erstmals setzen.",
     case_mismatch: "Ein Tag, eine Sprache oder eine Region verfehlt eine Regel nur wegen der Groß- und Kleinschreibung.",
     closes_inactive: "Ruhende Konversationen, die in zehn Minuten geschlossen werden: {count}. Ihre Kundenbetreuer bleiben.",
     created_token: "Tokens, die dieser Agent erstellt hat, bleiben gültig.",

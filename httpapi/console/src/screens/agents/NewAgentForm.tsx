@@ -9,6 +9,7 @@ import { newMemberBody } from "../../data/membership";
 import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
 import { parsePeople } from "../onboarding/parsePeople";
+import { isDeletedAgent } from "./deletedAgent";
 
 /** Creates an agent who can get conversations at once: in their teams, and available. */
 export function NewAgentForm() {
@@ -18,14 +19,15 @@ export function NewAgentForm() {
     // "Ana Ruiz ana@example.com" is a name and an address. Without an address, a comma belongs to the name.
     const [person, ...others] = parsePeople(text);
     const { name, email } = person?.email && !others.length ? person : { name: text, email: undefined };
-    const response = await createWithUniqueId(name, (id) =>
-      api.call("PUT /v1/agents/{id}", { path: { id }, body: { name, ...(email && { email }) } }, { create: true }),
-    );
+    const body = { name, ...(email && { email }) };
+    const put = (id: string) => api.call("PUT /v1/agents/{id}", { path: { id }, body }, { create: true });
+    const response = await createWithUniqueId(name, put, isDeletedAgent);
     const { id } = response.data;
     // The agent exists now, so a failure below is a toast, and their page has the controls to try again.
+    // The status comes first, because an empty team warns of a first member who is unavailable.
+    if (available) await runAction("PUT /v1/agents/{id}/presence", { path: { id }, body: { status: "available" } });
     for (const team of selected)
       await runAction("PUT /v1/teams/{id}/members/{agent}", { path: { id: team, agent: id }, body: newMemberBody(team) });
-    if (available) await runAction("PUT /v1/agents/{id}/presence", { path: { id }, body: { status: "available" } });
     location.hash = routeUrl("people", id);
   };
   return (

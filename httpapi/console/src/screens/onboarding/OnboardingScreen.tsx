@@ -16,12 +16,7 @@ import { Invitations } from "../agents/Invitations";
 import { channelName } from "../inboxes/channelName";
 import { FirstTeam, type NewAgent } from "./firstTeam";
 import { addPeople, parsePeople } from "./parsePeople";
-
-interface OnboardingDraft {
-  people: NewAgent[];
-  kind: string;
-  strategy: "round_robin" | "least_open";
-}
+import { findTrial, type OnboardingDraft, storeTrial } from "./trial";
 
 /** Leaves out bots, and the admin account from `rondo init`, whose name is its id. */
 const takesTurns = (agent: Pick<Agent, "id" | "name" | "kind" | "role">) =>
@@ -36,17 +31,19 @@ function restoreDraft(draft: OnboardingDraft | undefined): OnboardingDraft {
 
 /** The first-run screen: add agents, send a test message, and invite the agents. */
 export function OnboardingScreen() {
-  const first = useRef(new FirstTeam()).current;
+  const [trial] = useState(findTrial);
+  const [first] = useState(() => new FirstTeam(trial?.progress));
   const [draft, storeDraft] = storedDraft<OnboardingDraft>("onboarding");
-  const [form, setForm] = useState(() => restoreDraft(draft.peek()));
+  const [form, setForm] = useState(() => trial?.form ?? restoreDraft(draft.peek()));
   const { people, kind, strategy } = form;
   const isForm = kind === "form";
   const kinds: Record<string, string> = { ...(isUpgradedTo(12) && { form: channelName("form") }), ...t.inboxes.kinds };
+  const [message, setMessage] = useState(trial?.result);
   const change = (part: Partial<OnboardingDraft>) => {
     setForm({ ...form, ...part });
     if (!first.team) storeDraft({ ...form, ...part });
+    else if (message) storeTrial({ progress: first.progress, form: { ...form, ...part }, result: message });
   };
-  const [message, setMessage] = useState<{ agent: string | null; count: number }>();
   const [error, setError] = useState("");
   const [busy, setBusy] = useState(false);
 
@@ -66,11 +63,14 @@ export function OnboardingScreen() {
       storeDraft(undefined);
       const count = (message?.count ?? 0) + 1;
       const customer = interpolate(t.onboarding.customer, { n: String(count) });
-      setMessage({ agent: await (isForm ? first.submitTestLead(customer) : first.sendTestMessage(customer)), count });
+      const agent = await (isForm ? first.submitTestLead(customer) : first.sendTestMessage(customer));
+      setMessage({ agent, count });
+      storeTrial({ progress: first.progress, form, result: { agent, count } });
     });
   const tidy = () =>
     attempt(async () => {
       await first.closeTestConversations();
+      storeTrial(undefined);
       location.hash = routeUrl("now", first.team);
     });
   return (

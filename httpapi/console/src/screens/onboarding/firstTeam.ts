@@ -29,6 +29,15 @@ interface SetupPlan {
   changes: SetupChanges;
 }
 
+/** What a `FirstTeam` needs to continue after a reload. */
+export interface FirstTeamProgress {
+  team: string;
+  inbox: string;
+  members: string[];
+  messages: number;
+  conversations: string[];
+}
+
 /** Atomically creates available agents, their team and an inbox. Later calls add new agents. */
 export class FirstTeam {
   team = "";
@@ -38,6 +47,20 @@ export class FirstTeam {
   readonly #run = Math.random().toString(36).slice(2, 8);
   /** The test conversations. */
   readonly conversations: string[] = [];
+
+  constructor(progress?: FirstTeamProgress) {
+    if (!progress) return;
+    this.team = progress.team;
+    this.inbox = progress.inbox;
+    this.#members = new Set(progress.members);
+    this.#messages = progress.messages;
+    this.conversations.push(...progress.conversations);
+  }
+
+  get progress(): FirstTeamProgress {
+    const { team, inbox, conversations } = this;
+    return { team, inbox, members: [...this.#members], messages: this.#messages, conversations: [...conversations] };
+  }
 
   async create(options: FirstTeamOptions): Promise<void> {
     for (let attempt = 1; ; attempt++) {
@@ -109,8 +132,15 @@ export class FirstTeam {
     return data.decision?.assignee ?? null;
   }
 
-  /** Closes the test conversations. */
+  /** Closes the test conversations. The user may have closed some on another screen. */
   async closeTestConversations(): Promise<void> {
-    for (const id of this.conversations.splice(0)) await api.call("POST /v1/conversations/{id}/close", { path: { id } });
+    for (const id of this.conversations.splice(0)) {
+      try {
+        await api.call("POST /v1/conversations/{id}/close", { path: { id } });
+      } catch (error) {
+        const isDone = error instanceof Refusal && ["already_closed", "not_found"].includes(error.code);
+        if (!isDone) throw error;
+      }
+    }
   }
 }

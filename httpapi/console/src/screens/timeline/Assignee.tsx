@@ -56,7 +56,7 @@ export function Assignee({ row }: { row: Conversation }) {
       },
     );
   return (
-    <span class="row">
+    <span class="row wrap">
       <Menu
         class="button plain"
         name={t.timeline.assignedTo}
@@ -81,11 +81,12 @@ export function Assignee({ row }: { row: Conversation }) {
       {assignee && (
         <button
           type="button"
-          class="button plain icon-only"
-          aria-label={interpolate(t.actions.unassign, { agent: agentName(assignee) })}
+          class="button plain unassign"
+          aria-label={interpolate(t.actions.unassignAgent, { agent: agentName(assignee) })}
           onClick={unassign}
         >
           <Icon name="close" />
+          {t.actions.unassign}
         </button>
       )}
     </span>

@@ -122,6 +122,7 @@ function TimelineEntry({ entry, conversation }: { entry: StoryMoment; conversati
   return (
     <p>
       {interpolate(sentence, { by: actorName(entry.actor), agent, inbox })}{" "}
+      {entry.assignee_outside_team && `${interpolate(t.timeline.outsideTeam, { agent: agentName(decision?.previous_assignee) })} `}
       {why && <span class="soft">{interpolate(t.timeline.why, { why })}</span>}
     </p>
   );
