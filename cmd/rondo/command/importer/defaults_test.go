@@ -6,7 +6,8 @@ import (
 )
 
 func TestImportWarnsOfDefaultsThatTheUserHasNotChosen(t *testing.T) {
-	const agent, tagsAdvice = "name,team\nBo,sales\n", "removes vip: import with --add-tags, or afterwards run rondo contact set kim --tags new,vip"
+	const agent = "name,team\nBo,sales\n"
+	const tagsAdvice = "removes vip: import with --add-tags, or afterwards run rondo contact set kim --tags new,vip"
 	for _, c := range []struct{ arguments, file, want string }{
 		{"agents", agent, "rondo agent available bo (agent_unavailable)"},
 		{"agents --available", agent, ""},
