@@ -5,4 +5,5 @@
 // their hours, customers_test.go the work, and ledger_test.go the test's own record of who got what.
 //
 // The files careless*_test.go have people who neither reply, close nor start together, and judge alerts and warnings.
+// situations_test.go plays the examples of the manual's page for managers.
 package month
