@@ -38,12 +38,12 @@ func (c QualifyContact) target(s *store.State) Target { return contactTarget(s, 
 
 // qualifyIfCriteriaMet marks the stored contact row as qualified if it meets the criteria for the
 // first time.
-func (tx *Tx) qualifyIfCriteriaMet(row store.Contact, answers ...store.Attribute) {
+func (tx *Tx) qualifyIfCriteriaMet(row store.Contact, answers, listItems []store.Attribute) {
 	criteria := tx.Settings.Criteria.Qualified
 	if criteria == nil || row.QualifiedMs != 0 || row.ContactEnd != (store.ContactEnd{}) {
 		return
 	}
-	if met, _ := criteria.Evaluate(store.ConditionContext{State: tx.State, Contact: row, Answers: answers}); met {
+	if met, _ := criteria.Evaluate(store.ConditionContext{State: tx.State, Contact: row, Answers: answers, ListItems: listItems}); met {
 		tx.markQualified(row)
 	}
 }

@@ -55,6 +55,8 @@ type SubmitForm struct {
 	RuleFields []store.Attribute `json:"-" cbor:"26,keyasint,omitempty" since:"11"`
 	// Excerpt is the subject and message among the answers, for rules.
 	Excerpt store.Excerpt `json:"-" cbor:"27,keyasint,omitzero" since:"12"`
+	// ListItems is described at store.Submission.
+	ListItems []store.Attribute `json:"-" cbor:"127,keyasint,omitempty" since:"15"`
 }
 
 // Validate implements Command.
@@ -77,8 +79,8 @@ func (c SubmitForm) Validate() error {
 	if c.Phone.Address != "" {
 		check.CheckAddress("/from/address", c.Phone.Address)
 	}
-	if len(c.RuleFields) > store.MaxAttributes {
-		check.Add("/fields", "too_many", "%d items, but at most %d are allowed", len(c.RuleFields), store.MaxAttributes)
+	if count := max(len(c.RuleFields), len(c.ListItems)); count > store.MaxAttributes {
+		check.Add("/fields", "too_many", "%d items, but at most %d are allowed", count, store.MaxAttributes)
 	}
 	c.Excerpt.Check(&check)
 	size := 0
@@ -95,7 +97,7 @@ func (c SubmitForm) Validate() error {
 func (c SubmitForm) withoutGenerated() Command {
 	c.MintedContact, c.From.Normalized = "", ""
 	c.Answers, c.Shortened, c.Anonymous, c.Phone = nil, false, false, store.Sender{}
-	c.RuleFields, c.Excerpt = nil, store.Excerpt{}
+	c.RuleFields, c.ListItems, c.Excerpt = nil, nil, store.Excerpt{}
 	return c
 }
 
@@ -180,7 +182,7 @@ func (c SubmitForm) updateContact(tx *Tx, row, old store.Contact) store.Result {
 	result := tx.putContact(row, old)
 	if len(c.RuleFields) > 0 {
 		stored, _ := tx.Contacts.Get(row.Handle)
-		tx.qualifyIfCriteriaMet(stored, c.RuleFields...)
+		tx.qualifyIfCriteriaMet(stored, c.RuleFields, c.ListItems)
 	}
 	return result
 }
@@ -307,6 +309,8 @@ type formSubmission struct {
 	seq     uint64 // when its rules began
 
 	ruleLacksAccess bool // a rule would have handled it, but its publisher cannot see the inbox
+
+	missed []store.UnmatchedRule
 }
 
 // requireLeadForForm makes runRules check that r's form has a lead. Call it when r stops waiting.
@@ -342,6 +346,7 @@ func (tx *Tx) openMissingLeads() {
 		lead := tx.newLead(generateLeadID(tx.State), contact, team, keepOpen)
 		lead.FromForm, tx.subject, tx.triggerOverride = keepOpen, lead.Handle, store.FormSubmitted
 		tx.setFormInbox(&lead, form.inbox)
+		tx.evaluatedRules.unmatched = form.missed
 		if !keepOpen {
 			tx.recordFormAsClosedLead(&lead)
 		} else if !tx.tryOwnersForLead(&lead, team, form.inbox, store.ConversationOpened) {

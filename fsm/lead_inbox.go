@@ -76,6 +76,7 @@ func (tx *Tx) deferToFormRules(lead *store.Conversation, inbox store.Inbox, even
 		f.conversation, facts.Conversation = lead.Handle, &left
 		rule, missed, ok := matchRuleWithFacts(tx.State, f, facts)
 		if !ok {
+			tx.evaluatedRules.unmatched = addFormMisses(tx.State, tx.evaluatedRules.unmatched, missed)
 			continue
 		}
 		lead.AwaitsFormRules = event == store.ConversationOpened

@@ -17,6 +17,8 @@ type OriginalSubmission struct {
 	ContactFields map[string]string `json:"contact_fields"`
 	// The fields that only rules read.
 	RuleFields map[string]string `json:"rule_fields"`
+	// For each field in which a comma does not end a value, the values that were submitted, one per line.
+	ListItems map[string]string `json:"list_items,omitempty"`
 	// The subject that rules read.
 	Subject string `json:"subject"`
 	// The message that rules read.

@@ -40,7 +40,7 @@ func (c SubmitForm) newSubmission(s *store.State, contact store.ContactHandle, i
 	return store.Submission{
 		Contact: contact, Event: s.Events + 1, TimeMs: s.NowMs, Inbox: inbox.Handle,
 		Form: c.Form, ID: c.ID, Answers: c.Answers, Shortened: c.Shortened, RuleFields: c.RuleFields, Excerpt: c.Excerpt,
-		Details: c.contactDetails(s),
+		Details: c.contactDetails(s), ListItems: c.ListItems,
 	}
 }
 

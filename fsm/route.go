@@ -346,6 +346,9 @@ func (tx *Tx) deferToRules(c *store.Conversation, inbox store.Inbox, event store
 	left := leftToRules(*c, inbox, tx.NowMs)
 	contact := tx.State.ContactOf(*c)
 	var missed []store.UnmatchedRule
+	if c.Lead {
+		missed = addFormMisses(tx.State, nil, tx.evaluatedRules.unmatched)
+	}
 	for _, on := range tx.triggersOf(c, event) {
 		f := tx.newConversationFiring(on, c, event)
 		if f.causedByForm {

@@ -217,6 +217,11 @@ func TestConditionFieldsAreStable(t *testing.T) {
 	for _, f := range ConditionFields() {
 		fmt.Fprintf(&b, "%s %s of=%s %s values=%s max=%d\n", f.Name, f.Type, f.Of, strings.Join(f.Operators(), ","), strings.Join(f.Values, ","), f.Max)
 	}
+	for _, f := range ConditionFields() {
+		for _, reading := range f.Readings() {
+			fmt.Fprintf(&b, "%s as %s %s\n", f.Name, reading, strings.Join(store.OperatorsOfReading(reading), ","))
+		}
+	}
 	want, err := os.ReadFile(golden)
 	if err != nil || b.String() != string(want) {
 		t.Errorf("the fields differ from %s (%v). Add a new field, operator or value there by hand; never change or remove one:\n%s", golden, err, b.String())

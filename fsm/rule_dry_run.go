@@ -20,48 +20,76 @@ type RuleTrial struct {
 // DryRunRule reports whether the body would match if its trigger fired now. It changes nothing, and is
 // safe for concurrent use on a read view.
 func DryRunRule(b store.RuleBody, s *store.State, q RuleTrial) store.RuleTrialResult {
-	facts := q.facts(s)
-	if b.On.On == store.OnFormSubmitted {
-		return tryFormRule(b, s, q, facts)
-	}
-	switch missed := b.On.UnmatchedFilter(s, facts.Conversation, facts.Conversation != nil); missed {
-	case "":
-	case "inbox":
-		return store.RuleTrialResult{Pointer: "/on/inbox", Explanation: fmt.Sprintf("the rule applies only to inbox %s; %s", b.On.Inbox, facts.DescribeField("conversation.inbox", ""))}
-	case "team":
-		return store.RuleTrialResult{Pointer: "/on/team", Explanation: fmt.Sprintf("the rule applies only to team %s; %s", b.On.Team, facts.DescribeField("conversation.team", ""))}
-	default:
-		if b.On.On == store.OnCustomerSilent {
-			return store.RuleTrialResult{Pointer: "/on/" + missed, Explanation: fmt.Sprintf("the customer has not been silent for %d seconds since a reply", b.On.ForSeconds)}
-		}
-		return store.RuleTrialResult{Pointer: "/on/" + missed, Explanation: fmt.Sprintf("the customer has not been waiting %d seconds for a reply", b.On.ForSeconds)}
-	}
-	return b.EvaluateCondition(&facts)
+	f, facts := q.supposeFiring(s, b.On)
+	return explainMatch(b, f, &facts)
 }
 
-// tryFormRule is Try for form_submitted. A form opens no conversation, so the trial uses the contact
-// and its newest conversation, and matches the inbox filter against the form's inbox.
-func tryFormRule(b store.RuleBody, s *store.State, q RuleTrial, given store.ConditionContext) store.RuleTrialResult {
-	facts := firingForContact(s, given.Contact, store.FormSubmitted).facts(s)
-	facts.Form = q.Form
-	facts.Hides = given.Hides
-	by := q.Inbox
+// explainMatch matches one rule as Apply does, and says why it does not match.
+func explainMatch(b store.RuleBody, f triggerFiring, facts *store.ConditionContext) store.RuleTrialResult {
+	missed := firstMissedFilter(b.On, facts.State, f, facts.Conversation)
+	if missed == "" {
+		return b.EvaluateCondition(facts)
+	}
+	return store.RuleTrialResult{Pointer: "/on/" + missed, Explanation: explainMissedFilter(b.On, missed, f, facts)}
+}
+
+func explainMissedFilter(on store.Trigger, filter string, f triggerFiring, facts *store.ConditionContext) string {
+	switch {
+	case filter == "form":
+		return fmt.Sprintf("the rule applies only to form %s; the form is %s", on.Form, f.value)
+	case filter == "inbox" && on.On == store.OnFormSubmitted:
+		inbox, _ := facts.State.Inboxes.Get(f.inbox)
+		return fmt.Sprintf("the rule applies only to inbox %s; the form's inbox would be %s", on.Inbox, cmp.Or(string(inbox.ID), "none"))
+	case filter == "inbox":
+		return fmt.Sprintf("the rule applies only to inbox %s; %s", on.Inbox, facts.DescribeField("conversation.inbox", ""))
+	case filter == "team":
+		return fmt.Sprintf("the rule applies only to team %s; %s", on.Team, facts.DescribeField("conversation.team", ""))
+	case filter != "for_seconds":
+		return "the trigger's " + filter + " does not match"
+	case on.On == store.OnCustomerSilent:
+		return fmt.Sprintf("the customer has not been silent for %d seconds since a reply", on.ForSeconds)
+	default:
+		return fmt.Sprintf("the customer has not been waiting %d seconds for a reply", on.ForSeconds)
+	}
+}
+
+// supposeFiring returns a firing of the trigger for the trial's subject. What the trial leaves open, such as the tag that is
+// applied, is as the trigger wants it.
+func (q RuleTrial) supposeFiring(s *store.State, on store.Trigger) (triggerFiring, store.ConditionContext) {
+	facts := q.facts(s)
+	f := triggerFiring{triggerName: on.On, value: cmp.Or(on.Tag, on.Field, on.Status, on.Shift)}
+	f.schedule, _ = s.ScheduleHandleByID(on.Schedule)
+	if on.On != store.OnFormSubmitted {
+		return f, facts
+	}
+	f.inbox = q.Inbox
 	if c, ok := s.Conversations.Get(q.Conversation); ok {
-		by = c.Inbox
+		f.inbox = c.Inbox
 		if c.Lead {
+			f.inbox = s.Conversations.OriginInboxOf(&c)
 			submission := s.Submissions.NewestOfLead(c.Handle)
-			facts.Source, facts.Answers, facts.Message = c.Attributes, submission.RuleFields, &submission.Excerpt
-			by = s.Conversations.OriginInboxOf(&c)
+			if !q.seesSubmission(s, c, submission) {
+				submission = store.Submission{}
+			}
+			facts.Source, facts.Message = c.Attributes, &submission.Excerpt
+			facts.Answers, facts.ListItems = submission.RuleFields, submission.ListItems
+			facts.Form = cmp.Or(q.Form, submission.Form)
 		}
 	}
-	facts.Conversation = conversationReadByForm(s, given.Contact.Handle, by, func(c *store.Conversation) bool {
-		return q.Caller == nil || q.Caller.SeesConversation(s, *c)
+	f.value = cmp.Or(facts.Form, on.Form)
+	facts.Conversation = conversationReadByForm(s, facts.Contact.Handle, f.inbox, func(c *store.Conversation) bool {
+		return q.seesConversation(s, c)
 	})
-	if inbox, ok := s.Inboxes.ByID(b.On.Inbox); b.On.Inbox != "" && (!ok || inbox.Handle != by) {
-		row, _ := s.Inboxes.Get(by)
-		return store.RuleTrialResult{Pointer: "/on/inbox", Explanation: fmt.Sprintf("the rule applies only to inbox %s; the form's inbox would be %s", b.On.Inbox, cmp.Or(string(row.ID), "none"))}
-	}
-	return b.EvaluateCondition(&facts)
+	return f, facts
+}
+
+func (q RuleTrial) seesSubmission(s *store.State, lead store.Conversation, submission store.Submission) bool {
+	isHidden := q.Caller != nil && !q.Caller.SeesSubmissions(s, lead, submission.Inbox)
+	return !isHidden && !store.IsErased(&s.Contacts, lead.Contact)
+}
+
+func (q RuleTrial) seesConversation(s *store.State, c *store.Conversation) bool {
+	return q.Caller == nil || q.Caller.SeesConversation(s, *c)
 }
 
 func (q RuleTrial) facts(s *store.State) store.ConditionContext {

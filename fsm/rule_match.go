@@ -51,10 +51,7 @@ func matchRule(s *store.State, f triggerFiring) (rule store.Rule, missed []store
 func matchRuleWithFacts(s *store.State, f triggerFiring, facts store.ConditionContext) (rule store.Rule, missed []store.UnmatchedRule, ok bool) {
 	for row := range f.candidateRules(s, facts.Conversation) {
 		f.limitFactsToRule(&facts, row.Handle, row.Version)
-		if !triggerMatches(row.Live.On, s, f, facts.Conversation) || f.rule != 0 && f.rule != row.Handle || f.Seconds != 0 && (f.Seconds != row.Live.On.ForSeconds || f.Clock != row.Live.On.Clock(s)) {
-			continue
-		}
-		if !publisherSeesConversation(s, row.Handle, row.Version, facts.Conversation) || !publisherSeesForm(s, row, f.formInbox(s)) {
+		if !f.mayRunRule(s, &row, facts.Conversation) {
 			continue
 		}
 		if row.Live.When.IsMet(&facts) {
@@ -65,6 +62,17 @@ func matchRuleWithFacts(s *store.State, f triggerFiring, facts store.ConditionCo
 		}
 	}
 	return store.Rule{}, missed, false
+}
+
+// mayRunRule reports whether only a published rule's condition can keep it from running. c may be nil.
+func (f *triggerFiring) mayRunRule(s *store.State, rule *store.Rule, c *store.Conversation) bool {
+	on := &rule.Live.On
+	isOtherRule := f.rule != 0 && f.rule != rule.Handle
+	isOtherDeadline := f.Seconds != 0 && (f.Seconds != on.ForSeconds || f.Clock != on.Clock(s))
+	if isOtherRule || isOtherDeadline || !triggerMatches(*on, s, *f, c) {
+		return false
+	}
+	return publisherSeesConversation(s, rule.Handle, rule.Version, c) && publisherSeesForm(s, *rule, f.formInbox(s))
 }
 
 // candidateRules yields, in evaluation order, at least the rules whose trigger matches f and its conversation c, which may be nil.
@@ -99,7 +107,7 @@ func (f triggerFiring) ownFacts(s *store.State) store.ConditionContext {
 	}
 	if f.submission != 0 {
 		row, _ := s.Submissions.OfEvent(f.submission)
-		facts.Answers, facts.Source = row.RuleFields, row.Source()
+		facts.Answers, facts.ListItems, facts.Source = row.RuleFields, row.ListItems, row.Source()
 		if s.Has(feature.InboxLeads) && (f.form != "" || f.isReturn()) {
 			facts.Message = new(row.Excerpt)
 		}

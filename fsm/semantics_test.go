@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm/domains"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -133,6 +134,10 @@ func wireCatalog(t *testing.T) map[string]uint32 {
 		for _, word := range list {
 			add("word of rules "+word, max(store.FirstFeatureLevel, gatedEnumValues["word of rules "+word]))
 		}
+	}
+	add("reading tables "+store.ReadingTablesDigest(), feature.AnswerReadings.Level())
+	for _, reading := range store.ReadingNames {
+		add("reading "+reading, feature.AnswerReadings.Level())
 	}
 	for level := domains.FirstLevel; level <= store.MaxFeatureLevel; level++ {
 		add(fmt.Sprintf("domain lists of level %d: %s", level, domains.Digest(level)), level)

@@ -381,6 +381,12 @@ const (
 	QualifyingEndsBotChats Feature = 15 // An assign step takes a pending conversation from its bot.
 )
 
+// Level 15: rules and answers.
+const (
+	AnswerReadings     Feature = 15 // A condition can read an answer as a number, a list, a language, a country, or yes or no.
+	FormMissesRecorded Feature = 15 // A lead's decision lists the rules that its form did not match.
+)
+
 // Level 15: tickets.
 const (
 	TicketAccounts Feature = 15 // The leader reports who can have a ticket at any help desk, and which tickets were handed back.

@@ -515,4 +515,9 @@ var sentences = []CatalogEntry{
 	504: {Text: "a connector can have decisions on at most %d senders; erase one of them first"},
 	505: {Text: "the item's sender is blocked; unblock the contact first"},
 	506: {Text: "this request concerns an inbox that you do not have access to; ask an admin"},
+	507: {Text: "%q cannot be read as %s; use a value such as %s"},
+	508: {Text: "%s cannot be read as %q; use one of %s"},
+	509: {Text: `%s is compared as it is; omit "read_as"`},
+	510: {Text: "read_as applies to one comparison; set it next to each field"},
+	511: {Text: "the reading %s does not support %q; use one of %s"},
 }

@@ -170,6 +170,7 @@ func (r *historyReader) readContactRequest(q request) {
 	case fsm.SubmitForm:
 		submission, _ := r.now.Submissions.OfEvent(rec.Number)
 		c.RuleFields, c.Answers, c.Excerpt = submission.RuleFields, submission.Answers, submission.Excerpt
+		c.ListItems = submission.ListItems
 		r.addInput(q, formInput(*rec, c, before, after))
 	case fsm.PutContact:
 		keepsOwner := c.Owner == r.now.Agents.IDOf(before.Owner)

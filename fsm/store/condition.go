@@ -41,6 +41,9 @@ type Condition struct {
 	Values []string `json:"values,omitempty" cbor:"8,keyasint,omitempty"`
 	// If true, text is compared without regard to case. Addresses, domains and accounts always are.
 	AnyCase bool `json:"any_case,omitempty" cbor:"100,keyasint,omitempty" since:"8"`
+	// How to read the field's text: as a `number` (also `1,000`, `$5k`, `500+` or `51-200`), a `list`, a `language`, a
+	// `country`, or `yes_no`. Text that cannot be read counts as empty. If omitted, the text is compared as it is.
+	ReadAs string `json:"read_as,omitempty" cbor:"101,keyasint,omitempty" since:"15"`
 }
 
 // ConditionContext are the subjects that a condition is evaluated against. Any comparison with a field of a
@@ -52,6 +55,7 @@ type ConditionContext struct {
 	Agent        AgentHandle // for presence_changed: the agent whose presence changed
 	Form         string
 	Answers      []Attribute // of a submission; they take precedence over the contact's fields
+	ListItems    []Attribute // see Submission
 	Source       []Attribute // of a submission; they take precedence over the conversation's attributes
 	Message      *Excerpt    // of a submission or a returning customer; if not nil, it replaces the conversation's text
 
@@ -102,7 +106,7 @@ func (c *Condition) evaluateComparison(f *ConditionContext) bool {
 	if field == nil {
 		return false
 	}
-	found := f.fieldValue(field.Number, name, c.Of)
+	found := f.comparedValue(c, field, name)
 	return found.exists && c.MatchesValue(field, &found, f.State.NowMs)
 }
 

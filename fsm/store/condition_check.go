@@ -79,6 +79,9 @@ func (w *conditionValidator) checkSingleKind(c *Condition, pointer string) bool 
 	if c.AnyCase && c.Field == "" && len(kinds) == 1 {
 		w.check.Add(pointer+"/any_case", "unexpected", "any_case applies to one comparison; set it next to each field")
 	}
+	if c.ReadAs != "" && c.Field == "" && len(kinds) == 1 {
+		w.check.Add(pointer+"/read_as", "unexpected", "read_as applies to one comparison; set it next to each field")
+	}
 	switch {
 	case len(kinds) > 1:
 		w.check.Add(pointer, "ambiguous", "a condition must have exactly one of all, any, not and field, but this one has %s; combine them in an all", strings.Join(kinds, " and "))
@@ -109,6 +112,10 @@ func (c *Condition) checkComparison(check *Validator, pointer string) {
 		return
 	}
 	field.checkAnyCase(check, pointer+"/any_case", c)
+	if c.ReadAs != "" {
+		c.checkReading(check, pointer, field)
+		field = &ConditionField{Name: field.Name, Type: FieldText, valueFormat: formatFreeText} // a name need not be an id
+	}
 	one, list := pointer+"/value", pointer+"/values"
 	takes := OperandKindOf(c.Op)
 	switch {

@@ -82,6 +82,9 @@ type FieldValue struct {
 
 // MatchesValue compares a fact with the node's operator and value.
 func (c *Condition) MatchesValue(field *ConditionField, found *FieldValue, nowMs int64) bool {
+	if c.ReadAs != "" {
+		return c.matchesReading(found)
+	}
 	if field.ReadsPreview() {
 		return c.matchesWords(found.Text)
 	}

@@ -51,7 +51,7 @@ func (c *Condition) ExplainFailure(f *ConditionContext) string {
 	case c.Not != nil:
 		return "the negated condition is met: " + c.Not.explainMatch(f)
 	case c.Field != "":
-		return fmt.Sprintf("%s (condition: %s)", f.DescribeField(c.Field, c.Of), c.describeComparison())
+		return fmt.Sprintf("%s (condition: %s)", f.describeComparedValue(c), c.describeComparison())
 	default:
 		return "the condition is met"
 	}
@@ -60,7 +60,7 @@ func (c *Condition) ExplainFailure(f *ConditionContext) string {
 // explainMatch explains why a condition is met.
 func (c *Condition) explainMatch(f *ConditionContext) string {
 	if c.Field != "" {
-		return f.DescribeField(c.Field, c.Of)
+		return f.describeComparedValue(c)
 	}
 	return "its nested conditions are met as a whole"
 }
@@ -68,6 +68,9 @@ func (c *Condition) explainMatch(f *ConditionContext) string {
 // describeComparison describes a condition's operator and values.
 func (c *Condition) describeComparison() string {
 	op := strings.ReplaceAll(c.Op, "_", " ")
+	if c.ReadAs != "" {
+		op = "as " + describeReading(c.ReadAs) + " " + op
+	}
 	if c.AnyCase {
 		op += ", in any case,"
 	}

@@ -46,6 +46,10 @@ type Submission struct {
 	Joined  bool    `cbor:"15,keyasint,omitempty" since:"12"` // it joined an inbox lead that was not closed
 
 	Details *SubmittedDetails `cbor:"20,keyasint,omitempty" since:"13"`
+
+	// ListItems holds the separately submitted values of each field in which a comma does not end a value, joined by
+	// ListItemSeparator.
+	ListItems []Attribute `cbor:"127,keyasint,omitempty" since:"15"`
 }
 
 // SubmittedDetails are the values that a submission gave for its contact, without those that it could not overwrite.

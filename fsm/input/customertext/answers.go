@@ -17,7 +17,7 @@ type Input struct {
 }
 
 // ListSeparator joins the items of an answer that is a list.
-const ListSeparator = ", "
+const ListSeparator = store.AnswerListSeparator
 
 // Answers returns what a lead keeps of a form's inputs, and whether a limit cost any text. Blank inputs
 // are left out, and inputs that share a label become one list.

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -35,6 +36,7 @@ type FilledRule struct {
 func WithoutKeepOpen(rule map[string]any) {
 	deleteNested(rule["steps"], "keep_open")
 	deleteNested(rule["steps"], "any_case")
+	deleteNested(rule["when"], "any_case")
 }
 
 // WithoutReopened removes the option include_reopened from a filled rule, for a cluster below feature.RulesOnReturn.
@@ -62,7 +64,12 @@ func deleteNested(v any, member string) {
 // the format of the values; Fill does not check that ids exist. A non-nil error means that the
 // built-in template is broken.
 func (t Template) Fill(values map[string]string) (FilledRule, []FieldError, error) {
-	given, fieldErrors := t.parseValues(values)
+	return t.FillForLevel(values, store.MaxFeatureLevel)
+}
+
+// FillForLevel is Fill for a cluster at a feature level. Below feature.AnswerReadings, languages are compared as text.
+func (t Template) FillForLevel(values map[string]string, level uint32) (FilledRule, []FieldError, error) {
+	given, fieldErrors := t.parseValues(values, feature.AnswerReadings.ActiveAt(level))
 	if len(fieldErrors) > 0 {
 		return FilledRule{}, fieldErrors, nil
 	}
@@ -73,6 +80,10 @@ func (t Template) Fill(values map[string]string) (FilledRule, []FieldError, erro
 	document, ok := given.fill(pattern).(map[string]any)
 	if !ok {
 		return FilledRule{}, nil, fmt.Errorf("read template %s: its rule is not an object", t.Name)
+	}
+	unwrapRepeatedCondition(document)
+	if !moveInboxesToCondition(document) {
+		return FilledRule{}, []FieldError{{"inbox", "too_many", "a rule on forms can name only one inbox: create one rule for each"}}, nil
 	}
 	f := FilledRule{Document: document}
 	if err := f.decodeDocument(); err != nil {
@@ -102,7 +113,7 @@ type pair struct{ key, value string }
 // placeholderValues maps each placeholder to its value. Omitted parameters map to nil.
 type placeholderValues map[string]any
 
-func (t Template) parseValues(values map[string]string) (placeholderValues, []FieldError) {
+func (t Template) parseValues(values map[string]string, hasReadings bool) (placeholderValues, []FieldError) {
 	g, fieldErrors := placeholderValues{}, []FieldError{}
 	for _, p := range t.Parameters {
 		text := cmp.Or(strings.TrimSpace(values[p.Name]), p.Default)
@@ -117,12 +128,12 @@ func (t Template) parseValues(values map[string]string) (placeholderValues, []Fi
 		}
 		g["$"+p.Name] = v
 		if pairs, ok := v.([]pair); ok {
-			keys := []any{}
-			for _, p := range pairs {
-				keys = append(keys, p.key)
+			conditions := p.buildTeamConditions(pairs, hasReadings)
+			g["$"+p.Name], g["$matches."+p.Name] = conditions.branches, conditions.listed
+			g["$only."+p.Name] = nil
+			if strings.TrimSpace(values["team"]) == "" {
+				g["$only."+p.Name] = conditions.listed
 			}
-			g["$keys."+p.Name] = keys
-			g["$speaks."+p.Name] = matchLanguages(pairs)
 		}
 	}
 	for name := range values {
@@ -159,10 +170,26 @@ func (p Parameter) parse(text string) (value any, code, detail string) {
 	case KindWords:
 		return parseWords(text)
 	case KindTeams:
-		return parsePairs(text)
+		return p.parseTeams(text)
+	case KindInbox:
+		return parseInboxes(text)
 	default:
-		return text, idErrorCode(text), fmt.Sprintf("%q is not a valid id: use at most %d letters, digits and . _ : @ + -", truncate(text), store.MaxIDBytes)
+		return text, idErrorCode(text), describeInvalidID(text)
 	}
+}
+
+func describeInvalidID(text string) string {
+	return fmt.Sprintf("%q is not a valid id: use at most %d letters, digits and . _ : @ + -", truncate(text), store.MaxIDBytes)
+}
+
+// parseTeams rejects the keys that are not countries, because nothing else could match them.
+func (p Parameter) parseTeams(text string) (value any, code, detail string) {
+	value, code, detail = parsePairs(text)
+	pairs, _ := value.([]pair)
+	if _, problem := p.distinctByReading(pairs); problem != "" && p.ReadAs == store.ReadAsCountry {
+		return nil, "unknown_value", problem
+	}
+	return value, code, detail
 }
 
 func parseNumber(text string, minimum, maximum uint64) (value any, code, detail string) {
@@ -274,9 +301,9 @@ func (g placeholderValues) expandListItem(item any) (list []any) {
 		}
 		return nil
 	}
-	pairs, _ := g["$"+name].([]pair)
-	for _, p := range pairs {
-		with := placeholderValues{"$key": p.key, "$value": p.value, "$speaks": matchClosestLanguage(p.key, pairs)}
+	branches, _ := g["$"+name].([]teamBranch)
+	for _, branch := range branches {
+		with := placeholderValues{"$value": branch.team, "$matches": branch.condition}
 		for placeholder, value := range g {
 			with[placeholder] = value
 		}

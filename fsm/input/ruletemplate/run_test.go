@@ -32,7 +32,8 @@ func TestTemplatesRun(t *testing.T) {
 			}
 			values := map[string]string{}
 			for _, p := range template.Parameters {
-				if p.Required() || p.Name == "inbox" && inbox != "" {
+				isNeeded := p.Required() || p.Kind == KindTeam
+				if isNeeded || p.Name == "inbox" && inbox != "" {
 					values[p.Name] = validValues[p.Name]
 				}
 			}

@@ -4,10 +4,9 @@
 // that start with a dollar sign are placeholders:
 //   - "$team" is the value of the parameter team. If the parameter is omitted, so is the member
 //     that holds it.
-//   - A step with "$each": "languages" is repeated for each pair in that parameter, with "$key"
-//     and "$value" set. "$keys.languages" is the list of all keys.
-//   - "$speaks" is the condition that the contact's language is "$key" or a variant of it, and
-//     "$speaks.languages" is the same for any key.
+//   - A step with "$each": "languages" is repeated for the pairs in that parameter. "$value" is their team, and
+//     "$matches" is the condition that the parameter's field has their key. "$matches.languages" is the same for any key.
+//   - "$only.languages" is that condition too, but is omitted if the parameter team names a default team.
 //   - A step with "$with": "message" is dropped if that parameter is omitted.
 //
 // A rule created from a template is an ordinary rule and keeps no link to the template.
@@ -46,6 +45,10 @@ type Parameter struct {
 	About    string `yaml:"about"`
 	Default  string `yaml:"default"`  // used if the parameter is omitted; "" for no default
 	Optional bool   `yaml:"optional"` // may be omitted even without a default
+
+	// For kind teams: the condition field that is compared with the keys, and how it is read.
+	Field  string `yaml:"field"`
+	ReadAs string `yaml:"read_as"`
 }
 
 // Required reports whether the parameter must be given.

@@ -8,7 +8,7 @@ needs: [A team with members.]
 sources: [S3.4, S3.6, S3.7, S3.8, S3.9, S3.10, S3.11, S4.16]
 parameters:
   - {name: team, kind: team, about: the team to assign to}
-  - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
+  - {name: inbox, kind: inbox, optional: true, about: "limit the rule to these inboxes: chat,mail"}
   - {name: message, kind: text, optional: true, about: "the message sent to the customer, instead of the team's assignment message"}
 rule:
   on: {on: conversation_opened, inbox: $inbox}
@@ -24,7 +24,7 @@ needs: [A team with members.]
 sources: [S3.5, S3.6, S3.7, S3.8, S3.10, S3.11, S3.13, S3.14, S3.30]
 parameters:
   - {name: team, kind: team, about: the team to assign to}
-  - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
+  - {name: inbox, kind: inbox, optional: true, about: "limit the rule to these inboxes: chat,mail"}
   - {name: fewer_than, kind: number, optional: true, about: assign only to agents with fewer open conversations than this}
   - {name: message, kind: text, optional: true, about: "the message sent to the customer, instead of the team's assignment message"}
 rule:
@@ -41,7 +41,7 @@ needs: [A team with members.]
 sources: [S3.24, S3.30]
 parameters:
   - {name: team, kind: team, about: the team to assign to}
-  - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
+  - {name: inbox, kind: inbox, optional: true, about: "limit the rule to these inboxes: chat,mail"}
   - {name: fewer_than, kind: number, optional: true, about: assign only to agents with fewer open conversations than this}
 rule:
   on: {on: conversation_opened, inbox: $inbox}
@@ -56,7 +56,7 @@ sources: [S3.23, S4.19]
 parameters:
   - {name: team, kind: team, about: the team to assign to}
   - {name: schedule, kind: schedule, about: the schedule that defines the shifts}
-  - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
+  - {name: inbox, kind: inbox, optional: true, about: "limit the rule to these inboxes: chat,mail"}
 rule:
   on: {on: conversation_opened, inbox: $inbox}
   steps:
@@ -70,7 +70,7 @@ sources: [S4.5, S4.15, S4.19]
 parameters:
   - {name: team, kind: team, about: the team to assign to}
   - {name: schedule, kind: schedule, about: the schedule that defines office hours}
-  - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
+  - {name: inbox, kind: inbox, optional: true, about: "limit the rule to these inboxes: chat,mail"}
 rule:
   on: {on: conversation_opened, inbox: $inbox}
   steps:
@@ -88,7 +88,7 @@ sources: [S3.23]
 parameters:
   - {name: team, kind: team, about: the team to assign to}
   - {name: seconds, kind: seconds, default: "300", about: seconds to wait for an agent who speaks the language}
-  - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
+  - {name: inbox, kind: inbox, optional: true, about: "limit the rule to these inboxes: chat,mail"}
 rule:
   on: {on: conversation_opened, inbox: $inbox}
   steps:
@@ -101,67 +101,97 @@ rule:
 ---
 name: language-teams
 title: "Assignment: A Team for Each Language"
-sentence: Routes each new conversation to the team for the contact's language. Other languages go to a default team.
+sentence: Routes each new conversation to the team for the contact's language. Other languages are routed as usual, or go to a default team.
 needs: [A team for each language., Contacts with a language.]
 sources: [S3.15, S3.23]
 parameters:
-  - {name: languages, kind: teams, about: "the team for each language: de=support-de,fr=support-fr"}
-  - {name: team, kind: team, about: the default team}
-  - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
+  - {name: languages, kind: teams, field: contact.language, read_as: language, about: "the team for each language: de=support-de,fr=support-fr"}
+  - {name: team, kind: team, optional: true, about: "the default team, which takes all other conversations"}
+  - {name: inbox, kind: inbox, optional: true, about: "limit the rule to these inboxes: chat,mail"}
 rule:
   on: {on: conversation_opened, inbox: $inbox}
+  when: $only.languages
   steps:
     - $each: languages
       branch:
-        if: $speaks
+        if: $matches
         then:
           - assign: {team: $value}
-    - branch:
-        if: {not: $speaks.languages}
+    - $with: team
+      branch:
+        if: {not: $matches.languages}
+        then:
+          - assign: {team: $team}
+---
+name: by-country
+title: "Assignment: By Country"
+sentence: Routes each new conversation to the team for the contact's country, given as a code or a name. Other countries are routed as usual, or go to a default team.
+needs: [A team for each country., Contacts whose region is a country.]
+sources: [S3.15, S4.20]
+parameters:
+  - {name: countries, kind: teams, field: contact.country, read_as: country, about: "the team for each country: DE=dach,AT=dach,FR=france"}
+  - {name: team, kind: team, optional: true, about: "the default team, which takes all other conversations"}
+  - {name: inbox, kind: inbox, optional: true, about: "limit the rule to these inboxes: chat,mail"}
+rule:
+  on: {on: conversation_opened, inbox: $inbox}
+  when: $only.countries
+  steps:
+    - $each: countries
+      branch:
+        if: $matches
+        then:
+          - assign: {team: $value}
+    - $with: team
+      branch:
+        if: {not: $matches.countries}
         then:
           - assign: {team: $team}
 ---
 name: by-region
 title: "Assignment: By Region"
-sentence: Routes each new conversation to the team for the contact's region. Other regions go to a default team.
+sentence: Routes each new conversation to the team for the contact's region. Other regions are routed as usual, or go to a default team.
 needs: [A team for each region., Contacts with a region.]
 sources: [S3.15, S4.20]
 parameters:
-  - {name: regions, kind: teams, about: "the team for each region: US-TX=south,US-NY=east"}
-  - {name: team, kind: team, about: the default team}
-  - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
+  - {name: regions, kind: teams, field: contact.region, about: "the team for each region: US-TX=south,US-NY=east"}
+  - {name: team, kind: team, optional: true, about: "the default team, which takes all other conversations"}
+  - {name: inbox, kind: inbox, optional: true, about: "limit the rule to these inboxes: chat,mail"}
 rule:
   on: {on: conversation_opened, inbox: $inbox}
+  when: $only.regions
   steps:
     - $each: regions
       branch:
-        if: {field: contact.region, op: is, value: $key}
+        if: $matches
         then:
           - assign: {team: $value}
-    - branch:
-        if: {not: {field: contact.region, op: in, values: $keys.regions}}
+    - $with: team
+      branch:
+        if: {not: $matches.regions}
         then:
           - assign: {team: $team}
 ---
 name: by-source
 title: "Assignment: By Source"
-sentence: Routes each new or reopened conversation to the team for its source, such as an ad campaign. Other sources go to a default team.
+sentence: Routes each new or reopened conversation to the team for its source, such as an ad campaign. Other sources are routed as usual, or go to a default team.
 needs: ["Conversations with a source attribute, from an ad on WhatsApp or Messenger (source ad) or from the API. For web forms, use Leads by Source."]
 sources: [S3.23, S4.5, S4.17]
 parameters:
-  - {name: sources, kind: teams, about: "the team for each source: ad=sales,newsletter=care"}
-  - {name: team, kind: team, about: the default team}
-  - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
+  - {name: sources, kind: teams, field: conversation.source, about: "the team for each source: ad=sales,newsletter=care"}
+  - {name: team, kind: team, optional: true, about: "the default team, which takes all other conversations"}
+  - {name: inbox, kind: inbox, optional: true, about: "limit the rule to these inboxes: chat,mail"}
 rule:
   on: {on: conversation_opened, inbox: $inbox, include_reopened: true}
+  when: $only.sources
   steps:
     - $each: sources
       branch:
-        if: {field: conversation.source, op: is, value: $key, any_case: true}
+        if: $matches
         then:
           - assign: {team: $value}
-    - branch:
-        if: {not: {field: conversation.source, op: in, values: $keys.sources, any_case: true}}
+    - $with: team
+      branch:
+        if: {not: $matches.sources}
         then:
           - assign: {team: $team}
 ---
@@ -173,7 +203,7 @@ sources: [S3.23]
 parameters:
   - {name: keywords, kind: words, about: "whole words or phrases: invoice,refund,credit card"}
   - {name: team, kind: team, about: the team to assign to}
-  - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
+  - {name: inbox, kind: inbox, optional: true, about: "limit the rule to these inboxes: chat,mail"}
 rule:
   on: {on: conversation_opened, inbox: $inbox, include_reopened: true}
   when: {field: conversation.text, op: has_any, values: $keywords}
@@ -187,7 +217,7 @@ needs: [Outbound messages that are marked automatic.]
 sources: [S2.12]
 parameters:
   - {name: team, kind: team, about: the team to assign to}
-  - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
+  - {name: inbox, kind: inbox, optional: true, about: "limit the rule to these inboxes: chat,mail"}
 rule:
   on: {on: conversation_opened, inbox: $inbox, include_reopened: true}
   when: {field: conversation.replies_to_automatic, op: is, value: "true"}
@@ -202,7 +232,7 @@ sources: [S3.23]
 parameters:
   - {name: team, kind: team, about: the team for VIP contacts}
   - {name: priority, kind: priority, default: "3", about: the priority to set}
-  - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
+  - {name: inbox, kind: inbox, optional: true, about: "limit the rule to these inboxes: chat,mail"}
 rule:
   on: {on: conversation_opened, inbox: $inbox}
   when: {field: contact.vip, op: is, value: "true"}
@@ -219,7 +249,7 @@ sources: [S3.23]
 parameters:
   - {name: new, kind: team, about: the team for first-time contacts}
   - {name: returning, kind: team, about: the team for returning contacts}
-  - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
+  - {name: inbox, kind: inbox, optional: true, about: "limit the rule to these inboxes: chat,mail"}
 rule:
   on: {on: conversation_opened, inbox: $inbox}
   steps:
@@ -238,7 +268,7 @@ sources: [S3.23, S3.30, S4.21]
 parameters:
   - {name: agent, kind: agent, about: the agent to assign to}
   - {name: team, kind: team, about: the team to use when the agent is not available}
-  - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
+  - {name: inbox, kind: inbox, optional: true, about: "limit the rule to these inboxes: chat,mail"}
 rule:
   on: {on: conversation_opened, inbox: $inbox}
   steps:
@@ -256,7 +286,7 @@ sources: [S4.21]
 parameters:
   - {name: field, kind: field, default: account_manager, about: the contact field that holds the agent id}
   - {name: team, kind: team, about: "the team to use if the field is empty or the agent is not available"}
-  - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
+  - {name: inbox, kind: inbox, optional: true, about: "limit the rule to these inboxes: chat,mail"}
 rule:
   on: {on: conversation_opened, inbox: $inbox}
   steps:
@@ -274,7 +304,7 @@ sources: [S4.5, S4.18, S4.22]
 parameters:
   - {name: tag, kind: tag, about: the tag that triggers the rule}
   - {name: team, kind: team, about: the team to assign to}
-  - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
+  - {name: inbox, kind: inbox, optional: true, about: "limit the rule to these inboxes: chat,mail"}
 rule:
   on: {on: tag_applied, tag: $tag, inbox: $inbox}
   steps:
@@ -311,21 +341,22 @@ sentence: Assigns each contact who submits a form to the team for the form's utm
 needs: ["A web form that sends utm_source, as the HTML from Rondo does."]
 sources: [S4.17]
 parameters:
-  - {name: sources, kind: teams, about: "the team for each source: google=sales,newsletter=care"}
+  - {name: sources, kind: teams, field: conversation.source, about: "the team for each source: google=sales,newsletter=care"}
   - {name: team, kind: team, optional: true, about: "the team for all other sources, if the inbox does not assign its forms"}
   - {name: form, kind: form, optional: true, about: the form that triggers the rule}
   - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
 rule:
   on: {on: form_submitted, form: $form, inbox: $inbox}
+  when: $only.sources
   steps:
     - $each: sources
       branch:
-        if: {field: conversation.source, op: is, value: $key, any_case: true}
+        if: $matches
         then:
           - assign: {team: $value, keep_open: true}
     - $with: team
       branch:
-        if: {not: {field: conversation.source, op: in, values: $keys.sources, any_case: true}}
+        if: {not: $matches.sources}
         then:
           - assign: {team: $team, keep_open: true}
 ---
@@ -336,7 +367,7 @@ needs: []
 sources: [S3.25]
 parameters:
   - {name: team, kind: team, optional: true, about: limit the rule to this team}
-  - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
+  - {name: inbox, kind: inbox, optional: true, about: "limit the rule to these inboxes: chat,mail"}
 rule:
   on: {on: conversation_closed, team: $team, inbox: $inbox}
   steps:
@@ -371,8 +402,9 @@ parameters:
   - {name: team, kind: team, about: the team that takes over}
   - {name: schedule, kind: schedule, about: the schedule that defines the shifts}
   - {name: shift, kind: shift, optional: true, about: limit the rule to this shift}
+  - {name: inbox, kind: inbox, optional: true, about: "limit the rule to these inboxes: chat,mail"}
 rule:
-  on: {on: shift_ended, schedule: $schedule, shift: $shift}
+  on: {on: shift_ended, schedule: $schedule, shift: $shift, inbox: $inbox}
   steps:
     - assign: {team: $team, on_shift: $schedule}
 ---

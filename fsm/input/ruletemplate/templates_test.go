@@ -16,9 +16,9 @@ import (
 
 // requiredTemplates are the templates that the product promises.
 var requiredTemplates = []string{
-	"round-robin", "round-robin-online", "least-open", "by-shift", "office-hours", "by-language", "language-teams", "by-region", "by-source",
-	"by-keyword", "automatic-replies", "vip", "new-and-returning", "dedicated-agent", "agent-from-field", "tag-team", "qualified-leads",
-	"form-leads", "leads-by-source", "unassign-after-close", "prompt-transfer", "next-shift", "escalate",
+	"round-robin", "round-robin-online", "least-open", "by-shift", "office-hours", "by-language", "language-teams", "by-country",
+	"by-region", "by-source", "by-keyword", "automatic-replies", "vip", "new-and-returning", "dedicated-agent", "agent-from-field",
+	"tag-team", "qualified-leads", "form-leads", "leads-by-source", "unassign-after-close", "prompt-transfer", "next-shift", "escalate",
 }
 
 // validValues holds a value for each parameter that is valid in the state from newState.
@@ -26,6 +26,7 @@ var validValues = map[string]string{
 	"team": "sales", "to": "vip", "new": "sales", "returning": "vip", "agent": "ana", "inbox": "wa", "schedule": "office", "shift": "day",
 	"seconds": "60", "tag": "gold", "field": "owner", "form": "landing", "message": "{{agent.name}} is with you", "priority": "2", "fewer_than": "5",
 	"languages": "de=sales, fr=vip", "regions": "US-TX=sales,US-NY=vip", "sources": "ads=sales,news=vip", "keywords": "refund",
+	"countries": "DE=sales,France=vip",
 }
 
 func newState(t *testing.T) *store.State {
@@ -135,9 +136,9 @@ func fill(t *testing.T, name string, values map[string]string) (FilledRule, []Fi
 func TestFillSubstitutesTemplateParameters(t *testing.T) {
 	filled, _ := fill(t, "by-region", map[string]string{"regions": "de=a,fr = b", "team": "c"})
 	text, _ := json.Marshal(filled.Document["steps"])
-	const want = `[{"branch":{"if":{"field":"contact.region","op":"is","value":"de"},"then":[{"assign":{"team":"a"}}]}},` +
-		`{"branch":{"if":{"field":"contact.region","op":"is","value":"fr"},"then":[{"assign":{"team":"b"}}]}},` +
-		`{"branch":{"if":{"not":{"field":"contact.region","op":"in","values":["de","fr"]}},"then":[{"assign":{"team":"c"}}]}}]`
+	const want = `[{"branch":{"if":{"any_case":true,"field":"contact.region","op":"is","value":"de"},"then":[{"assign":{"team":"a"}}]}},` +
+		`{"branch":{"if":{"any_case":true,"field":"contact.region","op":"is","value":"fr"},"then":[{"assign":{"team":"b"}}]}},` +
+		`{"branch":{"if":{"not":{"any_case":true,"field":"contact.region","op":"in","values":["de","fr"]}},"then":[{"assign":{"team":"c"}}]}}]`
 	if string(text) != want {
 		t.Errorf("filled in %s", text)
 	}
@@ -178,6 +179,8 @@ func TestParameterValidation(t *testing.T) {
 		{"by-region", map[string]string{"team": "a", "regions": "x"}, "regions format"},
 		{"by-region", map[string]string{"team": "a", "regions": "x=a,=b"}, "regions format"},
 		{"by-region", map[string]string{"team": "a", "regions": "x=a,x=b"}, "regions duplicate"},
+		{"by-country", map[string]string{"countries": "Texas=a"}, "countries unknown_value"},
+		{"by-country", map[string]string{"countries": "UK=a,GB=b"}, "countries unknown_value"},
 		{"by-region", map[string]string{"team": "a", "regions": many}, "regions too_many"},
 	} {
 		_, fieldErrors := fill(t, test.name, test.values)

@@ -2,7 +2,6 @@ package effect
 
 import (
 	"iter"
-	"slices"
 
 	"github.com/rondohq/rondo/fsm/store"
 )
@@ -85,10 +84,5 @@ func hasAssignStep(body *store.RuleBody, matches func(*store.AssignStep) bool) b
 	return false
 }
 
-// alwaysAssigns reports whether a rule has an assignment that depends on neither a branch, the contact nor presence.
-func alwaysAssigns(body *store.RuleBody) bool {
-	return slices.ContainsFunc(body.Steps, func(step store.Step) bool {
-		assign := step.Assign
-		return assign != nil && !assign.OnlyAvailable && !assign.Owner && assign.Field == ""
-	})
-}
+// alwaysAssigns reports whether every run of a rule reaches an assignment, also through branches and fallbacks.
+func alwaysAssigns(body *store.RuleBody) bool { return body.CatchAllAssignment() != nil }

@@ -16,6 +16,8 @@ type explainer struct {
 	team     store.Team // as configured at the time of the event, if that revision is retained
 	preview  bool
 	usesIDs  bool // see DescribeOutcome
+
+	misses []RuleMiss // nil, or one for each unmatched rule that is listed
 }
 
 // Decision returns the full explanation of rec, which must hold a decision. Names are the

@@ -13,7 +13,7 @@ import (
 //
 // Invariant: the entry is a single line, whatever a name, note or reason contains.
 func TimelineEntry(state *store.State, rec store.Record) string {
-	return strings.Join(strings.Fields(newExplainer(state, rec).eventEntry()), " ")
+	return TimelineEntryWithMisses(state, rec, nil)
 }
 
 func (s explainer) eventEntry() string {

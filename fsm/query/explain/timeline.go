@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -249,11 +250,15 @@ func (s explainer) briefUnmatchedRules() string {
 		return ""
 	}
 	var names []string
-	for _, m := range missed[:min(maxListed, len(missed))] {
+	for i, m := range missed[:min(maxListed, len(missed))] {
 		row, _ := s.state.Rules.Get(m.Rule)
 		name := ruleName(s.state, row.ID)
-		if m.Failed != "" {
-			name += " (" + m.Failed + ")"
+		detail := m.Failed
+		if i < len(s.misses) {
+			detail = cmp.Or(s.misses[i].describe(), detail)
+		}
+		if detail != "" {
+			name += " (" + detail + ")"
 		}
 		names = append(names, name)
 	}

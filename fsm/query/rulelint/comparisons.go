@@ -120,19 +120,30 @@ func checkFreeMailDomains(j *linter) {
 // checkFieldsAreFilled finds comparisons with a field that has no value where the rule runs.
 func checkFieldsAreFilled(j *linter) {
 	on := j.body.On
-	previews := on.On == store.OnFormSubmitted // a form needs none
-	for inbox := range j.state.Inboxes.AscendByID("") {
-		hasText := inbox.Previews || inbox.Rules.Forms == store.FormsByInbox
-		previews = previews || hasText && (on.Inbox == "" || on.Inbox == inbox.ID)
-	}
+	previews := on.On == store.OnFormSubmitted || j.keepsText() // a form needs none
 	j.eachCondition(func(c *store.Condition, pointer string) {
 		eachComparison(c, pointer, func(c *store.Condition, pointer string) {
 			switch readsPreview := c.HasField(store.ConditionField.ReadsPreview); {
 			case readsPreview && !previews:
-				j.addWarning(PreviewsOff, pointer, "%s is always empty, because previews are off: turn them on in the inbox", c.Field)
+				j.addWarning(PreviewsOff, pointer, "%s is always empty for messages, because previews are off: turn them on in the inbox", c.Field)
 			case c.Field == "form" && on.On != store.OnFormSubmitted && on.On != store.OnRule:
 				j.addWarning(FieldNeverSet, pointer, "form has a value only in a rule on form_submitted: change the trigger or the field")
 			}
 		})
 	})
+}
+
+// keepsText reports whether an inbox of the rule keeps previews, or all of them get their text from forms.
+func (j *linter) keepsText() bool {
+	var covered []store.Inbox
+	for inbox := range j.state.Inboxes.AscendByID("") {
+		if filterCovers(j.body.On.Inbox, inbox.ID) {
+			covered = append(covered, inbox)
+		}
+	}
+	getsMessages := func(inbox store.Inbox) bool {
+		return inbox.Rules.Forms != store.FormsByInbox || len(covered) > 1 && !j.receivesForms(inbox)
+	}
+	hasPreviews := slices.ContainsFunc(covered, func(inbox store.Inbox) bool { return inbox.Previews })
+	return hasPreviews || len(covered) > 0 && !slices.ContainsFunc(covered, getsMessages)
 }

@@ -3,6 +3,7 @@ package rulelint
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -100,10 +101,13 @@ func (l *fixture) lintFindings(id store.RuleID, text string) (list []string) {
 	return list
 }
 
-// wantFindings checks that a rule has exactly the given findings.
+// wantFindings checks that a rule has exactly the given findings. Most rules of these tests name no inbox, so it leaves
+// TakesOverInbox to takeover_test.go.
 func (l *fixture) wantFindings(text string, want ...string) {
 	l.t.Helper()
-	if got := l.lintFindings("new", text); strings.Join(got, "\n") != strings.Join(want, "\n") {
+	isTakeover := func(finding string) bool { return strings.Contains(finding, string(TakesOverInbox)) }
+	got := slices.DeleteFunc(l.lintFindings("new", text), isTakeover)
+	if strings.Join(got, "\n") != strings.Join(want, "\n") {
 		l.t.Errorf("of %s\nfound %q\nnot   %q", text, got, want)
 	}
 }

@@ -122,6 +122,9 @@ func leafImplies(b, a *store.Condition) bool {
 	if !sameField(b, a) {
 		return false
 	}
+	if a.ReadAs != "" || b.ReadAs != "" {
+		return readingImplies(b, a)
+	}
 	if needsEvaluation(a) || needsEvaluation(b) {
 		return evaluatedImplies(b, a)
 	}
@@ -177,6 +180,9 @@ func leafContradict(x, y *store.Condition) bool {
 	x, y = expandShorthand(x), expandShorthand(y)
 	if !sameField(x, y) {
 		return areMutuallyExclusive(x, y)
+	}
+	if x.ReadAs != "" || y.ReadAs != "" {
+		return readingContradict(x, y)
 	}
 	if needsEvaluation(x) || needsEvaluation(y) {
 		return evaluatedContradict(x, y)

@@ -48,7 +48,7 @@ func (j *linter) collectTestedValues(tested map[string][]string) {
 		eachComparison(tree, pointer, func(c *store.Condition, _ string) {
 			if c.Field == "contact.vip" {
 				add("contact.tags", "vip")
-			} else if !c.AnyCase {
+			} else if !c.AnyCase && c.ReadAs == "" {
 				add(c.Field, c.Value)
 				add(c.Field, c.Values...)
 			}

@@ -208,10 +208,13 @@ func TestShadowedRules(t *testing.T) {
 	l.wantFindings(rule(`{"on":"field_changed"}`, ""))
 	l.wantFindings(rule(`{"on":"field_changed","field":"plan"}`, ""), never)
 
-	// These rules do not hide each other: each has its own timer, or is triggered by name.
-	for _, on := range []string{`{"on":"no_reply","for_seconds":60}`, `{"on":"rule"}`} {
-		l.publish("first", rule(on, ""))
-		l.wantFindings(rule(on, ""))
+	// These rules do not hide each other: their timers end at different times, or they are triggered by name.
+	for first, second := range map[string]string{
+		`{"on":"no_reply","for_seconds":60}`: `{"on":"no_reply","for_seconds":90}`,
+		`{"on":"rule"}`:                      `{"on":"rule"}`,
+	} {
+		l.publish("first", rule(first, ""))
+		l.wantFindings(rule(second, ""))
 	}
 
 	// An earlier rule hides later ones.

@@ -10,15 +10,12 @@ import (
 // checkShadowedRules finds shadowed rules: this rule if an earlier one always matches first, and later rules
 // that this one shadows.
 func checkShadowedRules(j *linter) {
-	if !isFirstMatchTrigger(j.body.On.On) {
-		return
-	}
 	for other := range j.state.Rules.InOrder() {
 		body := activeBody(other)
 		if body == nil || other.ID == j.id {
 			continue
 		}
-		before := j.handle == 0 || cmp.Or(cmp.Compare(other.Position, j.position), cmp.Compare(other.Handle, j.handle)) < 0
+		before := j.comesAfter(other)
 		switch {
 		case before && shadows(*body, j.body):
 			j.addWarning(RuleNeverReached, "/on", "rule %q comes first and matches everything that this rule would: move this rule above it, or narrow its condition", other.ID)
@@ -32,12 +29,6 @@ func checkShadowedRules(j *linter) {
 				"this rule keeps the later rule %q from its inbox or form: to apply that rule there too, move this one below it", other.ID)
 		}
 	}
-}
-
-// isFirstMatchTrigger reports whether only the first matching rule runs for a trigger. That does not apply
-// to rules triggered by name, or to no_reply rules, which each have their own timer.
-func isFirstMatchTrigger(on string) bool {
-	return on != store.OnRule && on != store.OnNoReply && on != store.OnCustomerSilent
 }
 
 // shadows reports whether first matches whenever second would.
@@ -69,8 +60,13 @@ func shadowsPartly(first, second store.RuleBody) bool {
 	return triggerCovers(first.On, shared) && !slices.ContainsFunc(triggerFacts(shared), isRuledOut)
 }
 
-// triggerCovers reports whether trigger a fires whenever b does.
+// triggerCovers reports whether trigger a fires whenever b does. Rules that are triggered by name never compete, and rules
+// with a timer compete only if it ends at the same moment.
 func triggerCovers(a, b store.Trigger) bool {
+	hasSameTimer := a.ForSeconds == b.ForSeconds && cmp.Or(a.Hours, "always") == cmp.Or(b.Hours, "always")
+	if a.On == store.OnRule || !hasSameTimer {
+		return false
+	}
 	return a.On == b.On &&
 		filterCovers(a.Inbox, b.Inbox) && filterCovers(a.Team, b.Team) && filterCovers(a.Tag, b.Tag) && filterCovers(a.Field, b.Field) &&
 		filterCovers(a.Form, b.Form) && filterCovers(a.Schedule, b.Schedule) && filterCovers(a.Shift, b.Shift) && filterCovers(a.Status, b.Status)

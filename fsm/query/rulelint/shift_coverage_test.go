@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -71,6 +72,7 @@ func (l *fixture) wantDetail(code Code, text, want string) {
 
 func TestHoursWithoutCover(t *testing.T) {
 	l := newFixture(t)
+	l.apply(fsm.PutInbox{ID: "mail", Name: "Mail", Assignment: fsm.InboxAssignment{Mode: "manual", Team: "sales"}}) // no takeover
 	l.draft("vip", onOpenedRule(byShift))
 	put := func(shifts ...Shift) { l.env.Schedule = schedules{"office": schedule(shifts...)}.get }
 

@@ -141,7 +141,8 @@ func triggerFacts(t store.Trigger) (list []store.Condition) {
 // givenValue returns the value that field is known to have at this step.
 func (at stepLocation) givenValue(field string) (string, bool) {
 	for _, c := range at.knownTrue {
-		if c.Field == field && c.Op == store.OpIs && !c.AnyCase {
+		isExact := !c.AnyCase && c.ReadAs == ""
+		if c.Field == field && c.Op == store.OpIs && isExact {
 			return c.Value, true
 		}
 	}

@@ -2,6 +2,8 @@ package ruletemplate
 
 import "strings"
 
+// These conditions compare languages as text: below feature.AnswerReadings, and for keys that the reading does not tell apart.
+
 // matchLanguages returns the condition that the contact's language is one of the keys, or a variant such as es-MX or es_419.
 func matchLanguages(languages []pair) map[string]any {
 	const field = "contact.language"

@@ -1,0 +1,92 @@
+package rulelint
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/query/mention"
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// maxListedInboxes limits the inboxes named in one finding.
+const maxListedInboxes = 5
+
+// checkTakeover finds a rule that names no inbox, and assigns everything that arrives in the inboxes of other teams.
+func checkTakeover(j *linter) {
+	on := j.body.On
+	hasFilter := on.Inbox != "" || on.Team != "" || on.Form != ""
+	isNarrowed := hasFilter || j.body.When != nil
+	catchAll := j.body.CatchAllAssignment()
+	if isNarrowed || catchAll == nil || catchAll.Nobody {
+		return
+	}
+	var taken []string
+	hasOtherInbox := false
+	for inbox := range j.state.Inboxes.AscendByID("") {
+		if j.env.Inboxes.Has(inbox.Handle) && j.reachesInbox(inbox) && !j.assignsWithinTeam(catchAll, inbox.Team) {
+			taken = append(taken, mention.Sprintf("%q (team %q)", inbox.ID, j.state.Teams.IDOf(inbox.Team)))
+		} else {
+			hasOtherInbox = true
+		}
+	}
+	if len(taken) == 0 || len(taken) == 1 && !hasOtherInbox { // with a single inbox, there was nothing to choose
+		return
+	}
+	list := strings.Join(taken[:min(len(taken), maxListedInboxes)], ", ")
+	if len(taken) > maxListedInboxes {
+		list += fmt.Sprintf(" and %d more", len(taken)-maxListedInboxes)
+	}
+	j.addWarning(TakesOverInbox, "/on",
+		"this rule names no inbox, so it takes conversations away from other teams, in %s: limit it to the inboxes that you mean", list)
+}
+
+// assignsWithinTeam reports whether a step keeps a conversation in its inbox's team. Without a team, nobody loses it.
+func (j *linter) assignsWithinTeam(step *store.AssignStep, team store.TeamHandle) bool {
+	agent, _ := j.state.Agents.ByID(step.Agent)
+	_, isMember := j.state.Members.Lookup(team, agent.Handle)
+	return team == 0 || isMember || step.Team == j.state.Teams.IDOf(team)
+}
+
+// reachesInbox reports whether the rule runs on all conversations of an inbox, or on all of those that a shift leaves behind.
+func (j *linter) reachesInbox(inbox store.Inbox) bool {
+	switch on := j.body.On; {
+	case on.On == store.OnShiftEnded:
+		return j.hasMemberOnShifts(inbox.Team)
+	case !fsm.IsArrivalTrigger(on.On), on.On == store.OnFormSubmitted && !j.receivesForms(inbox):
+		return false
+	}
+	inInbox := j.body
+	inInbox.On.Inbox = inbox.ID
+	for other := range j.state.Rules.PublishedIn(inInbox.On.On, store.RuleScope{Inbox: inbox.ID}) {
+		if other.ID != j.id && j.comesAfter(other) && shadows(*other.Live, inInbox) {
+			return false
+		}
+	}
+	return true
+}
+
+func (j *linter) comesAfter(other store.Rule) bool {
+	return j.handle == 0 || cmp.Or(cmp.Compare(other.Position, j.position), cmp.Compare(other.Handle, j.handle)) < 0
+}
+
+func (j *linter) hasMemberOnShifts(team store.TeamHandle) bool {
+	schedule, _ := j.scheduleOf(j.body.On.Schedule)
+	return slices.ContainsFunc(schedule.Shifts, func(shift Shift) bool {
+		return filterCovers(j.body.On.Shift, shift.Name) && slices.ContainsFunc(shift.Agents, func(agent store.AgentHandle) bool {
+			_, isMember := j.state.Members.Lookup(team, agent)
+			return isMember
+		})
+	})
+}
+
+func (j *linter) receivesForms(inbox store.Inbox) bool {
+	for connector := range j.state.Connectors.Active() {
+		if connector.Kind == fsm.FormKind && connector.Inbox == inbox.Handle {
+			return true
+		}
+	}
+	return inbox.Channel.Kind == fsm.FormKind
+}

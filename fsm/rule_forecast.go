@@ -1,0 +1,229 @@
+package fsm
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// A forecast lets a stored conversation arrive again, once under the published rules and once with a draft among them. Rules
+// are matched by the code that Apply uses. Their steps are followed only as far as needed to name a destination, so it
+// says which team gets a conversation, and not which of its members.
+
+// The kinds of RuleDestination.
+const (
+	DestinationTeam   = "team"
+	DestinationAgent  = "agent"
+	DestinationInbox  = "inbox"
+	DestinationOwner  = "owner"
+	DestinationNobody = "nobody"
+	DestinationClosed = "closed"
+)
+
+// RuleDestinationKinds lists those kinds.
+var RuleDestinationKinds = []string{
+	DestinationTeam, DestinationAgent, DestinationInbox, DestinationOwner, DestinationNobody, DestinationClosed,
+}
+
+// A RuleDestination is where a new conversation goes.
+type RuleDestination struct {
+	Kind string
+	ID   string // of the team, agent or inbox
+}
+
+// A RuleForecast is what publishing a draft would do to one conversation.
+type RuleForecast struct {
+	store.RuleTrialResult // of the draft alone
+
+	Steps  []string              // JSON pointers to the steps that would run, up to the first wait or jump
+	Values []store.ComparedValue // the values that missed, and those that cannot be read
+
+	Inbox         store.InboxID
+	Before, After RuleDestination // zero if there is a doubt, or if the trigger is not one of an arrival
+	HiddenBy      store.RuleID    // the earlier rule that runs instead of the draft, or ""
+	Doubt         string
+}
+
+// IsArrivalTrigger reports whether ForecastRule compares destinations for rules with the trigger.
+func IsArrivalTrigger(on string) bool {
+	return slices.Contains([]string{store.OnFormSubmitted, store.OnReply, store.OnFirstInbound, store.OnOpened}, on)
+}
+
+// ForecastRule compares the routing of a stored conversation with and without a draft. It changes nothing, and is safe for
+// concurrent use on a read view.
+func ForecastRule(s *store.State, draft PutRule, c store.Conversation, by *Caller) (forecast RuleForecast) {
+	q := RuleTrial{Conversation: c.Handle, Caller: by}
+	if !IsArrivalTrigger(draft.On.On) {
+		f, facts := q.supposeFiring(s, draft.On)
+		forecast.describeMatch(draft.RuleBody, f, &facts)
+		return forecast
+	}
+	a := newPastArrival(s, c, q)
+	forecast.Inbox = a.inbox.ID
+	if a.hidesAnswers {
+		forecast.Doubt = DoubtText
+		return forecast
+	}
+	row := draftAsPublished(s, draft)
+	before, after := a.route(row.Handle, nil), a.route(row.Handle, &row)
+	stage, fires := after.stages[draft.On.On]
+	if fires {
+		forecast.describeMatch(draft.RuleBody, stage.firing, &stage.facts)
+	} else {
+		forecast.Pointer, forecast.Explanation = "/on/on", "the conversation would not trigger "+draft.On.On
+	}
+	if forecast.Matches && !after.involvesRule {
+		forecast.HiddenBy = stage.rule
+	}
+	doubt := cmp.Or(after.doubt, before.doubt)
+	switch {
+	case doubt == "":
+		forecast.Before, forecast.After = before.destination, after.destination
+	case before.involvesRule || after.involvesRule: // otherwise both are the same, whatever they are
+		forecast.Doubt = doubt
+	}
+	return forecast
+}
+
+// draftAsPublished returns the row that publishing would store. It has no stored version, and thus no publisher to limit it.
+func draftAsPublished(s *store.State, draft PutRule) store.Rule {
+	row, exists := s.Rules.ByID(draft.ID)
+	if !exists {
+		row = store.Rule{Handle: ^store.RuleHandle(0), ID: draft.ID, Position: nextRulePosition(s)}
+	}
+	if draft.Place != nil {
+		row.Position = *draft.Place
+	}
+	row.Live, row.Version = &draft.RuleBody, 0
+	return row
+}
+
+func (r *RuleForecast) describeMatch(b store.RuleBody, f triggerFiring, facts *store.ConditionContext) {
+	r.RuleTrialResult = explainMatch(b, f, facts)
+	switch {
+	case r.Matches:
+		r.addUnreadableValues(b.When, facts)
+		r.traceSteps(b.Steps, "/steps", facts)
+	case r.Pointer == "/on/form":
+		r.Values = []store.ComparedValue{{Field: "form", Text: f.value}}
+	case firstMissedFilter(b.On, facts.State, f, facts.Conversation) == "":
+		r.Values = facts.ComparedValues(b.When.NodeAt(r.Pointer[len("/when"):]))
+	}
+}
+
+func (r *RuleForecast) addUnreadableValues(c *store.Condition, facts *store.ConditionContext) {
+	for _, value := range facts.ComparedValues(c) {
+		if value.UnreadableAs != "" && !slices.Contains(r.Values, value) {
+			r.Values = append(r.Values, value)
+		}
+	}
+}
+
+// traceSteps records the steps that run, and reports whether the run continues past them without a wait or jump.
+func (r *RuleForecast) traceSteps(steps []store.Step, pointer string, facts *store.ConditionContext) bool {
+	for i, step := range steps {
+		at := pointer + "/" + strconv.Itoa(i)
+		if step.Branch == nil {
+			r.Steps = append(r.Steps, at)
+			if step.Wait != nil || step.Jump != nil {
+				return false
+			}
+			continue
+		}
+		r.addUnreadableValues(step.Branch.If, facts)
+		next, side := step.Branch.Else, "/branch/else"
+		if step.Branch.If.IsMet(facts) {
+			next, side = step.Branch.Then, "/branch/then"
+		}
+		if !r.traceSteps(next, at+side, facts) {
+			return false
+		}
+	}
+	return true
+}
+
+// A forecastRoute is the way of an arrival through one set of rules.
+type forecastRoute struct {
+	destination  RuleDestination
+	doubt        string
+	stages       map[string]forecastStage // by trigger
+	involvesRule bool                     // the tested rule runs, or may run
+}
+
+// A forecastStage is one trigger on a forecastRoute.
+type forecastStage struct {
+	firing triggerFiring
+	facts  store.ConditionContext
+	rule   store.RuleID // the rule that runs, or ""
+}
+
+// route runs the arrival's triggers. draft, unless it is nil, replaces the tested rule.
+func (a *pastArrival) route(tested store.RuleHandle, draft *store.Rule) forecastRoute {
+	route := forecastRoute{stages: map[string]forecastStage{}}
+	walk := forecastWalk{arrival: a, conversation: a.conversation, contact: a.facts.Contact}
+	for _, on := range a.triggers {
+		f, facts := a.firing(on)
+		walk.updateFacts(&facts)
+		stage := forecastStage{firing: f, facts: facts}
+		rules := slices.DeleteFunc(candidatesWithDraft(f, &facts, draft), func(rule store.Rule) bool {
+			return !f.mayRunRule(facts.State, &rule, facts.Conversation)
+		})
+		for _, rule := range rules {
+			met, doubt := a.judge(rule.Live.When, &facts)
+			route.doubt = cmp.Or(route.doubt, doubt)
+			if rule.Handle == tested && (met || doubt != "") {
+				route.involvesRule = true
+			}
+			if met && doubt == "" {
+				stage.rule = rule.ID
+				walk.runRule(rule.Live, facts)
+				break
+			}
+		}
+		route.stages[on] = stage
+		opensNoLead := on == store.OnFormSubmitted && a.conversation.IsStandaloneLead() && walk.destination.Kind == ""
+		if opensNoLead && !slices.ContainsFunc(rules, keepsLeadsOpen) {
+			break // the lead only records the submission; see openMissingLeads
+		}
+	}
+	route.destination = cmp.Or(walk.destination, a.destinationWithoutRules())
+	route.doubt = cmp.Or(route.doubt, walk.doubt)
+	return route
+}
+
+func keepsLeadsOpen(rule store.Rule) bool {
+	return slices.ContainsFunc(store.NewRuleProgram(rule.Live.Steps), func(in store.Instruction) bool {
+		return in.Step.Assign != nil && in.Step.Assign.KeepOpen
+	})
+}
+
+func candidatesWithDraft(f triggerFiring, facts *store.ConditionContext, draft *store.Rule) []store.Rule {
+	rules := slices.Collect(f.candidateRules(facts.State, facts.Conversation))
+	if draft == nil {
+		return rules
+	}
+	rules = slices.DeleteFunc(rules, func(rule store.Rule) bool { return rule.Handle == draft.Handle })
+	rules = append(rules, *draft)
+	slices.SortFunc(rules, func(a, b store.Rule) int {
+		return cmp.Or(cmp.Compare(a.Position, b.Position), cmp.Compare(a.Handle, b.Handle))
+	})
+	return rules
+}
+
+func (a *pastArrival) destinationWithoutRules() RuleDestination {
+	s := a.facts.State
+	inbox := servingInbox(s, a.conversation)
+	team := s.Teams.IDOf(cmp.Or(a.conversation.RepliesTo.Team, inbox.Team))
+	switch {
+	case a.hadOwner:
+		return RuleDestination{Kind: DestinationOwner}
+	case inbox.Mode == store.ModeDefaultAssignee && a.conversation.RepliesTo.Team == 0:
+		return RuleDestination{DestinationAgent, string(s.Agents.IDOf(inbox.Rules.DefaultAssignee))}
+	case team != "":
+		return RuleDestination{DestinationTeam, string(team)}
+	default:
+		return RuleDestination{Kind: DestinationNobody}
+	}
+}
