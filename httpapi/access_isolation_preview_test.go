@@ -42,7 +42,9 @@ func TestIsolatedRuleTestDescribesNoHiddenAccount(t *testing.T) {
 			rule := southRuleWith(trigger, test.condition)
 			w.mustSend("south-boss", "PUT /v1/rules/r "+rule)
 			w.wantNorthOnlyForAdmin("south-boss", fmt.Sprintf(testRule, test.contact), "is hidden")
-			w.wantNorthOnlyForAdmin("south-boss", "POST /v1/rules/r/try "+rule, "is hidden")
+			if trigger == "conversation_opened" { // these contacts have submitted no form
+				w.wantNorthOnlyForAdmin("south-boss", "POST /v1/rules/r/try "+rule, "is hidden")
+			}
 		}
 	}
 	w.mustSend("admin", `PATCH /v1/contacts/north-colleague {"owner":"south-agent"}`)

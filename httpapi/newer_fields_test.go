@@ -39,12 +39,12 @@ var newerFieldSamples = map[string]string{
 	"/v1/contacts/{id}/owner crm_id":      "", // the state machine keeps it
 }
 
-// listNewerFields returns the paths of the fields that a PUT must keep. A list is always written back whole.
+// listNewerFields returns the paths of the fields that a PUT must keep. A list or a tree is always written back whole.
 func listNewerFields(shape *strictjson.Shape, parents ...*strictjson.Shape) (paths []string) {
 	for name, field := range shape.Fields {
 		if field.Since >= rest.FirstKeptLevel {
 			paths = append(paths, name)
-		} else if !slices.Contains(parents, field.Shape) {
+		} else if !slices.Contains(parents, field.Shape) && !field.Shape.IsTree() {
 			for _, inner := range listNewerFields(field.Shape, append(parents, shape)...) {
 				paths = append(paths, name+"."+inner)
 			}

@@ -54,7 +54,11 @@ func (t Ingester) submitForm(ctx context.Context, c store.Connector, e connector
 	if person.Company != "" {
 		command.Fields = clean.Fields("answers", []customertext.Input{{Label: companyField, Value: person.Company}})
 	}
-	command.RuleFields = store.SortedAttributes(clean.Fields("answers", ruleInputs(command.Answers, person, companyField)))
+	ruleFields := clean.Fields("answers", ruleInputs(command.Answers, person, companyField))
+	command.RuleFields = store.SortedAttributes(ruleFields)
+	if e.Channel == connectors.HTMLForm && v.Has(feature.AnswerReadings) { // form tools join a list's items themselves
+		command.ListItems = customertext.ListItems(customertext.InputsOf(e.Form.Fields), ruleFields)
+	}
 
 	key := store.IdempotencyKey{Source: store.KeyMessage, Scope: "connector/" + string(c.ID)}
 	if e.Channel == connectors.HTMLForm { // it has no id, and the same content can be a new submission later

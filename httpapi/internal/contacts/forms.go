@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"strings"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/feature"
@@ -37,7 +38,8 @@ func (v *FormSubmissionView) Redact(r *render.Redaction) { v.RedactReason(r, v.D
 // the customer entered, with its JSON type.
 type typedValues struct {
 	inputs     []customertext.Input
-	hasAddress bool // from.address is present, although it may be blank
+	items      []customertext.Input // like inputs, with a list's items apart
+	hasAddress bool                 // from.address is present, although it may be blank
 }
 
 // cutTypedValues returns a form's body without its fields, and with a numeric id or address as a string.
@@ -53,7 +55,7 @@ func cutTypedValues(body []byte) (remainder []byte, typed typedValues) {
 		case member.Name == "id":
 			members[i].Value = intake.QuoteScalar(member.Value)
 		case member.Name == "fields" && isObject:
-			typed.inputs = customertext.JSONInputs(inner)
+			typed.inputs, typed.items = customertext.JSONInputs(inner), customertext.JSONItemInputs(inner)
 			members[i].Value = json.RawMessage("null")
 		case member.Name == "from" && isObject:
 			for k, part := range inner {
@@ -98,6 +100,22 @@ func restoreOriginal(f *fsm.SubmitForm) {
 	f.Excerpt = store.Excerpt{Subject: original.Subject, Text: original.Message}
 }
 
+// listItemsOf returns the form's ListItems. A resent form has its lists as text, so their items come from Original.
+func listItemsOf(f *fsm.SubmitForm, typed typedValues) []store.Attribute {
+	if f.Original == nil {
+		return customertext.ListItems(typed.items, f.Fields)
+	}
+	var items []customertext.Input
+	joined := map[string]string{}
+	for name, list := range f.Original.ListItems {
+		joined[name] = cmp.Or(store.AttributeValue(f.RuleFields, name), f.Fields[name])
+		for item := range strings.SplitSeq(list, store.ListItemSeparator) {
+			items = append(items, customertext.Input{Label: name, Value: item})
+		}
+	}
+	return customertext.ListItems(items, joined)
+}
+
 // SubmitForm uses the submission's id as the idempotency key, as for messages. A submission without
 // an id gets a new one.
 func SubmitForm(a *rest.API, c *rest.Request) (rest.Response, error) {
@@ -111,6 +129,7 @@ func SubmitForm(a *rest.API, c *rest.Request) (rest.Response, error) {
 	v, release := a.Cluster.Borrow(0)
 	keepsSubmissions := v.Has(feature.LeadsKeepSubmissions)
 	keepsExcerpt := v.Has(feature.InboxLeads)
+	keepsListItems := v.Has(feature.AnswerReadings)
 	release()
 	var typed typedValues
 	var more []render.WarningView
@@ -123,6 +142,9 @@ func SubmitForm(a *rest.API, c *rest.Request) (rest.Response, error) {
 		}
 		if f.Original != nil && keepsSubmissions {
 			restoreOriginal(f)
+		}
+		if keepsListItems {
+			f.ListItems = listItemsOf(f, typed)
 		}
 	})
 	if err != nil {

@@ -53,6 +53,8 @@ type timelineEntryView struct {
 	SelfReported bool `json:"self_reported,omitempty"`
 	// Whether a reopened conversation left its assignee, who was not a member of its team. Omitted if false.
 	AssigneeOutsideTeam bool `json:"assignee_outside_team,omitempty"`
+	// The first three rules that did not match, with the conditions that failed. Omitted if there are none.
+	MissedRules []missedRuleView `json:"missed_rules,omitempty"`
 }
 
 func getTimeline(a *rest.API, c *rest.Request) (rest.Response, error) {
@@ -91,16 +93,18 @@ func viewTimeline(v *store.State, by fsm.Caller, row store.Conversation) Timelin
 			timeline.Truncated = true
 			break
 		}
-		timeline.Moments = append(timeline.Moments, viewTimelineEntry(v, by.VisibleRecord(v, rec)))
+		visible := by.VisibleRecord(v, rec)
+		timeline.Moments = append(timeline.Moments, viewTimelineEntry(v, visible, findVisibleMisses(v, by, row, visible)))
 	}
 	slices.Reverse(timeline.Moments)
 	return timeline
 }
 
-func viewTimelineEntry(v *store.State, rec store.Record) timelineEntryView {
+func viewTimelineEntry(v *store.State, rec store.Record, misses []explain.RuleMiss) timelineEntryView {
 	m := timelineEntryView{
 		ID: rec.ID.String(), At: render.FormatTimestamp(rec.TimeMs), atMs: rec.TimeMs, Event: rec.Event.String(), Actor: rec.Actor,
-		Sentence: explain.TimelineEntry(v, rec), Outcome: render.OrNull(rec.Outcome), SelfReported: rec.SelfReported,
+		Sentence: explain.TimelineEntryWithMisses(v, rec, misses), Outcome: render.OrNull(rec.Outcome), SelfReported: rec.SelfReported,
+		MissedRules: viewMissedRules(misses),
 	}
 	if rec.Event == store.ConversationNoted {
 		m.Note = render.OrNull(cmp.Or(rec.Reason, rec.Note))

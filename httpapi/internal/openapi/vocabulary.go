@@ -50,6 +50,13 @@ var fieldEnums = map[string][]string{
 	"render.inboxAssignmentView.unanswered_waits": store.WaitPolicyNames[1:],
 	"rules.ruleBodyView.office_hours":             store.RuleOfficeHoursNames,
 
+	"store.Condition.read_as":                  store.ReadingNames,
+	"render.ComparedValueView.unreadable_as":   store.ReadingNames,
+	"rules.ruleReadingView.name":               store.ReadingNames,
+	"rules.ruleDestinationView.kind":           fsm.RuleDestinationKinds,
+	"rules.ruleDoubtView.reason":               fsm.ForecastDoubts,
+	"rules.testedConversationView.cannot_tell": fsm.ForecastDoubts,
+
 	"operator.disruptionView.kind": {
 		"cluster_rejects_work", "cluster_unhealthy", "cluster_near_limit", "outgoing_paused", "connector_failing", "connector_rejecting",
 		"connector_failed_items", "webhook_disabled", "webhook_failing", "webhook_undelivered",

@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/contacts"
 	"github.com/rondohq/rondo/httpapi/internal/render"
@@ -39,6 +40,15 @@ type ruleFieldView struct {
 	Values     []string `json:"values"`    // The possible values. Empty if any value is allowed.
 	Max        *uint64  `json:"max"`       // The maximum of a numeric field; null if there is none.
 	About      string   `json:"about"`     // A one-sentence description.
+
+	// The values of `read_as` that the field supports. Omitted if there are none, and until all nodes support them.
+	Readings []ruleReadingView `json:"readings,omitempty"`
+}
+
+// A ruleReadingView is a way to read a field's text.
+type ruleReadingView struct {
+	Name      string   `json:"name"`      // The value of `read_as`.
+	Operators []string `json:"operators"` // The operators that it supports.
 }
 
 func listRuleFields(a *rest.API, c *rest.Request) (rest.Response, error) {
@@ -53,6 +63,11 @@ func listRuleFields(a *rest.API, c *rest.Request) (rest.Response, error) {
 			Values: append([]string{}, f.Values...), About: f.Description}
 		if f.Max > 0 {
 			item.Max = &f.Max
+		}
+		for _, reading := range f.Readings() {
+			if v.Has(feature.AnswerReadings) {
+				item.Readings = append(item.Readings, ruleReadingView{reading, store.OperatorsOfReading(reading)})
+			}
 		}
 		view.Items = append(view.Items, item)
 	}

@@ -114,7 +114,7 @@ func getTemplate(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if len(values) == 0 && needed {
 		return rest.OKResponse(v, view)
 	}
-	filled, fieldErrors, err := t.Fill(values)
+	filled, fieldErrors, err := t.FillForLevel(values, v.FeatureLevel)
 	if err != nil {
 		return rest.Response{}, fmt.Errorf("fill in template: %w", err)
 	}

@@ -1,14 +1,11 @@
 package rules
 
 import (
-	"math"
 	"net/http"
-	"strconv"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/rulelint"
 	"github.com/rondohq/rondo/fsm/store"
-	"github.com/rondohq/rondo/httpapi/internal/conversations"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
@@ -27,7 +24,9 @@ var unsavedRuleRoutes = []rest.Route{
 	{Kind: rest.KindPreview, Method: "POST", Path: "/v1/rules/{id}/try", Permission: "rules.read", Query: rest.SnapshotParameters, Action: rest.BodyAction[fsm.PutRule, UnsavedRuleTestView](testUnsavedRule), RouteDoc: rest.RouteDoc{
 		ID: "tryWrittenRule", Summary: "Test an unsaved rule on recent conversations",
 		Description: "Evaluates the rule in the request body against the last 100 conversations that you can see, as if its trigger " +
-			"fired for each of them now. Nothing is saved or changed, and the rule does not need to exist.",
+			"fired for each of them now. For a trigger on openings, first messages or forms, each conversation is taken as it arrived, " +
+			"with its contact as they are now, and `difference` says where it would go with and without the rule. " +
+			"Nothing is saved or changed, and the rule does not need to exist.",
 		ExamplePath: "/v1/rules/vip/try", ExampleBody: `{"name":"VIP","on":{"on":"conversation_opened"},"steps":[{"assign":{"agent":"mallory"}}]}`,
 	}},
 }
@@ -64,75 +63,4 @@ func decodeUnsavedRule(a *rest.API, c *rest.Request) (written fsm.PutRule, v *st
 		return written, nil, err
 	}
 	return written, v, c.RejectHiddenIDs(v, written)
-}
-
-// An UnsavedRuleTestView is the result of testing a rule on recent conversations.
-type UnsavedRuleTestView struct {
-	Index uint64                   `json:"index"` // The Raft index of the state used for the test.
-	Items []testedConversationView `json:"items"` // The results, newest conversation first.
-}
-
-// A testedConversationView is what a rule would do with one conversation.
-type testedConversationView struct {
-	Conversation store.ConversationID `json:"conversation"` // The conversation's id.
-	ruleMatchView
-	// JSON pointers to the steps that would run, up to the first wait or jump. Branches are
-	// evaluated against the current state, before any step runs.
-	Steps []string `json:"steps"`
-}
-
-func testUnsavedRule(a *rest.API, c *rest.Request) (rest.Response, error) {
-	written, v, err := decodeUnsavedRule(a, c)
-	if err != nil {
-		return rest.Response{}, err
-	}
-	where, err := conversations.ResolveConversationFilters(c, v, conversations.ConversationList{})
-	if err != nil {
-		return rest.Response{}, err
-	}
-	view := UnsavedRuleTestView{Index: v.Index, Items: []testedConversationView{}}
-	caller := c.Principal.Caller(v)
-	rows := v.SelectConversations(where, math.MaxUint64, true, rest.MaxScanned)
-	for row, ok := rows.Next(); ok && len(view.Items) < MaxTestedConversations; row, ok = rows.Next() {
-		question := fsm.RuleTrial{Conversation: row.Handle, Form: written.On.Form, Caller: &caller}
-		tried := testedConversationView{row.ID, viewRuleMatch(written.RuleBody, fsm.DryRunRule(written.RuleBody, v, question)), []string{}}
-		if tried.Answers {
-			tracer := stepTracer{state: v, trial: question, on: written.On.On, stepsTaken: []string{}}
-			tracer.follow(written.Steps, "/steps")
-			tried.Steps = tracer.stepsTaken
-		}
-		view.Items = append(view.Items, tried)
-	}
-	return rest.Response{Status: http.StatusOK, Body: view, Index: v.Index}, nil
-}
-
-// stepTracer traces the path through a rule's steps.
-type stepTracer struct {
-	state      *store.State
-	trial      fsm.RuleTrial
-	on         string
-	stepsTaken []string
-}
-
-// follow records the steps taken, and reports whether execution continues past them without a
-// wait or jump.
-func (w *stepTracer) follow(steps []store.Step, pointer string) bool {
-	for i, step := range steps {
-		at := pointer + "/" + strconv.Itoa(i)
-		if step.Branch == nil {
-			w.stepsTaken = append(w.stepsTaken, at)
-			if step.Wait != nil || step.Jump != nil {
-				return false
-			}
-			continue
-		}
-		next, tracer := step.Branch.Else, "/branch/else"
-		if fsm.DryRunRule((store.RuleBody{On: store.Trigger{On: w.on}, When: step.Branch.If}), w.state, w.trial).Matches {
-			next, tracer = step.Branch.Then, "/branch/then"
-		}
-		if !w.follow(next, at+tracer) {
-			return false
-		}
-	}
-	return true
 }

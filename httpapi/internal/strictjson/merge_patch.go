@@ -64,6 +64,17 @@ func DecodeObject(data []byte) (map[string]any, error) {
 	return value, nil
 }
 
+// IsTree reports whether an object can nest itself, as a condition does. Like a list, a tree is always written whole, because
+// the node at a position need not be the node that was there before.
+func (s *Shape) IsTree() bool {
+	for _, field := range s.Fields {
+		if field.Shape == s {
+			return true
+		}
+	}
+	return false
+}
+
 // ListOmittedFields returns the paths of the fields that body omits, and that were added at a feature level or later. It
 // leaves out the parts of an object that body removes.
 func (s *Shape) ListOmittedFields(body map[string]any, level int) (paths [][]string) {
@@ -74,6 +85,7 @@ func (s *Shape) ListOmittedFields(body map[string]any, level int) (paths [][]str
 		switch {
 		case !isStated && field.Since >= level:
 			paths = append(paths, []string{name})
+		case field.Shape.IsTree():
 		case isObject || !isStated && !field.IsPointer:
 			for _, rest := range field.Shape.ListOmittedFields(inner, level) {
 				paths = append(paths, append([]string{name}, rest...))

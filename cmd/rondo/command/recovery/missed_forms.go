@@ -45,6 +45,7 @@ func newFormBody(s *store.State, r store.Record, submission store.Submission) in
 			Phone:         details.Phone,
 			ContactFields: attributesByName(details.Fields),
 			RuleFields:    attributesByName(submission.RuleFields),
+			ListItems:     attributesByName(submission.ListItems),
 			Subject:       submission.Excerpt.Subject,
 			Message:       submission.Excerpt.Text,
 		},

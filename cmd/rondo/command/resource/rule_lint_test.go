@@ -29,7 +29,7 @@ func runRuleCommand(t *testing.T, responses map[string]string, args ...string) (
 	o := cli.New([]string{s.URL})
 	root := &cobra.Command{Use: "rule", SilenceUsage: true, SilenceErrors: true}
 	o.AddFlags(root)
-	root.AddCommand(lintRuleCommand(o), ruleTemplateCommand(o))
+	root.AddCommand(lintRuleCommand(o), testRuleCommand(o), ruleTemplateCommand(o))
 	var stdout bytes.Buffer
 	root.SetOut(&stdout)
 	root.SetErr(&stdout)

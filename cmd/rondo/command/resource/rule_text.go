@@ -75,6 +75,9 @@ func (f *ruleFormatter) writeCondition(c cli.Doc, indent string) {
 			message += " " + cli.FormatValue(c[name])
 		}
 	}
+	if c["read_as"] != nil {
+		message += " (read as " + cli.FormatValue(c["read_as"]) + ")"
+	}
 	f.WriteString(indent + message + "\n")
 }
 

@@ -18,6 +18,7 @@ and the first rule whose conditions match runs.`
 	ruleExamples = `  rondo rule create vip -f vip.yaml
   rondo rule diff vip                  # show what publishing would change
   rondo rule diff vip --explain        # the same, in plain language
+  rondo rule test vip                  # show where recent conversations would go
   rondo rule publish vip
   rondo rule rollback vip 17
   rondo rule order vip night
@@ -37,7 +38,7 @@ var ruleActions = []action{
 }
 
 func ruleCommands(o *cli.Options) []*cobra.Command {
-	return []*cobra.Command{orderRulesCommand(o), lintRuleCommand(o), ruleTemplateCommand(o)}
+	return []*cobra.Command{orderRulesCommand(o), lintRuleCommand(o), testRuleCommand(o), ruleTemplateCommand(o)}
 }
 
 // customiseRuleCommands customises the generic commands for rules.

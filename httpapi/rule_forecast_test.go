@@ -1,0 +1,128 @@
+package httpapi
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+)
+
+func largeCompanyRule(form string, employees int) string {
+	return fmt.Sprintf(`{"name":"Large","on":{"on":"form_submitted","form":%q},"steps":[{"assign":{"team":"large"}}],
+		"when":{"field":"contact.field.employees","op":"at_least","value":"%d","read_as":"number"}}`, form, employees)
+}
+
+func newCompanySizeAPI(t *testing.T) (g securedAPI, submit func(employees string) (lead string)) {
+	g = newSecuredAPIWithIntegrationTokens(t)
+	g.mustRequest(t, "admin", "PUT", "/v1/teams/large", `{"name":"Large","members":[{"agent":"ben"}]}`)
+	g.mustRequest(t, "admin", "PATCH", "/v1/inboxes/sms", `{"assignment":{"forms":"assign"}}`)
+	count := 0
+	return g, func(employees string) string {
+		count++
+		body := fmt.Sprintf(`{"form":"demo","from":{"address":"a@firm%d.example"},"fields":{"employees":%q}}`, count, employees)
+		return leadPathOf(t, g.request("admin", "POST", "/v1/inboxes/sms/forms", body))
+	}
+}
+
+func TestRuleTestShowsTheDifference(t *testing.T) {
+	g, submit := newCompanySizeAPI(t)
+	for _, employees := range []string{"1,000", "500+", "80", "80", "many"} {
+		submit(employees)
+	}
+	g.mustRequest(t, "admin", "POST", "/v1/inboxes/sms/messages", `{"id":"m","from":{"address":"kim@example.com"}}`)
+	try := func(rule string) string { return g.request("admin", "POST", "/v1/rules/large/try", rule).body }
+	wantTexts(t, try(largeCompanyRule("demo", 500)),
+		`"moves":[{"inbox":"sms","from":{"kind":"team","id":"sales"},"to":{"kind":"team","id":"large"},"count":2}],"unchanged":4`,
+		`"value":"80","count":2`, `"value":"many","unreadable_as":"number","count":1`)
+	wantTexts(t, try(largeCompanyRule("Demo", 500)), `"moves":[]`, `!"answers":true`, `{"field":"form","value":"demo","count":5}`)
+	wantTexts(t, try(`{"name":"R","on":{"on":"conversation_closed"},"steps":[]}`), `"difference":null`)
+
+	g.mustRequest(t, "admin", "PUT", "/v1/rules/first", `{"name":"First","on":{"on":"form_submitted"},"steps":[]}`)
+	g.mustRequest(t, "admin", "POST", "/v1/rules/first/publish", "")
+	wantTexts(t, try(largeCompanyRule("demo", 500)), `"moves":[]`, `"hidden":[{"rule":"first","count":2}]`)
+}
+
+func TestTimelineShowsAMissUntilTheContactIsErased(t *testing.T) {
+	g, submit := newCompanySizeAPI(t)
+	publish := func(employees int) {
+		g.mustRequest(t, "admin", "PUT", "/v1/rules/large", largeCompanyRule("demo", employees))
+		g.mustRequest(t, "admin", "POST", "/v1/rules/large/publish", "")
+	}
+	read := func(path string) string { return g.request("admin", "GET", path, "").body }
+	publish(500)
+	lead := submit("dozens")
+	publish(700)
+	wantTexts(t, read(lead+"/story"), "Not matched: rule Large", "as a number at least 500", "cannot be read as a number",
+		`"values":[{"field":"contact.field.employees","value":"dozens","unreadable_as":"number"}]`)
+	wantTexts(t, read("/v1/decisions?explain=text"), `"rules_missed":[{"rule":"large"`, "!dozens")
+
+	_, contact, _ := strings.Cut(read(lead), `"contact":"`)
+	contact, _, _ = strings.Cut(contact, `"`)
+	g.mustRequest(t, "admin", "POST", "/v1/contacts/"+contact+"/erase", "")
+	wantTexts(t, read(lead+"/story"), "at least 500", "!dozens")
+	wantTexts(t, g.request("admin", "POST", "/v1/rules/large/try", largeCompanyRule("demo", 500)).body, "!dozens")
+}
+
+func TestMissedValuesNeedAccessToTheAnswers(t *testing.T) {
+	g := newSecuredAPIWithIntegrationTokens(t)
+	g.mustRequest(t, "admin", "PUT", "/v1/teams/large", `{"name":"Large","members":[{"agent":"ben"}]}`)
+	g.mustRequest(t, "admin", "PUT", "/v1/inboxes/web", `{"name":"Web"}`)
+	rule := strings.Replace(largeCompanyRule("demo", 500), `"team":"large"`, `"team":"large","keep_open":true`, 1)
+	g.mustRequest(t, "admin", "PUT", "/v1/rules/large", rule)
+	g.mustRequest(t, "admin", "POST", "/v1/rules/large/publish", "")
+	const form = `{"form":"demo","from":{"address":"a@firm.example"},"fields":{"employees":%q}}`
+	lead := leadPathOf(t, g.request("admin", "POST", "/v1/inboxes/web/forms", fmt.Sprintf(form, "dozens")))
+	g.mustRequest(t, "admin", "POST", "/v1/inboxes/sms/forms", fmt.Sprintf(form, "few"))
+	wantTexts(t, g.request("admin", "GET", lead+"/story", "").body, "dozens")
+	wantTexts(t, g.request("scoped", "GET", lead+"/story", "").body, "Not matched: rule Large", "!dozens")
+	wantTexts(t, g.request("scoped", "POST", "/v1/rules/large/try", rule).body, `"cannot_tell":"text"`, "!dozens")
+}
+
+func TestOnlySeparateValuesFormAList(t *testing.T) {
+	p := newFormFixture(t, "")
+	p.mustPut(t, "/v1/rules/forms", `{"name":"Forms","on":{"on":"form_submitted"},"steps":[{"assign":{"team":"sales"}}],
+		"when":{"field":"contact.field.topics","op":"is","value":"Demo","read_as":"list"}}`)
+	doRequest(p, "POST", "/v1/rules/forms/publish", "")
+	wantMatch := func(topics string, want bool) {
+		t.Helper()
+		newest := doRequest(p, "GET", "/v1/conversations?sort=-opened_at&limit=1", "").body
+		if got := strings.Contains(newest, `"assignee":"chris"`); got != want {
+			t.Errorf("%s: matched %t, want %t", topics, got, want)
+		}
+	}
+	for i, c := range []struct {
+		form, json string
+		want       bool
+	}{
+		{"topics=Pricing&topics=Demo", `["Pricing","Demo"]`, true},
+		{"topics=Pricing,+Demo", `"Pricing, Demo"`, false},
+		{"topics=Sales,+EMEA&topics=Demo", `["Sales, EMEA","Demo"]`, true},
+		{"topics=Demo,+online&topics=Pricing", `["Demo, online","Pricing"]`, false},
+	} {
+		p.sendForm("POST", fmt.Sprintf("email=a@form%d.example&%s", i, c.form))
+		wantMatch(c.form, c.want)
+		body := fmt.Sprintf(`{"form":"f","from":{"address":"a@api%d.example"},"fields":{"topics":%s}}`, i, c.json)
+		doRequest(p, "POST", "/v1/inboxes/support/forms", body)
+		wantMatch(c.json, c.want)
+	}
+}
+
+func TestReadingsWaitForTheUpgrade(t *testing.T) {
+	m := newFakeCluster(t)
+	m.state.FeatureLevel = 14
+	h := newHandler(t, m)
+	setUpTeamAndInbox(t, h)
+	wantTexts(t, doRequest(h, "GET", "/v1/rules/fields", "").body, "!readings")
+	wantTexts(t, doRequest(h, "GET", "/v1/rules/templates/language-teams?languages=de%3Dt", "").body, "starts_with", "!read_as")
+	form := `{"form":"f","from":{"address":"a@firm.example"},"fields":{"topics":"Pricing, Demo"}}`
+	if r := doRequest(h, "POST", "/v1/inboxes/i/forms", form); r.status >= http.StatusMultipleChoices {
+		t.Errorf("a form with a comma: %d %s", r.status, r.body)
+	}
+}
+
+func TestReplacedConditionInheritsNoReading(t *testing.T) {
+	g, _ := newCompanySizeAPI(t)
+	g.mustRequest(t, "admin", "PUT", "/v1/rules/large", largeCompanyRule("demo", 500))
+	rule := `{"name":"R","on":{"on":"form_submitted"},"when":{"field":"contact.field.plan","op":"is","value":"5"},"steps":[]}`
+	wantTexts(t, g.request("admin", "PUT", "/v1/rules/large", rule).body, "contact.field.plan", "!read_as")
+}
