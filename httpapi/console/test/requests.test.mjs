@@ -71,6 +71,7 @@ test("previews and a reply link are set for an inbox, and a keyword rule uses th
   await page.goto(`${node.url}/#/rules/new/by-keyword`);
   await page.getByRole("textbox", { name: "Keywords" }).fill("refund, money back");
   await page.getByRole("combobox", { name: "Team", exact: true }).selectOption("refunds");
+  await page.getByRole("combobox", { name: "Inbox", exact: true }).selectOption("front");
   await page.locator(".rule-says", { hasText: "refund or money back" }).waitFor();
   await button(page, "Customize").click();
   const fields = await page.getByRole("combobox", { name: "Field", exact: true }).locator("option").allTextContents();

@@ -21,6 +21,8 @@ async function useTemplate(template) {
   await openFromMenu(page, "Rules");
   await page.getByRole("link", { name: "New rule" }).click();
   await page.getByRole("main").getByRole("link", { name: template, exact: true }).click();
+  await page.getByRole("button", { name: "Save and publish" }).waitFor();
+  if (await page.getByLabel("Inbox", { exact: true }).count()) await select("Inbox", "All inboxes");
 }
 
 async function publish() {
@@ -32,7 +34,7 @@ async function publish() {
 
 const select = (name, label) => page.getByLabel(name, { exact: true }).selectOption({ label });
 
-/** Publishes a rule from a template, and returns the number of clicks. A choice from a list counts as one. */
+/** Publishes a rule from a template, and returns the number of clicks after the choice of inboxes. A choice from a list counts as one. */
 async function publishFromTemplate(template, team, more = async () => 0) {
   await useTemplate(template);
   await select("Team", team);

@@ -75,11 +75,52 @@ test("a rule is tried on what has come, with the way to each story, before it is
   await page.getByRole("button", { name: "Test on the last 100" }).click();
   const all = (await get("/conversations?limit=100")).items;
   const inChat = all.filter((item) => item.inbox === "chat").length;
+  await page.getByText("from Web chat: Support → Sales").first().waitFor();
+  await page.getByText("Show each conversation").click();
   await page.getByText(`Matches ${inChat} of ${all.length}`).waitFor();
   await page.getByText("Not met: a conversation is opened in Web chat").first().waitFor();
   await page.getByRole("link", { name: "Olga Tried" }).click();
   await page.getByRole("heading", { name: "Olga Tried" }).waitFor();
   await callApi(leader, "DELETE", "/rules/try");
+});
+
+test("a template needs its inboxes, and shows what would go elsewhere before it is published", async () => {
+  for (const [id, language] of Object.entries({ uwe: "Deutsch", worf: "Klingon" })) {
+    await update(`/contacts/${id}`, { name: id, language });
+    await callApi(leader, "POST", "/conversations", { id, inbox: "chat", contact: id });
+  }
+  const page = await openPage(browser, `${url}/#/rules/new/language-teams`);
+  await page.getByLabel("Teams by language, row 1", { exact: true }).fill("de");
+  await page.getByLabel("Teams by language, row 1: team").selectOption("Sales");
+  await page.getByRole("button", { name: "Save and publish" }).click();
+  await page.getByText("Required: Inbox.").waitFor();
+  await page.getByLabel("Inbox", { exact: true }).selectOption("Web chat");
+  await page.getByLabel("Add inbox").selectOption("sms");
+  await page.locator(".save", { hasText: "1 from Web chat: Support → Sales" }).waitFor();
+  await page.getByText(/Klingon.*cannot be read as a language/).waitFor();
+  await page.getByRole("button", { name: "Save and publish" }).click();
+  await page.getByText("is now live").waitFor();
+  const { live } = await get("/rules/a-team-for-each-language");
+  assert.deepEqual(live.when.all, [
+    { field: "conversation.inbox", op: "in", values: ["chat", "sms"] },
+    { field: "contact.language", op: "is", value: "de", read_as: "language" },
+  ]);
+  await callApi(leader, "DELETE", "/rules/a-team-for-each-language");
+});
+
+test("a new condition ignores case, and reads a number if its operator needs one", async () => {
+  await update("/rules/reads", { name: "Reads", on: opened, steps: toSales });
+  const page = await openPage(browser, `${url}/#/rules/reads`);
+  await page.getByRole("button", { name: "Add condition" }).click();
+  await page.getByLabel("Field", { exact: true }).selectOption("contact.field.");
+  await page.getByLabel("Field name").fill("seats");
+  assert.equal(await page.getByLabel("Ignore case").isChecked(), true);
+  await page.getByLabel("Operator").selectOption("at_least");
+  await page.getByLabel("Value", { exact: true }).fill("500");
+  await page.getByRole("button", { name: "Save", exact: true }).click();
+  await page.getByText("Draft saved").waitFor();
+  assert.deepEqual((await get("/rules/reads")).when, { field: "contact.field.seats", op: "at_least", value: "500", read_as: "number" });
+  await callApi(leader, "DELETE", "/rules/reads");
 });
 
 test("one sees what publishing changes, and goes back to what was in force", async () => {

@@ -116,7 +116,7 @@ export const rules: Texts["rules"] = {
   pairKey: "{name}, Zeile {n}",
   pairTeam: "{name}, Zeile {n}: Team",
   teamOfOthers: "Standardteam",
-  example: { languages: "de", regions: "US-TX", sources: "ad" },
+  example: { languages: "de", countries: "DE", regions: "US-TX", sources: "ad" },
 
   parameterHints: {
     keywords: "Trennen Sie Wörter oder Wortgruppen durch Kommas. Es zählen ganze Wörter in beliebiger Schreibung.",
@@ -129,13 +129,6 @@ export const rules: Texts["rules"] = {
   qualifiedByHand: "Leads werden manuell qualifiziert. Fügen Sie eine Bedingung hinzu, um sie automatisch zu qualifizieren.",
   qualifiedSaved: "Die Kriterien wurden gespeichert und gelten ab der nächsten Änderung eines Kunden.",
 
-  tryIt: "Regel testen",
-  aboutTry: "Der Test simuliert die Regel mit den letzten Konversationen, als würden sie jetzt eingehen. Es wird nichts geändert.",
-  tryOnLast: "Mit den letzten 100 testen",
-  answers: (n, all) => (all ? `Trifft auf ${n} von ${all} zu` : "Noch keine Konversationen"),
-  triedBefore: "Die Regel wurde seit diesem Test geändert. Führen Sie den Test erneut aus.",
-  notSo: "Nicht erfüllt: {what}",
-  notMatched: "Nicht zutreffend",
   history: "Versionsverlauf",
   oldest: "Dies ist die älteste aufbewahrte Version.",
   sameAsBefore: "Der Inhalt ist unverändert. Die Regel wurde veröffentlicht, pausiert oder verschoben.",
@@ -390,11 +383,15 @@ export const rules: Texts["rules"] = {
     },
     "language-teams": {
       title: "Ein Team pro Sprache",
-      sentence: "Die Sprache des Kunden bestimmt das Team. Alle übrigen Konversationen gehen an ein Standardteam.",
+      sentence: "Die Sprache des Kunden bestimmt das Team. Alle übrigen Konversationen verteilt das Postfach oder ein Standardteam.",
+    },
+    "by-country": {
+      title: "Nach Land",
+      sentence: "Das Land des Kunden bestimmt das Team. Alle übrigen Konversationen verteilt das Postfach oder ein Standardteam.",
     },
     "by-region": {
       title: "Nach Region",
-      sentence: "Die Region des Kunden bestimmt das Team. Alle übrigen Konversationen gehen an ein Standardteam.",
+      sentence: "Die Region des Kunden bestimmt das Team. Alle übrigen Konversationen verteilt das Postfach oder ein Standardteam.",
     },
     "by-keyword": {
       title: "Nach Stichwort",
@@ -410,7 +407,8 @@ export const rules: Texts["rules"] = {
     },
     "by-source": {
       title: "Nach Quelle",
-      sentence: "Die Quelle, z. B. eine Werbeanzeige, bestimmt das Team. Alle übrigen Konversationen gehen an ein Standardteam.",
+      sentence:
+        "Die Quelle, z. B. eine Werbeanzeige, bestimmt das Team. Alle übrigen Konversationen verteilt das Postfach oder ein Standardteam.",
     },
     vip: {
       title: "VIP",
@@ -473,6 +471,7 @@ export const rules: Texts["rules"] = {
     form: "Formular",
     keywords: "Stichwörter",
     languages: "Teams nach Sprache",
+    countries: "Teams nach Land",
     regions: "Teams nach Region",
     sources: "Teams nach Quelle",
     new: "Team für neue Kunden",

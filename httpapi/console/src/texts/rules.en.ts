@@ -121,7 +121,7 @@ export const rules = {
   pairKey: "{name}, row {n}",
   pairTeam: "{name}, row {n}: team",
   teamOfOthers: "Default team",
-  example: { languages: "de", regions: "US-TX", sources: "ad" } as Labels,
+  example: { languages: "de", countries: "DE", regions: "US-TX", sources: "ad" } as Labels,
 
   parameterHints: {
     keywords: "Separate words or phrases with commas. Whole words match, in any case.",
@@ -134,13 +134,6 @@ export const rules = {
   qualifiedByHand: "Leads are qualified manually. Add a condition to qualify them automatically.",
   qualifiedSaved: "Criteria saved. They apply the next time a customer is updated.",
 
-  tryIt: "Test rule",
-  aboutTry: "Simulates this rule on recent conversations as if they arrived now. Nothing is changed.",
-  tryOnLast: "Test on the last 100",
-  answers: (n: number, all: number) => (all ? `Matches ${n} of ${all}` : "No conversations yet"),
-  triedBefore: "The rule has changed since this test. Run the test again.",
-  notSo: "Not met: {what}",
-  notMatched: "Not matched",
   history: "Version history",
   oldest: "This is the oldest retained version.",
   sameAsBefore: "No content changes. The rule was published, paused or reordered.",
@@ -382,6 +375,7 @@ export const rules = {
     "office-hours": { title: "Office hours" },
     "by-language": { title: "By language" },
     "language-teams": { title: "A team for each language" },
+    "by-country": { title: "By country" },
     "by-region": { title: "By region" },
     "by-keyword": { title: "By keyword" },
     "automatic-replies": { title: "Replies to automatic messages" },
@@ -413,6 +407,7 @@ export const rules = {
     form: "Form",
     keywords: "Keywords",
     languages: "Teams by language",
+    countries: "Teams by country",
     regions: "Teams by region",
     sources: "Teams by source",
     new: "Team for new customers",

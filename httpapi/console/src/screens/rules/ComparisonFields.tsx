@@ -11,6 +11,7 @@ import { fields } from "./data";
 import { InlineInput, ResourceSelect } from "./fields";
 import { isResourceKind, type ResourceKind } from "./resourceOptions";
 import { customFieldPrefix, describeValue, isChannelField } from "./sentence";
+import { texts } from "./texts";
 
 /** The most commonly used fields, listed first. */
 export const newComparison = (): Condition => ({ field: "contact.vip", op: "is", value: "true" });
@@ -18,7 +19,11 @@ export const newComparison = (): Condition => ({ field: "contact.vip", op: "is",
 const listOperators = ["in", "not_in", "has_any", "has_all"];
 const unaryOperators = ["set", "not_set"];
 const dateOperators = ["before", "after", "on_or_before", "on_or_after"];
-const operatorsWithoutCase = [...unaryOperators, ...dateOperators, "at_least", "at_most", "more_than", "less_than"];
+const numberOperators = ["at_least", "at_most", "more_than", "less_than"];
+const operatorsWithoutCase = [...unaryOperators, ...dateOperators, ...numberOperators];
+
+/** The fields whose name says how to read them. */
+const usualReadings: Record<string, string> = { "contact.language": "language", "contact.country": "country" };
 
 /** The trigger of the rule that is being edited. */
 export const TriggerContext = createContext<Trigger | undefined>(undefined);
@@ -46,8 +51,14 @@ export function ComparisonFields({ node, onChange }: Props) {
   if (!field) options[node.field ?? ""] = node.field ?? "";
   const select = (name: string) => {
     const next = known.find((ruleField) => ruleField.name === name);
-    if (next) onChange({ field: name, ...adaptComparison(next, next.operators[0] ?? "is", undefined) });
+    if (!next) return;
+    const defaults = {
+      any_case: next.any_case,
+      read_as: readingsOf(next).includes(usualReadings[name] ?? "") ? usualReadings[name] : undefined,
+    };
+    onChange(adaptComparison(next, { field: name, ...defaults } as Condition, next.operators[0] ?? "is"));
   };
+  const operators = (field && operatorsOf(field, node.read_as)) ?? [];
   const own = field?.name.endsWith(".") ? field.name : "";
   return (
     <>
@@ -68,16 +79,17 @@ export function ComparisonFields({ node, onChange }: Props) {
           empty={field.of_required ? t.rules.choose : (t.rules.ownOf[field.of] ?? "")}
         />
       )}
+      {field?.readings && <ReadingSelect field={field} node={node} onChange={onChange} />}
       {field && field.type !== "yes_no" && (
         <Select
           name={t.rules.opIs}
           value={node.op ?? ""}
-          options={Object.fromEntries(field.operators.map((op) => [op, t.rules.op[op] ?? op]))}
-          onSelect={(op) => onChange({ field: node.field ?? "", ...(node.of && { of: node.of }), ...adaptComparison(field, op, node) })}
+          options={Object.fromEntries(operators.map((op) => [op, t.rules.op[op] ?? op]))}
+          onSelect={(op) => onChange(withOperator(field, node, op))}
         />
       )}
       {field && !unaryOperators.includes(node.op ?? "") && <OperandFields field={field} node={node} onChange={onChange} />}
-      {field?.any_case && !operatorsWithoutCase.includes(node.op ?? "") && (
+      {field?.any_case && canIgnoreCase(node) && (
         <InlineLabel name={t.accounts.anyCase}>
           <input
             type="checkbox"
@@ -99,19 +111,49 @@ const withSubject = ({ of: _, ...rest }: Condition, of: string): Condition => (o
 
 const withAnyCase = ({ any_case: _, ...rest }: Condition, on: boolean): Condition => (on ? { ...rest, any_case: true } : rest);
 
-/** Adapts a condition to a new field or operator, keeping the values that are still valid. */
-function adaptComparison(field: RuleField, op: string, old: Condition | undefined): Condition {
-  const values = old?.values ?? (old?.value ? [old.value] : []);
-  if (unaryOperators.includes(op)) return { op };
-  const next = listOperators.includes(op)
-    ? { op, values: values.length ? values : [defaultValue(field)] }
-    : { op, value: values[0] ?? defaultValue(field) };
-  return withAnyCase(next, Boolean(old?.any_case) && !operatorsWithoutCase.includes(op));
+const readingsOf = ({ readings }: RuleField): string[] => readings?.map(({ name }) => name) ?? [];
+
+const operatorsOf = (field: RuleField, reading: string | null | undefined) =>
+  field.readings?.find(({ name }) => name === reading)?.operators ?? field.operators;
+
+const canIgnoreCase = ({ op, read_as }: Condition) => !operatorsWithoutCase.includes(op ?? "") && (!read_as || read_as === "list");
+
+/** Adapts a condition to a new operator, keeping the values that are still valid. */
+function adaptComparison(field: RuleField, old: Condition, op: string): Condition {
+  const values = old.values ?? (old.value ? [old.value] : []);
+  const next: Condition = { field: old.field ?? "", ...(old.of && { of: old.of }), op, ...(old.read_as && { read_as: old.read_as }) };
+  if (unaryOperators.includes(op)) return next;
+  const initial = old.read_as === "yes_no" ? "yes" : defaultValue(field);
+  const operands = listOperators.includes(op) ? { values: values.length ? values : [initial] } : { value: values[0] ?? initial };
+  const ignoresCase = canIgnoreCase(old) ? Boolean(old.any_case) : field.any_case; // on, unless the user has turned it off
+  return withAnyCase({ ...next, ...operands }, ignoresCase && canIgnoreCase(next));
+}
+
+/** An operator for numbers says that the answer is one. */
+function withOperator(field: RuleField, old: Condition, op: string): Condition {
+  const becomesNumber = numberOperators.includes(op) && !numberOperators.includes(old.op ?? "") && readingsOf(field).includes("number");
+  return adaptComparison(field, becomesNumber ? { ...old, read_as: "number" } : old, op);
+}
+
+function ReadingSelect({ field, node, onChange }: Props & { field: RuleField }) {
+  const options = { "": texts.asTyped, ...Object.fromEntries(readingsOf(field).map((name) => [name, texts.reading[name] ?? name])) };
+  const select = (reading: string) => {
+    const operators = operatorsOf(field, reading);
+    const operands = reading === "yes_no" ? {} : { value: node.value, values: node.values };
+    const next = { field: node.field, any_case: node.any_case || !canIgnoreCase(node), read_as: reading, ...operands } as Condition;
+    onChange(adaptComparison(field, next, operators.find((op) => op === node.op) ?? operators[0] ?? "is"));
+  };
+  return <Select name={texts.readAs} value={node.read_as ?? ""} options={options} onSelect={select} />;
 }
 
 const defaultValue = ({ type, values }: RuleField) => values[0] ?? (type === "yes_no" ? "true" : type === "number" ? "1" : "");
 
 function OperandFields({ field, node, onChange }: Props & { field: RuleField }) {
+  if (node.read_as === "yes_no") {
+    const options: Record<string, string> = { yes: t.rules.yes, no: t.rules.no };
+    options[node.value ?? ""] ??= node.value ?? "";
+    return <Select name={t.rules.valueIs} value={node.value ?? ""} options={options} onSelect={(value) => onChange({ ...node, value })} />;
+  }
   if (dateOperators.includes(node.op ?? ""))
     return (
       <InlineInput

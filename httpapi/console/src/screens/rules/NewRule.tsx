@@ -1,13 +1,14 @@
 import { useState } from "preact/hooks";
-import type { Template } from "../../../client/rondo";
+import type { Parameter, Template } from "../../../client/rondo";
 import { EditableTitle } from "../../components/EditableTitle";
 import { SettingRow } from "../../components/formControls";
 import { Icon } from "../../components/Icon";
 import { t } from "../../texts";
 import { type Body, templateToRuleBody } from "./body";
 import { FindingText, useRuleValidation } from "./findings";
+import { describeReach } from "./InboxChoice";
 import { NewRuleBar } from "./NewRuleBar";
-import { initialValues, ParameterField, parameterName } from "./ParameterField";
+import { initialValues, needsChoice, ParameterField, type ParameterValues, parameterName } from "./ParameterField";
 import { CriteriaContext, QualificationCriteria, useCriteria } from "./QualificationCriteria";
 import { RuleDryRun } from "./RuleDryRun";
 import { RuleFields } from "./RuleFields";
@@ -30,7 +31,7 @@ export function NewRule({ template }: { template: Template }) {
   const validation = useRuleValidation("-", name, body);
   const missingParameter = own
     ? undefined
-    : template.parameters.find((parameter) => fieldErrors[parameter.name] || (parameter.required && !values[parameter.name]));
+    : template.parameters.find((parameter) => fieldErrors[parameter.name] || (needsChoice(parameter) && !values[parameter.name]));
   const criteria = useCriteria(body ? body.on.on === "contact_qualified" : template.name === "qualified-leads");
   return (
     <CriteriaContext.Provider value={criteria}>
@@ -48,11 +49,12 @@ export function NewRule({ template }: { template: Template }) {
                 <SettingRow
                   key={parameter.name}
                   name={parameterName(parameter, template)}
-                  hint={parameter.name === "message" ? t.rules.aboutMessage : t.rules.parameterHints[parameter.name]}
+                  hint={describeParameter(parameter, values)}
                   error={fieldErrors[parameter.name]}
                 >
                   <ParameterField
                     name={parameterName(parameter, template)}
+                    template={template}
                     parameter={parameter}
                     values={values}
                     onChange={(value) => setValues({ ...values, [parameter.name]: value })}
@@ -65,7 +67,7 @@ export function NewRule({ template }: { template: Template }) {
               {validation?.findings.map((finding) => (
                 <FindingText key={finding.pointer + finding.detail} finding={finding} />
               ))}
-              {body && (
+              {body && !missingParameter && (
                 <button type="button" class="button plain" onClick={() => setOwn(body)}>
                   <Icon name="plus" />
                   {t.rules.customize}
@@ -84,6 +86,11 @@ export function NewRule({ template }: { template: Template }) {
       </div>
     </CriteriaContext.Provider>
   );
+}
+
+function describeParameter({ name, kind }: Parameter, values: ParameterValues): string | undefined {
+  if (kind === "inbox") return describeReach(values[name] ?? "");
+  return name === "message" ? t.rules.aboutMessage : t.rules.parameterHints[name];
 }
 
 /** Only the trigger on opening can include reopened conversations. */

@@ -11,6 +11,7 @@ import type { Body } from "./body";
 import { describeFinding, type RuleValidation } from "./findings";
 import { PublishErrors } from "./PublishBar";
 import { CriteriaContext, saveCriteria } from "./QualificationCriteria";
+import { DifferenceNotice } from "./RuleDifference";
 
 interface Props {
   name: string;
@@ -52,6 +53,7 @@ export function NewRuleBar({ name, body, missingInput, validation, onSaved }: Pr
   return (
     <section class="save" aria-label={t.setup.unsaved}>
       <div class="grow">
+        <DifferenceNotice body={body} />
         <PublishErrors errors={errors.map(describeFinding)} />
         <p role="alert">{error}</p>
       </div>

@@ -4,24 +4,32 @@ import { ListField } from "../../components/entry/ListField";
 import { NumberField, Select } from "../../components/formControls";
 import { PrioritySelect } from "../../components/PrioritySelect";
 import { t } from "../../texts";
+import { InboxChoice } from "./InboxChoice";
 import { isResourceKind, resourceOptions, shiftOptions, soleResourceId } from "./resourceOptions";
 import { TeamPairs } from "./TeamPairs";
+import { texts } from "./texts";
 
 export type ParameterValues = Record<string, string>;
 
 /** In a template that maps languages, regions or sources to teams, `team` is the default team. */
-export const parameterName = ({ name }: Parameter, { parameters }: Template) =>
-  (name === "team" && parameters.some((parameter) => parameter.kind === "teams") ? t.rules.teamOfOthers : t.rules.parameter[name]) ?? name;
+const isDefaultTeam = ({ name }: Parameter, { parameters }: Template) => name === "team" && parameters.some(({ kind }) => kind === "teams");
+
+export const parameterName = (parameter: Parameter, template: Template) =>
+  (isDefaultTeam(parameter, template) ? t.rules.teamOfOthers : t.rules.parameter[parameter.name]) ?? parameter.name;
+
+/** The API reads an omitted inbox as all inboxes, but the console asks. */
+export const needsChoice = ({ kind, required }: Pick<Parameter, "kind" | "required">) => required || kind === "inbox";
 
 /** Initial parameter values: the default, the only possible choice, or the default greeting. */
 export function initialValues({ parameters }: Template): ParameterValues {
   const first = ({ name, kind, required, default: defaults }: Parameter) =>
-    defaults ?? (name === "message" ? t.rules.greeting : required ? soleResourceId(kind) : "");
+    defaults ?? (name === "message" ? t.rules.greeting : needsChoice({ kind, required }) ? soleResourceId(kind) : "");
   return Object.fromEntries(parameters.map((parameter) => [parameter.name, first(parameter)]));
 }
 
 interface Props {
   name: string;
+  template: Template;
   parameter: Parameter;
   /** Returns the parameters that have a value. */
   values: ParameterValues;
@@ -29,11 +37,13 @@ interface Props {
 }
 
 /** The input for a template parameter: a select for existing resources, otherwise a text field. */
-export function ParameterField({ name, parameter, values, onChange }: Props) {
+export function ParameterField({ name, template, parameter, values, onChange }: Props) {
   const { kind, required } = parameter;
   const value = values[parameter.name] ?? "";
+  if (kind === "inbox") return <InboxChoice name={name} template={template} value={value} onChange={onChange} />;
   if (isResourceKind(kind)) {
-    const choices = resourceOptions(kind, value, required ? t.rules.choose : t.rules.anything);
+    const omitted = isDefaultTeam(parameter, template) ? texts.noDefaultTeam : t.rules.anything;
+    const choices = resourceOptions(kind, value, required ? t.rules.choose : omitted);
     return <Select name={name} value={value} options={choices} onSelect={onChange} />;
   }
   if (kind === "shift") return <Select name={name} value={value} options={shiftOptions(values.schedule, value)} onSelect={onChange} />;

@@ -8,10 +8,11 @@ import { runAction } from "../../data/actions";
 import type { Draft } from "../../data/draft";
 import { showToast } from "../../shell/toast";
 import { interpolate, t } from "../../texts";
-import type { RuleForm } from "./body";
+import { type RuleForm, toRuleBody } from "./body";
 import { describeFinding, type RuleValidation } from "./findings";
 import { describeRuleChange, PendingChanges } from "./PendingChanges";
 import { CriteriaBar, CriteriaContext, saveCriteria } from "./QualificationCriteria";
+import { DifferenceNotice } from "./RuleDifference";
 import { describeCondition, describeSteps, describeTrigger } from "./sentence";
 
 interface Props {
@@ -64,6 +65,7 @@ export function PublishBar({ rule, draft, validation, saveAndPublish }: Props) {
   const against = (
     <>
       {rule.live && validation && <PendingChanges changes={validation.changes} />}
+      <DifferenceNotice body={toRuleBody(draft.form)} />
       <PublishErrors errors={errors.map(describeFinding)} />
     </>
   );

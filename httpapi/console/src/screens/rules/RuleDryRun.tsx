@@ -1,12 +1,15 @@
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import type { RuleTried } from "../../../client/rondo";
 import { CustomerLink } from "../../components/decision";
+import { publishRuleChanges, SimulateButton } from "../../components/whatif/SimulateButton";
 import { api } from "../../data/api";
 import { formatError } from "../../data/draft";
 import { isEqual } from "../../data/merge";
 import { interpolate, t } from "../../texts";
 import type { Body } from "./body";
+import { latestTest, RuleDifference } from "./RuleDifference";
 import { describeRulePart, describeStep, stepAt } from "./sentence";
+import { texts } from "./texts";
 
 interface Props {
   id: string;
@@ -16,46 +19,87 @@ interface Props {
 
 type DryRunResult = RuleTried["items"][number];
 
-/** Dry-runs the rule, including unsaved edits, on recent conversations. */
+/** The triggers for which the test compares destinations. */
+const arrivalTriggers = ["conversation_opened", "first_inbound_message", "reply_to_outbound", "form_submitted"];
+
+const typingPauseMs = 400;
+
+/** Tests the rule, including unsaved edits, on recent conversations. A rule on arrivals is tested as the user types. */
 export function RuleDryRun({ id, name, body }: Props) {
-  const [result, setResult] = useState<{ of: Body; items: DryRunResult[] }>();
   const [error, setError] = useState("");
-  const run = async () => {
+  const isOnArrival = arrivalTriggers.includes(body.on.on);
+  const run = async (signal?: AbortSignal) => {
     setError("");
-    try {
-      const response = await api.call("POST /v1/rules/{id}/try", { path: { id }, body: { ...body, name: name || "–" } });
-      setResult({ of: body, items: response.data.items });
-    } catch (error) {
-      setError(formatError(error));
-    }
+    const request = { path: { id }, body: { ...body, name: name || "–" } };
+    const response = await api.call("POST /v1/rules/{id}/try", request, signal && { signal });
+    latestTest.value = { body, result: response.data };
   };
+  useEffect(() => {
+    if (!isOnArrival) return;
+    const over = new AbortController();
+    const timer = setTimeout(() => void run(over.signal).catch(() => undefined), typingPauseMs); // the editor shows what is invalid
+    return () => {
+      clearTimeout(timer);
+      over.abort();
+    };
+  }, [id, JSON.stringify(body)]);
+  useEffect(() => forgetTest, [id]);
+  const test = latestTest.value;
   return (
     <section>
-      <h2>{t.rules.tryIt}</h2>
-      <p class="small soft">{t.rules.aboutTry}</p>
-      <button type="button" class="button" onClick={() => void run()}>
-        {t.rules.tryOnLast}
+      <h2>{texts.title}</h2>
+      <p class="small soft">{isOnArrival ? texts.about : texts.aboutOtherTrigger}</p>
+      <button type="button" class="button" onClick={() => void run().catch((failure: unknown) => setError(formatError(failure)))}>
+        {texts.run}
       </button>
+      {!isOnArrival && <SimulateButton changes={() => publishRuleChanges(id === "-" ? `draft-${Date.now()}` : id, { ...body, name })} />}
       <p class="wrong" role="alert">
         {error}
       </p>
-      <div aria-live="polite">{result && <DryRunSummary result={result.items} body={result.of} stale={!isEqual(result.of, body)} />}</div>
+      <div aria-live="polite">
+        {test && !isEqual(test.body, body) && <p class="small dim">{texts.stale}</p>}
+        {test && <TestResult result={test.result} body={test.body} />}
+      </div>
     </section>
   );
 }
 
-function DryRunSummary({ result, body, stale }: { result: DryRunResult[]; body: Body; stale: boolean }) {
+function forgetTest() {
+  latestTest.value = undefined;
+}
+
+function TestResult({ result: { items, difference }, body }: { result: RuleTried; body: Body }) {
+  if (!difference) return <DryRunSummary result={items} body={body} />;
+  return (
+    <>
+      <RuleDifference difference={difference} tested={items.length} />
+      {items.length > 0 && <MatchDetails result={items} body={body} />}
+    </>
+  );
+}
+
+/** Each link loads its customer's name, so they are rendered only on demand. */
+function MatchDetails({ result, body }: { result: DryRunResult[]; body: Body }) {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <details class="rule-matches" onToggle={(event) => setOpen(event.currentTarget.open)}>
+      <summary>{texts.details}</summary>
+      {isOpen && <DryRunSummary result={result} body={body} />}
+    </details>
+  );
+}
+
+function DryRunSummary({ result, body }: { result: DryRunResult[]; body: Body }) {
   const yes = result.filter((triedConversation) => triedConversation.answers);
   const does = ({ steps }: DryRunResult) => steps.map((pointer) => describeStep(stepAt(body.steps, pointer) ?? {})).filter(Boolean);
   return (
     <>
-      <p class="big">{t.rules.answers(yes.length, result.length)}</p>
-      {stale && <p class="late">{t.rules.triedBefore}</p>}
+      <p class="big">{texts.matches(yes.length, result.length)}</p>
       <ResultGroups result={yes} by={(triedConversation) => t.list(does(triedConversation)) || t.rules.nothing} />
-      {yes.length < result.length && <h3>{t.rules.notMatched}</h3>}
+      {yes.length < result.length && <h3>{texts.notMatched}</h3>}
       <ResultGroups
         result={result.filter((triedConversation) => !triedConversation.answers)}
-        by={({ pointer }) => interpolate(t.rules.notSo, { what: describeRulePart(body, pointer ?? "") })}
+        by={({ pointer }) => interpolate(texts.notMet, { what: describeRulePart(body, pointer ?? "") })}
       />
     </>
   );

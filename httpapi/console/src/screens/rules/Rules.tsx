@@ -25,3 +25,5 @@ export function Rules({ rest: [id, name] }: { rest: string[] }) {
   const rule = all.find((rule) => rule.id === id);
   return rule ? <RuleEditor key={id} rule={rule} /> : gone;
 }
+
+export { MissedRules } from "./MissedRules";

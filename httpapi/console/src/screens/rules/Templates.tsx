@@ -14,7 +14,17 @@ const roundRobinTemplates = ["round-robin", "round-robin-online"];
 const groups = {
   share: ["least-open", "by-shift", "office-hours"],
   request: ["by-keyword", "by-source", "automatic-replies"],
-  customer: ["by-language", "language-teams", "by-region", "vip", "new-and-returning", "dedicated-agent", "agent-from-field", "tag-team"],
+  customer: [
+    "by-language",
+    "language-teams",
+    "by-country",
+    "by-region",
+    "vip",
+    "new-and-returning",
+    "dedicated-agent",
+    "agent-from-field",
+    "tag-team",
+  ],
   leads: ["qualified-leads", "form-leads", "leads-by-source"],
   followUp: ["unassign-after-close", "prompt-transfer", "next-shift", "escalate"],
 };

@@ -1,9 +1,10 @@
-import type { AssignStep, Condition, RuleBody, Step, Trigger } from "../../../client/rondo";
+import type { AssignStep, ComparedValue, Condition, RuleBody, Step, Trigger } from "../../../client/rondo";
 import { agentName, inboxName, teamName, teams } from "../../data/directory";
-import { interpolate, t } from "../../texts";
+import { interpolate, isolateBidi, t } from "../../texts";
 import { formatDuration } from "../../texts/times";
 import { priorityLabel } from "../timeline/priority";
 import { ruleName, scheduleName } from "./data";
+import { texts } from "./texts";
 
 // Builds readable summaries of rules.
 
@@ -59,7 +60,7 @@ function describeNegation(node: Condition): string {
     : interpolate(t.rules.not, { what: describeCondition(node) });
 }
 
-function describeComparison({ field: name, of, op, value, values, any_case }: Condition): string {
+function describeComparison({ field: name, of, op, value, values, any_case, read_as }: Condition): string {
   const field = name ?? "";
   const kind = field.split(".")[0] ?? "";
   const placeholders = { of: resourceName(kind, of) || (t.rules.ownOf[kind] ?? ""), name: field.split(".").slice(2).join(".") };
@@ -68,9 +69,17 @@ function describeComparison({ field: name, of, op, value, values, any_case }: Co
   const what = interpolate(t.rules.field[field] ?? t.rules.field[customFieldPrefix(field)] ?? field, placeholders);
   const compared = (values?.length ? values : [value ?? ""]).map((item) => describeValue(field, item));
   const list = new Intl.ListFormat(t.language, { type: op === "has_any" ? "disjunction" : "conjunction" });
-  return [what, t.rules.op[op ?? ""] ?? op, list.format(compared.filter(Boolean)), any_case && `(${t.accounts.anyCase})`]
-    .filter(Boolean)
-    .join(" ");
+  const isEvident = field === `contact.${read_as}`;
+  const reading = read_as && !isEvident ? (texts.reading[read_as] ?? read_as) : "";
+  const options = [reading, any_case && t.accounts.anyCase].filter(Boolean).join(", ");
+  return [what, t.rules.op[op ?? ""] ?? op, list.format(compared.filter(Boolean)), options && `(${options})`].filter(Boolean).join(" ");
+}
+
+/** Describes what a condition found in a field. */
+export function describeComparedValue({ field, value, unreadable_as }: ComparedValue): string {
+  const label = customFieldPrefix(field) === field ? (t.rules.field[field] ?? field) : field.slice(customFieldPrefix(field).length);
+  const found = interpolate(value ? texts.value : texts.emptyValue, { field: label, value: isolateBidi(value) });
+  return unreadable_as ? `${found} (${interpolate(texts.unreadable, { reading: texts.reading[unreadable_as] ?? unreadable_as })})` : found;
 }
 
 /** Returns the prefix of a user-defined field, such as "contact.field.". */

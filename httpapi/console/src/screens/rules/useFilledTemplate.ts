@@ -2,6 +2,7 @@ import { useEffect, useState } from "preact/hooks";
 import { Refusal, type Template } from "../../../client/rondo";
 import { api } from "../../data/api";
 import { describeFieldError } from "../../data/errors";
+import { allInboxes } from "./InboxChoice";
 import type { ParameterValues } from "./ParameterField";
 
 interface FilledTemplate {
@@ -19,7 +20,7 @@ interface FilledTemplate {
  */
 export function useFilledTemplate(template: Template, values: ParameterValues): FilledTemplate & { fresh: boolean } {
   const [state, setState] = useState<FilledTemplate>({ fieldErrors: {}, of: "" });
-  const query = Object.fromEntries(Object.entries(values).filter(([, value]) => value));
+  const query = Object.fromEntries(Object.entries(values).filter(([name, value]) => value && (name !== "inbox" || value !== allInboxes)));
   const ready = template.parameters.every((parameter) => !parameter.required || query[parameter.name]);
   const text = JSON.stringify(query);
   useEffect(() => {

@@ -14,6 +14,7 @@ import { interpolate, isolateBidi, t } from "../../texts";
 import { Assignee } from "./Assignee";
 import { ConversationActions } from "./ConversationActions";
 import { DetailsPanel } from "./DetailsPanel";
+import { LazyMissedRules } from "./LazyMissedRules";
 import { Request } from "./Request";
 import { describeState } from "./state";
 import { useMarkRead } from "./useMarkRead";
@@ -120,11 +121,14 @@ function TimelineEntry({ entry, conversation }: { entry: StoryMoment; conversati
   const sentence = [template, decision && !template.includes("{agent}") && describeOutcome(decision)].filter(Boolean).join(" ");
   const why = decision && entry.event !== "conversation.unassigned" && explainDecision(decision);
   return (
-    <p>
-      {interpolate(sentence, { by: actorName(entry.actor), agent, inbox })}{" "}
-      {entry.assignee_outside_team && `${interpolate(t.timeline.outsideTeam, { agent: agentName(decision?.previous_assignee) })} `}
-      {why && <span class="soft">{interpolate(t.timeline.why, { why })}</span>}
-    </p>
+    <>
+      <p>
+        {interpolate(sentence, { by: actorName(entry.actor), agent, inbox })}{" "}
+        {entry.assignee_outside_team && `${interpolate(t.timeline.outsideTeam, { agent: agentName(decision?.previous_assignee) })} `}
+        {why && <span class="soft">{interpolate(t.timeline.why, { why })}</span>}
+      </p>
+      {entry.missed_rules && <LazyMissedRules entry={entry} />}
+    </>
   );
 }
 

@@ -1,0 +1,46 @@
+import type { ruleTest as english } from "./ruleTest.en";
+
+export const ruleTest: typeof english = {
+  title: "Regel testen",
+  about: "Der Test wendet alle Regeln auf die letzten Konversationen an, mit und ohne diesen Entwurf. Es wird nichts geändert.",
+  aboutOtherTrigger:
+    "Der Test zählt die letzten Konversationen, auf die die Regel zutrifft. Wohin sie gingen, zeigt der Test an der letzten Woche.",
+  run: "Mit den letzten 100 testen",
+  matches: (n, all) => (all ? `Trifft auf ${n} von ${all} zu` : "Noch keine Konversationen"),
+  stale: "Die Regel wurde seit diesem Test geändert.",
+  notMet: "Nicht erfüllt: {what}",
+  notMatched: "Nicht zutreffend",
+  details: "Einzelne Konversationen anzeigen",
+  moved: (n, all) => (all ? `${n} von ${all} ${n === 1 ? "würde" : "würden"} anders verteilt` : "Noch keine Konversationen"),
+  move: "{n} aus {inbox}: {from} → {to}",
+  noInbox: "Leads ohne Postfach",
+  moreMoves: (n) => `und ${n} weitere`,
+  beforePublishing: "Mit dieser Regel würden die letzten Konversationen anders verteilt:",
+  destination: { owner: "Kundenbetreuer", nobody: "nicht zugewiesen", closed: "geschlossen", inbox: "Postfach {name}" },
+  cannotTell: "Bei {n} ist keine Aussage möglich: {why}",
+  doubt: {
+    text: "Der Text wurde nicht gespeichert.",
+    time: "Es kommt auf den Zeitpunkt an.",
+    presence: "Es kommt darauf an, wer verfügbar ist.",
+    steps: "Ein Webhook oder eine andere Regel entscheidet.",
+    history: "Sie wurden seit dem Eingang geändert.",
+  },
+  hidden: "Die frühere Regel „{rule}“ übernimmt {n} der Treffer.",
+  values: "Werte ohne Treffer",
+  value: "{field}: „{value}“",
+  emptyValue: "{field}: leer",
+  unreadable: "nicht {reading} lesbar",
+  missedRule: "Nicht zutreffend: Regel {rule}",
+
+  readAs: "Antwort lesen",
+  asTyped: "wie eingegeben",
+  reading: { number: "als Zahl", list: "als Liste", language: "als Sprache", country: "als Land", yes_no: "als Ja oder Nein" },
+
+  allInboxes: "Alle Postfächer",
+  allIncludes: "„Alle Postfächer“ umfasst {names}.",
+  moreInboxes: (n) => `${n} weitere`,
+  addInbox: "Postfach hinzufügen",
+  furtherInbox: "Postfach {n}",
+  removeInbox: "Entfernen",
+  noDefaultTeam: "Keines: wie bisher verteilen",
+};
