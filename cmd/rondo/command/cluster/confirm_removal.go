@@ -81,6 +81,7 @@ func removalText(nodes []nodeStatus, id, address string) string {
 			if n.Healthy {
 				healthy++
 			}
+		case n.ReadReplica: // it never votes
 		case n.Healthy && next == "":
 			next = n.ID
 		}

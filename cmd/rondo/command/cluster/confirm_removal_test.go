@@ -18,6 +18,8 @@ func votersWithHealth(healthy ...bool) (list []nodeStatus) {
 
 func TestRemovalText(t *testing.T) {
 	follower := nodeStatus{ID: "f", Role: "nonvoter", Healthy: true}
+	replica := nodeStatus{ID: "r", Role: "nonvoter", Healthy: true}
+	replica.ReadReplica = true
 	for name, c := range map[string]struct {
 		nodes       []nodeStatus
 		id, address string
@@ -29,6 +31,8 @@ func TestRemovalText(t *testing.T) {
 		"one of five, one dead":    {votersWithHealth(true, true, true, true, false), "n3", "", "3 of 4 voters remain healthy"},
 		"the dead one of five":     {votersWithHealth(true, true, true, true, false), "n5", "", ""},
 		"with one that follows":    {append(votersWithHealth(true, true, true), follower), "n3", "", "This changes once f becomes a voter."},
+		"with a read replica":      {append(votersWithHealth(true, true, true), replica), "n3", "", "Add a node soon"},
+		"with both":                {append(votersWithHealth(true, true, true), replica, follower), "n3", "", "once f becomes a voter"},
 		"one that follows":         {append(votersWithHealth(true, true, true), follower), "f", "", ""},
 		"what the cluster forbids": {votersWithHealth(true, true, false), "n1", "", ""},
 		"the last one":             {votersWithHealth(true), "n1", "", ""},
