@@ -36,6 +36,8 @@ type fakeCluster struct {
 	changed   chan struct{}   // closed at the next entry
 	onEntry   func(fsm.Entry) // if set, called for each entry
 
+	afterEntry func(fsm.Entry) // if set, called once each entry is applied
+
 	awaiting  chan struct{} // if set, Await signals on it before waiting
 	skipAwait bool          // Await does not wait
 	age       time.Duration
@@ -82,6 +84,9 @@ func (m *fakeCluster) applyNow(items ...fsm.Item) []store.Outcome {
 	outcomes, err := fsm.Apply(m.state, m.state.Index+1, entry)
 	if err != nil {
 		panic(err)
+	}
+	if m.afterEntry != nil {
+		m.afterEntry(entry)
 	}
 	close(m.changed)
 	m.changed = make(chan struct{})

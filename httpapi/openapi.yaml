@@ -14,7 +14,7 @@ info:
 
     **Unknown outcomes.** A 503 response has `"outcome": "rejected"` if the write was not applied, or `"unknown"` if it may have been. Retry with the `key` from the response, or look up the outcome with `GET /v1/operations/{key}`.
 
-    **Conditional requests.** A resource with revisions returns the current one as its `ETag`. Send it as `If-Match` with a write, which then fails with 412 if the resource has changed in the meantime. `If-None-Match: *` creates a resource but never replaces one.
+    **Conditional requests.** A resource with revisions returns the current one as its `ETag`. Send it as `If-Match` with a write, which then fails with 412 if the resource has changed in the meantime. A successful write's `ETag` covers no later write, although its body can show one. `If-None-Match: *` creates a resource but never replaces one.
 
     **Consistency.** Reads are linearizable unless you set `consistency=stale`. The `Rondo-Index` response header gives the Raft index of the state that was read. To long-poll for a newer state, send that index as `min_index`, together with `wait`.
 
@@ -18815,6 +18815,7 @@ paths:
                   erased_at: null
                   qualified_at: null
                   revision: 63
+                etag: '"63"'
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -40322,7 +40323,7 @@ components:
     max_stale:
       name: max_stale
       in: query
-      description: With `consistency=stale`, the maximum staleness, such as `5s`, up to one hour. If the node's state may be older, it performs a linearizable read instead.
+      description: With `consistency=stale`, the maximum staleness, such as `5s`, up to one hour. If the node's state may be older, it performs a linearizable read instead. Callers with the same access share a report for up to 15 seconds; `min_index` and changes of access still apply at once.
       schema:
         type: string
         pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
@@ -41931,6 +41932,9 @@ components:
             - type: boolean
           x-go-type: interface{}
           description: The response body; null if a later line deleted the resource.
+        etag:
+          type: string
+          description: The `ETag` header, for the `if_match` of the next write. Unlike the revision in `body`, it covers no later write.
     BranchStep:
       type: object
       description: Runs one of two lists of steps, depending on a condition. At least one list must have a step.

@@ -13,6 +13,7 @@ import (
 	"iter"
 	"net/http"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -50,6 +51,9 @@ type Result struct {
 	Outcome  string          `json:"outcome"`
 	Replayed bool            `json:"replayed"`
 	Body     json.RawMessage `json:"body"` // the same body as for a single request
+
+	// ETag is for the IfMatch of the next write. It covers no later write, unlike the revision in Body.
+	ETag string `json:"etag,omitempty"`
 }
 
 // Err returns a *Problem if the write was rejected.
@@ -287,7 +291,7 @@ func (b *batch) sendUnbatched(ctx context.Context) error {
 	}
 	options := []CallOption{Key(w.Key)}
 	if w.IfMatch != "" {
-		revision, err := strconv.ParseUint(w.IfMatch, 10, 64)
+		revision, err := strconv.ParseUint(strings.Trim(w.IfMatch, `"`), 10, 64)
 		if err != nil {
 			return fmt.Errorf("write %d: if_match %q is not a revision", b.pending[0].number, w.IfMatch)
 		}
@@ -301,5 +305,9 @@ func (b *batch) sendUnbatched(ctx context.Context) error {
 	} else if err != nil {
 		return err
 	}
-	return b.yieldResult(Result{Status: meta.Status, Key: w.Key, Index: meta.Index, Outcome: meta.Outcome, Replayed: meta.Replayed, Body: body})
+	result := Result{Status: meta.Status, Key: w.Key, Index: meta.Index, Outcome: meta.Outcome, Replayed: meta.Replayed, Body: body}
+	if err == nil && meta.Revision != 0 {
+		result.ETag = fmt.Sprintf(`"%d"`, meta.Revision)
+	}
+	return b.yieldResult(result)
 }

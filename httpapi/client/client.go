@@ -87,6 +87,9 @@ type Meta struct {
 	Attempts int    // attempts made, including the last
 	Key      string // the Idempotency-Key of all attempts; empty for reads
 
+	// Revision is the ETag, for IfMatch; 0 when absent. After a write it covers no later write, unlike the revision in the body.
+	Revision uint64
+
 	retryAfter time.Duration
 	connected  bool // the last attempt had a connection
 }

@@ -292,8 +292,16 @@ func (c *Client) sendOnce(ctx context.Context, at int, req *request, meta *Meta)
 	meta.Index, _ = strconv.ParseUint(resp.Header.Get("Rondo-Index"), 10, 64)
 	meta.Outcome = resp.Header.Get("Rondo-Outcome")
 	meta.Replayed = resp.Header.Get("Idempotency-Replayed") == "true"
+	meta.Revision = parseETag(resp.Header.Get("ETag"))
 	meta.retryAfter = parseRetryAfter(resp.Header.Get("Retry-After"), time.Now())
 	return response, nil
+}
+
+// parseETag returns the revision in an ETag, or 0. Compressing proxies turn "17" into W/"17" or "17-gzip".
+func parseETag(etag string) uint64 {
+	digits, _, _ := strings.Cut(strings.Trim(strings.TrimPrefix(etag, "W/"), `"`), "-")
+	revision, _ := strconv.ParseUint(digits, 10, 64)
+	return revision
 }
 
 // setCallerHeaders sets the headers that identify the caller.

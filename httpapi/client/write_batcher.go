@@ -82,6 +82,7 @@ func (t *writeBatcher) send(ctx context.Context, req *request) (*Meta, []byte, e
 	select {
 	case r := <-done:
 		meta = &Meta{Status: r.Status, Index: r.Index, Outcome: r.Outcome, Replayed: r.Replayed, Attempts: 1, Key: req.key}
+		meta.Revision = parseETag(r.ETag)
 		return meta, r.Body, r.Err()
 	case <-t.done:
 		return meta, nil, unanswered(t.endCause())

@@ -221,6 +221,23 @@ test("priorities are chosen and shown by name", async () => {
   await page.getByText(/at least High.*set the priority to Urgent \+2/).waitFor();
 });
 
+test("an undo does not cover a later change that the response has shown", async () => {
+  await publish("raced", { name: "Raced", on: { on: "conversation_reopened" }, steps: [{ close: {} }] });
+  const page = await openPage(browser, `${url}/#/rules`);
+  const respondAfterEdit = async (route) => {
+    await route.fetch();
+    await callApi(leader, "PATCH", "/rules/raced", { name: "Unfinished" });
+    await route.fulfill({ response: await route.fetch() }); // a replay shows the current rule
+  };
+  await page.route("**/v1/rules/raced/pause", respondAfterEdit, { times: 1 });
+  await page.getByRole("button", { name: "Actions for Raced" }).click();
+  await page.getByRole("button", { name: "Pause", exact: true }).click();
+  await page.getByRole("button", { name: "Undo" }).click();
+  await page.getByText("Nothing was changed, because there has been another change").waitFor();
+  assert.equal((await get("/rules/raced")).state, "paused");
+  await callApi(leader, "DELETE", "/rules/raced");
+});
+
 test("undoing a move or a deletion changes everything or nothing", async () => {
   await update("/teams/brief", { name: "Brief", members: [{ agent: "chris" }] });
   await publish("last", { name: "Last", on: { on: "conversation_reopened" }, steps: [{ assign: { team: "brief" } }] });

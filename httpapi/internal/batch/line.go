@@ -48,6 +48,9 @@ type BatchResult struct {
 	Outcome  string `json:"outcome"`  // The outcome, as in the `Rondo-Outcome` header.
 	Replayed bool   `json:"replayed"` // Whether this is the replayed result of an earlier request with the same key.
 	Body     any    `json:"body"`     // The response body; null if a later line deleted the resource.
+
+	// The `ETag` header, for the `if_match` of the next write. Unlike the revision in `body`, it covers no later write.
+	ETag string `json:"etag,omitempty"`
 }
 
 // A batchLine is a line in progress. Its handler runs in its own goroutine, and pauses when it
@@ -265,6 +268,9 @@ func (l *batchLine) Propose(ctx context.Context, item fsm.Item) (store.Outcome, 
 // encodeResult encodes the response line.
 func (l *batchLine) encodeResult(got rest.Response) *bytes.Buffer {
 	result := BatchResult{Line: l.number, Status: got.Status, Key: l.request.Key.Text, Index: got.Index, Outcome: got.Outcome, Replayed: got.Replayed, Body: got.Body}
+	if got.Status < http.StatusMultipleChoices {
+		result.ETag = got.ETag()
+	}
 	if l.request.Route.Kind == rest.KindMessage {
 		result.Key = ""
 	}

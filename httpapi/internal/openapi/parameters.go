@@ -177,7 +177,8 @@ var sharedParameterDocs = map[string]rest.ParameterDoc{
 	"known": {Description: "Only contacts that were saved explicitly (`true`), or only those created by a message (`false`).", Schema: `{"type":"boolean"}`},
 	"limit": {Description: "The maximum number of items per page.", Schema: `{"type":"integer","minimum":1,"maximum":200,"default":50}`},
 	"max_stale": {Description: "With `consistency=stale`, the maximum staleness, such as `5s`, up to one hour. If the node's state may be " +
-		"older, it performs a linearizable read instead.", Schema: rest.DurationSchema},
+		"older, it performs a linearizable read instead. Callers with the same access share a report for up to 15 seconds; " +
+		"`min_index` and changes of access still apply at once.", Schema: rest.DurationSchema},
 	"min_index":      {Description: "Reads from a state at least as new as this `Rondo-Index`.", Schema: `{"type":"integer","format":"int64","minimum":0}`},
 	"notify":         {Description: "Only events that notify this agent on the stream channel, according to their preferences.", Schema: ""},
 	"of":             {Description: "The version to use: `draft` (the default) or `live`, the published version.", Schema: `{"type":"string","enum":["draft","live"]}`},

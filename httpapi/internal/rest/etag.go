@@ -26,12 +26,18 @@ const (
 // A Versioned view has a revision.
 type Versioned interface{ RevisionNumber() uint64 }
 
-// etagOf returns the ETag for a response body, or "".
-func etagOf(body any) string {
+// ETag returns the response's ETag, or "".
+//
+// Invariant: the ETag of a successful write covers no later write. The body shows the newest state, which can include one.
+// The ETag is then the write's own Seq, which the resource has passed for good, so the next conditional write fails.
+func (got *Response) ETag() string {
 	revision := uint64(0)
-	switch b := body.(type) {
+	switch b := got.Body.(type) {
 	case Versioned:
 		revision = b.RevisionNumber()
+		if got.writtenSeq != 0 {
+			revision = min(revision, got.writtenSeq)
+		}
 	case *Problem:
 		if b.Body.conflictInfo != nil {
 			revision = b.Body.Revision

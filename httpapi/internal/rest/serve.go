@@ -38,6 +38,7 @@ type Request struct {
 	Freshness    freshness
 	lastRead     *store.State // the last view read
 	renderedFrom *store.State // the view that the response is rendered from
+	writtenSeq   uint64       // the Seq of the request's command, or of the original if it is a replay; 0: none
 	lastApplied  uint64       // this node's applied index at the last repeated poll
 	Borrowed     borrowedStates
 	largeRead    *largeRead
@@ -71,8 +72,9 @@ type Response struct {
 	Outcome  string // set for writes
 	Replayed bool
 
-	eventless bool       // the write emitted no event
-	largeRead *largeRead // released once the body is encoded
+	eventless  bool       // the write emitted no event
+	writtenSeq uint64     // see Request
+	largeRead  *largeRead // released once the body is encoded
 
 	RetryAfter time.Duration // 0: none
 	Header     http.Header   // additional headers; may be nil
@@ -311,7 +313,7 @@ func (got *Response) setHeaders(header http.Header, contentType string, length i
 	set("Content-Length", strconv.Itoa(length))
 	set("Cache-Control", "no-store")
 	set("X-Content-Type-Options", "nosniff")
-	set("Etag", etagOf(got.Body))
+	set("Etag", got.ETag())
 	set("Rondo-Outcome", got.Outcome)
 	if got.eventless {
 		set("Rondo-Events", "none")
@@ -341,6 +343,7 @@ func (a *API) RunAndRedact(c *Request) (Response, error) {
 		return got, a.redactProblem(c, err)
 	}
 	got.Index = cmp.Or(c.sharedIndex, got.Index)
+	got.writtenSeq = c.writtenSeq
 	if got.Body == nil || c.Route.isLiveness() {
 		return got, nil
 	}

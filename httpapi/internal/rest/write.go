@@ -82,6 +82,7 @@ func (a *API) Propose(c *Request, command fsm.Command) (Applied, error) {
 		p.Index, p.replayed = view.Index, out.Replayed
 		return Applied{}, p
 	}
+	c.writtenSeq = out.Seq
 	return Applied{out, view, c.Route.Kind == KindWrite && c.Sequencer == nil && causedNoEvent(view, out)}, nil
 }
 

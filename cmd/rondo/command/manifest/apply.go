@@ -1,6 +1,7 @@
 package manifest
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -69,6 +70,7 @@ type stepSender struct {
 	conversations string
 
 	index    uint64  // of the latest write
+	revision uint64  // that the latest write left; the response can show someone else's later one
 	response cli.Doc // the latest response, with the warnings of all
 }
 
@@ -78,7 +80,7 @@ func (w *stepSender) sendStep(ctx context.Context, i int) error {
 		if err := w.send(ctx, http.MethodPut, later.resource.path(), later.bodyWithoutSiblings(), client.IfMatch(0)); err != nil {
 			return &earlyCreationError{step: j, err: err}
 		}
-		later.revision = catalog.RevisionOf(w.response)
+		later.revision = w.revision
 		w.response = nil // its warnings are about an incomplete resource
 	}
 	if err := w.sendResource(ctx, w.plan.Steps[i]); err != nil {
@@ -105,11 +107,11 @@ func (w *stepSender) sendResource(ctx context.Context, s Step) error {
 // sendFollowUps publishes only the revision of a rule that the step has written. Older nodes accept no change set in a dry run.
 func (w *stepSender) sendFollowUps(ctx context.Context, s Step) (err error) {
 	if s.resource.Kind == catalog.Rule && len(s.followUps) > 1 && !w.plan.isDryRun {
-		return asPublishError(w.send(ctx, http.MethodPost, "/v1/changes", s.publishAndPauseChanges(catalog.RevisionOf(w.response))))
+		return asPublishError(w.send(ctx, http.MethodPost, "/v1/changes", s.publishAndPauseChanges(w.revision)))
 	}
 	for _, r := range s.followUps {
 		if s.resource.Kind == catalog.Rule {
-			err = w.send(ctx, r.Method, r.Path, nil, client.IfMatch(catalog.RevisionOf(w.response)))
+			err = w.send(ctx, r.Method, r.Path, nil, client.IfMatch(w.revision))
 		} else {
 			err = w.send(ctx, r.Method, r.Path, r.Body)
 		}
@@ -128,6 +130,7 @@ func (w *stepSender) send(ctx context.Context, method, path string, body any, op
 	}
 	response, _ := cli.DecodeDoc(raw) // a deletion's response may not be an object
 	w.index = meta.Index
+	w.revision = cmp.Or(meta.Revision, catalog.RevisionOf(response)) // an older node's batch has no ETags
 	w.response = catalog.Merge(response, cli.Doc{"warnings": append(cli.ListWarnings(w.response), cli.ListWarnings(response)...)})
 	return nil
 }

@@ -30,6 +30,8 @@ type testNode struct {
 	client *client.Client
 	mu     sync.Mutex
 	state  *store.State
+
+	afterItem func(fsm.Item) // if set, called once each item is applied
 }
 
 var frozenTime = time.Now()
@@ -55,6 +57,9 @@ func (n *testNode) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint6
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	outcomes := store.Must(fsm.DryRun(n.state, it))
+	if n.afterItem != nil {
+		n.afterItem(it)
+	}
 	return outcomes[0], n.state.Index, nil
 }
 

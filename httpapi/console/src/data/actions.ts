@@ -4,6 +4,7 @@ import { interpolate, t } from "../texts";
 import { api } from "./api";
 import { agentName } from "./directory";
 import { describeProblem, formatError } from "./errors";
+import { findRows } from "./merge";
 import { writeRequest } from "./writeRequest";
 
 interface ActionFeedback<N extends CallName> {
@@ -31,8 +32,8 @@ export async function runAction<N extends CallName>(name: N, args: Given<N>, fee
   const { successMessage, undo, seenRevision } = feedback;
   let response: Calls[N]["answer"] | undefined;
   try {
-    const { data, eventless } = await api.call(name, args, seenRevision === undefined ? {} : { match: `"${seenRevision}"` });
-    response = data;
+    const { data, eventless, tag } = await api.call(name, args, seenRevision === undefined ? {} : { match: `"${seenRevision}"` });
+    response = withOwnRevision(data, tag);
     if (eventless && emitsEvents.test(name) && !emitsNoEvents.test(name)) {
       if (successMessage) showToast(t.actions.unchanged);
       return true;
@@ -49,6 +50,14 @@ export async function runAction<N extends CallName>(name: N, args: Given<N>, fee
   else showToast(text, undo && response !== undefined ? { name: t.actions.undo, run: () => undo(response) } : undefined, request);
   if (response !== undefined) feedback.onSuccess?.(response);
   return true;
+}
+
+/** A write's response can show a later change, which an undo must not overwrite. Only the ETag is certain to be the write's own. */
+function withOwnRevision<T>(data: T, tag: string | null): T {
+  const copy = structuredClone(data);
+  const own = Number(tag?.match(/\d+/) ?? Infinity);
+  for (const row of findRows(copy)) row.revision = Math.min(row.revision, own);
+  return copy;
 }
 
 /** Returns the message for a rejection. If another agent has the conversation, it names that agent. */

@@ -71,8 +71,10 @@ function saveOrderDebounced(next: string[], before: string[], message: string, d
   timer = window.setTimeout(async () => {
     if (!isEqual(next, before)) {
       // The response also has the rules that were created since the list was loaded. They stay last.
-      const undo = ({ rules }: { rules: string[] }) =>
-        void runAction("PUT /v1/rules/order", { body: { rules: before, if_order: rules } }, { successMessage: t.actions.undone });
+      const undo = ({ rules }: { rules: string[] }) => {
+        const body = { rules: before, if_order: [...new Set([...next, ...rules])] }; // the response can show a later order
+        void runAction("PUT /v1/rules/order", { body }, { successMessage: t.actions.undone });
+      };
       await runAction("PUT /v1/rules/order", { body: { rules: next } }, { successMessage: message, undo });
     }
     done();
