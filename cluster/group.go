@@ -86,6 +86,8 @@ type Connections struct {
 
 	rollbacks   *rollbackDetector
 	resignation *resignation
+
+	hasConfirmedTerm func(id raft.ServerID, term uint64, limit time.Duration) bool // see wire.Transport
 }
 
 // MaintenanceOptions configures background maintenance. The zero value uses the defaults.
@@ -144,6 +146,7 @@ type Group struct {
 	transfer     *leadershipTransfer
 	failover     *fastFailover
 	tailGuard    *lostTailGuard
+	connections  Connections
 
 	// Members manages the group's membership.
 	Members *Members
@@ -167,7 +170,7 @@ func OpenGroup(o GroupOptions) (*Group, error) {
 		tasks.cancel()
 		return nil, err
 	}
-	g := &Group{tasks: tasks, replica: r, peerRequests: peerRequestRouter{self: string(o.Self.ID)}}
+	g := &Group{tasks: tasks, replica: r, connections: o.Connections, peerRequests: peerRequestRouter{self: string(o.Self.ID)}}
 	leader := newLeaderChangeNotifier()
 	leader.observeRaft(r.raft, tasks)
 	peers := &peerClient{pool: o.Pool, group: g.id, replica: r, ownSync: o.Disk.LastSyncDuration, rollbacks: o.rollbacks}

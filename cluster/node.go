@@ -136,7 +136,7 @@ func (n *Node) open() (err error) {
 	connections := Connections{
 		Transport: transport, Pool: n.pool, Probe: options.Probe, StartElection: transport.startElection, InjectRPC: transport.injectRPC,
 		addresses: where, heartbeats: transport.heartbeats, history: transport.history,
-		rollbacks: rollbacks, resignation: &transport.resignation,
+		rollbacks: rollbacks, resignation: &transport.resignation, hasConfirmedTerm: network.HasConfirmedTerm,
 	}
 	n.group, err = OpenGroup(GroupOptions{
 		Self: o.Self, Disk: n.disk, Connections: connections, Timing: o.Timing,

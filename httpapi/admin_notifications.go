@@ -17,7 +17,7 @@ func HasNotifier(v *store.State) bool { return adminnotify.HasNotifier(v) }
 
 // notifyAdmins runs until the node stops.
 func (h handlers) notifyAdmins(a *rest.API, leader leaderloop.Node) {
-	h.admins.Run(a.Stopping, leader.Leads, func(ctx context.Context, v *store.State) ([]adminnotify.Problem, bool) {
+	h.admins.Run(a.Stopping, leader, func(ctx context.Context, v *store.State) ([]adminnotify.Problem, bool) {
 		return h.reports.ListAdminProblems(ctx, a, v)
 	})
 }

@@ -21,11 +21,13 @@ import (
 
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/outbound"
+	"github.com/rondohq/rondo/httpapi/leaderloop/onenode"
 )
 
 // An outageRun is a cluster of three with an admin and a mail notifier, in virtual time. The cluster time stands still.
 type outageRun struct {
 	*effectRun
+	onenode.Quorum
 	stop    context.CancelFunc
 	network *peerNetwork
 
@@ -43,6 +45,7 @@ type outageRun struct {
 // An outageNode is one node's view of an outageRun.
 type outageNode struct {
 	*fakeCluster
+	*onenode.Quorum
 	run *outageRun
 	id  store.NodeID
 }
@@ -80,7 +83,7 @@ func runOutage(t *testing.T, test func(*outageRun)) {
 
 func (r *outageRun) startNode(id store.NodeID) (http.Handler, context.CancelFunc) {
 	ctx, stop := context.WithCancel(r.t.Context())
-	node := outageNode{r.cluster, r, id}
+	node := outageNode{r.cluster, &r.Quorum, r, id}
 	admins := AdminNotificationOptions{
 		Delay:     func() time.Duration { return 10 * time.Minute },
 		Transport: outbound.Transport{Dial: r.dialMailServer},

@@ -79,12 +79,13 @@ func (t Transport) SetHeartbeatHandler(handler func(raft.RPC)) {
 
 // OnHeartbeat makes the transport respond to each heartbeat immediately, however busy Raft is, and
 // pass it to receive instead of Consumer. Receive must not block. The response only shows that
-// the node is reachable; see heartbeatPacer.
+// the node is reachable (see heartbeatPacer), and whether it is in a later term (see HasConfirmedTerm).
 func (t Transport) OnHeartbeat(receive func(*raft.AppendEntriesRequest)) {
 	t.NetworkTransport.SetHeartbeatHandler(func(rpc raft.RPC) {
 		request := rpc.Command.(*raft.AppendEntriesRequest) // nothing else is a heartbeat
 		receive(request)
-		rpc.Respond(&raft.AppendEntriesResponse{RPCHeader: raft.RPCHeader{ProtocolVersion: request.ProtocolVersion}, Term: request.Term, Success: true}, nil)
+		header := raft.RPCHeader{ProtocolVersion: request.ProtocolVersion}
+		rpc.Respond(&raft.AppendEntriesResponse{RPCHeader: header, Term: t.termForResponse(request), Success: true}, nil)
 	})
 }
 
@@ -102,10 +103,7 @@ func (t Transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, re
 	if isHeartbeat(request) {
 		sent := *request
 		response.Term, response.Success = sent.Term, true // safety does not depend on heartbeat responses
-		return link.heartbeats.sendHeartbeat(sent.Term, func() error {
-			var response raft.AppendEntriesResponse
-			return skipDeadConnections(func() error { return t.NetworkTransport.AppendEntries(id, target, &sent, &response) })
-		})
+		return link.heartbeats.sendHeartbeat(sent.Term, func() error { return t.exchangeHeartbeat(id, target, &sent) })
 	}
 	if err := t.checkTerm(request); err != nil {
 		return err
@@ -173,13 +171,15 @@ type linkStatsTable struct {
 type linkStats struct {
 	heartbeats *heartbeatPacer
 	window     *sendWindow
+
+	confirmations termConfirmations
 }
 
 func (l *linkStatsTable) forNode(id raft.ServerID) *linkStats {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.to[id] == nil {
-		l.to[id] = &linkStats{newHeartbeatPacer(), &sendWindow{}}
+		l.to[id] = &linkStats{heartbeats: newHeartbeatPacer(), window: &sendWindow{}}
 	}
 	return l.to[id]
 }

@@ -15,7 +15,10 @@ const (
 
 // A Transport sends a node's outgoing HTTP requests, and fails with a *StepError. Each user has its own,
 // so that a connection that the allowlist has not checked is never reused for a user's URL.
-type Transport struct{ base *http.Transport }
+type Transport struct {
+	base        *http.Transport
+	busySockets *busySockets
+}
 
 // NewTransport takes over base, and keeps its limits and its choice of proxy. With nil, it uses
 // default limits, and HTTPS_PROXY, HTTP_PROXY and NO_PROXY. It applies no allowlist, so it is for
@@ -30,7 +33,7 @@ func NewTransport(base *http.Transport) *Transport {
 		}
 		return nil
 	}
-	return &Transport{base}
+	return &Transport{base, &busySockets{}}
 }
 
 func newBaseTransport() *http.Transport {
@@ -45,6 +48,13 @@ func newBaseTransport() *http.Transport {
 
 // RoundTrip implements http.RoundTripper.
 func (t *Transport) RoundTrip(request *http.Request) (*http.Response, error) {
+	if gate, ok := request.Context().Value(gateKey{}).(Gate); ok {
+		return t.sendThroughGate(request, gate)
+	}
+	return t.send(request)
+}
+
+func (t *Transport) send(request *http.Request) (*http.Response, error) {
 	proxy := t.proxyFor(request)
 	ctx, steps := trackSteps(request.Context(), proxy)
 	response, err := t.base.RoundTrip(request.WithContext(ctx))

@@ -37,6 +37,9 @@ type Proposer interface {
 // Commit commits an item, retrying under the same idempotency key while the outcome is unknown. It
 // returns context.Canceled if ctx ends.
 func Commit(ctx context.Context, cluster Proposer, it fsm.Item) (*store.Rejection, error) {
+	if errors.Is(ctx.Err(), context.Canceled) {
+		return nil, context.Canceled // the item may report the cancellation as a failure
+	}
 	ctx, cancel := context.WithTimeout(ctx, commitTimeout)
 	defer cancel()
 	for {

@@ -1,6 +1,6 @@
 // Package leaderloop runs the leader's background tasks outside the state machine, such as
 // calling webhooks and extending schedules. All of them share one loop, Run, and one definition
-// of leadership, Node.Leads.
+// of leadership: Node.Leads, and recent contact with a quorum (see tenure.go).
 //
 // The package keeps no state: a new leader finds the pending work in the replicated state. A task
 // that polls a provider stores its position there with a Cursor.
@@ -42,12 +42,27 @@ type Job struct {
 	// ReleaseState runs in place of RunPass on a follower. It may be nil. A job that kept a view of the
 	// state would keep every row alive that is changed or deleted later.
 	ReleaseState func()
+
+	// EndsWithLeadership cancels the context of a pass when leadership ends, and makes each of its requests through package
+	// egress wait for contact with a quorum. The job must not record a cancellation as a failure. Otherwise work that has
+	// begun finishes.
+	EndsWithLeadership bool
 }
 
 // Run runs job whenever the node is the leader, until ctx ends. On gaining leadership it runs
 // immediately, ignoring any sleep from an earlier term.
 func Run(ctx context.Context, node Node, job Job) {
-	var until time.Time // end of the current sleep
+	var until time.Time        // end of the current sleep
+	var tenure context.Context // nil before the first pass
+	passContext := func() context.Context {
+		if !job.EndsWithLeadership {
+			return ctx
+		}
+		if tenure == nil || tenure.Err() != nil {
+			tenure = beginTenure(ctx, node)
+		}
+		return tenure
+	}
 	for ctx.Err() == nil {
 		changed := node.Changed()
 		switch {
@@ -58,8 +73,8 @@ func Run(ctx context.Context, node Node, job Job) {
 			}
 		case time.Now().Before(until):
 			changed = nil
-		default:
-			if delay := job.RunPass(ctx); delay > 0 {
+		case AwaitQuorumContact(ctx, node):
+			if delay := job.RunPass(passContext()); delay > 0 {
 				until, changed = time.Now().Add(delay), nil
 			}
 		}

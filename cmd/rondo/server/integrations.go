@@ -79,6 +79,8 @@ var _ leaderloop.Clock = leaderAdapter{}
 
 var _ leaderloop.Cluster = leaderAdapter{}
 
+var _ leaderloop.QuorumReporter = leaderAdapter{}
+
 // Leads implements leaderloop.Node.
 func (o leaderAdapter) Leads() bool {
 	return o.HasAppliedOwnTerm() && o.Latest().Leader == o.self && o.MaySendOutgoing()

@@ -56,7 +56,7 @@ func New(o Options) *Syncer {
 // Run follows calendars until ctx ends.
 func (s *Syncer) Run(ctx context.Context) {
 	defer s.Client.CloseIdleConnections()
-	leaderloop.Run(ctx, s.Cluster, leaderloop.Job{RunPass: s.runPass})
+	leaderloop.Run(ctx, s.Cluster, leaderloop.Job{RunPass: s.runPass, EndsWithLeadership: true})
 }
 
 func (s *Syncer) runPass(ctx context.Context) (rest time.Duration) {

@@ -173,9 +173,12 @@ func (a *account) resetBackoff() {
 	a.failures = 0
 }
 
-// recordDeskFailure backs off from a help desk and records the reason. Rate limiting is not recorded as
-// a failure.
+// recordDeskFailure backs off from a help desk and records the reason. Rate limiting and a cancellation
+// are not recorded as failures.
 func (s *Syncer) recordDeskFailure(ctx context.Context, a *account, reason, detail string, after time.Duration) {
+	if errors.Is(ctx.Err(), context.Canceled) {
+		return
+	}
 	a.backOff(after)
 	if reason == string(provider.RateLimited) {
 		s.Logger.Debug("help desk rate limit reached; backing off", "connector", a.connector.ID, "after", after)

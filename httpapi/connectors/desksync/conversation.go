@@ -13,6 +13,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
 	"github.com/rondohq/rondo/httpapi/connectors/retry"
+	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
 // Reasons why a conversation is out of sync although no request failed.
@@ -36,6 +37,7 @@ type conversationSync struct {
 	conversation store.Conversation
 	agent        store.Agent // the assignee in Rondo; zero if unassigned
 	team         store.HelpDesk
+	written      string // the assignee that this sync has or may have written, as in UnconfirmedAssignee
 }
 
 // syncConversation syncs a conversation and sends the assignment message if one is due. With again
@@ -53,6 +55,12 @@ func (s *Syncer) syncConversation(ctx context.Context, a *account, m store.DeskS
 	item.Conversation = v.conversation.ID
 	note := fsm.NoteMirror{Connector: a.connector.ID, Conversation: v.conversation.ID, RequestSeq: v.RequestSeq}
 	err := v.syncAssignee(ctx, &note)
+	isInterrupted := !leaderloop.AwaitQuorumContact(ctx, s.Cluster)
+	ctx = leaderloop.OutlastLeadership(ctx) // a message that is cancelled cannot be sent again
+	if isInterrupted {
+		v.noteInterruptedWrite(ctx)
+		return
+	}
 	if err == nil && note.RemoteKnown || v.isMessageExpired() && !errors.Is(err, errStaleUsers) {
 		err = cmp.Or(err, v.sendAssignmentMessage(ctx, &note))
 	}
@@ -80,6 +88,18 @@ func (s *Syncer) syncConversation(ctx context.Context, a *account, m store.DeskS
 	if unchanged := (fsm.NoteMirror{Connector: note.Connector, Conversation: note.Conversation, RequestSeq: v.RequestSeq, Reason: v.Reason, Detail: v.Detail}); v.DueMs != 0 || note != unchanged {
 		_, _ = s.propose(ctx, note, principal)
 	}
+}
+
+// noteInterruptedWrite keeps the next leader from mistaking this sync's write for a person's change. The note names no
+// request, so the sync stays due, and it counts no attempt.
+func (v *conversationSync) noteInterruptedWrite(ctx context.Context) {
+	if v.written == "" {
+		return
+	}
+	note := fsm.NoteMirror{
+		Connector: v.connector.ID, Conversation: v.conversation.ID, UnconfirmedAssignee: v.written, Reason: v.Reason, Detail: v.Detail,
+	}
+	_, _ = v.propose(ctx, note, principal)
 }
 
 // load reads the conversation's current state. It returns false if the ticket no longer belongs
@@ -194,10 +214,12 @@ func (v *conversationSync) writeAssignee(ctx context.Context, note *fsm.NoteMirr
 	f, failed := errors.AsType[*provider.Failure](err)
 	switch {
 	case !failed && !note.Retryable:
+		v.written = cmp.Or(wanted.ID, triedUnassign)
 		v.noteInSync(note, wanted.ID)
 	case !failed:
 	case f.Uncertain:
-		note.UnconfirmedAssignee = cmp.Or(wanted.ID, triedUnassign)
+		v.written = cmp.Or(wanted.ID, triedUnassign)
+		note.UnconfirmedAssignee = v.written
 	case f.Reason == provider.Rejected && v.agent.Handle != 0 && v.poller != nil:
 		f.Detail += fmt.Sprintf("; give agent %s access to the project, or requeue the conversation", v.agent.ID)
 	}

@@ -104,7 +104,7 @@ func (s *Syncer) SetHosts(hosts egress.Allowlist) { s.hosts.Store(&hosts) }
 func (s *Syncer) Run(ctx context.Context) {
 	defer s.client.CloseIdleConnections()
 	defer s.tasks.Wait()
-	leaderloop.Run(ctx, s.Cluster, leaderloop.Job{RunPass: s.startDueTasks, Wake: s.taskEnded})
+	leaderloop.Run(ctx, s.Cluster, leaderloop.Job{RunPass: s.startDueTasks, Wake: s.taskEnded, EndsWithLeadership: true})
 }
 
 // startDueTasks starts as many due tasks as the limits allow.

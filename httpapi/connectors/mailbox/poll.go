@@ -52,7 +52,7 @@ func (sup *Supervisor) newPoller(v *store.State, c store.Connector) *poller {
 // run polls until ctx ends or the node loses leadership.
 func (p *poller) run(ctx context.Context) {
 	defer p.close()
-	for ctx.Err() == nil && p.Cluster.Leads() {
+	for leaderloop.AwaitQuorumContact(ctx, p.Cluster) {
 		timer := time.NewTimer(p.poll(ctx))
 		select {
 		case <-ctx.Done():

@@ -71,7 +71,7 @@ func New(o Options) *Supervisor {
 func (sup *Supervisor) Run(ctx context.Context) {
 	defer sup.client.CloseIdleConnections()
 	defer sup.tasks.Wait()
-	leaderloop.Run(ctx, sup.Cluster, leaderloop.Job{RunPass: sup.syncTasks})
+	leaderloop.Run(ctx, sup.Cluster, leaderloop.Job{RunPass: sup.syncTasks, EndsWithLeadership: true})
 }
 
 // syncTasks keeps one task running for each mailbox. It is polled immediately after a change or

@@ -83,8 +83,9 @@ func (s *Sender) sendNotifications(ctx context.Context, o *connectorState) {
 
 // notifyAgent sends an agent's waiting notifications as one message.
 func (s *Sender) notifyAgent(ctx context.Context, o *connectorState, handle store.AgentHandle) (tried bool, f *provider.Failure) {
+	mayStart := leaderloop.AwaitQuorumContact(ctx, s.Cluster)
 	view, now, r := s.Cluster.Latest(), s.Now(), o.backlog.recipients[handle]
-	if !s.Cluster.Leads() || view.Term != o.term || view.Settings.Outgoing.IsPaused() {
+	if !mayStart || view.Term != o.term || view.Settings.Outgoing.IsPaused() {
 		return false, nil
 	}
 	agent, _ := view.Agents.Get(handle)

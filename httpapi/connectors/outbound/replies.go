@@ -60,6 +60,9 @@ func (s *Sender) sendDueAssignmentMessages(ctx context.Context, o *connectorStat
 
 // sendAssignmentMessage sends or drops the message that is due in a conversation.
 func (s *Sender) sendAssignmentMessage(ctx context.Context, o *connectorState, handle store.ConversationHandle) (tried bool, f *provider.Failure) {
+	if !leaderloop.AwaitQuorumContact(ctx, s.Cluster) {
+		return false, nil
+	}
 	view, c := s.Cluster.Latest(), o.connector
 	path, _ := view.ReplyPaths.Get(handle)
 	if path.Due == 0 || path.Connector != c.Handle || view.Settings.Outgoing.IsPaused() {

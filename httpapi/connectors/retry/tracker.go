@@ -7,6 +7,7 @@ package retry
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"sync"
 	"time"
@@ -143,8 +144,11 @@ func (t *Tracker) TakeRetryRequests(view *store.State) (ids []store.ItemID) {
 
 // RecordFailure records a failed attempt. The item is stored after ShowAfterAttempts failures, or
 // at once if it is periodic or waiting will not help it. stored is false before that, below
-// feature.FailedItems, and if the connector has store.MaxFailedItems.
+// feature.FailedItems, and if the connector has store.MaxFailedItems. A cancelled attempt does not count.
 func (t *Tracker) RecordFailure(ctx context.Context, item Item, f *provider.Failure, now time.Time) (stored bool) {
+	if errors.Is(ctx.Err(), context.Canceled) {
+		return false
+	}
 	final := f.Recovery == provider.Final
 	backoff := Backoff
 	if kind, _ := item.ID.Split(); kind == store.ItemMessage || kind == store.ItemNotification {

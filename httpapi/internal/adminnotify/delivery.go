@@ -7,6 +7,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/outbound"
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
+	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
 const (
@@ -48,15 +49,18 @@ func (d *deliveryAttempt) isDue(hasMessage bool, delay time.Duration) bool {
 }
 
 // notifyThrough sends the due messages through one notifier, and records them in next. Without a message, it checks
-// each admin. It returns a failure if none can be reached.
-func (n *Notifier) notifyThrough(ctx context.Context, v *store.State, notifier store.Connector, next *ledger) (failure *provider.Failure) {
+// each admin. It returns a failure if none can be reached. Without a quorum, it leaves the remaining messages due.
+func (n *Notifier) notifyThrough(
+	ctx context.Context, v *store.State, notifier store.Connector, next *ledger,
+) (hasLapsed bool, failure *provider.Failure) {
 	isReachable, isDown := false, false
 	for _, admin := range listAdmins(v) {
 		recipient := recipientKey(notifier, admin)
 		reports := n.ledger.Load().Reports[recipient]
 		m, after := n.planMessage(v, notifier, reports)
 		isSettled := m.isEmpty()
-		if !isDown {
+		hasLapsed = hasLapsed || !leaderloop.AwaitQuorumContact(ctx, n.node)
+		if !isDown && !hasLapsed {
 			latest := n.attemptIfDue(ctx, v, notifier, admin, m, n.deliveries[recipient])
 			n.deliveries[recipient] = latest
 			failure = latest.failure
@@ -75,9 +79,9 @@ func (n *Notifier) notifyThrough(ctx context.Context, v *store.State, notifier s
 		}
 	}
 	if isReachable {
-		return nil
+		return hasLapsed, nil
 	}
-	return failure
+	return hasLapsed, failure
 }
 
 // attemptIfDue sends m or, if it is empty, checks that it could. It returns the latest attempt; previous may be nil.

@@ -15,6 +15,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/outbound"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
 const surveyInterval = 10 * time.Second
@@ -40,6 +41,7 @@ type Notifier struct {
 	isCheckRequested atomic.Bool
 
 	// Only Run uses these.
+	node          leaderloop.Node
 	schedule      *schedule // nil unless this node is sending
 	deliveries    map[string]*deliveryAttempt
 	outageReasons map[store.ConnectorID]string // why each notifier was down, while its status still says so
@@ -55,11 +57,12 @@ func New(a *rest.API, o Options) *Notifier {
 }
 
 // Run runs until ctx ends. listProblems reports false if the problems are unknown.
-func (n *Notifier) Run(ctx context.Context, leads func() bool, listProblems func(context.Context, *store.State) ([]Problem, bool)) {
+func (n *Notifier) Run(ctx context.Context, node leaderloop.Node, listProblems func(context.Context, *store.State) ([]Problem, bool)) {
+	n.node = node
 	for ctx.Err() == nil {
 		v, delay := n.api.Cluster.View(0), n.Delay()
 		switch {
-		case !leads():
+		case !node.Leads():
 			n.schedule = nil
 			n.copyLeadersLedger(ctx, v)
 		case delay == 0 || !HasNotifier(v):
@@ -94,16 +97,20 @@ func (n *Notifier) notify(ctx context.Context, v *store.State, problems []Proble
 	}
 	n.schedule.observe(problems, delay, time.Now())
 	next := &ledger{Reports: map[string][]notifiedProblem{}}
-	isReachable := false
+	isReachable, isInterrupted := false, false
 	for _, notifier := range listNotifiers(v) {
-		failure := n.notifyThrough(ctx, v, notifier, next)
+		hasLapsed, failure := n.notifyThrough(ctx, v, notifier, next)
+		isInterrupted = isInterrupted || hasLapsed
 		if failure == nil {
 			isReachable = true
 			continue
 		}
 		next.Outage = &Outage{Notifier: notifier.ID, Cause: failure.Error()}
 	}
-	if isReachable {
+	if isInterrupted { // nothing was learned
+		previous := n.ledger.Load()
+		next.Outage, next.Unreached = previous.Outage, previous.Unreached
+	} else if isReachable {
 		next.Outage, next.Unreached = nil, n.listUnreachedAdmins(v)
 	}
 	n.publishLedger(ctx, next)

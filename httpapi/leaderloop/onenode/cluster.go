@@ -19,6 +19,8 @@ import (
 
 // A Cluster is a single-node cluster. It is safe for concurrent use.
 type Cluster struct {
+	Quorum
+
 	mu            sync.Mutex
 	state         *store.State
 	changed       chan struct{}

@@ -18,6 +18,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/egress"
+	"github.com/rondohq/rondo/httpapi/leaderloop/onenode"
 	"github.com/rondohq/rondo/httpapi/pipehttp"
 )
 
@@ -31,6 +32,8 @@ const (
 
 // A fixture is a single-node cluster with the real state and a clock that the test controls.
 type fixture struct {
+	onenode.Quorum
+
 	t           testing.TB
 	mu          sync.Mutex
 	state       *store.State

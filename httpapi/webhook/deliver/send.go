@@ -72,12 +72,15 @@ func (s *Sender) sendEvent(ctx context.Context, view *store.State, to destinatio
 	defer s.mu.Unlock()
 	s.finishRequest(to.requestKey)
 	c := s.states[to.webhook]
-	if ctx.Err() != nil || c == nil || c.deliveries[what.ID] == nil || !c.deliveries[what.ID].sending {
-		return // this node is stopping, or the webhook's position was reset
+	if c == nil || c.deliveries[what.ID] == nil || !c.deliveries[what.ID].sending {
+		return // the webhook's position was reset
 	}
 	l, nowMs := c.deliveries[what.ID], s.nowMs(view)
 	l.sending = false
 	c.sending--
+	if ctx.Err() != nil {
+		return // the event is still due, for whichever node leads next
+	}
 	switch {
 	case got.err == nil:
 		c.recordSuccess(l, nowMs)
@@ -124,7 +127,7 @@ func (s *Sender) sendTestEvent(ctx context.Context, view *store.State, to destin
 		content.values = templates.SampleValues(view, to.row, id, s.nowMs(view))
 	}
 	got := s.attemptDelivery(ctx, view, to, content, webhook.TestDeliveryTimeout)
-	if got.err != nil {
+	if got.err != nil && ctx.Err() == nil {
 		s.Logger.Info("webhook test failed", "webhook", to.row.ID, "error", got.err)
 	}
 	s.mu.Lock()
@@ -148,7 +151,7 @@ func (s *Sender) attemptDelivery(
 	ctx context.Context, view *store.State, to destination, content messageContent, timeout time.Duration,
 ) (got attemptResult) {
 	began := time.Now()
-	ctx, cancel := context.WithTimeout(ctx, timeout)
+	requestCtx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	message, err := s.buildMessage(view, to.row, content)
 	if missing, ok := errors.AsType[templates.MissingValueError](err); ok {
@@ -157,9 +160,12 @@ func (s *Sender) attemptDelivery(
 		return got
 	}
 	if err == nil {
-		got, err = s.sendRequest(ctx, message, to.test != 0)
+		got, err = s.sendRequest(requestCtx, message, to.test != 0)
 	}
 	got.err, got.took = err, time.Since(began)
+	if ctx.Err() != nil {
+		return got // a cancellation is no failure
+	}
 	if err != nil {
 		got.reason, got.retryAfter = classifyError(err)
 	}

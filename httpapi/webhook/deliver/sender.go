@@ -105,7 +105,7 @@ func New(o Options) (*Sender, error) {
 func (s *Sender) Run(ctx context.Context) {
 	defer s.Client.CloseIdleConnections()
 	defer s.requests.Wait()
-	leaderloop.Run(ctx, s.Cluster, leaderloop.Job{RunPass: s.runPass, Wake: s.wake, ReleaseState: s.releaseView})
+	leaderloop.Run(ctx, s.Cluster, leaderloop.Job{RunPass: s.runPass, Wake: s.wake, ReleaseState: s.releaseView, EndsWithLeadership: true})
 }
 
 // releaseView drops the view, and marks it as too old to start requests from.
