@@ -142,7 +142,9 @@ func nextWriteAfter(rt rest.Route, request string, got taggedResponse) string {
 
 // judgeETag takes the revision of the later write or 0, and the status of the next write with If-Match.
 func judgeETag(got taggedResponse, rivalSeq uint64, next int) (problem string) {
-	bodyShows := func(revision string) bool { return strings.Contains(string(got.Body), `"revision":`+strings.Trim(revision, `"`)) }
+	bodyShows := func(revision string) bool {
+		return strings.Contains(string(got.Body), `"revision":`+strings.Trim(revision, `"`))
+	}
 	hasRevision := bodyShows("")
 	switch {
 	case got.ETag == "":

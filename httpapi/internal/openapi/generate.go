@@ -111,7 +111,8 @@ const infoText = "Rondo assigns conversations to agents. A cluster of nodes make
 	"**Unknown outcomes.** A 503 response has `\"outcome\": \"rejected\"` if the write was not applied, or `\"unknown\"` if it may have been. " +
 	"Retry with the `key` from the response, or look up the outcome with `GET /v1/operations/{key}`.\n\n" +
 	"**Conditional requests.** A resource with revisions returns the current one as its `ETag`. Send it as `If-Match` with a write, " +
-	"which then fails with 412 if the resource has changed in the meantime. A successful write's `ETag` covers no later write, although its body can show one. " +
+	"which then fails with 412 if the resource has changed in the meantime. " +
+	"A successful write's `ETag` covers no later write, although its body can show one. " +
 	"`If-None-Match: *` creates a resource but never replaces one.\n\n" +
 	"**Consistency.** Reads are linearizable unless you set `consistency=stale`. The `Rondo-Index` response header gives the Raft index of the state that was read. " +
 	"To long-poll for a newer state, send that index as `min_index`, together with `wait`.\n\n" +

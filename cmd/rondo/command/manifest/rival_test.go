@@ -15,10 +15,12 @@ func TestApplyPublishesNoLaterEdit(t *testing.T) {
 		n.afterItem = func(it fsm.Item) {
 			if edit, isRule := store.Must(fsm.DecodeItem(it)).(fsm.PutRule); isRule {
 				edit.Name = "Unfinished"
-				store.Must(fsm.DryRun(n.state, fsm.NewItem(edit, "system:test", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: "edit"})))
+				key := store.IdempotencyKey{Source: store.KeyGenerated, Text: "edit"}
+				store.Must(fsm.DryRun(n.state, fsm.NewItem(edit, "system:test", "", key)))
 			}
 		}
-		_, err := n.run("rules: {night: {name: Night, on: {on: conversation_opened}, steps: [{close: {}}], state: "+state+"}}", "apply", "-f", "-")
+		file := "rules: {night: {name: Night, on: {on: conversation_opened}, steps: [{close: {}}], state: " + state + "}}"
+		_, err := n.run(file, "apply", "-f", "-")
 		if err == nil || !strings.Contains(err.Error(), "read it again") {
 			t.Errorf("%s: got %v, want a conflict", state, err)
 		}
