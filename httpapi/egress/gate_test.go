@@ -147,7 +147,7 @@ func TestGateIsAskedAgainAfterConnecting(t *testing.T) {
 		if FailedStep(err) != StepTCP {
 			t.Fatalf("got %v, want a failure before anything was sent", err)
 		}
-		<-f.endings
+		f.wantEnding(t, syscall.ECONNRESET)
 		if f.requests.Load() != 0 {
 			t.Error("the request was sent")
 		}
