@@ -26,18 +26,27 @@ func (l watchedListener) Accept() (net.Conn, error) {
 		return nil, err
 	}
 	forServer, relay := net.Pipe() // the server stops reading at the end of TLS
-	go func() { _, _ = io.Copy(socket, relay) }()
+	writeEnded := make(chan error, 1)
+	go func() {
+		_, err := io.Copy(socket, relay)
+		writeEnded <- err
+		_, _ = io.Copy(io.Discard, relay)
+	}()
 	go func() {
 		defer socket.Close()
-		defer relay.Close()
-		for buffer := make([]byte, 4096); ; {
-			n, err := socket.Read(buffer)
-			if err != nil {
-				l.endings <- err
-				return
+		var ending error
+		for buffer := make([]byte, 4096); ending == nil; {
+			var n int
+			n, ending = socket.Read(buffer)
+			if n > 0 {
+				_, _ = relay.Write(buffer[:n])
 			}
-			_, _ = relay.Write(buffer[:n])
 		}
+		_ = relay.Close()
+		if err := <-writeEnded; errors.Is(err, syscall.ECONNRESET) { // only the first call after a reset reports it
+			ending = err
+		}
+		l.endings <- ending
 	}()
 	return forServer, nil
 }
@@ -49,33 +58,32 @@ type gateFixture struct {
 	requests  atomic.Int32
 }
 
-// forEachProtocol runs test against a server that responds to /quick, and otherwise calls onRequest and never responds.
-func forEachProtocol(t *testing.T, test func(t *testing.T, start func(onRequest func()) *gateFixture)) {
+// newGateFixture starts a server that responds to /quick, and otherwise calls onRequest and never responds.
+func newGateFixture(t *testing.T, protocol string, onRequest func()) *gateFixture {
+	f := &gateFixture{endings: make(chan error, 8)}
+	f.Server = httptest.NewUnstartedServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		_, _ = io.Copy(io.Discard, r.Body)
+		f.requests.Add(1)
+		if r.URL.Path != "/quick" {
+			onRequest()
+			<-t.Context().Done()
+		}
+	}))
+	f.Listener = watchedListener{f.Listener, f.endings}
+	f.EnableHTTP2 = protocol == "HTTP2"
+	if protocol == "plain" {
+		f.Start()
+	} else {
+		f.StartTLS()
+	}
+	t.Cleanup(f.Close)
+	f.transport = NewTransport(f.Client().Transport.(*http.Transport))
+	return f
+}
+
+func forEachProtocol(t *testing.T, test func(t *testing.T, protocol string)) {
 	for _, protocol := range []string{"plain", "TLS", "HTTP2"} {
-		t.Run(protocol, func(t *testing.T) {
-			test(t, func(onRequest func()) *gateFixture {
-				f := &gateFixture{endings: make(chan error, 8)}
-				f.Server = httptest.NewUnstartedServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-					_, _ = io.Copy(io.Discard, r.Body)
-					f.requests.Add(1)
-					if r.URL.Path != "/quick" {
-						onRequest()
-						<-r.Context().Done()
-						<-t.Context().Done()
-					}
-				}))
-				f.Listener = watchedListener{f.Listener, f.endings}
-				f.EnableHTTP2 = protocol == "HTTP2"
-				if protocol == "plain" {
-					f.Start()
-				} else {
-					f.StartTLS()
-				}
-				t.Cleanup(f.Close)
-				f.transport = NewTransport(f.Client().Transport.(*http.Transport))
-				return f
-			})
-		})
+		t.Run(protocol, func(t *testing.T) { test(t, protocol) })
 	}
 }
 
@@ -101,10 +109,10 @@ func (f *gateFixture) wantEnding(t *testing.T, want error) {
 }
 
 func TestCancelledRequestResetsItsSocket(t *testing.T) {
-	forEachProtocol(t, func(t *testing.T, start func(func()) *gateFixture) {
+	forEachProtocol(t, func(t *testing.T, protocol string) {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
-		f := start(cancel)
+		f := newGateFixture(t, protocol, cancel)
 		gated := WithGate(ctx, ctx.Err)
 		if err := f.post(gated, "/quick"); err != nil {
 			t.Fatal(err)
@@ -116,24 +124,20 @@ func TestCancelledRequestResetsItsSocket(t *testing.T) {
 	})
 }
 
+// TestIdleSocketClosesNormally uses no TLS, whose closing message from the server can cause a reset by itself.
 func TestIdleSocketClosesNormally(t *testing.T) {
-	forEachProtocol(t, func(t *testing.T, start func(func()) *gateFixture) {
-		f := start(nil)
-		if err := f.post(WithGate(t.Context(), t.Context().Err), "/quick"); err != nil {
-			t.Fatal(err)
-		}
-		for len(f.endings) == 0 { // the connection becomes idle in the background
-			f.transport.CloseIdleConnections()
-			<-time.After(time.Millisecond)
-		}
-		f.wantEnding(t, io.EOF)
-	})
+	f := newGateFixture(t, "plain", nil)
+	if err := f.post(WithGate(t.Context(), t.Context().Err), "/quick"); err != nil {
+		t.Fatal(err)
+	}
+	f.transport.CloseIdleConnections()
+	f.wantEnding(t, io.EOF)
 }
 
 // TestGateIsAskedAgainAfterConnecting closes the gate while the connection is being made.
 func TestGateIsAskedAgainAfterConnecting(t *testing.T) {
-	forEachProtocol(t, func(t *testing.T, start func(func()) *gateFixture) {
-		f := start(nil)
+	forEachProtocol(t, func(t *testing.T, protocol string) {
+		f := newGateFixture(t, protocol, nil)
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
 		questions := 0
@@ -156,7 +160,7 @@ func TestGateIsAskedAgainAfterConnecting(t *testing.T) {
 
 // TestTimeoutOfReplacedSenderIsCancellation stands for a pause in which a request times out and its sender is replaced.
 func TestTimeoutOfReplacedSenderIsCancellation(t *testing.T) {
-	forEachProtocol(t, func(t *testing.T, start func(func()) *gateFixture) {
+	forEachProtocol(t, func(t *testing.T, protocol string) {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
 		var requestCtx context.Context
@@ -167,7 +171,7 @@ func TestTimeoutOfReplacedSenderIsCancellation(t *testing.T) {
 			return ctx.Err()
 		}))
 		defer timeOut(nil)
-		f := start(func() { timeOut(context.DeadlineExceeded) })
+		f := newGateFixture(t, protocol, func() { timeOut(context.DeadlineExceeded) })
 		if err := f.post(requestCtx, "/slow"); err == nil || ctx.Err() == nil {
 			t.Errorf("the request ended with %v, and the sender's context with %v", err, ctx.Err())
 		}
