@@ -146,7 +146,7 @@ type Group struct {
 	transfer     *leadershipTransfer
 	failover     *fastFailover
 	tailGuard    *lostTailGuard
-	connections  Connections
+	connections  *Connections
 
 	// Members manages the group's membership.
 	Members *Members
@@ -170,7 +170,7 @@ func OpenGroup(o GroupOptions) (*Group, error) {
 		tasks.cancel()
 		return nil, err
 	}
-	g := &Group{tasks: tasks, replica: r, connections: o.Connections, peerRequests: peerRequestRouter{self: string(o.Self.ID)}}
+	g := &Group{tasks: tasks, replica: r, connections: new(o.Connections), peerRequests: peerRequestRouter{self: string(o.Self.ID)}}
 	leader := newLeaderChangeNotifier()
 	leader.observeRaft(r.raft, tasks)
 	peers := &peerClient{pool: o.Pool, group: g.id, replica: r, ownSync: o.Disk.LastSyncDuration, rollbacks: o.rollbacks}
