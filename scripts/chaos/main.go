@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/cmd/rondo/check/checker"
-	"github.com/rondohq/rondo/cmd/rondo/check/history"
 	"github.com/rondohq/rondo/scripts/chaos/gray"
 	"github.com/rondohq/rondo/scripts/chaos/lossyfs"
 	"github.com/rondohq/rondo/scripts/chaos/nemesis"
@@ -213,11 +212,10 @@ func runSeries(ctx context.Context, o options) (bool, error) {
 
 // checkSavedRun implements --check.
 func checkSavedRun(dir string) (bool, error) {
-	run, err := history.Load(dir)
+	run, verdict, err := checker.CheckSavedRun(dir)
 	if err != nil {
 		return false, err
 	}
-	verdict := checker.CheckRun(run)
 	printFindings(run, verdict)
 	printVerdict(run, verdict, dir)
 	return verdict.Passed(), nil

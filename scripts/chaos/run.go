@@ -92,14 +92,13 @@ func executeRun(ctx context.Context, o options) (runResult, error) {
 	if err = errors.Join(c.execute(ctx), c.writer.Close()); err != nil {
 		return runResult{}, fmt.Errorf("%w%s\nthe logs and the history are in %s", err, logTails(dir), dir)
 	}
-	run, err := history.Load(dir)
+	run, verdict, err := checker.CheckSavedRun(dir)
 	if err != nil {
 		return runResult{}, err
 	}
 	if err := history.WriteJepsen(dir, run); err != nil {
 		return runResult{}, err
 	}
-	verdict := checker.CheckRun(run)
 	if err := writeReport(dir, run, verdict, c.began); err != nil {
 		return runResult{}, err
 	}

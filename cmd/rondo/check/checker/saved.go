@@ -1,0 +1,12 @@
+package checker
+
+import "github.com/rondohq/rondo/cmd/rondo/check/history"
+
+// CheckSavedRun loads the run in dir, and checks it. It needs no cluster, and changes no file.
+func CheckSavedRun(dir string) (*history.Run, Verdict, error) {
+	run, err := history.Load(dir)
+	if err != nil {
+		return nil, Verdict{}, err
+	}
+	return run, CheckRun(run), nil
+}
