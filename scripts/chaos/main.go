@@ -32,6 +32,8 @@ type options struct {
 	older    string
 	regions  regionOptions
 	gray     []gray.Fault
+	forms    bool
+	atLeader bool
 
 	// Common to a series of runs.
 	repeat int
@@ -110,6 +112,8 @@ func run(ctx context.Context) (bool, error) {
 	flag.BoolVar(&o.short, "short", false, "inject every chosen fault kind at least once, in two short runs: one local and one across regions")
 	onlyBuild := flag.Bool("build", false, "compile the binaries that the run needs, and exit")
 	o.regions.registerFlags(flag.CommandLine, 0)
+	flag.BoolVar(&o.forms, "forms", false, "also submit forms, which open leads")
+	flag.BoolVar(&o.atLeader, "at-leader", false, "aim each fault that picks one node at the leader")
 	flag.BoolVar(&o.keep, "keep", false, "keep the run's directory even if it passes")
 	flag.StringVar(&o.binary, "binary", "", "rondo binary to test (default: built from this checkout)")
 	flag.StringVar(&o.older, "older", "", "rondo binary that the binary nemesis downgrades a node to (default: the newest release)")

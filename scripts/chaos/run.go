@@ -85,6 +85,7 @@ func executeRun(ctx context.Context, o options) (runResult, error) {
 	if o.rate == 0 {
 		c.config.MinOps = int(o.length.Seconds() * float64(o.plannedRate()))
 	}
+	c.config.Forms = o.forms
 	c.config.Current = o.built && !slices.Contains(o.nemeses, nemesis.Binary)
 	for at := range o.replicas {
 		c.config.Replicas = append(c.config.Replicas, testbed.MachineName(o.nodes+at))
@@ -297,7 +298,7 @@ func (c *chaosRun) runNemesis(ctx context.Context) (history.RunSummary, error) {
 	before := c.load.Progress().Ended
 	err := nemesis.Run(ctx, nemesis.Options{
 		Testbed: c.testbed, Kinds: c.nemeses, Seed: c.seed, Length: c.length, Newer: c.binary, Older: c.older, Clock: c.elapsedUs,
-		Cluster: c.operator(), GrayFaults: c.gray,
+		Cluster: c.operator(), GrayFaults: c.gray, AimsAtLeader: c.atLeader,
 		OnBegin: func(f history.Fault) { c.fault.Store(fmt.Sprintf("%s %v", f.Description, f.Nodes)) },
 		OnHeal:  c.writer.AppendFault,
 		NeedsMoreTime: func() bool {
@@ -357,11 +358,17 @@ func (c *chaosRun) recordDumps(ctx context.Context, end *history.RunSummary) err
 	if err := errors.Join(workload.QuiesceOffers(ctx, c.api.http, urls[0], c.config), c.load.ReadKeys(ctx)); err != nil {
 		end.Problems = append(end.Problems, err.Error())
 	}
+	workload.AwaitSnoozes(ctx, func() bool {
+		var page struct{ Items []struct{} }
+		err := c.api.getJSON(ctx, urls[0]+"/v1/conversations?limit=1&status=snoozed", &page)
+		return err != nil || len(page.Items) > 0
+	})
 	for {
 		dumps, problems := c.dumpNodes(ctx)
 		if c.config.Webhook {
 			c.fault.Store("waiting for webhook deliveries")
 			awaitDeliveries(ctx, c.receiver, checker.AssignmentIDs(dumps[names[0]].Events))
+			c.api.awaitEmptyBacklog(ctx, urls[0])
 		}
 		// A timer may have fired during the dump. If there are new events, dump again.
 		if len(problems) == 0 && c.config.Watching && ctx.Err() == nil {

@@ -63,7 +63,11 @@ func (a apiClient) setUp(ctx context.Context, server string, c *history.Config) 
 			return err
 		}
 		for _, id := range t.Inboxes {
-			inbox := body{"name": id, "assignment": body{"mode": "rotation", "team": t.ID}}
+			assignment := body{"mode": "rotation", "team": t.ID}
+			if c.Forms {
+				assignment["forms"] = "assign"
+			}
+			inbox := body{"name": id, "assignment": assignment}
 			if err := a.put(ctx, server+"/v1/inboxes/"+id, inbox); err != nil {
 				return err
 			}
@@ -83,7 +87,16 @@ func (a apiClient) setUp(ctx context.Context, server string, c *history.Config) 
 	c.Watching = a.serverHasAPIRoute(ctx, server+"/v1/events?after=0")
 	c.Resolves = a.serverHasAPIRoute(ctx, server+"/v1/operations/none")
 	c.Batches, c.Contacts = a.serverHasAPIRoute(ctx, server+"/v1/batch"), a.serverHasAPIRoute(ctx, server+"/v1/contacts")
-	return nil
+	c.Snoozes = c.Watching
+	c.Patches = c.Contacts
+	if !slices.Contains(c.Nemeses, nemesis.Binary) { // releases up to 0.19.0 break both guarantees
+		c.ChainedSaves = c.Contacts
+		c.StaleWindowUs = a.readStaleWindowUs(ctx, server)
+	}
+	if !c.Patches {
+		return nil
+	}
+	return a.put(ctx, server+workload.PatchedContactPath(*c), body{"name": "Patched"})
 }
 
 // serverHasAPIRoute reports whether the server has a route for address.

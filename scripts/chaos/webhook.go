@@ -7,13 +7,17 @@ import (
 	"net"
 	"net/http"
 	"slices"
+	"strconv"
 	"time"
 
+	"github.com/rondohq/rondo/cmd/rondo/check/checker"
 	"github.com/rondohq/rondo/cmd/rondo/check/workload"
 	"github.com/rondohq/rondo/scripts/chaos/testbed"
 )
 
 const (
+	webhookPath = "/v1/webhooks/receiver"
+
 	// receiverFailurePercent is the share of webhook requests that fail while the nemesis runs.
 	receiverFailurePercent = 30
 
@@ -38,7 +42,7 @@ func serveReceiver(bed *testbed.Testbed, receiver *workload.Receiver) (stop func
 func (a apiClient) createWebhook(ctx context.Context, bed *testbed.Testbed, receiver *workload.Receiver) error {
 	ctx, cancel := context.WithTimeout(ctx, setUpTimeout)
 	defer cancel()
-	address := bed.URL(0) + "/v1/webhooks/receiver"
+	address := bed.URL(0) + webhookPath
 	body := fmt.Appendf(nil, `{"name":"Receiver","url":"http://%s/","types":["assignment.changed"]}`, bed.ReceiverAddress())
 	var webhook struct{ Secret string }
 	var rejection error
@@ -66,4 +70,31 @@ func awaitDeliveries(ctx context.Context, receiver *workload.Receiver, ids []str
 			lastProgress = time.Now()
 		}
 	}
+}
+
+// awaitEmptyBacklog waits until the leader has also repeated its predecessor's last deliveries, because an
+// unfinished repetition looks like a stale request.
+func (a apiClient) awaitEmptyBacklog(ctx context.Context, server string) {
+	ctx, cancel := context.WithTimeout(ctx, deliveryStallTimeout)
+	defer cancel()
+	for ctx.Err() == nil {
+		var webhook struct{ Deliveries struct{ Waiting int } }
+		if a.getJSON(ctx, server+webhookPath, &webhook) == nil && webhook.Deliveries.Waiting == 0 {
+			return
+		}
+		_ = sleep(ctx, pollInterval) // the loop checks ctx
+	}
+}
+
+// readStaleWindowUs returns the window for the nodes' heartbeat timeout, which --settings can change.
+func (a apiClient) readStaleWindowUs(ctx context.Context, server string) int64 {
+	const defaultHeartbeat = 300 * time.Millisecond
+	var settings struct{ Items []struct{ Key, Value string } }
+	_ = a.getJSON(ctx, server+"/v1/node/settings", &settings) // an early release has no such route
+	for _, s := range settings.Items {
+		if ms, err := strconv.Atoi(s.Value); s.Key == "raft.heartbeat_ms" && err == nil {
+			return checker.StaleWindowUs(time.Duration(ms) * time.Millisecond)
+		}
+	}
+	return checker.StaleWindowUs(defaultHeartbeat)
 }

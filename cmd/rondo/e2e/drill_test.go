@@ -70,11 +70,26 @@ func (d *runningDrill) finish(t *testing.T, verdicts ...string) (report runrepor
 	for _, verdict := range verdicts {
 		if report.Verdict == verdict && code == codes[verdict] {
 			t.Log(d.stdout)
+			d.wantSameResultFromFiles(t, code)
 			return report
 		}
 	}
 	t.Fatalf("%s\nverdict %s with exit code %d, want %v\n%s%s", report.Summary, report.Verdict, code, verdicts, d.stderr, d.stdout)
 	return report
+}
+
+// wantSameResultFromFiles checks the drill again. Only the notes about its cleanup may be missing from the output.
+func (d *runningDrill) wantSameResultFromFiles(t *testing.T, wantCode int) {
+	t.Helper()
+	code, stdout, stderr := runRondo(t, "drill", "check", d.dir)
+	if code != wantCode || stdout == "" {
+		t.Errorf("rondo drill check exits with %d, want %d:\n%s%s", code, wantCode, stdout, stderr)
+	}
+	for line := range strings.Lines(stdout) {
+		if !strings.Contains(d.stdout.String(), line) {
+			t.Errorf("only rondo drill check prints %q", line)
+		}
+	}
 }
 
 func wantAllChecksPassed(t *testing.T, report runreport.Report) {
@@ -88,9 +103,21 @@ func wantAllChecksPassed(t *testing.T, report runreport.Report) {
 
 func wantNoDrillResources(t *testing.T, n nodeClient) {
 	t.Helper()
-	for _, list := range []string{"agents", "teams", "inboxes", "webhooks", "contacts", "conversations?status=open"} {
+	for _, list := range []string{"agents", "teams", "inboxes", "webhooks", "conversations?status=open", "conversations?status=snoozed"} {
 		if got := string(n.get(t, "/v1/"+list).raw); strings.Contains(got, "drill-") {
 			t.Errorf("the drill has left %s: %s", list, got)
+		}
+	}
+	var contacts struct {
+		Items []struct {
+			ID       string
+			ErasedAt string `json:"erased_at"`
+		}
+	}
+	must(t, json.Unmarshal(n.get(t, "/v1/contacts?limit=200&q=drill-").raw, &contacts))
+	for _, c := range contacts.Items {
+		if c.ErasedAt == "" {
+			t.Errorf("the drill has left the contact %s", c.ID)
 		}
 	}
 }
@@ -102,7 +129,7 @@ func TestDrillPassesLeaderCrash(t *testing.T) {
 	receiver := portAt(allocatePortRange(t), 0, 0)
 	c := startDevWithEnv(t, []string{"RONDO_WEBHOOK_HOSTS=" + receiver})
 	other := startLoadWriter(t, c.nodes, "foreign.", writerPause)
-	d := startDrill(t, nil, "--server", c.nodes[0].url, "--receiver", receiver, "--rate", "100")
+	d := startDrill(t, nil, "--server", c.nodes[0].url, "--receiver", receiver, "--rate", "100", "--workload", "register,append,forms")
 	d.awaitConversations(t, c.nodes[0], 50)
 	mustRunRondo(t, "drill", "label", "kill <the> leader", "--out", d.dir)
 	c.killLeader(t)
@@ -121,6 +148,10 @@ func TestDrillPassesLeaderCrash(t *testing.T) {
 		"report.json":            `"writes_lost": 0`,
 		"jepsen/assignment.edn":  ":process :nemesis, :f :start-fault",
 		"jepsen/assignment.json": `"type":"ok"`,
+		"jepsen/register/0.edn":  ":f :write",
+		"jepsen/append.edn":      "[[:append 0 ",
+
+		"nodes/" + d.id + "/events.ndjson": "conversation.opened",
 	} {
 		if text := readFile(t, filepath.Join(d.dir, file)); !strings.Contains(text, want) || strings.Contains(text, "foreign.") {
 			t.Errorf("%s lacks %q, or names another client's resources", file, want)

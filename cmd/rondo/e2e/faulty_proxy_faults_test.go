@@ -67,6 +67,15 @@ func acknowledgeUnchanged(_ *faultyProxy, r proxyRequest) *proxyResponse {
 	return proxyRequest{method: http.MethodGet, url: r.url[:strings.LastIndex(r.url, "/")]}.forward()
 }
 
+func acknowledgePatch(_ *faultyProxy, r proxyRequest) *proxyResponse {
+	return proxyRequest{method: http.MethodGet, url: r.url}.forward()
+}
+
+func shortenSnooze(_ *faultyProxy, r proxyRequest) *proxyResponse {
+	r.body = `{"until":"` + time.Now().Add(time.Second).Format(time.RFC3339Nano) + `"}`
+	return r.forward()
+}
+
 var agentSwapper = strings.NewReplacer(`-a1"`, `-a2"`, `-a2"`, `-a1"`, `-a3"`, `-a4"`, `-a4"`, `-a3"`, `-a5"`, `-a6"`, `-a6"`, `-a5"`)
 
 func swapRequestedAgents(_ *faultyProxy, r proxyRequest) *proxyResponse {

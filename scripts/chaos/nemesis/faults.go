@@ -87,8 +87,10 @@ func (s faultGenerator) pickTargets() (string, []int) {
 // pickOneNode picks the leader half the time, and otherwise a random node. Until the leader has changed
 // once it always picks the leader, because a run without a leader change is void.
 func (s faultGenerator) pickOneNode() (string, []int) {
-	if at, changed := s.Cluster.Leader(); at >= 0 && (!changed || s.random.IntN(2) == 0) {
-		return "the leader", []int{at}
+	leader, changed := s.Cluster.Leader()
+	needsLeader := s.AimsAtLeader || !changed
+	if leader >= 0 && (needsLeader || s.random.IntN(2) == 0) {
+		return "the leader", []int{leader}
 	}
 	at := s.random.IntN(s.Testbed.NodeCount())
 	if at >= s.Testbed.Voters {

@@ -27,7 +27,8 @@ type Options struct {
 	OnBegin func(history.Fault) // called when a fault starts
 	OnHeal  func(history.Fault)
 
-	GrayFaults []gray.Fault // the faults of the kind Gray; see UsableGrayFaults
+	GrayFaults   []gray.Fault // the faults of the kind Gray; see UsableGrayFaults
+	AimsAtLeader bool         // a fault that picks one node always picks the leader
 
 	// NeedsMoreTime is asked when the run would end. If it returns true, the run is extended.
 	NeedsMoreTime func() bool

@@ -10,12 +10,14 @@
 // Read this file first, then indexed_run.go, exactly_once.go (lost, repeated), versions.go and responses.go,
 // order.go (reordered, stale, time), rotation_model.go and rotation_decisions.go (ring), offers.go, convergence.go (events,
 // nodes), batches.go, logs.go (leaders, snapshots, servers), available.go, rejections.go, delivered.go and void.go.
-// keys.go (register, append) and verify.go are independent of the others.
+// timers.go checks snoozes, and stale_requests.go is a part of delivered.go.
+// keys.go (register, append), etags.go, patches.go and verify.go are independent of the others.
 // drill.go selects the checkers for a drill, with drill_streams.go, headers.go, ready.go, outages.go and recovery.go (RPO and RTO).
 package checker
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
@@ -82,12 +84,14 @@ func (v Verdict) String() string {
 // CheckRun runs all checkers on a history.
 func CheckRun(run *history.Run) Verdict {
 	e, unreadable := indexRun(run)
-	v := Verdict{Void: inconclusiveReasons(run), WritesLost: len(findLostWrites(e))}
-	v.Checks = append(v.Checks, unreadable, checkNoLostWrites(e), checkNoDuplicateWrites(e), checkRealTimeOrder(e), checkNoStaleReads(e), checkMonotonicEvents(e),
+	lost := checkNoLostWrites(e)
+	v := Verdict{Void: inconclusiveReasons(run), WritesLost: lost.Violations}
+	v.Checks = append(v.Checks, unreadable, lost, checkNoDuplicateWrites(e), checkRealTimeOrder(e), checkNoStaleReads(e), checkMonotonicEvents(e),
 		checkRotationAgainstModel(e), checkOffers(e), checkBatches(e), checkEvents(e), checkNodesConverged(run), checkOneLeaderPerTerm(run), checkSnapshotInstallOrder(run), checkNoPanicsAndRecovery(run),
-		checkRegistersAndLists(run, "register", false, checkRegister), checkRegistersAndLists(run, "append", true, checkList), checkWithVerifier(run))
+		checkWithVerifier(run))
 	rejections := v.checkRejections(run)
 	v.Checks = append(v.Checks, checkResponses(e), rejections, checkAvailability(run), checkDeliveries(e))
+	v.Checks = slices.Concat(v.Checks, checkTimers(e), checkKeyWorkloads(run))
 	return v
 }
 

@@ -26,7 +26,7 @@ func isAssignment(r history.Record) bool {
 }
 
 // checkDeliveries checks that every assignment reached the webhook receiver, in order per conversation, and
-// that each request was signed and had the content of an event in the history. Duplicates are allowed.
+// that each request was signed and had the content of an event in the history. Duplicates are allowed, unless they are stale.
 func checkDeliveries(e *indexedRun) *Check {
 	check := &Check{Name: "delivered"}
 	if !e.Config.Webhook || !e.exact {
@@ -38,7 +38,8 @@ func checkDeliveries(e *indexedRun) *Check {
 		deliveries[d.ID] = append(deliveries[d.ID], at)
 	}
 	assignments := 0
-	previous := map[string]int{} // by conversation: the first delivery of its latest event
+	previous := map[string]int{}     // by conversation: the first delivery of its latest event
+	arrivals := map[string][][]int{} // by conversation: the positions of each event
 	for _, line := range e.Nodes[slices.Min(sortedKeys(e.Nodes))].Events {
 		r, _ := parseEvent(line) // the check "readable" reports errors
 		positions := deliveries[r.ID]
@@ -56,6 +57,7 @@ func checkDeliveries(e *indexedRun) *Check {
 			check.addViolation("event %s of %s arrived before %s", r.ID, r.Conversation, e.Deliveries[before].ID)
 		}
 		previous[r.Conversation] = positions[0]
+		arrivals[r.Conversation] = append(arrivals[r.Conversation], positions)
 		for _, at := range positions {
 			if defect := findDeliveryDefect(e.Deliveries[at], r, line); defect != "" {
 				check.addViolation("event %s arrived with %s", r.ID, defect)
@@ -67,6 +69,11 @@ func checkDeliveries(e *indexedRun) *Check {
 	}
 	check.Examined = fmt.Sprintf("%s; the receiver accepted %s and failed %d",
 		formatCount(assignments, "assignment"), formatCount(len(e.Deliveries), "request"), e.End.ReceiverFailures)
+	var stale []staleRequest
+	for _, conversation := range slices.Sorted(maps.Keys(arrivals)) {
+		stale = append(stale, findStaleRequests(e.Deliveries, arrivals[conversation])...)
+	}
+	checkStaleRequests(check, e.Run, stale)
 	return check
 }
 

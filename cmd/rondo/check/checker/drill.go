@@ -23,6 +23,7 @@ func CheckDrill(run *history.Run, digests map[string]string) Verdict {
 	stale := checkNoStaleReadsPerCluster(run, v.Recoveries, stripped)
 	v.requireHeader(stale, "Rondo-Index", stripped.index)
 	rejections := v.checkRejections(run)
+	keys := checkKeyWorkloads(keyOpsBeforeRecovery(run, v.Recoveries))
 	e, readable := indexRun(run)
 	if len(run.Nodes) == 0 || readable.Violations > 0 {
 		if len(run.End.Problems) == 0 {
@@ -32,6 +33,7 @@ func CheckDrill(run *history.Run, digests map[string]string) Verdict {
 			v.Checks = append(v.Checks, &Check{Name: name, Off: "the final state could not be read"})
 		}
 		v.Checks = append(v.Checks, stale, checkReadyNodesServe(run), rejections)
+		v.Checks = append(v.Checks, keys...)
 		return v
 	}
 	e.exact = true // even if no event is left
@@ -42,26 +44,29 @@ func CheckDrill(run *history.Run, digests map[string]string) Verdict {
 	if len(v.Recoveries) > 0 && len(e.records) == 0 {
 		v.Void = append(v.Void, "the backup is older than the drill, so the RPO is only a lower bound; take a backup after the start")
 	}
-	v.WritesLost += len(findLostWrites(e))
 	e.stripped = findStrippedHeaders(e.Run) // without the writes that were resent to a new cluster, which are no replays
 	lost, repeated, ring, responses := checkNoLostWrites(e), checkNoDuplicateWrites(e), checkRotationAgainstModel(e), checkResponses(e)
 	v.requireHeader(repeated, "Idempotency-Replayed", e.stripped.replayed)
 	lost.Examined += describeDiscardedWrites(run, e.Run, v.Recoveries)
+	timers := checkTimers(e)
+	disturbable := append([]*Check{repeated, ring, responses}, timers...)
 	if r := e.findRecord(func(r history.Record) bool { return r.Type == typeRuleRan }); r != nil {
-		v.discount("a rule acted on the drill's conversations, first in event "+r.ID, repeated, ring, responses)
+		v.discount("a rule acted on the drill's conversations, first in event "+r.ID, disturbable...)
 	}
 	if r := e.findRecord(e.isForeignChange); r != nil {
-		v.discount("another client changed the drill's conversations or agents, first in event "+r.ID, repeated, ring, responses)
-		if v.WritesLost == 0 {
+		v.discount("another client changed the drill's conversations or agents, first in event "+r.ID, disturbable...)
+		if v.WritesLost == 0 && len(findLostWrites(e)) == 0 {
 			v.discount("another client changed the drill's agents", lost)
 		}
 	}
+	v.WritesLost += lost.Violations
 	delivered := checkLatestDeliveries(e, v.Recoveries)
 	v.markIncomplete(delivered, run.End.WebhookBacklog)
 	streams := checkDrillStreams(e)
 	v.markIncomplete(streams, run.End.StreamBacklog)
 	v.Checks = []*Check{lost, repeated, checkRealTimeOrder(e), responses, ring, checkMonotonicEvents(e), streams, checkDigestsAgree(digests),
 		delivered, stale, checkReadyNodesServe(run), rejections}
+	v.Checks = slices.Concat(v.Checks, timers, keys)
 	return v
 }
 
@@ -77,15 +82,29 @@ func tooFewDrillOps(run *history.Run) []string {
 		}
 	}
 	if writes >= MinDrillWrites && reads > 0 {
-		return findKindsWithoutSuccess(run)
+		return append(findKindsWithoutSuccess(run), findKeyKindsWithoutSuccess(run)...)
 	}
 	return []string{fmt.Sprintf("only %s and %s succeeded; a verdict needs %d writes and a read",
 		formatCount(writes, "write"), formatCount(reads, "read"), MinDrillWrites)}
 }
 
+// minAttempts is the number of failures of one kind of operation that conflicts between clients cannot explain.
+const minAttempts = 10
+
+// findKeyKindsWithoutSuccess is findKindsWithoutSuccess for the operations on keys. Most compare-and-sets fail, so they need more.
+func findKeyKindsWithoutSuccess(run *history.Run) (reasons []string) {
+	for _, kind := range history.KeyKinds {
+		ops := slices.DeleteFunc(slices.Clone(run.KeyOps), func(op history.KeyOp) bool { return op.Kind != kind })
+		hasSucceeded := slices.ContainsFunc(ops, func(op history.KeyOp) bool { return op.Outcome == history.OK })
+		if len(ops) >= 4*minAttempts && !hasSucceeded {
+			reasons = append(reasons, fmt.Sprintf("all %d operations of kind %s failed (%.60s)", len(ops), kind, ops[len(ops)-1].Code))
+		}
+	}
+	return reasons
+}
+
 // findKindsWithoutSuccess names the kinds of operation that always failed, more often than conflicts between clients explain.
 func findKindsWithoutSuccess(run *history.Run) (reasons []string) {
-	const minAttempts = 10
 	attempts, succeeded, codes := map[string]int{}, map[string]bool{}, map[string]string{}
 	for _, op := range run.Ops {
 		switch op.Outcome {
@@ -112,7 +131,7 @@ func (e *indexedRun) findRecord(matches func(history.Record) bool) *history.Reco
 }
 
 func (e *indexedRun) isForeignChange(r history.Record) bool {
-	return !strings.HasPrefix(r.Actor, e.Config.Actor(""))
+	return !strings.HasPrefix(r.Actor, e.Config.Actor("")) && !isWakeUp(&r)
 }
 
 // discount turns off those checks that have violations, because reason may explain them.

@@ -2,13 +2,15 @@ package checker
 
 import (
 	"fmt"
+	"maps"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
 
-// checkNoLostWrites checks that every acknowledged write is present in the final state.
+// checkNoLostWrites checks that every acknowledged write is present in the final state. Each lost write is one violation.
 func checkNoLostWrites(e *indexedRun) *Check {
 	check := &Check{Name: "lost"}
 	if len(e.Nodes) == 0 {
@@ -24,34 +26,43 @@ func checkNoLostWrites(e *indexedRun) *Check {
 			reopened[r.Conversation] = true
 		}
 	}
-	acked := 0
-	for i := range e.Ops {
-		op := &e.Ops[i]
-		if op.Outcome != history.OK || !op.IsWrite() {
-			continue
-		}
-		if isFirstAck(op) {
-			acked++
-		}
-		if id := op.Response.Decision; id != "" {
-			r := known[id]
-			if r == nil || r.Conversation != op.Response.Conversation {
-				check.addViolation("%s %s was acknowledged with decision %s for %s, which is missing", op.Kind, op.Actor, id, op.Response.Conversation)
-			}
-		}
-		if id := op.Response.Conversation; id != "" && e.rows[id].ID == "" {
-			check.addViolation("%s %s was acknowledged, but conversation %s does not exist", op.Kind, op.Actor, id)
-		}
-		if id := op.Response.Conversation; op.Kind == history.Close && !e.exact && e.rows[id].Status != "closed" && !reopened[id] {
-			check.addViolation("close %s was acknowledged, but %s is %s", op.Actor, id, e.rows[id].Status)
-		}
-		if e.exact && isFirstAck(op) && e.lacksOwnEvent(op) && e.needsEvent(op) {
-			check.addViolation("%s %s was acknowledged but produced no event", op.Kind, op.Actor)
+	isLost := map[string]bool{} // by actor, which a resent write shares with the original
+	addLoss := func(op *history.Op, loss string) {
+		if loss != "" && !isLost[op.Actor] {
+			isLost[op.Actor] = true
+			check.addViolation("%s %s was acknowledged%s", op.Kind, op.Actor, loss)
 		}
 	}
-	checkFinalPresence(e, check)
-	check.Examined = formatCount(acked, "acknowledged write")
+	for i := range e.Ops {
+		if op := &e.Ops[i]; op.Outcome == history.OK && op.IsWrite() {
+			addLoss(op, e.describeLoss(op, known[op.Response.Decision], reopened[op.Response.Conversation]))
+		}
+	}
+	for _, op := range findLostPresenceChanges(e) {
+		agent := op.Subject.Agent
+		addLoss(op, fmt.Sprintf(": the status of %s was set to %s, but is %s", agent, op.Subject.Status, e.agents[agent]))
+	}
+	check.Examined = formatCount(AcknowledgedWrites(e.Run), "acknowledged write")
 	return check
+}
+
+// describeLoss says what is missing of an acknowledged write, or returns "". decision is the event that its response named.
+func (e *indexedRun) describeLoss(op *history.Op, decision *history.Record, wasReopened bool) string {
+	id := op.Response.Conversation
+	hasDecision := decision != nil && decision.Conversation == id
+	isUnclosed := e.rows[id].Status != statusClosed && !wasReopened
+	mustHaveEvent := e.exact && isFirstAck(op)
+	switch {
+	case op.Response.Decision != "" && !hasDecision:
+		return fmt.Sprintf(" with decision %s for %s, which is missing", op.Response.Decision, id)
+	case id != "" && e.rows[id].ID == "":
+		return fmt.Sprintf(", but conversation %s does not exist", id)
+	case op.Kind == history.Close && !e.exact && isUnclosed:
+		return fmt.Sprintf(", but %s is %s", id, e.rows[id].Status)
+	case mustHaveEvent && e.lacksOwnEvent(op) && e.needsEvent(op):
+		return " but produced no event"
+	}
+	return ""
 }
 
 // lacksOwnEvent reports whether op has no event. That of a requeue may be an offer, which is otherwise a side effect.
@@ -62,9 +73,9 @@ func (e *indexedRun) lacksOwnEvent(op *history.Op) bool {
 	return len(e.eventsCausedBy(op)) == 0
 }
 
-// checkFinalPresence checks that each agent's final status matches the last acknowledged change. Only
+// findLostPresenceChanges returns each agent's last change, if it was acknowledged and the final status differs. Only
 // one client at a time changes an agent's status, so the last change is well defined.
-func checkFinalPresence(e *indexedRun, check *Check) {
+func findLostPresenceChanges(e *indexedRun) (lost []*history.Op) {
 	last := map[string]*history.Op{}
 	for i := range e.Ops {
 		op := &e.Ops[i]
@@ -75,11 +86,12 @@ func checkFinalPresence(e *indexedRun, check *Check) {
 			last[op.Subject.Agent] = op
 		}
 	}
-	for id, op := range last {
-		if op.Outcome == history.OK && e.agents[id] != op.Subject.Status {
-			check.addViolation("the status of %s was set to %s, but is %s", id, op.Subject.Status, e.agents[id])
+	for _, id := range slices.Sorted(maps.Keys(last)) {
+		if op := last[id]; op.Outcome == history.OK && e.agents[id] != op.Subject.Status {
+			lost = append(lost, op)
 		}
 	}
+	return lost
 }
 
 // checkNoDuplicateWrites checks that no write took effect twice, and that no rejected write took effect.
@@ -146,9 +158,9 @@ func describeResponse(op *history.Op) string {
 	return "succeeded"
 }
 
-// suggestStrippedKey names the likely cause if a resent write was treated as a new one. A message has its key in the body.
+// suggestStrippedKey names the likely cause if a resent write was treated as a new one. A message or form has its key in the body.
 func suggestStrippedKey(op *history.Op) string {
-	if op.Attempts.Replayed || op.Kind == history.Message {
+	if op.Attempts.Replayed || op.Subject.Message != "" {
 		return ""
 	}
 	return "; the likely cause is a proxy that removes the header Idempotency-Key"

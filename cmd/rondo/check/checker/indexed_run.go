@@ -17,6 +17,7 @@ const (
 	typeOpened   = "conversation.opened"
 	typeReopened = "conversation.reopened"
 	typeClosed   = "conversation.closed"
+	typeSnoozed  = "conversation.snoozed"
 	typeAssigned = "conversation.assigned"
 	typeRequeued = "conversation.requeued"
 	typeReceived = "message.received"
@@ -36,8 +37,9 @@ const (
 
 // Statuses of a conversation and error codes, as the API names them.
 const (
-	statusOpen   = "open"
-	statusClosed = "closed"
+	statusOpen    = "open"
+	statusClosed  = "closed"
+	statusSnoozed = "snoozed"
 
 	codeNotFound         = "not_found"
 	codeUnknownReference = "unknown_reference"
@@ -48,6 +50,7 @@ const (
 var eventTypesByOp = map[string][]string{
 	history.Open:       {typeOpened},
 	history.Message:    {typeOpened, typeReceived, typeReopened},
+	history.Form:       {typeOpened, typeReceived, typeReopened},
 	history.Presence:   {typePresence},
 	history.Offer:      {typeAccepted, typeDeclined},
 	history.Member:     {typeTeam, typeMemberGone},

@@ -11,16 +11,29 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
 
-// checkRegistersAndLists runs checkKey on the history of each list, or of each register.
-func checkRegistersAndLists(run *history.Run, name string, lists bool, checkKey func(*Check, int, []history.KeyOp)) *Check {
-	check := &Check{Name: name}
-	if !run.Config.Contacts {
-		check.Off = "this binary has no /v1/contacts"
-		return check
+// checkKeyWorkloads returns a check for each workload on contacts that the run has.
+func checkKeyWorkloads(run *history.Run) (checks []*Check) {
+	if run.Config.HasWorkload(history.PatchWorkload) {
+		checks = append(checks, checkEachKey(run, history.PatchWorkload, checkPatches))
 	}
+	if run.Config.HasWorkload(history.RegisterWorkload) {
+		checks = append(checks, checkEachKey(run, history.RegisterWorkload, checkRegister))
+	}
+	if run.Config.HasWorkload(history.AppendWorkload) {
+		checks = append(checks, checkEachKey(run, history.AppendWorkload, checkList))
+	}
+	if run.Config.ChainedSaves {
+		checks = append(checks, checkETags(run))
+	}
+	return checks
+}
+
+// checkEachKey runs checkKey on the history of each key of a workload.
+func checkEachKey(run *history.Run, name string, checkKey func(*Check, int, []history.KeyOp)) *Check {
+	check := &Check{Name: name}
 	keys, outcomes := map[int][]history.KeyOp{}, map[string]int{}
 	for _, op := range run.KeyOps {
-		if op.IsListOp() == lists {
+		if op.Workload() == name {
 			keys[op.Key] = append(keys[op.Key], op)
 			outcomes[op.Outcome]++
 		}
@@ -28,7 +41,7 @@ func checkRegistersAndLists(run *history.Run, name string, lists bool, checkKey 
 	for _, key := range slices.Sorted(maps.Keys(keys)) {
 		checkKey(check, key, keys[key])
 	}
-	check.Examined = fmt.Sprintf("%d keys; %d ok, %d fail, %d info", len(keys),
+	check.Examined = fmt.Sprintf("%s; %d ok, %d fail, %d info", formatCount(len(keys), "key"),
 		outcomes[history.OK], outcomes[history.Rejected]+outcomes[history.Unsent], outcomes[history.Unknown])
 	return check
 }
@@ -127,16 +140,23 @@ func listReadViolation(read history.KeyOp, order []int, ops []history.KeyOp) str
 	return ""
 }
 
-// tooFewKeyOps reports each kind of register or list operation that succeeded too rarely.
+// tooFewKeyOps reports each kind of operation on a key that succeeded too rarely.
 func tooFewKeyOps(run *history.Run, minimum int) (list []string) {
-	done := map[string]int{}
+	done, chained := map[string]int{}, 0
 	for _, op := range run.KeyOps {
 		if op.Outcome == history.OK {
 			done[op.Kind]++
 		}
+		if op.Chained {
+			chained++
+		}
+	}
+	if run.Config.ChainedSaves && !run.Config.IsDrill() && chained < minimum {
+		list = append(list, fmt.Sprintf("%d saves were chained, need %d", chained, minimum))
 	}
 	for _, kind := range history.KeyKinds {
-		if run.Config.Contacts && done[kind] < minimum {
+		op := history.KeyOp{Kind: kind}
+		if run.Config.HasWorkload(op.Workload()) && done[kind] < minimum {
 			list = append(list, fmt.Sprintf("%d operations of kind %s succeeded, need %d", done[kind], kind, minimum))
 		}
 	}

@@ -72,7 +72,7 @@ func findLostWrites(e *indexedRun) (lost []*history.Op) {
 // needsEvent reports whether op cannot succeed without an event. An assignment can, if its agent already was the assignee.
 func (e *indexedRun) needsEvent(op *history.Op) bool {
 	switch op.Kind {
-	case history.Open, history.Message, history.Close, history.Presence, history.Requeue, history.Offer:
+	case history.Open, history.Message, history.Form, history.Snooze, history.Close, history.Presence, history.Requeue, history.Offer:
 		return true
 	case history.Assign, history.Claim:
 		return !e.mayHaveMet(op, func(v conversationVersion) bool {
@@ -178,6 +178,26 @@ func checkNoStaleReadsPerCluster(run *history.Run, recoveries []Recovery, stripp
 		fromUs = r.gap.EndUs
 	}
 	return all
+}
+
+// keyOpsBeforeRecovery returns the run with the operations on keys that no recovery can have affected.
+func keyOpsBeforeRecovery(run *history.Run, recoveries []Recovery) *history.Run {
+	if len(recoveries) == 0 {
+		return run
+	}
+	outageUs := recoveries[0].gap.BeginUs
+	before := *run
+	before.KeyOps = nil
+	for _, op := range run.KeyOps {
+		if op.EndUs > outageUs {
+			op.Outcome = history.Unknown
+			op.Read = nil
+		}
+		if op.BeginUs <= outageUs {
+			before.KeyOps = append(before.KeyOps, op)
+		}
+	}
+	return &before
 }
 
 // checkLatestDeliveries checks the deliveries of the last cluster's own events. After a restore, an

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
@@ -73,7 +74,7 @@ func (e *indexedRun) findWrongEffect(op *history.Op) string {
 	r, s := events[0], op.Subject
 	var want, got string
 	switch op.Kind {
-	case history.Open, history.Message:
+	case history.Open, history.Message, history.Form:
 		want = cmp.Or(s.Conversation, r.Conversation) + " in " + s.Inbox
 		got = r.Conversation + " in " + r.Inbox
 	case history.Assign, history.Claim:
@@ -83,6 +84,9 @@ func (e *indexedRun) findWrongEffect(op *history.Op) string {
 		}
 	case history.Close:
 		want, got = typeClosed, r.Type
+	case history.Snooze:
+		want = fmt.Sprint(typeSnoozed, " until ", time.UnixMilli(s.UntilMs).UTC())
+		got = fmt.Sprint(r.Type, " until ", r.Until.UTC())
 	case history.Requeue:
 		want, got = typeRequeued, r.Type
 	case history.Offer:
@@ -103,7 +107,7 @@ func findWrongSubject(op *history.Op) string {
 		return fmt.Sprintf("set the status %s, but returned %q", s.Status, a.State)
 	case s.Conversation != "" && a.Conversation != s.Conversation:
 		return fmt.Sprintf("was about %s, but returned %q", s.Conversation, a.Conversation)
-	case op.Kind == history.Message && a.Conversation == "":
+	case op.IsIntake() && a.Conversation == "":
 		return "returned no conversation"
 	}
 	return ""
@@ -142,6 +146,7 @@ func (e *indexedRun) findWrongConversation(op *history.Op) string {
 	switch {
 	case len(own) > 0 && own[0].Conversation != a.Conversation:
 		return fmt.Sprintf("returned %s, but its event %s is about %s", a.Conversation, own[0].ID, own[0].Conversation)
+	case op.Kind == history.Form: // its response has only the id of the lead
 	case !existed:
 		return fmt.Sprintf("returned revision %d of %s, which never existed", a.Revision, a.Conversation)
 	case len(own) > 0 && a.Revision < own[0].Seq:

@@ -150,7 +150,7 @@ func (m *rotationModel) applyEvent(r *history.Record) {
 	switch r.Type {
 	case typePresence:
 		m.applyStateChange(stateChange{agent: r.Agent, status: r.Status})
-	case typeClosed:
+	case typeClosed, typeSnoozed: // either leaves the queue, and is routed again when it reopens
 		m.applyStateChange(stateChange{closed: r.Conversation})
 	}
 }

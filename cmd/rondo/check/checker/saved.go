@@ -8,5 +8,8 @@ func CheckSavedRun(dir string) (*history.Run, Verdict, error) {
 	if err != nil {
 		return nil, Verdict{}, err
 	}
+	if run.Config.IsDrill() {
+		return run, CheckDrill(run, run.End.Digests), nil
+	}
 	return run, CheckRun(run), nil
 }

@@ -32,6 +32,8 @@ func indexVersions(records []history.Record) map[string][]conversationVersion {
 		switch r.Type {
 		case typeClosed:
 			v.status = statusClosed
+		case typeSnoozed:
+			v.status = statusSnoozed
 		case typeReopened:
 			v.status = statusOpen
 		}

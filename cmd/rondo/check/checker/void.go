@@ -77,6 +77,7 @@ func MissingEvidence(run *history.Run) (list []string) {
 			}
 		}
 	}
+	list = append(list, tooFewOptionalOps(run, minimum(usPerChange))...)
 	if lacksProbes(run) {
 		list = append(list, "no gray failure has enough probes")
 	}
@@ -96,6 +97,23 @@ func MissingEvidence(run *history.Run) (list []string) {
 	}
 	if unknown < minimum(usPerUnknown) {
 		list = append(list, fmt.Sprintf("%d write attempts had an unknown outcome, need %d", unknown, minimum(usPerUnknown)))
+	}
+	return list
+}
+
+// tooFewOptionalOps reports too few snoozes or forms, if the run has them.
+func tooFewOptionalOps(run *history.Run, minimum int) (list []string) {
+	done := map[string]int{}
+	for _, op := range run.Ops {
+		if op.Outcome == history.OK {
+			done[op.Kind]++
+		}
+	}
+	isOn := map[string]bool{history.Snooze: run.Config.Snoozes, history.Form: run.Config.Forms}
+	for _, kind := range history.Kinds {
+		if isOn[kind] && done[kind] < minimum {
+			list = append(list, fmt.Sprintf("%d operations of kind %s succeeded, need %d", done[kind], kind, minimum))
+		}
 	}
 	return list
 }

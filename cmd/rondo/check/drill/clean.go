@@ -7,11 +7,11 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
-	"github.com/rondohq/rondo/cmd/rondo/check/workload"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/httpapi/client"
 )
@@ -115,24 +115,33 @@ func (d *drill) closeConversations(ctx context.Context) (total int, err error) {
 	return len(conversations), nil
 }
 
-// eraseContacts spares a contact with a further address, because somebody has merged it with a real one.
-func (d *drill) eraseContacts(ctx context.Context) error {
-	type contact struct {
-		ID        string
-		Addresses []string
+type listedContact struct {
+	ID        string
+	Addresses []string
+	ErasedAt  string `json:"erased_at"`
+}
+
+// belongsToDrill is false for a contact with a further address, because somebody has merged it with a real one.
+// It is also false for a real contact that a search finds by its name.
+func (c listedContact) belongsToDrill(prefix string) bool {
+	if len(c.Addresses) == 0 {
+		return strings.HasPrefix(c.ID, prefix)
 	}
-	for _, address := range workload.DrillAddresses(d.config.Prefix) {
-		contacts, err := listAll[contact](ctx, d.get, "/v1/contacts?address="+address)
-		if err != nil {
-			return err
+	return len(c.Addresses) == 1 && strings.HasPrefix(c.Addresses[0], prefix)
+}
+
+// eraseContacts searches by the drill's prefix, because rondo drill clean does not know which workloads ran.
+func (d *drill) eraseContacts(ctx context.Context) error {
+	contacts, err := listAll[listedContact](ctx, d.get, "/v1/contacts?limit=200&q="+d.config.Prefix)
+	if err != nil {
+		return err
+	}
+	for _, c := range contacts {
+		if c.ErasedAt != "" || !c.belongsToDrill(d.config.Prefix) {
+			continue
 		}
-		for _, c := range contacts {
-			if !slices.Equal(c.Addresses, []string{address}) {
-				continue
-			}
-			if err := d.send(ctx, http.MethodPost, "/v1/contacts/"+url.PathEscape(c.ID)+"/erase", nil, nil); err != nil {
-				return err
-			}
+		if err := d.send(ctx, http.MethodPost, "/v1/contacts/"+url.PathEscape(c.ID)+"/erase", nil, nil); err != nil {
+			return err
 		}
 	}
 	return nil

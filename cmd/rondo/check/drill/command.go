@@ -4,16 +4,20 @@
 //
 // Read this file, then run.go. The steps of a drill are in endpoints.go, preflight.go, resources.go,
 // membership.go, observe.go, streams.go, labels.go, webhook.go, final_state.go, outage.go and clean.go.
+// recheck.go judges a drill, also from its files.
 package drill
 
 import (
 	"fmt"
 	"net"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cmd/rondo/check/checker"
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
 	"github.com/rondohq/rondo/cmd/rondo/check/runreport"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
@@ -41,15 +45,18 @@ If --server is the address of a member, the drill uses every member, also those
 that join later. It uses any other address, such as a load balancer's, as given.
 With access control, it needs an unscoped admin token that acts for others, or sudo.
 
-It writes report.html, report.json and the history in Jepsen's format.
+It writes report.html, report.json and all its evidence, which rondo drill check
+reads. With --workload register,append, Knossos and Elle can judge it too.
 
 Exit codes: 0 passed, 1 a check failed, 2 the drill did not start, 6 inconclusive,
 7 a restore or site failover lost writes, and everything else passed.`
 
 const commandExamples = `  rondo drill --for 10m
   rondo drill --for 10m --server https://rondo.example.com --receiver 10.0.0.7:4690
+  rondo drill --for 10m --workload register,append,forms
   rondo drill label "n2 unplugged"
   rondo drill label --end
+  rondo drill check drill-k3x7q2ma
   rondo drill clean drill-k3x7q2ma`
 
 type options struct {
@@ -61,7 +68,12 @@ type options struct {
 	yes      bool
 
 	maxOutage time.Duration // 0: no limit
+	workloads []string      // of optionalWorkloads
 }
+
+const formsWorkload = "forms"
+
+var optionalWorkloads = []string{history.RegisterWorkload, history.AppendWorkload, formsWorkload}
 
 // Command returns `rondo drill`.
 func Command(defaultServers []string) *cobra.Command {
@@ -82,7 +94,8 @@ func Command(defaultServers []string) *cobra.Command {
 	f.StringVar(&o.dir, "out", "", "new directory for the report (default: the drill's id)")
 	f.StringVar(&o.receiver, "receiver", "", "check webhook delivery to this HOST:PORT of this machine, which webhook_hosts must list")
 	f.DurationVar(&o.maxOutage, "max-outage", 0, "fail if an outage lasts longer than this (default: no limit)")
-	f.BoolVar(&o.yes, "yes", false, "start even if existing webhooks or rules would see the drill's conversations")
+	f.StringSliceVar(&o.workloads, "workload", nil, "also run these workloads: "+strings.Join(optionalWorkloads, ", "))
+	f.BoolVar(&o.yes, "yes", false, "start even if existing webhooks or rules would see the drill's conversations or contacts")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if !f.Changed("rate") {
 			o.rate = min(defaultRate, o.highestRate())
@@ -95,7 +108,7 @@ func Command(defaultServers []string) *cobra.Command {
 		}
 		return run(cmd, o)
 	}
-	cmd.AddCommand(labelCommand(o), cleanCommand(o))
+	cmd.AddCommand(labelCommand(o), checkCommand(), cleanCommand(o))
 	cli.UseUsageErrors(cmd)
 	return cmd
 }
@@ -105,6 +118,11 @@ func (o *options) highestRate() int {
 }
 
 func (o *options) validate() error {
+	for _, name := range o.workloads {
+		if !slices.Contains(optionalWorkloads, name) {
+			return cli.UsageErrorf("--workload has %q: use one or more of %s", name, strings.Join(optionalWorkloads, ", "))
+		}
+	}
 	host, port, err := net.SplitHostPort(o.receiver)
 	switch {
 	case o.length < minLength || o.length > maxLength:

@@ -20,6 +20,8 @@ func TestInvalidArguments(t *testing.T) {
 		"clean sales":          "the id of a drill",
 		"label":                "1 to 200 characters",
 		"--max-outage 0s":      "omit the flag for no limit",
+		"--workload bank":      "one or more of register, append, forms",
+		"check missing":        "the directory of a drill that has finished",
 
 		"label unplugged --timeout 1ms":                 "found 0 running drills",
 		"label " + strings.Repeat("x", maxLabelChars+1): "1 to 200 characters",
@@ -128,6 +130,49 @@ func TestTokenIsLostOnlyIfNodesDenyEveryWrite(t *testing.T) {
 		r.appendProbe(c.probe)
 		if _, denied := r.currentDenial(); denied != c.want {
 			t.Errorf("%s: denied is %t", name, denied)
+		}
+	}
+}
+
+func TestQuestionCoversTheWorkloads(t *testing.T) {
+	newRule := func(on, form string) (r ruleTrigger) {
+		r.State = "published"
+		r.Live.On.On = on
+		r.Live.On.Form = form
+		return r
+	}
+	for name, c := range map[string]struct {
+		seesDrill         func(history.Config) bool
+		always, withForms bool
+	}{
+		"a webhook for contacts": {webhookFilter{Types: []string{"contact.changed"}}.seesDrill, true, true},
+		"a webhook for forms":    {webhookFilter{Types: []string{"form.submitted"}}.seesDrill, false, true},
+		"a webhook for an inbox": {webhookFilter{Inbox: "sales"}.seesDrill, false, false},
+		"a rule for fields":      {newRule("field_changed", "").seesDrill, true, true},
+		"a rule for all forms":   {newRule("form_submitted", "").seesDrill, false, true},
+		"a rule for one form":    {newRule("form_submitted", "demo").seesDrill, false, false},
+	} {
+		without, with := c.seesDrill(history.Config{}), c.seesDrill(history.Config{Forms: true})
+		if without != c.always || with != c.withForms {
+			t.Errorf("%s sees the drill: %t without forms, and %t with them", name, without, with)
+		}
+	}
+}
+
+func TestCleanSparesRealContacts(t *testing.T) {
+	for _, c := range []struct {
+		id, addresses string
+		want          bool
+	}{
+		{"drill-k3x7q2ma-register-0", "", true},
+		{"generated", "drill-k3x7q2ma-visitor-7", true},
+		{"generated", "drill-k3x7q2ma-visitor-7 kim@example.com", false},
+		{"drill-k3x7q2ma-patched", "kim@example.com", false},
+		{"kim", "", false},
+	} {
+		contact := listedContact{ID: c.id, Addresses: strings.Fields(c.addresses)}
+		if got := contact.belongsToDrill("drill-k3x7q2ma-"); got != c.want {
+			t.Errorf("%+v: got %t", c, got)
 		}
 	}
 }

@@ -105,12 +105,28 @@ func (d *drill) dumpEndpoint(ctx context.Context, e endpoint, index *uint64) (du
 	case err != nil:
 		return dump, err
 	}
+	if *index == 0 {
+		if meta, err = d.awaitSnoozes(ctx, e); err != nil {
+			return dump, err
+		}
+	}
 	*index = cmp.Or(*index, meta.Index, cluster.Index) // a proxy may strip the header; an older index only costs a retry
 	if dump, err = d.readRows(ctx, e); err != nil {
 		return dump, err
 	}
 	dump.Events, err = d.readEvents(ctx, e, *index)
 	return dump, err
+}
+
+// awaitSnoozes returns the last response of the wait for the drill's timers, whose log index includes their events.
+func (d *drill) awaitSnoozes(ctx context.Context, e endpoint) (meta *client.Meta, err error) {
+	path := "/v1/conversations?limit=1&status=snoozed&inbox=" + d.id
+	workload.AwaitSnoozes(ctx, func() bool {
+		var page struct{ Items []json.RawMessage }
+		meta, err = d.sendTo(ctx, e, http.MethodGet, path, nil, &page, client.Once())
+		return len(page.Items) > 0
+	})
+	return meta, cmp.Or(err, ctx.Err())
 }
 
 func (d *drill) readRows(ctx context.Context, e endpoint) (dump history.Dump, err error) {

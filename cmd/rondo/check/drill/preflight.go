@@ -12,6 +12,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rondohq/rondo/cmd/rondo/check/checker"
+	"github.com/rondohq/rondo/cmd/rondo/check/history"
+	"github.com/rondohq/rondo/cmd/rondo/check/workload"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/internal/credentials"
 	"github.com/rondohq/rondo/httpapi/client"
@@ -110,7 +113,8 @@ func (d *drill) checkLimits(ctx context.Context) error {
 		return err
 	}
 	probeRate := int(time.Second / probeInterval)
-	if err := limits.checkRoomFor((d.rate + probeRate*len(d.endpoints.current())) * int(d.length.Seconds())); err != nil {
+	loadRate := d.rate + workload.KeyOpsPerSecond(d.config)
+	if err := limits.checkRoomFor((loadRate + probeRate*len(d.endpoints.current())) * int(d.length.Seconds())); err != nil {
 		return err
 	}
 	var settings struct{ Items []struct{ Key, Value string } }
@@ -118,8 +122,11 @@ func (d *drill) checkLimits(ctx context.Context) error {
 		return err
 	}
 	pollRate := int(time.Second/pollInterval + 2*time.Second/membershipInterval)
-	needed := d.rate + 2*probeRate + pollRate // during a fault, one node may get the whole load
+	needed := loadRate + 2*probeRate + pollRate // during a fault, one node may get the whole load
 	for _, s := range settings.Items {
+		if ms, err := strconv.Atoi(s.Value); s.Key == "raft.heartbeat_ms" && err == nil {
+			d.config.StaleWindowUs = checker.StaleWindowUs(time.Duration(ms) * time.Millisecond)
+		}
 		if limit, _ := strconv.Atoi(s.Value); s.Key == "http.calls_per_second" && limit > 0 && limit <= needed {
 			return fmt.Errorf("it sends a node up to %d requests a second, and %s is %d; lower --rate", needed, s.Key, limit)
 		}
@@ -133,10 +140,13 @@ type webhookFilter struct {
 }
 
 // seesDrill is also true of a disabled webhook, which resumes with its backlog.
-func (w webhookFilter) seesDrill() bool {
+func (w webhookFilter) seesDrill(c history.Config) bool {
 	mayOccur := func(eventType string) bool {
 		subject, _, _ := strings.Cut(eventType, ".")
-		return !slices.Contains([]string{"checkpoint", "form", "offer", "schedule"}, subject)
+		if subject == "form" {
+			return c.Forms
+		}
+		return !slices.Contains([]string{"checkpoint", "offer", "schedule"}, subject)
 	}
 	return w.Inbox == "" && w.Team == "" && (len(w.Types) == 0 || slices.ContainsFunc(w.Types, mayOccur))
 }
@@ -144,17 +154,20 @@ func (w webhookFilter) seesDrill() bool {
 type ruleTrigger struct {
 	ID, State string
 	Live      struct {
-		On struct{ On, Inbox, Team, Schedule string }
+		On struct{ On, Inbox, Team, Schedule, Form string }
 	}
 }
 
-func (r ruleTrigger) seesDrill() bool {
+func (r ruleTrigger) seesDrill(c history.Config) bool {
 	on := r.Live.On
-	neverOccurs := []string{"form_submitted", "reply_to_outbound", "rule", "tag_applied", "tag_removed"}
+	neverOccurs := []string{"reply_to_outbound", "rule", "tag_applied", "tag_removed"}
+	if !c.Forms || on.Form != "" {
+		neverOccurs = append(neverOccurs, "form_submitted")
+	}
 	return r.State == "published" && on.Inbox == "" && on.Team == "" && on.Schedule == "" && !slices.Contains(neverOccurs, on.On)
 }
 
-// confirmObservers asks for consent if existing webhooks or rules would see the drill's conversations.
+// confirmObservers asks for consent if existing webhooks or rules would see the drill's conversations or contacts.
 func (d *drill) confirmObservers(ctx context.Context, in io.Reader) error {
 	webhooks, err := listAll[webhookFilter](ctx, d.get, "/v1/webhooks?limit=50")
 	if err != nil {
@@ -166,19 +179,19 @@ func (d *drill) confirmObservers(ctx context.Context, in io.Reader) error {
 	}
 	var names []string
 	for _, w := range webhooks {
-		if w.seesDrill() {
+		if w.seesDrill(d.config) {
 			names = append(names, "webhook "+w.ID)
 		}
 	}
 	for _, r := range rules {
-		if r.seesDrill() {
+		if r.seesDrill(d.config) {
 			names = append(names, "rule "+r.ID)
 		}
 	}
 	if len(names) == 0 {
 		return nil
 	}
-	warning := strings.Join(names, ", ") + " would see the drill's conversations"
+	warning := strings.Join(names, ", ") + " would see the drill's conversations or contacts"
 	if d.yes {
 		d.logf("WARNING: %s.", warning)
 		return nil

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/rondohq/rondo/cmd/rondo/check/workload"
 	"github.com/rondohq/rondo/cmd/rondo/internal/credentials"
 )
 
@@ -72,9 +73,14 @@ func (d *drill) createTeamAndInbox(ctx context.Context) error {
 	}
 	// Draining in portions would make the turns depend on the clock, and an alert would page somebody.
 	rotation := object{"drain_burst": 0, "alert_after_seconds": 0}
+	assignment := object{"mode": "rotation", "team": d.id}
+	if d.config.Forms {
+		assignment["forms"] = "assign"
+	}
 	resources = append(resources,
+		resource{workload.PatchedContactPath(d.config), object{"name": d.id}},
 		resource{"/v1/teams/" + d.id, object{"name": d.id, "members": members, "rotation": rotation, "held_alert_seconds": 0}},
-		resource{"/v1/inboxes/" + d.id, object{"name": d.id, "assignment": object{"mode": "rotation", "team": d.id}}})
+		resource{"/v1/inboxes/" + d.id, object{"name": d.id, "assignment": assignment}})
 	for _, r := range resources {
 		if err := d.send(ctx, http.MethodPut, r.path, r.body, nil); err != nil {
 			return err

@@ -12,6 +12,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -61,7 +62,19 @@ func newDrill(o *options, id string, log io.Writer) *drill {
 	for n := range teamSize {
 		team.Members = append(team.Members, fmt.Sprintf("%s-a%d", id, n+1))
 	}
-	config := history.Config{Prefix: id + "-", Teams: []history.Team{team}, Webhook: o.receiver != ""}
+	config := history.Config{
+		Prefix:      id + "-",
+		Teams:       []history.Team{team},
+		DurationUs:  o.length.Microseconds(),
+		MaxOutageUs: o.maxOutage.Microseconds(),
+		Webhook:     o.receiver != "",
+		Patches:     true,
+		Snoozes:     true,
+		Forms:       slices.Contains(o.workloads, formsWorkload),
+		Registers:   slices.Contains(o.workloads, history.RegisterWorkload),
+		Lists:       slices.Contains(o.workloads, history.AppendWorkload),
+	}
+	config.ChainedSaves = config.Registers || config.Lists
 	return &drill{options: o, id: id, config: config, log: log, began: time.Now(), clients: map[endpoint]*client.Client{}}
 }
 
@@ -100,18 +113,11 @@ func run(cmd *cobra.Command, o *options) error {
 	d.logf("Cause your faults now, and name them with: rondo drill label TEXT --out %s\nCtrl-C ends the drill early.",
 		shellword.Quote(d.dir))
 	watchers := d.startWatchers(lasting)
-	d.runLoad(ctx, lasting)
+	load := d.runLoad(ctx, lasting)
 	d.logf("Checking the result.")
-	recorded, state := d.completeHistory(lasting, watchers)
-	verdict := checker.CheckDrill(recorded, state.digests)
-	if d.maxOutage > 0 {
-		verdict.Checks = append(verdict.Checks, checkOutages(runreport.ReportedOutages(recorded), d.maxOutage))
-	}
-	report := runreport.New(d.id, d.began, recorded, verdict)
-	if len(state.unread) > 0 {
-		report.Summary = append(report.Summary, "Unavailable at the end, and so not compared: "+strings.Join(state.unread, ", ")+".")
-	}
-	recorded.Nodes = nil // frees the events, which no file contains
+	recorded := d.completeHistory(lasting, load, watchers)
+	saveErr := errors.Join(history.Save(d.dir, recorded), history.WriteJepsen(d.dir, recorded))
+	report := newReport(recorded, checker.CheckDrill(recorded, recorded.End.Digests))
 	if recorded.End.DeniedUs > 0 {
 		if err := d.connect(); err != nil { // unlike the temporary token, a node's owner key may still work
 			d.logf("%v", err)
@@ -123,7 +129,7 @@ func run(cmd *cobra.Command, o *options) error {
 	}
 	d.addNote("%s", remains)
 	report.Notes = d.notes
-	return d.publish(cmd.OutOrStdout(), report, recorded)
+	return d.publish(cmd.OutOrStdout(), report, saveErr)
 }
 
 // untilSecondInterrupt returns a context that outlasts the interrupt which ends ctx.
@@ -140,7 +146,9 @@ func untilSecondInterrupt(ctx context.Context) (context.Context, context.CancelF
 }
 
 // runLoad runs the clients and the observers until the time is up, the token stops working or ctx is done.
-func (d *drill) runLoad(ctx, lasting context.Context) {
+func (d *drill) runLoad(ctx, lasting context.Context) *workload.Workload {
+	d.config.Proxied = d.recorder.proxied
+	d.config.StartedAt = d.began
 	load := workload.New(workload.Options{
 		Servers:     d.api.Servers(),
 		Names:       endpointNames(d.endpoints.current()),
@@ -175,6 +183,7 @@ func (d *drill) runLoad(ctx, lasting context.Context) {
 	cli.Sleep(draining, drainTimeout)
 	endDrain()
 	running.Wait()
+	return load
 }
 
 func (d *drill) printProgress(ctx context.Context, load *workload.Workload) {
@@ -190,7 +199,7 @@ func (d *drill) printProgress(ctx context.Context, load *workload.Workload) {
 }
 
 // completeHistory adds the labels, the final state, the streams and the last deliveries to the recorded history.
-func (d *drill) completeHistory(ctx context.Context, watchers *streamWatchers) (*history.Run, finalState) {
+func (d *drill) completeHistory(ctx context.Context, load *workload.Workload, watchers *streamWatchers) *history.Run {
 	faults, err := closeLabels(d.dir, d.began)
 	if err != nil {
 		d.addNote("Labels are missing: %v.", err)
@@ -204,6 +213,9 @@ func (d *drill) completeHistory(ctx context.Context, watchers *streamWatchers) (
 	}
 	if err == nil {
 		nodes[d.id] = state.dump
+		end.Digests = state.digests
+		end.Unread = state.unread
+		end.Problems = d.readKeys(ctx, load)
 		end.WebhookBacklog = d.awaitDeliveries(ctx, checker.AssignmentIDs(state.dump.Events))
 		end.StreamBacklog = watchers.awaitEventAfter(ctx, state.index, d.Timeout)
 	} else {
@@ -217,16 +229,26 @@ func (d *drill) completeHistory(ctx context.Context, watchers *streamWatchers) (
 	recorded := d.recorder.snapshot()
 	recorded.Watches, end.StreamsResumed = watchers.stopAndCollect(state.index)
 	recorded.Config = d.config
-	recorded.Config.Proxied = d.recorder.proxied
 	recorded.Faults = faults
 	recorded.Nodes = nodes
 	recorded.End = end
-	return &recorded, state
+	return &recorded
+}
+
+// readKeys reads the drill's contacts a last time. It returns the reason if it cannot.
+func (d *drill) readKeys(ctx context.Context, load *workload.Workload) (problems []string) {
+	const timeForAllKeys = time.Minute // in addition to the wait for the cluster
+	ctx, cancel := context.WithTimeout(ctx, d.Timeout+timeForAllKeys)
+	defer cancel()
+	if err := load.ReadKeys(ctx); err != nil {
+		return []string{err.Error()}
+	}
+	return nil
 }
 
 // publish prints the report and writes its files. It returns an error unless the drill has passed.
-func (d *drill) publish(out io.Writer, report *runreport.Report, recorded *history.Run) error {
-	err := errors.Join(report.WriteFiles(d.dir), history.WriteJepsen(d.dir, recorded))
+func (d *drill) publish(out io.Writer, report *runreport.Report, saveErr error) error {
+	err := errors.Join(saveErr, report.WriteFiles(d.dir))
 	fmt.Fprint(out, "\n", cli.SanitizeForTerminal(report.Text()))
 	if err == nil {
 		fmt.Fprintf(out, "Report: %s\n", filepath.Join(d.dir, runreport.PageFile))

@@ -73,8 +73,9 @@ func (d *drill) awaitDeliveries(ctx context.Context, ids []string) (backlog stri
 		if len(ids) < before {
 			lastProgress = time.Now()
 		}
-		// After a restore, releases up to 0.15.0 repeat ids, so an event may only seem to have arrived.
-		if len(ids) == 0 && len(d.recorder.snapshot().Replacements) == 0 || d.hasNoBacklog(ctx) {
+		// A new leader may still be repeating events, and an unfinished repetition looks like a stale request.
+		hadOneLeader := len(d.recorder.snapshot().Terms) == 1
+		if len(ids) == 0 && hadOneLeader || d.hasNoBacklog(ctx) {
 			return ""
 		}
 	}

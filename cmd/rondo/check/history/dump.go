@@ -1,5 +1,7 @@
 package history
 
+import "time"
+
 // A Dump is the final state of one node, as one line of JSON per item, so that nodes can be
 // compared byte by byte.
 type Dump struct {
@@ -25,6 +27,7 @@ type Record struct {
 	Status       string    `json:"status"`
 	Team         string    `json:"team"`
 	Inbox        string    `json:"inbox"`
+	Until        time.Time `json:"until,omitzero"` // the end of a snooze
 	Decision     *Decision `json:"decision"`
 }
 

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
@@ -29,6 +30,8 @@ const (
 	probesFile     = "probes.ndjson"
 	samplesFile    = "samples.ndjson"
 	deliveriesFile = "deliveries.ndjson"
+
+	replacementsFile = "replacements.ndjson"
 )
 
 // A Writer records a run in progress. It is safe for concurrent use. Errors are collected and
@@ -98,8 +101,11 @@ func (w *Writer) Activity() Run {
 
 // AppendEvent appends an event that the watcher of node received.
 func (w *Writer) AppendEvent(node string, e Event) {
-	w.appendLine(strings.Replace(watchFiles, "*", node, 1), e)
+	w.appendLine(watchFile(node), e)
 }
+
+// watchFile escapes the name, because that of a drill's endpoint is an address, which can have a path.
+func watchFile(node string) string { return strings.Replace(watchFiles, "*", url.PathEscape(node), 1) }
 
 // WriteDump writes the final state of node.
 func (w *Writer) WriteDump(node string, d Dump) {
@@ -107,10 +113,22 @@ func (w *Writer) WriteDump(node string, d Dump) {
 	err := os.MkdirAll(dir, 0o755)
 	for name, part := range d.parts() {
 		if err == nil {
-			err = os.WriteFile(filepath.Join(dir, name), append(bytes.Join(*part, []byte("\n")), '\n'), 0o644)
+			err = writeLines(filepath.Join(dir, name), *part)
 		}
 	}
 	w.recordError(err)
+}
+
+func writeLines(path string, lines [][]byte) error {
+	file, err := os.Create(path)
+	if err != nil {
+		return err
+	}
+	out := bufio.NewWriter(file)
+	for _, line := range lines {
+		fmt.Fprintf(out, "%s\n", bytes.TrimSpace(line)) // Flush returns the first error
+	}
+	return errors.Join(out.Flush(), file.Close())
 }
 
 func (d *Dump) parts() map[string]*[][]byte {
@@ -166,6 +184,39 @@ func (w *Writer) Close() error {
 	return nil
 }
 
+// Save writes a run that was recorded in memory, so that Load can read it. It leaves out the servers' logs.
+func Save(dir string, run *Run) error {
+	w := NewWriter(dir)
+	w.WriteConfig(run.Config)
+	appendLines(w, opsFile, run.Ops)
+	appendLines(w, keysFile, run.KeyOps)
+	appendLines(w, faultsFile, run.Faults)
+	appendLines(w, exitsFile, run.Exits)
+	appendLines(w, termsFile, run.Terms)
+	appendLines(w, probesFile, run.Probes)
+	appendLines(w, samplesFile, run.Samples)
+	appendLines(w, deliveriesFile, run.Deliveries)
+	appendLines(w, replacementsFile, run.Replacements)
+	for node, events := range run.Watches {
+		w.recordError(writeLines(filepath.Join(dir, watchFile(node)), nil)) // a stream without events is evidence too
+		appendLines(w, watchFile(node), events)
+	}
+	for node, dump := range run.Nodes {
+		w.WriteDump(node, dump)
+	}
+	// Load needs the summary, so a partly written history cannot be mistaken for one in which writes were lost.
+	if err := w.Close(); err != nil {
+		return err
+	}
+	return writeJSONFile(dir, endFile, run.End)
+}
+
+func appendLines[T any](w *Writer, file string, items []T) {
+	for _, item := range items {
+		w.appendLine(file, item)
+	}
+}
+
 // Load reads a run from its directory.
 func Load(dir string) (*Run, error) {
 	run := &Run{Watches: map[string][]Event{}, Nodes: map[string]Dump{}, Logs: map[string][]string{}}
@@ -173,22 +224,20 @@ func Load(dir string) (*Run, error) {
 		readLines(filepath.Join(dir, keysFile), &run.KeyOps), readLines(filepath.Join(dir, samplesFile), &run.Samples),
 		readLines(filepath.Join(dir, probesFile), &run.Probes), readLines(filepath.Join(dir, deliveriesFile), &run.Deliveries),
 		readLines(filepath.Join(dir, opsFile), &run.Ops), readLines(filepath.Join(dir, faultsFile), &run.Faults),
-		readLines(filepath.Join(dir, exitsFile), &run.Exits), readLines(filepath.Join(dir, termsFile), &run.Terms))
-	watches, _ := filepath.Glob(filepath.Join(dir, watchFiles))
-	for _, path := range watches {
-		node := strings.TrimSuffix(strings.TrimPrefix(filepath.Base(path), "watch-"), ".ndjson")
+		readLines(filepath.Join(dir, exitsFile), &run.Exits), readLines(filepath.Join(dir, termsFile), &run.Terms),
+		readLines(filepath.Join(dir, replacementsFile), &run.Replacements))
+	for _, path := range findFiles(dir, watchFiles) {
+		node, e := url.PathUnescape(strings.TrimSuffix(strings.TrimPrefix(filepath.Base(path), "watch-"), ".ndjson"))
 		var events []Event
-		err = errors.Join(err, readLines(path, &events))
+		err = errors.Join(err, e, readLines(path, &events))
 		run.Watches[node] = events
 	}
-	logs, _ := filepath.Glob(filepath.Join(dir, logFiles))
-	for _, path := range logs {
+	for _, path := range findFiles(dir, logFiles) {
 		data, e := os.ReadFile(path)
 		err = errors.Join(err, e)
 		run.Logs[strings.TrimSuffix(filepath.Base(path), ".log")] = strings.Split(string(data), "\n")
 	}
-	nodes, _ := filepath.Glob(filepath.Join(dir, dumpDir, "*"))
-	for _, path := range nodes {
+	for _, path := range findFiles(dir, dumpDir+"/*") {
 		var d Dump
 		for name, part := range d.parts() {
 			data, e := os.ReadFile(filepath.Join(path, name))
@@ -203,6 +252,15 @@ func Load(dir string) (*Run, error) {
 		return nil, fmt.Errorf("read the history in %s: %w", dir, err)
 	}
 	return run, nil
+}
+
+// findFiles returns the paths in dir that match pattern. Unlike filepath.Glob, it takes the name of dir literally.
+func findFiles(dir, pattern string) []string {
+	paths, _ := fs.Glob(os.DirFS(dir), pattern) // the patterns are valid
+	for at, path := range paths {
+		paths[at] = filepath.Join(dir, path)
+	}
+	return paths
 }
 
 func readJSONFile(dir, name string, into any) error {

@@ -9,6 +9,11 @@
 // jepsen.go (the export for other checkers).
 package history
 
+import (
+	"slices"
+	"time"
+)
+
 // A Run is the complete history of one test run.
 type Run struct {
 	Config  Config
@@ -47,7 +52,21 @@ type Config struct {
 	// Proxied means that some address may be that of a load balancer, which can try several nodes with one request.
 	Proxied bool `json:"proxied,omitempty"`
 
+	StartedAt   time.Time `json:"started_at,omitzero"`
+	MaxOutageUs int64     `json:"max_outage_us,omitempty"` // a longer outage fails a drill; 0 for no limit
+
 	ReceiverFailurePercent int `json:"receiver_failure_percent"` // of the webhook requests, while the nemesis runs
+
+	// StaleWindowUs is how long after its successor's election a leader may start a request; 0 if the nodes promise no bound.
+	StaleWindowUs int64 `json:"stale_window_us,omitempty"`
+
+	// The optional parts of the workload.
+	Patches      bool `json:"patches,omitempty"`
+	Snoozes      bool `json:"snoozes,omitempty"`
+	Forms        bool `json:"forms,omitempty"`
+	Registers    bool `json:"registers,omitempty"`     // implied by Contacts
+	Lists        bool `json:"lists,omitempty"`         // implied by Contacts
+	ChainedSaves bool `json:"chained_saves,omitempty"` // registers and lists are also saved with the ETag of the previous save
 
 	// The optional endpoints of the binary under test.
 	Watching bool `json:"watching"` // GET /v1/events
@@ -59,6 +78,20 @@ type Config struct {
 
 // Actor returns the run's actor with the given name.
 func (c *Config) Actor(name string) string { return "system:" + c.Prefix + name }
+
+// IsDrill reports whether the run shares its cluster with other work.
+func (c *Config) IsDrill() bool { return c.Prefix != "" }
+
+// HasWorkload reports whether the run has RegisterWorkload, AppendWorkload or PatchWorkload.
+func (c *Config) HasWorkload(name string) bool {
+	switch name {
+	case RegisterWorkload:
+		return c.Contacts || c.Registers
+	case AppendWorkload:
+		return c.Contacts || c.Lists
+	}
+	return c.Patches
+}
 
 // A Team is a team as it was set up. It stays that way unless Changes is set.
 type Team struct {
@@ -81,6 +114,8 @@ const (
 	Batch    = "batch" // opens a conversation, assigns it to each of Subject.Agents, and closes it
 	Read     = "read"  // a linearizable read
 	Stale    = "stale" // a read that may be stale
+	Snooze   = "snooze"
+	Form     = "form" // submits a form, which opens a lead
 
 	Offer      = "offer"      // accepts or declines an offer
 	Member     = "member"     // adds (In) or removes (Out) a team member
@@ -89,7 +124,7 @@ const (
 )
 
 // Kinds lists all operation kinds.
-var Kinds = []string{Open, Message, Claim, Close, Assign, Requeue, Presence, Batch, Offer, Member, Rule, Escalation, Read, Stale}
+var Kinds = []string{Open, Message, Claim, Close, Assign, Requeue, Presence, Snooze, Form, Batch, Offer, Member, Rule, Escalation, Read, Stale}
 
 // The values of Subject.Status in a Member operation.
 const (
@@ -124,7 +159,7 @@ func (o *Op) IsWrite() bool { return o.Kind != Read && o.Kind != Stale }
 
 // IsIntake reports whether the operation brings in a new conversation or message.
 func (o *Op) IsIntake() bool {
-	return o.Attempts.ResendOf == 0 && (o.Kind == Open || o.Kind == Message || o.Kind == Batch)
+	return o.Attempts.ResendOf == 0 && slices.Contains([]string{Open, Message, Form, Batch}, o.Kind)
 }
 
 // An OpArguments holds the arguments of an operation.
@@ -132,9 +167,10 @@ type OpArguments struct {
 	Conversation string `json:"conversation,omitempty"`
 	Inbox        string `json:"inbox,omitempty"`
 	Agent        string `json:"agent,omitempty"`
-	Status       string `json:"status,omitempty"`  // the requested status or action
-	Message      string `json:"message,omitempty"` // message id
-	Contact      string `json:"contact,omitempty"` // sender address
+	Status       string `json:"status,omitempty"`   // the requested status or action
+	Message      string `json:"message,omitempty"`  // id of the message or form
+	Contact      string `json:"contact,omitempty"`  // sender address
+	UntilMs      int64  `json:"until_ms,omitempty"` // the end of a snooze, in cluster time
 
 	Agents []string `json:"agents,omitempty"` // the assignees of a batch, in line order
 }
@@ -231,9 +267,9 @@ type Term struct {
 
 // A Replacement is the first observation of a new cluster id, which a restore or a site failover creates.
 type Replacement struct {
-	ClusterID      string
-	AtUs           int64
-	PreviousSeenUs int64 // when the previous cluster had last responded
+	ClusterID      string `json:"cluster_id"`
+	AtUs           int64  `json:"at_us"`
+	PreviousSeenUs int64  `json:"previous_seen_us"` // when the previous cluster had last responded
 }
 
 // An Event is an event that a watcher received: its id and a hash of its data.
@@ -268,4 +304,8 @@ type RunSummary struct {
 
 	// DeniedUs is the time from which the cluster rejected a drill's token, or 0. Later failures say nothing about the cluster.
 	DeniedUs int64 `json:"denied_us,omitempty"`
+
+	// A drill keeps the final state of one endpoint, and a digest of each that it could read.
+	Digests map[string]string `json:"digests,omitempty"`
+	Unread  []string          `json:"unread,omitempty"` // the other endpoints, each with the reason
 }

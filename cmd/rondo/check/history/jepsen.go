@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -41,26 +42,21 @@ type jepsenOp struct {
 }
 
 // WriteJepsen writes the history of each workload in Jepsen's format, as EDN and as JSON,
-// below dir. scripts/TESTING.md describes the files.
+// below dir. The manual's page on drills describes the files.
 func WriteJepsen(dir string, run *Run) error {
-	ops := map[string][]jepsenOp{"assignment": nil, "register": nil, "append": nil}
-	if run.Config.Prefix != "" { // a drill has no registers or lists
-		ops = map[string][]jepsenOp{"assignment": nil}
-	}
+	ops := map[string][]jepsenOp{"assignment": nil}
 	for _, op := range run.Ops {
 		if op.Attempts.ResendOf == 0 { // a resent request is not a new operation
 			ops["assignment"] = append(ops["assignment"], op.toJepsenOp())
 		}
 	}
 	for _, op := range run.KeyOps {
-		name := "register"
-		if op.IsListOp() {
-			name = "append"
+		if name := op.Workload(); name != PatchWorkload { // no public checker has its model
+			ops[name] = append(ops[name], op.toJepsenOp())
 		}
-		ops[name] = append(ops[name], op.toJepsenOp())
 	}
 	dir = filepath.Join(dir, JepsenDir)
-	errs := []error{os.MkdirAll(dir, 0o755)}
+	errs := []error{os.MkdirAll(dir, 0o755), writeSingleRegisters(filepath.Join(dir, RegisterWorkload), run.KeyOps)}
 	for name, list := range ops {
 		errs = append(errs, writeEntries(filepath.Join(dir, name), jepsenEntries(list, run.Faults)))
 	}
@@ -69,6 +65,27 @@ func WriteJepsen(dir string, run *Run) error {
 	}
 	return nil
 }
+
+// writeSingleRegisters writes one history for each register, without keys or faults. Knossos' model is a single register.
+func writeSingleRegisters(dir string, ops []KeyOp) error {
+	registers := map[int][]jepsenOp{}
+	for _, op := range ops {
+		if op.Workload() != RegisterWorkload {
+			continue
+		}
+		single := op.toJepsenOp()
+		single.argument = withoutKey(single.argument)
+		single.result = withoutKey(single.result)
+		registers[op.Key] = append(registers[op.Key], single)
+	}
+	var errs []error
+	for key, list := range registers {
+		errs = append(errs, os.MkdirAll(dir, 0o755), writeEntries(filepath.Join(dir, strconv.Itoa(key)), jepsenEntries(list, nil)))
+	}
+	return errors.Join(errs...)
+}
+
+func withoutKey(keyAndValue any) any { return keyAndValue.([]any)[1] }
 
 func (o *Op) toJepsenOp() jepsenOp {
 	return jepsenOp{Span{o.Client, o.BeginUs, o.EndUs, o.Outcome, o.Response.Node, o.Response.Code}, ednKeyword(o.Kind),

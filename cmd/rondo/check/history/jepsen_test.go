@@ -45,6 +45,11 @@ func TestWriteJepsen(t *testing.T) {
 {:index 8, :time 20000, :type :info, :process :nemesis, :f :start-kill, :value {:nodes ["n1"], :what "kill -9 all"}}
 {:index 9, :time 20000, :type :info, :process :nemesis, :f :start-kill, :value {:nodes ["n1"], :what "kill -9 all"}}
 {:index 10, :time 21000, :type :info, :process :nemesis, :f :stop-kill,`,
+		"register/0.edn": `{:index 0, :time 1000, :type :invoke, :process 0, :f :write, :value 3}
+{:index 1, :time 2000, :type :invoke, :process 1, :f :read, :value nil}
+{:index 2, :time 3000, :type :ok, :process 1, :f :read, :value nil}
+{:index 3, :time 4000, :type :info, :process 0, :f :write, :value 3}
+{:index 4, :time 4000, :type :invoke, :process 2, :f :cas, :value [1 2]}`,
 		"append.edn": `{:index 0, :time 1000, :type :invoke, :process 0, :f :txn, :value [[:r 7 nil]]}
 {:index 1, :time 2000, :type :ok, :process 0, :f :txn, :value [[:r 7 nil]]}
 {:index 2, :time 3000, :type :invoke, :process 0, :f :txn, :value [[:append 7 1]]}

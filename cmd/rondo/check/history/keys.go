@@ -1,18 +1,27 @@
 package history
 
-// The operation kinds of the register and list-append workloads.
+// The workloads that use a contact as a key, by the names of their checks.
+const (
+	RegisterWorkload = "register"
+	AppendWorkload   = "append"
+	PatchWorkload    = "patches"
+)
+
+// The operation kinds of those workloads.
 const (
 	RegisterRead  = "register-read"
 	RegisterWrite = "register-write"
 	RegisterCAS   = "register-cas" // sets Value if the register holds Expect
 	ListRead      = "list-read"
 	ListAppend    = "list-append"
+	FieldsRead    = "fields-read" // returns each client's field; 0 if it is not set
+	FieldPatch    = "field-patch" // sets the client's own field to a value that is higher than its earlier ones
 )
 
 // KeyKinds lists the kinds of KeyOp.
-var KeyKinds = []string{RegisterRead, RegisterWrite, RegisterCAS, ListRead, ListAppend}
+var KeyKinds = []string{RegisterRead, RegisterWrite, RegisterCAS, ListRead, ListAppend, FieldsRead, FieldPatch}
 
-// A KeyOp is an operation on one register or one list. It holds only what any key-value
+// A KeyOp is an operation on one register, one list or the patched contact. It holds only what any key-value
 // store could report, so its checkers cannot depend on Rondo's own ordering.
 type KeyOp struct {
 	Span
@@ -21,6 +30,9 @@ type KeyOp struct {
 	Value  int    `json:"value,omitempty"`  // the value to write or append; at least 1
 	Expect int    `json:"expect,omitempty"` // for RegisterCAS
 	Read   []int  `json:"read,omitempty"`   // the result of a read: one value for a register; nil if the key does not exist
+
+	ETag    string `json:"etag,omitempty"`    // of the last successful response
+	Chained bool   `json:"chained,omitempty"` // it sent the ETag of the client's previous save, and read nothing
 }
 
 // A Span says which client ran an operation, when, and with what outcome.
@@ -34,7 +46,20 @@ type Span struct {
 }
 
 // IsWrite reports whether the operation is a write.
-func (o *KeyOp) IsWrite() bool { return o.Kind != RegisterRead && o.Kind != ListRead }
+func (o *KeyOp) IsWrite() bool {
+	return o.Kind != RegisterRead && o.Kind != ListRead && o.Kind != FieldsRead
+}
+
+// Workload returns the name of the operation's workload.
+func (o *KeyOp) Workload() string {
+	switch {
+	case o.IsListOp():
+		return AppendWorkload
+	case o.Kind == FieldsRead || o.Kind == FieldPatch:
+		return PatchWorkload
+	}
+	return RegisterWorkload
+}
 
 // IsListOp reports whether the operation belongs to the list-append workload.
 func (o *KeyOp) IsListOp() bool { return o.Kind == ListRead || o.Kind == ListAppend }

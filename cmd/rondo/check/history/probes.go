@@ -45,4 +45,8 @@ type Delivery struct {
 	AtUs   int64           `json:"at_us"`
 	Signed bool            `json:"signed"` // the signature is valid
 	Body   json.RawMessage `json:"body"`   // null if it is not JSON
+
+	// StampedUs is the header webhook-timestamp on the run's clock. The sender rounds it down to whole seconds, and takes
+	// it before the request starts.
+	StampedUs int64 `json:"stamped_us,omitempty"`
 }

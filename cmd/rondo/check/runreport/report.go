@@ -94,7 +94,7 @@ type Fault struct {
 	BeginUs int64  `json:"begin_us"`
 	EndUs   int64  `json:"end_us"`
 
-	// Outage is the longest outage that overlaps the fault. A moment extends to the next fault.
+	// Outage is the longest outage that overlaps the fault. For a moment, see outageAfterMoment.
 	Outage checker.Outage `json:"outage"`
 }
 
@@ -129,15 +129,31 @@ func (r *Report) addFaults(run *history.Run, outages []checker.Outage) {
 	}
 	slices.SortStableFunc(r.Faults, func(a, b Fault) int { return cmp.Compare(a.BeginUs, b.BeginUs) })
 	for at, f := range r.Faults {
-		candidates, untilUs := outages, f.EndUs
-		if f.EndUs == f.BeginUs {
-			untilUs = r.LengthUs
-			if at+1 < len(r.Faults) {
-				candidates = outagesBeforeFault(outages, r.Faults[at+1])
-			}
+		candidates := outages
+		if at+1 < len(r.Faults) && r.Faults[at+1].BeginUs >= f.EndUs {
+			candidates = outagesBeforeFault(outages, r.Faults[at+1])
 		}
-		r.Faults[at].Outage = checker.LongestOutageBetween(candidates, f.BeginUs, untilUs)
+		if f.EndUs == f.BeginUs {
+			r.Faults[at].Outage = outageAfterMoment(candidates, f.BeginUs)
+		} else {
+			r.Faults[at].Outage = checker.LongestOutageBetween(candidates, f.BeginUs, f.EndUs)
+		}
 	}
+}
+
+// momentReachUs is how long after its label an operator's fault may begin.
+const momentReachUs = 10e6
+
+// outageAfterMoment returns the outage of a fault whose end is unknown: the first noticeable one that begins soon after it,
+// or else the longest. Once the cluster has recovered, nothing shows that the fault still lasts.
+func outageAfterMoment(outages []checker.Outage, atUs int64) checker.Outage {
+	for _, o := range outages {
+		isSoonAfter := o.EndUs >= atUs && o.BeginUs <= atUs+momentReachUs
+		if isSoonAfter && o.LengthUs() >= NoticeableOutageUs {
+			return o
+		}
+	}
+	return checker.LongestOutageBetween(outages, atUs, atUs+momentReachUs)
 }
 
 // outagesBeforeFault leaves out the outage that a fault caused, although that begins with the last write before the fault.

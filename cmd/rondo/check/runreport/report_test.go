@@ -178,3 +178,25 @@ func TestShortGapIsAnOutageOnlyIfWritesWereDisturbed(t *testing.T) {
 		}
 	}
 }
+
+func TestFaultThatHasEndedIsNotBlamed(t *testing.T) {
+	served := func(seconds int) string { return strings.Repeat("..", seconds) }
+	for name, c := range map[string]struct {
+		probes string
+		faults []history.Fault
+		wantUs int64
+	}{
+		"an outage long after a moment": {served(17) + "------.", []history.Fault{{BeginUs: 1e6, EndUs: 1e6}}, 0},
+		"a second outage":               {"...--" + served(2) + "------.", []history.Fault{{BeginUs: 1.1e6, EndUs: 1.1e6}}, 1.5e6},
+		"the next fault's outage": {served(5) + "------.",
+			[]history.Fault{{BeginUs: 1e6, EndUs: 4.6e6}, {BeginUs: 4.7e6, EndUs: 7e6}}, 0},
+		"an overlapping fault's outage": {served(5) + "------.",
+			[]history.Fault{{BeginUs: 1e6, EndUs: 6e6}, {BeginUs: 4.7e6, EndUs: 7e6}}, 3.5e6},
+	} {
+		run := probedRun(c.probes)
+		run.Faults = c.faults
+		if got := New("drill", time.Time{}, run, checker.Verdict{}).Faults[0].Outage.LengthUs(); got != c.wantUs {
+			t.Errorf("%s: blamed for %d µs, want %d", name, got, c.wantUs)
+		}
+	}
+}

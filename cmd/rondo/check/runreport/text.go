@@ -38,6 +38,9 @@ var checkTitles = map[string]string{
 	"servers":    "Crashes and failed recoveries",
 	"register":   "Non-linearizable registers",
 	"append":     "Non-linearizable lists",
+	"etags":      "Wrong ETags",
+	"patches":    "Overwritten patches",
+	"timers":     "Early, repeated or missed timers",
 	"verify":     "Wrong decisions",
 }
 
@@ -92,6 +95,7 @@ func describeRecovery(r checker.Recovery) string {
 var requestNames = map[string]string{
 	history.Open:    "new conversations",
 	history.Message: "messages",
+	history.Form:    "forms",
 	history.Read:    "reads",
 	history.Stale:   "stale reads",
 }
@@ -138,7 +142,8 @@ func (r *Report) summarize(void []string) (sentences []string) {
 	var found []string
 	for _, c := range r.Checks {
 		if c.Result == Fail {
-			found = append(found, strings.ToLower(r.checkTitle(c)))
+			title := r.checkTitle(c)
+			found = append(found, strings.ToLower(title[:1])+title[1:])
 		}
 	}
 	if len(found) > 0 {

@@ -29,6 +29,7 @@ type client struct {
 	timeout    context.Context
 	random     *rand.Rand
 	avoidUntil map[int]time.Time // by node: until when the client avoids it
+	saved      savedCopy         // of its previous operation, if that has saved a register or a list
 }
 
 // avoidDuration is how long a client avoids a node after a request to it timed out.
@@ -82,6 +83,7 @@ type responseBody struct {
 	Presence     *presenceBody     `json:"presence"`
 	Conversation *conversationBody `json:"conversation"`
 	Decision     json.RawMessage   `json:"decision"` // an object, or an id in an error response
+	Lead         string            `json:"lead"`
 }
 
 type conversationBody struct {
@@ -287,6 +289,9 @@ func parseResponse(op *history.Op, resp *http.Response, data []byte) string {
 			a.Conversation = "" // the id is that of a team or a rule
 			a.ConversationDetails = nil
 		}
+		if op.Kind == history.Form {
+			a.Conversation = s.Lead
+		}
 		return history.OK
 	case resp.StatusCode >= 500 || resp.StatusCode == http.StatusTooManyRequests:
 		if s.Outcome == "rejected" {
@@ -338,7 +343,11 @@ func (c *client) resolveByIdempotencyKey(ctx context.Context, op *history.Op, at
 	defer cancel()
 	path := "/v1/operations/" + url.PathEscape(op.Actor)
 	if r.keyless {
-		path = "/v1/operations/" + url.PathEscape(op.Subject.Message) + "?inbox=" + url.QueryEscape(op.Subject.Inbox)
+		scope := "?inbox="
+		if op.Kind == history.Form {
+			scope = "?form_inbox="
+		}
+		path = "/v1/operations/" + url.PathEscape(op.Subject.Message) + scope + url.QueryEscape(op.Subject.Inbox)
 	}
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.load.servers.at(at).URL+path, nil)
 	if err != nil {

@@ -7,11 +7,11 @@
 // caused it. The package checks nothing and imports nothing from the server: it uses only the
 // HTTP API.
 //
-// Two smaller workloads, a compare-and-set register and list-append (keys.go), run
-// alongside. They retry only briefly, and are meant for generic checkers.
+// Three smaller workloads run alongside, and retry only briefly: a compare-and-set register and
+// list-append (keys.go), which are meant for generic checkers, and patches (patches.go).
 //
-// Read workload.go first (the clients), then operations.go and team_operations.go (the operations), client.go (requests
-// and retries), batch.go (batches), watch.go (event streams) and dump.go (the final state of a
+// Read workload.go first (the clients), then operations.go, team_operations.go, snoozes.go and forms.go (the operations),
+// client.go (requests and retries), batch.go (batches), watch.go (event streams) and dump.go (the final state of a
 // node). prober.go (readiness) and receiver.go (webhooks) are independent of the clients.
 // intake_probe.go finds the end of an outage, and drill.go has what differs when the cluster is shared with other work.
 package workload

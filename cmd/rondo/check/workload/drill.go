@@ -15,6 +15,8 @@ import (
 // drillWriteMix needs only one team and one inbox. It closes as many conversations as it opens.
 var drillWriteMix = []writeShare{
 	{15, receiveMessage},
+	{18, snoozeConversation},
+	{20, submitForm},
 	{80, openOrCloseConversation},
 	{86, assignConversation},
 	{94, requeueConversation},

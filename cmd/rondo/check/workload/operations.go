@@ -26,6 +26,9 @@ type sharedState struct {
 	open     pool // acknowledged conversations of any inbox
 	unowned  pool // conversations of the manual inbox
 	contacts pool // sender addresses, with their inbox
+	reserved pool // see closeLater
+
+	rotationInboxes []string // those of the teams without offers
 }
 
 type agent struct {
@@ -75,6 +78,7 @@ func newSharedState(c history.Config) *sharedState {
 			}
 			continue
 		}
+		w.rotationInboxes = append(w.rotationInboxes, t.Inboxes...)
 		for _, id := range t.Members {
 			if !known[id] {
 				known[id] = true
@@ -96,6 +100,8 @@ type writeShare struct {
 // writeMix is the distribution of write operations, in cumulative per cent.
 var writeMix = []writeShare{
 	{2, sendBatch},
+	{4, snoozeConversation},
+	{6, submitForm},
 	{34, openConversation},
 	{49, receiveMessage},
 	{72, closeConversation},
@@ -167,7 +173,11 @@ func openConversation(c *client) {
 // beginOpen invokes an operation that opens a conversation.
 func (c *client) beginOpen() (*history.Op, request) {
 	inboxes := c.load.state.inboxes
-	s := history.OpArguments{Inbox: inboxes[c.random.IntN(len(inboxes))]}
+	return c.beginOpenIn(inboxes[c.random.IntN(len(inboxes))])
+}
+
+func (c *client) beginOpenIn(inbox string) (*history.Op, request) {
+	s := history.OpArguments{Inbox: inbox}
 	op := c.load.beginOp(c.number, history.Open, s)
 	op.Subject.Conversation = fmt.Sprintf("%sc%d", c.load.o.Config.Prefix, op.N)
 	op.Subject.Contact = senderAddress(c.load.o.Config.Prefix, openingSenders, op.N)

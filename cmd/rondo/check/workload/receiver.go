@@ -10,8 +10,10 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
@@ -100,6 +102,9 @@ func (r *Receiver) receive(header http.Header, body []byte) (treatment int) {
 		return treatment
 	}
 	delivery := history.Delivery{ID: header.Get("webhook-id"), AtUs: r.clock(), Signed: r.hasValidSignature(header, body)}
+	if seconds, err := strconv.ParseInt(header.Get("webhook-timestamp"), 10, 64); err == nil {
+		delivery.StampedUs = delivery.AtUs - time.Since(time.Unix(seconds, 0)).Microseconds()
+	}
 	if json.Valid(body) {
 		delivery.Body = body
 	}

@@ -74,9 +74,7 @@ func New(o Options) *Workload {
 		l.servers.known = append(l.servers.known, Server{o.Names[at], url})
 		l.servers.current = append(l.servers.current, at)
 	}
-	if o.Config.Contacts {
-		l.keyspaces = newKeyspaces()
-	}
+	l.keyspaces = newKeyspaces(o.Config)
 	for _, location := range o.Locations {
 		l.httpClients = append(l.httpClients, o.Credentials.NewHTTPClient(location.Dial))
 	}
@@ -111,10 +109,7 @@ func (l *Workload) Run(ctx, timeout context.Context) {
 		for i := range keyClients {
 			clients.Go(func() {
 				c := l.newClient(timeout, i, s.stream)
-				runAtInterval(ctx, keyInterval, func() {
-					s.performRandomOp(c)
-					s.performRandomOp(c)
-				})
+				runAtInterval(ctx, keyInterval(l.o.Config), func() { s.performBurst(c) })
 			})
 		}
 	}
