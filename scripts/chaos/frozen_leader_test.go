@@ -12,9 +12,10 @@ import (
 	"github.com/rondohq/rondo/scripts/tier"
 )
 
-// TestPausedLeaders pauses one leader after another, while it has a backlog of webhook requests and clients chain their saves.
+// TestFrozenLeaders freezes one leader after another, while it has a backlog of webhook requests and clients chain their saves.
 // It catches the bugs of scripts/faults that let a former leader deliver, or an ETag cover a later write.
-func TestPausedLeaders(t *testing.T) {
+// A freeze, unlike a pause, lasts until the next leader has retried the failed requests.
+func TestFrozenLeaders(t *testing.T) {
 	requireTestbed(t)
 	dir, err := os.MkdirTemp("", "rondo-chaos-test-") // kept if the test fails
 	if err != nil {
@@ -26,8 +27,8 @@ func TestPausedLeaders(t *testing.T) {
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	out, verdict, err := runChaos(t, dir, "--binary", binary, "--nemesis", nemesis.Pause, "--at-leader", "--forms",
-		"--for", "30s", "--rate", "1", "--replicas", "0", "--seed", fmt.Sprint(1+tier.Seed()))
+	out, verdict, err := runChaos(t, dir, "--binary", binary, "--nemesis", nemesis.Freeze, "--at-leader", "--forms",
+		"--for", "40s", "--rate", "1", "--replicas", "0", "--seed", fmt.Sprint(1+tier.Seed()))
 	if strings.HasPrefix(verdict, "verdict: void") {
 		t.Fatalf("void: %s\n%s", verdict, out)
 	}
