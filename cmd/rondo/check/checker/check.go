@@ -86,7 +86,8 @@ func CheckRun(run *history.Run) Verdict {
 	e, unreadable := indexRun(run)
 	lost := checkNoLostWrites(e)
 	v := Verdict{Void: inconclusiveReasons(run), WritesLost: lost.Violations}
-	v.Checks = append(v.Checks, unreadable, lost, checkNoDuplicateWrites(e), checkRealTimeOrder(e), checkNoStaleReads(e), checkMonotonicEvents(e),
+	v.Checks = append(v.Checks, unreadable, lost, checkNoDuplicateWrites(e), checkRealTimeOrder(e),
+		checkNoStaleReads(e), checkMonotonicEvents(e),
 		checkRotationAgainstModel(e), checkOffers(e), checkBatches(e), checkEvents(e), checkNodesConverged(run), checkOneLeaderPerTerm(run), checkSnapshotInstallOrder(run), checkNoPanicsAndRecovery(run),
 		checkWithVerifier(run))
 	rejections := v.checkRejections(run)

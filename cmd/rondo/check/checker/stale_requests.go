@@ -48,7 +48,7 @@ func checkStaleRequests(check *Check, run *history.Run, stale []staleRequest) {
 			tolerated = append(tolerated, s)
 			continue
 		}
-		check.addViolation("event %s arrived again after the newer %s, in a request that began at least %.1f s after that one; the window is %.1f s",
+		check.addViolation("event %s arrived again after the newer %s, in a request that began %.1f s or more after it; the window is %.1f s",
 			s.older.ID, s.newer.ID, float64(lateUs)/1e6, float64(run.Config.StaleWindowUs)/1e6)
 	}
 	if len(tolerated) > 0 {

@@ -124,7 +124,9 @@ const (
 )
 
 // Kinds lists all operation kinds.
-var Kinds = []string{Open, Message, Claim, Close, Assign, Requeue, Presence, Snooze, Form, Batch, Offer, Member, Rule, Escalation, Read, Stale}
+var Kinds = []string{
+	Open, Message, Claim, Close, Assign, Requeue, Presence, Snooze, Form, Batch, Offer, Member, Rule, Escalation, Read, Stale,
+}
 
 // The values of Subject.Status in a Member operation.
 const (
