@@ -30146,6 +30146,15 @@ paths:
                     values: []
                     max: null
                     about: The contact's language, as entered.
+                    readings:
+                      - name: language
+                        operators:
+                          - is
+                          - is_not
+                          - in
+                          - not_in
+                          - set
+                          - not_set
                   - name: contact.region
                     type: text
                     of: null
@@ -30164,6 +30173,15 @@ paths:
                     values: []
                     max: null
                     about: The contact's region, as entered.
+                    readings:
+                      - name: country
+                        operators:
+                          - is
+                          - is_not
+                          - in
+                          - not_in
+                          - set
+                          - not_set
                   - name: contact.country
                     type: text
                     of: null
@@ -30182,6 +30200,15 @@ paths:
                     values: []
                     max: null
                     about: The part of the contact's region before the first "-".
+                    readings:
+                      - name: country
+                        operators:
+                          - is
+                          - is_not
+                          - in
+                          - not_in
+                          - set
+                          - not_set
                   - name: contact.address
                     type: text
                     of: null
@@ -30294,6 +30321,52 @@ paths:
                     values: []
                     max: null
                     about: A custom field of the contact, by name.
+                    readings:
+                      - name: number
+                        operators:
+                          - at_least
+                          - at_most
+                          - more_than
+                          - less_than
+                          - is
+                          - is_not
+                          - in
+                          - not_in
+                          - set
+                          - not_set
+                      - name: list
+                        operators:
+                          - is
+                          - is_not
+                          - in
+                          - not_in
+                          - starts_with
+                          - contains
+                          - set
+                          - not_set
+                          - ends_with
+                      - name: language
+                        operators:
+                          - is
+                          - is_not
+                          - in
+                          - not_in
+                          - set
+                          - not_set
+                      - name: country
+                        operators:
+                          - is
+                          - is_not
+                          - in
+                          - not_in
+                          - set
+                          - not_set
+                      - name: yes_no
+                        operators:
+                          - is
+                          - is_not
+                          - set
+                          - not_set
                   - name: conversation.inbox
                     type: text
                     of: null
@@ -30526,6 +30599,52 @@ paths:
                     values: []
                     max: null
                     about: A custom attribute of the conversation, by name.
+                    readings:
+                      - name: number
+                        operators:
+                          - at_least
+                          - at_most
+                          - more_than
+                          - less_than
+                          - is
+                          - is_not
+                          - in
+                          - not_in
+                          - set
+                          - not_set
+                      - name: list
+                        operators:
+                          - is
+                          - is_not
+                          - in
+                          - not_in
+                          - starts_with
+                          - contains
+                          - set
+                          - not_set
+                          - ends_with
+                      - name: language
+                        operators:
+                          - is
+                          - is_not
+                          - in
+                          - not_in
+                          - set
+                          - not_set
+                      - name: country
+                        operators:
+                          - is
+                          - is_not
+                          - in
+                          - not_in
+                          - set
+                          - not_set
+                      - name: yes_no
+                        operators:
+                          - is
+                          - is_not
+                          - set
+                          - not_set
                   - name: conversation.source
                     type: text
                     of: null
@@ -30910,7 +31029,7 @@ paths:
                         required: true
                       - name: inbox
                         kind: inbox
-                        about: limit the rule to this inbox
+                        about: 'limit the rule to these inboxes: chat,mail'
                         default: null
                         required: false
                       - name: message
@@ -30933,7 +31052,7 @@ paths:
                         required: true
                       - name: inbox
                         kind: inbox
-                        about: limit the rule to this inbox
+                        about: 'limit the rule to these inboxes: chat,mail'
                         default: null
                         required: false
                       - name: fewer_than
@@ -30961,7 +31080,7 @@ paths:
                         required: true
                       - name: inbox
                         kind: inbox
-                        about: limit the rule to this inbox
+                        about: 'limit the rule to these inboxes: chat,mail'
                         default: null
                         required: false
                       - name: fewer_than
@@ -30989,7 +31108,7 @@ paths:
                         required: true
                       - name: inbox
                         kind: inbox
-                        about: limit the rule to this inbox
+                        about: 'limit the rule to these inboxes: chat,mail'
                         default: null
                         required: false
                     rule: null
@@ -31012,7 +31131,7 @@ paths:
                         required: true
                       - name: inbox
                         kind: inbox
-                        about: limit the rule to this inbox
+                        about: 'limit the rule to these inboxes: chat,mail'
                         default: null
                         required: false
                     rule: null
@@ -31036,14 +31155,14 @@ paths:
                         required: false
                       - name: inbox
                         kind: inbox
-                        about: limit the rule to this inbox
+                        about: 'limit the rule to these inboxes: chat,mail'
                         default: null
                         required: false
                     rule: null
                     findings: []
                   - name: language-teams
                     title: 'Assignment: A Team for Each Language'
-                    sentence: Routes each new conversation to the team for the contact's language. Other languages go to a default team.
+                    sentence: Routes each new conversation to the team for the contact's language. Other languages are routed as usual, or go to a default team.
                     needs:
                       - A team for each language.
                       - Contacts with a language.
@@ -31055,19 +31174,43 @@ paths:
                         required: true
                       - name: team
                         kind: team
-                        about: the default team
+                        about: the default team, which takes all other conversations
                         default: null
-                        required: true
+                        required: false
                       - name: inbox
                         kind: inbox
-                        about: limit the rule to this inbox
+                        about: 'limit the rule to these inboxes: chat,mail'
+                        default: null
+                        required: false
+                    rule: null
+                    findings: []
+                  - name: by-country
+                    title: 'Assignment: By Country'
+                    sentence: Routes each new conversation to the team for the contact's country, given as a code or a name. Other countries are routed as usual, or go to a default team.
+                    needs:
+                      - A team for each country.
+                      - Contacts whose region is a country.
+                    parameters:
+                      - name: countries
+                        kind: teams
+                        about: 'the team for each country: DE=dach,AT=dach,FR=france'
+                        default: null
+                        required: true
+                      - name: team
+                        kind: team
+                        about: the default team, which takes all other conversations
+                        default: null
+                        required: false
+                      - name: inbox
+                        kind: inbox
+                        about: 'limit the rule to these inboxes: chat,mail'
                         default: null
                         required: false
                     rule: null
                     findings: []
                   - name: by-region
                     title: 'Assignment: By Region'
-                    sentence: Routes each new conversation to the team for the contact's region. Other regions go to a default team.
+                    sentence: Routes each new conversation to the team for the contact's region. Other regions are routed as usual, or go to a default team.
                     needs:
                       - A team for each region.
                       - Contacts with a region.
@@ -31079,19 +31222,19 @@ paths:
                         required: true
                       - name: team
                         kind: team
-                        about: the default team
+                        about: the default team, which takes all other conversations
                         default: null
-                        required: true
+                        required: false
                       - name: inbox
                         kind: inbox
-                        about: limit the rule to this inbox
+                        about: 'limit the rule to these inboxes: chat,mail'
                         default: null
                         required: false
                     rule: null
                     findings: []
                   - name: by-source
                     title: 'Assignment: By Source'
-                    sentence: Routes each new or reopened conversation to the team for its source, such as an ad campaign. Other sources go to a default team.
+                    sentence: Routes each new or reopened conversation to the team for its source, such as an ad campaign. Other sources are routed as usual, or go to a default team.
                     needs:
                       - Conversations with a source attribute, from an ad on WhatsApp or Messenger (source ad) or from the API. For web forms, use Leads by Source.
                     parameters:
@@ -31102,12 +31245,12 @@ paths:
                         required: true
                       - name: team
                         kind: team
-                        about: the default team
+                        about: the default team, which takes all other conversations
                         default: null
-                        required: true
+                        required: false
                       - name: inbox
                         kind: inbox
-                        about: limit the rule to this inbox
+                        about: 'limit the rule to these inboxes: chat,mail'
                         default: null
                         required: false
                     rule: null
@@ -31130,7 +31273,7 @@ paths:
                         required: true
                       - name: inbox
                         kind: inbox
-                        about: limit the rule to this inbox
+                        about: 'limit the rule to these inboxes: chat,mail'
                         default: null
                         required: false
                     rule: null
@@ -31148,7 +31291,7 @@ paths:
                         required: true
                       - name: inbox
                         kind: inbox
-                        about: limit the rule to this inbox
+                        about: 'limit the rule to these inboxes: chat,mail'
                         default: null
                         required: false
                     rule: null
@@ -31171,7 +31314,7 @@ paths:
                         required: false
                       - name: inbox
                         kind: inbox
-                        about: limit the rule to this inbox
+                        about: 'limit the rule to these inboxes: chat,mail'
                         default: null
                         required: false
                     rule: null
@@ -31194,7 +31337,7 @@ paths:
                         required: true
                       - name: inbox
                         kind: inbox
-                        about: limit the rule to this inbox
+                        about: 'limit the rule to these inboxes: chat,mail'
                         default: null
                         required: false
                     rule: null
@@ -31217,7 +31360,7 @@ paths:
                         required: true
                       - name: inbox
                         kind: inbox
-                        about: limit the rule to this inbox
+                        about: 'limit the rule to these inboxes: chat,mail'
                         default: null
                         required: false
                     rule: null
@@ -31240,7 +31383,7 @@ paths:
                         required: true
                       - name: inbox
                         kind: inbox
-                        about: limit the rule to this inbox
+                        about: 'limit the rule to these inboxes: chat,mail'
                         default: null
                         required: false
                     rule: null
@@ -31263,7 +31406,7 @@ paths:
                         required: true
                       - name: inbox
                         kind: inbox
-                        about: limit the rule to this inbox
+                        about: 'limit the rule to these inboxes: chat,mail'
                         default: null
                         required: false
                     rule: null
@@ -31339,7 +31482,7 @@ paths:
                         required: false
                       - name: inbox
                         kind: inbox
-                        about: limit the rule to this inbox
+                        about: 'limit the rule to these inboxes: chat,mail'
                         default: null
                         required: false
                     rule: null
@@ -31386,6 +31529,11 @@ paths:
                       - name: shift
                         kind: shift
                         about: limit the rule to this shift
+                        default: null
+                        required: false
+                      - name: inbox
+                        kind: inbox
+                        about: 'limit the rule to these inboxes: chat,mail'
                         default: null
                         required: false
                     rule: null
@@ -31455,6 +31603,13 @@ paths:
           schema:
             type: string
             maxLength: 2000
+        - name: countries
+          in: query
+          description: 'For templates with this parameter: the team for each country: DE=dach,AT=dach,FR=france.'
+          schema:
+            type: string
+            maxLength: 2000
+            pattern: ^[^,]+=[^,]+(,[^,]+=[^,]+)*$
         - name: fewer_than
           in: query
           description: 'For templates with this parameter: assign only to agents with fewer open conversations than this.'
@@ -31475,7 +31630,7 @@ paths:
             maxLength: 2000
         - name: inbox
           in: query
-          description: 'For templates with this parameter: limit the rule to this inbox.'
+          description: 'For templates with this parameter: limit the rule to these inboxes: chat,mail.'
           schema:
             type: string
             maxLength: 2000
@@ -31595,7 +31750,7 @@ paths:
                     required: true
                   - name: inbox
                     kind: inbox
-                    about: limit the rule to this inbox
+                    about: 'limit the rule to these inboxes: chat,mail'
                     default: null
                     required: false
                   - name: message
@@ -33546,7 +33701,7 @@ paths:
       operationId: tryWrittenRule
       tags: [rules]
       summary: Test an unsaved rule on recent conversations
-      description: Evaluates the rule in the request body against the last 100 conversations that you can see, as if its trigger fired for each of them now. Nothing is saved or changed, and the rule does not need to exist.
+      description: Evaluates the rule in the request body against the last 100 conversations that you can see, as if its trigger fired for each of them now. For a trigger on openings, first messages or forms, each conversation is taken as it arrived, with its contact as they are now, and `difference` says where it would go with and without the rule. Nothing is saved or changed, and the rule does not need to exist.
       x-permission: rules.read
       parameters:
         - name: id
@@ -33590,11 +33745,10 @@ paths:
                 items:
                   - conversation: lead-6
                     "on": conversation_opened
-                    answers: true
-                    pointer: null
-                    because: null
-                    steps:
-                      - /steps/0
+                    answers: false
+                    pointer: /on/on
+                    because: the conversation would not trigger conversation_opened
+                    steps: []
                   - conversation: 019d0000-0000-7000-8000-000000000001
                     "on": conversation_opened
                     answers: true
@@ -33602,6 +33756,12 @@ paths:
                     because: null
                     steps:
                       - /steps/0
+                    from:
+                      kind: team
+                      id: sales
+                    to:
+                      kind: agent
+                      id: mallory
                   - conversation: c1
                     "on": conversation_opened
                     answers: true
@@ -33609,6 +33769,20 @@ paths:
                     because: null
                     steps:
                       - /steps/0
+                difference:
+                  moves:
+                    - inbox: sms
+                      from:
+                        kind: team
+                        id: sales
+                      to:
+                        kind: agent
+                        id: mallory
+                      count: 1
+                  unchanged: 2
+                  cannot_tell: []
+                  hidden: []
+                  values: []
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -42386,6 +42560,21 @@ components:
           pattern: ^[A-Za-z0-9+.:@_-]*$
           description: The id of the note in the system that stores its text.
       nullable: true
+    ComparedValue:
+      type: object
+      description: The value that a rule's condition found in a field.
+      required: [field, value]
+      properties:
+        field:
+          type: string
+          description: The condition's field, such as `contact.field.employees`.
+        value:
+          type: string
+          description: The value, as it was entered. Empty if there was none.
+        unreadable_as:
+          type: string
+          x-extensible-enum: [number, list, language, country, yes_no]
+          description: The condition's `read_as`, if the value cannot be read that way and therefore counts as empty. Otherwise omitted.
     Comparison:
       type: object
       description: A comparison of assignments in Rondo and in a help desk.
@@ -42477,6 +42666,11 @@ components:
           nullable: true
           x-omitempty: true
           description: If true, text is compared without regard to case. Addresses, domains and accounts always are.
+        read_as:
+          type: string
+          nullable: true
+          x-omitempty: true
+          description: 'How to read the field''s text: as a `number` (also `1,000`, `$5k`, `500+` or `51-200`), a `list`, a `language`, a `country`, or `yes_no`. Text that cannot be read counts as empty. If omitted, the text is compared as it is.'
     Connector:
       type: object
       description: An account at a messaging provider.
@@ -45168,6 +45362,18 @@ components:
           items:
             type: string
           description: Agents without a help desk account or without an email address.
+    HidingRule:
+      type: object
+      description: An earlier rule that runs instead of the tested one.
+      required: [rule, count]
+      properties:
+        rule:
+          type: string
+          description: The earlier rule's id.
+        count:
+          type: integer
+          format: int64
+          description: On how many conversations it does so.
     HistoryRetention:
       type: object
       description: The retention period of events, decisions and presence history.
@@ -47089,6 +47295,47 @@ components:
           x-omitempty: true
           description: The message template. If omitted, the team's `assignment_message` is used.
       nullable: true
+    MissedRule:
+      type: object
+      description: A rule that was evaluated and did not match.
+      required: [rule, name, condition, values]
+      properties:
+        rule:
+          type: string
+          description: The rule's id.
+        name:
+          type: string
+          description: The rule's name.
+        condition:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/NullableCondition'
+          nullable: true
+          description: The part of the rule's condition that failed. Null if you may not read rules, or if that version is no longer retained.
+        values:
+          type: array
+          items:
+            $ref: '#/components/schemas/ComparedValue'
+          description: What the lead's submission gave for the condition's fields. Empty if you may not see its answers, or if they were deleted.
+    MissedValue:
+      type: object
+      description: A value that missed the rule, or that cannot be read.
+      required: [field, value, count]
+      properties:
+        field:
+          type: string
+          description: The condition's field, such as `contact.field.employees`.
+        value:
+          type: string
+          description: The value, as it was entered. Empty if there was none.
+        unreadable_as:
+          type: string
+          x-extensible-enum: [number, list, language, country, yes_no]
+          description: The condition's `read_as`, if the value cannot be read that way and therefore counts as empty. Otherwise omitted.
+        count:
+          type: integer
+          format: int64
+          description: How many conversations have it.
     MissingResource:
       type: object
       description: A resource that a request names, and that does not exist.
@@ -47789,6 +48036,11 @@ components:
           nullable: true
           x-omitempty: true
           description: If true, text is compared without regard to case. Addresses, domains and accounts always are.
+        read_as:
+          type: string
+          nullable: true
+          x-omitempty: true
+          description: 'How to read the field''s text: as a `number` (also `1,000`, `$5k`, `500+` or `51-200`), a `list`, a `language`, a `country`, or `yes_no`. Text that cannot be read counts as empty. If omitted, the text is compared as it is.'
       x-nullable-of: Condition
       nullable: true
     NullableConversation:
@@ -49011,6 +49263,13 @@ components:
           nullable: true
           x-omitempty: true
           description: The fields that only rules read.
+        list_items:
+          type: object
+          additionalProperties:
+            type: string
+          nullable: true
+          x-omitempty: true
+          description: For each field in which a comma does not end a value, the values that were submitted, one per line.
         subject:
           type: string
           nullable: true
@@ -52834,6 +53093,61 @@ components:
           x-extensible-enum: [respect, ignore]
           description: Whether the rule applies the office hours of the inbox. Omitted if that was never chosen, which works like `ignore`.
       nullable: true
+    RuleDestination:
+      type: object
+      description: Where a new conversation goes.
+      required: [kind]
+      properties:
+        kind:
+          type: string
+          x-extensible-enum: [team, agent, inbox, owner, nobody, closed]
+          description: The kind of destination. `owner` is the owner of the contact or of their account.
+        id:
+          type: string
+          description: The id of the team, agent or inbox.
+    RuleDifference:
+      type: object
+      description: Compares the routing of recent conversations under the published rules with that after publishing.
+      required: [moves, unchanged, cannot_tell, hidden, values]
+      properties:
+        moves:
+          type: array
+          items:
+            $ref: '#/components/schemas/RuleMove'
+          description: The conversations that would go elsewhere, largest group first.
+        unchanged:
+          type: integer
+          format: int64
+          description: How many would go to the same place.
+        cannot_tell:
+          type: array
+          items:
+            $ref: '#/components/schemas/RuleDoubt'
+          description: The conversations for which the result is not known, by reason.
+        hidden:
+          type: array
+          items:
+            $ref: '#/components/schemas/HidingRule'
+          description: The earlier rules that take conversations that this rule matches.
+        values:
+          type: array
+          items:
+            $ref: '#/components/schemas/MissedValue'
+          description: The values that missed or cannot be read, most frequent first.
+      nullable: true
+    RuleDoubt:
+      type: object
+      description: Counts the conversations whose result is not known.
+      required: [reason, count]
+      properties:
+        reason:
+          type: string
+          x-extensible-enum: [text, time, presence, steps, history]
+          description: '`text`: a condition reads text that was not kept. `time` and `presence`: a condition or step depends on the moment of arrival. `steps`: a webhook or another rule decides. `history`: a value has changed since.'
+        count:
+          type: integer
+          format: int64
+          description: How many there are.
     RuleField:
       type: object
       description: A field that a condition can test.
@@ -52874,6 +53188,11 @@ components:
         about:
           type: string
           description: A one-sentence description.
+        readings:
+          type: array
+          items:
+            $ref: '#/components/schemas/RuleReading'
+          description: The values of `read_as` that the field supports. Omitted if there are none, and until all nodes support them.
     RuleFields:
       type: object
       description: The fields available in rule conditions.
@@ -52896,6 +53215,22 @@ components:
         failed:
           type: string
           description: A JSON pointer to the first part of the condition that failed, such as `/all/1`; empty for the whole condition.
+    RuleMove:
+      type: object
+      description: A group of conversations that would go elsewhere.
+      required: [inbox, from, to, count]
+      properties:
+        inbox:
+          type: string
+          description: The inbox in which they arrived; empty for leads without an inbox or a form.
+        from:
+          $ref: '#/components/schemas/RuleDestination'
+        to:
+          $ref: '#/components/schemas/RuleDestination'
+        count:
+          type: integer
+          format: int64
+          description: How many there are.
     RuleOrder:
       type: object
       description: The evaluation order of all rules.
@@ -53013,6 +53348,20 @@ components:
           format: date-time
           nullable: true
           description: When the latest run ended.
+    RuleReading:
+      type: object
+      description: A way to read a field's text.
+      required: [name, operators]
+      properties:
+        name:
+          type: string
+          x-extensible-enum: [number, list, language, country, yes_no]
+          description: The value of `read_as`.
+        operators:
+          type: array
+          items:
+            type: string
+          description: The operators that it supports.
     RuleStep:
       type: object
       description: Starts another rule, which runs once the current run ends or waits.
@@ -53106,7 +53455,7 @@ components:
     RuleTried:
       type: object
       description: The result of testing a rule on recent conversations.
-      required: [index, items]
+      required: [index, items, difference]
       properties:
         index:
           type: integer
@@ -53118,6 +53467,12 @@ components:
           items:
             $ref: '#/components/schemas/TriedConversation'
           description: The results, newest conversation first.
+        difference:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/RuleDifference'
+          nullable: true
+          description: What publishing the rule would change. Null unless its trigger is an opening, a first message or a form; for other triggers, use `POST /v1/simulations`.
     Run:
       type: object
       description: An execution of a rule that is currently waiting.
@@ -54707,6 +55062,11 @@ components:
         assignee_outside_team:
           type: boolean
           description: Whether a reopened conversation left its assignee, who was not a member of its team. Omitted if false.
+        missed_rules:
+          type: array
+          items:
+            $ref: '#/components/schemas/MissedRule'
+          description: The first three rules that did not match, with the conditions that failed. Omitted if there are none.
     Stranger:
       type: object
       description: A client that calls without a token.
@@ -55943,7 +56303,21 @@ components:
           type: array
           items:
             type: string
-          description: JSON pointers to the steps that would run, up to the first wait or jump. Branches are evaluated against the current state, before any step runs.
+          description: JSON pointers to the steps that would run, up to the first wait or jump. Branches are evaluated before any step runs.
+        from:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/RuleDestination'
+          description: Where the published rules send it. Omitted unless it would go elsewhere.
+        to:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/RuleDestination'
+          description: Where it would go after publishing. Omitted like `from`.
+        cannot_tell:
+          type: string
+          x-extensible-enum: [text, time, presence, steps, history]
+          description: Why the result is not known. Omitted if it is.
     Trigger:
       type: object
       description: The event that starts a rule, with optional filters. A filter that does not apply to the event in `on` is rejected.
