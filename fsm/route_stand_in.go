@@ -24,7 +24,8 @@ func (tx *Tx) updateReturnToOwner(rec *store.Record, c *store.Conversation) {
 	wasMarked := d.PreviousState != nil && tx.Conversations.Find(c.Handle).Assignment.ReturnsToOwner
 	isMoved := d.PreviousAssignee != 0 && d.PreviousAssignee != d.Assignee
 	c.Assignment.ReturnsToOwner = false
-	if !wasMarked && !isMoved && !skipsOwner(d) || tx.isPlacedDeliberately(d, c) {
+	mayBeStandIn := wasMarked || isMoved || skipsOwner(d)
+	if !mayBeStandIn || tx.isPlacedDeliberately(d, c) {
 		return
 	}
 	owner := returnRouteOf(tx.State, c).agent
@@ -39,7 +40,8 @@ func (tx *Tx) updateReturnToOwner(rec *store.Record, c *store.Conversation) {
 // skipsOwner reports whether d says that it would have gone to someone else, if they had been able to take it.
 func skipsOwner(d *store.Decision) bool {
 	isSkip := func(note store.DecisionNote) bool {
-		return note == store.OwnerAbsent || note == store.AccountOwnerSkipped || note == store.DeputyInstead && d.Kind == store.DecidedOwner
+		isOwnersDeputy := note == store.DeputyInstead && d.Kind == store.DecidedOwner
+		return note == store.OwnerAbsent || note == store.AccountOwnerSkipped || isOwnersDeputy
 	}
 	return d.Kind == store.DecidedDeputy || slices.ContainsFunc(d.Notes, isSkip)
 }

@@ -62,7 +62,8 @@ func (d HelpDesk) ShowsTicketTo(agent AgentHandle, attributes []Attribute) bool 
 	isRestricted := false
 	for _, roster := range d.Rosters {
 		isInbox := !roster.IsTeam && roster.ID == inbox
-		if (isInbox || roster.IsTeam && roster.ID == team) && roster.Includes(agent) {
+		isTeam := roster.IsTeam && roster.ID == team
+		if (isInbox || isTeam) && roster.Includes(agent) {
 			return true
 		}
 		isRestricted = isRestricted || isInbox

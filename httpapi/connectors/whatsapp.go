@@ -144,7 +144,9 @@ func (change whatsAppChange) messageEvents(kind Kind, messages []whatsAppMessage
 
 func (change whatsAppChange) usernameOf(p Person) string {
 	for _, c := range change.Value.Contacts {
-		if p.ID != "" && p.ID == string(c.UserID) || p.Phone != "" && p.Phone == withPlusPrefix(c.Phone) {
+		hasSameID := p.ID != "" && p.ID == string(c.UserID)
+		hasSamePhone := p.Phone != "" && p.Phone == withPlusPrefix(c.Phone)
+		if hasSameID || hasSamePhone {
 			return strings.TrimPrefix(string(c.Profile.Username), "@")
 		}
 	}

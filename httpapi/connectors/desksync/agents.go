@@ -61,7 +61,8 @@ func (s *Syncer) listAgents(ctx context.Context, a *account) (done bool) {
 	}
 	a.mu.Unlock()
 	a.queueFailedTickets(s.Cluster.Latest(), recovered, slices.DeleteFunc(slices.Clone(note.WithoutAccount), known.SkipsAgent)...)
-	if note.ChecksAccounts && a.poller == nil && (!adopted || !known.ChecksAccounts) {
+	mayHaveUnmarkedTickets := !adopted || !known.ChecksAccounts
+	if note.ChecksAccounts && a.poller == nil && mayHaveUnmarkedTickets {
 		s.markOlderTickets(ctx, a)
 	}
 	if !adopted {

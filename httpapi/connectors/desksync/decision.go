@@ -13,28 +13,28 @@ import (
 // Invariant: Rondo writes over a person only if it has seen that they have the ticket, and has made a decision since. Unless
 // they are an agent, only a person can make that decision.
 
-// An action is what becomes of a ticket's assignee. Its status and attributes are always followed.
-type action uint8
+// An assigneeAction is what becomes of a ticket's assignee. Its status and attributes are always followed.
+type assigneeAction uint8
 
 const (
-	leave           action = iota // change neither side, and keep the last sync
-	confirm                       // record that both sides agree
-	write                         // the ticket goes to the conversation's assignee
-	passToColleague               // the ticket is left to another of its assignees
-	adopt                         // the conversation goes to the ticket's assignee; this and the rest need a command
-	hold                          // the conversation is put on hold
-	requeue                       // the conversation is routed again
-	handBack                      // likewise, but a closed or snoozed one only when it next opens
+	leave           assigneeAction = iota // change neither side, and keep the last sync
+	confirm                               // record that both sides agree
+	write                                 // the ticket goes to the conversation's assignee
+	passToColleague                       // the ticket is left to another of its assignees
+	adopt                                 // the conversation goes to the ticket's assignee; this and the rest need a command
+	hold                                  // the conversation is put on hold
+	requeue                               // the conversation is routed again
+	handBack                              // likewise, but a closed or snoozed one only when it next opens
 )
 
-// facts is a set of statements about a ticket.
-type facts uint32
+// ticketFacts is a set of statements about a ticket.
+type ticketFacts uint32
 
 const (
-	isDeleted  facts = 1 << iota
-	isNew            // it has no conversation of its own
-	isCompared       // the connector does not write
-	isExcluded       // from the connector's mapping
+	isDeleted  ticketFacts = 1 << iota
+	isNew                  // it has no conversation of its own
+	isCompared             // the connector does not write
+	isExcluded             // from the connector's mapping
 	isClosed
 	isResting // it is closed or snoozed, or was when it was last followed
 	isLeftToBot
@@ -63,15 +63,15 @@ const (
 	mayHandBack    // the cluster has feature.TicketAccounts
 )
 
-// A rule applies if all facts of when hold, and none of unless.
-type rule struct {
+// An assigneeRule applies if all facts of when hold, and none of unless.
+type assigneeRule struct {
 	name         string
-	when, unless facts
-	action       action
+	when, unless ticketFacts
+	action       assigneeAction
 }
 
-// rules is in order: the first that applies decides.
-var rules = []rule{
+// assigneeRules is in order: the first that applies decides.
+var assigneeRules = []assigneeRule{
 	{"deleted", isDeleted, 0, leave},
 	{"new", isNew, 0, leave},
 	{"compare mode", isCompared, 0, confirm},
@@ -101,13 +101,14 @@ var rules = []rule{
 	{"decided in Rondo", 0, 0, write},
 }
 
-func findRule(known facts) rule {
-	return rules[slices.IndexFunc(rules, func(r rule) bool { return known&r.when == r.when && known&r.unless == 0 })]
+func findRule(known ticketFacts) assigneeRule {
+	applies := func(r assigneeRule) bool { return known&r.when == r.when && known&r.unless == 0 }
+	return assigneeRules[slices.IndexFunc(assigneeRules, applies)]
 }
 
-func (f facts) has(fact facts) bool { return f&fact != 0 }
+func (f ticketFacts) has(fact ticketFacts) bool { return f&fact != 0 }
 
-func (f *facts) addIf(holds bool, fact facts) {
+func (f *ticketFacts) addIf(holds bool, fact ticketFacts) {
 	if holds {
 		*f |= fact
 	}
@@ -136,7 +137,8 @@ func (p *ticketPlan) addSyncFacts() {
 	wasEscalated := p.row.Escalation != nil && len(p.row.Escalation.Completed) > 0
 	f.addIf(isReassigned, wasReassigned)
 	f.addIf(isReassigned && !f.has(withPerson) && isUndecided, wasUnassigned)
-	f.addIf(f.has(withAgent) && isOtherAgent || f.has(withOutsider) && !p.sync.IsExternal, wasNeverSynced)
+	f.addIf(f.has(withAgent) && isOtherAgent, wasNeverSynced)
+	f.addIf(f.has(withOutsider) && !p.sync.IsExternal, wasNeverSynced)
 	f.addIf(wasEscalated && p.hasNewReply() && !isOwnWrite, repliedUnseen)
 	f.addIf(p.link.HandedBackMs != 0 && p.link.HandedBackMs >= p.row.Messages.InboundMs, wasHandedBack)
 	f.addIf(p.desk.ChecksAccounts, mayHandBack)
@@ -168,9 +170,10 @@ func (p *ticketPlan) addConversationFacts() {
 	isUnwritable := !p.isPolled && p.sync.Reason == NoDeskAccount && here == p.sync.Agent
 	judge := cmp.Or(p.row.Messages.DeskConnector, p.connector.Handle)
 	isJudgedHere := p.row.Status != store.StatusPending && judge == p.connector.Handle
+	cannotHaveTicket := !hasAccount && p.desk.SkipsAgent(here) || !isShown
 	isAway := !p.view.AttendsRequests(&assignee, at.Team) || p.desk.LastKnownStatus(account.ID) == helpdesk.Away
 	*f |= assignedHere
 	f.addIf(here != p.sync.Agent && at.Individual || isUnwritable, chosenHere)
-	f.addIf(isJudgedHere && !at.Individual && (!hasAccount && p.desk.SkipsAgent(here) || !isShown), isMisrouted)
+	f.addIf(isJudgedHere && !at.Individual && cannotHaveTicket, isMisrouted)
 	f.addIf(isAway || p.desk.SkipsAgent(here) || !isShown, agentIsGone)
 }

@@ -11,7 +11,7 @@ import (
 // A decisionCase changes the plan of an open ticket that Ana has on both sides, as she had at its last sync.
 type decisionCase struct {
 	change func(p *ticketPlan, there *helpdesk.TicketDetails)
-	want   action
+	want   assigneeAction
 }
 
 func TestEveryRuleDecidesItsCase(t *testing.T) {
@@ -93,7 +93,7 @@ func TestEveryRuleDecidesItsCase(t *testing.T) {
 		leaver.Suspended = new(true)
 		f.mustApply(leaver, fsm.PutPresence{Agent: "cho", Status: "away"})
 		f.want("ana")
-		for _, r := range rules {
+		for _, r := range assigneeRules {
 			c, hasCase := cases[r.name]
 			if !hasCase {
 				f.t.Errorf("the rule %q has no case", r.name)

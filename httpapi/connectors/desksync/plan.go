@@ -24,8 +24,8 @@ func (a *account) followsHolders(view *store.State) bool {
 // A ticketPlan compares a ticket with its conversation. Webhooks, polls, sweeps and the import all act on one.
 type ticketPlan struct {
 	command fsm.FollowTicket // makes the conversation follow
-	facts   facts
-	rule    rule
+	facts   ticketFacts
+	rule    assigneeRule
 
 	view      *store.State
 	connector store.Connector

@@ -49,7 +49,8 @@ func (a *account) noteUsers(view *store.State, listed []helpdesk.Agent) fsm.Note
 	if a.poller != nil { // elsewhere, a rejection may concern only one group
 		note.Replies, rejected = a.judgeReplies(view), countRejections(view, a.connector.Handle)
 	}
-	if len(note.Agents) == 0 || !writes || a.poller == nil && !note.ChecksAccounts {
+	needsAccounts := a.poller != nil || note.ChecksAccounts
+	if len(note.Agents) == 0 || !writes || !needsAccounts {
 		return note
 	}
 	desk := store.HelpDesk{Agents: note.Agents}

@@ -21,7 +21,8 @@ func isGroupReply(c store.Connector, e connectors.Event) bool {
 		return e.IsGroup && e.Kind == connectors.AgentReply
 	}
 	return slices.ContainsFunc(addressList(c.Setting(GroupAgentsSetting)), func(member string) bool {
-		return member == e.Customer.ID || member == e.Customer.Phone || e.Username != "" && strings.EqualFold(member, "@"+e.Username)
+		isUsername := e.Username != "" && strings.EqualFold(member, "@"+e.Username)
+		return member == e.Customer.ID || member == e.Customer.Phone || isUsername
 	})
 }
 

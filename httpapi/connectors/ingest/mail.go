@@ -151,7 +151,8 @@ func (r mailReader) domainOf(p connectors.Person) string {
 func (r mailReader) interpretCompanyMail(author connectors.Person, isTrusted bool) connectors.Event {
 	envelope := r.envelope
 	namesMailbox := envelope.IsToMailbox() || envelope.IsCopiedToMailbox
-	isSentCopy := envelope.IsInSentFolder || r.own[author.Email] && !namesMailbox && len(envelope.To) > 0
+	isToOthers := !namesMailbox && len(envelope.To) > 0
+	isSentCopy := envelope.IsInSentFolder || r.own[author.Email] && isToOthers
 	reply, isAddressed := r.asReply(author, isSentCopy)
 	if !isTrusted {
 		reply.Agent = connectors.Person{}
