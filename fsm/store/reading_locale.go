@@ -14,16 +14,18 @@ var (
 	plainLetters    = indexPlainLetters()
 	languagesByName = indexCodesByName(languageTable)
 	countriesByName = indexCodesByName(countryTable)
-
-	yesNoByName = indexCodesByName(`
-yes|y|true|on|1|checked|x|ja|j|wahr|oui|sí|sim
-no|n|false|off|0|unchecked|nein|falsch|non|não
-`)
+	yesNoByName     = indexCodesByName(yesNoTable)
 )
 
-// ReadingTablesDigest identifies the tables of languages and countries, so that a test notices a change.
+const yesNoTable = `
+yes|y|true|on|1|checked|x|ja|j|wahr|oui|sí|sim
+no|n|false|off|0|unchecked|nein|falsch|non|não
+`
+
+// ReadingTablesDigest identifies the words that the readings know, so that a test notices a change.
 func ReadingTablesDigest() string {
-	sum := sha256.Sum256([]byte(languageTable + countryTable + accentTable))
+	tables := fmt.Sprint(languageTable, countryTable, accentTable, yesNoTable, unitWords, rangeShapes) // fmt sorts a map
+	sum := sha256.Sum256([]byte(tables))
 	return fmt.Sprintf("%x", sum[:8])
 }
 
