@@ -117,7 +117,9 @@ func (h mailHeader) stableID() string {
 func (c Mailbox) isSelfAddressed(head mailHeader) bool {
 	writer, found := c.externalAuthor(head)
 	to := append(head.people("To"), head.people("Cc")...)
-	return found && slices.ContainsFunc(to, c.isOwnAddress) && !slices.ContainsFunc(to, func(p Person) bool { return !c.isOwnAddress(p) && p.Email != writer.Email })
+	hasOtherRecipient := slices.ContainsFunc(to, func(p Person) bool { return !c.isOwnAddress(p) && p.Email != writer.Email })
+	isOnlyToCompany := slices.ContainsFunc(to, c.isOwnAddress) && !hasOtherRecipient
+	return found && (isOnlyToCompany || slices.ContainsFunc(head.people("To"), c.isOwnAddress))
 }
 
 func (c Mailbox) isOnlyToMailbox(head mailHeader) bool {

@@ -13,9 +13,10 @@ import (
 
 // The company is the connector's own addresses and those of the agents. Everyone else is an outsider.
 //
-// The company's email is a reply if To names an outsider or the thread's customer, and otherwise a request,
-// unless it is a note in another customer's thread.
+// The company's email is a reply if it continues a thread and To names that thread's customer, or if the mailbox sent it to
+// others. A recipient alone proves nothing, because an alias or a colleague who is no agent looks like any other outsider.
 //
+// Invariant: any other incoming email that a person may have written is a request or is listed, for its outside author if it has one.
 // Invariant: From can be forged, so outside the sent folders an agent's email claims no conversation and opens
 // no outbound one, unless the address is in the setting own.
 // Invariant: a conversation's customer never answers it, and the company's email never counts as another customer's message.
@@ -100,16 +101,16 @@ func findPerson(people []connectors.Person, matches func(connectors.Person) bool
 func (r mailReader) interpret() connectors.Event {
 	e, envelope := r.event, r.envelope
 	outsider, hasOutsideAuthor := findPerson(envelope.Authors, r.isOutsider)
-	isAgentWritingOut := r.agents[envelope.From.Email] && !envelope.IsToMailbox() && slices.ContainsFunc(envelope.Others, r.isOutsider)
+	isAgentsReply := r.agents[envelope.From.Email] && r.isProvenReply(envelope.From)
 	switch {
 	case e.Kind == connectors.AgentReply && envelope.From.Email == "": // a bounce
 		return r.ingester.withThreadBranch(r.connector, e)
 	case e.Kind == connectors.AgentReply:
 		return r.interpretCompanyMail(envelope.From, true)
-	case isAgentWritingOut: // whatever its Reply-To says
-		return r.interpretCompanyMail(envelope.From, r.own[envelope.From.Email])
 	case !hasOutsideAuthor:
 		return r.interpretCompanyMail(e.Customer, false)
+	case isAgentsReply && !r.isThreadCustomer(outsider): // Reply-To is another address of the agent
+		return r.interpretCompanyMail(envelope.From, r.own[envelope.From.Email])
 	}
 	e.Customer = outsider
 	if envelope.Automation != "" && (!e.Automatic || r.isGeneratedRequest(outsider)) {
@@ -159,9 +160,10 @@ func (r mailReader) interpretCompanyMail(author connectors.Person, isTrusted boo
 	}
 	row, isKnown := r.ingester.findAnsweredConversation(r.state, r.connector, reply)
 	isOwnRequest := isKnown && row.Contact == r.contactOf(author) && !r.isMailboxAnswering(author, isSentCopy)
-	mayStartOutbound := isTrusted && (isSentCopy || !envelope.IsToMailbox())
+	isOutgoing := isTrusted && (isSentCopy || !envelope.IsToMailbox())
+	isReply := isOutgoing && isAddressed || r.isProvenReply(author)
 	switch {
-	case isAddressed && !isOwnRequest && (isKnown || mayStartOutbound):
+	case isReply && !isOwnRequest:
 		return reply
 	case isSentCopy:
 		return r.event.SetAside(store.AsideInternal)
@@ -185,6 +187,13 @@ func (r mailReader) interpretCompanyMail(author connectors.Person, isTrusted boo
 	return request
 }
 
+// isProvenReply reports whether the email continues the thread of a customer whom To names.
+func (r mailReader) isProvenReply(author connectors.Person) bool {
+	reply, isAddressed := r.asReply(author, false)
+	row, isLinked := linkedConversation(r.state, r.connector, reply)
+	return isAddressed && isLinked && row.Contact == r.contactOf(reply.Customer)
+}
+
 // isMailboxAnswering reports whether agents write as the shared address. That address is also the customer of what a website sends from it.
 func (r mailReader) isMailboxAnswering(author connectors.Person, isSentCopy bool) bool {
 	return isSentCopy && !r.agents[author.Email]
@@ -195,7 +204,8 @@ func (r mailReader) asReply(author connectors.Person, isSentCopy bool) (reply co
 	reply = r.event.As(connectors.AgentReply)
 	reply.Reason = ""
 	customer, isToThreadCustomer := findPerson(r.envelope.To, func(p connectors.Person) bool {
-		return p.Email != author.Email && r.isThreadCustomer(p)
+		isSharedAddress := r.own[p.Email] && !r.agents[p.Email]
+		return p.Email != author.Email && !isSharedAddress && r.isThreadCustomer(p)
 	})
 	outsider, isToOutsider := findPerson(r.envelope.Others, r.isOutsider)
 	if !isToOutsider && isSentCopy && !r.envelope.IsToMailbox() && r.isOutsider(r.event.Customer) {

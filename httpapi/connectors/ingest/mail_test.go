@@ -60,8 +60,22 @@ func TestMailIsInterpreted(t *testing.T) {
 		"a colleague's note is not an internal customer's message": {
 			list{adaAsks, "From: help@; To: ada@; Re: 1; Sent: 1", "From: bo@; To: help@; Re: 1"},
 			list{"ada@acme.example answered"}, list{"agent_mail bo@acme.example"}},
-		"an agent in From answers without a thread, and claims nothing": {
-			list{kimAsks, "From: bo@; To: kim@kim.example"}, list{"kim@kim.example answered"}, nil},
+		"an agent in From answers nobody without a thread": {
+			list{kimAsks, "From: bo@; To: kim@kim.example"}, list{"kim@kim.example waits"}, list{"agent_mail bo@acme.example"}},
+		"an agent answers with a private Reply-To": {
+			list{kimAsks, "From: bo@; Reply-To: bo@home.example; To: kim@kim.example; Cc: help@; Re: 1"}, list{"kim@kim.example answered"}, nil},
+		"an agent answers one of a mailing's recipients": {
+			list{"From: help@; To: kim@kim.example; Sent: 1", "From: lou@lou.example; To: help@; Re: 1", "From: bo@; To: lou@lou.example; Re: 1"},
+			list{"kim@kim.example answered", "lou@lou.example answered"}, nil},
+		"a form writes as an agent to an alias that has a conversation": {
+			list{"From: help@; To: info@; Sent: 1", "From: ada@; Reply-To: kim@kim.example; To: info@"},
+			list{"info@acme.example answered", "kim@kim.example waits"}, nil},
+		"a forward also goes to a colleague who waits": {
+			list{"From: boss@; To: help@", "From: ada@; To: help@, boss@"}, list{"boss@acme.example waits", "ada@acme.example waits"}, nil},
+		"a callback form also goes to a colleague who waits": {
+			list{"From: boss@; To: help@", "From: web@; To: help@, boss@"}, list{"boss@acme.example waits", "web@acme.example waits"}, nil},
+		"a note to the mailbox does not answer its callback form": {
+			list{"From: help@; To: help@", adaAsks + "; Re: 1"}, list{"help@acme.example waits"}, list{"agent_mail ada@acme.example"}},
 		"an internal customer refers only to the answer": {
 			list{adaAsks, "From: bo@; To: ada@; Cc: help@; Re: 1", "From: ada@; To: bo@; Cc: help@; Re: 2"}, list{"ada@acme.example waits"}, nil},
 		"and so does the next answer": {
