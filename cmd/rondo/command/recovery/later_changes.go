@@ -92,15 +92,15 @@ func findLaterChanges(s *store.State, contents []destinationContent, evidence re
 	return later
 }
 
-// readReplacedRemovals returns an empty list for an empty or damaged directory, on which a restore must work too.
-func readReplacedRemovals(dataDir string) (list removal.List, isInUse bool) {
+// readReplacedRemovals returns no evidence for an empty or damaged directory, on which a restore must work too.
+func readReplacedRemovals(dataDir string) (evidence removal.Evidence, isInUse bool) {
 	s, err := recovery.Read(dataDir)
 	if err != nil {
-		return list, errors.Is(err, storage.ErrLocked)
+		return evidence, errors.Is(err, storage.ErrLocked)
 	}
-	list = backup.ListRemovals(s.State)
+	list := backup.ListRemovals(s.State)
 	list.Writers = []backup.ListWriter{removal.DescribeWriter(s.State.ClusterID, s.Lineage)}
-	return list, false
+	return removal.Evidence{Replaced: list, ReplacedSettings: s.State.Settings}, false
 }
 
 // printLaterChanges names a newer backup, and the destinations that could not be read.
@@ -138,7 +138,7 @@ func (r *reportWriter) printRemovals(later laterChanges, changed fsm.RestoreSumm
 		r.printRow("warning", "these removals were repeated, but may come from a copy of this cluster (%s)", plan.Doubtful)
 	}
 	r.printUnapplied(plan.Skipped, "they may come from a copy of this cluster")
-	r.printUnapplied(plan.Declined, "this cluster had gone on without them, so they are probably a copy's")
+	r.printUnapplied(plan.Declined, "they are probably a copy's: the replaced data was a staging copy, or this cluster had gone on without them")
 }
 
 func (r *reportWriter) printUnapplied(removals removal.Unapplied, reason string) {

@@ -176,7 +176,7 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 // readLaterChanges reads the backup's own location, whose list of removals is required, and those
 // configured destinations that belong to the same cluster.
 func (o *restoreOptions) readLaterChanges(
-	ctx context.Context, c server.Config, s *store.State, replaced removal.List,
+	ctx context.Context, c server.Config, s *store.State, replaced removal.Evidence,
 ) (laterChanges, error) {
 	contents := slices.DeleteFunc(readConfiguredDestinations(ctx, c), func(d destinationContent) bool {
 		return d.err == nil && !d.hasBackupOf(s.ClusterID)
@@ -193,7 +193,7 @@ func (o *restoreOptions) readLaterChanges(
 		}
 		contents = append(contents, own)
 	}
-	later := findLaterChanges(s, contents, removal.Evidence{Replaced: replaced, IsRollback: o.othersStopped})
+	later := findLaterChanges(s, contents, replaced)
 	if slices.Contains(o.unreadable, later.newerBackup.Name) {
 		later.newerBackup.Name = ""
 	}

@@ -328,27 +328,58 @@ func (c *company) chooseBackup(destination *backup.Destination) (saved history, 
 	return history{c.t, s}, name
 }
 
-// restoreProduction rolls back, or restores on a new machine. That machine may get an empty destination.
+// replaceStagingCopy adds the data of a machine on which testers have made removals. By default, that data may not cost
+// production a contact, nor any access if it has the guards of a staging copy.
+func (c *company) replaceStagingCopy(saved history, evidence *Evidence) {
+	destination := pick(c, []*backup.Destination{c.newDestination(), c.production.destination})
+	staging := saved.restore(c.newName("s"), Plan{}).newNode(destination)
+	for range 4 {
+		c.edit(staging)
+	}
+	want := saved.restore("want", saved.decide(*evidence).Plan(EndAccessOnly, nil))
+	isGuarded, isListed := c.random.IntN(2) == 0, destination == c.production.destination
+	evidence.Replaced = staging.listAsReplaced()
+	if isGuarded {
+		evidence.ReplacedSettings.Egress.Leader.AdminHosts = "off"
+	}
+	if isListed {
+		evidence.Listed = backup.MergeRemovals(evidence.Listed, staging.writeList(c.newDestination(), staging.writer))
+	}
+	c.logf("a staging copy is replaced; guarded: %t, listed: %t", isGuarded, isListed)
+	got := saved.restore("got", saved.decide(*evidence).Plan(EndAccessOnly, nil))
+	mayLoseAccess := isListed || !isGuarded
+	for _, x := range c.listPresent(want.state) {
+		mustStay := x.kind == "contact" || !mayLoseAccess
+		if mustStay && !x.isIn(got.state) {
+			c.fatalf("%v is gone, because a staging copy has removed it", x)
+		}
+	}
+}
+
+// restoreProduction rolls back, or restores on a new or a staging machine. That machine may get an empty destination.
 func (c *company) restoreProduction() {
 	old := c.production
 	c.copyOffSite()
 	saved, name := c.chooseBackup(c.offSite)
 	evidence := readEvidence(c.t, c.offSite)
-	evidence.IsRollback = c.random.IntN(2) == 0
+	isRollback := c.random.IntN(2) == 0
 	destination, writer := old.destination, backup.ListWriter{}
-	if evidence.IsRollback {
+	if isRollback {
 		evidence.Replaced = old.listAsReplaced(old.writer.Related...)
 		writer.Related = append(slices.Clone(old.writer.Related), saved.state.ClusterID)
 	} else if c.random.IntN(2) == 0 {
 		destination = c.newDestination()
 	}
+	if !isRollback && c.random.IntN(2) == 0 {
+		c.replaceStagingCopy(saved, &evidence)
+	}
 	answer := pick(c, []Answer{EndAccessOnly, EndAccessOnly, RepeatAll, RepeatNone})
 	plan := saved.decide(evidence).Plan(answer, nil)
 	c.production = saved.restore(c.newName("r"), plan).newNode(destination)
 	c.production.writer = writer
-	c.logf("%s is restored as %s; rollback: %t, answer: %d", name, c.production.state.ClusterID, evidence.IsRollback, answer)
+	c.logf("%s is restored as %s; rollback: %t, answer: %d", name, c.production.state.ClusterID, isRollback, answer)
 	isRelated := old.state.ClusterID == saved.state.ClusterID || slices.Contains(old.writer.Related, saved.state.ClusterID)
-	if evidence.IsRollback && isRelated {
+	if isRollback && isRelated {
 		for x, isRemoved := range c.removed {
 			wasErased := isRemoved && x.kind == "contact" && hasErased(old.state, x)
 			if wasErased && x.isIn(c.production.state) {

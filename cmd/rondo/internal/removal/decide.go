@@ -1,21 +1,23 @@
 package removal
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"github.com/rondohq/rondo/cluster/backup"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// Evidence is all that a restore or recovery knows about removals. Invariant: it has no node setting.
+// Evidence is all that a restore or recovery knows about removals. Invariant: it has no setting of the node that runs the command.
 type Evidence struct {
 	Listed  List           // in the backup destinations
 	Backups []backup.Entry // in the same destinations
 
-	Replaced   List // in the data that a restore replaces; its only writer is the data directory's cluster
-	IsRollback bool // the operator has said that the replaced data is production's
+	Replaced         List           // in the data that a restore replaces; its only writer is the data directory's cluster
+	ReplacedSettings store.Settings // as that data has recorded them
 }
 
 // A Decision sorts the entries of some Evidence by how sure it is that production has made them.
@@ -25,7 +27,7 @@ type Decision struct {
 
 	certain  List
 	doubtful List // a copy may have made them, so the operator is asked
-	declined List // doubtful too, but the state's cluster has gone on without them, so they are only named
+	declined List // only named: they are a staging copy's, or the state's cluster has gone on without them
 
 	// ListedUntil is the time up to which the lists are complete. It is zero if there are none.
 	ListedUntil time.Time
@@ -33,26 +35,24 @@ type Decision struct {
 	LacksAgents bool
 }
 
-// Decide is the only rule for what a restore or recovery of s removes. An entry is certain if the replaced data has
-// it and is no staging copy's, or if it is from the cluster of s or a relative that has marked no second history.
+// Decide is the only rule for what a restore or recovery of s removes. An entry is certain if it is from the cluster of s
+// or a relative, and either the replaced data has it or that cluster has marked no second history.
 func Decide(s *store.State, e Evidence, nowMs int64) Decision {
-	lastActive := findLastActivity(s, e)
-	relatives := findCredibleRelatives(s.ClusterID, e, lastActive)
+	relatives := findCredibleRelatives(s.ClusterID, e, findLastActivity(s, e))
 	isRelative := func(w backup.ListWriter) bool { return slices.Contains(relatives, w.Cluster) }
 
-	// Another cluster's data may be left from a rehearsal or a staging copy.
-	isConnected := slices.ContainsFunc(e.Replaced.Writers, func(w backup.ListWriter) bool {
-		return isRelative(w) || slices.ContainsFunc(e.Listed.Writers, func(other backup.ListWriter) bool { return other.Cluster == w.Cluster })
-	})
-	isOfProduction := func(origin backup.Origin, at time.Time) bool {
-		hasTakenOver := (isConnected || e.IsRollback) && !at.Before(lastActive(s.ClusterID))
-		return hasTakenOver || slices.Contains(relatives, origin.Cluster)
-	}
-	replaced := adaptToState(e.Replaced.Filter(isOfProduction), s)
-	if !isConnected {
+	// Another cluster's data may be left from a rehearsal or a staging copy, whatever flags the operator passes.
+	replaced := adaptToState(e.Replaced.Filter(func(origin backup.Origin, _ time.Time) bool {
+		return slices.Contains(relatives, origin.Cluster)
+	}), s)
+	if !slices.ContainsFunc(e.Replaced.Writers, isRelative) {
 		replaced.UpToDate = time.Time{} // it may be a new machine's, and then says nothing about production
 	}
-	ofOtherData := e.Replaced.Filter(func(origin backup.Origin, at time.Time) bool { return !isOfProduction(origin, at) })
+	ofOtherData := e.Replaced.Filter(func(origin backup.Origin, _ time.Time) bool { return !slices.Contains(relatives, origin.Cluster) })
+	var ofStagingCopy List
+	if isStagingCopyOf(s, e.ReplacedSettings) {
+		ofStagingCopy, ofOtherData = withoutReinstatements(adaptToState(ofOtherData, s)), List{}
+	}
 	listed := adaptToState(backup.MergeRemovals(e.Listed, ofOtherData), s)
 
 	// Entries of 0.18.0 name no cluster. Every cluster that writes a list also takes backups.
@@ -75,10 +75,19 @@ func Decide(s *store.State, e Evidence, nowMs int64) Decision {
 		nowMs:       nowMs,
 		certain:     backup.MergeRemovals(replaced, listed.Filter(isCertain)),
 		doubtful:    others.Filter(func(origin backup.Origin, at time.Time) bool { return !isDeclined(origin, at) }),
-		declined:    others.Filter(isDeclined),
+		declined:    backup.MergeRemovals(others.Filter(isDeclined), ofStagingCopy),
 		ListedUntil: findListedUntil(e.Listed, replaced, isRelative),
 		LacksAgents: replaced.UpToDate.IsZero() && !slices.ContainsFunc(e.Listed.Writers, isRelative),
 	}
+}
+
+// isStagingCopyOf reports whether another cluster has recorded the guards of a staging copy of s. A production that has moved
+// and was then hardened differs in that it keeps the public URL. Its removals also stay doubtful if a destination lists them.
+func isStagingCopyOf(s *store.State, other store.Settings) bool {
+	wasUnguarded := s.Has(feature.AdminHosts) && s.Settings.Egress.Leader.AdminHosts != "off"
+	url := cmp.Or(s.Settings.Public.URL, s.Settings.Public.AfterResume)
+	hasTakenOver := url != "" && url == cmp.Or(other.Public.URL, other.Public.AfterResume)
+	return wasUnguarded && other.Egress.Leader.AdminHosts == "off" && !hasTakenOver
 }
 
 // findLastActivity returns a function for the latest second in which a cluster is known to have run.
@@ -166,7 +175,7 @@ type Plan struct {
 	Doubtful    string   // names the doubtful removals among Removed, or is ""
 
 	Skipped  Unapplied // doubtful removals that are not repeated
-	Declined Unapplied // those that the restored cluster had gone on without
+	Declined Unapplied // a staging copy's, and those that the restored cluster had gone on without
 }
 
 // Unapplied describes removals for an operator. It is zero if there are none.

@@ -19,17 +19,19 @@ import (
 func TestWhichRemovalsARestoreRepeats(t *testing.T) {
 	const all, none, onlyContact = "ana s1 kim", "", "kim"
 	for name, c := range map[string]struct {
-		clusterID                        string
-		related                          []string
-		isListed, isReplaced, isRollback bool
-		isMarked, isReviewed             bool
-		hasLaterBackup, isKnown          bool   // isKnown: production names the other as its relative
-		want                             string // without a terminal
+		clusterID               string
+		related                 []string
+		isListed, isReplaced    bool
+		isGuarded, wasGuarded   bool // admin_hosts is off in the other cluster, and in the backup
+		hasSameURL              bool
+		isMarked, isReviewed    bool
+		hasLaterBackup, isKnown bool   // isKnown: production names the other as its relative
+		want                    string // without a terminal
 	}{
 		"own cluster":                {clusterID: production, isListed: true, want: none},
 		"relative":                   {clusterID: "b", related: []string{production}, isListed: true, want: none},
 		"rolled-back clone":          {clusterID: "b", related: []string{production}, isListed: true, hasLaterBackup: true, want: all},
-		"staging machine takes over": {clusterID: "b", isReplaced: true, isRollback: true, hasLaterBackup: true, want: all},
+		"staging machine takes over": {clusterID: "b", isReplaced: true, hasLaterBackup: true, want: all},
 		"old site, before backup":    {clusterID: "b", isKnown: true, isListed: true, hasLaterBackup: true, want: none},
 		"new server or staging":      {clusterID: "b", isListed: true, want: onlyContact},
 		"staging, before backup":     {clusterID: "b", isListed: true, hasLaterBackup: true, want: all},
@@ -37,8 +39,13 @@ func TestWhichRemovalsARestoreRepeats(t *testing.T) {
 		"revert, before backup":      {clusterID: production, isListed: true, isMarked: true, hasLaterBackup: true, want: onlyContact},
 		"clone, confirmed":           {clusterID: production, isListed: true, isMarked: true, isReviewed: true, hasLaterBackup: true, want: all},
 		"marked, but replaced":       {clusterID: production, isListed: true, isMarked: true, isReplaced: true, want: none},
-		"new server, replaced":       {clusterID: "b", isListed: true, isReplaced: true, want: none},
-		"rolled back without a list": {clusterID: "b", isReplaced: true, isRollback: true, want: none},
+		"new server, replaced":       {clusterID: "b", isListed: true, isReplaced: true, want: onlyContact},
+		"rolled back without a list": {clusterID: "b", related: []string{production}, isReplaced: true, want: none},
+		"staging copy, replaced":     {clusterID: "b", isReplaced: true, isGuarded: true, want: all},
+		"hardened, same cluster":     {clusterID: production, isReplaced: true, isGuarded: true, want: none},
+		"hardened, then moved":       {clusterID: "b", isReplaced: true, isGuarded: true, wasGuarded: true, want: onlyContact},
+		"moved, hardened, same URL":  {clusterID: "b", isReplaced: true, isGuarded: true, hasSameURL: true, want: onlyContact},
+		"moved, hardened, listed":    {clusterID: "b", isReplaced: true, isGuarded: true, isListed: true, want: onlyContact},
 		"left from a rehearsal":      {clusterID: "b", isReplaced: true, want: onlyContact},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -64,9 +71,18 @@ func TestWhichRemovalsARestoreRepeats(t *testing.T) {
 					saved.apply(fsm.NoteTokens{})
 				}
 				evidence := readEvidence(t, destination)
-				evidence.IsRollback = c.isRollback
+				if c.isGuarded {
+					evidence.ReplacedSettings.Egress.Leader.AdminHosts = "off"
+				}
+				if c.wasGuarded {
+					saved.state.Settings.Egress.Leader.AdminHosts = "off"
+				}
+				if c.hasSameURL {
+					saved.state.Settings.Public.URL = "https://rondo.example.com"
+					evidence.ReplacedSettings.Public.URL = saved.state.Settings.Public.URL
+				}
 				if c.isReplaced {
-					evidence.Replaced = other.listAsReplaced()
+					evidence.Replaced = other.listAsReplaced(c.related...)
 				}
 				decision := saved.decide(evidence)
 				plan := decision.Plan(EndAccessOnly, nil)
@@ -94,12 +110,10 @@ func TestDataOfANewMachineRemovesNothing(t *testing.T) {
 		fresh := history{t, store.NewState()}
 		fresh.state.ClusterID, fresh.state.FeatureLevel = "fresh", store.MaxFeatureLevel
 		fresh.apply(create, putToken("s2"))
-		for _, isRollback := range []bool{false, true} {
-			decision := saved.decide(Evidence{Replaced: fresh.listAsReplaced(), IsRollback: isRollback})
-			saved.restore("new", decision.Plan(RepeatAll, nil)).wantRemaining("on a new machine", "ana s1 kim")
-			if !decision.ListedUntil.IsZero() {
-				t.Errorf("the removals count as complete up to %s", decision.ListedUntil)
-			}
+		decision := saved.decide(Evidence{Replaced: fresh.listAsReplaced()})
+		saved.restore("new", decision.Plan(RepeatAll, nil)).wantRemaining("on a new machine", "ana s1 kim")
+		if !decision.ListedUntil.IsZero() {
+			t.Errorf("the removals count as complete up to %s", decision.ListedUntil)
 		}
 	})
 }
