@@ -117,7 +117,11 @@ func (m acmeMachine) postForm(target, name string) (status int, location string)
 		m.t.Fatal(err)
 	}
 	defer response.Body.Close()
-	return response.StatusCode, response.Header.Get("Location")
+	location = response.Header.Get("Location")
+	if location != "" && response.Header.Get("Access-Control-Allow-Origin") != "*" {
+		m.t.Errorf("a form's script cannot follow the redirect from %s, which has no CORS header", target)
+	}
+	return response.StatusCode, location
 }
 
 // wantKeyOnlyInItsDirectory searches the log, a snapshot and a debug bundle for the public certificate's private key.

@@ -57,6 +57,7 @@ func (p *publicCertificate) redirect(w http.ResponseWriter, r *http.Request) {
 		target.RawPath = r.URL.RawPath
 	}
 	target.RawQuery = r.URL.RawQuery
+	w.Header().Set("Access-Control-Allow-Origin", "*") // or a form's script could not follow the redirect
 	http.Redirect(w, r, target.String(), status)
 }
 

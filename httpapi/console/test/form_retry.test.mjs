@@ -1,7 +1,7 @@
 // The printed form and the retry page, while requests fail.
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { createServer } from "node:http";
+import { createServer, request as forward } from "node:http";
 import { after, test } from "node:test";
 import { callApi, eventually, openPage, startBrowser, startNodes } from "./cluster.mjs";
 import { createDesk } from "./desk.mjs";
@@ -135,6 +135,85 @@ for (const target of ["form", "body", "window"]) {
     }
   });
 }
+
+/** Starts a proxy on another origin, and points the form at it. */
+async function sendThrough(page, respond) {
+  const proxy = createServer(respond).listen(0, "127.0.0.1");
+  await once(proxy, "listening");
+  after(() => proxy.close().closeAllConnections());
+  const action = `http://127.0.0.1:${proxy.address().port}/v1/connectors/web/deliveries`;
+  await page.locator("form").evaluate((form, action) => form.setAttribute("action", action), action);
+  await send(page);
+}
+
+const redirectToNode = (request, response) => response.writeHead(308, { Location: node.url + request.url }).end();
+
+function forwardWithoutCors(request, response) {
+  const options = { method: request.method, headers: { ...request.headers, host: new URL(node.url).host } };
+  const relay = (reply) => {
+    const { "access-control-allow-origin": _, ...headers } = reply.headers;
+    reply.pipe(response.writeHead(reply.statusCode, headers));
+  };
+  request.pipe(forward(node.url + request.url, options, relay));
+}
+
+test("a redirect or a proxy without CORS headers leads to an ordinary submission, which is stored once", async () => {
+  for (const [name, proxy, policy] of [
+    ["redirected", redirectToNode, ""],
+    ["stripped", forwardWithoutCors, ""],
+    ["imageless", redirectToNode, "img-src 'none'"],
+  ]) {
+    const page = await fillIn(name, { policy });
+    await sendThrough(page, proxy);
+    await thanks(page).waitFor();
+    await assertStoredOnce(name);
+  }
+});
+
+test("a proxy's error page without CORS headers is retried, and never shown", async () => {
+  const page = await fillIn("gateway");
+  let failures = 0;
+  await sendThrough(page, (request, response) => {
+    if (failures === 3) return redirectToNode(request, response.setHeader("Access-Control-Allow-Origin", "*"));
+    if (request.method === "POST") failures++;
+    response.writeHead(502).end("Bad gateway");
+  });
+  await thanks(page).waitFor();
+  assert.ok(page.url().startsWith(siteUrl));
+  await assertStoredOnce("gateway");
+});
+
+test("the browser keeps a submission for another URL, method or window", async () => {
+  const page = await fillIn("kept");
+  const original = html;
+  await page.route(deliveries, (route) => route.abort());
+  for (const [from, to, isTakenOver] of [
+    ["<button>", '<button formaction="/draft">', false],
+    ["<button>", '<button formmethod="get">', false],
+    ["<button>", '<button formtarget="_blank">', false],
+    ["<form", '<form target="_top"', false],
+    ["<form", '<base target="_parent"><form', false],
+    ["<form", '<base target="_top"><form target="_self"', true],
+    ["<button>", '<button formenctype="multipart/form-data">', true],
+    [/action="([^"]*)"(.*?)<button>/s, 'action="/draft"$2<button formaction="$1">', true],
+    [/action="[^"]*"/, 'action="/draft"', false],
+  ]) {
+    html = original.replace(from, to);
+    await page.goto(`${siteUrl}/thanks`);
+    await page.setContent(`<iframe src="${siteUrl}/" height="600"></iframe>`).finally(() => (html = original));
+    const frame = page.frames()[1];
+    await frame.getByLabel("Email").fill("kept@example.com");
+    await frame.evaluate(() => {
+      const record = (event) => {
+        window.wasTakenOver = event.defaultPrevented;
+        event.preventDefault();
+      };
+      document.addEventListener("submit", () => addEventListener("submit", record)); // behind the script's handler
+    });
+    await send(frame);
+    assert.equal(await frame.evaluate("window.wasTakenOver"), isTakenOver, to);
+  }
+});
 
 test("a mistyped connector id fails at once", async () => {
   const page = await fillIn("typo");

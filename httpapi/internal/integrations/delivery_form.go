@@ -99,6 +99,10 @@ func (l formLimits) readUpload(w http.ResponseWriter, r *http.Request, boundary 
 // formPreflightResponse answers any method but POST. Crawlers follow a form's URL, so this is not recorded
 // as a rejection.
 func formPreflightResponse(r *http.Request) *providerResponse {
+	if r.Method == http.MethodGet && r.URL.Query().Has("_probe") { // the printed form's script asks whether Rondo is reachable
+		header := http.Header{"Content-Type": {"image/svg+xml"}, "Cache-Control": {"no-store"}}
+		return &providerResponse{http.StatusOK, header, `<svg xmlns="http://www.w3.org/2000/svg" width="1" height="1"/>`}
+	}
 	response := visitorResponse(r, http.StatusMethodNotAllowed, "")
 	if r.Method == http.MethodOptions {
 		response.status, response.body = http.StatusNoContent, ""
