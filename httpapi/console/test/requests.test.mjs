@@ -100,7 +100,7 @@ test("unticking a member leaves the fallback team alone, and the history says wh
   assert.deepEqual(await assignNewCustomers(node, inbox, 1), ["bea"]);
   await page.getByRole("link", { name: "History" }).click();
   await page.getByText("Members: Everyone → only Sid").waitFor();
-  await page.locator(".change-history > li").nth(2).getByText("Members: removed Tim").waitFor();
+  await page.locator(".change-history > li").nth(2).getByText("Excluded members: added Tim").waitFor();
 });
 
 test("several absences are planned, moved and canceled separately", async () => {

@@ -76,6 +76,8 @@ test("the links of the former tabs and the search lead to a setting", async () =
     ["Apply a preset", /^Apply a preset.*Found/, "teams/found/presets"],
     ["half as many", /^Half as many.*Found/, "teams/found/members"],
     ["Assign to available agents only", /^Assign to available.*Found/, "teams/found/assign_to"],
+    ["sla", /^SLA.*Teams.*Found/, "teams/found/service_level"],
+    ["auto close", /^Auto-close.*Found/, "inboxes/found/close_inactive_days"],
     ["sticky", /^Sticky assignment.*Found/, "inboxes/found/returning"],
   ]) {
     await search(text, name);
@@ -176,17 +178,31 @@ test("Restore does not open an inbox to everyone, delete its previews or close i
   const path = `/inboxes/${id}`;
   await api("PATCH", path, { assignment: { close_inactive_days: 3 } });
   await api("PATCH", path, { access: [{ agent: "gus" }], previews: true, assignment: { close_inactive_days: 0, last_assignee: true } });
+  await api("PATCH", path, { assignment: { reassign: "supervisors" } });
   const today = await readSettings(path);
   const page = await open(`${path.slice(1)}/history`);
-  await button(page, "Restore").first().click();
+  await button(page, "Restore").nth(1).click();
   assert.deepEqual(await page.locator("dialog label").allInnerTexts(), [
     "Inbox access: only Gus → Everyone",
+    "Who can reassign conversations: Supervisors only → Everyone",
     "Show message previews: On → Off",
     "Close quiet conversations after: Never → 3 days",
   ]);
   await button(page, "Fill the form").click();
   await saveChanges(page);
   assert.deepEqual(await readSettings(path), { ...today, assignment: { ...today.assignment, last_assignee: false } });
+});
+
+test("Restore tells members from exclusions, and the summary says when no member is left", async () => {
+  const id = await createDesk(node, "Empty", ["Eva"]);
+  const other = await createDesk(node, "Other", ["Oli", "Ora"]);
+  await api("PATCH", `/inboxes/${id}`, { members: [{ agent: "oli" }], excluded: [{ agent: "ora" }], assignment: { team: other } });
+  const page = await open(`inboxes/${id}/history`);
+  await button(page, "Restore").first().click();
+  assert.deepEqual(await page.locator("dialog label").allInnerTexts(), ["Members: only Oli → Everyone", "Excluded members: removed Ora"]);
+  await button(page, "Fill the form").click();
+  await page.getByText("No member of Empty takes turns here").first().waitFor();
+  assert.equal(await page.getByText("Goes to the next agent").count(), 0);
 });
 
 test("a customer looks unanswered until someone replies, without a service level", async () => {

@@ -108,7 +108,7 @@ export function teamLabels() {
 export const inboxLabels = () => ({
   ...t.inboxes.fields,
   ...t.requests.fields,
-  excluded: t.inboxes.fields.members,
+  excluded: t.settingsPage.inbox.excluded,
   same_company: t.accounts.sameCompany,
   worked_elsewhere: t.elsewhere.question,
   individual_capacities: t.effects.settings["capacity.agents"],
@@ -117,7 +117,7 @@ export const inboxLabels = () => ({
 /** Lists every label on a page, with the name that leads to it. A label inside another setting's control leads to that setting. */
 export function listSettingLabels(screen: "teams" | "inboxes"): Array<[label: string, name: string]> {
   const { team, inbox, shares, aliases } = t.settingsPage;
-  const targets = [t.sla.share, t.sla.within, t.sla.next, t.sla.hours, t.sla.byPriority];
+  const targets = [aliases.service_level, t.sla.share, t.sla.within, t.sla.next, t.sla.hours, t.sla.byPriority];
   const parts: Record<string, string[]> =
     screen === "teams"
       ? {
@@ -131,6 +131,7 @@ export function listSettingLabels(screen: "teams" | "inboxes"): Array<[label: st
       : {
           mode: [t.inboxes.fields.team, t.inboxes.fields.agent, t.inboxes.fields.members],
           returning: [aliases.returning],
+          close_inactive_days: [aliases.close_inactive_days],
           same_company: [t.accounts.except],
           service_level: targets,
         };

@@ -8,7 +8,12 @@ export const settingsPage: Texts["settingsPage"] = {
   actions: "Weitere Aktionen",
   history: "Verlauf",
   back: "Zurück zu den Einstellungen",
-  aliases: { assign_to: "Nur verfügbaren Agenten zuweisen", returning: "Sticky-Zuweisung (gleicher Agent)" },
+  aliases: {
+    assign_to: "Nur verfügbaren Agenten zuweisen",
+    returning: "Sticky-Zuweisung (gleicher Agent)",
+    service_level: "SLA (Service-Level-Vereinbarung)",
+    close_inactive_days: "Auto-Close (automatisch schließen)",
+  },
   restore: {
     button: "Wiederherstellen",
     title: "Das Formular mit dem Stand nach dieser Änderung füllen ({time})",
@@ -81,6 +86,7 @@ export const settingsPage: Texts["settingsPage"] = {
       access: "Zugriff",
     },
     journeys: { new: "Neuer Kunde", returning: "Wiederkehrender Kunde", night: "Nachts" },
+    excluded: "Ausgeschlossene Mitglieder",
     botFirst: "{bot} antwortet zuerst.",
     toTeam: "Geht an den nächsten Agenten in {team}.",
     toAgent: "Geht an {agent}.",

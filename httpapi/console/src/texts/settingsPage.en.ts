@@ -9,7 +9,12 @@ export const settingsPage = {
   history: "History",
   back: "Back to the settings",
   /** Other names that the search finds a setting by. */
-  aliases: { assign_to: "Assign to available agents only", returning: "Sticky assignment (same agent)" },
+  aliases: {
+    assign_to: "Assign to available agents only",
+    returning: "Sticky assignment (same agent)",
+    service_level: "SLA (service level agreement)",
+    close_inactive_days: "Auto-close (close automatically)",
+  },
   restore: {
     button: "Restore",
     title: "Fill the form with the settings as they were after this change ({time})",
@@ -81,6 +86,7 @@ export const settingsPage = {
       access: "Access",
     },
     journeys: { new: "New customer", returning: "Returning customer", night: "At night" },
+    excluded: "Excluded members",
     botFirst: "{bot} replies first.",
     toTeam: "Goes to the next agent in {team}.",
     toAgent: "Goes to {agent}.",

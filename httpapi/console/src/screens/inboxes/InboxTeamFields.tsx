@@ -53,6 +53,16 @@ const includesParticipant = (list: Participant[], participant: Participant) =>
 const isIncludedByGroup = (list: Participant[], participant: Participant) =>
   list.some(({ group }) => group && groups.value.get(group)?.members.some(({ agent }) => agent === participant.agent));
 
+const isExcludedFrom = ({ excluded }: InboxForm, participant: Participant) =>
+  excluded.length > 0 && includesParticipant(excluded, participant);
+
+/** Reports whether the inbox's team has members, and the inbox lets none of them take turns. */
+export function admitsNoMember(form: InboxForm): boolean {
+  const seats = (teams.value.get(form.team ?? "")?.seats ?? []).map((agent) => ({ agent, group: null }));
+  const admitted = seats.filter((seat) => includesParticipant(form.access, seat) && includesParticipant(form.members, seat));
+  return seats.length > 0 && admitted.every((seat) => isExcludedFrom(form, seat));
+}
+
 /**
  * Selects the members who take turns in this inbox. Unticking excludes an agent from this team's turns only. An inbox can also
  * have an allow list, `members`, which restricts every team and stays until the user converts it.
@@ -63,7 +73,7 @@ function MemberCheckboxes({ team, draft: { form, set } }: { team: Team; draft: D
   const admitted = seats
     .filter((participant) => includesParticipant(access, participant))
     .sort((a, b) => compareNames(participantName(a), participantName(b)));
-  const isExcluded = (participant: Participant) => excluded.length > 0 && includesParticipant(excluded, participant);
+  const isExcluded = (participant: Participant) => isExcludedFrom(form, participant);
   const isIn = (participant: Participant) => includesParticipant(members, participant) && !isExcluded(participant);
   const rows = [...excluded.filter((participant) => participant.group), ...admitted];
   const serving = admitted.filter(isIn).length;

@@ -41,7 +41,7 @@ const describeAllowList = (list: Participant[]) =>
 /** Describes how a setting changed, for the save bar and for History. */
 export function describeInboxChanges(field: keyof InboxForm, from: InboxForm, to: InboxForm): string[] {
   const label = inboxLabels()[field];
-  if (field === "excluded") return describeParticipantChanges(label, to.excluded, from.excluded); // excluding an agent removes a member
+  if (field === "excluded") return describeParticipantChanges(label, from.excluded, to.excluded);
   if (field === "individual_capacities") return describeAgentLimits(label, from[field], to[field]);
   if (field === "service_level") return describeTargetChanges(from[field], to[field]);
   if (field !== "access" && field !== "members")
@@ -60,7 +60,7 @@ export const inboxHistory: HistoryModel<Inbox, InboxForm> = {
   collection: "inboxes",
   toForm,
   describeChanges: describeInboxChanges,
-  guarded: ["access", "members", "excluded", "previews", "close_inactive_days"],
+  guarded: ["access", "reassign", "members", "excluded", "previews", "close_inactive_days"],
   restore: (today, earlier, kept) => ({
     ...today,
     ...earlier,

@@ -6,6 +6,7 @@ import { interpolate, t } from "../../texts";
 import { formatExactDuration } from "../../texts/times";
 import { channelName } from "./channelName";
 import type { InboxForm } from "./form";
+import { admitsNoMember } from "./InboxTeamFields";
 
 // These sentences follow the order in which the server routes a conversation that no rule assigns.
 
@@ -15,7 +16,8 @@ const assignsAutomatically = ({ mode, team }: InboxForm) =>
 export function describeNewCustomer(form: InboxForm): string {
   const texts = t.settingsPage.inbox;
   const waits = !assignsAutomatically(form) || (form.mode === "rotation" && !form.assign_unknown);
-  const destination = form.mode === "rotation" ? texts.toTeam : texts.toAgent;
+  const toTeam = admitsNoMember(form) ? t.inboxes.noneOf : texts.toTeam;
+  const destination = form.mode === "rotation" ? toTeam : texts.toAgent;
   return joinSentences(
     form.bot && interpolate(texts.botFirst, { bot: agentName(form.bot) }),
     waits ? texts.claimed : interpolate(destination, { team: teamName(form.team), agent: agentName(form.agent) || "…" }),
@@ -32,7 +34,8 @@ function describeCustomerWithoutOwner(form: InboxForm): string {
   const texts = t.settingsPage.inbox;
   if (form.mode !== "rotation" || !assignsAutomatically(form)) return texts.otherwiseNew;
   if (form.known_without_owner === "team_inbox") return texts.otherwiseClaimed;
-  return form.assign_unknown ? texts.otherwiseNew : interpolate(texts.otherwiseTeam, { team: teamName(form.team) });
+  const toTeam = admitsNoMember(form) ? t.inboxes.noneOf : texts.otherwiseTeam;
+  return form.assign_unknown ? texts.otherwiseNew : interpolate(toTeam, { team: teamName(form.team) });
 }
 
 export const describeReturningCustomer = (form: InboxForm) => joinSentences(describeOwners(form), describeCustomerWithoutOwner(form));
