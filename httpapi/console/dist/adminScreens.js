@@ -27,7 +27,7 @@ import{At as e,Bt as t,Cn as n,Ct as r,D as i,Dn as a,Dt as o,En as s,Et as c,Fn
 
       // An image needs no CORS headers, and tells Rondo from a proxy's error page.
       function isReachable() {
-        const probe = new URL(\`?_probe=\${Math.random()}\`, url);
+        const probe = new URL("?_probe=" + Math.random(), url);
         return new Promise(resolve => {
           setTimeout(resolve, 3000, false);
           const onload = () => resolve(true), onerror = () => resolve(false);
