@@ -138,7 +138,7 @@ func (r *reportWriter) printRemovals(later laterChanges, changed fsm.RestoreSumm
 		r.printRow("warning", "these removals were repeated, but may come from a copy of this cluster (%s)", plan.Doubtful)
 	}
 	r.printUnapplied(plan.Skipped, "they may come from a copy of this cluster")
-	r.printUnapplied(plan.Declined, "they are probably a copy's: the replaced data was a staging copy, or this cluster had gone on without them")
+	r.printUnapplied(plan.Declined, "they are a staging copy's, or this cluster had gone on without them")
 }
 
 func (r *reportWriter) printUnapplied(removals removal.Unapplied, reason string) {
