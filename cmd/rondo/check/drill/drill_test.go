@@ -1,12 +1,16 @@
 package drill
 
 import (
+	"io"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
+	"github.com/rondohq/rondo/cmd/rondo/check/runreport"
 )
 
 func TestInvalidArguments(t *testing.T) {
@@ -173,6 +177,24 @@ func TestCleanSparesRealContacts(t *testing.T) {
 		contact := listedContact{ID: c.id, Addresses: strings.Fields(c.addresses)}
 		if got := contact.belongsToDrill("drill-k3x7q2ma-"); got != c.want {
 			t.Errorf("%+v: got %t", c, got)
+		}
+	}
+}
+
+func TestCheckTellsOlderReleaseFromIncompleteCopy(t *testing.T) {
+	for want, files := range map[string][]string{
+		"an older release (0.19.0 or earlier)": {runreport.JSONFile},
+		"end.json is missing":                  {runreport.JSONFile, "ops.ndjson"},
+		"a drill that has finished":            {labelsFile},
+	} {
+		dir := t.TempDir()
+		for _, name := range files {
+			if err := os.WriteFile(filepath.Join(dir, name), nil, 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if err := checkDirectory(io.Discard, dir); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("with %v: got %v, want %q", files, err, want)
 		}
 	}
 }

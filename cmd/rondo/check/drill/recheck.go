@@ -1,8 +1,11 @@
 package drill
 
 import (
+	"errors"
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -20,7 +23,10 @@ func checkCommand() *cobra.Command {
 		Short: "Check a finished drill again, from its files",
 		Long: `Check a finished drill again, from the files in its directory. This needs no cluster,
 and changes no file. Use the release that ran the drill. The exit codes are those of
-the drill; 2 means that the files cannot be read.`,
+the drill; 2 means that a file is missing, truncated or unreadable.
+
+You can edit the evidence to see a check fail. If you remove lines from a file, also
+lower its count under "lines" in end.json.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return checkDirectory(cmd.OutOrStdout(), args[0]) },
 	}
@@ -29,7 +35,7 @@ the drill; 2 means that the files cannot be read.`,
 func checkDirectory(out io.Writer, dir string) error {
 	recorded, verdict, err := checker.CheckSavedRun(dir)
 	if err != nil {
-		return cli.UsageErrorf("%w; pass the directory of a drill that has finished", err)
+		return explainUnreadableDrill(dir, err)
 	}
 	report := newReport(recorded, verdict)
 	fmt.Fprint(out, cli.SanitizeForTerminal(report.Text()))
@@ -37,6 +43,17 @@ func checkDirectory(out io.Writer, dir string) error {
 		return verdictError(report.Verdict)
 	}
 	return nil
+}
+
+func explainUnreadableDrill(dir string, err error) error {
+	if !errors.Is(err, history.ErrNoHistory) {
+		return cli.UsageErrorf("%w", err)
+	}
+	if _, statErr := os.Stat(filepath.Join(dir, runreport.JSONFile)); statErr == nil {
+		return cli.UsageErrorf("cannot check %s: it has a report but no evidence, so an older release (0.19.0 or earlier) "+
+			"probably wrote it; read its report.html, or run a new drill with this release", dir)
+	}
+	return cli.UsageErrorf("found no history in %s; pass the directory of a drill that has finished", dir)
 }
 
 // newReport completes a verdict. Invariant: it uses nothing that history.Save leaves out, so a second check has the same result.

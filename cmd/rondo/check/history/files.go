@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"net/url"
 	"os"
@@ -40,6 +41,7 @@ type Writer struct {
 	dir   string
 	mu    sync.Mutex
 	files map[string]*lineFile
+	end   *RunSummary
 	err   error
 
 	activity Run // only Ops, KeyOps, Faults, Terms, Probes and Deliveries, which only grow
@@ -56,8 +58,12 @@ func NewWriter(dir string) *Writer { return &Writer{dir: dir, files: map[string]
 // WriteConfig writes the configuration of the run, replacing any earlier one.
 func (w *Writer) WriteConfig(c Config) { w.recordError(writeJSONFile(w.dir, configFile, c)) }
 
-// WriteEnd writes the summary of the run.
-func (w *Writer) WriteEnd(e RunSummary) { w.recordError(writeJSONFile(w.dir, endFile, e)) }
+// WriteEnd sets the summary of the run, which Close writes.
+func (w *Writer) WriteEnd(e RunSummary) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.end = &e
+}
 
 // AppendOp appends a completed operation.
 func (w *Writer) AppendOp(o Op) { appendActivity(w, opsFile, &w.activity.Ops, o) }
@@ -170,7 +176,8 @@ func (w *Writer) recordError(err error) {
 	w.err = errors.Join(w.err, err)
 }
 
-// Close flushes and closes the files, and returns all errors of the Writer.
+// Close flushes and closes the files, and returns all errors of the Writer. Only if there are none does it
+// write the summary, without which Load rejects the directory.
 func (w *Writer) Close() error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -178,6 +185,9 @@ func (w *Writer) Close() error {
 		w.err = errors.Join(w.err, to.buffer.Flush(), to.file.Close())
 	}
 	w.files = map[string]*lineFile{}
+	if w.err == nil && w.end != nil {
+		w.err = writeSummary(w.dir, *w.end)
+	}
 	if w.err != nil {
 		return fmt.Errorf("write the history: %w", w.err)
 	}
@@ -204,11 +214,8 @@ func Save(dir string, run *Run) error {
 	for node, dump := range run.Nodes {
 		w.WriteDump(node, dump)
 	}
-	// Load needs the summary, so a partly written history cannot be mistaken for one in which writes were lost.
-	if err := w.Close(); err != nil {
-		return err
-	}
-	return writeJSONFile(dir, endFile, run.End)
+	w.WriteEnd(run.End)
+	return w.Close()
 }
 
 func appendLines[T any](w *Writer, file string, items []T) {
@@ -217,10 +224,14 @@ func appendLines[T any](w *Writer, file string, items []T) {
 	}
 }
 
-// Load reads a run from its directory.
+// Load reads a run from its directory. It returns an error if any evidence is missing or truncated.
 func Load(dir string) (*Run, error) {
-	run := &Run{Watches: map[string][]Event{}, Nodes: map[string]Dump{}, Logs: map[string][]string{}}
-	err := errors.Join(readJSONFile(dir, configFile, &run.Config), readJSONFile(dir, endFile, &run.End),
+	end, err := readVerifiedSummary(dir)
+	if err != nil {
+		return nil, fmt.Errorf("read the history in %s: %w", dir, err)
+	}
+	run := &Run{End: end, Watches: map[string][]Event{}, Nodes: map[string]Dump{}, Logs: map[string][]string{}}
+	err = errors.Join(readJSONFile(dir, configFile, &run.Config),
 		readLines(filepath.Join(dir, keysFile), &run.KeyOps), readLines(filepath.Join(dir, samplesFile), &run.Samples),
 		readLines(filepath.Join(dir, probesFile), &run.Probes), readLines(filepath.Join(dir, deliveriesFile), &run.Deliveries),
 		readLines(filepath.Join(dir, opsFile), &run.Ops), readLines(filepath.Join(dir, faultsFile), &run.Faults),
@@ -265,14 +276,20 @@ func findFiles(dir, pattern string) []string {
 
 func readJSONFile(dir, name string, into any) error {
 	data, err := os.ReadFile(filepath.Join(dir, name))
+	if errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("%s is missing; use a complete copy of a run that has finished", name)
+	}
 	if err != nil {
 		return err
 	}
-	return json.Unmarshal(data, into)
+	if err := json.Unmarshal(data, into); err != nil {
+		return fmt.Errorf("%s is truncated or damaged: %w", name, err)
+	}
+	return nil
 }
 
 // readLines decodes a file of JSON lines. A missing file counts as empty, because the Writer
-// creates files on first use.
+// creates files on first use. The summary lists those that must exist.
 func readLines[T any](path string, into *[]T) error {
 	file, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -282,12 +299,16 @@ func readLines[T any](path string, into *[]T) error {
 		return err
 	}
 	defer file.Close()
-	for in := json.NewDecoder(bufio.NewReader(file)); in.More(); {
+	in := json.NewDecoder(bufio.NewReader(file))
+	for { // Decoder.More would take a stray closing bracket for the end of the file
 		var v T
-		if err := in.Decode(&v); err != nil {
+		err := in.Decode(&v)
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err != nil {
 			return fmt.Errorf("%s: %w", path, err)
 		}
 		*into = append(*into, v)
 	}
-	return nil
 }

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-func TestLoadReturnsWhatWasSaved(t *testing.T) {
-	run := &Run{
+func sampleRun() *Run {
+	return &Run{
 		Config:       Config{Prefix: "drill-", StartedAt: time.Unix(1790000000, 0).UTC()},
 		Ops:          []Op{{N: 1}},
 		KeyOps:       []KeyOp{{Value: 2}},
@@ -25,6 +25,10 @@ func TestLoadReturnsWhatWasSaved(t *testing.T) {
 		Samples:      []Sample{{BeginUs: 9}},
 		Replacements: []Replacement{{"new", 11, 10}},
 	}
+}
+
+func TestLoadReturnsWhatWasSaved(t *testing.T) {
+	run := sampleRun()
 	for field, value := range reflect.ValueOf(*run).Fields() {
 		if value.IsZero() {
 			t.Errorf("add a sample of Run.%s", field.Name)
