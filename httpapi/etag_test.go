@@ -5,6 +5,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 )
 
 // TestOneOfSeveralRevisions checks that If-Match succeeds if any listed revision matches, and that a retry
@@ -37,5 +38,56 @@ func TestOneOfSeveralRevisions(t *testing.T) {
 	}
 	if code, _, _ := put("C", list, "k2"); code != http.StatusUnprocessableEntity {
 		t.Errorf("another wish under a key: %d, want 422", code)
+	}
+}
+
+// TestRepeatedOpeningKeepsETag resends a conversation with its own id and no idempotency key, before and after other writes.
+func TestRepeatedOpeningKeepsETag(t *testing.T) {
+	const inbound = `{"id":"c1","inbox":"sms","contact":"ann"}`
+	for name, c := range map[string]struct{ body, ruleSteps string }{
+		"inbound":                 {body: inbound},
+		"outbound":                {body: `{"id":"c1","inbox":"sms","contact":"ann","direction":"outbound"}`},
+		"assigned by a rule":      {inbound, `{"assign":{"agent":"rival"}}`},
+		"assigned after its wait": {inbound, `{"wait":{"seconds":5}},{"assign":{"agent":"rival"}}`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newFakeCluster(t)
+			setUpInboxWithTeam(t, m)
+			h := newHandler(t, m)
+			write := func(method, path, body string, headers ...string) (etag string) {
+				t.Helper()
+				r := doRequest(h, method, path, body, headers...)
+				if r.status >= 300 {
+					t.Fatalf("%s %s: %d %s", method, path, r.status, r.body)
+				}
+				return r.header.Get("ETag")
+			}
+			resend := func() string { return write("POST", "/v1/conversations", c.body) }
+			wantStale := func(etag string) {
+				t.Helper()
+				r := doRequest(h, "PUT", "/v1/conversations/c1/tags/mine", "", "If-Match", etag)
+				if r.status != http.StatusPreconditionFailed {
+					t.Errorf("a save with ETag %s: got %d, want 412", etag, r.status)
+				}
+			}
+			write("PUT", "/v1/agents/rival", `{"name":"Rival"}`)
+			if c.ruleSteps != "" {
+				write("PUT", "/v1/rules/r", `{"name":"R","on":{"on":"conversation_opened"},"steps":[`+c.ruleSteps+`]}`)
+				write("POST", "/v1/rules/r/publish", "")
+			}
+			original := resend()
+			if got := resend(); got != original {
+				t.Errorf("without a later write: got ETag %s, want %s", got, original)
+			}
+			m.advanceTime(10 * time.Second)
+			write("PUT", "/v1/conversations/c1/tags/theirs", "")
+			if got := resend(); got != original {
+				t.Errorf("after a later write: got ETag %s, want %s", got, original)
+			}
+			wantStale(original)
+
+			expireOldestRecords(t, m)
+			wantStale(resend())
+		})
 	}
 }

@@ -245,10 +245,35 @@ func openConversation(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, err
 	}
 	return rest.ProposeAndRender(a, c, command, func(d rest.Applied) (openedView, error) {
+		if isRepeatedOpening(d) {
+			c.MarkRepetitionOf(openingSeq(d.State, store.ConversationHandle(d.Subject.Handle)))
+		}
 		what, err := renderConversation(d)
 		what.Warnings = slices.Concat(what.Warnings, warnOfClosedConversation(d), render.ViewTextWarnings(clean.Warnings))
 		return openedView{Opened: d.Created, Blocked: IsContactBlocked(d), ConversationChangeView: what}, err
 	})
+}
+
+// isRepeatedOpening reports whether a request to open a conversation has found the conversation with its id.
+func isRepeatedOpening(d rest.Applied) bool {
+	isExisting := !d.Created && d.Subject.Kind == store.ResourceConversation
+	return isExisting && !IsContactBlocked(d)
+}
+
+// unknownOpeningSeq precedes the revision of every conversation, so as an ETag it matches none.
+const unknownOpeningSeq = 1
+
+// openingSeq returns the Seq of the write that opened a conversation, or unknownOpeningSeq if its event is no longer retained.
+func openingSeq(s *store.State, conversation store.ConversationHandle) uint64 {
+	row, _ := s.Conversations.Get(conversation)
+	rec, isRetained := s.Records.At(row.Opening)
+	for isRetained && rec.Previous != 0 { // if a rule held the conversation, Opening is the decision of a later write
+		rec, isRetained = s.Records.At(rec.Previous)
+	}
+	if !isRetained {
+		return unknownOpeningSeq
+	}
+	return rec.Seq
 }
 
 // warnOfClosedConversation warns if a request to open a conversation has found a closed one with its id. The

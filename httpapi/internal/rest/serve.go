@@ -38,7 +38,7 @@ type Request struct {
 	Freshness    freshness
 	lastRead     *store.State // the last view read
 	renderedFrom *store.State // the view that the response is rendered from
-	writtenSeq   uint64       // the Seq of the request's command, or of the original if it is a replay; 0: none
+	writtenSeq   uint64       // the Seq of the request's command, or of the original that it repeats; 0: none
 	lastApplied  uint64       // this node's applied index at the last repeated poll
 	Borrowed     borrowedStates
 	largeRead    *largeRead

@@ -86,6 +86,10 @@ func (a *API) Propose(c *Request, command fsm.Command) (Applied, error) {
 	return Applied{out, view, c.Route.Kind == KindWrite && c.Sequencer == nil && causedNoEvent(view, out)}, nil
 }
 
+// MarkRepetitionOf says that the proposed command only repeated the write with this Seq, although its
+// idempotency key was new. The response then has the ETag of that write.
+func (c *Request) MarkRepetitionOf(seq uint64) { c.writtenSeq = seq }
+
 // AwaitFirstLeaderContact waits until a node that has just started has reached a leader once.
 // Before that its state may be empty and at feature level 1, and a command prepared from it would
 // get the oldest behaviour.
