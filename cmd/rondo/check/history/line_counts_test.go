@@ -90,7 +90,7 @@ func TestLoadAcceptsDeliberateEdits(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got := [3]int{int(run.KeyOps[0].Value), len(run.Terms), len(run.Ops)}
+	got := [3]int{run.KeyOps[0].Value, len(run.Terms), len(run.Ops)}
 	if want := [3]int{345, 2, 0}; got != want {
 		t.Errorf("the edited value, terms and operations are %v, want %v", got, want)
 	}
