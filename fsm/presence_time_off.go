@@ -124,9 +124,29 @@ func (tx *Tx) handOverNextRequest(t store.Timer) {
 	tx.subject = c.Handle
 	inbox := servingInbox(tx.State, c)
 	inbox.Team = c.Assignment.Team
-	if !tx.tryAssignToDeputy(&c, inbox, t.Agent, store.ConversationReturned) && hasMemberWithoutTimeOff(tx.State, inbox.Team) {
+	if tx.tryAssignToDeputy(&c, inbox, t.Agent, store.ConversationReturned) {
+		return
+	}
+	if hasMemberWithoutTimeOff(tx.State, inbox.Team) && !staysWithAbsentOwner(tx.State, &c) {
 		tx.requeue(&c, store.ConversationReturned)
 	}
+}
+
+// staysWithAbsentOwner reports whether the assignee of c owns its customer, and the inbox's when_owner_absent lets only a deputy
+// stand in. As in routing, a suspension has no end to wait for.
+func staysWithAbsentOwner(s *store.State, c *store.Conversation) bool {
+	route := returnRouteOf(s, c)
+	if route.agent != c.Assignment.Assignee || s.Agents.Find(route.agent).Suspended {
+		return false
+	}
+	settings := servingInbox(s, *c)
+	switch {
+	case route.route == routeAccountOwner:
+		settings = accountSettingsOf(s, c)
+	case c.IsStandaloneLead():
+		settings = inboxSettingsForLead(s, route.team, s.Conversations.OriginInboxOf(c))
+	}
+	return settings.Rules.WhenOwnerAbsent != store.OwnerReassign
 }
 
 // needsHandOver reports whether the agent cannot have seen c, and will miss their next chance. A ticket that a person has assigned
@@ -183,8 +203,8 @@ func (tx *Tx) summarizeNextRequest(t store.Timer) {
 }
 
 // belongsInSummary reports whether c may be unread in the mailbox of an assignee whose time off began at sinceMs. If any hours
-// are known, a request that was not attended is left to the hand-over, unless that holds back for lack of proof. If the shifts are
-// known, an attended request is listed only if no shift followed it, or if it is from the night before a late notice.
+// are known, a request that was not attended is left to the hand-over, unless that holds back for lack of proof or for the owner.
+// If the shifts are known, an attended request is listed only if no shift followed it, or if it is from the night before a late notice.
 func belongsInSummary(s *store.State, c *store.Conversation, sinceMs int64) bool {
 	if !isUnseenRequest(s, c) {
 		return false
@@ -197,6 +217,9 @@ func belongsInSummary(s *store.State, c *store.Conversation, sinceMs int64) bool
 	attendedMs := s.AttendedMs(c)
 	agent := s.Agents.Find(c.Assignment.Assignee)
 	if attendedMs == 0 && (!hasDeclaredTimeOff(agent) || mayHaveActedOn(s, c)) {
+		return true
+	}
+	if needsHandOver(s, c, agent) && staysWithAbsentOwner(s, c) {
 		return true
 	}
 	if attendedMs != 0 && s.FollowsShifts(agent.Handle) {

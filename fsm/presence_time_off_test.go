@@ -217,6 +217,37 @@ func TestTimeOffKeepsARequestThatTheAssigneeActedOn(t *testing.T) {
 	}
 }
 
+func TestTimeOffRespectsWhenOwnerAbsent(t *testing.T) {
+	for name, test := range map[string]struct {
+		leave    func(*harness, store.ConversationID)
+		want     int
+		reminded []string
+	}{
+		"without a deputy":        {func(h *harness, _ store.ConversationID) { h.takeTimeOff(0, 240, "") }, 0, []string{"a0001 kim"}},
+		"with a deputy":           {func(h *harness, _ store.ConversationID) { h.takeTimeOff(0, 240, agentID(2)) }, 2, nil},
+		"back before the opening": {func(h *harness, _ store.ConversationID) { h.takeTimeOff(0, 30, "") }, 0, nil},
+		"the assignee is not the owner": {func(h *harness, lead store.ConversationID) {
+			h.mustApply(AssignConversation{Conversation: lead, Agent: agentID(1)}, putOwnedContact("kim", 0))
+			h.takeTimeOff(1, 240, "")
+		}, 0, nil},
+	} {
+		for _, policy := range []string{"keep", "wait"} {
+			t.Run(policy+" "+name, func(t *testing.T) {
+				h := newElsewhereHarness(t, PutTeam{})
+				h.closeOffice(40 * testHourMs)
+				inbox := inboxWorkedElsewhere("web", "sales")
+				inbox.Assignment.Hours, inbox.Assignment.WhenOwnerAbsent = "office", policy
+				h.mustApply(inbox)
+				lead := h.sendForm("web", "kim", "")
+				test.leave(h, lead)
+				h.wantAssignee(lead, agentID(test.want), store.StatusOpen)
+				h.wantOwner("kim", agentID(0))
+				h.wantReminders(test.reminded...)
+			})
+		}
+	}
+}
+
 func TestSummaryListsALeadFromBeforeTheHoursCounted(t *testing.T) {
 	for _, isUpgraded := range []bool{false, true} {
 		h := newHarnessAt(t, feature.TimeOffHandsOver.Level()-1)
