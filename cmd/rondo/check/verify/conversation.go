@@ -72,6 +72,9 @@ func (v *Verifier) applyRoutingEvent(e *Event) {
 	switch {
 	case c.Status == "closed":
 		delete(v.conversations, c.id)
+		if c.decided {
+			v.closedAssignees[c.id] = c.assignee
+		}
 	case c.State == "waiting":
 		v.enqueue(c)
 	case c.State != "offered":
@@ -94,6 +97,10 @@ func (v *Verifier) conversationOf(e *Event) *conversation {
 	}
 	c = &conversation{id: d.Conversation, fullHistory: opens || e.Type == "conversation.reopened", decided: opens}
 	c.openedInHistory = opens
+	if assignee, isKnown := v.closedAssignees[c.id]; isKnown && !c.fullHistory { // a help desk or a rule can still unassign it
+		c.assignee, c.decided = assignee, true
+	}
+	delete(v.closedAssignees, c.id)
 	if v.complete && !c.fullHistory && d.Routing.Status != "closed" {
 		v.addViolation(CheckOnce, e, "the conversation is closed, or was never opened")
 	}

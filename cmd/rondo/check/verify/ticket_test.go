@@ -121,8 +121,17 @@ func TestHandedBackTicketsOfAHelpDeskVerify(t *testing.T) {
 	follow("t2", store.TicketOpen, false)
 	c.outlastIdleSlots()
 	h := history(c.events())
-	if r := verifyEvents(h); !r.OK || r.NotCheckable != 1 { // the verifier does not remember who had a closed conversation
+	if r := verifyEvents(h); !r.OK || r.NotCheckable != 0 {
 		t.Fatal(r)
+	}
+	forged := history(c.events())
+	for i := range forged {
+		if d := &forged[i].Data; d.Decision != nil && d.Routing.Status == "closed" {
+			d.Decision.PreviousAssignee = "ben"
+		}
+	}
+	if r := verifyEvents(forged); r.OK || !strings.Contains(r.First.Detail, "previous_assignee is ben, but the assignee was ana") {
+		t.Errorf("got %+v, want the wrong assignee of a closed ticket", r.First)
 	}
 	h.openedEvent("t2").Data.Routing.Paused = nil
 	if r := verifyEvents(h); r.OK || !strings.Contains(r.First.Detail, "although ben could take it") {

@@ -83,6 +83,8 @@ type clusterState struct {
 	groups        map[string]map[string]bool // members; nil if unknown
 	conversations map[string]*conversation   // those that are not closed
 
+	closedAssignees map[string]string // by conversation; "": nobody
+
 	owners    map[resourceRef]string // "": it has had an owner, and has none that counts now
 	newOwners map[string]ownerGrant  // by contact
 
@@ -112,7 +114,7 @@ func New() *Verifier {
 
 func newClusterState() clusterState {
 	return clusterState{agents: map[string]*agent{}, teams: map[string]*team{}, inboxes: map[string]*inbox{},
-		groups: map[string]map[string]bool{}, conversations: map[string]*conversation{},
+		groups: map[string]map[string]bool{}, conversations: map[string]*conversation{}, closedAssignees: map[string]string{},
 		owners: map[resourceRef]string{}, newOwners: map[string]ownerGrant{},
 		configured: map[resourceRef]bool{}, unconfigured: map[resourceRef]*Event{}, contacts: map[string]*contact{},
 		pastAssignments: map[pastAssignment]struct{}{}, publishedRules: map[string]bool{},
