@@ -51,11 +51,16 @@ func (n notification) isInSummary() bool {
 	return n.rec.Event == store.ConversationReminded && n.Kind == store.NoticeWaiting
 }
 
-// isReassignedSinceSummary reports whether n is in a summary, and its conversation has since left the absent colleague.
-func (n notification) isReassignedSinceSummary(view *store.State) bool {
+// isObsoleteInSummary reports whether n is in a summary, and its request has since been answered or reassigned, or the absent
+// colleague is back.
+func (n notification) isObsoleteInSummary(view *store.State) bool {
 	c, exists := view.Conversations.Get(n.rec.Conversation)
 	if !exists || !n.isInSummary() {
 		return false
+	}
+	assignee, _ := view.Agents.Get(c.Assignment.Assignee)
+	if !assignee.IsOnTimeOff() || !c.IsOwedResponse() {
+		return true
 	}
 	rec, retained := view.Records.At(c.Latest)
 	for retained && rec.ID.Compare(n.rec.ID) > 0 {

@@ -95,7 +95,7 @@ func (s *Sender) notifyAgent(ctx context.Context, o *connectorState, handle stor
 		wanted := !dismissed && view.IsNoticeCurrent(*n.rec, n.Notice, o.backlog.channel, now.UnixMilli())
 		// A default that cannot reach someone is no failure of the connector; the list of problems reports it.
 		isUnreachableByDefault := agent.Email == "" && agent.ChannelsFor(n.Kind)&o.backlog.channel == 0
-		wanted = wanted && !isUnreachableByDefault && !n.isResolvedAlert(view) && !n.isReassignedSinceSummary(view)
+		wanted = wanted && !isUnreachableByDefault && !n.isResolvedAlert(view) && !n.isObsoleteInSummary(view)
 		expired = expired || wanted && isExpired(n.rec, now)
 		return !wanted || isExpired(n.rec, now)
 	})
@@ -115,6 +115,7 @@ func (s *Sender) notifyAgent(ctx context.Context, o *connectorState, handle stor
 		}
 		*r = recipientQueue{sentAt: now, minInterval: o.notifier.minInterval()}
 	}
+	r.gathersFrom = time.Time{} // also if the whole summary was obsolete
 	o.items.RecordSuccess(ctx, item.ID)
 	return tried, nil
 }

@@ -53,3 +53,36 @@ func TestSummaryIsOneEmailWhoseLinksProveTheAddress(t *testing.T) {
 		}
 	}
 }
+
+func TestSummaryIsDroppedWhenTheTimeOffIsCancelled(t *testing.T) {
+	t.Parallel()
+	f, server := newDetailsFixture(t, DetailsOn)
+	assignment := fsm.InboxAssignment{Mode: "rotation", Team: "help", UnansweredWaits: "ignore"}
+	f.mustApply(fsm.PutInbox{ID: "support", Name: "Support", Assignment: assignment})
+	f.mustApply(fsm.PutPreferences{Agent: "ben", Notifications: fsm.NoticePreferences{Waiting: &fsm.ChannelPreferences{Email: true}}})
+	f.receiveMessage("c1", "Kim", nil)
+	f.runAfter(0)
+	server.takeOnlyMessage(t)
+	takeTimeOff := func() {
+		until := time.Now().Add(72 * time.Hour).Format(time.RFC3339)
+		f.mustApply(fsm.PutPresence{Agent: "ana", Status: "away", Until: until, Deputy: "ben"})
+		f.mustApply(fsm.PutContact{ID: "tick", Name: "The next entry fires the timers"})
+		f.runAfter(0)
+	}
+
+	takeTimeOff()
+	f.mustApply(fsm.PutPresence{Agent: "ana", Status: "available"})
+	f.runAfter(store.SummaryGatherMs*time.Millisecond + time.Second)
+	if sent := server.takeMessages(); len(sent) > 0 {
+		t.Fatalf("%d emails were sent after the time off was cancelled", len(sent))
+	}
+
+	takeTimeOff()
+	if early := server.takeMessages(); len(early) > 0 {
+		t.Fatalf("%d emails were sent before the next summary was complete", len(early))
+	}
+	f.runAfter(store.SummaryGatherMs*time.Millisecond + time.Second)
+	if _, body := server.takeOnlyMessage(t); !strings.Contains(body, "may not have answered: Kim") {
+		t.Errorf("the next time off has no summary: %q", body)
+	}
+}
