@@ -110,3 +110,21 @@ func (x *ticketTx) settleMovedTicket(before *store.Conversation) {
 		x.settleIfUnassigned()
 	}
 }
+
+// requeueIfUnwritable follows a customer's message. It routes an open ticket again if routing chose an agent who cannot have it, and
+// the sync has failed. The leader leaves such a ticket alone if it predates the check of accounts, so that an upgrade moves nothing.
+func (x *ticketTx) requeueIfUnwritable() {
+	x.reload()
+	c := &x.row
+	agent := c.CurrentAssignee()
+	isRouted := agent != 0 && c.Status == store.StatusOpen && !c.Assignment.Individual
+	if !isRouted || c.Messages.DeskConnector != x.connector.Handle {
+		return
+	}
+	desk, _ := x.tx.HelpDesks.Get(x.connector.Handle)
+	sync, _ := x.tx.DeskSyncs.Get(store.DeskSyncKey{Conversation: c.Handle, Connector: x.connector.Handle})
+	cannotHaveTicket := desk.SkipsAgent(agent) || !desk.ShowsTicketTo(agent, c.Attributes)
+	if cannotHaveTicket && sync.Reason != "" {
+		x.tx.unassignFromRemovedAgent(c)
+	}
+}

@@ -300,6 +300,7 @@ func (c ReceiveTicketMessage) apply(tx *Tx) (store.Result, error) {
 			x.releaseBeforeReopening()
 		}
 		x.addTicketInbound(inbox, sent)
+		x.requeueIfUnwritable()
 	}
 	return tx.conversationResult(false), nil
 }

@@ -53,6 +53,7 @@ const (
 	awaitsOutsider // the conversation is not routed because someone who is no agent had the ticket
 	chosenHere     // a person's choice is not written yet
 	isMisrouted    // routing did not know yet that its agent cannot have the ticket
+	awaitsCustomer // its sync had failed before routing checked accounts; the customer's next message routes it
 
 	wasReassigned  // at the help desk, since the last sync
 	wasNeverSynced // with the agent who has it, as in compare mode, or before they became an agent
@@ -95,7 +96,7 @@ var assigneeRules = []assigneeRule{
 	{"a leaver's colleague takes over", withLeaver | hasColleague, chosenHere, passToColleague},
 	{"passed to someone else", withPerson | wasReassigned, 0, adopt},
 	{"reopened with someone else", withPerson | closedHere, withLeaver, adopt},
-	{"routed to an agent who cannot have it", isMisrouted, withOutsider, requeue},
+	{"routed to an agent who cannot have it", isMisrouted, withOutsider | awaitsCustomer, requeue},
 	{"found with a person", wasNeverSynced, withLeaver | chosenHere, adopt},
 	{"escalated after a reply", withAgent | repliedUnseen, withLeaver | chosenHere, adopt},
 	{"decided in Rondo", 0, 0, write},
@@ -175,5 +176,16 @@ func (p *ticketPlan) addConversationFacts() {
 	*f |= assignedHere
 	f.addIf(here != p.sync.Agent && at.Individual || isUnwritable, chosenHere)
 	f.addIf(isJudgedHere && !at.Individual && cannotHaveTicket, isMisrouted)
+	f.addIf(p.hasFailedSinceUncheckedDecision(), awaitsCustomer)
 	f.addIf(isAway || p.desk.SkipsAgent(here) || !isShown, agentIsGone)
+}
+
+// hasFailedSinceUncheckedDecision reports whether the assignee was chosen without regard to accounts, and could not be written.
+func (p *ticketPlan) hasFailedSinceUncheckedDecision() bool {
+	concernsFormerAssignee := p.sync.Reason == NoDeskAccount && p.sync.Agent != p.row.CurrentAssignee()
+	if p.isPolled || p.sync.Reason == "" || concernsFormerAssignee {
+		return false
+	}
+	decision, _ := p.view.Records.At(p.row.LastDecision) // one that has expired is old
+	return !decision.Routing.DeskTicket
 }

@@ -157,17 +157,30 @@ func TestAgentWhoHasJustLostAccessIsReplaced(t *testing.T) {
 	}
 }
 
-func TestUpgradeRoutesTicketsThatNobodyHasAtTheDesk(t *testing.T) {
+func TestUpgradeLeavesUnwritableTicketsUntilTheCustomerWrites(t *testing.T) {
 	forEachHostedKind(t, func(f *hostedFixture) {
 		older := f.Latest()
 		older.FeatureLevel = uint32(feature.TicketAccounts) - 1
 		f.Cluster.Restore(older)
 		f.revokeAccess("ana")
 		f.connect()
-		f.create(2)
-		f.want("/ana", "ben")
+		f.create(4)
+		f.edit(1, f.desk.AddCustomerMessage)
+		until := time.Now().Add(48 * time.Hour).Format(time.RFC3339)
+		f.mustApply(fsm.SnoozeConversation{Conversation: f.conversationIn("support", 4).ID, Until: until})
+		f.want("/ana", "ben", "cho", "/snoozed")
+
 		f.mustApply(fsm.RaiseSemantics{To: store.MaxFeatureLevel})
-		f.want("cho", "ben")
+		f.wait(agentListInterval)
+		f.edit(1, func(ticket *deskmock.Ticket) { f.desk.SetStatus(ticket, "open") }) // a webhook, but no message
+		f.wait(reconcileInterval)
+		f.want("/ana", "ben", "cho", "/snoozed")
+		f.wantFailedItems(ticketItem("1"), ticketItem("4"))
+
+		f.edit(1, f.desk.AddCustomerMessage)
+		f.want("ben", "ben", "cho", "/snoozed")
+		f.edit(4, f.desk.AddCustomerMessage)
+		f.want("ben", "ben", "cho", "cho")
 		f.wantFailedItems()
 	})
 }
