@@ -275,7 +275,13 @@ func (d *model) putInbox(id, mode, team string) string {
 		return string(store.UnknownReference)
 	}
 	if i := d.inbox(id); i != nil {
+		isChanged := i.mode != mode || i.team != t
 		i.mode, i.team = mode, t
+		for _, other := range d.teams {
+			if isChanged && other.episode != nil && other.episode.unserved { // the inbox's conversations can wait in any team
+				d.serveQueue(other, "inbox.changed")
+			}
+		}
 		return outcomeOK
 	}
 	d.inboxes = append(d.inboxes, &modelInbox{id, mode, t})

@@ -119,7 +119,7 @@ func newRandomDesk(t *testing.T, seed uint64, accepted map[string]int) *randomDe
 func (d *randomDesk) run() (fromMs int64) {
 	const entries = 300
 	begin := entries/4 + d.random.IntN(entries/4)
-	for i := range entries {
+	for i := 0; i < entries || d.countOpenedAfter(fromMs) < simulate.MinConversations; i++ {
 		pauseMs := anyOf(d, 0, 1, second, 5*second, 20*second, minute) + d.random.Int64N(3)
 		if d.random.IntN(25) == 0 {
 			pauseMs = d.random.Int64N(12 * hour)
@@ -139,6 +139,15 @@ func (d *randomDesk) run() (fromMs int64) {
 		d.applyEntry(items...)
 	}
 	return fromMs
+}
+
+func (d *randomDesk) countOpenedAfter(ms int64) (n int) {
+	for c := range d.state.Conversations.All() {
+		if c.OpenedMs > ms {
+			n++
+		}
+	}
+	return n
 }
 
 func (d *randomDesk) elect() {

@@ -258,14 +258,16 @@ func TestGreedyAgent(t *testing.T) {
 		explained := slices.ContainsFunc(made, func(m greedyMove) bool {
 			return m.rewarded != nil && m.rewarded(g) && share.Actions[m.shownAs] > 0
 		})
-		sentence := g.reportedShare(g.agentWithUnevenShare(turns)).Sentence()
+		uneven := g.agentWithUnevenShare(turns)
+		sentence := g.reportedShare(uneven).Sentence()
+		isMadeUp := uneven != greedy && g.hasEvenShareOfConversations(uneven) // with those that the greedy agent passed on
 		mismatch := ""
 		switch excess := g.excessTurns(turns); {
 		case g.team.Rate != nil && turns[greedy] > int(cmp.Or(g.team.Rate.Agents[greedy], g.team.Rate.Limit)):
 			mismatch = "the agent exceeds their quota"
 		case excess > greedyBound && !explained:
 			mismatch = "the agent is ahead"
-		case excess > greedyBound && strings.Contains(sentence, "matches"):
+		case excess > greedyBound && strings.Contains(sentence, "matches") && !isMadeUp:
 			mismatch = "the report conceals a gain: " + sentence
 		case excess > greedyBound:
 			rewarded++
@@ -296,6 +298,20 @@ func (g *greedyScenario) agentWithUnevenShare(turns map[store.AgentID]int) store
 		return greedy
 	}
 	return slices.MinFunc(colleagues, func(a, b store.AgentID) int { return cmp.Compare(turns[a], turns[b]) })
+}
+
+// hasEvenShareOfConversations counts the assignees of the rows, and so does not rely on the report.
+func (g *greedyScenario) hasEvenShareOfConversations(id store.AgentID) bool {
+	own, all := 0, 0
+	for c := range g.state.Conversations.All() {
+		if c.Assignment.Assignee != 0 {
+			all++
+		}
+		if g.state.Agents.IDOf(c.Assignment.Assignee) == id {
+			own++
+		}
+	}
+	return own*(len(colleagues)+1) >= all
 }
 
 func (g *greedyScenario) reportedShare(agent store.AgentID) report.AgentTurns {

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"maps"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -156,6 +157,12 @@ func editExport(random *rand.Rand, lines []string) []string {
 	return lines
 }
 
+// hasSameContent ignores the case of the digits in an escape such as \u003c, which one flipped bit can change.
+func hasSameContent(a, b string) bool {
+	escapes := regexp.MustCompile(`\\u[0-9a-fA-F]{4}`)
+	return a == b || escapes.ReplaceAllStringFunc(a, strings.ToLower) == escapes.ReplaceAllStringFunc(b, strings.ToLower)
+}
+
 func TestNoRandomEditPasses(t *testing.T) {
 	tier.Require(t, tier.CI)
 	n := startNodeToSign(t)
@@ -184,7 +191,7 @@ func TestNoRandomEditPasses(t *testing.T) {
 	random := rand.New(rand.NewPCG(tier.Seed()+57, 0))
 	for edits := 0; edits < 1000; {
 		edited := editExport(random, lines)
-		if slices.Equal(edited, lines) {
+		if slices.EqualFunc(edited, lines, hasSameContent) {
 			continue
 		}
 		if edits++; passes(edited) {
