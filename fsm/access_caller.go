@@ -146,6 +146,12 @@ func (by Caller) SeesSubmissions(s *store.State, lead store.Conversation, inbox 
 	return by.SeesConversation(s, lead)
 }
 
+// SeesAnswers reports whether the caller may read what was typed into those submissions. Whatever shows an answer on a route that
+// does not itself need conversations.read must ask this, and not SeesSubmissions.
+func (by Caller) SeesAnswers(s *store.State, lead store.Conversation, inbox store.InboxHandle) bool {
+	return by.CheckPermission("conversations.read") == nil && by.SeesSubmissions(s, lead, inbox)
+}
+
 // RestrictQuery restricts a query to the conversations that the caller may see.
 func (by Caller) RestrictQuery(s *store.State, w store.ConversationFilter) store.ConversationFilter {
 	w = w.Intersect(store.ConversationFilter{Inbox: by.token.Inboxes, Team: by.token.Teams})

@@ -3,6 +3,8 @@ package fsm
 import (
 	"cmp"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/rondohq/rondo/fsm/store"
 )
@@ -21,7 +23,36 @@ type RuleTrial struct {
 // safe for concurrent use on a read view.
 func DryRunRule(b store.RuleBody, s *store.State, q RuleTrial) store.RuleTrialResult {
 	f, facts := q.supposeFiring(s, b.On)
-	return explainMatch(b, f, &facts)
+	return q.redactExplanation(b, explainMatch(b, f, &facts))
+}
+
+// redactExplanation names only the failed condition if the caller may not read one of the values that it found.
+func (q RuleTrial) redactExplanation(b store.RuleBody, result store.RuleTrialResult) store.RuleTrialResult {
+	pointer, isCondition := strings.CutPrefix(result.Pointer, "/when")
+	if !isCondition {
+		return result
+	}
+	failed := b.When.NodeAt(pointer)
+	if slices.ContainsFunc(failed.Comparisons(), func(leaf *store.Condition) bool { return q.hidesValueOf(leaf.Field) }) {
+		result.Explanation = "the condition is not met, and you may not read the values that it found: " + failed.Describe()
+	}
+	return result
+}
+
+// hidesValueOf reports whether the caller lacks the permission for a condition field. Forms fill the fields of contacts and
+// conversations, so those would otherwise give away the answers.
+func (q RuleTrial) hidesValueOf(field string) bool {
+	subject, _, _ := strings.Cut(field, ".")
+	switch {
+	case q.Caller == nil:
+		return false
+	case subject == "contact":
+		return q.Caller.CheckPermission("contacts.read") != nil
+	case subject == "conversation", subject == "form":
+		return q.Caller.CheckPermission("conversations.read") != nil
+	default:
+		return false
+	}
 }
 
 // explainMatch matches one rule as Apply does, and says why it does not match.
@@ -84,7 +115,7 @@ func (q RuleTrial) supposeFiring(s *store.State, on store.Trigger) (triggerFirin
 }
 
 func (q RuleTrial) seesSubmission(s *store.State, lead store.Conversation, submission store.Submission) bool {
-	isHidden := q.Caller != nil && !q.Caller.SeesSubmissions(s, lead, submission.Inbox)
+	isHidden := q.Caller != nil && !q.Caller.SeesAnswers(s, lead, submission.Inbox)
 	return !isHidden && !store.IsErased(&s.Contacts, lead.Contact)
 }
 

@@ -53,8 +53,15 @@ func IsArrivalTrigger(on string) bool {
 
 // ForecastRule compares the routing of a stored conversation with and without a draft. It changes nothing, and is safe for
 // concurrent use on a read view.
-func ForecastRule(s *store.State, draft PutRule, c store.Conversation, by *Caller) (forecast RuleForecast) {
+func ForecastRule(s *store.State, draft PutRule, c store.Conversation, by *Caller) RuleForecast {
 	q := RuleTrial{Conversation: c.Handle, Caller: by}
+	forecast := q.compareRoutes(s, draft, c)
+	forecast.RuleTrialResult = q.redactExplanation(draft.RuleBody, forecast.RuleTrialResult)
+	forecast.Values = slices.DeleteFunc(forecast.Values, func(value store.ComparedValue) bool { return q.hidesValueOf(value.Field) })
+	return forecast
+}
+
+func (q RuleTrial) compareRoutes(s *store.State, draft PutRule, c store.Conversation) (forecast RuleForecast) {
 	if !IsArrivalTrigger(draft.On.On) {
 		f, facts := q.supposeFiring(s, draft.On)
 		forecast.describeMatch(draft.RuleBody, f, &facts)

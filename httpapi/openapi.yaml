@@ -31440,6 +31440,11 @@ paths:
                         about: the team to assign leads to
                         default: null
                         required: true
+                      - name: inbox
+                        kind: inbox
+                        about: limit the rule to this inbox
+                        default: null
+                        required: false
                     rule: null
                     findings: []
                   - name: leads-by-source
@@ -31455,7 +31460,7 @@ paths:
                         required: true
                       - name: team
                         kind: team
-                        about: the team for all other sources, if the inbox does not assign its forms
+                        about: the default team, which takes all other leads
                         default: null
                         required: false
                       - name: form

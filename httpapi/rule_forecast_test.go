@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm"
 )
 
 func largeCompanyRule(form string, employees int) string {
@@ -76,6 +78,69 @@ func TestMissedValuesNeedAccessToTheAnswers(t *testing.T) {
 	wantTexts(t, g.request("admin", "GET", lead+"/story", "").body, "dozens")
 	wantTexts(t, g.request("scoped", "GET", lead+"/story", "").body, "Not matched: rule Large", "!dozens")
 	wantTexts(t, g.request("scoped", "POST", "/v1/rules/large/try", rule).body, `"cannot_tell":"text"`, "!dozens")
+}
+
+func TestComparedValuesNeedPermission(t *testing.T) {
+	g, submit := newCompanySizeAPI(t)
+	rule := largeCompanyRule("demo", 500)
+	g.mustRequest(t, "admin", "PUT", "/v1/rules/large", rule)
+	g.mustRequest(t, "admin", "POST", "/v1/rules/large/publish", "")
+	lead := submit("dozens")
+	trial := fmt.Sprintf(`{"conversation":%q}`, strings.TrimPrefix(lead, "/v1/conversations/"))
+	onOpening := strings.Replace(rule, `"on":"form_submitted","form":"demo"`, `"on":"conversation_opened"`, 1)
+	onClosing := strings.Replace(onOpening, "conversation_opened", "conversation_closed", 1)
+	var others []string
+	for _, info := range fsm.Permissions() {
+		name := string(info.Permission)
+		if strings.HasSuffix(name, ".read") && name != "conversations.read" && name != "contacts.read" {
+			others = append(others, name)
+		}
+	}
+	const conversations, contacts = `,"conversations.read"`, `,"contacts.read"`
+	for i, added := range []string{"", conversations, contacts, conversations + contacts} {
+		token := fmt.Sprintf(`{"name":"Reader","permissions":["%s"%s]}`, strings.Join(others, `","`), added)
+		g.secrets["reader"] = g.secretOf(t, g.mustRequest(t, "admin", "PUT", fmt.Sprint("/v1/tokens/reader", i), token))
+		readsAnswers, readsContacts := strings.Contains(added, conversations), strings.Contains(added, contacts)
+		for _, c := range []struct {
+			method, path, body string
+			want               bool
+		}{
+			{"GET", lead + "/story", "", readsAnswers},
+			{"GET", lead + "/story?text", "", readsAnswers},
+			{"POST", "/v1/rules/large/try", rule, readsAnswers && readsContacts},
+			{"POST", "/v1/rules/large/try", onOpening, readsAnswers && readsContacts},
+			{"POST", "/v1/rules/large/try", onClosing, readsContacts}, // the answer is also a field of the contact
+			{"POST", "/v1/rules/large/test", trial, readsContacts},
+			{"GET", "/v1/rules/large/lint", "", false},
+			{"GET", "/v1/decisions?explain=text", "", false},
+		} {
+			body := g.mustRequest(t, "reader", c.method, c.path, c.body).body
+			if got := strings.Contains(body, "dozens"); got != c.want {
+				t.Errorf("%s %s with%s: shows the answer %t, want %t: %s", c.method, c.path, added, got, c.want, body)
+			}
+		}
+	}
+}
+
+func TestOtherFormsAreNoMissedValues(t *testing.T) {
+	g, submit := newCompanySizeAPI(t)
+	submit("80")
+	g.mustRequest(t, "admin", "POST", "/v1/inboxes/sms/forms", `{"form":"newsletter","from":{"address":"a@other.example"}}`)
+	byCondition := `{"name":"R","on":{"on":"form_submitted"},"steps":[],"when":{"field":"form","op":"is","value":"demo"}}`
+	try := func(rule string) string { return g.mustRequest(t, "admin", "POST", "/v1/rules/large/try", rule).body }
+	wantTexts(t, try(largeCompanyRule("demo", 500)), `"value":"80"`, `!"field":"form"`)
+	wantTexts(t, try(byCondition), `!"field":"form"`)
+	wantTexts(t, try(strings.Replace(byCondition, "demo", "dmeo", 1)), `{"field":"form","value":"demo","count":1}`)
+}
+
+func TestTakeoverIsReportedOnce(t *testing.T) {
+	g, _ := newCompanySizeAPI(t)
+	g.mustRequest(t, "admin", "PUT", "/v1/inboxes/web", `{"name":"Web","assignment":{"mode":"rotation","team":"large"}}`)
+	g.mustRequest(t, "admin", "PUT", "/v1/rules/all", `{"name":"All","on":{"on":"conversation_opened"},"steps":[{"assign":{"team":"large"}}]}`)
+	wantTexts(t, g.mustRequest(t, "admin", "POST", "/v1/rules/all/publish", "").body, "takes_over_inbox", "!pause the rule")
+	wantTexts(t, g.mustRequest(t, "admin", "GET", "/v1/ineffective-settings", "").body, "overridden_by_rule")
+	g.mustRequest(t, "admin", "PATCH", "/v1/rules/all", `{"on":{"inbox":"sms"}}`)
+	wantTexts(t, g.mustRequest(t, "admin", "POST", "/v1/rules/all/publish", "").body, "!takes_over_inbox", "pause the rule")
 }
 
 func TestOnlySeparateValuesFormAList(t *testing.T) {

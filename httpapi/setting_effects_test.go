@@ -223,10 +223,14 @@ func TestRuleThatLeavesASettingUnusedWarnsUntilPaused(t *testing.T) {
 		t.Run(c.setting, func(t *testing.T) {
 			run := startEffectRun(t)
 			warning := c.setting + " has no effect on the conversations that rule"
-			wantTexts(t, run.runSteps(c.steps+";"+unmetConditions[c.condition].steps), warning)
+			onPublishing := warning
+			if c.condition == effect.NeedsNoAssigningRule { // the rule names no inbox, and lint says so instead
+				onPublishing = "takes_over_inbox"
+			}
+			wantTexts(t, run.runSteps(c.steps+";"+unmetConditions[c.condition].steps), onPublishing)
 			wantTexts(t, run.runSteps("GET ineffective-settings"), warning)
 			wantTexts(t, run.runSteps("POST rules/r/pause; GET ineffective-settings"), `{"items":[]}`)
-			wantTexts(t, run.runSteps("POST rules/r/resume"), warning)
+			wantTexts(t, run.runSteps("POST rules/r/resume"), onPublishing)
 		})
 	}
 }

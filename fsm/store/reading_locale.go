@@ -22,9 +22,14 @@ yes|y|true|on|1|checked|x|ja|j|wahr|oui|sí|sim
 no|n|false|off|0|unchecked|nein|falsch|non|não
 `
 
+// tagsInCapitals are common language tags that look like region codes when they are written in capitals.
+var tagsInCapitals = strings.Fields(`AF-ZA AR-AE AR-EG AR-MA AR-SA BE-BY CA-ES DE-AT DE-CH DE-IT DE-LI DE-LU ES-419 ES-MX ES-PE ES-US ET-EE
+	FR-BE FR-CA FR-CH FR-LU FR-MA IT-CH MS-MY NL-BE PT-AO PT-BR RO-MD RU-BY RU-KZ RU-UA SL-SI SR-RS SV-FI SV-SE`)
+
 // ReadingTablesDigest identifies the words that the readings know, so that a test notices a change.
 func ReadingTablesDigest() string {
-	tables := fmt.Sprint(languageTable, countryTable, accentTable, yesNoTable, unitWords, rangeShapes) // fmt sorts a map
+	// fmt sorts a map.
+	tables := fmt.Sprint(languageTable, countryTable, accentTable, yesNoTable, tagsInCapitals, unitWords, scaleWords, rangeShapes)
 	sum := sha256.Sum256([]byte(tables))
 	return fmt.Sprintf("%x", sum[:8])
 }
@@ -81,9 +86,19 @@ func ReadLanguage(text string) string {
 	country := countriesByName[strings.Join(words[1:], " ")]
 	isList := strings.ContainsAny(text, ",/&")
 	if code == "" || country == "" || isList {
-		return ""
+		return readRepeatedName(languagesByName, text)
 	}
 	return code + "-" + casefold.Text(country)
+}
+
+// readRepeatedName returns the code for a text such as "Germany (DE)", or "" unless both parts name the same entry.
+func readRepeatedName(codesByName map[string]string, text string) string {
+	name, remark, _ := strings.Cut(text, "(")
+	code := codesByName[strings.Join(splitName(name), " ")]
+	if code != codesByName[strings.Join(splitName(remark), " ")] {
+		return ""
+	}
+	return code
 }
 
 // IncludesLanguage reports whether a tag from ReadLanguage is the tag wanted, or one of its variants.
@@ -91,21 +106,41 @@ func IncludesLanguage(wanted, tag string) bool {
 	if wanted == "no" { // browsers name the two written forms of Norwegian
 		return slices.ContainsFunc([]string{"no", "nb", "nn"}, func(code string) bool { return coversLanguage(code, tag) })
 	}
-	return coversLanguage(wanted, tag)
+	isGermanDialect := wanted == "de" && coversLanguage("gsw", tag)
+	return isGermanDialect || coversLanguage(wanted, tag)
 }
 
 // ReadCountry returns the two-letter code for a country's code or name, or for a region such as US-TX. It returns "" for
-// any other text.
+// any other text, and for a language tag such as de-LU, which names two countries.
 func ReadCountry(text string) string {
 	if code := countriesByName[strings.Join(splitName(text), " ")]; code != "" {
 		return code
 	}
 	country, subdivision, _ := strings.Cut(strings.Trim(text, " "), "-")
 	isRegionCode := len(country) == 2 && utf8.RuneCountInString(subdivision) <= 3
-	if !isRegionCode {
+	switch {
+	case !isRegionCode:
+		return readRepeatedName(countriesByName, text)
+	case isForeignLanguageTag(country, subdivision):
 		return ""
+	default:
+		return countriesByName[casefold.Text(country)]
 	}
-	return countriesByName[casefold.Text(country)]
+}
+
+// isForeignLanguageTag reports whether the two parts of a code can be a language and another country or area in which it is spoken.
+// Only its capitals tell the region DE-BE, Berlin, from de-BE, German in Belgium.
+func isForeignLanguageTag(first, second string) bool {
+	language, place := casefold.Text(first), casefold.Text(second)
+	if languagesByName[language] == "" || language == place {
+		return false
+	}
+	isInCapitals := !strings.ContainsAny(first+second, "abcdefghijklmnopqrstuvwxyz")
+	if isInCapitals {
+		return slices.Contains(tagsInCapitals, first+"-"+second)
+	}
+	isArea := len(place) == 3 && isDigits(place) // as in es-419
+	return isArea || countriesByName[place] != ""
 }
 
 // readYesNo returns "yes", "no", or "" for any other text.

@@ -9,7 +9,7 @@ import (
 
 // An answer that is read as a number is a range: "500", "501-1,000", "500+" or "under $5k".
 //
-// Invariant: a word that is not listed here makes the answer unreadable, so "5 million" is never 5.
+// Invariant: a word that is not listed here makes the answer unreadable, so "5 billion" is never 5.
 
 // A numberBound is one end of a numberRange.
 type numberBound struct {
@@ -23,6 +23,13 @@ type numberRange struct{ low, high numberBound }
 // unitWords say what is counted, and do not change the number.
 var unitWords = strings.Fields(`$ € £ ¥ ₹ us$ r$ a$ c$ usd eur gbp chf jpy cny inr cad aud nzd sek nok dkk pln czk brl mxn
 	euro euros dollar dollars employees people users seats mitarbeiter mitarbeitende personen`)
+
+// scaleWords gives the zeros that a word adds to the number before it. A word that is listed with a capital needs it, because
+// "5m" can be meters or minutes. "Billion" is missing, because it is a thousand times more in German.
+var scaleWords = map[string]int{
+	"k": 3, "k€": 3, "k$": 3, "thousand": 3, "tausend": 3, "tsd": 3, "tsd.": 3,
+	"M": 6, "m€": 6, "m$": 6, "mio": 6, "mio.": 6, "million": 6, "millions": 6, "millionen": 6,
+}
 
 // A rangeShape is the way in which the words of an answer make a range of its one number.
 type rangeShape uint8
@@ -38,6 +45,9 @@ const (
 // rangeShapes is keyed by an answer without its units, in which # stands for the number.
 var rangeShapes = map[string]rangeShape{
 	"#": shapeExact, "+ #": shapeExact,
+
+	"~ #": shapeExact, "≈ #": shapeExact, "about #": shapeExact, "around #": shapeExact, "approx #": shapeExact, "approx. #": shapeExact,
+	"ca #": shapeExact, "ca. #": shapeExact, "circa #": shapeExact, "etwa #": shapeExact,
 
 	"# +": shapeAtLeast, "> = #": shapeAtLeast, "≥ #": shapeAtLeast, "at least #": shapeAtLeast, "# or more": shapeAtLeast,
 	"ab #": shapeAtLeast, "mindestens #": shapeAtLeast, "# oder mehr": shapeAtLeast, "# und mehr": shapeAtLeast,
@@ -55,16 +65,16 @@ var numberSpellings = strings.NewReplacer("\u00a0", " ", "\u202f", " ", "\u2009"
 
 // A typedNumber is a number in an answer.
 type typedNumber struct {
-	digits      decimal
-	isThousands bool // it is followed by k
+	digits decimal
+	zeros  int // from the word of scaleWords that follows it
 }
 
 func (n typedNumber) value() decimal {
-	if !n.isThousands {
+	if n.zeros == 0 {
 		return n.digits
 	}
-	fraction := n.digits.fraction + "000"
-	scaled, _ := parseDecimal(n.digits.whole + fraction[:3] + "." + fraction[3:] + "0")
+	fraction := n.digits.fraction + strings.Repeat("0", n.zeros)
+	scaled, _ := parseDecimal(n.digits.whole + fraction[:n.zeros] + "." + fraction[n.zeros:] + "0")
 	return scaled
 }
 
@@ -98,8 +108,8 @@ func readNumberRange(text string) (r numberRange, ok bool) {
 
 // rangeBetween applies the k of "10-50k" to both ends, but not that of "500-1k".
 func rangeBetween(low, high typedNumber) (numberRange, bool) {
-	if high.isThousands && low.digits.compare(high.digits) < 0 {
-		low.isThousands = true
+	if low.zeros == 0 && low.digits.compare(high.digits) < 0 {
+		low.zeros = high.zeros
 	}
 	r := numberRange{numberBound{value: low.value()}, numberBound{value: high.value()}}
 	return r, r.low.value.compare(r.high.value) <= 0
@@ -107,14 +117,16 @@ func rangeBetween(low, high typedNumber) (numberRange, bool) {
 
 // splitNumberAnswer returns an answer's key in rangeShapes, and its numbers.
 func splitNumberAnswer(text string) (shape string, numbers []typedNumber, ok bool) {
-	text = strings.Replace(numberSpellings.Replace(casefold.Text(text)), ",-", "", 1) // 500,- is a German price
+	text = strings.Replace(numberSpellings.Replace(text), ",-", "", 1) // 500,- is a German price
 	var words []string
 	for text = strings.Trim(text, " "); text != ""; text = strings.TrimLeft(text, " ") {
-		word := firstNumberToken(text)
-		text = text[len(word):]
+		typed := firstNumberToken(text)
+		text = text[len(typed):]
+		word := casefold.Text(typed)
+		zeros := max(scaleWords[typed], scaleWords[word])
 		followsNumber := len(words) > 0 && words[len(words)-1] == "#"
 		switch {
-		case isDigits(word[:1]):
+		case isDigits(typed[:1]):
 			digits, isNumber := parseGroupedDigits(word)
 			if !isNumber {
 				return "", nil, false
@@ -123,8 +135,8 @@ func splitNumberAnswer(text string) (shape string, numbers []typedNumber, ok boo
 			words = append(words, "#")
 		case word == "#":
 			return "", nil, false
-		case followsNumber && slices.Contains([]string{"k", "k€", "k$"}, word) && !numbers[len(numbers)-1].isThousands:
-			numbers[len(numbers)-1].isThousands = true
+		case followsNumber && zeros > 0 && numbers[len(numbers)-1].zeros == 0:
+			numbers[len(numbers)-1].zeros = zeros
 		case !slices.Contains(unitWords, word):
 			words = append(words, word)
 		}
@@ -134,7 +146,7 @@ func splitNumberAnswer(text string) (shape string, numbers []typedNumber, ok boo
 
 // firstNumberToken returns the number with its separators, the sign or the word at the start of text.
 func firstNumberToken(text string) string {
-	const signs, digits = "+-<>=", "0123456789"
+	const signs, digits = "+-<>=~", "0123456789"
 	if strings.ContainsRune(signs, rune(text[0])) {
 		return text[:1]
 	}

@@ -64,6 +64,7 @@ ga|gle|Irish|Irisch|Gaeilge
 gd|gla|Scottish Gaelic|Gälisch (Schottland)|Gaelisch (Schottland)|Gàidhlig
 gl|glg|Galician|Galicisch|galego
 gn|grn|Guarani
+gsw|Swiss German|Schweizerdeutsch|Schwiizertüütsch|Schwyzerdütsch
 gu|guj|Gujarati
 gv|glv|Manx|Gaelg
 ha|hau|Hausa|Haussa
@@ -192,6 +193,7 @@ xh|xho|Xhosa|IsiXhosa
 yi|yid|Yiddish|Jiddisch
 yo|yor|Yoruba|Èdè Yorùbá
 yue|Cantonese|Kantonesisch
+yue|Cantonese|Kantonesisch|粵語|粤语
 za|zha|Zhuang|Vahcuengh
 zh|zho|chi|Chinese|Chinesisch|中文|Mandarin
 zu|zul|Zulu|isiZulu

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/query/rulelint"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -145,6 +146,61 @@ func TestTemplatesChangeOnlyWhatTheyName(t *testing.T) {
 			if !strings.HasPrefix(id, "sales-") && with[id] != want {
 				t.Errorf("%s changed %s: got %s, want %s", template.Name, id, with[id], want)
 			}
+		}
+	}
+}
+
+// routeOrdinaryCustomers returns the teams of a message and a form in the inbox support, from customers whom no template singles out.
+func (d *fixture) routeOrdinaryCustomers() []store.TeamID {
+	d.applyCommands(
+		fsm.ReceiveMessage{Inbox: "support", ID: "m", From: store.Sender{Address: "a@one.example"}, MintedContact: "writer", MintedID: "m"},
+		fsm.SubmitForm{Inbox: "support", ID: "f", Form: "support", From: store.Sender{Address: "b@two.example"}, MintedContact: "lead"},
+	)
+	return []store.TeamID{
+		d.state.Teams.IDOf(d.conversationOf("writer").Assignment.Team), d.state.Teams.IDOf(d.conversationOf("lead").Assignment.Team),
+	}
+}
+
+func TestTemplatesWarnIfTheyTakeOverAnInbox(t *testing.T) {
+	templates, err := All()
+	if err != nil {
+		t.Fatal(err)
+	}
+	without := newCompany(t).routeOrdinaryCustomers()
+	for _, template := range templates {
+		for _, hasDefaultTeam := range []bool{false, true} {
+			values := valuesForSales(template)
+			delete(values, "inbox")
+			if hasDefaultTeam && slices.ContainsFunc(template.Parameters, func(p Parameter) bool { return p.Kind == KindTeams }) {
+				values["team"] = "sales"
+			}
+			filled, _ := fill(t, template.Name, values)
+			d := newCompany(t)
+			findings := rulelint.CheckRule(d.state, "new", filled.RuleBody, rulelint.Environment{})
+			warns := slices.ContainsFunc(findings, func(f rulelint.Finding) bool {
+				return f.Code == rulelint.TakesOverInbox && strings.Contains(f.Detail, `"support"`)
+			})
+			d.publish("new", filled.RuleBody)
+			d.advanceSeconds(10)
+			with := d.routeOrdinaryCustomers()
+			if !slices.Equal(with, without) && !warns {
+				t.Errorf("%s with %v: got the teams %v instead of %v, and no warning", template.Name, values, with, without)
+			}
+		}
+	}
+}
+
+func TestTemplatesCanBeLimited(t *testing.T) {
+	templates, err := All()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, template := range templates {
+		filled, _ := fill(t, template.Name, valuesForSales(template))
+		hasNoInbox := filled.On.On == store.OnContactQualified
+		isForOneTeam := filled.On.On == store.OnNoReply && filled.On.Team == "sales"
+		if filled.On.Inbox != "sales" && !hasNoInbox && !isForOneTeam {
+			t.Errorf("%s cannot be limited to an inbox: its trigger is %+v", template.Name, filled.On)
 		}
 	}
 }

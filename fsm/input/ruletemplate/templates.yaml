@@ -330,8 +330,9 @@ sources: [S4.17, S4.22]
 parameters:
   - {name: form, kind: form, about: the form that triggers the rule}
   - {name: team, kind: team, about: the team to assign leads to}
+  - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
 rule:
-  on: {on: form_submitted, form: $form}
+  on: {on: form_submitted, form: $form, inbox: $inbox}
   steps:
     - assign: {team: $team, keep_open: true}
 ---
@@ -342,7 +343,7 @@ needs: ["A web form that sends utm_source, as the HTML from Rondo does."]
 sources: [S4.17]
 parameters:
   - {name: sources, kind: teams, field: conversation.source, about: "the team for each source: google=sales,newsletter=care"}
-  - {name: team, kind: team, optional: true, about: "the team for all other sources, if the inbox does not assign its forms"}
+  - {name: team, kind: team, optional: true, about: "the default team, which takes all other leads"}
   - {name: form, kind: form, optional: true, about: the form that triggers the rule}
   - {name: inbox, kind: inbox, optional: true, about: limit the rule to this inbox}
 rule:

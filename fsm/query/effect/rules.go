@@ -11,6 +11,9 @@ import (
 // no new conversation uses the setting. A partial override can be intended, so only a change of the setting reports it.
 const OverriddenCode = "overridden_by_rule"
 
+// NeedsNoAssigningRule is Finding.Needs for an inbox's setting that has no effect because a rule assigns first.
+const NeedsNoAssigningRule = "no_assigning_rule"
+
 var (
 	noRuleForStrategy = requireNoTeamOverride("strategy", overridesStrategy,
 		func(s subject) bool { return s.team.Rotation.Strategy != s.previousTeam.Rotation.Strategy })
@@ -41,7 +44,7 @@ var (
 )
 
 // routingByInbox is for the settings that apply only if no rule assigns, even if the rule uses the inbox's team.
-var routingByInbox = Condition{Name: "no_assigning_rule", code: OverriddenCode, check: func(s subject) *unmetCondition {
+var routingByInbox = Condition{Name: NeedsNoAssigningRule, code: OverriddenCode, check: func(s subject) *unmetCondition {
 	rule, found := s.findRuleAssigningAll(s.inbox.ID)
 	if !found {
 		return nil
@@ -95,7 +98,7 @@ func requireNoInboxLimitOverride(isChanged func(subject) bool) Condition {
 }
 
 func requireNoAssigningRule(isChanged func(subject) bool) Condition {
-	return Condition{Name: "no_assigning_rule", code: OverriddenCode, checksWrite: isChanged, check: func(s subject) *unmetCondition {
+	return Condition{Name: NeedsNoAssigningRule, code: OverriddenCode, checksWrite: isChanged, check: func(s subject) *unmetCondition {
 		rule, found := s.findInboxOverride(isChanged(s), func(step *store.AssignStep) bool {
 			return s.inbox.Mode != store.ModeRotation || step.Team != s.team.ID
 		})

@@ -21,9 +21,15 @@ func checkReadings(j *linter) {
 	if !j.state.Has(feature.AnswerReadings) {
 		return
 	}
+	operandsByField := map[string][]string{}
+	j.eachCondition(func(tree *store.Condition, _ string) {
+		for _, c := range tree.Comparisons() {
+			operandsByField[c.Field] = append(operandsByField[c.Field], c.Operands()...)
+		}
+	})
 	j.eachCondition(func(tree *store.Condition, pointer string) {
 		eachComparison(tree, pointer, func(c *store.Condition, pointer string) {
-			if reading := suggestReading(c); reading != "" {
+			if reading := suggestReading(c, operandsByField[c.Field]); reading != "" {
 				j.addWarning(ReadingSuggested, pointer, "%s is compared as typed, which misses answers such as %s: set read_as to %s",
 					c.Field, missedWithoutReading[reading], reading)
 			}
@@ -31,7 +37,9 @@ func checkReadings(j *linter) {
 	})
 }
 
-func suggestReading(c *store.Condition) string {
+// suggestReading returns the reading for a comparison, or "". It must suit fieldOperands, all that the rule compares the field with,
+// or else the advice could be followed for only some of the rule's branches.
+func suggestReading(c *store.Condition, fieldOperands []string) string {
 	field, name := store.LookupConditionField(c.Field)
 	if field == nil || c.ReadAs != "" || len(c.Operands()) == 0 {
 		return ""
@@ -54,7 +62,7 @@ func suggestReading(c *store.Condition) string {
 		reading = store.ReadAsYesNo
 	}
 	isSupported := slices.Contains(field.Readings(), reading) && slices.Contains(store.OperatorsOfReading(reading), c.Op)
-	if !isSupported || !allSatisfy(c.Operands(), func(operand string) bool { return store.IsReadableAs(reading, operand) }) {
+	if !isSupported || !allSatisfy(fieldOperands, func(operand string) bool { return store.IsReadableAs(reading, operand) }) {
 		return ""
 	}
 	return reading

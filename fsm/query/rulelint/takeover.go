@@ -16,31 +16,52 @@ const maxListedInboxes = 5
 
 // checkTakeover finds a rule that names no inbox, and assigns everything that arrives in the inboxes of other teams.
 func checkTakeover(j *linter) {
-	on := j.body.On
-	hasFilter := on.Inbox != "" || on.Team != "" || on.Form != ""
-	isNarrowed := hasFilter || j.body.When != nil
-	catchAll := j.body.CatchAllAssignment()
-	if isNarrowed || catchAll == nil || catchAll.Nobody {
+	taken := j.listTakenInboxes()
+	if len(taken) == 0 {
 		return
 	}
-	var taken []string
-	hasOtherInbox := false
-	for inbox := range j.state.Inboxes.AscendByID("") {
-		if j.env.Inboxes.Has(inbox.Handle) && j.reachesInbox(inbox) && !j.assignsWithinTeam(catchAll, inbox.Team) {
-			taken = append(taken, mention.Sprintf("%q (team %q)", inbox.ID, j.state.Teams.IDOf(inbox.Team)))
-		} else {
-			hasOtherInbox = true
-		}
+	var names []string
+	for _, inbox := range taken[:min(len(taken), maxListedInboxes)] {
+		names = append(names, mention.Sprintf("%q (team %q)", inbox.ID, j.state.Teams.IDOf(inbox.Team)))
 	}
-	if len(taken) == 0 || len(taken) == 1 && !hasOtherInbox { // with a single inbox, there was nothing to choose
-		return
-	}
-	list := strings.Join(taken[:min(len(taken), maxListedInboxes)], ", ")
+	list := strings.Join(names, ", ")
 	if len(taken) > maxListedInboxes {
 		list += fmt.Sprintf(" and %d more", len(taken)-maxListedInboxes)
 	}
 	j.addWarning(TakesOverInbox, "/on",
 		"this rule names no inbox, so it takes conversations away from other teams, in %s: limit it to the inboxes that you mean", list)
+}
+
+// ListTakenInboxes returns the inboxes for which a published rule gets the finding TakesOverInbox.
+func ListTakenInboxes(s *store.State, id store.RuleID, env Environment) []store.Inbox {
+	row, _ := s.Rules.ByID(id)
+	if row.Live == nil {
+		return nil
+	}
+	j := &linter{state: s, env: env, id: id, handle: row.Handle, position: row.Position, body: *row.Live}
+	return j.listTakenInboxes()
+}
+
+func (j *linter) listTakenInboxes() (taken []store.Inbox) {
+	on := j.body.On
+	hasFilter := on.Inbox != "" || on.Team != "" || on.Form != ""
+	isNarrowed := hasFilter || j.body.When != nil
+	catchAll := j.body.CatchAllAssignment()
+	if isNarrowed || catchAll == nil || catchAll.Nobody {
+		return nil
+	}
+	hasOtherInbox := false
+	for inbox := range j.state.Inboxes.AscendByID("") {
+		if j.env.Inboxes.Has(inbox.Handle) && j.reachesInbox(inbox) && !j.assignsWithinTeam(catchAll, inbox.Team) {
+			taken = append(taken, inbox)
+		} else {
+			hasOtherInbox = true
+		}
+	}
+	if len(taken) == 1 && !hasOtherInbox { // with a single inbox, there was nothing to choose
+		return nil
+	}
+	return taken
 }
 
 // assignsWithinTeam reports whether a step keeps a conversation in its inbox's team. Without a team, nobody loses it.
@@ -88,5 +109,5 @@ func (j *linter) receivesForms(inbox store.Inbox) bool {
 			return true
 		}
 	}
-	return inbox.Channel.Kind == fsm.FormKind
+	return inbox.Channel.Kind == fsm.FormKind || inbox.Rules.Forms == store.FormsByInbox
 }

@@ -74,6 +74,8 @@ func TestReadingsAreSuggested(t *testing.T) {
 	} {
 		l.wantCode(ruleWithCondition(condition), ReadingSuggested, want)
 	}
+	const isGerman, isKlingon = `{"field":"contact.language","op":"is","value":"de"}`, `{"field":"contact.language","op":"is","value":"tlh"}`
+	l.wantCode(ruleWithCondition(`{"any":[`+isGerman+`,`+isKlingon+`]}`), ReadingSuggested, false)
 	l.state.FeatureLevel = 14
 	l.wantCode(ruleWithCondition(size), ReadingSuggested, false)
 }

@@ -95,6 +95,7 @@ test("a template needs its inboxes, and shows what would go elsewhere before it 
   await page.getByRole("button", { name: "Save and publish" }).click();
   await page.getByText("Required: Inbox.").waitFor();
   await page.getByLabel("Inbox", { exact: true }).selectOption("Web chat");
+  await page.getByText("Required: Inbox.").waitFor({ state: "detached" });
   await page.getByLabel("Add inbox").selectOption("sms");
   await page.locator(".save", { hasText: "1 from Web chat: Support → Sales" }).waitFor();
   await page.getByText(/Klingon.*cannot be read as a language/).waitFor();

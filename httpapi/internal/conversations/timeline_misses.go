@@ -24,7 +24,7 @@ func findVisibleMisses(v *store.State, by fsm.Caller, row store.Conversation, re
 	}
 	submissions := v.SubmissionsOfLead(row)
 	for i, submission := range submissions {
-		if !by.SeesSubmissions(v, row, submission.Inbox) { // it stays in the list, so that an older one does not take its place
+		if !by.SeesAnswers(v, row, submission.Inbox) { // it stays in the list, so that an older one does not take its place
 			submissions[i] = store.Submission{Event: submission.Event}
 		}
 	}

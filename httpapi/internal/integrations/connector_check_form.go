@@ -89,7 +89,7 @@ func (t ConnectorTest) checkRecentSubmissions(v *store.State, hasSample bool) {
 
 func (t ConnectorTest) listRecentSubmissions(v *store.State) (recent []store.Submission) {
 	by := t.Request.Principal.Caller(v)
-	if t.Connector.Kind != fsm.FormKind || by.CheckPermission("conversations.read") != nil {
+	if t.Connector.Kind != fsm.FormKind {
 		return nil
 	}
 	scanned := 0
@@ -102,7 +102,7 @@ func (t ConnectorTest) listRecentSubmissions(v *store.State) (recent []store.Sub
 			continue
 		}
 		lead, found := v.Conversations.Get(row.Lead)
-		if found && by.SeesSubmissions(v, lead, row.Inbox) && !store.IsErased(&v.Contacts, lead.Contact) {
+		if found && by.SeesAnswers(v, lead, row.Inbox) && !store.IsErased(&v.Contacts, lead.Contact) {
 			recent = append(recent, row)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"math"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/mention"
@@ -107,11 +108,8 @@ var destinationResources = map[string]store.ResourceKind{
 	fsm.DestinationTeam: store.ResourceTeam, fsm.DestinationAgent: store.ResourceAgent, fsm.DestinationInbox: store.ResourceInbox,
 }
 
-// redactForecast removes the contact's values and the hidden resources, before they are counted.
+// redactForecast removes the hidden resources, before they are counted.
 func redactForecast(v *store.State, by fsm.Caller, forecast fsm.RuleForecast) fsm.RuleForecast {
-	if by.CheckPermission("contacts.read") != nil {
-		forecast.Values = nil
-	}
 	for _, destination := range []*fsm.RuleDestination{&forecast.Before, &forecast.After} {
 		if destination.ID != "" && by.HidesID(v, destinationResources[destination.Kind], destination.ID) {
 			destination.ID = mention.Hidden
@@ -162,6 +160,9 @@ func viewRuleDifference(forecasts []fsm.RuleForecast) *ruleDifferenceView {
 			values = append(values, missedValueView{ComparedValueView: value})
 		}
 	}
+	if slices.ContainsFunc(forecasts, isOfNamedForm) { // the name is not misspelled, so the other forms are meant to miss
+		values = slices.DeleteFunc(values, func(value missedValueView) bool { return value.Field == formNameField })
+	}
 	return &ruleDifferenceView{
 		Moves:      countDistinct(moves, func(move *ruleMoveView) *int { return &move.Count }),
 		Unchanged:  unchanged,
@@ -169,6 +170,16 @@ func viewRuleDifference(forecasts []fsm.RuleForecast) *ruleDifferenceView {
 		Hidden:     countDistinct(hiding, func(rule *hidingRuleView) *int { return &rule.Count }),
 		Values:     countDistinct(values, func(value *missedValueView) *int { return &value.Count }),
 	}
+}
+
+// formNameField is the field of a missed value that is the name of a form.
+const formNameField = "form"
+
+// isOfNamedForm reports whether a conversation got past the rule's trigger, and did not miss by the name of its form.
+func isOfNamedForm(forecast fsm.RuleForecast) bool {
+	missesByName := slices.ContainsFunc(forecast.Values, func(value store.ComparedValue) bool { return value.Field == formNameField })
+	missesCondition := strings.HasPrefix(forecast.Pointer, "/when")
+	return forecast.Matches || missesCondition && !missesByName
 }
 
 // countDistinct returns each distinct item once, with its count set, most frequent first.

@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"slices"
+
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/effect"
 	"github.com/rondohq/rondo/fsm/query/rulelint"
@@ -9,7 +11,8 @@ import (
 )
 
 // warnOfOverriddenSettings names the settings that a published rule leaves without effect, as far as the caller sees them.
-func warnOfOverriddenSettings(v *store.State, by fsm.Caller, rule store.RuleID) (warnings []render.WarningView) {
+// Lint has already said that the rule assigns the conversations of the taken inboxes.
+func warnOfOverriddenSettings(v *store.State, by fsm.Caller, rule store.RuleID, taken []store.Inbox) (warnings []render.WarningView) {
 	addFindings := func(kind, id string, findings []effect.Finding) {
 		for _, finding := range findings {
 			if finding.OverriddenBy == rule {
@@ -23,9 +26,14 @@ func warnOfOverriddenSettings(v *store.State, by fsm.Caller, rule store.RuleID) 
 		}
 	}
 	for inbox := range v.Inboxes.AscendByID("") {
-		if by.SeesInbox(v, inbox) {
-			addFindings("inbox", string(inbox.ID), effect.CheckInbox(v, inbox))
+		if !by.SeesInbox(v, inbox) {
+			continue
 		}
+		findings := effect.CheckInbox(v, inbox)
+		if slices.ContainsFunc(taken, func(other store.Inbox) bool { return other.Handle == inbox.Handle }) {
+			findings = slices.DeleteFunc(findings, func(finding effect.Finding) bool { return finding.Needs == effect.NeedsNoAssigningRule })
+		}
+		addFindings("inbox", string(inbox.ID), findings)
 	}
 	return warnings
 }

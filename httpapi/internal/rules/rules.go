@@ -9,6 +9,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/explain"
+	"github.com/rondohq/rondo/fsm/query/rulelint"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/conversations"
 	"github.com/rondohq/rondo/httpapi/internal/render"
@@ -208,7 +209,9 @@ func lintedAction[C fsm.Command](lint func(*rest.API, *rest.Request, C) ([]rende
 		}
 		return rest.ProposeAndRender(a, c, command, func(d rest.Applied) (ruleView, error) {
 			rule, err := ruleResource.RenderChanged(d)
-			overrides := warnOfOverriddenSettings(d.State, c.Principal.Caller(d.State), store.RuleID(c.Path["id"]))
+			id := store.RuleID(c.Path["id"])
+			taken := rulelint.ListTakenInboxes(d.State, id, lintEnvironment(a, c, d.State))
+			overrides := warnOfOverriddenSettings(d.State, c.Principal.Caller(d.State), id, taken)
 			rule.Warnings = slices.Concat(rule.Warnings, warnings, overrides)
 			return rule, err
 		})

@@ -29,10 +29,14 @@ export function NewRuleBar({ name, body, missingInput, validation, onSaved }: Pr
   const [busy, setBusy] = useState(false);
   const [waiting, setWaiting] = useState<{ publish: boolean }>();
   const [error, setError] = useState("");
+  // The field that was empty at the last click. It is named only until it is filled in.
+  const [reportedInput, setReportedInput] = useState<string>();
+  const isStillMissing = missingInput !== undefined && missingInput === reportedInput;
   const errors = validation?.findings.filter((finding) => finding.severity === "error") ?? [];
   const save = async (publish: boolean) => {
     if (busy || focusBlocker(document.querySelector("main"))) return;
-    setError(missingInput ? interpolate(t.rules.required, { what: missingInput }) : "");
+    setError("");
+    setReportedInput(missingInput);
     setWaiting(missingInput || body ? undefined : { publish });
     if (missingInput || !body || (publish && errors.length)) return;
     setBusy(true);
@@ -55,7 +59,7 @@ export function NewRuleBar({ name, body, missingInput, validation, onSaved }: Pr
       <div class="grow">
         <DifferenceNotice body={body} />
         <PublishErrors errors={errors.map(describeFinding)} />
-        <p role="alert">{error}</p>
+        <p role="alert">{isStillMissing ? interpolate(t.rules.required, { what: missingInput }) : error}</p>
       </div>
       {body && !missingInput && errors.length === 0 && (
         <SimulateButton changes={() => publishRuleChanges(`draft-${Date.now()}`, { name, ...body })} />
