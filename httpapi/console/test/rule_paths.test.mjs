@@ -87,7 +87,9 @@ test("S2.14 S2.16 qualified leads are assigned to a team, and the rule shows the
   assert.notEqual(conversation.team, "sales");
   const expected = await nextAgent("sales");
   await callApi(leader, "PATCH", `/contacts/${conversation.contact}`, { tags: ["lead"] });
-  assert.equal((await get(`/conversations/${conversation.id}`)).assignee, expected);
+  const { items } = await get(`/conversations?contact=${conversation.contact}`);
+  assert.equal(items.find(({ id }) => id === conversation.id).team, conversation.team, "the chat stays in its team");
+  assert.equal(items.find(({ id }) => id !== conversation.id).assignee, expected);
 });
 
 test("S2.11 S2.12 replies to an outbound message are assigned to a team", async () => {
