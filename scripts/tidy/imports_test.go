@@ -40,6 +40,7 @@ var importTable = map[string]importRow{
 	"fsm/query/report":  {code: []string{"fsm/store", "fsm/casefold", "fsm/input/horizon", "fsm/input/hours", "rotation"}, tests: []string{"fsm/..."}},
 
 	"fsm/input/customertext": {code: []string{"fsm/store", "fsm/fold"}, tests: []string{"fsm"}},
+	"fsm/input/ruletemplate": {code: []string{"fsm/store", "fsm/casefold"}, tests: []string{"fsm/..."}},
 
 	"cluster": {code: []string{"fsm", "fsm/store", "fsm/collation", "cluster/archive", "cluster/storage",
 		"cluster/wire", "cluster/gossip", "cluster/recovery", "cluster/stopwatch"}, tests: []string{"cluster/...", "rotation"}},

@@ -115,7 +115,10 @@ func checkNoDuplicateWrites(e *indexedRun) *Check {
 		if (op.Outcome == history.Rejected || op.Outcome == history.Unsent) && len(records) > 0 {
 			check.addViolation("%s %s failed (%s, %s) but took effect: %s", op.Kind, op.Actor, op.Outcome, op.Response.Code, records[0].ID)
 		}
-		if became := op.Attempts.Resolved; became == http.StatusOK && op.Outcome == history.Rejected || became == http.StatusConflict && op.Outcome == history.OK {
+		became := op.Attempts.Resolved
+		deniesRejection := became == http.StatusOK && op.Outcome == history.Rejected
+		deniesSuccess := became == http.StatusConflict && op.Outcome == history.OK
+		if deniesRejection || deniesSuccess {
 			check.addViolation("%s %s: the lookup of its idempotency key gave %d, but its outcome is %s", op.Kind, op.Actor, became, op.Outcome)
 		}
 	}
