@@ -46,7 +46,12 @@ func TestHealthyLeaderKeepsQuorumContact(t *testing.T) {
 				var writers sync.WaitGroup
 				defer writers.Wait()
 				for i := range 500 {
-					writers.Go(func() { w.mustProposeOn(ctx, leader, openConversation(conversationID(i))) })
+					writers.Go(func() {
+						open := constantCommand(openConversation(conversationID(i)))
+						if _, _, err := w.proposeWithRetry(ctx, always(leader), 3*time.Second, open, fmt.Sprint("open-", i)); err != nil {
+							t.Errorf("write %d: %v", i, err)
+						}
+					})
 					if i == 250 && c.size > 1 {
 						w.net.Isolate(w.nodesExcept(leader)[0].name)
 					}

@@ -22,7 +22,8 @@ type browserVisitors struct {
 func (r oneServerRehearsal) startBrowserVisitors(m *machine.Machine) *browserVisitors {
 	const create = "sudo rondo connector create form --id web --team sales --worked-elsewhere --secret signing_secret=form-secret"
 	printed := regexp.MustCompile(`(?s)<form .*</form>`).FindString(runOn(r.t, m, create+" 2>&1"))
-	r.writeFile("form.html", regexp.MustCompile(`/deliveries[^"]*`).ReplaceAllString(printed, "/deliveries?token="+formSecret))
+	action := regexp.MustCompile(`(action="[^"]*/deliveries)[^"]*`)
+	r.writeFile("form.html", action.ReplaceAllString(printed, "${1}?token="+formSecret))
 	b := &browserVisitors{r: r, node: m, stop: func() {}}
 	b.restart()
 	return b

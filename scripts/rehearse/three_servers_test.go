@@ -225,6 +225,7 @@ func TestFloatingAddressWithOwnCertificate(t *testing.T) {
 		r.wantOutput(m, serve+" --public-cert services.crt", "This node serves")
 	}
 	r.pointNamesAt(&machine.Machine{Address: floatingAddress})
+	runOn(t, first, "sudo sed -i /rondo.example.com/d /etc/hosts")
 	r.closePublicPorts()
 	r.breakHolders()
 	r.breakKeepalived()
