@@ -20,8 +20,8 @@ func TestIndirectWritesNeedAccess(t *testing.T) {
 		account  = `PUT /v1/accounts/acme {"domains":["acme.example"],"owner":"north-away"}`
 	)
 	c := newClientsFixture(t, "rules", false)
-	prospect, _ := c.state.Contacts.ByID("north-prospect")
-	lead, _ := store.First(c.state.Conversations.OfContact(prospect.Handle))
+	prospect, _ := c.View(0).Contacts.ByID("north-prospect")
+	lead, _ := store.First(c.View(0).Conversations.OfContact(prospect.Handle))
 	for request, setUp := range map[string][]string{
 		`PATCH /v1/contacts/shared {"blocked":true}`:                   nil,
 		`DELETE /v1/teams/shared/members/shared?conversations=requeue`: nil,

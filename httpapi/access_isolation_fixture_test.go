@@ -133,8 +133,8 @@ func newClientsFixture(t *testing.T, formMode string, isolated bool) *accessFixt
 			t.Fatal(err)
 		}
 		c.ids["lead"+client] = c.submitForm(client, client+"@forms.example")
-		lead, _ := c.state.Conversations.ByID(store.ConversationID(c.ids["lead"+client]))
-		c.ids["sender"+client] = string(c.state.ContactOf(lead).ID)
+		lead, _ := c.View(0).Conversations.ByID(store.ConversationID(c.ids["lead"+client]))
+		c.ids["sender"+client] = string(c.View(0).ContactOf(lead).ID)
 	}
 	c.base = c.Copy()
 	return c

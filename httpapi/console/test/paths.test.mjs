@@ -221,7 +221,7 @@ test("S1.10 choosing another team clears the selected members, and an inbox that
   assert.deepEqual(await assignNewCustomers(node, id, 1), ["nina"]);
 
   await callApi(node, "PATCH", `/inboxes/${id}`, { members: [{ agent: "olga" }] });
-  await page.getByText("No member of New takes turns here").waitFor();
+  await page.getByText("No member of New takes turns here").nth(1).waitFor(); // in the summary, and beside the members
   const { conversation } = await sendCustomerMessage(node, "Stuck", id);
   await page.goto(`${node.url}/#/story/${conversation.id}`);
   await page.getByText("Manage members excludes every member").waitFor();
