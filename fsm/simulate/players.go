@@ -266,11 +266,8 @@ func (p *trackPlayer) scheduleNextStep() {
 	if s.work && s.kind == stepClose {
 		dueMs += r.model.WrapUpMs
 	}
-	r.ScheduleAt(dueMs, s.order, func() {
-		if p.plan == plan && len(p.steps) > 0 {
-			p.performNextStep()
-		}
-	})
+	isReplaced := func() bool { return p.plan != plan || len(p.steps) == 0 }
+	r.ScheduleUnless(dueMs, s.order, isReplaced, p.performNextStep)
 }
 
 func (p *trackPlayer) isClosed() bool {
@@ -336,12 +333,15 @@ func (p *trackPlayer) respondToOffer(handle store.OfferHandle) {
 	if offer, _ := r.State.Offers.Get(handle); p.offers > len(p.track.offerResponses) && r.NowMs+a.delayMs >= min(offer.DueMs, r.history.ToMs) {
 		r.counts.assumedOffers++ // the assumption decides the result although the offer is never accepted
 	}
-	r.ScheduleAt(r.NowMs+a.delayMs, a.order, func() {
-		if offer, ok := r.State.Offers.Get(handle); ok && offer.StatusAt(r.NowMs) == store.OfferOpen {
-			if assumed {
-				r.counts.assumedOffers++
-			}
-			r.apply(agentActor(r.State.Agents.IDOf(offer.Agent)), response)
+	hasEnded := func() bool {
+		offer, ok := r.State.Offers.Get(handle)
+		return !ok || offer.StatusAt(r.NowMs) != store.OfferOpen
+	}
+	r.ScheduleUnless(r.NowMs+a.delayMs, a.order, hasEnded, func() {
+		if assumed {
+			r.counts.assumedOffers++
 		}
+		offer, _ := r.State.Offers.Get(handle)
+		r.apply(agentActor(r.State.Agents.IDOf(offer.Agent)), response)
 	})
 }

@@ -59,8 +59,20 @@ type Timeline struct {
 // ScheduleAt schedules do for ms, or for now if that has passed. Actions of one instant run by ascending
 // order, and then as they were scheduled.
 func (t *Timeline) ScheduleAt(ms int64, order int, do func()) {
+	t.ScheduleUnless(ms, order, func() bool { return false }, do)
+}
+
+// ScheduleUnless is like ScheduleAt, but drops the action once isObsolete is true. An action that ran and did
+// nothing would still make overdue work run before its tick; see nextTick.
+func (t *Timeline) ScheduleUnless(ms int64, order int, isObsolete func() bool, do func()) {
 	t.added++
-	heap.Push(&t.planned, action{max(ms, t.NowMs), order, t.added, do})
+	heap.Push(&t.planned, action{max(ms, t.NowMs), order, t.added, isObsolete, do})
+}
+
+func (t *Timeline) dropObsoleteActions() {
+	for len(t.planned) > 0 && t.planned[0].isObsolete() {
+		heap.Pop(&t.planned)
+	}
 }
 
 // Fail ends the run with err, unless it has already failed.
@@ -74,6 +86,7 @@ func (t *Timeline) Fail(err error) {
 // endMs.
 func (t *Timeline) RunUntil(ctx context.Context, endMs int64) error {
 	for t.err == nil && ctx.Err() == nil {
+		t.dropObsoleteActions()
 		next, acts := endMs, len(t.planned) > 0 && t.planned[0].ms <= endMs
 		var batch Batch
 		if acts {
@@ -89,7 +102,9 @@ func (t *Timeline) RunUntil(ctx context.Context, endMs int64) error {
 			t.beginBatch(batch)
 		}
 		t.isDeferring = t.Deferring[t.planned[0].order]
-		heap.Pop(&t.planned).(action).do()
+		if due := heap.Pop(&t.planned).(action); !due.isObsolete() { // the batch's timers may have just fired
+			due.do()
+		}
 		t.isDeferring = false
 	}
 	if t.err != nil {
@@ -205,6 +220,7 @@ func (t *Timeline) applyEntry(phases fsm.Phases, items ...fsm.Item) []store.Outc
 type action struct {
 	ms           int64
 	order, added int
+	isObsolete   func() bool
 	do           func()
 }
 
