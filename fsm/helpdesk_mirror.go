@@ -94,10 +94,12 @@ func (tx *Tx) scheduleHelpDeskSync(rec *store.Record, conversation *store.Conver
 		before := row
 		tx.recordFirstAssignee(&row, *conversation)
 		known := row.RemoteKnown && row.Agent == conversation.CurrentAssignee() || !row.RemoteKnown && conversation.CurrentAssignee() == 0
+		// A sync that is under way may still write the assignee who has just been replaced.
+		isReassigned := !greets && rec.Decision.Assignee != rec.Decision.PreviousAssignee && tx.Has(feature.ReturnsAreSynced)
 		switch {
 		case greets:
 			tx.scheduleAssignmentMessage(&row, connector, conversation.Latest)
-		case !known, row.IsExternal != (conversation.Assignment.State == store.StateExternal):
+		case !known, isReassigned, row.IsExternal != (conversation.Assignment.State == store.StateExternal):
 			tx.requestHelpDeskSync(&row)
 		}
 		if row != before {

@@ -389,7 +389,8 @@ const (
 
 // Level 15: tickets.
 const (
-	TicketAccounts Feature = 15 // The leader reports who can have a ticket at any help desk, and which tickets were handed back.
+	TicketAccounts   Feature = 15 // The leader reports who can have a ticket at any help desk, and which tickets were handed back.
+	ReturnsAreSynced Feature = 15 // A return to the agent of the last sync requests another sync.
 )
 
 // Level 15: what connectors take in.

@@ -389,3 +389,21 @@ func TestMessageOfOverruledAssignment(t *testing.T) {
 		})
 	})
 }
+
+// The conversation returns to its agent at each moment of the sync that takes the ticket from them.
+func TestReturnDuringASyncIsWritten(t *testing.T) {
+	forEachHostedKind(t, func(f *hostedFixture) {
+		f.connect()
+		f.create(1)
+		f.want("ana")
+		for delay := time.Duration(0); delay < time.Second; delay += 25 * time.Millisecond {
+			for _, agent := range []store.AgentID{"ana", "ben", "cho"} {
+				f.setPresence(agent, "away")
+			}
+			f.Requeue(1)
+			advanceTime(delay)
+			f.setPresence("ana", "available")
+			f.want("ana")
+		}
+	})
+}
