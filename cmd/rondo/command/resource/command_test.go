@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/spf13/cobra"
@@ -30,7 +31,10 @@ func runCommand(t *testing.T, status int, response string, args ...string) (out 
 func runWithHandler(t *testing.T, serve http.HandlerFunc, args ...string) (out string, requests []recordedRequest, err error) {
 	t.Helper()
 	t.Setenv(cli.ServersEnv, "")
+	var mu sync.Mutex // a command may look up several names at once
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		mu.Lock()
+		defer mu.Unlock()
 		body, _ := io.ReadAll(r.Body)
 		isAddressLookup := r.URL.Path == "/v1/contacts" && len(r.URL.Query()) == 1 && r.URL.Query().Has("address")
 		if !isAddressLookup { // it precedes every command that names a contact
