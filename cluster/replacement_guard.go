@@ -35,7 +35,7 @@ type replacementGuard struct {
 	logger hclog.Logger
 
 	lineage   atomic.Pointer[recovery.Lineage]
-	storing   sync.Mutex                      // orders the writes of lineage and decision
+	storing   chan struct{}                   // semaphore that orders the writes of lineage and decision
 	rejection atomic.Pointer[MembershipError] // set if this node's cluster was replaced
 	isPaused  atomic.Bool                     // see recovery.Pause and recovery.Concede
 
@@ -59,7 +59,7 @@ func newReplacementGuard(gate *peerGate, logger hclog.Logger) (*replacementGuard
 		return nil, err
 	}
 	g := &replacementGuard{
-		disk: gate.disk, gate: gate, logger: logger,
+		disk: gate.disk, gate: gate, logger: logger, storing: make(chan struct{}, 1),
 		mustReopen: make(chan struct{}), pollRequested: make(chan struct{}, 1), firstCheckDone: make(chan struct{}),
 	}
 	g.requestReopen = sync.OnceFunc(func() { close(g.mustReopen) })
@@ -159,8 +159,8 @@ func (g *replacementGuard) logIfWaiting() {
 
 // updateLineage reports whether the changed lineage is stored. It takes effect in any case.
 func (g *replacementGuard) updateLineage(change func(recovery.Lineage) recovery.Lineage) (isStored bool) {
-	g.storing.Lock()
-	defer g.storing.Unlock()
+	g.storing <- struct{}{}
+	defer func() { <-g.storing }()
 	before := g.lineage.Load()
 	after := change(*before)
 	text := after.Encode()
@@ -291,8 +291,8 @@ func (g *replacementGuard) stopForGood(group *Group, r wire.Replacement) {
 
 // requestReturn abandons the failover on this node too. It does not repeat an attempt that has failed.
 func (g *replacementGuard) requestReturn() {
-	g.storing.Lock()
-	defer g.storing.Unlock()
+	g.storing <- struct{}{}
+	defer func() { <-g.storing }()
 	if stored, err := g.disk.Decision(); err != nil || stored != "" {
 		return
 	}

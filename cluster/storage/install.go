@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 
 	"github.com/hashicorp/raft"
 )
@@ -21,13 +20,13 @@ import (
 // the log changes, so a crash in between leaves the old entries, which RepairLog deletes at the
 // next start.
 func RepairInstalls(raw raft.SnapshotStore, logs raft.LogStore) raft.SnapshotStore {
-	return &repairingSnapshots{SnapshotStore: raw, logs: logs}
+	return &repairingSnapshots{SnapshotStore: raw, logs: logs, busy: make(chan struct{}, 1)}
 }
 
 type repairingSnapshots struct {
 	raft.SnapshotStore
 	logs raft.LogStore
-	mu   sync.Mutex // held while the log is repaired
+	busy chan struct{} // held while the log is repaired; waiting for a mutex would stop virtual time
 }
 
 func (s *repairingSnapshots) Create(version raft.SnapshotVersion, index, term uint64, configuration raft.Configuration, configurationIndex uint64, trans raft.Transport) (raft.SnapshotSink, error) {
@@ -78,8 +77,8 @@ func (s *repairingSink) Close() error {
 	}
 	s.done = true
 	// Raft may finish a snapshot of its own while one from a leader is installed.
-	s.store.mu.Lock()
-	defer s.store.mu.Unlock()
+	s.store.busy <- struct{}{}
+	defer func() { <-s.store.busy }()
 	_, err := resetLogToNewestSnapshot(s.store.SnapshotStore, s.store.logs)
 	return err
 }

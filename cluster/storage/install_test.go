@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -275,4 +276,31 @@ func TestInstallOnADiskRepairsTheLog(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestOwnSnapshotEndsDuringAnInstall(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		disk := memdisk.New(1)
+		for index := uint64(1); index <= 5; index++ {
+			must(t, disk.Logs().StoreLog(&raft.Log{Index: index, Term: 1}))
+		}
+		snapshots := RepairInstalls(memdisk.New(2).Snapshots(), disk.Logs()) // so that only the repair is slow
+		_, transport := raft.NewInmemTransport("A")
+		installed, err := snapshots.Create(raft.SnapshotVersionMax, 9, 2, installConfiguration, 1, transport)
+		must(t, err)
+		own, err := snapshots.Create(raft.SnapshotVersionMax, 4, 1, installConfiguration, 1, transport)
+		must(t, err)
+
+		disk.SetWriteDelay(time.Second)
+		closed := make(chan error)
+		go func() { closed <- installed.Close() }()
+		synctest.Wait()
+		must(t, own.Close())
+		must(t, <-closed)
+
+		first, err := disk.Logs().FirstIndex()
+		if err != nil || first != 9 {
+			t.Errorf("the log begins at %d (%v), want the installed snapshot's index 9", first, err)
+		}
+	})
 }
