@@ -85,6 +85,8 @@ func (tx *Tx) scheduleHelpDeskSync(rec *store.Record, conversation *store.Conver
 	if rec.Decision == nil && !greets || tx.DeskSyncs.Len() == 0 || conversation.Status == store.StatusClosed {
 		return
 	}
+	// A sync that is under way may still write the assignee who has just been replaced.
+	isReassigned := !greets && rec.Decision.Assignee != rec.Decision.PreviousAssignee && tx.Has(feature.ReturnsAreSynced)
 	for row := range tx.DeskSyncs.OfConversation(conversation.Handle) {
 		connector, _ := tx.Connectors.Get(row.Connector)
 		link, _ := tx.Links.ByRemoteID(row.Connector, row.Remote)
@@ -94,8 +96,6 @@ func (tx *Tx) scheduleHelpDeskSync(rec *store.Record, conversation *store.Conver
 		before := row
 		tx.recordFirstAssignee(&row, *conversation)
 		known := row.RemoteKnown && row.Agent == conversation.CurrentAssignee() || !row.RemoteKnown && conversation.CurrentAssignee() == 0
-		// A sync that is under way may still write the assignee who has just been replaced.
-		isReassigned := !greets && rec.Decision.Assignee != rec.Decision.PreviousAssignee && tx.Has(feature.ReturnsAreSynced)
 		switch {
 		case greets:
 			tx.scheduleAssignmentMessage(&row, connector, conversation.Latest)
