@@ -16,6 +16,7 @@ func FuzzDecodeEntry(f *testing.F) {
 		f.Add(data)
 		f.Add(data[entryHeader:])
 	}
+	f.Add([]byte("\xa4\x01\x01\x02\x01\x030\x05\x81\xa0")) // an item without a body
 	f.Fuzz(func(t *testing.T, data []byte) {
 		// The checksum rejects corrupt data, so also try a valid checksum to reach the decoder.
 		for _, data := range [][]byte{data, entryWithChecksum(data)} {
@@ -37,11 +38,14 @@ func FuzzDecodeEntry(f *testing.F) {
 	})
 }
 
-// normalizeEntry makes nil and empty byte slices compare equal.
+// normalizeEntry makes nil and empty byte slices compare equal. A missing body, which no node writes, is encoded as null.
 func normalizeEntry(e Entry) Entry {
+	const cborNull = 0xf6
 	for i := range e.Items {
 		e.Items[i].Key = append([]byte{}, e.Items[i].Key...)
-		e.Items[i].Body = append([]byte{}, e.Items[i].Body...)
+		if len(e.Items[i].Body) == 0 {
+			e.Items[i].Body = []byte{cborNull}
+		}
 	}
 	return e
 }
