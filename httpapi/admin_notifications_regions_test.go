@@ -12,7 +12,7 @@ func TestEmailNamesALostRegion(t *testing.T) {
 		r.killNode(2)
 		r.locked(func() { r.nodes[0].Region, r.nodes[1].Region, r.nodes[2].Region = "eu", "us", "ap" })
 		r.wantMails(afterDelay, "needs attention: Region ap does not respond|wait for it to return before you remove")
-		wantTexts(r.t, r.mustSend("GET", "reports/problems", ""), "Region ap does not respond")
+		wantTexts(r.t, r.mustSend("GET", "reports/problems", ""), "Region ap does not respond", `"kind":"lost_region","id":"ap"`)
 		r.repairNodes()
 		r.wantMails(afterRecovery, "Resolved: Region ap does not respond")
 	})

@@ -48740,7 +48740,7 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/ProblemCause'
-          description: Up to five agents, requirements or lists. Omitted if there are none.
+          description: Up to five agents, requirements, lists or sites. Omitted if there are none.
         more_causes:
           type: boolean
           description: Whether there are further causes. Omitted if false.
@@ -52139,13 +52139,13 @@ components:
           description: The request id, as in the `X-Request-Id` header. Use it to find the request's log lines on any node.
     ProblemCause:
       type: object
-      description: An agent, a requirement or a list that causes a problem.
+      description: An agent, a requirement, a list or a site that causes a problem.
       required: [kind, id, name]
       properties:
         kind:
           type: string
-          x-extensible-enum: [access, account, agent, early_agent, language, limit, members, not, region, shift, skill]
-          description: '`agent`: customers wait for this agent. `early_agent`: the agent starts first. `language`, `region` and `skill`: the members at work lack it. `not`: the conversation excludes this agent. `access` and `members`: this inbox''s list leaves them out. `shift`: they are not on shift in this schedule. `limit`: the agent has reached their own capacity. `account`: they have no account in this connector''s ticket system, or the ticket is missing there.'
+          x-extensible-enum: [access, account, agent, early_agent, language, limit, lost_region, lost_zone, members, not, region, shift, skill]
+          description: '`agent`: customers wait for this agent. `early_agent`: the agent starts first. `language`, `region` and `skill`: the members at work lack it. `not`: the conversation excludes this agent. `access` and `members`: this inbox''s list leaves them out. `shift`: they are not on shift in this schedule. `limit`: the agent has reached their own capacity. `account`: they have no account in this connector''s ticket system, or the ticket is missing there. `lost_region` and `lost_zone`: none of the nodes there responds.'
         id:
           type: string
           description: The id of the agent, inbox or schedule, or the required value.

@@ -17,6 +17,14 @@ func NodesInSite(nodes []Node, site string) (ids []string) {
 	return ids
 }
 
+// SiteKind returns what the cluster's sites are: "region" or "zone".
+func SiteKind(nodes []Node) string {
+	if spansRegions(nodes) {
+		return "region"
+	}
+	return "zone"
+}
+
 // DescribeLostSite says in a few words that a site does not respond.
 func DescribeLostSite(nodes []Node, site string) string {
 	if spansRegions(nodes) {

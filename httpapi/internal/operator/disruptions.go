@@ -54,7 +54,10 @@ type Disruption struct {
 	Reason   string   // the error code, if there is one
 	Cause    string   // in English; only for admins
 	Nodes    []string // for cluster_unhealthy, the nodes at fault; "" stands for the cluster as a whole
-	Headline string   // for cluster_unhealthy, the lost sites, if there are any
+
+	// For cluster_unhealthy, if whole sites do not respond.
+	LostSites []string
+	Headline  string // names them, in English
 
 	// IsQuiet means that a stranger, a customer or another problem may be the cause, so that admins are not notified.
 	IsQuiet bool
@@ -83,7 +86,7 @@ func ReadNodeHealth(ctx context.Context, a *rest.API) ([]rest.NodeStatus, []clus
 // FindClusterDisruptions returns the problems of the cluster that the caller may know of.
 func FindClusterDisruptions(v *store.State, by fsm.Caller, nodes []clusterhealth.Node) (items []Disruption) {
 	health := clusterhealth.AssessClusterHealth(nodes)
-	var causes, atFault, lostSites []string
+	var causes, atFault, lostSites, headlines []string
 	for _, action := range health.Actions {
 		if action.Kind == clusterhealth.ActionStartNode {
 			causes = append(causes, "Node "+action.Node+" is unreachable.")
@@ -94,7 +97,8 @@ func FindClusterDisruptions(v *store.State, by fsm.Caller, nodes []clusterhealth
 			continue
 		}
 		atFault = append(atFault, clusterhealth.NodesInSite(nodes, action.Site)...)
-		lostSites = append(lostSites, clusterhealth.DescribeLostSite(nodes, action.Site))
+		lostSites = append(lostSites, action.Site)
+		headlines = append(headlines, clusterhealth.DescribeLostSite(nodes, action.Site))
 	}
 	cause := strings.Join(causes, " ")
 	seesCluster := by.CheckPermission("cluster.read") == nil
@@ -102,8 +106,10 @@ func FindClusterDisruptions(v *store.State, by fsm.Caller, nodes []clusterhealth
 	case !health.AcceptsWork:
 		items = append(items, Disruption{Kind: "cluster_rejects_work", Cause: cause})
 	case seesCluster && health.State != clusterhealth.StateHealthy:
-		headline := strings.Join(lostSites, ". ")
-		items = append(items, Disruption{Kind: "cluster_unhealthy", Cause: cause, Nodes: slices.Compact(atFault), Headline: headline})
+		items = append(items, Disruption{
+			Kind: "cluster_unhealthy", Cause: cause, Nodes: slices.Compact(atFault),
+			LostSites: lostSites, Headline: strings.Join(headlines, ". "),
+		})
 	case seesCluster && len(limitWarnings(v)) > 0:
 		items = append(items, Disruption{Kind: "cluster_near_limit"})
 	}

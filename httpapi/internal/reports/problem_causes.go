@@ -10,12 +10,13 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A problemCause is an agent, a requirement or a list that causes a problem.
+// A problemCause is an agent, a requirement, a list or a site that causes a problem.
 type problemCause struct {
 	// `agent`: customers wait for this agent. `early_agent`: the agent starts first. `language`, `region` and `skill`: the
 	// members at work lack it. `not`: the conversation excludes this agent. `access` and `members`: this inbox's list leaves
 	// them out. `shift`: they are not on shift in this schedule. `limit`: the agent has reached their own capacity.
 	// `account`: they have no account in this connector's ticket system, or the ticket is missing there.
+	// `lost_region` and `lost_zone`: none of the nodes there responds.
 	Kind string `json:"kind"`
 	ID   string `json:"id"`   // The id of the agent, inbox or schedule, or the required value.
 	Name string `json:"name"` // Its name, or else the id.
@@ -37,6 +38,8 @@ var causeKinds = map[string]struct{ phrase, action string }{
 	"members":     {"not among the members of", "inbox_members"},
 	"account":     {"cannot be assigned in", "connector"},
 	"shift":       {"not on shift in", "schedule"},
+	"lost_region": {"no response from region", ""},
+	"lost_zone":   {"no response from zone", ""},
 }
 
 // ProblemCauseKinds holds the kinds of causes, for the API's description.

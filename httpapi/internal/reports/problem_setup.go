@@ -9,6 +9,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/effect"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/clusterhealth"
 	"github.com/rondohq/rondo/httpapi/internal/operator"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 	"github.com/rondohq/rondo/httpapi/internal/teams"
@@ -38,6 +39,9 @@ func (h *Handlers) findSurveyedProblems(c *rest.Request, a *rest.API, v *store.S
 		return append(problems, newProblem("cluster_unknown", problemSubject{Kind: "cluster"}))
 	}
 	for _, p := range describeDisruptions(operator.FindClusterDisruptions(v, by, survey.nodes)) {
+		for _, site := range p.disruption.LostSites {
+			p.setCauses([]problemCause{{Kind: "lost_" + clusterhealth.SiteKind(survey.nodes), ID: site, Name: site}})
+		}
 		p.Detail = cmp.Or(p.disruption.Headline, p.Detail)
 		if p.Code == "cluster_unhealthy" && slices.ContainsFunc(survey.statuses, needsOperator) {
 			p.Detail = p.describeWithCause()

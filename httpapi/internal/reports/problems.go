@@ -55,7 +55,7 @@ type listedProblem struct {
 	Setting   *teams.IneffectiveSetting `json:"setting,omitempty"`   // Only for `setting_without_effect` and `replies_not_seen`.
 	Agents    []store.AgentID           `json:"agents,omitempty"`    // The agents' ids. Only for a problem that names agents.
 
-	Causes     []problemCause    `json:"causes,omitempty"`      // Up to five agents, requirements or lists. Omitted if there are none.
+	Causes     []problemCause    `json:"causes,omitempty"`      // Up to five agents, requirements, lists or sites. Omitted if there are none.
 	MoreCauses bool              `json:"more_causes,omitempty"` // Whether there are further causes. Omitted if false.
 	EarlyStart *teams.EarlyStart `json:"early_start,omitempty"` // Only for `early_starters`.
 

@@ -46,6 +46,8 @@ export const problems: Texts["problems"] = {
     members: "Nicht als Mitglieder von {names} ausgewählt",
     account: "In {names} nicht zuweisbar",
     shift: "Keine laufende Schicht in {names}",
+    lost_region: "Keine Antwort aus der Region {names}",
+    lost_zone: "Keine Antwort aus der Zone {names}",
   },
   rejections: {
     not_admitted: "Das Konto ist in keiner Gruppe mit Zugriff auf Rondo",

@@ -47,6 +47,8 @@ export const problems = {
     members: "Not selected as members of {names}",
     account: "Cannot be assigned in {names}",
     shift: "Not on shift in {names}",
+    lost_region: "No response from region {names}",
+    lost_zone: "No response from zone {names}",
   } satisfies Record<NonNullable<ListedProblem["causes"]>[number]["kind"], string>,
   rejections: {
     not_admitted: "The account is in no group with access to Rondo",
