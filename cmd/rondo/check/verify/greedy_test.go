@@ -25,10 +25,11 @@ var (
 	gameLevel = flag.Uint("game-level", store.MaxFeatureLevel, "the feature level at which TestGreedyAgent plays")
 )
 
-// pinnedGames catch planted bugs that the first 200 games miss.
+// pinnedGames reach cases that the first 200 games miss, mostly planted bugs.
 var pinnedGames = []uint64{
 	370, 766, // peer withdraws an offer
 	639, 871, // passed conversation counts each time
+	868573422, // a colleague gets the turns that the agent takes from another
 }
 
 // gameSeeds returns the range given by -game and -games, plus pinnedGames if it starts at 0.
@@ -287,14 +288,15 @@ func TestGreedyAgent(t *testing.T) {
 	}
 }
 
-// agentWithUnevenShare returns the agent whose report must show a gap. Under least_open, the greedy agent can shift turns from one
+// agentWithUnevenShare returns the agent whose report must show a gap. The greedy agent can shift turns from one
 // colleague to another and gain none. The gap is then a loss of the colleague who is furthest behind.
 func (g *greedyScenario) agentWithUnevenShare(turns map[store.AgentID]int) store.AgentID {
 	ofColleagues := 0
 	for _, id := range colleagues {
 		ofColleagues += turns[id]
 	}
-	if !usesLeastOpen(g) || turns[greedy]*len(colleagues) > ofColleagues {
+	hasWeights := slices.ContainsFunc(g.team.Members, func(m fsm.TeamMember) bool { return store.ValueOr(m.Weight, 1) != 1 })
+	if hasWeights || turns[greedy]*len(colleagues) > ofColleagues {
 		return greedy
 	}
 	return slices.MinFunc(colleagues, func(a, b store.AgentID) int { return cmp.Compare(turns[a], turns[b]) })

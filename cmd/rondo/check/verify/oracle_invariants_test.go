@@ -107,7 +107,9 @@ func (l *randomWorkload) checkSilentCustomers(rec store.Record, seen featureCoun
 // relaxed no further than its wait allows.
 func (l *randomWorkload) auditTimers(c store.Conversation) {
 	at := c.Assignment
-	if repliedMs, silent := l.watch.replied[c.Handle]; silent && l.nowMs-max(repliedMs, at.SinceMs) >= silenceMs {
+	repliedMs, isReplied := l.watch.replied[c.Handle]
+	isSilent := isReplied && !c.Response.IsOwedByTransfer // it is the new team's turn to write
+	if isSilent && l.nowMs-max(repliedMs, at.SinceMs) >= silenceMs {
 		l.fail("%s is still open, although its customer is silent", c.ID)
 	}
 	if owner, _ := l.state.Agents.Get(at.ReservedFor); at.Cause == store.CauseOwnerWrapUp && owner.WrapUpMs <= l.nowMs {

@@ -23,6 +23,8 @@ func TestOracleWithLeads(t *testing.T) {
 		4100221, // a queue is served while a job moves its conversation from one owner to another
 		4100448, // a message is sent while the conversation is pending
 		4200154, // a held-back conversation also fails its fewer_than condition
+
+		868573349, // a transfer follows a reply, so the customer is not silent
 	}
 	seen := featureCounts{}
 	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
