@@ -74,14 +74,20 @@ func (u *featureLevelUpgrader) status(state *store.State) UpgradeStatus {
 	}
 	s := UpgradeStatus{FeatureLevel: state.FeatureLevel, Next: u.self.Semantics}
 	finished := state.FeatureLevel >= u.self.Semantics
+	servers := u.replica.servers()
+	newest := u.self.Semantics // a node that has not been upgraded must not call the upgrade finished
+	for _, server := range servers {
+		row, _ := state.Nodes.Announced(store.NodeID(server.ID))
+		newest = max(newest, row.FeatureLevel)
+	}
 	var behind []string
-	for _, server := range u.replica.servers() {
+	for _, server := range servers {
 		row, known := state.Nodes.Announced(store.NodeID(server.ID))
 		switch {
 		case !known && finished: // a joining node, which cannot have an older version
 		case !known:
 			behind = append(behind, fmt.Sprintf("%s has not announced itself yet", server.ID))
-		case row.FeatureLevel < u.self.Semantics:
+		case row.FeatureLevel < newest:
 			behind = append(behind, fmt.Sprintf("%s runs %s", row.ID, row.Version))
 		}
 		s.Next = min(s.Next, max(row.FeatureLevel, state.FeatureLevel))

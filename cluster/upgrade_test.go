@@ -60,8 +60,10 @@ func TestUpgrade(t *testing.T) {
 		upgrade(w.nodes[0])
 		rejected(w.nodes[0], "n2 runs v1, n3 runs v1")
 		var no *MembershipError
-		if err := w.nodes[0].group().Members.FinishUpgrade(ctx); !errors.As(err, &no) || no.Code() != CodeUpgradeUnfinished {
-			t.Fatalf("finished with nodes behind: %v", err)
+		for _, n := range w.nodes {
+			if err := n.group().Members.FinishUpgrade(ctx); !errors.As(err, &no) || no.Code() != CodeUpgradeUnfinished {
+				t.Fatalf("%s finished with nodes behind: %v", n.name, err)
+			}
 		}
 		upgrade(w.nodes[1])
 		upgrade(w.nodes[2])
