@@ -185,3 +185,37 @@ func TestOracleWithPausesAndSuspensions(t *testing.T) {
 		t.Errorf("only %d%% of the decisions were checkable", percent)
 	}
 }
+
+// TestOracleWithLanguageNames checks that names for languages leave the decisions checkable, so that --strict passes.
+func TestOracleWithLanguageNames(t *testing.T) {
+	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
+		if l.IntN(10) > 0 {
+			return nil
+		}
+		agent := l.putAgent(l.randomAgent()).(fsm.PutAgent)
+		agent.Languages = l.randomSubset(oneOf(l, "German", "Deutsch", "Spanish"), oneOf(l, "French", "fr", "ENGLISH"))
+		return []fsm.Command{agent}
+	})
+	if percent < 98 {
+		t.Errorf("only %d%% of the decisions were checkable", percent)
+	}
+}
+
+func TestUnknownLanguageNameIsNoViolation(t *testing.T) {
+	runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
+		if l.IntN(10) > 0 {
+			return nil
+		}
+		agent := l.putAgent(l.randomAgent()).(fsm.PutAgent)
+		agent.Languages = l.randomSubset("German", oneOf(l, "fra", "Klingon"))
+		return []fsm.Command{agent}
+	})
+}
+
+func TestLanguageNamesAgreeWithTheServer(t *testing.T) {
+	for name, tag := range tagsByLanguageName {
+		if got := store.ReadLanguage(name); got != tag {
+			t.Errorf("the server reads %s as %q, want %q", name, got, tag)
+		}
+	}
+}

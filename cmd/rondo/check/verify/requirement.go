@@ -1,7 +1,6 @@
 package verify
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -44,37 +43,33 @@ func (r Requirement) restrictionText() string {
 
 // meetsRequirement reports whether an agent, whose configuration must be known, meets the requirement.
 func (v *Verifier) meetsRequirement(a *agent, r Requirement) bool {
-	return a.meetsRequirement(r, v.has(languageVariants))
+	return v.speaksLanguage(a, r.Language, v.has(languageVariants)) && a.meetsOtherRequirements(r)
 }
 
 // mayMeetRequirement also allows for a part of the history that has not shown its feature level yet.
 func (v *Verifier) mayMeetRequirement(a *agent, r Requirement) bool {
-	return a.meetsRequirement(r, v.mayHave(languageVariants)) || v.mayMeetByLanguageName(a, r)
+	maySpeak := v.speaksLanguage(a, r.Language, v.mayHave(languageVariants))
+	return maySpeak && a.meetsOtherRequirements(r) || v.mayMeetByLanguageName(a, r)
 }
 
-// mayMeetByLanguageName reports whether the result depends on what a name such as Deutsch means. The checker has no table of
-// names, so it accepts both results then. Between tags such as de and en-GB, it knows the result.
+// mayMeetByLanguageName reports whether the result depends on a name that readLanguage does not know. The checker accepts both
+// results then.
 func (v *Verifier) mayMeetByLanguageName(a *agent, r Requirement) bool {
 	if !v.mayHave(languageNames) || r.Language == "" || len(a.config.Languages) == 0 {
 		return false
 	}
-	isName := func(language string) bool { return !languageTag.MatchString(language) }
+	isName := func(language string) bool { return !languageTag.MatchString(v.readLanguage(language)) }
 	hasName := isName(r.Language) || slices.ContainsFunc(a.config.Languages, isName)
-	r.Language = ""
-	return hasName && a.meetsRequirement(r, true)
+	return hasName && a.meetsOtherRequirements(r)
 }
 
-var languageTag = regexp.MustCompile(`^[A-Za-z]{2}([-_][A-Za-z0-9]+)*$`)
-
-func (a *agent) meetsRequirement(r Requirement, hasLanguageVariants bool) bool {
+// meetsOtherRequirements checks everything but the language.
+func (a *agent) meetsOtherRequirements(r Requirement) bool {
 	has := func(list []string, value string) bool { return value == "" || slices.Contains(list, value) }
 	lacks := func(need SkillNeed) bool {
 		return !has(a.config.Skills, need.Skill) || max(a.config.SkillLevels[need.Skill], 1) < need.Level
 	}
-	subtags := func(tag string) string { return strings.ToLower(strings.ReplaceAll(tag, "_", "-")) + "-" }
-	covers := func(spoken string) bool { return strings.HasPrefix(subtags(r.Language), subtags(spoken)) }
-	speaks := has(a.config.Languages, r.Language) || hasLanguageVariants && slices.ContainsFunc(a.config.Languages, covers)
-	return speaks && has(a.config.Regions, r.Region) && has(a.config.Skills, r.Skill) &&
+	return has(a.config.Regions, r.Region) && has(a.config.Skills, r.Skill) &&
 		!slices.ContainsFunc(r.Skills, lacks) && !slices.Contains(r.Not, a.id)
 }
 
