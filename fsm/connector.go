@@ -115,8 +115,8 @@ func (c PutConnector) apply(tx *Tx) (store.Result, error) {
 	}
 	row.MappedInboxes = nil
 	for _, id := range c.MappedInboxes {
-		mapped, exists := tx.Inboxes.ByID(id)
-		if !exists {
+		mapped, isValid := findReferencedInbox(tx.State, id, old.MappedInboxes...)
+		if !isValid {
 			return store.Result{}, store.RejectUnknownReference("/settings/only_inboxes", "inbox", string(id))
 		}
 		row.MappedInboxes = append(row.MappedInboxes, mapped.Handle)
@@ -365,7 +365,8 @@ func (c PutConnector) checkInbox(check *store.Validator) {
 // second notifier of a kind, which would send every notification twice.
 func (c PutConnector) inbox(s *store.State) (store.Inbox, error) {
 	if store.ChannelOfNotifierKind(c.Kind) == 0 {
-		inbox, ok := s.Inboxes.ByID(c.Inbox)
+		old, _ := s.Connectors.ByID(c.ID)
+		inbox, ok := findReferencedInbox(s, c.Inbox, old.Inbox)
 		if !ok {
 			return inbox, store.RejectUnknownReference("/inbox", "inbox", string(c.Inbox))
 		}

@@ -177,12 +177,13 @@ func (c PutWebhook) appliedTo(s *store.State, old store.Webhook) (store.Webhook,
 	var check store.Validator
 	row := old
 	row.Name, row.URL = c.Name, c.URL
-	inbox, ok := s.Inboxes.ByID(c.Inbox)
+	inbox, ok := findReferencedInbox(s, c.Inbox, old.Inbox)
 	if c.Inbox != "" && !ok {
 		check.Add("/inbox", "unknown_inbox", "there is no inbox %q; create it first", c.Inbox)
 	}
-	team, ok := s.Teams.ByID(c.Team)
-	if c.Team != "" && !ok {
+	team, ever := s.Teams.ByIDIncludingRemoved(c.Team)
+	isTeamValid := ever && (!team.Removed || mayKeepReference(s, team.Handle, old.Team))
+	if c.Team != "" && !isTeamValid {
 		check.Add("/team", "unknown_team", "there is no team %q; create it first", c.Team)
 	}
 	row.EventFilter = store.EventFilter{Inbox: inbox.Handle, Team: team.Handle, SkipActor: c.SkipActor}

@@ -458,3 +458,8 @@ const (
 	ShiftsCountAfterHours    Feature = 16 // An agent on shift attends to requests after office hours, except on a closed date.
 	SummariesFollowWork      Feature = 16 // A late notice sends a summary at once, and a plain Away only after two working days.
 )
+
+// Level 16: references that have become invalid.
+const (
+	HeldReferencesStay Feature = 16 // An edit may keep a deleted owner, inbox or team, or a bot that is no longer one.
+)
