@@ -97,11 +97,11 @@ func (w *stepSender) sendResource(ctx context.Context, s Step) error {
 	case s.Operation == Delete && s.resource.Kind == catalog.Agent:
 		return w.send(ctx, http.MethodDelete, path+"?conversations="+w.conversations, nil, isUnchanged)
 	case s.Operation == Delete:
-		return w.send(ctx, http.MethodDelete, path, nil, isUnchanged)
+		return w.sendIfUnchanged(ctx, s, http.MethodDelete, nil)
 	case s.resource.Kind == catalog.Access:
 		return w.send(ctx, http.MethodPut, path, s.patch)
 	case s.Operation == Change && s.resource.Kind.SingletonField == "":
-		return w.sendPatch(ctx, s)
+		return w.sendIfUnchanged(ctx, s, http.MethodPatch, s.patch)
 	default:
 		return w.send(ctx, http.MethodPut, path, s.body, isUnchanged)
 	}

@@ -118,7 +118,8 @@ func mayStay(at exportedField, earlier map[exportedField]any, said string) bool 
 	case at.resource.kind == catalog.Rule:
 		return isNamed("(kept its definition|saved only as a draft), because the files name")
 	default:
-		return isNamed("(kept " + cli.DottedPath(at.pointer) + "|not created), because .*which (does not exist|is open to everyone)")
+		outcomes := "((kept|created without) " + cli.DottedPath(at.pointer) + "|not created|stays open to everyone)"
+		return isNamed(outcomes + ", because .*which (does not exist|is open to everyone)")
 	}
 }
 

@@ -14,21 +14,21 @@ import (
 
 // Each step is planned against the cluster as it was before the first one. This file handles the steps that affect each other.
 
-// sendPatch sends a change. A change of a group gives its teams a new revision, so a team's patch is sent again if the team's
-// settings are still those that the plan has read.
-func (w *stepSender) sendPatch(ctx context.Context, s Step) error {
-	err := w.send(ctx, http.MethodPatch, s.resource.path(), s.patch, client.IfMatch(s.revision))
+// sendIfUnchanged sends a change or a deletion. A change of a group gives its teams a new revision, so a team's request is sent again
+// if the team's settings are still those that the plan has read.
+func (w *stepSender) sendIfUnchanged(ctx context.Context, s Step, method string, body any) error {
+	err := w.send(ctx, method, s.resource.path(), body, client.IfMatch(s.revision))
 	if client.CodeOf(err) != "revision_mismatch" || s.resource.Kind != catalog.Team {
 		return err
 	}
 	if w.plan.isDryRun { // nobody else changes the copy
-		return w.send(ctx, http.MethodPatch, s.resource.path(), s.patch)
+		return w.send(ctx, method, s.resource.path(), body)
 	}
 	view, readErr := fetchView(ctx, w.client, s.resource)
 	if readErr != nil || !reflect.DeepEqual(catalog.Team.WritableFields(view), catalog.Team.WritableFields(s.before)) {
 		return err
 	}
-	return w.send(ctx, http.MethodPatch, s.resource.path(), s.patch, client.IfMatch(catalog.RevisionOf(view)))
+	return w.send(ctx, method, s.resource.path(), body, client.IfMatch(catalog.RevisionOf(view)))
 }
 
 // addressFields has, by kind, the field whose values only one resource can have.
@@ -107,6 +107,23 @@ func (p *Plan) deleteReplacedNotifiersFirst() {
 		if i := slices.IndexFunc(p.Steps[:j], isReplacement); i >= 0 {
 			copy(p.Steps[i+1:j+1], p.Steps[i:j])
 			p.Steps[i] = old
+		}
+	}
+}
+
+// changeTriggeredRulesFirst moves the change of a rule before the step of a rule that triggers it, because publishing that one
+// checks the other's trigger.
+func (p *Plan) changeTriggeredRulesFirst() {
+	for j, triggered := range p.Steps {
+		if triggered.Operation != Change || triggered.resource.Kind != catalog.Rule {
+			continue
+		}
+		triggers := func(s Step) bool {
+			return s.resource.Kind == catalog.Rule && slices.Contains(listRuleReferences(s.body), triggered.resource.reference())
+		}
+		if i := slices.IndexFunc(p.Steps[:j], triggers); i >= 0 && triggered.patch["on"] != nil {
+			copy(p.Steps[i+1:j+1], p.Steps[i:j])
+			p.Steps[i] = triggered
 		}
 	}
 }

@@ -228,7 +228,7 @@ func wouldChange(f catalog.Field, doc, view cli.Doc) bool {
 
 // keepFields makes a resource state the values that some fields have in view.
 func (p *Plan) keepFields(resource Resource, view cli.Doc, pointers ...string) {
-	kept := cli.Doc{}
+	kept := cli.Doc{"kind": view["kind"]} // which says how to read a connector's settings
 	for _, pointer := range pointers {
 		have, _ := cli.Get(resource.Kind.WritableFields(view), pointer)
 		cli.Set(resource.Doc, pointer, have)

@@ -213,7 +213,12 @@ func TestEarlierExportRestoresNoRandomLeaver(t *testing.T) {
 			editRandomly(n, seed)
 			before := n.Copy()
 			flags := []string{"--exact", "--prune", "--actor", "system:pipeline"}
-			n.apply(file, flags...)
+			_, err := n.run(file, append([]string{"apply", "-f", "-"}, flags...)...)
+			// The cluster publishes no rule for a team whose members have all left, and says so.
+			needsMembers := err != nil && strings.Contains(err.Error(), "has no members, so conversations from this rule wait")
+			if err != nil && !needsMembers {
+				t.Fatal(err)
+			}
 			for agent := range n.Copy().Agents.AscendByID("") {
 				if old, existed := before.Agents.ByID(agent.ID); !existed || old.Suspended && !agent.Suspended {
 					t.Errorf("agent %s has access again", agent.ID)
@@ -224,10 +229,37 @@ func TestEarlierExportRestoresNoRandomLeaver(t *testing.T) {
 					t.Errorf("inbox %s is open to everyone", inbox.ID)
 				}
 			}
+			if needsMembers {
+				return
+			}
 			if strings.Contains(n.stderr.String(), "kept owner") { // see undoRandomEdits
 				n.apply(file, flags...)
 			}
 			n.wantSettled(file, flags...)
 		})
+	}
+}
+
+func TestInvalidReferenceBlocksNoOtherChange(t *testing.T) {
+	n := startNode(t)
+	n.apply(`agents: {ana: {}, robo: {kind: bot}}
+teams: {gone: {}}
+inboxes: {gone: {}, chat: {assignment: {bot: robo}}}
+contacts: {kim: {owner: ana}, lou: {}}
+connectors: {form: {kind: form, inbox: gone}, desk: {kind: chatwoot, inbox: chat, settings: {only_inboxes: 1=gone}}}`)
+	n.mustSend(`PUT /v1/webhooks/old {"name":"Old","url":"https://crm.example.com/","inbox":"gone","team":"gone"}`,
+		`PUT /v1/webhooks/other {"name":"Other","url":"https://crm.example.com/"}`, `PUT /v1/inboxes/other {"name":"Other"}`,
+		"DELETE /v1/agents/ana", "DELETE /v1/inboxes/gone", "DELETE /v1/teams/gone", `PATCH /v1/agents/robo {"kind":"person"}`)
+	for _, path := range []string{"contacts/kim", "connectors/form", "connectors/desk", "webhooks/old", "inboxes/chat"} {
+		n.mustSend("PATCH /v1/" + path + ` {"name":"Renamed"}`)
+	}
+	n.wantValues("contacts/kim /owner ana", "connectors/form /inbox gone", "webhooks/old /inbox gone", "webhooks/old /team gone")
+	for _, patch := range []string{
+		`contacts/lou {"owner":"ana"}`, `connectors/desk {"inbox":"gone"}`, `webhooks/other {"inbox":"gone"}`,
+		`webhooks/other {"team":"gone"}`, `inboxes/other {"assignment":{"bot":"robo"}}`,
+	} {
+		if n.send("PATCH /v1/"+patch) == nil {
+			t.Errorf("%s: got no error, want a new invalid reference to be rejected", patch)
+		}
 	}
 }

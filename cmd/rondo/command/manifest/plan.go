@@ -116,6 +116,7 @@ func buildPlan(ctx context.Context, c *client.Client, files Files, mode ApplyOpt
 	if len(plan.problems) > 0 {
 		return nil, cli.UsageErrorf("%s", strings.Join(plan.problems, "\n"))
 	}
+	plan.changeTriggeredRulesFirst()
 	if !mode.Prune {
 		return plan, plan.planPlaceholders(ctx, c)
 	}

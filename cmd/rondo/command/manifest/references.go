@@ -28,8 +28,12 @@ func listReferences(n *catalog.Resource, doc cli.Doc) (list []reference) {
 	for _, f := range n.Fields {
 		list = append(list, listFieldReferences(f, doc)...)
 	}
-	if mapping, isSet := cli.Get(doc, "/settings/"+connectors.InboxMapSetting); isSet {
-		inboxes, _ := connectors.ParseInboxMap(cli.FormatValue(doc["kind"]), cli.FormatValue(mapping)) // validateStep reports an error
+	return list
+}
+
+func listMappedInboxes(connector cli.Doc) (list []reference) {
+	if mapping, isSet := cli.Get(connector, "/settings/"+connectors.InboxMapSetting); isSet {
+		inboxes, _ := connectors.ParseInboxMap(cli.FormatValue(connector["kind"]), cli.FormatValue(mapping)) // validateStep reports an error
 		for _, id := range inboxes.Inboxes("") {
 			list = append(list, reference{catalog.Inbox, string(id)})
 		}
@@ -55,6 +59,9 @@ func listRuleReferences(doc cli.Doc) (list []reference) {
 }
 
 func listFieldReferences(f catalog.Field, doc cli.Doc) []reference {
+	if f.Pointer == "/settings" {
+		return listMappedInboxes(doc)
+	}
 	if f.Kind == catalog.Mapping { // its keys are the user's
 		return nil
 	}
