@@ -465,6 +465,11 @@ func (d *model) assignTurn(t *modelTeam, c *modelConversation, next *modelMember
 			turn.eligible = append(turn.eligible, m)
 		}
 	}
+	eligible := turn.eligible
+	// The queue's last conversation ends the drain limit, but only after the pick has skipped members for it.
+	turn.eligible = slices.DeleteFunc(slices.Clone(eligible), func(m *modelMember) bool {
+		return slices.Contains(x.skipped, m.agent.id+" drain_allowance")
+	})
 	if d.turns = append(d.turns, turn); by == nil {
 		d.markMissedTurns(t, c, next)
 	}
@@ -479,7 +484,7 @@ func (d *model) assignTurn(t *modelTeam, c *modelConversation, next *modelMember
 	}
 	switch {
 	case by == nil && t.lacksCursor(c):
-		if d.turnByWait(t, c, next, turn.eligible) {
+		if d.turnByWait(t, c, next, eligible) {
 			x.note, d.turns[len(d.turns)-1].even = "shared_ring", false
 		}
 	case by == nil:

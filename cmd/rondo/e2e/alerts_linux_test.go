@@ -48,7 +48,8 @@ var simulatedAlerts = []struct{ alert, why, series string }{
 	{"RondoDuplicateNode", "it needs a fourth machine; TestAdviceOnNodes causes it", `rondo_check_ok{check="identity"} 0`},
 	{"RondoClusterReplaced", "it ends the cluster; TestFailoverWithLostWrites causes it", `rondo_cluster_replaced 1`},
 	{"RondoSiteMayNotFail", "it needs three regions; TestAdviceOnALostRegion causes it",
-		`rondo_site_may_fail{site="a"} 0` + "\n" + `rondo_site_may_fail{site="b"} 0` + "\n" + `rondo_site_may_fail{site="c"} 1`},
+		`rondo_site_may_fail{site="a"} 0` + "\n" + `rondo_site_may_fail{site="b"} 0` + "\n" + `rondo_site_may_fail{site="c"} 1` +
+			"\nrondo_voting_sites 3"},
 	{"RondoSecondCluster", "it needs a fourth machine; TestAdviceOnNodes causes it", `rondo_check_ok{check="gossip"} 0`},
 }
 
