@@ -37,6 +37,10 @@ func TestCopiesAndRestores(t *testing.T) {
 				}
 				c.restoreProduction()
 			})
+		})
+	}
+	for _, seed := range tier.Seeds(count) {
+		t.Run(fmt.Sprint("two incidents, seed ", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { newCompany(t, seed).liveThroughTwoIncidents() })
 		})
 	}
