@@ -252,6 +252,13 @@ func (b *recordChecker) expectedNotifications(rec store.Record, conversation con
 		case rec.Event == store.ConversationReopened && !wrote:
 			add(d.Assignee, store.NoticeAssigned)
 		}
+		// Undoing the turn of a woken transfer leaves it to be claimed. The checker does not follow the team's members.
+		isLeftToClaim := rec.Event == store.DecisionUndone && d.Cause == store.CauseTransferred && rec.Routing.State == store.StateManual
+		for _, notice := range rec.Notices {
+			if isLeftToClaim && notice.Kind == store.NoticeWork {
+				add(notice.Agent, store.NoticeWork)
+			}
+		}
 	}
 	if wrote {
 		add(holder, store.NoticeMessage)

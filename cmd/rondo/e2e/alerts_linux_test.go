@@ -29,7 +29,7 @@ import (
 )
 
 // simulatedAlerts are the alerts whose cause a test cannot produce. Prometheus instead scrapes the metrics
-// of a real node with one series replaced.
+// of a real node with some series replaced.
 var simulatedAlerts = []struct{ alert, why, series string }{
 	{"RondoNodeLostEntries", "it needs a rolled-back disk; TestRolledBackNodeIsDetected causes it", `rondo_node_lost_entries{node="n2"} 5`},
 	{"RondoNodeCannotWrite", "it needs a firewall; TestReadyNodesServeWrites causes it", `rondo_check_ok{check="commit"} 0`},
@@ -47,19 +47,25 @@ var simulatedAlerts = []struct{ alert, why, series string }{
 	{"RondoClusterReverted", "it needs an image of the machine; TestRevertedServer causes it", `rondo_check_ok{check="history"} 0`},
 	{"RondoDuplicateNode", "it needs a fourth machine; TestAdviceOnNodes causes it", `rondo_check_ok{check="identity"} 0`},
 	{"RondoClusterReplaced", "it ends the cluster; TestFailoverWithLostWrites causes it", `rondo_cluster_replaced 1`},
-	{"RondoSiteMayNotFail", "it needs three regions; TestAdviceOnALostRegion causes it",
-		`rondo_site_may_fail{site="a"} 0` + "\n" + `rondo_site_may_fail{site="b"} 0` + "\n" + `rondo_site_may_fail{site="c"} 1` +
-			"\nrondo_voting_sites 3"},
+	{"RondoSiteMayNotFail", "it needs three regions; TestAdviceOnALostRegion causes it", `rondo_site_may_fail{site="a"} 0
+rondo_site_may_fail{site="b"} 0
+rondo_site_may_fail{site="c"} 1
+rondo_voting_sites 3
+process_start_time_seconds 1`},
 	{"RondoSecondCluster", "it needs a fourth machine; TestAdviceOnNodes causes it", `rondo_check_ok{check="gossip"} 0`},
 }
 
 func scrapeJobForAlert(alert string) string { return "rondo-" + alert }
 
-// serveAlteredMetrics serves a node's metrics with one series replaced.
+// serveAlteredMetrics serves a node's metrics with some series replaced, given one on each line.
 func serveAlteredMetrics(t *testing.T, n nodeClient, series string) (address string) {
 	t.Helper()
-	name, _, _ := strings.Cut(series, " ")
-	own := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(name) + ` .*\n`)
+	var names []string
+	for line := range strings.Lines(series) {
+		name, _, _ := strings.Cut(line, " ")
+		names = append(names, regexp.QuoteMeta(name))
+	}
+	own := regexp.MustCompile(`(?m)^(` + strings.Join(names, "|") + `) .*\n`)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		page, err := n.getOnce("/metrics")
 		if err != nil {
