@@ -143,6 +143,7 @@ func (v *Verifier) addRequirementReasons(s *eligibility, a *agent, c *conversati
 		isUnmet := !v.meetsRequirement(a, c.requires)
 		if isUnmet && v.mayMeetByLanguageName(a, c.requires) {
 			s.unknown |= skipRequirement
+			v.hasSeenUnknownLanguage = true
 		} else {
 			s.certain |= reasonIf(isUnmet, skipRequirement)
 		}

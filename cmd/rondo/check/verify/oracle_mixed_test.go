@@ -2,6 +2,7 @@ package verify
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
@@ -210,6 +211,19 @@ func TestUnknownLanguageNameIsNoViolation(t *testing.T) {
 		agent.Languages = l.randomSubset("German", oneOf(l, "fra", "Klingon"))
 		return []fsm.Command{agent}
 	})
+}
+
+func TestReportMentionsAnUnknownLanguageName(t *testing.T) {
+	l := newRandomWorkload(t, 1)
+	for range 100 {
+		agent := l.putAgent(l.randomAgent()).(fsm.PutAgent)
+		agent.Languages = []string{"Klingon"}
+		l.apply(agent)
+		l.run(3)
+	}
+	if got := verifyEvents(l.events()).Summary(); !strings.Contains(got, "a language's name") {
+		t.Errorf("got %q, want the unknown name as a cause", got)
+	}
 }
 
 func TestLanguageNamesAgreeWithTheServer(t *testing.T) {
