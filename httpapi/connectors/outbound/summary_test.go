@@ -143,7 +143,10 @@ func TestSummaryIsDroppedWhenTheTimeOffIsCancelled(t *testing.T) {
 		t.Fatalf("%d emails were sent after the time off was cancelled", len(sent))
 	}
 
-	time.Sleep(2 * time.Millisecond) // a summary in the millisecond in which time off begins counts as that time off's
+	// A summary in the millisecond in which time off begins counts as that time off's.
+	for cancelledMs := f.Latest().NowMs; f.Latest().NowMs == cancelledMs; {
+		f.mustApply(fsm.PutContact{ID: "tick", Name: "The next entry moves the cluster time"})
+	}
 	takeTimeOff()
 	if early := server.takeMessages(); len(early) > 0 {
 		t.Fatalf("%d emails were sent before the next summary was complete", len(early))
