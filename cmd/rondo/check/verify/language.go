@@ -49,7 +49,8 @@ func (v *Verifier) speaksLanguage(a *agent, required string, hasVariants bool) b
 	for _, spoken := range a.config.Languages {
 		coversAsWritten := strings.HasPrefix(subtags(required), subtags(spoken))
 		coversByName := strings.HasPrefix(subtags(v.readLanguage(required)), subtags(v.readLanguage(spoken)))
-		if spoken == required || hasVariants && (coversAsWritten || coversByName) {
+		coversVariant := hasVariants && (coversAsWritten || coversByName)
+		if spoken == required || coversVariant {
 			return true
 		}
 	}
