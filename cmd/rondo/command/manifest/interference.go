@@ -115,13 +115,14 @@ func (p *Plan) deleteReplacedNotifiersFirst() {
 // checks the other's trigger.
 func (p *Plan) changeTriggeredRulesFirst() {
 	for j, triggered := range p.Steps {
-		if triggered.Operation != Change || triggered.resource.Kind != catalog.Rule {
+		changesTrigger := triggered.Operation == Change && triggered.resource.Kind == catalog.Rule && triggered.patch["on"] != nil
+		if !changesTrigger {
 			continue
 		}
 		triggers := func(s Step) bool {
 			return s.resource.Kind == catalog.Rule && slices.Contains(listRuleReferences(s.body), triggered.resource.reference())
 		}
-		if i := slices.IndexFunc(p.Steps[:j], triggers); i >= 0 && triggered.patch["on"] != nil {
+		if i := slices.IndexFunc(p.Steps[:j], triggers); i >= 0 {
 			copy(p.Steps[i+1:j+1], p.Steps[i:j])
 			p.Steps[i] = triggered
 		}
