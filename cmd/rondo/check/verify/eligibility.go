@@ -140,12 +140,10 @@ func (v *Verifier) addRequirementReasons(s *eligibility, a *agent, c *conversati
 		s.unknown |= skipNotOnboarded | skipSuspended | reasonIf(c.requires.restrictionText() != "", skipRequirement)
 	} else {
 		s.certain |= reasonIf(!a.config.Onboarded, skipNotOnboarded) | reasonIf(a.config.Suspended, skipSuspended)
-		isUnmet := !v.meetsRequirement(a, c.requires)
-		if isUnmet && v.mayMeetByLanguageName(a, c.requires) {
-			s.unknown |= skipRequirement
-			v.hasSeenUnknownLanguage = true
-		} else {
-			s.certain |= reasonIf(isUnmet, skipRequirement)
+		if !v.meetsRequirement(a, c.requires) {
+			dependsOnLevel := v.mayMeetRequirement(a, c.requires)
+			s.certain |= reasonIf(!dependsOnLevel, skipRequirement)
+			s.unknown |= reasonIf(dependsOnLevel, skipRequirement)
 		}
 	}
 	in, known := v.servingInbox(c)

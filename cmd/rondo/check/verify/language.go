@@ -1,58 +1,60 @@
 package verify
 
 import (
-	"regexp"
+	"slices"
 	"strings"
 )
 
-var languageTag = regexp.MustCompile(`^[A-Za-z]{2}([-_][A-Za-z0-9]+)*$`)
+// The languages of agents and requirements are ids, and therefore ASCII. The tables have a code at the start of each line, and
+// then its names.
+var (
+	languagesByName = indexCodesByName(languageTable)
+	countriesByName = indexCodesByName(countryTable)
+)
 
-// languageNamesByTag has the English, German and native names of common languages, as they are spelled in an id. A turn that
-// depends on another name is not checkable.
-//
-//nolint:misspell // German
-var languageNamesByTag = map[string]string{
-	"ar": "arabic arabisch", "bg": "bulgarian bulgarisch", "cs": "czech tschechisch cestina", "da": "danish danisch dansk",
-	"de": "german deutsch", "el": "greek griechisch", "en": "english englisch", "es": "spanish spanisch espanol",
-	"fi": "finnish finnisch suomi", "fr": "french franzosisch francais", "he": "hebrew hebraisch", "hi": "hindi",
-	"hr": "croatian kroatisch hrvatski", "hu": "hungarian ungarisch magyar", "id": "indonesian indonesisch",
-	"it": "italian italienisch italiano", "ja": "japanese japanisch", "ko": "korean koreanisch",
-	"nl": "dutch niederlandisch nederlands", "no": "norwegian norwegisch norsk", "pl": "polish polnisch polski",
-	"pt": "portuguese portugiesisch portugues", "ro": "romanian rumanisch romana", "ru": "russian russisch",
-	"sk": "slovak slowakisch", "sv": "swedish schwedisch svenska", "th": "thai", "tr": "turkish turkisch turkce",
-	"uk": "ukrainian ukrainisch", "vi": "vietnamese vietnamesisch", "zh": "chinese chinesisch",
-}
-
-var tagsByLanguageName = indexLanguageNames()
-
-func indexLanguageNames() map[string]string {
-	tags := map[string]string{}
-	for tag, names := range languageNamesByTag {
-		for name := range strings.FieldsSeq(names) {
-			tags[name] = tag
+func indexCodesByName(table string) map[string]string {
+	codes := map[string]string{}
+	for line := range strings.Lines(table) {
+		names := strings.Fields(line)
+		for _, name := range names {
+			codes[name] = names[0]
 		}
 	}
-	return tags
+	return codes
 }
 
-// readLanguage returns the tag for a known name, once the server reads names. Any other text stays as it is.
-func (v *Verifier) readLanguage(text string) string {
-	if tag, isKnown := tagsByLanguageName[strings.ToLower(text)]; isKnown && v.has(languageNames) {
-		return tag
+// tagOfLanguage returns the tag for a name, such as de for Deutsch, and de-ch for German-Switzerland. Any other text stays as it is.
+func tagOfLanguage(text string) string {
+	if len(text) <= len("de") {
+		return text
 	}
-	return text
+	words := strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return strings.ContainsRune("-_.", r) })
+	name := strings.Join(words, "-")
+	firstWord, otherWords, _ := strings.Cut(name, "-")
+	language, country := languagesByName[firstWord], countriesByName[otherWords]
+	switch {
+	case languagesByName[name] != "":
+		return languagesByName[name]
+	case language == "":
+		return text
+	case language == firstWord:
+		return name
+	case country != "":
+		return language + "-" + country
+	default:
+		return text
+	}
 }
 
-// speaksLanguage reports whether one of an agent's languages covers the required one.
-func (v *Verifier) speaksLanguage(a *agent, required string, hasVariants bool) bool {
-	subtags := func(text string) string { return strings.ToLower(strings.ReplaceAll(text, "_", "-")) + "-" }
-	for _, spoken := range a.config.Languages {
-		coversAsWritten := strings.HasPrefix(subtags(required), subtags(spoken))
-		coversByName := strings.HasPrefix(subtags(v.readLanguage(required)), subtags(v.readLanguage(spoken)))
-		coversVariant := hasVariants && (coversAsWritten || coversByName)
-		if spoken == required || coversVariant {
+// speaksLanguage reports whether one of the agent's languages covers the required one, with the features that apply.
+func (a *agent) speaksLanguage(required string, applies func(feature) bool) bool {
+	subtags := func(tag string) string { return strings.ToLower(strings.ReplaceAll(tag, "_", "-")) + "-" }
+	coversVariant := func(spoken, required string) bool { return strings.HasPrefix(subtags(required), subtags(spoken)) }
+	covers := func(spoken string) bool {
+		if applies(languageVariants) && coversVariant(spoken, required) {
 			return true
 		}
+		return applies(languageNames) && coversVariant(tagOfLanguage(spoken), tagOfLanguage(required))
 	}
-	return required == ""
+	return required == "" || slices.Contains(a.config.Languages, required) || slices.ContainsFunc(a.config.Languages, covers)
 }

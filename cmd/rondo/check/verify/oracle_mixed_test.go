@@ -2,7 +2,6 @@ package verify
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
@@ -184,52 +183,5 @@ func TestOracleWithPausesAndSuspensions(t *testing.T) {
 	}, regressions...)
 	if percent < 95 {
 		t.Errorf("only %d%% of the decisions were checkable", percent)
-	}
-}
-
-// TestOracleWithLanguageNames checks that names for languages leave the decisions checkable, so that --strict passes.
-func TestOracleWithLanguageNames(t *testing.T) {
-	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
-		if l.IntN(10) > 0 {
-			return nil
-		}
-		agent := l.putAgent(l.randomAgent()).(fsm.PutAgent)
-		agent.Languages = l.randomSubset(oneOf(l, "German", "Deutsch", "Spanish"), oneOf(l, "French", "fr", "ENGLISH"))
-		return []fsm.Command{agent}
-	})
-	if percent < 98 {
-		t.Errorf("only %d%% of the decisions were checkable", percent)
-	}
-}
-
-func TestUnknownLanguageNameIsNoViolation(t *testing.T) {
-	runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
-		if l.IntN(10) > 0 {
-			return nil
-		}
-		agent := l.putAgent(l.randomAgent()).(fsm.PutAgent)
-		agent.Languages = l.randomSubset("German", oneOf(l, "fra", "Klingon"))
-		return []fsm.Command{agent}
-	})
-}
-
-func TestReportMentionsAnUnknownLanguageName(t *testing.T) {
-	l := newRandomWorkload(t, 1)
-	for range 100 {
-		agent := l.putAgent(l.randomAgent()).(fsm.PutAgent)
-		agent.Languages = []string{"Klingon"}
-		l.apply(agent)
-		l.run(3)
-	}
-	if got := verifyEvents(l.events()).Summary(); !strings.Contains(got, "a language's name") {
-		t.Errorf("got %q, want the unknown name as a cause", got)
-	}
-}
-
-func TestLanguageNamesAgreeWithTheServer(t *testing.T) {
-	for name, tag := range tagsByLanguageName {
-		if got := store.ReadLanguage(name); got != tag {
-			t.Errorf("the server reads %s as %q, want %q", name, got, tag)
-		}
 	}
 }

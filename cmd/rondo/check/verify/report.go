@@ -167,11 +167,7 @@ func (v *Verifier) Report(complete bool) *Report {
 	r.Agents = v.counts.sorted()
 	for _, why := range slices.Sorted(maps.Keys(v.unchecked)) {
 		r.NotCheckable += v.unchecked[why]
-		detail := uncheckableDetails[why]
-		if why == missingStart && v.hasSeenUnknownLanguage {
-			detail += ", or on a language's name that this check does not know (use codes such as de)"
-		}
-		r.Because = append(r.Because, Reason{string(why), detail, v.unchecked[why]})
+		r.Because = append(r.Because, Reason{string(why), uncheckableDetails[why], v.unchecked[why]})
 	}
 	for _, c := range r.Checks {
 		c.First = append([]Violation{}, c.First...)

@@ -43,33 +43,21 @@ func (r Requirement) restrictionText() string {
 
 // meetsRequirement reports whether an agent, whose configuration must be known, meets the requirement.
 func (v *Verifier) meetsRequirement(a *agent, r Requirement) bool {
-	return v.speaksLanguage(a, r.Language, v.has(languageVariants)) && a.meetsOtherRequirements(r)
+	return a.meetsRequirement(r, v.has)
 }
 
 // mayMeetRequirement also allows for a part of the history that has not shown its feature level yet.
 func (v *Verifier) mayMeetRequirement(a *agent, r Requirement) bool {
-	maySpeak := v.speaksLanguage(a, r.Language, v.mayHave(languageVariants))
-	return maySpeak && a.meetsOtherRequirements(r) || v.mayMeetByLanguageName(a, r)
+	return a.meetsRequirement(r, v.mayHave)
 }
 
-// mayMeetByLanguageName reports whether the result depends on a name that readLanguage does not know. The checker accepts both
-// results then.
-func (v *Verifier) mayMeetByLanguageName(a *agent, r Requirement) bool {
-	if !v.mayHave(languageNames) || r.Language == "" || len(a.config.Languages) == 0 {
-		return false
-	}
-	isName := func(language string) bool { return !languageTag.MatchString(v.readLanguage(language)) }
-	hasName := isName(r.Language) || slices.ContainsFunc(a.config.Languages, isName)
-	return hasName && a.meetsOtherRequirements(r)
-}
-
-// meetsOtherRequirements checks everything but the language.
-func (a *agent) meetsOtherRequirements(r Requirement) bool {
+func (a *agent) meetsRequirement(r Requirement, applies func(feature) bool) bool {
 	has := func(list []string, value string) bool { return value == "" || slices.Contains(list, value) }
 	lacks := func(need SkillNeed) bool {
 		return !has(a.config.Skills, need.Skill) || max(a.config.SkillLevels[need.Skill], 1) < need.Level
 	}
-	return has(a.config.Regions, r.Region) && has(a.config.Skills, r.Skill) &&
+	speaks := a.speaksLanguage(r.Language, applies)
+	return speaks && has(a.config.Regions, r.Region) && has(a.config.Skills, r.Skill) &&
 		!slices.ContainsFunc(r.Skills, lacks) && !slices.Contains(r.Not, a.id)
 }
 

@@ -55,8 +55,6 @@ type Verifier struct {
 	nowMs int64
 	// Timers due at or before firedMs have fired. markMs is the next value of firedMs.
 	firedMs, markMs int64
-
-	hasSeenUnknownLanguage bool // see mayMeetByLanguageName
 }
 
 // A clusterState is the state of the cluster as far as the events reveal it. A gap discards it.
