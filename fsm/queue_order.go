@@ -60,21 +60,31 @@ func (tx *Tx) arrivalSeq(c *store.Conversation) uint64 {
 	return oldestRequestSeq(tx.State, stored)
 }
 
-// oldestRequestSeq returns the Seq from which the customer of c has been owed a response without a break.
+// oldestRequestSeq returns the Seq from which the customer of c has been owed a response without a break. That is never
+// before the reopening that followed the last close, whatever happened to the conversation while it was closed.
 func oldestRequestSeq(s *store.State, c *store.Conversation) uint64 {
 	sinceMs := c.Messages.SinceMs
-	seq := s.Seq
+	seq, reopenedSeq := s.Seq, uint64(0)
+	isBeforeRequest := false
 	at := c.Latest
 	for i := 0; at != 0 && i < maxRequestRecords; i++ {
 		rec, retained := s.Records.At(at)
 		if !retained {
 			break
 		}
+		if rec.Event == store.ConversationIsClosed {
+			return max(seq, reopenedSeq)
+		}
+		if rec.Event == store.ConversationReopened {
+			reopenedSeq = rec.Seq
+		}
 		isEarlierReply := rec.Event == store.MessageSent && !rec.Automatic && rec.TimeMs == sinceMs
-		if rec.TimeMs < sinceMs || isEarlierReply || rec.Event == store.ConversationIsClosed {
+		isBeforeRequest = isBeforeRequest || rec.TimeMs < sinceMs || isEarlierReply
+		if !isBeforeRequest {
+			seq = rec.Seq
+		} else if reopenedSeq <= seq {
 			break
 		}
-		seq = rec.Seq
 		at = rec.Previous
 	}
 	return seq

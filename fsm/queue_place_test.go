@@ -51,6 +51,45 @@ func TestUnansweredMessageFromBeforeACloseKeepsNoPlace(t *testing.T) {
 	h.wantPosition(kim, 2)
 }
 
+func TestEditOfAClosedConversationGivesNoPlace(t *testing.T) {
+	for name, reopen := range map[string]func(h *harness, kim store.ConversationID){
+		"reopened by a person": func(h *harness, kim store.ConversationID) {
+			h.runClock(1000)
+			h.mustApply(ReopenConversation{Conversation: kim})
+		},
+		"reopened by a message in the millisecond of the edit": func(h *harness, _ store.ConversationID) {
+			h.sendText("web", "kim", "", nil)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h, kim, _ := newFullFloorHarness(t, PutTeam{})
+			h.mustApply(CloseConversation{kim})
+			h.mustApply(PutTag{Conversation: kim, Tag: "first"})
+			h.runClock(1000)
+			h.mustApply(PutTag{Conversation: kim, Tag: "second"})
+			h.sendText("web", "next", "", nil)
+			h.sendText("web", "older", "", nil)
+			reopen(h, kim)
+			h.mustApply(AssignConversation{Conversation: kim, Agent: agentID(2)})
+			h.sendText("web", "younger", "", nil)
+			h.mustApply(ReleaseAgent{Agent: agentID(2), To: toRequeue})
+			h.wantPosition(kim, 2)
+		})
+	}
+}
+
+func TestWakingAfterAReopeningKeepsThePlace(t *testing.T) {
+	h, kim, _ := newFullFloorHarness(t, PutTeam{})
+	h.mustApply(CloseConversation{kim})
+	h.sendText("web", "next", "", nil)
+	h.sendText("web", "older", "", nil)
+	h.sendText("web", "kim", "", nil)
+	h.mustApply(AssignConversation{Conversation: kim, Agent: agentID(2)}, SnoozeConversation{Conversation: kim, Until: h.inAnHour()})
+	h.sendText("web", "younger", "", nil)
+	h.mustApply(ReopenConversation{Conversation: kim}, ReleaseAgent{Agent: agentID(2), To: toRequeue})
+	h.wantPosition(kim, 2)
+}
+
 func TestBlockedEscalationsShareFreeSlotsWithTheQueueByAge(t *testing.T) {
 	escalation := EscalationSettings{When: "no_reply", AfterSeconds: 60, Do: "next", OnlyFirst: true}
 	h, kim, lou := newFullFloorHarness(t, PutTeam{Escalations: []EscalationSettings{escalation}})
