@@ -9,6 +9,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 var (
@@ -25,7 +26,7 @@ func drawLanguage(random *rand.Rand, names []string) string {
 }
 
 func TestTagOfLanguageAgreesWithTheServer(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 1))
+	random := rand.New(rand.NewPCG(1+tier.Seed(), 1))
 	texts := append([]string{"Klingon", "Klingon-Germany", "---", "-de", "x"}, allLanguageNames...)
 	for range 20_000 {
 		texts = append(texts, drawLanguage(random, allLanguageNames))
