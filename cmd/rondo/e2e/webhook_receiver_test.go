@@ -9,15 +9,12 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"testing"
 	"time"
-
-	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // sentByRondo verifies a request's signature and timestamp. body must be the raw request body.
@@ -31,24 +28,6 @@ func sentByRondo(header http.Header, body []byte, secret string) bool {
 	fmt.Fprintf(mac, "%s.%d.%s", header.Get("webhook-id"), at, body)
 	want := "v1," + base64.StdEncoding.EncodeToString(mac.Sum(nil))
 	return slices.ContainsFunc(strings.Fields(header.Get("webhook-signature")), func(s string) bool { return hmac.Equal([]byte(s), []byte(want)) })
-}
-
-// TestDocumentedSignatureCheck checks that events.md shows the function that these tests verify with.
-func TestDocumentedSignatureCheck(t *testing.T) {
-	tier.Require(t, tier.CI)
-	page, err := os.ReadFile("../../../httpapi/manual/events.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	file, err := os.ReadFile("webhook_receiver_test.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, example, _ := strings.Cut(string(page), "```go\n")
-	example, _, found := strings.Cut(example, "```")
-	if !found || !strings.Contains(string(file), example) {
-		t.Errorf("events.md shows another function than webhook_receiver_test.go:\n%s", example)
-	}
 }
 
 // A webhookReceiver is a server that records the events it accepts. It rejects some events on their first

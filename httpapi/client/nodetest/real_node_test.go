@@ -179,11 +179,10 @@ func TestManualShowsTheExample(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range []string{"hello", "followAssignments", "importContacts"} {
-		_, example, found := strings.Cut(string(source), "func "+name+"(")
-		example, _, _ = strings.Cut(example, "\n}\n")
-		if example = "func " + name + "(" + example + "\n}"; !found || !strings.Contains(string(page), "```go\n"+example+"\n```") {
-			t.Errorf("api.md shows another example than example_test.go:\n%s", example)
-		}
+	_, example, found := strings.Cut(string(source), "func hello(")
+	example, _, _ = strings.Cut(example, "\n}\n")
+	example = "func hello(" + example + "\n}"
+	if !found || !strings.Contains(string(page), "```go\n"+example+"\n```") {
+		t.Errorf("api.md shows another example than example_test.go:\n%s", example)
 	}
 }

@@ -40,10 +40,12 @@ test("the manual's examples have the right types, run, and handle a blocked send
   const delivered = once(crm, "request");
 
   const manual = readFileSync(join(consoleDir, "../manual/api.md"), "utf8");
-  const [message, ...others] = [...manual.matchAll(/```js\n(.*?)```/gs)].map(([, example]) => example);
-  // This program is not in the manual. It covers the packed client's types for resources, webhooks and forms.
-  const shareLeads = readFileSync(join(consoleDir, "test/share_leads.txt"), "utf8").replace("https://crm.example.com", `http://${crmHost}`);
-  const examples = [message, shareLeads, ...others].map((example) =>
+  const documented = [...manual.matchAll(/```js\n(.*?)```/gs)].map(([, example]) => example);
+  // These programs are not in the manual. They cover the packed client's types for resources, webhooks, forms, events and batches.
+  const others = ["share_leads", "follow_assignments", "import_contacts"].map((name) =>
+    readFileSync(join(consoleDir, `test/${name}.txt`), "utf8").replace("https://crm.example.com", `http://${crmHost}`),
+  );
+  const examples = [...documented, ...others].map((example) =>
     origins.reduce((text, origin, index) => text.replaceAll(`http://127.0.0.1:46${index}0`, origin), example),
   );
   const expectedLines = [
