@@ -19,7 +19,7 @@ func (tx *Tx) serveReservations(agent store.AgentHandle, trigger store.EventType
 		plan.agents = append(plan.agents, servingTarget{agent: agent, trigger: trigger})
 		return
 	}
-	wasDeputy := false
+	wasServed, wasDeputy := false, false
 	for tx.Conversations.Reserved.Len() > 0 {
 		c, found := tx.firstReservedFor(agent, store.QueueKey{})
 		if !found {
@@ -29,10 +29,12 @@ func (tx *Tx) serveReservations(agent store.AgentHandle, trigger store.EventType
 			tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: agent, Ref: uint64(c.Handle)})
 			return
 		}
+		wasServed = true
 		wasDeputy = wasDeputy || c.Assignment.ReservedFor != agent
 		tx.assignReservedInOrder(&c, agent, trigger)
 	}
-	if !wasDeputy {
+	mayHaveFilledUp := wasDeputy || wasServed && tx.Has(feature.FullDeputiesYield)
+	if !mayHaveFilledUp {
 		return
 	}
 	// What the deputy had no room for can go to an absent agent whose inbox ignores their presence.

@@ -100,6 +100,28 @@ func TestDeputyServesReservationsInQueueOrder(t *testing.T) {
 	}
 }
 
+// Ana is away, and gets a slot at the same time as her deputy. If he fills his slot with other work, her conversation is hers again.
+func TestAbsentDefaultAssigneeIsServedWhenTheDeputyFillsUp(t *testing.T) {
+	defaultInbox := func(id store.InboxID, agent store.AgentID) PutInbox {
+		return PutInbox{ID: id, Name: "I", Assignment: InboxAssignment{Mode: "default_assignee", Agent: agent, Team: "t"}}
+	}
+	rotationInbox := PutInbox{ID: "bens", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}}
+	for name, bensInbox := range map[string]PutInbox{"reserved for him": defaultInbox("bens", "ben"), "queued": rotationInbox} {
+		t.Run(name, func(t *testing.T) {
+			h := newOwnerOutsideTeamHarness(t, store.MaxFeatureLevel)
+			open := func(id store.ConversationID, inbox store.InboxID) Command {
+				return OpenConversation{ID: id, Inbox: inbox, Contact: "stranger"}
+			}
+			h.mustApply(defaultInbox("anas", "ana"), bensInbox, open("a1", "anas"), open("b1", "bens"))
+			h.mustApply(PutPresence{Agent: "ana", Status: "away", Deputy: "ben"}, open("b2", "bens"), open("a2", "anas"))
+			h.wantAssignee("a2", "", store.StatusOpen)
+			h.mustApply(teamOfBen(2))
+			h.wantAssignee("b2", "ben", store.StatusOpen)
+			h.wantAssignee("a2", "ana", store.StatusOpen)
+		})
+	}
+}
+
 func TestReviewKeepsStepBudgetAndOrder(t *testing.T) {
 	h := newOwnerOutsideTeamHarness(t, store.MaxFeatureLevel)
 	h.mustApply(teamOfBen(MaxOpenLimit))
