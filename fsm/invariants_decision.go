@@ -125,7 +125,8 @@ func (k *routingChecker) positionBeforeDecision(c, stored *store.Conversation, d
 		return openedSeq(k.tx.State, stored)
 	}
 	position := cmp.Or(c.Assignment.QueueSeq, stored.Assignment.QueueSeq)
-	if position == 0 && d.Turn && k.tx.arrivalSeq(c) != k.tx.Seq {
+	comesFromQueue := d.Turn || d.Kind == store.DecidedFallback
+	if position == 0 && comesFromQueue && k.tx.arrivalSeq(c) != k.tx.Seq {
 		return k.tx.arrivalSeq(c)
 	}
 	return position

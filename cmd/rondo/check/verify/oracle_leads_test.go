@@ -78,6 +78,7 @@ func (l *randomWorkload) leadCommands() []fsm.Command {
 func TestOracleWithInboxLeads(t *testing.T) {
 	regressions := []uint64{
 		5043,      // a lead is reopened while its owner is absent
+		5303,      // a customer who is put back keeps their place on the way to a fallback agent
 		4200371,   // a colleague's timer gives a deputy's last slot to an earlier reservation
 		784219286, // an owner at the drain limit gets a held-back lead, which restarts the drain interval
 	}

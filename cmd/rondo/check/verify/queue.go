@@ -126,7 +126,9 @@ func (e *Event) reservesForAgent() bool {
 // queuePosition returns the seq that orders c, which e assigns, among conversations of its priority. was
 // is c before e. If the events leave a doubt, it returns the earliest possible one.
 func (v *Verifier) queuePosition(e *Event, c, previous *conversation) uint64 {
-	switch d := e.Data.Decision; {
+	d := e.Data.Decision
+	comesFromQueue := d.advancesRingCursor() || d.Kind == "fallback"
+	switch {
 	case c.QueuedAt != 0:
 		return c.QueuedAt
 	case d.Trigger == "conversation.escalated" && !d.advancesRingCursor(), v.has(strictQueueOrder) && !previous.fullHistory && !previous.decided:
@@ -137,7 +139,7 @@ func (v *Verifier) queuePosition(e *Event, c, previous *conversation) uint64 {
 		return previous.reservedAt
 	case e.Type == "decision.undone":
 		return previous.restoredAt
-	case previous.isPutBack() && d.advancesRingCursor() && v.mayHave(owedKeepPlace):
+	case previous.isPutBack() && comesFromQueue && v.mayHave(owedKeepPlace):
 		return c.openedAt
 	default:
 		return e.Data.Seq
