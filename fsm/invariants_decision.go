@@ -124,6 +124,12 @@ func (k *routingChecker) positionBeforeDecision(c, stored *store.Conversation, d
 	if trigger == store.ConversationEscalated && !stored.Assignment.IsQueued() {
 		return openedSeq(k.tx.State, stored)
 	}
+	if trigger == store.DecisionUndone && c.Handle == k.tx.subject && d.Turn {
+		undone, isRetained := k.tx.Records.ByID(k.tx.undoes)
+		if isRetained && undone.Decision.PreviousState != nil {
+			return undone.Decision.PreviousState.QueueSeq
+		}
+	}
 	position := cmp.Or(c.Assignment.QueueSeq, stored.Assignment.QueueSeq)
 	comesFromQueue := d.Turn || d.Kind == store.DecidedFallback
 	if position == 0 && comesFromQueue && k.tx.arrivalSeq(c) != k.tx.Seq {

@@ -212,6 +212,9 @@ func (v *Verifier) recordPreviousAssignees(e *Event, c, previous *conversation) 
 	if previous.endedSeq == e.Data.Seq && (escalated || taken || requeued) {
 		holder = previous.offeredTo
 	}
+	config := v.team(c.team).config
+	mayAssignAutomatically := config == nil || config.AutoAssign
+	isRoutedOnWaking := d.Reason == "transferred" && c.Status != "open" && mayAssignAutomatically
 	switch {
 	case holder == "":
 	case escalated && cause != "conversation.transferred": // it skips those who have had it as declined
@@ -226,6 +229,9 @@ func (v *Verifier) recordPreviousAssignees(e *Event, c, previous *conversation) 
 		c.avoidUncertain = !v.has(handoffsAvoidBot)
 	case c.State != "held" && slices.Contains([]string{"conversation.reopened", "conversation.moved", "conversation.handed_off", "decision.undone"}, cause):
 	case d.Trigger == "conversation.unassigned" && d.Reason == "pending": // the help desk's bot has its ticket
+	case isRoutedOnWaking && v.mayHave(wokenTransfersAreRouted):
+		c.avoid = holder
+		c.avoidUncertain = !v.has(wokenTransfersAreRouted) || config == nil
 	case d.Kind == "transfer" && !escalated: // it stays with the assignee, or must be claimed
 	case cause == "message.received" && c.State != "held":
 		// A help desk can report a reopening before the message that caused it. That message routes the

@@ -23,6 +23,7 @@ const (
 	handoffsAvoidBot            feature = 14 // After a handoff, the bot gets the turn only if no one else can.
 	skipCostsOneTurn            feature = 14 // In the shared ring, a skipping member earns a part of the turn that passes on.
 	owedKeepPlace               feature = 16 // A customer who is put back or escalated is served by their oldest unanswered message.
+	wokenTransfersAreRouted     feature = 16 // A conversation that was transferred while snoozed is routed when it wakes.
 	languageNames               feature = 16 // An agent with de also has German and Deutsch.
 )
 

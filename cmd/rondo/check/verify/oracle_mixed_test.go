@@ -55,6 +55,7 @@ func TestOracleWithTicketsOfAbsentAgents(t *testing.T) {
 		52,      // a ticket is unassigned during an offer
 		129,     // an offer expires while a backlog holds a policy override
 		984,     // an expired offer falls back to another team of the same agent
+		5222,    // an undo restores a place in the queue, and the conversation is assigned at once
 		700612,  // a member leaves in the command that empties and refills the queue
 		4100215, // a deputy's last slot is taken just as the absent owner's wrap-up ends
 	}
@@ -108,6 +109,7 @@ func (l *randomWorkload) ticketCommands() []fsm.Command {
 func TestOracleAfterDwell(t *testing.T) {
 	regressions := []uint64{
 		545,       // a new member leaves before their dwell time ends
+		5114,      // a conversation that was transferred while snoozed skips its former assignee when it wakes
 		700172,    // the end of a dwell time starts a drain limit
 		700231,    // a member is absent while the totals are unknown
 		700365,    // a member rejoins after drain_burst has grown
