@@ -130,7 +130,10 @@ func (tx *Tx) serveHeldBackConversation(team store.TeamHandle, c *store.Conversa
 	}
 	tx.updateEligibility(other, m, a)
 	if ch := pickNext(tx.State, other, &row); ch.Found {
+		was := tx.servesHeldBack
+		tx.servesHeldBack = true
 		tx.serveEarliest(other, row, ch, trigger)
+		tx.servesHeldBack = was
 	}
 	if m, _ = tx.Members.Lookup(other.Handle, agent); m.Allowance > 0 || !drained {
 		tx.serveQueueLater(other.Handle) // the agent may still be eligible there

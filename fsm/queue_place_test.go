@@ -106,6 +106,38 @@ func TestBlockedEscalationsShareFreeSlotsWithTheQueueByAge(t *testing.T) {
 	h.wantAssignee(younger, agentID(0), store.StatusOpen)
 }
 
+// newBlockedEscalationHarness has Ana, who is away and has three slots. In the inbox "web" of the team "sales", a customer's
+// escalation has found no colleague, and "older" is queued behind it. The inbox "other" belongs to the team "t".
+func newBlockedEscalationHarness(t *testing.T, drainBurst uint32, other InboxAssignment) (h *harness, older store.ConversationID) {
+	h = newHarness(t)
+	h.mustApply(
+		PutAgent{ID: "ana", Name: "Ana", Limits: &LimitSettings{Open: new(uint32(3))}},
+		PutAgent{ID: "ben", Name: "Ben", Limits: &LimitSettings{Open: new(uint32(1))}},
+		PutPresence{Agent: "ben", Status: "available"},
+		PutTeam{
+			ID: "sales", Name: "Sales", Members: []TeamMember{{Agent: "ana"}, {Agent: "ben"}},
+			Rotation:    &store.RotationSettings{DrainBurst: &drainBurst},
+			Escalations: []EscalationSettings{{When: "no_reply", AfterSeconds: 60, Do: "next"}},
+		},
+		PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: "ana"}}},
+		formInbox("web", "sales"), PutInbox{ID: "other", Name: "Other", Assignment: other})
+	h.sendText("web", "blocked", "", nil)
+	h.runClock(61_000)
+	h.mustApply(PutPresence{Agent: "ben", Status: "away"})
+	return h, h.sendText("web", "older", "", nil)
+}
+
+// A younger conversation may pass "older" while a slot is left for it. The escalation must not take that slot afterwards.
+func TestBlockedEscalationLeavesTheSlotThatTheDrainLimitKeeps(t *testing.T) {
+	h, older := newBlockedEscalationHarness(t, 1, InboxAssignment{Mode: "rotation", Team: "t"})
+	urgent := h.sendText("web", "urgent", "", nil)
+	h.mustApply(PutPriority{Conversation: urgent, Priority: new(uint8(5))})
+	h.sendText("other", "younger", "", nil)
+	h.sendText("other", "youngest", "", nil)
+	h.mustApply(PutPresence{Agent: "ana", Status: "available"})
+	h.wantAssignee(older, "ana", store.StatusOpen)
+}
+
 func TestOwnerInWrapUpWithAnOfferIsWaitedFor(t *testing.T) {
 	h := newSalesHarness(t, PutTeam{WrapUpSeconds: 60, Rotation: &store.RotationSettings{OfferSeconds: new(uint32(600))}})
 	h.mustApply(formInbox("web", "sales"), putOwnedContact("kim", 0), putOwnedContact("lou", 0))
