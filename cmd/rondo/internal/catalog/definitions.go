@@ -31,7 +31,7 @@ var (
 				Help: "deputy during time off that has an end and names no deputy"},
 			{Pointer: "/limits/open", Kind: Number, Flag: "max-open", Help: "capacity: maximum number of open conversations"},
 			{Pointer: "/limits/binds_people", Kind: Bool, Flag: "limit-binds", Default: false, Help: "also enforce the capacity when the agent claims a conversation"},
-			{Pointer: "/languages", Kind: List, Flag: "languages", Help: "comma-separated languages, case-sensitive"},
+			{Pointer: "/languages", Kind: List, Flag: "languages", Help: "comma-separated languages, such as de or German"},
 			{Pointer: "/regions", Kind: List, Flag: "regions", Help: "comma-separated regions, case-sensitive"},
 			{Pointer: "/skills", Kind: List, Flag: "skills", Help: "comma-separated skills"},
 			{Pointer: "/skill_levels", Kind: Counts, Flag: "skill-levels", Help: "levels of those skills from 1 (the default) to 10, such as billing=4,tax=2"},
