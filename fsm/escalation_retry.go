@@ -140,7 +140,8 @@ func findBlockedAhead(s *store.State, queued *store.Conversation, agent store.Ag
 				continue
 			}
 			placed := c
-			placed.Assignment.QueueSeq = oldestRequestSeq(s, &c)
+			// A rule may have held c before it first joined the queue, and the escalation keeps that later place.
+			placed.Assignment.QueueSeq = max(oldestRequestSeq(s, &c), openedSeq(s, &c))
 			if placed.QueueKey().Precedes(before) {
 				first, firstStep, found = c, step, true
 				before = placed.QueueKey()
