@@ -187,7 +187,11 @@ func (o *office) planClosure(enter func(w *worker, absence period, deputy store.
 		if i > len(o.members)/2 {
 			deputy = o.members[i/2].id
 		}
-		enter(o.members[i], period{week, 2*week + 3*day}, deputy)
+		// A second absence with the same start would replace the first in Rondo, but not in the member's own calendar.
+		leavesAnyway := slices.ContainsFunc(o.members[i].timeOff, func(off period) bool { return off.from == week })
+		if !leavesAnyway {
+			enter(o.members[i], period{week, 2*week + 3*day}, deputy)
+		}
 	}
 }
 

@@ -15,8 +15,10 @@ import (
 )
 
 func checkEveryoneWasServed(c *company) {
+	// An owner's customer can use up a quota before the member's first turn.
+	served := c.countReceipts(func(r *receipt) bool { return r.isTurn() || c.setup.exhaustsQuotas && r.way == asOwner })
 	for _, p := range c.staff {
-		if p.cohort == fullTime && p.role == c.staff[0].role && c.countReceipts((*receipt).isTurn)[p.id] == 0 {
+		if p.cohort == fullTime && p.role == c.staff[0].role && served[p.id] == 0 {
 			c.t.Errorf("%s worked all month and got no turn", p.id)
 		}
 	}
