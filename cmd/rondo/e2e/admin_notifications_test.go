@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"encoding/json"
 	"fmt"
 	"net"
 	"net/http"
@@ -42,10 +43,17 @@ func (s *testServer) awaitRecordedNotification(t *testing.T, code string) {
 	t.Helper()
 	eventually(t, s.id+" records the message about "+code, func() error {
 		data, err := os.ReadFile(filepath.Join(s.dataDir(), "admin-notifications.json"))
-		if err == nil && !strings.Contains(string(data), code) {
+		if err != nil {
+			return err
+		}
+		var ledger struct{ Reports json.RawMessage } // the problems' ages have the code before anything is sent
+		if err := json.Unmarshal(data, &ledger); err != nil {
+			return err
+		}
+		if !strings.Contains(string(ledger.Reports), code) {
 			return errorText(data)
 		}
-		return err
+		return nil
 	})
 }
 
