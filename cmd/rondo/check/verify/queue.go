@@ -154,7 +154,8 @@ func (c *conversation) isPutBack() bool {
 // checkKeptPlace checks the position of a conversation that is put back. Events do not tell a bot's message from a reply, so
 // any position since the opening can be that of the oldest unanswered message.
 func (v *Verifier) checkKeptPlace(e *Event, c, previous *conversation) {
-	hasOwnRule := e.Data.Decision.Trigger == "conversation.escalated" || e.Type == "decision.undone" || previous.QueuedAt != 0
+	isUndo := e.Type == "decision.undone" || e.Data.Decision.Trigger == "decision.undone" // an offer has an event of its own
+	hasOwnRule := e.Data.Decision.Trigger == "conversation.escalated" || isUndo || previous.QueuedAt != 0
 	if c.QueuedAt == 0 || c.QueuedAt == e.Data.Seq || !previous.isPutBack() || hasOwnRule {
 		return
 	}

@@ -73,7 +73,8 @@ func TestKeptPlaceIsChecked(t *testing.T) {
 
 // TestOracleAcrossUpgrade checks that an upgrade with waiting conversations raises no false alarm, before or after.
 func TestOracleAcrossUpgrade(t *testing.T) {
-	for _, seed := range oracleSeeds()[:*seeds/4] {
+	regressions := []uint64{7020} // an undo restores a place in the queue, and leads to an offer
+	for _, seed := range append(regressions, oracleSeeds()[:*seeds/4]...) {
 		l := newRandomWorkloadAtLevel(t, seed, 9).run(oracleEntries / 2)
 		l.mustApply(fsm.RaiseSemantics{To: store.MaxFeatureLevel})
 		if r := verifyEvents(l.run(oracleEntries / 2).events()); !r.OK || l.violation != "" {
