@@ -57,8 +57,9 @@ func (a *agent) meetsRequirement(r Requirement, applies func(feature) bool) bool
 		return !has(a.config.Skills, need.Skill) || max(a.config.SkillLevels[need.Skill], 1) < need.Level
 	}
 	speaks := a.speaksLanguage(r.Language, applies)
-	return speaks && has(a.config.Regions, r.Region) && has(a.config.Skills, r.Skill) &&
-		!slices.ContainsFunc(r.Skills, lacks) && !slices.Contains(r.Not, a.id)
+	hasSkills := has(a.config.Skills, r.Skill) && !slices.ContainsFunc(r.Skills, lacks)
+	isQualified := speaks && hasSkills && has(a.config.Regions, r.Region)
+	return isQualified && !slices.Contains(r.Not, a.id)
 }
 
 // checkDirectRequirements checks the requirements that bind an automatic decision without a turn: all of them
