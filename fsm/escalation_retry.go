@@ -105,7 +105,7 @@ func (tx *Tx) rerunBlockedStep(c store.Conversation, step store.EscalationStep) 
 
 // retryEscalationAhead gives the agent a blocked conversation that precedes the queued one that they are about to get, and
 // reports whether there was one. The caller pays the step. The retry needs no allowance, because it replaces that turn.
-// It does not replace a held-back conversation, because later ones may have passed that one on the promise of this slot.
+// It does not replace a held-back conversation, because younger ones may have gone first only while this slot was left for it.
 func (tx *Tx) retryEscalationAhead(queued *store.Conversation, agent store.AgentHandle) bool {
 	if tx.Conversations.BlockedEscalations.Len() == 0 || tx.routing != 0 || tx.servesHeldBack {
 		return false

@@ -457,7 +457,7 @@ const (
 	MovesAreEmailed          Feature = 16 // Where replies are not seen, notifiers tell an agent that they have lost a customer.
 	ShiftsCountAfterHours    Feature = 16 // An agent on shift attends to requests after office hours, except on a closed date.
 	SummariesFollowWork      Feature = 16 // A late notice sends a summary at once, and a plain Away only after two working days.
-	FullDeputiesYield        Feature = 16 // If a deputy's own work fills their slots, an absent agent gets what ignores their presence.
+	FullDeputiesYield        Feature = 16 // If a deputy's own work fills their slots, the absent agent's reservations are served again.
 )
 
 // Level 16: references that have become invalid.
