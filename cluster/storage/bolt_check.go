@@ -23,6 +23,9 @@ const (
 	boltIsBucket = 0x01
 )
 
+// logKeyBytes is the size of every key in raft-boltdb's bucket of entries: the key is the index.
+const logKeyBytes = 8
+
 var nativeEndian = binary.NativeEndian
 
 // checkBolt verifies the structure of raft.db before bbolt opens it, and returns ErrCorrupt if
@@ -66,6 +69,7 @@ type boltFile struct {
 type boltPageBounds struct {
 	first, limit []byte // the first key, and a key above the last; nil: any
 	buckets      bool   // its rows are buckets
+	entries      bool   // its keys are log indexes
 }
 
 // A boltPageElement is an element of a page: a key with either a child page or a value.
@@ -145,7 +149,8 @@ func (f *boltFile) walk(id uint64, span boltPageBounds) error {
 	for i, row := range rows {
 		switch {
 		case nativeEndian.Uint16(page[8:]) == boltBranch:
-			below := boltPageBounds{row.key, span.limit, span.buckets}
+			below := span
+			below.first = row.key
 			if i+1 < len(rows) {
 				below.limit = rows[i+1].key
 			}
@@ -162,13 +167,14 @@ func (f *boltFile) walk(id uint64, span boltPageBounds) error {
 
 func (f *boltFile) checkBucket(row boltPageElement) error {
 	f.buckets = append(f.buckets, string(row.key))
+	span := boltPageBounds{entries: string(row.key) == "logs"}
 	switch size := len(row.value); {
 	case size == boltBucket:
-		return f.walk(nativeEndian.Uint64(row.value), boltPageBounds{})
+		return f.walk(nativeEndian.Uint64(row.value), span)
 	case size < boltBucket+boltPageHeader || nativeEndian.Uint64(row.value) != 0 || nativeEndian.Uint16(row.value[boltBucket+8:]) != boltLeaf:
 		return corruptError("the header of bucket %q is damaged", row.key)
 	}
-	if _, err := parseBoltRows(row.value[boltBucket:], boltPageBounds{}, 0); err != nil {
+	if _, err := parseBoltRows(row.value[boltBucket:], span, 0); err != nil {
 		return corruptError("bucket %q is damaged: %w", row.key, err)
 	}
 	return nil
@@ -216,6 +222,10 @@ func (s boltPageBounds) check(rows []boltPageElement) error {
 		return errors.New("its first key is not the one that its parent names")
 	}
 	for i, row := range rows {
+		// The last key of a page can grow into the unused bytes without putting a row out of place.
+		if s.entries && len(row.key) != logKeyBytes {
+			return fmt.Errorf("the key of row %d has %d bytes, not %d", i, len(row.key), logKeyBytes)
+		}
 		if i > 0 && bytes.Compare(rows[i-1].key, row.key) >= 0 || s.limit != nil && bytes.Compare(row.key, s.limit) >= 0 {
 			return fmt.Errorf("the key of row %d is out of order", i)
 		}

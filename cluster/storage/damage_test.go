@@ -3,6 +3,7 @@ package storage
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"maps"
 	"math/rand/v2"
 	"os"
@@ -21,7 +22,10 @@ import (
 	"github.com/rondohq/rondo/scripts/tier"
 )
 
-const boltPath = "groups/0/raft.db"
+const (
+	boltPath    = "groups/0/raft.db"
+	journalPath = "groups/0/" + walFileName
+)
 
 // withBolt changes raft.db directly, bypassing this package's checksums.
 func withBolt(t *testing.T, dir string, change func(*raftboltdb.BoltStore)) {
@@ -85,6 +89,49 @@ func TestLostRowsAreNoticed(t *testing.T) {
 			c.damage()
 			wantOpenError(t, dir, c.says)
 		})
+	}
+}
+
+// killIdleNode starts a node on files, and returns what a kill leaves: raft.db has every entry, and the journal's mark.
+func killIdleNode(t *testing.T, dir string, files dirContents) dirContents {
+	t.Helper()
+	files.write(t, dir)
+	disk, err := openDir(dir, Options{NodeID: "n1"}, smallWALBytes)
+	must(t, err)
+	afterKill := readDirectory(t, dir)
+	must(t, disk.Close())
+	return afterKill
+}
+
+// TestLongerLogKeyIsRejected enlarges the key of the last row of each page. No row follows it, so the
+// page stays well-formed, and a lookup no longer finds the entry or the journal's mark.
+func TestLongerLogKeyIsRejected(t *testing.T) {
+	const keySizeOffset, growth = 8, 1
+	_, afterStop := writeSampleRaftData(t, rand.New(rand.NewPCG(tier.Seed()+1, 0)))
+	dir := filepath.Join(fastTempDir(t), "data")
+	afterKill := killIdleNode(t, dir, afterStop)
+	content := afterKill[boltPath]
+	file, root := boltTree(t, content)
+	damagedPages := 0
+	for id, isUsed := range file.seen {
+		page := content[uint64(id)*file.pageSize:]
+		startsPage := isUsed && nativeEndian.Uint64(page) == uint64(id)
+		if !startsPage || uint64(id) == root || nativeEndian.Uint16(page[8:]) != boltLeaf {
+			continue
+		}
+		rows := int(nativeEndian.Uint16(page[10:]))
+		keySize := page[boltPageHeader+(rows-1)*boltElement+keySizeOffset:]
+		nativeEndian.PutUint32(keySize, logKeyBytes+growth)
+		afterKill.write(t, dir)
+		nativeEndian.PutUint32(keySize, logKeyBytes)
+		wantOpenError(t, dir, fmt.Sprintf("page %d is damaged", id))
+		if !bytes.Equal(readDirectory(t, dir)[journalPath], afterKill[journalPath]) {
+			t.Errorf("page %d is damaged, and the rejected start changed the journal", id)
+		}
+		damagedPages++
+	}
+	if damagedPages < 2 {
+		t.Errorf("the sample has %d pages of entries, want at least 2", damagedPages)
 	}
 }
 
