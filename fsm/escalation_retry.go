@@ -119,6 +119,7 @@ func (tx *Tx) retryEscalationAhead(queued *store.Conversation, agent store.Agent
 	tx.actor, tx.via, tx.rules.current = timerPrincipal, "", nil
 	tx.rerunBlockedStep(c, step)
 	tx.commandState, tx.actor, tx.via, tx.rules.current = command, actor, via, rule
+	tx.retriedAhead = true
 	return true
 }
 

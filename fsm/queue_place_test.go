@@ -138,6 +138,37 @@ func TestBlockedEscalationLeavesTheSlotThatTheDrainLimitKeeps(t *testing.T) {
 	h.wantAssignee(older, "ana", store.StatusOpen)
 }
 
+// Cho joins the team and takes both of Ana's blocked conversations. Three customers then compete for Ana's two slots.
+func TestSlotsThatEscalationsFreeAreFilledByAge(t *testing.T) {
+	h := newHarness(t)
+	sales := PutTeam{
+		ID: "sales", Name: "Sales", Members: []TeamMember{{Agent: "ana"}, {Agent: "ben"}},
+		Escalations: []EscalationSettings{{When: "no_reply", AfterSeconds: 60, Do: "next"}},
+	}
+	h.mustApply(
+		PutAgent{ID: "ana", Name: "Ana", Limits: &LimitSettings{Open: new(uint32(2))}},
+		PutAgent{ID: "ben", Name: "Ben", Limits: &LimitSettings{Open: new(uint32(1))}},
+		PutAgent{ID: "cho", Name: "Cho", Limits: &LimitSettings{Open: new(uint32(2))}},
+		PutPresence{Agent: "ana", Status: "available"}, PutPresence{Agent: "cho", Status: "available"},
+		sales, formInbox("web", "sales"),
+		PutInbox{ID: "direct", Name: "Direct", Assignment: InboxAssignment{Mode: "default_assignee", Team: "sales", Agent: "ana"}})
+	h.sendText("web", "first", "", nil)
+	h.sendText("web", "second", "", nil)
+	h.mustApply(PutPresence{Agent: "ben", Status: "available"})
+	blocked := h.sendText("web", "blocked", "", nil)
+	h.runClock(61_000)
+	queued := h.sendText("web", "queued", "", nil)
+	reserved := h.sendText("direct", "reserved", "", nil)
+	h.mustApply(PutPresence{Agent: "ben", Status: "away"})
+
+	sales.Members = append(sales.Members, TeamMember{Agent: "cho"})
+	sales.WrapUpSeconds = 30 // a changed setting makes the same command serve the team's reservations
+	h.mustApply(sales)
+	h.wantAssignee(blocked, "ana", store.StatusOpen)
+	h.wantAssignee(queued, "ana", store.StatusOpen)
+	h.wantAssignee(reserved, "", store.StatusOpen)
+}
+
 func TestOwnerInWrapUpWithAnOfferIsWaitedFor(t *testing.T) {
 	h := newSalesHarness(t, PutTeam{WrapUpSeconds: 60, Rotation: &store.RotationSettings{OfferSeconds: new(uint32(600))}})
 	h.mustApply(formInbox("web", "sales"), putOwnedContact("kim", 0), putOwnedContact("lou", 0))
