@@ -170,12 +170,13 @@ func (v *Verifier) checkLimits(e *Event, c *conversation, a *agent) {
 	t := v.team(c.team)
 	returnsAfterBot := e.Type == "conversation.handed_off" && d.Kind == "last_assignee" && d.Trigger == "conversation.reopened"
 	fresh := !d.isOwnerAssignment() && d.Kind != "transfer" && a.id != d.PreviousAssignee && !returnsAfterBot
-	noWork := d.Kind == "owner" && c.closesOnAssignment() && c.team == ""            // a form only reaches its contact's owner
-	if fresh && a.wrappingUp && !noWork && (d.Kind != "offer" || d.Assignee == "") { // an open offer can still be accepted
+	noWork := d.Kind == "owner" && c.closesOnAssignment() && c.team == "" // a form only reaches its contact's owner
+	wasOffered := confirmsOffer(e, c)
+	if fresh && a.wrappingUp && !noWork && !wasOffered {
 		v.addViolation(CheckLimits, e, "%s was in wrap-up", a.id)
 	}
 	if m := t.members[a.id]; m != nil && !t.replaced && t.config.Rate.limitFor(a.id) > 0 && fresh {
-		why = cmp.Or(why, v.checkRateLimit(e, m))
+		why = cmp.Or(why, v.checkRateLimit(e, m, wasOffered))
 	}
 	if c.team != "" {
 		why = cmp.Or(t.unknownConfigReason(), why)
@@ -183,10 +184,20 @@ func (v *Verifier) checkLimits(e *Event, c *conversation, a *agent) {
 	v.countCheck(CheckLimits, why)
 }
 
-func (v *Verifier) checkRateLimit(e *Event, m *member) uncheckableReason {
+// confirmsOffer reports whether e assigns c to the agent to whom it was offered, because they accept or a rule names
+// them. Their rate limit and wrap-up time applied when the offer was made.
+func confirmsOffer(e *Event, c *conversation) bool {
+	d := e.Data.Decision
+	if d.Assignee == "" {
+		return false
+	}
+	hadOpenOffer := c.offeredTo == d.Assignee && c.endedSeq == e.Data.Seq
+	return d.Kind == "offer" || d.Kind == "rule" && hadOpenOffer
+}
+
+func (v *Verifier) checkRateLimit(e *Event, m *member, wasOffered bool) uncheckableReason {
 	d, rate := e.Data.Decision, m.team.config.Rate
-	accepted := d.Kind == "offer" && d.Assignee != "" // the limit applied when the offer was made
-	if n := m.rateChargesAt(v.nowMs); n >= rate.limitFor(m.id) && !accepted {
+	if n := m.rateChargesAt(v.nowMs); n >= rate.limitFor(m.id) && !wasOffered {
 		within := fmt.Sprintf("in %d seconds", rate.WindowSeconds)
 		if rate.Period != "" {
 			within = "this " + rate.Period

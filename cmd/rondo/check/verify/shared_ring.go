@@ -235,10 +235,14 @@ func (x *turnCheck) spendDrainAllowances(m *member) {
 }
 
 // spendOwnersDrainAllowances follows an assignment of the queued conversation c to m without a turn. That is free, unless
-// it is beyond m's drain limit and takes their last slot. It may then have been served early, to keep a later one from the slot.
+// it is beyond m's drain limit and takes their last slot under any limit. It may then have been served early, to keep a later one
+// from the slot.
 func (v *Verifier) spendOwnersDrainAllowances(m *member, c *conversation) {
 	v.spendOtherDrainAllowances(m, c)
-	if takesLastSlot(c, m.agent) && v.eligibilityOf(m, c).possibleReasons()&skipDrainAllowance != 0 {
+	limits := v.capacityLimits(m.agent, c)
+	reachesLimit := slices.ContainsFunc(limits[1:], func(l capacityLimit) bool { return m.load[l.loadKey]+1 == l.open })
+	isLastSlot := takesLastSlot(c, m.agent) || reachesLimit && !c.closesOnAssignment()
+	if isLastSlot && v.eligibilityOf(m, c).possibleReasons()&skipDrainAllowance != 0 {
 		m.spendDrainAllowance(v.nowMs)
 	}
 }
