@@ -69,8 +69,12 @@ func (s explainer) fullExplanation() string {
 	if !template.includesTrigger {
 		off := s.withTriggerActor()
 		phrase := off.triggerTemplate()
-		opening = off.expandTemplate(phrase)
 		other := s.isFreedByOtherOffer()
+		if s.isFreedByOtherConversation() {
+			phrase = freedSlotText
+			other = true
+		}
+		opening = off.expandTemplate(phrase)
 		if phrase == "{Answer}" && !other {
 			opening = s.expandTemplate("{Conversation}:") + " " + opening // an offer's outcome does not name it
 		}

@@ -44,6 +44,9 @@ func (s explainer) briefTrigger() string {
 	if s.isFreedByOtherOffer() {
 		return describeTriggeringOfferEnd(s)
 	}
+	if s.isFreedByOtherConversation() {
+		return freedSlotText
+	}
 	s = s.withTriggerActor()
 	switch s.decision.Trigger {
 	case store.FallbackDue, store.QueueResumed, store.AllowanceDue, store.RateWindowPassed:

@@ -27,6 +27,41 @@ func (s explainer) triggerRecord() (found store.Record, ok bool) {
 	return found, ok
 }
 
+// freedSlotText replaces a trigger that concerned another conversation, which the reader may not be allowed to see.
+const freedSlotText = "A slot became free."
+
+// slotFreeingEvents are the events by which a conversation can leave its assignee's slot.
+var slotFreeingEvents = []store.EventType{
+	store.ConversationIsClosed, store.ConversationSnoozed, store.ConversationAssigned, store.ConversationUnassigned,
+	store.ConversationRequeued, store.ConversationReturned, store.ConversationTransferred, store.ConversationMoved,
+	store.ConversationHandedOff, store.DecisionUndone,
+}
+
+// isFreedByOtherConversation reports whether the conversation was waiting, and got an agent because something happened to
+// another one. The trigger's own text would attribute that event to this conversation.
+func (s explainer) isFreedByOtherConversation() bool {
+	was := s.decision.PreviousState
+	wasWaiting := was != nil && (was.State == store.StateWaiting || was.ReservedFor != 0)
+	isServed := s.rec.Event == store.OfferMade || s.rec.Event == store.ConversationAssigned && s.decision.Assignee != 0
+	if !wasWaiting || !isServed || !slices.Contains(slotFreeingEvents, s.decision.Trigger) {
+		return false
+	}
+	concernsOther := false
+	for rec := range s.state.Records.From(store.RecordID{Index: s.rec.ID.Index}) {
+		if rec.Seq > s.rec.Seq || rec.ID == s.rec.ID {
+			break
+		}
+		if rec.Seq != s.rec.Seq || rec.Event != s.decision.Trigger {
+			continue
+		}
+		if rec.Conversation == s.rec.Conversation {
+			return false
+		}
+		concernsOther = true
+	}
+	return concernsOther
+}
+
 // triggerAgentName names the agent that the trigger concerned.
 func triggerAgentName(s explainer) string {
 	if rec, ok := s.triggerRecord(); ok {
