@@ -41,11 +41,11 @@ func (s explainer) briefTrigger() string {
 	if kinds[s.templateKey()].includesTrigger || s.isPrecededByTrigger() || s.continuesEarlierEntry() {
 		return ""
 	}
-	if s.isFreedByOtherOffer() {
-		return describeTriggeringOfferEnd(s)
-	}
 	if s.isFreedByOtherConversation() {
 		return freedSlotText
+	}
+	if s.isFreedByOtherOffer() {
+		return describeTriggeringOfferEnd(s)
 	}
 	s = s.withTriggerActor()
 	switch s.decision.Trigger {

@@ -34,7 +34,7 @@ const freedSlotText = "A slot became free."
 var slotFreeingEvents = []store.EventType{
 	store.ConversationIsClosed, store.ConversationSnoozed, store.ConversationAssigned, store.ConversationUnassigned,
 	store.ConversationRequeued, store.ConversationReturned, store.ConversationTransferred, store.ConversationMoved,
-	store.ConversationHandedOff, store.DecisionUndone,
+	store.ConversationHandedOff, store.DecisionUndone, store.OfferMade,
 }
 
 // isFreedByOtherConversation reports whether the conversation was waiting, and got an agent because something happened to

@@ -16,6 +16,7 @@ func TestFreedSlotIsNotDescribedAsAnEventOfTheQueuedConversation(t *testing.T) {
 		"close":    fsm.CloseConversation{Conversation: "c1"},
 		"snooze":   fsm.SnoozeConversation{Conversation: "c1", Until: inAnHour},
 		"transfer": fsm.TransferConversation{Conversation: "c1", Team: "care"},
+		"offer":    fsm.TransferConversation{Conversation: "c1", Team: "chat"},
 		"reassign": fsm.AssignConversation{Conversation: "c1", Agent: "bob"},
 		"unassign": fsm.UnassignConversation{Conversation: "c1"},
 	} {
@@ -23,7 +24,8 @@ func TestFreedSlotIsNotDescribedAsAnEventOfTheQueuedConversation(t *testing.T) {
 			d := newFixture(t)
 			d.applyAndExplain("system:anonymous",
 				fsm.PutAgent{ID: "ann", Name: "Ann", Limits: &fsm.LimitSettings{Open: new(uint32(1))}}, putAgent("bob", "Bob"),
-				putPresence("ann", "available"), fsm.PutContact{ID: "ben", Name: "Ben"},
+				putPresence("ann", "available"), putPresence("bob", "available"), fsm.PutContact{ID: "ben", Name: "Ben"},
+				putTeam("chat", "Chat", store.RotationSettings{OfferSeconds: new(uint32(60))}, "bob"),
 				putTeam("sales", "Sales", store.RotationSettings{}, "ann"), putTeam("care", "Care", store.RotationSettings{}, "bob"),
 				putInbox("support", "Support", "sales"), openCommand("c1", "support"), openCommand("c2", "support"))
 			d.applyAndExplain("agent:ann", freeSlot)
@@ -48,7 +50,8 @@ func TestOwnEventIsNotDescribedAsAFreedSlot(t *testing.T) {
 		putAgent("ann", "Ann"), putAgent("bob", "Bob"), putPresence("bob", "available"), fsm.PutContact{ID: "ben", Name: "Ben"},
 		putTeam("sales", "Sales", store.RotationSettings{}, "ann"), putTeam("care", "Care", store.RotationSettings{}, "bob"),
 		putInbox("support", "Support", "sales"), openCommand("c1", "support"), openCommand("c2", "support"))
-	d.applyAndExplain("agent:ann", fsm.TransferConversation{Conversation: "c1", Team: "care"}, fsm.TransferConversation{Conversation: "c2", Team: "care"})
+	d.applyAndExplain("agent:ann",
+		fsm.TransferConversation{Conversation: "c1", Team: "care"}, fsm.TransferConversation{Conversation: "c2", Team: "care"})
 
 	newest, _ := store.First(d.state.Records.Before(store.RecordID{}))
 	want := "Transferred to team Care by Ann. Assigned to Bob"
