@@ -318,6 +318,7 @@ func (d *model) open(id, inbox, contact, direction, language, skill string, tags
 		return string(store.IDTaken)
 	}
 	c := &modelConversation{id: id, inbox: i, contact: p, direction: direction, language: language, skill: skill, tags: tags}
+	c.writtenMs = d.nowMs
 	d.conversations = append(d.conversations, c)
 	if direction == "outbound" {
 		c.team = i.team
@@ -345,6 +346,29 @@ func (d *model) route(c *modelConversation, event string) {
 		return
 	}
 	d.routeByMode(c, event)
+	if owner != nil && !c.team.isAtWork(owner) {
+		c.skippedOwner = owner
+	}
+}
+
+// isAtWork accepts a nil team.
+func (t *modelTeam) isAtWork(a *modelAgent) bool {
+	return a.status == "available" || t != nil && a.status != "in_break" && t.accepts(a.status)
+}
+
+// returnToOwner handles a message in the open conversation c. It ends a stand-in's work after seven quiet days, or after a
+// quiet hour if the stand-in is absent.
+func (d *model) returnToOwner(c *modelConversation) {
+	const hour = 60 * 60 * 1000
+	owner, quietMs := c.skippedOwner, d.nowMs-c.writtenMs
+	if owner == nil || owner != c.contact.owner || c.assignee == nil || c.assignee == owner {
+		return
+	}
+	isDialogueOver := quietMs >= 7*24*hour || quietMs >= hour && !c.team.isAtWork(c.assignee)
+	if isDialogueOver && owner.status == "available" {
+		c.team = c.inbox.team
+		d.setAssignment(c, "assigned", owner, modelDecision{kind: "owner", trigger: "message.received"})
+	}
 }
 
 func (d *model) routeByMode(c *modelConversation, event string) {
@@ -377,13 +401,17 @@ func (d *model) receiveMessage(inbox, address, mintedContact, mintedID string) s
 	case latest != nil && !latest.closed:
 		if latest.state == "outbound" {
 			d.route(latest, "message.received")
+		} else {
+			d.returnToOwner(latest)
 		}
+		latest.writtenMs = d.nowMs
 		return outcomeOK
 	case latest != nil && d.nowMs-latest.closedMs <= week:
 		d.reopenClosed(latest, nil)
+		latest.writtenMs = d.nowMs
 		return outcomeOK
 	default:
-		c := &modelConversation{id: mintedID, inbox: i, contact: p, direction: "inbound"}
+		c := &modelConversation{id: mintedID, inbox: i, contact: p, direction: "inbound", writtenMs: d.nowMs}
 		d.conversations = append(d.conversations, c)
 		d.route(c, "conversation.opened")
 		return outcomeCreated

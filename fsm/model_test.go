@@ -134,6 +134,9 @@ type modelConversation struct {
 	stepMs          int64
 	alertedMs       int64       // start of the hold that was last alerted
 	takenFrom       *modelAgent // gets it only if no one else can
+
+	skippedOwner *modelAgent // the owner for whom the assignee stands in
+	writtenMs    int64       // of its opening, or of the latest message
 }
 
 func (c *modelConversation) restriction() string {
@@ -362,6 +365,9 @@ func nameOfAgent(a *modelAgent) string {
 func (d *model) setAssignment(c *modelConversation, state string, to *modelAgent, x modelDecision) {
 	x.conversation, x.before, x.assignee = c.id, nameOfAgent(c.assignee), nameOfAgent(to)
 	x.absent = to != nil && to.status != "available"
+	if slices.Contains([]string{"owner", "claim", "manual", "unassign"}, x.kind) {
+		c.skippedOwner = nil
+	}
 	if to != nil {
 		c.takenFrom = nil
 	} else if state == "held" {
