@@ -118,8 +118,10 @@ func (tx *Tx) retryEscalationAhead(queued *store.Conversation, agent store.Agent
 	tx.resetCommandState()
 	tx.actor, tx.via, tx.rules.current = timerPrincipal, "", nil
 	tx.rerunBlockedStep(c, step)
-	tx.commandState, tx.actor, tx.via, tx.rules.current = command, actor, via, rule
-	tx.retriedAhead = true
+	tx.actor, tx.via = actor, via
+	// The former assignee's verdicts do not show the freed slot yet, so the caller could give it away out of order.
+	tx.fillFreedSlots()
+	tx.commandState, tx.rules.current = command, rule
 	return true
 }
 

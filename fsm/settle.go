@@ -138,14 +138,9 @@ func (tx *Tx) settleConfiguration() {
 }
 
 func (tx *Tx) serveByPlan(plan *servingPlan) {
-	tx.retriedAhead = false
 	for _, target := range plan.queues {
 		team, _ := tx.Teams.Get(target.team)
 		tx.serveQueueForAgent(team, target.agent, target.trigger)
-	}
-	// A retried escalation frees a slot. Fill it in queue order, before a younger reservation can take it.
-	if tx.retriedAhead {
-		tx.fillFreedSlots()
 	}
 	for _, target := range plan.agents {
 		tx.settleReservationsOf(target.agent, target.trigger)
