@@ -132,6 +132,39 @@ func TestApplyLeavesOutADeletedAgent(t *testing.T) {
 	}
 }
 
+func TestPruneKeepsTheScheduleOfAKeptSetting(t *testing.T) {
+	const file = `schedules: {}
+teams:
+  t:
+    rotation: {fallback: {to: agent, agent: cho}}
+    escalations: [{when: no_reply, after_seconds: 90, do: agent, agent: cho}]`
+	for name, teams := range map[string]string{
+		"service level": `{night: {service_level: {within_seconds: 90, hours: nights}}, t: {rotation: {fallback: {to: team, team: night}}}}`,
+		"escalation":    `{t: {escalations: [{when: no_reply, after_seconds: 90, do: next, hours: nights}]}}`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := startNode(t)
+			n.applyAsOther("agents: {cho: {}}\nschedules: {nights: {zone: UTC}, unused: {zone: UTC}}\nteams: " + teams)
+			n.mustSend("DELETE /v1/agents/cho")
+			if out := n.apply(file, "--prune"); !strings.Contains(out, "schedule nights is not pruned") {
+				t.Errorf("got %s, want a note that the schedule is not pruned", out)
+			}
+			n.wantValues("schedules /items/0/id nights", "schedules /items/1 -")
+		})
+	}
+}
+
+func TestExportListsNoBuiltInHoursAsDeleted(t *testing.T) {
+	n := startNode(t)
+	n.apply(`teams:
+  t:
+    service_level: {within_seconds: 90, hours: inbox}
+    escalations: [{when: no_reply, after_seconds: 90, do: next, hours: always}]`)
+	if file := n.exportAll(); strings.Contains(file, "deleted:") {
+		t.Errorf("got an export that lists deleted resources, want none:\n%s", file)
+	}
+}
+
 func TestRestoreAccessBringsBackADeletedAgent(t *testing.T) {
 	n := startNodeAfterChoLeft(t)
 	n.apply(companyWithCho, "--restore-access")

@@ -66,13 +66,23 @@ func listFieldReferences(f catalog.Field, doc cli.Doc) []reference {
 		return nil
 	}
 	value, _ := cli.Get(doc, f.Pointer)
+	if f.Pointer == "/service_level/hours" {
+		return listNestedReferences(clockField, value)
+	}
 	return listNestedReferences(f.CompletesFrom, value)
 }
+
+// clockField is the field of a service level or an escalation that holds "always", "inbox" or the id of a schedule.
+const clockField = "hours"
 
 // listNestedReferences finds the ids in a value. The API names a nested field that holds an id after its kind, as in {team: sales}.
 func listNestedReferences(name string, value any) (list []reference) {
 	switch value := value.(type) {
 	case string:
+		isBuiltInClock := value == store.HoursAlways || value == store.HoursInbox
+		if name == clockField && !isBuiltInClock {
+			name = catalog.Schedule.Name
+		}
 		if kind, isKind := catalog.FindResource(name); isKind && value != "" {
 			return []reference{{kind, value}}
 		}
