@@ -2,6 +2,7 @@ package manifest
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -236,6 +237,10 @@ func TestSkippedAdminDoesNotCountForPrune(t *testing.T) {
 	}
 }
 
+// The cluster publishes no rule for a team whose eligible members have all left, and says so.
+var noEligibleMemberPattern = regexp.MustCompile(
+	`has no members, so conversations from this rule wait|is onboarded, so this step can never assign`)
+
 func TestEarlierExportRestoresNoRandomLeaver(t *testing.T) {
 	tier.Require(t, tier.CI)
 	for _, seed := range tier.Seeds(tier.Pick(0, 4, 100)) {
@@ -247,8 +252,7 @@ func TestEarlierExportRestoresNoRandomLeaver(t *testing.T) {
 			before := n.Copy()
 			flags := []string{"--exact", "--prune", "--actor", "system:pipeline"}
 			_, err := n.run(file, append([]string{"apply", "-f", "-"}, flags...)...)
-			// The cluster publishes no rule for a team whose members have all left, and says so.
-			needsMembers := err != nil && strings.Contains(err.Error(), "has no members, so conversations from this rule wait")
+			needsMembers := err != nil && noEligibleMemberPattern.MatchString(err.Error())
 			if err != nil && !needsMembers {
 				t.Fatal(err)
 			}
