@@ -226,7 +226,9 @@ func checkEscalationsWereDue(t *rapid.T, before, s *store.State, met map[string]
 				break
 			}
 			d := earlier.Decision
-			if d != nil && (d.Kind == store.DecidedClaim || d.Kind == store.DecidedManual) || earlier.Event == store.MessageSent && step.When == store.WhenNoReply {
+			isManualAssignment := d != nil && (d.Kind == store.DecidedClaim || d.Kind == store.DecidedManual)
+			isReply := earlier.Event == store.MessageSent && !earlier.Automatic
+			if isManualAssignment || isReply && step.When == store.WhenNoReply {
 				t.Fatalf("%s was escalated at %d, %d ms are needed since %s at %d", was.ID, s.NowMs, step.AfterMs, earlier.Event, earlier.TimeMs)
 			}
 			at = earlier.Previous
