@@ -87,6 +87,40 @@ test("the links of the former tabs and the search lead to a setting", async () =
   assert.deepEqual(page.pageErrors, []);
 });
 
+test("the search opens again in the frame in which it closed", async () => {
+  const page = await open("teams");
+  await page.locator(".find-button").click();
+  await page.getByRole("dialog").evaluate((dialog) => {
+    const closed = new Promise((resolve) => dialog.addEventListener("close", () => resolve()));
+    dialog.close();
+    document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "k", ctrlKey: true, bubbles: true }));
+    return closed;
+  });
+  assert.equal(await page.getByRole("dialog").count(), 1);
+  await page.keyboard.press("Escape");
+  await page.locator("dialog.find").waitFor({ state: "detached" });
+});
+
+test("a slow deletion leads back to the list only if the user is still on the page", async () => {
+  const id = await createDesk(node, "Slow", ["Sid", "Sol"]);
+  const page = await open("people/sid");
+  const deleteAgent = async () => {
+    await button(page, "Delete agent").click();
+    await button(page.getByRole("dialog"), "Delete agent").click();
+  };
+  await deleteAgent();
+  await page.waitForURL("**/#/people");
+
+  await page.goto(`${node.url}/#/people/sol`);
+  await page.route("**/v1/agents/sol*", async (route) => {
+    if (route.request().method() === "DELETE") await page.goto(`${node.url}/#/teams/${id}`);
+    await route.continue();
+  });
+  await deleteAgent();
+  await page.getByText("Sol deleted.").waitFor();
+  assert.equal(await page.evaluate(() => location.hash), `#/teams/${id}`);
+});
+
 test("other screens mention unsaved edits, and Enter saves them", async () => {
   await api("PUT", "/agents/lou", { name: "Lou" });
   const page = await open("people/lou");

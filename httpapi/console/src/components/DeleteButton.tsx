@@ -2,6 +2,7 @@ import type { ComponentChildren } from "preact";
 import type { CallName, Given } from "../../client/rondo";
 import { runAction } from "../data/actions";
 import { discardDraft } from "../data/draft";
+import { prepareRedirect } from "../shell/route";
 import { Icon } from "./Icon";
 import { Menu } from "./Menu";
 
@@ -33,9 +34,10 @@ export function DeleteButton<N extends CallName>({
 }: Props<N>) {
   const remove = async (close: () => void) => {
     close();
+    const redirect = prepareRedirect(redirectTo);
     if (!(await runAction(operation, args, { successMessage }))) return;
     discardDraft(subject);
-    location.hash = redirectTo;
+    redirect();
   };
   return (
     <Menu name={name} button={name}>

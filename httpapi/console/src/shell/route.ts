@@ -39,6 +39,14 @@ export const queryString = (params: RouteParams) =>
 export const routeUrlWithParams = (screen: string, params: RouteParams) =>
   [routeUrl(screen), queryString(params)].filter(Boolean).join("?");
 
+/** Call this before a request. It returns a function that opens the URL, unless the user has navigated elsewhere in the meantime. */
+export function prepareRedirect(url: string): () => void {
+  const origin = location.hash;
+  return () => {
+    if (location.hash === origin) location.hash = url;
+  };
+}
+
 /** The route of the navigation entry to mark, if the page's data decides that and not its URL. */
 export const parentScreen = signal<string | undefined>(undefined);
 

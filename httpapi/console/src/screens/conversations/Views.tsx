@@ -18,6 +18,7 @@ import { createWithUniqueId } from "../../data/createResource";
 import { agentName, teamName, teams } from "../../data/directory";
 import { formatError } from "../../data/draft";
 import { canAdminister, canSupervise, canSuperviseTeam } from "../../data/roles";
+import { prepareRedirect } from "../../shell/route";
 import { showToast } from "../../shell/toast";
 import { interpolate, t } from "../../texts";
 
@@ -91,14 +92,9 @@ function EditViewButtons({ view, filter }: { view: View; filter: ConversationFil
   const saved = fromViewFilter(view);
   const edited = !isSameFilter(saved, filter) || saved.sort !== filter.sort;
   const remove = async () => {
-    if (
-      await runAction(
-        "DELETE /v1/views/{id}",
-        { path: { id: view.id } },
-        { successMessage: interpolate(t.setup.removed, { name: view.name }) },
-      )
-    )
-      location.hash = conversationsUrl(filter);
+    const redirect = prepareRedirect(conversationsUrl(filter));
+    const successMessage = interpolate(t.setup.removed, { name: view.name });
+    if (await runAction("DELETE /v1/views/{id}", { path: { id: view.id } }, { successMessage })) redirect();
   };
   return (
     <>

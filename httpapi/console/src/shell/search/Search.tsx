@@ -6,10 +6,11 @@ import { t } from "../../texts";
 import type { ResultGroup, SearchResult } from "./results";
 import { useSearchResults } from "./useSearchResults";
 
-const isOpen = signal(false);
+/** The key of the dialog, or 0 without one. A close event comes a frame late, so each opening needs a new dialog. */
+const dialogKey = signal(0);
 
 export function openSearch(): void {
-  if (!document.querySelector("dialog[open]")) isOpen.value = true;
+  if (!document.querySelector("dialog[open]")) dialogKey.value += 1;
 }
 
 export function SearchButton() {
@@ -22,7 +23,7 @@ export function SearchButton() {
   );
 }
 
-export const Search = () => (isOpen.value ? <SearchDialog /> : null);
+export const Search = () => (dialogKey.value ? <SearchDialog key={dialogKey.value} /> : null);
 
 /** The search dialog. The arrow keys move through the results, and Enter selects one. */
 function SearchDialog() {
@@ -46,7 +47,8 @@ function SearchDialog() {
       class="find"
       aria-label={t.search.title}
       onClose={() => {
-        isOpen.value = false;
+        const isReplaced = !dialog.current;
+        if (!isReplaced) dialogKey.value = 0;
       }}
       onClick={(event) => event.target === dialog.current && dialog.current?.close()}
     >
