@@ -17,9 +17,14 @@ afterEach(async () => {
 
 const page = await openPage(browser, leader.url);
 
-async function useTemplate(template) {
+async function openGallery() {
   await openFromMenu(page, "Rules");
-  await page.getByRole("link", { name: "New rule" }).click();
+  // The list can still show an earlier test's rule, whose default name is also "New rule".
+  await page.locator("header").getByRole("link", { name: "New rule" }).click();
+}
+
+async function useTemplate(template) {
+  await openGallery();
   await page.getByRole("main").getByRole("link", { name: template, exact: true }).click();
   await page.getByRole("button", { name: "Save and publish" }).waitFor();
   if (await page.getByLabel("Inbox", { exact: true }).count()) await select("Inbox", "All inboxes");
@@ -176,16 +181,14 @@ test("S3.12 a saved rule applies only once it is published, and the list of inbo
 });
 
 test("the gallery leads to the inboxes for plain round robin", async () => {
-  await openFromMenu(page, "Rules");
-  await page.getByRole("link", { name: "New rule" }).click();
+  await openGallery();
   const link = page.getByText("Round robin needs no rule").getByRole("link", { name: "Channels" });
   assert.equal(await link.getAttribute("href"), "#/inboxes");
   assert.equal(await page.locator('.choice-tiles [href*="round-robin"]').count(), 0);
 });
 
 test("a rule is built without a template, and lists its runs", async () => {
-  await openFromMenu(page, "Rules");
-  await page.getByRole("link", { name: "New rule" }).click();
+  await openGallery();
   await page.getByRole("link", { name: "Start from scratch" }).click();
   await page.getByRole("button", { name: "Add step" }).click();
   await page
