@@ -127,8 +127,9 @@ func (p *Destination) pruneSelected(
 			names = append(names, e.lastEvent.fileName(e.Name))
 		}
 	}
+	abandonedBefore := estimateStoreTime(files).Add(-abandonedAfter)
 	for _, f := range files {
-		if time.Since(f.changed) > abandonedAfter && isOrphanedFile(f.name, files) {
+		if f.changed.Before(abandonedBefore) && isOrphanedFile(f.name, files) {
 			names = append(names, f.name)
 		}
 	}
@@ -138,11 +139,26 @@ func (p *Destination) pruneSelected(
 		}
 	}
 	if b, ok := p.files.(*bucketStore); ok {
-		if err := b.abortUploads(ctx, time.Now().Add(-abandonedAfter)); err != nil {
+		if err := b.abortUploads(ctx, abandonedBefore); err != nil {
 			return dropped, fmt.Errorf("abort incomplete uploads in %s: %w", p, err)
 		}
 	}
 	return dropped, nil
+}
+
+// estimateStoreTime returns the earlier of the node's time and the newest file's, which is normally the backup just written.
+// If the node's clock is ahead of the store's, a file that is still being written would otherwise look abandoned.
+func estimateStoreTime(files []objectInfo) time.Time {
+	var newest time.Time
+	for _, f := range files {
+		if f.changed.After(newest) {
+			newest = f.changed
+		}
+	}
+	if now := time.Now(); now.Before(newest) {
+		return now
+	}
+	return newest
 }
 
 // isOrphanedFile reports whether Rondo wrote the file and it belongs to no backup.

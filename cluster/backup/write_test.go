@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -188,5 +189,31 @@ func TestPruneDeletesExpiredBackups(t *testing.T) {
 	}
 	if left := listFileNames(t, p); len(left) != 2*2+3 {
 		t.Errorf("left %v", left)
+	}
+}
+
+func TestPruneKeepsAFileInProgressIfTheStoreClockIsBehind(t *testing.T) {
+	dir := t.TempDir()
+	p, err := Open(dir, Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	pending := newPendingBackup(t, 1)
+	if _, err := p.Write(t.Context(), pending); err != nil {
+		t.Fatal(err)
+	}
+	writeFile(t, filepath.Join(dir, "rondo-z.snapshot.abc"+partialSuffix), nil)
+	want := listFileNames(t, p)
+	storeTime := time.Now().Add(-9 * day)
+	for _, name := range want {
+		if err := os.Chtimes(filepath.Join(dir, name), storeTime, storeTime); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if _, err := p.Prune(t.Context(), pending.State, RetentionPolicy{Last: 2}); err != nil {
+		t.Fatal(err)
+	}
+	if got := listFileNames(t, p); !slices.Equal(got, want) {
+		t.Errorf("got the files %v, want %v", got, want)
 	}
 }
