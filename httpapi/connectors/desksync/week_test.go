@@ -86,6 +86,7 @@ type weekCluster struct {
 	*redmineFixture
 	showsReplies bool
 	backup       *store.State
+	restored     *store.State // the backup, once it has been restored
 }
 
 func (c *weekCluster) actions() deskmock.TicketActions {
@@ -133,6 +134,7 @@ func (c *weekCluster) BackUp() { c.backup = c.Latest() }
 func (c *weekCluster) Restore() {
 	c.stop()
 	c.Cluster.Restore(c.backup)
+	c.restored = c.backup
 	c.LoseLeader()
 }
 
@@ -206,9 +208,22 @@ func (c *weekCluster) Observe() (map[int]deskmock.TicketInRondo, map[string]int,
 }
 
 // isAboutForbiddenTicket is true for a ticket in a project that the token cannot read. Redmine responds as for a private one.
+// A restore also brings back the item of a ticket that has since returned and been deleted, which Rondo can no longer see.
 func (c *weekCluster) isAboutForbiddenTicket(id store.ItemID) bool {
 	for i, issue := range c.issues {
-		if issue.project == "secret" && id == forbiddenItem(strconv.Itoa(i+1)) {
+		if id == forbiddenItem(strconv.Itoa(i+1)) {
+			return issue.project == "secret" || issue.isDeleted && c.wasRestored(id)
+		}
+	}
+	return false
+}
+
+func (c *weekCluster) wasRestored(id store.ItemID) bool {
+	if c.restored == nil {
+		return false
+	}
+	for item := range c.restored.FailedItems.All() {
+		if item.ID == id {
 			return true
 		}
 	}
