@@ -121,6 +121,26 @@ test("a slow deletion leads back to the list only if the user is still on the pa
   assert.equal(await page.evaluate(() => location.hash), `#/teams/${id}`);
 });
 
+test("a slow deletion leaves every page of the deleted resource, and no other", async () => {
+  await api("PUT", "/rules/slow", { name: "Slow rule", on: { on: "conversation_opened" }, steps: [] });
+  await api("PUT", "/views/slow-view", { name: "Slow view", filter: "status=open" });
+  const page = await open("rules/slow");
+  const navigateDuringDeletion = (resource, path) =>
+    page.route(`**/v1/${resource}*`, async (route) => {
+      if (route.request().method() === "DELETE") await page.goto(`${node.url}/#/${path}`);
+      await route.continue();
+    });
+  await navigateDuringDeletion("rules/slow", "conversations?view=slow-view");
+  await button(page, "Delete").click();
+  await page.getByText("Slow rule").getByText("deleted").waitFor();
+  assert.equal(await page.evaluate(() => location.hash), "#/conversations?view=slow-view");
+
+  await navigateDuringDeletion("views/slow-view", "conversations?view=slow-view&q=ann");
+  await button(page, "Delete view").click();
+  await button(page, "Delete").click();
+  await page.waitForURL("**/#/conversations?status=open");
+});
+
 test("other screens mention unsaved edits, and Enter saves them", async () => {
   await api("PUT", "/agents/lou", { name: "Lou" });
   const page = await open("people/lou");

@@ -34,7 +34,8 @@ export function DeleteButton<N extends CallName>({
 }: Props<N>) {
   const remove = async (close: () => void) => {
     close();
-    const redirect = prepareRedirect(redirectTo);
+    const id = subject.slice(subject.indexOf("/") + 1);
+    const redirect = prepareRedirect(id, redirectTo);
     if (!(await runAction(operation, args, { successMessage }))) return;
     discardDraft(subject);
     redirect();

@@ -39,11 +39,12 @@ export const queryString = (params: RouteParams) =>
 export const routeUrlWithParams = (screen: string, params: RouteParams) =>
   [routeUrl(screen), queryString(params)].filter(Boolean).join("?");
 
-/** Call this before a request. It returns a function that opens the URL, unless the user has navigated elsewhere in the meantime. */
-export function prepareRedirect(url: string): () => void {
+/** Call this before a deletion. It returns a function that opens the URL, unless the user has since left the resource's pages. */
+export function prepareRedirect(deletedId: string, url: string): () => void {
   const origin = location.hash;
   return () => {
-    if (location.hash === origin) location.hash = url;
+    const namesResource = [...route.value.slice(1), ...Object.values(routeParams.value)].includes(deletedId);
+    if (location.hash === origin || namesResource) location.hash = url;
   };
 }
 

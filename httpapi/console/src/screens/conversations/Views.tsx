@@ -92,7 +92,7 @@ function EditViewButtons({ view, filter }: { view: View; filter: ConversationFil
   const saved = fromViewFilter(view);
   const edited = !isSameFilter(saved, filter) || saved.sort !== filter.sort;
   const remove = async () => {
-    const redirect = prepareRedirect(conversationsUrl(filter));
+    const redirect = prepareRedirect(view.id, conversationsUrl(filter));
     const successMessage = interpolate(t.setup.removed, { name: view.name });
     if (await runAction("DELETE /v1/views/{id}", { path: { id: view.id } }, { successMessage })) redirect();
   };

@@ -4,7 +4,7 @@ import { EditableTitle } from "../../components/EditableTitle";
 import { api } from "../../data/api";
 import { useDraft } from "../../data/draft";
 import { writeRequest } from "../../data/writeRequest";
-import { routeUrl } from "../../shell/route";
+import { prepareRedirect, routeUrl } from "../../shell/route";
 import { t } from "../../texts";
 import { canEditRules, deleteRule, pauseRule, resumeRule } from "./actions";
 import { type RuleForm, toForm, toRuleBody } from "./body";
@@ -67,7 +67,7 @@ export function RuleEditor({ rule }: { rule: Rule }) {
                 {rule.state === "paused" ? t.rules.resume : t.rules.pause}
               </button>
             )}
-            <button type="button" class="button" onClick={async () => (await deleteRule(rule)) && location.assign(routeUrl("rules"))}>
+            <button type="button" class="button" onClick={() => void deleteAndLeave(rule)}>
               {t.rules.remove}
             </button>
           </span>
@@ -87,4 +87,9 @@ export function RuleEditor({ rule }: { rule: Rule }) {
       </div>
     </CriteriaContext.Provider>
   );
+}
+
+async function deleteAndLeave(rule: Rule): Promise<void> {
+  const redirect = prepareRedirect(rule.id, routeUrl("rules"));
+  if (await deleteRule(rule)) redirect();
 }
