@@ -99,6 +99,8 @@ type randomDesk struct {
 	ids      int
 	inPeriod bool
 
+	mintedInEntry []store.ContactID // by the requests of the entry being formed; a node never mints an id twice
+
 	worksElsewhere bool           // it draws unseen replies, closing, rules' office hours and new requirements; failed seeds do not
 	accepted       map[string]int // commands in periods
 }
@@ -176,6 +178,7 @@ func (d *randomDesk) item(actor string, c fsm.Command) fsm.Item {
 }
 
 func (d *randomDesk) applyEntry(items ...fsm.Item) {
+	d.mintedInEntry = nil
 	outcomes, err := fsm.Apply(d.state, d.state.Index+1, fsm.NewEntry(d.state.FeatureLevel, d.nowMs, items))
 	if err != nil {
 		d.t.Fatal(err)

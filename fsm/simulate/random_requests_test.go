@@ -36,9 +36,10 @@ func (d *randomDesk) drawRequest() (actor string, c fsm.Command) {
 func (d *randomDesk) drawArrival() fsm.Command {
 	id, inbox, contact := d.newID(), d.inbox(), d.contact()
 	from, minted := senderOf(contact), store.ConversationID(id)
-	if _, taken := d.state.Contacts.ByIDIncludingRemoved(contact); taken {
+	if _, taken := d.state.Contacts.ByIDIncludingRemoved(contact); taken || slices.Contains(d.mintedInEntry, contact) {
 		contact = store.ContactID(id)
 	}
+	d.mintedInEntry = append(d.mintedInEntry, contact)
 	tags := sometimes(d, anyOf(d, []string{"vip"}, []string{"vip"}, []string{"spam"}, nil))
 	requires := sometimes(d, anyOf(d, &store.Requirement{Language: "de-AT"}, &store.Requirement{Not: []store.AgentID{"a"}},
 		&store.Requirement{Skills: []store.SkillNeed{{Skill: "law", Level: 3, Relax: []store.RelaxStep{{AfterSeconds: 20, Level: 1}}}}}))
