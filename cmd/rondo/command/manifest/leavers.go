@@ -120,6 +120,7 @@ func (p *Plan) leaveOutAbsent(resource Resource, view cli.Doc) {
 		if slices.Contains(assignmentTarget, f.Pointer) {
 			pointers = assignmentTarget
 		}
+		p.protectForSkippedChange(listFieldReferences(f, resource.Doc))
 		p.keepFields(resource, view, pointers...)
 		code, outcome, result := "setting_kept", "kept "+path, describeValues(resource, pointers)
 		switch {
@@ -207,6 +208,7 @@ func (p *Plan) keepRuleThatNamesAbsent(rule Resource, view cli.Doc) {
 	if len(absent) == 0 {
 		return
 	}
+	p.protectForSkippedChange(listMentions(catalog.Rule, rule.Doc))
 	outcome := "saved only as a draft"
 	if view != nil {
 		outcome = "kept its definition"
@@ -249,5 +251,15 @@ func (p *Plan) protectFromPruning(n *catalog.Resource, kept cli.Doc) {
 	}
 	for _, ref := range needed {
 		p.isNeeded[ref] = true
+	}
+}
+
+// protectForSkippedChange protects what a skipped change names, because the cluster cannot object to its deletion, and the change
+// needs it once the files are corrected. An agent is not protected, so that no skipped change keeps anyone's access alive.
+func (p *Plan) protectForSkippedChange(refs []reference) {
+	for _, ref := range refs {
+		if ref.kind != catalog.Agent {
+			p.isNeeded[ref] = true
+		}
 	}
 }

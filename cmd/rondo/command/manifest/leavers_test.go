@@ -155,6 +155,26 @@ teams:
 	}
 }
 
+func TestPruneKeepsWhatASkippedChangeNames(t *testing.T) {
+	for name, file := range map[string]string{
+		"team": `teams: {t: {escalations: [{when: no_reply, after_seconds: 90, do: agent, agent: cho, hours: nights}]}}`,
+		"rule": `rules: {r: {on: {on: conversation_opened}, steps: [{wait: {schedule: nights}}, {assign: {agent: cho}}]}}`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := startNode(t)
+			n.applyAsOther(`agents: {cho: {}}
+schedules: {nights: {zone: UTC}, unused: {zone: UTC}}
+teams: {t: {}}
+rules: {r: {on: {on: conversation_opened}}}`)
+			n.mustSend("DELETE /v1/agents/cho")
+			if out := n.apply("schedules: {}\n"+file, "--prune"); !strings.Contains(out, "schedule nights is not pruned") {
+				t.Errorf("got %s, want a note that the schedule is not pruned", out)
+			}
+			n.wantValues("schedules /items/0/id nights", "schedules /items/1 -")
+		})
+	}
+}
+
 func TestExportListsNoBuiltInHoursAsDeleted(t *testing.T) {
 	n := startNode(t)
 	n.apply(`teams:

@@ -388,7 +388,7 @@ func (p *Plan) planDeletions(ctx context.Context, c *client.Client, n *catalog.R
 	for _, view := range unlisted {
 		id := cli.FormatValue(view["id"])
 		if p.isNeeded[reference{n, id}] {
-			p.Notes = append(p.Notes, n.Name+" "+id+" is not pruned, because a setting that keeps its value needs it")
+			p.Notes = append(p.Notes, n.Name+" "+id+" is not pruned, because a kept setting names it, in the cluster or in the files")
 			p.protectFromPruning(n, view)
 			continue
 		}
