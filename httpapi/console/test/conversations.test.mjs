@@ -333,7 +333,8 @@ test("a long list needs few requests under live events, and a bulk action over a
       }),
     13_000,
   );
-  await page.locator('[aria-rowindex="254"] a').click();
+  // Playwright scrolls the list when it retries a real click.
+  await page.locator('[aria-rowindex="254"] a').dispatchEvent("click");
   await page.getByText(`253 of ${many}`).waitFor();
   await button("Next conversation").click();
   await page.getByText(`254 of ${many}`).waitFor();
