@@ -7,8 +7,12 @@ import { isDeepStrictEqual } from "node:util";
 /** Polls until a function returns the expected value. */
 export async function waitUntilEqual(read, expected) {
   const deadline = Date.now() + 20_000;
-  while (!isDeepStrictEqual(await read(), expected) && Date.now() < deadline) await setTimeout(50);
-  assert.deepEqual(await read(), expected);
+  let actual = await read();
+  while (!isDeepStrictEqual(actual, expected) && Date.now() < deadline) {
+    await setTimeout(50);
+    actual = await read();
+  }
+  assert.deepEqual(actual, expected);
 }
 
 /** Waits until the table shows exactly these names, in this order. */
