@@ -43,7 +43,8 @@ export const routeUrlWithParams = (screen: string, params: RouteParams) =>
 export function prepareRedirect(deletedId: string, url: string): () => void {
   const origin = location.hash;
   return () => {
-    const namesResource = [...route.value.slice(1), ...Object.values(routeParams.value)].includes(deletedId);
+    const urlParts = location.hash.split(/[/?&=]/); // the route signals lag until the hashchange event
+    const namesResource = urlParts.includes(encodeURIComponent(deletedId));
     if (location.hash === origin || namesResource) location.hash = url;
   };
 }
