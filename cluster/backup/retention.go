@@ -155,7 +155,7 @@ func estimateStoreTime(files []objectInfo) time.Time {
 			newest = f.changed
 		}
 	}
-	if now := time.Now(); now.Before(newest) {
+	if now := time.Now(); newest.IsZero() || now.Before(newest) {
 		return now
 	}
 	return newest
