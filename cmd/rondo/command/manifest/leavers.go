@@ -111,6 +111,7 @@ func (p *Plan) leaveOutAbsent(resource Resource, view cli.Doc) {
 		path, cause := cli.DottedPath(f.Pointer), p.describeAbsent(absent[0])
 		isEssential := f.Pointer == inboxAccess || resource.Kind == catalog.View || absent[0].kind != catalog.Agent
 		if view == nil && isEssential {
+			p.protectForSkippedChange(listMentions(resource.Kind, resource.Doc))
 			p.isAbsent[resource.reference()] = true
 			p.remarks.addForResource(resource.label(), "not_created",
 				fmt.Sprintf("not created, because %s names %s; change that in the files", path, cause))

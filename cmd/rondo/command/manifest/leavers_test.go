@@ -157,8 +157,9 @@ teams:
 
 func TestPruneKeepsWhatASkippedChangeNames(t *testing.T) {
 	for name, file := range map[string]string{
-		"team": `teams: {t: {escalations: [{when: no_reply, after_seconds: 90, do: agent, agent: cho, hours: nights}]}}`,
-		"rule": `rules: {r: {on: {on: conversation_opened}, steps: [{wait: {schedule: nights}}, {assign: {agent: cho}}]}}`,
+		"team":      `teams: {t: {escalations: [{when: no_reply, after_seconds: 90, do: agent, agent: cho, hours: nights}]}}`,
+		"rule":      `rules: {r: {on: {on: conversation_opened}, steps: [{wait: {schedule: nights}}, {assign: {agent: cho}}]}}`,
+		"new inbox": `inboxes: {i: {access: [{agent: cho}], service_level: {within_seconds: 90, hours: nights}}}`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := startNode(t)
