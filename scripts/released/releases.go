@@ -37,6 +37,7 @@ var Releases = []Release{
 	{"b42bc79839b2c5349fdd1888f1bb0fb1a81ee7d8", "2027-01-02", Formats{Entry: 1, State: 1, Archive: 1, FeatureLevel: 13}},
 	{"de675e039cfa80732ecd6c045ebd83c81f2fe96a", "2027-01-03", Formats{Entry: 1, State: 1, Archive: 1, FeatureLevel: 14}},
 	{"c4b28e7d8b3230515c78b5d261bfea310effbc40", "2027-01-04", Formats{Entry: 1, State: 1, Archive: 1, FeatureLevel: 15}},
+	{"6358edee3b9e74a2207c14dd4e09908bf1e62af8", "2027-01-05", Formats{Entry: 1, State: 1, Archive: 1, FeatureLevel: 16}},
 }
 
 // lastWithoutChecksums is the last release that neither checksums its files nor checks host names.
