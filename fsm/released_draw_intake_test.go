@@ -84,7 +84,7 @@ func (d intakeGenerator) intakeCommand(t *rapid.T) Command {
 		return d.botCommand(id)
 	case roll < 64:
 		return anyOf[Command](g, RefundDecision{Decision: d.recentTurn(), Reason: "spam"}, WorkLead{id},
-			QualifyContact{Contact: d.contactOf(id)})
+			QualifyContact{Contact: d.contactOf(id)}, MarkJunk{Conversation: id, Block: valueOrZero(g, true)}, UndoJunk{id})
 	case roll < 74:
 		return anyOf[Command](g, PutInboxAccess{inbox, d.agent()}, PutInboxAccess{inbox, "sue"},
 			DeleteInboxAccess{Inbox: inbox, Agent: d.agent()}, d.putBotInbox(inbox, d.team()))

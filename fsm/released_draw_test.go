@@ -129,7 +129,8 @@ func (d routingGenerator) command(t *rapid.T, me store.AgentID) Command {
 }
 
 func (d routingGenerator) putAgent(id store.AgentID) Command {
-	return PutAgent{ID: id, Name: string(id), SortKey: sortKeyOf(string(id)), Languages: anyOf(d, nil, []string{"de"}), Skills: []string{"law"},
+	return PutAgent{ID: id, Name: string(id), SortKey: sortKeyOf(string(id)), Skills: []string{"law"},
+		Languages: anyOf(d, nil, []string{"de"}, []string{"German"}), StandingDeputy: valueOrZero(d, d.agent()),
 		Email:       string(id) + "@desk.example",
 		Suspended:   valueOrZero(d, new(valueOrZero(d, true))),
 		SkillLevels: valueOrZero(d, map[string]uint8{"law": 3}), Limits: anyOf(d, nil, &LimitSettings{Open: d.drawSmallLimit(), BindsPeople: valueOrZero(d, true)})}
