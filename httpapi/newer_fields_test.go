@@ -47,7 +47,7 @@ var newerFieldSamples = map[string]string{
 // listNewerFields returns the paths of the fields that a PUT must keep. A list or a tree is always written back whole.
 func listNewerFields(shape *strictjson.Shape, parents ...*strictjson.Shape) (paths []string) {
 	for name, field := range shape.Fields {
-		if field.Since >= rest.FirstKeptLevel {
+		if field.IsKept || field.Since >= rest.FirstKeptLevel {
 			paths = append(paths, name)
 		} else if !slices.Contains(parents, field.Shape) && !field.Shape.IsTree() {
 			for _, inner := range listNewerFields(field.Shape, append(parents, shape)...) {

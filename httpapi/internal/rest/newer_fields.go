@@ -18,6 +18,9 @@ import (
 //
 // Invariant: a PUT that omits a field of FirstKeptLevel or later keeps the field's value. The field's since tag is all
 // that this needs. If there is such a value, the node adds it to the body, and proposes the result like a PATCH.
+//
+// The tag put:"keep" does the same for a field of any level, also if it has its zero value. A field needs the tag if
+// a reset would do harm, for example because the default for new resources is not the zero value.
 
 // FirstKeptLevel is the first feature level whose fields a PUT keeps. Released programs omit earlier fields to reset them.
 const FirstKeptLevel = 13
@@ -37,7 +40,7 @@ type fieldKeeper struct {
 func (k fieldKeeper) handlePut(a *API, c *Request) (Response, error) {
 	stated, err := strictjson.DecodeObject(c.Body)
 	omitted := k.listOmittedFields(stated)
-	if err != nil || len(omitted) == 0 || !k.mayHaveValues(a, c) {
+	if err != nil || len(omitted) == 0 || !k.mayHaveValues(a, c, omitted) {
 		return k.put(a, c)
 	}
 	c.FieldErrors = nil
@@ -49,13 +52,15 @@ func (k fieldKeeper) handlePut(a *API, c *Request) (Response, error) {
 }
 
 // mayHaveValues spares the creation of a resource a linearizable read. It trusts this node's state only if the request has no
-// precondition, and no earlier part.
-func (k fieldKeeper) mayHaveValues(a *API, c *Request) bool {
+// precondition, no earlier part, and omits no tagged field.
+func (k fieldKeeper) mayHaveValues(a *API, c *Request, omitted []strictjson.OmittedField) bool {
 	v, release := a.Cluster.Borrow(0)
 	defer release()
 	switch {
 	case c.Precondition.Kind == fsm.MustNotExist:
 		return false
+	case slices.ContainsFunc(omitted, func(field strictjson.OmittedField) bool { return field.IsTagged }):
+		return true
 	case a.Cluster.Age() == math.MaxInt64: // see AwaitFirstLeaderContact
 		return true
 	case !v.Has(feature.WebhookRequests): // it added the oldest fields that are kept
@@ -65,19 +70,19 @@ func (k fieldKeeper) mayHaveValues(a *API, c *Request) bool {
 	return exists || c.isConditional() || c.Sandbox != nil || c.Sequencer != nil
 }
 
-func (k fieldKeeper) listOmittedFields(stated map[string]any) [][]string {
+func (k fieldKeeper) listOmittedFields(stated map[string]any) []strictjson.OmittedField {
 	omitted := k.resource.Shape.ListOmittedFields(stated, FirstKeptLevel)
-	var group [][]string
+	var group []strictjson.OmittedField
 	for _, name := range k.keptTogether {
 		if _, isStated := stated[name]; isStated {
 			return omitted
 		}
-		group = append(group, []string{name})
+		group = append(group, strictjson.OmittedField{Path: []string{name}})
 	}
 	return append(omitted, group...)
 }
 
-func (k fieldKeeper) putWithStoredValues(a *API, c *Request, stated map[string]any, omitted [][]string) (Response, error) {
+func (k fieldKeeper) putWithStoredValues(a *API, c *Request, stated map[string]any, omitted []strictjson.OmittedField) (Response, error) {
 	v, err := a.ReadState(c)
 	if err != nil {
 		return Response{}, err
@@ -107,7 +112,7 @@ func (k fieldKeeper) putWithStoredValues(a *API, c *Request, stated map[string]a
 
 // addStoredValues returns stated with the values of the omitted fields, or nil if they all have their defaults.
 func (k fieldKeeper) addStoredValues(
-	v *store.State, id string, stated map[string]any, omitted [][]string,
+	v *store.State, id string, stated map[string]any, omitted []strictjson.OmittedField,
 ) (body []byte, revision uint64, err error) {
 	current, exists := k.resource.view(v, id)
 	if !exists {
@@ -120,9 +125,11 @@ func (k fieldKeeper) addStoredValues(
 		return nil, 0, err
 	}
 	merged := stated
-	for _, path := range omitted {
-		if value := valueAt(stored, path); value != nil && !reflect.DeepEqual(value, valueAt(defaults, path)) {
-			merged = strictjson.ApplyMergePatch(merged, patchAt(path, value))
+	for _, field := range omitted {
+		value := valueAt(stored, field.Path)
+		isImplied := !field.IsTagged && reflect.DeepEqual(value, valueAt(defaults, field.Path))
+		if value != nil && !isImplied {
+			merged = strictjson.ApplyMergePatch(merged, patchAt(field.Path, value))
 		}
 	}
 	if reflect.DeepEqual(merged, stated) {

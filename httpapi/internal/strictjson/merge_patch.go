@@ -75,22 +75,29 @@ func (s *Shape) IsTree() bool {
 	return false
 }
 
-// ListOmittedFields returns the paths of the fields that body omits, and that were added at a feature level or later. It
-// leaves out the parts of an object that body removes.
-func (s *Shape) ListOmittedFields(body map[string]any, level int) (paths [][]string) {
+// An OmittedField is a field that a body leaves out.
+type OmittedField struct {
+	Path     []string
+	IsTagged bool // it has the tag put:"keep"
+}
+
+// ListOmittedFields returns the fields that body omits, and that have the tag put:"keep" or were added at a feature level
+// or later. It leaves out the parts of an object that body removes.
+func (s *Shape) ListOmittedFields(body map[string]any, level int) (omitted []OmittedField) {
 	for _, name := range s.FieldNames() {
 		field := s.Fields[name]
 		value, isStated := body[name]
 		inner, isObject := value.(map[string]any)
 		switch {
-		case !isStated && field.Since >= level:
-			paths = append(paths, []string{name})
+		case !isStated && (field.IsKept || field.Since >= level):
+			omitted = append(omitted, OmittedField{Path: []string{name}, IsTagged: field.IsKept})
 		case field.Shape.IsTree():
 		case isObject || !isStated && !field.IsPointer:
-			for _, rest := range field.Shape.ListOmittedFields(inner, level) {
-				paths = append(paths, append([]string{name}, rest...))
+			for _, part := range field.Shape.ListOmittedFields(inner, level) {
+				part.Path = append([]string{name}, part.Path...)
+				omitted = append(omitted, part)
 			}
 		}
 	}
-	return paths
+	return omitted
 }

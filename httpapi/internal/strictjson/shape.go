@@ -52,6 +52,7 @@ type shapeField struct {
 
 	Since     int  // the feature level that added the field; 0: the first
 	IsPointer bool // omitting the field differs from sending an empty value
+	IsKept    bool // the field has the tag put:"keep"
 }
 
 // ShapeOf returns the shape of C. It panics on an unsupported type, which can happen only during
@@ -110,7 +111,7 @@ func (known shapeCache) ofStruct(t reflect.Type) *Shape {
 		}
 		if f.IsExported() && name != "" && name != "-" {
 			since, _ := strconv.Atoi(f.Tag.Get("since"))
-			s.Fields[name] = shapeField{len(s.Fields), known.of(f.Type), since, f.Type.Kind() == reflect.Pointer}
+			s.Fields[name] = shapeField{len(s.Fields), known.of(f.Type), since, f.Type.Kind() == reflect.Pointer, f.Tag.Get("put") == "keep"}
 		}
 	}
 	return s
