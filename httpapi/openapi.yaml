@@ -20761,7 +20761,7 @@ paths:
                 version: test
                 upgrade:
                   finished: true
-                  semantics: 16
+                  semantics: 17
                   waits_for: null
                   way_back_closes: null
                 access_controlled: false
@@ -20891,7 +20891,7 @@ paths:
                 $ref: '#/components/schemas/Upgrade'
               example:
                 finished: true
-                semantics: 16
+                semantics: 17
                 waits_for: null
                 way_back_closes: null
         "400":
@@ -36839,7 +36839,7 @@ paths:
                   - views.write
                   - webhooks.read
                   - webhooks.write
-                semantics: 16
+                semantics: 17
                 access_version: f122518b0014553a
         "400":
           $ref: '#/components/responses/Invalid'
@@ -47520,22 +47520,27 @@ components:
           type: boolean
           nullable: true
           x-omitempty: true
-          description: Whether a row adds to a contact's tags, instead of replacing them.
+          description: Whether a row adds to a contact's tags, instead of replacing them. Defaults to true.
         available:
           type: boolean
           nullable: true
           x-omitempty: true
-          description: Whether new agents start as available.
+          description: Whether new agents start as available. Defaults to true.
         require_teams:
           type: boolean
           nullable: true
           x-omitempty: true
-          description: Whether an unknown team rejects the row, instead of causing a warning.
+          description: Whether an unknown team rejects the row, instead of causing a warning. Defaults to true.
         keep_languages:
           type: boolean
           nullable: true
           x-omitempty: true
           description: Whether to store a language such as `German` as written, instead of as `de`.
+        restore_owners:
+          type: boolean
+          nullable: true
+          x-omitempty: true
+          description: Whether a row can give a contact back to an earlier owner.
     ImportRow:
       type: object
       description: The result of one row.

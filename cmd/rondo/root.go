@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"os/signal"
@@ -38,6 +39,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/command/tls"
 	"github.com/rondohq/rondo/cmd/rondo/command/top"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/credentials"
 	"github.com/rondohq/rondo/cmd/rondo/internal/fdstore"
 	"github.com/rondohq/rondo/cmd/rondo/server"
 	"github.com/rondohq/rondo/fsm/input/hours"
@@ -57,6 +59,8 @@ func rootCommand() *cobra.Command {
 		Version:       version(),
 		SilenceUsage:  true,
 		SilenceErrors: true,
+
+		PersistentPreRunE: checkNodeConfig,
 	}
 	for _, cmd := range []*cobra.Command{
 		serverCommand(), dev.Command(), config.Command(), tls.Command(), versionCommand(), manCommand(), cli.AddTLSFlags(cluster.Command()), cli.AddTLSFlags(replay.Command(hours.LoadZone)),
@@ -86,6 +90,27 @@ func rootCommand() *cobra.Command {
 	organizeHelp(root)
 	rejectUnknownCommands(root)
 	return root
+}
+
+// withoutLocalNode are the commands that write the node's configuration file, or never look for the local node.
+var withoutLocalNode = []string{
+	"init", "join", "server", "dev", "config", "tls", "version", "man", "help", "completion", cobra.ShellCompRequestCmd,
+}
+
+// checkNodeConfig rejects a command that would read the named configuration file, and cannot. The command would otherwise
+// go to the default addresses, where another cluster may answer.
+func checkNodeConfig(cmd *cobra.Command, _ []string) error {
+	path := os.Getenv(credentials.NodeConfigEnv)
+	words := strings.Fields(cmd.CommandPath())
+	if path == "" || len(words) < 2 || slices.Contains(withoutLocalNode, words[1]) || cmd.Flags().Changed("config") {
+		return nil
+	}
+	_, err := os.ReadFile(path)
+	namesServer := cmd.Flags().Changed("server") || os.Getenv(cli.ServersEnv)+os.Getenv(cli.OldServersEnv) != ""
+	if err == nil || namesServer && errors.Is(err, os.ErrPermission) {
+		return nil
+	}
+	return cli.UsageErrorf("%s names a file that cannot be read: %w; correct or unset the variable", credentials.NodeConfigEnv, err)
 }
 
 // manualSections maps a command to the procedure that it is part of.

@@ -62,7 +62,7 @@ func (w workstation) changeWhileAPodIsDown() {
 		w.runScript(upgrade + "--set service.annotations.a=b")
 		w.runScript(upgrade + "--set updateStrategy=OnDelete,podAnnotations.a=b" + awaitController)
 		w.wantRejected(upgrade+"--set updateStrategy=RollingUpdate", "rondo-0 is not ready")
-		w.runScript("on rondo-1 agent put bo --name Bo")
+		w.runScript("on rondo-1 agent create bo --name Bo")
 	})
 	w.runScript(w.sectionCommands("Repair a broken pod"))
 	w.runScript("kubectl get pods --output 'jsonpath={..containers[0].resources.limits.memory}'", "8Gi 8Gi 8Gi")
@@ -77,7 +77,7 @@ func (w workstation) stopAWaitingPod() {
 		w.runScript(`command kubectl delete pod rondo-2 --wait=false
 			until on rondo-1 cluster status | grep "rondo-2 was asked to stop"; do sleep 1; done`)
 		w.wantRejected("kubectl wait pod rondo-2 --for=delete --timeout=15s", "timed out")
-		w.runScript("on rondo-1 agent put cy --name Cy")
+		w.runScript("on rondo-1 agent create cy --name Cy")
 	})
 	w.runScript(w.sectionCommands("A pod stays in Terminating")+"await_deleted_pods", "may lose its quorum")
 	w.runScript("kubectl wait pod rondo-2 --for=create; kubectl wait pod rondo-2 --for=condition=Ready --timeout=5m")

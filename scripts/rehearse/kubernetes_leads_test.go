@@ -20,7 +20,7 @@ type leadSender struct {
 
 // connectLeads creates a connector whose secret needs the encryption key.
 func (w workstation) connectLeads() leadSender {
-	out := w.runScript(`on rondo-0 team put sales --name Sales; on rondo-0 inbox put leads --name Leads --team sales
+	out := w.runScript(`on rondo-0 team create sales --name Sales; on rondo-0 inbox create leads --name Leads --team sales
 		on rondo-0 connector create generic --id shop --inbox leads --setting 'mapping={"where": {"id": "/id", "email": "/email"}}'`)
 	path := regexp.MustCompile(`/v1/connectors/shop/deliveries\S*`).FindString(out)
 	if path == "" {

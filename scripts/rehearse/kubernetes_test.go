@@ -202,7 +202,7 @@ func TestKubernetes(t *testing.T) {
 
 func (w workstation) install() {
 	w.runScript(w.sectionCommands("Create certificates")+w.sectionCommands("Install the chart"), "connector key --save -", "Succeeded")
-	w.runScript("on rondo-0 agent put ann --name 'Ann Lee'")
+	w.runScript("on rondo-0 agent create ann --name 'Ann Lee'")
 	w.runScript("cmp secrets.key $(ls volumes/*/secrets.key | head -1); stat -c %a secrets.key", "600")
 }
 
@@ -279,7 +279,7 @@ func (w workstation) loseTheQuorumAndAVolume() {
 // rollBackWithOldVolumes checks that the pods whose volumes an operator has kept form no second cluster, and can rejoin.
 func (w workstation) rollBackWithOldVolumes() {
 	w.runScript("on rondo-0 resume; until on rondo-0 backup now; do sleep 1; done") // resuming may start a scheduled backup
-	w.runScript("on rondo-0 agent put late --name Late\n" + upgrade + "--set stopped=true\n" +
+	w.runScript("on rondo-0 agent create late --name Late\n" + upgrade + "--set stopped=true\n" +
 		"kubectl wait pod --selector app.kubernetes.io/name=rondo --for=delete --timeout=5m")
 	w.runScript("name=$(cd volumes/backups; ls -t *.snapshot | head -1)\n" +
 		upgrade + `--set "job.pod=0,job.args={restore,--replace,--old-nodes-are-off,--backup,$name}"`)

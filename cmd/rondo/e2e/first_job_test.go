@@ -100,7 +100,7 @@ func TestFirstJobWithWebhook(t *testing.T) {
 	run("rondo inbox list", "", `manual: rule "manual-forms" sends`)
 	run("rondo inbox set manual --forms assign", "", `rule "manual-forms" is paused`)
 	run("rondo contact submit-form manual demo --from ned@example.com", "", "is owned by ben")
-	fails("rondo inbox set typo --assign-forms", "needs --team")
+	fails("rondo inbox create typo --assign-forms", "needs --team")
 	fails("rondo team create care --members zed --create-agents", "rondo team set care")
 	fails("rondo team create late --members zed,a/b --create-agents", "a/b")
 	fails("rondo team create late --members zed", "add --create-agents") // zed was not left behind

@@ -7,10 +7,11 @@ type ImportOptions struct {
 	// The field of each column, in order; an empty string ignores the column. By default, the headers decide.
 	Columns []string `json:"columns"`
 
-	AddTags       bool `json:"add_tags"`       // Whether a row adds to a contact's tags, instead of replacing them.
-	Available     bool `json:"available"`      // Whether new agents start as available.
-	RequireTeams  bool `json:"require_teams"`  // Whether an unknown team rejects the row, instead of causing a warning.
-	KeepLanguages bool `json:"keep_languages"` // Whether to store a language such as `German` as written, instead of as `de`.
+	AddTags       *bool `json:"add_tags"`       // Whether a row adds to a contact's tags, instead of replacing them. Defaults to true.
+	Available     *bool `json:"available"`      // Whether new agents start as available. Defaults to true.
+	RequireTeams  *bool `json:"require_teams"`  // Whether an unknown team rejects the row, instead of causing a warning. Defaults to true.
+	KeepLanguages bool  `json:"keep_languages"` // Whether to store a language such as `German` as written, instead of as `de`.
+	RestoreOwners bool  `json:"restore_owners"` // Whether a row can give a contact back to an earlier owner.
 }
 
 // An ImportPreview is how a file is read, and what importing it would do.

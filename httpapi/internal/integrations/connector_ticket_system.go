@@ -211,8 +211,7 @@ func (t ConnectorTest) checkMembersHaveAccounts(
 	}
 	if len(unmatched) > 0 && system.HidesAddresses() {
 		t.addProblem(desksync.NoDeskAccount, "", "these agents have no usable account in the ticket system, so they get no tickets there: %s; "+
-			"each needs an unlocked user with access to the project, and that user's id in a custom field "+
-			"(--field replaces all of them, so repeat any others), as in: "+
+			"each needs an unlocked user with access to the project, and that user's id in a custom field, as in: "+
 			"rondo agent set %s --field %s=ID%s", strings.Join(unmatched, ", "), unmatched[0],
 			t.Connector.Setting(helpdesk.AgentFieldSetting), t.describeUnmatchedUsers(users))
 	} else if len(unmatched) > 0 {

@@ -24,7 +24,6 @@ type agentImporter struct {
 	ignoresNamesakes bool // only an id or an email address finds a stored agent
 	createsTeams     bool
 	addsOnly         bool // agents from before the import stay as they are, except that a missing address is added
-	warnsOfStatus    bool // new agents are unavailable, and the user has not asked for that
 }
 
 func (*agentImporter) columns() []sheet.Column { return agentColumns }
@@ -163,12 +162,7 @@ func (t *agentImporter) planAgent(ctx context.Context, id string, doc cli.Doc, r
 	if err := t.planTeams(ctx, &result, r.cells["teams"], existing.Teams); err != nil {
 		return result, err
 	}
-	joinsTeam := slices.ContainsFunc(result.changes, func(change httpapi.ImportChange) bool { return change.Field == "teams" })
-	if existing.ID == "" && joinsTeam && t.warnsOfStatus {
-		result.Warnings = append(result.Warnings, newNotice("agent_unavailable", id,
-			"the new agent is unavailable, and gets no conversations: import with --available, or afterwards run rondo agent available %s", id))
-	}
-	if existing.ID == "" && t.options.Available {
+	if existing.ID == "" && isOn(t.options.Available) {
 		path := "/v1/agents/" + url.PathEscape(id) + "/presence"
 		result.writes = append(result.writes, httpapi.ImportWrite{Method: http.MethodPut, Path: path, Body: cli.Doc{"status": "available"}})
 	}
@@ -193,7 +187,7 @@ func (t *agentImporter) planTeams(ctx context.Context, result *rowResult, cell s
 			team, err = t.planNewTeam(result, name), nil
 		}
 		switch unresolved, isUnresolved := errors.AsType[*notice](err); {
-		case isUnresolved && t.options.RequireTeams:
+		case isUnresolved && isOn(t.options.RequireTeams):
 			return err
 		case isUnresolved:
 			result.Warnings = append(result.Warnings, *unresolved)

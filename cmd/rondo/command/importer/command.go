@@ -34,7 +34,7 @@ the email address before the @, or else to the name. Agents join the listed team
 and leave none. Separate multiple values in a cell with commas or semicolons.
 --map field.NAME=HEADER sets a custom field.
 
-With --invite or --team, missing teams are created and new agents are available.
+With --invite or --team, missing teams are created, unless you pass --require-teams.
 --invite invites everyone in the file who cannot sign in yet, unless they are
 suspended or their row is rejected: by email if the cluster has an smtp connector,
 and otherwise by printing their links. With --add-only, an old list cannot undo
@@ -47,7 +47,8 @@ phone, mobile, whatsapp, email, owner, tags, language, region, blocked, company.
 --map field.NAME=HEADER sets a custom field. A row without an id updates the contact
 that has one of its addresses, or creates a new one, whose id is the record id if
 there is one. An id that is an email address or phone number is read as an address.
-The owner is an agent's id, email address or name.`
+The owner is an agent's id, email address or name. A row adds tags, and gives no
+contact back to an earlier owner, so that an old file undoes no later change.`
 
 const conversationsHelp = `Open conversations and assign each to its assignee. These assignments use no turn
 and ignore capacity limits. A conversation without an assignee is routed like any
@@ -93,12 +94,12 @@ func agentsCommand(o *cli.Options, s *importSource) *cobra.Command {
 	var cmd *cobra.Command
 	cmd = importSubcommand(o, s, "agents", "Create or update agents", agentsHelp,
 		func(_ context.Context, index *nameIndex) (rowImporter, error) {
-			usesDefaultStatus := !cmd.Flags().Changed("available")
+			agents := &agentImporter{index: index, options: options, addsOnly: addsOnly}
 			if !onboarding.invites && onboarding.team == "" {
-				return &agentImporter{index: index, options: options, addsOnly: addsOnly, warnsOfStatus: usesDefaultStatus}, nil
+				return agents, nil
 			}
-			options.Available = options.Available || usesDefaultStatus
-			onboarding.agentImporter = &agentImporter{index: index, options: options, createsTeams: !options.RequireTeams, addsOnly: addsOnly}
+			agents.createsTeams = !cmd.Flags().Changed("require-teams") || !*options.RequireTeams
+			onboarding.agentImporter = agents
 			return &onboarding, nil
 		})
 	importRows := cmd.RunE
@@ -112,27 +113,29 @@ func agentsCommand(o *cli.Options, s *importSource) *cobra.Command {
 		}
 		return errors.Join(err, onboarding.invite(cmd.Context(), o, o.Printer(cmd)))
 	}
-	cmd.Flags().BoolVar(&onboarding.invites, "invite", false, "also create missing teams, make new agents available, and invite them")
+	cmd.Flags().BoolVar(&onboarding.invites, "invite", false, "also create missing teams, and invite the agents")
 	cmd.Flags().BoolVar(&addsOnly, "add-only", false, "only add new agents and missing email addresses; change nothing else")
 	cmd.Flags().StringVar(&onboarding.team, "team", "", "team for the rows that name none")
-	cmd.Flags().BoolVar(&options.Available, "available", false, "make new agents available")
-	cmd.Flags().BoolVar(&options.RequireTeams, "require-teams", false, "reject a row with an unknown team, instead of warning")
+	options.Available = cmd.Flags().Bool("available", true, "make new agents available")
+	options.RequireTeams = cmd.Flags().Bool("require-teams", true, "reject a row with an unknown team, instead of warning")
 	cmd.Flags().BoolVar(&options.KeepLanguages, "keep-languages", false, keepLanguagesHelp)
 	return cmd
 }
 
 func contactsCommand(o *cli.Options, s *importSource) *cobra.Command {
 	var options httpapi.ImportOptions
-	var cmd *cobra.Command
-	cmd = importSubcommand(o, s, "contacts", "Create or update contacts", contactsHelp,
+	cmd := importSubcommand(o, s, "contacts", "Create or update contacts", contactsHelp,
 		func(_ context.Context, index *nameIndex) (rowImporter, error) {
-			warnsOfTags := !cmd.Flags().Changed("add-tags")
-			return &contactImporter{index: index, options: options, dryRun: s.dryRun, warnsOfTags: warnsOfTags}, nil
+			return &contactImporter{index: index, options: options, dryRun: s.dryRun}, nil
 		})
-	cmd.Flags().BoolVar(&options.AddTags, "add-tags", false, "add to a contact's tags, instead of replacing them")
+	options.AddTags = cmd.Flags().Bool("add-tags", true, "add to a contact's tags; --add-tags=false replaces them")
+	cmd.Flags().BoolVar(&options.RestoreOwners, "restore-owners", false, "let a row give a contact back to an earlier owner")
 	cmd.Flags().BoolVar(&options.KeepLanguages, "keep-languages", false, keepLanguagesHelp)
 	return cmd
 }
+
+// isOn returns the value of an option that is on by default.
+func isOn(option *bool) bool { return option == nil || *option }
 
 type importerFactory func(context.Context, *nameIndex) (rowImporter, error)
 

@@ -4,9 +4,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"net/http"
+	"net/url"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/google/uuid"
 
@@ -27,8 +28,6 @@ type contactImporter struct {
 	ledger  importedRecordTracker
 	options httpapi.ImportOptions
 	dryRun  bool
-
-	warnsOfTags bool // a row replaces a contact's tags, and the user has not asked for that
 }
 
 func (*contactImporter) columns() []sheet.Column { return contactColumns }
@@ -66,31 +65,47 @@ func (t *contactImporter) importRow(ctx context.Context, to importTarget, r row)
 	case existing.by != "" && existing.compareNames(wanted) == similar && len(wanted.nameWords()) < len(existing.nameWords()):
 		delete(doc, "name") // keep the fuller name
 	}
-	if len(wanted.Tags) > 0 && t.options.AddTags {
+	if len(wanted.Tags) > 0 && isOn(t.options.AddTags) {
 		doc["tags"] = toAnySlice(sortedSet(slices.Concat(existing.Tags, wanted.Tags)))
 	} else if len(wanted.Tags) > 0 {
 		doc["tags"] = toAnySlice(wanted.Tags)
 	}
 	warnings := t.setLanguageAndRegion(doc, r)
-	a, err := t.saveContact(ctx, to, r, doc, existing.person)
-	if err == nil && t.warnsOfTags {
-		warnings = append(warnings, warnOfRemovedTags(existing.person, wanted.Tags)...)
+	isReplaced, err := t.namesReplacedOwner(ctx, to.Client, doc, existing.person)
+	if err != nil {
+		return rowResult{ID: existing.ID}, err
 	}
+	if isReplaced {
+		warnings = append(warnings, newNotice("owner_kept", textAt(doc, "/owner"),
+			"%s was the owner before, and the later change stays: to undo it, import with --restore-owners", doc["owner"]))
+		delete(doc, "owner")
+	}
+	a, err := t.saveContact(ctx, to, r, doc, existing.person)
 	a.Warnings = slices.Concat(t.index.checkPhoneNumbers(r, wanted.Addresses), existing.warnings, warnings, a.Warnings)
 	return a.withNote(note), err
 }
 
-// warnOfRemovedTags names the tags that a contact loses to those of a row. An empty cell replaces nothing.
-func warnOfRemovedTags(contact person, rowTags []string) []notice {
-	removed := slices.DeleteFunc(slices.Clone(contact.Tags), func(tag string) bool { return slices.Contains(rowTags, tag) })
-	if len(rowTags) == 0 || len(removed) == 0 {
-		return nil
+// namesReplacedOwner reports whether a row would give a contact back to an earlier owner, as a file from before the change does.
+func (t *contactImporter) namesReplacedOwner(ctx context.Context, c *client.Client, doc cli.Doc, existing person) (bool, error) {
+	changesOwner := existing.ID != "" && doc["owner"] != nil && doc["owner"] != existing.view["owner"]
+	if !changesOwner || t.options.RestoreOwners || t.ledger.get(existing.ID).line > 0 {
+		return false, nil
 	}
-	names := strings.Join(removed, ", ")
-	allTags := strings.Join(sortedSet(slices.Concat(contact.Tags, rowTags)), ",")
-	return []notice{newNotice("tags_removed", names,
-		"the row replaces the contact's tags, and removes %s: import with --add-tags, or afterwards run rondo contact set %s --tags %s",
-		names, contact.ID, allTags)}
+	path := catalog.Contact.Path() + "/" + url.PathEscape(existing.ID) + "/revisions"
+	var revisions struct{ Items []struct{ Revision uint64 } }
+	if _, err := c.Do(ctx, http.MethodGet, path, nil, &revisions); err != nil {
+		return false, err
+	}
+	for _, item := range revisions.Items {
+		var past struct{ Configuration cli.Doc }
+		if _, err := c.Do(ctx, http.MethodGet, fmt.Sprint(path, "/", item.Revision), nil, &past); err != nil {
+			return false, err
+		}
+		if past.Configuration["owner"] == doc["owner"] {
+			return true, nil
+		}
+	}
+	return false, nil
 }
 
 func (t *contactImporter) saveContact(ctx context.Context, to importTarget, r row, doc cli.Doc, existing person) (rowResult, error) {

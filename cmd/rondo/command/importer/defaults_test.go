@@ -1,36 +1,84 @@
 package importer
 
 import (
+	"errors"
+	"fmt"
+	"net/http"
 	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi"
+	"github.com/rondohq/rondo/httpapi/client"
 )
 
-func TestImportWarnsOfDefaultsThatTheUserHasNotChosen(t *testing.T) {
-	const agent = "name,team\nBo,sales\n"
-	const tagsAdvice = "removes vip: import with --add-tags, or afterwards run rondo contact set kim --tags new,vip"
-	for _, c := range []struct{ arguments, file, want string }{
-		{"agents", agent, "rondo agent available bo (agent_unavailable)"},
-		{"agents --available", agent, ""},
-		{"agents --available=false", agent, ""},
-		{"agents --team sales", agent, ""},
-		{"agents", "name\nBo\n", ""},
-		{"agents", "name,team\nAda,sales\n", ""},
-		{"contacts", "id,tags\nkim,new\n", tagsAdvice},
-		{"contacts --dry-run", "id,tags\nkim,new\n", tagsAdvice},
-		{"contacts --add-tags", "id,tags\nkim,new\n", ""},
-		{"contacts --add-tags=false", "id,tags\nkim,new\n", ""},
-		{"contacts", "id,tags\nkim,new;vip\n", ""},
-		{"contacts", "id,name,tags\nkim,Kim,\n", ""},
-	} {
+// importBothWays runs a test with the command and with the console's requests, neither of which sets an option.
+func importBothWays(t *testing.T, test func(t *testing.T, n *testNode, importFile func(kind, file string))) {
+	t.Run("command", func(t *testing.T) {
 		n := startNode(t)
-		n.mustRun("agents: {ada: {name: Ada}}\nteams: {sales: {name: Sales}}", "apply", "-f", "-")
-		n.mustRun("id,email,tags\nkim,kim@example.com,vip\n", "import", "contacts", "-")
-		n.notes.Reset()
-		n.mustRun(c.file, strings.Fields("import "+c.arguments+" -")...)
-		notes := n.notes.String()
-		wantCount := min(len(c.want), 1)
-		if strings.Count(notes, "warning:") != wantCount || !strings.Contains(notes, c.want) {
-			t.Errorf("import %s of %q: got %q, want %d warnings, with %q", c.arguments, c.file, notes, wantCount, c.want)
-		}
+		test(t, n, func(kind, file string) {
+			if _, err := n.run(file, "import", kind, "-"); err != nil && !errors.Is(err, errRejected) {
+				t.Fatal(err)
+			}
+		})
+	})
+	t.Run("console", func(t *testing.T) {
+		n := startNode(t)
+		test(t, n, func(kind, file string) { n.importLikeConsole(kind, file, httpapi.ImportOptions{}) })
+	})
+}
+
+func (n *testNode) newClient() *client.Client {
+	return store.Must(client.New(client.Options{Servers: []string{n.url}}))
+}
+
+func (n *testNode) mustSend(method, path string, body any) {
+	n.t.Helper()
+	if _, err := n.newClient().Do(n.t.Context(), method, path, body, nil); err != nil {
+		n.t.Fatalf("%s %s: %v", method, path, err)
 	}
+}
+
+// wantValue checks a field of a resource. A resource that does not exist has none.
+func (n *testNode) wantValue(path, pointer, want string) {
+	n.t.Helper()
+	var view cli.Doc
+	_, _ = n.newClient().Do(n.t.Context(), http.MethodGet, path, nil, &view)
+	if value, _ := cli.Get(view, pointer); fmt.Sprint(value) != want {
+		n.t.Errorf("%s %s: got %v, want %s", path, pointer, value, want)
+	}
+}
+
+func TestNewAgentsAreAvailableAndNeedAKnownTeam(t *testing.T) {
+	importBothWays(t, func(_ *testing.T, n *testNode, importFile func(kind, file string)) {
+		n.mustRun("teams: {sales: {}}", "apply", "-f", "-")
+		importFile("agents", "name,team\nBo,sales\nCy,slaes\n")
+		n.wantValue("/v1/agents/bo", "/presence/status", "available")
+		n.wantValue("/v1/agents/cy", "/id", "<nil>")
+	})
+}
+
+func TestOldContactFileUndoesNoLaterChange(t *testing.T) {
+	const file = "id,email,owner,tags\nkim,kim@example.com,ada,new\nlou,lou@example.com,,\n"
+	importBothWays(t, func(t *testing.T, n *testNode, importFile func(kind, file string)) {
+		n.mustRun("agents: {ada: {}, bo: {}, cy: {}}", "apply", "-f", "-")
+		importFile("contacts", file)
+		n.mustSend(http.MethodPatch, "/v1/contacts/kim", cli.Doc{"owner": "bo", "tags": []string{"new", "vip"}})
+		n.mustSend(http.MethodPost, "/v1/contacts/lou/erase", nil)
+		importFile("contacts", file)
+		n.wantValue("/v1/contacts/kim", "/tags", "[new vip]")
+		n.wantValue("/v1/contacts/kim", "/owner", "bo")
+		n.wantValue("/v1/contacts?address=lou@example.com", "/items", "[]")
+
+		importFile("contacts", "id,owner\nkim,cy\n")
+		n.wantValue("/v1/contacts/kim", "/owner", "cy")
+		n.mustRun("id,owner\nkim,ada\n", "import", "contacts", "-", "--dry-run")
+		if !strings.Contains(n.notes.String(), "owner_kept") {
+			t.Errorf("got %q, want the warning owner_kept", n.notes.String())
+		}
+		n.mustRun("id,owner,tags\nkim,ada,new\n", "import", "contacts", "-", "--restore-owners", "--add-tags=false")
+		n.wantValue("/v1/contacts/kim", "/tags", "[new]")
+		n.wantValue("/v1/contacts/kim", "/owner", "ada")
+	})
 }

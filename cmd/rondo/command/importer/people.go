@@ -125,7 +125,7 @@ func sendWrite(ctx context.Context, c *client.Client, write httpapi.ImportWrite)
 var omittedWarnings = []string{
 	"owner_absent",     // most owners are absent while a company moves in, and that says nothing about the file
 	"agent_restored",   // the row has the note restores_agent
-	"team_unavailable", // the row has the warning agent_unavailable, unless the user has chosen the status
+	"team_unavailable", // the row's next write makes the agent available, unless the user has chosen otherwise
 }
 
 func isUnsupported(err error) bool {

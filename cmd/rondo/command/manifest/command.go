@@ -45,11 +45,12 @@ same rejection, with the same exit code.
 
 With --exact, the listed resources become equal to the files, and --dry-run shows
 their drift. An omitted setting returns to its default, except for name, email, role,
-suspended, a rule's state, and what no export contains. An earlier export therefore
+suspended, a rule's state, a raised limit, and what no export contains. An earlier export
 undoes a commit, but not a suspension: write "suspended: false" to undo your own.
 An omitted section is left unchanged, and exports from 0.20.0 or earlier omit unused
 ones. The listed rules take the files' order among the positions that they hold:
 first by place, then as written. A rule without a place follows the rule above it.
+Without --exact, that also holds for a new rule, but an existing one needs a place to move.
 
 Apply restores no deleted agent, and undoes no suspension or demotion by another
 actor. It warns, and applies the rest: lists leave out a deleted agent, and other

@@ -378,32 +378,25 @@ func (n *testNode) ruleOrder() string {
 }
 
 func TestExactOrdersRulesAsTheFilesDo(t *testing.T) {
-	for _, test := range []struct {
-		name, cluster, file, want string
-		isNoted                   bool // without --exact
-	}{
-		{"inserted above", "a b", "new a b", "new=1 a=2 b=3", true},
-		{"inserted with a tie", "a b", "new=1 a=1 b=2", "new=1 a=2 b=3", true},
-		{"inserted without a place", "a=10 b=20", "a=10 new b=20", "a=10 new=11 b=20", true},
-		{"appended", "a x", "a new", "a=1 x=2 new=3", false},
-		{"swapped around another", "a=10 x=15 b=20", "b a", "b=10 x=15 a=20", true},
-		{"another at the top", "x a b", "a=1 b=2", "x=1 a=2 b=3", false},
-		{"another in between", "a x b", "a=1 b=2", "a=1 x=2 b=3", false},
-		{"no room above another", "a x", "new a", "new=1 a=2 x=3", true},
-		{"a place beyond another", "a=1 x=5", "a=9", "a=4 x=5", false},
-		{"new with an early place", "x=5 y=7", "new=6", "x=5 new=6 y=7", false},
-		{"sorted keys", "b a", "a=2 b=1", "b=1 a=2", false},
-		{"existing ties", "a=1 x=1 b=1", "a=1 b=1", "a=1 x=1 b=1", false},
-		{"reversed ties", "a=1 b=1", "b=1 a=1", "b=1 a=2", true},
+	for _, test := range []struct{ name, cluster, file, want string }{
+		{"inserted above", "a b", "new a b", "new=1 a=2 b=3"},
+		{"inserted with a tie", "a b", "new=1 a=1 b=2", "new=1 a=2 b=3"},
+		{"inserted without a place", "a=10 b=20", "a=10 new b=20", "a=10 new=11 b=20"},
+		{"appended", "a x", "a new", "a=1 x=2 new=3"},
+		{"swapped around another", "a=10 x=15 b=20", "b a", "b=10 x=15 a=20"},
+		{"another at the top", "x a b", "a=1 b=2", "x=1 a=2 b=3"},
+		{"another in between", "a x b", "a=1 b=2", "a=1 x=2 b=3"},
+		{"no room above another", "a x", "new a", "new=1 a=2 x=3"},
+		{"a place beyond another", "a=1 x=5", "a=9", "a=4 x=5"},
+		{"new with an early place", "x=5 y=7", "new=6", "x=5 new=6 y=7"},
+		{"sorted keys", "b a", "a=2 b=1", "b=1 a=2"},
+		{"existing ties", "a=1 x=1 b=1", "a=1 b=1", "a=1 x=1 b=1"},
+		{"reversed ties", "a=1 b=1", "b=1 a=1", "b=1 a=2"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			n := startNode(t)
 			n.apply(listRules(test.cluster))
 			file := listRules(test.file)
-			_, _ = n.run(file, "apply", "-f", "-", "--dry-run")
-			if got := strings.Contains(n.stderr.String(), "do not run in the files' order"); got != test.isNoted {
-				t.Errorf("the order is noted: got %t, want %t", got, test.isNoted)
-			}
 			n.apply(file, "--exact")
 			if got := n.ruleOrder(); got != test.want {
 				t.Errorf("got %s, want %s", got, test.want)
@@ -416,14 +409,44 @@ func TestExactOrdersRulesAsTheFilesDo(t *testing.T) {
 	}
 }
 
-func TestPlainApplyStillAppendsARule(t *testing.T) {
-	n := startNode(t)
-	n.apply(listRules("a"))
-	n.apply(listRules("new a"))
-	n.wantRemarks("note: the rules do not run in the files' order (new, a); pass --exact")
-	if got, want := n.ruleOrder(), "a=1 new=2"; got != want {
-		t.Errorf("got %s, want %s", got, want)
+func TestPlainApplyInsertsANewRuleAndKeepsTheOthersInOrder(t *testing.T) {
+	for _, test := range []struct {
+		cluster, file, want string
+		isNoted             bool
+	}{
+		{"a b", "new a b", "new=1 a=2 b=3", false},
+		{"a b", "new=1 a=1 b=2", "new=1 a=2 b=3", false},
+		{"x a y b", "n1 n2 a=2 b=4", "x=1 n1=2 n2=3 a=4 y=5 b=6", false},
+		{"a x", "a new", "a=1 x=2 new=3", false},
+		{"a=1 x=5", "a=9", "x=5 a=9", false},
+		{"a b", "a=2 new b=1", "b=1 a=2 new=3", false},
+		{"b a", "a b", "b=1 a=2", true},
+		{"b a", "new a b", "b=1 new=2 a=3", true},
+	} {
+		t.Run(test.cluster+"/"+test.file, func(t *testing.T) {
+			n := startNode(t)
+			n.apply(listRules(test.cluster))
+			n.apply(listRules(test.file))
+			if got := strings.Contains(n.stderr.String(), "do not run in the files' order"); got != test.isNoted {
+				t.Errorf("the order is noted: got %t, want %t", got, test.isNoted)
+			}
+			if got := n.ruleOrder(); got != test.want {
+				t.Errorf("got %s, want %s", got, test.want)
+			}
+			n.wantSettled(listRules(test.file))
+		})
 	}
+}
+
+func TestExactLowersOnlyAStatedLimit(t *testing.T) {
+	n := startNode(t)
+	n.apply("limits: {history_mib: 8192, idempotency_keys: 2000000}")
+	n.apply("limits: {}", "--exact")
+	n.wantRemarks("kept history_mib")
+	n.wantValues("cluster/limits /history_mib 8192", "cluster/limits /idempotency_keys 1e+07")
+	n.wantSettled("limits: {}", "--exact")
+	n.apply("limits: {history_mib: 2048}", "--exact")
+	n.wantValues("cluster/limits /history_mib 2048")
 }
 
 func TestExportListsEverySectionAndItsOmissions(t *testing.T) {

@@ -67,6 +67,7 @@ func (f *fakeCluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 				items = append(items, f.resources[p])
 			}
 		}
+		slices.SortStableFunc(items, func(a, b cli.Doc) int { return placeOf(a) - placeOf(b) })
 		respond(200, cli.Doc{"items": items, "next_page_token": nil})
 	case r.Method == http.MethodGet && !exists && (strings.HasPrefix(path, "/v1/cluster/") || path == "/v1/reports/settings"): // never set
 		respond(200, cli.Doc{})

@@ -29,6 +29,8 @@ func (p *Plan) handleOmitted(resource Resource, view cli.Doc) {
 		switch isKept := isNeverReset(resource.Kind, f.Pointer); {
 		case p.mode.isExact && isKept:
 			p.remarks.addForResource(resource.label(), "", "kept "+cli.DottedPath(f.Pointer)+", which --exact never resets")
+		case p.mode.isExact && resource.Kind == catalog.Limits && toInt(have) > toInt(f.Default):
+			p.remarks.addForResource(resource.label(), "", "kept "+cli.DottedPath(f.Pointer)+", which --exact lowers only to a stated number")
 		case p.mode.isExact:
 			cli.Set(resource.Doc, f.Pointer, initial)
 		case !isKept:

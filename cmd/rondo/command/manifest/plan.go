@@ -227,7 +227,7 @@ func (p *Plan) planResource(ctx context.Context, c *client.Client, resource Reso
 	catalog.ClearConflictingRateFields(step.body, resource.Doc)
 	resource.Kind.RemoveNulls(step.body)
 	p.planSeparateFields(&step, view)
-	if resource.Kind == catalog.Rule && !p.republishes(step) {
+	if resource.Kind == catalog.Rule && !step.republishes() {
 		stored = view // so that the patch leaves an unpublished draft alone
 	}
 	step.before = stored
@@ -310,7 +310,7 @@ func (p *Plan) planSeparateFields(s *Step, view cli.Doc) {
 	case catalog.Agent:
 		s.planAgentSettings(view)
 	case catalog.Rule:
-		s.planRuleState(view, p.republishes(*s))
+		s.planRuleState(view)
 	default:
 		p.addMissingSecrets(s, view)
 	}

@@ -15,7 +15,8 @@ import (
 )
 
 // The files' order is that of the stated places, and then that of the text, so a tool that sorts keys changes nothing. A rule
-// without a place follows the rule above it. An exact plan reaches this order by rewriting the places that the files state.
+// without a place follows the rule above it. A plan reaches this order by rewriting the places that the files state.
+// Unless it is exact, it moves no existing rule without a place, because a partial file may list those in any order.
 //
 // Invariant: an unlisted rule keeps its position among the existing rules. Its place only rises, to make room.
 
@@ -30,12 +31,15 @@ type orderedRule struct {
 	place   int     // the place after the plan
 }
 
-func placeOf(rule cli.Doc) int {
-	place, _ := strconv.Atoi(cli.FormatValue(rule["place"]))
-	return place
+func placeOf(rule cli.Doc) int { return toInt(rule["place"]) }
+
+// toInt returns the value of a number in a document, or 0.
+func toInt(value any) int {
+	number, _ := strconv.Atoi(cli.FormatValue(value))
+	return number
 }
 
-// planRuleOrder returns the unlisted rules that need another place. A plan that is not exact only records a differing order.
+// planRuleOrder returns the unlisted rules that need another place.
 func (p *Plan) planRuleOrder(ctx context.Context, c *client.Client) ([]Resource, error) {
 	var listed, existing []*orderedRule
 	sortKey := 0
@@ -67,12 +71,16 @@ func (p *Plan) planRuleOrder(ctx context.Context, c *client.Client) ([]Resource,
 		p.noteContradictingPlace(listed)
 		return p.assignPlaces(mergeRuleOrders(existing, wanted)), nil
 	}
-	if !slices.Equal(predictOrder(existing, listed), wanted) {
+	if haveDistinctPlaces(wanted) {
+		return nil, nil
+	}
+	order := keepUnplacedRules(existing, wanted)
+	if !slices.Equal(order, wanted) {
 		for _, rule := range wanted {
 			p.wantedOrder = append(p.wantedOrder, rule.id)
 		}
 	}
-	return nil, nil
+	return p.assignPlaces(mergeRuleOrders(existing, order)), nil
 }
 
 // noteContradictingPlace names the first rule whose place overrides its position in the text.
@@ -86,24 +94,36 @@ func (p *Plan) noteContradictingPlace(listed []*orderedRule) {
 	}
 }
 
-// predictOrder returns the listed rules in the order that the cluster gives them by itself: it appends a new rule without a place.
-func predictOrder(existing, listed []*orderedRule) []*orderedRule {
-	all := slices.Clone(existing)
-	for _, rule := range all {
-		rule.place = rule.current
-	}
-	for _, rule := range listed {
-		if rule.current == 0 {
-			all = append(all, rule)
-			rule.place = slices.MaxFunc(all, comparePlaces).place + 1
+// haveDistinctPlaces reports whether the stated places alone put the sorted rules in order.
+func haveDistinctPlaces(rules []*orderedRule) bool {
+	previous := 0
+	for _, rule := range rules {
+		if rule.stated <= previous {
+			return false
 		}
-		rule.place = cmp.Or(rule.stated, rule.place)
+		previous = rule.stated
 	}
-	slices.SortStableFunc(all, comparePlaces)
-	return slices.DeleteFunc(all, func(rule *orderedRule) bool { return rule.doc == nil })
+	return true
 }
 
-func comparePlaces(a, b *orderedRule) int { return cmp.Compare(a.place, b.place) }
+// keepUnplacedRules returns wanted, except that the existing rules without a place keep their positions.
+func keepUnplacedRules(existing, wanted []*orderedRule) []*orderedRule {
+	order := slices.DeleteFunc(slices.Clone(existing), func(rule *orderedRule) bool { return rule.doc == nil })
+	placed := slices.DeleteFunc(slices.Clone(wanted), func(rule *orderedRule) bool { return rule.current == 0 || rule.stated == 0 })
+	for i, rule := range order {
+		if rule.stated != 0 {
+			order[i], placed = placed[0], placed[1:]
+		}
+	}
+	successor := len(order)
+	for _, rule := range slices.Backward(wanted) {
+		if rule.current == 0 {
+			order = slices.Insert(order, successor, rule)
+		}
+		successor = slices.Index(order, rule)
+	}
+	return order
+}
 
 // mergeRuleOrders fills the positions of the listed rules from wanted, and gives each rule the place that it would prefer. A new
 // rule goes directly above its successor, unless it states an earlier place.
@@ -142,9 +162,13 @@ func (p *Plan) assignPlaces(order []*orderedRule) (unlisted []Resource) {
 			rule.place = min(rule.place, order[i+toUnlisted].current-toUnlisted)
 		}
 		isTied := previous.current == rule.current && previous.rank < rule.rank
-		if isTied && previous.place == rule.current && rule.place <= rule.current {
+		isCreatedTied := previous.current == 0 && rule.current == 0 && rule.stated != 0 && rule.stated == previous.stated
+		switch {
+		case isTied && previous.place == rule.current && rule.place <= rule.current:
 			rule.place = rule.current
-		} else {
+		case isCreatedTied && !p.mode.isExact: // they are created in this order, so a copy of an export keeps its places
+			rule.place = previous.place
+		default:
 			rule.place = max(rule.place, previous.place+1)
 		}
 		previous = rule

@@ -40,21 +40,17 @@ func isRuleDefinition(pointer string) bool {
 	return !slices.Contains([]string{"/name", "/place", "/state", catalog.ForcePublish}, pointer)
 }
 
-// republishes reports whether a step's fields replace a rule's draft and published version. An exact plan renames and moves a rule
-// without that, because no export has the draft.
-func (p *Plan) republishes(s Step) bool {
-	if !p.mode.isExact {
-		return true
-	}
+// republishes reports whether a step's fields replace a rule's draft and published version. Renaming or moving a rule does not,
+// because no export has the draft.
+func (s Step) republishes() bool {
 	return slices.ContainsFunc(s.Fields, func(change FieldChange) bool { return isRuleDefinition(change.Pointer) })
 }
 
 // planRuleState plans the requests that publish or pause a rule, once its other fields are planned. view is nil for a new rule.
-func (s *Step) planRuleState(view cli.Doc, republishes bool) {
+func (s *Step) planRuleState(view cli.Doc) {
 	have, _ := view["state"].(string)
 	want, _ := s.resource.Doc["state"].(string)
-	isChanged := republishes && len(s.Fields) > 0
-	isOutdated := isChanged || view["live"] == nil || want == statePublished && have != want
+	isOutdated := s.republishes() || view["live"] == nil || want == statePublished && have != want
 	publishes := describesPublishedVersion(s.resource.Doc) && isOutdated
 	if force, _ := cli.Get(s.resource.Doc, catalog.ForcePublish); publishes && force == true {
 		s.addFollowUp(http.MethodPost, "/publish?force=true", nil)

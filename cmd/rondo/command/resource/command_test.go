@@ -7,6 +7,8 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -147,19 +149,51 @@ func TestSetKeepsOtherFields(t *testing.T) {
 	}
 }
 
-func TestSetCreatesMissingResource(t *testing.T) {
-	serve := func(w http.ResponseWriter, r *http.Request) {
-		if r.Method == http.MethodGet {
-			w.WriteHeader(http.StatusNotFound)
-			_, _ = io.WriteString(w, `{"code":"not_found"}`)
-			return
-		}
-		_, _ = io.WriteString(w, `{"id":"g"}`)
+func TestSetCreatesNothingAndNamesCreateAndASimilarID(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "resource.yaml")
+	if err := os.WriteFile(file, []byte("name: Anna"), 0o600); err != nil {
+		t.Fatal(err)
 	}
-	_, requests, err := runWithHandler(t, serve, "group", "set", "g", "--members", "a,agent:group:x")
-	want := `{"members":[{"agent":"a"},{"agent":"group:x"}],"name":"g"}`
-	if err != nil || len(requests) != 2 || requests[1].body != want || requests[1].ifNoneMatch != "*" {
-		t.Errorf("%v %+v", err, requests)
+	for _, kind := range []string{"agent", "group", "team", "inbox", "contact", "account", "view", "schedule", "rule", "webhook"} {
+		serve := func(w http.ResponseWriter, r *http.Request) {
+			if strings.HasSuffix(r.URL.Path, "/anna") {
+				w.WriteHeader(http.StatusNotFound)
+				_, _ = io.WriteString(w, `{"status":404,"code":"not_found","resource":{"kind":"`+kind+`","id":"anna"}}`)
+				return
+			}
+			if r.URL.Query().Has("address") {
+				_, _ = io.WriteString(w, `{"items":[]}`)
+				return
+			}
+			_, _ = io.WriteString(w, `{"items":[{"id":"ana"}]}`)
+		}
+		for _, flags := range [][]string{{"--name", "Anna"}, {"-f", file}} {
+			_, requests, err := runWithHandler(t, serve, append([]string{kind, "set", "anna"}, flags...)...)
+			want := "Did you mean ana? To create the " + kind + ", run: rondo " + kind + " create anna"
+			if err == nil || !strings.Contains(cli.ErrorWithHint(err), want) {
+				t.Errorf("%s set %s: got %v, want %q", kind, flags[0], err, want)
+			}
+			for _, request := range requests {
+				if !strings.HasPrefix(request.line, http.MethodGet) {
+					t.Errorf("%s set %s has sent %s", kind, flags[0], request.line)
+				}
+			}
+		}
+	}
+}
+
+func TestFieldFlagChangesOnlyTheNamedKeys(t *testing.T) {
+	const agent = `{"id":"a","revision":3,"fields":{"crm":"7","desk":"4"}}`
+	for flags, want := range map[string]string{
+		"--field gitea=ana":            `{"fields":{"gitea":"ana"}}`,
+		"--field desk=5 --field crm=":  `{"fields":{"crm":null,"desk":"5"}}`,
+		"--field=":                     `{"fields":{"crm":null,"desk":null}}`,
+		"--field unknown= --field a=b": `{"fields":{"a":"b"}}`,
+	} {
+		_, requests, err := runCommand(t, http.StatusOK, agent, strings.Fields("agent set a "+flags)...)
+		if err != nil || requests[len(requests)-1].body != want {
+			t.Errorf("%s: got %+v (%v), want %s", flags, requests, err, want)
+		}
 	}
 }
 

@@ -140,7 +140,7 @@ func commandsForConsole() []consoleCommand {
 	list := slices.Clone(handwrittenCommands)
 	list = append(list, consoleCommand{Call: "PUT /v1/tokens/{}", Words: "token create", Args: []string{"0"}, Flags: flagsByPointer(tokenFields[1:])})
 	hooks := flagsByPointer(catalog.Webhook.Fields)
-	list = append(list, consoleCommand{Call: "PUT /v1/webhooks/{}", Words: "webhook set", Args: []string{"0"}, Flags: hooks},
+	list = append(list, consoleCommand{Call: "PUT /v1/webhooks/{}", Words: "webhook create", Args: []string{"0"}, Flags: hooks},
 		consoleCommand{Call: "PATCH /v1/webhooks/{}", Words: "webhook set", Args: []string{"0"}, Flags: hooks})
 	for _, a := range webhookActions {
 		if c, ok := a.toConsoleCommand("webhook"); ok {
@@ -163,6 +163,7 @@ func commandsForConsole() []consoleCommand {
 			edit := consoleCommand{Call: patch.Call, Words: g.kind.Name + " edit", Args: []string{"0"}, Rest: "edit"}
 			create := patch // the console replaces nothing by PUT
 			create.Call = "PUT " + g.kind.Path() + "/{}"
+			create.Words = g.kind.Name + " create"
 			list = append(list, patch, edit, create)
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/fsm/shellword"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
@@ -116,6 +117,10 @@ func suggestOtherCommand(cmd *cobra.Command, kind, missing string) string {
 		return "This command takes a team. For an agent, run: rondo conversation assign CONVERSATION " + shellword.Quote(missing) + "\n"
 	case kind == "agent" && cmd.Use == "assign CONVERSATION AGENT":
 		return "This command takes an agent. For a team, run: rondo conversation transfer CONVERSATION " + shellword.Quote(missing) + "\n"
+	case cmd.Use == "set ID" && kind == "contact" && store.IsEmailOrPhone(missing, nil):
+		return "To create the contact, run: rondo contact create ID --addresses " + shellword.Quote(missing) + "\n"
+	case cmd.Use == "set ID" && kind == cmd.Parent().Name():
+		return "To create the " + kind + ", run: rondo " + kind + " create " + shellword.Quote(missing) + "\n"
 	case kind == "contact" && cmd.Name() == "block":
 		return suggestBlockingAddress(missing)
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/url"
 	"os"
@@ -51,9 +52,8 @@ func writeCommand(o *cli.Options, n *catalog.Resource, create bool) *cobra.Comma
 		one = "an " + n.Name
 	}
 	cmd := &cobra.Command{Use: "set ID", Aliases: []string{"put"}, Args: cobra.ExactArgs(1), Short: "Change " + one,
-		Long: "Update the fields given as flags and leave the others unchanged. The " + n.Name + " is\ncreated if it does not " +
-			"exist. With -f, the file replaces the whole " + n.Name + ", and\nflags override the file. An empty flag (--email=) " +
-			"restores the default."}
+		Long: "Update the fields given as flags and leave the others unchanged. The " + n.Name + " must\nexist. " +
+			"With -f, the file replaces the whole " + n.Name + ", and flags override the\nfile. An empty flag (--email=) restores the default."}
 	if create {
 		cmd = &cobra.Command{Use: "create ID", Args: cobra.ExactArgs(1), Short: "Create " + one,
 			Long: "Create " + one + " from flags or from a file (-f). Flags override the file. The\nname defaults to the id. The command fails if the id already exists."}
@@ -121,16 +121,15 @@ func (w *writeOperation) run(cmd *cobra.Command, args []string) error {
 		return cli.UsageErrorf("nothing to set: specify a field flag or a file with -f; see: %s --help", cmd.CommandPath())
 	}
 	path := w.kind.Path() + "/" + url.PathEscape(args[0])
-	created := false
+	created := w.create
 	plain := flagValues
 	if w.create && whole == nil {
 		flagValues = withRecommendedValues(w.kind, flagValues)
 	}
 	write := func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
 		if w.create {
-			doc := catalog.Merge(cli.Doc{"name": args[0]}, whole, flagValues)
+			doc := w.applyFlags(catalog.Merge(cli.Doc{"name": args[0]}, whole), flagValues)
 			meta, err := c.Do(ctx, http.MethodPut, path, doc, raw, append(w.o.IdempotencyOptions(), client.IfMatch(0))...)
-			created = true
 			var problem *client.Problem
 			if errors.As(err, &problem) && problem.Code == "upgrade_unfinished" && whole == nil { // the recommended values may need a higher feature level
 				doc = catalog.Merge(cli.Doc{"name": args[0]}, plain)
@@ -138,14 +137,13 @@ func (w *writeOperation) run(cmd *cobra.Command, args []string) error {
 			}
 			return meta, alreadyExistsError(err, fmt.Sprintf("To change it, run: rondo %s set %s", w.kind.Name, args[0]))
 		}
-		if whole != nil {
-			meta, err := c.Do(ctx, http.MethodPut, path, catalog.Merge(whole, flagValues), raw, w.o.IdempotencyOptions()...)
-			created = meta.Status == http.StatusCreated
+		if whole == nil {
+			return w.updateFields(ctx, c, args[0], flagValues, raw)
+		}
+		if meta, err := c.Do(ctx, http.MethodGet, path, nil, nil); err != nil { // PUT would create a missing resource
 			return meta, err
 		}
-		meta, err := w.updateFields(ctx, c, args[0], flagValues, raw)
-		created = meta.Status == http.StatusCreated
-		return meta, err
+		return c.Do(ctx, http.MethodPut, path, w.applyFlags(whole, flagValues), raw, w.o.IdempotencyOptions()...)
 	}
 	if w.shortcut {
 		write = shortcuts[w.kind].wrap(write, catalog.Merge(whole, flagValues, cli.Doc{"id": args[0]}), cmd.ErrOrStderr())
@@ -153,7 +151,7 @@ func (w *writeOperation) run(cmd *cobra.Command, args []string) error {
 		write = withCreateAgentsHint(write)
 	}
 	show := func(p *cli.Printer, raw []byte) error {
-		w.printNotices(cmd.Context(), p, args[0], catalog.Merge(whole, plain), created)
+		w.printNotices(p, catalog.Merge(whole, plain), created)
 		w.printLikelyMistakes(p, catalog.Merge(whole, plain), raw)
 		w.printRemovedEntries(p, flagValues, raw)
 		w.printImpliedChanges(p, flagValues, raw)
@@ -239,32 +237,26 @@ func readSecretFlag(f catalog.Field, text string) (any, error) {
 // maxUpdateAttempts is the maximum number of attempts when concurrent changes conflict.
 const maxUpdateAttempts = 5
 
-// updateFields changes the fields in flagValues (by JSON pointer) and leaves the others unchanged. A flag replaces
-// a whole map, so the patch depends on the stored value, and is retried on conflict. A missing resource is created.
+// updateFields changes the fields in flagValues (by JSON pointer) and leaves the others unchanged. The patch depends on
+// the stored value, so it is retried on conflict.
 func (w *writeOperation) updateFields(
 	ctx context.Context, c *client.Client, id string, flagValues map[string]any, raw *[]byte,
 ) (*client.Meta, error) {
 	n := w.kind
 	path := n.Path() + "/" + url.PathEscape(id)
 	for try := 1; ; try++ {
-		var view cli.Doc
 		var response []byte
-		_, err := c.Do(ctx, http.MethodGet, path, nil, &response)
-		var problem *client.Problem
-		missing := errors.As(err, &problem) && problem.Status == http.StatusNotFound
-		if err != nil && !missing {
+		if meta, err := c.Do(ctx, http.MethodGet, path, nil, &response); err != nil {
+			return meta, err
+		}
+		view, err := cli.DecodeDoc(response)
+		if err != nil {
 			return &client.Meta{}, err
 		}
-		doc, match := cli.Doc{"name": id}, uint64(0)
-		if !missing {
-			if view, err = cli.DecodeDoc(response); err != nil {
-				return &client.Meta{}, err
-			}
-			doc, match = n.WritableFields(view), catalog.RevisionOf(view)
-		}
+		match := catalog.RevisionOf(view)
 		w.previous = view
 		w.keepChosenClosingTime(flagValues, view)
-		doc = catalog.Merge(doc, flagValues)
+		doc := w.applyFlags(n.WritableFields(view), flagValues)
 		catalog.ClearConflictingRateFields(doc, catalog.Merge(flagValues))
 		n.RemoveNulls(doc)
 		method := http.MethodPut
@@ -272,11 +264,29 @@ func (w *writeOperation) updateFields(
 			method, doc = http.MethodPatch, catalog.BuildMergePatch(n.WritableFields(view), doc, catalog.Merge(flagValues))
 		}
 		meta, err := c.Do(ctx, method, path, doc, raw, append(w.o.IdempotencyOptions(), client.IfMatch(match))...)
+		var problem *client.Problem
 		if try < maxUpdateAttempts && errors.As(err, &problem) && problem.Status == http.StatusPreconditionFailed {
 			continue
 		}
 		return meta, err
 	}
+}
+
+// applyFlags returns base with the flags' values. A flag such as --field NAME=VALUE sets one key of a map, and NAME= removes it.
+func (w *writeOperation) applyFlags(base, flagValues cli.Doc) cli.Doc {
+	values := maps.Clone(flagValues)
+	for _, f := range w.kind.Fields {
+		given, _ := flagValues[f.Pointer].(cli.Doc)
+		if f.Kind != catalog.Mapping || len(given) == 0 || w.template != "" { // an empty flag and a template replace the whole map
+			continue
+		}
+		stored, _ := cli.Get(base, f.Pointer)
+		kept, _ := stored.(cli.Doc)
+		entries := catalog.Merge(kept, given)
+		maps.DeleteFunc(entries, func(name string, _ any) bool { return given[name] == "" })
+		values[f.Pointer] = entries
+	}
+	return catalog.Merge(base, values)
 }
 
 func fileValidationError(file string, fieldErrors []catalog.ValidationError) error {

@@ -11,18 +11,6 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-func TestSimilarIDsExcludeSeries(t *testing.T) {
-	for pair, want := range map[string]bool{
-		"anna ana": true, "Ana ana": true, "slaes sales": true,
-		"tier1 tier2": false, "sales sales-emea": false, "a b": false, "ana ben": false,
-	} {
-		a, b, _ := strings.Cut(pair, " ")
-		if isSimilarID(a, b) != want {
-			t.Errorf("isSimilarID(%s, %s) is not %t", a, b, want)
-		}
-	}
-}
-
 func TestEveryAgentFlagAcceptsAnAddress(t *testing.T) {
 	var fields []catalog.Field
 	for _, group := range groups {

@@ -54,6 +54,7 @@ export const imports: Texts["imports"] = {
   options: {
     available: "Neue Agenten auf „Verfügbar“ setzen",
     add_tags: "Vorhandene Tags der Kontakte behalten",
+    restore_owners: "Kontakte auch an frühere Betreuer zurückgeben",
     keep_languages: "Sprachen unverändert statt als Kürzel speichern",
   },
   preview: "Vorschau",
@@ -101,6 +102,7 @@ export const imports: Texts["imports"] = {
     repeated_agent: "Mehrere Zeilen beschreiben den Agenten {value}, und die letzte gilt. Fassen Sie die Zeilen zusammen.",
     same_name: "Der Agent {value} heißt ebenso, hat aber eine andere E-Mail-Adresse. Ist es dieselbe Person, ergänzen Sie die ID.",
     restores_agent: "Der gelöschte Agent {value} wird wiederhergestellt.",
+    owner_kept: "{value} hat den Kontakt früher betreut. Die spätere Änderung bleibt bestehen.",
     tags_omitted: "Tags ohne lateinische Buchstaben werden ausgelassen: {value}.",
     no_country:
       "„{value}“ hat keine Ländervorwahl, daher werden Nachrichten dem Kontakt nicht zugeordnet. Ergänzen Sie sie, oder lassen Sie ein Standardland festlegen.",

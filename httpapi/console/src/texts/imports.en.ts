@@ -55,6 +55,7 @@ export const imports = {
   options: {
     available: "Make new agents available",
     add_tags: "Keep the tags that contacts already have",
+    restore_owners: "Allow giving contacts back to an earlier owner",
     keep_languages: "Store languages as written, instead of as codes",
   },
   preview: "Preview",
@@ -101,6 +102,7 @@ export const imports = {
     repeated_agent: "Several rows describe the agent {value}, and the last one wins. Combine the rows.",
     same_name: "The agent {value} has the same name, but another email address. If it is the same person, add that ID.",
     restores_agent: "The deleted agent {value} is restored.",
+    owner_kept: "{value} was the owner before, and the later change stays.",
     tags_omitted: "Tags without Latin letters are omitted: {value}.",
     no_country:
       "“{value}” has no country code, so messages from that number will not find the contact. Add + and the code, or ask an admin to set a default country.",

@@ -15,8 +15,6 @@ const sources = { agents: signal<ImportRequest>(), contacts: signal<ImportReques
 /** The server's limit. Checking it here saves the upload. */
 const maxBytes = 20 << 20;
 
-const defaultOptions = { add_tags: true, available: true, require_teams: true };
-
 /** Imports agents or contacts from a spreadsheet: choose a file, check the columns and the preview, and import. */
 export function ImportScreen({ rest: [segment] }: { rest: string[] }) {
   const kind = segment === "agents" ? "agents" : "contacts";
@@ -36,7 +34,7 @@ function ImportSteps({ kind }: { kind: ImportKind }) {
   const read = (file: Blob) => {
     if (file.size > maxBytes) return setError(texts.tooLarge);
     encodeFile(file).then(
-      (encoded) => setSource({ ...defaultOptions, file: encoded }),
+      (encoded) => setSource({ file: encoded }),
       () => setError(t.actions.failed),
     );
   };

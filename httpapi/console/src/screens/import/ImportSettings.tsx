@@ -16,11 +16,11 @@ export function ImportSettings(props: Props) {
   const { kind, request, preview, onChange } = props;
   const { columns: _, ...withoutColumns } = request;
   const hasColumn = (...fields: string[]) => preview.columns.some(({ field }) => fields.includes(field));
-  const checkbox = (option: keyof typeof t.imports.options) => (
+  const checkbox = (option: keyof typeof t.imports.options, byDefault = false) => (
     <label class="row">
       <input
         type="checkbox"
-        checked={Boolean(request[option])}
+        checked={request[option] ?? byDefault}
         onChange={(event) => onChange({ ...request, [option]: event.currentTarget.checked })}
       />
       {t.imports.options[option]}
@@ -38,8 +38,9 @@ export function ImportSettings(props: Props) {
         </InlineLabel>
       )}
       {(request.sheet ?? preview.sheet) === preview.sheet && <ColumnMapping {...props} />}
-      {kind === "agents" && checkbox("available")}
-      {hasColumn("tags") && checkbox("add_tags")}
+      {kind === "agents" && checkbox("available", true)}
+      {hasColumn("tags") && checkbox("add_tags", true)}
+      {hasColumn("owner") && checkbox("restore_owners")}
       {hasColumn("language", "languages") && checkbox("keep_languages")}
     </>
   );
