@@ -355,7 +355,7 @@ type AbsenceCalendar struct {
 	Detail   string `cbor:"8,keyasint,omitempty"`
 	FailedMs int64  `cbor:"9,keyasint,omitempty"` // when reading began to fail
 
-	KnowsLeaveWords bool                `cbor:"10,keyasint,omitempty" since:"16"` // false until an earlier calendar is saved again
+	KnowsLeaveWords bool                `cbor:"10,keyasint,omitempty" since:"16"` // unused, but part of the states of released logs
 	IsUnread        bool                `cbor:"11,keyasint,omitempty" since:"16"` // its URL has never been read
 	Corrections     CalendarCorrections `cbor:"12,keyasint,omitzero" since:"16"`
 }

@@ -13,36 +13,8 @@ type CalendarOwner struct {
 	Colleagues  []string // the names of the other agents
 }
 
-// absencePhrase matches what calendar applications call an out-of-office event, in a title's words.
-var absencePhrase = regexp.MustCompile(`(^| )(out of office|ooo|abwesend|abwesenheit)( |$)`)
-
 // remarkStart matches the start of a remark after a title, as in "OOO - dentist".
 var remarkStart = regexp.MustCompile(` [-–—] |[:(,]`)
-
-// isAbsenceOf reports whether the event is an absence of owner. Calendars also hold the absences of
-// colleagues, as invitations or from a leave planner, and meetings about absences.
-func (e *calendarEvent) isAbsenceOf(owner CalendarOwner) bool {
-	name, words := splitWords(owner.Name), splitWords(e.name)
-	subject, titled := parseAbsenceTitle(words)
-	if titled && len(name) > 0 && containsAll(subject, name) && containsAll(name, subject) {
-		return true // leave planners mark even the owner's absence as free
-	}
-	if owner.isJustColleagueOnLeave(e.name) {
-		return false
-	}
-	if organizer, invited := e.otherOrganizer(owner); invited {
-		aboutOrganizer := titled || slices.ContainsFunc(organizer, func(word string) bool { return slices.Contains(words, word) })
-		return e.busy == "OOF" && !aboutOrganizer
-	}
-	if titled && e.busy != "OOF" && owner.namesOnlyColleague(subject) {
-		return false
-	}
-	if e.busy == "OOF" || e.busy == "FREE" || e.free {
-		return e.busy == "OOF"
-	}
-	subject, titled = parseAbsenceTitle(splitWords(remarkStart.Split(e.name, 2)[0]))
-	return titled && containsAll(name, subject)
-}
 
 // namesOnlyColleague reports whether words have a colleague's name or first name, and not the owner's.
 // A first name that they share stands for the owner, unless the rest of the colleague's name follows.
@@ -59,12 +31,6 @@ func (o CalendarOwner) namesOnlyColleague(words []string) bool {
 		}
 		return !named || name[0] == own[0] && containsAll(words, name)
 	})
-}
-
-// parseAbsenceTitle reports whether the words of a title mention an absence, and returns the other words.
-func parseAbsenceTitle(words []string) (subject []string, titled bool) {
-	title := strings.Join(words, " ")
-	return strings.Fields(absencePhrase.ReplaceAllString(title, " ")), absencePhrase.MatchString(title)
 }
 
 // otherOrganizer returns the words of the organizer's name, if the organizer is known not to be owner.

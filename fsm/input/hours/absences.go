@@ -21,22 +21,6 @@ func (a Absence) Overlaps(other Absence) bool {
 	return a.From.Before(other.To) && other.From.Before(a.To)
 }
 
-// ReadAbsences returns the out-of-office periods of owner in an iCalendar file (RFC 5545) between after
-// and before, in order. It knows only the phrases of the first releases.
-// All-day events and floating times use zone. A *LineError means that
-// nothing was read; any other error names an event that was skipped.
-func ReadAbsences(file string, owner CalendarOwner, zone *time.Location, after, before time.Time) (list []Absence, err error) {
-	feed, err := ParseFeed(file, zone)
-	if err != nil {
-		return nil, err
-	}
-	events, err := feed.ReadOwn(owner, nil, ReadOptions{After: after, Before: before})
-	for _, e := range events {
-		list = append(list, e.Periods...)
-	}
-	return MergeAbsences(list), err
-}
-
 // absences returns the event's occurrences between after and before.
 func (e *calendarEvent) absences(zone *time.Location, after, before time.Time) (list []Absence, err error) {
 	begin, err := parseICSTime(e.begin, e.begin.value)

@@ -9,6 +9,23 @@ import (
 
 var ana = CalendarOwner{"Ana Ruiz", "ana@example.com", []string{"Ben Roth", "Ana Roth", "Ana", ""}}
 
+// readAbsences returns the periods of the events that count in the owner's calendar.
+func readAbsences(file string, owner CalendarOwner, zone *time.Location, after, before time.Time) (list []Absence, err error) {
+	feed, err := ParseFeed(file, zone)
+	if err != nil {
+		return nil, err
+	}
+	people := []Person{{ID: "owner", Name: owner.Name, Email: owner.Email, IsMember: true}}
+	for _, name := range owner.Colleagues {
+		people = append(people, Person{ID: name, Name: name})
+	}
+	events, err := feed.ReadOwn(owner, NewLeaveRule(people, nil, nil), ReadOptions{After: after, Before: before})
+	for _, e := range events {
+		list = append(list, e.Periods...)
+	}
+	return MergeAbsences(list), err
+}
+
 // TestReadAbsences reads absences as calendar programs write them, in the agent's time zone.
 func TestReadAbsences(t *testing.T) {
 	berlin, err := LoadZone("Europe/Berlin")
@@ -28,7 +45,7 @@ func TestReadAbsences(t *testing.T) {
 		"long ago":             {"SUMMARY:ooo\nDTSTART;VALUE=DATE:20260308", ""},
 	} {
 		file := "BEGIN:VCALENDAR\nBEGIN:VEVENT\n" + c.event + "\nEND:VEVENT\nEND:VCALENDAR\n"
-		list, err := ReadAbsences(file, ana, berlin, time.Date(2027, 3, 1, 0, 0, 0, 0, berlin), time.Date(2027, 4, 1, 0, 0, 0, 0, berlin))
+		list, err := readAbsences(file, ana, berlin, time.Date(2027, 3, 1, 0, 0, 0, 0, berlin), time.Date(2027, 4, 1, 0, 0, 0, 0, berlin))
 		var got []string
 		for _, a := range list {
 			got = append(got, a.From.In(berlin).Format("01-02 15:04")+" to "+a.To.In(berlin).Format("01-02 15:04"))
@@ -38,7 +55,7 @@ func TestReadAbsences(t *testing.T) {
 		}
 	}
 	for _, bad := range []string{"", "<html>", "BEGIN:VCALENDAR\nBEGIN:VEVENT\nSUMMARY:ooo\nDTSTART:soon\nEND:VEVENT\nEND:VCALENDAR"} {
-		if list, err := ReadAbsences(bad, ana, berlin, time.Now(), time.Now().Add(time.Hour)); err == nil || len(list) > 0 {
+		if list, err := readAbsences(bad, ana, berlin, time.Now(), time.Now().Add(time.Hour)); err == nil || len(list) > 0 {
 			t.Errorf("%q is %v", bad, list)
 		}
 	}
@@ -46,7 +63,7 @@ func TestReadAbsences(t *testing.T) {
 
 func absencesIn(zones, event string) ([]Absence, error) {
 	file := "BEGIN:VCALENDAR\n" + zones + "BEGIN:VEVENT\n" + event + "\nEND:VEVENT\nEND:VCALENDAR\n"
-	return ReadAbsences(file, ana, time.UTC, time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC), time.Date(2028, 1, 1, 0, 0, 0, 0, time.UTC))
+	return readAbsences(file, ana, time.UTC, time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC), time.Date(2028, 1, 1, 0, 0, 0, 0, time.UTC))
 }
 
 func TestOnlyOwnAbsencesCount(t *testing.T) {
@@ -54,7 +71,8 @@ func TestOnlyOwnAbsencesCount(t *testing.T) {
 	for event, own := range map[string]bool{
 		"Out-of-office": true, "Ana OOO": true, "OOO (dentist)": true, "Ruiz, Ana: abwesend\nTRANSP:TRANSPARENT" + byBen: true,
 		"OOO\nORGANIZER:MAILTO:Ana@example.com": true, "OOO\nORGANIZER;CN=\"Ruiz, Ana\":mailto:ruiz@example.org": true, "Offsite" + byBen + oof: true,
-		"Ben OOO": false, "Ana Roth abwesend": false, "Plan OOO cover": false, "OOO\nTRANSP:TRANSPARENT": false, "OOO\nX-MICROSOFT-CDO-BUSYSTATUS:FREE": false,
+		"Ben OOO": false, "Ana Roth abwesend": false, "Plan OOO cover": false,
+		"OOO\nTRANSP:TRANSPARENT": true, "OOO\nX-MICROSOFT-CDO-BUSYSTATUS:FREE": true, // the default of all-day events
 		"OOO - Ben Roth": false, "OOO: Ben": false, "OOO (Ana Roth)": false, "OOO: Ana": true, "OOO - Ana and Ben": true, "OOO - Benelux": true, "OOO - ask Ben" + oof: true,
 		"OOO" + byBen: false, "OOO" + byBen + oof: false, "Ben skiing" + byBen + oof: false,
 	} {

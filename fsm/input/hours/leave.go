@@ -69,17 +69,9 @@ func (f Feed) ReadTeam(rule *LeaveRule, o ReadOptions) ([]ReadEvent, error) {
 	return f.read(o, func(e *calendarEvent) (Verdict, []string) { return rule.judgeTeamEvent(e, f.zone) })
 }
 
-// ReadOwn is ReadTeam for the calendar of one person, who is the only member in rule. Without a rule, it reads like ReadAbsences.
+// ReadOwn is ReadTeam for the calendar of one person, who is the only member in rule.
 func (f Feed) ReadOwn(owner CalendarOwner, rule *LeaveRule, o ReadOptions) ([]ReadEvent, error) {
-	return f.read(o, func(e *calendarEvent) (Verdict, []string) {
-		switch {
-		case rule != nil:
-			return rule.judgeOwnEvent(e, owner, f.zone), nil
-		case e.isAbsenceOf(owner):
-			return Counted, nil
-		}
-		return NotLeave, nil
-	})
+	return f.read(o, func(e *calendarEvent) (Verdict, []string) { return rule.judgeOwnEvent(e, owner, f.zone), nil })
 }
 
 func (f Feed) read(o ReadOptions, judge func(*calendarEvent) (Verdict, []string)) (list []ReadEvent, skipped error) {

@@ -82,41 +82,39 @@ func TestPersonalCalendarKnowsWordsForLeave(t *testing.T) {
 	people := []Person{{ID: "ines", Name: owner.Name, IsMember: true}, {ID: "rob", Name: "Rob Tan"}, {ID: "vogel", Name: "Ines Vogel"}}
 	rule := NewLeaveRule(people, []string{"Kur"}, nil)
 	const invitation = "\nORGANIZER;CN=Rob Tan:mailto:rob@example.com"
-	for event, want := range map[string]struct{ saved, earlier bool }{
-		"Vacation" + wholeWeek + markFree:                       {true, false},
-		"Congés" + wholeWeek:                                    {true, false},
-		"Sick - flu" + oneHour:                                  {true, false},
-		"Ines Prado on Time Off : 3 days" + wholeWeek:           {true, false},
-		"Ines Prado abwesend" + oneHour + markFree:              {true, true},
-		"See you soon\nX-NEXTCLOUD-OUT-OF-OFFICE:3" + wholeWeek: {true, false},
-		"Busy" + wholeWeek:                                      {true, false},
-		"Kur in Bad Ems" + wholeWeek:                            {true, false},
-		"Porto with Rob Tan" + wholeWeek + markedOOF:            {true, true},
-		"Vacation - Rob covers" + wholeWeek + markedOOF:         {true, true},
-		"Vacation - Rob Tan covers" + wholeWeek + markedOOF:     {true, true},
-		"Vacation - Rob Tan covers" + wholeWeek:                 {true, false},
-		"Ines - Vacation" + wholeWeek + markedOOF:               {true, true},
-		"Rob Tan - Vacation" + wholeWeek + markedOOF:            {},
-		"Urlaub Rob" + wholeWeek + markedOOF:                    {},
-		"Ines Vogel OOO" + wholeWeek + markedOOF:                {},
-		"Vacation: Rob" + wholeWeek:                             {},
-		"OOO - Rob in Spain" + wholeWeek:                        {},
-		"Rob Tan Kur" + wholeWeek:                               {},
-		"Vacation" + wholeWeek + invitation:                     {},
-		"Rob Tan: Skiing" + wholeWeek + markedOOF:               {false, true},
-		"Out of office\nSTATUS:TENTATIVE" + wholeWeek:           {false, true},
-		"Busy" + oneHour:                                        {},
-		"Holiday party" + oneHour:                               {},
-		"Vacation" + oneHour + markFree:                         {},
-		"[Home office] Ines Prado" + wholeWeek:                  {},
-		"Review with Ines Prado about parental leave" + oneHour: {},
+	for event, want := range map[string]bool{
+		"Vacation" + wholeWeek + markFree:                       true,
+		"Congés" + wholeWeek:                                    true,
+		"Sick - flu" + oneHour:                                  true,
+		"Ines Prado on Time Off : 3 days" + wholeWeek:           true,
+		"Ines Prado abwesend" + oneHour + markFree:              true,
+		"See you soon\nX-NEXTCLOUD-OUT-OF-OFFICE:3" + wholeWeek: true,
+		"Busy" + wholeWeek:                                      true,
+		"Kur in Bad Ems" + wholeWeek:                            true,
+		"Porto with Rob Tan" + wholeWeek + markedOOF:            true,
+		"Vacation - Rob covers" + wholeWeek + markedOOF:         true,
+		"Vacation - Rob Tan covers" + wholeWeek + markedOOF:     true,
+		"Vacation - Rob Tan covers" + wholeWeek:                 true,
+		"Ines - Vacation" + wholeWeek + markedOOF:               true,
+		"Rob Tan - Vacation" + wholeWeek + markedOOF:            false,
+		"Urlaub Rob" + wholeWeek + markedOOF:                    false,
+		"Ines Vogel OOO" + wholeWeek + markedOOF:                false,
+		"Vacation: Rob" + wholeWeek:                             false,
+		"OOO - Rob in Spain" + wholeWeek:                        false,
+		"Rob Tan Kur" + wholeWeek:                               false,
+		"Vacation" + wholeWeek + invitation:                     false,
+		"Rob Tan: Skiing" + wholeWeek + markedOOF:               false,
+		"Out of office\nSTATUS:TENTATIVE" + wholeWeek:           false,
+		"Busy" + oneHour:                                        false,
+		"Holiday party" + oneHour:                               false,
+		"Vacation" + oneHour + markFree:                         false,
+		"[Home office] Ines Prado" + wholeWeek:                  false,
+		"Review with Ines Prado about parental leave" + oneHour: false,
 	} {
-		counts := func(rule *LeaveRule) bool {
-			events, _ := feedOf(t, event).ReadOwn(owner, rule, inMarch)
-			return slices.ContainsFunc(events, func(e ReadEvent) bool { return e.Verdict == Counted && len(e.Periods) > 0 })
-		}
-		if saved, earlier := counts(rule), counts(nil); saved != want.saved || earlier != want.earlier {
-			t.Errorf("%q counts: %t, and in an earlier calendar: %t; want %+v", event, saved, earlier, want)
+		events, _ := feedOf(t, event).ReadOwn(owner, rule, inMarch)
+		got := slices.ContainsFunc(events, func(e ReadEvent) bool { return e.Verdict == Counted && len(e.Periods) > 0 })
+		if got != want {
+			t.Errorf("%q counts: got %t, want %t", event, got, want)
 		}
 	}
 }

@@ -47,10 +47,7 @@ func (s Source) Read(view *store.State, calendar *store.AbsenceCalendar, feed ho
 	members := s.Members(view)
 	people := listPeople(view, members, calendar.Corrections.Spellings)
 	options := hours.ReadOptions{After: now.Add(-lookBehind), Before: now.Add(lookAhead), WithUncounted: withUncounted}
-	var rule *hours.LeaveRule
-	if calendar.KnowsLeaveWords {
-		rule = hours.NewLeaveRule(people, calendar.Corrections.Include, calendar.Corrections.Exclude)
-	}
+	rule := hours.NewLeaveRule(people, calendar.Corrections.Include, calendar.Corrections.Exclude)
 	var r Reading
 	var err error
 	if s.Team != 0 {

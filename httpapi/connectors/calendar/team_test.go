@@ -185,7 +185,7 @@ func TestFailingFeedBecomesAProblem(t *testing.T) {
 	})
 }
 
-func TestConnectedFeedKeepsItsReadingThroughAnUpgrade(t *testing.T) {
+func TestCalendarOfAnEarlierReleaseIsReadLikeANewOne(t *testing.T) {
 	t.Parallel()
 	withPlanner(t, func(p *planner) {
 		p.mustApply(fsm.DeleteTeamCalendar{Team: "sales"})
@@ -200,13 +200,10 @@ func TestConnectedFeedKeepsItsReadingThroughAnUpgrade(t *testing.T) {
 		p.enter("Ines Prado OOO", 0, 3*day)
 		p.enter("Rob Tan - Vacation", 0, 3*day)
 		p.passAfter(0)
-		p.wantAway("ines")
+		p.wantAway("ines rob")
 
 		p.mustApply(fsm.RaiseSemantics{To: feature.LeaveCalendars.Level()})
 		p.passAfter(FetchInterval)
-		p.wantAway("ines")
-		p.mustApply(fsm.PutCalendar{Agent: "rob", Zone: "UTC", KeepURL: true})
-		p.passAfter(checkInterval)
 		p.wantAway("ines rob")
 	})
 }

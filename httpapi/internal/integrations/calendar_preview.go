@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
-	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/input/hours"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/calendar"
@@ -191,7 +190,6 @@ func (t calendarTrial) applyDraft(a *rest.API, draft CalendarDraft) (settings *s
 		if settings, err = changes.AppliedTo(t.view, t.saved); err != nil {
 			return nil, "", err
 		}
-		settings.KnowsLeaveWords = t.source.Team != 0 || t.view.Has(feature.LeaveCalendars)
 	}
 	if err := checkCalendarZone(settings.Zone); err != nil {
 		return nil, "", err

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
-	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/input/hours"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
@@ -95,8 +94,6 @@ type calendarView struct {
 	feedView
 	FromMs  render.Timestamp `json:"out_since"` // When the current absence began; null if there is none.
 	UntilMs render.Timestamp `json:"out_until"` // When the current absence ends.
-	// Whether the calendar was saved by a release that knew few words for leave, and is still read that way. Omitted if false.
-	HasEarlierReading bool `json:"earlier_reading,omitempty"`
 }
 
 // A teamCalendarView is the status of a team's leave calendar.
@@ -158,7 +155,6 @@ func viewCalendar(v *store.State, agent store.Agent) calendarView {
 	if agent.Calendar == nil {
 		return view
 	}
-	view.HasEarlierReading = !agent.Calendar.KnowsLeaveWords && v.Has(feature.LeaveCalendars)
 	view.FromMs, view.UntilMs = render.FormatTimestamp(agent.Calendar.FromMs), render.FormatTimestamp(agent.Calendar.UntilMs)
 	if agent.Leave == nil {
 		return view

@@ -8,8 +8,6 @@ export const leave: typeof english = {
   connected: "Mit {host} verbunden. Rondo liest den Kalender alle 15 Minuten.",
   unread: "Mit {host} verbunden. Rondo hat den Kalender noch nicht gelesen.",
   failing: "Der Kalender auf {host} ist seit {time} nicht lesbar. Bekannte Abwesenheiten gelten weiter.",
-  earlierReading:
-    "Dieser Kalender wird noch mit wenigen Begriffen für Urlaub gelesen. Prüfen Sie die Vorschau und speichern Sie ihn, um alle zu nutzen.",
   url: "Kalender-URL (iCalendar)",
   urlHint: "Der geheime Link, den der Kalender zum Abonnieren anbietet. Er wird verschlüsselt gespeichert.",
   urlKept: "Leer lassen, um die URL zu behalten",

@@ -12,7 +12,6 @@ export const leave = {
   connected: "Connected to {host}. Rondo reads it every 15 minutes.",
   unread: "Connected to {host}. Rondo has not read it yet.",
   failing: "The calendar at {host} has been unreadable since {time}. Known absences still apply.",
-  earlierReading: "This calendar is still read with few words for leave. Preview and save it to use all of them.",
   url: "Calendar URL (iCalendar)",
   urlHint: "The secret link that the calendar offers for subscribing. It is stored encrypted.",
   urlKept: "Leave empty to keep the saved URL",

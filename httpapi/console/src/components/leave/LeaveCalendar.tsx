@@ -42,7 +42,7 @@ export function LeaveCalendar(owner: CalendarOwner) {
   );
 }
 
-function CalendarStatus({ calendar: { host, failed_at, unread, reason, detail, earlier_reading } }: { calendar: Calendar }) {
+function CalendarStatus({ calendar: { host, failed_at, unread, reason, detail } }: { calendar: Calendar }) {
   const texts = leaveTexts;
   if (!host) return <p>{texts.notConnected}</p>;
   if (failed_at)
@@ -51,11 +51,7 @@ function CalendarStatus({ calendar: { host, failed_at, unread, reason, detail, e
         {interpolate(texts.failing, { host, time: formatClockTime(failed_at) })}
       </ReadFailure>
     );
-  return (
-    <p>
-      {interpolate(unread ? texts.unread : texts.connected, { host })} {earlier_reading && texts.earlierReading}
-    </p>
-  );
+  return <p>{interpolate(unread ? texts.unread : texts.connected, { host })}</p>;
 }
 
 /** Saving requires a preview of the same changes. The URL is a secret, so unlike other forms, this one stores no draft. */
@@ -69,7 +65,7 @@ function CalendarForm({ owner, calendar, onSaved }: { owner: CalendarOwner; cale
   const corrections: Corrections = edited ?? { include: [], exclude: [], spellings: [], ...calendar.corrections };
   const url = withCredentials(form.url.trim(), form.user, form.password);
   const changes = { zone: form.zone, ...(url && { url }), ...(edited && { corrections: edited }) };
-  const hasChanges = Boolean(url || edited || form.zone !== calendar.zone || calendar.earlier_reading);
+  const hasChanges = Boolean(url || edited || form.zone !== calendar.zone);
   const isPreviewed = shown?.of === JSON.stringify(changes);
   const canSave = hasChanges && isPreviewed && shown.preview.readable;
   const canCorrect = Boolean(url || !calendar.host || calendar.corrections);
