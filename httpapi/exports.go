@@ -150,6 +150,7 @@ type (
 	OperatorRejection    = operator.OperatorRejection
 	NodeSetting          = operator.NodeSetting
 	Operator             = operator.Operator
+	BackupSetup          = operator.BackupSetup
 	PublicSetup          = operator.PublicSetup
 	SharedSettings       = operator.SharedSettings
 )

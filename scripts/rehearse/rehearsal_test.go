@@ -127,12 +127,9 @@ func (r *rehearsal) createCluster(network *machine.Network) {
 	r.logStep("three secured nodes run")
 }
 
-// backUp configures backups and takes one. It returns an archive of the backup directory and the
+// backUp takes a backup. It returns an archive of the backup directory and the
 // saved keys, and the minimum number of conversations in the backup.
 func (r *rehearsal) backUp() (file string, held int) {
-	for _, m := range r.cluster {
-		r.runSection(m, "Set up backups")
-	}
 	first := r.cluster[0]
 	held = r.load.count()
 	r.runSection(first, "Test the backup and save the keys")

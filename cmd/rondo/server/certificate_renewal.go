@@ -229,11 +229,16 @@ func (a joinAuthority) Admit(request *x509.CertificateRequest) (httpapi.JoinCred
 	if err != nil {
 		return httpapi.JoinCredentials{}, err
 	}
+	var backups httpapi.BackupSetup
+	if err := now.describeBackups(&backups); err != nil {
+		return httpapi.JoinCredentials{}, err
+	}
 	return httpapi.JoinCredentials{
 		Certificate: string(ca.EncodeChain(made)), CA: string(bundle), CAKey: string(key),
 		Hosts:    append([]string{}, now.HTTP.AllowedHosts...),
 		Settings: now.settingsForJoin(),
 		Public:   public,
+		Backups:  backups,
 		Gossip: httpapi.JoinGossip{
 			Join: a.node.GossipAddresses(), Label: started.Gossip.Label,
 			SecretKey: now.Gossip.SecretKey, AcceptKeys: append([]string{}, now.Gossip.AcceptKeys...),

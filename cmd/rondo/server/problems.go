@@ -111,13 +111,26 @@ func (f *problemFinder) findBackupProblem(v *store.State) cluster.NodeProblem {
 		return cluster.NodeProblem{}
 	}
 	isLeader := f.group.RaftMetrics().IsLeader
-	if former := v.Settings.Egress.Leader.BackupTo; isLeader && len(former) > 0 && f.config.current.Load().Backup.To == nil {
-		detail := "no backups are taken, although this cluster was backed up to " + strings.Join(former, ", ") +
-			". Set backup.to, or set it to [] if you want no backups, and reload."
+	if detail := describeMissingBackups(f.config.current.Load(), v.Settings.Egress.Leader.BackupTo); isLeader && detail != "" {
 		return cluster.NodeProblem{Code: "backups_lost", Detail: detail}
 	}
 	statuses, interval := f.config.backups.scheduler.Statuses()
 	return findDestinationProblem(statuses, interval, isLeader, f.group.ClusterTime())
+}
+
+// describeMissingBackups returns "" unless a node lacks backup.to by mistake: its cluster had backups, or it was set up by rondo init
+// or rondo join, which is what gives it the CA's key.
+func describeMissingBackups(c *Config, former []string) string {
+	const advice = ". Set backup.to, or set it to [] if you want no backups, and reload."
+	switch {
+	case c.Backup.To != nil:
+		return ""
+	case len(former) > 0:
+		return "no backups are taken, although this cluster was backed up to " + strings.Join(former, ", ") + advice
+	case c.Cluster.CAKey != "":
+		return "no backups are taken" + advice
+	}
+	return ""
 }
 
 // findDestinationProblem judges age only on the leader, because a directory may be local to each node.

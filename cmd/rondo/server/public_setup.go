@@ -74,11 +74,11 @@ func (c *Config) describePublicSetup(publicURL string) (*httpapi.PublicSetup, er
 		}
 		setup.ACMECA = string(roots)
 	}
-	return setup, c.describeBackups(setup)
+	return setup, c.describeBackups(&setup.BackupSetup)
 }
 
 // describeBackups adds the backup settings that differ from the defaults.
-func (c *Config) describeBackups(setup *httpapi.PublicSetup) error {
+func (c *Config) describeBackups(setup *httpapi.BackupSetup) error {
 	if c.Backup.To == nil {
 		return nil
 	}

@@ -80,6 +80,8 @@ type JoinCredentials struct {
 	Settings    SharedSettings `json:"settings"`    // The settings that must be equal on all nodes.
 	ClusterID   string         `json:"cluster_id"`  // The only cluster that the node may enter.
 
+	Backups BackupSetup `json:"backups"` // The backup settings of the node that responds.
+
 	Public *PublicSetup `json:"public,omitempty"` // Present if the nodes serve the public URL themselves, without a proxy.
 }
 
@@ -98,6 +100,11 @@ type PublicSetup struct {
 	ACMECA         string `json:"acme_ca"`           // The content of the file `public.acme_ca`.
 	ACMEEmail      string `json:"acme_email"`        // The setting `public.acme_email`.
 
+	BackupSetup
+}
+
+// A BackupSetup is a node's backup settings, for another node to follow. It is empty if the node has none.
+type BackupSetup struct {
 	Backup           string `json:"backup"`             // The settings of the section `[backup]`, in TOML.
 	DefaultBackupDir bool   `json:"default_backup_dir"` // Whether the node's default directory is a further destination.
 }

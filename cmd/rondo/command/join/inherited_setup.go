@@ -6,10 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"net"
-	"os"
-	"path/filepath"
-
-	"github.com/pelletier/go-toml/v2"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/internal/pki"
@@ -92,10 +88,8 @@ func (o *joinOptions) writeInheritedDraft(source string) error {
 	if err != nil {
 		return err
 	}
-	if c.Backup.To == nil && o.inherited.Backup != "" {
-		if err := o.inheritBackups(file); err != nil {
-			return err
-		}
+	if err := o.enableBackups(file, o.inherited.BackupSetup); err != nil {
+		return err
 	}
 	if o.inherited.obstacle != "" {
 		delete(file, "public")
@@ -142,28 +136,4 @@ func (o *joinOptions) inheritPublicSettings(file tomlTable, c server.Config) err
 		ensureSection(file, "http")["path_prefix"] = plan.PathPrefix
 	}
 	return setAddressIndependence(file, c)
-}
-
-// inheritBackups copies the section [backup]. The machine's own values win.
-func (o *joinOptions) inheritBackups(file tomlTable) error {
-	var settings server.BackupConfig
-	section, text := tomlTable{}, []byte(o.inherited.Backup)
-	if err := cmp.Or(toml.Unmarshal(text, &settings), toml.Unmarshal(text, &section)); err != nil {
-		return fmt.Errorf("read the cluster's backup settings: %w", err)
-	}
-	for _, path := range append([]string{settings.CredentialsFile}, settings.To...) {
-		if _, err := os.Stat(path); err != nil && filepath.IsAbs(path) {
-			o.logf("warning: this node's backups will fail until it has %s, like the other nodes.", path)
-		}
-	}
-	if o.inherited.DefaultBackupDir {
-		dir, err := o.makeBackupDir()
-		if err != nil {
-			return err
-		}
-		section["to"] = append([]string{dir}, settings.To...)
-	}
-	maps.Copy(section, ensureSection(file, "backup"))
-	file["backup"] = section
-	return nil
 }

@@ -29,13 +29,13 @@ import (
 
 const initHelp = `Create a secure cluster, with this machine as its first node. The cluster has its
 own certificate authority (CA), mTLS between nodes, encrypted gossip, HTTPS and
-access control. Certificates renew themselves.
+access control. Certificates renew themselves, and backups are on.
 
 The command prints the rondo join command for the other machines, and a link at
 which the first admin sets a password.
 
 With --url, it sets up one production server. It keeps the data of a trial, stores
-the public URL, serves port 443 unless you pass --port, and turns backups on. For a
+the public URL, and serves port 443 unless you pass --port. For a
 certificate that browsers trust, add --accept-terms, --tls-cert or --behind-proxy.
 Before you add machines for failover, add --floating-address. Repeat the command
 to change any of these. See /manual/one-server.
@@ -150,6 +150,9 @@ func (o *initOptions) createCluster(ctx context.Context) (initResult, error) {
 		if err := o.writePublicDraft(o.draftConfigPath()); err != nil {
 			return initResult{}, err
 		}
+	}
+	if err := o.enableBackupsInDraft(httpapi.BackupSetup{}); err != nil {
+		return initResult{}, err
 	}
 	result, err := o.bootstrapCluster(ctx)
 	if err != nil {
@@ -284,7 +287,7 @@ Open this link to set the password of the first admin, %s. It works once, for th
   %s
 
 Browsers and clients must trust the CA certificate, %s.
-Next, set up backups and monitoring; see /manual/install on any node.
+Backups are on. Next, store them on another machine, and set up monitoring; see /manual/install on any node.
 `, cli.FormatCount(o.uses, "machine"), r.expires, r.JoinCommand, o.admin, r.SignInLink, r.CA)
 	return err
 }

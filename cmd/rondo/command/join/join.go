@@ -41,10 +41,10 @@ and never leaves this machine. The node enters only the cluster that issued the
 token. Your own API certificate and http.tls_client_ca are kept. With --replace, so
 are the node's address, ports and advertise settings, unless you give new ones.
 
-If the cluster was set up with rondo init --url and has no proxy, the node also
-serves that URL, shares the floating address and takes backups. On a node that has
-already joined, --serve-url copies those settings from ADDRESS and restarts the
-node. That needs no token.
+The node takes backups like the node at ADDRESS. If the cluster was set up with
+rondo init --url and has no proxy, it also serves that URL and shares the floating
+address. On a node that has already joined, --serve-url copies those settings from
+ADDRESS and restarts the node. That needs no token.
 
 ` + machineHelp
 
@@ -221,6 +221,9 @@ func (o *joinOptions) setUp(ctx context.Context) error {
 		if err := o.writeInheritedDraft(o.draftConfigPath()); err != nil {
 			return err
 		}
+	}
+	if err := o.enableBackupsInDraft(credentials.Backups); err != nil {
+		return err
 	}
 	if err := o.bindToCluster(credentials.ClusterID); err != nil {
 		return err

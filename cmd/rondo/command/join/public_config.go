@@ -8,6 +8,7 @@ import (
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/pki"
 	"github.com/rondohq/rondo/cmd/rondo/server"
+	"github.com/rondohq/rondo/httpapi"
 )
 
 func (o *initOptions) isBehindProxy() bool {
@@ -77,12 +78,8 @@ func (o *initOptions) writePublicDraft(source string) error {
 	if err != nil {
 		return err
 	}
-	if c.Backup.To == nil {
-		dir, err := o.makeBackupDir()
-		if err != nil {
-			return err
-		}
-		ensureSection(file, "backup")["to"] = []string{dir}
+	if err := o.enableBackups(file, httpapi.BackupSetup{}); err != nil {
+		return err
 	}
 	if len(o.public.allowHosts) > 0 {
 		file["webhook_hosts"] = slices.Compact(slices.Sorted(slices.Values(slices.Concat(c.WebhookHosts, o.public.allowHosts))))

@@ -80,7 +80,7 @@ export const problems: Texts["problems"] = {
     certificate_not_renewing: "Ein Zertifikat des Knotens {name} wird nicht erneuert",
     client_certificate_expiring: "Ein Client-Zertifikat, das der Knoten {name} gesehen hat, läuft bald ab",
     backups_not_deleted: "Alte Backups können nicht gelöscht werden",
-    backups_lost: "Es werden keine Backups mehr erstellt",
+    backups_lost: "Es werden keine Backups erstellt",
     backups_failing: "Backups auf dem Knoten {name} schlagen fehl",
     backups_overdue: "Ein Backup ist überfällig",
     reload_rejected: "Der Knoten {name} hat seine Konfiguration abgelehnt",

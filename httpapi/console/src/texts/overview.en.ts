@@ -81,7 +81,7 @@ export const problems = {
     certificate_not_renewing: "A certificate of node {name} is not renewing",
     client_certificate_expiring: "A client certificate that node {name} has seen expires soon",
     backups_not_deleted: "Old backups cannot be deleted",
-    backups_lost: "Backups are no longer being taken",
+    backups_lost: "No backups are being taken",
     backups_failing: "Backups are failing on node {name}",
     backups_overdue: "A backup is overdue",
     reload_rejected: "Node {name} has rejected its configuration",
