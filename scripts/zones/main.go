@@ -39,7 +39,7 @@ func run(args []string) error {
 	if err := checkReplacesEmbedded(data); err != nil {
 		return err
 	}
-	return errors.Join(writeArchive(data), writeVersion(data.Version), addWindowsZones(args[1]))
+	return errors.Join(writeArchive(data), writeVersion(data.Version), writeCountries(args[0], data), addWindowsZones(args[1]))
 }
 
 // checkReplacesEmbedded rejects older data, and data without a name that a stored schedule may use.

@@ -2,6 +2,7 @@ package contacts
 
 import (
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/input/hours"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
@@ -43,10 +44,14 @@ func getCriteria(a *rest.API, c *rest.Request) (rest.Response, error) {
 func renderCriteria(d rest.Applied) (criteriaView, error) { return viewCriteria(d.State), nil }
 
 var numberingRoutes = []rest.Route{
-	{Kind: rest.KindRead, Method: "GET", Path: "/v1/numbering", Permission: "inboxes.read", Action: rest.ReadAction[numberingView](getNumbering), RouteDoc: rest.RouteDoc{
-		ID: "getNumbering", Summary: "Get the default phone region", Tag: "contacts",
-		ExamplePath: "/v1/numbering",
-	}},
+	{Kind: rest.KindRead, Method: "GET", Path: "/v1/numbering", Permission: "inboxes.read", Query: []string{"zone"},
+		Action: rest.ReadAction[numberingView](getNumbering), RouteDoc: rest.RouteDoc{
+			ID: "getNumbering", Summary: "Get the default phone region", Tag: "contacts",
+			Parameters: map[string]rest.ParameterDoc{
+				"zone": {Description: "A time zone, such as `Europe/Berlin`, for `suggested_region`.", Schema: ""},
+			},
+			ExamplePath: "/v1/numbering",
+		}},
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/numbering", Permission: "inboxes.write", Action: rest.BodyAction[fsm.PutNumbering, numberingView](putNumbering), RouteDoc: rest.RouteDoc{
 		ID: "putNumbering", Summary: "Set the default phone region", Tag: "contacts", Statuses: rest.OKOrCreated,
 		Description: "Sets the country for phone numbers without a country code. An inbox can override it with its own " +
@@ -62,12 +67,15 @@ type numberingView struct {
 	// The country for phone numbers without a country code; null leaves such numbers as written.
 	PhoneRegion *string `json:"phone_region"`
 	Revision    uint64  `json:"revision"` // Increases with every change to this resource.
+
+	// The country that the parameter `zone` names, for a setup to store. Omitted if it names none, or if the region has ever been set.
+	SuggestedRegion string `json:"suggested_region,omitempty"`
 }
 
 func (v numberingView) RevisionNumber() uint64 { return v.Revision }
 
 func viewNumbering(v *store.State) numberingView {
-	return numberingView{render.OrNull(v.Settings.Numbering.Region), v.Settings.Numbering.Revision}
+	return numberingView{PhoneRegion: render.OrNull(v.Settings.Numbering.Region), Revision: v.Settings.Numbering.Revision}
 }
 
 func getNumbering(a *rest.API, c *rest.Request) (rest.Response, error) {
@@ -75,7 +83,12 @@ func getNumbering(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	return rest.OKResponse(v, viewNumbering(v))
+	view := viewNumbering(v)
+	region := hours.CountryOfZone(c.Query["zone"])
+	if view.Revision == 0 && rest.ValidatePhoneRegion(region) == nil {
+		view.SuggestedRegion = region
+	}
+	return rest.OKResponse(v, view)
 }
 
 var numberingInput = rest.NewCommandInput[fsm.PutNumbering]()

@@ -48,3 +48,17 @@ func (f *officeHoursFlags) createSchedule(ctx context.Context, c *client.Client,
 	}
 	return id, nil
 }
+
+// storePhoneRegion makes the time zone's country the default for phone numbers, unless the cluster has one. It returns what it stored.
+func (f *officeHoursFlags) storePhoneRegion(ctx context.Context, c *client.Client) (region string, err error) {
+	var numbering struct {
+		Suggested string `json:"suggested_region"`
+	}
+	if _, err := c.Do(ctx, http.MethodGet, "/v1/numbering?zone="+url.QueryEscape(f.zone), nil, &numbering); err != nil {
+		return "", err
+	}
+	if numbering.Suggested != "" {
+		_, err = c.Do(ctx, http.MethodPut, "/v1/numbering", cli.Doc{"phone_region": numbering.Suggested}, nil, client.IfMatch(0))
+	}
+	return numbering.Suggested, err
+}

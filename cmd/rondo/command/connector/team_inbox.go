@@ -80,5 +80,14 @@ func (a *addConnectorOperation) createTeamInbox(ctx context.Context, c *client.C
 		return fmt.Errorf("create inbox %s: %w", a.Inbox, err)
 	}
 	fmt.Fprintf(a.cmd.ErrOrStderr(), "inbox %s created: it assigns to team %s by round robin\n", a.Inbox, a.team)
+	if a.officeHours.zone == "" {
+		return nil
+	}
+	const change = "rondo contact numbering set COUNTRY"
+	if region, err := a.officeHours.storePhoneRegion(ctx, c); err != nil { // the connector works without it
+		fmt.Fprintf(a.cmd.ErrOrStderr(), "the country of phone numbers was not stored (%v); run: %s\n", err, change)
+	} else if region != "" {
+		fmt.Fprintf(a.cmd.ErrOrStderr(), "phone numbers without a country code are read as %s; to change that, run: %s\n", region, change)
+	}
 	return nil
 }

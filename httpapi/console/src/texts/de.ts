@@ -819,6 +819,8 @@ export const de: Texts = {
     how: "Geben Sie Name und E-Mail-Adresse ein und drücken Sie die Eingabetaste. Zum Testen genügen zwei Agenten.",
     add: "Hinzufügen",
     share: "Konversationen aus {kind} zuweisen mit der Methode {strategy}",
+    phoneCountry: "Für Telefonnummern ohne Ländervorwahl gilt {country}",
+    noCountry: "kein Land",
     sendTest: "Testnachricht senden",
     another: "Weitere Testnachricht senden",
     customer: "Kunde {n}",

@@ -821,6 +821,8 @@ export const en = {
     how: "Type a name and an email address, and press Enter. Two agents are enough to try a rotation.",
     add: "Add",
     share: "Assign conversations from {kind} using {strategy}",
+    phoneCountry: "Phone numbers without a country code are from {country}",
+    noCountry: "an unknown country",
     sendTest: "Send a test message",
     another: "Send another test message",
     customer: "Customer {n}",

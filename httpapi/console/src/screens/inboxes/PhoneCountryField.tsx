@@ -6,7 +6,7 @@ import { t } from "../../texts";
 const withoutNumbers = /AQ|BV|CP|CQ|DG|EA|EU|EZ|GS|HM|IC|PN|QO|TF|UM|UN|XA|XB|ZZ/;
 
 /** Returns the names of the countries by their codes. Browsers have no such list, so it tries every code and skips obsolete ones. */
-function listCountries(): Record<string, string> {
+export function listCountries(): Record<string, string> {
   const names = new Intl.DisplayNames(t.language, { type: "region", fallback: "none" });
   const letters = [..."ABCDEFGHIJKLMNOPQRSTUVWXYZ"];
   const countries = letters

@@ -16,6 +16,7 @@ import { Invitations } from "../agents/Invitations";
 import { channelName } from "../inboxes/channelName";
 import { FirstTeam, type NewAgent } from "./firstTeam";
 import { addPeople, parsePeople } from "./parsePeople";
+import { usePhoneCountry } from "./phoneCountry";
 import { findTrial, type OnboardingDraft, storeTrial } from "./trial";
 
 /** Leaves out bots, and the admin account from `rondo init`, whose name is its id. */
@@ -46,6 +47,7 @@ export function OnboardingScreen() {
   };
   const [error, setError] = useState("");
   const [busy, setBusy] = useState(false);
+  const phoneCountry = usePhoneCountry(first.team !== "");
 
   if (teams.value.size && !first.team && !busy) return <ExistingSetupNotice />;
   const ring = rings.value.get(first.team) ?? buildPreviewRing([...people].sort((a, b) => compareNames(a.name, b.name)));
@@ -59,6 +61,7 @@ export function OnboardingScreen() {
   const write = () =>
     people.length > 0 &&
     attempt(async () => {
+      await phoneCountry.store();
       await first.create({ people, team: t.onboarding.team, inbox: channelName(kind), kind, strategy });
       storeDraft(undefined);
       const count = (message?.count ?? 0) + 1;
@@ -98,6 +101,7 @@ export function OnboardingScreen() {
             />
           </p>
         )}
+        {phoneCountry.field}
         <button type="button" class="button main" aria-disabled={busy || !people.length} onClick={write}>
           {isForm ? t.onboarding.sendLead : message ? t.onboarding.another : t.onboarding.sendTest}
         </button>
