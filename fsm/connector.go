@@ -112,6 +112,10 @@ func (c PutConnector) apply(tx *Tx) (store.Result, error) {
 	row := c.appliedTo(old, inbox, tx.NowMs)
 	if row.Kind != old.Kind {
 		row.LabelsAnswers = row.Kind == FormKind && tx.Has(feature.LabelledAnswers)
+		row.Learned = nil
+		if row.Kind == TwilioKind && tx.Has(feature.LearnedNumbers) {
+			row.Learned = &store.LearnedNumbers{}
+		}
 	}
 	row.MappedInboxes = nil
 	for _, id := range c.MappedInboxes {
@@ -203,6 +207,20 @@ func (c DeleteConnector) apply(tx *Tx) (store.Result, error) {
 	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceConnector, Handle: uint64(row.Handle)}}, nil
 }
 
+var usesOfInbox = []func(*store.State, store.InboxHandle) store.MessageList{connectorsUsingInbox}
+
+// connectorsUsingInbox lists the connectors that deliver to an inbox.
+func connectorsUsingInbox(s *store.State, inbox store.InboxHandle) (list store.MessageList) {
+	for connector := range s.Connectors.Active() {
+		if connector.Inbox == inbox {
+			list = append(list, store.FormatMessage("the inbox of connector %q", connector.ID))
+		} else if slices.Contains(connector.MappedInboxes, inbox) {
+			list = append(list, store.FormatMessage("in the setting only_inboxes of connector %q", connector.ID))
+		}
+	}
+	return list
+}
+
 // NoteConnectors reports a node's connector statistics since its last report.
 type NoteConnectors struct {
 	// One report per connector, at most 200.
@@ -220,6 +238,21 @@ type ConnectorNote struct {
 	Detail string `json:"detail" cbor:"5,keyasint,omitempty"`
 
 	Captcha CaptchaNote `json:"-" cbor:"6,keyasint,omitzero" since:"16"`
+
+	// The Twilio account and the number to which an authentic message was addressed.
+	Account string `json:"-" cbor:"320,keyasint,omitempty" since:"17"`
+	Number  string `json:"-" cbor:"321,keyasint,omitempty" since:"17"`
+}
+
+// learnNumber returns known with the note's number. The numbers of another account are dropped, because one token reads one account.
+func (n ConnectorNote) learnNumber(known *store.LearnedNumbers) *store.LearnedNumbers {
+	if !known.IsNew(n.Account, n.Number) {
+		return known
+	}
+	if known.Account != n.Account {
+		return &store.LearnedNumbers{Account: n.Account, Numbers: []string{n.Number}}
+	}
+	return &store.LearnedNumbers{Account: n.Account, Numbers: append(slices.Clone(known.Numbers), n.Number)}
 }
 
 // A CaptchaNote is what a node has seen of a form connector's CAPTCHA.
@@ -254,6 +287,8 @@ func (c NoteConnectors) Validate() error {
 		check.CheckText(fmt.Sprintf("/notes/%d/reason", i), n.Reason, store.MaxIDBytes)
 		check.CheckText(fmt.Sprintf("/notes/%d/detail", i), n.Detail, store.MaxAttributeRunes)
 		check.CheckText(fmt.Sprintf("/notes/%d/detail", i), n.Captcha.Failure, store.MaxAttributeRunes)
+		check.CheckText(fmt.Sprintf("/notes/%d/account", i), n.Account, store.MaxNameRunes)
+		check.CheckText(fmt.Sprintf("/notes/%d/number", i), n.Number, store.MaxNameRunes)
 	}
 	return check.Err()
 }
@@ -272,6 +307,7 @@ func (c NoteConnectors) apply(tx *Tx) (store.Result, error) {
 			row.Stats.RejectedMs, row.Stats.Reason, row.Stats.Detail = tx.NowMs, n.Reason, n.Detail
 		}
 		row.Stats = n.Captcha.appliedTo(row.Stats, tx.NowMs)
+		row.Learned = n.learnNumber(row.Learned)
 		tx.Connectors.Put(row)
 	}
 	return store.Result{}, nil
@@ -283,12 +319,15 @@ const (
 	Microsoft365Kind = "microsoft365"
 )
 
+// TwilioKind is the kind of connector that receives messages from Twilio.
+const TwilioKind = "twilio"
+
 // FormKind is the kind of connector that receives web forms.
 const FormKind = "form"
 
 // connectorKinds lists the supported providers.
 var connectorKinds = []string{
-	"whatsapp", "twilio", "chatwoot", "intercom", "zendesk", "email", IMAPKind, Microsoft365Kind, "telegram",
+	"whatsapp", TwilioKind, "chatwoot", "intercom", "zendesk", "email", IMAPKind, Microsoft365Kind, "telegram",
 	store.SlackKind, store.SMTPKind, "generic", FormKind, store.TicketSystemKind,
 }
 

@@ -139,6 +139,10 @@ func (tx *Tx) startPlannedPresence(agent store.Agent) {
 	next := store.Presence{Status: plan.Status, Reason: plan.Reason, By: plan.By, UntilMs: plan.UntilMs, Lease: tx.newLease(plan.LeaseMs), Deputy: plan.Deputy}
 	next.Indefinite = plan.Indefinite || staysIndefinite(agent.Presence, next)
 	next.Before = tx.statusesToRestore(effectivePresence(tx.State, &agent), next, true)
+	if next.UntilMs == 0 && agent.Presence.UntilMs > plan.FromMs && tx.Has(feature.TimeOffStays) {
+		next = tx.keepTimeOff(agent.Presence, next, next.Status != rotation.StatusInBreak)
+		agent.Presence.Before = next.Before // in case nothing else changes
+	}
 	if hasPresence(tx.State, &agent, next) {
 		agent.Revision = tx.Seq
 		tx.Agents.Put(agent)

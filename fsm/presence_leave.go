@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -164,14 +165,14 @@ func calendarPresence(was store.Presence, untilMs int64, before []store.Previous
 }
 
 // keepFollowingCalendar keeps next tied to the calendar if it only gives the calendar's absence a deputy or a reason.
-// An Away of less than a day interrupts that absence, as a break does. A longer one is the absence's new end.
+// Before feature.TimeOffStays, an Away of less than a day interrupts that absence, and a longer one is its new end.
 func (tx *Tx) keepFollowingCalendar(was, next store.Presence) store.Presence {
 	switch {
 	case !was.IsFromCalendar() || next.Status != was.Status:
 	case next.UntilMs == was.UntilMs:
 		next.By, next.Before = was.By, was.Before
 		next.Reason = cmp.Or(next.Reason, was.Reason)
-	case next.UntilMs != 0 && next.UntilMs-tx.NowMs < store.DayMs:
+	case next.UntilMs != 0 && next.UntilMs-tx.NowMs < store.DayMs && !tx.Has(feature.TimeOffStays):
 		next.Before = tx.statusesToRestore(was, next, true)
 	}
 	return next

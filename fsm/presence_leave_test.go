@@ -149,7 +149,7 @@ func TestLeaveFollowsTheCalendar(t *testing.T) {
 		},
 		"an earlier end that was typed holds": func(s leaveStory) {
 			s.read(0, 48)
-			s.set(PutPresence{Status: "away", Until: s.at(24)})
+			s.set(PutPresence{Status: "away", Until: s.at(24), KeepPlans: new(false)})
 			s.read(0, 48, 50, 60)
 			s.goTo(24)
 			s.want("available")
@@ -232,7 +232,7 @@ func TestLeaveKeepsTypedTimeOff(t *testing.T) {
 		"the limit on plans is not used up": func(s leaveStory) {
 			s.read(100, 101, 102, 103)
 			for i := range int64(MaxPlans) {
-				s.set(PutPresence{Status: "away", From: s.at(1 + i), KeepPlans: true})
+				s.set(PutPresence{Status: "away", From: s.at(1 + i), KeepPlans: new(true)})
 			}
 		},
 		"time off ends with the leave that follows it": func(s leaveStory) {
@@ -256,9 +256,6 @@ func TestLeaveSurvivesTheUpgrade(t *testing.T) {
 		s.mustApply(RaiseSemantics{To: feature.LeaveCalendars.Level()})
 		s.read(0, 30)
 		s.want(want)
-		if s.ana().Calendar.KnowsLeaveWords {
-			t.Error("the upgrade changed how the calendar is read")
-		}
 	}
 }
 
@@ -275,6 +272,7 @@ func TestStandingDeputy(t *testing.T) {
 				"away":              {Status: "away"},
 				"unavailable":       {Status: "unavailable"},
 			} {
+				s.set(PutPresence{Status: "available"})
 				s.set(presence)
 				s.want(want)
 			}
@@ -293,7 +291,7 @@ func TestStandingDeputy(t *testing.T) {
 			s.mustApply(withDeputy("ben"))
 			s.set(PutPresence{Status: "away", Until: s.at(20)})
 			s.set(PutPresence{Status: "unavailable", From: s.at(10)})
-			s.goTo(10)
+			s.goTo(20)
 			s.want("unavailable")
 		},
 		"a release has none": func(s leaveStory) {

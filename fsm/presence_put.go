@@ -33,8 +33,8 @@ type PutPresence struct {
 	Status string `json:"status" cbor:"2,keyasint"`
 	// A free-text reason, at most 200 characters.
 	Reason string `json:"reason" cbor:"3,keyasint,omitempty"`
-	// When the status takes effect, in RFC 3339, at most a year ahead. The change replaces the next
-	// planned change, unless `keep_plans` is set. If omitted, the status applies now and planned changes are kept.
+	// When the status takes effect, in RFC 3339, at most a year ahead. The change is added to the planned changes,
+	// of which there can be 20, and replaces one with the same `from`. If omitted, the status applies now and planned changes are kept.
 	From string `json:"from" cbor:"4,keyasint,omitempty"`
 	// When the absence ends, in RFC 3339, at most a year ahead. Not allowed with `available`. The
 	// agent then returns to the previous status, or to the status set by their shift; with a
@@ -49,9 +49,9 @@ type PutPresence struct {
 	// this agent without a turn: as owner, last assignee or default assignee, or by name from a
 	// rule, fallback or escalation. Not allowed with `available`.
 	Deputy store.AgentID `json:"deputy" cbor:"7,keyasint,omitempty" since:"3"`
-	// Whether a change with `from` is added to the planned changes, of which there can be 20. It then replaces only
-	// one with the same `from`.
-	KeepPlans bool `json:"keep_plans" cbor:"240,keyasint,omitempty" since:"11"`
+	// Whether other time off stays in force. The default is true: a shorter absence, or one without an end, keeps the end and the
+	// deputy of the current time off. If false, the request replaces the current absence or, with `from`, the next planned change.
+	KeepPlans *bool `json:"keep_plans" cbor:"240,keyasint,omitempty" since:"11"`
 	// Whether the absence lasts until further notice. Otherwise the agent's next shift ends an absence that has no `until`.
 	// Not allowed with `until` or `available`. An indefinite absence lasts until a request makes the agent available,
 	// gives the same status an `until`, or sets this field to false without `from`.
@@ -120,6 +120,10 @@ func (c PutPresence) apply(tx *Tx) (store.Result, error) {
 	result := store.Result{Subject: store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(agent.Handle)}}
 	status, _ := rotation.ParseStatus(c.Status)
 	leaseMs := int64(store.ValueOr(c.LeaseSeconds, 0)) * 1000
+	keepsPlans := tx.Has(feature.TimeOffStays)
+	if c.KeepPlans != nil {
+		keepsPlans = *c.KeepPlans
+	}
 	if fromMs > 0 {
 		if isAutomatic(agent.Presence.Lease, leaseMs) {
 			leaseMs = 0 // the team's setting may have changed by then
@@ -128,7 +132,7 @@ func (c PutPresence) apply(tx *Tx) (store.Result, error) {
 			Status: status, Reason: c.Reason, FromMs: fromMs, UntilMs: untilMs, LeaseMs: leaseMs, By: tx.actor, Deputy: deputy,
 			Indefinite: c.isIndefinite(),
 		}
-		return result, tx.addPlan(agent, plan, c.KeepPlans)
+		return result, tx.addPlan(agent, plan, keepsPlans)
 	}
 	if agent.Suspended && status == rotation.StatusAvailable && tx.Has(feature.SuspendedStayAbsent) {
 		return store.Result{}, suspendedRejection(store.NotPermitted, agent)
@@ -142,10 +146,15 @@ func (c PutPresence) apply(tx *Tx) (store.Result, error) {
 	if tx.Has(feature.LeaveCalendars) {
 		next = tx.keepFollowingCalendar(agent.Presence, next)
 	}
+	keepsTimeOff := keepsPlans && tx.Has(feature.TimeOffStays)
+	if keepsTimeOff {
+		next = tx.keepTimeOff(agent.Presence, next, status == rotation.StatusUnavailable)
+	}
 	if c.Indefinite != nil {
 		next.Before = store.NilIfEmpty(slices.DeleteFunc(slices.Clone(next.Before), func(p store.PreviousPresence) bool { return p.Indefinite }))
 	}
-	if hasPresence(tx.State, &agent, next) {
+	changesReturn := keepsTimeOff && !slices.Equal(agent.Presence.Before, next.Before)
+	if hasPresence(tx.State, &agent, next) && !changesReturn {
 		tx.renewLease(agent)
 		return result, nil
 	}

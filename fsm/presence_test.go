@@ -286,10 +286,10 @@ func TestSeveralPlannedAbsences(t *testing.T) {
 	startMs := h.nowMs
 	day := func(n int) string { return time.UnixMilli(startMs + int64(n)*store.DayMs).UTC().Format(time.RFC3339) }
 	off := func(from, until int) PutPresence {
-		return PutPresence{Agent: agentID(0), Status: "away", From: day(from), Until: day(until), KeepPlans: true}
+		return PutPresence{Agent: agentID(0), Status: "away", From: day(from), Until: day(until)}
 	}
 	replacing := off(2, 3)
-	replacing.KeepPlans = false
+	replacing.KeepPlans = new(false)
 	h.mustApply(off(6, 9), off(1, 2), off(4, 5), off(7, 8), off(9, 10), replacing, DeletePlan{Agent: agentID(0), From: day(4)})
 	if r := h.mustReject(DeletePlan{Agent: agentID(0), From: day(4)}); r.Reason != store.NotFound {
 		t.Errorf("got %v, want %s", r, store.NotFound)
@@ -317,7 +317,7 @@ func TestOverlappingAbsenceKeepsDeputy(t *testing.T) {
 	h := newSalesHarness(t, PutTeam{})
 	day := func(n int64) string { return time.UnixMilli(h.nowMs + n*store.DayMs).UTC().Format(time.RFC3339) }
 	off := func(from, until int64, deputy store.AgentID) PutPresence {
-		return PutPresence{Agent: agentID(0), Status: "away", From: day(from), Until: day(until), Deputy: deputy, KeepPlans: true}
+		return PutPresence{Agent: agentID(0), Status: "away", From: day(from), Until: day(until), Deputy: deputy}
 	}
 	h.mustApply(off(1, 5, agentID(1)), off(2, 3, ""), off(3, 4, agentID(2)), off(5, 6, ""))
 	for i, want := range []store.AgentID{agentID(1), agentID(1), agentID(2), agentID(1), ""} {

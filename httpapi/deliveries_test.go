@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 	"github.com/rondohq/rondo/httpapi/connectors"
@@ -351,4 +352,15 @@ func TestNewSecretCountsAtOnce(t *testing.T) {
 			t.Errorf("with the %s secret: %d %s", secret, r.status, r.body)
 		}
 	}
+}
+
+// deleteUsedInbox deletes a connector's inbox, as earlier releases allowed.
+func (p connectorFixture) deleteUsedInbox(t *testing.T, id string) {
+	t.Helper()
+	level := p.state.FeatureLevel
+	p.state.FeatureLevel = min(level, feature.ConnectorsHoldInbox.Level()-1)
+	if got := doRequest(p, "DELETE", "/v1/inboxes/"+id, ""); got.status >= http.StatusMultipleChoices {
+		t.Fatalf("delete inbox %s: %s", id, got.body)
+	}
+	p.state.FeatureLevel = level
 }

@@ -119,7 +119,7 @@ func TestFormResponses(t *testing.T) {
 		}
 		wantTexts(t, w.Body.String(), c.text)
 	}
-	doRequest(p, "DELETE", "/v1/inboxes/support", "")
+	p.deleteUsedInbox(t, "support")
 	w := p.sendForm("POST", "name=C")
 	wantTexts(t, fmt.Sprint(w.Code, " ", w.Body), "503 ", "!support")
 }

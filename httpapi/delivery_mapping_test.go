@@ -130,8 +130,26 @@ func TestConnectorTestReportsDeletedInbox(t *testing.T) {
 	if view, missing := p.testConnector(t, "chatwoot", ""); view.Preview == nil || len(missing) > 0 {
 		t.Errorf("beside the real conversation 1, the sample opens none: %q, %+v", missing, view)
 	}
-	doRequest(p, "DELETE", "/v1/inboxes/sales", "")
+	p.deleteUsedInbox(t, "sales")
 	if _, missing := p.testConnector(t, "chatwoot", ""); !slices.Equal(missing, []string{"not_set_up only_inboxes"}) {
 		t.Errorf("without the inbox, missing is %q", missing)
+	}
+}
+
+func TestTwilioLearnsOnlyTheNumbersThatItTakes(t *testing.T) {
+	p := newConnectorFixture(t)
+	p.state.FeatureLevel = store.MaxFeatureLevel
+	p.putConnector(t, "twilio", "")
+	p.mapInboxes("twilio", "+15550100, +12025550100")
+	for n, fields := range []string{
+		"AccountSid=AC1&To=%2B15550100", "AccountSid=AC1&To=whatsapp:%2B15550100", "AccountSid=AC1&To=%2B15550199",
+		"AccountSid=ACsample&To=%2B12025550100",
+	} {
+		scheme := map[bool]string{true: "whatsapp:"}[strings.Contains(fields, "whatsapp")]
+		p.wantDeliveryStatus(t, "twilio", fmt.Sprintf("MessageSid=SM%d&From=%s%%2B15550111&%s", n, scheme, fields), http.StatusOK)
+	}
+	c, _ := p.View(0).Connectors.ByID("twilio")
+	if got, want := fmt.Sprint(*c.Learned), "{AC1 [+15550100 whatsapp:+15550100]}"; got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }

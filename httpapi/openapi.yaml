@@ -21701,6 +21701,9 @@ paths:
                 certificate: CERTIFICATE_PEM
                 ca: CA_PEM
                 ca_key: CA_KEY_PEM
+                backups:
+                  backup: to = []
+                  default_backup_dir: true
                 hosts:
                   - rondo.example.com
                 gossip:
@@ -28423,6 +28426,11 @@ paths:
       summary: Get the default phone region
       x-permission: inboxes.read
       parameters:
+        - name: zone
+          in: query
+          description: A time zone, such as `Europe/Berlin`, for `suggested_region`.
+          schema:
+            type: string
         - $ref: '#/components/parameters/consistency'
         - $ref: '#/components/parameters/max_stale'
         - $ref: '#/components/parameters/min_index'
@@ -43183,6 +43191,17 @@ components:
           items:
             $ref: '#/components/schemas/BackupPart'
           description: The progress per destination.
+    BackupSetup:
+      type: object
+      description: A node's backup settings, for another node to follow. It is empty if the node has none.
+      required: [backup, default_backup_dir]
+      properties:
+        backup:
+          type: string
+          description: The settings of the section `[backup]`, in TOML.
+        default_backup_dir:
+          type: boolean
+          description: Whether the node's default directory is a further destination.
     Badge:
       type: object
       description: The number of conversations in a view.
@@ -43677,9 +43696,6 @@ components:
           format: date-time
           nullable: true
           description: When the current absence ends.
-        earlier_reading:
-          type: boolean
-          description: Whether the calendar was saved by a release that knew few words for leave, and is still read that way. Omitted if false.
     CalendarAbsence:
       type: object
       description: An absence in a leave calendar.
@@ -48372,7 +48388,7 @@ components:
     JoinCredentials:
       type: object
       description: What a new node needs to connect to the others.
-      required: [certificate, ca, ca_key, hosts, gossip, settings, cluster_id]
+      required: [certificate, ca, ca_key, hosts, gossip, settings, cluster_id, backups]
       properties:
         certificate:
           type: string
@@ -48395,6 +48411,8 @@ components:
         cluster_id:
           type: string
           description: The only cluster that the node may enter.
+        backups:
+          $ref: '#/components/schemas/BackupSetup'
         public:
           type: object
           allOf:
@@ -50692,6 +50710,9 @@ components:
           format: int64
           minimum: 0
           description: Increases with every change to this resource.
+        suggested_region:
+          type: string
+          description: The country that the parameter `zone` names, for a setup to store. Omitted if it names none, or if the region has ever been set.
     Offer:
       type: object
       description: An open or ended offer of a conversation to an agent.
@@ -53006,7 +53027,7 @@ components:
           format: date-time
           nullable: true
           x-omitempty: true
-          description: When the status takes effect, in RFC 3339, at most a year ahead. The change replaces the next planned change, unless `keep_plans` is set. If omitted, the status applies now and planned changes are kept.
+          description: When the status takes effect, in RFC 3339, at most a year ahead. The change is added to the planned changes, of which there can be 20, and replaces one with the same `from`. If omitted, the status applies now and planned changes are kept.
         until:
           type: string
           format: date-time
@@ -53031,7 +53052,7 @@ components:
           type: boolean
           nullable: true
           x-omitempty: true
-          description: Whether a change with `from` is added to the planned changes, of which there can be 20. It then replaces only one with the same `from`.
+          description: 'Whether other time off stays in force. The default is true: a shorter absence, or one without an end, keeps the end and the deputy of the current time off. If false, the request replaces the current absence or, with `from`, the next planned change.'
         indefinite:
           type: boolean
           nullable: true
@@ -54034,7 +54055,7 @@ components:
           description: The number of contacts whose ownership moves with a recent lead.
     ReleaseAgent:
       type: object
-      description: Takes an agent off duty, for example because of illness. The agent becomes unavailable, or away if a team or rule skips only agents who are away. Their open conversations are requeued or kept, as `to` specifies.
+      description: Takes an agent off duty, for example because of illness. The agent becomes unavailable, or away if a team or rule skips only agents who are away. Their open conversations are requeued or kept, as `to` specifies. Longer time off and its deputy stay in force.
       additionalProperties: false
       required: [to]
       properties:

@@ -11,15 +11,16 @@ import (
 // followPresenceAdvice sends the requests of the `rondo agent STATUS` commands in a response.
 func (r *effectRun) followPresenceAdvice(response string) {
 	r.t.Helper()
-	commands := regexp.MustCompile(`rondo agent (away|unavailable) (\w+)([^)&\\]*)`).FindAllStringSubmatch(response, -1)
+	advice, _, _ := strings.Cut(response, "to end it now") // an alternative to the commands before it
+	commands := regexp.MustCompile(`rondo agent (available|away|unavailable) (\w+)([^)&\\]*)`).FindAllStringSubmatch(advice, -1)
 	if len(commands) == 0 {
 		r.t.Fatalf("no command in %s", response)
 	}
 	flag := regexp.MustCompile(` --(\w+) (\S+)`)
 	for _, command := range commands {
-		flags := strings.Replace(command[3], " --indefinite", `,"indefinite":true`, 1)
+		flags := strings.Replace(command[3], " --keep-plans=false", `,"keep_plans":false`, 1)
 		body := fmt.Sprintf(`{"status":%q%s}`, command[1], flag.ReplaceAllString(flags, `,"$1":"$2"`))
-		wantTexts(r.t, r.mustSend("PUT", "agents/"+command[2]+"/presence", body), "!absence_replaced")
+		wantTexts(r.t, r.mustSend("PUT", "agents/"+command[2]+"/presence", body), "!time_off_kept")
 	}
 }
 
@@ -27,36 +28,31 @@ func (r *effectRun) formatTimeIn(d time.Duration) string {
 	return time.UnixMilli(r.cluster.state.NowMs).Add(d).UTC().Format(time.RFC3339)
 }
 
-func TestAdviceRestoresAReplacedAbsence(t *testing.T) {
+func TestAdviceShortensKeptTimeOff(t *testing.T) {
 	for name, step := range map[string]string{
-		"release":     `POST agents/a/release {"to":"requeue"}`,
-		"same status": `PUT agents/a/presence {"status":"away"}`,
+		"release":        `POST agents/a/release {"to":"requeue","until":%q}`,
+		"same status":    `PUT agents/a/presence {"status":"away","until":%q}`,
+		"another deputy": `PUT agents/a/presence {"status":"away","until":%q,"deputy":"c"}`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			run := startEffectRun(t)
-			run.runSteps(fmt.Sprintf(`PUT agents/a/presence {"status":"away","until":%q,"deputy":"b","reason":"holiday"}`,
-				run.formatTimeIn(48*time.Hour)))
-			response := run.runSteps(step)
-			wantTexts(t, response, "absence_replaced")
+			vacation := fmt.Sprintf(`PUT agents/a/presence {"status":"away","until":%q,"deputy":"b"}`, run.formatTimeIn(48*time.Hour))
+			wantTexts(t, run.runSteps(vacation), "!time_off_kept")
+			response := run.runSteps(fmt.Sprintf(step, run.formatTimeIn(24*time.Hour)))
+			wantTexts(t, response, "time_off_kept")
 			run.followPresenceAdvice(response)
-			wantTexts(t, run.runSteps("wait 47h; GET agents/a"), `"deputy":"b"`, `"reason":"holiday"`, `!"status":"available"`)
+			wantTexts(t, run.runSteps("wait 23h; GET agents/a"), `"status":"away"`, `!"deputy":null`)
 			wantTexts(t, run.runSteps("wait 2h; GET agents/a"), `"status":"available"`)
 		})
 	}
 }
 
-func TestReleaseWarnsOnlyOfWhatWasNotAskedFor(t *testing.T) {
-	for _, c := range []struct{ presence, release, want string }{
-		{`"status":"available"`, ``, "!absence_replaced"},
-		{`"status":"in_break","until":"END"`, ``, "!absence_replaced"},
-		{`"status":"away","until":"END"`, `,"indefinite":true`, "!absence_replaced"},
-		{`"status":"away","until":"END"`, `,"until":"END"`, "!absence_replaced"},
-		{`"status":"away","until":"END","deputy":"b"`, `,"indefinite":true`, "(rondo agent unavailable a --indefinite --deputy b)"},
-	} {
-		run := startEffectRun(t)
-		steps := fmt.Sprintf(`PUT agents/a/presence {%s}; POST agents/a/release {"to":"requeue"%s}`, c.presence, c.release)
-		wantTexts(t, run.runSteps(strings.ReplaceAll(steps, "END", run.formatTimeIn(time.Hour))), c.want)
-	}
+func TestSetupIsOfferedTheCountryOfItsTimeZone(t *testing.T) {
+	run := startEffectRun(t)
+	wantTexts(t, run.runSteps("GET numbering?zone=Europe/Vienna"), `"suggested_region":"AT"`)
+	wantTexts(t, run.runSteps("GET numbering?zone=UTC"), "!suggested_region")
+	wantTexts(t, run.runSteps("GET numbering?zone=Antarctica/Troll"), "!suggested_region") // it has no numbering plan
+	wantTexts(t, run.runSteps(`PUT numbering {"phone_region":"DE"}; GET numbering?zone=Europe/Vienna`), "!suggested_region")
 }
 
 func TestScheduleWarnsOfAgentsWhoAreAvailableOffShift(t *testing.T) {

@@ -29,11 +29,9 @@ func TestWritesWarnOfLikelyMistakes(t *testing.T) {
 		{`PATCH /v1/contacts/spam {"blocked":true}`, ""},
 		{`PUT /v1/agents/ana {"name":"A","email":"ana@example.com"}`, ""},
 		{`PUT /v1/agents/ana@example.com {"name":"A"}`, "id_is_address"},
-		{`PUT /v1/agents/ana/presence {"status":"away","deputy":"shared"}`, ""},
-		{`PUT /v1/agents/ana/presence {"status":"away","reason":"sick"}`, "absence_replaced"},
-		{`PUT /v1/agents/ana/presence {"status":"away","from":"2027-01-01T00:00:00Z"}`, ""},
-		{`PUT /v1/agents/ana/presence {"status":"away","from":"2027-02-01T00:00:00Z"}`, "plan_replaced"},
-		{`PUT /v1/agents/ana/presence {"status":"away","from":"2027-03-01T00:00:00Z","keep_plans":true}`, ""},
+		{`PUT /v1/agents/ana/presence {"status":"away","until":"2027-02-01T00:00:00Z","deputy":"shared"}`, ""},
+		{`PUT /v1/agents/ana/presence {"status":"away","reason":"sick"}`, "time_off_kept"},
+		{`PUT /v1/agents/ana/presence {"status":"away","from":"2027-03-01T00:00:00Z"}`, ""},
 		{`PUT /v1/agents/ana/presence {"status":"available"}`, ""},
 		{`POST /v1/agents/ana/heartbeat`, "no_lease"},
 		{`PUT /v1/views/typo {"name":"V","filter":"assignee=anna"}`, "unknown_reference"},
@@ -54,14 +52,11 @@ func TestWarningsRevealNothingHidden(t *testing.T) {
 	c := newClientsFixture(t, "rules", true)
 	c.publishRule("admin", `"on":{"on":"conversation_opened","inbox":"north-inbox"},
 		"when":{"field":"contact.tags","op":"has","value":"gold"},"steps":[{"close":{}}]`)
-	c.mustSend("admin", `PUT /v1/contacts/hidden {"name":"H","addresses":["4155550177"]}`,
-		`PUT /v1/agents/mallory/presence {"status":"away","from":"2027-01-01T00:00:00Z","reason":"surgery"}`)
+	c.mustSend("admin", `PUT /v1/contacts/hidden {"name":"H","addresses":["4155550177"]}`)
 	const save = `PUT /v1/contacts/new {"name":"N","addresses":["+14155550177"],"tags":["Gold"],"blocked":true}`
 	c.expect("south-boss", save, http.StatusCreated, "!warnings")
 	c.expect("admin", save, http.StatusOK, "duplicate_remains", "case_mismatch")
 
-	c.createToken("admin", "writer", `"permissions":["contacts.write","agents.presence"]`)
+	c.createToken("admin", "writer", `"permissions":["contacts.write"]`)
 	c.expect("writer", `PATCH /v1/contacts/hidden {"blocked":true}`, http.StatusOK, "no_country_code", "!0177")
-	c.expect("writer", `PUT /v1/agents/mallory/presence {"status":"away","from":"2027-02-01T00:00:00Z"}`, http.StatusOK,
-		"plan_replaced", "!surgery")
 }

@@ -13,7 +13,7 @@ var exampleArguments = map[string][]string{
 	"agent set":          {"ana --languages en,es --max-open 5"},
 	"agent break":        {"ana --until 15m"},
 	"agent calendar set": {"ana --zone Europe/Berlin < feed-url.txt"},
-	"agent away":         {"ana --keep-plans --from 2027-08-02 --until 2027-08-16 --deputy ben"},
+	"agent away":         {"ana --from 2027-08-02 --until 2027-08-16 --deputy ben"},
 	"team calendar set": {
 		"sales --zone Europe/Berlin < feed-url.txt",
 		"sales --keep-url --exclude 'customer visit' --spelling 'kate=Katherine Doyle'",

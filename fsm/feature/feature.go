@@ -460,6 +460,13 @@ const (
 	FullDeputiesYield        Feature = 16 // If a deputy's own work fills their slots, the absent agent's reservations are served again.
 )
 
+// Level 17: time off and connectors.
+const (
+	TimeOffStays        Feature = 17 // Plans add up, and a shorter or open-ended absence leaves time off and its deputy in force.
+	ConnectorsHoldInbox Feature = 17 // An inbox that a connector uses cannot be deleted.
+	LearnedNumbers      Feature = 17 // A new Twilio connector learns its account and numbers from deliveries.
+)
+
 // Level 16: references that have become invalid.
 const (
 	HeldReferencesStay Feature = 16 // An edit may keep a deleted owner, inbox or team, or a bot that is no longer one.

@@ -398,8 +398,7 @@ var sentences = []CatalogEntry{
 	387: {Text: "%d is out of range; it must be from %d to %d days, or null for no time limit"},
 	388: {Text: "conversation %q was closed and has been deleted under the retention policy"},
 	389: {Text: `nothing keeps a copy of what is forgotten: say "none" if that is meant`, Unsaid: true},
-	390: {Text: "agent %q is linked to another company account; if the address now belongs to a colleague, " +
-		"correct this agent's address; only if the same person has a new account, run rondo agent identity unlink %s"},
+	390: {Text: "agent %q is linked to another company account; if the address now belongs to a colleague, correct this agent's address; only if the same person has a new account, run rondo agent identity unlink %s"},
 	391: {Text: "both an issuer and a subject are required"},
 	392: {Text: "the company account is linked to another agent; sign in again"},
 	393: {Text: "set it to true or false"},
@@ -529,4 +528,6 @@ var sentences = []CatalogEntry{
 	517: {Text: "give the address that the issuer sends"},
 	518: {Text: "give the reason why the sign-in was rejected"},
 	519: {Text: "this is not the differing address that the issuer last sent; run rondo agent identity show %s"},
+	520: {Text: "in the setting only_inboxes of connector %q"},
+	521: {Text: "the inbox of connector %q"},
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -243,7 +244,11 @@ func (r *historyReader) readPresence(rec *store.Record) {
 	paused := rec.PausesAgent()
 	r.inputs = append(r.inputs, globalInput{rec.TimeMs, r.order, func(run *replay) {
 		if !paused || pausesAgent(run.State, agent) {
-			run.setPresence(system, put, derived || paused)
+			recorded := put
+			if run.State.Has(feature.TimeOffStays) {
+				recorded.KeepPlans = new(false) // the record shows the result, and not what was asked for
+			}
+			run.setPresence(system, recorded, derived || paused)
 		}
 	}})
 }

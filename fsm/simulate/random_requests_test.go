@@ -144,9 +144,13 @@ func (d *randomDesk) drawPresence(me store.AgentID) fsm.Command {
 	case roll < 12:
 		return fsm.RenewPresence{Agents: anyOf(d, []store.AgentID{me}, randomAgents)}
 	case roll < 16:
+		var keepPlans *bool
+		if d.state.Has(feature.TimeOffStays) {
+			keepPlans = sometimes(d, new(false))
+		}
 		return fsm.PutPresence{Agent: me, Status: anyOf(d, "away", "in_break", "unavailable"), From: sometimes(d, formatTime(d.nowMs+20*second)),
 			Until: anyOf(d, "", until, until), Deputy: sometimes(d, d.agent()),
-			KeepPlans: sometimes(d, d.state.FeatureLevel == store.MaxFeatureLevel)}
+			KeepPlans: keepPlans}
 	case roll < 17 && agent.Calendar != nil && d.state.Has(feature.LeaveCalendars):
 		fromMs := d.nowMs + anyOf[int64](d, 0, hour/4)
 		periods := sometimes(d, []store.LeavePeriod{{FromMs: fromMs, UntilMs: fromMs + hour}})

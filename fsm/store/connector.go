@@ -3,6 +3,7 @@ package store
 import (
 	"iter"
 	"slices"
+	"strings"
 )
 
 // ConnectorID and ConnectorHandle identify a connector.
@@ -42,6 +43,40 @@ type Connector struct {
 	// LabelsAnswers is the default of a form connector's setting answer_keys. It is fixed when the connector
 	// is created, because rules and webhook receivers depend on the keys.
 	LabelsAnswers bool `cbor:"252,keyasint,omitempty" since:"12"`
+
+	// Learned is nil unless the connector was created as one that learns where to fetch its missed messages.
+	Learned *LearnedNumbers `cbor:"320,keyasint,omitempty" since:"17"`
+}
+
+// MaxLearnedNumbers limits the numbers that a connector learns, because each costs a request whenever messages are fetched.
+const MaxLearnedNumbers = 100
+
+// LearnedNumbers are the Twilio account and the numbers for which a connector has received messages.
+type LearnedNumbers struct {
+	Account string   `cbor:"1,keyasint,omitempty" since:"17"`
+	Numbers []string `cbor:"2,keyasint,omitempty" since:"17"` // in Twilio's format, such as whatsapp:+15550100
+}
+
+// IsNew reports whether a message to a number has something to teach. It is false for a connector that does not learn.
+func (l *LearnedNumbers) IsNew(account, number string) bool {
+	if l == nil || account == "" || number == "" {
+		return false
+	}
+	return l.Account != account || len(l.Numbers) < MaxLearnedNumbers && !slices.Contains(l.Numbers, number)
+}
+
+// SettingOrLearned is Setting with what the connector has learned as the defaults of account and numbers.
+func (c Connector) SettingOrLearned(name string) string {
+	value := c.Setting(name)
+	switch {
+	case value != "" || c.Learned == nil:
+		return value
+	case name == "account":
+		return c.Learned.Account
+	case name == "numbers":
+		return strings.Join(c.Learned.Numbers, ", ")
+	}
+	return ""
 }
 
 // A ConnectorSecret is a signing secret or API credential of the provider.

@@ -14,6 +14,19 @@ func (p PlannedPresence) isTimeOff() bool {
 	return then.IsOnTimeOff()
 }
 
+// TimeOffUntilMs returns the latest end of p and the absences that it interrupts, apart from breaks. It is 0 if none has an end.
+func (p Presence) TimeOffUntilMs() (endMs int64) {
+	if p.Status != rotation.StatusInBreak {
+		endMs = p.UntilMs
+	}
+	for _, before := range p.Before {
+		if before.Status != rotation.StatusInBreak {
+			endMs = max(endMs, before.UntilMs)
+		}
+	}
+	return endMs
+}
+
 // TimeOffEndMs returns the planned end of the agent's time off, including the absences that follow without a gap. It returns 0 if
 // the current absence has no end.
 func (a *Agent) TimeOffEndMs() int64 {
@@ -21,11 +34,7 @@ func (a *Agent) TimeOffEndMs() int64 {
 	if endMs == 0 {
 		return 0
 	}
-	for _, before := range a.Presence.Before {
-		if before.Status != rotation.StatusInBreak {
-			endMs = max(endMs, before.UntilMs)
-		}
-	}
+	endMs = max(endMs, a.Presence.TimeOffUntilMs())
 	for _, plan := range a.PlansWithLeave() {
 		if plan.isTimeOff() && plan.FromMs <= endMs {
 			endMs = max(endMs, plan.UntilMs)

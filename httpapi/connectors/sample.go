@@ -28,7 +28,9 @@ func SampleDelivery(channel Channel, address string, at time.Time) Delivery {
 			"metadata":{"display_phone_number":"12025550100","phone_number_id":"1"},"contacts":[{"profile":{"name":"Sample"},"wa_id":"DIGITS"}],
 			"messages":[{"id":"wamid.ID","from":"DIGITS","timestamp":"SECONDS","type":"text"}]}}]}]}`)
 	case Twilio:
-		d.Body = []byte(url.Values{"MessageSid": {"SM" + one.id}, "AccountSid": {"ACsample"}, "From": {samplePhone}, "To": {"+12025550100"}, "NumMedia": {"0"}}.Encode())
+		d.Body = []byte(url.Values{
+			"MessageSid": {"SM" + one.id}, "AccountSid": {SampleTwilioAccount}, "From": {samplePhone}, "To": {"+12025550100"}, "NumMedia": {"0"},
+		}.Encode())
 	case Chatwoot:
 		d.Body = one.fill(`{"event":"message_created","id":ID,"message_type":"incoming","private":false,"created_at":SECONDS,"account":{"id":1},"inbox":{"id":1},
 			"sender":{"id":ID,"name":"Sample","email":"EMAIL","phone_number":"PHONE"},
@@ -58,6 +60,9 @@ var formSamples = map[string]string{
 	Jotform:   `submissionID=%s&rawRequest={"q1_email":%q}`,
 	GoogleAds: `{"lead_id":%q,"user_column_data":[{"column_id":"EMAIL","string_value":%q}]}`,
 }
+
+// SampleTwilioAccount is the account in a sample delivery, which does not exist at Twilio.
+const SampleTwilioAccount = "ACsample"
 
 // sampleValues holds the values that vary between samples. Each sample has its own id, so that it
 // is neither dropped as a duplicate nor taken for a real ticket.

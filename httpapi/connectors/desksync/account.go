@@ -64,7 +64,7 @@ func (s *Syncer) accountFor(connector store.Connector) *account {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	known := s.accounts[connector.Handle]
-	same := known != nil && known.connector.Revision == connector.Revision
+	same := known != nil && known.connector.Revision == connector.Revision && known.connector.Learned == connector.Learned
 	if same && (!known.decryptFailed || known.isBackingOff()) {
 		return known
 	}
@@ -77,7 +77,7 @@ func (s *Syncer) accountFor(connector store.Connector) *account {
 		a.err = errors.Join(a.err, err)
 		return text
 	}
-	from := helpdesk.Account{Kind: connector.Kind, Setting: connector.Setting, Secret: secret}
+	from := helpdesk.Account{Kind: connector.Kind, Setting: connector.SettingOrLearned, Secret: secret}
 	desk, err := from.Desk(s.client)
 	if a.decryptFailed = a.err != nil; !a.decryptFailed { // do not report an undecryptable secret as missing
 		a.desk, a.err = desk, err

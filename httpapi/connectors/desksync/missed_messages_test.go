@@ -62,6 +62,47 @@ func TestTwilioResumesFromItsCursor(t *testing.T) {
 	})
 }
 
+func TestTwilioFetchesForTheNumbersThatItHasLearned(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		var twilio deskmock.Twilio
+		server := pipehttp.NewServer(&twilio)
+		t.Cleanup(server.Close)
+		c := onenode.New()
+		put := fsm.PutConnector{ID: "sms", Name: "SMS", Kind: "twilio", Inbox: "sms", Settings: map[string]string{"api": server.URL}}
+		begin := fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"}
+		if err := c.Apply("agent:boss", begin, fsm.PutInbox{ID: "sms", Name: "SMS"}, put); err != nil {
+			t.Fatal(err)
+		}
+		received := 0
+		s := New(Options{
+			Cluster: c, Transport: server.Client().Transport,
+			Hosts:         store.Must(egress.ParseAllowlist([]string{strings.TrimPrefix(server.URL, "http://")})),
+			DecryptSecret: func(store.Connector, string) (string, error) { return deskmock.Token, nil },
+			Receive:       func(context.Context, store.Connector, []byte) error { received++; return nil },
+		})
+		account := func() *account {
+			connector, _ := c.Latest().Connectors.ByID("sms")
+			return s.accountFor(connector)
+		}
+		if account().isFetchDue() {
+			t.Fatal("a fetch is due before the first message")
+		}
+		note := fsm.ConnectorNote{ID: "sms", Event: true, Account: deskmock.TwilioAccount, Number: deskmock.TwilioNumber}
+		if err := c.Apply("system:node", fsm.NoteConnectors{Notes: []fsm.ConnectorNote{note}}); err != nil {
+			t.Fatal(err)
+		}
+		twilio.Add(deskmock.SMS{Customer: "+15550111", At: time.Now()})
+		if !account().isFetchDue() {
+			t.Fatal("no fetch is due after the first message")
+		}
+		s.fetchMissedMessages(t.Context(), account())
+		if received != 1 {
+			t.Errorf("got %d messages, want 1", received)
+		}
+	})
+}
+
 func TestSkippedTicketKeepsItsMissedMessages(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -155,7 +155,14 @@ func TestGraphFailuresSayWhatToDo(t *testing.T) {
 		f.poll()
 		f.wantMessages("kim")
 
-		f.mustApply(fsm.CloseConversation{Conversation: slices.Collect(f.Latest().Conversations.All())[0].ID}, fsm.DeleteInbox{Inbox: "mail"})
+		f.mustApply(fsm.CloseConversation{Conversation: slices.Collect(f.Latest().Conversations.All())[0].ID})
+		state := f.Latest().Clone()
+		inbox, _ := state.Inboxes.ByID("mail")
+		inbox.Removed = true // earlier releases allowed deleting a connector's inbox
+		state.Inboxes.Put(inbox)
+		f.mu.Lock()
+		f.state = state
+		f.mu.Unlock()
 		g.addMail("inbox", "lou", advanceClock(time.Minute))
 		f.poller.poll(t.Context())
 		f.wantFailure(reasonNotCommitted, "recreate it")

@@ -50,15 +50,6 @@ test("a connector that rejects deliveries leads to its page under Channels", asy
   await page.locator(".channels").getByText("1 delivery was rejected").waitFor();
 });
 
-test("a connector stays under Channels when its inbox is deleted", async () => {
-  await callApi(node, "PUT", "/inboxes/old", { name: "Old" }, admin);
-  await callApi(node, "PUT", "/connectors/old", { name: "Old number", kind: "whatsapp", inbox: "old" }, admin);
-  await callApi(node, "DELETE", "/inboxes/old", undefined, admin);
-  const page = await openPage(browser, `${node.url}/#/inboxes`, { extraHTTPHeaders: admin });
-  await page.getByRole("link", { name: "The inbox of this connection was deleted" }).click();
-  await page.waitForURL("**/#/connections/in/old");
-});
-
 test("an agent who supervises a team is offered no report, and a shared link says why it does not open", async () => {
   await callApi(node, "PUT", "/agents/tess", { name: "Tess" }, admin);
   await callApi(node, "PUT", "/teams/led", { name: "Led", members: [{ agent: "tess" }], supervisors: [{ agent: "tess" }] }, admin);

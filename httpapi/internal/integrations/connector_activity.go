@@ -10,6 +10,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
@@ -123,4 +124,20 @@ func (h *connectorActivity) newIngester(a *rest.API) ingest.Ingester {
 	ingester := newIngester(a)
 	ingester.SetAside = &h.setAside
 	return ingester
+}
+
+// learnNumbers records the account and number of a new Twilio connector's message, so that the leader can fetch those that it misses.
+// If that fails, the next message to the number tries again.
+func (h *Handlers) learnNumbers(a *rest.API, c store.Connector, events []connectors.Event) {
+	for _, e := range events {
+		if c.Learned == nil || e.Kind != connectors.Message || e.Inbox == "" || e.Account == connectors.SampleTwilioAccount {
+			continue
+		}
+		mapping, _ := connectors.ParseInboxMap(c.Kind, c.Setting(connectors.InboxMapSetting)) // it was checked when it was stored
+		_, isTaken := mapping.Inbox(e)
+		number := e.ReplyAddress(c).From
+		if isTaken && c.Learned.IsNew(e.Account, number) {
+			h.activity.proposeNotes(a, []fsm.ConnectorNote{{ID: c.ID, Event: true, Account: e.Account, Number: number}})
+		}
+	}
 }

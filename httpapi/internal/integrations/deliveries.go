@@ -294,6 +294,7 @@ func (h *Handlers) processDelivery(a *rest.API, r *http.Request, c store.Connect
 	for _, e := range received.Events {
 		h.metrics.countProviderEvent(c, e)
 	}
+	h.learnNumbers(a, c, received.Events)
 	switch rejection := h.commitEvents(a, r, c, received.Events); {
 	case rejection == nil:
 		if c.PollsTickets() {

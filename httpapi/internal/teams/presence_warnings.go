@@ -3,105 +3,61 @@ package teams
 import (
 	"cmp"
 	"fmt"
-	"slices"
-	"strings"
+	"time"
 
 	"github.com/rondohq/rondo/fsm"
-	"github.com/rondohq/rondo/fsm/shellword"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/rotation"
 )
 
 var presenceInput = rest.NewCommandInput[fsm.PutPresence]()
 
-// putPresence sets or plans a presence, and warns of what that has replaced.
+// putPresence sets or plans a presence, and says so if time off outlasts it.
 func putPresence(a *rest.API, c *rest.Request) (rest.Response, error) {
 	command, err := presenceInput.Decode(c)
 	if err != nil {
 		return rest.Response{}, err
 	}
-	v, release := a.Cluster.Borrow(0) // a warning is not worth a linearizable read
-	before, _ := v.Agents.ByID(command.Agent)
-	release()
+	// Before feature.TimeOffStays, false is the default. Earlier releases would store the command without it, and so differ.
+	if command.KeepPlans != nil && !*command.KeepPlans && !a.Cluster.View(0).Has(feature.TimeOffStays) {
+		command.KeepPlans = nil
+	}
 	return rest.ProposeAndRender(a, c, command, func(d rest.Applied) (render.AgentView, error) {
 		view, err := AgentResource.RenderChanged(d)
-		after, _ := d.State.Agents.ByID(command.Agent)
-		by := c.Principal.Caller(d.State)
-		switch {
-		case command.From == "" && before.Presence.Status == after.Presence.Status:
-			view.Warnings = append(view.Warnings, warnOfReplacedAbsence(d.State, by, before.Presence, after)...)
-		case command.From != "" && !command.KeepPlans:
-			view.Warnings = append(view.Warnings, warnOfReplacedPlan(d.State, by, before.Plan, after)...)
+		isTimedBreak := command.Status == "in_break" && command.Until != "" // everyone expects the previous status to return
+		if command.From == "" && !isTimedBreak && !d.Replayed {
+			view.Warnings = append(view.Warnings, warnOfKeptTimeOff(d.State, command.Agent, command.Until)...)
 		}
 		return view, err
 	})
 }
 
-// warnOfReplacedAbsence warns if an absence has lost its end or its deputy. The caller checks that the agent is still absent.
-func warnOfReplacedAbsence(v *store.State, by fsm.Caller, before store.Presence, agent store.Agent) []render.WarningView {
-	after := agent.Presence
-	isOpenEnded := after.UntilMs == 0 && !after.Indefinite
-	hasLostEnd := before.UntilMs > v.NowMs && isOpenEnded
-	hasLostDeputy := before.NamedDeputy() != 0 && after.NamedDeputy() == 0
-	if !hasLostEnd && !hasLostDeputy {
+// warnOfKeptTimeOff says how to shorten the agent's time off, if it has another end than a request asked for. until may be empty.
+func warnOfKeptTimeOff(v *store.State, id store.AgentID, until string) []render.WarningView {
+	agent, _ := v.Agents.ByID(id)
+	presence := agent.Presence
+	endMs := presence.TimeOffUntilMs()
+	asked, _ := time.Parse(time.RFC3339, until) // the zero time if there is none
+	if endMs == 0 || endMs <= asked.UnixMilli() {
 		return nil
 	}
-	restored := store.PlannedPresence{
-		Status:     after.Status,
-		Reason:     cmp.Or(after.Reason, before.Reason),
-		UntilMs:    after.UntilMs,
-		LeaseMs:    after.Lease.PeriodMs,
-		Deputy:     cmp.Or(after.NamedDeputy(), before.NamedDeputy()),
-		Indefinite: after.Indefinite,
+	end := "rondo agent available " + string(id)
+	isInterrupted := endMs != presence.UntilMs
+	status := presence.Status
+	if isInterrupted {
+		status = rotation.StatusAway
 	}
-	if after.Lease.Automatic {
-		restored.LeaseMs = 0
+	shorten := fmt.Sprintf("rondo agent %s %s --keep-plans=false --until %s", status, id, cmp.Or(until, "TIME"))
+	if presence.NamedDeputy() != 0 {
+		shorten += " --deputy " + string(v.Agents.IDOf(presence.NamedDeputy()))
 	}
-	if hasLostEnd {
-		restored.UntilMs = before.UntilMs
+	if isInterrupted { // keep_plans replaces only the absence on top
+		shorten = end + " && " + shorten
 	}
-	command := formatPresenceCommand(v, by, agent, restored)
-	if hasLostEnd && len(before.Before) == 0 {
-		// The agent was to come back as available. When a timed absence ends, the open-ended status that it interrupted
-		// returns, unless that status was indefinite.
-		command = formatPresenceCommand(v, by, agent, store.PlannedPresence{Status: after.Status, Indefinite: true}) + " && " + command
-	}
-	detail := "this replaced the whole absence, and removed its end or its deputy; to keep them, set them again (" + command + ")"
-	return []render.WarningView{{Code: "absence_replaced", Detail: detail}}
-}
-
-// warnOfReplacedPlan warns if the agent no longer has a plan with the start of the one that was next.
-func warnOfReplacedPlan(v *store.State, by fsm.Caller, plan store.PlannedPresence, agent store.Agent) []render.WarningView {
-	hasSameStart := func(other store.PlannedPresence) bool { return other.FromMs == plan.FromMs }
-	if plan.FromMs <= v.NowMs || slices.ContainsFunc(agent.Plans(), hasSameStart) {
-		return nil
-	}
-	command := formatPresenceCommand(v, by, agent, plan)
-	detail := "this cancelled the status that was planned next; to have both, plan it again (" + command + ")"
-	return []render.WarningView{{Code: "plan_replaced", Detail: detail}}
-}
-
-// formatPresenceCommand returns the CLI command that plans a presence or, if the plan has no start, sets it now.
-func formatPresenceCommand(v *store.State, by fsm.Caller, agent store.Agent, plan store.PlannedPresence) string {
-	command := fmt.Sprintf("rondo agent %s %s", strings.TrimPrefix(plan.Status.String(), "in_"), agent.ID)
-	if plan.FromMs != 0 {
-		command += " --keep-plans --from " + *render.FormatTimestamp(plan.FromMs)
-	}
-	if plan.UntilMs != 0 {
-		command += " --until " + *render.FormatTimestamp(plan.UntilMs)
-	}
-	if plan.Indefinite {
-		command += " --indefinite"
-	}
-	if plan.Deputy != 0 {
-		command += " --deputy " + string(v.Agents.IDOf(plan.Deputy))
-	}
-	if plan.LeaseMs != 0 {
-		command += fmt.Sprintf(" --lease %ds", plan.LeaseMs/1000)
-	}
-	if plan.Reason != "" && by.SeesAbsenceReason(v, agent.Handle) {
-		command += " --reason " + shellword.Quote(plan.Reason)
-	}
-	return command
+	detail := fmt.Sprintf("the time off until %s stays in force; to shorten it, set keep_plans to false (%s); "+
+		"to end it now, make the agent available (%s)", *render.FormatTimestamp(endMs), shorten, end)
+	return []render.WarningView{{Code: "time_off_kept", Detail: detail}}
 }

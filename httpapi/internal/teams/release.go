@@ -25,9 +25,8 @@ func releaseAgent(a *rest.API, c *rest.Request) (rest.Response, error) {
 	return rest.ProposeAndRender(a, c, command, func(d rest.Applied) (render.AgentView, error) {
 		view, err := AgentResource.RenderChanged(d)
 		view.Release = counts
-		if before.IsOnTimeOff() && !d.Replayed {
-			after, _ := d.State.Agents.ByID(command.Agent)
-			view.Warnings = append(view.Warnings, warnOfReplacedAbsence(d.State, c.Principal.Caller(d.State), before.Presence, after)...)
+		if !d.Replayed {
+			view.Warnings = append(view.Warnings, warnOfKeptTimeOff(d.State, command.Agent, command.Until)...)
 		}
 		return view, err
 	})

@@ -192,6 +192,7 @@ func (a *addConnectorOperation) run() error {
 		}
 	} else {
 		allowCaptchaHost(a.cmd, a.o, a.Settings[connectors.CaptchaSetting])
+		a.allowTwilioHost()
 	}
 	if a.createsInbox {
 		if err := a.o.WithClient(a.cmd.Context(), a.createTeamInbox); err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/client"
 	"github.com/rondohq/rondo/httpapi/connectors"
@@ -95,6 +96,17 @@ func allowCaptchaHost(cmd *cobra.Command, o *cli.Options, setting string) {
 	spec := connectorSpec{Settings: map[string]string{connectors.CaptchaSetting: setting}}
 	if err := spec.allowHosts(cmd, o); err != nil {
 		o.Printer(cmd).Warning("the verifier's host was not allowed: "+err.Error(), "captcha_not_checked")
+	}
+}
+
+// allowTwilioHost lets a new Twilio connector fetch its missed messages, unless --allow-host=false forbids it. Like allowCaptchaHost,
+// it allows only an address that is Rondo's own choice.
+func (a *addConnectorOperation) allowTwilioHost() {
+	if a.Kind != fsm.TwilioKind || a.Settings["api"] != "" || a.cmd.Flags().Changed("allow-host") {
+		return
+	}
+	if err := (connectorSpec{Kind: a.Kind}).allowHosts(a.cmd, a.o); err != nil {
+		a.o.Printer(a.cmd).Warning("missed messages cannot be fetched, because Twilio's host was not allowed: "+err.Error(), "not_allowed")
 	}
 }
 

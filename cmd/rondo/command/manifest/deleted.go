@@ -123,6 +123,9 @@ func (p *Plan) createPlaceholders(ctx context.Context, c *client.Client) error {
 func (p *Plan) deletePlaceholders(ctx context.Context, c *client.Client) (index uint64, err error) {
 	for _, s := range p.placeholders {
 		meta, err := c.Do(ctx, http.MethodDelete, s.resource.path(), nil, nil)
+		if problem, _ := errors.AsType[*client.Problem](err); problem != nil && problem.Code == "in_use" && s.resource.Kind == catalog.Inbox {
+			continue // a connector delivers to it, so it stays as an ordinary inbox
+		}
 		if err != nil {
 			return index, fmt.Errorf("delete the placeholder for %s: %w", s.resource.label(), err)
 		}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 	"github.com/rondohq/rondo/scripts/tier"
@@ -196,4 +197,13 @@ func TestApplySendsOnlyWhatItChanges(t *testing.T) {
 	if got, want := string(store.Must(json.Marshal(plan.Steps[0].patch))), `{"fields":{"floor":null},"role":"admin"}`; got != want {
 		t.Errorf("got the patch %s, want %s", got, want)
 	}
+}
+
+func TestCopyOfAConnectorGetsItsDeletedInbox(t *testing.T) {
+	source, copied := startNode(t), startNode(t)
+	source.state.FeatureLevel = feature.ConnectorsHoldInbox.Level() - 1
+	source.mustSend(`PUT /v1/inboxes/web {"name":"Web"}`, `PUT /v1/connectors/form {"name":"Form","kind":"form","inbox":"web"}`,
+		`DELETE /v1/inboxes/web`)
+	copied.mustRun(source.export(), "apply", "-f", "-")
+	copied.mustSend(`GET /v1/inboxes/web`)
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/scripts/tier"
 )
@@ -307,7 +308,10 @@ contacts: {kim: {owner: ana}, lou: {}}
 connectors: {form: {kind: form, inbox: gone}, desk: {kind: chatwoot, inbox: chat, settings: {only_inboxes: 1=gone}}}`)
 	n.mustSend(`PUT /v1/webhooks/old {"name":"Old","url":"https://crm.example.com/","inbox":"gone","team":"gone"}`,
 		`PUT /v1/webhooks/other {"name":"Other","url":"https://crm.example.com/"}`, `PUT /v1/inboxes/other {"name":"Other"}`,
-		"DELETE /v1/agents/ana", "DELETE /v1/inboxes/gone", "DELETE /v1/teams/gone", `PATCH /v1/agents/robo {"kind":"person"}`)
+		"DELETE /v1/agents/ana", `PATCH /v1/agents/robo {"kind":"person"}`)
+	n.state.FeatureLevel = feature.ConnectorsHoldInbox.Level() - 1
+	n.mustSend("DELETE /v1/inboxes/gone", "DELETE /v1/teams/gone")
+	n.state.FeatureLevel = store.MaxFeatureLevel
 	for _, path := range []string{"contacts/kim", "connectors/form", "connectors/desk", "webhooks/old", "inboxes/chat"} {
 		n.mustSend("PATCH /v1/" + path + ` {"name":"Renamed"}`)
 	}
@@ -319,5 +323,19 @@ connectors: {form: {kind: form, inbox: gone}, desk: {kind: chatwoot, inbox: chat
 		if n.send("PATCH /v1/"+patch) == nil {
 			t.Errorf("%s: got no error, want a new invalid reference to be rejected", patch)
 		}
+	}
+}
+
+func TestPruneDeletesAnInboxOnlyWithItsConnector(t *testing.T) {
+	n := startNode(t)
+	n.apply("inboxes: {web: {}, chat: {}}\nconnectors: {form: {kind: form, inbox: web}}")
+	_, err := n.run("inboxes: {chat: {}}", "apply", "-f", "-", "--prune")
+	if err == nil {
+		t.Error("got no error, want the connector's inbox to be in use")
+	}
+	n.wantValues("inboxes/web /id web")
+	n.apply("inboxes: {chat: {}}\nconnectors: {}", "--prune")
+	if n.send("GET /v1/inboxes/web") == nil {
+		t.Error("the inbox was not pruned with its connector")
 	}
 }

@@ -43,7 +43,7 @@ var (
 
 	reasonField = catalog.Field{Pointer: "/reason", Kind: catalog.Text, Flag: "reason", Help: "reason to record"}
 	fromField   = catalog.Field{Pointer: "/from", Kind: catalog.Time, Flag: "from",
-		Help: "start: a date, a timestamp, 17:30 or 2h (default: now); see --keep-plans"}
+		Help: "start: a date, a timestamp, 17:30 or 2h (default: now)"}
 	untilField  = catalog.Field{Pointer: "/until", Kind: catalog.Time, Flag: "until", Help: "automatic end: a date, a timestamp, 17:30 or 2h"}
 	deputyField = catalog.Field{Pointer: "/deputy", Kind: catalog.Text, Flag: "deputy", Help: "agent who receives this agent's direct assignments in the meantime"}
 	leaseField  = catalog.Field{Pointer: "/lease_seconds", Kind: catalog.Number, Flag: "lease",
@@ -64,7 +64,7 @@ func conversationsField(pointer string) catalog.Field {
 
 func presenceAction(use, short, status string) action {
 	keepPlans := catalog.Field{Pointer: "/keep_plans", Kind: catalog.Bool, Flag: "keep-plans",
-		Help: "with --from, add to the planned changes instead of replacing the next one"}
+		Help: "keep other time off (the default); =false replaces the current absence or, with --from, the next planned one"}
 	fields := []catalog.Field{reasonField, fromField, untilField, leaseField, keepPlans}
 	if status != "available" {
 		fields = append(fields, deputyField, indefiniteField)

@@ -4,7 +4,7 @@ import { api, currentAgentId } from "../data/api";
 import { agentName } from "../data/directory";
 import { interpolate, t } from "../texts";
 import { InlineLabel, Switch } from "./formControls";
-import { indefiniteField } from "./presence";
+import { indefiniteField, replacingField } from "./presence";
 
 type Status = Agent["presence"]["status"];
 
@@ -12,11 +12,11 @@ type Status = Agent["presence"]["status"];
 export async function setPresence(
   agent: Agent,
   status: Status,
-  more: { reason?: string | null; until?: string | null; indefinite?: boolean } = {},
+  more: { reason?: string | null; until?: string | null; indefinite?: boolean; keep_plans?: boolean } = {},
 ): Promise<void> {
   const { presence } = agent;
   const change = (
-    body: { status: Status; reason?: string | null; until?: string | null; deputy?: string | null; indefinite?: boolean },
+    body: typeof more & { status: Status; deputy?: string | null },
     feedback: { undo?: (changed: Agent) => void; seenRevision?: number },
   ) =>
     runAction(
@@ -34,6 +34,7 @@ export async function setPresence(
         reason: presence.reason,
         until: presence.until,
         deputy: presence.deputy,
+        ...replacingField(true),
         ...((presence.indefinite ? !presence.until : more.indefinite) && indefiniteField(presence.indefinite ?? false)),
       },
       { seenRevision: revision },
@@ -67,7 +68,10 @@ export const AwaySwitch = ({ agent }: { agent: Agent }) => (
     name={interpolate(t.setup.awayOf, { agent: agent.name })}
     checked={agent.presence.status === "away"}
     onChange={async (on) =>
-      setPresence(agent, on ? "away" : await statusOnReturn(agent), !on && agent.presence.indefinite ? { indefinite: false } : {})
+      setPresence(agent, on ? "away" : await statusOnReturn(agent), {
+        ...replacingField(!on),
+        ...(!on && agent.presence.indefinite && { indefinite: false }),
+      })
     }
   />
 );

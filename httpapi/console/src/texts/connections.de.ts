@@ -141,7 +141,7 @@ export const connections: Texts["connections"] = {
       api: "Geben Sie Folgendes ein, um Konversationen im Helpdesk zuzuweisen und verpasste Nachrichten abzurufen:",
       token: "Wenn Sie statt eines OAuth-Clients ein vorhandenes API-Token verwenden, geben Sie Folgendes ein:",
       fetch:
-        "Twilio wiederholt Zustellungen nicht. Um nach einem Ausfall verpasste Nachrichten abzurufen, erlauben Sie api.twilio.com unter Integrationen > Erlaubte Hosts und geben Sie Folgendes an:",
+        "Twilio wiederholt Zustellungen nicht. Um nach einem Ausfall verpasste Nachrichten abzurufen, erlauben Sie api.twilio.com unter Integrationen > Erlaubte Hosts. Ein neuer Konnektor entnimmt diese Werte seinen Nachrichten:",
       own: "Nachrichten von Ihren eigenen Adressen gelten als Antworten von Agenten:",
       mapping:
         "Ordnen Sie die Felder der Payload zu. Wenn der Anbieter seine Anfragen signiert, ergänzen Sie „signature“ mit einem „header“:",

@@ -147,7 +147,7 @@ export const connections = {
       api: "To assign conversations in the help desk and fetch missed messages, enter:",
       token: "If you use an existing API token instead of an OAuth client, enter:",
       fetch:
-        "Twilio does not retry deliveries. To fetch messages missed during an outage, allow api.twilio.com under Integrations > Allowed hosts and enter:",
+        "Twilio does not retry deliveries. To fetch messages missed during an outage, allow api.twilio.com under Integrations > Allowed hosts. A new connector learns these values from its messages:",
       own: "Messages from your own addresses are treated as agent replies:",
       mapping: "Map the fields of the provider’s payload. If the provider signs its requests, add “signature” with a “header”:",
     },

@@ -4,7 +4,6 @@ export const warnings: typeof english = {
   explain: "Erklären",
   dismiss: "Verstanden",
   codes: {
-    absence_replaced: "Die gesamte Abwesenheit wurde ersetzt. Ihr Ende oder die Vertretung ist dadurch entfallen.",
     agent_restored: "Ein gelöschter Agent wurde wiederhergestellt, samt Verlauf sowie verbliebenen Kontakten und Zugriffsrechten.",
     assignee_absent: "Die zugewiesene Person ist nicht verfügbar.",
     assignee_no_access: "Die zugewiesene Person hat keinen Zugriff auf das Postfach.",
@@ -40,7 +39,6 @@ export const warnings: typeof english = {
     overridden_by_rule: "Eine veröffentlichte Regel hat Vorrang vor einer Einstellung.",
     owner_absent: "Die neue zuständige Person ist zurzeit nicht verfügbar.",
     owns_contacts: "Der gelöschte Agent ist noch für Kontakte zuständig.",
-    plan_replaced: "Der als Nächstes geplante Status wurde dadurch aufgehoben.",
     reading_removed: "Eine Bedingung liest die Antwort nicht mehr als Zahl, Liste, Sprache oder Land, sondern vergleicht sie wörtlich.",
     replies_not_seen: "Ein Service-Level-Ziel, eine Eskalation oder eine Regel wartet auf Antworten, die Rondo nicht sieht.",
     setting_without_effect: "Eine Einstellung hängt von einer anderen ab und wirkt noch nicht.",
@@ -48,6 +46,7 @@ export const warnings: typeof english = {
     team_empty: "Das Team weist nichts zu, solange es kein Mitglied hat.",
     team_unavailable: "Das Team weist nichts zu, solange kein Mitglied verfügbar ist.",
     team_no_members: "Das Team der Konversation hat keine Mitglieder. Sie bleibt deshalb in der Warteschlange.",
+    time_off_kept: "Die laufende Abwesenheit gilt weiter. Um sie zu verkürzen, bearbeiten Sie sie auf der Seite des Agenten.",
     weights_with_offers: "Mit einer Annahmefrist sind die Anteile nicht exakt, weil ein Agent mit offenem Angebot übersprungen wird.",
     list_narrowed: "Die Liste ließ bisher alle zu. Jetzt lässt sie nur die genannten Agenten und Gruppen zu.",
     member_no_access: "Einige Mitglieder haben keinen Zugriff auf das Postfach und erhalten daraus keine Konversationen.",

@@ -5,7 +5,6 @@ export const warnings = {
   explain: "Explain",
   dismiss: "Got it",
   codes: {
-    absence_replaced: "This replaced the whole absence, so its end or deputy was removed.",
     agent_restored: "This restored a deleted agent, with their history and any contacts and inbox access that they still had.",
     assignee_absent: "The assignee is not available.",
     assignee_no_access: "The assignee has no access to the inbox.",
@@ -38,7 +37,6 @@ export const warnings = {
     overridden_by_rule: "A published rule takes precedence over a setting.",
     owner_absent: "The new owner is not available at the moment.",
     owns_contacts: "The deleted agent still owns contacts.",
-    plan_replaced: "This cancelled the status that was planned next.",
     reading_removed: "A condition no longer reads its answer as a number, list, language or country, but compares it as typed.",
     replies_not_seen: "A service level target, escalation or rule waits for replies that Rondo does not see.",
     setting_without_effect: "A setting depends on another one, and does nothing yet.",
@@ -46,6 +44,7 @@ export const warnings = {
     team_empty: "The team assigns nothing until it has a member.",
     team_unavailable: "The team assigns nothing until a member is available.",
     team_no_members: "The conversation’s team has no members, so it stays in the queue.",
+    time_off_kept: "The current time off stays in force. To shorten it, edit it under Time off.",
     weights_with_offers: "With an accept timeout, shares are not exact, because an agent who holds an offer is skipped.",
     list_narrowed: "The list allowed everyone. Now it allows only the listed agents and groups.",
     member_no_access: "Some members have no access to the inbox, and get none of its conversations.",

@@ -5,7 +5,7 @@ import { DateField } from "../../components/entry/DateField";
 import { FormDialog } from "../../components/FormDialog";
 import { InlineLabel } from "../../components/formControls";
 import { compareNames } from "../../components/ParticipantPicker";
-import { indefiniteField, plansOf, statusReason } from "../../components/presence";
+import { indefiniteField, plansOf, replacingField, statusReason } from "../../components/presence";
 import { listTimeZones } from "../../components/timeZones";
 import { useRouteParam } from "../../components/useRouteParam";
 import { runAction } from "../../data/actions";
@@ -161,9 +161,11 @@ function TimeOffDialog({ agent, absence, onClose }: { agent: Agent; absence: Abs
     const path = { id: agent.id };
     const until = isUnchanged("last") ? (absence?.until ?? null) : form.last ? startOfDay(addDays(form.last, 1), zone) : null;
     const body = { status: "away" as const, from, until, deputy: form.deputy || null, reason: form.reason.trim() || null, lease_seconds };
+    const editsCurrent = absence !== undefined && !editsPlan;
+    const otherTimeOff = from && isUpgradedTo(11) ? { keep_plans: true } : replacingField(editsCurrent);
     await writeRequest("PUT /v1/agents/{id}/presence", {
       path,
-      body: { ...body, ...indefiniteField(!until), ...(from && isUpgradedTo(11) && { keep_plans: true }) },
+      body: { ...body, ...indefiniteField(!until), ...otherTimeOff },
     }).send();
     const leavesOldPlan = editsPlan && from !== absence.from && (!from || isUpgradedTo(11));
     if (leavesOldPlan) await writeRequest("DELETE /v1/agents/{id}/presence/plan", planArgs(agent, absence.from)).send();
