@@ -145,6 +145,11 @@ func writeAmendment(w *store.CodeWriter, v *Amendment) {
 	store.WriteBytes(w, v.RequestHash[:])
 	w.Field(2)
 	store.WriteNumber(w, &v.Revision)
+	if v.Creates {
+		fields++
+		w.Field(3)
+		store.WriteBool(w, &v.Creates)
+	}
 	w.End(at, fields)
 }
 
@@ -155,6 +160,8 @@ func readAmendment(r *store.CodeReader, v *Amendment) {
 			store.ReadArray(r, v.RequestHash[:])
 		case 2:
 			store.ReadNumber(r, &v.Revision)
+		case 3:
+			store.ReadBool(r, &v.Creates)
 		default:
 			r.OK = false
 		}

@@ -190,12 +190,14 @@ func ownerTarget(s *store.State, contact store.ContactID, creates bool) Target {
 type Amendment struct {
 	RequestHash store.KeyHash `cbor:"1,keyasint"` // hash of the client's request
 	Revision    uint64        `cbor:"2,keyasint"` // revision that the body was built on; 0 matches none
+
+	Creates bool `cbor:"3,keyasint,omitempty" since:"17"` // the body was built for a resource that does not exist
 }
 
 // PatchMarkerOf returns the Amendment for a request body that changes resource id at the given
 // revision. Bodies are compared byte by byte, so callers must use a canonical encoding.
 func PatchMarkerOf(id string, body []byte, revision uint64) *Amendment {
-	return &Amendment{store.HashOf(append(append([]byte(id), 0), body...)), revision}
+	return &Amendment{RequestHash: store.HashOf(append(append([]byte(id), 0), body...)), Revision: revision}
 }
 
 // requestBytes returns the bytes that, with the kind, distinguish amendments under one idempotency
@@ -216,5 +218,8 @@ func (a *Amendment) isOutdated(s *store.State, c Command) bool {
 		return true
 	}
 	t := targeted.target(s)
+	if a.Creates {
+		return t.Exists
+	}
 	return !t.Exists || t.Revision != a.Revision
 }

@@ -45,9 +45,9 @@ type EscalationSettings struct {
 	// that later assignees are left to reply. Not allowed with `waiting`. The default is false.
 	OnlyFirst bool `json:"only_first" cbor:"7,keyasint,omitempty"`
 
-	// Which time counts: `always` (the default), `inbox` for the inbox's office hours, or the id
+	// Which time counts: `inbox` (the default) for the inbox's office hours, `always`, or the id
 	// of a schedule for the time that it is open. The clock stops while the schedule is closed and
-	// resumes when it opens.
+	// resumes when it opens. In an inbox without office hours, `inbox` counts all time.
 	Hours string `json:"hours" cbor:"8,keyasint,omitempty" since:"3"`
 }
 

@@ -337,9 +337,9 @@ const (
 //
 // The node encrypts HeaderValue into HeaderSealed, and clears it, before proposing the command.
 type WebhookOptions struct {
-	// The content type of the requests: `application/cloudevents+json`, the default, or
-	// `application/json`. With `body`, it is always `application/json`.
-	ContentType string `json:"content_type" cbor:"8,keyasint,omitempty" since:"10"`
+	// The content type of the requests: `application/cloudevents+json` or `application/json`. The default is
+	// the first, or the second for a webhook with a secret header. With `body`, it is always `application/json`.
+	ContentType string `json:"content_type" cbor:"8,keyasint,omitempty" since:"10" put:"keep"`
 	// Whether `assignment.changed`, `owner.changed` and placeholders have the names and addresses of the agents and the
 	// contact, and the conversation's attributes. Setting it needs the permission `contacts.read`. The default is false.
 	IncludeDetails bool `json:"include_details" cbor:"9,keyasint,omitempty" since:"10"`

@@ -29,8 +29,9 @@ var southCallers = map[string]string{
 const (
 	clientRule = `{"name":"$","on":{"on":"tag_applied","tag":"slow","inbox":"$-inbox"},` +
 		`"steps":[{"wait":{"seconds":3600}},{"assign":{"agent":"$-agent"}}]}`
-	clientAccess    = `"access":[{"group":"$-group"},{"agent":"$-boss"},{"agent":"$-bot"},{"agent":"shared"}]`
-	clientInbox     = `{"name":"$","previews":true,"assignment":{"mode":"rotation","team":"$-team","hours":"$-hours"},` + clientAccess + `}`
+	clientAccess = `"access":[{"group":"$-group"},{"agent":"$-boss"},{"agent":"$-bot"},{"agent":"shared"}]`
+	clientInbox  = `{"name":"$","previews":true,"assignment":{"mode":"rotation","team":"$-team","hours":"$-hours","forms":"rules"},` +
+		clientAccess + `}`
 	clientSchedule  = `{"name":"$","zone":"UTC","weekly":[{"days":["mon"],"from":"09:00","to":"17:00"}]}`
 	clientConnector = `{"name":"$","kind":"chatwoot","inbox":"$-inbox",` +
 		`"settings":{"site":"https://$.example.com","account":"3","assignments":"compare"}}`
@@ -57,7 +58,7 @@ var clientSetUp = []string{
 		`"supervisors":[{"agent":"shared"}]}`,
 	`PUT /v1/teams/$-experts {"name":"$","members":[{"agent":"$-away"}]}`,
 	`PUT /v1/inboxes/$-inbox ` + clientInbox,
-	`PUT /v1/inboxes/$-pool {"name":"$","assignment":{"mode":"rotation","team":"shared"},` + clientAccess + `}`,
+	`PUT /v1/inboxes/$-pool {"name":"$","assignment":{"mode":"rotation","team":"shared","forms":"rules"},` + clientAccess + `}`,
 	`PUT /v1/rules/$-rule ` + clientRule,
 	`POST /v1/rules/$-rule/publish`,
 	`PUT /v1/rules/$-missed {"name":"$","on":{"on":"conversation_opened"},"when":{"field":"contact.tags","op":"has","value":"$"},` +

@@ -226,7 +226,7 @@ func TestTeamWebhookGetsFurtherSubmissions(t *testing.T) {
 	p.mustPut(t, "/v1/agents/hil", `{"name":"Hil"}`)
 	p.mustPut(t, "/v1/agents/ben", `{"name":"Ben"}`)
 	p.mustPut(t, "/v1/teams/sales", `{"name":"Sales","members":[{"agent":"chris"},{"agent":"ben"}]}`)
-	p.mustPut(t, "/v1/inboxes/hr", `{"name":"HR","access":[{"agent":"hil"}]}`)
+	p.mustPut(t, "/v1/inboxes/hr", `{"name":"HR","access":[{"agent":"hil"}],"assignment":{"forms":"rules"}}`)
 	p.sendForm("POST", "email=kim@example.com&message=First")
 	p.sendForm("POST", "email=kim@example.com&message=Further")
 	const restricted = `{"form":"f","from":{"address":"kim@example.com"},"fields":{"message":"Private"}}`

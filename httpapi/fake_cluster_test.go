@@ -297,7 +297,7 @@ func (t unavailableError) Code() string              { return t.code }
 func (t unavailableError) Outcome() string           { return t.outcome }
 func (t unavailableError) RetryAfter() time.Duration { return t.retry }
 
-func newHandler(t testing.TB, m *fakeCluster) http.Handler {
+func newHandler(t testing.TB, m Cluster) http.Handler {
 	t.Helper()
 	h, err := New(Options{
 		Cluster: m, Version: "test", Presets: singlePresetSource{}, Trust: Trust{Keys: newTestKeys(t)}, Importer: echoResponses,

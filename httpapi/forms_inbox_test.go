@@ -11,7 +11,7 @@ const formWithMessage = `{"form":"f","from":{"address":%q},"fields":{"message":%
 func TestInboxTakesOverFromItsFormRule(t *testing.T) {
 	g := newSecuredAPIWithIntegrationTokens(t)
 	send := func(method, path, body string) string { return g.request("admin", method, path, body).body }
-	inbox := `{"name":"Web","channel":{"kind":"form"},"assignment":{"mode":"rotation","team":"sales"}}`
+	inbox := `{"name":"Web","channel":{"kind":"form"},"assignment":{"team":"sales","forms":"rules"}}`
 	wantTexts(t, send("PUT", "/v1/inboxes/web", inbox), "forms_unassigned", `"forms":"rules"`)
 	rule := `{"name":"R","on":{"on":"form_submitted","inbox":"web"},"steps":[{"assign":{"team":"sales","keep_open":true}}]}`
 	g.mustRequest(t, "admin", "PUT", "/v1/rules/web-forms", rule)
@@ -83,7 +83,7 @@ func TestExplicitSetOwnerNeverWarnsOfForms(t *testing.T) {
 		return g.request("admin", method, "/v1/inboxes/site", `{"name":"Site","assignment":{`+assignment+`}}`).body
 	}
 	wantTexts(t, send("PUT", `"set_owner":"never"`), "!forms_make_owners")
-	wantTexts(t, send("PATCH", `"forms":"assign"`), "!forms_make_owners")
+	wantTexts(t, g.request("admin", "PUT", "/v1/connectors/site", `{"name":"Site","kind":"form","inbox":"site"}`).body, `"id":"site"`)
 	wantTexts(t, send("PATCH", `"set_owner":"never"`), "forms_make_owners", "rondo inbox set site --form-owners ignore")
 	wantTexts(t, send("PUT", `"set_owner":"never"`), "forms_make_owners")
 	wantTexts(t, send("PUT", `"set_owner":"never","form_owners":"use"`), "!forms_make_owners")

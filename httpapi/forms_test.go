@@ -10,9 +10,12 @@ import (
 	"github.com/rondohq/rondo/fsm/feature"
 )
 
+const leaveFormsToRules = `{"assignment":{"forms":"rules"}}`
+
 func TestFormResponseNamesItsLead(t *testing.T) {
 	h := newHandler(t, newClusterAtLatestLevel(t))
 	setUpTeamAndInbox(t, h)
+	doRequest(h, "PATCH", "/v1/inboxes/i", leaveFormsToRules)
 	r := doRequest(h, "POST", "/v1/inboxes/i/forms", `{"id":"n1","form":"newsletter","from":{"address":"reader@example.com"}}`)
 	id := regexp.MustCompile(`"decision":null,"blocked":false,"lead":"([^"]+)"`).FindStringSubmatch(r.body)
 	if r.status != http.StatusCreated || id == nil {
@@ -66,7 +69,7 @@ func TestCustomerTextIsCleaned(t *testing.T) {
 "from":{"address":"kim@example.com\n","name":"Kim\nPark"},"fields":{"Your message":"Hi,\r\n`+message+`","会社":"Acme","blank":""}}`)
 	wantTexts(t, r.body, `"name":"Kim Park"`, `["kim@example.com"]`, `"region":"United-States"`, `["Trade-fair"]`, `"Your-message":"Hi, é`,
 		"text_shortened", "name_respelled", "value_omitted")
-	wantTexts(t, doRequest(h, "GET", leadPathOf(t, r), "").body, `"inbox":null`, `{"id":"s1","form":"Contact-us","inbox":"i"`,
+	wantTexts(t, doRequest(h, "GET", leadPathOf(t, r), "").body, `{"id":"s1","form":"Contact-us","inbox":"i"`,
 		`"answers":{"Your message":"Hi,\n`+message+`","会社":"Acme"}`, "!shortened")
 
 	for _, address := range []string{"n/a", "n/a", "", " - ", strings.Repeat("a", 300)} {
@@ -116,7 +119,8 @@ func TestSubmissionIDsAcrossFormsAndTheUpgrade(t *testing.T) {
 func newLeadFromTwoInboxes(t *testing.T) (securedAPI, string) {
 	t.Helper()
 	g := newSecuredAPIWithIntegrationTokens(t)
-	g.mustRequest(t, "admin", "PUT", "/v1/inboxes/web", `{"name":"Web","access":[{"agent":"ana"}]}`)
+	g.mustRequest(t, "admin", "PUT", "/v1/inboxes/web", `{"name":"Web","access":[{"agent":"ana"}],"assignment":{"forms":"rules"}}`)
+	g.mustRequest(t, "admin", "PATCH", "/v1/inboxes/sms", leaveFormsToRules)
 	g.mustRequest(t, "admin", "PUT", "/v1/rules/forms", assignFormsRule)
 	g.mustRequest(t, "admin", "POST", "/v1/rules/forms/publish", "")
 	for id, token := range map[string]string{"web": `"role":"integration","inboxes":["web"]`, "ben": `"agent":"ben"`} {

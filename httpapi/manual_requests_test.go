@@ -20,6 +20,7 @@ func TestManualRequests(t *testing.T) {
 		t.Skip("curl is not installed")
 	}
 	c := newIntakeFixture(t)
+	c.mustSend("admin", "DELETE /v1/inboxes/sms") // the manual creates it
 	adminSecret := c.secrets["admin"]
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("Authorization") == "" { // only the application's requests have a token

@@ -24,7 +24,16 @@ var newerFieldSamples = map[string]string{
 
 	"/v1/inboxes/{id} assignment.close_inactive_days": `{"name":"X","assignment":{"close_inactive_days":7}}`,
 
-	"/v1/rules/{id} office_hours": `{"name":"X","on":{"on":"conversation_opened"},"steps":[{"close":{}}],"office_hours":"respect"}`,
+	"/v1/rules/{id} office_hours": `{"name":"X","on":{"on":"conversation_opened"},"steps":[{"close":{}}],"office_hours":"ignore"}`,
+
+	"/v1/inboxes/{id} assignment.mode":          `{"name":"X","assignment":{"mode":"manual","team":"shared"}}`,
+	"/v1/inboxes/{id} assignment.forms":         `{"name":"X","assignment":{"forms":"rules"}}`,
+	"/v1/inboxes/{id} assignment.outside_hours": `{"name":"X","assignment":{"outside_hours":"wait"}}`,
+	"/v1/inboxes/{id} assignment.reply_goes_to": `{"name":"X","assignment":{"reply_goes_to":"inbox"}}`,
+
+	"/v1/inboxes/{id} assignment.allow_unassigned_forms": `{"name":"X","assignment":{"allow_unassigned_forms":true}}`,
+
+	"/v1/webhooks/{id} content_type": `{"name":"X","url":"https://crm.example.com/","content_type":"application/json"}`,
 
 	"/v1/agents/{id}/presence indefinite": "", // the state machine keeps it
 	"/v1/tokens/{id} permissions":         "", // clients use PATCH, and a PUT without it must name a role instead

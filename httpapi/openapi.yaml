@@ -6420,7 +6420,7 @@ paths:
                     skips: 1
                     credited: 2
                 waiting:
-                  count: 1
+                  count: 2
                   oldest_since: "2026-11-21T09:00:00.200Z"
                   alerted: false
         "400":
@@ -6946,7 +6946,7 @@ paths:
                     skips: 1
                     credited: 0
                 waiting:
-                  count: 1
+                  count: 2
                   oldest_since: "2026-11-21T09:00:00.200Z"
                   alerted: false
         "400":
@@ -7306,9 +7306,10 @@ paths:
                       hours: null
                       outside_hours: assign
                       answering_takes: true
-                      reply_goes_to: inbox
+                      reply_goes_to: writer
                       reopen_within_seconds: 604800
-                      forms: rules
+                      forms: assign
+                      allow_unassigned_forms: false
                       form_owners: use
                       unclaimed_waits: alert
                       excluded_waits: alert
@@ -7443,9 +7444,10 @@ paths:
                   hours: null
                   outside_hours: assign
                   answering_takes: true
-                  reply_goes_to: inbox
+                  reply_goes_to: writer
                   reopen_within_seconds: 604800
                   forms: assign
+                  allow_unassigned_forms: false
                   form_owners: use
                   unclaimed_waits: alert
                   excluded_waits: alert
@@ -7622,9 +7624,10 @@ paths:
                   hours: null
                   outside_hours: assign
                   answering_takes: true
-                  reply_goes_to: inbox
+                  reply_goes_to: writer
                   reopen_within_seconds: 604800
-                  forms: rules
+                  forms: assign
+                  allow_unassigned_forms: false
                   form_owners: use
                   unclaimed_waits: alert
                   excluded_waits: alert
@@ -7783,9 +7786,10 @@ paths:
                   hours: null
                   outside_hours: assign
                   answering_takes: true
-                  reply_goes_to: inbox
+                  reply_goes_to: writer
                   reopen_within_seconds: 604800
-                  forms: rules
+                  forms: assign
+                  allow_unassigned_forms: false
                   form_owners: use
                   unclaimed_waits: alert
                   excluded_waits: alert
@@ -7889,9 +7893,10 @@ paths:
                   hours: null
                   outside_hours: assign
                   answering_takes: true
-                  reply_goes_to: inbox
+                  reply_goes_to: writer
                   reopen_within_seconds: 604800
-                  forms: rules
+                  forms: assign
+                  allow_unassigned_forms: false
                   form_owners: use
                   unclaimed_waits: alert
                   excluded_waits: alert
@@ -8075,9 +8080,10 @@ paths:
                   hours: null
                   outside_hours: assign
                   answering_takes: true
-                  reply_goes_to: inbox
+                  reply_goes_to: writer
                   reopen_within_seconds: 604800
-                  forms: rules
+                  forms: assign
+                  allow_unassigned_forms: false
                   form_owners: use
                   unclaimed_waits: alert
                   excluded_waits: alert
@@ -8262,9 +8268,10 @@ paths:
                   hours: null
                   outside_hours: assign
                   answering_takes: true
-                  reply_goes_to: inbox
+                  reply_goes_to: writer
                   reopen_within_seconds: 604800
-                  forms: rules
+                  forms: assign
+                  allow_unassigned_forms: false
                   form_owners: use
                   unclaimed_waits: alert
                   excluded_waits: alert
@@ -8367,7 +8374,7 @@ paths:
       operationId: submitForm
       tags: [inboxes]
       summary: Submit a form
-      description: Records a form from a prospect. Updates the contact that has the address, or creates one. Omitted fields and the contact's `known` flag do not change. The contact gets a lead. Rules triggered by `form_submitted` run first. If the inbox's `assignment.forms` is `assign`, the lead is then routed like a message. As with messages, the id is the idempotency key. To look up the outcome, use `GET /v1/operations/{key}?form_inbox=`.
+      description: Records a form from a prospect. Updates the contact that has the address, or creates one. Omitted fields and the contact's `known` flag do not change. The contact gets a lead. Rules triggered by `form_submitted` run first. Unless the inbox's `assignment.forms` is `rules`, the lead is then routed like a message. As with messages, the id is the idempotency key. To look up the outcome, use `GET /v1/operations/{key}?form_inbox=`.
       x-permission: messages.receive
       parameters:
         - name: id
@@ -8618,9 +8625,10 @@ paths:
                   hours: null
                   outside_hours: assign
                   answering_takes: true
-                  reply_goes_to: inbox
+                  reply_goes_to: writer
                   reopen_within_seconds: 604800
-                  forms: rules
+                  forms: assign
+                  allow_unassigned_forms: false
                   form_owners: use
                   unclaimed_waits: alert
                   excluded_waits: alert
@@ -8791,9 +8799,10 @@ paths:
                   hours: null
                   outside_hours: assign
                   answering_takes: true
-                  reply_goes_to: inbox
+                  reply_goes_to: writer
                   reopen_within_seconds: 604800
-                  forms: rules
+                  forms: assign
+                  allow_unassigned_forms: false
                   form_owners: use
                   unclaimed_waits: alert
                   excluded_waits: alert
@@ -9380,13 +9389,14 @@ paths:
                   access: []
                   assignment:
                     agent: null
+                    allow_unassigned_forms: false
                     answering_takes: true
                     assign_unknown: true
                     bot: null
                     close_inactive_days: 0
                     excluded_waits: alert
                     form_owners: use
-                    forms: rules
+                    forms: assign
                     hours: null
                     known_without_owner: rotation
                     last_assignee: false
@@ -9394,7 +9404,7 @@ paths:
                     outside_hours: assign
                     reassign: anyone
                     reopen_within_seconds: 604800
-                    reply_goes_to: inbox
+                    reply_goes_to: writer
                     same_company: null
                     set_owner: never
                     team: sales
@@ -12791,7 +12801,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/Count'
               example:
-                count: 1
+                count: 2
                 exact: true
         "400":
           $ref: '#/components/responses/Invalid'
@@ -20291,9 +20301,10 @@ paths:
                         hours: null
                         outside_hours: assign
                         answering_takes: true
-                        reply_goes_to: inbox
+                        reply_goes_to: writer
                         reopen_within_seconds: 604800
-                        forms: rules
+                        forms: assign
+                        allow_unassigned_forms: false
                         form_owners: use
                         unclaimed_waits: alert
                         excluded_waits: alert
@@ -26185,7 +26196,7 @@ paths:
                     first_reply_at: null
                     unseen: true
                     service_level: null
-                    queue_position: 2
+                    queue_position: 3
                     estimated_wait_seconds: null
                     revision: 0
                     assignment:
@@ -26229,8 +26240,8 @@ paths:
                     fallback_step: null
                     notes: []
                   rules: []
-                  explanation: 'Preview for 2026-11-21 09:00:00 UTC; nothing was changed. The conversation was opened in inbox Text messages (simulated). No rule matched: rule VIPs failed at its condition. Queued: no one in team Sales was available. Only agents who may be assigned in inbox Text messages were eligible; they have a separate rotation. Skipped: Mallory P (unavailable since 09:00). It is at position 2 of 2 in the queue.'
-                explanation: 'Preview for 2026-11-21 09:00:00 UTC; nothing was changed. The conversation was opened in inbox Text messages (simulated). No rule matched: rule VIPs failed at its condition. Queued: no one in team Sales was available. Only agents who may be assigned in inbox Text messages were eligible; they have a separate rotation. Skipped: Mallory P (unavailable since 09:00). It is at position 2 of 2 in the queue.'
+                  explanation: 'Preview for 2026-11-21 09:00:00 UTC; nothing was changed. The conversation was opened in inbox Text messages (simulated). No rule matched: rule VIPs failed at its condition. Queued: no one in team Sales was available. Only agents who may be assigned in inbox Text messages were eligible; they have a separate rotation. Skipped: Mallory P (unavailable since 09:00). It is at position 3 of 3 in the queue.'
+                explanation: 'Preview for 2026-11-21 09:00:00 UTC; nothing was changed. The conversation was opened in inbox Text messages (simulated). No rule matched: rule VIPs failed at its condition. Queued: no one in team Sales was available. Only agents who may be assigned in inbox Text messages were eligible; they have a separate rotation. Skipped: Mallory P (unavailable since 09:00). It is at position 3 of 3 in the queue.'
                 read_in: nowhere
                 reports_replies: false
         "400":
@@ -30022,7 +30033,7 @@ paths:
                 today: "2026-11-21T00:00:00.000Z"
                 zone: UTC
                 all:
-                  waiting: 1
+                  waiting: 2
                   oldest_since: "2026-11-21T09:00:00.200Z"
                   longest_wait_seconds: 0
                   due: 0
@@ -30039,7 +30050,7 @@ paths:
                 teams:
                   - team: sales
                     name: Sales
-                    waiting: 1
+                    waiting: 2
                     oldest_since: "2026-11-21T09:00:00.200Z"
                     longest_wait_seconds: 0
                     due: 0
@@ -30147,14 +30158,14 @@ paths:
                       kind: team
                       id: sales
                       name: Sales
-                    detail: 'Nobody is available in Sales: 1 waiting (queued)'
+                    detail: 'Nobody is available in Sales: 2 waiting (queued)'
                     since: "2026-11-21T09:00:00.200Z"
                     fix:
                       action: agents
                       id: sales
                       command: rondo team rotation sales
                     customers:
-                      count: 1
+                      count: 2
                       reason: queued
                       filter: team=sales&waiting=queued
             text/csv:
@@ -30616,20 +30627,20 @@ paths:
                 truncated: false
                 per_agent: true
                 all:
-                  came: 2
-                  leads: 0
+                  came: 3
+                  leads: 1
                   returning: 0
                   waited:
                     count: 1
-                    ongoing: 1
+                    ongoing: 2
                     within: null
                     mean_seconds: 0
                     median_seconds: 0
                     p95_seconds: 0
                     longest_seconds: 0
-                  waiting: 1
+                  waiting: 2
                   unassigned: 0
-                  unanswered: 1
+                  unanswered: 2
                   silent: 0
                   pending: 0
                   closed_before_handoff: 0
@@ -30643,7 +30654,7 @@ paths:
                     longest_seconds: null
                   first_reply:
                     count: 1
-                    ongoing: 1
+                    ongoing: 2
                     within: null
                     mean_seconds: 0
                     median_seconds: 0
@@ -30667,12 +30678,12 @@ paths:
                     longest_seconds: null
                   speed_to_lead:
                     count: 0
-                    ongoing: 0
+                    ongoing: 1
                     within: null
-                    mean_seconds: null
-                    median_seconds: null
-                    p95_seconds: null
-                    longest_seconds: null
+                    mean_seconds: 0
+                    median_seconds: 0
+                    p95_seconds: 0
+                    longest_seconds: 0
                   service_level:
                     met: 0
                     breached: 0
@@ -30682,20 +30693,20 @@ paths:
                   self_reported: 0
                 teams:
                   - team: sales
-                    came: 2
-                    leads: 0
+                    came: 3
+                    leads: 1
                     returning: 0
                     waited:
                       count: 1
-                      ongoing: 1
+                      ongoing: 2
                       within: null
                       mean_seconds: 0
                       median_seconds: 0
                       p95_seconds: 0
                       longest_seconds: 0
-                    waiting: 1
+                    waiting: 2
                     unassigned: 0
-                    unanswered: 1
+                    unanswered: 2
                     silent: 0
                     pending: 0
                     closed_before_handoff: 0
@@ -30709,7 +30720,7 @@ paths:
                       longest_seconds: null
                     first_reply:
                       count: 1
-                      ongoing: 1
+                      ongoing: 2
                       within: null
                       mean_seconds: 0
                       median_seconds: 0
@@ -30733,12 +30744,12 @@ paths:
                       longest_seconds: null
                     speed_to_lead:
                       count: 0
-                      ongoing: 0
+                      ongoing: 1
                       within: null
-                      mean_seconds: null
-                      median_seconds: null
-                      p95_seconds: null
-                      longest_seconds: null
+                      mean_seconds: 0
+                      median_seconds: 0
+                      p95_seconds: 0
+                      longest_seconds: 0
                     service_level:
                       met: 0
                       breached: 0
@@ -30748,20 +30759,20 @@ paths:
                     self_reported: 0
                 inboxes:
                   - inbox: sms
-                    came: 2
-                    leads: 0
+                    came: 3
+                    leads: 1
                     returning: 0
                     waited:
                       count: 1
-                      ongoing: 1
+                      ongoing: 2
                       within: null
                       mean_seconds: 0
                       median_seconds: 0
                       p95_seconds: 0
                       longest_seconds: 0
-                    waiting: 1
+                    waiting: 2
                     unassigned: 0
-                    unanswered: 1
+                    unanswered: 2
                     silent: 0
                     pending: 0
                     closed_before_handoff: 0
@@ -30775,7 +30786,7 @@ paths:
                       longest_seconds: null
                     first_reply:
                       count: 1
-                      ongoing: 1
+                      ongoing: 2
                       within: null
                       mean_seconds: 0
                       median_seconds: 0
@@ -30799,12 +30810,12 @@ paths:
                       longest_seconds: null
                     speed_to_lead:
                       count: 0
-                      ongoing: 0
+                      ongoing: 1
                       within: null
-                      mean_seconds: null
-                      median_seconds: null
-                      p95_seconds: null
-                      longest_seconds: null
+                      mean_seconds: 0
+                      median_seconds: 0
+                      p95_seconds: 0
+                      longest_seconds: 0
                     service_level:
                       met: 0
                       breached: 0
@@ -30857,20 +30868,20 @@ paths:
                     self_reported: 0
                 days:
                   - date: "2026-11-21"
-                    came: 2
-                    leads: 0
+                    came: 3
+                    leads: 1
                     returning: 0
                     waited:
                       count: 1
-                      ongoing: 1
+                      ongoing: 2
                       within: null
                       mean_seconds: 0
                       median_seconds: 0
                       p95_seconds: 0
                       longest_seconds: 0
-                    waiting: 1
+                    waiting: 2
                     unassigned: 0
-                    unanswered: 1
+                    unanswered: 2
                     silent: 0
                     pending: 0
                     closed_before_handoff: 0
@@ -30884,7 +30895,7 @@ paths:
                       longest_seconds: null
                     first_reply:
                       count: 1
-                      ongoing: 1
+                      ongoing: 2
                       within: null
                       mean_seconds: 0
                       median_seconds: 0
@@ -30908,12 +30919,12 @@ paths:
                       longest_seconds: null
                     speed_to_lead:
                       count: 0
-                      ongoing: 0
+                      ongoing: 1
                       within: null
-                      mean_seconds: null
-                      median_seconds: null
-                      p95_seconds: null
-                      longest_seconds: null
+                      mean_seconds: 0
+                      median_seconds: 0
+                      p95_seconds: 0
+                      longest_seconds: 0
                     service_level:
                       met: 0
                       breached: 0
@@ -30924,20 +30935,20 @@ paths:
                 hours:
                   - day: sat
                     hour: 9
-                    came: 2
-                    leads: 0
+                    came: 3
+                    leads: 1
                     returning: 0
                     waited:
                       count: 1
-                      ongoing: 1
+                      ongoing: 2
                       within: null
                       mean_seconds: 0
                       median_seconds: 0
                       p95_seconds: 0
                       longest_seconds: 0
-                    waiting: 1
+                    waiting: 2
                     unassigned: 0
-                    unanswered: 1
+                    unanswered: 2
                     silent: 0
                     pending: 0
                     closed_before_handoff: 0
@@ -30951,7 +30962,7 @@ paths:
                       longest_seconds: null
                     first_reply:
                       count: 1
-                      ongoing: 1
+                      ongoing: 2
                       within: null
                       mean_seconds: 0
                       median_seconds: 0
@@ -30975,12 +30986,12 @@ paths:
                       longest_seconds: null
                     speed_to_lead:
                       count: 0
-                      ongoing: 0
+                      ongoing: 1
                       within: null
-                      mean_seconds: null
-                      median_seconds: null
-                      p95_seconds: null
-                      longest_seconds: null
+                      mean_seconds: 0
+                      median_seconds: 0
+                      p95_seconds: 0
+                      longest_seconds: 0
                     service_level:
                       met: 0
                       breached: 0
@@ -30991,6 +31002,8 @@ paths:
                 waiting_now:
                   - conversation: 019d0000-0000-7000-8000-000000000001
                     since: "2026-11-21T09:00:00.200Z"
+                  - conversation: lead-6
+                    since: "2026-11-21T09:00:00.490Z"
                 previous:
                   from: "2026-11-07T09:00:00.989Z"
                   to: "2026-11-14T09:00:00.990Z"
@@ -31186,7 +31199,7 @@ paths:
                         skips: 1
                         credited: 2
                     waiting:
-                      count: 1
+                      count: 2
                       oldest_since: "2026-11-21T09:00:00.200Z"
                       alerted: false
                 next_page_token: null
@@ -31351,6 +31364,7 @@ paths:
                     steps:
                       - assign:
                           agent: mallory
+                    office_hours: respect
                     live:
                       "on":
                         "on": conversation_opened
@@ -31362,6 +31376,7 @@ paths:
                       steps:
                         - assign:
                             agent: mallory
+                      office_hours: respect
                     revision: 47
                 next_page_token: null
         "400":
@@ -33263,6 +33278,7 @@ paths:
                 steps:
                   - assign:
                       agent: mallory
+                office_hours: respect
                 live: null
                 revision: 45
         "400":
@@ -33429,6 +33445,7 @@ paths:
                 steps:
                   - assign:
                       agent: mallory
+                office_hours: respect
                 live: null
                 revision: 46
         "400":
@@ -33560,6 +33577,7 @@ paths:
                 steps:
                   - assign:
                       agent: mallory
+                office_hours: respect
                 live:
                   "on":
                     "on": conversation_opened
@@ -33571,6 +33589,7 @@ paths:
                   steps:
                     - assign:
                         agent: mallory
+                  office_hours: respect
                 revision: 47
         "400":
           $ref: '#/components/responses/Invalid'
@@ -33655,6 +33674,7 @@ paths:
                       seconds: 300
                   - assign:
                       agent: ana
+                office_hours: respect
                 live:
                   "on":
                     "on": tag_applied
@@ -33666,6 +33686,7 @@ paths:
                         seconds: 300
                     - assign:
                         agent: ana
+                  office_hours: respect
                 revision: 42
         "400":
           $ref: '#/components/responses/Invalid'
@@ -34059,6 +34080,7 @@ paths:
                 steps:
                   - assign:
                       agent: mallory
+                office_hours: respect
                 live:
                   "on":
                     "on": conversation_opened
@@ -34070,6 +34092,7 @@ paths:
                   steps:
                     - assign:
                         agent: mallory
+                  office_hours: respect
                 revision: 49
         "400":
           $ref: '#/components/responses/Invalid'
@@ -34209,6 +34232,7 @@ paths:
                 steps:
                   - assign:
                       agent: mallory
+                office_hours: respect
                 live:
                   "on":
                     "on": conversation_opened
@@ -34220,6 +34244,7 @@ paths:
                   steps:
                     - assign:
                         agent: mallory
+                  office_hours: respect
                 revision: 47
         "400":
           $ref: '#/components/responses/Invalid'
@@ -34355,6 +34380,7 @@ paths:
                 steps:
                   - assign:
                       agent: mallory
+                office_hours: respect
                 live:
                   "on":
                     "on": conversation_opened
@@ -34366,6 +34392,7 @@ paths:
                   steps:
                     - assign:
                         agent: mallory
+                  office_hours: respect
                 revision: 50
         "400":
           $ref: '#/components/responses/Invalid'
@@ -34577,6 +34604,7 @@ paths:
                   id: vip
                   live:
                     even_if_owned: false
+                    office_hours: respect
                     "on":
                       "on": conversation_opened
                     steps:
@@ -34587,6 +34615,7 @@ paths:
                       op: has
                       value: vip
                   name: VIPs
+                  office_hours: respect
                   "on":
                     "on": conversation_opened
                   place: 1
@@ -34777,6 +34806,7 @@ paths:
                       seconds: 300
                   - assign:
                       agent: ana
+                office_hours: respect
                 live:
                   "on":
                     "on": tag_applied
@@ -34788,6 +34818,7 @@ paths:
                         seconds: 300
                     - assign:
                         agent: ana
+                  office_hours: respect
                 revision: 39
         "400":
           $ref: '#/components/responses/Invalid'
@@ -35108,10 +35139,17 @@ paths:
                 items:
                   - conversation: lead-6
                     "on": conversation_opened
-                    answers: false
-                    pointer: /on/on
-                    because: the conversation would not trigger conversation_opened
-                    steps: []
+                    answers: true
+                    pointer: null
+                    because: null
+                    steps:
+                      - /steps/0
+                    from:
+                      kind: team
+                      id: sales
+                    to:
+                      kind: agent
+                      id: mallory
                   - conversation: 019d0000-0000-7000-8000-000000000001
                     "on": conversation_opened
                     answers: true
@@ -35141,8 +35179,8 @@ paths:
                       to:
                         kind: agent
                         id: mallory
-                      count: 1
-                  unchanged: 2
+                      count: 2
+                  unchanged: 1
                   cannot_tell: []
                   hidden: []
                   values: []
@@ -46009,7 +46047,7 @@ components:
           pattern: ^[A-Za-z0-9+.:@_-]*$
           nullable: true
           x-omitempty: true
-          description: 'Which time counts: `always` (the default), `inbox` for the inbox''s office hours, or the id of a schedule for the time that it is open. The clock stops while the schedule is closed and resumes when it opens.'
+          description: 'Which time counts: `inbox` (the default) for the inbox''s office hours, `always`, or the id of a schedule for the time that it is open. The clock stops while the schedule is closed and resumes when it opens. In an inbox without office hours, `inbox` counts all time.'
     Event:
       type: object
       description: An event in CloudEvents 1.0 format. It contains ids and no personal data, except that an assignment message may include the customer's name, and with `include_details` or `include_answers`.
@@ -47790,7 +47828,7 @@ components:
     InboxAssignment:
       type: object
       description: An inbox's assignment settings.
-      required: [mode, team, agent, assign_unknown, known_without_owner, when_owner_absent, last_assignee, same_company, set_owner, reassign, bot, hours, outside_hours, answering_takes, reply_goes_to, reopen_within_seconds, forms, form_owners, unclaimed_waits, excluded_waits, unanswered_waits, close_inactive_days]
+      required: [mode, team, agent, assign_unknown, known_without_owner, when_owner_absent, last_assignee, same_company, set_owner, reassign, bot, hours, outside_hours, answering_takes, reply_goes_to, reopen_within_seconds, forms, allow_unassigned_forms, form_owners, unclaimed_waits, excluded_waits, unanswered_waits, close_inactive_days]
       properties:
         mode:
           type: string
@@ -47856,7 +47894,10 @@ components:
         forms:
           type: string
           x-extensible-enum: [rules, assign]
-          description: 'What routes form submissions. `assign`: a submission opens a lead in this inbox, which is routed like a message. `rules` (the default): the lead has no inbox, and only rules assign it.'
+          description: 'What routes form submissions. `assign` (the default): a submission opens a lead in this inbox, which is routed like a message. `rules`: the lead has no inbox, and only rules assign it.'
+        allow_unassigned_forms:
+          type: boolean
+          description: Whether it is intended that a lead closes unassigned if `forms` is `rules` and no rule assigns it.
         form_owners:
           type: string
           x-extensible-enum: [use, ignore]
@@ -47888,7 +47929,7 @@ components:
           enum: [manual, rotation, default_assignee, null]
           nullable: true
           x-omitempty: true
-          description: '`manual` (the default): agents claim conversations. `rotation`: they go to the next member of `team` in turn. `default_assignee`: they all go to `agent`, without a turn.'
+          description: '`rotation`: conversations go to the next member of `team` in turn. `manual`: agents claim them. `default_assignee`: they all go to `agent`, without a turn. The default is `rotation` if there is a `team`, and otherwise `manual`. A PUT that omits the mode also keeps the `team` or `agent` that the mode needs.'
         team:
           type: string
           maxLength: 64
@@ -47898,6 +47939,8 @@ components:
           description: The id of the team. Required for `rotation`. In the other modes, it is the team that the conversations belong to.
         agent:
           type: string
+          maxLength: 64
+          pattern: ^[A-Za-z0-9+.:@_-]*$
           nullable: true
           x-omitempty: true
           description: The id of the default assignee. Required for `default_assignee`. In another mode it is ignored, with a warning.
@@ -47972,7 +48015,7 @@ components:
           enum: [inbox, writer, null]
           nullable: true
           x-omitempty: true
-          description: Who receives the reply to an outbound conversation that has no `replies_to`. `inbox` (the default) routes it like any other conversation. `writer` assigns it to the agent who wrote first, without a turn, if eligible.
+          description: Who receives the reply to an outbound conversation that has no `replies_to`. `writer` (the default) assigns it to the agent who wrote first, without a turn, if eligible. `inbox` routes it like any other conversation.
         reopen_within_seconds:
           type: integer
           minimum: 0
@@ -47985,7 +48028,12 @@ components:
           enum: [rules, assign, null]
           nullable: true
           x-omitempty: true
-          description: What routes form submissions. With `assign`, a submission opens a lead in this inbox, which is routed like a message. With `rules` (the default), the lead has no inbox and only rules assign it. Changing to `assign` pauses any rule that does nothing but assign all of this inbox's forms to one team. If omitted, an existing inbox keeps its value.
+          description: What routes form submissions. With `assign` (the default), a submission opens a lead in this inbox, which is routed like a message. With `rules`, the lead has no inbox and only rules assign it. Changing to `assign` pauses any rule that does nothing but assign all of this inbox's forms to one team.
+        allow_unassigned_forms:
+          type: boolean
+          nullable: true
+          x-omitempty: true
+          description: Whether it is intended that a lead closes unassigned if `forms` is `rules` and no rule assigns it, as for a newsletter sign-up. The default is false, which lists such an inbox as a problem.
         form_owners:
           type: string
           enum: [use, ignore, null]
@@ -48319,7 +48367,7 @@ components:
           description: The setting's field.
         needs:
           type: string
-          x-extensible-enum: [auto_assign, automatic_mode, company_by_domain, default_assignee_mode, drain_burst, fallback_step, fewest_given_strategy, form_routing, inbox_access, least_open_strategy, member_weights, no_assigning_rule, no_form_rule, no_rule_override, offers, office_hours, one_rotation, outside_hours, presence, reported_replies, respect_capacity, rotation_mode, rule_office_hours, team, team_membership, weighted_strategy]
+          x-extensible-enum: [auto_assign, automatic_mode, company_by_domain, default_assignee_mode, drain_burst, fallback_step, fewest_given_strategy, form_routing, inbox_access, least_open_strategy, member_weights, no_assigning_rule, no_form_rule, no_rule_override, offers, office_hours, one_rotation, outside_hours, presence, reported_replies, respect_capacity, rotation_mode, team, team_membership, weighted_strategy]
           description: The condition that is not met.
         code:
           type: string
@@ -48726,7 +48774,7 @@ components:
       properties:
         code:
           type: string
-          x-extensible-enum: [cluster_rejects_work, cluster_unhealthy, admins_unreachable, anonymous_proxy_requests, client_secret_rejected, outgoing_paused, unstaffed, no_matching_agent, overdue, members_unreachable, sign_on_rejected, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered, team_calendar_failing, agent_calendar_failing, at_capacity, escalation_blocked, long_wait, no_alert_recipient, admin_not_notified, sign_on_rejected_idle, address_differs, no_email_address, no_ticket_account, below_target, no_agent_available, disk_filling, url_on_one_node, certificate_not_renewing, client_certificate_expiring, backups_lost, backups_failing, backups_overdue, backups_not_deleted, reload_rejected, floating_address_failing, cluster_unknown, cluster_near_limit, replies_not_reported, replies_not_seen, setting_without_effect, early_starters, address_unproved, closed]
+          x-extensible-enum: [cluster_rejects_work, cluster_unhealthy, admins_unreachable, anonymous_proxy_requests, client_secret_rejected, outgoing_paused, unstaffed, no_matching_agent, overdue, members_unreachable, sign_on_rejected, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered, team_calendar_failing, agent_calendar_failing, at_capacity, escalation_blocked, leads_closed_unassigned, long_wait, no_alert_recipient, admin_not_notified, sign_on_rejected_idle, address_differs, no_email_address, no_ticket_account, below_target, no_agent_available, disk_filling, url_on_one_node, certificate_not_renewing, client_certificate_expiring, backups_lost, backups_failing, backups_overdue, backups_not_deleted, reload_rejected, floating_address_failing, cluster_unknown, cluster_near_limit, replies_not_reported, replies_not_seen, setting_without_effect, early_starters, address_unproved, closed]
           description: What is wrong. Later releases add codes, so show `detail` for one that you do not know.
         severity:
           type: string
@@ -52185,7 +52233,7 @@ components:
       properties:
         action:
           type: string
-          x-extensible-enum: [agent, agent_calendar, agent_skills, agents, cluster, connector, customers, inbox_access, inbox_capacity, inbox_hours, inbox_members, schedule, service_level, setting, supervisors, team_calendar, team_capacity, webhook, worked_elsewhere]
+          x-extensible-enum: [agent, agent_calendar, agent_skills, agents, assign_forms, cluster, connector, customers, inbox_access, inbox_capacity, inbox_hours, inbox_members, schedule, service_level, setting, supervisors, team_calendar, team_capacity, webhook, worked_elsewhere]
           description: What to open.
         id:
           type: string
@@ -53167,7 +53215,7 @@ components:
           enum: [respect, ignore, null]
           nullable: true
           x-omitempty: true
-          description: With `respect`, the rule picks the team for a conversation that arrives outside office hours, and the inbox's `outside_hours` applies. With `ignore`, the rule assigns at any time. If omitted, it does so too, and an inbox that holds conversations warns.
+          description: With `respect` (the default), the rule picks the team for a conversation that arrives outside office hours, and the inbox's `outside_hours` applies. With `ignore`, the rule assigns at any time.
     PutSchedule:
       type: object
       description: Creates or replaces a schedule of opening hours and shifts.
@@ -53567,7 +53615,7 @@ components:
           enum: [application/cloudevents+json, application/json, null]
           nullable: true
           x-omitempty: true
-          description: 'The content type of the requests: `application/cloudevents+json`, the default, or `application/json`. With `body`, it is always `application/json`.'
+          description: 'The content type of the requests: `application/cloudevents+json` or `application/json`. The default is the first, or the second for a webhook with a secret header. With `body`, it is always `application/json`.'
         include_details:
           type: boolean
           nullable: true
@@ -54938,7 +54986,7 @@ components:
     Rule:
       type: object
       description: A rule, with its draft and its published version.
-      required: [id, name, place, state, edition, changed, "on", even_if_owned, when, steps, live, revision]
+      required: [id, name, place, state, edition, changed, "on", even_if_owned, when, steps, office_hours, live, revision]
       properties:
         id:
           type: string
@@ -54981,7 +55029,7 @@ components:
         office_hours:
           type: string
           x-extensible-enum: [respect, ignore]
-          description: Whether the rule applies the office hours of the inbox. Omitted if that was never chosen, which works like `ignore`.
+          description: Whether the rule applies the office hours of the inbox.
         live:
           type: object
           allOf:
@@ -55035,7 +55083,7 @@ components:
     RuleBody:
       type: object
       description: The definition of a rule.
-      required: ["on", even_if_owned, when, steps]
+      required: ["on", even_if_owned, when, steps, office_hours]
       properties:
         "on":
           $ref: '#/components/schemas/Trigger'
@@ -55056,7 +55104,7 @@ components:
         office_hours:
           type: string
           x-extensible-enum: [respect, ignore]
-          description: Whether the rule applies the office hours of the inbox. Omitted if that was never chosen, which works like `ignore`.
+          description: Whether the rule applies the office hours of the inbox.
       nullable: true
     RuleDestination:
       type: object
@@ -55277,7 +55325,7 @@ components:
           enum: [respect, ignore, null]
           nullable: true
           x-omitempty: true
-          description: With `respect`, the rule picks the team for a conversation that arrives outside office hours, and the inbox's `outside_hours` applies. With `ignore`, the rule assigns at any time. If omitted, it does so too, and an inbox that holds conversations warns.
+          description: With `respect` (the default), the rule picks the team for a conversation that arrives outside office hours, and the inbox's `outside_hours` applies. With `ignore`, the rule assigns at any time.
     RulePreview:
       type: object
       description: A rule that would run.
@@ -59237,7 +59285,7 @@ components:
           enum: [application/cloudevents+json, application/json, null]
           nullable: true
           x-omitempty: true
-          description: 'The content type of the requests: `application/cloudevents+json`, the default, or `application/json`. With `body`, it is always `application/json`.'
+          description: 'The content type of the requests: `application/cloudevents+json` or `application/json`. The default is the first, or the second for a webhook with a secret header. With `body`, it is always `application/json`.'
         include_details:
           type: boolean
           nullable: true

@@ -84,7 +84,7 @@ func TestEveryWaitIsListedAndAlertsOnce(t *testing.T) {
 		{"queued", "team capacity.open 1; message 1 2 3", "at_capacity", "4m"},
 		{"queued", stepsOffers + "message 1", "", "4m"},
 		{"manual", stepsManualInbox + "message 1", "", "4m"},
-		{"manual", stepsAllAway + `PUT inboxes/i {"name":"I"}; message 1`, "unstaffed", "4m"},
+		{"manual", stepsAllAway + `PUT inboxes/i {"name":"I","assignment":{"mode":"manual"}}; message 1`, "unstaffed", "4m"},
 		{"unknown_sender", "inbox assignment.assign_unknown false; message 1", "", "4m"},
 		{"known_without_owner", `inbox assignment.known_without_owner "team_inbox";
 			PUT contacts/p {"name":"P","addresses":["1"]}; message 1`, "", "4m"},

@@ -69,7 +69,8 @@ func TestTimelineShowsAMissUntilTheContactIsErased(t *testing.T) {
 func TestMissedValuesNeedAccessToTheAnswers(t *testing.T) {
 	g := newSecuredAPIWithIntegrationTokens(t)
 	g.mustRequest(t, "admin", "PUT", "/v1/teams/large", `{"name":"Large","members":[{"agent":"ben"}]}`)
-	g.mustRequest(t, "admin", "PUT", "/v1/inboxes/web", `{"name":"Web"}`)
+	g.mustRequest(t, "admin", "PUT", "/v1/inboxes/web", `{"name":"Web","assignment":{"forms":"rules"}}`)
+	g.mustRequest(t, "admin", "PATCH", "/v1/inboxes/sms", leaveFormsToRules)
 	rule := strings.Replace(largeCompanyRule("demo", 500), `"team":"large"`, `"team":"large","keep_open":true`, 1)
 	g.mustRequest(t, "admin", "PUT", "/v1/rules/large", rule)
 	g.mustRequest(t, "admin", "POST", "/v1/rules/large/publish", "")

@@ -83,7 +83,9 @@ var inboxEffectCases = map[string]effectCase{
 	"assignment.unclaimed_waits":  {`"ignore"`, stepsManualInbox, "message 1; wait 1h; find reports/problems long_wait"},
 	"assignment.unanswered_waits": {`"ignore"`, "", "message 1; away a; wait 1h; find reports/problems long_wait"},
 	"assignment.excluded_waits":   {`"ignore"`, "", stepsExcludedTag + "wait 1h; find reports/problems long_wait"},
-	"assignment.forms": {`"assign"`, "",
+	"assignment.allow_unassigned_forms": {"true", `inbox assignment.forms "rules"`,
+		`POST inboxes/i/forms {"id":"f","form":"f","from":{"address":"1"}}; find reports/problems leads_closed_unassigned`},
+	"assignment.forms": {`"assign"`, `inbox assignment.forms "rules"`,
 		`POST inboxes/i/forms {"id":"f","form":"f","from":{"address":"1"}}; find contacts "owner":"a"`},
 	"assignment.assign_unknown":      {"false", "", "message 1"},
 	"assignment.known_without_owner": {`"team_inbox"`, `PUT contacts/p {"name":"P","addresses":["1"]}`, "message 1"},
@@ -98,7 +100,7 @@ var inboxEffectCases = map[string]effectCase{
 	"assignment.reassign":              {`"supervisors"`, "", `message 1; as b PUT conversations/LAST/assignee {"agent":"b"}`},
 	"assignment.bot":                   {`"bot"`, `PUT agents/bot {"name":"Bot","kind":"bot"}`, "message 1"},
 	"assignment.answering_takes":       {"false", stepsManualInbox, "message 1;" + stepsReplyByB},
-	"assignment.reply_goes_to":         {`"writer"`, "", stepsReplyByB + "message 1"},
+	"assignment.reply_goes_to":         {`"inbox"`, "", stepsReplyByB + "message 1"},
 	"assignment.reopen_within_seconds": {"10", "", "message 1; close; wait 1m; message 1"},
 	"assignment.close_inactive_days":   {"1", "", "message 1;" + stepsReplyByB + "wait 50h"},
 }
@@ -154,8 +156,6 @@ var unmetConditions = map[string]struct{ steps, value, command string }{
 		"steps":[{"assign":{"team":"t","strategy":"round_robin","assign_to":"not_away","ignore_limits":true}}]}; POST rules/r/publish`},
 	"no_assigning_rule": {command: "rondo rule pause", steps: `available c;
 		PUT rules/r {"name":"R","on":{"on":"conversation_opened"},"steps":[{"assign":{"agent":"c"}}]}; POST rules/r/publish`},
-	"rule_office_hours": {command: "rondo rule set r --office-hours respect", steps: `PUT rules/r {"name":"R",
-		"on":{"on":"conversation_opened"},"steps":[{"assign":{"team":"t","only_available":true}}]}; POST rules/r/publish`},
 	"no_form_rule": {command: "rondo rule pause", steps: stepsManualInbox + `inbox assignment.forms "assign";
 		PUT rules/r {"name":"R","on":{"on":"form_submitted","inbox":"i"},"steps":[{"assign":{"team":"t","keep_open":true}}]};
 		POST rules/r/publish`},

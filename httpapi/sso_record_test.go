@@ -129,7 +129,7 @@ func TestRejectedSignOnIsCriticalWhileTheAgentGetsWork(t *testing.T) {
 		{"agents/eve/presence", `{"status":"in_break"}`, criticalRejected},
 		{"agents/eve/presence", `{"status":"away","indefinite":true}`, idleRejected},
 		{"inboxes/web", `{"name":"Web","assignment":{"mode":"default_assignee","agent":"eve"}}`, criticalRejected},
-		{"inboxes/web", `{"name":"Web"}`, idleRejected},
+		{"inboxes/web", `{"name":"Web","assignment":{"mode":"manual"}}`, idleRejected},
 		{"agents/eve", `{"name":"Eve","email":"eve@example.com","role":"supervisor"}`, criticalRejected},
 	} {
 		l.send("PUT", "/v1/"+step[0], step[1])

@@ -42,14 +42,13 @@ func TestReleaseSaysWhatItMoves(t *testing.T) {
 	wantTexts(t, run.runSteps("GET agents/a/holdings"), `"contacts":1`)
 }
 
-func TestRuleThatBypassesOfficeHoursWarnsUntilItChooses(t *testing.T) {
+func TestRuleGivesEffectToTheHoursOfAManualInbox(t *testing.T) {
 	run := startEffectRun(t)
-	run.runSteps(stepsClosedInbox + `inbox assignment {"forms":"assign","outside_hours":"wait"};
+	run.runSteps(stepsClosedInbox + stepsManualInbox + `inbox assignment.outside_hours "wait";
 		PUT rules/r {"name":"R","on":{"on":"form_submitted","form":"quote"},"steps":[{"assign":{"team":"t"}}]}`)
-	wantTexts(t, run.runSteps("POST rules/r/publish"), "--office-hours respect")
 	const list = "POST rules/r/publish; GET ineffective-settings"
-	wantTexts(t, run.runSteps(`PATCH rules/r {"office_hours":"ignore"};`+list), `{"items":[]}`)
-	wantTexts(t, run.runSteps(stepsManualInbox+`PATCH rules/r {"office_hours":"respect"};`+list), `{"items":[]}`)
+	wantTexts(t, run.runSteps(list), `{"items":[]}`)
+	wantTexts(t, run.runSteps(`PATCH rules/r {"office_hours":"ignore"};`+list), "outside_hours has no effect")
 }
 
 func TestUndoneTransferIsNoManualAssignment(t *testing.T) {
@@ -73,7 +72,6 @@ func TestRuleThatIgnoresOfficeHoursForAllArrivalsDoesNotWarn(t *testing.T) {
 	run := startEffectRun(t)
 	run.runSteps(stepsClosedInbox + `inbox assignment.outside_hours "wait";
 		PUT rules/r {"name":"R","on":{"on":"conversation_opened"},"steps":[{"assign":{"team":"t"}}]}`)
-	wantTexts(t, run.runSteps("POST rules/r/publish"), "outside_hours has no effect")
 	wantTexts(t, run.runSteps(`PATCH rules/r {"office_hours":"ignore"}; POST rules/r/publish`), "!outside_hours")
 	wantTexts(t, run.runSteps("GET reports/problems"), "!outside_hours")
 }

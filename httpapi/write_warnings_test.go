@@ -35,8 +35,6 @@ func TestWritesWarnOfLikelyMistakes(t *testing.T) {
 		{`PUT /v1/agents/ana/presence {"status":"available"}`, ""},
 		{`POST /v1/agents/ana/heartbeat`, "no_lease"},
 		{`PUT /v1/views/typo {"name":"V","filter":"assignee=anna"}`, "unknown_reference"},
-		// A form has its warnings both in the contact and at the top level.
-		{`POST /v1/inboxes/sms/forms {"form":"news","from":{"address":"lou@example.com"}}`, "no_rule no_rule"},
 	} {
 		var codes []string
 		for _, match := range regexp.MustCompile(`"code":"(\w+)"`).FindAllStringSubmatch(c.mustSend("admin", step.request).body, -1) {

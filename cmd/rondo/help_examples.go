@@ -26,7 +26,7 @@ var exampleArguments = map[string][]string{
 	},
 	"team set":                   {"sales --strategy least_open --max-open 5", "sales --wrap-up 90s --sla-within 2m"},
 	"team credit":                {"sales ana --turns 2"},
-	"inbox create":               {"web --team sales --mode rotation --forms assign"},
+	"inbox create":               {"web --team sales"},
 	"inbox set":                  {"web --team sales --mode rotation"},
 	"contact create":             {`kim --name "Kim Park" --addresses kim@example.com --owner ana`},
 	"contact set":                {"kim --tags vip"},

@@ -471,3 +471,9 @@ const (
 const (
 	HeldReferencesStay Feature = 16 // An edit may keep a deleted owner, inbox or team, or a bot that is no longer one.
 )
+
+// Level 17: defaults.
+const (
+	GuardedCreations     Feature = 17 // An amendment can require that its resource does not exist.
+	UnassignedFormsAlert Feature = 17 // A lead that closes for lack of a rule is a problem, unless its inbox allows that.
+)

@@ -75,6 +75,8 @@ type InboxRouting struct {
 	Waits      WaitPolicies    `cbor:"252,keyasint,omitzero" since:"13"`
 
 	CloseInactiveDays uint32 `cbor:"253,keyasint,omitempty" since:"14"` // 0: never
+
+	AllowUnassignedForms bool `cbor:"300,keyasint,omitempty" since:"17"`
 }
 
 // A FormOwnerPolicy determines whether the leads from an inbox's forms have anything to do with owners.

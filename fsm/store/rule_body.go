@@ -13,16 +13,19 @@ type RuleBody struct {
 	// Whether the rule's assignment takes precedence over the contact's owner. The default is
 	// false.
 	EvenIfOwned bool `json:"even_if_owned,omitempty" cbor:"4,keyasint,omitempty"`
-	// With `respect`, the rule picks the team for a conversation that arrives outside office hours, and the inbox's `outside_hours`
-	// applies. With `ignore`, the rule assigns at any time. If omitted, it does so too, and an inbox that holds conversations warns.
-	OfficeHours string `json:"office_hours,omitempty" cbor:"40,keyasint,omitempty" since:"14" enum:"office hours"`
+	// With `respect` (the default), the rule picks the team for a conversation that arrives outside office hours, and the inbox's
+	// `outside_hours` applies. With `ignore`, the rule assigns at any time.
+	OfficeHours string `json:"office_hours,omitempty" cbor:"40,keyasint,omitempty" since:"14" enum:"office hours" put:"keep"`
 }
 
-// RespectOfficeHours is the value of RuleBody.OfficeHours under which an inbox's hours apply.
-const RespectOfficeHours = "respect"
+// The values of RuleBody.OfficeHours. A stored rule without a value ignores the hours.
+const (
+	RespectOfficeHours = "respect"
+	IgnoreOfficeHours  = "ignore"
+)
 
 // RuleOfficeHoursNames holds the values of RuleBody.OfficeHours.
-var RuleOfficeHoursNames = []string{RespectOfficeHours, "ignore"}
+var RuleOfficeHoursNames = []string{RespectOfficeHours, IgnoreOfficeHours}
 
 // The triggers. All but the last four fire for one conversation, or for a contact without one.
 const (

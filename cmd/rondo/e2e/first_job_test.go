@@ -41,12 +41,12 @@ func TestFirstJobWithWebhook(t *testing.T) {
 	}
 	job := []string{
 		"rondo team create sales --members ana,ben,cho --create-agents",
-		"rondo inbox create web --team sales --mode rotation --forms assign",
-		"rondo webhook create crm --url https://crm.example.com/rondo --allow-host --include-details --include-answers",
+		"rondo inbox create web --team sales",
+		"rondo webhook create crm --url https://crm.example.com/rondo --allow-host --types assignment.changed --include-details --include-answers",
 		"rondo lead create web demo --from kim@example.com --name Kim --field plan=pro",
 	}
 	run(job[0], "", "agent cho created")
-	run(job[1], "", "rotation in team sales, also for forms")
+	run(job[1], "", "rotation in team sales")
 	run(job[2]+" --off", "", "types assignment.changed")
 	hook := strings.NewReplacer("create crm", "create flows",
 		"https://crm.example.com/rondo --allow-host", receiver.URL+"/hook").Replace(job[2])
@@ -90,23 +90,21 @@ func TestFirstJobWithWebhook(t *testing.T) {
 			t.Fatalf("%s: %v, want a failure with %q:\n%s", line, err, want, out)
 		}
 	}
-	run("rondo inbox create manual --team care", "", "--mode rotation")
-	run("rondo contact submit-form manual demo --from max@example.com", "", "rondo inbox set manual --forms assign")
-	run("rondo inbox set manual --assign-forms", "", "forms go to team care")
+	run("rondo inbox create manual --team care --mode manual --forms rules", "", "created")
+	run("rondo contact submit-form manual demo --from max@example.com", "", "no rule")
+	run("rondo report problems", "", "rondo inbox set manual --forms assign")
+	run("rondo apply -f -", `rules: {manual-forms: {state: published, on: {on: form_submitted, inbox: manual},
+  steps: [{assign: {team: care, keep_open: true}}]}}`, "")
 	run("rondo contact submit-form manual demo --from max@example.com", "", "is owned by jon")
-	fails("rondo inbox set manual --assign-forms", "rule manual-forms already exists")
 	run("rondo inbox set manual --team sales --mode rotation", "", "rondo inbox set manual --forms assign")
 	run("rondo inbox show manual", "", "rondo inbox set manual --forms assign")
 	run("rondo inbox list", "", `manual: rule "manual-forms" sends`)
 	run("rondo inbox set manual --forms assign", "", `rule "manual-forms" is paused`)
 	run("rondo contact submit-form manual demo --from ned@example.com", "", "is owned by ben")
-	fails("rondo inbox create typo --assign-forms", "needs --team")
 	fails("rondo team create care --members zed --create-agents", "rondo team set care")
 	fails("rondo team create late --members zed,a/b --create-agents", "a/b")
 	fails("rondo team create late --members zed", "add --create-agents") // zed was not left behind
 	run("rondo team create empty", "", "rondo team set empty --members")
-	fails("rondo inbox create early --team empty --assign-forms", "has no members")
-	run("rondo inbox set early --team care --assign-forms", "", "rule early-forms published")
 	run("rondo connector add form --inbox web", "", `<form action="`+c.nodes[0].url+"/v1/connectors/form/deliveries")
 	run("rondo connector add form --inbox web --id jotform --setting provider=jotform", "", "/jotform/deliveries?token=")
 	run("rondo agent create boss --role admin", "", "created")

@@ -212,7 +212,8 @@ var automaticMode = Condition{Name: "automatic_mode", check: func(s subject) *un
 }}
 
 var modeForTeam = Condition{Name: "automatic_mode", code: "manual_mode", check: func(s subject) *unmetCondition {
-	if s.inbox.Mode != store.ModeManual {
+	wasAlreadyManual := s.previous.Handle != 0 && s.previous.Mode == store.ModeManual // otherwise the request has chosen the mode
+	if s.inbox.Mode != store.ModeManual || !wasAlreadyManual {
 		return nil
 	}
 	return &unmetCondition{

@@ -16,7 +16,7 @@ var noFormRule = Condition{Name: "no_form_rule", code: "form_rule_disagrees", ch
 			continue
 		}
 		team, isCatchAll := fsm.CatchAllFormTeam(rule, s.inbox.ID)
-		if !isCatchAll {
+		if !isCatchAll || leavesAllToRules(s.inbox) {
 			continue
 		}
 		ignored := settingsIgnoredByFormRule(s.state, s.inbox, team)
@@ -31,8 +31,11 @@ var noFormRule = Condition{Name: "no_form_rule", code: "form_rule_disagrees", ch
 	return nil
 }}
 
-var formRouting = Condition{Name: "form_routing", code: "forms_unassigned", check: func(s subject) *unmetCondition {
-	if s.inbox.Rules.Forms == store.FormsByInbox || !s.receivesForms() {
+// UnassignedFormsCode is the code of an inbox that leaves its forms to rules, and has no such rule.
+const UnassignedFormsCode = "forms_unassigned"
+
+var formRouting = Condition{Name: "form_routing", code: UnassignedFormsCode, check: func(s subject) *unmetCondition {
+	if s.inbox.Rules.Forms == store.FormsByInbox || s.inbox.Rules.AllowUnassignedForms || !s.receivesForms() {
 		return nil
 	}
 	for rule := range s.state.Rules.PublishedIn(store.OnFormSubmitted, store.RuleScope{Inbox: s.inbox.ID}) {
@@ -45,11 +48,16 @@ var formRouting = Condition{Name: "form_routing", code: "forms_unassigned", chec
 	return s.describeFormConversion("no rule assigns this inbox's forms, so their leads close unassigned")
 }}
 
+// leavesAllToRules reports whether an inbox would assign no lead by itself, so that pausing its rule would stop all assignments.
+func leavesAllToRules(inbox store.Inbox) bool {
+	return inbox.Rules.Forms == store.FormsByInbox && inbox.Mode == store.ModeManual && inbox.Team == 0
+}
+
 // CheckFormRule reports a rule that is about to be published if it would take all leads from an inbox that assigns them.
 func CheckFormRule(s *store.State, id store.RuleID, body *store.RuleBody) []Finding {
 	inbox, _ := s.Inboxes.ByID(body.On.Inbox)
 	team, isCatchAll := fsm.CatchAllFormTeam(store.Rule{Live: body}, inbox.ID)
-	if !isCatchAll || inbox.Rules.Forms != store.FormsByInbox {
+	if !isCatchAll || inbox.Rules.Forms != store.FormsByInbox || leavesAllToRules(inbox) {
 		return nil
 	}
 	missing := subject{state: s, inbox: inbox}.describeFormRule(id, team, []string{"team", "mode", "office hours"})
@@ -112,7 +120,7 @@ func FormsMakeOwners(s *store.State, inbox store.Inbox) bool {
 			return true
 		}
 	}
-	return subject{state: s, inbox: inbox, previous: inbox}.receivesForms()
+	return subject{state: s, inbox: inbox}.receivesForms()
 }
 
 func (s subject) receivesForms() bool {

@@ -45,13 +45,13 @@ test("replies are not measured, and a release moves no owner", async () => {
   await page.close();
 });
 
-test("a rule is set to respect office hours", async () => {
+test("a rule is set to ignore office hours", async () => {
   await callApi(node, "PUT", "/rules/quotes", { name: "Quotes", on: { on: "form_submitted" }, steps: [{ assign: { team: "sales" } }] });
   const page = await openPage(browser, `${node.url}/#/rules/quotes`);
   await page.locator("summary", { hasText: "Advanced settings" }).last().click();
-  await page.getByLabel("Respect office hours").selectOption("Yes");
+  await page.getByLabel("Respect office hours").selectOption("No, assign at any time");
   await page.getByRole("button", { name: "Save", exact: true }).click();
-  await eventually(async () => (await callApi(node, "GET", "/rules/quotes")).office_hours, "respect");
+  await eventually(async () => (await callApi(node, "GET", "/rules/quotes")).office_hours, "ignore");
   assert.deepEqual(page.pageErrors, []);
   await page.close();
 });

@@ -166,11 +166,6 @@ func SubmitForm(a *rest.API, c *rest.Request) (rest.Response, error) {
 	inbox, _ := d.State.Inboxes.ByIDIncludingRemoved(command.Inbox)
 	if lead, has := fsm.LeadOfForm(d.State, d.Outcome, inbox.Handle); has && !view.Blocked {
 		view.Lead = &lead.ID
-		if lead.Assignment.Cause == store.CauseNoRule && c.CanSeeConversation(d.State, lead) {
-			more = append(more, render.WarningView{Code: "no_rule", Detail: fmt.Sprintf(
-				"no rule has assigned the form's lead, so it may be closed unassigned; "+
-					"to assign future leads, run: rondo inbox set %s --forms assign", inbox.ID)})
-		}
 	}
 	d.Decision = fsm.DecisionOfForm(d.State, d.Outcome)
 	if rec, kept := d.State.Records.ByID(d.Decision); kept && rec.Decision != nil {

@@ -29,6 +29,7 @@ var webhookResource = rest.Resource[store.WebhookID, store.WebhookHandle, store.
 	CommandInput: rest.NewCommandInput(reportUnknownEventTypes, reportTemplateErrors),
 	Computed:     []string{"secret", "secrets", "off_because", "deliveries", "warnings", "created_by"},
 	Prepare:      prepareWebhookUpdate,
+	SetDefaults:  setWebhookDefaults,
 	SetWarnings: func(view *webhookView, warnings []render.WarningView) {
 		view.Warnings = append(view.Warnings, warnings...)
 	},
@@ -263,6 +264,9 @@ func putWebhook(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, err
 	}
 	if err := validateWebhookURL(a, command); err != nil {
+		return rest.Response{}, err
+	}
+	if err := webhookResource.FillDefaults(a, c, &command); err != nil {
 		return rest.Response{}, err
 	}
 	if err := prepareWebhookRequest(c.Ctx, a, &command); err != nil {

@@ -92,9 +92,11 @@ type inboxAssignmentView struct {
 	ReplyGoesTo string `json:"reply_goes_to"`
 	// How long after a conversation is closed a customer's message reopens it. 0 means never.
 	ReopenWithinSeconds int64 `json:"reopen_within_seconds"`
-	// What routes form submissions. `assign`: a submission opens a lead in this inbox, which is routed like a
-	// message. `rules` (the default): the lead has no inbox, and only rules assign it.
+	// What routes form submissions. `assign` (the default): a submission opens a lead in this inbox, which is routed
+	// like a message. `rules`: the lead has no inbox, and only rules assign it.
 	Forms string `json:"forms"`
+	// Whether it is intended that a lead closes unassigned if `forms` is `rules` and no rule assigns it.
+	AllowUnassignedForms bool `json:"allow_unassigned_forms"`
 	// `use` (the default): a form's lead goes to the owner of its contact or account, and otherwise makes its assignee the
 	// owner. `ignore`: it does neither.
 	FormOwners string `json:"form_owners"`
@@ -137,7 +139,7 @@ func ViewInbox(v *store.State, row store.Inbox) InboxView {
 			AnsweringTakes: !row.Rules.NoAssignOnReply, ReplyGoesTo: row.Rules.ReplyGoesTo.String(), ReopenWithinSeconds: fsm.ReopenPeriodMs(row) / 1000,
 			Forms: row.Rules.Forms.String(), FormOwners: row.Rules.FormOwners.String(),
 			UnclaimedWaits: waits.Unclaimed.String(), ExcludedWaits: waits.Excluded.String(), UnansweredWaits: waits.Unanswered.String(),
-			CloseInactiveDays: row.Rules.CloseInactiveDays,
+			CloseInactiveDays: row.Rules.CloseInactiveDays, AllowUnassignedForms: row.Rules.AllowUnassignedForms,
 		},
 		Access: ViewRoster(v, row.People.Access), Members: ViewRoster(v, row.People.Members),
 		Excluded: ViewRoster(v, row.People.Excluded), Previews: row.Previews, ReplyURL: OrNull(row.ReplyURL),

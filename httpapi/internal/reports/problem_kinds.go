@@ -46,6 +46,7 @@ var problemKinds = []problemKind{
 	{"agent_calendar_failing", critical, "agent_calendar", "The calendar of {name} cannot be read"},
 	{"at_capacity", warning, "agents", "Every available agent in {name} is at a limit"},
 	{"escalation_blocked", warning, "customers", "An escalation in {name} has found no colleague"},
+	{closedLeadsCode, warning, "assign_forms", "Leads from the forms of {name} were closed unassigned, because no rule took them"},
 	{"long_wait", warning, "customers", "Customers have waited too long in {name}"},
 	{"no_alert_recipient", warning, "supervisors", "No supervisor or admin can be notified about {name}"},
 	{"admin_not_notified", warning, "connector", "An admin cannot be notified of problems through {name}"},
@@ -89,6 +90,7 @@ var fixCommands = map[string]string{
 	"inbox_capacity": "rondo inbox set {id} --max-open NUMBER",
 
 	"worked_elsewhere": "rondo inbox set {id} --worked-elsewhere",
+	"assign_forms":     "rondo inbox set {id} --forms assign",
 
 	"team_calendar":  "rondo team calendar show {id}",
 	"agent_calendar": "rondo agent calendar show {id}",

@@ -27,21 +27,27 @@ const FirstKeptLevel = 13
 
 // KeepNewerFields wraps the handler of the resource's PUT.
 func (n *Resource[ID, H, R, V, P]) KeepNewerFields(put handler) handler {
-	keeper := fieldKeeper{resource: n.Patchable(), keptTogether: n.KeptTogether, put: put}
+	keeper := fieldKeeper{resource: n.Patchable(), keptTogether: n.KeptTogether, listAlsoKept: n.ListAlsoKept, put: put}
 	return keeper.handlePut
 }
 
 type fieldKeeper struct {
 	resource     Patchable
 	keptTogether []string
+	listAlsoKept func(stated, stored map[string]any) [][]string
 	put          handler
 }
 
 func (k fieldKeeper) handlePut(a *API, c *Request) (Response, error) {
 	stated, err := strictjson.DecodeObject(c.Body)
 	omitted := k.listOmittedFields(stated)
-	if err != nil || len(omitted) == 0 || !k.mayHaveValues(a, c, omitted) {
+	if err != nil || len(omitted) == 0 {
 		return k.put(a, c)
+	}
+	if !k.mayHaveValues(a, c, omitted) {
+		if response, isFinal, err := k.tryCreate(a, c, stated, omitted); isFinal {
+			return response, err
+		}
 	}
 	c.FieldErrors = nil
 	if !strictjson.Scan(c.Body, k.resource.Shape, &c.FieldErrors) || len(c.FieldErrors) > 0 {
@@ -52,22 +58,47 @@ func (k fieldKeeper) handlePut(a *API, c *Request) (Response, error) {
 }
 
 // mayHaveValues spares the creation of a resource a linearizable read. It trusts this node's state only if the request has no
-// precondition, no earlier part, and omits no tagged field.
+// precondition, and no earlier part.
 func (k fieldKeeper) mayHaveValues(a *API, c *Request, omitted []strictjson.OmittedField) bool {
 	v, release := a.Cluster.Borrow(0)
 	defer release()
 	switch {
 	case c.Precondition.Kind == fsm.MustNotExist:
 		return false
-	case slices.ContainsFunc(omitted, func(field strictjson.OmittedField) bool { return field.IsTagged }):
-		return true
 	case a.Cluster.Age() == math.MaxInt64: // see AwaitFirstLeaderContact
 		return true
-	case !v.Has(feature.WebhookRequests): // it added the oldest fields that are kept
+	case !v.Has(feature.WebhookRequests) && !hasTaggedField(omitted): // it added the oldest fields that are kept without a tag
 		return false
 	}
 	_, exists := k.resource.view(v, c.Path["id"])
 	return exists || c.isConditional() || c.Sandbox != nil || c.Sequencer != nil
+}
+
+func hasTaggedField(fields []strictjson.OmittedField) bool {
+	return slices.ContainsFunc(fields, func(field strictjson.OmittedField) bool { return field.IsTagged })
+}
+
+// tryCreate proposes the PUT of a resource that this node does not know. The node may be behind, so if a tagged field is at
+// stake, the PUT applies only while the resource does not exist. Otherwise the result is not final.
+func (k fieldKeeper) tryCreate(
+	a *API, c *Request, stated map[string]any, omitted []strictjson.OmittedField,
+) (response Response, isFinal bool, err error) {
+	v, release := a.Cluster.Borrow(0)
+	isGuarded := v.Has(feature.GuardedCreations) && hasTaggedField(omitted) && c.Precondition.Kind != fsm.MustNotExist
+	release()
+	if isGuarded {
+		c.Amendment = fsm.PatchMarkerOf(c.Path["id"], canonicalPut(stated), 0)
+		c.Amendment.Creates = true
+	}
+	response, err = k.put(a, c)
+	p, isRejected := errors.AsType[*Problem](err)
+	needsStoredValues := isGuarded && isRejected && (p.Body.Code == string(store.Outdated) || p.Body.Code == string(store.KeyReused))
+	return response, !needsStoredValues, err
+}
+
+func canonicalPut(stated map[string]any) []byte {
+	canonical, _ := json.Marshal([]any{"PUT", stated}) // decoded JSON always encodes
+	return canonical
 }
 
 func (k fieldKeeper) listOmittedFields(stated map[string]any) []strictjson.OmittedField {
@@ -92,14 +123,13 @@ func (k fieldKeeper) putWithStoredValues(a *API, c *Request, stated map[string]a
 	if err != nil {
 		return Response{}, err
 	}
-	canonical, _ := json.Marshal([]any{"PUT", stated}) // decoded JSON always encodes
 	send := func(amends bool) (Response, error) {
 		c.Body, c.Amendment = c.patch, nil
 		if amends && merged != nil {
 			c.Body = merged
 		}
 		if amends && c.Sandbox == nil { // a change set can change the revision itself
-			c.Amendment = fsm.PatchMarkerOf(id, canonical, revision)
+			c.Amendment = fsm.PatchMarkerOf(id, canonicalPut(stated), revision)
 		}
 		return k.put(a, c)
 	}
@@ -130,6 +160,11 @@ func (k fieldKeeper) addStoredValues(
 		isImplied := !field.IsTagged && reflect.DeepEqual(value, valueAt(defaults, field.Path))
 		if value != nil && !isImplied {
 			merged = strictjson.ApplyMergePatch(merged, patchAt(field.Path, value))
+		}
+	}
+	if k.listAlsoKept != nil {
+		for _, path := range k.listAlsoKept(stated, stored) {
+			merged = strictjson.ApplyMergePatch(merged, patchAt(path, valueAt(stored, path)))
 		}
 	}
 	if reflect.DeepEqual(merged, stated) {

@@ -38,6 +38,16 @@ type Resource[ID ~string, H ~uint32 | ~uint64, R any, V Versioned, P fsm.Command
 
 	// KeptTogether lists fields from before FirstKeptLevel that a PUT keeps if it omits all of them.
 	KeptTogether []string
+
+	// ListAlsoKept returns the paths of further fields that a PUT keeps, given its body and the stored fields. It may be nil.
+	ListAlsoKept func(stated, stored map[string]any) [][]string
+
+	// SetDefaults fills in the defaults that differ from a field's zero value. It may be nil.
+	//
+	// Invariant: in the log, an omitted field means what it meant in the first release that had it. The node therefore writes
+	// today's default into the command, and no client has defaults of its own. Give such a field the tag put:"keep", so
+	// that a default changes no existing resource.
+	SetDefaults func(*store.State, *P)
 }
 
 // A ResourceTable holds the rows of one kind of resource.
@@ -192,8 +202,25 @@ func (n *Resource[ID, H, R, V, P]) write(a *API, c *Request, command P) (Respons
 	return d.Response(view), nil
 }
 
-// Propose completes a command with Prepare, and proposes it.
+// FillDefaults completes a command with SetDefaults.
+func (n *Resource[ID, H, R, V, P]) FillDefaults(a *API, c *Request, command *P) error {
+	if n.SetDefaults == nil {
+		return nil
+	}
+	if err := a.AwaitFirstLeaderContact(c); err != nil { // a default can depend on the feature level
+		return err
+	}
+	v, release := a.Cluster.Borrow(0)
+	defer release()
+	n.SetDefaults(v, command)
+	return nil
+}
+
+// Propose completes a command with SetDefaults and Prepare, and proposes it.
 func (n *Resource[ID, H, R, V, P]) Propose(a *API, c *Request, command P) (Applied, error) {
+	if err := n.FillDefaults(a, c, &command); err != nil {
+		return Applied{}, err
+	}
 	if n.Prepare != nil {
 		if err := n.Prepare(a, &command); err != nil {
 			return Applied{}, err

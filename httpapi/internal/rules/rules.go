@@ -25,6 +25,7 @@ var ruleResource = rest.Resource[store.RuleID, store.RuleHandle, store.Rule, rul
 	Key:          func(row store.Rule) (store.RuleID, store.RuleHandle) { return row.ID, row.Handle },
 	View:         viewRule,
 	CommandInput: rest.NewCommandInput(rejectReservedRuleID),
+	SetDefaults:  setRuleDefaults,
 	Computed:     []string{"edition", "changed"},
 	SetWarnings:  func(view *ruleView, warnings []render.WarningView) { view.Warnings = warnings },
 	WarnOfPut:    warnOfDroppedReadings,
@@ -167,8 +168,8 @@ type ruleBodyView struct {
 	When        *store.Condition `json:"when"`          // The condition; null if the rule always matches.
 	Steps       []store.Step     `json:"steps"`         // The steps, in order.
 
-	// Whether the rule applies the office hours of the inbox. Omitted if that was never chosen, which works like `ignore`.
-	OfficeHours string `json:"office_hours,omitempty"`
+	// Whether the rule applies the office hours of the inbox.
+	OfficeHours string `json:"office_hours"`
 }
 
 func (v ruleView) RevisionNumber() uint64 { return v.Revision }
@@ -185,7 +186,7 @@ func viewRule(_ *store.State, row store.Rule) ruleView {
 
 func viewRuleBody(b store.RuleBody) ruleBodyView {
 	return ruleBodyView{
-		On: b.On, EvenIfOwned: b.EvenIfOwned, When: b.When, Steps: append([]store.Step{}, b.Steps...), OfficeHours: b.OfficeHours,
+		On: b.On, EvenIfOwned: b.EvenIfOwned, When: b.When, Steps: append([]store.Step{}, b.Steps...), OfficeHours: officeHoursOf(b),
 	}
 }
 

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"net/http"
 
 	"github.com/rondohq/rondo/fsm"
@@ -62,5 +63,9 @@ func decodeUnsavedRule(a *rest.API, c *rest.Request) (written fsm.PutRule, v *st
 	if err != nil {
 		return written, nil, err
 	}
+	if stored, exists := v.Rules.ByID(written.ID); exists { // as in a PUT
+		written.OfficeHours = cmp.Or(written.OfficeHours, officeHoursOf(stored.Draft))
+	}
+	setRuleDefaults(v, &written)
 	return written, v, c.RejectHiddenIDs(v, written)
 }

@@ -29,6 +29,8 @@ var InboxResource = rest.Resource[store.InboxID, store.InboxHandle, store.Inbox,
 
 	WarnOfRequest: warnOfFormOwners,
 	Prepare:       prepareInbox,
+	SetDefaults:   setInboxDefaults,
+	ListAlsoKept:  listModeTarget,
 }
 
 // prepareInbox completes a command. It lets a client send back the defaults for forms that it has read while the
@@ -76,7 +78,7 @@ var inboxRoutes = append([]rest.Route{
 		ID: "putInbox", Summary: "Create or replace an inbox", Statuses: rest.OKOrCreated,
 		Description: "An inbox has exactly one assignment mode. Setting a mode clears the settings of the others, with a warning.",
 		Rejections:  []store.RejectionReason{store.UnknownReference, store.AddressTaken, store.LimitReached, store.NotPermitted},
-		ExamplePath: "/v1/inboxes/sms", ExampleBody: `{"name":"SMS","channel":{"kind":"sms","address":"+15550100"},"assignment":{"mode":"rotation","team":"sales"}}`,
+		ExamplePath: "/v1/inboxes/sms", ExampleBody: `{"name":"SMS","channel":{"kind":"sms","address":"+15550100"},"assignment":{"team":"sales"}}`,
 	}},
 	{Kind: rest.KindWrite, Method: "PATCH", Path: "/v1/inboxes/{id}", Permission: "inboxes.write", Action: InboxResource.PatchAction(), RouteDoc: rest.RouteDoc{
 		ID: "patchInbox", Summary: "Update an inbox",
@@ -101,7 +103,7 @@ var inboxRoutes = append([]rest.Route{
 		ID: "submitForm", Summary: "Submit a form", Statuses: rest.OKOrCreated,
 		Description: "Records a form from a prospect. Updates the contact that has the address, or creates one. Omitted fields and " +
 			"the contact's `known` flag do not change. The contact gets a lead. Rules triggered by " +
-			"`form_submitted` run first. If the inbox's `assignment.forms` is `assign`, the lead is then routed like a " +
+			"`form_submitted` run first. Unless the inbox's `assignment.forms` is `rules`, the lead is then routed like a " +
 			"message. As with messages, the id is the idempotency key. To look up the " +
 			"outcome, use `GET /v1/operations/{key}?form_inbox=`.",
 		Rejections:  []store.RejectionReason{store.ListFull, store.TooManyTags},

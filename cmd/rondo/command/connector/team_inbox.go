@@ -64,7 +64,7 @@ func (a *addConnectorOperation) checkWorkedElsewhere() error {
 }
 
 func (a *addConnectorOperation) createTeamInbox(ctx context.Context, c *client.Client) error {
-	assignment := cli.Doc{"mode": "rotation", "team": a.team, "forms": "assign", "reply_goes_to": "writer"}
+	assignment := cli.Doc{"team": a.team}
 	if a.officeHours.weekly != nil {
 		schedule, err := a.officeHours.createSchedule(ctx, c, a.Inbox)
 		if err != nil {

@@ -45,7 +45,6 @@ func (p *Plan) sendDryRun(ctx context.Context, dry *client.Client, out *cli.Prin
 		p.warned.add(step, response)
 	})
 	if err == nil {
-		p.printDefaults(out)
 		p.warned.updateIneffectiveSettings(ctx, dry, p.resources)
 	}
 	p.warned.print(out)

@@ -150,7 +150,11 @@ func (p *Plan) describeAbsent(ref reference) string {
 func describeValues(resource Resource, pointers []string) (text string) {
 	for _, pointer := range pointers {
 		f, _ := resource.Kind.Field(pointer)
-		if value, _ := cli.Get(resource.Doc, pointer); f.Default != nil || !f.Equal(value, nil) {
+		value, _ := cli.Get(resource.Doc, pointer)
+		if value == nil && f.DefaultFor != nil {
+			value = f.DefaultFor(resource.Doc)
+		}
+		if f.Default != nil || !f.Equal(value, nil) {
 			text += "; " + cli.DottedPath(pointer) + " is " + formatFieldValue(f, value)
 		}
 	}

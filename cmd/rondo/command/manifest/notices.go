@@ -47,19 +47,6 @@ func (w *warnings) updateIneffectiveSettings(ctx context.Context, c *client.Clie
 	}
 }
 
-// printDefaults names the defaults that the plan applies where a create command would choose another value.
-func (p *Plan) printDefaults(out *cli.Printer) {
-	var notes warnings
-	for _, step := range p.Steps {
-		for _, note := range step.describeDefaults() {
-			notes.addForResource(step.resource.label(), "", note)
-		}
-	}
-	for _, note := range notes {
-		out.PrintNote(joinFirst(note.resources) + ": " + note.detail)
-	}
-}
-
 // joinFirst lists up to five names, and counts the others.
 func joinFirst(names []string) string {
 	const maxNamed = 5
@@ -68,12 +55,4 @@ func joinFirst(names []string) string {
 		text += " and " + cli.FormatCount(more, "other")
 	}
 	return text
-}
-
-func (s Step) describeDefaults() []string {
-	_, hasPresence := cli.Get(s.resource.Doc, catalog.InitialPresence)
-	if s.Operation == Create && s.resource.Kind == catalog.Agent && !hasPresence {
-		return []string{"initial_presence defaults to unavailable here; rondo team create --create-agents uses available"}
-	}
-	return s.resource.Kind.DescribeAPIDefaults(s.resource.Doc, s.Operation == Create)
 }

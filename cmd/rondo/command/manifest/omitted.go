@@ -7,13 +7,21 @@ import (
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
-	"github.com/rondohq/rondo/fsm/store"
 )
 
 // isNeverReset reports whether --exact keeps a field that the files omit. Other systems often manage who an agent is, and no
 // export has a view's owner.
 func isNeverReset(n *catalog.Resource, pointer string) bool {
 	return slices.Contains([]string{"/name", "/email", "/role", "/suspended", "/state"}, pointer) || n == catalog.View && pointer == "/owner"
+}
+
+// isNeededByKeptMode reports whether a field is the team or agent to which an inbox assigns, and the files omit the mode.
+func isNeededByKeptMode(resource Resource, view cli.Doc, pointer string) bool {
+	_, statesMode := cli.Get(resource.Doc, "/assignment/mode")
+	mode, _ := cli.Get(view, "/assignment/mode")
+	isTeamOfRotation := mode == "rotation" && pointer == "/assignment/team"
+	isDefaultAssignee := mode == "default_assignee" && pointer == "/assignment/agent"
+	return !statesMode && (isTeamOfRotation || isDefaultAssignee)
 }
 
 // handleOmitted resets the settings that a resource omits if the plan is exact, and otherwise records them as drift.
@@ -23,10 +31,14 @@ func (p *Plan) handleOmitted(resource Resource, view cli.Doc) {
 		have, _ := cli.Get(view, f.Pointer)
 		staysPublished := f.Pointer == "/state" && f.Equal(want, nil) // draft withdraws no published version
 		initial := defaultFor(f, resource, have)
+		if isStated && want == nil && f.DefaultFor != nil {
+			cli.Set(resource.Doc, f.Pointer, initial)
+		}
 		if isStated && !staysPublished || f.Pointer == "/place" || f.Equal(have, initial) {
 			continue
 		}
-		switch isKept := isNeverReset(resource.Kind, f.Pointer); {
+		isKept := isNeverReset(resource.Kind, f.Pointer) || f.DefaultFor != nil || isNeededByKeptMode(resource, view, f.Pointer)
+		switch {
 		case p.mode.isExact && isKept:
 			p.remarks.addForResource(resource.label(), "", "kept "+cli.DottedPath(f.Pointer)+", which --exact never resets")
 		case p.mode.isExact && resource.Kind == catalog.Limits && toInt(have) > toInt(f.Default):
@@ -54,8 +66,8 @@ func defaultFor(f catalog.Field, resource Resource, have any) any {
 	switch {
 	case f.Pointer == "/name" && have == resource.ID:
 		return have
-	case f.Pointer == "/content_type" && resource.Doc["body"] != nil:
-		return store.PlainJSON
+	case f.DefaultFor != nil:
+		return f.DefaultFor(resource.Doc)
 	case f.Pointer == "/secret_headers":
 		stored, _ := have.([]any)
 		return slices.DeleteFunc(slices.Clone(stored), func(header any) bool {

@@ -182,7 +182,7 @@ func runCommand(t *testing.T, args ...string) (string, []string, error) {
 
 func TestApplySendsTheSettings(t *testing.T) {
 	out, puts, err := runCommand(t, "apply", "saleshiker", "--team", "sales", "--inbox", "wa1", "--inbox", "wa2", "--members", "ana,group:night", "--admin", "boss")
-	inbox := `{"assignment":{"mode":"rotation","team":"sales","when_owner_absent":"keep"},"name":"wa`
+	inbox := `{"assignment":{"mode":"rotation","reply_goes_to":"inbox","team":"sales","when_owner_absent":"keep"},"name":"wa`
 	want := []string{
 		`PUT /v1/teams/sales {"members":[{"agent":"ana"},{"group":"night"}],"name":"sales","rotation":{"fallback":{"agent":"boss","to":"agent"},"order":"list","per":"inbox"}}`,
 		"PUT /v1/inboxes/wa1 " + inbox + `1"}`, "PUT /v1/inboxes/wa2 " + inbox + `2"}`,

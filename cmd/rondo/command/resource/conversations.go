@@ -16,7 +16,7 @@ const (
 	inboxHelp = `Manage inboxes. An inbox receives the conversations of one channel. Its settings
 define who has access, which of those agents are eligible for assignment, and the
 assignment mode: manual, default assignee or rotation.`
-	inboxExamples = `  rondo inbox create sms --channel sms --address +15550100 --mode rotation --team sales
+	inboxExamples = `  rondo inbox create sms --channel sms --address +15550100 --team sales
   rondo inbox test sms --from +15550111          # show who would be assigned, and why
   rondo inbox access add sms mallory`
 

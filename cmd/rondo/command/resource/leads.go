@@ -12,7 +12,7 @@ import (
 const (
 	leadHelp = `Manage leads. A lead is a conversation that starts with a form submission, so
 commands such as rondo conversation assign and rondo explain take its id too.
-An inbox assigns its leads if it has --forms assign. To make a lead of an existing
+An inbox assigns its leads unless it has --forms rules. To make a lead of an existing
 contact, use rondo contact route.`
 	leadExamples = `  rondo lead create web demo --from kim@example.com --name Kim --field plan=pro
   rondo lead list --assignee ana --status open

@@ -20,16 +20,13 @@ import (
 type shortcut struct {
 	flag, help   string
 	onSetCommand bool // set has the flag too
-	hidden       bool // it is kept for existing scripts
 
 	// run receives the resource's id and fields, calls write, and reports what else it changes to notes.
 	run func(ctx context.Context, c *client.Client, doc cli.Doc, notes io.Writer, write resourceWrite) (*client.Meta, error)
 }
 
 var shortcuts = map[*catalog.Resource]shortcut{
-	catalog.Team: {flag: "create-agents", help: "also create the members that do not exist, as available agents", run: writeTeamWithAgents},
-	catalog.Inbox: {flag: "assign-forms", help: "also publish a rule that assigns the inbox's form submissions to its team",
-		onSetCommand: true, hidden: true, run: writeInboxWithFormsRule},
+	catalog.Team:    {flag: "create-agents", help: "also create the members that do not exist, as available agents", run: writeTeamWithAgents},
 	catalog.Webhook: {flag: "allow-host", help: "also allow the URL's public host for the whole cluster", onSetCommand: true, run: writeWebhookAllowingHost},
 }
 
@@ -103,52 +100,6 @@ func createAgents(ctx context.Context, c *client.Client, team cli.Doc, notes io.
 		fmt.Fprintf(notes, "agent %s created: available\n", id)
 	}
 	return nil
-}
-
-// writeInboxWithFormsRule writes an inbox, and publishes a rule that assigns its forms to its team.
-func writeInboxWithFormsRule(ctx context.Context, c *client.Client, inbox cli.Doc, notes io.Writer, write resourceWrite) (*client.Meta, error) {
-	id := cli.FormatValue(inbox["id"])
-	team, _ := cli.Get(inbox, "/assignment/team")
-	if team == nil {
-		var stored cli.Doc
-		if _, err := c.Do(ctx, http.MethodGet, catalog.Inbox.Path()+"/"+url.PathEscape(id), nil, &stored); err != nil && client.CodeOf(err) != "not_found" {
-			return &client.Meta{}, err
-		}
-		if team, _ = cli.Get(stored, "/assignment/team"); team == nil {
-			return &client.Meta{}, cli.UsageErrorf("--assign-forms needs --team")
-		}
-	}
-	meta, err := write(c)
-	if err != nil {
-		return meta, err
-	}
-	if err := publishFormsRule(ctx, c, id, cli.FormatValue(team)); err != nil {
-		return meta, fmt.Errorf("--assign-forms: the inbox was saved, but its rule was not published (see /manual/leads-and-accounts#route-leads-from-a-form): %w", err)
-	}
-	fmt.Fprintf(notes, "rule %s-forms published: forms go to team %s\n", id, cli.FormatValue(team))
-	return meta, nil
-}
-
-// publishFormsRule never overwrites a rule, because someone may have edited it.
-func publishFormsRule(ctx context.Context, c *client.Client, inbox, team string) error {
-	id := inbox + "-forms"
-	path := catalog.Rule.Path() + "/" + url.PathEscape(id)
-	rule := cli.Doc{
-		"name": "Forms in " + inbox, "on": cli.Doc{"on": "form_submitted", "inbox": inbox},
-		"steps": []any{cli.Doc{"assign": cli.Doc{"team": team, "keep_open": true}}},
-	}
-	_, err := c.Do(ctx, http.MethodPut, path, rule, nil, client.IfMatch(0))
-	if client.CodeOf(err) == "revision_mismatch" {
-		return fmt.Errorf("rule %s already exists; review it with rondo rule show %[1]s, or delete it and run this command again", id)
-	}
-	if err != nil {
-		return err
-	}
-	if _, err = c.Do(ctx, http.MethodPost, path+"/publish", nil, nil); client.CodeOf(err) == "lint" { // the draft would block the next attempt
-		_, undo := c.Do(ctx, http.MethodDelete, path, nil, nil)
-		return errors.Join(err, undo)
-	}
-	return err
 }
 
 // writeWebhookAllowingHost allows a webhook's host, and writes the webhook.

@@ -68,8 +68,8 @@ func summariseInbox(at func(string) string) string {
 	case "default_assignee":
 		message = "default assignee " + at("assignment/agent")
 	}
-	if at("assignment/forms") == "assign" {
-		message += ", also for forms"
+	if at("assignment/forms") == "rules" {
+		message += ", but only rules assign forms"
 	}
 	for _, part := range []struct{ field, before string }{{"access", "access: "}, {"members", "members: "}} {
 		if text := at(part.field); text != "-" {

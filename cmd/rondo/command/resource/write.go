@@ -65,7 +65,6 @@ func writeCommand(o *cli.Options, n *catalog.Resource, create bool) *cobra.Comma
 	}
 	if s, has := shortcuts[n]; has && (create || s.onSetCommand) {
 		cmd.Flags().BoolVar(&w.shortcut, s.flag, false, s.help)
-		cmd.Flags().Lookup(s.flag).Hidden = s.hidden
 	}
 	if n == catalog.Inbox {
 		cmd.Flags().BoolVar(&w.workedElsewhere, catalog.WorkedElsewhereFlag, false, catalog.WorkedElsewhereHelp)
@@ -85,9 +84,6 @@ func (w *writeOperation) addFieldFlag(cmd *cobra.Command, f catalog.Field) {
 	help := f.Help
 	if f.Choices != nil {
 		help += ": " + strings.Join(f.Choices, ", ")
-	}
-	if f.CreateDefault != nil && w.create {
-		help += " (default: " + f.Format(f.CreateDefault) + ")"
 	}
 	if catalog.IsRepeatable(f) {
 		w.lists[f.Flag] = cmd.Flags().StringArray(f.Flag, nil, help)
@@ -122,19 +118,10 @@ func (w *writeOperation) run(cmd *cobra.Command, args []string) error {
 	}
 	path := w.kind.Path() + "/" + url.PathEscape(args[0])
 	created := w.create
-	plain := flagValues
-	if w.create && whole == nil {
-		flagValues = withRecommendedValues(w.kind, flagValues)
-	}
 	write := func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
 		if w.create {
 			doc := w.applyFlags(catalog.Merge(cli.Doc{"name": args[0]}, whole), flagValues)
 			meta, err := c.Do(ctx, http.MethodPut, path, doc, raw, append(w.o.IdempotencyOptions(), client.IfMatch(0))...)
-			var problem *client.Problem
-			if errors.As(err, &problem) && problem.Code == "upgrade_unfinished" && whole == nil { // the recommended values may need a higher feature level
-				doc = catalog.Merge(cli.Doc{"name": args[0]}, plain)
-				meta, err = c.Do(ctx, http.MethodPut, path, doc, raw, append(w.o.IdempotencyOptions(), client.IfMatch(0))...)
-			}
 			return meta, alreadyExistsError(err, fmt.Sprintf("To change it, run: rondo %s set %s", w.kind.Name, args[0]))
 		}
 		if whole == nil {
@@ -151,8 +138,7 @@ func (w *writeOperation) run(cmd *cobra.Command, args []string) error {
 		write = withCreateAgentsHint(write)
 	}
 	show := func(p *cli.Printer, raw []byte) error {
-		w.printNotices(p, catalog.Merge(whole, plain), created)
-		w.printLikelyMistakes(p, catalog.Merge(whole, plain), raw)
+		w.printLikelyMistakes(p, catalog.Merge(whole, flagValues), raw)
 		w.printRemovedEntries(p, flagValues, raw)
 		w.printImpliedChanges(p, flagValues, raw)
 		return showWriteResult(w.kind, &created, flagValues)(p, raw)

@@ -9,15 +9,6 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// printNotices says what a successful create or set has done that its command line does not show.
-func (w *writeOperation) printNotices(p *cli.Printer, given cli.Doc, created bool) {
-	if !w.create || w.file != "" {
-		for _, note := range w.kind.DescribeAPIDefaults(given, created) {
-			p.PrintNote(note)
-		}
-	}
-}
-
 // printLikelyMistakes points out values that the cluster has accepted, but that may not do what the user expects.
 func (w *writeOperation) printLikelyMistakes(p *cli.Printer, given cli.Doc, response []byte) {
 	current, _ := cli.DecodeDoc(response) // printing the result reports an invalid response

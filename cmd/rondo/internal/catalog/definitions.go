@@ -4,11 +4,24 @@ import (
 	"encoding/json"
 	"strings"
 
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/fsm/input/filter"
 )
 
 // jsonNumber returns a numeric default in its decoded JSON form.
 func jsonNumber(n string) json.Number { return json.Number(n) }
+
+// constantDefault returns a Field.DefaultFor that depends on no other field.
+func constantDefault(value string) func(cli.Doc) any {
+	return func(cli.Doc) any { return value }
+}
+
+func defaultMode(inbox cli.Doc) any {
+	if team, _ := cli.Get(inbox, "/assignment/team"); team != nil {
+		return "rotation"
+	}
+	return "manual"
+}
 
 // InitialPresence is the field of a manifest that sets the presence of a new agent.
 const InitialPresence = "/initial_presence"
@@ -275,11 +288,14 @@ var inboxFields = []Field{
 		CompletesFrom: "agents"},
 	{Pointer: "/previews", Kind: Bool, Flag: "previews", Default: false, Help: "keep the subject and the beginning of customers' messages"},
 	{Pointer: "/reply_url", Kind: Text, Flag: "reply-url", Help: "where agents reply, such as https://crm.example.com/chat?to={phone}"},
-	{Pointer: "/assignment/mode", Kind: Choice, Flag: "mode", Choices: []string{"manual", "default_assignee", "rotation"}, Default: "manual", Help: "how new conversations are assigned"},
-	{Pointer: "/assignment/team", Kind: Text, Flag: "team", Help: "team for --mode rotation", CompletesFrom: "teams"},
+	{Pointer: "/assignment/mode", Kind: Choice, Flag: "mode", Choices: []string{"manual", "default_assignee", "rotation"}, DefaultFor: defaultMode,
+		Help: "how new conversations are assigned (default: rotation if there is a team)"},
+	{Pointer: "/assignment/team", Kind: Text, Flag: "team", Help: "team that gets the inbox's conversations", CompletesFrom: "teams"},
 	{Pointer: "/assignment/agent", Kind: Text, Flag: "agent", Help: "agent for --mode default_assignee", CompletesFrom: "agents"},
-	{Pointer: "/assignment/forms", Kind: Choice, Flag: "forms", Choices: []string{"rules", "assign"}, Default: "rules", KeptIfOmitted: true,
-		Help: "whether form submissions are left to rules, or assigned like messages"},
+	{Pointer: "/assignment/forms", Kind: Choice, Flag: "forms", Choices: []string{"assign", "rules"}, DefaultFor: constantDefault("assign"),
+		Help: "whether form submissions are assigned like messages (the default), or left to rules"},
+	{Pointer: "/assignment/allow_unassigned_forms", Kind: Bool, Flag: "allow-unassigned-forms", Default: false,
+		Help: "with --forms rules, list no problem if a lead closes because no rule assigns it"},
 	{Pointer: "/assignment/form_owners", Kind: Choice, Flag: "form-owners", Choices: []string{"use", "ignore"}, Default: "use",
 		Help: "whether leads from forms go to owners and make owners; choose ignore for a support form"},
 	{Pointer: "/assignment/unclaimed_waits", Kind: Choice, Flag: "unclaimed-waits", Choices: waitPolicies, Default: "alert",
@@ -297,9 +313,11 @@ var inboxFields = []Field{
 	{Pointer: "/assignment/set_owner", Kind: Choice, Flag: "set-owner", Choices: []string{"never", "first_assignee"}, Default: "never", Help: "who becomes the contact's owner"},
 	{Pointer: "/assignment/reassign", Kind: Choice, Flag: "reassign", Choices: []string{"anyone", "supervisors"}, Default: "anyone", Help: "who can reassign an assigned conversation"},
 	{Pointer: "/assignment/hours", Kind: Text, Flag: "hours", Help: "schedule with the inbox's office hours (default: always open)", CompletesFrom: "schedules"},
-	{Pointer: "/assignment/outside_hours", Kind: Choice, Flag: "outside-hours", Choices: []string{"assign", "team_inbox", "wait"}, Default: "assign", Help: "how to handle conversations outside office hours"},
+	{Pointer: "/assignment/outside_hours", Kind: Choice, Flag: "outside-hours", Choices: []string{"assign", "team_inbox", "wait"},
+		DefaultFor: constantDefault("assign"), Help: "how to handle conversations outside office hours"},
 	{Pointer: "/assignment/answering_takes", Kind: Bool, Flag: "answering-takes", Default: true, Help: "assign an unassigned conversation to the agent who replies"},
-	{Pointer: "/assignment/reply_goes_to", Kind: Choice, Flag: "reply-goes-to", Choices: []string{"inbox", "writer"}, Default: "inbox", CreateDefault: "writer", Help: "who gets the reply to an outbound conversation"},
+	{Pointer: "/assignment/reply_goes_to", Kind: Choice, Flag: "reply-goes-to", Choices: []string{"writer", "inbox"},
+		DefaultFor: constantDefault("writer"), Help: "who gets the reply to an outbound conversation (default: writer)"},
 	{Pointer: "/assignment/reopen_within_seconds", Kind: Number, Flag: "reopen-within", Default: jsonNumber("604800"), AcceptsNever: true,
 		Help: "time after closing in which a message reopens a conversation; 0 means never"},
 	{Pointer: "/assignment/same_company/by", Kind: Choice, Flag: "same-company", Choices: []string{"domain", "field", "both"}, Essential: true, Help: "send colleagues to their account's owner (--same-company= turns this off); recognise them by"},

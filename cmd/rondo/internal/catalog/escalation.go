@@ -11,7 +11,7 @@ import (
 )
 
 const escalationSyntax = `use "WHEN DURATION DO", such as "no_reply 5m next", "waiting 90s team:night", "no_reply 10m priority:5", ` +
-	`"no_reply 5m next first" or "no_reply 4h next hours:inbox"; a bare number means seconds`
+	`"no_reply 5m next first" or "no_reply 4h next hours:always"; a bare number means seconds`
 
 // IsRepeatable reports whether a field's flag is repeatable.
 func IsRepeatable(f Field) bool { return f.Kind == Mapping || f.Kind == Escalations }
@@ -86,7 +86,7 @@ func formatEscalations(v any) string {
 		if doc["only_first"] == true {
 			text += " first"
 		}
-		if hours := doc["hours"]; hours != nil && hours != "always" {
+		if hours := doc["hours"]; hours != nil && hours != "inbox" {
 			text += " hours:" + cli.FormatValue(hours)
 		}
 		message = append(message, text)
@@ -112,7 +112,7 @@ func normalizeEscalations(v any) any {
 		}
 		plain := cli.Doc{}
 		for name, value := range doc {
-			if value != nil && !(name == "only_first" && value == false) && !(name == "hours" && value == "always") {
+			if value != nil && !(name == "only_first" && value == false) && !(name == "hours" && value == "inbox") {
 				plain[name] = value
 			}
 		}

@@ -50,12 +50,15 @@ const (
 
 // A Field describes one writable field of a resource.
 type Field struct {
-	Pointer       string // "/rotation/order"
-	Kind          Kind
-	Flag          string // command-line flag; "" if there is none
-	Choices       []string
-	Default       any // the API's default, as decoded from JSON; nil means null or []
-	CreateDefault any // value that rondo RESOURCE create sends if the flag is absent; nil means Default
+	Pointer string // "/rotation/order"
+	Kind    Kind
+	Flag    string // command-line flag; "" if there is none
+	Choices []string
+	Default any // the API's default, as decoded from JSON; nil means null or []
+
+	// DefaultFor is set instead of Default if the default applies only when the resource is created. A file that omits the
+	// field then keeps its value, also under --exact. It returns the default for the resource that doc describes.
+	DefaultFor func(doc cli.Doc) any
 
 	Essential       bool // clearing the field removes its parent object
 	KeptIfOmitted   bool // a PUT that omits the field keeps its value, so clearing it sends Default

@@ -24,6 +24,9 @@ func TestCatalogIsConsistent(t *testing.T) {
 			}
 			flags, pointers = append(flags, f.Flag), append(pointers, f.Pointer)
 			optional := f.Essential && f.Default == nil // without it, its object is absent
+			if f.DefaultFor != nil {
+				f.Default = f.DefaultFor(nil)
+			}
 			if f.Kind == Choice && !optional && !slices.Contains(f.Choices, f.Default.(string)) || f.Help == "" {
 				t.Errorf("%s: %s has default %v of %v, help %q", n.Name, f.Pointer, f.Default, f.Choices, f.Help)
 			}

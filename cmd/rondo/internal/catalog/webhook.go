@@ -8,14 +8,14 @@ var Webhook = &Resource{
 	Fields: []Field{
 		{Pointer: "/name", Kind: Text, Flag: "name", Help: "display name"},
 		{Pointer: "/url", Kind: Text, Flag: "url", Help: "endpoint URL; its host must be allowed (see --allow-host)"},
-		{Pointer: "/types", Kind: List, Flag: "types", CreateDefault: []any{"assignment.changed"}, Help: "comma-separated event types to send; empty sends all"},
+		{Pointer: "/types", Kind: List, Flag: "types", Help: "comma-separated event types to send, such as assignment.changed (default: all)"},
 		{Pointer: "/include_details", Kind: Bool, Flag: "include-details", Default: false,
 			Help: "add names and addresses to assignment.changed and owner.changed, and allow them in placeholders"},
 		{Pointer: "/include_answers", Kind: Bool, Flag: "include-answers", Default: false,
 			Help: "add the answers of a lead's forms to assignment.changed, owner.changed and form.submitted"},
 		{Pointer: "/content_type", Kind: Choice, Flag: "content-type",
-			Choices: []string{"application/cloudevents+json", "application/json"}, Default: "application/cloudevents+json",
-			Help: "content type of the requests (default: the first, but a body, or create with a secret header, uses the second)"},
+			Choices: []string{"application/cloudevents+json", "application/json"}, DefaultFor: defaultContentType,
+			Help: "content type of the requests (default: the first, or the second with a body or a secret header)"},
 		{Pointer: "/header_name", Kind: Text, Flag: "header-name", Help: "name of a secret header to send, such as X-Api-Key"},
 		{Pointer: WebhookHeaderValue, Kind: Text, Flag: "header-value-from", SeparateRequest: true, Help: "source of the secret header's value: env:VARIABLE or a file path"},
 		{Pointer: "/method", Kind: Choice, Flag: "method", Choices: []string{"POST", "PUT", "PATCH", "DELETE"},
@@ -46,6 +46,15 @@ var Webhook = &Resource{
 		AgeColumn("DELIVERED", "/deliveries/last_delivered_at"), TextColumn("PENDING", "/deliveries/waiting"), AgeColumn("FAILING", "/deliveries/failing_since"), TextColumn("FAILED", "/deliveries/given_up"), TextColumn("MISSED", "/deliveries/missed"),
 	},
 	Sorts: byID,
+}
+
+func defaultContentType(webhook cli.Doc) any {
+	for _, pointer := range []string{"/body", "/header_name", WebhookSecretHeaders} {
+		if value, _ := cli.Get(webhook, pointer); value != nil {
+			return "application/json"
+		}
+	}
+	return "application/cloudevents+json"
 }
 
 // The fields that name the sources of the secrets in a webhook's requests.

@@ -34,7 +34,7 @@ export function ProblemList({ problems: { value, error }, maxRows }: { problems:
 const tints = { critical: "red", warning: "amber", info: undefined };
 const icons = { critical: "alert", warning: "eye", info: "clock" } as const;
 
-function ProblemRow({ line: { severity, title, detail, customersUrl, fix } }: { line: ProblemLine }) {
+function ProblemRow({ line: { severity, title, detail, customersUrl, fix, buttons } }: { line: ProblemLine }) {
   return (
     <li data-tint={tints[severity]}>
       <Icon name={icons[severity]} />
@@ -48,14 +48,18 @@ function ProblemRow({ line: { severity, title, detail, customersUrl, fix } }: { 
           <span class="soft">{detail}</span>
         )}
       </p>
-      {fix ? (
+      {buttons?.map(({ label, run }) => (
+        <button key={label} type="button" class="button" onClick={run}>
+          {label}
+        </button>
+      ))}
+      {fix && (
         <a href={fix.url}>
           <span>{t.problems.fixes[fix.action]}</span>
           <Icon name="forward" />
         </a>
-      ) : (
-        <span class="small soft">{t.problems.askAdmin}</span>
       )}
+      {!fix && !buttons && <span class="small soft">{t.problems.askAdmin}</span>}
     </li>
   );
 }

@@ -1,7 +1,9 @@
 import type { ListedProblem } from "../../client/rondo";
+import { runAction } from "../data/actions";
 import { hasPermission } from "../data/api";
 import { conversationsUrl } from "../data/conversationFilter";
 import { agentName, inboxName, teamName, teams } from "../data/directory";
+import { assignForms } from "../data/formRouting";
 import { overdueUrl } from "../data/overview";
 import { canAdminister, canSupervise, canSuperviseTeam } from "../data/roles";
 import { routeUrl, routeUrlWithParams } from "../shell/route";
@@ -20,6 +22,8 @@ export interface ProblemLine {
   customersUrl: string | undefined;
   /** Where the problem is fixed; undefined if the user may not go there. */
   fix: { action: ListedProblem["fix"]["action"]; url: string } | undefined;
+  /** Buttons that resolve the problem in place of the link to its fix. */
+  buttons?: Array<{ label: string; run: () => unknown }> | undefined;
 }
 
 const subjectName = ({ subject }: ListedProblem) => subject.name || subject.id || t.sla.noTeam;
@@ -94,6 +98,7 @@ function describeDetail(problem: ListedProblem): string {
   // The rule is named by its id, because loading the rules would subscribe every screen to their changes.
   if (setting) return describeIneffectiveSetting(setting, fix.kind === "rule" ? (fix.id ?? "") : "");
   if (code === "no_agent_available") return t.problems.nobodyWaiting;
+  if (code === "leads_closed_unassigned") return t.problems.noRuleTookLeads;
   if (code === "replies_not_reported") return t.elsewhere.problem;
   const parts = [
     agents && listAgentNames(agents),
@@ -107,6 +112,15 @@ function describeDetail(problem: ListedProblem): string {
     since && interpolate(t.problems.since, { time: formatClockTime(since) }),
   ];
   return parts.filter(Boolean).join(" · ");
+}
+
+function listButtons({ fix: { action, id = "" } }: ListedProblem): ProblemLine["buttons"] {
+  if (action !== "assign_forms" || !canAdminister()) return undefined;
+  const dismiss = () => runAction("PATCH /v1/inboxes/{id}", { path: { id }, body: { assignment: { allow_unassigned_forms: true } } });
+  return [
+    { label: t.problems.fixes.assign_forms, run: () => assignForms(id) },
+    { label: t.problems.intended, run: dismiss },
+  ];
 }
 
 function describeProblem(problem: ListedProblem): ProblemLine {
@@ -123,6 +137,7 @@ function describeProblem(problem: ListedProblem): ProblemLine {
     detail: describeDetail(problem),
     customersUrl,
     fix: fixUrl ? { action: problem.fix.action, url: fixUrl } : showCustomers,
+    buttons: listButtons(problem),
   };
 }
 

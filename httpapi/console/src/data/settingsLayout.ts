@@ -60,7 +60,8 @@ export const inboxLayout = {
       main: ["mode", "hours", "outside_hours"],
       more: {
         assign_unknown: true,
-        forms: "rules",
+        forms: "assign",
+        allow_unassigned_forms: false,
         form_owners: "use",
         bot: null,
         open: null,
@@ -70,7 +71,7 @@ export const inboxLayout = {
     },
     returning: {
       main: ["when_owner_absent", "last_assignee", "set_owner"],
-      more: { same_company: null, known_without_owner: "rotation", reply_goes_to: "inbox" },
+      more: { same_company: null, known_without_owner: "rotation", reply_goes_to: "writer" },
     },
     replies: {
       main: ["worked_elsewhere", "service_level", "reopen_within_seconds"],

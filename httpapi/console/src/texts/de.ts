@@ -704,6 +704,7 @@ export const de: Texts = {
       hours: "Geschäftszeiten",
       outside_hours: "Außerhalb der Geschäftszeiten",
       answering_takes: "Konversationen ohne Zuweisung dem antwortenden Agenten zuweisen",
+      allow_unassigned_forms: "Leads, die keine Regel zuweist, dürfen ohne Zuweisung geschlossen werden",
       reply_goes_to: "Antworten auf ausgehende Nachrichten dem Absender zuweisen",
       form_owners: "Zweck der Formulare",
       unclaimed_waits: "Kunden, die niemand übernimmt",

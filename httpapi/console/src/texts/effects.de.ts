@@ -45,8 +45,6 @@ export const effects: typeof english = {
     inbox_access: "Ein Mitglied des Postfachs erhält erst Konversationen, wenn Sie ihm Zugriff darauf geben.",
     no_rule_override: "Die Einstellung „{setting}“ gilt nicht für neue Konversationen, weil eine veröffentlichte Regel Vorrang hat.",
     no_assigning_rule: "Die Einstellung „{setting}“ gilt nicht für neue Konversationen, weil eine veröffentlichte Regel sie zuweist.",
-    rule_office_hours:
-      "Eine veröffentlichte Regel weist auch außerhalb der Geschäftszeiten zu. Legen Sie in ihren erweiterten Einstellungen „Geschäftszeiten beachten“ fest.",
     reported_replies:
       "Ein Service-Level-Ziel, eine Eskalation oder eine Regel wartet auf Antworten, die Rondo in diesem Postfach nicht sieht.",
     no_form_rule: "Die Einstellungen des Postfachs gelten nicht für Formulare, weil eine Regel alle Formulare zuweist.",

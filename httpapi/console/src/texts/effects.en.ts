@@ -47,7 +47,6 @@ export const effects = {
     inbox_access: "A member of the inbox gets no conversations until you give them access to it.",
     no_rule_override: "“{setting}” has no effect on new conversations, because a published rule overrides this setting.",
     no_assigning_rule: "“{setting}” has no effect on new conversations, because a published rule assigns them first.",
-    rule_office_hours: "A published rule assigns outside office hours. Set “Respect office hours” in the rule’s advanced settings.",
     reported_replies: "A service level target, escalation or rule waits for replies, which Rondo does not see in this inbox.",
     no_form_rule: "The inbox’s settings have no effect on forms, because a rule assigns all of them.",
     form_routing: "Leads from forms are not assigned until the inbox or a rule assigns them.",

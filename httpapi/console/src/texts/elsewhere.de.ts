@@ -25,5 +25,4 @@ export const elsewhere: typeof english = {
   ruleHours: "Geschäftszeiten beachten",
   ruleHoursHint: "Hält das Postfach Konversationen außerhalb der Geschäftszeiten zurück, wählt die Regel bis zur Öffnung nur das Team.",
   ruleHoursOptions: { respect: "Ja", ignore: "Nein, jederzeit zuweisen" },
-  notChosen: "Nicht festgelegt",
 };

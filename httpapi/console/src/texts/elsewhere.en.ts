@@ -22,5 +22,4 @@ export const elsewhere = {
   ruleHours: "Respect office hours",
   ruleHoursHint: "If the inbox holds conversations outside its office hours, the rule only picks the team until it opens.",
   ruleHoursOptions: { respect: "Yes", ignore: "No, assign at any time" },
-  notChosen: "Not chosen",
 };

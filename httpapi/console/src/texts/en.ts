@@ -697,6 +697,7 @@ export const en = {
       hours: "Office hours",
       outside_hours: "Outside office hours",
       answering_takes: "Assign an unassigned conversation to the agent who replies",
+      allow_unassigned_forms: "Leads that no rule assigns may close unassigned",
       reply_goes_to: "Assign replies to outbound messages to the sender",
       form_owners: "Purpose of forms",
       unclaimed_waits: "Customers whom nobody claims",

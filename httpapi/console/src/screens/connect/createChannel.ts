@@ -3,10 +3,11 @@ import { runAction } from "../../data/actions";
 import { api } from "../../data/api";
 import { createWithUniqueId } from "../../data/createResource";
 import { inboxes } from "../../data/directory";
+import { assignForms } from "../../data/formRouting";
 import { compactPhoneNumbers } from "../connections/providers";
 import { initialSyncMode } from "../connections/TicketSystem";
 import { generateVerifyToken } from "../connections/verifyToken";
-import { assignForms, canAssignForms, isFormRuleOf } from "../inboxes/FormRoutingNotice";
+import { canAssignForms, isFormRuleOf } from "../inboxes/FormRoutingNotice";
 import type { ReplySettings } from "../inboxes/WorkedElsewhereField";
 import { type ChannelProvider, channels, credentialNames } from "./channels";
 import { type WorkingHours, workingDays } from "./WorkingHoursFields";
@@ -91,9 +92,7 @@ function createInbox(provider: ChannelProvider, form: ChannelForm): Promise<stri
   const hours = asksForHours(form) ? form.hours : undefined;
   return createWithUniqueId(name, async (id) => {
     const assignment = {
-      mode: "rotation",
       team: target === "team" ? team : id,
-      ...(provider === "form" && canAssignForms() && { forms: "assign" }),
       ...(formOwners && { form_owners: formOwners }),
       ...form.replies,
       ...(hours && { hours: scheduleIdOf(id) }),

@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { CreateButton, FieldError } from "../../components/CreateButton";
 import { InlineLabel, Select } from "../../components/formControls";
-import { api, currentUser, liveNode } from "../../data/api";
+import { api, liveNode } from "../../data/api";
 import { createWithUniqueId } from "../../data/createResource";
 import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
@@ -13,8 +13,7 @@ import { hasUrlSecret, readyTemplates, templateNames } from "./webhookTemplates"
 export function NewWebhook() {
   const texts = t.connections.out;
   const [url, setUrl] = useState("");
-  const upgraded = (currentUser.value?.semantics ?? 0) >= 10; // an unfinished upgrade rejects these defaults
-  const [filter, setFilter] = useState<WebhookFilter>({ types: upgraded ? ["assignment.changed"] : [], inbox: null, team: null });
+  const [filter, setFilter] = useState<WebhookFilter>({ types: [], inbox: null, team: null });
   const set = (change: Partial<WebhookFilter>) => setFilter({ ...filter, ...change });
   const [templateId, setTemplateId] = useState("");
   const [token, setToken] = useState("");
@@ -25,7 +24,7 @@ export function NewWebhook() {
     setTemplateId(id);
     setToken("");
     if (next?.url || url === template?.url) setUrl(next?.url ?? "");
-    set({ types: next?.types ?? ["assignment.changed"] });
+    set({ types: next?.types ?? [] });
   };
   const create = async (name: string) => {
     const body = {
@@ -34,7 +33,6 @@ export function NewWebhook() {
       ...(hasUrlSecret(url) && { url_secret: urlSecret.trim() }),
       name,
       url: url.trim(),
-      ...(upgraded && { content_type: "application/json" as const }),
       ...filter,
     };
     const { data } = await createWithUniqueId(name, (id) => api.call("PUT /v1/webhooks/{id}", { path: { id }, body }, { create: true }));

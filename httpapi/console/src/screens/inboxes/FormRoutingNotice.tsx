@@ -1,7 +1,7 @@
 import type { Inbox, Rule } from "../../../client/rondo";
-import { runAction } from "../../data/actions";
 import { isUpgradedTo } from "../../data/api";
 import { inboxes } from "../../data/directory";
+import { assignForms } from "../../data/formRouting";
 import { canAdminister } from "../../data/roles";
 import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
@@ -23,14 +23,6 @@ export function leavesFormsToRules(inbox: Inbox, rules: Rule[], connectors: Arra
   const receivesForms = hasOwnRule || [inbox.channel, ...connectors].some(({ kind }) => kind === "form");
   return receivesForms && inbox.assignment.forms !== "assign";
 }
-
-/** The server also pauses the rule that stood in for the inbox. */
-export const assignForms = (id: string) =>
-  runAction(
-    "PATCH /v1/inboxes/{id}",
-    { path: { id }, body: { assignment: { forms: "assign" } } },
-    { successMessage: t.leads.routing.converted },
-  );
 
 /** Says that an inbox's settings do not apply to its forms, and offers to change that. */
 export function FormRoutingNotice({ id }: { id: string | null }) {

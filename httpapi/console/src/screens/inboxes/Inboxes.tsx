@@ -101,7 +101,7 @@ function NewInbox() {
   const [kind, setKind] = useState("sms");
   const create = async (name: string) => {
     const [team, ...more] = [...teams.value.keys()];
-    const body = { name, channel: { kind }, ...(team && !more.length && { assignment: { mode: "rotation" as const, team } }) };
+    const body = { name, channel: { kind }, ...(team && !more.length && { assignment: { team } }) };
     const response = await createWithUniqueId(name, (id) => api.call("PUT /v1/inboxes/{id}", { path: { id }, body }, { create: true }));
     location.hash = routeUrl("inboxes", response.data.id);
   };

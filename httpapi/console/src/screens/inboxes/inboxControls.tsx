@@ -84,6 +84,7 @@ export function inboxControls(draft: Draft<InboxForm>) {
     outside_hours: form.hours !== null && choice("outside_hours", options.outside_hours),
     assign_unknown: rotates && toggle("assign_unknown", true, false),
     forms: canAssignForms() && choice("forms", options.forms),
+    allow_unassigned_forms: form.forms === "rules" && isUpgradedTo(17) && toggle("allow_unassigned_forms", true, false),
     form_owners: canFormsIgnoreOwners() && choice("form_owners", options.form_owners),
     bot: (bots.length > 0 || form.bot !== null) && (
       <SettingRow {...row("bot")}>

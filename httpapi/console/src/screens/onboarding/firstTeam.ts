@@ -102,12 +102,11 @@ export class FirstTeam {
     }
     const rotation = { order: "name", strategy: options.strategy };
     const body = { name: options.team, members: members.map((agent) => ({ agent })), rotation };
-    const assignment = { mode: "rotation", team, ...(options.kind === "form" && { forms: "assign" }) };
     changes.push({ method: "PUT", path: `/v1/teams/${team}`, body, if_match: "0" });
     changes.push({
       method: "PUT",
       path: `/v1/inboxes/${inbox}`,
-      body: { name: options.inbox, channel: { kind: options.kind }, assignment },
+      body: { name: options.inbox, channel: { kind: options.kind }, assignment: { team } },
       if_match: "0",
     });
     return { people, team, inbox, changes };

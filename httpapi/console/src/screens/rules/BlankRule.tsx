@@ -16,6 +16,7 @@ const blankForm = (): RuleForm => ({
   when: null,
   steps: [],
   even_if_owned: false,
+  office_hours: "respect",
 });
 
 const formByAnswer = (): RuleForm => ({

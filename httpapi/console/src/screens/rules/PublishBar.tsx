@@ -111,6 +111,6 @@ function formatFieldValue(field: keyof RuleForm, value: unknown): string {
   if (field === "on") return describeTrigger(value as Trigger);
   if (field === "when") return value ? describeCondition(value as Condition) : t.rules.always;
   if (field === "steps") return describeSteps(value as Step[]) || t.rules.nothing;
-  if (field === "office_hours") return value ? t.elsewhere.ruleHoursOptions[value as "respect" | "ignore"] : t.elsewhere.notChosen;
+  if (field === "office_hours") return t.elsewhere.ruleHoursOptions[value === "respect" ? "respect" : "ignore"];
   return formatPlainValue(value);
 }

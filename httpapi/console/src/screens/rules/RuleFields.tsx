@@ -46,10 +46,10 @@ export function RuleFields({ body, onChange, validation }: Props) {
             </SettingRow>
             {isUpgradedTo(14) && (
               <SettingRow name={t.elsewhere.ruleHours} hint={t.elsewhere.ruleHoursHint}>
-                <Select<string>
-                  value={body.office_hours ?? ""}
-                  options={{ ...(!body.office_hours && { "": t.elsewhere.notChosen }), ...t.elsewhere.ruleHoursOptions }}
-                  onSelect={(choice) => onChange({ office_hours: choice === "respect" ? choice : "ignore" })}
+                <Select
+                  value={body.office_hours}
+                  options={t.elsewhere.ruleHoursOptions}
+                  onSelect={(office_hours) => onChange({ office_hours })}
                 />
               </SettingRow>
             )}

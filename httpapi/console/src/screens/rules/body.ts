@@ -8,18 +8,21 @@ export const toRuleBody = ({ on, when, steps, even_if_owned, office_hours }: Bod
   when,
   steps,
   even_if_owned,
-  ...(office_hours && { office_hours }),
+  office_hours,
 });
 
 /** Returns the body of a filled-in template, with defaults for omitted fields. */
 export function templateToRuleBody({ rule }: Template): Body | undefined {
   if (!rule) return undefined;
-  const { on, when, steps, even_if_owned } = rule as unknown as PutRule; // the schema types this as a plain object
-  return { on: on ?? { on: "conversation_opened" }, when: when ?? null, steps: steps ?? [], even_if_owned: even_if_owned ?? false };
+  const { on, when, steps, even_if_owned, office_hours } = rule as unknown as PutRule; // the schema types this as a plain object
+  return {
+    on: on ?? { on: "conversation_opened" },
+    when: when ?? null,
+    steps: steps ?? [],
+    even_if_owned: even_if_owned ?? false,
+    office_hours: office_hours ?? "respect",
+  };
 }
 
-/** A draft tracks only the fields that its form has, and the API omits this one until it is chosen. */
-const unsetFields: object = { office_hours: undefined };
-
-export const toForm = (rule: Rule) => ({ name: rule.name, ...unsetFields, ...toRuleBody(rule) });
+export const toForm = (rule: Rule) => ({ name: rule.name, ...toRuleBody(rule) });
 export type RuleForm = ReturnType<typeof toForm>;

@@ -1,0 +1,41 @@
+package manifest
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestExactKeepsWhatHasItsDefaultOnlyAtCreation(t *testing.T) {
+	const template = `
+agents: {ana: {}}
+teams: {sales: {members: [{agent: ana}]}}
+schedules: {office: {zone: UTC, weekly: [{days: [mon], from: "09:00", to: "17:00"}]}}
+inboxes:
+  claims: {assignment: {team: sales, hours: office ASSIGNMENT}}
+  web: {assignment: {TEAM}}
+rules:
+  night: {state: published, on: {on: conversation_opened, inbox: claims}, steps: [{assign: {team: sales}}] HOURS}
+`
+	stated := strings.NewReplacer("TEAM", "team: sales", " HOURS", ", office_hours: ignore",
+		" ASSIGNMENT", ", mode: manual, forms: rules, outside_hours: wait, reply_goes_to: inbox").Replace(template)
+	omitted := strings.NewReplacer("TEAM", "", " HOURS", "", " ASSIGNMENT", "").Replace(template)
+	kept := []string{
+		"inboxes/claims /assignment/mode manual", "inboxes/claims /assignment/forms rules", "inboxes/claims /assignment/outside_hours wait",
+		"inboxes/claims /assignment/reply_goes_to inbox", "rules/night /live/office_hours ignore",
+		"inboxes/web /assignment/mode rotation", "inboxes/web /assignment/team sales",
+	}
+	n := startNode(t)
+	n.apply(stated)
+	n.wantSettled(omitted, "--exact")
+	n.apply(strings.Replace(omitted, "team: sales}}]", "team: sales, only_available: true}}]", 1), "--exact")
+	n.wantValues(kept...)
+
+	rebuilt := startNode(t)
+	rebuilt.apply(n.exportAll())
+	rebuilt.wantValues(kept...)
+
+	const reset = "inboxes: {claims: {assignment: {team: sales, mode: null, forms: null}}}"
+	n.apply(reset)
+	n.wantValues("inboxes/claims /assignment/mode rotation", "inboxes/claims /assignment/forms assign")
+	n.wantSettled(reset)
+}

@@ -1,0 +1,89 @@
+package e2e
+
+import (
+	"encoding/json"
+	"net/http"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/rondohq/rondo/scripts/tier"
+)
+
+// A creationCase describes one resource for each way of creating it.
+type creationCase struct {
+	noun, plural string
+	body         string // for the API, for create -f, and for apply
+	flags        string // for create; - if it needs a file
+	spreadsheet  string // for import, with ID for the id; empty if the resource cannot be imported
+}
+
+var creationCases = []creationCase{
+	{noun: "agent", plural: "agents", body: `{"name":"X"}`, spreadsheet: "id,name\nID,X\n"},
+	{noun: "group", plural: "groups", body: `{"name":"X"}`},
+	{noun: "schedule", plural: "schedules", body: `{"name":"X","zone":"UTC"}`, flags: "--zone UTC"},
+	{noun: "team", plural: "teams", body: `{"name":"X"}`},
+	{noun: "team", plural: "teams", flags: "--escalate=no_reply\t60\tnext",
+		body: `{"name":"X","escalations":[{"when":"no_reply","after_seconds":60,"do":"next"}]}`},
+	{noun: "inbox", plural: "inboxes", body: `{"name":"X"}`},
+	{noun: "inbox", plural: "inboxes", body: `{"name":"X","assignment":{"team":"sales"}}`, flags: "--team sales"},
+	{noun: "contact", plural: "contacts", body: `{"name":"X"}`, spreadsheet: "id,name\nID,X\n"},
+	{noun: "account", plural: "accounts", body: `{"name":"ID"}`, flags: "--name ID"},
+	{noun: "view", plural: "views", body: `{"name":"X"}`},
+	{noun: "rule", plural: "rules", body: `{"name":"X","on":{"on":"conversation_opened"},"steps":[{"close":{}}]}`, flags: "-"},
+	{noun: "webhook", plural: "webhooks", body: `{"name":"X","url":"https://crm.example.com/","off":true}`,
+		flags: "--url https://crm.example.com/ --off"},
+}
+
+// TestEveryWayOfCreatingAResourceHasTheSameDefaults leaves the console to defaults.test.mjs.
+func TestEveryWayOfCreatingAResourceHasTheSameDefaults(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	node := startDevWithEnv(t, nil).nodes[0]
+	run := func(input, line string) {
+		t.Helper()
+		cmd := exec.CommandContext(t.Context(), rondoBinary, strings.Split(strings.TrimSpace(line), " ")...)
+		cmd.Env = append(os.Environ(), "RONDO_SERVERS="+node.url, "GORACE="+raceExitImmediately)
+		cmd.Stdin = strings.NewReader(input)
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Fatalf("rondo %s: %v\n%s", line, err, out)
+		}
+	}
+	run("", "team create sales --members ana --create-agents")
+	for i, c := range creationCases {
+		idFor := func(way string) string { return way + string(rune('a'+i)) }
+		withID := func(text, way string) string { return strings.ReplaceAll(text, "ID", idFor(way)) }
+		readSettings := func(way string) any {
+			view, _ := getJSON(t, node, "/v1/"+c.plural+"/"+idFor(way)).(map[string]any)
+			for _, field := range []string{"revision", "place", "secrets", "deliveries"} {
+				delete(view, field)
+			}
+			if presence, hasPresence := view["presence"].(map[string]any); hasPresence {
+				view["presence"] = presence["status"]
+			}
+			text, _ := json.MarshalIndent(view, "", " ") // decoded JSON always encodes
+			return strings.ReplaceAll(string(text), idFor(way), "ID")
+		}
+
+		node.requestWithRetry(t, http.MethodPut, "/v1/"+c.plural+"/"+idFor("api"), withID(c.body, "api")).want(t, http.StatusCreated, "{}")
+		run(withID(c.body, "file"), c.noun+" create -f - "+idFor("file"))
+		run(withID(`{"`+c.plural+`":{"ID":`+c.body+"}}", "apply"), "apply -f -")
+		ways := []string{"file", "apply"}
+		if c.flags != "-" {
+			run("", withID(c.noun+" create ID --name X "+c.flags, "flags"))
+			ways = append(ways, "flags")
+		}
+		if c.spreadsheet != "" {
+			run(withID(c.spreadsheet, "import"), "import "+c.plural+" -")
+			ways = append(ways, "import")
+		}
+		for _, way := range ways {
+			if diff := cmp.Diff(readSettings("api"), readSettings(way)); diff != "" {
+				t.Errorf("%s %s, by the API (-) and by %s (+):\n%s", c.noun, c.body, way, diff)
+			}
+		}
+	}
+}
