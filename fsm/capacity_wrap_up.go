@@ -112,5 +112,5 @@ func awaitsWrapUp(s *store.State, c *store.Conversation, agent store.AgentHandle
 		return false
 	}
 	direct := directAssignment{route: routeOwner, conversation: &store.Conversation{Inbox: c.Inbox}, team: c.Assignment.Team, agent: agent}
-	return s.IsInWrapUp(agent) || direct.failedChecks(s) == 0
+	return s.IsInWrapUp(agent) || direct.failedChecks(s)&^checkServes == 0
 }

@@ -228,8 +228,13 @@ func (c RaiseSemantics) apply(tx *Tx) (store.Result, error) {
 		tx.updateQueuedLeadLines()
 	}
 	matchesMoreLanguages := activates(feature.LanguageVariants) || activates(feature.LanguageNames)
-	if matchesMoreLanguages && tx.Agents.Len() > 0 {
+	if (matchesMoreLanguages || activates(feature.RegionSpellings)) && tx.Agents.Len() > 0 {
 		tx.settleNewMatches()
+	}
+	if activates(feature.OwnersServeInbox) {
+		for _, class := range reservationClasses(tx.State) {
+			tx.markReservationClass(class)
+		}
 	}
 	if activates(feature.Settling) && tx.Agents.Len() > 0 {
 		tx.startJob(store.Job{Kind: store.JobSettle, Trigger: store.ClusterUpgraded})

@@ -69,6 +69,9 @@ func (k *routingChecker) checkNamedRecipient(c *store.Conversation, d *store.Dec
 	s := k.tx.State
 	direct := directAssignment{route: routeOfDecision(d), conversation: c, team: c.Assignment.Team, agent: d.Assignee, waiveOptional: true}
 	failed := direct.failedChecks(s) &^ checkLimits
+	if d.Kind == store.DecidedOwner && k.tx.rules.current != nil && namesOwner(bodyOfRun(s, k.tx.rules.current).Steps) {
+		failed &^= checkServes // a step that names the owner has the checks of routeRule
+	}
 	if failed != 0 && d.Kind == store.DecidedLastAssignee && (d.Assignee == d.PreviousAssignee || d.Trigger == store.ConversationReopened) {
 		direct.route = routeReopened // both routes lead to this kind
 		direct.waiveOptional = k.tx.message.continuesDialogue && s.Conversations.Find(c.Handle).Assignment.ReturnsToOwner
@@ -77,6 +80,13 @@ func (k *routingChecker) checkNamedRecipient(c *store.Conversation, d *store.Dec
 	if failed != 0 || !isActiveAgent(s, d.Assignee) {
 		k.report("barred agent: %s goes to %s as %s, who fails the checks %b", c.ID, s.Agents.IDOf(d.Assignee), d.Kind, failed)
 	}
+}
+
+func namesOwner(steps []store.Step) bool {
+	return slices.ContainsFunc(steps, func(step store.Step) bool {
+		then, otherwise := step.NestedSteps()
+		return step.Assign != nil && step.Assign.Owner || namesOwner(then) || namesOwner(otherwise)
+	})
 }
 
 func routeOfDecision(d *store.Decision) directAssignmentKind {

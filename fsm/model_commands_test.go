@@ -340,6 +340,9 @@ func (t *modelTeam) isOwnerAvailable(owner *modelAgent) bool {
 // route assigns c to the contact's owner if available, and otherwise by the inbox's mode.
 func (d *model) route(c *modelConversation, event string) {
 	owner, t := c.contact.owner, c.inbox.team
+	if owner != nil && !owner.canServe(c) {
+		owner = nil
+	}
 	if t.isOwnerAvailable(owner) {
 		c.team = t
 		d.setAssignment(c, "assigned", owner, modelDecision{kind: "owner", trigger: event})
@@ -349,6 +352,11 @@ func (d *model) route(c *modelConversation, event string) {
 	if owner != nil && !c.team.isAtWork(owner) {
 		c.skippedOwner = owner
 	}
+}
+
+// canServe reports whether an owner has the language and the skill that c requires.
+func (a *modelAgent) canServe(c *modelConversation) bool {
+	return (c.language == "" || slices.Contains(a.languages, c.language)) && (c.skill == "" || slices.Contains(a.skills, c.skill))
 }
 
 // isAtWork accepts a nil team.
@@ -365,7 +373,7 @@ func (d *model) returnToOwner(c *modelConversation) {
 		return
 	}
 	isDialogueOver := quietMs >= 7*24*hour || quietMs >= hour && !c.team.isAtWork(c.assignee)
-	if isDialogueOver && owner.status == "available" {
+	if isDialogueOver && owner.status == "available" && owner.canServe(c) {
 		c.team = c.inbox.team
 		d.setAssignment(c, "assigned", owner, modelDecision{kind: "owner", trigger: "message.received"})
 	}

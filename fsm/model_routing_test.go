@@ -143,7 +143,7 @@ func (d *model) cascadeOwnerChange(p *modelContact, before *modelAgent) {
 				c.takenFrom = before
 				d.routeByMode(c, "contact.changed")
 			}
-		case c.assignee != p.owner:
+		case c.assignee != p.owner && p.owner.canServe(c):
 			d.removeFromQueue(c)
 			d.setAssignment(c, "assigned", p.owner, modelDecision{kind: "owner", trigger: "contact.changed"})
 		}

@@ -446,6 +446,7 @@ func (d *model) serveQueue(t *modelTeam, trigger string) {
 		d.steps--
 		next, by, passed := d.pick(t, c)
 		toOwner := t.isOwnerAvailable(c.contact.owner) && c.contact.owner != c.takenFrom && !c.isExcludedFrom(t)
+		toOwner = toOwner && c.contact.owner.canServe(c)
 		if t.extendAllowance(next, passed) {
 			continue
 		}

@@ -30,6 +30,7 @@ func (tx *Tx) queuedOwnerDecision(team store.Team, c *store.Conversation, trigge
 	}
 	switch {
 	case direct.agent == 0 || direct.agent == c.TakenFrom || tx.ExcludesAgent(c, direct.agent):
+	case direct.route == routeOwner && failedOwnerChecks(tx.State, c, direct.agent) != 0:
 	case !tx.isAvailableForTeam(team.Handle, direct.agent):
 		inbox := servingInbox(tx.State, *c)
 		inbox.Team = team.Handle

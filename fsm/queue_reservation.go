@@ -115,7 +115,7 @@ func mayTakeReservationClass(s *store.State, agent store.AgentHandle, class stor
 		inbox := s.Inboxes.Find(class.Inbox)
 		direct.waiveOptional = class.Cause == store.CauseMode || inbox == nil || inbox.Rules.WhenOwnerAbsent == store.OwnerKeep
 	}
-	return direct.failedChecks(s)&^checkAccessList == 0
+	return direct.failedChecks(s)&^(checkAccessList|checkServes) == 0
 }
 
 // reservationRecipient returns who would get the reserved conversation c now: the agent for whom it waits,

@@ -172,7 +172,7 @@ func assigneeCriteriaOf(s *store.State, team store.TeamHandle, c *store.Conversa
 	if requires.IsZero() && !restricted && !c.NeedsAccount() {
 		return d
 	}
-	needs := s.PartsOf(requires)
+	needs := s.PartsOf(requires, team)
 	if restricted {
 		needs = append(needs, inboxListCriterion(s, serving, team))
 	}

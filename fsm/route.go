@@ -18,7 +18,7 @@ import (
 //     assignment unless it sets even_if_owned;
 //   - the agent who started an outbound conversation, if the inbox is set to that;
 //   - the contact's owner, unless the owner reopens a colleague's conversation that only
-//     supervisors may reassign;
+//     supervisors may reassign, or cannot serve the inbox;
 //   - the owner of the contact's account, if the inbox is set to that and the contact has no owner;
 //   - the assignee of the contact's last conversation, if the inbox is set to that;
 //   - the inbox's mode.

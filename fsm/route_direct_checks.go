@@ -3,6 +3,7 @@ package fsm
 import (
 	"cmp"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -29,6 +30,7 @@ const (
 	checkNotSuspended // here or, for a ticket, in its system; every route checks it
 
 	checkAccessList = checkAccess | checkAdminAccess
+	checkServes     = checkInboxMember | checkSkills
 	checkPresence   = checkOnboarded | checkAvailable
 	checkLimits     = checkCapacity | checkQuota | checkWrapUp
 )
@@ -63,9 +65,9 @@ type routeChecks struct {
 
 // directRoutes is the table in the manual's section "Checks for a named agent". A test compares them.
 var directRoutes = [directRouteCount]routeChecks{
-	routeOwner:           {always: checkAccessList | checkNotExcluded | checkLimits, optional: checkPresence},
+	routeOwner:           {always: checkAccessList | checkServes | checkNotExcluded | checkLimits, optional: checkPresence},
 	routeAccountOwner:    {always: checkAccessList | checkInboxMember | checkNotExcluded | checkSkills | checkLimits, optional: checkPresence},
-	routeNewOwner:        {always: checkAccessList | checkNotExcluded, optional: checkCapacity, mayBeAssignee: true},
+	routeNewOwner:        {always: checkAccessList | checkServes | checkNotExcluded, optional: checkCapacity, mayBeAssignee: true},
 	routeLastAssignee:    {always: checkAccessList | checkInboxMember | checkNotExcluded | checkSkills | checkPresence | checkLimits},
 	routeWriter:          {always: checkAccessList | checkNotExcluded | checkPresence | checkLimits},
 	routeDeputy:          {always: checkAccessList | checkInboxMember | checkNotExcluded | checkSkills | checkPresence | checkLimits},
@@ -126,11 +128,31 @@ func (a directAssignment) failedStaticChecks(s *store.State, required agentCheck
 	keepsOwn := a.agent == a.conversation.Assignment.Assignee
 	failed |= failIf(!keepsOwn && !s.CanHaveTicket(a.conversation, a.agent), checkNotSuspended)
 	_, member := s.Members.Lookup(a.team, a.agent)
-	return failed | failIf(!s.InboxAllowsInTeam(serving, a.team, a.agent), checkInboxMember) |
+	if a.route == routeOwner || a.route == routeNewOwner {
+		failed |= failedOwnerChecks(s, a.conversation, a.agent)
+	} else {
+		failed |= failIf(!s.InboxAllowsInTeam(serving, a.team, a.agent), checkInboxMember)
+		failed |= failIf(required&checkSkills != 0 && !assigneeCriteriaOf(s, a.team, a.conversation).allows(a.agent), checkSkills)
+	}
+	return failed |
 		failIf(a.team != 0 && !member, checkTeamMember) |
 		failIf(s.ExcludesAgent(a.conversation, a.agent), checkNotExcluded) |
-		failIf(required&checkSkills != 0 && !assigneeCriteriaOf(s, a.team, a.conversation).allows(a.agent), checkSkills) |
 		failIf(agent.NotOnboarded, checkOnboarded) | failIf(agent.Suspended, checkNotSuspended)
+}
+
+// failedOwnerChecks returns the checks of checkServes that a contact's owner fails. Regions and the inbox's excluded list only
+// divide new customers, so they do not take an owner's own. A standalone lead has no inbox to serve.
+func failedOwnerChecks(s *store.State, c *store.Conversation, owner store.AgentHandle) agentCheckSet {
+	if c.IsStandaloneLead() || !s.Has(feature.OwnersServeInbox) {
+		return 0
+	}
+	inbox := servingInbox(s, *c)
+	isMember := len(inbox.People.Members) == 0 || s.IsOnInboxList(inbox.Handle, store.ListMembers, owner)
+	required := c.EffectiveRequirement()
+	required.Region, required.Not = "", nil
+	agent, _ := s.Agents.Get(owner)
+	hasSkills := required.IsZero() || s.MeetsRequirement(agent, required, 0)
+	return failIf(!isMember, checkInboxMember) | failIf(!hasSkills, checkSkills)
 }
 
 // failedPresenceChecks checks availability. A member's verdict may name a limit that the route

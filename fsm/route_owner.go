@@ -31,6 +31,8 @@ func (tx *Tx) tryAssignToContactOwner(c *store.Conversation, inbox store.Inbox, 
 	failed |= failIf(tx.isBehindDeferredReservation(c, owner), checkCapacity)
 	access, rule := failed&checkAccessList == 0, inbox.Rules.WhenOwnerAbsent
 	switch {
+	case failed&checkServes != 0: // a deputy stands in only for what the owner would get
+		tx.addNote(store.OwnerCannotServe)
 	case !tx.isAvailableForTeam(inbox.Team, owner) && tx.tryAssignToDeputy(c, inbox, owner, event):
 		return true
 	case failed&checkNotSuspended != 0: // a suspension has no end to wait for

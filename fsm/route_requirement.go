@@ -116,3 +116,25 @@ func (tx *Tx) settleNewMatches() {
 		tx.planServing().addQueue(servingTarget{team: queue.Team, trigger: store.QueueResumed})
 	}
 }
+
+// settleRegionsOfTeam follows a change of the regions that a team's members have. A region that one member gains or loses
+// decides whether the members with its country may take its conversations.
+func (tx *Tx) settleRegionsOfTeam(plan *servingPlan, team store.TeamHandle, trigger store.EventType) {
+	if !tx.MatchesRegionSpellings() || tx.Teams.Find(team).Removed {
+		return
+	}
+	tx.markStaleOffers()
+	tx.scheduleEscalationRetries(0)
+	for _, agent := range slices.Collect(tx.Members.DrainingIn(team)) {
+		tx.endNeedlessDraining(team, agent)
+	}
+	if tx.Queues.Find(team) != nil {
+		plan.addQueue(servingTarget{team: team, trigger: trigger})
+	}
+	for _, class := range reservationClasses(tx.State) {
+		if class.Team == team { // deputies and the owners of accounts need the region too
+			plan.agents = append(plan.agents, servingTarget{agent: class.Agent, trigger: trigger})
+			tx.markReservationClass(class)
+		}
+	}
+}

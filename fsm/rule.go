@@ -63,6 +63,7 @@ func (c PutRule) apply(tx *Tx) (store.Result, error) {
 	if !known {
 		gone, _ := tx.Rules.ByIDIncludingRemoved(c.ID)
 		row = store.Rule{Handle: gone.Handle, ID: c.ID, Position: nextRulePosition(tx.State)}
+		row.ReadsThousands = tx.Has(feature.ImpliedReadings)
 	}
 	if row.Handle == 0 {
 		row.Handle = store.RuleHandle(tx.NewSmallHandle())

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/rondohq/rondo/fsm/feature"
@@ -54,7 +55,8 @@ func keepsArrival(s *store.State, exec *ruleExecution, step *store.AssignStep, c
 	}
 	inbox, _ := s.Inboxes.Get(c.Inbox)
 	account, _ := accountOwnerOf(s, c, inbox)
-	owned := ownerFor(s, c) != 0 || account.agent != 0
+	owner := cmp.Or(ownerFor(s, c), account.agent)
+	owned := owner != 0 && failedOwnerChecks(s, withStepRequirements(s, c, step), owner) == 0
 	if owned && !overridesOwner(s, exec) || hasExplicitDestination(s, *c) { // both take precedence over rules
 		return true
 	}

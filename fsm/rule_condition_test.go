@@ -285,6 +285,9 @@ func TestConditionsAllocateNothing(t *testing.T) {
 		if f.Of != "" || f.Number == store.ContactNew || f.Number == store.ContactReturning {
 			limit = 16 // one or two index searches
 		}
+		if f.Name == "contact.region" {
+			limit = 1 // it is compared in any case, as with any_case
+		}
 		if n := testing.AllocsPerRun(100, func() { c.IsMet(&facts) }); n > limit {
 			t.Errorf("%s: %v allocations", f.Name, n)
 		}

@@ -12,6 +12,7 @@ import (
 // A RuleTrial is the input of a rule's dry run: an existing conversation, or one that Contact
 // would open in Inbox.
 type RuleTrial struct {
+	Rule         store.RuleHandle         // whose body is tried; 0: it is not saved
 	Conversation store.ConversationHandle // 0: use Inbox and Contact
 	Inbox        store.InboxHandle
 	Contact      store.ContactHandle
@@ -23,6 +24,7 @@ type RuleTrial struct {
 // safe for concurrent use on a read view.
 func DryRunRule(b store.RuleBody, s *store.State, q RuleTrial) store.RuleTrialResult {
 	f, facts := q.supposeFiring(s, b.On)
+	facts.ReadsThousands = s.ReadsThousands(q.Rule)
 	return q.redactExplanation(b, explainMatch(b, f, &facts))
 }
 

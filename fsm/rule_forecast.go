@@ -64,9 +64,10 @@ func ForecastRule(s *store.State, draft PutRule, c store.Conversation, by *Calle
 }
 
 func (q RuleTrial) compareRoutes(s *store.State, draft PutRule, c store.Conversation) (forecast RuleForecast) {
+	row := draftAsPublished(s, draft)
 	if !IsArrivalTrigger(draft.On.On) {
 		f, facts := q.supposeFiring(s, draft.On)
-		forecast.describeMatch(draft.RuleBody, f, &facts)
+		forecast.describeMatch(row, f, &facts)
 		return forecast
 	}
 	a := newPastArrival(s, c, q)
@@ -75,11 +76,10 @@ func (q RuleTrial) compareRoutes(s *store.State, draft PutRule, c store.Conversa
 		forecast.Doubt = DoubtText
 		return forecast
 	}
-	row := draftAsPublished(s, draft)
 	before, after := a.route(row.Handle, nil), a.route(row.Handle, &row)
 	stage, fires := after.stages[draft.On.On]
 	if fires {
-		forecast.describeMatch(draft.RuleBody, stage.firing, &stage.facts)
+		forecast.describeMatch(row, stage.firing, &stage.facts)
 	} else {
 		forecast.Pointer, forecast.Explanation = "/on/on", "the conversation would not trigger "+draft.On.On
 	}
@@ -109,7 +109,9 @@ func draftAsPublished(s *store.State, draft PutRule) store.Rule {
 	return row
 }
 
-func (r *RuleForecast) describeMatch(b store.RuleBody, f triggerFiring, facts *store.ConditionContext) {
+func (r *RuleForecast) describeMatch(rule store.Rule, f triggerFiring, facts *store.ConditionContext) {
+	b := *rule.Live
+	facts.ReadsThousands = facts.State.ReadsThousands(rule.Handle)
 	r.RuleTrialResult = explainMatch(b, f, facts)
 	switch {
 	case r.Matches:
@@ -193,6 +195,7 @@ func (a *pastArrival) route(tested store.RuleHandle, draft *store.Rule) forecast
 			route.involvesRule = true
 		}
 		for _, rule := range rules {
+			facts.ReadsThousands = facts.State.ReadsThousands(rule.Handle)
 			met, doubt := a.judge(rule.Live.When, &facts, walk.unsettled)
 			walk.addDoubt(doubt)
 			if rule.Handle == tested && (met || doubt != "") {

@@ -17,8 +17,10 @@ func (f triggerFiring) isFormWithoutLead(s *store.State) bool {
 }
 
 // limitFactsToRule replaces the conversation in the facts of a form without a lead by one that a rule's version may read.
+// It also sets how the rule reads numbers.
 func (f triggerFiring) limitFactsToRule(facts *store.ConditionContext, rule store.RuleHandle, version uint64) {
 	s := facts.State
+	facts.ReadsThousands = s.ReadsThousands(rule)
 	if f.isFormWithoutLead(s) {
 		facts.Conversation = conversationReadByForm(s, f.contact, f.formInbox(s), func(c *store.Conversation) bool {
 			return publisherSeesConversation(s, rule, version, c)

@@ -125,7 +125,8 @@ func TestCountryFallsBackToTheAnswer(t *testing.T) {
 		{"", "Country-of-birth", "Germany", false, false},
 		{"FR", "Country", "Germany", false, false},
 		{"DE-BY", "Country", "France", true, true},
-		{"EMEA", "country", "DE", false, true},
+		{"EMEA", "country", "DE", true, true},
+		{"Germany", "", "", true, true},
 	} {
 		facts := store.ConditionContext{
 			State:   newHarness(t).state,

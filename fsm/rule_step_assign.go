@@ -84,6 +84,9 @@ func bodyOfRun(s *store.State, exec *ruleExecution) store.RuleBody {
 // That team's escalations and service level then apply, and it takes over if the owner loses the conversation.
 func (tx *Tx) tryOwnersBeforeRule(c *store.Conversation, step *store.AssignStep, trigger store.EventType) bool {
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
+	if tx.skipOwnerForStep(c, inbox, step) {
+		return false
+	}
 	team, hasTeam := tx.Teams.ByID(step.Team)
 	if !hasTeam || trigger != store.FormSubmitted && inbox.Team != 0 || !tx.Has(feature.OwnersKeepRuleTeam) {
 		return tx.tryOwnersInTeam(c, inbox, inbox.Team, store.ConversationAssigned)
@@ -103,6 +106,30 @@ func (tx *Tx) tryOwnersBeforeRule(c *store.Conversation, step *store.AssignStep,
 		tx.Conversations.Put(row)
 	}
 	return true
+}
+
+// skipOwnerForStep reports whether the owner of c's contact or account cannot serve c with the language and skills that the
+// step requires, and notes that for the decision.
+func (tx *Tx) skipOwnerForStep(c *store.Conversation, inbox store.Inbox, step *store.AssignStep) bool {
+	owner, note := ownerFor(tx.State, c), store.OwnerCannotServe
+	if owner == 0 {
+		account, _ := accountOwnerOf(tx.State, c, inbox)
+		owner, note = account.agent, store.AccountOwnerSkipped
+	}
+	if owner == 0 || failedOwnerChecks(tx.State, withStepRequirements(tx.State, c, step), owner)&checkSkills == 0 {
+		return false
+	}
+	tx.addNote(note)
+	return true
+}
+
+// withStepRequirements returns a copy of c that also has the requirements of the step.
+func withStepRequirements(s *store.State, c *store.Conversation, step *store.AssignStep) *store.Conversation {
+	wanted := *c
+	if team, ok := s.Teams.ByID(step.Team); ok {
+		recordStepConstraints(s, &wanted, step, team)
+	}
+	return &wanted
 }
 
 // applyAssignStep applies the step to c, which is open, snoozed or a lead that is not stored yet.

@@ -213,6 +213,8 @@ var gatedEnumValues = map[string]uint32{
 	"event lead.worked":         8,
 	"event agent.redistributed": 8,
 
+	"note owner_cannot_serve": 17,
+
 	"note shared_ring":            6,
 	"warning weights_with_offers": 6,
 

@@ -121,6 +121,9 @@ func (tx *Tx) settleConfiguration() {
 	for _, m := range takeAll(&tx.Changes().Memberships) {
 		tx.settleMember(&plan, m, store.TeamChanged)
 		plan.agents = append(plan.agents, servingTarget{agent: m.Agent, trigger: store.TeamChanged})
+		if agent := tx.Agents.Find(m.Agent); len(agent.Regions) > 0 {
+			tx.settleRegionsOfTeam(&plan, m.Team, store.TeamChanged)
+		}
 	}
 	tx.settleListedAgents(&plan, listed)
 	groups := takeAll(&tx.Changes().Groups)
@@ -164,6 +167,11 @@ func (tx *Tx) settleAgent(plan *servingPlan, change store.AgentChange) {
 	}
 	if change.Old.Removed && !change.New.Removed {
 		tx.markAccountReservations() // a restored agent owns their contacts and accounts again
+	}
+	if !slices.Equal(change.Old.Regions, change.New.Regions) {
+		for team := range tx.Members.TeamsOf(agent) {
+			tx.settleRegionsOfTeam(plan, team, store.AgentChanged)
+		}
 	}
 	if change.Old.Kind == store.Bot {
 		tx.markPendingOf(agent)

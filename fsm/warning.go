@@ -193,13 +193,13 @@ func memberIneligibilityCause(s *store.State, team store.Team, inbox store.Inbox
 		return store.CauseNone
 	case team.AutoAssignOff, !s.InboxAllowsInTeam(inbox, team.Handle, handle):
 		return store.CauseNoAccess
-	case !s.MeetsRequirement(agent, store.Requirement{Language: needs.Language}):
+	case !s.MeetsRequirement(agent, store.Requirement{Language: needs.Language}, team.Handle):
 		return store.CauseNoLanguage
-	case !(store.Requirement{Region: needs.Region}).IsMetBy(agent):
+	case !s.MeetsRequirement(agent, store.Requirement{Region: needs.Region}, team.Handle):
 		return store.CauseNoRegion
 	case !(store.Requirement{Skill: needs.Skill, Skills: needs.Skills}).IsMetBy(agent):
 		return store.CauseNoSkill
-	case !s.MeetsRequirement(agent, needs):
+	case !s.MeetsRequirement(agent, needs, team.Handle):
 		return store.CauseAgentExcluded
 	default:
 		return store.CauseNone

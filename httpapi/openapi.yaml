@@ -31518,7 +31518,7 @@ paths:
                     any_case: true
                     values: []
                     max: null
-                    about: The contact's language, as entered.
+                    about: The contact's language. de also matches de-CH, German and Deutsch.
                     readings:
                       - name: language
                         operators:
@@ -31545,7 +31545,7 @@ paths:
                     any_case: true
                     values: []
                     max: null
-                    about: The contact's region, as entered.
+                    about: The contact's region, in any letter case.
                     readings:
                       - name: country
                         operators:
@@ -31572,7 +31572,7 @@ paths:
                     any_case: true
                     values: []
                     max: null
-                    about: The part of the contact's region before the first "-", or else the code of the answer Country or Land.
+                    about: The country of the contact's region, or else the answer Country or Land. DE also matches de and Germany.
                     readings:
                       - name: country
                         operators:
@@ -44324,7 +44324,7 @@ components:
           type: string
           nullable: true
           x-omitempty: true
-          description: 'How to read the field''s text: as a `number` (also `1,000`, `$5k`, `500+` or `51-200`), a `list`, a `language`, a `country`, or `yes_no`. Text that cannot be read counts as empty. If omitted, the text is compared as it is.'
+          description: 'How to read the field''s text: as a `number` (also `1,000`, `$5k`, `500+` or `51-200`), a `list`, a `language`, a `country`, or `yes_no`. Text that cannot be read counts as empty. It is not needed with `at_least` and the other numeric operators, or for a field with `language` or `country` in its name.'
     Connector:
       type: object
       description: An account at a messaging provider.
@@ -45436,7 +45436,7 @@ components:
           type: array
           items:
             type: string
-            x-extensible-enum: [assignee_absent, owner_absent, owner_no_access, last_assignee_absent, turn_refunded, returned, over_capacity, bot_absent, rule_gave_nobody, skip_in_vain, answered, reopened_it, writer_absent, deputy_instead, shared_ring, ticket_reopened, ownership_lost, became_owner, account_owner_skipped, owner_excluded, turn_credited, fewest_given, not_in_total, claim_uses_quota, not_reopened, from_backlog]
+            x-extensible-enum: [assignee_absent, owner_absent, owner_no_access, last_assignee_absent, turn_refunded, returned, over_capacity, bot_absent, rule_gave_nobody, skip_in_vain, answered, reopened_it, writer_absent, deputy_instead, shared_ring, ticket_reopened, ownership_lost, became_owner, account_owner_skipped, owner_excluded, turn_credited, fewest_given, not_in_total, claim_uses_quota, not_reopened, from_backlog, owner_cannot_serve]
           description: Additional facts about the decision.
         explanation:
           type: string
@@ -49917,7 +49917,7 @@ components:
           type: string
           nullable: true
           x-omitempty: true
-          description: 'How to read the field''s text: as a `number` (also `1,000`, `$5k`, `500+` or `51-200`), a `list`, a `language`, a `country`, or `yes_no`. Text that cannot be read counts as empty. If omitted, the text is compared as it is.'
+          description: 'How to read the field''s text: as a `number` (also `1,000`, `$5k`, `500+` or `51-200`), a `list`, a `language`, a `country`, or `yes_no`. Text that cannot be read counts as empty. It is not needed with `at_least` and the other numeric operators, or for a field with `language` or `country` in its name.'
       x-nullable-of: Condition
       nullable: true
     NullableConversation:
@@ -50210,7 +50210,7 @@ components:
           type: array
           items:
             type: string
-            x-extensible-enum: [assignee_absent, owner_absent, owner_no_access, last_assignee_absent, turn_refunded, returned, over_capacity, bot_absent, rule_gave_nobody, skip_in_vain, answered, reopened_it, writer_absent, deputy_instead, shared_ring, ticket_reopened, ownership_lost, became_owner, account_owner_skipped, owner_excluded, turn_credited, fewest_given, not_in_total, claim_uses_quota, not_reopened, from_backlog]
+            x-extensible-enum: [assignee_absent, owner_absent, owner_no_access, last_assignee_absent, turn_refunded, returned, over_capacity, bot_absent, rule_gave_nobody, skip_in_vain, answered, reopened_it, writer_absent, deputy_instead, shared_ring, ticket_reopened, ownership_lost, became_owner, account_owner_skipped, owner_excluded, turn_credited, fewest_given, not_in_total, claim_uses_quota, not_reopened, from_backlog, owner_cannot_serve]
           description: Additional facts about the decision.
         explanation:
           type: string
@@ -50563,7 +50563,7 @@ components:
           pattern: ^[A-Za-z0-9+.:@_-]*$
           nullable: true
           x-omitempty: true
-          description: A region that must be in the agent's `regions`.
+          description: 'A region that must be in the agent''s `regions`, in any letter case. If no member of the team has it, its country counts: `DE` there then also covers `DE-BY` and `Germany`.'
         skill:
           type: string
           maxLength: 64
@@ -54305,7 +54305,7 @@ components:
           pattern: ^[A-Za-z0-9+.:@_-]*$
           nullable: true
           x-omitempty: true
-          description: A region that must be in the agent's `regions`.
+          description: 'A region that must be in the agent''s `regions`, in any letter case. If no member of the team has it, its country counts: `DE` there then also covers `DE-BY` and `Germany`.'
         skill:
           type: string
           maxLength: 64

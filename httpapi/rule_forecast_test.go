@@ -207,6 +207,7 @@ func TestPutWarnsOfADroppedReading(t *testing.T) {
 		{typed, typed, "!reading_removed"},
 		{typed, read, "!reading_removed"},
 		{read, otherField, "!reading_removed"},
+		{strings.Replace(read, `"is"`, `"at_least"`, 1), strings.Replace(typed, `"is"`, `"at_least"`, 1), "!reading_removed"},
 	} {
 		for _, format := range []string{
 			`{"name":"R","on":{"on":"form_submitted"},"when":%s,"steps":[]}`,

@@ -450,6 +450,13 @@ const (
 	BreachNoticesAreLimited Feature = 16 // A supervisor is notified of a team's breaches at most twice an hour.
 )
 
+// Level 17: rules, regions and owners.
+const (
+	OwnersServeInbox Feature = 17 // A contact's owner is skipped outside the inbox's members, or without a required language or skill.
+	RegionSpellings  Feature = 17 // A required region matches in any letter case, and else by its country.
+	ImpliedReadings  Feature = 17 // A comparison without read_as also reads numbers, languages and countries as people write them.
+)
+
 // Level 16: time off.
 const (
 	HandOversRetry           Feature = 16 // An unseen request stays until someone at work can take it, and moves then.

@@ -134,6 +134,8 @@ const (
 	NotReopened // the inbox's reopen period kept the message out of a recently closed conversation
 
 	FromBacklog // queued with the other conversations that waited for a schedule to open
+
+	OwnerCannotServe // the contact's owner is not a member of the inbox, or lacks a required language or skill
 	noteCount
 )
 
@@ -166,6 +168,8 @@ var NoteLabels = [noteCount]EnumLabel{
 	ClaimUsesQuota:      {"claim_uses_quota", "The claim counts towards the quota of {assignee}."},
 	NotReopened:         {"not_reopened", "The contact's previous conversation was not reopened, because the reopen period of {inbox} had passed."},
 	FromBacklog:         {"from_backlog", "The conversation waited for opening hours, so the drain limit of {team} applies."},
+	OwnerCannotServe: {"owner_cannot_serve",
+		"The contact's owner was skipped: not a member of {inbox}, or without a required language or skill."},
 }
 
 func (n DecisionNote) String() string { return labelName(NoteLabels[:], int(n)) }

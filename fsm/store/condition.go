@@ -3,6 +3,8 @@ package store
 import (
 	"slices"
 	"strconv"
+
+	"github.com/rondohq/rondo/fsm/feature"
 )
 
 // Limits of conditions; each is tested.
@@ -42,7 +44,8 @@ type Condition struct {
 	// If true, text is compared without regard to case. Addresses, domains and accounts always are.
 	AnyCase bool `json:"any_case,omitempty" cbor:"100,keyasint,omitempty" since:"8"`
 	// How to read the field's text: as a `number` (also `1,000`, `$5k`, `500+` or `51-200`), a `list`, a `language`, a
-	// `country`, or `yes_no`. Text that cannot be read counts as empty. If omitted, the text is compared as it is.
+	// `country`, or `yes_no`. Text that cannot be read counts as empty. It is not needed with `at_least` and the other numeric
+	// operators, or for a field with `language` or `country` in its name.
 	ReadAs string `json:"read_as,omitempty" cbor:"101,keyasint,omitempty" since:"15"`
 }
 
@@ -58,6 +61,8 @@ type ConditionContext struct {
 	ListItems    []Attribute // see Submission
 	Source       []Attribute // of a submission; they take precedence over the conversation's attributes
 	Message      *Excerpt    // of a submission or a returning customer; if not nil, it replaces the conversation's text
+
+	ReadsThousands bool // see Rule.ReadsThousands
 
 	// Hides reports whether explanations must not describe a resource; nil hides nothing. It never affects evaluation.
 	Hides func(s *State, kind ResourceKind, handle uint64) bool
@@ -107,7 +112,13 @@ func (c *Condition) evaluateComparison(f *ConditionContext) bool {
 		return false
 	}
 	found := f.comparedValue(c, field, name)
-	return found.exists && c.MatchesValue(field, &found, f.State.NowMs)
+	if !found.exists {
+		return false
+	}
+	if f.State.Has(feature.ImpliedReadings) {
+		return f.matchesAnySpelling(c, field, name, &found)
+	}
+	return c.MatchesValue(field, &found, f.State.NowMs)
 }
 
 // AppendFailedPointer appends the JSON pointer of the first failing node under c, which must not be met.

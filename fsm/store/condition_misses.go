@@ -33,7 +33,7 @@ func (c *Condition) Comparisons() (leaves []*Condition) {
 // isAnswer reports whether a form's answers can fill the field.
 func (f ConditionField) isAnswer() bool {
 	isSource := f.Number >= conversationSource && f.Number <= conversationLandingPage
-	return isSource || f.Number == formField || len(f.Readings()) > 0
+	return isSource || f.Number == formField || f.isReadable()
 }
 
 // ComparedValues returns the distinct values of the fields under c that a form's answers can fill.
@@ -44,8 +44,12 @@ func (f *ConditionContext) ComparedValues(c *Condition) (values []ComparedValue)
 			continue
 		}
 		value := ComparedValue{Field: leaf.Field, Text: f.comparedValue(leaf, field, name).Text}
-		if leaf.ReadAs != "" && value.Text != "" && !IsReadableAs(leaf.ReadAs, value.Text) {
-			value.UnreadableAs = leaf.ReadAs
+		reading := leaf.ReadAs
+		if slices.Contains(numberOperators, leaf.Op) {
+			reading = ReadAsNumber
+		}
+		if reading != "" && value.Text != "" && !IsReadableAs(reading, value.Text) {
+			value.UnreadableAs = reading
 		}
 		if !slices.Contains(values, value) {
 			values = append(values, value)

@@ -10,7 +10,7 @@ import (
 )
 
 // The operators. An operator's meaning never changes; a new meaning needs a new name.
-// Comparisons are case-sensitive unless the condition sets AnyCase.
+// Comparisons are case-sensitive unless the condition sets AnyCase; see also condition_spelling.go.
 const (
 	OpIs         = "is"
 	OpIsNot      = "is_not"

@@ -46,6 +46,11 @@ func (f ConditionField) Readings() []string {
 	}
 }
 
+// isReadable reports whether the field has Readings, without allocating them.
+func (f ConditionField) isReadable() bool {
+	return slices.Contains([]fieldNumber{contactFieldNamed, conversationAttribute, contactLanguage, contactRegion, contactCountry}, f.Number)
+}
+
 // OperatorsOfReading returns the operators that a comparison with a reading supports.
 func OperatorsOfReading(reading string) []string {
 	switch reading {

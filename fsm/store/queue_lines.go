@@ -70,6 +70,7 @@ type LineSummary struct {
 	needs [4]abilityHash // the first ones of the requirement; 0: no more
 
 	baseLanguage, namedLanguage abilityHash // if the first need is a language
+	regionGroup                 abilityHash // if the next need is a region
 }
 
 // A QueueLineKind is what lines have in common that differ only in their requirements and offers.
@@ -98,6 +99,9 @@ func (c *Conversation) lineSummary() LineSummary {
 	for _, need := range c.EffectiveRequirement().Parts() {
 		if need.Name == "language" {
 			summary.baseLanguage, summary.namedLanguage = hashBaseLanguage(need.Value), hashNamedLanguage(need.Value)
+		}
+		if need.Name == "region" {
+			summary.regionGroup = hashRegionGroup(need.Value)
 		}
 		if need.Name != "not" && n < len(summary.needs) {
 			name, digits, _ := strings.Cut(need.Value, ">=")
@@ -130,15 +134,18 @@ func AbilitySetOf(agent *Agent) AbilitySet {
 // MayMeetRequirement reports whether the agent may meet the requirement of a line. Invariant: it is true if
 // they do. It is seldom true otherwise.
 func (a AbilitySet) MayMeetRequirement(head *QueueLineHead) bool {
-	needs := head.needs[:]
+	needs := head.needs
+	if _, hasRegion := slices.BinarySearch(a, head.regionGroup); hasRegion && head.regionGroup != 0 {
+		needs[min(head.baseLanguage, 1)] = 0 // the region follows the language, if there is one
+	}
 	_, hasBase := slices.BinarySearch(a, head.baseLanguage)
 	_, hasName := slices.BinarySearch(a, head.namedLanguage)
 	if hasBase || hasName {
-		needs = needs[1:]
+		needs[0] = 0
 	}
 	for _, need := range needs {
 		if need == 0 {
-			break
+			continue
 		}
 		if at, _ := slices.BinarySearch(a, need); at == len(a) || a[at]>>abilityLevelBits != need>>abilityLevelBits {
 			return false

@@ -71,9 +71,32 @@ func splitName(name string) []string {
 	return strings.FieldsFunc(plain, func(r rune) bool { return strings.ContainsRune(" \u00a0-_.,()&/'’", r) })
 }
 
+// lookupName returns the code of a name, or "". Rules read codes such as DE and US-CA for every message, so those are looked
+// up without allocating.
+func lookupName(codesByName map[string]string, name string) string {
+	var buffer [len("US-CA")]byte
+	if len(name) > len(buffer) {
+		return codesByName[strings.Join(splitName(name), " ")]
+	}
+	for i := range len(name) {
+		switch b := lowerASCII(name[i]); {
+		case 'a' <= b && b <= 'z', '0' <= b && b <= '9':
+			buffer[i] = b
+		case b == '-' && i == len("US") && len(name) == len(buffer):
+			buffer[i] = ' '
+		default:
+			return codesByName[strings.Join(splitName(name), " ")]
+		}
+	}
+	return codesByName[string(buffer[:len(name)])]
+}
+
 // ReadLanguage returns the tag for a language's code or name, in lower case: "de" for "Deutsch", and "de-ch" for "de_CH" and
 // "German (Switzerland)". It returns "" for any other text.
 func ReadLanguage(text string) string {
+	if len(text) <= len("de") { // at most one word
+		return lookupName(languagesByName, text)
+	}
 	words := splitName(text)
 	if code := languagesByName[strings.Join(words, " ")]; code != "" || len(words) < 2 {
 		return code
@@ -94,8 +117,8 @@ func ReadLanguage(text string) string {
 // readRepeatedName returns the code for a text such as "Germany (DE)", or "" unless both parts name the same entry.
 func readRepeatedName(codesByName map[string]string, text string) string {
 	name, remark, _ := strings.Cut(text, "(")
-	code := codesByName[strings.Join(splitName(name), " ")]
-	if code != codesByName[strings.Join(splitName(remark), " ")] {
+	code := lookupName(codesByName, name)
+	if code != lookupName(codesByName, remark) {
 		return ""
 	}
 	return code
@@ -113,7 +136,7 @@ func IncludesLanguage(wanted, tag string) bool {
 // ReadCountry returns the two-letter code for a country's code or name, or for a region such as US-TX. It returns "" for
 // any other text, and for a language tag such as de-LU, which names two countries.
 func ReadCountry(text string) string {
-	if code := countriesByName[strings.Join(splitName(text), " ")]; code != "" {
+	if code := lookupName(countriesByName, text); code != "" {
 		return code
 	}
 	country, subdivision, _ := strings.Cut(strings.Trim(text, " "), "-")
@@ -124,20 +147,20 @@ func ReadCountry(text string) string {
 	case isForeignLanguageTag(country, subdivision):
 		return ""
 	default:
-		return countriesByName[casefold.Text(country)]
+		return lookupName(countriesByName, country)
 	}
 }
 
 // isForeignLanguageTag reports whether the two parts of a code can be a language and another country or area in which it is spoken.
 // Only its capitals tell the region DE-BE, Berlin, from de-BE, German in Belgium.
 func isForeignLanguageTag(first, second string) bool {
-	language, place := casefold.Text(first), casefold.Text(second)
-	if languagesByName[language] == "" || language == place {
-		return false
-	}
 	isInCapitals := !strings.ContainsAny(first+second, "abcdefghijklmnopqrstuvwxyz")
 	if isInCapitals {
 		return slices.Contains(tagsInCapitals, first+"-"+second)
+	}
+	language, place := casefold.Text(first), casefold.Text(second)
+	if languagesByName[language] == "" || language == place {
+		return false
 	}
 	isArea := len(place) == 3 && isDigits(place) // as in es-419
 	return isArea || countriesByName[place] != ""

@@ -24,7 +24,8 @@ const (
 type Requirement struct {
 	// A language that must be in the agent's `languages`. `es` there also covers variants such as `es-MX` and `es_419`.
 	Language string `json:"language" cbor:"1,keyasint,omitempty"`
-	// A region that must be in the agent's `regions`.
+	// A region that must be in the agent's `regions`, in any letter case. If no member of the team has it, its country
+	// counts: `DE` there then also covers `DE-BY` and `Germany`.
 	Region string `json:"region" cbor:"2,keyasint,omitempty"`
 	// A skill that must be in the agent's `skills`, at any level.
 	Skill string `json:"skill" cbor:"3,keyasint,omitempty"`

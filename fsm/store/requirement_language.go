@@ -42,10 +42,13 @@ func tagOfLanguage(text string) string {
 	return cmp.Or(ReadLanguage(text), text)
 }
 
-// PartsOf is like Requirement.Parts, but a language covers its variants and its names.
-func (s *State) PartsOf(r Requirement) []RequirementPart {
+// PartsOf is like Requirement.Parts, but a language covers its variants and its names, and a region is matched within team.
+func (s *State) PartsOf(r Requirement, team TeamHandle) []RequirementPart {
 	parts := r.Parts()
 	for i, part := range parts {
+		if part.Name == "region" && s.MatchesRegionSpellings() {
+			parts[i].Met = s.regionCriterion(part.Value, team)
+		}
 		if part.Name == "language" && s.matchesLanguageVariants() {
 			covers := func(spoken string) bool {
 				if coversLanguage(spoken, part.Value) {
@@ -59,9 +62,9 @@ func (s *State) PartsOf(r Requirement) []RequirementPart {
 	return parts
 }
 
-// MeetsRequirement is like Requirement.IsMetBy, but a language covers its variants.
-func (s *State) MeetsRequirement(agent Agent, r Requirement) bool {
-	return !slices.ContainsFunc(s.PartsOf(r), func(part RequirementPart) bool { return !part.Met(&agent) })
+// MeetsRequirement is like Requirement.IsMetBy, but with the parts of PartsOf.
+func (s *State) MeetsRequirement(agent Agent, r Requirement, team TeamHandle) bool {
+	return !slices.ContainsFunc(s.PartsOf(r, team), func(part RequirementPart) bool { return !part.Met(&agent) })
 }
 
 // hashBaseLanguage hashes the first part of a tag, with the level 0 that no other ability has.
@@ -79,7 +82,7 @@ func hashBaseLanguage(tag string) abilityHash {
 // hashNamedLanguage is the same for all names of a language. Its prefix keeps it apart from the hashes of hashBaseLanguage.
 func hashNamedLanguage(text string) abilityHash { return hashBaseLanguage("=" + tagOfLanguage(text)) }
 
-// AbilitiesOf is like AbilitySetOf, but a language covers its variants and its names.
+// AbilitiesOf is like AbilitySetOf, but also has the other spellings of languages and regions.
 func (s *State) AbilitiesOf(agent *Agent) AbilitySet {
 	set := AbilitySetOf(agent)
 	if s.matchesLanguageVariants() {
@@ -89,7 +92,12 @@ func (s *State) AbilitiesOf(agent *Agent) AbilitySet {
 				set = append(set, hashNamedLanguage(language))
 			}
 		}
-		slices.Sort(set)
 	}
+	if s.MatchesRegionSpellings() {
+		for _, region := range agent.Regions {
+			set = append(set, hashRegionGroup(region))
+		}
+	}
+	slices.Sort(set)
 	return set
 }

@@ -30,6 +30,9 @@ type Rule struct {
 	Live     *RuleBody  `cbor:"8,keyasint,omitempty"` // the published body, kept while paused; never modified in place
 	Revision uint64     `cbor:"9,keyasint"`           // Seq of the last change
 	Removed  bool       `cbor:"10,keyasint,omitempty"`
+
+	// ReadsThousands is set when the rule is created. Older rules read 1.000 as 1, and keep that meaning when they are edited.
+	ReadsThousands bool `cbor:"310,keyasint,omitempty" since:"17"`
 }
 
 // A RuleState is the publication state of a rule.

@@ -89,6 +89,7 @@ var briefNotes = map[store.DecisionNote]string{
 	store.SharedRing:          "Furthest behind a fair share.",
 	store.ReopenedAtDesk:      "Reopened at the help desk.",
 	store.OwnerExcluded:       "Owner excluded.",
+	store.OwnerCannotServe:    "Owner is not an inbox member, or lacks a language or skill.",
 	store.AccountOwnerSkipped: "Account owner not eligible.",
 	store.WentFirstCredited:   "Went first on a credited turn.",
 	store.NotInTotal:          "Not counted in the agent's total.",

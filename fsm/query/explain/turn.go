@@ -90,7 +90,7 @@ func describeRequirements(s explainer) string {
 func (s explainer) describeUnmetRequirements(agent store.Agent) string {
 	var parts []string
 	for _, d := range s.recordedRequirements() {
-		if _, lacks, requires, known := d.texts(s); known && !s.state.MeetsRequirement(agent, requires) {
+		if _, lacks, requires, known := d.texts(s); known && !s.state.MeetsRequirement(agent, requires, s.rec.Team) {
 			parts = append(parts, lacks)
 		}
 	}

@@ -193,7 +193,7 @@ func (j assigneeChecker) mayTake(at stepLocation, step store.AssignStep, inbox s
 		return false
 	}
 	required := requirementsAtStep(at, step)
-	if !j.state.MeetsRequirement(agent, required) {
+	if !j.state.MeetsRequirement(agent, required, team.Handle) {
 		return false
 	}
 	return (!slices.Contains(step.Match, "language") || required.Language != "" || len(agent.Languages) > 0) &&

@@ -44,9 +44,8 @@ const (
 	MessageNotSent    Code = "message_not_sent" // no connector can send the assignment message
 	NoAssignStep      Code = "no_assign_step"   // even_if_owned has no effect
 
-	TakesOverInbox   Code = "takes_over_inbox"  // the rule names no inbox, and assigns all conversations of another team's
-	RuleOverlaps     Code = "rule_overlaps"     // one rule keeps another from assigning what both match
-	ReadingSuggested Code = "reading_suggested" // a comparison without read_as misses usual spellings
+	TakesOverInbox Code = "takes_over_inbox" // the rule names no inbox, and assigns all conversations of another team's
+	RuleOverlaps   Code = "rule_overlaps"    // one rule keeps another from assigning what both match
 
 	NoCover       Code = "no_cover"        // in some hours no agent is on shift
 	NobodyOnShift Code = "nobody_on_shift" // no agent is ever on shift

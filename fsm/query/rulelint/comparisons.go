@@ -73,14 +73,21 @@ func boundsOf(x, y *store.Condition) (bx, by bound, ok bool) {
 }
 
 func valueMatcher(c *store.Condition) func(string) bool {
-	return func(text string) bool { return fsm.ConditionMatchesText(*c, text, 0) }
+	read := *c
+	if c.ReadAs == "" && c.ImpliedReading() == store.ReadAsNumber {
+		read.ReadAs = store.ReadAsNumber
+	}
+	return func(text string) bool {
+		isPlainDecimal := strings.Trim(text, "0123456789.") == "" && strings.Count(text, ".") <= 1
+		return fsm.ConditionMatchesText(*c, text, 0) || !isPlainDecimal && fsm.ConditionMatchesText(read, text, 0)
+	}
 }
 
 func isNegated(c *store.Condition) bool { return c.Op == store.OpIsNot || c.Op == store.OpNotIn }
 
 // evaluatedImplies is leafImplies for two comparisons of one field.
 func evaluatedImplies(b, a *store.Condition) bool {
-	if a.Op == b.Op && a.AnyCase == b.AnyCase && slices.Equal(operands(a), operands(b)) || a.Op == store.OpSet && requiresFieldSet(b) {
+	if a.Op == b.Op && a.AnyCase == b.AnyCase && slices.Equal(operands(a), operands(b)) {
 		return true
 	}
 	if ofA, ofB, ok := boundsOf(a, b); ok {
@@ -91,9 +98,6 @@ func evaluatedImplies(b, a *store.Condition) bool {
 
 // evaluatedContradict is leafContradict for two comparisons of one field.
 func evaluatedContradict(x, y *store.Condition) bool {
-	if y.Op == store.OpNotSet {
-		return requiresFieldSet(x)
-	}
 	if ofX, ofY, ok := boundsOf(x, y); ok {
 		return ofX != ofY && !valueMatcher(y)(x.Value)
 	}
@@ -121,11 +125,16 @@ func checkFreeMailDomains(j *linter) {
 func checkFieldsAreFilled(j *linter) {
 	on := j.body.On
 	previews := on.On == store.OnFormSubmitted || j.keepsText() // a form needs none
+	severity := Error
+	if rule := j.state.Rules.Find(j.handle); rule != nil && rule.Live != nil && readsPreviews(*rule.Live) {
+		severity = Warning // the rule must stay editable
+	}
 	j.eachCondition(func(c *store.Condition, pointer string) {
 		eachComparison(c, pointer, func(c *store.Condition, pointer string) {
 			switch readsPreview := c.HasField(store.ConditionField.ReadsPreview); {
 			case readsPreview && !previews:
-				j.addWarning(PreviewsOff, pointer, "%s is always empty for messages, because previews are off: turn them on in the inbox", c.Field)
+				j.addFinding(severity, PreviewsOff, pointer, "%s is always empty for messages, because previews are off: "+
+					"turn them on in the inbox, or use the trigger form_submitted for forms", c.Field)
 			case c.Field == "form" && on.On != store.OnFormSubmitted && on.On != store.OnRule:
 				j.addWarning(FieldNeverSet, pointer, "form has a value only in a rule on form_submitted: change the trigger or the field")
 			}
@@ -141,9 +150,32 @@ func (j *linter) keepsText() bool {
 			covered = append(covered, inbox)
 		}
 	}
-	getsMessages := func(inbox store.Inbox) bool {
-		return inbox.Rules.Forms != store.FormsByInbox || len(covered) > 1 && !j.receivesForms(inbox)
-	}
 	hasPreviews := slices.ContainsFunc(covered, func(inbox store.Inbox) bool { return inbox.Previews })
-	return hasPreviews || len(covered) > 0 && !slices.ContainsFunc(covered, getsMessages)
+	return hasPreviews || len(covered) > 0 && !slices.ContainsFunc(covered, j.getsMessages)
+}
+
+// getsMessages reports false if the inbox's conversations, connectors or channel show that it takes only forms.
+func (j *linter) getsMessages(inbox store.Inbox) bool {
+	const maxSampled = 64
+	leads := 0
+	for key := range j.state.Conversations.ByInbox.From(store.PhaseKey{Owner: uint32(inbox.Handle)}) {
+		if key.Owner != uint32(inbox.Handle) || leads == maxSampled {
+			break
+		}
+		if !j.state.Conversations.Find(key.Handle).Lead {
+			return true
+		}
+		leads++
+	}
+	getsForms := leads > 0 || inbox.Channel.Kind == fsm.FormKind
+	for connector := range j.state.Connectors.Active() {
+		if connector.Inbox != inbox.Handle {
+			continue
+		}
+		if connector.Kind != fsm.FormKind {
+			return true
+		}
+		getsForms = true
+	}
+	return !getsForms
 }

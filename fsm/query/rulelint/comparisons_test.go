@@ -71,11 +71,32 @@ func TestFieldsThatNothingFills(t *testing.T) {
 	}
 	const opened, submitted = `{"on":"conversation_opened"}`, `{"on":"form_submitted"}`
 	const keyword = "conversation.text has refund"
-	l.wantFindings(rule(opened, keyword), "warning previews_off /when")
+	l.wantFindings(rule(opened, keyword), "error previews_off /when")
 	l.apply(fsm.PutInbox{ID: "sms", Name: "SMS", Previews: true})
 	l.wantFindings(rule(opened, keyword))
-	l.wantFindings(rule(`{"on":"conversation_opened","inbox":"wa"}`, keyword), "warning previews_off /when")
+	l.wantFindings(rule(`{"on":"conversation_opened","inbox":"wa"}`, keyword), "error previews_off /when")
 	l.wantFindings(rule(submitted, keyword))
 	l.wantFindings(rule(opened, "form is demo"), "warning field_never_set /when")
 	l.wantFindings(rule(submitted, "form is demo"))
+}
+
+func TestKeywordRuleNeedsPreviewsOnlyForMessages(t *testing.T) {
+	l := newFixture(t)
+	rule := func(inbox string) string {
+		return `{"on":{"on":"conversation_opened","inbox":"` + inbox + `"},"when":` + comparisonJSON("conversation.text has refund") +
+			`,"steps":[{"close":{}}]}`
+	}
+	l.apply(fsm.PutInbox{ID: "web", Name: "Web", Assignment: fsm.InboxAssignment{Forms: "assign"}})
+	l.wantFindings(rule("web"), "error previews_off /when")
+	l.apply(fsm.SubmitForm{Inbox: "web", ID: "f1", Form: "demo", From: store.Sender{Address: "kim@example.com"}, MintedContact: "kim"})
+	l.wantFindings(rule("web"))
+	l.apply(fsm.OpenConversation{ID: "chat", Inbox: "web", Contact: "kim"})
+	l.wantFindings(rule("web"), "error previews_off /when")
+
+	l.publish("refunds", rule("web"))
+	published, _ := l.state.Rules.ByID("refunds")
+	found := CheckRule(l.state, "refunds", published.Draft, Environment{})
+	if len(found) != 1 || found[0].Code != PreviewsOff || found[0].Severity != Warning {
+		t.Errorf("a published rule has the findings %+v, want only the warning previews_off", found)
+	}
 }

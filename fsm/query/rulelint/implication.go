@@ -122,6 +122,10 @@ func leafImplies(b, a *store.Condition) bool {
 	if !sameField(b, a) {
 		return false
 	}
+	if a.Op == store.OpSet && a.ReadAs == "" && requiresFieldSet(b) && b.ReadAs == "" {
+		return true
+	}
+	a, b = withImpliedReading(a), withImpliedReading(b)
 	if a.ReadAs != "" || b.ReadAs != "" {
 		return readingImplies(b, a)
 	}
@@ -136,8 +140,6 @@ func leafImplies(b, a *store.Condition) bool {
 		return func(v string) bool { return slices.Contains(list, v) }
 	}
 	switch {
-	case a.Op == store.OpSet:
-		return requiresFieldSet(b)
 	case isOneOf(a.Op) && isOneOf(b.Op):
 		return allSatisfy(vb, in(va))
 	case (a.Op == store.OpIsNot || a.Op == store.OpNotIn) && isOneOf(b.Op):
@@ -181,6 +183,10 @@ func leafContradict(x, y *store.Condition) bool {
 	if !sameField(x, y) {
 		return areMutuallyExclusive(x, y)
 	}
+	if y.Op == store.OpNotSet && y.ReadAs == "" && requiresFieldSet(x) && x.ReadAs == "" {
+		return true
+	}
+	x, y = withImpliedReading(x), withImpliedReading(y)
 	if x.ReadAs != "" || y.ReadAs != "" {
 		return readingContradict(x, y)
 	}
@@ -194,8 +200,6 @@ func leafContradict(x, y *store.Condition) bool {
 		return len(vx) > 0 && len(vy) > 0 && areDisjoint(vx, vy)
 	case isOneOf(x.Op) && (y.Op == store.OpIsNot || y.Op == store.OpNotIn):
 		return allSatisfy(vx, in)
-	case y.Op == store.OpNotSet:
-		return requiresFieldSet(x)
 	case x.Op == store.OpHas && y.Op == store.OpHasNot, x.Op == store.OpHasAll && y.Op == store.OpHasNot:
 		return slices.ContainsFunc(vx, in)
 	case isOneOf(x.Op) && y.Op == store.OpStartsWith:

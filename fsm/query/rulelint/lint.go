@@ -86,7 +86,7 @@ func CheckRule(s *store.State, id store.RuleID, body store.RuleBody, env Environ
 	}
 	for _, ask := range []func(*linter){
 		checkReferences, checkTimeZones, checkTargetTeams, checkNamedAgents, checkFallbackCycles, checkRuleCycles, checkControlFlow, checkConditions, checkFreeMailDomains, checkShadowedRules, checkWaitsOutlastingSnooze, checkSelfTriggering, checkWebhookURLs, checkAssignmentMessages, checkEvenIfOwned, checkShiftCoverage,
-		checkFieldsAreFilled, checkPublisherAccess, checkTakeover, checkOverlappingRules, checkReadings,
+		checkFieldsAreFilled, checkPublisherAccess, checkTakeover, checkOverlappingRules,
 	} {
 		ask(j)
 	}

@@ -115,7 +115,7 @@ func TestConditionContradiction(t *testing.T) {
 		{"contact.language is de", "contact.language is_not de"},
 		{"contact.language set", "contact.language not_set"},
 		{"contact.language is de", "contact.language not_set"},
-		{"contact.language is de", "contact.language starts_with en"},
+		{"contact.field.plan is de", "contact.field.plan starts_with en"},
 		{"contact.tags has_all vip,gold", "contact.tags has_not vip"},
 		{"conversation.priority at_least 3", "conversation.priority less_than 3"},
 		{"contact.new is true", "contact.returning is true"},

@@ -25,15 +25,19 @@ func ListRulesReadingPreviews(s *store.State, inbox store.InboxID) (rules []stor
 		if j.body.On.On == store.OnFormSubmitted || !filterCovers(j.body.On.Inbox, inbox) {
 			continue
 		}
-		readsPreview := false
-		j.eachCondition(func(c *store.Condition, _ string) {
-			readsPreview = readsPreview || c.HasField(store.ConditionField.ReadsPreview)
-		})
-		if readsPreview {
+		if readsPreviews(j.body) {
 			rules = append(rules, j.id)
 		}
 	}
 	return rules
+}
+
+func readsPreviews(body store.RuleBody) (reads bool) {
+	j := linter{body: body}
+	j.eachCondition(func(c *store.Condition, _ string) {
+		reads = reads || c.HasField(store.ConditionField.ReadsPreview)
+	})
+	return reads
 }
 
 func listPublishedLinters(s *store.State) (linters []*linter) {

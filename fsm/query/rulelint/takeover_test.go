@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
-	"github.com/rondohq/rondo/fsm/store"
 )
 
 func (l *fixture) wantCode(text string, code Code, want bool) {
@@ -59,25 +58,24 @@ func TestRulesThatKeepEachOtherFromAssigning(t *testing.T) {
 	l.wantCode(ruleWithCondition(`{"field":"conversation.text","op":"has","value":"refund"}`), PreviewsOff, true)
 }
 
-func TestReadingsAreSuggested(t *testing.T) {
+func TestContradictionsRespectImpliedReadings(t *testing.T) {
 	l := newFixture(t)
-	l.state.FeatureLevel = store.MaxFeatureLevel
-	const size = `{"field":"contact.field.size","op":"at_least","value":"500"}`
-	for condition, want := range map[string]bool{
-		size: true,
-		`{"field":"contact.language","op":"in","values":["de","fr"]}`:                     true,
-		`{"field":"contact.field.Your-country","op":"is","value":"DE"}`:                   true,
-		`{"field":"contact.field.newsletter","op":"is","value":"Yes"}`:                    true,
-		`{"field":"contact.region","op":"is","value":"DE"}`:                               false, // it may be Delaware
-		`{"field":"contact.field.language","op":"is","value":"Python"}`:                   false,
-		`{"field":"contact.field.size","op":"at_least","value":"500","read_as":"number"}`: false,
+	for _, c := range []struct {
+		first, second string
+		want          bool
+	}{
+		{"contact.language is de", "contact.language is German", false},
+		{"contact.language is de", "contact.language is fr", true},
+		{"contact.language is de-CH", "contact.language is_not German", true},
+		{"contact.language is de", "contact.language is_not de-CH", false},
+		{"contact.field.Country is DE", "contact.field.Country is Germany", false},
+		{"contact.field.language is Go", "contact.field.language is Python", true},
+		{"contact.region is north", "contact.region is_not NORTH", true},
+		{"contact.field.size is 501-1000", "contact.field.size at_least 500", false},
+		{"contact.field.size is 51-200", "contact.field.size at_least 500", true},
 	} {
-		l.wantCode(ruleWithCondition(condition), ReadingSuggested, want)
+		l.wantCode(ruleWithCondition(`{"all":[`+comparisonJSON(c.first)+`,`+comparisonJSON(c.second)+`]}`), NeverTrue, c.want)
 	}
-	const isGerman, isKlingon = `{"field":"contact.language","op":"is","value":"de"}`, `{"field":"contact.language","op":"is","value":"tlh"}`
-	l.wantCode(ruleWithCondition(`{"any":[`+isGerman+`,`+isKlingon+`]}`), ReadingSuggested, false)
-	l.state.FeatureLevel = 14
-	l.wantCode(ruleWithCondition(size), ReadingSuggested, false)
 }
 
 func TestContradictionsRespectReadings(t *testing.T) {

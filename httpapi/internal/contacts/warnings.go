@@ -146,8 +146,8 @@ func (k *contactCheck) checkLetterCase(row store.Contact) {
 	}
 	isVisible := func(rule store.RuleID) bool { return !k.by.HidesID(k.state, store.ResourceRule, string(rule)) }
 	for _, found := range rulelint.FindCaseMismatches(k.state, row, isVisible) {
-		k.warn("case_mismatch", "a rule tests for the %s %q, which %q does not match, because %[1]ss are case-sensitive; "+
-			"to match the rule, use %[2]q", found.Kind, found.Tested, found.Given)
+		k.warn("case_mismatch", "a rule tests for the tag %q, which %q does not match, because tags are case-sensitive; "+
+			"to match the rule, use %[1]q", found.Tested, found.Given)
 	}
 }
 

@@ -123,6 +123,7 @@ func testRule(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, err
 	}
 	question.Caller = new(c.Principal.Caller(v))
+	question.Rule = rule.Handle
 	view := ruleTestView{Rule: rule.ID, State: rule.State.String(), Index: v.Index, Draft: viewRuleMatch(rule.Draft, fsm.DryRunRule(rule.Draft, v, question))}
 	if rule.Live != nil {
 		live := viewRuleMatch(*rule.Live, fsm.DryRunRule(*rule.Live, v, question))

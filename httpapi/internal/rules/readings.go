@@ -24,6 +24,9 @@ func warnOfDroppedReadings(d rest.Applied, put fsm.PutRule) (warnings []render.W
 		added[[2]string{c.Field, c.ReadAs}]--
 	}
 	for _, c := range before {
+		if c.ReadAs == c.ImpliedReading() {
+			continue
+		}
 		if key := [2]string{c.Field, c.ReadAs}; added[key] < 0 && added[[2]string{c.Field, ""}] > 0 {
 			delete(added, key)
 			warnings = append(warnings, render.Warningf("reading_removed",

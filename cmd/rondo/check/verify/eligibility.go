@@ -119,7 +119,7 @@ func statusSkipReason(status, assignTo string) skipReasons {
 
 // eligibilityOf returns the eligibility of m for c.
 func (v *Verifier) eligibilityOf(m *member, c *conversation) (s eligibility) {
-	v.addRequirementReasons(&s, m.agent, c)
+	v.addRequirementReasons(&s, m.agent, m.team, c)
 	v.addExclusionReason(&s, m, c)
 	v.addPresenceReasons(&s, m, c)
 	v.addLimitReasons(&s, m, c)
@@ -135,15 +135,15 @@ func (v *Verifier) eligibilityOf(m *member, c *conversation) (s eligibility) {
 	return s
 }
 
-func (v *Verifier) addRequirementReasons(s *eligibility, a *agent, c *conversation) {
+func (v *Verifier) addRequirementReasons(s *eligibility, a *agent, t *team, c *conversation) {
 	if a.config == nil {
 		s.unknown |= skipNotOnboarded | skipSuspended | reasonIf(c.requires.restrictionText() != "", skipRequirement)
 	} else {
 		s.certain |= reasonIf(!a.config.Onboarded, skipNotOnboarded) | reasonIf(a.config.Suspended, skipSuspended)
-		if !v.meetsRequirement(a, c.requires) {
-			dependsOnLevel := v.mayMeetRequirement(a, c.requires)
-			s.certain |= reasonIf(!dependsOnLevel, skipRequirement)
-			s.unknown |= reasonIf(dependsOnLevel, skipRequirement)
+		if covers, _ := v.coversRegion(a, t, c.requires.Region); !covers || !v.meetsRequirement(a, c.requires) {
+			isProven := v.lacksRequirement(a, t, c.requires)
+			s.certain |= reasonIf(isProven, skipRequirement)
+			s.unknown |= reasonIf(!isProven, skipRequirement)
 		}
 	}
 	in, known := v.servingInbox(c)

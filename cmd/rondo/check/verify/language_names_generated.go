@@ -442,3 +442,41 @@ za south-africa sudafrika suedafrika zaf
 zm sambia zambia zmb
 zw simbabwe zimbabwe zwe
 `
+
+const languageTagTable = `
+af-za
+ar-ae
+ar-eg
+ar-ma
+ar-sa
+be-by
+ca-es
+de-at
+de-ch
+de-it
+de-li
+de-lu
+es-419
+es-mx
+es-pe
+es-us
+et-ee
+fr-be
+fr-ca
+fr-ch
+fr-lu
+fr-ma
+it-ch
+ms-my
+nl-be
+pt-ao
+pt-br
+ro-md
+ru-by
+ru-kz
+ru-ua
+sl-si
+sr-rs
+sv-fi
+sv-se
+`

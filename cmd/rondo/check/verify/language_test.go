@@ -82,7 +82,7 @@ func TestLanguageNameDependsOnTheFeatureLevel(t *testing.T) {
 			v := &Verifier{}
 			v.shownLevel, v.isLevelShown = c.shownLevel, c.shownLevel != 0
 			var got eligibility
-			v.addRequirementReasons(&got, speaker, &conversation{requires: Requirement{Language: c.required}})
+			v.addRequirementReasons(&got, speaker, nil, &conversation{requires: Requirement{Language: c.required}})
 			if isCertain := got.certain&skipRequirement != 0; isCertain != c.isCertain {
 				t.Errorf("certain skip: got %t, want %t", isCertain, c.isCertain)
 			}

@@ -41,7 +41,8 @@ func (r Requirement) restrictionText() string {
 	return strings.Join(parts, ";")
 }
 
-// meetsRequirement reports whether an agent, whose configuration must be known, meets the requirement.
+// meetsRequirement reports whether an agent, whose configuration must be known, meets the requirement. The region depends on
+// the team, so coversRegion checks it.
 func (v *Verifier) meetsRequirement(a *agent, r Requirement) bool {
 	return a.meetsRequirement(r, v.has)
 }
@@ -58,8 +59,7 @@ func (a *agent) meetsRequirement(r Requirement, applies func(feature) bool) bool
 	}
 	speaks := a.speaksLanguage(r.Language, applies)
 	hasSkills := has(a.config.Skills, r.Skill) && !slices.ContainsFunc(r.Skills, lacks)
-	isQualified := speaks && hasSkills && has(a.config.Regions, r.Region)
-	return isQualified && !slices.Contains(r.Not, a.id)
+	return speaks && hasSkills && !slices.Contains(r.Not, a.id)
 }
 
 // checkDirectRequirements checks the requirements that bind an automatic decision without a turn: all of them
@@ -70,13 +70,41 @@ func (v *Verifier) checkDirectRequirements(e *Event, c *conversation, a *agent) 
 	if d.Kind == "account_owner" {
 		v.countCheck(CheckTurns, v.checkAccountOwner(e))
 	}
+	if d.Kind == "owner" && d.Rule == "" && v.has(ownersServeInbox) { // a rule's step can name the owner
+		v.checkOwnerServesInbox(e, c, a)
+	}
 	switch {
 	case a.config != nil && a.config.Suspended && !d.advancesRingCursor(): // checkTurn covers the rotation
 		v.addViolation(CheckTurns, e, "it went to %s, who is suspended", a.id)
-	case d.Kind == "account_owner" && a.config != nil && !v.mayMeetRequirement(a, c.requires):
+	case d.Kind == "account_owner" && a.config != nil && v.lacksRequirement(a, v.teams[c.team], c.requires):
 		v.addViolation(CheckTurns, e, "%s got it as the account's owner, but does not meet %q", a.id, c.requires.restrictionText())
 	case !slices.Contains(c.requires.Not, a.id), d.Kind == "last_assignee" && d.PreviousAssignee == a.id, d.Kind == "owner" && c.Lead:
 	case (d.Kind == "rule" || slices.Contains(directKinds, d.Kind)) && !v.isChosenByPerson(e):
 		v.addViolation(CheckTurns, e, "it went to %s, whom it excludes", a.id)
+	}
+}
+
+// lacksRequirement reports whether the events prove that an agent does not meet the requirement in a team.
+func (v *Verifier) lacksRequirement(a *agent, t *team, r Requirement) bool {
+	_, mayCover := v.coversRegion(a, t, r.Region)
+	return !mayCover || !v.mayMeetRequirement(a, r)
+}
+
+// checkOwnerServesInbox checks that a contact's owner is among the inbox's members, and has the required language and skills.
+func (v *Verifier) checkOwnerServesInbox(e *Event, c *conversation, a *agent) {
+	if c.inbox == "" {
+		return
+	}
+	required := c.requires
+	required.Region, required.Not = "", nil
+	if a.config != nil && !v.meetsRequirement(a, required) {
+		v.addViolation(CheckTurns, e, "%s got it as the contact's owner, but does not meet %q", a.id, required.restrictionText())
+	}
+	in, _ := v.servingInbox(c)
+	mayList := func(p Participant) bool {
+		return p.Agent == a.id || p.Group != "" && (v.groups[p.Group] == nil || v.groups[p.Group][a.id])
+	}
+	if in != nil && len(in.Members) > 0 && !slices.ContainsFunc(in.Members, mayList) {
+		v.addViolation(CheckTurns, e, "%s got it as the contact's owner, but is not a member of inbox %s", a.id, in.id)
 	}
 }

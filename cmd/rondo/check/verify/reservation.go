@@ -81,7 +81,7 @@ func (v *Verifier) canTakeReserved(r *reservation) bool {
 		return false
 	}
 	var s eligibility
-	v.addRequirementReasons(&s, a, c)
+	v.addRequirementReasons(&s, a, v.teams[c.team], c)
 	if m := v.team(c.team).members[a.id]; m != nil {
 		s = v.eligibilityOf(m, c)
 	}

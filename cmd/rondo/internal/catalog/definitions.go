@@ -45,7 +45,7 @@ var (
 			{Pointer: "/limits/open", Kind: Number, Flag: "max-open", Help: "capacity: maximum number of open conversations"},
 			{Pointer: "/limits/binds_people", Kind: Bool, Flag: "limit-binds", Default: false, Help: "also enforce the capacity when the agent claims a conversation"},
 			{Pointer: "/languages", Kind: List, Flag: "languages", Help: "comma-separated languages, such as de or German"},
-			{Pointer: "/regions", Kind: List, Flag: "regions", Help: "comma-separated regions, case-sensitive"},
+			{Pointer: "/regions", Kind: List, Flag: "regions", Help: "comma-separated regions or countries, in any letter case"},
 			{Pointer: "/skills", Kind: List, Flag: "skills", Help: "comma-separated skills"},
 			{Pointer: "/skill_levels", Kind: Counts, Flag: "skill-levels", Help: "levels of those skills from 1 (the default) to 10, such as billing=4,tax=2"},
 			{Pointer: "/fields", Kind: Mapping, Flag: "field", Help: "custom field as NAME=VALUE; NAME= removes it (repeatable)"},

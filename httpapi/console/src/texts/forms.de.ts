@@ -111,7 +111,6 @@ export const forms: Texts["forms"] = {
       no_cover: "Zu manchen Zeiten hat kein Mitglied eine Schicht.",
       takes_over_inbox: "Die Regel übernimmt Konversationen aus den Postfächern anderer Teams. Wählen Sie ihre Postfächer aus.",
       rule_overlaps: "Wo diese und eine andere Regel zutreffen, verhindert die eine die Zuweisung durch die andere.",
-      reading_suggested: "Andere Schreibweisen der Antwort werden nicht erkannt. Wählen Sie, wie sie gelesen wird.",
       no_assign_step: "Die Regel hat keinen Zuweisungsschritt, daher bleibt der Vorrang vor dem Verantwortlichen wirkungslos.",
     },
   },

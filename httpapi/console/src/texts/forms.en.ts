@@ -109,7 +109,6 @@ export const forms = {
       no_cover: "In some hours, no member is on shift.",
       takes_over_inbox: "This rule takes conversations from the inboxes of other teams. Choose its inboxes.",
       rule_overlaps: "Where this rule and another both match, one keeps the other from assigning.",
-      reading_suggested: "This misses other spellings of the answer. Choose how to read it.",
       no_assign_step: "The rule has no step that assigns, so overriding the owner has no effect.",
     } as Labels,
   },

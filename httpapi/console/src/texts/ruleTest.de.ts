@@ -55,7 +55,7 @@ export const ruleTest: typeof english = {
   dateHelp: "Geben Sie ein Datum ein, oder ein relatives Datum wie today+30d.",
 
   readAs: "Antwort lesen",
-  asTyped: "wie eingegeben",
+  asTyped: "automatisch",
   reading: { number: "als Zahl", list: "als Liste", language: "als Sprache", country: "als Land", yes_no: "als Ja oder Nein" },
 
   allInboxes: "Alle Postfächer",

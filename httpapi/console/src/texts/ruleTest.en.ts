@@ -55,7 +55,7 @@ export const ruleTest = {
   dateHelp: "Enter a date, or a relative date such as today+30d.",
 
   readAs: "Read the answer",
-  asTyped: "as typed",
+  asTyped: "automatically",
   reading: {
     number: "as a number",
     list: "as a list",

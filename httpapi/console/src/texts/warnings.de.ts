@@ -17,7 +17,7 @@ export const warnings: typeof english = {
     captcha_replaces_secret: "Formulare ohne das Signatur-Secret werden angenommen, wenn sie das CAPTCHA bestehen.",
     captcha_token_missing:
       "Zuletzt kamen Formulare ohne CAPTCHA-Token an. Solche werden jetzt abgelehnt. Prüfen Sie, ob jede Seite das Widget enthält.",
-    case_mismatch: "Ein Tag, eine Sprache oder eine Region verfehlt eine Regel nur wegen der Groß- und Kleinschreibung.",
+    case_mismatch: "Ein Tag verfehlt eine Regel nur wegen der Groß- und Kleinschreibung.",
     closes_inactive: "Ruhende Konversationen, die in zehn Minuten geschlossen werden: {count}. Ihre Kundenbetreuer bleiben.",
     created_token: "Tokens, die dieser Agent erstellt hat, bleiben gültig.",
     created_webhook: "Webhooks, die dieser Agent erstellt hat, senden weiterhin Ereignisse.",

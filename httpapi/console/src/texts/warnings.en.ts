@@ -16,7 +16,7 @@ export const warnings = {
     captcha_not_checked: "Forms are accepted without a check, because the CAPTCHA cannot be verified.",
     captcha_replaces_secret: "Forms without the signing secret are accepted if they pass the CAPTCHA.",
     captcha_token_missing: "Recent forms had no CAPTCHA token, and such forms are now rejected. Check that every page has the widget.",
-    case_mismatch: "A tag, language or region misses a rule only by its letter case.",
+    case_mismatch: "A tag misses a rule only by its letter case.",
     closes_inactive: "Quiet conversations that will close in ten minutes: {count}. Their owners stay.",
     created_token: "Tokens that this agent created keep working.",
     created_webhook: "Webhooks that this agent created keep sending events.",

@@ -26,7 +26,8 @@ const dateOperators = ["before", "after", "on_or_before", "on_or_after"];
 const operatorsWithoutCase = [...unaryOperators, ...dateOperators, ...numberOperators];
 
 /** The fields whose name says how to read them. */
-const usualReadings: Record<string, string> = { "contact.language": "language", "contact.country": "country" };
+/** These fields match in any spelling, so they offer a reading only to a stored condition that has one. */
+const selfReadingFields = ["contact.language", "contact.country"];
 
 /** The trigger of the rule that is being edited. */
 export const TriggerContext = createContext<Trigger | undefined>(undefined);
@@ -94,7 +95,7 @@ export function ComparisonFields({ node, onChange }: Props) {
       {question && <RecentAnswers question={question} node={node} onChange={onChange} />}
       {!node.field && recentQuestions()?.length === 0 && <p class="rule-options">{texts.noQuestions}</p>}
       <div class="rule-options">
-        {field?.readings && <ReadingSelect field={field} node={node} onChange={onChange} />}
+        {field?.readings && offersReading(node) && <ReadingSelect field={field} node={node} onChange={onChange} />}
         {field?.any_case && canIgnoreCase(node) && (
           <InlineLabel name={t.accounts.anyCase}>
             <input
@@ -112,7 +113,7 @@ export function ComparisonFields({ node, onChange }: Props) {
 /** Returns the condition for a newly selected field or question. */
 function startComparison(field: RuleField, name: string): Condition {
   const question = findQuestion(name);
-  const reading = question?.read_as ?? usualReadings[name] ?? "";
+  const reading = question?.read_as ?? "";
   const start = { field: name, any_case: field.any_case, read_as: readingsOf(field).includes(reading) ? reading : undefined };
   const opOfQuestion = reading === "number" ? "at_least" : "in";
   return adaptComparison(field, start as Condition, question ? opOfQuestion : (field.operators[0] ?? "is"));
@@ -188,6 +189,9 @@ const readingsOf = ({ readings }: RuleField): string[] => readings?.map(({ name 
 const operatorsOf = (field: RuleField, reading: string | null | undefined) =>
   field.readings?.find(({ name }) => name === reading)?.operators ?? field.operators;
 
+const offersReading = ({ field, op, read_as }: Condition) =>
+  Boolean(read_as) || !(selfReadingFields.includes(field ?? "") || numberOperators.includes(op ?? ""));
+
 const canIgnoreCase = ({ op, read_as }: Condition) => !operatorsWithoutCase.includes(op ?? "") && (!read_as || read_as === "list");
 
 const isNumeric = ({ op, read_as }: Condition) => read_as === "number" || numberOperators.includes(op ?? "");
@@ -214,8 +218,10 @@ function adaptComparison(field: RuleField, old: Condition, op: string): Conditio
 /** An operator for numbers says that the answer is one. Another operator compares with choices such as 51-200 as they are. */
 function withOperator(field: RuleField, old: Condition, op: string): Condition {
   const [wasThreshold, isThreshold] = [numberOperators.includes(old.op ?? ""), numberOperators.includes(op)];
-  if (isThreshold && !isNumeric(old) && readingsOf(field).includes("number"))
-    return adaptComparison(field, { ...withNumericOperands(old), read_as: "number" }, op);
+  if (isThreshold && !isNumeric(old) && readingsOf(field).includes("number")) {
+    const { read_as: _, ...unread } = withNumericOperands(old);
+    return adaptComparison(field, unread, op);
+  }
   const hasChoices = findQuestion(old.field)?.answers.some(({ value }) => /[^\d.,\s]/.test(value));
   const picksChoices = wasThreshold && !isThreshold && !unaryOperators.includes(op) && hasChoices;
   return adaptComparison(field, picksChoices ? { ...old, read_as: "list" } : old, op);
