@@ -58,7 +58,7 @@ func TestEveryWayOfCreatingAResourceHasTheSameDefaults(t *testing.T) {
 		withID := func(text, way string) string { return strings.ReplaceAll(text, "ID", idFor(way)) }
 		readSettings := func(way string) any {
 			view, _ := getJSON(t, node, "/v1/"+c.plural+"/"+idFor(way)).(map[string]any)
-			for _, field := range []string{"revision", "place", "secrets", "deliveries"} {
+			for _, field := range []string{"revision", "place", "secrets", "deliveries", "known_until"} {
 				delete(view, field)
 			}
 			if presence, hasPresence := view["presence"].(map[string]any); hasPresence {

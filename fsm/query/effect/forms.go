@@ -31,11 +31,16 @@ var noFormRule = Condition{Name: "no_form_rule", code: "form_rule_disagrees", ch
 	return nil
 }}
 
+// MayLoseLeads reports whether an inbox closes the leads that no rule assigns, without anybody having allowed that.
+func MayLoseLeads(inbox store.Inbox) bool {
+	return inbox.Rules.Forms == store.FormsByRules && !inbox.Rules.AllowUnassignedForms
+}
+
 // UnassignedFormsCode is the code of an inbox that leaves its forms to rules, and has no such rule.
 const UnassignedFormsCode = "forms_unassigned"
 
 var formRouting = Condition{Name: "form_routing", code: UnassignedFormsCode, check: func(s subject) *unmetCondition {
-	if s.inbox.Rules.Forms == store.FormsByInbox || s.inbox.Rules.AllowUnassignedForms || !s.receivesForms() {
+	if !MayLoseLeads(s.inbox) || !s.receivesForms() {
 		return nil
 	}
 	for rule := range s.state.Rules.PublishedIn(store.OnFormSubmitted, store.RuleScope{Inbox: s.inbox.ID}) {

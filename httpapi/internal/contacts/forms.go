@@ -10,6 +10,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/input/customertext"
+	"github.com/rondohq/rondo/fsm/query/effect"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/conversations"
 	"github.com/rondohq/rondo/httpapi/internal/intake"
@@ -166,6 +167,11 @@ func SubmitForm(a *rest.API, c *rest.Request) (rest.Response, error) {
 	inbox, _ := d.State.Inboxes.ByIDIncludingRemoved(command.Inbox)
 	if lead, has := fsm.LeadOfForm(d.State, d.Outcome, inbox.Handle); has && !view.Blocked {
 		view.Lead = &lead.ID
+		if effect.MayLoseLeads(inbox) && lead.IsSubmissionRecord() && c.CanSeeConversation(d.State, lead) {
+			more = append(more, render.WarningView{Code: "no_rule", Detail: fmt.Sprintf(
+				"no rule has assigned the form's lead, so it was closed unassigned; "+
+					"to assign future leads, run: rondo inbox set %s --forms assign", inbox.ID)})
+		}
 	}
 	d.Decision = fsm.DecisionOfForm(d.State, d.Outcome)
 	if rec, kept := d.State.Records.ByID(d.Decision); kept && rec.Decision != nil {

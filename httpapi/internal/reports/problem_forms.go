@@ -27,8 +27,7 @@ func findClosedLeads(r reportRequest, by fsm.Caller) (problems []listedProblem) 
 	}
 	var firstClosedMs map[store.InboxHandle]int64
 	for inbox := range r.view.Inboxes.AscendByID("") {
-		mayLoseLeads := inbox.Rules.Forms == store.FormsByRules && !inbox.Rules.AllowUnassignedForms
-		if !mayLoseLeads || !r.period.Counts(inbox.Handle, inbox.Team) || by.HidesInbox(r.view, inbox.Handle) {
+		if !effect.MayLoseLeads(inbox) || !r.period.Counts(inbox.Handle, inbox.Team) || by.HidesInbox(r.view, inbox.Handle) {
 			continue
 		}
 		if firstClosedMs == nil {
