@@ -54,6 +54,10 @@ var outageCases = map[string]outageCase{
 		cause: func(r *outageRun) { r.startAccessControl() },
 		mail:  "Their customers wait|rondo agent invite a",
 	},
+	"removals_undecided": {
+		cause: func(r *outageRun) { r.addNodeProblem(1, "removals_undecided") },
+		mail:  "whether to repeat the removals|recover --confirm",
+	},
 	"client_secret_rejected": {
 		cause: func(r *outageRun) { r.addNodeProblem(1, "client_secret_rejected") },
 		mail:  "the client secret is rejected|emergency admin",

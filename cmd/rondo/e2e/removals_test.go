@@ -182,10 +182,13 @@ func TestRevertedServerRepeatsRemovalsOnlyOnRequest(t *testing.T) {
 	server.awaitResponse("/v1/reports/problems", lacking)
 	server.wantCommandFails("If it is a copy, stop it", "cluster", "status", "--check")
 
-	printed := server.runPageCommands("rondo recover --confirm", "rondo cluster status --check")
+	printed := server.runPageCommands("rondo recover --confirm")
 	wantContains(t, printed, "sudo rondo contact erase kim --yes")
 	wantContains(t, server.runOnTerminal("recover --confirm --yes", "y"), "None was repeated")
 	wantContains(t, server.runOnTerminal("recover --confirm", "later"), "None was repeated")
+	wantContains(t, server.runOnTerminal("recover --confirm", ""), "They stay listed as a problem")
+	server.awaitResponse("/v1/reports/problems", "removals_undecided")
+	server.wantCommandFails("nobody has decided", "cluster", "status", "--check")
 	server.awaitResponse("/v1/agents/ben", `"suspended":false`)
 
 	server.runPageCommands(stop, "cp -a data image")
@@ -202,6 +205,28 @@ func TestRevertedServerRepeatsRemovalsOnlyOnRequest(t *testing.T) {
 	server.awaitFollowsOrStays(server)
 	wantContains(t, server.runOnTerminal("recover --confirm", "y"), "The removals are repeated")
 	server.awaitRepeatedRemovals()
+	server.runPageCommands("rondo cluster status --check --wait 30s")
+}
+
+func TestPrintedCommandsAnswerTheQuestionOfRemovals(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	c := startSiteCluster(t, "a")
+	server := c.machines[0]
+	const stop, start = "sudo systemctl stop rondo", "sudo systemctl start rondo"
+	server.createTokenAndContact()
+	server.takeBackup()
+	server.runPageCommands(stop, "cp -a data image", start)
+	server.awaitFollowsOrStays(server)
+	server.removeTokenContactAndAgent()
+	awaitErasureInRemovalList(t, c.backups, "ben")
+	server.runPageCommands(stop, "rm -r data; mv image data", start)
+	server.awaitResponse("/v1/reports/problems", "(agents: ben; tokens: leaked; contacts: 1)")
+
+	printed := server.runPageCommands("rondo recover --confirm --yes", stop, start)
+	server.awaitResponse("/v1/reports/problems", "removals_undecided")
+	server.runPageCommands(regexp.MustCompile(`(?m)^  sudo rondo .*`).FindAllString(printed, -1)...)
+	server.runPageCommands("rondo cluster status --check --wait 30s")
 }
 
 func TestDeclinedRemovalsStayDeclined(t *testing.T) {
@@ -222,6 +247,7 @@ func TestDeclinedRemovalsStayDeclined(t *testing.T) {
 	output := server.runOnTerminal("recover --confirm", "y", "n")
 	wantContains(t, output, "takes a backup")
 	wantContains(t, output, "They are declined")
+	server.runPageCommands("rondo cluster status --check --wait 30s")
 	server.runOnTerminal("recover --confirm", "y")
 	report := server.runPageCommands(stop, "rondo restore --replace --old-nodes-are-off --backup "+saved, start)
 	wantContains(t, report, "NOT repeated, because they were declined")

@@ -10,6 +10,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster"
 	"github.com/rondohq/rondo/cluster/backup"
+	"github.com/rondohq/rondo/cmd/rondo/internal/removal"
 	"github.com/rondohq/rondo/cmd/rondo/internal/tlsfiles"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi"
@@ -28,6 +29,7 @@ type problemFinder struct {
 	config   *reloader
 	floating *floatingAddress
 	issuer   *openid.Provider // nil without single sign-on
+	removals *removal.Monitor
 	dns      dnsWatcher
 	disk     diskWatcher
 
@@ -43,6 +45,7 @@ func (f *problemFinder) report(now time.Time) {
 	statuses, _ := f.config.backups.scheduler.Statuses()
 	problems := slices.DeleteFunc([]cluster.NodeProblem{
 		{Code: "anonymous_proxy_requests", Detail: f.describeAnonymousRequests(v, now)},
+		{Code: "removals_undecided", Detail: f.removals.DescribeOpenQuestion()},
 		{Code: "client_secret_rejected", Detail: f.describeRejectedClient()},
 		{Code: "certificate_not_renewing", Detail: f.describeCertificates(v, now)},
 		{Code: "client_certificate_expiring", Detail: f.config.certificates.clients.describeExpiring(now)},
@@ -71,7 +74,7 @@ func (f *problemFinder) describeAnonymousRequests(v *store.State, now time.Time)
 		return ""
 	}
 	return "requests arrive through a proxy while access control is off, so every visitor can read and change all data. " +
-		"To require sign-in, run rondo access start, or see /manual/one-server#behind-a-proxy."
+		"To require sign-in, run rondo access start."
 }
 
 func (f *problemFinder) describeRejectedClient() string {

@@ -124,7 +124,7 @@ func runNode(ctx context.Context, c Config, version string, log *logQueue, sup S
 	go access.updateLoop(stopping)
 	floating := &floatingAddress{config: &reload.initial, backend: b, logger: logger}
 	b.floating = floating
-	problems := &problemFinder{group: node.Group(), config: reload, floating: floating, issuer: trusted.OpenID}
+	problems := &problemFinder{group: node.Group(), config: reload, floating: floating, issuer: trusted.OpenID, removals: b.removalMonitor}
 	handler, err := httpapi.New(httpapi.Options{
 		Cluster: b, Stopping: stopping, Logger: logger.Named("http"), Registry: registry, MetricsHandler: metricsHandler, Version: version, Operator: members,
 		Copies: httpapi.Copies{WriteSnapshot: archive.Write, Backups: reload.backups}, Access: accessOptions(c, access, problems, logger),

@@ -102,6 +102,12 @@ var adviceByCode = map[string]advice{
 			"korrigieren Sie den Identitätsanbieter oder oidc.roles, und sperren Sie niemanden. Andernfalls sperren oder löschen Sie " +
 			"diese Agenten, oder blenden Sie den Hinweis in deren Profil aus.",
 	},
+	"removals_undecided": {
+		title: "Nobody has decided whether to repeat the removals that the cluster lacks",
+		en:    "Revoked tokens, suspended agents or erased contacts may be back. Run sudo rondo recover --confirm on that node.",
+		de: "Widerrufene Tokens, gesperrte Agenten oder gelöschte Kontakte sind womöglich wieder da. " +
+			"Führen Sie auf diesem Knoten sudo rondo recover --confirm aus.",
+	},
 	"client_secret_rejected": {
 		title: "Single sign-on fails, because the client secret is rejected",
 		en:    "Once their sessions end, agents cannot see their customers. The emergency admin can still use a password.",

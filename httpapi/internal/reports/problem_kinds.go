@@ -29,6 +29,7 @@ var problemKinds = []problemKind{
 	{"cluster_unhealthy", critical, "cluster", "The cluster is unhealthy"},
 	{"admins_unreachable", critical, "connector", "No admin can be notified of problems"},
 	{"anonymous_proxy_requests", critical, "cluster", ""},
+	{"removals_undecided", critical, "cluster", ""},
 	{"client_secret_rejected", critical, "cluster", ""},
 	{"outgoing_paused", critical, "cluster", "Outgoing requests are paused"},
 	{"unstaffed", critical, "agents", "Nobody is available in {name}"},

@@ -71,6 +71,13 @@ func (h *clusterHealth) checkHealthy(nodes []nodeStatus, mayFail uint) error {
 	if lent := clusterhealth.DescribeLentVotes(known); lent != "" && mayFail > 0 {
 		problems = append(problems, lent)
 	}
+	for _, n := range nodes {
+		for _, p := range n.Problems {
+			if p.Code == "removals_undecided" { // it continues a revert, which fails the check too
+				problems = append(problems, p.Detail)
+			}
+		}
+	}
 	leads := false
 	for _, n := range known {
 		leads = leads || n.IsLeader

@@ -147,7 +147,7 @@ func (o *recoverOptions) reviewRemovals(ctx context.Context, c server.Config, in
 	return nil
 }
 
-// askAboutLackingRemovals takes neither Ctrl-C nor a mistyped response for an answer.
+// askAboutLackingRemovals takes neither Enter, Ctrl-C nor a mistyped response for an answer.
 func (o *recoverOptions) askAboutLackingRemovals(lacking removal.Lacking, in io.Reader, out io.Writer) (isApproved, isDeclined bool) {
 	if len(lacking.Commands) == 0 {
 		return false, false
@@ -155,14 +155,14 @@ func (o *recoverOptions) askAboutLackingRemovals(lacking removal.Lacking, in io.
 	fmt.Fprintf(out, "\nThe backup destination lists removals that this cluster lacks (%s), %s.\n", lacking.Summary, lacking.DescribeTimes())
 	if !o.yes && o.canPrompt() {
 		if lacking.CanBeDeclined() {
-			fmt.Fprintln(out, "Your answer is final, also for restores, and Enter means no. To decide later, cancel with Ctrl-C.")
+			fmt.Fprintln(out, "Your answer is final, also for restores. To decide later, press Enter.")
 		}
-		fmt.Fprint(out, "Answer no if a copy may have made them, because an erasure cannot be undone. Repeat them here? [y/N] ")
+		fmt.Fprint(out, "Answer no if a copy may have made them, because an erasure cannot be undone. Repeat them here? [y/n] ")
 		response, err := readResponse(in)
 		switch strings.ToLower(response) {
 		case "y", "yes":
 			return true, false
-		case "", "n", "no":
+		case "n", "no":
 			isDeclined = err == nil && lacking.CanBeDeclined()
 		}
 	}
@@ -171,6 +171,7 @@ func (o *recoverOptions) askAboutLackingRemovals(lacking removal.Lacking, in io.
 		fmt.Fprintln(out, "They are declined, so no later confirmation or restore repeats them.")
 	} else if lacking.CanBeDeclined() {
 		fmt.Fprintln(out, "If they are a copy's, repeat this command on a terminal and answer no. Otherwise a restore may repeat them.")
+		fmt.Fprintln(out, "They stay listed as a problem until you answer, or run those commands.")
 	}
 	return false, isDeclined
 }

@@ -70,7 +70,7 @@ func TestOnlyAnAnswerDeclinesRemovals(t *testing.T) {
 	}{
 		"yes":          {typed: "Y\n", wantApproved: true},
 		"no":           {typed: "no\n", wantNo: true},
-		"enter":        {typed: "\n", wantNo: true},
+		"enter":        {typed: "\n"},
 		"mistyped":     {typed: "yws\n"},
 		"end of input": {},
 		"--yes":        {typed: "n\n", hasYesFlag: true},

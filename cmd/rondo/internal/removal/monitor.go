@@ -31,6 +31,7 @@ type Monitor struct {
 	lacking map[string]List // by destination
 	saved   *Lacking        // nil until the file has been written or removed
 	notice  string          // names what the cluster lacks of its relatives
+	open    string          // names what the cluster lacks of a second history, and no operator has declined
 }
 
 var errNotCaughtUp = errors.New("the node has not caught up")
@@ -151,6 +152,7 @@ func (m *Monitor) Refresh() {
 	list := backup.MergeRemovals(slices.Collect(maps.Values(m.lacking))...).Without(declined)
 	ofRelatives := list.Filter(func(origin backup.Origin, _ time.Time) bool { return origin.Cluster != s.ClusterID })
 	m.notice = summarizeRemovals(listCommands(s, ofRelatives, nowMs), nil)
+	m.open = summarizeRemovals(listCommands(s, selectCluster(list, s.ClusterID), nowMs), nil)
 	if err := m.saveLacking(s, list, listCommands(s, list, nowMs)); err != nil {
 		m.Logger.Warn("failed to save the removals that this cluster lacks; will retry", "error", err)
 	}
@@ -184,4 +186,19 @@ func (m *Monitor) ListNotices(nodeID string) []string {
 	}
 	return []string{fmt.Sprintf("The other side of a failover or rollback made removals that this cluster lacks (%s). "+
 		"To repeat them, rejoin one of its nodes, or run on %s: rondo recover --confirm --if-serving", m.notice, nodeID)}
+}
+
+// DescribeOpenQuestion returns the problem of the removals that are still undecided after an operator has accepted the loss,
+// or "". Until then, the cluster reports the loss itself.
+func (m *Monitor) DescribeOpenQuestion() string {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.open == "" {
+		return ""
+	}
+	if copies, err := recovery.ReadNewerCopies(m.DataDir); err == nil && copies.FindUnaccepted() != nil {
+		return ""
+	}
+	return fmt.Sprintf("the backup destination lists removals that this cluster lacks (%s), and nobody has decided whether to repeat them. "+
+		"Run rondo recover --confirm on a terminal there, and answer yes or no.", m.open)
 }

@@ -91,6 +91,8 @@ export const problems: Texts["problems"] = {
     cluster_unknown: "Der Zustand des Clusters konnte nicht geprüft werden",
     no_email_address: "Agenten ohne E-Mail-Adresse erhalten keine Benachrichtigungen von {name}",
     address_unproved: "Agenten haben noch keinen Link aus einer E-Mail geöffnet. Prüfen Sie ihre Adressen.",
+    removals_undecided:
+      "Entzogene Zugriffe oder gelöschte Kontakte sind womöglich wieder da. Führen Sie auf Knoten {name} „sudo rondo recover --confirm“ aus.",
     client_secret_rejected: "Single Sign-on schlägt auf Knoten {name} fehl, weil das Client-Secret abgelehnt wird",
     sign_on_rejected: "Agenten, deren Anmeldung abgelehnt wurde, erhalten noch Arbeit oder haben eine höhere Rolle",
     sign_on_rejected_idle: "Das letzte Single Sign-on dieser Agenten wurde abgelehnt",

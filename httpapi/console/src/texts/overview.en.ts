@@ -92,6 +92,7 @@ export const problems = {
     cluster_unknown: "The cluster’s health could not be checked",
     no_email_address: "Agents without an email address get no notifications from {name}",
     address_unproved: "Agents have not opened any email link yet. Check their addresses.",
+    removals_undecided: "Removed access or erased contacts may be back. Run “sudo rondo recover --confirm” on node {name}.",
     client_secret_rejected: "Single sign-on fails on node {name}, because its client secret is rejected",
     sign_on_rejected: "Agents whose sign-in was rejected still get work or have a higher role",
     sign_on_rejected_idle: "The last single sign-on of these agents was rejected",
