@@ -2,6 +2,8 @@ package cluster
 
 import (
 	"context"
+	"crypto/rand"
+	"crypto/sha256"
 	"fmt"
 	"time"
 
@@ -41,12 +43,24 @@ func (i *leaderTerm) initFeatureLevel(ctx context.Context, c clusterClock) error
 	}
 	level, err := i.commonFeatureLevel(ctx)
 	if err == nil && level > store.FirstFeatureLevel {
-		_, err = i.appendDirect(ctx, c, fsm.RaiseSemantics{To: level, Founding: true})
+		_, err = i.appendDirect(ctx, c, i.listFoundingCommands(level)...)
 	}
 	if err != nil {
 		return fmt.Errorf("set the feature level of the new cluster: %w", err)
 	}
 	return nil
+}
+
+// listFoundingCommands returns the commands of a new cluster's first entry. They share the entry, so that a crash cannot
+// leave a cluster that is no longer new, and is open by accident.
+func (i *leaderTerm) listFoundingCommands(level uint32) []fsm.Command {
+	commands := []fsm.Command{fsm.RaiseSemantics{To: level, Founding: true}}
+	if i.self.FoundsWithAccessControl {
+		// Nobody learns a secret of the first token. The machine's owner invites the first admin.
+		unknown := fsm.NewSecret{Minted: sha256.Sum256([]byte(rand.Text()))}
+		commands = append(commands, fsm.StartAccess{NewSecret: unknown})
+	}
+	return commands
 }
 
 // commonFeatureLevel returns the lowest feature level among the voters that respond. They must be

@@ -128,6 +128,9 @@ type Identity struct {
 	// DefaultHosts: the HTTP port is private to the machine, and http.allowed_hosts is not set.
 	DefaultHosts bool
 
+	// FoundsWithAccessControl: a new cluster that this node leads first starts with access control on.
+	FoundsWithAccessControl bool
+
 	incarnation uint64 // distinguishes processes with the same node id; see OpenNode
 }
 

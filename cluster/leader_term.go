@@ -136,17 +136,24 @@ func (i *leaderTerm) newTermClock(ctx context.Context) (clusterClock, error) {
 
 // appendDirect appends a command directly to the log, because the proposer serves only a ready
 // leader. It returns the index of the entry.
-func (i *leaderTerm) appendDirect(ctx context.Context, c clusterClock, command fsm.Command) (uint64, error) {
-	it, nowMs := fsm.NewItem(command, principalNode, "", newIdempotencyKey()), c.nowMs(time.Now())
-	it.NotAfterMs = nowMs + store.GeneratedKeyLifetimeMs
+func (i *leaderTerm) appendDirect(ctx context.Context, c clusterClock, commands ...fsm.Command) (uint64, error) {
+	nowMs := c.nowMs(time.Now())
+	var items []fsm.Item
+	for _, command := range commands {
+		it := fsm.NewItem(command, principalNode, "", newIdempotencyKey())
+		it.NotAfterMs = nowMs + store.GeneratedKeyLifetimeMs
+		items = append(items, it)
+	}
 	ctx, cancel := context.WithTimeout(ctx, appendTimeout)
 	defer cancel()
-	done, err := i.replica.append(ctx, i.replacement.entryTime(nowMs, i.replica.machine), []fsm.Item{it})
+	done, err := i.replica.append(ctx, i.replacement.entryTime(nowMs, i.replica.machine), items)
 	if err != nil {
 		return 0, err
 	}
-	if r := done.outcomes[0].Rejection; r != nil {
-		return 0, r
+	for _, outcome := range done.outcomes {
+		if outcome.Rejection != nil {
+			return 0, outcome.Rejection
+		}
 	}
 	return done.index, nil
 }

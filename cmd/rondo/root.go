@@ -158,7 +158,7 @@ func rejectUnknownCommands(root *cobra.Command) {
 	root.Args = cobra.ArbitraryArgs
 	root.RunE = func(c *cobra.Command, args []string) error {
 		if len(args) == 0 {
-			return c.Help()
+			return errors.Join(c.Help(), access.PrintFirstAdminLink(c))
 		}
 		return unknown(c, args[0])
 	}

@@ -20,6 +20,7 @@ if [ -d /run/systemd/system ]; then
 		exit 0
 	fi
 fi
+echo "To try Rondo, run: systemctl enable --now rondo. Then run rondo as root, which prints a sign-in link."
 echo "To run Rondo on this server alone, run: rondo init --url https://YOUR-HOST-NAME"
 echo "To create a cluster, run: rondo init. To add this machine to one, run: rondo join"
 echo "For the steps, see /usr/share/doc/rondo/manual/one-server.md and install.md. A running node serves the manual at /manual."

@@ -25,7 +25,7 @@ func installSingleNode(t *testing.T, m *machine.Machine, manual *page.Page, deb 
 	copyTo(t, m, deb)
 	runOn(t, m, sectionCommands(t, manual, "Install the package"))
 	runOn(t, m, sectionCommands(t, manual, "Evaluation: one node"))
-	runOn(t, m, "rondo agent create ann --name Ann")
+	runOn(t, m, "sudo rondo agent create ann --name Ann")
 	runOn(t, m, "sudo sed -i '1i log_level = \"debug\"' /etc/rondo/rondo.toml")
 	const pid = "systemctl show --property MainPID rondo"
 	before := runOn(t, m, pid)
@@ -45,7 +45,7 @@ func installSingleNode(t *testing.T, m *machine.Machine, manual *page.Page, deb 
 	if now := runOn(t, m, pid); now == before {
 		t.Errorf("%q has restarted nothing", restart)
 	}
-	if agents := runOn(t, m, "rondo agent list"); !strings.Contains(agents, "Ann") {
+	if agents := runOn(t, m, "sudo rondo agent list"); !strings.Contains(agents, "Ann") {
 		t.Errorf("after the upgrade these agents are left:\n%s", agents)
 	}
 	if config := runOn(t, m, "sudo cat /etc/rondo/rondo.toml"); !strings.HasPrefix(config, `log_level = "debug"`) || strings.Contains(config, "newer") {

@@ -120,11 +120,11 @@ func (r oneServerRehearsal) restartAt(m *machine.Machine, address string) {
 // startTrial leaves a trial with a lead, an owner and a secret, in which Bo has the next turn.
 func (r oneServerRehearsal) startTrial(m *machine.Machine) {
 	runOn(r.t, m, sectionCommands(r.t, readPage(r.t, "install.md"), "Evaluation: one node"))
-	runOn(r.t, m, `rondo team create sales --members ada,bo --create-agents
-		rondo inbox create web --team sales --mode rotation --forms assign
-		rondo lead create web demo --from early@customer.test
-		rondo contact create regular --name Regular --owner ada
-		rondo connector create telegram --inbox web`)
+	runOn(r.t, m, `sudo rondo team create sales --members ada,bo --create-agents
+		sudo rondo inbox create web --team sales
+		sudo rondo lead create web demo --from early@customer.test
+		sudo rondo contact create regular --name Regular --owner ada
+		sudo rondo connector create telegram --inbox web`)
 }
 
 func (r oneServerRehearsal) failHalfway(m *machine.Machine) {
@@ -133,7 +133,7 @@ func (r oneServerRehearsal) failHalfway(m *machine.Machine) {
 	copyTo(r.t, m, r.writeFile("failure.conf", failOnceSecured))
 	runOn(r.t, m, "sudo install -D --mode=644 failure.conf "+dropIn)
 	r.wantOutput(m, "! sudo rondo init --url "+publicSite, "its previous settings")
-	r.wantOutput(m, "rondo contact list", "early@customer.test")
+	r.wantOutput(m, "sudo rondo contact list", "early@customer.test")
 	runOn(r.t, m, "sudo rm "+dropIn+"; sudo systemctl daemon-reload")
 }
 
@@ -224,11 +224,10 @@ func TestOneServerBehindCaddy(t *testing.T) {
 	onlyPebble := fmt.Sprintf("{\ncert_issuer acme {\ndir %s\ntest_dir %[1]s\n}\n}\n", pebbleDirectory)
 	copyTo(t, m, r.writeFile("Caddyfile", onlyPebble+r.blockOf("Behind a proxy", "caddyfile")))
 	runOn(t, m, "sudo install caddy /usr/bin; sudo systemd-run --setenv=HOME=/root --same-dir caddy run")
-	r.awaitResponse(publicSite+"/v1/contacts", "", "^403 .*rondo init --url")
-	runOn(t, m, "rondo cluster url "+publicSite)
-	r.awaitResponse(publicSite+"/v1/contacts", "", "^403")
-
 	runOn(t, m, `sudo sed -i '/^\[http\]/a allowed_hosts = ["rondo.example.com"]' /etc/rondo/rondo.toml; sudo systemctl restart rondo`)
+	r.awaitResponse(publicSite+"/v1/contacts", "", "^401")
+
+	runOn(t, m, "sudo rondo access stop") // like a trial of an earlier release
 	r.awaitResponse(publicSite+"/v1/contacts", "", "^200")
 	r.awaitOutput(m, listProblems, "anonymous_proxy_requests")
 

@@ -107,6 +107,8 @@ type ClusterConfig struct {
 	BootstrapExpect     int           `toml:"bootstrap_expect"`
 	BootstrapWithQuorum bool          `toml:"bootstrap_with_quorum"`
 
+	BootstrapAccessControl bool `toml:"bootstrap_access_control"`
+
 	ClusterTLS
 }
 

@@ -305,6 +305,8 @@ func nodeOptions(c Config, version string, logger hclog.Logger) cluster.NodeOpti
 			},
 			PID: os.Getpid(), Collation: collation.Version, OpenGossip: c.Gossip.isUnprotected(),
 			DefaultHosts: servedHosts(c).Private && len(c.HTTP.AllowedHosts) == 0,
+
+			FoundsWithAccessControl: c.Cluster.BootstrapAccessControl,
 		},
 		DataDir:     c.DataDir,
 		Bind:        c.Cluster.Listen,

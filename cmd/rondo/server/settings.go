@@ -87,6 +87,8 @@ var settings = slices.Concat([]setting{
 	{"cluster.initial_voters", "all nodes of a new cluster; in the file, one [[cluster.initial_voters]] table with id and address " +
 		"for each; as a flag or variable, n1=HOST:PORT,n2=HOST:PORT", setVoters, func(c *Config) any { return c.Cluster.InitialVoters }},
 	boolSetting("cluster.bootstrap_with_quorum", "bootstrap once a quorum of cluster.initial_voters is running, instead of all; remove it after the first start", func(c *Config) *bool { return &c.Cluster.BootstrapWithQuorum }),
+	boolSetting("cluster.bootstrap_access_control", "start a new cluster with access control on; the package sets it",
+		func(c *Config) *bool { return &c.Cluster.BootstrapAccessControl }),
 	boolSetting("cluster.wait_before_stop", "when asked to stop, keep running until the other voters are healthy; the Helm chart sets it",
 		func(c *Config) *bool { return &c.Cluster.WaitBeforeStop }),
 	intSetting("cluster.max_voters", "maximum number of voters; further nodes are non-voters", func(c *Config) *int { return &c.Cluster.MaxVoters }),

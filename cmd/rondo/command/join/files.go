@@ -210,7 +210,7 @@ func (m *localMachine) mergedConfig(c httpapi.JoinCredentials) ([]byte, error) {
 	set("http", api, dropped...)
 	set("cluster", tomlTable{
 		"listen": m.addressAtPortOffset(1), "tls": "required", "tls_cert": m.tlsPath(nodeFile), "tls_key": m.tlsPath(nodeKeyFile), "tls_ca": m.tlsPath(caFile), "tls_ca_key": m.tlsPath(caKeyFile),
-	}, "bootstrap_expect", "initial_voters")
+	}, "bootstrap_expect", "bootstrap_access_control", "initial_voters")
 	set("gossip", tomlTable{"listen": m.addressAtPortOffset(2), "join": c.Gossip.Join, "label": c.Gossip.Label, "secret_key": c.Gossip.SecretKey, "accept_keys": c.Gossip.AcceptKeys}, "encrypt")
 	return encodeConfigTable(file)
 }

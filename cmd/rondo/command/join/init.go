@@ -18,6 +18,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cluster/wire"
+	"github.com/rondohq/rondo/cmd/rondo/command/access"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/internal/hostaddress"
 	"github.com/rondohq/rondo/cmd/rondo/internal/pki"
@@ -79,7 +80,7 @@ func InitCommand() *cobra.Command {
 	o.joinTokenLimits.addTokenFlags(cmd, 2)
 	o.public.addFlags(cmd)
 	f := cmd.Flags()
-	f.StringVar(&o.admin, "admin", "admin", "agent id of the first admin")
+	f.StringVar(&o.admin, "admin", access.FirstAdmin, "agent id of the first admin")
 	f.StringVar(&o.caCert, "ca-cert", "", "certificate of your own CA and of the CAs above it (PEM file), instead of a new one")
 	f.StringVar(&o.caKey, "ca-key", "", "private key of --ca-cert; every node gets a copy")
 	f.StringVarP(&o.output, "output", "o", "text", "output format: text or json")

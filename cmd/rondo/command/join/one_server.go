@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cluster/storage"
+	"github.com/rondohq/rondo/cmd/rondo/command/access"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/internal/hostaddress"
 	"github.com/rondohq/rondo/cmd/rondo/internal/pki"
@@ -86,7 +87,7 @@ func (o *initOptions) setUpOneServer(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	if result.SignInLink == "" {
+	if result.SignInLink == "" && result.JoinCommand == "" {
 		o.warnOfIgnoredAccessFlags(cmd)
 	}
 	err = o.startAndReport(ctx, cmd.OutOrStdout(), result)
@@ -227,7 +228,8 @@ func (o *initOptions) configureRunningNode(ctx context.Context) (initResult, err
 	return o.configureCluster(ctx, api)
 }
 
-// configureCluster stores the public URL. Unless access control is on, it also invites the first admin and turns it on.
+// configureCluster stores the public URL. Unless the operator has set up access control, it also invites the first admin,
+// and turns access control on.
 func (o *initOptions) configureCluster(ctx context.Context, api *client.Client) (initResult, error) {
 	result := initResult{Node: o.id, URL: o.public.url.String(), CA: o.tlsPath(caFile)}
 	var cluster struct {
@@ -249,17 +251,26 @@ func (o *initOptions) configureCluster(ctx context.Context, api *client.Client) 
 	}
 	// The node may stop before it has written this file, which a restore needs.
 	err = pki.WriteFile(filepath.Join(o.dataDir, server.PublicURLFile), []byte(result.URL+"\n"), pki.PrivateFileMode, o.chownToNodeUser)
-	if err != nil || cluster.Controlled {
+	if err != nil {
 		return result, err
+	}
+	if cluster.Controlled && !o.previousConfig.Cluster.BootstrapAccessControl {
+		return result, nil
 	}
 	if err := enablePasswordReset(ctx, api); err != nil {
 		return result, fmt.Errorf("turn on password reset: %w", err)
 	}
-	link := secret.New()
-	if err := o.inviteAdmin(ctx, api, link); err != nil {
-		return result, fmt.Errorf("invite the first admin: %w", err)
+	canSignIn, err := access.CanAnAdminSignIn(ctx, api)
+	if err != nil {
+		return result, err
 	}
-	result.SignInLink = result.URL + "/set-password#" + link
+	if !canSignIn {
+		path, err := access.InviteAdmin(ctx, api, o.admin)
+		if err != nil {
+			return result, err
+		}
+		result.SignInLink = result.URL + path
+	}
 	tokenID := "init-" + strings.ToLower(rand.Text()[:4]) // a trial may have tokens, which must keep their secrets
 	if o.wantsJoinToken {
 		token, err := o.createToken(ctx, api, tokenID, address)
@@ -267,6 +278,9 @@ func (o *initOptions) configureCluster(ctx context.Context, api *client.Client) 
 			return result, err
 		}
 		result.JoinCommand, result.JoinToken = token.JoinCommand, token.Token
+	}
+	if cluster.Controlled {
+		return result, nil
 	}
 	_, err = api.Do(ctx, http.MethodPost, "/v1/access/start", cli.Doc{"token": tokenID, "secret_sha256": secret.HexHash(secret.New())}, nil)
 	return result, err
@@ -279,18 +293,5 @@ func enablePasswordReset(ctx context.Context, api *client.Client) error {
 		return err
 	}
 	_, err := api.Do(ctx, http.MethodPut, "/v1/access/settings", cli.Doc{"password_reset": true}, nil)
-	return err
-}
-
-// inviteAdmin creates the first admin, or gives that role to an agent of the trial.
-func (o *initOptions) inviteAdmin(ctx context.Context, api *client.Client, link string) error {
-	path := "/v1/agents/" + o.admin
-	_, err := api.Do(ctx, http.MethodPatch, path, cli.Doc{"role": "admin"}, nil)
-	if client.IsNotFound(err) {
-		_, err = api.Do(ctx, http.MethodPut, path, cli.Doc{"name": o.admin, "role": "admin"}, nil)
-	}
-	if err == nil {
-		_, err = api.Do(ctx, http.MethodPost, path+"/invite", cli.Doc{"secret_sha256": secret.HexHash(link)}, nil)
-	}
 	return err
 }

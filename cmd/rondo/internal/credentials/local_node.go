@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/pelletier/go-toml/v2"
 )
@@ -25,12 +26,20 @@ const PackagedConfig = "/etc/rondo/rondo.toml"
 // StopDelayedFile exists in the data directory while the node delays its stop. Deleting it ends the wait.
 const StopDelayedFile = "stop-delayed"
 
+// A command that directly follows the first start of the service waits for the node's owner key.
+const (
+	firstStartTimeout      = 3 * time.Second
+	firstStartPollInterval = 20 * time.Millisecond
+)
+
 // A LocalNode is the node on this machine. A user who can read its configuration and owner key,
 // such as root, needs neither --server nor a token.
 type LocalNode struct {
 	Server       string // its API URL
 	CAFile       string // CA file for its certificate; "" if it uses plain HTTP
 	ownerKeyFile string // path of the owner key, which is valid only on this node
+
+	BootstrapsAccessControl bool // it is the package's trial, whose cluster starts with access control on
 }
 
 // FindLocalNode returns the local node, or nil if there is none or its configuration is
@@ -78,7 +87,8 @@ func localNodeFromConfig(config []byte) *LocalNode {
 			Certificate       string `toml:"tls_cert"`
 		}
 		Cluster struct {
-			Authority string `toml:"tls_ca"`
+			Authority     string `toml:"tls_ca"`
+			AccessControl bool   `toml:"bootstrap_access_control"`
 		}
 	}
 	if toml.Unmarshal(dropInvalidLines(config), &c) != nil || c.HTTP.Listen == "" || c.DataDir == "" {
@@ -88,6 +98,7 @@ func localNodeFromConfig(config []byte) *LocalNode {
 		c.HTTP.Advertise = "" // it may be a former address
 	}
 	n := &LocalNode{Server: "http://" + DialAddress(c.HTTP.Listen, c.HTTP.Advertise), ownerKeyFile: filepath.Join(c.DataDir, "owner.key")}
+	n.BootstrapsAccessControl = c.Cluster.AccessControl
 	if c.HTTP.Certificate != "" {
 		n.Server, n.CAFile = "https"+n.Server[len("http"):], c.Cluster.Authority
 	}
@@ -129,11 +140,26 @@ func localOwnerKey(servers []string) string {
 	if n == nil || !slices.Equal(servers, []string{n.Server}) {
 		return ""
 	}
+	return n.ReadOwnerKey()
+}
+
+// ReadOwnerKey returns the node's owner key, or "" if the user cannot read it.
+func (n *LocalNode) ReadOwnerKey() string {
+	for end := time.Now().Add(firstStartTimeout); n.isAboutToWriteOwnerKey() && time.Now().Before(end); {
+		time.Sleep(firstStartPollInterval)
+	}
 	text, err := readPrivateFile(n.ownerKeyFile)
 	if err != nil {
 		return ""
 	}
 	return strings.TrimSpace(text)
+}
+
+// isAboutToWriteOwnerKey reports whether systemd has created the data directory of a trial whose node is still starting.
+func (n *LocalNode) isAboutToWriteOwnerKey() bool {
+	_, errDir := os.Stat(n.DataDir())
+	_, errKey := os.Stat(n.ownerKeyFile)
+	return n.BootstrapsAccessControl && errDir == nil && errors.Is(errKey, fs.ErrNotExist)
 }
 
 // UsesOwnerKey reports whether the local node's owner key is the only credential for servers.
