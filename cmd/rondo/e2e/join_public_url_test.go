@@ -3,6 +3,7 @@ package e2e
 import (
 	"fmt"
 	"os"
+	"strings"
 	"testing"
 	"time"
 
@@ -21,7 +22,7 @@ func TestJoinedNodesInheritPublicSetup(t *testing.T) {
 
 	first.kill()
 	config, _ := os.ReadFile(first.path("rondo.toml"))
-	first.writeFile("rondo.toml", string(config)+"[backup]\nkeep_last = 3\n")
+	first.writeFile("rondo.toml", strings.Replace(string(config), "[backup]\n", "[backup]\nkeep_last = 3\n", 1))
 	roots := first.writeSiteCertificate(time.Now())
 	certificate := first.path("site.crt")
 	first.awaitOutput("rondo join "+first.api+" --serve-url", "init", "--url", "https://rondo.test/leads", "--tls-cert", certificate)

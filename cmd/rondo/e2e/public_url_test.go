@@ -140,12 +140,12 @@ func TestRestoreOfPublicURLAndBackups(t *testing.T) {
 	staging.writeFile("rondo.toml", "admin_hosts = 'off'\nwebhook_hosts = []\n")
 	for _, j := range []joinMachine{replacement, staging} {
 		j.runRondo(0, "init", "--no-start")
-		j.awaitOutput("backup.to is not set", "restore", old.path("backups"), "--replace")
+		j.awaitOutput("was backed up to "+old.path("backups"), "restore", old.path("backups"), "--replace")
 		j.runRondo(0, "init")
 		j.awaitOutput("no public URL", "cluster", "url")
 		j.runRondo(0, "resume", "--yes")
 	}
 	staging.awaitOutput("no public URL", "cluster", "url")
 	replacement.awaitOutput("https://rondo.test", "cluster", "url")
-	replacement.awaitOutput("no backups are taken", "cluster", "status", "--check")
+	replacement.awaitOutput(replacement.path("backups"), "backup", "create")
 }

@@ -68,11 +68,11 @@ func AdaptRestoredState(c Config, s *store.State) (notes []string) {
 	}
 	notes = append(notes, adaptRestoredSite(c, s, hostOfURL(restored))...)
 	if c.Backup.To == nil {
-		note := "backup.to is not set here, so NO backups are taken until you add it to [backup]"
-		if former := s.Settings.Egress.Leader.BackupTo; len(former) > 0 {
-			note += "; the old cluster used " + strings.Join(former, ", ")
-		}
-		notes = append(notes, note)
+		notes = append(notes, "backup.to is not set here, so NO backups are taken until you add it to [backup]")
+	}
+	isUsedHere := func(destination string) bool { return slices.Contains(c.Backup.To, destination) }
+	if lost := slices.DeleteFunc(slices.Clone(s.Settings.Egress.Leader.BackupTo), isUsedHere); len(lost) > 0 {
+		notes = append(notes, "the old cluster was backed up to "+strings.Join(lost, ", ")+"; to continue that, add it to backup.to")
 	}
 	return notes
 }

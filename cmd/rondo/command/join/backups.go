@@ -17,6 +17,10 @@ import (
 // leader takes backups, so a node with other destinations would interrupt those of the cluster. The machine's own values win.
 func (l *fileLayout) enableBackups(file tomlTable, cluster httpapi.BackupSetup) error {
 	own := ensureSection(file, "backup")
+	if to, _ := own["to"].([]any); len(to) == 1 && to[0] == l.defaultBackupDir() { // an earlier run wrote it, so it is no choice
+		delete(own, "to")
+		cluster.DefaultBackupDir = true
+	}
 	if own["to"] != nil {
 		return nil
 	}

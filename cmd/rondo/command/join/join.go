@@ -218,11 +218,11 @@ func (o *joinOptions) setUp(ctx context.Context) error {
 		return err
 	}
 	if o.inherited != nil {
-		if err := o.writeInheritedDraft(o.draftConfigPath()); err != nil {
-			return err
-		}
+		err = o.writeInheritedDraft(o.draftConfigPath())
+	} else {
+		err = o.enableBackupsInDraft(credentials.Backups)
 	}
-	if err := o.enableBackupsInDraft(credentials.Backups); err != nil {
+	if err != nil {
 		return err
 	}
 	if err := o.bindToCluster(credentials.ClusterID); err != nil {

@@ -101,12 +101,16 @@ func (l *fileLayout) installPublicFiles(p *publicOptions) (err error) {
 	return err
 }
 
+func (l *fileLayout) defaultBackupDir() string {
+	if l.isPackageInstall() {
+		return server.PackageBackupDir
+	}
+	return filepath.Join(filepath.Dir(l.config), "backups")
+}
+
 // makeBackupDir returns the default backup destination. An existing directory may be a share, and stays as it is.
 func (l *fileLayout) makeBackupDir() (string, error) {
-	dir := filepath.Join(filepath.Dir(l.config), "backups")
-	if l.isPackageInstall() {
-		dir = server.PackageBackupDir
-	}
+	dir := l.defaultBackupDir()
 	if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) {
 		return dir, nil
 	}
