@@ -83,6 +83,13 @@ func eachCommandVariant(t *testing.T, logs []recordedLog, try func(variant)) {
 				if _, raises := c.(RaiseSemantics); raises {
 					continue // the leader proposes only a level that every node has announced
 				}
+				// Releases had a plain bool here, and eachScalar does not follow a nil pointer.
+				const keepPlans = "agent.presence /240 (unset)"
+				if put, isPresence := c.(PutPresence); isPresence && !seen[keepPlans] {
+					seen[keepPlans] = true
+					put.KeepPlans = new(true)
+					try(variant{command: put, level: log.Level, field: keepPlans, value: true})
+				}
 				root := reflect.New(reflect.TypeOf(c)).Elem()
 				root.Set(reflect.ValueOf(c))
 				eachScalar(root, "", func(name string, field reflect.Value) {
