@@ -398,7 +398,8 @@ var sentences = []CatalogEntry{
 	387: {Text: "%d is out of range; it must be from %d to %d days, or null for no time limit"},
 	388: {Text: "conversation %q was closed and has been deleted under the retention policy"},
 	389: {Text: `nothing keeps a copy of what is forgotten: say "none" if that is meant`, Unsaid: true},
-	390: {Text: "agent %q is linked to another company account; if the address now belongs to a colleague, correct this agent's address; only if the same person has a new account, run rondo agent identity unlink %s"},
+	390: {Text: "agent %q is linked to another company account; if the address now belongs to a colleague, " +
+		"correct this agent's address; only if the same person has a new account, run rondo agent identity unlink %s"},
 	391: {Text: "both an issuer and a subject are required"},
 	392: {Text: "the company account is linked to another agent; sign in again"},
 	393: {Text: "set it to true or false"},
