@@ -18,6 +18,8 @@ type Caller struct {
 	accessControlOn bool        // access control is on and a token was sent, so role applies
 	role            store.Role  // the token's role
 	level           uint32      // the cluster's feature level
+	isOrphaned      bool        // see store.State.IsTokenLimited
+	isNotAdmitted   bool        // the issuer has rejected the acting agent's linked account
 
 	actor   string      // the principal; set only if isolated
 	visible *visibleSet // nil unless isolated; a cache, so goroutines must not share an isolated Caller
@@ -43,6 +45,11 @@ func NewCaller(s *store.State, actor string, token *store.Token) Caller {
 		return by
 	}
 	by.accessControlOn, by.role, by.level = true, s.EffectiveRole(*token), s.FeatureLevel
+	by.isOrphaned = s.IsTokenLimited(token)
+	if by.isOrphaned {
+		by.role = store.RoleIntegration // it sees what a token sees that lists only messages.receive
+	}
+	by.isNotAdmitted = by.Agent.NotAdmitted && hasIdentityLink(s, by.Agent.Handle)
 	if by.role < store.RoleAdmin && by.Agent.Handle == 0 {
 		by.Agent = store.Agent{Handle: store.NoAgent, Role: by.role}
 	}
@@ -70,12 +77,21 @@ func (by Caller) IsUnrestricted() bool {
 		(by.Agent.Handle == 0 || by.Agent.Role == store.RoleAdmin && !by.Agent.Removed)
 }
 
+// submitOnly is what a caller keeps whose rights have lapsed, so that no customer is lost.
+var submitOnly = []string{"messages.receive"}
+
 // CheckPermission returns why the caller does not have a permission, or nil.
 func (by Caller) CheckPermission(name Permission) *store.Rejection {
 	listed := by.token.Permissions
 	switch right := PermissionInfoOf(name.broadest()); {
 	case !by.accessControlOn:
 		return nil
+	case by.isOrphaned && !right.isGrantedByList(submitOnly):
+		return store.Reject(store.NotPermitted,
+			"the admin who created token %q has been demoted, suspended or deleted; ask an admin to run rondo token rotate %s",
+			by.token.ID, by.token.ID)
+	case by.isNotAdmitted && !right.isGrantedByList(submitOnly):
+		return notAdmittedRejection(by.Agent)
 	case len(listed) > 0 && !PermissionInfoOf(name).isGrantedByList(listed):
 		return store.Reject(store.NotPermitted, "this request needs the permission %s, which token %q does not list; ask an admin",
 			name, by.token.ID)

@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -10,8 +11,9 @@ import (
 // Each agent's last single sign-on is recorded in their credential. Below the feature level of that record it stays zero, and
 // the functions of this file write nothing.
 
-// RejectSignOn records that a node has rejected an agent's single sign-on. If the linked account is in no mapped group,
-// it also ends the agent's sessions and lowers their role to agent. It suspends nobody, because a renamed group would empty every team.
+// RejectSignOn records that a node has rejected an agent's single sign-on. If the account is in no mapped group, the agent gets no
+// conversations or notifications until they sign in or an admin dismisses the rejection. If that account is linked, it also ends
+// the agent's sessions and lowers their role to agent. It moves no conversation, because a group may only have been renamed.
 type RejectSignOn struct {
 	// The id of the agent.
 	ID store.AgentID `json:"id" cbor:"1,keyasint"`
@@ -48,6 +50,10 @@ func (c RejectSignOn) apply(tx *Tx) (store.Result, error) {
 	if isLinked && row.Identity != c.Identity {
 		return store.Result{}, linkedElsewhereRejection(agent)
 	}
+	result := store.Result{Subject: store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(agent.Handle)}}
+	if agent.NotAdmitted && c.Reason == store.SignOnApproval {
+		return result, nil // deciding on the link would end the report of an agent who is still locked out
+	}
 	role, _ := store.EnumValue(store.AgentRoleNames, c.Role)
 	last := &row.LastSignOn
 	last.AtMs, last.Role, last.Rejection = tx.NowMs, store.Role(role), c.Reason
@@ -58,7 +64,48 @@ func (c RejectSignOn) apply(tx *Tx) (store.Result, error) {
 	}
 	row.Agent = agent.Handle
 	tx.Credentials.Put(row)
-	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(agent.Handle)}}, nil
+	if isOpenlyNotAdmitted(row) && tx.Has(feature.RejectedAgentsSitOut) {
+		tx.setNotAdmitted(agent.Handle, true)
+	}
+	return result, nil
+}
+
+func isOpenlyNotAdmitted(row store.Credential) bool {
+	return row.HasOpenRejection() && row.LastSignOn.Rejection == store.SignOnNotAdmitted
+}
+
+func hasIdentityLink(s *store.State, agent store.AgentHandle) bool {
+	row, _ := s.Credentials.Get(agent)
+	return row.Identity != store.Identity{}
+}
+
+// setNotAdmitted makes a revision, because routing depends on the flag.
+func (tx *Tx) setNotAdmitted(handle store.AgentHandle, isRejected bool) {
+	agent, _ := tx.Agents.Get(handle)
+	if agent.NotAdmitted == isRejected {
+		return
+	}
+	agent.NotAdmitted, agent.Revision = isRejected, tx.Seq
+	tx.Agents.Put(agent)
+	tx.emit(store.Record{Event: store.AgentChanged, Agent: handle}, nil)
+	if isRejected {
+		tx.markOfferForWithdrawal(handle)
+	}
+}
+
+// lockOutRejectedAgents applies the rejections that earlier feature levels have only recorded.
+func (tx *Tx) lockOutRejectedAgents() {
+	for row := range tx.Credentials.All() {
+		if isOpenlyNotAdmitted(row) {
+			tx.setNotAdmitted(row.Agent, true)
+		}
+	}
+}
+
+func notAdmittedRejection(agent store.Agent) *store.Rejection {
+	return store.Reject(store.NotPermitted,
+		"the identity provider does not admit agent %q; have them sign in again, or run rondo agent identity dismiss %s",
+		agent.ID, agent.ID)
 }
 
 // withdrawRights also limits the agent's tokens, which have the agent's role. Published rules have a copy of the former role.
@@ -85,8 +132,9 @@ func (tx *Tx) recordSignOn(agent store.Agent, c SignIn) {
 	tx.Credentials.Put(row)
 }
 
-// settleRejection ends the report of an agent's rejected single sign-on, and keeps the record.
+// settleRejection ends the report of an agent's rejected single sign-on and its effect on routing, and keeps the record.
 func (tx *Tx) settleRejection(agent store.AgentHandle) {
+	tx.setNotAdmitted(agent, false)
 	if row, _ := tx.Credentials.Get(agent); row.HasOpenRejection() {
 		row.LastSignOn.IsSettled, row.LastSignOn.WasAdmin = true, false
 		tx.Credentials.Put(row)
@@ -110,7 +158,8 @@ func withoutIssuerEmail(last store.LastSignOn) store.LastSignOn {
 	return last
 }
 
-// DismissSignOnRejection removes an agent from the problem of rejected sign-ins, until another one is rejected.
+// DismissSignOnRejection removes an agent from the problem of rejected sign-ins, and lets them get conversations again, until
+// another sign-in is rejected.
 type DismissSignOnRejection struct {
 	// The id of the agent.
 	ID store.AgentID `json:"id" cbor:"1,keyasint"`

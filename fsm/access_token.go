@@ -134,7 +134,7 @@ func (c PutToken) apply(tx *Tx) (store.Result, error) {
 		row.Handle = store.TokenHandle(tx.NewSmallHandle())
 	}
 	if !known {
-		row.Secrets = []store.TokenSecret{{Hash: c.hash(), SinceMs: tx.NowMs}}
+		row.Secrets = []store.TokenSecret{tx.newTokenSecret(c.hash())}
 	}
 	if !store.IsSameRow(row, old) {
 		row.Revision = tx.Seq
@@ -192,12 +192,12 @@ func (c PutToken) appliedTo(s *store.State, old store.Token) (store.Token, error
 }
 
 // ExchangeToken rotates a token's secret. The previous secret stays valid for a grace period, so
-// clients can switch without downtime.
+// clients can switch without downtime. The token then depends on your rights instead of its creator's.
 type ExchangeToken struct {
 	// The id of the token.
 	ID store.TokenID `json:"id" cbor:"1,keyasint"`
 	// How long the previous secret stays valid, up to 30 days. The default is 86400 (one day), and
-	// 0 revokes it immediately.
+	// 0 revokes it immediately. An orphaned token's previous secret is always revoked immediately.
 	KeepSeconds *uint32 `json:"keep_seconds" cbor:"2,keyasint,omitempty"`
 
 	NewSecret
@@ -232,6 +232,9 @@ func (c ExchangeToken) apply(tx *Tx) (store.Result, error) {
 	if c.KeepSeconds != nil {
 		keepMs = int64(*c.KeepSeconds) * 1000
 	}
+	if tx.IsOrphaned(&token, token.NewestSecret()) {
+		keepMs = 0
+	}
 	tx.renewSecret(&token, c.hash(), keepMs)
 	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceToken, Handle: uint64(token.Handle)}}, nil
 }
@@ -239,13 +242,17 @@ func (c ExchangeToken) apply(tx *Tx) (store.Result, error) {
 // renewSecret adds a secret to a token. The previous one stays valid for keepMs, and older ones
 // are dropped.
 func (tx *Tx) renewSecret(token *store.Token, secret store.SecretHash, keepMs int64) {
+	next := tx.newTokenSecret(secret)
+	if newest := token.NewestSecret(); newest.Hash == secret { // a restore drops an older secret in this way
+		next.Creator, next.IsExempt = newest.Creator, newest.IsExempt
+	}
 	var secrets []store.TokenSecret
 	if n := len(token.Secrets); n > 0 && keepMs > 0 {
 		last := token.Secrets[n-1]
 		last.UntilMs = tx.NowMs + keepMs
 		secrets = append(secrets, last)
 	}
-	token.Secrets, token.Revision = append(secrets, store.TokenSecret{Hash: secret, SinceMs: tx.NowMs}), tx.Seq
+	token.Secrets, token.Revision = append(secrets, next), tx.Seq
 	tx.Tokens.Put(*token)
 	tx.setSecretTimers(*token)
 	tx.emit(store.Record{Event: store.TokenChanged, EventDetails: store.TokenEventDetails(*token)}, nil)
@@ -303,12 +310,12 @@ func (tx *Tx) revokeOrphanedTokens() {
 
 // isLastAdminToken reports whether token is the only one that can create tokens.
 func isLastAdminToken(s *store.State, token store.Token) bool {
-	if s.EffectiveRole(token) != store.RoleAdmin {
+	if s.EffectiveRole(token) != store.RoleAdmin || s.IsTokenLimited(&token) {
 		return false
 	}
 	for other := range s.Tokens.Active() {
 		scoped := s.Has(feature.CallerPermissions) && other.IsScoped()
-		if agent, _ := s.Agents.Get(other.Agent); agent.Suspended || scoped {
+		if agent, _ := s.Agents.Get(other.Agent); agent.Suspended || scoped || s.IsTokenLimited(&other) {
 			continue // it cannot create tokens
 		}
 		if other.Handle != token.Handle && s.EffectiveRole(other) == store.RoleAdmin && len(other.Secrets) > 0 {

@@ -84,7 +84,9 @@ func credentialGrantedBy(s *store.State, c Command) (granted store.Token, grants
 		granted, _ = c.appliedTo(s, store.Token{}) // apply reports unknown references
 		return granted, true
 	case ExchangeToken:
-		return s.Tokens.ByID(c.ID)
+		granted, grants = s.Tokens.ByID(c.ID)
+		granted.Secrets = nil // the new secret has all the token's rights, even if the old one is orphaned
+		return granted, grants
 	case InviteAgent:
 		return signInAs(c.ID)
 	case ApproveIdentityLink:

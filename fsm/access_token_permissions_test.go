@@ -15,6 +15,7 @@ func init() {
 		Secrets:     []store.TokenSecret{{Hash: store.SecretHash{1}, SinceMs: 5, UntilMs: 6}},
 		Permissions: []string{"metrics.read"}, CreatedBy: "agent:ana",
 	}
+	laterRows["tokens, creator of a secret"] = store.Token{Secrets: []store.TokenSecret{{Creator: 1, IsExempt: true}}}
 	laterRows["webhooks, creator"] = store.Webhook{CreatedBy: "agent:ana"}
 }
 

@@ -227,6 +227,12 @@ func (c RaiseSemantics) apply(tx *Tx) (store.Result, error) {
 	if activates(feature.LeadsFollowAccess) {
 		tx.updateQueuedLeadLines()
 	}
+	if activates(feature.TokensFollowCreators) {
+		tx.deriveTokenCreators()
+	}
+	if activates(feature.RejectedAgentsSitOut) {
+		tx.lockOutRejectedAgents()
+	}
 	matchesMoreLanguages := activates(feature.LanguageVariants) || activates(feature.LanguageNames)
 	if (matchesMoreLanguages || activates(feature.RegionSpellings)) && tx.Agents.Len() > 0 {
 		tx.settleNewMatches()

@@ -15,7 +15,7 @@ func TestRepeatedSuspensionChangesNothingElse(t *testing.T) {
 		StandingDeputy: "ben",
 	}
 	for field, value := range reflect.ValueOf(put).Fields() {
-		if value.IsZero() && field.Name != "Collation" {
+		if value.IsZero() && field.Name != "Collation" && field.Tag.Get("put") != "once" {
 			t.Fatalf("set PutAgent.%s here and in newSuspension", field.Name)
 		}
 	}

@@ -189,7 +189,7 @@ func (r *activeResend) findNewerEvent(s *store.State, c *store.Conversation) sto
 // the agent already had c.
 func (r *activeResend) findAssignee(s *store.State, c *store.Conversation) (store.Agent, bool) {
 	agent, found := s.Agents.ByID(r.Assignee)
-	if !found || agent.Suspended || failedClaimChecks(s, *c, agent)&checkAccessList != 0 {
+	if !found || agent.IsLockedOut() || failedClaimChecks(s, *c, agent)&checkAccessList != 0 {
 		return agent, false
 	}
 	return agent, !r.hasNewerOwner && r.findNewerEvent(s, c) == store.EventNone

@@ -164,7 +164,8 @@ func TestSeatsFollowOverlappingGroups(t *testing.T) {
 			group, agent, team := groups[r.IntN(3)], agentID(r.IntN(agents)), teamID(r.IntN(6))
 			items = append(items, h.item([]Command{
 				PutGroupMember{group, agent}, PutGroupMember{group, agent}, DeleteGroupMember{group, agent},
-				PutMember{Team: team, Agent: agent}, DeleteMember{Team: team, Agent: agent}, DeleteAgent{ID: agent}, putAgent(r.IntN(agents)), putAgent(r.IntN(agents)),
+				PutMember{Team: team, Agent: agent}, DeleteMember{Team: team, Agent: agent}, DeleteAgent{ID: agent},
+				restoreAgent(r.IntN(agents)), restoreAgent(r.IntN(agents)),
 			}[r.IntN(8)]))
 		}
 		h.apply(items...)

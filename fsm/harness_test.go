@@ -158,6 +158,13 @@ func putAgent(i int) Command {
 	return PutAgent{ID: agentID(i), Name: string(agentID(i)), SortKey: cbor.ByteString(agentID(i))}
 }
 
+// restoreAgent is putAgent for an id that may have been deleted.
+func restoreAgent(i int) Command {
+	put, _ := putAgent(i).(PutAgent)
+	put.Restore = true
+	return put
+}
+
 // setUpTeam puts agents a0000 and so on, a team "t" of all of them, an inbox "i" that
 // it serves and a contact "p".
 func (h *harness) setUpTeam(n int, rotation store.RotationSettings) {

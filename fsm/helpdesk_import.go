@@ -244,7 +244,7 @@ func (c ImportConversation) PlannedOutcome(s *store.State) (store.ImportOutcome,
 		return store.ImportSkips, row
 	case !known:
 		return store.ImportOpens, row
-	case agent.Handle == 0 || agent.Suspended || row.CurrentAssignee() == agent.Handle || !c.canReassign(s, connector, row):
+	case agent.Handle == 0 || agent.IsLockedOut() || row.CurrentAssignee() == agent.Handle || !c.canReassign(s, connector, row):
 		return store.ImportKeeps, row
 	default:
 		return store.ImportAssigns, row
@@ -313,7 +313,7 @@ func (c ImportConversation) apply(tx *Tx) (store.Result, error) {
 	}
 	row, _ = tx.Conversations.Get(row.Handle)
 	tx.subject = row.Handle
-	if agent, known := tx.Agents.ByID(c.Agent); known && !agent.Suspended && outcome != store.ImportKeeps {
+	if agent, known := tx.Agents.ByID(c.Agent); known && !agent.IsLockedOut() && outcome != store.ImportKeeps {
 		row.Greeted = agent.Handle // the customer already knows the assignee
 		tx.assignManually(&row, agent, store.DecidedManual)
 	}

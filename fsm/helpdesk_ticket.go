@@ -140,10 +140,10 @@ func (t Ticket) beginTx(tx *Tx) (*ticketTx, error) {
 	if x.deleted {
 		x.Status = store.TicketClosed
 	}
-	if isSuspended(tx.State, x.Agent) {
+	x.link, x.row, x.ownsConversation = FindTicket(tx.State, connector.Handle, t.Remote)
+	if agent, _ := tx.Agents.ByID(x.Agent); agent.Suspended || agent.NotAdmitted && x.row.CurrentAssignee() != agent.Handle {
 		x.Agent = "" // like an assignee who is no agent here
 	}
-	x.link, x.row, x.ownsConversation = FindTicket(tx.State, connector.Handle, t.Remote)
 	x.Status = x.StatusAfter(x.link)
 	tx.subject = x.row.Handle
 	return x, nil

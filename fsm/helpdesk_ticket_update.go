@@ -230,7 +230,7 @@ func (x *ticketTx) leaveToHelpDeskBot() {
 func (x *ticketTx) resumeTicket() {
 	tx, c := x.tx, &x.row
 	agent, known := tx.Agents.GetUnlessRemoved(c.CurrentAssignee())
-	if !known || agent.Suspended || agent.Kind == store.Bot {
+	if !known || agent.IsLockedOut() || agent.Kind == store.Bot {
 		tx.reopen(c)
 		return
 	}

@@ -29,7 +29,7 @@ type SubmitForm struct {
 	// The answers, by label. The lead keeps 200 of up to 10,000 characters. The first 32 also become
 	// custom fields of the contact, as one line of up to 500 characters, and an empty value removes such
 	// a field. Numbers, booleans and lists are stored as text. What exceeds a limit causes a warning.
-	// With `isolate_inboxes`, the contact keeps no answers.
+	// If the inbox has an access list, or with `isolate_inboxes`, the contact keeps no answers.
 	Fields map[string]string `json:"fields" cbor:"5,keyasint,omitempty"`
 	// The contact's language. If omitted, it is unchanged.
 	Language string `json:"language" cbor:"6,keyasint,omitempty"`
@@ -110,7 +110,7 @@ func (c SubmitForm) apply(tx *Tx) (store.Result, error) {
 	if contact, blocked := blockedSender(tx.State, sender); blocked {
 		return tx.blockedContactResult(contact, inbox), nil
 	}
-	if tx.Settings.IsolateInboxes {
+	if tx.Settings.IsolateInboxes || len(inbox.People.Access) > 0 && tx.Has(feature.RestrictedAnswersStay) {
 		c = c.withFieldsOnlyForRules()
 	}
 	old, known := tx.Contacts.BySender(sender)

@@ -91,7 +91,7 @@ func findNextShift(s *store.State, handle store.AgentHandle) (startMs int64, isO
 	coversStart := func(plan store.PlannedPresence) bool {
 		return plan.Status != rotation.StatusInBreak && plan.FromMs <= startMs && (plan.Indefinite || plan.UntilMs > startMs)
 	}
-	staysOff := agent.Suspended || agent.Presence.IsIndefinite() || agent.Presence.UntilMs > startMs
+	staysOff := agent.IsLockedOut() || agent.Presence.IsIndefinite() || agent.Presence.UntilMs > startMs
 	return startMs, staysOff || slices.ContainsFunc(agent.PlansWithLeave(), coversStart)
 }
 

@@ -106,7 +106,7 @@ func isUnseenSinceOpening(s *store.State, c *store.Conversation) bool {
 // stand in. As in routing, a suspension has no end to wait for.
 func staysWithAbsentOwner(s *store.State, c *store.Conversation) bool {
 	route := returnRouteOf(s, c)
-	if route.agent != c.Assignment.Assignee || s.Agents.Find(route.agent).Suspended {
+	if route.agent != c.Assignment.Assignee || s.Agents.Find(route.agent).IsLockedOut() {
 		return false
 	}
 	settings := servingInbox(s, *c)

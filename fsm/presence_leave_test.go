@@ -182,7 +182,7 @@ func TestLeaveFollowsTheCalendar(t *testing.T) {
 		},
 		"a deleted agent has none": func(s leaveStory) {
 			s.read(10, 20)
-			s.mustApply(DeleteAgent{ID: "ana"}, PutAgent{ID: "ana", Name: "Ana"})
+			s.mustApply(DeleteAgent{ID: "ana"}, PutAgent{ID: "ana", Name: "Ana", Restore: true})
 			s.goTo(11)
 			s.want("unavailable")
 		},

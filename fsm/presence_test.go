@@ -228,7 +228,7 @@ func TestCalendarEventSetsAgentAway(t *testing.T) {
 func TestCalendarIsDeletedWithAgent(t *testing.T) {
 	h := newConnectorHarness(t)
 	h.mustApply(PutAgent{ID: "ann", Name: "Ann"}, PutCalendar{Agent: "ann", Zone: "UTC", Host: "calendar.example.com", Address: store.EncryptedSecret{1}},
-		DeleteAgent{ID: "ann"}, PutAgent{ID: "ann", Name: "Another Ann"})
+		DeleteAgent{ID: "ann"}, PutAgent{ID: "ann", Name: "Another Ann", Restore: true})
 	if agent, _ := h.state.Agents.ByID("ann"); agent.Calendar != nil {
 		t.Errorf("she has the calendar of who was there before: %+v", agent.Calendar)
 	}

@@ -178,7 +178,7 @@ func isWaitStillRequired(s *store.State, c *store.Conversation) bool {
 // isReservationObsoleteFor reports whether the reservation of c is obsolete, because routing would
 // no longer make c wait for the agent.
 func isReservationObsoleteFor(s *store.State, c *store.Conversation, agent store.AgentHandle) bool {
-	if row, _ := s.Agents.Get(agent); row.Suspended != (c.Assignment.Cause == store.CauseAgentSuspended) {
+	if row, _ := s.Agents.Get(agent); row.IsLockedOut() != (c.Assignment.Cause == store.CauseAgentSuspended) {
 		return true
 	}
 	if s.Has(feature.Settling) && !isWaitStillRequired(s, c) {

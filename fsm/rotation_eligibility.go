@@ -19,7 +19,7 @@ import (
 func (tx *Tx) updateEligibility(team store.Team, m store.Member, agent store.Agent) (returned bool) {
 	row := m
 	switch {
-	case agent.NotOnboarded || agent.Suspended || rotation.Judge(agent.Presence.Status, team.Rotation.AssignTo) != rotation.Eligible:
+	case agent.NotOnboarded || agent.IsLockedOut() || rotation.Judge(agent.Presence.Status, team.Rotation.AssignTo) != rotation.Eligible:
 		tx.Timers.Delete(row.DwellTimer())
 		row.SettledMs = 0
 		tx.resetRateTimer(&row, team) // the rate window still matters for policy overrides

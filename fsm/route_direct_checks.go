@@ -27,7 +27,7 @@ const (
 	checkCapacity
 	checkQuota // the team's rate limit or quota
 	checkWrapUp
-	checkNotSuspended // here or, for a ticket, in its system; every route checks it
+	checkNotSuspended // here, at the issuer or, for a ticket, in its system; every route checks it
 
 	checkAccessList = checkAccess | checkAdminAccess
 	checkServes     = checkInboxMember | checkSkills
@@ -137,7 +137,7 @@ func (a directAssignment) failedStaticChecks(s *store.State, required agentCheck
 	return failed |
 		failIf(a.team != 0 && !member, checkTeamMember) |
 		failIf(s.ExcludesAgent(a.conversation, a.agent), checkNotExcluded) |
-		failIf(agent.NotOnboarded, checkOnboarded) | failIf(agent.Suspended, checkNotSuspended)
+		failIf(agent.NotOnboarded, checkOnboarded) | failIf(agent.IsLockedOut(), checkNotSuspended)
 }
 
 // failedOwnerChecks returns the checks of checkServes that a contact's owner fails. Regions and the inbox's excluded list only

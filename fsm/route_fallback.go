@@ -100,6 +100,8 @@ func (tx *Tx) endFallbackChain(c *store.Conversation, step store.NumberedFallbac
 	case failed&checkNotExcluded != 0:
 	case failed != 0 && !tx.CanHaveTicket(c, step.Agent):
 		turn.Passed, turn.Counts = addSkipped(*turn, step.Agent, rotation.NoAccount)
+	case failed != 0 && tx.Agents.Find(step.Agent).NotAdmitted:
+		turn.Passed, turn.Counts = addSkipped(*turn, step.Agent, rotation.NotAdmitted)
 	case failed&checkNotSuspended != 0:
 		turn.Passed, turn.Counts = addSkipped(*turn, step.Agent, rotation.Suspended)
 	case failed&checkAccess != 0:

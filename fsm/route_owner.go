@@ -105,7 +105,7 @@ func isAvailableIn(s *store.State, team store.TeamHandle, handle store.AgentHand
 		return m.Verdict.AllowsDirectAssignment() || isOnlyOffered(s, m)
 	}
 	agent, ok := s.Agents.GetUnlessRemoved(handle)
-	return ok && !agent.NotOnboarded && !agent.Suspended && agent.Presence.Status == rotation.StatusAvailable
+	return ok && !agent.NotOnboarded && !agent.IsLockedOut() && agent.Presence.Status == rotation.StatusAvailable
 }
 
 // isOnlyOffered reports whether the member is at work with an open offer. That verdict hides any limit, which the caller checks.

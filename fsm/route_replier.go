@@ -49,7 +49,7 @@ func (tx *Tx) assignSnoozed(c *store.Conversation, agent store.Agent) {
 func isAssignedByActing(s *store.State, c store.Conversation, by store.Agent) bool {
 	inbox, _ := s.Inboxes.Get(c.Inbox)
 	team, _ := s.Teams.Get(c.Assignment.Team)
-	return !by.Removed && !by.Suspended && by.Kind != store.Bot && failedClaimChecks(s, c, by)&checkAccessList == 0 &&
+	return !by.Removed && !by.IsLockedOut() && by.Kind != store.Bot && failedClaimChecks(s, c, by)&checkAccessList == 0 &&
 		(by.Role == store.RoleAgent && !slices.Contains(team.Supervisors, by.Handle) || belongsToTeamOrInbox(s, inbox, team, by.Handle))
 }
 

@@ -131,7 +131,7 @@ func (a *pastArrival) rewindOwner(s *store.State) {
 	}
 	owner, hasOwner := s.Agents.GetUnlessRemoved(contact.Owner)
 	wasPassedOver := !a.hadOwner && (hasOwner || hasAccountOwner) && !ignoresOwners(s, &a.conversation)
-	if wasPassedOver || a.hadOwner && owner.Suspended {
+	if wasPassedOver || a.hadOwner && owner.IsLockedOut() {
 		a.ownerDoubt = DoubtOwner
 	}
 }

@@ -173,6 +173,9 @@ func (tx *Tx) settleAgent(plan *servingPlan, change store.AgentChange) {
 			tx.settleRegionsOfTeam(plan, team, store.AgentChanged)
 		}
 	}
+	if !change.Old.IsActiveAdmin() && change.New.IsActiveAdmin() {
+		tx.endTokenExemptions(agent)
+	}
 	if change.Old.Kind == store.Bot {
 		tx.markPendingOf(agent)
 	}

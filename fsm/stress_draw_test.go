@@ -249,9 +249,11 @@ func (w *stressRun) drawAgentCommand(t *rapid.T) Command {
 		return drawFrom(t, []Command{DeleteAgent{ID: agent, Conversations: conversations}, DeleteAgent{agent, conversations, "", drawTeamID(t)},
 			RedistributeAgent{agent, "", drawTeamID(t), conversations}}, "leave")
 	case 7:
-		return ReleaseAgent{Agent: agent, To: drawFrom(t, []string{"requeue", "keep"}, "to")}
+		release := ReleaseAgent{Agent: agent, To: drawFrom(t, []string{"requeue", "keep"}, "to")}
+		reject := RejectSignOn{ID: agent, Reason: store.SignOnNotAdmitted}
+		return drawFrom(t, []Command{release, release, reject, DismissSignOnRejection{agent}}, "off duty")
 	case 8:
-		return PutAgent{ID: agent, Name: string(agent), SortKey: sortKeyOf(string(agent)), Kind: drawFrom(t, []string{"", "bot"}, "kind"),
+		return PutAgent{ID: agent, Name: string(agent), SortKey: sortKeyOf(string(agent)), Kind: drawFrom(t, []string{"", "bot"}, "kind"), Restore: true,
 			Role: drawFrom(t, []string{"", "supervisor", "admin"}, "role"), Limits: &LimitSettings{Open: drawLimit(t), BindsPeople: drawUpTo(t, 3, "binds") == 0}}
 	default:
 		return PutView{ID: store.ViewID(drawFrom(t, []string{"v", "w"}, "view")), Name: "V", Owner: drawFrom(t, []store.AgentID{"", agent}, "owner"), Filter: "status=open"}

@@ -73,7 +73,7 @@ func (tx *Tx) trackWaitsOfConfiguration() {
 	log, changes := tx.Changes(), &tx.waitChanges
 	for _, change := range log.Agents {
 		changes.agents = append(changes.agents, change.New.Handle)
-		if change.Old.LatestPresence == change.New.LatestPresence || change.Old.Suspended != change.New.Suspended {
+		if change.Old.LatestPresence == change.New.LatestPresence || change.Old.IsLockedOut() != change.New.IsLockedOut() {
 			changes.workingTimes = true
 		}
 		for _, w := range tx.Conversations.Waits.OldestOfAgent(change.New.Handle) {

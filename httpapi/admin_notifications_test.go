@@ -66,6 +66,17 @@ var outageCases = map[string]outageCase{
 		cause: func(r *outageRun) { r.proposeAsNode(fsm.RejectSignOn{ID: "a", Reason: store.SignOnNotAdmitted}) },
 		mail:  "in no group of oidc.roles|suspend nobody|rondo agent set a --suspended|/#/people/a",
 	},
+	"token_limited": {
+		cause: func(r *outageRun) {
+			r.startAccessControl()
+			r.changeState(func(v *store.State, _ store.ConnectorHandle, _ *store.Webhook) {
+				demoted, _ := v.Agents.ByID("a")
+				secrets := []store.TokenSecret{{Hash: store.SecretHash{9}, Creator: demoted.Handle}}
+				v.Tokens.Put(store.Token{Handle: 999, ID: "ci", TokenScope: store.TokenScope{Role: store.RoleAdmin}, Secrets: secrets})
+			})
+		},
+		mail: "token ci has lost its rights|rondo token rotate ci|/#/cluster/access/ci",
+	},
 	"connector_failing": {
 		cause: func(r *outageRun) {
 			r.changeState(func(v *store.State, chat store.ConnectorHandle, _ *store.Webhook) {

@@ -160,6 +160,7 @@ func TestWaitingRunEndsWhenItsPublisherLosesAccess(t *testing.T) {
 func TestOwnInboxRevealsNoOtherContact(t *testing.T) {
 	c := newAccessFixture(t)
 	const by = "connector-of-inbox"
+	c.mustSend("admin", `PATCH /v1/inboxes/box-a {"access":[]}`) // so that its answers reach contacts
 	c.expect(by, `POST /v1/inboxes/box-a/preview {"from":{"address":"b@example.com"}}`, 200, "!"+contactOfB)
 	c.expect(by, `POST /v1/inboxes/box-a/forms {"id":"1","form":"f","from":{"address":"b@example.com","name":"X"},"fields":{"note":"X","new":"Y"}}`, 200,
 		`"name":""`, `"addresses":[]`, `"fields":{}`)

@@ -181,7 +181,7 @@ paths:
       operationId: putAgent
       tags: [agents]
       summary: Create or replace an agent
-      description: 'A new agent is unavailable until their presence is set. A suspended agent stays suspended unless you send `suspended: false`.'
+      description: 'A new agent is unavailable until their presence is set. A suspended agent stays suspended unless you send `suspended: false`. The id of a deleted agent is rejected unless you send `restore: true`.'
       x-permission: agents.write
       parameters:
         - name: id
@@ -303,6 +303,7 @@ paths:
           description: |-
             Conflict.
 
+            * `id_taken`: Id already in use.
             * `upgrade_unfinished`: Upgrade not finished.
           headers:
             Rondo-Index:
@@ -311,7 +312,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [upgrade_unfinished]
+          x-codes: [id_taken, upgrade_unfinished]
         "412":
           description: |-
             Precondition Failed.
@@ -643,7 +644,7 @@ paths:
       operationId: deleteAgent
       tags: [agents]
       summary: Delete an agent
-      description: Removes the agent from all teams, groups and lists. Their open conversations are requeued or stay assigned to them. Their contacts are redistributed if you set `to_agent` or `to_team`. If there are many, this finishes shortly after the response. Returns the deleted resource. Creating one with the same id restores its identity, for both past and future decisions.
+      description: 'Removes the agent from all teams, groups and lists. Their open conversations are requeued or stay assigned to them. Their contacts are redistributed if you set `to_agent` or `to_team`. If there are many, this finishes shortly after the response. Returns the deleted agent. To restore them, send `PUT` with `restore: true`.'
       x-permission: agents.write
       parameters:
         - name: id
@@ -7490,6 +7491,7 @@ paths:
             Conflict.
 
             * `address_taken`: Address already in use.
+            * `id_taken`: Id already in use.
             * `upgrade_unfinished`: Upgrade not finished.
           headers:
             Rondo-Index:
@@ -7498,7 +7500,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [address_taken, upgrade_unfinished]
+          x-codes: [address_taken, id_taken, upgrade_unfinished]
         "412":
           description: |-
             Precondition Failed.
@@ -7838,7 +7840,7 @@ paths:
       operationId: deleteInbox
       tags: [inboxes]
       summary: Delete an inbox
-      description: Fails while the inbox has open conversations. Its channel address is released, and its closed conversations are kept. Creating an inbox with the same id restores it.
+      description: Fails while the inbox has open conversations. Its channel address is released, and its closed conversations are kept. Creating an inbox with the same id restores it, with those conversations and their access list.
       x-permission: inboxes.write
       parameters:
         - name: id
@@ -18456,6 +18458,8 @@ paths:
                   revision: 112
                   permissions: []
                   created_by: system:anonymous
+                  responsible: null
+                  orphaned: false
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -20170,6 +20174,7 @@ paths:
                   path: /v1/inboxes/sms
                   body:
                     name: SMS
+                    access: []
                     assignment:
                       mode: rotation
                       team: sales
@@ -20429,6 +20434,7 @@ paths:
                     "path": "/v1/inboxes/sms",
                     "body": {
                       "name": "SMS",
+                      "access": [],
                       "assignment": {
                         "mode": "rotation",
                         "team": "sales"
@@ -37807,6 +37813,8 @@ paths:
                     revision: 89
                     permissions: []
                     created_by: system:anonymous
+                    responsible: null
+                    orphaned: false
                 next_page_token: null
         "400":
           $ref: '#/components/responses/Invalid'
@@ -37906,6 +37914,8 @@ paths:
                 revision: 88
                 permissions: []
                 created_by: system:anonymous
+                responsible: null
+                orphaned: false
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -38058,6 +38068,8 @@ paths:
                 revision: 89
                 permissions: []
                 created_by: system:anonymous
+                responsible: null
+                orphaned: false
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -38189,6 +38201,8 @@ paths:
                 revision: 89
                 permissions: []
                 created_by: system:anonymous
+                responsible: null
+                orphaned: false
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -38270,6 +38284,8 @@ paths:
                 revision: 104
                 permissions: []
                 created_by: system:anonymous
+                responsible: null
+                orphaned: false
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -38352,7 +38368,7 @@ paths:
       operationId: exchangeToken
       tags: [tokens]
       summary: Rotate a token's secret
-      description: The old secret stays valid for one day, or for `keep_seconds`, so that you can switch a running program to the new one. `secret` is returned only once, so store it now. If you lose it, exchange the token's secret. If you send `secret_sha256`, no secret is returned.
+      description: The old secret stays valid for one day, or for `keep_seconds`, so that you can switch a running program to the new one. You become the token's `responsible` admin. If the token is `orphaned`, the old secret ends at once. `secret` is returned only once, so store it now. If you lose it, exchange the token's secret. If you send `secret_sha256`, no secret is returned.
       x-permission: access.write
       parameters:
         - name: id
@@ -38413,6 +38429,8 @@ paths:
                 revision: 90
                 permissions: []
                 created_by: system:anonymous
+                responsible: null
+                orphaned: false
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -42575,7 +42593,7 @@ components:
           type: boolean
           nullable: true
           x-omitempty: true
-          description: Whether the agent is suspended. If omitted, an existing agent keeps the current value; false reinstates them. A suspended agent cannot sign in, use tokens or be assigned conversations, and their open conversations are requeued. Their history, contacts and memberships are kept.
+          description: Whether the agent is suspended. `PUT` keeps the stored value if you omit this field, and false reinstates them. A suspended agent cannot sign in, use tokens or be assigned conversations, and their open conversations are requeued. Their history, contacts and memberships are kept.
         languages:
           type: array
           maxItems: 32
@@ -42639,7 +42657,7 @@ components:
           pattern: ^[A-Za-z0-9+.:@_-]*$
           nullable: true
           x-omitempty: true
-          description: The id of the agent's deputy during time off that has an end and names no deputy. A release does not use them.
+          description: The id of the agent's deputy during time off that has an end and names no deputy. A release does not use them. `PUT` keeps the stored value if you omit this field.
         limits:
           type: object
           allOf:
@@ -42647,6 +42665,11 @@ components:
           nullable: true
           x-omitempty: true
           description: The agent's overall capacity, across all teams and inboxes.
+        restore:
+          type: boolean
+          nullable: true
+          x-omitempty: true
+          description: Whether to restore the deleted agent with this id, as unavailable, with their history and any contacts and inbox access that they still have. It applies to this request only, and has no effect on any other id.
     AgentRouting:
       type: object
       description: An agent's routing configuration.
@@ -42682,6 +42705,9 @@ components:
         suspended:
           type: boolean
           description: Whether the agent is suspended.
+        not_admitted:
+          type: boolean
+          description: Whether the identity provider does not admit the agent.
     AgentSignOn:
       type: object
       description: An agent and their last single sign-on.
@@ -44774,7 +44800,7 @@ components:
           type: boolean
           nullable: true
           x-omitempty: true
-          description: Whether the contact is blocked. A blocked contact's messages open no conversation and reach no one. Blocking closes the contact's leads, and the conversations that are waiting for automatic assignment.
+          description: Whether the contact is blocked. A blocked contact's messages open no conversation and reach no one. Blocking closes the contact's leads, and the conversations that are waiting for automatic assignment. `PUT` keeps the stored value if you omit this field.
         conversations:
           type: string
           enum: [all, none, null]
@@ -46494,7 +46520,7 @@ components:
           description: The Ed25519 signature of the rest of the event, in base64.
     ExchangeToken:
       type: object
-      description: Rotates a token's secret. The previous secret stays valid for a grace period, so clients can switch without downtime.
+      description: Rotates a token's secret. The previous secret stays valid for a grace period, so clients can switch without downtime. The token then depends on your rights instead of its creator's.
       additionalProperties: false
       properties:
         id:
@@ -46508,7 +46534,7 @@ components:
           maximum: 2592000
           nullable: true
           x-omitempty: true
-          description: How long the previous secret stays valid, up to 30 days. The default is 86400 (one day), and 0 revokes it immediately.
+          description: How long the previous secret stays valid, up to 30 days. The default is 86400 (one day), and 0 revokes it immediately. An orphaned token's previous secret is always revoked immediately.
         secret_sha256:
           type: string
           nullable: true
@@ -47929,7 +47955,7 @@ components:
           enum: [manual, rotation, default_assignee, null]
           nullable: true
           x-omitempty: true
-          description: '`rotation`: conversations go to the next member of `team` in turn. `manual`: agents claim them. `default_assignee`: they all go to `agent`, without a turn. The default is `rotation` if there is a `team`, and otherwise `manual`. A PUT that omits the mode also keeps the `team` or `agent` that the mode needs.'
+          description: '`rotation`: conversations go to the next member of `team` in turn. `manual`: agents claim them. `default_assignee`: they all go to `agent`, without a turn. The default is `rotation` if there is a `team`, and otherwise `manual`. A PUT that omits the mode also keeps the `team` or `agent` that the mode needs. `PUT` keeps the stored value if you omit this field.'
         team:
           type: string
           maxLength: 64
@@ -47997,7 +48023,7 @@ components:
           enum: [assign, team_inbox, wait, null]
           nullable: true
           x-omitempty: true
-          description: What happens to conversations that arrive outside office hours. `assign` (the default) assigns them as usual, and `team_inbox` leaves them to be claimed. `wait` holds them until the schedule opens and then routes them in order of arrival; they can be claimed in the meantime. It has no effect in `manual` mode.
+          description: What happens to conversations that arrive outside office hours. `assign` (the default) assigns them as usual, and `team_inbox` leaves them to be claimed. `wait` holds them until the schedule opens and then routes them in order of arrival; they can be claimed in the meantime. It has no effect in `manual` mode. `PUT` keeps the stored value if you omit this field.
         bot:
           type: string
           maxLength: 64
@@ -48015,7 +48041,7 @@ components:
           enum: [inbox, writer, null]
           nullable: true
           x-omitempty: true
-          description: Who receives the reply to an outbound conversation that has no `replies_to`. `writer` (the default) assigns it to the agent who wrote first, without a turn, if eligible. `inbox` routes it like any other conversation.
+          description: Who receives the reply to an outbound conversation that has no `replies_to`. `writer` (the default) assigns it to the agent who wrote first, without a turn, if eligible. `inbox` routes it like any other conversation. `PUT` keeps the stored value if you omit this field.
         reopen_within_seconds:
           type: integer
           minimum: 0
@@ -48028,43 +48054,43 @@ components:
           enum: [rules, assign, null]
           nullable: true
           x-omitempty: true
-          description: What routes form submissions. With `assign` (the default), a submission opens a lead in this inbox, which is routed like a message. With `rules`, the lead has no inbox and only rules assign it. Changing to `assign` pauses any rule that does nothing but assign all of this inbox's forms to one team.
+          description: What routes form submissions. With `assign` (the default), a submission opens a lead in this inbox, which is routed like a message. With `rules`, the lead has no inbox and only rules assign it. Changing to `assign` pauses any rule that does nothing but assign all of this inbox's forms to one team. `PUT` keeps the stored value if you omit this field.
         allow_unassigned_forms:
           type: boolean
           nullable: true
           x-omitempty: true
-          description: Whether it is intended that a lead closes unassigned if `forms` is `rules` and no rule assigns it, as for a newsletter sign-up. The default is false, which lists such an inbox as a problem.
+          description: Whether it is intended that a lead closes unassigned if `forms` is `rules` and no rule assigns it, as for a newsletter sign-up. The default is false, which lists such an inbox as a problem. `PUT` keeps the stored value if you omit this field.
         form_owners:
           type: string
           enum: [use, ignore, null]
           nullable: true
           x-omitempty: true
-          description: With `use` (the default), a form's lead goes to the owner of its contact or account, and otherwise makes its assignee the owner. With `ignore` it does neither, which suits a support form. If omitted, an existing inbox keeps its value.
+          description: With `use` (the default), a form's lead goes to the owner of its contact or account, and otherwise makes its assignee the owner. With `ignore` it does neither, which suits a support form. If omitted, an existing inbox keeps its value. `PUT` keeps the stored value if you omit this field.
         unclaimed_waits:
           type: string
           enum: [alert, list, ignore, null]
           nullable: true
           x-omitempty: true
-          description: What happens if customers wait too long to be claimed, for example in manual mode. `alert` (the default) lists them as a problem and notifies supervisors, `list` only lists them, and `ignore` says that such waits are intended.
+          description: What happens if customers wait too long to be claimed, for example in manual mode. `alert` (the default) lists them as a problem and notifies supervisors, `list` only lists them, and `ignore` says that such waits are intended. `PUT` keeps the stored value if you omit this field.
         excluded_waits:
           type: string
           enum: [alert, list, ignore, null]
           nullable: true
           x-omitempty: true
-          description: Like `unclaimed_waits`, for conversations with a tag that their team excludes.
+          description: Like `unclaimed_waits`, for conversations with a tag that their team excludes. `PUT` keeps the stored value if you omit this field.
         unanswered_waits:
           type: string
           enum: [alert, list, ignore, null]
           nullable: true
           x-omitempty: true
-          description: Like `unclaimed_waits`, for unanswered customers of an absent assignee or a bot. Use `ignore` if your tool does not report replies. A request is then owed only until its assignee has been at work, and an absence moves no ownership.
+          description: Like `unclaimed_waits`, for unanswered customers of an absent assignee or a bot. Use `ignore` if your tool does not report replies. A request is then owed only until its assignee has been at work, and an absence moves no ownership. `PUT` keeps the stored value if you omit this field.
         close_inactive_days:
           type: integer
           minimum: 0
           maximum: 365
           nullable: true
           x-omitempty: true
-          description: After how many days without activity an assigned conversation closes, up to 365; 0 (the default) means never. One stays open if it is owed a response, is snoozed, is a help desk's ticket, or if its assignee could not be notified.
+          description: After how many days without activity an assigned conversation closes, up to 365; 0 (the default) means never. One stays open if it is owed a response, is snoozed, is a help desk's ticket, or if its assignee could not be notified. `PUT` keeps the stored value if you omit this field.
       nullable: true
     InboxChannel:
       type: object
@@ -48150,7 +48176,7 @@ components:
             $ref: '#/components/schemas/ParticipantInput'
           nullable: true
           x-omitempty: true
-          description: The agents and groups that may read and claim the inbox's conversations, at most 2000. An empty list means everyone.
+          description: The agents and groups that may read and claim the inbox's conversations, at most 2000. An empty list means everyone. `PUT` keeps the stored value if you omit this field.
         members:
           type: array
           maxItems: 2000
@@ -48774,7 +48800,7 @@ components:
       properties:
         code:
           type: string
-          x-extensible-enum: [cluster_rejects_work, cluster_unhealthy, admins_unreachable, anonymous_proxy_requests, removals_undecided, client_secret_rejected, outgoing_paused, unstaffed, no_matching_agent, overdue, members_unreachable, sign_on_rejected, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered, team_calendar_failing, agent_calendar_failing, at_capacity, escalation_blocked, leads_closed_unassigned, long_wait, no_alert_recipient, admin_not_notified, sign_on_rejected_idle, address_differs, no_email_address, no_ticket_account, below_target, no_agent_available, disk_filling, url_on_one_node, certificate_not_renewing, client_certificate_expiring, backups_lost, backups_failing, backups_overdue, backups_not_deleted, reload_rejected, floating_address_failing, cluster_unknown, cluster_near_limit, replies_not_reported, replies_not_seen, setting_without_effect, early_starters, address_unproved, closed]
+          x-extensible-enum: [cluster_rejects_work, cluster_unhealthy, admins_unreachable, anonymous_proxy_requests, removals_undecided, client_secret_rejected, outgoing_paused, unstaffed, no_matching_agent, overdue, members_unreachable, sign_on_rejected, token_limited, connector_failing, connector_rejecting, connector_failed_items, webhook_disabled, webhook_failing, webhook_undelivered, team_calendar_failing, agent_calendar_failing, at_capacity, escalation_blocked, leads_closed_unassigned, long_wait, no_alert_recipient, admin_not_notified, token_of_leaver, sign_on_rejected_idle, address_differs, no_email_address, no_ticket_account, below_target, no_agent_available, disk_filling, url_on_one_node, certificate_not_renewing, client_certificate_expiring, backups_lost, backups_failing, backups_overdue, backups_not_deleted, reload_rejected, floating_address_failing, cluster_unknown, cluster_near_limit, replies_not_reported, replies_not_seen, setting_without_effect, early_starters, address_unproved, closed]
           description: What is wrong. Later releases add codes, so show `detail` for one that you do not know.
         severity:
           type: string
@@ -48922,7 +48948,7 @@ components:
       properties:
         reason:
           type: string
-          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account]
+          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account, not_admitted]
           description: The skip reason.
         times:
           type: integer
@@ -49057,7 +49083,7 @@ components:
         reason:
           type: string
           nullable: true
-          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account]
+          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account, not_admitted]
           description: The skip reason, if the member is not eligible.
         position:
           type: integer
@@ -51403,7 +51429,7 @@ components:
           description: The agent's id; null if `isolate_inboxes` hides the agent from you.
         reason:
           type: string
-          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account]
+          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account, not_admitted]
           description: The skip reason.
     PassedOverDecision:
       type: object
@@ -51419,7 +51445,7 @@ components:
           description: When the decision was made.
         reason:
           type: string
-          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account]
+          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account, not_admitted]
           description: The skip reason.
         conversation:
           type: string
@@ -52233,7 +52259,7 @@ components:
       properties:
         action:
           type: string
-          x-extensible-enum: [agent, agent_calendar, agent_skills, agents, assign_forms, cluster, connector, customers, inbox_access, inbox_capacity, inbox_hours, inbox_members, schedule, service_level, setting, supervisors, team_calendar, team_capacity, webhook, worked_elsewhere]
+          x-extensible-enum: [agent, agent_calendar, agent_skills, agents, assign_forms, cluster, connector, customers, inbox_access, inbox_capacity, inbox_hours, inbox_members, schedule, service_level, setting, supervisors, team_calendar, team_capacity, token, webhook, worked_elsewhere]
           description: What to open.
         id:
           type: string
@@ -52251,7 +52277,7 @@ components:
       properties:
         kind:
           type: string
-          x-extensible-enum: [team, inbox, connector, webhook, cluster, node, agent]
+          x-extensible-enum: [team, inbox, connector, webhook, cluster, node, agent, token]
           description: The kind of resource.
         id:
           type: string
@@ -52476,7 +52502,7 @@ components:
           description: Domains that form one account each, even if the built-in lists have them as a free-mail provider or a public suffix. Each includes its subdomains. At most 1000.
     PutAgent:
       type: object
-      description: Creates or replaces an agent. A new agent is unavailable until their presence is set. Using the id of a removed agent restores that agent, also as unavailable.
+      description: Creates or replaces an agent. A new agent is unavailable until their presence is set. The id of a deleted agent is rejected, unless `restore` is set.
       additionalProperties: false
       required: [name]
       properties:
@@ -52519,7 +52545,7 @@ components:
           type: boolean
           nullable: true
           x-omitempty: true
-          description: Whether the agent is suspended. If omitted, an existing agent keeps the current value; false reinstates them. A suspended agent cannot sign in, use tokens or be assigned conversations, and their open conversations are requeued. Their history, contacts and memberships are kept.
+          description: Whether the agent is suspended. `PUT` keeps the stored value if you omit this field, and false reinstates them. A suspended agent cannot sign in, use tokens or be assigned conversations, and their open conversations are requeued. Their history, contacts and memberships are kept.
         languages:
           type: array
           maxItems: 32
@@ -52581,7 +52607,7 @@ components:
           pattern: ^[A-Za-z0-9+.:@_-]*$
           nullable: true
           x-omitempty: true
-          description: The id of the agent's deputy during time off that has an end and names no deputy. A release does not use them.
+          description: The id of the agent's deputy during time off that has an end and names no deputy. A release does not use them. `PUT` keeps the stored value if you omit this field.
         limits:
           type: object
           allOf:
@@ -52589,6 +52615,11 @@ components:
           nullable: true
           x-omitempty: true
           description: The agent's overall capacity, across all teams and inboxes.
+        restore:
+          type: boolean
+          nullable: true
+          x-omitempty: true
+          description: Whether to restore the deleted agent with this id, as unavailable, with their history and any contacts and inbox access that they still have. It applies to this request only, and has no effect on any other id.
     PutCalendar:
       type: object
       description: Connects an agent's calendar feed. The agent is away whenever the calendar shows them as out of office.
@@ -52753,7 +52784,7 @@ components:
           type: boolean
           nullable: true
           x-omitempty: true
-          description: Whether the contact is blocked. A blocked contact's messages open no conversation and reach no one. Blocking closes the contact's leads, and the conversations that are waiting for automatic assignment.
+          description: Whether the contact is blocked. A blocked contact's messages open no conversation and reach no one. Blocking closes the contact's leads, and the conversations that are waiting for automatic assignment. `PUT` keeps the stored value if you omit this field.
         conversations:
           type: string
           enum: [all, none, null]
@@ -52931,7 +52962,7 @@ components:
             $ref: '#/components/schemas/ParticipantInput'
           nullable: true
           x-omitempty: true
-          description: The agents and groups that may read and claim the inbox's conversations, at most 2000. An empty list means everyone.
+          description: The agents and groups that may read and claim the inbox's conversations, at most 2000. An empty list means everyone. `PUT` keeps the stored value if you omit this field.
         members:
           type: array
           maxItems: 2000
@@ -53215,7 +53246,7 @@ components:
           enum: [respect, ignore, null]
           nullable: true
           x-omitempty: true
-          description: With `respect` (the default), the rule picks the team for a conversation that arrives outside office hours, and the inbox's `outside_hours` applies. With `ignore`, the rule assigns at any time.
+          description: With `respect` (the default), the rule picks the team for a conversation that arrives outside office hours, and the inbox's `outside_hours` applies. With `ignore`, the rule assigns at any time. `PUT` keeps the stored value if you omit this field.
     PutSchedule:
       type: object
       description: Creates or replaces a schedule of opening hours and shifts.
@@ -53609,13 +53640,13 @@ components:
           type: string
           nullable: true
           x-omitempty: true
-          description: An actor, such as `system:crm` for the token `crm`, whose own changes are not sent back to it. What Rondo decides as a result of them is still sent.
+          description: An actor, such as `system:crm` for the token `crm`, whose own changes are not sent back to it. What Rondo decides as a result of them is still sent. `PUT` keeps the stored value if you omit this field, and also omit `method`, `body`, `escape_chat`, `headers`, `secret_headers`, `secret_header_values`, `url_secret`.
         content_type:
           type: string
           enum: [application/cloudevents+json, application/json, null]
           nullable: true
           x-omitempty: true
-          description: 'The content type of the requests: `application/cloudevents+json` or `application/json`. The default is the first, or the second for a webhook with a secret header. With `body`, it is always `application/json`.'
+          description: 'The content type of the requests: `application/cloudevents+json` or `application/json`. The default is the first, or the second for a webhook with a secret header. With `body`, it is always `application/json`. `PUT` keeps the stored value if you omit this field.'
         include_details:
           type: boolean
           nullable: true
@@ -53643,17 +53674,17 @@ components:
           enum: [POST, PUT, PATCH, DELETE, null]
           nullable: true
           x-omitempty: true
-          description: 'The HTTP method: `POST`, the default, `PUT`, `PATCH` or `DELETE`.'
+          description: 'The HTTP method: `POST`, the default, `PUT`, `PATCH` or `DELETE`. `PUT` keeps the stored value if you omit this field, and also omit `body`, `escape_chat`, `headers`, `secret_headers`, `secret_header_values`, `url_secret`, `skip_actor`.'
         body:
           type: string
           nullable: true
           x-omitempty: true
-          description: JSON text to send instead of the event, at most 8192 bytes. Its string values can have placeholders, such as `{{contact.email}}` or `{{owner.name|nobody}}`. See /manual/webhook-templates.
+          description: JSON text to send instead of the event, at most 8192 bytes. Its string values can have placeholders, such as `{{contact.email}}` or `{{owner.name|nobody}}`. See /manual/webhook-templates. `PUT` keeps the stored value if you omit this field, and also omit `method`, `escape_chat`, `headers`, `secret_headers`, `secret_header_values`, `url_secret`, `skip_actor`.
         escape_chat:
           type: boolean
           nullable: true
           x-omitempty: true
-          description: Whether `body` is a chat message, in which a customer's text must create no mention or link. The default is false.
+          description: Whether `body` is a chat message, in which a customer's text must create no mention or link. The default is false. `PUT` keeps the stored value if you omit this field, and also omit `method`, `body`, `headers`, `secret_headers`, `secret_header_values`, `url_secret`, `skip_actor`.
         headers:
           type: object
           maxProperties: 16
@@ -53661,26 +53692,26 @@ components:
             type: string
           nullable: true
           x-omitempty: true
-          description: Fixed headers that are not secret, by name.
+          description: Fixed headers that are not secret, by name. `PUT` keeps the stored value if you omit this field, and also omit `method`, `body`, `escape_chat`, `secret_headers`, `secret_header_values`, `url_secret`, `skip_actor`.
         secret_headers:
           type: array
           items:
             type: string
           nullable: true
           x-omitempty: true
-          description: The names of the secret headers. Each keeps its stored value, provided that `url` is unchanged.
+          description: The names of the secret headers. Each keeps its stored value, provided that `url` is unchanged. `PUT` keeps the stored value if you omit this field, and also omit `method`, `body`, `escape_chat`, `headers`, `secret_header_values`, `url_secret`, `skip_actor`.
         secret_header_values:
           type: object
           additionalProperties:
             type: string
           nullable: true
           x-omitempty: true
-          description: New values of secret headers, by name. The names are added to `secret_headers`. The values are never returned.
+          description: New values of secret headers, by name. The names are added to `secret_headers`. The values are never returned. `PUT` keeps the stored value if you omit this field, and also omit `method`, `body`, `escape_chat`, `headers`, `secret_headers`, `url_secret`, `skip_actor`.
         url_secret:
           type: string
           nullable: true
           x-omitempty: true
-          description: The value of `{{secret}}` in `url`, for a receiver whose URL contains its key. It is never returned. If omitted, the stored value is kept, provided that `url` is unchanged.
+          description: The value of `{{secret}}` in `url`, for a receiver whose URL contains its key. It is never returned. If omitted, the stored value is kept, provided that `url` is unchanged. `PUT` keeps the stored value if you omit this field, and also omit `method`, `body`, `escape_chat`, `headers`, `secret_headers`, `secret_header_values`, `skip_actor`.
         secret:
           type: string
           nullable: true
@@ -54002,7 +54033,7 @@ components:
       properties:
         kind:
           type: string
-          x-extensible-enum: [rule, team_fallback, team_escalation, team_supervisor, inbox_default_assignee, inbox_bot, agent_deputy, token, created_token, created_webhook]
+          x-extensible-enum: [rule, team_fallback, team_escalation, team_supervisor, inbox_default_assignee, inbox_bot, agent_deputy, token, dependent_token, created_token, created_webhook]
           description: The setting. It determines the kind of resource that `id` names.
         id:
           type: string
@@ -54594,7 +54625,7 @@ components:
         reason:
           type: string
           nullable: true
-          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account]
+          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account, not_admitted]
           description: The skip reason, if the agent is not eligible.
         ahead:
           type: integer
@@ -57207,7 +57238,7 @@ components:
                   type: string
           nullable: true
           x-omitempty: true
-          description: The answers, by label. The lead keeps 200 of up to 10,000 characters. The first 32 also become custom fields of the contact, as one line of up to 500 characters, and an empty value removes such a field. Numbers, booleans and lists are stored as text. What exceeds a limit causes a warning. With `isolate_inboxes`, the contact keeps no answers.
+          description: The answers, by label. The lead keeps 200 of up to 10,000 characters. The first 32 also become custom fields of the contact, as one line of up to 500 characters, and an empty value removes such a field. Numbers, booleans and lists are stored as text. What exceeds a limit causes a warning. If the inbox has an access list, or with `isolate_inboxes`, the contact keeps no answers.
         language:
           type: string
           nullable: true
@@ -57990,7 +58021,7 @@ components:
     Token:
       type: object
       description: An API token.
-      required: [id, name, role, agent, acts_for_others, inboxes, teams, expires_at, secrets, last_used_at, secret, revision, permissions, created_by]
+      required: [id, name, role, agent, acts_for_others, inboxes, teams, expires_at, secrets, last_used_at, secret, revision, permissions, created_by, responsible, orphaned]
       properties:
         id:
           type: string
@@ -58050,6 +58081,13 @@ components:
           type: string
           nullable: true
           description: The actor who created the token; null if an earlier release did not record it.
+        responsible:
+          type: string
+          nullable: true
+          description: The admin who got the current secret by creating or rotating the token, directly or with another token; null if no person did.
+        orphaned:
+          type: boolean
+          description: Whether that admin is demoted, suspended or deleted, and the token has the role `admin`, `access.write` or `agents.write`. It can then only submit messages and forms, unless the admin left before the upgrade to 0.22.0.
         warnings:
           type: array
           items:
@@ -58570,7 +58608,7 @@ components:
         reason:
           type: string
           nullable: true
-          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account]
+          x-extensible-enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, no_account, not_admitted]
           description: 'For a skip: the agent''s skip reason.'
         excluded:
           type: boolean
@@ -59279,13 +59317,13 @@ components:
           type: string
           nullable: true
           x-omitempty: true
-          description: An actor, such as `system:crm` for the token `crm`, whose own changes are not sent back to it. What Rondo decides as a result of them is still sent.
+          description: An actor, such as `system:crm` for the token `crm`, whose own changes are not sent back to it. What Rondo decides as a result of them is still sent. `PUT` keeps the stored value if you omit this field, and also omit `method`, `body`, `escape_chat`, `headers`, `secret_headers`, `secret_header_values`, `url_secret`.
         content_type:
           type: string
           enum: [application/cloudevents+json, application/json, null]
           nullable: true
           x-omitempty: true
-          description: 'The content type of the requests: `application/cloudevents+json` or `application/json`. The default is the first, or the second for a webhook with a secret header. With `body`, it is always `application/json`.'
+          description: 'The content type of the requests: `application/cloudevents+json` or `application/json`. The default is the first, or the second for a webhook with a secret header. With `body`, it is always `application/json`. `PUT` keeps the stored value if you omit this field.'
         include_details:
           type: boolean
           nullable: true
@@ -59313,17 +59351,17 @@ components:
           enum: [POST, PUT, PATCH, DELETE, null]
           nullable: true
           x-omitempty: true
-          description: 'The HTTP method: `POST`, the default, `PUT`, `PATCH` or `DELETE`.'
+          description: 'The HTTP method: `POST`, the default, `PUT`, `PATCH` or `DELETE`. `PUT` keeps the stored value if you omit this field, and also omit `body`, `escape_chat`, `headers`, `secret_headers`, `secret_header_values`, `url_secret`, `skip_actor`.'
         body:
           type: string
           nullable: true
           x-omitempty: true
-          description: JSON text to send instead of the event, at most 8192 bytes. Its string values can have placeholders, such as `{{contact.email}}` or `{{owner.name|nobody}}`. See /manual/webhook-templates.
+          description: JSON text to send instead of the event, at most 8192 bytes. Its string values can have placeholders, such as `{{contact.email}}` or `{{owner.name|nobody}}`. See /manual/webhook-templates. `PUT` keeps the stored value if you omit this field, and also omit `method`, `escape_chat`, `headers`, `secret_headers`, `secret_header_values`, `url_secret`, `skip_actor`.
         escape_chat:
           type: boolean
           nullable: true
           x-omitempty: true
-          description: Whether `body` is a chat message, in which a customer's text must create no mention or link. The default is false.
+          description: Whether `body` is a chat message, in which a customer's text must create no mention or link. The default is false. `PUT` keeps the stored value if you omit this field, and also omit `method`, `body`, `headers`, `secret_headers`, `secret_header_values`, `url_secret`, `skip_actor`.
         headers:
           type: object
           additionalProperties:
@@ -59331,7 +59369,7 @@ components:
             nullable: true
           nullable: true
           x-omitempty: true
-          description: Fixed headers that are not secret, by name.
+          description: Fixed headers that are not secret, by name. `PUT` keeps the stored value if you omit this field, and also omit `method`, `body`, `escape_chat`, `secret_headers`, `secret_header_values`, `url_secret`, `skip_actor`.
           maxProperties: 16
         secret_headers:
           type: array
@@ -59339,7 +59377,7 @@ components:
             type: string
           nullable: true
           x-omitempty: true
-          description: The names of the secret headers. Each keeps its stored value, provided that `url` is unchanged.
+          description: The names of the secret headers. Each keeps its stored value, provided that `url` is unchanged. `PUT` keeps the stored value if you omit this field, and also omit `method`, `body`, `escape_chat`, `headers`, `secret_header_values`, `url_secret`, `skip_actor`.
         secret_header_values:
           type: object
           additionalProperties:
@@ -59347,12 +59385,12 @@ components:
             nullable: true
           nullable: true
           x-omitempty: true
-          description: New values of secret headers, by name. The names are added to `secret_headers`. The values are never returned.
+          description: New values of secret headers, by name. The names are added to `secret_headers`. The values are never returned. `PUT` keeps the stored value if you omit this field, and also omit `method`, `body`, `escape_chat`, `headers`, `secret_headers`, `url_secret`, `skip_actor`.
         url_secret:
           type: string
           nullable: true
           x-omitempty: true
-          description: The value of `{{secret}}` in `url`, for a receiver whose URL contains its key. It is never returned. If omitted, the stored value is kept, provided that `url` is unchanged.
+          description: The value of `{{secret}}` in `url`, for a receiver whose URL contains its key. It is never returned. If omitted, the stored value is kept, provided that `url` is unchanged. `PUT` keeps the stored value if you omit this field, and also omit `method`, `body`, `escape_chat`, `headers`, `secret_headers`, `secret_header_values`, `skip_actor`.
         secret:
           type: string
           nullable: true
@@ -59545,7 +59583,7 @@ components:
       properties:
         cause:
           type: string
-          x-extensible-enum: [ahead, as_owner, at_capacity, away, busier, by_hand, by_other_routes, credited, declined, drain_allowance, eligibility, excluded, in_break, incomplete_round, no_access, no_account, not_onboarded, off_shift, offered, other_inboxes, others_skipped, passed_on, rate_limited, refunded, requirement, returned, settling, skipping, suspended, unavailable, unexplained, withdrawn_offers, wrap_up]
+          x-extensible-enum: [ahead, as_owner, at_capacity, away, busier, by_hand, by_other_routes, credited, declined, drain_allowance, eligibility, excluded, in_break, incomplete_round, no_access, no_account, not_admitted, not_onboarded, off_shift, offered, other_inboxes, others_skipped, passed_on, rate_limited, refunded, requirement, returned, settling, skipping, suspended, unavailable, unexplained, withdrawn_offers, wrap_up]
           description: A field of `work`, a skip reason, or a cause of `gains`.
         size:
           type: integer

@@ -181,7 +181,7 @@ func checkShown(t *testing.T, at string, s *strictjson.Shape, view map[string]an
 	t.Helper()
 	for name, f := range s.Fields {
 		value, exists := view[name]
-		if !exists && at == "/v1/contacts/x" && name == "conversations" {
+		if path := at + " " + name; !exists && (path == "/v1/contacts/x conversations" || path == "/v1/agents/x restore") {
 			continue // an option of the request, which is not stored
 		}
 		if !exists {

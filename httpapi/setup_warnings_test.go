@@ -88,7 +88,6 @@ func TestScheduleWarnsOfAgentsWhoAreAvailableOffShift(t *testing.T) {
 
 func TestSetupWarnsOfSurprisingDefaults(t *testing.T) {
 	const bot = `PUT agents/bot {"name":"Bot","kind":"bot"};`
-	const deleted = `PUT agents/kim {"name":"Kim","email":"kim@example.com"}; DELETE agents/kim;`
 	const emptyTeam = `PUT teams/new {"name":"N"};`
 	for _, c := range []struct {
 		steps, code string
@@ -98,13 +97,6 @@ func TestSetupWarnsOfSurprisingDefaults(t *testing.T) {
 		{bot + `inbox assignment.bot "bot"; inbox name "Chat"`, "bot_without_status", 0},
 		{bot + `available bot; inbox assignment.bot "bot"`, "bot_without_status", 0},
 		{bot + `away bot; inbox assignment.bot "bot"`, "bot_without_status", 0},
-
-		{deleted + `PUT agents/kim {"name":"Kim"}`, "agent_restored", 1},
-		{deleted + `PUT agents/kim {"name":"Kim","email":"kim.berg@example.com"}`, "agent_restored", 1},
-		{deleted + `PUT agents/kim {"name":"Kimberly","email":"kim@example.com"}`, "agent_restored", 1},
-		{deleted + `PUT agents/kim {"name":"Kim","email":"Kim@example.com"}`, "agent_restored", 0},
-		{deleted + `PUT agents/kim {"name":"Kim"}; PUT agents/kim {"name":"Kim"}`, "agent_restored", 0},
-		{deleted + `PUT agents/kim2 {"name":"Kim"}`, "agent_restored", 0},
 
 		{emptyTeam + `PUT teams/new/members/c {}`, "team_unavailable", 1},
 		{emptyTeam + `PATCH teams/new {"members":[{"agent":"c"}]}`, "team_unavailable", 1},

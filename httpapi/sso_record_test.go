@@ -80,6 +80,32 @@ func TestRejectedAdminLosesSessionsAndRights(t *testing.T) {
 	l.wantBody(problemsPath, noRejected)
 }
 
+func TestTokenOfARejectedAgentOnlySubmits(t *testing.T) {
+	l := newGroupsFixture(t)
+	l.wantSignIn("in the group", eveIn("support"), "eve")
+	token, admin := secret.New(), l.adminToken
+	l.send("PUT", "/v1/tokens/cli", fmt.Sprintf(`{"name":"CLI","agent":"eve","secret_sha256":%q}`, secret.HexHash(token)))
+	l.send("PUT", "/v1/inboxes/web", `{"name":"Web"}`)
+	l.wantSignIn("in no group", eveIn("finance"), "problem=not_admitted")
+	l.adminToken = token
+	wantTexts(t, l.request("GET", "/v1/contacts", "").Body.String(), "does not admit")
+	l.send("POST", "/v1/inboxes/web/messages", `{"id":"m1","from":{"address":"+15550123"}}`)
+	l.adminToken = admin
+	l.send("POST", "/v1/agents/eve/identity/dismiss", "{}")
+	l.adminToken = token
+	l.wantBody("contacts", "+15550123")
+}
+
+func TestUpgradeLocksOutRejectedAgents(t *testing.T) {
+	l := newGroupsFixture(t)
+	l.cluster.state.FeatureLevel = 16
+	l.send("PUT", "/v1/teams/desk", `{"name":"Desk","members":[{"agent":"eve"}]}`)
+	l.wantSignIn("in no group", eveIn("finance"), "problem=not_admitted")
+	l.wantBody("teams/desk/rotation", "!not_admitted")
+	l.cluster.finishUpgrade(t)
+	l.wantBody("teams/desk/rotation", "not_admitted")
+}
+
 func TestRulesOfADemotedSupervisorKeepRunning(t *testing.T) {
 	l := newGroupsFixture(t)
 	l.provider.Roles["leads"] = "supervisor"
@@ -291,8 +317,8 @@ func TestOnlyAdminIsEmailedTheirDemotion(t *testing.T) {
 		r.proposeAsNode(signIn)
 		r.proposeAsNode(reject)
 		r.wantMails(2*time.Minute, "kim@example.com|lost their role|rename it back")
-		r.killNode(2) // a former admin learns of nothing else
-		r.wantMails(afterDelay)
+		r.killNode(2) // a former admin gets only the title
+		r.wantMails(afterDelay, "The cluster is unhealthy|!n3|!rondo cluster")
 		r.repairNodes()
 		r.proposeAsNode(signIn)
 		r.wantMails(afterRecovery, "Resolved: The last admin")

@@ -75,7 +75,7 @@ func TestLeaversTokensAndWebhooksAreNamed(t *testing.T) {
 	c.expect("laptop", `PUT /v1/webhooks/sheet {"name":"S","url":"https://example.com/"}`, http.StatusCreated, `"created_by":"system:laptop"`)
 	c.expect("admin", `PATCH /v1/tokens/laptop {"name":"Renamed"}`, http.StatusOK, `"created_by":"agent:leaver"`)
 	c.expect("south-boss", `GET /v1/agents/leaver/holdings`, http.StatusOK, `"references":[]`)
-	c.expect("admin", `DELETE /v1/agents/leaver`, http.StatusOK, "rondo token delete laptop", "rondo webhook delete sheet", "!personal")
+	c.expect("admin", `DELETE /v1/agents/leaver`, http.StatusOK, "rondo token rotate laptop", "rondo webhook delete sheet", "!personal")
 	c.mustSend("admin", `DELETE /v1/tokens/laptop`)
-	c.expect("admin", `GET /v1/agents/leaver/holdings`, http.StatusOK, `"created_webhook","id":"sheet"`, "!created_token")
+	c.expect("admin", `GET /v1/agents/leaver/holdings`, http.StatusOK, `"created_webhook","id":"sheet"`, "!_token")
 }

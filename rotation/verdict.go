@@ -26,6 +26,7 @@ const (
 	Ahead          // has a higher total in the period than the picked member
 	Suspended      // the account is suspended
 	NoAccount      // has no usable account in the ticket system
+	NotAdmitted    // the identity provider has rejected the account for its groups
 	verdictCount
 )
 
@@ -88,6 +89,7 @@ var verdicts = [verdictCount]verdictProperties{
 	Ahead:          {"ahead", 8, notCounted, takesNothing, endsByEvent, "with a higher total in this period"},
 	Suspended:      {"suspended", 10, absent, takesNothing, endsByEvent, "suspended"},
 	NoAccount:      {"no_account", 14, notCounted, takesNothing, endsByTimer, "without an account in the ticket system"},
+	NotAdmitted:    {"not_admitted", 17, absent, takesNothing, endsByEvent, "not admitted by the identity provider"},
 }
 
 // properties returns v's row. A newer version may have written a number that has none.

@@ -421,6 +421,16 @@ const (
 	LateOpeningsWait      Feature = 15 // A queue does not alert shortly before a shift, if those on the current one are on time off.
 )
 
+// Level 17: access that was taken away stays away.
+const (
+	TokensFollowCreators  Feature = 17 // A token's secret records the admin who got it, and depends on that admin's rights.
+	OmissionsKeep         Feature = 17 // Nodes say that a PUT has omitted an inbox's access list or a contact's block.
+	ExplicitAgentRestores Feature = 17 // A deleted agent's id restores the agent only if the command says so.
+	RestoredInboxesKeep   Feature = 17 // An inbox that takes a deleted one's id admits nobody whom the deleted one did not.
+	RestrictedAnswersStay Feature = 17 // The answers sent to an inbox with an access list are not copied to the contact.
+	RejectedAgentsSitOut  Feature = 17 // An agent whom the issuer does not admit gets no conversations and no notifications.
+)
+
 // Level 16: single sign-on.
 const (
 	SignOnRecords Feature = 16 // Nodes report each single sign-on, and a rejection for the account's groups withdraws the agent's rights.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/input/horizon"
 	"github.com/rondohq/rondo/fsm/input/hours"
 	"github.com/rondohq/rondo/fsm/store"
@@ -189,6 +190,25 @@ func (r *replay) commandForRevision(revision store.Revision) fsm.Command {
 	return c
 }
 
+// completeAgentCommand adds what a revision holds beyond the body of a PUT: a return, and the issuer's rejection.
+func (r *replay) completeAgentCommand(c fsm.Command, revision store.Revision) []fsm.Command {
+	put, isPut := c.(fsm.PutAgent)
+	row, err := store.DecodeRevisionRow[store.Agent](revision)
+	if !isPut || err != nil {
+		return []fsm.Command{c}
+	}
+	simulated, _ := r.State.AgentIncludingRemoved(put.ID)
+	put.Restore = simulated.Removed && r.State.Has(feature.ExplicitAgentRestores)
+	switch {
+	case row.NotAdmitted == simulated.NotAdmitted:
+		return []fsm.Command{put}
+	case row.NotAdmitted:
+		return []fsm.Command{put, fsm.RejectSignOn{ID: put.ID, Reason: store.SignOnNotAdmitted}}
+	default:
+		return []fsm.Command{put, fsm.DismissSignOnRejection{ID: put.ID}}
+	}
+}
+
 // applyRevision gives a resource the configuration of a revision.
 func (r *replay) applyRevision(revision store.Revision) *store.Rejection {
 	var commands []fsm.Command
@@ -201,6 +221,9 @@ func (r *replay) applyRevision(revision store.Revision) *store.Rejection {
 		commands = ruleCommands(revision)
 	default:
 		commands = append(commands, r.withoutRecordedClosing(r.commandForRevision(revision)))
+	}
+	if revision.Kind == store.ResourceAgent && len(commands) == 1 {
+		commands = r.completeAgentCommand(commands[0], revision)
 	}
 	for _, c := range commands {
 		if put, ok := c.(fsm.PutSchedule); ok {

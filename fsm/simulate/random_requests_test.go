@@ -219,7 +219,8 @@ func (d *randomDesk) drawConfiguration() fsm.Command {
 		return anyOf[fsm.Command](d, fsm.PublishRule{ID: rule}, fsm.PublishRule{ID: rule}, fsm.PauseRule{ID: rule}, fsm.ResumeRule{ID: rule}, fsm.RollBackRule{ID: rule, Revision: row.Version},
 			fsm.OrderRules{Rules: d.ruleOrder()}, fsm.PutCriteria{Qualified: sometimes(d, &store.Condition{Field: "contact.field.plan", Op: "is", Value: "gold"})})
 	case 9:
-		return fsm.RedistributeAgent{Agent: agent, ToTeam: team, Conversations: sometimes(d, "keep")}
+		return anyOf[fsm.Command](d, fsm.RedistributeAgent{Agent: agent, ToTeam: team, Conversations: sometimes(d, "keep")},
+			fsm.RejectSignOn{ID: agent, Reason: store.SignOnNotAdmitted}, fsm.DismissSignOnRejection{ID: agent})
 	case 10:
 		return anyOf[fsm.Command](d, fsm.DeleteAgent{ID: anyOf[store.AgentID](d, "e", "f"), ToTeam: sometimes(d, team)}, fsm.DeleteTeam{ID: "v"}, fsm.DeleteInbox{Inbox: "spare"},
 			fsm.DeleteGroup{ID: "h"}, fsm.DeleteSchedule{ID: "extra"}, fsm.DeleteRule{ID: rule})

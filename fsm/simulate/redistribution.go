@@ -70,7 +70,7 @@ func ownersBeforeAndAfter(now *store.State, rec *store.Record) (was, is store.Ag
 // owned nothing, whom no record names.
 func longestServingOtherAgent(now *store.State, departing store.AgentHandle) store.AgentHandle {
 	for agent := range now.Agents.All() {
-		if agent.Handle != departing && !agent.Removed && !agent.NotOnboarded && !agent.Suspended && agent.Kind != store.Bot {
+		if agent.Handle != departing && !agent.Removed && !agent.NotOnboarded && !agent.IsLockedOut() && agent.Kind != store.Bot {
 			return agent.Handle
 		}
 	}

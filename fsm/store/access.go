@@ -37,6 +37,14 @@ func (s *State) AccessInboxesOfContact(contact ContactHandle) []InboxHandle {
 	return slices.AppendSeq(inboxes, inboxesInIndex(s.Conversations.byContactForm, contact))
 }
 
+// HasConversationsIn reports whether an inbox's access list applies to any conversation or lead, open or closed.
+func (s *State) HasConversationsIn(inbox InboxHandle) bool {
+	first := PhaseKey{Owner: uint32(inbox)}
+	own, hasOwn := s.Conversations.ByInbox.Next(first)
+	lead, hasLead := s.Conversations.byFormInbox.Next(first)
+	return hasOwn && own.Owner == first.Owner || hasLead && lead.Owner == first.Owner
+}
+
 // HasInboxAccess reports whether the agent may read and claim the inbox's conversations. Admins
 // always may; other agents are subject to the access list.
 func (s *State) HasInboxAccess(inbox Inbox, agent Agent) bool {

@@ -64,7 +64,15 @@ type Agent struct {
 
 	AwaitsHandOver bool           `cbor:"280,keyasint,omitempty" since:"16"` // on time off, with a request that nobody could take yet
 	BreachNotices  []BreachNotice `cbor:"281,keyasint,omitempty" since:"16"` // as a supervisor; copy on write
+
+	NotAdmitted bool `cbor:"340,keyasint,omitempty" since:"17"` // by the issuer; see fsm.RejectSignOn
 }
+
+// IsLockedOut reports whether the agent gets neither conversations nor notifications, whatever their status.
+func (a *Agent) IsLockedOut() bool { return a.Suspended || a.NotAdmitted }
+
+// IsActiveAdmin reports whether the agent can exercise an admin's rights.
+func (a *Agent) IsActiveAdmin() bool { return a.Role == RoleAdmin && !a.Suspended && !a.Removed }
 
 // Agents is the table of agents.
 type Agents struct {
@@ -267,7 +275,7 @@ type Redistribution struct {
 func (to Redistribution) NextSuccessor(s *State, departing AgentHandle) AgentHandle {
 	succeeds := func(handle AgentHandle) bool {
 		agent, ok := s.Agents.GetUnlessRemoved(handle)
-		return ok && handle != departing && agent.Kind != Bot && !agent.NotOnboarded && !agent.Suspended
+		return ok && handle != departing && agent.Kind != Bot && !agent.NotOnboarded && !agent.IsLockedOut()
 	}
 	if succeeds(to.Agent) {
 		return to.Agent

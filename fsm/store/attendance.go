@@ -14,7 +14,7 @@ func (s *State) IsAtWork(agent *Agent, handle TeamHandle) bool {
 	}
 	status := agent.Presence.Status
 	switch {
-	case agent.Removed, agent.Suspended:
+	case agent.Removed, agent.IsLockedOut():
 		return false
 	case status == rotation.StatusAvailable, agent.Kind == Bot && agent.LatestPresence == 0:
 		return true

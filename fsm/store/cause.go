@@ -41,7 +41,7 @@ const (
 	CauseNoRule             // a form's lead that no rule assigned
 	CauseOwnerWrapUp        // held until the wrap-up time of the contact's or account's owner ends
 
-	CauseAgentSuspended // the inbox's default assignee is suspended
+	CauseAgentSuspended // the inbox's default assignee is suspended or not admitted
 
 	CauseExternal  // a person who is no agent has the ticket
 	CauseNoAccount // the default assignee has no account in the ticket system
@@ -79,7 +79,7 @@ var CauseLabels = [causeCount]EnumLabel{
 	CauseAccountOwnerAbsent: {"account_owner_absent", "The owner of the contact's account could not take it: it waits until {owner} can, or someone claims it."},
 	CauseNoRule:             {"no_rule", "Unassigned: no rule assigned the form's lead."},
 	CauseOwnerWrapUp:        {"owner_wrap_up", "The owner was in wrap-up: it waits for {owner} until the wrap-up time ends."},
-	CauseAgentSuspended:     {"agent_suspended", "Waiting to be claimed: the default assignee of {inbox} is suspended."},
+	CauseAgentSuspended:     {"agent_suspended", "Waiting to be claimed: the default assignee of {inbox} is suspended or not admitted."},
 
 	CauseExternal:  {"external_assignee", "Someone who is not an agent has the ticket. It is routed when they give it up."},
 	CauseNoAccount: {"no_account", "Waiting to be claimed: the default assignee of {inbox} has no account in the ticket system."},

@@ -272,6 +272,7 @@ func (r teamRing) After(cursor rotation.Key) iter.Seq[rotation.Seat] {
 //
 //	requirement, no_access       the agent can never take this conversation
 //	suspended                    the agent's account is suspended
+//	not_admitted                 the identity provider has rejected the agent
 //	not_onboarded                the agent's account is not set up yet
 //	away, in_break, unavailable  the policy does not admit the agent's status
 //	off_shift                    only if the conversation requires a shift
@@ -299,6 +300,8 @@ func (s *State) MemberVerdict(team Team, agent Agent, m Member, override PolicyO
 	switch {
 	case agent.Suspended:
 		return rotation.Suspended
+	case agent.NotAdmitted:
+		return rotation.NotAdmitted
 	case agent.NotOnboarded:
 		return rotation.NotOnboarded
 	case presence != rotation.Eligible:

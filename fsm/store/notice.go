@@ -252,7 +252,7 @@ func (n *noticeBuilder) add(agent AgentHandle, kind NoticeKind) {
 		return
 	}
 	row, exists := n.state.Agents.Get(agent)
-	if !exists || row.Removed || row.Suspended || n.isActor(row.ID) {
+	if !exists || row.Removed || row.IsLockedOut() || n.isActor(row.ID) {
 		return
 	}
 	if channels := n.state.channelsOfNotice(&row, kind, noticeEvent(n.rec.Event, n.rec.NewRequest)); channels != 0 {

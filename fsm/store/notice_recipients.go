@@ -35,7 +35,7 @@ func (n *noticeBuilder) notifySupervisors(handle TeamHandle, kind NoticeKind, in
 // Invariant: absences never leave an alert without a recipient.
 func (s *State) chooseRecipients(team Team, kind NoticeKind, hasAccess func(AgentHandle) bool) []AgentHandle {
 	canAct := func(agent *Agent) bool {
-		return !agent.Removed && !agent.Suspended && agent.Kind != Bot && hasAccess(agent.Handle)
+		return !agent.Removed && !agent.IsLockedOut() && agent.Kind != Bot && hasAccess(agent.Handle)
 	}
 	own := s.filterAgents(team.Supervisors, canAct)
 	if s.Has(feature.AlertsReachReaders) {

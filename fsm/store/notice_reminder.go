@@ -27,7 +27,7 @@ func (n *noticeBuilder) notifyOfReminder(c *Conversation) {
 func (s *State) SummaryRecipient(c *Conversation) AgentHandle {
 	inbox, _ := s.Inboxes.Get(s.AccessInboxOf(c))
 	canAct := func(agent *Agent) bool {
-		isActive := !agent.Removed && !agent.Suspended && !agent.NotOnboarded && agent.Kind != Bot
+		isActive := !agent.Removed && !agent.IsLockedOut() && !agent.NotOnboarded && agent.Kind != Bot
 		isColleague := agent.Handle != c.Assignment.Assignee && agent.ChannelsFor(NoticeWaiting) != 0
 		return isActive && isColleague && s.MayFollowInInbox(inbox, agent.Handle)
 	}

@@ -30,7 +30,7 @@ func (s *State) recipientsOfWaits(at TeamInbox, kind NoticeKind) []AgentHandle {
 	inbox, _ := s.Inboxes.Get(at.Inbox)
 	canAct := func(handle AgentHandle) bool {
 		agent := s.Agents.Find(handle)
-		if agent == nil || agent.Removed || agent.Suspended || agent.Kind == Bot {
+		if agent == nil || agent.Removed || agent.IsLockedOut() || agent.Kind == Bot {
 			return false
 		}
 		if at.Inbox == 0 {

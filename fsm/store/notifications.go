@@ -172,7 +172,7 @@ func (s *State) IsNoticeCurrent(rec Record, n Notice, channel NotificationChanne
 	if n.Kind == NoticeReassigned {
 		channels |= n.Channels & s.channelsOfMove(&agent)
 	}
-	if agent.Removed || agent.Suspended || listed.Read || channels&channel == 0 {
+	if agent.Removed || agent.IsLockedOut() || listed.Read || channels&channel == 0 {
 		return false
 	}
 	lead, _ := s.Conversations.Get(s.NoticeSubject(&rec))

@@ -2,6 +2,7 @@ package store
 
 import (
 	"iter"
+	"slices"
 	"strings"
 )
 
@@ -54,6 +55,52 @@ type TokenSecret struct {
 	Hash    SecretHash `cbor:"1,keyasint"`
 	SinceMs int64      `cbor:"2,keyasint"`
 	UntilMs int64      `cbor:"3,keyasint,omitempty"` // expiry of a replaced secret; 0: expires with the token
+
+	// Creator is the admin who got the secret by creating or rotating the token; 0: no person. See State.IsOrphaned.
+	Creator AgentHandle `cbor:"340,keyasint,omitempty" since:"17"`
+	// IsExempt says that Creator had already left when it was derived from Token.CreatedBy. The token may have been
+	// rotated since, which left no mark, so it keeps its rights.
+	IsExempt bool `cbor:"341,keyasint,omitempty" since:"17"`
+}
+
+// NewestSecret returns the zero value for a token that has expired.
+func (t *Token) NewestSecret() TokenSecret {
+	if len(t.Secrets) == 0 {
+		return TokenSecret{}
+	}
+	return t.Secrets[len(t.Secrets)-1]
+}
+
+// GrantsAccess reports whether a token can let other people or programs in.
+func (s *State) GrantsAccess(t *Token) bool {
+	isListed := slices.Contains(t.Permissions, "access.write") || slices.Contains(t.Permissions, "agents.write")
+	return isListed || s.EffectiveRole(*t) == RoleAdmin
+}
+
+// IsOrphaned reports whether a token grants access, although the creator of its secret is no longer an active admin.
+// A token that acts as its creator has their current rights anyway.
+func (s *State) IsOrphaned(t *Token, secret TokenSecret) bool {
+	if secret.Creator == 0 || secret.Creator == t.Agent {
+		return false
+	}
+	return !s.Agents.Find(secret.Creator).IsActiveAdmin() && s.GrantsAccess(t)
+}
+
+// IsTokenLimited reports whether a token can only submit messages and forms, because it is orphaned.
+func (s *State) IsTokenLimited(t *Token) bool {
+	secret := t.NewestSecret()
+	return !secret.IsExempt && s.IsOrphaned(t, secret)
+}
+
+// TokenBySecret is Tokens.BySecret, except that a replaced secret ends early if its creator leaves, and the new one is another's.
+func (s *State) TokenBySecret(hash SecretHash) (Token, bool) {
+	token, ok := s.Tokens.BySecret(hash)
+	if !ok {
+		return token, false
+	}
+	oldest := token.Secrets[0]
+	isHandedOver := oldest.Hash == hash && oldest.Creator != token.NewestSecret().Creator
+	return token, !isHandedOver || !s.IsOrphaned(&token, oldest)
 }
 
 // Tokens is the table of tokens.

@@ -70,7 +70,7 @@ func (s *State) IsMarkingAttended(agent AgentHandle) bool {
 // AttendsRequests is IsAtWork for an agent whose replies are not seen. One who has neither a status nor shifts counts in
 // any team, because nothing else would ever end their customers' waits.
 func (s *State) AttendsRequests(agent *Agent, team TeamHandle) bool {
-	return s.IsAtWork(agent, team) || agent.LatestPresence == 0 && !agent.Removed && !agent.Suspended && !s.isOffShift(agent.Handle)
+	return s.IsAtWork(agent, team) || agent.LatestPresence == 0 && !agent.Removed && !agent.IsLockedOut() && !s.isOffShift(agent.Handle)
 }
 
 // lastLeftWorkMs returns when the agent is last known to have stopped working, or 0.

@@ -189,7 +189,7 @@ func (s *State) HasAgentAtWork(at TeamInbox) bool {
 func (s *State) staffOf(team TeamHandle, inbox Inbox) iter.Seq[Agent] {
 	return func(yield func(Agent) bool) {
 		offer := func(agent Agent) (more bool) {
-			return agent.Kind == Bot || agent.Suspended || agent.NotOnboarded || yield(agent)
+			return agent.Kind == Bot || agent.IsLockedOut() || agent.NotOnboarded || yield(agent)
 		}
 		if team == 0 {
 			for _, agent := range ExpandRoster(s, inbox.namedPeople()) {

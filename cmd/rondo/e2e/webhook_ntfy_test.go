@@ -37,7 +37,7 @@ func TestTemplateReachesNtfy(t *testing.T) {
 	if code, stdout, _ := runRondo(t, "webhook", "test", "push", "--server", c.nodes[0].url); code != 1 || !strings.Contains(stdout, "< 401") {
 		t.Errorf("with a wrong token, the test exits with %d:\n%s", code, stdout)
 	}
-	run("webhook set push --secret-header Authorization=env:RIGHT")
+	run("webhook set push --secret-header Authorization=env:RIGHT --include-details")
 
 	c.nodes[0].submitAsVisitor(t, url.Values{"email": {"kim@example.com"}, "name": {`Kim "K" of example.com`}})
 	c.nodes[0].awaitBody(t, "/v1/webhooks/push", `{"deliveries":{"delivered":1}}`)

@@ -63,7 +63,7 @@ var briefCauses = map[store.AssignmentCause]string{
 
 	store.CauseAccountOwnerAbsent: "Waiting for the account's owner, who cannot take it now",
 	store.CauseNoRule:             "Unassigned: no rule assigned the lead",
-	store.CauseAgentSuspended:     "Unassigned: the default assignee is suspended",
+	store.CauseAgentSuspended:     "Unassigned: the default assignee is suspended or not admitted",
 	store.CauseExternal:           "With someone else in the ticket system",
 	store.CauseNoAccount:          "Unassigned: the default assignee has no account in the ticket system",
 }

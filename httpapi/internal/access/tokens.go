@@ -15,7 +15,7 @@ var tokenResource = rest.Resource[store.TokenID, store.TokenHandle, store.Token,
 	Key:          func(row store.Token) (store.TokenID, store.TokenHandle) { return row.ID, row.Handle },
 	View:         viewToken,
 	CommandInput: rest.NewCommandInput(replaceRoleOrPermissions),
-	Computed:     []string{"secret", "secrets", "last_used_at", "created_by"},
+	Computed:     []string{"secret", "secrets", "last_used_at", "created_by", "responsible", "orphaned"},
 }
 
 const secretText = "`secret` is returned only once, so store it now. If you lose it, exchange the token's secret. If you send `secret_sha256`, no secret is returned."
@@ -46,7 +46,8 @@ var tokenRoutes = []rest.Route{
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/tokens/{id}/exchange", Permission: "access.write", Action: rest.BodyAction[fsm.ExchangeToken, tokenView](rotateToken), RouteDoc: rest.RouteDoc{
 		ID: "exchangeToken", Summary: "Rotate a token's secret",
-		Description: "The old secret stays valid for one day, or for `keep_seconds`, so that you can switch a running program to the new one. " + secretText,
+		Description: "The old secret stays valid for one day, or for `keep_seconds`, so that you can switch a running program to the new one. " +
+			"You become the token's `responsible` admin. If the token is `orphaned`, the old secret ends at once. " + secretText,
 		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/tokens/gateway/exchange", ExampleBody: `{"secret_sha256":"2c26b46b68ffc68ff99b453c1d30413413422d706483bfa0f98a5e886266e7ae"}`,
 	}},
@@ -75,6 +76,12 @@ type tokenView struct {
 	Permissions []string `json:"permissions"` // The permissions that the token has instead of a role. Empty if it has a role.
 	CreatedBy   *string  `json:"created_by"`  // The actor who created the token; null if an earlier release did not record it.
 
+	// The admin who got the current secret by creating or rotating the token, directly or with another token; null if no person did.
+	Responsible *string `json:"responsible"`
+	// Whether that admin is demoted, suspended or deleted, and the token has the role `admin`, `access.write` or `agents.write`.
+	// It can then only submit messages and forms, unless the admin left before the upgrade to 0.22.0.
+	IsOrphaned bool `json:"orphaned"`
+
 	Warnings []render.WarningView `json:"warnings,omitempty"` // Warnings about the request. Omitted if there are none.
 }
 
@@ -84,6 +91,7 @@ func viewToken(v *store.State, row store.Token) tokenView {
 	view := tokenView{ID: row.ID, Name: row.Name, Agent: render.AgentIDOrNull(v, row.Agent), ActsFor: row.ActsFor, Inboxes: []string{}, Teams: []string{},
 		ExpiresAt: render.FormatTimestamp(row.ExpiresMs), Secrets: []render.SecretValidityView{}, LastUsedAt: render.FormatTimestamp(row.UsedMs), Revision: row.Revision}
 	view.Permissions, view.CreatedBy = render.OrEmpty(row.Permissions), render.OrNull(row.CreatedBy)
+	view.Responsible, view.IsOrphaned = render.AgentIDOrNull(v, row.NewestSecret().Creator), v.IsOrphaned(&row, row.NewestSecret())
 	if row.Agent == 0 && len(row.Permissions) == 0 {
 		view.Role = render.OrNull(row.Role.String())
 	}

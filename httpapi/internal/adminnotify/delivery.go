@@ -54,7 +54,7 @@ func (n *Notifier) notifyThrough(
 	ctx context.Context, v *store.State, notifier store.Connector, next *ledger,
 ) (hasLapsed bool, failure *provider.Failure) {
 	isReachable, isDown := false, false
-	for _, admin := range append(listAdmins(v), ListDemotedRecipients(v)...) {
+	for _, admin := range listRecipients(v) {
 		recipient := recipientKey(notifier, admin)
 		reports := n.ledger.Load().Reports[recipient]
 		m, after := n.planMessage(v, notifier, reports)

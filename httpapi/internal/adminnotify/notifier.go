@@ -130,6 +130,9 @@ func (n *Notifier) FindOutage(v *store.State) *Outage {
 	case n.Delay == nil || n.Delay() == 0 || !HasNotifier(v):
 		return nil
 	case v.Settings.AccessControlOn && len(listAdmins(v)) == 0:
+		if demoted, exists := FindDemotedRecipient(v); exists {
+			return &Outage{Cause: "no admin has an email address, because a rejected single sign-on has demoted " + demoted.Name}
+		}
 		return &Outage{Cause: "no admin has an email address"}
 	}
 	return n.ledger.Load().Outage
@@ -176,16 +179,24 @@ func listAdmins(v *store.State) (admins []store.Agent) {
 	return admins
 }
 
-// ListDemotedRecipients returns the agents whom a rejected single sign-on has demoted from admin, if no admin is left to notify.
-func ListDemotedRecipients(v *store.State) (demoted []store.Agent) {
+// FindDemotedRecipient returns the last admin whom a rejected single sign-on has demoted, if no admin is left to notify.
+func FindDemotedRecipient(v *store.State) (last store.Agent, exists bool) {
 	if len(listAdmins(v)) > 0 {
-		return nil
+		return last, false
 	}
 	for row := range v.Credentials.All() {
 		agent, _ := v.Agents.Get(row.Agent)
-		if row.LastSignOn.WasAdmin && row.HasOpenRejection() && agent.Email != "" {
-			demoted = append(demoted, agent)
+		isDemoted := row.LastSignOn.WasAdmin && row.HasOpenRejection()
+		if isDemoted && agent.Email != "" && agent.Revision > last.Revision { // a repeated rejection makes no revision
+			last, exists = agent, true
 		}
 	}
-	return demoted
+	return last, exists
+}
+
+func listRecipients(v *store.State) []store.Agent {
+	if demoted, exists := FindDemotedRecipient(v); exists {
+		return []store.Agent{demoted}
+	}
+	return listAdmins(v)
 }

@@ -2,6 +2,7 @@ package contacts
 
 import (
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/conversations"
 	"github.com/rondohq/rondo/httpapi/internal/render"
@@ -16,10 +17,26 @@ var ContactResource = rest.Resource[store.ContactID, store.ContactHandle, store.
 	},
 	Key:          func(row store.Contact) (store.ContactID, store.ContactHandle) { return row.ID, row.Handle },
 	View:         render.ViewContact,
-	CommandInput: rest.NewCommandInput[fsm.PutContact](),
+	CommandInput: rest.NewCommandInput(noteOmittedBlock),
 	SetWarnings:  func(view *render.ContactView, warnings []render.WarningView) { view.Warnings = warnings },
 
 	WarnOfRequest: warnOfSavedContact,
+	Prepare:       copyStoredBlock,
+}
+
+func noteOmittedBlock(c *rest.Request, put *fsm.PutContact) {
+	put.KeepsBlock = !put.Blocked && c.OmitsField("blocked")
+}
+
+// copyStoredBlock keeps a block while the cluster is still being upgraded, and Apply cannot.
+func copyStoredBlock(a *rest.API, put *fsm.PutContact) error {
+	v, release := a.Cluster.Borrow(0)
+	defer release()
+	if put.KeepsBlock && !v.Has(feature.OmissionsKeep) {
+		contact, _ := v.Contacts.ByID(put.ID)
+		put.Blocked, put.KeepsBlock = contact.Blocked, false
+	}
+	return nil
 }
 
 var contactRoutes = append([]rest.Route{

@@ -37,7 +37,7 @@ var webhookResource = rest.Resource[store.WebhookID, store.WebhookHandle, store.
 	KeptTogether: []string{"method", "body", "escape_chat", "headers", "secret_headers", "secret_header_values", "url_secret", "skip_actor"},
 }
 
-var putWebhookAction = withHostWarnings(rest.BodyAction[fsm.PutWebhook, webhookView](webhookResource.KeepNewerFields(putWebhook)))
+var putWebhookAction = withHostWarnings(webhookResource.KeepNewerFields(putWebhook))
 
 const webhookSecretText = "Requests are signed according to the Standard Webhooks specification. The signing `secret` is returned only " +
 	"once, so store it now. If you send your own `secret`, none is returned."

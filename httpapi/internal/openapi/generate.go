@@ -82,6 +82,7 @@ func Generate(routes []rest.Route, startAPI func(tempDir string) (http.Handler, 
 		}
 		setKey(paths, path, item)
 	}
+	g.markKeptFields()
 	responses := g.sharedResponses()
 	webhooks := g.webhooks()
 	g.openResponseEnums(paths, responses, webhooks)

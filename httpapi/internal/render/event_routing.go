@@ -159,6 +159,7 @@ type agentRouting struct {
 
 	SkillLevels map[string]uint8 `json:"skill_levels,omitempty"` // The levels of the agent's skills. A skill that is not listed has level 1.
 	Suspended   bool             `json:"suspended,omitempty"`    // Whether the agent is suspended.
+	NotAdmitted bool             `json:"not_admitted,omitempty"` // Whether the identity provider does not admit the agent.
 }
 
 // An inboxRouting is an inbox's routing configuration.
@@ -199,7 +200,8 @@ func viewRevisionConfiguration(v *store.State, r store.Revision) *eventConfigura
 	case store.ResourceAgent:
 		return decodeConfiguration(r, func(row store.Agent) eventConfiguration {
 			return eventConfiguration{Removed: row.Removed, Agent: &agentRouting{
-				!row.NotOnboarded, OrEmpty(row.Languages), OrEmpty(row.Regions), OrEmpty(row.Skills), viewLimits(row.Limits), viewSkillLevels(row), row.Suspended}}
+				!row.NotOnboarded, OrEmpty(row.Languages), OrEmpty(row.Regions), OrEmpty(row.Skills), viewLimits(row.Limits),
+				viewSkillLevels(row), row.Suspended, row.NotAdmitted}}
 		})
 	case store.ResourceInbox:
 		return decodeConfiguration(r, func(row store.Inbox) eventConfiguration {

@@ -46,7 +46,7 @@ func (h *Handlers) ListAdminProblems(ctx context.Context, a *rest.API, v *store.
 	}
 	list = append(list, listUnknownDeletions(statuses)...)
 	list = slices.Concat(list, listUnknownNodeProblems(statuses), listUnprovenConnectors(v), listAddressHints(v))
-	return limitToDemotion(v, list), true
+	return limitToTitles(v, list), true
 }
 
 // isEffectOf reports whether the most serious problem explains p. A full disk also stops backups and connectors.
@@ -135,6 +135,8 @@ func wordForAdmins(p listedProblem, advice advice) adminnotify.Problem {
 		worded.Screen = []string{"teams", p.Fix.ID, "calendar"}
 	case "agent_calendar":
 		worded.Screen = []string{"people", p.Fix.ID, "calendar"}
+	case "token":
+		worded.Screen = []string{"cluster", "access", p.Fix.ID}
 	case "webhook":
 		worded.Screen = []string{"connections", "out", p.Fix.ID}
 	}

@@ -96,11 +96,16 @@ var adviceByCode = map[string]advice{
 	},
 	"sign_on_rejected": {
 		title: "Agents can no longer sign in",
-		en: "Customers may be assigned to people who have left. If a group was renamed or a claim is missing, correct the issuer or " +
-			"oidc.roles, and suspend nobody. Otherwise suspend or delete these agents, or dismiss the rejection on their pages.",
-		de: "Kunden werden womöglich Personen zugewiesen, die nicht mehr zuständig sind. Wurde eine Gruppe umbenannt oder fehlt ein Claim, " +
-			"korrigieren Sie den Identitätsanbieter oder oidc.roles, und sperren Sie niemanden. Andernfalls sperren oder löschen Sie " +
-			"diese Agenten, oder blenden Sie den Hinweis in deren Profil aus.",
+		en: "Agents who are in no mapped group get no new customers until they sign in. If a group was renamed or a claim is missing, " +
+			"correct the issuer or oidc.roles, and suspend nobody. Otherwise suspend or delete these agents, or dismiss the rejection.",
+		de: "Agenten ohne zugeordnete Gruppe erhalten bis zur nächsten Anmeldung keine neuen Kunden. Wurde eine Gruppe umbenannt oder " +
+			"fehlt ein Claim, korrigieren Sie den Identitätsanbieter oder oidc.roles, und sperren Sie niemanden. Andernfalls sperren oder " +
+			"löschen Sie diese Agenten, oder verwerfen Sie die Ablehnung in deren Profil.",
+	},
+	"token_limited": {
+		en: "It can at most submit messages and forms. If a program needs it, rotate it and give that program the new secret. Or delete it.",
+		de: "Es kann höchstens noch Nachrichten und Formulare einliefern. Braucht ein Programm es, erneuern Sie sein Secret und " +
+			"hinterlegen Sie das neue dort. Andernfalls widerrufen Sie es.",
 	},
 	"removals_undecided": {
 		title: "Nobody has decided whether to repeat the removals that the cluster lacks",

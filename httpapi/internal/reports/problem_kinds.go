@@ -17,7 +17,7 @@ const (
 // The values of a problem's fields, for the API's description.
 var (
 	ProblemSeverities   = []string{critical, warning, info}
-	ProblemSubjectKinds = []string{"team", "inbox", "connector", "webhook", "cluster", "node", "agent"}
+	ProblemSubjectKinds = []string{"team", "inbox", "connector", "webhook", "cluster", "node", "agent", "token"}
 )
 
 // A problemKind describes a code. In its detail, {name} stands for the subject. A node supplies the detail of its own problems.
@@ -36,7 +36,8 @@ var problemKinds = []problemKind{
 	{"no_matching_agent", critical, "agents", "No available agent in {name} has the required skill, language, region, shift or access"},
 	{"overdue", critical, "customers", "Replies are overdue in {name}"},
 	{"members_unreachable", critical, "agents", "Agents in {name} get work, but cannot sign in to see it"},
-	{"sign_on_rejected", critical, "agent", "Agents whose single sign-on was rejected still get work or have a higher role"},
+	{"sign_on_rejected", critical, "agent", "The single sign-on of agents with work or a higher role was rejected"},
+	{"token_limited", critical, "token", "The token {name} has lost its rights, because its creator is no longer an admin"},
 	{"connector_failing", critical, "connector", "Requests of the connector {name} fail"},
 	{"connector_rejecting", critical, "connector", "The connector {name} rejects deliveries"},
 	{"connector_failed_items", critical, "connector", "The connector {name} has failed items"},
@@ -51,6 +52,7 @@ var problemKinds = []problemKind{
 	{"long_wait", warning, "customers", "Customers have waited too long in {name}"},
 	{"no_alert_recipient", warning, "supervisors", "No supervisor or admin can be notified about {name}"},
 	{"admin_not_notified", warning, "connector", "An admin cannot be notified of problems through {name}"},
+	{"token_of_leaver", warning, "token", "The token {name} still has its rights, although its creator is no longer an admin"},
 	{"sign_on_rejected_idle", warning, "agent", "The last single sign-on of these agents was rejected"},
 	{"address_differs", warning, "agent", "The email addresses of these agents differ from the issuer's"},
 	{"no_email_address", warning, "agents", "Agents without an email address get no notifications from {name}"},
@@ -84,6 +86,7 @@ var fixCommands = map[string]string{
 	"customers":      "rondo conversation list",
 	"connector":      "rondo connector show {id}",
 	"webhook":        "rondo webhook show {id}",
+	"token":          "rondo token rotate {id}",
 	"supervisors":    "rondo agent set AGENT --role admin",
 	"service_level":  "rondo report waiting --from 1d",
 	"setting":        "rondo {kind} show {id}",

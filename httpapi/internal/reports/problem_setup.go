@@ -68,7 +68,7 @@ func describeDisruptions(disruptions []operator.Disruption) (problems []listedPr
 func (h *Handlers) findSetupProblems(c *rest.Request, a *rest.API, v *store.State, by fsm.Caller) []listedProblem {
 	members := findUnreachableMembers(c, a, v, by)
 	return slices.Concat(h.findUnreachableAdmins(v, by), members, findUnreachableAgents(v, by),
-		h.findUnreachedAdmins(v, by), findUnprovedAddresses(c, v, by), findSignOnProblems(v, by))
+		h.findUnreachedAdmins(v, by), findUnprovedAddresses(c, v, by), findSignOnProblems(v, by), findOrphanedTokens(v, by))
 }
 
 // findNodeProblems returns the problems that the nodes report, except those with a later release's code.

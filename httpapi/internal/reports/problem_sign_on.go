@@ -102,14 +102,15 @@ var demotionTexts = map[string]string{
 		"Ihre Rolle zurück. Haben Sie die Gruppe verlassen, muss der Notfall-Admin sich mit seinem Passwort anmelden und einen Admin ernennen.",
 }
 
-// limitToDemotion replaces the admins' problems while only demoted admins can be notified. They may have left the
-// company, so they learn of nothing but their own demotion.
-func limitToDemotion(v *store.State, problems []adminnotify.Problem) []adminnotify.Problem {
-	if len(adminnotify.ListDemotedRecipients(v)) == 0 {
+// limitToTitles shortens the admins' problems while only a demoted admin can be notified, who may have left the company.
+func limitToTitles(v *store.State, problems []adminnotify.Problem) []adminnotify.Problem {
+	if _, exists := adminnotify.FindDemotedRecipient(v); !exists {
 		return problems
 	}
 	for i := range problems {
-		problems[i].IsQuiet = true
+		p := &problems[i]
+		p.Text = map[string]string{"en": p.Title + ".", "de": p.Title + "."}
+		p.IsQuiet = p.IsQuiet || p.HintItem != ""
 	}
 	return append(problems, adminnotify.Problem{
 		Key:      adminnotify.Key{Incident: "admin_demoted", Code: "admin_demoted"},

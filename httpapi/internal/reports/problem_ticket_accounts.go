@@ -39,7 +39,7 @@ func describeSkippedAgents(v *store.State, by fsm.Caller, connector store.Connec
 	candidates, missed := listTicketCandidates(v, connector.TargetInboxes()...), listMissedDeskInboxes(v, connector, desk)
 	for _, handle := range slices.Sorted(maps.Keys(candidates)) {
 		agent, exists := v.Agents.GetUnlessRemoved(handle)
-		isWorking := exists && !agent.Suspended && !agent.NotOnboarded
+		isWorking := exists && !agent.IsLockedOut() && !agent.NotOnboarded
 		switch {
 		case !isWorking || by.Hides(v, store.ResourceAgent, uint64(handle)):
 		case desk.SkipsAgent(handle):

@@ -25,10 +25,12 @@ import (
 // FirstKeptLevel is the first feature level whose fields a PUT keeps. Released programs omit earlier fields to reset them.
 const FirstKeptLevel = 13
 
-// KeepNewerFields wraps the handler of the resource's PUT.
-func (n *Resource[ID, H, R, V, P]) KeepNewerFields(put handler) handler {
+// KeepNewerFields returns the action for the handler of the resource's PUT.
+func (n *Resource[ID, H, R, V, P]) KeepNewerFields(put handler) Action {
 	keeper := fieldKeeper{resource: n.Patchable(), keptTogether: n.KeptTogether, listAlsoKept: n.ListAlsoKept, put: put}
-	return keeper.handlePut
+	action := BodyAction[P, V](keeper.handlePut)
+	action.KeepsFields, action.KeptTogether = true, n.KeptTogether
+	return action
 }
 
 type fieldKeeper struct {

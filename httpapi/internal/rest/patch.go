@@ -51,13 +51,21 @@ func (n Patchable) patch(a *API, c *Request) (Response, error) {
 }
 
 // StatedValue returns the value of a field in the body that the caller has sent with a PUT or a PATCH, or nil.
-func (c *Request) StatedValue(path ...string) any {
+func (c *Request) StatedValue(path ...string) any { return valueAt(c.statedFields(), path) }
+
+// OmitsField reports whether the client has left a top-level field out, which differs from sending null.
+func (c *Request) OmitsField(name string) bool {
+	_, isStated := c.statedFields()[name]
+	return !isStated
+}
+
+func (c *Request) statedFields() map[string]any {
 	body := c.Body
 	if c.patch != nil {
 		body = c.patch
 	}
 	stated, _ := strictjson.DecodeObject(body) // an invalid body states nothing
-	return valueAt(stated, path)
+	return stated
 }
 
 // read parses the patch. Null is allowed anywhere, and removes the value or resets it to its

@@ -158,7 +158,7 @@ func (p *Principal) resolveName(v *store.State) error {
 
 // lookUpSecret looks up the token or session for the presented secret.
 func (p *Principal) lookUpSecret(v *store.State) bool {
-	if token, ok := v.Tokens.BySecret(p.Hash); ok {
+	if token, ok := v.TokenBySecret(p.Hash); ok {
 		p.Token, p.Via = &token, store.ViaOfToken(token.ID)
 		return true
 	}

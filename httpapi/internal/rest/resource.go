@@ -85,6 +85,9 @@ func missingResourceError(v *store.State, kind store.ResourceKind, id string) er
 	isRestorable := kind == store.ResourceAgent || kind == store.ResourceTeam || kind == store.ResourceInbox
 	if p, ok := errors.AsType[*Problem](err); ok && isRestorable && fsm.IsolatedHandleOf(v, kind, id) != 0 {
 		detail := fmt.Sprintf("the %s was deleted; PUT with this id restores the %[1]s", kind)
+		if kind == store.ResourceAgent {
+			detail += " if you set restore"
+		}
 		p.Body.Errors = []strictjson.FieldError{strictjson.QueryError("id", "deleted", detail)}
 	}
 	return err
@@ -177,7 +180,7 @@ func (n *Resource[ID, H, R, V, P]) renderChangedWithWarnings(d Applied, more []r
 
 // PutAction returns the action that creates or replaces a resource.
 func (n *Resource[ID, H, R, V, P]) PutAction() Action {
-	return BodyAction[P, V](n.KeepNewerFields(n.Patchable().put))
+	return n.KeepNewerFields(n.Patchable().put)
 }
 
 func (n *Resource[ID, H, R, V, P]) write(a *API, c *Request, command P) (Response, error) {

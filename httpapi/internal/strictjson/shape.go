@@ -111,6 +111,9 @@ func (known shapeCache) ofStruct(t reflect.Type) *Shape {
 		}
 		if f.IsExported() && name != "" && name != "-" {
 			since, _ := strconv.Atoi(f.Tag.Get("since"))
+			if f.Tag.Get("put") == "once" { // an option of one request has no value to keep
+				since = 0
+			}
 			s.Fields[name] = shapeField{len(s.Fields), known.of(f.Type), since, f.Type.Kind() == reflect.Pointer, f.Tag.Get("put") == "keep"}
 		}
 	}

@@ -31,9 +31,9 @@ var AgentResource = rest.Resource[store.AgentID, store.AgentHandle, store.Agent,
 	Computed:     []string{"presence", "groups", "teams", "open", "sign_in"},
 	SetWarnings:  func(view *render.AgentView, warnings []render.WarningView) { view.Warnings = warnings },
 	WarnOfPut:    warnOfAgentSettings,
-	Prepare:      dropSuspendedFalse,
+	Prepare:      dropNeedlessFields,
 
-	WarnOfRequest:      warnOfNewAgentID,
+	WarnOfRequest:      warnOfAddressAsID,
 	WarnOfNodeSettings: warnOfOverwrittenRole,
 }
 
@@ -109,8 +109,8 @@ func (h *Handlers) agentRoutes() []rest.Route {
 			Action: AgentResource.PutAction(), RouteDoc: rest.RouteDoc{
 				ID: "putAgent", Summary: "Create or replace an agent", Statuses: rest.OKOrCreated,
 				Description: "A new agent is unavailable until their presence is set. A suspended agent stays suspended unless you send " +
-					"`suspended: false`.",
-				Rejections:  []store.RejectionReason{store.CollationVersion, store.LimitReached, store.NotPermitted},
+					"`suspended: false`. The id of a deleted agent is rejected unless you send `restore: true`.",
+				Rejections:  []store.RejectionReason{store.CollationVersion, store.IDTaken, store.LimitReached, store.NotPermitted},
 				ExamplePath: "/v1/agents/mallory", ExampleBody: `{"name":"Mallory P"}`,
 			}},
 		{Kind: rest.KindWrite, Method: "PATCH", Path: "/v1/agents/{id}", Permission: "agents.write",
@@ -139,7 +139,7 @@ func (h *Handlers) agentRoutes() []rest.Route {
 				ID: "deleteAgent", Summary: "Delete an agent",
 				Description: "Removes the agent from all teams, groups and lists. Their open conversations are requeued or stay assigned to " +
 					"them. Their contacts are redistributed if you set `to_agent` or `to_team`. If there are many, this finishes shortly " +
-					"after the response. " + removedText,
+					"after the response. Returns the deleted agent. To restore them, send `PUT` with `restore: true`.",
 				Rejections: []store.RejectionReason{store.InUse, store.UnknownReference, store.NotPermitted},
 				Parameters: map[string]rest.ParameterDoc{
 					"to_agent": {Description: "The agent who gets the contacts, and their conversations as far as limits allow.", Schema: ""},
@@ -205,13 +205,14 @@ func SetNameSortKey(_ *rest.Request, p *fsm.PutAgent) {
 	}
 }
 
-// dropSuspendedFalse lets a client send back the `suspended: false` that it has read while the cluster
-// is at a feature level that rejects the field.
-func dropSuspendedFalse(a *rest.API, put *fsm.PutAgent) error {
+// dropNeedlessFields lets a client send `restore`, or the `suspended: false` that it has read, while the cluster
+// is at a feature level that rejects the field and does not need it.
+func dropNeedlessFields(a *rest.API, put *fsm.PutAgent) error {
 	v := a.Cluster.View(0)
 	if row, _ := v.Agents.ByID(put.ID); !v.Has(feature.AgentSuspension) && !row.Suspended && put.Suspended != nil && !*put.Suspended {
 		put.Suspended = nil
 	}
+	put.Restore = put.Restore && v.Has(feature.ExplicitAgentRestores)
 	return nil
 }
 

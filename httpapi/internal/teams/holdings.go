@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/conversations"
 	"github.com/rondohq/rondo/httpapi/internal/render"
@@ -51,7 +52,7 @@ type referenceView struct {
 // ReferenceKinds are the kinds of settings that can refer to an agent.
 var ReferenceKinds = []string{
 	"rule", "team_fallback", "team_escalation", "team_supervisor", "inbox_default_assignee", "inbox_bot", "agent_deputy", "token",
-	"created_token", "created_webhook",
+	"dependent_token", "created_token", "created_webhook",
 }
 
 func getHoldings(a *rest.API, c *rest.Request) (rest.Response, error) {
@@ -126,11 +127,20 @@ func referencesTo(v *store.State, by fsm.Caller, agent store.Agent) []referenceV
 	return append(list, listCreatedBy(v, by, agent)...)
 }
 
-// listCreatedBy lists the tokens and webhooks that an agent has created and that outlive them, as far as the caller may read them.
+// listCreatedBy lists the tokens and webhooks that an agent has created, as far as the caller may read them. A dependent token
+// loses its rights with the agent, and the others keep working.
 func listCreatedBy(v *store.State, by fsm.Caller, agent store.Agent) (list []referenceView) {
 	for token := range v.Tokens.Active() {
-		outlives := token.Agent != agent.Handle && len(token.Secrets) > 0
-		if outlives && tracesToAgent(v, token.CreatedBy, agent.ID) && by.CheckPermission("access.read") == nil {
+		secret := token.NewestSecret()
+		isCreator := secret.Creator == agent.Handle
+		if !v.Has(feature.TokensFollowCreators) {
+			isCreator = len(token.Secrets) > 0 && tracesToAgent(v, token.CreatedBy, agent.ID)
+		}
+		switch {
+		case !isCreator || token.Agent == agent.Handle || by.CheckPermission("access.read") != nil:
+		case secret.Creator != 0 && !secret.IsExempt && v.GrantsAccess(&token):
+			list = append(list, referenceView{Kind: "dependent_token", ID: string(token.ID)})
+		default:
 			list = append(list, referenceView{Kind: "created_token", ID: string(token.ID)})
 		}
 	}
@@ -144,13 +154,7 @@ func listCreatedBy(v *store.State, by fsm.Caller, agent store.Agent) (list []ref
 
 // tracesToAgent reports whether an actor is the agent, or a token that the agent has created directly or with other tokens.
 func tracesToAgent(v *store.State, actor string, agent store.AgentID) bool {
-	seen := map[string]bool{} // reused ids can form a cycle
-	for strings.HasPrefix(actor, "system:") && !seen[actor] {
-		seen[actor] = true
-		token, _ := v.Tokens.ByIDIncludingRemoved(store.TokenID(strings.TrimPrefix(actor, "system:")))
-		actor = token.CreatedBy
-	}
-	return actor == "agent:"+string(agent)
+	return fsm.TraceActor(v, actor) == "agent:"+string(agent)
 }
 
 var deleteAgentInput = rest.NewCommandInput[fsm.DeleteAgent]()
@@ -164,9 +168,13 @@ func deleteAgent(a *rest.API, c *rest.Request) (rest.Response, error) {
 		view, err := renderDeletedAgent(d)
 		agent, _ := d.State.AgentIncludingRemoved(command.ID)
 		for _, created := range listCreatedBy(d.State, c.Principal.Caller(d.State), agent) {
-			view.Warnings = append(view.Warnings, render.WarningView{Code: created.Kind, Detail: fmt.Sprintf(
-				"the agent created the %s %s, which keeps working; delete it unless you still need it (rondo %[1]s delete %[2]s)",
-				strings.TrimPrefix(created.Kind, "created_"), created.ID)})
+			detail := fmt.Sprintf("the agent created the %s %s, which keeps working; delete it unless you still need it (rondo %[1]s delete %[2]s)",
+				strings.TrimPrefix(created.Kind, "created_"), created.ID)
+			if created.Kind == "dependent_token" {
+				detail = fmt.Sprintf("the agent created the token %s, which has lost its rights; "+
+					"take it over (rondo token rotate %[1]s), or delete it", created.ID)
+			}
+			view.Warnings = append(view.Warnings, render.WarningView{Code: created.Kind, Detail: detail})
 		}
 		return view, err
 	})

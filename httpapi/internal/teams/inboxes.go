@@ -21,7 +21,7 @@ var InboxResource = rest.Resource[store.InboxID, store.InboxHandle, store.Inbox,
 	},
 	Key:          func(row store.Inbox) (store.InboxID, store.InboxHandle) { return row.ID, row.Handle },
 	View:         render.ViewInbox,
-	CommandInput: rest.NewCommandInput[fsm.PutInbox]().IgnoringFields("warnings"), // programs write back what they have read
+	CommandInput: rest.NewCommandInput(noteOmittedAccess).IgnoringFields("warnings"), // programs write back what they have read
 	SetWarnings:  func(view *render.InboxView, warnings []render.WarningView) { view.Warnings = warnings },
 	WarnOfPut:    warnOfClearedAssignee,
 	WarnOfRow:    warnOfChangedInbox,
@@ -45,7 +45,23 @@ func prepareInbox(a *rest.API, put *fsm.PutInbox) error {
 	if v := a.Cluster.View(0); !v.Has(feature.WaitAlerts) {
 		omitDefaultWaitPolicies(v, put)
 	}
+	if v := a.Cluster.View(0); put.KeepsAccess && !v.Has(feature.OmissionsKeep) {
+		copyStoredAccess(v, put)
+	}
 	return rest.ValidatePhoneRegion(put.PhoneRegion)
+}
+
+func noteOmittedAccess(c *rest.Request, put *fsm.PutInbox) {
+	put.KeepsAccess = len(put.Access) == 0 && c.OmitsField("access")
+}
+
+// copyStoredAccess keeps the list while the cluster is still being upgraded, and Apply cannot.
+func copyStoredAccess(v *store.State, put *fsm.PutInbox) {
+	put.KeepsAccess = false
+	inbox, _ := v.Inboxes.ByID(put.ID)
+	for _, entry := range inbox.People.Access {
+		put.Access = append(put.Access, fsm.RosterEntry{Agent: v.Agents.IDOf(entry.Agent), Group: v.Groups.IDOf(entry.Group)})
+	}
 }
 
 func omitDefaultWaitPolicies(v *store.State, put *fsm.PutInbox) {
@@ -77,7 +93,7 @@ var inboxRoutes = append([]rest.Route{
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/inboxes/{id}", Permission: "inboxes.write", Action: InboxResource.PutAction(), RouteDoc: rest.RouteDoc{
 		ID: "putInbox", Summary: "Create or replace an inbox", Statuses: rest.OKOrCreated,
 		Description: "An inbox has exactly one assignment mode. Setting a mode clears the settings of the others, with a warning.",
-		Rejections:  []store.RejectionReason{store.UnknownReference, store.AddressTaken, store.LimitReached, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.UnknownReference, store.AddressTaken, store.IDTaken, store.LimitReached, store.NotPermitted},
 		ExamplePath: "/v1/inboxes/sms", ExampleBody: `{"name":"SMS","channel":{"kind":"sms","address":"+15550100"},"assignment":{"team":"sales"}}`,
 	}},
 	{Kind: rest.KindWrite, Method: "PATCH", Path: "/v1/inboxes/{id}", Permission: "inboxes.write", Action: InboxResource.PatchAction(), RouteDoc: rest.RouteDoc{
@@ -121,7 +137,7 @@ var inboxRoutes = append([]rest.Route{
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/inboxes/{id}", Permission: "inboxes.write", Action: rest.CommandAction[fsm.DeleteInbox](InboxResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "deleteInbox", Summary: "Delete an inbox",
 		Description: "Fails while the inbox has open conversations. Its channel address is released, and its closed conversations " +
-			"are kept. Creating an inbox with the same id restores it.",
+			"are kept. Creating an inbox with the same id restores it, with those conversations and their access list.",
 		Rejections: []store.RejectionReason{store.InUse, store.NotPermitted},
 	}},
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/inboxes/{id}/access/{agent}", Permission: "inboxes.write", Action: rest.CommandAction[fsm.PutInboxAccess](InboxResource.RenderChanged), RouteDoc: rest.RouteDoc{

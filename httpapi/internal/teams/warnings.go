@@ -79,29 +79,6 @@ func warnOfOverwrittenRole(a *rest.API, d rest.Applied) []render.WarningView {
 		Detail: "the agent's next single sign-on replaces this role with the one that oidc.roles gives them; change their groups at the issuer"}}
 }
 
-func warnOfNewAgentID(c *rest.Request, d rest.Applied, put fsm.PutAgent) []render.WarningView {
-	return append(warnOfAddressAsID(c, d, put), warnOfRestoredAgent(d, put)...)
-}
-
-// warnOfRestoredAgent warns if a new agent has the id of a deleted one, unless the name and address show that they are one person.
-func warnOfRestoredAgent(d rest.Applied, put fsm.PutAgent) []render.WarningView {
-	if !d.Created {
-		return nil
-	}
-	deleted := findPreviousRow[store.Agent](d.State, d.Subject, d.Seq)
-	if !deleted.Removed {
-		return nil
-	}
-	former := findPreviousRow[store.Agent](d.State, d.Subject, deleted.Revision) // deleting removes the address
-	hasSameAddress := put.Email != "" && store.IsSameEmail(former.Email, put.Email)
-	if hasSameAddress && former.Name == put.Name {
-		return nil
-	}
-	return []render.WarningView{{Code: "agent_restored", Detail: fmt.Sprintf(
-		"this restored a deleted agent, with their status history, absence reasons, and any contacts and inbox access that they still had; "+
-			"if this is another person, delete the agent (rondo agent delete %s) and choose a new id", put.ID)}}
-}
-
 // warnOfAddressAsID warns if a new agent's id is the email address of another agent, whom the caller may have meant.
 func warnOfAddressAsID(c *rest.Request, d rest.Applied, put fsm.PutAgent) []render.WarningView {
 	if !d.Created || !strings.Contains(string(put.ID), "@") || c.Principal.Caller(d.State).CheckPermission("agents.read") != nil {

@@ -55,6 +55,9 @@ func (p placeholder) readValue(format store.WebhookFormat, v *Values) (string, e
 		return "", MissingValueError{p.name}
 	}
 	value := s.read(v, key)
+	if s.needs == emptyWithoutDetails && !format.Details {
+		value = ""
+	}
 	switch {
 	case value == "" && p.mayFallBack(v):
 		return p.fallback, nil

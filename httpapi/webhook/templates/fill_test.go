@@ -124,3 +124,18 @@ func TestChatTemplatesLinkToTheConversation(t *testing.T) {
 		}
 	}
 }
+
+func TestNtfyNamesTheCustomerOnlyWithDetails(t *testing.T) {
+	var values Values
+	values.Contact.Name = "Kim Park"
+	fields := store.Must(LoadReady("ntfy"))
+	if fields["include_details"] != false {
+		t.Errorf("include_details is %v, want false", fields["include_details"])
+	}
+	body, _ := fields["body"].(string)
+	for hasDetails, want := range map[bool]string{false: "A customer is now", true: "Kim Park is now"} {
+		if got := store.Must(FillBody(store.WebhookFormat{Body: body, Details: hasDetails}, &values)); !strings.Contains(string(got), want) {
+			t.Errorf("with details %t, it sends %s, want %q", hasDetails, got, want)
+		}
+	}
+}

@@ -23,6 +23,8 @@ type Values struct {
 const (
 	needsDetails = "include_details"
 	needsAnswers = "include_answers"
+
+	emptyWithoutDetails = "optional include_details" // the placeholder is valid without the option, but has no value
 )
 
 // A placeholderDefinition describes a placeholder. If its name ends with a dot, a key follows, such as the name of a custom field.
@@ -42,6 +44,7 @@ var agentRoles = map[string]func(*Values) *store.Agent{
 var definitions = slices.Concat([]placeholderDefinition{
 	{"contact.id", "", func(v *Values, _ string) string { return string(v.Contact.ID) }},
 	{"contact.name", needsDetails, func(v *Values, _ string) string { return v.Contact.Name }},
+	{"contact.label", emptyWithoutDetails, func(v *Values, _ string) string { return v.Contact.Name }},
 	{"contact.email", needsDetails, func(v *Values, _ string) string { return v.Email }},
 	{"contact.phone", needsDetails, func(v *Values, _ string) string { return v.Phone }},
 	{"contact.language", needsDetails, func(v *Values, _ string) string { return v.Contact.Language }},

@@ -29,11 +29,12 @@ const (
 	skipAhead
 	skipSuspended
 	skipNoAccount
+	skipNotAdmitted
 )
 
 var reasonNames = []string{"requirement", "no_access", "not_onboarded", "away", "in_break", "unavailable", "off_shift",
 	"settling", "offered", "at_capacity", "rate_limited", "drain_allowance", "declined", "excluded", "skipping", "busier",
-	"wrap_up", "ahead", "suspended", "no_account"}
+	"wrap_up", "ahead", "suspended", "no_account", "not_admitted"}
 
 func parseSkipReason(name string) skipReasons {
 	if i := slices.Index(reasonNames, name); i >= 0 {
@@ -137,9 +138,10 @@ func (v *Verifier) eligibilityOf(m *member, c *conversation) (s eligibility) {
 
 func (v *Verifier) addRequirementReasons(s *eligibility, a *agent, t *team, c *conversation) {
 	if a.config == nil {
-		s.unknown |= skipNotOnboarded | skipSuspended | reasonIf(c.requires.restrictionText() != "", skipRequirement)
+		s.unknown |= skipNotOnboarded | skipSuspended | skipNotAdmitted | reasonIf(c.requires.restrictionText() != "", skipRequirement)
 	} else {
 		s.certain |= reasonIf(!a.config.Onboarded, skipNotOnboarded) | reasonIf(a.config.Suspended, skipSuspended)
+		s.certain |= reasonIf(a.config.NotAdmitted, skipNotAdmitted)
 		if covers, _ := v.coversRegion(a, t, c.requires.Region); !covers || !v.meetsRequirement(a, c.requires) {
 			isProven := v.lacksRequirement(a, t, c.requires)
 			s.certain |= reasonIf(isProven, skipRequirement)

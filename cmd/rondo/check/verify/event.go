@@ -194,12 +194,14 @@ func (c Capacity) limitFor(agent string) int { return cmp.Or(c.Agents[agent], c.
 
 // An AgentConfig is an agent's abilities and overall capacity.
 type AgentConfig struct {
-	Onboarded bool     `json:"onboarded"`
-	Suspended bool     `json:"suspended"`
-	Languages []string `json:"languages"`
-	Regions   []string `json:"regions"`
-	Skills    []string `json:"skills"`
-	Limits    Capacity `json:"limits"`
+	Onboarded bool `json:"onboarded"`
+	Suspended bool `json:"suspended"`
+
+	NotAdmitted bool     `json:"not_admitted"`
+	Languages   []string `json:"languages"`
+	Regions     []string `json:"regions"`
+	Skills      []string `json:"skills"`
+	Limits      Capacity `json:"limits"`
 
 	SkillLevels map[string]int `json:"skill_levels"`
 	Removed     bool           `json:"-"` // copied from the Configuration

@@ -170,6 +170,11 @@ func TestOracleWithPausesAndSuspensions(t *testing.T) {
 		case 1, 2:
 			agent := l.putAgent(l.randomAgent()).(fsm.PutAgent)
 			agent.Suspended = new(l.IntN(3) == 0)
+			if agent.Restore && len(agent.Regions) == 1 { // now and then, and only at a level that has both features
+				return []fsm.Command{agent, fsm.RejectSignOn{ID: agent.ID, Reason: store.SignOnNotAdmitted}}
+			} else if agent.Restore {
+				return []fsm.Command{agent, fsm.DismissSignOnRejection{ID: agent.ID}}
+			}
 			return []fsm.Command{agent}
 		case 3:
 			inbox := l.putInbox(l.randomInbox()).(fsm.PutInbox)

@@ -76,6 +76,8 @@ func (v *Verifier) checkDirectRequirements(e *Event, c *conversation, a *agent) 
 	switch {
 	case a.config != nil && a.config.Suspended && !d.advancesRingCursor(): // checkTurn covers the rotation
 		v.addViolation(CheckTurns, e, "it went to %s, who is suspended", a.id)
+	case a.config != nil && a.config.NotAdmitted && !d.advancesRingCursor() && d.PreviousAssignee != a.id:
+		v.addViolation(CheckTurns, e, "it went to %s, whom the identity provider does not admit", a.id)
 	case d.Kind == "account_owner" && a.config != nil && v.lacksRequirement(a, v.teams[c.team], c.requires):
 		v.addViolation(CheckTurns, e, "%s got it as the account's owner, but does not meet %q", a.id, c.requires.restrictionText())
 	case !slices.Contains(c.requires.Not, a.id), d.Kind == "last_assignee" && d.PreviousAssignee == a.id, d.Kind == "owner" && c.Lead:

@@ -216,7 +216,8 @@ func (v *Verifier) updateMemberAbsence(m *member) {
 		return
 	}
 	t := m.team
-	present := m.config.Onboarded && !m.config.Suspended && statusSkipReason(m.status, t.config.Rotation.AssignTo) == 0
+	hasAccount := m.config.Onboarded && !m.config.Suspended && !m.config.NotAdmitted
+	present := hasAccount && statusSkipReason(m.status, t.config.Rotation.AssignTo) == 0
 	goesFirst := t.config.Rotation.OnReturn == "next"
 	if m.present && !present || !goesFirst {
 		t.dropCredits(func(c credit) bool { return c.member == m && c.isForReturn() })

@@ -155,6 +155,7 @@ func (l *randomWorkload) putAgent(id store.AgentID) fsm.Command {
 	if l.IntN(2) == 0 {
 		a.Limits = &fsm.LimitSettings{Open: l.randomLimit(4)}
 	}
+	a.Restore = l.state.Has(feature.ExplicitAgentRestores)
 	return l.withLevels(a)
 }
 

@@ -40,6 +40,9 @@ func planPerson(kind *catalog.Resource, id string, doc cli.Doc, existing person)
 	}
 	if result.Outcome != unchanged {
 		kind.RemoveNulls(body)
+		if existing.deleted && kind == catalog.Agent {
+			body["restore"] = true
+		}
 		revision := strconv.FormatUint(catalog.RevisionOf(existing.view), 10)
 		path := kind.Path() + "/" + url.PathEscape(id)
 		result.writes = []httpapi.ImportWrite{{Method: http.MethodPut, Path: path, Body: body, IfMatch: revision}}
@@ -124,7 +127,6 @@ func sendWrite(ctx context.Context, c *client.Client, write httpapi.ImportWrite)
 // omittedWarnings are the API's warnings that an import does not pass on.
 var omittedWarnings = []string{
 	"owner_absent",     // most owners are absent while a company moves in, and that says nothing about the file
-	"agent_restored",   // the row has the note restores_agent
 	"team_unavailable", // the row's next write makes the agent available, unless the user has chosen otherwise
 }
 

@@ -224,7 +224,7 @@ func fieldsToYAML(n *catalog.Resource, view cli.Doc) *yaml.Node {
 		if f.SeparateRequest {
 			value, ok = cli.Get(view, f.Pointer)
 		}
-		wouldReinstate := f.Pointer == "/suspended" && value == false
+		wouldReinstate := (f.Pointer == "/suspended" || f.Pointer == "/blocked") && value == false
 		if ok && !isEmpty(value) && !wouldReinstate {
 			setAtPath(node, strings.Split(f.Pointer[1:], "/"), valueToYAML(value))
 		}

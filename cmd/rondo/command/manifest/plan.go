@@ -260,7 +260,11 @@ func (p *Plan) planMissing(resource Resource, wasDeleted bool) error {
 	if p.isAbsent[resource.reference()] {
 		return nil
 	}
-	return p.planCreate(resource)
+	err := p.planCreate(resource)
+	if wasDeleted && resource.Kind == catalog.Agent {
+		p.Steps[len(p.Steps)-1].body["restore"] = true
+	}
+	return err
 }
 
 // adaptToCluster adds what an exact plan resets to an existing resource, and takes back what must be kept. It returns the view to

@@ -66,6 +66,9 @@ func (h holdings) text() string {
 		if r.Blocks {
 			b.WriteString(" (change this before you delete the agent)")
 		}
+		if r.Kind == "dependent_token" {
+			b.WriteString(" (loses its rights with the agent, until another admin rotates it)")
+		}
 		b.WriteString("\n")
 	}
 	if h.Redistributing {

@@ -131,7 +131,7 @@ var agentActions = append([]action{
 		args: []string{"agents"}, route: "GET /v1/agents/{0}/identity", show: showFields},
 	{parent: "identity", use: "approve AGENT SUBJECT", short: "Link the SSO account that awaits approval", args: []string{"agents", ""},
 		route: "POST /v1/agents/{0}/identity/approve", fields: []catalog.Field{argField(1, "/subject")}, show: showFields},
-	{parent: "identity", use: "dismiss AGENT", short: "Stop reporting the agent's rejected single sign-on", args: []string{"agents"},
+	{parent: "identity", use: "dismiss AGENT", short: "Dismiss a rejected single sign-on, so that the agent gets work again", args: []string{"agents"},
 		route: "POST /v1/agents/{0}/identity/dismiss", show: showFields},
 	{parent: "identity", use: "decline-email AGENT ADDRESS", short: "Keep the agent's address instead of the issuer's ADDRESS",
 		args: []string{"agents", ""}, route: "POST /v1/agents/{0}/identity/decline-email",

@@ -63,6 +63,11 @@ func writeCommand(o *cli.Options, n *catalog.Resource, create bool) *cobra.Comma
 	for _, f := range n.Fields {
 		w.addFieldFlag(cmd, f)
 	}
+	if create {
+		for _, f := range n.WriteOnly {
+			w.addFieldFlag(cmd, f)
+		}
+	}
 	if s, has := shortcuts[n]; has && (create || s.onSetCommand) {
 		cmd.Flags().BoolVar(&w.shortcut, s.flag, false, s.help)
 	}
@@ -169,7 +174,7 @@ func (w *writeOperation) flagValues(flags *pflag.FlagSet) (map[string]any, error
 		flagValues = catalog.WorkedElsewhereValues(w.workedElsewhere)
 		w.defaultsClosingTime = w.workedElsewhere && !flags.Changed("close-inactive")
 	}
-	for _, f := range w.kind.Fields {
+	for _, f := range slices.Concat(w.kind.Fields, w.kind.WriteOnly) {
 		if f.Flag == "" || !flags.Changed(f.Flag) {
 			continue
 		}
@@ -192,7 +197,7 @@ func (w *writeOperation) flagValues(flags *pflag.FlagSet) (map[string]any, error
 			return nil, err
 		}
 		var fieldErrors []catalog.ValidationError
-		if fieldErrors = w.kind.Check(catalog.Merge(cli.Doc{f.Pointer: value})); len(fieldErrors) > 0 {
+		if fieldErrors = w.kind.CheckPut(catalog.Merge(cli.Doc{f.Pointer: value})); len(fieldErrors) > 0 {
 			return nil, cli.UsageErrorf("--%s %s", f.Flag, fieldErrors[0].Message)
 		}
 		flagValues[f.Pointer] = value

@@ -52,6 +52,9 @@ var (
 			{Pointer: Notifications, Kind: Tree, SeparateRequest: true, Help: "notification preferences that differ from the defaults"},
 			{Pointer: InitialPresence, Kind: Choice, Choices: []string{"available", "unavailable"}, Default: "unavailable", SeparateRequest: true, Help: "presence of a new agent; that of an existing one is never changed"},
 		},
+		WriteOnly: []Field{
+			{Pointer: "/restore", Kind: Bool, Flag: "restore", Help: "restore the deleted agent with this id, with their history and contacts"},
+		},
 		Columns: agentColumns, Filters: []string{"q"}, Sorts: []string{"id", "-id", "name", "-name"},
 	}
 	Group = &Resource{

@@ -103,7 +103,7 @@ func rotate(name string, keepSeconds uint32) fsm.Command {
 }
 
 var (
-	create    = fsm.PutAgent{ID: "ana", Name: "Ana"}
+	create    = fsm.PutAgent{ID: "ana", Name: "Ana", Restore: true}
 	suspend   = fsm.PutAgent{ID: "ana", Name: "Ana", Suspended: new(true)}
 	reinstate = fsm.PutAgent{ID: "ana", Name: "Ana", Suspended: new(false)}
 	remove    = fsm.DeleteAgent{ID: "ana"}

@@ -69,6 +69,8 @@ function findFixUrl({ code, agents, subject, fix: { action, id = "", kind } }: L
       return hasPermission("connectors.read") && routeUrl("connections", "in", id);
     case "webhook":
       return hasPermission("webhooks.read") && routeUrl("connections", "out", id);
+    case "token":
+      return hasPermission("access.read") && routeUrl("cluster", "access", id);
     case "cluster":
       return hasPermission("cluster.read") && routeUrl("cluster");
     default:

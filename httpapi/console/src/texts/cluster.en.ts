@@ -189,6 +189,8 @@ export const cluster = {
     secret: "Copy this token and store it securely. It will not be shown again.",
     copySecret: "Copy token",
     rotateSecret: "Rotate secret",
+    secretReplaced: "The previous secret no longer works.",
+    orphaned: "{agent} created this secret, and is no longer an admin. Rotate the secret to take the token over, or revoke it.",
     secretRotated: "The previous secret remains valid for 24 hours.",
     revoke: "Revoke token",
     confirmRevoke: "Clients that use {token} will lose access within a second.",

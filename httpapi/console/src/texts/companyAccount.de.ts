@@ -5,13 +5,13 @@ export const companyAccount: typeof english = {
   pending: "Ein Konto mit unbestätigter Adresse wollte sich am {time} anmelden. Geben Sie es nur frei, wenn {agent} das bestätigt.",
   subject: "Kontokennung:",
   checkGroups:
-    "Ist diese Person ausgeschieden, sperren oder löschen Sie sie, sonst kann sie weiter Arbeit erhalten. Wurde eine Gruppe umbenannt, korrigieren Sie das stattdessen beim Identitätsanbieter oder in oidc.roles.",
+    "Diese Person erhält keine neuen Kunden, bis sie sich anmeldet oder Sie die Ablehnung verwerfen. Ist sie ausgeschieden, sperren oder löschen Sie sie. Wurde eine Gruppe umbenannt, korrigieren Sie das stattdessen beim Identitätsanbieter oder in oidc.roles.",
   checkClaim:
     "Lassen Sie den Identitätsanbieter den Rollen-Claim senden. Hat diese Person alle Gruppen verlassen, sperren oder löschen Sie sie.",
   suspend: "Agent sperren",
   suspended: "Der Agent ist gesperrt.",
-  dismiss: "Ausblenden",
-  dismissed: "Der Hinweis ist ausgeblendet. Rondo meldet die nächste abgelehnte Anmeldung wieder.",
+  dismiss: "Verwerfen",
+  dismissed: "Die Ablehnung ist verworfen. Rondo meldet die nächste abgelehnte Anmeldung wieder.",
   differs: "Der Identitätsanbieter sendet eine andere E-Mail-Adresse: {address}.",
   taken: "Sie lässt sich nicht übernehmen, weil {agent} sie verwendet.",
   adopt: "Diese Adresse übernehmen",

@@ -3,7 +3,7 @@ export const companyAccount = {
   pending: "An account with an unverified address tried to sign in on {time}. Approve it only if {agent} confirms that attempt.",
   subject: "Account id:",
   checkGroups:
-    "If this person has left, suspend or delete them, or they can keep getting work. If a group was renamed, correct it at the identity provider or in oidc.roles instead.",
+    "This agent gets no new customers until they sign in or you dismiss this. If they have left, suspend or delete them. If a group was renamed, correct it at the identity provider or in oidc.roles instead.",
   checkClaim: "Have the identity provider send the role claim. If this person has left all groups, suspend or delete them.",
   suspend: "Suspend agent",
   suspended: "Agent suspended.",

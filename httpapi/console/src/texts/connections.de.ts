@@ -340,7 +340,7 @@ export const connections: Texts["connections"] = {
         "Die Vorlage meldet jede Zuweisung. Fügen Sie die URL des Workflows ein und ersetzen Sie den Wert nach „sig=“ durch {{secret}}, um ihn verschlüsselt zu speichern.",
       mattermost:
         "Die Vorlage meldet jede Zuweisung. Fügen Sie die URL des eingehenden Webhooks ein und ersetzen Sie ihren letzten Teil durch {{secret}}, um ihn verschlüsselt zu speichern.",
-      ntfy: "Die Vorlage benachrichtigt den Bearbeiter im Thema „rondo-“ plus seiner ID. Geben Sie die URL des Servers ein. Ein ungeschütztes Thema kann jeder lesen.",
+      ntfy: "Die Vorlage benachrichtigt den Bearbeiter im Thema „rondo-“ plus seiner ID. Geben Sie die URL des Servers ein. Den Namen des Kunden enthält die Nachricht nur, wenn Sie Details mitsenden.",
     },
     bodyHint:
       "Dieses JSON wird statt des Ereignisses gesendet. Zeichenketten können Platzhalter wie {{contact.email}} oder {{owner.name|niemand}} enthalten.",

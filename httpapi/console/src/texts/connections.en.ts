@@ -329,7 +329,7 @@ export const connections = {
       teams: "Posts each assignment. Paste the workflow’s URL, and replace the value after “sig=” with {{secret}} to store it encrypted.",
       mattermost:
         "Posts each assignment. Paste the incoming webhook’s URL, and replace its last part with {{secret}} to store it encrypted.",
-      ntfy: "Notifies the assignee on the topic “rondo-” plus their ID. Enter the server’s URL. Anyone can read a topic that you have not restricted.",
+      ntfy: "Notifies the assignee on the topic “rondo-” plus their ID. Enter the server’s URL. The message names no customer unless you include details.",
     } as Labels,
     bodyHint: "JSON to send instead of the event. Strings can contain placeholders, such as {{contact.email}} or {{owner.name|nobody}}.",
     chatHint: "Prevents a customer’s text from creating mentions or links.",

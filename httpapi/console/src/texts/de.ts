@@ -142,6 +142,7 @@ export const de: Texts = {
     ahead: "mehr Zuweisungen",
     suspended: "gesperrt",
     no_account: "ohne Konto im Ticketsystem",
+    not_admitted: "vom Identitätsanbieter abgelehnt",
   },
 
   statusReason: {
@@ -181,7 +182,7 @@ export const de: Texts = {
     no_rule: "keine Regel hat diesen Lead zugewiesen",
     agent_excluded: "die Konversation schließt alle infrage kommenden Agenten aus",
     no_skill: "kein Agent in {team} hat den erforderlichen Skill",
-    agent_suspended: "Standardbearbeiter ist gesperrt, wartet auf Übernahme",
+    agent_suspended: "Standardbearbeiter ist gesperrt oder abgelehnt, wartet auf Übernahme",
     external_assignee: "im Ticketsystem bei einer anderen Person",
     no_account: "Standardbearbeiter hat kein Konto im Ticketsystem, wartet auf Übernahme",
   },

@@ -188,7 +188,7 @@ export const en = {
     no_rule: "no rule assigned this lead",
     agent_excluded: "the conversation excludes every agent who could take it",
     no_skill: "no agent in {team} has the required skill",
-    agent_suspended: "default assignee is suspended, waiting to be claimed",
+    agent_suspended: "default assignee is suspended or not admitted, waiting to be claimed",
     external_assignee: "with someone else in the ticket system",
     no_account: "default assignee has no account in the ticket system, waiting to be claimed",
   } satisfies Record<NonNullable<Decision["reason"]>, string> as Labels,

@@ -78,6 +78,7 @@ export const errors: Texts["errors"] = {
     order: "Das Ende muss nach dem Beginn liegen.",
     reserved: "Dieser Name ist reserviert. Wählen Sie einen anderen.",
     unclosed_field: "Ein Platzhalter ist nicht geschlossen. Beenden Sie ihn mit }}.",
+    not_admitted: "Der Identitätsanbieter hat diesen Agenten abgelehnt. Wählen Sie einen anderen.",
     suspended: "Dieser Agent ist gesperrt. Wählen Sie einen anderen.",
     not_a_bot: "Wählen Sie einen Bot.",
     no_successor: "Wählen Sie einen eingearbeiteten Agenten oder ein Team, das einen hat.",

@@ -50,6 +50,7 @@ export const errors = {
     order: "The end must be after the start.",
     reserved: "This name is reserved. Choose another.",
     unclosed_field: "A placeholder is not closed. End it with }}.",
+    not_admitted: "The identity provider has rejected this agent. Choose another.",
     suspended: "This agent is suspended. Choose another.",
     not_a_bot: "Choose a bot.",
     no_successor: "Choose an onboarded agent, or a team that has one.",

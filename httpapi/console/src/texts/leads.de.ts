@@ -56,6 +56,7 @@ export const leads: typeof english = {
       inbox_bot: "Bot des Postfachs",
       agent_deputy: "Vertretung von",
       token: "Token",
+      dependent_token: "Hat ein Token erstellt, das mit dem Ausscheiden seine Rechte verliert:",
       created_token: "Hat ein Token erstellt, das gültig bleibt:",
       created_webhook: "Hat einen Webhook erstellt, der aktiv bleibt:",
     },
@@ -66,6 +67,8 @@ export const leads: typeof english = {
     description:
       "In einem Team werden die Kontakte gleichmäßig verteilt. Jede Konversation geht an die für den Kontakt zuständige Person. Ist diese nicht verfügbar oder ausgelastet, wird die Konversation zurück in die Warteschlange gestellt.",
     confirmDelete: "{agent} wird gelöscht. Die Kontakte und Konversationen werden umverteilt.",
+    restore: "Agent wiederherstellen",
+    restored: "Der Agent ist wiederhergestellt. Tragen Sie E-Mail-Adresse, Rolle und Teams neu ein.",
     redistribute: "Umverteilen",
     started: "Die Kontakte und Konversationen von {agent} werden umverteilt.",
     running: "Die Umverteilung läuft.",

@@ -53,6 +53,7 @@ export const leads = {
       inbox_bot: "Bot of inbox",
       agent_deputy: "Deputy of",
       token: "Token",
+      dependent_token: "Created a token that loses its rights with them:",
       created_token: "Created a token that keeps working:",
       created_webhook: "Created a webhook that keeps working:",
     } satisfies Record<Holdings["references"][number]["kind"], string>,
@@ -63,6 +64,8 @@ export const leads = {
     description:
       "A team shares the contacts evenly. Each conversation goes to its contact’s owner, or is requeued if the owner is unavailable or at capacity.",
     confirmDelete: "This deletes {agent} and redistributes their contacts and conversations.",
+    restore: "Restore agent",
+    restored: "Agent restored. Enter their email address, role and teams again.",
     redistribute: "Redistribute",
     started: "The work of {agent} is being redistributed.",
     running: "A redistribution is under way.",

@@ -24,6 +24,7 @@ const missedBecause: Record<LostTurns["reason"], string> = {
   wrap_up: "während Sie in der Nachbearbeitung waren",
   ahead: "weil Sie bereits mehr Zuweisungen hatten",
   suspended: "während Sie gesperrt waren",
+  not_admitted: "während der Identitätsanbieter Sie abgelehnt hat",
   no_account: "weil Sie kein Konto im Ticketsystem hatten",
 };
 

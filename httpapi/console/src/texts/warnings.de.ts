@@ -4,7 +4,6 @@ export const warnings: typeof english = {
   explain: "Erklären",
   dismiss: "Verstanden",
   codes: {
-    agent_restored: "Ein gelöschter Agent wurde wiederhergestellt, samt Verlauf sowie verbliebenen Kontakten und Zugriffsrechten.",
     assignee_absent: "Die zugewiesene Person ist nicht verfügbar.",
     assignee_no_access: "Die zugewiesene Person hat keinen Zugriff auf das Postfach.",
     assignee_not_member: "Die zugewiesene Person gehört nicht zum Team der Konversation.",
@@ -20,6 +19,7 @@ export const warnings: typeof english = {
     case_mismatch: "Ein Tag verfehlt eine Regel nur wegen der Groß- und Kleinschreibung.",
     closes_inactive: "Ruhende Konversationen, die in zehn Minuten geschlossen werden: {count}. Ihre Kundenbetreuer bleiben.",
     created_token: "Tokens, die dieser Agent erstellt hat, bleiben gültig.",
+    dependent_token: "Admin-Tokens dieses Agenten haben ihre Rechte verloren. Erneuern Sie das Secret der noch benötigten.",
     created_webhook: "Webhooks, die dieser Agent erstellt hat, senden weiterhin Ereignisse.",
     default_assignee_absent: "Der Agent ist nicht verfügbar, erhält aber die Konversationen dieses Postfachs.",
     duplicate_remains: "Ein anderer Kontakt hat offenbar dieselbe Adresse und wurde nicht geändert.",

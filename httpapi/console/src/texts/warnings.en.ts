@@ -5,7 +5,6 @@ export const warnings = {
   explain: "Explain",
   dismiss: "Got it",
   codes: {
-    agent_restored: "This restored a deleted agent, with their history and any contacts and inbox access that they still had.",
     assignee_absent: "The assignee is not available.",
     assignee_no_access: "The assignee has no access to the inbox.",
     assignee_not_member: "The assignee is not in the conversation’s team.",
@@ -19,6 +18,7 @@ export const warnings = {
     case_mismatch: "A tag misses a rule only by its letter case.",
     closes_inactive: "Quiet conversations that will close in ten minutes: {count}. Their owners stay.",
     created_token: "Tokens that this agent created keep working.",
+    dependent_token: "Admin tokens that this agent created have lost their rights. Rotate those that you still need.",
     created_webhook: "Webhooks that this agent created keep sending events.",
     default_assignee_absent: "The agent is not available, but still gets this inbox’s conversations.",
     duplicate_remains: "Another contact seems to have the same address, and was not changed.",

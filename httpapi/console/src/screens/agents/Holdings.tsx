@@ -100,10 +100,17 @@ export function RedistributeHoldings({ holdings }: { holdings: Holdings }) {
   const successMessage = interpolate(texts.started, { agent: agentName(id) });
   const redistribute = () =>
     void runAction("POST /v1/agents/{id}/redistribute", { path: { id }, body: toDestinationFields(choice) }, { successMessage });
+  const restore = () =>
+    void runAction(
+      "PUT /v1/agents/{id}",
+      { path: { id }, body: { name: agentName(id), restore: true } },
+      { successMessage: texts.restored },
+    );
   return (
     <section class="part" aria-label={texts.title}>
       <h2>{texts.title}</h2>
       {holdings.deleted && <p>{texts.deleted}</p>}
+      {holdings.deleted && hasPermission("agents.write") && <ConfirmAllButton name={texts.restore} run={restore} />}
       <HoldingsSummary holdings={holdings} />
       {hasPermission("agents.write") && contacts + accounts + conversations + leads > 0 && (
         <>

@@ -63,6 +63,7 @@ export function TokenSettings({ token }: { token: Token }) {
         />
         <p class="soft">{describeLastUse(token)}</p>
         {token.created_by && <p class="soft">{interpolate(texts.createdBy, { actor: actorName(token.created_by) })}</p>}
+        {token.orphaned && <p class="late">{interpolate(texts.orphaned, { agent: actorName(`agent:${token.responsible}`) })}</p>}
       </header>
       <NewTokenSecret token={token} />
       <fieldset disabled={!allowed}>
@@ -113,7 +114,7 @@ function TokenActions({ token }: { token: Token }) {
   const exchange = async () => {
     try {
       storeSecret((await api.call("POST /v1/tokens/{id}/exchange", { path: { id: token.id }, body: {} })).data);
-      showToast(texts.secretRotated);
+      showToast(token.orphaned ? texts.secretReplaced : texts.secretRotated);
     } catch (error) {
       showToast(formatError(error));
     }
