@@ -3,7 +3,9 @@ package e2e
 import (
 	"errors"
 	"fmt"
+	"net/http"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -41,6 +43,7 @@ func TestReleasedClientScriptStillWorks(t *testing.T) {
 			t.Parallel()
 			acquireClusterSlot(t)
 			steps := readRequestScript(t, releasedFile(r, ".txt"))
+			keepEarlierDefaults(steps)
 			hook := startWebhookSink(t)
 			s := newSingleNodeServer(t, "n1")
 			s.start(t, webhookHostsFlag(hook))
@@ -58,6 +61,16 @@ func TestReleasedClientScriptStillWorks(t *testing.T) {
 			}
 			s.stop(t)
 		})
+	}
+}
+
+// keepEarlierDefaults adds the line that versions.md gives for a script whose forms rely on rules.
+func keepEarlierDefaults(steps requestScript) {
+	isInbox := regexp.MustCompile(`^/v1/inboxes/[^/]+$`).MatchString
+	for i, s := range steps {
+		if s.method == http.MethodPut && isInbox(s.path) && !strings.Contains(s.body, `"forms"`) {
+			steps[i].body = strings.Replace(s.body, `"assignment":{`, `"assignment":{"forms":"rules",`, 1)
+		}
 	}
 }
 

@@ -10,7 +10,6 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
-	"github.com/rondohq/rondo/rotation"
 )
 
 var presenceInput = rest.NewCommandInput[fsm.PutPresence]()
@@ -46,9 +45,9 @@ func warnOfKeptTimeOff(v *store.State, id store.AgentID, until string) []render.
 	}
 	end := "rondo agent available " + string(id)
 	isInterrupted := endMs != presence.UntilMs
-	status := presence.Status
+	status := presence.Status.String()
 	if isInterrupted {
-		status = rotation.StatusAway
+		status = "away"
 	}
 	shorten := fmt.Sprintf("rondo agent %s %s --keep-plans=false --until %s", status, id, cmp.Or(until, "TIME"))
 	if presence.NamedDeputy() != 0 {
