@@ -533,7 +533,8 @@ var sentences = []CatalogEntry{
 	521: {Text: "the inbox of connector %q"},
 	522: {Text: "the admin who created token %q has been demoted, suspended or deleted; ask an admin to run rondo token rotate %s"},
 	523: {Text: "the id %q belongs to a deleted agent; choose another id or, if the same person returns, set restore (--restore)"},
-	524: {Text: "the id %q belongs to a deleted inbox, whose conversations this access list would show to more people; choose another id, or omit access to restore the inbox with its former list"},
+	524: {Text: "the id %q belongs to a deleted inbox, whose conversations this access list would show to more people; " +
+		"choose another id, or omit access to restore the inbox with its former list"},
 	525: {Text: "the identity provider does not admit agent %q; choose another agent"},
 	526: {Text: "the identity provider does not admit agent %q; have them sign in again, or run rondo agent identity dismiss %s"},
 }

@@ -70,8 +70,8 @@ func (d *randomDesk) putAgent(id store.AgentID) fsm.Command {
 	name := anyOf(d, "", "", "Z") + string(id)
 	return fsm.PutAgent{ID: id, Name: name, SortKey: cbor.ByteString(collation.Key(name)), Collation: collation.Version, Role: sometimes(d, "supervisor"),
 		Languages: anyOf(d, nil, []string{"de"}, []string{"de"}), Skills: []string{"law"}, SkillLevels: sometimes(d, map[string]uint8{"law": 3}),
-		Limits: sometimes(d, &fsm.LimitSettings{Open: new(2 + *d.smallLimit()), BindsPeople: sometimes(d, true)}), Suspended: new(d.random.IntN(30) == 0),
-		Restore: true}
+		Limits:    sometimes(d, &fsm.LimitSettings{Open: new(2 + *d.smallLimit()), BindsPeople: sometimes(d, true)}),
+		Suspended: new(d.random.IntN(30) == 0), Restore: true}
 }
 
 func putCalendar(agent store.AgentID) fsm.Command {

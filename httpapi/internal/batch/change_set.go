@@ -24,7 +24,9 @@ var changeRoutes = []rest.Route{
 			"are applied in order, in one log entry, with no assignment decisions in between. If one fails, none is " +
 			"applied, and `errors` points into the failed change.",
 		ExamplePath: "/v1/changes",
-		ExampleBody: `{"changes":[{"method":"PUT","path":"/v1/agents/ana","body":{"name":"Ana"}},{"method":"PUT","path":"/v1/teams/sales","body":{"name":"Sales","members":[{"agent":"ana"}]}},{"method":"PUT","path":"/v1/inboxes/sms","body":{"name":"SMS","access":[],"assignment":{"mode":"rotation","team":"sales"}}}]}`,
+		ExampleBody: `{"changes":[{"method":"PUT","path":"/v1/agents/ana","body":{"name":"Ana"}},` +
+			`{"method":"PUT","path":"/v1/teams/sales","body":{"name":"Sales","members":[{"agent":"ana"}]}},` +
+			`{"method":"PUT","path":"/v1/inboxes/sms","body":{"name":"SMS","access":[],"assignment":{"mode":"rotation","team":"sales"}}}]}`,
 	}},
 }
 

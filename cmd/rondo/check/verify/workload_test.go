@@ -155,7 +155,7 @@ func (l *randomWorkload) putAgent(id store.AgentID) fsm.Command {
 	if l.IntN(2) == 0 {
 		a.Limits = &fsm.LimitSettings{Open: l.randomLimit(4)}
 	}
-	a.Restore = l.state.Has(feature.ExplicitAgentRestores)
+	a.Restore = l.state.Has(features.ExplicitAgentRestores)
 	return l.withLevels(a)
 }
 

@@ -252,8 +252,11 @@ func TestExactOpensNothingWithoutTheFlag(t *testing.T) {
 		n.wantValues("inboxes/i /access/0/agent ana", "inboxes/i /previews false", "access /restrict_supervisors true",
 			"access /restrict_agents true", "access /isolate_inboxes true", "access /password_reset false")
 		n.apply(file, "--exact", "--restore-access")
-		n.wantValues("inboxes/i /access []", "access /restrict_supervisors false", "access /restrict_agents false",
-			"access /password_reset true")
+		list := "inboxes/i /access/0/agent ana" // an omission opens nothing, even with the flag
+		if strings.Contains(file, "{access: []}") {
+			list = "inboxes/i /access []"
+		}
+		n.wantValues(list, "access /restrict_supervisors false", "access /restrict_agents false", "access /password_reset true")
 		n.apply("inboxes: {i: {access: [{agent: ana}]}}\naccess: {restrict_agents: true}", "--exact")
 		n.wantValues("inboxes/i /access/0/agent ana", "access /restrict_supervisors true", "access /restrict_agents true",
 			"access /password_reset false")

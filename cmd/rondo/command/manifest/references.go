@@ -121,6 +121,9 @@ func (p *Plan) listCreationsNeededBy(i int) (indexes []int) {
 func (s Step) bodyWithoutSiblings() cli.Doc {
 	kind := s.resource.Kind
 	body := kind.WritableFields(s.body)
+	if s.body["restore"] == true {
+		body["restore"] = true
+	}
 	for _, f := range kind.Fields {
 		if kind != catalog.Rule && slices.ContainsFunc(listFieldReferences(f, body), func(r reference) bool { return r.kind == kind }) {
 			cli.Set(body, f.Pointer, nil)

@@ -189,7 +189,8 @@ export const cluster: Texts["cluster"] = {
     copySecret: "Token kopieren",
     rotateSecret: "Secret erneuern",
     secretReplaced: "Das bisherige Secret ist nicht mehr gültig.",
-    orphaned: "Das Secret stammt von {agent}, nicht mehr Admin. Erneuern Sie es, um das Token zu übernehmen, oder widerrufen Sie das Token.",
+    orphaned:
+      "{agent} hat dieses Secret erstellt und ist kein Admin mehr. Erneuern Sie es, um das Token zu übernehmen, oder widerrufen Sie das Token.",
     secretRotated: "Das bisherige Secret bleibt noch 24 Stunden gültig.",
     revoke: "Token widerrufen",
     confirmRevoke: "Clients, die {token} verwenden, verlieren innerhalb einer Sekunde den Zugriff.",
