@@ -164,8 +164,18 @@ func (tx *Tx) findInboxAndAgent(inbox store.InboxID, agent store.AgentID) (store
 }
 
 // resolveInboxRoster is resolveRoster for a list that can have kept a deleted agent as its last entry. That entry
-// stays until the list has another, because an empty list would allow everyone.
+// stays until the list has another, because an empty list would allow everyone. For the same reason, an empty list
+// takes such an entry from a request whose agents have all been deleted.
 func resolveInboxRoster(s *store.State, check *store.Validator, pointer string, entries []RosterEntry, stored store.Roster) store.Roster {
+	mayBeCurrent := func(entry RosterEntry) bool {
+		agent, _ := s.Agents.ByIDIncludingRemoved(entry.Agent)
+		return !agent.Removed
+	}
+	haveAllLeft := len(entries) > 0 && !slices.ContainsFunc(entries, mayBeCurrent)
+	if haveAllLeft && len(stored) == 0 && s.Has(feature.ListsOfLeaversClose) {
+		agent, _ := s.Agents.ByIDIncludingRemoved(entries[0].Agent)
+		return store.Roster{{Agent: agent.Handle}}
+	}
 	var kept, others store.Roster
 	for i, entry := range entries {
 		agent, _ := s.Agents.ByIDIncludingRemoved(entry.Agent)

@@ -3647,6 +3647,69 @@ paths:
                 "to": "requeue",
                 "reason": "sick"
               }'
+  /v1/agents/{id}/removals:
+    get:
+      operationId: listAgentRemovals
+      tags: [agents]
+      summary: List the agent's removals of access
+      description: Returns the access that someone else has taken away and nobody has given back, on a single page. `rondo apply` and `rondo import` undo none of it. A removal is your own only if your API token made it, and that token acts as no person. It also works after the agent was deleted. The id can also be the last email address of a deleted agent.
+      x-permission: agents.read
+      parameters:
+        - name: id
+          in: path
+          description: The agent's id.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]+$
+          required: true
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/min_index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/RemovalPage'
+              example:
+                items: []
+                next_page_token: null
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+      x-codeSamples:
+        - lang: Shell
+          source: curl http://127.0.0.1:4600/v1/agents/mallory/removals
   /v1/agents/{id}/revisions:
     get:
       operationId: listAgentRevisions
@@ -9277,6 +9340,71 @@ paths:
                   "address": "+15550119"
                 }
               }'
+  /v1/inboxes/{id}/removals:
+    get:
+      operationId: listInboxRemovals
+      tags: [inboxes]
+      summary: List the inbox's removals of access
+      description: Returns the access that someone else has taken away and nobody has given back, on a single page. `rondo apply` and `rondo import` undo none of it. A removal is your own only if your API token made it, and that token acts as no person. It also works after the inbox was deleted. While the inbox is open to everyone, the list is empty.
+      x-permission: inboxes.read
+      parameters:
+        - name: id
+          in: path
+          description: The inbox's id.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]+$
+          required: true
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/min_index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/RemovalPage'
+              example:
+                items:
+                  - access: everyone
+                    actor: system:anonymous
+                next_page_token: null
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+      x-codeSamples:
+        - lang: Shell
+          source: curl http://127.0.0.1:4600/v1/inboxes/sms/removals
   /v1/inboxes/{id}/revisions:
     get:
       operationId: listInboxRevisions
@@ -27690,6 +27818,69 @@ paths:
       x-codeSamples:
         - lang: Shell
           source: curl -X DELETE http://127.0.0.1:4600/v1/groups/uk/members/ben
+  /v1/groups/{id}/removals:
+    get:
+      operationId: listGroupRemovals
+      tags: [groups]
+      summary: List the group's removals of access
+      description: Returns the access that someone else has taken away and nobody has given back, on a single page. `rondo apply` and `rondo import` undo none of it. A removal is your own only if your API token made it, and that token acts as no person. It also works after the group was deleted. The list is empty if no access list has ever named the group.
+      x-permission: groups.read
+      parameters:
+        - name: id
+          in: path
+          description: The group's id.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]+$
+          required: true
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/min_index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/RemovalPage'
+              example:
+                items: []
+                next_page_token: null
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+      x-codeSamples:
+        - lang: Shell
+          source: curl http://127.0.0.1:4600/v1/groups/uk/removals
   /v1/groups/{id}/revisions:
     get:
       operationId: listGroupRevisions
@@ -47621,6 +47812,13 @@ components:
           nullable: true
           x-omitempty: true
           description: Whether a row can give a contact back to an earlier owner.
+        restore_access:
+          type: array
+          items:
+            type: string
+          nullable: true
+          x-omitempty: true
+          description: The ids of the agents for whom a row can undo a deletion, suspension or demotion that someone else made; `*` means all.
     ImportRow:
       type: object
       description: The result of one row.
@@ -54165,6 +54363,31 @@ components:
           nullable: true
           x-omitempty: true
           description: 'Whether the absence lasts until further notice: until a request makes the agent available, or gives the same status an `until`. Otherwise the agent''s next shift ends an absence that has no `until`. Not allowed with `until`.'
+    Removal:
+      type: object
+      description: Access that was taken away.
+      required: [access, actor]
+      properties:
+        access:
+          type: string
+          description: 'For an agent: `account` (deleted), `sign_in` (suspended), or the role `supervisor` or `admin`. For a group or an inbox: an entry such as `agent:ana` or `group:night`, or `everyone` for an inbox that was restricted.'
+        actor:
+          type: string
+          nullable: true
+          description: The actor who took it away; null if the revisions do not go back far enough.
+    RemovalPage:
+      type: object
+      description: One page of a list.
+      required: [items, next_page_token]
+      properties:
+        items:
+          type: array
+          items:
+            $ref: '#/components/schemas/Removal'
+        next_page_token:
+          type: string
+          nullable: true
+          description: Send this as `page_token` to get the next page. Null on the last page.
     RemoveFromTeam:
       type: object
       description: Removes a conversation from its team. An assignee keeps it. An unassigned conversation waits to be claimed, or to be requeued, after which its inbox routes it.

@@ -494,3 +494,8 @@ const (
 	GuardedCreations     Feature = 17 // An amendment can require that its resource does not exist.
 	UnassignedFormsAlert Feature = 17 // A lead that closes for lack of a rule is a problem, unless its inbox allows that.
 )
+
+// Level 17: files that outlive their agents.
+const (
+	ListsOfLeaversClose Feature = 17 // An inbox's empty list accepts deleted agents alone, so that it does not stay open to everyone.
+)

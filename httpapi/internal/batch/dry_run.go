@@ -35,7 +35,7 @@ var (
 	dryRunReads = []string{
 		"/v1/agents/{id}", "/v1/contacts", "/v1/contacts/{id}", "/v1/conversations/{id}", "/v1/ineffective-settings",
 		"/v1/agents", "/v1/teams", "/v1/account-settings", "/v1/numbering",
-		"/v1/contacts/{id}/revisions", "/v1/contacts/{id}/revisions/{revision}",
+		"/v1/contacts/{id}/revisions", "/v1/contacts/{id}/revisions/{revision}", "/v1/agents/{id}/removals",
 	}
 
 	// dryRunActions are the writes allowed besides those of whole resources. Other handlers may

@@ -12,6 +12,9 @@ type ImportOptions struct {
 	RequireTeams  *bool `json:"require_teams"`  // Whether an unknown team rejects the row, instead of causing a warning. Defaults to true.
 	KeepLanguages bool  `json:"keep_languages"` // Whether to store a language such as `German` as written, instead of as `de`.
 	RestoreOwners bool  `json:"restore_owners"` // Whether a row can give a contact back to an earlier owner.
+
+	// The ids of the agents for whom a row can undo a deletion, suspension or demotion that someone else made; `*` means all.
+	RestoreAccess []string `json:"restore_access"`
 }
 
 // An ImportPreview is how a file is read, and what importing it would do.

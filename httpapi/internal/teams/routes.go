@@ -17,6 +17,7 @@ type RouteGroups struct {
 	Schedules  []rest.Route
 	Rotations  []rest.Route
 	Effects    []rest.Route
+	Removals   []rest.Route
 }
 
 // Routes returns the routes of this package. The caller must not change them.
@@ -31,6 +32,7 @@ func (h *Handlers) Routes() RouteGroups {
 		Schedules:  scheduleRoutes,
 		Rotations:  rotationsRoutes,
 		Effects:    ineffectiveSettingRoutes,
+		Removals:   removalRoutes,
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/revoked"
 	"github.com/rondohq/rondo/cmd/rondo/internal/sheet"
 	"github.com/rondohq/rondo/httpapi"
 )
@@ -52,7 +53,7 @@ func (t *agentImporter) importRow(ctx context.Context, to importTarget, r row) (
 	if existing.deleted && r.cells["id"] == "" {
 		return rowResult{ID: id}, newInputError("deleted_agent", id,
 			"the row would restore the deleted agent %s: "+
-				"put that id in the id column if it is the same person, or else give the row an id of its own", id)
+				"if it is the same person, put that id in the id column and pass --restore-access=%[1]s; or else give the row an id of its own", id)
 	}
 	if earlier := t.ledger.get(id); existing.ID != "" && !isSameAgent(existing, wanted, r.cells["id"] != "", earlier.line > 0 && earlier.row != r.contentKey()) {
 		return rowResult{ID: id}, newInputError("other_person", existing.String(),
@@ -67,6 +68,15 @@ func (t *agentImporter) importRow(ctx context.Context, to importTarget, r row) (
 		// An agent from a trial has no address yet, and could be neither invited nor notified.
 		return t.addAddress(ctx, to, existing, wanted.Email)
 	}
+	removals, err := t.fetchRemovals(ctx, to, id, doc, existing)
+	if err != nil {
+		return rowResult{ID: id}, err
+	}
+	if actor := removals[revoked.Account]; actor != "" {
+		kept := newNotice(revoked.Code, id, "%s", revoked.Describe(actor, "deleted the agent", id))
+		return rowResult{ID: id, Outcome: skipped, Detail: kept.Detail, Warnings: []notice{kept}}, nil
+	}
+	keptRemovals := removals.KeepInAgent(id, doc, existing.view)
 	setCustomFields(doc, r, existing, "")
 	a, err := t.planAgent(ctx, id, doc, r, existing)
 	if err == nil {
@@ -74,6 +84,10 @@ func (t *agentImporter) importRow(ctx context.Context, to importTarget, r row) (
 	}
 	if err != nil {
 		return a, err
+	}
+	for _, warning := range keptRemovals {
+		a.Detail = strings.TrimPrefix(a.Detail+"; "+warning, "; ") // the summary shows only the first warning of a kind
+		a.Warnings = append(a.Warnings, newNotice(revoked.Code, id, "%s", warning))
 	}
 	if earlier := t.ledger.get(id); earlier.line > 0 && slices.ContainsFunc(a.changes, replacesValue) {
 		a.Warnings = append(a.Warnings, newNotice("repeated_agent", id,
@@ -88,6 +102,24 @@ func (t *agentImporter) importRow(ctx context.Context, to importTarget, r row) (
 		a = a.withNote(newNotice("restores_agent", id, "restores a deleted agent"))
 	}
 	return a, nil
+}
+
+// fetchRemovals returns the removals of access that a row must not undo. A new id does not hide a deleted agent, because
+// whoever has their email address could sign in.
+func (t *agentImporter) fetchRemovals(
+	ctx context.Context, to importTarget, id string, doc cli.Doc, existing person,
+) (revoked.Removals, error) {
+	subject := id
+	switch {
+	case revoked.Exceptions(t.options.RestoreAccess).Include(id):
+		return nil, nil
+	case existing.deleted:
+	case existing.ID == "" && doc["email"] != nil:
+		subject = textAt(doc, "/email")
+	case existing.ID == "" || doc["role"] == nil || doc["role"] == existing.Role:
+		return nil, nil
+	}
+	return revoked.Fetch(ctx, to.Client, catalog.Agent.Path()+"/"+url.PathEscape(subject))
 }
 
 // addAddress gives a stored agent an email address, and changes nothing else.

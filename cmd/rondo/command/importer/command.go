@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/revoked"
 	"github.com/rondohq/rondo/cmd/rondo/internal/sheet"
 	"github.com/rondohq/rondo/httpapi"
 	"github.com/rondohq/rondo/httpapi/client"
@@ -37,8 +38,10 @@ and leave none. Separate multiple values in a cell with commas or semicolons.
 With --invite or --team, missing teams are created, unless you pass --require-teams.
 --invite invites everyone in the file who cannot sign in yet, unless they are
 suspended or their row is rejected: by email if the cluster has an smtp connector,
-and otherwise by printing their links. With --add-only, an old list cannot undo
-later changes of roles and teams, or bring back someone who has left.`
+and otherwise by printing their links. With --add-only, existing agents stay as they are.
+
+An import undoes no deletion, suspension or demotion that someone else made. It warns
+and imports the rest, and a dry run exits with 5. See rondo apply --help.`
 
 const contactsHelp = `Create contacts, or update the fields that the file has columns for.
 
@@ -116,6 +119,7 @@ func agentsCommand(o *cli.Options, s *importSource) *cobra.Command {
 	cmd.Flags().BoolVar(&onboarding.invites, "invite", false, "also create missing teams, and invite the agents")
 	cmd.Flags().BoolVar(&addsOnly, "add-only", false, "only add new agents and missing email addresses; change nothing else")
 	cmd.Flags().StringVar(&onboarding.team, "team", "", "team for the rows that name none")
+	(*revoked.Exceptions)(&options.RestoreAccess).AddFlag(cmd)
 	options.Available = cmd.Flags().Bool("available", true, "make new agents available")
 	options.RequireTeams = cmd.Flags().Bool("require-teams", true, "reject a row with an unknown team, instead of warning")
 	cmd.Flags().BoolVar(&options.KeepLanguages, "keep-languages", false, keepLanguagesHelp)

@@ -71,8 +71,8 @@ func TestOnlyAnExplicitIDRestoresADeletedAgent(t *testing.T) {
 	n.mustRun("agents: {alex: {name: Alex Meier}}", "apply", "-f", "-")
 	n.mustRun("agents: {}", "apply", "-f", "-", "--prune")
 	const file = "id,name,email\n,Alex Ford,alex@example.com\nalex,Alex Meier,\n"
-	predicted, _ := n.dryRun(file, "import", "agents", "-")
-	out, _ := n.run(file, "import", "agents", "-")
+	predicted, _ := n.dryRun(file, "import", "agents", "-", "--restore-access")
+	out, _ := n.run(file, "import", "agents", "-", "--restore-access")
 	if rewordAsRealRun(predicted) != out || !strings.HasPrefix(out, "line 2: alex rejected: the row would restore") ||
 		!strings.HasSuffix(out, "line 3: alex created: Alex Meier; restores a deleted agent\n") {
 		t.Errorf("dry run:\n%sreal run:\n%s", predicted, out)

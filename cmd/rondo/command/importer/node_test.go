@@ -43,6 +43,7 @@ func startNode(t *testing.T) *testNode {
 	}
 	n := &testNode{t: t, keys: keys, state: store.NewState()}
 	n.state.NowMs = time.Now().UnixMilli()
+	n.state.FeatureLevel = store.MaxFeatureLevel
 	begin := fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.MaxFeatureLevel, Collation: collation.Version, ClusterID: "test"}
 	if out, _, err := n.Propose(t.Context(), fsm.NewItem(begin, "system:node", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: "begin"})); err != nil || out.Rejection != nil {
 		t.Fatal(out.Rejection, err)

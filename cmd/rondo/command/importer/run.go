@@ -19,6 +19,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/revoked"
 	"github.com/rondohq/rondo/cmd/rondo/internal/sheet"
 	"github.com/rondohq/rondo/httpapi"
 	"github.com/rondohq/rondo/httpapi/client"
@@ -279,7 +280,7 @@ func formatProblem(p *client.Problem) string {
 // printResults prints the results in row order, followed by the count of each outcome.
 func (s importSource) printResults(out *cli.Printer, order <-chan rowJob, in *countingReader) error {
 	counts := map[string]int{}
-	rows := 0
+	rows, keepsRemoval := 0, false
 	responses := []rowResult{}
 	var written error
 	var warnings warningSummary
@@ -291,6 +292,7 @@ func (s importSource) printResults(out *cli.Printer, order <-chan rowJob, in *co
 		}
 		rows++
 		warnings.add(a)
+		keepsRemoval = keepsRemoval || slices.ContainsFunc(a.Warnings, func(warning notice) bool { return warning.Code == revoked.Code })
 		counts[a.Outcome]++
 		if out.Format == cli.FormatTable || out.Format == cli.FormatName {
 			if written == nil {
@@ -320,6 +322,9 @@ func (s importSource) printResults(out *cli.Printer, order <-chan rowJob, in *co
 		cli.FormatCount(rows, "row"), counts[created], dryRunPrefix, counts[changed], counts[unchanged], counts[skipped], counts[rejected])
 	if written == nil && counts[rejected] > 0 {
 		return fmt.Errorf("%d of %s %w", counts[rejected], cli.FormatCount(rows, "row"), errRejected)
+	}
+	if written == nil && s.dryRun && keepsRemoval {
+		return cli.ErrChanges
 	}
 	return written
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/revoked"
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
@@ -47,24 +48,17 @@ With --exact, the listed resources become equal to the files, and --dry-run show
 their drift. An omitted setting returns to its default, except for name, email, role,
 suspended, blocked, a raised limit, a rule's state and office_hours, an inbox's access,
 mode, forms, outside_hours and reply_goes_to, a webhook's content_type, and what no
-export contains. An earlier export undoes a commit, but not a suspension: write
-"suspended: false" to undo your own.
+export contains. An earlier export therefore undoes a commit.
 An omitted section is left unchanged, and exports from 0.20.0 or earlier omit unused
 ones. The listed rules take the files' order among the positions that they hold:
 first by place, then as written. A rule without a place follows the rule above it.
 Without --exact, that also holds for a new rule, but an existing one needs a place to move.
 
-Apply restores no deleted agent, and undoes no suspension or demotion by another
-actor. It warns, and applies the rest: lists leave out a deleted agent, and other
-settings that name one keep their values. With --exact, it also clears no access
-list, and loosens nothing in the section access. --restore-access allows all of this.
-What is kept does not count for exit code 5; with -o json, read "warnings" and "notes".
-Apply does put back an agent whom someone has only removed from a group, a team or
-an access list, so remove the agent in the files too.
-
-If an inbox's access lists only deleted agents, a new inbox is not created, and an
-existing one keeps its access. If that is open to everyone, apply points no further
-connector at the inbox, and changes or publishes no rule that names it.
+Apply undoes no removal of access that someone else made: a deletion, suspension or
+demotion, or a removal from an access list or from a group that one names. Nor does
+it loosen the section access. It warns and applies the rest, and a dry run exits with
+5. Only the removals of the same API token are your own, if it acts as no person.
+Lists leave out a deleted agent, and other settings that name one keep their values.
 
 A rule can have a state. "published" publishes the rule in the file, "draft" saves
 a draft without affecting the published version, and "paused" stores the rule
@@ -99,8 +93,8 @@ type ApplyOptions struct {
 
 	asksBeforeDeleting bool
 	isExact            bool
-	protectsAccess     bool
-	notesDrift         bool // false for a preset, which is partial by design
+	restores           revoked.Exceptions
+	isFromFiles        bool // false for a preset, which is partial by design and names no agent from the past
 }
 
 // canPrompt is a variable for tests.
@@ -125,8 +119,7 @@ func applyCommand(defaults []string) *cobra.Command {
 	f.StringArrayVarP(&names, "file", "f", nil, "YAML file, or - for standard input (repeatable)")
 	f.BoolVar(&mode.Prune, "prune", false, "delete resources that are in no file")
 	f.BoolVar(&mode.isExact, "exact", false, "reset the settings that the files omit, and order rules by place, then as written")
-	restoresAccess := f.Bool("restore-access", false,
-		"restore deleted agents, undo others' suspensions and demotions, and let --exact loosen access")
+	mode.restores.AddFlag(cmd)
 	f.StringVar(&mode.Conversations, "conversations", "requeue", "how to handle the open conversations of pruned agents: requeue or keep")
 	f.BoolVar(&o.Wait, "wait", false, "wait until every node has applied the change")
 	yes := f.BoolP("yes", "y", false, "skip the confirmation prompt")
@@ -143,8 +136,7 @@ func applyCommand(defaults []string) *cobra.Command {
 			return err
 		}
 		mode.asksBeforeDeleting = !*yes && canPrompt()
-		mode.protectsAccess = !*restoresAccess
-		mode.notesDrift = true
+		mode.isFromFiles = true
 		return Run(cmd, o, files, mode)
 	}
 	cli.UseClientExitCodes(cmd)

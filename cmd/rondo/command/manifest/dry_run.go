@@ -4,19 +4,25 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/revoked"
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
 // dryRun carries out the plan on a copy of the cluster's state, and prints the steps that a real
 // run would apply. It returns the error that would stop the real run, or else cli.ErrChanges if
-// there are any steps.
+// there are any steps, or a removal of access is kept.
 func (p *Plan) dryRun(ctx context.Context, c *client.Client, out *cli.Printer, conversations string) error {
 	if len(p.Steps) == 0 {
 		p.warned.updateIneffectiveSettings(ctx, c, p.resources)
 		p.warned.print(out)
-		return p.Show(out)
+		keepsRemoval := slices.ContainsFunc(p.remarks, func(remark resourceWarning) bool { return remark.code == revoked.Code })
+		if err := p.Show(out); err != nil || !keepsRemoval {
+			return err
+		}
+		return cli.ErrChanges
 	}
 	dry, end, err := client.DryRun(ctx, c)
 	switch {

@@ -113,13 +113,13 @@ func mayStay(at exportedField, earlier map[exportedField]any, said string) bool 
 		return isNamed("has place")
 	case wasDraft && isNamed("kept state"), at.resource.kind == catalog.View && isNamed("kept owner"): // exported in another form
 		return true
-	case slices.Contains([]string{"/email", "/role", "/suspended"}, at.pointer):
+	case slices.Contains([]string{"/email", "/role", "/suspended", "/blocked"}, at.pointer):
 		return earlier[at] == nil && isNamed("kept "+at.pointer[1:])
 	case at.resource.kind == catalog.Rule:
 		return isNamed("(kept its definition|saved only as a draft), because the files name")
 	default:
-		outcomes := "((kept|created without) " + cli.DottedPath(at.pointer) + "|not created|stays open to everyone)"
-		return isNamed(outcomes + ", because .*which (does not exist|is open to everyone)")
+		outcomes := "((kept|created without) " + cli.DottedPath(at.pointer) + "|not created)"
+		return isNamed(outcomes + ", because .*which does not exist")
 	}
 }
 
@@ -239,24 +239,22 @@ webhooks: {w: {url: "https://crm.example.com/", body: '{"a":1}', secret_header_v
 	n.wantRemarks("!note:")
 }
 
-func TestExactOpensNothingWithoutTheFlag(t *testing.T) {
-	for _, file := range []string{
-		"inboxes: {i: {}}\naccess: {restrict_supervisors: false, password_reset: true}",
-		"inboxes: {i: {access: []}}\naccess: {restrict_supervisors: false, password_reset: true, restrict_agents: false, isolate_inboxes: null}",
-	} {
+func TestApplyOpensNothingWithoutTheFlag(t *testing.T) {
+	const file = "inboxes: {i: {access: []}}\n" +
+		"access: {restrict_supervisors: false, password_reset: true, restrict_agents: false, isolate_inboxes: null}"
+	for _, exact := range []string{"--exact", "--exact=false"} {
 		n := startNode(t)
-		n.apply("agents: {ana: {}}\ninboxes: {i: {access: [{agent: ana}], previews: true}}\n" +
-			"access: {restrict_agents: true, isolate_inboxes: true}")
-		n.apply(file, "--exact")
-		n.wantRemarks("inbox i: kept access", "access: kept restrict_agents", "kept password_reset", "--restore-access")
-		n.wantValues("inboxes/i /access/0/agent ana", "inboxes/i /previews false", "access /restrict_supervisors true",
+		n.apply("agents: {ana: {}}\ninboxes: {i: {access: [{agent: ana}]}}\naccess: {restrict_agents: true, isolate_inboxes: true}")
+		n.apply("inboxes: {i: {}}\naccess: {}", exact)
+		n.apply(file, exact)
+		n.wantRemarks("inbox i: system:anonymous has restricted it", "access: kept restrict_agents", "kept password_reset", "--restore-access")
+		n.wantValues("inboxes/i /access/0/agent ana", "access /restrict_supervisors true",
 			"access /restrict_agents true", "access /isolate_inboxes true", "access /password_reset false")
-		n.apply(file, "--exact", "--restore-access")
-		list := "inboxes/i /access/0/agent ana" // an omission opens nothing, even with the flag
-		if strings.Contains(file, "{access: []}") {
-			list = "inboxes/i /access []"
-		}
-		n.wantValues(list, "access /restrict_supervisors false", "access /restrict_agents false", "access /password_reset true")
+		n.apply("inboxes: {i: {}}", exact, "--restore-access")
+		n.wantValues("inboxes/i /access/0/agent ana")
+		n.apply(file, exact, "--restore-access")
+		n.wantValues("inboxes/i /access []", "access /restrict_supervisors false", "access /restrict_agents false",
+			"access /password_reset true")
 		n.apply("inboxes: {i: {access: [{agent: ana}]}}\naccess: {restrict_agents: true}", "--exact")
 		n.wantValues("inboxes/i /access/0/agent ana", "access /restrict_supervisors true", "access /restrict_agents true",
 			"access /password_reset false")
@@ -461,8 +459,8 @@ func TestExportListsEverySectionAndItsOmissions(t *testing.T) {
 			t.Errorf("the export lacks %q:\n%s", want, file)
 		}
 	}
-	if strings.Contains(file, "suspended") {
-		t.Errorf("the export would reinstate an agent:\n%s", file)
+	if !strings.Contains(file, "suspended: false") {
+		t.Errorf("the export could not undo a suspension:\n%s", file)
 	}
 }
 

@@ -224,8 +224,8 @@ func fieldsToYAML(n *catalog.Resource, view cli.Doc) *yaml.Node {
 		if f.SeparateRequest {
 			value, ok = cli.Get(view, f.Pointer)
 		}
-		wouldReinstate := (f.Pointer == "/suspended" || f.Pointer == "/blocked") && value == false
-		if ok && !isEmpty(value) && !wouldReinstate {
+		wouldUnblock := f.Pointer == "/blocked" && value == false
+		if ok && !wouldUnblock && (!isEmpty(value) || f.Pointer == inboxAccess) { // omitting access would keep a later list
 			setAtPath(node, strings.Split(f.Pointer[1:], "/"), valueToYAML(value))
 		}
 	}

@@ -10,15 +10,15 @@ import (
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/revoked"
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
 // Files outlive the agents whom they name. Before a resource is planned, its settings are rewritten as if the files had
 // been updated: lists leave out a deleted agent, and any other setting that names one keeps its value.
 //
-// Invariant: leaving out an agent opens no inbox or private view to anyone else. A new one is skipped instead, and is
-// then absent for the settings that name it, like the agent. So is an open inbox that the files restrict to deleted agents: the
-// cluster rejects that list, and no further connector or rule may deliver to an inbox that more people can read than the files allow.
+// Invariant: leaving out an agent opens no inbox or private view to anyone else. An inbox whose list would be empty keeps the
+// list that it has, or else stores a deleted entry. A new view is skipped.
 
 const inboxAccess = "/access"
 
@@ -31,7 +31,7 @@ func (p *Plan) findAbsent(ctx context.Context, c *client.Client) error {
 	isUnknown := map[reference]bool{}
 	for _, resource := range p.resources {
 		for _, ref := range listMentions(resource.Kind, resource.Doc) {
-			if ref.kind == catalog.Agent && p.mode.protectsAccess || p.mode.isExact && slices.Contains(p.deleted, ref) {
+			if ref.kind == catalog.Agent && p.mode.isFromFiles || p.mode.isExact && slices.Contains(p.deleted, ref) {
 				isUnknown[ref] = true
 			}
 		}
@@ -90,8 +90,8 @@ func (p *Plan) selectAbsent(refs []reference) (absent []reference) {
 }
 
 func (p *Plan) warnOfDeletedAgent(agent Resource) {
-	p.remarks.addForResource(agent.label(), "agent_deleted",
-		"deleted in the cluster, and left out; remove the agent from the files, or list them under agents and pass --restore-access")
+	p.remarks.addForResource(agent.label(), revoked.Code,
+		"deleted in the cluster, and left out; remove the agent from the files, or list them under agents and pass --restore-access="+agent.ID)
 }
 
 // leaveOutAbsent rewrites the settings that would name an absent resource. view is nil for a new resource.
@@ -105,16 +105,12 @@ func (p *Plan) leaveOutAbsent(resource Resource, view cli.Doc) {
 			continue
 		}
 		absent := p.selectAbsent(slices.Concat(listFieldReferences(f, resource.Doc), listLimitedAgents(f, resource.Doc)))
-		if len(absent) == 0 || removeFromList(f, resource, absent) {
+		if len(absent) == 0 || removeFromList(f, resource, view, absent) {
 			continue
 		}
-		path, cause := cli.DottedPath(f.Pointer), p.describeAbsent(absent[0])
-		isEssential := f.Pointer == inboxAccess || resource.Kind == catalog.View || absent[0].kind != catalog.Agent
-		if view == nil && isEssential {
-			p.protectForSkippedChange(listMentions(resource.Kind, resource.Doc))
-			p.isAbsent[resource.reference()] = true
-			p.remarks.addForResource(resource.label(), "not_created",
-				fmt.Sprintf("not created, because %s names %s; change that in the files", path, cause))
+		path, cause := cli.DottedPath(f.Pointer), absent[0].resource().label()+", which does not exist"
+		if view == nil && (resource.Kind == catalog.View || absent[0].kind != catalog.Agent) {
+			p.skipCreation(resource, path+" names "+cause)
 			return
 		}
 		pointers := []string{f.Pointer}
@@ -123,27 +119,20 @@ func (p *Plan) leaveOutAbsent(resource Resource, view cli.Doc) {
 		}
 		p.protectForSkippedChange(listFieldReferences(f, resource.Doc))
 		p.keepFields(resource, view, pointers...)
-		code, outcome, result := "setting_kept", "kept "+path, describeValues(resource, pointers)
-		switch {
-		case view == nil:
-			outcome = "created without " + path
-		case f.Pointer == inboxAccess && result == "":
-			p.isAbsent[resource.reference()] = true
-			p.staysOpen = append(p.staysOpen, resource.reference())
-			code, outcome, result = "inbox_stays_open", "stays open to everyone", "; list another agent or a group under access"
+		outcome := "kept "
+		if view == nil {
+			outcome = "created without "
 		}
-		if result == "" && f.Pointer == "/members" {
-			result = "; everyone with access can be assigned"
-		}
-		p.remarks.addForResource(resource.label(), code, fmt.Sprintf("%s, because the files name %s%s", outcome, cause, result))
+		p.remarks.addForResource(resource.label(), "setting_kept",
+			fmt.Sprintf("%s%s, because the files name %s%s", outcome, path, cause, describeValues(resource, pointers)))
 	}
 }
 
-func (p *Plan) describeAbsent(ref reference) string {
-	if slices.Contains(p.staysOpen, ref) {
-		return ref.resource().label() + ", which is open to everyone"
-	}
-	return ref.resource().label() + ", which does not exist"
+// skipCreation makes a new resource absent for the settings that name it.
+func (p *Plan) skipCreation(resource Resource, reason string) {
+	p.protectForSkippedChange(listMentions(resource.Kind, resource.Doc))
+	p.isAbsent[resource.reference()] = true
+	p.remarks.addForResource(resource.label(), "not_created", "not created, because "+reason+"; change that in the files")
 }
 
 // describeValues returns a clause for each of the fields that has a value or a default.
@@ -162,13 +151,14 @@ func describeValues(resource Resource, pointers []string) (text string) {
 }
 
 // removeFromList removes agents from a field, and reports whether it could. An inbox's empty list would stand for everyone.
-func removeFromList(f catalog.Field, resource Resource, agents []reference) bool {
+func removeFromList(f catalog.Field, resource Resource, view cli.Doc, agents []reference) bool {
 	value, _ := cli.Get(resource.Doc, f.Pointer)
 	switch f.Kind {
 	case catalog.Members, catalog.Agents:
 		remaining := withoutEntries(value, agents)
 		if len(remaining) == 0 && resource.Kind == catalog.Inbox && f.Pointer != "/excluded" {
-			return false
+			have, _ := cli.Get(view, f.Pointer)
+			return f.Equal(have, nil) // the cluster then stores a deleted entry
 		}
 		cli.Set(resource.Doc, f.Pointer, remaining)
 	case catalog.Shifts, catalog.DatedHours:
@@ -223,7 +213,8 @@ func (p *Plan) keepRuleThatNamesAbsent(rule Resource, view cli.Doc) {
 	if view == nil || rule.Doc["state"] != statePaused {
 		delete(rule.Doc, "state")
 	}
-	p.remarks.addForResource(rule.label(), "setting_kept", outcome+", because the files name "+p.describeAbsent(absent[0]))
+	p.remarks.addForResource(rule.label(), "setting_kept",
+		outcome+", because the files name "+absent[0].resource().label()+", which does not exist")
 }
 
 // wouldChange reports whether doc states a value for a field that differs from the one in view.
@@ -247,15 +238,14 @@ func (p *Plan) keepFields(resource Resource, view cli.Doc, pointers ...string) {
 // protectFromPruning protects the resources that kept settings need. An agent is needed only if the cluster would reject their
 // deletion, so that being on a list keeps nobody's access alive.
 func (p *Plan) protectFromPruning(n *catalog.Resource, kept cli.Doc) {
-	needed := slices.DeleteFunc(listReferences(n, kept), func(ref reference) bool { return ref.kind == catalog.Agent })
+	p.protectForSkippedChange(listReferences(n, kept))
 	for _, f := range n.Fields {
 		isList := f.Kind == catalog.Members || f.Kind == catalog.Agents
 		if !isList && (n == catalog.Team || n == catalog.Inbox) {
-			needed = append(needed, listFieldReferences(f, kept)...)
+			for _, ref := range listFieldReferences(f, kept) {
+				p.isNeeded[ref] = true
+			}
 		}
-	}
-	for _, ref := range needed {
-		p.isNeeded[ref] = true
 	}
 }
 

@@ -1,20 +1,48 @@
 package manifest
 
 import (
+	"errors"
 	"fmt"
+	"os"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/credentials"
 	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/scripts/tier"
 )
 
-// In these tests the pipeline is the anonymous actor, and applyAsOther stands for an admin in the console.
+// useToken makes later command lines use a new API token. Without one, they are anonymous, as are the node's own requests.
+func (n *testNode) useToken(id, body string) {
+	var token struct{ Secret string }
+	store.Must(n.client.Do(n.t.Context(), "PUT", "/v1/tokens/"+id, store.Must(cli.DecodeDoc([]byte(body))), &token))
+	n.t.Setenv(credentials.TokenEnv, token.Secret)
+}
+
+func startNodeWithPipeline(t *testing.T) *testNode {
+	n := startNode(t)
+	n.useToken("pipeline", `{"name":"Pipeline","role":"admin"}`)
+	return n
+}
+
+// applyAsOther stands for an admin in the console.
 func (n *testNode) applyAsOther(file string) {
+	defer n.t.Setenv(credentials.TokenEnv, os.Getenv(credentials.TokenEnv))
+	n.t.Setenv(credentials.TokenEnv, "")
 	n.apply(file, "--actor", "system:other", "--restore-access")
+}
+
+// wantKept checks that applying a file again would change nothing, and that a dry run fails because it keeps a removal.
+func (n *testNode) wantKept(file string, flags ...string) {
+	n.t.Helper()
+	out, err := n.run(file, append([]string{"apply", "-f", "-", "--dry-run"}, flags...)...)
+	if !errors.Is(err, cli.ErrChanges) || !strings.Contains(out, "Nothing to do") {
+		n.t.Errorf("the second run: got %v, want %v without a change\n%s", err, cli.ErrChanges, out)
+	}
+	n.wantRemarks("(access_kept)")
 }
 
 func TestApplyUndoesOnlyItsOwnSuspensionsAndDemotions(t *testing.T) {
@@ -31,7 +59,7 @@ func TestApplyUndoesOnlyItsOwnSuspensionsAndDemotions(t *testing.T) {
 		{[]string{"other ", "own suspended: true", "other skills: [tax]"}, "suspended: false", "/suspended false", false},
 		{[]string{"own role: admin", "other role: supervisor", "own skills: [tax]"}, "role: admin", "/role supervisor", true},
 		{[]string{"own role: supervisor", "other role: agent"}, "role: admin", "/role agent", true},
-		{[]string{"own role: admin", "other role: supervisor", "own role: agent"}, "role: admin", "/role agent", true},
+		{[]string{"own role: admin", "other role: supervisor", "own role: agent"}, "role: admin", "/role supervisor", true},
 		{[]string{"own role: admin", "other role: supervisor", "own role: agent"}, "role: supervisor", "/role supervisor", false},
 		{[]string{"own role: admin", "other role: agent", "other role: supervisor"}, "role: admin", "/role supervisor", true},
 		{[]string{"own role: supervisor", "other role: agent", "other role: supervisor"}, "role: admin", "/role admin", false},
@@ -40,7 +68,7 @@ func TestApplyUndoesOnlyItsOwnSuspensionsAndDemotions(t *testing.T) {
 		{[]string{"other role: admin"}, "role: agent", "/role agent", false},
 	} {
 		t.Run(fmt.Sprint(test.history, test.file), func(t *testing.T) {
-			n := startNode(t)
+			n := startNodeWithPipeline(t)
 			for _, change := range test.history {
 				if who, fields, _ := strings.Cut(change, " "); who == "other" {
 					n.applyAsOther("agents: {ben: {" + fields + "}}")
@@ -55,25 +83,124 @@ func TestApplyUndoesOnlyItsOwnSuspensionsAndDemotions(t *testing.T) {
 				n.wantRemarks("!warning")
 				return
 			}
-			n.wantSettled(file)
-			n.wantRemarks("warning: agent ben: kept", "system:other", "--restore-access")
-			if out := n.apply(file, "--restore-access"); !strings.Contains(out, "1 changed") {
+			n.wantKept(file, "--restore-access=ana")
+			n.wantRemarks("warning: agent ben: system:other has", "--restore-access=ben")
+			if out := n.apply(file, "--restore-access=ana,ben"); !strings.Contains(out, "1 changed") {
 				t.Errorf("with the flag: got %s, want a change", out)
 			}
 		})
 	}
 }
 
-func TestApplyKeepsADemotionThatIsOlderThanTheRevisions(t *testing.T) {
-	n := startNode(t)
-	n.apply("agents: {ben: {role: admin}}")
-	n.applyAsOther("agents: {ben: {role: agent}}")
+func TestApplyKeepsARemovalThatIsOlderThanTheRevisions(t *testing.T) {
+	n := startNodeWithPipeline(t)
+	n.apply("agents: {ana: {}, ben: {role: admin}, cho: {}}\ninboxes: {i: {access: [{agent: ana}, {agent: ben}]}}")
+	n.applyAsOther("agents: {ben: {role: agent}}\ninboxes: {i: {access: [{agent: ana}]}}")
 	for i := range store.MaxRevisions {
-		n.mustSend(fmt.Sprintf(`PATCH /v1/agents/ben {"name":"Ben %d"}`, i))
+		for _, path := range []string{"agents/ben", "agents/cho", "inboxes/i"} {
+			n.mustSend(fmt.Sprintf(`PATCH /v1/%s {"name":"Name %d"}`, path, i))
+		}
 	}
-	n.apply("agents: {ben: {role: admin}}")
-	n.wantValues("agents/ben /role agent")
-	n.wantRemarks("an unknown actor")
+	const file = "agents: {ben: {role: admin}, cho: {role: admin}}\ninboxes: {i: {access: [{agent: ana}, {agent: ben}]}}"
+	n.apply(file)
+	n.wantValues("agents/ben /role agent", "agents/cho /role admin", "inboxes/i /access/1 -")
+	n.wantRemarks("agent ben: system:other has demoted", "inbox i: system:other has removed ben")
+
+	n.state.Revisions.DeleteThrough(store.RecordID{Index: n.state.Index + 1})
+	n.state.Records = store.NewState().Records
+	n.state.NowMs++
+	n.apply("agents: {hired: {}}\ninboxes: {i: {access: [{agent: ana}, {agent: hired}]}}")
+	n.wantValues("inboxes/i /access/1/agent hired")
+	n.apply(file)
+	n.wantValues("agents/ben /role agent", "inboxes/i /access/1 -")
+	n.wantRemarks("agent ben: an unknown actor has demoted", "inbox i: an unknown actor has removed ben")
+}
+
+const legalDesk = `agents: {ana: {}, ben: {}, cho: {}}
+groups: {finance: {members: [{agent: ana}, {agent: ben}]}, night: {members: [{agent: ben}]}}
+inboxes:
+  legal: {access: [{agent: ana}, {agent: ben}, {group: finance}]}
+  own: {access: [{agent: ben}]}
+  open: {access: []}`
+
+const legalDeskWithoutBen = `groups: {finance: {members: [{agent: ana}]}, night: {members: []}}
+inboxes: {legal: {access: [{agent: ana}]}, own: {access: [{agent: cho}]}, open: {access: [{agent: ana}]}}`
+
+func TestApplyKeepsRemovalsFromAccessListsAndTheirGroups(t *testing.T) {
+	for _, flags := range [][]string{{}, {"--exact", "--prune"}} {
+		n := startNodeWithPipeline(t)
+		n.apply(legalDesk)
+		n.applyAsOther(legalDeskWithoutBen)
+		commit := strings.Replace(legalDesk, "{group: finance}", "{group: finance}, {agent: cho}", 1)
+		n.apply(commit, flags...)
+		n.wantRemarks("system:other has removed ben", "--restore-access=group:finance", "inbox open: system:other has restricted it")
+		n.wantValues("inboxes/legal /access/1/agent cho", "inboxes/legal /access/2 -", "groups/finance /members/1 -",
+			"inboxes/own /access/0/agent cho", "inboxes/open /access/0/agent ana", "groups/night /members/0/agent ben")
+		n.wantKept(commit, flags...)
+
+		n.apply(commit, append(flags, "--restore-access=ben")...)
+		n.wantValues("inboxes/legal /access/1/agent ben", "inboxes/legal /access/3 -", "groups/finance /members/1/agent ben",
+			"inboxes/own /access/0/agent ben", "inboxes/open /access/0/agent ana")
+		n.apply(commit, append(flags, "--restore-access")...)
+		n.wantValues("inboxes/legal /access/2/group finance", "inboxes/open /access []")
+		n.wantSettled(commit, flags...)
+	}
+}
+
+func TestOnlyTheSameTokenWithoutAPersonUndoesItsRemovals(t *testing.T) {
+	const pipeline = `{"name":"Pipeline","role":"admin"}`
+	for _, test := range []struct {
+		name, token string
+		isReplaced  bool
+		isUndone    bool
+	}{
+		{"same token", pipeline, false, true},
+		{"another token", pipeline, true, false},
+		{"token of a person", `{"name":"Boss","agent":"boss"}`, false, false},
+		{"anonymous", "", false, false},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			n := startNode(t)
+			n.apply("agents: {boss: {role: admin}, dan: {}}")
+			n.apply(legalDesk)
+			if test.token != "" {
+				n.useToken("first", test.token)
+			}
+			file := n.export()
+			n.apply(legalDeskWithoutBen+"\nagents: {boss: {}, ana: {}, cho: {suspended: true}}", "--prune")
+			if test.isReplaced {
+				n.useToken("second", test.token)
+			}
+			n.apply(file, "--exact", "--prune")
+			if got := n.export() == file; got != test.isUndone {
+				t.Errorf("the commit is undone: got %t, want %t\n%s", got, test.isUndone, n.export())
+			}
+			if !test.isUndone {
+				n.wantValues("agents /items/3 -", "agents/cho /suspended true", "inboxes/legal /access/1 -", "inboxes/open /access/0/agent ana")
+				n.wantKept(file, "--exact", "--prune")
+			}
+		})
+	}
+}
+
+func TestRestoringAPrunedAgentKeepsTheRemovalsOfOthers(t *testing.T) {
+	const file = "agents: {boss: {role: admin}, ben: {role: admin}}"
+	n := startNodeWithPipeline(t)
+	n.apply(file)
+	n.applyAsOther("agents: {ben: {role: supervisor, suspended: true}}")
+	n.apply("agents: {boss: {role: admin}}", "--prune")
+	n.apply(file)
+	n.wantValues("agents/ben /role supervisor", "agents/ben /suspended true")
+}
+
+func TestApplyRecreatesNoInboxWhoseListWasTakenAway(t *testing.T) {
+	n := startNodeWithPipeline(t)
+	n.apply(legalDesk)
+	n.applyAsOther(legalDeskWithoutBen)
+	n.mustSend("DELETE /v1/inboxes/own", "DELETE /v1/inboxes/open", "DELETE /v1/inboxes/legal")
+	n.apply(legalDesk)
+	n.wantRemarks("inbox own, inbox open: not created")
+	n.wantValues("inboxes /items/1 -", "inboxes/legal /access/0/agent ana", "inboxes/legal /access/1 -")
 }
 
 const companyWithCho = `
@@ -128,7 +255,7 @@ func TestApplyLeavesOutADeletedAgent(t *testing.T) {
 				if err := n.send("GET /v1/agents/cho"); !isMarkedDeleted(err) {
 					t.Errorf("Cho: got %v, want deleted", err)
 				}
-				n.wantSettled(file, flags...)
+				n.wantKept(file, flags...)
 			})
 		}
 	}
@@ -158,9 +285,8 @@ teams:
 
 func TestPruneKeepsWhatASkippedChangeNames(t *testing.T) {
 	for name, file := range map[string]string{
-		"team":      `teams: {t: {escalations: [{when: no_reply, after_seconds: 90, do: agent, agent: cho, hours: nights}]}}`,
-		"rule":      `rules: {r: {on: {on: conversation_opened}, steps: [{wait: {schedule: nights}}, {assign: {agent: cho}}]}}`,
-		"new inbox": `inboxes: {i: {access: [{agent: cho}], service_level: {within_seconds: 90, hours: nights}}}`,
+		"team": `teams: {t: {escalations: [{when: no_reply, after_seconds: 90, do: agent, agent: cho, hours: nights}]}}`,
+		"rule": `rules: {r: {on: {on: conversation_opened}, steps: [{wait: {schedule: nights}}, {assign: {agent: cho}}]}}`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := startNode(t)
@@ -198,10 +324,10 @@ func TestApplyCreatesNothingOpenForADeletedAgent(t *testing.T) {
 	n := startNode(t)
 	n.mustSend(`PUT /v1/agents/cho {"name":"Cho"}`, "DELETE /v1/agents/cho")
 	n.apply(companyWithCho)
-	n.wantRemarks("inbox own: not created", "connector form: not created", "rule vip: saved only as a draft")
-	n.wantValues("inboxes /items/1 -", "inboxes/both /access/0/agent ana", "inboxes/both /access/1 -", "connectors /items []",
+	n.wantRemarks("view private: not created", "rule vip: saved only as a draft")
+	n.wantValues("inboxes/own /access/0/agent cho", "inboxes/both /access/0/agent ana", "inboxes/both /access/1 -",
 		"teams/t /members/0/agent ana", "rules/vip /state draft", "accounts/acme /owner -")
-	n.wantSettled(companyWithCho)
+	n.wantKept(companyWithCho)
 
 	n.apply("inboxes: {both: {access: [{agent: cho}], members: [{agent: cho}]}}")
 	n.wantValues("inboxes/both /access/0/agent ana")
@@ -210,22 +336,23 @@ func TestApplyCreatesNothingOpenForADeletedAgent(t *testing.T) {
 	}
 }
 
-func TestWarningsAboutADeletedAgentStateTheResult(t *testing.T) {
+func TestAListWhoseAgentsHaveAllLeftStaysClosed(t *testing.T) {
 	const file = `inboxes:
   new: {assignment: {mode: default_assignee, agent: cho}, members: [{agent: cho}]}
-  open: {name: Payroll, access: [{agent: cho}]}
+  open: {name: Payroll, access: [{agent: cho}, {agent: dan}]}
   closed: {access: [{agent: cho}]}
-connectors: {payroll: {kind: form, inbox: open}, old: {kind: form, inbox: open, name: Old}, moved: {kind: form, inbox: open}}`
+connectors: {payroll: {kind: form, inbox: open}}`
 	n := startNode(t)
-	n.apply("agents: {ana: {}, cho: {}}\ninboxes: {open: {}, closed: {access: [{agent: ana}]}}\n" +
-		"connectors: {old: {kind: form, inbox: open}, moved: {kind: form, inbox: closed}}")
-	n.mustSend("DELETE /v1/agents/cho")
+	n.apply("agents: {ana: {}, cho: {}, dan: {}}\ninboxes: {open: {}, closed: {access: [{agent: ana}]}}")
+	n.mustSend("DELETE /v1/agents/cho", "DELETE /v1/agents/dan")
 	n.apply(file)
-	n.wantRemarks("inbox new: created without assignment.agent", "; assignment.mode is manual", "; everyone with access can be assigned",
-		"inbox open: stays open to everyone", "inbox closed: kept access", "; access is ana", "!inbox new: kept", "!inbox open: kept",
-		"connector payroll: not created, because inbox names inbox open, which is open to everyone")
-	n.wantValues("inboxes/open /name Payroll", "connectors/old /name Old", "connectors/moved /inbox closed", "connectors /items/2 -")
-	n.wantSettled(file)
+	n.wantRemarks("inbox new: created without assignment.agent", "inbox closed: kept access", "; access is ana", "!inbox open: kept")
+	n.wantValues("inboxes/open /name Payroll", "inboxes/open /access/0/agent cho", "inboxes/new /members/0/agent cho",
+		"connectors/payroll /inbox open")
+	n.wantKept(file)
+	if n.send(`PUT /v1/inboxes/mixed {"name":"M","access":[{"agent":"cho"},{"agent":"typo"}]}`) == nil {
+		t.Error("a list with an agent who never existed was accepted")
+	}
 }
 
 func TestJSONListsWhatIsKept(t *testing.T) {
@@ -233,7 +360,7 @@ func TestJSONListsWhatIsKept(t *testing.T) {
 	n.apply("agents: {ben: {role: admin, name: Ben}}")
 	n.applyAsOther("agents: {ben: {role: agent}}")
 	for _, flag := range []string{"--dry-run=true", "--dry-run=false"} {
-		out := n.apply("agents: {ben: {role: admin}}", "--exact", "-o", "json", flag)
+		out, _ := n.run("agents: {ben: {role: admin}}", "apply", "-f", "-", "--exact", "-o", "json", flag)
 		plan := store.Must(cli.DecodeDoc([]byte(out)))
 		for pointer, want := range map[string]string{
 			"/warnings/0/resource": "agent ben",
@@ -294,7 +421,9 @@ func TestEarlierExportRestoresNoRandomLeaver(t *testing.T) {
 			if strings.Contains(n.stderr.String(), "kept owner") { // see undoRandomEdits
 				n.apply(file, flags...)
 			}
-			n.wantSettled(file, flags...)
+			if out := n.apply(file, flags...); !strings.Contains(out, "Nothing to do") {
+				t.Errorf("the second run: got %s, want nothing to do", out)
+			}
 		})
 	}
 }

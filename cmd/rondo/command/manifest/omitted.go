@@ -90,7 +90,7 @@ func (p *Plan) printRemarks(out *cli.Printer) {
 	if len(p.omitted) > 0 {
 		drift = append(drift, "settings that the files omit stay in force ("+joinFirst(p.omitted)+")")
 	}
-	if p.mode.notesDrift && len(drift) > 0 {
+	if p.mode.isFromFiles && len(drift) > 0 {
 		out.PrintNote(strings.Join(drift, ", and ") + "; pass --exact to make the cluster equal to the files")
 	}
 }

@@ -68,9 +68,8 @@ type Plan struct {
 	placeholders []Step
 
 	mode        ApplyOptions
-	isAbsent    map[reference]bool // deleted agents, the new resources that are skipped because of them, and staysOpen
+	isAbsent    map[reference]bool // deleted agents, and the new resources that are skipped
 	isNeeded    map[reference]bool // named by a setting that keeps its value
-	staysOpen   []reference        // open inboxes that the files restrict to deleted agents
 	remarks     warnings           // what stays different from the files
 	warned      warnings           // from the cluster
 	omitted     []string           // the settings that an exact plan would reset
@@ -85,7 +84,7 @@ func BuildPlan(ctx context.Context, c *client.Client, files Files, prune bool) (
 	return buildPlan(ctx, c, files, ApplyOptions{Prune: prune})
 }
 
-// buildPlan rewrites the resources in files as far as mode protects access or is exact.
+// buildPlan rewrites the resources in files as far as they would restore access, or mode is exact.
 func buildPlan(ctx context.Context, c *client.Client, files Files, mode ApplyOptions) (*Plan, error) {
 	plan := &Plan{
 		Steps: []Step{}, Notes: []string{}, resources: files.Resources, deleted: files.deleted,
@@ -95,7 +94,7 @@ func buildPlan(ctx context.Context, c *client.Client, files Files, mode ApplyOpt
 		return nil, fmt.Errorf("find deleted agents: %w", err)
 	}
 	all := files.Resources
-	if mode.notesDrift {
+	if mode.isFromFiles {
 		displaced, err := plan.planRuleOrder(ctx, c)
 		if err != nil {
 			return nil, fmt.Errorf("list rules: %w", err)
@@ -202,7 +201,7 @@ func (p *Plan) planResource(ctx context.Context, c *client.Client, resource Reso
 	}
 	stored, err := fetchView(ctx, c, resource)
 	if isNotFound(err) {
-		return p.planMissing(resource, isMarkedDeleted(err))
+		return p.planMissing(ctx, c, resource, isMarkedDeleted(err))
 	}
 	isEmptySection := resource.Kind.SingletonField != "" && len(resource.Doc) == 0
 	if isEmptySection && (client.CodeOf(err) == "no_route" || isForbidden(err) && !p.mode.isExact) {
@@ -243,19 +242,19 @@ func (p *Plan) planResource(ctx context.Context, c *client.Client, resource Reso
 }
 
 // planMissing plans a resource that the cluster does not have.
-func (p *Plan) planMissing(resource Resource, wasDeleted bool) error {
+func (p *Plan) planMissing(ctx context.Context, c *client.Client, resource Resource, wasDeleted bool) error {
 	if resource.UpdateOnly {
 		return nil
 	}
-	if wasDeleted && resource.Kind == catalog.Agent && p.mode.protectsAccess {
-		p.isAbsent[resource.reference()] = true
-		p.warnOfDeletedAgent(resource)
-		return nil
+	delete(p.isAbsent, resource.reference())
+	if wasDeleted || resource.Kind == catalog.Group { // a response does not say whether a group was deleted
+		if err := p.keepRemovals(ctx, c, resource, nil); err != nil || p.isAbsent[resource.reference()] {
+			return err
+		}
 	}
 	if wasDeleted && resource.Kind == catalog.Agent && p.mode.isExact {
 		p.restoresAgent = true
 	}
-	delete(p.isAbsent, resource.reference())
 	p.leaveOutAbsent(resource, nil)
 	if p.isAbsent[resource.reference()] {
 		return nil
@@ -275,18 +274,11 @@ func (p *Plan) adaptToCluster(ctx context.Context, c *client.Client, resource Re
 		return view, err
 	}
 	p.handleOmitted(resource, view)
-	if p.mode.isExact && p.mode.protectsAccess {
-		p.keepRestrictions(resource, view)
-	}
 	p.leaveOutAbsent(resource, view)
-	switch {
-	case resource.Kind == catalog.Agent && p.mode.protectsAccess:
-		return view, p.keepRevokedAccess(ctx, c, resource, view)
-	case resource.Kind == catalog.Rule:
+	if resource.Kind == catalog.Rule {
 		return withPublishedVersion(resource.Doc, stored), nil // its state may have been taken back
-	default:
-		return view, nil
 	}
+	return view, p.keepRemovals(ctx, c, resource, view)
 }
 
 // stateToCompare returns a resource's view in the form in which the file describes it.
@@ -427,11 +419,11 @@ func inDeletionOrder(teams []cli.Doc) (ordered []cli.Doc) {
 // safelyPrunableAgents returns the agents that can be pruned without locking anyone out: never the caller, and
 // no admin unless another one remains.
 func (p *Plan) safelyPrunableAgents(ctx context.Context, c *client.Client, agents []cli.Doc, adminRemains bool) ([]cli.Doc, error) {
-	caller, err := fetchCaller(ctx, c)
-	if err != nil {
+	var self struct{ Actor string }
+	if _, err := c.Do(ctx, http.MethodGet, "/v1/self", nil, &self); err != nil {
 		return nil, err
 	}
-	isCaller := func(view cli.Doc) bool { return "agent:"+cli.FormatValue(view["id"]) == caller }
+	isCaller := func(view cli.Doc) bool { return "agent:"+cli.FormatValue(view["id"]) == self.Actor }
 	adminRemains = adminRemains || slices.ContainsFunc(agents, func(view cli.Doc) bool { return isCaller(view) && view["role"] == "admin" })
 	return slices.DeleteFunc(agents, func(view cli.Doc) bool {
 		switch id := cli.FormatValue(view["id"]); {

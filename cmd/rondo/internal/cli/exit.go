@@ -29,7 +29,7 @@ const (
 // ExitHelp explains the exit codes, for the help of a command.
 const ExitHelp = `Exit codes: 0 success, 1 rejected or failed, 2 invalid command line or file,
 3 not found, 4 timed out (the change may have been applied; retry with the --key
-shown), 5 changes pending (apply --dry-run).`
+shown), 5 changes pending, or a removal of access kept (--dry-run).`
 
 // A UsageError reports invalid input that is detected before any request is sent.
 type UsageError struct{ Err error }

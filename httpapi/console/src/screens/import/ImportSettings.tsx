@@ -16,6 +16,7 @@ export function ImportSettings(props: Props) {
   const { kind, request, preview, onChange } = props;
   const { columns: _, ...withoutColumns } = request;
   const hasColumn = (...fields: string[]) => preview.columns.some(({ field }) => fields.includes(field));
+  const keepsRemoval = preview.rows.some((row) => row.warnings?.some(({ code }) => code === "access_kept"));
   const checkbox = (option: keyof typeof t.imports.options, byDefault = false) => (
     <label class="row">
       <input
@@ -39,6 +40,16 @@ export function ImportSettings(props: Props) {
       )}
       {(request.sheet ?? preview.sheet) === preview.sheet && <ColumnMapping {...props} />}
       {kind === "agents" && checkbox("available", true)}
+      {(request.restore_access || keepsRemoval) && (
+        <label class="row">
+          <input
+            type="checkbox"
+            checked={Boolean(request.restore_access?.length)}
+            onChange={(event) => onChange({ ...request, restore_access: event.currentTarget.checked ? ["*"] : [] })}
+          />
+          {t.imports.restoreAccess}
+        </label>
+      )}
       {hasColumn("tags") && checkbox("add_tags", true)}
       {hasColumn("owner") && checkbox("restore_owners")}
       {hasColumn("language", "languages") && checkbox("keep_languages")}
