@@ -47796,7 +47796,7 @@ components:
           type: boolean
           nullable: true
           x-omitempty: true
-          description: Whether new agents start as available. Defaults to true.
+          description: Whether new agents start as available.
         require_teams:
           type: boolean
           nullable: true

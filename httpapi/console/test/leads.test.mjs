@@ -211,7 +211,7 @@ test("agents are imported from pasted cells, after a preview that changes nothin
   await button(page, "Import 2 rows").click();
   await page.getByText("Rejected: 4 · Created: 1 · Updated: 1 · Unchanged: 1").waitFor();
   const { name, teams, skills, presence } = await api("GET", "/agents/xia");
-  assert.deepEqual([name, teams, skills, presence.status], ["Lee, Xia", ["hires"], ["billing", "returns"], "available"]);
+  assert.deepEqual([name, teams, skills, presence.status], ["Lee, Xia", ["hires"], ["billing", "returns"], "unavailable"]);
   assert.equal((await api("GET", "/agents/una")).email, "una@example.com");
   assert.deepEqual(page.pageErrors, []);
 });

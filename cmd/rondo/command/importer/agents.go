@@ -191,14 +191,12 @@ func (t *agentImporter) planAgent(ctx context.Context, id string, doc cli.Doc, r
 		return result, err
 	}
 	result.Warnings = warnings
-	if err := t.planTeams(ctx, &result, r.cells["teams"], existing.Teams); err != nil {
-		return result, err
-	}
-	if existing.ID == "" && isOn(t.options.Available) {
+	if existing.ID == "" && t.options.Available { // before the teams, which warn of a first member who is unavailable
 		path := "/v1/agents/" + url.PathEscape(id) + "/presence"
 		result.writes = append(result.writes, httpapi.ImportWrite{Method: http.MethodPut, Path: path, Body: cli.Doc{"status": "available"}})
 	}
-	return result, nil
+	err = t.planTeams(ctx, &result, r.cells["teams"], existing.Teams)
+	return result, err
 }
 
 // planTeams adds the agent to the teams in a cell. An import never removes anyone from a team.

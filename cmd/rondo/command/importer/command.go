@@ -35,7 +35,7 @@ the email address before the @, or else to the name. Agents join the listed team
 and leave none. Separate multiple values in a cell with commas or semicolons.
 --map field.NAME=HEADER sets a custom field.
 
-With --invite or --team, missing teams are created, unless you pass --require-teams.
+With --invite or --team, missing teams are created and new agents are available.
 --invite invites everyone in the file who cannot sign in yet, unless they are
 suspended or their row is rejected: by email if the cluster has an smtp connector,
 and otherwise by printing their links. With --add-only, existing agents stay as they are.
@@ -102,6 +102,7 @@ func agentsCommand(o *cli.Options, s *importSource) *cobra.Command {
 				return agents, nil
 			}
 			agents.createsTeams = !cmd.Flags().Changed("require-teams") || !*options.RequireTeams
+			agents.options.Available = options.Available || !cmd.Flags().Changed("available")
 			onboarding.agentImporter = agents
 			return &onboarding, nil
 		})
@@ -116,11 +117,11 @@ func agentsCommand(o *cli.Options, s *importSource) *cobra.Command {
 		}
 		return errors.Join(err, onboarding.invite(cmd.Context(), o, o.Printer(cmd)))
 	}
-	cmd.Flags().BoolVar(&onboarding.invites, "invite", false, "also create missing teams, and invite the agents")
+	cmd.Flags().BoolVar(&onboarding.invites, "invite", false, "also create missing teams, make new agents available, and invite them")
 	cmd.Flags().BoolVar(&addsOnly, "add-only", false, "only add new agents and missing email addresses; change nothing else")
 	cmd.Flags().StringVar(&onboarding.team, "team", "", "team for the rows that name none")
 	(*revoked.Exceptions)(&options.RestoreAccess).AddFlag(cmd)
-	options.Available = cmd.Flags().Bool("available", true, "make new agents available")
+	cmd.Flags().BoolVar(&options.Available, "available", false, "make new agents available")
 	options.RequireTeams = cmd.Flags().Bool("require-teams", true, "reject a row with an unknown team, instead of warning")
 	cmd.Flags().BoolVar(&options.KeepLanguages, "keep-languages", false, keepLanguagesHelp)
 	return cmd

@@ -50,13 +50,24 @@ func (n *testNode) wantValue(path, pointer, want string) {
 	}
 }
 
-func TestNewAgentsAreAvailableAndNeedAKnownTeam(t *testing.T) {
+func TestNewAgentsAreUnavailableAndNeedAKnownTeam(t *testing.T) {
 	importBothWays(t, func(_ *testing.T, n *testNode, importFile func(kind, file string)) {
 		n.mustRun("teams: {sales: {}}", "apply", "-f", "-")
 		importFile("agents", "name,team\nBo,sales\nCy,slaes\n")
-		n.wantValue("/v1/agents/bo", "/presence/status", "available")
+		n.wantValue("/v1/agents/bo", "/presence/status", "unavailable")
 		n.wantValue("/v1/agents/cy", "/id", "<nil>")
 	})
+}
+
+func TestImportWarnsOfATeamThatCannotAssign(t *testing.T) {
+	for flag, want := range map[string]bool{"--available=false": true, "--available": false, "--team=sales": false} {
+		n := startNode(t)
+		n.mustRun("teams: {sales: {}}", "apply", "-f", "-")
+		n.mustRun("name,team\nBo,sales\n", "import", "agents", "-", flag)
+		if got := strings.Contains(n.notes.String(), "team_unavailable"); got != want {
+			t.Errorf("%s: got %q, want a warning: %t", flag, n.notes.String(), want)
+		}
+	}
 }
 
 func TestOldContactFileUndoesNoLaterChange(t *testing.T) {

@@ -166,7 +166,6 @@ func (d helpDeskImport) createAgents(ctx context.Context, c *client.Client, out 
 	}
 	defer end()
 	t := &agentImporter{index: who, ignoresNamesakes: true}
-	t.options.Available = new(false) // a user of the ticket system may not take tickets at all
 	for _, user := range response.OnlyThere {
 		if user.Email == "" {
 			continue

@@ -126,8 +126,7 @@ func sendWrite(ctx context.Context, c *client.Client, write httpapi.ImportWrite)
 
 // omittedWarnings are the API's warnings that an import does not pass on.
 var omittedWarnings = []string{
-	"owner_absent",     // most owners are absent while a company moves in, and that says nothing about the file
-	"team_unavailable", // the row's next write makes the agent available, unless the user has chosen otherwise
+	"owner_absent", // most owners are absent while a company moves in, and that says nothing about the file
 }
 
 func isUnsupported(err error) bool {

@@ -94,7 +94,8 @@ func (h *accessHistory) commit(onlyAdds bool) {
 	file += "inboxes:\n  open: {access: []}\n"
 	for i := range drawnInboxes {
 		group := fmt.Sprintf("{group: g%d}", h.IntN(drawnGroups))
-		file += fmt.Sprintf("  i%d: {access: [%s]}\n", i, h.extendList(fmt.Sprint("i", i), h.drawAgent(), []string{group, h.drawAgent()}[h.IntN(2)]))
+		entries := h.extendList(fmt.Sprint("i", i), h.drawAgent(), []string{group, h.drawAgent()}[h.IntN(2)])
+		file += fmt.Sprintf("  i%d: {access: [%s]}\n", i, entries)
 	}
 	h.addCommand(file, "apply", "-f", "-")
 	h.addCommand(file, "apply", "-f", "-", "--exact", "--prune")

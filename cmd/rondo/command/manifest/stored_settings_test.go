@@ -32,7 +32,7 @@ var storedState = strings.Fields(`
 	Settings.Outgoing Agents.Presence Agents.Plan Agents.LaterPlans Agents.LeftMs Agents.LatestPresence Agents.LatestLoss Agents.WrapUpMs
 	Agents.SummaryMs Agents.TimeOffSinceMs Agents.Leave Agents.AwaitsHandOver Agents.BreachNotices
 	Agents.MissedOffers Teams.Unattended Teams.LastSuccessor Schedules.Horizon Schedules.PastTransitions Connectors.Stats
-	Teams.RetriesPaidMs Webhooks.WebhookProgress Webhooks.Format.ErasureFields`)
+	Teams.RetriesPaidMs Webhooks.WebhookProgress Webhooks.Format.ErasureFields Agents.NotAdmitted Connectors.Learned`)
 
 // configurationRows are the parts of the state that hold settings.
 type configurationRows struct {

@@ -103,6 +103,7 @@ export const imports: Texts["imports"] = {
     repeated_agent: "Mehrere Zeilen beschreiben den Agenten {value}, und die letzte gilt. Fassen Sie die Zeilen zusammen.",
     same_name: "Der Agent {value} heißt ebenso, hat aber eine andere E-Mail-Adresse. Ist es dieselbe Person, ergänzen Sie die ID.",
     access_kept: "Der Agent {value} wurde gelöscht, gesperrt oder herabgestuft. Der Import macht das nicht rückgängig.",
+    team_unavailable: "Das Team weist nichts zu, solange kein Mitglied verfügbar ist.",
     restores_agent: "Der gelöschte Agent {value} wird wiederhergestellt.",
     owner_kept: "{value} hat den Kontakt früher betreut. Die spätere Änderung bleibt bestehen.",
     tags_omitted: "Tags ohne lateinische Buchstaben werden ausgelassen: {value}.",

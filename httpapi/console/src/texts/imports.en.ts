@@ -103,6 +103,7 @@ export const imports = {
     repeated_agent: "Several rows describe the agent {value}, and the last one wins. Combine the rows.",
     same_name: "The agent {value} has the same name, but another email address. If it is the same person, add that ID.",
     access_kept: "The agent {value} was deleted, suspended or demoted, and the import does not undo that.",
+    team_unavailable: "The team assigns nothing until a member is available.",
     restores_agent: "The deleted agent {value} is restored.",
     owner_kept: "{value} was the owner before, and the later change stays.",
     tags_omitted: "Tags without Latin letters are omitted: {value}.",

@@ -39,7 +39,7 @@ export function ImportSettings(props: Props) {
         </InlineLabel>
       )}
       {(request.sheet ?? preview.sheet) === preview.sheet && <ColumnMapping {...props} />}
-      {kind === "agents" && checkbox("available", true)}
+      {kind === "agents" && checkbox("available")}
       {(request.restore_access || keepsRemoval) && (
         <label class="row">
           <input
