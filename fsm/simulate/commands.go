@@ -15,6 +15,8 @@ var requestReaders = indexByCommand([]commandGroup{
 		rule.delete rule.publish rule.pause rule.resume rules.order criteria.put outgoing.pause semantics.raise`},
 	// Commands that replace a whole resource.
 	{(*historyReader).readRevision, `agent.put group.put team.put inbox.put schedule.put rule.put rule.rollback account.put account.delete`},
+	// Commands that can lock an agent out, or end that.
+	{(*historyReader).readRevision, `session.reject agent.identity_dismiss session.begin password.set`},
 
 	{(*historyReader).readOpening, `conversation.open`},
 	{(*historyReader).readMessage, `message.receive conversation.message`},
@@ -47,9 +49,9 @@ var requestReaders = indexByCommand([]commandGroup{
 		view.put view.delete reply.claim
 		team.calendar_put team.calendar_delete calendar.feed_note
 		access.start access.stop access.settings_put token.put token.exchange token.delete token.note join_token.create join_token.revoke join_token.use
-		session.try session.begin session.note password.set password.change agent.invite agent.identity_unlink
+		session.try session.note password.change agent.invite agent.identity_unlink
 		agent.identity_request agent.identity_approve password.reset_request agent.address_prove
-		session.reject agent.identity_dismiss agent.identity_decline_email
+		agent.identity_decline_email
 		contact.addresses_change set_aside.note set_aside.sender_decide set_aside.review set_aside.erase
 		connector.put connector.delete connector.note connector.cursor_put connector.secret_rotate connector.item_note connector.items_retry connector.items_dismiss
 		help_desk.note help_desk.import help_desk.import_stop help_desk.import_note

@@ -35,7 +35,7 @@ func NewRevisionConverter[ID ~string, H ~uint32 | ~uint64, R any, V Versioned, P
 				return nil, fmt.Errorf("decode a revision as a request: %w", err)
 			}
 			for _, complete := range n.Complete {
-				complete(&Request{}, &command)
+				complete(&Request{Body: body}, &command)
 			}
 			return command, nil
 		},
