@@ -16,7 +16,7 @@ func TestLocalNodeFromConfig(t *testing.T) {
 			if n := localNodeFromConfig([]byte(test.config)); n != nil {
 				got = *n
 			}
-			if want := (LocalNode{test.server, test.authority, test.key}); got != want {
+			if want := (LocalNode{test.server, test.authority, test.key, false}); got != want {
 				t.Errorf("%+v, want %+v", got, want)
 			}
 		})
@@ -30,7 +30,7 @@ func TestLocalNodeFromEnv(t *testing.T) {
 		t.Errorf("without a listen address: %+v", n)
 	}
 	env["RONDO_HTTP_LISTEN"], env["RONDO_HTTP_TLS_CERT"], env["RONDO_CLUSTER_TLS_CA"] = "0.0.0.0:4600", "/n.crt", "/ca.crt"
-	if n := localNodeFromEnv(getenv); n == nil || *n != (LocalNode{"https://127.0.0.1:4600", "/ca.crt", "/data/owner.key"}) {
+	if n := localNodeFromEnv(getenv); n == nil || *n != (LocalNode{"https://127.0.0.1:4600", "/ca.crt", "/data/owner.key", false}) {
 		t.Errorf("in a container: %+v", n)
 	}
 }
