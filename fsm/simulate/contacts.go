@@ -146,7 +146,11 @@ func formInput(rec store.Record, form fsm.SubmitForm, before, after store.Contac
 		form, after := form, run.history.withStandIn(after)
 		form.Language, form.Region, form.Tags, form.MintedContact, form.Fields = after.Language, after.Region, after.Tags, after.ID, map[string]string{}
 		for _, field := range slices.Concat(before.Fields, after.Fields) {
-			form.Fields[field.Name] = store.AttributeValue(after.Fields, field.Name)
+			value := store.AttributeValue(after.Fields, field.Name)
+			isChanged := !existed || value != store.AttributeValue(before.Fields, field.Name)
+			if isChanged { // in an inbox that keeps answers off the contact, any other field would pass for an answer
+				form.Fields[field.Name] = value
+			}
 		}
 		if form.ID, form.From = run.newMessageID(), senderOf(after); existed {
 			if known := run.ensureContact(after.Handle, seq-1); len(known.Addresses) > 0 {
