@@ -255,7 +255,8 @@ func (w *stressRun) drawAgentCommand(t *rapid.T) Command {
 	case 8:
 		return PutAgent{ID: agent, Name: string(agent), SortKey: sortKeyOf(string(agent)), Kind: drawFrom(t, []string{"", "bot"}, "kind"),
 			Restore: true,
-			Role:    drawFrom(t, []string{"", "supervisor", "admin"}, "role"), Limits: &LimitSettings{Open: drawLimit(t), BindsPeople: drawUpTo(t, 3, "binds") == 0}}
+			Role:    drawFrom(t, []string{"", "supervisor", "admin"}, "role"),
+			Limits:  &LimitSettings{Open: drawLimit(t), BindsPeople: drawUpTo(t, 3, "binds") == 0}}
 	default:
 		return PutView{ID: store.ViewID(drawFrom(t, []string{"v", "w"}, "view")), Name: "V", Owner: drawFrom(t, []store.AgentID{"", agent}, "owner"), Filter: "status=open"}
 	}

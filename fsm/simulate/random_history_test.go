@@ -23,7 +23,8 @@ var histories = flag.Int("histories", fixedHistories, "number of random historie
 
 // commandsNotDrawn are replayed, but need a help desk, a sign-in, an upgrade or an older feature level.
 var commandsNotDrawn = strings.Fields(`ticket.follow ticket.message conversation.import mirror.look mirror.note conversation.link
-	conversation.await set_aside.recover junk.mark junk.undo junk.follow_folder semantics.raise agent.calendar_note session.begin password.set`)
+	conversation.await set_aside.recover junk.mark junk.undo junk.follow_folder semantics.raise agent.calendar_note
+	session.begin password.set`)
 
 // An erasure or a deleted account takes facts that routing has read, such as a contact's domain, so only the other histories must be
 // exact. How close the rest come depends on the draw, which is why their shares are asserted only for the fixed seeds.

@@ -42,7 +42,8 @@ func TestFirstJobWithWebhook(t *testing.T) {
 	job := []string{
 		"rondo team create sales --members ana,ben,cho --create-agents",
 		"rondo inbox create web --team sales",
-		"rondo webhook create crm --url https://crm.example.com/rondo --allow-host --types assignment.changed --include-details --include-answers",
+		"rondo webhook create crm --url https://crm.example.com/rondo --allow-host --types assignment.changed " +
+			"--include-details --include-answers",
 		"rondo lead create web demo --from kim@example.com --name Kim --field plan=pro",
 	}
 	run(job[0], "", "agent cho created")

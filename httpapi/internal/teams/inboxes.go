@@ -94,7 +94,8 @@ var inboxRoutes = append([]rest.Route{
 		ID: "putInbox", Summary: "Create or replace an inbox", Statuses: rest.OKOrCreated,
 		Description: "An inbox has exactly one assignment mode. Setting a mode clears the settings of the others, with a warning.",
 		Rejections:  []store.RejectionReason{store.UnknownReference, store.AddressTaken, store.IDTaken, store.LimitReached, store.NotPermitted},
-		ExamplePath: "/v1/inboxes/sms", ExampleBody: `{"name":"SMS","channel":{"kind":"sms","address":"+15550100"},"assignment":{"team":"sales"}}`,
+		ExamplePath: "/v1/inboxes/sms",
+		ExampleBody: `{"name":"SMS","channel":{"kind":"sms","address":"+15550100"},"assignment":{"team":"sales"}}`,
 	}},
 	{Kind: rest.KindWrite, Method: "PATCH", Path: "/v1/inboxes/{id}", Permission: "inboxes.write", Action: InboxResource.PatchAction(), RouteDoc: rest.RouteDoc{
 		ID: "patchInbox", Summary: "Update an inbox",

@@ -54,8 +54,8 @@ func PrintFirstAdminLink(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(cmd.OutOrStdout(), "\nOpen this link to set the password of the first admin, %s. It works once, for three days:\n\n  %s\n",
-		FirstAdmin, node.Server+path)
+	const format = "\nOpen this link to set the password of the first admin, %s. It works once, for three days:\n\n  %s\n"
+	_, err = fmt.Fprintf(cmd.OutOrStdout(), format, FirstAdmin, node.Server+path)
 	return err
 }
 

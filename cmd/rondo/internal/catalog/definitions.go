@@ -293,7 +293,7 @@ var inboxFields = []Field{
 	{Pointer: "/reply_url", Kind: Text, Flag: "reply-url", Help: "where agents reply, such as https://crm.example.com/chat?to={phone}"},
 	{Pointer: "/assignment/mode", Kind: Choice, Flag: "mode", Choices: []string{"manual", "default_assignee", "rotation"}, DefaultFor: defaultMode,
 		Help: "how new conversations are assigned (default: rotation if there is a team)"},
-	{Pointer: "/assignment/team", Kind: Text, Flag: "team", Help: "team that gets the inbox's conversations", CompletesFrom: "teams"},
+	{Pointer: "/assignment/team", Kind: Text, Flag: "team", Help: "team that gets the conversations", CompletesFrom: "teams"},
 	{Pointer: "/assignment/agent", Kind: Text, Flag: "agent", Help: "agent for --mode default_assignee", CompletesFrom: "agents"},
 	{Pointer: "/assignment/forms", Kind: Choice, Flag: "forms", Choices: []string{"assign", "rules"}, DefaultFor: constantDefault("assign"),
 		Help: "whether form submissions are assigned like messages (the default), or left to rules"},

@@ -146,7 +146,7 @@ func localOwnerKey(servers []string) string {
 // ReadOwnerKey returns the node's owner key, or "" if the user cannot read it.
 func (n *LocalNode) ReadOwnerKey() string {
 	for end := time.Now().Add(firstStartTimeout); n.isAboutToWriteOwnerKey() && time.Now().Before(end); {
-		time.Sleep(firstStartPollInterval)
+		time.Sleep(firstStartPollInterval) //nolint:forbidigo // another process writes the file
 	}
 	text, err := readPrivateFile(n.ownerKeyFile)
 	if err != nil {
