@@ -102,7 +102,8 @@ var withoutLocalNode = []string{
 func checkNodeConfig(cmd *cobra.Command, _ []string) error {
 	path := os.Getenv(credentials.NodeConfigEnv)
 	words := strings.Fields(cmd.CommandPath())
-	if path == "" || len(words) < 2 || slices.Contains(withoutLocalNode, words[1]) || cmd.Flags().Changed("config") {
+	usesLocalNode := len(words) >= 2 && !slices.Contains(withoutLocalNode, words[1])
+	if path == "" || !usesLocalNode || cmd.Flags().Changed("config") {
 		return nil
 	}
 	_, err := os.ReadFile(path)

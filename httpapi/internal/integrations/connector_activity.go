@@ -130,7 +130,8 @@ func (h *connectorActivity) newIngester(a *rest.API) ingest.Ingester {
 // If that fails, the next message to the number tries again.
 func (h *Handlers) learnNumbers(a *rest.API, c store.Connector, events []connectors.Event) {
 	for _, e := range events {
-		if c.Learned == nil || e.Kind != connectors.Message || e.Inbox == "" || e.Account == connectors.SampleTwilioAccount {
+		isRealMessage := e.Kind == connectors.Message && e.Inbox != "" && e.Account != connectors.SampleTwilioAccount
+		if c.Learned == nil || !isRealMessage {
 			continue
 		}
 		mapping, _ := connectors.ParseInboxMap(c.Kind, c.Setting(connectors.InboxMapSetting)) // it was checked when it was stored

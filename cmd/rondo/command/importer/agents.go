@@ -105,7 +105,7 @@ func (t *agentImporter) importRow(ctx context.Context, to importTarget, r row) (
 }
 
 // fetchRemovals returns the removals of access that a row must not undo. A new id does not hide a deleted agent, because
-// whoever has their email address could sign in.
+// the holder of their email address could sign in.
 func (t *agentImporter) fetchRemovals(
 	ctx context.Context, to importTarget, id string, doc cli.Doc, existing person,
 ) (revoked.Removals, error) {

@@ -225,7 +225,8 @@ func fieldsToYAML(n *catalog.Resource, view cli.Doc) *yaml.Node {
 			value, ok = cli.Get(view, f.Pointer)
 		}
 		wouldUnblock := f.Pointer == "/blocked" && value == false
-		if ok && !wouldUnblock && (!isEmpty(value) || f.Pointer == inboxAccess) { // omitting access would keep a later list
+		isSignificant := !isEmpty(value) || f.Pointer == inboxAccess // omitting access would keep a later list
+		if ok && isSignificant && !wouldUnblock {
 			setAtPath(node, strings.Split(f.Pointer[1:], "/"), valueToYAML(value))
 		}
 	}

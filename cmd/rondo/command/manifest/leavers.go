@@ -31,7 +31,8 @@ func (p *Plan) findAbsent(ctx context.Context, c *client.Client) error {
 	isUnknown := map[reference]bool{}
 	for _, resource := range p.resources {
 		for _, ref := range listMentions(resource.Kind, resource.Doc) {
-			if ref.kind == catalog.Agent && p.mode.isFromFiles || p.mode.isExact && slices.Contains(p.deleted, ref) {
+			mayHaveLeft := ref.kind == catalog.Agent && p.mode.isFromFiles
+			if mayHaveLeft || p.mode.isExact && slices.Contains(p.deleted, ref) {
 				isUnknown[ref] = true
 			}
 		}

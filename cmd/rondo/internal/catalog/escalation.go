@@ -112,7 +112,8 @@ func normalizeEscalations(v any) any {
 		}
 		plain := cli.Doc{}
 		for name, value := range doc {
-			if value != nil && !(name == "only_first" && value == false) && !(name == "hours" && value == "inbox") {
+			isDefault := name == "only_first" && value == false || name == "hours" && value == "inbox"
+			if value != nil && !isDefault {
 				plain[name] = value
 			}
 		}

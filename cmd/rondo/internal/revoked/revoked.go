@@ -73,7 +73,8 @@ func Describe(actor, change, name string) string {
 // stored is nil for a deleted agent, whom restoring would also reinstate.
 func (r Removals) KeepInAgent(id string, fields, stored cli.Doc) (warnings []string) {
 	suspended, isStated := fields["suspended"]
-	if actor := r["sign_in"]; actor != "" && suspended != true && (isStated || stored == nil) {
+	wouldReinstate := suspended != true && (isStated || stored == nil)
+	if actor := r["sign_in"]; actor != "" && wouldReinstate {
 		fields["suspended"] = true
 		warnings = append(warnings, Describe(actor, "suspended the agent", id))
 	}
