@@ -236,6 +236,7 @@ func generatedSamples() (list []generatedSample) {
 	for _, r := range registrations {
 		add(r.name, r.typ)
 	}
+	add("an amendment", reflect.TypeFor[Amendment]())
 	for table := range reflect.TypeFor[store.State]().Fields() {
 		if all, ok := table.Type.MethodByName("All"); ok {
 			add(strings.ToLower(table.Name), all.Type.Out(0).In(0).In(0)) // iter.Seq[row]

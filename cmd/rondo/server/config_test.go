@@ -120,6 +120,8 @@ var samples = map[string][3]string{
 	"cluster.finish_upgrade":          {"by_hand", "after_a_day", "by_hand"},
 	"cluster.stable_ms":               {"1", "2", "3"},
 	"cluster.remove_dead_after_hours": {"24", "48", "72"},
+
+	"cluster.bootstrap_access_control": {"true", "false", "true"},
 }
 
 // settingAsTOML writes one setting as TOML.
@@ -175,7 +177,7 @@ var twoValuedSettings = map[string]bool{
 	"log_format": true, "insecure_listen": true, "read_replica": true, "cluster.bootstrap_with_quorum": true, "cluster.wait_before_stop": true,
 	"backup.s3_path_style": true, "backup.s3_role": true, "oidc.create_agents": true, "cluster.finish_upgrade": true,
 	"http.tls": true, "gossip.encrypt": true, "proxy_blocks_private": true,
-	"public.local_proxy": true, "public.acme_accept_terms": true, "follow_address": true,
+	"public.local_proxy": true, "public.acme_accept_terms": true, "follow_address": true, "cluster.bootstrap_access_control": true,
 }
 
 // configWith returns the default configuration with one setting changed.
