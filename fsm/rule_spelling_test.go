@@ -22,6 +22,9 @@ func TestComparisonsImplyTheirReading(t *testing.T) {
 		{"programming_language", "is", "Go", []string{"Go"}, []string{"Python", ""}},
 		{"programming_language", "is_not", "Go", []string{"Python"}, []string{"Go"}},
 		{"Country", "is", "Germany", []string{"de", "DEU", "Deutschland", "DE-BY"}, []string{"FR", "de-LU"}},
+		{"country", "is", "US-CA", []string{"US-CA"}, []string{"US-NY", "US"}},
+		{"country", "is_not", "Scotland", []string{"England", "UK"}, []string{"Scotland"}},
+		{"country", "is", "UK", []string{"Scotland", "GB"}, []string{"Ireland"}},
 		{"landing", "is", "DE", []string{"DE"}, []string{"de", "Germany"}},
 	} {
 		condition := store.Condition{Field: "contact.field." + c.field, Op: c.op, Value: c.value}

@@ -57,6 +57,10 @@ func (f *ConditionContext) matchesAnySpelling(c *Condition, field *ConditionFiel
 		}
 		return matchesTyped
 	}
+	isPartOfCountry := func(operand string) bool { return !NamesWholeCountry(operand) && ReadCountry(operand) != "" }
+	if read.ReadAs == ReadAsCountry && slices.ContainsFunc(c.Operands(), isPartOfCountry) { // US-CA must not match US-NY
+		read.Value, read.Values = "", slices.DeleteFunc(slices.Clone(c.Operands()), isPartOfCountry)
+	}
 	value := f.comparedValue(&read, field, name)
 	if c.Op == OpIsNot || c.Op == OpNotIn {
 		return matchesTyped && read.matchesReading(&value)

@@ -52,7 +52,18 @@ func hasRegion(agent *Agent, wanted string) bool {
 }
 
 // wholeCountryOf returns the code of the country that a region names, or "" for a part of a country and for any other text.
-func wholeCountryOf(region string) string { return lookupName(countriesByName, region) }
+func wholeCountryOf(region string) string {
+	if lookupName(namedPartsOfCountries, region) != "" {
+		return ""
+	}
+	return lookupName(countriesByName, region)
+}
+
+// NamesWholeCountry reports whether text is a country's code or name, unlike US-CA or Scotland.
+func NamesWholeCountry(text string) bool { return wholeCountryOf(text) != "" }
+
+// namedPartsOfCountries are the names in countryTable that stand for only a part of their country.
+var namedPartsOfCountries = indexCodesByName("England|Scotland|Schottland|Wales|Northern Ireland|Nordirland")
 
 // countryOfRegion is ReadCountry for any letter case. In lower case, de-by would be German in Belarus.
 func countryOfRegion(region string) string { return ReadCountry(upperASCII(region)) }

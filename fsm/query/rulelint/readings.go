@@ -14,6 +14,9 @@ func withImpliedReading(c *store.Condition) *store.Condition {
 	explicit := *c
 	reading := c.ImpliedReading()
 	isReadable := func(operand string) bool { return store.IsReadableAs(reading, operand) }
+	if reading == store.ReadAsCountry {
+		isReadable = store.NamesWholeCountry
+	}
 	switch {
 	case c.Field == fieldRegion:
 		explicit.AnyCase = true

@@ -16,7 +16,8 @@ func (v *Verifier) coversRegion(a *agent, t *team, required string) (certainly, 
 		return v.has(regionSpellings), v.mayHave(regionSpellings)
 	}
 	country := countryOfRegion(required)
-	if country == "" || !slices.ContainsFunc(a.config.Regions, func(region string) bool { return countryNamed(region) == country }) {
+	isCountry := func(region string) bool { return countryNamed(region) == country && !slices.Contains(homeNations, toNameKey(region)) }
+	if country == "" || !slices.ContainsFunc(a.config.Regions, isCountry) {
 		return false, false
 	}
 	if t == nil {
@@ -33,10 +34,15 @@ func (v *Verifier) coversRegion(a *agent, t *team, required string) (certainly, 
 	return knowsAll && v.has(regionSpellings), v.mayHave(regionSpellings)
 }
 
+// homeNations are names of GB that cover only a part of it.
+var homeNations = []string{"england", "scotland", "schottland", "wales", "northern-ireland", "nordirland"}
+
 // countryNamed returns the code for a country's code or name, or "".
-func countryNamed(text string) string {
+func countryNamed(text string) string { return countriesByName[toNameKey(text)] }
+
+func toNameKey(text string) string {
 	words := strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return strings.ContainsRune("-_.", r) })
-	return countriesByName[strings.Join(words, "-")]
+	return strings.Join(words, "-")
 }
 
 // countryOfRegion is countryNamed, but also accepts a subdivision such as DE-BY, unless that is a language tag such as de-AT.

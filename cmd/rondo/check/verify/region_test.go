@@ -27,7 +27,7 @@ func TestCountryOfRegionAgreesWithTheServer(t *testing.T) {
 
 // The agents' regions change while conversations wait, so a country keeps starting and ceasing to count.
 func TestOracleWithRegionSpellings(t *testing.T) {
-	regions := []string{"DE", "DE", "de", "Germany", "DE-BY", "de-by", "CA", "Canada", "CA-ON", "N"}
+	regions := []string{"DE", "DE", "de", "Germany", "DE-BY", "de-by", "CA", "Canada", "CA-ON", "N", "UK", "Wales", "England"}
 	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
 		if l.IntN(3) > 0 {
 			return nil
