@@ -29,7 +29,8 @@ type SubmitForm struct {
 	// The answers, by label. The lead keeps 200 of up to 10,000 characters. The first 32 also become
 	// custom fields of the contact, as one line of up to 500 characters, and an empty value removes such
 	// a field. Numbers, booleans and lists are stored as text. What exceeds a limit causes a warning.
-	// If the inbox has an access list, or with `isolate_inboxes`, the contact keeps no answers.
+	// If the inbox has an access list, or with `isolate_inboxes`, the contact keeps no answers. An inbox with an access list
+	// still copies the company, if its `same_company` reads that field.
 	Fields map[string]string `json:"fields" cbor:"5,keyasint,omitempty"`
 	// The contact's language. If omitted, it is unchanged.
 	Language string `json:"language" cbor:"6,keyasint,omitempty"`
@@ -110,8 +111,10 @@ func (c SubmitForm) apply(tx *Tx) (store.Result, error) {
 	if contact, blocked := blockedSender(tx.State, sender); blocked {
 		return tx.blockedContactResult(contact, inbox), nil
 	}
-	if tx.Settings.IsolateInboxes || len(inbox.People.Access) > 0 && tx.Has(feature.RestrictedAnswersStay) {
+	if tx.Settings.IsolateInboxes {
 		c = c.withFieldsOnlyForRules()
+	} else if len(inbox.People.Access) > 0 && tx.Has(feature.RestrictedAnswersStay) {
+		c = c.withOnlyRoutingFields(tx.State, inbox)
 	}
 	old, known := tx.Contacts.BySender(sender)
 	if known && (c.Public || !canOverwriteContact(tx.State, tx.caller(), old)) {
@@ -252,6 +255,17 @@ func canOverwriteContact(s *store.State, by Caller, contact store.Contact) bool 
 func (c SubmitForm) withFieldsOnlyForRules() SubmitForm {
 	c.RuleFields = mergedFields(c.RuleFields, store.SortedAttributes(c.Fields))
 	c.Fields = nil
+	return c
+}
+
+// withOnlyRoutingFields is withFieldsOnlyForRules, except that the contact keeps the company by which the inbox finds colleagues.
+func (c SubmitForm) withOnlyRoutingFields(s *store.State, inbox store.Inbox) SubmitForm {
+	field := s.Settings.Accounts.CompanyField()
+	company := c.Fields[field]
+	c = c.withFieldsOnlyForRules()
+	if company != "" && inbox.SameCompany != nil && inbox.SameCompany.By != store.ByDomain {
+		c.Fields = map[string]string{field: company}
+	}
 	return c
 }
 

@@ -65,6 +65,24 @@ func TestAnswersToARestrictedInboxStayOnTheLead(t *testing.T) {
 	}
 }
 
+func TestRestrictedInboxStillRoutesByCompany(t *testing.T) {
+	const inbox = `PUT /v1/inboxes/hr {"name":"HR","access":[{"agent":"shared"}]`
+	for onContact, setup := range map[string][]string{
+		"Acme": {inbox + `,"assignment":{"same_company":{"by":"field"}}}`},
+		"!Acme": {inbox + "}", `PUT /v1/rules/hr {"name":"HR","on":{"on":"form_submitted","inbox":"hr"},
+			"when":{"field":"contact.account","op":"is","value":"a1"},"steps":[{"assign":{"agent":"shared","keep_open":true}}]}`,
+			"POST /v1/rules/hr/publish {}"},
+	} {
+		c := newClientsFixture(t, "rules", false)
+		c.mustSend("admin", `PUT /v1/accounts/a1 {"name":"Acme","owner":"shared"}`, `PUT /v1/agents/shared/presence {"status":"available"}`)
+		c.mustSend("admin", setup...)
+		form := c.mustSend("admin",
+			`POST /v1/inboxes/hr/forms {"form":"f","from":{"address":"p@gmail.com"},"fields":{"company":"Acme","topic":"harassment"}}`)
+		c.expect("admin", "GET "+leadPathOf(t, form), http.StatusOK, `"assignee":"shared"`)
+		c.expect("south-boss", "GET /v1/contacts", http.StatusOK, onContact, "!harassment")
+	}
+}
+
 func TestLeaversIDNeedsRestore(t *testing.T) {
 	c := newClientsFixture(t, "rules", false)
 	const restore = `PUT /v1/agents/kim {"name":"Kim","restore":true}`

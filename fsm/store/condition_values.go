@@ -96,6 +96,10 @@ func (f *ConditionContext) countryAnswer() string {
 func (f *ConditionContext) contactAddressOrAccountField(field fieldNumber) (found FieldValue) {
 	c := f.Contact
 	found.exists = c.Handle != 0
+	if len(f.Answers) > 0 && f.State != nil && f.State.Has(feature.RestrictedAnswersStay) {
+		name := f.State.Settings.Accounts.CompanyField()
+		c.Fields = []Attribute{{Name: name, Value: cmp.Or(AttributeValue(c.Fields, name), AttributeValue(f.Answers, name))}}
+	}
 	switch field {
 	case contactAddressField, contactDomain:
 		for i := range c.Addresses {
