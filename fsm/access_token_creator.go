@@ -35,8 +35,8 @@ func (tx *Tx) newTokenSecret(hash store.SecretHash) store.TokenSecret {
 	if agent := tx.callerAgent(); agent.IsActiveAdmin() {
 		secret.Creator = personOf(tx.State, tx.actor)
 	}
-	if used, ok := tx.TokenByVia(tx.via); ok && secret.Creator == 0 && !used.NewestSecret().IsExempt {
-		secret.Creator = used.NewestSecret().Creator
+	if used, ok := tx.TokenByVia(tx.via); ok && secret.Creator == 0 {
+		secret.Creator, secret.IsExempt = used.NewestSecret().Creator, used.NewestSecret().IsExempt
 	}
 	return secret
 }

@@ -126,7 +126,10 @@ func TestTokensOfEarlierLeaversOnlyGetAProblem(t *testing.T) {
 	c.expect("admin", "DELETE /v1/agents/ian", http.StatusOK, "rondo token delete of-ian")
 	c.finishUpgrade(t)
 	c.mustSend("of-ian", listTokens, "POST /v1/tokens/rotated/exchange {}")
-	c.expect("admin", listProblems, http.StatusOK, "token_of_leaver", "rotate of-ian", "!rotate rotated", "!token_limited")
+	c.createToken("of-ian", "later", `"role":"admin"`)
+	c.expect("admin", listProblems, http.StatusOK, "token_of_leaver", "rotate of-ian", "rotate rotated", "rotate later", "!token_limited")
+	c.mustSend("admin", "POST /v1/tokens/rotated/exchange {}")
+	c.expect("admin", listProblems, http.StatusOK, "rotate of-ian", "!rotate rotated")
 
 	c.mustSend("admin", `PATCH /v1/agents/ada {"suspended":true}`)
 	c.wantStatus("child", listTokens, http.StatusForbidden)

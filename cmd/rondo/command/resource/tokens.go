@@ -61,7 +61,7 @@ func tokenCommand(defaults []string) *cobra.Command {
 		withGeneratedSecret(action{use: "rotate TOKEN", formerName: "exchange", short: "Rotate a token's secret, with a grace period",
 			args: []string{"tokens"}, route: "POST /v1/tokens/{0}/exchange",
 			fields: []catalog.Field{{Pointer: "/keep_seconds", Kind: catalog.Number, Flag: "keep",
-				Help: "grace period for the old secret; 0 revokes it immediately (default: one day)"}}}),
+				Help: "grace period for the old secret; 0 revokes it immediately (default: one day); a leaver's token has none"}}}),
 		{use: "delete TOKEN", formerName: "revoke", short: "Delete a token, which revokes it on every node within a second",
 			args: []string{"tokens"}, route: "DELETE /v1/tokens/{0}", show: showDeleted},
 	} {
