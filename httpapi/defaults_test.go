@@ -79,6 +79,7 @@ func TestDefaultsChangeNothingThatAnEarlierReleaseStored(t *testing.T) {
 		wantTexts(t, run.runSteps(method+` rules/r {"name":"R","on":{"on":"conversation_opened"},"steps":[{"assign":{"team":"t"}}]}`),
 			`"office_hours":"ignore"`)
 	}
+	wantTexts(t, run.runSteps(`PATCH rules/r {"office_hours":null}`), `"office_hours":"ignore"`)
 	if stored, _ := run.cluster.state.Rules.ByID("r"); !store.IsSameRow(stored.Draft, rule) {
 		t.Errorf("got the draft %+v, want %+v", stored.Draft, rule)
 	}

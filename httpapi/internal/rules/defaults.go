@@ -8,14 +8,17 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// setRuleDefaults makes a rule wait where its inbox waits, unless the request says otherwise.
+// setRuleDefaults makes a new rule wait where its inbox waits, unless the request says otherwise. An existing rule keeps its
+// value even for null, with which programs for earlier releases mean ignore.
 func setRuleDefaults(v *store.State, put *fsm.PutRule) {
 	hasSetting := v.Has(feature.RulesRespectHours)
-	if hasSetting {
+	stored, exists := v.Rules.ByID(put.ID)
+	if exists {
+		put.OfficeHours = cmp.Or(put.OfficeHours, stored.Draft.OfficeHours)
+	} else if hasSetting {
 		put.OfficeHours = cmp.Or(put.OfficeHours, store.RespectOfficeHours)
 	}
 	// An earlier release stored no value for ignore. Writing back what the view shows must not change such a rule.
-	stored, exists := v.Rules.ByID(put.ID)
 	lacksValue := !hasSetting || exists && stored.Draft.OfficeHours == ""
 	if lacksValue && put.OfficeHours == store.IgnoreOfficeHours {
 		put.OfficeHours = ""

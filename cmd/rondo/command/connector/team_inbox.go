@@ -64,7 +64,7 @@ func (a *addConnectorOperation) checkWorkedElsewhere() error {
 }
 
 func (a *addConnectorOperation) createTeamInbox(ctx context.Context, c *client.Client) error {
-	assignment := cli.Doc{"team": a.team}
+	assignment := cli.Doc{"team": a.team, "mode": "rotation", "forms": "assign"} // during an upgrade, a node may have other defaults
 	if a.officeHours.weekly != nil {
 		schedule, err := a.officeHours.createSchedule(ctx, c, a.Inbox)
 		if err != nil {
