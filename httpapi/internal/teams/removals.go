@@ -154,13 +154,16 @@ func findRemovals(v *store.State, resource store.ResourceRef) (map[grant]store.R
 		history[0].Actor, history[0].Via = "", ""
 	}
 	removals := map[grant]store.Revision{}
-	for _, revision := range history {
+	for i, revision := range history {
 		grants, err := readGrants(revision, held)
 		if err != nil {
 			return nil, err
 		}
 		for _, earlier := range held {
 			removals[earlier] = revision
+		}
+		if i > 0 && isDeletionOfUsedInbox(v, history[i-1]) { // the list has returned by itself, so a repeated file must not clear it
+			removals[everyoneGrant] = store.Revision{}
 		}
 		if slices.Contains(grants, everyoneGrant) { // an open inbox also admits the entries that it has lost
 			grants = slices.Collect(maps.Keys(removals))
@@ -171,6 +174,14 @@ func findRemovals(v *store.State, resource store.ResourceRef) (map[grant]store.R
 		held = grants
 	}
 	return removals, nil
+}
+
+func isDeletionOfUsedInbox(v *store.State, revision store.Revision) bool {
+	if revision.Kind != store.ResourceInbox {
+		return false
+	}
+	inbox, _ := store.DecodeRevisionRow[store.Inbox](revision) // readGrants reports an error
+	return inbox.Removed && v.HasConversationsIn(inbox.Handle)
 }
 
 // readHistory returns a resource's revisions including the archived ones, oldest first. There is at least one.

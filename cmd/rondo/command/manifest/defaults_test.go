@@ -17,12 +17,13 @@ rules:
   night: {state: published, on: {on: conversation_opened, inbox: claims}, steps: [{assign: {team: sales}}] HOURS}
 `
 	stated := strings.NewReplacer("TEAM", "team: sales", " HOURS", ", office_hours: ignore",
-		" ASSIGNMENT", ", mode: manual, forms: rules, outside_hours: wait, reply_goes_to: inbox").Replace(template)
+		" ASSIGNMENT", ", mode: manual, forms: rules, outside_hours: wait, reply_goes_to: inbox, allow_unassigned_forms: true").Replace(template)
 	omitted := strings.NewReplacer("TEAM", "", " HOURS", "", " ASSIGNMENT", "").Replace(template)
 	kept := []string{
 		"inboxes/claims /assignment/mode manual", "inboxes/claims /assignment/forms rules", "inboxes/claims /assignment/outside_hours wait",
 		"inboxes/claims /assignment/reply_goes_to inbox", "rules/night /live/office_hours ignore",
 		"inboxes/web /assignment/mode rotation", "inboxes/web /assignment/team sales",
+		"inboxes/claims /assignment/allow_unassigned_forms true",
 	}
 	n := startNode(t)
 	n.apply(stated)

@@ -129,6 +129,32 @@ func (p *Plan) changeTriggeredRulesFirst() {
 	}
 }
 
+// demoteCallerLast moves to the end the step that demotes, suspends or deletes the admin on whose rights the caller depends.
+func (p *Plan) demoteCallerLast(ctx context.Context, c *client.Client) error {
+	mayTakeRights := func(s Step) bool {
+		changesRights := s.Operation == Delete || s.patch["role"] != nil || s.patch["suspended"] == true
+		return s.resource.Kind == catalog.Agent && s.before["role"] == "admin" && changesRights
+	}
+	if !slices.ContainsFunc(p.Steps, mayTakeRights) {
+		return nil
+	}
+	var self struct{ Actor, Token string }
+	if _, err := c.Do(ctx, http.MethodGet, "/v1/self", nil, &self); err != nil {
+		return err
+	}
+	var token struct{ Responsible string }
+	if self.Token != "" {
+		if _, err := c.Do(ctx, http.MethodGet, "/v1/tokens/"+self.Token, nil, &token); err != nil && !isForbidden(err) && !isNotFound(err) {
+			return err
+		}
+	}
+	isOfCaller := func(s Step) bool { return mayTakeRights(s) && (s.ID == token.Responsible || "agent:"+s.ID == self.Actor) }
+	if i := slices.IndexFunc(p.Steps, isOfCaller); i >= 0 {
+		p.Steps = slices.Concat(p.Steps[:i], p.Steps[i+1:], p.Steps[i:i+1])
+	}
+	return nil
+}
+
 // replanAgents compares the agents again if step i is the last that writes one. A restored agent returns with their preferences,
 // and as the standing deputy of others, which no response shows while they are deleted.
 func (p *Plan) replanAgents(ctx context.Context, c *client.Client, i int) error {

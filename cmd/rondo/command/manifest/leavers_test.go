@@ -12,6 +12,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/credentials"
 	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/client"
 	"github.com/rondohq/rondo/scripts/tier"
 )
 
@@ -201,6 +202,39 @@ func TestApplyRecreatesNoInboxWhoseListWasTakenAway(t *testing.T) {
 	n.apply(legalDesk)
 	n.wantRemarks("inbox own, inbox open: not created")
 	n.wantValues("inboxes /items/1 -", "inboxes/legal /access/0/agent ana", "inboxes/legal /access/1 -")
+}
+
+func TestOpeningAnInboxUndoesNoRemovalFromItsList(t *testing.T) {
+	n := startNodeWithPipeline(t)
+	n.apply("agents: {ana: {}, cho: {}}\ninboxes: {pay: {access: [{agent: ana}, {agent: cho}]}}")
+	n.applyAsOther("inboxes: {pay: {access: [{agent: ana}]}}")
+	n.wantKept("inboxes: {pay: {access: []}}")
+}
+
+func TestRepeatedFileDoesNotOpenARecreatedInbox(t *testing.T) {
+	const open = "inboxes: {pay: {access: []}}"
+	n := startNodeWithPipeline(t)
+	n.apply("agents: {ana: {}}\ninboxes: {pay: {access: [{agent: ana}]}}")
+	n.mustSend(`PUT /v1/contacts/kim {"name":"Kim"}`, `POST /v1/conversations {"id":"c1","inbox":"pay","contact":"kim"}`,
+		"POST /v1/conversations/c1/close {}", "DELETE /v1/inboxes/pay")
+	n.apply(open)
+	n.wantKept(open)
+	n.wantValues("inboxes/pay /access/0/agent ana")
+}
+
+func TestApplyDemotesTheCreatorOfItsTokenLast(t *testing.T) {
+	n := startNode(t)
+	n.apply("agents: {boss: {role: admin}}")
+	var first, pipeline struct{ Secret string }
+	store.Must(n.client.Do(t.Context(), "PUT", "/v1/tokens/boss", cli.Doc{"name": "Boss", "agent": "boss"}, &first))
+	n.mustSend(`POST /v1/access/start {"token":"first"}`)
+	boss := store.Must(client.New(client.Options{Servers: n.client.Servers(), Token: first.Secret}))
+	store.Must(boss.Do(t.Context(), "PUT", "/v1/tokens/pipeline", cli.Doc{"name": "Pipeline", "role": "admin"}, &pipeline))
+	t.Setenv(credentials.TokenEnv, pipeline.Secret)
+	n.apply("agents: {boss: {role: agent}, zed: {role: admin}}\nteams: {sales: {members: [{agent: zed}]}}")
+	if boss, _ := n.state.Agents.ByID("boss"); boss.IsActiveAdmin() || n.state.Teams.Len() != 1 {
+		t.Errorf("got the role %v and %d teams, want an agent and one team", boss.Role, n.state.Teams.Len())
+	}
 }
 
 const companyWithCho = `

@@ -12,8 +12,8 @@ import (
 // isNeverReset reports whether --exact keeps a field that the files omit. Other systems often manage who an agent is, and no
 // export has a view's owner.
 func isNeverReset(n *catalog.Resource, pointer string) bool {
-	isKept := slices.Contains([]string{"/name", "/email", "/role", "/suspended", "/blocked", inboxAccess, "/state"}, pointer)
-	return isKept || n == catalog.View && pointer == "/owner"
+	kept := []string{"/name", "/email", "/role", "/suspended", "/blocked", inboxAccess, "/state", "/assignment/allow_unassigned_forms"}
+	return slices.Contains(kept, pointer) || n == catalog.View && pointer == "/owner"
 }
 
 // isNeededByKeptMode reports whether a field is the team or agent to which an inbox assigns, and the files omit the mode.

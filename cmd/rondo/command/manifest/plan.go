@@ -116,18 +116,27 @@ func buildPlan(ctx context.Context, c *client.Client, files Files, mode ApplyOpt
 		return nil, cli.UsageErrorf("%s", strings.Join(plan.problems, "\n"))
 	}
 	plan.changeTriggeredRulesFirst()
-	if !mode.Prune {
-		return plan, plan.planPlaceholders(ctx, c)
-	}
-	for _, n := range slices.Backward(catalog.ManifestResources) {
-		if err := plan.planDeletions(ctx, c, n, files); err != nil {
-			return nil, fmt.Errorf("find %s to prune: %w", n.Plural, err)
+	if mode.Prune {
+		if err := plan.planPruning(ctx, c, files); err != nil {
+			return nil, err
 		}
 	}
-	if mode.isExact {
-		plan.deleteReplacedNotifiersFirst()
+	if err := plan.demoteCallerLast(ctx, c); err != nil {
+		return nil, fmt.Errorf("find the caller's admin: %w", err)
 	}
 	return plan, plan.planPlaceholders(ctx, c)
+}
+
+func (p *Plan) planPruning(ctx context.Context, c *client.Client, files Files) error {
+	for _, n := range slices.Backward(catalog.ManifestResources) {
+		if err := p.planDeletions(ctx, c, n, files); err != nil {
+			return fmt.Errorf("find %s to prune: %w", n.Plural, err)
+		}
+	}
+	if p.mode.isExact {
+		p.deleteReplacedNotifiersFirst()
+	}
+	return nil
 }
 
 // inDependencyOrder returns the resources of a kind, placing each team after its fallback teams.

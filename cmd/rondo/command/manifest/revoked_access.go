@@ -1,7 +1,9 @@
 package manifest
 
 import (
+	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
@@ -60,9 +62,10 @@ func (p *Plan) keepRemovedEntries(resource Resource, view cli.Doc, removals revo
 			p.remarks.addForResource(resource.label(), revoked.Code, revoked.Describe(removals[access], "removed "+name, name))
 		}
 	}
-	opens := isStated && len(entries) == 0 && removals["everyone"] != ""
-	if opens {
-		p.remarks.addForResource(resource.label(), revoked.Code, revoked.Describe(removals["everyone"], "restricted it", revoked.All))
+	opens := isStated && len(entries) == 0 && resource.Kind == catalog.Inbox && len(removals) > 0
+	if opens { // which also admits each entry that was removed
+		actor := cmp.Or(removals["everyone"], slices.Min(slices.Collect(maps.Values(removals))))
+		p.remarks.addForResource(resource.label(), revoked.Code, revoked.Describe(actor, "restricted it", revoked.All))
 	}
 	if len(removed) > 0 {
 		cli.Set(resource.Doc, pointer, withoutEntries(wanted, removed))
