@@ -57461,7 +57461,7 @@ components:
                   type: string
           nullable: true
           x-omitempty: true
-          description: The answers, by label. The lead keeps 200 of up to 10,000 characters. The first 32 also become custom fields of the contact, as one line of up to 500 characters, and an empty value removes such a field. Numbers, booleans and lists are stored as text. What exceeds a limit causes a warning. If the inbox has an access list, or with `isolate_inboxes`, the contact keeps no answers.
+          description: The answers, by label. The lead keeps 200 of up to 10,000 characters. The first 32 also become custom fields of the contact, as one line of up to 500 characters, and an empty value removes such a field. Numbers, booleans and lists are stored as text. What exceeds a limit causes a warning. If the inbox has an access list, or with `isolate_inboxes`, the contact keeps no answers. An inbox with an access list still copies the company, if its `same_company` reads that field.
         language:
           type: string
           nullable: true
