@@ -15,7 +15,10 @@ import (
 var closedEnums = map[string]bool{"HourWaiting.day": true, "StreamNote.type": true}
 
 // retiredValues are no longer sent. They stay listed, because programs that name them must still compile.
-var retiredValues = map[string][]string{"IneffectiveSetting.setting": {"rotation.alert_after_seconds"}}
+var retiredValues = map[string][]string{
+	"IneffectiveSetting.setting": {"rotation.alert_after_seconds"},
+	"IneffectiveSetting.needs":   {"rule_office_hours"},
+}
 
 // openResponseEnums opens the enums of all schemas that responses and webhooks use.
 func (g *generator) openResponseEnums(paths, sharedResponses, webhooks *yaml.Node) {

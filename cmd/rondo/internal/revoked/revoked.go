@@ -1,5 +1,6 @@
 // Package revoked has the rule that `rondo apply` and `rondo import` share: they undo no removal of access that someone else made.
-// The cluster says which removals those are.
+// The cluster says which removals those are. This package fetches them, applies them to an agent's fields, and reads the
+// flag --restore-access. Access lists and groups are left to package manifest, because only `rondo apply` writes them.
 package revoked
 
 import (
