@@ -48591,7 +48591,7 @@ components:
           description: The setting's field.
         needs:
           type: string
-          x-extensible-enum: [auto_assign, automatic_mode, company_by_domain, default_assignee_mode, drain_burst, fallback_step, fewest_given_strategy, form_routing, inbox_access, least_open_strategy, member_weights, no_assigning_rule, no_form_rule, no_rule_override, offers, office_hours, one_rotation, outside_hours, presence, reported_replies, respect_capacity, rotation_mode, team, team_membership, weighted_strategy]
+          x-extensible-enum: [auto_assign, automatic_mode, company_by_domain, default_assignee_mode, drain_burst, fallback_step, fewest_given_strategy, form_routing, inbox_access, least_open_strategy, member_weights, no_assigning_rule, no_form_rule, no_rule_override, offers, office_hours, one_rotation, outside_hours, presence, reported_replies, respect_capacity, rotation_mode, team, team_membership, weighted_strategy, rule_office_hours]
           description: The condition that is not met.
         code:
           type: string

@@ -285,6 +285,9 @@ func diffRule(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
+	if row.Live == nil && row.Draft.OfficeHours == "" { // its author has written no such line
+		changes = slices.DeleteFunc(changes, func(change explain.Change) bool { return change.Pointer == "/office_hours" })
+	}
 	view := rest.DiffView{Revision: row.Revision, Against: row.Version, Changes: viewChanges(changes)}
 	if explained {
 		view.Explanation = explain.DescribeChanges(changes)
