@@ -42,6 +42,7 @@ export function getSettingLabel({ setting, code }: IneffectiveSetting): string {
 /** Says which setting has no effect, and what it needs. A newer node may report a condition that has no text here. */
 export function describeIneffectiveSetting(item: IneffectiveSetting, rule = ""): string {
   const isOverride = item.needs === "no_rule_override" || item.needs === "no_assigning_rule";
-  const template = rule && isOverride ? t.effects.overriddenBy : t.effects.needs[item.needs];
+  const texts: Partial<Record<IneffectiveSetting["needs"], string>> = t.effects.needs;
+  const template = rule && isOverride ? t.effects.overriddenBy : texts[item.needs];
   return template ? interpolate(template, { setting: getSettingLabel(item), rule }) : item.detail;
 }

@@ -50,5 +50,5 @@ export const effects = {
     reported_replies: "A service level target, escalation or rule waits for replies, which Rondo does not see in this inbox.",
     no_form_rule: "The inbox’s settings have no effect on forms, because a rule assigns all of them.",
     form_routing: "Leads from forms are not assigned until the inbox or a rule assigns them.",
-  } satisfies Record<IneffectiveSetting["needs"], string>,
+  } satisfies Record<Exclude<IneffectiveSetting["needs"], "rule_office_hours">, string>,
 };

@@ -25,7 +25,6 @@ const unaryOperators = ["set", "not_set"];
 const dateOperators = ["before", "after", "on_or_before", "on_or_after"];
 const operatorsWithoutCase = [...unaryOperators, ...dateOperators, ...numberOperators];
 
-/** The fields whose name says how to read them. */
 /** These fields match in any spelling, so they offer a reading only to a stored condition that has one. */
 const selfReadingFields = ["contact.language", "contact.country"];
 
@@ -218,10 +217,8 @@ function adaptComparison(field: RuleField, old: Condition, op: string): Conditio
 /** An operator for numbers says that the answer is one. Another operator compares with choices such as 51-200 as they are. */
 function withOperator(field: RuleField, old: Condition, op: string): Condition {
   const [wasThreshold, isThreshold] = [numberOperators.includes(old.op ?? ""), numberOperators.includes(op)];
-  if (isThreshold && !isNumeric(old) && readingsOf(field).includes("number")) {
-    const { read_as: _, ...unread } = withNumericOperands(old);
-    return adaptComparison(field, unread, op);
-  }
+  if (isThreshold && !isNumeric(old) && readingsOf(field).includes("number"))
+    return adaptComparison(field, { ...withNumericOperands(old), read_as: "number" }, op); // a rule from 0.21.0 implies less
   const hasChoices = findQuestion(old.field)?.answers.some(({ value }) => /[^\d.,\s]/.test(value));
   const picksChoices = wasThreshold && !isThreshold && !unaryOperators.includes(op) && hasChoices;
   return adaptComparison(field, picksChoices ? { ...old, read_as: "list" } : old, op);
