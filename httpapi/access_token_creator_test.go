@@ -26,7 +26,7 @@ func newTwoAdminsFixture(t *testing.T) *accessFixture {
 	return c
 }
 
-func (c *accessFixture) setFeatureLevel(level uint32) {
+func (c *fakeCluster) setFeatureLevel(level uint32) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.state.FeatureLevel = level

@@ -357,10 +357,12 @@ func TestNewSecretCountsAtOnce(t *testing.T) {
 // deleteUsedInbox deletes a connector's inbox, as earlier releases allowed.
 func (p connectorFixture) deleteUsedInbox(t *testing.T, id string) {
 	t.Helper()
+	p.mu.Lock()
 	level := p.state.FeatureLevel
-	p.state.FeatureLevel = min(level, feature.ConnectorsHoldInbox.Level()-1)
+	p.mu.Unlock()
+	p.setFeatureLevel(min(level, feature.ConnectorsHoldInbox.Level()-1))
 	if got := doRequest(p, "DELETE", "/v1/inboxes/"+id, ""); got.status >= http.StatusMultipleChoices {
 		t.Fatalf("delete inbox %s: %s", id, got.body)
 	}
-	p.state.FeatureLevel = level
+	p.setFeatureLevel(level)
 }

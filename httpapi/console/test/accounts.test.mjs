@@ -66,6 +66,7 @@ test("a lead that no rule assigns says so", async () => {
     steps: [{ assign: { team: "firms", keep_open: true } }],
   });
   await api("POST", "/rules/pros/publish", {});
+  await api("PATCH", "/inboxes/firms", { assignment: { forms: "rules" } });
   await api("POST", "/inboxes/firms/forms", { id: "f1", form: "demo", from: { address: "max@other.example" } });
   const { items } = await api("GET", "/conversations?kind=lead");
   await goTo(`story/${items[0].id}`);

@@ -176,8 +176,7 @@ test("all that was done in a tab is a script", async () => {
     .click();
   await page.getByRole("button", { name: "Changes as a script" }).click();
   const script = await page.locator("main pre").textContent();
-  await callApi(node, "DELETE", "/agents/zoe-o-neil");
-  runShell(script);
-  assert.equal((await callApi(node, "GET", "/agents/zoe-o-neil")).name, "Zoë O'Neil");
+  runShell(script.replaceAll("zoe-o-neil", "zoe-again"));
+  assert.equal((await callApi(node, "GET", "/agents/zoe-again")).name, "Zoë O'Neil");
   assert.deepEqual(page.pageErrors, []);
 });

@@ -252,6 +252,7 @@ test("a webhook is told what happens, and what has failed is sent again", async 
   await page.getByText(/Delivered in \d+ ms/).waitFor();
   assert.ok(isSignedWith(endpoint.got[0], secret), "the secret that is shown signs");
 
+  await callApi(node, "PATCH", "/webhooks/the-crm", { types: ["assignment.changed"] });
   endpoint.got.length = 0;
   endpoint.says = 500;
   const { conversation } = await sendCustomerMessage(node, "Bob Ray");

@@ -63,12 +63,16 @@ async function assertStoredOnce(name) {
   );
 }
 
-/** Makes the node reject forms with 503, and returns the function that repairs it. */
-async function breakConnector(inbox) {
-  await putInbox(inbox);
-  await putConnector(inbox);
-  await fetch(`${node.url}/v1/inboxes/${inbox}`, { method: "DELETE" });
-  return (settings) => putConnector("web", settings);
+/** Makes the node reject forms with 503, by lowering its limit of idempotency keys. Returns the function that repairs it. */
+async function exhaustKeys() {
+  const limit = 1000; // the lowest
+  const useKey = (n) => callApi(node, "PUT", "/groups/keys", { name: "Keys" }, { "Idempotency-Key": `key-${n}` });
+  for (let first = 0; first < limit; first += 50) await Promise.all(Array.from({ length: 50 }, (_, n) => useKey(first + n)));
+  await callApi(node, "PUT", "/cluster/limits", { idempotency_keys: limit });
+  return async (settings) => {
+    await putConnector("web", settings);
+    await callApi(node, "PUT", "/cluster/limits", { idempotency_keys: 100 * limit });
+  };
 }
 
 test("the form is retried after no response, a lost response and a stranger's 200, and is stored once", async () => {
@@ -322,7 +326,7 @@ test("a rejected form keeps its answers, and is not retried", async () => {
 });
 
 test("a failed navigation shows the answers as text, retries, and follows the redirect", async () => {
-  const repair = await breakConnector("first");
+  const repair = await exhaustKeys();
   const page = await fillIn("pia", { policy: "script-src 'self'" });
   await send(page);
   await page.getByText("Sending your form.").waitFor();
@@ -336,7 +340,7 @@ test("a failed navigation shows the answers as text, retries, and follows the re
 test("the retry page shows its button after five minutes, and at once without JavaScript", async () => {
   for (const javaScriptEnabled of [true, false]) {
     const name = `script-${javaScriptEnabled}`;
-    const repair = await breakConnector(name);
+    const repair = await exhaustKeys();
     const page = await fillIn(name, { policy: "script-src 'self'", javaScriptEnabled });
     await send(page);
     await page.getByText("Your form has not arrived yet").waitFor();

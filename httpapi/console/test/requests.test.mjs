@@ -19,7 +19,7 @@ const isInView = (locator) =>
   });
 
 test("the request and Reply are in view for an SMS, an email and a lead, whatever the customer wrote", async () => {
-  await createDesk(node, "Care", ["Ana"], { inbox: { previews: true } });
+  await createDesk(node, "Care", ["Ana"], { inbox: { previews: true, assignment: { team: "care", forms: "rules" } } });
   await api("PUT", "/rules/forms", { name: "Forms", on: { on: "form_submitted" }, steps: [{ assign: { team: "care", keep_open: true } }] });
   await api("POST", "/rules/forms/publish", {});
   const submit = (id, fields) =>

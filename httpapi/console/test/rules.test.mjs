@@ -120,7 +120,7 @@ test("a new condition ignores case, and reads a number if its operator needs one
   await page.getByLabel("Value", { exact: true }).fill("500");
   await page.getByRole("button", { name: "Save", exact: true }).click();
   await page.getByText("Draft saved").waitFor();
-  assert.deepEqual((await get("/rules/reads")).when, { field: "contact.field.seats", op: "at_least", value: "500" });
+  assert.deepEqual((await get("/rules/reads")).when, { field: "contact.field.seats", op: "at_least", value: "500", read_as: "number" });
   await callApi(leader, "DELETE", "/rules/reads");
 });
 

@@ -188,7 +188,7 @@ test("the connector test shows which answer became which detail, and a setting c
 test("one click lets an inbox take over from its rule, and its lead is handled like a conversation", async () => {
   const api = (...request) => callApi(node, ...request);
   await createDesk(node, "Emea", ["Dan"]);
-  await api("PUT", "/inboxes/site", { name: "Site", channel: { kind: "form" }, assignment: { mode: "rotation", team: "emea" } });
+  await api("PUT", "/inboxes/site", { name: "Site", channel: { kind: "form" }, assignment: { team: "emea", forms: "rules" } });
   const steps = [{ assign: { team: "sales", keep_open: true } }];
   await api("PUT", "/rules/site-forms", { name: "Forms in site", on: { on: "form_submitted", inbox: "site" }, steps });
   await api("POST", "/rules/site-forms/publish");
@@ -228,7 +228,7 @@ test("one click lets an inbox take over from its rule, and its lead is handled l
 
 test("a lead that nothing routed is reopened, and qualifying hands it to the closers", async () => {
   const api = (...request) => callApi(node, ...request);
-  await createDesk(node, "Qualifiers", ["Quinn"]);
+  await createDesk(node, "Qualifiers", ["Quinn"], { inbox: { assignment: { team: "qualifiers", forms: "rules" } } });
   await createDesk(node, "Closers", ["Cleo"]);
   await api("PUT", "/rules/qualified", { name: "Qualified", on: { on: "contact_qualified" }, steps: [{ assign: { team: "closers" } }] });
   await api("POST", "/rules/qualified/publish");
