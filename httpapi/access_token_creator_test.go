@@ -90,7 +90,7 @@ func TestRotationTakesATokenOver(t *testing.T) {
 	}
 	c.createToken("ian", "early", `"role":"admin"`)
 	c.createToken("ian", "late", `"role":"admin"`)
-	c.createToken("admin", "keys", `"permissions":["access.write"]`)
+	c.createToken("admin", "keys", `"permissions":["access.write","messages.receive"]`)
 	rotate("early")
 	c.mustSend("old-early", listTokens) // the grace period holds while Ian is an admin
 
