@@ -35,6 +35,7 @@ func TestOneServerKeepsItsPublicSocket(t *testing.T) {
 		listPort = "ss --listening --tcp --numeric --no-header sport = :443 | wc --lines"
 	)
 	r.startCA(90 * 24 * time.Hour)
+	runOn(t, m, "sudo sed -i /^bootstrap_access_control/d /etc/rondo/rondo.toml") // the release's own package has no such line
 	runOn(t, m, rollBack+"; sudo rondo init --url "+publicSite+" --accept-terms --acme-directory "+pebbleDirectory+`
 		sudo rondo team create sales --members ada,bo --create-agents
 		sudo rondo connector create form --team sales`)
