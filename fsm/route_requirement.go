@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -44,6 +45,13 @@ func setRelaxationWait(c *store.Conversation, seconds uint32) {
 	if c.Relaxation != nil {
 		c.Relaxation = &store.Relaxation{Seconds: seconds, DueMs: c.Relaxation.DueMs}
 	}
+}
+
+// isRelaxedByEarlierWait reports whether c is relaxed further than its wait allows. An escalation's offer begins a new wait,
+// and is still made with the steps of the previous one.
+func (tx *Tx) isRelaxedByEarlierWait(c *store.Conversation) bool {
+	isAhead := int64(c.Relaxation.OrZero().Seconds)*1000 > tx.NowMs-c.Assignment.SinceMs
+	return isAhead && c.Constraints == nil && tx.Has(feature.NewWaitsRelaxAnew)
 }
 
 // updateRelaxTimer sets or stops c's timer. The timer does not run during an offer; a step that

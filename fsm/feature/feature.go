@@ -489,6 +489,11 @@ const (
 	HeldReferencesStay Feature = 16 // An edit may keep a deleted owner, inbox or team, or a bot that is no longer one.
 )
 
+// Level 17: skill levels.
+const (
+	NewWaitsRelaxAnew Feature = 17 // After an escalation's offer has ended, skills are relaxed only as far as the new wait allows.
+)
+
 // Level 17: defaults.
 const (
 	GuardedCreations     Feature = 17 // An amendment can require that its resource does not exist.
