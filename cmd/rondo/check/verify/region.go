@@ -16,7 +16,9 @@ func (v *Verifier) coversRegion(a *agent, t *team, required string) (certainly, 
 		return v.has(regionSpellings), v.mayHave(regionSpellings)
 	}
 	country := countryOfRegion(required)
-	isCountry := func(region string) bool { return countryNamed(region) == country && !slices.Contains(homeNations, toNameKey(region)) }
+	isCountry := func(region string) bool {
+		return countryNamed(region) == country && !slices.Contains(homeNations, toNameKey(region))
+	}
 	if country == "" || !slices.ContainsFunc(a.config.Regions, isCountry) {
 		return false, false
 	}

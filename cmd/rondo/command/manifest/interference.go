@@ -148,7 +148,9 @@ func (p *Plan) demoteCallerLast(ctx context.Context, c *client.Client) error {
 			return err
 		}
 	}
-	isOfCaller := func(s Step) bool { return mayTakeRights(s) && (s.ID == token.Responsible || "agent:"+s.ID == self.Actor) }
+	isOfCaller := func(s Step) bool {
+		return mayTakeRights(s) && (s.ID == token.Responsible || "agent:"+s.ID == self.Actor)
+	}
 	if i := slices.IndexFunc(p.Steps, isOfCaller); i >= 0 {
 		p.Steps = slices.Concat(p.Steps[:i], p.Steps[i+1:], p.Steps[i:i+1])
 	}
