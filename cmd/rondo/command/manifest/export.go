@@ -111,10 +111,6 @@ func Export(ctx context.Context, c *client.Client, wanted ExportSelection, note 
 		if err == nil && n == catalog.Agent {
 			err = sortNamesakesByCreation(ctx, c, views)
 		}
-		if client.CodeOf(err) == "no_route" {
-			note(n.Plural + " omitted: not supported by this node")
-			continue
-		}
 		if isForbidden(err) && !wanted.KindsExplicit {
 			note(n.Plural + " omitted: permission denied")
 			denied = err

@@ -193,7 +193,7 @@ func TestApplySendsOnlyWhatItChanges(t *testing.T) {
 	n := startNode(t)
 	n.mustSend(`PUT /v1/agents/ana {"name":"Ana","email":"ana@example.com","fields":{"desk":"4","floor":"2"}}`)
 	files := store.Must(Read(strings.NewReader(`agents: {ana: {name: Ana, role: admin, fields: {desk: "4"}}}`), []string{"-"}))
-	plan := store.Must(BuildPlan(t.Context(), n.client, files, false))
+	plan := store.Must(BuildPlan(t.Context(), n.client, files))
 	if got, want := string(store.Must(json.Marshal(plan.Steps[0].patch))), `{"fields":{"floor":null},"role":"admin"}`; got != want {
 		t.Errorf("got the patch %s, want %s", got, want)
 	}

@@ -97,6 +97,13 @@ func (w *stepSender) setAddresses(ctx context.Context, s *Step, addresses []any)
 	return nil
 }
 
+// moveBeforeFirst moves step j before the first earlier step that matches, if there is one.
+func (p *Plan) moveBeforeFirst(j int, matches func(Step) bool) {
+	if i := slices.IndexFunc(p.Steps[:j], matches); i >= 0 {
+		copy(p.Steps[i:], slices.Concat(p.Steps[j:j+1], p.Steps[i:j]))
+	}
+}
+
 // deleteReplacedNotifiersFirst moves a pruned notifier's deletion before the step that replaces it. A cluster has one of each kind.
 func (p *Plan) deleteReplacedNotifiersFirst() {
 	for j, old := range p.Steps {
@@ -104,10 +111,7 @@ func (p *Plan) deleteReplacedNotifiersFirst() {
 			continue
 		}
 		isReplacement := func(s Step) bool { return s.resource.Kind == catalog.Connector && s.body["kind"] == old.before["kind"] }
-		if i := slices.IndexFunc(p.Steps[:j], isReplacement); i >= 0 {
-			copy(p.Steps[i+1:j+1], p.Steps[i:j])
-			p.Steps[i] = old
-		}
+		p.moveBeforeFirst(j, isReplacement)
 	}
 }
 
@@ -122,39 +126,19 @@ func (p *Plan) changeTriggeredRulesFirst() {
 		triggers := func(s Step) bool {
 			return s.resource.Kind == catalog.Rule && slices.Contains(listRuleReferences(s.body), triggered.resource.reference())
 		}
-		if i := slices.IndexFunc(p.Steps[:j], triggers); i >= 0 {
-			copy(p.Steps[i+1:j+1], p.Steps[i:j])
-			p.Steps[i] = triggered
-		}
+		p.moveBeforeFirst(j, triggers)
 	}
 }
 
 // demoteCallerLast moves to the end the step that demotes, suspends or deletes the admin on whose rights the caller depends.
-func (p *Plan) demoteCallerLast(ctx context.Context, c *client.Client) error {
-	mayTakeRights := func(s Step) bool {
+func (p *Plan) demoteCallerLast() {
+	takesRights := func(s Step) bool {
 		changesRights := s.Operation == Delete || s.patch["role"] != nil || s.patch["suspended"] == true
-		return s.resource.Kind == catalog.Agent && s.before["role"] == "admin" && changesRights
+		return s.resource.Kind == catalog.Agent && p.caller.DependsOn(s.ID) && changesRights
 	}
-	if !slices.ContainsFunc(p.Steps, mayTakeRights) {
-		return nil
-	}
-	var self struct{ Actor, Token string }
-	if _, err := c.Do(ctx, http.MethodGet, "/v1/self", nil, &self); err != nil {
-		return err
-	}
-	var token struct{ Responsible string }
-	if self.Token != "" {
-		if _, err := c.Do(ctx, http.MethodGet, "/v1/tokens/"+self.Token, nil, &token); err != nil && !isForbidden(err) && !isNotFound(err) {
-			return err
-		}
-	}
-	isOfCaller := func(s Step) bool {
-		return mayTakeRights(s) && (s.ID == token.Responsible || "agent:"+s.ID == self.Actor)
-	}
-	if i := slices.IndexFunc(p.Steps, isOfCaller); i >= 0 {
+	if i := slices.IndexFunc(p.Steps, takesRights); i >= 0 {
 		p.Steps = slices.Concat(p.Steps[:i], p.Steps[i+1:], p.Steps[i:i+1])
 	}
-	return nil
 }
 
 // replanAgents compares the agents again if step i is the last that writes one. A restored agent returns with their preferences,

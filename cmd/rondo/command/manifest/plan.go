@@ -12,6 +12,7 @@ import (
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/revoked"
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
@@ -68,6 +69,7 @@ type Plan struct {
 	placeholders []Step
 
 	mode        ApplyOptions
+	caller      revoked.Caller
 	isAbsent    map[reference]bool // deleted agents, and the new resources that are skipped
 	isNeeded    map[reference]bool // named by a setting that keeps its value
 	remarks     warnings           // what stays different from the files
@@ -78,10 +80,9 @@ type Plan struct {
 	restoresAgent bool // see replanAgents
 }
 
-// BuildPlan reads the resources in files from the cluster and returns a plan. With prune, the plan
-// also deletes resources that are in no file. BuildPlan changes nothing.
-func BuildPlan(ctx context.Context, c *client.Client, files Files, prune bool) (*Plan, error) {
-	return buildPlan(ctx, c, files, ApplyOptions{Prune: prune})
+// BuildPlan reads the resources in files from the cluster and returns a plan. It changes nothing.
+func BuildPlan(ctx context.Context, c *client.Client, files Files) (*Plan, error) {
+	return buildPlan(ctx, c, files, ApplyOptions{})
 }
 
 // buildPlan rewrites the resources in files as far as they would restore access, or mode is exact.
@@ -100,6 +101,9 @@ func buildPlan(ctx context.Context, c *client.Client, files Files, mode ApplyOpt
 			return nil, fmt.Errorf("list rules: %w", err)
 		}
 		all = slices.Concat(all, displaced)
+		if plan.caller, err = revoked.FetchCaller(ctx, c); err != nil {
+			return nil, fmt.Errorf("identify the caller: %w", err)
+		}
 	}
 	for _, n := range catalog.ManifestResources {
 		resources, err := inDependencyOrder(n, all)
@@ -117,26 +121,17 @@ func buildPlan(ctx context.Context, c *client.Client, files Files, mode ApplyOpt
 	}
 	plan.changeTriggeredRulesFirst()
 	if mode.Prune {
-		if err := plan.planPruning(ctx, c, files); err != nil {
-			return nil, err
+		for _, n := range slices.Backward(catalog.ManifestResources) {
+			if err := plan.planDeletions(ctx, c, n, files); err != nil {
+				return nil, fmt.Errorf("find %s to prune: %w", n.Plural, err)
+			}
 		}
 	}
-	if err := plan.demoteCallerLast(ctx, c); err != nil {
-		return nil, fmt.Errorf("find the caller's admin: %w", err)
+	if mode.isExact {
+		plan.deleteReplacedNotifiersFirst()
 	}
+	plan.demoteCallerLast()
 	return plan, plan.planPlaceholders(ctx, c)
-}
-
-func (p *Plan) planPruning(ctx context.Context, c *client.Client, files Files) error {
-	for _, n := range slices.Backward(catalog.ManifestResources) {
-		if err := p.planDeletions(ctx, c, n, files); err != nil {
-			return fmt.Errorf("find %s to prune: %w", n.Plural, err)
-		}
-	}
-	if p.mode.isExact {
-		p.deleteReplacedNotifiersFirst()
-	}
-	return nil
 }
 
 // inDependencyOrder returns the resources of a kind, placing each team after its fallback teams.
@@ -194,10 +189,7 @@ func fetchView(ctx context.Context, c *client.Client, resource Resource) (cli.Do
 	return cli.DecodeDoc(raw)
 }
 
-func isNotFound(err error) bool {
-	problem, rejected := errors.AsType[*client.Problem](err)
-	return rejected && problem.Status == http.StatusNotFound && problem.Code != "no_route"
-}
+func isNotFound(err error) bool { return client.IsNotFound(err) && client.CodeOf(err) != "no_route" }
 
 func isForbidden(err error) bool {
 	problem, rejected := errors.AsType[*client.Problem](err)
@@ -382,10 +374,8 @@ func (p *Plan) planDeletions(ctx context.Context, c *client.Client, n *catalog.R
 	unlisted := slices.DeleteFunc(slices.Clone(views), func(view cli.Doc) bool {
 		return slices.ContainsFunc(files.Resources, func(t Resource) bool { return t.Kind == n && t.ID == view["id"] }) || isPersonalView(n, view)
 	})
-	if n == catalog.Agent && len(unlisted) > 0 {
-		if unlisted, err = p.safelyPrunableAgents(ctx, c, unlisted, p.hasAdmin(views)); err != nil {
-			return err
-		}
+	if n == catalog.Agent {
+		unlisted = p.safelyPrunableAgents(unlisted, p.hasAdmin(views))
 	}
 	if n == catalog.Team {
 		unlisted = inDeletionOrder(unlisted)
@@ -427,12 +417,8 @@ func inDeletionOrder(teams []cli.Doc) (ordered []cli.Doc) {
 
 // safelyPrunableAgents returns the agents that can be pruned without locking anyone out: never the caller, and
 // no admin unless another one remains.
-func (p *Plan) safelyPrunableAgents(ctx context.Context, c *client.Client, agents []cli.Doc, adminRemains bool) ([]cli.Doc, error) {
-	var self struct{ Actor string }
-	if _, err := c.Do(ctx, http.MethodGet, "/v1/self", nil, &self); err != nil {
-		return nil, err
-	}
-	isCaller := func(view cli.Doc) bool { return "agent:"+cli.FormatValue(view["id"]) == self.Actor }
+func (p *Plan) safelyPrunableAgents(agents []cli.Doc, adminRemains bool) []cli.Doc {
+	isCaller := func(view cli.Doc) bool { return "agent:"+cli.FormatValue(view["id"]) == p.caller.Actor }
 	adminRemains = adminRemains || slices.ContainsFunc(agents, func(view cli.Doc) bool { return isCaller(view) && view["role"] == "admin" })
 	return slices.DeleteFunc(agents, func(view cli.Doc) bool {
 		switch id := cli.FormatValue(view["id"]); {
@@ -444,7 +430,7 @@ func (p *Plan) safelyPrunableAgents(ctx context.Context, c *client.Client, agent
 			return false
 		}
 		return true
-	}), nil
+	})
 }
 
 // hasAdmin reports whether one of the agents in files is an admin who can sign in once the plan is applied.

@@ -129,7 +129,7 @@ func TestUpdateOnlyDoesNotCreate(t *testing.T) {
 	pause := func(id string) Resource {
 		return Resource{Kind: catalog.Rule, ID: id, Doc: cli.Doc{"state": statePaused}, UpdateOnly: true}
 	}
-	plan, err := BuildPlan(t.Context(), c, Files{Resources: []Resource{pause("none"), pause("night"), pause("vip")}}, false)
+	plan, err := BuildPlan(t.Context(), c, Files{Resources: []Resource{pause("none"), pause("night"), pause("vip")}})
 	if err != nil || len(plan.Steps) != 1 || plan.Steps[0].followUps[0].Path != "/v1/rules/vip/pause" || plan.Unchanged != 0 {
 		t.Errorf("%v, %+v", err, plan)
 	}

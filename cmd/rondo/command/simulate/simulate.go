@@ -163,7 +163,7 @@ func readDraft(in io.Reader, names []string, out *cli.Printer) (manifest.Files, 
 func planDraft(ctx context.Context, c *client.Client, files manifest.Files, timeout time.Duration) (*manifest.Plan, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	return manifest.BuildPlan(ctx, c, files, false)
+	return manifest.BuildPlan(ctx, c, files)
 }
 
 // withDraftLocation makes an error about a change name its place in the draft's file.
