@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"cmp"
 	"net/http"
 
 	"github.com/rondohq/rondo/fsm"
@@ -62,9 +61,6 @@ func decodeUnsavedRule(a *rest.API, c *rest.Request) (written fsm.PutRule, v *st
 	v, err = a.ReadState(c)
 	if err != nil {
 		return written, nil, err
-	}
-	if stored, exists := v.Rules.ByID(written.ID); exists { // as in a PUT
-		written.OfficeHours = cmp.Or(written.OfficeHours, officeHoursOf(stored.Draft))
 	}
 	setRuleDefaults(v, &written)
 	return written, v, c.RejectHiddenIDs(v, written)
