@@ -41,8 +41,8 @@ export async function followTutorial(browser, node, { screenshot = async () => {
     await control("textbox", "Name").fill(requireInTutorial(name));
     await control("button", "Add").click();
   }
-  const [channel, method] = await page.locator("main option:checked").allTextContents(); // the country follows the time zone
-  assert.deepEqual([channel, method], [label("SMS"), label("Round robin")]);
+  const [channel, method, ...countries] = await page.locator("main option:checked").allTextContents(); // the time zone picks the country
+  assert.deepEqual([channel, method, countries.length], [label("SMS"), label("Round robin"), 1]);
 
   // Step 3: send test messages.
   await control("button", "Send a test message").click();
