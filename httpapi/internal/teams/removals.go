@@ -49,18 +49,18 @@ type removalView struct {
 	Actor  *string `json:"actor"` // The actor who took it away; null if the revisions do not go back far enough.
 }
 
-// A grant is a kind of access, or else an entry of a list.
-type grant struct {
+// An accessGrant is a kind of access, or else an entry of a list.
+type accessGrant struct {
 	name  string
 	entry store.RosterEntry
 }
 
 var (
-	accountGrant    = grant{name: "account"}
-	signInGrant     = grant{name: "sign_in"}
-	supervisorGrant = grant{name: "supervisor"}
-	adminGrant      = grant{name: "admin"}
-	everyoneGrant   = grant{name: "everyone"}
+	accountGrant    = accessGrant{name: "account"}
+	signInGrant     = accessGrant{name: "sign_in"}
+	supervisorGrant = accessGrant{name: "supervisor"}
+	adminGrant      = accessGrant{name: "admin"}
+	everyoneGrant   = accessGrant{name: "everyone"}
 )
 
 func listRemovals(a *rest.API, c *rest.Request, kind store.ResourceKind) (rest.Response, error) {
@@ -132,7 +132,7 @@ func hasGivenAccess(v *store.State, group store.GroupHandle) bool {
 	for inbox := range v.Inboxes.All() {
 		for _, revision := range readHistory(v, store.ResourceRef{Kind: store.ResourceInbox, Handle: uint64(inbox.Handle)}) {
 			grants, err := readGrants(revision, nil)
-			if err != nil || slices.Contains(grants, grant{entry: store.RosterEntry{Group: group}}) {
+			if err != nil || slices.Contains(grants, accessGrant{entry: store.RosterEntry{Group: group}}) {
 				return true
 			}
 		}
@@ -141,10 +141,10 @@ func hasGivenAccess(v *store.State, group store.GroupHandle) bool {
 }
 
 // findRemovals returns the grants that a resource has lost, each with the revision that last removed it.
-func findRemovals(v *store.State, resource store.ResourceRef) (map[grant]store.Revision, error) {
+func findRemovals(v *store.State, resource store.ResourceRef) (map[accessGrant]store.Revision, error) {
 	history := readHistory(v, resource)
 	// A resource that is created suspended or restricted has lost that access to its creator.
-	held := map[store.ResourceKind][]grant{
+	held := map[store.ResourceKind][]accessGrant{
 		store.ResourceAgent: {accountGrant, signInGrant}, store.ResourceInbox: {everyoneGrant},
 	}[resource.Kind]
 	oldestEvent, _ := store.First(v.Records.From(store.RecordID{}))
@@ -153,7 +153,7 @@ func findRemovals(v *store.State, resource store.ResourceRef) (map[grant]store.R
 		held = append(held, listPossibleGrants(v, history[0])...)
 		history[0].Actor, history[0].Via = "", ""
 	}
-	removals := map[grant]store.Revision{}
+	removals := map[accessGrant]store.Revision{}
 	for i, revision := range history {
 		grants, err := readGrants(revision, held)
 		if err != nil {
@@ -200,15 +200,15 @@ func readHistory(v *store.State, resource store.ResourceRef) (history []store.Re
 }
 
 // readGrants returns the grants of a revision. A deleted group keeps those that it held, because no list names it any more.
-func readGrants(revision store.Revision, held []grant) (grants []grant, err error) {
+func readGrants(revision store.Revision, held []accessGrant) (grants []accessGrant, err error) {
 	switch revision.Kind {
 	case store.ResourceAgent:
 		agent, err := store.DecodeRevisionRow[store.Agent](revision)
-		isHeld := map[grant]bool{
+		isHeld := map[accessGrant]bool{
 			accountGrant: !agent.Removed, signInGrant: !agent.Suspended,
 			supervisorGrant: agent.Role >= store.RoleSupervisor, adminGrant: agent.Role == store.RoleAdmin,
 		}
-		maps.DeleteFunc(isHeld, func(_ grant, is bool) bool { return !is })
+		maps.DeleteFunc(isHeld, func(_ accessGrant, is bool) bool { return !is })
 		return slices.Collect(maps.Keys(isHeld)), err
 	case store.ResourceGroup:
 		group, err := store.DecodeRevisionRow[store.Group](revision)
@@ -216,29 +216,29 @@ func readGrants(revision store.Revision, held []grant) (grants []grant, err erro
 			return held, err
 		}
 		for _, member := range group.Members {
-			grants = append(grants, grant{entry: store.RosterEntry{Agent: member}})
+			grants = append(grants, accessGrant{entry: store.RosterEntry{Agent: member}})
 		}
 		return grants, err
 	default:
 		inbox, err := store.DecodeRevisionRow[store.Inbox](revision)
 		if len(inbox.People.Access) == 0 {
-			return []grant{everyoneGrant}, err
+			return []accessGrant{everyoneGrant}, err
 		}
 		for _, entry := range inbox.People.Access {
-			grants = append(grants, grant{entry: store.RosterEntry{Agent: entry.Agent, Group: entry.Group}})
+			grants = append(grants, accessGrant{entry: store.RosterEntry{Agent: entry.Agent, Group: entry.Group}})
 		}
 		return grants, err
 	}
 }
 
 // listPossibleGrants returns the grants that a resource may have had before its oldest revision.
-func listPossibleGrants(v *store.State, oldest store.Revision) (grants []grant) {
+func listPossibleGrants(v *store.State, oldest store.Revision) (grants []accessGrant) {
 	if oldest.Kind == store.ResourceAgent {
-		return []grant{supervisorGrant, adminGrant}
+		return []accessGrant{supervisorGrant, adminGrant}
 	}
 	for agent := range v.Agents.All() {
 		if agent.CreatedMs <= oldest.TimeMs {
-			grants = append(grants, grant{entry: store.RosterEntry{Agent: agent.Handle}})
+			grants = append(grants, accessGrant{entry: store.RosterEntry{Agent: agent.Handle}})
 		}
 	}
 	if oldest.Kind == store.ResourceGroup {
@@ -247,7 +247,7 @@ func listPossibleGrants(v *store.State, oldest store.Revision) (grants []grant) 
 	for group := range v.Groups.All() {
 		history := readHistory(v, store.ResourceRef{Kind: store.ResourceGroup, Handle: uint64(group.Handle)})
 		if history[0].Revision < oldest.Revision || len(history) >= store.MaxRevisions {
-			grants = append(grants, grant{entry: store.RosterEntry{Group: group.Handle}})
+			grants = append(grants, accessGrant{entry: store.RosterEntry{Group: group.Handle}})
 		}
 	}
 	return grants

@@ -73,10 +73,11 @@ func (v *Verifier) checkDirectRequirements(e *Event, c *conversation, a *agent) 
 	if d.Kind == "owner" && d.Rule == "" && v.has(ownersServeInbox) { // a rule's step can name the owner
 		v.checkOwnerServesInbox(e, c, a)
 	}
+	isCheckedHere := a.config != nil && !d.advancesRingCursor() // checkTurn covers the rotation
 	switch {
-	case a.config != nil && a.config.Suspended && !d.advancesRingCursor(): // checkTurn covers the rotation
+	case isCheckedHere && a.config.Suspended:
 		v.addViolation(CheckTurns, e, "it went to %s, who is suspended", a.id)
-	case a.config != nil && a.config.NotAdmitted && !d.advancesRingCursor() && d.PreviousAssignee != a.id:
+	case isCheckedHere && a.config.NotAdmitted && d.PreviousAssignee != a.id:
 		v.addViolation(CheckTurns, e, "it went to %s, whom the identity provider does not admit", a.id)
 	case d.Kind == "account_owner" && a.config != nil && v.lacksRequirement(a, v.teams[c.team], c.requires):
 		v.addViolation(CheckTurns, e, "%s got it as the account's owner, but does not meet %q", a.id, c.requires.restrictionText())
@@ -104,7 +105,8 @@ func (v *Verifier) checkOwnerServesInbox(e *Event, c *conversation, a *agent) {
 	}
 	in, _ := v.servingInbox(c)
 	mayList := func(p Participant) bool {
-		return p.Agent == a.id || p.Group != "" && (v.groups[p.Group] == nil || v.groups[p.Group][a.id])
+		mayBeInGroup := v.groups[p.Group] == nil || v.groups[p.Group][a.id]
+		return p.Agent == a.id || p.Group != "" && mayBeInGroup
 	}
 	if in != nil && len(in.Members) > 0 && !slices.ContainsFunc(in.Members, mayList) {
 		v.addViolation(CheckTurns, e, "%s got it as the contact's owner, but is not a member of inbox %s", a.id, in.id)

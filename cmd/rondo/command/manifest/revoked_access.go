@@ -62,7 +62,8 @@ func (p *Plan) keepRemovedEntries(resource Resource, view cli.Doc, removals revo
 			p.remarks.addForResource(resource.label(), revoked.Code, revoked.Describe(removals[access], "removed "+name, name))
 		}
 	}
-	opens := isStated && len(entries) == 0 && resource.Kind == catalog.Inbox && len(removals) > 0
+	clearsList := isStated && len(entries) == 0 && resource.Kind == catalog.Inbox
+	opens := clearsList && len(removals) > 0
 	if opens { // which also admits each entry that was removed
 		actor := cmp.Or(removals["everyone"], slices.Min(slices.Collect(maps.Values(removals))))
 		p.remarks.addForResource(resource.label(), revoked.Code, revoked.Describe(actor, "restricted it", revoked.All))
