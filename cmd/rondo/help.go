@@ -17,7 +17,7 @@ type helpGroup struct{ title, members string }
 var commandGroups = []helpGroup{
 	{"Common commands", "dev agent team inbox webhook listen lead conversation contact explain apply"},
 	{"Routing", "rule schedule group account offer decision view notification preset"},
-	{"Integrations and data", "connector events import export batch"},
+	{"Integrations and data", "connector events import export batch mcp"},
 	{"Reports and analysis", "report top simulate staff verify checkpoint replay conformance"},
 	{"Access", "login logout token access audit"},
 	{"Running a cluster", "init join join-token server cluster config tls debug drill"},

@@ -30,6 +30,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/command/importer"
 	"github.com/rondohq/rondo/cmd/rondo/command/join"
 	"github.com/rondohq/rondo/cmd/rondo/command/manifest"
+	"github.com/rondohq/rondo/cmd/rondo/command/mcp"
 	"github.com/rondohq/rondo/cmd/rondo/command/preset"
 	"github.com/rondohq/rondo/cmd/rondo/command/recovery"
 	"github.com/rondohq/rondo/cmd/rondo/command/report"
@@ -77,7 +78,7 @@ func rootCommand() *cobra.Command {
 	clientCommands := append(resource.Commands(replay.DevServers, connectorSubcommands), manifest.Commands(replay.DevServers)...)
 	clientCommands = append(clientCommands, access.Commands(replay.DevServers)...)
 	clientCommands = append(clientCommands, join.TokenCommand(replay.DevServers), checkpoint.Command(replay.DevServers))
-	clientCommands = append(clientCommands, drill.Command(replay.DevServers))
+	clientCommands = append(clientCommands, drill.Command(replay.DevServers), mcp.Command(replay.DevServers))
 	for _, cmd := range append(clientCommands, conformance.Command(replay.DevServers, conformancePreset), preset.Command(replay.DevServers), importer.Command(replay.DevServers), batch.Command(replay.DevServers), audit.Command(replay.DevServers), backup.Command(replay.DevServers), debug.Command(replay.DevServers), top.Command(replay.DevServers), report.Command(replay.DevServers), simulate.SimulateCommand(replay.DevServers), simulate.StaffingCommand(replay.DevServers), verify.Command(replay.DevServers)) {
 		root.AddCommand(cli.AddTLSFlags(cmd))
 	}
@@ -119,6 +120,7 @@ var manualSections = map[string]string{
 	"init":    "/manual/install#create-the-cluster",
 	"join":    "/manual/install#join-the-other-machines",
 	"drill":   "/manual/drill",
+	"mcp":     "/manual/bots#connect-an-assistant-mcp",
 	"backup":  "/manual/backup-and-restore",
 	"restore": "/manual/backup-and-restore#restore-from-backup",
 	"recover": "/manual/backup-and-restore#recover-from-quorum-loss",

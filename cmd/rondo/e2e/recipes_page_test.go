@@ -3,6 +3,7 @@ package e2e
 import (
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -12,7 +13,7 @@ import (
 )
 
 var (
-	recipeFile    = regexp.MustCompile("(?s)```yaml\n# (\\S+)\n(.*?)```")
+	recipeFile    = regexp.MustCompile("(?s)```(?:yaml|python)\n# (\\S+)\n(.*?)```")
 	recipeSession = regexp.MustCompile("(?s)```console(\n.*?)\n```")
 	// A read can be repeated, so it may wait for a timer or for background work.
 	recipeRead   = regexp.MustCompile(`^rondo \w+ (list|holdings) `)
@@ -57,6 +58,19 @@ func TestGuidePages(t *testing.T) {
 			runRecipe(t, server, strings.Replace(readFile(t, "../../../httpapi/manual/"+name+".md"), setup, "", 1))
 		})
 	}
+}
+
+// TestBotPage runs bots.md with access control on, which shows that the bot's scoped token is enough.
+func TestBotPage(t *testing.T) {
+	tier.Require(t, tier.CI)
+	if _, err := exec.LookPath("python3"); err != nil {
+		skipOrFailIfMissing(t, "python3 is not installed")
+	}
+	t.Parallel()
+	server := startDevCluster(t, "--nodes", "1").nodeAt(0)
+	adminToken := regexp.MustCompile(`rondo_\w+`).FindString(mustRunRondo(t, "access", "start", "--yes", "--server", server.url))
+	prompt := fmt.Sprintf("\n$ export RONDO_TOKEN=%s RONDO_URL=%s; ", adminToken, server.url)
+	runRecipe(t, server, strings.ReplaceAll(readFile(t, "../../../httpapi/manual/bots.md"), "\n$ ", prompt))
 }
 
 // runRecipe saves a recipe's files in a new directory and runs its commands there.

@@ -23,7 +23,8 @@ function renderComment(text, indent) {
 }
 
 function renderType(schema, indent = "") {
-  if (!schema || Object.keys(schema).length === 0) return "unknown";
+  // A schema with only a description accepts any value, such as a message's text, which is usually a string.
+  if (!schema || Object.keys(schema).every((key) => key === "description")) return "unknown";
   // The released types stay, so that programs compile: an open enum is the union of its known values.
   if (schema.nullable && !schema["x-released-not-null"]) {
     const words = schema.enum?.filter((value) => value !== null);

@@ -78,6 +78,8 @@ test("a CommonJS program with the released types compiles and runs", () => {
   const program = `import { type Decision, Rondo } from "@rondohq/client";
     const rondo = new Rondo({ nodes: ["${node.url}"] });
     export const handOff = () => rondo.call("POST /v1/conversations/{id}/handoff", { path: { id: "c1" } });
+    const body = { id: "m1", from: { address: "+15550198" }, subject: "Order 77", text: "Hello" };
+    export const submit = () => rondo.call("POST /v1/inboxes/{id}/messages", { path: { id: "sms" }, body });
     export const listSkipped = (decision: Decision): string[] => decision.passed_over.map(({ agent }) => agent);
     rondo.all("GET /v1/rules/fields", {}).then(({ items }) => console.log(items.length > 0));`;
   writeFileSync(join(folder, "program.cts"), program);
