@@ -207,7 +207,7 @@ func (c DeleteConnector) apply(tx *Tx) (store.Result, error) {
 	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceConnector, Handle: uint64(row.Handle)}}, nil
 }
 
-var usesOfInbox = []func(*store.State, store.InboxHandle) store.MessageList{connectorsUsingInbox}
+var usesOfInbox = []func(*store.State, store.InboxHandle) store.MessageList{connectorsUsingInbox, scopesUsingInbox}
 
 // connectorsUsingInbox lists the connectors that deliver to an inbox.
 func connectorsUsingInbox(s *store.State, inbox store.InboxHandle) (list store.MessageList) {
@@ -261,9 +261,12 @@ type CaptchaNote struct {
 	WithoutToken bool   `cbor:"2,keyasint,omitempty" since:"16"` // an accepted form had none
 	WasAsked     bool   `cbor:"3,keyasint,omitempty" since:"16"` // the verifier was asked
 	Failure      string `cbor:"4,keyasint,omitempty" since:"16"` // why it gave no verdict the last time, or ""
+
+	Results store.CaptchaResults `cbor:"380,keyasint,omitzero" since:"17"` // since the node's last report
 }
 
-func (n CaptchaNote) appliedTo(stats store.ConnectorStats, nowMs int64) store.ConnectorStats {
+func (n CaptchaNote) appliedTo(c store.Connector, nowMs int64) store.ConnectorStats {
+	stats := c.Stats
 	if n.WithToken {
 		stats.WithTokenMs = nowMs
 	}
@@ -272,6 +275,9 @@ func (n CaptchaNote) appliedTo(stats store.ConnectorStats, nowMs int64) store.Co
 	}
 	if n.WasAsked {
 		stats.CaptchaFailure = n.Failure
+	}
+	if known := c.CaptchaResults(); n.Results.Setup == known.Setup { // a late report may concern a replaced secret
+		stats.Captcha = known.FollowedBy(n.Results)
 	}
 	return stats
 }
@@ -306,7 +312,7 @@ func (c NoteConnectors) apply(tx *Tx) (store.Result, error) {
 			row.Stats.Rejected += n.Rejected
 			row.Stats.RejectedMs, row.Stats.Reason, row.Stats.Detail = tx.NowMs, n.Reason, n.Detail
 		}
-		row.Stats = n.Captcha.appliedTo(row.Stats, tx.NowMs)
+		row.Stats = n.Captcha.appliedTo(row, tx.NowMs)
 		row.Learned = n.learnNumber(row.Learned)
 		tx.Connectors.Put(row)
 	}

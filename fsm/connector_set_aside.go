@@ -49,6 +49,9 @@ func checkSetAsideItem(check *store.Validator, item store.SetAsideItem) {
 	check.CheckText("/items", item.Remote, maxRemoteBytes)
 	check.CheckText("/items", item.URL, maxURLRunes)
 	check.CheckText("/items", item.Via.Address, store.MaxAddressBytes)
+	if form, isForm := decodeSetAsideForm(item); len(item.Form) > 0 && (!isForm || form.Validate() != nil) {
+		check.Add("/items", "format", "internal error: the node sent an invalid form")
+	}
 	if n := len(item.Customer); n < 1 || n > store.MaxAddresses {
 		check.Add("/items", "out_of_range", "%d is out of range; it must be from %d to %d", n, 1, store.MaxAddresses)
 		return

@@ -29,11 +29,16 @@ func setAsideAccessRejection() *store.Rejection {
 	return store.Reject(store.NoAccess, "this request concerns an inbox that you do not have access to; ask an admin")
 }
 
+func blockedItemRejection() *store.Rejection {
+	return store.Reject(store.BlockedContact, "the item's sender is blocked; unblock the contact first")
+}
+
 func setAsideResult(list store.SetAsideList) store.Result {
 	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceConnector, Handle: uint64(list.Connector)}}
 }
 
-// RecoverSetAside turns an item that was set aside into a customer's message. For generated mail and bots, it also accepts the sender.
+// RecoverSetAside turns an item that was set aside into a customer's message, or a form that failed its CAPTCHA into a lead.
+// For generated mail and bots, it also accepts the sender.
 type RecoverSetAside struct {
 	// The id of the connector.
 	Connector store.ConnectorID `json:"connector" cbor:"1,keyasint"`
@@ -71,7 +76,10 @@ func (c RecoverSetAside) apply(tx *Tx) (store.Result, error) {
 	}
 	item := list.Items[at]
 	if _, blocked := findBlockedContact(tx.State, item.Customer[0], item.Customer[1:]); blocked {
-		return store.Result{}, store.Reject(store.BlockedContact, "the item's sender is blocked; unblock the contact first")
+		return store.Result{}, blockedItemRejection()
+	}
+	if form, isForm := decodeSetAsideForm(item); isForm {
+		return tx.recoverSetAsideForm(list, at, form)
 	}
 	if item.Reason.DependsOnSender() && by.SeesSenderDecisions(tx.State, list.Connector) {
 		if list.Senders, err = withDecision(list.Senders, item.Sender(), true, tx.NowMs); err != nil {

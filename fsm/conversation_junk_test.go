@@ -12,7 +12,7 @@ func init() {
 	item := store.SetAsideItem{ID: "m", Reason: store.AsideJunkFolder, Inbox: 1, Customer: []store.Sender{{Address: "a"}}}
 	samples = append(samples, MarkJunk{"c", true, "a"}, UndoJunk{"c"}, FollowJunkFolder{"mail", "c", true, item})
 	laterSamples["later entry of connector.note, captcha"] = NoteConnectors{
-		[]ConnectorNote{{ID: "form", Captcha: CaptchaNote{true, true, true, "f"}}},
+		[]ConnectorNote{{ID: "form", Captcha: CaptchaNote{WithToken: true, WithoutToken: true, WasAsked: true, Failure: "f"}}},
 	}
 	mark := store.JunkMark{
 		ClosedMs: 1, WasClosed: true, InFolder: true, HasBlocked: true, MadeOwner: true, Assignee: 2, Owner: 3,

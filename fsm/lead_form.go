@@ -103,6 +103,14 @@ func (c SubmitForm) withoutGenerated() Command {
 }
 
 func (c SubmitForm) apply(tx *Tx) (store.Result, error) {
+	result, err := c.submit(tx)
+	if err == nil {
+		tx.deleteFailedAttemptsOf(c)
+	}
+	return result, err
+}
+
+func (c SubmitForm) submit(tx *Tx) (store.Result, error) {
 	inbox, ok := tx.Inboxes.ByID(c.Inbox)
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no inbox %q", c.Inbox)

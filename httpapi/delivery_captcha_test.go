@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -9,10 +10,12 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm/feature"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/egress"
 )
 
-// A captchaFixture is a form connector beside a verifier, which knows the secret hush and the token solved.
+// A captchaFixture is a form connector beside a verifier, which knows the secret hush and the tokens solved and scored.
+// Like Google, it blames the token if the secret is the site key.
 type captchaFixture struct {
 	connectorFixture
 	verifierURL string
@@ -25,17 +28,27 @@ func newCaptchaFixture(t *testing.T) captchaFixture {
 		switch {
 		case p.isDown.Load():
 			w.WriteHeader(http.StatusBadGateway)
+		case r.PostFormValue("secret") == "site-key":
+			fmt.Fprint(w, `{"success":false,"error-codes":["invalid-input-response"]}`)
 		case r.PostFormValue("secret") != "hush":
 			fmt.Fprint(w, `{"success":false,"error-codes":["invalid-input-secret"]}`)
 		case r.PostFormValue("response") == "solved":
 			fmt.Fprint(w, `{"success":true}`)
+		case r.PostFormValue("response") == "scored":
+			fmt.Fprint(w, `{"success":true,"score":0.1}`)
 		default:
 			fmt.Fprint(w, `{"success":false,"error-codes":["invalid-input-response"]}`)
 		}
 	}))
-	t.Cleanup(verifier.Close)
 	p.verifierURL = verifier.URL + "/siteverify"
-	hosts, err := egress.ParseAllowlist([]string{strings.TrimPrefix(verifier.URL, "http://")})
+	p.allowServer(t, verifier)
+	return p
+}
+
+// allowServer lets the node call a server, which is closed after the test.
+func (p *connectorFixture) allowServer(t *testing.T, server *httptest.Server) {
+	t.Cleanup(server.Close)
+	hosts, err := egress.ParseAllowlist([]string{strings.TrimPrefix(server.URL, "http://")})
 	if err == nil {
 		trust := Trust{Keys: p.keys, Hosts: func() egress.Allowlist { return hosts }}
 		p.Handler, err = New(Options{Cluster: p.fakeCluster, Version: "test", Trust: trust})
@@ -43,7 +56,6 @@ func newCaptchaFixture(t *testing.T) captchaFixture {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return p
 }
 
 func (p captchaFixture) patch(body string) string {
@@ -67,7 +79,7 @@ func (p captchaFixture) wantForm(t *testing.T, body string, status int, headers 
 func TestFormRequiresCaptcha(t *testing.T) {
 	p := newCaptchaFixture(t)
 	p.wantForm(t, "email=early@example.com", http.StatusOK)
-	wantTexts(t, p.requireCaptcha("hush"), "captcha_token_missing", "!captcha_not_checked", "!captcha_replaces_secret", `"state":"required"`)
+	wantTexts(t, p.requireCaptcha("hush"), "captcha_token_missing", "!captcha_not_checked", "!captcha_replaces_secret", `"state":"unproven"`)
 	for i, input := range []string{"cf-turnstile-response", "h-captcha-response", "g-recaptcha-response"} {
 		p.wantForm(t, fmt.Sprintf("email=kim%d@example.com&%s=solved", i, input), http.StatusOK)
 		p.wantForm(t, fmt.Sprintf("email=bot%d@example.com&%s=forged", i, input), http.StatusBadRequest)
@@ -104,6 +116,97 @@ func TestCaptchaOutageCostsNoLead(t *testing.T) {
 	wantProblem("connector_failing")
 	wantTexts(t, p.patch(`{"settings":{"captcha":null}}`), `"state":"unchecked"`)
 	wantProblem("!connector_failing")
+}
+
+// wantState saves the connector, which flushes the node's notes.
+func (p captchaFixture) wantState(t *testing.T, state, problem string) {
+	t.Helper()
+	wantTexts(t, p.patch(`{}`), `"state":"`+state+`"`)
+	wantTexts(t, doRequest(p, "GET", "/v1/reports/problems", "").body, problem)
+}
+
+func (p captchaFixture) sendForms(t *testing.T, count int, format string, status int) {
+	t.Helper()
+	for i := range count {
+		p.wantForm(t, fmt.Sprintf(format, i), status)
+	}
+}
+
+func TestUnprovenCaptchaAcceptsEveryForm(t *testing.T) {
+	p := newCaptchaFixture(t)
+	p.requireCaptcha("site-key")
+	p.sendForms(t, 9, "email=kim%d@example.com&g-recaptcha-response=solved", http.StatusOK)
+	p.wantState(t, "unproven", "!connector_failing")
+	wantTexts(t, doRequest(p, "POST", "/v1/connectors/site/test", "{}").body, `"state":"unproven"`, "!captcha_not_checked")
+	p.wantForm(t, "email=tenth@example.com", http.StatusOK)
+	p.wantState(t, "unproven", "connector_failing")
+
+	p.requireCaptcha("hush")
+	p.wantState(t, "unproven", "!connector_failing")
+	p.wantForm(t, "email=lou@example.com&g-recaptcha-response=solved", http.StatusOK)
+	p.wantForm(t, "email=bot@example.com", http.StatusBadRequest)
+	p.requireCaptcha("hush")
+	p.wantState(t, "required", "!connector_")
+	p.requireCaptcha("site-key")
+	p.wantForm(t, "email=max@example.com&g-recaptcha-response=another", http.StatusOK)
+}
+
+func TestManyFailedSendersAreAProblem(t *testing.T) {
+	p := newCaptchaFixture(t)
+	p.requireCaptcha("hush")
+	p.wantForm(t, "email=kim@example.com&g-recaptcha-response=solved", http.StatusOK)
+	p.sendForms(t, 12, "email=bot@example.com&message=%d", http.StatusBadRequest)
+	p.wantState(t, "required", "!connector_rejecting")
+	p.sendForms(t, 9, "email=visitor%d@example.com", http.StatusBadRequest)
+	p.wantState(t, "rejecting", "connector_rejecting")
+	p.wantForm(t, "email=lou@example.com&g-recaptcha-response=scored", http.StatusOK)
+	p.wantState(t, "scored", "!connector_rejecting")
+	wantTexts(t, doRequest(p, "GET", "/v1/connectors/site", "").body, "reCAPTCHA v2")
+}
+
+func TestRejectedFormIsRecoveredWithItsAnswers(t *testing.T) {
+	p := newCaptchaFixture(t)
+	p.requireCaptcha("hush")
+	p.wantForm(t, "email=kim@example.com&g-recaptcha-response=solved", http.StatusOK)
+	p.wantForm(t, "email=lou@example.com&message="+strings.Repeat("long", 2000)+"&seats=forty", http.StatusBadRequest)
+	p.sendForms(t, 20, "email=visitor%d@example.com&message=Quote", http.StatusBadRequest)
+	p.patch(`{}`)
+	connector, _ := p.View(0).Connectors.ByID("site")
+	items := p.View(0).SetAside.OfConnector(connector.Handle).Items
+	recoverItem := func(at int) (answers string) {
+		response := doRequest(p, "POST", "/v1/connectors/site/set-aside/recover", `{"item":"`+items[at].ID+`"}`)
+		wantTexts(t, response.body, `"opened":true`)
+		var recovered struct{ Conversation store.ConversationID }
+		_ = json.Unmarshal([]byte(response.body), &recovered) // otherwise there is no lead below
+		lead, _ := p.View(0).Conversations.ByID(recovered.Conversation)
+		if !lead.Lead || lead.Assignment.Assignee == 0 {
+			t.Fatalf("got %+v, want an assigned lead", lead)
+		}
+		for _, answer := range p.View(0).Submissions.NewestOfLead(lead.Handle).Answers {
+			answers += answer.Label + answer.Value
+		}
+		return answers
+	}
+	if got := recoverItem(0); len(got) != store.MaxSetAsideAnswerBytes || !strings.HasSuffix(got, "seatsforty") {
+		t.Errorf("got %d bytes of answers, want %d that end with the seats", len(got), store.MaxSetAsideAnswerBytes)
+	}
+	wantTexts(t, recoverItem(19), "Quote")
+	if got := recoverItem(20); got != "" || strings.Contains(string(items[20].Form), "Quote") {
+		t.Errorf("the 21st form of a minute has kept its answers: %q", items[20].Form)
+	}
+	p.wantForm(t, "email=Visitor3@example.com&message=Quote&g-recaptcha-response=solved", http.StatusOK)
+	wantTexts(t, doRequest(p, "GET", "/v1/connectors/site/set-aside", "").body, "visitor2@", `"lead":true`, "!visitor3@", "!Quote")
+}
+
+func TestCaptchaIsProvedOnTheNodeDuringAnUpgrade(t *testing.T) {
+	p := newCaptchaFixture(t)
+	p.state.FeatureLevel = feature.CaptchasKeepLeads.Level() - 1
+	p.requireCaptcha("hush")
+	p.wantForm(t, "email=early@example.com", http.StatusOK)
+	p.wantForm(t, "email=kim@example.com&g-recaptcha-response=solved", http.StatusOK)
+	p.wantForm(t, "email=bot@example.com", http.StatusBadRequest)
+	p.wantState(t, "required", "!connector_")
+	wantTexts(t, doRequest(p, "GET", "/v1/connectors/site/set-aside", "").body, "bot@example.com", `!"lead"`)
 }
 
 func TestCaptchaSettingIsValidated(t *testing.T) {

@@ -25764,7 +25764,7 @@ paths:
       operationId: listSetAside
       tags: [connectors]
       summary: List a connector's set-aside items
-      description: Returns what a person may have written, but the connector did not take as a message or a reply. Items have no text. They are kept for 30 days, and at most 500 per connector. Only supervisors and admins see items, and only those of the inboxes that they can access.
+      description: Returns what a person may have written, but the connector did not take as a message or a reply. No text is returned. They are kept for 30 days, and at most 500 per connector. Only supervisors and admins see items, and only those of the inboxes that they can access.
       x-permission: connectors.read
       parameters:
         - name: id
@@ -25835,7 +25835,7 @@ paths:
       operationId: recoverSetAside
       tags: [connectors]
       summary: Recover a set-aside item
-      description: Routes the item as a customer's message, and removes it from the list. If its reason is `generated_mail` or `bot`, its sender is accepted from now on. Only supervisors and admins see items, and only those of the inboxes that they can access.
+      description: Routes the item as a customer's message, or a form that failed its CAPTCHA as a lead, and removes it from the list. If its reason is `generated_mail` or `bot`, its sender is accepted from now on. Only supervisors and admins see items, and only those of the inboxes that they can access.
       x-permission: rules.write
       parameters:
         - name: id
@@ -26245,7 +26245,7 @@ paths:
       operationId: testConnector
       tags: [connectors]
       summary: Test a connector
-      description: Builds a delivery as the provider would, signs it with the connector's secrets, and verifies, parses and applies it to a copy of the state. Nothing is changed. `missing` lists the setup steps that remain, and `explanation` says who would get the conversation and why. For the kinds `slack` and `smtp`, it checks the settings and sends a real test message to `agent`. For the kind `ticket_system`, it reads real tickets and users.
+      description: Builds a delivery as the provider would, signs it with the connector's secrets, and verifies, parses and applies it to a copy of the state. Nothing is changed. `missing` lists the setup steps that remain, and `explanation` says who would get the conversation and why. For the kinds `slack` and `smtp`, it checks the settings and sends a real test message to `agent`. For the kind `ticket_system`, it reads real tickets and users, and writes only to `ticket`.
       x-permission: connectors.write
       parameters:
         - name: id
@@ -44106,7 +44106,7 @@ components:
       properties:
         state:
           type: string
-          description: '`unchecked`: forms arrive with tokens, but the setting `captcha` is missing. `failing`: the latest form was accepted without a check. Otherwise `required`.'
+          description: '`unchecked`: forms arrive with tokens, but the setting `captcha` is missing. `failing`: the latest form was accepted without a check. `unproven`: every form is accepted until one token has passed with the saved secret. `rejecting`: many senders in a row have failed. `scored`: the tokens are those of reCAPTCHA v3, which stops no bot. Otherwise `required`.'
         detail:
           type: string
           description: A human-readable description, and what to do.
@@ -44634,7 +44634,7 @@ components:
       properties:
         code:
           type: string
-          description: '`no_key`, `no_secret`, `not_set_up`, `not_understood`, `nobody`, `relay_failed`, `paused`, `not_sent`, `not_polled`, `no_answer`, `no_account_there`, `captcha_not_checked`, or the reason the sample was rejected or a mailbox or ticket system cannot be read.'
+          description: '`no_key`, `no_secret`, `not_set_up`, `not_understood`, `nobody`, `relay_failed`, `paused`, `not_sent`, `not_polled`, `no_answer`, `no_account_there`, `captcha_not_checked`, `not_written`, or the reason the sample was rejected or a mailbox or ticket system cannot be read.'
         name:
           type: string
           description: The name of the setting or secret concerned, if any.
@@ -44746,6 +44746,11 @@ components:
           nullable: true
           x-omitempty: true
           description: 'For the kinds `slack` and `smtp`: the id of the agent who receives a test message.'
+        ticket:
+          type: string
+          nullable: true
+          x-omitempty: true
+          description: 'For the kind `ticket_system`: the id of an open ticket, which the test really assigns to an agent and then restores. Without it, writing is untested.'
         draft:
           type: object
           nullable: true
@@ -44795,6 +44800,11 @@ components:
           allOf:
             - $ref: '#/components/schemas/TicketReading'
           description: What was read from a ticket system. Omitted for other kinds, and if nothing could be read.
+        captcha:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/Captcha'
+          description: The status of a form's CAPTCHA. Omitted if the connector requires none.
     ConnectorTrouble:
       type: object
       description: A connector that has failed items.
@@ -51790,6 +51800,10 @@ components:
           items:
             type: string
           description: The folders that are read, with the sent folder last if there is one.
+        left_to_import:
+          type: integer
+          format: int64
+          description: 'For GitHub, GitLab and Gitea: the number of unassigned issues from before the connection, which only an import with `share_out` routes. It is updated every five minutes. Omitted if there are none.'
       nullable: true
     Predecessor:
       type: object
@@ -54167,7 +54181,7 @@ components:
           description: Warnings about the change. Omitted if there are none.
     RecoverSetAside:
       type: object
-      description: Turns an item that was set aside into a customer's message. For generated mail and bots, it also accepts the sender.
+      description: Turns an item that was set aside into a customer's message, or a form that failed its CAPTCHA into a lead. For generated mail and bots, it also accepts the sender.
       additionalProperties: false
       required: [item]
       properties:
@@ -54189,7 +54203,7 @@ components:
       properties:
         conversation:
           type: string
-          description: The id of the conversation that has the message.
+          description: The id of the conversation or lead. Empty if a form's rule waits first.
         opened:
           type: boolean
           description: Whether the conversation is new.
@@ -56345,6 +56359,9 @@ components:
         new:
           type: boolean
           description: Whether nobody has reviewed it, or has blocked or refused its sender.
+        lead:
+          type: boolean
+          description: Whether the item is a form that is recovered as a lead. Omitted if not.
     SetOwner:
       type: object
       description: Makes an agent the owner of a contact, and names both in the body.
@@ -58225,7 +58242,7 @@ components:
     TicketReading:
       type: object
       description: What a test read from a ticket system.
-      required: [tickets, empty_pointers, matched_agents]
+      required: [tickets, empty_pointers, matched_agents, writing]
       properties:
         tickets:
           type: array
@@ -58241,6 +58258,10 @@ components:
           type: integer
           format: int64
           description: The number of the system's users who match an agent.
+        writing:
+          type: string
+          x-extensible-enum: [untested, passed, failed]
+          description: Whether assigning the request's `ticket` has `passed` or `failed`. Without one, it is `untested`.
     Token:
       type: object
       description: An API token.

@@ -393,6 +393,11 @@ const (
 	ReturnsAreSynced Feature = 15 // A return to the agent of the last sync requests another sync.
 )
 
+// Level 17: forms that fail a CAPTCHA.
+const (
+	CaptchasKeepLeads Feature = 17 // Nodes report which tokens pass, and a rejected form is set aside with its answers.
+)
+
 // Level 16: shared mailboxes, chats and junk.
 const (
 	QuickAnswers     Feature = 16 // In a chat in which a person has just replied, a quick answer is no greeting.
@@ -480,7 +485,7 @@ const (
 // Level 17: time off and connectors.
 const (
 	TimeOffStays        Feature = 17 // Plans add up, and a shorter or open-ended absence leaves time off and its deputy in force.
-	ConnectorsHoldInbox Feature = 17 // An inbox that a connector uses cannot be deleted.
+	ConnectorsHoldInbox Feature = 17 // An inbox that a connector, token or webhook uses cannot be deleted.
 	LearnedNumbers      Feature = 17 // A new Twilio connector learns its account and numbers from deliveries.
 )
 

@@ -537,4 +537,7 @@ var sentences = []CatalogEntry{
 		"choose another id, or omit access to restore the inbox with its former list"},
 	525: {Text: "the identity provider does not admit agent %q; choose another agent"},
 	526: {Text: "the identity provider does not admit agent %q; have them sign in again, or run rondo agent identity dismiss %s"},
+	527: {Text: "in the scope of token %q"},
+	528: {Text: "internal error: the node sent an invalid form"},
+	529: {Text: "the filter of webhook %q"},
 }

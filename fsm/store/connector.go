@@ -100,6 +100,8 @@ type ConnectorStats struct {
 	WithTokenMs    int64  `cbor:"6,keyasint,omitempty" since:"16"`
 	WithoutTokenMs int64  `cbor:"7,keyasint,omitempty" since:"16"`
 	CaptchaFailure string `cbor:"8,keyasint,omitempty" since:"16"`
+
+	Captcha CaptchaResults `cbor:"380,keyasint,omitzero" since:"17"` // read it through Connector.CaptchaResults
 }
 
 // Connectors is the table of connectors.

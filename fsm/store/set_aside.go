@@ -10,6 +10,8 @@ const (
 	MaxSetAsideItems   = 500 // per connector
 	MaxSenderDecisions = 500 // per connector
 	SetAsideLifeMs     = 30 * DayMs
+
+	MaxSetAsideAnswerBytes = 4 << 10 // all labels and answers of a form together
 )
 
 // A SetAsideReason says why an item became neither a customer's message nor a reply.
@@ -72,7 +74,7 @@ func (r SetAsideReason) DependsOnSender() bool { return r == AsideGeneratedMail 
 
 // A SetAsideList is what one connector has set aside. Unlike a FailedItem, it holds customers' addresses, so an erasure covers it.
 //
-// Invariant: it holds no text of a message. Its slices are copied on write.
+// Invariant: it holds no text of a message, and only the answers of a form that failed its CAPTCHA. Its slices are copied on write.
 type SetAsideList struct {
 	Connector ConnectorHandle  `cbor:"1,keyasint"`
 	Counts    []SetAsideCount  `cbor:"2,keyasint,omitempty"` // since the connector was created
@@ -112,6 +114,10 @@ type SetAsideItem struct {
 
 	AtMs     int64 `json:"-" cbor:"10,keyasint,omitempty"` // when it was listed
 	Reviewed bool  `json:"-" cbor:"11,keyasint,omitempty"`
+
+	// Form is the encoded fsm.SubmitForm that recovers a rejected form. Phone is its second address, by which an erasure also finds it.
+	Form  []byte `json:"-" cbor:"380,keyasint,omitempty" since:"17"`
+	Phone Sender `json:"-" cbor:"381,keyasint,omitzero" since:"17"`
 }
 
 // Sender returns the address that the item came from.
@@ -124,7 +130,7 @@ func (i SetAsideItem) Sender() Sender {
 
 // HasAddress reports whether the item holds an address.
 func (i SetAsideItem) HasAddress(address Sender) bool {
-	return address.HasSameAddress(i.Via) || slices.ContainsFunc(i.Customer, address.HasSameAddress)
+	return address.HasSameAddress(i.Via) || address.HasSameAddress(i.Phone) || slices.ContainsFunc(i.Customer, address.HasSameAddress)
 }
 
 // HasSameAddress reports whether two senders have one address, in any spelling.

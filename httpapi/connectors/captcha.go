@@ -5,12 +5,6 @@ import (
 	"slices"
 )
 
-// The setting and the secret with which a form connector requires a CAPTCHA.
-const (
-	CaptchaSetting = "captcha" // a provider's name, or the URL of a verifier
-	CaptchaSecret  = "captcha_secret"
-)
-
 // captchaVerifiers holds the endpoint of each provider that uses the siteverify protocol.
 var captchaVerifiers = map[string]string{
 	"turnstile": "https://challenges.cloudflare.com/turnstile/v0/siteverify",

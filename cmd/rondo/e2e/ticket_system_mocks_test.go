@@ -80,6 +80,8 @@ func TestMockedTicketSystemsStartByComparing(t *testing.T) {
 		}
 		eventually(t, kind+" has the assignee", func() error { return findText(fmt.Sprint(tracker.Assignees(issue)), "ana") })
 		wantContains(t, mustRunRondo(t, "connector", "test", kind, "--server", node.url), "Printer on fire")
+		wantContains(t, rondo("connector", "test", kind), "Writing is untested")
+		wantContains(t, rondo("connector", "test", kind, "--ticket", "99"), "the test with ticket 99 did not pass")
 	}
 }
 

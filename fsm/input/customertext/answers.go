@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"slices"
 	"sort"
 	"strings"
 
@@ -36,14 +37,14 @@ func (c *Cleaner) Answers(field string, inputs []Input) (answers []store.Answer,
 		lists[label] = append(lists[label], value)
 		shortened = shortened || cut
 	}
-	answers = answersWithinCount(answers)
+	answers = answersWithinCount(answers, store.MaxSubmissionBytes)
 	shortened = shortened || len(answers) < len(lists)
 	for i, answer := range answers {
 		value, cut := Clean(strings.Join(lists[answer.Label], ListSeparator), MultiLine, store.MaxAnswerRunes)
 		answers[i].Value = value
 		shortened = shortened || cut
 	}
-	shortened = shortenLongestAnswers(answers) || shortened
+	shortened = shortenLongestAnswers(answers, store.MaxSubmissionBytes) || shortened
 	if shortened {
 		c.warn(Shortened, field, "the lead keeps at most %d answers, %d characters of each, %d of each label, and %d bytes in all",
 			store.MaxAnswers, store.MaxAnswerRunes, store.MaxLabelRunes, store.MaxSubmissionBytes)
@@ -51,12 +52,19 @@ func (c *Cleaner) Answers(field string, inputs []Input) (answers []store.Answer,
 	return answers, shortened
 }
 
-// answersWithinCount returns the first answers, as long as their labels leave room for the values.
-func answersWithinCount(answers []store.Answer) []store.Answer {
+// ShortenAnswers returns a copy of answers that has at most limit bytes, and whether that cost any text.
+func ShortenAnswers(answers []store.Answer, limit int) (kept []store.Answer, shortened bool) {
+	kept = slices.Clone(answersWithinCount(answers, limit))
+	shortened = shortenLongestAnswers(kept, limit)
+	return kept, shortened || len(kept) < len(answers)
+}
+
+// answersWithinCount returns the first answers, as long as their labels leave room for the values within limit bytes.
+func answersWithinCount(answers []store.Answer, limit int) []store.Answer {
 	labelBytes := 0
 	for i, answer := range answers {
 		labelBytes += len(answer.Label)
-		if i == store.MaxAnswers || labelBytes > store.MaxSubmissionBytes*3/4 {
+		if i == store.MaxAnswers || labelBytes > limit*3/4 {
 			return answers[:i]
 		}
 	}
@@ -65,13 +73,13 @@ func answersWithinCount(answers []store.Answer) []store.Answer {
 
 // shortenLongestAnswers cuts the longest answers to the length at which all fit, so that a long message
 // does not displace the phone number after it. It reports whether it cut any.
-func shortenLongestAnswers(answers []store.Answer) (shortened bool) {
-	maxBytes := sort.Search(store.MaxSubmissionBytes, func(length int) bool {
+func shortenLongestAnswers(answers []store.Answer, limit int) (shortened bool) {
+	maxBytes := sort.Search(limit, func(length int) bool {
 		size := 0
 		for _, answer := range answers {
 			size += len(answer.Label) + min(len(answer.Value), length+1)
 		}
-		return size > store.MaxSubmissionBytes
+		return size > limit
 	})
 	for i, answer := range answers {
 		if len(answer.Value) > maxBytes {

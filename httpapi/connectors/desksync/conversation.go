@@ -220,8 +220,8 @@ func (v *conversationSync) writeAssignee(ctx context.Context, note *fsm.NoteMirr
 	case f.Uncertain:
 		v.written = cmp.Or(wanted.ID, triedUnassign)
 		note.UnconfirmedAssignee = v.written
-	case f.Reason == provider.Rejected && v.agent.Handle != 0 && v.poller != nil:
-		f.Detail += fmt.Sprintf("; give agent %s access to the project, or requeue the conversation", v.agent.ID)
+	case f.Reason == provider.Rejected && v.agent.Handle != 0 && v.poller != nil && !v.poller.system.ShowsAccess(wanted.ID):
+		f.Detail += fmt.Sprintf("; if that concerns agent %s, correct their account or access, or requeue the conversation", v.agent.ID)
 	}
 	mayConcernAccount := v.poller != nil || failed && (f.Reason == provider.Rejected || f.Reason == provider.NotFound)
 	if mayConcernAccount && failed == (v.Reason == "") { // the first failure, or the first success after one

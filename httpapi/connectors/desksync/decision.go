@@ -61,6 +61,7 @@ const (
 	wasNeverSynced // with the agent who has it, as in compare mode, or before they became an agent
 	repliedUnseen  // its agent had replied when it was escalated, as during an outage
 	wasUnassigned  // the help desk has removed the assignee, and Rondo has decided nothing since
+	bySystem       // no person made the ticket's latest change; see Zammad's assignment timeout
 	agentIsGone    // that assignee is away or cannot have it
 	wasHandedBack  // already, since the customer last wrote
 	mayHandBack    // the cluster has feature.TicketAccounts
@@ -90,6 +91,7 @@ var assigneeRules = []assigneeRule{
 	{"given up by an outsider", awaitsOutsider, withPerson | staysClosedHere, requeue},
 	{"passed to the team's group", wasUnassigned | withTeam, 0, requeue},
 	{"lost in a change of team", wasUnassigned | hasChangedTeam, 0, hold},
+	{"unassigned by the system", wasUnassigned | bySystem, 0, requeue},
 	{"lost again", wasUnassigned | wasHandedBack, 0, hold},
 	{"lost by an agent who is gone", mayHandBack | wasUnassigned | agentIsGone, 0, handBack},
 	{"unassigned by a person", wasUnassigned, 0, hold},

@@ -57,6 +57,7 @@ func TestEveryRuleDecidesItsCase(t *testing.T) {
 			loseAbsentAgent(p, there)
 			p.command.Attributes = map[string]string{groupAttribute: "3"}
 		}, hold},
+		"unassigned by the system": {func(p *ticketPlan, there *details) { p.assignee, there.IsSystemsChange = "", true }, requeue},
 		"lost again": {func(p *ticketPlan, there *details) {
 			loseAbsentAgent(p, there)
 			p.link.HandedBackMs = p.row.Messages.InboundMs + 1

@@ -43,6 +43,9 @@ func (s *Syncer) importPage(ctx context.Context, a *account) {
 		}
 	}
 	_, _ = s.propose(ctx, page.progressCommand(), importActor) // an unrecorded page is read again
+	if next == "" && CountBacklog(view, a.connector.Handle) > 0 && a.poller != nil {
+		a.requestSweep(0) // which counts it again
+	}
 }
 
 // handlePageFailure schedules a retry of the page, unless the help desk no longer recognises it.

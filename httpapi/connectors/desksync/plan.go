@@ -161,6 +161,7 @@ func (p *ticketPlan) findHolder(details helpdesk.TicketDetails) {
 	p.facts.addIf(p.facts.has(withAgent|withOutsider), withPerson)
 	p.facts.addIf(p.agent.Suspended || p.agent.Removed, withLeaver)
 	p.facts.addIf(details.Colleague != "", hasColleague)
+	p.facts.addIf(details.IsSystemsChange, bySystem)
 	switch {
 	case p.facts.has(isCompared):
 	case p.facts.has(withPerson):

@@ -21,6 +21,7 @@ type pollPosition struct {
 	newest int64 // the latest change that a poll has listed
 
 	// These separate new tickets from those that predate the connector, which are left to the import until they change.
+	// A backlog is left to it even then, because one new label would assign all of it.
 	began     int64
 	highestID int64 // among the older open tickets, if ids are numbers. It holds even if the clock is set back.
 }
@@ -33,6 +34,12 @@ func parsePollPosition(text string) (p pollPosition, ok bool) {
 }
 
 func (p pollPosition) isNew(ticket helpdesk.Conversation) bool {
+	if ticket.Details().MayBeBacklog && ticketNumber(ticket) > 0 {
+		return ticketNumber(ticket) > p.highestID
+	}
+	if ticket.Details().MayBeBacklog {
+		return ticket.At.Unix() >= p.began
+	}
 	return ticket.Updated.IsZero() || ticket.Updated.Unix() >= p.began || p.highestID > 0 && ticketNumber(ticket) > p.highestID
 }
 
@@ -71,6 +78,8 @@ func (s *Syncer) findFirstPosition(ctx context.Context, a *account) (position po
 	for _, ticket := range open {
 		if ticket.Updated.Unix() < connectedAt {
 			position.began = max(position.began, ticket.Updated.Unix()+1)
+		}
+		if ticket.At.Unix() < connectedAt {
 			position.highestID = max(position.highestID, ticketNumber(ticket))
 		}
 	}

@@ -288,13 +288,13 @@ func TestSweepFindsDeletedAndBackdatedTickets(t *testing.T) {
 	})
 }
 
-func TestOlderTicketsWaitForAChangeOrTheImport(t *testing.T) {
+func TestOlderIssuesWaitForTheImport(t *testing.T) {
 	runPolled(t, func(f *polledFixture) {
 		old := f.create(60, deskmock.Ticket{})
 		f.connect(polledConnector())
 		f.desk.WithLock(func() { f.desk.AddCustomerMessage(old[5]) })
 		advanceTime(reconcileInterval)
-		f.wantAssignee(old[5], "7")
+		f.wantAssignee(old[5], "")
 		f.wantAssignee(old[0], "")
 
 		f.mustApply(fsm.ImportDesk{Connector: "desk", Distribute: true})

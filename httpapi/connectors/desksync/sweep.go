@@ -4,15 +4,20 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"strconv"
 	"time"
 
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
+	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
+	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
 // sweepRestFactor keeps sweeps to about a tenth of a large system's time.
 const sweepRestFactor = 10
+
+const backlogStream = "ticket_backlog"
 
 // sweep compares all open tickets of a ticket system with the state. See poll.go.
 func (s *Syncer) sweep(ctx context.Context, a *account) {
@@ -34,11 +39,32 @@ func (s *Syncer) sweep(ctx context.Context, a *account) {
 			s.legacyReadUnlistedTickets(ctx, a, before, open)
 		}
 		s.applyListedTickets(ctx, a, open, position, openList)
+		s.recordBacklog(ctx, a, open, position)
 	}
 	if !s.shouldStopAfter(ctx, a, err) {
 		f, _ := errors.AsType[*provider.Failure](err)
 		a.recordRequestResult(ctx, changesItem, f)
 	}
+}
+
+// recordBacklog stores how many of the open tickets only an import will route.
+func (s *Syncer) recordBacklog(ctx context.Context, a *account, open []helpdesk.Conversation, position pollPosition) {
+	view, count := s.Cluster.Latest(), 0
+	for _, ticket := range open {
+		isLeft := ticket.Details().MayBeBacklog && !position.isNew(ticket) && !s.isLinked(a, ticket)
+		if isLeft && !ingest.IsExcludedByMapping(view, a.connector, a.eventFor(ticket)) {
+			count++
+		}
+	}
+	if count != CountBacklog(view, a.connector.Handle) {
+		_ = leaderloop.OpenCursor(s.Cluster, a.connector, backlogStream).Advance(ctx, strconv.Itoa(count)) // the next sweep counts again
+	}
+}
+
+// CountBacklog returns how many unassigned tickets the latest sweep has left to the import.
+func CountBacklog(view *store.State, connector store.ConnectorHandle) int {
+	count, _ := strconv.Atoi(view.PollCursors.ByStream(connector, backlogStream).Position) // 0 without a cursor
+	return count
 }
 
 func (a *account) restAfterSweep(rest time.Duration) {

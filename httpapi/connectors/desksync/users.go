@@ -55,9 +55,10 @@ func (a *account) noteUsers(view *store.State, listed []helpdesk.Agent) fsm.Note
 	}
 	desk := store.HelpDesk{Agents: note.Agents}
 	for agent := range view.Agents.AscendByID("") {
-		_, hasAccount := desk.AccountOfAgent(agent)
+		user, hasAccount := desk.AccountOfAgent(agent)
 		answersElsewhere := agent.Kind == store.Bot && a.poller == nil
-		if !hasAccount && !answersElsewhere || rejected[agent.Handle] >= maxRejections {
+		isRejected := rejected[agent.Handle] >= maxRejections && !a.poller.system.ShowsAccess(user.ID)
+		if !hasAccount && !answersElsewhere || isRejected {
 			note.WithoutAccount = append(note.WithoutAccount, agent.Handle)
 		}
 	}

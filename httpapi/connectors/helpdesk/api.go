@@ -107,12 +107,17 @@ func (a *API) sendOnce(ctx context.Context, r request) error {
 		return provider.UnreachableFailure(err)
 	}
 	defer func() { _ = response.Body.Close() }() // the body has been read as far as needed
+	var body []byte
+	hasFailed := response.StatusCode < 200 || response.StatusCode > 299
+	if hasFailed {
+		body, _ = io.ReadAll(io.LimitReader(response.Body, maxErrorBytes)) // a truncated body is not the provider's
+		addImpliedRetryAfter(response, body)
+	}
 	a.applyRateLimit(response)
 	if date, err := http.ParseTime(response.Header.Get("Date")); err == nil {
 		a.responseDate.Store(date.Unix())
 	}
-	if response.StatusCode < 200 || response.StatusCode > 299 {
-		body, _ := io.ReadAll(io.LimitReader(response.Body, maxErrorBytes)) // a truncated body is not the provider's
+	if hasFailed {
 		f := a.errors.Classify(effectiveStatus(response), []byte(a.maskSecret(string(body))))
 		f.Detail = a.maskSecret(f.Detail) // the body may have had it in an escaped form
 		f.RetryAfter = max(a.remainingBackoff(), 0)
@@ -176,6 +181,14 @@ func (a *API) remainingBackoff() time.Duration {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return time.Until(a.backoffUntil)
+}
+
+// addImpliedRetryAfter follows GitHub, which may name its secondary rate limit only in the message, and then demands a minute's pause.
+func addImpliedRetryAfter(response *http.Response, body []byte) {
+	hasHeaders := response.Header.Get("Retry-After") != "" || response.Header.Get("X-RateLimit-Remaining") == "0"
+	if !hasHeaders && bytes.Contains(bytes.ToLower(body), []byte("secondary rate limit")) {
+		response.Header.Set("Retry-After", "60")
+	}
 }
 
 // effectiveStatus returns 429 for a 403 that reports a rate limit, as GitHub's does.

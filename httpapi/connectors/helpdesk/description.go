@@ -66,8 +66,11 @@ type description struct {
 
 	Users struct {
 		requestTemplate
-		Partial bool // the list may lack users, but is never empty for a valid token
+		Partial bool // the list may lack users; without Check, it is never empty for a valid token
 	}
+
+	Check    struct{ Path, Advice string }     // a GET request that fails for a bad token, and what to do then
+	Statuses struct{ Path, Name, Type string } // a GET request for a list, and pointers into one status
 
 	Project struct{ Path, ID, Parent string } // a GET request, and pointers into its response
 
@@ -75,18 +78,20 @@ type description struct {
 	Attributes   map[string]string // likewise, by the name of a conversation's attribute
 	Link         string            // the path of a ticket's page, if tickets do not contain their URL
 
-	Closed, Snoozed []string // values of ticket.status
-	Nobody          []string // values of ticket.assignee and ticket.author_name
+	Closed, Snoozed []string // values of ticket.status, or their types
+	Nobody          []string // values of ticket.assignee, ticket.author_name and ticket.updated_by
 	Locked          []string // values of user.locked; without them, any true value
 
 	RedirectsWhenMoved bool `json:"redirects_when_moved"`
+
+	Backlog bool // old tickets are unassigned on purpose
 }
 
 var (
 	requiredTicketFields = []string{"id", "status", "assignee", "created", "updated"}
 	optionalTicketFields = []string{
 		"title", "text", "link", "group", "customer_id", "customer_name", "customer_email",
-		"status_name", "assignee_name", "replied", "private", "project", "ignore", "author_id", "author_name",
+		"status_name", "assignee_name", "replied", "private", "project", "ignore", "author_id", "author_name", "updated_by",
 	}
 
 	attributeName = regexp.MustCompile(`^[a-z][a-z0-9_]{0,39}$`)
@@ -140,7 +145,9 @@ func (d description) validate() error {
 		d.Unassign.validate("unassign", ticket.with(assigneeListValues(nil)), "ticket.id"),
 		d.validateUsers(page),
 		d.validateProject(),
-		requestTemplate{Path: cmp.Or(d.Link, "/")}.validate("link", ticket),
+		d.validateStatuses(),
+		requestTemplate{Path: cmp.Or(d.Check.Path, "/")}.validate("check", nil),
+		requestTemplate{Path: cmp.Or(strings.TrimPrefix(d.Link, "https:"), "/")}.validate("link", ticket),
 		validatePointers("ticket", d.Ticket, requiredTicketFields, optionalTicketFields),
 		d.validateAttributes(),
 	)
@@ -163,6 +170,16 @@ func (d description) validateProject() error {
 	return cmp.Or(
 		requestTemplate{Path: d.Project.Path}.validate("project", nil, ProjectSetting),
 		validatePointers("project", map[string]string{"id": d.Project.ID, "parent": d.Project.Parent}, []string{"id"}, []string{"parent"}),
+	)
+}
+
+func (d description) validateStatuses() error {
+	if d.Statuses.Path+d.Statuses.Name+d.Statuses.Type == "" {
+		return nil
+	}
+	return cmp.Or(
+		requestTemplate{Path: d.Statuses.Path}.validate("statuses", nil),
+		validatePointers("statuses", map[string]string{"name": d.Statuses.Name, "type": d.Statuses.Type}, []string{"name", "type"}, nil),
 	)
 }
 

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/rondohq/rondo/fsm/input/customertext"
@@ -24,6 +25,10 @@ type TicketSystem struct {
 	project     string
 	token       string
 	teamGroups  []string
+	site        string // where agents open it, which the API's URL need not be
+
+	statusTypes     atomic.Pointer[statusTypes]
+	usersWithAccess atomic.Pointer[[]Agent] // see ShowsAccess
 
 	namedAccounts    func() map[string]store.AgentID // see UseAgentsOf
 	followedAccounts func(ticket string) []string    // likewise
@@ -59,7 +64,8 @@ func (a Account) TicketSystem(client *http.Client) (*TicketSystem, error) {
 	}
 	s := &TicketSystem{
 		teamGroups:  splitSetting(a.Setting(TeamGroupSetting)),
-		api:         NewAPI(client, a.Setting("site"), provider.TicketSystem),
+		api:         NewAPI(client, cmp.Or(a.Setting("api"), a.Setting("site")), provider.TicketSystem),
+		site:        strings.TrimRight(a.Setting("site"), "/"),
 		description: parsed,
 		project:     a.Setting(ProjectSetting),
 		token:       a.Secret("api_token"),
@@ -139,10 +145,14 @@ func (s *TicketSystem) Conversation(ctx context.Context, id string) (Conversatio
 	if failed && f.Reason == provider.NotFound {
 		f.Recovery = provider.Final // the system's errors have no known format, so only Ping tells them from a proxy's
 	}
+	item := response.At(s.description.Read.Result)
+	if err == nil {
+		err = s.readStatusTypes(ctx, item)
+	}
 	if err != nil {
 		return Conversation{}, err
 	}
-	ticket := s.parseTicket(response.At(s.description.Read.Result))
+	ticket := s.parseTicket(item)
 	if err := s.checkTicket("read", ticket); err != nil {
 		return Conversation{}, err
 	}
@@ -183,7 +193,8 @@ func (s *TicketSystem) parseTicket(item connectors.JSONValue) Conversation {
 		ticket.Customer.ID = "ticket-" + ticket.ID
 		ticket.details.HasNoCustomer = d.Ticket["customer_id"]+d.Ticket["customer_email"] != ""
 	}
-	isStatus := func(value string) bool { return value == text("status") || value != "" && value == text("status_name") }
+	spellings := []string{text("status"), text("status_name"), s.typeOfStatus(text("status"))}
+	isStatus := func(value string) bool { return value != "" && slices.Contains(spellings, value) }
 	switch {
 	case slices.ContainsFunc(d.Closed, isStatus), item.IsTrueAt(d.Ticket["ignore"]):
 		ticket.Status = store.TicketClosed
@@ -203,7 +214,7 @@ func (s *TicketSystem) linkTo(id, reported string) string {
 		link = page.path
 	}
 	if strings.HasPrefix(link, "/") {
-		link = s.api.base + link
+		link = s.site + link
 	}
 	isWebLink := strings.HasPrefix(link, "https://") || strings.HasPrefix(link, "http://")
 	if !isWebLink || store.SanitizeText(link, store.MaxAttributeRunes) != link {
@@ -235,12 +246,15 @@ func (s *TicketSystem) checkTicket(requestName string, ticket Conversation) erro
 //
 // Invariant: it succeeds only if reading the ticket again shows the agent. Some systems reject an assignee with status 200.
 func (s *TicketSystem) Assign(ctx context.Context, seen Conversation, agent string) error {
-	const advice = "check that the agent may have this ticket"
+	const noReason = "the ticket system gave no reason"
 	message, writeErr := s.writeAssignee(ctx, seen, agent)
+	if reduced, differs := s.withoutUnassignable(seen); differs && isRejection(writeErr) {
+		message, writeErr = s.writeAssignee(ctx, reduced, agent)
+	}
 	if f, failed := errors.AsType[*provider.Failure](writeErr); f.AffectsConnector() {
 		return f
 	} else if failed {
-		f.Detail = cmp.Or(f.Detail, advice)
+		f.Detail = cmp.Or(f.Detail, noReason)
 	}
 	current, err := s.Conversation(ctx, seen.ID)
 	if f, failed := errors.AsType[*provider.Failure](err); failed {
@@ -257,8 +271,25 @@ func (s *TicketSystem) Assign(ctx context.Context, seen Conversation, agent stri
 	case writeErr == nil && current.Assignee != seen.Assignee:
 		return &provider.Failure{Reason: provider.Conflict, Detail: "someone else assigned the ticket at the same time"}
 	}
-	detail := "the request succeeded, but the assignee did not change: " + cmp.Or(message, advice)
+	detail := "the request succeeded, but the assignee did not change: " + cmp.Or(message, noReason)
 	return cmp.Or[error](writeErr, &provider.Failure{Reason: provider.Rejected, Recovery: provider.NeedsOperator, Detail: detail})
+}
+
+func isRejection(err error) bool {
+	f, failed := errors.AsType[*provider.Failure](err)
+	return failed && f.Reason == provider.Rejected && !f.Uncertain
+}
+
+// withoutUnassignable returns a ticket without the other assignees whom a complete list of users lacks. GitHub reports
+// Copilot as an assignee, but rejects a change that keeps it.
+func (s *TicketSystem) withoutUnassignable(ticket Conversation) (reduced Conversation, differs bool) {
+	details := ticket.Details()
+	others := details.coAssignees
+	if s.usersWithAccess.Load() != nil && !s.description.Users.Partial {
+		details.coAssignees = slices.DeleteFunc(slices.Clone(others), func(user string) bool { return !s.ShowsAccess(user) })
+	}
+	ticket.details = &details
+	return ticket, len(details.coAssignees) < len(others)
 }
 
 // findReplacement returns who has the place of seen's assignee in current, where several people can have a ticket.

@@ -3,6 +3,7 @@ package helpdesk
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -20,7 +21,7 @@ type Inspection struct {
 
 // Inspect makes each of the description's read-only requests. After a failure, it returns what it has read so far.
 func (s *TicketSystem) Inspect(ctx context.Context) (found Inspection, err error) {
-	items, next, err := s.readPage(ctx, s.openTickets(), "")
+	items, next, err := s.readTicketPage(ctx, s.openTickets(), "")
 	if err != nil {
 		return found, err
 	}
@@ -58,6 +59,27 @@ func (s *TicketSystem) Inspect(ctx context.Context) (found Inspection, err error
 			s.description.User["email"])
 	}
 	return found, err
+}
+
+// TryAssigning gives a ticket to the first of the users who does not have it yet, because a write that changes nothing may succeed
+// without any permission. It then restores the ticket's assignee, even if ctx has ended.
+func (s *TicketSystem) TryAssigning(ctx context.Context, seen Conversation, users []string) error {
+	hasTicket := func(user string) bool {
+		return user == seen.Assignee || slices.Contains(seen.Details().coAssignees, user)
+	}
+	changed := seen
+	changed.Assignee = cmp.Or(slices.DeleteFunc(slices.Clone(users), hasTicket)...)
+	if changed.Assignee == "" {
+		return errors.New("no other agent has an account in the ticket system; name a ticket that no agent has")
+	}
+	ctx = context.WithoutCancel(ctx)
+	if err := s.Assign(ctx, seen, changed.Assignee); err != nil {
+		return fmt.Errorf("assigning it to user %s failed: %w", changed.Assignee, err)
+	}
+	if err := s.Assign(ctx, changed, seen.Assignee); err != nil {
+		return fmt.Errorf("it is now with user %s, and you must restore its assignee, because that failed: %w", changed.Assignee, err)
+	}
+	return nil
 }
 
 // checkLaterPages reads the second page of a list. Very short pages may repeat by chance, so it reads on after those.

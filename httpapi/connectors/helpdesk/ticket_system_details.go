@@ -26,6 +26,9 @@ type TicketDetails struct {
 	HasNoCustomer bool // although the description has customers, so nobody can be replied to
 	IsWithTeam    bool // the assignee is the team's group
 
+	MayBeBacklog    bool // nobody has it, in a system where old tickets are unassigned on purpose
+	IsSystemsChange bool // no person made the latest change
+
 	coAssignees []string // those who stay when Rondo replaces the assignee
 }
 
@@ -83,6 +86,9 @@ func (s *TicketSystem) parseDetails(item connectors.JSONValue, assignee string) 
 		AssigneeName: item.TextAt(pointers["assignee_name"]),
 		IsPrivate:    item.IsTrueAt(pointers["private"]),
 		IsWithTeam:   assignee != "" && (s.isTeamGroup(assignee) || s.isTeamGroup(item.TextAt(pointers["assignee_name"]))),
+
+		MayBeBacklog:    assignee == "" && s.description.Backlog,
+		IsSystemsChange: pointers["updated_by"] != "" && slices.Contains(s.description.Nobody, item.TextAt(pointers["updated_by"])),
 	}
 	for name, pointer := range s.description.Attributes {
 		details.Attributes[name] = JoinValues(item.TextsAt(pointer))
@@ -132,7 +138,7 @@ func (s *TicketSystem) TicketAddress() string {
 	if !strings.Contains(address, sample) || s.description.Read.uses(ProjectSetting) {
 		address = fmt.Sprintf("%s %s", read.path, read.body)
 	}
-	return strings.ToLower(s.api.base + address)
+	return strings.ToLower(s.site + address)
 }
 
 // A Project is a project's id, as in ticket.project, and that of its parent or "".

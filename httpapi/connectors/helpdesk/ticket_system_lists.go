@@ -97,6 +97,15 @@ func (s *TicketSystem) readPage(ctx context.Context, l listing, token string) (i
 	return items, following.token(), nil
 }
 
+// readTicketPage is readPage for the items that parseTicket reads.
+func (s *TicketSystem) readTicketPage(ctx context.Context, l listing, token string) ([]connectors.JSONValue, string, error) {
+	items, next, err := s.readPage(ctx, l, token)
+	if err := cmp.Or(err, s.readStatusTypes(ctx, items...)); err != nil {
+		return nil, "", err
+	}
+	return items, next, nil
+}
+
 // after returns the position that follows a page.
 func (at pagePosition) after(items []connectors.JSONValue, idPointer string) pagePosition {
 	following := pagePosition{Pages: at.Pages + 1, Items: at.Items + len(items), Digest: digestIDs(items, idPointer), Landmark: at.Landmark}
@@ -143,7 +152,7 @@ func digestIDs(items []connectors.JSONValue, pointer string) uint64 {
 // listTickets returns one page of tickets. It fails if none is complete. An incomplete ticket among others is
 // returned, so that it becomes a failed item when it is read.
 func (s *TicketSystem) listTickets(ctx context.Context, l listing, page string) (list []Conversation, next string, err error) {
-	items, next, err := s.readPage(ctx, l, page)
+	items, next, err := s.readTicketPage(ctx, l, page)
 	hasComplete := false
 	for _, item := range items {
 		ticket := s.parseTicket(item)

@@ -78,10 +78,12 @@ func (s *TicketSystem) Agents(ctx context.Context) ([]Agent, error) {
 		return nil, err
 	}
 	if list.Partial && len(users) == 0 {
-		const detail = "the list of users is empty, which means that api_token has expired or has no access to the project; enter a new one"
-		return nil, &provider.Failure{
-			Reason: provider.Unauthorized, Scope: provider.ScopeConnector, Recovery: provider.NeedsOperator, Detail: detail,
+		if err := s.checkTokenWithoutUsers(ctx); err != nil {
+			return nil, err
 		}
+	}
+	if !failed && list.uses(ProjectSetting) {
+		s.usersWithAccess.Store(new(slices.Clone(users)))
 	}
 	isComplete := !failed && list.Path != "" && !list.uses("agent_emails") && !list.Partial
 	for _, account := range slices.Sorted(maps.Keys(named)) {
@@ -101,6 +103,30 @@ func (s *TicketSystem) Agents(ctx context.Context) ([]Agent, error) {
 		}
 	}
 	return append(agents, others...), nil
+}
+
+// checkTokenWithoutUsers explains an empty partial list. Jira Cloud returns one for a bad token, but also if no assignable
+// user is among the site's first thousand.
+func (s *TicketSystem) checkTokenWithoutUsers(ctx context.Context) error {
+	const advice = "the list of users is empty, which means that api_token has expired or has no access to the project; enter a new one"
+	if check := s.description.Check; check.Path != "" {
+		r, err := s.newRequest(requestTemplate{Path: check.Path}, nil, new(connectors.JSONValue))
+		if err == nil {
+			err = s.api.read(ctx, r)
+		}
+		if f, failed := errors.AsType[*provider.Failure](err); !failed || f.Reason != provider.Unauthorized {
+			return err
+		}
+	}
+	detail := cmp.Or(s.description.Check.Advice, advice)
+	return &provider.Failure{Reason: provider.Unauthorized, Scope: provider.ScopeConnector, Recovery: provider.NeedsOperator, Detail: detail}
+}
+
+// ShowsAccess reports whether the latest list of users is the project's own, and has a user. If the system then rejects an
+// assignment to that user, the cause is the ticket, such as an empty required field.
+func (s *TicketSystem) ShowsAccess(user string) bool {
+	listed := s.usersWithAccess.Load()
+	return listed != nil && slices.ContainsFunc(*listed, func(one Agent) bool { return one.ID == user })
 }
 
 // isValidUserID is false for a login where the system expects a number.

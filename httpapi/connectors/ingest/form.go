@@ -21,18 +21,12 @@ import (
 // ErrContactBlocked means that a submission became no lead. Its sender must get the usual response.
 var ErrContactBlocked = errors.New("the submission was set aside, because its contact is blocked")
 
-// submitForm turns a submission into a lead.
-func (t Ingester) submitForm(ctx context.Context, c store.Connector, e connectors.Event) error {
-	v := t.View(0)
-	inbox, err := receivingInbox(v, c)
-	if err != nil {
-		return err
-	}
+// newFormCommand returns the command for a submission that was read as form.
+func newFormCommand(v *store.State, inbox store.InboxID, e connectors.Event, form FormReading) fsm.SubmitForm {
 	var clean customertext.Cleaner
-	form := ReadForm(c, e.Form)
 	person := form.Details.Person()
 	command := fsm.SubmitForm{
-		Inbox:         inbox.ID,
+		Inbox:         inbox,
 		ID:            clean.ChannelID(e.ID),
 		Form:          form.Name,
 		Answers:       form.Answers,
@@ -59,7 +53,34 @@ func (t Ingester) submitForm(ctx context.Context, c store.Connector, e connector
 	if e.Channel == connectors.HTMLForm && v.Has(feature.AnswerReadings) { // form tools join a list's items themselves
 		command.ListItems = customertext.ListItems(customertext.InputsOf(e.Form.Fields), ruleFields)
 	}
+	return command
+}
 
+// withRejectedForm adds to an item the command that recovers its form, with at most answerBytes of the answers.
+func (t Ingester) withRejectedForm(c store.Connector, e connectors.Event, item store.SetAsideItem, answerBytes int) store.SetAsideItem {
+	v, form := t.View(0), ReadForm(c, e.Form)
+	answers, isCut := customertext.ShortenAnswers(form.Answers, answerBytes)
+	form.Answers, form.Shortened = answers, form.Shortened || isCut
+	e.ID = uuid.NewString()
+	command, _ := t.Normalize(v, newFormCommand(v, v.Inboxes.IDOf(item.Inbox), e, form)).(fsm.SubmitForm)
+	if answerBytes == 0 {
+		command.Excerpt = store.Excerpt{}
+	}
+	if command.Validate() == nil {
+		item.Form, item.Phone = store.Encode(command), command.Phone
+	}
+	return item
+}
+
+// submitForm turns a submission into a lead.
+func (t Ingester) submitForm(ctx context.Context, c store.Connector, e connectors.Event) error {
+	v := t.View(0)
+	inbox, err := receivingInbox(v, c)
+	if err != nil {
+		return err
+	}
+	form := ReadForm(c, e.Form)
+	command := newFormCommand(v, inbox.ID, e, form)
 	key := store.IdempotencyKey{Source: store.KeyMessage, Scope: "connector/" + string(c.ID)}
 	if e.Channel == connectors.HTMLForm { // it has no id, and the same content can be a new submission later
 		if t.isStoredRetry(v, inbox.Handle, form, e.Form.RetryAge) {

@@ -22,6 +22,9 @@ import (
 // MaxSetAsideWritesPerMinute is how many of a connector's items a node commits one by one.
 const MaxSetAsideWritesPerMinute = 20
 
+// answersQuota is counted like a connector, and limits the rejected forms of all connectors that keep their answers.
+const answersQuota store.ConnectorID = ""
+
 // A SetAsideBuffer holds what has been set aside, but not committed. The zero value is ready, and it is safe for concurrent use.
 type SetAsideBuffer struct {
 	mu      sync.Mutex
@@ -107,16 +110,23 @@ func (t Ingester) setAside(ctx context.Context, c store.Connector, e connectors.
 		t.countSetAside(c, reason)
 		return nil
 	}
-	note := fsm.NoteSetAside{Connector: c.ID, Items: []store.SetAsideItem{item}}
-	switch {
-	case !v.Has(feature.SetAsideItems), v.SetAside.OfConnector(c.Handle).IndexOf(item.ID) >= 0:
-		return nil
-	case t.SetAside == nil || t.SetAside.tryReserveWrite(c.ID):
-		return t.commitSetAside(ctx, note)
-	default:
-		t.SetAside.add(note)
+	if !v.Has(feature.SetAsideItems) || v.SetAside.OfConnector(c.Handle).IndexOf(item.ID) >= 0 {
 		return nil
 	}
+	mayWrite := func(quota store.ConnectorID) bool { return t.SetAside == nil || t.SetAside.tryReserveWrite(quota) }
+	isRejectedForm := reason == store.AsideCaptchaFailed && v.Has(feature.CaptchasKeepLeads)
+	keepsAnswers := isRejectedForm && mayWrite(answersQuota)
+	if keepsAnswers {
+		item = t.withRejectedForm(c, e, item, store.MaxSetAsideAnswerBytes)
+	} else if isRejectedForm {
+		item = t.withRejectedForm(c, e, item, 0)
+	}
+	note := fsm.NoteSetAside{Connector: c.ID, Items: []store.SetAsideItem{item}}
+	if mayWrite(c.ID) || keepsAnswers { // answers are never buffered, which keeps a flush small
+		return t.commitSetAside(ctx, note)
+	}
+	t.SetAside.add(note)
+	return nil
 }
 
 // countSetAside is setAside for an event that is not to be listed.

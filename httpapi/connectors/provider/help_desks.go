@@ -5,6 +5,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/rondohq/rondo/fsm/store"
 )
@@ -61,6 +62,9 @@ func parseHelpDeskError(body []byte) errorResponse {
 				message = joinAdvice(message, firstStringAt(list, 0, "description"))
 			}
 		}
+	}
+	if list := members["errors"]; firstStringAt(list, 0, "resource") != "" { // GitHub's message is only "Validation Failed"
+		message = joinAdvice(message, strings.TrimSpace(firstStringAt(list, 0, "field")+" "+firstStringAt(list, 0, "message", "code")))
 	}
 	return errorResponse{fromProvider: message != "", code: firstStringAt(members, 0, "code", "error", "errors"), message: store.SanitizeText(message, store.MaxNameRunes)}
 }

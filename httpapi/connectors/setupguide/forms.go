@@ -48,10 +48,10 @@ var formGuide = Guide{
 		{Name: ingest.FormSetting, Where: "the form's name for rules, in place of the name that the form sends", validate: validateFormName},
 		signingSecret(connectors.Form{}, connectors.FormSecretName, Optional),
 		{
-			Name: connectors.CaptchaSetting, Where: "the provider of the CAPTCHA that an HTML form must pass",
+			Name: store.CaptchaSetting, Where: "the provider of the CAPTCHA that an HTML form must pass",
 			validate: validateCaptcha,
 		},
-		{Name: connectors.CaptchaSecret, Where: "the CAPTCHA's secret key, from the provider's dashboard", Secret: true},
+		{Name: store.CaptchaSecret, Where: "the CAPTCHA's secret key, from the provider's dashboard", Secret: true},
 	}, listAnswerSettings()...),
 	Steps: []Step{{"Paste this HTML into a page, or copy its first line, the input _gotcha and the scripts into your own form", formHTML}},
 }

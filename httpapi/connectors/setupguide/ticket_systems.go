@@ -20,6 +20,7 @@ var ticketSystemGuide = Guide{
 			validate: validateDescription,
 		},
 		apiValue(store.TicketSystemKind, "site"),
+		{Name: "api", Where: "the base URL of the API, if it is not the site's", validate: validateSite},
 		{Name: helpdesk.ProjectSetting, Where: "the value of {{project}} in the description", validate: validateProject},
 		apiValue(store.TicketSystemKind, "api_token"),
 		{
@@ -92,7 +93,7 @@ var readySystemHints = map[string]map[string]string{
 
 // readySystemValidators reject the values to which a system would respond with empty lists.
 var readySystemValidators = map[string]map[string]func(string) string{
-	"jira_cloud": {"api_token": validateUserAndToken},
+	"jira_cloud": {"api_token": validateUserAndToken, "site": validateJiraSite},
 	"zammad":     {helpdesk.ProjectSetting: validateGroupNumber},
 }
 
@@ -138,6 +139,14 @@ func validateUserAndToken(text string) string {
 		return err.Error()
 	}
 	return ""
+}
+
+// validateJiraSite rejects Atlassian's gateway, because the links to tickets would lead there.
+func validateJiraSite(text string) string {
+	if strings.Contains(text, "/ex/jira/") {
+		return "enter the URL at which agents open Jira, such as https://acme.atlassian.net, and put this one in the setting api"
+	}
+	return validateSite(text)
 }
 
 func validateGroupNumber(text string) string {

@@ -55,6 +55,10 @@ test("the wizard connects Gitea, and the test shows its tickets", async () => {
   await page.getByRole("button", { name: "Test connector" }).click();
   await page.getByText("Printer on fire").waitFor();
   await page.getByText("ticket.link (/html_url)").waitFor();
+  await page.getByText("Writing is untested.").waitFor();
+  await page.getByLabel("Id of a test ticket").fill("1");
+  await page.getByRole("button", { name: "Test connector" }).click();
+  await page.getByText("no other agent has an account").waitFor();
   assert.equal(await page.getByLabel("Sync mode").inputValue(), "write");
   assert.deepEqual(page.pageErrors, []);
 });

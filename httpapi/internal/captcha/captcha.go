@@ -1,6 +1,7 @@
 // Package captcha checks the tokens of Turnstile, hCaptcha and reCAPTCHA, which share the siteverify protocol.
 //
-// Invariant: only the verifier's verdict on a token rejects a form. Every other failure accepts it, and is reported.
+// Invariant: only the verifier's verdict on a token rejects a form, and only after a valid token has proved the secret, because
+// Google calls every token invalid if the secret is wrong. Every other failure accepts the form, and is reported.
 package captcha
 
 import (
@@ -28,10 +29,11 @@ const (
 	noToken = "none"
 )
 
-// The error codes that do not say that a token is invalid.
+// The error codes that do not say that a token is invalid. A code for a mismatch of the site key and the secret is not among them,
+// because a sender can cause it with another account's token.
 var (
 	spentCodes  = []string{"timeout-or-duplicate", "expired-input-response", "already-seen-response"}
-	secretCodes = []string{"missing-input-secret", "invalid-input-secret", "sitekey-secret-mismatch", "not-using-dummy-passcode"}
+	secretCodes = []string{"missing-input-secret", "invalid-input-secret"}
 )
 
 // A Verdict is what a verifier says about a token.
@@ -41,9 +43,13 @@ type Verdict uint8
 const (
 	Unknown Verdict = iota // the verifier is down, or rejects the secret
 	Valid
-	Spent // it was genuine, but has been used or has expired
+	Scored // valid, but the site is expected to judge a score, which Rondo does not: a person with a low one could never pass
+	Spent  // it was genuine, but has been used or has expired
 	Invalid
 )
+
+// IsValid reports whether the verifier has confirmed the token.
+func (v Verdict) IsValid() bool { return v == Valid || v == Scored }
 
 // A Verifier is a siteverify endpoint.
 type Verifier struct {
@@ -78,6 +84,8 @@ func (v Verifier) Verify(ctx context.Context, token string) (verdict Verdict, fa
 		return Unknown, "the verifier reports an error of its own; check the provider's status page"
 	case isMissing:
 		return Invalid, ""
+	case *response.Success && response.Score != nil:
+		return Scored, ""
 	case *response.Success:
 		return Valid, ""
 	case response.hasCode(spentCodes...) && !response.hasCode("invalid-input-response"):
@@ -90,6 +98,7 @@ func (v Verifier) Verify(ctx context.Context, token string) (verdict Verdict, fa
 type verifierResponse struct {
 	Success *bool    `json:"success"`
 	Codes   []string `json:"error-codes"`
+	Score   any      `json:"score"`
 }
 
 func (r verifierResponse) hasCode(codes ...string) bool {

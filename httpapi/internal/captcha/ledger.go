@@ -2,6 +2,7 @@ package captcha
 
 import (
 	"crypto/sha256"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -24,6 +25,32 @@ type Ledger struct {
 	forms, oldForms map[tokenKey][]string // digests
 	hour            time.Time             // when spent was last cleared
 	spent           map[string]int        // by connector
+
+	provenSetups  sync.Map // see Prove
+	failedSenders map[tokenKey]bool
+}
+
+// Prove reports whether this node has seen a valid token for a setup, including the one with this verdict. The state learns
+// that only later, or during an upgrade not at all.
+func (l *Ledger) Prove(setup uint64, verdict Verdict) (isProven bool) {
+	if verdict.IsValid() {
+		l.provenSetups.Store(setup, true)
+	}
+	_, isProven = l.provenSetups.Load(setup)
+	return isProven
+}
+
+// AddFailedSender reports whether a sender fails for the first time under a setup.
+func (l *Ledger) AddFailedSender(setup uint64, sender string) (isNew bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.failedSenders == nil || len(l.failedSenders) >= maxTokens {
+		l.failedSenders = map[tokenKey]bool{}
+	}
+	key := tokenKey(sha256.Sum256(fmt.Append(nil, setup, " ", sender)))
+	isNew = !l.failedSenders[key]
+	l.failedSenders[key] = true
+	return isNew
 }
 
 // Admit reports whether a form passes, given the verdict on its token and the digest of its content. A token that the node has
@@ -42,7 +69,7 @@ func (l *Ledger) Admit(connector, token, digest string, verdict Verdict) bool {
 	switch {
 	case slices.Contains(digests, digest):
 		return true
-	case verdict == Valid:
+	case verdict.IsValid():
 	case len(digests) >= MaxFormsPerToken, !isKnown && verdict == Invalid:
 		return false
 	case !isKnown && !l.tryCountSpent(connector):

@@ -76,6 +76,7 @@ func (h *connectorActivity) addCaptchaNote(id store.ConnectorID, n fsm.CaptchaNo
 	known.Captcha.WithoutToken = known.Captcha.WithoutToken || n.WithoutToken
 	if n.WasAsked {
 		known.Captcha.WasAsked, known.Captcha.Failure = true, n.Failure
+		known.Captcha.Results = known.Captcha.Results.FollowedBy(n.Results)
 	}
 	h.notes[id] = known
 }

@@ -35,7 +35,8 @@ func (h *Handlers) connectorTestRoutes() []rest.Route {
 				Description: "Builds a delivery as the provider would, signs it with the connector's secrets, and verifies, parses and " +
 					"applies it to a copy of the state. Nothing is changed. `missing` lists the setup steps that remain, and " +
 					"`explanation` says who would get the conversation and why. For the kinds `slack` and `smtp`, it checks the " +
-					"settings and sends a real test message to `agent`. For the kind `ticket_system`, it reads real tickets and users.",
+					"settings and sends a real test message to `agent`. For the kind `ticket_system`, it reads real tickets and users, " +
+					"and writes only to `ticket`.",
 				ExamplePath: "/v1/connectors/whatsapp/test", ExampleBody: `{}`,
 			}},
 	}
@@ -48,6 +49,9 @@ type ConnectorTestBody struct {
 	Sample string `json:"sample"`
 	// For the kinds `slack` and `smtp`: the id of the agent who receives a test message.
 	Agent store.AgentID `json:"agent"`
+	// For the kind `ticket_system`: the id of an open ticket, which the test really assigns to an agent and then restores.
+	// Without it, writing is untested.
+	Ticket string `json:"ticket"`
 	// Unsaved changes, as in the body of `PATCH /v1/connectors/{id}`. They are not saved.
 	Draft batch.NestedBody `json:"draft"`
 }
@@ -73,12 +77,15 @@ type ConnectorTestView struct {
 
 	// What was read from a ticket system. Omitted for other kinds, and if nothing could be read.
 	TicketSystem *TicketReadingView `json:"ticket_system,omitempty"`
+	// The status of a form's CAPTCHA. Omitted if the connector requires none.
+	Captcha *captchaView `json:"captcha,omitempty"`
 }
 
 // A ConnectorProblemView is a problem that keeps messages from arriving or from being assigned.
 type ConnectorProblemView struct {
 	// `no_key`, `no_secret`, `not_set_up`, `not_understood`, `nobody`, `relay_failed`, `paused`, `not_sent`, `not_polled`, `no_answer`,
-	// `no_account_there`, `captcha_not_checked`, or the reason the sample was rejected or a mailbox or ticket system cannot be read.
+	// `no_account_there`, `captcha_not_checked`, `not_written`, or the reason the sample was rejected or a mailbox or ticket system
+	// cannot be read.
 	Code   string `json:"code"`
 	Name   string `json:"name"`   // The name of the setting or secret concerned, if any.
 	Detail string `json:"detail"` // A human-readable description, and what to do.
@@ -116,6 +123,8 @@ func (h *Handlers) testConnector(a *rest.API, c *rest.Request) (rest.Response, e
 	address, _ := publicWebhookURL(a, connector.ID, connector.Setting(ingest.AddressSetting), c.HTTPRequest)
 	t := ConnectorTest{API: a, Request: c, Connector: connector, View: &view}
 	switch {
+	case requested.Ticket != "" && !connector.PollsTickets():
+		err = rest.ValidationProblem(strictjson.BodyError("/ticket", "unexpected", "only a ticket system is tested with a ticket; omit it"))
 	case store.ChannelOfNotifierKind(connector.Kind) != 0:
 		err = h.CheckNotifier(t, v, requested.Agent)
 	case requested.Agent != "":
@@ -124,12 +133,12 @@ func (h *Handlers) testConnector(a *rest.API, c *rest.Request) (rest.Response, e
 		err = rest.ValidationProblem(strictjson.BodyError("/sample", "unexpected", "a ticket system is tested with its real tickets; omit it"))
 	default:
 		if connector.PollsTickets() {
-			err = h.testTicketSystem(t, v)
+			err = h.testTicketSystem(t, v, requested.Ticket)
 		} else {
 			err = t.run(address, requested.Sample)
 		}
 		h.checkCanSend(t)
-		h.checkVerifier(t)
+		h.checkVerifier(t, v)
 		checkMappedInboxesExist(t, v)
 		t.checkRecentSubmissions(v, requested.Sample != "")
 		view.ReadIn, view.ReportsReplies = ingest.ReadingPlace(v, connector), new(ingest.ReportsReplies(connector))

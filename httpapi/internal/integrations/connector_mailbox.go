@@ -17,6 +17,10 @@ type pollingView struct {
 	Detail   *string          `json:"detail"`    // A human-readable description of the error, and what to do.
 	FailedAt render.Timestamp `json:"failed_at"` // When polls began to fail.
 	Folders  []string         `json:"folders"`   // The folders that are read, with the sent folder last if there is one.
+
+	// For GitHub, GitLab and Gitea: the number of unassigned issues from before the connection, which only an import with
+	// `share_out` routes. It is updated every five minutes. Omitted if there are none.
+	LeftToImport int `json:"left_to_import,omitempty"`
 }
 
 func viewMailboxPolling(v *store.State, c store.Connector) *pollingView {
@@ -24,7 +28,7 @@ func viewMailboxPolling(v *store.State, c store.Connector) *pollingView {
 		return nil
 	}
 	s := mailbox.StatusOf(v, c)
-	return &pollingView{s.State, render.OrNull(s.Reason), render.OrNull(s.Detail), render.FormatTimestamp(s.FailedMs), s.Folders}
+	return &pollingView{s.State, render.OrNull(s.Reason), render.OrNull(s.Detail), render.FormatTimestamp(s.FailedMs), s.Folders, 0}
 }
 
 // testMailbox reports the leader's latest poll and routes a sample email. It does not contact the

@@ -21,7 +21,7 @@ var setAsideRoutes = []rest.Route{
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/connectors/{id}/set-aside", Permission: "connectors.read", Query: []string{"q"},
 		Action: rest.ReadAction[setAsideView](getSetAside), RouteDoc: rest.RouteDoc{
 			ID: "listSetAside", Summary: "List a connector's set-aside items", Tag: "connectors",
-			Description: "Returns what a person may have written, but the connector did not take as a message or a reply. Items have no text. " +
+			Description: "Returns what a person may have written, but the connector did not take as a message or a reply. No text is returned. " +
 				"They are kept for 30 days, and at most 500 per connector. " + setAsideAccessText,
 			Parameters: map[string]rest.ParameterDoc{
 				"q": {Description: "A part of an address, a name or a reason, ignoring case and accents.", Schema: rest.TextSchema},
@@ -31,8 +31,8 @@ var setAsideRoutes = []rest.Route{
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/connectors/{id}/set-aside/recover", Permission: "rules.write",
 		Action: rest.CommandAction[fsm.RecoverSetAside](renderRecoveredItem, mintRecoveryIDs), RouteDoc: rest.RouteDoc{
 			ID: "recoverSetAside", Summary: "Recover a set-aside item", Tag: "connectors", Statuses: rest.OKOrCreated,
-			Description: "Routes the item as a customer's message, and removes it from the list. If its reason is `generated_mail` or `bot`, " +
-				"its sender is accepted from now on. " + setAsideAccessText,
+			Description: "Routes the item as a customer's message, or a form that failed its CAPTCHA as a lead, and removes it from the list. " +
+				"If its reason is `generated_mail` or `bot`, its sender is accepted from now on. " + setAsideAccessText,
 			Rejections: []store.RejectionReason{store.BlockedContact, store.ListFull, store.NotPermitted, store.UpgradeUnfinished},
 		}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/connectors/{id}/set-aside/senders", Permission: "rules.write",
@@ -83,6 +83,9 @@ type setAsideItemView struct {
 	Customer string           `json:"customer"` // The address of the customer that it would get. For an email, `Reply-To` can name another.
 	Name     *string          `json:"name"`     // The customer's name; null if it is unknown.
 	New      bool             `json:"new"`      // Whether nobody has reviewed it, or has blocked or refused its sender.
+
+	// Whether the item is a form that is recovered as a lead. Omitted if not.
+	Lead bool `json:"lead,omitempty"`
 }
 
 // A senderDecisionView is a decision on whether a sender's generated messages open conversations.
@@ -112,7 +115,7 @@ type newSetAsideCountView struct {
 
 // A recoveredItemView is the result of recovering an item.
 type recoveredItemView struct {
-	Conversation store.ConversationID `json:"conversation"` // The id of the conversation that has the message.
+	Conversation store.ConversationID `json:"conversation"` // The id of the conversation or lead. Empty if a form's rule waits first.
 	Opened       bool                 `json:"opened"`       // Whether the conversation is new.
 }
 
@@ -192,7 +195,7 @@ func getSetAside(a *rest.API, c *rest.Request) (rest.Response, error) {
 		view.Items = append(view.Items, setAsideItemView{
 			ID: item.ID, At: render.FormatTimestamp(item.AtMs), Reason: string(item.Reason), Inbox: render.InboxIDOrNull(v, item.Inbox),
 			Sender: item.Sender().Address, Customer: item.Customer[0].Address, Name: render.OrNull(item.Customer[0].Name),
-			New: isNewItem(v, list, item),
+			New: isNewItem(v, list, item), Lead: len(item.Form) > 0,
 		})
 	}
 	if by.SeesSenderDecisions(v, connector.Handle) {
@@ -247,6 +250,10 @@ func mintRecoveryIDs(_ *rest.Request, c *fsm.RecoverSetAside) {
 }
 
 func renderRecoveredItem(d rest.Applied) (recoveredItemView, error) {
+	if d.Subject.Kind == store.ResourceContact {
+		lead, found := fsm.LeadOfForm(d.State, d.Outcome, 0)
+		return recoveredItemView{lead.ID, found && len(d.State.Submissions.OfLead(lead.Handle)) == 1}, nil
+	}
 	row, _ := d.State.ConversationIncludingDeleted(store.ConversationHandle(d.Subject.Handle))
 	return recoveredItemView{row.ID, d.Created}, nil
 }

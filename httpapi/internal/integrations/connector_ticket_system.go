@@ -39,6 +39,9 @@ type TicketReadingView struct {
 	// The description's pointers that found nothing in the first page of open tickets, such as `ticket.title (/subject)`.
 	EmptyPointers []string `json:"empty_pointers"`
 	MatchedAgents int      `json:"matched_agents"` // The number of the system's users who match an agent.
+
+	// Whether assigning the request's `ticket` has `passed` or `failed`. Without one, it is `untested`.
+	Writing string `json:"writing"`
 }
 
 // A TestedTicketView is a real ticket as its description reads it. A text that was not found is empty.
@@ -65,7 +68,7 @@ func viewTicketPolling(v *store.State, c store.Connector) *pollingView {
 	if desk, _ := v.HelpDesks.Get(c.Handle); desk.Reason != "" {
 		poll = store.PollCursor{Reason: desk.Reason, Detail: desk.Detail, FailedMs: desk.FailedMs}
 	}
-	view := &pollingView{State: mailbox.Healthy, Folders: []string{}}
+	view := &pollingView{State: mailbox.Healthy, Folders: []string{}, LeftToImport: desksync.CountBacklog(v, c.Handle)}
 	switch {
 	case v.Settings.Outgoing.IsPaused():
 		view.State = mailbox.Paused
@@ -90,7 +93,8 @@ func requestPoll(a *rest.API, r *http.Request, c store.Connector) {
 }
 
 // testTicketSystem reads real tickets and users, and routes a new ticket like the first in a copy of the state.
-func (h *Handlers) testTicketSystem(t ConnectorTest, v *store.State) error {
+// It writes only to the ticket with the id writable.
+func (h *Handlers) testTicketSystem(t ConnectorTest, v *store.State, writable string) error {
 	t.View.Explanation = "No ticket can be assigned until the problems are fixed."
 	account, reason, err := openAccount(t.API, v, t.Connector)
 	if err != nil {
@@ -122,12 +126,58 @@ func (h *Handlers) testTicketSystem(t ConnectorTest, v *store.State) error {
 	users := dryRun.NoteUsers(v, found.Users)
 	t.checkMembersHaveAccounts(v, system, found.Users, users.WithoutAccount)
 	t.checkProjectHasOneConnector(v)
+	if id := strings.TrimPrefix(strings.TrimSpace(writable), "#"); id != "" {
+		t.View.TicketSystem.Writing = "passed"
+		if err := t.tryWriting(v, system, store.HelpDesk{Agents: users.Agents}, id); err != nil {
+			t.View.TicketSystem.Writing = "failed"
+			t.addProblem("not_written", "", "the test with ticket %s did not pass: %v", strictjson.TruncateInput(id), err)
+		}
+	}
 
 	sample := cmp.Or(found.Tickets...).AsNew(uuid.NewString())
 	if ingest.IsExcludedByMapping(v, t.Connector, ingest.EventFromListing(t.Connector, sample)) {
 		dryRun.Connector = withoutInboxMapping(v, t.Connector)
 	}
 	return t.routeSampleTicket(dryRun, users, sample)
+}
+
+// tryWriting assigns a real ticket, preferably to a member of the inbox's team.
+func (t ConnectorTest) tryWriting(v *store.State, system *helpdesk.TicketSystem, desk store.HelpDesk, id string) error {
+	ctx, cancel := context.WithTimeout(t.Request.Ctx, inspectionTimeout)
+	defer cancel()
+	if strings.Trim(id, ".") == "" { // dots would change the path of a request
+		return errors.New("enter the ticket's id")
+	}
+	ticket, err := system.Conversation(ctx, id)
+	if err != nil {
+		return fmt.Errorf("it cannot be read: %w", err)
+	}
+	if ticket.Status == store.TicketClosed || ticket.Status == store.TicketDeleted {
+		return errors.New("it is not open; name an open ticket")
+	}
+	accountOf := func(handle store.AgentHandle) string {
+		agent, _ := v.Agents.Get(handle)
+		account, _ := desk.AccountOfAgent(agent)
+		return account.ID
+	}
+	// If a poll saw the test's assignee go again, it would put the conversation on hold. So the test writes what Rondo owes the ticket.
+	_, row, _ := fsm.FindTicket(v, t.Connector.Handle, ticket.ID)
+	isRouted := row.Handle != 0 && row.Status != store.StatusClosed && t.Connector.AssignmentSyncMode() == store.AssignmentsWrite
+	if isRouted && ticket.Assignee == "" {
+		if row.CurrentAssignee() == 0 || accountOf(row.CurrentAssignee()) == "" {
+			return errors.New("it is waiting for an agent, and the test could disturb that; assign it first, or name another ticket")
+		}
+		return system.Assign(ctx, ticket, accountOf(row.CurrentAssignee()))
+	}
+	var users []string
+	inbox, _ := v.Inboxes.Get(t.Connector.Inbox)
+	for _, member := range v.MembersOf(inbox.Team) {
+		users = append(users, accountOf(member.Agent))
+	}
+	for agent := range v.Agents.AscendByID("") {
+		users = append(users, accountOf(agent.Handle))
+	}
+	return system.TryAssigning(ctx, ticket, users)
 }
 
 func (t ConnectorTest) routeSampleTicket(dryRun desksync.DryRun, users fsm.NoteHelpDesk, sample helpdesk.Conversation) error {
@@ -243,7 +293,7 @@ func (t ConnectorTest) describeUnmatchedUsers(users []helpdesk.Agent) string {
 }
 
 func viewTicketReading(v *store.State, found helpdesk.Inspection) *TicketReadingView {
-	view := &TicketReadingView{Tickets: []TestedTicketView{}, EmptyPointers: append([]string{}, found.EmptyPointers...)}
+	view := &TicketReadingView{Writing: "untested", Tickets: []TestedTicketView{}, EmptyPointers: append([]string{}, found.EmptyPointers...)}
 	for _, user := range found.Users {
 		if _, matches := v.AgentOfAccount(store.DeskAgent{Email: user.Email, Agent: user.Agent}); matches {
 			view.MatchedAgents++

@@ -58,7 +58,7 @@ func isHTMLForm(c store.Connector) bool {
 
 // countOrRejectRequest counts a request to a form that has no signing secret.
 func (l formLimits) countOrRejectRequest(r *http.Request, c store.Connector) *deliveryRejection {
-	hasSecret := slices.ContainsFunc(c.Secrets, func(s store.ConnectorSecret) bool { return s.Name != connectors.CaptchaSecret })
+	hasSecret := slices.ContainsFunc(c.Secrets, func(s store.ConnectorSecret) bool { return s.Name != store.CaptchaSecret })
 	if !isHTMLForm(c) || hasSecret || r.Method != http.MethodPost {
 		return nil
 	}

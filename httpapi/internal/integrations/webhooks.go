@@ -37,6 +37,16 @@ var webhookResource = rest.Resource[store.WebhookID, store.WebhookHandle, store.
 	KeptTogether: []string{"method", "body", "escape_chat", "headers", "secret_headers", "secret_header_values", "url_secret", "skip_actor"},
 }
 
+// resendAction warns if the events that it has queued are not sent yet.
+var resendAction = rest.CommandAction[fsm.ResendDeliveries](func(d rest.Applied) (webhookView, error) {
+	view, err := webhookResource.RenderChanged(d)
+	if view.Off {
+		const format = "the webhook is disabled, so the events are sent only after you run: rondo webhook set %s --off=false"
+		view.Warnings = append(view.Warnings, render.WarningView{Code: "webhook_disabled", Detail: fmt.Sprintf(format, view.ID)})
+	}
+	return view, err
+})
+
 var putWebhookAction = withHostWarnings(webhookResource.KeepNewerFields(putWebhook))
 
 const webhookSecretText = "Requests are signed according to the Standard Webhooks specification. The signing `secret` is returned only " +
@@ -92,12 +102,13 @@ var webhookRoutes = []rest.Route{
 		},
 		ExamplePath: "/v1/webhooks/crm/deliveries?state=given_up",
 	}},
-	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/webhooks/{id}/resend", Permission: "webhooks.write", Action: rest.CommandAction[fsm.ResendDeliveries](webhookResource.RenderChanged), RouteDoc: rest.RouteDoc{
-		ID: "resendDeliveries", Summary: "Resend failed deliveries",
-		Description: "Resends one event or all events that were given up. Deliveries awaiting a retry are also attempted now.",
-		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
-		ExamplePath: "/v1/webhooks/crm/resend",
-	}},
+	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/webhooks/{id}/resend", Permission: "webhooks.write",
+		Action: resendAction, RouteDoc: rest.RouteDoc{
+			ID: "resendDeliveries", Summary: "Resend failed deliveries",
+			Description: "Resends one event or all events that were given up. Deliveries awaiting a retry are also attempted now.",
+			Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
+			ExamplePath: "/v1/webhooks/crm/resend",
+		}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/webhooks/{id}/drop", Permission: "webhooks.write", Action: rest.CommandAction[fsm.DropDeliveries](webhookResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "dropDeliveries", Summary: "Drop failed deliveries",
 		Description: "Drops one event or all events that were given up. With `waiting`, also drops all pending events, so that the webhook continues with new ones.",

@@ -174,6 +174,7 @@ var fieldEnums = map[string][]string{
 	"integrations.failedItemView.kind":               store.ItemKinds(),
 	"integrations.setAsideItemView.reason":           store.SetAsideReasons(),
 	"integrations.setAsideCountView.reason":          store.SetAsideReasons(),
+	"integrations.TicketReadingView.writing":         {"untested", "passed", "failed"},
 	"integrations.pollingView.state":                 {"starting", "ok", "failing", "paused"},
 	"integrations.connectorView.kind":                fsm.ConnectorKinds(),
 	"integrations.connectorView.address_from":        integrations.AddressSources,

@@ -17,6 +17,9 @@ const (
 	// rejectionWarningMs is how long a rejected delivery is reported if no other delivery follows it.
 	rejectionWarningMs = int64(24 * time.Hour / time.Millisecond)
 
+	// manyFailedSenders is more than a cluster has nodes, each of which counts a sender once.
+	manyFailedSenders = 10
+
 	// missedWarningMs is how long a webhook is reported after it missed events.
 	missedWarningMs = int64(24 * time.Hour / time.Millisecond)
 )
@@ -90,8 +93,14 @@ func classifyConnector(v *store.State, row store.Connector) (found []Disruption)
 	addFailure(desk.Reason, desk.Detail)
 
 	stats := row.Stats
-	if stats.CaptchaFailure != "" && row.Setting(connectors.CaptchaSetting) != "" {
+	if stats.CaptchaFailure != "" && row.Setting(store.CaptchaSetting) != "" {
 		addFailure("captcha_not_checked", "forms are accepted without a CAPTCHA check, because "+stats.CaptchaFailure)
+	}
+	results := row.CaptchaResults()
+	if cause := DescribeFailedSenders(results); cause != "" && results.HasPassed {
+		found = append(found, Disruption{Kind: "connector_rejecting", Reason: string(connectors.CaptchaFailed), Cause: cause})
+	} else if cause != "" {
+		addFailure("captcha_not_checked", cause)
 	}
 	isLatestRejected := stats.RejectedMs > stats.EventMs && v.NowMs-stats.RejectedMs < rejectionWarningMs
 	if isLatestRejected && !slices.Contains(harmlessRejections, stats.Reason) {
@@ -113,6 +122,19 @@ func classifyConnector(v *store.State, row store.Connector) (found []Disruption)
 		found = append(found, items)
 	}
 	return found
+}
+
+// DescribeFailedSenders returns the problem of a CAPTCHA that many senders have failed while none has passed, or "".
+func DescribeFailedSenders(results store.CaptchaResults) string {
+	if results.FailedSenders < manyFailedSenders {
+		return ""
+	}
+	effect := "no token has ever passed, so every form is accepted"
+	if results.HasPassed {
+		effect = "their forms were set aside"
+	}
+	return fmt.Sprintf("%d or more senders in a row have failed the CAPTCHA, and %s; submit the form yourself, which ends this problem "+
+		"if they were bots, or else check the page's widget and captcha_secret", manyFailedSenders, effect)
 }
 
 // ClusterUnavailableDetail is the detail of a delivery that is rejected only because the cluster accepts no write.

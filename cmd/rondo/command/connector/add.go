@@ -18,7 +18,6 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/client"
-	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 	"github.com/rondohq/rondo/httpapi/connectors/mailbox"
@@ -191,7 +190,7 @@ func (a *addConnectorOperation) run() error {
 			return err
 		}
 	} else {
-		allowCaptchaHost(a.cmd, a.o, a.Settings[connectors.CaptchaSetting])
+		allowCaptchaHost(a.cmd, a.o, a.Settings[store.CaptchaSetting])
 		a.allowTwilioHost()
 	}
 	if a.createsInbox {

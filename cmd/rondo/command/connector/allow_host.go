@@ -49,7 +49,7 @@ func (c connectorSpec) listCalledHosts() (hosts []string) {
 		tokenURL = cmp.Or(tokenURL, oauth.MicrosoftTokenURL(tenant))
 	}
 	relay, _ := connectors.CutCredentials(c.Secrets[connectors.RelaySecret])
-	verifier := connectors.CaptchaVerifierURL(c.Settings[connectors.CaptchaSetting])
+	verifier := connectors.CaptchaVerifierURL(c.Settings[store.CaptchaSetting])
 	for _, address := range []string{cmp.Or(c.Settings["api"], defaultAPIs[c.Kind], c.Settings["site"]), tokenURL, relay, verifier} {
 		if u, err := url.Parse(address); err == nil && u.Host != "" && !slices.Contains(hosts, u.Host) {
 			hosts = append(hosts, u.Host)
@@ -93,7 +93,7 @@ func allowCaptchaHost(cmd *cobra.Command, o *cli.Options, setting string) {
 	if connectors.CaptchaVerifierURL(setting) == setting {
 		return
 	}
-	spec := connectorSpec{Settings: map[string]string{connectors.CaptchaSetting: setting}}
+	spec := connectorSpec{Settings: map[string]string{store.CaptchaSetting: setting}}
 	if err := spec.allowHosts(cmd, o); err != nil {
 		o.Printer(cmd).Warning("the verifier's host was not allowed: "+err.Error(), "captcha_not_checked")
 	}

@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/client"
-	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 )
 
@@ -73,7 +73,7 @@ func setCommand(o *cli.Options) *cobra.Command {
 			}
 			body["secrets"] = given
 		}
-		captcha, _ := settings[connectors.CaptchaSetting].(string)
+		captcha, _ := settings[store.CaptchaSetting].(string)
 		allowCaptchaHost(cmd, o, captcha)
 		switch {
 		case file != "":

@@ -33,10 +33,11 @@ type testResult struct {
 	ReadIn      string `json:"read_in"`
 
 	TicketSystem *ticketReading `json:"ticket_system"`
+	Captcha      struct{ State, Detail string }
 }
 
 func testCommand(o *cli.Options) *cobra.Command {
-	sample, agent := "", ""
+	sample, agent, ticket := "", "", ""
 	cmd := &cobra.Command{
 		Use: "test CONNECTOR", Short: "Simulate a message, and show who would get it and what is missing", Args: cobra.ExactArgs(1),
 		Long: `Simulate a message from the provider as a dry run. The message is signed with the
@@ -46,20 +47,26 @@ code is 1 if the setup is incomplete or no agent would get the conversation.
 Use -f to test a real payload (JSON, form or email). It needs no signature. For a
 form, the output shows which answer became which detail of the contact.
 
-For a ticket system, the output shows what was read from real tickets.
+For a ticket system, the output shows what was read from real tickets. Writing is
+tested only with --ticket, which really assigns that ticket and then restores it.
 
 For a slack or smtp connector, --agent sends a real test message to that agent.
 Without it, an smtp connector only connects and signs in.`,
 		Example: `  rondo connector test whatsapp
   rondo connector test shop -f sample.json
-  rondo connector test slack --agent ana`,
+  rondo connector test slack --agent ana
+  rondo connector test gitea --ticket 42`,
 	}
 	cmd.Flags().StringVarP(&sample, "file", "f", "", "file with a payload from the provider, or - for standard input")
 	cmd.Flags().StringVar(&agent, "agent", "", "agent who receives a test message from a slack or smtp connector")
+	cmd.Flags().StringVar(&ticket, "ticket", "", "id of an open ticket that the test may assign in a ticket system")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		body := cli.Doc{}
 		if agent != "" {
 			body["agent"] = agent
+		}
+		if ticket != "" {
+			body["ticket"] = ticket
 		}
 		if sample != "" {
 			text, err := readInput(cmd, sample)
@@ -123,6 +130,9 @@ func (t testResult) describeAssignment() string {
 	if t.ReadIn == "nowhere" {
 		t.Explanation += "\nUnless agents use the provider's own app, nobody can read whole messages. " +
 			"Set the secret relay_url, set the inbox's --reply-url to a web link with {address}, or connect a help desk."
+	}
+	if t.Captcha.State == "unproven" && len(t.Missing) == 0 || t.Captcha.State == "scored" {
+		t.Explanation += "\nNote: " + t.Captcha.Detail + "."
 	}
 	return cli.SanitizeForTerminal(who + t.Explanation + "\n")
 }

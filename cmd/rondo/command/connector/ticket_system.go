@@ -24,6 +24,13 @@ type ticketReading struct {
 	}
 	EmptyPointers []string `json:"empty_pointers"`
 	MatchedAgents int      `json:"matched_agents"`
+	Writing       string
+}
+
+// writingResults lacks a failure, which is reported as a problem.
+var writingResults = map[string]string{
+	"untested": "Writing is untested. To test it, run rondo connector test with --ticket and the id of a test ticket.\n",
+	"passed":   "Writing works: the ticket system has accepted a new assignee.\n",
 }
 
 // describe returns "" for nil, which is the reading of every other kind of connector.
@@ -61,7 +68,7 @@ func (r *ticketReading) describe() string {
 	if r.MatchedAgents > 0 {
 		fmt.Fprintf(&b, "Agents with an account there: %d\n", r.MatchedAgents)
 	}
-	return cli.SanitizeForTerminal(b.String() + "\n")
+	return cli.SanitizeForTerminal(b.String() + writingResults[r.Writing] + "\n")
 }
 
 // printTicketSystemSteps prints what a new connector reads from its ticket system, and the next steps.

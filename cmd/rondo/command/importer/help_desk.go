@@ -24,8 +24,9 @@ customers or use turns.
 Conversations that were already imported are unchanged, so you can stop with
 Ctrl-C and run the command again to resume. Use --dry-run to preview the result.
 
-Unassigned conversations are imported when the customer next writes. With
---share-out, they are imported now and routed like new conversations.`
+Unassigned conversations are imported when the customer next writes, except in
+GitHub, GitLab and Gitea. With --share-out, they are imported now and routed like
+new conversations.`
 
 // A helpDeskImport holds the options of `rondo connector import`.
 type helpDeskImport struct {

@@ -19,7 +19,7 @@ var setAsideActions = []action{
 		fields: []catalog.Field{{Pointer: "?q", Kind: catalog.Text, Flag: "search", Help: "part of an address, a name or a reason"}},
 	},
 	{
-		use: "recover CONNECTOR", short: "Turn a set-aside item into a conversation, and accept its sender", args: []string{"connectors"},
+		use: "recover CONNECTOR", short: "Turn a set-aside item into a conversation or lead, and accept its sender", args: []string{"connectors"},
 		route: "POST /v1/connectors/{0}/set-aside/recover", show: showRecoveredItem,
 		fields: []catalog.Field{{Pointer: "/item", Kind: catalog.Text, Flag: "item", Help: "the id of the item"}},
 	},
@@ -58,7 +58,10 @@ func showRecoveredItem(p *cli.Printer, raw []byte) error {
 	if done {
 		return err
 	}
-	if err := p.Line("the item is now a message in conversation %s", cli.FormatValue(doc["conversation"])); err != nil {
+	if doc["conversation"] == "" {
+		return p.Line("the form is submitted, and a rule waits before it opens the lead")
+	}
+	if err := p.Line("the item is now in conversation %s", cli.FormatValue(doc["conversation"])); err != nil {
 		return err
 	}
 	return p.Line("%s", acceptanceLimit)

@@ -27,8 +27,8 @@ const (
 	WebhookSecret    = "/secret_from"
 )
 
-// lastProblemCell returns why the connector cannot read its mailbox or send, its failed items, or else
-// why it last rejected a delivery.
+// lastProblemCell returns why the connector cannot read its mailbox or send, its failed items, what else
+// needs attention, or else why it last rejected a delivery.
 func lastProblemCell(d cli.Doc) cli.Cell {
 	if detail, _ := cli.Get(d, "/polling/detail"); detail != nil {
 		return cli.Cell{Text: cli.FormatValue(detail), Colour: cli.Red}
@@ -38,6 +38,13 @@ func lastProblemCell(d cli.Doc) cli.Cell {
 	}
 	if n := cli.FormatValue(d["failed_items"]); d["failed_items"] != nil && n != "0" {
 		return cli.Cell{Text: "failed items: " + n + "; run rondo connector failed " + cli.FormatValue(d["id"]), Colour: cli.Red}
+	}
+	if state, _ := cli.Get(d, "/captcha/state"); state != nil && state != "required" {
+		return TextColumn("REASON", "/captcha/detail").Cell(d)
+	}
+	if n, _ := cli.Get(d, "/polling/left_to_import"); n != nil {
+		remedy := "rondo connector import " + cli.FormatValue(d["id"]) + " --share-out"
+		return cli.Cell{Text: "older unassigned issues: " + cli.FormatValue(n) + "; to route them, run " + remedy}
 	}
 	return TextColumn("REASON", "/refusals/detail").Cell(d)
 }

@@ -25,6 +25,9 @@ func (g github) serve(r *http.Request, header http.Header) (int, any) {
 		header.Set("X-RateLimit-Remaining", "0")
 		header.Set("X-RateLimit-Reset", fmt.Sprint(g.LimitedUntil.Unix()))
 		return http.StatusForbidden, object{"message": "API rate limit exceeded"}
+	case time.Now().Before(g.PausedUntil):
+		header.Set("X-RateLimit-Remaining", "4200")
+		return http.StatusForbidden, object{"message": "You have exceeded a secondary rate limit."}
 	case !isOwn:
 		return http.StatusNotFound, object{"message": "Not Found"}
 	case g.IsRenamed:
@@ -60,8 +63,9 @@ func (g github) serveIssue(r *http.Request, header http.Header, issue *Issue) (i
 	case r.Method == http.MethodGet:
 	case r.Method != http.MethodPatch || json.NewDecoder(r.Body).Decode(&change) != nil || change.Assignees == nil:
 		return g.misuse(r)
-	case slices.ContainsFunc(change.Assignees, g.isRejected):
-		return http.StatusUnprocessableEntity, object{"message": "Validation Failed"}
+	case slices.ContainsFunc(change.Assignees, g.isRejected): // also Copilot, although an issue can have it
+		invalid := object{"resource": "Issue", "field": "assignees", "code": "invalid"}
+		return http.StatusUnprocessableEntity, object{"message": "Validation Failed", "errors": []object{invalid}}
 	default:
 		g.assignByAPI(issue, change.Assignees)
 	}

@@ -21,6 +21,9 @@ type jira struct {
 // jiraPageSize is smaller than any client asks for, which Jira is free to choose.
 const jiraPageSize = 7
 
+// GatewayPath is the path of the mock's site at Atlassian's gateway.
+const GatewayPath = "/ex/jira/cloud-id"
+
 var jiraQuery = regexp.MustCompile(`^project="(\w+)" AND (?:statusCategory!=Done|updated>=(\d+)) ORDER BY key DESC$`)
 
 func (jira) project() string { return "SUP" }
@@ -45,13 +48,17 @@ func (j jira) serve(r *http.Request, _ http.Header) (int, any) {
 	if j.isCloud {
 		isSignedIn = !j.TokenExpired && user+":"+token == TrackerToken(j.Kind)
 	}
+	path, usesGateway := strings.CutPrefix(r.URL.Path, GatewayPath)
+	isSignedIn = isSignedIn && (usesGateway || !j.NeedsScopes)
 	isVisible := func(i *Issue) bool { return isSignedIn || j.IsPublic && !i.IsPrivate && r.Method == http.MethodGet }
-	switch path := strings.TrimPrefix(r.URL.Path, "/rest/api/2/"); {
-	case !isSignedIn && !j.isCloud:
+	switch path := strings.TrimPrefix(path, "/rest/api/2/"); {
+	case !isSignedIn && (!j.isCloud || path == "myself"):
 		return jiraError(http.StatusUnauthorized, "Login is required.")
+	case path == "myself":
+		return http.StatusOK, j.viewUser("rondo")
 	case path == "user/assignable/search":
 		var logins []string
-		if isSignedIn && r.URL.Query().Get("project") == j.project() {
+		if isSignedIn && !j.HidesUsers && r.URL.Query().Get("project") == j.project() {
 			logins = j.unlockedLogins()[:map[bool]int{true: 1000, false: 100}[j.isCloud]]
 		}
 		return http.StatusOK, toJSONArray(logins, j.viewUser)

@@ -35,6 +35,10 @@ type Tracker struct {
 	IsRenamed    bool      // GitHub redirects every request
 	LimitedUntil time.Time // GitHub's rate limit is used up
 
+	PausedUntil time.Time // GitHub's secondary rate limit, which only the message names
+	HidesUsers  bool      // no assignable user is among the first thousand of Jira Cloud
+	NeedsScopes bool      // Jira Cloud's token has scopes, so it works only under GatewayPath
+
 	Requests, Writes int
 	Misuses          []string // requests that a correct client never makes
 
@@ -50,6 +54,10 @@ type Issue struct {
 	IsPullRequest bool
 	Author        string // a login or, in GitLab, support-bot; "": a customer of its own
 	ReplyTo       string // the sender of an email to GitLab's Service Desk
+	LacksField    bool   // Zammad requires a field that is empty
+	State         string // one of Zammad's states; "": the default one for its status
+
+	isSystemsChange bool // Zammad itself made the latest change
 
 	number                    int
 	ticket                    int // its number in a Week
@@ -138,6 +146,24 @@ func (t *Tracker) Move(number int) {
 	t.WithLock(func() { t.moveAway(t.issues[number-1]) })
 }
 
+// Edit is a person's change of an issue.
+func (t *Tracker) Edit(number int, change func(*Issue)) {
+	t.WithLock(func() {
+		change(t.issues[number-1])
+		t.save(t.issues[number-1])
+	})
+}
+
+// TimeOut is Zammad's assignment timeout.
+func (t *Tracker) TimeOut(number int) {
+	t.WithLock(func() {
+		issue := t.issues[number-1]
+		issue.Assignees = nil
+		t.save(issue)
+		issue.isSystemsChange = true
+	})
+}
+
 func (t *Tracker) moveAway(issue *Issue) {
 	issue.isMoved = true
 	t.save(issue)
@@ -157,7 +183,7 @@ func (t *Tracker) save(issue *Issue) {
 	if t.Kind == "zammad" && issue.status != issueClosed { // every change resets an owner without full access
 		issue.Assignees = slices.DeleteFunc(slices.Clone(issue.Assignees), t.isRejected)
 	}
-	issue.updated = time.Now()
+	issue.updated, issue.isSystemsChange = time.Now(), false
 	lag := MaxIndexLag * time.Duration((issue.number+len(issue.versions))*3%5) / 4
 	issue.versions = append(issue.versions, indexedVersion{issue.updated.Add(lag), *issue})
 }

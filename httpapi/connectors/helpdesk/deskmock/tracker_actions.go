@@ -8,13 +8,7 @@ import (
 
 // Actions returns what people do in a Week. A ticket's number there differs from its issue's; see IssueOfTicket.
 func (t *Tracker) Actions() TicketActions {
-	edit := func(ticket int, change func(*Issue)) {
-		number := t.IssueOfTicket(ticket)
-		t.WithLock(func() {
-			change(t.issues[number-1])
-			t.save(t.issues[number-1])
-		})
-	}
+	edit := func(ticket int, change func(*Issue)) { t.Edit(t.IssueOfTicket(ticket), change) }
 	switchStatus := func(status string) func(int, bool) {
 		return func(ticket int, on bool) {
 			edit(ticket, func(issue *Issue) { issue.status = map[bool]string{true: status, false: issueOpen}[on] })

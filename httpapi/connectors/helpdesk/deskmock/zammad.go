@@ -1,6 +1,7 @@
 package deskmock
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -14,8 +15,14 @@ type zammad struct{ *Tracker }
 
 const zammadNobody = 1
 
-// zammadStateTypes has the ids of the states' types.
-var zammadStateTypes = map[string]int{issueOpen: 2, issueWaiting: 3, issueClosed: 5}
+// zammadStateTypes has the ids of the states' types. An admin has added the last three states.
+var zammadStateTypes = map[string]int{
+	"open": 2, "pending reminder": 3, "closed": 5, "closed as spam": 5, "waiting for manufacturer": 3, "removed by the vendor": 2,
+}
+
+func (zammad) stateOf(i *Issue) string {
+	return cmp.Or(i.State, map[string]string{issueOpen: "open", issueWaiting: "pending reminder", issueClosed: "closed"}[i.status])
+}
 
 type zammadCondition struct {
 	Operator string
@@ -38,6 +45,12 @@ func (z zammad) serve(r *http.Request, _ http.Header) (int, any) {
 		return numberedPage(r, logins, func(login string) object {
 			return object{"id": z.userNumber(login), "login": login, "email": login + "@example.com", "active": true}
 		})
+	case path == "ticket_states":
+		var states []object
+		for name, id := range zammadStateTypes {
+			states = append(states, object{"name": name, "state_type_id": id})
+		}
+		return http.StatusOK, states
 	case path == "tickets/search":
 		return z.search(r)
 	default:
@@ -78,7 +91,7 @@ func (z zammad) meetsCondition(i *Issue, name string, condition zammadCondition)
 	case "ticket.group_id is":
 		return has(z.groupOf(i))
 	case "ticket_state.state_type_id is not":
-		return !has(zammadStateTypes[i.status])
+		return !has(zammadStateTypes[z.stateOf(i)])
 	case "ticket.updated_at after (absolute)":
 		since, err := time.Parse(time.RFC3339, fmt.Sprint(condition.Value))
 		return err == nil && !i.updated.Before(since)
@@ -104,6 +117,8 @@ func (z zammad) serveTicket(r *http.Request, issue *Issue) (int, any) {
 	case r.Method == http.MethodGet:
 	case r.Method != http.MethodPut || json.NewDecoder(r.Body).Decode(&change) != nil || change.Owner == 0:
 		return z.misuse(r)
+	case issue.LacksField:
+		return http.StatusUnprocessableEntity, object{"error": "Missing required value for field 'category'!"}
 	case change.Owner == zammadNobody:
 		z.assignByAPI(issue, nil)
 	default:
@@ -116,17 +131,20 @@ func (z zammad) serveTicket(r *http.Request, issue *Issue) (int, any) {
 func (z zammad) viewTicket(r *http.Request, i *Issue) object {
 	view := object{
 		"id": i.number, "number": fmt.Sprint(22000 + i.number), "title": "Printer on fire", "group_id": z.groupOf(i),
-		"owner_id": zammadNobody, "customer_id": i.customer(), "last_contact_agent_at": nil,
+		"owner_id": zammadNobody, "customer_id": i.customer(), "last_contact_agent_at": nil, "updated_by_id": i.customer(),
 		"created_at": i.created.UTC().Format(utcMilliseconds), "updated_at": i.updated.UTC().Format(utcMilliseconds),
 	}
 	if len(i.Assignees) > 0 {
 		view["owner_id"] = z.userNumber(i.Assignees[0])
 	}
+	if i.isSystemsChange {
+		view["updated_by_id"] = zammadNobody
+	}
 	if !i.replied.IsZero() {
 		view["last_contact_agent_at"] = i.replied.UTC().Format(utcMilliseconds)
 	}
 	if r.URL.Query().Get("expand") == "true" {
-		view["state"] = map[string]string{issueOpen: "open", issueWaiting: "pending reminder", issueClosed: "closed"}[i.status]
+		view["state"] = z.stateOf(i)
 		view["group"] = fmt.Sprint("Group ", z.groupOf(i))
 		view["customer"], view["priority"] = customerEmail(i.customer()), i.priority()
 	}

@@ -3,10 +3,12 @@ import { useEffect, useState } from "preact/hooks";
 import type { Contact, ContactPatch } from "../../client/rondo";
 import { runAction } from "../data/actions";
 import { api, hasPermission } from "../data/api";
+import { contactName } from "../data/contacts";
 import { agentName } from "../data/directory";
 import { useLive } from "../data/live";
 import { removeOwner, setOwner } from "../data/owner";
 import { routeUrlWithParams } from "../shell/route";
+import { showToast } from "../shell/toast";
 import { interpolate, t } from "../texts";
 import { AgentSearch } from "./AgentSearch";
 import { AddValueField, Chips } from "./Chips";
@@ -36,6 +38,22 @@ async function editAddresses(shown: Contact, edit: (addresses: string[]) => stri
   return runAction("PATCH /v1/contacts/{id}", { path, body }, { successMessage: t.details.saved, seenRevision: data.revision });
 }
 
+/** The API takes any text, because a channel may use one as an id. Of typed addresses, only a phone number can have spaces. */
+const isPlausibleAddress = (text: string) => !/\s/.test(text) || /^[^\s\d]*[\d\s()./+-]+$/.test(text);
+
+/** Looks for the address's holder first, because the API's rejection outlives an erasure, and so cannot name them. */
+async function addAddress(contact: Contact, address: string): Promise<boolean> {
+  if (!isPlausibleAddress(address)) {
+    showToast(t.details.notAnAddress);
+    return false;
+  }
+  const found = await api.call("GET /v1/contacts", { query: { address } }).catch(() => undefined);
+  const holder = found?.data.items.find(({ id }) => id !== contact.id);
+  if (!holder) return editAddresses(contact, (all) => [...all, address]);
+  showToast(interpolate(t.details.addressTaken, { name: contactName(holder) }));
+  return false;
+}
+
 /** A contact's properties. Each change is saved at once. */
 export function ContactDetails({ contact }: { contact: Contact }) {
   const { id, addresses, tags, followers } = contact;
@@ -60,7 +78,7 @@ export function ContactDetails({ contact }: { contact: Contact }) {
         {text("name")}
         <DetailRow name={texts.addresses}>
           <Chips values={addresses} linked onRemove={edits ? removeAddress : undefined}>
-            <AddValueField name={texts.addAddress} add={(address) => editAddresses(contact, (all) => [...all, address])} />
+            <AddValueField name={texts.addAddress} add={(address) => addAddress(contact, address)} />
           </Chips>
         </DetailRow>
         <DetailRow name={texts.owner}>

@@ -241,8 +241,20 @@ export const cluster = {
       conversations: "the conversation with {name}",
       "conversations/assignee": "the assignee of the conversation with {name}",
       offers: "offer {name}",
+      accounts: "account {name}",
+      connectors: "connector {name}",
+      contacts: "contact {name}",
+      decisions: "decision {name}",
+      groups: "group {name}",
+      rules: "rule {name}",
+      schedules: "schedule {name}",
+      tokens: "token {name}",
+      views: "view {name}",
+      webhooks: "webhook {name}",
     } as Labels,
-    attempted: "attempted {method} {what}",
+    /** Paths without an id, by their first segment. */
+    areas: { access: "access control", cluster: "the cluster", changes: "several changes", conversations: "a conversation" } as Labels,
+    attempted: "attempted {method} on {what}",
     /** Entries by the last segment of a POST route, or else by HTTP method. */
     did: {
       PUT: "saved {what}",

@@ -42,6 +42,8 @@ export const errors: Texts["errors"] = {
     not_sent: "Die Testnachricht wurde nicht gesendet.",
     no_account_there: "Einige Agenten haben im Ticketsystem keinen Benutzer mit derselben E-Mail-Adresse.",
     not_polled: "Das Postfach wurde seit der Änderung noch nicht abgerufen. Testen Sie in einigen Sekunden erneut.",
+    not_written: "Rondo konnte das angegebene Ticket nicht zuweisen oder nicht zurücksetzen.",
+    captcha_not_checked: "Das CAPTCHA funktioniert nicht. Prüfen Sie das Widget, den geheimen Schlüssel und den Status des Anbieters.",
     import_incomplete: "Beim Import ist ein Problem aufgetreten.",
     no_conversation: "Es würde keine Konversation eröffnet.",
   },

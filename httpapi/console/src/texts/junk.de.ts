@@ -20,9 +20,17 @@ export const junk: Texts["junk"] = {
 export const captcha: Texts["captcha"] = {
   title: "CAPTCHA",
   about:
-    "Binden Sie zuerst das Widget des Anbieters auf jeder Seite mit diesem Formular ein. Formulare ohne gültiges Token werden dann aussortiert. Fällt der Anbieter aus, werden alle Formulare angenommen. Mit dem Speichern darf Rondo den Host des Anbieters aufrufen.",
+    "Binden Sie zuerst das Widget des Anbieters auf jeder Seite mit diesem Formular ein. Sobald ein Token die Prüfung bestanden hat, werden Formulare ohne gültiges Token aussortiert. Fällt der Anbieter aus, werden alle Formulare angenommen. Mit dem Speichern darf Rondo den Host des Anbieters aufrufen.",
   provider: "Anbieter",
   off: "Keiner",
-  unchecked: "Formulare enthalten CAPTCHA-Tokens, die Rondo nicht prüft. Ein Admin kann das CAPTCHA auf dieser Seite einrichten.",
-  failing: "Formulare werden ungeprüft angenommen, weil sich das CAPTCHA nicht prüfen lässt.",
+  states: {
+    unchecked: "Formulare enthalten CAPTCHA-Tokens, die Rondo nicht prüft. Ein Admin kann das CAPTCHA auf dieser Seite einrichten.",
+    failing: "Formulare werden ungeprüft angenommen, weil sich das CAPTCHA nicht prüfen lässt.",
+    unproven:
+      "Das CAPTCHA ist noch unbestätigt, daher wird jedes Formular angenommen. Senden Sie das Formular einmal selbst ab. Bleibt dieser Hinweis, prüfen Sie das Widget und den geheimen Schlüssel.",
+    rejecting:
+      "Viele Absender in Folge sind am CAPTCHA gescheitert. Senden Sie das Formular selbst ab. Scheitert auch das, prüfen Sie das Widget und den geheimen Schlüssel.",
+    scored:
+      "reCAPTCHA v3 hält keinen Bot auf, weil es nur eine Punktzahl liefert. Verwenden Sie die Schlüssel und das Widget von reCAPTCHA v2.",
+  },
 };

@@ -247,6 +247,8 @@ export const details: Texts["details"] = {
   name: "Name",
   addresses: "Adressen",
   addAddress: "Adresse hinzufügen",
+  notAnAddress: "Geben Sie eine E-Mail-Adresse, eine Telefonnummer oder die ID eines Kanals ein.",
+  addressTaken: "Der Kontakt {name} hat diese Adresse bereits. Wenn es dieselbe Person ist, führen Sie die beiden Kontakte zusammen.",
   language: "Sprache",
   region: "Region",
   owner: "Betreuer",

@@ -245,6 +245,8 @@ export const details = {
   name: "Name",
   addresses: "Addresses",
   addAddress: "Add address",
+  notAnAddress: "Enter an email address, a phone number or a channel’s id.",
+  addressTaken: "The contact {name} already has this address. If they are the same person, merge the two contacts.",
   language: "Language",
   region: "Region",
   owner: "Owner",

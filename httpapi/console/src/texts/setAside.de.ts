@@ -3,11 +3,13 @@ import type { Texts } from "./en";
 export const setAside: Texts["setAside"] = {
   title: "Aussortiert",
   description:
-    "Diese Eingänge haben keine Konversation eröffnet, könnten aber von einer Person stammen. Rondo listet sie 30 Tage lang ohne ihren Text auf.",
+    "Diese Eingänge haben keine Konversation eröffnet, könnten aber von einer Person stammen. Rondo listet sie 30 Tage lang ohne ihren Text auf. Ein Formular ohne gültiges CAPTCHA behält seine Antworten für den Lead.",
   none: "Es gibt nichts zu prüfen.",
   isNew: "Neu",
   from: "gesendet von {sender}",
   recover: "Konversation eröffnen",
+  recoverLead: "Lead erstellen",
+  recoveredLead: "Das Formular ist jetzt ein Lead.",
   recoverAndAccept: "Eröffnen und Absender zulassen",
   recovered: "Der Eingang ist jetzt eine Konversation.",
   review: "Alle als geprüft markieren",

@@ -5,11 +5,14 @@ type Reason = NonNullable<Connector["set_aside"]>[number]["reason"];
 
 export const setAside = {
   title: "Set aside",
-  description: "These items opened no conversation, but a person may have written them. Rondo lists them for 30 days, without their text.",
+  description:
+    "These items opened no conversation, but a person may have written them. Rondo lists them for 30 days, without their text. A form that failed the CAPTCHA keeps its answers for its lead.",
   none: "Nothing needs a review.",
   isNew: "New",
   from: "sent by {sender}",
   recover: "Open conversation",
+  recoverLead: "Create lead",
+  recoveredLead: "The form is now a lead.",
   recoverAndAccept: "Open and accept sender",
   recovered: "The item is now a conversation.",
   review: "Mark all as reviewed",

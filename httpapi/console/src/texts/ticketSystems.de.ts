@@ -42,7 +42,14 @@ export const ticketSystems: typeof english = {
     paused: "Solange ausgehende Anfragen pausiert sind, werden keine Tickets abgerufen.",
   },
   webhook: "Optional: Damit Rondo sofort abruft, legen Sie ein Token fest und erstellen Sie einen Webhook mit der URL {url}",
-  tryHint: "Liest echte Tickets und Benutzer und zeigt, wer ein neues Ticket erhalten würde. Es wird nichts geändert.",
+  tryHint:
+    "Liest echte Tickets und Benutzer und zeigt, wer ein neues Ticket erhalten würde. Geändert wird nur ein Ticket, das Sie angeben.",
+  writableTicket: "ID eines Testtickets, das Rondo zuweist und dann zurücksetzt (optional)",
+  writing: {
+    untested: "Das Schreiben ist ungeprüft. Um es zu prüfen, geben Sie die ID eines Testtickets ein.",
+    passed: "Das Schreiben funktioniert: Das Ticketsystem hat eine neue Zuweisung angenommen.",
+    failed: "Der Schreibtest ist fehlgeschlagen.",
+  },
   noTickets: "Es gibt kein offenes Ticket.",
   ticket: "Status: {status}. Zugewiesen an: {assignee}. Kunde: {customer}. Gruppe: {group}.",
   emptyPointers: "Unter {pointers} wurde nichts gefunden. Das ist nur richtig, wenn kein Ticket einen solchen Wert hat.",

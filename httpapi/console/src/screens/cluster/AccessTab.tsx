@@ -1,10 +1,14 @@
+import { useState } from "preact/hooks";
 import type { Access as State } from "../../../client/rondo";
 import { CopyableText } from "../../components/CopyableText";
 import { CreateButton } from "../../components/CreateButton";
+import { SettingButtonRow } from "../../components/formControls";
+import { MultiSelect } from "../../components/MultiSelect";
 import { NotFound } from "../../components/NotFound";
 import { compareNames } from "../../components/ParticipantPicker";
 import { ElapsedTime } from "../../components/time";
 import { api, hasPermission } from "../../data/api";
+import { inboxes } from "../../data/directory";
 import { useLive } from "../../data/live";
 import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
@@ -20,6 +24,7 @@ export function AccessTab({ id }: { id: string | undefined }) {
   const tokens = useTokens();
   const texts = t.cluster.tokens;
   const [powers, setPowers] = useNewTokenPowers();
+  const [scope, setScope] = useState<string[]>([]);
   const access = useLive("access", async (freshness) => (await api.call("GET /v1/access", { query: freshness })).data, ["access.*"]).value;
   const token = tokens?.find((token) => token.id === id);
   if (token) return <TokenSettings key={token.id} token={token} />;
@@ -47,8 +52,11 @@ export function AccessTab({ id }: { id: string | undefined }) {
         </ul>
         {tokens.length === 0 && <p class="soft">{texts.none}</p>}
         {hasPermission("access.write") && (
-          <CreateButton name={texts.create} field={texts.name} create={(name) => createToken(name, powers)}>
+          <CreateButton name={texts.create} field={texts.name} create={(name) => createToken(name, powers, scope)}>
             <TokenPowers value={powers} onChange={setPowers} />
+            <SettingButtonRow name={texts.fields.inboxes}>
+              <MultiSelect name={texts.fields.inboxes} options={inboxes.value} selected={scope} onSelect={setScope} />
+            </SettingButtonRow>
           </CreateButton>
         )}
       </section>

@@ -96,13 +96,16 @@ const expandRoute = ({ route, ids = {} }: AuditEntry) =>
     .split("/")
     .map((part) => part.replace(/^\{(.*)\}$/, (all, name) => ids[name] ?? all));
 
-/** Names the resource at a path. It returns undefined if there is no name, as for a deleted team. */
-function nameResource([collection = "", id = "", ...rest]: string[]): string | undefined {
-  const text = t.cluster.audit.resources[[collection, ...rest].join("/")];
-  if (!text || !id) return undefined;
-  const rows = collection === "agents" ? agents : collection === "teams" ? teams : inboxes;
-  const name = collection === "conversations" ? customerName(id) : collection === "offers" ? id : rows.value.get(id)?.name;
-  return name && name !== "…" ? interpolate(text, { name }) : undefined;
+/** Names the resource at a path, by its id if its name is unknown. A part without a text of its own follows in brackets. */
+function nameResource([collection = "", id = "", ...rest]: string[]): string {
+  const { resources, areas } = t.cluster.audit;
+  const withPart = (text: string, part: string[]) => (part.length ? `${text} (${part.join(" ").replaceAll("-", " ")})` : text);
+  const exact = resources[[collection, ...rest].join("/")];
+  const text = exact ?? resources[collection];
+  if (!text || !id) return withPart(areas[collection] ?? collection.replaceAll("-", " "), id ? [id, ...rest] : []);
+  const rows = ({ agents, teams, inboxes } as Record<string, typeof agents | typeof teams | typeof inboxes>)[collection];
+  const name = collection === "conversations" ? customerName(id) : rows?.value.get(id)?.name;
+  return withPart(interpolate(text, { name: name && name !== "…" ? name : id }), exact ? [] : rest);
 }
 
 /** Describes a request from its method and route. */
@@ -110,11 +113,10 @@ function describeAuditedRequest(line: AuditEntry): string {
   const { method, outcome } = line;
   const parts = expandRoute(line);
   const action = method === "POST" && parts.length > 1 ? (parts.pop() ?? "") : "";
-  const resource = parts.join("/");
-  if (outcome !== "done") return interpolate(t.cluster.audit.attempted, { method, what: action ? `${resource}/${action}` : resource });
+  if (outcome !== "done") return interpolate(t.cluster.audit.attempted, { method, what: nameResource(expandRoute(line)) });
   const texts = t.cluster.audit.did;
   return interpolate(texts[action] ?? texts[action || method !== "POST" ? method : "PUT"] ?? method, {
-    what: nameResource(parts) ?? resource,
+    what: nameResource(parts),
     deed: action,
   });
 }

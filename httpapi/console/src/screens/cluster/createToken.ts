@@ -9,10 +9,9 @@ import { storeSecret } from "./tokens";
 export const useNewTokenPowers = () => useState<Powers>({ role: "connector", permissions: [] });
 
 /** Creates a token and opens the page that shows its secret. */
-export async function createToken(name: string, { role, permissions }: Powers): Promise<void> {
-  const { data } = await createWithUniqueId(name, (id) =>
-    api.call("PUT /v1/tokens/{id}", { path: { id }, body: role ? { name, role } : { name, permissions } }, { create: true }),
-  );
+export async function createToken(name: string, { role, permissions }: Powers, inboxes: string[]): Promise<void> {
+  const body = role ? { name, role, inboxes } : { name, permissions, inboxes };
+  const { data } = await createWithUniqueId(name, (id) => api.call("PUT /v1/tokens/{id}", { path: { id }, body }, { create: true }));
   storeSecret(data);
   location.hash = routeUrl("cluster", "access", data.id);
 }

@@ -6,12 +6,12 @@ import { SecretField } from "./SecretField";
 
 const providers = { turnstile: "Cloudflare Turnstile", hcaptcha: "hCaptcha", recaptcha: "Google reCAPTCHA" };
 
-/** Says that a form's CAPTCHA protects nothing at the moment. */
+/** Says that a form's CAPTCHA stops no bot at the moment, or may be stopping visitors. */
 export function CaptchaStatus({ connector: { captcha } }: Pick<SetupProps, "connector">) {
   if (!captcha || captcha.state === "required") return null;
   return (
     <p class="refused small">
-      <span class="late">{captcha.state === "failing" ? t.captcha.failing : t.captcha.unchecked}</span>{" "}
+      <span class="late">{t.captcha.states[captcha.state]}</span>{" "}
       {captcha.state === "failing" && <TechnicalDetail detail={captcha.detail} />}
     </p>
   );

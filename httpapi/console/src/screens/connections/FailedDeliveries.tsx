@@ -21,7 +21,8 @@ export function FailedDeliveries({ webhook, reload }: { webhook: Webhook; reload
     reload();
   };
   const resend = async (event?: string) => {
-    await runAction("POST /v1/webhooks/{id}/resend", { path, body: event ? { event } : {} }, { successMessage: texts.resent });
+    const successMessage = webhook.off ? texts.resentWhileOff : texts.resent;
+    await runAction("POST /v1/webhooks/{id}/resend", { path, body: event ? { event } : {} }, { successMessage });
     after();
   };
   const drop = async () => {

@@ -1,20 +1,21 @@
 import type { Import } from "../../../client/rondo";
+import { ConfirmAllButton } from "../../components/ConfirmAllButton";
 import { runAction } from "../../data/actions";
 import { api, hasPermission } from "../../data/api";
 import { toSentence } from "../../data/errors";
 import { usePolled } from "../../data/poll";
-import { t } from "../../texts";
+import { interpolate, t } from "../../texts";
 import { Diagnostic } from "./Diagnostic";
 
 const pollIntervalMs = 3_000;
 
 /** Imports the help desk's open conversations with their assignees. */
-export function HelpDeskImport({ connector }: { connector: string }) {
+export function HelpDeskImport({ connector, backlog }: { connector: string; backlog: number }) {
   const texts = t.connections.desk;
   const path = { id: connector };
   const { value, reload } = usePolled(async () => (await api.call("GET /v1/connectors/{id}/import", { path })).data, pollIntervalMs);
-  const begin = async (dry: boolean) => {
-    await runAction("POST /v1/connectors/{id}/import", { path, body: { dry_run: dry } });
+  const begin = async (dry: boolean, shareOut = false) => {
+    await runAction("POST /v1/connectors/{id}/import", { path, body: { dry_run: dry, ...(shareOut && { share_out: true }) } });
     reload();
   };
   if (!value || !hasPermission("connectors.write")) return null;
@@ -30,6 +31,12 @@ export function HelpDeskImport({ connector }: { connector: string }) {
           {texts.startImport}
         </button>
       </p>
+      {backlog > 0 && (
+        <p class="row wrap deeds">
+          {interpolate(texts.backlog, { count: backlog.toLocaleString(t.language) })}
+          <ConfirmAllButton name={texts.assignBacklog} run={() => value.running || void begin(false, true)} />
+        </p>
+      )}
       <div role="status">{value.began_at && <ImportResult result={value} />}</div>
     </>
   );

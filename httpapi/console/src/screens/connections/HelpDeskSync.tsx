@@ -51,7 +51,7 @@ export function HelpDeskSync({ connector, draft: { form, set, fieldErrors } }: P
       {value?.desk.listed_at && (
         <>
           <AgentMapping desk={value.desk} field={connector.settings.agent_field} />
-          <HelpDeskImport connector={connector.id} />
+          <HelpDeskImport connector={connector.id} backlog={connector.polling?.left_to_import ?? 0} />
         </>
       )}
     </section>

@@ -55,8 +55,9 @@ function SetAsideItems({ list: { connector, items }, reload }: ListProps) {
   const { first, more } = useFirstRows(matches);
   const newest = items.find((item) => item.new);
   const allowed = hasPermission("rules.write");
-  const recover = async (item: string) => {
-    await runAction("POST /v1/connectors/{id}/set-aside/recover", { path, body: { item } }, { successMessage: texts.recovered });
+  const recover = async ({ id, lead }: SetAsideList["items"][number]) => {
+    const successMessage = lead ? texts.recoveredLead : texts.recovered;
+    await runAction("POST /v1/connectors/{id}/set-aside/recover", { path, body: { item: id } }, { successMessage });
     reload();
   };
   const review = async (upTo: string) => {
@@ -82,8 +83,12 @@ function SetAsideItems({ list: { connector, items }, reload }: ListProps) {
             </span>
             <span class="soft">{texts.reasons[item.reason] ?? item.reason}</span>
             {allowed && (
-              <button type="button" class="button" onClick={() => recover(item.id)}>
-                {item.reason === "generated_mail" || item.reason === "bot" ? texts.recoverAndAccept : texts.recover}
+              <button type="button" class="button" onClick={() => recover(item)}>
+                {item.reason === "generated_mail" || item.reason === "bot"
+                  ? texts.recoverAndAccept
+                  : item.lead
+                    ? texts.recoverLead
+                    : texts.recover}
               </button>
             )}
           </li>

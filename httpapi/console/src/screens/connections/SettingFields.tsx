@@ -79,6 +79,7 @@ const examples: Record<string, string> = {
   "chatwoot.site": "https://chat.example.com",
   "zendesk.site": "https://example.zendesk.com",
   "ticket_system.site": "https://tickets.example.com",
+  "ticket_system.api": "",
   "chatwoot.account": "3",
   "twilio.account": "AC…",
   numbers: "+15550100, whatsapp:+15550100",

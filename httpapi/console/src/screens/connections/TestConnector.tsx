@@ -16,6 +16,7 @@ export function TestConnector({ connector: { id, kind }, draft }: Pick<SetupProp
   const texts = t.connections.in;
   const [result, setResult] = useState<ConnectorTrialResult>();
   const [sample, setSample] = useState("");
+  const [ticket, setTicket] = useState("");
   const [error, setError] = useState("");
   const [busy, setBusy] = useState(false);
   const send = async () => {
@@ -23,7 +24,7 @@ export function TestConnector({ connector: { id, kind }, draft }: Pick<SetupProp
     setBusy(true);
     setError("");
     try {
-      const body = { ...toTestBody(draft), ...(sample.trim() && { sample }) };
+      const body = { ...toTestBody(draft), ...(sample.trim() && { sample }), ...(ticket.trim() && { ticket }) };
       setResult((await api.call("POST /v1/connectors/{id}/test", { path: { id }, body })).data);
     } catch (error) {
       setResult(undefined);
@@ -39,6 +40,12 @@ export function TestConnector({ connector: { id, kind }, draft }: Pick<SetupProp
           <textarea rows={4} spellcheck={false} value={sample} onInput={(event) => setSample(event.currentTarget.value)} />
         </label>
       )}
+      {kind === "ticket_system" && (
+        <label>
+          {ticketSystemTexts.writableTicket}
+          <input type="text" autocomplete="off" value={ticket} onInput={(event) => setTicket(event.currentTarget.value)} />
+        </label>
+      )}
       <p class="row wrap deeds">
         <button type="button" class="button" onClick={send} aria-disabled={busy}>
           {texts.try}
@@ -48,6 +55,7 @@ export function TestConnector({ connector: { id, kind }, draft }: Pick<SetupProp
       <div role="status">
         {result && <ConnectorTestResult result={result} />}
         {result?.ticket_system && <TestedTickets reading={result.ticket_system} />}
+        {result?.ticket_system && <p>{ticketSystemTexts.writing[result.ticket_system.writing]}</p>}
       </div>
       <p class="wrong" role="alert">
         {error}

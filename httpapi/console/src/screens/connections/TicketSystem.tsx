@@ -49,7 +49,7 @@ export function TicketSystemChoice({ draft: { form, set } }: Pick<ComponentProps
   );
 }
 
-const optionalSettings = ["poll_seconds", "team_group", "snoozed_statuses", "agent_field"];
+const optionalSettings = ["poll_seconds", "team_group", "snoozed_statuses", "agent_field", "api"];
 
 /** The setup steps on the connector's page. */
 export function TicketSystemSteps({ connector, draft }: SetupProps) {

@@ -9,4 +9,4 @@ const defaultHosts: Partial<Record<Connector["kind"], string>> = {
 };
 
 /** Returns the host of the API that a messaging or help desk connector calls. */
-export const providerHost = ({ kind, settings }: Connector) => parseHost(settings.api ?? settings.site, defaultHosts[kind] ?? "");
+export const providerHost = ({ kind, settings }: Connector) => parseHost(settings.api || settings.site, defaultHosts[kind] ?? "");
