@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"cmp"
+	"math/bits"
 	"slices"
 
 	"github.com/rondohq/rondo/fsm/store"
@@ -21,86 +22,145 @@ const (
 	NoMemberAtWork
 )
 
-// maxDiagnosedLines limits the cost of DiagnoseQueue. Customers in further lines are noticed after the alert time.
-const maxDiagnosedLines = 256
-
 // A QueueDiagnosis says why an inbox's conversations wait in a team's queue. Those with the obstacle NoMatchingMember are
 // called unmatched. They are counted separately, because no free slot will serve them.
 type QueueDiagnosis struct {
-	Unmatched        int
+	Unmatched        []store.ConversationHandle
 	UnmatchedSinceMs int64
 	Obstacle         QueueObstacle // the most serious one of the others
 	OthersSinceMs    int64         // 0: there are none
+
+	unmatchedHeads []*store.Conversation
 }
 
 // DiagnoseQueue returns the diagnosis for each inbox that has conversations in a team's queue. It reads one conversation for
 // each combination of requirements.
 func DiagnoseQueue(s *store.State, team store.Team) map[store.InboxHandle]QueueDiagnosis {
 	diagnoses := map[store.InboxHandle]QueueDiagnosis{}
-	lines := 0
+	search := newObstacleSearch(s, team)
 	for head := range store.QueueLineHeads(s.Conversations.Lines, team.Handle) {
 		c := s.Conversations.Find(head.Handle)
 		w, _ := s.Conversations.PossibleWait(c)
 		d := diagnoses[w.Inbox]
-		if obstacle := findObstacle(s, team, c); obstacle == NoMatchingMember {
-			d.Unmatched += countLine(s, head)
+		if obstacle := search.findObstacle(c); obstacle == NoMatchingMember {
+			d.Unmatched = appendLine(d.Unmatched, s, head)
+			d.unmatchedHeads = append(d.unmatchedHeads, c)
 			d.UnmatchedSinceMs = min(w.SinceMs, cmp.Or(d.UnmatchedSinceMs, w.SinceMs))
 		} else {
 			d.Obstacle = max(d.Obstacle, obstacle)
 			d.OthersSinceMs = min(w.SinceMs, cmp.Or(d.OthersSinceMs, w.SinceMs))
 		}
 		diagnoses[w.Inbox] = d
-		lines++
-		if lines == maxDiagnosedLines {
-			break
-		}
 	}
 	return diagnoses
 }
 
-func countLine(s *store.State, head store.QueueLineKey) (count int) {
+func appendLine(handles []store.ConversationHandle, s *store.State, head store.QueueLineKey) []store.ConversationHandle {
 	for key := range s.Conversations.Lines.From(head) {
 		if key.Team != head.Team || key.QueueLine != head.QueueLine {
 			break
 		}
-		count++
+		handles = append(handles, key.Handle)
 	}
-	return count
+	return handles
 }
 
-// FindQueueObstacles returns the most serious obstacle for each inbox that has conversations in a team's queue.
-func FindQueueObstacles(s *store.State, team store.Team) map[store.InboxHandle]QueueObstacle {
-	obstacles := map[store.InboxHandle]QueueObstacle{}
-	for inbox, d := range DiagnoseQueue(s, team) { //tidy:ordered each key is written once
-		if d.Unmatched > 0 {
-			d.Obstacle = max(d.Obstacle, NoMatchingMember)
+// NewUnmatchedTest returns a test of whether a conversation of s is unmatched. The test diagnoses each team's queue once, and is
+// for one goroutine.
+func NewUnmatchedTest(s *store.State) func(*store.Conversation) bool {
+	isDiagnosed, isUnmatched := map[store.TeamHandle]bool{}, map[store.ConversationHandle]bool{}
+	return func(c *store.Conversation) bool {
+		if team := c.Assignment.Team; c.Assignment.State == store.StateWaiting && !isDiagnosed[team] {
+			isDiagnosed[team] = true
+			for _, d := range DiagnoseQueue(s, *s.Teams.Find(team)) { //tidy:ordered it only fills a set
+				for _, handle := range d.Unmatched {
+					isUnmatched[handle] = true
+				}
+			}
 		}
-		obstacles[inbox] = d.Obstacle
+		return isUnmatched[c.Handle]
 	}
-	return obstacles
 }
 
-// IsUnmatched reports whether c is queued with the obstacle NoMatchingMember.
-func IsUnmatched(s *store.State, c *store.Conversation) bool {
-	return c.Assignment.State == store.StateWaiting && findObstacle(s, *s.Teams.Find(c.Assignment.Team), c) == NoMatchingMember
+// maxComparedLimits limits the members whose limits a diagnosis compares. After that, the first matching member speaks for a
+// line. That can change which limit is named, but never who is unmatched.
+const maxComparedLimits = 16_384
+
+// An obstacleSearch diagnoses the lines of one queue. Thousands of lines combine a few dozen languages, regions and skills, so it
+// tests the members once for each of those, and then visits only the members who have all that a line needs.
+type obstacleSearch struct {
+	state          *store.State
+	team           store.Team
+	seats          []rotation.Seat
+	all, atWork    seatSet
+	byNeed         map[[2]string]seatSet // by name and value
+	comparedLimits int
 }
 
-func findObstacle(s *store.State, team store.Team, c *store.Conversation) QueueObstacle {
-	criteria := assigneeCriteriaOf(s, team.Handle, c)
-	ring := ringForConversation(s, c.PolicyOverride().ApplyTo(team), c, criteria, s.Members.Ring(team.Handle))
+// A seatSet has one bit for each of obstacleSearch.seats.
+type seatSet []uint64
+
+func newObstacleSearch(s *store.State, team store.Team) *obstacleSearch {
+	o := &obstacleSearch{state: s, team: team, byNeed: map[[2]string]seatSet{}}
+	o.seats = slices.Collect(s.Members.Ring(team.Handle).After(rotation.Key{}))
+	o.all = o.selectSeats(func(rotation.Seat) bool { return true })
+	o.atWork = o.selectSeats(func(seat rotation.Seat) bool { return !seat.Verdict.IsAbsent() })
+	return o
+}
+
+func (o *obstacleSearch) selectSeats(accepts func(rotation.Seat) bool) seatSet {
+	set := make(seatSet, len(o.seats)/64+1)
+	for i, seat := range o.seats {
+		if accepts(seat) {
+			set[i/64] |= 1 << (i % 64)
+		}
+	}
+	return set
+}
+
+// findCandidates returns a set that includes every member who could take c but for a limit or a pause.
+func (o *obstacleSearch) findCandidates(c *store.Conversation, criteria assigneeCriteria) seatSet {
+	candidates := slices.Clone(o.atWork)
+	if c.PolicyOverride() != (store.PolicyOverride{}) { // it can admit absent members
+		copy(candidates, o.all)
+	}
+	for _, need := range criteria.needs {
+		if need.Verdict != rotation.Requirement || need.Name == "not" { // these depend on more than their value, or rule out one member
+			continue
+		}
+		key := [2]string{need.Name, need.Value}
+		if o.byNeed[key] == nil {
+			o.byNeed[key] = o.selectSeats(func(seat rotation.Seat) bool { return need.Met(o.state.Agents.Find(store.AgentHandle(seat.Agent))) })
+		}
+		for i, word := range o.byNeed[key] {
+			candidates[i] &= word
+		}
+	}
+	return candidates
+}
+
+func (o *obstacleSearch) findObstacle(c *store.Conversation) QueueObstacle {
+	ring := conversationRing{c: c, criteria: assigneeCriteriaOf(o.state, o.team.Handle, c)}
+	if override := c.PolicyOverride(); override != (store.PolicyOverride{}) {
+		ring.overrideVerdict = overrideVerdictFunc(o.state, override.ApplyTo(o.team), c)
+	}
 	limit := NoObstacle
-	for seat := range ring.After(rotation.Key{}) {
-		switch verdict := seat.Verdict; {
-		case verdict == rotation.AtCapacity, verdict == rotation.RateLimited:
-			limit = max(limit, findReachedLimit(s, team.Handle, c, store.AgentHandle(seat.Agent)))
-		case verdict.IsPresent(), verdict == rotation.Declined, verdict == rotation.Settling:
-			return NoObstacle
+	for i, word := range o.findCandidates(c, ring.criteria) {
+		for ; word != 0 && (limit == NoObstacle || o.comparedLimits < maxComparedLimits); word &= word - 1 {
+			seat := o.seats[64*i+bits.TrailingZeros64(word)]
+			switch verdict := ring.verdict(seat); {
+			case verdict == rotation.AtCapacity, verdict == rotation.RateLimited:
+				o.comparedLimits++
+				limit = max(limit, findReachedLimit(o.state, o.team.Handle, c, store.AgentHandle(seat.Agent)))
+			case verdict.IsPresent(), verdict == rotation.Declined, verdict == rotation.Settling:
+				return NoObstacle
+			}
 		}
 	}
 	switch {
 	case limit != NoObstacle:
 		return limit
-	case s.HasMemberAtWork(team.Handle):
+	case slices.Max(o.atWork) != 0:
 		return NoMatchingMember
 	default:
 		return NoMemberAtWork
@@ -131,22 +191,12 @@ type Mismatch struct {
 // maxExplainedLines limits the combinations of requirements that FindMismatch explains.
 const maxExplainedLines = 8
 
-// FindMismatch explains the conversations in a team and inbox that have the obstacle NoMatchingMember. A need or a member
-// can be listed more than once.
-func FindMismatch(s *store.State, at store.TeamInbox) (all Mismatch) {
-	lines := 0
-	for head := range store.QueueLineHeads(s.Conversations.Lines, at.Team) {
-		c := s.Conversations.Find(head.Handle)
-		if w, _ := s.Conversations.PossibleWait(c); w.Inbox != at.Inbox || !IsUnmatched(s, c) {
-			continue
-		}
-		mismatch := explainMismatch(s, at.Team, listNeeds(s, at.Team, c))
+// FindMismatch explains the unmatched conversations. A need or a member can be listed more than once.
+func (d QueueDiagnosis) FindMismatch(s *store.State) (all Mismatch) {
+	for _, c := range d.unmatchedHeads[:min(len(d.unmatchedHeads), maxExplainedLines)] {
+		mismatch := explainMismatch(s, c.Assignment.Team, listNeeds(s, c.Assignment.Team, c))
 		all.Needs = append(all.Needs, mismatch.Needs...)
 		all.Absent = append(all.Absent, mismatch.Absent...)
-		lines++
-		if lines == maxExplainedLines {
-			break
-		}
 	}
 	return all
 }

@@ -128,7 +128,8 @@ func TestTicketThatNobodyCanSeeNamesItsConnector(t *testing.T) {
 		f.want("/waiting")
 		row := f.conversationIn("support", 1)
 		var needs []string
-		for _, need := range fsm.FindMismatch(f.Latest(), store.TeamInbox{Team: row.Assignment.Team, Inbox: row.Inbox}).Needs {
+		state := f.Latest()
+		for _, need := range fsm.DiagnoseQueue(state, *state.Teams.Find(row.Assignment.Team))[row.Inbox].FindMismatch(state).Needs {
 			needs = append(needs, need.Name+"="+need.Value)
 		}
 		if got, want := fmt.Sprint(needs), "[account=support]"; got != want {

@@ -119,8 +119,9 @@ func (r *filterResolver) addField(w *store.ConversationFilter, field string, val
 	case filter.Waiting:
 		*w = w.Intersect(resolveWaiting(values))
 	case filter.Unmatched:
+		isUnmatched := fsm.NewUnmatchedTest(v)
 		w.WaitTests = append(w.WaitTests, func(c *store.Conversation) bool {
-			return slices.Contains(values, strconv.FormatBool(fsm.IsUnmatched(v, c)))
+			return slices.Contains(values, strconv.FormatBool(isUnmatched(c)))
 		})
 	case filter.Tag:
 		w.Tags = append(w.Tags, store.NewValueSetFilter(values...))

@@ -75,7 +75,7 @@ func (s *waitingSurvey) explain(p *listedProblem, summary *waitingSummary) {
 	switch summary.obstacle {
 	case fsm.NoMatchingMember:
 		for _, at := range summary.obstacleAt {
-			mismatch := fsm.FindMismatch(s.view, at)
+			mismatch := s.diagnoses[at.Team][at.Inbox].FindMismatch(s.view)
 			agents = append(agents, mismatch.Absent...)
 			causes = append(causes, s.describeNeeds(mismatch.Needs, at.Team)...)
 		}

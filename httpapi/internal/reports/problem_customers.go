@@ -131,7 +131,7 @@ func (s *waitingSurvey) splitByObstacle(w store.Wait) []waitingPart {
 	}
 	diagnosis := s.diagnoses[w.Team][w.Inbox]
 	others.obstacle = diagnosis.Obstacle
-	unmatched := waitingPart{Wait: w, count: diagnosis.Unmatched, obstacle: fsm.NoMatchingMember}
+	unmatched := waitingPart{Wait: w, count: len(diagnosis.Unmatched), obstacle: fsm.NoMatchingMember}
 	switch {
 	case unmatched.count == 0:
 		return []waitingPart{others}
