@@ -15,7 +15,7 @@ import (
 
 // briefFlags makes each subcommand as short as it can be. PORT stands for a reserved range.
 var briefFlags = map[string]string{
-	"day":       "--sites small --rows everyone --round 1s --port-base PORT",
+	"day":       "--sites small --rows everyone,skills --round 1s --port-base PORT",
 	"failover":  "--rounds 1 --port-base PORT",
 	"flood":     "--connections 20 --writes 5 --port-base PORT",
 	"overload":  "--times 2 --connections 50 --length 1s --rounds 1 --port-base PORT",
