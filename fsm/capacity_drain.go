@@ -49,8 +49,12 @@ func (tx *Tx) updateDrainingAfterDequeue(team store.Team, c *store.Conversation)
 			return // anyone who could take c can take this one
 		}
 	}
+	var criteria assigneeCriteria
+	if isLargeTeam(tx.State, team) { // a search for each member is too costly, and those who could not take c have lost nothing
+		criteria = assigneeCriteriaOf(tx.State, team.Handle, c)
+	}
 	for _, agent := range slices.Collect(tx.Members.DrainingIn(team.Handle)) {
-		if !hasQueuedFor(tx.State, team, agent, c.Handle) {
+		if criteria.allows(agent) && !hasQueuedFor(tx.State, team, agent, c.Handle) {
 			tx.endDrainingOf(team, agent)
 		}
 	}

@@ -67,6 +67,7 @@ func (c MakeChanges) requiredLevel() (need uint32) {
 // apply runs the changes on a clone first, so that a rejection leaves the state untouched.
 func (c MakeChanges) apply(tx *Tx) (store.Result, error) {
 	scratch := &Tx{State: tx.Clone(), actor: tx.actor, via: tx.via, steps: tx.steps, records: tx.records, seatBudget: tx.seatBudget}
+	scratch.visits = tx.visits
 	scratch.startLoggingChanges()
 	if _, err := c.applyChanges(scratch); err != nil {
 		return store.Result{}, err

@@ -371,7 +371,7 @@ func (tx *Tx) moveToOwnerForJob(c store.Job, row store.Conversation) (served boo
 		if at.State == store.StateAssigned && at.Assignee == c.Agent && row.Status == store.StatusOpen {
 			tx.requeue(&row, store.ConversationRequeued)
 		}
-	case failed&checkCapacity != 0:
+	case failed&checkCapacity != 0, c.WithinLimits && row.Status == store.StatusOpen && tx.isBehindDeferredWork(at.Team, &row, owner):
 		tx.legacyRerouteIfObsolete(&row)
 	case at.Assignee != owner && at.ReservedFor != owner && failed == 0:
 		if served = c.WithinLimits && row.Status == store.StatusOpen && tx.yieldToHeldBackIfEnabled(at.Team, &row, owner); served {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -24,7 +25,7 @@ func (k *routingChecker) checkDecision(c store.Conversation, d store.Decision, e
 	} else {
 		k.checkNamedRecipient(&c, &d)
 	}
-	isDeferring := k.tx.steps == 0 || isAwaitingFirstSettle(s) || hasDeferredReview(s)
+	isDeferring := k.tx.steps == 0 && !s.Has(feature.RoutesWaitForSteps) || isAwaitingFirstSettle(s) || hasDeferredReview(s)
 	if isDeferring || !isCheckDue(s.Events, s.Conversations.Queues.Len()+s.Conversations.Reserved.Len()) {
 		return
 	}

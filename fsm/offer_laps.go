@@ -71,10 +71,13 @@ func (tx *Tx) startOfferLap(handle store.ConversationHandle) {
 	}
 	o := decisionContext{trigger: store.QueueResumed, event: store.ConversationAssigned}
 	ch := tx.pickInQueueOrder(team, &c)
+	agent := store.AgentHandle(ch.Next.Agent)
 	switch {
 	case ch.Found && team.Rotation.ExcludesByTag(c):
 		tx.removeFromQueue(&c, team)
 		tx.excludeFromRotation(&c, o.trigger, o.event, nil)
+	case ch.Found && (tx.isBehindDeferredWork(team.Handle, &c, agent) || tx.wouldOfferEarly(team, &c, agent)):
+		tx.serveQueueLater(team.Handle)
 	case ch.Found:
 		tx.removeFromQueue(&c, team)
 		tx.assignTurn(&c, team, ch, o)

@@ -27,9 +27,12 @@ type queueLineSearch struct {
 // unfilteredHeads is how many heads a search reads before it is worth building a queueLineFilter.
 const unfilteredHeads = 4
 
+// The costs of a queueLineFilter in the unit of visitsPerEntry. Reading an agent also pays for the unfiltered heads.
+const visitsPerAgentRead, comparisonsPerVisit = 2, 16
+
 // forEachHead calls do with the heads that the agent can take, in queue order, until do returns
-// false. For any member, it may also pass heads that no member can take.
-func (q queueLineSearch) forEachHead(s *store.State, do func(*store.Conversation) bool) {
+// false. For any member, it may also pass heads that no member can take. It returns its cost in visits to members.
+func (q queueLineSearch) forEachHead(s *store.State, do func(*store.Conversation) bool) (visits int) {
 	filter, read := queueLineFilter{queueLineSearch: q}, 0
 	s.Conversations.EachLineHead(q.team, q.without, func(head store.QueueLineHead) bool {
 		if q.before.Handle != 0 && !head.Precedes(q.before) {
@@ -41,6 +44,7 @@ func (q queueLineSearch) forEachHead(s *store.State, do func(*store.Conversation
 		c := s.Conversations.Find(head.Handle)
 		return q.agent != 0 && !q.canTake(c, q.agent) || do(c)
 	})
+	return filter.agentsRead*visitsPerAgentRead + filter.comparisons/comparisonsPerVisit
 }
 
 // first returns the first head that each would pass on.
@@ -75,12 +79,15 @@ type queueLineFilter struct {
 	byKind    map[store.QueueLineKind][]store.AbilitySet
 	kind      store.QueueLineKind // of the previous head
 	abilities []store.AbilitySet  // byKind[kind]
+
+	agentsRead, comparisons int
 }
 
 func (f *queueLineFilter) admits(s *store.State, head *store.QueueLineHead) bool {
 	if f.byKind == nil || head.Kind != f.kind {
 		f.kind, f.abilities = head.Kind, f.abilitiesFor(s, head.Kind)
 	}
+	f.comparisons += len(f.abilities)
 	return slices.ContainsFunc(f.abilities, func(a store.AbilitySet) bool { return a.MayMeetRequirement(head) })
 }
 
@@ -91,6 +98,7 @@ func (f *queueLineFilter) abilitiesFor(s *store.State, kind store.QueueLineKind)
 	}
 	sample := kind.SampleConversation(f.team)
 	for agent := range f.agents(s) {
+		f.agentsRead++
 		if f.canTake(sample, agent) {
 			takers = append(takers, s.AbilitiesOf(s.Agents.Find(agent)))
 		}

@@ -25,6 +25,9 @@ type turnPick struct {
 	byLowestTotal  bool            // picked by fewest_given
 	usesSharedRing bool            // the turn is taken in the shared ring
 	candidates     []turnCandidate // if picked by balance: all members
+
+	comparesAll  bool // every member was visited, and not only the skipped ones
+	searchVisits int  // the members that were visited to find the conversation in its queue
 }
 
 // pickNext returns whose turn it is to take c in team, without changing any state. It picks no one
@@ -75,6 +78,7 @@ func pickNextSkipping(s *store.State, team store.Team, c *store.Conversation, ex
 	if len(out) > 0 {
 		ring = store.SkippingRing{Ring: ring, Out: out, Excluded: excluded}
 	}
+	ch.comparesAll = byWait || team.Rotation.Strategy.PicksLowest()
 	switch {
 	case byWait:
 		ch.pickByLongestWait(s, team, c.Inbox, ring, from)

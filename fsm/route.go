@@ -251,7 +251,8 @@ func (tx *Tx) reopen(c *store.Conversation) {
 		tx.setPending(c, inbox, bot, store.ConversationReopened)
 	case tx.reopenWithoutRouting(c):
 	case tx.message.beginsRequest && tx.tryRouteNewRequest(c, store.ConversationReopened):
-	case tx.canKeepOnReopen(*c) && (!tx.yieldToHeldBackIfEnabled(c.Assignment.Team, c, c.Assignment.Assignee) || tx.canKeepOnReopen(*c)):
+	case tx.canKeepOnReopen(*c) && (!tx.yieldToHeldBackIfEnabled(c.Assignment.Team, c, c.Assignment.Assignee) || tx.canKeepOnReopen(*c)) &&
+		!tx.isBehindDeferredWork(c.Assignment.Team, c, c.Assignment.Assignee):
 		next := c.Assignment
 		next.State, next.SinceMs = store.StateAssigned, tx.NowMs
 		tx.setAssignment(c, next,

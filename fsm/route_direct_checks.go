@@ -110,9 +110,9 @@ func (tx *Tx) yieldAndCheck(a directAssignment) agentCheckSet {
 		return checkCapacity
 	}
 	if failed == 0 && !legacyIgnoresQueue(tx.State, a.route) && tx.yieldToHeldBack(a.team, a.conversation, a.agent) {
-		return a.failedChecks(tx.State) &^ legacyChecksSkippedAfterYield(tx.State)
+		failed = a.failedChecks(tx.State) &^ legacyChecksSkippedAfterYield(tx.State)
 	}
-	return failed
+	return failed | failIf(failed == 0 && tx.isBehindDeferredWork(a.team, a.conversation, a.agent), checkCapacity)
 }
 
 // failedStaticChecks runs the checks that depend only on configuration.

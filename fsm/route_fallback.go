@@ -74,6 +74,11 @@ func (tx *Tx) runFinalFallbackStep(c *store.Conversation, team store.Team, step 
 		tx.addToQueue(c, team, turn, o)
 		return
 	}
+	if agent, _ := tx.agentOrDeputy(c, step.Agent); tx.isBehindDeferredWork(team.Handle, c, agent) {
+		o.step = nil // it stays due
+		tx.queueUntilServed(c, team, o)
+		return
+	}
 	cursor := cursorOf(tx.State, team, c)
 	d := store.Decision{
 		Kind: store.DecidedFallback, Trigger: o.trigger, PreviousAssignee: c.Assignment.Assignee, FallbackStep: o.step,
@@ -221,6 +226,9 @@ func nextDueFallback(s *store.State, chain store.TeamHandle) (handle store.Conve
 func (tx *Tx) resetFallbackTimers() {
 	for _, chain := range tx.fallbackChains {
 		_, dueMs, ok := nextDueFallback(tx.State, chain)
+		if tx.visits.isExhausted() { // a step waits for its team's backlog, and must not hold up all later timers meanwhile
+			dueMs = max(dueMs, tx.NowMs)
+		}
 		old, armed := tx.Timers.OfFallback(chain)
 		if armed && (!ok || old.DueMs != dueMs) {
 			tx.Timers.Delete(old)

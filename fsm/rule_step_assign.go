@@ -176,6 +176,9 @@ func (tx *Tx) assignStepAllowsAgent(a *store.AssignStep, c store.Conversation, a
 		c.Constraints = &store.RuleConstraints{Team: c.Constraints.Team, Requires: c.Constraints.Requires} // ignore_limits of an earlier step does not apply
 	}
 	direct := directAssignment{route: routeRule, conversation: &c, team: c.Assignment.Team, agent: agent.Handle, waiveOptional: !a.OnlyAvailable}
+	if tx.isBehindDeferredWork(direct.team, &c, agent.Handle) {
+		return false
+	}
 	return agent.Handle != 0 && direct.failedChecks(tx.State) == 0 && (a.FewerThan == 0 || holds || tx.Conversations.Load.Count(agent.Handle) < a.FewerThan)
 }
 

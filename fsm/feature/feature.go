@@ -387,6 +387,12 @@ const (
 	FormMissesRecorded Feature = 15 // A lead's decision lists the rules that its form did not match.
 )
 
+// Level 17: large teams.
+const (
+	BudgetCountsMembers Feature = 17 // An entry's budget counts the members that it visits in a large team.
+	RoutesWaitForSteps  Feature = 17 // Without steps, a direct route leaves an agent's slots to the conversations that are ahead.
+)
+
 // Level 15: tickets.
 const (
 	TicketAccounts   Feature = 15 // The leader reports who can have a ticket at any help desk, and which tickets were handed back.

@@ -141,6 +141,10 @@ func (v *Verifier) applyDecision(e *Event, c, previous *conversation) {
 		arrival.QueuedAt = v.queuePosition(e, c, previous)
 		v.checkQueueOvertaking(e, &arrival, to)
 		v.noteReservationOvertake(e, &arrival, to)
+		if d.Trigger == "queue.resumed" && previous.State == "waiting" {
+			t := v.team(c.team)
+			t.resumed, t.resumedMs = arrival.Routing, v.nowMs
+		}
 	}
 
 	if previous.State == "waiting" && slices.Contains([]string{"owner", "account_owner", "deputy"}, d.Kind) {

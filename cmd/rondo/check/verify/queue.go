@@ -257,7 +257,7 @@ func (v *Verifier) endCommand(complete bool) {
 }
 
 // An unusedCapacity is a member who was eligible for a queued conversation at the end of a command. That
-// is allowed for a moment, because one log entry serves only so much of a long queue.
+// is allowed for a moment, and while those ahead of it are being assigned, because one log entry serves only so much of a long queue.
 type unusedCapacity struct {
 	event   Event
 	member  *member
@@ -270,7 +270,9 @@ func (v *Verifier) checkUnusedCapacity() {
 		if w, _ := v.firstQueuedFor(s.member, nil, false); w != s.waiting || s.member.team.members[s.member.id] != s.member {
 			return true
 		}
-		lasted := s.event.Time.UnixMilli() < v.firedMs
+		t := s.member.team
+		isDrainingAhead := t.resumedMs >= v.firedMs && s.waiting.compare(&conversation{Routing: t.resumed}) > 0
+		lasted := s.event.Time.UnixMilli() < v.firedMs && !isDrainingAhead
 		if lasted {
 			v.addViolation(CheckQueue, &s.event, "%s kept waiting although %s could take it", s.waiting.id, s.member.id)
 		}

@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -81,5 +82,44 @@ func TestOracleAcrossUpgrade(t *testing.T) {
 			t.Errorf("seed %d: %v %s", seed, r.First, l.violation)
 			l.saveFailingEvents(seed)
 		}
+	}
+}
+
+// TestLongDrainIsNoIdleCapacity checks a drain that takes several seconds, while a specialist waits for the last conversation.
+func TestLongDrainIsNoIdleCapacity(t *testing.T) {
+	c := newTestCluster(t, store.MaxFeatureLevel)
+	specialist := fsm.PutAgent{ID: "sam", Name: "Sam", Skills: []string{"rare"}}
+	team := fsm.PutTeam{ID: "t", Name: "T", Members: []fsm.TeamMember{{Agent: "ana"}, {Agent: "sam"}}}
+	team.Rotation = &store.RotationSettings{DrainBurst: new(uint32(0))}
+	c.mustApply(fsm.PutAgent{ID: "ana", Name: "Ana", Skills: []string{"usual"}}, specialist, team, fsm.PutContact{ID: "p", Name: "P"},
+		fsm.PutInbox{ID: "i", Name: "I", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "t"}})
+	for i := range 4 * fsm.StepsPerEntry {
+		c.mustApply(fsm.OpenConversation{
+			ID: store.ConversationID(fmt.Sprint("c", i)), Inbox: "i", Contact: "p", Requires: &store.Requirement{Skill: "usual"},
+		})
+	}
+	c.mustApply(fsm.OpenConversation{ID: "last", Inbox: "i", Contact: "p", Requires: &store.Requirement{Skill: "rare"}})
+	c.apply(fsm.PutPresence{Agent: "ana", Status: "available"}, fsm.PutPresence{Agent: "sam", Status: "available"})
+	for range 3 {
+		c.nowMs += 2 * timerSlackMs
+		c.apply()
+	}
+	stopped := c.events()
+	c.mustApply(fsm.BeginCheckpoint{})
+	if r := verifyEvents(c.events()); !r.OK {
+		t.Errorf("the drain is rejected: %v", r.First)
+	}
+
+	for i := range 4 { // time passes, and the drain does not continue
+		c.nowMs += 2 * timerSlackMs
+		c.mustApply(fsm.PutContact{ID: "p", Name: fmt.Sprint("P", i)})
+	}
+	events := c.events()
+	for _, e := range events[len(events)-4:] {
+		e.Data.Number = stopped[len(stopped)-1].Data.Number + 1
+		stopped = append(stopped, e)
+	}
+	if got := fmt.Sprint(verifyEvents(stopped).First); !strings.Contains(got, "last kept waiting") {
+		t.Errorf("a drain that has stopped has the violation %s, want one about the last conversation", got)
 	}
 }

@@ -48,6 +48,9 @@ type team struct {
 	subqueues  map[subqueueKey]*subqueue
 	queueKnown bool // lines hold every queued conversation
 
+	resumed   Routing // the priority and position of the conversation with which the queue was last resumed
+	resumedMs int64
+
 	// The state of the rotation.
 	ringKnown  bool // every turn since the team's creation is known
 	ring       []*member

@@ -1,0 +1,94 @@
+package fsm
+
+import (
+	"github.com/rondohq/rondo/fsm/feature"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
+
+// A turn in a large team can visit every member, and so cost a hundred times as much as another step. An entry therefore also
+// counts the members that it visits. At visitsPerEntry it pauses: it withholds its remaining steps, so that all work is
+// deferred exactly as if they had run out. They are returned at the end of the entry, for the queues of the other teams.
+
+const (
+	// maxSmallTeam is the size up to which a step pays for all the visits of a turn.
+	maxSmallTeam = 64
+	// visitsPerDecision is what storing a decision costs.
+	visitsPerDecision = 64
+	// visitsPerEntry is about 20 ms of CPU time.
+	visitsPerEntry = 12_000
+)
+
+// A visitBudget is what an entry has spent on the members of large teams.
+type visitBudget struct {
+	spent         int
+	withheldSteps int
+}
+
+func (b visitBudget) isExhausted() bool { return b.spent >= visitsPerEntry }
+
+func isLargeTeam(s *store.State, team store.Team) bool {
+	return team.Members > maxSmallTeam && s.Has(feature.BudgetCountsMembers)
+}
+
+// chargeVisits counts visits to the members of a team, and pauses the entry if they exhaust its budget.
+func (tx *Tx) chargeVisits(team store.Team, visits int) {
+	if !isLargeTeam(tx.State, team) {
+		return
+	}
+	tx.visits.spent += visits
+	if tx.visits.isExhausted() {
+		tx.visits.withheldSteps += tx.steps
+		tx.steps = 0
+	}
+}
+
+// chargeTurn charges for the search for c's assignee. As with steps, a command's own conversation is free: the command cannot
+// be deferred, and a busy team would otherwise keep jobs and queues from ever running.
+func (tx *Tx) chargeTurn(c *store.Conversation, team store.Team, turn rotation.Turn, comparesAll bool) {
+	if tx.request.command != nil && c.Handle == tx.subject {
+		return
+	}
+	visits := 0
+	for _, skipped := range turn.Counts {
+		visits += int(skipped.N)
+	}
+	if comparesAll {
+		visits = int(team.Members)
+	}
+	tx.chargeVisits(team, visitsPerDecision+visits)
+}
+
+// resumeQueuesAfterPause offers the withheld steps to each queue that is left to serve. A large team pauses the entry again
+// with its first turn, so every team advances in every entry.
+func (tx *Tx) resumeQueuesAfterPause() {
+	if tx.visits.withheldSteps == 0 || tx.isInstantUnfinished {
+		return
+	}
+	for team, found := tx.Queues.Unserved.Next(0); ; team, found = tx.Queues.Unserved.Next(team + 1) {
+		tx.steps += tx.visits.withheldSteps
+		tx.visits.withheldSteps = 0
+		if !found || tx.steps == 0 {
+			return
+		}
+		tx.resumeQueue(team)
+	}
+}
+
+// isBehindDeferredWork reports whether giving c to the agent in team would take a slot from an earlier conversation, which this
+// entry has no step left to assign. A route that has yielded must then wait, or treat the agent as full.
+func (tx *Tx) isBehindDeferredWork(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) bool {
+	if tx.steps > 0 || agent == 0 || !tx.Has(feature.RoutesWaitForSteps) {
+		return false
+	}
+	stored, _ := tx.Conversations.Get(c.Handle)
+	isBehindReservation := stored.LoadKey().Agent != agent && tx.isBehindDeferredReservation(c, agent)
+	return isBehindReservation || tx.firstHeldBackConversation(team, c, agent) != 0
+}
+
+// wouldOfferEarly reports whether a turn in team would offer c to the agent ahead of a queue that is left to serve. An open offer
+// blocks the agent for that queue, however many slots are free.
+func (tx *Tx) wouldOfferEarly(team store.Team, c *store.Conversation, agent store.AgentHandle) bool {
+	mayBeEarly := team.Rotation.OfferMs > 0 && tx.Queues.Unserved.Len() > 0
+	return mayBeEarly && tx.Has(feature.RoutesWaitForSteps) && tx.wouldOvertake(team, *c, agent)
+}
