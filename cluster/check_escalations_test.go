@@ -17,6 +17,16 @@ type escalationTimes struct {
 	replied    bool              // at least once
 	seen       bool              // by the assignee
 	done       map[string]string // the outcomes of this episode, by team and step
+
+	// These also end with the episode.
+	ranMs    map[string]int64           // the latest run, by team and step
+	earlyMs  map[string]int64           // the start of a step whose time a move did not restart
+	silent   map[store.AgentHandle]bool // the assignees for whom `next` has run
+	nextRuns int                        // that moved the conversation
+}
+
+func (t *escalationTimes) endEpisode() {
+	t.done, t.ranMs, t.earlyMs, t.silent, t.nextRuns = nil, nil, nil, nil, 0
 }
 
 // settled is the number of entries after which a settings change has taken effect everywhere.
@@ -38,14 +48,16 @@ func (t *offerConversationModel) updateEscalationTimes(rec store.Record, holder 
 			t.teamMs = rec.TimeMs
 		}
 	case store.MessageSent:
-		t.messageMs, t.replied, t.seen, t.done, t.teamMs = 0, true, true, nil, rec.TimeMs
+		t.endEpisode()
+		t.messageMs, t.replied, t.seen, t.teamMs = 0, true, true, rec.TimeMs
 		if t.offeredMs != 0 {
 			t.offeredMs = rec.TimeMs
 		}
 	case store.ConversationRead:
 		t.seen = t.seen || rec.Actor == holder
 	case store.ConversationIsClosed:
-		t.done, t.offeredMs, t.assignedMs, t.seen = nil, 0, 0, false
+		t.endEpisode()
+		t.offeredMs, t.assignedMs, t.seen = 0, 0, false
 		return
 	case store.OfferMade:
 		if t.offeredMs == 0 {
@@ -58,7 +70,8 @@ func (t *offerConversationModel) updateEscalationTimes(rec store.Record, holder 
 		return
 	}
 	if d.Kind == store.DecidedClaim || d.Kind == store.DecidedManual || rec.Event == d.Trigger && strings.HasPrefix(rec.Actor, "agent:") {
-		t.done, t.teamMs, t.offeredMs = nil, rec.TimeMs, 0
+		t.endEpisode()
+		t.teamMs, t.offeredMs = rec.TimeMs, 0
 	}
 	if d.Assignee != 0 {
 		t.offeredMs = 0
@@ -75,6 +88,10 @@ func (t *offerConversationModel) updateEscalationTimes(rec store.Record, holder 
 func (t *offerConversationModel) escalationStart(step fsm.EscalationSettings) (int64, bool) {
 	assigned := t.assignedMs != 0 && t.holder != 0
 	from := max(t.teamMs, t.assignedMs)
+	if earlyMs := t.earlyMs[stepKey(t.team, step)]; earlyMs >= t.teamMs && earlyMs != 0 {
+		from = earlyMs
+		assigned = assigned || step.Do == "supervisors" && t.waitMs != 0
+	}
 	switch step.When {
 	case "waiting":
 		return t.teamMs, t.waitMs != 0
@@ -96,7 +113,38 @@ func isSuccessfulRetry(earlierOutcome, outcome string) bool {
 	return foundNobody && outcome == store.EscalationDone.String()
 }
 
-// checkEscalation checks that a step does not run early, and runs once per episode, apart from one successful retry.
+// owesRun reports whether a step that has run is due again, because the conversation has had a new assignee since.
+func (t *offerConversationModel) owesRun(step fsm.EscalationSettings) bool {
+	key := stepKey(t.team, step)
+	repeats := step.Do == "next" || t.done[key] == store.EscalationAtCapacity.String()
+	return repeats && t.holder != 0 && t.assignedMs >= t.ranMs[key]
+}
+
+// followMove notes the steps whose time goes on when an escalation moves the conversation.
+func (t *offerConversationModel) followMove(steps []fsm.EscalationSettings, isRepeated bool) {
+	earlyMs := map[string]int64{}
+	for _, step := range steps {
+		since, counts := t.escalationStart(step)
+		if counts && step.When != "waiting" && (step.Do == "supervisors" || isRepeated && step.Do != "next") {
+			earlyMs[stepKey(t.team, step)] = since
+		}
+	}
+	t.earlyMs = earlyMs
+}
+
+// checkNextRun checks that `next` makes three moves, and then tells the supervisors.
+func (k *offerChecker) checkNextRun(rec store.Record, conversation *offerConversationModel) {
+	if isExhausted := rec.Outcome == store.EscalationExhausted.String(); isExhausted != (conversation.nextRuns == 3) {
+		k.addViolation("record %s is %s after %d moves of conversation %d", rec.ID, rec.Outcome, conversation.nextRuns, rec.Conversation)
+	}
+	conversation.silent[rec.Agent] = true
+	if rec.Outcome == store.EscalationDone.String() {
+		conversation.nextRuns++
+	}
+}
+
+// checkEscalation checks that a step does not run early, and runs once per episode, apart from one successful retry and from
+// the runs that it owes to a new assignee.
 func (k *offerChecker) checkEscalation(rec store.Record, conversation *offerConversationModel) {
 	team := k.teams[rec.Team]
 	if team == nil || int(rec.Escalation) > len(team.Escalations) || rec.Escalation == 0 {
@@ -107,7 +155,9 @@ func (k *offerChecker) checkEscalation(rec store.Record, conversation *offerConv
 	k.counts["escalations"]++
 	k.counts["escalations: "+step.When+" "+step.Do]++
 	key := stepKey(rec.Team, step)
-	if earlier, hasRun := conversation.done[key]; hasRun {
+	earlier, hasRun := conversation.done[key]
+	isRepeated := hasRun && (conversation.owesRun(step) || step.Do == "next" && conversation.nextRuns > 0)
+	if hasRun && !conversation.owesRun(step) {
 		k.counts["escalations retried"]++
 		if conversation.holder == 0 || !isSuccessfulRetry(earlier, rec.Outcome) {
 			k.addViolation("record %s does %s %s of conversation %d a second time in an episode: %s, then %s",
@@ -115,11 +165,17 @@ func (k *offerChecker) checkEscalation(rec store.Record, conversation *offerConv
 		}
 	}
 	if conversation.done == nil {
-		conversation.done = map[string]string{}
+		conversation.done, conversation.ranMs, conversation.silent = map[string]string{}, map[string]int64{}, map[store.AgentHandle]bool{}
 	}
-	conversation.done[key] = rec.Outcome
+	conversation.done[key], conversation.ranMs[key] = rec.Outcome, rec.TimeMs
 	if since, counts := conversation.escalationStart(step); !counts || rec.TimeMs < since+int64(step.AfterSeconds)*1000 {
 		k.addViolation("record %s does %s %s of conversation %d at %d, less than %d s after %d, or it is not so", rec.ID, step.When, step.Do, rec.Conversation, rec.TimeMs, step.AfterSeconds, since)
+	}
+	if step.Do == "next" {
+		k.checkNextRun(rec, conversation)
+	}
+	if rec.Outcome == store.EscalationDone.String() && (step.Do == "next" || step.Do == "agent") {
+		conversation.followMove(team.Escalations, isRepeated)
 	}
 }
 
@@ -131,7 +187,10 @@ func (k *offerChecker) checkNoOverdueEscalation(at replayedEntry, handle store.C
 	}
 	for _, step := range team.Escalations {
 		since, counts := conversation.escalationStart(step)
-		_, hasRun := conversation.done[stepKey(conversation.team, step)]
+		ranMs, hasRun := conversation.ranMs[stepKey(conversation.team, step)]
+		if hasRun && conversation.owesRun(step) {
+			since, hasRun = max(since, ranMs), false
+		}
 		if !counts || at.nowMs < since+int64(step.AfterSeconds)*1000 || hasRun {
 			continue
 		}

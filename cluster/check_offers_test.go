@@ -146,6 +146,9 @@ func (k *offerChecker) checkRecord(rec store.Record) {
 	}
 	if d := rec.Decision; d != nil && rec.Event != store.OfferMade {
 		k.checkDecision(rec, conversation)
+		if d.Kind == store.DecidedEscalation && d.Turn && conversation.silent[d.Assignee] {
+			k.addViolation("record %s returns conversation %d to agent %d, who was silent", rec.ID, rec.Conversation, d.Assignee)
+		}
 	}
 	conversation.touched = k.entry
 	conversation.updateEscalationTimes(rec, k.names[conversation.holder])

@@ -26,13 +26,14 @@ type EscalationSettings struct {
 	When string `json:"when" cbor:"1,keyasint"`
 	// How long the condition must last, from 5 seconds to 30 days. Time before the team or the
 	// assignee received the conversation, or before a person's last decision about it, does not
-	// count.
+	// count. A move by `next` or `agent` does not restart the time of a `supervisors` step.
 	AfterSeconds uint32 `json:"after_seconds" cbor:"2,keyasint"`
 	// The action. `next` assigns the conversation to the next agent in the rotation who has not
-	// been tried in this lap, or leaves it in place if no one else is eligible; it is not allowed
-	// with `waiting`. `team` moves it to another team's queue, keeping its age. `supervisors`
-	// notifies the supervisors. `priority` raises its priority. `agent` assigns it to one agent,
-	// unless that agent is at capacity. Required.
+	// been tried, or leaves it in place if no one else is eligible; it is not allowed with
+	// `waiting`. Where replies are reported, it runs again for each silent assignee, and notifies
+	// the supervisors after three moves. `team` moves it to another team's queue, keeping its age.
+	// `supervisors` notifies the supervisors. `priority` raises its priority. `agent` assigns it to
+	// one agent, unless that agent is at capacity. Required.
 	Do string `json:"do" cbor:"3,keyasint"`
 	// The id of another team. Required if `do` is `team`, and not allowed otherwise.
 	Team store.TeamID `json:"team" cbor:"4,keyasint,omitempty"`

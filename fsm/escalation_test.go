@@ -175,12 +175,19 @@ func checkEscalationTimers(t *rapid.T, s *store.State) {
 	}
 }
 
-// checkEscalationStepCounts checks that no step ran more often than it is listed.
+// checkEscalationStepCounts checks that no step succeeded more often than it is listed, or `next` more than three times.
 func checkEscalationStepCounts(t *rapid.T, c store.Conversation) {
 	done := map[store.CompletedEscalation]int{}
 	for _, one := range c.Escalation.Completed {
 		key := store.CompletedEscalation{Team: one.Team, Step: one.Step}
-		if done[key]++; done[key] > 2 || len(c.Escalation.Completed) > MaxStepsOfEpisode {
+		if one.Outcome == store.EscalationDone || !one.Repeats {
+			done[key]++
+		}
+		limit := 2
+		if one.Step.Do == store.EscalateNext {
+			limit = 3
+		}
+		if done[key] > limit || len(c.Escalation.Completed) > MaxStepsOfEpisode {
 			t.Fatalf("%s did a step once more: %+v", c.ID, c.Escalation.Completed)
 		}
 	}

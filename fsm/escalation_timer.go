@@ -38,6 +38,7 @@ func (tx *Tx) escalationAfterRecord(rec *store.Record, c *store.Conversation) *s
 	}
 	if e.Team != c.Assignment.Team {
 		e.Team, e.SinceMs = c.Assignment.Team, tx.NowMs // Seen is kept, because the assignee may be unchanged
+		e.Carried = nil
 	}
 	byPerson := d != nil && (d.Kind == store.DecidedClaim || d.Kind == store.DecidedManual || isDecidedByPerson(tx.State, *rec))
 	if byPerson {
@@ -45,7 +46,10 @@ func (tx *Tx) escalationAfterRecord(rec *store.Record, c *store.Conversation) *s
 	}
 	replied := rec.Event == store.MessageSent && !rec.Automatic && countsAsReply(tx.State, rec.Actor, c)
 	if byPerson || replied {
-		e.Completed, e.TriedAgents = nil, nil
+		e.Completed, e.TriedAgents, e.Carried = nil, nil, nil
+	}
+	if c.Status != store.StatusOpen { // every step gets its whole time after a snooze
+		e.Carried = nil
 	}
 	if replied || rec.Event == store.ConversationRead && readsAsAssignee(tx.State, c, rec.Actor) {
 		e.Seen = true
@@ -147,9 +151,10 @@ func countAssignmentsSinceOpen(s *store.State, at store.RecordPosition) (n uint8
 
 // setEscalationTimer sets c's timer for the next step, or stops it. The caller stores c.
 func (tx *Tx) setEscalationTimer(c *store.Conversation) {
-	if blocked := len(listBlockedSteps(tx.State, c)) > 0; blocked != c.Escalation.Blocked {
+	blocked, leftWaiting := len(listBlockedSteps(tx.State, c)) > 0, isLeftWaiting(tx.State, c)
+	if blocked != c.Escalation.Blocked || leftWaiting != c.Escalation.LeftWaiting {
 		c.Escalation = new(*c.Escalation)
-		c.Escalation.Blocked = blocked
+		c.Escalation.Blocked, c.Escalation.LeftWaiting = blocked, leftWaiting
 		tx.trackWait(c) // a change of settings emits no record about c
 	}
 	_, _, due, _ := NextEscalation(tx.State, *c)

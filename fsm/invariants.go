@@ -72,6 +72,7 @@ func (k *routingChecker) checkEntry() error {
 		if tx.Has(feature.WaitAlerts) {
 			k.checkWaits()
 		}
+		k.checkEscalationsGoOn()
 	}
 	waiting := rows.Queues.Len() + rows.Reserved.Len() + rows.PendingOrSnoozed.Len() + rows.OutsideHours.Len()
 	if isCheckDue(tx.Index, waiting) && !hasDueTimer(tx.State) {

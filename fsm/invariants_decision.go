@@ -22,6 +22,7 @@ func (k *routingChecker) checkDecision(c store.Conversation, d store.Decision, e
 	k.checkLimits(&c, agent, agent == d.PreviousAssignee || agent == stored.Assignment.Offered || isReturnAfterBot(event, &d))
 	if isTurn {
 		k.checkTurnRecipient(&c, agent)
+		k.checkUntried(&c, &stored, agent)
 	} else {
 		k.checkNamedRecipient(&c, &d)
 	}

@@ -471,6 +471,12 @@ const (
 	BreachNoticesAreLimited Feature = 16 // A supervisor is notified of a team's breaches at most twice an hour.
 )
 
+// Level 17: an escalation ends with an answer or an alert.
+const (
+	NextRepeats        Feature = 17 // Where replies are reported, `next` runs for each silent assignee, and never returns to one.
+	MovesKeepAlertTime Feature = 17 // An escalation's move neither postpones nor cancels a `supervisors` step that is due with it.
+)
+
 // Level 17: rules, regions and owners.
 const (
 	OwnersServeInbox Feature = 17 // A contact's owner is skipped outside the inbox's members, or without a required language or skill.

@@ -2359,6 +2359,19 @@ func writeEscalation(w *CodeWriter, v *Escalation) {
 		w.Field(10)
 		WriteBool(w, &v.Blocked)
 	}
+	if v.LeftWaiting {
+		fields++
+		w.Field(11)
+		WriteBool(w, &v.LeftWaiting)
+	}
+	if len(v.Carried) > 0 {
+		fields++
+		w.Field(12)
+		WriteLength(w, v.Carried)
+		for i := range v.Carried {
+			writeCarriedTime(w, &v.Carried[i])
+		}
+	}
 	w.End(at, fields)
 }
 
@@ -2391,6 +2404,13 @@ func readEscalation(r *CodeReader, v *Escalation) {
 			ReadBool(r, &v.Seen)
 		case 10:
 			ReadBool(r, &v.Blocked)
+		case 11:
+			ReadBool(r, &v.LeftWaiting)
+		case 12:
+			ReadLength(r, &v.Carried)
+			for i := range v.Carried {
+				readCarriedTime(r, &v.Carried[i])
+			}
 		default:
 			r.OK = false
 		}
@@ -2412,6 +2432,16 @@ func writeCompletedEscalation(w *CodeWriter, v *CompletedEscalation) {
 		w.Field(5)
 		WriteNumber(w, &v.Outcome)
 	}
+	if v.Repeats {
+		fields++
+		w.Field(6)
+		WriteBool(w, &v.Repeats)
+	}
+	if v.LeavesWaiting {
+		fields++
+		w.Field(7)
+		WriteBool(w, &v.LeavesWaiting)
+	}
 	w.End(at, fields)
 }
 
@@ -2428,6 +2458,10 @@ func readCompletedEscalation(r *CodeReader, v *CompletedEscalation) {
 			readEscalationStep(r, &v.Step)
 		case 5:
 			ReadNumber(r, &v.Outcome)
+		case 6:
+			ReadBool(r, &v.Repeats)
+		case 7:
+			ReadBool(r, &v.LeavesWaiting)
 		default:
 			r.OK = false
 		}
@@ -2489,6 +2523,41 @@ func readEscalationStep(r *CodeReader, v *EscalationStep) {
 			ReadBool(r, &v.OnlyFirst)
 		case 8:
 			ReadNumber(r, &v.Clock)
+		default:
+			r.OK = false
+		}
+	}
+}
+
+func writeCarriedTime(w *CodeWriter, v *CarriedTime) {
+	at, fields := w.Begin(), 0
+	if v.When != 0 {
+		fields++
+		w.Field(1)
+		WriteNumber(w, &v.When)
+	}
+	if v.Do != 0 {
+		fields++
+		w.Field(2)
+		WriteNumber(w, &v.Do)
+	}
+	if v.SinceMs != 0 {
+		fields++
+		w.Field(3)
+		WriteSigned(w, &v.SinceMs)
+	}
+	w.End(at, fields)
+}
+
+func readCarriedTime(r *CodeReader, v *CarriedTime) {
+	for f := r.Fields(); r.Next(&f); {
+		switch f.Number {
+		case 1:
+			ReadNumber(r, &v.When)
+		case 2:
+			ReadNumber(r, &v.Do)
+		case 3:
+			ReadSigned(r, &v.SinceMs)
 		default:
 			r.OK = false
 		}

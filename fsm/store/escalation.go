@@ -2,7 +2,7 @@ package store
 
 // An EscalationStep is an action that a team takes when one of its open conversations has waited
 // too long. Conversations on hold or waiting to be claimed are not escalated. Steps are
-// independent, and steps due at the same time run in list order.
+// independent, and steps due at the same time run in list order; for the exceptions, see fsm/escalation_repeat.go.
 type EscalationStep struct {
 	When      EscalationTrigger `cbor:"1,keyasint"`
 	AfterMs   int64             `cbor:"2,keyasint"` // measured from the start of the When condition
@@ -73,6 +73,8 @@ const (
 	EscalationNoSkill
 	EscalationAgentExcluded
 	EscalationAgentSuspended
+
+	EscalationExhausted // `next` has used up its moves, so the assignee keeps it
 )
 
 var escalationOutcomes = []string{
@@ -87,17 +89,18 @@ var escalationOutcomes = []string{
 	EscalationNoSkill:        "no_skill",
 	EscalationAgentExcluded:  "agent_excluded",
 	EscalationAgentSuspended: "agent_suspended",
+	EscalationExhausted:      "exhausted",
 }
 
 func (o EscalationOutcome) String() string { return enumName(escalationOutcomes, int(o)) }
 
 // An Escalation is a conversation's progress through its team's escalation steps. Each step runs
-// once per episode. An episode ends with a reply, a close or a manual decision.
+// once per episode, unless it repeats. An episode ends with a reply, a close or a manual decision.
 type Escalation struct {
 	Team        TeamHandle            `cbor:"1,keyasint"`
 	DueMs       int64                 `cbor:"2,keyasint,omitempty"` // of the timer; 0: none is set
 	Completed   []CompletedEscalation `cbor:"3,keyasint,omitempty"` // in this episode, across all teams; copy on write
-	TriedAgents []AgentHandle         `cbor:"4,keyasint,omitempty"` // agents who did not respond in this lap, sorted; copy on write
+	TriedAgents []AgentHandle         `cbor:"4,keyasint,omitempty"` // agents who did not respond, sorted; copy on write
 
 	// SinceMs is when the team received the conversation, or the time of the last manual
 	// decision or reply. Earlier time does not count. OfferedMs is the time of the episode's
@@ -109,6 +112,26 @@ type Escalation struct {
 	Seen            bool   `cbor:"9,keyasint,omitempty"` // the assignee has accepted, read or replied
 
 	Blocked bool `cbor:"10,keyasint,omitempty" since:"13"` // see fsm/escalation_retry.go
+
+	// For these, see fsm/escalation_repeat.go.
+	LeftWaiting bool          `cbor:"11,keyasint,omitempty" since:"17"` // the customer is listed, even if no step is blocked
+	Carried     []CarriedTime `cbor:"12,keyasint,omitempty" since:"17"` // copy on write
+}
+
+// A CarriedTime is when the steps with a condition and an action began to count, before an escalation changed the assignee.
+type CarriedTime struct {
+	When    EscalationTrigger `cbor:"1,keyasint,omitempty" since:"17"`
+	Do      EscalationAction  `cbor:"2,keyasint,omitempty" since:"17"`
+	SinceMs int64             `cbor:"3,keyasint,omitempty" since:"17"`
+}
+
+func (e *Escalation) carriedSince(step EscalationStep) (sinceMs int64, isCarried bool) {
+	for _, carried := range e.Carried {
+		if carried.When == step.When && carried.Do == step.Do {
+			return carried.SinceMs, true
+		}
+	}
+	return 0, false
 }
 
 // HasBlockedEscalation reports whether an escalation step waits for a colleague to take c.
@@ -123,6 +146,9 @@ type CompletedEscalation struct {
 	AtMs    int64             `cbor:"3,keyasint"`
 	Step    EscalationStep    `cbor:"4,keyasint"` // the step as configured at the time
 	Outcome EscalationOutcome `cbor:"5,keyasint,omitempty"`
+
+	Repeats       bool `cbor:"6,keyasint,omitempty" since:"17"` // the step also applies to the next assignee
+	LeavesWaiting bool `cbor:"7,keyasint,omitempty" since:"17"` // the agent who has it after the step is known to be silent
 }
 
 // HasEscalations reports whether the team has escalation steps. It returns immediately if no team has
@@ -138,15 +164,21 @@ func (t Teams) HasEscalations(team TeamHandle) bool {
 // ConditionSince returns when the step's condition began, and whether it currently holds.
 func (f EscalationStep) ConditionSince(c *Conversation) (sinceMs int64, counts bool) {
 	e, at := c.Escalation, &c.Assignment
-	assigned := at.State == StateAssigned && !c.ClosesOnAssignment() && !(f.OnlyFirst && e.AssignmentCount > 1)
+	assigned := at.State == StateAssigned
+	assignedMs, offeredMs := at.SinceMs, e.OfferedMs
+	if carriedMs, isCarried := e.carriedSince(f); isCarried {
+		assignedMs, offeredMs = carriedMs, carriedMs
+		assigned = assigned || f.Do == EscalateSupervisors && at.IsQueued() // the move may still need an acceptance
+	}
+	assigned = assigned && !c.ClosesOnAssignment() && !(f.OnlyFirst && e.AssignmentCount > 1)
 	assigned = assigned && !c.IsExemptFromReplyTimes()
-	sinceMs = max(at.SinceMs, e.SinceMs)
+	sinceMs = max(assignedMs, e.SinceMs)
 	switch f.When {
 	case WhenWaiting:
 		return sinceMs, at.State == StateWaiting
 	case WhenNoAcceptance:
 		if e.OfferedMs != 0 {
-			return e.OfferedMs, at.State == StateOffered || at.State == StateWaiting
+			return offeredMs, at.State == StateOffered || at.State == StateWaiting
 		}
 		return sinceMs, assigned && !e.Seen
 	case WhenNoFirstReply:
@@ -184,13 +216,22 @@ func (e *Escalation) PendingSince(team Team, step int, sinceMs int64) (int64, bo
 	return sinceMs, earlier == 0
 }
 
+// NoticesOfEscalation returns the notices that tell supervisors of an escalation of c, whatever its outcome.
+func (s *State) NoticesOfEscalation(c *Conversation) []Notice {
+	n := noticeBuilder{state: s, rec: noticeSource{Event: ConversationEscalated}}
+	inbox, _ := s.Inboxes.Get(s.AccessInboxOf(c))
+	n.notifySupervisors(c.Assignment.Team, NoticeEscalated, &inbox)
+	return n.list
+}
+
 // notifyEscalation notifies the supervisors of the record's team if the step says to, or if it failed
 // because no one at its destination could ever take the conversation.
 func (n *noticeBuilder) notifyEscalation() {
 	team, _ := n.state.Teams.Get(n.rec.Team)
 	outcome, _ := EnumValue(escalationOutcomes, n.rec.Outcome)
 	i := int(n.rec.Escalation) - 1
-	if i >= 0 && i < len(team.Escalations) && (team.Escalations[i].Do == EscalateSupervisors || EscalationOutcome(outcome) >= EscalationNoMembers) {
+	isImpossible := EscalationOutcome(outcome) >= EscalationNoMembers && EscalationOutcome(outcome) <= EscalationAgentSuspended
+	if i >= 0 && i < len(team.Escalations) && (team.Escalations[i].Do == EscalateSupervisors || isImpossible) {
 		inbox, _ := n.state.Inboxes.Get(n.rec.Inbox)
 		n.notifySupervisors(n.rec.Team, NoticeEscalated, &inbox)
 	}

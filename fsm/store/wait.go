@@ -130,7 +130,7 @@ func (r *ListIndexes) PossibleWait(c *Conversation) (w Wait, waits bool) {
 		waits = c.IsOwedResponse() && c.Messages.OutboundMs < max(c.Messages.InboundMs, 1)
 	case at.Assignee != 0:
 		w.Agent, w.Reason = at.Assignee, WaitAssigneeAbsent
-		if c.HasBlockedEscalation() {
+		if c.HasBlockedEscalation() || c.Escalation != nil && c.Escalation.LeftWaiting {
 			w.Reason = WaitEscalation
 		}
 		w.SinceMs = max(w.SinceMs, c.Messages.SinceMs)

@@ -35,6 +35,7 @@ var escalationFailureTexts = map[string]string{
 	"no_skill":        "no member has the required skill",
 	"agent_excluded":  "the conversation excludes the agent",
 	"agent_suspended": "the agent is suspended",
+	"exhausted":       "it had made all its moves",
 }
 
 // describeEscalation describes an escalation step, using the team's settings at the time.
@@ -52,6 +53,26 @@ func describeEscalation(s explainer) string {
 		return phrase + " had no effect: " + why + "."
 	}
 	return phrase + ": " + steps[step.Do.String()] + "."
+}
+
+// EscalationReasons lists the results of EscalationReason.
+var EscalationReasons = []string{"queued", "unaccepted", "unanswered", "colleagues_silent", "no_recipient"}
+
+// EscalationReason says why a conversation.escalated has notified supervisors.
+func EscalationReason(state *store.State, rec store.Record) string {
+	step, isKnown := explainer{state: state, rec: rec}.recordedEscalationStep()
+	switch {
+	case rec.Outcome == store.EscalationExhausted.String(), rec.Outcome == store.EscalationNobodyElse.String():
+		return "colleagues_silent"
+	case rec.Outcome != store.EscalationDone.String():
+		return "no_recipient"
+	case isKnown && step.When == store.WhenWaiting:
+		return "queued"
+	case step.When == store.WhenNoAcceptance:
+		return "unaccepted"
+	default:
+		return "unanswered"
+	}
 }
 
 // recordedEscalationStep returns the escalation step that the record refers to.

@@ -16,9 +16,9 @@ type escalationView struct {
 	// or the assignee got the conversation, or from a person's latest decision.
 	AfterSeconds int64 `json:"after_seconds"`
 	// The action. `next`: reassign to the next agent in the rotation who has not yet left it
-	// unanswered in this round, if there is one. `team`: move to another team's queue, keeping
-	// its age. `supervisors`: notify the supervisors. `priority`: raise the priority. `agent`:
-	// assign to a specific agent, unless they are at capacity.
+	// unanswered, if there is one; where replies are reported, up to three times. `team`: move to
+	// another team's queue, keeping its age. `supervisors`: notify the supervisors. `priority`:
+	// raise the priority. `agent`: assign to a specific agent, unless they are at capacity.
 	Do    string  `json:"do"`
 	Team  *string `json:"team"`  // The target team's id, if `do` is `team`.
 	Agent *string `json:"agent"` // The target agent's id, if `do` is `agent`.
@@ -48,7 +48,7 @@ type doneEscalationView struct {
 	// The result: `done`, `nobody_else` (no other agent was eligible), `at_capacity` (the target
 	// agent was full) or `unnecessary`. With `no_members`, `no_access`, `no_language`,
 	// `no_region`, `no_skill` or `agent_excluded`, no one at the target could ever take the conversation, so it
-	// did not move.
+	// did not move. With `exhausted`, `next` had made all its moves, so the assignee kept it.
 	Outcome string `json:"outcome"`
 }
 
@@ -66,7 +66,7 @@ type eventEscalation struct {
 	// The result: `done`, `nobody_else` (no other agent was eligible), `at_capacity` (the target
 	// agent was full) or `unnecessary`. With `no_members`, `no_access`, `no_language`,
 	// `no_region`, `no_skill` or `agent_excluded`, no one at the target could ever take the conversation, so it
-	// did not move.
+	// did not move. With `exhausted`, `next` had made all its moves, so the assignee kept it.
 	Outcome string `json:"outcome"`
 }
 

@@ -47,7 +47,7 @@ var problemKinds = []problemKind{
 	{"team_calendar_failing", critical, "team_calendar", "The leave calendar of the team {name} cannot be read"},
 	{"agent_calendar_failing", critical, "agent_calendar", "The calendar of {name} cannot be read"},
 	{"at_capacity", warning, "agents", "Every available agent in {name} is at a limit"},
-	{"escalation_blocked", warning, "customers", "An escalation in {name} has found no colleague"},
+	{"escalation_blocked", warning, "customers", "Customers in {name} are unanswered despite an escalation"},
 	{closedLeadsCode, warning, "assign_forms", "Leads from the forms of {name} were closed unassigned, because no rule took them"},
 	{"long_wait", warning, "customers", "Customers have waited too long in {name}"},
 	{"no_alert_recipient", warning, "supervisors", "No supervisor or admin can be notified about {name}"},

@@ -219,12 +219,12 @@ func (v *Verifier) recordPreviousAssignees(e *Event, c, previous *conversation) 
 	config := v.team(c.team).config
 	mayAssignAutomatically := config == nil || config.AutoAssign
 	isRoutedOnWaking := d.Reason == "transferred" && c.Status != "open" && mayAssignAutomatically
+	if escalated && holder != "" && !slices.Contains(c.tried, holder) {
+		c.tried = append(c.tried, holder)
+	}
 	switch {
 	case holder == "":
 	case escalated && cause != "conversation.transferred": // it skips those who have had it as declined
-		if !slices.Contains(c.tried, holder) {
-			c.tried = append(c.tried, holder)
-		}
 	case c.State == "external":
 		c.avoid = holder
 		c.avoidUncertain = false

@@ -182,6 +182,7 @@ type Rotation struct {
 type Step struct {
 	Agent string `json:"agent"` // "": it names none
 	Then  *Step  `json:"then"`  // the next step of a fallback
+	Do    string `json:"do"`    // the action of an escalation
 }
 
 // A Capacity limits the open conversations per agent. 0 means no limit.

@@ -25,6 +25,7 @@ const (
 	owedKeepPlace               feature = 16 // A customer who is put back or escalated is served by their oldest unanswered message.
 	wokenTransfersAreRouted     feature = 16 // A conversation that was transferred while snoozed is routed when it wakes.
 	languageNames               feature = 16 // An agent with de also has German and Deutsch.
+	nextRepeats                 feature = 17 // An escalation to the next agent runs again for each silent assignee.
 	regionSpellings             feature = 17 // A region matches in any case, and by its country if no member has it.
 	ownersServeInbox            feature = 17 // A contact's owner must be an inbox member, and have the required language and skills.
 )

@@ -211,6 +211,7 @@ func (v *Verifier) trackReasons(e *Event) {
 	case "conversation.escalated":
 		v.escalated = e
 	}
+	v.checkRepeatedMove(e)
 	if d.Decision != nil && d.Decision.Assignee != "" {
 		v.pastAssignments[pastAssignmentOf(d.Contact, d.Inbox, d.Decision.Assignee)] = struct{}{}
 	}

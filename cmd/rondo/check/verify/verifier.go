@@ -93,6 +93,8 @@ type clusterState struct {
 	publishedRules  map[string]bool
 	escalated       *Event // the newest conversation.escalated
 
+	silentAgents map[string][]string // by conversation; see checkRepeatedMove
+
 	reservations         map[*agent]map[*conversation]struct{}
 	reservationOvertakes []reservationOvertake
 
