@@ -46042,8 +46042,8 @@ components:
           description: When the step ran.
         outcome:
           type: string
-          x-extensible-enum: [done, nobody_else, at_capacity, unnecessary, no_members, no_access, no_language, no_region, no_skill, agent_excluded, agent_suspended]
-          description: 'The result: `done`, `nobody_else` (no other agent was eligible), `at_capacity` (the target agent was full) or `unnecessary`. With `no_members`, `no_access`, `no_language`, `no_region`, `no_skill` or `agent_excluded`, no one at the target could ever take the conversation, so it did not move.'
+          x-extensible-enum: [done, nobody_else, at_capacity, unnecessary, no_members, no_access, no_language, no_region, no_skill, agent_excluded, agent_suspended, exhausted]
+          description: 'The result: `done`, `nobody_else` (no other agent was eligible), `at_capacity` (the target agent was full) or `unnecessary`. With `no_members`, `no_access`, `no_language`, `no_region`, `no_skill` or `agent_excluded`, no one at the target could ever take the conversation, so it did not move. With `exhausted`, `next` had made all its moves, so the assignee kept it.'
     Double:
       type: object
       description: An address shared by several contacts.
@@ -46198,7 +46198,7 @@ components:
         do:
           type: string
           x-extensible-enum: [next, team, supervisors, priority, agent]
-          description: 'The action. `next`: reassign to the next agent in the rotation who has not yet left it unanswered in this round, if there is one. `team`: move to another team''s queue, keeping its age. `supervisors`: notify the supervisors. `priority`: raise the priority. `agent`: assign to a specific agent, unless they are at capacity.'
+          description: 'The action. `next`: reassign to the next agent in the rotation who has not yet left it unanswered, if there is one; where replies are reported, up to three times. `team`: move to another team''s queue, keeping its age. `supervisors`: notify the supervisors. `priority`: raise the priority. `agent`: assign to a specific agent, unless they are at capacity.'
         team:
           type: string
           nullable: true
@@ -46235,11 +46235,11 @@ components:
           maximum: 2592000
           nullable: true
           x-omitempty: true
-          description: How long the condition must last, from 5 seconds to 30 days. Time before the team or the assignee received the conversation, or before a person's last decision about it, does not count.
+          description: How long the condition must last, from 5 seconds to 30 days. Time before the team or the assignee received the conversation, or before a person's last decision about it, does not count. A move by `next` or `agent` does not restart the time of a `supervisors` step.
         do:
           type: string
           enum: [next, team, supervisors, priority, agent]
-          description: The action. `next` assigns the conversation to the next agent in the rotation who has not been tried in this lap, or leaves it in place if no one else is eligible; it is not allowed with `waiting`. `team` moves it to another team's queue, keeping its age. `supervisors` notifies the supervisors. `priority` raises its priority. `agent` assigns it to one agent, unless that agent is at capacity. Required.
+          description: The action. `next` assigns the conversation to the next agent in the rotation who has not been tried, or leaves it in place if no one else is eligible; it is not allowed with `waiting`. Where replies are reported, it runs again for each silent assignee, and notifies the supervisors after three moves. `team` moves it to another team's queue, keeping its age. `supervisors` notifies the supervisors. `priority` raises its priority. `agent` assigns it to one agent, unless that agent is at capacity. Required.
         team:
           type: string
           minLength: 1
@@ -46644,8 +46644,8 @@ components:
           description: The step's position in the team's list, starting at 1.
         outcome:
           type: string
-          x-extensible-enum: [done, nobody_else, at_capacity, unnecessary, no_members, no_access, no_language, no_region, no_skill, agent_excluded, agent_suspended]
-          description: 'The result: `done`, `nobody_else` (no other agent was eligible), `at_capacity` (the target agent was full) or `unnecessary`. With `no_members`, `no_access`, `no_language`, `no_region`, `no_skill` or `agent_excluded`, no one at the target could ever take the conversation, so it did not move.'
+          x-extensible-enum: [done, nobody_else, at_capacity, unnecessary, no_members, no_access, no_language, no_region, no_skill, agent_excluded, agent_suspended, exhausted]
+          description: 'The result: `done`, `nobody_else` (no other agent was eligible), `at_capacity` (the target agent was full) or `unnecessary`. With `no_members`, `no_access`, `no_language`, `no_region`, `no_skill` or `agent_excluded`, no one at the target could ever take the conversation, so it did not move. With `exhausted`, `next` had made all its moves, so the assignee kept it.'
       nullable: true
     EventMessage:
       type: object
@@ -50048,6 +50048,11 @@ components:
         unstaffed:
           type: boolean
           description: Whether nobody was at work for those customers. Omitted if false.
+        escalation:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/NotifiedEscalation'
+          description: Omitted unless the kind is `escalated`.
     NotificationPage:
       type: object
       description: One page of a list.
@@ -50064,6 +50069,23 @@ components:
         unread:
           type: integer
           description: The agent's total number of unread notifications.
+    NotifiedEscalation:
+      type: object
+      description: Says why supervisors were notified of a conversation, and who has it now.
+      required: [reason, assignee, offered_to]
+      properties:
+        reason:
+          type: string
+          x-extensible-enum: [queued, unaccepted, unanswered, colleagues_silent, no_recipient]
+          description: '`queued`, `unaccepted` or `unanswered`: the condition of a `supervisors` step held for its time. `colleagues_silent`: `next` has given up. `no_recipient`: no one at a step''s target could ever take the conversation.'
+        assignee:
+          type: string
+          nullable: true
+          description: The current assignee.
+        offered_to:
+          type: string
+          nullable: true
+          description: The recipient of the open offer.
     NotifyStep:
       type: object
       description: Sends a notification. Set exactly one of `agent`, `assignee` and `supervisors`.
@@ -53634,7 +53656,7 @@ components:
             $ref: '#/components/schemas/EscalationInput'
           nullable: true
           x-omitempty: true
-          description: The actions to take when a conversation waits too long, at most 10. Their timers are independent, and escalations that are due together run in list order. Each runs at most once until someone replies or a person decides about the conversation.
+          description: The actions to take when a conversation waits too long, at most 10. Their timers are independent, and escalations that are due together run in list order. Except for `next`, each runs at most once until someone replies or a person decides about the conversation.
         service_level:
           type: object
           allOf:
@@ -57970,7 +57992,7 @@ components:
             $ref: '#/components/schemas/EscalationInput'
           nullable: true
           x-omitempty: true
-          description: The actions to take when a conversation waits too long, at most 10. Their timers are independent, and escalations that are due together run in list order. Each runs at most once until someone replies or a person decides about the conversation.
+          description: The actions to take when a conversation waits too long, at most 10. Their timers are independent, and escalations that are due together run in list order. Except for `next`, each runs at most once until someone replies or a person decides about the conversation.
         service_level:
           type: object
           allOf:

@@ -174,3 +174,15 @@ func TestEachObstacleOfAQueueHasItsOwnCount(t *testing.T) {
 		t.Errorf("with a busy speaker, got the problems %q, want %q", got, want)
 	}
 }
+
+func TestEscalationNotifiesWithItsReasonAndTheAssignee(t *testing.T) {
+	const steps = `team escalations [{"when":"no_reply","after_seconds":60,"do":"next"},` +
+		`{"when":"no_reply","after_seconds":60,"do":"supervisors"}];`
+	run := startWaitRun(t, steps+"message 1; wait 61s")
+	wantTexts(t, run.runSteps("GET agents/boss/notifications"), `"escalation":{"reason":"unanswered","assignee":"b","offered_to":null}`)
+	run.runSteps("wait 61s")
+	wantTexts(t, run.runSteps("GET agents/boss/notifications"), `"reason":"colleagues_silent","assignee":"b"`)
+	if got, want := run.listCustomerProblems(), "escalation_blocked escalation 1"; got != want {
+		t.Errorf("got the problems %q, want %q", got, want)
+	}
+}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/hours"
+	"github.com/rondohq/rondo/fsm/query/explain"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -49,6 +50,9 @@ type translation struct {
 	test, open, unnamed string
 	summary             string // with the name of the absent assignee
 
+	escalations                 map[string]string // by explain.EscalationReason
+	heldBy, offeredTo, withNone string            // who has an escalated conversation; the first two with a name
+
 	arrived, timeLayout string    // with a weekday and a time
 	weekdays            [7]string // from Sunday on
 
@@ -64,6 +68,11 @@ var translations = map[string]translation{
 			"escalated": "Escalated", "rule": "Notification from a rule", "new_work": "Available to claim",
 			"service_level_breached": "Service level breached", "paused": "You were paused after missing offers",
 		},
+		escalations: map[string]string{
+			"queued": "Queued for too long", "unaccepted": "Not accepted in time", "unanswered": "No reply in time",
+			"colleagues_silent": "No reply from several agents", "no_recipient": "Could not be escalated",
+		},
+		heldBy: "now with %s", offeredTo: "now offered to %s", withNone: "now unassigned",
 		other: "Notification", several: "%d notifications", more: "And %d more",
 		test: "Test message: Rondo can send you notifications here", open: "Open in Rondo", unnamed: "Conversation",
 		summary: "%s is on time off, and may not have answered",
@@ -78,6 +87,12 @@ var translations = map[string]translation{
 			"escalated": "Eskaliert", "rule": "Benachrichtigung einer Regel", "new_work": "Kann übernommen werden",
 			"service_level_breached": "Service-Level verfehlt", "paused": "Sie wurden nach verpassten Angeboten pausiert",
 		},
+		escalations: map[string]string{
+			"queued": "Zu lange in der Warteschlange", "unaccepted": "Nicht rechtzeitig angenommen",
+			"unanswered": "Nicht rechtzeitig beantwortet", "colleagues_silent": "Von mehreren Agenten nicht beantwortet",
+			"no_recipient": "Eskalation nicht möglich",
+		},
+		heldBy: "jetzt bei %s", offeredTo: "jetzt %s angeboten", withNone: "jetzt nicht zugewiesen",
 		other: "Benachrichtigung", several: "%d Benachrichtigungen", more: "Und %d weitere",
 		test: "Testnachricht: Rondo kann Sie hier benachrichtigen", open: "In Rondo öffnen", unnamed: "Konversation",
 		summary: "%s ist abwesend und hat womöglich nicht geantwortet",
@@ -168,6 +183,9 @@ func (w translation) formatLine(view *store.State, c store.Connector, n notifica
 	if assignee := view.Agents.Find(conversation.CurrentAssignee()); assignee != nil && n.isInSummary() {
 		l.text = fmt.Sprintf(w.summary, sanitizeName(assignee.Name))
 	}
+	if n.Kind == store.NoticeEscalated {
+		l.text = cmp.Or(w.escalations[explain.EscalationReason(view, *n.rec)], l.text)
+	}
 	team, hasTeam := view.Teams.Get(n.rec.Team)
 	switch {
 	case hasConversation:
@@ -179,6 +197,9 @@ func (w translation) formatLine(view *store.State, c store.Connector, n notifica
 		if n.isInSummary() {
 			l.text += ", " + w.formatArrival(view, &conversation)
 		}
+		if n.Kind == store.NoticeEscalated {
+			l.text += ", " + w.formatHolder(view, &conversation)
+		}
 		if n.Kind != store.NoticeOffered { // offers are accepted in the inbox
 			l.link = consoleLink(c, "story", string(conversation.ID))
 		}
@@ -186,6 +207,16 @@ func (w translation) formatLine(view *store.State, c store.Connector, n notifica
 		l.text, l.link = l.text+": "+sanitizeName(cmp.Or(team.Name, string(team.ID))), consoleLink(c, "now", string(team.ID))
 	}
 	return l
+}
+
+func (w translation) formatHolder(view *store.State, c *store.Conversation) string {
+	if assignee := view.Agents.Find(c.CurrentAssignee()); assignee != nil {
+		return fmt.Sprintf(w.heldBy, sanitizeName(assignee.Name))
+	}
+	if recipient := view.Agents.Find(c.Assignment.Offered); recipient != nil {
+		return fmt.Sprintf(w.offeredTo, sanitizeName(recipient.Name))
+	}
+	return w.withNone
 }
 
 // formatArrival says when the latest request of c arrived, in the time zone of its office or else of its team.

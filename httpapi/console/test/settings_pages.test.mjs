@@ -17,7 +17,7 @@ test("a section shows its main controls and what differs from the server's defau
   const id = await createDesk(node, "Plain", ["Pia"]);
   const page = await open(`teams/${id}`);
   await page.getByText("Round robin among available agents; otherwise wait.").waitFor();
-  const main = "members strategy assign_to fallback offer_seconds open rate wrap_up_seconds service_level alert_after_seconds";
+  const main = "members strategy assign_to fallback offer_seconds open rate wrap_up_seconds service_level escalations alert_after_seconds";
   assert.equal(await listShown(page), main);
   await api("PATCH", `/teams/${id}`, { when_away: "at_once" });
   await eventually(() => listShown(page), main.replace("offer_seconds", "offer_seconds when_away"));

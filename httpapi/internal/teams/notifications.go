@@ -10,6 +10,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/feature"
+	"github.com/rondohq/rondo/fsm/query/explain"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
@@ -32,6 +33,17 @@ type NotificationView struct {
 
 	WaitReasons []string `json:"wait_reasons,omitempty"` // Why the customers of an alert wait. Omitted for other notifications.
 	Unstaffed   bool     `json:"unstaffed,omitempty"`    // Whether nobody was at work for those customers. Omitted if false.
+
+	Escalation *notifiedEscalationView `json:"escalation,omitempty"` // Omitted unless the kind is `escalated`.
+}
+
+// A notifiedEscalationView says why supervisors were notified of a conversation, and who has it now.
+type notifiedEscalationView struct {
+	// `queued`, `unaccepted` or `unanswered`: the condition of a `supervisors` step held for its time. `colleagues_silent`:
+	// `next` has given up. `no_recipient`: no one at a step's target could ever take the conversation.
+	Reason    string  `json:"reason"`
+	Assignee  *string `json:"assignee"`   // The current assignee.
+	OfferedTo *string `json:"offered_to"` // The recipient of the open offer.
 }
 
 // A notificationList is a page of notifications with the agent's total unread count.
@@ -168,13 +180,21 @@ func parseNotificationFilter(c *rest.Request) (keep func(store.Notification) boo
 // read, but does not name the conversation.
 func viewNotification(v *store.State, by fsm.Caller, row store.Notification) NotificationView {
 	view := NotificationView{ID: row.Record.String(), Kind: row.Kind.String(), At: render.FormatTimestamp(row.TimeMs), Read: row.Read, Team: render.TeamIDOrNull(v, row.Team)}
-	if c, ok := v.ConversationIncludingDeleted(row.Conversation); ok && by.SeesConversation(v, c) {
+	c, exists := v.ConversationIncludingDeleted(row.Conversation)
+	if exists && by.SeesConversation(v, c) {
 		contact, _ := v.Contacts.Get(c.Contact)
 		view.Conversation, view.Contact, view.Inbox = render.OrNull(c.ID), render.OrNull(contact.ID), render.InboxIDOrNull(v, c.Inbox)
 	}
 	if rec, ok := v.Records.ByID(row.Record); ok && (!by.IsIsolated() || by.SeesRecord(v, rec)) {
 		view.Actor = render.OrNull(by.VisibleRecord(v, rec).Actor)
 		view.WaitReasons, view.Unstaffed = rec.WaitReasons.Names(), rec.Unstaffed
+		if row.Kind == store.NoticeEscalated && view.Conversation != nil {
+			view.Escalation = &notifiedEscalationView{
+				Reason:    explain.EscalationReason(v, rec),
+				Assignee:  render.AgentIDOrNull(v, c.CurrentAssignee()),
+				OfferedTo: render.AgentIDOrNull(v, c.Assignment.Offered),
+			}
+		}
 	}
 	if by.HidesTeam(v, row.Team) {
 		view.Team = nil
@@ -235,7 +255,7 @@ type notificationPreferences struct {
 	Waiting   ChannelPreferences `json:"waiting"`
 	Held      ChannelPreferences `json:"held"`      // For supervisors: a conversation has been held (manually unassigned) for too long.
 	Offered   ChannelPreferences `json:"offered"`   // A conversation was offered to the agent.
-	Escalated ChannelPreferences `json:"escalated"` // A conversation was escalated to the agent.
+	Escalated ChannelPreferences `json:"escalated"` // For supervisors: a conversation was escalated.
 
 	Rule ChannelPreferences `json:"rule"`     // A rule notified the agent.
 	Work ChannelPreferences `json:"new_work"` // There is a new conversation that the agent can claim.

@@ -48,7 +48,7 @@ export const teamLayout = {
       main: ["open", "rate", "time_zone", "wrap_up_seconds"],
       more: { respect_capacity: true, drain_burst: 3, drain_interval_seconds: 60 },
     },
-    target: { main: ["service_level", "alert_after_seconds"], more: { held_alert_seconds: 1800 } },
+    target: { main: ["service_level", "escalations", "alert_after_seconds"], more: { held_alert_seconds: 1800 } },
   },
   formerTabs: { limits: ["workload"], "service-level": ["target"], advanced: ["assignment", "members"] },
 } as const satisfies PageLayout;

@@ -1,11 +1,12 @@
 import { signal } from "@preact/signals";
-import type { Event } from "../../client/rondo";
-import { currentAgentId } from "../data/api";
+import type { Event, Notification as ListedNotification } from "../../client/rondo";
+import { api, currentAgentId } from "../data/api";
 import { baseUrl } from "../data/baseUrl";
 import { waitingCustomersUrl } from "../data/conversationFilter";
 import { loadCustomerName } from "../data/customers";
-import { subscribe } from "../data/stream";
-import { t } from "../texts";
+import { agentName } from "../data/directory";
+import { deliveredIndex, subscribe } from "../data/stream";
+import { interpolate, t } from "../texts";
 import { announce } from "./alerts";
 import { routeUrl } from "./route";
 
@@ -78,9 +79,26 @@ export function describeAlertReasons({ wait_reasons = [], unstaffed }: { wait_re
   return reasons.length > 0 ? ` (${reasons.join(" · ")})` : "";
 }
 
+/** Says what has happened to an escalated conversation, and who has it now. */
+export function describeEscalation({ reason, assignee, offered_to }: NonNullable<ListedNotification["escalation"]>): string {
+  const { reasons, heldBy, offeredTo, withNone } = t.escalated;
+  const agent = assignee ?? offered_to;
+  const holder = agent ? interpolate(assignee ? heldBy : offeredTo, { agent: agentName(agent) }) : withNone;
+  return `${reasons[reason] ?? t.notice.escalated}. ${holder}`;
+}
+
+/** The event precedes the move, so only the list says who has the conversation. */
+async function loadEscalationText(conversation: string, eventId: string): Promise<string | undefined> {
+  const query = { conversation, kind: "escalated", consistency: "stale", min_index: deliveredIndex() } as const;
+  const response = await api.call("GET /v1/agents/{id}/notifications", { path: { id: currentAgentId() }, query }).catch(() => undefined);
+  const escalation = response?.data.items.find(({ id }) => id === eventId)?.escalation;
+  return escalation ? describeEscalation(escalation) : undefined;
+}
+
 async function describeNotice(kind: string, event: Event): Promise<string> {
   const conversation = conversationOf(event);
-  const text = noticeText(kind, event.type === "form.submitted") + describeAlertReasons(event.data);
+  const details = kind === "escalated" && conversation ? await loadEscalationText(conversation, event.id) : undefined;
+  const text = details ?? noticeText(kind, event.type === "form.submitted") + describeAlertReasons(event.data);
   return conversation ? `${await loadCustomerName(conversation)}: ${text}` : text;
 }
 

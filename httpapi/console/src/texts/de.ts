@@ -379,11 +379,24 @@ export const de: Texts = {
     waiting: "Kunden warten",
     held: "ist noch nicht zugewiesen",
     offered: "wurde Ihnen angeboten",
-    escalated: "wurde an Sie eskaliert",
+    escalated: "wurde eskaliert",
     rule: "Benachrichtigung durch eine Regel",
     new_work: "Eine neue Konversation kann übernommen werden",
     service_level_breached: "wurde nicht rechtzeitig beantwortet",
     paused: "Sie wurden nach verpassten Angeboten pausiert",
+  },
+
+  escalated: {
+    reasons: {
+      queued: "wartet zu lange in der Warteschlange",
+      unaccepted: "wurde nicht rechtzeitig angenommen",
+      unanswered: "hat nicht rechtzeitig eine Antwort erhalten",
+      colleagues_silent: "hat von mehreren Agenten keine Antwort erhalten",
+      no_recipient: "konnte nicht eskaliert werden, weil am Ziel niemand die Konversation übernehmen kann",
+    },
+    heldBy: "Die Konversation ist jetzt bei {agent}.",
+    offeredTo: "Die Konversation wird jetzt {agent} angeboten.",
+    withNone: "Die Konversation ist jetzt niemandem zugewiesen.",
   },
 
   inbox: {

@@ -352,12 +352,26 @@ export const en = {
     waiting: "customers are waiting",
     held: "is still unassigned",
     offered: "was offered to you",
-    escalated: "was escalated to you",
+    escalated: "was escalated",
     rule: "notification from a rule",
     new_work: "new conversation to claim",
     service_level_breached: "was not answered in time",
     paused: "You were paused after missing offers",
   } satisfies Record<Notice["kind"], string> as Labels,
+
+  /** An escalation's notification. A reason follows the name of a customer. */
+  escalated: {
+    reasons: {
+      queued: "has been queued for too long",
+      unaccepted: "was not accepted in time",
+      unanswered: "got no reply in time",
+      colleagues_silent: "got no reply from several agents",
+      no_recipient: "could not be escalated, because nobody at the target can take the conversation",
+    } as Labels,
+    heldBy: "{agent} has the conversation now.",
+    offeredTo: "The conversation is now offered to {agent}.",
+    withNone: "Nobody has the conversation now.",
+  },
 
   inbox: {
     popupOn: "Browser notifications are on.",

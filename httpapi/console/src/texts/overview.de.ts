@@ -69,7 +69,7 @@ export const problems: Texts["problems"] = {
     no_matching_agent: "In {name} erfüllt kein verfügbarer Agent die Anforderungen",
     overdue: "In {name} sind Antworten überfällig",
     at_capacity: "{name} ist ausgelastet",
-    escalation_blocked: "Eine Eskalation in {name} hat keinen Kollegen gefunden",
+    escalation_blocked: "Kunden in {name} haben trotz Eskalation keine Antwort erhalten",
     long_wait: "Die Wartezeit in {name} ist zu lang",
     no_alert_recipient: "Weder eine Teamleitung noch ein Administrator erhält die Warnungen zu {name}",
     below_target: "Das Service-Level von {name} liegt unter dem Ziel",

@@ -70,7 +70,7 @@ export const problems = {
     no_matching_agent: "No available agent in {name} meets the requirements",
     overdue: "Replies are overdue in {name}",
     at_capacity: "{name} is full",
-    escalation_blocked: "An escalation in {name} has found no colleague",
+    escalation_blocked: "Customers in {name} are unanswered despite an escalation",
     long_wait: "The wait in {name} is too long",
     no_alert_recipient: "No supervisor or admin gets the alerts of {name}",
     below_target: "The service level of {name} is below its target",

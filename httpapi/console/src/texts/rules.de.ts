@@ -443,10 +443,6 @@ export const rules: Texts["rules"] = {
       title: "Zuweisung nach dem Schließen aufheben",
       sentence: "Beim Schließen wird die Zuweisung aufgehoben. Die nächste Konversation des Kunden wird neu zugewiesen.",
     },
-    "prompt-transfer": {
-      title: "Neuzuweisung bei ausbleibender Antwort",
-      sentence: "Wartet der Kunde zu lange auf eine Antwort, wird die Konversation einmalig neu zugewiesen.",
-    },
     "next-shift": {
       title: "Schichtübergabe",
       sentence: "Bei Schichtende gehen die Konversationen der Agenten an die nächste Schicht. Ihr Alter bleibt erhalten.",

@@ -388,7 +388,6 @@ export const rules = {
     "qualified-leads": { title: "Qualified leads" },
     "form-leads": { title: "Leads from a form" },
     "unassign-after-close": { title: "Unassign after close" },
-    "prompt-transfer": { title: "Prompt transfer" },
     "next-shift": { title: "Next shift" },
   } as Record<string, { title: string; sentence?: string }>,
   /** Labels of template parameters. */

@@ -75,7 +75,23 @@ export const settingsPage: Texts["settingsPage"] = {
     individual: (n) => (n === 1 ? "1 Agent hat eine eigene Kapazität." : `${n} Agenten haben eine eigene Kapazität.`),
     alert: "{target}; Benachrichtigung ab einer Wartezeit von {time}.",
     noAlert: "{target}; keine Benachrichtigung.",
-    escalates: (n) => (n === 1 ? "Es gibt 1 Eskalationsstufe." : `Es gibt ${n} Eskalationsstufen.`),
+    escalates: (n) => (n === 1 ? "Es gibt 1 sonstige Eskalationsstufe." : `Es gibt ${n} sonstige Eskalationsstufen.`),
+    escalation: {
+      hint: "Das gilt für zugewiesene Konversationen während der Geschäftszeiten. Antwortet auch der Kollege nicht, wird die Konversation erneut weitergegeben, insgesamt höchstens dreimal.",
+      add: "Eskalation hinzufügen",
+      remove: "Entfernen: {sentence}",
+      sentence: "Wenn innerhalb von {time} niemand antwortet, {action}",
+      time: "Zeit ohne Antwort",
+      action: "Aktion",
+      actions: {
+        both: "an einen Kollegen weitergeben und die Teamleitung benachrichtigen",
+        next: "an einen Kollegen weitergeben",
+        supervisors: "die Teamleitung benachrichtigen",
+      },
+      first: "Nur bei der ersten Zuweisung",
+      always: "Auch die Zeit außerhalb der Geschäftszeiten zählt",
+      kept: "Diese Stufe ändern Sie mit der CLI oder der API.",
+    },
   },
   inbox: {
     sections: {

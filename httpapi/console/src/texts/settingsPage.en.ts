@@ -75,7 +75,23 @@ export const settingsPage = {
     individual: (n: number) => (n === 1 ? "1 agent has an individual capacity." : `${n} agents have individual capacities.`),
     alert: "{target}; alert after {time}.",
     noAlert: "{target}; no alert.",
-    escalates: (n: number) => (n === 1 ? "1 escalation step." : `${n} escalation steps.`),
+    escalates: (n: number) => (n === 1 ? "1 other escalation step." : `${n} other escalation steps.`),
+    escalation: {
+      hint: "For assigned conversations, during office hours. If the colleague is silent too, it moves on, up to three times in all.",
+      add: "Add escalation",
+      remove: "Remove: {sentence}",
+      sentence: "If nobody replies within {time}, {action}",
+      time: "Time without a reply",
+      action: "Action",
+      actions: {
+        both: "give it to a colleague, and tell the supervisors",
+        next: "give it to a colleague",
+        supervisors: "tell the supervisors",
+      },
+      first: "Only for the first assignee",
+      always: "Time outside office hours also counts",
+      kept: "To change this step, use the CLI or the API.",
+    },
   },
   inbox: {
     sections: {

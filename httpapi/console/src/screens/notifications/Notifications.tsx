@@ -8,7 +8,7 @@ import { customerName } from "../../data/customers";
 import { teamName } from "../../data/directory";
 import { useLive } from "../../data/live";
 import { NotificationSwitches } from "../../shell/NotificationSwitches";
-import { describeAlertReasons, noticeText } from "../../shell/notifications";
+import { describeAlertReasons, describeEscalation, noticeText } from "../../shell/notifications";
 import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
 
@@ -56,7 +56,7 @@ export function Notifications() {
                 row.team && teamName(row.team)
               )}
               {kindsAfterColon.includes(row.kind) ? ": " : " "}
-              {noticeText(row.kind, isAboutLead(row)) + describeAlertReasons(row)}
+              {row.escalation ? describeEscalation(row.escalation) : noticeText(row.kind, isAboutLead(row)) + describeAlertReasons(row)}
             </span>
             <Timestamp class="small dim" time={row.at} />
           </li>

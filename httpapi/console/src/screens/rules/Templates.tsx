@@ -13,6 +13,9 @@ export const templateDescription = ({ name, sentence }: Template) => t.rules.tem
 /** Round robin is a setting of the inbox, so these get no tile. They only start a rule with conditions of its own. */
 const roundRobinTemplates = ["round-robin", "round-robin-online"];
 
+/** A team's escalation does what this one does, and more. */
+const replacedTemplate = "prompt-transfer";
+
 /** The templates that most teams need. They lead the gallery, after the rule by a form's answer. */
 const commonTemplates: Record<string, IconName> = {
   "by-keyword": "find",
@@ -27,7 +30,7 @@ const groups = {
   request: ["by-source", "automatic-replies"],
   customer: ["by-language", "by-region", "new-and-returning", "dedicated-agent", "agent-from-field", "tag-team"],
   leads: ["qualified-leads", "form-leads", "leads-by-source"],
-  followUp: ["unassign-after-close", "prompt-transfer", "next-shift", "escalate"],
+  followUp: ["unassign-after-close", "next-shift", "escalate"],
 };
 
 /** A newer node may have templates that are in no group. */
@@ -60,7 +63,8 @@ function TemplateTile({ template }: { template: Template }) {
 /** The first step of a new rule: the common templates, and then the others by purpose. */
 export function Templates({ templates }: { templates: Template[] }) {
   const common = Object.keys(commonTemplates).flatMap((name) => templates.filter((template) => template.name === name));
-  const others = templates.filter((template) => !common.includes(template) && !roundRobinTemplates.includes(template.name));
+  const withoutTile = [...roundRobinTemplates, replacedTemplate];
+  const others = templates.filter((template) => !common.includes(template) && !withoutTile.includes(template.name));
   return (
     <section class="rule-gallery">
       <header class="head">

@@ -15,8 +15,8 @@ export function toForm(team: Team) {
   const totals = { period, count_manual, count_owned, max_catch_up };
   const { offer_pause_seconds, exclude_tags, respect_capacity, drain_burst, drain_interval_seconds } = team.rotation;
   const queue = { offer_pause_seconds, exclude_tags, respect_capacity, drain_burst, drain_interval_seconds };
-  // The page has no controls for these two, but History shows and restores them.
-  const restorable = { escalations: team.escalations, individual_capacities: team.capacity.agents };
+  // The page has no control for this, but History shows and restores it.
+  const restorable = { individual_capacities: team.capacity.agents };
   const { name, members, supervisors, self_join, auto_assign, when_away, unassign_on_close, assignment_message, capacity } = team;
   const others = { open: capacity.open, service_level: team.service_level as ServiceLevelForm | null };
   const limits = { rate: team.rate, time_zone: team.time_zone, wrap_up_seconds: team.wrap_up_seconds };
@@ -39,6 +39,7 @@ export function toForm(team: Team) {
     ...queue,
     dwell_seconds: team.dwell_seconds,
     held_alert_seconds: team.held_alert_seconds,
+    escalations: team.escalations,
     ...restorable,
   };
 }

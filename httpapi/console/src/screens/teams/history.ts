@@ -11,12 +11,16 @@ import { teamLabels } from "../../data/settingsLayout";
 import { withEarlierShares } from "../../data/shares";
 import { t } from "../../texts";
 import { formatExactDuration } from "../../texts/times";
+import { describeSentence, type Step, toSentences } from "./escalationSentences";
 import { sharesOf, type TeamForm, toForm } from "./form";
 import { describeQuota } from "./Quota";
+
+const describeEscalations = (steps: Step[]) => toSentences(steps).map(describeSentence).join(" ") || t.entry.none;
 
 export function formatFieldValue(field: keyof TeamForm, value: unknown): string {
   const options = (t.teams.options as Record<string, Record<string, string>>)[field];
   if (field === "service_level") return formatTarget(value as TeamForm["service_level"]);
+  if (field === "escalations") return describeEscalations(value as Step[]);
   if (field === "rate") return describeQuota(value as TeamForm["rate"]);
   if (field === "period") return t.quotas.periods[value as TeamForm["period"]];
   if (field === "time_zone") return String(value ?? "UTC");

@@ -4,6 +4,7 @@ import { describeFallback, joinSentences } from "../../components/settingsPage/s
 import { agentName } from "../../data/directory";
 import { interpolate, t } from "../../texts";
 import { formatExactDuration } from "../../texts/times";
+import { describeSentence, toSentences } from "./escalationSentences";
 import { sharesOf, type TeamForm } from "./form";
 import { describeQuota } from "./Quota";
 
@@ -52,6 +53,8 @@ export function summarizeTeam(form: TeamForm) {
   const texts = t.settingsPage.team;
   const { supervisors, service_level: level, alert_after_seconds: alertSeconds, escalations } = form;
   const target = { target: level ? formatTarget(level) : t.settingsPage.noTarget, time: formatExactDuration(alertSeconds) };
+  const sentences = toSentences(escalations);
+  const shown = sentences.filter(({ action }) => action);
   return {
     members: joinSentences(
       describeMembers(form),
@@ -61,7 +64,8 @@ export function summarizeTeam(form: TeamForm) {
     workload: describeWorkload(form),
     target: joinSentences(
       interpolate(alertSeconds ? texts.alert : texts.noAlert, target),
-      escalations.length && texts.escalates(escalations.length),
+      ...shown.map(describeSentence),
+      sentences.length > shown.length && texts.escalates(sentences.length - shown.length),
     ),
   };
 }

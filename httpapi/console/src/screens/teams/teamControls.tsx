@@ -10,6 +10,7 @@ import { listTimeZones } from "../../components/timeZones";
 import type { Draft } from "../../data/draft";
 import { teamLabels } from "../../data/settingsLayout";
 import { t } from "../../texts";
+import { Escalations } from "./Escalations";
 import type { TeamForm } from "./form";
 import { Members } from "./Members";
 import { QuotaFields } from "./Quota";
@@ -148,6 +149,7 @@ export function teamControls(draft: Draft<TeamForm>, team: Team) {
         hint={t.sla.ofTeam}
       />
     ),
+    escalations: <Escalations draft={draft} />,
     alert_after_seconds: duration("alert_after_seconds", t.setup.off),
     held_alert_seconds: duration("held_alert_seconds", t.setup.off),
   };
