@@ -15,6 +15,8 @@ import (
 
 const floorCapacity = 3
 
+const floorEventsWithoutEscalation = "transfer,transfer-own,assign,requeue,release,sign-off,wake-timer,wake-message,close,reopen,message"
+
 var floorAgents = []store.AgentID{"ana", "ben", "cho"}
 
 var floorTable = table.Table{
@@ -25,7 +27,14 @@ var floorTable = table.Table{
 	Dimensions: []table.Dimension{
 		{Name: "replies", Values: []string{"reported", "unseen"}},
 		{Name: "offers", Values: []string{"off", "on"}},
-		{Name: "owner", Values: []string{"nobody", "ana", "ben"}, Meaning: "Who owns Kim. If Ben does, Ana is his stand-in, and he is back."},
+		{Name: "owner", Values: []string{"nobody", "ana", "ben", "cho"},
+			Meaning: "Who owns Kim. If Ben does, or Cho from the other team, Ana is the stand-in, and the owner is back."},
+		{Name: "fallback", Values: []string{"none", "cho", "billing"}, Meaning: "Support's fallback, to an agent or a team."},
+		{Name: "steps", Values: []string{"first", "next", "cho"},
+			Meaning: "Support's escalation: to the next agent, for the first assignee only; to the next agent, with Cho as a third " +
+				"member,\nand to the supervisor after 10 minutes; or to Cho in billing."},
+		{Name: "silent", Values: []string{"ana", "ana-ben"},
+			Meaning: "Who has an unanswered customer of support. Ben's wrote just after Kim's first message."},
 		{Name: "owed", Values: []string{"no", "first", "later"},
 			Meaning: "Ana has replied; she has not; or she has, and Kim has written again."},
 		{Name: "agents", Values: []string{"free", "full", "offer", "offer-last"},
@@ -36,7 +45,7 @@ var floorTable = table.Table{
 		{Name: "event", Values: []string{"transfer", "transfer-own", "assign", "requeue", "release", "sign-off", "wake-timer",
 			"wake-message", "escalation", "close", "reopen", "message"},
 			Meaning: "A transfer to billing, or to the experts; an assignment to Ben; a requeue; Ana's release; Ana signs off, and " +
-				"her team requeues at once;\na snooze ends by its timer, or by Kim's message; support's escalation to the next agent " +
+				"her team requeues at once;\na snooze ends by its timer, or by Kim's message; support's escalation " +
 				"after 4 minutes without a reply; a close;\nKim's message after a close; or Kim's message in the open conversation."},
 		{Name: "actor", Values: []string{"none", "ana", "mia", "program"}, Meaning: "Who makes the request, if anyone but Kim does."},
 	},
@@ -45,6 +54,19 @@ var floorTable = table.Table{
 		"offers=off agents=offer,offer-last",
 		"agents=free queue=plain,urgent",
 		"event=escalation owed=no",
+		"steps=next,cho event=" + floorEventsWithoutEscalation,
+		"silent=ana-ben event=" + floorEventsWithoutEscalation,
+		// These are possible, but would double the time, and add little.
+		"owner=cho actor=ana,program",
+		"owner=cho event=transfer,transfer-own,assign,close",
+		"fallback=cho,billing actor=ana,program",
+		"fallback=cho,billing event=transfer,transfer-own,assign,close,message",
+		"fallback=cho,billing owner=ana,ben",
+		"fallback=cho,billing agents=free,offer",
+		"fallback=cho,billing replies=unseen",
+		"fallback=cho,billing steps=next,cho",
+		"steps=next,cho owner=ana,ben",
+		"silent=ana-ben owner=ana,ben",
 		"event=wake-timer,wake-message,escalation,reopen,message actor=ana,mia,program",
 		"event=transfer,transfer-own,assign,requeue,release,sign-off,close actor=none",
 	},
@@ -76,6 +98,10 @@ var floorTable = table.Table{
 		},
 		Holds: func(r table.Row) bool { return r.Outcomes["precedes-younger"] == "true" },
 	}, {
+		Text:      "Moves to the next agent do not keep the supervisor from hearing of an unanswered customer.",
+		AppliesTo: func(r table.Row) bool { return r.Is("steps=next") },
+		Holds:     func(r table.Row) bool { return strings.Contains(r.Outcomes["later-told"], "mia:escalated") },
+	}, {
 		Text:      "Every offer notifies its agent.",
 		AppliesTo: func(r table.Row) bool { return r.Is("offers=on") },
 		Holds:     func(r table.Row) bool { return r.Outcomes["silent-offers"] == "0" },
@@ -91,6 +117,17 @@ func TestBehaviourFloor(t *testing.T) {
 	})
 }
 
+var floorEscalations = map[string][]fsm.EscalationSettings{
+	"first": {{When: "no_reply", AfterSeconds: 240, Do: "next", OnlyFirst: true}},
+	"next":  {{When: "no_reply", AfterSeconds: 240, Do: "next"}, {When: "no_reply", AfterSeconds: 600, Do: "supervisors"}},
+	"cho":   {{When: "no_reply", AfterSeconds: 240, Do: "agent", Agent: "cho"}},
+}
+
+var floorFallbacks = map[string]*store.FallbackSettings{
+	"cho":     {To: "agent", Agent: "cho"},
+	"billing": {To: "team", Team: "billing"},
+}
+
 func configureFloor(c *virtualCluster, row table.Combination) {
 	for _, id := range floorAgents {
 		agent := newAgent(id)
@@ -101,13 +138,17 @@ func configureFloor(c *virtualCluster, row table.Combination) {
 	billing.Escalations = []fsm.EscalationSettings{{When: "no_reply", AfterSeconds: 600, Do: "supervisors"}}
 	switch row.Get("event") {
 	case "escalation":
-		support.Escalations = []fsm.EscalationSettings{{When: "no_reply", AfterSeconds: 240, Do: "next", OnlyFirst: true}}
+		support.Escalations = floorEscalations[row.Get("steps")]
 	case "sign-off":
 		support.WhenAway = "at_once"
 	}
-	for _, team := range []fsm.PutTeam{support, billing, experts} {
+	for _, team := range []fsm.PutTeam{billing, support, experts} {
+		team.Rotation = &store.RotationSettings{}
 		if row.Is("offers=on") {
-			team.Rotation = &store.RotationSettings{OfferSeconds: new(uint32(store.MaxOfferSeconds))}
+			team.Rotation.OfferSeconds = new(uint32(store.MaxOfferSeconds))
+		}
+		if team.ID == support.ID {
+			team.Rotation.Fallback = floorFallbacks[row.Get("fallback")]
 		}
 		c.apply(byProgram, team)
 	}
@@ -126,11 +167,21 @@ func setUpFloor(c *virtualCluster, row table.Combination) {
 		kim.Owner = store.AgentID(row.Get("owner"))
 	}
 	c.setStatus("ben", "in_break")
+	if row.Is("owner=cho") {
+		c.setStatus("cho", "in_break")
+	}
 	c.apply(byProgram, kim)
 	c.receive("message", "support", "kim")
 	c.acceptOffer("ana")
 	c.setStatus("ben", "available")
+	if row.Is("owner=cho") {
+		c.setStatus("cho", "available")
+	}
 	c.wait(time.Second)
+	if row.Is("silent=ana-ben") {
+		c.receive("message", "support", "lou")
+		c.acceptOffer("ben")
+	}
 	if !row.Is("owed=first") {
 		c.replyToKim("ana")
 	}
@@ -140,7 +191,7 @@ func setUpFloor(c *virtualCluster, row table.Combination) {
 	load := map[string]int{"free": 1, "full": floorCapacity, "offer": 1, "offer-last": floorCapacity - 1}[row.Get("agents")]
 	for _, agent := range floorAgents {
 		count := load
-		if agent == "ana" && !isSetAside {
+		if agent == "ana" && !isSetAside || agent == "ben" && row.Is("silent=ana-ben") {
 			count--
 		}
 		c.assignOthers(agent, count)
@@ -211,12 +262,12 @@ func (c *virtualCluster) acceptOffer(id store.AgentID) {
 	}
 }
 
-// closeAnother closes the agent's oldest open conversation that is not Kim's.
+// closeAnother closes the agent's oldest open conversation that is neither Kim's nor Lou's.
 func (c *virtualCluster) closeAnother(id store.AgentID) {
-	kim := c.conversationOf("kim").Handle
+	kim, lou := c.conversationOf("kim").Handle, c.conversationOf("lou").Handle
 	for conversation := range c.state.Conversations.All() {
 		isOwn := conversation.Status == store.StatusOpen && conversation.CurrentAssignee() == c.agent(id).Handle
-		if isOwn && conversation.Handle != kim {
+		if isOwn && conversation.Handle != kim && conversation.Handle != lou {
 			c.apply(id, fsm.CloseConversation{Conversation: conversation.ID})
 			return
 		}
@@ -248,6 +299,9 @@ func causeFloorEvent(c *virtualCluster, row table.Combination) {
 	case "wake-timer":
 		c.wait(3 * time.Minute)
 	case "escalation":
+		if row.Is("steps=next") {
+			c.apply(byProgram, fsm.PutMember{Team: "support", Agent: "cho"})
+		}
 		c.wait(4 * time.Minute)
 	default:
 		c.receive("message", "support", "kim")
