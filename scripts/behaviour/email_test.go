@@ -31,7 +31,11 @@ var emailAddresses = map[string]string{
 	"alias":     "info@acme.example",
 	"agent":     "ada@acme.example",
 	"colleague": "bo@acme.example",
+	"group":     "buyers@groups.example",
 }
+
+const groupMarks = "Precedence: list\nList-Id: <buyers.groups.example>\nList-Post: <mailto:buyers@groups.example>\n" +
+	"List-Unsubscribe: <https://groups.example/leave>\n"
 
 // emailMarks has the header fields of each mark of automation. FROM stands for the author's address.
 var emailMarks = map[string]string{
@@ -43,6 +47,8 @@ var emailMarks = map[string]string{
 	"bulk":         "Precedence: bulk\nList-Unsubscribe: <https://mailer.example/leave>\n",
 	"company_list": "Precedence: list\nList-Id: Enquiries <enquiries.acme.example>\n",
 	"foreign_list": "Precedence: bulk\nList-Id: <news.mailer.example>\nList-Unsubscribe: <https://mailer.example/leave>\n",
+	"group":        groupMarks,
+	"discussion":   groupMarks + "Reply-To: buyers@groups.example\n",
 	"calendar":     "Auto-Submitted: auto-generated\nSender: Google Calendar <calendar-notification@google.com>\n",
 	"rondo":        "Auto-Submitted: auto-generated\n" + connectors.OwnMailHeader + ": yes\n",
 }
@@ -58,6 +64,12 @@ var emailTable = table.Table{
 			Meaning: "What Rondo knows of the outsider. just_submitted: the website sent their request five seconds ago. " +
 				"accepted, refused and blocked: their conversation is closed. Accepting and refusing also cover the service.",
 		},
+		{
+			Name:   "relation",
+			Values: strings.Fields("none served owner colleague_owns no_member"),
+			Meaning: "The agent's relation to the outsider, played only for the agent's unmarked email to them with the mailbox in Cc. " +
+				"none: the colleague had any conversation. served: the agent had it. no_member: the agent is not in the inbox's team.",
+		},
 		{Name: "thread", Values: strings.Fields("new unknown outsider other"), Meaning: "Whose email In-Reply-To and References name."},
 		{Name: "from", Values: strings.Fields("outsider service alias agent own mailbox"), Meaning: "The service is a second outsider."},
 		{Name: "folder", Values: strings.Fields("inbox sent both"), Meaning: "both: the sent copy is read first."},
@@ -65,10 +77,12 @@ var emailTable = table.Table{
 		{Name: "cc", Values: strings.Fields("none mailbox outsider")},
 		{Name: "reply_to", Values: strings.Fields("none outsider relay"), Meaning: "The relay is in a subdomain of the service."},
 		{
-			Name:   "marks",
-			Values: strings.Fields("none auto_reply absence_rule redirected generated bulk company_list foreign_list calendar rondo"),
+			Name: "marks",
+			Values: strings.Fields(
+				"none auto_reply absence_rule redirected generated bulk company_list foreign_list group discussion calendar rondo"),
 			Meaning: "Marks of automation. absence_rule and redirected: an Exchange rule of the author, or of the alias. " +
-				"bulk: without List-Id. calendar: a calendar service's notice. rondo: Rondo's own email.",
+				"bulk: without List-Id. foreign_list: a newsletter. group: a foreign list that takes posts. " +
+				"discussion: such a list, with itself in Reply-To. calendar: a calendar service's notice. rondo: Rondo's own email.",
 		},
 	},
 	Impossible: []string{
@@ -79,13 +93,25 @@ var emailTable = table.Table{
 		"from=outsider,alias,agent,own,mailbox reply_to=relay",
 		"to=mailbox,mailbox+outsider cc=mailbox",
 		"to=outsider,mailbox+outsider cc=outsider",
-		"folder=sent,both marks=absence_rule,redirected,company_list,foreign_list,calendar",
+		"folder=sent,both marks=absence_rule,redirected,company_list,foreign_list,group,discussion,calendar",
 		"from=alias marks=redirected", // the same as absence_rule
+		"marks=discussion reply_to=outsider,relay",
+		"marks=group,discussion cc=mailbox,outsider",
+		"relation=served outsider=stranger",
+		related + "outsider=just_submitted,agents_lead,colleagues_lead,accepted,refused,blocked",
+		related + "from=outsider,service,alias,own,mailbox",
+		related + "to=mailbox,mailbox+outsider,alias,colleague",
+		related + "cc=none,outsider",
+		related + "reply_to=outsider,relay",
+		related + "marks=auto_reply,absence_rule,redirected,generated,bulk,company_list,foreign_list,group,discussion,calendar,rondo",
 	},
 	Columns: []table.Column{{
 		Name: "outcome", SplitBy: []string{"from"},
 		Meaning: "What the email became, and for which customer. outbound: it opened a conversation that waits for nobody. " +
 			"counted: it is in no list, and starts and ends no wait.",
+	}, {
+		Name:    "answer",
+		Meaning: "Who gets the outsider's answer to the agent's unmarked email with the mailbox in Cc, and who then owns the outsider.",
 	}},
 	Assertions: []table.Assertion{
 		assertEmail("Unmarked email with only the mailbox in To is a request or a reply, unless the outsider is blocked.", 0,
@@ -126,6 +152,7 @@ var emailTable = table.Table{
 }
 
 const (
+	related            = "relation=served,owner,colleague_owns,no_member "
 	notBlocked         = "outsider=stranger,closed,waiting,just_submitted,agents_lead,colleagues_lead,accepted,refused"
 	agentCopiesMailbox = "from=agent to=outsider cc=mailbox reply_to=none marks=none folder=inbox "
 )
@@ -145,11 +172,11 @@ func TestBehaviourEmail(t *testing.T) {
 	tier.Require(t, tier.CI)
 	setups := map[string]*mailroom{}
 	table.Check(t, options, tablesDir, emailTable, func(c table.Combination) table.Outcomes {
-		outsider := c.Get("outsider")
-		if setups[outsider] == nil {
-			setups[outsider] = newMailroom(t, outsider)
+		key := c.Get("outsider") + " " + c.Get("relation")
+		if setups[key] == nil {
+			setups[key] = newMailroom(t, c.Get("outsider"), c.Get("relation"))
 		}
-		room := *setups[outsider]
+		room := *setups[key]
 		room.state = room.state.Clone()
 		header := formatEmailHeader(c)
 		if c.Is("folder=sent,both") {
@@ -158,7 +185,11 @@ func TestBehaviourEmail(t *testing.T) {
 		if c.Is("folder=inbox,both") {
 			room.deliver(header, false)
 		}
-		return table.Outcomes{"outcome": room.describeChangesSince(setups[outsider].state)}
+		outcomes := table.Outcomes{"outcome": room.describeChangesSince(setups[key].state), "answer": "-"}
+		if c.Is("from=agent to=outsider cc=mailbox reply_to=none marks=none") {
+			outcomes["answer"] = room.playAnswer(c.Get("thread"))
+		}
+		return outcomes
 	})
 }
 
@@ -185,8 +216,8 @@ type mailroom struct {
 	now   time.Time
 }
 
-// newMailroom returns the setup for a value of the dimension outsider.
-func newMailroom(t *testing.T, outsider string) *mailroom {
+// newMailroom returns the setup for the values of the dimensions outsider and relation.
+func newMailroom(t *testing.T, outsider, relation string) *mailroom {
 	m := &mailroom{t: t, state: store.NewState(), now: time.Date(2026, time.March, 3, 9, 0, 0, 0, time.UTC)}
 	m.state.FeatureLevel = cmp.Or(uint32(options.Level), store.MaxFeatureLevel)
 	settings := map[string]string{"username": emailAddresses["mailbox"], ingest.OwnSetting: emailAddresses["own"]}
@@ -196,11 +227,12 @@ func newMailroom(t *testing.T, outsider string) *mailroom {
 		fsm.PutPresence{Agent: "agent", Status: "available"},
 		fsm.PutPresence{Agent: "colleague", Status: "available"},
 		fsm.PutTeam{ID: "sales", Name: "Sales", Members: []fsm.TeamMember{{Agent: "agent"}, {Agent: "colleague"}}},
-		fsm.PutInbox{ID: "sales", Name: "Sales", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "sales"}},
+		fsm.PutInbox{ID: "sales", Name: "Sales", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "sales", ReplyGoesTo: "writer"}},
 		fsm.PutConnector{ID: "mail", Name: "Mail", Kind: fsm.IMAPKind, Inbox: "sales", Settings: settings},
 	)
 	m.ask("other")
 	m.answer("other")
+	m.relate(relation)
 	switch outsider {
 	case "stranger":
 	case "waiting":
@@ -219,6 +251,44 @@ func newMailroom(t *testing.T, outsider string) *mailroom {
 	}
 	m.now = m.now.Add(2 * time.Hour)
 	return m
+}
+
+// relate prepares the agent's relation to the outsider, who has not written yet.
+func (m *mailroom) relate(relation string) {
+	kim := fsm.PutContact{ID: "kim", Name: "Kim", Addresses: []string{emailAddresses["outsider"]}}
+	switch relation {
+	case "served":
+		m.ask("service") // uses the colleague's turn
+	case "owner":
+		kim.Owner = "agent"
+		m.apply(kim)
+	case "colleague_owns":
+		kim.Owner = "colleague"
+		m.apply(kim)
+	case "no_member":
+		m.apply(fsm.PutTeam{ID: "sales", Name: "Sales", Members: []fsm.TeamMember{{Agent: "colleague"}}})
+	}
+}
+
+// playAnswer lets the outsider answer the played email, and says who has them.
+func (m *mailroom) playAnswer(thread string) string {
+	m.now = m.now.Add(time.Minute)
+	references := "<played@mail.example>"
+	if thread != "new" {
+		references = "<" + thread + "> " + references
+	}
+	const header = "Message-ID: <again>\nIn-Reply-To: <played@mail.example>\nReferences: %s\nFrom: %s\nTo: %s\nCc: %s\n"
+	m.deliver(fmt.Sprintf(header, references, emailAddresses["outsider"], emailAddresses["agent"], emailAddresses["mailbox"]), false)
+	connector, _ := m.state.Connectors.ByID("mail")
+	contact := m.findOutsider()
+	row, _ := m.state.Conversations.NewestUnclosed(contact.Handle, connector.Inbox)
+	assignee, owner := m.state.Agents.IDOf(row.CurrentAssignee()), m.state.Agents.IDOf(contact.Owner)
+	return fmt.Sprintf("%s, owned by %s", cmp.Or(assignee, "nobody"), cmp.Or(owner, "nobody"))
+}
+
+func (m *mailroom) findOutsider() store.Contact {
+	contact, _ := m.state.Contacts.BySender(store.Sender{Address: emailAddresses["outsider"], Normalized: emailAddresses["outsider"]})
+	return contact
 }
 
 func (m *mailroom) ask(party string) {
@@ -241,7 +311,7 @@ func (m *mailroom) openLead(holder store.AgentID) {
 
 // closeAndDecide closes the outsider's conversation, and then accepts, refuses or blocks them.
 func (m *mailroom) closeAndDecide(decision string) {
-	contact, _ := m.state.Contacts.BySender(store.Sender{Address: emailAddresses["outsider"], Normalized: emailAddresses["outsider"]})
+	contact := m.findOutsider()
 	for _, row := range slices.Collect(m.state.Conversations.OfContact(contact.Handle)) {
 		m.apply(fsm.CloseConversation{Conversation: row.ID})
 	}
