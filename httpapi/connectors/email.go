@@ -97,6 +97,10 @@ func (c Email) externalAuthors(head mailHeader) []Person {
 		writers = append(writers, head.people(name)...)
 	}
 	writers = slices.DeleteFunc(writers, c.isOwnAddress)
+	group := head.groupAddress()
+	if people := slices.DeleteFunc(slices.Clone(writers), func(p Person) bool { return p.Email == group }); len(people) > 0 {
+		writers = people // a group can name itself in Reply-To or From
+	}
 	writers = writers[:min(len(writers), maxParties)]
 	for i := range writers {
 		for _, same := range writers {

@@ -28,6 +28,7 @@ type Envelope struct {
 	IsInSentFolder     bool
 	IsInInboxFolder    bool // of a polled mailbox, so it was received, even if the sender is in own
 	IsFollowUp         bool // it has In-Reply-To
+	StartsThread       bool // it refers to no other email, and is no forward
 	ResemblesAutoReply bool // a guess, which counts only for generated email
 
 	Automation store.SetAsideReason // why no person seems to have written it, or ""
@@ -42,6 +43,7 @@ type Marks struct {
 	IsCalendarNotice bool
 	IsFromOwnList    bool     // it came through a mailing list in own
 	ListID           string   // in lower case
+	Group            string   // the address of a list that takes posts, unlike a newsletter
 	RulesOwners      []string // the addresses whose Exchange rules have sent or redirected it
 }
 
@@ -55,6 +57,7 @@ func (h mailHeader) marks(own []string) Marks {
 		IsCalendarNotice: h.isCalendarNotice(),
 		IsFromOwnList:    isFromOwnList,
 		ListID:           listID,
+		Group:            h.groupAddress(),
 		RulesOwners:      h.rulesOwners(),
 	}
 }
@@ -74,6 +77,7 @@ func (c Email) envelopeOf(head mailHeader) *Envelope {
 		From: first(from), Origin: first(from), ReplyTo: first(head.people("Reply-To")), To: to, Mailbox: c.recipient(head),
 		Copies:             slices.DeleteFunc(head.people("Cc"), func(p Person) bool { return !isMailbox(p) }),
 		IsFollowUp:         head.first("In-Reply-To") != "",
+		StartsThread:       head.startsThread(),
 		ResemblesAutoReply: head.resemblesAutoReply(),
 		MessageID:          firstMailID(head.first("Message-Id")),
 		Automation:         head.automation(c.OwnAddresses),

@@ -198,6 +198,20 @@ func (h mailHeader) isFromMailingList(addresses []string) bool {
 	})
 }
 
+var mailtoAddress = regexp.MustCompile(`mailto:\s*([^\s<>?,]+@[^\s<>?,]+)`)
+
+// groupAddress returns the address at which the email's mailing list takes posts, or "".
+func (h mailHeader) groupAddress() string {
+	if found := mailtoAddress.FindStringSubmatch(strings.ToLower(h.first("List-Post"))); found != nil {
+		return found[1]
+	}
+	return ""
+}
+
+func (h mailHeader) startsThread() bool {
+	return h.first("In-Reply-To") == "" && h.first("References") == "" && !hasForwardPrefix(displayName(h.first("Subject")))
+}
+
 // mailIDs finds message ids, even in fields that contain other text.
 var mailIDs = regexp.MustCompile(`<([^<>\s]+)>`)
 

@@ -124,11 +124,19 @@ var emailTable = table.Table{
 			"from=agent to=colleague,alias cc=mailbox reply_to=none marks=none folder=inbox thread=outsider,other", "listed"),
 		assertEmail("An agent's email to an outsider, with the mailbox in Cc, is a reply if the outsider waits.", 0,
 			agentCopiesMailbox+"outsider=waiting", "reply to outsider"),
+		assertEmail("If it starts a thread, it makes nobody wait.", 0, agentCopiesMailbox+"thread=new", "reply", "outbound"),
+		assertAnswer("The answer to it then goes to the author, if they are a member and the outsider is a stranger or theirs.",
+			"thread=new outsider=stranger relation=none,owner", "agent"),
+		assertAnswer("The answer to it goes to a colleague who owns the outsider.", "relation=colleague_owns", "colleague, owned by colleague"),
 		assertEmail(
-			"Outside the outsider's thread, it is the request of an outsider who has neither a conversation nor that agent's lead.", 0,
-			agentCopiesMailbox+"outsider=stranger,closed,colleagues_lead thread=new,unknown,other", "request of outsider"),
-		assertEmail("It opens nothing if the agent holds the outsider's lead.", 0,
-			agentCopiesMailbox+"outsider=agents_lead", "listed", "counted", "reply"),
+			"In another thread, it is the request of an outsider who has neither a conversation nor that agent's lead.", 0,
+			agentCopiesMailbox+"outsider=stranger,closed,colleagues_lead thread=unknown,other", "request of outsider"),
+		assertEmail("It then opens nothing if the agent holds the outsider's lead.", 0,
+			agentCopiesMailbox+"outsider=agents_lead thread=unknown,other", "listed", "counted", "reply"),
+		assertEmail("An outsider's post to a group is their request, unless they are refused or blocked.", 0,
+			"from=outsider marks=group outsider=stranger,closed,waiting,agents_lead,accepted", "request of outsider"),
+		assertEmail("Where answers go to the group, that holds for a contact.", 0,
+			"from=outsider marks=discussion outsider=closed,waiting,agents_lead,accepted", "request of outsider"),
 		assertEmail(
 			"A new thread from own in the inbox is the request of the outsider in Reply-To, unless it is an automatic response.", 0,
 			"from=own,mailbox thread=new folder=inbox,both reply_to=outsider marks=none,redirected,generated,bulk "+notBlocked,
@@ -165,6 +173,14 @@ func assertEmail(text string, marked int, pattern string, prefixes ...string) ta
 		Holds: func(r table.Row) bool {
 			return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(r.Outcomes["outcome"], prefix) })
 		},
+	}
+}
+
+func assertAnswer(text, pattern, prefix string) table.Assertion {
+	return table.Assertion{
+		Text:      text,
+		AppliesTo: func(r table.Row) bool { return r.Is(agentCopiesMailbox + pattern) },
+		Holds:     func(r table.Row) bool { return strings.HasPrefix(r.Outcomes["answer"], prefix) },
 	}
 }
 

@@ -19,8 +19,8 @@ import (
 // When in doubt, an email is a request: a wrong request costs a turn, but few people read the set-aside list.
 //
 // Invariant: any other incoming email that a person may have written is a request or is listed, for its outside author if it has one.
-// Invariant: From can be forged, so outside the sent folders an agent's email claims no conversation and opens
-// no outbound one, unless the address is in the setting own.
+// Invariant: From can be forged, so outside the sent folders an agent's email claims no conversation, unless
+// the address is in the setting own. At most it opens an outbound one, whose answer goes to that agent.
 // Invariant: a conversation's customer never answers it, and the company's email never counts as another customer's message.
 
 // Interpret returns e as what it is, given the cluster's agents, contacts, threads and accepted senders.

@@ -63,19 +63,25 @@ func (r mailReader) isGeneratedRequest(customer connectors.Person) bool {
 		return false
 	}
 	list := r.state.SetAside.OfConnector(r.connector.Handle)
-	for _, p := range []connectors.Person{envelope.Origin, customer} {
+	for _, p := range []connectors.Person{envelope.Origin, customer, {Email: marks.Group}} {
 		if decision, found := list.DecisionOn(r.ingester.senderOf(r.state, r.connector, p)); found {
 			return decision.Accepted
 		}
 	}
-	isNewsletter := marks.IsBulk && marks.ListID != "" && !r.hasCompanyListID()
-	if envelope.IsFollowUp || isNewsletter || marks.IsCalendarNotice {
+	isGroupPost := marks.Group != "" && !marks.IsAutoSubmitted && !r.isInCompany(customer)
+	isNewsletter := marks.IsBulk && marks.ListID != "" && marks.Group == "" && !r.hasCompanyListID()
+	if envelope.IsFollowUp && !isGroupPost || isNewsletter || marks.IsCalendarNotice {
 		return false
 	}
 	isOutsideContact := func(p connectors.Person) bool { return r.isOutsider(p) && r.contactOf(p) != 0 }
-	isDiscussionList := slices.ContainsFunc(envelope.To, func(p connectors.Person) bool { return p.Email == envelope.ReplyTo.Email })
-	namesOtherDomain := r.isOutsider(envelope.ReplyTo) && !isDiscussionList && r.domainOf(envelope.ReplyTo) != r.domainOf(envelope.Origin)
-	return isOutsideContact(envelope.Origin) || isOutsideContact(customer) || namesOtherDomain
+	namesOtherDomain := r.isOutsider(envelope.ReplyTo) && r.domainOf(envelope.ReplyTo) != r.domainOf(envelope.Origin)
+	return isOutsideContact(envelope.Origin) || isOutsideContact(customer) || (isGroupPost || namesOtherDomain) && !r.isDiscussion()
+}
+
+// isDiscussion reports whether the email asks for answers to its list, and so none from the mailbox.
+func (r mailReader) isDiscussion() bool {
+	isReplyTo := func(p connectors.Person) bool { return p.Email != "" && p.Email == r.envelope.ReplyTo.Email }
+	return isReplyTo(connectors.Person{Email: r.envelope.Marks.Group}) || slices.ContainsFunc(r.envelope.To, isReplyTo)
 }
 
 // domainOf returns the registered domain of an address, so that news.shop.example and help.shop.example are one sender.

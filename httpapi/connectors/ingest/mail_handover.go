@@ -11,7 +11,8 @@ import (
 )
 
 // The company's own email can bring a customer's request: a website sends it for a visitor, and an agent hands a customer
-// over by forwarding their email or by putting the mailbox in Cc.
+// over by forwarding their email or by answering it with the mailbox in Cc. An email that starts a thread hands nobody over,
+// because the customer has asked nothing.
 
 // confirmationSeconds is how close to a website's request a sent email is its confirmation to the visitor.
 const confirmationSeconds = 10
@@ -130,10 +131,28 @@ func (r mailReader) interpretAgentCopy(author connectors.Person, reply connector
 		return r.inBranchOfCustomer(reply)
 	}
 	customer, found := findPerson(r.envelope.Others, func(p connectors.Person) bool { return !r.isInCompany(p) })
+	if found && r.envelope.StartsThread {
+		reply.Customer, reply.Branch, reply.Agent = customer, "", connectors.Person{}
+		if r.mayGetAnswer(author, customer) {
+			reply.Agent = author
+		}
+		return reply
+	}
 	if !found || r.holdsOpenLead(author, customer) {
 		return r.listAgentMail(author, customer)
 	}
 	return r.inBranchOfCustomer(r.asHandOver(customer))
+}
+
+// mayGetAnswer reports whether the author may count as the writer, who gets the customer's answer ahead of their owner.
+func (r mailReader) mayGetAnswer(author, customer connectors.Person) bool {
+	agent, _ := r.state.Agents.ByEmail(author.Email)
+	inbox, _ := r.state.Inboxes.Get(r.connector.Inbox)
+	contact, _ := r.state.Contacts.Get(r.contactOf(customer))
+	_, hasOwner := r.state.Agents.GetUnlessRemoved(contact.Owner)
+	_, isInTeam := r.state.Members.Lookup(inbox.Team, agent.Handle)
+	isMember := (isInTeam || inbox.Team == 0) && r.state.InboxAllowsAgent(inbox, agent.Handle)
+	return isMember && (!hasOwner || contact.Owner == agent.Handle)
 }
 
 // hasOpenConversation counts a colleague only while they wait. An alias can have an outbound conversation that nobody ever closes.

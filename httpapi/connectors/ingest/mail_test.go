@@ -37,6 +37,9 @@ const (
 	adaAsks   = "From: ada@; To: help@"
 	generated = "; Auto-Submitted: auto-generated"
 
+	throughGroup = "; Precedence: list; List-Id: <all.groups.example>; List-Post: <mailto:All@groups.example?subject=Hello>"
+	toGroup      = "; Reply-To: all@groups.example"
+
 	kimIsAnswered = "From: help@; To: kim@kim.example; Re: 1; Sent: 1"
 )
 
@@ -48,9 +51,14 @@ func TestMailIsInterpreted(t *testing.T) {
 		"an answer in the sent folder claims": {
 			list{kimAsks, "From: bo@; To: kim@kim.example; Re: 1; Sent: 1"}, list{"kim@kim.example answered by bo"}, nil},
 		"an agent hands a stranger over in Cc, and then answers them": {
-			list{"From: bo@; To: lou@lou.example; Cc: help@", "From: bo@; To: boss@, kim@kim.example; Cc: help@",
+			list{"From: bo@; To: lou@lou.example; Cc: help@; Re: a", "From: bo@; To: boss@, kim@kim.example; Cc: help@; Re: b",
 				"From: bo@; To: lou@lou.example; Cc: help@"},
 			list{"lou@lou.example answered", "kim@kim.example waits"}, nil},
+		"an agent starts a thread with the mailbox in Cc": {
+			list{"From: bo@; To: boss@, kim@kim.example; Cc: help@"}, list{"kim@kim.example answered"}, nil},
+		"an agent forwards with the mailbox in Cc": {
+			list{"From: bo@; To: lou@lou.example; Cc: help@; References: <a>", "From: bo@; To: kim@kim.example; Cc: help@; Subject: WG: Order"},
+			list{"lou@lou.example waits", "kim@kim.example waits"}, nil},
 		"an agent's email to a stranger, with the mailbox in Bcc, opens nothing": {
 			list{"From: bo@; To: lou@lou.example"}, nil, list{"agent_mail bo@acme.example"}},
 		"an agent's email to an alias is no reply to it": {
@@ -136,6 +144,18 @@ func TestMailIsInterpreted(t *testing.T) {
 		"a discussion list that the mailbox has joined": {
 			list{"From: kim@kim.example; Reply-To: users@lists.example; To: users@lists.example; Precedence: list"},
 			nil, list{"generated_mail kim@kim.example"}},
+		"a stranger writes through a group, and follows up": {
+			list{kimAsks + throughGroup, kimIsAnswered, kimAsks + "; Re: 1" + throughGroup}, list{"kim@kim.example waits"}, nil},
+		"a group rewrites the sender": {
+			list{"From: all@groups.example; X-Original-Sender: kim@kim.example; To: all@groups.example" + throughGroup},
+			list{"kim@kim.example waits"}, nil},
+		"a group that wants the answers admits only a contact": {
+			list{kimAsks, kimIsAnswered, kimAsks + toGroup + throughGroup, "From: lou@lou.example; To: help@" + toGroup + throughGroup},
+			list{"kim@kim.example waits"}, list{"generated_mail lou@lou.example"}},
+		"a stranger's program posts to a group": {list{kimAsks + throughGroup + generated}, nil, list{"generated_mail kim@kim.example"}},
+		"a newsletter takes posts only on the web": {
+			list{kimAsks + "; Precedence: list; List-Id: <news.kim.example>; List-Post: <https://kim.example/post>"},
+			nil, list{"generated_mail kim@kim.example"}},
 		"a stranger's ticket system": {list{kimAsks + generated}, nil, list{"generated_mail kim@kim.example"}},
 		"a contact's ticket system": {
 			list{kimAsks, "From: help@; To: kim@kim.example; Sent: 1", kimAsks + generated}, list{"kim@kim.example waits"}, nil},
@@ -163,7 +183,7 @@ func TestPublicProviderIsNotTheCompany(t *testing.T) {
 	for _, to := range []string{"kim@gmail.com", "lou@buyer.onmicrosoft.com", "boss@acme.onmicrosoft.com", "boss@berlin.acme.example"} {
 		c.mail("From: bo@; Cc: acme@gmail.com; To: " + to)
 	}
-	c.wantConversations("kim@gmail.com waits", "lou@buyer.onmicrosoft.com waits")
+	c.wantConversations("kim@gmail.com answered", "lou@buyer.onmicrosoft.com answered")
 	c.wantListed("agent_mail bo@acme.example", "agent_mail bo@acme.example")
 }
 
@@ -172,8 +192,42 @@ func TestAgentsInOwnWriteNotesAndHandOver(t *testing.T) {
 	c.mail(kimAsks)
 	c.mail(kimIsAnswered)
 	c.mail("From: ada@; To: bo@; Re: 1")
-	c.mail("From: ada@; To: lou@lou.example; Cc: help@")
+	c.mail("From: ada@; To: lou@lou.example; Cc: help@; Re: unseen")
 	c.wantConversations("kim@kim.example answered", "lou@lou.example waits")
+}
+
+func TestAnswerToAgentsOwnEmailKeepsTheOwner(t *testing.T) {
+	for _, k := range []struct{ author, owner, want store.AgentID }{
+		{"bo", "", "bo"}, {"bo", "bo", "bo"}, {"ada", "bo", "bo"}, {"cy", "", "ada"},
+	} {
+		c := newMailCompany(t)
+		c.apply(
+			fsm.PutAgent{ID: "cy", Name: "Cy", Email: "cy@acme.example"},
+			fsm.PutTeam{ID: "team", Name: "Team", Members: []fsm.TeamMember{{Agent: "ada"}, {Agent: "bo"}}},
+			fsm.PutInbox{ID: "support", Name: "Support", Assignment: fsm.InboxAssignment{
+				Mode: "rotation", Team: "team", ReplyGoesTo: "writer", SetOwner: "first_assignee"}},
+			fsm.PutContact{ID: "kim", Name: "Kim", Addresses: []string{"kim@kim.example"}, Owner: k.owner},
+		)
+		for _, agent := range []store.AgentID{"ada", "bo", "cy"} {
+			c.apply(fsm.PutPresence{Agent: agent, Status: "available"})
+		}
+		c.mail("From: " + string(k.author) + "@; To: kim@kim.example; Cc: help@")
+		c.wantConversations("kim@kim.example answered")
+		c.mail(kimAsks + "; Re: 1")
+		c.wantConversations("kim@kim.example waits by " + string(k.want))
+		v := c.cluster.Latest()
+		if kim, _ := v.Contacts.ByID("kim"); v.Agents.IDOf(kim.Owner) != k.want {
+			t.Errorf("%+v: the owner is %q", k, v.Agents.IDOf(kim.Owner))
+		}
+	}
+}
+
+func TestRefusedGroupIsListed(t *testing.T) {
+	c := newMailCompany(t)
+	c.apply(fsm.DecideOnSender{Connector: "in", Address: "all@groups.example"})
+	c.mail(kimAsks + throughGroup)
+	c.wantConversations()
+	c.wantListed("generated_mail kim@kim.example")
 }
 
 func TestWebsiteConfirmationEndsAfterTenSeconds(t *testing.T) {
