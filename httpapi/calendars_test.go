@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/client"
 	"github.com/rondohq/rondo/httpapi/egress"
 )
 
@@ -62,6 +64,35 @@ func TestTeamCalendarPreview(t *testing.T) {
 	c.expect("ines", preview+`{}`, http.StatusForbidden, "!migraine")
 	c.expect("ines", "GET /v1/teams/sales/calendar", http.StatusOK, "!workshop")
 	c.expect("sue", "GET /v1/teams/sales/calendar", http.StatusOK, "workshop")
+}
+
+func TestPreviewOutwaitsTheTimeoutsOfNodeAndClient(t *testing.T) {
+	const timeout = 100 * time.Millisecond
+	feed := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { <-time.After(3 * timeout) }))
+	t.Cleanup(feed.Close)
+	hosts := store.Must(egress.ParseAllowlist([]string{strings.TrimPrefix(feed.URL, "http://")}))
+	c := &accessFixture{t: t, ids: map[string]string{}}
+	var api http.Handler
+	c.securedAPI = newSecuredAPIWith(t, func(m *fakeCluster) http.Handler {
+		m.state.FeatureLevel = store.MaxFeatureLevel
+		trust := Trust{Keys: newTestKeys(t), Hosts: func() egress.Allowlist { return hosts }}
+		options := Options{Cluster: m, Trust: trust, WebhookAllowed: hosts.Allows, Timeout: timeout}
+		api = store.Must(New(options))
+		options.Timeout = 0 // the setup must not depend on the machine's speed
+		return store.Must(New(options))
+	})
+	c.mustSend("admin", `PUT /v1/teams/sales {"name":"Sales"}`)
+	node := httptest.NewServer(api)
+	t.Cleanup(node.Close)
+	caller := store.Must(client.New(client.Options{Servers: []string{node.URL}, Token: c.secrets["admin"], Timeout: timeout}))
+	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	defer cancel()
+	var preview struct{ Readable bool }
+	draft := map[string]string{"zone": "UTC", "url": feed.URL}
+	_, err := caller.Do(ctx, http.MethodPost, "/v1/teams/sales/calendar/preview", draft, &preview)
+	if err != nil || !preview.Readable {
+		t.Errorf("got %+v and %v, want a readable feed", preview, err)
+	}
 }
 
 func TestPersonalCalendarShowsTitlesOnlyToItsAgent(t *testing.T) {

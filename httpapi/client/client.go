@@ -52,7 +52,7 @@ type Options struct {
 	// repeated once if the token has changed meanwhile.
 	TokenFor func(server string) string
 	// Timeout limits one attempt; 0 means DefaultTimeout. Use the context to limit a request
-	// including its retries. A long poll's wait is added to Timeout.
+	// including its retries. A long poll's wait is added to Timeout, and so is a calendar preview's.
 	Timeout time.Duration
 	// Lonely limits the retries while no node accepts a connection; 0 means until the context
 	// ends.

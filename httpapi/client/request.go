@@ -67,6 +67,14 @@ func (c *request) longPollWait() time.Duration {
 	return max(wait, 0)
 }
 
+// feedWait returns how long the node may wait for a calendar's feed.
+func (c *request) feedWait() time.Duration {
+	if path, _, _ := strings.Cut(c.path, "?"); strings.HasSuffix(path, "/calendar/preview") {
+		return 35 * time.Second
+	}
+	return 0
+}
+
 // isSafeToInterrupt reports whether a second node may get the request while the first is still working on it.
 // Operations on the cluster itself and password changes are not deduplicated by an idempotency key.
 func (c *request) isSafeToInterrupt() bool {
@@ -246,7 +254,7 @@ func (c *Client) sendWatched(ctx context.Context, at int, req *request, meta *Me
 // sendOnce sends the request once to one node and fills in meta. An error means that no complete
 // response arrived, so the outcome is unknown.
 func (c *Client) sendOnce(ctx context.Context, at int, req *request, meta *Meta) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, c.timeout+req.longPollWait())
+	ctx, cancel := context.WithTimeout(ctx, c.timeout+req.longPollWait()+req.feedWait())
 	defer cancel()
 	server := c.servers[at]
 	*meta = Meta{Key: req.key, Server: server, Attempts: meta.Attempts + 1}

@@ -63,6 +63,32 @@ var calendarTable = table.Table{
 		{Name: "absent", Meaning: "Who is away.", SplitBy: []string{"calendar"}},
 		{Name: "preview", Meaning: "The verdict in a team's preview, and whether the title is marked as fitting several."},
 	},
+	Assertions: []table.Assertion{
+		assertAbsent("Named in full as the substitute, Bernd is not away by his own calendar.",
+			"calendar=bernds substitute=label,noun,parentheses,verb,leading", "-"),
+		assertAbsent("A cancelled, declined or requested absence sends nobody away.", "status=canceled,declined,requested", "-"),
+		assertAbsent("A stranger's absence sends no member away.", "calendar=team name=stranger", "-"),
+		assertAbsent("Anna's leave sends only Anna away, whoever stands in.", isLeave+"name=full,inverted,first", "anna"),
+		assertAbsent("A spelling settles a shared first name.", isLeave+"name=shared_first spelling=added", "tina"),
+		assertAbsent("A spelling settles a shared full name.", isLeave+"name=shared_full spelling=added", "sam"),
+		{
+			Text: "Until then, a shared name is marked.",
+			AppliesTo: func(r table.Row) bool {
+				return r.Is(isLeave + "name=shared_first,shared_full,other_teams_first spelling=none")
+			},
+			Holds: func(r table.Row) bool { return strings.HasSuffix(r.Outcomes["preview"], "fits several") },
+		},
+	},
+}
+
+const isLeave = "calendar=team status=none wording=leave_after,leave_before,bracket,place "
+
+func assertAbsent(text, pattern, want string) table.Assertion {
+	return table.Assertion{
+		Text:      text,
+		AppliesTo: func(r table.Row) bool { return r.Is(pattern) },
+		Holds:     func(r table.Row) bool { return r.Outcomes["absent"] == want },
+	}
 }
 
 var calendarEvents = map[string]string{
@@ -132,7 +158,7 @@ func describeAbsent(e hours.ReadEvent, ids ...string) string {
 }
 
 func describePreview(e hours.ReadEvent) string {
-	if e.Verdict == hours.Counted && len(e.People) > 1 {
+	if e.FitsSeveral {
 		return string(e.Verdict) + ", fits several"
 	}
 	return string(e.Verdict)

@@ -125,7 +125,8 @@ func latestEventVersions(events []calendarEvent, zone *time.Location) []*calenda
 
 // holidays returns the selected days of an event and the skipped ones.
 func (e *calendarEvent) holidays(opts HolidayOptions, r *recurrenceExpander) (days []Holiday, skipped []SkippedEvent) {
-	skip := func(date int, reason string) []SkippedEvent { return []SkippedEvent{{e.line, date, e.name, reason}} }
+	name := truncateTo(e.name, MaxHolidayName)
+	skip := func(date int, reason string) []SkippedEvent { return []SkippedEvent{{e.line, date, name, reason}} }
 	starts, n, err := e.occurrenceDates(opts, r)
 	begins := e.startDate(opts.Zone)
 	switch once := !e.isRecurring(); {
@@ -139,7 +140,7 @@ func (e *calendarEvent) holidays(opts HolidayOptions, r *recurrenceExpander) (da
 	for _, start := range starts {
 		for date := start; date < start+n; date++ {
 			if opts.First <= date && date <= opts.Last {
-				days = append(days, Holiday{date, e.name, e.uid})
+				days = append(days, Holiday{date, name, e.uid})
 			}
 		}
 	}

@@ -217,7 +217,7 @@ func (e *calendarEvent) setProperty(l contentLine) {
 	case "DURATION":
 		e.duration = strings.ToUpper(value)
 	case "SUMMARY":
-		e.name = truncateTo(unescapeText(l.value), MaxHolidayName)
+		e.name = truncateTo(unescapeText(l.value), maxTitleLength)
 	case "DESCRIPTION":
 		first, _, _ := strings.Cut(strings.ReplaceAll(l.value, `\N`, `\n`), `\n`)
 		e.description += "\n" + unescapeText(first)

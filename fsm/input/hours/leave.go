@@ -34,6 +34,8 @@ const (
 	Counted      Verdict = "counted"
 	Excluded     Verdict = "excluded"  // has an excluded phrase
 	Tentative    Verdict = "tentative" // is a request that has not been approved
+	Cancelled    Verdict = "cancelled" // its title says that it was cancelled or declined
+	Ambiguous    Verdict = "ambiguous" // has only a first name that several members share
 	Yearly       Verdict = "yearly"
 	AtWork       Verdict = "at_work"   // has a phrase such as "home office", or Outlook's mark for working elsewhere
 	NoMember     Verdict = "no_member" // names no member of the team
@@ -46,7 +48,7 @@ const (
 // Verdicts lists all verdicts.
 var Verdicts = []string{
 	string(Counted), string(Excluded), string(Tentative), string(Yearly), string(AtWork), string(NoMember), string(TooShort),
-	string(OfColleague), string(NotLeave), string(Uncomputable),
+	string(OfColleague), string(NotLeave), string(Uncomputable), string(Cancelled), string(Ambiguous),
 }
 
 // A ReadEvent is an event with its verdict.
@@ -55,6 +57,8 @@ type ReadEvent struct {
 	Verdict Verdict
 	People  []string  // the ids of the members whom it names
 	Periods []Absence // its occurrences in the requested time; none if it is over
+
+	FitsSeveral bool // it is about several members, or has a name that a member shares with another agent
 }
 
 // ReadOptions limit what is read.
@@ -66,19 +70,19 @@ type ReadOptions struct {
 // ReadTeam judges each event of a team's calendar. A *LineError means that nothing was read; any other error names an event
 // that was skipped.
 func (f Feed) ReadTeam(rule *LeaveRule, o ReadOptions) ([]ReadEvent, error) {
-	return f.read(o, func(e *calendarEvent) (Verdict, []string) { return rule.judgeTeamEvent(e, f.zone) })
+	return f.read(o, func(e *calendarEvent) ReadEvent { return rule.readTeamEvent(e, f.zone) })
 }
 
 // ReadOwn is ReadTeam for the calendar of one person, who is the only member in rule.
 func (f Feed) ReadOwn(owner CalendarOwner, rule *LeaveRule, o ReadOptions) ([]ReadEvent, error) {
-	return f.read(o, func(e *calendarEvent) (Verdict, []string) { return rule.judgeOwnEvent(e, owner, f.zone), nil })
+	return f.read(o, func(e *calendarEvent) ReadEvent { return ReadEvent{Verdict: rule.judgeOwnEvent(e, owner, f.zone)} })
 }
 
-func (f Feed) read(o ReadOptions, judge func(*calendarEvent) (Verdict, []string)) (list []ReadEvent, skipped error) {
+func (f Feed) read(o ReadOptions, judge func(*calendarEvent) ReadEvent) (list []ReadEvent, skipped error) {
 	var spent time.Duration
 	for _, e := range f.events {
-		read := ReadEvent{Title: e.name}
-		read.Verdict, read.People = judge(e)
+		read := judge(e)
+		read.Title = e.name
 		if read.Verdict != Counted && (!o.WithUncounted || spent > MaxRuleTime/2 && e.isRecurring()) {
 			continue
 		}
@@ -109,13 +113,26 @@ type Person struct {
 type LeaveRule struct {
 	include, exclude []phrase
 	byWord           map[string][]personName // full names and spellings, under their first word
-	byFirstName      map[string][]*Person    // members
+	byFirstName      map[string][]*Person
 	byEmail          map[string]*Person
 }
 
 type personName struct {
 	person *Person
 	words  phrase
+
+	isSpelling bool
+	isInDoubt  bool // a first name that several members share, which makes none of them absent
+}
+
+// A readTitle is what the title of an event says.
+type readTitle struct {
+	words  phrase
+	rest   phrase       // without the substitutes and the names
+	named  []personName // without the substitutes
+	status Verdict      // "" if the title has none
+
+	namesMemberAsSubstitute bool
 }
 
 // NewLeaveRule returns the rule for people, with further phrases that mean leave, and phrases that never do.
@@ -127,14 +144,14 @@ func NewLeaveRule(people []Person, include, exclude []string) *LeaveRule {
 	for i := range people {
 		person := &people[i]
 		names := parsePhrases(person.Spellings...)
-		name := parsePhrase(person.Name)
+		name, spellings := parsePhrase(person.Name), len(names)
 		if len(name) > 1 && len(strings.FieldsFunc(person.Name, isNameSeparator)) > 1 {
 			names = append(names, name)
 		}
-		for _, words := range names {
-			r.byWord[words[0]] = append(r.byWord[words[0]], personName{person, words})
+		for at, words := range names {
+			r.byWord[words[0]] = append(r.byWord[words[0]], personName{person: person, words: words, isSpelling: at < spellings})
 		}
-		if first := firstName(person.Name); person.IsMember && len(first) > 0 {
+		if first := firstName(person.Name); len(first) > 0 {
 			key := strings.Join(first, " ")
 			r.byFirstName[key] = append(r.byFirstName[key], person)
 		}
@@ -159,18 +176,25 @@ func firstName(name string) phrase {
 	return parsePhrase(parts[0])
 }
 
-// findNamed returns the people whom a title names. A remark in parentheses counts only if the rest names nobody.
-func (r *LeaveRule) findNamed(e *calendarEvent) []personName {
-	if head, _, hasRemark := strings.Cut(e.name, "("); hasRemark {
-		if named := r.findNamedIn(e, parsePhrase(head)); len(named) > 0 {
-			return named
-		}
+// readTitle finds the absent people. A remark in parentheses counts only if the rest names nobody.
+func (r *LeaveRule) readTitle(e *calendarEvent) readTitle {
+	t, all := readTitle{words: parsePhrase(e.name)}, splitClauses(e.name)
+	everyone := r.findNamedIn(e, all)
+	clauses := withoutSubstitutes(all, everyone)
+	t.status = findStatus(all, clauses)
+	headLength := 1 + slices.IndexFunc(clauses, func(c clause) bool { return strings.Contains(c.end, "(") })
+	t.named = r.findNamedIn(e, clauses[:headLength])
+	if len(t.named) == 0 {
+		t.named = r.findNamedIn(e, clauses)
 	}
-	return r.findNamedIn(e, parsePhrase(e.name))
+	t.rest = withoutNames(joinClauses(clauses), t.named)
+	t.namesMemberAsSubstitute = len(listMembers(everyone)) > len(listMembers(r.findNamedIn(e, clauses)))
+	return t
 }
 
-// findNamedIn tries the attendees' addresses, then the longest full names, and then a first name that only one member has.
-func (r *LeaveRule) findNamedIn(e *calendarEvent, title phrase) (named []personName) {
+// findNamedIn tries the attendees' addresses, and then the longest full names and the first names.
+func (r *LeaveRule) findNamedIn(e *calendarEvent, clauses []clause) (named []personName) {
+	title := joinClauses(clauses)
 	for _, attendee := range e.attendees {
 		person := r.byEmail[strings.TrimPrefix(strings.ToLower(strings.TrimSpace(attendee.value)), "mailto:")]
 		if person == nil {
@@ -178,7 +202,7 @@ func (r *LeaveRule) findNamedIn(e *calendarEvent, title phrase) (named []personN
 		}
 		for _, name := range parsePhrases(attendee.param("CN"), person.Name) {
 			if title.hasName(name) {
-				named = append(named, personName{person, name})
+				named = append(named, personName{person: person, words: name})
 			}
 		}
 	}
@@ -192,16 +216,31 @@ func (r *LeaveRule) findNamedIn(e *calendarEvent, title phrase) (named []personN
 			}
 		}
 	}
-	if len(named) > 0 {
-		return slices.DeleteFunc(slices.Clone(named), func(name personName) bool {
-			return slices.ContainsFunc(named, func(o personName) bool { return len(o.words) > len(name.words) && o.words.hasName(name.words) })
-		})
+	named = slices.DeleteFunc(slices.Clone(named), func(name personName) bool { return slices.ContainsFunc(named, name.yieldsTo) })
+	for _, subject := range listSubjects(clauses, r.include) {
+		if !slices.ContainsFunc(named, func(name personName) bool { return name.words.hasName(subject) }) {
+			named = append(named, r.findByFirstName(subject)...)
+		}
 	}
-	subject := title.subject(r.include)
-	if members := r.byFirstName[strings.Join(subject, " ")]; len(members) == 1 {
-		return []personName{{members[0], subject}}
+	return named
+}
+
+// yieldsTo reports whether other contains the name, and is longer or an added spelling.
+func (n personName) yieldsTo(other personName) bool {
+	return other.words.hasName(n.words) && (len(other.words) > len(n.words) || other.isSpelling && !n.isSpelling)
+}
+
+// findByFirstName returns everyone with a first name, if a member has it.
+func (r *LeaveRule) findByFirstName(first phrase) (named []personName) {
+	people := r.byFirstName[strings.Join(first, " ")]
+	members := len(slices.DeleteFunc(slices.Clone(people), func(p *Person) bool { return !p.IsMember }))
+	if members == 0 {
+		return nil
 	}
-	return nil
+	for _, person := range people {
+		named = append(named, personName{person: person, words: first, isInDoubt: members > 1})
+	}
+	return named
 }
 
 func listMembers(named []personName) (ids []string) {
@@ -225,17 +264,19 @@ func withoutNames(title phrase, named []personName) phrase {
 }
 
 // ruleOut returns why an event is no absence whomever it names, or "".
-func (r *LeaveRule) ruleOut(e *calendarEvent, title phrase, named []personName) Verdict {
+func (r *LeaveRule) ruleOut(e *calendarEvent, t readTitle) Verdict {
 	switch {
-	case title.hasAny(r.exclude):
+	case t.words.hasAny(r.exclude):
 		return Excluded
+	case t.status != "":
+		return t.status
 	case e.tentative || e.busy == "TENTATIVE":
 		return Tentative
-	case title.hasAny(r.include):
+	case t.words.hasAny(r.include):
 		return ""
 	case slices.ContainsFunc(e.rules, func(rule string) bool { return strings.Contains(rule, "FREQ=YEARLY") }):
 		return Yearly
-	case e.busy == "WORKINGELSEWHERE", !e.isMarkedAsLeave() && withoutNames(title, named).hasAny(atWorkPhrases):
+	case e.busy == "WORKINGELSEWHERE", !e.isMarkedAsLeave() && t.rest.saysAtWork():
 		return AtWork
 	}
 	return ""
@@ -256,27 +297,38 @@ func (e *calendarEvent) lastsADay(zone *time.Location) bool {
 	return err != nil || length >= 23*time.Hour
 }
 
-func (r *LeaveRule) judgeTeamEvent(e *calendarEvent, zone *time.Location) (Verdict, []string) {
-	title, named := parsePhrase(e.name), r.findNamed(e)
-	members := listMembers(named)
-	if verdict := r.ruleOut(e, title, named); verdict != "" {
-		return verdict, members
-	}
+func (r *LeaveRule) readTeamEvent(e *calendarEvent, zone *time.Location) ReadEvent {
+	t := r.readTitle(e)
+	title, named := t.words, t.named
+	members := listMembers(slices.DeleteFunc(slices.Clone(named), func(name personName) bool { return name.isInDoubt }))
+	read := ReadEvent{Verdict: r.ruleOut(e, t), People: members}
 	saysLeave := withoutNames(title, named).hasLeaveWord() || title.hasAny(r.include)
 	isMarked := e.isMarkedAsLeave() || parsePhrase(e.categories).hasLeaveWord()
 	switch {
-	case len(members) == 0:
-		return NoMember, nil
+	case read.Verdict != "":
+	case len(listMembers(named)) == 0:
+		read.Verdict = NoMember
 	case !saysLeave && !isMarked && !e.lastsADay(zone):
-		return TooShort, members
+		read.Verdict = TooShort
+	case len(members) == 0:
+		read.Verdict, read.People, read.FitsSeveral = Ambiguous, listMembers(named), true
+	default:
+		read.Verdict, read.FitsSeveral = Counted, len(members) > 1 || hasNamesakes(named)
 	}
-	return Counted, members
+	return read
+}
+
+func hasNamesakes(named []personName) bool {
+	return slices.ContainsFunc(named, func(a personName) bool {
+		return slices.ContainsFunc(named, func(b personName) bool { return a.person != b.person && a.words.hasName(b.words) })
+	})
 }
 
 // judgeOwnEvent judges an event in a personal calendar, which also has meetings about leave, and the absences of colleagues.
 func (r *LeaveRule) judgeOwnEvent(e *calendarEvent, owner CalendarOwner, zone *time.Location) Verdict {
-	title, named := parsePhrase(e.name), r.findNamed(e)
-	if verdict := r.ruleOut(e, title, named); verdict != "" {
+	t := r.readTitle(e)
+	title, named := t.words, t.named
+	if verdict := r.ruleOut(e, t); verdict != "" {
 		return verdict
 	}
 	head := parsePhrase(remarkStart.Split(e.name, 2)[0])
@@ -287,7 +339,7 @@ func (r *LeaveRule) judgeOwnEvent(e *calendarEvent, owner CalendarOwner, zone *t
 	if !saysLeave && !isIncluded && !isPlainBusy && !e.isMarkedAsLeave() {
 		return NotLeave
 	}
-	if !namesOwner && r.isColleagues(e, owner, head, named) {
+	if t.namesMemberAsSubstitute || !namesOwner && r.isColleagues(e, owner, head, named) {
 		return OfColleague
 	}
 	if e.isMarkedAsLeave() || isIncluded || isPlainBusy || namesOwner && isLong {

@@ -23,10 +23,28 @@ var (
 	atWorkPhrases = parsePhrases("home", "homeoffice", "wfh", "remote", "birthday", "geburtstag", "anniversary", "on call",
 		"company holiday", "public holiday")
 
-	// coverPhrases say that a colleague in the title is the deputy.
-	coverPhrases = parsePhrases("cover", "covers", "covering", "covered", "backup", "deputy", "contact", "ask", "vertretung", "vertritt")
+	// dutyPhrases mean work only in a title without a word for leave, because an absence can say who takes the duty over.
+	dutyPhrases = parsePhrases("rufbereitschaft", "bereitschaft", "bereitschaftsdienst", "oncall", "mobiles arbeiten", "mobile arbeit",
+		"telearbeit", "télétravail", "teletrabajo", "jubiläum", "dienstjubiläum", "firmenjubiläum")
 
-	fillerPhrases = parsePhrases("is", "on", "ist", "im", "hat")
+	// returnPhrases, before a word for leave, mean that the leave is over.
+	returnPhrases = parsePhrases("back from", "returns from", "zurück aus dem", "zurück aus", "zurück vom")
+
+	// coverPhrases say that a colleague in the title is the substitute. A phrase precedes those that it begins with.
+	coverPhrases = slices.Concat(parsePhrases("covered by", "vertreten durch", "vertreten von", "es vertritt", "cover", "backup", "deputy",
+		"substitute", "stand in", "contact", "ask", "vertretung", "urlaubsvertretung", "stellvertretung", "vertreter", "vertreterin",
+		"stellvertreter", "stellvertreterin", "remplacé par", "remplacée par", "remplaçant", "sustituto", "vervanger"), coverVerbs)
+	coverVerbs     = parsePhrases("covers", "covering", "stands in", "vertritt", "vertreten")
+	noCoverPhrases = parsePhrases("no cover", "without cover", "needs cover", "no backup", "ohne vertretung", "keine vertretung",
+		"contact center", "contact centre")
+	forWords = parsePhrases("for", "für", "von")
+	andWords = parsePhrases("and", "und")
+
+	cancelledPhrases = parsePhrases("canceled", "cancelled", "canceled event", "cancelled event", "declined", "rejected", "abgesagt",
+		"storniert", "abgelehnt", "annulé", "refusé")
+	requestedPhrases = parsePhrases("requested", "pending", "pending approval", "tentative", "beantragt", "angefragt")
+
+	fillerPhrases = parsePhrases("is", "are", "on", "ist", "sind", "im", "hat", "haben")
 
 	letterVariants = strings.NewReplacer("ß", "ss", "ø", "o", "æ", "a", "ł", "l", "đ", "d", "ı", "i", "ae", "a", "oe", "o", "ue", "u")
 )
@@ -67,12 +85,23 @@ func parsePhrases(texts ...string) (list []phrase) {
 	return list
 }
 
+// prefixLength returns the length of the first of the phrases that p begins with, or 0.
+func (p phrase) prefixLength(phrases []phrase) int {
+	for _, one := range phrases {
+		if len(one) <= len(p) && slices.Equal(one, p[:len(one)]) {
+			return len(one)
+		}
+	}
+	return 0
+}
+
+func (p phrase) isOneOf(phrases []phrase) bool { return len(p) > 0 && len(p.without(phrases)) == 0 }
+
 // without returns p without each occurrence of the phrases.
 func (p phrase) without(phrases []phrase) (rest phrase) {
 	for len(p) > 0 {
-		at := slices.IndexFunc(phrases, func(one phrase) bool { return len(one) <= len(p) && slices.Equal(one, p[:len(one)]) })
-		if at >= 0 {
-			p = p[len(phrases[at]):]
+		if length := p.prefixLength(phrases); length > 0 {
+			p = p[length:]
 			continue
 		}
 		rest = append(rest, p[0])
@@ -84,6 +113,16 @@ func (p phrase) without(phrases []phrase) (rest phrase) {
 func (p phrase) hasAny(phrases []phrase) bool { return len(p.without(phrases)) < len(p) }
 
 func (p phrase) hasLeaveWord() bool { return p.without(meetingPhrases).hasAny(leavePhrases) }
+
+func (p phrase) saysAtWork() bool {
+	for at := range p {
+		length := p[at:].prefixLength(returnPhrases)
+		if length > 0 && p[at+length:].prefixLength(leavePhrases) > 0 && !p[:at].hasLeaveWord() {
+			return true
+		}
+	}
+	return p.hasAny(atWorkPhrases) || p.hasAny(dutyPhrases) && !p.hasLeaveWord()
+}
 
 // subject returns the words that say neither "leave" nor when.
 func (p phrase) subject(included []phrase) phrase {

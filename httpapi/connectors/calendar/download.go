@@ -14,8 +14,10 @@ import (
 	"github.com/rondohq/rondo/httpapi/egress"
 )
 
+// FetchTimeout gives a feed 30 seconds to respond, and some more to connect and to send its body.
+const FetchTimeout = 35 * time.Second
+
 const (
-	fetchTimeout    = 20 * time.Second
 	maxRedirects    = 5
 	maxDetailLength = 200
 )
@@ -53,7 +55,7 @@ func Fetch(ctx context.Context, client *http.Client, address, zoneName string) (
 
 // download follows redirects to allowed hosts. It sends the URL's user name and password only to the URL's own origin.
 func download(ctx context.Context, client *http.Client, address string) ([]byte, Failure) {
-	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
+	ctx, cancel := context.WithTimeout(ctx, FetchTimeout)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {

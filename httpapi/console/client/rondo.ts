@@ -58,10 +58,12 @@ export interface Wishes {
 }
 
 const attemptTimeoutMs = 5_000;
+const calendarPreviewTimeoutMs = 45_000; // the node gives the feed 30 s to respond
 const uploadTimeoutMs = 300_000;
 const connectorTestTimeoutMs = 10_000; // the node waits for the provider
 
 function attemptTimeoutFor(address: string): number {
+  if (/\/calendar\/preview(\?|$)/.test(address)) return calendarPreviewTimeoutMs;
   if (address.startsWith("/v1/imports/")) return uploadTimeoutMs;
   return /^\/v1\/connectors\/[^/]+\/test\b/.test(address) ? connectorTestTimeoutMs : attemptTimeoutMs + longPollWaitMs(address);
 }

@@ -12,6 +12,7 @@ const event = (title, first, end) =>
   `BEGIN:VEVENT\nSUMMARY:${title}\nDTSTART;VALUE=DATE:${inDays(first)}\nDTEND;VALUE=DATE:${inDays(end)}\nEND:VEVENT\n`;
 const events = [event("Ines - Vacation", 5, 9), event("Robert Tan <b>PTO</b>", 7, 8), event("Robert Tan: Trade fair", 20, 22)];
 const planner = createServer((request, response) => {
+  if (request.url === "/slow.ics") return void setTimeout(() => response.end(), 6000);
   response.statusCode = request.headers.authorization === `Basic ${btoa("hr:p@ss")}` ? 200 : 401;
   response.end(`BEGIN:VCALENDAR\n${events.join("")}END:VCALENDAR\n`);
 }).listen(0, "127.0.0.1");
@@ -63,4 +64,13 @@ test("time off lists the calendar's absences with the standing deputy", async ()
   const absence = page.getByRole("region", { name: "Time off" }).getByRole("listitem").filter({ hasText: "From a calendar" });
   await absence.getByText("Deputy: Rob").waitFor();
   assert.equal(await page.getByText("None planned.").count(), 0);
+});
+
+test("the preview waits for a slow feed", async () => {
+  await createDesk(node, "Slow", ["Sia"]);
+  const page = await open("teams/slow");
+  await page.getByRole("link", { name: "Leave calendar" }).click();
+  await page.getByLabel("Calendar URL").fill(`http://${host}/slow.ics`);
+  await button(page, "Preview").click();
+  await button(page, "Save").waitFor({ timeout: 20_000 });
 });

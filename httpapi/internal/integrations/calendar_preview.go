@@ -63,13 +63,14 @@ type previewedTitleView struct {
 	Title string `json:"title"` // The title of the events.
 	// `counted`, or why the events do not count. `at_work`: the title has a phrase such as "home office". `too_short`: the
 	// event lasts less than a day, and has no word or mark for leave. `not_leave`: an event in a personal calendar has neither.
+	// `ambiguous`: the title has only a first name that several members share.
 	Verdict string           `json:"verdict"`
 	Agents  []string         `json:"agents"` // The ids of the members whom the title names.
 	Count   int              `json:"count"`  // The number of occurrences.
 	From    render.Timestamp `json:"from"`   // When the first of them begins.
 	Until   render.Timestamp `json:"until"`  // When the first of them ends.
 
-	FitsSeveral  bool `json:"fits_several"`  // Whether the events count for more than one member.
+	FitsSeveral  bool `json:"fits_several"`  // Whether the title fits several members, or a member and a namesake.
 	LeavesNobody bool `json:"leaves_nobody"` // Whether every member of a team is absent during one of them.
 
 	first hours.Absence
@@ -247,7 +248,7 @@ func groupTitles(events []hours.ReadEvent, unstaffed []hours.Absence, now time.T
 			titles = append(titles, previewedTitleView{Title: e.Title, Verdict: string(e.Verdict), Agents: render.OrEmpty(e.People)})
 		}
 		title, isCounted := &titles[positions[key]], e.Verdict == hours.Counted
-		title.FitsSeveral = isCounted && len(e.People) > 1
+		title.FitsSeveral = title.FitsSeveral || e.FitsSeveral
 		for _, p := range periods {
 			if title.Count == 0 || p.From.Before(title.first.From) {
 				title.first = p

@@ -10,6 +10,7 @@ import (
 	"github.com/rondohq/rondo/fsm/input/hours"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
+	"github.com/rondohq/rondo/httpapi/connectors/calendar"
 	"github.com/rondohq/rondo/httpapi/internal/operator"
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
@@ -70,18 +71,20 @@ var teamCalendarRoutes = []rest.Route{
 
 func (h *Handlers) calendarPreviewRoutes() []rest.Route {
 	const description = "Fetches the feed, and returns the absences of the coming year and the verdict on each title. Nothing is saved. " +
-		"An empty object previews the saved calendar. "
+		"An empty object previews the saved calendar. The feed may take 30 seconds to respond. "
 	rejections := []store.RejectionReason{store.NotPermitted, store.UnknownReference, store.CallsPaused}
 	return []rest.Route{
 		{Kind: rest.KindPreview, Method: "POST", Path: "/v1/agents/{id}/calendar/preview", Permission: "agents.presence",
 			Query:  rest.SnapshotParameters,
-			Action: rest.BodyAction[CalendarDraft, calendarPreviewView](h.previewAgentCalendar), RouteDoc: rest.RouteDoc{
+			Action: rest.BodyAction[CalendarDraft, calendarPreviewView](h.previewAgentCalendar).WithExtraTime(calendar.FetchTimeout),
+			RouteDoc: rest.RouteDoc{
 				ID: "previewCalendar", Summary: "Preview an agent's calendar", Tag: "agents", Rejections: rejections,
 				Description: description + "Without `url`, only the agent sees the titles.",
 			}},
 		{Kind: rest.KindPreview, Method: "POST", Path: "/v1/teams/{id}/calendar/preview", Permission: "teams.write",
 			Query:  rest.SnapshotParameters,
-			Action: rest.BodyAction[CalendarDraft, calendarPreviewView](h.previewTeamCalendar), RouteDoc: rest.RouteDoc{
+			Action: rest.BodyAction[CalendarDraft, calendarPreviewView](h.previewTeamCalendar).WithExtraTime(calendar.FetchTimeout),
+			RouteDoc: rest.RouteDoc{
 				ID: "previewTeamCalendar", Summary: "Preview a team's leave calendar", Tag: "teams", Rejections: rejections,
 				Description: description + "Only the team's supervisors and admins can preview it.",
 			}},

@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/httpapi/internal/strictjson"
@@ -23,6 +24,13 @@ type Action struct {
 	KeptTogether []string // see Resource
 	isReport     bool
 	isUpload     bool
+	extraTime    time.Duration
+}
+
+// WithExtraTime extends the timeout of a route that waits for another system.
+func (a Action) WithExtraTime(d time.Duration) Action {
+	a.extraTime = d
+	return a
 }
 
 // ContentTypeForm is the media type of an HTML form.

@@ -35,5 +35,5 @@ func (a *API) timeoutOf(rt *Route) time.Duration {
 	if rt.isUpload {
 		return uploadTimeout
 	}
-	return a.Timeout
+	return a.Timeout + rt.extraTime
 }

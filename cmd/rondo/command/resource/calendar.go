@@ -10,6 +10,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
@@ -73,6 +74,13 @@ func addCalendarSetCommand(o *cli.Options, parent *cobra.Command, kind *catalog.
 	}
 	calendar, _, _ := parent.Find([]string{"calendar"})
 	calendar.AddCommand(cmd)
+	preview, _, _ := calendar.Find([]string{"preview"})
+	waitForFeed := func(cmd *cobra.Command, _ []string) {
+		if !cmd.Flags().Changed("timeout") {
+			o.Timeout = time.Minute // the feed alone may take the usual 30 seconds
+		}
+	}
+	cmd.PreRun, preview.PreRun = waitForFeed, waitForFeed
 }
 
 func (f calendarFlags) setCalendar(cmd *cobra.Command, o *cli.Options, path string) error {

@@ -42,6 +42,8 @@ var verdictTexts = map[hours.Verdict]string{
 	hours.Counted:      "yes",
 	hours.Excluded:     "no: excluded phrase",
 	hours.Tentative:    "no: tentative",
+	hours.Cancelled:    "no: cancelled or declined",
+	hours.Ambiguous:    "no: needs a --spelling",
 	hours.Yearly:       "no: repeats yearly",
 	hours.AtWork:       "no: at work",
 	hours.NoMember:     "no: names no member",
@@ -113,7 +115,7 @@ func (c calendarPreview) listTitleRows(zone *time.Location) (rows [][]cli.Cell) 
 	for _, title := range c.Titles {
 		verdict := cli.Cell{Text: cmp.Or(verdictTexts[hours.Verdict(title.Verdict)], title.Verdict)}
 		if title.FitsSeveral {
-			verdict = cli.Cell{Text: verdict.Text + "; fits several members", Colour: cli.Yellow}
+			verdict = cli.Cell{Text: verdict.Text + "; fits several agents", Colour: cli.Yellow}
 		}
 		if title.LeavesNobody {
 			verdict = cli.Cell{Text: verdict.Text + "; leaves the team with nobody", Colour: cli.Yellow}
