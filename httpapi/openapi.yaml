@@ -1150,7 +1150,7 @@ paths:
       operationId: previewCalendar
       tags: [agents]
       summary: Preview an agent's calendar
-      description: Fetches the feed, and returns the absences of the coming year and the verdict on each title. Nothing is saved. An empty object previews the saved calendar. Without `url`, only the agent sees the titles.
+      description: Fetches the feed, and returns the absences of the coming year and the verdict on each title. Nothing is saved. An empty object previews the saved calendar. The feed may take 30 seconds to respond. Without `url`, only the agent sees the titles.
       x-permission: agents.presence
       parameters:
         - name: id
@@ -5382,7 +5382,7 @@ paths:
       operationId: previewTeamCalendar
       tags: [teams]
       summary: Preview a team's leave calendar
-      description: Fetches the feed, and returns the absences of the coming year and the verdict on each title. Nothing is saved. An empty object previews the saved calendar. Only the team's supervisors and admins can preview it.
+      description: Fetches the feed, and returns the absences of the coming year and the verdict on each title. Nothing is saved. An empty object previews the saved calendar. The feed may take 30 seconds to respond. Only the team's supervisors and admins can preview it.
       x-permission: teams.write
       parameters:
         - name: id
@@ -20199,7 +20199,7 @@ paths:
             type: boolean
         - name: dry_run
           in: query
-          description: If `true`, the lines are applied to a private copy of the state and nothing changes. Each line gets the result that it would get in a real batch, and sees the effects of earlier lines. A line can `PUT`, `PATCH` or `DELETE` a resource, setting or team member, set an agent's presence or preferences, open or assign a conversation, publish or pause a rule, or combine these in a change set. It can `GET` an agent, contact or conversation, the numbering or the account settings, and list agents, teams, contacts or settings without effect. At most 250,000 writes.
+          description: If `true`, the lines are applied to a private copy of the state and nothing changes. Each line gets the result that it would get in a real batch, and sees the effects of earlier lines. A line can `PUT`, `PATCH` or `DELETE` a resource, setting, team member or team calendar, set an agent's presence or preferences, open or assign a conversation, publish or pause a rule, or combine these in a change set. It can `GET` an agent, contact or conversation, the numbering or the account settings, and list agents, teams, contacts or settings without effect. At most 250,000 writes.
           schema:
             type: boolean
         - $ref: '#/components/parameters/Idempotency-Key'
@@ -52247,8 +52247,8 @@ components:
           description: The title of the events.
         verdict:
           type: string
-          x-extensible-enum: [counted, excluded, tentative, yearly, at_work, no_member, too_short, colleague, not_leave, unreadable]
-          description: '`counted`, or why the events do not count. `at_work`: the title has a phrase such as "home office". `too_short`: the event lasts less than a day, and has no word or mark for leave. `not_leave`: an event in a personal calendar has neither.'
+          x-extensible-enum: [counted, excluded, tentative, yearly, at_work, no_member, too_short, colleague, not_leave, unreadable, cancelled, ambiguous]
+          description: '`counted`, or why the events do not count. `at_work`: the title has a phrase such as "home office". `too_short`: the event lasts less than a day, and has no word or mark for leave. `not_leave`: an event in a personal calendar has neither. `ambiguous`: the title has only a first name that several members share.'
         agents:
           type: array
           items:
@@ -52270,7 +52270,7 @@ components:
           description: When the first of them ends.
         fits_several:
           type: boolean
-          description: Whether the events count for more than one member.
+          description: Whether the title fits several members, or a member and a namesake.
         leaves_nobody:
           type: boolean
           description: Whether every member of a team is absent during one of them.

@@ -28,7 +28,7 @@ var batchRoutes = []rest.Route{
 				"because each line waits for the previous one.", Schema: `{"type":"boolean"}`},
 			dryRunParameter: {Description: "If `true`, the lines are applied to a private copy of the state and nothing changes. Each line gets " +
 				"the result that it would get in a real batch, and sees the effects of earlier lines. A line can `PUT`, `PATCH` or " +
-				"`DELETE` a resource, setting or team member, set an agent's presence or preferences, " +
+				"`DELETE` a resource, setting, team member or team calendar, set an agent's presence or preferences, " +
 				"open or assign a conversation, publish or pause a rule, or combine these in " +
 				"a change set. It can `GET` an agent, contact or conversation, the numbering or the account settings, and list agents, " +
 				"teams, contacts or settings without effect. At most 250,000 writes.", Schema: `{"type":"boolean"}`},

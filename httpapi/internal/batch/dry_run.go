@@ -42,7 +42,7 @@ var (
 	// have effects outside the state.
 	dryRunActions = []string{
 		"/v1/agents/{id}/presence", "/v1/conversations", "/v1/conversations/{id}/assignee", "/v1/rules/{id}/publish", "/v1/rules/{id}/pause",
-		"/v1/teams/{id}/members/{agent}", "/v1/changes", "/v1/agents/{id}/preferences",
+		"/v1/teams/{id}/members/{agent}", "/v1/changes", "/v1/agents/{id}/preferences", "/v1/teams/{id}/calendar",
 	}
 )
 

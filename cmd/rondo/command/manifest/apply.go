@@ -96,6 +96,10 @@ func (w *stepSender) sendResource(ctx context.Context, s Step) error {
 	switch path, isUnchanged := s.resource.path(), client.IfMatch(s.revision); {
 	case s.Operation == Delete && s.resource.Kind == catalog.Agent:
 		return w.send(ctx, http.MethodDelete, path+"?conversations="+w.conversations, nil, isUnchanged)
+	case s.Operation == Delete && s.resource.Kind == catalog.Calendar:
+		return w.send(ctx, http.MethodDelete, path, nil)
+	case s.resource.Kind == catalog.Calendar:
+		return w.send(ctx, http.MethodPut, path, s.body)
 	case s.Operation == Delete:
 		return w.sendIfUnchanged(ctx, s, http.MethodDelete, nil)
 	case s.resource.Kind == catalog.Access:

@@ -15,7 +15,8 @@ import (
 
 const applyHelp = `Apply configuration from YAML files. Agents, groups, schedules, teams, inboxes,
 contacts, accounts, shared views, rules, connectors and webhooks are listed by id,
-with the fields of their PUT request. The cluster-wide settings numbering,
+and leave calendars by their team's id, with the fields of their PUT request.
+The cluster-wide settings numbering,
 account_settings, criteria, access, hosts, regions, retention, history, inactive,
 limits and reports have no id.
 
@@ -32,6 +33,8 @@ limits and reports have no id.
   regions: {preferred: [eu, us]}
   retention: {closed_days: 365}
   history: {days: 365}
+  calendars:
+    sales: {url_from: env:LEAVE_URL, zone: Europe/Berlin, corrections: {exclude: [fair]}}
   connectors:
     whatsapp: {kind: whatsapp, inbox: sms, secrets_from: {app_secret: env:APP_SECRET}}
   webhooks:
@@ -66,10 +69,11 @@ a draft without affecting the published version, and "paused" stores the rule
 so that it can be resumed. Without a state, only the draft is saved. "force: true"
 publishes a rule despite lint errors.
 
-Files never contain secrets. secrets_from and secret_from give a secret's source:
+Files never contain secrets. secrets_from, secret_from and url_from give a secret's source:
 an environment variable (env:NAME) or a file path. The source is read only if the
 cluster does not have that secret yet, so it is not needed to apply the file again.
-To change a secret, use rondo connector set or rondo webhook rotate.
+To change a secret, use rondo connector set, rondo webhook rotate or
+rondo team calendar set.
 
 With --prune, resources that are in no file are deleted, but only for types that
 have a section (an empty one, such as "groups: {}", counts). Contacts and private

@@ -274,7 +274,7 @@ func TestExactKeepsWhatNoExportContains(t *testing.T) {
 		"rules/r /name r", "rules/r /place 1", "rules/r /steps/0/reopen map[]", "rules/r /live/steps/0/close map[]")
 }
 
-func TestEarlierExportRestoresDeputiesAndCaptchasAndKeepsCalendars(t *testing.T) {
+func TestEarlierExportRestoresDeputiesAndCaptchasAndKeepsPersonalCalendars(t *testing.T) {
 	provider := httptest.NewServer(http.NotFoundHandler())
 	t.Cleanup(provider.Close)
 	feed := ` {"zone":"UTC","url":"` + provider.URL + `/leave.ics"}`
@@ -292,7 +292,7 @@ func TestEarlierExportRestoresDeputiesAndCaptchasAndKeepsCalendars(t *testing.T)
 	host := strings.TrimPrefix(provider.URL, "http://")
 	n.wantValues("agents/ana /standing_deputy ben", "agents/ben /standing_deputy -", "teams/t /self_join false",
 		"connectors/checked /settings/captcha "+provider.URL, "connectors/open /settings/captcha -",
-		"teams/t/calendar /host "+host, "agents/ana/calendar /host "+host)
+		"teams/t/calendar /host -", "agents/ana/calendar /host "+host)
 	n.wantRemarks("connector open: kept the secret captcha_secret")
 	n.wantSettled(file, "--exact", "--prune")
 }

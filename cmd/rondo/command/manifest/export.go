@@ -18,7 +18,8 @@ import (
 
 const exportHelp = `Export the cluster's configuration as a file for rondo apply: agents and their
 notification preferences, groups, teams, schedules, inboxes, accounts, shared views,
-rules, connectors, webhooks, and the cluster-wide settings, including those of access.
+rules, teams' calendars, connectors, webhooks, and the cluster-wide settings,
+including those of access.
 
 ` + exportOmissions + `
 
@@ -34,7 +35,7 @@ const exportOmissions = `An export omits:
   * contacts and the leader's preferred regions, unless you list them in --nouns
   * secrets; the file names a source for each, which apply reads if it needs to
   * tokens, passwords, single sign-on links, and whether access control is on
-  * agents' private views, and the calendar feeds of agents and teams
+  * agents' private views and personal calendars
   * the senders that a connector accepts or refuses; see rondo connector sender
   * agents' presence and time off, conversations and rotation state
   * unpublished changes to a published or paused rule

@@ -23,9 +23,15 @@ func (n *testNode) export(flags ...string) string {
 	file := n.mustRun("", append([]string{"export"}, flags...)...)
 	for _, source := range regexp.MustCompile(`env:(\w+)`).FindAllStringSubmatch(file, -1) {
 		n.t.Setenv(source[1], "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw")
+		if strings.HasPrefix(source[1], "CALENDAR_") {
+			n.t.Setenv(source[1], n.feedURL())
+		}
 	}
 	return file
 }
+
+// feedURL is a calendar's URL. A testNode fetches none.
+func (n *testNode) feedURL() string { return n.client.Servers()[0] + "/leave.ics" }
 
 // runtimeFields are the fields of responses that are not configuration.
 var runtimeFields = map[*catalog.Resource][]string{
@@ -34,6 +40,7 @@ var runtimeFields = map[*catalog.Resource][]string{
 	catalog.Rule:      {"edition", "changed"},
 	catalog.Limits:    {"used"},
 	catalog.Access:    {"strangers"},
+	catalog.Calendar:  {"set_at"},
 	catalog.Connector: {"address"},
 	catalog.Webhook:   {"secrets", "deliveries"},
 }

@@ -155,7 +155,7 @@ func describeValues(resource Resource, pointers []string) (text string) {
 func removeFromList(f catalog.Field, resource Resource, view cli.Doc, agents []reference) bool {
 	value, _ := cli.Get(resource.Doc, f.Pointer)
 	switch f.Kind {
-	case catalog.Members, catalog.Agents:
+	case catalog.Members, catalog.Agents, catalog.Spellings:
 		remaining := withoutEntries(value, agents)
 		if len(remaining) == 0 && resource.Kind == catalog.Inbox && f.Pointer != "/excluded" {
 			have, _ := cli.Get(view, f.Pointer)

@@ -186,7 +186,11 @@ func fetchView(ctx context.Context, c *client.Client, resource Resource) (cli.Do
 	if _, err := c.Do(ctx, http.MethodGet, path, nil, &raw); err != nil {
 		return nil, err
 	}
-	return cli.DecodeDoc(raw)
+	view, err := cli.DecodeDoc(raw)
+	if err == nil && resource.Kind == catalog.Calendar {
+		return asCalendarView(view)
+	}
+	return view, err
 }
 
 func isNotFound(err error) bool { return client.IsNotFound(err) && client.CodeOf(err) != "no_route" }
@@ -308,6 +312,8 @@ func (p *Plan) planSeparateFields(s *Step, view cli.Doc) {
 		s.planAgentSettings(view)
 	case catalog.Rule:
 		s.planRuleState(view)
+	case catalog.Calendar:
+		p.planCalendar(s, view)
 	default:
 		p.addMissingSecrets(s, view)
 	}
@@ -349,7 +355,7 @@ func (r Resource) path() string {
 	if r.Kind.SingletonField != "" {
 		return r.Kind.Path()
 	}
-	return r.Kind.Path() + "/" + url.PathEscape(r.ID)
+	return r.Kind.Path() + "/" + url.PathEscape(r.ID) + r.Kind.PathAfterID
 }
 
 // isPersonalView reports whether the resource is a private view, which is neither exported nor pruned.
@@ -450,6 +456,9 @@ func (p *Plan) hasAdmin(existing []cli.Doc) bool {
 // ListAll returns all resources of a kind, in id order. Concurrent writes may or may not be
 // included.
 func ListAll(ctx context.Context, c *client.Client, n *catalog.Resource) ([]cli.Doc, error) {
+	if n == catalog.Calendar {
+		return listCalendars(ctx, c)
+	}
 	return listAllPages(ctx, c, n, url.Values{})
 }
 

@@ -90,6 +90,8 @@ var laterRequests = []string{
 	`PATCH /v1/rules/$rule {"steps":[{"set_priority":{"priority":$n}}]}`,
 	`DELETE /v1/inboxes/$inbox`, `DELETE /v1/teams/$team`, `DELETE /v1/schedules/$schedule`, `DELETE /v1/rules/$rule`,
 	`DELETE /v1/agents/$agent`, `DELETE /v1/agents/$agent`, `PUT /v1/inboxes/$inbox/access/$agent`,
+	`PUT /v1/teams/$team/calendar {"url":"$feed","zone":"UTC","corrections":{"include":["kur $n"],"exclude":["fair $n"]}}`,
+	`PUT /v1/teams/$team/calendar {"url":"$feed","zone":"Etc/GMT+$n","corrections":{"spellings":[{"agent":"$agent","name":"N$n"}]}}`,
 }
 
 type configurationDraw struct {
@@ -130,13 +132,16 @@ func (d configurationDraw) configure() {
 // two notifiers cannot swap their kinds.
 func (d configurationDraw) mayPut(n *catalog.Resource, i int) bool {
 	isEdit, isAdded := d.ids > resourcesPerKind, i >= resourcesPerKind
-	if n == catalog.Connector && isEdit && !isAdded {
+	if n == catalog.Calendar || n == catalog.Connector && isEdit && !isAdded { // laterRequests has the calendars
 		return false
 	}
 	return n != catalog.Contact || !isAdded
 }
 
 func (d configurationDraw) changeFields(n *catalog.Resource) {
+	if n == catalog.Calendar {
+		return
+	}
 	request := d.fill("PATCH " + n.Path() + "/$" + n.Name)
 	if n.SingletonField != "" {
 		request = "PUT " + n.Path()
@@ -177,6 +182,9 @@ var randomValuePattern = regexp.MustCompile(`\$[a-z]+`)
 
 func (d configurationDraw) fill(text string) string {
 	return randomValuePattern.ReplaceAllStringFunc(text, func(name string) string {
+		if name == "$feed" {
+			return d.node.feedURL()
+		}
 		if name == "$n" {
 			return strconv.Itoa(1 + d.IntN(9))
 		}

@@ -2,6 +2,7 @@ package manifest
 
 import (
 	"maps"
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -16,13 +17,13 @@ import (
 // file be applied again without access to them.
 
 // secretsNote is the comment about secrets in an exported file.
-const secretsNote = `Secrets are not exported. secrets_from and secret_from tell apply where to read a secret that
+const secretsNote = `Secrets are not exported. Fields that end in _from tell apply where to read a secret that
 the cluster does not have yet: env:VARIABLE or a file path.`
 
 // secretSources returns the secret sources in doc, by JSON pointer.
 func secretSources(doc cli.Doc) map[string]any {
 	sources := map[string]any{}
-	for _, at := range []string{catalog.WebhookSecret, catalog.WebhookHeaderValue, catalog.WebhookURLSecret} {
+	for _, at := range []string{catalog.WebhookSecret, catalog.WebhookHeaderValue, catalog.WebhookURLSecret, catalog.CalendarURL} {
 		if source, present := cli.Get(doc, at); present && source != nil {
 			sources[at] = source
 		}
@@ -37,8 +38,8 @@ func secretSources(doc cli.Doc) map[string]any {
 	return sources
 }
 
-// withSecretSources adds an environment variable source to a connector or webhook for each secret that
-// it has.
+// withSecretSources adds an environment variable source to a connector, webhook or calendar for each
+// secret that it has.
 func withSecretSources(n *catalog.Resource, view cli.Doc) cli.Doc {
 	id := cli.FormatValue(view["id"])
 	switch n {
@@ -50,6 +51,8 @@ func withSecretSources(n *catalog.Resource, view cli.Doc) cli.Doc {
 			from[cli.FormatValue(name)] = "env:" + envVarName("connector", id, cli.FormatValue(name))
 		}
 		return catalog.Merge(view, cli.Doc{catalog.ConnectorSecrets: from})
+	case catalog.Calendar:
+		return catalog.Merge(view, cli.Doc{catalog.CalendarURL: "env:" + envVarName("calendar", id, "url")})
 	case catalog.Webhook:
 		if view["header_name"] != nil {
 			view = catalog.Merge(view, cli.Doc{catalog.WebhookHeaderValue: "env:" + envVarName("webhook", id, "header")})
@@ -119,7 +122,7 @@ func addSecretsNote(root *yaml.Node) {
 	for i := 0; i+1 < len(root.Content); i += 2 {
 		for _, resource := range root.Content[i+1].Content {
 			for _, field := range resource.Content {
-				if "/"+field.Value == catalog.ConnectorSecrets || "/"+field.Value == catalog.WebhookSecret {
+				if slices.Contains([]string{catalog.ConnectorSecrets, catalog.WebhookSecret, catalog.CalendarURL}, "/"+field.Value) {
 					root.Content[i].HeadComment = secretsNote
 					return
 				}

@@ -18,8 +18,8 @@ var omittedSettings = map[string]string{
 	"Settings.Regions.PrimarySite":    "the primary site",
 	"Settings.Egress.Leader":          "the nodes' own settings",
 	"Settings.Public":                 "the public URL",
-	"Agents.Calendar":                 "calendar feeds",
-	"Teams.Calendar":                  "calendar feeds",
+	"Agents.Calendar":                 "personal calendars",
+	"Teams.Calendar.Address":          "secrets",
 	"Views.Owner":                     "private views",
 	"Connectors.Secrets":              "secrets",
 	"Webhooks.Secrets":                "secrets",
@@ -32,7 +32,8 @@ var storedState = strings.Fields(`
 	Settings.Outgoing Agents.Presence Agents.Plan Agents.LaterPlans Agents.LeftMs Agents.LatestPresence Agents.LatestLoss Agents.WrapUpMs
 	Agents.SummaryMs Agents.TimeOffSinceMs Agents.Leave Agents.AwaitsHandOver Agents.BreachNotices
 	Agents.MissedOffers Teams.Unattended Teams.LastSuccessor Schedules.Horizon Schedules.PastTransitions Connectors.Stats
-	Teams.RetriesPaidMs Webhooks.WebhookProgress Webhooks.Format.ErasureFields Agents.NotAdmitted Connectors.Learned`)
+	Teams.RetriesPaidMs Webhooks.WebhookProgress Webhooks.Format.ErasureFields Agents.NotAdmitted Connectors.Learned
+	Teams.Calendar.Reason Teams.Calendar.Detail Teams.Calendar.FailedMs Teams.Calendar.FromMs Teams.Calendar.UntilMs`)
 
 // configurationRows are the parts of the state that hold settings.
 type configurationRows struct {

@@ -108,7 +108,7 @@ func (f Field) check(pointer string, value any, errs *[]ValidationError) {
 		checkMapping(pointer, value, addError)
 	case Counts:
 		checkCountsByAgent(pointer, value, addError)
-	case List, Members, Agents:
+	case List, Members, Agents, Spellings:
 		list, ok := value.([]any)
 		if !ok {
 			addError(pointer, "must be a list")
@@ -131,6 +131,12 @@ func (f Field) checkItem(at string, item any, addError func(at, message string))
 	if f.Kind == List {
 		if _, ok := item.(string); !ok {
 			addError(at, "must be a string (quote values that look like numbers)")
+		}
+		return
+	}
+	if f.Kind == Spellings {
+		if !isSpelling(item) {
+			addError(at, "must be {agent: ID, name: NAME}")
 		}
 		return
 	}

@@ -82,12 +82,14 @@ func TestEveryFieldHasARow(t *testing.T) {
 	exempt := []string{
 		"contact /conversations", // an option of one request, which is not stored
 		"connector /secrets",     // read from the sources in ConnectorSecrets
+		"calendar /url",          // read from the source in CalendarURL
+		"calendar /keep_url",     // sent if that source is not read
 	}
 	files := map[*Resource]string{Rule: "rule.go", Schedule: "schedule.go", Connector: "connector.go", Webhook: "webhook.go"}
 	for _, n := range ManifestResources {
 		route := n.Path()
 		if n.SingletonField == "" {
-			route += "/{id}"
+			route += "/{id}" + n.PathAfterID
 		}
 		body := doc.Paths[route].Put.Body.Content["application/json"].Schema
 		if len(doc.resolve(body).Properties) == 0 {

@@ -131,8 +131,8 @@ var All = []*Resource{Agent, Group, Team, Schedule, Inbox, Contact, Account, Vie
 
 // ManifestResources lists the resources that can appear in a manifest, in dependency order.
 var ManifestResources = []*Resource{
-	Agent, Group, Schedule, Team, Inbox, Numbering, Contact, AccountSettings, Account, View, Rule, Criteria, Access, Hosts, Connector,
-	Webhook, Regions, Retention, History, Inactive, Limits, Reports,
+	Agent, Group, Schedule, Team, Inbox, Numbering, Contact, AccountSettings, Account, View, Rule, Criteria, Access, Hosts, Calendar,
+	Connector, Webhook, Regions, Retention, History, Inactive, Limits, Reports,
 }
 
 // Numbering, AccountSettings, Criteria, Regions, Retention, History, Inactive, Limits and Reports are cluster-wide settings.

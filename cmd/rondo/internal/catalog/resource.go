@@ -46,6 +46,7 @@ const (
 	Escalations // a team's escalation steps: when, after_seconds, do and its argument
 	Skills      // required skills with levels and steps of relaxation; only for flags
 	Targets     // service level times by priority
+	Spellings   // a list of {agent: a, name: n}
 )
 
 // A Field describes one writable field of a resource.
@@ -87,6 +88,7 @@ type Resource struct {
 
 	SubPath        string // path below /v1/; defaults to Plural
 	ReadSubPath    string // path of GET below /v1/; defaults to SubPath
+	PathAfterID    string // for a part of another resource, such as /calendar
 	SingletonField string // for a singleton, which has no id in manifests: its main field; otherwise ""
 }
 

@@ -186,7 +186,7 @@ func (f Field) normalize(v any) any {
 	}
 	v = withoutNulls(v)
 	switch f.Kind {
-	case List, Members, Agents:
+	case List, Members, Agents, Spellings:
 		list, ok := v.([]any)
 		if !ok || len(list) == 0 {
 			return nil
