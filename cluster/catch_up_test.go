@@ -28,8 +28,8 @@ func TestNodeAt300MillisecondsCatchesUp(t *testing.T) {
 		w.await(ctx, "the first entries", func() bool { return far.group().replica.raft.LastIndex() > before })
 		start := time.Now()
 		w.await(ctx, "the last entry", func() bool { return far.group().Latest().Index >= last })
-		if perSecond := float64(last-before) / time.Since(start).Seconds(); last-before < entries || perSecond < 2000 {
-			w.t.Errorf("%d entries arrived at %.0f a second, want 2,000", last-before, perSecond)
+		if perSecond := float64(last-before) / time.Since(start).Seconds(); last-before < entries || perSecond < 6000 {
+			w.t.Errorf("%d entries arrived at %.0f a second, want 6,000", last-before, perSecond)
 		}
 		w.healAndConverge(ctx)
 	})

@@ -14,7 +14,8 @@ const (
 	// RaftBatchEntries is the value for raft.Config.MaxAppendEntries.
 	RaftBatchEntries = 64
 
-	maxBatchEntries = 1024
+	// maxBatchEntries fills a follower's queue for the state machine, which holds 128 batches. More would block its main loop.
+	maxBatchEntries = 128 * RaftBatchEntries
 )
 
 // A batchSize is the number of entries that a node is known to take within targetRPCDuration.
@@ -24,6 +25,8 @@ type batchSize struct {
 	mu      sync.Mutex
 	term    uint64
 	entries int
+
+	wasSlow bool // since the last failure; one fast request on such a link is probably luck
 }
 
 func (b *batchSize) limitIn(term uint64) int {
@@ -38,12 +41,15 @@ func (b *batchSize) limitIn(term uint64) int {
 func (b *batchSize) record(request *raft.AppendEntriesRequest, took time.Duration, isAccepted bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	switch sent := len(request.Entries); {
+	switch {
 	case !isAccepted:
-		b.entries = 0
-	case sent >= RaftBatchEntries:
-		fitting := time.Duration(sent) * targetRPCDuration / max(took, time.Millisecond)
-		b.term, b.entries = request.Term, min(int(fitting), maxBatchEntries)
+		b.entries, b.wasSlow = 0, false
+	case len(request.Entries) >= RaftBatchEntries:
+		b.term, b.entries = request.Term, min(scaleToTarget(len(request.Entries), took), maxBatchEntries)
+		b.wasSlow = b.wasSlow || took > targetRPCDuration
+		if b.wasSlow {
+			b.entries = min(b.entries, 2*len(request.Entries))
+		}
 	}
 }
 

@@ -41,6 +41,7 @@ func withDistantFollower(t *testing.T, entries, bytes int, test func(*distantFol
 			entry.Data = data
 		}
 		network.SetPerConnectionDelay(f.delayWrite)
+		f.leader.links.forNode("b").heartbeats.rtt = 300 * time.Millisecond
 		f.leader.readEntry = func(index uint64, entry *raft.Log) error {
 			if index > uint64(len(f.log)) {
 				return raft.ErrLogNotFound
@@ -112,8 +113,8 @@ func (f *distantFollower) catchUp() (took time.Duration, failures int) {
 
 func TestDistantNodeCatchesUpQuickly(t *testing.T) {
 	withDistantFollower(t, 20_000, smallEntryBytes, func(f *distantFollower) {
-		if took, _ := f.catchUp(); took > 10*time.Second {
-			t.Errorf("20,000 entries took %s, want 2,000 a second", took)
+		if took, _ := f.catchUp(); took > 6*time.Second { // the memory network carries only 1.7 MB/s at this distance
+			t.Errorf("20,000 entries took %s, want 6 s at most", took)
 		}
 	})
 }
@@ -142,27 +143,65 @@ func TestLargerBatchesDoNotSlowABadLink(t *testing.T) {
 }
 
 func TestFastLinkThatTurnsThin(t *testing.T) {
-	for _, c := range []struct{ bytes, perSecond, maxFailures int }{{smallEntryBytes, 4 << 10, 1}, {4 << 10, 16 << 10, 2}} {
-		withDistantFollower(t, 8000, c.bytes, func(f *distantFollower) {
-			for f.next < 5000 {
+	for _, c := range []struct{ entries, bytes, perSecond int }{
+		{30_000, smallEntryBytes, 4 << 10}, {8000, 4 << 10, 16 << 10}, {400, 200 << 10, 128 << 10},
+	} {
+		withDistantFollower(t, c.entries, c.bytes, func(f *distantFollower) {
+			for f.next < c.entries/2 {
 				if _, err := f.send(); err != nil {
 					t.Fatal(err)
 				}
 			}
-			f.leader.links.forNode("b").window.bytes = maxWindowBytes // of which a request uses less than half
 			f.perSecond = c.perSecond
-			if _, failures := f.catchUp(); failures == 0 || failures > c.maxFailures {
-				t.Errorf("entries of %d bytes: %d requests timed out, want 1 to %d", c.bytes, failures, c.maxFailures)
+			start, stalledAt := time.Now(), f.next
+			for f.next == stalledAt && time.Since(start) < time.Minute {
+				_, _ = f.send() // the first one times out
+			}
+			if stall := time.Since(start); stall < defaultRaftTimeout || stall > 15*time.Second {
+				t.Errorf("entries of %d bytes: progress resumed after %s, want one timeout and at most 15 s", c.bytes, stall)
+			}
+			if _, failures := f.catchUp(); failures > 0 {
+				t.Errorf("entries of %d bytes: %d more requests timed out", c.bytes, failures)
 			}
 		})
 	}
 }
 
+// slowPipeline takes most of a timeout to write a request, and never has a response.
+type slowPipeline struct{ raft.AppendPipeline }
+
+func (slowPipeline) Consumer() <-chan raft.AppendFuture { return nil }
+func (slowPipeline) Close() error                       { return nil }
+
+func (slowPipeline) AppendEntries(*raft.AppendEntriesRequest, *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
+	<-time.After(defaultRaftTimeout * 9 / 10)
+	return nil, nil
+}
+
+func TestPipelineAllowsOneTimeoutForRequestAndResponse(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newPipeline(slowPipeline{}, &sendWindow{}, defaultRaftTimeout)
+		<-time.After(2*defaultRaftTimeout + time.Second) // an idle pipeline stays open
+		start := time.Now()
+		if _, err := p.AppendEntries(&raft.AppendEntriesRequest{Entries: makeEntries(1, 100)}, nil); err != nil {
+			t.Fatal(err)
+		}
+		<-p.done
+		if took := time.Since(start); took != defaultRaftTimeout || p.window.maxBytes() != retryWindowBytes {
+			t.Errorf("it was closed after %s, with a window of %d bytes", took, p.window.maxBytes())
+		}
+	})
+}
+
 func TestEveryFailureShrinksTheWindow(t *testing.T) {
 	b := sendWindow{bytes: maxWindowBytes}
 	b.updateEstimate(1<<20, defaultRaftTimeout, raft.ErrTransportShutdown)
-	if got := b.maxBytes(); got != 512<<10 {
-		t.Errorf("after 1 MiB has failed, the window is %d bytes, want half of that", got)
+	if got := b.maxBytes(); got != retryWindowBytes {
+		t.Errorf("after 1 MiB has failed, the window is %d bytes, want %d", got, retryWindowBytes)
+	}
+	b.updateEstimate(retryWindowBytes, time.Millisecond, nil)
+	if got := b.maxBytes(); got != maxGrowth*retryWindowBytes {
+		t.Errorf("after one burst, the window is %d bytes, want %d", got, maxGrowth*retryWindowBytes)
 	}
 }
 
@@ -179,7 +218,7 @@ func TestLargeEntriesAreNotReadAhead(t *testing.T) {
 }
 
 func TestProbesKeepRaftsBatchSize(t *testing.T) {
-	withDistantFollower(t, 20_000, smallEntryBytes, func(f *distantFollower) {
+	withDistantFollower(t, 120_000, 1, func(f *distantFollower) {
 		wantEntries := func(situation string, want int) {
 			if sent, err := f.send(); err != nil || len(sent) != want {
 				t.Errorf("%s: got %d entries and %v, want %d", situation, len(sent), err, want)
@@ -203,7 +242,7 @@ func TestProbesKeepRaftsBatchSize(t *testing.T) {
 }
 
 func TestPipelineUsesAndShrinksTheWindow(t *testing.T) {
-	withDistantFollower(t, 20_000, smallEntryBytes, func(f *distantFollower) {
+	withDistantFollower(t, 40_000, 1, func(f *distantFollower) {
 		link := f.leader.links.forNode("b")
 		link.heartbeats.rtt, link.window.bytes = time.Second, maxWindowBytes
 		p, err := f.leader.AppendEntriesPipeline("b", "b")

@@ -62,10 +62,12 @@ func (p *heartbeatPacer) failureState() (failing, busy bool, changed <-chan stru
 }
 
 // isRemote reports whether responses are consistently that slow.
-func (p *heartbeatPacer) isRemote() bool {
+func (p *heartbeatPacer) isRemote() bool { return p.latestRTT() >= maxNearRTT }
+
+func (p *heartbeatPacer) latestRTT() time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.rtt >= maxNearRTT
+	return p.rtt
 }
 
 // timeRPC runs an RPC that the node handles immediately, and records its round-trip time.

@@ -2,6 +2,7 @@ package wire
 
 import (
 	"errors"
+	"os"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -27,23 +28,36 @@ type pipeline struct {
 	freed chan struct{} // signals that capacity was freed
 	full  atomic.Bool   // a sender has waited for capacity
 
+	// The library allows one timeout for writing a request, and another for its response. This timer allows one for both.
+	stall   *time.Timer
+	timeout time.Duration
+
 	onAppended func(*raft.AppendEntriesRequest) // set before the first request; may be nil
 
 	close func() error
 	done  chan struct{}
 }
 
-func newPipeline(inner raft.AppendPipeline, b *sendWindow) *pipeline {
+func newPipeline(inner raft.AppendPipeline, b *sendWindow, timeout time.Duration) *pipeline {
 	p := &pipeline{
-		inner: inner, window: b, responses: make(chan raft.AppendFuture),
+		inner: inner, window: b, responses: make(chan raft.AppendFuture), timeout: timeout,
 		freed: make(chan struct{}, 1), done: make(chan struct{}),
 	}
 	p.close = sync.OnceValue(func() error {
 		close(p.done)
 		return inner.Close()
 	})
+	p.stall = time.AfterFunc(timeout, p.closeIfStalled)
 	go p.run()
 	return p
+}
+
+func (p *pipeline) closeIfStalled() {
+	if p.bytes.Load() > 0 {
+		p.window.updateEstimate(0, p.timeout, os.ErrDeadlineExceeded)
+		p.window.batch.record(nil, p.timeout, false)
+		_ = p.close()
+	}
 }
 
 // AppendEntries implements raft.AppendPipeline. It truncates the request's entries to the link's
@@ -60,7 +74,9 @@ func (p *pipeline) AppendEntries(request *raft.AppendEntriesRequest, response *r
 			return nil, raft.ErrPipelineShutdown
 		}
 	}
-	p.bytes.Add(int64(bytes))
+	if p.bytes.Add(int64(bytes)) == int64(bytes) {
+		p.stall.Reset(p.timeout)
+	}
 	future, err := p.inner.AppendEntries(request, response)
 	if err != nil && !errors.Is(err, raft.ErrPipelineShutdown) { // the write failed, so no response will report it
 		p.window.updateEstimate(bytes, 0, err)
@@ -76,9 +92,11 @@ func (p *pipeline) Consumer() <-chan raft.AppendFuture { return p.responses }
 func (p *pipeline) Close() error { return p.close() }
 
 func (p *pipeline) run() {
+	defer p.stall.Stop()
 	for {
 		select {
 		case response := <-p.inner.Consumer():
+			p.stall.Reset(p.timeout)
 			good := p.completeResponse(response)
 			if good && p.onAppended != nil {
 				p.onAppended(response.Request())

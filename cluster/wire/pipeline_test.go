@@ -18,7 +18,10 @@ func memTransport(t *testing.T, network *sim.Net, id string) Transport {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return newTestTransport(t, newTestListener(t, Options{NodeID: id, Listener: socket, Dial: host.Dial, Find: func(peer string) []string { return []string{peer} }}))
+	l := newTestListener(t, Options{NodeID: id, Listener: socket, Dial: host.Dial, Find: func(peer string) []string { return []string{peer} }})
+	transport := NewTransport(l.RaftLayer(l.Addr()), TransportConfig{}) // in virtual time, the real timeout is safe
+	t.Cleanup(func() { _ = transport.Close() })
+	return transport
 }
 
 // rejectAllEntries rejects every AppendEntries request.

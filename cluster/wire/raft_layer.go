@@ -92,7 +92,7 @@ func (r *raftLayer) Dial(id raft.ServerAddress, timeout time.Duration) (net.Conn
 	if err := r.listener.options.Gate.Admit(theirs.NodeID, theirs.Blank); err != nil {
 		return nil, errors.Join(fmt.Errorf("dial %s for Raft: %w", id, err), conn.Close())
 	}
-	tracked := r.track(conn)
+	tracked := r.track(abortingConn{conn})
 	if tracked == nil {
 		return nil, errors.Join(fmt.Errorf("dial %s for Raft: %w", id, ErrClosed), conn.Close())
 	}

@@ -12,6 +12,16 @@ const (
 	// timeout, and long enough to keep the link busy.
 	targetRPCDuration = time.Second
 
+	// maxGrowth limits how much larger a request is than the last one, which may have been a lucky burst on a slow or lossy link.
+	maxGrowth = 4
+
+	// maxRoundTrip is the longest supported round trip. Beyond it, a heartbeat has waited in the link's queue.
+	maxRoundTrip = 300 * time.Millisecond
+
+	// retryWindowBytes applies after a failure. The link may have become any amount slower, and each
+	// further attempt that is too large would cost a whole timeout.
+	retryWindowBytes = 16 << 10
+
 	minWindowBytes     = 64 << 10
 	initialWindowBytes = 256 << 10
 	maxWindowBytes     = 16 << 20
@@ -48,18 +58,22 @@ func (b *sendWindow) limitEntries(entries []*raft.Log) (now []*raft.Log, bytes i
 	return entries, bytes
 }
 
-// updateEstimate updates the bandwidth estimate. Only large RPCs show how much more would fit, but any failure may mean
-// that the RPC was too large, however small a part of the window it used.
+// updateEstimate updates the bandwidth estimate. The duration of a small RPC is no reason to shrink the window, but any
+// failure may mean that the RPC was too large, however small a part of the window it used.
 func (b *sendWindow) updateEstimate(bytes int, took time.Duration, err error) {
-	limit := b.maxBytes()
-	if err == nil && bytes < limit/2 {
-		return
-	}
-	next := min(limit, bytes) / 2
-	if err == nil {
-		next = int(float64(bytes) * targetRPCDuration.Seconds() / max(took, time.Millisecond).Seconds())
+	next := scaleToTarget(bytes, took)
+	if limit := b.maxBytes(); bytes < limit/2 {
+		next = max(next, limit)
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.bytes = min(max(next, minWindowBytes), maxWindowBytes)
+	if err != nil {
+		b.bytes = retryWindowBytes
+	}
+}
+
+// scaleToTarget returns the amount that would take targetRPCDuration to transfer.
+func scaleToTarget(amount int, took time.Duration) int {
+	return int(time.Duration(amount) * targetRPCDuration / max(took, targetRPCDuration/maxGrowth))
 }

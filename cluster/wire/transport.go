@@ -38,6 +38,7 @@ type Transport struct {
 	links *linkStatsTable
 	raft  func() *raft.Raft
 
+	timeout    time.Duration
 	onAppended func(raft.ServerID, *raft.AppendEntriesRequest)
 	readEntry  func(index uint64, entry *raft.Log) error
 }
@@ -66,7 +67,9 @@ func NewTransport(layer raft.StreamLayer, c TransportConfig) Transport {
 		Timeout:               c.Timeout,
 	})
 	links := &linkStatsTable{to: map[raft.ServerID]*linkStats{}}
-	return Transport{NetworkTransport: network, links: links, raft: c.Raft, onAppended: c.OnAppended, readEntry: c.ReadEntry}
+	return Transport{
+		NetworkTransport: network, links: links, raft: c.Raft, timeout: c.Timeout, onAppended: c.OnAppended, readEntry: c.ReadEntry,
+	}
 }
 
 // EncodePeer implements raft.Transport. It encodes the address; the library would encode the
@@ -117,8 +120,9 @@ func (t Transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, re
 	LimitCommit(request)
 	start := time.Now()
 	err := skipDeadConnections(func() error { return t.NetworkTransport.AppendEntries(id, target, request, response) })
-	link.window.updateEstimate(bytes, time.Since(start), err)
-	link.window.batch.record(request, time.Since(start), err == nil && response.Success)
+	transferTime := time.Since(start) - min(link.heartbeats.latestRTT(), maxRoundTrip)
+	link.window.updateEstimate(bytes, transferTime, err)
+	link.window.batch.record(request, transferTime, err == nil && response.Success)
 	if err == nil && response.Success {
 		t.onAppended(id, request)
 	}
@@ -140,7 +144,7 @@ func (t Transport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAdd
 	if err != nil {
 		return nil, err //nolint:wrapcheck // for Raft, as Raft's own
 	}
-	p := newPipeline(inner, link.window)
+	p := newPipeline(inner, link.window, t.timeout)
 	p.onAppended = func(request *raft.AppendEntriesRequest) { t.onAppended(id, request) }
 	prepare := func(request *raft.AppendEntriesRequest) error {
 		t.extendBatch(link.window, request)

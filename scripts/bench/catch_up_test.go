@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/scripts/ports"
+	"github.com/rondohq/rondo/scripts/released"
 )
 
 const (
@@ -38,6 +39,13 @@ func BenchmarkCatchUp(b *testing.B) {
 		b.Fatal(err)
 	}
 	b.Run("Rondo", func(b *testing.B) { measureCatchUp(b, rondoCatchUp(filepath.Join(dir, "rondo"))) })
+	b.Run(released.Newest().Name(), func(b *testing.B) {
+		binary, err := released.Build(".", released.Newest())
+		if err != nil {
+			b.Fatal(err)
+		}
+		measureCatchUp(b, rondoCatchUp(binary))
+	})
 	if isInstalled("etcd", "etcd-server") {
 		b.Run("etcd", func(b *testing.B) { measureCatchUp(b, etcdCatchUp) })
 	}
