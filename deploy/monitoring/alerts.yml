@@ -20,23 +20,29 @@ groups:
           runbook: /manual/runbook#no-leader-or-quorum-lost
           runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#no-leader-or-quorum-lost'
 
+      # The second condition holds while a node in a crash loop is briefly healthy: none could fail in 45 of the last 60 minutes.
       - alert: RondoNoNodeMayFail
-        expr: max by (job) (rondo_nodes_may_fail) == 0 and max by (job) (rondo_voters) > 1
+        expr: >-
+          (max by (job) (rondo_nodes_may_fail) == 0
+          or min by (job) (min_over_time(rondo_nodes_may_fail[5m])) == 0
+          and count_over_time((max by (job) (rondo_nodes_may_fail) == 0)[1h:1m]) > 45)
+          and max by (job) (rondo_voters) > 1
         for: 10m
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.job }} will lose its quorum if one more node fails"
-          description: Restore the node that is down or unhealthy, or add one. `rondo cluster status --check` names the node and the problem.
+          description: Restore the node that is down or unhealthy, repair the link that is cut, or add a node. `rondo cluster status --check` names the problem.
           runbook: /manual/runbook#node-down
           runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#node-down'
 
       # A restart of any node starts the 30 minutes again, so a rolling restart may take as long as it needs.
+      # The restarts of a crash loop do not.
       - alert: RondoSiteMayNotFail
         expr: >-
           min by (job) (rondo_site_may_fail) == 0
           and count by (job) (max by (job, site) (rondo_site_may_fail)) >= 3
           unless max by (job) (rondo_voting_sites) < 3
-          unless time() - max by (job) (process_start_time_seconds{job=~"rondo.*"}) < 300
+          unless time() - max by (job) (process_start_time_seconds{job=~"rondo.*"} unless changes(process_start_time_seconds{job=~"rondo.*"}[1h]) >= 3) < 300
         for: 30m
         labels: {severity: ticket}
         annotations:
@@ -54,6 +60,55 @@ groups:
           description: Check that the machine and the service are running, and read the end of the log. A node that stopped itself logs the fix.
           runbook: /manual/runbook#node-down
           runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#node-down'
+
+      # Each successful scrape starts the ten minutes of RondoNodeDown again.
+      - alert: RondoNodeCrashLoop
+        expr: >-
+          changes(process_start_time_seconds{job=~"rondo.*"}[1h]) >= 6
+          or (resets(up{job=~"rondo.*"}[1h]) >= 3 and avg_over_time(up[1h]) < 0.5)
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} keeps failing"
+          description: In the last hour, the node restarted six times, or failed repeatedly and was down most of the time. Read its log before each restart, and check whether it runs out of memory.
+          runbook: /manual/runbook#node-down
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#node-down'
+
+      - alert: RondoNodeIsolated
+        expr: >-
+          rondo_check_ok{check="contact"} == 0
+          and on (job) max by (job) (rondo_check_ok{check="contact"}) == 1
+          unless on (job, instance) rondo_check_ok{check=~"membership|replay"} == 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} is cut off from the leader"
+          description: The other nodes have a leader, but this node does not hear from it, and rejects writes. Check the network between the cluster ports. `rondo cluster status` on another node names the links.
+          runbook: /manual/runbook#node-cannot-write
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#node-cannot-write'
+
+      # Beside another cluster, one that has vanished is remembered for six hours.
+      - alert: RondoNoTargets
+        expr: >-
+          (count by (job) (count_over_time(up{job=~"rondo.*"}[6h])) unless count by (job) (up))
+          or on () absent(up{job=~"rondo.*"})
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: 'Prometheus finds no node of {{ or $labels.job "Rondo" }}'
+          description: The nodes are gone, or service discovery no longer lists them, so no other alert can fire. Run `rondo cluster status`, and check the targets in Prometheus.
+          runbook: /manual/runbook#targets-missing
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#targets-missing'
+
+      - alert: RondoTargetMissing
+        expr: >-
+          max by (job) (rondo_nodes) - count by (job) (up{job=~"rondo.*"}) > 0
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Prometheus does not find {{ $value }} of the nodes of {{ $labels.job }}"
+          description: The cluster has more nodes than Prometheus has targets. Compare `rondo cluster status` with the targets. Start or add the missing node, or remove it from the cluster.
+          runbook: /manual/runbook#targets-missing
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#targets-missing'
 
       - alert: RondoNodeTakesNoPart
         expr: min by (job, instance) (rondo_check_ok{check=~"membership|replay"}) == 0 and on (job) max by (job) (rondo_check_ok{check="contact"}) == 1
@@ -240,7 +295,7 @@ groups:
           runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#high-latency'
 
       - alert: RondoWorkWaits
-        expr: max by (job) (rondo_longest_attended_wait_seconds) > 30 * 60
+        expr: max by (job) (rondo_longest_attended_wait_seconds unless on (job, instance) rondo_check_ok{check="contact"} == 0) > 30 * 60
         for: 5m
         labels: {severity: ticket}
         annotations:
@@ -471,9 +526,12 @@ groups:
           runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#conversation-retention-blocked'
 
       # Waits, pauses and rejected deliveries can be normal, so only their own alerts report them. The
-      # duration outlasts a rolling upgrade in which some node is always restarting.
+      # duration outlasts a rolling upgrade in which some node is always restarting. A node without a leader
+      # cannot speak for the cluster; RondoNoLeader or RondoNodeIsolated reports it.
       - alert: RondoCriticalProblem
-        expr: max by (job, code) (rondo_problems{severity="critical",code!~"unstaffed|no_matching_agent|overdue|outgoing_paused|connector_rejecting"}) > 0
+        expr: >-
+          max by (job, code) (rondo_problems{severity="critical",code!~"unstaffed|no_matching_agent|overdue|outgoing_paused|connector_rejecting"}
+          unless on (job, instance) rondo_check_ok{check="contact"} == 0) > 0
         for: 20m
         labels: {severity: ticket}
         annotations:

@@ -130,6 +130,95 @@ tests:
     promql_expr_test:
       - {expr: 'count by (alertname) (ALERTS{alertname="RondoNodeDown",alertstate="firing"})', eval_time: 12m, exp_samples: []}
       - {expr: 'count by (alertname) (ALERTS{alertname="RondoNodeDown",alertstate="firing"})', eval_time: 35m, exp_samples: [{labels: '{alertname="RondoNodeDown"}', value: 1}]}
+  # n3 is down for five minutes of every six, and is repaired after 90 minutes.
+  - name: RondoNodeCrashLoop
+    interval: 1m
+    input_series:
+      - {series: 'up{job="rondo",instance="n3"}', values: '1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1x80'}
+      - {series: 'process_start_time_seconds{job="rondo",instance="n3"}', values: '0 stale _x4 360 stale _x4 720 stale _x4 1080 stale _x4 1440 stale _x4 1800 stale _x4 2160 stale _x4 2520 stale _x4 2880 stale _x4 3240 stale _x4 3600 stale _x4 3960 stale _x4 4320 stale _x4 4680 stale _x4 5040 stale _x4 5400x80'}
+      - {series: 'rondo_nodes_may_fail{job="rondo",instance="n1"}', values: '1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1x80'}
+      - {series: 'rondo_voters{job="rondo",instance="n1"}', values: '3x170'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoNodeCrashLoop",alertstate="firing"})', eval_time: 10m, exp_samples: []}
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoNodeCrashLoop",alertstate="firing"})', eval_time: 30m, exp_samples: [{labels: '{alertname="RondoNodeCrashLoop"}', value: 1}]}
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoNodeCrashLoop",alertstate="firing"})', eval_time: 84m, exp_samples: [{labels: '{alertname="RondoNodeCrashLoop"}', value: 1}]}
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoNodeCrashLoop",alertstate="firing"})', eval_time: 170m, exp_samples: []}
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoNoNodeMayFail",alertstate="firing"})', eval_time: 40m, exp_samples: []}
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoNoNodeMayFail",alertstate="firing"})', eval_time: 84m, exp_samples: [{labels: '{alertname="RondoNoNodeMayFail"}', value: 1}]}
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoNoNodeMayFail",alertstate="firing"})', eval_time: 87m, exp_samples: [{labels: '{alertname="RondoNoNodeMayFail"}', value: 1}]}
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoNoNodeMayFail",alertstate="firing"})', eval_time: 97m, exp_samples: []}
+  # n1 restarts between scrapes, again and again. An operator upgrades n2, rolls it back, and upgrades it again.
+  - name: RondoNodeCrashLoop
+    interval: 1m
+    input_series:
+      - {series: 'up{job="rondo",instance="n1"}', values: '1x60'}
+      - {series: 'process_start_time_seconds{job="rondo",instance="n1"}', values: '0x29 1800+60x30'}
+      - {series: 'up{job="rondo",instance="n2"}', values: '1x4 0x2 1x4 0x2 1x4 0x2 1x36'}
+      - {series: 'process_start_time_seconds{job="rondo",instance="n2"}', values: '0x7 480x7 960x7 1440x36'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoNodeCrashLoop",alertstate="firing"})', eval_time: 28m, exp_samples: []}
+      - {expr: 'count by (alertname, instance) (ALERTS{alertname="RondoNodeCrashLoop",alertstate="firing"})', eval_time: 40m, exp_samples: [{labels: '{alertname="RondoNodeCrashLoop",instance="n1"}', value: 1}]}
+  # Region c is lost, and a node elsewhere restarts every minute.
+  - name: RondoSiteMayNotFail
+    interval: 1m
+    input_series:
+      - {series: 'rondo_site_may_fail{job="rondo",instance="n1",site="a"}', values: '0x60'}
+      - {series: 'rondo_site_may_fail{job="rondo",instance="n1",site="b"}', values: '0x60'}
+      - {series: 'rondo_site_may_fail{job="rondo",instance="n1",site="c"}', values: '1x60'}
+      - {series: 'process_start_time_seconds{job="rondo",instance="n1"}', values: '1x60'}
+      - {series: 'process_start_time_seconds{job="rondo",instance="n2"}', values: '0+60x60'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoSiteMayNotFail",alertstate="firing"})', eval_time: 45m, exp_samples: [{labels: '{alertname="RondoSiteMayNotFail"}', value: 1}]}
+  # n3 is cut off while the others serve, and n4 was removed. After 40 minutes, no node has a leader.
+  - name: RondoNodeIsolated
+    interval: 1m
+    input_series:
+      - {series: 'rondo_check_ok{job="rondo",instance="n1",check="contact"}', values: '1x39 0x20'}
+      - {series: 'rondo_check_ok{job="rondo",instance="n3",check="contact"}', values: '1x4 0x55'}
+      - {series: 'rondo_check_ok{job="rondo",instance="n4",check="contact"}', values: '0x60'}
+      - {series: 'rondo_check_ok{job="rondo",instance="n4",check="membership"}', values: '0x60'}
+      - {series: 'rondo_problems{job="rondo",instance="n3",code="cluster_rejects_work",severity="critical"}', values: '0x4 1x55'}
+      - {series: 'rondo_problems{job="rondo",instance="n1",code="cluster_unhealthy",severity="critical"}', values: '0x4 1x55'}
+      - {series: 'rondo_longest_attended_wait_seconds{job="rondo",instance="n3"}', values: '1000+60x60'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoNodeIsolated",alertstate="firing"})', eval_time: 8m, exp_samples: []}
+      - {expr: 'count by (alertname, instance) (ALERTS{alertname="RondoNodeIsolated",alertstate="firing"})', eval_time: 12m, exp_samples: [{labels: '{alertname="RondoNodeIsolated",instance="n3"}', value: 1}]}
+      - {expr: 'count by (alertname, code) (ALERTS{alertname="RondoCriticalProblem",alertstate="firing"})', eval_time: 35m, exp_samples: [{labels: '{alertname="RondoCriticalProblem",code="cluster_unhealthy"}', value: 1}]}
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoWorkWaits",alertstate="firing"})', eval_time: 35m, exp_samples: []}
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoNoLeader",alertstate="firing"})', eval_time: 35m, exp_samples: []}
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoNodeIsolated",alertstate="firing"})', eval_time: 45m, exp_samples: []}
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoNoLeader",alertstate="firing"})', eval_time: 45m, exp_samples: [{labels: '{alertname="RondoNoLeader"}', value: 1}]}
+  # Full disks make a cluster with a leader reject work.
+  - name: RondoCriticalProblem
+    interval: 1m
+    input_series:
+      - {series: 'rondo_check_ok{job="rondo",instance="n1",check="contact"}', values: '1x30'}
+      - {series: 'rondo_problems{job="rondo",instance="n1",code="cluster_rejects_work",severity="critical"}', values: '1x30'}
+    promql_expr_test:
+      - {expr: 'count by (alertname, code) (ALERTS{alertname="RondoCriticalProblem",alertstate="firing"})', eval_time: 25m, exp_samples: [{labels: '{alertname="RondoCriticalProblem",code="cluster_rejects_work"}', value: 1}]}
+  # One cluster vanishes from discovery, and then the other.
+  - name: RondoNoTargets
+    interval: 1m
+    input_series:
+      - {series: 'up{job="rondo-a",instance="n1"}', values: '1x9 stale'}
+      - {series: 'up{job="rondo-b",instance="n1"}', values: '1x29 stale'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoNoTargets",alertstate="firing"})', eval_time: 12m, exp_samples: []}
+      - {expr: 'count by (alertname, job) (ALERTS{alertname="RondoNoTargets",alertstate="firing"})', eval_time: 20m, exp_samples: [{labels: '{alertname="RondoNoTargets",job="rondo-a"}', value: 1}]}
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoNoTargets",alertstate="firing"})', eval_time: 420m, exp_samples: [{labels: '{alertname="RondoNoTargets"}', value: 1}]}
+  # n4 is removed from the cluster and from discovery. The pod of n3 is replaced, and later stays away.
+  - name: RondoTargetMissing
+    interval: 1m
+    input_series:
+      - {series: 'rondo_nodes{job="rondo",instance="n1"}', values: '4x4 3x70'}
+      - {series: 'up{job="rondo",instance="n1"}', values: '1x75'}
+      - {series: 'up{job="rondo",instance="n2"}', values: '1x75'}
+      - {series: 'up{job="rondo",instance="n3"}', values: '1x24 stale _x4 1x9 stale'}
+      - {series: 'up{job="rondo",instance="n4"}', values: '1x4 stale'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoTargetMissing",alertstate="firing"})', eval_time: 22m, exp_samples: []}
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoTargetMissing",alertstate="firing"})', eval_time: 45m, exp_samples: []}
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoTargetMissing",alertstate="firing"})', eval_time: 60m, exp_samples: [{labels: '{alertname="RondoTargetMissing"}', value: 1}]}
   # A node that has just started reads its log.
   - name: RondoNodeTakesNoPart
     interval: 1m

@@ -52,12 +52,16 @@ rondo_site_may_fail{site="b"} 0
 rondo_site_may_fail{site="c"} 1
 rondo_voting_sites 3
 process_start_time_seconds 1`},
+	{"RondoNodeCrashLoop", "it would disturb the other faults", `process_start_time_seconds NOW`},
+	{"RondoTargetMissing", "it needs a fourth machine", `rondo_nodes 2`},
+	{"RondoNodeIsolated", "it needs a firewall", `rondo_check_ok{check="contact"} 0
+rondo_check_ok{check="contact",of="another node"} 1`},
 	{"RondoSecondCluster", "it needs a fourth machine; TestAdviceOnNodes causes it", `rondo_check_ok{check="gossip"} 0`},
 }
 
 func scrapeJobForAlert(alert string) string { return "rondo-" + alert }
 
-// serveAlteredMetrics serves a node's metrics with some series replaced, given one on each line.
+// serveAlteredMetrics serves a node's metrics with some series replaced, given one on each line. NOW stands for the time.
 func serveAlteredMetrics(t *testing.T, n nodeClient, series string) (address string) {
 	t.Helper()
 	var names []string
@@ -73,7 +77,7 @@ func serveAlteredMetrics(t *testing.T, n nodeClient, series string) (address str
 			return
 		}
 		w.Header().Set("Content-Type", "text/plain; version=0.0.4")
-		_, _ = fmt.Fprintf(w, "%s%s\n", own.ReplaceAll(page.raw, nil), series)
+		_, _ = fmt.Fprintf(w, "%s%s\n", own.ReplaceAll(page.raw, nil), strings.ReplaceAll(series, "NOW", fmt.Sprint(time.Now().Unix())))
 	}))
 	t.Cleanup(server.Close)
 	return strings.TrimPrefix(server.URL, "http://")
@@ -186,6 +190,8 @@ func TestAlertsFire(t *testing.T) {
 	w.servers[0].requestWithRetry(t, "POST", "/v1/cluster/pause", "").want(t, http.StatusOK, `{}`)
 	w.awaitAlerts(t, "RondoOutgoingPaused", "RondoOldConversationsStay")
 	w.triggerNodeLossAlerts(t)
+	w.prometheus.dropTargets(t)
+	w.awaitAlerts(t, "RondoNoTargets")
 	for _, s := range simulatedAlerts {
 		w.fired["rondo/"+s.alert] = w.fired[scrapeJobForAlert(s.alert)+"/"+s.alert]
 	}

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -19,6 +20,7 @@ import (
 // deploy/monitoring, with shortened durations.
 type prometheusServer struct {
 	url     string
+	config  string // the file's path
 	process *process
 }
 
@@ -79,7 +81,7 @@ func startPrometheus(t *testing.T, jobs map[string][]string) *prometheusServer {
 			t.Fatal(err)
 		}
 	}
-	p := &prometheusServer{url: "http://" + at}
+	p := &prometheusServer{url: "http://" + at, config: filepath.Join(dir, "prometheus.yml")}
 	p.process = startProcess(t, "prometheus", nil, requireProgram(t, "prometheus"), "--config.file", filepath.Join(dir, "prometheus.yml"),
 		"--storage.tsdb.path", filepath.Join(dir, "data"), "--web.listen-address", at, "--log.level", "warn")
 	eventually(t, "Prometheus is ready", func() error {
@@ -97,6 +99,16 @@ func startPrometheus(t *testing.T, jobs map[string][]string) *prometheusServer {
 		return nil
 	})
 	return p
+}
+
+// dropTargets leaves every job without a target, as a failure of service discovery does.
+func (p *prometheusServer) dropTargets(t *testing.T) {
+	t.Helper()
+	config := regexp.MustCompile(`targets: \[.*?\]`).ReplaceAllString(readFile(t, p.config), "targets: []")
+	if err := os.WriteFile(p.config, []byte(config), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	p.process.signal(t, syscall.SIGHUP)
 }
 
 // getAPI queries the Prometheus API and decodes the response's data.
